@@ -19,7 +19,7 @@ frames:
     keep: ["m.applied = e.Version .. e.Decide"]
     headline: Bob's put becomes entry 3.
     caption: >-
-      The counter is about to move, although nobody has looked at his condition yet. That comes two lines later.
+      This line is about to move the counter from 2 to 3, although nobody has looked at his condition yet. That comes two lines later.
   - move: "Bob: put"
     function: kv.Entry.Decide
     line: case !c.If.holds(old)

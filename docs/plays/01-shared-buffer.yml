@@ -15,7 +15,7 @@ without:
     keep: ["m.items[c.Key] = item{append"]
     headline: The map and the program share one array.
     caption: >-
-      It looks right, and saves a copy.
+      It looks right, and avoids the copying.
   - move: "Alice: get"
     headline: The program reuses its buffer, and the seat is Carol's.
     caption: >-

@@ -32,4 +32,4 @@ frames:
     keep: ["s.lock.Lock() .. return s.m.Apply"]
     headline: Bob leaves, and Alice has the map alone.
     caption: >-
-      This one line chooses her version, checks her condition and writes. Nobody can come between the three.
+      This one line chooses a version, checks any condition and writes, so nobody can come in between. Then she hears “ok”.

@@ -19,8 +19,10 @@ frames:
   - move: "Alice: put #2"
     function: session.Store.DoOnce
     line: return r, err
-    picture: move
+    picture: before
     keep: ["r, fresh, err := .. return r, err", "return s.Do(ctx, c)"]
     headline: The second copy gets the answer from the slot.
     caption: >-
       It isn't fresh, so it returns here, and never reaches the map.
+  - move: "Alice: put #2"
+    headline: Alice hears what she would have heard the first time.

@@ -8,7 +8,7 @@ frames:
     headline: Alice's put is written, and its sync has begun.
     caption: >-
       She was alone in the queue, so her batch is a frame with one entry. It lies beyond the synced part,
-      so a power failure could still take it. It isn't in the map yet, and she waits. (`Lazy` is off unless you ask for it.)
+      so a power failure could still take it. It isn't in the map yet, and she waits. (`Lazy` is the chapter's option to answer first and sync later.)
   - move: "Dave: put"
     headline: Three more puts arrive, and wait in the queue.
     caption: >-

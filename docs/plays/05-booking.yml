@@ -16,7 +16,7 @@ frames:
     headline: The sync ends, and the messages leave.
     caption: >-
       Each has the new entry, and names the entry *before* it, by index and term. That is `Prev`:
-      “take this only if your log ends as mine did”.
+      “take this only if you have that one”.
   - move: deliver n1 n2
     function: replication.Replication.appendEntries
     line: if !r.Log.Has(m.Prev)
@@ -31,5 +31,5 @@ frames:
     keep: ["r.advanceCommitIndex() .. r.Apply"]
     headline: Two disks of three have it, and Alice hears “ok”.
     caption: >-
-      Every turn ends here. `advanceCommitIndex` counts the disks, and `Apply` carries out what is committed
+      `Tick` runs in every turn, before the sync. `advanceCommitIndex` counts the disks, and `Apply` carries out what is committed
       and answers its client. Nobody waits for n3.

@@ -17,10 +17,10 @@ frames:
     function: catchup.Catchup.adopt
     line: c.publish
     picture: move
-    keep: ["c.publish .. c.compact"]
+    keep: ["c.publish"]
     headline: The file is ready, and a later turn adopts it.
     caption: >-
-      `publish` gives the file its real name. Only then may the log drop the entries up to 11. Alice's stays, since the snapshot lacks it.
+      `publish` gives the file its real name. Only then may `compact` drop the entries up to 11. Alice's stays, since the snapshot lacks it.
   - move: restart
     hide: ["Alice asks"]
     headline: After a crash, the snapshot and entry 12 bring back the map.

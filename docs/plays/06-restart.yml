@@ -2,7 +2,7 @@ story: 06 restart
 hide: ["frozen map", "n1: live map", " to n"]
 frames:
   - move: fill
-    headline: n2 is cut off, and n1 drops the entries that it lacks.
+    headline: n1 drops entries that n2, which is cut off, still lacks.
     caption: >-
       Alice's booking was entry 2. Here n1 waits for no other disk, so she has heard “ok”.
   - move: settle
@@ -11,7 +11,7 @@ frames:
     keep: ["c.publish .. c.Install"]
     headline: The network heals, and n2 fetches the snapshot.
     caption: >-
-      The file is whole, checked and synced. `publish` only renames it, and `Install` replaces n2's map and log.
+      The file is whole, checked and synced. `publish` gives it its real name, and syncs the directory. Then `Install` replaces n2's map and log.
     ask: Suppose n2 skipped `publish`. It has the right map and a synced file. When would that hurt?
 without:
   - move: settle
@@ -24,17 +24,17 @@ without:
       It has dropped its log, and tells n1 that it has everything up to 12. But the file still has its temporary name.
   - move: "Alice: read"
     hide: ["n1: files"]
-    headline: n1 dies for good, and n2 cannot start again.
+    headline: The power fails at n2, and it cannot start again.
     caption: >-
-      The power has failed at n2. A file with a temporary name may be half a snapshot, so it doesn't outlive a restart.
-      That leaves a log which begins after 12, and nothing before it.
+      A file with a temporary name may be half a snapshot, so it doesn't outlive a restart.
+      That leaves a log which begins after 12, and nothing before it. And n1, which had the other copy, has died for good.
 with:
   - move: settle
     headline: The file has its real name before the log goes.
   - move: "Alice: read"
     hide: ["n1: files"]
-    headline: n1 dies for good, and n2 starts from its snapshot.
+    headline: The power fails at n2, and it starts from its snapshot.
     caption: >-
-      The same power failure does no harm. n2 is promoted, and has Alice's booking.
+      n1 has died, so n2 is promoted. It has Alice's booking.
 ending: >-
   First put the new thing in place, and then drop the old. A node can be stopped between any two lines.

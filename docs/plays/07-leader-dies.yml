@@ -25,13 +25,13 @@ frames:
     keep: ["if e > r.Epoch .. r.Epoch = e"]
     headline: n2 votes, by entering n3's term.
     caption: >-
-      This is step 05's fencing, unchanged. A node can enter `2.n3` only once, and from then on it refuses n1.
+      Step 05 had this function already. n2 can enter `2.n3` only once, and from then on it refuses n1.
       Its vote leaves after the turn's sync, so a restart can't undo it.
   - move: "deliver n2 n3 #2"
     function: election.Election.countVote
     line: BecomeLeader
     picture: move
-    keep: ["e.votes = append .. return"]
+    keep: ["e.votes = append"]
     headline: Two votes of three, and n3 leads.
     caption: >-
       `BecomeLeader` is what the operator's `promote` called. From here on it's step 05 again, beginning with a no-op entry.

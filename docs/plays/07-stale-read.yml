@@ -35,10 +35,10 @@ with:
     keep: ["stillLeads := .. return nil"]
     headline: n1 holds the read, and sends new heartbeats.
     caption: >-
-      Every answer repeats when its heartbeat was *sent*. These were sent before the read arrived, so they prove nothing about it.
+      Each answer also says at what time n1 *sent* that heartbeat. Both were sent in an earlier turn than the one in which the read arrived, so they prove nothing about it.
   - move: "stabilize #3"
     headline: Both refuse, and n1 steps down.
     caption: >-
       They are in term 2. Alice is told that n1 doesn't lead, and her client can try another node.
 ending: >-
-  An error is a right answer, and an old value isn't. n1 only compared two moments of its own, so a stopped clock couldn't fool it.
+  An error is a right answer, and an old value isn't. The stopped clock couldn't fool n1, because a node gives every turn a later time than the last, if only by a nanosecond.

@@ -31,14 +31,10 @@ with:
     caption: >-
       Alice hasn't been refused. Her request waits for the move to end.
   - move: "Alice: put nina 90"
-    function: rebalance.Finish
-    line: err := send(
-    time: -1
     picture: shown done of move
-    keep: ["err := send("]
     headline: No mover comes, so b finishes the move itself.
     caption: >-
-      After a quarter of a second, it calls the function that the mover was running. That sends every phase after the plan. A second `freeze` changes nothing.
+      After a quarter of a second, it does what the mover would have done, and sends every phase after the plan. A second `freeze` changes nothing.
   - move: "Alice: put nina 90"
     function: partition.following
     line: answer, err := request(

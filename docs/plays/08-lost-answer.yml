@@ -29,6 +29,6 @@ with:
   - move: "Bob: get zoe"
     headline: Bob runs into the lock, and the payment is finished.
     caption: >-
-      His read makes `b` turn to the primary, as in the chapter. The abort comes too late, so `b` writes the 110 before it answers him.
+      His read makes `b` turn to the primary, as in the chapter. There the payment has already committed, so `b` writes the 110 before it answers him.
 ending: >-
   Until it sends the primary's commit, the coordinator may take silence for a no. After that, only the primary knows.

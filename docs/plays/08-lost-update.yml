@@ -19,9 +19,9 @@ frames:
       `bob` is now at version 3. Alice's note still says 2, and nobody tells her. Her 110 would wipe out his deposit.
   - move: "Alice: commit"
     function: txn.Tx.Conditions
-    line: t := mvcc.Txn{If
+    line: for key, it := range x.writes
     picture: before
-    keep: ["t := mvcc.Txn{If .. t.Delete = append"]
+    keep: ["t := mvcc.Txn{If .. t.Put[key]"]
     headline: Alice commits, and her notes become one request.
     caption: >-
       The versions that she has read go under `If`, and the loop adds her writes. It's the `POST /txn` that you wrote by hand in the chapter.

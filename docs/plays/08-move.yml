@@ -15,11 +15,11 @@ frames:
       She is stored under a prefix, `transit`, that no client can name. She's still a key of the map, so she survives a crash like any other.
   - move: move b p
     function: rebalance.checkPrevious
-    line: report, err := ask
+    line: "return Entry{Do: step"
     time: 2
     headline: Group a fetches a copy from b.
     caption: >-
-      The mover only says “copy”, and carries no keys. Group `a` asks `b` itself whether the freeze has happened, and gets nina with the answer.
+      The mover only says “copy”, and carries no keys. Group `a` asks `b` itself whether the freeze has happened, and gets nina with the answer. `expect` finds nothing wrong.
   - move: move b p
     picture: shown take of move
     headline: Group a takes over, in one entry.

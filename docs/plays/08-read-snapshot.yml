@@ -1,5 +1,5 @@
 story: 08 read-snapshot
-hide: [will write, "store: log", "Bob's client", Bob asks]
+hide: [will write, "store: log", "Bob's client", Bob asks, root at 4]
 frames:
   - move: "Alice: begin"
     function: mvcc.Map.Keep
@@ -8,17 +8,17 @@ frames:
     keep: ["m.readSnapshots = append", "return version"]
     headline: Alice begins, and the store keeps its root.
     caption: >-
-      `Freeze` copies no keys. All that Alice gets is the number 2, her read timestamp, and she sends it with every read.
+      The picture draws the keys twice, but the two trees share them, as in chapter 06. All that Alice gets is the number 2, her read timestamp, and she sends it with every read.
   - move: "Bob: put alice"
     headline: She has read one account when Bob moves 10.
     caption: >-
-      His two puts, from his account to hers, change the map, and leave the old root as it was.
+      His two puts both come after her `begin`. They change the map, and leave the old root as it was.
   - move: "Alice: get bob"
     function: mvcc.Map.At
     line: if version(then.Applied()) == v
     headline: Alice asks for the other account.
     caption: >-
-      Bob has begun a transaction too, so there are two roots. `At` looks for hers.
+      `At` looks for the root that has her read timestamp.
     ask: Suppose `At` gave her the present map instead. What would her sum be?
 without:
   - move: "Alice: get bob"

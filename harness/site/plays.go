@@ -85,6 +85,8 @@ func (r *playReader) addTo(f *frame, part string) {
 		f.listing = strings.Join(r.site.caption(r.page, linkedFile(r.page, file[1]), code.original()), "\n") + "\n" + code.html()
 	case strings.HasPrefix(part, play.EndingsHead):
 		f.run, f.picture = "endings", r.ending("without", 1, part)+"\n"+r.ending("with", 2, part)
+	case strings.HasPrefix(part, play.RuleMark):
+		f.words += "\n\n" + division("rule", part)
 	case strings.HasPrefix(part, play.QuestionMark):
 		f.words += "\n\n" + division("question", part)
 	}

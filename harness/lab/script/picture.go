@@ -152,5 +152,5 @@ func gistOfAck(m replication.Ack) string {
 	case m.At.Index > 0:
 		return fmt.Sprintf("no; try after %v", m.At)
 	}
-	return fmt.Sprintf("no; it is %v", m.Epoch)
+	return fmt.Sprintf("%v: no", m.Epoch)
 }

@@ -11,12 +11,14 @@ import (
 // Picture is what a page shows of a store at one moment: lanes of boxes, and messages between their owners.
 type Picture = diagram.State
 
-// The parts of a picture.
-type (
-	Lane    = diagram.Lane
-	Box     = diagram.Box
-	Message = diagram.Message
-)
+// Lane is a named row of boxes, such as a queue or a map.
+type Lane = diagram.Lane
+
+// Box is one thing in a lane.
+type Box = diagram.Box
+
+// Message is a message between the owners of two lanes.
+type Message = diagram.Message
 
 // The styles of a box.
 const (

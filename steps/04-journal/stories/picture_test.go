@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"zeyrho/harness/lab/story"
-	"zeyrho/harness/simdisk"
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/dump"
 	"zeyrho/steps/04-journal/machine"
 )
@@ -51,7 +51,7 @@ func (s *server) keys() (boxes []story.Box) {
 }
 
 // framesOn returns a box for each frame in the log, with the values that its entries put.
-func framesOn(d *simdisk.Disk) (boxes []story.Box) {
+func framesOn(d disk.Disk) (boxes []story.Box) {
 	var text strings.Builder
 	_ = dump.Journal(&text, d, valueOf) // the frames before a bad one are drawn
 	for line := range strings.Lines(text.String()) {

@@ -52,11 +52,22 @@ func (r *recording) list(f Frame, move span) (l *listing, event int, err error) 
 func noteOn(run probe.Run, asks bool) string {
 	switch {
 	case !asks:
-		return cmp.Or(diagram.Spell(run.String()), NoValues)
+		return cmp.Or(diagram.Spell(run.String())+branchOf(run), NoValues)
 	case run.Inputs() == "":
 		return NoValues
 	}
 	return diagram.Spell(run.Inputs())
+}
+
+// branchOf says where a condition has led, because a value under "if !ok" is easily read the wrong way round.
+func branchOf(run probe.Run) string {
+	switch isTaken, isKnown := run.Branch(); {
+	case !isKnown:
+		return ""
+	case isTaken:
+		return ", so the branch is taken"
+	}
+	return ", so the branch is skipped"
 }
 
 // compare merges a function with what an edit has made of it, whose first line has that number.
@@ -133,7 +144,7 @@ func (l *listing) cut(parts []string) error {
 }
 
 // isPlain matches a line that a mark would not make any easier to read.
-var isPlain = regexp.MustCompile(`^\s*($|return|continue|defer|//)`)
+var isPlain = regexp.MustCompile(`^\s*((return|continue|defer|//).{0,32})?$`)
 
 // keepOnly replaces each run of unwanted lines with a mark. A lit or changed line always stays, and so do
 // the lines that open and close the blocks around those that stay.

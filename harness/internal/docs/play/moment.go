@@ -159,6 +159,9 @@ func (r *recording) findPicture(f Frame, move span, line int) (int, error) {
 		end = line
 	case when == "after" && line >= 0:
 		end = first(line, isPicture) + 1
+		if end > move.to {
+			return 0, errors.New("its move takes no picture after the line")
+		}
 	case when == "turn" && line >= 0:
 		end = first(line, func(e tale.Event) bool { return e.Kind == tale.Turn })
 	default:

@@ -101,7 +101,7 @@ func endings(without, with *recording) (rows [][2]string, err error) {
 		if wrong.Kind != tale.Wrong {
 			continue
 		}
-		if i >= len(right) || right[i].Client != wrong.Client {
+		if i >= len(right) || right[i].Client != wrong.Client || right[i].request != wrong.request {
 			return nil, fmt.Errorf("only the run without the rule judges this answer: %s", wrong)
 		}
 		rows = append(rows, [2]string{wrong.String(), right[i].String()})

@@ -19,7 +19,8 @@ import (
 const (
 	LitMark      = "// ▲ "     // begins the line below the lit line
 	NoValues     = "this line" // follows LitMark if there is nothing more to say
-	QuestionMark = "**The rule:** "
+	QuestionMark = "**Predict:** "
+	RuleMark     = "**The rule that is gone:** "
 	Fold         = `<details markdown="1"><summary>The answers: without the rule, and with it</summary>`
 	WithoutMark  = "**Without the rule**"
 	WithMark     = "**With the rule**"
@@ -145,8 +146,11 @@ func (w *writer) write(p Play, title string, acts []act) error {
 			w.paragraph(a.mark)
 		}
 		w.paragraph(fmt.Sprintf("![%s](%s)", strips[i].Title, w.linkTo(file)))
-		for _, s := range a.shots {
+		for j, s := range a.shots {
 			w.writeFrame(s)
+			if a.mark == WithoutMark && j == 0 { // any earlier, it would answer the question
+				w.paragraph(RuleMark + w.rule)
+			}
 		}
 	}
 	if p.hasRule() {
@@ -171,7 +175,7 @@ func (w *writer) writeFrame(s shot) {
 		w.paragraph(fmt.Sprintf("<sup>[%s](%s)</sup>", file, w.linkTo(file)))
 	}
 	if s.Ask != "" {
-		w.paragraph(QuestionMark+w.rule+"<br>", "**Predict:** "+oneLine(s.Ask))
+		w.paragraph(QuestionMark + oneLine(s.Ask))
 	}
 }
 

@@ -112,7 +112,7 @@ func (in *inserter) statement(s ast.Stmt) {
 		}
 	case *ast.IfStmt:
 		in.outcome(withoutNot(s.Cond))
-		in.spellIfWorth(withoutNot(s.Cond))
+		in.decides(s.Cond)
 	case *ast.SwitchStmt:
 		in.outcome(s.Tag)
 	case *ast.ReturnStmt:
@@ -157,11 +157,16 @@ func (in *inserter) cases(s *ast.SwitchStmt) {
 }
 
 func (in *inserter) condition(e ast.Expr) {
-	e = withoutNot(e)
-	if in.beginAt(e) {
+	if in.beginAt(withoutNot(e)) {
 		in.site().IsTest = true
-		in.spellIfWorth(e)
+		in.decides(e)
 	}
+}
+
+// decides notes that the site is a condition, and spells that.
+func (in *inserter) decides(condition ast.Expr) {
+	in.site().takenIf = fmt.Sprint(withoutNot(condition) == condition)
+	in.spellIfWorth(withoutNot(condition))
 }
 
 // withoutNot returns x for !x. Readers take "!Has(2) → true" to mean that it has.

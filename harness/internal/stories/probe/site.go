@@ -14,6 +14,7 @@ type Site struct {
 	expression []piece     // what the site computes
 	results    []piece     // what comes of that; the source of each is a name, or empty
 	slots      []constants // one for each value that it reports; slot 1 is the first
+	takenIf    string      // for a condition, the result that leads into its branch
 }
 
 // piece is a part of a site's source.
@@ -69,4 +70,14 @@ func (r Run) String() string {
 		return inputs + results
 	}
 	return inputs + " → " + results
+}
+
+// Branch reports whether the run went into the branch of its condition. isKnown is false for any other
+// site, and for a condition that is still being evaluated.
+func (r Run) Branch() (isTaken, isKnown bool) {
+	if r.takenIf == "" || len(r.results) == 0 {
+		return false, false
+	}
+	value := r.values[r.results[0].slot]
+	return value == r.takenIf, value != ""
 }

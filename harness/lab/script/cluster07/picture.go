@@ -48,5 +48,5 @@ func timeline(m *script.Member, read replication.Read) diagram.Lane {
 		{read.Came, diagram.Box{Text: "read arrives", Style: diagram.Pending}},
 	}
 	slices.SortFunc(events, func(a, b event) int { return cmp.Compare(a.at, b.at) })
-	return diagram.Lane{Owner: m.ID.String(), Name: "in order of time", Boxes: []diagram.Box{events[0].box, events[1].box}}
+	return diagram.Lane{Owner: m.ID.String(), Name: "what came first", Boxes: []diagram.Box{events[0].box, events[1].box}}
 }

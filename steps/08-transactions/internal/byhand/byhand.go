@@ -52,6 +52,7 @@ type transaction struct {
 type coordinator struct {
 	groups Groups
 	byName map[string]*transaction
+	unsent map[string][]string // for each name, the keys whose prepare has failed without a vote
 }
 
 const (
@@ -68,7 +69,7 @@ With "put zoe 110 if 7", the vote is yes only if zoe is at version 7.`
 
 // Extend returns verbs with the verb prepare, and with a commit and an abort that also take a name.
 func Extend(verbs []shell.Verb, groups Groups) []shell.Verb {
-	c := &coordinator{groups: groups, byName: map[string]*transaction{}}
+	c := &coordinator{groups: groups, byName: map[string]*transaction{}, unsent: map[string][]string{}}
 	verbs = slices.Clone(verbs)
 	for i, v := range verbs {
 		switch v.Name {
@@ -111,8 +112,10 @@ func (c *coordinator) prepare(ctx context.Context, args []shell.Word, out io.Wri
 	_, err = c.groups.PostPart(ctx, r.group, twophase.Part{ID: t.id, Do: twophase.Prepare, Primary: t.primary, Txn: r.share})
 	conflict, votedNo := errors.AsType[*mvcc.Conflict](err)
 	if err != nil && !votedNo && !errors.Is(err, kv.ErrUnknown) {
-		return err // the group has not been asked
+		c.unsent[r.name] = append(c.unsentBut(r), r.key)
+		return err // the group has not been asked, so the line can be corrected
 	}
+	c.unsent[r.name] = c.unsentBut(r)
 	c.byName[r.name] = t
 	t.asked = append(t.asked, r.group)
 
@@ -127,6 +130,11 @@ func (c *coordinator) prepare(ctx context.Context, args []shell.Word, out io.Wri
 		fmt.Fprintf(out, "yes: %s has prepared %s, and is in doubt\n", r.group, r.name)
 	}
 	return nil
+}
+
+// unsentBut returns the keys of r's transaction that no group has voted on, apart from r's own.
+func (c *coordinator) unsentBut(r request) []string {
+	return slices.DeleteFunc(slices.Clone(c.unsent[r.name]), func(key string) bool { return key == r.key })
 }
 
 func (c *coordinator) commit(ctx context.Context, args []shell.Word, out io.Writer) error {
@@ -180,6 +188,9 @@ func (c *coordinator) commitPrimary(ctx context.Context, r request, t *transacti
 	}
 	if r.share == nil {
 		return shell.UsageError("the primary has not prepared, so its commit needs a put")
+	}
+	if keys := c.unsentBut(r); len(keys) > 0 {
+		return fmt.Errorf("no group has voted on %q: prepare it again, or abort %s", keys[0], r.name)
 	}
 
 	_, err := c.groups.PostPart(ctx, r.group, twophase.Part{ID: t.id, Do: twophase.Commit, Txn: r.share})

@@ -15,6 +15,7 @@ import (
 type request struct {
 	name, group string
 	share       *mvcc.Txn // nil without a put
+	key         string    // the key that share puts
 	primary     string
 }
 
@@ -44,6 +45,7 @@ func parse(args []shell.Word) (request, error) {
 
 	if put := rest.take("put", 2); put != nil {
 		key := put[0].Text
+		r.key = key
 		r.share = &mvcc.Txn{Put: map[string]mvcc.Value{key: mvcc.Value(put[1].Text)}}
 		if condition := rest.take("if", 1); condition != nil {
 			version, err := strconv.ParseUint(condition[0].Text, 10, 64)
