@@ -97,11 +97,24 @@ func (s *Story) makeMove(line string, p Player) error {
 
 	s.Move("%s", line)
 	client, move := tale.SplitRequest(line)
-	err := p(client, strings.Fields(move))
+	err := p(client, wordsOf(move))
 	s.takePicture()
 	if err == nil || errors.Is(err, ErrMisread) {
 		return err
 	}
 	s.add(tale.Event{Kind: tale.Impossible, Text: err.Error()})
 	return nil
+}
+
+var (
+	shellRequest = regexp.MustCompile(`^(put|get|delete)\s`)
+	shellWord    = regexp.MustCompile(`"(?:[^"\\]|\\.)*"\S*|\S+`)
+)
+
+// wordsOf splits a move. In a request that is written as in the shell, a quoted word keeps its spaces and its quotes.
+func wordsOf(move string) []string {
+	if shellRequest.MatchString(move) {
+		return shellWord.FindAllString(move, -1)
+	}
+	return strings.Fields(move)
 }
