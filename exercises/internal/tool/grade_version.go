@@ -45,7 +45,11 @@ func judgeByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exer
 		return now
 	case then.passes() && !now.passes():
 		then.Latest = now.Verdict
-		then.Note = fmt.Sprintf("It passes the tests of commit %.12s, but fails today's (%s):\n%s", commit, now.Verdict, now.Why)
+		today := "fails today's"
+		if now.Verdict == late || now.Verdict == "not judged" {
+			today = "today's gave no verdict"
+		}
+		then.Note = fmt.Sprintf("It passes the tests of commit %.12s, but %s (%s):\n%s", commit, today, now.Verdict, now.Why)
 	}
 	return then
 }
