@@ -15,7 +15,7 @@ from typing import Any
 # Pygments comes with the theme, which the linters do without.
 import pygments  # pyright: ignore[reportMissingModuleSource]
 from pygments.formatters.html import HtmlFormatter  # pyright: ignore[reportMissingModuleSource]
-from pygments.lexers import get_lexer_by_name  # pyright: ignore[reportMissingModuleSource]
+from pygments.lexers import find_lexer_class_by_name  # pyright: ignore[reportMissingModuleSource]
 
 # The fence in which filePage, in source.go, shows a file.
 FENCE = re.compile(r"^(?P<ticks>```+)(?P<language>\w+)\n(?P<text>.*)^(?P=ticks)$", re.M | re.S)
@@ -47,7 +47,7 @@ def formatter(language: str) -> "HtmlFormatter[str]":
 def coloured(text: str, language: str) -> str:
     """Returns a file as HTML. For all our Go, Pygments would need a third of the build's time."""
     if language != "go":
-        lexer = get_lexer_by_name(language, stripnl=False)
+        lexer = find_lexer_class_by_name(language)(stripnl=False)
         return pygments.highlight(text, lexer, formatter(language))
     code = GO_TOKEN.sub(
         lambda token: f'<span class="{token.lastgroup}">{token[0]}</span>',
