@@ -35,7 +35,7 @@ with:
     function: replication.Replication.appendEntries
     line: if !r.Log.Has(m.Prev)
     picture: turn
-    keep: ["if !r.Log.Has(m.Prev)"]
+    keep: ["if !r.Log.Has(m.Prev) .. return false"]
     headline: n1 refuses, and says where to try again.
     caption: >-
       Its entry 2 is of term 1, so it isn't the one that n2 means. The logs may still agree at entry 1.

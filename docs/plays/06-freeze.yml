@@ -17,7 +17,7 @@ frames:
     function: catchup.Catchup.adopt
     line: c.publish
     picture: move
-    keep: ["c.publish"]
+    keep: ["c.publish .. c.compact"]
     headline: The file is ready, and a later turn adopts it.
     caption: >-
       `publish` gives the file its real name. Only then may `compact` drop the entries up to 11. Alice's stays, since the snapshot lacks it.

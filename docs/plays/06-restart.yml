@@ -8,7 +8,7 @@ frames:
   - move: settle
     function: catchup.Catchup.continueFrom
     line: c.publish
-    keep: ["c.publish .. c.Install"]
+    keep: ["c.Install"]
     headline: The network heals, and n2 fetches the snapshot.
     caption: >-
       The file is whole, checked and synced. `publish` gives it its real name, and syncs the directory. Then `Install` replaces n2's map and log.

@@ -62,7 +62,8 @@ func TestACoordinatorByHandCannotSplitATransaction(t *testing.T) {
 		"commit after abort":      {[]string{prepareZoe, "abort T at g1 → ok, g1 knows that T is aborted", "commit T at g0 put alice 90 → error: T is aborted"}, unpaid},
 		"abort after commit":      {[]string{prepareZoe, commitAlice, "abort T at g1 → error: T has committed"}, paid},
 		"a name that comes again": {[]string{prepareZoe, commitAlice, "prepare T at g1 put zoe 120 primary g0 → choose a new name"}, paid},
-		"a key of another group":  {[]string{`prepare T at g1 put alice 0 primary g0 → group "g0" has "alice"`, prepareZoe, `commit T at g0 put zoe 0 → group "g1" has "zoe"`, commitAlice}, paid},
+		"a key of another group":  {[]string{`prepare T at g1 put alice 0 primary g0 → group "g0" has "alice"`, prepareZoe, commitAlice}, paid},
+		"and at the primary":      {[]string{prepareZoe, `commit T at g0 put zoe 0 → group "g1" has "zoe"`, commitAlice}, paid},
 		"the plain verbs":         {[]string{"begin → ok", "abort → nothing has happened", "begin → ok", `get zoe → "100"`, "commit → ok, version"}, unpaid},
 		"slips": {[]string{
 			"prepare → needs a name",

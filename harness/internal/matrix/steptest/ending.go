@@ -42,7 +42,7 @@ func (t *tester) writeEnding() {
 	}
 }
 
-const noHarm = "No scenario has shown a wrong answer or a broken invariant."
+const noHarm = "No scenario has shown a wrong answer or a violated invariant."
 
 // isProven reports whether f is the store's doing.
 func (t *tester) isProven(f finding) bool {
