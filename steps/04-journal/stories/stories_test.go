@@ -49,7 +49,7 @@ func TestOneSeat(t *testing.T) {
 		c.Say("A new store begins its log with its settings.")
 		s := start(c)
 		s.book("Alice", "seat")
-		c.Expect("Alice", "ok")
+		c.Expect("Alice", "ok, version 2")
 		s.book("Bob", "seat")
 		c.Expect("Bob", "conflict")
 	})
