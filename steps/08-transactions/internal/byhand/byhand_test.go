@@ -1,6 +1,6 @@
 //go:build !js
 
-package byhand
+package byhand_test
 
 import (
 	"context"
@@ -15,6 +15,7 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/08-transactions/internal/byhand"
 	"zeyrho/steps/08-transactions/twophase"
 )
 
@@ -31,7 +32,7 @@ func (g *groups) PostPart(_ context.Context, group string, p twophase.Part) (kv.
 
 func TestThePrimaryCommitsOnlyOnceEveryKeyHasAVote(t *testing.T) {
 	g := &groups{}
-	verbs := Extend([]shell.Verb{{Name: "commit"}}, g)
+	verbs := byhand.Extend([]shell.Verb{{Name: "commit"}}, g)
 	run := func(line string) error {
 		var words []shell.Word
 		for text := range strings.FieldsSeq(line) {
