@@ -54,7 +54,7 @@ def harness() -> Path:
     program = Path(workspace().name, "harness")
     run_or_exit("sh", "harness/scripts/need-go.sh")
     log.info("Building the harness and the playground, which takes a while the first time")
-    run_or_exit("go", "build", "-buildvcs=false", "-o", program, "./harness")
+    run_or_exit("go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", program, "./harness")
     return program
 
 

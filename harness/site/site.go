@@ -25,6 +25,8 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // Site is what a copy is made of.
@@ -43,16 +45,23 @@ type Site struct {
 
 // Write makes the copy. If only the text has changed, the playground and the pages of runs stay as they are.
 func (s *Site) Write(onlyText bool) error {
-	err := s.survey()
-	if err != nil {
+	if onlyText {
+		return s.writePages(true)
+	}
+	if err := os.RemoveAll(s.Out); err != nil {
 		return err
 	}
-	if !onlyText {
-		if err := os.RemoveAll(s.Out); err != nil {
-			return err
-		}
+	var both errgroup.Group // the playground takes longer than all the rest
+	both.Go(func() error { return s.make("play.html", s.Play) })
+	both.Go(func() error { return s.writePages(false) })
+	return both.Wait()
+}
+
+func (s *Site) writePages(onlyText bool) error {
+	if err := s.survey(); err != nil {
+		return err
 	}
-	err = filepath.WalkDir(filepath.Join(s.Root, "docs"), func(file string, d fs.DirEntry, err error) error {
+	err := filepath.WalkDir(filepath.Join(s.Root, "docs"), func(file string, d fs.DirEntry, err error) error {
 		name, _ := filepath.Rel(filepath.Join(s.Root, "docs"), file)
 		switch {
 		case isLeftover(file) && d.IsDir():
@@ -64,12 +73,6 @@ func (s *Site) Write(onlyText bool) error {
 		}
 		return s.file(filepath.ToSlash(name), onlyText)
 	})
-	if err != nil {
-		return err
-	}
-	if !onlyText {
-		err = s.make("play.html", s.Play)
-	}
 	for i := 0; i < len(s.sources) && err == nil; i++ { // directories add their files to the list
 		err = s.source(s.sources[i])
 	}
