@@ -13,7 +13,7 @@ import (
 // at the same version.
 func (m *Map) save(v kv.Version, next State, commands ...kv.Command) kv.Result {
 	takesKeys := next.Step == Take && !m.State.reached(next.Move.Number(), Take)
-	if takesKeys { // any that a rejoin once set aside return with their range: see aside.go
+	if takesKeys { // any that a rejoin once set aside return with their range: see restored_aside.go
 		commands = append(commands, m.bringBack(&next)...)
 	}
 	return m.writeState(v, next, commands...)

@@ -22,8 +22,8 @@
 // A move is small, so that its keys are not frozen for long. If there are too many, the border
 // stops short of its goal, and it takes further moves to get there.
 //
-// A group may forget its steps, if it is restored from a copy. The files missed.go, dispute.go,
-// rejoin.go and aside.go deal with that, and can wait.
+// A group that is restored from a backup may have forgotten its steps. The files named restored_*.go
+// deal with that, and can wait. Begin those with restored_missed.go.
 package rebalance
 
 import (
