@@ -12,7 +12,7 @@ import (
 	"slices"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // Verdict is the conclusion of a checker, or of a whole run.

@@ -8,12 +8,12 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/crash"
-	"zeyrho/harness/internal/sys/garbage"
+	"zeyrho/harness/internal/sys/gctune"
 )
 
 // runCrash cuts step 04's power at every possible moment, or breaks its disk.
 func runCrash(c config, out io.Writer) error {
-	garbage.CollectLess(1000) // many allocations, few of them alive at any time
+	gctune.CollectLess(1000) // many allocations, few of them alive at any time
 	r, err := crashes(c)
 	if err != nil {
 		return fmt.Errorf("driver: %w", err)

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/bubble"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/bubble"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"

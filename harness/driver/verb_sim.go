@@ -14,8 +14,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/matrix/answer"
-	"zeyrho/harness/internal/sys/garbage"
+	"zeyrho/harness/internal/matrix/driverout"
+	"zeyrho/harness/internal/sys/gctune"
 	"zeyrho/harness/sim"
 )
 
@@ -27,7 +27,7 @@ var simVerbs = map[string]verb{
 // runSim runs a cluster in a simulated world. The history goes to -out, and a report to standard
 // output.
 func runSim(c config, out io.Writer) error {
-	garbage.CollectLess(400)
+	gctune.CollectLess(400)
 	runtime.GOMAXPROCS(1) // the world has one thread, and a collector that runs beside it costs more
 	r, err := simulate(c)
 	if err != nil {
@@ -56,7 +56,7 @@ func writeSimHistory(out io.Writer, c config, r *sim.Report) error {
 	case c.brief && asExpected(r):
 		return nil
 	case c.cited && asExpected(r):
-		h = history.History{Header: h.Header, Ops: answer.Cited(h, r.Findings)}
+		h = history.History{Header: h.Header, Ops: driverout.Cited(h, r.Findings)}
 	}
 	return history.Write(out, h)
 }

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/prints"
 	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/stories/debugprint"
+	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/sys/stall"
-	"zeyrho/harness/internal/tale"
 )
 
 // This file runs a learner's code, which may print, hang and do harm.
@@ -29,8 +29,8 @@ func (e Exercise) Harm(ctx context.Context, root string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	tales, err := program.PlayWanted(ctx, func(t tale.Tale) bool { return t.Name == name })
-	if err != nil || !slices.ContainsFunc(tales, tale.Tale.Failed) {
+	tales, err := program.PlayWanted(ctx, func(t storyrun.Tale) bool { return t.Name == name })
+	if err != nil || !slices.ContainsFunc(tales, storyrun.Tale.Failed) {
 		return "", err
 	}
 	told := tales[0]
@@ -41,7 +41,7 @@ func (e Exercise) Harm(ctx context.Context, root string) (string, error) {
 // DivertPrints keeps what a learner prints in the steps at root from changing a verdict. Whatever this process
 // has the go command build until end is called prints to .build/prints/NAME. If anything has, end returns lines that say so.
 func DivertPrints(root, name string) (end func() string, err error) {
-	d, err := prints.Divert(root, name)
+	d, err := debugprint.Divert(root, name)
 	return func() string {
 		d.End()
 		return d.Note()

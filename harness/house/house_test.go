@@ -35,7 +35,7 @@ var rules = map[string]house.Rule{
 	"every step has its parts and a recipe":      house.Recipes,
 	"the tests of steps look from outside":       house.OutsideTests,
 	"nothing runs unseen, and no test sleeps":    house.NoMagic,
-	"the judge and the matrix stay apart":        house.Wings,
+	"a folder serves one kind of user":           house.Wings,
 	"slow tests run only when asked for":         house.SlowTests,
 }
 
@@ -100,7 +100,10 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 		"a test from within":                {house.OutsideTests, "steps/01-map/kv/a_test.go", "package kv", "make it kv_test"},
 		"a test that sleeps":                {house.NoMagic, "harness/a_test.go", "package a\nimport \"time\"\nfunc f() { time.Sleep(1) }", "a_test.go:3:12: time.Sleep"},
 		"the judge imports the matrix":      {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/harness/internal/matrix/audit"`, "so the judge depends on it"},
-		"a shared package takes a side":     {house.Wings, "harness/internal/text/describe/a.go", `package describe; import _ "zeyrho/harness/internal/judge/raft/trace"`, "so a package that both sides use depends on it"},
+		"a shared package takes a side":     {house.Wings, "harness/internal/text/describe/a.go", `package describe; import _ "zeyrho/harness/internal/judge/raft/rafttrace"`, "so a package that all of them use depends on it"},
+		"a shared package plays stories":    {house.Wings, "harness/internal/sys/poll/a.go", `package poll; import _ "zeyrho/harness/internal/stories"`, "so a package that all of them use depends on it"},
+		"a shared package draws a page":     {house.Wings, "harness/internal/rig/a.go", `package rig; import _ "zeyrho/harness/internal/docs/svg"`, "so a package that all of them use depends on it"},
+		"a folder serves nobody":            {house.Wings, "harness/internal/util/a.go", `package util`, "whom does it serve?"},
 		"the judge uses our Raft":           {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
 		"a test of the judge uses our Raft": {house.Wings, "harness/internal/judge/a_test.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
 		"a test that is slow by default":    {house.SlowTests, "harness/a_test.go", "package a\nvar long = !testing.Short()", "a_test.go:2:13: testing.Short"},

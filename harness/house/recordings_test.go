@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/sys/testdir"
 )
 

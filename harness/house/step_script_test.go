@@ -170,8 +170,8 @@ func TestBusy(t *testing.T)   { t.Skip("the machine is busy") }
 	assert.Zero(t, status, said)
 	assert.NotContains(t, said, "skip")
 
-	require.NoError(t, os.CopyFS(filepath.Join(dir, "harness/internal/skips"), os.DirFS("../internal/skips")))
-	said, status = typeInCourse(t, dir, "rm harness/internal/skips/*_test.go; make test STRICT=1")
+	require.NoError(t, os.CopyFS(filepath.Join(dir, "harness/internal/sys/skips"), os.DirFS("../internal/sys/skips")))
+	said, status = typeInCourse(t, dir, "rm harness/internal/sys/skips/*_test.go; make test STRICT=1")
 	assert.NotZero(t, status, said)
 	assert.Contains(t, said, "    skipped TestListed: needs strace\n")
 	assert.Contains(t, said, "above:\n  TestBusy in steps/01-map/p\n")

@@ -6,42 +6,53 @@ import (
 	"strings"
 )
 
-// The wings of the harness. Each is a list of folders, and includes what lies below them.
+// Whom the harness's folders serve. Each list includes what lies below its folders.
 var (
-	judgeWing     = []string{"harness/judge", "harness/internal/judge", "harness/internal/mistakes"}
-	simulatorWing = []string{"harness/simulate", "harness/internal/simulator"}
-	matrixWing    = []string{"harness/internal/matrix", "harness/driver"}
-	// bothWings holds the packages that may reach the judge and the matrix, and that neither may reach.
-	bothWings = []string{"harness/scenario", "harness/report", "harness/internal/cli"}
+	forSteps  = []string{"harness/internal/matrix", "harness/internal/stories", "harness/internal/fresh", "harness/driver"}
+	forReader = []string{"harness/internal/judge", "harness/internal/mistakes", "harness/judge", "harness/simulate"}
+	forPages  = []string{"harness/internal/docs"}
+	forAll    = []string{"harness/internal/rig", "harness/internal/curl", "harness/internal/sys", "harness/internal/text"}
+	// frontEnds may reach all of those, and none of those may reach them.
+	frontEnds = []string{"harness/internal/cli", "harness/scenario", "harness/report"}
 )
 
-// Wings is the rule that the judge and the matrix stay apart, even through other packages. The judge and the
-// simulator reach neither the matrix nor a step after 04: a reader must not have to compile our Raft, and theirs
-// is not judged by ours. The matrix reaches neither of them. The rig, and whatever else in harness/internal serves
-// both sides, reaches neither side.
+// Wings is the rule that a folder serves one kind of user, and imports no folder that serves another, even through
+// other packages. So a reader whose store is judged compiles neither the matrix nor a step after 04, and our Raft
+// does not judge theirs. What all of them use imports none of them. Only the pages may use our steps' tests, to
+// show them.
 func Wings(t *Tree) []string {
-	isShared := func(dir string) bool {
-		return strings.HasPrefix(dir, "harness/internal/") && !within(dir, judgeWing, simulatorWing, matrixWing, bothWings)
-	}
 	return slices.Concat(
-		forbidImports(t, "the judge", func(dir string) bool { return within(dir, judgeWing) }, isOurs),
-		SimulatorImports(t),
-		forbidImports(t, "the matrix", func(dir string) bool { return within(dir, matrixWing) }, func(dir string) bool {
-			return within(dir, judgeWing, simulatorWing, bothWings)
-		}),
-		forbidImports(t, "a package that both sides use", isShared, func(dir string) bool {
-			return within(dir, judgeWing, simulatorWing, matrixWing, bothWings)
-		}),
+		unplaced(t),
+		forbidImports(t, "the judge", in(forReader), isOurs),
+		forbidImports(t, "a test of our steps", in(forSteps), in(forReader, forPages, frontEnds)),
+		forbidImports(t, "a package for the pages", in(forPages), in(forReader, frontEnds)),
+		forbidImports(t, "a package that all of them use", in(forAll), in(forSteps, forReader, forPages, frontEnds)),
 	)
 }
 
-// SimulatorImports is the part of Wings that concerns the simulator.
+// SimulatorImports is the part of Wings that concerns the simulator of a reader's store.
 func SimulatorImports(t *Tree) []string {
-	return forbidImports(t, "the simulator", func(dir string) bool { return within(dir, simulatorWing) }, isOurs)
+	return forbidImports(t, "the simulator", in([]string{"harness/simulate", "harness/internal/judge/readersim"}), isOurs)
 }
 
-// isOurs reports whether dir holds a step after 04, or something that tests our steps.
-func isOurs(dir string) bool { return within(dir, matrixWing, bothWings) || stepOf(dir) > "04" }
+// unplaced reports the folders of harness/internal that none of the lists above has.
+func unplaced(t *Tree) (found []string) {
+	for _, f := range t.Go {
+		dir := f.Dir()
+		if strings.HasPrefix(dir, "harness/internal/") && !within(dir, forSteps, forReader, forPages, forAll, frontEnds) {
+			found = append(found, dir+": whom does it serve? Move it into one of the folders that harness/README.md lists")
+		}
+	}
+	return slices.Compact(found)
+}
+
+// isOurs reports whether dir holds a step after 04, or something that tests or shows our steps.
+func isOurs(dir string) bool { return within(dir, forSteps, forPages, frontEnds) || stepOf(dir) > "04" }
+
+// in returns a function that reports whether a folder is within wings.
+func in(wings ...[]string) func(dir string) bool {
+	return func(dir string) bool { return within(dir, wings...) }
+}
 
 // within reports whether dir is one of the folders in wings, or lies below one.
 func within(dir string, wings ...[]string) bool {
@@ -52,7 +63,7 @@ func within(dir string, wings ...[]string) bool {
 
 // forbidImports follows every import of the packages that belong to subject, and reports those that are forbidden.
 // It also checks the imports of their own tests, but does not follow those, since no reader compiles them. A test
-// may import the packages that reach both sides.
+// may import the front ends.
 func forbidImports(t *Tree, subject string, belongs, forbidden func(dir string) bool) []string {
 	return importRule{consequence: subject + " depends on it", belongs: belongs, forbidden: forbidden}.check(t)
 }
@@ -84,7 +95,7 @@ func (r importRule) check(t *Tree) (found []string) {
 				dir, isOwn := strings.CutPrefix(imp, "zeyrho/")
 				chain := chains[f.Dir()] + " → " + dir
 				switch {
-				case !isOwn || f.Test() && within(dir, bothWings):
+				case !isOwn || f.Test() && within(dir, frontEnds):
 				case r.forbidden(dir):
 					found = append(found, fmt.Sprintf("%s: imports %s, so %s (%s); move the code that needs it out of that chain", f.Path, imp, r.consequence, chain))
 				case (!f.Test() || r.followTests) && chains[dir] == "":

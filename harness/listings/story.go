@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/docs/play"
-	"zeyrho/harness/internal/stories/without"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/ablation"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // storyForm is the argument of a story directive.
@@ -48,18 +48,18 @@ func (c *checker) story(ctx context.Context, arg string) ([]string, error) {
 		}
 		moves = moves[first-1 : last]
 	}
-	kinds := []tale.Kind{tale.Move, tale.Answer, tale.Wrong, tale.Impossible, tale.Failure}
+	kinds := []storyrun.Kind{storyrun.Move, storyrun.Answer, storyrun.Wrong, storyrun.Impossible, storyrun.Failure}
 	if hasRule {
-		kinds = append(kinds, tale.Detail)
+		kinds = append(kinds, storyrun.Detail)
 	}
-	return outputLines([]byte(tale.Text(tale.Only(slices.Concat(moves...), kinds...)))), nil
+	return outputLines([]byte(storyrun.Text(storyrun.Only(slices.Concat(moves...), kinds...)))), nil
 }
 
 // play plays a story. It must end well with its rule, and in harm without.
-func (c *checker) play(ctx context.Context, number, name string, hasRule bool) (t tale.Tale, err error) {
+func (c *checker) play(ctx context.Context, number, name string, hasRule bool) (t storyrun.Tale, err error) {
 	step := c.stories[number]
 	if step == nil {
-		if step, err = without.Build(ctx, c.root, number, c.bin); err != nil {
+		if step, err = ablation.Build(ctx, c.root, number, c.bin); err != nil {
 			return t, err
 		}
 		c.stories[number] = step

@@ -13,7 +13,7 @@ import (
 	"zeyrho/harness/browsertest"
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/page"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/describe"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/text/lazyregexp"
 )
 

@@ -1,8 +1,8 @@
 package main
 
 import (
-	"zeyrho/harness/internal/diagram"
 	"zeyrho/harness/internal/docs/strip"
+	"zeyrho/harness/internal/stories/diagram"
 )
 
 var success = []diagram.Message{{From: "n2", To: "n3", Text: "success"}}

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/docs/strip"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/real"
 )
 
@@ -32,7 +32,7 @@ type story struct {
 	strip.Strip // has no frames until the story is played
 
 	file, name string
-	lines      []tale.Event // the moves, and the directions "arrow" and "show"
+	lines      []storyrun.Event // the moves, and the directions "arrow" and "show"
 	captions   []string
 	hurts      bool // whether the verdict is ✗
 }
@@ -70,8 +70,8 @@ func findStory(root, name string) (string, error) {
 	others, _ := fs.Glob(os.DirFS(root), "docs/runs/[^.]*.story.txt")
 	for _, file := range slices.Concat(ofSteps, others) {
 		file = filepath.Join(root, file)
-		_, lines, _ := tale.ReadScript(file) // one that cannot be read has no picture
-		if slices.Contains(lines, tale.Event{Kind: tale.Direction, Text: "name " + name}) {
+		_, lines, _ := storyrun.ReadScript(file) // one that cannot be read has no picture
+		if slices.Contains(lines, storyrun.Event{Kind: storyrun.Direction, Text: "name " + name}) {
 			return file, nil
 		}
 	}
@@ -102,13 +102,13 @@ func playFile(root, file string) (strip.Strip, error) {
 
 // readDirections returns a story with everything that its lines about the picture say.
 func readDirections(file string) (story, error) {
-	about, lines, err := tale.ReadScript(file)
+	about, lines, err := storyrun.ReadScript(file)
 	if err != nil {
 		return story{}, err
 	}
 	s := story{file: file, Strip: strip.Strip{Title: about.Title, From: 1, IsQuestion: true}}
-	for _, line := range tale.Only(lines, tale.Move, tale.Direction) {
-		if line.Kind == tale.Move {
+	for _, line := range storyrun.Only(lines, storyrun.Move, storyrun.Direction) {
+		if line.Kind == storyrun.Move {
 			s.lines = append(s.lines, line)
 		} else if err := s.direct(line); err != nil {
 			return story{}, fmt.Errorf("%q: %w", "picture "+line.Text, err)
@@ -121,8 +121,8 @@ func readDirections(file string) (story, error) {
 }
 
 // verbOf returns the first word of a direction, or "" for any other event.
-func verbOf(e tale.Event) string {
-	if e.Kind != tale.Direction {
+func verbOf(e storyrun.Event) string {
+	if e.Kind != storyrun.Direction {
 		return ""
 	}
 	verb, _, _ := strings.Cut(e.Text, " ")
@@ -130,7 +130,7 @@ func verbOf(e tale.Event) string {
 }
 
 // checkArrows refuses an arrow that no frame would show.
-func checkArrows(lines []tale.Event) error {
+func checkArrows(lines []storyrun.Event) error {
 	next := ""
 	for _, line := range slices.Backward(lines) {
 		if verbOf(line) == "arrow" && next != "arrow" && next != "show" {
@@ -142,7 +142,7 @@ func checkArrows(lines []tale.Event) error {
 }
 
 // direct takes in what follows the word "picture" on a line.
-func (s *story) direct(direction tale.Event) (err error) {
+func (s *story) direct(direction storyrun.Event) (err error) {
 	switch verb, rest, _ := strings.Cut(direction.Text, " "); verb {
 	case "name":
 		s.name = rest

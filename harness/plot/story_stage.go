@@ -10,10 +10,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"zeyrho/harness/internal/diagram"
 	"zeyrho/harness/internal/docs/strip"
+	"zeyrho/harness/internal/stories/diagram"
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/sys/overlay"
-	"zeyrho/harness/internal/tale"
 )
 
 // playStage runs stage 07 with testdata/player.go as its main.go, and returns a frame for each "show".
@@ -26,7 +26,7 @@ import (
 //	offer n1 n2 4    its entries after index 4 reach n2, which may refuse them; both messages are drawn
 //	cut n1           n1 reaches nobody, until "heal"
 //	crash n1         n1 stops leading and is drawn as down, until "restart n1"
-func playStage(root string, lines []tale.Event) ([]strip.Frame, error) {
+func playStage(root string, lines []storyrun.Event) ([]strip.Frame, error) {
 	var moves []string
 	for _, line := range lines {
 		moves = append(moves, cmp.Or(verbOf(line), line.Text))

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/diagram"
 	"zeyrho/harness/internal/docs/strip"
 	"zeyrho/harness/internal/stories"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/diagram"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // playStep has a step's own stories play s, and returns a frame for each "show".
@@ -28,7 +28,7 @@ func playStep(root string, s story) ([]strip.Frame, error) {
 	if err != nil {
 		return nil, err
 	}
-	program.Env = []string{tale.ScriptVariable + "=" + s.file, tale.PicturesVariable + "=1"}
+	program.Env = []string{storyrun.ScriptVariable + "=" + s.file, storyrun.PicturesVariable + "=1"}
 	tales, err := program.Play(context.Background(), "TestScripts")
 	if err != nil {
 		return nil, err
@@ -52,22 +52,22 @@ type camera struct {
 	isBooking map[string]bool // whether each customer's latest request is a put
 }
 
-func (c *camera) see(e tale.Event) error {
+func (c *camera) see(e storyrun.Event) error {
 	switch e.Kind {
-	case tale.Move:
+	case storyrun.Move:
 		c.move, c.isBooking[e.Client] = e.Text, slices.Contains(strings.Fields(e.Text), "put")
-	case tale.Detail:
+	case storyrun.Detail:
 		c.told = append(c.told, e.Text)
-	case tale.Picture:
+	case storyrun.Picture:
 		c.next.Logs = e.State.Logs
-	case tale.Answer:
+	case storyrun.Answer:
 		if strings.HasSuffix(e.Text, " is down") {
 			return errors.New(strings.TrimPrefix(e.Text, "error: "))
 		}
 		if c.isBooking[e.Client] {
-			c.next.Answers = append(c.next.Answers, strip.Answer{Customer: e.Client, Word: tale.Gist(e.Text)})
+			c.next.Answers = append(c.next.Answers, strip.Answer{Customer: e.Client, Word: storyrun.Gist(e.Text)})
 		}
-	case tale.Impossible, tale.Misread, tale.Failure:
+	case storyrun.Impossible, storyrun.Misread, storyrun.Failure:
 		return errors.New(e.Text)
 	}
 

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/diagram"
 	"zeyrho/harness/internal/docs/strip"
+	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/sys/testdir"
 )
 

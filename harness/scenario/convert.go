@@ -3,10 +3,10 @@ package scenario
 import (
 	"slices"
 
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/matrix"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/feature"
 )
 
 // This file converts between this package's one kind of cell, and the matrix's cells and the judge's tests.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/matrix/private"
+	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"
@@ -81,7 +81,7 @@ func (h *host) leftOver() string {
 	for _, module := range h.process.Modules {
 		m := reflect.Indirect(reflect.ValueOf(module))
 		for _, name := range idleFields[m.Type().String()] {
-			if !idle(private.Field(m, name)) {
+			if !idle(unexported.Field(m, name)) {
 				return fmt.Sprintf("still has something in %v.%s", m.Type(), name)
 			}
 		}

@@ -5,7 +5,7 @@ import (
 	"runtime"
 	"strings"
 
-	"zeyrho/harness/internal/culprit"
+	"zeyrho/harness/internal/sys/stacktrace"
 )
 
 // panicked is deferred while events run. A panic in a step's code is a failure of the node that was
@@ -25,7 +25,7 @@ func (w *world) panicked() {
 			w.tell("    %s, %s:%d", strings.TrimPrefix(f.Function, steps), path.Base(f.File), f.Line)
 		}
 	}
-	w.fail("panic", "%v panics%s: %v", w.acting.id, culprit.Here(), why)
+	w.fail("panic", "%v panics%s: %v", w.acting.id, stacktrace.Here(), why)
 }
 
 // The import path prefixes of this module and of its nodes.

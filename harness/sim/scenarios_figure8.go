@@ -6,7 +6,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/steps/05-replication/replication"
 )
 

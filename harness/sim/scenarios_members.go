@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/recipe"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"

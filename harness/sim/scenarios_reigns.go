@@ -3,7 +3,7 @@ package sim
 import (
 	"time"
 
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/feature"
 )
 
 // shortReigns leaves logs in the shapes that a long reign smooths over: an epoch of a single entry,

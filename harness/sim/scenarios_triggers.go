@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/txn"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/matrix/private"
+	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/07-failover/controlplane"
@@ -123,7 +123,7 @@ func TestTheFieldsThatMustBeIdleExist(t *testing.T) {
 	for module, names := range idleFields {
 		require.Contains(t, modules, module)
 		for _, name := range names {
-			require.NotPanics(t, func() { private.Field(modules[module], name) })
+			require.NotPanics(t, func() { unexported.Field(modules[module], name) })
 		}
 	}
 }

@@ -9,11 +9,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/raft/rafttrace"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/judge/raft/trace"
-	"zeyrho/harness/internal/simulator"
+	"zeyrho/harness/internal/judge/readersim"
+	"zeyrho/harness/internal/text/colour"
 	"zeyrho/harness/internal/text/describe"
-	"zeyrho/harness/internal/text/ink"
 )
 
 // contextOps is how many of the last operations on its key are shown with one that is blamed.
@@ -21,7 +21,7 @@ const contextOps = 4
 
 // conflictingOps returns the clients' operations that a violation is about: the answer that cannot be true,
 // those that contradict it, and the last few on the same key. It returns nil if no operation is to blame.
-func conflictingOps(r simulator.Result) []string {
+func conflictingOps(r readersim.Result) []string {
 	ids := r.DecidingFinding().Ops
 	if len(ids) == 0 {
 		return nil
@@ -33,7 +33,7 @@ func conflictingOps(r simulator.Result) []string {
 	for _, op := range slices.Backward(r.History.Ops) {
 		switch {
 		case op.ID == blamed.ID:
-			lines = append(lines, ink.Broken.On("✗ "+opLine(op)))
+			lines = append(lines, colour.Broken.On("✗ "+opLine(op)))
 		case slices.Contains(ids, op.ID):
 			lines = append(lines, "  "+opLine(op))
 		case room > 0 && op.Outcome != history.Fail && op.Call <= blamed.Return && sharesKey(op, blamed):
@@ -67,26 +67,26 @@ func keysOf(op history.Op) (keys []string) {
 
 // lateCopies returns the last copies of clients' writes that arrived before the violation, if a client's
 // answer has shown it.
-func lateCopies(r simulator.Result) []string {
+func lateCopies(r readersim.Result) []string {
 	if r.DecidingFinding().Checker == raftwatch.Checker {
 		return nil
 	}
-	return lastEvents(r, simulator.LateCopyCode, "The last writes that arrived twice, and must count only once:")
+	return lastEvents(r, readersim.LateCopyCode, "The last writes that arrived twice, and must count only once:")
 }
 
 // lastRequests returns the operator's last requests before a violation. A search shows only the end of the
 // story, and they may have come long before that.
-func lastRequests(r simulator.Result) []string {
-	return lastEvents(r, simulator.RequestCode, "The operator's last requests, each ⇒ its status:")
+func lastRequests(r readersim.Result) []string {
+	return lastEvents(r, readersim.RequestCode, "The operator's last requests, each ⇒ its status:")
 }
 
 // lastEvents returns a heading and the last events with a code before the violation, or nil if there are none.
-func lastEvents(r simulator.Result, code, heading string) (lines []string) {
+func lastEvents(r readersim.Result, code, heading string) (lines []string) {
 	f := r.DecidingFinding()
 	if f.Verdict != check.Violation {
 		return nil
 	}
-	end := cmp.Or(trace.EndOf(*r.History, f.Ops), int64(r.Simulated))
+	end := cmp.Or(rafttrace.EndOf(*r.History, f.Ops), int64(r.Simulated))
 	for _, e := range r.History.Events {
 		if e.Code == code && e.At <= end {
 			lines = append(lines, fmt.Sprintf("  %6.3f s  %s %s", time.Duration(e.At).Seconds(), e.Node, e.Text))

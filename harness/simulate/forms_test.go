@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/readersim"
 	"zeyrho/harness/internal/judge/requests"
-	"zeyrho/harness/internal/simulator"
 )
 
 // formKey matches the key of a write that stands for a form, and the number of its client.
@@ -52,9 +52,9 @@ func formOf(op history.Op) (f requests.Form, known bool) {
 
 func TestTheFirstSeedSendsEveryFormOfRequest(t *testing.T) {
 	t.Parallel()
-	job := func(int) simulator.Job { return simulator.Job{Stage: simulator.LastStage, Seed: 1, WithHistory: true} }
+	job := func(int) readersim.Job { return readersim.Job{Stage: readersim.LastStage, Seed: 1, WithHistory: true} }
 	var done []requests.Form
-	require.NoError(t, copyStage(t, simulator.LastStage).pool(t, 1).RunEach(t.Context(), 1, job, func(r simulator.Result) bool {
+	require.NoError(t, copyStage(t, readersim.LastStage).pool(t, 1).RunEach(t.Context(), 1, job, func(r readersim.Result) bool {
 		assert.Empty(t, r.Findings)
 		for _, op := range r.History.Ops {
 			if f, known := formOf(op); known && op.Status == history.Done {

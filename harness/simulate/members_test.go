@@ -6,17 +6,17 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/judge/readersim"
 	"zeyrho/harness/internal/mistakes"
-	"zeyrho/harness/internal/simulator"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/lab/slow"
 )
 
 const bugOf2015 = "sim-no-commit-in-its-own-term"
 
 func simulateMembers(t *testing.T, status int, s store, flags ...string) string {
-	output := requireStatus(t, status, simulator.LastStage, s, append(flags, "-part", course.Members)...)
+	output := requireStatus(t, status, readersim.LastStage, s, append(flags, "-part", course.Members)...)
 	t.Log(output)
 	return oneLine(output)
 }

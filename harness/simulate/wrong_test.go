@@ -10,10 +10,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/raft/trace"
+	"zeyrho/harness/internal/judge/raft/rafttrace"
+	"zeyrho/harness/internal/judge/readersim"
 	"zeyrho/harness/internal/mistakes"
-	"zeyrho/harness/internal/simulator"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // inMain runs code whenever stage 04 starts.
@@ -123,13 +123,13 @@ func TestAForwardedWriteIsNeitherRepeatedNorCalledRefused(t *testing.T) {
 	pool := writeShape(t, mistakes.Forwarding).pool(t, 1)
 
 	var lines []string
-	job := func(i int) simulator.Job { return simulator.Job{Stage: 8, Seed: uint64(i + 1), WithHistory: true} }
-	require.NoError(t, pool.RunEach(t.Context(), 3, job, func(r simulator.Result) bool {
+	job := func(i int) readersim.Job { return readersim.Job{Stage: 8, Seed: uint64(i + 1), WithHistory: true} }
+	require.NoError(t, pool.RunEach(t.Context(), 3, job, func(r readersim.Result) bool {
 		assert.Empty(t, r.Findings)
 		for _, e := range r.History.Events {
 			lines = append(lines, e.Text)
 		}
-		lines = append(lines, trace.Lines(*r.History, trace.Options{})...)
+		lines = append(lines, rafttrace.Lines(*r.History, rafttrace.Options{})...)
 		return true
 	}))
 	story := strings.Join(lines, "\n")

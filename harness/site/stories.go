@@ -11,7 +11,7 @@ import (
 // told matches the comment above a story's transcript, and captures whether the story lacks its rule.
 var told = regexp.MustCompile(`^<!-- story: \d\d \S+(?: [\d.]+)?( without)?`)
 
-// storyWidth is the column at which package tale breaks its sentences.
+// storyWidth is the column at which package storyrun breaks its sentences.
 const storyWidth = 80
 
 // storyKinds gives a line of a transcript its class for docs/assets/extra.css. The first match counts.

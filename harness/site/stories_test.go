@@ -6,21 +6,21 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
-// convertStory returns the site's page for a transcript, as package tale words it.
-func convertStory(t *testing.T, comment string, events ...tale.Event) string {
-	return convert(t, map[string]string{"docs/a.md": comment + "\n```text\n" + tale.Text(events) + "```\n"})("a.md")
+// convertStory returns the site's page for a transcript, as package storyrun words it.
+func convertStory(t *testing.T, comment string, events ...storyrun.Event) string {
+	return convert(t, map[string]string{"docs/a.md": comment + "\n```text\n" + storyrun.Text(events) + "```\n"})("a.md")
 }
 
 func TestEachLineOfAStoryNamesItsKind(t *testing.T) {
 	page := convertStory(t, "<!-- story: 05 booking 2..4 -->",
-		tale.Event{Kind: tale.Narration, Text: "Alice books."},
-		tale.Event{Kind: tale.Move, Text: "put seat <Alice>"},
-		tale.Event{Kind: tale.Detail, Text: "n1: log to 2\nn1 → n2: append"},
-		tale.Event{Kind: tale.Answer, Client: "Alice", Text: "absent"},
-		tale.Event{Kind: tale.Wrong, Client: "Alice", Text: "ok", Heard: "absent"},
+		storyrun.Event{Kind: storyrun.Narration, Text: "Alice books."},
+		storyrun.Event{Kind: storyrun.Move, Text: "put seat <Alice>"},
+		storyrun.Event{Kind: storyrun.Detail, Text: "n1: log to 2\nn1 → n2: append"},
+		storyrun.Event{Kind: storyrun.Answer, Client: "Alice", Text: "absent"},
+		storyrun.Event{Kind: storyrun.Wrong, Client: "Alice", Text: "ok", Heard: "absent"},
 	)
 	for _, want := range []string{
 		`"narration">Alice books.`, `"move">&gt; put seat &lt;Alice&gt;`, `"detail">  n1: log to 2`,
@@ -37,18 +37,18 @@ func TestARunWithoutItsRuleSaysSo(t *testing.T) {
 		"<!-- story: 05 no-op 8 without -->",
 		"<!-- story: 05 fencing 4..6 without\nonly: /n1/ -->",
 	} {
-		assert.Contains(t, convertStory(t, comment, tale.Event{Kind: tale.Move, Text: "settle"}), "Without the rule", comment)
+		assert.Contains(t, convertStory(t, comment, storyrun.Event{Kind: storyrun.Move, Text: "settle"}), "Without the rule", comment)
 	}
 }
 
 func TestASentenceOfAStoryIsWholeAgain(t *testing.T) {
 	long := strings.Repeat("and so on ", 20) + "to the end"
 	page := convertStory(t, "<!-- story: 05 booking -->",
-		tale.Event{Kind: tale.Narration, Text: long},
-		tale.Event{Kind: tale.Answer, Client: "Bob", Text: long},
-		tale.Event{Kind: tale.Detail, Text: "n1: leads"},
-		tale.Event{Kind: tale.Failure, Text: long},
-		tale.Event{Kind: tale.Narration, Text: "Later."},
+		storyrun.Event{Kind: storyrun.Narration, Text: long},
+		storyrun.Event{Kind: storyrun.Answer, Client: "Bob", Text: long},
+		storyrun.Event{Kind: storyrun.Detail, Text: "n1: leads"},
+		storyrun.Event{Kind: storyrun.Failure, Text: long},
+		storyrun.Event{Kind: storyrun.Narration, Text: "Later."},
 	)
 	for _, want := range []string{`"narration">` + long, `"answer">  Bob hears ` + long, `"detail">  n1: leads`, `"harm">✗ ` + long, `"narration">Later.`} {
 		assert.Contains(t, page, want+"&#10;")

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"os/exec"
 
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/syncprobe"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // newEnough is a Python program that fails on a Python too old for our stages.
@@ -37,12 +37,12 @@ func runDoctor(ctx context.Context, args []string) (int, error) {
 	} else {
 		report("optional", "curl", "install it to talk to a store by hand")
 	}
-	if best, why := sight.In("."); best == sight.Power {
+	if best, why := syncprobe.In("."); best == syncprobe.Power {
 		report("ok", "fsync", "power: the judge finds a missing one by a simulated power failure")
 	} else {
 		report("optional", "fsync", fmt.Sprintf("%s: the judge cannot cut the power here: %v", best, why))
 		report("", "", "So a store without its fsync can pass.")
-		report("", "", sight.Remedy)
+		report("", "", syncprobe.Remedy)
 	}
 	fmt.Println("\nThe judge has everything it needs.")
 	return cmdline.ExitOK, nil

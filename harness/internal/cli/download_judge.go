@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"strings"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge"
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/targets"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 const judgeHelp = `usage: %[1]s %[2]s [ONLY=TEST] [SEED=N] [SEEDS=N] [MINE=FOLDER] [RUN=COMMAND] [DATA=FOLDER] [MAP=SETTINGS]

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // This file lets the download take the Makefile's words, so that a reader types ./zeyrho for make.

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cli"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/pythonstage"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/sys/testdir"
 )
 

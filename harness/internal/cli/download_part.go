@@ -5,8 +5,8 @@ import (
 	"flag"
 	"fmt"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 const runPartHelp = `usage: %[1]s run-%[2]s [MINE=FOLDER] [RUN=COMMAND] [PORT=NUMBER]

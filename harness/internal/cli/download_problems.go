@@ -6,8 +6,8 @@ import (
 	"os"
 	"strings"
 
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/problems"
+	"zeyrho/harness/internal/docs/problems"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // printProblems returns the verb problems-N, which takes make's SEED=…, also from the environment.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // referencePages are the pages that the verb protocol prints, in order. They come with the download's commands.

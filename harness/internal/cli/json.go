@@ -4,7 +4,7 @@ import (
 	"io"
 	"os"
 
-	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/report"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/awkward"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 // echoRequest answers with all that it can see of a request, except what depends on curl's version.
@@ -34,12 +34,12 @@ func TestThePrintedCommandSendsTheSameRequest(t *testing.T) {
 		{Method: http.MethodPost, Path: "/sessions"},
 		{Method: http.MethodPost, Path: "/txn", Body: "{}", Header: JSONHeader + "\nIdempotency-Key: it's/1"},
 	}
-	for _, key := range awkward.Keys() {
+	for _, key := range edgecase.Keys() {
 		requests = append(requests, Request{Method: http.MethodDelete, Path: KeyPath(key)})
 	}
-	large := strings.Repeat("0123456789abcdef", awkward.LargestValue/16)
-	padded := "d12" + strings.Repeat("+", awkward.AboveBuffer)
-	for _, value := range append(awkward.Values(), "@file", "-v\n", large, padded) {
+	large := strings.Repeat("0123456789abcdef", edgecase.LargestValue/16)
+	padded := "d12" + strings.Repeat("+", edgecase.AboveBuffer)
+	for _, value := range append(edgecase.Values(), "@file", "-v\n", large, padded) {
 		requests = append(requests, Request{Method: http.MethodPut, Path: "/kv/k", Body: value})
 	}
 

@@ -3,8 +3,8 @@ package judge
 import (
 	"errors"
 
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/describe"
 )
 

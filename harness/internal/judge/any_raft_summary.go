@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/grade"
-	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/describe"
 )
 
@@ -70,7 +70,7 @@ func (v verdict) describeBugs() []string {
 
 // findingInBrief returns what a checker saw, without quotes and advice. If there is only a quote, it returns the test's question.
 func (v verdict) findingInBrief() string {
-	said := guide.WithoutQuote(findingSentence(v.finding, v.Outcome))
+	said := testinfo.WithoutQuote(findingSentence(v.finding, v.Outcome))
 	if said == "" {
 		return v.Asks
 	}

@@ -7,11 +7,11 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/course"
-	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/judge/syncprobe"
 	"zeyrho/harness/internal/mistakes"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // onChallenge returns the arguments of try that end with our answer to a challenge, or with a diff on it.
@@ -21,7 +21,7 @@ func onChallenge(t *testing.T, challenge, store string) []string {
 
 func needsCountedSyncs(t *testing.T, name string) {
 	if name == course.GroupCommit {
-		needSight(t, sight.Power)
+		needSight(t, syncprobe.Power)
 	}
 }
 
@@ -62,7 +62,7 @@ func TestTeethFindEveryShortcutThroughAChallenge(t *testing.T) {
 func TestAMachineThatCannotCountSyncsSaysSo(t *testing.T) {
 	t.Parallel()
 	stage := stageProgram(t, 8)
-	said := requireStatusWithSight(t, sight.Blind, cmdline.ExitInconclusive, "-scenario", "shared-syncs", "-challenge", "group-commit", "-beside", stage, "--", stage)
+	said := requireStatusWithSight(t, syncprobe.Blind, cmdline.ExitInconclusive, "-scenario", "shared-syncs", "-challenge", "group-commit", "-beside", stage, "--", stage)
 	assert.Contains(t, said, "shared-syncs: not checked, because syncs cannot be counted")
 }
 

@@ -12,10 +12,10 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/course"
-	"zeyrho/harness/internal/judge/guide"
-	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/parts/sharding"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/judge/testinfo"
 )
 
 // The checkers that every test has, as far as its store gives their guarantees.
@@ -91,7 +91,7 @@ func commonCheckersOf(o options, q placedTest) string {
 		return inMemoryCheckers
 	case ofShards && 0 < q.Traits.Piece && q.Traits.Piece < sharding.CounterPiece:
 		return shardsCheckers
-	case slices.ContainsFunc(slices.Concat(sharding.TwoPhaseTests(), sharding.CoordinatorTests()), func(t script.Test) bool { return t.Name == q.Name }):
+	case slices.ContainsFunc(slices.Concat(sharding.TwoPhaseTests(), sharding.CoordinatorTests()), func(t testbed.Test) bool { return t.Name == q.Name }):
 		return shardsCheckers + " linearizability serializability"
 	case o.step >= 6 && slices.Contains([]string{"leader-dies", "split", "stale-log"}, q.Name): // for their sequels
 		return commonCheckers + " challenge"
@@ -109,7 +109,7 @@ func TestEveryCheckerOfEveryTestObjectsToABadHistory(t *testing.T) {
 		for _, q := range o.tests() {
 			listed := checkersOf[q.Name]
 			if q.Kind == stages.Script {
-				listed = guide.ScriptChecker
+				listed = testinfo.ScriptChecker
 			}
 			var want []string
 			for name := range strings.FieldsSeq(listed + " " + commonCheckersOf(o, q)) {

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"

@@ -7,7 +7,7 @@ import (
 	"path"
 	"strings"
 
-	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/lazyregexp"
 	"zeyrho/steps/01-map/kv"

@@ -5,9 +5,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/syncprobe"
 	"zeyrho/harness/internal/mistakes"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 func TestTeethFindEachMistakeAboutTheDiskAtItsCrashPoint(t *testing.T) {
@@ -23,7 +23,7 @@ func TestTeethFindEachMistakeAboutTheDiskAtItsCrashPoint(t *testing.T) {
 
 func TestTeethSpareOtherDesignsAtTheirCrashPoints(t *testing.T) {
 	skipUnlessFull(t, "seconds")
-	needSight(t, sight.Power)
+	needSight(t, syncprobe.Power)
 	for _, store := range []string{"other-ways-to-the-disk", "entries-before-term"} {
 		requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, store))
 	}
@@ -31,14 +31,14 @@ func TestTeethSpareOtherDesignsAtTheirCrashPoints(t *testing.T) {
 
 func TestARaftSurvivesTheCrashPointsOfAnEarlierStage(t *testing.T) {
 	skipUnlessFull(t, "seconds")
-	needSight(t, sight.Power)
+	needSight(t, syncprobe.Power)
 	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "5", "-scenario", "crash-points", "--", stageProgram(t, 8))
 }
 
 func TestCrashPointsAreNotCheckedWhereThePowerCannotBeCut(t *testing.T) {
 	t.Parallel()
-	said := requireStatusWithSight(t, sight.Blind, cmdline.ExitOK, "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, "vote-before-term"))
-	assert.Contains(t, unwrapped(said), "– crash-points: not checked, because the power cannot be cut here The reason: "+sight.Variable)
+	said := requireStatusWithSight(t, syncprobe.Blind, cmdline.ExitOK, "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, "vote-before-term"))
+	assert.Contains(t, unwrapped(said), "– crash-points: not checked, because the power cannot be cut here The reason: "+syncprobe.Variable)
 }
 
 func TestADiskThatIsReallyFullIsNotTheStoresFault(t *testing.T) {

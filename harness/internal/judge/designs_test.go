@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/mistakes"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 func TestTeethSpareRaftsOfOtherDesigns(t *testing.T) {

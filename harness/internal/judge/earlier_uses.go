@@ -8,10 +8,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/raft/rafttrace"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // This file finds out from a history what a run has used of the code that a stage adds.
@@ -60,7 +60,7 @@ func describeUse(stage int, isCurrent bool, f check.Finding, whole history.Histo
 
 // upToFailure returns h without the events that came too late to have caused f.
 func upToFailure(f check.Finding, h history.History) history.History {
-	until := trace.EndOf(h, f.Ops)
+	until := rafttrace.EndOf(h, f.Ops)
 	isFailure := func(e history.Event) bool {
 		return e.Kind == history.Broken || e.Kind == history.Overdue || e.Kind == history.Crash
 	}

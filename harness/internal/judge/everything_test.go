@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 func TestOneStoreCanHaveAllPartsAndMeetAllChallenges(t *testing.T) {

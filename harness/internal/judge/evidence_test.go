@@ -7,13 +7,13 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/raft/raftrules"
-	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/judge/syncprobe"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/lab/slow"
 )
 
@@ -61,7 +61,7 @@ func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
 	skipped := history.Event{Kind: raftrules.Name, Code: string(raftrules.Skipped)}
 	all := verdictList{
 		decided("hello", nil),
-		decided("on-the-disk", nil, history.Event{Kind: stages.Absent, Node: string(sight.Blind)}),
+		decided("on-the-disk", nil, history.Event{Kind: stages.Absent, Node: string(syncprobe.Blind)}),
 		decided("rules", nil, skipped, skipped, history.Event{Kind: raftrules.Name, Code: string(raftrules.Kept)}),
 		decided("forgotten-vote", nil, history.Event{Kind: cause.Gap, Text: "no vote was seen"}),
 		decided("five-nodes", nil, history.Event{Kind: stages.Absent}),

@@ -9,18 +9,18 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/frame"
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/fixture"
 	"zeyrho/harness/internal/judge/heldwrites"
 	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/judge/raft/rafttrace"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/describe"
-	"zeyrho/harness/internal/text/printed"
+	"zeyrho/harness/internal/text/nodeoutput"
 )
 
 // wrapWidth is where the text below a verdict is wrapped.
@@ -31,7 +31,7 @@ const wrapWidth = 74
 func findingSentence(f check.Finding, out rig.Outcome) string {
 	text := f.Reason
 	switch f.Checker {
-	case cause.CrashChecker, guide.ScriptChecker:
+	case cause.CrashChecker, testinfo.ScriptChecker:
 		return text
 	case cause.HarnessChecker:
 		return rewordErrors(text, out.History)
@@ -39,7 +39,7 @@ func findingSentence(f check.Finding, out rig.Outcome) string {
 		text = rewordErrors(text, out.History)
 	case raftwatch.Checker:
 		text += "."
-	case cause.HelloChecker, cause.NumbersChecker, cause.TxnChecker, cause.TxnsChecker, frame.Checker: // these quote a request and its answer
+	case cause.HelloChecker, cause.NumbersChecker, cause.TxnChecker, cause.TxnsChecker, fixture.Checker: // these quote a request and its answer
 		return "\n" + rewordErrors(text, out.History)
 	case cause.LivenessChecker:
 		text = rewordErrors(withoutLastError(text, out.History)+describeLatency(out.History), out.History)
@@ -111,7 +111,7 @@ func failedInCommand(f check.Finding, h history.History) bool {
 	if f.Checker == cause.TxnsChecker && !rig.ComplainsOfOutage(&h, f) {
 		return true
 	}
-	tb, found := printed.FirstTraceback(h)
+	tb, found := nodeoutput.FirstTraceback(h)
 	needsMessages := brokeRule(f) || f.Cause == cause.CrashPoint || slices.Contains(wrongDataCheckers, f.Checker)
 	return found && tb.ServesClient && !needsMessages
 }
@@ -121,7 +121,7 @@ const inTheEnding = "This came after the test's own story. At its end, the test 
 // describeViolation returns the paragraphs about what a checker saw, and its usual cause.
 func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Outcome) [][]string {
 	said := findingSentence(f, out)
-	parts := [][]string{describe.WrapFirst(said, wrapWidth), trace.Refusals(out.History)}
+	parts := [][]string{describe.WrapFirst(said, wrapWidth), rafttrace.Refusals(out.History)}
 	if brokeRule(f) {
 		parts = append(parts, describeConsequence(out))
 	}
@@ -131,10 +131,10 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	if _, why := test.SequelThatShows(f, out.History); why != "" {
 		parts = append(parts, describe.Wrap(why, wrapWidth))
 	}
-	if frame.ReachedEnding(out.History) && test.Kind != stages.Script && f.Verdict == check.Violation { // a script's story says so
+	if fixture.ReachedEnding(out.History) && test.Kind != stages.Script && f.Verdict == check.Violation { // a script's story says so
 		parts = append(parts, describe.Wrap(inTheEnding, wrapWidth))
 	}
-	if tb, found := printed.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
+	if tb, found := nodeoutput.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
 		parts = append(parts, tb.Quote())
 	}
 	for _, text := range probeResults(out.History) {
@@ -176,7 +176,7 @@ func describeConsequence(out rig.Outcome) []string {
 	}
 	said := findingSentence(f, out)
 	if !strings.HasPrefix(said, "\n") {
-		said = guide.WithoutQuote(said)
+		said = testinfo.WithoutQuote(said)
 	}
 	return describe.WrapFirst("In the same run, "+said, wrapWidth)
 }
@@ -190,7 +190,7 @@ func tallyMessages(f check.Finding, h history.History) []string {
 	if !stalled || !rulesChecked(h) {
 		return nil
 	}
-	return trace.Tally(h)
+	return rafttrace.Tally(h)
 }
 
 // lastMessages returns the messages before a violation, or nil if none were read.
@@ -199,13 +199,13 @@ func lastMessages(f check.Finding, h history.History) []string {
 		h.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { return lossRank(e) >= 0 })
 		return raftrules.Transcript("The conversation after the restart", h.Events)
 	}
-	lines := trace.Lines(h, trace.Options{Until: trace.EndOf(h, f.Ops)})
+	lines := rafttrace.Lines(h, rafttrace.Options{Until: rafttrace.EndOf(h, f.Ops)})
 	if lines == nil {
 		return nil
 	}
 
 	heading := "The last messages that matter, each ⇒ its reply"
-	if _, rule, broken := trace.BreachIndexes(h.Events); broken {
+	if _, rule, broken := rafttrace.BreachIndexes(h.Events); broken {
 		heading = h.Events[rule].To + "'s last messages that matter, each ⇒ its reply"
 	}
 	if strings.Contains(strings.Join(lines, ""), "@") {
@@ -217,7 +217,7 @@ func lastMessages(f check.Finding, h history.History) []string {
 // nextSteps explains how to repeat a run and where to look at it.
 func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, file string) []string {
 	lines := []string{"Again:    " + t.rerunCommand(test.Test), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
-	if drawn := frame.Drawn(out.History); drawn != "" {
+	if drawn := fixture.Drawn(out.History); drawn != "" {
 		lines = slices.Insert(lines, 1, "Drawn:    "+drawn+" (maybe unrelated)")
 	}
 	if f.Verdict == check.Violation {

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/real"
 )
 

@@ -14,9 +14,9 @@ import (
 	"syscall"
 	"time"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/progress"
 )
 

@@ -16,9 +16,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/grade"
-	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/syncprobe"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/internal/text/describe"
 )
@@ -133,7 +133,7 @@ func TestAFailureDoesNotEndTheTestsAndAMachineWithoutSightCostsNoPoint(t *testin
 	dir := t.TempDir()
 	script := startScript(t, "a-retry-is-applied-again-with-a-log")
 	writeSubmission(t, dir, "ada", script)
-	said := requireStatusWithSight(t, sight.Blind, cmdline.ExitViolation, "-json", "-step", "4", "-in", filepath.Join(dir, "ada"), "--", "sh", "start.sh")
+	said := requireStatusWithSight(t, syncprobe.Blind, cmdline.ExitViolation, "-json", "-step", "4", "-in", filepath.Join(dir, "ada"), "--", "sh", "start.sh")
 	var s grade.Sheet
 	require.NoError(t, json.Unmarshal([]byte(said), &s), said)
 	assert.Equal(t, "stage 2, 8 of 10", fmt.Sprintf("%s, %d of %d", s.Verdict, s.Points, s.Possible), s.Why)

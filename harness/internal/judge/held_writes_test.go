@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 func TestTeethReachThePairsOfALeaderThatBatchesWrites(t *testing.T) {

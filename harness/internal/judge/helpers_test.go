@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/syncprobe"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/real"
 )
@@ -198,14 +198,14 @@ func requireVerdict(t *testing.T, status int, words string, args ...string) {
 }
 
 // needSight skips the test unless this machine can find a missing sync in that way.
-func needSight(t *testing.T, way sight.Sight) {
+func needSight(t *testing.T, way syncprobe.Sight) {
 	t.Helper()
 	switch way {
-	case sight.Power:
-		if _, err := sight.In(t.TempDir()); err != nil {
+	case syncprobe.Power:
+		if _, err := syncprobe.In(t.TempDir()); err != nil {
 			t.Skip("this machine cannot cut the power:", err)
 		}
-	case sight.Cache:
+	case syncprobe.Cache:
 		if err := real.ProbeDirty(t.TempDir()); err != nil {
 			t.Skip("needs a file system that says what is still in memory:", err)
 		}
@@ -214,10 +214,10 @@ func needSight(t *testing.T, way sight.Sight) {
 
 // requireStatusWithSight is requireStatus on a machine that finds a missing sync in that way. The environment chooses the
 // way, so the judge gets a process of its own.
-func requireStatusWithSight(t *testing.T, way sight.Sight, want int, args ...string) (said string) {
+func requireStatusWithSight(t *testing.T, way syncprobe.Sight, want int, args ...string) (said string) {
 	needSight(t, way)
 	cmd := harnessCommand(t, t.TempDir(), append([]string{"try"}, args...)...)
-	cmd.Env = append(os.Environ(), sight.Variable+"="+string(way))
+	cmd.Env = append(os.Environ(), syncprobe.Variable+"="+string(way))
 	cmd.Stderr = t.Output()
 	text, err := cmd.Output()
 	require.NotNil(t, cmd.ProcessState, "%v", err)

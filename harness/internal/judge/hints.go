@@ -9,13 +9,13 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/judge/frame"
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/fixture"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/text/printed"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/text/nodeoutput"
 )
 
 // syncCalls holds each language's name for the function that waits until a file is on the disk.
@@ -107,7 +107,7 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return hintForCrash(f, h)
 	}
 
-	_, traceback := printed.FirstTraceback(h)
+	_, traceback := nodeoutput.FirstTraceback(h)
 	byCause, named := causeHints[f.Cause]
 	wrong := slices.Contains(wrongDataCheckers, f.Checker)
 	switch {
@@ -121,7 +121,7 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return t.hintForUnavailable(h)
 	case eventsOf(h, cause.LateUnknown) != nil && !wrong && !traceback && s.Kind != stages.Script && t.mayReplicate():
 		return cmp.Or(hintForStallAtFault(s, f, h), hintForLateUnknown(h))
-	case s.Kind == stages.Script && !named && (f.Checker == guide.ScriptChecker || !frame.ReachedEnding(h)):
+	case s.Kind == stages.Script && !named && (f.Checker == testinfo.ScriptChecker || !fixture.ReachedEnding(h)):
 		return scriptHint(h)
 	case named:
 		return byCause
@@ -131,18 +131,18 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return checkerHints[f.Checker]
 	case wrong && s.Hints.AppliedTwice != "" && hasViolation(out, cause.SessionsChecker) && !forgotSession(f, h):
 		return s.Hints.AppliedTwice
-	case frame.ReachedEnding(h):
+	case fixture.ReachedEnding(h):
 		return hintForEnding(f, h)
 	case s.Hints.Challenge != "" && (wrong || f.Checker == cause.ChallengeChecker):
-		return guide.Unproven(s.Hints.Challenge)
+		return testinfo.Unproven(s.Hints.Challenge)
 	}
 
-	symptom := guide.Unproven(s.Hints.ByChecker[f.Checker])
+	symptom := testinfo.Unproven(s.Hints.ByChecker[f.Checker])
 	if h.Header.Column != feature.YourNodes {
 		return cmp.Or(hintForServer(f, h), symptom, checkerHints[f.Checker])
 	}
 	if forgotSession(f, h) {
-		return hintForgottenSession + " " + cmp.Or(guide.Unproven(s.Hints.WrongData), hintReplicateSessions)
+		return hintForgottenSession + " " + cmp.Or(testinfo.Unproven(s.Hints.WrongData), hintReplicateSessions)
 	}
 	return cmp.Or(symptom, t.hintForCluster(s.Hints, f, out))
 }

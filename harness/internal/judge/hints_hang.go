@@ -3,13 +3,13 @@ package judge
 import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/judge/frame"
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/fixture"
+	"zeyrho/harness/internal/judge/raft/rafttrace"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/feature"
 )
 
 // hangHints holds the hints for a node that hangs, by what it was seen to do.
@@ -31,17 +31,17 @@ const hintGetStacks = "Stacks would tell, but the judge got none. Go and Java pr
 // hintForStallAtFault returns the test's own hint if the store stopped serving only under the test's faults, or "".
 func hintForStallAtFault(s stages.Test, f check.Finding, h history.History) string {
 	own := s.Hints.ByChecker[firstToWait(f, h)]
-	underFaults := hadFault(h) && !endedBeforeFaults(f, h) && !frame.ReachedEnding(h)
+	underFaults := hadFault(h) && !endedBeforeFaults(f, h) && !fixture.ReachedEnding(h)
 	if own == "" || !underFaults {
 		return ""
 	}
-	return "So your store does not hang, and it served clients until the fault. " + guide.Unproven(own)
+	return "So your store does not hang, and it served clients until the fault. " + testinfo.Unproven(own)
 }
 
 // firstToWait returns the checker that first met the stall that f reports. A busy machine can excuse the
 // story's own wait, and then the frame's next request runs into the same stall.
 func firstToWait(f check.Finding, h history.History) string {
-	if broken := eventsOf(h, history.Broken); f.Checker == frame.Checker && broken != nil && broken[0].Late {
+	if broken := eventsOf(h, history.Broken); f.Checker == fixture.Checker && broken != nil && broken[0].Late {
 		return broken[0].Node
 	}
 	return f.Checker
@@ -54,7 +54,7 @@ func hintForLateUnknown(h history.History) string {
 	switch {
 	case h.Header.Column != feature.YourNodes:
 		return seen + "This node has no peers, so its own disk is a quorum, and no reply will prompt it. Check that it counts its copy right after each append and finds one enough, " + handOver
-	case trace.Refusals(h) != nil:
+	case rafttrace.Refusals(h) != nil:
 		return seen + "Start with the errors that your nodes gave each other: a message that gets one is never acknowledged."
 	case rulesChecked(h) && sentMessage(h, raftwatch.AppendEntries) == nil:
 		return seen + "In this whole run, no message carried an entry. Check that the loop that sends them is started for each peer, and when it decides to send."

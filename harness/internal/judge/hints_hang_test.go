@@ -7,8 +7,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/fixture"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 func TestAStallThatOutlastsItsStoryGetsTheStorysHint(t *testing.T) {
@@ -18,8 +18,8 @@ func TestAStallThatOutlastsItsStoryGetsTheStorysHint(t *testing.T) {
 		for _, checker := range waiters {
 			h.Events = append(h.Events, history.Event{Kind: history.Broken, Node: checker, Late: true})
 		}
-		return hintForStallAtFault(test.Test, check.Finding{Checker: frame.Checker}, h)
+		return hintForStallAtFault(test.Test, check.Finding{Checker: fixture.Checker}, h)
 	}
-	assert.Contains(t, hintAfter(cause.CatchUpChecker, frame.Checker), "where a follower's log ends")
-	assert.Empty(t, hintAfter(frame.Checker), "the follower did catch up")
+	assert.Contains(t, hintAfter(cause.CatchUpChecker, fixture.Checker), "where a follower's log ends")
+	assert.Empty(t, hintAfter(fixture.Checker), "the follower did catch up")
 }

@@ -5,9 +5,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/awkward"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 const hintLongRecord = "Can your store read such a long record at startup? Some readers stop at a limit, as Go's bufio.Scanner does at 64 KiB, " +
@@ -22,7 +22,7 @@ func withSizeHint(usual string, f check.Finding, h history.History) string {
 	lost := h.Ops[i]
 	switch {
 	case isLargeWrite(lost):
-		return guide.Before("The value is large. "+hintLongRecord, usual)
+		return testinfo.Before("The value is large. "+hintLongRecord, usual)
 	case slices.ContainsFunc(h.Ops, func(op history.Op) bool { return isLargeWrite(op) && op.Return < lost.Call }):
 		return usual + " A large value was written earlier. " + hintLongRecord
 	}
@@ -30,5 +30,5 @@ func withSizeHint(usual string, f check.Finding, h history.History) string {
 }
 
 func isLargeWrite(op history.Op) bool {
-	return op.Kind == history.Put && op.Status == history.Done && len(op.Value) >= awkward.UsualBuffer
+	return op.Kind == history.Put && op.Status == history.Done && len(op.Value) >= edgecase.UsualBuffer
 }

@@ -8,12 +8,12 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/awkward"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 func TestALostLargeValuePointsToItsSize(t *testing.T) {
 	var h history.History
-	for i, value := range []string{"before", strings.Repeat("+", awkward.AboveBuffer), "after"} {
+	for i, value := range []string{"before", strings.Repeat("+", edgecase.AboveBuffer), "after"} {
 		h.Ops = append(h.Ops, history.Op{ID: i, Kind: history.Put, Status: history.Done, Value: value, Call: int64(i), Return: int64(i)})
 	}
 	hintIfLost := func(id int) string { return hintForDurability(check.Finding{Checker: "durability", Ops: []int{id}}, h) }

@@ -7,10 +7,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/judge/raft/trace"
-	"zeyrho/harness/internal/power"
+	"zeyrho/harness/internal/judge/raft/rafttrace"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/sys/power"
 	"zeyrho/harness/internal/text/describe"
 )
 
@@ -18,7 +18,7 @@ import (
 // It leaves out those that came too late to have caused f. Of the notes that say the same about one
 // file, it keeps the first.
 func lossNotes(f check.Finding, h history.History) []history.Event {
-	until := trace.EndOf(h, f.Ops)
+	until := rafttrace.EndOf(h, f.Ops)
 	var all []history.Event
 	seen := map[string]bool{}
 	for _, e := range h.Events {

@@ -7,9 +7,9 @@ import (
 	"os"
 	"slices"
 
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // This file decides in which order the verdicts come. A reader wants to hear first about what they are working on.

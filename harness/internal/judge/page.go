@@ -7,12 +7,12 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/fixture"
 	"zeyrho/harness/internal/judge/heldwrites"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/page"
 )
 
@@ -50,7 +50,7 @@ func (t *options) verdictParagraphs(v verdict) []string {
 	}
 	paragraphs := []string{findingSentence(f, v.Outcome), heldwrites.CaseOf(f, v.History)}
 	paragraphs = append(paragraphs, measurementsOf(v.History)...)
-	if frame.ReachedEnding(v.History) && v.Kind != stages.Script {
+	if fixture.ReachedEnding(v.History) && v.Kind != stages.Script {
 		paragraphs = append(paragraphs, inTheEnding)
 	}
 	paragraphs = slices.Concat(paragraphs, probeResults(v.History), t.advise(v.placedTest, f, v.Outcome))

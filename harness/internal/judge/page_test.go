@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/internal/text/describe"
 )

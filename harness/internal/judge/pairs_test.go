@@ -7,10 +7,10 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 func TestAGreenLineNeedsMostPairsOfEveryTable(t *testing.T) {

@@ -7,16 +7,16 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 func TestALongStoryKeepsItsRelatedLines(t *testing.T) {
 	h := history.History{Events: []history.Event{{Kind: cause.RelatedLine, At: 3, Text: "put"}}}
-	for at := range int64(2 * script.ShortStory) {
+	for at := range int64(2 * testbed.ShortStory) {
 		h.Events = append(h.Events, history.Event{Code: cause.Story, At: at, Text: "put"})
 	}
 	story := shortStory(h)
-	require.Len(t, story, 3+script.ShortStory)
+	require.Len(t, story, 3+testbed.ShortStory)
 	assert.Equal(t, []history.Event{{Text: "…"}, {Code: cause.Story, At: 3, Text: "put"}, {Text: "…"}}, story[:3])
 }

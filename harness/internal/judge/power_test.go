@@ -13,10 +13,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/syncprobe"
 	"zeyrho/harness/internal/mistakes"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/sys/testdir"
 )
 
@@ -27,7 +27,7 @@ type diskCase struct {
 	long               bool
 }
 
-func (c diskCase) run(t *testing.T, way sight.Sight) {
+func (c diskCase) run(t *testing.T, way syncprobe.Sight) {
 	if c.long {
 		skipUnlessFull(t, "seconds")
 	}
@@ -62,7 +62,7 @@ var powerCases = []diskCase{
 func TestAPowerFailureFindsAMissingSync(t *testing.T) {
 	t.Parallel()
 	for _, c := range powerCases {
-		t.Run(c.store, func(t *testing.T) { c.run(t, sight.Power) })
+		t.Run(c.store, func(t *testing.T) { c.run(t, syncprobe.Power) })
 	}
 }
 
@@ -70,7 +70,7 @@ func TestAPowerFailureFindsAMissingSync(t *testing.T) {
 // opens its file twice, once with O_DSYNC.
 func TestLMDBIsBlamedOnlyIfItDoesNotSync(t *testing.T) {
 	skipUnlessFull(t, "seconds")
-	needSight(t, sight.Power)
+	needSight(t, syncprobe.Power)
 	if err := exec.Command("cc", "-E", "-include", "lmdb.h", "-x", "c", os.DevNull).Run(); err != nil {
 		t.Skip("no C compiler, or no LMDB: ", err)
 	}
@@ -103,7 +103,7 @@ var cacheCases = []diskCase{
 func TestThePageCacheObjectsOnlyIfItIsSure(t *testing.T) {
 	t.Parallel()
 	for _, c := range cacheCases {
-		t.Run(c.store, func(t *testing.T) { c.run(t, sight.Cache) })
+		t.Run(c.store, func(t *testing.T) { c.run(t, syncprobe.Cache) })
 	}
 }
 
@@ -114,11 +114,11 @@ func TestAMachineThatCannotSeeSyncsSaysSoOnceAndFinishes(t *testing.T) {
 			if step == 5 {
 				skipUnlessFull(t, "half a minute")
 			}
-			said := requireStatusWithSight(t, sight.Blind, cmdline.ExitOK, "-step", fmt.Sprint(step), "--", stageProgram(t, step))
+			said := requireStatusWithSight(t, syncprobe.Blind, cmdline.ExitOK, "-step", fmt.Sprint(step), "--", stageProgram(t, step))
 			assert.Equal(t, 1, strings.Count(said, "– on-the-disk"), "%s", said)
 			assert.Contains(t, said, "   – on-the-disk: not checked")
 			assert.Contains(t, unwrapped(said), "Untested: a power failure of your real program, in on-the-disk")
-			assert.Contains(t, unwrapped(said), "A store without its fsync can pass here. "+sight.Remedy)
+			assert.Contains(t, unwrapped(said), "A store without its fsync can pass here. "+syncprobe.Remedy)
 		})
 	}
 }
@@ -126,7 +126,7 @@ func TestAMachineThatCannotSeeSyncsSaysSoOnceAndFinishes(t *testing.T) {
 func TestTheSimulatorCutsThePowerIfTheJudgeCannot(t *testing.T) {
 	for _, c := range []struct {
 		name      string
-		way       sight.Sight
+		way       syncprobe.Sight
 		stage     int
 		only      string
 		simulator int // the simulator's exit status
@@ -134,14 +134,14 @@ func TestTheSimulatorCutsThePowerIfTheJudgeCannot(t *testing.T) {
 		simulated bool
 		words     string
 	}{
-		{"it finds a loss", sight.Blind, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "so the simulator does it"},
-		{"it finds none", sight.Blind, 4, "on-the-disk", cmdline.ExitOK, cmdline.ExitOK, true, "survived the simulator's power failures instead. " + sight.Remedy},
-		{"it cannot run the store", sight.Blind, 4, "on-the-disk", cmdline.ExitInconclusive, cmdline.ExitOK, true, "can pass here. " + sight.Remedy},
-		{"it cannot be built", sight.Blind, 4, "on-the-disk", cmdline.ExitUsage, cmdline.ExitUsage, true, "so the simulator does it"},
-		{"the page cache is not enough", sight.Cache, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "Tested only in part"},
-		{"a kill is not enough", sight.Blind, 7, "forgotten-vote", cmdline.ExitViolation, cmdline.ExitViolation, true, "Tested only in part"},
-		{"the test needs no power failure", sight.Blind, 4, "hello", cmdline.ExitViolation, cmdline.ExitOK, false, "✓ hello"},
-		{"the judge cuts the power", sight.Power, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitOK, false, "✓ on-the-disk"},
+		{"it finds a loss", syncprobe.Blind, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "so the simulator does it"},
+		{"it finds none", syncprobe.Blind, 4, "on-the-disk", cmdline.ExitOK, cmdline.ExitOK, true, "survived the simulator's power failures instead. " + syncprobe.Remedy},
+		{"it cannot run the store", syncprobe.Blind, 4, "on-the-disk", cmdline.ExitInconclusive, cmdline.ExitOK, true, "can pass here. " + syncprobe.Remedy},
+		{"it cannot be built", syncprobe.Blind, 4, "on-the-disk", cmdline.ExitUsage, cmdline.ExitUsage, true, "so the simulator does it"},
+		{"the page cache is not enough", syncprobe.Cache, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "Tested only in part"},
+		{"a kill is not enough", syncprobe.Blind, 7, "forgotten-vote", cmdline.ExitViolation, cmdline.ExitViolation, true, "Tested only in part"},
+		{"the test needs no power failure", syncprobe.Blind, 4, "hello", cmdline.ExitViolation, cmdline.ExitOK, false, "✓ hello"},
+		{"the judge cuts the power", syncprobe.Power, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitOK, false, "✓ on-the-disk"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -162,7 +162,7 @@ func TestMakeJudgeFindsAMissingSyncWithoutAPowerFailure(t *testing.T) {
 	mine := filepath.Join(t.TempDir(), "mine")
 	runMake := func(args ...string) (string, error) {
 		cmd := exec.CommandContext(t.Context(), "make", append(args, "-s", "-C", repository(t), "MINE="+mine)...)
-		cmd.Env = append(os.Environ(), sight.Variable+"="+string(sight.Blind))
+		cmd.Env = append(os.Environ(), syncprobe.Variable+"="+string(syncprobe.Blind))
 		said, err := cmd.CombinedOutput()
 		return string(said), err
 	}
@@ -179,7 +179,7 @@ func TestMakeJudgeFindsAMissingSyncWithoutAPowerFailure(t *testing.T) {
 }
 
 func TestSightIsOneWord(t *testing.T) {
-	for _, want := range []sight.Sight{sight.Power, sight.Cache, sight.Blind} {
+	for _, want := range []syncprobe.Sight{syncprobe.Power, syncprobe.Cache, syncprobe.Blind} {
 		t.Run(string(want), func(t *testing.T) {
 			said := requireStatusWithSight(t, want, cmdline.ExitOK, "-sight", "-dir", t.TempDir())
 			assert.Equal(t, string(want)+"\n", said)

@@ -11,11 +11,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // everyChoice returns each way to choose tests with flags.

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/describe"
 )
 

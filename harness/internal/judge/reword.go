@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/text/printed"
+	"zeyrho/harness/internal/text/nodeoutput"
 	"zeyrho/steps/01-map/kv"
 )
 
@@ -28,7 +28,7 @@ var quoteOrGoError = regexp.MustCompile(`"(\\.|[^"\\\n])*"|: (context deadline e
 
 // rewordErrors rewords the clients' errors in text.
 func rewordErrors(text string, h history.History) string {
-	if _, found := printed.FirstTraceback(h); found { // the likelier reason for a closed connection
+	if _, found := nodeoutput.FirstTraceback(h); found { // the likelier reason for a closed connection
 		text = strings.ReplaceAll(text, curl.KeepAliveRule, "")
 	}
 	return quoteOrGoError.ReplaceAllStringFunc(text, func(match string) string {

@@ -6,11 +6,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/text/colour"
 	"zeyrho/harness/internal/text/describe"
-	"zeyrho/harness/internal/text/ink"
-	"zeyrho/harness/internal/text/printed"
+	"zeyrho/harness/internal/text/nodeoutput"
 )
 
 // ruleLines returns what follows the verdict on the conversations: the rules that matter, and then
@@ -33,7 +33,7 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	}
 	saw, rule, _ := strings.Cut(v.finding.Reason, "\n")
 	var words []string
-	if tb, found := printed.FirstTraceback(v.History); found {
+	if tb, found := nodeoutput.FirstTraceback(v.History); found {
 		words = tb.Quote()
 	} else if _, last, said := strings.Cut(v.Said, "\n"); said {
 		words = append([]string{"Its last words:"}, strings.Split(last, "\n")...)
@@ -58,7 +58,7 @@ func (t *options) listRules(v verdict) (lines []string) {
 
 	var counts []string
 	if n := unlisted[raftrules.Kept]; n > 0 && (isRed || t.onlyScenario != "") {
-		counts = append(counts, ink.Kept.On(fmt.Sprintf("%s %s kept", raftrules.Kept, describe.Plural(n, "other rule"))))
+		counts = append(counts, colour.Kept.On(fmt.Sprintf("%s %s kept", raftrules.Kept, describe.Plural(n, "other rule"))))
 	}
 	if n := unlisted[raftrules.Skipped]; n > 0 {
 		counts = append(counts, fmt.Sprintf("%s %s not tested", raftrules.Skipped, describe.Plural(n, "rule")))
@@ -104,11 +104,11 @@ func adviseOnLaterRules(h history.History) []string {
 func paintRule(v raftrules.Verdict, line string) string {
 	switch v {
 	case raftrules.Kept:
-		return ink.Kept.On(line)
+		return colour.Kept.On(line)
 	case raftrules.Broken:
-		return ink.Broken.On(line)
+		return colour.Broken.On(line)
 	case raftrules.Unknown:
-		return ink.Undecided.On(line)
+		return colour.Undecided.On(line)
 	}
 	return line
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // runRules runs the test rules on a store, and requires an exit status.

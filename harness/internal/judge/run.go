@@ -12,14 +12,14 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/cmdline"
+	"zeyrho/harness/internal/text/colour"
 	"zeyrho/harness/internal/text/describe"
-	"zeyrho/harness/internal/text/ink"
-	"zeyrho/harness/internal/text/printed"
+	"zeyrho/harness/internal/text/nodeoutput"
 	"zeyrho/harness/internal/text/progress"
 )
 
@@ -205,12 +205,12 @@ func (j *judgeRun) printVerdict(v verdict) error {
 		j.printSyncsUnchecked(v)
 		return nil
 	}
-	look, mark := ink.Kept, "✓"
+	look, mark := colour.Kept, "✓"
 	switch v.finding.Verdict {
 	case check.Violation:
-		look, mark = ink.Broken, "✗"
+		look, mark = colour.Broken, "✗"
 	case check.Inconclusive:
-		look, mark = ink.Undecided, "?"
+		look, mark = colour.Undecided, "?"
 	}
 	text := look.On(fmt.Sprintf("   %s %s: %s", mark, test.title(), test.Asks))
 	for _, figure := range measurementsOf(v.History) {
@@ -271,7 +271,7 @@ func (j *judgeRun) printSyncsUnchecked(v verdict) {
 // newTraceback returns the text that follows a green line if the store has printed a traceback. One
 // mistake shows in many tests, so only the first traceback of a run is quoted.
 func (j *judgeRun) newTraceback(h history.History) string {
-	tb, found := printed.FirstTraceback(h)
+	tb, found := nodeoutput.FirstTraceback(h)
 	if !found || j.quotedTraceback {
 		return ""
 	}

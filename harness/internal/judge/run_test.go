@@ -12,13 +12,13 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/judge/syncprobe"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/progress"
 )
 
@@ -217,7 +217,7 @@ func TestAChallengeIsMetOnlyIfAllItsTestsWereAsked(t *testing.T) {
 func TestALineSaysWhatWasNotAsked(t *testing.T) {
 	for want, e := range map[string]history.Event{
 		"– hello: skipped, because your store has no POST /txn": {Kind: stages.Absent, Text: "POST /txn"},
-		"– hello: not checked, because this machine cannot":     {Kind: stages.Absent, Node: string(sight.Blind)},
+		"– hello: not checked, because this machine cannot":     {Kind: stages.Absent, Node: string(syncprobe.Blind)},
 		"Tested only in part: no vote was seen.":                {Kind: cause.Gap, Text: "no vote was seen"},
 	} {
 		var out lockedBuffer

@@ -7,7 +7,7 @@ import (
 	"math"
 	"strings"
 
-	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // This file runs the same tests with one seed after another.

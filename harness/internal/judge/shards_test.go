@@ -16,13 +16,13 @@ import (
 
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/course"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/lab/labtest"
 )
 
-// oneNode is a script.Lab with a single node, whose program can be changed between starts.
+// oneNode is a testbed.Lab with a single node, whose program can be changed between starts.
 type oneNode struct {
 	t                  *testing.T
 	dir, program, addr string
@@ -32,9 +32,9 @@ type oneNode struct {
 
 type oneNodeLab struct{ node *oneNode }
 
-func (l oneNodeLab) Start(...script.Spec) []script.Cluster {
+func (l oneNodeLab) Start(...testbed.Spec) []testbed.Cluster {
 	l.node.Start()
-	return []script.Cluster{l.node}
+	return []testbed.Cluster{l.node}
 }
 func (oneNodeLab) Now() int64           { return time.Now().UnixNano() }
 func (oneNodeLab) Slack() time.Duration { return 0 }
@@ -73,9 +73,9 @@ func (n *oneNode) DiskUse(int) int64 {
 
 func TestTheDataOfStage08OpensAsGroupA(t *testing.T) {
 	t.Parallel()
-	reopenStage08(t, course.Shards, []string{"GROUP=a"}, func(s *script.Script, g *script.Group) {
-		s.Expect(g, script.RawCall("mover", "Step", `{"Do":"freeze","Shard":"s","Move":1}`), http.StatusOK)
-		s.Expect(g, script.Get("snapshot"), http.StatusMisdirectedRequest)
+	reopenStage08(t, course.Shards, []string{"GROUP=a"}, func(s *testbed.Script, g *testbed.Group) {
+		s.Expect(g, testbed.RawCall("mover", "Step", `{"Do":"freeze","Shard":"s","Move":1}`), http.StatusOK)
+		s.Expect(g, testbed.Get("snapshot"), http.StatusMisdirectedRequest)
 	})
 }
 
@@ -84,34 +84,34 @@ func TestTheDataOfStage08OpensWithOneMemberAndMoreMachines(t *testing.T) {
 	absent := httptest.NewServer(http.NotFoundHandler())
 	defer absent.Close()
 	env := []string{"ID=1", "MEMBERS=1", fmt.Sprintf("PEERS=2=%s,3=%[1]s", absent.Listener.Addr())}
-	reopenStage08(t, course.Members, env, func(s *script.Script, g *script.Group) {
-		s.Expect(g, script.RawCall("operator", "SetMembers", `{"Members":[1]}`), http.StatusOK)
-		s.Expect(g, script.RawCall("operator", "SetMembers", `{"Members":[1,2,3]}`), http.StatusBadRequest)
+	reopenStage08(t, course.Members, env, func(s *testbed.Script, g *testbed.Group) {
+		s.Expect(g, testbed.RawCall("operator", "SetMembers", `{"Members":[1]}`), http.StatusOK)
+		s.Expect(g, testbed.RawCall("operator", "SetMembers", `{"Members":[1,2,3]}`), http.StatusBadRequest)
 	})
 }
 
 // reopenStage08 lets stage 08 write a snapshot and a log, and checks that our answer to a part finds all of it.
-func reopenStage08(t *testing.T, name string, env []string, then func(*script.Script, *script.Group)) {
+func reopenStage08(t *testing.T, name string, env []string, then func(*testbed.Script, *testbed.Group)) {
 	node := &oneNode{t: t, dir: t.TempDir(), program: stageProgram(t, 8)}
-	s := script.New(t.Context(), oneNodeLab{node}, 1)
+	s := testbed.New(t.Context(), oneNodeLab{node}, 1)
 	defer s.Close()
-	g := s.Start(script.Spec{Name: "a", Nodes: 1})[0]
+	g := s.Start(testbed.Spec{Name: "a", Nodes: 1})[0]
 	defer node.Kill(1)
 
-	answered := map[*script.Request]script.Answer{}
+	answered := map[*testbed.Request]testbed.Answer{}
 	write := func(key string) {
-		session := s.Expect(g, script.OpenSession(), http.StatusCreated).Session
-		q := script.PutIf(key, "caf\xe9", 0).Numbered(session, "s", 1)
+		session := s.Expect(g, testbed.OpenSession(), http.StatusCreated).Session
+		q := testbed.PutIf(key, "caf\xe9", 0).Numbered(session, "s", 1)
 		answered[&q] = s.Expect(g, q, http.StatusOK)
-		s.Expect(g, script.Transact(script.Txn{Put: map[string]string{key + "1": "1", key + "2": "2"}}), http.StatusOK)
-		s.Expect(g, script.Delete(key+"2"), http.StatusOK)
-		s.Expect(g, script.Put(key+"-refused", "1").Numbered("never-opened-"+key, "x", 1), http.StatusGone)
+		s.Expect(g, testbed.Transact(testbed.Txn{Put: map[string]string{key + "1": "1", key + "2": "2"}}), http.StatusOK)
+		s.Expect(g, testbed.Delete(key+"2"), http.StatusOK)
+		s.Expect(g, testbed.Put(key+"-refused", "1").Numbered("never-opened-"+key, "x", 1), http.StatusGone)
 	}
 	write("snapshot")
 	s.ForceSnapshot(g, "filler")
 	write("log")
-	last := s.Expect(g, script.Put("über", "1"), http.StatusOK).Version
-	before := s.Expect(g, script.List(""), http.StatusOK).Items
+	last := s.Expect(g, testbed.Put("über", "1"), http.StatusOK).Version
+	before := s.Expect(g, testbed.List(""), http.StatusOK).Items
 	wal := testdir.Text(t, filepath.Join(node.dir, "wal"))
 	require.Contains(t, wal, `"Snapshot"`)
 	require.Contains(t, wal, "log-refused", "the refused write must be there to be replayed")
@@ -119,11 +119,11 @@ func reopenStage08(t *testing.T, name string, env []string, then func(*script.Sc
 	node.program, node.env = storeProgram(t, name), env
 	s.Restart(g)
 	assert.Len(t, before, 6)
-	assert.Equal(t, before, s.Expect(g, script.List(""), http.StatusOK).Items)
+	assert.Equal(t, before, s.Expect(g, testbed.List(""), http.StatusOK).Items)
 	for q, first := range answered {
 		assert.Equal(t, first.Version, s.Expect(g, *q, http.StatusOK).Version, q.Text)
 	}
-	assert.Equal(t, last+1, s.Expect(g, script.Put("über", "2"), http.StatusOK).Version)
+	assert.Equal(t, last+1, s.Expect(g, testbed.Put("über", "2"), http.StatusOK).Version)
 	then(s, g)
 	assert.Nil(t, s.Failure())
 }

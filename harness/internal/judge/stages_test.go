@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 func TestEveryStageKeepsItsGuaranteesAndShowsTheNextFailure(t *testing.T) {

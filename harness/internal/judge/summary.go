@@ -10,12 +10,12 @@ import (
 	"syscall"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/raft/raftrules"
-	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/judge/syncprobe"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/progress"
 )
@@ -30,7 +30,7 @@ const firstStageWithDisk = 4
 // power failure that this machine cannot give, the simulator has the last word.
 func (j *judgeRun) conclude(ctx context.Context, all verdictList) (int, error) {
 	untested := all.withoutPowerFailure()
-	if untested == nil || j.machineSight() == sight.Power { // then the store is the obstacle, and its line says so
+	if untested == nil || j.machineSight() == syncprobe.Power { // then the store is the obstacle, and its line says so
 		j.printSummary(all)
 		return all.status(), nil
 	}
@@ -51,7 +51,7 @@ func (j *judgeRun) conclude(ctx context.Context, all verdictList) (int, error) {
 		}
 	}
 	j.printSummary(all)
-	text := fmt.Sprintf("Untested: a power failure of your real program, in %s. %s %s", strings.Join(untested, ", "), meaning, sight.Remedy)
+	text := fmt.Sprintf("Untested: a power failure of your real program, in %s. %s %s", strings.Join(untested, ", "), meaning, syncprobe.Remedy)
 	j.progressBar.Above(j.out, strings.Join(describe.Wrap(text, wrapWidth), "\n"))
 	return all.status(), nil
 }

@@ -18,14 +18,14 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/raft/mapping"
-	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/judge/syncprobe"
 	"zeyrho/harness/internal/sys/admission"
-	"zeyrho/harness/internal/sys/garbage"
+	"zeyrho/harness/internal/sys/cmdline"
+	"zeyrho/harness/internal/sys/gctune"
 	"zeyrho/harness/internal/sys/timerslack"
 	"zeyrho/harness/internal/text/progress"
 	"zeyrho/harness/real"
@@ -170,8 +170,8 @@ func (t *options) printSyncDetection() (int, error) {
 }
 
 // machineSight returns how this machine finds a missing sync in the store's files.
-func (t *options) machineSight() sight.Sight {
-	best, _ := sight.In(cmp.Or(t.dataDir, ".")) // the test about the disk says why there is no better way
+func (t *options) machineSight() syncprobe.Sight {
+	best, _ := syncprobe.In(cmp.Or(t.dataDir, ".")) // the test about the disk says why there is no better way
 	return best
 }
 
@@ -253,7 +253,7 @@ func RelaxTimers(args []string) {
 
 // run runs the tests and returns the exit status for the worst verdict.
 func (t *options) run(ctx context.Context) (int, error) {
-	garbage.CollectLess(300)
+	gctune.CollectLess(300)
 	command, err := t.storeCommand().Prepare()
 	if err != nil {
 		return cmdline.ExitUsage, err

@@ -7,16 +7,16 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/grade"
-	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/judge/syncprobe"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/text/printed"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/cmdline"
+	"zeyrho/harness/internal/text/nodeoutput"
 )
 
 // verdict is the outcome of a test.
@@ -40,7 +40,7 @@ func decideVerdict(test placedTest, out rig.Outcome) verdict {
 	f := decidingFinding(findings)
 	if absent := eventsOf(out.History, stages.Absent); absent != nil && !slices.ContainsFunc(findings, isComplaint) {
 		v.result, v.skipReason = grade.Skipped, absent[0].Text
-		if absent[0].Node == string(sight.Blind) {
+		if absent[0].Node == string(syncprobe.Blind) {
 			v.result, v.needsPowerFailure = grade.Unchecked, absent[0].Code == cause.NoPowerFailure
 		}
 		return v
@@ -91,7 +91,7 @@ func blameTraceback(f check.Finding, h history.History) check.Finding {
 	if f.Verdict != check.Inconclusive || !gaveUp || f.Cause == cause.DiskFull {
 		return f
 	}
-	tb, found := printed.FirstTraceback(h)
+	tb, found := nodeoutput.FirstTraceback(h)
 	i := slices.IndexFunc(h.Ops, func(op history.Op) bool {
 		isNear := op.Call-int64(time.Second) < tb.At && tb.At <= op.Return
 		return isNear && rig.WaitedInVain(op) && op.Error != check.CutShort
@@ -180,7 +180,7 @@ func decidingFinding(all []check.Finding) check.Finding {
 }
 
 func failedScript(f check.Finding) bool {
-	return f.Checker == guide.ScriptChecker && f.Verdict == check.Violation
+	return f.Checker == testinfo.ScriptChecker && f.Verdict == check.Violation
 }
 
 func brokeRule(f check.Finding) bool {

@@ -19,10 +19,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 func TestDirMayBeInAnotherFolder(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"time"
 	"unicode"
 
-	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // rerunOnChange calls run, and calls it again whenever the person changes a file, until ctx ends.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/syncprobe"
 	"zeyrho/harness/internal/mistakes"
 )
 
@@ -90,6 +90,6 @@ func casesOf(test string, cases []redCase) []redCase {
 // skipIfBlind skips a case whose mistake this machine cannot show.
 func (c redCase) skipIfBlind(t *testing.T) {
 	if c.NeedsPower {
-		needSight(t, sight.Power)
+		needSight(t, syncprobe.Power)
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/topology"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/rig/topology"
 )
 
 // This file starts the clusters of step 05 and later. Each node advertises the address of its clients' proxy, so even

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/culprit"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/sys/stacktrace"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
@@ -50,7 +50,7 @@ func firstPanic(stderr string) string {
 	if logged := m[4] >= 0; logged {
 		line = "panic" + stderr[m[6]:m[7]]
 	}
-	return culprit.In(stderr[m[0]:]) + ": " + line
+	return stacktrace.In(stderr[m[0]:]) + ": " + line
 }
 
 // driverPanic is the error of a driver that a step's panic has taken down.

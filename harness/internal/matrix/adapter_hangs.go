@@ -8,8 +8,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/culprit"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/sys/stacktrace"
 	"zeyrho/harness/internal/sys/stall"
 	"zeyrho/harness/real"
 )
@@ -51,9 +51,9 @@ func (a *adapter) examine(p *real.Process) {
 	defer cancel()
 	switch (stall.Limits{Sleep: time.Second, CPU: 4 * time.Second}).Await(ctx, p.Pid()) {
 	case stall.Spinning:
-		a.recordHang(p.Name, culprit.Spinning(p.Stacks(patience)))
+		a.recordHang(p.Name, stacktrace.Spinning(p.Stacks(patience)))
 	case stall.Blocked:
-		if where := culprit.Locked(p.Stacks(patience)); where != "" {
+		if where := stacktrace.Locked(p.Stacks(patience)); where != "" {
 			a.recordHang(p.Name, where)
 		}
 	}

@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
 
 // The functions in this file check that good flags of steps 03 and 04 have an effect. The effect
-// itself is examined by package parts; here it is enough to see that the value arrives.
+// itself is examined by package components; here it is enough to see that the value arrives.
 
 // startWithFlags starts another server with flags.
 func startWithFlags(r *rig.Run, name string, flags ...string) *rig.Server {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/feature"
 )
 
 // rowOf returns the row for a case that the judge runs too.

@@ -9,8 +9,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix"
+	"zeyrho/harness/internal/rig/feature"
 )
 
 // The cells that the course promises, one character per column: + means pass, ~ safe, and . does

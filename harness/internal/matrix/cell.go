@@ -6,8 +6,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/feature"
 )
 
 // Expect is the verdict that a cell ought to have.

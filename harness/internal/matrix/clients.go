@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cases/workload"
-	"zeyrho/harness/internal/matrix/answer"
+	"zeyrho/harness/internal/matrix/driverout"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/workload"
 	"zeyrho/harness/internal/text/describe"
 )
 
@@ -80,7 +80,7 @@ func runGoroutines(r *rig.Run, stores ...string) {
 // runInterleavings has the driver run each store's code with its steps in every order.
 func runInterleavings(r *rig.Run, stores ...string) {
 	for _, store := range stores {
-		var got answer.Explore
+		var got driverout.Explore
 		driverJSON(r, &got, "explore", "-what", store)
 		said := "all as guaranteed"
 		if got.Verdict != check.Pass {

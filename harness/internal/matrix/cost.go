@@ -9,11 +9,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cases/workload"
-	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/matrix/answer"
+	"zeyrho/harness/internal/matrix/driverout"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 func monthsOfWrites() Scenario {
@@ -72,7 +72,7 @@ func writeForMonths(r *rig.Run) {
 		ops *= 100
 	}
 	dir := filepath.Join(r.Dir, "months")
-	var got answer.Fill
+	var got driverout.Fill
 	broken := driverJSON(r, &got, "fill", "-dir", dir, "-ops", fmt.Sprint(ops), "-clients", "250")
 	r.Expect("kept", broken == "", "%d writes to %d keys, and each key has its last value when the store is reopened %s", got.Writes, got.Keys, broken)
 	if broken != "" {
@@ -105,7 +105,7 @@ func manyKeys() Scenario {
 // than anything else in the matrix.
 func measureListing(r *rig.Run, kind string) {
 	const keys = 10_000
-	var took answer.Pages
+	var took driverout.Pages
 	began := time.Now()
 	broken := driverJSON(r, &took, "pages", "-what", kind, "-ops", fmt.Sprint(keys))
 	r.Expect("crash", broken == "", "%s", cmp.Or(broken, "both stores were listed"))

@@ -2,9 +2,9 @@ package matrix
 
 import (
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 func diskErrors() Scenario {

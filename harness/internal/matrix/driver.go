@@ -14,9 +14,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/matrix/answer"
+	"zeyrho/harness/internal/matrix/driverout"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/sys/stall"
 )
 
@@ -103,7 +103,7 @@ func runLibraryLoad(r *rig.Run, checkers []check.Checker, verb string, args ...s
 // runHeld has the driver examine the store while its disk is held up. It records each finding under
 // its checker's name.
 func runHeld(r *rig.Run, what string) {
-	var findings answer.Held
+	var findings driverout.Held
 	driverJSON(r, &findings, "held", "-what", what)
 	for _, f := range findings {
 		r.Expect(f.Checker, f.OK, "%s", f.Text)

@@ -6,13 +6,13 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases/workload"
-	"zeyrho/harness/internal/matrix/answer"
+	"zeyrho/harness/internal/matrix/driverout"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 // withParts returns c, which first has the driver compare parts of its step with their models. Each
-// trial is a checker of the same name; see package parts. A cell that is also used for a reader's
+// trial is a checker of the same name; see package components. A cell that is also used for a reader's
 // own store must have none.
 func withParts(c Cell, trials ...string) Cell {
 	for _, name := range trials {
@@ -27,7 +27,7 @@ func withParts(c Cell, trials ...string) Cell {
 }
 
 func compareParts(r *rig.Run, trials []string) {
-	var findings answer.Held
+	var findings driverout.Held
 	_, err := adapterOf(r).askDriver(r.Ctx, &findings, "parts", "-what", strings.Join(trials, ","),
 		"-dir", r.Dir, "-seed", fmt.Sprint(r.Seed), "-seeds", fmt.Sprint(r.Scaled(1)))
 	r.Must(err)

@@ -8,11 +8,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases/workload"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/rig/workload"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // The scenarios in this file run the steps' own clients, servers and loops in one process, behind a

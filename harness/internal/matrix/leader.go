@@ -9,9 +9,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases/workload"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 func hastyPromotion() Scenario {

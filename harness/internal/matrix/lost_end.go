@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/rig/workload"
 	"zeyrho/harness/internal/text/describe"
 )
 

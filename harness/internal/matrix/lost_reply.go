@@ -7,11 +7,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cases/workload"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 // The scenarios in this file lose replies on their way from a server to its clients.

@@ -8,11 +8,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 // In the scenarios of this file, the borders between groups move. The simulated cells run behind the

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 func overload() Scenario {

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 func clientPaused() Scenario {

@@ -4,9 +4,9 @@ import (
 	"net/http"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/workload"
 	"zeyrho/harness/internal/text/describe"
 )
 

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/prints"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/stories/debugprint"
 	"zeyrho/harness/real"
 )
 
@@ -40,7 +40,7 @@ type Runner struct {
 	cpu      *atomic.Int64     // nanoseconds used by the programs that the rig does not start; each run has its own
 
 	keepGoing bool // see KeepGoing
-	prints    prints.Diversion
+	prints    debugprint.Diversion
 	onHang    func(who, where string) // records a hang of the driver in the run; nil outside a run
 }
 
@@ -66,7 +66,7 @@ func NewRunner(ctx context.Context, o Options) (_ *Runner, err error) {
 	} else if o.World == Sim {
 		tags = "simulated"
 	}
-	diverted, err := prints.Divert(root, "scenarios")
+	diverted, err := debugprint.Divert(root, "scenarios")
 	if err != nil {
 		return nil, err
 	}

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/matrix/recipe"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/steps/05-replication/replication"
 )

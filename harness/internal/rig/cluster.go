@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/topology"
+	"zeyrho/harness/internal/rig/topology"
 	"zeyrho/harness/real"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/topology"
+	"zeyrho/harness/internal/rig/topology"
 	"zeyrho/harness/real"
 )
 

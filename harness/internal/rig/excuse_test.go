@@ -10,9 +10,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/feature"
 )
 
 // A busy machine breaks no guarantee, but a wrong answer breaks one on any machine.

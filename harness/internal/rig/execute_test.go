@@ -14,8 +14,8 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/rig/topology"
 	"zeyrho/harness/internal/sys/testdir"
-	"zeyrho/harness/internal/topology"
 )
 
 // setUpOnly is an adapter that sets up groups and starts no process.

@@ -7,8 +7,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/feature"
 )
 
 // Judge runs a test's checkers on a history. A program that crashed by itself is a violation in

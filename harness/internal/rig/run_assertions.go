@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // This file records what a test sees with its own eyes. An assertion about time says which wait it is about.

@@ -6,7 +6,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // Examiner is an Adapter that can find out why a store does not answer.

@@ -10,17 +10,17 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/change"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/change"
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/zoo"
 )
 
 // failure is a story that has not ended well, and what it has to do with the reader's change.
 type failure struct {
-	tale.Tale
+	storyrun.Tale
 	step    int
 	file    string
-	outcome tale.Outcome
+	outcome storyrun.Outcome
 	at      int // the first event that went wrong
 
 	isReaders bool // the reader wrote or edited it
@@ -29,7 +29,7 @@ type failure struct {
 	shared    int // how many names the changed lines share with those of its rule
 }
 
-func (o Opening) examine(step int, t tale.Tale) failure {
+func (o Opening) examine(step int, t storyrun.Tale) failure {
 	dir := path.Join(folder(step), "stories")
 	f := failure{Tale: t, step: step, file: fileOf(o.root, dir, t), nearness: o.change.To(t.About.Function)}
 	f.outcome, f.at = t.Outcome()
@@ -43,7 +43,7 @@ func (o Opening) examine(step int, t tale.Tale) failure {
 }
 
 // fileOf returns the file in dir that holds a story, or dir if none does.
-func fileOf(root, dir string, t tale.Tale) string {
+func fileOf(root, dir string, t storyrun.Tale) string {
 	if t.Script != "" {
 		return path.Join(dir, t.Script)
 	}
@@ -70,13 +70,13 @@ const (
 
 func (f failure) weight() weight {
 	switch {
-	case f.isReaders || f.outcome == tale.Unreadable:
+	case f.isReaders || f.outcome == storyrun.Unreadable:
 		return readersOwn
-	case f.outcome == tale.Harm && f.lacksRule:
+	case f.outcome == storyrun.Harm && f.lacksRule:
 		return harmWithoutRule
 	case f.lacksRule:
 		return failureWithoutRule
-	case f.outcome == tale.Harm:
+	case f.outcome == storyrun.Harm:
 		return harm
 	}
 	return undecided
@@ -118,13 +118,13 @@ func (o Opening) String() string {
 
 func (o Opening) headline(f failure) string {
 	switch {
-	case f.outcome == tale.Unreadable:
+	case f.outcome == storyrun.Unreadable:
 		return "A story cannot be read: " + f.file
 	case f.isReaders:
 		return "A story of your own fails: " + f.file
-	case f.outcome == tale.Waiting:
+	case f.outcome == storyrun.Waiting:
 		return fmt.Sprintf("A story leaves %s waiting: %s", f.Events[f.at].Client, f.file)
-	case f.outcome == tale.Unplayable:
+	case f.outcome == storyrun.Unplayable:
 		return "A story could not be played: " + f.file
 	}
 	return fmt.Sprintf("Step %02d is broken: a story ends in harm.", o.step)
@@ -142,21 +142,21 @@ func (f failure) tell() string {
 
 // explain returns what is known about the cause, and where to read on.
 func (o Opening) explain(f failure) (text string) {
-	for _, e := range tale.Only(f.Events[:f.at], tale.Stopped) {
-		text += tale.Part("cause", e.Text)
+	for _, e := range storyrun.Only(f.Events[:f.at], storyrun.Stopped) {
+		text += storyrun.Part("cause", e.Text)
 	}
 	switch {
-	case f.outcome == tale.Unreadable:
+	case f.outcome == storyrun.Unreadable:
 		return text
 	case f.isReaders:
-		text += tale.Part("so", "Either the store is wrong, or the story is. A saved story expects what its clients heard then, so edit or delete it if the store was wrong then.")
+		text += storyrun.Part("so", "Either the store is wrong, or the story is. A saved story expects what its clients heard then, so edit or delete it if the store was wrong then.")
 	case f.weight() == undecided:
-		text += tale.Part("so", "The story counts on our messages and their timing. If your design is right, adapt the story to it.")
+		text += storyrun.Part("so", "The story counts on our messages and their timing. If your design is right, adapt the story to it.")
 	}
 
 	sections := o.change.Sections(f.About.Function)
 	if f.blamesRule() {
-		text += tale.Part("rule", f.About.Rule)
+		text += storyrun.Part("rule", f.About.Rule)
 		if f.About.Read != "" && (f.lacksRule || len(sections) == 0) {
 			sections = []string{f.About.Read}
 		}
@@ -172,6 +172,6 @@ func (o Opening) explain(f failure) (text string) {
 // can have any cause, so they point to the rule only if its lines have changed.
 func (f failure) blamesRule() bool {
 	wrong := f.Events[f.at]
-	isMisled := wrong.Kind == tale.Wrong && !slices.Contains([]string{"error", "unknown", tale.NoAnswer}, tale.Gist(wrong.Heard))
-	return f.About.Rule != "" && (f.lacksRule || f.outcome == tale.Harm && isMisled)
+	isMisled := wrong.Kind == storyrun.Wrong && !slices.Contains([]string{"error", "unknown", storyrun.NoAnswer}, storyrun.Gist(wrong.Heard))
+	return f.About.Rule != "" && (f.lacksRule || f.outcome == storyrun.Harm && isMisled)
 }

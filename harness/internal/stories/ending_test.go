@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/change"
-	"zeyrho/harness/internal/change/changetest"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/change"
+	"zeyrho/harness/internal/stories/change/changetest"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 const (
@@ -17,24 +17,24 @@ const (
 )
 
 // happenings are the events that a test's stories are made of.
-var happenings = map[string]tale.Event{
-	"misled":     {Kind: tale.Wrong, Client: "Bob", Text: "conflict", Heard: "ok, version 3"},
-	"refused":    {Kind: tale.Wrong, Client: "Bob", Text: "ok", Heard: "error: n1 is down"},
-	"waits":      {Kind: tale.Wrong, Client: "Alice", Text: "ok", Heard: tale.NoAnswer},
-	"impossible": {Kind: tale.Impossible, Text: "there is no such message"},
-	"stopped":    {Kind: tale.Stopped, Text: "n1 is down: its snapshot is damaged"},
-	"crash":      {Kind: tale.Failure, Text: "The store crashes."},
-	"gives-up":   failureIn("panic: "+tale.Needs+" a lock", 0),
-	"misread":    {Kind: tale.Misread, Text: "cannot read that"},
+var happenings = map[string]storyrun.Event{
+	"misled":     {Kind: storyrun.Wrong, Client: "Bob", Text: "conflict", Heard: "ok, version 3"},
+	"refused":    {Kind: storyrun.Wrong, Client: "Bob", Text: "ok", Heard: "error: n1 is down"},
+	"waits":      {Kind: storyrun.Wrong, Client: "Alice", Text: "ok", Heard: storyrun.NoAnswer},
+	"impossible": {Kind: storyrun.Impossible, Text: "there is no such message"},
+	"stopped":    {Kind: storyrun.Stopped, Text: "n1 is down: its snapshot is damaged"},
+	"crash":      {Kind: storyrun.Failure, Text: "The store crashes."},
+	"gives-up":   failureIn("panic: "+storyrun.Needs+" a lock", 0),
+	"misread":    {Kind: storyrun.Misread, Text: "cannot read that"},
 }
 
 // failed returns a story about the rule that a call keeps, in which the named things happen. The story "mine" has no rule.
-func failed(description string) tale.Tale {
+func failed(description string) storyrun.Tale {
 	words := strings.Fields(description)
 	name := words[0]
-	t := tale.Tale{Name: name, Script: name + ".txt"}
+	t := storyrun.Tale{Name: name, Script: name + ".txt"}
 	if function := map[string]string{"check": "kv.Apply", "write": "kv.Apply", "look": "kv.Get"}[name]; function != "" {
-		t.About = tale.About{Rule: "It must " + name + ".", Function: function, Read: "page#" + name, Without: name + ".diff"}
+		t.About = storyrun.About{Rule: "It must " + name + ".", Function: function, Read: "page#" + name, Without: name + ".diff"}
 	}
 	for _, word := range words[1:] {
 		t.Events = append(t.Events, happenings[word])
@@ -71,7 +71,7 @@ func TestAnEndingClaimsOnlyWhatItsStoriesShow(t *testing.T) {
 		clone.Write(heart, strings.Replace(heartCode, "write()", c.write, 1))
 		o := Opening{root: clone.Dir, step: 1, change: change.Find(t.Context(), clone.Dir, "01")}
 		for description := range strings.SplitSeq(c.stories, ";") {
-			o.add(1, []tale.Tale{failed(description)})
+			o.add(1, []storyrun.Tale{failed(description)})
 		}
 		assert.Regexp(t, "(?s)"+c.want, o.String(), c.stories)
 		assert.NotRegexp(t, c.unwanted, o.String(), c.stories)

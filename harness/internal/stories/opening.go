@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/change"
-	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/stories/change"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // Opening is how the stories with which make step-N begins have ended.
@@ -38,7 +38,7 @@ func Open(ctx context.Context, root string, step int, dir string, c change.Chang
 		if err != nil {
 			return o, err
 		}
-		tales, err := program.PlayWanted(ctx, func(t tale.Tale) bool {
+		tales, err := program.PlayWanted(ctx, func(t storyrun.Tale) bool {
 			isBetweenStories := t.Name == ""
 			return n == step || isBetweenStories || liesIn(imports, t.About.Function)
 		})
@@ -67,7 +67,7 @@ func (o Opening) order() (steps []int) {
 	return append(steps, unchanged...)
 }
 
-func (o *Opening) add(step int, tales []tale.Tale) {
+func (o *Opening) add(step int, tales []storyrun.Tale) {
 	if step == o.step {
 		o.own += len(tales)
 	} else {
@@ -82,9 +82,9 @@ func (o *Opening) add(step int, tales []tale.Tale) {
 }
 
 // Told returns the story that the ending tells. It has not failed if all have ended well.
-func (o Opening) Told() tale.Tale {
+func (o Opening) Told() storyrun.Tale {
 	if len(o.failures) == 0 {
-		return tale.Tale{}
+		return storyrun.Tale{}
 	}
 	return o.failures[0].Tale
 }
@@ -122,7 +122,7 @@ func liesIn(packages []string, function string) bool {
 }
 
 // PlayWanted returns the wanted tales. If another story ends the program, it starts again without that one.
-func (p Program) PlayWanted(ctx context.Context, wanted func(tale.Tale) bool) ([]tale.Tale, error) {
+func (p Program) PlayWanted(ctx context.Context, wanted func(storyrun.Tale) bool) ([]storyrun.Tale, error) {
 	var skip []string
 	for {
 		tales, err := p.play(ctx, "-test.skip="+strings.Join(skip, "|"))
@@ -131,7 +131,7 @@ func (p Program) PlayWanted(ctx context.Context, wanted func(tale.Tale) bool) ([
 		}
 		last := tales[len(tales)-1]
 		if last.HasEnded() || wanted(last) || last.Test == "" {
-			return slices.DeleteFunc(tales, func(t tale.Tale) bool { return !wanted(t) }), nil
+			return slices.DeleteFunc(tales, func(t storyrun.Tale) bool { return !wanted(t) }), nil
 		}
 		skip = append(skip, pattern(last.Test))
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/change"
 	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/stories/change"
 	"zeyrho/harness/zoo"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"sync"
 
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // output collects what the stories write, and tells from it whether they get anywhere.
@@ -46,7 +46,7 @@ func (o *output) hasProgressed() bool {
 	}
 
 	end := strings.LastIndex(text, "\n") + 1
-	fresh := tale.Count(text[o.read:end], tale.Move)
+	fresh := storyrun.Count(text[o.read:end], storyrun.Move)
 	o.read, o.moves = end, o.moves+fresh
 	return fresh > 0 && o.moves < maxMoves
 }

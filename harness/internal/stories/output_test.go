@@ -6,24 +6,24 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/sys/stall"
-	"zeyrho/harness/internal/tale"
 )
 
 func TestOnlyANewMoveIsProgress(t *testing.T) {
 	var out output
-	after := func(kind tale.Kind, times int) bool {
+	after := func(kind storyrun.Kind, times int) bool {
 		for range times {
-			require.NoError(t, tale.Event{Kind: kind, Text: "move"}.Write(&out))
+			require.NoError(t, storyrun.Event{Kind: kind, Text: "move"}.Write(&out))
 		}
 		return out.hasProgressed()
 	}
-	assert.True(t, after(tale.Move, 0), "it is still starting")
-	assert.True(t, after(tale.Move, 1))
-	assert.False(t, after(tale.Move, 0))
-	assert.False(t, after(tale.Turn, 3))
-	assert.True(t, after(tale.Move, 1))
-	assert.False(t, after(tale.Move, 20_000), "no story has that many")
+	assert.True(t, after(storyrun.Move, 0), "it is still starting")
+	assert.True(t, after(storyrun.Move, 1))
+	assert.False(t, after(storyrun.Move, 0))
+	assert.False(t, after(storyrun.Turn, 3))
+	assert.True(t, after(storyrun.Move, 1))
+	assert.False(t, after(storyrun.Move, 20_000), "no story has that many")
 }
 
 func TestASpinIsNotPlacedInAProbe(t *testing.T) {

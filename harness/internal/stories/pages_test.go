@@ -14,11 +14,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/exercise"
-	"zeyrho/harness/internal/change"
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/stories/change"
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/sys/testdir"
-	"zeyrho/harness/internal/tale"
 	"zeyrho/harness/zoo"
 )
 
@@ -41,7 +41,7 @@ func removal(t *testing.T, programs, step, name string) zoo.Bug {
 	t.Helper()
 	program, err := stories.Build(t.Context(), root, step, filepath.Join(programs, step))
 	require.NoError(t, err)
-	tales, err := program.PlayWanted(t.Context(), func(t tale.Tale) bool { return t.Name == name })
+	tales, err := program.PlayWanted(t.Context(), func(t storyrun.Tale) bool { return t.Name == name })
 	require.NoError(t, err)
 	require.Len(t, tales, 1, name)
 	bug, err := zoo.Read(filepath.Join(root, tales[0].About.Without))

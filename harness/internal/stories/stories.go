@@ -14,10 +14,10 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/internal/culprit"
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/internal/sys/stacktrace"
 	"zeyrho/harness/internal/sys/stall"
-	"zeyrho/harness/internal/tale"
 )
 
 // Program is the compiled stories of one step.
@@ -59,7 +59,7 @@ func Build(ctx context.Context, root, step, path string, flags ...string) (Progr
 
 // Play plays the story whose Test is given, or all if that is "". A story that crashes or hangs
 // is the last one. A failure outside any story is a tale without a Name.
-func (p Program) Play(ctx context.Context, test string) ([]tale.Tale, error) {
+func (p Program) Play(ctx context.Context, test string) ([]storyrun.Tale, error) {
 	if test == "" {
 		return p.play(ctx)
 	}
@@ -71,12 +71,12 @@ func pattern(test string) string {
 	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }
 
-func (p Program) play(ctx context.Context, args ...string) ([]tale.Tale, error) {
+func (p Program) play(ctx context.Context, args ...string) ([]storyrun.Tale, error) {
 	var out output
 	cmd := exec.CommandContext(ctx, p.Path, append(args, "-test.paniconexit0")...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = p.Dir, &out, &out
 	// On one processor, a goroutine that spins stays on the thread that gets the signal, so Go can print its stack.
-	cmd.Env = append(cmd.Environ(), tale.EventsVariable+"=1", "GOMAXPROCS=1")
+	cmd.Env = append(cmd.Environ(), storyrun.EventsVariable+"=1", "GOMAXPROCS=1")
 	cmd.Env = append(cmd.Env, p.Env...)
 	// No story sleeps, and all of a step's together need a fraction of a second.
 	limits := stall.Limits{Sleep: time.Second, CPU: cmp.Or(p.CPU, 3*time.Second), Progressed: out.hasProgressed}
@@ -85,15 +85,15 @@ func (p Program) play(ctx context.Context, args ...string) ([]tale.Tale, error) 
 		return nil, cmp.Or(ctx.Err(), exit)
 	}
 
-	tales := tale.Read(out.String())
+	tales := storyrun.Read(out.String())
 	for i, t := range tales {
 		if !t.HasEnded() {
 			tales[i].Events = withFailure(t.Events, stalled)
 		}
 	}
-	if exit != nil && !slices.ContainsFunc(tales, tale.Tale.Failed) {
+	if exit != nil && !slices.ContainsFunc(tales, storyrun.Tale.Failed) {
 		failure := failureIn(eventLine.ReplaceAllString(out.String(), ""), stalled)
-		tales = append(tales, tale.Tale{About: tale.About{Title: "Between the stories"}, Events: []tale.Event{failure}})
+		tales = append(tales, storyrun.Tale{About: storyrun.About{Title: "Between the stories"}, Events: []storyrun.Event{failure}})
 	}
 	if len(tales) == 0 {
 		return nil, fmt.Errorf("no story was played in %s:\n%s", p.Dir, &out)
@@ -102,9 +102,9 @@ func (p Program) play(ctx context.Context, args ...string) ([]tale.Tale, error) 
 }
 
 // withFailure turns the last words of a story that broke off into its failure.
-func withFailure(events []tale.Event, stalled stall.Kind) []tale.Event {
+func withFailure(events []storyrun.Event, stalled stall.Kind) []storyrun.Event {
 	end := len(events)
-	for end > 0 && events[end-1].Kind == tale.Print {
+	for end > 0 && events[end-1].Kind == storyrun.Print {
 		end--
 	}
 	var lastWords strings.Builder
@@ -115,7 +115,7 @@ func withFailure(events []tale.Event, stalled stall.Kind) []tale.Event {
 }
 
 var (
-	eventLine = regexp.MustCompile(tale.Separator + `.*\n`)
+	eventLine = regexp.MustCompile(storyrun.Separator + `.*\n`)
 	crash     = regexp.MustCompile(`(?m)((?:panic|fatal error): .*?)( \[recovered.*)?$`)
 	deadlock  = regexp.MustCompile(`all goroutines are asleep|panic: deadlock: `) // as Go itself and package synctest say it
 	verdict   = regexp.MustCompile(`(?m)^ *(--- )?FAIL.*\n`)
@@ -125,19 +125,19 @@ var (
 var probeFrame = regexp.MustCompile(`(?m)^zeyrho/steps/internal/reporter\..*\n.*\n`)
 
 // failureIn explains the last words of a story.
-func failureIn(lastWords string, stalled stall.Kind) tale.Event {
+func failureIn(lastWords string, stalled stall.Kind) storyrun.Event {
 	const maxLines = 8
 	lastWords = probeFrame.ReplaceAllString(lastWords, "")
-	e := tale.Event{Kind: tale.Failure}
+	e := storyrun.Event{Kind: storyrun.Failure}
 	switch {
 	case stalled != stall.None && strings.Contains(lastWords, "SIGQUIT: "):
 		e.Text = "The store " + stalled.Describe(lastWords) + "."
 	case deadlock.MatchString(lastWords):
-		e.Text = "The store " + culprit.Blocked(lastWords) + "."
-	case strings.Contains(lastWords, "panic: "+tale.Needs):
+		e.Text = "The store " + stacktrace.Blocked(lastWords) + "."
+	case strings.Contains(lastWords, "panic: "+storyrun.Needs):
 		e.Text, e.OfStory = "The story breaks off.\n"+strings.TrimPrefix(crash.FindStringSubmatch(lastWords)[1], "panic: "), true
 	case crash.MatchString(lastWords):
-		e.Text = "The store crashes" + culprit.Crashed(lastWords) + ":\n" + crash.FindStringSubmatch(lastWords)[1]
+		e.Text = "The store crashes" + stacktrace.Crashed(lastWords) + ":\n" + crash.FindStringSubmatch(lastWords)[1]
 	default:
 		lines := slices.Collect(strings.Lines(verdict.ReplaceAllString(lastWords, "")))
 		e.Text = "The story breaks off.\n" + strings.Join(lines[:min(len(lines), maxLines)], "")

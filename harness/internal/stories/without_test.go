@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/stories/without"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/stories/ablation"
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/zoo"
 )
@@ -24,7 +24,7 @@ func TestEachStoryEndsInHarmWithoutItsRule(t *testing.T) {
 	for n := 1; n <= feature.LastStep(); n++ {
 		number := fmt.Sprintf("%02d", n)
 		t.Run(number, func(t *testing.T) {
-			step, err := without.Build(t.Context(), root, number, t.TempDir())
+			step, err := ablation.Build(t.Context(), root, number, t.TempDir())
 			require.NoError(t, err)
 			for _, right := range step.Tales {
 				t.Run(right.Name, func(t *testing.T) { checkStory(t, step, right) })
@@ -33,7 +33,7 @@ func TestEachStoryEndsInHarmWithoutItsRule(t *testing.T) {
 	}
 }
 
-func checkStory(t *testing.T, step *without.Step, right tale.Tale) {
+func checkStory(t *testing.T, step *ablation.Step, right storyrun.Tale) {
 	require.False(t, right.Failed(), right.Tell())
 	require.NotEmpty(t, right.About.Rule)
 	require.NotEmpty(t, right.About.Read)
@@ -42,9 +42,9 @@ func checkStory(t *testing.T, step *without.Step, right tale.Tale) {
 
 	all, err := step.Program(right).Play(t.Context(), "")
 	require.NoError(t, err)
-	first := slices.IndexFunc(all, tale.Tale.Failed)
+	first := slices.IndexFunc(all, storyrun.Tale.Failed)
 	require.NotEqual(t, -1, first, "nobody is hurt without the rule")
 	t.Log("\n" + all[first].Tell())
 	assert.Equal(t, right.Name, all[first].Name, "make step-N would tell another story, and link another section")
-	assert.NotEmpty(t, tale.Only(all[first].Events, tale.Wrong), "a client must hear the harm")
+	assert.NotEmpty(t, storyrun.Only(all[first].Events, storyrun.Wrong), "a client must hear the harm")
 }

@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"sync"
 
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // Field returns the field of type T in the struct that owner points to, even if it is not exported.
@@ -16,7 +16,7 @@ func Field[T any](owner any) *T {
 			return (*T)(field.Addr().UnsafePointer())
 		}
 	}
-	panic(fmt.Sprintf("%s a field of type %v in %T", tale.Needs, reflect.TypeFor[T](), owner))
+	panic(fmt.Sprintf("%s a field of type %v in %T", storyrun.Needs, reflect.TypeFor[T](), owner))
 }
 
 // Locker returns the lock of the struct that owner points to, whatever its type: a right store may
@@ -32,5 +32,5 @@ func Locker(owner any) sync.Locker {
 			return lock
 		}
 	}
-	panic(fmt.Sprintf("%s a field that is a sync.Locker in %T", tale.Needs, owner))
+	panic(fmt.Sprintf("%s a field that is a sync.Locker in %T", storyrun.Needs, owner))
 }

@@ -4,8 +4,8 @@ import (
 	"os"
 	"slices"
 
-	"zeyrho/harness/internal/diagram"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/diagram"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // Picture is what a page shows of a store at one moment: lanes of boxes, and messages between their owners.
@@ -31,7 +31,7 @@ const (
 // Paint says how the store is drawn. While a page is being made, and at no other time, paint is called
 // before and after each move and at each Show, in the goroutine that gets there. It must not wait for a lock or change the store.
 func (s *Story) Paint(paint func(*Picture)) {
-	if os.Getenv(tale.PicturesVariable) == "" {
+	if os.Getenv(storyrun.PicturesVariable) == "" {
 		return
 	}
 	s.mu.Lock()
@@ -49,7 +49,7 @@ func (s *Story) Look() {
 // looksAfterMoves reports whether the pictures within a move are left out. One move of a script may have
 // thousands of turns.
 func (s *Story) looksAfterMoves() bool {
-	return s.tale.Script != "" && os.Getenv(tale.PicturesVariable) == tale.AfterMoves
+	return s.tale.Script != "" && os.Getenv(storyrun.PicturesVariable) == storyrun.AfterMoves
 }
 
 func (s *Story) takePicture() {
@@ -64,12 +64,12 @@ func (s *Story) takePicture() {
 	for _, paint := range painters {
 		paint(&picture)
 	}
-	s.add(tale.Event{Kind: tale.Picture, State: &picture})
+	s.add(storyrun.Event{Kind: storyrun.Picture, State: &picture})
 }
 
 // direct passes a script's line about its picture on to the program that draws it.
-func (s *Story) direct(direction tale.Event) {
-	if os.Getenv(tale.PicturesVariable) != "" && !s.looksAfterMoves() {
+func (s *Story) direct(direction storyrun.Event) {
+	if os.Getenv(storyrun.PicturesVariable) != "" && !s.looksAfterMoves() {
 		s.add(direction)
 	}
 }

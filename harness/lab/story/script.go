@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // A Player makes one move of a script. If client is not "", it must pass the answer to Story.Answer.
@@ -40,7 +40,7 @@ var (
 // A line that begins with "picture" is left to the program that draws the story.
 func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 	files, _ := filepath.Glob("[^.]*.txt") // the pattern is valid
-	if file := os.Getenv(tale.ScriptVariable); file != "" {
+	if file := os.Getenv(storyrun.ScriptVariable); file != "" {
 		files = []string{file}
 	}
 	if len(files) == 0 {
@@ -49,13 +49,13 @@ func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 	for _, file := range files {
 		name := number.ReplaceAllString(strings.TrimSuffix(filepath.Base(file), ".txt"), "")
 		t.Run(name, func(t *testing.T) {
-			about, body, err := tale.ReadScript(file)
-			s := begin(t, tale.Tale{Name: name, Script: file, About: about})
+			about, body, err := storyrun.ReadScript(file)
+			s := begin(t, storyrun.Tale{Name: name, Script: file, About: about})
 			if err == nil {
 				err = s.play(body, newPlayer(s))
 			}
 			if err != nil {
-				s.add(tale.Event{Kind: tale.Misread, Text: err.Error()})
+				s.add(storyrun.Event{Kind: storyrun.Misread, Text: err.Error()})
 			}
 		})
 	}
@@ -64,18 +64,18 @@ func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 // Accept notes the verbs that a Player understands from now on, and those of them that a client may use.
 // With those, a reader can take over in make trace-N.
 func (s *Story) Accept(verbs, requests []string) {
-	s.add(tale.Event{Kind: tale.Verbs, Text: strings.Join(verbs, " ")})
-	s.add(tale.Event{Kind: tale.Requests, Text: strings.Join(requests, " ")})
+	s.add(storyrun.Event{Kind: storyrun.Verbs, Text: strings.Join(verbs, " ")})
+	s.add(storyrun.Event{Kind: storyrun.Requests, Text: strings.Join(requests, " ")})
 }
 
-func (s *Story) play(lines []tale.Event, p Player) error {
+func (s *Story) play(lines []storyrun.Event, p Player) error {
 	for _, line := range lines {
 		switch line.Kind {
-		case tale.Narration:
+		case storyrun.Narration:
 			s.Say("%s", line.Text)
-		case tale.Direction:
+		case storyrun.Direction:
 			s.direct(line)
-		case tale.Right:
+		case storyrun.Right:
 			s.Expect(line.Client, strings.Split(line.Text, " or ")...)
 		default:
 			if err := s.makeMove(line.Text, p); err != nil {
@@ -91,18 +91,18 @@ func (s *Story) makeMove(line string, p Player) error {
 	defer func() {
 		if reason := recover(); reason != nil {
 			place := placeInStep.FindString(string(debug.Stack()))
-			s.add(tale.Event{Kind: tale.Failure, Text: fmt.Sprintf("panic: %v\n%s", reason, place)})
+			s.add(storyrun.Event{Kind: storyrun.Failure, Text: fmt.Sprintf("panic: %v\n%s", reason, place)})
 		}
 	}()
 
 	s.Move("%s", line)
-	client, move := tale.SplitRequest(line)
+	client, move := storyrun.SplitRequest(line)
 	err := p(client, wordsOf(move))
 	s.takePicture()
 	if err == nil || errors.Is(err, ErrMisread) {
 		return err
 	}
-	s.add(tale.Event{Kind: tale.Impossible, Text: err.Error()})
+	s.add(storyrun.Event{Kind: storyrun.Impossible, Text: err.Error()})
 	return nil
 }
 

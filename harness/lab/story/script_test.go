@@ -7,13 +7,13 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // verdicts plays a script in which "echo" answers with its words, and returns all that was judged.
-func verdicts(t *testing.T, script string) (kinds []tale.Kind, err error) {
+func verdicts(t *testing.T, script string) (kinds []storyrun.Kind, err error) {
 	s := &Story{t: t, heard: map[string]string{}}
-	err = s.play(tale.ParseScript(strings.Split(script, "; ")), func(client string, words []string) error {
+	err = s.play(storyrun.ParseScript(strings.Split(script, "; ")), func(client string, words []string) error {
 		switch words[0] {
 		case "echo":
 			s.Answer(client, strings.Join(words[1:], " "))
@@ -26,19 +26,19 @@ func verdicts(t *testing.T, script string) (kinds []tale.Kind, err error) {
 		}
 		return nil
 	})
-	for _, e := range tale.Only(s.tale.Events, tale.Right, tale.Wrong, tale.Misread, tale.Failure, tale.Impossible) {
+	for _, e := range storyrun.Only(s.tale.Events, storyrun.Right, storyrun.Wrong, storyrun.Misread, storyrun.Failure, storyrun.Impossible) {
 		kinds = append(kinds, e.Kind)
 	}
 	return kinds, err
 }
 
 func TestAStoryIsJudgedByTheLatestAnswerAndPlaysToItsEnd(t *testing.T) {
-	for script, want := range map[string][]tale.Kind{
-		"Bob: echo ok, at 3; Bob hears error or ok":                  {tale.Right},
-		"Bob: echo okay; Bob hears ok":                               {tale.Wrong},
-		"Bob: echo ok; Bob: wait; Bob hears ok; Bob hears no answer": {tale.Wrong, tale.Right},
-		"Bob: echo ok; Bbo hears no answer":                          {tale.Misread},
-		"cannot; panic; Bob: echo ok; Bob hears ok":                  {tale.Impossible, tale.Failure, tale.Right},
+	for script, want := range map[string][]storyrun.Kind{
+		"Bob: echo ok, at 3; Bob hears error or ok":                  {storyrun.Right},
+		"Bob: echo okay; Bob hears ok":                               {storyrun.Wrong},
+		"Bob: echo ok; Bob: wait; Bob hears ok; Bob hears no answer": {storyrun.Wrong, storyrun.Right},
+		"Bob: echo ok; Bbo hears no answer":                          {storyrun.Misread},
+		"cannot; panic; Bob: echo ok; Bob hears ok":                  {storyrun.Impossible, storyrun.Failure, storyrun.Right},
 	} {
 		got, err := verdicts(t, script)
 		assert.NoError(t, err)

@@ -22,8 +22,8 @@ import (
 	"sync"
 	"testing"
 
-	"zeyrho/harness/internal/culprit"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/internal/sys/stacktrace"
 )
 
 // About says what a story teaches. Paths begin at the root of the repository.
@@ -40,14 +40,14 @@ type Story struct {
 	t *testing.T
 
 	mu    sync.Mutex
-	tale  tale.Tale
+	tale  storyrun.Tale
 	heard map[string]string // the answer to each client's latest request; "" until it comes
 
 	painters []func(*Picture)
 }
 
 // noAnswer is what a client has heard while it waits.
-const noAnswer = tale.NoAnswer
+const noAnswer = storyrun.NoAnswer
 
 var wordBreak = regexp.MustCompile(`([a-z0-9])([A-Z])`)
 
@@ -55,16 +55,16 @@ var wordBreak = regexp.MustCompile(`([a-z0-9])([A-Z])`)
 func Begin(t *testing.T, about About) *Story {
 	t.Helper()
 	name := wordBreak.ReplaceAllString(strings.TrimPrefix(path.Base(t.Name()), "Test"), "$1-$2")
-	return begin(t, tale.Tale{Name: strings.ToLower(name), About: tale.About(about)})
+	return begin(t, storyrun.Tale{Name: strings.ToLower(name), About: storyrun.About(about)})
 }
 
-func begin(t *testing.T, head tale.Tale) *Story {
+func begin(t *testing.T, head storyrun.Tale) *Story {
 	t.Helper()
 	head.Test = t.Name()
 	s := &Story{t: t, tale: head, heard: map[string]string{}}
-	s.add(tale.Event{Kind: tale.Began, Tale: &head})
+	s.add(storyrun.Event{Kind: storyrun.Began, Tale: &head})
 	t.Cleanup(s.end)
-	if os.Getenv(tale.ListVariable) != "" {
+	if os.Getenv(storyrun.ListVariable) != "" {
 		t.SkipNow()
 	}
 	return s
@@ -74,7 +74,7 @@ func (s *Story) end() {
 	s.t.Helper()
 	s.nameDeadlock()
 	if !s.t.Failed() && !isPanicking() { // otherwise Go is about to say why, which belongs to the tale
-		s.add(tale.Event{Kind: tale.Ended})
+		s.add(storyrun.Event{Kind: storyrun.Ended})
 	}
 
 	s.mu.Lock()
@@ -82,7 +82,7 @@ func (s *Story) end() {
 	if s.tale.Failed() {
 		s.t.Fail()
 	}
-	if os.Getenv(tale.EventsVariable) == "" {
+	if os.Getenv(storyrun.EventsVariable) == "" {
 		s.t.Log("\n" + s.tale.Tell())
 	}
 }
@@ -96,8 +96,8 @@ func (s *Story) nameDeadlock() {
 		return
 	}
 	stacks := make([]byte, 1<<20)
-	if where := culprit.Locked(string(stacks[:runtime.Stack(stacks, true)])); where != "" {
-		s.add(tale.Event{Kind: tale.Failure, Text: "The store " + where + "."})
+	if where := stacktrace.Locked(string(stacks[:runtime.Stack(stacks, true)])); where != "" {
+		s.add(storyrun.Event{Kind: storyrun.Failure, Text: "The store " + where + "."})
 	}
 }
 
@@ -105,18 +105,18 @@ func (s *Story) nameDeadlock() {
 // failed only afterwards.
 func isPanicking() bool { return strings.Contains(string(debug.Stack()), "\npanic(") }
 
-func (s *Story) add(e tale.Event) {
+func (s *Story) add(e storyrun.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.tale.Events = append(s.tale.Events, e)
 	switch {
-	case e.Kind == tale.Move && e.Client != "":
+	case e.Kind == storyrun.Move && e.Client != "":
 		s.heard[e.Client] = ""
-	case e.Kind == tale.Answer:
+	case e.Kind == storyrun.Answer:
 		s.heard[e.Client] = e.Text
 	}
 
-	if os.Getenv(tale.EventsVariable) != "" {
+	if os.Getenv(storyrun.EventsVariable) != "" {
 		if err := e.Write(os.Stdout); err != nil {
 			s.t.Error(err)
 		}
@@ -125,37 +125,37 @@ func (s *Story) add(e tale.Event) {
 
 // Say narrates. The words must be true of broken code too.
 func (s *Story) Say(format string, args ...any) {
-	s.add(tale.Event{Kind: tale.Narration, Text: fmt.Sprintf(format, args...)})
+	s.add(storyrun.Event{Kind: storyrun.Narration, Text: fmt.Sprintf(format, args...)})
 }
 
 // Move announces what happens next. A client's request begins with a name: "Alice: get seat".
 func (s *Story) Move(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	client, _ := tale.SplitRequest(text)
-	s.add(tale.Event{Kind: tale.Move, Client: client, Text: text})
+	client, _ := storyrun.SplitRequest(text)
+	s.add(storyrun.Event{Kind: storyrun.Move, Client: client, Text: text})
 	s.Look()
 }
 
 // Show notes something inside the store. It is never judged.
 func (s *Story) Show(format string, args ...any) {
-	s.add(tale.Event{Kind: tale.Detail, Text: fmt.Sprintf(format, args...)})
+	s.add(storyrun.Event{Kind: storyrun.Detail, Text: fmt.Sprintf(format, args...)})
 	s.Look()
 }
 
 // Turn notes which node's code runs next, for make trace-N. "" ends the turn.
 func (s *Story) Turn(node string) {
 	s.Look()
-	s.add(tale.Event{Kind: tale.Turn, Text: node})
+	s.add(storyrun.Event{Kind: storyrun.Turn, Text: node})
 }
 
 // Stopped notes why a node has ended or does not start, although no move made it.
 func (s *Story) Stopped(node string, reason error) {
-	s.add(tale.Event{Kind: tale.Stopped, Text: fmt.Sprintf("%s is down: %v", node, reason)})
+	s.add(storyrun.Event{Kind: storyrun.Stopped, Text: fmt.Sprintf("%s is down: %v", node, reason)})
 }
 
 // Answer notes the answer to a client's latest request.
 func (s *Story) Answer(client, answer string) {
-	s.add(tale.Event{Kind: tale.Answer, Client: client, Text: answer})
+	s.add(storyrun.Event{Kind: storyrun.Answer, Client: client, Text: answer})
 }
 
 // Heard returns the answer to a client's latest request, or "no answer".
@@ -172,7 +172,7 @@ func (s *Story) Expect(client string, right ...string) {
 	heard, hasAsked := s.heard[client]
 	s.mu.Unlock()
 	if !hasAsked {
-		s.add(tale.Event{Kind: tale.Misread, Text: client + " has made no request"})
+		s.add(storyrun.Event{Kind: storyrun.Misread, Text: client + " has made no request"})
 		return
 	}
 	if heard == "" {
@@ -183,9 +183,9 @@ func (s *Story) Expect(client string, right ...string) {
 	matches := func(want string) bool {
 		return heard == want || strings.HasPrefix(heard, want+", ") || strings.HasPrefix(heard, want+": ")
 	}
-	verdict := tale.Wrong
+	verdict := storyrun.Wrong
 	if slices.ContainsFunc(right, matches) {
-		verdict = tale.Right
+		verdict = storyrun.Right
 	}
-	s.add(tale.Event{Kind: verdict, Client: client, Heard: heard, Text: strings.Join(right, " or ")})
+	s.add(storyrun.Event{Kind: verdict, Client: client, Heard: heard, Text: strings.Join(right, " or ")})
 }

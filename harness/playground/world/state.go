@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"

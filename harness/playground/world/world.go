@@ -15,7 +15,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/node"
 )

@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"zeyrho/harness/internal/diagram"
 	"zeyrho/harness/internal/docs/strip"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/diagram"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // shot is a frame with everything that the run has supplied.
@@ -90,14 +90,14 @@ func (r *recording) findMove(name string) (span, error) {
 		}
 	}
 	if number > len(found) || number == 0 && len(found) != 1 {
-		return span{}, fmt.Errorf("%d moves begin with %q. Name one of these:\n%s", len(found), beginning, tale.Text(tale.Only(r.Events, tale.Move)))
+		return span{}, fmt.Errorf("%d moves begin with %q. Name one of these:\n%s", len(found), beginning, storyrun.Text(storyrun.Only(r.Events, storyrun.Move)))
 	}
 	return found[max(number-1, 0)], nil
 }
 
 func (r *recording) moves() (all []span) {
 	for i, e := range r.Events {
-		if e.Kind != tale.Move {
+		if e.Kind != storyrun.Move {
 			continue
 		}
 		if len(all) > 0 {
@@ -114,10 +114,10 @@ func (r *recording) findLine(f Frame, move span, file string, number int) (int, 
 	node, site := "", -1 // a line may have several sites, and the first is the statement
 	for i := move.from; i < move.to; i++ {
 		e := r.Events[i]
-		if e.Kind == tale.Turn {
+		if e.Kind == storyrun.Turn {
 			node = e.Text
 		}
-		if e.Kind != tale.Line || f.Node != "" && node != f.Node {
+		if e.Kind != storyrun.Line || f.Node != "" && node != f.Node {
 			continue
 		}
 		if s := r.program.Sites[e.Site]; s.File == file && s.Line == number && (site < 0 || site == e.Site) {
@@ -137,22 +137,22 @@ func (r *recording) findLine(f Frame, move span, file string, number int) (int, 
 
 // findPicture returns the index of a frame's picture. line is the index of its lit line, or -1.
 func (r *recording) findPicture(f Frame, move span, line int) (int, error) {
-	first := func(from int, fits func(tale.Event) bool) int {
+	first := func(from int, fits func(storyrun.Event) bool) int {
 		if i := slices.IndexFunc(r.Events[from:move.to], fits); i >= 0 {
 			return from + i
 		}
 		return move.to
 	}
-	isPicture := func(e tale.Event) bool { return e.Kind == tale.Picture }
+	isPicture := func(e storyrun.Event) bool { return e.Kind == storyrun.Picture }
 
 	var end int // the last picture before this index is the frame's
 	switch when, text, _ := strings.Cut(f.when(), " "); {
 	case when == "move":
 		end = move.to
 	case when == "shown":
-		end = first(move.from, func(e tale.Event) bool { return e.Kind == tale.Detail && strings.Contains(e.Text, text) })
+		end = first(move.from, func(e storyrun.Event) bool { return e.Kind == storyrun.Detail && strings.Contains(e.Text, text) })
 		if end == move.to {
-			return 0, fmt.Errorf("its move does not show %q:\n%s", text, tale.Text(r.Events[move.from:move.to]))
+			return 0, fmt.Errorf("its move does not show %q:\n%s", text, storyrun.Text(r.Events[move.from:move.to]))
 		}
 		end = first(end, isPicture) + 1
 	case when == "before" && line >= 0:
@@ -163,7 +163,7 @@ func (r *recording) findPicture(f Frame, move span, line int) (int, error) {
 			return 0, errors.New("its move takes no picture after the line")
 		}
 	case when == "turn" && line >= 0:
-		end = first(line, func(e tale.Event) bool { return e.Kind == tale.Turn })
+		end = first(line, func(e storyrun.Event) bool { return e.Kind == storyrun.Turn })
 	default:
 		return 0, errors.New(`a picture is taken at "move" or "shown TEXT", or with a line at "before", "after" or "turn"`)
 	}

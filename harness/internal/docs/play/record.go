@@ -9,13 +9,13 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/stories/probe"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/zoo"
 )
 
 // recording is one run of a story, with its pictures and the lines that ran.
 type recording struct {
-	tale.Tale
+	storyrun.Tale
 	root      string
 	program   *probe.Program
 	functions map[string]zoo.Function // the probed functions, as they are in the working copy
@@ -52,30 +52,30 @@ func (p Play) record(ctx context.Context, root string, frames []Frame, edits []z
 	return r, err
 }
 
-func playOne(ctx context.Context, program *probe.Program, name string) (tale.Tale, error) {
-	program.Env = []string{tale.ListVariable + "=1"}
+func playOne(ctx context.Context, program *probe.Program, name string) (storyrun.Tale, error) {
+	program.Env = []string{storyrun.ListVariable + "=1"}
 	all, err := program.Play(ctx, "")
 	if err != nil {
-		return tale.Tale{}, err
+		return storyrun.Tale{}, err
 	}
-	i := slices.IndexFunc(all, func(t tale.Tale) bool { return t.Name == name })
+	i := slices.IndexFunc(all, func(t storyrun.Tale) bool { return t.Name == name })
 	if i < 0 {
-		return tale.Tale{}, fmt.Errorf("%s has no story %s", program.Dir, name)
+		return storyrun.Tale{}, fmt.Errorf("%s has no story %s", program.Dir, name)
 	}
 
-	program.Env = []string{tale.PicturesVariable + "=1"}
+	program.Env = []string{storyrun.PicturesVariable + "=1"}
 	played, err := program.Play(ctx, all[i].Test)
 	if err != nil {
-		return tale.Tale{}, err
+		return storyrun.Tale{}, err
 	}
-	if failures := tale.Only(played[0].Events, tale.Failure, tale.Misread); len(failures) > 0 {
-		return tale.Tale{}, fmt.Errorf("the story %s breaks off:\n%s", name, tale.Text(failures))
+	if failures := storyrun.Only(played[0].Events, storyrun.Failure, storyrun.Misread); len(failures) > 0 {
+		return storyrun.Tale{}, fmt.Errorf("the story %s breaks off:\n%s", name, storyrun.Text(failures))
 	}
 	return played[0], nil
 }
 
 // removalOf returns the edits that take a story's rule away.
-func removalOf(root string, about tale.About) ([]zoo.Edit, error) {
+func removalOf(root string, about storyrun.About) ([]zoo.Edit, error) {
 	bug, err := zoo.Read(filepath.Join(root, about.Without))
 	return bug.Edits, err
 }

@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/stories/probe"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // Removal returns the edit that takes a story's rule away, as a diff for a reader to type. Each function
 // has its first line, its changes, and their neighbours.
-func Removal(root string, about tale.About) (diff []string, err error) {
+func Removal(root string, about storyrun.About) (diff []string, err error) {
 	edits, err := removalOf(root, about)
 	if err != nil {
 		return nil, err

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/docs/strip"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // requestsAt returns each client's latest request before the event at that index, in the order of their first.
@@ -15,13 +15,13 @@ func (r *recording) requestsAt(index int) (all []strip.Request) {
 	for i, e := range r.Events[:index] {
 		at := slices.IndexFunc(all, func(q strip.Request) bool { return q.Client == e.Client })
 		switch {
-		case e.Kind == tale.Move && e.Client != "":
+		case e.Kind == storyrun.Move && e.Client != "":
 			if at < 0 {
 				at, all = len(all), append(all, strip.Request{})
 			}
-			_, text := tale.SplitRequest(e.Text)
+			_, text := storyrun.SplitRequest(e.Text)
 			all[at] = strip.Request{Client: e.Client, Text: shortRequest(text)}
-		case e.Kind == tale.Answer && at >= 0 && e.Text != "no answer":
+		case e.Kind == storyrun.Answer && at >= 0 && e.Text != "no answer":
 			all[at].Heard, all[at].IsWrong = shortAnswer(e.Text), r.isJudgedWrong(i)
 		}
 	}
@@ -34,9 +34,9 @@ func (r *recording) isJudgedWrong(index int) bool {
 	for _, e := range r.Events[index:] {
 		switch {
 		case e.Client != answer.Client:
-		case e.Kind == tale.Move:
+		case e.Kind == storyrun.Move:
 			return false
-		case e.Kind == tale.Wrong:
+		case e.Kind == storyrun.Wrong:
 			return true
 		}
 	}
@@ -58,14 +58,14 @@ func shortRequest(text string) string {
 func shortAnswer(text string) string {
 	const room = 24
 	if text = position.ReplaceAllString(text, ""); len(text) > room {
-		return tale.Gist(text)
+		return storyrun.Gist(text)
 	}
 	return text
 }
 
 // judgement is a story's verdict on one answer.
 type judgement struct {
-	tale.Event
+	storyrun.Event
 	request string
 }
 
@@ -73,9 +73,9 @@ func (r *recording) judgements() (all []judgement) {
 	requests := map[string]string{}
 	for _, e := range r.Events {
 		switch e.Kind {
-		case tale.Move:
-			_, requests[e.Client] = tale.SplitRequest(e.Text)
-		case tale.Right, tale.Wrong:
+		case storyrun.Move:
+			_, requests[e.Client] = storyrun.SplitRequest(e.Text)
+		case storyrun.Right, storyrun.Wrong:
 			all = append(all, judgement{e, shortRequest(requests[e.Client])})
 		}
 	}
@@ -84,7 +84,7 @@ func (r *recording) judgements() (all []judgement) {
 
 func (j judgement) String() string {
 	sign := "✓"
-	if j.Kind == tale.Wrong {
+	if j.Kind == storyrun.Wrong {
 		sign = "✗"
 	}
 	heard := "hears `" + shortAnswer(j.Heard) + "`"
@@ -98,7 +98,7 @@ func (j judgement) String() string {
 func endings(without, with *recording) (rows [][2]string, err error) {
 	right := with.judgements()
 	for i, wrong := range without.judgements() {
-		if wrong.Kind != tale.Wrong {
+		if wrong.Kind != storyrun.Wrong {
 			continue
 		}
 		if i >= len(right) || right[i].Client != wrong.Client || right[i].request != wrong.request {

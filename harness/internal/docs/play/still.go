@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/docs/strip"
-	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/stories/storyrun"
 )
 
 // The lines by which package site finds its way in the still form.
@@ -93,10 +93,10 @@ func (p Play) playBothWays(ctx context.Context, with *recording, opening []shot)
 }
 
 // follow checks that r begins with the same pictures as some events of another run. It returns the index of the last.
-func (r *recording) follow(events []tale.Event) (int, error) {
-	pictures := tale.Only(events, tale.Picture)
+func (r *recording) follow(events []storyrun.Event) (int, error) {
+	pictures := storyrun.Only(events, storyrun.Picture)
 	for i, e := range r.Events {
-		if e.Kind != tale.Picture {
+		if e.Kind != storyrun.Picture {
 			continue
 		}
 		if !reflect.DeepEqual(e.State, pictures[0].State) {

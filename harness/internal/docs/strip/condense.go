@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/stories/diagram"
 )
 
 // MaxColumns is how many entries of a log fit into a tall strip.

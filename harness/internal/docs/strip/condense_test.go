@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/stories/diagram"
 )
 
 // frameOf returns a frame with one committed log, which has an entry for each letter.

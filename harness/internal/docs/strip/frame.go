@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/diagram"
 	"zeyrho/harness/internal/docs/svg"
+	"zeyrho/harness/internal/stories/diagram"
 )
 
 // cell is a frame in its place in a strip. A method that draws below y returns where it has ended.

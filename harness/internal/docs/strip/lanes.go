@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"zeyrho/harness/internal/diagram"
 	"zeyrho/harness/internal/docs/svg"
+	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/text/plain"
 )
 

@@ -3,7 +3,7 @@ package strip
 import (
 	"slices"
 
-	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/stories/diagram"
 )
 
 // This file works out what the signs of a strip say, from its logs and its answers alone.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/diagram"
 	"zeyrho/harness/internal/docs/svg"
+	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/text/plain"
 )
 

@@ -11,8 +11,8 @@ import (
 	"regexp"
 	"strings"
 
-	"zeyrho/harness/internal/diagram"
 	"zeyrho/harness/internal/docs/svg"
+	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/text/describe"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/sys/testdir"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/describe"
 )
 

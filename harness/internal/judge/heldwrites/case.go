@@ -9,10 +9,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/fixture"
 	"zeyrho/harness/internal/judge/requests"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/describe"
 )
 
@@ -94,7 +94,7 @@ func (t *test) retry(c *testCase, name string, copies ...*call) {
 	c.record(q, a)
 	t.sessions.putBack(q)
 	if !outcomeOf(a).isSettled() {
-		t.failCase(c, frame.CauseOf(a), "a retry of a session's latest write was refused.")
+		t.failCase(c, fixture.CauseOf(a), "a retry of a session's latest write was refused.")
 	}
 	for _, earlier := range copies {
 		differs := func(b curl.Reply) bool { return a.StatusCode != b.StatusCode || a.OK() && a.Version() != b.Version() }
@@ -108,7 +108,7 @@ func (t *test) retry(c *testCase, name string, copies ...*call) {
 func (t *test) retrySuperseded(c *testCase) {
 	c.record(c.first.Request, c.first.reply)
 	if a, ok := t.askAgain(c, "write", c.first.Request); ok && a.StatusCode != http.StatusConflict {
-		t.failCase(c, frame.CauseOf(a), "a write with a lower number than its session's latest did not get 409.")
+		t.failCase(c, fixture.CauseOf(a), "a write with a lower number than its session's latest did not get 409.")
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/fixture"
 	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/requests"
 	"zeyrho/harness/internal/rig"
@@ -138,7 +138,7 @@ func (t *test) failRequest(q curl.Request, a curl.Reply, expected string) {
 }
 
 func complaintAbout(a curl.Reply) history.Event {
-	return rig.LateIfIndefinite(a, time.Now(), history.Event{Code: frame.CauseOf(a)})
+	return rig.LateIfIndefinite(a, time.Now(), history.Event{Code: fixture.CauseOf(a)})
 }
 
 // list returns the items whose keys begin with prefix.

@@ -13,14 +13,14 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/fixture"
 	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/judge/requests"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // Checker is the name under which the test records what it has seen itself.
@@ -32,7 +32,7 @@ const keyPrefix = "case-"
 // Target is three running nodes of a store that has sessions.
 type Target struct {
 	*rig.Cluster
-	Store       frame.Store
+	Store       fixture.Store
 	Tap         *wiretap.Network // nil if the messages cannot be read
 	FindLeader  func()           // sets Cluster.Leader, even if followers answer as if they led
 	MayHaveTxns bool
@@ -158,7 +158,7 @@ func (t *test) prepareBySnapshot(cases []*testCase) {
 func (t *test) cutLog() {
 	const keys = 16
 	var writes []curl.Request
-	for i := range frame.WritesForCut {
+	for i := range fixture.WritesForCut {
 		writes = append(writes, put(fmt.Sprint("filler-", i%keys), fmt.Sprint(t.R.Rand.Uint32())))
 	}
 	before := t.traffic.lastIndex()
@@ -187,7 +187,7 @@ func (t *test) recordEvidence() {
 		gap("some writes were not seen in the message that was held, or their leader was not elected again")
 	}
 	if !t.design.sendsSnapshots {
-		gap(fmt.Sprintf("a node that had missed %d writes got no snapshot, so no write was known to meet a key that came in one", frame.WritesForCut))
+		gap(fmt.Sprintf("a node that had missed %d writes got no snapshot, so no write was known to meet a key that came in one", fixture.WritesForCut))
 	}
 	t.R.Expect(Checker, true, "the model explains all %d cases", len(t.cases))
 }

@@ -8,9 +8,9 @@ import (
 	"io"
 	"os"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/program"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/real"
 )
 

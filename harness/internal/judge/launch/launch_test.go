@@ -13,9 +13,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/program"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/lab/labtest"
 )
 

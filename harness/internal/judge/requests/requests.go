@@ -1,7 +1,7 @@
 // Package requests answers: what can a client ask of a store?
 //
 // This is the one list of the protocol's requests. Every family of tests takes its requests from All, so that none
-// forgets lists, sessions or transactions. Package awkward does the same for keys and values.
+// forgets lists, sessions or transactions. Package edgecase does the same for keys and values.
 package requests
 
 import (

@@ -11,9 +11,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/fixture"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/real"
 )
 
@@ -23,9 +23,9 @@ type adapter struct {
 	run  *rig.Control
 	test Test
 
-	frame      *frame.Frame // nil until it begins
-	powerFails bool         // the ending has begun
-	files      fileWatch    // zero unless the test has a single server
+	frame      *fixture.Frame // nil until it begins
+	powerFails bool           // the ending has begun
+	files      fileWatch      // zero unless the test has a single server
 	hangs      hangWatch
 	lastWords  string // from the latest node that ended by itself
 }

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 const oneConnection = "Your store serves one connection at a time. After the test, the judge kept one connection open and sent a request on a second. " +

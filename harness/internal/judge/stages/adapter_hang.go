@@ -13,13 +13,13 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/hang"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/real"
 )
 

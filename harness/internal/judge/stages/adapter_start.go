@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/hang"
 	"zeyrho/harness/internal/judge/program"
-	"zeyrho/harness/internal/judge/sight"
-	"zeyrho/harness/internal/power"
+	"zeyrho/harness/internal/judge/syncprobe"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/power"
 	"zeyrho/harness/real"
 )
 
@@ -96,7 +96,7 @@ func (a *adapter) watchesSyncs() bool {
 		return false
 	}
 	best, _ := syncVisibility(a.run.Run)
-	return best == sight.Power
+	return best == syncprobe.Power
 }
 
 // needsPower reports whether the power is to fail in t, if only at its end.

@@ -8,14 +8,14 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases/workload"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/course"
-	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/fixture"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 // A store may have the design of a challenge without being judged for it, and that design has its own ways to
@@ -69,7 +69,7 @@ func hasViolationSoFar(r *rig.Run) bool {
 // SequelThatShows returns the sequel of t, and why it was run, if f has arisen there. Otherwise why is "".
 func (t Test) SequelThatShows(f check.Finding, h history.History) (sequel Test, why string) {
 	i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Code == sequelBegins })
-	if i < 0 || t.sequel == nil || frame.ReachedEnding(h) {
+	if i < 0 || t.sequel == nil || fixture.ReachedEnding(h) {
 		return Test{}, ""
 	}
 	isLater := func(op history.Op) bool { return op.Call >= h.Events[i].At && slices.Contains(f.Ops, op.ID) }

@@ -7,11 +7,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/parts/sharding"
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // Challenges returns what a store can be asked after the last stage. A level's name is the

@@ -5,10 +5,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases/workload"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/fixture"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 // This file holds the common checkers: what was acknowledged is there, and what was refused never shows.
@@ -20,7 +20,7 @@ func (t Test) commonCheckers() (all []check.Checker) {
 		return nil
 	}
 	if t.hasFrame() {
-		all = append(all, frame.Ended, check.Durable)
+		all = append(all, fixture.Ended, check.Durable)
 	}
 	if !t.versionsMayRepeat {
 		all = append(all, workload.Linearizable)

@@ -9,12 +9,12 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftrules"
-	"zeyrho/harness/internal/judge/sight"
-	"zeyrho/harness/internal/power"
+	"zeyrho/harness/internal/judge/syncprobe"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/power"
 	"zeyrho/harness/real"
 )
 
@@ -38,7 +38,7 @@ func crashPointsTest(stage int) Test {
 	return withCrashPoints(Test{
 		Name:   "crash-points",
 		Asks:   "The power fails between any two calls to a node's disk: does it start again, and keep to all that it has said?",
-		Traits: guide.Traits{StartsMany: true, TakesLong: true},
+		Traits: testinfo.Traits{StartsMany: true, TakesLong: true},
 	}, stage, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
 		return j.AskCrashPoints(r.Ctx)
 	})
@@ -47,7 +47,7 @@ func crashPointsTest(stage int) Test {
 // withCrashPoints returns t, in which ask holds the conversations of a stage with nodes whose disks are recorded.
 func withCrashPoints(t Test, stage int, ask func(*rig.Run, raftrules.Judge) (raftrules.CrashResult, error)) Test {
 	t.Run = func(r *rig.Run) {
-		if best, why := syncVisibility(r); best != sight.Power {
+		if best, why := syncVisibility(r); best != syncprobe.Power {
 			recordPowerStaysOn(r, why)
 			return
 		}
@@ -71,7 +71,7 @@ func withCrashPoints(t Test, stage int, ask func(*rig.Run, raftrules.Judge) (raf
 
 // recordPowerStaysOn skips a test that needs a power failure.
 func recordPowerStaysOn(r *rig.Run, why error) {
-	r.Rec.Event(history.Event{Kind: Absent, Node: string(sight.Blind), Code: cause.NoPowerFailure, Text: why.Error()})
+	r.Rec.Event(history.Event{Kind: Absent, Node: string(syncprobe.Blind), Code: cause.NoPowerFailure, Text: why.Error()})
 }
 
 func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
@@ -81,8 +81,8 @@ func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
 	}
 	node, _ := result.Node.(*recordedNode)
 	switch {
-	case result.RecordingErr != nil && sight.ForgetsRemovedFiles(r.Dir):
-		recordPowerStaysOn(r, sight.ErrSharedFolder)
+	case result.RecordingErr != nil && syncprobe.ForgetsRemovedFiles(r.Dir):
+		recordPowerStaysOn(r, syncprobe.ErrSharedFolder)
 		return
 	case result.RecordingErr != nil:
 		recordPowerStaysOn(r, result.RecordingErr)

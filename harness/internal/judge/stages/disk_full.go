@@ -10,11 +10,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cases/workload"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/workload"
 	"zeyrho/harness/real"
 )
 

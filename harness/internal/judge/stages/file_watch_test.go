@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 func TestOnlyAChangeInPlaceCountsAsOverwriting(t *testing.T) {

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/topology"
+	"zeyrho/harness/internal/rig/topology"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 func fiveNodesTest() Test {

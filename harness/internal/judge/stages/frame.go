@@ -7,8 +7,8 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/frame"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/fixture"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -33,12 +33,12 @@ func runTest(r *rig.Run) {
 
 // runInFrame runs a story between its draws and its ending, if it has them. The story must call prepare once its
 // store is up, and report whether it has come to its end. afterWrites is called after each part of the preparation.
-func (a *adapter) runInFrame(store frame.Store, afterWrites func(), story func(prepare func()) bool) {
+func (a *adapter) runInFrame(store fixture.Store, afterWrites func(), story func(prepare func()) bool) {
 	if !a.test.hasFrame() {
 		story(func() {})
 		return
 	}
-	a.frame = frame.New(a.run.Run, store, a.features(), currentName(a.test.Name))
+	a.frame = fixture.New(a.run.Run, store, a.features(), currentName(a.test.Name))
 	prepare := func() {
 		if a.test.BeginsEmpty {
 			return
@@ -56,12 +56,12 @@ func (a *adapter) runInFrame(store frame.Store, afterWrites func(), story func(p
 }
 
 // writeOddData repeats the frame's first writes, at a moment that a story cares about.
-func writeOddData(r *rig.Run) { inFrame(r, (*frame.Frame).WriteOddData) }
+func writeOddData(r *rig.Run) { inFrame(r, (*fixture.Frame).WriteOddData) }
 
 // draw does what the seed has drawn. A story that needs little data may call it once that need is over.
-func draw(r *rig.Run) { inFrame(r, (*frame.Frame).Draw) }
+func draw(r *rig.Run) { inFrame(r, (*fixture.Frame).Draw) }
 
-func inFrame(r *rig.Run, do func(*frame.Frame)) {
+func inFrame(r *rig.Run, do func(*fixture.Frame)) {
 	do(adapterOf(r).frame)
 	settle(r)
 }
@@ -77,8 +77,8 @@ func settle(r *rig.Run) {
 }
 
 // features returns what the frame of this run may demand.
-func (a *adapter) features() frame.Features {
-	return frame.Features{Sessions: !a.test.Plain, Txns: a.test.mayHaveTxns, Large: !a.AnyRaft, Sharded: a.test.sharded}
+func (a *adapter) features() fixture.Features {
+	return fixture.Features{Sessions: !a.test.Plain, Txns: a.test.mayHaveTxns, Large: !a.AnyRaft, Sharded: a.test.sharded}
 }
 
 // storyWentWell reports whether the run may go on to its ending. After a violation, that would overwrite
@@ -89,7 +89,7 @@ func (a *adapter) storyWentWell() bool {
 	return !wasCutShort && a.run.Ctx.Err() == nil && !a.run.StoryFailed()
 }
 
-// runningStore is a frame.Store for the server or the cluster of a run.
+// runningStore is a fixture.Store for the server or the cluster of a run.
 type runningStore struct {
 	r        *rig.Run
 	answered atomic.Pointer[rig.Server] // the node that last gave a definite answer
@@ -107,7 +107,7 @@ func (s *runningStore) running() []*rig.Server {
 // Ask returns a definite answer. If none comes, it prefers any node's last reply to a 503, which every follower gives.
 func (s *runningStore) Ask(q curl.Request) curl.Reply {
 	latest := map[*rig.Server]curl.Reply{}
-	servers := func() []*rig.Server { return script.BeginningWith(s.answered.Load(), s.running()) }
+	servers := func() []*rig.Server { return testbed.BeginningWith(s.answered.Load(), s.running()) }
 	last := s.r.AskInTurn(q, servers, rig.OpTimeout, s.r.WaitLimit(), func(n *rig.Server, a curl.Reply) bool {
 		latest[n] = a
 		if a.IsDefinite() {

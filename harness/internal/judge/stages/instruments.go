@@ -13,9 +13,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/syncprobe"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/real"
 )
 
@@ -126,10 +126,10 @@ func (a *adapter) loneServer(name string) *rig.Server {
 
 // syncVisibilityWithoutFilter is syncVisibility for a store that does not start while its system calls
 // are watched.
-func syncVisibilityWithoutFilter(r *rig.Run) (sight.Sight, error) {
+func syncVisibilityWithoutFilter(r *rig.Run) (syncprobe.Sight, error) {
 	why := errors.New("your store does not start while the judge watches its system calls")
 	if real.ProbeDirty(r.Dir) != nil {
-		return sight.Blind, why
+		return syncprobe.Blind, why
 	}
-	return sight.Cache, why
+	return syncprobe.Cache, why
 }

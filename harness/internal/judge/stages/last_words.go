@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/text/describe"
-	"zeyrho/harness/internal/text/printed"
+	"zeyrho/harness/internal/text/nodeoutput"
 	"zeyrho/harness/real"
 )
 
@@ -18,16 +18,16 @@ func lastWords(p *real.Process) string {
 		return ""
 	}
 	if !p.Ended() {
-		return guide.OutputSoFar + "\n" + said
+		return testinfo.OutputSoFar + "\n" + said
 	}
-	return guide.LastWords + "\n" + said
+	return testinfo.LastWords + "\n" + said
 }
 
 // printedRow returns a row of a verdict with the latest output of a running program, or "". Last words are
 // quoted elsewhere. So is a traceback, unless the judge may have caused it by hanging up.
 func printedRow(p *real.Process) string {
 	said := latestOutput(p)
-	if said == "" || p.Ended() || printed.HasTraceback(p.Stderr()+"\n"+p.Stdout()) {
+	if said == "" || p.Ended() || nodeoutput.HasTraceback(p.Stderr()+"\n"+p.Stdout()) {
 		return ""
 	}
 	return "\nprinted:    " + strings.ReplaceAll(said, "\n", "\n            ")
@@ -41,10 +41,10 @@ func latestOutput(p *real.Process) string {
 // lastLines returns the end of a program's output, without colours and logged requests.
 func lastLines(output string) string {
 	const most = 10
-	output = strings.TrimSpace(printed.StripColours(output))
+	output = strings.TrimSpace(nodeoutput.StripColours(output))
 	lines := strings.FieldsFunc(output, func(r rune) bool { return r == '\n' || r == '\r' })
 	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.Contains(line, " HTTP/1.") })
-	if i := printed.FatalErrorIndex(lines); i >= 0 { // the reason comes first, then many frames
+	if i := nodeoutput.FatalErrorIndex(lines); i >= 0 { // the reason comes first, then many frames
 		lines = lines[i:min(len(lines), i+most)]
 	}
 	lines = lines[max(0, len(lines)-most):]

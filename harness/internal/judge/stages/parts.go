@@ -5,13 +5,13 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/course"
-	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/parts/membership"
-	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/parts/sharding"
+	"zeyrho/harness/internal/judge/parts/testbed"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // Parts returns what a store is asked in the parts that follow the last stage. A level's name is the part's.
@@ -33,13 +33,13 @@ func sharded(tests []Test) []Test {
 }
 
 // scripted turns scripts into tests.
-func scripted(scripts []script.Test) (all []Test) {
+func scripted(scripts []testbed.Test) (all []Test) {
 	for _, q := range scripts {
 		all = append(all, Test{
 			Name: q.Name, Asks: q.Asks,
 			Run:      func(r *rig.Run) { runScript(r, q) },
-			Checkers: []check.Checker{check.Witness(guide.ScriptChecker)},
-			Traits:   guide.Traits{Piece: q.Piece, TakesLong: q.TakesLong, Enumerates: q.Enumerates},
+			Checkers: []check.Checker{check.Witness(testinfo.ScriptChecker)},
+			Traits:   testinfo.Traits{Piece: q.Piece, TakesLong: q.TakesLong, Enumerates: q.Enumerates},
 			Kind:     Script, Power: q.PowerFails,
 		})
 	}
@@ -47,10 +47,10 @@ func scripted(scripts []script.Test) (all []Test) {
 }
 
 // runScript runs a script, and records its story and its end.
-func runScript(r *rig.Run, q script.Test) {
+func runScript(r *rig.Run, q testbed.Test) {
 	lab := &scriptLab{r: r}
 
-	s := script.New(r.Ctx, lab, r.Seed)
+	s := testbed.New(r.Ctx, lab, r.Seed)
 	defer s.Close()
 	defer func() { recordStory(r, s.Story()) }() // a node that does not start ends this goroutine
 	a := adapterOf(r)
@@ -59,7 +59,7 @@ func runScript(r *rig.Run, q script.Test) {
 			s.Close()
 		}
 	}
-	a.runInFrame(script.Store{Script: s}, endIfFailed, func(prepare func()) bool {
+	a.runInFrame(testbed.Store{Script: s}, endIfFailed, func(prepare func()) bool {
 		s.BeforeStory(prepare)
 		q.Run(s)
 		for _, e := range s.Pairs() {
@@ -70,13 +70,13 @@ func runScript(r *rig.Run, q script.Test) {
 
 	switch f := s.Failure(); {
 	case f == nil && !s.Over():
-		r.Expect(guide.ScriptChecker, true, "every answer was right")
+		r.Expect(testinfo.ScriptChecker, true, "every answer was right")
 	case f == nil: // the run was ended, and says why
 	case f.Unstaged:
 		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "this test needs a situation that never arose: " + f.Saw})
 	default:
 		r.Sleep(exitDelay)
-		r.RecordObservation(history.Event{Node: guide.ScriptChecker, Late: f.Waited > 0, Value: f.Waited.Seconds(), Ago: time.Since(f.At).Seconds()}, false, "%s", f.Saw)
+		r.RecordObservation(history.Event{Node: testinfo.ScriptChecker, Late: f.Waited > 0, Value: f.Waited.Seconds(), Ago: time.Since(f.At).Seconds()}, false, "%s", f.Saw)
 		if f.Hint != "" {
 			r.Rec.Event(history.Event{Kind: cause.Hint, Text: f.Hint})
 		}
@@ -86,7 +86,7 @@ func runScript(r *rig.Run, q script.Test) {
 // exitDelay is how long a node that has just broken a connection gets to be seen dead. Its crash says more.
 const exitDelay = 100 * time.Millisecond
 
-func recordStory(r *rig.Run, lines []script.Line) {
+func recordStory(r *rig.Run, lines []testbed.Line) {
 	const most = 200
 	var events []history.Event
 	for i, l := range lines {

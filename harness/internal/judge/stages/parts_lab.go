@@ -7,15 +7,15 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/wiretap"
-	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/topology"
+	"zeyrho/harness/internal/rig/topology"
+	"zeyrho/harness/internal/sys/power"
 	"zeyrho/harness/real"
 )
 
-// scriptLab is a script.Lab whose groups are clusters of a run.
+// scriptLab is a testbed.Lab whose groups are clusters of a run.
 type scriptLab struct {
 	r *rig.Run
 }
@@ -27,7 +27,7 @@ func (l *scriptLab) FailPowerFromNowOn()  { adapterOf(l.r).failPowerFromNowOn() 
 func (l *scriptLab) Requests() *curl.Log  { return l.r.Requests }
 func (l *scriptLab) Gap(what string)      { recordGap(l.r, what) }
 
-func (l *scriptLab) Start(specs ...script.Spec) (started []script.Cluster) {
+func (l *scriptLab) Start(specs ...testbed.Spec) (started []testbed.Cluster) {
 	var nodes []*rig.Server
 	for _, spec := range specs {
 		c := l.newCluster(spec)
@@ -41,7 +41,7 @@ func (l *scriptLab) Start(specs ...script.Spec) (started []script.Cluster) {
 }
 
 // newCluster sets up the nodes of a group, and starts none.
-func (l *scriptLab) newCluster(spec script.Spec) *rig.Cluster {
+func (l *scriptLab) newCluster(spec testbed.Spec) *rig.Cluster {
 	group, env := topology.NewGroup(spec.Name, spec.Nodes), spec.Env
 	if spec.Members > 0 {
 		group.Members = group.Members[:spec.Members]
@@ -60,7 +60,7 @@ func (l *scriptLab) newCluster(spec script.Spec) *rig.Cluster {
 	return c
 }
 
-// scriptCluster is a script.Cluster.
+// scriptCluster is a testbed.Cluster.
 type scriptCluster struct{ wiring }
 
 func (s scriptCluster) Addr(node int) string   { return s.c.Node(node).Addr }

@@ -8,11 +8,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases/workload"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/guide"
-	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/syncprobe"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 // The tests in this file cut the power of a reader's store while clients write. Where this machine
@@ -22,7 +22,7 @@ func onTheDiskTest() Test {
 	return withPowerCuts(Test{
 		Name: "on-the-disk",
 		Asks: "The power may fail right after an answer: is the change on the disk by then?",
-		Hints: guide.Hints{
+		Hints: testinfo.Hints{
 			ByChecker: map[string]string{
 				"synced": "Writing to a file is not enough: call SYNC before you answer, for deletes as well as puts.",
 			},
@@ -34,7 +34,7 @@ func onTheDiskTest() Test {
 func onTheDisksTest(replace leaderReplacement) Test {
 	return withPowerCuts(Test{
 		Name:   "on-the-disks",
-		Traits: guide.Traits{TakesLong: true},
+		Traits: testinfo.Traits{TakesLong: true},
 		Asks:   "The power may fail everywhere right after an answer: is the change on a quorum of disks by then?",
 	}, func(r *rig.Run) { cutClustersPower(r, replace) }, expectQuorumSynced)
 }
@@ -43,13 +43,13 @@ func onTheDisksTest(replace leaderReplacement) Test {
 func withPowerCuts(t Test, cutPower func(*rig.Run), synced func(*rig.Run, history.Op, time.Time)) Test {
 	t.Run = func(r *rig.Run) {
 		switch best, why := syncVisibility(r); best {
-		case sight.Power:
+		case syncprobe.Power:
 			cutPower(r)
 			r.Expect("synced", true, "the clients' reads decide")
-		case sight.Cache:
+		case syncprobe.Cache:
 			checkSyncedAtAck(r, synced)
 		default:
-			r.Rec.Event(history.Event{Kind: Absent, Node: string(sight.Blind), Text: why.Error()})
+			r.Rec.Event(history.Event{Kind: Absent, Node: string(syncprobe.Blind), Text: why.Error()})
 		}
 	}
 	t.Checkers = []check.Checker{check.Witness("synced"), workload.AnsweredWithoutFaults}
@@ -58,13 +58,13 @@ func withPowerCuts(t Test, cutPower func(*rig.Run), synced func(*rig.Run, histor
 }
 
 // syncVisibility returns how this run can find a missing sync, and why there is no better way.
-func syncVisibility(r *rig.Run) (sight.Sight, error) {
-	best, why := sight.In(r.Dir)
+func syncVisibility(r *rig.Run) (syncprobe.Sight, error) {
+	best, why := syncprobe.In(r.Dir)
 	a := adapterOf(r)
-	if best == sight.Power && a.program.Keeper == nil {
-		return sight.Cache, errors.New("the store has no keeper")
+	if best == syncprobe.Power && a.program.Keeper == nil {
+		return syncprobe.Cache, errors.New("the store has no keeper")
 	}
-	if best == sight.Power && a.isDisabled(cause.SyscallFilter) {
+	if best == syncprobe.Power && a.isDisabled(cause.SyscallFilter) {
 		return syncVisibilityWithoutFilter(r)
 	}
 	return best, why
@@ -72,7 +72,7 @@ func syncVisibility(r *rig.Run) (sight.Sight, error) {
 
 // recordMissingPowerFailure records a gap if this run cannot have the power failures that its test needs.
 func recordMissingPowerFailure(r *rig.Run) {
-	if best, why := syncVisibility(r); best != sight.Power {
+	if best, why := syncVisibility(r); best != syncprobe.Power {
 		r.Rec.Event(history.Event{Kind: cause.Gap, Code: cause.NoPowerFailure, Text: fmt.Sprintf("the power cannot be cut here (%v)", why)})
 	}
 }

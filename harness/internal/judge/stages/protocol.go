@@ -13,11 +13,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/awkward"
-	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/fixture"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/edgecase"
+	"zeyrho/harness/internal/rig/workload"
 	"zeyrho/harness/internal/text/describe"
 )
 
@@ -63,7 +63,7 @@ func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
 		r.Sleep(200 * time.Millisecond) // it may be about to say why, or to exit
 		text += printedRow(r.TheServer().Process)
 	}
-	r.RecordObservation(rig.LateIfIndefinite(a, answered, history.Event{Node: checker, Code: frame.CauseOf(a)}), false, "%s", text)
+	r.RecordObservation(rig.LateIfIndefinite(a, answered, history.Event{Node: checker, Code: fixture.CauseOf(a)}), false, "%s", text)
 	return false
 }
 
@@ -74,7 +74,7 @@ func (g *prober) protocolProbes() []probe {
 	const seats, two, cheese = "/kv/seats", "/kv/a%20b", "/kv/k%C3%A4se"
 	const smile, tilde = "%F0%9F%98%80", "%EF%BD%9E" // UTF-8 and UTF-16 put these in different orders
 	const plusRule, orderRule = "In a query, + is a space and %2B is a plus", "Keys are compared by their UTF-8 bytes, so ～ comes before 😀"
-	large := strings.Repeat("0123456789abcdef", awkward.LargestValue/16)
+	large := strings.Repeat("0123456789abcdef", edgecase.LargestValue/16)
 	basics := []probe{
 		{curl.Request{Method: "GET", Path: seats}, func(a curl.Reply) string {
 			if a.StatusCode == 404 {

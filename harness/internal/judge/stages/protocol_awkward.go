@@ -7,8 +7,8 @@ import (
 	"net/url"
 	"strings"
 
-	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/rig/edgecase"
 	"zeyrho/harness/internal/text/describe"
 )
 
@@ -17,8 +17,8 @@ import (
 // awkwardProbes gives the odd values to the odd keys, to save requests. With a hundred of those, a store would cut its
 // log, and a bug in its snapshots would fail the test on which all others depend.
 func (g *prober) awkwardProbes() (all []probe) {
-	values := awkward.Values()
-	for i, key := range awkward.Keys() {
+	values := edgecase.Values()
+	for i, key := range edgecase.Keys() {
 		value := "plain"
 		if i < len(values) {
 			value = values[i]
@@ -70,7 +70,7 @@ func expectEmptyPage(a curl.Reply) string {
 
 // awkwardTxnProbes puts the odd keys into all three parts of a transaction, which hello cannot ask for.
 func (g *prober) awkwardTxnProbes() []probe {
-	keys, values := awkward.Keys(), awkward.TextValues()
+	keys, values := edgecase.Keys(), edgecase.TextValues()
 	puts := map[string]string{}
 	var conditions []string
 	var present, absent []probe

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/awkward"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 func TestHelloWritesEveryOddValue(t *testing.T) {
@@ -15,7 +15,7 @@ func TestHelloWritesEveryOddValue(t *testing.T) {
 			written = append(written, p.Body)
 		}
 	}
-	assert.Subset(t, written, awkward.Values())
+	assert.Subset(t, written, edgecase.Values())
 }
 
 func TestHelloEndsBeforeAStoreCutsItsLog(t *testing.T) {

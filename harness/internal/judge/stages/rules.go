@@ -7,10 +7,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // conversationsTest checks the rules of a stage. While those are new to the reader, it is the test that is most often
@@ -25,7 +25,7 @@ func RulesUpTo(stage, piece int) Test {
 		Kind:     Rules,
 		Run:      func(r *rig.Run) { runConversations(r, stage, piece) },
 		Checkers: []check.Checker{check.Witness(raftrules.Name)},
-		Traits:   guide.Traits{RunsAlone: stage < Last, StartsMany: true},
+		Traits:   testinfo.Traits{RunsAlone: stage < Last, StartsMany: true},
 	}
 }
 

@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/requests"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/sys/procfs"
-	"zeyrho/harness/internal/text/printed"
+	"zeyrho/harness/internal/text/nodeoutput"
 	"zeyrho/harness/real"
 )
 
@@ -136,7 +136,7 @@ func (n *loneNode) Ended() string {
 }
 
 func (n *loneNode) LastWords() (summary string, lines []string) {
-	var log printed.Log
+	var log nodeoutput.Log
 	n.mu.Lock()
 	for _, line := range n.lines {
 		log.Add(line.at, line.node, line.text)
@@ -144,7 +144,7 @@ func (n *loneNode) LastWords() (summary string, lines []string) {
 	n.mu.Unlock()
 	var h history.History
 	log.AddTo(&h)
-	if tb, found := printed.FirstTraceback(h); found {
+	if tb, found := nodeoutput.FirstTraceback(h); found {
 		return tb.Error, tb.Lines
 	}
 
@@ -156,7 +156,7 @@ func (n *loneNode) LastWords() (summary string, lines []string) {
 		return "", nil
 	}
 	lines = strings.Split(said, "\n")
-	if i := printed.FatalErrorIndex(lines); i >= 0 {
+	if i := nodeoutput.FatalErrorIndex(lines); i >= 0 {
 		return lines[i], lines
 	}
 	return lines[len(lines)-1], lines

@@ -5,9 +5,9 @@ import (
 	"net/http"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // This file leaves out a test, or a part of one, that a store cannot be put to.

@@ -2,10 +2,10 @@ package stages
 
 import (
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // stage01 returns the tests of stage 01, in the order of the verdict.
@@ -18,9 +18,9 @@ func helloTest() Test {
 		Name: "hello",
 		Asks: "Does it speak the protocol?",
 		Kind: Protocol, Ending: NoEnding, Run: func(r *rig.Run) { runProbes(r, cause.HelloChecker, (*prober).protocolProbes) }, Checkers: []check.Checker{check.Witness(cause.HelloChecker)},
-		Traits: guide.Traits{Prerequisite: true},
+		Traits: testinfo.Traits{Prerequisite: true},
 	}
 }
 
 // baselineTest avoids keys with a slash: many frameworks take %2F for a slash, or refuse it.
-func baselineTest() Test { return inMemory(fromCase(cases.Baseline("kä&6"), guide.Hints{})) }
+func baselineTest() Test { return inMemory(fromCase(cases.Baseline("kä&6"), testinfo.Hints{})) }

@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // stage02 returns the tests of stage 02, in the order of the verdict.
@@ -21,8 +21,8 @@ func stage02() Level {
 }
 
 func contentionTest() Test {
-	return inMemory(fromCase(cases.Contention(), guide.Hints{
-		ByChecker: guide.ForCheckers(
+	return inMemory(fromCase(cases.Contention(), testinfo.Hints{
+		ByChecker: testinfo.ForCheckers(
 			"Two requests ran concurrently. Checking the condition, assigning a version and writing must be one atomic step, under one lock. Reads need that lock, too.",
 			cause.VersionsChecker, cause.ScanChecker, cause.LinearizabilityChecker, cause.CounterChecker,
 		),

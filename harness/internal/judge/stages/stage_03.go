@@ -1,9 +1,9 @@
 package stages
 
 import (
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/cause"
 )
 
 // stage03 returns the tests of stage 03, in the order of the verdict.
@@ -12,8 +12,8 @@ func stage03() Level {
 }
 
 func lostReplyTest() Test {
-	t := fromCase(cases.LostReply(), guide.Hints{
-		ByChecker: guide.ForCheckers(
+	t := fromCase(cases.LostReply(), testinfo.Hints{
+		ByChecker: testinfo.ForCheckers(
 			"The same Idempotency-Key arrived twice. The second time, repeat the first answer and change nothing.",
 			cause.LinearizabilityChecker, cause.CounterChecker, cause.SessionsChecker,
 		),

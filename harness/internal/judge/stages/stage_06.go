@@ -4,12 +4,12 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/cases/workload"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/frame"
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/fixture"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/workload"
 )
 
 // stage06 returns the tests of stage 06, in the order of the verdict, for a store that has come as far as the stage reached.
@@ -23,7 +23,7 @@ func boundedLogTest() Test {
 		Asks:     cases.MonthsOfWritesAsks,
 		Patience: rig.OpTimeout, Run: writeBeyondLogLimit, NeedsLittleData: true,
 		Checkers: []check.Checker{check.Witness("bounds"), workload.AnsweredWithoutFaults},
-		Hints: guide.Hints{
+		Hints: testinfo.Hints{
 			ByChecker: map[string]string{
 				"bounds": "Periodically write a snapshot of the store and drop the log entries it covers.",
 			},
@@ -60,16 +60,16 @@ func longGoneTest(replace leaderReplacement) Test {
 	return Test{
 		Name:     "long-gone",
 		Asks:     "A follower comes back after months, when the log has been cut: does it catch up?",
-		Traits:   guide.Traits{TakesLong: true},
+		Traits:   testinfo.Traits{TakesLong: true},
 		Patience: rig.OpTimeout, Checkers: workload.With(catchUpCheckers(), check.Witness("bounds")), NeedsLittleData: true,
 		Run: func(r *rig.Run) {
 			catchUpAfterCut(r, replace, func() {
 				writeBeyondLogLimit(r)
 				draw(r) // not later: a restart would replace the snapshot in the leader's memory with the one on its disk
-				inFrame(r, (*frame.Frame).FillSnapshot)
+				inFrame(r, (*fixture.Frame).FillSnapshot)
 			})
 		},
-		Hints: guide.Hints{
+		Hints: testinfo.Hints{
 			ByChecker: map[string]string{
 				cause.CatchUpChecker: sendSnapshot,
 				"bounds":             "A follower that is down must not stop the leader from compacting its log.",

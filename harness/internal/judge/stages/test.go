@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/topology"
+	"zeyrho/harness/internal/rig/cases"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/rig/topology"
 )
 
 // Test is one line of the judge's verdict. Most tests set only the first five fields.
@@ -18,17 +18,17 @@ type Test struct {
 	Asks     string          // one sentence: what happens, and what must hold
 	Run      func(*rig.Run)  // makes the history; Kind says what it finds in place
 	Checkers []check.Checker // judge the history, apart from the common checkers; see checkers.go
-	Hints    guide.Hints     // the usual causes of a red line
+	Hints    testinfo.Hints  // the usual causes of a red line
 
 	Kind     Kind
-	Traits   guide.Traits
+	Traits   testinfo.Traits
 	Topology topology.Topology // nil means a single server; see onCluster
 	Patience time.Duration     // the clients' timeout for a request; 0 means 2 s
 
 	Power bool // every kill is a power failure, if this machine can do that
 	Plain bool // clients do not use sessions
 
-	// These fields say which parts of its frame the story cannot bear; see package frame.
+	// These fields say which parts of its fixture the story cannot bear; see package fixture.
 	Ending          Ending
 	BeginsEmpty     bool // nothing is written before the story
 	NeedsLittleData bool // nothing is drawn before it that takes space
@@ -86,7 +86,7 @@ func beforeSyncs(t Test) Test {
 }
 
 // fromCase returns a test that the matrix runs too.
-func fromCase(c cases.Case, hints guide.Hints) Test {
+func fromCase(c cases.Case, hints testinfo.Hints) Test {
 	return Test{Name: c.Name, Asks: c.Asks, Run: c.Run, Checkers: c.Checkers, Hints: hints}
 }
 

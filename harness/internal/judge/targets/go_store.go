@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/progress"
 )
 

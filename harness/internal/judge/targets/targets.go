@@ -12,10 +12,10 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge"
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/launch"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // Runner runs targets for make or for the download.

@@ -5,7 +5,7 @@ import (
 	"os"
 	"strings"
 
-	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/describe"
 )
 

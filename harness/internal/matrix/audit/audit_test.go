@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/matrix/private"
 	"zeyrho/harness/internal/matrix/recipe"
+	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
@@ -54,24 +54,24 @@ func TestASpoiltNodeIsNoticed(t *testing.T) {
 	for want, spoil := range map[string]func(*recipe.Node){
 		"committed is in the log": func(n *recipe.Node) { n.Committed++ },
 		"a log knows its terms": func(n *recipe.Node) {
-			epochs := private.Pointer[[]node.Position](n.Log, "epochs")
+			epochs := unexported.Pointer[[]node.Position](n.Log, "epochs")
 			*epochs = append(*epochs, (*epochs)[0])
 		},
-		"memory is counted: counts a backlog": func(n *recipe.Node) { *private.Pointer[int](n.Replication, "backlog") = 5 },
-		"memory is counted: counts 1 bytes":   func(n *recipe.Node) { *private.Pointer[int](n.Log, "bytes") = 1 },
-		"a new leader starts afresh":          func(n *recipe.Node) { *private.Pointer[uint64](n.Replication, "leaderCommit") = 9 },
+		"memory is counted: counts a backlog": func(n *recipe.Node) { *unexported.Pointer[int](n.Replication, "backlog") = 5 },
+		"memory is counted: counts 1 bytes":   func(n *recipe.Node) { *unexported.Pointer[int](n.Log, "bytes") = 1 },
+		"a new leader starts afresh":          func(n *recipe.Node) { *unexported.Pointer[uint64](n.Replication, "leaderCommit") = 9 },
 		"a leader is a voter":                 func(n *recipe.Node) { n.Disk += 2 },
 		"one role at a time": func(n *recipe.Node) {
-			private.Pointer[election.VoteRequest](n.Failover.Election, "request").Epoch = n.Epoch
+			unexported.Pointer[election.VoteRequest](n.Failover.Election, "request").Epoch = n.Epoch
 		},
 		"read snapshots are bounded": func(n *recipe.Node) {
 			m := mapOf(n).Map.Map
 			m.Keep()
-			*private.Pointer[int](m, "written") = 1
+			*unexported.Pointer[int](m, "written") = 1
 			m.Map.Change(m.Applied() + 1)
 			m.Keep()
 		},
-		"cannot find it among its prepared": func(n *recipe.Node) { clear(*private.Pointer[map[string]int](mapOf(n).Map, "places")) },
+		"cannot find it among its prepared": func(n *recipe.Node) { clear(*unexported.Pointer[map[string]int](mapOf(n).Map, "places")) },
 		"still has exclusive locks": func(n *recipe.Node) {
 			m := mapOf(n)
 			m.Map.Map.Map.Change(m.Applied()+1, kv.Delete(hidden+"T"))

@@ -3,7 +3,7 @@ package audit
 import (
 	"slices"
 
-	"zeyrho/harness/internal/matrix/private"
+	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/members"
@@ -44,8 +44,8 @@ func voters(m *members.Members) func() error {
 
 // candidate checks the invariants of election.Election, and its table of roles.
 func candidate(e *election.Election) func() error {
-	request := private.Optional[election.VoteRequest](e, "request") // exercise 7.9 replaces both
-	votes := private.Optional[[]members.Voter](e, "votes")
+	request := unexported.Optional[election.VoteRequest](e, "request") // exercise 7.9 replaces both
+	votes := unexported.Optional[[]members.Voter](e, "votes")
 	if request == nil || votes == nil {
 		return nothing
 	}

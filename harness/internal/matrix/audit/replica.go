@@ -1,7 +1,7 @@
 package audit
 
 import (
-	"zeyrho/harness/internal/matrix/private"
+	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/steps/05-replication/node"
 )
 
@@ -46,9 +46,9 @@ func applying(r *node.Replica) func() error {
 
 // log checks the invariants of node.Log.
 func log(l *node.Log) func() error {
-	epochs := private.Pointer[[]node.Position](l, "epochs")
-	recent := private.Pointer[[]node.Entry](l, "recent")
-	bytes := private.Pointer[int](l, "bytes")
+	epochs := unexported.Pointer[[]node.Position](l, "epochs")
+	recent := unexported.Pointer[[]node.Entry](l, "recent")
+	bytes := unexported.Pointer[int](l, "bytes")
 
 	var checked node.Position // the end of the log when it was last checked
 	var size int              // and the size of its recent entries

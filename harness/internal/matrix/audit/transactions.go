@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
-	"zeyrho/harness/internal/limits"
-	"zeyrho/harness/internal/matrix/private"
+	"zeyrho/harness/internal/matrix/unexported"
+	"zeyrho/harness/internal/rig/limits"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/tree"
@@ -53,7 +53,7 @@ func transactions(r *node.Replica) func() error {
 // whenever more has been written than before, which it updates.
 func readSnapshots(m *mvcc.Map, before *int) error {
 	const invariant = "read snapshots are bounded"
-	kept, written := private.Field(m, "readSnapshots"), *private.Pointer[int](m, "written")
+	kept, written := unexported.Field(m, "readSnapshots"), *unexported.Pointer[int](m, "written")
 	if written == *before {
 		return nil
 	}
@@ -62,8 +62,8 @@ func readSnapshots(m *mvcc.Map, before *int) error {
 		return nil
 	}
 
-	oldest := *private.Pointer[int](kept.Index(0), "written")
-	newest := *private.Pointer[int](kept.Index(kept.Len()-1), "written")
+	oldest := *unexported.Pointer[int](kept.Index(0), "written")
+	newest := *unexported.Pointer[int](kept.Index(kept.Len()-1), "written")
 	most, known := limits.Now("mvcc.maxWritten")
 
 	switch {
@@ -92,7 +92,7 @@ func index(m *twophase.Map) error {
 
 	locks := twophase.LocksIn(m)
 	for _, kind := range []string{"shared", "exclusive"} {
-		if len(noted) == 0 && !private.Field(&locks, kind+".root").IsZero() {
+		if len(noted) == 0 && !unexported.Field(&locks, kind+".root").IsZero() {
 			return breach(invariant, "still has %s locks, although no transaction is prepared", kind)
 		}
 	}

@@ -19,12 +19,12 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/matrix"
-	"zeyrho/harness/internal/matrix/answer"
+	"zeyrho/harness/internal/matrix/driverout"
 	"zeyrho/harness/internal/matrix/result"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/sys/admission"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/progress"
 )
 
@@ -215,5 +215,5 @@ func (b *Batch) runJob(ctx context.Context, j Job, suffix string) (Run, error) {
 
 // Judged returns the run of j that had this outcome.
 func Judged(j Job, out rig.Outcome) Run {
-	return Run{result.New(j.Scenario, j.Cell, j.Seed, out.Findings), j, out.Findings, answer.Cited(out.History, out.Findings)}
+	return Run{result.New(j.Scenario, j.Cell, j.Seed, out.Findings), j, out.Findings, driverout.Cited(out.History, out.Findings)}
 }

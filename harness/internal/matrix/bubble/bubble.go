@@ -23,7 +23,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/culprit"
+	"zeyrho/harness/internal/sys/stacktrace"
 )
 
 // Run makes a world, lets f use it, and returns what was recorded. All goroutines that f starts
@@ -74,7 +74,7 @@ func (d *dice) Uint64() uint64 {
 func (w *World) guard(who string, f func()) {
 	defer func() {
 		if p := recover(); p != nil {
-			w.crash(who, fmt.Sprintf("panic%s: %v", culprit.Here(), p))
+			w.crash(who, fmt.Sprintf("panic%s: %v", stacktrace.Here(), p))
 		}
 	}()
 	f()

@@ -13,10 +13,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/culprit"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/audit"
 	"zeyrho/harness/internal/matrix/recipe"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/sys/stacktrace"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/program"
@@ -241,7 +241,7 @@ var handlerPanic = regexp.MustCompile(`http: panic serving \S* (.*?)(\\ngoroutin
 
 func (p panics) Write(line []byte) (int, error) {
 	if found := handlerPanic.FindSubmatch(line); found != nil {
-		p.world.crash(p.name(), fmt.Sprintf("panic%s: %.300s", culprit.In(string(line)), found[1]))
+		p.world.crash(p.name(), fmt.Sprintf("panic%s: %.300s", stacktrace.In(string(line)), found[1]))
 	}
 	return len(line), nil
 }

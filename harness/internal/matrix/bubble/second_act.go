@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/digest"
 	"zeyrho/harness/internal/matrix/recipe"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/04-journal/machine"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/culprit"
+	"zeyrho/harness/internal/sys/stacktrace"
 )
 
 var (
@@ -16,7 +16,7 @@ var (
 
 // gist returns the part of a test's output that tells of its failure, without the frames of go test and testify.
 func gist(output string) string {
-	if race := culprit.Race(output); race != "" {
+	if race := stacktrace.Race(output); race != "" {
 		return race
 	}
 	var lines []string
@@ -30,7 +30,7 @@ func gist(output string) string {
 		}
 	}
 	lines = failedPart(lines)
-	if calls := culprit.Calls(firstStack.FindString(output)); calls != "" {
+	if calls := stacktrace.Calls(firstStack.FindString(output)); calls != "" {
 		lines = append(lines, "in "+calls)
 	}
 	return strings.Join(lines, "\n")

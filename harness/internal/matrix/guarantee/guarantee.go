@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/feature"
 )
 
 // Kind is how a violation shows. The earlier kinds tell a reader more.

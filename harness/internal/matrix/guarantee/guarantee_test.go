@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/sys/testdir"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"

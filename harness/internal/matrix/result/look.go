@@ -4,9 +4,9 @@ import (
 	"github.com/fatih/color"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix"
-	"zeyrho/harness/internal/text/ink"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/text/colour"
 )
 
 // Look is what a cell says, in one of six ways.
@@ -26,14 +26,14 @@ const (
 var Looks = [...]struct {
 	Mark, Meaning string
 	Tile          string // its class in the picture
-	colour        ink.Ink
+	colour        colour.Ink
 }{
-	Blank:        {"–", "the question makes no sense for this step", "tile", ink.Ink{color.Faint}},
-	Good:         {"✓ pass, safe", "the step kept its promise; safe: it may refuse, but never lies or loses", "good", ink.Kept},
-	Planned:      {"✗ fails→NN", "the step broke, as planned: the harness saw it, and step NN fixes it", "planned", ink.Broken},
-	Unexpected:   {"‼ FAILED", "broke, but should not have", "odd", ink.Ink{color.BgRed, color.FgWhite, color.Bold}},
-	LostTeeth:    {"⚠ LOST TEETH", "should have broken but did not: the harness has gone blind", "odd", ink.Ink{color.BgYellow, color.FgBlack}},
-	Inconclusive: {"? UNDECIDED", "inconclusive: the run did too little, or could not be judged", "odd", ink.Undecided},
+	Blank:        {"–", "the question makes no sense for this step", "tile", colour.Ink{color.Faint}},
+	Good:         {"✓ pass, safe", "the step kept its promise; safe: it may refuse, but never lies or loses", "good", colour.Kept},
+	Planned:      {"✗ fails→NN", "the step broke, as planned: the harness saw it, and step NN fixes it", "planned", colour.Broken},
+	Unexpected:   {"‼ FAILED", "broke, but should not have", "odd", colour.Ink{color.BgRed, color.FgWhite, color.Bold}},
+	LostTeeth:    {"⚠ LOST TEETH", "should have broken but did not: the harness has gone blind", "odd", colour.Ink{color.BgYellow, color.FgBlack}},
+	Inconclusive: {"? UNDECIDED", "inconclusive: the run did too little, or could not be judged", "odd", colour.Undecided},
 }
 
 // Look returns how the cell looks.

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/matrix"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // Cell is the result of one cell of the matrix. Its JSON form is stable.

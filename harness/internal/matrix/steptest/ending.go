@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/batch"
 	"zeyrho/harness/internal/matrix/guarantee"
 	"zeyrho/harness/internal/matrix/result"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // writeEnding prints the verdict. In a red run, that is the reader's change and the story of one failure.

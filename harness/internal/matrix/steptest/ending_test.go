@@ -12,12 +12,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/change"
-	"zeyrho/harness/internal/change/changetest"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/matrix/batch"
 	"zeyrho/harness/internal/matrix/gotest"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/stories/change"
+	"zeyrho/harness/internal/stories/change/changetest"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/sys/testdir"
 )
 

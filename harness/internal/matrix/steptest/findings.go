@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/matrix"
 	"zeyrho/harness/internal/matrix/batch"
 	"zeyrho/harness/internal/matrix/guarantee"
 	"zeyrho/harness/internal/matrix/result"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/describe"
 )
 

@@ -14,10 +14,10 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/gotest"
 	"zeyrho/harness/internal/matrix/result"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/sys/stall"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/progress"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/batch"
 	"zeyrho/harness/internal/matrix/result"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/zoo"
 )

@@ -1,6 +1,6 @@
 package steptest
 
-import "zeyrho/harness/internal/feature"
+import "zeyrho/harness/internal/rig/feature"
 
 // lesson is a scenario that a step passes, and the reason why.
 type lesson struct {

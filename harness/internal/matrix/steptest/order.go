@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"zeyrho/harness/internal/change"
 	"zeyrho/harness/internal/matrix"
 	"zeyrho/harness/internal/matrix/batch"
+	"zeyrho/harness/internal/stories/change"
 	"zeyrho/harness/zoo"
 )
 

@@ -15,15 +15,15 @@ import (
 	"slices"
 	"strconv"
 
-	"zeyrho/harness/internal/change"
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix"
 	"zeyrho/harness/internal/matrix/batch"
 	"zeyrho/harness/internal/matrix/gotest"
 	"zeyrho/harness/internal/matrix/result"
-	"zeyrho/harness/internal/prints"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/stories/change"
+	"zeyrho/harness/internal/stories/debugprint"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/progress"
 	"zeyrho/harness/real"
 )
@@ -105,7 +105,7 @@ func (t *tester) run(ctx context.Context) (err error) {
 		return err
 	}
 	t.change = change.Find(ctx, t.root, t.step)
-	diverted, err := prints.Divert(t.root, "step-"+t.step)
+	diverted, err := debugprint.Divert(t.root, "step-"+t.step)
 	if err != nil {
 		return err
 	}

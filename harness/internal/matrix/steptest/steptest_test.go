@@ -17,12 +17,12 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix"
 	"zeyrho/harness/internal/matrix/batch"
 	"zeyrho/harness/internal/matrix/gotest"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/progress"
 	"zeyrho/harness/zoo"
 )

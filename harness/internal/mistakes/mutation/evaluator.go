@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/mistakes/mutant"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // askFunc runs a test against one store, or allTests.

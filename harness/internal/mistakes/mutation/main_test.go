@@ -14,9 +14,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes/mutant"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/lab/slow"
 )

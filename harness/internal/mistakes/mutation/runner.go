@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/mistakes/mutant"
+	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/progress"
 )
 

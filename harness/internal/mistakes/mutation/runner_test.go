@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/mistakes/mutant"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 var (

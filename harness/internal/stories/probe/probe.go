@@ -17,8 +17,8 @@ import (
 	"slices"
 
 	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/sys/overlay"
-	"zeyrho/harness/internal/tale"
 	"zeyrho/harness/zoo"
 )
 
@@ -31,8 +31,8 @@ const reporterDir = "steps/internal/reporter"
 // Plan says what to build.
 type Plan struct {
 	Step  string         // such as "05"
-	Calls []zoo.Function // these write a tale.Call when they begin
-	Lines []zoo.Function // these write a tale.Line before each statement, and then its values
+	Calls []zoo.Function // these write a storyrun.Call when they begin
+	Lines []zoo.Function // these write a storyrun.Line before each statement, and then its values
 	Edits []zoo.Edit     // changes to make first, such as the removal of a rule
 }
 
@@ -100,7 +100,7 @@ func (p *Program) insertProbes(ctx context.Context, root string, plan Plan) (sou
 	return probed, nil
 }
 
-// Label returns the name of f and its place, such as "Apply steps/01-map/kv/map.go:42". It is the text of a tale.Call.
+// Label returns the name of f and its place, such as "Apply steps/01-map/kv/map.go:42". It is the text of a storyrun.Call.
 func Label(root string, f zoo.Function) string { return f.Decl.Name.Name + " " + f.Location(root) }
 
 // declarationOf finds f in its file, which may have been edited.
@@ -121,15 +121,15 @@ func (p *Program) Source(f zoo.Function) (text string, firstLine int) {
 	return p.files[f.File][d.Pos()-1 : d.End()-1], set.Position(d.Pos()).Line
 }
 
-// RunAt returns the run of a line that begins with the first of the events, which must be a tale.Line.
-func (p *Program) RunAt(events []tale.Event) Run {
+// RunAt returns the run of a line that begins with the first of the events, which must be a storyrun.Line.
+func (p *Program) RunAt(events []storyrun.Event) Run {
 	r := Run{Site: p.Sites[events[0].Site], values: map[int]string{}}
 	for _, e := range events[1:] {
 		isHere := e.Site == events[0].Site
-		if isHere && e.Kind == tale.Line {
+		if isHere && e.Kind == storyrun.Line {
 			break
 		}
-		if isHere && e.Kind == tale.Value {
+		if isHere && e.Kind == storyrun.Value {
 			r.values[e.Slot] = cmp.Or(r.slots[e.Slot-1][e.Text], e.Text)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"zeyrho/harness/internal/culprit"
+	"zeyrho/harness/internal/sys/stacktrace"
 )
 
 // Kind is how a program has stalled.
@@ -28,9 +28,9 @@ const (
 // Describe says where a program has stalled, given its stacks. Its subject is left to the caller: "spins in …".
 func (k Kind) Describe(stacks string) string {
 	if k == Spinning {
-		return culprit.Spinning(stacks)
+		return stacktrace.Spinning(stacks)
 	}
-	return culprit.Blocked(stacks)
+	return stacktrace.Blocked(stacks)
 }
 
 // Limits say how long a program and its descendants may go without progress. The zero value sets no limit.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/06-catchup/snapshot"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/election"

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // This file holds the test that searches. In each round, an operator makes a move and a fault strikes, just before
@@ -37,7 +37,7 @@ var faults = []func(*round){
 	(*round).restartOne, (*round).restartLeader, (*round).restartAll,
 }
 
-func churn(s *script.Script) {
+func churn(s *testbed.Script) {
 	const roundsPerAudit, leastIncrements = 2, 20
 	c := start(s, 5, 3)
 	ctr, stopCounting := c.startCounting()
@@ -54,7 +54,7 @@ func churn(s *script.Script) {
 	c.serves(c.members...)
 	stopCounting()
 
-	c.checkRead(c.AskAmong(c.g, c.members, script.Get("count"), c.Limit()), ctr.highest, c.members...)
+	c.checkRead(c.AskAmong(c.g, c.members, testbed.Get("count"), c.Limit()), ctr.highest, c.members...)
 	if len(ctr.writers) < leastIncrements {
 		c.Abandon("%d increments get through, and not %d", leastIncrements, len(ctr.writers))
 	}
@@ -174,7 +174,7 @@ func (r *round) toggled(node int) []int {
 
 // request returns the request for a list. For a list of one, it first waits for the fault: in a store whose lists
 // count once they are applied, the last member must hear of the commit.
-func (r *round) request(list []int) script.Request {
+func (r *round) request(list []int) testbed.Request {
 	if len(list) == 1 {
 		<-r.struck
 	}
@@ -205,7 +205,7 @@ func (r *round) flood() {
 	for writer := range writers {
 		all.Go(func() {
 			for i := range manyWrites / writers {
-				if !r.Send(r.g, r.leader, script.Put(fmt.Sprint("flood-", writer), fmt.Sprint(i)), commitTime).OK() {
+				if !r.Send(r.g, r.leader, testbed.Put(fmt.Sprint("flood-", writer), fmt.Sprint(i)), commitTime).OK() {
 					return
 				}
 			}

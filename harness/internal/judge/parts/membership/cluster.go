@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -24,8 +24,8 @@ const newsTime = 150 * time.Millisecond
 
 // cluster is one group whose members change.
 type cluster struct {
-	*script.Script
-	g       *script.Group
+	*testbed.Script
+	g       *testbed.Group
 	members []int // the last list that was acknowledged
 	seats   int   // how many have been put up for sale
 
@@ -35,8 +35,8 @@ type cluster struct {
 }
 
 // start starts some machines, of which the first are members. Those in down are left for later.
-func start(s *script.Script, machines, members int, down ...int) *cluster {
-	g := s.Start(script.Spec{Nodes: machines, Members: members, Down: down})[0]
+func start(s *testbed.Script, machines, members int, down ...int) *cluster {
+	g := s.Start(testbed.Spec{Nodes: machines, Members: members, Down: down})[0]
 	c := &cluster{Script: s, g: g, members: g.All()[:members]}
 	s.Note("members", "are %s, of %d machines", listText(c.members), machines)
 	s.AtEnd(c.lookAgain)
@@ -45,7 +45,7 @@ func start(s *script.Script, machines, members int, down ...int) *cluster {
 
 // Split leaves the links alone once the test has failed. A node that then met the other side might crash, and
 // the judge would report the crash instead of its cause.
-func (c *cluster) Split(g *script.Group, sides ...[]int) {
+func (c *cluster) Split(g *testbed.Group, sides ...[]int) {
 	if !c.Over() {
 		c.Script.Split(g, sides...)
 		c.sides, c.lastSide = sides, nil
@@ -53,7 +53,7 @@ func (c *cluster) Split(g *script.Group, sides ...[]int) {
 }
 
 // Heal is like Split in that.
-func (c *cluster) Heal(g *script.Group) {
+func (c *cluster) Heal(g *testbed.Group) {
 	if !c.Over() {
 		c.Script.Heal(g)
 		c.sides, c.lastSide = nil, nil
@@ -75,7 +75,7 @@ func listText(nodes []int) string { return strings.ReplaceAll(fmt.Sprint(nodes),
 func (c *cluster) names(nodes ...int) string { return c.g.NameOf(with(nodes)...) }
 
 // probe is a write that does no harm.
-var probe = script.Put("probe", "x").Harmless()
+var probe = testbed.Put("probe", "x").Harmless()
 
 // serves fails unless one of the nodes acknowledges a write. They must be a majority of the members.
 func (c *cluster) serves(nodes ...int) {
@@ -140,10 +140,10 @@ func (c *cluster) settle(nodes ...int) (leader int, followers []int) {
 }
 
 // setMembers returns the request for a change.
-func (c *cluster) setMembers(list []int) script.Request {
+func (c *cluster) setMembers(list []int) testbed.Request {
 	c.g.MembersMayChange()
 	c.lastAsked = with(list)
-	return script.Call("operator", "SetMembers", "set members "+listText(list), map[string][]int{"Members": list})
+	return testbed.Call("operator", "SetMembers", "set members "+listText(list), map[string][]int{"Members": list})
 }
 
 // change asks for a change that must succeed. Unless it is given some nodes to ask, it asks all. It writes first,
@@ -176,7 +176,7 @@ func (c *cluster) changeWhileIdle(list []int, nodes ...int) {
 }
 
 // attempt asks a node for a change that need not succeed.
-func (c *cluster) attempt(node int, list []int) script.Answer {
+func (c *cluster) attempt(node int, list []int) testbed.Answer {
 	return c.AskAmong(c.g, side(node), c.setMembers(list), commitTime/2)
 }
 
@@ -188,11 +188,11 @@ func (c *cluster) newSeat() string {
 
 // sell reports whether one of the nodes has sold the seat to the buyer in time.
 func (c *cluster) sell(seat, buyer string, limit time.Duration, nodes ...int) bool {
-	q := script.PutIf(seat, buyer, 0)
+	q := testbed.PutIf(seat, buyer, 0)
 	q.Sender = buyer
 	a := c.AskAmong(c.g, nodes, q, limit)
 	if a.Status == http.StatusPreconditionFailed { // an earlier attempt may have got through
-		return c.AskAmong(c.g, nodes, script.Get(seat), limit).Body == buyer
+		return c.AskAmong(c.g, nodes, testbed.Get(seat), limit).Body == buyer
 	}
 	return a.OK()
 }
@@ -216,7 +216,7 @@ func (c *cluster) soldTwice(here, there []int, hint string) {
 // write writes a key at one of the nodes, which must be a majority of the members.
 func (c *cluster) write(key, value string, nodes ...int) {
 	c.serves(nodes...)
-	if a := c.AskAmong(c.g, nodes, script.Put(key, value), c.Limit()); !a.OK() {
+	if a := c.AskAmong(c.g, nodes, testbed.Put(key, value), c.Limit()); !a.OK() {
 		c.FailLate(c.Limit(), "%s are a majority of the members, and answered “put %s” with %s.", c.names(nodes...), key, a)
 	}
 }
@@ -224,11 +224,11 @@ func (c *cluster) write(key, value string, nodes ...int) {
 // expect reads a key at one of the nodes, which must be a majority of the members.
 func (c *cluster) expect(key, value string, nodes ...int) {
 	c.serves(nodes...)
-	switch a := c.AskAmong(c.g, nodes, script.Get(key), c.Limit()); {
+	switch a := c.AskAmong(c.g, nodes, testbed.Get(key), c.Limit()); {
 	case !a.IsDefinite():
 		c.FailLate(c.Limit(), "%s are a majority of the members, and answered “get %s” with %s.", c.names(nodes...), key, a)
 	case !a.OK() || a.Body != value:
-		c.Fail("“get %s” was answered with %s, but the value %s had been acknowledged.", key, a, script.Shown(value))
+		c.Fail("“get %s” was answered with %s, but the value %s had been acknowledged.", key, a, testbed.Shown(value))
 	}
 }
 

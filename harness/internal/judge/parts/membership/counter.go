@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // counter is a key that several clients increment with compare-and-set, so no two may write the same number.
@@ -43,12 +43,12 @@ func (c *cluster) increment(ctr *counter, node int) bool {
 	ctr.mu.Lock()
 	least := ctr.highest
 	ctr.mu.Unlock()
-	read := c.Send(c.g, node, script.Get("count"), commitTime)
+	read := c.Send(c.g, node, testbed.Get("count"), commitTime)
 	if !read.IsDefinite() {
 		return false
 	}
 	next := c.checkRead(read, least, node) + 1
-	written := c.Send(c.g, node, script.PutIf("count", fmt.Sprint(next), read.Version), commitTime)
+	written := c.Send(c.g, node, testbed.PutIf("count", fmt.Sprint(next), read.Version), commitTime)
 	if !written.OK() {
 		return written.IsDefinite()
 	}
@@ -63,7 +63,7 @@ func (c *cluster) increment(ctr *counter, node int) bool {
 }
 
 // checkRead returns the number that some nodes have answered. It fails if that is less than least.
-func (c *cluster) checkRead(read script.Answer, least int, nodes ...int) int {
+func (c *cluster) checkRead(read testbed.Answer, least int, nodes ...int) int {
 	number, _ := strconv.Atoi(read.Body) // 0 if there is no such key
 	if number < least && read.IsDefinite() {
 		c.Fail("%s answered “get count” with %s, but %d had been acknowledged before that was asked.", c.names(nodes...), read, least)

@@ -5,24 +5,24 @@ import (
 	"net/http"
 	"sync"
 
-	"zeyrho/harness/internal/awkward"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/requests"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 // This file sends every form of request to a cluster whose members matter.
 
 // everyRequest returns a request of each form. Each has a key of its own, and a session if it needs one.
 func (c *cluster) everyRequest() (all []requests.Request) {
-	values := awkward.TextValues()
+	values := edgecase.TextValues()
 	for i, form := range requests.All(requests.Features{Sessions: true, Txns: true}) {
 		key := fmt.Sprintf("key-%02d", i)
 		r := requests.Request{Form: form, Key: key, Value: values[c.Rand.IntN(len(values))], Other: key + "x", Number: 1}
 		if form.Condition != requests.IfAbsent {
-			r.Version = c.setUp(script.Put(key, "100").Harmless()).Version
+			r.Version = c.setUp(testbed.Put(key, "100").Harmless()).Version
 		}
 		if form.InSession {
-			r.Session = c.setUp(script.OpenSession()).Session
+			r.Session = c.setUp(testbed.OpenSession()).Session
 		}
 		all = append(all, r)
 	}
@@ -30,7 +30,7 @@ func (c *cluster) everyRequest() (all []requests.Request) {
 }
 
 // setUp sends a request that must succeed, and keeps it out of the story.
-func (c *cluster) setUp(q script.Request) script.Answer {
+func (c *cluster) setUp(q testbed.Request) testbed.Answer {
 	a := c.Expect(c.g, q, http.StatusOK)
 	c.Omit(a.Line)
 	return a
@@ -40,7 +40,7 @@ func (c *cluster) setUp(q script.Request) script.Answer {
 // ending asks the last members for the keys and for the sessions' answers.
 func (c *cluster) sendEveryForm() {
 	for _, r := range c.everyRequest() {
-		c.Omit(c.AskAmong(c.g, c.members, script.From(r), c.Limit()).Line)
+		c.Omit(c.AskAmong(c.g, c.members, testbed.From(r), c.Limit()).Line)
 	}
 }
 
@@ -50,17 +50,17 @@ func (c *cluster) answersNone(all []requests.Request, cutOff, majority []int) {
 	for _, r := range all {
 		c.write(r.Key, "150", majority...)
 	}
-	answers := make([]script.Answer, len(all))
+	answers := make([]testbed.Answer, len(all))
 	var asking sync.WaitGroup
 	for i, r := range all {
-		asking.Go(func() { answers[i] = c.AskAmong(c.g, cutOff, script.From(r), commitTime) })
+		asking.Go(func() { answers[i] = c.AskAmong(c.g, cutOff, testbed.From(r), commitTime) })
 	}
 	asking.Wait()
 
 	for i, a := range answers {
 		if a.IsDefinite() {
 			c.Suspect("A leader must hear from a majority of the members before it answers, even a read. Spare machines confirm nothing.", func() {
-				c.FailAbout(all[i].Key, "%s are cut off from a majority of the members, and answered “%s” with %s.", c.names(cutOff...), script.From(all[i]).Text, a)
+				c.FailAbout(all[i].Key, "%s are cut off from a majority of the members, and answered “%s” with %s.", c.names(cutOff...), testbed.From(all[i]).Text, a)
 			})
 		}
 	}

@@ -6,14 +6,14 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 )
 
 // This file holds the tests of piece 5, about nodes that leave, and the replacement of all of them.
 
-func leaderLeaves(s *script.Script) {
+func leaderLeaves(s *testbed.Script) {
 	c := start(s, 4, 4)
 	leader, others := c.nextAct()
 	c.Split(c.g, side(leader, others[0]))
@@ -33,7 +33,7 @@ func leaderLeaves(s *script.Script) {
 	c.serves(without(others, leader)...)
 }
 
-func halfRemoved(s *script.Script) {
+func halfRemoved(s *testbed.Script) {
 	const rule = "A node must go on standing for election, and leading, until its removal is committed: while the committed list or any later one names it."
 	c := start(s, 2, 1)
 	c.change([]int{1, 2})
@@ -53,7 +53,7 @@ func halfRemoved(s *script.Script) {
 
 // ownVote leaves the leader's removal in every log, and nobody knowing it to be committed. Then the leader and one
 // follower are no quorum of either list.
-func ownVote(s *script.Script) {
+func ownVote(s *testbed.Script) {
 	c := start(s, 4, 4)
 	leader, others := c.nextAct()
 	if c.g.Tap() == nil {
@@ -123,7 +123,7 @@ func (c *cluster) electAmong(pair []int) int {
 	return int(elected.Load())
 }
 
-func removedReturns(s *script.Script) {
+func removedReturns(s *testbed.Script) {
 	const calm, tries = 2 * time.Second, 4 // a busy machine may cause an election too
 	c := start(s, 3, 3)
 	leader, followers := c.nextAct()
@@ -151,7 +151,7 @@ func removedReturns(s *script.Script) {
 	})
 }
 
-func downToOne(s *script.Script) {
+func downToOne(s *testbed.Script) {
 	c := start(s, 3, 3)
 	c.write("tom", "100", c.members...)
 	c.sendEveryForm()
@@ -187,7 +187,7 @@ func downToOne(s *script.Script) {
 	c.Suspect("The last member may never have heard that the change is committed. After a restart, it must use the last list in its log.", func() { c.expect("tom", "150", heir...) })
 }
 
-func replaceAll(s *script.Script) {
+func replaceAll(s *testbed.Script) {
 	c := start(s, 6, 3, 4, 5, 6)
 	c.write("tom", "100", c.members...)
 	c.sendEveryForm()

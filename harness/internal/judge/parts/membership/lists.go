@@ -3,13 +3,13 @@ package membership
 import (
 	"net/http"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // This file holds the tests of piece 2: which list does a node use? They remove only followers. To make a
 // node the leader, they leave it in a quorum in which only it has the last entry.
 
-func replaceOne(s *script.Script) {
+func replaceOne(s *testbed.Script) {
 	c := start(s, 4, 3, 4)
 	c.write("tom", "100", c.members...)
 	c.sendEveryForm()
@@ -27,7 +27,7 @@ func replaceOne(s *script.Script) {
 }
 
 // spareAhead lets a spare machine hear of later terms than the leader's, from a candidate that then dies.
-func spareAhead(s *script.Script) {
+func spareAhead(s *testbed.Script) {
 	c := start(s, 4, 3)
 	leader, followers := c.settle()
 	dead := followers[1]
@@ -50,7 +50,7 @@ func (c *cluster) addAndRemove(nodes ...int) int {
 	return followers[0]
 }
 
-func newQuorum(s *script.Script) {
+func newQuorum(s *testbed.Script) {
 	c := start(s, 4, 3)
 	c.change(side(1, 2, 3, 4))
 	leader, followers := c.settle()
@@ -70,7 +70,7 @@ func newQuorum(s *script.Script) {
 	c.Suspect("A quorum is a majority of the members in the latest list, and not of all machines.", func() { c.serves(leader, followers[1]) })
 }
 
-func membersRestart(s *script.Script) {
+func membersRestart(s *testbed.Script) {
 	c := start(s, 5, 3)
 	splitAndRestart := func(hint string) {
 		c.settle()
@@ -90,7 +90,7 @@ func membersRestart(s *script.Script) {
 	splitAndRestart("When the log is cut, the list must go into the snapshot, and a restart must read it from there.")
 }
 
-func listInSnapshot(s *script.Script) {
+func listInSnapshot(s *testbed.Script) {
 	c := start(s, 4, 3)
 	_, followers := c.settle()
 	late := followers[1]
@@ -108,7 +108,7 @@ func listInSnapshot(s *script.Script) {
 	c.Suspect("This node has heard of n4 only from a snapshot. Installing a snapshot must replace the list, too.", func() { c.serves(late, 4) })
 }
 
-func strangerAsks(s *script.Script) {
+func strangerAsks(s *testbed.Script) {
 	c := start(s, 4, 3)
 	_, followers := c.settle()
 	absent := followers[1]
@@ -122,7 +122,7 @@ func strangerAsks(s *script.Script) {
 	})
 }
 
-func newcomerVotes(s *script.Script) {
+func newcomerVotes(s *testbed.Script) {
 	c := start(s, 4, 3)
 	leader, _ := c.settle()
 	c.Split(c.g, c.members)
@@ -142,7 +142,7 @@ func newcomerVotes(s *script.Script) {
 	})
 }
 
-func badLists(s *script.Script) {
+func badLists(s *testbed.Script) {
 	c := start(s, 4, 3)
 	c.g.MembersMayChange()
 	c.ExpectRefusals(c.g, "operator", "SetMembers",

@@ -5,11 +5,11 @@
 // only cut links and listen to clients. Those that steer single messages need the messages of the pages.
 package membership
 
-import "zeyrho/harness/internal/judge/parts/script"
+import "zeyrho/harness/internal/judge/parts/testbed"
 
 // Tests returns the tests of docs/from-scratch/members.md, in the order of its pieces.
-func Tests() []script.Test {
-	return []script.Test{
+func Tests() []testbed.Test {
+	return []testbed.Test{
 		{Piece: 1, Name: "spare-disks", Run: spareDisks,
 			Asks: "The leader is cut off with two spare machines: do their disks count for nothing?"},
 		{Piece: 1, Name: "spare-votes", Run: spareVotes,

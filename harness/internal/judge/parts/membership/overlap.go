@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"sync/atomic"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 )
@@ -32,7 +32,7 @@ func (c *cluster) nextAct() (leader int, followers []int) {
 	return leader, followers
 }
 
-func twoAtOnce(s *script.Script) {
+func twoAtOnce(s *testbed.Script) {
 	const hint = "A majority of the new list need not meet a majority of the old if they differ in two nodes. "
 	c := start(s, 5, 3)
 	leader, _ := c.nextAct()
@@ -48,7 +48,7 @@ func twoAtOnce(s *script.Script) {
 	c.cutOffAndChange(leader, followers[:1], hint+"That goes for removing nodes, too.", with(followers[:2], leader))
 }
 
-func oneAtATime(s *script.Script) {
+func oneAtATime(s *testbed.Script) {
 	const hint = "Two small changes make a large one. A leader must not begin a change until the one before is committed."
 	c := start(s, 5, 3)
 	leader, _ := c.nextAct()
@@ -63,7 +63,7 @@ func oneAtATime(s *script.Script) {
 
 // ownTerm stages the bug that was found in the Raft thesis in 2015. Two leaders in a row each remove another of
 // four nodes. Each list differs from the first by one node, but they differ from each other by two.
-func ownTerm(s *script.Script) {
+func ownTerm(s *testbed.Script) {
 	c := start(s, 4, 4)
 	first, others := c.nextAct()
 	tap := c.g.Tap()

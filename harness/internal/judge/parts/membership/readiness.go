@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 )
@@ -32,7 +32,7 @@ func (c *cluster) tryToAdd(machine int, hint string) (refused bool) {
 func (c *cluster) insist(list []int) (refused bool) {
 	const limit = 2 * commitTime
 	q := c.setMembers(list)
-	var last script.Answer
+	var last testbed.Answer
 	refused = true
 	c.Within(limit, func() bool {
 		return slices.ContainsFunc(c.members, func(node int) bool {
@@ -41,7 +41,7 @@ func (c *cluster) insist(list []int) (refused bool) {
 			return last.IsDefinite()
 		})
 	})
-	c.Tell(script.Line{From: q.Sender, To: c.names(c.members...), Text: fmt.Sprintf("%s ⇒ %s", q.Text, last)})
+	c.Tell(testbed.Line{From: q.Sender, To: c.names(c.members...), Text: fmt.Sprintf("%s ⇒ %s", q.Text, last)})
 	return refused
 }
 
@@ -54,7 +54,7 @@ func (c *cluster) goesOn(nodes ...int) {
 	c.Omit(a.Line)
 }
 
-func noShow(s *script.Script) {
+func noShow(s *testbed.Script) {
 	c := start(s, 5, 3, 4)
 	c.settle()
 	c.Kill(c.g, 5)
@@ -67,7 +67,7 @@ func noShow(s *script.Script) {
 }
 
 // slowNewcomer lets heartbeats through to a new machine, but no entries. Then it lets the machine catch up.
-func slowNewcomer(s *script.Script) {
+func slowNewcomer(s *testbed.Script) {
 	c := start(s, 4, 3, 4)
 	c.write("tom", "100", c.members...)
 	tap := c.g.Tap()
@@ -99,7 +99,7 @@ func slowNewcomer(s *script.Script) {
 	})
 }
 
-func wrongNode(s *script.Script) {
+func wrongNode(s *testbed.Script) {
 	c := start(s, 3, 3)
 	leader, followers := c.settle()
 	dead := followers[1]

@@ -1,10 +1,10 @@
 package membership
 
-import "zeyrho/harness/internal/judge/parts/script"
+import "zeyrho/harness/internal/judge/parts/testbed"
 
 // This file holds the tests of piece 1. The members never change, and n4 and n5 are spare machines.
 
-func spareDisks(s *script.Script) {
+func spareDisks(s *testbed.Script) {
 	c := start(s, 5, 3)
 	all := c.everyRequest()
 	leader, followers := c.settle()
@@ -18,7 +18,7 @@ func spareDisks(s *script.Script) {
 
 // spareVotes leaves a follower to be elected by the spare machines, and then lets it meet a member. If it leads
 // by then, it replaces that member's log with its own.
-func spareVotes(s *script.Script) {
+func spareVotes(s *testbed.Script) {
 	c := start(s, 5, 3)
 	leader, followers := c.settle()
 	member, loner := followers[0], followers[1]

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"sync"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 )
@@ -54,7 +54,7 @@ func (u undoing) expectNextChange() {
 	})
 }
 
-func changeUndone(s *script.Script) {
+func changeUndone(s *testbed.Script) {
 	c := start(s, 4, 3)
 	c.addAndRemove() // so that the list before is not the first
 	u := c.beginUndoing()
@@ -65,28 +65,28 @@ func changeUndone(s *script.Script) {
 	u.expectNextChange()
 }
 
-func undoneBySnapshot(s *script.Script) {
+func undoneBySnapshot(s *testbed.Script) {
 	u := start(s, 3, 3).beginUndoing()
 	u.Split(u.g, side(u.kept, u.dropped))
 	u.askInVain()
 	u.serves(u.kept, u.dropped)
-	u.writeMany(func(q script.Request) { u.Omit(u.AskAmong(u.g, side(u.kept, u.dropped), q, u.Limit()).Line) })
+	u.writeMany(func(q testbed.Request) { u.Omit(u.AskAmong(u.g, side(u.kept, u.dropped), q, u.Limit()).Line) })
 	u.Note(u.names(u.kept, u.dropped), "take a snapshot, after %d writes", manyWrites)
 	u.expectUndone("A snapshot that replaces the log also replaces every list that was in it, even one at a higher index.")
 	u.expectNextChange()
 }
 
 // writeMany calls send for many writes at once, each of its own key.
-func (u undoing) writeMany(send func(script.Request)) {
+func (u undoing) writeMany(send func(testbed.Request)) {
 	var all sync.WaitGroup
 	for i := range manyWrites {
-		all.Go(func() { send(script.Put(fmt.Sprint("many-", i), "x")) })
+		all.Go(func() { send(testbed.Put(fmt.Sprint("many-", i), "x")) })
 	}
 	all.Wait()
 }
 
 // undoneAfterSnapshot lets the leader commit many writes, and so take a snapshot, while a later change is in its log.
-func undoneAfterSnapshot(s *script.Script) {
+func undoneAfterSnapshot(s *testbed.Script) {
 	u := start(s, 3, 3).beginUndoing()
 	tap := u.g.Tap()
 	if tap == nil {
@@ -102,7 +102,7 @@ func undoneAfterSnapshot(s *script.Script) {
 		})
 	}
 	entriesMeet(wiretap.Fate{Lose: true})
-	u.writeMany(func(q script.Request) { u.Send(u.g, u.deposed, q, 2*commitTime) })
+	u.writeMany(func(q testbed.Request) { u.Send(u.g, u.deposed, q, 2*commitTime) })
 	u.Note(u.names(u.deposed), "gets %d writes, and the messages that carry them are held up", manyWrites)
 	release := make(chan struct{})
 	entriesMeet(wiretap.Fate{Hold: release})

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 func badSteps(m *model) {
@@ -53,7 +53,7 @@ func badSteps(m *model) {
 }
 
 // moveLargeShard freezes a shard of more than a megabyte. A group may refuse that, if it goes on serving the shard.
-func (m *model) moveLargeShard(from, to *script.Group) {
+func (m *model) moveLargeShard(from, to *testbed.Group) {
 	m.NewStory()
 	for _, key := range []string{"lars", "lena", "liam"} {
 		m.send(from, putOf(key, strings.Repeat(key, 70_000)))
@@ -70,7 +70,7 @@ func (m *model) moveLargeShard(from, to *script.Group) {
 }
 
 // refusesParcel sends an install with the parcel of another freeze.
-func (m *model) refusesParcel(g *script.Group, st step, parcel json.RawMessage, whose string) {
+func (m *model) refusesParcel(g *testbed.Group, st step, parcel json.RawMessage, whose string) {
 	q := st.request(parcel)
 	q.Text += ", with the parcel of " + whose
 	m.Suspect("The wrong parcel would replace the shard's keys. Label each parcel with the shard and the move that it was packed for.", func() {

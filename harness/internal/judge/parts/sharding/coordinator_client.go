@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/requests"
 )
 
@@ -19,7 +19,7 @@ const usualTimeout = time.Second
 // awaited is a copy of a transaction whose answer the model has not been told.
 type awaited struct {
 	txn    *clientTxn
-	answer chan script.Answer
+	answer chan testbed.Answer
 }
 
 func (a awaited) isAnswered() bool { return len(a.answer) > 0 }
@@ -27,14 +27,14 @@ func (a awaited) isAnswered() bool { return len(a.answer) > 0 }
 // newTxn returns a transaction that does with each key what its form says.
 func (t *trial) newTxn(forms map[int]requests.Form) *clientTxn {
 	txn := t.newWrite()
-	body := script.Txn{If: map[string]int{}, Put: map[string]string{}}
+	body := testbed.Txn{If: map[string]int{}, Put: map[string]string{}}
 	for _, key := range slices.Sorted(maps.Keys(forms)) {
 		share := t.addKey(txn, forms[key], key).Txn()
 		maps.Copy(body.If, share.If)
 		maps.Copy(body.Put, share.Put)
 		body.Delete = append(body.Delete, share.Delete...)
 	}
-	txn.request = script.Transact(body).About(t.topic)
+	txn.request = testbed.Transact(body).About(t.topic)
 	return txn
 }
 
@@ -47,16 +47,16 @@ func (t *clientTxn) setSession(session, alias string, number int) {
 // send gives a copy of txn to the shard map, and does not wait for the answer.
 func (t *trial) send(txn *clientTxn) awaited {
 	t.model.noteSent(txn)
-	sent := awaited{txn, make(chan script.Answer, 1)}
+	sent := awaited{txn, make(chan testbed.Answer, 1)}
 	t.awaited = append(t.awaited, sent)
 	go func() { sent.answer <- t.askMap(txn) }()
 	return sent
 }
 
 // askMap sends txn to one node of the shard map after another, as long as they answer 503.
-func (t *trial) askMap(txn *clientTxn) (a script.Answer) {
+func (t *trial) askMap(txn *clientTxn) (a testbed.Answer) {
 	g, q := t.shardMap, txn.request
-	t.Tell(script.Line{From: q.Sender, To: g.Name, Topic: t.topic, Text: q.Text})
+	t.Tell(testbed.Line{From: q.Sender, To: g.Name, Topic: t.topic, Text: q.Text})
 	g.AskInTurn(g.Running(), func(node int) bool {
 		a = t.Send(g, node, q, t.Limit())
 		return a.Status != http.StatusServiceUnavailable
@@ -64,7 +64,7 @@ func (t *trial) askMap(txn *clientTxn) (a script.Answer) {
 	if a.OK() {
 		a = a.WithoutVersion()
 	}
-	t.Tell(script.Line{From: g.Name, To: q.Sender, Topic: t.topic, Text: fmt.Sprintf("answers %s with %s", txn.name, a)})
+	t.Tell(testbed.Line{From: g.Name, To: q.Sender, Topic: t.topic, Text: fmt.Sprintf("answers %s with %s", txn.name, a)})
 	return a
 }
 
@@ -100,7 +100,7 @@ func (t *trial) expectDefiniteAnswer(txn *clientTxn) {
 	if t.awaitAnswers() {
 		return
 	}
-	t.fail(script.Failure{Saw: "Nothing was broken, and nobody else wanted these keys, so the answer must be 200 or 412.", Waited: time.Since(began)})
+	t.fail(testbed.Failure{Saw: "Nothing was broken, and nobody else wanted these keys, so the answer must be 200 or 412.", Waited: time.Since(began)})
 }
 
 const sessionOrder = " A transaction must not take effect after a later one of its session."
@@ -108,23 +108,23 @@ const sessionOrder = " A transaction must not take effect after a later one of i
 // allowedStatuses holds the three outcomes of a transaction. 0 means that there was no answer.
 var allowedStatuses = []int{http.StatusOK, stale, wrongGroup, locked, http.StatusServiceUnavailable, http.StatusInternalServerError, 0}
 
-func (t *trial) judgeAnswer(txn *clientTxn, a script.Answer) {
+func (t *trial) judgeAnswer(txn *clientTxn, a testbed.Answer) {
 	said, earlier := fmt.Sprintf("The shard map answered “%s” with %s", txn.request.Text, a), txn.answer
 	isStraggler := len(txn.later) > 0 && a.Status == http.StatusConflict
 	switch {
 	case !slices.Contains(allowedStatuses, a.Status) && !isStraggler, a.Status == 0 && a.IsDefinite():
-		t.fail(script.Failure{Saw: said + ". The answer must be 200, 412, 421, 423, 500 or 503."})
+		t.fail(testbed.Failure{Saw: said + ". The answer must be 200, 412, 421, 423, 500 or 503."})
 	case t.model.noteAnswer(txn, a.Status):
 	case earlier != 0:
-		t.fail(script.Failure{Saw: fmt.Sprintf("%s, but an earlier copy got %d. A retry must get the same answer.", said, earlier)})
+		t.fail(testbed.Failure{Saw: fmt.Sprintf("%s, but an earlier copy got %d. A retry must get the same answer.", said, earlier)})
 	case a.OK() && txn.isOvertaken():
-		t.fail(script.Failure{Saw: said + ", but it cannot have happened before its session's next transaction got 200." + sessionOrder})
+		t.fail(testbed.Failure{Saw: said + ", but it cannot have happened before its session's next transaction got 200." + sessionOrder})
 	case a.OK():
-		t.fail(script.Failure{Saw: said + ", but it cannot have happened: its conditions did not all hold at one instant, or a reader has seen otherwise."})
+		t.fail(testbed.Failure{Saw: said + ", but it cannot have happened: its conditions did not all hold at one instant, or a reader has seen otherwise."})
 	case a.Status == stale:
-		t.fail(script.Failure{Saw: said + ". But either it has happened, or all its conditions held."})
+		t.fail(testbed.Failure{Saw: said + ". But either it has happened, or all its conditions held."})
 	default:
-		t.fail(script.Failure{Saw: said + ", which means that it did not happen. But a reader has seen it."})
+		t.fail(testbed.Failure{Saw: said + ", which means that it did not happen. But a reader has seen it."})
 	}
 }
 
@@ -150,8 +150,8 @@ func (t *trial) retry() {
 }
 
 // beginMove asks for a shard to be moved, and does not wait for the answer.
-func (t *trial) beginMove(shard string, to *script.Group) <-chan script.Answer {
-	answer := make(chan script.Answer, 1)
+func (t *trial) beginMove(shard string, to *testbed.Group) <-chan testbed.Answer {
+	answer := make(chan testbed.Answer, 1)
 	go func() {
 		answer <- t.AskNode(t.shardMap, t.shardMap.Leader(), moveRequest(shard, to.Name).About(t.topic), t.Limit())
 	}()
@@ -163,7 +163,7 @@ func (t *trial) beginMove(shard string, to *script.Group) <-chan script.Answer {
 }
 
 // move asks for a move until it gets 200.
-func (t *trial) move(shard string, to *script.Group) {
+func (t *trial) move(shard string, to *testbed.Group) {
 	t.owners[shard] = to
 	q := moveRequest(shard, to.Name).About(t.topic)
 	if a := t.AskAmong(t.shardMap, t.shardMap.Running(), q, t.Limit()); !a.OK() {

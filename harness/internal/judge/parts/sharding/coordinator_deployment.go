@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"zeyrho/harness/internal/judge/pairwise"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // This file runs many trials on one cluster.
@@ -14,8 +14,8 @@ import (
 // deployment is three groups and a shard map, with a relay between any two of them.
 type deployment struct {
 	*relay
-	groups   []*script.Group
-	shardMap *script.Group
+	groups   []*testbed.Group
+	shardMap *testbed.Group
 	parts    partLog
 
 	names      *model  // it only hands out shards
@@ -27,12 +27,12 @@ type deployment struct {
 
 // lane is a shard in each group, and the trials that have their keys there. A trial that moves shards is alone in its lane.
 type lane struct {
-	shards []string                 // in the order of the groups in which its trials find them
-	owners map[string]*script.Group // where the last move was to take each
+	shards []string                  // in the order of the groups in which its trials find them
+	owners map[string]*testbed.Group // where the last move was to take each
 	trials []*trial
 }
 
-func startDeployment(s *script.Script, nodesOfMap int) *deployment {
+func startDeployment(s *testbed.Script, nodesOfMap int) *deployment {
 	d := &deployment{relay: newRelay(s), names: newModel(s, pieceTwoPhase)}
 	d.readOther = d.readPart
 	d.groups, d.shardMap = d.start(nodesOfMap, func(group string) []string { return []string{"PRIMARIES=" + d.listen(group)} })
@@ -105,7 +105,7 @@ func (d *deployment) newTrials(cases []txnCase) (trials []*trial) {
 }
 
 func (d *deployment) newLane() *lane {
-	l := &lane{owners: map[string]*script.Group{}}
+	l := &lane{owners: map[string]*testbed.Group{}}
 	for range d.groups {
 		shard := d.names.unusedShard(len(d.spare)+len(d.lanes) > 0 && d.names.oneIn(5)).name
 		l.shards, l.owners[shard] = append(l.shards, shard), d.groups[0]
@@ -143,7 +143,7 @@ func (d *deployment) placeShards(l *lane) {
 	}
 	for _, t := range l.trials[1:] {
 		if t.origin != keyIsLocal {
-			d.Tell(script.Line{To: d.shardMap.Name, Topic: t.topic, Text: "has moved these keys to other groups"})
+			d.Tell(testbed.Line{To: d.shardMap.Name, Topic: t.topic, Text: "has moved these keys to other groups"})
 		}
 	}
 }
@@ -196,7 +196,7 @@ func (d *deployment) retryAndLook() {
 // lookAtLane checks every key of a lane's trials, with one list for each shard.
 func (d *deployment) lookAtLane(l *lane) {
 	for _, shard := range l.shards {
-		a := d.Ask(l.owners[shard], script.List(shard))
+		a := d.Ask(l.owners[shard], testbed.List(shard))
 		for _, t := range l.trials {
 			if a.OK() && !hasMorePages(a) {
 				t.judgeList(shard, a)

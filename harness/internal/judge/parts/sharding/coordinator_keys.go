@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/requests"
 )
 
@@ -42,12 +42,12 @@ func (t *trial) isReadable(key int) bool {
 	return !isTurnedAway(a)
 }
 
-func isTurnedAway(a script.Answer) bool { return a.Status == locked || a.Status == wrongGroup }
+func isTurnedAway(a testbed.Answer) bool { return a.Status == locked || a.Status == wrongGroup }
 
 // insistAtGroup sends requests of a form until one is served. The story shows only the last.
 func (t *trial) insistAtGroup(form requests.Form, key int) {
-	var q script.Request
-	var last script.Answer
+	var q testbed.Request
+	var last testbed.Answer
 	isServed := t.poll(t.Limit(), func() bool {
 		t.Omit(last.Line)
 		q, last = t.askGroup(form, key)
@@ -59,7 +59,7 @@ func (t *trial) insistAtGroup(form requests.Form, key int) {
 }
 
 // askGroup sends a request of a form to a key's group, once, and judges the answer.
-func (t *trial) askGroup(form requests.Form, key int) (script.Request, script.Answer) {
+func (t *trial) askGroup(form requests.Form, key int) (testbed.Request, testbed.Answer) {
 	t.noteAnswers()
 	switch form.Verb {
 	case requests.Get:
@@ -71,12 +71,12 @@ func (t *trial) askGroup(form requests.Form, key int) (script.Request, script.An
 }
 
 // askOwner is askGroups, beginning with the group that should own key.
-func (t *trial) askOwner(key int, q script.Request) script.Answer {
-	return askGroups(t.Script, script.BeginningWith(t.owners[firstCharacter(t.keys[key])], t.groups), q.About(t.topic))
+func (t *trial) askOwner(key int, q testbed.Request) testbed.Answer {
+	return askGroups(t.Script, testbed.BeginningWith(t.owners[firstCharacter(t.keys[key])], t.groups), q.About(t.topic))
 }
 
 // askGroups sends q to one group after another, until one serves its key. If none does, the answer is 421.
-func askGroups(s *script.Script, groups []*script.Group, q script.Request) (a script.Answer) {
+func askGroups(s *testbed.Script, groups []*testbed.Group, q testbed.Request) (a testbed.Answer) {
 	for _, g := range groups {
 		if a = s.Ask(g, q); a.Status != wrongGroup {
 			break
@@ -86,15 +86,15 @@ func askGroups(s *script.Script, groups []*script.Group, q script.Request) (a sc
 	return a
 }
 
-func (t *trial) get(key int) (script.Request, script.Answer) {
-	q := script.Get(t.keys[key])
+func (t *trial) get(key int) (testbed.Request, testbed.Answer) {
+	q := testbed.Get(t.keys[key])
 	a := t.askOwner(key, q)
-	var item script.Item
+	var item testbed.Item
 	switch {
 	case t.Over(), isTurnedAway(a):
 		return q, a
 	case a.OK():
-		item = script.Item{Value: []byte(a.Body), Version: a.Version}
+		item = testbed.Item{Value: []byte(a.Body), Version: a.Version}
 	case a.Status != http.StatusNotFound:
 		t.failStatus(q, a, "200, 404, 421 or 423")
 	}
@@ -106,9 +106,9 @@ func (t *trial) get(key int) (script.Request, script.Answer) {
 	return q, a
 }
 
-func (t *trial) list(key int) (script.Request, script.Answer) {
+func (t *trial) list(key int) (testbed.Request, testbed.Answer) {
 	prefix := t.prefixIn(t.shards[key])
-	q := script.List(prefix)
+	q := testbed.List(prefix)
 	a := t.askOwner(key, q)
 	switch {
 	case t.Over(), isTurnedAway(a):
@@ -121,26 +121,26 @@ func (t *trial) list(key int) (script.Request, script.Answer) {
 	return q, a
 }
 
-func hasMorePages(list script.Answer) bool {
+func hasMorePages(list testbed.Answer) bool {
 	var page struct{ More bool }
 	return json.Unmarshal([]byte(list.Body), &page) == nil && page.More
 }
 
 // judgeList judges what a list says about the trial's keys.
-func (t *trial) judgeList(prefix string, a script.Answer) {
+func (t *trial) judgeList(prefix string, a testbed.Answer) {
 	for key, name := range t.keys {
-		var item script.Item
-		if i := slices.IndexFunc(a.Items, func(listed script.Item) bool { return listed.Key == name }); i >= 0 {
+		var item testbed.Item
+		if i := slices.IndexFunc(a.Items, func(listed testbed.Item) bool { return listed.Key == name }); i >= 0 {
 			item = a.Items[i]
 		}
 		if strings.HasPrefix(name, prefix) {
-			t.judgeItem(script.List(prefix), a, key, item)
+			t.judgeItem(testbed.List(prefix), a, key, item)
 		}
 	}
 }
 
 // judgeItem judges what an answer says about a key. The zero item means that the key is absent.
-func (t *trial) judgeItem(q script.Request, a script.Answer, key int, item script.Item) {
+func (t *trial) judgeItem(q testbed.Request, a testbed.Answer, key int, item testbed.Item) {
 	value := string(item.Value)
 	said := fmt.Sprintf("By %s's answer to “%s”, %s is %s", a.Line.To, q.Text, t.keys[key], describeValues([]string{value}))
 	if !t.model.noteRead(key, value) {
@@ -148,10 +148,10 @@ func (t *trial) judgeItem(q script.Request, a script.Answer, key int, item scrip
 		if t.main != nil && t.main.isOvertaken() {
 			saw += sessionOrder
 		}
-		t.fail(script.Failure{Saw: saw, Hint: t.parts.diagnoseRead(t, a.Line.To)})
+		t.fail(testbed.Failure{Saw: saw, Hint: t.parts.diagnoseRead(t, a.Line.To)})
 	}
 	if version, seen := t.versions[value]; seen && version != item.Version {
-		t.fail(script.Failure{Saw: fmt.Sprintf("%s at version %d, but that value had version %d before. It was written twice.", said, item.Version, version)})
+		t.fail(testbed.Failure{Saw: fmt.Sprintf("%s at version %d, but that value had version %d before. It was written twice.", said, item.Version, version)})
 	}
 	t.versions[value], t.lastSeen[key] = item.Version, item
 }
@@ -162,7 +162,7 @@ func describeValues(values []string) string {
 		if value == absent {
 			all = append(all, "absent")
 		} else {
-			all = append(all, script.Shown(value))
+			all = append(all, testbed.Shown(value))
 		}
 	}
 	return strings.Join(all, " or ")
@@ -197,9 +197,9 @@ func (t *trial) addKey(txn *clientTxn, form requests.Form, key int) requests.Req
 	return q
 }
 
-func (t *trial) write(form requests.Form, key int) (script.Request, script.Answer) {
+func (t *trial) write(form requests.Form, key int) (testbed.Request, testbed.Answer) {
 	txn := t.newWrite()
-	txn.request = script.From(t.addKey(txn, form, key))
+	txn.request = testbed.From(t.addKey(txn, form, key))
 	if form.InSession {
 		txn.setSession(t.openSession(t.groups[key]), fmt.Sprint("r", txn.index), 1)
 	}
@@ -214,20 +214,20 @@ func (t *trial) write(form requests.Form, key int) (script.Request, script.Answe
 	switch {
 	case t.Over(), isTurnedAway(a):
 	case status == http.StatusNotFound && form.Verb == requests.Delete && !form.InTxn:
-		t.judgeItem(q, a, key, script.Item{})
+		t.judgeItem(q, a, key, testbed.Item{})
 	case !a.OK() && status != stale:
 		t.failStatus(q, a, "a success, 412, 421 or 423")
 	case !fits:
-		t.fail(script.Failure{Saw: fmt.Sprintf("%s answered “%s” with %s. By the earlier answers, that is wrong: a transaction happens in all its groups or in none, and only once.", a.Line.To, q.Text, a)})
+		t.fail(testbed.Failure{Saw: fmt.Sprintf("%s answered “%s” with %s. By the earlier answers, that is wrong: a transaction happens in all its groups or in none, and only once.", a.Line.To, q.Text, a)})
 	case a.OK() && form.Verb == requests.Put:
 		value := txn.writes[key]
-		t.versions[value], t.lastSeen[key] = a.Version, script.Item{Value: []byte(value), Version: a.Version}
+		t.versions[value], t.lastSeen[key] = a.Version, testbed.Item{Value: []byte(value), Version: a.Version}
 	case a.OK() && form.Verb == requests.Delete:
-		t.lastSeen[key] = script.Item{}
+		t.lastSeen[key] = testbed.Item{}
 	}
 	return q, a
 }
 
-func (t *trial) failStatus(q script.Request, a script.Answer, allowed string) {
-	t.fail(script.Failure{Saw: fmt.Sprintf("%s answered “%s” with %s. The answer must be %s.", a.Line.To, q.Text, a, allowed)})
+func (t *trial) failStatus(q testbed.Request, a testbed.Answer, allowed string) {
+	t.fail(testbed.Failure{Saw: fmt.Sprintf("%s answered “%s” with %s. The answer must be %s.", a.Line.To, q.Text, a, allowed)})
 }

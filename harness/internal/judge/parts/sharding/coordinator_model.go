@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"slices"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // This file knows which values a trial's keys may have. A transaction may take effect at any instant between
@@ -38,7 +38,7 @@ type clientTxn struct {
 	writes  map[int]string // for each key, its new value or absent
 
 	name       string // what the story calls it
-	request    script.Request
+	request    testbed.Request
 	hasSession bool
 	later      []*clientTxn // the transactions that follow it in its session
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // This file finds the moments of a reader's two-phase commit by watching it, and holds a transaction at one of them.
@@ -108,7 +108,7 @@ func (t *trial) beginHeld() (sent awaited) {
 	t.isReached = t.awaitTrap(t.trap, sent) && isOnCourse
 	t.isCutOff.Store(false)
 	if t.isReached {
-		t.Tell(script.Line{To: "network", Topic: t.topic, Text: "holds the transaction up " + t.when.at.String()})
+		t.Tell(testbed.Line{To: "network", Topic: t.topic, Text: "holds the transaction up " + t.when.at.String()})
 	}
 	return sent
 }

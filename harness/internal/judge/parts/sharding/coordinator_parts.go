@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/text/describe"
 )
 
@@ -22,7 +22,7 @@ import (
 type partPassage struct {
 	Do, ID  string
 	Primary any // a name, unless the reader has chosen otherwise
-	Txn     *script.Txn
+	Txn     *testbed.Txn
 
 	from, to string
 	body     string // as it was sent
@@ -99,7 +99,7 @@ func (l *partLog) register(t *trial) {
 func (l *partLog) trialOf(p partPassage) *partsOfTrial {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, key := range cmp.Or(p.Txn, &script.Txn{}).Keys() {
+	for _, key := range cmp.Or(p.Txn, &testbed.Txn{}).Keys() {
 		if parts, earlier := l.byKey[key], l.byID[p.ID]; parts != nil {
 			if earlier != nil && earlier != parts {
 				l.reused = p.shownID()
@@ -123,7 +123,7 @@ func (l *partLog) passagesOf(t *trial) []partPassage {
 }
 
 // readPart is the relay's readOther.
-func (d *deployment) readPart(from string, g *script.Group, q curl.Request) message {
+func (d *deployment) readPart(from string, g *testbed.Group, q curl.Request) message {
 	p := partPassage{from: from, to: g.Name, body: q.Body}
 	msg := message{from: from, to: g.Name, text: q.Method + " " + describe.Excerpt(q.Path), isCall: strings.HasPrefix(q.Path, "/rpc/")}
 	if q.Path == "/rpc/Part" && json.Unmarshal([]byte(q.Body), &p) == nil {
@@ -146,7 +146,7 @@ func (d *deployment) readPart(from string, g *script.Group, q curl.Request) mess
 		return messageName(parts.messages)
 	}
 	msg.arrive = func(text string) reply {
-		line := script.Line{From: from, To: g.Name, Topic: msg.topic, At: d.Now()}
+		line := testbed.Line{From: from, To: g.Name, Topic: msg.topic, At: d.Now()}
 		a := d.Forward(g, q)
 		passed, said := p, "no answer"
 		var answer reply

@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/awkward"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/requests"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 // trial is the run of one case: a transaction, and whatever else touches its keys. One goroutine at a time runs it.
@@ -25,7 +25,7 @@ type trial struct {
 	keys     [keysPerTrial]string // one in each group, and then the extraKey
 	roles    [keysPerTrial]keyRole
 	model    worlds
-	lastSeen [keysPerTrial]script.Item
+	lastSeen [keysPerTrial]testbed.Item
 	versions map[string]int // of each value that has been seen
 	written  int            // how many values have been made up
 
@@ -83,7 +83,7 @@ func (t *trial) oneIn(n int) bool { return t.rng.IntN(n) == 0 }
 func (t *trial) newValue() string {
 	t.written++
 	if t.oneIn(16) {
-		return fmt.Sprint(10*t.written, " ", pick(t.rng, awkward.TextValues()))
+		return fmt.Sprint(10*t.written, " ", pick(t.rng, edgecase.TextValues()))
 	}
 	return fmt.Sprint(10 * t.written)
 }
@@ -157,10 +157,10 @@ func (t *trial) conclude() {
 	t.look()
 }
 
-func (t *trial) openSession(g *script.Group) string {
-	a := t.Ask(g, script.OpenSession().About(t.topic))
+func (t *trial) openSession(g *testbed.Group) string {
+	a := t.Ask(g, testbed.OpenSession().About(t.topic))
 	if !a.OK() {
-		t.fail(script.Failure{Saw: fmt.Sprintf("%s answered “open a session” with %s. The answer must be 201.", g.Name, a)})
+		t.fail(testbed.Failure{Saw: fmt.Sprintf("%s answered “open a session” with %s. The answer must be 201.", g.Name, a)})
 	}
 	t.Omit(a.Line)
 	return a.Session
@@ -180,7 +180,7 @@ func (t *trial) poll(limit time.Duration, succeeds func() bool) bool {
 }
 
 // fail ends the script with this trial's story.
-func (t *trial) fail(f script.Failure) {
+func (t *trial) fail(f testbed.Failure) {
 	if t.Over() {
 		return
 	}
@@ -193,7 +193,7 @@ func (t *trial) fail(f script.Failure) {
 
 // failWaiting ends the script because something has not been served in time.
 func (t *trial) failWaiting(request string, last any) {
-	t.fail(script.Failure{
+	t.fail(testbed.Failure{
 		Waited: t.Limit(), Hint: t.parts.diagnoseWait(t),
 		Saw: fmt.Sprintf("For %v, “%s” got %v, although all groups could be reached.", t.Limit().Round(time.Second), request, last),
 	})

@@ -3,12 +3,12 @@ package sharding
 import (
 	"net/http"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // checkDropsFreeTheDisk has g, a single node, drop more data than stage 06 lets it keep. No answer shows whether
 // a copy was deleted, but the size of DIR does.
-func (m *model) checkDropsFreeTheDisk(g *script.Group) {
+func (m *model) checkDropsFreeTheDisk(g *testbed.Group) {
 	const shards, megabyte = 10, 1e6
 	const slack, timesLive, filler = 4 << 20, 10, 8 << 10 // stage 06's bound, and the value that forces a snapshot
 	live := filler
@@ -32,12 +32,12 @@ func (m *model) checkDropsFreeTheDisk(g *script.Group) {
 }
 
 // diskUseAfterDrops fills, freezes and drops some shards at g. The judge plays their destination.
-func (m *model) diskUseAfterDrops(g *script.Group, shards int) int64 {
+func (m *model) diskUseAfterDrops(g *testbed.Group, shards int) int64 {
 	for range shards {
 		sh := m.unusedShard(false)
 		sh.unchecked = true
 		m.Unrecorded(func() {
-			m.Omit(m.Expect(g, script.Put(sh.name+"1", m.noise(largestShard)), http.StatusOK).Line)
+			m.Omit(m.Expect(g, testbed.Put(sh.name+"1", m.noise(largestShard)), http.StatusOK).Line)
 		})
 		for _, do := range []string{freeze, drop} {
 			m.Omit(m.Expect(g, step{do, sh.name, 1}.request(nil), http.StatusOK).Line)

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode"
 
-	"zeyrho/harness/internal/awkward"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 // This file holds the names, values and amounts that the seed chooses from.
@@ -20,10 +20,10 @@ const largestShard = 450_000
 // oddKeyEnds returns what may follow a key's shard. A story shows keys as they are, so none has a control character.
 func oddKeyEnds() []string {
 	breaksLine := func(key string) bool { return strings.ContainsFunc(key, unicode.IsControl) }
-	return append(slices.DeleteFunc(awkward.Keys(), breaksLine), "")
+	return append(slices.DeleteFunc(edgecase.Keys(), breaksLine), "")
 }
 
-var oddValues = append(awkward.Values(), strings.Repeat("0123456789", awkward.AbovePage/10))
+var oddValues = append(edgecase.Values(), strings.Repeat("0123456789", edgecase.AbovePage/10))
 
 // style is what is odd about a conversation. A few oddities at a time find more than all at once.
 type style struct {
@@ -64,7 +64,7 @@ func (m *model) unusedShard(odd bool) *shard {
 	const more = 'Ā' // the start of several hundred Latin letters
 	names := strings.Split("tuvwxyzdefghijklmnopqrsABCDEFGHIJKLMNOPQRSTUVWXYZ", "")
 	if odd {
-		names = append(shuffled(m.Rand, awkward.Characters()), names...)
+		names = append(shuffled(m.Rand, edgecase.Characters()), names...)
 	}
 	for i := 0; ; i++ {
 		name := string(more + rune(i))
@@ -103,7 +103,7 @@ func (m *model) fill(sh *shard) {
 
 // putMany writes n keys of a shard in one transaction.
 func (m *model) putMany(sh *shard, n int) {
-	many := script.Txn{Put: map[string]string{}}
+	many := testbed.Txn{Put: map[string]string{}}
 	for i := range n {
 		many.Put[fmt.Sprint(sh.name, i)] = fmt.Sprint(i)
 	}

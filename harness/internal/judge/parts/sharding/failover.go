@@ -6,7 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // shardsFailover keeps one of b's nodes down while shards come and go, and until the others have cut their
@@ -52,7 +52,7 @@ func shardsFailover(m *model) {
 
 // deposeWithPhases has the leader of g, a group of three, deposed with a freeze and an install in its log. It may
 // leave their outcomes unknown, but a mover believes a 200. Nothing would show whether a drop was carried out.
-func (m *model) deposeWithPhases(g, other *script.Group) {
+func (m *model) deposeWithPhases(g, other *testbed.Group) {
 	m.NewStory()
 	leaving, coming := m.shardOf("x"), m.shardOf("y")
 	m.put("xia")
@@ -72,10 +72,10 @@ func (m *model) deposeWithPhases(g, other *script.Group) {
 				m.Fail("%s answered “%s” with %s, but that phase is due.", a.Line.To, st, a)
 			}
 		}
-		if a := answers[0]; a.IsDefinite() && m.Ask(g, script.Get("xia")).Status != wrongGroup {
+		if a := answers[0]; a.IsDefinite() && m.Ask(g, testbed.Get("xia")).Status != wrongGroup {
 			m.Fail("%s answered “%s” with 200, but %s still serves that shard. A mover would now install it at a second group.", a.Line.To, out, g.Name)
 		}
-		if a := answers[1]; a.IsDefinite() && m.Ask(g, script.Get("yan")).Status == wrongGroup {
+		if a := answers[1]; a.IsDefinite() && m.Ask(g, testbed.Get("yan")).Status == wrongGroup {
 			m.Fail("%s answered “%s” with 200, but %s does not serve that shard. A mover would now drop its only copy.", a.Line.To, in, g.Name)
 		}
 	})
@@ -86,8 +86,8 @@ func (m *model) deposeWithPhases(g, other *script.Group) {
 
 // askDeposedLeader cuts off the leader of g and sends it some requests. The links are repaired once the others have a
 // new leader. A node that refuses at once has already stepped down, so then it tries again.
-func (m *model) askDeposedLeader(g *script.Group, requests ...script.Request) []script.Answer {
-	answers := make([]script.Answer, len(requests))
+func (m *model) askDeposedLeader(g *testbed.Group, requests ...testbed.Request) []testbed.Answer {
+	answers := make([]testbed.Answer, len(requests))
 	for range 2 * g.Nodes {
 		node := m.FindLeader(g)
 		m.Split(g, g.Except(node))
@@ -103,7 +103,7 @@ func (m *model) askDeposedLeader(g *script.Group, requests ...script.Request) []
 		}
 		m.Sleep(commitDelay)
 		isTaken := int(refused.Load()) < len(requests)
-		if isTaken && !m.AskAmong(g, g.Except(node), script.OpenSession(), m.Limit()).IsDefinite() {
+		if isTaken && !m.AskAmong(g, g.Except(node), testbed.OpenSession(), m.Limit()).IsDefinite() {
 			m.FailLate(m.Limit(), "%s are a quorum, and have not taken over from %s, which is cut off.", g.NameOf(g.Except(node)...), g.NameOf(node))
 		}
 		m.Heal(g)
@@ -118,7 +118,7 @@ func (m *model) askDeposedLeader(g *script.Group, requests ...script.Request) []
 
 // readFirst takes shard t from a group of three and restarts it. A read is the first request that its new leader
 // gets, so the freeze is in that leader's log, and has not been applied yet.
-func (m *model) readFirst(from, to *script.Group) {
+func (m *model) readFirst(from, to *testbed.Group) {
 	m.NewStory()
 	m.handOver("t", to)
 	m.put("tom")
@@ -130,7 +130,7 @@ func (m *model) readFirst(from, to *script.Group) {
 }
 
 // makeLeader leaves g with a quorum in which only node has the last entry, so that only node can win.
-func (m *model) makeLeader(g *script.Group, node int, filler string) {
+func (m *model) makeLeader(g *testbed.Group, node int, filler string) {
 	others := slices.DeleteFunc(g.All(), func(other int) bool { return other == node })
 	leader := m.FindLeader(g)
 	if leader == node {
@@ -138,7 +138,7 @@ func (m *model) makeLeader(g *script.Group, node int, filler string) {
 	}
 	follower := others[0] + others[1] - leader
 	m.Kill(g, follower)
-	m.Omit(m.Ask(g, script.Put(filler, "x").Harmless()).Line)
+	m.Omit(m.Ask(g, testbed.Put(filler, "x").Harmless()).Line)
 	m.Kill(g, leader)
 	m.Revive(g, follower)
 	if m.AwaitLeader(g) != node {

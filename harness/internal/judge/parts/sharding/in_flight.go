@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // commitDelay is how long a test keeps an entry from being committed. It is shorter than any sensible election timeout.
@@ -35,14 +35,14 @@ func (m *model) writeAroundFreeze(name string) bool {
 	m.Note(a.Name, "its followers' replies take %v, so several entries wait for a quorum", commitDelay)
 
 	var all sync.WaitGroup
-	writes, answers := make([]*write, 2*each), make([]script.Answer, 2*each)
+	writes, answers := make([]*write, 2*each), make([]testbed.Answer, 2*each)
 	for i := range writes {
 		writes[i] = putOf(fmt.Sprint(name, i+1), m.newValue())
 		if i%each == each-1 {
 			writes[i] = txnOf(writes[i].effect)
 		}
 	}
-	var frozen script.Answer
+	var frozen testbed.Answer
 	first := step{freeze, name, 1}
 	for i, w := range writes {
 		if i == each {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // wrongGroup is the status for a key that a group does not serve.
@@ -17,10 +17,10 @@ const wrongGroup = http.StatusMisdirectedRequest
 // model knows what every group must answer, because it sends one request at a time. Each method sends a
 // request, compares the answer, and notes what has changed.
 type model struct {
-	*script.Script
-	piece  int             // nothing may be demanded that a later piece teaches
-	groups []*script.Group // the first is a, where every shard begins
-	mover  *moverModel     // nil if the judge is the mover
+	*testbed.Script
+	piece  int              // nothing may be demanded that a later piece teaches
+	groups []*testbed.Group // the first is a, where every shard begins
+	mover  *moverModel      // nil if the judge is the mover
 
 	shards       map[string]*shard
 	sessions     []*session
@@ -28,33 +28,33 @@ type model struct {
 	lastValue    int
 
 	taken   map[string]bool // the names that unusedShard and unusedID have handed out
-	earlier []script.Line   // the lines that NewStory has set aside
+	earlier []testbed.Line  // the lines that NewStory has set aside
 }
 
 // shard is what the model knows about one shard.
 type shard struct {
 	name    string
-	owner   *script.Group // nil while it is frozen
-	moves   []*move       // moves[0] is move 1
-	items   map[string]script.Item
-	highest map[string]int         // the highest version that each key has had, even if it was deleted since
-	last    map[*script.Group]step // the last step that each group has taken
+	owner   *testbed.Group // nil while it is frozen
+	moves   []*move        // moves[0] is move 1
+	items   map[string]testbed.Item
+	highest map[string]int          // the highest version that each key has had, even if it was deleted since
+	last    map[*testbed.Group]step // the last step that each group has taken
 
 	unchecked bool // the model does not know its keys, or who serves it
 }
 
 // move is a move that has begun.
 type move struct {
-	from, to *script.Group // to is nil until the install
+	from, to *testbed.Group // to is nil until the install
 	parcel   json.RawMessage
 }
 
 // groupSpec describes a group of the sharded store.
-func groupSpec(name string, nodes int) script.Spec {
-	return script.Spec{Name: name, Nodes: nodes, Env: []string{"GROUP=" + name}}
+func groupSpec(name string, nodes int) testbed.Spec {
+	return testbed.Spec{Name: name, Nodes: nodes, Env: []string{"GROUP=" + name}}
 }
 
-func newModel(s *script.Script, piece int) *model {
+func newModel(s *testbed.Script, piece int) *model {
 	return &model{Script: s, piece: piece, shards: map[string]*shard{}, lastValue: 90, taken: map[string]bool{}}
 }
 
@@ -64,7 +64,7 @@ const anySize = 0
 // start starts the groups a, b and so on, with the given numbers of nodes.
 func (m *model) start(sizes ...int) {
 	hasThree := m.Rand.IntN(3 * len(sizes)) // in most tests none, because a group of three is slow
-	var specs []script.Spec
+	var specs []testbed.Spec
 	for i, nodes := range sizes {
 		if nodes == anySize && i == hasThree {
 			nodes = 3
@@ -75,8 +75,8 @@ func (m *model) start(sizes ...int) {
 }
 
 // startBesideUngrouped starts a and b, and a store without GROUP, which it returns.
-func (m *model) startBesideUngrouped(nodesOfB int) *script.Group {
-	all := m.Start(groupSpec("a", 1), groupSpec("b", nodesOfB), script.Spec{Name: "ungrouped", Nodes: 1})
+func (m *model) startBesideUngrouped(nodesOfB int) *testbed.Group {
+	all := m.Start(groupSpec("a", 1), groupSpec("b", nodesOfB), testbed.Spec{Name: "ungrouped", Nodes: 1})
 	m.groups = all[:2]
 	return all[2]
 }
@@ -97,7 +97,7 @@ func (m *model) shardOf(key string) *shard {
 	name := firstCharacter(key)
 	if m.shards[name] == nil {
 		m.shards[name] = &shard{
-			name: name, owner: m.groups[0], items: map[string]script.Item{}, highest: map[string]int{}, last: map[*script.Group]step{},
+			name: name, owner: m.groups[0], items: map[string]testbed.Item{}, highest: map[string]int{}, last: map[*testbed.Group]step{},
 		}
 	}
 	return m.shards[name]
@@ -130,8 +130,8 @@ func (sh *shard) size() (bytes int) {
 }
 
 // otherThan draws a group that is none of these.
-func (m *model) otherThan(some ...*script.Group) *script.Group {
-	return pick(m.Rand, slices.DeleteFunc(slices.Clone(m.groups), func(g *script.Group) bool { return slices.Contains(some, g) }))
+func (m *model) otherThan(some ...*testbed.Group) *testbed.Group {
+	return pick(m.Rand, slices.DeleteFunc(slices.Clone(m.groups), func(g *testbed.Group) bool { return slices.Contains(some, g) }))
 }
 
 // newValue returns a value that no key has had.
@@ -149,10 +149,10 @@ func (sh *shard) whereabouts() string {
 }
 
 // snapshot makes g cut its log. It writes a shard of its own for that.
-func (m *model) snapshot(g *script.Group) { m.ForceSnapshot(g, m.fillerKey(g)) }
+func (m *model) snapshot(g *testbed.Group) { m.ForceSnapshot(g, m.fillerKey(g)) }
 
 // fillerKey returns a key that g serves and that no script looks at.
-func (m *model) fillerKey(g *script.Group) string {
+func (m *model) fillerKey(g *testbed.Group) string {
 	name := []string{"_", "-", "~"}[slices.Index(m.groups, g)]
 	if m.shardOf(name).owner != g {
 		m.quietly(func() { m.move(name, g) })
@@ -164,7 +164,7 @@ func (m *model) fillerKey(g *script.Group) string {
 // quietly keeps what do sends out of the story, unless it fails.
 func (m *model) quietly(do func()) {
 	outer := m.Script
-	failure := outer.Try(func(s *script.Script) {
+	failure := outer.Try(func(s *testbed.Script) {
 		m.Script = s
 		defer func() { m.Script = outer }()
 		do()

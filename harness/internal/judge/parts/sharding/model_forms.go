@@ -3,7 +3,7 @@ package sharding
 import (
 	"cmp"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/requests"
 )
 
@@ -21,7 +21,7 @@ func (m *model) requestFor(form requests.Form, key string) requests.Request {
 // writeOf returns r without its session, which session.next adds.
 func writeOf(r requests.Request) *write {
 	r.InSession = false
-	w := &write{request: script.From(r), effect: r.Txn()}
+	w := &write{request: testbed.From(r), effect: r.Txn()}
 	if r.Verb == requests.Delete && !r.InTxn {
 		w.needs = r.Key
 	}
@@ -29,7 +29,7 @@ func writeOf(r requests.Request) *write {
 }
 
 // ask sends r to one group after another. If its form has a session, it is the next write of s.
-func (m *model) ask(r requests.Request, s *session, groups ...*script.Group) {
+func (m *model) ask(r requests.Request, s *session, groups ...*testbed.Group) {
 	var numbered *write
 	if r.InSession {
 		numbered = s.next(writeOf(r))
@@ -50,7 +50,7 @@ func (m *model) ask(r requests.Request, s *session, groups ...*script.Group) {
 }
 
 // checkRefusals sends every form of request without a session to a group that does not serve the key.
-func (m *model) checkRefusals(g *script.Group, key string) {
+func (m *model) checkRefusals(g *testbed.Group, key string) {
 	for _, form := range requests.All(requests.Features{Txns: true}) {
 		r, hint := m.requestFor(form, key), ""
 		r.Other = "" // it would be a second reason to refuse

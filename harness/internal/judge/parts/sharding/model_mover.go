@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // moverModel is a model whose shards are moved by the reader's shard map. It looks at outcomes: after a 200,
@@ -15,19 +15,19 @@ import (
 type moverModel struct {
 	*model
 	relay    *relay
-	shardMap *script.Group
+	shardMap *testbed.Group
 
 	// unsettled holds the group that was last asked for, for each shard whose move may be unfinished.
-	unsettled map[*shard]*script.Group
+	unsettled map[*shard]*testbed.Group
 }
 
 // operation is an operator's request for a move. It is sent once.
 type operation struct {
 	shard *shard
-	to    *script.Group
+	to    *testbed.Group
 
 	since    int // how many of the shard's steps had passed when it was sent
-	answer   script.Answer
+	answer   testbed.Answer
 	passages []passage // the shard's steps until the answer came
 	answered chan struct{}
 }
@@ -37,17 +37,17 @@ func startMover(m *model, nodes int) *moverModel {
 	r := newRelay(m.Script)
 	groups, shardMap := r.start(nodes, func(string) []string { return nil })
 	m.groups = groups
-	m.mover = &moverModel{model: m, relay: r, shardMap: shardMap, unsettled: map[*shard]*script.Group{}}
+	m.mover = &moverModel{model: m, relay: r, shardMap: shardMap, unsettled: map[*shard]*testbed.Group{}}
 	return m.mover
 }
 
-func moveRequest(shard, to string) script.Request {
-	return script.Call("operator", "Move", fmt.Sprintf("move %s to %s", shard, to), map[string]string{"Shard": shard, "To": to}).About(shard)
+func moveRequest(shard, to string) testbed.Request {
+	return testbed.Call("operator", "Move", fmt.Sprintf("move %s to %s", shard, to), map[string]string{"Shard": shard, "To": to}).About(shard)
 }
 
 // moveTo asks for a move until it gets 200. Then that group, and no other, must serve the shard's last writes.
 // It writes a key again, so that a parcel of the past is noticed.
-func (m *moverModel) moveTo(sh *shard, to *script.Group, hint string) {
+func (m *moverModel) moveTo(sh *shard, to *testbed.Group, hint string) {
 	key := sh.keys()[0]
 	m.explaining(sh, hint, func() {
 		m.requireMove(sh, to)
@@ -59,7 +59,7 @@ func (m *moverModel) moveTo(sh *shard, to *script.Group, hint string) {
 }
 
 // requireMove asks for a move that must get 200.
-func (m *moverModel) requireMove(sh *shard, to *script.Group) {
+func (m *moverModel) requireMove(sh *shard, to *testbed.Group) {
 	q := moveRequest(sh.name, to.Name)
 	a := m.Ask(m.shardMap, q)
 	fail := func() { m.Fail("%s answered “%s” with %s. The answer must be 200.", m.shardMap.Name, q.Text, a) }
@@ -81,7 +81,7 @@ func (m *moverModel) explaining(sh *shard, suspicion string, probe func()) {
 }
 
 // begin asks a node of the shard map for a move, and does not wait for the answer.
-func (m *moverModel) begin(node int, sh *shard, to *script.Group) *operation {
+func (m *moverModel) begin(node int, sh *shard, to *testbed.Group) *operation {
 	sh.unchecked, m.unsettled[sh] = true, to
 	op := &operation{shard: sh, to: to, since: len(m.relay.passagesOf(sh.name)), answered: make(chan struct{})}
 	s := m.Script
@@ -131,7 +131,7 @@ func (m *moverModel) settle(sh *shard, hint string) {
 }
 
 // settleAt is settle with the group that the operator asks for first.
-func (m *moverModel) settleAt(sh *shard, to *script.Group, hint string) {
+func (m *moverModel) settleAt(sh *shard, to *testbed.Group, hint string) {
 	source := sh.owner
 	m.moveTo(sh, to, hint)
 	m.moveTo(sh, m.otherThan(to, source), hint)
@@ -162,7 +162,7 @@ func (m *moverModel) writeAnywhere(sh *shard) {
 }
 
 // lengthenLog gives the shard map a reason for a snapshot. It opens sessions, because the map's keys are the mover's.
-func lengthenLog(s *script.Script, shardMap *script.Group) {
+func lengthenLog(s *testbed.Script, shardMap *testbed.Group) {
 	const clients, each = 8, 13
 	var all sync.WaitGroup
 	for range clients {

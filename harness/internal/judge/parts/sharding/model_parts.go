@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // What a coordinator can ask of a group.
@@ -25,28 +25,28 @@ const (
 )
 
 // part returns a POST /rpc/Part. txn may be nil.
-func part(do, id string, txn *script.Txn) script.Request {
+func part(do, id string, txn *testbed.Txn) testbed.Request {
 	text := do + " " + id
 	if txn != nil {
 		text += " " + txn.String()
 	}
-	return script.Call("coordinator", "Part", text, struct {
+	return testbed.Call("coordinator", "Part", text, struct {
 		Do, ID string
-		Txn    *script.Txn `json:",omitempty"`
+		Txn    *testbed.Txn `json:",omitempty"`
 	}{do, id, txn})
 }
 
-func writing(key, value string) *script.Txn { return &script.Txn{Put: map[string]string{key: value}} }
+func writing(key, value string) *testbed.Txn { return &testbed.Txn{Put: map[string]string{key: value}} }
 
 // transaction is what one group knows about a transaction of two-phase commit.
 type transaction struct {
 	id    string
-	group *script.Group
+	group *testbed.Group
 	state string // prepare, commit or abort; "" while it is new
 
-	vote     string      // prepare or commit, whichever was sent with txn; "" if neither was
-	txn      *script.Txn // this group's part
-	refusals []int       // the reasons that the group had for a no
+	vote     string       // prepare or commit, whichever was sent with txn; "" if neither was
+	txn      *testbed.Txn // this group's part
+	refusals []int        // the reasons that the group had for a no
 }
 
 // lock is a prepared transaction's hold on a key.
@@ -56,7 +56,7 @@ type lock struct {
 	mayBeShared bool // the holder only reads the key, and so does the request that meets the lock
 }
 
-func (m *model) transaction(g *script.Group, id string) *transaction {
+func (m *model) transaction(g *testbed.Group, id string) *transaction {
 	for _, t := range m.transactions {
 		if t.group == g && t.id == id {
 			return t
@@ -87,7 +87,7 @@ func (m *model) lockedKeys(prefix string) (keys []string) {
 }
 
 // lockAgainst returns a lock at g that a request meets, or nil. It prefers one that cannot be shared.
-func (m *model) lockAgainst(g *script.Group, touched script.Txn) (met *lock) {
+func (m *model) lockAgainst(g *testbed.Group, touched testbed.Txn) (met *lock) {
 	for _, t := range m.prepared() {
 		for _, key := range t.txn.Keys() {
 			if t.group == g && slices.Contains(touched.Keys(), key) && (met == nil || met.mayBeShared) {
@@ -98,13 +98,13 @@ func (m *model) lockAgainst(g *script.Group, touched script.Txn) (met *lock) {
 	return met
 }
 
-func changes(t script.Txn, key string) bool {
+func changes(t testbed.Txn, key string) bool {
 	_, puts := t.Put[key]
 	return puts || slices.Contains(t.Delete, key)
 }
 
 // sendPart sends a coordinator's request to g. txn is nil unless the request asks for a vote, or is a copy of one that did.
-func (m *model) sendPart(g *script.Group, do, id string, txn *script.Txn) {
+func (m *model) sendPart(g *testbed.Group, do, id string, txn *testbed.Txn) {
 	t, q := m.transaction(g, id), part(do, id, txn)
 	if txn != nil {
 		t.vote, t.txn = do, txn
@@ -140,7 +140,7 @@ func (t *transaction) answersAfterItsEnd(do string) []int {
 }
 
 // askForVote reports whether t's group has voted yes.
-func (m *model) askForVote(t *transaction, q script.Request) bool {
+func (m *model) askForVote(t *transaction, q testbed.Request) bool {
 	isAway, held := m.elsewhere(t.group, t.txn.Keys()...) != nil, m.lockAgainst(t.group, *t.txn)
 	var reasons []int
 	if isAway {
@@ -174,16 +174,16 @@ func (m *model) noteCommitted(t *transaction) {
 	for _, key := range t.txn.Delete {
 		delete(m.shardOf(key).items, key)
 	}
-	for _, key := range (script.Txn{Put: t.txn.Put}).Keys() {
+	for _, key := range (testbed.Txn{Put: t.txn.Put}).Keys() {
 		m.learnVersion(t.group, key, t.txn.Put[key])
 	}
 }
 
 // learnVersion reads a key that has been given a value, at a version that the model was not told.
-func (m *model) learnVersion(g *script.Group, key, value string) {
-	a := m.Ask(g, script.Get(key))
+func (m *model) learnVersion(g *testbed.Group, key, value string) {
+	a := m.Ask(g, testbed.Get(key))
 	if !a.OK() || a.Body != value {
-		m.Fail("%s answered “get %s” with %s. The value must be %s.", g.Name, key, a, script.Shown(value))
+		m.Fail("%s answered “get %s” with %s. The value must be %s.", g.Name, key, a, testbed.Shown(value))
 	}
 	m.noteWritten(g, *writing(key, value), a.Version)
 	m.Omit(a.Line)

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/text/describe"
 )
 
 // elsewhere returns the first shard of these keys that g does not serve, or nil.
-func (m *model) elsewhere(g *script.Group, keys ...string) *shard {
+func (m *model) elsewhere(g *testbed.Group, keys ...string) *shard {
 	for _, key := range keys {
 		if sh := m.shardOf(key); sh.owner != g {
 			return sh
@@ -21,8 +21,8 @@ func (m *model) elsewhere(g *script.Group, keys ...string) *shard {
 }
 
 // reading returns what a read of these keys touches.
-func reading(keys ...string) script.Txn {
-	touched := script.Txn{If: map[string]int{}}
+func reading(keys ...string) testbed.Txn {
+	touched := testbed.Txn{If: map[string]int{}}
 	for _, key := range keys {
 		touched.If[key] = 0
 	}
@@ -31,7 +31,7 @@ func reading(keys ...string) script.Txn {
 
 // judgeRefusal reports whether g has refused a request because of the keys that it touches. It fails if g had to
 // refuse it and has not, or if g has refused keys that it serves.
-func (m *model) judgeRefusal(g *script.Group, q script.Request, a script.Answer, touched script.Txn) bool {
+func (m *model) judgeRefusal(g *testbed.Group, q testbed.Request, a testbed.Answer, touched testbed.Txn) bool {
 	keys := touched.Keys()
 	away, held := m.elsewhere(g, keys...), m.lockAgainst(g, touched)
 	switch {
@@ -48,8 +48,8 @@ func (m *model) judgeRefusal(g *script.Group, q script.Request, a script.Answer,
 }
 
 // get reads a key at g.
-func (m *model) get(g *script.Group, key string) {
-	q := script.Get(key)
+func (m *model) get(g *testbed.Group, key string) {
+	q := testbed.Get(key)
 	a := m.Ask(g, q)
 	want, exists := m.shardOf(key).items[key]
 	switch {
@@ -57,17 +57,17 @@ func (m *model) get(g *script.Group, key string) {
 	case !exists && a.Status != http.StatusNotFound:
 		m.Fail("%s answered “%s” with %s, but there is no such key.", g.Name, q.Text, a)
 	case exists && (!a.OK() || a.Body != string(want.Value) || a.Version != want.Version):
-		m.Fail("%s answered “%s” with %s, but its last acknowledged write is %s, version %d.", g.Name, q.Text, a, script.Shown(string(want.Value)), want.Version)
+		m.Fail("%s answered “%s” with %s, but its last acknowledged write is %s, version %d.", g.Name, q.Text, a, testbed.Shown(string(want.Value)), want.Version)
 	}
 	m.Omit(a.Line)
 }
 
 // list asks g for the keys with a prefix.
-func (m *model) list(g *script.Group, prefix string) {
+func (m *model) list(g *testbed.Group, prefix string) {
 	const mostKeys, mostBytes = 10, 100_000 // a larger shard may come in pages
-	q, sh := script.List(prefix), m.shardOf(prefix)
+	q, sh := testbed.List(prefix), m.shardOf(prefix)
 	a := m.Ask(g, q)
-	var want []script.Item
+	var want []testbed.Item
 	for _, key := range slices.Sorted(maps.Keys(sh.items)) {
 		if strings.HasPrefix(key, prefix) {
 			want = append(want, sh.items[key])
@@ -76,7 +76,7 @@ func (m *model) list(g *script.Group, prefix string) {
 	if len(want) > mostKeys || sh.size() > mostBytes {
 		want = want[:min(len(want), max(1, len(a.Items)))]
 	}
-	same := func(x, y script.Item) bool {
+	same := func(x, y testbed.Item) bool {
 		return x.Key == y.Key && x.Version == y.Version && slices.Equal(x.Value, y.Value)
 	}
 	touched := reading(append(m.lockedKeys(prefix), prefix)...)
@@ -87,16 +87,16 @@ func (m *model) list(g *script.Group, prefix string) {
 	switch {
 	case m.judgeRefusal(g, q, a, touched), a.OK() && right == len(want) && right == len(a.Items):
 	case right >= mostKeys:
-		m.Fail("%s answered “%s” rightly for %d keys. Then came %s, but the shard holds %s.", g.Name, q.Text, right, script.DescribeItems(a.Items[right:]), script.DescribeItems(want[right:]))
+		m.Fail("%s answered “%s” rightly for %d keys. Then came %s, but the shard holds %s.", g.Name, q.Text, right, testbed.DescribeItems(a.Items[right:]), testbed.DescribeItems(want[right:]))
 	default:
-		m.Fail("%s answered “%s” with %s, but the shard holds %s.", g.Name, q.Text, a, script.DescribeItems(want))
+		m.Fail("%s answered “%s” with %s, but the shard holds %s.", g.Name, q.Text, a, testbed.DescribeItems(want))
 	}
 	m.Omit(a.Line)
 }
 
 // listAll asks g for a list without a prefix. It may be refused.
-func (m *model) listAll(g *script.Group) {
-	a := m.Ask(g, script.List(""))
+func (m *model) listAll(g *testbed.Group) {
+	a := m.Ask(g, testbed.List(""))
 	for _, item := range a.Items {
 		if sh := m.shards[firstCharacter(item.Key)]; sh != nil && !sh.unchecked && sh.owner != g {
 			m.Fail("%s listed %s, but %s. A list without a prefix must leave out the keys that its group does not serve.", g.Name, describe.Excerpt(item.Key), sh.whereabouts())

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"slices"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // The three steps of a move.
@@ -26,12 +26,12 @@ type step struct {
 func (st step) String() string { return fmt.Sprintf("%s %s, move %d", st.Do, st.Shard, st.Move) }
 
 // request returns st with a parcel, which may be nil.
-func (st step) request(parcel json.RawMessage) script.Request {
+func (st step) request(parcel json.RawMessage) testbed.Request {
 	args := struct {
 		step
 		Value json.RawMessage `json:",omitempty"`
 	}{st, parcel}
-	return script.Call("mover", "Step", st.String(), args).About(st.Shard)
+	return testbed.Call("mover", "Step", st.String(), args).About(st.Shard)
 }
 
 // freeze begins the next move of a shard, which must not be frozen. If it has a locked key, it stays where it is.
@@ -48,7 +48,7 @@ func (m *model) freeze(name string) {
 }
 
 // install brings a frozen shard to a group other than its source.
-func (m *model) install(name string, to *script.Group) {
+func (m *model) install(name string, to *testbed.Group) {
 	sh := m.shardOf(name)
 	sh.moves[len(sh.moves)-1].to = to
 	sh.last[to] = step{install, name, len(sh.moves)}
@@ -70,7 +70,7 @@ func (m *model) installElsewhere(sh *shard, which int) {
 }
 
 // source returns the group that has frozen the shard last.
-func (sh *shard) source() *script.Group { return sh.moves[len(sh.moves)-1].from }
+func (sh *shard) source() *testbed.Group { return sh.moves[len(sh.moves)-1].from }
 
 // drop sends the drop of a move that has been installed. It may be due, repeated or late.
 func (m *model) drop(name string, number int) {
@@ -103,7 +103,7 @@ func (m *model) repeat(do, name string, number int) {
 }
 
 // tryFollower sends a step to a node that does not lead, as a mover may. It must not judge the step by its own state.
-func (m *model) tryFollower(g *script.Group, q script.Request, want []int) {
+func (m *model) tryFollower(g *testbed.Group, q testbed.Request, want []int) {
 	if g.Nodes == 1 || m.piece < pieceNumbers { // it may pass the step on, which then arrives twice
 		return
 	}
@@ -116,19 +116,19 @@ func (m *model) tryFollower(g *script.Group, q script.Request, want []int) {
 }
 
 // handOver freezes a shard and installs it at another group. The source keeps its copy.
-func (m *model) handOver(name string, to *script.Group) {
+func (m *model) handOver(name string, to *testbed.Group) {
 	m.freeze(name)
 	m.install(name, to)
 }
 
 // move takes all three steps.
-func (m *model) move(name string, to *script.Group) {
+func (m *model) move(name string, to *testbed.Group) {
 	m.handOver(name, to)
 	m.drop(name, len(m.shardOf(name).moves))
 }
 
 // sendUndue sends a step that no right mover would send. It must be refused, with whichever status.
-func (m *model) sendUndue(g *script.Group, st step, parcel json.RawMessage, why string) {
+func (m *model) sendUndue(g *testbed.Group, st step, parcel json.RawMessage, why string) {
 	if a := m.Ask(g, st.request(parcel)); a.Status < http.StatusBadRequest {
 		m.Fail("%s answered “%s” with %s, but %s. Such a phase must get 409, and change nothing.", g.Name, st, a, why)
 	}

@@ -4,26 +4,26 @@ import (
 	"fmt"
 	"net/http"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/requests"
 )
 
 // write is a put, a delete or a transaction. It may be sent more than once if it has a session.
 type write struct {
-	request script.Request
-	effect  script.Txn
+	request testbed.Request
+	effect  testbed.Txn
 	needs   string // for a delete, the key that must exist
 
 	session *session // nil if it has none
 	number  int
-	first   *script.Answer // nil until a group that serves its keys has answered
+	first   *testbed.Answer // nil until a group that serves its keys has answered
 }
 
 // session is a client that numbers its writes.
 type session struct {
 	name, alias string
 	writes      []*write
-	opening     *script.Line
+	opening     *testbed.Line
 }
 
 func putOf(key, value string) *write {
@@ -34,12 +34,12 @@ func deleteOf(key string) *write {
 	return writeOf(requests.Request{Form: requests.Form{Verb: requests.Delete}, Key: key})
 }
 
-func txnOf(t script.Txn) *write {
-	return &write{request: script.Transact(t).About(topicOf(t)), effect: t}
+func txnOf(t testbed.Txn) *write {
+	return &write{request: testbed.Transact(t).About(topicOf(t)), effect: t}
 }
 
 // topicOf returns the shard of t's keys, or "" if they are in several.
-func topicOf(t script.Txn) (name string) {
+func topicOf(t testbed.Txn) (name string) {
 	for _, key := range t.Keys() {
 		if name != "" && name != firstCharacter(key) {
 			return ""
@@ -52,21 +52,21 @@ func topicOf(t script.Txn) (name string) {
 // onCondition makes a put a compare-and-set.
 func (w *write) onCondition(version int) *write {
 	key := w.effect.Keys()[0]
-	w.request = script.PutIf(key, w.effect.Put[key], version)
+	w.request = testbed.PutIf(key, w.effect.Put[key], version)
 	w.effect.If = map[string]int{key: version}
 	return w
 }
 
 // openSession opens a session at g.
-func (m *model) openSession(g *script.Group) *session {
+func (m *model) openSession(g *testbed.Group) *session {
 	s := &session{alias: fmt.Sprint("s", len(m.sessions)+1)}
-	q := script.OpenSession()
+	q := testbed.OpenSession()
 	q.Text = "open session " + s.alias
 	a := m.Expect(g, q, http.StatusCreated, http.StatusOK)
 	s.name, s.opening = a.Session, a.Line
 	for _, other := range m.sessions {
 		if other.name == s.name {
-			m.Fail("The sessions %s and %s have both got the name %s. A session is good at every group, so no two groups may hand out the same name.", other.alias, s.alias, script.Shown(s.name))
+			m.Fail("The sessions %s and %s have both got the name %s. A session is good at every group, so no two groups may hand out the same name.", other.alias, s.alias, testbed.Shown(s.name))
 		}
 	}
 	m.sessions = append(m.sessions, s)
@@ -92,7 +92,7 @@ func (s *session) next(w *write) *write {
 func (m *model) put(key string) { m.send(m.shardOf(key).owner, putOf(key, m.newValue())) }
 
 // send sends a write to g, for the first time or again.
-func (m *model) send(g *script.Group, w *write) {
+func (m *model) send(g *testbed.Group, w *write) {
 	if g.Nodes > 1 && len(w.effect.If) == 0 && w.needs == "" { // an election may leave its outcome unknown
 		w.request = w.request.Harmless()
 	}
@@ -113,7 +113,7 @@ func (m *model) send(g *script.Group, w *write) {
 }
 
 // judgeCopy judges the answer to a write that has been answered before.
-func (m *model) judgeCopy(g *script.Group, w *write, a script.Answer) {
+func (m *model) judgeCopy(g *testbed.Group, w *write, a testbed.Answer) {
 	repeats := a.Status == w.first.Status && (!a.OK() || a.Version == w.first.Version)
 	refuses := a.Status == wrongGroup && m.elsewhere(g, w.effect.Keys()...) != nil ||
 		a.Status == locked && m.lockAgainst(g, w.effect) != nil
@@ -128,7 +128,7 @@ func (m *model) judgeCopy(g *script.Group, w *write, a script.Answer) {
 }
 
 // judgeOutcome judges the first answer of a group that serves all keys of w.
-func (m *model) judgeOutcome(g *script.Group, w *write, a script.Answer) {
+func (m *model) judgeOutcome(g *testbed.Group, w *write, a testbed.Answer) {
 	want, why := http.StatusOK, "it must succeed"
 	if !m.conditionsHold(w.effect) {
 		want, why = http.StatusPreconditionFailed, "its condition does not hold, so the answer must be 412"
@@ -145,7 +145,7 @@ func (m *model) judgeOutcome(g *script.Group, w *write, a script.Answer) {
 	}
 }
 
-func (m *model) conditionsHold(t script.Txn) bool {
+func (m *model) conditionsHold(t testbed.Txn) bool {
 	for key, version := range t.If {
 		if m.shardOf(key).items[key].Version != version {
 			return false
@@ -155,7 +155,7 @@ func (m *model) conditionsHold(t script.Txn) bool {
 }
 
 // noteWritten notes a write that g has acknowledged.
-func (m *model) noteWritten(g *script.Group, effect script.Txn, version int) {
+func (m *model) noteWritten(g *testbed.Group, effect testbed.Txn, version int) {
 	effect.If = nil
 	for _, key := range effect.Keys() {
 		sh := m.shardOf(key)
@@ -165,16 +165,16 @@ func (m *model) noteWritten(g *script.Group, effect script.Txn, version int) {
 		sh.highest[key] = version
 		delete(sh.items, key)
 		if value, isPut := effect.Put[key]; isPut {
-			sh.items[key] = script.Item{Key: key, Value: []byte(value), Version: version}
+			sh.items[key] = testbed.Item{Key: key, Value: []byte(value), Version: version}
 		}
 	}
 }
 
 // advanceCounter has g hand out n versions, to a key that no script looks at.
-func (m *model) advanceCounter(g *script.Group, n int) {
+func (m *model) advanceCounter(g *testbed.Group, n int) {
 	key := m.fillerKey(g)
 	for range n {
-		m.Omit(m.Expect(g, script.Put(key, "x").Harmless(), http.StatusOK).Line)
+		m.Omit(m.Expect(g, testbed.Put(key, "x").Harmless(), http.StatusOK).Line)
 	}
 	m.Note(g.Name, "gets %d writes of another shard", n)
 }

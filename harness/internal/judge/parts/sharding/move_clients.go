@@ -3,7 +3,7 @@ package sharding
 import (
 	"fmt"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/requests"
 )
 
@@ -84,13 +84,13 @@ func (m *moverModel) letClientsIn(h *heldMove) {
 	}
 	for _, c := range h.clients {
 		m.Focus(c.key)
-		m.playClient(c, shuffled(m.Rand, []*script.Group{h.groups[toSource], h.groups[toDestination]}))
+		m.playClient(c, shuffled(m.Rand, []*testbed.Group{h.groups[toSource], h.groups[toDestination]}))
 	}
 	m.Focus("")
 	h.shard.owner = h.groups[toSource] // as for every unsettled shard
 }
 
-func (m *moverModel) playClient(c *shardClient, groups []*script.Group) {
+func (m *moverModel) playClient(c *shardClient, groups []*testbed.Group) {
 	switch {
 	case c.client.retries:
 		for _, g := range groups {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // This file holds up the reader's mover, as the cases of move_cases.go say.
@@ -21,7 +21,7 @@ type moveSearch struct {
 type heldMove struct {
 	*movePlan
 	shard   *shard
-	groups  map[moveTarget]*script.Group
+	groups  map[moveTarget]*testbed.Group
 	clients []*shardClient
 	trap    *trap
 	ops     []*operation // the first is the one that is held
@@ -88,7 +88,7 @@ func (m *moverModel) beginMoves(plans []*movePlan) (batch []*heldMove) {
 		m.explaining(h.shard, "", func() { m.fillSource(h) })
 		from := h.shard.owner
 		to := m.otherThan(from)
-		h.groups = map[moveTarget]*script.Group{toSource: from, toDestination: to, toThirdGroup: m.otherThan(from, to)}
+		h.groups = map[moveTarget]*testbed.Group{toSource: from, toDestination: to, toThirdGroup: m.otherThan(from, to)}
 		batch = append(batch, h)
 	}
 	leader := m.AwaitLeader(m.shardMap)
@@ -117,7 +117,7 @@ func (m *moverModel) awaitTraps(batch []*heldMove) (held []*heldMove) {
 	for _, h := range batch {
 		if h.trap.sprung.Swap(true) { // one that has not sprung never will
 			held = append(held, h)
-			m.Tell(script.Line{To: "mover", Topic: h.shard.name, Text: h.moveFault.String()})
+			m.Tell(testbed.Line{To: "mover", Topic: h.shard.name, Text: h.moveFault.String()})
 		}
 	}
 	return held

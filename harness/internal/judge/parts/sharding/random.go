@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/awkward"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 // This file plays random conversations, and shrinks one that fails. All of them talk to the test's groups,
@@ -41,7 +41,7 @@ func randomMoves(m *model) {
 
 // moveEveryOddShard moves each shard with an awkward name away from a plain one.
 func (m *model) moveEveryOddShard() {
-	odd := len(awkward.Characters())
+	odd := len(edgecase.Characters())
 	var actions []action
 	for shard := range odd + 1 {
 		actions = append(actions, func(c *conversation) { c.put(c.key(shard, 0)) })
@@ -79,22 +79,22 @@ func (m *model) newConversation(drawn style) *conversation {
 }
 
 // attempt plays actions in c, with a story of their own. It returns their failure, or nil.
-func (m *model) attempt(c *conversation, actions []action) *script.Failure {
-	return m.Try(func(s *script.Script) {
+func (m *model) attempt(c *conversation, actions []action) *testbed.Failure {
+	return m.Try(func(s *testbed.Script) {
 		c.Script = s
 		c.play(actions)
 	})
 }
 
 // shorten returns a failure like the one that actions have had in c, with as short a story as it can find.
-func (m *model) shorten(c *conversation, actions []action, failure *script.Failure) *script.Failure {
+func (m *model) shorten(c *conversation, actions []action, failure *testbed.Failure) *testbed.Failure {
 	if !isWrongAnswer(failure) {
 		return failure
 	}
 	const patience = 8 * time.Second // three times that if each attempt must wait for restarts and elections
 	plain := c.style
 	plain.hasOddShards = false
-	onNewShards := func(actions []action) *script.Failure { return m.attempt(m.newConversation(plain), actions) }
+	onNewShards := func(actions []action) *testbed.Failure { return m.attempt(m.newConversation(plain), actions) }
 	if !c.hasOddShards {
 		return shrink(actions, failure, patience, onNewShards)
 	}
@@ -102,17 +102,17 @@ func (m *model) shorten(c *conversation, actions []action, failure *script.Failu
 		return shrink(actions, again, patience, onNewShards)
 	}
 
-	return shrink(actions[:c.played], failure, 3*patience, func(actions []action) *script.Failure {
+	return shrink(actions[:c.played], failure, 3*patience, func(actions []action) *testbed.Failure {
 		again := m.newConversation(c.style)
 		again.shards, again.names = map[string]*shard{}, maps.Clone(c.names)
-		return m.Try(func(s *script.Script) {
+		return m.Try(func(s *testbed.Script) {
 			again.Script = s
 			s.OnEmptyDisks(m.groups, func() { again.play(actions) })
 		})
 	})
 }
 
-func isWrongAnswer(f *script.Failure) bool { return f != nil && f.Waited == 0 && !f.Unstaged }
+func isWrongAnswer(f *testbed.Failure) bool { return f != nil && f.Waited == 0 && !f.Unstaged }
 
 // play takes the actions, and then finishes the transactions and the moves, and reads everything.
 func (c *conversation) play(actions []action) {
@@ -133,7 +133,7 @@ func (c *conversation) play(actions []action) {
 
 // shrink leaves out stretches of actions, ever shorter ones, for as long as a wrong answer remains. It returns
 // the last failure. It gives up when a reader has been kept waiting long enough.
-func shrink(actions []action, failure *script.Failure, patience time.Duration, play func([]action) *script.Failure) *script.Failure {
+func shrink(actions []action, failure *testbed.Failure, patience time.Duration, play func([]action) *testbed.Failure) *testbed.Failure {
 	const mostAttempts = 400
 	began, attempts := time.Now(), 0
 	for stretch := (len(actions) + 1) / 2; stretch > 0; {
@@ -164,7 +164,7 @@ func (c *conversation) shard(number int) *shard {
 func (c *conversation) key(shard, number int) string { return c.shard(shard).name + c.keyEnds[number] }
 
 // target returns the group of that number. A higher number means the key's owner or, if it is frozen, its source.
-func (c *conversation) target(number int, key string) *script.Group {
+func (c *conversation) target(number int, key string) *testbed.Group {
 	sh := c.shardOf(key)
 	switch {
 	case number < len(c.groups):

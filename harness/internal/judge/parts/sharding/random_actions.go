@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/requests"
 )
 
@@ -156,7 +156,7 @@ func drawPart(rng *rand.Rand, shard int) action {
 }
 
 // asText returns t with values that a transaction can hold.
-func asText(t script.Txn) script.Txn {
+func asText(t testbed.Txn) testbed.Txn {
 	for key, value := range t.Put {
 		t.Put[key] = strings.ToValidUTF8(value, "?")
 	}
@@ -199,10 +199,10 @@ func (m *model) withElections(actions []action) []action {
 }
 
 // down returns the nodes of g that are not running.
-func down(g *script.Group) []int { return g.Except(g.Running()...) }
+func down(g *testbed.Group) []int { return g.Except(g.Running()...) }
 
 // electTheAbsent cuts g's log, and makes the node that is down its leader.
-func (m *model) electTheAbsent(g *script.Group) {
+func (m *model) electTheAbsent(g *testbed.Group) {
 	for _, node := range down(g) {
 		m.snapshot(g)
 		m.Revive(g, node)
@@ -213,7 +213,7 @@ func (m *model) electTheAbsent(g *script.Group) {
 	}
 }
 
-func (m *model) restartLeader(g *script.Group, leader int) {
+func (m *model) restartLeader(g *testbed.Group, leader int) {
 	m.Kill(g, leader)
 	m.Revive(g, leader)
 	m.AwaitLeader(g)

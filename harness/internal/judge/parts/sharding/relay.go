@@ -15,18 +15,18 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/text/describe"
 )
 
 // relay stands between a reader's shard map and the groups. To a sender, each group has three nodes: one that is
 // down, one that does not lead, and the leader.
 type relay struct {
-	*script.Script
-	groups atomic.Pointer[[]*script.Group] // nil until they have started
+	*testbed.Script
+	groups atomic.Pointer[[]*testbed.Group] // nil until they have started
 
 	// readOther makes a message of a request that is not a step. nil means that only steps may be sent.
-	readOther func(from string, to *script.Group, q curl.Request) message
+	readOther func(from string, to *testbed.Group, q curl.Request) message
 
 	countsSteps atomic.Bool // the first move is under way, and no fault explains a repeated step
 	isDown      atomic.Bool // every message is lost
@@ -44,7 +44,7 @@ type relay struct {
 // message is a request on its way to a group.
 type message struct {
 	from, to    string
-	topic, text string // see script.Line
+	topic, text string // see testbed.Line
 	isCall      bool   // its status is in the body of the answer
 	isLost      bool   // its sender is cut off
 
@@ -61,20 +61,20 @@ type reply struct {
 // groupNames are the groups behind a relay.
 var groupNames = []string{"a", "b", "c"}
 
-func newRelay(s *script.Script) *relay {
+func newRelay(s *testbed.Script) *relay {
 	return &relay{Script: s, traps: map[place]*trap{}, orders: map[string]addressOrder{}}
 }
 
 // start starts the groups, each with one node and the variables that env adds, and a shard map that reaches them
 // through the relay.
-func (r *relay) start(nodesOfMap int, env func(group string) []string) (groups []*script.Group, shardMap *script.Group) {
-	var specs []script.Spec
+func (r *relay) start(nodesOfMap int, env func(group string) []string) (groups []*testbed.Group, shardMap *testbed.Group) {
+	var specs []testbed.Spec
 	for _, name := range groupNames {
 		spec := groupSpec(name, 1)
 		spec.Env = append(spec.Env, env(name)...)
 		specs = append(specs, spec)
 	}
-	all := r.Start(append(specs, script.Spec{Name: "map", Nodes: nodesOfMap, Env: []string{"ROUTES=" + r.listen("map")}})...)
+	all := r.Start(append(specs, testbed.Spec{Name: "map", Nodes: nodesOfMap, Env: []string{"ROUTES=" + r.listen("map")}})...)
 	r.groups.Store(&all)
 	return all[:len(specs)], all[len(specs)]
 }
@@ -115,7 +115,7 @@ func (r *relay) receive(req *http.Request, sender string, i int) message {
 		req.Header.WriteSubset(&header, map[string]bool{"Accept-Encoding": true, "Connection": true, "Content-Length": true})
 		return r.readOther(sender, g, curl.Request{Method: req.Method, Path: req.URL.RequestURI(), Header: header.String(), Body: string(body)})
 	default:
-		r.Fail("Your mover sent %s %s to %s, with the body %s. It may only send phases, as POST /rpc/Step.", req.Method, describe.Excerpt(req.URL.Path), g.Name, script.Shown(string(body)))
+		r.Fail("Your mover sent %s %s to %s, with the body %s. It may only send phases, as POST /rpc/Step.", req.Method, describe.Excerpt(req.URL.Path), g.Name, testbed.Shown(string(body)))
 		panic(http.ErrAbortHandler)
 	}
 	st.Do, st.Shard = describe.Excerpt(st.Do), describe.Excerpt(st.Shard)
@@ -125,9 +125,9 @@ func (r *relay) receive(req *http.Request, sender string, i int) message {
 	return r.stepMessage(st, g, string(body))
 }
 
-func (r *relay) stepMessage(st step, g *script.Group, body string) message {
+func (r *relay) stepMessage(st step, g *testbed.Group, body string) message {
 	arrive := func(text string) reply {
-		q := script.RawCall("mover", "Step", body).About(st.Shard)
+		q := testbed.RawCall("mover", "Step", body).About(st.Shard)
 		q.Text = text
 		r.arriving.RLock()
 		defer r.arriving.RUnlock()
@@ -145,14 +145,14 @@ func (r *relay) stepMessage(st step, g *script.Group, body string) message {
 func (r *relay) forward(w http.ResponseWriter, msg message) {
 	name := msg.name()
 	if f := r.meetFate(msg, moment{name, false}); !f.goesOn() {
-		r.Tell(script.Line{From: msg.from, To: msg.to, Topic: msg.topic, Text: msg.text + " ⇒ it does not arrive" + msg.describeFate(f), Lost: true})
+		r.Tell(testbed.Line{From: msg.from, To: msg.to, Topic: msg.topic, Text: msg.text + " ⇒ it does not arrive" + msg.describeFate(f), Lost: true})
 		msg.deliver(w, f, reply{})
 		return
 	}
 	answer := msg.arrive(msg.text)
 	f := r.meetFate(msg, moment{name, true})
 	if !f.goesOn() {
-		r.Tell(script.Line{To: msg.to, Topic: msg.topic, Text: "its answer to “" + msg.text + "” is lost" + msg.describeFate(f)})
+		r.Tell(testbed.Line{To: msg.to, Topic: msg.topic, Text: "its answer to “" + msg.text + "” is lost" + msg.describeFate(f)})
 	}
 	msg.deliver(w, f, answer)
 }

@@ -3,7 +3,7 @@ package sharding
 import (
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // playSequel follows every story. The seed draws what the story did not need, as far as the test's piece allows,
@@ -60,7 +60,7 @@ func (m *model) mayMove(sh *shard) bool {
 }
 
 // fillableGroups returns the groups that can be given a fillerKey.
-func (m *model) fillableGroups() []*script.Group {
+func (m *model) fillableGroups() []*testbed.Group {
 	if m.piece < pieceSteps {
 		return m.groups[:1]
 	}
@@ -95,7 +95,7 @@ func (m *model) leaveUnfinished() {
 func (m *model) prepareIn(sh *shard) *transaction {
 	id, keys := m.unusedID(), sh.keys()
 	read := pick(m.Rand, keys)
-	m.sendPart(sh.owner, prepare, id, &script.Txn{
+	m.sendPart(sh.owner, prepare, id, &testbed.Txn{
 		If: map[string]int{read: sh.items[read].Version}, Put: map[string]string{sh.name + id: m.newValue()}, Delete: []string{pick(m.Rand, keys)},
 	})
 	return m.transaction(sh.owner, id)

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"sync"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // This file holds the test of piece 6.
@@ -40,7 +40,7 @@ func retryFollows(m *model) {
 	m.NewStory()
 	client = m.openSession(a)
 	m.send(b, client.next(putOf("tim", m.newValue())))
-	later = client.next(txnOf(script.Txn{If: map[string]int{"vic": 0}, Put: map[string]string{"vic": m.newValue()}}))
+	later = client.next(txnOf(testbed.Txn{If: map[string]int{"vic": 0}, Put: map[string]string{"vic": m.newValue()}}))
 	m.send(a, later)
 	m.move("v", b)
 	m.Suspect("The parcel brought a later write of a session that this group knows. Keep whichever has the higher number.", func() { m.send(b, later) })
@@ -53,31 +53,31 @@ func retryFollows(m *model) {
 
 // writeWithoutName plays two clients that have both failed to open a session. A group may refuse their writes or
 // carry them out. They are not recorded, because the checkers would take them for one client's.
-func (m *model) writeWithoutName(g *script.Group) {
+func (m *model) writeWithoutName(g *testbed.Group) {
 	const hint = "The group has opened a session with an empty name, and took the second client's write for a retry of the first's. " +
 		"All clients without a name would share this session, so don't open it. Answer 410 for it. See piece 6."
 	m.NewStory()
 	m.Unrecorded(func() {
 		for _, key := range []string{"abe", "ada"} {
-			if m.Ask(g, script.Put(key, "100").Numbered("", "", 1)).OK() {
-				m.Suspect(hint, func() { m.Expect(g, script.Get(key), http.StatusOK) })
-				m.Expect(g, script.Delete(key).Harmless(), http.StatusOK, http.StatusNotFound)
+			if m.Ask(g, testbed.Put(key, "100").Numbered("", "", 1)).OK() {
+				m.Suspect(hint, func() { m.Expect(g, testbed.Get(key), http.StatusOK) })
+				m.Expect(g, testbed.Delete(key).Harmless(), http.StatusOK, http.StatusNotFound)
 			}
 		}
 	})
 }
 
 // becomeGroupA restarts a store without GROUP as group a. Its log must mean what it meant before.
-func (m *model) becomeGroupA(store *script.Group, unknown *session) {
+func (m *model) becomeGroupA(store *testbed.Group, unknown *session) {
 	m.NewStory()
-	m.Expect(store, script.Put("ann", "100"), http.StatusOK)
-	m.Expect(store, script.Put("amy", "110").Numbered(unknown.name, unknown.alias, 1), http.StatusGone)
+	m.Expect(store, testbed.Put("ann", "100"), http.StatusOK)
+	m.Expect(store, testbed.Put("amy", "110").Numbered(unknown.name, unknown.alias, 1), http.StatusGone)
 	m.Note(store.Name, "gets GROUP=a for its next start")
 	store.SetEnv("GROUP=a")
 	m.Restart(store)
-	m.Expect(store, script.Delete("ann"), http.StatusOK) // it has been kept, and the real group a must not be asked for it
+	m.Expect(store, testbed.Delete("ann"), http.StatusOK) // it has been kept, and the real group a must not be asked for it
 	m.Suspect("The replay may have carried out a write that got 410. What an entry does must never change, so open an unknown session outside Apply, with an entry of its own.", func() {
-		m.Expect(store, script.Get("amy"), http.StatusNotFound)
+		m.Expect(store, testbed.Get("amy"), http.StatusNotFound)
 	})
 }
 
@@ -111,7 +111,7 @@ func retryAfterRefusals(m *model) {
 
 // retryJustBeforeInstall sends a retry to a group of three that does not know its session, and the install that
 // brings that session while the retry waits for a quorum.
-func (m *model) retryJustBeforeInstall(from, to *script.Group) {
+func (m *model) retryJustBeforeInstall(from, to *testbed.Group) {
 	m.NewStory()
 	w := m.openSession(from).next(putOf("yan", m.newValue()))
 	m.send(from, w)

@@ -16,7 +16,7 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // The pieces of the page that widen what a test may demand.
@@ -32,7 +32,7 @@ const (
 	pieceTwoPhase = 100 // the challenge, which comes after all pieces
 )
 
-// test is a script.Test whose story is told through a model.
+// test is a testbed.Test whose story is told through a model.
 type test struct {
 	piece      int // 0 for the challenge
 	name, asks string
@@ -42,14 +42,14 @@ type test struct {
 	enumerates bool
 }
 
-func scripts(tests []test) (all []script.Test) {
+func scripts(tests []test) (all []testbed.Test) {
 	for _, t := range tests {
-		all = append(all, script.Test{Piece: t.piece, Name: t.name, Asks: t.asks, Run: t.run, PowerFails: t.powerFails, Enumerates: t.enumerates})
+		all = append(all, testbed.Test{Piece: t.piece, Name: t.name, Asks: t.asks, Run: t.run, PowerFails: t.powerFails, Enumerates: t.enumerates})
 	}
 	return all
 }
 
-func (t test) run(s *script.Script) {
+func (t test) run(s *testbed.Script) {
 	seedFor(s, t.name)
 	m := newModel(s, cmp.Or(t.piece, pieceTwoPhase))
 	s.AtEnd(m.lookAgain)
@@ -58,12 +58,12 @@ func (t test) run(s *script.Script) {
 }
 
 // seedFor gives a test draws of its own. All tests of a run have the same seed.
-func seedFor(s *script.Script, test string) {
+func seedFor(s *testbed.Script, test string) {
 	s.Rand = rand.New(rand.NewPCG(s.Rand.Uint64(), uint64(crc32.ChecksumIEEE([]byte(test)))))
 }
 
 // Tests returns the tests of docs/from-scratch/shards.md, in the order of its pieces.
-func Tests() []script.Test {
+func Tests() []testbed.Test {
 	return scripts([]test{
 		{piece: 1, name: "wrong-group", story: wrongGroupRefuses,
 			asks: "A client asks the wrong group: is it sent away?"},

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // The tests themselves are tested against running stores, in ../judge/parts_test.go.
@@ -23,16 +23,16 @@ func TestShrinkingKeepsOnlyTheActionsThatMatter(t *testing.T) {
 			}
 		})
 	}
-	play := func(actions []action) *script.Failure {
+	play := func(actions []action) *testbed.Failure {
 		taken = nil
 		for _, act := range actions {
 			act(nil)
 		}
 		switch len(taken) {
 		case 3:
-			return &script.Failure{Story: make([]script.Line, len(actions))}
+			return &testbed.Failure{Story: make([]testbed.Line, len(actions))}
 		case 2: // not the failure that is being shrunk
-			return &script.Failure{Waited: time.Second}
+			return &testbed.Failure{Waited: time.Second}
 		}
 		return nil
 	}
@@ -60,7 +60,7 @@ func TestAMoveThatHasGoneOnIsNotAtItsMoment(t *testing.T) {
 }
 
 func TestATimeoutIsNotShrunk(t *testing.T) {
-	late := &script.Failure{Waited: time.Second}
+	late := &testbed.Failure{Waited: time.Second}
 	assert.Same(t, late, new(model).shorten(nil, make([]action, 10), late))
 }
 

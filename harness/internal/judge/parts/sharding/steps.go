@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"zeyrho/harness/internal/awkward"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 // This file holds the tests of pieces 1 to 5, each about single steps. A test may only need the
@@ -37,9 +37,9 @@ func oneMove(m *model) {
 
 	m.Suspect("A transaction needs all of its keys. Check them before you write the first.", func() {
 		for _, g := range m.groups {
-			m.send(g, txnOf(script.Txn{Put: map[string]string{"ann": "1", "tom": "1"}}))
-			m.send(g, txnOf(script.Txn{If: map[string]int{"tim": 0}, Put: map[string]string{"ann": "2"}}))
-			m.send(g, txnOf(script.Txn{If: map[string]int{"amy": 0}, Put: map[string]string{"tom": "2"}}))
+			m.send(g, txnOf(testbed.Txn{Put: map[string]string{"ann": "1", "tom": "1"}}))
+			m.send(g, txnOf(testbed.Txn{If: map[string]int{"tim": 0}, Put: map[string]string{"ann": "2"}}))
+			m.send(g, txnOf(testbed.Txn{If: map[string]int{"amy": 0}, Put: map[string]string{"tom": "2"}}))
 		}
 		m.check("tom", "ann")
 	})
@@ -60,8 +60,8 @@ func moveOddKeys(m *model) {
 	m.NewStory()
 	m.Suspect("A value is any bytes, and may be empty or large. The parcel must carry it unchanged.", func() {
 		keys := []string{"v"}
-		m.send(a, putOf("v", strings.Repeat("0123456789", awkward.AboveBuffer/10)))
-		for i, value := range awkward.Values() {
+		m.send(a, putOf("v", strings.Repeat("0123456789", edgecase.AboveBuffer/10)))
+		for i, value := range edgecase.Values() {
 			key := fmt.Sprint("v", i)
 			m.send(a, putOf(key, value))
 			keys = append(keys, key)

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // counter is a key that several clients increment with compare-and-set, each in a session.
@@ -48,7 +48,7 @@ func movingStorm(m *model) {
 
 	var total int64
 	for _, c := range counters {
-		a := s.Ask(m.shardOf(c.key).owner, script.Get(c.key))
+		a := s.Ask(m.shardOf(c.key).owner, testbed.Get(c.key))
 		if value, _ := strconv.ParseInt(a.Body, 10, 64); value != c.increments.Load() {
 			s.FailAbout(c.key, "%d increments of %s were acknowledged, but in the end a get answers %s.", c.increments.Load(), c.key, a)
 		}
@@ -92,15 +92,15 @@ func (m *model) moveInStorm(name string, powerFails bool) {
 
 // countingClient knows no shard map. It asks one group after another.
 type countingClient struct {
-	*script.Script
-	groups  []*script.Group
+	*testbed.Script
+	groups  []*testbed.Group
 	session *session
 	rng     *rand.Rand
 }
 
 func (c countingClient) increment(ctr *counter) {
 	least := ctr.acknowledged.Load()
-	read := c.askAnywhere(script.Get(ctr.key))
+	read := c.askAnywhere(testbed.Get(ctr.key))
 	value, _ := strconv.ParseInt(read.Body, 10, 64) // 0 if there is no such key
 	if value < least || !read.OK() && read.Status != http.StatusNotFound {
 		c.FailAbout(ctr.key, "A get of %s was answered with %s, but the value %d had been acknowledged before it began.", ctr.key, read, least)
@@ -140,7 +140,7 @@ func (ctr *counter) noteAcknowledged(value int64) {
 }
 
 // askAnywhere returns the first answer that is not 421.
-func (c countingClient) askAnywhere(q script.Request) (a script.Answer) {
+func (c countingClient) askAnywhere(q testbed.Request) (a testbed.Answer) {
 	limit := 2 * c.Limit() // a move may have to wait for an election in each group
 	served := c.Within(limit, func() bool {
 		a = askGroups(c.Script, shuffled(c.rng, c.groups), q)

@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"net/http"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // This file holds the challenge of two-phase commit. The judge is the coordinator. Shard z is at b, and the
 // others are at a, whose commit decides a transaction.
 
 // TwoPhaseTests returns the tests of docs/challenges/two-phase-commit.md.
-func TwoPhaseTests() []script.Test {
+func TwoPhaseTests() []testbed.Test {
 	return scripts([]test{
 		{name: "locks", story: locks, enumerates: true,
 			asks: "A group has prepared: does it keep everybody away from the keys, until it hears the outcome?"},
@@ -29,7 +29,7 @@ func TwoPhaseTests() []script.Test {
 }
 
 // startAccounts starts two groups, with the account ann at a, and zoe and zed at b.
-func (m *model) startAccounts(nodes int) (a, b *script.Group) {
+func (m *model) startAccounts(nodes int) (a, b *testbed.Group) {
 	m.start(nodes, nodes)
 	for _, key := range []string{"ann", "zoe", "zed"} {
 		m.send(m.groups[0], putOf(key, "100"))
@@ -43,7 +43,7 @@ func locks(m *model) {
 	a, b := m.startAccounts(1)
 	m.put("zak")
 	read, written := m.shardOf("z").items["zed"].Version, m.shardOf("z").items["zoe"].Version
-	m.sendPart(b, prepare, "T1", &script.Txn{If: map[string]int{"zed": read}, Put: map[string]string{"zoe": "110", "zia": "1"}, Delete: []string{"zak"}})
+	m.sendPart(b, prepare, "T1", &testbed.Txn{If: map[string]int{"zed": read}, Put: map[string]string{"zoe": "110", "zia": "1"}, Delete: []string{"zak"}})
 	m.sendPart(a, commit, "T1", writing("ann", "90"))
 	m.get(b, "zz")
 	m.put("zz")
@@ -53,9 +53,9 @@ func locks(m *model) {
 	m.check("zak", "zed")
 
 	m.NewStory()
-	m.sendPart(b, prepare, "T4", &script.Txn{If: map[string]int{"zoe": written}, Put: map[string]string{"zed": "1"}})
+	m.sendPart(b, prepare, "T4", &testbed.Txn{If: map[string]int{"zoe": written}, Put: map[string]string{"zed": "1"}})
 	m.sendPart(a, prepare, "T5", writing("zoe", "1"))
-	m.sendPart(a, commit, "T6", &script.Txn{If: map[string]int{"ann": 0}, Put: map[string]string{"ann": "1"}})
+	m.sendPart(a, commit, "T6", &testbed.Txn{If: map[string]int{"ann": 0}, Put: map[string]string{"ann": "1"}})
 
 	m.tryEveryLock()
 
@@ -152,7 +152,7 @@ func badParts(m *model) {
 		`{"Do":"prepare","ID":"T2","Txn":{"put":{"ann":1}}}`, `{"Do":"prepare","ID":"T3","Txn":"ann"}`, `{"Do":"prepare","ID":"T4"}`, `{"Do":"commit","ID":"T5"}`,
 	)
 	m.Suspect("A misspelt condition must not be skipped. Read Txn as strictly as the body of POST /txn.", func() {
-		m.Expect(a, script.RawCall("coordinator", "Part", `{"Do":"prepare","ID":"T6","Txn":{"iff":{"ann":0},"put":{"ann":"1"}}}`), http.StatusBadRequest)
+		m.Expect(a, testbed.RawCall("coordinator", "Part", `{"Do":"prepare","ID":"T6","Txn":{"iff":{"ann":0},"put":{"ann":"1"}}}`), http.StatusBadRequest)
 	})
 	m.get(a, "ann")
 	m.Suspect("A malformed request must leave no trace, not even an outcome.", func() {

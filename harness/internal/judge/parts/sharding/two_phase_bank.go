@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
 // bank has coordinators move money from ann, at a, to zoe, at b, while each group loses its leader. Another
@@ -46,7 +46,7 @@ func bank(m *model) {
 }
 
 // startPaying starts coordinators that count their payments in paid. stop returns once each has settled its last.
-func startPaying(s *script.Script, a, b *script.Group, paid *atomic.Int64) (stop func()) {
+func startPaying(s *testbed.Script, a, b *testbed.Group, paid *atomic.Int64) (stop func()) {
 	const coordinators = 3
 	var stopped atomic.Bool
 	var running sync.WaitGroup
@@ -68,7 +68,7 @@ func startPaying(s *script.Script, a, b *script.Group, paid *atomic.Int64) (stop
 }
 
 // awaitPayments waits for a few more payments.
-func awaitPayments(s *script.Script, paid *atomic.Int64) {
+func awaitPayments(s *testbed.Script, paid *atomic.Int64) {
 	const few = 5
 	goal, limit := paid.Load()+few, 2*s.Limit()
 	if !s.Within(limit, func() bool { return paid.Load() >= goal }) {
@@ -77,13 +77,13 @@ func awaitPayments(s *script.Script, paid *atomic.Int64) {
 }
 
 type coordinator struct {
-	*script.Script
-	a, b *script.Group
+	*testbed.Script
+	a, b *testbed.Group
 	rng  *rand.Rand
 }
 
 // paymentPart is part, for a line that a story about another key leaves out.
-func paymentPart(do, id string, txn *script.Txn) script.Request {
+func paymentPart(do, id string, txn *testbed.Txn) testbed.Request {
 	return part(do, id, txn).About("ann")
 }
 
@@ -106,7 +106,7 @@ func (c coordinator) pay(id string) bool {
 		committed = c.Expect(c.a, decide, done, stale, locked, otherFirst).OK()
 	} else { // the commit is slow, and races with somebody who takes its coordinator for dead
 		var slow sync.WaitGroup
-		var late script.Answer
+		var late testbed.Answer
 		slow.Go(func() { late = c.Expect(c.a, decide, done, stale, locked, otherFirst) })
 		committed = !c.Expect(c.a, paymentPart(abort, id, nil), done, otherFirst).OK()
 		slow.Wait()
@@ -127,9 +127,9 @@ func (c coordinator) pay(id string) bool {
 }
 
 // adding reads an account, and returns a transaction that adds amount to it. It reports false if the account is locked.
-func (c coordinator) adding(g *script.Group, key string, amount int) (*script.Txn, bool) {
-	read := c.Expect(g, script.Get(key), http.StatusOK, locked)
+func (c coordinator) adding(g *testbed.Group, key string, amount int) (*testbed.Txn, bool) {
+	read := c.Expect(g, testbed.Get(key), http.StatusOK, locked)
 	c.Omit(read.Line)
 	balance, _ := strconv.Atoi(read.Body) // the totals show a value that is not a number
-	return &script.Txn{If: map[string]int{key: read.Version}, Put: map[string]string{key: fmt.Sprint(balance + amount)}}, read.OK()
+	return &testbed.Txn{If: map[string]int{key: read.Version}, Put: map[string]string{key: fmt.Sprint(balance + amount)}}, read.OK()
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"zeyrho/harness/internal/judge/pairwise"
-	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/requests"
 )
 
@@ -123,7 +123,7 @@ func (m *model) lockNewKey(role lockRole) (key string, holder *transaction) {
 }
 
 // sendVote asks g to vote on a new transaction.
-func (m *model) sendVote(g *script.Group, do string, txn script.Txn) *transaction {
+func (m *model) sendVote(g *testbed.Group, do string, txn testbed.Txn) *transaction {
 	id := m.unusedID()
 	m.sendPart(g, do, id, &txn)
 	return m.transaction(g, id)
@@ -158,7 +158,7 @@ func (m *model) tryLock(cases []lockCase, clients lockClients) {
 	m.look(sh)
 }
 
-func (m *model) meetLock(g *script.Group, key string, rival lockRival, s *session) {
+func (m *model) meetLock(g *testbed.Group, key string, rival lockRival, s *session) {
 	r := m.requestFor(rival.form, key)
 	switch rival.do {
 	case "":

@@ -9,9 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/requests"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 // This file lets a node lead, and keeps what it sends. A follower that is sent the same must end up with the same
@@ -210,7 +210,7 @@ func leaderWrite(n int) (key, value string) {
 	key, value = "often", fmt.Sprint("write-", n)
 	switch {
 	case n <= longWrites:
-		value += strings.Repeat(".", awkward.AboveSector)
+		value += strings.Repeat(".", edgecase.AboveSector)
 	case n%ownKeyEvery == 0:
 		key = fmt.Sprint("once-", n)
 	}

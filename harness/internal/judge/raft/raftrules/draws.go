@@ -4,7 +4,7 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 
-	"zeyrho/harness/internal/awkward"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 // circumstances is what the seed decides about a conversation, because its story does not care. Zero is the plainest case.
@@ -20,7 +20,7 @@ type circumstances struct {
 func drawCircumstances(rng *rand.Rand) circumstances {
 	return circumstances{
 		nodeOffset:      rng.IntN(60), // a multiple of every size
-		firstValueSize:  pick(rng, []int{0, 0, 0, 0, 0, awkward.AboveSector, awkward.AbovePage, awkward.AboveBuffer}),
+		firstValueSize:  pick(rng, []int{0, 0, 0, 0, 0, edgecase.AboveSector, edgecase.AbovePage, edgecase.AboveBuffer}),
 		commitsLater:    rng.IntN(2) == 0,
 		endsWithRestart: rng.IntN(8) == 0,
 	}

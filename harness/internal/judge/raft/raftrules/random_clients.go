@@ -3,8 +3,8 @@ package raftrules
 import (
 	"math/rand/v2"
 
-	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/judge/requests"
+	"zeyrho/harness/internal/rig/edgecase"
 )
 
 // The moves in this file give the node clients, and decide what becomes of those that wait.
@@ -27,7 +27,7 @@ func (k *cluster) drawForm(rng *rand.Rand, plain requests.Form) requests.Form {
 // write gives the node a client's write, if it may lead. Few are large.
 func (k *cluster) write(rng *rand.Rand) {
 	if k.mayLead() {
-		size := pick(rng, []int{0, 0, 0, 0, awkward.AboveSector, awkward.AboveSector, awkward.AbovePage, awkward.AboveBuffer})
+		size := pick(rng, []int{0, 0, 0, 0, edgecase.AboveSector, edgecase.AboveSector, edgecase.AbovePage, edgecase.AboveBuffer})
 		k.putOfSize(k.drawForm(rng, putForm), size)
 		k.takeRequestsFor(2*pollInterval, hasEntries)
 	}

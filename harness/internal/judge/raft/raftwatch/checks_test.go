@@ -9,7 +9,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/topology"
+	"zeyrho/harness/internal/rig/topology"
 )
 
 // A boundary is a script that breaks a rule if it is given the number bad, and none if it is given good.

@@ -3,7 +3,7 @@ package raftwatch
 import (
 	"time"
 
-	"zeyrho/harness/internal/topology"
+	"zeyrho/harness/internal/rig/topology"
 )
 
 // rules holds what the messages so far prove, and checks each new one against that.

@@ -5,9 +5,9 @@ import (
 	"sync"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/rig/cause"
+	"zeyrho/harness/internal/rig/topology"
 	"zeyrho/harness/internal/text/describe"
-	"zeyrho/harness/internal/topology"
 )
 
 // Checker is the name under which a Watch records the first broken rule.

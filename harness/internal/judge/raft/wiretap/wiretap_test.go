@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/raft/rafttrace"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/sys/socket"
 	"zeyrho/harness/real"
@@ -90,7 +90,7 @@ func TestARefusalKeepsItsReasonWhetherOrNotTheMessageCanBeRead(t *testing.T) {
 	require.Equal(t, []string{
 		"  n2 answered POST /rpc/InstallSnapshot with HTTP 400 “LastIncluded has the wrong type”",
 		"  n2 answered 1 message with HTTP 400 “LastIncluded has the wrong type”",
-	}, trace.Refusals(l.rec.History())[1:])
+	}, rafttrace.Refusals(l.rec.History())[1:])
 }
 
 func TestExpectContinueIsAnsweredAndTheReplyFollows(t *testing.T) {

@@ -1,7 +1,7 @@
 // Package storage answers: do the invariants that the comments of step 04 state really hold?
 //
 // A broken invariant may take thousands of writes and an unlucky crash to reach a client. Looking
-// inside finds it at once. The steps carry no hooks, so package private reads their fields.
+// inside finds it at once. The steps carry no hooks, so package unexported reads their fields.
 // A journal of a reader's own design is not checked: its invariants are the reader's.
 package storage
 
@@ -13,7 +13,7 @@ import (
 	"strings"
 	"sync"
 
-	"zeyrho/harness/internal/matrix/private"
+	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/04-journal/durable"
 	"zeyrho/steps/04-journal/journal"
@@ -22,7 +22,7 @@ import (
 // Engine returns an error if e, which lives on d, or its journal breaks an invariant. No call of
 // Commit or Sync may be under way.
 func Engine(e *durable.Engine, d *simdisk.Disk) error {
-	j, stats := *private.Pointer[*journal.Journal](e, "journal"), e.Stats()
+	j, stats := *unexported.Pointer[*journal.Journal](e, "journal"), e.Stats()
 	if !checkable(j) {
 		return nil
 	}
@@ -46,7 +46,7 @@ var ours = sync.OnceValue(func() bool {
 
 // checkable reports whether j must keep the invariants that this package knows. A journal that has
 // failed need not.
-func checkable(j *journal.Journal) bool { return ours() && private.Field(j, "failed").IsZero() }
+func checkable(j *journal.Journal) bool { return ours() && unexported.Field(j, "failed").IsZero() }
 
 // Journal returns an error if j, which lives on d, breaks an invariant.
 func Journal(j *journal.Journal, d *simdisk.Disk) error {
@@ -73,14 +73,14 @@ func checkEnds(j *journal.Journal, files []File) error {
 	if j.First() != first.First || j.Last() != last.Next-1 {
 		return fmt.Errorf("the journal says that it has entries %d to %d, but its files hold %d to %d", j.First(), j.Last(), first.First, last.Next-1)
 	}
-	if size := private.Field(j, "size").Int(); size != last.Size {
+	if size := unexported.Field(j, "size").Int(); size != last.Size {
 		return fmt.Errorf("the journal believes that %s has %d bytes, but it has %d", last.Name, size, last.Size)
 	}
 	return nil
 }
 
 func checkSegments(j *journal.Journal, files []File) error {
-	if n := private.Field(j, "segments").Len(); n != len(files) {
+	if n := unexported.Field(j, "segments").Len(); n != len(files) {
 		return fmt.Errorf("the journal knows of %d files, but has %d on the disk", n, len(files))
 	}
 	for i, f := range files[1:] {
@@ -92,11 +92,11 @@ func checkSegments(j *journal.Journal, files []File) error {
 }
 
 func checkMarks(j *journal.Journal, files []File) error {
-	marks := private.Field(j, "marks")
+	marks := unexported.Field(j, "marks")
 	previous := uint64(0)
 	for i := range marks.Len() {
-		entry := private.Field(marks.Index(i), "entry").Uint()
-		at := private.Field(marks.Index(i), "at").Int()
+		entry := unexported.Field(marks.Index(i), "entry").Uint()
+		at := unexported.Field(marks.Index(i), "at").Int()
 		file, frame, found := Find(files, entry)
 		switch {
 		case entry <= previous:

@@ -1,0 +1,224 @@
+package testbed
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/internal/rig/topology"
+)
+
+// Lab runs the reader's program. A method that starts a node ends the calling goroutine if it cannot.
+type Lab interface {
+	// Start starts groups side by side, and returns when their nodes listen.
+	Start(...Spec) []Cluster
+	// Now returns the nanoseconds since the run began.
+	Now() int64
+	// Slack is the extra time that a store gets because it is slow to start.
+	Slack() time.Duration
+	// CutsPower reports whether a kill is a power failure.
+	CutsPower() bool
+	// FailPowerFromNowOn makes every later kill a power failure, if this machine can do that.
+	FailPowerFromNowOn()
+	// Requests returns the log for the clients' requests, or nil.
+	Requests() *curl.Log
+	// Gap records that a part of the test cannot be run against this store.
+	Gap(what string)
+}
+
+// Spec describes a group to start.
+type Spec struct {
+	Name  string
+	Nodes int
+	Env   []string // further variables for each node
+
+	// Members, unless 0, is how many nodes are members at first. The messages of such a group are watched.
+	Members int
+	// Down lists the nodes that are not started yet.
+	Down []int
+}
+
+// Cluster is the processes of one group, and the links between them. Nodes are numbered from 1.
+type Cluster interface {
+	// Addr returns the address at which a node listens, or listened last.
+	Addr(node int) string
+	Kill(node int)
+	// Start starts nodes that are down, side by side.
+	Start(nodes ...int)
+	// Erase removes the files of a node that is down.
+	Erase(node int)
+	// DelayReplies makes every reply between nodes take longer, until it is called with 0.
+	DelayReplies(time.Duration)
+	// DiskUse returns the size of a node's files.
+	DiskUse(node int) int64
+	// SetLinks lets a node's requests, and their replies, reach another node only if isOpen says so.
+	SetLinks(isOpen func(from, to int) bool)
+	// SetEnv replaces the further variables of each node, from its next start on.
+	SetEnv(env []string)
+	// Hub calls write for each of nodes, and returns the one through which their traffic went, if one stands out.
+	Hub(nodes []int, write func(node int)) (hub int, found bool)
+	// Tap returns the relays that read the nodes' messages, or nil.
+	Tap() *wiretap.Network
+}
+
+// Group is a running group of nodes.
+type Group struct {
+	Spec
+	cluster Cluster
+	leader  atomic.Int64 // see Leader
+
+	mu    sync.Mutex
+	addrs map[int]string // of the running nodes
+}
+
+// Start starts groups side by side, and waits until each has a leader.
+func (s *Script) Start(specs ...Spec) (groups []*Group) {
+	for i, cluster := range s.lab.Start(specs...) {
+		g := &Group{Spec: specs[i], cluster: cluster, addrs: map[int]string{}}
+		g.leader.Store(1)
+		g.noteStarted(g.Except(g.Down...))
+		groups = append(groups, g)
+	}
+	s.groups = append(s.groups, groups...)
+	for _, g := range groups {
+		s.AwaitLeader(g)
+	}
+	if do := s.beforeStory; do != nil {
+		s.beforeStory = nil
+		do()
+	}
+	return groups
+}
+
+// BeforeStory makes the first Start call do, once its groups have leaders.
+func (s *Script) BeforeStory(do func()) { s.beforeStory = do }
+
+// AwaitLeader waits until a node of g can commit, and returns that node. It may be a follower that forwards,
+// so aim a fault with FindLeader.
+func (s *Script) AwaitLeader(g *Group) int {
+	s.Omit(s.Ask(g, OpenSession()).Line)
+	return g.Leader()
+}
+
+// All returns the numbers of the group's nodes.
+func (g *Group) All() []int { return g.Except() }
+
+// Except returns all nodes but the given ones.
+func (g *Group) Except(some ...int) []int { return topology.Group{Nodes: g.Nodes}.Except(some...) }
+
+// Leader returns the node that last gave a definite answer, or was last found to lead.
+func (g *Group) Leader() int { return int(g.leader.Load()) }
+
+// Addr returns a node's address, or "" if it is down.
+func (g *Group) Addr(node int) string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.addrs[node]
+}
+
+// DelayReplies is Cluster.DelayReplies. Whatever the leader appends meanwhile takes that long to commit.
+func (g *Group) DelayReplies(by time.Duration) { g.cluster.DelayReplies(by) }
+
+// DiskUse returns the size of a node's files.
+func (g *Group) DiskUse(node int) int64 { return g.cluster.DiskUse(node) }
+
+// SetEnv replaces the variables of g's Spec. Each node gets them at its next start, and keeps its files.
+func (g *Group) SetEnv(env ...string) {
+	g.Env = env
+	g.cluster.SetEnv(env)
+}
+
+// NameOf returns what the story calls some of the group's nodes.
+func (g *Group) NameOf(nodes ...int) string {
+	if g.Name != "" && len(nodes) == g.Nodes {
+		return g.Name
+	}
+	var names []string
+	for _, node := range nodes {
+		names = append(names, strings.TrimPrefix(fmt.Sprintf("%s.n%d", g.Name, node), "."))
+	}
+	return strings.Join(names, ", ")
+}
+
+func (g *Group) noteStarted(nodes []int) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, node := range nodes {
+		g.addrs[node] = g.cluster.Addr(node)
+	}
+}
+
+// Kill ends some nodes of g.
+func (s *Script) Kill(g *Group, nodes ...int) {
+	if s.Over() {
+		return
+	}
+	if s.lab.CutsPower() {
+		s.Note(g.NameOf(nodes...), "the power fails")
+	} else {
+		s.Note(g.NameOf(nodes...), "kill -9")
+	}
+	for _, node := range nodes {
+		g.mu.Lock()
+		delete(g.addrs, node)
+		g.mu.Unlock()
+		g.cluster.Kill(node)
+	}
+}
+
+// Revive starts nodes of g that are down, with whatever is left on their disks.
+func (s *Script) Revive(g *Group, nodes ...int) {
+	if s.Over() {
+		return
+	}
+	s.Note(g.NameOf(nodes...), "started")
+	g.cluster.Start(nodes...)
+	g.noteStarted(nodes)
+}
+
+// Restart kills every node of some groups, and starts them again.
+func (s *Script) Restart(groups ...*Group) {
+	for _, g := range groups {
+		s.Kill(g, g.All()...)
+	}
+	for _, g := range groups {
+		s.Revive(g, g.All()...)
+	}
+}
+
+// ForceSnapshot writes a key until every running node of g has cut its log. Either its files shrink, or it
+// gets more than stage 06 lets it keep.
+func (s *Script) ForceSnapshot(g *Group, key string) {
+	const writers, smallRounds, largeRounds, large = 8, 32, 80, 8 << 10
+	sizes, hasCut := map[int]int64{}, map[int]bool{}
+	writes := 0
+	for round := 0; round < smallRounds+largeRounds && !s.Over(); round++ {
+		value := "x"
+		if round >= smallRounds {
+			value = strings.Repeat("x", large)
+		}
+		var all sync.WaitGroup
+		for range writers {
+			all.Go(func() { s.Omit(s.Ask(g, Put(key, value).Harmless()).Line) })
+		}
+		all.Wait()
+		writes += writers
+
+		done := true
+		for _, node := range g.All() {
+			size := g.cluster.DiskUse(node)
+			hasCut[node] = hasCut[node] || size < sizes[node]
+			sizes[node] = size
+			done = done && (hasCut[node] || g.Addr(node) == "")
+		}
+		if done {
+			s.Note(g.NameOf(g.All()...), "takes a snapshot, after %d writes of another key", writes)
+			return
+		}
+	}
+	s.Note(g.NameOf(g.All()...), "gets %d writes of another key, more than stage 06 lets a log keep", writes)
+}

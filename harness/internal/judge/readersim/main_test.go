@@ -1,0 +1,9 @@
+package readersim
+
+import (
+	"testing"
+
+	"zeyrho/harness/lab/slow"
+)
+
+func TestMain(m *testing.M) { slow.Run(m) }

@@ -1,0 +1,52 @@
+// Package syncprobe answers: can this machine tell whether a program has synced its files?
+package syncprobe
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+
+	"zeyrho/harness/internal/sys/power"
+	"zeyrho/harness/real"
+)
+
+// Sight is the best way to find a missing sync that a machine has.
+type Sight string
+
+// The ways, best first.
+const (
+	Power Sight = "power" // the harness cuts the program's power, and clients read what is left
+	Cache Sight = "cache" // it asks the kernel which pages of a file exist only in memory
+	Blind Sight = "blind" // it cannot tell
+)
+
+// Variable names the environment variable that makes this machine behave like one with less sight. Its
+// value is Cache or Blind.
+const Variable = "ZEYRHO_SIGHT"
+
+// Remedy tells a reader whose machine cannot cut the power how to get one that can.
+const Remedy = "To have the power cut, use Linux, or the development container in a clone of the course: see docs/from-scratch/index.md."
+
+var probePower = sync.OnceValue(power.Probe)
+
+// In returns the best way for files in dir, which must exist. Unless that is Power, the error says why
+// there is no better way.
+func In(dir string) (Sight, error) {
+	limit := Sight(os.Getenv(Variable))
+	powerErr := probePower()
+	if limit == Cache || limit == Blind {
+		powerErr = fmt.Errorf("%s is %s", Variable, limit)
+	}
+
+	switch {
+	case powerErr == nil:
+		return Power, nil
+	case limit == Blind || errors.Is(powerErr, errors.ErrUnsupported) && !real.TellsDirty(dir):
+		return Blind, powerErr
+	}
+	if cacheErr := real.ProbeDirty(dir); cacheErr != nil {
+		return Blind, fmt.Errorf("%w; and it does not say what is still in memory: %w", powerErr, cacheErr)
+	}
+	return Cache, powerErr
+}

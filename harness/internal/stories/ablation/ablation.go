@@ -1,0 +1,75 @@
+// Package ablation answers: how does each story of a step end with its rule, and without it?
+package ablation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/zoo"
+)
+
+// Step is a step's stories, and a program in which any one of their rules can be removed.
+type Step struct {
+	Tales []storyrun.Tale // as the working copy plays them
+
+	planted stories.Program
+	bugs    map[string]string // the ID of each file that a story names
+}
+
+// Build plays the stories of a step, such as "05". Its programs go into dir.
+func Build(ctx context.Context, root, step, dir string) (*Step, error) {
+	root, err := filepath.Abs(root)
+	if err != nil {
+		return nil, err
+	}
+	program, err := stories.Build(ctx, root, step, filepath.Join(dir, step))
+	if err != nil {
+		return nil, err
+	}
+	s := &Step{bugs: map[string]string{}}
+	if s.Tales, err = program.Play(ctx, ""); err != nil {
+		return nil, err
+	}
+
+	var bugs []zoo.Bug
+	for _, t := range s.Tales {
+		file := t.About.Without
+		if file == "" || s.bugs[file] != "" {
+			continue
+		}
+		bug, err := zoo.Read(filepath.Join(root, file))
+		if err != nil {
+			return nil, fmt.Errorf("the story %s: %w", t.Name, err)
+		}
+		s.bugs[file] = bug.ID
+		bugs = append(bugs, bug)
+	}
+	overlay, stale, err := zoo.Plant(root, filepath.Join(dir, step+"-sources"), bugs)
+	if err := errors.Join(slices.AppendSeq([]error{err}, maps.Values(stale))...); err != nil {
+		return nil, err
+	}
+	s.planted, err = stories.Build(ctx, root, step, filepath.Join(dir, step+"-planted"), "-overlay="+overlay)
+	return s, err
+}
+
+// Play plays the story of t again, without its rule.
+func (s *Step) Play(ctx context.Context, t storyrun.Tale) (storyrun.Tale, error) {
+	tales, err := s.Program(t).Play(ctx, t.Test)
+	if err != nil {
+		return storyrun.Tale{}, err
+	}
+	return tales[0], nil
+}
+
+// Program returns the step's stories without the rule of t.
+func (s *Step) Program(t storyrun.Tale) stories.Program {
+	p := s.planted
+	p.Env = []string{zoo.Variable + "=" + s.bugs[t.About.Without]}
+	return p
+}

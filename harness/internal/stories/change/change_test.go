@@ -1,0 +1,146 @@
+package change_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/stories/change"
+	"zeyrho/harness/internal/stories/change/changetest"
+	"zeyrho/harness/zoo"
+)
+
+const (
+	file = "steps/01-map/kv/map.go"
+	code = `package kv
+
+const limit = 3
+
+type Map struct{}
+
+func (m *Map) Apply() {
+	m.check()
+	m.write()
+}
+
+func (m *Map) check() { _ = limit }
+
+func (m *Map) write() {}
+
+func (m *Map) Get() {}
+`
+	page = "## Apply it\n<!-- code: " + file + " Map.Apply nodoc -->\n```go\n# no heading\n```\n" +
+		"## Is `it` *true*?\n<!-- code: " + file + " Map.check Map.Get -->\n```go\n```\n"
+)
+
+type clone struct {
+	changetest.Copy
+	t *testing.T
+}
+
+func newClone(t *testing.T) clone {
+	return clone{t: t, Copy: changetest.Clone(t, map[string]string{
+		file:                                  code,
+		"steps/01-map/kv/scan.go":             "package kv\n\nfunc (m *Map) Scan() {}\n",
+		"steps/02-concurrency/locked/lock.go": "package locked\n",
+		"docs/inside/01-map.md":               page,
+		"steps/01-map/README.md":              page,
+	})}
+}
+
+func (c clone) edit(old, fresh string) change.Change {
+	c.Write(file, strings.Replace(code, old, fresh, 1))
+	return c.find()
+}
+
+func (c clone) find() change.Change { return change.Find(c.t.Context(), c.Dir, "01") }
+
+func TestAChangeIsNamedWhetherOrNotItIsCommitted(t *testing.T) {
+	const want = "You changed Map.Apply, in " + file + ":9.\n"
+	c := newClone(t)
+	assert.Equal(t, want, c.edit("m.write()", "m.Get()").String())
+	c.Commit()
+	assert.Contains(t, c.find().String(), "Map.Apply")
+
+	c.Git("update-ref", "refs/remotes/upstream/main", "origin/main")
+	c.Git("update-ref", "refs/remotes/origin/main", "HEAD")
+	assert.Contains(t, c.find().String(), "Map.Apply", "pushed to a fork")
+
+	c.Git("update-ref", "-d", "refs/remotes/upstream/main")
+	c.Git("update-ref", "-d", "refs/remotes/origin/main")
+	assert.Contains(t, c.find().String(), "Map.Apply", "without a remote")
+}
+
+func TestOnlyWhatDiffersIsNamed(t *testing.T) {
+	c := newClone(t)
+	assert.Contains(t, c.find().String(), "This clone is untouched")
+	c.Write("steps/02-concurrency/locked/lock.go", "package locked\n\nvar x int\n")
+	assert.Contains(t, c.find().String(), "Step 01 is untouched")
+	assert.True(t, c.find().IsUntouched())
+
+	assert.Equal(t, "You changed "+file+".\n", c.edit("m.check()", "// Why?\n\n  m.check( )").String())
+	assert.Equal(t, "You changed limit, in "+file+":3.\n", c.edit("= 3", "= 4").String())
+	assert.Equal(t, "You changed kv.Map.Read and kv.Map.Get.\n", c.edit("Get", "Read").String())
+	assert.Equal(t, "You changed "+file+".\n", c.edit("{}", "{").String(), "it does not compile")
+}
+
+func TestANewTestIsNoChangeToTheCode(t *testing.T) {
+	c := newClone(t)
+	c.Write("steps/01-map/stories/my_test.go", "package stories\n\nfunc TestMine() {}\n")
+	assert.True(t, c.find().HasTest("steps/01-map/stories", "TestMine"))
+	assert.Empty(t, c.find().Packages())
+}
+
+func TestWithoutGitTheDatesTell(t *testing.T) {
+	c := newClone(t)
+	require.NoError(t, os.RemoveAll(filepath.Join(c.Dir, ".git")))
+	assert.Contains(t, c.find().String(), "no telling")
+	assert.False(t, c.find().IsUntouched())
+
+	require.NoError(t, os.Chtimes(filepath.Join(c.Dir, file), time.Time{}, time.Now().Add(time.Hour)))
+	assert.Regexp(t, `(?s)^Without git.*`+file, c.find().String())
+	assert.Equal(t, change.SamePackage, c.find().To("kv.Map.Get"))
+}
+
+func TestNearness(t *testing.T) {
+	changed := newClone(t).edit("_ = limit", "m.write()")
+	for function, want := range map[string]change.Nearness{
+		"kv.Map.check": change.SameFunction, "steps/01-map/kv.Map.check": change.SameFunction,
+		"kv.Map.Apply": change.Caller, "kv.Map.write": change.Caller, "kv.Map.Get": change.SameFile,
+		"kv.Map.Scan": change.SamePackage, "locked.Map.check": change.Far, "": change.Far,
+	} {
+		assert.Equal(t, want, changed.To(function), function)
+	}
+}
+
+func TestTheLinkLeadsToTheSectionThatQuotesTheFunction(t *testing.T) {
+	const apply, check = "docs/inside/01-map.md#apply-it", "docs/inside/01-map.md#is-it-true"
+	c := newClone(t)
+	assert.Empty(t, c.find().Sections(""))
+	assert.Equal(t, []string{check}, c.edit("Get() {}", "Get() { return }").Sections(""))
+	assert.Equal(t, []string{apply}, c.edit("write() {}", "write() { return }").Sections(""), "no page quotes it, but its caller")
+	assert.Equal(t, []string{apply, check}, c.edit("m.check()", "").Sections(""), "the changed line calls another")
+
+	c.Write(file, strings.NewReplacer("m.write()", "", "Get() {}", "Get() { return }").Replace(code))
+	assert.Equal(t, []string{check}, c.find().Sections("kv.Map.Get"))
+}
+
+func TestARuleIsDisturbedOnlyByAChangeToItsLines(t *testing.T) {
+	removes := zoo.Bug{Edits: []zoo.Edit{{In: "kv.Map.Apply", Old: "m.check()\n"}}}
+	inserts := zoo.Bug{Edits: []zoo.Edit{{In: "kv.Map.Apply", Old: "m.write()\n", New: "m.write()\nm.Get()\n"}}}
+	c := newClone(t)
+	changed := c.edit("m.check()", "")
+	assert.True(t, change.Disturbs(c.Dir, removes))
+	assert.False(t, change.Disturbs(c.Dir, inserts))
+	assert.Equal(t, 1, changed.Shares(removes))
+	assert.Zero(t, changed.Shares(inserts))
+
+	c.edit("m.write()", "m.write()\nm.Get()")
+	assert.False(t, change.Disturbs(c.Dir, removes))
+	assert.True(t, change.Disturbs(c.Dir, inserts))
+}

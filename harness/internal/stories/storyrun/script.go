@@ -1,0 +1,96 @@
+package storyrun
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"zeyrho/steps/01-map/saved"
+)
+
+var (
+	request = regexp.MustCompile(`^(\p{Lu}[\pL\pN_-]*):\s+(\S.*)`)
+
+	// In a script, a client's name may lack its capital, and its colon the space.
+	typedRequest = regexp.MustCompile(`^(\pL[\pL\pN_-]*)\s*:\s*(\S.*)`)
+	expectation  = regexp.MustCompile(`^(\pL[\pL\pN_-]*)\s+hears\s+(.+)`)
+	nodeName     = regexp.MustCompile(`^[nN]\d+$`)
+)
+
+// ReadScript reads a story's file; see story.Scripts. If it fails, the title is still set.
+func ReadScript(file string) (about About, lines []Event, err error) {
+	about.Title = file
+	text, err := saved.ReadFile(file)
+	if err != nil {
+		return about, nil, err
+	}
+	fields := map[string]*string{
+		"Title": &about.Title, "Rule": &about.Rule, "Function": &about.Function,
+		"Read": &about.Read, "Without": &about.Without,
+	}
+	all := strings.Split(strings.TrimSpace(string(text)), "\n")
+	for i, line := range all {
+		if strings.TrimSpace(line) == "" {
+			return about, ParseScript(all[i:]), nil
+		}
+		name, value, _ := strings.Cut(line, ":")
+		name = capitalised(strings.ToLower(strings.TrimSpace(name)))
+		if fields[name] == nil {
+			return about, nil, fmt.Errorf("%s:%d: a script begins with “Title: …” and an empty line, and not with %.60q", file, i+1, line)
+		}
+		*fields[name] = strings.TrimSpace(value)
+	}
+	return about, nil, fmt.Errorf("%s has no moves", file)
+}
+
+// ParseScript turns the lines below a script's first paragraph into the events that they ask for:
+// a Narration, a Move, a Direction, or a Right with the answers that a client must hear.
+func ParseScript(lines []string) (events []Event) {
+	continues := false // whether the previous line was narration
+	clients := map[string]bool{}
+	for _, line := range lines {
+		line = tidy(strings.TrimSpace(line))
+		narration, narrates := strings.CutPrefix(line, "#")
+		direction, directs := strings.CutPrefix(line, "picture ")
+		expects := expectation.FindStringSubmatch(line)
+		switch {
+		case narrates && continues:
+			events[len(events)-1].Text += " " + strings.TrimSpace(narration)
+		case narrates:
+			events = append(events, Event{Kind: Narration, Text: strings.TrimSpace(narration)})
+		case directs:
+			events = append(events, Event{Kind: Direction, Text: direction})
+		case expects != nil && (expects[1] == capitalised(expects[1]) || clients[capitalised(expects[1])]): // not "put hears ok"
+			events = append(events, Event{Kind: Right, Client: capitalised(expects[1]), Text: expects[2]})
+		case line != "":
+			client, _ := SplitRequest(line)
+			clients[client] = true
+			events = append(events, Event{Kind: Move, Text: line})
+		}
+		continues = narrates
+	}
+	return events
+}
+
+// tidy turns "bob:get seat" into "Bob: get seat".
+func tidy(line string) string {
+	m := typedRequest.FindStringSubmatch(line)
+	if m == nil || nodeName.MatchString(m[1]) {
+		return line
+	}
+	return capitalised(m[1]) + ": " + m[2]
+}
+
+func capitalised(word string) string {
+	_, size := utf8.DecodeRuneInString(word)
+	return strings.ToUpper(word[:size]) + word[size:]
+}
+
+// SplitRequest returns the client that makes a move, if any, and the rest.
+func SplitRequest(move string) (client, rest string) {
+	if m := request.FindStringSubmatch(move); m != nil && !nodeName.MatchString(m[1]) {
+		return m[1], m[2]
+	}
+	return "", move
+}

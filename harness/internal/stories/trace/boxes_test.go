@@ -1,0 +1,48 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"zeyrho/harness/internal/stories/diagram"
+)
+
+func entries(first int, contents ...string) (all []diagram.Entry) {
+	for i, content := range contents {
+		all = append(all, diagram.Entry{Index: first + i, Term: 1, Content: content})
+	}
+	return all
+}
+
+func TestLogsAreDrawnSideBySide(t *testing.T) {
+	logs := []diagram.Log{
+		{Name: "n1", Role: diagram.Leader, Compacted: 3, Entries: entries(4, "Alice", "a long\x1b value"), Commit: 4, Unsynced: 1},
+		{Name: "n2", Entries: entries(1, "config", "Bob", "Carol"), Commit: 2},
+		{Name: "n3", Role: diagram.Down, Entries: entries(1, "config")},
+		{Name: "n4"},
+	}
+	assert.Equal(t, `
+         2       3         4         5
+    n1 …[≡]     [≡]       [1 Alice] (1 a long\x1…)  leads, ≡ snapshot to 3, synced to 4
+    n2 …[1 Bob] (1 Carol)
+    n3 …                                            down, ends at 1
+    n4                                              empty
+`, "\n"+drawLogs(logs, 2))
+}
+
+func TestALongLogShowsItsEnd(t *testing.T) {
+	long := diagram.Log{Name: "n1", Entries: entries(1, strings.Fields(strings.Repeat("other ", 999)+"last")...)}
+	drawn := drawLogs([]diagram.Log{long}, 1)
+	assert.Regexp(t, `1000\n    n1 …\(1 other\).*\(1 last\)\n$`, drawn)
+	assert.Less(t, len(drawn), 2*width)
+}
+
+func TestOnlyALaneThatHasChangedIsDrawn(t *testing.T) {
+	same := diagram.Lane{Name: "map", Boxes: []diagram.Box{{Text: "seat"}}}
+	queue := diagram.Lane{Owner: "n1", Name: "queue", Boxes: []diagram.Box{{Text: "Bob", Note: "waits", Style: diagram.Pending}}}
+	var out strings.Builder
+	showBoxes(&out, []diagram.State{{Lanes: []diagram.Lane{same}}}, []diagram.State{{Lanes: []diagram.Lane{same, queue, {Name: "files"}}}})
+	assert.Equal(t, "    n1 queue: (Bob, waits)\n", out.String())
+}

@@ -1,0 +1,136 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/stories/probe"
+	"zeyrho/harness/internal/text/progress"
+	"zeyrho/harness/zoo"
+	"zeyrho/steps/01-map/saved"
+)
+
+const heartsFile = "harness/scripts/counterparts.txt"
+
+// heart is the functions that the verb why can show.
+type heart struct {
+	functions []zoo.Function
+	missing   []string       // the names of those that the reader has renamed or removed
+	program   *probe.Program // in which they report their lines; nil until it is needed
+}
+
+// hasNodes reports whether a step's scripts are played by nodes, which all have step 05's heart.
+func hasNodes(step string) bool { return "05" <= step && step <= "07" }
+
+// findHeart returns the functions of a step's heart.
+func findHeart(root, step string) (*heart, error) {
+	rows, err := saved.ReadFile(filepath.Join(root, heartsFile))
+	if err != nil {
+		return nil, fmt.Errorf("run this in the root of the repository: %w", err)
+	}
+	h := &heart{}
+	for row := range strings.Lines(string(rows)) {
+		words := strings.Fields(row)
+		isWanted := strings.HasPrefix(row, step) || hasNodes(step) && strings.HasPrefix(row, "05")
+		if !isWanted || len(words) < 4 {
+			continue
+		}
+		dir := filepath.Join("steps", feature.Dir(row[:2]), filepath.Dir(words[2]))
+		if f, err := zoo.Find(root, dir+"."+words[3]); err == nil {
+			h.add(f)
+		} else {
+			h.missing = append(h.missing, filepath.Base(dir)+"."+words[3])
+		}
+	}
+	return h, nil
+}
+
+func (h *heart) add(f zoo.Function) {
+	isKnown := func(g zoo.Function) bool { return g.File == f.File && zoo.NameOf(g.Decl) == zoo.NameOf(f.Decl) }
+	if !slices.ContainsFunc(h.functions, isKnown) {
+		h.functions, h.program = append(h.functions, f), nil
+	}
+}
+
+// lookUp returns the functions that a name stands for. If the heart has none, it takes in those
+// that package zoo finds under that name, or else those of the heart's packages.
+func (h *heart) lookUp(root, name string) []zoo.Function {
+	isOther := func(f zoo.Function) bool { return !isCalled(f.File, f.Decl, name) }
+	if found := slices.DeleteFunc(slices.Clone(h.functions), isOther); len(found) > 0 {
+		return found
+	}
+
+	var found []zoo.Function
+	for _, full := range append([]string{name}, h.neighbours(root, name)...) {
+		if f, err := zoo.Find(root, full); err == nil && f.Decl.Body != nil {
+			h.add(f)
+			found = append(found, f)
+		}
+	}
+	return found
+}
+
+// neighbours returns the full names of the functions in the heart's packages that name stands for.
+func (h *heart) neighbours(root, name string) (names []string) {
+	var dirs []string
+	for _, f := range h.functions {
+		dirs = append(dirs, filepath.Dir(f.File))
+	}
+	slices.Sort(dirs)
+	for _, dir := range slices.Compact(dirs) {
+		entries, _ := os.ReadDir(dir) // zoo.Find has just read it
+		for _, entry := range entries {
+			file := filepath.Join(dir, entry.Name())
+			for _, d := range functionsIn(file) {
+				if isCalled(file, d, name) {
+					names = append(names, strings.TrimPrefix(dir, root+"/")+"."+zoo.NameOf(d))
+				}
+			}
+		}
+	}
+	return names
+}
+
+// functionsIn returns the functions of a file, or none if it is not Go.
+func functionsIn(file string) (functions []*ast.FuncDecl) {
+	parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
+	if err != nil {
+		return nil
+	}
+	for _, d := range parsed.Decls {
+		if d, ok := d.(*ast.FuncDecl); ok {
+			functions = append(functions, d)
+		}
+	}
+	return functions
+}
+
+// isCalled reports whether name is the end of a function's full name, such as election.Election.role.
+func isCalled(file string, d *ast.FuncDecl, name string) bool {
+	full := "." + filepath.Base(filepath.Dir(file)) + "." + zoo.NameOf(d)
+	return strings.HasSuffix(strings.ToLower(full), "."+strings.ToLower(strings.TrimSuffix(name, "()")))
+}
+
+// build compiles a step's stories with probes in the heart, unless that has been done.
+func (h *heart) build(ctx context.Context, root, step, dir string) error {
+	if h.program != nil {
+		return nil
+	}
+	bar := progress.New(1)
+	bar.Show(0, "building step "+step+" with probes")
+	defer bar.Clear()
+	program, err := probe.Build(ctx, root, dir, probe.Plan{Step: step, Calls: h.functions, Lines: h.functions})
+	if err == nil {
+		h.program = program
+	}
+	return cmp.Or(ctx.Err(), err)
+}

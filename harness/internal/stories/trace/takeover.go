@@ -1,0 +1,139 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/internal/sys/cmdline"
+)
+
+// maxLine is the length of the longest move that a reader may type, in bytes.
+const maxLine = 4096
+
+var (
+	onlyLooks = regexp.MustCompile(`^(help|status|net|log|table|files)( |$)`)
+	storyName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
+)
+
+// takeOver makes a move of the reader's. One that is refused, or only looks, is not kept.
+func (s *session) takeOver(ctx context.Context, line string) error {
+	if len(line) > maxLine {
+		return fmt.Errorf("a move has at most %d bytes", maxLine)
+	}
+	if verb, _, _ := strings.Cut(line, " "); slices.Contains(s.verbs(storyrun.Requests), verb) {
+		line = "Carol: " + line
+	}
+	events, err := s.replayWith(ctx, line)
+	if err != nil {
+		return err
+	}
+
+	if bad := storyrun.Only(events, storyrun.Misread); len(bad) > 0 {
+		return errors.New(bad[0].Text)
+	}
+	if bad := storyrun.Only(events, storyrun.Impossible); len(bad) > 0 && len(storyrun.Only(events, storyrun.Turn)) == 0 {
+		return errors.New(bad[0].Text)
+	}
+	if len(storyrun.Only(events, storyrun.Move, storyrun.Right, storyrun.Wrong)) == 0 || onlyLooks.MatchString(line) {
+		show(s.out, events)
+		return nil
+	}
+
+	isFirst := s.storyGoesOn()
+	s.keep(events)
+	s.own++
+	if isFirst {
+		fmt.Fprintln(s.out, "You have taken over. Enter now delivers the oldest message; undo leads back.")
+	}
+	return nil
+}
+
+// replayWith plays the moves so far and then line, and returns the events of that line.
+func (s *session) replayWith(ctx context.Context, line string) ([]storyrun.Event, error) {
+	const mark = "The new line follows."
+	program, test, err := s.withMovesSoFar(withBoxes(s.program), "# "+mark+"\n\n"+line+"\n")
+	if err != nil {
+		return nil, err
+	}
+	tales, err := program.Play(ctx, test)
+	if err != nil {
+		return nil, err
+	}
+	events := tales[0].Events
+	at := slices.Index(events, storyrun.Event{Kind: storyrun.Narration, Text: mark})
+	if at < 0 {
+		return nil, errors.New("an earlier move has ended the story: undo it first")
+	}
+	return events[at+1:], nil
+}
+
+// withMovesSoFar returns a program and its test that play the moves so far, and then more lines.
+func (s *session) withMovesSoFar(p stories.Program, more string) (_ stories.Program, test string, err error) {
+	script := "Title: A trace\n\n"
+	for _, e := range storyrun.Only(slices.Concat(s.shown...), storyrun.Move) {
+		script += e.Text + "\n"
+	}
+	file := filepath.Join(s.scratch, "trace.txt")
+	p.Env = append(slices.Clip(p.Env), storyrun.ScriptVariable+"="+file)
+	test, _, _ = strings.Cut(s.story.Test, "/")
+	return p, test, os.WriteFile(file, []byte(script+more), 0o644)
+}
+
+// save writes the moves so far as one more story of the step.
+func (s *session) save(name string) error {
+	if !storyName.MatchString(name) {
+		return errors.New("give it a short name of small letters, digits and hyphens, as in: save my-split")
+	}
+	if taken, _ := fs.Glob(os.DirFS(s.program.Dir), "[0-9][0-9]-"+name+".txt"); len(taken) > 0 {
+		return fmt.Errorf("the story %s exists: choose another name", taken[0])
+	}
+	if len(storyrun.Only(slices.Concat(s.shown...), storyrun.Answer)) == 0 {
+		return errors.New("no client has heard anything, so the test would check nothing: try get seat, then settle")
+	}
+
+	script := "Title: " + name + "\n\n"
+	events := slices.Concat(s.shown...)
+	for _, move := range (storyrun.Tale{Events: events}).Moves() {
+		script += scriptOf(move)
+	}
+	file := filepath.Join(s.program.Dir, "99-"+name+".txt")
+	if err := os.WriteFile(file, []byte(script), 0o644); err != nil {
+		return err
+	}
+	fmt.Fprintf(s.out, "Saved as %s. To run it:\n  go test ./%s -v -run Scripts/%s\n", cmdline.Near(file), cmdline.Near(s.program.Dir), name)
+	return nil
+}
+
+// scriptOf returns a move's lines. Unless the move says what a client must hear, that is what the
+// client has heard.
+func scriptOf(move []storyrun.Event) (script string) {
+	judged := storyrun.Only(move, storyrun.Right, storyrun.Wrong)
+	for _, e := range storyrun.Only(move, storyrun.Narration, storyrun.Move, storyrun.Answer, storyrun.Right, storyrun.Wrong) {
+		isJudged := slices.ContainsFunc(judged, func(j storyrun.Event) bool { return j.Client == e.Client })
+		if e.Kind != storyrun.Answer || !isJudged {
+			script += scriptLine(e) + "\n"
+		}
+	}
+	return script
+}
+
+func scriptLine(e storyrun.Event) string {
+	switch e.Kind {
+	case storyrun.Narration:
+		return "# " + e.Text
+	case storyrun.Answer:
+		return e.Client + " hears " + storyrun.Gist(e.Text)
+	case storyrun.Right, storyrun.Wrong:
+		return e.Client + " hears " + e.Text
+	}
+	return e.Text
+}

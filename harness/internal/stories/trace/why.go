@@ -1,0 +1,98 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"zeyrho/harness/internal/stories/probe"
+	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/internal/text/describe"
+)
+
+// why plays the last move again. It shows the lines of the function called name or, if that is "",
+// those of the story's own function, and the names of the others.
+func (s *session) why(ctx context.Context, name string) error {
+	if err := s.findHeart(); err != nil {
+		return err
+	}
+	subject := cmp.Or(name, s.story.About.Function)
+	wanted := s.heart.lookUp(s.root, subject)
+	if name != "" && len(wanted) == 0 {
+		return fmt.Errorf("the heart's packages have no function %s; why alone names those that have run", describe.QuotedExcerpt(name))
+	}
+	if err := s.heart.build(ctx, s.root, s.step, filepath.Join(s.scratch, "probed")); err != nil {
+		return err
+	}
+	move, err := s.probeLastMove(ctx)
+	if err != nil {
+		return err
+	}
+
+	c := calls{out: s.out, program: s.heart.program, namesOthers: name == ""}
+	for _, f := range wanted {
+		c.wanted = append(c.wanted, probe.Label(s.root, f))
+	}
+	c.show(move)
+	switch {
+	case !c.hasShownLines && name != "":
+		fmt.Fprintf(s.out, "%s has not run in this move.\n", name)
+	case !c.hasShownLines:
+		fmt.Fprintln(s.out, "For the lines of a function, type why and its name.")
+	}
+	if len(s.heart.missing) > 0 && name == "" {
+		note := fmt.Sprintf("Not found: %s. If you have renamed it, type why and the new name, or change its row in %s.",
+			strings.Join(s.heart.missing, ", "), heartsFile)
+		fmt.Fprintln(s.out, strings.Join(describe.Wrap(note, width), "\n"))
+	}
+	return nil
+}
+
+func (s *session) findHeart() (err error) {
+	if s.heart == nil {
+		s.heart, err = findHeart(s.root, s.step)
+	}
+	return err
+}
+
+// functionNames returns the names of the heart's functions, or none if it cannot be found.
+func (s *session) functionNames() (names []string) {
+	if s.findHeart() != nil {
+		return nil
+	}
+	for _, f := range s.heart.functions {
+		names = append(names, f.Decl.Name.Name)
+	}
+	return names
+}
+
+// probeLastMove returns the events of the last move, with those of the probes.
+func (s *session) probeLastMove(ctx context.Context) ([]storyrun.Event, error) {
+	events := slices.Concat(s.shown...)
+	program, test := s.heart.program.Program, s.story.Test
+	program.Dir = s.program.Dir
+	if len(storyrun.Only(events, storyrun.Failure)) == 0 {
+		program.CPU = time.Minute // the moves are known to end, and probes slow them down a lot
+	}
+	if s.story.Script != "" {
+		var err error
+		if program, test, err = s.withMovesSoFar(program, ""); err != nil {
+			return nil, err
+		}
+	}
+
+	tales, err := program.Play(ctx, test)
+	if err != nil {
+		return nil, err
+	}
+	moves, made := tales[0].Moves(), max(1, len(storyrun.Only(events, storyrun.Move)))
+	if len(moves) < made {
+		return nil, errors.New("with probes, the story ends before this move: if you have changed the code, start the trace again")
+	}
+	return moves[made-1], nil
+}

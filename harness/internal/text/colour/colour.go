@@ -1,0 +1,17 @@
+// Package colour answers: which colour does a verdict have in a terminal?
+package colour
+
+import "github.com/fatih/color"
+
+// Ink is a colour.
+type Ink []color.Attribute
+
+// The colours of the marks ✓, ✗ and ?.
+var (
+	Kept      = Ink{color.FgGreen}
+	Broken    = Ink{color.FgRed}
+	Undecided = Ink{color.FgMagenta, color.Bold}
+)
+
+// On returns s in this colour. If the output is not a terminal, color.NoColor is set and s stays plain.
+func (i Ink) On(s string) string { return color.New(i...).Sprint(s) }
