@@ -1,5 +1,4 @@
-// Package bench answers: what does a step cost, compared with the barest thing that does the same
-// job?
+// Package bench measures each step against the barest program that does the same job, for make bench.
 //
 // A number of nanoseconds says more about a machine than about a program, so nothing is measured
 // alone. Two sides take turns in one run, round by round, and swap places after each round.

@@ -1,4 +1,4 @@
-// Package browsertest answers: does a page do in a browser what its tests say?
+// Package browsertest lets a test drive a page in a browser.
 //
 // It starts Chromium without a window and talks to it over the DevTools protocol. Clicks and keys
 // go through the browser, as a reader's do.

@@ -1,4 +1,5 @@
-// Package check answers: did the store keep its promises in this run?
+// Package check holds the checkers, which look for violations in a history: of linearizability, durability,
+// isolation, availability and more.
 //
 // A checker looks at a history and nothing else. It shares no code with the steps it judges. Each
 // checker's comment says what it promises to see and what it cannot see. None raises a false alarm:

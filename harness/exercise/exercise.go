@@ -1,4 +1,4 @@
-// Package exercise answers: what is there to write, and what to find?
+// Package exercise lists the exercises and bug hunts, and provides their starters, hints and verdicts.
 //
 // An exercise is a function of a step for a learner to write. It has a page, such as
 // exercises/04-journal/2-torn-end/README.md, whose head says everything the tools know about it:

@@ -1,5 +1,4 @@
-// Package explore answers: does this code work in every order in which its goroutines can take
-// turns, and not only in the orders that the machine happened to choose today?
+// Package explore tests concurrent code under every interleaving of its goroutines, for step 02.
 //
 // A task stands for a goroutine or a process. It runs as a coroutine (iter.Pull), so exactly one
 // task runs at a time. It can lose its turn only at a yield point: before it takes a lock, after it

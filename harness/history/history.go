@@ -1,4 +1,4 @@
-// Package history answers: what happened in a run, as seen from outside?
+// Package history records a run as its clients saw it, and reads and writes such records.
 //
 // A history is a list of operations, each with the instant at which a client
 // asked and the instant at which it was answered, and a list of events (faults,

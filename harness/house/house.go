@@ -1,4 +1,4 @@
-// Package house answers: is the repository still laid out as it was meant to be?
+// Package house checks the repository's layout and import rules.
 //
 // A layout that is only written down is soon forgotten, so here the rules are functions, and this
 // package's tests run them. A finding names the file, the rule and what to do. Whatever the common

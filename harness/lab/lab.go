@@ -1,5 +1,5 @@
-// Package lab answers: how do you try out several nodes on one machine? You can skip it: nobody
-// needs it to understand a store.
+// Package lab runs a cluster on one machine for make run-N, and lets its user inject faults. Nobody needs to
+// read it to understand a store.
 //
 // Each node is a separate process on 127.0.0.1 with its own directory, so you can kill it, pause it
 // or rob it of its disk while the others carry on. A Cluster starts them all, and the shell's verbs

@@ -1,4 +1,4 @@
-// Package playground answers: can you watch nodes break without installing anything?
+// Package playground builds the web page on which a visitor breaks a running cluster, for make play.
 //
 // Write makes a page in which the nodes of steps 05 to 08 run: the Go code itself, compiled to
 // WebAssembly. All of it is in one file, which needs no network and can be opened

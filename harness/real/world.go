@@ -1,5 +1,5 @@
-// Package real answers: how do you break a store that runs as real processes, and leave nothing
-// behind?
+// Package real starts processes, injects faults into them and into the links between them, and cleans up
+// afterwards.
 //
 // A World owns processes and proxies on the loopback interface. A Process is one program, with its
 // output kept. A Client is a step's shell at the end of a pipe, which takes one operation at a

@@ -1,4 +1,4 @@
-// Package report answers: what was the result, and was it what we expected?
+// Package report formats the matrix's results.
 //
 // It knows the six things that a cell of the matrix can say, and how to print them: as a table for
 // people, as JSON for programs, as an SVG for pages.

@@ -1,5 +1,4 @@
-// Package simdisk answers: what may be left on a disk when the power fails, and what does a program
-// make of a disk that returns errors?
+// Package simdisk simulates a disk that can lose power and return errors.
 //
 // A Disk keeps its files in memory, and distinguishes what was written from what was synced. A
 // power failure decides about everything in between. A Fate is one such decision, and After returns

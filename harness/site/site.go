@@ -1,4 +1,4 @@
-// Package site answers: how do the documents turn into a site?
+// Package site prepares the documents for mkdocs.
 //
 // They are written for the pages of a repository, where a link to a source file works as it is. For
 // the site, Write makes a copy in which

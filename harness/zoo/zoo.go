@@ -1,4 +1,4 @@
-// Package zoo answers: would the harness notice?
+// Package zoo tests the matrix with bugs that it must catch.
 //
 // It holds known bugs and plants them in the steps at build time. The sources themselves carry no
 // hooks and do not change.

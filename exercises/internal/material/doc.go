@@ -1,4 +1,4 @@
-// Package material answers: does the material that we hand to learners work?
+// Package material tests the material that is handed to learners.
 //
 // It has only tests. They check the list of exercises, the workshop with its projector and sheet,
 // the cluster on three laptops, the starters in each language, the programs that use a step

@@ -1,4 +1,4 @@
-// Package tool answers: how is an exercise begun, judged and left?
+// Package tool begins, judges and leaves an exercise.
 //
 // It is the program behind make exercise-N, make try and their kin. It imports no package that an
 // exercise changes, so that breaking a step cannot break the tool.

@@ -1,4 +1,4 @@
-// Package course answers: how does the store talk to a Raft from MIT's 6.824 or 6.5840, or from a course like it?
+// Package course connects the store to a Raft from MIT's 6.824 or 6.5840, or from a course like it.
 //
 // The folders below it stand in for the course's simulated network and disk. docs/your-own-raft.md puts them together.
 package course

@@ -1,4 +1,4 @@
-// Package clients answers: how do we give the clients of two stores the same work?
+// Package clients generates the same load for the clients of two stores.
 //
 // It is shared by the benchmark's own clients and by etcd's, which are a separate program.
 package clients

@@ -1,5 +1,4 @@
-// Package pipeline answers: where is the client that shares messages? In steps/07-failover/pipeline.
-// This package only forwards to it.
+// Package pipeline only forwards to steps/07-failover/pipeline, the client whose requests share messages.
 package pipeline
 
 import "zeyrho/steps/07-failover/pipeline"

@@ -1,4 +1,4 @@
-// Package curl answers: how does the harness send one request to a store, and quote it in a verdict?
+// Package curl sends single HTTP requests to a store, and quotes them as curl commands for a verdict.
 //
 // Every request that a test makes up by itself goes through a Client. Workloads use step 03's client instead,
 // because they need its sessions and retries.

@@ -1,4 +1,4 @@
-// Package fresh answers: what does fresh-N delete?
+// Package fresh deletes a step's data, for make fresh-N.
 //
 // It deletes the data that run-N would open, and nothing that lies next to it, such as a backup.
 // It holds the store's locks while it does so, and deletes nothing if a store is running.

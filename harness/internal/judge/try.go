@@ -1,4 +1,5 @@
-// Package judge answers: what do the verbs try and grade say about a reader's own store?
+// Package judge runs tests against a reader's own store and gives the verdicts. It implements the verbs try and
+// grade, and so make judge-N.
 //
 // The tests are in package stages. This package picks them (try.go), runs
 // them (seeds.go, order.go, run.go, retry.go), decides (verdict.go), explains a red line (explain.go, hints.go), and says

@@ -1,4 +1,5 @@
-// Package matrix answers: what does each of our steps guarantee when something goes wrong, and how do we know?
+// Package matrix defines the fault-injection scenarios for our eight steps, and the result that each step must
+// show.
 //
 // A scenario is a question put to every step: a workload, faults, and the checkers that judge the
 // result. A cell is one scenario against one step, in one world, with the answer that the course

@@ -1,5 +1,5 @@
-// Package mistakes answers: which mistakes in a reader's store must the judge and the simulator find,
-// and which right stores must they accept?
+// Package mistakes holds the wrong stores that the judge and the simulator must fail, and the right stores that
+// they must accept.
 //
 // Tests use it, and make scratch for our answers to the challenges.
 // Package mutant generates the small slips, so a mistake belongs here only if it is

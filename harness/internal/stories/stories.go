@@ -1,4 +1,5 @@
-// Package stories answers: how does a program play a step's stories on the reader's working copy?
+// Package stories plays a step's stories on the reader's working copy. A story is the shortest run in which a
+// client is hurt without some rule.
 //
 // It builds the step's test package stories, runs it, and reads the tales from its output.
 package stories

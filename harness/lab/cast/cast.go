@@ -1,4 +1,4 @@
-// Package cast answers: how do Alice and Bob use a store in a story, with the same result in every run?
+// Package cast runs the clients of a story, Alice and Bob, deterministically against a store of steps 01 to 04.
 //
 // Steps 01 to 04 are plain, blocking Go, so each request needs a goroutine. After every move, a Cast
 // waits until all goroutines have ended or are blocked, and only then says who has heard what.

@@ -1,5 +1,4 @@
-// Package host answers: where is the code that makes a node a server? In the package host of each step
-// from 05 on. This package only forwards to them.
+// Package host only forwards to the package host of each step from 05 on, which makes a node a server.
 package host
 
 import (

@@ -1,4 +1,4 @@
-// Package labtest answers: how does a test start one node of a step in its own process?
+// Package labtest starts one node of a step inside a test's own process.
 package labtest
 
 import (

@@ -1,4 +1,5 @@
-// Package memnet answers: how does a test with servers and timeouts give the same result on a slow machine?
+// Package memnet is a network in memory, with which a test of servers and timeouts gives the same result on a
+// slow machine.
 //
 // It runs in the virtual time of testing/synctest, which passes only while every goroutine waits. A goroutine
 // that waits for a socket stops that clock, so this package has a network in memory. Its addresses look like those

@@ -1,5 +1,4 @@
-// Package pipeline answers: where do requests share a message? In steps/07-failover/pipeline.
-// This package only forwards to it.
+// Package pipeline only forwards to steps/07-failover/pipeline, the client whose requests share messages.
 package pipeline
 
 import (

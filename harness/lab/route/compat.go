@@ -1,5 +1,4 @@
-// Package route answers: where is the client of several servers? In steps/05-replication/route.
-// This package only forwards to it.
+// Package route only forwards to steps/05-replication/route, the client of several servers.
 package route
 
 import (

@@ -1,4 +1,4 @@
-// Package slow answers: has somebody asked for the slow tests?
+// Package slow reports whether the slow tests were asked for.
 //
 // Plain go test ./... must pass within minutes, so slow tests run only if the environment asks for them:
 //

@@ -1,4 +1,4 @@
-// Package story answers: who gets hurt without this rule?
+// Package story is for writing stories: tests that show who gets hurt without one rule of a step.
 //
 // A story is the shortest run that shows it. The step's own code plays it, without randomness. It
 // is judged only by what the clients hear, so another right design passes too, and it plays on

@@ -1,4 +1,4 @@
-// Package world answers: what does it look like when nodes talk?
+// Package world is the simulation behind the playground.
 //
 // It runs the nodes of steps 05 to 08 slowly enough to watch: messages and syncs take their
 // time, and one client writes and reads. Somebody kills nodes, cuts links, and sees which promise

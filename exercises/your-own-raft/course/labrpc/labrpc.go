@@ -1,4 +1,4 @@
-// Package labrpc answers: how does a course's Raft reach its peers on a real network?
+// Package labrpc carries the calls of a course's Raft over a real network.
 //
 // It stands in for the course's package of that name, and has only what a Raft uses.
 package labrpc

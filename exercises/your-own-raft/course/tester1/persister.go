@@ -1,4 +1,4 @@
-// Package tester answers: how does a course's Raft keep its state on a real disk?
+// Package tester keeps the state of a course's Raft on a real disk.
 //
 // It stands in for the course's package of that name, and has only what a Raft uses.
 package tester

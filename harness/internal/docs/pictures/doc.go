@@ -1,4 +1,4 @@
-// Package pictures answers: do the pictures of running programs still show what those programs say?
+// Package pictures checks that the screenshots still show what the programs say, and retakes them.
 //
 // Its tests run the playground and the judge for real. Each picture's words are in testdata, and a
 // test fails when a program no longer says them. The tests need Chromium and FULL=1.

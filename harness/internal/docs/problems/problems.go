@@ -1,4 +1,4 @@
-// Package problems answers: how does each student get problems of their own, with no answer in the clone?
+// Package problems generates and marks problem sheets, for make problems-N and make mark.
 //
 // Every chapter has three problems. A seed, such as a student's name, draws their numbers, and a small model of
 // the chapter's idea marks the answer. The marker draws the problems again from the seed, so it stores nothing.

@@ -1,7 +1,7 @@
-// Package course answers: which parts and challenges follow stage 08?
+// Package course lists the parts and challenges that follow stage 08.
 //
 // A part has a name and no number. Its page is docs/from-scratch/NAME.md, and its answer solutions/from-scratch/NAME.
-// The judge's tests for a challenge are in ../stages, and the simulator's scripts in ../../simulator.
+// The judge's tests for a challenge are in ../stages, and the simulator's scripts in ../readersim.
 package course
 
 import (

@@ -1,4 +1,4 @@
-// Package grade answers: how many points has a store earned, and how does a teacher get to see them?
+// Package grade turns the judge's results into points, and writes them out for a teacher.
 package grade
 
 import (

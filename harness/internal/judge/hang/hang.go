@@ -1,4 +1,4 @@
-// Package hang answers: does a reader's node hang, and where in their code?
+// Package hang detects that a reader's node hangs, and finds the place in their code.
 //
 // A node is examined only after a test has waited for it in vain, and before it is killed. Silence alone proves
 // little: a right node is silent while it is paused or starved, and may be while it lacks a quorum. So a node hangs

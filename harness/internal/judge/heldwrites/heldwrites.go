@@ -1,4 +1,5 @@
-// Package heldwrites answers: does a client's write happen at most once, and as its answer says, whatever meets it on its way?
+// Package heldwrites is the test held-writes. It checks that a write takes effect at most once, and as its
+// answer says, whatever happens to its messages.
 //
 // A case (table.go) holds a write at one of the messages that it causes, lets a rival touch its key, and gives the message
 // a fate. The cases with the same message and fate share a round (round.go), each on keys of its own. No case

@@ -1,4 +1,4 @@
-// Package launch answers: how does a reader start all the nodes of a part with one command, to try them by hand?
+// Package launch starts all nodes of a reader's cluster, for make run-members and make run-shards.
 package launch
 
 import (

@@ -1,4 +1,5 @@
-// Package pairwise answers: which few cases put every two values together, and did a run reach them?
+// Package pairwise chooses test cases that cover every pair of values, and counts the pairs that a run has
+// reached.
 //
 // Most bugs need only two ordinary things at once, such as a list and a lock. A Table names the dimensions of a
 // test. Cover chooses cases with every pair of their values, and another seed chooses other cases. That is known as

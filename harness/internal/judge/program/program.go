@@ -1,4 +1,4 @@
-// Package program answers: how is a reader's store started, and when is it ready?
+// Package program starts a reader's store, and waits until it is ready.
 //
 // This is the only way to start one. The judge's tests, the launcher and the pages' listings all use it,
 // so a store that starts for one of them starts for all. docs/protocol.md says what the store is told.

@@ -1,4 +1,4 @@
-// Package pythonstage answers: which files make up our Python store at a stage?
+// Package pythonstage lists the files of our Python store at each stage.
 //
 // The given files are kept once, with stage 08. An earlier stage's folder holds only what a reader writes.
 package pythonstage

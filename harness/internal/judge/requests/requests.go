@@ -1,4 +1,4 @@
-// Package requests answers: what can a client ask of a store?
+// Package requests lists the kinds of request that a client can send to a store.
 //
 // This is the one list of the protocol's requests. Every family of tests takes its requests from All, so that none
 // forgets lists, sessions or transactions. Package edgecase does the same for keys and values.

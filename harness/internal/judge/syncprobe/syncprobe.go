@@ -1,4 +1,4 @@
-// Package syncprobe answers: can this machine tell whether a program has synced its files?
+// Package syncprobe finds out how this machine can detect a missing fsync, if at all.
 package syncprobe
 
 import (

@@ -1,4 +1,4 @@
-// Package targets answers: what do judge-N and run-PART mean, with variables such as MINE and ONLY?
+// Package targets turns judge-N and run-PART, with variables such as MINE and ONLY, into flags.
 //
 // They are targets of make, and verbs of the download. For both, this package turns them into the
 // flags of try and launch. The two differ only in how they find a store that RUN does not name:

@@ -1,4 +1,4 @@
-// Package testinfo answers: what does the judge need to know about a test, apart from how to run it?
+// Package testinfo holds the metadata of the judge's tests: their hints, and how they may be scheduled.
 //
 // Each test in package stages carries these values, so the judge never looks at a test's name.
 package testinfo

@@ -1,4 +1,4 @@
-// Package audit answers: is what a node holds still what its comments say?
+// Package audit checks the invariants inside one node of steps 05 to 08.
 //
 // The types of steps 05 to 08 list their invariants. A broken invariant may do no harm for a long
 // time, and the harm that it does in the end points elsewhere. So the simulated worlds check them

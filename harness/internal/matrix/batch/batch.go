@@ -1,4 +1,4 @@
-// Package batch answers: how are many cells run on one machine?
+// Package batch schedules many cells of the matrix on one machine.
 //
 // They run side by side, with one build of the programs and under one progress bar. A cell that was
 // undecided runs once more, alone.

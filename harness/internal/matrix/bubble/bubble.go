@@ -1,4 +1,4 @@
-// Package bubble answers: how can the code around a node be tried as cheaply as the node itself?
+// Package bubble runs whole servers of steps 05 to 08 in virtual time, in a bubble of testing/synctest.
 //
 // Package sim runs nodes, but has its own loop, network and clients. Here everything is the steps'
 // own: node.Loop, the transport, the HTTP server, the clients. They run in one process, on

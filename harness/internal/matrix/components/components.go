@@ -1,4 +1,4 @@
-// Package components answers: does a part of steps 01 to 04 do what its comments say, at its limits?
+// Package components tests single components of steps 01 to 04 against models, with random calls.
 //
 // A short run of a whole store never fills a table of 10,000 sessions or a file of 64 MiB. So here
 // each part is used alone, with limits so small that it meets them all the time. A seed draws the

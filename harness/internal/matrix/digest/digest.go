@@ -1,4 +1,4 @@
-// Package digest answers: in which key do two copies of a map differ?
+// Package digest finds the key in which two copies of a map differ.
 package digest
 
 import (

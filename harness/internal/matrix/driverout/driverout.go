@@ -1,4 +1,4 @@
-// Package driverout answers: what does the driver print for package matrix to read?
+// Package driverout defines the JSON that the driver prints for package matrix.
 //
 // Explore, Fill, Held, Moment and Pages are the JSON of the driver's verbs with those names. The
 // verbs sim, crash and search print the Report of their own package. The others write a history.

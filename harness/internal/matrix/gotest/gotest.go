@@ -1,4 +1,4 @@
-// Package gotest answers: which Go tests failed, and what did each say?
+// Package gotest runs Go tests, and reports which failed and what each said.
 //
 // It runs go test -json, writes everything that the tests print to a log, and keeps the gist.
 package gotest

@@ -1,4 +1,4 @@
-// Package guarantee answers: what does a violation mean for somebody who uses the store?
+// Package guarantee says what each violation means for somebody who uses the store.
 //
 // A checker or an invariant has a short name and reports one incident. This package adds the rule in
 // words, the harm that the rule prevents, and the section of a chapter that explains it.

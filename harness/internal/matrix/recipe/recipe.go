@@ -1,4 +1,4 @@
-// Package recipe answers: how is a node of a column opened?
+// Package recipe opens a node of any column of the matrix, from step 05 on.
 //
 // Each step has its own recipe, with its own types. The simulator, the playground and the search
 // all open their nodes here, so this is the only place that knows which recipe goes with a column.

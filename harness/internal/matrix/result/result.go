@@ -1,4 +1,4 @@
-// Package result answers: did a cell come out as expected?
+// Package result defines the result of a cell, which compares the verdict with the expected one.
 //
 // Package report prints whole matrices of results, and offers these types to other programs.
 package result

@@ -1,4 +1,4 @@
-// Package steptest answers: what did a step fix, and if somebody has broken it, who got hurt?
+// Package steptest runs one step's Go tests and scenarios, and reports what the step has fixed or who got hurt.
 //
 // It is the verb step, and all of make step-N that follows the stories. A green run shows the step's lessons (lessons.go,
 // green.go). After a change, the nearest scenarios run first (order.go), and the first harm ends the run. A red run lists

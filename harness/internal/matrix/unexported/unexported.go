@@ -1,4 +1,4 @@
-// Package unexported answers: how does the harness read a field that a step does not export?
+// Package unexported reads the unexported fields of a step's types, by reflection.
 //
 // The steps carry no hooks, so the harness names such a field in a string. The compiler does not
 // check strings. If the field is renamed and its reader quietly finds nothing, a check stops

@@ -1,4 +1,4 @@
-// Package demand answers: what do the pages demand of a reader's store, and what shows that the judge tests it?
+// Package demand pairs each requirement in the pages with the evidence that the judge tests it.
 //
 // It cuts the pages into passages and reads the list of their evidence, [ListFile]. A test of package judge
 // compares the two.

@@ -1,4 +1,4 @@
-// Package mutant answers: which small mistakes can be made in stage 08 and in the parts after it, and which of them do no harm?
+// Package mutant generates the mutants of stage 08 and of the parts after it, and lists the harmless ones.
 //
 // It only generates them. The program in mutation/ asks the judge about each.
 package mutant

@@ -1,2 +1,2 @@
-// Package cases answers: which tests are put to our steps and to a reader's store alike?
+// Package cases holds the tests that the matrix and the judge share.
 package cases

@@ -1,4 +1,5 @@
-// Package cause answers: what exactly went wrong with a reader's store, in a form that a program can compare?
+// Package cause defines the codes of failures and the names of checkers, so that no package has to match a
+// message.
 //
 // Whoever sees something go wrong puts one of these into history.Event.Code. The judge and the
 // simulator choose their hints by it, so that every sentence can be reworded.

@@ -1,4 +1,4 @@
-// Package edgecase answers: which keys, values and sizes is a store likely to mangle?
+// Package edgecase lists the keys, values and sizes that a store is likely to mangle.
 //
 // The judge and the simulator draw their odd data from here. The test hello tries every key and value at every
 // seed, so a slip in a URL or in JSON shows at stage 01, and is not taken for a bug of a later stage.

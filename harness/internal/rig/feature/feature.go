@@ -1,5 +1,4 @@
-// Package feature answers: which columns does the matrix have, and what can the step in each of
-// them do?
+// Package feature lists the columns of the matrix, and the features of the step in each.
 //
 // Code that treats steps differently asks for a feature, as in feature.Failover.In(column). It does
 // not compare the names of columns. A new step starts as a row of the table below.

@@ -1,4 +1,4 @@
-// Package limits answers: how does a short run reach the code behind a large limit?
+// Package limits shrinks the steps' size limits, so that a short run reaches the code behind them.
 //
 // A snapshot is sent in pieces of 256 KiB, and a move copies 1,000 keys at a time. A simulated
 // store holds a few keys, so it would never need a second piece or a second copy, although every

@@ -1,4 +1,4 @@
-// Package topology answers: which nodes does a run have, and which of them make a quorum?
+// Package topology describes the nodes of a run, and which of them make a quorum.
 package topology
 
 import (

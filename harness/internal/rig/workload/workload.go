@@ -1,4 +1,4 @@
-// Package workload answers: what do the clients of a test do, when do its faults strike, and which checkers judge that?
+// Package workload provides the usual client workloads, the timing of faults, and the usual sets of checkers.
 package workload
 
 import (

@@ -1,4 +1,4 @@
-// Package ablation answers: how does each story of a step end with its rule, and without it?
+// Package ablation plays each story of a step with its rule and without it, and compares the endings.
 package ablation
 
 import (

@@ -1,4 +1,4 @@
-// Package debugprint answers: how can a reader print from a step without changing a verdict?
+// Package debugprint sends the prints that a reader adds to a step into files, so that they change no verdict.
 //
 // A step's standard output is taken: it carries a shell's answers, an Example's output and the
 // driver's report. Once a print is mixed into those, nobody can tell them apart. So the harness compiles

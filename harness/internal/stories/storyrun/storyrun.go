@@ -1,4 +1,4 @@
-// Package storyrun answers: what happened in one run of a story, and how is that told?
+// Package storyrun holds the events of one run of a story, and puts them into words.
 //
 // A story's test writes each event to its standard output as it happens (see package story). So a
 // crash or a hang leaves the beginning of the tale, and a reader's prints keep their place in it.

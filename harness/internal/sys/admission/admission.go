@@ -1,6 +1,6 @@
-// Package admission answers: may another job start, or does this machine have all the work that it can do?
+// Package admission provides admission control: another job starts only while the machine has room for it.
 //
-// A gate tells that from how late its own sleeps end. That also reflects other programs, and a store that polls.
+// A Gate measures that by how late its own sleeps end. That also reflects other programs, and a store that polls.
 package admission
 
 import (

@@ -1,2 +1,2 @@
-// Package cmdline answers: what do all verbs share? Flags, exit statuses, and the place for their files.
+// Package cmdline holds what all verbs share: flags, exit statuses, and the folder for their output.
 package cmdline

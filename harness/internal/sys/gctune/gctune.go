@@ -1,4 +1,4 @@
-// Package gctune answers: how does a program that allocates much, and keeps little, spend less time on collecting?
+// Package gctune tunes the garbage collector for programs that allocate much and keep little.
 package gctune
 
 import (

@@ -1,4 +1,4 @@
-// Package overlay answers: how do you build changed sources without touching the reader's files?
+// Package overlay builds changed sources without touching the reader's files.
 //
 // go build -overlay reads a list that says which file to build in place of which.
 package overlay

@@ -1,4 +1,4 @@
-// Package poll answers: how do you wait for something that a process does not announce?
+// Package poll waits for a condition that no process announces.
 package poll
 
 import (

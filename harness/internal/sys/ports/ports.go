@@ -1,5 +1,4 @@
-// Package ports answers: at which port can a store listen, die and listen again, without another
-// run's store taking its place?
+// Package ports reserves loopback ports, so that a store can restart on its port and no other run takes it.
 package ports
 
 import (

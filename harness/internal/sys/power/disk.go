@@ -1,4 +1,4 @@
-// Package power answers: what would be left of a real program's files if the power failed now?
+// Package power simulates a power failure for a real program, by discarding whatever it has not synced.
 //
 // Linux tells a Supply about every sync of the program, and the Supply notes what that sync has made
 // durable. When the program has been killed, CutPower rewrites its directory so that it holds nothing else.

@@ -1,4 +1,4 @@
-// Package procfs answers: what does Linux say about a process?
+// Package procfs reads the state of a process from Linux's /proc.
 //
 // The harness asks that thousands of times in a run, so this package makes no system call that it does not need,
 // as package os would.

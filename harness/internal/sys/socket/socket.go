@@ -1,4 +1,4 @@
-// Package socket answers: what do a proxy and a relay need of a TCP connection, and how can memory stand in for one?
+// Package socket defines the connection that proxies and relays use, over TCP or in memory.
 package socket
 
 import (

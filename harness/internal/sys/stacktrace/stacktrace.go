@@ -1,4 +1,4 @@
-// Package stacktrace answers: where in a step did a panic, a hang or a race happen?
+// Package stacktrace finds a step's function in the stack of a panic, a hang or a race.
 //
 // A panic is a cause, and whatever the clients see afterwards is a symptom. So every world reports
 // it first, with the function and the line to look at.

@@ -1,4 +1,4 @@
-// Package stall answers: has a Go program deadlocked or begun to spin, or is the machine only busy?
+// Package stall tells a Go program that has deadlocked or spins from one on a busy machine.
 //
 // A timeout cannot tell. So this package counts only the program's own time: the time in which all its
 // threads sleep, and the processor time that it gets. Time in which a thread waits for a processor or

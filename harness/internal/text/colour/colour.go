@@ -1,4 +1,4 @@
-// Package colour answers: which colour does a verdict have in a terminal?
+// Package colour defines the colours of verdicts in a terminal.
 package colour
 
 import "github.com/fatih/color"

@@ -1,4 +1,4 @@
-// Package describe answers: how is an operation put into words?
+// Package describe puts operations into words.
 //
 // The pages, the simulator's stories and the explorer's stories all use these words. Checkers give
 // their reasons in whole sentences, which are in package check.

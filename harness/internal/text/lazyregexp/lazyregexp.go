@@ -1,4 +1,4 @@
-// Package lazyregexp answers: how can a package have many patterns, and cost nothing at the start?
+// Package lazyregexp compiles a regular expression on its first use.
 //
 // The judge starts its own program for every node and every client, some 700 times in a run. Those
 // copies never match a pattern, so they should not compile any.

@@ -1,4 +1,4 @@
-// Package nodeoutput answers: what did a reader's nodes print, and is there a traceback in it?
+// Package nodeoutput keeps what a reader's nodes print, and finds tracebacks in it.
 package nodeoutput
 
 import (

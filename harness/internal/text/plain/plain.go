@@ -1,4 +1,4 @@
-// Package plain answers: how is any text made fit for a terminal?
+// Package plain makes any text fit to print in a terminal.
 //
 // It imports no step, so the stories of every step may use it.
 package plain

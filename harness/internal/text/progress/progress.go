@@ -1,4 +1,4 @@
-// Package progress answers: how far has a long job got?
+// Package progress shows the progress of a long job.
 package progress
 
 import (

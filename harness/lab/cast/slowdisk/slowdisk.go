@@ -1,4 +1,4 @@
-// Package slowdisk answers: what does the disk do during a story, and what if it stops halfway?
+// Package slowdisk is a disk for stories, which reports what it does and can stop halfway.
 package slowdisk
 
 import (

@@ -1,4 +1,4 @@
-// Package cluster05 answers: how do you get nodes of step 05 whose clock stands still?
+// Package cluster05 opens nodes of step 05 for a script, with a stopped clock.
 package cluster05
 
 import (

@@ -1,4 +1,4 @@
-// Package cluster06 answers: how do you get nodes of step 06 whose clock stands still?
+// Package cluster06 opens nodes of step 06 for a script, with a stopped clock.
 package cluster06
 
 import (

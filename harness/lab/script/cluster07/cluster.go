@@ -1,4 +1,4 @@
-// Package cluster07 answers: how do you get nodes of step 07 whose clock stands still?
+// Package cluster07 opens nodes of step 07 for a script, with a stopped clock.
 package cluster07
 
 import (

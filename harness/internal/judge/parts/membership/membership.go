@@ -1,4 +1,4 @@
-// Package membership answers: can a reader's cluster change its members, and stay one store?
+// Package membership tests membership changes in a reader's cluster, for make judge-members.
 //
 // The tests demand outcomes, and never a way to reach them: a seat is sold once, and a majority of the
 // members serves. So joint consensus, learners and lists that count once applied can all pass. Most tests

@@ -1,4 +1,4 @@
-// Package sharding answers: are a reader's groups right, and the mover and the coordinator that drive them?
+// Package sharding tests a reader's shards, their mover, and two-phase commit with its coordinator.
 //
 // For the groups' tests, the judge is the mover and the client. It sends one request at a time, so a
 // model knows every answer (model*.go). For the mover's tests, it stands between the mover and the

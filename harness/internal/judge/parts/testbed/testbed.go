@@ -1,4 +1,5 @@
-// Package testbed answers: how does a test talk to a reader's running nodes, and tell what went wrong?
+// Package testbed starts a reader's nodes for the tests of members and shards, sends them requests, and records
+// each step.
 //
 // A script starts groups of nodes in a Lab, sends them requests, and keeps a line of story for each. The
 // first failure sticks: after it, nothing is sent and nothing else fails, so a script need not check for it.

@@ -1,4 +1,4 @@
-// Package mapping answers: what does a reader's Raft call its messages and fields, and where does it begin to count?
+// Package mapping translates between the names and numbering that a reader's Raft uses and those of the pages.
 //
 // A Map holds the answer. It translates paths and JSON between the store's form and that of the pages
 // (translate.go), at the boundary of HTTP (http.go), so the rest of the judge knows only the pages' form.

@@ -1,4 +1,4 @@
-// Package raftrules answers: which rule of Raft does a reader's node lack?
+// Package raftrules tests one node of a reader's Raft, rule by rule: the tests rules and crash-points.
 //
 // For each rule it starts one node and plays the others, so that every message arrives at the
 // very moment that the rule is about. It knows only the names that the pages from scratch give to

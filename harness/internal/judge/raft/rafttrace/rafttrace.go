@@ -1,4 +1,4 @@
-// Package rafttrace answers: what did a cluster's nodes say to each other just before it went wrong?
+// Package rafttrace shows the last Raft messages before a violation.
 //
 // It needs only a history, in which a raftwatch.Watch has recorded the messages.
 package rafttrace

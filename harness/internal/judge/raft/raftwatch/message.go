@@ -1,4 +1,4 @@
-// Package raftwatch answers: which message of a reader's cluster broke which rule?
+// Package raftwatch checks the messages of a reader's running cluster against the rules of Raft.
 //
 // It knows the names that the pages from scratch give to messages and fields, and nothing about the
 // program that sends them. Read turns a request into a Message. A Watch is told what happens to each

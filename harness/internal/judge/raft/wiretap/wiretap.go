@@ -1,4 +1,4 @@
-// Package wiretap answers: what do the nodes of a reader's cluster say to each other?
+// Package wiretap relays the messages between a reader's nodes, to observe them and to inject faults.
 //
 // Each node is given the address of a relay in place of each of its peers. A relay passes requests and
 // their final replies on, byte for byte, and tells a raftwatch.Watch about them. It can also lose, delay or repeat a

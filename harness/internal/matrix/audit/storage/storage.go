@@ -1,4 +1,4 @@
-// Package storage answers: do the invariants that the comments of step 04 state really hold?
+// Package storage checks the invariants of step 04's write-ahead log and engine.
 //
 // A broken invariant may take thousands of writes and an unlucky crash to reach a client. Looking
 // inside finds it at once. The steps carry no hooks, so package unexported reads their fields.

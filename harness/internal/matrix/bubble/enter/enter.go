@@ -1,4 +1,4 @@
-// Package enter answers: how does a program that is not a test get into a bubble?
+// Package enter lets a program that is not a test enter a bubble of testing/synctest.
 //
 // It stands apart from package bubble, which links in steps 05 to 08. A reader of the early steps
 // should not have to wait for those.

@@ -1,4 +1,5 @@
-// Package kv answers: what does a committed command do to the keys and the sessions?
+// Package kv is the state machine of the event-loop store, a right store of another design that the judge must
+// accept.
 package kv
 
 import (

@@ -1,4 +1,4 @@
-// Package sink answers: where does a diverted print go?
+// Package sink writes the diverted prints to a file.
 //
 // Package debugprint compiles it into a step to which a reader has added prints. Each process writes a file of its own.
 package sink
