@@ -29,11 +29,11 @@ func (e Exercise) Harm(ctx context.Context, root string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	tales, err := program.PlayWanted(ctx, func(t storyrun.Tale) bool { return t.Name == name })
-	if err != nil || !slices.ContainsFunc(tales, storyrun.Tale.Failed) {
+	runs, err := program.PlayWanted(ctx, func(t storyrun.Run) bool { return t.Name == name })
+	if err != nil || !slices.ContainsFunc(runs, storyrun.Run.Failed) {
 		return "", err
 	}
-	told := tales[0]
+	told := runs[0]
 	told.About.Rule = ""
 	return fmt.Sprintf("%s\nIn slow motion:  make trace-%s STORY=%s\n", told.Tell(), strings.TrimPrefix(step, "0"), name), nil
 }

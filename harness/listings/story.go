@@ -56,7 +56,7 @@ func (c *checker) story(ctx context.Context, arg string) ([]string, error) {
 }
 
 // play plays a story. It must end well with its rule, and in harm without.
-func (c *checker) play(ctx context.Context, number, name string, hasRule bool) (t storyrun.Tale, err error) {
+func (c *checker) play(ctx context.Context, number, name string, hasRule bool) (t storyrun.Run, err error) {
 	step := c.stories[number]
 	if step == nil {
 		if step, err = ablation.Build(ctx, c.root, number, c.bin); err != nil {
@@ -66,14 +66,14 @@ func (c *checker) play(ctx context.Context, number, name string, hasRule bool) (
 	}
 
 	var names []string
-	for _, t := range step.Tales {
+	for _, t := range step.Runs {
 		names = append(names, t.Name)
 	}
 	i := slices.Index(names, name)
 	if i < 0 {
 		return t, fmt.Errorf("step %s has no story %s, only %s", number, name, strings.Join(names, ", "))
 	}
-	t = step.Tales[i]
+	t = step.Runs[i]
 	if !hasRule {
 		t, err = step.Play(ctx, t)
 	}

@@ -29,13 +29,13 @@ func playStep(root string, s story) ([]strip.Frame, error) {
 		return nil, err
 	}
 	program.Env = []string{storyrun.ScriptVariable + "=" + s.file, storyrun.PicturesVariable + "=1"}
-	tales, err := program.Play(context.Background(), "TestScripts")
+	runs, err := program.Play(context.Background(), "TestScripts")
 	if err != nil {
 		return nil, err
 	}
 
 	c := camera{isBooking: map[string]bool{}}
-	for _, e := range tales[0].Events {
+	for _, e := range runs[0].Events {
 		if err := c.see(e); err != nil {
 			return nil, fmt.Errorf("%q: %w", c.move, err)
 		}

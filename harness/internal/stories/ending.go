@@ -17,7 +17,7 @@ import (
 
 // failure is a story that has not ended well, and what it has to do with the reader's change.
 type failure struct {
-	storyrun.Tale
+	storyrun.Run
 	step    int
 	file    string
 	outcome storyrun.Outcome
@@ -29,9 +29,9 @@ type failure struct {
 	shared    int // how many names the changed lines share with those of its rule
 }
 
-func (o Opening) examine(step int, t storyrun.Tale) failure {
+func (o Opening) examine(step int, t storyrun.Run) failure {
 	dir := path.Join(folder(step), "stories")
-	f := failure{Tale: t, step: step, file: fileOf(o.root, dir, t), nearness: o.change.To(t.About.Function)}
+	f := failure{Run: t, step: step, file: fileOf(o.root, dir, t), nearness: o.change.To(t.About.Function)}
 	f.outcome, f.at = t.Outcome()
 
 	isEdited := t.Script != "" && o.change.HasFile(f.file) || o.change.HasTest(dir, t.Test)
@@ -43,7 +43,7 @@ func (o Opening) examine(step int, t storyrun.Tale) failure {
 }
 
 // fileOf returns the file in dir that holds a story, or dir if none does.
-func fileOf(root, dir string, t storyrun.Tale) string {
+func fileOf(root, dir string, t storyrun.Run) string {
 	if t.Script != "" {
 		return path.Join(dir, t.Script)
 	}
@@ -132,7 +132,7 @@ func (o Opening) headline(f failure) string {
 
 // tell retells a story without its rule. An undecided one ends where it went wrong.
 func (f failure) tell() string {
-	t := f.Tale
+	t := f.Run
 	t.About.Rule = ""
 	if f.weight() == undecided {
 		t.Events = t.Events[:f.at+1]

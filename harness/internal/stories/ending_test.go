@@ -29,10 +29,10 @@ var happenings = map[string]storyrun.Event{
 }
 
 // failed returns a story about the rule that a call keeps, in which the named things happen. The story "mine" has no rule.
-func failed(description string) storyrun.Tale {
+func failed(description string) storyrun.Run {
 	words := strings.Fields(description)
 	name := words[0]
-	t := storyrun.Tale{Name: name, Script: name + ".txt"}
+	t := storyrun.Run{Name: name, Script: name + ".txt"}
 	if function := map[string]string{"check": "kv.Apply", "write": "kv.Apply", "look": "kv.Get"}[name]; function != "" {
 		t.About = storyrun.About{Rule: "It must " + name + ".", Function: function, Read: "page#" + name, Without: name + ".diff"}
 	}
@@ -71,7 +71,7 @@ func TestAnEndingClaimsOnlyWhatItsStoriesShow(t *testing.T) {
 		clone.Write(heart, strings.Replace(heartCode, "write()", c.write, 1))
 		o := Opening{root: clone.Dir, step: 1, change: change.Find(t.Context(), clone.Dir, "01")}
 		for description := range strings.SplitSeq(c.stories, ";") {
-			o.add(1, []storyrun.Tale{failed(description)})
+			o.add(1, []storyrun.Run{failed(description)})
 		}
 		assert.Regexp(t, "(?s)"+c.want, o.String(), c.stories)
 		assert.NotRegexp(t, c.unwanted, o.String(), c.stories)

@@ -38,14 +38,14 @@ func Open(ctx context.Context, root string, step int, dir string, c change.Chang
 		if err != nil {
 			return o, err
 		}
-		tales, err := program.PlayWanted(ctx, func(t storyrun.Tale) bool {
+		runs, err := program.PlayWanted(ctx, func(t storyrun.Run) bool {
 			isBetweenStories := t.Name == ""
 			return n == step || isBetweenStories || liesIn(imports, t.About.Function)
 		})
 		if err != nil {
 			return o, err
 		}
-		o.add(n, tales)
+		o.add(n, runs)
 		if o.IsFinal() {
 			break
 		}
@@ -67,13 +67,13 @@ func (o Opening) order() (steps []int) {
 	return append(steps, unchanged...)
 }
 
-func (o *Opening) add(step int, tales []storyrun.Tale) {
+func (o *Opening) add(step int, runs []storyrun.Run) {
 	if step == o.step {
-		o.own += len(tales)
+		o.own += len(runs)
 	} else {
-		o.earlier += len(tales)
+		o.earlier += len(runs)
 	}
-	for _, t := range tales {
+	for _, t := range runs {
 		if t.Failed() {
 			o.failures = append(o.failures, o.examine(step, t))
 		}
@@ -82,11 +82,11 @@ func (o *Opening) add(step int, tales []storyrun.Tale) {
 }
 
 // Told returns the story that the ending tells. It has not failed if all have ended well.
-func (o Opening) Told() storyrun.Tale {
+func (o Opening) Told() storyrun.Run {
 	if len(o.failures) == 0 {
-		return storyrun.Tale{}
+		return storyrun.Run{}
 	}
-	return o.failures[0].Tale
+	return o.failures[0].Run
 }
 
 // IsFinal reports whether a failed story ends the run. One that has shown no harm, and whose rule
@@ -121,17 +121,17 @@ func liesIn(packages []string, function string) bool {
 	})
 }
 
-// PlayWanted returns the wanted tales. If another story ends the program, it starts again without that one.
-func (p Program) PlayWanted(ctx context.Context, wanted func(storyrun.Tale) bool) ([]storyrun.Tale, error) {
+// PlayWanted returns the wanted runs. If another story ends the program, it starts again without that one.
+func (p Program) PlayWanted(ctx context.Context, wanted func(storyrun.Run) bool) ([]storyrun.Run, error) {
 	var skip []string
 	for {
-		tales, err := p.play(ctx, "-test.skip="+strings.Join(skip, "|"))
+		runs, err := p.play(ctx, "-test.skip="+strings.Join(skip, "|"))
 		if err != nil {
 			return nil, err
 		}
-		last := tales[len(tales)-1]
+		last := runs[len(runs)-1]
 		if last.HasEnded() || wanted(last) || last.Test == "" {
-			return slices.DeleteFunc(tales, func(t storyrun.Tale) bool { return !wanted(t) }), nil
+			return slices.DeleteFunc(runs, func(t storyrun.Run) bool { return !wanted(t) }), nil
 		}
 		skip = append(skip, pattern(last.Test))
 	}

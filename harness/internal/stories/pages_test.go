@@ -41,10 +41,10 @@ func removal(t *testing.T, programs, step, name string) zoo.Bug {
 	t.Helper()
 	program, err := stories.Build(t.Context(), root, step, filepath.Join(programs, step))
 	require.NoError(t, err)
-	tales, err := program.PlayWanted(t.Context(), func(t storyrun.Tale) bool { return t.Name == name })
+	runs, err := program.PlayWanted(t.Context(), func(t storyrun.Run) bool { return t.Name == name })
 	require.NoError(t, err)
-	require.Len(t, tales, 1, name)
-	bug, err := zoo.Read(filepath.Join(root, tales[0].About.Without))
+	require.Len(t, runs, 1, name)
+	bug, err := zoo.Read(filepath.Join(root, runs[0].About.Without))
 	require.NoError(t, err)
 	return bug
 }

@@ -52,9 +52,9 @@ func checkElections(t *testing.T, answers ...zoo.Bug) {
 	for _, answer := range answers {
 		name := filepath.Base(answer.File)
 		p.Env = []string{zoo.Variable + "=" + answer.ID}
-		tales, err := p.Play(t.Context(), "")
+		runs, err := p.Play(t.Context(), "")
 		require.NoError(t, err)
-		for _, story := range tales {
+		for _, story := range runs {
 			lacksRule := slices.Contains(rulesLeftOut[name], story.Name)
 			assert.Equal(t, lacksRule, story.Failed(), "%s, in the story %s:\n%s", name, story.Name, story.Tell())
 		}

@@ -1,7 +1,7 @@
 // Package stories plays a step's stories on the reader's working copy. A story is the shortest run in which a
 // client is hurt without some rule.
 //
-// It builds the step's test package stories, runs it, and reads the tales from its output.
+// It builds the step's test package stories, runs it, and reads what happened from its output.
 package stories
 
 import (
@@ -59,8 +59,8 @@ func Build(ctx context.Context, root, step, path string, flags ...string) (Progr
 }
 
 // Play plays the story whose Test is given, or all if that is "". A story that crashes or hangs
-// is the last one. A failure outside any story is a tale without a Name.
-func (p Program) Play(ctx context.Context, test string) ([]storyrun.Tale, error) {
+// is the last one. A failure outside any story is a run without a Name.
+func (p Program) Play(ctx context.Context, test string) ([]storyrun.Run, error) {
 	if test == "" {
 		return p.play(ctx)
 	}
@@ -72,7 +72,7 @@ func pattern(test string) string {
 	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }
 
-func (p Program) play(ctx context.Context, args ...string) ([]storyrun.Tale, error) {
+func (p Program) play(ctx context.Context, args ...string) ([]storyrun.Run, error) {
 	var out output
 	cmd := exec.CommandContext(ctx, p.Path, append(args, "-test.paniconexit0")...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = p.Dir, &out, &out
@@ -86,20 +86,20 @@ func (p Program) play(ctx context.Context, args ...string) ([]storyrun.Tale, err
 		return nil, cmp.Or(ctx.Err(), exit)
 	}
 
-	tales := storyrun.Read(out.String())
-	for i, t := range tales {
+	runs := storyrun.Read(out.String())
+	for i, t := range runs {
 		if !t.HasEnded() {
-			tales[i].Events = withFailure(t.Events, stalled)
+			runs[i].Events = withFailure(t.Events, stalled)
 		}
 	}
-	if exit != nil && !slices.ContainsFunc(tales, storyrun.Tale.Failed) {
+	if exit != nil && !slices.ContainsFunc(runs, storyrun.Run.Failed) {
 		failure := failureIn(eventLine.ReplaceAllString(out.String(), ""), stalled)
-		tales = append(tales, storyrun.Tale{About: storyrun.About{Title: "Between the stories"}, Events: []storyrun.Event{failure}})
+		runs = append(runs, storyrun.Run{About: storyrun.About{Title: "Between the stories"}, Events: []storyrun.Event{failure}})
 	}
-	if len(tales) == 0 {
+	if len(runs) == 0 {
 		return nil, fmt.Errorf("no story was played in %s:\n%s", p.Dir, &out)
 	}
-	return tales, nil
+	return runs, nil
 }
 
 // withFailure turns the last words of a story that broke off into its failure.

@@ -26,14 +26,14 @@ func TestEachStoryEndsInHarmWithoutItsRule(t *testing.T) {
 		t.Run(number, func(t *testing.T) {
 			step, err := ablation.Build(t.Context(), root, number, t.TempDir())
 			require.NoError(t, err)
-			for _, right := range step.Tales {
+			for _, right := range step.Runs {
 				t.Run(right.Name, func(t *testing.T) { checkStory(t, step, right) })
 			}
 		})
 	}
 }
 
-func checkStory(t *testing.T, step *ablation.Step, right storyrun.Tale) {
+func checkStory(t *testing.T, step *ablation.Step, right storyrun.Run) {
 	require.False(t, right.Failed(), right.Tell())
 	require.NotEmpty(t, right.About.Rule)
 	require.NotEmpty(t, right.About.Read)
@@ -42,7 +42,7 @@ func checkStory(t *testing.T, step *ablation.Step, right storyrun.Tale) {
 
 	all, err := step.Program(right).Play(t.Context(), "")
 	require.NoError(t, err)
-	first := slices.IndexFunc(all, storyrun.Tale.Failed)
+	first := slices.IndexFunc(all, storyrun.Run.Failed)
 	require.NotEqual(t, -1, first, "nobody is hurt without the rule")
 	t.Log("\n" + all[first].Tell())
 	assert.Equal(t, right.Name, all[first].Name, "make step-N would tell another story, and link another section")

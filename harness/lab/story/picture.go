@@ -49,7 +49,7 @@ func (s *Story) Look() {
 // looksAfterMoves reports whether the pictures within a move are left out. One move of a script may have
 // thousands of turns.
 func (s *Story) looksAfterMoves() bool {
-	return s.tale.Script != "" && os.Getenv(storyrun.PicturesVariable) == storyrun.AfterMoves
+	return s.run.Script != "" && os.Getenv(storyrun.PicturesVariable) == storyrun.AfterMoves
 }
 
 func (s *Story) takePicture() {

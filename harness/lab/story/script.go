@@ -50,7 +50,7 @@ func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 		name := number.ReplaceAllString(strings.TrimSuffix(filepath.Base(file), ".txt"), "")
 		t.Run(name, func(t *testing.T) {
 			about, body, err := storyrun.ReadScript(file)
-			s := begin(t, storyrun.Tale{Name: name, Script: file, About: about})
+			s := begin(t, storyrun.Run{Name: name, Script: file, About: about})
 			if err == nil {
 				err = s.play(body, newPlayer(s))
 			}

@@ -26,7 +26,7 @@ func verdicts(t *testing.T, script string) (kinds []storyrun.Kind, err error) {
 		}
 		return nil
 	})
-	for _, e := range storyrun.Only(s.tale.Events, storyrun.Right, storyrun.Wrong, storyrun.Misread, storyrun.Failure, storyrun.Impossible) {
+	for _, e := range storyrun.Only(s.run.Events, storyrun.Right, storyrun.Wrong, storyrun.Misread, storyrun.Failure, storyrun.Impossible) {
 		kinds = append(kinds, e.Kind)
 	}
 	return kinds, err

@@ -40,7 +40,7 @@ type Story struct {
 	t *testing.T
 
 	mu    sync.Mutex
-	tale  storyrun.Tale
+	run   storyrun.Run
 	heard map[string]string // the answer to each client's latest request; "" until it comes
 
 	painters []func(*Picture)
@@ -55,14 +55,14 @@ var wordBreak = regexp.MustCompile(`([a-z0-9])([A-Z])`)
 func Begin(t *testing.T, about About) *Story {
 	t.Helper()
 	name := wordBreak.ReplaceAllString(strings.TrimPrefix(path.Base(t.Name()), "Test"), "$1-$2")
-	return begin(t, storyrun.Tale{Name: strings.ToLower(name), About: storyrun.About(about)})
+	return begin(t, storyrun.Run{Name: strings.ToLower(name), About: storyrun.About(about)})
 }
 
-func begin(t *testing.T, head storyrun.Tale) *Story {
+func begin(t *testing.T, head storyrun.Run) *Story {
 	t.Helper()
 	head.Test = t.Name()
-	s := &Story{t: t, tale: head, heard: map[string]string{}}
-	s.add(storyrun.Event{Kind: storyrun.Began, Tale: &head})
+	s := &Story{t: t, run: head, heard: map[string]string{}}
+	s.add(storyrun.Event{Kind: storyrun.Began, Run: &head})
 	t.Cleanup(s.end)
 	if os.Getenv(storyrun.ListVariable) != "" {
 		t.SkipNow()
@@ -73,24 +73,24 @@ func begin(t *testing.T, head storyrun.Tale) *Story {
 func (s *Story) end() {
 	s.t.Helper()
 	s.nameDeadlock()
-	if !s.t.Failed() && !isPanicking() { // otherwise Go is about to say why, which belongs to the tale
+	if !s.t.Failed() && !isPanicking() { // otherwise Go is about to say why, which belongs to the run
 		s.add(storyrun.Event{Kind: storyrun.Ended})
 	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.tale.Failed() {
+	if s.run.Failed() {
 		s.t.Fail()
 	}
 	if os.Getenv(storyrun.EventsVariable) == "" {
-		s.t.Log("\n" + s.tale.Tell())
+		s.t.Log("\n" + s.run.Tell())
 	}
 }
 
 // nameDeadlock says where a client is stuck, if one has waited in vain up to the end of a failed story.
 func (s *Story) nameDeadlock() {
 	s.mu.Lock()
-	waitedInVain := s.tale.Failed() && slices.Contains(slices.Collect(maps.Values(s.heard)), noAnswer)
+	waitedInVain := s.run.Failed() && slices.Contains(slices.Collect(maps.Values(s.heard)), noAnswer)
 	s.mu.Unlock()
 	if !waitedInVain {
 		return
@@ -108,7 +108,7 @@ func isPanicking() bool { return strings.Contains(string(debug.Stack()), "\npani
 func (s *Story) add(e storyrun.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.tale.Events = append(s.tale.Events, e)
+	s.run.Events = append(s.run.Events, e)
 	switch {
 	case e.Kind == storyrun.Move && e.Client != "":
 		s.heard[e.Client] = ""

@@ -15,7 +15,7 @@ import (
 
 // recording is one run of a story, with its pictures and the lines that ran.
 type recording struct {
-	storyrun.Tale
+	storyrun.Run
 	root      string
 	program   *probe.Program
 	functions map[string]zoo.Function // the probed functions, as they are in the working copy
@@ -45,31 +45,31 @@ func (p Play) record(ctx context.Context, root string, frames []Frame, edits []z
 		return nil, err
 	}
 
-	r.Tale, err = playOne(ctx, r.program, name)
+	r.Run, err = playOne(ctx, r.program, name)
 	if err == nil && r.Failed() != (len(edits) > 0) {
 		err = fmt.Errorf("the story must end well with its rule, and in harm without:\n%s", r.Tell())
 	}
 	return r, err
 }
 
-func playOne(ctx context.Context, program *probe.Program, name string) (storyrun.Tale, error) {
+func playOne(ctx context.Context, program *probe.Program, name string) (storyrun.Run, error) {
 	program.Env = []string{storyrun.ListVariable + "=1"}
 	all, err := program.Play(ctx, "")
 	if err != nil {
-		return storyrun.Tale{}, err
+		return storyrun.Run{}, err
 	}
-	i := slices.IndexFunc(all, func(t storyrun.Tale) bool { return t.Name == name })
+	i := slices.IndexFunc(all, func(t storyrun.Run) bool { return t.Name == name })
 	if i < 0 {
-		return storyrun.Tale{}, fmt.Errorf("%s has no story %s", program.Dir, name)
+		return storyrun.Run{}, fmt.Errorf("%s has no story %s", program.Dir, name)
 	}
 
 	program.Env = []string{storyrun.PicturesVariable + "=1"}
 	played, err := program.Play(ctx, all[i].Test)
 	if err != nil {
-		return storyrun.Tale{}, err
+		return storyrun.Run{}, err
 	}
 	if failures := storyrun.Only(played[0].Events, storyrun.Failure, storyrun.Misread); len(failures) > 0 {
-		return storyrun.Tale{}, fmt.Errorf("the story %s breaks off:\n%s", name, storyrun.Text(failures))
+		return storyrun.Run{}, fmt.Errorf("the story %s breaks off:\n%s", name, storyrun.Text(failures))
 	}
 	return played[0], nil
 }

@@ -69,7 +69,7 @@ func (trial Trial) Run(t *testing.T, seed uint64, times int, dir string) error {
 			r.guard(func() { trial.run(r) })
 		}
 		if r.broken != "" {
-			return fmt.Errorf("%s\n%s", r.broken, r.tale())
+			return fmt.Errorf("%s\n%s", r.broken, r.excerpt())
 		}
 	}
 	return nil
@@ -133,8 +133,8 @@ func (r *round) tell(format string, args ...any) {
 	r.story = append(r.story, fmt.Sprintf(format, args...))
 }
 
-// tale returns the first line of the story and its end.
-func (r *round) tale() string {
+// excerpt returns the first line of the story and its end.
+func (r *round) excerpt() string {
 	const most = 15
 	lines := r.story
 	if left := len(lines) - 1 - most; left > 1 {

@@ -16,7 +16,7 @@ import (
 
 // Step is a step's stories, and a program in which any one of their rules can be removed.
 type Step struct {
-	Tales []storyrun.Tale // as the working copy plays them
+	Runs []storyrun.Run // as the working copy plays them
 
 	planted stories.Program
 	bugs    map[string]string // the ID of each file that a story names
@@ -33,12 +33,12 @@ func Build(ctx context.Context, root, step, dir string) (*Step, error) {
 		return nil, err
 	}
 	s := &Step{bugs: map[string]string{}}
-	if s.Tales, err = program.Play(ctx, ""); err != nil {
+	if s.Runs, err = program.Play(ctx, ""); err != nil {
 		return nil, err
 	}
 
 	var bugs []zoo.Bug
-	for _, t := range s.Tales {
+	for _, t := range s.Runs {
 		file := t.About.Without
 		if file == "" || s.bugs[file] != "" {
 			continue
@@ -59,16 +59,16 @@ func Build(ctx context.Context, root, step, dir string) (*Step, error) {
 }
 
 // Play plays the story of t again, without its rule.
-func (s *Step) Play(ctx context.Context, t storyrun.Tale) (storyrun.Tale, error) {
-	tales, err := s.Program(t).Play(ctx, t.Test)
+func (s *Step) Play(ctx context.Context, t storyrun.Run) (storyrun.Run, error) {
+	runs, err := s.Program(t).Play(ctx, t.Test)
 	if err != nil {
-		return storyrun.Tale{}, err
+		return storyrun.Run{}, err
 	}
-	return tales[0], nil
+	return runs[0], nil
 }
 
 // Program returns the step's stories without the rule of t.
-func (s *Step) Program(t storyrun.Tale) stories.Program {
+func (s *Step) Program(t storyrun.Run) stories.Program {
 	p := s.planted
 	p.Env = []string{zoo.Variable + "=" + s.bugs[t.About.Without]}
 	return p

@@ -19,7 +19,7 @@ const (
 
 // Outcome judges a run by the first thing that went wrong, which is Events[at]. What the story expects after that
 // rests on moves that have not happened. A crash or a hang is harm wherever it comes.
-func (t Tale) Outcome() (o Outcome, at int) {
+func (t Run) Outcome() (o Outcome, at int) {
 	if !t.Failed() {
 		return Well, 0
 	}

@@ -1,7 +1,7 @@
 // Package storyrun holds the events of one run of a story, and puts them into words.
 //
 // A story's test writes each event to its standard output as it happens (see package story). So a
-// crash or a hang leaves the beginning of the tale, and a reader's prints keep their place in it.
+// crash or a hang leaves the beginning of the run, and a reader's prints keep their place in it.
 package storyrun
 
 import (
@@ -25,8 +25,8 @@ const (
 // AfterMoves is a value of PicturesVariable. A script then takes only one picture, after each move.
 const AfterMoves = "moves"
 
-// Tale is one run of a story.
-type Tale struct {
+// Run is one run of a story.
+type Run struct {
 	Name   string // such as lost-reply
 	Test   string // such as TestLostReply, or TestScripts/fencing
 	Script string // the name of its file; "" for a story in Go
@@ -42,8 +42,8 @@ type Event struct {
 	Kind   Kind
 	Text   string
 	Client string `json:",omitempty"`
-	Heard  string `json:",omitempty"` // the answer that Right or Wrong judges
-	Tale   *Tale  `json:",omitempty"` // only with Began
+	Heard  string `json:",omitempty"`     // the answer that Right or Wrong judges
+	Run    *Run   `json:"Tale,omitempty"` // only with Began
 
 	State *diagram.State `json:",omitempty"` // only with Picture
 	Site  int            `json:",omitempty"` // the place in the code, with Line and Value; see package probe
@@ -101,20 +101,20 @@ func (e Event) Write(w io.Writer) error {
 	return err
 }
 
-// Read returns the tales in the output of a test. It ignores whatever stands between them.
-func Read(output string) (tales []Tale) {
+// Read returns the runs in the output of a test. It ignores whatever stands between them.
+func Read(output string) (runs []Run) {
 	for line := range strings.Lines(output) {
 		for _, e := range eventsIn(strings.TrimSuffix(line, "\n")) {
-			last := len(tales) - 1
+			last := len(runs) - 1
 			switch {
-			case e.Tale != nil:
-				tales = append(tales, *e.Tale)
-			case last >= 0 && !tales[last].HasEnded():
-				tales[last].Events = append(tales[last].Events, e)
+			case e.Run != nil:
+				runs = append(runs, *e.Run)
+			case last >= 0 && !runs[last].HasEnded():
+				runs[last].Events = append(runs[last].Events, e)
 			}
 		}
 	}
-	return tales
+	return runs
 }
 
 // Count returns how many events of one kind Event.Write has written to output. It is much quicker than Read.
@@ -136,10 +136,10 @@ func eventsIn(line string) []Event {
 }
 
 // HasEnded reports whether the story's test came to its end.
-func (t Tale) HasEnded() bool { return len(t.Events) > 0 && t.Events[len(t.Events)-1].Kind == Ended }
+func (t Run) HasEnded() bool { return len(t.Events) > 0 && t.Events[len(t.Events)-1].Kind == Ended }
 
 // Failed reports whether the story ended in harm, or could not be read.
-func (t Tale) Failed() bool { return len(Only(t.Events, Wrong, Failure, Misread)) > 0 }
+func (t Run) Failed() bool { return len(Only(t.Events, Wrong, Failure, Misread)) > 0 }
 
 // Only returns the events of the given kinds.
 func Only(events []Event, kinds ...Kind) []Event {
@@ -147,7 +147,7 @@ func Only(events []Event, kinds ...Kind) []Event {
 }
 
 // Moves splits the events into moves. Each begins with the narration that leads up to it.
-func (t Tale) Moves() (moves [][]Event) {
+func (t Run) Moves() (moves [][]Event) {
 	begin, hasMoved := 0, false
 	for i, e := range t.Events {
 		if e.Kind != Move {

@@ -10,7 +10,7 @@ import (
 const width = 80
 
 // Tell retells the story as its clients saw it. If it has failed, the rule and its section follow.
-func (t Tale) Tell() string {
+func (t Run) Tell() string {
 	events := Only(t.Events, Narration, Move, Answer, Wrong, Impossible, Misread, Failure)
 	text := fmt.Sprintf("“%s”\n\n%s", t.About.Title, Text(events))
 	if t.Failed() && t.About.Rule != "" {
@@ -20,7 +20,7 @@ func (t Tale) Tell() string {
 }
 
 // Lesson names the story's rule and the section that teaches it.
-func (t Tale) Lesson() string {
+func (t Run) Lesson() string {
 	if t.About.Rule == "" { // a story that a reader has saved
 		return ""
 	}

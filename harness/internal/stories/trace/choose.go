@@ -47,7 +47,7 @@ func withBoxes(p stories.Program) stories.Program {
 
 // list returns all the step's stories. Unless name stands for one, it plays them for the menu. Those
 // after a crash or a hang are left unplayed, because each might hang too.
-func (s *session) list(ctx context.Context, name string) ([]storyrun.Tale, error) {
+func (s *session) list(ctx context.Context, name string) ([]storyrun.Run, error) {
 	ctx, stop := interruptible(ctx)
 	defer stop()
 	lister := s.program
@@ -59,7 +59,7 @@ func (s *session) list(ctx context.Context, name string) ([]storyrun.Tale, error
 
 	all, err := s.program.Play(ctx, "")
 	for _, t := range listed {
-		if !slices.ContainsFunc(all, func(played storyrun.Tale) bool { return played.Test == t.Test }) {
+		if !slices.ContainsFunc(all, func(played storyrun.Run) bool { return played.Test == t.Test }) {
 			t.Events = nil
 			all = append(all, t)
 		}
@@ -67,9 +67,9 @@ func (s *session) list(ctx context.Context, name string) ([]storyrun.Tale, error
 	return all, err
 }
 
-func isUnplayed(t storyrun.Tale) bool { return len(t.Events) == 0 }
+func isUnplayed(t storyrun.Run) bool { return len(t.Events) == 0 }
 
-func (s *session) menu(all []storyrun.Tale) string {
+func (s *session) menu(all []storyrun.Run) string {
 	text := "The stories of step " + s.step + ":"
 	for i, t := range all {
 		mark := " "
@@ -87,7 +87,7 @@ func (s *session) menu(all []storyrun.Tale) string {
 	return text
 }
 
-func (s *session) askForStory(ctx context.Context, all []storyrun.Tale) (storyrun.Tale, bool) {
+func (s *session) askForStory(ctx context.Context, all []storyrun.Run) (storyrun.Run, bool) {
 	for _, t := range all {
 		s.names = append(s.names, t.Name)
 	}
@@ -97,7 +97,7 @@ func (s *session) askForStory(ctx context.Context, all []storyrun.Tale) (storyru
 	for {
 		name, ok := s.ask(ctx, "Which one? [1] ")
 		if !ok || name == "quit" || name == "exit" {
-			return storyrun.Tale{}, false
+			return storyrun.Run{}, false
 		}
 		if t, ok := find(all, cmp.Or(name, "1")); ok {
 			return t, true
@@ -107,23 +107,23 @@ func (s *session) askForStory(ctx context.Context, all []storyrun.Tale) (storyru
 }
 
 // find returns the story that a reader means by its number in the menu, its name, its file, its test or its title.
-func find(all []storyrun.Tale, name string) (storyrun.Tale, bool) {
+func find(all []storyrun.Run, name string) (storyrun.Run, bool) {
 	if n, err := strconv.Atoi(name); err == nil && 1 <= n && n <= len(all) {
 		return all[n-1], true
 	}
 	if loosely(name) == "" {
-		return storyrun.Tale{}, false
+		return storyrun.Run{}, false
 	}
 
-	i := slices.IndexFunc(all, func(t storyrun.Tale) bool { return t.Name == name })
+	i := slices.IndexFunc(all, func(t storyrun.Run) bool { return t.Name == name })
 	if i < 0 {
-		i = slices.IndexFunc(all, func(t storyrun.Tale) bool {
+		i = slices.IndexFunc(all, func(t storyrun.Run) bool {
 			spellings := []string{loosely(t.Name), loosely(t.Script), loosely(t.Test), loosely(t.About.Title)}
 			return slices.Contains(spellings, loosely(name))
 		})
 	}
 	if i < 0 {
-		return storyrun.Tale{}, false
+		return storyrun.Run{}, false
 	}
 	return all[i], true
 }

@@ -64,11 +64,11 @@ func (s *session) replayWith(ctx context.Context, line string) ([]storyrun.Event
 	if err != nil {
 		return nil, err
 	}
-	tales, err := program.Play(ctx, test)
+	runs, err := program.Play(ctx, test)
 	if err != nil {
 		return nil, err
 	}
-	events := tales[0].Events
+	events := runs[0].Events
 	at := slices.Index(events, storyrun.Event{Kind: storyrun.Narration, Text: mark})
 	if at < 0 {
 		return nil, errors.New("an earlier move has ended the story: undo it first")
@@ -102,7 +102,7 @@ func (s *session) save(name string) error {
 
 	script := "Title: " + name + "\n\n"
 	events := slices.Concat(s.shown...)
-	for _, move := range (storyrun.Tale{Events: events}).Moves() {
+	for _, move := range (storyrun.Run{Events: events}).Moves() {
 		script += scriptOf(move)
 	}
 	file := filepath.Join(s.program.Dir, "99-"+name+".txt")

@@ -110,14 +110,14 @@ Alice hears ok
 Carol: get seat
 Carol hears "Alice"
 `, testdir.Text(t, filepath.Join(p.Dir, "99-mine.txt")))
-		tales, err := p.Play(t.Context(), "TestScripts/mine")
+		runs, err := p.Play(t.Context(), "TestScripts/mine")
 		require.NoError(t, err)
-		assert.False(t, tales[0].Failed())
+		assert.False(t, runs[0].Failed())
 	})
 }
 
 func TestAStoryIsFoundByWhateverNamesIt(t *testing.T) {
-	all := []storyrun.Tale{
+	all := []storyrun.Run{
 		{Name: "lost-reply", Test: "TestLostReply", About: storyrun.About{Title: "The reply is lost"}},
 		{Name: "fencing", Test: "TestScripts/fencing", Script: "11-fencing.txt"},
 	}
@@ -159,9 +159,9 @@ func TestProbesChangeNoStory(t *testing.T) {
 
 		var told [2]string
 		for i, p := range []stories.Program{s.program, s.heart.program.Program} {
-			tales, err := p.Play(t.Context(), "")
+			runs, err := p.Play(t.Context(), "")
 			require.NoError(t, err)
-			for _, one := range tales {
+			for _, one := range runs {
 				told[i] += storyrun.Text(one.Events)
 			}
 		}

@@ -86,11 +86,11 @@ func (s *session) probeLastMove(ctx context.Context) ([]storyrun.Event, error) {
 		}
 	}
 
-	tales, err := program.Play(ctx, test)
+	runs, err := program.Play(ctx, test)
 	if err != nil {
 		return nil, err
 	}
-	moves, made := tales[0].Moves(), max(1, len(storyrun.Only(events, storyrun.Move)))
+	moves, made := runs[0].Moves(), max(1, len(storyrun.Only(events, storyrun.Move)))
 	if len(moves) < made {
 		return nil, errors.New("with probes, the story ends before this move: if you have changed the code, start the trace again")
 	}

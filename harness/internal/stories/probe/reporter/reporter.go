@@ -1,7 +1,7 @@
 // Package reporter writes the events of a program that package probe has built.
 //
 // A step must not import the harness, so probe builds a copy of this file into the steps' folder.
-// That is why it imports nothing of ours, and spells out the fields of tale.Event.
+// That is why it imports nothing of ours, and spells out the fields of storyrun.Event.
 package reporter
 
 import (
