@@ -28,43 +28,79 @@ func PauseFor(r *rig.Run, w *rig.Worker, d time.Duration) {
 	}
 }
 
-// pauseAsker stops a client in the middle of a request, when it has sent half of a large value.
+// pauseAsker stops a client in the middle of a request, when it has sent a part of a large value.
 func pauseAsker(r *rig.Run) {
-	warning := make(chan *rig.Worker, 1)
+	const victim = 0
+	u := &uploader{link: r.TheServer().Proxy(victim)}
+	started := make(chan *rig.Worker, 1)
 	var paused atomic.Bool
 	r.Load("faults", 5, func(w *rig.Worker) {
-		select {
-		case warning <- w: // the first worker to get here will be stopped
-			for !paused.Load() && r.Ctx.Err() == nil { // large values: the stop will cut one of them in two
-				w.Put("large", check.MakeValue(w.N, w.ValuesMade, 256<<10), nil)
-				w.ValuesMade++
-			}
-		default:
-			workload.MixedOps(r.Scaled(30), workload.Keys(4))(w) // keeps going for as long as the first worker is paused
+		if w.N != victim {
+			workload.MixedOps(r.Scaled(30), workload.Keys(4))(w) // keeps going for as long as the victim is paused
+			return
+		}
+		started <- w
+		for !paused.Load() && r.Ctx.Err() == nil {
+			u.put(w)
 		}
 	}, rig.Fault{At: 20, Text: fmt.Sprintf("a client is stopped for %v in the middle of a large put", Pause(r)), Do: func() {
 		defer paused.Store(true)
-		w := <-warning
-		link := stopMidRequest(r, w)
-		PauseFor(r, w, Pause(r))
-		r.Must(link.Pass())
+		w := <-started
+		if u.freezeHalfway(r) {
+			stopClient(r, w)
+			PauseFor(r, w, Pause(r))
+		}
+		r.Must(u.link.Pass())
 	}})
 	workload.CheckLiveness(r, 4)
 }
 
-// stopMidRequest stops a worker's process when half of a request has gone out. The system's buffers
-// may hold the other half and would deliver it while the client is paused, so the link is frozen,
-// too. Call Pass on the returned link to thaw it.
-func stopMidRequest(r *rig.Run, w *rig.Worker) *real.Proxy {
-	p := r.TheServer().Proxy(w.N)
-	p.Trickle(real.ToServer, 400<<10) // so that a large put takes longer than what follows
-	r.Sleep(300 * time.Millisecond)
+// stopClient stops a worker's process. A run in which that never happens is undecided.
+func stopClient(r *rig.Run, w *rig.Worker) {
 	c := w.Current()
 	if c == nil {
 		r.Must(fmt.Errorf("client %d has no process", w.N))
 	}
-	p.Freeze(real.ToServer)
 	r.Must(c.Stop())
 	r.Expect("paused", true, "client %d is paused in the middle of a large put", w.N)
-	return p
+}
+
+// uploader puts large values through one link, and knows how much of the current one has reached the server.
+type uploader struct {
+	link   *real.Proxy
+	before atomic.Int64 // the bytes that the link had carried when the current put began
+}
+
+const largeValue = 256 << 10
+
+func (u *uploader) put(w *rig.Worker) {
+	u.before.Store(u.link.Carried(real.ToServer))
+	w.Put("large", check.MakeValue(w.N, w.ValuesMade, largeValue), nil)
+	w.ValuesMade++
+}
+
+// isHalfway reports whether the server has the beginning of a value, and lacks its end.
+func (u *uploader) isHalfway() bool {
+	sent := u.link.Carried(real.ToServer) - u.before.Load()
+	return largeValue/4 <= sent && sent <= largeValue*3/4
+}
+
+// freezeHalfway freezes the link in the middle of a put, and reports whether it has caught one. Stopping the
+// client is not enough: the system's buffers may hold the rest of the value, and would deliver it.
+func (u *uploader) freezeHalfway(r *rig.Run) bool {
+	const rate = 400 << 10 // slow enough to see the middle of a put
+	u.link.Trickle(real.ToServer, rate)
+	err := r.Until("a large put is half sent", func() bool {
+		if !u.isHalfway() {
+			return false
+		}
+		u.link.Freeze(real.ToServer)
+		if u.isHalfway() {
+			return true
+		}
+		r.Must(u.link.Pass()) // the put ended before the link froze
+		u.link.Trickle(real.ToServer, rate)
+		return false
+	})
+	return err == nil
 }
