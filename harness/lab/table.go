@@ -10,7 +10,7 @@ import (
 
 	"github.com/fatih/color"
 
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // The columns of the status table apart from the note, and those that remain on a terminal that is too narrow for them all.
@@ -135,5 +135,5 @@ func wrap(text string, width int) string {
 	if width == 0 {
 		return text
 	}
-	return strings.Join(describe.Wrap(text, width), "\n")
+	return strings.Join(plain.Wrap(text, width), "\n")
 }

@@ -9,7 +9,7 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig/cause"
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // verdict is what the judge has said about a run. The page leads with it, word for word.
@@ -29,7 +29,7 @@ func verdictOf(events []history.Event) (v *verdict) {
 		if e.Kind != cause.Verdict {
 			continue
 		}
-		prose, quote, _ := strings.Cut(describe.Printable(e.Text), "\n")
+		prose, quote, _ := strings.Cut(plain.Printable(e.Text), "\n")
 		if v == nil {
 			v = &verdict{checker: e.Node, Sentence: paragraph{prose, quote}}
 		} else {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // This file keeps a request and its curl command the same, so that a reader can repeat what the judge did.
@@ -116,7 +117,7 @@ func printfOf(text string) string {
 
 // isVisible reports whether text survives being copied from one line of a terminal.
 func isVisible(text string) bool {
-	return describe.Printable(text) == text && !strings.ContainsAny(text, "\n\t")
+	return plain.Printable(text) == text && !strings.ContainsAny(text, "\n\t")
 }
 
 func quote(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }

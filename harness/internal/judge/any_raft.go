@@ -6,6 +6,7 @@ import (
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // This file holds what is particular to -raft and -map, which are for a Raft that was not written along the pages.
@@ -54,7 +55,7 @@ func (t *options) explainProposal(v verdict, settings string) string {
 	} else if t.onlyScenario != "" {
 		again += " ONLY=" + t.onlyScenario
 	}
-	return indent(describe.Wrap(intro, wrapWidth), v.mapRemarks(), []string{outro}, []string{again})
+	return indent(plain.Wrap(intro, wrapWidth), v.mapRemarks(), []string{outro}, []string{again})
 }
 
 // explainUnreadable returns what follows a test that was skipped because no map fits, or "".
@@ -63,7 +64,7 @@ func (v verdict) explainUnreadable() string {
 	if v.mapRemarks() == nil {
 		return ""
 	}
-	return "\n" + indent(v.mapRemarks(), describe.Wrap(outro, wrapWidth))
+	return "\n" + indent(v.mapRemarks(), plain.Wrap(outro, wrapWidth))
 }
 
 // typedWithMap returns the verb that the reader typed, with the map that was given.

@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // This file sums up a run with -raft: how many bugs there are, or what was shown. The last lines make sense on their own.
@@ -30,9 +31,9 @@ func (v verdict) bugStories() (text string) {
 func wrapUnlessQuoted(text string) (lines []string) {
 	for line := range strings.SplitSeq(text, "\n") {
 		if strings.HasPrefix(line, " ") {
-			lines = append(lines, describe.Printable(line))
+			lines = append(lines, plain.Printable(line))
 		} else {
-			lines = append(lines, describe.Wrap(line, wrapWidth)...)
+			lines = append(lines, plain.Wrap(line, wrapWidth)...)
 		}
 	}
 	return lines
@@ -50,7 +51,7 @@ func (v verdict) describeBugs() []string {
 	bugs := eventsOf(v.History, cause.BugSummary)
 	if bugs == nil || v.finding.Checker != raftrules.Name {
 		heading := fmt.Sprintf("The judge found a bug in your Raft, in the test %s, and stopped there:", v.Name)
-		return slices.Concat(describe.Wrap(heading, wrapWidth), listItem("  ", v.findingInBrief()))
+		return slices.Concat(plain.Wrap(heading, wrapWidth), listItem("  ", v.findingInBrief()))
 	}
 
 	broken := v.countRules(raftrules.Broken)
@@ -85,7 +86,7 @@ func (v verdict) findingInBrief() string {
 
 // listItem wraps text after a label, and indents its further lines as far.
 func listItem(label, text string) []string {
-	lines := describe.Wrap(text, wrapWidth-len(label))
+	lines := plain.Wrap(text, wrapWidth-len(label))
 	for i, line := range lines {
 		lines[i], label = label+line, strings.Repeat(" ", len(label))
 	}

@@ -21,6 +21,7 @@ import (
 	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/nodeoutput"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // wrapWidth is where the text below a verdict is wrapped.
@@ -126,19 +127,19 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 		parts = append(parts, describeConsequence(out))
 	}
 	if story := heldwrites.CaseOf(f, out.History); story != "" {
-		parts = append(parts, describe.Wrap(story, wrapWidth))
+		parts = append(parts, plain.Wrap(story, wrapWidth))
 	}
 	if _, why := test.SequelThatShows(f, out.History); why != "" {
-		parts = append(parts, describe.Wrap(why, wrapWidth))
+		parts = append(parts, plain.Wrap(why, wrapWidth))
 	}
 	if fixture.ReachedEnding(out.History) && test.Kind != stages.Script && f.Verdict == check.Violation { // a script's story says so
-		parts = append(parts, describe.Wrap(inTheEnding, wrapWidth))
+		parts = append(parts, plain.Wrap(inTheEnding, wrapWidth))
 	}
 	if tb, found := nodeoutput.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
 		parts = append(parts, tb.Quote())
 	}
 	for _, text := range probeResults(out.History) {
-		parts = append(parts, describe.Wrap(text, wrapWidth))
+		parts = append(parts, plain.Wrap(text, wrapWidth))
 	}
 	if f.Verdict != check.Violation {
 		return parts
@@ -165,7 +166,7 @@ func wrapIfAny(text string) []string {
 	if text == "" {
 		return nil
 	}
-	return describe.Wrap(text, wrapWidth)
+	return plain.Wrap(text, wrapWidth)
 }
 
 // describeConsequence describes what else went wrong in a run in which a rule was broken, if anything did.

@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/sys/power"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // lossNotes returns the notes about what power failures have done to files, without their common beginning.
@@ -123,7 +124,7 @@ func quoteLosses(f check.Finding, h history.History) []string {
 			text = fmt.Sprintf("on %s, %s", e.Node, text)
 		}
 		bullet := "  - "
-		for _, line := range describe.Wrap(text, wrapWidth-len(bullet)) {
+		for _, line := range plain.Wrap(text, wrapWidth-len(bullet)) {
 			lines = append(lines, bullet+line)
 			bullet = "    "
 		}

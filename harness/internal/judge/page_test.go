@@ -12,7 +12,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/sys/testdir"
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 var (
@@ -34,7 +34,7 @@ func assertPageAgrees(t *testing.T, said string, h history.History) (lead string
 	lead = html.UnescapeString(markup.ReplaceAllString(article[2], "\n"))
 	require.NotEmpty(t, unwrapped(lead))
 	for line := range strings.Lines(lead) {
-		assert.Contains(t, unwrapped(describe.Printable(said)), unwrapped(line), "only the page says this")
+		assert.Contains(t, unwrapped(plain.Printable(said)), unwrapped(line), "only the page says this")
 	}
 
 	lanes := regexp.MustCompile(`"nodes":\[[^\]]+\]`).FindString(page)

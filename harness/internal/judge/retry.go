@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // This file decides when a test is run again: if its run is undecided, or if one of the judge's own instruments has
@@ -133,14 +134,14 @@ func (j *judgeRun) printSetAside(v verdict, file string) error {
 		if err := cmdline.WriteHistory(kept, earlier.History); err != nil {
 			return err
 		}
-		lines := describe.Wrap(v.Name+" "+v.whyAgain(earlier), wrapWidth)
+		lines := plain.Wrap(v.Name+" "+v.whyAgain(earlier), wrapWidth)
 		if v.result != grade.Pass || earlier.obstacle != rig.Undecided {
 			lines = append(lines, "History: "+kept)
 		}
 		j.progressBar.Above(j.out, "   … "+strings.Join(lines, "\n     "))
 	}
 	if text := v.conversationsSetAside(); text != "" {
-		j.progressBar.Above(j.out, "   … "+strings.Join(describe.Wrap(v.Name+": "+text, wrapWidth), "\n     "))
+		j.progressBar.Above(j.out, "   … "+strings.Join(plain.Wrap(v.Name+": "+text, wrapWidth), "\n     "))
 	}
 	return nil
 }

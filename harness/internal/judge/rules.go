@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/internal/text/colour"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/nodeoutput"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // ruleLines returns what follows the verdict on the conversations: the rules that matter, and then
@@ -40,7 +41,7 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	}
 	suspicion := wrapIfAny(j.suspect(test, v.finding, v.History).String())
 	conversation := raftrules.Transcript("The conversation of the first ✗", v.History.Events)
-	return text + "\n" + indent(adviseOnLaterRules(v.History), conversation, describe.Wrap(saw, wrapWidth), words, describe.Wrap(rule, wrapWidth), suspicion, steps)
+	return text + "\n" + indent(adviseOnLaterRules(v.History), conversation, plain.Wrap(saw, wrapWidth), words, plain.Wrap(rule, wrapWidth), suspicion, steps)
 }
 
 // listRules returns a line for each rule that the reader needs to see. The others are counted,
@@ -90,7 +91,7 @@ func adviseOnGuesses(h history.History) string {
 	if eventsOf(h, cause.Excused) == nil {
 		return ""
 	}
-	return "\n" + indent(describe.Wrap(guessAdvice, wrapWidth))
+	return "\n" + indent(plain.Wrap(guessAdvice, wrapWidth))
 }
 
 // adviseOnLaterRules returns a paragraph if several rules were broken.
@@ -98,7 +99,7 @@ func adviseOnLaterRules(h history.History) []string {
 	if strings.Count(listBrokenRules(h), "\n") < 2 {
 		return nil
 	}
-	return describe.Wrap("Start with the first ✗. The later ones may follow from the same bug, even if your code for their rules is right.", wrapWidth)
+	return plain.Wrap("Start with the first ✗. The later ones may follow from the same bug, even if your code for their rules is right.", wrapWidth)
 }
 
 func paintRule(v raftrules.Verdict, line string) string {

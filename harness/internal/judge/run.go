@@ -18,8 +18,8 @@ import (
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/colour"
-	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/nodeoutput"
+	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/internal/text/progress"
 )
 
@@ -217,7 +217,7 @@ func (j *judgeRun) printVerdict(v verdict) error {
 		text += "\n     " + figure
 	}
 	for _, gap := range v.partsNotTested() {
-		text += "\n     " + strings.Join(describe.Wrap(gap, wrapWidth), "\n     ")
+		text += "\n     " + strings.Join(plain.Wrap(gap, wrapWidth), "\n     ")
 	}
 	if settings, proposed := v.proposedMap(); proposed {
 		text += "\n" + j.explainProposal(v, settings)
@@ -252,12 +252,12 @@ func (j *judgeRun) printSyncsUnchecked(v verdict) {
 	test, why := v.placedTest, v.skipReason
 	if v.needsPowerFailure {
 		line := fmt.Sprintf("   – %s: not checked, because the power cannot be cut here", test.Name)
-		j.progressBar.Above(j.out, line+"\n"+indent(describe.Wrap("The reason: "+why+".", wrapWidth)))
+		j.progressBar.Above(j.out, line+"\n"+indent(plain.Wrap("The reason: "+why+".", wrapWidth)))
 		return
 	}
 	if test.isChallenge() {
 		line := fmt.Sprintf("   – %s: not checked, because syncs cannot be counted here", test.Name)
-		j.progressBar.Above(j.out, line+"\n"+indent(describe.Wrap("The reason: "+why+".", wrapWidth)))
+		j.progressBar.Above(j.out, line+"\n"+indent(plain.Wrap("The reason: "+why+".", wrapWidth)))
 		return
 	}
 	if j.saidSyncsUnchecked {
@@ -265,7 +265,7 @@ func (j *judgeRun) printSyncsUnchecked(v verdict) {
 	}
 	j.saidSyncsUnchecked = true
 	line := fmt.Sprintf("   – %s: not checked, because this machine cannot tell whether a file was synced", test.Name)
-	j.progressBar.Above(j.out, line+"\n"+indent(describe.Wrap("The reason: "+why+".", wrapWidth)))
+	j.progressBar.Above(j.out, line+"\n"+indent(plain.Wrap("The reason: "+why+".", wrapWidth)))
 }
 
 // newTraceback returns the text that follows a green line if the store has printed a traceback. One

@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // blankSheet returns the tests that earn points, with none of them run.
@@ -135,5 +135,5 @@ func (j *judgeRun) describeFailure(test placedTest, v verdict) string {
 		return strings.Join(lines, "\n")
 	}
 	saw, _, _ := strings.Cut(v.finding.Reason, "\n")
-	return strings.Join(append(lines, describe.Wrap(saw, wrapWidth)...), "\n")
+	return strings.Join(append(lines, plain.Wrap(saw, wrapWidth)...), "\n")
 }

@@ -17,6 +17,7 @@ import (
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/internal/text/progress"
 )
 
@@ -52,7 +53,7 @@ func (j *judgeRun) conclude(ctx context.Context, all verdictList) (int, error) {
 	}
 	j.printSummary(all)
 	text := fmt.Sprintf("Untested: a power failure of your real program, in %s. %s %s", strings.Join(untested, ", "), meaning, syncprobe.Remedy)
-	j.progressBar.Above(j.out, strings.Join(describe.Wrap(text, wrapWidth), "\n"))
+	j.progressBar.Above(j.out, strings.Join(plain.Wrap(text, wrapWidth), "\n"))
 	return all.status(), nil
 }
 
@@ -154,7 +155,7 @@ func (all verdictList) describeNotTested() (text string) {
 // summary sums up a run by stages in which no guarantee was broken.
 func (j *judgeRun) summary(all verdictList) string {
 	if j.anyRaft {
-		return strings.Join(describe.Wrap(anyRaftSummary(all), wrapWidth), "\n")
+		return strings.Join(plain.Wrap(anyRaftSummary(all), wrapWidth), "\n")
 	}
 	if j.challenge != "" {
 		return j.challengeSummary(all) + all.describeNotTested()

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"zeyrho/harness/internal/text/colour"
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // The verdicts on an answer. They are also the words in the CSV.
@@ -121,10 +121,10 @@ func (m markedSheet) points() (points int) {
 
 func (m markedSheet) print(w io.Writer) {
 	if m.answers == nil {
-		fmt.Fprintln(w, describe.Printable(m.file+": "+m.note))
+		fmt.Fprintln(w, plain.Printable(m.file+": "+m.note))
 		return
 	}
-	fmt.Fprintln(w, describe.Printable(fmt.Sprintf("%s: chapter %s, seed %s: %d of %d right", m.file, m.chapter.name, m.seed, m.points(), len(m.answers))))
+	fmt.Fprintln(w, plain.Printable(fmt.Sprintf("%s: chapter %s, seed %s: %d of %d right", m.file, m.chapter.name, m.seed, m.points(), len(m.answers))))
 	for i, a := range m.answers {
 		look, sign := colour.Undecided, "?"
 		switch a.verdict {
@@ -135,10 +135,10 @@ func (m markedSheet) print(w io.Writer) {
 		}
 		fmt.Fprintln(w, look.On(fmt.Sprintf("   %s %d. %s", sign, i+1, m.chapter.problems[i].title)))
 		if a.advice != "" {
-			fmt.Fprintln(w, "        "+strings.Join(describe.Wrap(a.verdict+": "+a.advice, sheetWidth-8), "\n        "))
+			fmt.Fprintln(w, "        "+strings.Join(plain.Wrap(a.verdict+": "+a.advice, sheetWidth-8), "\n        "))
 		}
 	}
 	if m.note != "" {
-		fmt.Fprintln(w, "   "+describe.Printable(m.note))
+		fmt.Fprintln(w, "   "+plain.Printable(m.note))
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 const (
@@ -45,4 +45,4 @@ func sheetText(c chapter, seed string) string {
 	return strings.Join(parts, "\n\n") + "\n"
 }
 
-func wrap(paragraph string) string { return strings.Join(describe.Wrap(paragraph, sheetWidth), "\n") }
+func wrap(paragraph string) string { return strings.Join(plain.Wrap(paragraph, sheetWidth), "\n") }

@@ -13,7 +13,7 @@ import (
 
 	"zeyrho/harness/internal/docs/svg"
 	"zeyrho/harness/internal/stories/diagram"
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // Strip is a picture of a store at a few moments.
@@ -203,7 +203,7 @@ func legend(frames string) string {
 
 // paragraph writes words below y, in lines that fit the width. It returns the last line's y.
 func paragraph(b *strings.Builder, class string, x, y, width float64, words string) float64 {
-	for _, line := range describe.Wrap(words, int(width)/svg.LetterWidth) {
+	for _, line := range plain.Wrap(words, int(width)/svg.LetterWidth) {
 		y += captionLine
 		svg.Text(b, class, x, y, "start", line)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/internal/matrix/result"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 const lineWidth = 80
@@ -15,7 +16,7 @@ const lineWidth = 80
 // a checker's conclusion comes last.
 func (t *tester) field(label, text string, maxLines int) {
 	width := lineWidth - utf8.RuneCountInString(label)
-	lines := describe.Wrap(describe.Unpadded(text), width)
+	lines := plain.Wrap(describe.Unpadded(text), width)
 	if len(lines) > maxLines {
 		lines = append(lines[:maxLines-2], "…", lines[len(lines)-1])
 	}

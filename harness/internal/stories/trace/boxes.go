@@ -11,7 +11,7 @@ import (
 
 	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/stories/storyrun"
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 const (
@@ -144,7 +144,7 @@ func boxAt(l diagram.Log, index int) (box string, term int) {
 	}
 
 	e := l.Entries[index-l.Compacted-1]
-	content := strings.Join(strings.Fields(describe.Printable(e.Content)), " ")
+	content := strings.Join(strings.Fields(plain.Printable(e.Content)), " ")
 	if utf8.RuneCountInString(content) > maxContent {
 		content = fmt.Sprintf("%.*s…", maxContent-1, content)
 	}
@@ -197,7 +197,7 @@ func drawLane(lane diagram.Lane) string {
 	if len(lane.Boxes) == 0 {
 		row += " empty"
 	}
-	return margin + describe.Printable(row) + "\n"
+	return margin + plain.Printable(row) + "\n"
 }
 
 func padded(text string, width int) string { return fmt.Sprintf("%-*s", width, text) }

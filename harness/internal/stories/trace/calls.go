@@ -11,7 +11,7 @@ import (
 
 	"zeyrho/harness/internal/stories/probe"
 	"zeyrho/harness/internal/stories/storyrun"
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 const (
@@ -111,7 +111,7 @@ func (c *calls) printNames(names []string) {
 	if len(names) == 0 {
 		return
 	}
-	lines := describe.Wrap(c.node+" runs "+strings.Join(names, ", "), width-2*len(margin))
+	lines := plain.Wrap(c.node+" runs "+strings.Join(names, ", "), width-2*len(margin))
 	color.New(color.Faint).Fprintln(c.out, margin+strings.Join(lines, "\n"+margin+"   "))
 }
 
@@ -132,8 +132,8 @@ func (c *calls) printLines(k call) {
 
 // describeLine returns a line of code with its values, which go below it if they do not fit next to it.
 func describeLine(line probe.Run) string {
-	code := describe.Printable(fmt.Sprintf("%s%5d  %s", margin, line.Line, line.Source))
-	values := describe.Printable(line.String())
+	code := plain.Printable(fmt.Sprintf("%s%5d  %s", margin, line.Line, line.Source))
+	values := plain.Printable(line.String())
 	switch {
 	case values == "":
 		return code + "\n"

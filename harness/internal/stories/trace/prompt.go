@@ -12,7 +12,7 @@ import (
 	"github.com/fatih/color"
 
 	"zeyrho/harness/internal/stories/storyrun"
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // ask returns the next line that is not a comment, or false at the end of the input.
@@ -46,7 +46,7 @@ func (s *session) printForPerson(text string) {
 func (s *session) report(err error) {
 	if err != nil {
 		s.hasRefused = true
-		fmt.Fprintf(s.out, "%s: %s\n", color.RedString("error"), describe.Printable(inWords(err).Error()))
+		fmt.Fprintf(s.out, "%s: %s\n", color.RedString("error"), plain.Printable(inWords(err).Error()))
 	}
 }
 

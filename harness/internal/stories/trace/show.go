@@ -7,7 +7,7 @@ import (
 	"github.com/fatih/color"
 
 	"zeyrho/harness/internal/stories/storyrun"
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // show prints the events of one move.
@@ -23,7 +23,7 @@ func painted(e storyrun.Event) string {
 	case storyrun.Move, storyrun.Answer:
 		return color.New(color.Bold).Sprint(e)
 	case storyrun.Right:
-		return color.GreenString("✓ %s must hear %s\n", e.Client, describe.Printable(e.Text))
+		return color.GreenString("✓ %s must hear %s\n", e.Client, plain.Printable(e.Text))
 	case storyrun.Wrong, storyrun.Failure:
 		return color.RedString("%s", e)
 	}

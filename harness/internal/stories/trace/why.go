@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/internal/stories/probe"
 	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // why plays the last move again. It shows the lines of the function called name or, if that is "",
@@ -48,7 +49,7 @@ func (s *session) why(ctx context.Context, name string) error {
 	if len(s.heart.missing) > 0 && name == "" {
 		note := fmt.Sprintf("Not found: %s. If you have renamed it, type why and the new name, or change its row in %s.",
 			strings.Join(s.heart.missing, ", "), heartsFile)
-		fmt.Fprintln(s.out, strings.Join(describe.Wrap(note, width), "\n"))
+		fmt.Fprintln(s.out, strings.Join(plain.Wrap(note, width), "\n"))
 	}
 	return nil
 }

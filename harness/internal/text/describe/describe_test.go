@@ -8,17 +8,6 @@ import (
 	"zeyrho/harness/internal/text/describe"
 )
 
-func TestPrintableTextCannotSteerATerminal(t *testing.T) {
-	for text, want := range map[string]string{
-		"plain \"text\" \\ ✓ → größer\n\tnext": "plain \"text\" \\ ✓ → größer\n\tnext",
-		"\x1b[2J\x1b]0;title\a":                `\x1b[2J\x1b]0;title\a`,
-		"✗ failed\r✓ passed":                   `✗ failed\r✓ passed`,
-		"\u009b2J \x9b2J \u202e":               `\u009b2J \x9b2J \u202e`,
-	} {
-		assert.Equal(t, want, describe.Printable(text))
-	}
-}
-
 func TestAClusterSaysWhoLeadsAndWhatEachNodeWaitsFor(t *testing.T) {
 	stuck := []describe.Node{
 		{Name: "n1", Role: "leader", Epoch: "2.n1", Last: 9, Committed: 6, Applied: 6, Pending: 3},

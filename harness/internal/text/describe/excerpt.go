@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"zeyrho/harness/internal/text/plain"
 )
 
 // This file quotes a store that may have said anything, at any length.
@@ -18,7 +20,7 @@ func Excerpt(text string) string {
 	if len(text) > maxBytes {
 		text, more = strings.ToValidUTF8(text[:maxBytes], ""), fmt.Sprintf("… (%d bytes)", len(text))
 	}
-	return strings.ReplaceAll(Printable(text), "\n", `\n`) + more
+	return strings.ReplaceAll(plain.Printable(text), "\n", `\n`) + more
 }
 
 // ErrorExcerpt returns err itself if its text is such a line already, or if it is nil. Otherwise it returns

@@ -12,7 +12,7 @@ import (
 
 // Word quotes word for a shell, if it needs quoting.
 func Word(word string) string {
-	if Printable(word) != word {
+	if plain.Printable(word) != word {
 		escaped := strconv.Quote(word)
 		return "$'" + strings.ReplaceAll(escaped[1:len(escaped)-1], "'", `\'`) + "'"
 	}
@@ -25,16 +25,10 @@ func Word(word string) string {
 // plainly holds the characters that have no special meaning in a shell.
 const plainly = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:=,+@%"
 
-// Printable is plain.Printable.
-func Printable(text string) string { return plain.Printable(text) }
-
-// Wrap is plain.Wrap.
-func Wrap(text string, width int) []string { return plain.Wrap(text, width) }
-
 // WrapFirst wraps the first line of text and leaves the others as they are.
 func WrapFirst(text string, width int) []string {
 	told, quoted, _ := strings.Cut(text, "\n")
-	lines := Wrap(told, width)
+	lines := plain.Wrap(told, width)
 	if quoted != "" {
 		lines = append(lines, strings.Split(quoted, "\n")...)
 	}

@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // This file reads what a reader's coordinator and groups send each other. It passes on any request. Those that are
@@ -45,7 +46,7 @@ func (p partPassage) shownBody() string {
 	if len(body) > most {
 		body = body[:most] + "…"
 	}
-	return describe.Printable(body)
+	return plain.Printable(body)
 }
 
 func (p partPassage) String() string {
