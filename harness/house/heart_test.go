@@ -11,6 +11,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -109,6 +110,25 @@ func TestAHeartIsShortAndItsPageQuotesItInOrder(t *testing.T) {
 			t.Logf("%s: %d lines", page, length)
 			assert.LessOrEqual(t, length, maxHeart, "the heart on %s is too long: put a complication one named call away", page)
 		}
+	}
+}
+
+// listedFile matches a row of the table in the comment of a main.go.
+var listedFile = regexp.MustCompile(`(?m)^//\t(\S+\.go) `)
+
+func TestAMainGoNamesTheFilesOfItsHeart(t *testing.T) {
+	for n := 1; n <= 8; n++ {
+		var want, named []string
+		for _, f := range heartOf(t, n) { // which reads each file, so they all exist
+			if !slices.Contains(want, f.file) {
+				want = append(want, f.file)
+			}
+		}
+		step := stepFolder(t, n)
+		for _, row := range listedFile.FindAllStringSubmatch(testdir.Text(t, filepath.Join(root, step, "main.go")), -1) {
+			named = append(named, path.Join(step, row[1]))
+		}
+		assert.ElementsMatch(t, want, named, "the comment of %s/main.go must list the files that %s has for it", step, counterparts)
 	}
 }
 

@@ -10,8 +10,10 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// The limits on requests in flight and on the memory that their bodies take. The limit on
-// connections is in conns.go.
+// This file sheds load: a server that has too much to do refuses a request at once, with 503, before
+// it can have any effect. There are two limits. askStore bounds how many requests are in the store at
+// a time, and room bounds how many large bodies are in memory. readBody heeds both while it reads
+// the value of a put. The limit on connections is in conns.go.
 //
 // Each limit is a semaphore: a channel with room for as many values as there are places. A request
 // takes a place by sending to the channel, and gives it back by receiving.

@@ -1,4 +1,9 @@
-// Package seen answers: how much must a read at the level session show to its client?
+// Package seen answers: how does a client read from any node, and never see the store go back in time?
+//
+// It keeps a session token: the furthest position in the log that an answer has shown it. A read at
+// the level session carries that position, and a node answers only once it has applied as much. That
+// gives read-your-writes and monotonic reads. Token is a list only because one position may not be
+// enough after a change of leader.
 //
 // Real clients (package route) and simulated clients (package sim) keep the same Token, so the
 // simulation tests the code that real clients use.
