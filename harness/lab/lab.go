@@ -121,7 +121,10 @@ func (s *Step) start(ctx context.Context, flags *flag.FlagSet, p *program.Progra
 		s.Dir = dir
 	} else {
 		anew = s.afresh(p.Name)
-		s.Dir, note = place.Default(s.Dir, fmt.Sprintf("zeyrho-%s-%d", s.Dir, os.Getuid()))
+		if warning := s.groupsWarning(ctx, p.Name); warning != "" {
+			fmt.Fprintln(os.Stderr, warning) // not in the greeting, which a script never sees
+		}
+		s.Dir, note = defaultDir(s.Dir)
 	}
 	flags.Visit(func(f *flag.Flag) {
 		onlyForShell := slices.Contains(p.Beside, f.Name) && !slices.Contains(s.Shared, f.Name)
@@ -159,18 +162,29 @@ func beforeFlags(args []string) []string {
 	return args
 }
 
+// defaultDir returns the path of the default directory of that name, and perhaps a note for its user.
+func defaultDir(name string) (path, note string) {
+	return place.Default(name, fmt.Sprintf("zeyrho-%s-%d", name, os.Getuid()))
+}
+
+// command returns what to type for a verb, such as "run", on a step.
+func (s *Step) command(verb, step string) string {
+	runner := "make"
+	if len(s.verb) > 0 { // part of a larger program, which comes without the Makefile
+		runner = os.Args[0]
+	}
+	return runner + " " + verb + "-" + step[1:2]
+}
+
 // afresh explains how to empty the cluster's default directory, whose name is in s.Dir.
 func (s *Step) afresh(step string) string {
-	command := "make fresh-" + step[1:2]
-	if len(s.verb) > 0 { // part of a larger program, which comes without the Makefile
-		command = os.Args[0] + " fresh-" + step[1:2]
-	}
+	command := s.command("fresh", step)
 	switch _, group, _ := strings.Cut(s.Dir, "-"); {
 	case !s.Known:
 		return command
-	case group == "a" || group == "b":
+	case slices.Contains(usualGroups, group):
 		return command + " GROUP=" + group
-	default: // fresh-N knows only the groups that need no map file
+	default:
 		return "another -dir"
 	}
 }
