@@ -1,4 +1,5 @@
 // This file is no part of the lesson. It opens the logs that earlier answers wrote.
+// solutions/from-scratch/shards/upgrade.md tells their owners what to do.
 //
 // The size of a parcel decides a freeze. One earlier toJSON escaped each <, > and & in six bytes,
 // and the next did not, so the two decided some freezes differently. Neither signed its log, but
@@ -19,7 +20,7 @@ import (
 
 const askOperator = `wal does not show how entry %d, the freeze of shard %q for move %d, was decided. Nothing has been changed. ` +
 	`If this group has answered 421 for the shard because of that freeze, or another group has installed it, start once with OLD_FREEZE=accepted. ` +
-	`If neither, start with OLD_FREEZE=refused. All nodes must agree: see "Upgrading our answer to shards" in docs/upgrading.md`
+	`If neither, start with OLD_FREEZE=refused. All nodes must agree: see solutions/from-scratch/shards/upgrade.md in the course`
 
 // settleOldFreezes writes into the log how each such freeze was decided, so that every later replay
 // and every follower decides the same. It must run before anything else rewrites the log.

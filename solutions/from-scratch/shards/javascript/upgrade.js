@@ -1,6 +1,7 @@
 // No part of the lesson: this file guards the logs that earlier answers wrote.
 // They agree on every parcel that pack has made, but not on one that a person has edited.
 // Nothing in a log says which of them wrote it, so only the operator can tell.
+// See docs/upgrading.md.
 
 import { fieldsOf } from "./parcel.js";
 import { isParcel } from "./schema.js";

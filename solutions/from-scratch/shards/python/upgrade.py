@@ -2,6 +2,7 @@
 
 They agree on every parcel that pack has made, but not on one that a person has edited.
 Nothing in a log says which of them wrote it, so only the operator can tell.
+See docs/upgrading.md.
 """
 
 import base64
