@@ -126,7 +126,7 @@ func TestLinearizableSaysWhatTheOracleSays(t *testing.T) {
 	lin := check.Linearizable(20 * time.Second)
 	broken := 0
 	for i := range 8000 {
-		ops := simulate(r, world{ops: 2 + r.IntN(6), clients: 1 + r.IntN(4), keys: 1, unknown: 0.3, late: 3})
+		ops := simulate(r, historyShape{ops: 2 + r.IntN(6), clients: 1 + r.IntN(4), keys: 1, unknown: 0.3, late: 3})
 		require.True(t, orderable(ops), "the oracle itself\n%s", print(ops))
 		f := lin(&history.History{Ops: ops})
 		require.Equal(t, check.Pass, f.Verdict, "history %d: %s\n%s", i, f.Reason, print(ops))
@@ -159,7 +159,7 @@ func TestWindowsFindNoOrderWhereThereIsNone(t *testing.T) {
 	r := rand.New(rand.NewPCG(15, 16))
 	found, broken := 0, 0
 	for i := range 3000 {
-		ops := mutate(r, mutate(r, simulate(r, world{ops: 40, clients: 1 + r.IntN(4), keys: 1, unknown: 0.1, late: 3})))
+		ops := mutate(r, mutate(r, simulate(r, historyShape{ops: 40, clients: 1 + r.IntN(4), keys: 1, unknown: 0.1, late: 3})))
 		whole, inWindows := check.OrderedInWindows(ops, len(ops)), check.OrderedInWindows(ops, 1+r.IntN(30))
 		if inWindows && !whole {
 			t.Fatalf("history %d\n%s", i, print(ops))

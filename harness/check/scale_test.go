@@ -15,7 +15,7 @@ import (
 
 // hotKey returns n operations of eight clients on one key, some of unknown outcome.
 func hotKey(n int) *history.History {
-	w := world{ops: n, clients: 8, keys: 1, unknown: 0.01, late: 20, quiet: true}
+	w := historyShape{ops: n, clients: 8, keys: 1, unknown: 0.01, late: 20, quiet: true}
 	return &history.History{Ops: simulate(rand.New(rand.NewPCG(13, 14)), w)}
 }
 

@@ -12,8 +12,8 @@ import (
 	"zeyrho/harness/history"
 )
 
-// world describes the kind of history that simulate makes.
-type world struct {
+// historyShape describes the kind of history that simulate makes.
+type historyShape struct {
 	ops, clients, keys int
 	unknown            float64 // the share of operations whose reply is lost
 	late               int     // about how many instants later a lost write may take effect
@@ -25,7 +25,7 @@ type world struct {
 // simulation is a correct store and its clients. Operations take effect at an
 // instant of their own between call and reply; versions have gaps.
 type simulation struct {
-	world
+	historyShape
 	r       *rand.Rand
 	now     int64
 	last    uint64
@@ -44,8 +44,8 @@ type flow struct {
 	scanned       int // keys that a slow scan has looked at
 }
 
-func simulate(r *rand.Rand, w world) []history.Op {
-	s := &simulation{world: w, r: r, items: map[string]history.Item{}, next: w.clients, running: map[int]*flow{}}
+func simulate(r *rand.Rand, w historyShape) []history.Op {
+	s := &simulation{historyShape: w, r: r, items: map[string]history.Item{}, next: w.clients, running: map[int]*flow{}}
 	for i := range w.clients {
 		s.numbers = append(s.numbers, i)
 	}
@@ -179,7 +179,7 @@ func TestNoCheckerBlamesACorrectStore(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	all := []check.Checker{check.Linearizable(20 * time.Second), check.Versions, check.Scans, check.Once, check.Durable}
 	for i := range 1000 {
-		w := world{ops: 5 + r.IntN(100), clients: 1 + r.IntN(8), keys: 1 + r.IntN(6), unknown: 0.1, late: 1 + r.IntN(20), scans: true, quiet: true}
+		w := historyShape{ops: 5 + r.IntN(100), clients: 1 + r.IntN(8), keys: 1 + r.IntN(6), unknown: 0.1, late: 1 + r.IntN(20), scans: true, quiet: true}
 		h := &history.History{Ops: simulate(r, w)}
 		for _, f := range check.Judge(h, all...) {
 			require.Equal(t, check.Pass, f.Verdict, "history %d: %s: %s\n%s", i, f.Checker, f.Reason, print(h.Ops))
@@ -190,7 +190,7 @@ func TestNoCheckerBlamesACorrectStore(t *testing.T) {
 func TestTheModelDoesNotBlameACorrectStore(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	for i := range 1000 {
-		w := world{ops: 5 + r.IntN(60), clients: 1, keys: 1 + r.IntN(4), unknown: 0.1, late: 1 + r.IntN(20), scans: true, quiet: true}
+		w := historyShape{ops: 5 + r.IntN(60), clients: 1, keys: 1 + r.IntN(4), unknown: 0.1, late: 1 + r.IntN(20), scans: true, quiet: true}
 		h := &history.History{Ops: simulate(r, w)}
 		f := check.Judge(h, check.Model)[0]
 		require.Equal(t, check.Pass, f.Verdict, "history %d: %s\n%s", i, f.Reason, print(h.Ops))
@@ -201,7 +201,7 @@ func TestTheModelSeesAtLeastWhatTheOracleSees(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 8))
 	broken := 0
 	for range 6000 {
-		bad := mutate(r, simulate(r, world{ops: 2 + r.IntN(6), clients: 1, keys: 1, unknown: 0.3, late: 3}))
+		bad := mutate(r, simulate(r, historyShape{ops: 2 + r.IntN(6), clients: 1, keys: 1, unknown: 0.3, late: 3}))
 		if !orderable(bad) {
 			broken++
 			require.Equal(t, check.Violation, check.Model(&history.History{Ops: bad}).Verdict, "%s", print(bad))
@@ -215,7 +215,7 @@ func TestScansOfKeysOneByOneAreCaught(t *testing.T) {
 	r := rand.New(rand.NewPCG(9, 10))
 	caught := 0
 	for range 100 {
-		h := &history.History{Ops: simulate(r, world{ops: 400, clients: 6, keys: 4, unknown: 0.02, late: 10, scans: true, slowScans: true})}
+		h := &history.History{Ops: simulate(r, historyShape{ops: 400, clients: 6, keys: 4, unknown: 0.02, late: 10, scans: true, slowScans: true})}
 		if f := check.Judge(h, check.Scans)[0]; f.Verdict == check.Violation {
 			caught++
 		}
@@ -228,7 +228,7 @@ func TestScansOfKeysOneByOneAreCaught(t *testing.T) {
 // operations, some of unknown outcome.
 func heavy(unknown float64) *history.History {
 	return &history.History{Ops: simulate(rand.New(rand.NewPCG(11, 12)),
-		world{ops: 10000, clients: 10, keys: 5, unknown: unknown, late: 50, scans: true, quiet: true})}
+		historyShape{ops: 10000, clients: 10, keys: 5, unknown: unknown, late: 50, scans: true, quiet: true})}
 }
 
 func BenchmarkCheckers(b *testing.B) {

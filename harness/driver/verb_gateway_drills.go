@@ -24,7 +24,7 @@ import (
 
 // drillWrites sends writes whose sends meet a row of mishaps, the last of which repeats. It returns
 // an error for the first outcome that is reported wrongly.
-func drillWrites(w *bubble.World, leader string) error {
+func drillWrites(w *bubble.Deployment, leader string) error {
 	ctx := context.Background()
 	for n := range 12 {
 		var row, met []bubble.Mishap
@@ -74,7 +74,7 @@ func (s txnSpec) String() string {
 
 // drawTxnSpec draws a transaction that puts a key and reads another and does something more to each
 // key that it does not put, with the given odds.
-func drawTxnSpec(w *bubble.World, value string, keys []string, percent int) txnSpec {
+func drawTxnSpec(w *bubble.Deployment, value string, keys []string, percent int) txnSpec {
 	order := w.Rand.Perm(len(keys))
 	s := txnSpec{value: value, reads: []string{keys[order[0]]}, puts: []string{keys[order[1]]}}
 	for _, key := range keys {
@@ -131,7 +131,7 @@ func (d deleting) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) {
 // commitDrill is two transactions that begin together. One request of the first's commit meets a
 // mishap at every send. The second then commits undisturbed, among whatever the first has left.
 type commitDrill struct {
-	world         *bubble.World
+	world         *bubble.Deployment
 	hasty, calm   transactional // the clients of the first and of the second
 	keys          []string
 	first, second txnSpec
@@ -141,7 +141,7 @@ type commitDrill struct {
 }
 
 // drillCommits runs drills on a key of each group. It leaves no transaction prepared.
-func drillCommits(w *bubble.World, hasty, calm transactional, drills int) error {
+func drillCommits(w *bubble.Deployment, hasty, calm transactional, drills int) error {
 	keys := []string{"!"}
 	for _, g := range w.Groups[1:] {
 		keys = append(keys, g.From)

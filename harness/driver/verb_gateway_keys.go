@@ -23,7 +23,7 @@ var urlKeys = []string{"..", "a", "ab", "b +%41?&", "b/../a", "ü"}
 
 // useKeys has clients do everything they can to single keys in one group, each at its own
 // read level. In step 08 they also change the same keys in transactions.
-func useKeys(w *bubble.World, c config) {
+func useKeys(w *bubble.Deployment, c config) {
 	w.Open(drawSettings(w.Rand))
 	nodes := strings.Split(w.Groups[0].At, ",")
 	levels := []replication.Level{replication.Leader, replication.Leader, replication.Session, replication.Session, replication.Stale}

@@ -29,7 +29,7 @@ var moveSteps = []rebalance.Step{rebalance.Freeze, rebalance.Copy, rebalance.Tak
 // Nothing else goes wrong, so a map knows the value and the version that each key must have.
 type moveDrill struct {
 	ctx          context.Context
-	world        *bubble.World
+	world        *bubble.Deployment
 	client       *partition.Client
 	groupClients map[string]wire.Client // keyed by group name
 	keys         []string
@@ -39,7 +39,7 @@ type moveDrill struct {
 }
 
 // drillMoves runs a few drills on a new store. The last may give a group another past.
-func drillMoves(w *bubble.World, _ config) {
+func drillMoves(w *bubble.Deployment, _ config) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	keys := listKeys[:5]

@@ -24,7 +24,7 @@ const longestWait = time.Second
 
 // moveKeys moves borders while clients read, write and scan without transactions. Their conditions
 // name versions from before a move.
-func moveKeys(w *bubble.World, c config) {
+func moveKeys(w *bubble.Deployment, c config) {
 	newUser := func(u *txnWorker, n int) func(context.Context) {
 		plain := &worker{rnd: w.Rand, n: n, keys: listKeys[1:6], store: record(local(u, 0), u.recorder), seen: map[string][]uint64{}}
 		return func(ctx context.Context) {
@@ -39,7 +39,7 @@ func moveKeys(w *bubble.World, c config) {
 }
 
 // moveLists moves borders while clients append to lists and read them.
-func moveLists(w *bubble.World, c config) {
+func moveLists(w *bubble.Deployment, c config) {
 	look := func(u *txnWorker, ctx context.Context) {
 		u.appendAlone(ctx, pick(w.Rand, listKeys...)) // the faults may have let no other append through
 		u.scanLists(ctx)
@@ -48,13 +48,13 @@ func moveLists(w *bubble.World, c config) {
 }
 
 // moveAccounts moves borders while clients move money and add it up.
-func moveAccounts(w *bubble.World, c config) {
+func moveAccounts(w *bubble.Deployment, c config) {
 	moveBorders(w, c, accountKeys, func(u *txnWorker, _ int) func(context.Context) { return u.touchAccounts }, (*txnWorker).scanAccounts)
 }
 
 // moveBorders lets two movers shift the borders among keys, while users work on those keys. Every
 // client begins with the first layout, and so does the client that looks at everything in the end.
-func moveBorders(w *bubble.World, c config, keys []string, newUser func(*txnWorker, int) func(context.Context), look func(*txnWorker, context.Context)) {
+func moveBorders(w *bubble.Deployment, c config, keys []string, newUser func(*txnWorker, int) func(context.Context), look func(*txnWorker, context.Context)) {
 	openMovable(w, keys, pick(w.Rand, 1, 1, 1, 1, 1, 1, 1, 3))
 	dial := func(patience client.Config) *txnWorker {
 		return &txnWorker{transactional: w.GroupsClient(patience), recorder: w.Recorder.Client(), rng: w.Rand}
@@ -83,14 +83,14 @@ func moveBorders(w *bubble.World, c config, keys []string, newUser func(*txnWork
 }
 
 // openMovable opens two groups with a border among keys, and a third that has no keys yet.
-func openMovable(w *bubble.World, keys []string, nodes int) {
+func openMovable(w *bubble.Deployment, keys []string, nodes int) {
 	s := drawSettings(w.Rand)
 	s.Nodes, s.Borders, s.Spare = nodes, []string{pick(w.Rand, keys[1:]...)}, true
 	w.Open(s)
 }
 
 // expectAvailable records whether read succeeds within longestWait.
-func expectAvailable(w *bubble.World, key string, read func() error) {
+func expectAvailable(w *bubble.Deployment, key string, read func() error) {
 	began := time.Now()
 	err := read()
 	took := time.Since(began)
@@ -98,7 +98,7 @@ func expectAvailable(w *bubble.World, key string, read func() error) {
 }
 
 // settleBorders finishes a move that nobody has needed, and ends every prepared transaction.
-func settleBorders(ctx context.Context, w *bubble.World, keys []string) {
+func settleBorders(ctx context.Context, w *bubble.Deployment, keys []string) {
 	kvClient := w.GroupsClient(client.Config{})
 	if err := kvClient.Move(ctx, w.Groups[0], func(rebalance.Move) {}); err != nil { // the first group is already there
 		w.Expect("shares", false, "nothing was broken, but the last move cannot be finished: %v", err)
@@ -115,7 +115,7 @@ func settleBorders(ctx context.Context, w *bubble.World, keys []string) {
 
 // drawGoal draws a border that can be moved in l, and a key to move it to. The spare group joins
 // that way.
-func drawGoal(w *bubble.World, l rebalance.Layout, keys []string) rebalance.Group {
+func drawGoal(w *bubble.Deployment, l rebalance.Layout, keys []string) rebalance.Group {
 	for {
 		goal := rebalance.Group(pick(w.Rand, w.Groups[1], w.Groups[1], w.Spare))
 		goal.From = pick(w.Rand, keys...)
@@ -128,7 +128,7 @@ func drawGoal(w *bubble.World, l rebalance.Layout, keys []string) rebalance.Grou
 // keepMoving begins a few moves, and more until some mover has set moved. Those further movers each
 // draw their own patience: a hasty mover leaves before its freeze has outwaited a prepared
 // transaction.
-func keepMoving(w *bubble.World, keys []string, moved *atomic.Bool) {
+func keepMoving(w *bubble.Deployment, keys []string, moved *atomic.Bool) {
 	const few = 2
 	m := &mover{world: w, keys: keys, moved: moved}
 	kvClient := m.dial()
@@ -148,7 +148,7 @@ func keepMoving(w *bubble.World, keys []string, moved *atomic.Bool) {
 
 // mover is the life of a process that moves borders.
 type mover struct {
-	world *bubble.World
+	world *bubble.Deployment
 	keys  []string
 	moved *atomic.Bool // set when a group has taken keys
 	die   func()

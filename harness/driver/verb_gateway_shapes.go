@@ -49,7 +49,7 @@ func deleteAll(ctx context.Context, store kv.Store, keys []string) error {
 }
 
 // tryShapes deletes keys and then uses them at random. It returns the first wrong answer.
-func tryShapes(w *bubble.World, c config, store transactional, keys []string) error {
+func tryShapes(w *bubble.Deployment, c config, store transactional, keys []string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	s := &shapes{ctx: ctx, store: store, rng: w.Rand, keys: keys, truth: map[string]string{}}

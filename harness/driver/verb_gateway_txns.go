@@ -33,7 +33,7 @@ var listRanges = []kv.Range{
 }
 
 // useLists has clients append to lists and read them, with and without transactions.
-func useLists(w *bubble.World, c config) {
+func useLists(w *bubble.Deployment, c config) {
 	look := func(u *txnWorker, ctx context.Context) {
 		u.appendAlone(ctx, pick(w.Rand, listKeys...)) // the faults may have let no other append through
 		u.transact(ctx, func(tx *recordedTx) { tx.readRange(kv.Range{}, listKeys) })
@@ -42,13 +42,13 @@ func useLists(w *bubble.World, c config) {
 }
 
 // useAccounts has clients move money and add it up.
-func useAccounts(w *bubble.World, c config) {
+func useAccounts(w *bubble.Deployment, c config) {
 	useGroups(w, c, accountKeys, (*txnWorker).touchAccounts, (*txnWorker).audit)
 }
 
 // useGroups has clients work on keys that lie in up to three groups. When the faults are over, one
 // client looks at everything, and then tries transactions of every shape, and commits with mishaps.
-func useGroups(w *bubble.World, c config, keys []string, work, look func(*txnWorker, context.Context)) {
+func useGroups(w *bubble.Deployment, c config, keys []string, work, look func(*txnWorker, context.Context)) {
 	settings := drawGroups(w.Rand, keys)
 	w.Open(settings)
 	dial := func(patience client.Config) *txnWorker {

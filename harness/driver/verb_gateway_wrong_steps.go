@@ -21,7 +21,7 @@ type wrongStep struct {
 }
 
 // drawWrongStep draws a wrongStep for the time of move n.
-func drawWrongStep(w *bubble.World, keys []string, n int) wrongStep {
+func drawWrongStep(w *bubble.Deployment, keys []string, n int) wrongStep {
 	b := wrongStep{to: rebalance.Group(pick(w.Rand, w.Groups[0], w.Groups[1], w.Spare))}
 	b.Move = n + pick(w.Rand, 0, 0, 0, 0, 0, 0, -1, 1, 2)
 	b.Do = pick(w.Rand, moveSteps...)
@@ -43,7 +43,7 @@ func (b wrongStep) String() string {
 }
 
 // send sends b once.
-func (b wrongStep) send(ctx context.Context, w *bubble.World) error {
+func (b wrongStep) send(ctx context.Context, w *bubble.Deployment) error {
 	kvClient := wire.Client{Client: w.Client(b.to.At, replication.Leader, client.Config{Attempts: 1})}
 	defer kvClient.Close()
 	_, err := kvClient.Post(ctx, "/move", b.Request)

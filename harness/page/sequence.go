@@ -27,14 +27,14 @@ type row struct {
 	At    string
 	Who   string
 	Text  string
-	Cells []cell // indexed like Lanes
-	Arrow *arrow // nil for a note
+	Cells []laneState // indexed like Lanes
+	Arrow *arrow      // nil for a note
 
 	Failed bool // its answer was wrong, or did not come
 }
 
-// cell is a lane at the time of a step.
-type cell struct {
+// laneState is a lane at the time of a step.
+type laneState struct {
 	State  string // down, leader or ""
 	Marked bool   // the note is about it, or the request may have gone to it
 }
@@ -55,7 +55,7 @@ func (m *model) sequence() *sequence {
 		r := row{At: clock(step.At, 3), Who: whoOf(step), Text: step.Text, Failed: m.hasFailed(step)}
 		for _, l := range s.Lanes {
 			state := m.stateOf(l, step.At)
-			r.Cells = append(r.Cells, cell{State: state})
+			r.Cells = append(r.Cells, laneState{State: state})
 			s.HasLeader, s.HasDown = s.HasLeader || state == "leader", s.HasDown || state == "down"
 		}
 		marked := s.lanesOf(step.Node)

@@ -76,11 +76,11 @@ var programs = map[string]func(args []string){
 			panic(err)
 		}
 	},
-	// a harness that says whether it has a terminal, and whether a program below a keeper has one
+	// a harness that says whether it has a terminal, and whether a program below a subreaper has one
 	"terminal harness": func([]string) {
 		const look = `(: </dev/tty) 2>/dev/null && echo terminal || echo none`
 		w := real.NewWorld(context.Background())
-		for _, spec := range []real.Spec{{Path: "sh", Args: []string{"-c", look}}, kept("", "sh", "-c", look)} {
+		for _, spec := range []real.Spec{{Path: "sh", Args: []string{"-c", look}}, belowSubreaper("", "sh", "-c", look)} {
 			p, err := w.Start(spec)
 			if err != nil {
 				panic(err)

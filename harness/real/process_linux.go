@@ -48,11 +48,11 @@ func (p *Process) RSS() (bytes int64, ok bool) {
 }
 
 // Turns returns how long the program's threads have run, and how long they have waited to run. With
-// a keeper, the threads of all its living processes count, though a new one may be missed for a second.
+// a subreaper, the threads of all its living processes count, though a new one may be missed for a second.
 func (p *Process) Turns() (all Turns) {
 	members := []member{{pid: p.Pid()}}
-	if p.kept != nil {
-		members = p.kept.recentTree()
+	if p.subreaper != nil {
+		members = p.subreaper.recentTree()
 	}
 	for _, m := range members {
 		for _, text := range procfs.ReadEachThread(m.pid, "schedstat") {

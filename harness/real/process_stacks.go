@@ -15,16 +15,16 @@ func (p *Process) Halted() bool {
 		return true
 	}
 	isHalted := func(m member) bool { return m.halted }
-	if p.kept != nil && !slices.ContainsFunc(p.kept.tree(), isHalted) {
+	if p.subreaper != nil && !slices.ContainsFunc(p.subreaper.tree(), isHalted) {
 		return false // finding the servers would cost far more: the kernel walks through all its sockets
 	}
 	return slices.ContainsFunc(p.servers(), isHalted)
 }
 
-// servers returns the processes that listen on Port. Without a keeper, that is taken to be the first.
+// servers returns the processes that listen on Port. Without a subreaper, that is taken to be the first.
 func (p *Process) servers() []member {
-	if p.kept != nil {
-		return servers(p.kept.tree(), p.Port)
+	if p.subreaper != nil {
+		return servers(p.subreaper.tree(), p.Port)
 	}
 	if first, ok := lookUp(p.Pid()); ok {
 		return []member{first}
@@ -34,10 +34,10 @@ func (p *Process) servers() []member {
 
 // innermost returns the processes that listen on Port or, if none does, those without children. The others are launchers.
 func (p *Process) innermost() []member {
-	if found := p.servers(); len(found) > 0 || p.kept == nil {
+	if found := p.servers(); len(found) > 0 || p.subreaper == nil {
 		return found
 	}
-	tree := p.kept.tree()
+	tree := p.subreaper.tree()
 	return slices.DeleteFunc(slices.Clone(tree), func(m member) bool {
 		return slices.ContainsFunc(tree, func(child member) bool { return child.parent == m.pid })
 	})

@@ -90,12 +90,12 @@ func servers(tree []member, port int) (found []member) {
 }
 
 // ListensAt returns the TCP addresses at which the program's processes are seen to listen, in order. It connects
-// to none of them. It sees them only on Linux, and with a keeper.
+// to none of them. It sees them only on Linux, and with a subreaper.
 func (p *Process) ListensAt() (all []netip.AddrPort) {
-	if p.kept == nil {
+	if p.subreaper == nil {
 		return nil
 	}
-	byPid, _ := listeningAddrs(p.kept.tree())
+	byPid, _ := listeningAddrs(p.subreaper.tree())
 	for _, addrs := range byPid {
 		all = append(all, addrs...)
 	}

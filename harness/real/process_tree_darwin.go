@@ -13,13 +13,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// macOS gives every orphan to launchd. So a keeper leads a session, and the orphans in that session
+// macOS gives every orphan to launchd. So a subreaper leads a session, and the orphans in that session
 // count as its children. An orphan that has begun a session of its own, as a daemon does, is lost.
 // Nor is there a handle for a process: a pid is checked just before it gets a signal, not in the
 // same instant.
 
-// keeperAttributes makes a keeper the leader of a session.
-func keeperAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }
+// subreaperAttributes makes a subreaper the leader of a session.
+func subreaperAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }
 
 // leaveTerminal has nothing to do: a new session has no terminal.
 func leaveTerminal() error { return nil }

@@ -18,8 +18,8 @@ import (
 	"zeyrho/harness/internal/sys/procfs"
 )
 
-// keeperAttributes is like attributes, but lets a keeper outlive the harness: it has to clean up.
-func keeperAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
+// subreaperAttributes is like attributes, but lets a subreaper outlive the harness: it has to clean up.
+func subreaperAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
 // leaveTerminal gives up the controlling terminal, which would stop a background job that touches it.
 //

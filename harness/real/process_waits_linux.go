@@ -14,10 +14,10 @@ import (
 // end of a connection, the holder of a file's lock, the disk, or the end of a script's sleep. Connections from or to
 // exceptPorts do not count. It returns true if the system does not say.
 func (p *Process) MayAwaitOthers(exceptPorts ...int) bool {
-	if p.kept == nil {
+	if p.subreaper == nil {
 		return true
 	}
-	tree := p.kept.tree()
+	tree := p.subreaper.tree()
 	_, complete := listeningAddrs(tree)
 	return !complete || slices.ContainsFunc(tree, func(m member) bool {
 		return m.halted || m.name() == "sleep" || m.awaitsFileLock() || m.isConnected(exceptPorts)

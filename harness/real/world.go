@@ -25,7 +25,7 @@ var ErrClosed = errors.New("the world is closed")
 //   - When Close returns, everything started in the world is dead and has been waited for.
 //   - Nothing is started once it is closed.
 //
-// If the harness itself dies, each keeper kills its program; see Spec.Keeper. Linux kills the other
+// If the harness itself dies, each subreaper kills its program; see Spec.Keeper. Linux kills the other
 // processes, though not their children. macOS has no such feature. There, a harness leaves those
 // behind if it is killed with SIGKILL, or if it panics outside the goroutine that defers Close.
 // (Clients end with their pipe.)

@@ -15,8 +15,8 @@ import (
 // Variable is the environment variable that says which bug a program has.
 const Variable = "ZEYRHO_BUG"
 
-// garden is the sources with bugs in them.
-type garden struct {
+// plantedSources is the sources with bugs in them.
+type plantedSources struct {
 	root  string
 	heads map[string]map[int]string // the code to insert at the head of a function, by file and offset
 	files map[string]string         // the contents of new files, by path
@@ -32,7 +32,7 @@ type garden struct {
 //
 // A bug that no longer fits the sources is left out, and stale says why.
 func Plant(root, dir string, bugs []Bug) (overlay string, stale map[string]error, err error) {
-	g := garden{root, map[string]map[int]string{}, map[string]string{}}
+	g := plantedSources{root, map[string]map[int]string{}, map[string]string{}}
 	stale = map[string]error{}
 	for _, b := range bugs {
 		if err := g.plant(b); err != nil {
@@ -55,7 +55,7 @@ func addedFile(bug string) string { return "zoo_" + bug + ".go" }
 func twinLabel(bug string) string { return "bug " + bug + " in " }
 
 // plant adds a bug. If any part of it does not fit, it adds nothing.
-func (g garden) plant(b Bug) error {
+func (g plantedSources) plant(b Bug) error {
 	changed, added := map[string]*Function{}, map[string]string{}
 	for _, e := range b.Edits {
 		if strings.HasSuffix(e.In, ".go") {
@@ -115,7 +115,7 @@ func (f Function) head(bug, name string) string {
 	return fmt.Sprintf("\n//line %s%s:1\nif planted == %q { %s%s }\n//line %s:%d\n", twinLabel(bug), name, bug, call, leave, f.File, line)
 }
 
-func (g garden) write(dir string) (string, error) {
+func (g plantedSources) write(dir string) (string, error) {
 	for file, heads := range g.heads {
 		b, err := saved.ReadFile(file)
 		if err != nil {

@@ -28,7 +28,7 @@ func TestAGreenRaftIsToldOnlyWhatWasShown(t *testing.T) {
 	kept := history.Event{Kind: raftrules.Name, Code: string(raftrules.Kept)}
 	all := verdictList{
 		decided("rules", nil, kept, kept), decided("leader-dies", nil), decided("split", nil),
-		decided("on-the-disks", nil, history.Event{Kind: cause.Gap, Text: "the power was not cut"}),
+		decided("on-the-disks", nil, history.Event{Kind: cause.Untested, Text: "the power was not cut"}),
 	}
 	assert.Equal(t, "Nothing was found in your Raft, in 4 tests. It kept 2 rules while the judge played the other nodes. "+
 		"As a cluster, it lost no acknowledged write through crashes and network partitions. Tested only in part: on-the-disks.", anyRaftSummary(all))

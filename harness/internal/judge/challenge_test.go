@@ -21,7 +21,7 @@ func onChallenge(t *testing.T, challenge, store string) []string {
 
 func needsCountedSyncs(t *testing.T, name string) {
 	if name == course.GroupCommit {
-		needSight(t, syncprobe.Power)
+		needSyncMethod(t, syncprobe.Power)
 	}
 }
 
@@ -62,7 +62,7 @@ func TestTeethFindEveryShortcutThroughAChallenge(t *testing.T) {
 func TestAMachineThatCannotCountSyncsSaysSo(t *testing.T) {
 	t.Parallel()
 	stage := stageProgram(t, 8)
-	said := requireStatusWithSight(t, syncprobe.Blind, cmdline.ExitInconclusive, "-scenario", "shared-syncs", "-challenge", "group-commit", "-beside", stage, "--", stage)
+	said := requireStatusWithSyncMethod(t, syncprobe.Blind, cmdline.ExitInconclusive, "-scenario", "shared-syncs", "-challenge", "group-commit", "-beside", stage, "--", stage)
 	assert.Contains(t, said, "shared-syncs: not checked, because syncs cannot be counted")
 }
 

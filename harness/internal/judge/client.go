@@ -27,7 +27,7 @@ import (
 
 // Client runs a shell for a store that somebody else has written, like step 03's shell
 // for its own server. The clients in try are such shells, each in a process that can be
-// paused. With -keep, it is the store's keeper instead; see real.Keep.
+// paused. With -keep, it is the store's subreaper instead; see real.Keep.
 func Client(ctx context.Context, args []string) (int, error) {
 	fs := cmdline.Flags("client", "A shell for a store of your own; try starts it.")
 	connect := fs.String("connect", "", "the nodes, `URL[,URL...]` (default "+defaultStoreURL+")")

@@ -21,12 +21,12 @@ func TestTeethSpareRaftsOfOtherDesigns(t *testing.T) {
 
 func TestTeethAdmitThatChunksWereNotRead(t *testing.T) {
 	skipUnlessFull(t, "seconds for each store")
-	for store, gap := range map[string]string{
+	for store, untested := range map[string]string{
 		"chunks-have-their-own-call": "your snapshot seems to travel in chunks",
 		"has-its-own-messages":       "the judge cannot read your nodes' messages",
 	} {
 		t.Run(store, func(t *testing.T) {
-			requireVerdict(t, cmdline.ExitOK, "Tested only in part: "+gap, "-step", "8", "-scenario", "long-gone", "--", storeProgram(t, store))
+			requireVerdict(t, cmdline.ExitOK, "Tested only in part: "+untested, "-step", "8", "-scenario", "long-gone", "--", storeProgram(t, store))
 		})
 	}
 }

@@ -63,7 +63,7 @@ func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
 		decided("hello", nil),
 		decided("on-the-disk", nil, history.Event{Kind: stages.Absent, Node: string(syncprobe.Blind)}),
 		decided("rules", nil, skipped, skipped, history.Event{Kind: raftrules.Name, Code: string(raftrules.Kept)}),
-		decided("forgotten-vote", nil, history.Event{Kind: cause.Gap, Text: "no vote was seen"}),
+		decided("forgotten-vote", nil, history.Event{Kind: cause.Untested, Text: "no vote was seen"}),
 		decided("five-nodes", nil, history.Event{Kind: stages.Absent}),
 	}
 	c := &judgeRun{options: &options{step: 8}}

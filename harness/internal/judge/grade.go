@@ -206,7 +206,7 @@ func (g *gradeOptions) trySeed(ctx context.Context, self, folder string, seed in
 	cmd.Args[0] = os.Args[0]                              // the line that repeats a failure begins with this
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // ctrl-C must reach us first, or half a sheet would count
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-	cmd.WaitDelay = 10 * time.Second // then try is killed, and its keepers kill the store
+	cmd.WaitDelay = 10 * time.Second // then try is killed, and its subreapers kill the store
 	var complaint strings.Builder
 	cmd.Stderr = &complaint
 

@@ -128,12 +128,12 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 	assert.Contains(t, string(said), "✗ lost-reply", rows[19][10])
 }
 
-func TestAFailureDoesNotEndTheTestsAndAMachineWithoutSightCostsNoPoint(t *testing.T) {
+func TestAFailureDoesNotEndTheTestsAndAMachineThatSeesNoSyncsCostsNoPoint(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	script := startScript(t, "a-retry-is-applied-again-with-a-log")
 	writeSubmission(t, dir, "ada", script)
-	said := requireStatusWithSight(t, syncprobe.Blind, cmdline.ExitViolation, "-json", "-step", "4", "-in", filepath.Join(dir, "ada"), "--", "sh", "start.sh")
+	said := requireStatusWithSyncMethod(t, syncprobe.Blind, cmdline.ExitViolation, "-json", "-step", "4", "-in", filepath.Join(dir, "ada"), "--", "sh", "start.sh")
 	var s grade.Sheet
 	require.NoError(t, json.Unmarshal([]byte(said), &s), said)
 	assert.Equal(t, "stage 2, 8 of 10", fmt.Sprintf("%s, %d of %d", s.Verdict, s.Points, s.Possible), s.Why)

@@ -31,7 +31,7 @@ func buildStageWithSlip(t *testing.T, stage, name, pattern, replacement string) 
 
 func TestTeethAStalledStartIsShownWithItsFrames(t *testing.T) {
 	skipUnlessFull(t, "a minute")
-	needSight(t, syncprobe.Power)
+	needSyncMethod(t, syncprobe.Power)
 	for test, c := range map[string]struct{ file, pattern, replacement, want string }{
 		"hello":       {"main.go", `go (n.runElectionTimer)`, "$1", `hangs before it listens.* in \(\*Node\)\.runElectionTimer`},
 		"rules":       {"http.go", `env\("PORT"\)`, `env("PEER_PORT")`, `listens on its PEER_PORT.* in serve`},
@@ -51,7 +51,7 @@ func TestTeethADeadlockIsShownInEveryKindOfTest(t *testing.T) {
 	for _, test := range []string{"hello", "rules", "crash-points", "leader-dies"} {
 		t.Run(test, func(t *testing.T) {
 			if test == "crash-points" {
-				needSight(t, syncprobe.Power)
+				needSyncMethod(t, syncprobe.Power)
 			}
 			said := requireStatus(t, cmdline.ExitViolation, "-step", "7", "-scenario", test, "--", store)
 			assert.Regexp(t, `hangs\. .* in \(\*Node\)\.commit: n\.mu\.Lock\(\) .* deadlock`, unwrapped(said))

@@ -197,8 +197,8 @@ func requireVerdict(t *testing.T, status int, words string, args ...string) {
 	require.Contains(t, unwrapped(requireStatus(t, status, args...)), words)
 }
 
-// needSight skips the test unless this machine can find a missing sync in that way.
-func needSight(t *testing.T, way syncprobe.Sight) {
+// needSyncMethod skips the test unless this machine can find a missing sync in that way.
+func needSyncMethod(t *testing.T, way syncprobe.Method) {
 	t.Helper()
 	switch way {
 	case syncprobe.Power:
@@ -212,10 +212,10 @@ func needSight(t *testing.T, way syncprobe.Sight) {
 	}
 }
 
-// requireStatusWithSight is requireStatus on a machine that finds a missing sync in that way. The environment chooses the
+// requireStatusWithSyncMethod is requireStatus on a machine that finds a missing sync in that way. The environment chooses the
 // way, so the judge gets a process of its own.
-func requireStatusWithSight(t *testing.T, way syncprobe.Sight, want int, args ...string) (said string) {
-	needSight(t, way)
+func requireStatusWithSyncMethod(t *testing.T, way syncprobe.Method, want int, args ...string) (said string) {
+	needSyncMethod(t, way)
 	cmd := harnessCommand(t, t.TempDir(), append([]string{"try"}, args...)...)
 	cmd.Env = append(os.Environ(), syncprobe.Variable+"="+string(way))
 	cmd.Stderr = t.Output()

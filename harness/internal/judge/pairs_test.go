@@ -16,7 +16,7 @@ import (
 func TestAGreenLineNeedsMostPairsOfEveryTable(t *testing.T) {
 	after := func(reached int) verdict {
 		events := slices.Concat(pairwise.Events(5000, nil), pairwise.Events(100, make([]string, 100-reached)))
-		return decided("held-txns", nil, append(events, history.Event{Kind: cause.Gap, Text: "nothing was held"})...)
+		return decided("held-txns", nil, append(events, history.Event{Kind: cause.Untested, Text: "nothing was held"})...)
 	}
 	assert.Equal(t, grade.Pass, after(51).result)
 	assert.Equal(t, grade.Inconclusive, after(50).result)

@@ -27,12 +27,12 @@ type diskCase struct {
 	long               bool
 }
 
-func (c diskCase) run(t *testing.T, way syncprobe.Sight) {
+func (c diskCase) run(t *testing.T, way syncprobe.Method) {
 	if c.long {
 		skipUnlessFull(t, "seconds")
 	}
 	t.Parallel()
-	said := requireStatusWithSight(t, way, c.status, "-lang", "python", "-step", stageOf(t, c.store), "-scenario", c.test, "--", storeProgram(t, c.store))
+	said := requireStatusWithSyncMethod(t, way, c.status, "-lang", "python", "-step", stageOf(t, c.store), "-scenario", c.test, "--", storeProgram(t, c.store))
 	assert.Contains(t, unwrapped(said), c.words)
 }
 
@@ -70,7 +70,7 @@ func TestAPowerFailureFindsAMissingSync(t *testing.T) {
 // opens its file twice, once with O_DSYNC.
 func TestLMDBIsBlamedOnlyIfItDoesNotSync(t *testing.T) {
 	skipUnlessFull(t, "seconds")
-	needSight(t, syncprobe.Power)
+	needSyncMethod(t, syncprobe.Power)
 	if err := exec.Command("cc", "-E", "-include", "lmdb.h", "-x", "c", os.DevNull).Run(); err != nil {
 		t.Skip("no C compiler, or no LMDB: ", err)
 	}
@@ -114,7 +114,7 @@ func TestAMachineThatCannotSeeSyncsSaysSoOnceAndFinishes(t *testing.T) {
 			if step == 5 {
 				skipUnlessFull(t, "half a minute")
 			}
-			said := requireStatusWithSight(t, syncprobe.Blind, cmdline.ExitOK, "-step", fmt.Sprint(step), "--", stageProgram(t, step))
+			said := requireStatusWithSyncMethod(t, syncprobe.Blind, cmdline.ExitOK, "-step", fmt.Sprint(step), "--", stageProgram(t, step))
 			assert.Equal(t, 1, strings.Count(said, "– on-the-disk"), "%s", said)
 			assert.Contains(t, said, "   – on-the-disk: not checked")
 			assert.Contains(t, unwrapped(said), "Untested: a power failure of your real program, in on-the-disk")
@@ -126,7 +126,7 @@ func TestAMachineThatCannotSeeSyncsSaysSoOnceAndFinishes(t *testing.T) {
 func TestTheSimulatorCutsThePowerIfTheJudgeCannot(t *testing.T) {
 	for _, c := range []struct {
 		name      string
-		way       syncprobe.Sight
+		way       syncprobe.Method
 		stage     int
 		only      string
 		simulator int // the simulator's exit status
@@ -149,7 +149,7 @@ func TestTheSimulatorCutsThePowerIfTheJudgeCannot(t *testing.T) {
 			require.NoError(t, os.WriteFile(script, fmt.Appendf(nil, `echo "sim-$1 DISK=$DISK"; exit %d`, c.simulator), 0o644))
 			store := stageProgram(t, c.stage)
 
-			said := requireStatusWithSight(t, c.way, c.status, "-simulator", script, "-step", fmt.Sprint(c.stage), "-scenario", c.only, "--", store)
+			said := requireStatusWithSyncMethod(t, c.way, c.status, "-simulator", script, "-step", fmt.Sprint(c.stage), "-scenario", c.only, "--", store)
 			assert.Equal(t, c.simulated, strings.Contains(said, fmt.Sprintf("sim-%d DISK=1", c.stage)), "%s", said)
 			assert.Equal(t, c.simulated && c.status == cmdline.ExitOK, strings.Contains(said, "Untested:"), "%s", said)
 			assert.Contains(t, unwrapped(said), c.words)
@@ -178,10 +178,10 @@ func TestMakeJudgeFindsAMissingSyncWithoutAPowerFailure(t *testing.T) {
 	assert.Contains(t, said, "make sim-4")
 }
 
-func TestSightIsOneWord(t *testing.T) {
-	for _, want := range []syncprobe.Sight{syncprobe.Power, syncprobe.Cache, syncprobe.Blind} {
+func TestTheSyncMethodIsOneWord(t *testing.T) {
+	for _, want := range []syncprobe.Method{syncprobe.Power, syncprobe.Cache, syncprobe.Blind} {
 		t.Run(string(want), func(t *testing.T) {
-			said := requireStatusWithSight(t, want, cmdline.ExitOK, "-sight", "-dir", t.TempDir())
+			said := requireStatusWithSyncMethod(t, want, cmdline.ExitOK, "-sight", "-dir", t.TempDir())
 			assert.Equal(t, string(want)+"\n", said)
 		})
 	}

@@ -123,6 +123,6 @@ func TestEveryRowOfTheProtocolRefusesASpoiltAnswer(t *testing.T) {
 // before it needs a client, so none is started.
 func runRows(t *testing.T, q placedTest, args ...string) check.Finding {
 	store := stages.Store{Command: append([]string{storeProgram(t, "spoils-an-answer")}, args...), Client: []string{"false"}, Dir: t.TempDir()}
-	q.Kind, q.Ending = stages.Protocol, stages.NoEnding // the frame would send requests of its own
+	q.Kind, q.Ending = stages.Protocol, stages.NoEnding // the fixture would send requests of its own
 	return decideVerdict(q, store.NewRunner().Execute(t.Context(), q.Test, 1)).finding
 }

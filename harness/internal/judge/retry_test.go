@@ -20,7 +20,7 @@ func TestNodesThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
 }
 
 func TestConversationsThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
-	needSight(t, syncprobe.Power)
+	needSyncMethod(t, syncprobe.Power)
 	const compiles = `case $DIR in */conversation-3) mkdir collided && exit 1;; */crowd/*) exit 1;; esac; exec "$0"`
 	for test, stage := range map[string]int{"crash-point": 4, "rules": 5} {
 		t.Run(test, func(t *testing.T) {
@@ -32,7 +32,7 @@ func TestConversationsThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
 
 func TestAStoreThatCannotStartUnderTheFilterIsAskedWithoutIt(t *testing.T) {
 	t.Parallel()
-	needSight(t, syncprobe.Power)
+	needSyncMethod(t, syncprobe.Power)
 	const launcher = `[ "$(grep '^Seccomp_filters' /proc/self/status)" = "$1" ] && exec "$0"`
 	filters, err := exec.Command("grep", "^Seccomp_filters", "/proc/self/status").Output() // not our own: a probe may have left one on our first thread
 	if err != nil {

@@ -216,8 +216,8 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	for _, figure := range measurementsOf(v.History) {
 		text += "\n     " + figure
 	}
-	for _, gap := range v.partsNotTested() {
-		text += "\n     " + strings.Join(plain.Wrap(gap, wrapWidth), "\n     ")
+	for _, untested := range v.partsNotTested() {
+		text += "\n     " + strings.Join(plain.Wrap(untested, wrapWidth), "\n     ")
 	}
 	if settings, proposed := v.proposedMap(); proposed {
 		text += "\n" + j.explainProposal(v, settings)

@@ -218,7 +218,7 @@ func TestALineSaysWhatWasNotAsked(t *testing.T) {
 	for want, e := range map[string]history.Event{
 		"– hello: skipped, because your store has no POST /txn": {Kind: stages.Absent, Text: "POST /txn"},
 		"– hello: not checked, because this machine cannot":     {Kind: stages.Absent, Node: string(syncprobe.Blind)},
-		"Tested only in part: no vote was seen.":                {Kind: cause.Gap, Text: "no vote was seen"},
+		"Tested only in part: no vote was seen.":                {Kind: cause.Untested, Text: "no vote was seen"},
 	} {
 		var out lockedBuffer
 		j := &judgeRun{options: &options{out: &out, outputDir: t.TempDir()}, progressBar: progress.New(0)}

@@ -32,16 +32,16 @@ type oneNode struct {
 
 type oneNodeLab struct{ node *oneNode }
 
-func (l oneNodeLab) Start(...testbed.Spec) []testbed.Cluster {
+func (l oneNodeLab) Start(...testbed.Spec) []testbed.Processes {
 	l.node.Start()
-	return []testbed.Cluster{l.node}
+	return []testbed.Processes{l.node}
 }
-func (oneNodeLab) Now() int64           { return time.Now().UnixNano() }
-func (oneNodeLab) Slack() time.Duration { return 0 }
-func (oneNodeLab) CutsPower() bool      { return false }
-func (oneNodeLab) FailPowerFromNowOn()  {}
-func (oneNodeLab) Requests() *curl.Log  { return nil }
-func (oneNodeLab) Gap(string)           {}
+func (oneNodeLab) Now() int64            { return time.Now().UnixNano() }
+func (oneNodeLab) Slack() time.Duration  { return 0 }
+func (oneNodeLab) CutsPower() bool       { return false }
+func (oneNodeLab) FailPowerFromNowOn()   {}
+func (oneNodeLab) Requests() *curl.Log   { return nil }
+func (oneNodeLab) RecordUntested(string) {}
 
 func (n *oneNode) Addr(int) string              { return n.addr }
 func (n *oneNode) Erase(int)                    {}

@@ -31,7 +31,7 @@ const firstStageWithDisk = 4
 // power failure that this machine cannot give, the simulator has the last word.
 func (j *judgeRun) conclude(ctx context.Context, all verdictList) (int, error) {
 	untested := all.withoutPowerFailure()
-	if untested == nil || j.machineSight() == syncprobe.Power { // then the store is the obstacle, and its line says so
+	if untested == nil || j.syncMethod() == syncprobe.Power { // then the store is the obstacle, and its line says so
 		j.printSummary(all)
 		return all.status(), nil
 	}
@@ -61,7 +61,7 @@ func (j *judgeRun) conclude(ctx context.Context, all verdictList) (int, error) {
 func (all verdictList) withoutPowerFailure() (names []string) {
 	isMissing := func(e history.Event) bool { return e.Code == cause.NoPowerFailure }
 	for _, v := range all {
-		if v.result != grade.Skipped && slices.ContainsFunc(eventsOf(v.History, cause.Gap), isMissing) {
+		if v.result != grade.Skipped && slices.ContainsFunc(eventsOf(v.History, cause.Untested), isMissing) {
 			names = append(names, v.Name)
 		}
 	}
@@ -100,7 +100,7 @@ func (v verdict) partsNotTested() (all []string) {
 	if v.result != grade.Pass {
 		return nil
 	}
-	for _, e := range eventsOf(v.History, cause.Gap) {
+	for _, e := range eventsOf(v.History, cause.Untested) {
 		if line := "Tested only in part: " + e.Text + "."; !slices.Contains(all, line) {
 			all = append(all, line)
 		}

@@ -137,11 +137,11 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 	fs.BoolVar(&t.failFast, "failfast", false, "end the test rules as soon as any rule is broken, and print only that one")
 	watch := fs.Bool("watch", false, "try again whenever you change a file in this folder, or one that the command names")
 	fs.StringVar(&t.lang, "lang", "", "give hints for `LANGUAGE`: "+strings.Join(languages(), ", ")+"; the default is guessed from the command")
-	onlySight := fs.Bool("sight", false, "judge nothing, and print how this machine finds a missing sync: power, cache or blind")
+	onlySyncMethod := fs.Bool("sight", false, "judge nothing, and print how this machine finds a missing sync: power, cache or blind")
 	if err := cmdline.ParseFlags(fs, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
-	if *onlySight {
+	if *onlySyncMethod {
 		return t.printSyncDetection()
 	}
 	t.command = fs.Args()
@@ -166,12 +166,12 @@ func (t *options) printSyncDetection() (int, error) {
 	if err := checkFolder("-dir", t.dataDir); err != nil {
 		return cmdline.ExitUsage, err
 	}
-	fmt.Fprintln(t.out, t.machineSight())
+	fmt.Fprintln(t.out, t.syncMethod())
 	return cmdline.ExitOK, nil
 }
 
-// machineSight returns how this machine finds a missing sync in the store's files.
-func (t *options) machineSight() syncprobe.Sight {
+// syncMethod returns how this machine finds a missing sync in the store's files.
+func (t *options) syncMethod() syncprobe.Method {
 	best, _ := syncprobe.In(cmp.Or(t.dataDir, ".")) // the test about the disk says why there is no better way
 	return best
 }

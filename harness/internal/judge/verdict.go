@@ -131,8 +131,8 @@ func lackingEvidence(h history.History) string {
 	}
 
 	if i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Code == pairwise.TooFew }); i >= 0 {
-		if gaps := eventsOf(h, cause.Gap); gaps != nil {
-			return h.Events[i].Text + "; " + gaps[0].Text
+		if untested := eventsOf(h, cause.Untested); untested != nil {
+			return h.Events[i].Text + "; " + untested[0].Text
 		}
 		return h.Events[i].Text
 	}

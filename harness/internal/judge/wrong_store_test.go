@@ -90,6 +90,6 @@ func casesOf(test string, cases []redCase) []redCase {
 // skipIfBlind skips a case whose mistake this machine cannot show.
 func (c redCase) skipIfBlind(t *testing.T) {
 	if c.NeedsPower {
-		needSight(t, syncprobe.Power)
+		needSyncMethod(t, syncprobe.Power)
 	}
 }

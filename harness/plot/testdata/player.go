@@ -1,5 +1,5 @@
 // This file takes the place of main.go in solutions/from-scratch/07. It plays the story on its
-// standard input with that stage's own nodes, and prints their logs. ../story_stage.go describes the verbs.
+// standard input with that stage's own nodes, and prints their logs. ../story_from_scratch.go describes the verbs.
 package main
 
 import (

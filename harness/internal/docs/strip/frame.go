@@ -10,8 +10,8 @@ import (
 	"zeyrho/harness/internal/stories/diagram"
 )
 
-// cell is a frame in its place in a strip. A method that draws below y returns where it has ended.
-type cell struct {
+// placedFrame is a frame in its place in a strip. A method that draws below y returns where it has ended.
+type placedFrame struct {
 	Frame
 	strip    Strip
 	number   int // from 0
@@ -33,21 +33,21 @@ const (
 )
 
 // left returns where the boxes of an index begin.
-func (c cell) left(index int) float64 {
+func (c placedFrame) left(index int) float64 {
 	return c.x + float64(logsLeft+(index-c.strip.From)*entryPitch)
 }
 
 // longest returns the highest index that has a box, even an erased one.
-func (c cell) longest() (index int) {
+func (c placedFrame) longest() (index int) {
 	for _, n := range slices.Concat(c.Logs, c.previous().Logs) {
 		index = max(index, n.Last())
 	}
 	return index
 }
 
-func (c cell) previous() Frame { return c.strip.before(c.number) }
+func (c placedFrame) previous() Frame { return c.strip.before(c.number) }
 
-func (c cell) drawCaption(b *strings.Builder, y float64) float64 {
+func (c placedFrame) drawCaption(b *strings.Builder, y float64) float64 {
 	caption := c.Caption
 	if number := cmp.Or(c.Number, c.number+1); number > 1 || len(c.strip.Frames) > 1 {
 		caption = fmt.Sprintf("%d. %s", number, caption)
@@ -55,7 +55,7 @@ func (c cell) drawCaption(b *strings.Builder, y float64) float64 {
 	return paragraph(b, "caption", c.x, y, c.width, caption)
 }
 
-func (c cell) drawIndexes(b *strings.Builder, y float64) float64 {
+func (c placedFrame) drawIndexes(b *strings.Builder, y float64) float64 {
 	if len(c.Logs) == 0 {
 		return y + 2*gap
 	}
@@ -67,7 +67,7 @@ func (c cell) drawIndexes(b *strings.Builder, y float64) float64 {
 }
 
 // drawNode draws a node with its log, and below them what it has erased and what it says.
-func (c cell) drawNode(b *strings.Builder, node int, y float64) float64 {
+func (c placedFrame) drawNode(b *strings.Builder, node int, y float64) float64 {
 	n, was := c.Logs[node], c.previous().Logs[node]
 	c.drawRole(b, n, was, y)
 	c.drawLog(b, n, was, y)
@@ -95,7 +95,7 @@ func (c cell) drawNode(b *strings.Builder, node int, y float64) float64 {
 }
 
 // logHeight returns the height of a node's log, with the entries that it has erased.
-func (c cell) logHeight(node int) float64 {
+func (c placedFrame) logHeight(node int) float64 {
 	if len(c.strip.erased(c.number, node)) > 0 {
 		return logPitch + tagPitch
 	}
@@ -103,7 +103,7 @@ func (c cell) logHeight(node int) float64 {
 }
 
 // drawRole writes a node's role and term, in bold if either has changed.
-func (c cell) drawRole(b *strings.Builder, n, was diagram.Log, y float64) {
+func (c placedFrame) drawRole(b *strings.Builder, n, was diagram.Log, y float64) {
 	class := "note"
 	if n.Role != was.Role || n.Term != was.Term {
 		class += " news"
@@ -118,7 +118,7 @@ func (c cell) drawRole(b *strings.Builder, n, was diagram.Log, y float64) {
 	}
 }
 
-func (c cell) drawLog(b *strings.Builder, n, was diagram.Log, y float64) {
+func (c placedFrame) drawLog(b *strings.Builder, n, was diagram.Log, y float64) {
 	if n.Role == diagram.Down {
 		b.WriteString(`<g class="down">` + "\n")
 		defer b.WriteString("</g>\n")
@@ -150,7 +150,7 @@ func drawBadge(b *strings.Builder, x, y float64) {
 }
 
 // drawCompacted draws one box in place of all the entries that a snapshot has replaced.
-func (c cell) drawCompacted(b *strings.Builder, n diagram.Log, y float64) {
+func (c placedFrame) drawCompacted(b *strings.Builder, n diagram.Log, y float64) {
 	if n.Compacted < c.strip.From {
 		return
 	}
@@ -159,7 +159,7 @@ func (c cell) drawCompacted(b *strings.Builder, n diagram.Log, y float64) {
 	svg.Text(b, "note", (left+right)/2, y+19, "middle", "dropped")
 }
 
-func (c cell) drawEntry(b *strings.Builder, e diagram.Entry, isUnsynced bool, y float64) {
+func (c placedFrame) drawEntry(b *strings.Builder, e diagram.Entry, isUnsynced bool, y float64) {
 	kind, content, below := "pending", "content", fmt.Sprintf("t%d", e.Term)
 	switch {
 	case c.strip.IsQuestion:
@@ -199,7 +199,7 @@ func drawTag(b *strings.Builder, kind, style string, x, y float64, word string) 
 }
 
 // drawLinks draws the messages' arrows and the cut links in the gutter. Each node's row begins at tops[name].
-func (c cell) drawLinks(b *strings.Builder, tops map[string]float64) {
+func (c placedFrame) drawLinks(b *strings.Builder, tops map[string]float64) {
 	edge := c.x + gutter
 	c.drawArrows(b, tops)
 	for _, n := range c.Logs {
@@ -211,7 +211,7 @@ func (c cell) drawLinks(b *strings.Builder, tops map[string]float64) {
 	}
 }
 
-func (c cell) drawAnswers(b *strings.Builder, y float64) float64 {
+func (c placedFrame) drawAnswers(b *strings.Builder, y float64) float64 {
 	for i, a := range c.Answers {
 		class, words := "note", fmt.Sprintf("heard “%s”", a.Word)
 		if c.number == 0 || i >= len(c.previous().Answers) {
@@ -236,7 +236,7 @@ func (c cell) drawAnswers(b *strings.Builder, y float64) float64 {
 }
 
 // drawRequests gives each client a row, with its request on the left and what it has heard on the right.
-func (c cell) drawRequests(b *strings.Builder, y float64) float64 {
+func (c placedFrame) drawRequests(b *strings.Builder, y float64) float64 {
 	for _, r := range c.Requests {
 		kind, class, outcome := "plain", "note", "waits"
 		if r.Heard != "" {
@@ -266,9 +266,9 @@ func (c cell) drawRequests(b *strings.Builder, y float64) float64 {
 }
 
 // isFirst reports whether there is no earlier frame to compare with.
-func (c cell) isFirst() bool { return c.number == 0 && c.strip.Before == nil }
+func (c placedFrame) isFirst() bool { return c.number == 0 && c.strip.Before == nil }
 
-func (c cell) drawVerdict(b *strings.Builder, y float64) float64 {
+func (c placedFrame) drawVerdict(b *strings.Builder, y float64) float64 {
 	if c.strip.Verdict == "" || c.number < len(c.strip.Frames)-1 {
 		return y
 	}

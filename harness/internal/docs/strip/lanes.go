@@ -20,7 +20,7 @@ const (
 func textWidth(s string) float64 { return float64(utf8.RuneCountInString(s) * svg.LetterWidth) }
 
 // drawPanels draws the lanes and messages of every owner that has no log, and notes in tops where each begins.
-func (c cell) drawPanels(b *strings.Builder, tops map[string]float64, y float64) float64 {
+func (c placedFrame) drawPanels(b *strings.Builder, tops map[string]float64, y float64) float64 {
 	for _, owner := range c.ownersWithoutLog() {
 		tops[owner] = y
 		hasLanes := slices.ContainsFunc(c.Lanes, func(l diagram.Lane) bool { return l.Owner == owner })
@@ -33,7 +33,7 @@ func (c cell) drawPanels(b *strings.Builder, tops map[string]float64, y float64)
 }
 
 // ownersWithoutLog returns those that have lanes, and then those that only send messages.
-func (c cell) ownersWithoutLog() (owners []string) {
+func (c placedFrame) ownersWithoutLog() (owners []string) {
 	add := func(owner string) {
 		hasLog := slices.ContainsFunc(c.Logs, func(l diagram.Log) bool { return l.Name == owner })
 		if !hasLog && !slices.Contains(owners, owner) {
@@ -49,7 +49,7 @@ func (c cell) ownersWithoutLog() (owners []string) {
 	return owners
 }
 
-func (c cell) drawPanel(b *strings.Builder, owner string, top float64) float64 {
+func (c placedFrame) drawPanel(b *strings.Builder, owner string, top float64) float64 {
 	if owner == "" {
 		return c.drawLanes(b, owner, top+gap)
 	}
@@ -60,7 +60,7 @@ func (c cell) drawPanel(b *strings.Builder, owner string, top float64) float64 {
 	return end + gap + 2
 }
 
-func (c cell) drawLanes(b *strings.Builder, owner string, y float64) float64 {
+func (c placedFrame) drawLanes(b *strings.Builder, owner string, y float64) float64 {
 	for _, l := range c.Lanes {
 		if l.Owner == owner {
 			y = c.drawLane(b, l, y)
@@ -70,7 +70,7 @@ func (c cell) drawLanes(b *strings.Builder, owner string, y float64) float64 {
 }
 
 // drawLane draws a lane's name, and its boxes in as many rows as they need.
-func (c cell) drawLane(b *strings.Builder, l diagram.Lane, top float64) float64 {
+func (c placedFrame) drawLane(b *strings.Builder, l diagram.Lane, top float64) float64 {
 	const nameRoom = logsLeft - gutter - 2*gap
 	names := plain.Wrap(l.Name, nameRoom/svg.LetterWidth)
 	writeLines(b, "note", c.x+gutter+gap, top, "start", names)
@@ -97,7 +97,7 @@ func (c cell) drawLane(b *strings.Builder, l diagram.Lane, top float64) float64 
 }
 
 // isNew reports whether the lane had no box with that text in the previous frame.
-func (c cell) isNew(l diagram.Lane, box diagram.Box) bool {
+func (c placedFrame) isNew(l diagram.Lane, box diagram.Box) bool {
 	had := func(was diagram.Lane) bool {
 		sameText := func(other diagram.Box) bool { return other.Text == box.Text }
 		return was.Owner == l.Owner && was.Name == l.Name && slices.ContainsFunc(was.Boxes, sameText)

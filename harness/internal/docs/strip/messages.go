@@ -11,7 +11,7 @@ import (
 )
 
 // drawMessages draws what a sender says. The same words to several receivers share a tag.
-func (c cell) drawMessages(b *strings.Builder, sender string, y float64) float64 {
+func (c placedFrame) drawMessages(b *strings.Builder, sender string, y float64) float64 {
 	var said []diagram.Message // without their receivers
 	receivers := map[diagram.Message][]string{}
 	for _, m := range c.Messages {
@@ -41,7 +41,7 @@ func (c cell) drawMessages(b *strings.Builder, sender string, y float64) float64
 	return y
 }
 
-func (c cell) drawSpeech(b *strings.Builder, class, words string, y float64) float64 {
+func (c placedFrame) drawSpeech(b *strings.Builder, class, words string, y float64) float64 {
 	lines := plain.Wrap(words, int(max(c.width, tallWidth-2*margin)-gutter)/svg.LetterWidth)
 	var width float64
 	for _, line := range lines {
@@ -54,7 +54,7 @@ func (c cell) drawSpeech(b *strings.Builder, class, words string, y float64) flo
 }
 
 // drawArrows leads each message that is under way through the gutter. A receiver's row begins at tops[name].
-func (c cell) drawArrows(b *strings.Builder, tops map[string]float64) {
+func (c placedFrame) drawArrows(b *strings.Builder, tops map[string]float64) {
 	edge := c.x + gutter
 	for _, m := range c.Messages {
 		top, isDrawn := tops[m.To]

@@ -123,9 +123,9 @@ func (s Strip) draw(w io.Writer, perRow int, least float64) error {
 	var width, y float64
 	for first := 0; first < len(s.Frames); first += perRow {
 		x := float64(margin)
-		var row []cell
+		var row []placedFrame
 		for i := first; i < min(first+perRow, len(s.Frames)); i++ {
-			c := cell{strip: s, Frame: s.Frames[i], number: i, x: x, sent: map[diagram.Message]float64{}}
+			c := placedFrame{strip: s, Frame: s.Frames[i], number: i, x: x, sent: map[diagram.Message]float64{}}
 			c.width = max(least, c.left(c.longest()+1)-x)
 			row = append(row, c)
 			x += c.width + frameGap
@@ -145,28 +145,28 @@ func (s Strip) draw(w io.Writer, perRow int, least float64) error {
 }
 
 // drawRow draws frames side by side below top, with each node level across them. It returns where they end.
-func drawRow(b *strings.Builder, row []cell, top float64) float64 {
+func drawRow(b *strings.Builder, row []placedFrame, top float64) float64 {
 	drawn := make([]strings.Builder, len(row))
 	y := top
-	level := func(draw func(c cell, b *strings.Builder, y float64) float64) {
+	level := func(draw func(c placedFrame, b *strings.Builder, y float64) float64) {
 		start := y
 		for i, c := range row {
 			y = max(y, draw(c, &drawn[i], start))
 		}
 	}
 
-	level(cell.drawCaption)
+	level(placedFrame.drawCaption)
 	captionEnd := y
-	level(cell.drawIndexes)
+	level(placedFrame.drawIndexes)
 	tops := map[string]float64{}
 	for node, n := range row[0].Logs {
 		tops[n.Name] = y
-		level(func(c cell, b *strings.Builder, y float64) float64 { return c.drawNode(b, node, y) })
+		level(func(c placedFrame, b *strings.Builder, y float64) float64 { return c.drawNode(b, node, y) })
 	}
-	level(func(c cell, b *strings.Builder, y float64) float64 { return c.drawPanels(b, tops, y) })
-	level(cell.drawAnswers)
-	level(cell.drawRequests)
-	level(cell.drawVerdict)
+	level(func(c placedFrame, b *strings.Builder, y float64) float64 { return c.drawPanels(b, tops, y) })
+	level(placedFrame.drawAnswers)
+	level(placedFrame.drawRequests)
+	level(placedFrame.drawVerdict)
 	y += 6
 
 	for i, c := range row {

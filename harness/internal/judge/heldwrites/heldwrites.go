@@ -178,17 +178,17 @@ func (t *test) recordEvidence() {
 	for _, e := range pairwise.Events(possible, missed) {
 		t.R.Rec.Event(e)
 	}
-	gap := func(what string) { t.R.Rec.Event(history.Event{Kind: cause.Gap, Text: what}) }
+	recordUntested := func(what string) { t.R.Rec.Event(history.Event{Kind: cause.Untested, Text: what}) }
 	switch {
 	case len(t.reached) == 0 && !t.hasHeldMessage:
 		t.R.Rec.Event(history.Event{Kind: history.Trouble, Text: "this test needs a situation that never arose: a write waits for a message that is held"})
 	case !t.design.isReadable:
-		gap("the judge cannot read your nodes' messages, so it held whole links, no message came late or twice, and it cannot tell whether a snapshot was sent")
+		recordUntested("the judge cannot read your nodes' messages, so it held whole links, no message came late or twice, and it cannot tell whether a snapshot was sent")
 	case len(missed) > 0:
-		gap("some writes were not seen in the message that was held, or their leader was not elected again")
+		recordUntested("some writes were not seen in the message that was held, or their leader was not elected again")
 	}
 	if !t.design.sendsSnapshots {
-		gap(fmt.Sprintf("a node that had missed %d writes got no snapshot, so no write was known to meet a key that came in one", fixture.WritesForCut))
+		recordUntested(fmt.Sprintf("a node that had missed %d writes got no snapshot, so no write was known to meet a key that came in one", fixture.WritesForCut))
 	}
 	t.R.Expect(Checker, true, "the model explains all %d cases", len(t.cases))
 }

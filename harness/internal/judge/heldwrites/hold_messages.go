@@ -56,14 +56,14 @@ func (tr *traffic) shows(condition func() bool) func() bool {
 	}
 }
 
-func (tr *traffic) fateOf(m *raftwatch.Call) wiretap.Fate {
+func (tr *traffic) fateOf(m *raftwatch.Call) wiretap.MessageFate {
 	if !m.IsRaft() {
 		return tr.fateOfForwarded(m.To)
 	}
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	if tr.candidate != 0 && m.From != tr.candidate {
-		return wiretap.Fate{Lose: true}
+		return wiretap.MessageFate{Lose: true}
 	}
 	if m.FromLeader() && tr.last.Before(m.End()) {
 		tr.last = m.End()
@@ -71,17 +71,17 @@ func (tr *traffic) fateOf(m *raftwatch.Call) wiretap.Fate {
 	if h := tr.hold; h != nil && !h.message.isForwarded() && m.FromLeader() && m.From == h.leader {
 		return h.fateOf(m)
 	}
-	return wiretap.Fate{}
+	return wiretap.MessageFate{}
 }
 
-func (tr *traffic) fateOfForwarded(to int) wiretap.Fate {
+func (tr *traffic) fateOfForwarded(to int) wiretap.MessageFate {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	tr.forwarded++
 	if h := tr.hold; h != nil && h.message.isForwarded() && to == h.leader {
 		return h.catch(func() { h.caught++ })
 	}
-	return wiretap.Fate{}
+	return wiretap.MessageFate{}
 }
 
 // repeatAfter is when the copy of a repeated message follows.
@@ -116,11 +116,11 @@ func (t *test) holdMessages(f fault) hold {
 }
 
 // fateOf chooses the fate of a message from the leader.
-func (h *messageHold) fateOf(m *raftwatch.Call) wiretap.Fate {
+func (h *messageHold) fateOf(m *raftwatch.Call) wiretap.MessageFate {
 	if m.End().Index > h.entries.base && len(m.Entries) > 0 && !h.isGathered {
 		h.gather(m)
 		if !h.isGathered {
-			return wiretap.Fate{Lose: m.End().Index > h.entries.base}
+			return wiretap.MessageFate{Lose: m.End().Index > h.entries.base}
 		}
 	}
 	count := m.End().Index - h.entries.base
@@ -128,7 +128,7 @@ func (h *messageHold) fateOf(m *raftwatch.Call) wiretap.Fate {
 		count = m.Commit - h.entries.base
 	}
 	if count <= 0 || !h.isGathered || h.message == entry && len(m.Entries) == 0 {
-		return wiretap.Fate{}
+		return wiretap.MessageFate{}
 	}
 	return h.catch(func() { h.caught = max(h.caught, count) })
 }
@@ -161,10 +161,10 @@ func (h *messageHold) gather(m *raftwatch.Call) {
 }
 
 // catch returns the fate of a request that is held, or whose reply is. It calls count, under the lock, once that is so.
-func (h *messageHold) catch(count func()) wiretap.Fate {
+func (h *messageHold) catch(count func()) wiretap.MessageFate {
 	isLost := h.fate == lost || h.fate.endsLeader()
 	if h.message.isReply() {
-		return wiretap.Fate{LoseReply: isLost, OnResponse: func() {
+		return wiretap.MessageFate{LoseReply: isLost, OnResponse: func() {
 			h.traffic.locked(count)
 			select {
 			case <-h.released:
@@ -176,12 +176,12 @@ func (h *messageHold) catch(count func()) wiretap.Fate {
 	count()
 	switch h.fate {
 	case repeated:
-		return wiretap.Fate{Hold: h.released, RepeatAfter: repeatAfter}
+		return wiretap.MessageFate{Hold: h.released, RepeatAfter: repeatAfter}
 	case late:
 		h.stragglers++
-		return wiretap.Fate{Abandon: true, Hold: h.overtaken, OnResponse: func() { h.traffic.locked(func() { h.stragglers-- }) }}
+		return wiretap.MessageFate{Abandon: true, Hold: h.overtaken, OnResponse: func() { h.traffic.locked(func() { h.stragglers-- }) }}
 	}
-	return wiretap.Fate{Hold: h.released, Lose: isLost}
+	return wiretap.MessageFate{Hold: h.released, Lose: isLost}
 }
 
 func (h *messageHold) await(writes calls) (came calls) {

@@ -10,7 +10,7 @@ import (
 
 // changeLeader ends the hold with an election, whose winner gets the rivals of cases. It reports whether the fate
 // has come about.
-func (t *test) changeLeader(f fate, h hold, cases []*testCase) (cameAbout bool) {
+func (t *test) changeLeader(f holdFate, h hold, cases []*testCase) (cameAbout bool) {
 	old := t.Leader
 	switch f {
 	case leaderDeposed:
@@ -44,7 +44,7 @@ func (t *test) changeLeader(f fate, h hold, cases []*testCase) (cameAbout bool) 
 
 // endLeader ends the leader's process, and the hold. After SIGTERM, the leader first meets writes that it cannot
 // commit, and then gets time to finish them. Nothing obliges it to exit.
-func (t *test) endLeader(f fate, h hold) {
+func (t *test) endLeader(f holdFate, h hold) {
 	if f == leaderKilled {
 		t.Kill()
 		h.release()

@@ -25,28 +25,30 @@ func (m message) isReply() bool     { return m == acknowledgement || m == forwar
 // precedesCommit reports whether a write that is held at m is in the leader's log, and not committed.
 func (m message) precedesCommit() bool { return m == entry || m == acknowledgement }
 
-// fate is how the hold of a message ends.
-type fate string
+// holdFate is how the hold of a message ends.
+type holdFate string
 
 const (
-	delivered     fate = "it arrives"
-	lost          fate = "it is lost"
-	repeated      fate = "it arrives twice"
-	late          fate = "it arrives after later messages"
-	leaderKilled  fate = "the leader is killed"
-	leaderStopped fate = "the leader gets SIGTERM"
-	leaderDeposed fate = "the leader is cut off and replaced"
-	leaderReturns fate = "the leader is cut off and replaced, and then leads again"
-	allRestarted  fate = "all nodes are restarted"
+	delivered     holdFate = "it arrives"
+	lost          holdFate = "it is lost"
+	repeated      holdFate = "it arrives twice"
+	late          holdFate = "it arrives after later messages"
+	leaderKilled  holdFate = "the leader is killed"
+	leaderStopped holdFate = "the leader gets SIGTERM"
+	leaderDeposed holdFate = "the leader is cut off and replaced"
+	leaderReturns holdFate = "the leader is cut off and replaced, and then leads again"
+	allRestarted  holdFate = "all nodes are restarted"
 )
 
-func (f fate) endsLeader() bool { return f == leaderKilled || f == leaderStopped || f == allRestarted }
-func (f fate) endsTerm() bool   { return f.endsLeader() || f == leaderDeposed || f == leaderReturns }
+func (f holdFate) endsLeader() bool {
+	return f == leaderKilled || f == leaderStopped || f == allRestarted
+}
+func (f holdFate) endsTerm() bool { return f.endsLeader() || f == leaderDeposed || f == leaderReturns }
 
 // fault is what all cases of a round share.
 type fault struct {
 	message message
-	fate    fate
+	fate    holdFate
 }
 
 func (f fault) String() string { return fmt.Sprintf("%s is held, and then %s", f.message, f.fate) }
@@ -133,7 +135,7 @@ type design struct {
 }
 
 func (d design) faults() (all []fault) {
-	for _, f := range []fate{delivered, lost, repeated, late, leaderKilled, leaderStopped, leaderDeposed, leaderReturns, allRestarted} {
+	for _, f := range []holdFate{delivered, lost, repeated, late, leaderKilled, leaderStopped, leaderDeposed, leaderReturns, allRestarted} {
 		for _, m := range []message{forwardedRequest, entry, acknowledgement, commitNotice, forwardedAnswer} {
 			all = append(all, fault{m, f})
 		}

@@ -20,11 +20,11 @@ func Run(ctx context.Context, args []string) (int, error) {
 	if err != nil {
 		return cmdline.ExitUsage, err
 	}
-	return run(ctx, args, program.KeeperOf([]string{self, "client"}), os.Stdin, os.Stdout)
+	return run(ctx, args, program.SubreaperCommand([]string{self, "client"}), os.Stdin, os.Stdout)
 }
 
-// run is Run with a keeper for the nodes, which may be nil; see real.Spec.
-func run(ctx context.Context, args, keeper []string, in io.Reader, out io.Writer) (int, error) {
+// run is Run with a subreaper for the nodes, which may be nil; see real.Spec.
+func run(ctx context.Context, args, subreaper []string, in io.Reader, out io.Writer) (int, error) {
 	fs := cmdline.Flags("launch", `Starts the nodes of your own store that a part needs, so that you can try them with curl:
 
   go run ./harness launch -part shards -- python3 main.py
@@ -55,7 +55,7 @@ empty. Ctrl-D ends them and deletes their data.`)
 	defer cancel()
 	sh := &shell{ctx: ctx, world: real.NewWorld(ctx), out: out, dir: dir}
 	defer sh.world.Close()
-	sh.program = program.New(program.Config{Command: words, Keeper: keeper, Tell: sh.showWarning})
+	sh.program = program.New(program.Config{Command: words, Subreaper: subreaper, Tell: sh.showWarning})
 
 	if err := sh.setUp(*name, *firstPort); err != nil {
 		return cmdline.ExitUsage, err

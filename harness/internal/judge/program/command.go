@@ -50,8 +50,10 @@ func (c Command) InFolder(words []string) []string {
 	return slices.Concat([]string{"sh", "-c", `CDPATH= cd -P -- "$1" && shift && exec "$@"`, "sh", c.Dir}, words)
 }
 
-// KeeperOf returns the command for Config.Keeper, given the words that start the verb client.
-func KeeperOf(client []string) []string { return slices.Concat(client, []string{"-keep", "--"}) }
+// SubreaperCommand returns the command for Config.Subreaper, given the words that start the verb client.
+func SubreaperCommand(client []string) []string {
+	return slices.Concat(client, []string{"-keep", "--"})
+}
 
 // Script returns the text of the script in a command such as sh start.sh. It returns "" for any other
 // command, and for a script that cannot be read, about which sh will complain.

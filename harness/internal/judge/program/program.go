@@ -25,7 +25,7 @@ import (
 // Config says how to start a store.
 type Config struct {
 	Command    []string      // see Command.Prepare
-	Keeper     []string      // see real.Spec; may be nil
+	Subreaper  []string      // see real.Spec.Keeper; may be nil
 	FirstStart time.Duration // how long the first start may take; 0 means ten minutes, unless it stalls
 	Tell       func(Notice)  // called during a long wait, and with the zero Notice afterwards; may be nil
 }
@@ -144,7 +144,7 @@ func (p *Program) Spec(ctx context.Context, n *Node) (spec real.Spec, err error)
 	}
 
 	n.starts, n.began = n.starts+1, time.Now()
-	return real.Spec{Name: n.Name, Path: p.Command[0], Args: p.Command[1:], Env: append(env, n.Env...), Keeper: p.Keeper, Port: portOf(n.Addr)}, nil
+	return real.Spec{Name: n.Name, Path: p.Command[0], Args: p.Command[1:], Env: append(env, n.Env...), Keeper: p.Subreaper, Port: portOf(n.Addr)}, nil
 }
 
 // Waited returns how long ago the latest start of n began.

@@ -32,17 +32,17 @@ const (
 	settleTime = 500 * time.Millisecond
 )
 
-// challengeRun is what a script works with. A script waits by running the world. Once the run is over, its
+// challengeRun is what a script works with. A script waits by running the simulation. Once the run is over, its
 // waits end at once and its calls of expect are ignored.
 type challengeRun struct {
-	*world
+	*simulation
 	rng    *rand.Rand
 	leader *node
 }
 
 // runChallenge runs the script of a challenge.
-func (w *world) runChallenge(script func(*challengeRun)) {
-	a := &challengeRun{world: w, rng: w.rngFor("challenge")}
+func (w *simulation) runChallenge(script func(*challengeRun)) {
+	a := &challengeRun{simulation: w, rng: w.rngFor("challenge")}
 	w.rec.Phase("challenge")
 	for _, n := range w.nodes {
 		n.start()
@@ -74,7 +74,7 @@ func (a *challengeRun) recordFaultf(n *node, format string, args ...any) {
 
 // newClientAt returns a client without a session that begins at n.
 func (a *challengeRun) newClientAt(n *node) *client {
-	return &client{world: a.world, rng: a.rng, targetNode: n}
+	return &client{simulation: a.simulation, rng: a.rng, targetNode: n}
 }
 
 // requestAndWait sends n one request, and returns the status of the answer.

@@ -79,11 +79,11 @@ type clients struct {
 
 // client does one operation at a time.
 type client struct {
-	world   *world
-	number  int
-	rng     *rand.Rand
-	dataRNG *rand.Rand // see disguise
-	rec     *history.Client
+	simulation *simulation
+	number     int
+	rng        *rand.Rand
+	dataRNG    *rand.Rand // see disguise
+	rec        *history.Client
 
 	targetNode  *node
 	timeout     time.Duration // how long it waits for an answer
@@ -98,10 +98,10 @@ type client struct {
 	opsSinceFaults int               // operations completed since the faults
 }
 
-func (w *world) startClients() {
+func (w *simulation) startClients() {
 	w.clients = clients{lastAnswer: map[int]string{}, balances: map[string]int{}}
 	for i := range clientCount {
-		c := &client{world: w, number: i, rng: w.rngFor(fmt.Sprint("client ", i)), rec: w.rec.Client(), versions: map[string]uint64{}}
+		c := &client{simulation: w, number: i, rng: w.rngFor(fmt.Sprint("client ", i)), rec: w.rec.Client(), versions: map[string]uint64{}}
 		c.dataRNG = w.rngFor(fmt.Sprint("data ", i))
 		c.targetNode = w.nodes[i%len(w.nodes)]
 		c.timeout = []time.Duration{300 * time.Millisecond, 3 * time.Second}[i%2]
@@ -113,7 +113,7 @@ func (w *world) startClients() {
 
 // beginNextOp begins the client's next operation.
 func (c *client) beginNextOp() {
-	w := c.world
+	w := c.simulation
 	key := pick(c.rng, w.plan.keys...)
 	switch percent := c.rng.IntN(100); {
 	case c.session == "" && !c.sessionless:
@@ -148,7 +148,7 @@ func (c *client) putIfUnchanged(key string) {
 
 // scheduleNext ends an operation and begins the next a little later.
 func (c *client) scheduleNext(op history.Op) {
-	w := c.world
+	w := c.simulation
 	longest := w.plan.maxThinkTime
 	if w.healed {
 		longest = min(longest, shortThinkTime)
@@ -161,7 +161,7 @@ func (c *client) scheduleNext(op history.Op) {
 
 // finish ends the client's work. The last to finish reads every key.
 func (c *client) finish() {
-	w := c.world
+	w := c.simulation
 	w.clients.finishedCount++
 	if w.clients.finishedCount < clientCount {
 		return
@@ -180,7 +180,7 @@ func (c *client) readAll(rest []string, done func()) {
 		return
 	}
 	c.scan(accountPrefix, func(scan history.Op) {
-		c.world.checkBalances(scan)
+		c.simulation.checkBalances(scan)
 		done()
 	})
 }
@@ -188,7 +188,7 @@ func (c *client) readAll(rest []string, done func()) {
 func (c *client) newValue() string {
 	c.namesGenerated++
 	value := fmt.Sprintf("w%d-%d", c.number, c.namesGenerated)
-	if c.rng.Float64() < c.world.plan.largeValueRate {
+	if c.rng.Float64() < c.simulation.plan.largeValueRate {
 		value += strings.Repeat("+", 700)
 	}
 	return c.disguise(value)
@@ -293,11 +293,11 @@ func (c *client) answerOf(op history.Op, r result) (history.Answer, bool) {
 	case r.Status == http.StatusPreconditionFailed && (op.If != nil || op.Kind == history.Txn):
 		a.Status = history.Conflict
 	case r.Status == http.StatusGone:
-		c.world.reportViolation(cause.SessionsChecker, "at %.3f s, %s answered NoSession for the session %s, which the store had opened: it has forgotten the session. Sessions must survive in the log and in snapshots",
-			c.world.now.Seconds(), c.targetNode.name, c.session)
+		c.simulation.reportViolation(cause.SessionsChecker, "at %.3f s, %s answered NoSession for the session %s, which the store had opened: it has forgotten the session. Sessions must survive in the log and in snapshots",
+			c.simulation.now.Seconds(), c.targetNode.name, c.session)
 		return a, false
 	default:
-		c.world.reportViolation("answers", "at %.3f s, %s answered a %s with the status %d, which does not fit that request", c.world.now.Seconds(), c.targetNode.name, op.Kind, r.Status)
+		c.simulation.reportViolation("answers", "at %.3f s, %s answered a %s with the status %d, which does not fit that request", c.simulation.now.Seconds(), c.targetNode.name, op.Kind, r.Status)
 		return a, false
 	}
 
@@ -318,7 +318,7 @@ func (c *client) answerOf(op history.Op, r result) (history.Answer, bool) {
 // sendOnce sends cmd once. Silence counts as the status 500, and a node that is down as 503. After either,
 // the client turns to another node.
 func (c *client) sendOnce(cmd command, then func(result)) {
-	w, n := c.world, c.targetNode
+	w, n := c.simulation, c.targetNode
 	over := false
 	end := func(r result, heard string) {
 		if over {

@@ -12,7 +12,7 @@ import (
 // transferMoney reads two accounts, and moves money between them if neither has changed. It deletes an
 // account that has become empty.
 func (c *client) transferMoney() {
-	accounts := c.world.plan.accounts
+	accounts := c.simulation.plan.accounts
 	order := c.rng.Perm(len(accounts))
 	amount := 1 + c.rng.IntN(3)
 	c.get(accounts[order[0]], func(from history.Op) {
@@ -31,7 +31,7 @@ func (c *client) transferMoney() {
 				op.Writes = append(op.Writes, history.Item{Key: account.Key, Value: t.Put[account.Key], Deleted: balance == 0})
 			}
 			c.runOp(op, c.withSession(command{Op: "txn", Txn: t}), func(op history.Op) {
-				if all := &c.world.clients; op.Status == history.Done {
+				if all := &c.simulation.clients; op.Status == history.Done {
 					all.bankTransfers++
 					all.balances[from.Key] -= amount
 					all.balances[to.Key] += amount
@@ -43,7 +43,7 @@ func (c *client) transferMoney() {
 }
 
 // checkBalances is called once every transfer has had its answer. The scan must show their sum.
-func (w *world) checkBalances(scan history.Op) {
+func (w *simulation) checkBalances(scan history.Op) {
 	found := map[string]int{}
 	for _, item := range scan.Items {
 		found[item.Key], _ = strconv.Atoi(item.Value) // the checker of the bank objects to other values

@@ -16,7 +16,7 @@ import (
 func (j Job) sendsEveryForm() bool { return j.Seed%7 == 1 }
 
 // writeEveryForm shares the forms out among the clients.
-func (w *world) writeEveryForm() {
+func (w *simulation) writeEveryForm() {
 	left := map[bool][]requests.Form{} // by whether they need a session
 	for _, f := range requests.Writes(requests.Features{Sessions: true, Txns: w.job.Stage >= firstTxnStage}) {
 		left[f.InSession] = append(left[f.InSession], f)

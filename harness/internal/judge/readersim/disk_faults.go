@@ -68,9 +68,9 @@ func (n *node) beforeDiskCall(call diskCall) {
 	switch operation := p.nextOperation; {
 	case operation != "":
 		p.nextOperation = ""
-		n.world.fireTrigger(operation, n)
+		n.simulation.fireTrigger(operation, n)
 	case call.kind == simdisk.Create, call.kind == simdisk.Truncate, call.kind == simdisk.Remove:
-		n.world.fireTrigger(onRewriting, n)
+		n.simulation.fireTrigger(onRewriting, n)
 	}
 
 	if f := n.pendingPowerCut; f != nil && !f.onTornWrite {
@@ -103,7 +103,7 @@ func (n *node) afterReply(m message) {
 
 func (n *node) triggerPowerCut(when string) {
 	f, p := n.pendingPowerCut, n.process
-	n.world.scheduleAfter(0, func() {
+	n.simulation.scheduleAfter(0, func() {
 		switch {
 		case f.inOperation:
 			n.cutPower(when, n.drawLostWrites(f.rng))
@@ -115,7 +115,7 @@ func (n *node) triggerPowerCut(when string) {
 			n.cutPower(when, n.drawSurvivingWrites(f.rng))
 			n.restartSoon(f.rng)
 		}
-		if n.world.healed {
+		if n.simulation.healed {
 			n.start()
 		}
 	})
@@ -147,16 +147,16 @@ func (n *node) cutPower(when string, fate simdisk.Fate) {
 	ran := n.stop()
 	n.stalledUntil = 0
 	e := history.Event{Kind: history.Fault, Node: n.name, Text: "the power fails" + when}
-	if !n.world.job.KeepsWrites {
+	if !n.simulation.job.KeepsWrites {
 		if lost := n.disk.Describe(fate); len(lost) > 0 {
 			e.Text += "; " + strings.ReplaceAll(strings.Join(lost, "; "), diskSeparator, "/")
 			e.Code = cause.LostWrites
 		}
 		n.disk = n.disk.After(fate)
 	}
-	n.world.rec.Event(e)
+	n.simulation.rec.Event(e)
 	if ran {
-		n.world.rec.Event(history.Event{Kind: history.Exit, Node: n.name, Text: "is down"})
+		n.simulation.rec.Event(history.Event{Kind: history.Exit, Node: n.name, Text: "is down"})
 	}
 }
 
@@ -165,7 +165,7 @@ func (n *node) cutPower(when string, fate simdisk.Fate) {
 // for a while, so it becomes a candidate and says where its log ends.
 func (n *node) restartAndExamine(silence bool, rng *rand.Rand) {
 	const longerThanAnElectionTimeout = 850 * time.Millisecond
-	w := n.world
+	w := n.simulation
 	w.scheduleAfter(time.Millisecond, func() {
 		if w.healed {
 			return
@@ -190,7 +190,7 @@ func (n *node) restartAndExamine(silence bool, rng *rand.Rand) {
 // stallSyncs lets no sync of n finish for a while, and may then cut its power. Meanwhile the leader reaches
 // only a bare quorum, so that n's copy of an entry counts.
 func (n *node) stallSyncs(rng *rand.Rand) {
-	w := n.world
+	w := n.simulation
 	if n.process == nil {
 		return
 	}

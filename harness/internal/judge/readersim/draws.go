@@ -65,7 +65,7 @@ func (p plan) has(d Draw) bool { return slices.Contains(p.draws, d) }
 
 // disguise returns value, or the unusual value that the draws put in its place.
 func (c *client) disguise(value string) string {
-	p := c.world.plan
+	p := c.simulation.plan
 	odd, large := c.dataRNG.IntN(4), c.dataRNG.IntN(150) == 0
 	size := pick(c.dataRNG, edgecase.AbovePage, edgecase.AboveBuffer)
 	switch {

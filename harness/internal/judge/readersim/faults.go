@@ -35,7 +35,7 @@ const (
 	askForChange // the operator asks for other members
 )
 
-func (w *world) scheduleFaults() {
+func (w *simulation) scheduleFaults() {
 	for _, f := range w.plan.faults {
 		if f.trigger == "" {
 			w.scheduleAfter(f.at, func() { w.injectFault(f, nil) })
@@ -45,7 +45,7 @@ func (w *world) scheduleFaults() {
 
 // fireTrigger sets off the faults that have waited for this trigger. It returns how long they hold up
 // goroutines of n.
-func (w *world) fireTrigger(on trigger, n *node) (held time.Duration) {
+func (w *simulation) fireTrigger(on trigger, n *node) (held time.Duration) {
 	w.triggerCounts[on]++
 	for _, f := range w.plan.faults {
 		switch {
@@ -61,7 +61,7 @@ func (w *world) fireTrigger(on trigger, n *node) (held time.Duration) {
 }
 
 // injectFault carries out a fault. If the victim is nil, it draws one; half of the time that is the leader.
-func (w *world) injectFault(f fault, victim *node) {
+func (w *simulation) injectFault(f fault, victim *node) {
 	if w.healed {
 		return
 	}
@@ -83,7 +83,7 @@ func (w *world) injectFault(f fault, victim *node) {
 }
 
 // strike does to the victim what a fault's kind stands for.
-func (w *world) strike(f fault, victim *node, rng *rand.Rand) {
+func (w *simulation) strike(f fault, victim *node, rng *rand.Rand) {
 	switch f.kind {
 	case askForChange:
 		w.operator.askAtRandom(victim, rng)
@@ -132,19 +132,19 @@ func (w *world) strike(f fault, victim *node, rng *rand.Rand) {
 }
 
 func (n *node) recordFault(text string) {
-	n.world.rec.Event(history.Event{Kind: history.Fault, Node: n.name, Text: text})
+	n.simulation.rec.Event(history.Event{Kind: history.Fault, Node: n.name, Text: text})
 }
 
 // kill ends the node's process. Its unsynced writes can still be lost.
 func (n *node) kill() {
 	if n.stop() {
 		n.recordFault("kill -9")
-		n.world.rec.Event(history.Event{Kind: history.Exit, Node: n.name, Text: "is down"})
+		n.simulation.rec.Event(history.Event{Kind: history.Exit, Node: n.name, Text: "is down"})
 	}
 }
 
 func (n *node) restartSoon(rng *rand.Rand) {
-	w := n.world
+	w := n.simulation
 	down := pick(rng, 5*time.Millisecond, 300*time.Millisecond, 2*time.Second)
 	if len(w.nodes) == 1 { // nothing happens while it is down
 		down = 5 * time.Millisecond
@@ -160,7 +160,7 @@ func (n *node) pause(d time.Duration) {
 	if n.process == nil {
 		return
 	}
-	w := n.world
+	w := n.simulation
 	n.pausedUntil = max(n.pausedUntil, w.now+d)
 	if w.watch != nil && n.goroutinesHeldUntil > w.now { // its goroutines are let go after the pause
 		w.watch.SlowUntil(n.id, int64(n.pausedUntil))
@@ -169,7 +169,7 @@ func (n *node) pause(d time.Duration) {
 }
 
 // disturbLinks cuts or holds up most of the links of a node.
-func (w *world) disturbLinks(kind faultKind, n *node, rng *rand.Rand) {
+func (w *simulation) disturbLinks(kind faultKind, n *node, rng *rand.Rand) {
 	duration := randomBetween(rng, 300*time.Millisecond, 2500*time.Millisecond)
 	if kind == delayMessages {
 		duration = randomBetween(rng, 500*time.Millisecond, 950*time.Millisecond) // the given rpc waits for a second
@@ -194,7 +194,7 @@ func (w *world) disturbLinks(kind faultKind, n *node, rng *rand.Rand) {
 }
 
 // cutLink cuts a link for d, or until the faults end.
-func (w *world) cutLink(from, to *node, d time.Duration) {
+func (w *simulation) cutLink(from, to *node, d time.Duration) {
 	d = min(d, faultPhaseDuration-w.now)
 	l := w.link(from, to)
 	l.cutUntil = max(l.cutUntil, w.now+d)
@@ -202,7 +202,7 @@ func (w *world) cutLink(from, to *node, d time.Duration) {
 }
 
 // delayLink holds the messages on a link back for d, or until the faults end.
-func (w *world) delayLink(from, to *node, d time.Duration) {
+func (w *simulation) delayLink(from, to *node, d time.Duration) {
 	d = min(d, faultPhaseDuration-w.now)
 	w.link(from, to).delayedUntil = w.now + d
 	w.scheduleAfter(d, w.rec.Lasting(history.Event{Kind: history.Fault, Node: from.name, To: to.name, Text: "messages are held back"}))
@@ -210,7 +210,7 @@ func (w *world) delayLink(from, to *node, d time.Duration) {
 
 // isolate cuts all links of a leader until a little after the next election, however long the store takes
 // for that.
-func (w *world) isolate(n *node, rng *rand.Rand) {
+func (w *simulation) isolate(n *node, rng *rand.Rand) {
 	until := min(w.now+4*time.Second, faultPhaseDuration)
 	for _, other := range w.otherNodes(n) {
 		for _, ends := range [][2]*node{{n, other}, {other, n}} {
@@ -229,7 +229,7 @@ func (w *world) isolate(n *node, rng *rand.Rand) {
 }
 
 // endIsolations is called when a node has been elected.
-func (w *world) endIsolations() {
+func (w *simulation) endIsolations() {
 	for _, reconnect := range w.network.pendingReconnects {
 		w.scheduleAfter(w.network.reconnectDelay, reconnect)
 	}
@@ -238,7 +238,7 @@ func (w *world) endIsolations() {
 
 // heal ends the faults. A state that was damaged in silence shows only when it is needed, so the store may
 // then have to do without some of its nodes.
-func (w *world) heal() {
+func (w *simulation) heal() {
 	w.healed = true
 	w.rec.Phase("liveness")
 
@@ -263,7 +263,7 @@ func (w *world) heal() {
 
 // replaceLeader does what a person does in stages 05 and 06 when the leader is lost for good: all nodes start
 // again from the disk of the follower that has got furthest.
-func (w *world) replaceLeader() {
+func (w *simulation) replaceLeader() {
 	successor := slices.MaxFunc(w.nodes[1:], func(a, b *node) int { return w.network.acked[a.id] - w.network.acked[b.id] })
 	for _, n := range w.nodes {
 		n.stop()

@@ -27,7 +27,7 @@ const releaseWindow = 3 * time.Millisecond
 
 // startGoroutineHold begins a goroutineHold that lasts for d.
 func (n *node) startGoroutineHold(d time.Duration, rng *rand.Rand) {
-	w := n.world
+	w := n.simulation
 	n.goroutineHold = goroutineHold{until: w.now + d, rng: rng, stopsAtPlace: map[string]bool{}}
 	n.noteGoroutinesHeld(n.goroutineHold.until)
 }
@@ -36,7 +36,7 @@ func (n *node) startGoroutineHold(d time.Duration, rng *rand.Rand) {
 // for that.
 func (n *node) noteGoroutinesHeld(until time.Duration) {
 	n.goroutinesHeldUntil = max(n.goroutinesHeldUntil, until+releaseWindow)
-	if w := n.world; w.watch != nil {
+	if w := n.simulation; w.watch != nil {
 		w.watch.SlowUntil(n.id, int64(n.goroutinesHeldUntil))
 	}
 }
@@ -45,7 +45,7 @@ func (n *node) noteGoroutinesHeld(until time.Duration) {
 // heard from its successor, so the role and the term that they have read are then out of date.
 func (n *node) deposeBetweenLocks(rng *rand.Rand) {
 	const timeToHear = 60 * time.Millisecond // longer than the time between two heartbeats
-	w := n.world
+	w := n.simulation
 	d := randomBetween(rng, 750*time.Millisecond, 950*time.Millisecond)
 	for _, other := range w.otherNodes(n) {
 		w.cutLink(n, other, d)
@@ -61,7 +61,7 @@ func (n *node) deposeBetweenLocks(rng *rand.Rand) {
 // must sleep.
 func (p *process) reachYieldPoint(a []uint64) errno {
 	var held time.Duration
-	if n := p.node; n.world.now < n.goroutineHold.until {
+	if n := p.node; n.simulation.now < n.goroutineHold.until {
 		place, locksAgain := string(p.memoryBytes(a[0], a[1])), uint32(a[2]) != 0
 		held = time.Duration(float64(n.holdDurationAt(place, locksAgain)) * n.clockSpeed)
 	}
@@ -72,7 +72,7 @@ func (p *process) reachYieldPoint(a []uint64) errno {
 // holdDurationAt returns how long a goroutine stops at a place. Places are drawn in the order in which they are
 // reached, and not by their names, which change when the reader adds a line.
 func (n *node) holdDurationAt(place string, locksAgain bool) time.Duration {
-	h, w := n.goroutineHold, n.world
+	h, w := n.goroutineHold, n.simulation
 	if h.betweenLocks && !locksAgain {
 		return 0
 	}

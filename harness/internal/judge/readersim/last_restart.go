@@ -13,7 +13,7 @@ import (
 // one node has the truth in its memory, so the power fails everywhere. Then the clients look at everything again.
 
 // runLastRestart begins when all other work is done.
-func (w *world) runLastRestart() {
+func (w *simulation) runLastRestart() {
 	w.rec.Phase(check.Quiet)
 	w.writeLoad()
 	w.restartAndLook()
@@ -24,7 +24,7 @@ func (w *world) runLastRestart() {
 }
 
 // restartAndLook cuts the power everywhere. Then the clients read, repeat their last writes, and write again.
-func (w *world) restartAndLook() {
+func (w *simulation) restartAndLook() {
 	w.restartEverywhere()
 
 	sessions := slices.DeleteFunc(slices.Clone(w.clients.all), func(c *client) bool { return c.sessionless })
@@ -36,7 +36,7 @@ func (w *world) restartAndLook() {
 }
 
 // writeLoad writes the values that the draws have kept for the end.
-func (w *world) writeLoad() {
+func (w *simulation) writeLoad() {
 	sizes := w.plan.loadSizes()
 	if sizes == nil {
 		return
@@ -57,7 +57,7 @@ func (w *world) writeLoad() {
 }
 
 // restartEverywhere cuts the power of all nodes, and starts those that were running.
-func (w *world) restartEverywhere() {
+func (w *simulation) restartEverywhere() {
 	if w.ended {
 		return
 	}
@@ -73,7 +73,7 @@ func (w *world) restartEverywhere() {
 }
 
 // awaitClients has each of some clients do a piece of work, and ends the run unless all call done in time.
-func (w *world) awaitClients(some []*client, work func(c *client, done func())) {
+func (w *simulation) awaitClients(some []*client, work func(c *client, done func())) {
 	if w.ended {
 		return
 	}
@@ -88,7 +88,7 @@ func (w *world) awaitClients(some []*client, work func(c *client, done func())) 
 
 // readEverything reads the keys and the accounts, and then lists whatever else the store has.
 func (c *client) readEverything(done func()) {
-	c.readAll(c.world.plan.keys, func() { c.scanAll("", done) })
+	c.readAll(c.simulation.plan.keys, func() { c.scanAll("", done) })
 }
 
 // scanAll lists all keys that follow after, in pages of the store's own size.
@@ -116,8 +116,8 @@ func (c *client) repeatLastWrite(done func()) {
 		}
 		again, ok := c.answerOf(first, r)
 		if ok && (again.Status != first.Status || again.Version != first.Version) {
-			c.world.reportViolation(cause.SessionsChecker, "at %.3f s, after a restart, %s got write %d of the session %s again and answered %q with version %d. The first answer was %q with version %d. A repeated write must get its first answer, and change nothing",
-				c.world.now.Seconds(), again.Node, cmd.Seq, cmd.Session, again.Status, again.Version, first.Status, first.Version)
+			c.simulation.reportViolation(cause.SessionsChecker, "at %.3f s, after a restart, %s got write %d of the session %s again and answered %q with version %d. The first answer was %q with version %d. A repeated write must get its first answer, and change nothing",
+				c.simulation.now.Seconds(), again.Node, cmd.Seq, cmd.Session, again.Status, again.Version, first.Status, first.Version)
 		}
 		done()
 	})
@@ -125,5 +125,5 @@ func (c *client) repeatLastWrite(done func()) {
 
 // writeAgain shows whether the session goes on, and whether versions still grow.
 func (c *client) writeAgain(done func()) {
-	c.write(history.Op{Kind: history.Put, Key: pick(c.rng, c.world.plan.keys...), Value: c.newValue()}, func(history.Op) { done() })
+	c.write(history.Op{Kind: history.Put, Key: pick(c.rng, c.simulation.plan.keys...), Value: c.newValue()}, func(history.Op) { done() })
 }

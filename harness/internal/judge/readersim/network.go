@@ -45,7 +45,7 @@ func (l *link) isUp(now time.Duration) bool {
 
 func newNetwork() network { return network{links: map[[2]int]*link{}, acked: map[int]int{}} }
 
-func (w *world) link(from, to *node) *link {
+func (w *simulation) link(from, to *node) *link {
 	key := [2]int{from.id, to.id}
 	if w.network.links[key] == nil {
 		w.network.links[key] = &link{rng: w.rngFor(fmt.Sprint("link ", key))}
@@ -64,7 +64,7 @@ type message struct {
 }
 
 // carryRequest carries a request of the process p, and then its reply.
-func (w *world) carryRequest(p *process, id uint32, addr, name string, body []byte) {
+func (w *simulation) carryRequest(p *process, id uint32, addr, name string, body []byte) {
 	refuse := func() { w.scheduleAfter(time.Millisecond, func() { p.deliverFrame(frameRefused, id, "", nil) }) }
 	i := slices.IndexFunc(w.nodes, func(n *node) bool { return n.name == addr })
 	if i < 0 {
@@ -110,7 +110,7 @@ func (w *world) carryRequest(p *process, id uint32, addr, name string, body []by
 }
 
 // recordRequest reads a request and tells the watch about it.
-func (w *world) recordRequest(m message) message {
+func (w *simulation) recordRequest(m message) message {
 	w.network.messages++
 	var err error
 	m.Message, err = raftwatch.Read(m.name, m.body)
@@ -150,7 +150,7 @@ func faultRateFor(rate float64, kind raftwatch.Kind) float64 {
 }
 
 // maybeDuplicate draws whether a copy of m arrives later, and whether the link keeps one for replayOldRequests.
-func (w *world) maybeDuplicate(m message) {
+func (w *simulation) maybeDuplicate(m message) {
 	l := w.link(m.from, m.to)
 	if l.rng.Float64() < faultRateFor(w.plan.duplicateRate, m.Kind) {
 		late := randomBetween(l.rng, 15*time.Millisecond, pick(l.rng, 100*time.Millisecond, 2*time.Second))
@@ -171,7 +171,7 @@ func (w *world) maybeDuplicate(m message) {
 
 // replayOldRequests delivers copies of some of a node's earlier requests, just after a fault has struck it.
 // The harm that a late message does is soon repaired, unless its sender has fallen silent.
-func (w *world) replayOldRequests(n *node, rng *rand.Rand) {
+func (w *simulation) replayOldRequests(n *node, rng *rand.Rand) {
 	if w.plan.duplicateRate == 0 {
 		return
 	}
@@ -185,7 +185,7 @@ func (w *world) replayOldRequests(n *node, rng *rand.Rand) {
 }
 
 // deliverDuplicate delivers a copy of m. Nobody hears the reply.
-func (w *world) deliverDuplicate(m message) {
+func (w *simulation) deliverDuplicate(m message) {
 	if m.to.process == nil {
 		return
 	}
@@ -197,7 +197,7 @@ func (w *world) deliverDuplicate(m message) {
 
 // deliverRequest gives m to its receiver, which must be running. It calls answered with the reply, whose
 // text is empty if the receiver has no such function.
-func (w *world) deliverRequest(m message, answered func(text []byte, reply raftwatch.Reply)) {
+func (w *simulation) deliverRequest(m message, answered func(text []byte, reply raftwatch.Reply)) {
 	if m.call != nil {
 		m.call.RecordDelivery()
 	}
@@ -212,7 +212,7 @@ func (w *world) deliverRequest(m message, answered func(text []byte, reply raftw
 	})
 }
 
-func (w *world) recordReply(m message, text []byte) raftwatch.Reply {
+func (w *simulation) recordReply(m message, text []byte) raftwatch.Reply {
 	reply, err := m.ReadReply(text)
 	if m.call != nil {
 		if err != nil && (m.FromLeader() || m.Kind == raftwatch.RequestVote) {
@@ -235,7 +235,7 @@ func (w *world) recordReply(m message, text []byte) raftwatch.Reply {
 }
 
 // transmit moves a request or a reply across the network: soon, late or never.
-func (w *world) transmit(from, to *node, kind raftwatch.Kind, term int, deliver func()) {
+func (w *simulation) transmit(from, to *node, kind raftwatch.Kind, term int, deliver func()) {
 	if kind == raftwatch.PreVote { // its term is only a proposal
 		term = 0
 	}
@@ -263,7 +263,7 @@ func (w *world) transmit(from, to *node, kind raftwatch.Kind, term int, deliver 
 
 // arriveAt lets a message of some term arrive. If that term is news to n, a fault may first hold up some
 // of its goroutines. The message then arrives just before they go on.
-func (w *world) arriveAt(n *node, term int, arrive func()) {
+func (w *simulation) arriveAt(n *node, term int, arrive func()) {
 	if term > n.term && n.process != nil {
 		n.term, n.process.nextOperation = term, onVoting
 		if held := w.fireTrigger(onLaterTerm, n); held > 0 {
@@ -275,7 +275,7 @@ func (w *world) arriveAt(n *node, term int, arrive func()) {
 }
 
 // scheduleInGeneration is like scheduleAfter, but does nothing if the nodes have been replaced by then.
-func (w *world) scheduleInGeneration(d time.Duration, do func()) {
+func (w *simulation) scheduleInGeneration(d time.Duration, do func()) {
 	generation := w.network.generation
 	w.scheduleAfter(d, func() {
 		if w.network.generation == generation {

@@ -25,9 +25,9 @@ const (
 )
 
 // operator asks for changes of the members. It is no node, and reaches every node that is running. Like a
-// challenge's script, it waits by running the world.
+// challenge's script, it waits by running the simulation.
 type operator struct {
-	*world
+	*simulation
 	rng      *rand.Rand
 	members  []int // the list that was acknowledged last
 	requests []*request

@@ -71,7 +71,7 @@ func (o *operator) settle() {
 
 // demandWrite ends the run unless a write is acknowledged. situation says why it should be.
 func (o *operator) demandWrite(situation string) {
-	c, acknowledged := &client{world: o.world, rng: o.rng, targetNode: o.nodes[o.members[0]-1]}, false
+	c, acknowledged := &client{simulation: o.simulation, rng: o.rng, targetNode: o.nodes[o.members[0]-1]}, false
 	since := o.now
 	c.writeUntilAcked(scriptValue, func() { acknowledged = true })
 	if !o.wait(recoveryLimit, func() bool { return acknowledged }) && !o.ended {
@@ -109,7 +109,7 @@ func (o *operator) leaveOnly(majority []int) {
 	running := listText(slices.Sorted(slices.Values(majority)))
 	o.demandWrite(fmt.Sprintf("the machines %s are running and in touch. They are a majority of %s, the list that was acknowledged last", running, listText(o.members)))
 
-	c := &client{world: o.world, rng: o.rng, rec: o.rec.Client(), targetNode: o.nodes[majority[0]-1], versions: map[string]uint64{}}
+	c := &client{simulation: o.simulation, rng: o.rng, rec: o.rec.Client(), targetNode: o.nodes[majority[0]-1], versions: map[string]uint64{}}
 	for _, key := range o.plan.keys {
 		if o.ended {
 			return

@@ -32,7 +32,7 @@ const (
 	splitTime = 1300 * time.Millisecond
 )
 
-// runManoeuvres runs the world until the last manoeuvre of the plan is over.
+// runManoeuvres runs the simulation until the last manoeuvre of the plan is over.
 func (o *operator) runManoeuvres() {
 	o.sleep(time.Millisecond)
 	if n := o.nodes[0]; n.process != nil { // a store without SetMembers should hear that first

@@ -18,7 +18,7 @@ import (
 	"zeyrho/harness/internal/text/nodeoutput"
 )
 
-// process is one start of the reader's program. It is a coroutine: either the world runs, or one
+// process is one start of the reader's program. It is a coroutine: either the simulation runs, or one
 // process does.
 type process struct {
 	node   *node
@@ -63,7 +63,7 @@ const (
 
 // newProcess returns a process that begins when it is first resumed.
 func newProcess(n *node) *process {
-	w := n.world
+	w := n.simulation
 	p := &process{
 		node:     n,
 		rng:      w.rngFor(fmt.Sprint(n.name, " start ", n.startCount)),
@@ -80,7 +80,7 @@ func newProcess(n *node) *process {
 // run runs the program until it ends or is stopped.
 func (p *process) run(yield func(struct{}) bool) {
 	p.yield = yield
-	w := p.node.world
+	w := p.node.simulation
 	memory, err := w.program.memoryPool.get()
 	if err != nil {
 		w.giveUp("no memory for %s: %v", p.node.name, err)
@@ -102,7 +102,7 @@ func (p *process) run(yield func(struct{}) bool) {
 
 // resume lets the process run until it waits.
 func (p *process) resume() {
-	w := p.node.world
+	w := p.node.simulation
 	if !w.mayResume(p.node) {
 		return
 	}
@@ -124,19 +124,19 @@ func (p *process) clock() time.Duration {
 		p.wait(spinTime, false)
 	}
 	const booted = time.Hour // Go's runtime takes 0 for an error
-	return booted + time.Duration(float64(p.node.world.now)*p.node.clockSpeed)
+	return booted + time.Duration(float64(p.node.simulation.now)*p.node.clockSpeed)
 }
 
 const forever time.Duration = -1
 
-// wait gives the world its turn, for a time by the node's own clock. If listening is set, a frame ends
+// wait gives the simulation its turn, for a time by the node's own clock. If listening is set, a frame ends
 // the wait early.
 func (p *process) wait(timeout time.Duration, listening bool) {
 	p.waitCount++
 	p.clockReads = 0
 	p.listening = listening
 	if wait := p.waitCount; timeout != forever {
-		p.node.world.scheduleAfter(time.Duration(float64(timeout)/p.node.clockSpeed)+1, func() { p.wake(wait) })
+		p.node.simulation.scheduleAfter(time.Duration(float64(timeout)/p.node.clockSpeed)+1, func() { p.wake(wait) })
 	}
 	if !p.yield(struct{}{}) {
 		panic(unwindPanic{})
@@ -148,8 +148,8 @@ func (p *process) wake(wait int) {
 	n := p.node
 	switch {
 	case n.process != p || p.waitCount != wait:
-	case n.pausedUntil > n.world.now:
-		n.world.scheduleAfter(n.pausedUntil-n.world.now, func() { p.wake(wait) })
+	case n.pausedUntil > n.simulation.now:
+		n.simulation.scheduleAfter(n.pausedUntil-n.simulation.now, func() { p.wake(wait) })
 	default:
 		p.resume()
 	}
@@ -176,7 +176,7 @@ func (p *process) sendRequest(kind byte, name string, body []byte, answered func
 
 // takeFrame takes a frame from the process.
 func (p *process) takeFrame(kind byte, id uint32, addr, name string, body []byte) {
-	w := p.node.world
+	w := p.node.simulation
 	frame := fnv.New64a()
 	fmt.Fprint(frame, w.now, p.node.id, addr)
 	if kind != frameStacks { // those name lines, which move when a print is added
@@ -200,7 +200,7 @@ const (
 
 // print records each whole line of text.
 func (p *process) print(text []byte) {
-	w := p.node.world
+	w := p.node.simulation
 	w.printedBytes += len(text)
 	p.partialLine = append(p.partialLine, text...)
 	for {
@@ -218,6 +218,6 @@ func (p *process) print(text []byte) {
 
 // giveUp ends the run without a verdict, in the middle of a system call.
 func (p *process) giveUp(format string, args ...any) {
-	p.node.world.giveUp(p.node.name+" "+format, args...)
+	p.node.simulation.giveUp(p.node.name+" "+format, args...)
 	p.wait(forever, false)
 }

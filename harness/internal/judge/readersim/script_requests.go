@@ -15,15 +15,15 @@ import (
 const scriptValue = "40"
 
 // newScriptWrite returns a put to a key that is never written again. So the end of the run shows what became of it.
-func (w *world) newScriptWrite(value string) history.Op {
+func (w *simulation) newScriptWrite(value string) history.Op {
 	w.clients.scriptWrites++
 	return history.Op{Kind: history.Put, Key: fmt.Sprint("seats-", w.clients.scriptWrites), Value: value}
 }
 
 // recordTry records that the client sends op. It returns the command, and a function that records the result.
 func (c *client) recordTry(op history.Op) (command, func(result)) {
-	all := &c.world.clients
-	rec := c.world.rec.Client()
+	all := &c.simulation.clients
+	rec := c.simulation.rec.Client()
 	if idle := len(all.idleRecorders); idle > 0 { // the page of a run has a lane for each
 		rec, all.idleRecorders = all.idleRecorders[idle-1], all.idleRecorders[:idle-1]
 	}
@@ -52,25 +52,25 @@ func (c *client) tryOnce(op history.Op, then func(status int)) {
 
 // writeUntilAcked has c write value until that is acknowledged.
 func (c *client) writeUntilAcked(value string, then func()) {
-	op := c.world.newScriptWrite(value)
+	op := c.simulation.newScriptWrite(value)
 	c.tryOnce(op, func(status int) {
 		if status != http.StatusOK {
 			c.writeUntilAcked(value, then)
 			return
 		}
-		c.world.clients.lastScriptKey = op.Key
+		c.simulation.clients.lastScriptKey = op.Key
 		then()
 	})
 }
 
 // sendWrites sends n several writes, all at once. It calls answered for each answer.
 func (n *node) sendWrites(count int, answered func()) {
-	c := &client{world: n.world, targetNode: n}
+	c := &client{simulation: n.simulation, targetNode: n}
 	for range count {
 		if n.process == nil {
 			return
 		}
-		cmd, record := c.recordTry(n.world.newScriptWrite(scriptValue))
+		cmd, record := c.recordTry(n.simulation.newScriptWrite(scriptValue))
 		body, _ := json.Marshal(cmd) // strings and numbers always have a JSON form
 		n.process.sendRequest(frameCommand, "", body, func(text []byte) {
 			record(parseResult(text))

@@ -24,7 +24,7 @@ const (
 )
 
 // noteLaterTerm is called when the reply to m reaches the process p.
-func (w *world) noteLaterTerm(p *process, m message, reply raftwatch.Reply) {
+func (w *simulation) noteLaterTerm(p *process, m message, reply raftwatch.Reply) {
 	if m.call == nil || !m.FromLeader() || w.now-m.sent > maxReplyDelay || max(p.node.pausedUntil, p.node.goroutinesHeldUntil) > m.sent {
 		return
 	}
@@ -34,7 +34,7 @@ func (w *world) noteLaterTerm(p *process, m message, reply raftwatch.Reply) {
 }
 
 // checkSteppedDown is called when the process p sends m.
-func (w *world) checkSteppedDown(p *process, m message) {
+func (w *simulation) checkSteppedDown(p *process, m message) {
 	d := p.laterTerm
 	if m.call == nil || !m.FromLeader() || m.Term >= d.term || w.now < max(d.at, p.node.pausedUntil, p.node.goroutinesHeldUntil)+stepDownGrace {
 		return

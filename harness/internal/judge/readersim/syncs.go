@@ -20,7 +20,7 @@ type syncCount struct {
 func (p *process) announceSync(a []uint64) errno {
 	n := p.node
 	var sleep time.Duration
-	if w := n.world; w.job.Challenge == course.GroupCommit || w.now < n.stalledUntil {
+	if w := n.simulation; w.job.Challenge == course.GroupCommit || w.now < n.stalledUntil {
 		n.syncs.announced++
 		sleep = max(n.syncTime(), w.minSyncTime)
 	}
@@ -30,6 +30,6 @@ func (p *process) announceSync(a []uint64) errno {
 
 // syncTime draws how long a sync takes, by the node's own clock.
 func (n *node) syncTime() time.Duration {
-	stalled := time.Duration(float64(n.stalledUntil-n.world.now) * n.clockSpeed)
+	stalled := time.Duration(float64(n.stalledUntil-n.simulation.now) * n.clockSpeed)
 	return max(randomBetween(n.rng, 100*time.Microsecond, 2*time.Millisecond), stalled)
 }

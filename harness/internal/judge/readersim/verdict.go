@@ -61,7 +61,7 @@ func (r Result) DidTooLittle() bool {
 
 // run carries out a job.
 func (p *program) run(job Job, marker *resumeMarker) Result {
-	w := newWorld(p, job, marker)
+	w := newSimulation(p, job, marker)
 	w.run()
 	h := w.rec.History()
 
@@ -92,7 +92,7 @@ func (p *program) run(job Job, marker *resumeMarker) Result {
 }
 
 // collectFindings returns the findings of a run that are not passes.
-func (w *world) collectFindings(h *history.History) []check.Finding {
+func (w *simulation) collectFindings(h *history.History) []check.Finding {
 	if rule := check.Witness(raftwatch.Checker)(h); rule.Verdict == check.Violation {
 		return []check.Finding{rule}
 	}
@@ -112,7 +112,7 @@ func (w *world) collectFindings(h *history.History) []check.Finding {
 
 // mayBeASymptom reports whether a wrong answer says more than f: the store has stalled, has missed a script's
 // demand, or has lost a session in the last restart, perhaps along with much else.
-func (w *world) mayBeASymptom(f check.Finding) bool {
+func (w *simulation) mayBeASymptom(f check.Finding) bool {
 	if f.Checker == cause.SessionsChecker {
 		return w.clients.allKeysRead
 	}
@@ -120,7 +120,7 @@ func (w *world) mayBeASymptom(f check.Finding) bool {
 }
 
 // judgeAnswers runs every checker on all that the clients have asked and heard.
-func (w *world) judgeAnswers(h *history.History) []check.Finding {
+func (w *simulation) judgeAnswers(h *history.History) []check.Finding {
 	durable := check.Durable
 	if w.finding != nil || w.job.NoLastRestart { // some keys have not been read
 		durable = ifViolated(durable)
@@ -156,7 +156,7 @@ func ifViolated(c check.Checker) check.Checker {
 }
 
 // reportNoProgress ends a run whose clients have not finished in time.
-func (w *world) reportNoProgress() {
+func (w *simulation) reportNoProgress() {
 	if !w.clients.allKeysRead {
 		w.reportStall(fmt.Sprintf("%v after the last fault, a quorum is running and the network is whole, but clients are still not served", recoveryLimit))
 	}
@@ -164,7 +164,7 @@ func (w *world) reportNoProgress() {
 
 // reportStall ends the run. After the complaint, it says what each node has last answered, and where its
 // goroutines wait for a lock.
-func (w *world) reportStall(complaint string) {
+func (w *simulation) reportStall(complaint string) {
 	lines := []string{complaint + ". What they last heard:"}
 	for _, n := range w.nodes {
 		line := fmt.Sprintf("  %s: %s", n.name, w.clients.lastAnswer[n.id])

@@ -137,7 +137,7 @@ func (p *process) giveUpBecause(a []uint64) errno {
 
 // noteUnknownRuntime is the simulator's own call: reportUnknownRuntime in guest/random.go.txt.
 func (p *process) noteUnknownRuntime([]uint64) errno {
-	p.node.world.unknownRuntime = true
+	p.node.simulation.unknownRuntime = true
 	return success
 }
 

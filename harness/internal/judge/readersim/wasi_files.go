@@ -136,7 +136,7 @@ func (p *process) fdWrite(a []uint64) errno {
 	p.put32(a[3], len(data))
 	if uint32(a[0]) < rootFD {
 		p.print(data)
-		if w := p.node.world; w.printedLines > maxPrintedLines || w.printedBytes > maxPrintedBytes {
+		if w := p.node.simulation; w.printedLines > maxPrintedLines || w.printedBytes > maxPrintedBytes {
 			p.giveUp("prints without end: one run may print %d lines, or %d MiB", maxPrintedLines, maxPrintedBytes>>20)
 		}
 		return success
@@ -327,7 +327,7 @@ func (p *process) pathRename(a []uint64) errno {
 	if !n.folders[path.Dir(to)] || n.disk.Rename(diskName(from), diskName(to)) != nil {
 		return errNoEntry
 	}
-	n.world.fireTrigger(onRename, n)
+	n.simulation.fireTrigger(onRename, n)
 	return success
 }
 

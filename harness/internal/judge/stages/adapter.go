@@ -23,9 +23,9 @@ type adapter struct {
 	run  *rig.Control
 	test Test
 
-	frame      *fixture.Frame // nil until it begins
-	powerFails bool           // the ending has begun
-	files      fileWatch      // zero unless the test has a single server
+	fixture    *fixture.Fixture // nil until it begins
+	powerFails bool             // the ending has begun
+	files      fileWatch        // zero unless the test has a single server
 	hangs      hangWatch
 	lastWords  string // from the latest node that ended by itself
 }
@@ -84,7 +84,7 @@ func (a *adapter) ClientSpec(w *rig.Worker, address string) real.Spec {
 	}
 	limit := w.Timeout() + a.Slack()
 	args := append(slices.Clone(a.Client[1:]), "-connect", address, "-timeout", limit.String(), fmt.Sprintf("-plain=%v", a.test.Plain))
-	if a.program.Keeper != nil {
+	if a.program.Subreaper != nil {
 		args = append(args, "-budget", fmt.Sprint(clientBudget))
 	}
 	return real.Spec{Name: w.Name(), Path: a.Client[0], Args: args, Env: []string{oneThreadEnv}}

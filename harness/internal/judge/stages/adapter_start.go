@@ -100,7 +100,7 @@ func (a *adapter) watchesSyncs() bool {
 }
 
 // needsPower reports whether the power is to fail in t, if only at its end.
-func (t Test) needsPower() bool { return t.Power || t.Ending == PowerFailure && t.hasFrame() }
+func (t Test) needsPower() bool { return t.Power || t.Ending == PowerFailure && t.hasFixture() }
 
 // cutsPower reports whether the next end of a server is a power failure.
 func (a *adapter) cutsPower() bool { return (a.test.Power || a.powerFails) && a.watchesSyncs() }

@@ -82,9 +82,9 @@ func farBehindTest() Test {
 			draw(r)
 			r.Load("warm-up", workers, overwriteKeys(writesPastCut/workers, 0))
 		})
-		recordGapIfUnreadable(r.Cluster(), "a snapshot was sent")
+		recordUntestedIfUnreadable(r.Cluster(), "a snapshot was sent")
 		if missed() {
-			recordGap(r, fmt.Sprintf("no snapshot was sent to a follower that had missed %d writes", writesPastCut))
+			recordUntested(r, fmt.Sprintf("no snapshot was sent to a follower that had missed %d writes", writesPastCut))
 		}
 	}
 	return t
@@ -131,10 +131,10 @@ func inferMap(r *rig.Run) {
 		return
 	}
 	for _, kind := range found.Unseen {
-		recordGap(r, fmt.Sprintf("your nodes sent no %s", kind))
+		recordUntested(r, fmt.Sprintf("your nodes sent no %s", kind))
 	}
 	for _, path := range found.OtherPaths {
-		recordGap(r, fmt.Sprintf("your nodes also send POST %.40q, which the judge cannot read, and which nobody answers in rules", path))
+		recordUntested(r, fmt.Sprintf("your nodes also send POST %.40q, which the judge cannot read, and which nobody answers in rules", path))
 	}
 	r.Expect(messagesName, true, "they can be read")
 }

@@ -84,13 +84,13 @@ func (t Test) SequelThatShows(f check.Finding, h history.History) (sequel Test, 
 func answersReadWithoutEntry(c *rig.Cluster) (isWithout bool) {
 	var mu sync.Mutex
 	var sent raftwatch.Position
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 		mu.Lock()
 		defer mu.Unlock()
 		if sent.Before(m.End()) {
 			sent = m.End()
 		}
-		return wiretap.Fate{}
+		return wiretap.MessageFate{}
 	})
 	defer tap(c).SetPolicy(nil)
 	logEnd := func() raftwatch.Position {

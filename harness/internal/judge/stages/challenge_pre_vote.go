@@ -38,7 +38,7 @@ func rejoinTwice(c *rig.Cluster) {
 		return
 	}
 
-	recordGapIfUnreadable(c, "the follower timed out")
+	recordUntestedIfUnreadable(c, "the follower timed out")
 	term, began := currentTerm(c), time.Now()
 	reconnect := c.FaultLinks("nothing arrives", []rig.NodeLink{{From: leader, To: away}, {From: away, To: leader}}, rig.Freeze)
 	awaitTimeouts(c, away)
@@ -94,11 +94,11 @@ func cutOffAndReturn(c *rig.Cluster) (seen rejoinEffect) {
 func awaitTimeouts(c *rig.Cluster, follower int) {
 	var asked atomic.Int32
 	if messagesReadable(c) {
-		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 			if m.From == follower {
 				asked.Add(1)
 			}
-			return wiretap.Fate{}
+			return wiretap.MessageFate{}
 		})
 		defer tap(c).SetPolicy(nil)
 	}
@@ -132,7 +132,7 @@ func deafenLeader(c *rig.Cluster) {
 	ours := timeToStepDown(c)
 	recordMeasurement(r, "until it refuses clients", inWords(ours), inWords(theirs))
 	r.ExpectInTime(cause.ChallengeChecker, began, ours < twoTimeouts, "%s has heard from no other node for %v, and still does not answer a write with 503", rig.NodeName(old), twoTimeouts)
-	recordGapIfUnreadable(c, "a leader that can still be heard steps down, too")
+	recordUntestedIfUnreadable(c, "a leader that can still be heard steps down, too")
 	if ours >= twoTimeouts || !messagesReadable(c) {
 		return
 	}
@@ -141,8 +141,8 @@ func deafenLeader(c *rig.Cluster) {
 	findLeader(c)
 	deaf := c.Leader
 	r.RecordFault(rig.NodeName(deaf), "it leads, and its messages arrive, but nothing reaches it")
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
-		return wiretap.Fate{Lose: m.To == deaf, LoseReply: m.From == deaf}
+	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
+		return wiretap.MessageFate{Lose: m.To == deaf, LoseReply: m.From == deaf}
 	})
 	err := c.WaitForLeader(deaf)
 	r.ExitIfAborted()
@@ -187,11 +187,11 @@ func leaveUnevenPair(c *rig.Cluster) {
 	r.Await("a write is acknowledged", func() bool { return r.PutOnce(rig.OpTimeout, c.Node(old).Addr, "seats", "40") })
 	var ledAt atomic.Int64
 	r.RecordFault(rig.NodeName(old), "the leader is cut off and gets a write; every request for a vote is lost")
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 		if m.From == old && m.FromLeader() {
 			ledAt.Store(r.Rec.Now())
 		}
-		return wiretap.Fate{Lose: m.From == old || m.To == old || m.Kind == raftwatch.RequestVote}
+		return wiretap.MessageFate{Lose: m.From == old || m.To == old || m.Kind == raftwatch.RequestVote}
 	})
 	putAt(c, old, "seats", "only at "+rig.NodeName(old))
 	later, third := c.Followers()

@@ -51,7 +51,7 @@ func compareReads(c *rig.Cluster) {
 	}
 
 	if ours.syncs < 0 {
-		recordGap(r, "this machine cannot count your store's syncs")
+		recordUntested(r, "this machine cannot count your store's syncs")
 		return
 	}
 	recordMeasurement(r, fmt.Sprintf("syncs for %d reads", countedReads), fmt.Sprint(ours.syncs), fmt.Sprint(theirs.syncs))
@@ -63,11 +63,11 @@ func costOfReads(c *rig.Cluster) (cost readCost) {
 	var logEnd atomic.Int64
 	if messagesReadable(c) {
 		var mu sync.Mutex
-		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 			mu.Lock()
 			defer mu.Unlock()
 			logEnd.Store(max(logEnd.Load(), int64(m.End().Index)))
-			return wiretap.Fate{}
+			return wiretap.MessageFate{}
 		})
 	}
 	r.Await("a write is acknowledged", func() bool { return r.PutOnce(rig.OpTimeout, leader.Addr, "seats", "40") })
@@ -121,7 +121,7 @@ func readFromNewLeader(c *rig.Cluster) {
 	r.RecordFault("store", "kill -9 of every node, and restart; for a while, only messages without entries arrive")
 	killAll(c)
 	if messagesReadable(c) {
-		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate { return wiretap.Fate{Lose: len(m.Entries) > 0} })
+		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate { return wiretap.MessageFate{Lose: len(m.Entries) > 0} })
 	}
 	for i := range c.Nodes {
 		c.Start(i + 1)
@@ -139,7 +139,7 @@ func readFromNewLeader(c *rig.Cluster) {
 		r.Within(300*time.Millisecond, "", readEverywhere)
 		tap(c).SetPolicy(nil)
 	}
-	recordGapIfUnreadable(c, "the new leader was asked before it had committed anything")
+	recordUntestedIfUnreadable(c, "the new leader was asked before it had committed anything")
 	err := r.Until("a node answers a read", readEverywhere)
 	r.ExitIfAborted()
 	r.ExpectAwaited(cause.ChallengeChecker, err, "all nodes are up and in touch, and nobody writes; yet no node answers a read")
@@ -172,7 +172,7 @@ func confirmWithOldReplies(c *rig.Cluster) {
 		}
 	}
 	if staged == 0 {
-		recordGap(c.R, "your leader had stopped waiting for each reply by the time it was replaced, so none could mislead it")
+		recordUntested(c.R, "your leader had stopped waiting for each reply by the time it was replaced, so none could mislead it")
 	}
 	c.R.Expect(cause.ChallengeChecker, true, "the clients' reads decide")
 }
@@ -188,11 +188,11 @@ func holdRepliesPastElection(c *rig.Cluster, attempt int, awaited func()) {
 	defer release()
 	reached := make([]atomic.Bool, c.Group.Nodes+1)
 	r.RecordFault(rig.NodeName(old), "the replies to its next messages are held back; after those, it is cut off")
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 		if m.From == old && !reached[m.To].Swap(true) {
-			return wiretap.Fate{OnReply: func(raftwatch.Reply) { <-released }, OnAwaitedReply: awaited}
+			return wiretap.MessageFate{OnReply: func(raftwatch.Reply) { <-released }, OnAwaitedReply: awaited}
 		}
-		return wiretap.Fate{Lose: m.From == old || m.To == old}
+		return wiretap.MessageFate{Lose: m.From == old || m.To == old}
 	})
 	defer tap(c).SetPolicy(nil)
 

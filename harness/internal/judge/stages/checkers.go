@@ -19,7 +19,7 @@ func (t Test) commonCheckers() (all []check.Checker) {
 	if !kinds[t.Kind].checkers {
 		return nil
 	}
-	if t.hasFrame() {
+	if t.hasFixture() {
 		all = append(all, fixture.Ended, check.Durable)
 	}
 	if !t.versionsMayRepeat {

@@ -88,8 +88,8 @@ func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
 		recordPowerStaysOn(r, result.RecordingErr)
 		return
 	case result.Verdict == raftrules.Kept:
-		for _, gap := range result.Gaps {
-			recordGap(r, gap)
+		for _, what := range result.Untested {
+			recordUntested(r, what)
 		}
 		r.Expect(recoveryChecker, true, "it was started on %d of the %d different images that a power failure could leave", result.Tried, result.Found)
 		return

@@ -64,7 +64,7 @@ func startTwice(r *rig.Run) {
 	pause()
 	path, lines := cases.FindJSONLines(s.Dir)
 	if lines == nil {
-		recordGap(r, "after some large writes, your log no longer has one line of JSON for each entry, so the judge started no further copy")
+		recordUntested(r, "after some large writes, your log no longer has one line of JSON for each entry, so the judge started no further copy")
 		return
 	}
 	keptOut = keepsCopyOut(r, textLog{path: path, data: bytes.Join(lines, nil)})

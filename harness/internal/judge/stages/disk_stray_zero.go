@@ -98,7 +98,7 @@ func damageLog(r *rig.Run) {
 	} {
 		offset, found := log.offsetInsideLine(zero.intoSector)
 		if !found {
-			recordGap(r, "your log is too short for a zero "+zero.place+" of a sector")
+			recordUntested(r, "your log is too short for a zero "+zero.place+" of a sector")
 			continue
 		}
 		dropped := dropsEntriesAfter(r, log, offset)

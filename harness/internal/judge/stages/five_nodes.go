@@ -95,22 +95,22 @@ func unreliablePolicy(seed uint64) wiretap.Policy {
 	rng := rand.New(rand.NewPCG(seed, 5))
 	upTo := func(d time.Duration) time.Duration { return 1 + time.Duration(rng.Int64N(int64(d))) }
 
-	return func(*raftwatch.Call) wiretap.Fate {
+	return func(*raftwatch.Call) wiretap.MessageFate {
 		mu.Lock()
 		defer mu.Unlock()
 		switch percent := rng.IntN(100); {
 		case percent < 5:
-			return wiretap.Fate{Lose: true}
+			return wiretap.MessageFate{Lose: true}
 		case percent < 10:
-			return wiretap.Fate{LoseReply: true}
+			return wiretap.MessageFate{LoseReply: true}
 		case percent < 20:
-			return wiretap.Fate{Delay: upTo(40 * time.Millisecond)}
+			return wiretap.MessageFate{Delay: upTo(40 * time.Millisecond)}
 		case percent < 25:
-			return wiretap.Fate{Abandon: true, Delay: upTo(500 * time.Millisecond)}
+			return wiretap.MessageFate{Abandon: true, Delay: upTo(500 * time.Millisecond)}
 		case percent < 33:
-			return wiretap.Fate{RepeatAfter: upTo(500 * time.Millisecond)}
+			return wiretap.MessageFate{RepeatAfter: upTo(500 * time.Millisecond)}
 		default:
-			return wiretap.Fate{}
+			return wiretap.MessageFate{}
 		}
 	}
 }

@@ -12,63 +12,63 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// This file puts the frame around the story of a test.
+// This file puts the fixture around the story of a test.
 
-// hasFrame reports whether t has draws and an ending.
-func (t Test) hasFrame() bool { return kinds[t.Kind].frame && t.Ending != NoEnding }
+// hasFixture reports whether t has draws and an ending.
+func (t Test) hasFixture() bool { return kinds[t.Kind].frame && t.Ending != NoEnding }
 
-// runTest runs a test, in its frame if it has one.
+// runTest runs a test, in its fixture if it has one.
 func runTest(r *rig.Run) {
 	a := adapterOf(r)
 	if a.test.Kind == Script { // a script has a store of its own; see runScript
 		a.test.Run(r)
 		return
 	}
-	a.runInFrame(&runningStore{r: r}, func() { settle(r) }, func(prepare func()) bool {
+	a.runInFixture(&runningStore{r: r}, func() { settle(r) }, func(prepare func()) bool {
 		prepare()
 		a.test.Run(r)
 		return true
 	})
 }
 
-// runInFrame runs a story between its draws and its ending, if it has them. The story must call prepare once its
+// runInFixture runs a story between its draws and its ending, if it has them. The story must call prepare once its
 // store is up, and report whether it has come to its end. afterWrites is called after each part of the preparation.
-func (a *adapter) runInFrame(store fixture.Store, afterWrites func(), story func(prepare func()) bool) {
-	if !a.test.hasFrame() {
+func (a *adapter) runInFixture(store fixture.Store, afterWrites func(), story func(prepare func()) bool) {
+	if !a.test.hasFixture() {
 		story(func() {})
 		return
 	}
-	a.frame = fixture.New(a.run.Run, store, a.features(), currentName(a.test.Name))
+	a.fixture = fixture.New(a.run.Run, store, a.features(), currentName(a.test.Name))
 	prepare := func() {
 		if a.test.BeginsEmpty {
 			return
 		}
-		a.frame.WriteOddData()
+		a.fixture.WriteOddData()
 		afterWrites()
 		if !a.test.NeedsLittleData {
-			a.frame.Draw()
+			a.fixture.Draw()
 			afterWrites()
 		}
 	}
 	if story(prepare) && a.storyWentWell() {
-		a.frame.End()
+		a.fixture.End()
 	}
 }
 
-// writeOddData repeats the frame's first writes, at a moment that a story cares about.
-func writeOddData(r *rig.Run) { inFrame(r, (*fixture.Frame).WriteOddData) }
+// writeOddData repeats the fixture's first writes, at a moment that a story cares about.
+func writeOddData(r *rig.Run) { inFixture(r, (*fixture.Fixture).WriteOddData) }
 
 // draw does what the seed has drawn. A story that needs little data may call it once that need is over.
-func draw(r *rig.Run) { inFrame(r, (*fixture.Frame).Draw) }
+func draw(r *rig.Run) { inFixture(r, (*fixture.Fixture).Draw) }
 
-func inFrame(r *rig.Run, do func(*fixture.Frame)) {
-	do(adapterOf(r).frame)
+func inFixture(r *rig.Run, do func(*fixture.Fixture)) {
+	do(adapterOf(r).fixture)
 	settle(r)
 }
 
-// settle ends the run if a write of the frame has failed. Otherwise it waits until a cluster has a leader.
+// settle ends the run if a write of the fixture has failed. Otherwise it waits until a cluster has a leader.
 func settle(r *rig.Run) {
-	if adapterOf(r).frame.Failed() {
+	if adapterOf(r).fixture.Failed() {
 		r.Abort()
 	}
 	if c, ok := r.OnlyCluster(); ok {
@@ -76,7 +76,7 @@ func settle(r *rig.Run) {
 	}
 }
 
-// features returns what the frame of this run may demand.
+// features returns what the fixture of this run may demand.
 func (a *adapter) features() fixture.Features {
 	return fixture.Features{Sessions: !a.test.Plain, Txns: a.test.mayHaveTxns, Large: !a.AnyRaft, Sharded: a.test.sharded}
 }

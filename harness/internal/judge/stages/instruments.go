@@ -126,7 +126,7 @@ func (a *adapter) loneServer(name string) *rig.Server {
 
 // syncVisibilityWithoutFilter is syncVisibility for a store that does not start while its system calls
 // are watched.
-func syncVisibilityWithoutFilter(r *rig.Run) (syncprobe.Sight, error) {
+func syncVisibilityWithoutFilter(r *rig.Run) (syncprobe.Method, error) {
 	why := errors.New("your store does not start while the judge watches its system calls")
 	if real.ProbeDirty(r.Dir) != nil {
 		return syncprobe.Blind, why

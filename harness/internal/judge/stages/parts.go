@@ -55,11 +55,11 @@ func runScript(r *rig.Run, q testbed.Test) {
 	defer func() { recordStory(r, s.Story()) }() // a node that does not start ends this goroutine
 	a := adapterOf(r)
 	endIfFailed := func() {
-		if a.frame.Failed() {
+		if a.fixture.Failed() {
 			s.Close()
 		}
 	}
-	a.runInFrame(testbed.Store{Script: s}, endIfFailed, func(prepare func()) bool {
+	a.runInFixture(testbed.Store{Script: s}, endIfFailed, func(prepare func()) bool {
 		s.BeforeStory(prepare)
 		q.Run(s)
 		for _, e := range s.Pairs() {

@@ -20,21 +20,21 @@ type scriptLab struct {
 	r *rig.Run
 }
 
-func (l *scriptLab) Now() int64           { return l.r.Rec.Now() }
-func (l *scriptLab) Slack() time.Duration { return l.r.Slack() }
-func (l *scriptLab) CutsPower() bool      { return adapterOf(l.r).cutsPower() }
-func (l *scriptLab) FailPowerFromNowOn()  { adapterOf(l.r).failPowerFromNowOn() }
-func (l *scriptLab) Requests() *curl.Log  { return l.r.Requests }
-func (l *scriptLab) Gap(what string)      { recordGap(l.r, what) }
+func (l *scriptLab) Now() int64                 { return l.r.Rec.Now() }
+func (l *scriptLab) Slack() time.Duration       { return l.r.Slack() }
+func (l *scriptLab) CutsPower() bool            { return adapterOf(l.r).cutsPower() }
+func (l *scriptLab) FailPowerFromNowOn()        { adapterOf(l.r).failPowerFromNowOn() }
+func (l *scriptLab) Requests() *curl.Log        { return l.r.Requests }
+func (l *scriptLab) RecordUntested(what string) { recordUntested(l.r, what) }
 
-func (l *scriptLab) Start(specs ...testbed.Spec) (started []testbed.Cluster) {
+func (l *scriptLab) Start(specs ...testbed.Spec) (started []testbed.Processes) {
 	var nodes []*rig.Server
 	for _, spec := range specs {
 		c := l.newCluster(spec)
 		for _, id := range c.Group.Except(spec.Down...) {
 			nodes = append(nodes, c.Node(id))
 		}
-		started = append(started, scriptCluster{rewire(c)})
+		started = append(started, scriptProcesses{rewire(c)})
 	}
 	adapterOf(l.r).startTogether(nodes)
 	return started
@@ -60,19 +60,19 @@ func (l *scriptLab) newCluster(spec testbed.Spec) *rig.Cluster {
 	return c
 }
 
-// scriptCluster is a testbed.Cluster.
-type scriptCluster struct{ wiring }
+// scriptProcesses is a testbed.Processes.
+type scriptProcesses struct{ wiring }
 
-func (s scriptCluster) Addr(node int) string   { return s.c.Node(node).Addr }
-func (s scriptCluster) Kill(node int)          { s.c.Node(node).Kill() }
-func (s scriptCluster) DiskUse(node int) int64 { return s.c.R.SizeOf(s.c.Node(node).Dir) }
+func (s scriptProcesses) Addr(node int) string   { return s.c.Node(node).Addr }
+func (s scriptProcesses) Kill(node int)          { s.c.Node(node).Kill() }
+func (s scriptProcesses) DiskUse(node int) int64 { return s.c.R.SizeOf(s.c.Node(node).Dir) }
 
-func (s scriptCluster) Erase(node int) {
+func (s scriptProcesses) Erase(node int) {
 	dir := s.c.Node(node).Dir
 	s.c.R.Must(errors.Join(os.RemoveAll(dir), power.Forget(dir)))
 }
 
-func (s scriptCluster) Start(ids ...int) {
+func (s scriptProcesses) Start(ids ...int) {
 	var nodes []*rig.Server
 	for _, id := range ids {
 		nodes = append(nodes, s.c.Node(id))
@@ -80,26 +80,26 @@ func (s scriptCluster) Start(ids ...int) {
 	adapterOf(s.c.R).startTogether(nodes)
 }
 
-func (s scriptCluster) DelayReplies(by time.Duration) {
+func (s scriptProcesses) DelayReplies(by time.Duration) {
 	for _, link := range s.c.Links {
 		link.Delay(real.ToClient, by)
 	}
 }
 
-func (s scriptCluster) SetEnv(env []string) {
+func (s scriptProcesses) SetEnv(env []string) {
 	for _, n := range s.c.Nodes {
 		stateOf(n).Env = env
 	}
 }
 
-func (s scriptCluster) Hub(nodes []int, write func(node int)) (hub int, found bool) {
+func (s scriptProcesses) Hub(nodes []int, write func(node int)) (hub int, found bool) {
 	return leaderByTraffic(s.c, nodes, write)
 }
 
-func (s scriptCluster) Tap() *wiretap.Network { return tap(s.c) }
+func (s scriptProcesses) Tap() *wiretap.Network { return tap(s.c) }
 
 // SetLinks cuts before it repairs, so that there is no moment in which both the old links and the new are open.
-func (s scriptCluster) SetLinks(isOpen func(from, to int) bool) {
+func (s scriptProcesses) SetLinks(isOpen func(from, to int) bool) {
 	for link := range s.c.Links {
 		if !isOpen(link.From, link.To) {
 			s.cutOnce(link)

@@ -58,10 +58,10 @@ func withPowerCuts(t Test, cutPower func(*rig.Run), synced func(*rig.Run, histor
 }
 
 // syncVisibility returns how this run can find a missing sync, and why there is no better way.
-func syncVisibility(r *rig.Run) (syncprobe.Sight, error) {
+func syncVisibility(r *rig.Run) (syncprobe.Method, error) {
 	best, why := syncprobe.In(r.Dir)
 	a := adapterOf(r)
-	if best == syncprobe.Power && a.program.Keeper == nil {
+	if best == syncprobe.Power && a.program.Subreaper == nil {
 		return syncprobe.Cache, errors.New("the store has no keeper")
 	}
 	if best == syncprobe.Power && a.isDisabled(cause.SyscallFilter) {
@@ -70,10 +70,10 @@ func syncVisibility(r *rig.Run) (syncprobe.Sight, error) {
 	return best, why
 }
 
-// recordMissingPowerFailure records a gap if this run cannot have the power failures that its test needs.
+// recordMissingPowerFailure records an untested part if this run cannot have the power failures that its test needs.
 func recordMissingPowerFailure(r *rig.Run) {
 	if best, why := syncVisibility(r); best != syncprobe.Power {
-		r.Rec.Event(history.Event{Kind: cause.Gap, Code: cause.NoPowerFailure, Text: fmt.Sprintf("the power cannot be cut here (%v)", why)})
+		r.Rec.Event(history.Event{Kind: cause.Untested, Code: cause.NoPowerFailure, Text: fmt.Sprintf("the power cannot be cut here (%v)", why)})
 	}
 }
 

@@ -112,7 +112,7 @@ func (g *prober) protocolProbes() []probe {
 		{curl.Request{Method: "GET", Path: "/kv/large"}, g.expectValue(large)},
 		{curl.Request{Method: "GET", Path: "/kv?prefix=large"}, g.expectListed("large", large)},
 	}
-	return append(basics, g.awkwardProbes()...)
+	return append(basics, g.edgeCaseProbes()...)
 }
 
 // hasStatus accepts any of the statuses in want. The first is the one in the protocol.
@@ -286,7 +286,7 @@ func (g *prober) txnProbes() []probe {
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"bob":THEN},"put":{"carol":"2"}}`}, because(isOnlyRead, hasStatus(412))},
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"alice":0,"bob":NOW},"put":{"alice":"1"}}`}, g.expectCommitted},
 	}
-	return append(basics, g.awkwardTxnProbes()...)
+	return append(basics, g.edgeCaseTxnProbes()...)
 }
 
 // withTxnRetriesFirst makes a test begin with txnRetryProbes. A store that did not follow the stages may have

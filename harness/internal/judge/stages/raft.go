@@ -31,7 +31,7 @@ func withRaftScript(t Test, moment string, script func(c *rig.Cluster, names []s
 		r.Sleep(100 * time.Millisecond) // wait for the slower follower
 		r.Rec.Phase("faults")
 		script(c, names)
-		recordGapIfUnreadable(c, moment)
+		recordUntestedIfUnreadable(c, moment)
 		checkAfterHealing(r, 3, names...)
 	}
 	t.Checkers = []check.Checker{workload.AnsweredWithoutFaults, workload.Liveness(3)}
@@ -90,9 +90,9 @@ func voteTwice(c *rig.Cluster, names []string) {
 	switch {
 	case !wasMissed:
 	case skippedTerm:
-		recordGap(r, "your second candidate skipped the term of the first, so no node was asked for its vote twice in one term")
+		recordUntested(r, "your second candidate skipped the term of the first, so no node was asked for its vote twice in one term")
 	case campaignsAtStart(c, voter):
-		recordGap(r, "your node begins a new term as soon as it starts. Raft allows that, but nobody can then ask it again in the term of its vote, so this test's question cannot apply")
+		recordUntested(r, "your node begins a new term as soon as it starts. Raft allows that, but nobody can then ask it again in the term of its vote, so this test's question cannot apply")
 	default:
 		recordMissedMoment(c, "the voter is asked again while it is still in the term of its vote")
 	}
@@ -108,7 +108,7 @@ func campaignsAtStart(c *rig.Cluster, node int) bool {
 		c.Node(node).Kill()
 		before := tap(c).Term(node)
 		var asked atomic.Bool
-		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 			if m.From == node && m.Kind == raftwatch.RequestVote && m.Term > before {
 				asked.Store(true)
 			}
@@ -164,7 +164,7 @@ func outgrowSuccessor(c *rig.Cluster, names []string) {
 	startWhenAsked(c, nextVote(c, survivor, old), 2) // in its second election at the latest, its term is new
 	c.AwaitLeader()
 	if missed() {
-		recordGap(r, "the deposed leader took too few writes to have the longest log")
+		recordUntested(r, "the deposed leader took too few writes to have the longest log")
 	}
 	r.ReadBack(names...)
 	c.Start(successor)
@@ -240,7 +240,7 @@ func overwriteOnQuorum(c *rig.Cluster, names []string) {
 	// A request from a client would add an entry of the new term, and commit x for good.
 	awaitCopy(c, rig.NodeLink{From: first, To: third})
 	if missed() {
-		recordGap(r, "the leader did not copy its entry of an earlier term before it was cut off again")
+		recordUntested(r, "the leader did not copy its entry of an earlier term before it was cut off again")
 	}
 	r.RecordFault(rig.NodeName(first), "it leads again and has copied its write to "+rig.NodeName(third)+"; it is cut off")
 	net.connectOnly(second, third)

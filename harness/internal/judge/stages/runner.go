@@ -45,7 +45,7 @@ type Runner struct {
 func (s Store) NewRunner() *Runner {
 	config := program.Config{Command: s.Command, FirstStart: s.FirstStart, Tell: s.Tell}
 	if len(s.Client) >= 2 && s.Client[len(s.Client)-1] == "client" { // it is the harness's own
-		config.Keeper = program.KeeperOf(s.Client)
+		config.Subreaper = program.SubreaperCommand(s.Client)
 	}
 	return &Runner{Store: s, program: program.New(config), dialect: &wiretap.Dialect{Map: s.Map}}
 }

@@ -30,8 +30,10 @@ func skipUnreadableMessages(r *rig.Run) {
 	r.Rec.Event(history.Event{Kind: Absent, Text: lacks})
 }
 
-// recordGap records that a part of the test cannot be run against this store, however often it is tried.
-func recordGap(r *rig.Run, what string) { r.Rec.Event(history.Event{Kind: cause.Gap, Text: what}) }
+// recordUntested records that a part of the test cannot be run against this store, however often it is tried.
+func recordUntested(r *rig.Run, what string) {
+	r.Rec.Event(history.Event{Kind: cause.Untested, Text: what})
+}
 
 // lacksEndpoint reports whether the store has nothing at path.
 func lacksEndpoint(r *rig.Run, path string) bool {

@@ -22,7 +22,7 @@ const earlyRestarts = 3
 // chunk waits meanwhile, so the leader need not notice. A snapshot that fits into one message causes no restart.
 func returnWithRestarts(c *rig.Cluster, late int) (how string) {
 	if !messagesReadable(c) {
-		recordGapIfUnreadable(c, "a snapshot travels in chunks, and restarts no follower between them")
+		recordUntestedIfUnreadable(c, "a snapshot travels in chunks, and restarts no follower between them")
 		return returnUndisturbed(c, late)
 	}
 	t := &transfer{run: c.R, from: c.Leader, to: late}
@@ -49,7 +49,7 @@ func returnWithRestarts(c *rig.Cluster, late int) (how string) {
 type transfer struct {
 	run      *rig.Run
 	from, to int
-	gap      sync.Once
+	untested sync.Once
 
 	mu       sync.Mutex
 	restarts int             // how many have been asked for
@@ -62,32 +62,32 @@ type transfer struct {
 
 // The reasons why a transfer is tested only in part.
 const (
-	gapLateChunks   = "the snapshot came too late for a restart between its messages"
-	gapUnreadChunks = "your snapshot seems to travel in chunks, but not as InstallSnapshot with the paper's field Done, so the judge cannot aim its restarts between them"
+	untestedLateChunks   = "the snapshot came too late for a restart between its messages"
+	untestedUnreadChunks = "your snapshot seems to travel in chunks, but not as InstallSnapshot with the paper's field Done, so the judge cannot aim its restarts between them"
 )
 
-func (t *transfer) recordGap(what string) { t.gap.Do(func() { recordGap(t.run, what) }) }
+func (t *transfer) recordUntested(what string) { t.untested.Do(func() { recordUntested(t.run, what) }) }
 
-func (t *transfer) fateOf(m *raftwatch.Call) wiretap.Fate {
+func (t *transfer) fateOf(m *raftwatch.Call) wiretap.MessageFate {
 	isAboutVotes := strings.Contains(raftwatch.FoldName(string(m.Kind)), "vote")
 	if !m.IsRaft() && !isAboutVotes {
 		return t.fateOfUnknown(m.To)
 	}
 	isSnapshot := m.Kind == raftwatch.InstallSnapshot
 	if m.To != t.to || !isSnapshot && len(m.Entries) == 0 {
-		return wiretap.Fate{}
+		return wiretap.MessageFate{}
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if isSnapshot && t.continuesTaken(m) {
-		t.recordGap(gapUnreadChunks)
+		t.recordUntested(untestedUnreadChunks)
 	} else if isSnapshot {
 		t.holdIfDue(!m.Partial)
 	}
 	if t.held != nil {
-		return wiretap.Fate{Hold: t.held}
+		return wiretap.MessageFate{Hold: t.held}
 	}
-	return wiretap.Fate{OnReply: func(reply raftwatch.Reply) { t.noteReply(m, reply) }}
+	return wiretap.MessageFate{OnReply: func(reply raftwatch.Reply) { t.noteReply(m, reply) }}
 }
 
 // continuesTaken reports whether m brings more of a snapshot that had seemed whole.
@@ -96,17 +96,17 @@ func (t *transfer) continuesTaken(m *raftwatch.Call) bool {
 }
 
 // fateOfUnknown takes a call that is not on the pages for a chunk, which the leader sends or the follower fetches.
-func (t *transfer) fateOfUnknown(to int) wiretap.Fate {
+func (t *transfer) fateOfUnknown(to int) wiretap.MessageFate {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.taken != nil || to != t.to && to != t.from {
-		return wiretap.Fate{}
+		return wiretap.MessageFate{}
 	}
 	t.holdIfDue(false)
 	if t.held != nil {
-		return wiretap.Fate{Hold: t.held}
+		return wiretap.MessageFate{Hold: t.held}
 	}
-	return wiretap.Fate{OnResponse: func() {
+	return wiretap.MessageFate{OnResponse: func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		t.chunks++
@@ -122,13 +122,13 @@ func (t *transfer) holdIfDue(isLast bool) {
 		return
 	}
 	if t.isGuess {
-		t.recordGap(gapUnreadChunks)
+		t.recordUntested(untestedUnreadChunks)
 	}
 	if !t.isClosed {
 		t.held = make(chan struct{})
 		t.restarts++
 	} else if t.restarts == 0 {
-		t.recordGap(gapLateChunks)
+		t.recordUntested(untestedLateChunks)
 	}
 }
 
@@ -163,13 +163,13 @@ func (t *transfer) release() {
 	t.held, t.chunks = nil, 0
 }
 
-// close ends the restarts. From now on, t only records a gap if chunks still come.
+// close ends the restarts. From now on, t only records an untested part if chunks still come.
 func (t *transfer) close() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.held != nil {
 		close(t.held)
-		t.recordGap(gapLateChunks)
+		t.recordUntested(untestedLateChunks)
 	}
 	t.held, t.isClosed = nil, true
 }

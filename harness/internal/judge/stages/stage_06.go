@@ -66,7 +66,7 @@ func longGoneTest(replace leaderReplacement) Test {
 			catchUpAfterCut(r, replace, func() {
 				writeBeyondLogLimit(r)
 				draw(r) // not later: a restart would replace the snapshot in the leader's memory with the one on its disk
-				inFrame(r, (*fixture.Frame).FillSnapshot)
+				inFixture(r, (*fixture.Fixture).FillSnapshot)
 			})
 		},
 		Hints: testinfo.Hints{

@@ -186,8 +186,8 @@ func awaitFollowers(c *rig.Cluster) {
 	}
 
 	accepted := make([]atomic.Int64, len(c.Nodes)+1) // by node: the term of the last message that it accepted
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
-		return wiretap.Fate{OnReply: func(reply raftwatch.Reply) {
+	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
+		return wiretap.MessageFate{OnReply: func(reply raftwatch.Reply) {
 			if m.FromLeader() && reply.Success {
 				accepted[m.To].Store(int64(m.Term))
 			}

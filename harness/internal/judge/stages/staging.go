@@ -12,7 +12,7 @@ import (
 
 // This file stages the moments that the scripts of raft.go need, message by message. A moment
 // that does not come about makes the run inconclusive. For a store whose messages cannot be read, each
-// function falls back on its twin in staging_bytes.go, and the script records a gap.
+// function falls back on its twin in staging_bytes.go, and the script records an untested part.
 
 // messagesReadable reports whether the harness understands what the nodes say to each other.
 func messagesReadable(c *rig.Cluster) bool { return tap(c) != nil && tap(c).MessagesReadable() }
@@ -56,15 +56,15 @@ func watchForMessage(c *rig.Cluster, shows func(*raftwatch.Call, raftwatch.Reply
 	return func() bool { return messagesReadable(c) && !came.Load() }
 }
 
-// recordGapIfUnreadable records a gap if the messages cannot be read, so that the judge cannot tell whether what
+// recordUntestedIfUnreadable records an untested part if the messages cannot be read, so that the judge cannot tell whether what
 // has happened.
-func recordGapIfUnreadable(c *rig.Cluster, what string) {
+func recordUntestedIfUnreadable(c *rig.Cluster, what string) {
 	if !messagesReadable(c) {
-		recordGap(c.R, "the judge cannot read your nodes' messages, so it cannot tell whether "+what)
+		recordUntested(c.R, "the judge cannot read your nodes' messages, so it cannot tell whether "+what)
 	}
 }
 
-var loseMessage = wiretap.Fate{Lose: true}
+var loseMessage = wiretap.MessageFate{Lose: true}
 
 // vote is a vote that was granted. Its term is 0 if the messages cannot be read.
 type vote struct{ candidate, voter, term int }
@@ -77,11 +77,11 @@ func killVoter(c *rig.Cluster, net wiring) vote {
 	}
 
 	var granted atomic.Pointer[vote]
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 		if m.FromLeader() || granted.Load() != nil {
 			return loseMessage
 		}
-		return wiretap.Fate{OnReply: func(reply raftwatch.Reply) {
+		return wiretap.MessageFate{OnReply: func(reply raftwatch.Reply) {
 			if m.Kind == raftwatch.RequestVote && reply.Success {
 				granted.CompareAndSwap(nil, &vote{m.From, m.To, m.Term})
 			}
@@ -112,15 +112,15 @@ func startWhenAsked(c *rig.Cluster, v vote, elections int) {
 
 	var asked, answered atomic.Bool
 	started := make(chan struct{})
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 		if answered.Load() { // after a pre-vote, the real request follows at once
-			return wiretap.Fate{}
+			return wiretap.MessageFate{}
 		}
 		tooEarly := m.Kind == raftwatch.RequestVote && m.Term < v.term
 		if m.From != v.candidate || m.To != v.voter || tooEarly || asked.Swap(true) {
 			return loseMessage
 		}
-		return wiretap.Fate{Hold: started, OnReply: func(raftwatch.Reply) { answered.Store(true) }}
+		return wiretap.MessageFate{Hold: started, OnReply: func(raftwatch.Reply) { answered.Store(true) }}
 	})
 	defer tap(c).SetPolicy(nil)
 
@@ -152,11 +152,11 @@ func awaitLaterTerm(c *rig.Cluster, old, other int, reconnect func()) {
 	}
 
 	var heard atomic.Bool
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 		if m.From != old && m.To != old {
-			return wiretap.Fate{}
+			return wiretap.MessageFate{}
 		}
-		return wiretap.Fate{OnReply: func(raftwatch.Reply) { heard.Store(true) }}
+		return wiretap.MessageFate{OnReply: func(raftwatch.Reply) { heard.Store(true) }}
 	})
 	defer tap(c).SetPolicy(nil)
 	reconnect()
@@ -173,11 +173,11 @@ func holdBackEntries(c *rig.Cluster, link rig.NodeLink, size int) (deliver func(
 
 	var held, answered atomic.Bool
 	released := make(chan struct{})
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 		if (rig.NodeLink{From: m.From, To: m.To}) != link || len(m.Entries) == 0 || held.Swap(true) {
-			return wiretap.Fate{}
+			return wiretap.MessageFate{}
 		}
-		return wiretap.Fate{Abandon: true, Hold: released, OnReply: func(reply raftwatch.Reply) {
+		return wiretap.MessageFate{Abandon: true, Hold: released, OnReply: func(reply raftwatch.Reply) {
 			if reply.Term > m.Term {
 				recordMissedMoment(c, "the message that was held back arrives before the next election")
 			}
@@ -199,8 +199,8 @@ func electInSilence(c *rig.Cluster, a, b int, cutOff func()) int {
 		return awaitHeartbeats(c, rig.NodeLink{From: a, To: b}, rig.NodeLink{From: b, To: a}).From
 	}
 
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
-		return wiretap.Fate{Lose: m.FromLeader() && (m.From == a || m.From == b)}
+	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
+		return wiretap.MessageFate{Lose: m.FromLeader() && (m.From == a || m.From == b)}
 	})
 	cutOff()
 	var leader int
@@ -221,8 +221,8 @@ func awaitCopy(c *rig.Cluster, link rig.NodeLink) {
 
 	const enough = 3 // the entries, and two messages that may have been written after their reply
 	var accepted atomic.Int32
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
-		return wiretap.Fate{OnReply: func(reply raftwatch.Reply) {
+	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
+		return wiretap.MessageFate{OnReply: func(reply raftwatch.Reply) {
 			if (rig.NodeLink{From: m.From, To: m.To}) == link && m.FromLeader() && reply.Success {
 				accepted.Add(1)
 			}

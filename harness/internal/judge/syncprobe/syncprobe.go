@@ -11,17 +11,17 @@ import (
 	"zeyrho/harness/real"
 )
 
-// Sight is the best way to find a missing sync that a machine has.
-type Sight string
+// Method is the best way to find a missing sync that a machine has.
+type Method string
 
 // The ways, best first.
 const (
-	Power Sight = "power" // the harness cuts the program's power, and clients read what is left
-	Cache Sight = "cache" // it asks the kernel which pages of a file exist only in memory
-	Blind Sight = "blind" // it cannot tell
+	Power Method = "power" // the harness cuts the program's power, and clients read what is left
+	Cache Method = "cache" // it asks the kernel which pages of a file exist only in memory
+	Blind Method = "blind" // it cannot tell
 )
 
-// Variable names the environment variable that makes this machine behave like one with less sight. Its
+// Variable names the environment variable that makes this machine behave like one that has only a weaker method. Its
 // value is Cache or Blind.
 const Variable = "ZEYRHO_SIGHT"
 
@@ -32,8 +32,8 @@ var probePower = sync.OnceValue(power.Probe)
 
 // In returns the best way for files in dir, which must exist. Unless that is Power, the error says why
 // there is no better way.
-func In(dir string) (Sight, error) {
-	limit := Sight(os.Getenv(Variable))
+func In(dir string) (Method, error) {
+	limit := Method(os.Getenv(Variable))
 	powerErr := probePower()
 	if limit == Cache || limit == Blind {
 		powerErr = fmt.Errorf("%s is %s", Variable, limit)

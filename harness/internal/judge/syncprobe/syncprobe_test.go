@@ -25,7 +25,7 @@ func TestTheBestWayIsChosenAndTheReasonGiven(t *testing.T) {
 	for _, c := range []struct {
 		name, limit, dir string
 		powerErr         error
-		want             Sight
+		want             Method
 		why              string
 	}{
 		{"power needs no page cache", "", nowhere, nil, Power, ""},

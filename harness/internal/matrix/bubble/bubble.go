@@ -26,11 +26,11 @@ import (
 	"zeyrho/harness/internal/sys/stacktrace"
 )
 
-// Run makes a world, lets f use it, and returns what was recorded. All goroutines that f starts
+// Run makes a deployment, lets f use it, and returns what was recorded. All goroutines that f starts
 // must have ended when it returns.
-func Run(t *testing.T, header history.Header, f func(*World)) (h history.History) {
+func Run(t *testing.T, header history.Header, f func(*Deployment)) (h history.History) {
 	synctest.Test(t, func(*testing.T) {
-		w := newWorld(header)
+		w := newDeployment(header)
 		w.shrinkLimits(header)
 		w.guard("the workload", func() { f(w) })
 		w.Expect(Inside, true, "the nodes were audited after every turn")
@@ -71,7 +71,7 @@ func (d *dice) Uint64() uint64 {
 }
 
 // guard calls f, and records a panic as a crash of who.
-func (w *World) guard(who string, f func()) {
+func (w *Deployment) guard(who string, f func()) {
 	defer func() {
 		if p := recover(); p != nil {
 			w.crash(who, fmt.Sprintf("panic%s: %v", stacktrace.Here(), p))
@@ -80,15 +80,15 @@ func (w *World) guard(who string, f func()) {
 	f()
 }
 
-func (w *World) crash(who, why string) {
+func (w *Deployment) crash(who, why string) {
 	w.broken.Store(true)
 	w.Recorder.Event(history.Event{Kind: history.Crash, Node: who, Text: why})
 }
 
-func (w *World) fault(who, what string) {
+func (w *Deployment) fault(who, what string) {
 	w.Recorder.Event(history.Event{Kind: history.Fault, Node: who, Text: what})
 }
 
-func (w *World) note(format string, args ...any) {
+func (w *Deployment) note(format string, args ...any) {
 	w.Recorder.Event(history.Event{Kind: history.Note, Text: fmt.Sprintf(format, args...)})
 }

@@ -17,8 +17,8 @@ import (
 	"zeyrho/steps/03-server/client"
 )
 
-func TestAWorldMeetsWithFaultsAndComesToRest(t *testing.T) {
-	h := bubble.Run(t, history.Header{Column: "08", Seed: 1}, func(w *bubble.World) {
+func TestADeploymentMeetsWithFaultsAndComesToRest(t *testing.T) {
+	h := bubble.Run(t, history.Header{Column: "08", Seed: 1}, func(w *bubble.Deployment) {
 		w.Open(bubble.Settings{Borders: []string{"m"}, Nodes: 3, Sessions: 100, Room: 1 << 20})
 		done := make([][]string, 2)
 		w.Disturb(len(done), func(n int) {
@@ -54,14 +54,14 @@ func TestAWorldMeetsWithFaultsAndComesToRest(t *testing.T) {
 }
 
 func TestAPanicIsRecordedAsACrash(t *testing.T) {
-	h := bubble.Run(t, history.Header{Column: "05", Seed: 1}, func(w *bubble.World) {
+	h := bubble.Run(t, history.Header{Column: "05", Seed: 1}, func(w *bubble.Deployment) {
 		w.Disturb(1, func(int) { panic("oops") })
 	})
 	assert.True(t, slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Crash && e.Text == "panic: oops" }))
 }
 
 func TestAPanicInAStepNamesItsPlace(t *testing.T) {
-	h := bubble.Run(t, history.Header{Column: "05", Seed: 1}, func(*bubble.World) {
+	h := bubble.Run(t, history.Header{Column: "05", Seed: 1}, func(*bubble.Deployment) {
 		var nobody *client.Client
 		nobody.Close()
 	})

@@ -42,7 +42,7 @@ func faults() []fault {
 
 // aWhile draws how long a fault lasts. Short ones let only a request or two overtake.
 func (x *exchange) aWhile() time.Duration {
-	w := x.host.world
+	w := x.host.deployment
 	if w.Rand.IntN(2) == 0 {
 		return w.upTo(longest / 20)
 	}
@@ -51,7 +51,7 @@ func (x *exchange) aWhile() time.Duration {
 
 // later runs f in the background, after a while.
 func (x *exchange) later(f func()) {
-	x.host.world.gateway.meanwhile(x.host.name(), func() {
+	x.host.deployment.gateway.meanwhile(x.host.name(), func() {
 		time.Sleep(x.aWhile())
 		f()
 	})
@@ -112,7 +112,7 @@ func (x *exchange) refuse() {
 // answerAsProxy gives up on the server, which gets the request all the same.
 func (x *exchange) answerAsProxy() {
 	statuses := []int{http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}
-	status := statuses[x.host.world.Rand.IntN(len(statuses))]
+	status := statuses[x.host.deployment.Rand.IntN(len(statuses))]
 	http.Error(x.client, http.StatusText(status), status)
 	x.later(func() { x.serveAnyway() })
 }
@@ -121,7 +121,7 @@ func (x *exchange) answerAsProxy() {
 func (x *exchange) strikeHost(f func()) {
 	h := x.host
 	if h.struck.CompareAndSwap(false, true) {
-		h.world.gateway.meanwhile(h.name(), func() {
+		h.deployment.gateway.meanwhile(h.name(), func() {
 			defer h.struck.Store(false)
 			f()
 		})
@@ -138,7 +138,7 @@ func (x *exchange) kill() {
 // answering for a while.
 func (x *exchange) stopNode() {
 	x.strikeHost(func() {
-		time.Sleep(x.host.world.upTo(4 * time.Millisecond))
+		time.Sleep(x.host.deployment.upTo(4 * time.Millisecond))
 		x.host.current().stopLoop()
 		time.Sleep(x.aWhile())
 		x.host.restart(0)

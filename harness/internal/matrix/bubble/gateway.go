@@ -24,15 +24,15 @@ import (
 // the retry of a write that met a fault is likely to meet another, and for some writes every retry
 // is refused.
 type gateway struct {
-	world  *World
-	seed   uint64
-	faults []fault              // the faults of this run
-	busy   atomic.Int64         // faults and requests that are under way
-	hold   atomic.Pointer[hold] // see World.Overtake
+	deployment *Deployment
+	seed       uint64
+	faults     []fault              // the faults of this run
+	busy       atomic.Int64         // faults and requests that are under way
+	hold       atomic.Pointer[hold] // see Deployment.Overtake
 
 	mu      sync.Mutex
 	stormy  bool
-	script  Script            // see World.Follow
+	script  Script            // see Deployment.Follow
 	streaks map[string]streak // keyed by the group and identity of a write
 }
 
@@ -45,8 +45,8 @@ const (
 	onlyRefusals
 )
 
-func newGateway(w *World, seed uint64) *gateway {
-	g := &gateway{world: w, seed: seed, streaks: map[string]streak{}}
+func newGateway(w *Deployment, seed uint64) *gateway {
+	g := &gateway{deployment: w, seed: seed, streaks: map[string]streak{}}
 	all := faults()
 	for _, i := range w.Rand.Perm(len(all))[:3+w.Rand.IntN(len(all)-2)] {
 		g.faults = append(g.faults, all[i])
@@ -70,7 +70,7 @@ func (g *gateway) before(h *host, inner http.Handler) http.Handler {
 			hangUp()
 		}
 		x := &exchange{host: h, inner: inner, client: w, request: r, body: body}
-		time.Sleep(g.world.upTo(4 * time.Millisecond))
+		time.Sleep(g.deployment.upTo(4 * time.Millisecond))
 
 		if hold := g.hold.Load(); hold != nil && hold.path == r.URL.Path && g.hold.CompareAndSwap(hold, nil) {
 			x.holdReply(hold)
@@ -82,7 +82,7 @@ func (g *gateway) before(h *host, inner http.Handler) http.Handler {
 			return
 		}
 		text := fmt.Sprintf("%s: %s %s", f.name, x.kind(), r.Header.Get("Idempotency-Key"))
-		g.world.fault(h.name(), strings.TrimSpace(text))
+		g.deployment.fault(h.name(), strings.TrimSpace(text))
 		f.strike(x)
 	})
 }
@@ -105,13 +105,13 @@ func (g *gateway) draw(x *exchange) (f fault, struck bool) {
 	case onlyRefusals:
 		return refusal, true
 	}
-	if g.world.Rand.IntN(100) >= percent {
+	if g.deployment.Rand.IntN(100) >= percent {
 		return f, false
 	}
 	if identity != "" {
-		g.streaks[write] = []streak{moreFaults, moreFaults, onlyRefusals}[g.world.Rand.IntN(3)]
+		g.streaks[write] = []streak{moreFaults, moreFaults, onlyRefusals}[g.deployment.Rand.IntN(3)]
 	}
-	return g.faults[g.world.Rand.IntN(len(g.faults))], true
+	return g.faults[g.deployment.Rand.IntN(len(g.faults))], true
 }
 
 // meanwhile runs f in the background, as part of a fault.
@@ -119,7 +119,7 @@ func (g *gateway) meanwhile(who string, f func()) {
 	g.busy.Add(1)
 	go func() {
 		defer g.busy.Add(-1)
-		g.world.guard(who, f)
+		g.deployment.guard(who, f)
 	}()
 }
 
@@ -167,7 +167,7 @@ func (x *exchange) serveAnyway() *httptest.ResponseRecorder {
 
 // reply sends the client an answer.
 func (x *exchange) reply(answer *httptest.ResponseRecorder) {
-	time.Sleep(x.host.world.upTo(4 * time.Millisecond))
+	time.Sleep(x.host.deployment.upTo(4 * time.Millisecond))
 	maps.Copy(x.client.Header(), answer.Header())
 	x.client.WriteHeader(answer.Code)
 	x.client.Write(answer.Body.Bytes()) // if this fails, the client has left

@@ -42,10 +42,10 @@ const (
 
 // host is a machine with a disk, on which one process after another runs a node.
 type host struct {
-	world *World
-	group string
-	id    node.ID
-	disk  *simdisk.Disk
+	deployment *Deployment
+	group      string
+	id         node.ID
+	disk       *simdisk.Disk
 
 	struck                    atomic.Bool // a fault of the whole host is under way
 	cutOff, mute, noisy, slow atomic.Bool // its links are cut; they swallow what it sends; they flip bits; its disk hangs
@@ -77,7 +77,7 @@ func (h *host) current() *process {
 
 // start starts a process. If first is set, its node begins the cluster.
 func (h *host) start(first bool) {
-	w := h.world
+	w := h.deployment
 	alive, kill := context.WithCancel(context.Background())
 	running, stopLoop := context.WithCancel(alive)
 	p := &process{loop: node.NewLoop(), kill: kill, stopLoop: stopLoop, stopped: make(chan struct{})}
@@ -119,14 +119,14 @@ func (h *host) stop() {
 func (h *host) restart(after time.Duration) {
 	h.stop()
 	time.Sleep(after)
-	h.disk = h.disk.After(h.disk.Draw(h.world.Rand))
+	h.disk = h.disk.After(h.disk.Draw(h.deployment.Rand))
 	h.start(false)
 }
 
 // open opens the node of p.
 func (h *host) open(p *process, first bool) (err error) {
-	w := h.world
-	around := env{Loop: p.loop, world: w}
+	w := h.deployment
+	around := env{Loop: p.loop, deployment: w}
 	c := recipe.Config{
 		Self: h.id, SegmentSize: 16 << 10, Timeout: electionTimeout,
 		Catchup: catchup.Config{Every: 4 << 10, Keep: 10},
@@ -156,7 +156,7 @@ func (h *host) open(p *process, first bool) (err error) {
 
 // others returns the other hosts of the group.
 func (h *host) others() []*host {
-	return slices.DeleteFunc(slices.Clone(h.world.hosts), func(o *host) bool { return o == h || o.group != h.group })
+	return slices.DeleteFunc(slices.Clone(h.deployment.hosts), func(o *host) bool { return o == h || o.group != h.group })
 }
 
 // awaitDisk takes the time that an operation of the disk takes.
@@ -164,7 +164,7 @@ func (h *host) awaitDisk(op simdisk.Op) {
 	if op.Kind != simdisk.Sync {
 		return
 	}
-	time.Sleep(h.world.upTo(2 * time.Millisecond))
+	time.Sleep(h.deployment.upTo(2 * time.Millisecond))
 	for h.slow.Load() {
 		time.Sleep(50 * time.Millisecond)
 	}
@@ -172,7 +172,7 @@ func (h *host) awaitDisk(op simdisk.Op) {
 
 // connect returns a transport between loop and the other nodes of the group.
 func (h *host) connect(alive context.Context, loop *node.Loop) *transport.Transport {
-	network := h.world.network
+	network := h.deployment.network
 	others := map[string]*host{}
 	open := map[string]*atomic.Int64{}
 	for _, other := range h.others() {
@@ -190,7 +190,7 @@ func (h *host) connect(alive context.Context, loop *node.Loop) *transport.Transp
 				return nil, err
 			}
 			if open[address].Add(1) > 1 {
-				h.world.Expect("rest", false, "%s connects to %s again, and has not closed the connection that it had", h.name(), address)
+				h.deployment.Expect("rest", false, "%s connects to %s again, and has not closed the connection that it had", h.name(), address)
 			}
 			return &link{Conn: conn, from: h, to: others[address], open: open[address]}, nil
 		},
@@ -199,13 +199,13 @@ func (h *host) connect(alive context.Context, loop *node.Loop) *transport.Transp
 		t.Set(other.id, address)
 	}
 	l := network.listen(alive, h.peerAddress())
-	h.world.tasks.Go(func() { t.Serve(l) })
+	h.deployment.tasks.Go(func() { t.Serve(l) })
 	return t
 }
 
 // serve gives p the server of the column's step, behind the gateway.
 func (h *host) serve(alive context.Context, p *process, peers *transport.Transport) {
-	w := h.world
+	w := h.deployment
 	s := &api.Store{Loop: p.loop, ClientURL: func(id node.ID) string { return peers.Peer(id).URL }}
 	if feature.Failover.In(w.column) {
 		s.Levels = []replication.Level{reads.Linearizable}
@@ -241,18 +241,18 @@ var handlerPanic = regexp.MustCompile(`http: panic serving \S* (.*?)(\\ngoroutin
 
 func (p panics) Write(line []byte) (int, error) {
 	if found := handlerPanic.FindSubmatch(line); found != nil {
-		p.world.crash(p.name(), fmt.Sprintf("panic%s: %.300s", stacktrace.In(string(line)), found[1]))
+		p.deployment.crash(p.name(), fmt.Sprintf("panic%s: %.300s", stacktrace.In(string(line)), found[1]))
 	}
 	return len(line), nil
 }
 
-// env is a node's Loop, with the world's random numbers.
+// env is a node's Loop, with the deployment's random numbers.
 type env struct {
 	*node.Loop
-	world *World
+	deployment *Deployment
 }
 
-func (e env) Rand() uint64 { return e.world.Rand.Uint64() }
+func (e env) Rand() uint64 { return e.deployment.Rand.Uint64() }
 
 // Start does the work in a turn of its own, because a simulated disk is for one goroutine.
 func (e env) Start(work, done func()) {

@@ -25,7 +25,7 @@ func (i *inspector) Tick() {
 	}
 	if b, ok := errors.AsType[*audit.Breach](i.auditor.Check()); ok {
 		text := fmt.Sprintf("%s: %s %s", b.Invariant, i.host.name(), b.Text)
-		i.host.world.witness(history.Event{Kind: history.Broken, Node: Inside, Code: b.Invariant, Text: text})
+		i.host.deployment.witness(history.Event{Kind: history.Broken, Node: Inside, Code: b.Invariant, Text: text})
 		i.auditor = nil
 	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // shrinkLimits gives the process the limits that the seed of a run draws. Nothing may be running.
-func (w *World) shrinkLimits(h history.Header) {
+func (w *Deployment) shrinkLimits(h history.Header) {
 	w.limits = limits.Draw(h.Seed, h.Scenario+" "+h.Column)
 
 	// Every piece takes a round trip, and every sync holds up its node. With less than this, a
@@ -23,7 +23,7 @@ func (w *World) shrinkLimits(h history.Header) {
 }
 
 // Lift gives a limit its real value for the rest of the run.
-func (w *World) Lift(name string) {
+func (w *Deployment) Lift(name string) {
 	if _, small := w.limits[name]; !small {
 		return
 	}

@@ -79,7 +79,7 @@ func (l *link) Close() error {
 }
 
 func (l *link) Write(b []byte) (int, error) {
-	w := l.from.world
+	w := l.from.deployment
 	time.Sleep(w.upTo(2 * time.Millisecond))
 	if l.from.cutOff.Load() || l.to.cutOff.Load() {
 		return 0, net.ErrClosed

@@ -14,7 +14,7 @@ import (
 // Rest waits until the store is at rest: every node has applied its group's whole log, and every
 // counter is zero. It records under the checker "rest" whether that happened. No client may be
 // working, and none may have left a transaction prepared.
-func (w *World) Rest() {
+func (w *Deployment) Rest() {
 	const limit = 10 * time.Second
 	unrest := w.unrest()
 	for began := time.Now(); unrest != "" && time.Since(began) < limit; unrest = w.unrest() {
@@ -28,7 +28,7 @@ func (w *World) Rest() {
 }
 
 // Prepared reports whether any node may still hold keys for a prepared transaction.
-func (w *World) Prepared() bool {
+func (w *Deployment) Prepared() bool {
 	return slices.ContainsFunc(w.hosts, func(h *host) bool {
 		counters, _, err := h.current().counters()
 		return err != nil || counters["prepared"] > 0
@@ -36,7 +36,7 @@ func (w *World) Prepared() bool {
 }
 
 // unrest describes something that is not at rest, or returns "".
-func (w *World) unrest() string {
+func (w *Deployment) unrest() string {
 	ends := map[string]node.Position{} // keyed by group
 	for _, h := range w.hosts {
 		if h.id == plane {

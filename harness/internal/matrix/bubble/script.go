@@ -27,7 +27,7 @@ type Script func(kind, identity string) Mishap
 
 // Follow calls f while writes meet what script says, instead of random faults. So the caller knows
 // what really happened, and what a client could know of it. Calls of script do not overlap.
-func (w *World) Follow(script Script, f func()) {
+func (w *Deployment) Follow(script Script, f func()) {
 	w.gateway.setScript(script)
 	f()
 	w.gateway.setScript(nil)
@@ -65,7 +65,7 @@ func (x *exchange) applyMishap(m Mishap) {
 		hangUp()
 	case ServerLost:
 		x.serveAnyway()
-		x.host.world.network.noClients.Store(true)
+		x.host.deployment.network.noClients.Store(true)
 		hangUp()
 	}
 }
@@ -78,7 +78,7 @@ type hold struct {
 
 // Overtake calls slow and keeps back the reply to the next request for path. While that reply
 // waits, it calls fast. So whoever asked goes on with an answer that is no longer true.
-func (w *World) Overtake(path string, slow, fast func()) {
+func (w *Deployment) Overtake(path string, slow, fast func()) {
 	h := &hold{path: path, ready: make(chan struct{}), release: make(chan struct{})}
 	w.gateway.hold.Store(h)
 	done := make(chan struct{})
@@ -108,7 +108,7 @@ func (x *exchange) holdReply(h *hold) {
 // Abandon reads key at every node several times, each time leaving at a later step of the
 // server's work. Whatever a server takes for a request, it must give back on each of those ways
 // out: see Rest.
-func (w *World) Abandon(key string) {
+func (w *Deployment) Abandon(key string) {
 	const steps = 5 // too few to outwait a prepared transaction
 	for _, h := range w.hosts {
 		if h.id == plane {

@@ -31,7 +31,7 @@ const backToWork = 10 * electionTimeout
 // snapshot, or a follower that has gone its own way, does no harm until it is needed like this.
 //
 // The conditions of Rest apply. If a guarantee is already broken, SecondAct does nothing.
-func (w *World) SecondAct() {
+func (w *Deployment) SecondAct() {
 	if !w.broken.Load() {
 		w.Rest() // a restart would forget a counter that has leaked
 	}
@@ -54,7 +54,7 @@ func (w *World) SecondAct() {
 }
 
 // upset strikes one node of g, and returns an error unless the group gets over it.
-func (w *World) upset(g partition.Group) error {
+func (w *Deployment) upset(g partition.Group) error {
 	nodes := w.nodesOf(g.Name)
 	leader, err := awaitLeader(nodes)
 	if err != nil {
@@ -88,7 +88,7 @@ func (w *World) upset(g partition.Group) error {
 }
 
 // compareAll returns an error unless g accepts a write, and each of its nodes holds before.
-func (w *World) compareAll(g partition.Group, nodes []*host, before contents) error {
+func (w *Deployment) compareAll(g partition.Group, nodes []*host, before contents) error {
 	var levels []replication.Level // a group without a share answers no client
 	if from, hasShare := before.border(g); hasShare {
 		levels = recipe.Levels(w.column)

@@ -17,7 +17,7 @@ const hidden = "\xff"
 
 // ExpectOneServer records under the checker "shares" whether no two groups serve any of keys. It
 // may be called at any time. If it cannot see all groups at one instant, it records nothing.
-func (w *World) ExpectOneServer(keys []string) {
+func (w *Deployment) ExpectOneServer(keys []string) {
 	// A state never comes back. So if two rounds agree, all states held at once between them.
 	states, again := w.states(), w.states()
 	if states == nil || !reflect.DeepEqual(states, again) {
@@ -38,7 +38,7 @@ func (w *World) ExpectOneServer(keys []string) {
 }
 
 // states returns the state of each group, or nil if some group has no leader that answers.
-func (w *World) states() []rebalance.State {
+func (w *Deployment) states() []rebalance.State {
 	var states []rebalance.State
 	for _, g := range w.withSpare() {
 		if !w.lookAt(g.Name, func(m *rebalance.Map) { states = append(states, m.State) }) {
@@ -50,7 +50,7 @@ func (w *World) states() []rebalance.State {
 
 // ExpectSettled records under the checker "shares" whether all moves have ended and left nothing
 // behind. No client or mover may be working.
-func (w *World) ExpectSettled() {
+func (w *Deployment) ExpectSettled() {
 	var layout rebalance.Layout // the first group's, which is the latest
 	for i, g := range w.withSpare() {
 		problem := "has no leader that answers"
@@ -91,7 +91,7 @@ func unsettled(m *rebalance.Map, group string, layout rebalance.Layout) string {
 }
 
 // lookAt calls look with the map of a group's leader, past the gateway. It reports whether it did.
-func (w *World) lookAt(group string, look func(*rebalance.Map)) bool {
+func (w *Deployment) lookAt(group string, look func(*rebalance.Map)) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
 	defer cancel()
 	for _, h := range w.nodesOf(group) {

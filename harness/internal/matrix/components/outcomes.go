@@ -15,8 +15,8 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// fate is what happens to one try of a write.
-type fate struct {
+// tryFate is what happens to one try of a write.
+type tryFate struct {
 	text    string
 	status  int    // 0 if no answer comes
 	code    string // the code of the problem; "" if the answer is not from our server
@@ -31,7 +31,7 @@ const (
 	sessionForgotten  = "session-forgotten"
 )
 
-var fates = []fate{
+var fates = []tryFate{
 	{text: refusedConnection, again: true},
 	{text: "loses its connection", doubt: true, again: true},
 	{text: metSilence, doubt: true, again: true},
@@ -54,7 +54,7 @@ var fates = []fate{
 	{status: 404, doubt: true},
 }
 
-func (f fate) String() string {
+func (f tryFate) String() string {
 	if f.status == 0 {
 		return f.text
 	}
@@ -76,7 +76,7 @@ type attempt struct {
 	reads bool
 	id    session.Identity // zero if it needs a new one
 	tries int
-	last  fate
+	last  tryFate
 	ended time.Time // when the last try ended
 	maybe bool
 }
@@ -133,10 +133,10 @@ func (u *unreliable) RoundTrip(q *http.Request) (*http.Response, error) {
 	if opens && !u.oneIn(3) {
 		u.sessions++
 		u.tell("session s%d is opened", u.sessions)
-		return answer(fate{status: 201}, fmt.Sprintf(`{"session": "s%d"}`, u.sessions)), nil
+		return answer(tryFate{status: 201}, fmt.Sprintf(`{"session": "s%d"}`, u.sessions)), nil
 	}
 	if u.reads && u.oneIn(3) {
-		f = fate{status: 200, settles: "done, version 7"}
+		f = tryFate{status: 200, settles: "done, version 7"}
 	} else if opens || u.reads {
 		f.doubt, f.settles = false, "" // no command is on its way
 	}
@@ -196,7 +196,7 @@ func (u *unreliable) learn(sends int) {
 	u.maybe = u.maybe || u.last.doubt
 }
 
-func (u *unreliable) deliver(ctx context.Context, f fate, sends int) (*http.Response, error) {
+func (u *unreliable) deliver(ctx context.Context, f tryFate, sends int) (*http.Response, error) {
 	for range sends {
 		if trace := httptrace.ContextClientTrace(ctx); trace != nil && trace.GotConn != nil {
 			trace.GotConn(httptrace.GotConnInfo{})
@@ -218,7 +218,7 @@ func (u *unreliable) deliver(ctx context.Context, f fate, sends int) (*http.Resp
 	return answer(f, fmt.Sprintf(`{"code": %q, "version": 7}`, f.code)), nil
 }
 
-func answer(f fate, body string) *http.Response {
+func answer(f tryFate, body string) *http.Response {
 	a := &http.Response{StatusCode: f.status, Header: http.Header{}, Body: io.NopCloser(strings.NewReader(body))}
 	if f.settles != "" {
 		a.Header.Set("ETag", `"7"`)

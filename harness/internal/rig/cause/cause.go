@@ -29,8 +29,8 @@ const (
 // Disk is the node of a fault that hits a server's disk.
 const Disk = "disk"
 
-// Gap is the kind of event whose text names a part of a test that could not be run against this store.
-const Gap = "gap"
+// Untested is the kind of event whose text names a part of a test that could not be run against this store.
+const Untested = "gap"
 
 // UnreadRefusal is the kind of event whose text says how its node has refused a message that the judge cannot read either.
 const UnreadRefusal = "unread-refusal"

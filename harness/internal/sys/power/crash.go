@@ -34,11 +34,11 @@ type Crash struct {
 	Kind string
 }
 
-// fate is what a power failure does to a change that has not been synced.
-type fate int
+// changeFate is what a power failure does to a change that has not been synced.
+type changeFate int
 
 const (
-	survives fate = iota
+	survives changeFate = iota
 	lost
 	tornEarly // only the first bytes of an append survive
 	tornInHalf
@@ -58,7 +58,7 @@ func (r *Recording) Crashes(rng *rand.Rand, moments ...int) iter.Seq[Crash] {
 	return func(yield func(Crash) bool) {
 		for s := range r.states() {
 			varies := s.moment == len(r.changes) || r.changes[s.moment].Kind == synced || slices.Contains(moments, s.moment)
-			outcomes := [][]fate{s.allFates(survives)}
+			outcomes := [][]changeFate{s.allFates(survives)}
 			if varies {
 				outcomes = s.outcomes(rng)
 			}
@@ -150,7 +150,7 @@ func (c change) isSyncedBy(file fileNumber) bool {
 }
 
 // keepOrderOfNames lets a change to a name survive if a later change to that name does.
-func (s *diskState) keepOrderOfNames(fates []fate) {
+func (s *diskState) keepOrderOfNames(fates []changeFate) {
 	changedLater := map[fileName]bool{}
 	for i, at := range slices.Backward(s.unsynced) {
 		names := s.changes[at].Names
@@ -165,7 +165,7 @@ func (s *diskState) keepOrderOfNames(fates []fate) {
 
 // tearOnlyAtTheEnd blanks a torn append if a later one makes its file longer. A file may end anywhere, but a disk
 // cannot leave zeros that begin in the middle of both a sector and a write.
-func (s *diskState) tearOnlyAtTheEnd(fates []fate) {
+func (s *diskState) tearOnlyAtTheEnd(fates []changeFate) {
 	growsLater := map[fileNumber]bool{}
 	for i, at := range slices.Backward(s.unsynced) {
 		c := s.changes[at]
@@ -180,12 +180,14 @@ func (s *diskState) tearOnlyAtTheEnd(fates []fate) {
 }
 
 // allFates returns the same fate for each unsynced change.
-func (s *diskState) allFates(f fate) []fate { return slices.Repeat([]fate{f}, len(s.unsynced)) }
+func (s *diskState) allFates(f changeFate) []changeFate {
+	return slices.Repeat([]changeFate{f}, len(s.unsynced))
+}
 
 // outcomes returns several ways to give each unsynced change a fate. In the first all survive, and in the second none.
-func (s *diskState) outcomes(rng *rand.Rand) [][]fate {
-	all := [][]fate{s.allFates(survives), s.allFates(lost)}
-	allBut := func(others fate, i int, f fate) {
+func (s *diskState) outcomes(rng *rand.Rand) [][]changeFate {
+	all := [][]changeFate{s.allFates(survives), s.allFates(lost)}
+	allBut := func(others changeFate, i int, f changeFate) {
 		fates := s.allFates(others)
 		fates[i] = f
 		all = append(all, fates)
@@ -212,8 +214,8 @@ func (s *diskState) outcomes(rng *rand.Rand) [][]fate {
 }
 
 // possibleLosses returns the fates that c may have, apart from surviving.
-func (c change) possibleLosses() []fate {
-	all := []fate{lost}
+func (c change) possibleLosses() []changeFate {
+	all := []changeFate{lost}
 	if c.isAppend() {
 		all = append(all, tornEarly, tornInHalf, tornLate, blank)
 	}
@@ -229,7 +231,7 @@ func (c change) isAppend() bool {
 }
 
 // crash returns the power failure that gives the unsynced changes these fates.
-func (s *diskState) crash(fates []fate, rng *rand.Rand) Crash {
+func (s *diskState) crash(fates []changeFate, rng *rand.Rand) Crash {
 	s.keepOrderOfNames(fates)
 	s.tearOnlyAtTheEnd(fates)
 	crash := Crash{Image: s.durable.clone(), Moment: s.moment, When: s.describe(), OldestUnsynced: s.moment}
@@ -269,7 +271,7 @@ func (s *diskState) crash(fates []fate, rng *rand.Rand) Crash {
 func isDigit(r rune) bool { return '0' <= r && r <= '9' }
 
 // causeOfLoss returns the cause for the i-th unsynced change, whose file ends up at path.
-func (s *diskState) causeOfLoss(i int, fates []fate, path string) string {
+func (s *diskState) causeOfLoss(i int, fates []changeFate, path string) string {
 	c := s.changes[s.unsynced[i]]
 	emptiedFirst := i > 0 && fates[i-1] == survives && c.OldSize == 0 && s.changes[s.unsynced[i-1]].Kind == truncated
 	switch {
@@ -290,7 +292,7 @@ func (s *diskState) causeOfLoss(i int, fates []fate, path string) string {
 }
 
 // after returns the part of c that reaches the disk, and the end of a sentence about it.
-func (c change) after(f fate, rng *rand.Rand) (change, string) {
+func (c change) after(f changeFate, rng *rand.Rand) (change, string) {
 	added := c.Size - c.OldSize
 	offsets := slices.Sorted(maps.Keys(c.Sectors))
 	switch f {
@@ -310,7 +312,7 @@ func (c change) after(f fate, rng *rand.Rand) (change, string) {
 	}
 
 	const withinAHeader = 3
-	kept := map[fate]int64{tornEarly: min(withinAHeader, added-1), tornInHalf: added / 2, tornLate: added - 1}[f]
+	kept := map[changeFate]int64{tornEarly: min(withinAHeader, added-1), tornInHalf: added / 2, tornLate: added - 1}[f]
 	c.Size = c.OldSize + kept
 	c.Sectors = maps.Clone(c.Sectors)
 	maps.DeleteFunc(c.Sectors, func(at int64, _ []byte) bool { return at >= c.Size })

@@ -16,7 +16,7 @@ import (
 
 // round is one move and one fault.
 type round struct {
-	*cluster
+	*changingGroup
 	order  []int         // all machines, shuffled: the move and the fault take their nodes from it
 	leader int           // the node that answered last before the round
 	struck chan struct{} // closed once the fault has struck
@@ -61,16 +61,16 @@ func churn(s *testbed.Script) {
 }
 
 // shuffled returns nodes in an order that the seed draws.
-func (c *cluster) shuffled(nodes []int) []int {
+func (c *changingGroup) shuffled(nodes []int) []int {
 	nodes = slices.Clone(nodes)
 	c.Rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 	return nodes
 }
 
 // play plays a round. After it, c.members is the list that holds.
-func (c *cluster) play(move, fault func(*round)) {
+func (c *changingGroup) play(move, fault func(*round)) {
 	const changeTime = 30 * time.Millisecond // about what a change takes if nothing is in its way
-	r := &round{cluster: c, order: c.shuffled(c.g.All()), leader: c.LeaderAmong(c.g, c.g.Running()), struck: make(chan struct{})}
+	r := &round{changingGroup: c, order: c.shuffled(c.g.All()), leader: c.LeaderAmong(c.g, c.g.Running()), struck: make(chan struct{})}
 	moveIsFirst, delay := c.Rand.IntN(2) == 0, time.Duration(c.Rand.Int64N(int64(changeTime)))
 
 	var operator sync.WaitGroup
@@ -104,7 +104,7 @@ func (r *round) strike(fault func(*round), delay time.Duration) {
 }
 
 // audit splits off a bare majority of the members, which must serve, while all the other machines must not.
-func (c *cluster) audit() {
+func (c *changingGroup) audit() {
 	c.Heal(c.g)
 	c.settle()
 	drawn := slices.DeleteFunc(c.shuffled(c.g.All()), func(node int) bool { return !slices.Contains(c.members, node) })

@@ -18,7 +18,7 @@ type counter struct {
 }
 
 // startCounting starts clients that count until stop is called. Each stays with a node for as long as it answers.
-func (c *cluster) startCounting() (ctr *counter, stop func()) {
+func (c *changingGroup) startCounting() (ctr *counter, stop func()) {
 	const clients = 3
 	ctr = &counter{writers: map[int]int{}}
 	var stopped atomic.Bool
@@ -39,7 +39,7 @@ func (c *cluster) startCounting() (ctr *counter, stop func()) {
 }
 
 // increment reports whether the node has answered.
-func (c *cluster) increment(ctr *counter, node int) bool {
+func (c *changingGroup) increment(ctr *counter, node int) bool {
 	ctr.mu.Lock()
 	least := ctr.highest
 	ctr.mu.Unlock()
@@ -63,7 +63,7 @@ func (c *cluster) increment(ctr *counter, node int) bool {
 }
 
 // checkRead returns the number that some nodes have answered. It fails if that is less than least.
-func (c *cluster) checkRead(read testbed.Answer, least int, nodes ...int) int {
+func (c *changingGroup) checkRead(read testbed.Answer, least int, nodes ...int) int {
 	number, _ := strconv.Atoi(read.Body) // 0 if there is no such key
 	if number < least && read.IsDefinite() {
 		c.Fail("%s answered “get count” with %s, but %d had been acknowledged before that was asked.", c.names(nodes...), read, least)

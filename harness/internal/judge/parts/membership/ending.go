@@ -5,7 +5,7 @@ import "slices"
 // This file looks again at the members, after the power failure that ends every test. Nobody can ask a node for its
 // list, so it shows only in which nodes can serve together.
 
-func (c *cluster) lookAgain() {
+func (c *changingGroup) lookAgain() {
 	if len(c.lastSide) > 0 && slices.Equal(c.lastSide, c.running(c.sideOf(c.lastSide[0]))) {
 		c.Suspect("These nodes were a quorum until they were restarted. A node must find the same list on its disk that it was using: the last one in its log or, failing that, the one that was committed when it took its snapshot.", func() {
 			c.serves(c.lastSide...)
@@ -18,7 +18,7 @@ func (c *cluster) lookAgain() {
 }
 
 // checkQuorum leaves the leader with one member too few, however many other machines it reaches, and then with just enough.
-func (c *cluster) checkQuorum() {
+func (c *changingGroup) checkQuorum() {
 	const hint = "This came after the last restart. A quorum is more than half of the latest list, which a node must find in its log or its snapshot."
 	leader, followers := c.settle(c.g.Running()...)
 	followers = c.shuffled(followers)
@@ -36,12 +36,12 @@ func (c *cluster) checkQuorum() {
 }
 
 // running returns those of nodes that are up.
-func (c *cluster) running(nodes []int) []int {
+func (c *changingGroup) running(nodes []int) []int {
 	return without(with(nodes), c.g.Except(c.g.Running()...)...)
 }
 
 // sideOf returns the nodes that a node can reach while the network is split, or nil.
-func (c *cluster) sideOf(node int) []int {
+func (c *changingGroup) sideOf(node int) []int {
 	if i := slices.IndexFunc(c.sides, func(side []int) bool { return slices.Contains(side, node) }); i >= 0 {
 		return c.sides[i]
 	}

@@ -13,7 +13,7 @@ import (
 // This file sends every form of request to a cluster whose members matter.
 
 // everyRequest returns a request of each form. Each has a key of its own, and a session if it needs one.
-func (c *cluster) everyRequest() (all []requests.Request) {
+func (c *changingGroup) everyRequest() (all []requests.Request) {
 	values := edgecase.TextValues()
 	for i, form := range requests.All(requests.Features{Sessions: true, Txns: true}) {
 		key := fmt.Sprintf("key-%02d", i)
@@ -30,7 +30,7 @@ func (c *cluster) everyRequest() (all []requests.Request) {
 }
 
 // setUp sends a request that must succeed, and keeps it out of the story.
-func (c *cluster) setUp(q testbed.Request) testbed.Answer {
+func (c *changingGroup) setUp(q testbed.Request) testbed.Answer {
 	a := c.Expect(c.g, q, http.StatusOK)
 	c.Omit(a.Line)
 	return a
@@ -38,7 +38,7 @@ func (c *cluster) setUp(q testbed.Request) testbed.Answer {
 
 // sendEveryForm gives the members something of each kind to hand on. The checkers judge the answers, and the
 // ending asks the last members for the keys and for the sessions' answers.
-func (c *cluster) sendEveryForm() {
+func (c *changingGroup) sendEveryForm() {
 	for _, r := range c.everyRequest() {
 		c.Omit(c.AskAmong(c.g, c.members, testbed.From(r), c.Limit()).Line)
 	}
@@ -46,7 +46,7 @@ func (c *cluster) sendEveryForm() {
 
 // answersNone fails if nodes that are cut off from the majority answer one of the requests. The majority first
 // changes each key, so that no answer can be right.
-func (c *cluster) answersNone(all []requests.Request, cutOff, majority []int) {
+func (c *changingGroup) answersNone(all []requests.Request, cutOff, majority []int) {
 	for _, r := range all {
 		c.write(r.Key, "150", majority...)
 	}

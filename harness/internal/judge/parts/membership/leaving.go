@@ -57,12 +57,12 @@ func ownVote(s *testbed.Script) {
 	c := start(s, 4, 4)
 	leader, others := c.nextAct()
 	if c.g.Tap() == nil {
-		c.Gap("the judge cannot read your nodes' messages, so it cannot tell whether a node has been elected")
+		c.RecordUntested("the judge cannot read your nodes' messages, so it cannot tell whether a node has been elected")
 		return
 	}
 	pair := side(leader, others[0])
 	if !c.spreadRemoval(leader, others) {
-		c.Gap(c.names(leader) + " did not send its own removal to " + c.names(others[0]) + ", so it never stood for election while that was under way")
+		c.RecordUntested(c.names(leader) + " did not send its own removal to " + c.names(others[0]) + ", so it never stood for election while that was under way")
 	}
 	c.Kill(c.g, pair...)
 	c.Split(c.g, pair, others[1:])
@@ -78,7 +78,7 @@ func ownVote(s *testbed.Script) {
 
 // spreadRemoval asks the leader to remove itself, and keeps it from committing that. It reports whether the first of
 // the others has accepted the entry.
-func (c *cluster) spreadRemoval(leader int, others []int) bool {
+func (c *changingGroup) spreadRemoval(leader int, others []int) bool {
 	var accepted atomic.Bool
 	tap := c.g.Tap()
 	tap.SetObserver(func(m *raftwatch.Call, reply raftwatch.Reply) {
@@ -86,7 +86,7 @@ func (c *cluster) spreadRemoval(leader int, others []int) bool {
 			accepted.Store(true)
 		}
 	})
-	tap.SetPolicy(func(m *raftwatch.Call) wiretap.Fate { return wiretap.Fate{LoseReply: len(m.Entries) > 0} })
+	tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate { return wiretap.MessageFate{LoseReply: len(m.Entries) > 0} })
 	c.Note("network", "loses the replies to all entries")
 	c.attempt(leader, others)
 	return c.Within(electionTime, accepted.Load)
@@ -95,15 +95,15 @@ func (c *cluster) spreadRemoval(leader int, others []int) bool {
 // electAmong starts a pair of nodes that can reach only each other. It returns the node that they elect, or 0.
 // Whichever stands first puts off the other's candidacy, perhaps many times. So the wait for a leader begins only once
 // each has had the other's vote.
-func (c *cluster) electAmong(pair []int) int {
+func (c *changingGroup) electAmong(pair []int) int {
 	tap := c.g.Tap()
 	_, term := tap.Leader()
 	var elected atomic.Int64
-	tap.SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+	tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 		if m.FromLeader() && m.Term > term && slices.Contains(pair, m.From) {
 			elected.Store(int64(m.From))
 		}
-		return wiretap.Fate{}
+		return wiretap.MessageFate{}
 	})
 	var hadVote [2]atomic.Bool
 	tap.SetObserver(func(m *raftwatch.Call, reply raftwatch.Reply) {
@@ -118,7 +118,7 @@ func (c *cluster) electAmong(pair []int) int {
 	if c.Within(c.Limit(), func() bool { return hasLeader() || hadVote[0].Load() && hadVote[1].Load() }) {
 		c.Within(electionTime, hasLeader)
 	} else {
-		c.Gap(c.names(pair...) + " did not each get the other's vote, so the judge could not see how both count votes")
+		c.RecordUntested(c.names(pair...) + " did not each get the other's vote, so the judge could not see how both count votes")
 	}
 	return int(elected.Load())
 }

@@ -43,7 +43,7 @@ func spareAhead(s *testbed.Script) {
 }
 
 // addAndRemove adds n4, and then removes an old follower. It returns the node that it has removed.
-func (c *cluster) addAndRemove(nodes ...int) int {
+func (c *changingGroup) addAndRemove(nodes ...int) int {
 	c.change(with(c.members, 4), nodes...)
 	_, followers := c.settle(nodes...)
 	c.change(without(c.members, followers[0]), nodes...)
@@ -127,7 +127,7 @@ func newcomerVotes(s *testbed.Script) {
 	leader, _ := c.settle()
 	c.Split(c.g, c.members)
 	if a := c.AskAmong(c.g, side(leader), c.setMembers(c.g.All()), 2*commitTime); a.Status != http.StatusOK {
-		c.Gap("your leader does not add a machine that has just fallen silent, so no member is ever unaware that it is one")
+		c.RecordUntested("your leader does not add a machine that has just fallen silent, so no member is ever unaware that it is one")
 		c.Heal(c.g)
 		c.change(c.g.All())
 		return

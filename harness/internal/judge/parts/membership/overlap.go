@@ -13,7 +13,7 @@ import (
 // common. A store may refuse the changes, or make them safely.
 
 // cutOffAndChange cuts the leader off with some other nodes, asks it for changes, and sells a seat on both sides.
-func (c *cluster) cutOffAndChange(leader int, companions []int, hint string, lists ...[]int) {
+func (c *changingGroup) cutOffAndChange(leader int, companions []int, hint string, lists ...[]int) {
 	here := with(companions, leader)
 	there := without(c.members, here...)
 	c.Split(c.g, here, there)
@@ -25,7 +25,7 @@ func (c *cluster) cutOffAndChange(leader int, companions []int, hint string, lis
 }
 
 // nextAct settles the cluster, and begins a new story.
-func (c *cluster) nextAct() (leader int, followers []int) {
+func (c *changingGroup) nextAct() (leader int, followers []int) {
 	leader, followers = c.settle()
 	c.NewStory()
 	c.Note("members", "are %s, and %s leads", listText(c.members), c.names(leader))
@@ -68,14 +68,16 @@ func ownTerm(s *testbed.Script) {
 	first, others := c.nextAct()
 	tap := c.g.Tap()
 	if tap == nil {
-		c.Gap("the judge cannot read your nodes' messages, so it cannot let a node vote for a leader and then miss its entries")
+		c.RecordUntested("the judge cannot read your nodes' messages, so it cannot let a node vote for a leader and then miss its entries")
 		c.cutOffAndChange(first, nil, "", without(c.members, others[0]))
 		return
 	}
 
 	// The next leader's messages are lost until it has been cut off from one of its voters.
 	_, firstTerm := tap.Leader()
-	tap.SetPolicy(func(m *raftwatch.Call) wiretap.Fate { return wiretap.Fate{Lose: m.FromLeader() && m.Term > firstTerm} })
+	tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
+		return wiretap.MessageFate{Lose: m.FromLeader() && m.Term > firstTerm}
+	})
 	c.Split(c.g, side(first), others)
 	refused := c.attempt(first, without(c.members, others[0])).Status == http.StatusServiceUnavailable
 	var second, term int

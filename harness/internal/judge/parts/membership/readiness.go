@@ -19,7 +19,7 @@ const noticeTime = 2 * time.Second
 
 // tryToAdd asks for a machine to be added, and then loses a member. The other two must go on. It reports whether
 // every attempt got 503.
-func (c *cluster) tryToAdd(machine int, hint string) (refused bool) {
+func (c *changingGroup) tryToAdd(machine int, hint string) (refused bool) {
 	refused = c.insist(with(c.members, machine))
 	_, followers := c.settle(c.members...)
 	c.Kill(c.g, followers[0])
@@ -29,7 +29,7 @@ func (c *cluster) tryToAdd(machine int, hint string) (refused bool) {
 }
 
 // insist asks the members for a change again and again, for a short while. It reports whether every attempt got 503.
-func (c *cluster) insist(list []int) (refused bool) {
+func (c *changingGroup) insist(list []int) (refused bool) {
 	const limit = 2 * commitTime
 	q := c.setMembers(list)
 	var last testbed.Answer
@@ -46,7 +46,7 @@ func (c *cluster) insist(list []int) (refused bool) {
 }
 
 // goesOn is serves after a change that should not have been made.
-func (c *cluster) goesOn(nodes ...int) {
+func (c *changingGroup) goesOn(nodes ...int) {
 	a := c.AskAmong(c.g, nodes, probe, c.Limit())
 	if !a.OK() {
 		c.FailLate(c.Limit(), "%s are a majority of %s, but since that change they acknowledge no write. Nor can they undo it, because no change may begin until this one is committed.", c.names(nodes...), listText(c.members))
@@ -72,12 +72,12 @@ func slowNewcomer(s *testbed.Script) {
 	c.write("tom", "100", c.members...)
 	tap := c.g.Tap()
 	if tap != nil {
-		tap.SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
-			return wiretap.Fate{Lose: m.To == 4 && (len(m.Entries) > 0 || m.Kind == raftwatch.InstallSnapshot)}
+		tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
+			return wiretap.MessageFate{Lose: m.To == 4 && (len(m.Entries) > 0 || m.Kind == raftwatch.InstallSnapshot)}
 		})
 		c.Note("network", "takes heartbeats to n4, but no entries")
 	} else {
-		c.Gap("the judge cannot read your nodes' messages, so it cannot let heartbeats through and hold entries back")
+		c.RecordUntested("the judge cannot read your nodes' messages, so it cannot let heartbeats through and hold entries back")
 		c.Split(c.g, c.members)
 	}
 	c.Revive(c.g, 4)

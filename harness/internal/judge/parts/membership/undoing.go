@@ -18,11 +18,11 @@ const manyWrites = 120
 
 // undoing names the three members of such a test.
 type undoing struct {
-	*cluster
+	*changingGroup
 	deposed, kept, dropped int
 }
 
-func (c *cluster) beginUndoing() undoing {
+func (c *changingGroup) beginUndoing() undoing {
 	deposed, followers := c.settle()
 	return undoing{c, deposed, followers[0], followers[1]}
 }
@@ -90,24 +90,24 @@ func undoneAfterSnapshot(s *testbed.Script) {
 	u := start(s, 3, 3).beginUndoing()
 	tap := u.g.Tap()
 	if tap == nil {
-		u.Gap("the judge cannot read your nodes' messages, so it cannot let writes be committed and hold a later change back")
+		u.RecordUntested("the judge cannot read your nodes' messages, so it cannot let writes be committed and hold a later change back")
 		return
 	}
-	entriesMeet := func(fate wiretap.Fate) {
-		tap.SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+	entriesMeet := func(fate wiretap.MessageFate) {
+		tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 			if len(m.Entries) == 0 {
-				return wiretap.Fate{}
+				return wiretap.MessageFate{}
 			}
 			return fate
 		})
 	}
-	entriesMeet(wiretap.Fate{Lose: true})
+	entriesMeet(wiretap.MessageFate{Lose: true})
 	u.writeMany(func(q testbed.Request) { u.Send(u.g, u.deposed, q, 2*commitTime) })
 	u.Note(u.names(u.deposed), "gets %d writes, and the messages that carry them are held up", manyWrites)
 	release := make(chan struct{})
-	entriesMeet(wiretap.Fate{Hold: release})
+	entriesMeet(wiretap.MessageFate{Hold: release})
 	u.Sleep(newsTime)
-	entriesMeet(wiretap.Fate{Lose: true})
+	entriesMeet(wiretap.MessageFate{Lose: true})
 	u.attempt(u.deposed, side(u.deposed, u.kept))
 	close(release)
 	u.Note(u.names(u.deposed), "commits those writes, but not the change, and takes a snapshot")

@@ -77,7 +77,7 @@ func (r keyRole) String() string {
 
 // delivery is how the network treats the message that is held.
 type delivery struct {
-	fate    fate
+	fate    relayFate
 	order   addressOrder // the zero value means that the seed chooses
 	cutsOff bool         // the coordinator's next messages are lost too
 }
@@ -139,8 +139,8 @@ func overGroups() txnDimension {
 	return pairwise.Over("group", func(c *txnCase) *int { return &c.group }, 0, 1, 2)
 }
 
-func overTxnFates(fates ...fate) txnDimension {
-	return pairwise.Over("message", func(c *txnCase) *fate { return &c.fate }, fates...)
+func overTxnFates(fates ...relayFate) txnDimension {
+	return pairwise.Over("message", func(c *txnCase) *relayFate { return &c.fate }, fates...)
 }
 
 // shapesTable has transactions of every shape, and no fault.
@@ -172,7 +172,7 @@ func writersTable(rng *rand.Rand, moments []txnMoment) txnTable {
 func lossesTable(moments []txnMoment) txnTable {
 	var deliveries []delivery
 	for _, order := range everyOrder {
-		for _, f := range []fate{strand, sayUnknown, sayNoLeader} {
+		for _, f := range []relayFate{strand, sayUnknown, sayNoLeader} {
 			deliveries = append(deliveries, delivery{fate: f, order: order})
 		}
 		deliveries = append(deliveries, delivery{fate: strand, order: order, cutsOff: true})

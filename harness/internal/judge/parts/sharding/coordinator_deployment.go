@@ -68,11 +68,11 @@ func (d *deployment) cover(table txnTable, run func([]txnCase) []txnCase) {
 	switch {
 	case len(missed) == 0:
 	case !d.parts.hasAny():
-		d.Gap("your coordinator sends no POST /rpc/Part, so it was not held between its messages")
+		d.RecordUntested("your coordinator sends no POST /rpc/Part, so it was not held between its messages")
 	case len(d.reached) == reachedBefore:
 		d.Abandon("your coordinator sends again the messages that it sent for its first transaction")
 	default:
-		d.Gap("some transactions sent fewer messages than the first, so they were not held at every one")
+		d.RecordUntested("some transactions sent fewer messages than the first, so they were not held at every one")
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 )
 
 // This file knows which values a trial's keys may have. A transaction may take effect at any instant between
-// its request and its answer, or at any later one if that answer left it unknown. So the model keeps every world
-// that fits the answers so far. An answer is wrong if it leaves no world.
+// its request and its answer, or at any later one if that answer left it unknown. So the model keeps every state
+// that fits the answers so far. An answer is wrong if it leaves no state.
 
 // keysPerTrial is the number of a trial's keys.
 const keysPerTrial = 4
@@ -18,22 +18,22 @@ const keysPerTrial = 4
 // absent stands for the value of a key that does not exist. No trial writes it.
 const absent = ""
 
-// What has become of a transaction in one world.
+// What has become of a transaction in one state.
 const (
 	pending    = '-'
 	happened   = 'y'
 	conflicted = 'n' // a condition did not hold
 )
 
-// world is one way in which things may have gone.
-type world struct {
+// trialState is one way in which things may have gone.
+type trialState struct {
 	values   [keysPerTrial]string
 	outcomes string // a byte for each transaction
 }
 
 // clientTxn is a client's transaction, or a plain write. No two write the same value.
 type clientTxn struct {
-	index   int            // in world.outcomes
+	index   int            // in trialState.outcomes
 	expects map[int]string // for each key with a condition, the value that it had at that version
 	writes  map[int]string // for each key, its new value or absent
 
@@ -55,18 +55,18 @@ func (t *clientTxn) isOvertaken() bool {
 	return slices.ContainsFunc(t.later, func(next *clientTxn) bool { return next.answer == http.StatusOK })
 }
 
-// worlds is the model of one trial.
-type worlds struct {
+// trialStates is the model of one trial.
+type trialStates struct {
 	txns     []*clientTxn
-	possible map[world]bool
+	possible map[trialState]bool
 }
 
-func newWorlds() worlds { return worlds{possible: map[world]bool{{}: true}} }
+func newTrialStates() trialStates { return trialStates{possible: map[trialState]bool{{}: true}} }
 
 // add notes a transaction that has not been sent yet.
-func (m *worlds) add(t *clientTxn) {
+func (m *trialStates) add(t *clientTxn) {
 	t.index, m.txns = len(m.txns), append(m.txns, t)
-	longer := map[world]bool{}
+	longer := map[trialState]bool{}
 	for w := range m.possible {
 		w.outcomes += string(pending)
 		longer[w] = true
@@ -75,7 +75,7 @@ func (m *worlds) add(t *clientTxn) {
 }
 
 // after returns w once t has been tried.
-func (w world) after(t *clientTxn) world {
+func (w trialState) after(t *clientTxn) trialState {
 	outcome := happened
 	for key, value := range t.expects {
 		if w.values[key] != value {
@@ -91,8 +91,8 @@ func (w world) after(t *clientTxn) world {
 	return w
 }
 
-// advance adds the worlds that may have come about since the last answer.
-func (m *worlds) advance() {
+// advance adds the states that may have come about since the last answer.
+func (m *trialStates) advance() {
 	for queue := slices.Collect(maps.Keys(m.possible)); len(queue) > 0; queue = queue[1:] {
 		for _, t := range m.txns {
 			if queue[0].outcomes[t.index] != pending || t.underWay == 0 && !t.wasUnknown {
@@ -107,10 +107,10 @@ func (m *worlds) advance() {
 	}
 }
 
-// keep drops the worlds that do not fit an answer. If none fits, it drops nothing and reports false.
-func (m *worlds) keep(fits func(world) bool) bool {
+// keep drops the states that do not fit an answer. If none fits, it drops nothing and reports false.
+func (m *trialStates) keep(fits func(trialState) bool) bool {
 	left := maps.Clone(m.possible)
-	maps.DeleteFunc(left, func(w world, _ bool) bool { return !fits(w) })
+	maps.DeleteFunc(left, func(w trialState, _ bool) bool { return !fits(w) })
 	if len(left) > 0 {
 		m.possible = left
 	}
@@ -118,29 +118,29 @@ func (m *worlds) keep(fits func(world) bool) bool {
 }
 
 // noteSent notes that a copy of t is on its way.
-func (m *worlds) noteSent(t *clientTxn) {
+func (m *trialStates) noteSent(t *clientTxn) {
 	m.advance()
 	t.underWay++
 }
 
 // isCertain reports whether a key can have only one value now.
-func (m *worlds) isCertain(key int) bool {
+func (m *trialStates) isCertain(key int) bool {
 	m.advance()
 	return len(m.valuesOf(key)) == 1
 }
 
 // noteRead reports whether a key may have a value.
-func (m *worlds) noteRead(key int, value string) bool {
+func (m *trialStates) noteRead(key int, value string) bool {
 	m.advance()
-	return m.keep(func(w world) bool { return w.values[key] == value })
+	return m.keep(func(w trialState) bool { return w.values[key] == value })
 }
 
 // noteAnswer reports whether a copy of t may get a status. 0 stands for no answer.
-func (m *worlds) noteAnswer(t *clientTxn, status int) bool {
+func (m *trialStates) noteAnswer(t *clientTxn, status int) bool {
 	m.advance()
 	t.underWay--
-	has := func(outcome byte) func(world) bool {
-		return func(w world) bool { return w.outcomes[t.index] == outcome }
+	has := func(outcome byte) func(trialState) bool {
+		return func(w trialState) bool { return w.outcomes[t.index] == outcome }
 	}
 	switch {
 	case status == http.StatusOK:
@@ -158,7 +158,7 @@ func (m *worlds) noteAnswer(t *clientTxn, status int) bool {
 }
 
 // valuesOf returns the values that a key may have, in order.
-func (m *worlds) valuesOf(key int) []string {
+func (m *trialStates) valuesOf(key int) []string {
 	values := map[string]bool{}
 	for w := range m.possible {
 		values[w.values[key]] = true

@@ -12,7 +12,7 @@ func TestAnUnknownTransactionMayHappenUntilItsSessionGoesOn(t *testing.T) {
 	for status, mayHappen := range map[int]bool{http.StatusOK: false, http.StatusServiceUnavailable: true} {
 		next := &clientTxn{writes: map[int]string{1: "next"}}
 		old := &clientTxn{writes: map[int]string{0: "old"}, later: []*clientTxn{next}}
-		m := newWorlds()
+		m := newTrialStates()
 		m.add(old)
 		m.add(next)
 		m.noteSent(old)

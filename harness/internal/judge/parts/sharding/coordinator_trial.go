@@ -24,7 +24,7 @@ type trial struct {
 
 	keys     [keysPerTrial]string // one in each group, and then the extraKey
 	roles    [keysPerTrial]keyRole
-	model    worlds
+	model    trialStates
 	lastSeen [keysPerTrial]testbed.Item
 	versions map[string]int // of each value that has been seen
 	written  int            // how many values have been made up
@@ -48,7 +48,7 @@ func (d *deployment) newTrial(c txnCase, l *lane) *trial {
 		deployment: d, lane: l, txnCase: c,
 		number: d.trialCount, topic: fmt.Sprintf("(%d)", d.trialCount),
 		rng: rand.New(rand.NewPCG(d.Rand.Uint64(), 0)), makeWay: func() {},
-		model: newWorlds(), versions: map[string]int{},
+		model: newTrialStates(), versions: map[string]int{},
 	}
 	for key, shard := range l.shards {
 		t.keys[key], t.roles[key] = t.prefixIn(shard)+"1", c.others

@@ -21,7 +21,7 @@ type moveCase struct {
 // moveFault is all that happens to a move, apart from clients.
 type moveFault struct {
 	at     moment
-	fate   fate
+	fate   relayFate
 	origin shardOrigin
 	next   moveTarget
 	order  addressOrder // the zero value leaves it to the relay
@@ -47,7 +47,7 @@ const (
 
 var everyMoveTarget = []moveTarget{toSource, toDestination, toThirdGroup}
 
-var everyStepFate = []fate{pass, duplicate, lose, strand, sayUnknown, sayNoLeader}
+var everyStepFate = []relayFate{pass, duplicate, lose, strand, sayUnknown, sayNoLeader}
 
 // moveClient is a kind of client's request. The zero value means that no client comes.
 type moveClient struct {
@@ -85,7 +85,7 @@ func (f moveFault) String() string {
 // moveValues holds the values that one test gives to the dimensions. It is limited by what its piece may demand.
 type moveValues struct {
 	moments []moment
-	fates   []fate
+	fates   []relayFate
 	targets []moveTarget
 	orders  []addressOrder // may be nil
 	clients []moveClient   // may be nil
@@ -94,7 +94,7 @@ type moveValues struct {
 func (v moveValues) table() pairwise.Table[moveCase] {
 	dimensions := []pairwise.Dimension[moveCase]{
 		pairwise.Over("moment", func(c *moveCase) *moment { return &c.at }, v.moments...),
-		pairwise.Over("message", func(c *moveCase) *fate { return &c.fate }, v.fates...),
+		pairwise.Over("message", func(c *moveCase) *relayFate { return &c.fate }, v.fates...),
 		pairwise.Over("keys", func(c *moveCase) *shardOrigin { return &c.origin }, shardWrittenHere, shardArrived, shardChanged),
 		pairwise.Over("next move to", func(c *moveCase) *moveTarget { return &c.next }, v.targets...),
 	}

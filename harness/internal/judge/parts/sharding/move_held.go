@@ -77,7 +77,7 @@ func (m *moverModel) enumerate(search moveSearch) {
 		}
 	}
 	if len(missed) > 0 {
-		m.Gap("some moves could not be held at the chosen phase, so not every pair of values was tried")
+		m.RecordUntested("some moves could not be held at the chosen phase, so not every pair of values was tried")
 	}
 }
 

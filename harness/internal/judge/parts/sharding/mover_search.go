@@ -49,7 +49,7 @@ func (m *moverModel) wander(rounds int) {
 func (m *moverModel) drawFates(sh *shard) {
 	m.relay.removeTraps(sh.name)
 	for _, at := range everyMoment {
-		f := pick(m.Rand, []fate{delay, duplicate, lose, strand, sayUnknown, sayNoLeader})
+		f := pick(m.Rand, []relayFate{delay, duplicate, lose, strand, sayUnknown, sayNoLeader})
 		if m.oneIn(3) && f.isPossibleAt(at) {
 			m.relay.setTrap(sh.name, at).fate <- f
 		}

@@ -39,7 +39,7 @@ func randomMoves(m *model) {
 	m.converse(withRestarts(m.Rand, m.drawActions(length)))
 }
 
-// moveEveryOddShard moves each shard with an awkward name away from a plain one.
+// moveEveryOddShard moves each shard with an odd name away from a plain one.
 func (m *model) moveEveryOddShard() {
 	odd := len(edgecase.Characters())
 	var actions []action

@@ -158,7 +158,7 @@ func (r *relay) forward(w http.ResponseWriter, msg message) {
 }
 
 // meetFate returns a message's fate at a moment, once it has delayed or copied the message as that fate demands.
-func (r *relay) meetFate(msg message, at moment) fate {
+func (r *relay) meetFate(msg message, at moment) relayFate {
 	if msg.isLost {
 		return lose
 	}
@@ -192,7 +192,7 @@ func (r *relay) deliverCopies(rng *rand.Rand, isDue func(message) bool) {
 	}
 }
 
-func (msg message) describeFate(f fate) string {
+func (msg message) describeFate(f relayFate) string {
 	switch f {
 	case sayUnknown:
 		return "; its sender gets 500"
@@ -203,7 +203,7 @@ func (msg message) describeFate(f fate) string {
 }
 
 // deliver ends the sender's request.
-func (msg message) deliver(w http.ResponseWriter, f fate, answer reply) {
+func (msg message) deliver(w http.ResponseWriter, f relayFate, answer reply) {
 	switch f {
 	case lose, strand:
 		answer = reply{}

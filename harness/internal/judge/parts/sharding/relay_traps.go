@@ -22,20 +22,20 @@ func (at moment) String() string {
 // everyMoment lists the six moments of a move.
 var everyMoment = []moment{{freeze, false}, {freeze, true}, {install, false}, {install, true}, {drop, false}, {drop, true}}
 
-// fate is what the relay does with a message at a moment.
-type fate int
+// relayFate is what the relay does with a message at a moment.
+type relayFate int
 
 const (
-	pass        fate = iota
-	delay            // it goes on a little later
-	duplicate        // it goes on, and a copy arrives much later
-	lose             // the sender's connection breaks
-	strand           // the sender's connection breaks, and a copy arrives much later
-	sayUnknown       // the sender gets 500, as from a leader that was deposed
-	sayNoLeader      // the sender gets 503, which is true only before the message arrives
+	pass        relayFate = iota
+	delay                 // it goes on a little later
+	duplicate             // it goes on, and a copy arrives much later
+	lose                  // the sender's connection breaks
+	strand                // the sender's connection breaks, and a copy arrives much later
+	sayUnknown            // the sender gets 500, as from a leader that was deposed
+	sayNoLeader           // the sender gets 503, which is true only before the message arrives
 )
 
-func (f fate) String() string {
+func (f relayFate) String() string {
 	return [...]string{
 		pass:        "delivered",
 		delay:       "delayed",
@@ -48,14 +48,14 @@ func (f fate) String() string {
 }
 
 // isPossibleAt reports whether a right network and a right group can cause f at a moment.
-func (f fate) isPossibleAt(at moment) bool { return f != sayNoLeader || !at.after }
+func (f relayFate) isPossibleAt(at moment) bool { return f != sayNoLeader || !at.after }
 
-func (f fate) goesOn() bool { return f == pass || f == delay || f == duplicate }
+func (f relayFate) goesOn() bool { return f == pass || f == delay || f == duplicate }
 
 // trap waits for one moment of one topic, such as a shard's move, and springs once.
 type trap struct {
 	sprung atomic.Bool
-	fate   chan fate // the message waits for this
+	fate   chan relayFate // the message waits for this
 }
 
 // place is where a trap is set.
@@ -68,7 +68,7 @@ type place struct {
 func (r *relay) setTrap(topic string, at moment) *trap {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	t := &trap{fate: make(chan fate, 1)}
+	t := &trap{fate: make(chan relayFate, 1)}
 	r.traps[place{topic, at}] = t
 	return t
 }
@@ -80,7 +80,7 @@ func (r *relay) removeTraps(topic string) {
 }
 
 // fateAt returns what happens to a message at a place. If a trap is set there, it waits for the script's decision.
-func (r *relay) fateAt(p place) fate {
+func (r *relay) fateAt(p place) relayFate {
 	r.mu.Lock()
 	t := r.traps[p]
 	r.mu.Unlock()

@@ -19,7 +19,7 @@ func (g *Group) Running() []int {
 	return slices.DeleteFunc(g.All(), func(node int) bool { return g.Addr(node) == "" })
 }
 
-// Store is all groups of a script, taken as one store. It is a frame.Store.
+// Store is all groups of a script, taken as one store. It is a fixture.Store.
 type Store struct{ *Script }
 
 // Ask sends q to one group after another, until one serves its keys.
@@ -90,7 +90,7 @@ func (s Store) FailPower() bool {
 	s.lab.FailPowerFromNowOn()
 	for _, g := range s.groups {
 		g.DelayReplies(0)
-		if tap := g.cluster.Tap(); tap != nil {
+		if tap := g.processes.Tap(); tap != nil {
 			tap.SetPolicy(nil)
 		}
 	}
@@ -102,7 +102,7 @@ func (s Store) FailPower() bool {
 		return false
 	}
 	for _, g := range s.groups {
-		g.cluster.SetLinks(func(int, int) bool { return true })
+		g.processes.SetLinks(func(int, int) bool { return true })
 	}
 	return true
 }

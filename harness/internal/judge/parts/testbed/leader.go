@@ -15,7 +15,7 @@ func (s *Script) FindLeader(g *Group) int {
 }
 
 // LeaderAmong returns the leader of some nodes that have just served a request. The next requests go to it first.
-// If there is no telling, it records a gap and returns the node that answered.
+// If there is no telling, it records an untested part and returns the node that answered.
 func (s *Script) LeaderAmong(g *Group, nodes []int) int {
 	leader := g.Leader()
 	if tap := g.Tap(); tap != nil {
@@ -26,7 +26,7 @@ func (s *Script) LeaderAmong(g *Group, nodes []int) int {
 		if hub, found := s.awaitHub(g, nodes); found {
 			leader = hub
 		} else {
-			s.Gap("several nodes answer writes, and their traffic did not show which of them leads, so a fault may have missed the leader")
+			s.RecordUntested("several nodes answer writes, and their traffic did not show which of them leads, so a fault may have missed the leader")
 		}
 	}
 	g.leader.Store(int64(leader))
@@ -42,7 +42,7 @@ func (s *Script) serves(g *Group, node int) bool {
 	return s.Send(g, node, OpenSession(), time.Second+s.lab.Slack()).OK()
 }
 
-// awaitHub sends writes to nodes until one of them stands out; see Cluster.Hub.
+// awaitHub sends writes to nodes until one of them stands out; see Processes.Hub.
 func (s *Script) awaitHub(g *Group, nodes []int) (hub int, found bool) {
 	if len(g.Running()) < 3 {
 		return 0, false // between two nodes, no message bypasses either
@@ -50,7 +50,7 @@ func (s *Script) awaitHub(g *Group, nodes []int) (hub int, found bool) {
 	const patience = 2 * time.Second
 	write := func(node int) { s.serves(g, node) }
 	s.Within(patience+s.lab.Slack(), func() bool {
-		hub, found = g.cluster.Hub(nodes, write)
+		hub, found = g.processes.Hub(nodes, write)
 		return found
 	})
 	return hub, found

@@ -12,7 +12,7 @@ const network = "network"
 
 // Split lets nodes reach each other only if they are on the same side. A node on no side reaches nobody.
 func (s *Script) Split(g *Group, sides ...[]int) {
-	g.cluster.SetLinks(func(from, to int) bool {
+	g.processes.SetLinks(func(from, to int) bool {
 		return slices.ContainsFunc(sides, func(side []int) bool { return slices.Contains(side, from) && slices.Contains(side, to) })
 	})
 	var names []string
@@ -29,13 +29,13 @@ func (s *Script) Split(g *Group, sides ...[]int) {
 
 // Heal lets every node reach every other.
 func (s *Script) Heal(g *Group) {
-	g.cluster.SetLinks(func(int, int) bool { return true })
+	g.processes.SetLinks(func(int, int) bool { return true })
 	s.Note(network, "is healed")
 }
 
 // Tap returns the relays between g's nodes, or nil if their messages cannot be read.
 func (g *Group) Tap() *wiretap.Network {
-	if tap := g.cluster.Tap(); tap != nil && tap.MessagesReadable() {
+	if tap := g.processes.Tap(); tap != nil && tap.MessagesReadable() {
 		return tap
 	}
 	return nil
@@ -43,7 +43,7 @@ func (g *Group) Tap() *wiretap.Network {
 
 // MembersMayChange must be called before g is first asked to change its members.
 func (g *Group) MembersMayChange() {
-	if tap := g.cluster.Tap(); tap != nil {
+	if tap := g.processes.Tap(); tap != nil {
 		tap.MembersMayChange()
 	}
 }

@@ -129,10 +129,10 @@ func (s *Script) Abandon(format string, args ...any) {
 	s.end(Failure{Saw: fmt.Sprintf(format, args...), Unstaged: true}, "")
 }
 
-// Gap records that a part of the test cannot be run against this store, however often it is tried.
-func (s *Script) Gap(what string) {
+// RecordUntested records that a part of the test cannot be run against this store, however often it is tried.
+func (s *Script) RecordUntested(what string) {
 	if !s.Over() {
-		s.lab.Gap(what)
+		s.lab.RecordUntested(what)
 	}
 }
 

@@ -20,36 +20,36 @@ import (
 
 // fakeLab is a Lab with one group, whose nodes are handlers.
 type fakeLab struct {
-	cluster   *fakeCluster
+	processes *fakeProcesses
 	clock     atomic.Int64
 	slack     time.Duration
 	cutsPower bool
 }
 
-func (l *fakeLab) Start(...Spec) []Cluster { return []Cluster{l.cluster} }
-func (l *fakeLab) Now() int64              { return l.clock.Add(1) }
-func (l *fakeLab) Slack() time.Duration    { return l.slack }
-func (l *fakeLab) FailPowerFromNowOn()     { l.cutsPower = true }
-func (l *fakeLab) Requests() *curl.Log     { return nil }
-func (l *fakeLab) Gap(string)              {}
-func (l *fakeLab) CutsPower() bool         { return l.cutsPower }
+func (l *fakeLab) Start(...Spec) []Processes { return []Processes{l.processes} }
+func (l *fakeLab) Now() int64                { return l.clock.Add(1) }
+func (l *fakeLab) Slack() time.Duration      { return l.slack }
+func (l *fakeLab) FailPowerFromNowOn()       { l.cutsPower = true }
+func (l *fakeLab) Requests() *curl.Log       { return nil }
+func (l *fakeLab) RecordUntested(string)     {}
+func (l *fakeLab) CutsPower() bool           { return l.cutsPower }
 
-type fakeCluster struct {
-	Cluster  // nil: the tests need no other methods
-	servers  []*httptest.Server
-	requests atomic.Int64 // apart from those that open a session
-	acts     []string
-	diskUse  func() int64
+type fakeProcesses struct {
+	Processes // nil: the tests need no other methods
+	servers   []*httptest.Server
+	requests  atomic.Int64 // apart from those that open a session
+	acts      []string
+	diskUse   func() int64
 }
 
-func (c *fakeCluster) Addr(node int) string { return c.servers[node-1].Listener.Addr().String() }
-func (c *fakeCluster) Kill(node int)        { c.acts = append(c.acts, fmt.Sprint("kill ", node)) }
-func (c *fakeCluster) Start(nodes ...int)   { c.acts = append(c.acts, fmt.Sprint("start ", nodes)) }
-func (c *fakeCluster) DiskUse(int) int64    { return c.diskUse() }
+func (c *fakeProcesses) Addr(node int) string { return c.servers[node-1].Listener.Addr().String() }
+func (c *fakeProcesses) Kill(node int)        { c.acts = append(c.acts, fmt.Sprint("kill ", node)) }
+func (c *fakeProcesses) Start(nodes ...int)   { c.acts = append(c.acts, fmt.Sprint("start ", nodes)) }
+func (c *fakeProcesses) DiskUse(int) int64    { return c.diskUse() }
 
 // startFake returns a script with the group a. Every node opens sessions, so the first is taken for the leader.
 func startFake(t *testing.T, nodes ...http.HandlerFunc) (*Script, *Group, *fakeLab) {
-	c := new(fakeCluster)
+	c := new(fakeProcesses)
 	for _, node := range nodes {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/sessions" {
@@ -62,7 +62,7 @@ func startFake(t *testing.T, nodes ...http.HandlerFunc) (*Script, *Group, *fakeL
 		t.Cleanup(server.Close)
 		c.servers = append(c.servers, server)
 	}
-	lab := &fakeLab{cluster: c}
+	lab := &fakeLab{processes: c}
 	s := New(t.Context(), lab, 1)
 	t.Cleanup(s.Close)
 	return s, s.Start(Spec{Name: "a", Nodes: len(nodes)})[0], lab
@@ -133,7 +133,7 @@ func TestAskFindsTheLeaderAndRemembersIt(t *testing.T) {
 	assert.True(t, s.Ask(g, Put("k", "1")).OK())
 	assert.True(t, s.Ask(g, Put("k", "2")).OK())
 	assert.Equal(t, 3, g.Leader())
-	assert.EqualValues(t, 4, lab.cluster.requests.Load())
+	assert.EqualValues(t, 4, lab.processes.requests.Load())
 	assert.Len(t, s.Story(), 2)
 }
 
@@ -148,7 +148,7 @@ func TestOnlyAHarmlessRequestIsRepeatedAfterAnUnknownOutcome(t *testing.T) {
 		s.Ask(g, Put("k", "v"))
 		require.NotNil(t, s.Failure())
 		assert.True(t, s.Failure().Unstaged, "an election may have come between")
-		assert.EqualValues(t, 1, lab.cluster.requests.Load())
+		assert.EqualValues(t, 1, lab.processes.requests.Load())
 	}
 }
 
@@ -160,7 +160,7 @@ func TestAGroupWithoutALeaderFailsLate(t *testing.T) {
 	require.NotNil(t, s.Failure())
 	assert.Contains(t, s.Failure().Saw, "No node of a gave a definite answer to “get k”")
 	assert.Positive(t, s.Failure().Waited)
-	assert.Zero(t, lab.cluster.requests.Load(), "a node that is down is not asked")
+	assert.Zero(t, lab.processes.requests.Load(), "a node that is down is not asked")
 }
 
 func TestTheFirstFailureSticks(t *testing.T) {
@@ -174,8 +174,8 @@ func TestTheFirstFailureSticks(t *testing.T) {
 
 	assert.Equal(t, "a answered “get k” with 404. The answer must be 200 or 421.", s.Failure().Saw)
 	assert.Equal(t, []string{"get k ⇒ 404", "get k ⇒ 404"}, texts(s.Story()))
-	assert.EqualValues(t, 2, lab.cluster.requests.Load())
-	assert.Empty(t, lab.cluster.acts)
+	assert.EqualValues(t, 2, lab.processes.requests.Load())
+	assert.Empty(t, lab.processes.acts)
 	assert.False(t, s.Within(time.Hour, func() bool { return true }))
 }
 
@@ -230,7 +230,7 @@ func TestKillsAndStartsAreTold(t *testing.T) {
 	lab.cutsPower = true
 	s.Restart(g)
 
-	assert.Equal(t, []string{"kill 2", "start [2]", "kill 1", "kill 2", "start [1 2]"}, lab.cluster.acts)
+	assert.Equal(t, []string{"kill 2", "start [2]", "kill 1", "kill 2", "start [1 2]"}, lab.processes.acts)
 	assert.Equal(t, []string{"kill -9", "started", "the power fails", "started"}, texts(s.Story()))
 	assert.Equal(t, "a.n2", s.Story()[0].To)
 	assert.True(t, slices.ContainsFunc(s.Story(), func(l Line) bool { return l.To == "a" }))
@@ -238,7 +238,7 @@ func TestKillsAndStartsAreTold(t *testing.T) {
 
 func TestASnapshotIsForcedUntilTheFilesShrink(t *testing.T) {
 	s, g, lab := startFake(t, answering(204, ""))
-	lab.cluster.diskUse = func() int64 { return lab.cluster.requests.Load() % 20 }
+	lab.processes.diskUse = func() int64 { return lab.processes.requests.Load() % 20 }
 	s.ForceSnapshot(g, "k")
 	assert.Equal(t, []string{"takes a snapshot, after 24 writes of another key"}, texts(s.Story()))
 }

@@ -23,7 +23,7 @@ func (s *Script) OnEmptyDisks(groups []*Group, do func()) {
 			return
 		}
 		for _, node := range g.All() {
-			g.cluster.Erase(node)
+			g.processes.Erase(node)
 		}
 		s.Revive(g, g.All()...)
 	}

@@ -39,7 +39,7 @@ type CrashResult struct {
 	Failures []PowerFailure // what led to a broken guarantee, in order; nil if the node failed without any
 
 	Tried, Found int      // how many different images were tried, of how many
-	Gaps         []string // what could not be tested of this store
+	Untested     []string // what could not be tested of this store
 	RecordingErr error    // why the disk could not be recorded; if set, nothing was asked
 }
 
@@ -118,18 +118,18 @@ func (r *crashRun) ask(q crashTest, earlier ...*recordedConversation) CrashResul
 
 	scripts, compactions := slices.Concat(earlier, held[:len(q.scripts)]), held[len(q.scripts):]
 	for _, c := range scripts {
-		r.Gaps = append(r.Gaps, slices.Compact(c.gaps)...)
+		r.Untested = append(r.Untested, slices.Compact(c.untested)...)
 	}
 
 	r.deadline = time.Now().Add(q.timeLimit)
 	cases := r.chooseCases(scripts, q.images)
 	inCompactions := r.chooseCases(compactions, q.compactionImages)
 	if len(compactions) > 0 && len(inCompactions) == 0 {
-		r.Gaps = append(r.Gaps, "your node did not cut its log right after a commit, so the power never failed at that moment")
+		r.Untested = append(r.Untested, "your node did not cut its log right after a commit, so the power never failed at that moment")
 	}
 	cases = append(cases, inCompactions...)
 	recoveries, kept := r.tryCases(cases, q.recover)
-	if kept { // if the time is up, this notes a gap
+	if kept { // if the time is up, this notes an untested part
 		_, kept = r.tryCases(r.chooseCases(recoveries, q.recoveryImages), q.recover)
 	}
 	if kept {
@@ -212,7 +212,7 @@ func (r *crashRun) tryCases(cases []crashCase, script func(*recordedConversation
 			r.converseSideBySide(cases[i:], held[i:], script)
 		}
 		if held[i] == nil {
-			r.Gaps = append(r.Gaps, fmt.Sprintf("there was time for only %d of the power failures", r.Tried))
+			r.Untested = append(r.Untested, fmt.Sprintf("there was time for only %d of the power failures", r.Tried))
 			return nil, true
 		}
 		if held[i].verdict == Unknown { // many nodes at once can be too much for a small machine
@@ -262,7 +262,7 @@ type recordedConversation struct {
 
 	splitsWrite bool       // see PowerFailure
 	collected   *leaderLog // keeps what the node sends as a leader, or is nil
-	gaps        []string   // what could not be tested
+	untested    []string   // what could not be tested
 
 	now       claim
 	claims    []claim // in order; each holds until the next

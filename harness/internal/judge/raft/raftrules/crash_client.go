@@ -66,26 +66,26 @@ func (all items) requestThatSucceeds(form requests.Form, n int) requests.Request
 	return q
 }
 
-// acceptsTxn sends a transaction that must change nothing, and notes a gap if the store does not know it yet. Other tests say so.
+// acceptsTxn sends a transaction that must change nothing, and notes an untested part if the store does not know it yet. Other tests say so.
 func (c *recordedConversation) acceptsTxn() bool {
 	q := c.now.store.items.requestThatSucceeds(requests.Form{Verb: requests.Check, Condition: requests.IfVersion, InTxn: true}, 0)
 	q.Version, q.Other = q.Version+1, ""
 	reply := c.awaitReply("a transaction", q.HTTP())
 	accepts := reply.OK() || reply.StatusCode == http.StatusPreconditionFailed
 	if !accepts {
-		c.gaps = append(c.gaps, fmt.Sprintf("POST /txn got %d, so no transaction was tested", reply.StatusCode))
+		c.untested = append(c.untested, fmt.Sprintf("POST /txn got %d, so no transaction was tested", reply.StatusCode))
 	}
 	return accepts
 }
 
-// openSession reports whether the store has opened a session. If not, it notes a gap.
+// openSession reports whether the store has opened a session. If not, it notes an untested part.
 func (c *recordedConversation) openSession() bool {
 	const operation = "the opening of a session"
 	c.begin(operation)
 	reply := c.awaitReply("POST /sessions", curl.Request{Method: http.MethodPost, Path: "/sessions"})
 	var opened struct{ Session string }
 	if !reply.OK() || json.Unmarshal([]byte(reply.Text), &opened) != nil || opened.Session == "" {
-		c.gaps = append(c.gaps, fmt.Sprintf("POST /sessions got %d and no session, so not every retry was tested", reply.StatusCode))
+		c.untested = append(c.untested, fmt.Sprintf("POST /sessions got %d and no session, so not every retry was tested", reply.StatusCode))
 		return false
 	}
 	c.now.store = c.now.store.withSession(exchange{Request: requests.Request{Session: opened.Session}})

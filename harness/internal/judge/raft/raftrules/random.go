@@ -53,7 +53,7 @@ func (s *suite) tryScript(ctx context.Context, one script) trial {
 	if !s.holdsElections && one.nodeLeads {
 		id = 1
 	}
-	k := newCluster(c)
+	k := newRandomConversation(c)
 	made := 0
 	c.run(func(*conversation) {
 		k.startRandomNode(one, id)
@@ -78,7 +78,7 @@ func (s *suite) tryScript(ctx context.Context, one script) trial {
 }
 
 // startRandomNode starts the node.
-func (k *cluster) startRandomNode(one script, id int) {
+func (k *randomConversation) startRandomNode(one script, id int) {
 	k.skipUnlessPrerequisite(k.replicates, "a leader that sends entries")
 	k.skipUnlessPrerequisite(k.holdsElections == k.hasTerms(), "elections")
 	k.claimNode()

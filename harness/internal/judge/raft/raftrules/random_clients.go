@@ -11,7 +11,7 @@ import (
 
 // drawForm returns a form that can take the place of a plain get or put. It must need no earlier answer, such as a session
 // or a version, because here a node seldom commits. Any Raft needs to know only the plain forms in this test.
-func (k *cluster) drawForm(rng *rand.Rand, plain requests.Form) requests.Form {
+func (k *randomConversation) drawForm(rng *rand.Rand, plain requests.Form) requests.Form {
 	var fitting []requests.Form
 	for _, f := range k.Forms {
 		if f.IsRead() == plain.IsRead() && !f.InSession && !f.NeedsKey() {
@@ -25,7 +25,7 @@ func (k *cluster) drawForm(rng *rand.Rand, plain requests.Form) requests.Form {
 }
 
 // write gives the node a client's write, if it may lead. Few are large.
-func (k *cluster) write(rng *rand.Rand) {
+func (k *randomConversation) write(rng *rand.Rand) {
 	if k.mayLead() {
 		size := pick(rng, []int{0, 0, 0, 0, edgecase.AboveSector, edgecase.AboveSector, edgecase.AbovePage, edgecase.AboveBuffer})
 		k.putOfSize(k.drawForm(rng, putForm), size)
@@ -34,7 +34,7 @@ func (k *cluster) write(rng *rand.Rand) {
 }
 
 // read asks the node for the key of an earlier write, whether or not it leads.
-func (k *cluster) read(rng *rand.Rand) {
+func (k *randomConversation) read(rng *rand.Rand) {
 	if len(k.writes) > 0 {
 		key := pick(rng, k.writes).key
 		k.readAs(k.drawForm(rng, getForm), key)
@@ -42,7 +42,7 @@ func (k *cluster) read(rng *rand.Rand) {
 }
 
 // strandClients gives a leader a write whose entry reaches one peer, and a read. No reply arrives, so both clients wait.
-func (k *cluster) strandClients(rng *rand.Rand) {
+func (k *randomConversation) strandClients(rng *rand.Rand) {
 	if !k.mayLead() {
 		return
 	}
@@ -58,7 +58,7 @@ func (k *cluster) strandClients(rng *rand.Rand) {
 
 // depose lets a peer win behind the node's back. If a peer without the node's latest entries can, that one does. The
 // node learns of it from a snapshot, or from entries that are not committed yet.
-func (k *cluster) depose(rng *rand.Rand) {
+func (k *randomConversation) depose(rng *rand.Rand) {
 	p := k.mostUpToDate()
 	if !k.holdsElections || !k.canWinAlone(p) {
 		return
@@ -76,7 +76,7 @@ func (k *cluster) depose(rng *rand.Rand) {
 	k.takeRequestsFor(2*pollInterval, func(*call) bool { return false }) // for the answers to its clients
 }
 
-func (k *cluster) deposeByEntries(p *peer) {
+func (k *randomConversation) deposeByEntries(p *peer) {
 	k.electAmongPeers(p, k.latestTerm()+1)
 	prev := p.lastEntry().Index
 	p.propose(2)
@@ -84,12 +84,12 @@ func (k *cluster) deposeByEntries(p *peer) {
 }
 
 // canReachSample reports whether the log of p can still grow into one that ends as the store's snapshot does.
-func (k *cluster) canReachSample(p *peer) bool {
+func (k *randomConversation) canReachSample(p *peer) bool {
 	isBefore := k.Stage >= 6 && k.hasWholeSnapshot() && k.latestTerm() < k.snapshot.Last.Term && p.lastEntry().Index < k.snapshot.Last.Index
 	return isBefore && k.reachesSnapshotCounters(p)
 }
 
-func (k *cluster) deposeBySnapshot(p *peer) {
+func (k *randomConversation) deposeBySnapshot(p *peer) {
 	for _, w := range k.writes {
 		w.beforeSample = true
 	}

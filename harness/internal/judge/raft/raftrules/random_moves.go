@@ -26,41 +26,41 @@ type script struct {
 }
 
 // action is what a move does.
-type action = func(*cluster, *rand.Rand)
+type action = func(*randomConversation, *rand.Rand)
 
 // actionWeights gives the weight of each action.
 var actionWeights = []struct {
 	weight int
 	do     action
 }{
-	{7, (*cluster).holdElection},
-	{1, (*cluster).campaignAlone},
-	{2, (*cluster).campaignAsLoneRival},
-	{20, (*cluster).replicate},
-	{12, (*cluster).deliverLate},
-	{3, (*cluster).repeatRecentRequests},
-	{8, (*cluster).answerOneRequest},
-	{3, (*cluster).releaseOneReply},
-	{2, (*cluster).loseOneMessage},
-	{3, (*cluster).answerPromptly},
-	{3, (*cluster).write},
-	{1, (*cluster).read},
+	{7, (*randomConversation).holdElection},
+	{1, (*randomConversation).campaignAlone},
+	{2, (*randomConversation).campaignAsLoneRival},
+	{20, (*randomConversation).replicate},
+	{12, (*randomConversation).deliverLate},
+	{3, (*randomConversation).repeatRecentRequests},
+	{8, (*randomConversation).answerOneRequest},
+	{3, (*randomConversation).releaseOneReply},
+	{2, (*randomConversation).loseOneMessage},
+	{3, (*randomConversation).answerPromptly},
+	{3, (*randomConversation).write},
+	{1, (*randomConversation).read},
 }
 
 // electionOpenings lists how an election of the node may go: it wins, it beats a rival, it loses to one, or its
 // requests are late.
 var electionOpenings = [][]action{
-	{(*cluster).awaitElection, (*cluster).answerPromptly, (*cluster).write, (*cluster).answerPromptly},
-	{(*cluster).awaitElection, (*cluster).campaignAsLoneRival, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).write},
-	{(*cluster).awaitElection, (*cluster).campaignAsRival, (*cluster).repeatRecentRequests},
-	{(*cluster).awaitElection, (*cluster).holdElection, (*cluster).campaignAlone, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).campaignAsRival},
+	{(*randomConversation).awaitElection, (*randomConversation).answerPromptly, (*randomConversation).write, (*randomConversation).answerPromptly},
+	{(*randomConversation).awaitElection, (*randomConversation).campaignAsLoneRival, (*randomConversation).answerPromptly, (*randomConversation).repeatRecentRequests, (*randomConversation).write},
+	{(*randomConversation).awaitElection, (*randomConversation).campaignAsRival, (*randomConversation).repeatRecentRequests},
+	{(*randomConversation).awaitElection, (*randomConversation).holdElection, (*randomConversation).campaignAlone, (*randomConversation).answerPromptly, (*randomConversation).repeatRecentRequests, (*randomConversation).campaignAsRival},
 }
 
 // reignOpening is how one round of each script begins: the node has caught up, wins and commits. Then it is deposed
 // while clients wait.
 var reignOpening = []action{
-	(*cluster).catchUp, (*cluster).awaitElection, (*cluster).answerEverything, (*cluster).write, (*cluster).answerEverything,
-	(*cluster).strandClients, (*cluster).depose,
+	(*randomConversation).catchUp, (*randomConversation).awaitElection, (*randomConversation).answerEverything, (*randomConversation).write, (*randomConversation).answerEverything,
+	(*randomConversation).strandClients, (*randomConversation).depose,
 }
 
 // drawScript returns a few rounds of moves. Each but the first begins with an election of the node,
@@ -87,10 +87,10 @@ func drawScript(rng *rand.Rand, size int) script {
 		}
 	}
 	if s.restartsEarly = rng.IntN(3) == 0; s.restartsEarly {
-		actions = slices.Insert(actions, rng.IntN(len(actions)), (*cluster).crashAndRestart, (*cluster).repeatRecentRequests)
+		actions = slices.Insert(actions, rng.IntN(len(actions)), (*randomConversation).crashAndRestart, (*randomConversation).repeatRecentRequests)
 	}
 	if rng.IntN(4) == 0 {
-		actions = slices.Insert(actions, rng.IntN(len(actions)), (*cluster).cutLog, (*cluster).repeatRecentRequests)
+		actions = slices.Insert(actions, rng.IntN(len(actions)), (*randomConversation).cutLog, (*randomConversation).repeatRecentRequests)
 	}
 	for _, do := range actions {
 		s.moves = append(s.moves, move{do, rng.Uint64()})
@@ -120,19 +120,19 @@ func removeRandom[T any](rng *rand.Rand, from *[]T) T {
 }
 
 // drawOtherPeers returns each peer but p, with a chance of that many in four.
-func (k *cluster) drawOtherPeers(rng *rand.Rand, p *peer, inFour int) []*peer {
+func (k *randomConversation) drawOtherPeers(rng *rand.Rand, p *peer, inFour int) []*peer {
 	return slices.DeleteFunc(slices.Clone(k.peers), func(q *peer) bool { return rng.IntN(4) >= inFour || q == p })
 }
 
 // sendOrDelay sends the node a peer's request, which may also arrive later, or only then. It reports whether
 // the node has refused it.
-func (k *cluster) sendOrDelay(rng *rand.Rand, from *peer, m raftwatch.Message) (refused bool) {
+func (k *randomConversation) sendOrDelay(rng *rand.Rand, from *peer, m raftwatch.Message) (refused bool) {
 	watched := k.dispatchForLater(from, m)
 	return rng.IntN(5) > 0 && !k.deliverToNode(watched).Success
 }
 
 // dispatchForLater is like dispatch, for a request that may arrive at any time from now on.
-func (k *cluster) dispatchForLater(from *peer, m raftwatch.Message) *raftwatch.Call {
+func (k *randomConversation) dispatchForLater(from *peer, m raftwatch.Message) *raftwatch.Call {
 	if k.AnyRaft { // see sendsWholeTails
 		m.Commit = min(m.Commit, m.End().Index)
 	}
@@ -143,19 +143,19 @@ func (k *cluster) dispatchForLater(from *peer, m raftwatch.Message) *raftwatch.C
 
 // holdElection lets a peer's timer run out. Its term is close to the node's, because that is where the
 // rules differ.
-func (k *cluster) holdElection(rng *rand.Rand) { k.drawCampaign(rng, rng.IntN(3), 3) }
+func (k *randomConversation) holdElection(rng *rand.Rand) { k.drawCampaign(rng, rng.IntN(3), 3) }
 
 // campaignAsRival lets a peer campaign in the node's own term, if it can, and reach all other peers.
-func (k *cluster) campaignAsRival(rng *rand.Rand) { k.drawCampaign(rng, 0, 4) }
+func (k *randomConversation) campaignAsRival(rng *rand.Rand) { k.drawCampaign(rng, 0, 4) }
 
 // campaignAsLoneRival is like campaignAsRival, for a peer that reaches only the node.
-func (k *cluster) campaignAsLoneRival(rng *rand.Rand) { k.drawCampaign(rng, 0, 0) }
+func (k *randomConversation) campaignAsLoneRival(rng *rand.Rand) { k.drawCampaign(rng, 0, 0) }
 
 // campaignAlone lets a peer that reaches only the node campaign in a later term.
-func (k *cluster) campaignAlone(rng *rand.Rand) { k.drawCampaign(rng, 2, 0) }
+func (k *randomConversation) campaignAlone(rng *rand.Rand) { k.drawCampaign(rng, 2, 0) }
 
 // drawCampaign has a peer ask for votes, that many terms ahead of the node. It reaches inFour of four peers.
-func (k *cluster) drawCampaign(rng *rand.Rand, ahead, inFour int) {
+func (k *randomConversation) drawCampaign(rng *rand.Rand, ahead, inFour int) {
 	if !k.holdsElections {
 		return
 	}
@@ -172,17 +172,17 @@ func (k *cluster) drawCampaign(rng *rand.Rand, ahead, inFour int) {
 }
 
 // catchUp lets the best peer lead, and bring all others up to date, so that the node can win the next election.
-func (k *cluster) catchUp(*rand.Rand) { k.commitEverywhere(1) }
+func (k *randomConversation) catchUp(*rand.Rand) { k.commitEverywhere(1) }
 
 // cutLog is like catchUp, with so many entries that the node takes a snapshot of its own.
-func (k *cluster) cutLog(rng *rand.Rand) {
+func (k *randomConversation) cutLog(rng *rand.Rand) {
 	if k.Stage >= 6 {
 		k.commitEverywhere(entriesPastCut/2 + rng.IntN(3))
 	}
 }
 
 // commitEverywhere lets the best peer lead, if it can, and commit that many entries without a fault.
-func (k *cluster) commitEverywhere(entries int) {
+func (k *randomConversation) commitEverywhere(entries int) {
 	p := k.mostUpToDate()
 	k.campaignEverywhere(p)
 	if !p.leads() {
@@ -204,7 +204,7 @@ func (k *cluster) commitEverywhere(entries int) {
 }
 
 // campaignEverywhere lets p campaign in the next term, and reach all nodes.
-func (k *cluster) campaignEverywhere(p *peer) {
+func (k *randomConversation) campaignEverywhere(p *peer) {
 	if !k.holdsElections {
 		return
 	}
@@ -216,14 +216,14 @@ func (k *cluster) campaignEverywhere(p *peer) {
 }
 
 // replicate lets a peer that believes it leads add entries and send some.
-func (k *cluster) replicate(rng *rand.Rand) {
+func (k *randomConversation) replicate(rng *rand.Rand) {
 	leaders := slices.DeleteFunc(slices.Clone(k.peers), func(p *peer) bool { return !p.leads() })
 	if len(leaders) > 0 {
 		k.proposeAndReplicate(rng, pick(rng, leaders))
 	}
 }
 
-func (k *cluster) proposeAndReplicate(rng *rand.Rand, p *peer) {
+func (k *randomConversation) proposeAndReplicate(rng *rand.Rand, p *peer) {
 	p.propose(rng.IntN(4))
 	for _, follower := range k.drawOtherPeers(rng, p, 2) {
 		if p.leads() {
@@ -241,7 +241,7 @@ func (k *cluster) proposeAndReplicate(rng *rand.Rand, p *peer) {
 }
 
 // drawAppend returns a message of the leader p for a follower whose log may end at prev.
-func (k *cluster) drawAppend(rng *rand.Rand, p *peer, prev int) raftwatch.Message {
+func (k *randomConversation) drawAppend(rng *rand.Rand, p *peer, prev int) raftwatch.Message {
 	if k.baseSnapshot != nil && p.commitIndex >= k.baseSnapshot.Last.Index && (prev < k.baseSnapshot.Last.Index || rng.IntN(4) == 0) {
 		return inTerm(p.term, *k.baseSnapshot)
 	}
@@ -257,7 +257,7 @@ func (k *cluster) drawAppend(rng *rand.Rand, p *peer, prev int) raftwatch.Messag
 }
 
 // deliverLate lets an earlier request of a peer arrive, for the first time or again. Most are recent.
-func (k *cluster) deliverLate(rng *rand.Rand) {
+func (k *randomConversation) deliverLate(rng *rand.Rand) {
 	if len(k.peerRequests) > 0 {
 		reach := min(len(k.peerRequests), pick(rng, []int{3, 3, 8, len(k.peerRequests)}))
 		k.deliverToNode(pick(rng, k.peerRequests[len(k.peerRequests)-reach:]).Duplicate())
@@ -266,7 +266,7 @@ func (k *cluster) deliverLate(rng *rand.Rand) {
 }
 
 // repeatRecentRequests lets the last few requests of the peers arrive again, newest first.
-func (k *cluster) repeatRecentRequests(*rand.Rand) {
+func (k *randomConversation) repeatRecentRequests(*rand.Rand) {
 	for _, late := range slices.Backward(k.peerRequests[max(0, len(k.peerRequests)-4):]) {
 		k.deliverToNode(late.Duplicate())
 	}
@@ -274,7 +274,7 @@ func (k *cluster) repeatRecentRequests(*rand.Rand) {
 }
 
 // answerOneRequest lets a request of the node arrive. Its reply may be late.
-func (k *cluster) answerOneRequest(rng *rand.Rand) {
+func (k *randomConversation) answerOneRequest(rng *rand.Rand) {
 	if len(k.pendingRequests) == 0 {
 		return
 	}
@@ -289,7 +289,7 @@ func (k *cluster) answerOneRequest(rng *rand.Rand) {
 }
 
 // releaseOneReply lets a late reply arrive, and gives the node a moment for it.
-func (k *cluster) releaseOneReply(rng *rand.Rand) {
+func (k *randomConversation) releaseOneReply(rng *rand.Rand) {
 	k.heldReplies = slices.DeleteFunc(k.heldReplies, func(m *call) bool { return !m.isAwaited() })
 	if len(k.heldReplies) > 0 {
 		removeRandom(rng, &k.heldReplies).answer()
@@ -298,19 +298,19 @@ func (k *cluster) releaseOneReply(rng *rand.Rand) {
 }
 
 // loseOneMessage loses a request of the node, or the reply to one.
-func (k *cluster) loseOneMessage(rng *rand.Rand) {
+func (k *randomConversation) loseOneMessage(rng *rand.Rand) {
 	if from := pick(rng, []*[]*call{&k.pendingRequests, &k.heldReplies}); len(*from) > 0 {
 		removeRandom(rng, from).drop()
 	}
 }
 
 // answerPromptly has some peers answer at once for a while, so that the node can win and commit.
-func (k *cluster) answerPromptly(rng *rand.Rand) {
+func (k *randomConversation) answerPromptly(rng *rand.Rand) {
 	k.answerFor(4*pollInterval, k.drawOtherPeers(rng, nil, 3))
 }
 
 // answerEverything is like answerPromptly, for all peers and for longer.
-func (k *cluster) answerEverything(*rand.Rand) {
+func (k *randomConversation) answerEverything(*rand.Rand) {
 	for _, m := range k.heldReplies {
 		m.answer()
 	}
@@ -318,7 +318,7 @@ func (k *cluster) answerEverything(*rand.Rand) {
 	k.answerFor(8*pollInterval, k.peers)
 }
 
-func (k *cluster) answerFor(long time.Duration, some []*peer) {
+func (k *randomConversation) answerFor(long time.Duration, some []*peer) {
 	answerAll := func(*call) bool {
 		var rest []*call
 		for _, m := range k.pendingRequests {
@@ -338,7 +338,7 @@ func (k *cluster) answerFor(long time.Duration, some []*peer) {
 }
 
 // mayLead reports whether the node has led its latest term.
-func (k *cluster) mayLead() bool {
+func (k *randomConversation) mayLead() bool {
 	if !k.holdsElections {
 		return k.nodeID == 1
 	}
@@ -347,14 +347,14 @@ func (k *cluster) mayLead() bool {
 }
 
 // crashAndRestart kills the node and starts it again.
-func (k *cluster) crashAndRestart(*rand.Rand) {
+func (k *randomConversation) crashAndRestart(*rand.Rand) {
 	k.node.Kill()
 	k.takeQueued()
 	k.restartNode(k.nodeID)
 }
 
 // awaitElection waits for the node's timer to run out. A leader has none.
-func (k *cluster) awaitElection(*rand.Rand) {
+func (k *randomConversation) awaitElection(*rand.Rand) {
 	if !k.holdsElections || k.mayLead() {
 		return
 	}

@@ -67,7 +67,7 @@ func TestPlayedPeersKeepTheRules(t *testing.T) {
 		c := (&suite{Judge: Judge{Now: func() int64 { return 0 }}}).newConversation(t.Context())
 		c.clusterSize = 2 + int(seed%4)
 		c.addPeers(0) // no node is left out
-		k := newCluster(c)
+		k := newRandomConversation(c)
 		c.run(func(*conversation) {
 			for range 200 {
 				p := pick(rng, k.peers)

@@ -58,7 +58,7 @@ func pairExchanges(events []history.Event) (all []exchange) {
 	return all
 }
 
-// messageLines returns a line for each exchange. If a culprit has broken a rule with the last message,
+// messageLines returns a line for each exchange. If a node has broken a rule with the last message,
 // only its own exchanges count.
 func messageLines(events []history.Event, until int64, nodeAtFault string) (lines []line) {
 	faults := slices.DeleteFunc(slices.Clone(events), history.Event.Frequent)

@@ -12,16 +12,16 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
-// cluster is three nodes whose messages a test makes up, on a clock of its own.
-type cluster struct {
+// fakeCluster is three nodes whose messages a test makes up, on a clock of its own.
+type fakeCluster struct {
 	*raftwatch.Watch
 	rec *history.Recorder
 	now time.Duration
 }
 
 // elected returns a cluster in which n1 has won term 1 and sent 50 heartbeats to each follower.
-func elected() *cluster {
-	c := new(cluster)
+func elected() *fakeCluster {
+	c := new(fakeCluster)
 	c.rec = history.NewRecorderBy(history.Header{}, func() int64 { return int64(c.now) })
 	c.Watch = raftwatch.NewWatch(c.rec, 3)
 	c.exchange(1, 2, raftwatch.Message{Kind: raftwatch.RequestVote, Term: 1})
@@ -34,7 +34,7 @@ func elected() *cluster {
 
 var heartbeat = raftwatch.Message{Kind: raftwatch.AppendEntries, Term: 1}
 
-func (c *cluster) send(from, to int, m raftwatch.Message) *raftwatch.Call {
+func (c *fakeCluster) send(from, to int, m raftwatch.Message) *raftwatch.Call {
 	c.now += 10 * time.Millisecond
 	return c.RecordSent(from, to, m)
 }
@@ -45,11 +45,11 @@ func answer(call *raftwatch.Call, r raftwatch.Reply) *raftwatch.Call {
 	return call
 }
 
-func (c *cluster) exchange(from, to int, m raftwatch.Message) {
+func (c *fakeCluster) exchange(from, to int, m raftwatch.Message) {
 	answer(c.send(from, to, m), raftwatch.Reply{Term: m.Term, Success: true}).RecordReplyArrived()
 }
 
-func (c *cluster) lines(o rafttrace.Options) string {
+func (c *fakeCluster) lines(o rafttrace.Options) string {
 	return "\n" + strings.Join(rafttrace.Lines(c.rec.History(), o), "\n")
 }
 

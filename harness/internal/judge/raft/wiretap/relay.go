@@ -147,7 +147,7 @@ func (r *relay) hangUp() {
 
 // record tells the watch about a request, and chooses its fate. The call is nil if the request is not
 // a message, such as a client's request that a follower passes on.
-func (r *relay) record(q request) (*raftwatch.Call, Fate) {
+func (r *relay) record(q request) (*raftwatch.Call, MessageFate) {
 	path, body := r.dialect.Map.RequestToPages(q.URL.Path, q.body)
 	name, isMessage := strings.CutPrefix(path, raftwatch.Path)
 	if !isMessage || name == "" || r.samples != nil {
@@ -157,7 +157,7 @@ func (r *relay) record(q request) (*raftwatch.Call, Fate) {
 	m, err := raftwatch.Read(name, body)
 	if err != nil {
 		r.StopOnUnreadable(err)
-		return nil, Fate{}
+		return nil, MessageFate{}
 	}
 	call := r.RecordSent(r.from, r.to, m)
 	call.Body = body

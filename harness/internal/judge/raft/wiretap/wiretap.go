@@ -17,8 +17,8 @@ import (
 	"zeyrho/harness/internal/sys/poll"
 )
 
-// Fate is what happens to one message. The zero Fate delivers it at once.
-type Fate struct {
+// MessageFate is what happens to one message. The zero MessageFate delivers it at once.
+type MessageFate struct {
 	Lose        bool            // it never arrives, and the sender's connection breaks
 	LoseReply   bool            // it arrives, and the sender's connection breaks
 	Abandon     bool            // the sender's connection breaks, but the message stays on its way
@@ -35,7 +35,7 @@ type Fate struct {
 }
 
 // Policy chooses the fate of each message. It is called by many goroutines at once.
-type Policy func(*raftwatch.Call) Fate
+type Policy func(*raftwatch.Call) MessageFate
 
 // Network is the relays of one cluster. It is safe for concurrent use.
 type Network struct {
@@ -44,7 +44,7 @@ type Network struct {
 	dialect       *Dialect
 	samples       *mapping.Samples // nil unless the network is a Sampler's
 	policy        atomic.Pointer[Policy]
-	forwardPolicy atomic.Pointer[func(to int) Fate]
+	forwardPolicy atomic.Pointer[func(to int) MessageFate]
 	observer      atomic.Pointer[func(*raftwatch.Call, raftwatch.Reply)]
 }
 
@@ -89,20 +89,20 @@ func (n *Network) SetPolicy(p Policy) { n.policy.Store(&p) }
 
 // SetForwardPolicy is SetPolicy for the requests that are not messages, such as a client's request that a follower
 // passes on. They are never repeated.
-func (n *Network) SetForwardPolicy(p func(to int) Fate) { n.forwardPolicy.Store(&p) }
+func (n *Network) SetForwardPolicy(p func(to int) MessageFate) { n.forwardPolicy.Store(&p) }
 
 // SetObserver has f called with every message that is answered from now on, whatever the policy. It is
 // called by many goroutines at once.
 func (n *Network) SetObserver(f func(*raftwatch.Call, raftwatch.Reply)) { n.observer.Store(&f) }
 
-func (n *Network) fateOf(c *raftwatch.Call) Fate {
+func (n *Network) fateOf(c *raftwatch.Call) MessageFate {
 	if p := n.policy.Load(); p != nil && *p != nil {
 		return (*p)(c)
 	}
-	return Fate{}
+	return MessageFate{}
 }
 
-func (n *Network) fateOfForwarded(to int) (fate Fate) {
+func (n *Network) fateOfForwarded(to int) (fate MessageFate) {
 	if p := n.forwardPolicy.Load(); p != nil && *p != nil {
 		fate = (*p)(to)
 	}

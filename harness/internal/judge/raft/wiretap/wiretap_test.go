@@ -56,7 +56,9 @@ func (l *link) post(path string) bool {
 	return err == nil && string(body) == `{"Success":true}`
 }
 
-func (l *link) always(f wiretap.Fate) { l.SetPolicy(func(*raftwatch.Call) wiretap.Fate { return f }) }
+func (l *link) always(f wiretap.MessageFate) {
+	l.SetPolicy(func(*raftwatch.Call) wiretap.MessageFate { return f })
+}
 
 func TestMessagesAreRecordedAndOtherRequestsPass(t *testing.T) {
 	l := newLink(t)
@@ -122,20 +124,20 @@ func TestExpectContinueIsAnsweredAndTheReplyFollows(t *testing.T) {
 
 func TestAMessageMeetsItsFate(t *testing.T) {
 	l := newLink(t)
-	l.always(wiretap.Fate{Lose: true})
+	l.always(wiretap.MessageFate{Lose: true})
 	require.False(t, l.post("/rpc/Lost"))
 
 	release := make(chan struct{})
-	l.always(wiretap.Fate{Abandon: true, Hold: release})
+	l.always(wiretap.MessageFate{Abandon: true, Hold: release})
 	require.False(t, l.post("/rpc/Overtaken"))
 
-	l.always(wiretap.Fate{LoseReply: true})
+	l.always(wiretap.MessageFate{LoseReply: true})
 	require.False(t, l.post("/rpc/Unheard"))
 	require.Equal(t, "/rpc/Unheard", <-l.arrived)
 	close(release)
 	require.Equal(t, "/rpc/Overtaken", <-l.arrived)
 
-	l.always(wiretap.Fate{RepeatAfter: time.Millisecond})
+	l.always(wiretap.MessageFate{RepeatAfter: time.Millisecond})
 	require.True(t, l.post("/rpc/Forward"))
 	require.True(t, l.post("/rpc/AppendEntries"))
 	require.Equal(t, []string{"/rpc/Forward", "/rpc/AppendEntries", "/rpc/AppendEntries"}, []string{<-l.arrived, <-l.arrived, <-l.arrived})

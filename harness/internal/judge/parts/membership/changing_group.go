@@ -22,8 +22,8 @@ const (
 // newsTime is how long followers get to hear of a commit.
 const newsTime = 150 * time.Millisecond
 
-// cluster is one group whose members change.
-type cluster struct {
+// changingGroup is one group whose members change.
+type changingGroup struct {
 	*testbed.Script
 	g       *testbed.Group
 	members []int // the last list that was acknowledged
@@ -35,9 +35,9 @@ type cluster struct {
 }
 
 // start starts some machines, of which the first are members. Those in down are left for later.
-func start(s *testbed.Script, machines, members int, down ...int) *cluster {
+func start(s *testbed.Script, machines, members int, down ...int) *changingGroup {
 	g := s.Start(testbed.Spec{Nodes: machines, Members: members, Down: down})[0]
-	c := &cluster{Script: s, g: g, members: g.All()[:members]}
+	c := &changingGroup{Script: s, g: g, members: g.All()[:members]}
 	s.Note("members", "are %s, of %d machines", listText(c.members), machines)
 	s.AtEnd(c.lookAgain)
 	return c
@@ -45,7 +45,7 @@ func start(s *testbed.Script, machines, members int, down ...int) *cluster {
 
 // Split leaves the links alone once the test has failed. A node that then met the other side might crash, and
 // the judge would report the crash instead of its cause.
-func (c *cluster) Split(g *testbed.Group, sides ...[]int) {
+func (c *changingGroup) Split(g *testbed.Group, sides ...[]int) {
 	if !c.Over() {
 		c.Script.Split(g, sides...)
 		c.sides, c.lastSide = sides, nil
@@ -53,7 +53,7 @@ func (c *cluster) Split(g *testbed.Group, sides ...[]int) {
 }
 
 // Heal is like Split in that.
-func (c *cluster) Heal(g *testbed.Group) {
+func (c *changingGroup) Heal(g *testbed.Group) {
 	if !c.Over() {
 		c.Script.Heal(g)
 		c.sides, c.lastSide = nil, nil
@@ -72,13 +72,13 @@ func side(nodes ...int) []int { return with(nodes) }
 
 func listText(nodes []int) string { return strings.ReplaceAll(fmt.Sprint(nodes), " ", ",") }
 
-func (c *cluster) names(nodes ...int) string { return c.g.NameOf(with(nodes)...) }
+func (c *changingGroup) names(nodes ...int) string { return c.g.NameOf(with(nodes)...) }
 
 // probe is a write that does no harm.
 var probe = testbed.Put("probe", "x").Harmless()
 
 // serves fails unless one of the nodes acknowledges a write. They must be a majority of the members.
-func (c *cluster) serves(nodes ...int) {
+func (c *changingGroup) serves(nodes ...int) {
 	if slices.ContainsFunc(c.sides, func(side []int) bool { return slices.Equal(with(side), with(nodes)) }) {
 		c.lastSide = c.running(nodes)
 	}
@@ -92,7 +92,7 @@ func (c *cluster) serves(nodes ...int) {
 
 // describeLeader listens for a moment, in a test that is about to fail. It returns a sentence about the leader that
 // some of the nodes follow, with a space before it, or "" if it sees none.
-func (c *cluster) describeLeader(nodes []int) string {
+func (c *changingGroup) describeLeader(nodes []int) string {
 	tap := c.g.Tap()
 	if tap == nil {
 		return ""
@@ -116,7 +116,7 @@ func (c *cluster) describeLeader(nodes []int) string {
 }
 
 // servesNot fails if one of the nodes acknowledges a write in time. They must be no majority of the members.
-func (c *cluster) servesNot(limit time.Duration, nodes ...int) {
+func (c *changingGroup) servesNot(limit time.Duration, nodes ...int) {
 	a := c.AskAmong(c.g, nodes, probe, limit)
 	if a.OK() {
 		c.Fail("A write was acknowledged by %s alone, which is not a majority of the members %s. It is lost if the others elect a leader.", c.names(nodes...), listText(c.members))
@@ -126,7 +126,7 @@ func (c *cluster) servesNot(limit time.Duration, nodes ...int) {
 
 // settle waits until the nodes have a leader, and have had time to hear what it has committed. It returns the
 // leader and the other members among them. Without nodes, it asks all.
-func (c *cluster) settle(nodes ...int) (leader int, followers []int) {
+func (c *changingGroup) settle(nodes ...int) (leader int, followers []int) {
 	if nodes == nil {
 		nodes = c.g.All()
 	}
@@ -140,7 +140,7 @@ func (c *cluster) settle(nodes ...int) (leader int, followers []int) {
 }
 
 // setMembers returns the request for a change.
-func (c *cluster) setMembers(list []int) testbed.Request {
+func (c *changingGroup) setMembers(list []int) testbed.Request {
 	c.g.MembersMayChange()
 	c.lastAsked = with(list)
 	return testbed.Call("operator", "SetMembers", "set members "+listText(list), map[string][]int{"Members": list})
@@ -148,7 +148,7 @@ func (c *cluster) setMembers(list []int) testbed.Request {
 
 // change asks for a change that must succeed. Unless it is given some nodes to ask, it asks all. It writes first,
 // because before piece 6 a new leader commits nothing until a client comes.
-func (c *cluster) change(list []int, nodes ...int) {
+func (c *changingGroup) change(list []int, nodes ...int) {
 	if nodes == nil {
 		nodes = c.g.All()
 	}
@@ -164,7 +164,7 @@ func (c *cluster) change(list []int, nodes ...int) {
 }
 
 // changeWhileIdle is change without that write.
-func (c *cluster) changeWhileIdle(list []int, nodes ...int) {
+func (c *changingGroup) changeWhileIdle(list []int, nodes ...int) {
 	switch a := c.AskAmong(c.g, nodes, c.setMembers(list), c.Limit()); {
 	case a.Status == http.StatusOK:
 		c.members = with(list)
@@ -176,18 +176,18 @@ func (c *cluster) changeWhileIdle(list []int, nodes ...int) {
 }
 
 // attempt asks a node for a change that need not succeed.
-func (c *cluster) attempt(node int, list []int) testbed.Answer {
+func (c *changingGroup) attempt(node int, list []int) testbed.Answer {
 	return c.AskAmong(c.g, side(node), c.setMembers(list), commitTime/2)
 }
 
 // newSeat returns a key that nobody has written.
-func (c *cluster) newSeat() string {
+func (c *changingGroup) newSeat() string {
 	c.seats++
 	return fmt.Sprint("seat-", c.seats)
 }
 
 // sell reports whether one of the nodes has sold the seat to the buyer in time.
-func (c *cluster) sell(seat, buyer string, limit time.Duration, nodes ...int) bool {
+func (c *changingGroup) sell(seat, buyer string, limit time.Duration, nodes ...int) bool {
 	q := testbed.PutIf(seat, buyer, 0)
 	q.Sender = buyer
 	a := c.AskAmong(c.g, nodes, q, limit)
@@ -198,7 +198,7 @@ func (c *cluster) sell(seat, buyer string, limit time.Duration, nodes ...int) bo
 }
 
 // sellOnBothSides offers a seat on the leader's side of a partition, and then on the side of a majority.
-func (c *cluster) sellOnBothSides(leaders, majority []int, hint string) {
+func (c *changingGroup) sellOnBothSides(leaders, majority []int, hint string) {
 	seat := c.newSeat()
 	soldHere := c.sell(seat, "alice", commitTime, leaders...)
 	c.serves(majority...)
@@ -207,14 +207,14 @@ func (c *cluster) sellOnBothSides(leaders, majority []int, hint string) {
 	}
 }
 
-func (c *cluster) soldTwice(here, there []int, hint string) {
+func (c *changingGroup) soldTwice(here, there []int, hint string) {
 	c.Suspect(hint, func() {
 		c.Fail("The seat was sold twice: to alice by %s, and to bob by %s. Any two quorums must have a node in common.", c.names(here...), c.names(there...))
 	})
 }
 
 // write writes a key at one of the nodes, which must be a majority of the members.
-func (c *cluster) write(key, value string, nodes ...int) {
+func (c *changingGroup) write(key, value string, nodes ...int) {
 	c.serves(nodes...)
 	if a := c.AskAmong(c.g, nodes, testbed.Put(key, value), c.Limit()); !a.OK() {
 		c.FailLate(c.Limit(), "%s are a majority of the members, and answered “put %s” with %s.", c.names(nodes...), key, a)
@@ -222,7 +222,7 @@ func (c *cluster) write(key, value string, nodes ...int) {
 }
 
 // expect reads a key at one of the nodes, which must be a majority of the members.
-func (c *cluster) expect(key, value string, nodes ...int) {
+func (c *changingGroup) expect(key, value string, nodes ...int) {
 	c.serves(nodes...)
 	switch a := c.AskAmong(c.g, nodes, testbed.Get(key), c.Limit()); {
 	case !a.IsDefinite():
@@ -233,7 +233,7 @@ func (c *cluster) expect(key, value string, nodes ...int) {
 }
 
 // restart kills some nodes, and starts them again.
-func (c *cluster) restart(nodes ...int) {
+func (c *changingGroup) restart(nodes ...int) {
 	c.Kill(c.g, nodes...)
 	c.Revive(c.g, nodes...)
 }

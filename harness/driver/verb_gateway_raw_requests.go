@@ -209,7 +209,7 @@ var groupsByHand = []byHand{
 
 // askByHand sends requests as a person does with curl, and records under the checker "answers"
 // whether each got the answer that it must.
-func askByHand(w *bubble.World, c config) {
+func askByHand(w *bubble.Deployment, c config) {
 	leader := lastLeader(w)
 	opened, _ := byHand{request: "POST /sessions"}.send(w, leader)
 	var answer struct{ Session string }
@@ -235,7 +235,7 @@ func askByHand(w *bubble.World, c config) {
 }
 
 // chooseByHand returns the requests for a run, which has opened the session id.
-func chooseByHand(w *bubble.World, c config, id session.ID) []byHand {
+func chooseByHand(w *bubble.Deployment, c config, id session.ID) []byHand {
 	all := numberedByHand(id)
 	if !c.triesFixedCases() {
 		return all
@@ -252,10 +252,10 @@ func chooseByHand(w *bubble.World, c config, id session.ID) []byHand {
 }
 
 // lastLeader returns the URL of the last group's leader.
-func lastLeader(w *bubble.World) string { return leaderOf(w, w.Groups[len(w.Groups)-1].At, "ÿ") }
+func lastLeader(w *bubble.Deployment) string { return leaderOf(w, w.Groups[len(w.Groups)-1].At, "ÿ") }
 
 // leaderOf returns the URL of the leader among the nodes at, URL[,URL...], whose group has key.
-func leaderOf(w *bubble.World, at, key string) string {
+func leaderOf(w *bubble.Deployment, at, key string) string {
 	first, _, _ := strings.Cut(at, ",")
 	if _, elsewhere := (byHand{request: "GET /kv/" + key}).send(w, first); elsewhere != nil {
 		return "http://" + elsewhere.Host
@@ -264,7 +264,7 @@ func leaderOf(w *bubble.World, at, key string) string {
 }
 
 // send returns the answer in the form of q.want, and where it redirects to, or nil.
-func (q byHand) send(w *bubble.World, at string) (got string, elsewhere *url.URL) {
+func (q byHand) send(w *bubble.Deployment, at string) (got string, elsewhere *url.URL) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	method, path, _ := strings.Cut(q.request, " ")
@@ -299,7 +299,7 @@ func (q byHand) send(w *bubble.World, at string) (got string, elsewhere *url.URL
 }
 
 // logAsJSON has the last group log the body of a request for path, and returns the answer in a word.
-func logAsJSON(w *bubble.World, path, identity, body string) string {
+func logAsJSON(w *bubble.Deployment, path, identity, body string) string {
 	q := machine.Request{Change: []byte(body)}
 	q.Identity, _ = session.ParseIdentity(identity) // without one, the request is not numbered
 	if path == "/part" {

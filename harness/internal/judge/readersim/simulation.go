@@ -17,9 +17,9 @@ import (
 	"zeyrho/harness/simdisk"
 )
 
-// world is one run. Nothing in it happens by itself: it takes the next timer from its queue, sets its
+// simulation is one run. Nothing in it happens by itself: it takes the next timer from its queue, sets its
 // clock to that time, and does what the timer says.
-type world struct {
+type simulation struct {
 	program      *program
 	job          Job
 	plan         plan
@@ -54,9 +54,9 @@ type world struct {
 
 // node is a machine. Its disk outlives its processes.
 type node struct {
-	world *world
-	id    int
-	name  string
+	simulation *simulation
+	id         int
+	name       string
 
 	disk          *simdisk.Disk
 	folders       map[string]bool
@@ -76,18 +76,18 @@ type node struct {
 	pendingPowerCut     *pendingPowerCut // nil unless its power will fail at an operation of its disk
 }
 
-func newWorld(p *program, job Job, marker *resumeMarker) *world {
-	w := &world{program: p, job: job, plan: job.drawPlan(), resumeMarker: marker, triggerCounts: map[trigger]int{}, timers: btree.NewBTreeG(timer.before)}
+func newSimulation(p *program, job Job, marker *resumeMarker) *simulation {
+	w := &simulation{program: p, job: job, plan: job.drawPlan(), resumeMarker: marker, triggerCounts: map[trigger]int{}, timers: btree.NewBTreeG(timer.before)}
 	header := history.Header{Scenario: "storm", Column: fmt.Sprintf("%02d-yours", job.Stage), World: "sim", Seed: job.Seed}
 	w.rec = history.NewRecorderBy(header, func() int64 { return int64(w.now) })
 	w.watch = raftwatch.NewGroupWatch(w.rec, w.plan.group)
 	w.network = newNetwork()
 	if job.hasOperator() {
-		w.operator = &operator{world: w, members: w.plan.group.Members}
+		w.operator = &operator{simulation: w, members: w.plan.group.Members}
 	}
 
 	for id := 1; id <= w.plan.nodes; id++ {
-		n := &node{world: w, id: id, name: raftwatch.NodeName(id), disk: simdisk.New(), folders: map[string]bool{".": true}}
+		n := &node{simulation: w, id: id, name: raftwatch.NodeName(id), disk: simdisk.New(), folders: map[string]bool{".": true}}
 		n.rng = w.rngFor(n.name)
 		n.clockSpeed = 1 + w.plan.clockDrift*(2*n.rng.Float64()-1)
 		w.nodes = append(w.nodes, n)
@@ -97,7 +97,7 @@ func newWorld(p *program, job Job, marker *resumeMarker) *world {
 
 // rngFor returns the random number generator for one purpose. Each has its own, so that taking a fault away
 // changes as little as possible of the rest.
-func (w *world) rngFor(purpose string) *rand.Rand { return newRNG(w.job.Seed, purpose) }
+func (w *simulation) rngFor(purpose string) *rand.Rand { return newRNG(w.job.Seed, purpose) }
 
 func newRNG(seed uint64, purpose string) *rand.Rand {
 	name := fnv.New64a()
@@ -111,9 +111,9 @@ func randomBetween(rng *rand.Rand, least, most time.Duration) time.Duration {
 
 func pick[T any](rng *rand.Rand, choices ...T) T { return choices[rng.IntN(len(choices))] }
 
-// run runs the world until the clients, the operator and the challenge have finished and the last restart is
+// run runs the simulation until the clients, the operator and the challenge have finished and the last restart is
 // over, or until something has gone wrong.
-func (w *world) run() {
+func (w *simulation) run() {
 	w.rec.Phase("faults")
 	for _, n := range w.nodes {
 		w.scheduleAfter(0, n.start)
@@ -142,7 +142,7 @@ func (w *world) run() {
 }
 
 // runUntil sets off one timer after another, until done reports true or the run is over.
-func (w *world) runUntil(done func() bool) {
+func (w *simulation) runUntil(done func() bool) {
 	for !w.ended && !done() {
 		next, _ := w.timers.PopMin()
 		w.now = next.at
@@ -153,21 +153,21 @@ func (w *world) runUntil(done func() bool) {
 	}
 }
 
-// await runs the world until done reports true, or for at most limit. It returns what done reports.
-func (w *world) await(limit time.Duration, done func() bool) bool {
+// await runs the simulation until done reports true, or for at most limit. It returns what done reports.
+func (w *simulation) await(limit time.Duration, done func() bool) bool {
 	late := false
 	w.scheduleAfter(limit, func() { late = true })
 	w.runUntil(func() bool { return late || done() })
 	return done()
 }
 
-func (w *world) runFor(d time.Duration) { w.await(d, func() bool { return false }) }
+func (w *simulation) runFor(d time.Duration) { w.await(d, func() bool { return false }) }
 
 // maxResumes is about a hundred times what our own stages need for a run.
 const maxResumes = 2_000_000
 
 // mayResume counts that a process of n is about to run, and reports whether it may.
-func (w *world) mayResume(n *node) bool {
+func (w *simulation) mayResume(n *node) bool {
 	w.resumeCount++
 	switch {
 	case w.resumeCount == w.job.HangsAtResume:
@@ -181,7 +181,7 @@ func (w *world) mayResume(n *node) bool {
 }
 
 // end ends the run with a finding, unless it has one.
-func (w *world) end(f check.Finding) {
+func (w *simulation) end(f check.Finding) {
 	if w.finding == nil {
 		w.finding = &f
 	}
@@ -189,48 +189,48 @@ func (w *world) end(f check.Finding) {
 }
 
 // giveUp ends the run without a verdict.
-func (w *world) giveUp(format string, args ...any) {
+func (w *simulation) giveUp(format string, args ...any) {
 	reason := fmt.Sprintf(format, args...)
 	w.rec.Event(history.Event{Kind: history.Trouble, Text: reason})
 	w.end(check.Finding{Checker: "simulator", Verdict: check.Inconclusive, Reason: fmt.Sprintf("at %.3f s, %s", w.now.Seconds(), reason)})
 }
 
 // reportViolation ends the run because the store has broken a guarantee.
-func (w *world) reportViolation(checker, format string, args ...any) {
+func (w *simulation) reportViolation(checker, format string, args ...any) {
 	reason := fmt.Sprintf(format, args...)
 	w.rec.Event(history.Event{Kind: history.Broken, Node: checker, Text: reason})
 	w.end(check.Finding{Checker: checker, Verdict: check.Violation, Reason: reason})
 }
 
-func (w *world) reportCrash(n *node) {
+func (w *simulation) reportCrash(n *node) {
 	const text = "ended, although nobody had told it to"
 	w.rec.Event(history.Event{Kind: history.Crash, Node: n.name, Text: text})
 	w.end(check.Finding{Checker: cause.CrashChecker, Verdict: check.Violation, Reason: fmt.Sprintf("at %.3f s, %s %s", w.now.Seconds(), n.name, text)})
 }
 
-func (w *world) otherNodes(than *node) []*node {
+func (w *simulation) otherNodes(than *node) []*node {
 	return slices.DeleteFunc(slices.Clone(w.nodes), func(n *node) bool { return n == than })
 }
 
 // clusterEnv returns the variables that tell a node who it is and where the others are.
 func (n *node) clusterEnv() []string {
 	var peers []string
-	for _, other := range n.world.otherNodes(n) {
+	for _, other := range n.simulation.otherNodes(n) {
 		peers = append(peers, fmt.Sprintf("%d=%s", other.id, other.name))
 	}
 	if peers == nil {
 		return nil
 	}
 	env := []string{fmt.Sprint("ID=", n.id), "PEERS=" + strings.Join(peers, ",")}
-	if n.world.operator != nil {
-		env = append(env, n.world.plan.group.MembersVariable())
+	if n.simulation.operator != nil {
+		env = append(env, n.simulation.plan.group.MembersVariable())
 	}
 	return env
 }
 
 // start starts a process, unless one is running.
 func (n *node) start() {
-	w := n.world
+	w := n.simulation
 	if n.process != nil {
 		return
 	}
@@ -269,7 +269,7 @@ func (t timer) before(other timer) bool {
 	return t.number < other.number
 }
 
-func (w *world) scheduleAfter(d time.Duration, do func()) {
+func (w *simulation) scheduleAfter(d time.Duration, do func()) {
 	w.timersSet++
 	w.timers.Set(timer{w.now + d, w.timersSet, do})
 }

@@ -15,7 +15,7 @@ import (
 // Lab runs the reader's program. A method that starts a node ends the calling goroutine if it cannot.
 type Lab interface {
 	// Start starts groups side by side, and returns when their nodes listen.
-	Start(...Spec) []Cluster
+	Start(...Spec) []Processes
 	// Now returns the nanoseconds since the run began.
 	Now() int64
 	// Slack is the extra time that a store gets because it is slow to start.
@@ -26,8 +26,8 @@ type Lab interface {
 	FailPowerFromNowOn()
 	// Requests returns the log for the clients' requests, or nil.
 	Requests() *curl.Log
-	// Gap records that a part of the test cannot be run against this store.
-	Gap(what string)
+	// RecordUntested records that a part of the test cannot be run against this store.
+	RecordUntested(what string)
 }
 
 // Spec describes a group to start.
@@ -42,8 +42,8 @@ type Spec struct {
 	Down []int
 }
 
-// Cluster is the processes of one group, and the links between them. Nodes are numbered from 1.
-type Cluster interface {
+// Processes controls the nodes of one group, and the links between them. Nodes are numbered from 1.
+type Processes interface {
 	// Addr returns the address at which a node listens, or listened last.
 	Addr(node int) string
 	Kill(node int)
@@ -68,8 +68,8 @@ type Cluster interface {
 // Group is a running group of nodes.
 type Group struct {
 	Spec
-	cluster Cluster
-	leader  atomic.Int64 // see Leader
+	processes Processes
+	leader    atomic.Int64 // see Leader
 
 	mu    sync.Mutex
 	addrs map[int]string // of the running nodes
@@ -77,8 +77,8 @@ type Group struct {
 
 // Start starts groups side by side, and waits until each has a leader.
 func (s *Script) Start(specs ...Spec) (groups []*Group) {
-	for i, cluster := range s.lab.Start(specs...) {
-		g := &Group{Spec: specs[i], cluster: cluster, addrs: map[int]string{}}
+	for i, processes := range s.lab.Start(specs...) {
+		g := &Group{Spec: specs[i], processes: processes, addrs: map[int]string{}}
 		g.leader.Store(1)
 		g.noteStarted(g.Except(g.Down...))
 		groups = append(groups, g)
@@ -120,16 +120,16 @@ func (g *Group) Addr(node int) string {
 	return g.addrs[node]
 }
 
-// DelayReplies is Cluster.DelayReplies. Whatever the leader appends meanwhile takes that long to commit.
-func (g *Group) DelayReplies(by time.Duration) { g.cluster.DelayReplies(by) }
+// DelayReplies is Processes.DelayReplies. Whatever the leader appends meanwhile takes that long to commit.
+func (g *Group) DelayReplies(by time.Duration) { g.processes.DelayReplies(by) }
 
 // DiskUse returns the size of a node's files.
-func (g *Group) DiskUse(node int) int64 { return g.cluster.DiskUse(node) }
+func (g *Group) DiskUse(node int) int64 { return g.processes.DiskUse(node) }
 
 // SetEnv replaces the variables of g's Spec. Each node gets them at its next start, and keeps its files.
 func (g *Group) SetEnv(env ...string) {
 	g.Env = env
-	g.cluster.SetEnv(env)
+	g.processes.SetEnv(env)
 }
 
 // NameOf returns what the story calls some of the group's nodes.
@@ -148,7 +148,7 @@ func (g *Group) noteStarted(nodes []int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, node := range nodes {
-		g.addrs[node] = g.cluster.Addr(node)
+		g.addrs[node] = g.processes.Addr(node)
 	}
 }
 
@@ -166,7 +166,7 @@ func (s *Script) Kill(g *Group, nodes ...int) {
 		g.mu.Lock()
 		delete(g.addrs, node)
 		g.mu.Unlock()
-		g.cluster.Kill(node)
+		g.processes.Kill(node)
 	}
 }
 
@@ -176,7 +176,7 @@ func (s *Script) Revive(g *Group, nodes ...int) {
 		return
 	}
 	s.Note(g.NameOf(nodes...), "started")
-	g.cluster.Start(nodes...)
+	g.processes.Start(nodes...)
 	g.noteStarted(nodes)
 }
 
@@ -210,7 +210,7 @@ func (s *Script) ForceSnapshot(g *Group, key string) {
 
 		done := true
 		for _, node := range g.All() {
-			size := g.cluster.DiskUse(node)
+			size := g.processes.DiskUse(node)
 			hasCut[node] = hasCut[node] || size < sizes[node]
 			sizes[node] = size
 			done = done && (hasCut[node] || g.Addr(node) == "")

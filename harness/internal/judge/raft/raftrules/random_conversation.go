@@ -6,8 +6,8 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
-// cluster is a random conversation, and the messages that are on their way in it. It ends as soon as a rule is broken.
-type cluster struct {
+// randomConversation is a conversation that a seed draws, and the messages that are on their way in it. It ends as soon as a rule is broken.
+type randomConversation struct {
 	*conversation
 	baseSnapshot *raftwatch.Message // the store's snapshot, once the peers' logs begin with its entries
 
@@ -16,13 +16,13 @@ type cluster struct {
 	heldReplies     []*call           // the peers' replies on their way to the node
 }
 
-func newCluster(c *conversation) *cluster {
+func newRandomConversation(c *conversation) *randomConversation {
 	c.endsAtBreach = true
-	return &cluster{conversation: c}
+	return &randomConversation{conversation: c}
 }
 
 // takeRequestsFor takes the node's requests for that long, or until done returns true after one of them.
-func (k *cluster) takeRequestsFor(limit time.Duration, done func(*call) bool) {
+func (k *randomConversation) takeRequestsFor(limit time.Duration, done func(*call) bool) {
 	k.happensWithin(limit, func(m *call) bool {
 		if m == nil {
 			return false
@@ -33,7 +33,7 @@ func (k *cluster) takeRequestsFor(limit time.Duration, done func(*call) bool) {
 }
 
 // takeQueued takes the requests that the node has sent so far.
-func (k *cluster) takeQueued() {
+func (k *randomConversation) takeQueued() {
 	for len(k.peerPorts.calls) > 0 {
 		m := <-k.peerPorts.calls
 		k.noteRequest(m)
@@ -42,7 +42,7 @@ func (k *cluster) takeQueued() {
 }
 
 // takeRequest puts a request of the node on its way.
-func (k *cluster) takeRequest(m *call) {
+func (k *randomConversation) takeRequest(m *call) {
 	const room = 16
 	k.pendingRequests = append(k.pendingRequests, m.hold())
 	if m.isKind(raftwatch.RequestVote) && m.Term > k.term {

@@ -10,12 +10,12 @@ import (
 	"time"
 )
 
-// kept is the harness's side of a program that runs below a keeper. process_keeper.go has the other.
-type kept struct {
+// subreaperLink is the harness's side of a program that runs below a subreaper. process_subreaper.go has the other.
+type subreaperLink struct {
 	lifeline *os.File
 	reports  *os.File
 	lines    *bufio.Reader // reads reports
-	keeper   member
+	process  member
 	first    int // the pid of the program's first process
 
 	mu     sync.Mutex
@@ -23,8 +23,8 @@ type kept struct {
 	listed time.Time
 }
 
-// startKept starts p, whose command is a keeper, and waits until the keeper has started the program.
-func (w *World) startKept(p *Process) error {
+// startBelowSubreaper starts p, whose command is a subreaper, and waits until the subreaper has started the program.
+func (w *World) startBelowSubreaper(p *Process) error {
 	theirLifeline, lifeline, err := os.Pipe()
 	if err != nil {
 		return err
@@ -34,10 +34,10 @@ func (w *World) startKept(p *Process) error {
 		closeAll(theirLifeline, lifeline)
 		return err
 	}
-	k := &kept{lifeline: lifeline, reports: reports, lines: bufio.NewReader(reports)}
-	p.kept = k
+	k := &subreaperLink{lifeline: lifeline, reports: reports, lines: bufio.NewReader(reports)}
+	p.subreaper = k
 	p.cmd.ExtraFiles = []*os.File{theirLifeline, theirReports}
-	p.cmd.SysProcAttr = keeperAttributes()
+	p.cmd.SysProcAttr = subreaperAttributes()
 	p.cmd.Env = withOneProcessor(p.cmd.Env)
 	if p.PowerDir != "" {
 		var theirs []*os.File
@@ -52,8 +52,8 @@ func (w *World) startKept(p *Process) error {
 		closeAll(lifeline, reports)
 		return err
 	}
-	k.keeper, _ = lookUp(p.cmd.Process.Pid)
-	fmt.Fscan(k.lines, &k.first) // if the keeper fails, the program seems to end, with the reason in its output
+	k.process, _ = lookUp(p.cmd.Process.Pid)
+	fmt.Fscan(k.lines, &k.first) // if the subreaper fails, the program seems to end, with the reason in its output
 	return nil
 }
 
@@ -63,28 +63,28 @@ func closeAll(files ...*os.File) {
 	}
 }
 
-// exit returns how the first process ended. The keeper must have ended; if it did so without a
+// exit returns how the first process ended. The subreaper must have ended; if it did so without a
 // report, exit returns keepers, its own exit.
-func (k *kept) exit(keepers Exit) Exit {
+func (k *subreaperLink) exit(subreapers Exit) Exit {
 	defer closeAll(k.lifeline, k.reports)
 	var status syscall.WaitStatus
 	if _, err := fmt.Fscan(k.lines, &status); err != nil {
-		return keepers
+		return subreapers
 	}
 	return exitOf(status)
 }
 
 // tree returns the program's processes.
-func (k *kept) tree() []member {
-	tree := descendants(k.keeper.pid)
-	if k.keeper.gone() { // these may be the children of somebody else
+func (k *subreaperLink) tree() []member {
+	tree := descendants(k.process.pid)
+	if k.process.gone() { // these may be the children of somebody else
 		return nil
 	}
 	return tree
 }
 
 // recentTree is like tree, but costs less: the list may be a second old.
-func (k *kept) recentTree() []member {
+func (k *subreaperLink) recentTree() []member {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if time.Since(k.listed) > time.Second {
@@ -94,7 +94,7 @@ func (k *kept) recentTree() []member {
 }
 
 // signal sends s to all processes, except that SIGTERM goes where Process.Terminate says.
-func (k *kept) signal(s syscall.Signal, port int) error {
+func (k *subreaperLink) signal(s syscall.Signal, port int) error {
 	switch s {
 	case syscall.SIGKILL:
 		k.lifeline.Close()
@@ -107,7 +107,7 @@ func (k *kept) signal(s syscall.Signal, port int) error {
 	return signalAll(k.tree(), s)
 }
 
-func (k *kept) terminate(port int) error {
+func (k *subreaperLink) terminate(port int) error {
 	tree := k.tree()
 	asked := servers(tree, port)
 	if len(asked) == 0 { // perhaps the port is a container's, and one of them passes signals on

@@ -14,9 +14,9 @@ import (
 
 // This file tries all the odd keys and values that a later test may draw, in every place where they can stand.
 
-// awkwardProbes gives the odd values to the odd keys, to save requests. With a hundred of those, a store would cut its
+// edgeCaseProbes gives the odd values to the odd keys, to save requests. With a hundred of those, a store would cut its
 // log, and a bug in its snapshots would fail the test on which all others depend.
-func (g *prober) awkwardProbes() (all []probe) {
+func (g *prober) edgeCaseProbes() (all []probe) {
 	values := edgecase.Values()
 	for i, key := range edgecase.Keys() {
 		value := "plain"
@@ -68,8 +68,8 @@ func expectEmptyPage(a curl.Reply) string {
 	return `200 OK, and the body {"items":[],"more":false}`
 }
 
-// awkwardTxnProbes puts the odd keys into all three parts of a transaction, which hello cannot ask for.
-func (g *prober) awkwardTxnProbes() []probe {
+// edgeCaseTxnProbes puts the odd keys into all three parts of a transaction, which hello cannot ask for.
+func (g *prober) edgeCaseTxnProbes() []probe {
 	keys, values := edgecase.Keys(), edgecase.TextValues()
 	puts := map[string]string{}
 	var conditions []string

@@ -24,8 +24,8 @@ import (
 	"zeyrho/harness/real"
 )
 
-// kept describes a command below a keeper. If it starts this test binary, that runs as program.
-func kept(program string, command ...string) real.Spec {
+// belowSubreaper describes a command below a subreaper. If it starts this test binary, that runs as program.
+func belowSubreaper(program string, command ...string) real.Spec {
 	return real.Spec{
 		Name: program, Path: command[0], Args: command[1:],
 		Keeper: []string{os.Args[0]},
@@ -60,7 +60,7 @@ func family([]string) {
 
 // familyHarness starts a family, pauses it, prints its pids and waits to be killed.
 func familyHarness([]string) {
-	p, err := real.NewWorld(context.Background()).Start(kept("family", os.Args[0]))
+	p, err := real.NewWorld(context.Background()).Start(belowSubreaper("family", os.Args[0]))
 	if err != nil {
 		panic(err)
 	}
@@ -116,13 +116,13 @@ func TestTheWorkBehindAWrapperCounts(t *testing.T) {
 	if _, err := os.Stat("/proc/self/schedstat"); err != nil {
 		t.Skip("needs Linux, which says how long a thread has run")
 	}
-	p := start(t, newWorld(t), kept("wrapper", "sh", "-c", "while :; do :; done & wait"))
+	p := start(t, newWorld(t), belowSubreaper("wrapper", "sh", "-c", "while :; do :; done & wait"))
 	assert.Eventually(t, func() bool { return p.Turns().Ran > 100*time.Millisecond }, 10*time.Second, 10*time.Millisecond)
 }
 
 func TestPauseAndKillReachAllDescendantsAndNobodyElse(t *testing.T) {
 	w := newWorld(t)
-	p, neighbour := start(t, w, kept("family", os.Args[0])), start(t, w, kept("family", os.Args[0]))
+	p, neighbour := start(t, w, belowSubreaper("family", os.Args[0])), start(t, w, belowSubreaper("family", os.Args[0]))
 	pids, others := pidsOf(t, p), pidsOf(t, neighbour)
 	require.Equal(t, pids[0], p.Pid())
 
@@ -143,7 +143,7 @@ func TestPauseAndKillReachAllDescendantsAndNobodyElse(t *testing.T) {
 }
 
 func TestAProgramEndsWithItsFirstProcess(t *testing.T) {
-	p := start(t, newWorld(t), kept("script", "sh", "-c", "sleep 60 & echo $!; exit 7"))
+	p := start(t, newWorld(t), belowSubreaper("script", "sh", "-c", "sleep 60 & echo $!; exit 7"))
 	exit, err := p.Wait(within(t, 10*time.Second))
 	require.NoError(t, err)
 	require.Equal(t, real.Exit{Code: 7}, exit)
@@ -152,10 +152,10 @@ func TestAProgramEndsWithItsFirstProcess(t *testing.T) {
 	require.True(t, gone(child))
 }
 
-func TestAProgramGetsItsOwnGOMAXPROCSAndNotTheKeepers(t *testing.T) {
+func TestAProgramGetsItsOwnGOMAXPROCSAndNotTheSubreapers(t *testing.T) {
 	for setting, want := range map[string]string{"": "unset unset\n", "3": "3 unset\n"} {
 		t.Setenv("GOMAXPROCS", setting)
-		p := start(t, newWorld(t), kept("script", "sh", "-c", "echo ${GOMAXPROCS-unset} ${ZEYRHO_GOMAXPROCS-unset}"))
+		p := start(t, newWorld(t), belowSubreaper("script", "sh", "-c", "echo ${GOMAXPROCS-unset} ${ZEYRHO_GOMAXPROCS-unset}"))
 		require.Equal(t, real.Exit{}, p.Exit())
 		assert.Equal(t, want, p.Stdout())
 	}
@@ -181,7 +181,7 @@ func TestSIGTERMGoesToTheProcessThatListens(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			reserved := netip.MustParseAddrPort(labtest.FreeAddress(t))
 			port := int(reserved.Port())
-			spec := kept("adapter", "sh", "-c", script, os.Args[0], strconv.Itoa(port))
+			spec := belowSubreaper("adapter", "sh", "-c", script, os.Args[0], strconv.Itoa(port))
 			spec.Port = port
 			p := start(t, newWorld(t), spec)
 			ctx := within(t, 20*time.Second)
@@ -209,7 +209,7 @@ func TestAProgramThatCannotStartSaysWhy(t *testing.T) {
 	} {
 		script := filepath.Join(t.TempDir(), "start.sh")
 		require.NoError(t, os.WriteFile(script, []byte(text), 0o755))
-		p := start(t, newWorld(t), kept("script", script))
+		p := start(t, newWorld(t), belowSubreaper("script", script))
 		assert.Equal(t, real.Exit{Code: 127}, p.Exit())
 		assert.Contains(t, p.Stderr(), want)
 	}
@@ -223,7 +223,7 @@ func TestNoProxyComesBetweenPrograms(t *testing.T) {
 	} {
 		t.Setenv("no_proxy", "")
 		t.Setenv("NO_PROXY", theirs)
-		p := start(t, newWorld(t), kept("", "sh", "-c", `echo "$no_proxy $NO_PROXY"`))
+		p := start(t, newWorld(t), belowSubreaper("", "sh", "-c", `echo "$no_proxy $NO_PROXY"`))
 		p.Exit()
 		assert.Equal(t, want+" "+want+"\n", p.Stdout())
 	}

@@ -14,14 +14,14 @@ import (
 	"time"
 )
 
-// A keeper is a process between the harness and a program that may start others. It adopts their
-// orphans, so the program is exactly the keeper's descendants, whatever groups and sessions they
+// A subreaper is a process between the harness and a program that may start others. It adopts their
+// orphans, so the program is exactly the subreaper's descendants, whatever groups and sessions they
 // form. It has two pipes to the harness, at these file descriptors.
 const (
 	// Nothing is ever sent on the lifeline. The harness closes it to have the program killed, and
 	// the system closes it if the harness dies.
 	lifelineFD = 3
-	// The keeper reports two numbers: the pid of the program's first process, or 0 if it could not
+	// The subreaper reports two numbers: the pid of the program's first process, or 0 if it could not
 	// be started; and, once every process is gone, the first one's wait status.
 	reportsFD = 4
 )
@@ -30,7 +30,7 @@ const (
 // shell.
 const cannotStart syscall.WaitStatus = 127 << 8
 
-// Keep is the whole work of a keeper; see Spec.Keeper. It runs command until its first process
+// Keep is the whole work of a subreaper; see Spec.Keeper. It runs command until its first process
 // ends, the harness lets go or ctx ends. Then it kills every descendant and waits for them all.
 func Keep(ctx context.Context, command []string) error {
 	if len(command) == 0 || !isPipe(lifelineFD) || !isPipe(reportsFD) {
@@ -60,7 +60,7 @@ func Keep(ctx context.Context, command []string) error {
 		fmt.Fprintln(reports, 0, uint32(cannotStart))
 		return nil
 	}
-	k := &keeper{first: cmd.Process.Pid}
+	k := &subreaper{first: cmd.Process.Pid}
 	fmt.Fprintln(reports, k.first)
 
 	ctx, letGo := context.WithCancel(ctx)
@@ -85,10 +85,10 @@ func Keep(ctx context.Context, command []string) error {
 	return nil
 }
 
-// programsProcessors holds the program's GOMAXPROCS while the keeper has its own.
+// programsProcessors holds the program's GOMAXPROCS while the subreaper has its own.
 const programsProcessors = "ZEYRHO_GOMAXPROCS"
 
-// withOneProcessor returns the environment of a keeper whose program must get env. A keeper does one thing at
+// withOneProcessor returns the environment of a subreaper whose program must get env. A subreaper does one thing at
 // a time, and further threads would only make its start slower.
 func withOneProcessor(env []string) []string {
 	var theirs string
@@ -115,8 +115,8 @@ func isPipe(fd int) bool {
 	return syscall.Fstat(fd, &stat) == nil && stat.Mode&syscall.S_IFMT == syscall.S_IFIFO
 }
 
-// keeper is what Keep knows about the program's first process.
-type keeper struct {
+// subreaper is what Keep knows about the program's first process.
+type subreaper struct {
 	first      int  // its pid, and the number of its process group
 	firstEnded bool // it has been waited for, so that number may have been reused
 	status     syscall.WaitStatus
@@ -124,7 +124,7 @@ type keeper struct {
 
 // reap waits for the children that have ended: to a lock file with a pid in it, a zombie is still
 // alive. It reports whether any child is left.
-func (k *keeper) reap() (more bool) {
+func (k *subreaper) reap() (more bool) {
 	for {
 		var status syscall.WaitStatus
 		pid, err := syscall.Wait4(-1, &status, syscall.WNOHANG, nil)
@@ -140,7 +140,7 @@ func (k *keeper) reap() (more bool) {
 
 // killAll kills every descendant and returns when all are gone. It fails if one may not be killed,
 // such as a process of another user.
-func (k *keeper) killAll(exits <-chan os.Signal) error {
+func (k *subreaper) killAll(exits <-chan os.Signal) error {
 	if !k.firstEnded {
 		syscall.Kill(-k.first, syscall.SIGSTOP) // stop it at once, because finding the others takes a moment
 	}

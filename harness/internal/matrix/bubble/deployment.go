@@ -24,8 +24,8 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// World is one or more groups of nodes, the network between them, and the record of a run.
-type World struct {
+// Deployment is one or more groups of nodes, the network between them, and the record of a run.
+type Deployment struct {
 	Recorder *history.Recorder
 	Rand     *rand.Rand       // any goroutine may use it
 	Groups   partition.Groups // set by Open
@@ -50,8 +50,8 @@ type Settings struct {
 	Spare    bool     // whether a further group runs, which has no keys until a move gives it some
 }
 
-func newWorld(h history.Header) *World {
-	w := &World{Recorder: history.NewRecorderBy(h, newClock()), Rand: newDice(h.Seed, 1), column: h.Column}
+func newDeployment(h history.Header) *Deployment {
+	w := &Deployment{Recorder: history.NewRecorderBy(h, newClock()), Rand: newDice(h.Seed, 1), column: h.Column}
 	w.network = &network{listeners: map[string]*listener{}}
 	w.gateway = newGateway(w, h.Seed)
 	return w
@@ -59,7 +59,7 @@ func newWorld(h history.Header) *World {
 
 // Open starts the nodes of a new store and gives them time to meet. Nothing goes wrong before
 // Disturb.
-func (w *World) Open(s Settings) {
+func (w *Deployment) Open(s Settings) {
 	w.settings = s
 	var all partition.Groups
 	for i, from := range append([]string{""}, s.Borders...) {
@@ -79,7 +79,7 @@ func (w *World) Open(s Settings) {
 	w.startAll()
 }
 
-func (w *World) startAll() {
+func (w *Deployment) startAll() {
 	for _, h := range w.hosts {
 		h.start(h.id == 1)
 	}
@@ -87,7 +87,7 @@ func (w *World) startAll() {
 }
 
 // addGroup adds the hosts of a group, and returns where clients reach them.
-func (w *World) addGroup(name string) string {
+func (w *Deployment) addGroup(name string) string {
 	var urls []string
 	for n := range w.settings.Nodes {
 		urls = append(urls, w.addHost(name, node.ID(n+1)).url())
@@ -99,39 +99,41 @@ func (w *World) addGroup(name string) string {
 }
 
 // withSpare returns all groups that run. Only the spare group has this as its map.
-func (w *World) withSpare() partition.Groups {
+func (w *Deployment) withSpare() partition.Groups {
 	if !w.settings.Spare {
 		return w.Groups
 	}
 	return append(slices.Clone(w.Groups), w.Spare)
 }
 
-func (w *World) addHost(group string, id node.ID) *host {
-	h := &host{world: w, group: group, id: id, disk: simdisk.New()}
+func (w *Deployment) addHost(group string, id node.ID) *host {
+	h := &host{deployment: w, group: group, id: id, disk: simdisk.New()}
 	w.hosts = append(w.hosts, h)
 	return h
 }
 
 // nodesOf returns the hosts that hold the data of a group.
-func (w *World) nodesOf(group string) []*host {
+func (w *Deployment) nodesOf(group string) []*host {
 	return slices.DeleteFunc(slices.Clone(w.hosts), func(h *host) bool { return h.group != group || h.id == plane })
 }
 
 // Client returns a client of the nodes at, URL[,URL...], that reads at level.
-func (w *World) Client(at string, level replication.Level, c client.Config) *client.Client {
+func (w *Deployment) Client(at string, level replication.Level, c client.Config) *client.Client {
 	c.Dial = w.network.dialServer
 	c.Wrap = wire.Wrap
 	kvClient, err := route.Dial(at, level, c)
 	if err != nil {
-		panic(err) // the addresses are the world's own
+		panic(err) // the addresses are the deployment's own
 	}
 	return kvClient
 }
 
 // GroupsClient returns a client of all groups.
-func (w *World) GroupsClient(c client.Config) *partition.Client { return w.dialGroups(w.Groups, c) }
+func (w *Deployment) GroupsClient(c client.Config) *partition.Client {
+	return w.dialGroups(w.Groups, c)
+}
 
-func (w *World) dialGroups(all partition.Groups, c client.Config) *partition.Client {
+func (w *Deployment) dialGroups(all partition.Groups, c client.Config) *partition.Client {
 	kvClient, _ := partition.NewClient(all, func(g partition.Group) (partition.Remote, error) { // only this function could fail
 		return wire.Client{Client: w.Client(g.At, replication.Leader, c)}, nil
 	})
@@ -139,13 +141,13 @@ func (w *World) dialGroups(all partition.Groups, c client.Config) *partition.Cli
 }
 
 // HTTP returns a way to send requests by hand. It follows no redirects.
-func (w *World) HTTP() http.RoundTripper {
+func (w *Deployment) HTTP() http.RoundTripper {
 	return &http.Transport{DialContext: w.network.dial, DisableKeepAlives: true, DisableCompression: true}
 }
 
 // Disturb calls work in n goroutines while requests meet with faults. It returns when they are
 // done, every fault is over and no request is on its way.
-func (w *World) Disturb(n int, work func(i int)) {
+func (w *Deployment) Disturb(n int, work func(i int)) {
 	w.Recorder.Phase("faults")
 	w.gateway.setStormy(true)
 	var users sync.WaitGroup
@@ -161,7 +163,7 @@ func (w *World) Disturb(n int, work func(i int)) {
 
 // CalmDown begins the phase in which every request must be answered. First it leaves time for an
 // election, and for a transport to find that a connection has died.
-func (w *World) CalmDown() {
+func (w *Deployment) CalmDown() {
 	time.Sleep(2 * electionTimeout)
 	if hasLinks := len(w.hosts) > len(w.withSpare()); hasLinks {
 		time.Sleep(6 * electionTimeout)
@@ -170,7 +172,7 @@ func (w *World) CalmDown() {
 }
 
 // Expect records whether something was as promised. check.Witness judges it.
-func (w *World) Expect(checker string, ok bool, format string, args ...any) {
+func (w *Deployment) Expect(checker string, ok bool, format string, args ...any) {
 	e := history.Event{Kind: history.Seen, Node: checker, Text: fmt.Sprintf(format, args...)}
 	if !ok {
 		e.Kind = history.Broken
@@ -179,7 +181,7 @@ func (w *World) Expect(checker string, ok bool, format string, args ...any) {
 }
 
 // witness records an event about a guarantee.
-func (w *World) witness(e history.Event) {
+func (w *Deployment) witness(e history.Event) {
 	if e.Kind == history.Broken {
 		w.broken.Store(true)
 	}
@@ -187,12 +189,12 @@ func (w *World) witness(e history.Event) {
 }
 
 // upTo draws a time that is greater than 0 and at most d.
-func (w *World) upTo(d time.Duration) time.Duration {
+func (w *Deployment) upTo(d time.Duration) time.Duration {
 	return 1 + time.Duration(w.Rand.Int64N(int64(d)))
 }
 
 // close ends every goroutine: a bubble cannot be left before that.
-func (w *World) close() {
+func (w *Deployment) close() {
 	for _, h := range w.hosts {
 		h.current().kill()
 	}

@@ -17,7 +17,7 @@ import (
 // no client can ask for.
 
 // Backup copies the disks of a group. Calling restore starts the group on those copies.
-func (w *World) Backup(group string) (restore func() error) {
+func (w *Deployment) Backup(group string) (restore func() error) {
 	nodes := w.nodesOf(group)
 	copies := make([]*simdisk.Disk, len(nodes))
 	var failed error
@@ -45,7 +45,7 @@ func (w *World) Backup(group string) (restore func() error) {
 }
 
 // Refound starts every group on empty disks. That founds another store.
-func (w *World) Refound() {
+func (w *Deployment) Refound() {
 	for _, h := range w.hosts {
 		w.fault(h.name(), "the node is started on an empty disk")
 		h.stop()
@@ -56,7 +56,7 @@ func (w *World) Refound() {
 
 // CompareGroups lets every group hear how far the others have got, and log what it has missed. A
 // real node hears that from its address book, which needs real sockets.
-func (w *World) CompareGroups() error {
+func (w *Deployment) CompareGroups() error {
 	states := w.states()
 	if states == nil {
 		return errors.New("a group has no leader that answers")
@@ -75,7 +75,7 @@ func (w *World) CompareGroups() error {
 }
 
 // Log has the leader of a group log q as it is, past the gateway and the server.
-func (w *World) Log(group string, q machine.Request) (kv.Result, error) {
+func (w *Deployment) Log(group string, q machine.Request) (kv.Result, error) {
 	leader, err := awaitLeader(w.nodesOf(group))
 	if err != nil {
 		return kv.Result{}, err
