@@ -1,12 +1,6 @@
 package sim
 
-import (
-	"path"
-	"runtime"
-	"strings"
-
-	"zeyrho/harness/internal/sys/stacktrace"
-)
+import "zeyrho/harness/internal/sys/stacktrace"
 
 // panicked is deferred while events run. A panic in a step's code is a failure of the node that was
 // acting: one of its own invariants is broken, or it has overlooked a case. A panic in the world
@@ -16,36 +10,12 @@ func (w *world) panicked() {
 	if why == nil {
 		return
 	}
-	frames := stack()
-	if w.acting == nil || len(frames) == 0 || !strings.HasPrefix(frames[0].Function, steps) {
+	places := stacktrace.PanicOfStep()
+	if w.acting == nil || places == nil {
 		panic(why)
 	}
-	for _, f := range frames {
-		if strings.HasPrefix(f.Function, steps) {
-			w.tell("    %s, %s:%d", strings.TrimPrefix(f.Function, steps), path.Base(f.File), f.Line)
-		}
+	for _, place := range places {
+		w.tell("    %s", place)
 	}
-	w.fail("panic", "%v panics%s: %v", w.acting.id, stacktrace.Here(), why)
-}
-
-// The import path prefixes of this module and of its nodes.
-const (
-	module = "zeyrho/"
-	steps  = module + "steps/"
-)
-
-// stack returns the stack frames that belong to this module, innermost first. In a panic, the first
-// frame is the culprit.
-func stack() (own []runtime.Frame) {
-	pcs := make([]uintptr, 100)
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs)])
-	for {
-		f, more := frames.Next()
-		if strings.HasPrefix(f.Function, module) {
-			own = append(own, f)
-		}
-		if !more {
-			return own
-		}
-	}
+	w.fail("panic", "%v panics in %s: %v", w.acting.id, places[0], why)
 }

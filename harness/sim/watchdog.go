@@ -2,12 +2,12 @@ package sim
 
 import (
 	"fmt"
-	"regexp"
 	"runtime"
 	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/sys/stacktrace"
 )
 
 // seconds is how long a single event may take on a very busy machine. Most take microseconds.
@@ -34,14 +34,11 @@ func (w *world) watch(run func()) (spins string) {
 	}
 	stacks := make([]byte, 1<<20)
 	stacks = stacks[:runtime.Stack(stacks, true)]
-	if in := inSteps.FindSubmatch(stacks); in != nil {
-		return string(in[1])
+	if place := stacktrace.Of(string(stacks)); place != "" {
+		return place
 	}
 	panic(fmt.Sprintf("the world itself hangs:\n%s", stacks))
 }
-
-// inSteps finds the first function of a step in a stack.
-var inSteps = regexp.MustCompile(`(?m)^` + steps + `([^\s{]*)\(`)
 
 // spun fills in the report of a run that will never end. The spinning node still owns the world.
 func (r *Report) spun(where string) {

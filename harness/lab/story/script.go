@@ -6,11 +6,11 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime/debug"
 	"strings"
 	"testing"
 
 	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/internal/sys/stacktrace"
 )
 
 // A Player makes one move of a script. If client is not "", it must pass the answer to Story.Answer.
@@ -21,10 +21,7 @@ type Player func(client string, words []string) error
 // ends the story.
 var ErrMisread = errors.New("cannot read that")
 
-var (
-	number      = regexp.MustCompile(`^\d+-`)
-	placeInStep = regexp.MustCompile(`steps/\S+\.go:\d+`)
-)
+var number = regexp.MustCompile(`^\d+-`)
 
 // Scripts plays the files NN-NAME.txt in the test's folder. The first paragraph of a script has the
 // fields of About, of which only the title is required:
@@ -90,8 +87,7 @@ func (s *Story) play(lines []storyrun.Event, p Player) error {
 func (s *Story) makeMove(line string, p Player) error {
 	defer func() {
 		if reason := recover(); reason != nil {
-			place := placeInStep.FindString(string(debug.Stack()))
-			s.add(storyrun.Event{Kind: storyrun.Failure, Text: fmt.Sprintf("panic: %v\n%s", reason, place)})
+			s.add(storyrun.Event{Kind: storyrun.Failure, Text: fmt.Sprintf("panic: %v\n%s", reason, strings.TrimSpace(stacktrace.Here()))})
 		}
 	}()
 

@@ -50,3 +50,16 @@ func In(stack string) string {
 
 // Here is In for the calling goroutine. Call it in the deferred function that has recovered.
 func Here() string { return In(string(debug.Stack())) }
+
+// PanicOfStep returns the places of a panic in a step, the innermost first. It returns nil if other code of
+// this module has panicked, even if a step called it. Call it in the deferred function that has recovered.
+func PanicOfStep() (places []string) {
+	_, stack, _ := strings.Cut(string(debug.Stack()), "\npanic(")
+	if _, own, _ := strings.Cut(stack, "\nzeyrho/"); !strings.HasPrefix(own, "steps/") {
+		return nil
+	}
+	for _, m := range frame.FindAllStringSubmatch(stack, -1) {
+		places = append(places, placeOf(m))
+	}
+	return places
+}

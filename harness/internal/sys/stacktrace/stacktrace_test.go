@@ -3,6 +3,7 @@ package stacktrace_test
 import (
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -35,6 +36,25 @@ func TestARecoveredPanicStillHasItsPlace(t *testing.T) {
 	}()
 	(*node.Replica)(nil).Full(0)
 }
+
+func TestAPanicIsAStepsOnlyIfItsOwnCodePanics(t *testing.T) {
+	placesOf := func(f func()) (places []string) {
+		defer func() {
+			require.NotNil(t, recover())
+			places = stacktrace.PanicOfStep()
+		}()
+		f()
+		return nil
+	}
+	require.Regexp(t, `^\[node\.\(\*Replica\)\.Full, replica\.go:\d+\]$`, placesOf(func() { (*node.Replica)(nil).Full(0) }))
+
+	n := node.Node{Replica: &node.Replica{Env: brokenClock{}}}
+	require.Nil(t, placesOf(func() { n.Handle(nil) }))
+}
+
+type brokenClock struct{ node.Env }
+
+func (brokenClock) Now() time.Duration { panic("the harness is at fault") }
 
 func TestARaceNamesBothFunctions(t *testing.T) {
 	const report = `WARNING: DATA RACE

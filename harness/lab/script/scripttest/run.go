@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
-	"runtime/debug"
 	"strconv"
 	"strings"
 	"testing"
@@ -17,6 +15,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/stacktrace"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/saved"
 )
@@ -81,8 +80,6 @@ func plainCopy(t *testing.T, path string) (text []byte, plain string) {
 	return text, plain
 }
 
-var place = regexp.MustCompile(`steps/[^_\s]+\.go:\d+`) // a line of a stack trace, outside test files
-
 // do runs a line and returns its output. An error means that the script cannot continue.
 func do(w *script.World, line script.Line) (came string, err error) {
 	if w == nil {
@@ -90,7 +87,7 @@ func do(w *script.World, line script.Line) (came string, err error) {
 	}
 	defer func() {
 		if p := recover(); p != nil {
-			came, err = w.Text.String(), fmt.Errorf("panic: %v %s", p, place.FindString(string(debug.Stack())))
+			came, err = w.Text.String(), fmt.Errorf("panic: %v%s", p, stacktrace.Here())
 		}
 	}()
 	w.Text.Reset()
