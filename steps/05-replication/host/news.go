@@ -1,10 +1,6 @@
 package host
 
-import (
-	"fmt"
-
-	"zeyrho/steps/05-replication/node"
-)
+import "zeyrho/steps/05-replication/node"
 
 // News says how a part of the node has changed since it was last called, or returns "" if it has not.
 // It is called at the end of every turn, so it must be quick when there is nothing to say.
@@ -35,17 +31,8 @@ func RoleNews(r *node.Replica) News {
 	var epoch node.Epoch
 	var leads bool
 	return func() string {
-		sameEpoch, sameRole := epoch == r.Epoch, leads == r.Leads
+		text := r.DescribeRole(epoch, leads)
 		epoch, leads = r.Epoch, r.Leads
-
-		switch {
-		case sameEpoch && sameRole:
-			return ""
-		case leads:
-			return fmt.Sprintf("leads in term %v", epoch)
-		case sameEpoch:
-			return "leads no longer"
-		}
-		return fmt.Sprintf("follows in term %v", epoch)
+		return text
 	}
 }

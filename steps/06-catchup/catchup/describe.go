@@ -1,6 +1,14 @@
 package catchup
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/steps/06-catchup/snapshot"
+)
+
+// Recorded conversations have the words of this file, so they must stay.
 
 // Describe returns the message in words, for a conversation.
 func (m Offer) Describe() string {
@@ -15,4 +23,42 @@ func (m Want) Describe() string {
 // Describe returns the message in words, for a conversation.
 func (m Piece) Describe() string {
 	return fmt.Sprintf("in term %v: %d bytes of the snapshot of %v, from %d on", m.Epoch, len(m.Data), m.At, m.Offset)
+}
+
+// DescribeSnapshots says what has happened to the node's snapshots since its Status was had. "" means no such news.
+func (c *Catchup) DescribeSnapshots(had Status) (made, fetched, failed string) {
+	at, size := c.Saved()
+	if c.Status.Written != had.Written {
+		made = fmt.Sprintf("has made a snapshot of %v, %d bytes", at, size)
+	}
+	if c.Status.Fetched != had.Fetched {
+		fetched = fmt.Sprintf("goes on from the snapshot of %v", at)
+	}
+	if c.Status.Failed != nil && c.Status.Failed.Error() != fmt.Sprint(had.Failed) {
+		failed = fmt.Sprintf("no snapshot: %v", c.Status.Failed)
+	}
+	return made, fetched, failed
+}
+
+// DescribeMembers returns a text such as "voters n1, n2, n3; n4 is a learner".
+func DescribeMembers(members []snapshot.Member) string {
+	if len(members) == 0 {
+		return "its log names no members"
+	}
+
+	var voters, parts []string
+	for _, m := range members {
+		switch {
+		case m.Disk != 0:
+			voters = append(voters, m.ID.String())
+		case m.Voter:
+			parts = append(parts, m.ID.String()+" will be one")
+		default:
+			parts = append(parts, m.ID.String()+" is a learner")
+		}
+	}
+	if len(voters) > 0 {
+		parts = slices.Insert(parts, 0, "voters "+strings.Join(voters, ", "))
+	}
+	return strings.Join(parts, "; ")
 }

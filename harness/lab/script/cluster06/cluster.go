@@ -112,21 +112,20 @@ func (d limitedDisk) Free() int64 {
 // changed reports what happened to a node's snapshots in a turn.
 func (w *Cluster) changed(m *script.Member) {
 	p := w.parts[m.ID]
-	had, has := p.shown, p.Status
-	at, size := p.Saved()
-	if has.Written != had.Written {
-		w.Say("%v: has made a snapshot of %v, %d bytes%s", m.ID, at, size, untrue(m, at.Index))
+	made, fetched, failed := p.DescribeSnapshots(p.shown)
+	if made != "" {
+		at, _ := p.Saved()
+		made += untrue(m, at.Index)
 	}
-	if has.Fetched != had.Fetched {
-		w.Say("%v: goes on from the snapshot of %v", m.ID, at)
-	}
-	if has.Failed != nil && fmt.Sprint(has.Failed) != fmt.Sprint(had.Failed) {
-		w.Say("%v: no snapshot: %v", m.ID, has.Failed)
+	for _, news := range []string{made, fetched, failed} {
+		if news != "" {
+			w.Say("%v: %s", m.ID, news)
+		}
 	}
 	if first := m.Log.First(); first != p.first {
 		w.Say("%v: its log begins with entry %d", m.ID, first)
 	}
-	p.shown, p.first = has, m.Log.First()
+	p.shown, p.first = p.Status, m.Log.First()
 }
 
 // untrue describes how a snapshot differs from what the entries up to index add up to.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"zeyrho/harness/lab/script"
@@ -115,23 +114,13 @@ func (w *Cluster) changed(m *script.Member) {
 	}
 }
 
-// who describes the members as m knows them.
+// who describes the members as m knows them, or returns "" until it knows a voter.
 func (w *Cluster) who(m *script.Member) string {
-	var voters, others []string
-	for _, member := range w.Nodes[m.ID].Members.All() {
-		switch {
-		case member.Disk != 0:
-			voters = append(voters, member.ID.String())
-		case member.Voter:
-			others = append(others, member.ID.String()+" will be one")
-		default:
-			others = append(others, member.ID.String()+" is a learner")
-		}
-	}
-	if len(voters) == 0 {
+	members := w.Nodes[m.ID].Members.All()
+	if !slices.ContainsFunc(members, func(member snapshot.Member) bool { return member.Disk != 0 }) {
 		return ""
 	}
-	return strings.Join(append([]string{"voters " + strings.Join(voters, ", ")}, others...), "; ")
+	return catchup.DescribeMembers(members)
 }
 
 func (w *Cluster) change(s script.Line, leader *script.Member) error {
