@@ -23,10 +23,10 @@ func TestTheStoriesAcceptOtherElections(t *testing.T) {
 	const answers = "solutions/07-failover/9-election"
 	whole, err := exercise.Whole(root)
 	require.NoError(t, err)
+	whole = slices.DeleteFunc(whole, func(answer zoo.Bug) bool { return filepath.Dir(answer.File) != answers })
+	require.NotEmpty(t, whole)
 	for _, answer := range whole {
-		if filepath.Dir(answer.File) == answers {
-			checkElections(t, answer)
-		}
+		checkElections(t, answer)
 	}
 
 	files, _ := filepath.Glob(filepath.Join(root, answers, "right/*.diff")) // the pattern is valid
