@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/zoo"
 	"zeyrho/steps/01-map/saved"
 )
@@ -106,7 +107,7 @@ func between(lines []string, first, last string) (part []string, err error) {
 		return nil, fmt.Errorf("%q must be in one line, and is in %v: quote something unique to that line", first, found)
 	}
 	lines = lines[found[0]-1:]
-	indent := lines[0][:len(lines[0])-len(strings.TrimLeft(lines[0], "\t"))]
+	indent := plain.Indent(lines[0])
 	for _, line := range lines {
 		part = append(part, strings.TrimPrefix(line, indent))
 		if strings.Contains(line, last) {

@@ -18,9 +18,9 @@ var (
 	scheme     = regexp.MustCompile(`^[a-z][a-z0-9+.-]*:`)
 	markup     = regexp.MustCompile("[`*\\[]|\\]\\([^)]*\\)|\\]")
 	unnamed    = regexp.MustCompile(`[^\pL\pN _-]`)
-	// plain matches the anchors that are the same on the site and on the repository's own pages.
+	// plainAnchor matches the anchors that are the same on the site and on the repository's own pages.
 	// For any other heading, the two follow different rules.
-	plain = regexp.MustCompile(`^[a-z0-9_]+(-[a-z0-9_]+)*$`)
+	plainAnchor = regexp.MustCompile(`^[a-z0-9_]+(-[a-z0-9_]+)*$`)
 )
 
 // prose returns a page without its blocks, line by line.
@@ -46,10 +46,10 @@ func (p *page) anchors() map[string]bool {
 	for _, m := range heading.FindAllStringSubmatch(strings.Join(p.prose(), "\n"), -1) {
 		name := unnamed.ReplaceAllString(markup.ReplaceAllString(m[1], ""), "")
 		name = strings.ReplaceAll(strings.ToLower(name), " ", "-")
-		found[name] = plain.MatchString(name)
+		found[name] = plainAnchor.MatchString(name)
 	}
 	for _, m := range placed.FindAllStringSubmatch(strings.Join(p.prose(), "\n"), -1) {
-		found[m[1]] = plain.MatchString(m[1])
+		found[m[1]] = plainAnchor.MatchString(m[1])
 	}
 	return found
 }

@@ -8,7 +8,7 @@ import (
 	"zeyrho/harness/internal/stories/storyrun"
 )
 
-// Picture is what a page shows of a store at one moment: lanes of boxes, and messages between their owners.
+// Picture is what a page or a trace shows of a store at one moment: lanes of boxes, and messages between their owners.
 type Picture = diagram.State
 
 // Lane is a named row of boxes, such as a queue or a map.
@@ -28,8 +28,9 @@ const (
 	Divider = diagram.Divider
 )
 
-// Paint says how the store is drawn. While a page is being made, and at no other time, paint is called
-// before and after each move and at each Show, in the goroutine that gets there. It must not wait for a lock or change the store.
+// Paint says how the store is drawn. Only a page that is being made and make trace-N call paint: after each
+// move of a script, and at each Move, Show, Turn and Look, which the trace leaves out in a script. It runs in the
+// goroutine that gets there, so it must not wait for a lock or change the store.
 func (s *Story) Paint(paint func(*Picture)) {
 	if os.Getenv(storyrun.PicturesVariable) == "" {
 		return

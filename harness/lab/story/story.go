@@ -26,14 +26,9 @@ import (
 	"zeyrho/harness/internal/sys/stacktrace"
 )
 
-// About says what a story teaches. Paths begin at the root of the repository.
-type About struct {
-	Title    string
-	Rule     string // one sentence
-	Function string // the function that keeps the rule, such as session.Table.Answer
-	Read     string // the page and section that teach the rule
-	Without  string // a file with the edit that removes the rule, in the form of a bug of the zoo
-}
+// About says what a story teaches, in the fields Title, Rule, Function, Read and Without.
+// go doc ./harness/internal/stories/storyrun About explains them.
+type About = storyrun.About
 
 // Story is a story that is being played. Several goroutines may use it.
 type Story struct {
@@ -46,16 +41,13 @@ type Story struct {
 	painters []func(*Picture)
 }
 
-// noAnswer is what a client has heard while it waits.
-const noAnswer = storyrun.NoAnswer
-
 var wordBreak = regexp.MustCompile(`([a-z0-9])([A-Z])`)
 
 // Begin begins a story, which ends with its test. TestLostReply is the story lost-reply.
 func Begin(t *testing.T, about About) *Story {
 	t.Helper()
 	name := wordBreak.ReplaceAllString(strings.TrimPrefix(path.Base(t.Name()), "Test"), "$1-$2")
-	return begin(t, storyrun.Run{Name: strings.ToLower(name), About: storyrun.About(about)})
+	return begin(t, storyrun.Run{Name: strings.ToLower(name), About: about})
 }
 
 func begin(t *testing.T, head storyrun.Run) *Story {
@@ -90,7 +82,7 @@ func (s *Story) end() {
 // nameDeadlock says where a client is stuck, if one has waited in vain up to the end of a failed story.
 func (s *Story) nameDeadlock() {
 	s.mu.Lock()
-	waitedInVain := s.run.Failed() && slices.Contains(slices.Collect(maps.Values(s.heard)), noAnswer)
+	waitedInVain := s.run.Failed() && slices.Contains(slices.Collect(maps.Values(s.heard)), storyrun.NoAnswer)
 	s.mu.Unlock()
 	if !waitedInVain {
 		return
@@ -162,7 +154,7 @@ func (s *Story) Answer(client, answer string) {
 func (s *Story) Heard(client string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return cmp.Or(s.heard[client], noAnswer)
+	return cmp.Or(s.heard[client], storyrun.NoAnswer)
 }
 
 // Expect judges the answer to a client's latest request, which must be one of those that are
@@ -176,9 +168,9 @@ func (s *Story) Expect(client string, right ...string) {
 		return
 	}
 	if heard == "" {
-		s.Answer(client, noAnswer)
+		s.Answer(client, storyrun.NoAnswer)
 	}
-	heard = cmp.Or(heard, noAnswer)
+	heard = cmp.Or(heard, storyrun.NoAnswer)
 
 	matches := func(want string) bool {
 		return heard == want || strings.HasPrefix(heard, want+", ") || strings.HasPrefix(heard, want+": ")

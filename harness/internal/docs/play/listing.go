@@ -11,6 +11,7 @@ import (
 
 	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/stories/probe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // listing is a function as a frame shows it.
@@ -76,11 +77,11 @@ func compare(original, edited string, first int) (lines []codeLine) {
 	var before, after []codeLine
 	var a, b []string // what is compared: gofmt aligns comments and fields with their neighbours
 	for text := range strings.SplitSeq(original, "\n") {
-		before, a = append(before, codeLine{text: text}), append(a, indentOf(text)+oneLine(text))
+		before, a = append(before, codeLine{text: text}), append(a, plain.Indent(text)+oneLine(text))
 	}
 	for i, text := range strings.Split(edited, "\n") {
 		if text != "" {
-			after, b = append(after, codeLine{text: text, change: '+', number: first + i}), append(b, indentOf(text)+oneLine(text))
+			after, b = append(after, codeLine{text: text, change: '+', number: first + i}), append(b, plain.Indent(text)+oneLine(text))
 		}
 	}
 
@@ -166,7 +167,7 @@ func (l *listing) keepOnly(isWanted func(index int) bool) {
 		case stays[i], stays[i-1] && stays[i+1] && isPlain.MatchString(c.text):
 			kept, isCut = append(kept, c), false
 		case !isCut && c.text != "":
-			kept, isCut = append(kept, codeLine{text: indentOf(c.text) + "// …"}), true
+			kept, isCut = append(kept, codeLine{text: plain.Indent(c.text) + "// …"}), true
 		}
 	}
 	l.lines = kept
@@ -193,14 +194,12 @@ var isCase = regexp.MustCompile(`^\s*(case |default:)`)
 
 // depthOf puts a case between its switch and its statements, although it is not indented.
 func depthOf(line string) int {
-	depth := 2 * len(indentOf(line))
+	depth := 2 * len(plain.Indent(line))
 	if isCase.MatchString(line) {
 		depth++
 	}
 	return depth
 }
-
-func indentOf(line string) string { return line[:len(line)-len(strings.TrimLeft(line, "\t"))] }
 
 // markdown returns the listing with its fences. It is a diff if the rule has been removed from it.
 func (l *listing) markdown() []string {
@@ -218,7 +217,7 @@ func (l *listing) markdown() []string {
 	for _, c := range l.lines {
 		add(c.change, c.text)
 		if c.note != "" {
-			add(0, indentOf(c.text)+LitMark+c.note)
+			add(0, plain.Indent(c.text)+LitMark+c.note)
 		}
 	}
 	return append(lines, "```")

@@ -21,7 +21,7 @@ func (r *recording) requestsAt(index int) (all []strip.Request) {
 			}
 			_, text := storyrun.SplitRequest(e.Text)
 			all[at] = strip.Request{Client: e.Client, Text: shortRequest(text)}
-		case e.Kind == storyrun.Answer && at >= 0 && e.Text != "no answer":
+		case e.Kind == storyrun.Answer && at >= 0 && e.Text != storyrun.NoAnswer:
 			all[at].Heard, all[at].IsWrong = shortAnswer(e.Text), r.isJudgedWrong(i)
 		}
 	}
@@ -88,7 +88,7 @@ func (j judgement) String() string {
 		sign = "✗"
 	}
 	heard := "hears `" + shortAnswer(j.Heard) + "`"
-	if j.Heard == "no answer" {
+	if j.Heard == storyrun.NoAnswer {
 		heard = "waits"
 	}
 	return strings.ReplaceAll(fmt.Sprintf("%s %s asks `%s` and %s", sign, j.Client, j.request, heard), "|", `\|`)

@@ -27,6 +27,9 @@ func Printable(text string) string {
 	return b.String()
 }
 
+// Indent returns the tabs at the start of line.
+func Indent(line string) string { return line[:len(line)-len(strings.TrimLeft(line, "\t"))] }
+
 // Wrap breaks text at spaces into lines of at most width characters. The rows of a table stay as
 // they are. The text may quote a store, so control characters are made visible.
 func Wrap(text string, width int) (lines []string) {
