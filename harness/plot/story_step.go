@@ -61,8 +61,8 @@ func (c *camera) see(e storyrun.Event) error {
 	case storyrun.Picture:
 		c.next.Logs = e.State.Logs
 	case storyrun.Answer:
-		if strings.HasSuffix(e.Text, " is down") {
-			return errors.New(strings.TrimPrefix(e.Text, "error: "))
+		if e.Unsent {
+			return errors.New(e.Text)
 		}
 		if c.isBooking[e.Client] {
 			c.next.Answers = append(c.next.Answers, strip.Answer{Customer: e.Client, Word: storyrun.Gist(e.Text)})

@@ -86,7 +86,7 @@ func TestAMistakeInAStoryIsQuoted(t *testing.T) {
 	for _, c := range []struct{ lines, want string }{
 		{"picture from x", `"picture from x"`},
 		{"picture shwo x", `"picture shwo x"`},
-		{"crash n1\nBob: write n1 put seat Bob", `"Bob: write n1 put seat Bob": n1 is down`},
+		{"crash n1\nBob: write n1 put seat Bob", `"Bob: write n1 put seat Bob": error: n1 is down`},
 		{"picture arrow n2 n1 /refused/ no\npicture show", "no such message"},
 		{"picture arrow n2 n1 refused no\npicture show", "/quote/ label"},
 		{"picture arrow n2 n1 /refused/ no\nsettle\npicture show", "must come just before"},

@@ -94,6 +94,10 @@ func (s *Story) makeMove(line string, p Player) error {
 	s.Move("%s", line)
 	client, move := storyrun.SplitRequest(line)
 	err := p(client, wordsOf(move))
+	if unsent, ok := errors.AsType[storyrun.Unsent](err); ok {
+		s.add(storyrun.Event{Kind: storyrun.Answer, Client: client, Text: unsent.Error(), Unsent: true})
+		err = nil
+	}
 	s.takePicture()
 	if err == nil || errors.Is(err, ErrMisread) {
 		return err

@@ -55,8 +55,14 @@ type Event struct {
 	Site  int            `json:",omitempty"` // the place in the code, with Line and Value; see package probe
 	Slot  int            `json:",omitempty"` // which of the site's values this is
 
+	Unsent  bool `json:",omitempty"` // with Answer: the request reached no node; see type Unsent
 	OfStory bool `json:",omitempty"` // with Failure: the story gave up, and the store neither crashed nor hung
 }
+
+// Unsent is a player's error for a request that reaches no node, such as one for a node that is down. Its client hears the reason.
+type Unsent struct{ Reason error }
+
+func (u Unsent) Error() string { return "error: " + u.Reason.Error() }
 
 // Kind says what an event's Text is.
 type Kind string
