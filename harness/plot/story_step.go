@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,18 +12,24 @@ import (
 	"zeyrho/harness/internal/stories"
 	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/internal/sys/cmdline"
+	"zeyrho/harness/real"
 )
 
 // playStep has a step's own stories play s, and returns a frame for each "show".
 func playStep(root string, s story) ([]strip.Frame, error) {
-	dir, err := os.MkdirTemp("", "story")
+	programs := cmdline.Output("plot") // they are kept, so that Go links one only if its step has changed
+	if !filepath.IsAbs(programs) {
+		programs = filepath.Join(root, programs)
+	}
+	dir, leave, err := real.Claim(programs)
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(dir)
+	defer leave()
 
 	step, _, _ := strings.Cut(s.name, "-")
-	program, err := stories.Build(context.Background(), root, step, filepath.Join(dir, "stories"))
+	program, err := stories.Build(context.Background(), root, step, filepath.Join(dir, step))
 	if err != nil {
 		return nil, err
 	}
