@@ -78,6 +78,12 @@ func (p published) address(t *testing.T) {
 	assert.Contains(t, chapter, `<meta property="og:image" content="`+p.url+`assets/split.png">`)
 	assert.Contains(t, chapter, `<a href="`+repo+`" class="md-source">`)
 	assert.NotContains(t, chapter, `data-md-component="source"`, "that would load the repository's stars from elsewhere")
+	for _, file := range []string{"steps/01-map/kv/map.go", "steps/05-replication/node/log.go"} { // made from one blank
+		page := p.read(t, "source/"+file+".html")
+		assert.Contains(t, page, "<title>"+file+" - ")
+		assert.Contains(t, page, `<link rel="canonical" href="`+p.url+"source/"+file+`.html">`)
+		assert.Contains(t, page, `href="../../../../source/exercises/README.md.html"`)
+	}
 	assert.FileExists(t, filepath.Join(p.dir, "assets", "split.png"))
 	assert.FileExists(t, filepath.Join(p.dir, "assets", "favicon.svg"))
 }

@@ -50,14 +50,20 @@ func (s *Site) survey() error {
 	return nil
 }
 
-// run writes the page of a recorded run, with links to its chapter and to the next run.
-func (s *Site) run(w io.Writer, history string) error {
-	var next Link
-	if i := slices.IndexFunc(s.recordings, func(r recording) bool { return r.file == history }) + 1; i < len(s.recordings) {
-		r := s.recordings[i]
-		next = Link{r.scenario + " × step " + r.column, r.page}
+// writeRuns writes the page of each recorded run, with links to its chapter and to the next run.
+func (s *Site) writeRuns() error {
+	for i, r := range s.recordings {
+		var next Link
+		if i+1 < len(s.recordings) {
+			after := s.recordings[i+1]
+			next = Link{after.scenario + " × step " + after.column, after.page}
+		}
+		back := s.chapterOfRun(filepath.Base(r.file))
+		if err := s.make("runs/"+r.page, func(w io.Writer) error { return s.Run(w, r.file, back, next) }); err != nil {
+			return err
+		}
 	}
-	return s.Run(w, history, s.chapterOfRun(filepath.Base(history)), next)
+	return nil
 }
 
 // chapterOfRun returns a link to the chapter that shows or links the run in a file. If several

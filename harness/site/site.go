@@ -45,22 +45,24 @@ type Site struct {
 
 // Write makes the copy. If only the text has changed, the playground and the pages of runs stay as they are.
 func (s *Site) Write(onlyText bool) error {
+	if err := s.survey(); err != nil {
+		return err
+	}
 	if onlyText {
-		return s.writePages(true)
+		return s.writePages()
 	}
 	if err := os.RemoveAll(s.Out); err != nil {
 		return err
 	}
-	var both errgroup.Group // the playground takes longer than all the rest
-	both.Go(func() error { return s.make("play.html", s.Play) })
-	both.Go(func() error { return s.writePages(false) })
-	return both.Wait()
+	var all errgroup.Group
+	all.Go(func() error { return s.make("play.html", s.Play) })
+	all.Go(s.writeRuns)
+	all.Go(s.writePages)
+	return all.Wait()
 }
 
-func (s *Site) writePages(onlyText bool) error {
-	if err := s.survey(); err != nil {
-		return err
-	}
+// writePages writes the documents, and the source files that they link to.
+func (s *Site) writePages() error {
 	err := filepath.WalkDir(filepath.Join(s.Root, "docs"), func(file string, d fs.DirEntry, err error) error {
 		name, _ := filepath.Rel(filepath.Join(s.Root, "docs"), file)
 		switch {
@@ -71,7 +73,7 @@ func (s *Site) writePages(onlyText bool) error {
 		case err != nil || d.IsDir():
 			return err
 		}
-		return s.file(filepath.ToSlash(name), onlyText)
+		return s.file(filepath.ToSlash(name))
 	})
 	for i := 0; i < len(s.sources) && err == nil; i++ { // directories add their files to the list
 		err = s.source(s.sources[i])
@@ -100,9 +102,9 @@ func (s *Site) put(name, text string) error {
 }
 
 // file copies or converts a file in docs/.
-func (s *Site) file(name string, onlyText bool) error {
+func (s *Site) file(name string) error {
 	from := filepath.Join(s.Root, "docs", filepath.FromSlash(name))
-	history, isRun := runName(name)
+	_, isRun := runName(name)
 	switch {
 	case path.Ext(name) == ".md":
 		text, err := os.ReadFile(from)
@@ -110,10 +112,8 @@ func (s *Site) file(name string, onlyText bool) error {
 			return err
 		}
 		return s.put(name, s.text(name, string(text)))
-	case isRun && onlyText:
+	case isRun: // writeRuns makes its page
 		return nil
-	case isRun:
-		return s.make("runs/"+history+".html", func(w io.Writer) error { return s.run(w, from) })
 	}
 	return s.make(name, func(w io.Writer) error {
 		f, err := os.Open(from)

@@ -3,6 +3,7 @@ package site
 import (
 	"cmp"
 	"fmt"
+	"html"
 	"os"
 	"path"
 	"path/filepath"
@@ -41,9 +42,10 @@ func sourcePage(file string) string {
 	return strings.ReplaceAll("source/"+file+".md", "/.", "/_")
 }
 
-// sourceLink returns a link from the page of one source file to the page of another.
+// sourceLink returns a link, in HTML, from the page of one source file to the page of another.
 func (s *Site) sourceLink(from, to, text string) string {
-	return "[" + text + "](" + relative(sourcePage(from), s.pageOf(to)) + ")"
+	page := strings.TrimSuffix(relative(sourcePage(from), s.pageOf(to)), ".md") + ".html"
+	return `<a href="` + html.EscapeString(page) + `">` + html.EscapeString(text) + "</a>"
 }
 
 // read returns the text of a file in the repository.
@@ -98,7 +100,7 @@ func (s *Site) folderPage(folder string, in contents) string {
 			page += "\n## " + heading + "\n\n"
 		}
 		for _, file := range files {
-			page += "- " + s.sourceLink(folder, file, path.Base(file)) + "\n"
+			page += "- [" + path.Base(file) + "](" + relative(sourcePage(folder), s.pageOf(file)) + ")\n"
 		}
 	}
 	section("Files", in.files)
@@ -119,7 +121,7 @@ func (s *Site) purpose(files []string) string {
 }
 
 // filePage shows a file in a fence that is longer than any in it. docs/assets/extra.js numbers its
-// lines, and gives line 7 the anchor L7.
+// lines, and gives line 7 the anchor L7. Below the title, all the rest is HTML: source_hook.py reads no Markdown.
 func (s *Site) filePage(file, text string) string {
 	fence := "```"
 	for strings.Contains(text, fence) {
@@ -153,7 +155,7 @@ func (s *Site) trail(file string) string {
 	if i >= 0 && i+1 < len(code) {
 		links = append(links, "Next file: "+s.sourceLink(file, code[i+1], path.Base(code[i+1])))
 	}
-	return division("trail", strings.Join(links, " · ")) + "\n"
+	return "<div class=\"trail\">\n<p>" + strings.Join(links, " · ") + "</p>\n</div>\n\n"
 }
 
 // outline links to the types and functions of a Go file.

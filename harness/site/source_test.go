@@ -26,7 +26,7 @@ func TestAListingLeadsToItsLineAndFromThereToItsStep(t *testing.T) {
 	assert.Contains(t, read("a.md"), "Text.\n```go", "the next block is not from that file")
 
 	page := read("source/steps/01-map/kv/b.go.md")
-	assert.Contains(t, page, "Back to [Step 01: A map](../README.md.md) · Previous file: [a.go](a.go.md) · Next file: [c.go](c.go.md)")
+	assert.Contains(t, page, `Back to <a href="../README.md.html">Step 01: A map</a> · Previous file: <a href="a.go.html">a.go</a> · Next file: <a href="c.go.html">c.go</a>`)
 	assert.Contains(t, page, `<a href="#L4">Map</a> <a href="#L7">Map.Get</a>`)
 }
 
