@@ -93,6 +93,11 @@ const (
 	fitsScreen = `document.documentElement.scrollWidth <= innerWidth`
 )
 
+// bottomOf returns an expression for how far down the window an element of the embedded tour ends.
+func bottomOf(selector string) string {
+	return `document.querySelector("iframe").getBoundingClientRect().top + ` + inner + `.querySelector("` + selector + `").getBoundingClientRect().bottom`
+}
+
 func (p published) frontPage(t *testing.T) {
 	assert.Regexp(t, `<div class="tour"[^>]*>\s*<p><a [^>]*><img [^>]*split.png`, p.read(t, "index.html"), "the still needs no JavaScript")
 	b := browsertest.Start(t, 360, 640)
@@ -122,10 +127,11 @@ func (p published) verdict(t *testing.T) {
 	b.Await(`document.querySelector(".tour.live")`)
 	for range 3 {
 		assert.NotRegexp(t, `ring|dot|cross|slice`, b.Value(inner+`.querySelector("#note").textContent`), "the nodes are hidden")
+		assert.Equal(t, "true", b.Value(bottomOf("#go")+` <= innerHeight`), "the button ends at %s", b.Value(bottomOf("#go")))
 		b.Value(inner + `.querySelector("#go").click()`)
 	}
 	b.Await(inner + `.querySelector(".verdict").textContent.startsWith("x=1 is lost")`)
-	const bottom = `document.querySelector("iframe").getBoundingClientRect().top + ` + inner + `.querySelector(".verdict").getBoundingClientRect().bottom`
+	bottom := bottomOf(".verdict")
 	assert.Equal(t, "true", b.Value(bottom+` + scrollY <= innerHeight`), "it ends at %s", b.Value(bottom))
 	assert.Equal(t, "0", b.Value(`document.querySelectorAll("article table:not([data-stacked])").length`))
 }
@@ -200,7 +206,7 @@ func (p published) logs(t *testing.T) {
 	b := browsertest.Start(t, 1280, 720)
 	b.Open(p.url + "playground.html")
 	b.Await(`document.querySelector(".tour.live")`)
-	const bottom = `document.querySelector("iframe").getBoundingClientRect().top + ` + inner + `.querySelector(".logs").getBoundingClientRect().bottom`
+	bottom := bottomOf(".logs")
 	assert.Equal(t, "true", b.Value(bottom+` <= innerHeight`), "they end at %s", b.Value(bottom))
 }
 
