@@ -11,8 +11,12 @@ import (
 // shellPrompt matches a line that is typed into one of several shells, and captures the shell's number.
 var shellPrompt = regexp.MustCompile(`^([123])[$>] `)
 
+// hasSeveralShells reports whether a transcript is part of a dialogue between shells. Commands
+// for the first terminal alone are not: they stay a plain block, to be copied.
 func hasSeveralShells(transcript []string) bool {
-	return slices.ContainsFunc(transcript, func(line string) bool { return shellPrompt.MatchString(line) && line[0] != '1' })
+	return slices.ContainsFunc(transcript, func(line string) bool {
+		return shellPrompt.MatchString(line) && !strings.HasPrefix(line, "1$")
+	})
 }
 
 // markShells returns a transcript as HTML in which each line names its shell, and what is typed is bold.

@@ -12,3 +12,9 @@ func TestAReplyStandsWithItsShell(t *testing.T) {
 		assert.Contains(t, page, want)
 	}
 }
+
+func TestTheFirstShellKeepsItsLookWhenItIsAlone(t *testing.T) {
+	page := convert(t, map[string]string{"docs/a.md": "```text\n1> get a\n```\n\n```text\n1$ ls\n```\n"})("a.md")
+	assert.Contains(t, page, `"shell1"><b>1&gt; get a</b>`)
+	assert.Contains(t, page, "```text\n1$ ls\n```")
+}
