@@ -51,7 +51,8 @@ func (a sentences) allows(line string) bool {
 }
 
 // Sketches and blocks of text are never run, and slow blocks only with -full. So this test reads
-// every line, whatever block it is in.
+// every line, whatever block it is in. The exception is a step's story, which is always played, does not come
+// from the judge, and may end in "✗ panic: …".
 func TestPagesShowOnlyTestsThatExist(t *testing.T) {
 	const root = "../.."
 	tests := sentencesOfTheJudge()
@@ -59,10 +60,12 @@ func TestPagesShowOnlyTestsThatExist(t *testing.T) {
 	require.NoError(t, err)
 	verdicts := 0
 	for _, path := range paths {
-		text := testdir.Text(t, filepath.Join(root, path))
-		for i, line := range strings.Split(text, "\n") {
+		p, err := parsePage(path, testdir.Text(t, filepath.Join(root, path)))
+		require.NoError(t, err)
+		for i, line := range p.lines {
 			m := verdictLine.FindStringSubmatch(line)
-			if m == nil {
+			isInStory := func(b block) bool { return b.is("story") && b.from <= i && i < b.to }
+			if m == nil || slices.ContainsFunc(p.blocks, isInStory) {
 				continue
 			}
 			verdicts++
