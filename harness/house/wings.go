@@ -11,7 +11,10 @@ var (
 	forSteps  = []string{"harness/internal/matrix", "harness/internal/stories", "harness/internal/fresh", "harness/driver"}
 	forReader = []string{"harness/internal/judge", "harness/internal/mistakes", "harness/judge", "harness/simulate"}
 	forPages  = []string{"harness/internal/docs"}
-	forAll    = []string{"harness/internal/rig", "harness/internal/curl", "harness/internal/sys", "harness/internal/text"}
+	forAll    = []string{
+		"harness/internal/rig", "harness/internal/curl", "harness/internal/power", "harness/internal/limits",
+		"harness/internal/sys", "harness/internal/text",
+	}
 	// frontEnds may reach all of those, and none of those may reach them.
 	frontEnds = []string{"harness/internal/cli", "harness/scenario", "harness/report"}
 )

@@ -10,8 +10,8 @@ import (
 	"zeyrho/harness/browsertest"
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/feature"
 )
@@ -55,7 +55,7 @@ func failedMove(words string) *history.History {
 		history.Event{Kind: history.Exit, Node: "map.n2", Text: "is killed"},
 		request("mover", "a", words),
 		request("client", "map", "get tom ⇒ 421"),
-		judged(testinfo.ScriptChecker, words),
+		judged(guide.ScriptChecker, words),
 	)
 }
 
@@ -76,11 +76,11 @@ func TestThePageLeadsWithTheJudgesVerdict(t *testing.T) {
 		history.Event{Kind: history.Message, Node: "n1", To: "n2", Text: "heartbeat"},
 		history.Event{Kind: history.Broken, Node: raftwatch.Checker, To: "n1", Text: "n1 lacks an entry"},
 		request("bob", "n1", "put seat ⇒ 204"),
-		history.Event{Kind: history.Broken, Node: testinfo.ScriptChecker, Text: "The seat was sold twice."},
-		judged(testinfo.ScriptChecker, "The seat was sold twice."),
-		judged(testinfo.ScriptChecker, "Commit an entry first.\n  a quotation"),
+		history.Event{Kind: history.Broken, Node: guide.ScriptChecker, Text: "The seat was sold twice."},
+		judged(guide.ScriptChecker, "The seat was sold twice."),
+		judged(guide.ScriptChecker, "Commit an entry first.\n  a quotation"),
 	)
-	findings := check.Judge(h, check.Witness(raftwatch.Checker), check.Witness(testinfo.ScriptChecker), check.Witness("frame"))
+	findings := check.Judge(h, check.Witness(raftwatch.Checker), check.Witness(guide.ScriptChecker), check.Witness("frame"))
 	text := written(t, h, findings)
 	assert.Equal(t, []string{"The seat was sold twice."}, matches(`class="reason">([^<]*)`, text))
 	assert.Contains(t, text, `<p>Commit an entry first.</p><pre class="printed">  a quotation</pre>`)

@@ -6,8 +6,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/plain"
 )
@@ -63,7 +63,7 @@ func (v *verdict) worthShowing(findings []check.Finding) []check.Finding {
 
 // heading returns a checker's name for people. Any other name stays as it is.
 func heading(checker string) string {
-	if checker == testinfo.ScriptChecker {
+	if checker == guide.ScriptChecker {
 		return "the test's own check"
 	}
 	return raftwatch.Heading(checker)

@@ -6,8 +6,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -53,13 +53,13 @@ type Scenario struct {
 	Cells    []Cell
 
 	// Hints and Traits are for the judge.
-	Hints  testinfo.Hints
+	Hints  guide.Hints
 	Traits traits
 }
 
 // traits are a test's own, and what its kind implies.
 type traits struct {
-	testinfo.Traits
+	guide.Traits
 	IsScript, ListsRules bool
 }
 

@@ -84,7 +84,7 @@ build_judge() { # the script's ARGUMENTS
 		set -- "$@" -gcflags "$packages=-dwarf=false -l"
 	done
 	for packages in github.com/anishathalye/porcupine zeyrho/harness/check zeyrho/harness/history \
-		zeyrho/harness/internal/judge/raft/raftwatch zeyrho/harness/internal/sys/power; do
+		zeyrho/harness/internal/judge/raft/raftwatch zeyrho/harness/internal/power; do
 		set -- "$@" -gcflags "$packages=-dwarf=false"
 	done
 	build_program 'The judge' harness/judge judge "$@"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/limits"
 	"zeyrho/harness/internal/rig/feature"
-	"zeyrho/harness/internal/rig/limits"
 )
 
 // hasSmallLimits reports whether the runs of a cell draw their limits. A cell that is red as planned

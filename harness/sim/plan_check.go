@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/rig/limits"
+	"zeyrho/harness/internal/limits"
 	"zeyrho/steps/03-server/strictjson"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"

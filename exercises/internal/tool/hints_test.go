@@ -34,7 +34,7 @@ func TestEveryTestThatAHintNamesExists(t *testing.T) {
 }
 
 func TestATestThatHangsIsNamedSoThatItsHintIsFound(t *testing.T) {
-	name, why := culprit("panic: test timed out after 2m0s\n\trunning tests:\n\t\tTestWord (2m0s)\n")
+	name, why := firstFailure("panic: test timed out after 2m0s\n\trunning tests:\n\t\tTestWord (2m0s)\n")
 	assert.Equal(t, "TestWord", name)
 	assert.Contains(t, why, "TestWord never ends")
 }

@@ -60,8 +60,8 @@ var (
 	inTest = regexp.MustCompile(`(?m)^\S+?\.((?:Test|Example)\w*)[.(]`) // a line of a stack
 )
 
-// culprit returns the first test that the output of a failed run blames, if any, and what it did.
-func culprit(output string) (name, why string) {
+// firstFailure returns the first test that the output of a failed run blames, if any, and what it did.
+func firstFailure(output string) (name, why string) {
 	for _, m := range failed.FindAllStringSubmatch(output, -1) {
 		if name == "" || strings.HasPrefix(m[1], name+"/") {
 			name = m[1]
@@ -98,7 +98,7 @@ func test(root string, e exercise.Exercise, seconds int, standing, choose, patte
 		return nil
 	}
 	output, stacks, _ := strings.Cut(strings.TrimSpace(cmp.Or(output, err.Error())), "SIGQUIT: ")
-	name, why := culprit(output)
+	name, why := firstFailure(output)
 	if name == "" && hang != "" {
 		name = unfinished(stacks)
 		why = cmp.Or(name, "a test") + " never ends: it " + hang

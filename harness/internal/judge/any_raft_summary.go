@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftrules"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/plain"
@@ -71,7 +71,7 @@ func (v verdict) describeBugs() []string {
 
 // findingInBrief returns what a checker saw, without quotes and advice. If there is only a quote, it returns the test's question.
 func (v verdict) findingInBrief() string {
-	said := testinfo.WithoutQuote(findingSentence(v.finding, v.Outcome))
+	said := guide.WithoutQuote(findingSentence(v.finding, v.Outcome))
 	if said == "" {
 		return v.Asks
 	}

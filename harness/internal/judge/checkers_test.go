@@ -12,10 +12,10 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/parts/sharding"
 	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/judge/testinfo"
 )
 
 // The checkers that every test has, as far as its store gives their guarantees.
@@ -109,7 +109,7 @@ func TestEveryCheckerOfEveryTestObjectsToABadHistory(t *testing.T) {
 		for _, q := range o.tests() {
 			listed := checkersOf[q.Name]
 			if q.Kind == stages.Script {
-				listed = testinfo.ScriptChecker
+				listed = guide.ScriptChecker
 			}
 			var want []string
 			for name := range strings.FieldsSeq(listed + " " + commonCheckersOf(o, q)) {

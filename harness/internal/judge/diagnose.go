@@ -6,9 +6,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/rafttrace"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/feature"
@@ -35,24 +35,24 @@ func hintForCrash(f check.Finding, h history.History) string {
 	case again && wroteToFullDisk(h) && nodeoutput.Unparsable.MatchesEndOf(lastWords):
 		return hintTornWrite
 	case again && wroteToFullDisk(h):
-		return testinfo.Unproven(hintTornWrite)
+		return guide.Unproven(hintTornWrite)
 	case again && nodeoutput.Unparsable.MatchesEndOf(lastWords):
 		return hintUnparsableFile
 	}
-	return testinfo.Unproven(hintByLoss(f, h))
+	return guide.Unproven(hintByLoss(f, h))
 }
 
 // hintForServer returns the cause that the run of one server points to, whichever test was run, or "".
 func hintForServer(f check.Finding, h history.History) string {
 	switch {
 	case f.Checker == cause.DurabilityChecker && wroteToFullDisk(h):
-		return testinfo.Unproven(hintTornWrite)
+		return guide.Unproven(hintTornWrite)
 	case forgotSession(f, h):
 		return hintForgottenSession + " " + hintReplaySessions
 	case f.Checker == cause.DurabilityChecker && hadFault(h):
 		return hintForDurability(f, h)
 	case f.Checker == cause.VersionsChecker && hadFault(h):
-		return testinfo.Unproven(hintVersionsGoOn)
+		return guide.Unproven(hintVersionsGoOn)
 	}
 	return ""
 }
@@ -67,7 +67,7 @@ func hintForEnding(f check.Finding, h history.History) string {
 	case f.Cause == cause.RetryDiffers && eventsOf(h, cause.SnapshotAtStart) != nil && isCluster:
 		return hintKeepAnswers + " In this run, " + describeSnapshots(h, h)
 	case isCluster && wrong:
-		return testinfo.Unproven(withSizeHint(hintLoadEverything, f, h))
+		return guide.Unproven(withSizeHint(hintLoadEverything, f, h))
 	case isCluster:
 		return ""
 	case f.Cause == cause.RetryDiffers:
@@ -78,7 +78,7 @@ func hintForEnding(f check.Finding, h history.History) string {
 
 // hintForCluster returns the cause of a wrong answer from a cluster, or "". An answer that was late, or
 // did not come, has too many causes.
-func (t *options) hintForCluster(own testinfo.Hints, f check.Finding, out rig.Outcome) string {
+func (t *options) hintForCluster(own guide.Hints, f check.Finding, out rig.Outcome) string {
 	h := out.History
 	if !slices.Contains(wrongDataCheckers, f.Checker) {
 		return ""
@@ -96,14 +96,14 @@ func (t *options) hintForCluster(own testinfo.Hints, f check.Finding, out rig.Ou
 		hint    string
 	}{
 		{readAlone, hintReadBeforeReplay},
-		{own.WrongData != "" && ownAllowsElection && suspectElection, testinfo.Unproven(own.WrongData + " " + hintStaleCandidate)},
-		{own.WrongData != "", testinfo.Unproven(own.WrongData)},
+		{own.WrongData != "" && ownAllowsElection && suspectElection, guide.Unproven(own.WrongData + " " + hintStaleCandidate)},
+		{own.WrongData != "", guide.Unproven(own.WrongData)},
 		{!hadFault(h), checkerHints[f.Checker]},
 		{own.Rule != "" && checked, hintNoRuleBroken},
 		{own.Rule != "", hintMessagesUnread + " " + own.Rule},
-		{suspectElection, testinfo.Unproven(hintQuorum + " " + hintStaleCandidate)},
-		{lost, testinfo.Unproven(hintQuorum)},
-		{staleRead, testinfo.Unproven(own.StaleRead)},
+		{suspectElection, guide.Unproven(hintQuorum + " " + hintStaleCandidate)},
+		{lost, guide.Unproven(hintQuorum)},
+		{staleRead, guide.Unproven(own.StaleRead)},
 	} {
 		if row.applies {
 			return row.hint
@@ -135,12 +135,12 @@ func hintForDurability(f check.Finding, h history.History) string {
 		switch {
 		case !slices.Contains(f.Ops, op.ID):
 		case op.Kind == history.Delete:
-			return testinfo.Unproven(hintLostDelete)
+			return guide.Unproven(hintLostDelete)
 		case readUnwrittenValue(op, h):
 			return hintMangledValue
 		}
 	}
-	return testinfo.Unproven(withSizeHint(hintUnwritten, f, h))
+	return guide.Unproven(withSizeHint(hintUnwritten, f, h))
 }
 
 // readUnwrittenValue reports whether read returned a value that nobody has put.

@@ -10,9 +10,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -80,8 +80,8 @@ func (s suspicion) String() string {
 // advise returns the paragraphs about the cause of a violation, the best evidence first. Some may be empty.
 func (t *options) advise(test placedTest, f check.Finding, out rig.Outcome) []string {
 	hint, s := t.hint(test.Test, f, out), t.suspect(test, f, out.History)
-	if s.String() != "" && testinfo.IsUnproven(hint) {
-		return []string{testinfo.Before(s.String(), hint)}
+	if s.String() != "" && guide.IsUnproven(hint) {
+		return []string{guide.Before(s.String(), hint)}
 	}
 	return []string{hint, s.String()}
 }

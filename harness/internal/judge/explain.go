@@ -10,12 +10,12 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/fixture"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/heldwrites"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/raft/rafttrace"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/sys/cmdline"
@@ -32,7 +32,7 @@ const wrapWidth = 74
 func findingSentence(f check.Finding, out rig.Outcome) string {
 	text := f.Reason
 	switch f.Checker {
-	case cause.CrashChecker, testinfo.ScriptChecker:
+	case cause.CrashChecker, guide.ScriptChecker:
 		return text
 	case cause.HarnessChecker:
 		return rewordErrors(text, out.History)
@@ -177,7 +177,7 @@ func describeConsequence(out rig.Outcome) []string {
 	}
 	said := findingSentence(f, out)
 	if !strings.HasPrefix(said, "\n") {
-		said = testinfo.WithoutQuote(said)
+		said = guide.WithoutQuote(said)
 	}
 	return describe.WrapFirst("In the same run, "+said, wrapWidth)
 }

@@ -10,8 +10,8 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/fixture"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/feature"
@@ -121,7 +121,7 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return t.hintForUnavailable(h)
 	case eventsOf(h, cause.LateUnknown) != nil && !wrong && !traceback && s.Kind != stages.Script && t.mayReplicate():
 		return cmp.Or(hintForStallAtFault(s, f, h), hintForLateUnknown(h))
-	case s.Kind == stages.Script && !named && (f.Checker == testinfo.ScriptChecker || !fixture.ReachedEnding(h)):
+	case s.Kind == stages.Script && !named && (f.Checker == guide.ScriptChecker || !fixture.ReachedEnding(h)):
 		return scriptHint(h)
 	case named:
 		return byCause
@@ -134,15 +134,15 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 	case fixture.ReachedEnding(h):
 		return hintForEnding(f, h)
 	case s.Hints.Challenge != "" && (wrong || f.Checker == cause.ChallengeChecker):
-		return testinfo.Unproven(s.Hints.Challenge)
+		return guide.Unproven(s.Hints.Challenge)
 	}
 
-	symptom := testinfo.Unproven(s.Hints.ByChecker[f.Checker])
+	symptom := guide.Unproven(s.Hints.ByChecker[f.Checker])
 	if h.Header.Column != feature.YourNodes {
 		return cmp.Or(hintForServer(f, h), symptom, checkerHints[f.Checker])
 	}
 	if forgotSession(f, h) {
-		return hintForgottenSession + " " + cmp.Or(testinfo.Unproven(s.Hints.WrongData), hintReplicateSessions)
+		return hintForgottenSession + " " + cmp.Or(guide.Unproven(s.Hints.WrongData), hintReplicateSessions)
 	}
 	return cmp.Or(symptom, t.hintForCluster(s.Hints, f, out))
 }

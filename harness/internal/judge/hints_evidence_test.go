@@ -7,9 +7,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/feature"
@@ -17,7 +17,7 @@ import (
 
 func TestTheHintForLostDataFollowsTheFiles(t *testing.T) {
 	put := history.Op{Kind: history.Put, Outcome: history.OK, Status: history.Done, Return: 2}
-	usual := testinfo.Unproven(hintUnwritten)
+	usual := guide.Unproven(hintUnwritten)
 	hintAfter := func(events ...history.Event) string {
 		return withFileHint(usual, check.Finding{Checker: "durability"}, history.History{Ops: []history.Op{put}, Events: events})
 	}

@@ -7,7 +7,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/feature"
 )
@@ -31,7 +31,7 @@ func withFileHint(usual string, f check.Finding, h history.History) string {
 		return usual
 	}
 	if files := eventsOf(h, cause.Overwritten); files != nil {
-		return testinfo.Before(fmt.Sprintf(hintOverwritten, files[0].Text), usual)
+		return guide.Before(fmt.Sprintf(hintOverwritten, files[0].Text), usual)
 	}
 	if f.Checker == cause.DurabilityChecker && restartedWithoutData(h) {
 		return "Your store had acknowledged writes, but at the restart no file under DIR held a single byte. " + hintWriteAndFlush
@@ -57,7 +57,7 @@ func restartedWithoutData(h history.History) bool {
 func (t *options) hintForUnavailable(h history.History) string {
 	const seen = "Your store kept answering 503, like a node that is not the leader."
 	const alone = seen + " It was started without peers. "
-	noElection := testinfo.Before("A candidate saves each new term, so it seems that no elections are being held. "+hintElectionTimer, hintOwnVote)
+	noElection := guide.Before("A candidate saves each new term, so it seems that no elections are being held. "+hintElectionTimer, hintOwnVote)
 	files := eventsOf(h, cause.FilesAtEnd)
 	switch {
 	case h.Header.Column == feature.YourNodes || files == nil:

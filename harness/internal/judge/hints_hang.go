@@ -4,10 +4,10 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/fixture"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/rafttrace"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/feature"
 )
@@ -35,7 +35,7 @@ func hintForStallAtFault(s stages.Test, f check.Finding, h history.History) stri
 	if own == "" || !underFaults {
 		return ""
 	}
-	return "So your store does not hang, and it served clients until the fault. " + testinfo.Unproven(own)
+	return "So your store does not hang, and it served clients until the fault. " + guide.Unproven(own)
 }
 
 // firstToWait returns the checker that first met the stall that f reports. A busy machine can excuse the

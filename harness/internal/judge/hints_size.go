@@ -5,7 +5,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/edgecase"
 )
@@ -22,7 +22,7 @@ func withSizeHint(usual string, f check.Finding, h history.History) string {
 	lost := h.Ops[i]
 	switch {
 	case isLargeWrite(lost):
-		return testinfo.Before("The value is large. "+hintLongRecord, usual)
+		return guide.Before("The value is large. "+hintLongRecord, usual)
 	case slices.ContainsFunc(h.Ops, func(op history.Op) bool { return isLargeWrite(op) && op.Return < lost.Call }):
 		return usual + " A large value was written earlier. " + hintLongRecord
 	}

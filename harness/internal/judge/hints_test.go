@@ -8,8 +8,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 )
@@ -44,9 +44,9 @@ func TestAHintNeedsEvidence(t *testing.T) {
 		{"kill", crash("connection refused\nTraceback:\n  p[3]\nKeyError: 3"), ""},
 		{"contention", crash("fatal error: concurrent map writes"), hintRace},
 		{"contention", crash("out of memory"), ""},
-		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{2}}, testinfo.Unproven(testNamed(t, "lost-reply").Hints.ByChecker["linearizability"])},
+		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{2}}, guide.Unproven(testNamed(t, "lost-reply").Hints.ByChecker["linearizability"])},
 		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{1}}, ""},
-		{"cheap-reads", check.Finding{Checker: "challenge"}, testinfo.Unproven(testNamed(t, "cheap-reads").Hints.Challenge)},
+		{"cheap-reads", check.Finding{Checker: "challenge"}, guide.Unproven(testNamed(t, "cheap-reads").Hints.Challenge)},
 		{"cheap-reads", check.Finding{Checker: "challenge", Cause: cause.Unserved}, ""},
 		{"cheap-reads", check.Finding{Checker: "overdue"}, ""},
 	} {
@@ -93,7 +93,7 @@ func TestAConflictIsExplainedOnlyIfItIsBlamed(t *testing.T) {
 }
 
 func TestAConsequenceQuotesNothing(t *testing.T) {
-	for _, introduction := range []string{testinfo.LastWords, testinfo.LastAnswers} {
+	for _, introduction := range []string{guide.LastWords, guide.LastAnswers} {
 		f := check.Finding{Checker: "crash", Verdict: check.Violation, Reason: "n1 ended" + introduction + "\nquoted"}
 		assert.Equal(t, []string{"In the same run, n1 ended"}, describeConsequence(rig.Outcome{Findings: []check.Finding{f}}))
 	}

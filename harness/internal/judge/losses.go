@@ -8,9 +8,9 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/rafttrace"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/feature"
-	"zeyrho/harness/internal/sys/power"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/plain"
 )

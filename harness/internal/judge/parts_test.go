@@ -11,8 +11,8 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/mistakes"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/sys/cmdline"
@@ -148,7 +148,7 @@ func (c redCase) requireScriptObjects(t *testing.T) {
 // scriptFailure returns the event with which a script has failed, if it has. A rule of Raft may have been broken first.
 func scriptFailure(h history.History) history.Event {
 	for _, e := range eventsOf(h, history.Broken) {
-		if e.Node == testinfo.ScriptChecker {
+		if e.Node == guide.ScriptChecker {
 			return e
 		}
 	}

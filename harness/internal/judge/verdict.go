@@ -8,11 +8,11 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/judge/syncprobe"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/sys/cmdline"
@@ -180,7 +180,7 @@ func decidingFinding(all []check.Finding) check.Finding {
 }
 
 func failedScript(f check.Finding) bool {
-	return f.Checker == testinfo.ScriptChecker && f.Verdict == check.Violation
+	return f.Checker == guide.ScriptChecker && f.Verdict == check.Violation
 }
 
 func brokeRule(f check.Finding) bool {

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -105,7 +105,7 @@ func explainNoLeader(c *rig.Cluster, err error, but []int) error {
 		return err
 	}
 
-	text := fmt.Sprint("no node answered as the leader within ", time.Since(wait.Since).Round(time.Second), testinfo.LastAnswers)
+	text := fmt.Sprint("no node answered as the leader within ", time.Since(wait.Since).Round(time.Second), guide.LastAnswers)
 	for _, n := range c.Nodes {
 		answer := stateOf(n).lastProbe
 		switch {

@@ -11,10 +11,10 @@ import (
 	"zeyrho/harness/internal/judge/hang"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/syncprobe"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
-	"zeyrho/harness/internal/sys/power"
 	"zeyrho/harness/real"
 )
 

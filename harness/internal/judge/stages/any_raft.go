@@ -11,9 +11,9 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 )
@@ -97,7 +97,7 @@ func messagesTest() Test {
 		Name: messagesName,
 		Asks: "Can the judge read what your nodes say to each other?",
 		Kind: Standalone, Run: inferMap, Checkers: []check.Checker{check.Witness(messagesName)},
-		Traits: testinfo.Traits{Prerequisite: true, RunsAlone: true},
+		Traits: guide.Traits{Prerequisite: true, RunsAlone: true},
 	}
 }
 

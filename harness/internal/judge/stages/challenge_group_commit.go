@@ -8,8 +8,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/syncprobe"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/workload"
@@ -52,7 +52,7 @@ func sharedSyncsTest() Test {
 	return withSyncsCounted(Test{
 		Name:  "shared-syncs",
 		Asks:  "64 clients write at once: does every node make do with one sync for four writes?",
-		Hints: testinfo.Hints{Challenge: "While one sync is under way, other writes arrive. They must be able to queue without the lock, and then share the next sync."},
+		Hints: guide.Hints{Challenge: "While one sync is under way, other writes arrive. They must be able to queue without the lock, and then share the next sync."},
 	}, compareSyncs)
 }
 
@@ -117,7 +117,7 @@ func loneClientTest() Test {
 		Name:  "lone-client",
 		Asks:  "One client writes alone: is it served as quickly as by stage 08?",
 		Power: true, // which slows the disks down
-		Hints: testinfo.Hints{Challenge: "Do not wait for a batch to fill. Take whatever is there when the disk is free, even if that is one write."},
+		Hints: guide.Hints{Challenge: "Do not wait for a batch to fill. Take whatever is there when the disk is free, even if that is one write."},
 	}, compareLatency)
 }
 
@@ -156,7 +156,7 @@ func syncFirstTest() Test {
 	return withSyncsCounted(Test{
 		Name:  "sync-first",
 		Asks:  "One disk of a bare quorum hangs in a sync, and then the power fails: did any answer leave before that sync?",
-		Hints: testinfo.Hints{Challenge: "An entry counts towards the quorum only once the sync that covers it has ended. That holds for the leader's own copy too."},
+		Hints: guide.Hints{Challenge: "An entry counts towards the quorum only once the sync that covers it has ended. That holds for the leader's own copy too."},
 	}, stallEachDisk, workload.AnsweredWithoutFaults)
 }
 

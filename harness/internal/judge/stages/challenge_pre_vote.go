@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 )
@@ -20,7 +20,7 @@ func returningNodeTest() Test {
 	return withChallengeScript(Test{
 		Name:  "returning-node",
 		Asks:  "A follower is cut off, times out, and comes back: does the leader keep its place?",
-		Hints: testinfo.Hints{Challenge: "A node may raise its term only once it knows that it could win. And a node that hears from a leader has no reason to help replace it."},
+		Hints: guide.Hints{Challenge: "A node may raise its term only once it knows that it could win. And a node that hears from a leader has no reason to help replace it."},
 	}, rejoinTwice)
 }
 
@@ -114,7 +114,7 @@ func lonelyLeaderTest() Test {
 	return withChallengeScript(Test{
 		Name:  "lonely-leader",
 		Asks:  "The leader hears from nobody: does it step down, so that clients and followers look elsewhere?",
-		Hints: testinfo.Hints{Challenge: "A leader needs a timer too: when did a quorum last answer it?"},
+		Hints: guide.Hints{Challenge: "A leader needs a timer too: when did a quorum last answer it?"},
 	}, deafenLeader)
 }
 
@@ -170,7 +170,7 @@ func twoSurvivorsTest() Test {
 	return withChallengeScript(Test{
 		Name:  "two-survivors",
 		Asks:  "One node has the longer log, another the later term, and the third is dead: is a leader ever elected?",
-		Hints: testinfo.Hints{Challenge: "Only the node with the longer log can win, and its term is behind. How does it learn that, if it never begins a real election?"},
+		Hints: guide.Hints{Challenge: "Only the node with the longer log can win, and its term is behind. How does it learn that, if it never begins a real election?"},
 	}, leaveUnevenPair)
 }
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 )
@@ -22,7 +22,7 @@ func cheapReadsTest() Test {
 		Name:  "cheap-reads",
 		Asks:  "Clients only read: does the store append nothing, and sync nothing?",
 		Power: true, // which counts the syncs
-		Hints: testinfo.Hints{Challenge: "A read changes nothing, so it needs no entry. What it needs is proof that this node still led when the read arrived."},
+		Hints: guide.Hints{Challenge: "A read changes nothing, so it needs no entry. What it needs is proof that this node still led when the read arrived."},
 	}, compareReads)
 }
 
@@ -107,7 +107,7 @@ func firstReadTest() Test {
 	return withChallengeScript(Test{
 		Name:  "first-read",
 		Asks:  "A new leader is asked to read before it has committed anything: does it show the last acknowledged write?",
-		Hints: testinfo.Hints{Challenge: "A new leader has every committed entry, but does not know which those are until it has committed one of its own term. Nobody may ever write one for it."},
+		Hints: guide.Hints{Challenge: "A new leader has every committed entry, but does not know which those are until it has committed one of its own term. Nobody may ever write one for it."},
 	}, readFromNewLeader)
 }
 
@@ -149,7 +149,7 @@ func oldReplyTest() Test {
 	return withChallengeScript(Test{
 		Name:  "old-reply",
 		Asks:  "The replies to a leader's heartbeats are late, and it is replaced before they arrive: do they confirm a read?",
-		Hints: testinfo.Hints{Challenge: "A reply shows that its sender followed when it got the request. So only the reply to a request that left after the read arrived can confirm that read."},
+		Hints: guide.Hints{Challenge: "A reply shows that its sender followed when it got the request. So only the reply to a request that left after the read arrived can confirm that read."},
 	}, confirmWithOldReplies)
 }
 

@@ -9,12 +9,12 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/syncprobe"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
-	"zeyrho/harness/internal/sys/power"
 	"zeyrho/harness/real"
 )
 
@@ -38,7 +38,7 @@ func crashPointsTest(stage int) Test {
 	return withCrashPoints(Test{
 		Name:   "crash-points",
 		Asks:   "The power fails between any two calls to a node's disk: does it start again, and keep to all that it has said?",
-		Traits: testinfo.Traits{StartsMany: true, TakesLong: true},
+		Traits: guide.Traits{StartsMany: true, TakesLong: true},
 	}, stage, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
 		return j.AskCrashPoints(r.Ctx)
 	})

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/sys/power"
 )
 
 // This file ends a follower between a write to its log and the end of that write's sync. It asks what

@@ -8,8 +8,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/program"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
@@ -24,7 +24,7 @@ func secondStartTest() Test {
 		Asks: "Somebody starts the store again while it is writing: does the copy leave the log alone?",
 		Run:  startTwice, Ending: NoEnding,
 		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Witness(copyChecker)},
-		Hints: testinfo.Hints{
+		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				copyChecker: "The copy can't tell a write that is under way from a torn tail, so it mustn't open the log at all. Lock DIR first and keep that file open, or listen on PORT first, and exit if that fails. " +
 					"Otherwise, starting a node twice by mistake can erase acknowledged writes. See piece 5 of Build 04.",

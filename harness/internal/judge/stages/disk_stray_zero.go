@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/workload"
@@ -25,7 +25,7 @@ func strayZeroTest() Test {
 		Asks: "The disk turns one byte of an early entry into a zero: does the store stop, rather than drop the later entries?",
 		Run:  damageLog, Ending: NoEnding,
 		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Witness(damageChecker), check.Witness(holeChecker)},
-		Hints: testinfo.Hints{
+		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				damageChecker: "Only the end of a log can be torn. A sector that was never written is zeros up to its end, so a single zero is damage. Stop at a line that you cannot read: it may be an acknowledged write, and so may all the later ones.",
 				holeChecker: "Your store did not cut at a zero elsewhere in a sector, so it seems to check only where a hole ends. One damaged byte in 512 then erases the rest of the log. " +

@@ -7,10 +7,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/workload"
-	"zeyrho/harness/internal/sys/power"
 )
 
 // This file finds out what a follower of the reader's store holds. Nobody can look into a follower, so a test

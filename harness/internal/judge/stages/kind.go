@@ -16,12 +16,12 @@ const (
 var kinds = map[Kind]struct {
 	startedStore bool // its server or cluster is up before Run is called
 	emptyCheck   bool // a first list must show no keys
-	frame        bool // draws and an ending, unless the test has NoEnding; see frame.go
+	fixture      bool // draws and an ending, unless the test has NoEnding; see fixture.go
 	checkers     bool // the common checkers; see checkers.go
 }{
-	Story:      {startedStore: true, emptyCheck: true, frame: true, checkers: true},
-	Protocol:   {startedStore: true, frame: true, checkers: true},
-	Script:     {frame: true, checkers: true},
+	Story:      {startedStore: true, emptyCheck: true, fixture: true, checkers: true},
+	Protocol:   {startedStore: true, fixture: true, checkers: true},
+	Script:     {fixture: true, checkers: true},
 	Standalone: {},
 	Rules:      {},
 }

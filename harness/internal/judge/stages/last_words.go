@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/nodeoutput"
 	"zeyrho/harness/real"
@@ -18,9 +18,9 @@ func lastWords(p *real.Process) string {
 		return ""
 	}
 	if !p.Ended() {
-		return testinfo.OutputSoFar + "\n" + said
+		return guide.OutputSoFar + "\n" + said
 	}
-	return testinfo.LastWords + "\n" + said
+	return guide.LastWords + "\n" + said
 }
 
 // printedRow returns a row of a verdict with the latest output of a running program, or "". Last words are

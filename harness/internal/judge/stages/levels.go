@@ -3,7 +3,7 @@ package stages
 import (
 	"net/http"
 
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
@@ -32,7 +32,7 @@ func Levels(cluster bool) []Level {
 }
 
 func clientPausedTest() Test {
-	return fromCase(cases.ClientPaused(), testinfo.Hints{
+	return fromCase(cases.ClientPaused(), guide.Hints{
 		ByChecker: map[string]string{
 			cause.GapChecker: "One slow client is blocking the others. Give each connection a thread of its own, and don't hold a lock while you read a request.",
 		},
@@ -44,7 +44,7 @@ func rollingRestartTest() Test {
 		WriteStatuses: []int{http.StatusNoContent, http.StatusOK, http.StatusCreated}, // most frameworks send the last two by default
 		CheckExit:     expectExit,
 	}
-	return fromCase(cases.RollingRestart(drain), testinfo.Hints{
+	return fromCase(cases.RollingRestart(drain), guide.Hints{
 		ByChecker: map[string]string{
 			cause.LinearizabilityChecker: "Read your files before you listen: the very first client must see everything.",
 			"drain":                      "After SIGTERM, accept no new connections, finish the requests in flight, and exit.",

@@ -6,10 +6,10 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/parts/membership"
 	"zeyrho/harness/internal/judge/parts/sharding"
 	"zeyrho/harness/internal/judge/parts/testbed"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 )
@@ -38,8 +38,8 @@ func scripted(scripts []testbed.Test) (all []Test) {
 		all = append(all, Test{
 			Name: q.Name, Asks: q.Asks,
 			Run:      func(r *rig.Run) { runScript(r, q) },
-			Checkers: []check.Checker{check.Witness(testinfo.ScriptChecker)},
-			Traits:   testinfo.Traits{Piece: q.Piece, TakesLong: q.TakesLong, Enumerates: q.Enumerates},
+			Checkers: []check.Checker{check.Witness(guide.ScriptChecker)},
+			Traits:   guide.Traits{Piece: q.Piece, TakesLong: q.TakesLong, Enumerates: q.Enumerates},
 			Kind:     Script, Power: q.PowerFails,
 		})
 	}
@@ -70,13 +70,13 @@ func runScript(r *rig.Run, q testbed.Test) {
 
 	switch f := s.Failure(); {
 	case f == nil && !s.Over():
-		r.Expect(testinfo.ScriptChecker, true, "every answer was right")
+		r.Expect(guide.ScriptChecker, true, "every answer was right")
 	case f == nil: // the run was ended, and says why
 	case f.Unstaged:
 		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "this test needs a situation that never arose: " + f.Saw})
 	default:
 		r.Sleep(exitDelay)
-		r.RecordObservation(history.Event{Node: testinfo.ScriptChecker, Late: f.Waited > 0, Value: f.Waited.Seconds(), Ago: time.Since(f.At).Seconds()}, false, "%s", f.Saw)
+		r.RecordObservation(history.Event{Node: guide.ScriptChecker, Late: f.Waited > 0, Value: f.Waited.Seconds(), Ago: time.Since(f.At).Seconds()}, false, "%s", f.Saw)
 		if f.Hint != "" {
 			r.Rec.Event(history.Event{Kind: cause.Hint, Text: f.Hint})
 		}

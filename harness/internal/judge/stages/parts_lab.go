@@ -9,9 +9,9 @@ import (
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/topology"
-	"zeyrho/harness/internal/sys/power"
 	"zeyrho/harness/real"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/syncprobe"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/workload"
@@ -22,7 +22,7 @@ func onTheDiskTest() Test {
 	return withPowerCuts(Test{
 		Name: "on-the-disk",
 		Asks: "The power may fail right after an answer: is the change on the disk by then?",
-		Hints: testinfo.Hints{
+		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				"synced": "Writing to a file is not enough: call SYNC before you answer, for deletes as well as puts.",
 			},
@@ -34,7 +34,7 @@ func onTheDiskTest() Test {
 func onTheDisksTest(replace leaderReplacement) Test {
 	return withPowerCuts(Test{
 		Name:   "on-the-disks",
-		Traits: testinfo.Traits{TakesLong: true},
+		Traits: guide.Traits{TakesLong: true},
 		Asks:   "The power may fail everywhere right after an answer: is the change on a quorum of disks by then?",
 	}, func(r *rig.Run) { cutClustersPower(r, replace) }, expectQuorumSynced)
 }

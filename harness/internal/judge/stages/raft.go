@@ -8,9 +8,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/workload"
 	"zeyrho/harness/internal/sys/poll"
@@ -54,7 +54,7 @@ func forgottenVoteTest() Test {
 		Name:  "forgotten-vote",
 		Asks:  "A node is killed as soon as it has voted: does it vote again, for a different candidate?",
 		Power: true, // a vote that was not synced is forgotten, too
-		Hints: testinfo.Hints{Rule: "A node must remember that it voted, and for whom. Before it answers, write the term and the vote to a file and call SYNC."},
+		Hints: guide.Hints{Rule: "A node must remember that it voted, and for whom. Before it answers, write the term and the vote to a file and call SYNC."},
 	}, "a node was asked for its vote twice in one term", voteTwice)
 }
 
@@ -126,7 +126,7 @@ func staleLogTest() Test {
 	return withRaftScript(Test{
 		Name:  "stale-log",
 		Asks:  "A deposed leader has the longest log, and its successor dies: does the right node take over?",
-		Hints: testinfo.Hints{Rule: "A node may vote only for a log that is at least as up to date as its own. Compare the terms of the last entries first; the length counts only if they are equal. A node must also refuse entries from a leader of an earlier term."},
+		Hints: guide.Hints{Rule: "A node may vote only for a log that is at least as up to date as its own. Compare the terms of the last entries first; the length counts only if they are equal. A node must also refuse entries from a leader of an earlier term."},
 	}, "the node with the longest log asked for a vote", outgrowSuccessor)
 }
 
@@ -174,7 +174,7 @@ func lateMessageTest() Test {
 	return withRaftScript(Test{
 		Name:  "late-message",
 		Asks:  "A message from the leader is overtaken by later ones, and arrives last: does the follower keep what it has acknowledged?",
-		Hints: testinfo.Hints{Rule: "Messages may arrive out of order. A follower may truncate its log only at a conflicting entry (same index, different term), never just because a message is shorter than its log."},
+		Hints: guide.Hints{Rule: "Messages may arrive out of order. A follower may truncate its log only at a conflicting entry (same index, different term), never just because a message is shorter than its log."},
 	}, "entries were overtaken", overtakeMessage)
 }
 
@@ -210,7 +210,7 @@ func figure8Test() Test {
 	return withRaftScript(Test{
 		Name:  "figure-8",
 		Asks:  "A leader copies an entry of an earlier term to a quorum, and is replaced: has it applied an entry that is overwritten?",
-		Hints: testinfo.Hints{Rule: "An entry of an earlier term can be overwritten even if a quorum has it (figure 8 of the Raft paper). A leader may commit by counting only an entry of its own term. A follower must also compare terms, not just indexes, and drop the entries that conflict."},
+		Hints: guide.Hints{Rule: "An entry of an earlier term can be overwritten even if a quorum has it (figure 8 of the Raft paper). A leader may commit by counting only an entry of its own term. A follower must also compare terms, not just indexes, and drop the entries that conflict."},
 	}, "an entry of an earlier term reached a quorum", overwriteOnQuorum)
 }
 

@@ -7,8 +7,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftrules"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 )
@@ -25,7 +25,7 @@ func RulesUpTo(stage, piece int) Test {
 		Kind:     Rules,
 		Run:      func(r *rig.Run) { runConversations(r, stage, piece) },
 		Checkers: []check.Checker{check.Witness(raftrules.Name)},
-		Traits:   testinfo.Traits{RunsAlone: stage < Last, StartsMany: true},
+		Traits:   guide.Traits{RunsAlone: stage < Last, StartsMany: true},
 	}
 }
 

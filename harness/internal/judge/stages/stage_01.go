@@ -2,7 +2,7 @@ package stages
 
 import (
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
@@ -18,9 +18,9 @@ func helloTest() Test {
 		Name: "hello",
 		Asks: "Does it speak the protocol?",
 		Kind: Protocol, Ending: NoEnding, Run: func(r *rig.Run) { runProbes(r, cause.HelloChecker, (*prober).protocolProbes) }, Checkers: []check.Checker{check.Witness(cause.HelloChecker)},
-		Traits: testinfo.Traits{Prerequisite: true},
+		Traits: guide.Traits{Prerequisite: true},
 	}
 }
 
 // baselineTest avoids keys with a slash: many frameworks take %2F for a slash, or refuse it.
-func baselineTest() Test { return inMemory(fromCase(cases.Baseline("kä&6"), testinfo.Hints{})) }
+func baselineTest() Test { return inMemory(fromCase(cases.Baseline("kä&6"), guide.Hints{})) }

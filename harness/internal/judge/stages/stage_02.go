@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
@@ -21,8 +21,8 @@ func stage02() Level {
 }
 
 func contentionTest() Test {
-	return inMemory(fromCase(cases.Contention(), testinfo.Hints{
-		ByChecker: testinfo.ForCheckers(
+	return inMemory(fromCase(cases.Contention(), guide.Hints{
+		ByChecker: guide.ForCheckers(
 			"Two requests ran concurrently. Checking the condition, assigning a version and writing must be one atomic step, under one lock. Reads need that lock, too.",
 			cause.VersionsChecker, cause.ScanChecker, cause.LinearizabilityChecker, cause.CounterChecker,
 		),

@@ -1,7 +1,7 @@
 package stages
 
 import (
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
 )
@@ -12,8 +12,8 @@ func stage03() Level {
 }
 
 func lostReplyTest() Test {
-	t := fromCase(cases.LostReply(), testinfo.Hints{
-		ByChecker: testinfo.ForCheckers(
+	t := fromCase(cases.LostReply(), guide.Hints{
+		ByChecker: guide.ForCheckers(
 			"The same Idempotency-Key arrived twice. The second time, repeat the first answer and change nothing.",
 			cause.LinearizabilityChecker, cause.CounterChecker, cause.SessionsChecker,
 		),

@@ -1,7 +1,7 @@
 package stages
 
 import (
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
 )
@@ -16,10 +16,10 @@ func durabilityTests() []Test {
 	return withoutRetries(killTest(), killRestartTest(), onTheDiskTest(), diskFullTest())
 }
 
-func killTest() Test { return beforeSyncs(fromCase(cases.Kill(), testinfo.Hints{})) }
+func killTest() Test { return beforeSyncs(fromCase(cases.Kill(), guide.Hints{})) }
 
 func killRestartTest() Test {
-	return beforeSyncs(fromCase(cases.KillRestart(cases.PlainRestart), testinfo.Hints{
+	return beforeSyncs(fromCase(cases.KillRestart(cases.PlainRestart), guide.Hints{
 		ByChecker: map[string]string{
 			cause.LinearizabilityChecker: "Everything acknowledged before the kill must still be there after it, including deletes and versions.",
 		},
@@ -27,11 +27,11 @@ func killRestartTest() Test {
 }
 
 func lostReplyAndKillTest() Test {
-	return fromCase(cases.LostReplyAndKill(), testinfo.Hints{
+	return fromCase(cases.LostReplyAndKill(), guide.Hints{
 		AppliedTwice: "A write was applied twice, or applied and then refused when it was retried. " +
 			"A restart must restore each session's last answer, and skip the retries in the log. " +
 			"Check that the replay goes through the sessions, as a live request does.",
-		ByChecker: testinfo.ForCheckers(
+		ByChecker: guide.ForCheckers(
 			"The same Idempotency-Key arrived before and after the kill. Each session's last answer must be persisted too, or a retry is applied twice.",
 			cause.RetriedChecker, cause.CounterChecker, cause.SessionsChecker, cause.LinearizabilityChecker,
 		),

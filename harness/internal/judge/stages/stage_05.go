@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
@@ -31,7 +31,7 @@ func oneMapTest() Test {
 			readAtFollowers(r)
 		},
 		Checkers: cases.Contention().Checkers,
-		Hints:    testinfo.Hints{WrongData: "Three nodes must act as one. Only the leader serves requests; the others answer 503."},
+		Hints:    guide.Hints{WrongData: "Three nodes must act as one. Only the leader serves requests; the others answer 503."},
 	}
 }
 
@@ -115,7 +115,7 @@ func leaderBurnsTest(replace leaderReplacement) Test {
 		Asks:     "The leader burns, and its disk with it: does a follower have every acknowledged write?",
 		Patience: rig.OpTimeout, Run: func(r *rig.Run) { destroyLeader(r, replace) },
 		Checkers: []check.Checker{check.Witness(cause.QuorumChecker), workload.AnsweredWithoutFaults, workload.Liveness(4)},
-		Hints: testinfo.Hints{
+		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				cause.QuorumChecker: "The leader must not wait for every follower. With three nodes, the leader and one follower make a quorum.",
 			},
@@ -167,7 +167,7 @@ func followerReturnsTest(replace leaderReplacement) Test {
 				draw(r)
 			})
 		},
-		Hints: testinfo.Hints{
+		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				cause.CatchUpChecker: "A leader must find out where a follower's log ends and send everything after that. (If those entries have been compacted, the follower needs a snapshot.)",
 			},

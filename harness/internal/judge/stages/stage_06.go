@@ -5,7 +5,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/judge/fixture"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
@@ -23,7 +23,7 @@ func boundedLogTest() Test {
 		Asks:     cases.MonthsOfWritesAsks,
 		Patience: rig.OpTimeout, Run: writeBeyondLogLimit, NeedsLittleData: true,
 		Checkers: []check.Checker{check.Witness("bounds"), workload.AnsweredWithoutFaults},
-		Hints: testinfo.Hints{
+		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				"bounds": "Periodically write a snapshot of the store and drop the log entries it covers.",
 			},
@@ -60,7 +60,7 @@ func longGoneTest(replace leaderReplacement) Test {
 	return Test{
 		Name:     "long-gone",
 		Asks:     "A follower comes back after months, when the log has been cut: does it catch up?",
-		Traits:   testinfo.Traits{TakesLong: true},
+		Traits:   guide.Traits{TakesLong: true},
 		Patience: rig.OpTimeout, Checkers: workload.With(catchUpCheckers(), check.Witness("bounds")), NeedsLittleData: true,
 		Run: func(r *rig.Run) {
 			catchUpAfterCut(r, replace, func() {
@@ -69,7 +69,7 @@ func longGoneTest(replace leaderReplacement) Test {
 				inFixture(r, (*fixture.Fixture).FillSnapshot)
 			})
 		},
-		Hints: testinfo.Hints{
+		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				cause.CatchUpChecker: sendSnapshot,
 				"bounds":             "A follower that is down must not stop the leader from compacting its log.",

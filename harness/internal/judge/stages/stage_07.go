@@ -7,10 +7,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/heldwrites"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
-	"zeyrho/harness/internal/judge/testinfo"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/workload"
 	"zeyrho/harness/real"
@@ -73,7 +73,7 @@ func leaderPausedTest() Test {
 	return withIsolatedLeader(Test{
 		Name:  "leader-paused",
 		Asks:  "The leader is paused, another node takes over, and the old leader wakes up: does it know that it has been replaced?",
-		Hints: testinfo.Hints{StaleRead: hintConfirmLeadership},
+		Hints: guide.Hints{StaleRead: hintConfirmLeadership},
 	}, isolationByPause)
 }
 
@@ -81,7 +81,7 @@ func splitTest() Test {
 	return withIsolatedLeader(Test{
 		Name:  "split",
 		Asks:  "A network partition cuts the leader off from the others, and one of them takes its place: do clients on both sides see one store?",
-		Hints: testinfo.Hints{StaleRead: hintConfirmLeadership},
+		Hints: guide.Hints{StaleRead: hintConfirmLeadership},
 	}, isolationByPartition)
 }
 
@@ -247,6 +247,6 @@ func heldWritesTest() Test {
 		Asks:     "A write is held at each of its messages, meets a rival or its own retry, and may lose its leader: is it applied at most once, and as its answer says?",
 		Run:      run,
 		Checkers: []check.Checker{check.Witness(heldwrites.Checker)},
-		Traits:   testinfo.Traits{Enumerates: true, TakesLong: true},
+		Traits:   guide.Traits{Enumerates: true, TakesLong: true},
 	}
 }

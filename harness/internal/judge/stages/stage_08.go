@@ -8,7 +8,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
@@ -28,7 +28,7 @@ func transactionsTest() Test {
 // transfersAtOnceTest moves money with POST /txn, on condition that neither account has changed
 // since it was read.
 func transfersAtOnceTest() Test {
-	t := fromCase(cases.MultiKey(), testinfo.Hints{
+	t := fromCase(cases.MultiKey(), guide.Hints{
 		ByChecker: map[string]string{
 			cause.BankChecker: "A transaction is atomic: no client may see half of it. Check all conditions, write everything, and only then let the next request in.",
 		},

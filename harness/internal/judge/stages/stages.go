@@ -3,7 +3,7 @@ package stages
 import (
 	"slices"
 
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig/cases"
 )
 
@@ -17,7 +17,7 @@ func UpTo(n int) (levels []Level, next []Test) {
 	n = min(n, Last)
 	switch n {
 	case 4: // this failure and the next are best seen without the feature that cures them
-		next = []Test{fromCase(cases.DiskGone(), testinfo.Hints{
+		next = []Test{fromCase(cases.DiskGone(), guide.Hints{
 			Unavoidable: "The judge has deleted DIR. No single server survives that: stage 05 keeps copies on other nodes.",
 		})}
 	case 7:

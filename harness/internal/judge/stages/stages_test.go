@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/topology"
 )
@@ -18,7 +18,7 @@ func TestATestWithANewNameInheritsNoHints(t *testing.T) {
 }
 
 func TestFewTestsHaveTraits(t *testing.T) {
-	want := map[string]testinfo.Traits{
+	want := map[string]guide.Traits{
 		"hello": {Prerequisite: true}, "contention": {RunsAlone: true},
 		"rules": {StartsMany: true}, "crash-points": {StartsMany: true, TakesLong: true},
 		"held-writes": {Enumerates: true, TakesLong: true},

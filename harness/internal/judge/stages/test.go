@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/feature"
@@ -18,10 +18,10 @@ type Test struct {
 	Asks     string          // one sentence: what happens, and what must hold
 	Run      func(*rig.Run)  // makes the history; Kind says what it finds in place
 	Checkers []check.Checker // judge the history, apart from the common checkers; see checkers.go
-	Hints    testinfo.Hints  // the usual causes of a red line
+	Hints    guide.Hints     // the usual causes of a red line
 
 	Kind     Kind
-	Traits   testinfo.Traits
+	Traits   guide.Traits
 	Topology topology.Topology // nil means a single server; see onCluster
 	Patience time.Duration     // the clients' timeout for a request; 0 means 2 s
 
@@ -86,7 +86,7 @@ func beforeSyncs(t Test) Test {
 }
 
 // fromCase returns a test that the matrix runs too.
-func fromCase(c cases.Case, hints testinfo.Hints) Test {
+func fromCase(c cases.Case, hints guide.Hints) Test {
 	return Test{Name: c.Name, Asks: c.Asks, Run: c.Run, Checkers: c.Checkers, Hints: hints}
 }
 

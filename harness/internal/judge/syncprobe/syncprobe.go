@@ -7,7 +7,7 @@ import (
 	"os"
 	"sync"
 
-	"zeyrho/harness/internal/sys/power"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/real"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/sys/power"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/real"
 )
 

@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
+	"zeyrho/harness/internal/limits"
 	"zeyrho/harness/internal/matrix/unexported"
-	"zeyrho/harness/internal/rig/limits"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/tree"

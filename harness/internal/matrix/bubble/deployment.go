@@ -13,8 +13,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/limits"
 	"zeyrho/harness/internal/rig/feature"
-	"zeyrho/harness/internal/rig/limits"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/node"

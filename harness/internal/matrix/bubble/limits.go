@@ -4,7 +4,7 @@ import (
 	"testing/synctest"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/rig/limits"
+	"zeyrho/harness/internal/limits"
 )
 
 // shrinkLimits gives the process the limits that the seed of a run draws. Nothing may be running.

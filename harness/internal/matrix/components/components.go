@@ -17,7 +17,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"zeyrho/harness/internal/rig/limits"
+	"zeyrho/harness/internal/limits"
 	"zeyrho/harness/internal/sys/stacktrace"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing/synctest"
 
-	"zeyrho/harness/internal/rig/limits"
+	"zeyrho/harness/internal/limits"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"

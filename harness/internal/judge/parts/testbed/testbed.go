@@ -15,7 +15,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/testinfo"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/sys/poll"
 )
 
@@ -27,8 +27,8 @@ type Test struct {
 	Run   func(*Script)
 
 	PowerFails bool // every kill is a power failure, if this machine can do that
-	TakesLong  bool // see testinfo.Traits
-	Enumerates bool // see testinfo.Traits
+	TakesLong  bool // see guide.Traits
+	Enumerates bool // see guide.Traits
 }
 
 // Script is one run of a test. It is safe for concurrent use, apart from Rand and the methods that
@@ -160,7 +160,7 @@ func (s *Script) setFailure(f *Failure) {
 func (s *Script) Suspect(hint string, probe func()) {
 	s.withHint(probe, func(f Failure) string {
 		if f.Waited > 0 {
-			return testinfo.Unproven(hint)
+			return guide.Unproven(hint)
 		}
 		return hint
 	})

@@ -13,8 +13,8 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig/cause"
-	"zeyrho/harness/internal/sys/power"
 )
 
 // The files crash*.go ask what a power failure between two calls to the disk does to a node. A script takes a

@@ -1,7 +1,7 @@
-// Package testinfo holds the metadata of the judge's tests: their hints, and how they may be scheduled.
+// Package guide holds the metadata of the judge's tests: their hints, and how they may be scheduled.
 //
 // Each test in package stages carries these values, so the judge never looks at a test's name.
-package testinfo
+package guide
 
 import "strings"
 

@@ -1,4 +1,4 @@
-package testinfo
+package guide
 
 import "strings"
 

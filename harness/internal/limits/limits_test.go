@@ -38,7 +38,7 @@ func TestAProgramWithConstantsDrawsNoLimitsAndRefusesThem(t *testing.T) {
 // A build that fails with the overlay goes on without it, and a limit that was renamed is left out.
 // Both would weaken every simulated cell, and leave it green.
 func TestEveryLimitBecomesAVariable(t *testing.T) {
-	root, err := filepath.Abs("../../../..")
+	root, err := filepath.Abs("../../..")
 	require.NoError(t, err)
 	overlay, err := Overlay(root, t.TempDir(), "")
 	require.NoError(t, err)

@@ -15,7 +15,7 @@ import (
 // This file puts the fixture around the story of a test.
 
 // hasFixture reports whether t has draws and an ending.
-func (t Test) hasFixture() bool { return kinds[t.Kind].frame && t.Ending != NoEnding }
+func (t Test) hasFixture() bool { return kinds[t.Kind].fixture && t.Ending != NoEnding }
 
 // runTest runs a test, in its fixture if it has one.
 func runTest(r *rig.Run) {
