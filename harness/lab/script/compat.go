@@ -9,16 +9,16 @@ import (
 // first format, that of release f0fe20bf, "settle" and "stabilize quietly" show no answers to
 // clients, and "log" shows a change of the members as JSON.
 
-var (
-	// quietVerb finds a verb that shows little, and the first line of its recorded output.
-	quietVerb   = regexp.MustCompile(`(?m)^[ \t]*(?:settle|stabilize +quietly)[ \t]*\n----\n(.*)`)
-	quietEnding = regexp.MustCompile(`^(node  role|\(\d+ messages\))`)
-	wordedEntry = regexp.MustCompile(`(?m)^\d+@\S+ +n\d+ `)
-)
-
 // InFirstFormat reports whether release f0fe20bf could have recorded a script. If so, its output
 // must be compared with World.FirstFormat. One line in today's format is enough to rule that out.
 func InFirstFormat(script string) bool {
+	// As variables of the package, these would link package regexp into the playground.
+	var (
+		// quietVerb finds a verb that shows little, and the first line of its recorded output.
+		quietVerb   = regexp.MustCompile(`(?m)^[ \t]*(?:settle|stabilize +quietly)[ \t]*\n----\n(.*)`)
+		quietEnding = regexp.MustCompile(`^(node  role|\(\d+ messages\))`)
+		wordedEntry = regexp.MustCompile(`(?m)^\d+@\S+ +n\d+ `)
+	)
 	for _, found := range quietVerb.FindAllStringSubmatch(script, -1) {
 		if !quietEnding.MatchString(found[1]) {
 			return false

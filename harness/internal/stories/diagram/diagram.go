@@ -76,13 +76,12 @@ type Message struct {
 	Fate     string // such as "lost"; empty if it is under way
 }
 
-var (
-	position = regexp.MustCompile(`\b(\d+)@(\d+)\.n\d+\b`)
-	term     = regexp.MustCompile(`\b(?:term )?(\d+)\.n\d+\b`)
-)
-
 // Spell rewrites a terminal's 2@1.n1 as "entry 2 of term 1", and its 1.n1 as "term 1".
 func Spell(text string) string {
+	// As variables of the package, these would link package regexp into the playground.
+	position := regexp.MustCompile(`\b(\d+)@(\d+)\.n\d+\b`)
+	term := regexp.MustCompile(`\b(?:term )?(\d+)\.n\d+\b`)
+
 	text = position.ReplaceAllString(text, "entry $1 of term $2")
 	text = term.ReplaceAllString(text, "term $1")
 	return strings.ReplaceAll(text, "entry entry ", "entry ")
