@@ -87,7 +87,7 @@ func (s *Story) play(lines []storyrun.Event, p Player) error {
 func (s *Story) makeMove(line string, p Player) error {
 	defer func() {
 		if reason := recover(); reason != nil {
-			s.add(storyrun.Event{Kind: storyrun.Failure, Text: fmt.Sprintf("panic: %v\n%s", reason, strings.TrimSpace(stacktrace.Here()))})
+			s.add(storyrun.Event{Kind: storyrun.Failure, Text: fmt.Sprintf("panic: %v\n%s", reason, stacktrace.Source())})
 		}
 	}()
 

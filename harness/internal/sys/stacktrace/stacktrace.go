@@ -51,6 +51,22 @@ func In(stack string) string {
 // Here is In for the calling goroutine. Call it in the deferred function that has recovered.
 func Here() string { return In(string(debug.Stack())) }
 
+// Source is like Here, but returns a path that an editor can open, such as "steps/06-catchup/tree/tree.go:85".
+func Source() string {
+	m := frame.FindStringSubmatch(string(debug.Stack()))
+	if m == nil {
+		return ""
+	}
+	file, line := m[2], m[3]
+	if root := strings.LastIndex(file, "/steps/"); root >= 0 {
+		file = file[root+1:]
+	}
+	if path.Ext(file) != ".go" {
+		return placeOf(m)
+	}
+	return file + ":" + line
+}
+
 // PanicOfStep returns the places of a panic in a step, the innermost first. It returns nil if other code of
 // this module has panicked, even if a step called it. Call it in the deferred function that has recovered.
 func PanicOfStep() (places []string) {

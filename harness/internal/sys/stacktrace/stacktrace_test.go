@@ -33,6 +33,7 @@ func TestARecoveredPanicStillHasItsPlace(t *testing.T) {
 	defer func() {
 		require.NotNil(t, recover())
 		require.Regexp(t, `^ in node\.\(\*Replica\)\.Full, replica\.go:\d+$`, stacktrace.Here())
+		require.Regexp(t, `^steps/05-replication/node/replica\.go:\d+$`, stacktrace.Source())
 	}()
 	(*node.Replica)(nil).Full(0)
 }

@@ -87,7 +87,7 @@ func do(w *script.World, line script.Line) (came string, err error) {
 	}
 	defer func() {
 		if p := recover(); p != nil {
-			came, err = w.Text.String(), fmt.Errorf("panic: %v%s", p, stacktrace.Here())
+			came, err = w.Text.String(), fmt.Errorf("panic: %v %s", p, stacktrace.Source())
 		}
 	}()
 	w.Text.Reset()
