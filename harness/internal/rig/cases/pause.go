@@ -102,5 +102,8 @@ func (u *uploader) freezeHalfway(r *rig.Run) bool {
 		u.link.Trickle(real.ToServer, rate)
 		return false
 	})
+	if err != nil {
+		r.Note("", "no client was stopped after all: %v", err)
+	}
 	return err == nil
 }
