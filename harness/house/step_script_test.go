@@ -232,3 +232,12 @@ func TestALongBuildShowsProgressInAPipe(t *testing.T) {
 	assert.Zero(t, status, said)
 	assert.Equal(t, "… building: 1 s, 1 of 7: fmt\n", said)
 }
+
+func TestTheClockStopsAfterACommandThatEndsAtOnce(t *testing.T) {
+	// A clock that has missed its signal speaks after 30 s, and that ends the script.
+	const script = `. harness/scripts/clock.sh; narrate_after=30; latest_part() { kill -KILL $$; }
+		trap 'exit 143' TERM
+		for i in $(seq 100); do clock building: true; done`
+	said, status := runIn(t, root, "sh", "-c", script)
+	assert.Zero(t, status, said)
+}

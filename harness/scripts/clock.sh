@@ -28,8 +28,8 @@ clock() {
 	ticking=$!
 	status=0
 	"$@" || status=$?
-	kill $ticking
-	wait $ticking 2>/dev/null || true
+	# A new subshell loses a TERM that arrives before it has reset this shell's traps.
+	{ kill -KILL $ticking && wait $ticking; } 2>/dev/null || true
 	[ ! -t 2 ] || printf '\r\033[K' >&2
 	return $status
 }
