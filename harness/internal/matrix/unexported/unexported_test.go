@@ -22,7 +22,7 @@ func TestAFieldIsReadAlongItsPath(t *testing.T) {
 func TestAFieldThatIsGoneIsNamedWithItsType(t *testing.T) {
 	p := &person{&wallet{}}
 	err := Check[int](p, "wallet.notes")
-	require.ErrorContains(t, err, "private.wallet has no field notes")
+	require.ErrorContains(t, err, "unexported.wallet has no field notes")
 	require.PanicsWithError(t, err.Error(), func() { Field(p, "wallet.notes") })
 	require.PanicsWithError(t, err.Error(), func() { Pointer[int](p, "wallet.notes") })
 	require.Nil(t, Optional[int](p, "wallet.notes"))
@@ -33,6 +33,6 @@ func TestAFieldThatIsGoneIsNamedWithItsType(t *testing.T) {
 
 func TestAFieldOfAnotherTypeIsRefused(t *testing.T) {
 	w := &wallet{}
-	require.PanicsWithError(t, "the harness reads the field coins of private.wallet as string, but its type is int", func() { Pointer[string](w, "coins") })
+	require.PanicsWithError(t, "the harness reads the field coins of unexported.wallet as string, but its type is int", func() { Pointer[string](w, "coins") })
 	require.Nil(t, Optional[string](w, "coins"))
 }
