@@ -24,6 +24,21 @@ var (
 	storyName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 )
 
+// impossibleError refuses a move that is well formed, but cannot be made now.
+type impossibleError string
+
+func (e impossibleError) Error() string { return string(e) }
+
+// deliverOldest is what Enter does after the story. A pipe need not count its Enters, so it is no
+// error if nothing is left to deliver.
+func (s *session) deliverOldest(ctx context.Context) error {
+	err := s.takeOver(ctx, "next")
+	if errors.As(err, new(impossibleError)) && !s.in.Interactive() {
+		return nil
+	}
+	return err
+}
+
 // takeOver makes a move of the reader's. One that is refused, or only looks, is not kept.
 func (s *session) takeOver(ctx context.Context, line string) error {
 	if len(line) > maxLine {
@@ -41,7 +56,7 @@ func (s *session) takeOver(ctx context.Context, line string) error {
 		return errors.New(bad[0].Text)
 	}
 	if bad := storyrun.Only(events, storyrun.Impossible); len(bad) > 0 && len(storyrun.Only(events, storyrun.Turn)) == 0 {
-		return errors.New(bad[0].Text)
+		return impossibleError(bad[0].Text)
 	}
 	if len(storyrun.Only(events, storyrun.Move, storyrun.Right, storyrun.Wrong)) == 0 || onlyLooks.MatchString(line) {
 		show(s.out, events)

@@ -63,6 +63,17 @@ func TestATrace(t *testing.T) {
 		assert.False(t, s.hasRefused)
 	})
 
+	t.Run("lets a pipe send more Enters than there are moves, but no impossible move", func(t *testing.T) {
+		enters := append([]string{"booking"}, make([]string, 12)...)
+		s := begin(t)
+		assert.NotContains(t, typeInto(t, s, enters...), "error")
+		assert.False(t, s.hasRefused)
+
+		s = begin(t)
+		typeInto(t, s, append(enters, "next")...)
+		assert.True(t, s.hasRefused)
+	})
+
 	t.Run("shows the lines of a function with their values, at their true places", func(t *testing.T) {
 		s := begin(t)
 		out := typeInto(t, s, "booking", "", "deliver n1 n2", "why", "why appendentries", "why BecomeLeader", "why noteMatch", "why fly")
