@@ -47,7 +47,7 @@ func (quiet) Logf(string, ...any) {}
 
 // mismatches plays a conversation, and describes each command whose output is not as recorded.
 func mismatches(t *testing.T, name, text string) (found []string) {
-	answer := player(text, clusters[path.Base(path.Dir(name))])
+	answer := newPlayer(text, clusters[path.Base(path.Dir(name))]).answer
 	datadriven.RunTestFromStringAny(quiet{t}, text, func(_ testing.TB, d *datadriven.TestData) string {
 		d.Rewrite = false
 		if came, err := answer(d); err != nil || came != d.Expected {
@@ -85,10 +85,25 @@ func TestAConversationInTodaysFormatMayLeaveNoAnswerOut(t *testing.T) {
 	assert.Len(t, mismatches(t, name, strings.Replace(text, answer, "", 1)), 1)
 }
 
+func TestOnlyAnUnmarkedConversationMayMatchTheFirstFormat(t *testing.T) {
+	const name = "f0fe20bf/07/01a_the_first_write_waits"
+	old := released(t)[name]
+	assert.NotEmpty(t, mismatches(t, name, old+"\n"+formatMark+"\n"))
+
+	p := newPlayer(old, cluster07.Begin)
+	datadriven.RunTestFromStringAny(quiet{t}, old, func(_ testing.TB, d *datadriven.TestData) string {
+		d.Rewrite = false
+		_, err := p.answer(d)
+		require.NoError(t, err)
+		return d.Expected
+	})
+	assert.True(t, p.needsFirstFormat, "it must get a note")
+}
+
 func TestRewritingGivesTodaysFormat(t *testing.T) {
 	texts := released(t)
 	old := texts["f0fe20bf/07/01a_the_first_write_waits"]
-	answer := player(old, cluster07.Begin)
+	answer := newPlayer(old, cluster07.Begin).answer
 	var rewritten strings.Builder
 	datadriven.RunTestFromString(t, old, func(t *testing.T, d *datadriven.TestData) string {
 		d.Rewrite = true

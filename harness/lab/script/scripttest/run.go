@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -25,40 +26,75 @@ import (
 // rewrite the answers with this command and read the diff:
 //
 //	go test ./steps/NN-name/package -run Conversations -rewrite
+//
+// That also ends the script with the line "# format 2". A script without it may be an older
+// recording, so it passes if it matches the first format, which leaves some answers out.
 func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
 	datadriven.Walk(t, dir, func(t *testing.T, path string) {
 		text, plain := plainCopy(t, path)
-		answer := player(string(text), begin)
+		p, isRewritten := newPlayer(string(text), begin), false
 		datadriven.RunTest(t, plain, func(t *testing.T, d *datadriven.TestData) string {
-			came, err := answer(d)
+			isRewritten = d.Rewrite
+			came, err := p.answer(d)
 			if err != nil || came != d.Expected && !d.Rewrite {
 				at, _ := filepath.Abs(path + strings.TrimPrefix(d.Pos, plain))
 				t.Error(Play(string(text), at, d.Expected, came, err))
 			}
 			return came
 		})
+		if isRewritten {
+			markFormat(t, plain)
+		}
+		if p.needsFirstFormat && !t.Failed() {
+			fmt.Printf("note: %s matches only an older format, which hides some answers. Run it with -rewrite, and read the diff.\n", path)
+		}
 	})
 }
 
-// player returns a function that runs the next command of a script. The output is in the format
-// that the script was recorded in or, if it is being rewritten, in today's.
-func player(text string, begin func(script.Line) *script.World) func(*datadriven.TestData) (string, error) {
-	var w *script.World
-	inFirstFormat := script.InFirstFormat(text)
-	return func(d *datadriven.TestData) (string, error) {
-		line := script.Line{Words: []string{d.Cmd}, Input: d.Input}
-		for _, arg := range d.CmdArgs {
-			line.Words = append(line.Words, arg.String())
-		}
-		if d.Cmd == "cluster" {
-			w = begin(line)
-		}
-		came, err := do(w, line)
-		if err == nil && inFirstFormat && !d.Rewrite {
-			came = cmp.Or(w.FirstFormat(), "(nothing)\n")
-		}
+// formatMark is the line by which a script says that it was recorded in today's format.
+const formatMark = "# format 2"
+
+func isMarked(text string) bool { return slices.Contains(strings.Split(text, "\n"), formatMark) }
+
+// markFormat ends the script in a file with formatMark, unless it has that line.
+func markFormat(t *testing.T, path string) {
+	text, err := os.ReadFile(path)
+	require.NoError(t, err)
+	if !isMarked(string(text)) {
+		marked := strings.TrimRight(string(text), "\n") + "\n\n" + formatMark + "\n"
+		require.NoError(t, os.WriteFile(path, []byte(marked), 0o644))
+	}
+}
+
+// player runs the commands of one script.
+type player struct {
+	begin            func(script.Line) *script.World
+	world            *script.World
+	inFirstFormat    bool // the script may have been recorded in the first format
+	needsFirstFormat bool // some output so far differs between the formats
+}
+
+func newPlayer(text string, begin func(script.Line) *script.World) *player {
+	return &player{begin: begin, inFirstFormat: !isMarked(text) && script.InFirstFormat(text)}
+}
+
+// answer runs the next command. The output is in the format that the script was recorded in or, if
+// it is being rewritten, in today's.
+func (p *player) answer(d *datadriven.TestData) (string, error) {
+	line := script.Line{Words: []string{d.Cmd}, Input: d.Input}
+	for _, arg := range d.CmdArgs {
+		line.Words = append(line.Words, arg.String())
+	}
+	if d.Cmd == "cluster" {
+		p.world = p.begin(line)
+	}
+	came, err := do(p.world, line)
+	if err != nil || !p.inFirstFormat || d.Rewrite {
 		return came, err
 	}
+	older := cmp.Or(p.world.FirstFormat(), "(nothing)\n")
+	p.needsFirstFormat = p.needsFirstFormat || older != came
+	return older, nil
 }
 
 // plainCopy returns the text of a script without what its editor has added, and a file that holds
@@ -108,7 +144,7 @@ func Play(text, at, want, came string, err error) string {
 		switch {
 		case line == "" || line == "----":
 			answer = line != ""
-		case answer:
+		case answer, line == formatMark:
 		case says:
 			if !said {
 				fmt.Fprintln(&b)

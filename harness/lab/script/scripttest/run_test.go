@@ -2,8 +2,10 @@ package scripttest
 
 import (
 	"errors"
+	"flag"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -11,6 +13,7 @@ import (
 
 	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/script/cluster05"
 	"zeyrho/steps/05-replication/node"
 )
 
@@ -78,6 +81,22 @@ func TestAScriptMayBeSavedAsEditorsSaveIt(t *testing.T) {
 	assert.Equal(t, 1, greeted)
 
 	assert.Equal(t, text, testdir.Text(t, path), "the file is left as it was")
+}
+
+func TestRewritingMarksTheFormatOnce(t *testing.T) {
+	was := flag.Lookup("rewrite").Value.String()
+	require.NoError(t, flag.Set("rewrite", "true"))
+	defer func() { require.NoError(t, flag.Set("rewrite", was)) }()
+
+	dir := t.TempDir()
+	path := filepath.Join(dir, "mine.txt")
+	require.NoError(t, os.WriteFile(path, []byte("cluster\n----\n"), 0o644))
+	for range 2 {
+		Run(t, dir, cluster05.Begin)
+		text := testdir.Text(t, path)
+		assert.True(t, strings.HasSuffix(text, "\n\n# format 2\n"), text)
+		assert.Equal(t, 1, strings.Count(text, formatMark))
+	}
 }
 
 func TestNodesThatTalkForEverAreAPanicAndAPanicEndsAScript(t *testing.T) {
