@@ -119,9 +119,16 @@ nav:
           - Two-phase commit: 08-two-phase-commit.md
           - "Step 08: Two-phase commit": source/steps/08-transactions/two-phase-commit.md.md
       - The control plane: control-plane.md
+      - Without a leader: without-a-leader.md
       - What real systems do: real-systems.md
   - Go deeper:
       - Exercises: source/exercises/README.md.md
+      - More on the chapters:
+          - More on the write-ahead log: 04-more.md
+          - More on replication: 05-more.md
+          - More on snapshots: 06-more.md
+          - More on failover: 07-more.md
+          - More on transactions: 08-more.md
       - The theory: theory.md
       - Tours of the code:
           - The eight steps: source/steps/README.md.md

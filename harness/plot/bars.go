@@ -30,8 +30,8 @@ type bars struct {
 
 func barsWithPoints() bars {
 	return bars{"Three operations, each with its instant", check.Pass, []bar{
-		{who: "Alice", kind: history.Put, value: "39", from: 100, to: 230, point: 190},
-		{who: "Bob", kind: history.Get, value: "40", from: 60, to: 160, point: 130},
+		{who: "Alice", kind: history.Put, value: "39", from: 60, to: 230, point: 190},
+		{who: "Bob", kind: history.Get, value: "40", from: 90, to: 160, point: 130},
 		{who: "Carol", kind: history.Get, value: "39", from: 255, to: 345, point: 300},
 	}}
 }

@@ -177,7 +177,7 @@ func (p published) ranking(t *testing.T) {
 	for words, page := range map[string]string{
 		"quorum": "05-replication", "fsync": "04-journal", "leader election": "07-failover", "raft": "07-failover",
 		"what is a term": "glossary", "write skew": "glossary", "cheat sheet": "workshop",
-		"make run-5": "source/steps/05-replication/README.md", "step 08 shards": "source/steps/08-transactions/shards.md",
+		"make run-5": "source/steps/05-replication/README.md", "lab shards": "source/steps/08-transactions/shards.md",
 	} {
 		assert.Contains(t, firstThree(words), p.url+page+".html", words)
 	}
@@ -196,7 +196,7 @@ func (p published) code(t *testing.T) {
 	assert.Equal(t, quoted, b.Value(`document.querySelector(".source code").textContent.split("\n")[document.querySelector(":target").text - 1]`))
 	assert.Equal(t, "0", b.Value(`document.querySelector(".numbers").offsetHeight - document.querySelector(".source code").offsetHeight`), "the numbers keep step with the lines")
 	assert.Equal(t, "0", b.Value(cutOff))
-	assert.Contains(t, b.Text(".trail"), "Back to Step 07")
+	assert.Contains(t, b.Text(".trail"), "Back to Lab 07")
 	file := strings.TrimSpace(b.Value(`document.querySelector("h1").firstChild.textContent`))
 	assert.Equal(t, strings.TrimSpace(testdir.Text(t, "../../"+file)), b.Value(`document.querySelector(".source code").textContent.trim()`))
 	assert.Equal(t, "package", b.Value(`document.querySelector(".source .k").textContent`), "keywords have a colour")
