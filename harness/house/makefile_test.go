@@ -20,9 +20,11 @@ func typeAtMakefile(t *testing.T, line string) string {
 	dir := t.TempDir()
 	scripts := filepath.Join(dir, "harness", "scripts")
 	require.NoError(t, os.MkdirAll(scripts, 0o755))
-	makefile, err := os.ReadFile(filepath.Join(root, "Makefile"))
-	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "Makefile"), makefile, 0o644))
+	for _, name := range []string{"Makefile", "harness/scripts/settings.mk"} {
+		text, err := os.ReadFile(filepath.Join(root, name))
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), text, 0o644))
+	}
 	const show = `printf '<%s>' "$@"; echo; env | grep -E '^(MINE|FROM|RUN|ONLY|MAP|SEEDS?|DISK|DATA)=.' | sort`
 	for _, name := range []string{"run", "scratch", "judge", "sim", "launch", "break", "handout", "dist", "mkdocs", "test"} {
 		require.NoError(t, os.WriteFile(filepath.Join(scripts, name+".sh"), []byte(show), 0o644))
