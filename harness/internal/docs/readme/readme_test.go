@@ -21,6 +21,8 @@ var typeThem = flag.Bool("type", false, "type the commands of the README and the
 var (
 	shBlock   = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
 	textBlock = regexp.MustCompile("(?ms)^```text\n(.*?)^```$")
+	// deletedLine matches a line that a diff removes.
+	deletedLine = regexp.MustCompile(`(?m)^-(\t.*\n)`)
 	// setting matches the variables that would change what make does. A newcomer has none of them.
 	setting = regexp.MustCompile(`^(MAKE\w+|MINE|FROM|RUN|ONLY|MAP|SEEDS?|GROUP|SLOW|FULL)=`)
 	// asTyped fills in the repository's address. It leaves out make test, which is the first job of .ci/run.
@@ -49,10 +51,12 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 	root := repository(t)
 	home := emptyHome(t, root)
 	readme := succeed(t, root, "git show HEAD:README.md")
+	outputs := textBlock.FindAllStringSubmatch(readme, -1)
+	require.Len(t, outputs, 2, "the README quotes make step-4, before and after it breaks the step")
+	clone := filepath.Join(home, "zeyrho")
 	blocks := []block{
-		{"step 04 answers and turns a cell green", home, 0, `ok, version 3` + quotedLines(t, readme)},
-		{"a new store is red", filepath.Join(home, "zeyrho"), 2, `✗ hello`},
-		{"the download's starter is red", unpackDownload(t, root), 1, `✗ hello(?s:.*)answered: +400`},
+		{"step 04 answers and turns a cell green", home, 0, `ok, version 3` + quotedLines(outputs[0][1])},
+		{"a new store is red", clone, 2, `✗ hello`},
 	}
 
 	found := shBlock.FindAllStringSubmatch(readme, -1)
@@ -66,14 +70,32 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 			assert.Regexp(t, b.verdict, said)
 		})
 	}
+
+	t.Run("step 04 sells a seat twice without its sync", func(t *testing.T) {
+		deleteLines(t, filepath.Join(clone, "steps/04-journal/durable/engine.go"), readme)
+		said, status := typeIn(t, clone, "make step-4", newcomer(t))
+		assert.Equal(t, 2, status, said)
+		assert.Regexp(t, quotedLines(outputs[1][1]), said)
+		assert.Empty(t, succeed(t, clone, "git restore steps && git status --short"))
+	})
+}
+
+// deleteLines removes from a file the lines that the README's diff marks with a minus.
+func deleteLines(t *testing.T, file, readme string) {
+	var lines strings.Builder
+	for _, m := range deletedLine.FindAllStringSubmatch(readme, -1) {
+		lines.WriteString(m[1])
+	}
+	code, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.Equal(t, 1, strings.Count(string(code), lines.String()), "the lines to delete:\n%s", lines.String())
+	require.NoError(t, os.WriteFile(file, []byte(strings.Replace(string(code), lines.String(), "", 1)), 0o644))
 }
 
 // quotedLines returns a regular expression for an output that has the lines which the README quotes,
 // whole and in their order.
-func quotedLines(t *testing.T, readme string) (pattern string) {
-	found := textBlock.FindAllStringSubmatch(readme, -1)
-	require.Len(t, found, 1, "the README quotes one output, that of make step-4")
-	for line := range strings.SplitSeq(strings.TrimSuffix(found[0][1], "\n"), "\n") {
+func quotedLines(quoted string) (pattern string) {
+	for line := range strings.SplitSeq(strings.TrimSuffix(quoted, "\n"), "\n") {
 		pattern += `(?s:.*)(?m:^` + regexp.QuoteMeta(line) + `$)`
 	}
 	return pattern
