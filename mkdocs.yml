@@ -1,7 +1,7 @@
 # Builds with what Debian 12 ships (mkdocs 1.4, mkdocs-material 8.2) and with
 # current releases. Nothing is loaded from elsewhere: the site works offline.
 site_name: Zeyrho
-site_description: A course in distributed systems. Run, break and read a key-value store that grows from a map to Raft, or build your own in any language.
+site_description: A hands-on course in distributed systems. Run, break and read a key-value store that grows from a map to Raft, or build your own in any language.
 site_url: !ENV [SITE_URL, ""] # where it is published: for the 404 page, the sitemap and shared links
 repo_url: !ENV [SITE_REPO, ""]
 edit_uri: ""
@@ -76,48 +76,48 @@ nav:
       - "Build your own: set up": from-scratch/index.md
       - 01 A map:
           - "Chapter 01: A map": 01-map.md
-          - "Step 01: A map": source/steps/01-map/README.md.md
+          - "Lab 01: A map": source/steps/01-map/README.md.md
           - "Build 01: A map": from-scratch/01-map.md
       - 02 Concurrency:
           - "Chapter 02: Concurrency": 02-concurrency.md
-          - "Step 02: Concurrency": source/steps/02-concurrency/README.md.md
+          - "Lab 02: Concurrency": source/steps/02-concurrency/README.md.md
           - "Build 02: A lock": from-scratch/02-lock.md
       - 03 A server:
           - "Chapter 03: A server": 03-server.md
-          - "Step 03: A server": source/steps/03-server/README.md.md
+          - "Lab 03: A server": source/steps/03-server/README.md.md
           - "Build 03: Sessions": from-scratch/03-sessions.md
       - 04 A write-ahead log:
           - "Chapter 04: A write-ahead log": 04-journal.md
-          - "Step 04: A write-ahead log": source/steps/04-journal/README.md.md
+          - "Lab 04: A write-ahead log": source/steps/04-journal/README.md.md
           - "Build 04: A write-ahead log": from-scratch/04-log.md
       - 05 Replication:
           - "Chapter 05: Replication": 05-replication.md
-          - "Step 05: Replication": source/steps/05-replication/README.md.md
+          - "Lab 05: Replication": source/steps/05-replication/README.md.md
           - "Build 05: Replication": from-scratch/05-replication.md
       - 06 Snapshots:
           - "Chapter 06: Snapshots": 06-catchup.md
-          - "Step 06: Snapshots": source/steps/06-catchup/README.md.md
+          - "Lab 06: Snapshots": source/steps/06-catchup/README.md.md
           - "Build 06: Snapshots": from-scratch/06-snapshots.md
       - "07 Failover: Raft":
           - "Chapter 07: Failover": 07-failover.md
-          - "Step 07: Failover": source/steps/07-failover/README.md.md
+          - "Lab 07: Failover": source/steps/07-failover/README.md.md
           - "Build 07: An election": from-scratch/07-election.md
       - 08 Transactions:
           - "Chapter 08: Transactions": 08-transactions.md
-          - "Step 08: Transactions": source/steps/08-transactions/README.md.md
+          - "Lab 08: Transactions": source/steps/08-transactions/README.md.md
           - "Build 08: Transactions": from-scratch/08-transactions.md
-      - The last page: last-page.md
+      - "The last page: a distributed lock": last-page.md
   - Electives:
-      - Members:
+      - Membership changes:
           - Membership changes: members.md
           - "Build: Members": from-scratch/members.md
-      - Shards:
+      - Sharding:
           - Sharding: 08-partitions.md
-          - "Step 08: Shards": source/steps/08-transactions/shards.md.md
+          - "Lab: Shards": source/steps/08-transactions/shards.md.md
           - "Build: Shards": from-scratch/shards.md
       - Two-phase commit:
           - Two-phase commit: 08-two-phase-commit.md
-          - "Step 08: Two-phase commit": source/steps/08-transactions/two-phase-commit.md.md
+          - "Lab: Two-phase commit": source/steps/08-transactions/two-phase-commit.md.md
       - The control plane: control-plane.md
       - Without a leader: without-a-leader.md
       - What real systems do: real-systems.md
@@ -130,11 +130,11 @@ nav:
           - More on failover: 07-more.md
           - More on transactions: 08-more.md
       - The theory: theory.md
-      - Tours of the code:
+      - The code in detail:
           - The eight steps: source/steps/README.md.md
           - "Inside 01: A map": inside/01-map.md
           - "Inside 02: Concurrency": inside/02-concurrency.md
-          - "Several processes": 02-processes.md
+          - "Inside 02: Shared memory": 02-processes.md
           - "Inside 03: A server": inside/03-server.md
           - "Inside 04: A write-ahead log": inside/04-journal.md
           - "Inside 05: Replication": inside/05-replication.md
@@ -143,40 +143,40 @@ nav:
           - "Inside 08: Transactions": inside/08-transactions.md
           - "Inside 08: Sharding": inside/08-partitions.md
           - "Inside 08: Two-phase commit": inside/08-two-phase-commit.md
-      - The steps at work:
-          - The matrix: matrix.md
-          - How the harness works: harness.md
-          - The bug zoo: zoo.md
-          - How fast it is: bench.md
+      - Testing and running the steps:
+          - The fault matrix: matrix.md
+          - How faults are injected: harness.md
+          - Planted bugs that the tests catch: zoo.md
+          - Benchmarks: bench.md
           - Backups: backup.md
-      - Bring your own Raft: your-own-raft.md
-      - A failure is a seed: from-scratch/simulator.md
-      - Two slips of the operator: from-scratch/operator-slips.md
-      - Challenges:
+      - Test your own Raft: your-own-raft.md
+      - Deterministic simulation: from-scratch/simulator.md
+      - Protecting shards from operator errors: from-scratch/operator-slips.md
+      - Challenges for your own store:
           - Pre-vote: challenges/pre-vote.md
           - Reads without the log: challenges/reads.md
           - Group commit: challenges/group-commit.md
           - Two-phase commit: challenges/two-phase-commit.md
-          - The coordinator: challenges/coordinator.md
+          - A transaction coordinator: challenges/coordinator.md
   - Teach it:
-      - The workshop: workshop.md
-      - One machine: workshop-one-machine.md
-      - Transactions: workshop-transactions.md
+      - "Workshops: failover and others": workshop.md
+      - "Workshop: one machine": workshop-one-machine.md
+      - "Workshop: transactions": workshop-transactions.md
       - The slides: projector.html
       - Cheat sheet on failover: workshop-sheet.html
       - Cheat sheet on one machine: workshop-sheet-one-machine.html
       - Cheat sheet on transactions: workshop-sheet-transactions.html
       - Act out an election: election-game.md
       - A cluster on three laptops: three-laptops.md
-      - A semester: semester.md
-      - Problems: problems.md
+      - A semester plan: semester.md
+      - Problem sheets: problems.md
       - Grading: grading.md
   - Reference:
-      - When you are stuck: stuck.md
+      - Troubleshooting: stuck.md
       - Glossary: glossary.md
-      - The protocol: protocol.md
-      - How the judge works: your-own-store.md
-      - The download: download.md
+      - The HTTP protocol: protocol.md
+      - How your own store is tested: your-own-store.md
+      - Working without Go: download.md
       - Flags and routes: flags-and-routes.md
       - Our store as a Go library: library.md
       - Upgrading: upgrading.md
