@@ -51,7 +51,8 @@
 const minute = 60000;
 const storageKey = "zeyrho-projector";
 const inClone = location.protocol === "file:" && location.pathname.endsWith("/docs/projector.html");
-const columnWidth = 34; // the characters that fit into half a slide
+const columnWidth = 28; // the characters that fit into half a slide
+const longCommand = 48; // and into a whole one, beside the turns, before the type must shrink
 const menu = /** @type {HTMLDialogElement} */ ($("#menu"));
 const plans = readPlans();
 const state = savedState() ?? { plan: 0, places: [] };
@@ -324,7 +325,10 @@ function label(slide) {
   if (slide.result) return slide.output ? "What happened" : "The answer";
   if (takesTurns(slide)) return "Take turns: wait until the line above yours has its answer";
   if (slide.rules) return `Rules ${slide.rules}`;
-  return slide.predict?.replace(/^(\d+)\S* (\d+)$/, "Predict: chapter $1, question $2");
+  if (!slide.predict) return undefined;
+  const [page, number] = slide.predict.split(" ");
+  if (page === "08-two-phase-commit") return `Predict: two-phase commit, question ${number}`;
+  return `Predict: chapter ${page.slice(0, 2)}, question ${number}`;
 }
 
 /** @param {Slide} slide */
@@ -352,6 +356,8 @@ function render(slide) {
   const lines = [...type, ...output];
   const fitsColumns = lines.every((line) => line.length <= columnWidth);
   part("terminal").classList.toggle("columns", fitsColumns && !slide.picture && !cluster);
+  const isLong = type.some((line) => line.length > longCommand);
+  part("terminal").classList.toggle("long", isLong);
   const shown = terminalLines(lines);
   if (takesTurns(slide)) numberTurns(shown);
   fill(part("terminal"), ...shown);

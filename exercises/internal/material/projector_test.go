@@ -205,6 +205,16 @@ func TestASlideNumbersThePairsTurns(t *testing.T) {
 	assert.Equal(t, "turn 1,turn 2,turn 3,,,turn 4,turn 5", b.Value(`[...document.querySelectorAll("main .command")].map(e => e.dataset.turn).join()`))
 }
 
+// brokenCommands returns an expression that lists the commands which wrap, or stick out of the box around them.
+func brokenCommands(commands, box string) string {
+	return fmt.Sprintf(`[...document.querySelectorAll(%q)].filter(e => {
+		const text = new Range();
+		text.selectNodeContents(e);
+		const {height, right} = text.getBoundingClientRect();
+		return height > 1.5 * parseFloat(getComputedStyle(e).lineHeight) || right > e.closest(%q).getBoundingClientRect().right + 1;
+	}).map(e => e.textContent).join("\n")`, commands, box)
+}
+
 func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
 	site := t.TempDir()
 	require.NoError(t, os.CopyFS(filepath.Join(site, "assets"), os.DirFS(repository+"/docs/assets")))
@@ -223,6 +233,7 @@ func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
 					}
 					assert.Equal(t, fmt.Sprint(width, height), b.Value(`document.documentElement.scrollWidth + " " + document.documentElement.scrollHeight`), b.Value("location.hash"))
 					finishStory(t, b)
+					assert.Empty(t, b.Value(brokenCommands("main :is(.command, .alternative)", ".text")), b.Value("location.hash"))
 					b.Press("ArrowRight")
 				}
 			}

@@ -124,7 +124,7 @@ func TestNoTitleNamesAnOutcome(t *testing.T) {
 func TestTheProjectorHasTheWholeGame(t *testing.T) {
 	var shownRules string
 	var shownRounds []string
-	for _, s := range failover(t).slides() {
+	for _, s := range planCalled(t, "The whole game").slides() {
 		if s.Rules != "" {
 			shownRules += rules(t, s.Rules)
 		}

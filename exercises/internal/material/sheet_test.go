@@ -123,6 +123,15 @@ func TestEachSheetPrintsOnTwoSides(t *testing.T) {
 	}
 }
 
+func TestNoCommandWrapsOnAPrintedSheet(t *testing.T) {
+	const widthOfA4 = 703 // in pixels, without the margins; Letter is wider
+	for name, sheet := range sheets {
+		b, _ := project(t, sheet, widthOfA4, 2400)
+		b.Call("Emulation.setEmulatedMedia", browsertest.Params{"media": "print"})
+		assert.Empty(t, b.Value(brokenCommands("#back pre code, #front dt code", "body")), name)
+	}
+}
+
 func TestTheRulesPrintOnOnePage(t *testing.T) {
 	b, _ := project(t, rulesPage, 1280, 720)
 	printsOn(t, b, 1)

@@ -89,10 +89,19 @@ func (p plan) table(t *testing.T) string {
 	return matches(t, `<!-- plan: `+p.Name+` -->\s+((?:\|.*\n)+)`, allNotes(t))[0]
 }
 
-func failover(t *testing.T) plan {
-	first := plans(t)[0]
-	require.Equal(t, "Failover", first.Name)
-	return first
+func planCalled(t *testing.T, name string) plan {
+	all := plans(t)
+	i := slices.IndexFunc(all, func(p plan) bool { return p.Name == name })
+	require.NotEqual(t, -1, i, name)
+	return all[i]
+}
+
+// nameOf returns what readers call a chapter. The file of the elective on two-phase commit shares its number with chapter 08.
+func nameOf(chapter string) string {
+	if chapter == "08-two-phase-commit" {
+		return "two-phase commit"
+	}
+	return "chapter " + chapter[:2]
 }
 
 func TestEveryPhaseHasNotesThatNameItsQuestion(t *testing.T) {
@@ -106,7 +115,7 @@ func TestEveryPhaseHasNotesThatNameItsQuestion(t *testing.T) {
 			var links []string
 			for _, s := range phase.Slides {
 				if chapter, n, asks := strings.Cut(s.Predict, " "); asks {
-					links = append(links, fmt.Sprintf("[chapter %s, question %s](%s.md#predict)", chapter[:2], n, chapter))
+					links = append(links, fmt.Sprintf("[%s, question %s](%s.md#predict)", nameOf(chapter), n, chapter))
 				}
 			}
 			assert.Equal(t, links, regexp.MustCompile(`\[[^\]]*\]\([^)]*#predict\)`).FindAllString(notes[i], -1), "%s, %s", p.Name, phase.Title)
