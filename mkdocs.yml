@@ -149,7 +149,7 @@ nav:
           - Planted bugs that the tests catch: zoo.md
           - Benchmarks: bench.md
           - Backups: backup.md
-      - Test your own Raft: your-own-raft.md
+      - Bring your own Raft: your-own-raft.md
       - Deterministic simulation: from-scratch/simulator.md
       - Protecting shards from operator errors: from-scratch/operator-slips.md
       - Challenges for your own store:
