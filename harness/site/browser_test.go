@@ -133,7 +133,7 @@ func (p published) verdict(t *testing.T) {
 	b.Await(inner + `.querySelector(".verdict").textContent.startsWith("x=1 is lost")`)
 	bottom := bottomOf(".verdict")
 	assert.Equal(t, "true", b.Value(bottom+` + scrollY <= innerHeight`), "it ends at %s", b.Value(bottom))
-	assert.Equal(t, "0", b.Value(`document.querySelectorAll("article table:not([data-stacked])").length`))
+	assert.Equal(t, "true", b.Value(`document.querySelector("article table").getBoundingClientRect().right <= innerWidth`), "the table of chapters fits")
 }
 
 func (p published) chapters(t *testing.T) {
