@@ -233,7 +233,7 @@ func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
 					}
 					assert.Equal(t, fmt.Sprint(width, height), b.Value(`document.documentElement.scrollWidth + " " + document.documentElement.scrollHeight`), b.Value("location.hash"))
 					finishStory(t, b)
-					assert.Empty(t, b.Value(brokenCommands("main :is(.command, .alternative)", ".text")), b.Value("location.hash"))
+					assert.Empty(t, b.Value(brokenCommands("main :is(.command, .alternative)", ".text")), phase.Title)
 					b.Press("ArrowRight")
 				}
 			}
