@@ -119,7 +119,7 @@ const (
 	onCallChecker       finder = "on-call"
 	replicasChecker     finder = "replicas"
 	scansChecker        finder = cause.ScanChecker
-	serializableChecker finder = "serializability"
+	serializableChecker finder = cause.SerializabilityChecker
 	sessionChecker      finder = "session"
 	sessionsChecker     finder = cause.SessionsChecker
 	tornChecker         finder = "torn"

@@ -9,14 +9,15 @@ import (
 	"zeyrho/harness/internal/text/describe"
 )
 
-// Serializable is the checker for transactions across groups. Each takes effect at one instant between
+// Serializable is the checker for transactions with conditions. Each takes effect at one instant between
 // its call and its return, and all its conditions hold at that instant. If it met a conflict, one of them
-// did not hold. One of unknown outcome may take effect at any instant after its call, or never. The same
-// goes for every other operation on those keys. This is strict serializability.
+// did not hold. One of unknown outcome may take effect, as a whole, at any instant after its call, or never.
+// The same goes for every other operation on those keys. This is strict serializability.
 //
-// Such a transaction is told no version, so the checker knows its writes by their values, which should be
-// unique. It never compares the versions of two keys. It takes a scan as one read for each key, and does not
-// see keys that are linked to no transaction across groups, or only to refused ones: Once sees those.
+// A transaction across groups is told no version, so the checker knows its writes by their values, which should
+// be unique. It never compares the versions of two keys. It takes a scan as one read for each key, and does not
+// see keys that are linked to no transaction, or only to refused ones: Once sees those. Nor does it see what a
+// transaction has read on its way: that is for Isolation.
 //
 // Keys that no transaction links are checked apart, so cases on fresh keys cost little. If too many orders
 // remain possible at once, the verdict is inconclusive.
@@ -46,7 +47,7 @@ func (l linkedKeys) root(key string) string {
 	return l[key]
 }
 
-// opsByLinkedKeys returns the operations on each set of linked keys that has a transaction across groups.
+// opsByLinkedKeys returns the operations on each set of linked keys that has a transaction.
 // Each slice is in the order of the calls.
 func opsByLinkedKeys(h *history.History) (sets [][]*history.Op) {
 	ops := slices.DeleteFunc(inCallOrder(h.Ops), saysNothing)
@@ -64,7 +65,7 @@ func opsByLinkedKeys(h *history.History) (sets [][]*history.Op) {
 	setOf := map[string]int{} // by root
 	for _, op := range ops {
 		root := links.root(keysTouched(op)[0])
-		if _, known := setOf[root]; op.AcrossGroups && !known {
+		if _, known := setOf[root]; op.Kind == history.Txn && !known {
 			setOf[root] = len(sets)
 			sets = append(sets, nil)
 		}
@@ -81,8 +82,12 @@ func opsByLinkedKeys(h *history.History) (sets [][]*history.Op) {
 	return sets
 }
 
-// saysNothing reports whether op has neither shown a key nor can have changed one.
+// saysNothing reports whether op has neither shown a key nor can have changed one. A conflict shows nothing
+// if the history lacks its conditions, as it does for a transaction that reads on its way.
 func saysNothing(op *history.Op) bool {
+	if op.Status == history.Conflict && !op.AcrossGroups && len(conditionsOf(op)) == 0 {
+		return true
+	}
 	return op.Outcome == history.Fail || op.Outcome == history.Unknown && len(writesOf(op)) == 0 || len(keysTouched(op)) == 0
 }
 
@@ -116,7 +121,7 @@ func describeNoSerialOrder(ops []*history.Op, last *history.Op) Finding {
 		return op != last && op.Call <= last.Return && slices.ContainsFunc(keysTouched(op), func(key string) bool { return slices.Contains(keys, key) })
 	}
 	for _, op := range slices.Backward(ops) {
-		if op.AcrossGroups && isNear(op) {
+		if op.Kind == history.Txn && isNear(op) {
 			keys, shown = append(keys, keysTouched(op)...), append(shown, op)
 			break
 		}
@@ -137,7 +142,9 @@ func describeNoSerialOrder(ops []*history.Op, last *history.Op) Finding {
 		}
 		ids, lines = append(ids, op.ID), append(lines, when+": "+describe.Op(*op))
 	}
-	return serializableChecker.violation(ids,
-		"a transaction must check its conditions and write its keys at one instant, in all its groups. No order of the requests explains the last of these answers:\n%s",
-		strings.Join(lines, "\n"))
+	rule := "a transaction must check its conditions and write its keys at one instant"
+	if slices.ContainsFunc(ops, func(op *history.Op) bool { return op.AcrossGroups }) {
+		rule += ", in all its groups"
+	}
+	return serializableChecker.violation(ids, "%s. No order of the requests explains the last of these answers:\n%s", rule, strings.Join(lines, "\n"))
 }

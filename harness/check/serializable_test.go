@@ -78,6 +78,41 @@ func TestATransactionAcrossGroupsHappensAtOneInstant(t *testing.T) {
 	}
 }
 
+// inOneGroup returns h, in which no transaction crosses groups. One that is done has the next version.
+func inOneGroup(h *history.History) *history.History {
+	var version uint64
+	for i := range h.Ops {
+		op := &h.Ops[i]
+		if op.AcrossGroups && op.Status == history.Done {
+			op.Version = version + 1
+		}
+		op.AcrossGroups, version = false, max(version, op.Version)
+	}
+	return h
+}
+
+func TestATransactionInOneGroupHappensAtOneInstant(t *testing.T) {
+	const accounts = "1-2 c0 put a 5 -> done 1; 3-4 c0 put z 5 -> done 2; "
+	for want, histories := range map[check.Verdict]map[string]string{
+		check.Violation: {
+			"write skew":                accounts + "5-8 c1 across z@2 a=0 -> done; 6-9 c2 across a@1 z=0 -> done",
+			"write skew on absent keys": "1-4 c1 across z@0 a=1 -> done; 2-5 c2 across a@0 z=1 -> done",
+			"a conflict without cause":  accounts + "5-6 c1 across a@1 z@2 a=4 z=6 -> conflict",
+			"half of it":                "1-? c1 across a=1 z=1; 2-3 c0 get a -> 1@1; 4-5 c0 get z -> absent",
+		},
+		check.Pass: {
+			"one of two rivals":          accounts + "5-8 c1 across z@2 a=0 -> conflict; 6-9 c2 across a@1 z=0 -> done",
+			"a rival of unknown outcome": accounts + "5-? c1 across z@2 a=0; 6-9 c2 across a@1 z=0 -> conflict",
+			"conditions that are hidden": "1-2 c0 txn x+1 -> done; 3-4 c0 txn x:1+2 -> conflict",
+		},
+	} {
+		for name, lines := range histories {
+			f := check.Judge(inOneGroup(script(t, strings.ReplaceAll(lines, ";", "\n"))), check.Serializable)[0]
+			assert.Equal(t, want, f.Verdict, "%s: %s", name, f.Reason)
+		}
+	}
+}
+
 func TestSerializableIsQuickOnFreshKeys(t *testing.T) {
 	const cases = 5000
 	const oneCase = `

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/check"
 	"zeyrho/harness/internal/judge/raft/rafttrace"
 	"zeyrho/harness/internal/judge/readersim"
 	"zeyrho/harness/internal/mistakes"
@@ -70,8 +71,20 @@ func TestFilesMayBeInFoldersAndBeWrittenInTheMiddle(t *testing.T) {
 
 func TestAStoreThatRefusesEveryTransferIsNotGreen(t *testing.T) {
 	t.Parallel()
-	output := requireStatus(t, cmdline.ExitInconclusive, 8, sharedStore(t, "sim-refuses-transfers"), "-seed", "1")
-	assert.Contains(t, output, "no transfer succeeded")
+	assert.Regexp(t, "^a transaction must check its conditions.*acct-", violationOfStage08(t, writeStore(t, "sim-refuses-transfers")))
+}
+
+func TestWriteSkewIsFound(t *testing.T) {
+	t.Parallel()
+	assert.Regexp(t, "^a transaction must check its conditions.*on-leave-", violationOfStage08(t, writeStore(t, "read-keys-are-checked-early")))
+}
+
+// violationOfStage08 returns what is wrong with the first seed. It doesn't shrink the run, which would take many more.
+func violationOfStage08(t *testing.T, s store) string {
+	r, err := s.pool(t, 1).Run(t.Context(), readersim.Job{Stage: 8, Seed: 1})
+	require.NoError(t, err)
+	require.Equal(t, check.Violation, r.DecidingFinding().Verdict)
+	return oneLine(r.DecidingFinding().Reason)
 }
 
 func TestAStoreWithOtherMessagesIsJudgedByItsAnswers(t *testing.T) {

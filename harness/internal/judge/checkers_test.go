@@ -14,15 +14,14 @@ import (
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/parts/sharding"
-	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/stages"
 )
 
 // The checkers that every test has, as far as its store gives their guarantees.
 const (
-	inMemoryCheckers = "linearizability versions scan sessions"
+	inMemoryCheckers = "linearizability versions scan sessions serializability"
 	commonCheckers   = inMemoryCheckers + " durability frame"
-	shardsCheckers   = "durability sessions frame"
+	shardsCheckers   = "durability sessions serializability frame"
 )
 
 // Lists of further checkers that several tests share.
@@ -91,8 +90,6 @@ func commonCheckersOf(o options, q placedTest) string {
 		return inMemoryCheckers
 	case ofShards && 0 < q.Traits.Piece && q.Traits.Piece < sharding.CounterPiece:
 		return shardsCheckers
-	case slices.ContainsFunc(slices.Concat(sharding.TwoPhaseTests(), sharding.CoordinatorTests()), func(t testbed.Test) bool { return t.Name == q.Name }):
-		return shardsCheckers + " linearizability serializability"
 	case o.step >= 6 && slices.Contains([]string{"leader-dies", "split", "stale-log"}, q.Name): // for their sequels
 		return commonCheckers + " challenge"
 	case ofShards:

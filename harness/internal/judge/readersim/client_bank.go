@@ -1,13 +1,16 @@
 package readersim
 
 import (
+	"fmt"
+	"slices"
 	"strconv"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/text/describe"
 )
 
-// This file holds what the clients do in stage 08: they move money between accounts.
+// This file holds what the clients do in stage 08: they move money between accounts, and invite write skew.
 
 // transferMoney reads two accounts, and moves money between them if neither has changed. It deletes an
 // account that has become empty.
@@ -23,6 +26,7 @@ func (c *client) transferMoney() {
 				balance, _ := strconv.Atoi(account.Value) // an absent account is empty
 				balance += []int{-amount, amount}[i]
 				t.If[account.Key] = account.Version
+				op.Conditions = append(op.Conditions, history.Item{Key: account.Key, Version: account.Version})
 				if balance == 0 {
 					t.Delete = append(t.Delete, account.Key)
 				} else {
@@ -40,6 +44,21 @@ func (c *client) transferMoney() {
 			})
 		})
 	})
+}
+
+// inviteWriteSkew has two clients send a transaction at the same instant. Each creates a key if the other's is
+// absent, so only one may commit. A client that still has to find the leader comes late, so there are several rounds.
+func (w *simulation) inviteWriteSkew() {
+	const rounds = 3
+	rivals := slices.DeleteFunc(slices.Clone(w.clients.all), func(c *client) bool { return c.sessionless })[:2]
+	for round := range rounds {
+		key := func(i int) string { return fmt.Sprintf("on-leave-%d-%d", round, i) }
+		w.awaitClients(rivals, func(c *client, done func()) {
+			i := slices.Index(rivals, c)
+			t := &txn{If: map[string]uint64{key(1 - i): 0}, Put: map[string]string{key(i): "yes"}}
+			c.runOp(curl.TxnOp(t.If, t.Put, nil), c.withSession(command{Op: "txn", Txn: t}), func(history.Op) { done() })
+		})
+	}
 }
 
 // checkBalances is called once every transfer has had its answer. The scan must show their sum.

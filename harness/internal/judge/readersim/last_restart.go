@@ -19,6 +19,9 @@ func (w *simulation) runLastRestart() {
 	w.restartAndLook()
 	if w.job.sendsEveryForm() {
 		w.writeEveryForm()
+		if w.job.Stage >= firstTxnStage {
+			w.inviteWriteSkew()
+		}
 		w.restartAndLook()
 	}
 }

@@ -126,7 +126,7 @@ func (w *simulation) judgeAnswers(h *history.History) []check.Finding {
 		durable = ifViolated(durable)
 	}
 	bank := check.Bank(accountPrefix, 0, "faults", check.Liveness, check.Quiet)
-	findings := check.Judge(h, durable, check.Linearizable(time.Minute), versionsOutsideTxns, check.Versions, check.Scans, check.Once, ifViolated(bank))
+	findings := check.Judge(h, durable, check.Linearizable(time.Minute), versionsOutsideTxns, check.Versions, check.Scans, check.Once, ifViolated(bank), check.Serializable)
 
 	// To the other checkers, the value of a refused write is merely one that nobody wrote.
 	blamesRefusal := func(f check.Finding) bool { return len(f.Ops) > 0 && h.Ops[f.Ops[0]].Outcome == history.Fail }

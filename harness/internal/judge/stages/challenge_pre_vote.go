@@ -62,7 +62,7 @@ func cutOffAndReturn(c *rig.Cluster) (seen rejoinEffect) {
 	net := rewire(c)
 	net.connectOnly(leader, other)
 	if !r.PutOnce(rig.OpTimeout, c.Node(leader).Addr, "seats", "missed") {
-		recordMissedMoment(c, "the leader acknowledges a write while a follower is cut off")
+		recordMissedMoment(c.R, "the leader acknowledges a write while a follower is cut off")
 	}
 	awaitTimeouts(c, away)
 	if messagesReadable(c) && tap(c).Term(away) > term {
@@ -104,7 +104,7 @@ func awaitTimeouts(c *rig.Cluster, follower int) {
 	}
 	c.R.Within(twoTimeouts, "", func() bool { return int(asked.Load()) >= 2*(len(c.Group.Members)-1) })
 	if messagesReadable(c) && asked.Load() == 0 {
-		recordMissedMoment(c, fmt.Sprintf("%s times out within %v", rig.NodeName(follower), twoTimeouts))
+		recordMissedMoment(c.R, fmt.Sprintf("%s times out within %v", rig.NodeName(follower), twoTimeouts))
 	}
 	c.R.Sleep(100 * time.Millisecond) // for the replies, and whatever they set off
 	c.R.ExitIfAborted()

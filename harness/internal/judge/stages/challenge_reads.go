@@ -207,7 +207,7 @@ func holdRepliesPastElection(c *rig.Cluster, attempt int, awaited func()) {
 		return r.PutOnce(rig.OpTimeout, c.Node(next).Addr, "seats", fmt.Sprint("after ", attempt, ".", tries))
 	}
 	if r.Within(rig.OpTimeout, "", isAcknowledged) != nil {
-		recordMissedMoment(c, "the new leader acknowledges a write")
+		recordMissedMoment(c.R, "the new leader acknowledges a write")
 	}
 
 	var reader sync.WaitGroup

@@ -21,8 +21,8 @@ func Challenges() []Level {
 		{course.PreVote, onCluster(returningNodeTest(), lonelyLeaderTest(), twoSurvivorsTest())},
 		{course.Reads, onCluster(cheapReadsTest(), firstReadTest(), oldReplyTest())},
 		{course.GroupCommit, onCluster(sharedSyncsTest(), loneClientTest(), syncFirstTest())},
-		{course.TwoPhaseCommit, acrossGroups(scripted(sharding.TwoPhaseTests()))},
-		{course.Coordinator, acrossGroups(scripted(sharding.CoordinatorTests()))},
+		{course.TwoPhaseCommit, sharded(scripted(sharding.TwoPhaseTests()))},
+		{course.Coordinator, sharded(scripted(sharding.CoordinatorTests()))},
 	}
 }
 
@@ -107,12 +107,4 @@ func mostSyncsSince(c *rig.Cluster, before []int) int {
 		}
 	}
 	return most
-}
-
-// acrossGroups returns tests, whose transactions may span the groups of a sharded store.
-func acrossGroups(tests []Test) []Test {
-	for i := range tests {
-		tests[i].acrossGroups = true
-	}
-	return sharded(tests)
 }

@@ -28,11 +28,7 @@ func (t Test) commonCheckers() (all []check.Checker) {
 	if !t.sharded { // these two need one counter for all keys
 		all = append(all, check.Versions, check.Scans)
 	}
-	all = append(all, check.Once)
-	if t.acrossGroups {
-		all = append(all, check.Serializable)
-	}
-	return all
+	return append(all, check.Once, check.Serializable)
 }
 
 // Judge runs all checkers of t on a history; see rig.Judge.

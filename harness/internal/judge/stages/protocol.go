@@ -272,6 +272,7 @@ func (g *prober) txnProbes() []probe {
 		wasDeleted = "alice has been deleted, and an absent key counts as version 0"
 		isDeleted  = "bob is at another version. A condition also counts if its key is to be deleted"
 		isOnlyRead = "bob is at another version. A condition also counts if its key is not written"
+		bothHold   = "Both conditions hold: each key is compared with its own version"
 	)
 	basics := []probe{
 		{curl.Request{Method: "PUT", Path: "/kv/alice", Body: "100"}, g.expectWritten},
@@ -285,6 +286,7 @@ func (g *prober) txnProbes() []probe {
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"bob":THEN},"delete":["bob"]}`}, because(isDeleted, hasStatus(412))},
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"bob":THEN},"put":{"carol":"2"}}`}, because(isOnlyRead, hasStatus(412))},
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"alice":0,"bob":NOW},"put":{"alice":"1"}}`}, g.expectCommitted},
+		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"alice":NOW,"bob":THEN},"put":{"alice":"11","bob":"80"}}`}, because(bothHold, g.expectCommitted)},
 	}
 	return append(basics, g.edgeCaseTxnProbes()...)
 }

@@ -94,7 +94,7 @@ func voteTwice(c *rig.Cluster, names []string) {
 	case campaignsAtStart(c, voter):
 		recordUntested(r, "your node begins a new term as soon as it starts. Raft allows that, but nobody can then ask it again in the term of its vote, so this test's question cannot apply")
 	default:
-		recordMissedMoment(c, "the voter is asked again while it is still in the term of its vote")
+		recordMissedMoment(c.R, "the voter is asked again while it is still in the term of its vote")
 	}
 }
 
@@ -192,7 +192,7 @@ func overtakeMessage(c *rig.Cluster, names []string) {
 	r.Load("faults", 1, func(w *rig.Worker) {
 		w.KnownNodes = []int{old, follower}
 		if w.Put("large", check.MakeValue(w.N, 1, large), nil).Outcome != history.OK {
-			recordMissedMoment(c, "a later message overtakes the one that is held back")
+			recordMissedMoment(c.R, "a later message overtakes the one that is held back")
 		}
 		overwriteKeys(len(names), 0)(w)
 	})

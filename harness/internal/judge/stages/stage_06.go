@@ -106,6 +106,6 @@ func writeWithoutSession(r *rig.Run) {
 		}
 	}
 	if !written {
-		recordMissedMoment(c, "the leader acknowledges a write without a session")
+		recordMissedMoment(c.R, "the leader acknowledges a write without a session")
 	}
 }

@@ -3,6 +3,8 @@ package stages
 import (
 	"fmt"
 	"net/http"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/check"
@@ -26,39 +28,87 @@ func transactionsTest() Test {
 }
 
 // transfersAtOnceTest moves money with POST /txn, on condition that neither account has changed
-// since it was read.
+// since it was read. Before that, it invites write skew.
 func transfersAtOnceTest() Test {
 	t := fromCase(cases.MultiKey(), guide.Hints{
 		ByChecker: map[string]string{
-			cause.BankChecker: "A transaction is atomic: no client may see half of it. Check all conditions, write everything, and only then let the next request in.",
+			cause.BankChecker:            "A transaction is atomic: no client may see half of it. Check all conditions, write everything, and only then let the next request in.",
+			cause.SerializabilityChecker: "Check every condition when the transaction is applied, even if its key is only read. A check before that can be out of date by then.",
 		},
 	})
 	t.Checkers = workload.With([]check.Checker{check.Witness(cause.TxnChecker)}, t.Checkers...)
 	t.Run = func(r *rig.Run) {
-		cases.Transfers(r, transferInTxn)
+		inviteWriteSkew(r)
+		var moved atomic.Bool
+		cases.Transfers(r, func(w *rig.Worker, from, to string, amount int) {
+			if transferInTxn(w, from, to, amount) {
+				moved.Store(true)
+			}
+		})
+		if !moved.Load() {
+			recordMissedMoment(r, "a transfer is committed")
+		}
 		r.Expect(cause.TxnChecker, true, describe.AsGuaranteed)
 	}
 	return t
 }
 
-func transferInTxn(w *rig.Worker, from, to string, amount int) {
+// inviteWriteSkew sends pairs of transactions at once. Each changes the key that the other only reads, so only one may
+// commit. The keys of every other pair are absent at first.
+func inviteWriteSkew(r *rig.Run) {
+	const pairs = 20
+	overlapped := false
+	for i := range pairs {
+		keys := [2]string{fmt.Sprint("ann-", i), fmt.Sprint("zoe-", i)}
+		var version uint64
+		if i%2 == 0 {
+			version = sendTxn(r, fmt.Sprintf(`{"put":{%q:"on call",%q:"on call"}}`, keys[0], keys[1]), 0)
+		}
+		var began, ended [2]time.Time
+		var both sync.WaitGroup
+		for n, key := range keys {
+			both.Go(func() {
+				began[n] = time.Now()
+				sendTxn(r, fmt.Sprintf(`{"if":{%q:%d},"put":{%q:"at home"}}`, keys[1-n], version, key), version)
+				ended[n] = time.Now()
+			})
+		}
+		both.Wait()
+		r.ExitIfAborted()
+		overlapped = overlapped || began[0].Before(ended[1]) && began[1].Before(ended[0])
+	}
+	if !overlapped {
+		recordMissedMoment(r, "two transactions are under way at once")
+	}
+}
+
+func transferInTxn(w *rig.Worker, from, to string, amount int) (committed bool) {
 	a, b, x, y := w.Get(from), w.Get(to), 0, 0
 	fmt.Sscan(a.Value, &x)
 	fmt.Sscan(b.Value, &y)
-	q := curl.Request{Method: http.MethodPost, Path: "/txn", Body: fmt.Sprintf(`{"if":{"%s":%d,"%s":%d},"put":{"%s":"%d","%s":"%d"}}`,
-		from, a.Version, to, b.Version, from, x-amount, to, y+amount)}
-	hasNewLeader := watchLeader(w.R)
-	got := w.R.CurlLeader(q)
+	body := fmt.Sprintf(`{"if":{"%s":%d,"%s":%d},"put":{"%s":"%d","%s":"%d"}}`, from, a.Version, to, b.Version, from, x-amount, to, y+amount)
+	return sendTxn(w.R, body, max(a.Version, b.Version)) > 0
+}
+
+// sendTxn returns the version of a transaction, or 0 unless it is known to be committed. latest is the greatest
+// version in its conditions. The common checkers decide whether a 412 was right.
+func sendTxn(r *rig.Run, body string, latest uint64) (version uint64) {
+	q := curl.Request{Method: http.MethodPost, Path: "/txn", Body: body}
+	hasNewLeader := watchLeader(r)
+	got := r.CurlLeader(q)
 	answered := time.Now()
-	isUnknown := got.Err == nil && got.StatusCode == http.StatusInternalServerError
-	if isUnknown && w.R.Within(rig.OpTimeout, "", hasNewLeader) == nil {
-		return // a leader that is deposed cannot know the outcome, and the total is right either way
+	switch {
+	case got.Err != nil:
+	case got.StatusCode == http.StatusOK && got.Version() > 0:
+		return got.Version()
+	case got.StatusCode == http.StatusPreconditionFailed:
+		return 0
+	case got.StatusCode == http.StatusInternalServerError && r.Within(rig.OpTimeout, "", hasNewLeader) == nil:
+		return 0 // a leader that is deposed cannot know the outcome
 	}
-	committed := got.Err == nil && got.StatusCode == http.StatusOK && got.Version() > 0
-	if !committed && (got.Err != nil || got.StatusCode != http.StatusPreconditionFailed) {
-		e := rig.LateIfIndefinite(got, answered, history.Event{Node: cause.TxnChecker}) // a busy machine may have deposed it unseen
-		w.R.RecordObservation(e, false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, max(a.Version, b.Version)+1)
-	}
+	e := rig.LateIfIndefinite(got, answered, history.Event{Node: cause.TxnChecker}) // a busy machine may have deposed it unseen
+	r.RecordObservation(e, false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, latest+1)
+	return 0
 }
 
 // watchLeader returns a function that reports whether the nodes' messages have shown a new leader since.

@@ -33,13 +33,13 @@ func awaitMoment(c *rig.Cluster, moment string, came func() bool) bool {
 	err := c.R.Until(moment, came)
 	c.R.ExitIfAborted()
 	if err != nil {
-		recordMissedMoment(c, moment)
+		recordMissedMoment(c.R, moment)
 	}
 	return err == nil
 }
 
-func recordMissedMoment(c *rig.Cluster, moment string) {
-	c.R.Rec.Event(history.Event{Kind: history.Trouble, Text: "this test needs a situation that never arose: " + moment})
+func recordMissedMoment(r *rig.Run, moment string) {
+	r.Rec.Event(history.Event{Kind: history.Trouble, Text: "this test needs a situation that never arose: " + moment})
 }
 
 // watchForMessage overhears the messages from now on, for one that shows that a moment has come. It returns a
@@ -179,7 +179,7 @@ func holdBackEntries(c *rig.Cluster, link rig.NodeLink, size int) (deliver func(
 		}
 		return wiretap.MessageFate{Abandon: true, Hold: released, OnReply: func(reply raftwatch.Reply) {
 			if reply.Term > m.Term {
-				recordMissedMoment(c, "the message that was held back arrives before the next election")
+				recordMissedMoment(c.R, "the message that was held back arrives before the next election")
 			}
 			answered.Store(true)
 		}}

@@ -37,7 +37,6 @@ type Test struct {
 
 	mayHaveTxns       bool // the store has come as far as stage 08
 	sharded           bool // its groups number their versions separately
-	acrossGroups      bool // its transactions may span groups
 	versionsMayRepeat bool // even a key's own versions need not grow yet
 
 	startsSeveralServers bool // at once, although each is a store of its own

@@ -12,6 +12,7 @@ const (
 	LivenessChecker        = "liveness"
 	ModelChecker           = "model"
 	ScanChecker            = "scan"
+	SerializabilityChecker = "serializability"
 	SessionsChecker        = "sessions"
 	VersionsChecker        = "versions"
 )
