@@ -20,6 +20,7 @@ const (
 	Forced     Kind = "forced"      // the process is restarted with a copy of its disk, on which a new cluster was forced
 	FirstWrite Kind = "first-write" // once a write is acknowledged, Size disks are gone for good, the leader's first
 	NewFlags   Kind = "new-flags"   // like Kill, but from then on the node has the default election timeout and no lease
+	setBack    Kind = "set-back"    // like Kill, but the next process finds the clock set back by Size milliseconds
 
 	SlowDisk   Kind = "slow-disk"   // a sync takes Size times as long; writing or reading a snapshot, up to Size times
 	DiskError  Kind = "disk-error"  // Size operations fail, beginning with the Op-th
@@ -63,7 +64,7 @@ const (
 )
 
 var kinds = []Kind{
-	Kill, Power, PowerAll, DiskGone, Stranger, Pause, Rot, RotEnd, Tear, Forced, FirstWrite, NewFlags, SlowDisk, DiskError, DiskFull, ShortWrite, FailedSync,
+	Kill, Power, PowerAll, DiskGone, Stranger, Pause, Rot, RotEnd, Tear, Forced, FirstWrite, NewFlags, setBack, SlowDisk, DiskError, DiskFull, ShortWrite, FailedSync,
 	Cut, Split, Bridge, Deaf, Mute, Flap, SlowLink, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients,
 	Drift, Freeze, Promote, Appoint, Takeover, Join, Leave, Move, HandOver, Campaign, Meddle, Retire, Drop, Hold, Repeat,
 }

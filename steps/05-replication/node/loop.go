@@ -64,9 +64,9 @@ func NewLoop() *Loop {
 	}
 }
 
-// Now implements Env. The clock starts at the time of day rather than at zero. Replies repeat the
-// time of the message they answer, and a reply to an earlier process must not seem to come from the
-// future.
+// Now implements Env. The clock starts at the time of day rather than at zero, so that two
+// processes do not read the same times: replies repeat the time of the message they answer. After
+// the start it only counts, so setting the time of day does not move it.
 func (l *Loop) Now() time.Duration {
 	return time.Duration(l.began.UnixNano()) + time.Since(l.began)
 }

@@ -20,8 +20,8 @@ import "time"
 
 // Env is everything a node may know about the world, apart from what it is told.
 type Env interface {
-	// Now returns the time since some fixed moment. It is greater than 0 and never goes back, even
-	// across a restart.
+	// Now returns the time since some fixed moment. It is greater than 0 and never goes back while
+	// the process runs. The next process may find the clock set back.
 	Now() time.Duration
 	Rand() uint64
 	// Start runs work in the background, because it takes longer than a turn may. When work has

@@ -13,7 +13,7 @@ func (r *Replication) admitAppend(m Append) Ack {
 		r.foreign = m.Epoch.Leader()
 		return r.Ack(m.Sent, false, node.Position{})
 	}
-	return r.checkAppend(m)
+	return timedForTerm(r.checkAppend(m), m)
 }
 
 // admitAck passes a on, unless it comes from a disk of another cluster.
@@ -25,6 +25,6 @@ func (r *Replication) admitAck(from node.ID, a Ack) {
 		}
 	}
 	if !otherCluster {
-		r.checkAck(from, a)
+		r.checkAck(from, r.timedByThisProcess(a))
 	}
 }

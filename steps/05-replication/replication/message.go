@@ -29,7 +29,7 @@ type Ack struct {
 	Epoch     node.Epoch    // the latest term the follower knows
 	Disk      uint64        // the number of its disk
 	ClusterID string        // the cluster whose log is on that disk; "" if the disk is empty
-	Sent      time.Duration // copied from the Append
+	Sent      time.Duration // copied from the Append; 0 if that was of another term (see clock.go)
 	OK        bool          // whether the disk has the leader's log up to At
 	At        node.Position // if not OK, the last position at which the two logs might agree
 	Full      bool          // whether the disk is full

@@ -186,6 +186,9 @@ func (p *Plane) inCurrentEpoch(s *server) bool { return s.Epoch == p.epochFor(s)
 //
 // One number shows both. Every Order carries the plane's clock, and the next Report repeats it in
 // Heard. So Heard is recent only if a message has lately made the round trip.
+//
+// If the plane was restarted with its clock set back, a late report may pass for recent. Then the
+// plane may name a server that is dead, and must name another. Only fencing lets a server lead.
 func (p *Plane) hears(s *server) bool {
 	ago := p.Env.Now() - s.Heard
 	return s.Heard > 0 && ago >= 0 && ago < p.config.Timeout/2

@@ -36,6 +36,7 @@ type Reads struct {
 	*replication.Replication
 	waiting []replication.Read // oldest first
 	asked   time.Duration      // when the leader was last asked; 0 once it has answered
+	open    questions          // see clock.go
 }
 
 const (
@@ -78,6 +79,9 @@ func (r *Reads) Handle(input any) {
 
 		case At:
 			r.asked = 0
+			if !r.open.answeredBy(m) {
+				return // it may be meant for an earlier process
+			}
 			cameBeforeQuestion := func(q replication.Read) bool { return q.Came <= m.Sent }
 			r.pass(cameBeforeQuestion, replication.Session, m.At)
 		}
@@ -96,6 +100,7 @@ func (r *Reads) Tick() {
 	expectsAnswer := r.asked != 0 && r.Now < r.asked+retryAfter
 	if !expectsAnswer {
 		r.asked = r.Now
+		r.open.add(r.Now, r.waiting[0].Came)
 		r.Send(r.Leader(), ReadIndex{Sent: r.Now})
 	}
 }

@@ -4,8 +4,8 @@
 // that. Say n1 has a lease of 9 s, and n2 and n3 are restarted with an election timeout of 500 ms.
 // They may now replace n1 within a second. So there are three rules:
 //
-//  1. A follower grants a lease in every Ack: its own lease, which is shorter than its own election
-//     timeout. A node without a lease grants none.
+//  1. A follower grants a lease whenever it accepts an Append: its own lease, which is shorter than
+//     its own election timeout. A node without a lease grants none.
 //  2. A leader relies only on what a quorum has granted, and never on more than its own lease.
 //  3. A grant survives a restart. Before a node grants anything, it writes down its lease plus an
 //     allowance for drift: see node.HardState.Promise. After a restart it helps no new leader for
@@ -56,11 +56,12 @@ func allowedDrift(length, timeout time.Duration) time.Duration {
 }
 
 // Handle implements node.Module. A grant runs from when the leader asked: the follower got the
-// question later, so it waits at least until then.
+// question later, so it waits at least until then. A refusal grants nothing, because it may answer
+// an earlier process, whose clock showed another time.
 func (l *Lease) Handle(input any) {
 	m, _ := input.(node.Message)
 	ack, isAck := m.Body.(replication.Ack)
-	if !isAck || ack.Lease == 0 || ack.Epoch != l.replication.Epoch {
+	if !isAck || !ack.OK || ack.Lease == 0 || ack.Epoch != l.replication.Epoch {
 		return
 	}
 
