@@ -149,11 +149,14 @@ func drillCommits(w *bubble.Deployment, hasty, calm transactional, drills int) e
 	keys = append(keys, "~", "~~")[:3]
 
 	ctx := context.Background()
-	for range drills {
+	for i := range drills {
 		d := &commitDrill{
 			world: w, hasty: hasty, calm: calm, keys: keys,
 			first: drawTxnSpec(w, "first", keys, 95), second: drawTxnSpec(w, "second", keys, 10),
 			mishap: pick(w.Rand, bubble.Refused, bubble.RequestLost, bubble.ReplyLost),
+		}
+		if i == 0 && len(w.Groups) > 1 {
+			d.first, d.mishap = txnSpec{value: "first", puts: keys}, bubble.Outage
 		}
 		if w.Rand.IntN(3) == 0 {
 			d.plain = txnSpec{value: "plain", puts: pick(w.Rand, keys[1:], keys[1:], keys[:2])}
@@ -280,6 +283,9 @@ func (d *commitDrill) commitFirst(ctx context.Context) (possible []bool, err err
 	if d.world.Rand.IntN(2) == 0 { // the commit point or the next request: they leave the most behind
 		victim = len(d.world.Groups) - d.world.Rand.IntN(2)
 	}
+	if d.mishap == bubble.Outage { // only the commit point has to be safe from a copy of a refused request
+		victim = len(d.world.Groups) - 1
+	}
 	script := func(kind, identity string) bubble.Mishap {
 		if !slices.Contains(identities, identity) {
 			identities = append(identities, identity)
@@ -296,8 +302,8 @@ func (d *commitDrill) commitFirst(ctx context.Context) (possible []bool, err err
 	case err == nil:
 		return []bool{true}, nil
 	case errors.Is(err, kv.ErrUnknown):
-		decisive := d.struck == "POST /txn" || d.struck == "POST /part commit at the primary"
-		if !decisive || !d.mishap.Silent() {
+		decisive := d.struck == "POST /txn" || d.struck == bubble.CommitPoint
+		if !decisive || d.mishap == bubble.Refused {
 			return nil, fmt.Errorf("the client can know that nothing has happened, but says: %w", err)
 		}
 		if _, err := tx.Commit(ctx); !errors.Is(err, txn.ErrEnded) {

@@ -22,9 +22,9 @@ func (f answering) Post(_ context.Context, _ string, what any) (kv.Version, erro
 
 // A lock that is left behind makes the next client wait, and a note that is left behind stays for ever.
 func TestACommitTidiesUpAsFarAsItKnowsTheOutcome(t *testing.T) {
-	no := &mvcc.Conflict{}
+	no, busy := &mvcc.Conflict{}, kv.ErrOverloaded
 	for _, test := range []struct {
-		name, request string
+		name, request string // the requests that get answer
 		answer        error
 		want          string
 		inDoubt       bool
@@ -34,6 +34,8 @@ func TestACommitTidiesUpAsFarAsItKnowsTheOutcome(t *testing.T) {
 		{"b is silent", "prepare b", kv.ErrUnknown, "prepare c, prepare b, abort b, abort c", false},
 		{"the primary says no", "commit a", no, "prepare c, prepare b, commit a, abort b, abort c, forget a", false},
 		{"the primary is silent", "commit a", kv.ErrUnknown, "prepare c, prepare b, commit a", true},
+		{"the primary is busy", "commit a", busy, "prepare c, prepare b, commit a, abort a, abort b, abort c, forget a", false},
+		{"the primary stays busy", "commit a, abort a", busy, "prepare c, prepare b, commit a, abort a", true},
 		{"b misses the outcome", "commit b", kv.ErrUnknown, "prepare c, prepare b, commit a, commit b, commit c", false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -42,7 +44,7 @@ func TestACommitTidiesUpAsFarAsItKnowsTheOutcome(t *testing.T) {
 				return coordinator.Participant{Name: name, Poster: answering(func(do twophase.Do) error {
 					request := fmt.Sprintf("%s %s", do, name)
 					sent = append(sent, request)
-					if request == test.request {
+					if strings.Contains(test.request, request) {
 						return test.answer
 					}
 					return nil
@@ -54,7 +56,7 @@ func TestACommitTidiesUpAsFarAsItKnowsTheOutcome(t *testing.T) {
 				t.Errorf("The coordinator should send: %s\nIt sends: %s", test.want, got)
 			}
 			if errors.Is(err, kv.ErrUnknown) != test.inDoubt {
-				t.Errorf("The outcome is unknown exactly if the primary is silent, but Commit returns: %v", err)
+				t.Errorf("The outcome is unknown exactly if the primary may still commit, but Commit returns: %v", err)
 			}
 		})
 	}

@@ -27,7 +27,7 @@ func (s *served) coordinate(groups byhand.Groups, exchanges ...string) {
 		fmt.Fprintf(out, "%q", it.Value)
 		return err
 	}}
-	verbs := append(byhand.Extend(desk.Verbs(), groups), get)
+	verbs := append(byhand.Extend(&desk, groups), get)
 
 	for _, e := range exchanges {
 		line, want, _ := strings.Cut(e, " → ")

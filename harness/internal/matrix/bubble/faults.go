@@ -92,12 +92,14 @@ func (x *exchange) delayReply() {
 	x.reply(answer)
 }
 
-// double repeats a request that the store has carried out. A refusal is not repeated: it leaves no
-// trace, so no client could know about a copy that the network had made behind its back.
+// double repeats a request that the store has carried out, or the commit at a primary. No other
+// refused request is repeated. A refusal leaves no trace, so its client could not know about a copy
+// that the network had made behind its back. A coordinator must, or it would split a transaction.
 func (x *exchange) double() {
 	answer := x.serveAnyway()
 	x.reply(answer)
-	if answer.Code < 300 || answer.Code == http.StatusNotFound || answer.Code == http.StatusPreconditionFailed {
+	carriedOut := answer.Code < 300 || answer.Code == http.StatusNotFound || answer.Code == http.StatusPreconditionFailed
+	if carriedOut || x.kind() == CommitPoint {
 		x.later(func() { x.serveAnyway() })
 	}
 }

@@ -33,6 +33,7 @@ type gateway struct {
 	mu      sync.Mutex
 	stormy  bool
 	script  Script            // see Deployment.Follow
+	late    *exchange         // the copy that arrives when the script ends; nil if there is none
 	streaks map[string]streak // keyed by the group and identity of a write
 }
 
@@ -134,6 +135,9 @@ type exchange struct {
 
 // action finds what a part of a transaction asks for.
 var action = regexp.MustCompile(`"do":"(\w+)"`)
+
+// CommitPoint is the kind of request that decides a transaction across groups.
+const CommitPoint = "POST /part commit at the primary"
 
 // kind names the sort of request, such as "PUT /kv" or "POST /part keep".
 func (x *exchange) kind() string {

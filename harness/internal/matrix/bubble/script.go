@@ -8,7 +8,7 @@ import (
 // Mishap is what a Script does to one send of a write.
 type Mishap string
 
-// The mishaps. None of them takes time or leaves a copy of the request on its way.
+// The mishaps. None of them takes time, and only Outage leaves a copy of the request on its way.
 const (
 	Served      Mishap = "served"
 	Refused     Mishap = "refused"
@@ -16,10 +16,12 @@ const (
 	ReplyLost   Mishap = "reply lost"
 	// ServerLost is ReplyLost, after which no server accepts a connection until the script ends.
 	ServerLost Mishap = "reply lost, and no more connections"
+	// Outage is Refused, as is every later write to that group until the script ends. Then a copy arrives.
+	Outage Mishap = "refused, and a copy arrives later"
 )
 
 // Silent reports whether the client gets no answer.
-func (m Mishap) Silent() bool { return m != Served && m != Refused }
+func (m Mishap) Silent() bool { return m != Served && m != Refused && m != Outage }
 
 // Script chooses the mishap of each send of a numbered write. The kind is such as "PUT /kv" or
 // "POST /part abort". All sends of one write, and no others, have the same identity.
@@ -30,14 +32,26 @@ type Script func(kind, identity string) Mishap
 func (w *Deployment) Follow(script Script, f func()) {
 	w.gateway.setScript(script)
 	f()
-	w.gateway.setScript(nil)
+	late := w.gateway.endScript()
 	w.network.noClients.Store(false)
+	if late != nil {
+		late.serveAnyway()
+	}
 }
 
 func (g *gateway) setScript(script Script) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.script = script
+}
+
+// endScript returns the copy that an Outage has left on its way, or nil.
+func (g *gateway) endScript() (late *exchange) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	late = g.late
+	g.script, g.late = nil, nil
+	return late
 }
 
 // mishap returns what the script, if there is one, says about a request.
@@ -48,7 +62,14 @@ func (g *gateway) mishap(x *exchange) Mishap {
 	if g.script == nil || identity == "" {
 		return Served
 	}
-	return g.script(x.kind(), x.host.group+identity)
+	if g.late != nil && g.late.host.group == x.host.group {
+		return Refused
+	}
+	m := g.script(x.kind(), x.host.group+identity)
+	if m == Outage {
+		g.late = x
+	}
+	return m
 }
 
 // applyMishap answers the request, or fails to, as m says.
@@ -56,7 +77,7 @@ func (x *exchange) applyMishap(m Mishap) {
 	switch m {
 	case Served:
 		x.reply(x.serve(x.request.Context()))
-	case Refused:
+	case Refused, Outage:
 		x.refuse()
 	case RequestLost:
 		hangUp()

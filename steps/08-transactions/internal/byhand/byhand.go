@@ -47,6 +47,7 @@ type transaction struct {
 	primary string
 	asked   []string // the groups that may have prepared; while undecided, all have voted yes
 	state   state
+	refused bool // whether the primary has refused a commit without a vote, so that a late copy may still commit
 }
 
 type coordinator struct {
@@ -67,23 +68,46 @@ With "put zoe 110 if 7", the vote is yes only if zoe is at version 7.`
 	helpEnd = "\nWith a NAME, send one request of a two-phase commit instead: see \"help prepare\"."
 )
 
-// Extend returns verbs with the verb prepare, and with a commit and an abort that also take a name.
-func Extend(verbs []shell.Verb, groups Groups) []shell.Verb {
+// Desk is the shell's own transactions, as in a txn.Desk.
+type Desk interface {
+	Verbs() []shell.Verb
+	Unfinished() error // returns nil unless a begin is waiting for its commit or abort
+}
+
+// Extend returns desk's verbs with the verb prepare, and with a commit and an abort that also take a name.
+func Extend(desk Desk, groups Groups) []shell.Verb {
 	c := &coordinator{groups: groups, byName: map[string]*transaction{}, unsent: map[string][]string{}}
-	verbs = slices.Clone(verbs)
+	verbs := slices.Clone(desk.Verbs())
 	for i, v := range verbs {
 		switch v.Name {
 		case "commit":
-			verbs[i] = withArguments(v, "[NAME at GROUP [put KEY VALUE]]", c.commit)
+			verbs[i] = withArguments(v, "[NAME at GROUP [put KEY VALUE]]", outside(desk, c.commit))
 		case "abort":
-			verbs[i] = withArguments(v, "[NAME at GROUP]", c.abort)
+			verbs[i] = withArguments(v, "[NAME at GROUP]", outside(desk, c.abort))
 		}
 	}
-	return append(verbs, shell.Verb{Name: "prepare", Usage: "NAME at GROUP put KEY VALUE primary GROUP", Help: helpPrepare, Run: c.prepare})
+	return append(verbs, shell.Verb{Name: "prepare", Usage: "NAME at GROUP put KEY VALUE primary GROUP", Help: helpPrepare, Run: outside(desk, c.prepare)})
+}
+
+// runner is what a verb does.
+type runner = func(context.Context, []shell.Word, io.Writer) error
+
+var errInsideBegin = errors.New(`this line would be a second transaction, which the one since "begin" can neither commit nor undo; ` +
+	`to write in another group, type a plain put, or end this transaction first`)
+
+// outside returns a runner that refuses to run inside a transaction of desk. Otherwise a plain commit
+// would write its own half of a payment, and leave the prepared half to be aborted.
+func outside(desk Desk, run runner) runner {
+	return func(ctx context.Context, args []shell.Word, out io.Writer) error {
+		if desk.Unfinished() != nil {
+			return errInsideBegin
+		}
+		return run(ctx, args, out)
+	}
 }
 
 // withArguments returns a verb that is v if it has no arguments, and otherwise calls run.
-func withArguments(v shell.Verb, usage string, run func(context.Context, []shell.Word, io.Writer) error) shell.Verb {
+func withArguments(v shell.Verb, usage string, run runner) shell.Verb {
 	either := func(ctx context.Context, args []shell.Word, out io.Writer) error {
 		if len(args) == 0 {
 			return v.Run(ctx, args, out)
@@ -158,10 +182,39 @@ func (c *coordinator) abort(ctx context.Context, args []shell.Word, out io.Write
 	if r.share != nil {
 		return shell.UsageError("it takes no put")
 	}
+	if t.state == undecided && t.refused {
+		return c.abortRefused(ctx, r, t, out)
+	}
 	if t.state == undecided {
 		t.state = aborted // only this shell could commit it, and now it never will
 	}
 	return c.tell(ctx, r, t, aborted, out)
+}
+
+// abortRefused aborts a transaction whose commit the primary has refused. The primary must go first.
+func (c *coordinator) abortRefused(ctx context.Context, r request, t *transaction, out io.Writer) error {
+	if r.group != t.primary {
+		return t.abortFirst(r.name)
+	}
+
+	_, err := c.groups.PostPart(ctx, r.group, twophase.Part{ID: t.id, Do: twophase.Abort})
+	_, tooLate := errors.AsType[*mvcc.Conflict](err)
+	switch {
+	case tooLate:
+		t.state = committed
+		fmt.Fprintf(out, "conflict: too late, %s has committed\n", r.name)
+	case err != nil:
+		return err
+	default:
+		t.state = aborted
+		fmt.Fprintf(out, "ok, %s knows that %s %s\n", r.group, r.name, aborted)
+	}
+	return nil
+}
+
+// abortFirst returns the error for a line that depends on the fate of a commit which was refused.
+func (t *transaction) abortFirst(name string) error {
+	return fmt.Errorf("a late copy of the refused commit may still commit %s, or have done so; find out with: abort %[1]s at %s", name, t.primary)
 }
 
 // find parses a request that ends a transaction, and returns that transaction too.
@@ -194,18 +247,21 @@ func (c *coordinator) commitPrimary(ctx context.Context, r request, t *transacti
 	}
 
 	_, err := c.groups.PostPart(ctx, r.group, twophase.Part{ID: t.id, Do: twophase.Commit, Txn: r.share})
-	conflict, refused := errors.AsType[*mvcc.Conflict](err)
+	conflict, votedNo := errors.AsType[*mvcc.Conflict](err)
 	switch {
 	case errors.Is(err, kv.ErrUnknown):
 		t.state = unknown
 		return err
-	case refused && len(conflict.Keys) == 0:
+	case votedNo && len(conflict.Keys) == 0 && t.refused:
+		return t.abortFirst(r.name)
+	case votedNo && len(conflict.Keys) == 0:
 		t.state = aborted
 		fmt.Fprintf(out, "conflict: too late, %s was aborted\n", r.name)
-	case refused:
+	case votedNo:
 		t.state = aborted
 		fmt.Fprintf(out, "conflict: %v, so %s is aborted\n", conflict, r.name)
 	case err != nil:
+		t.refused = true
 		return err
 	default:
 		t.state = committed

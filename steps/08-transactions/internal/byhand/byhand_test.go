@@ -16,24 +16,32 @@ import (
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/internal/byhand"
+	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/twophase"
+	"zeyrho/steps/08-transactions/txn"
 )
 
-// groups says yes to everything, apart from a group called x, and notes what it is sent.
-type groups struct{ got []string }
+// groups notes what it is sent. It says yes, unless answers has an error for the request.
+type groups struct {
+	got     []string
+	answers map[string]error
+}
 
 func (g *groups) PostPart(_ context.Context, group string, p twophase.Part) (kv.Version, error) {
 	if group == "x" {
 		return 0, errors.New("there is no group x")
 	}
-	g.got = append(g.got, string(p.Do)+" "+group)
-	return 1, nil
+	request := string(p.Do) + " " + group
+	g.got = append(g.got, request)
+	return 1, g.answers[request]
 }
 
-func TestThePrimaryCommitsOnlyOnceEveryKeyHasAVote(t *testing.T) {
-	g := &groups{}
-	verbs := byhand.Extend([]shell.Verb{{Name: "commit"}}, g)
-	run := func(line string) error {
+// newShell returns a function that runs a line. The shell's own transactions stay empty.
+func newShell(t *testing.T, g *groups) func(line string) error {
+	desk := txn.NewDesk(nil, unread{})
+	desk.Several = true
+	verbs := byhand.Extend(&desk, g)
+	return func(line string) error {
 		var words []shell.Word
 		for text := range strings.FieldsSeq(line) {
 			words = append(words, shell.Word{Text: text})
@@ -41,6 +49,16 @@ func TestThePrimaryCommitsOnlyOnceEveryKeyHasAVote(t *testing.T) {
 		verb := slices.IndexFunc(verbs, func(v shell.Verb) bool { return v.Name == words[0].Text })
 		return verbs[verb].Run(t.Context(), words[1:], io.Discard)
 	}
+}
+
+// unread is a store for transactions that never read or commit.
+type unread struct{}
+
+func (unread) Moment() txn.Moment { return nil }
+
+func TestThePrimaryCommitsOnlyOnceEveryKeyHasAVote(t *testing.T) {
+	g := &groups{}
+	run := newShell(t, g)
 
 	require.Error(t, run("prepare T at x put zoe 1 primary a"))
 	require.NoError(t, run("prepare T at b put nina 1 primary a"))
@@ -51,4 +69,34 @@ func TestThePrimaryCommitsOnlyOnceEveryKeyHasAVote(t *testing.T) {
 	require.NoError(t, run("commit T at a put alice 1"))
 	require.NoError(t, run("commit T at b"))
 	assert.Equal(t, []string{"prepare b", "prepare c", "commit a", "commit b"}, g.got)
+}
+
+func TestNoLineByHandIsSentInsideBegin(t *testing.T) {
+	g := &groups{}
+	run := newShell(t, g)
+	require.NoError(t, run("prepare T at b put zoe 1 primary a"))
+
+	require.NoError(t, run("begin"))
+	for _, line := range []string{"prepare U at b put nina 1 primary a", "commit T at a put alice 1", "abort T at b"} {
+		assert.ErrorContains(t, run(line), "would be a second transaction", line)
+	}
+	require.NoError(t, run("abort"))
+
+	require.NoError(t, run("commit T at a put alice 1"))
+	assert.Equal(t, []string{"prepare b", "commit a"}, g.got)
+}
+
+func TestAfterARefusedCommitOnlyThePrimaryCanAbort(t *testing.T) {
+	for outcome, answer := range map[string]error{"abort": nil, "commit": &mvcc.Conflict{}} {
+		g := &groups{answers: map[string]error{"commit a": kv.ErrOverloaded, "abort a": answer}}
+		run := newShell(t, g)
+		require.NoError(t, run("prepare T at b put zoe 1 primary a"))
+		require.Error(t, run("commit T at a put alice 1"))
+
+		assert.ErrorContains(t, run("abort T at b"), "abort T at a")
+		require.NoError(t, run("abort T at a"))
+		assert.Equal(t, outcome == "abort", run("abort T at b") == nil)
+		assert.Equal(t, outcome == "commit", run("commit T at b") == nil)
+		assert.Equal(t, []string{"prepare b", "commit a", "abort a", outcome + " b"}, g.got)
+	}
 }
