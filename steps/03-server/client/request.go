@@ -67,6 +67,7 @@ func queryOf(r kv.Range) string {
 // The transport may resend a request on its own if a connection it kept open turns out to
 // be closed. That counts as a send, too.
 func (c *Client) try(ctx context.Context, q request) (a answer, err error) {
+	allowFor(ctx, oneTry, len(q.body)) // the operating system buffers the body, so we can't see its progress
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { a.sends++ }}
 	req, err := c.httpRequest(httptrace.WithClientTrace(ctx, trace), q)
 	if err != nil {
@@ -78,7 +79,7 @@ func (c *Client) try(ctx context.Context, q request) (a answer, err error) {
 	}
 	defer resp.Body.Close()
 	limit := max(q.limit, 64<<10)
-	body, err := io.ReadAll(io.LimitReader(resp.Body, limit+1))
+	body, err := io.ReadAll(io.LimitReader(&arriving{Reader: resp.Body, ctx: ctx, tryTimeout: c.config.TryTimeout}, limit+1))
 	switch {
 	case err != nil:
 		return a, fmt.Errorf("the answer broke off: %w", err)
@@ -158,7 +159,7 @@ const longestWish = 2 * time.Second
 // attempts or the time run out. The pauses between tries grow. They are also random, so
 // that clients that hit the same trouble do not all come back at the same instant.
 func (c *Client) retry(ctx context.Context, try func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, c.config.Timeout)
+	ctx, cancel := withDeadline(ctx, allTries, c.config.Timeout)
 	defer cancel()
 	pause := c.config.Backoff
 	for n := 1; ; n++ {
@@ -194,7 +195,7 @@ func (c *Client) givenUp(ctx context.Context, err error, tries int) error {
 }
 
 func (c *Client) once(all context.Context, try func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(all, c.config.TryTimeout)
+	ctx, cancel := withDeadline(all, oneTry, c.config.TryTimeout)
 	defer cancel()
 	err := try(ctx)
 	if ctx.Err() != nil && all.Err() == nil {

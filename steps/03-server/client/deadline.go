@@ -1,0 +1,95 @@
+package client
+
+import (
+	"context"
+	"io"
+	"time"
+)
+
+// A timeout is meant for a server that is silent, not for a value that is large. A value of 1 MiB
+// takes eight seconds at 128 KiB/s. If every try ended after three, that value would never arrive,
+// although nothing is broken. So a transfer that makes progress gets more time.
+
+// timePerByte allows for a link as slow as 128 KiB/s.
+const timePerByte = 8 * time.Microsecond
+
+// deadline is a context with a timeout that can be put off. Only one goroutine may put it off.
+type deadline struct {
+	context.Context
+	scope scope
+	timer *time.Timer
+	first time.Time // when it would have ended
+	end   time.Time // when it ends
+}
+
+// scope says what a deadline limits. It is also the key under which a context holds that deadline.
+type scope int
+
+const (
+	oneTry scope = iota
+	allTries
+)
+
+// withDeadline is context.WithTimeout for a timeout that can be put off.
+func withDeadline(parent context.Context, s scope, timeout time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancelCause(parent)
+	end := time.Now().Add(timeout)
+	timer := time.AfterFunc(timeout, func() { cancel(context.DeadlineExceeded) })
+	stop := func() {
+		timer.Stop()
+		cancel(nil)
+	}
+	return &deadline{Context: ctx, scope: s, timer: timer, first: end, end: end}, stop
+}
+
+// Err implements context.Context.
+func (d *deadline) Err() error {
+	if context.Cause(d.Context) == context.DeadlineExceeded {
+		return context.DeadlineExceeded
+	}
+	return d.Context.Err()
+}
+
+// Value implements context.Context.
+func (d *deadline) Value(key any) any {
+	if key == d.scope {
+		return d
+	}
+	return d.Context.Value(key)
+}
+
+// putOff makes d last until end, unless it lasts longer already.
+func (d *deadline) putOff(end time.Time) {
+	if end.After(d.end) {
+		d.end = end
+		d.timer.Reset(time.Until(end))
+	}
+}
+
+// allowFor adds the time that size bytes need to the first timeout of a deadline in ctx.
+func allowFor(ctx context.Context, s scope, size int) {
+	if d, ok := ctx.Value(s).(*deadline); ok {
+		d.putOff(d.first.Add(time.Duration(size) * timePerByte))
+	}
+}
+
+// arriving is the body of an answer. Whenever a part of it arrives, the try's timeout begins again.
+// The timeout for all tries grows only by the time that those bytes need, so a server that sends a
+// byte now and then can't hold a client for ever.
+type arriving struct {
+	io.Reader
+	ctx        context.Context
+	tryTimeout time.Duration
+	size       int // how many bytes have arrived
+}
+
+// Read implements io.Reader.
+func (a *arriving) Read(b []byte) (int, error) {
+	n, err := a.Reader.Read(b)
+	a.size += n
+	allowFor(a.ctx, allTries, a.size)
+	if d, ok := a.ctx.Value(oneTry).(*deadline); ok {
+		d.putOff(time.Now().Add(a.tryTimeout))
+	}
+	return n, err
+}
