@@ -104,7 +104,8 @@ func (g *groupFlags) open(c failover.Config, env node.Env, d disk.Disk) (*failov
 }
 
 // checkName returns an error if n has the data of another group. Without -group a node can do no
-// harm: it cannot reach the other groups, and its log still decides which keys it serves.
+// harm: it cannot reach the other groups, its log still decides which keys it serves, and it refuses
+// a scan that goes beyond them.
 func (g *groupFlags) checkName(n *failover.Node) error {
 	if g.self == "" {
 		return nil

@@ -86,6 +86,6 @@ func TestAShellThatCannotFollowAMoveMayNotScanAfterOne(t *testing.T) {
 		require.Equal(t, 421, scan(older))
 		require.Equal(t, 200, scan(memnet.Client()))
 		_, err := s.dialGroup(0).Scan(t.Context(), kv.Range{Limit: 100}) // today's client, without a map
-		require.NoError(t, err)
+		require.ErrorContains(t, err, "-group g0", "it is not too old, but lacks a flag")
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/internal/envelope"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/rebalance"
@@ -101,7 +102,7 @@ func (c *Client) finishMoves(ctx context.Context) (rebalance.State, error) {
 			return s, fmt.Errorf("move %d cannot be finished: %w", finished, errForgotten)
 		}
 
-		err = rebalance.Finish(s.Move, func(g rebalance.Group, r rebalance.Request) error { return c.sendStep(ctx, g, r) })
+		err = rebalance.Finish(s.Move, func(g rebalance.Group, r rebalance.Request) error { return c.awaitStep(ctx, g, r) })
 		if err != nil {
 			return s, err
 		}
@@ -111,6 +112,16 @@ func (c *Client) finishMoves(ctx context.Context) (rebalance.State, error) {
 
 // errForgotten is the reason why a step is too late although the first group knows of no later move.
 var errForgotten = errors.New(`a group has heard of a move that the first group has not; "groups" shows which of them has gone back in time`)
+
+// awaitStep is sendStep, but waits twice as long for a copy. On a slow link the largest takes a little
+// longer than the shell's timeout, and goes on while the mover asks again.
+func (c *Client) awaitStep(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
+	err := c.sendStep(ctx, g, r)
+	if r.Do == rebalance.Copy && errors.Is(err, kv.ErrUnknown) && ctx.Err() == nil {
+		return c.sendStep(ctx, g, r)
+	}
+	return err
+}
 
 // sendStep asks g to carry out a step. The request needs no envelope: Check refuses a step that is
 // meant for another group.
