@@ -206,6 +206,21 @@ func TestAFileThatSomebodyHasRemovedCannotBeSynced(t *testing.T) {
 	require.ErrorIs(t, f.Sync(), disk.ErrRemoved)
 }
 
+func TestAFileThatSomebodyHasMovedAwayCannotBeSynced(t *testing.T) {
+	d := openDir(t)
+	f, err := d.Create("x")
+	require.NoError(t, err)
+	defer f.Close()
+	require.NoError(t, d.Rename("x", "y"))
+	require.NoError(t, f.Sync(), "the store itself has renamed it")
+
+	path := filepath.Join(d.String(), "y")
+	require.NoError(t, os.Rename(path, path+".old"))
+	require.ErrorIs(t, f.Sync(), disk.ErrRemoved)
+	require.NoError(t, os.WriteFile(path, nil, 0o644))
+	require.ErrorIs(t, f.Sync(), disk.ErrRemoved, "another file has its name")
+}
+
 // This lock is what keeps systemd from emptying the directory.
 func TestTheDirectoryItselfIsLocked(t *testing.T) {
 	d := openDir(t)

@@ -78,8 +78,8 @@ type Rewriter interface {
 	Rewrite(from int64) error
 }
 
-// ErrRemoved is wrapped by Sync when the file no longer has a name.
-var ErrRemoved = errors.New("somebody has removed the file, or the directory that it was in, while it was in use")
+// ErrRemoved is wrapped by Sync when the file no longer has its name.
+var ErrRemoved = errors.New("somebody has removed or moved the file, or the directory that it was in, while it was in use")
 
 // ErrLocked is wrapped by Lock when another process is using the directory.
 var ErrLocked = errors.New("another process uses this directory; stop it first, or choose another directory")

@@ -13,7 +13,8 @@
 // this. Open then cuts nothing and reports which byte of which file is damaged.
 //
 // Some things cannot be told apart. The very last frames, written since the last sync but
-// one, have no such proof. (With a sync after every frame, that is one frame.) If they are
+// one, have no such proof. With a sync after every frame, that is one frame. If there are more,
+// Close adds a frame without entries as their proof, but a killed process can't. If they are
 // damaged or lost, they look as if they had never been completed. The same goes for a lost
 // last sector that takes several small frames with it, proofs and all, and for a last file
 // that is gone, or was cut short between two frames. A copy on another machine would know
@@ -46,8 +47,8 @@
 // A sync is tried only once. When Linux cannot write a page, it reports the error once and
 // marks the page as clean, so a second sync would succeed without writing anything. After a
 // failed sync the journal has failed for good. The same happens if somebody removes the last
-// segment, cuts it short or copies a backup over it while the journal is open: an entry
-// written there would never be found again.
+// segment, moves it away or changes its length while the journal is open: an entry written
+// there would never be found again. Other bytes of the same length go unnoticed until the next Open.
 //
 // # What Open does after reading
 //

@@ -20,7 +20,7 @@ import (
 //	16      8      last entry known to be synced when this frame was written
 //	24      4      checksum of the payload
 //	28      4      checksum of the preceding 28 bytes
-//	32      N      the entries, each as its length (a uvarint) and its bytes
+//	32      N      the entries, each as its length (a uvarint) and its bytes; none in the frame that Close may add
 //
 // The checksums are CRC-32C, seeded with the identity of the journal and the segment (see
 // seed). So leftovers from another file do not pass, and neither does a value that was made

@@ -28,6 +28,7 @@ type Journal struct {
 	size     int64     // size of tail, in bytes
 	next     uint64    // index of the next entry
 	synced   uint64    // last entry known to be on the disk
+	unproven bool      // whether frames before the last lack a later frame that proves their sync
 	syncs    int
 	failed   error
 	buffer   []byte
@@ -80,6 +81,7 @@ func (j *Journal) Append(entries ...[]byte) error {
 
 	j.marks = j.marks.add(j.last(), mark{j.next, j.size})
 	j.size += int64(len(j.buffer))
+	j.unproven = j.synced < j.Last()
 	j.next += uint64(len(entries))
 	return nil
 }
@@ -126,8 +128,7 @@ func (j *Journal) fail(why error) error {
 // operating system may have dropped the data that it could not write, and would then report
 // no error the second time.
 //
-// Sync also fails if somebody has removed the last file, cut it short, or copied another
-// file over it.
+// Sync also fails if somebody has removed the last file, moved it away, or changed its length.
 func (j *Journal) Sync() error {
 	if j.failed != nil || j.synced == j.Last() {
 		return j.failed
@@ -178,5 +179,29 @@ func (j *Journal) rotate() error {
 	return nil
 }
 
-// Close closes the journal. It does not sync.
-func (j *Journal) Close() error { return j.tail.Close() }
+// Close closes the journal. It does not sync any entry.
+func (j *Journal) Close() error {
+	lastIsEmpty := j.Last() < j.last().first
+	if j.failed == nil && j.unproven && j.synced == j.Last() && !lastIsEmpty {
+		j.proveSync()
+	}
+	return j.tail.Close()
+}
+
+// proveSync appends a frame without entries, which says that all earlier frames were synced. Say
+// 300 frames were written and then synced once. If one of them rots, no later frame proves that it
+// was safe, so Open would take it for torn and cut off all that follows.
+//
+// If the frame cannot be written, only the proof is missing.
+func (j *Journal) proveSync() {
+	if j.untouched() != nil {
+		return
+	}
+	err := j.tail.Append(appendFrame(nil, j.last().seed(), j.next, j.synced, nil))
+	if err == nil {
+		err = j.tail.Sync()
+	}
+	if err != nil {
+		_ = j.undo(err) // if that fails too, Open cuts off what is left of the frame
+	}
+}

@@ -1,0 +1,58 @@
+package disk
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+)
+
+// names holds the path at which the next process will look for each open file. That is where the
+// file was opened, unless Dir.Rename has given it another name since.
+type names struct {
+	mu    sync.Mutex
+	paths map[*os.File]string
+}
+
+func (n *names) add(f *os.File) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.paths[f] = f.Name()
+}
+
+func (n *names) drop(f *os.File) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	delete(n.paths, f)
+}
+
+// rename renames a file, which may be open.
+func (n *names) rename(from, to string) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if err := os.Rename(from, to); err != nil {
+		return err
+	}
+	for f, path := range n.paths {
+		if path == from {
+			n.paths[f] = to
+		}
+	}
+	return nil
+}
+
+// check returns an error unless f is still at its path.
+func (n *names) check(f *os.File) error {
+	opened, err := f.Stat()
+	if err != nil {
+		return err
+	}
+
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	named, err := os.Stat(n.paths[f])
+	if errors.Is(err, os.ErrNotExist) || err == nil && !os.SameFile(opened, named) {
+		return fmt.Errorf("%s: %w", n.paths[f], ErrRemoved)
+	}
+	return err
+}
