@@ -101,6 +101,7 @@ func New(r *replication.Replication, s *Stored) *Catchup {
 // Tick implements node.Module. It makes a snapshot when one is due.
 func (c *Catchup) Tick() {
 	c.abandonIfUseless()
+	c.compactIfShortOfSpace()
 
 	anythingNew := c.Applied > c.at.Index
 	if c.due() && !c.writing && anythingNew && c.hasSpaceToSave() {

@@ -83,14 +83,24 @@ func TestASnapshotIsBegunIfThereIsRoomForAllOfIt(t *testing.T) {
 
 // The store takes a quarter of the disk and is overwritten again and again.
 func TestTheLogDoesNotFillTheDiskIfThereIsRoomForASnapshot(t *testing.T) {
+	overwrite(t, 50, catchup.Config{Every: 1 << 20})
+}
+
+// The entries that Keep spares would take five times the disk.
+func TestSparedEntriesDoNotFillTheDisk(t *testing.T) {
+	overwrite(t, 1, catchup.Config{Every: 1 << 20, Keep: 1000})
+}
+
+// overwrite writes 20 MiB to a few keys, on a disk of that size. No write may be refused.
+func overwrite(t *testing.T, keys int, c catchup.Config) {
 	m := cluster06.New(1, store.Config{}).Members[0]
 	n, err := store.Open(store.Config{
-		Self: 1, SegmentSize: 1 << 20, Replication: replication.Config{New: &machine.Settings{}}, Catchup: catchup.Config{Every: 1 << 20},
+		Self: 1, SegmentSize: 1 << 20, Replication: replication.Config{New: &machine.Settings{}}, Catchup: c,
 	}, m, &room{m.Disk, 20 << 20})
 	require.NoError(t, err)
-	writes := script.Fill(50, 100<<10)
+	writes := script.Fill(keys, 100<<10)
 	for i := range 200 {
-		n.Handle(writes[i%50:][:1])
+		n.Handle(writes[i%keys:][:1])
 		require.NoError(t, n.Sync())
 		for ; len(m.Work) > 0; m.Work = m.Work[1:] {
 			m.Work[0].Do()

@@ -20,6 +20,15 @@ func (c *Catchup) isLastChanceToSave() bool {
 	return grown >= c.Every && c.Full(c.size+grown+c.Every)
 }
 
+// compactIfShortOfSpace gives up the entries that compact has spared, if the next snapshot needs their
+// space. Keep counts entries, and a thousand of them may be a gigabyte.
+func (c *Catchup) compactIfShortOfSpace() {
+	hasSpared := c.Log.First() <= c.at.Index && c.Log.Has(c.at)
+	if hasSpared && c.Full(c.size+c.grown()+c.Every) {
+		c.Log.CutFront(c.at.Index)
+	}
+}
+
 // hasSpaceToFetch reports whether the rest of the offered snapshot fits on the disk.
 func (c *Catchup) hasSpaceToFetch(o Offer) bool { return !c.Full(o.Size - c.Coming.Offset) }
 

@@ -54,21 +54,26 @@ func (s *Stored) Load() (b node.Base, m *machine.Machine, err error) {
 		s.searched = true
 	}
 	if err != nil || index == 0 {
-		return b, nil, err
+		return b, nil, withAdvice(err)
 	}
 
 	state, size, err := snapshot.Read(s.disk, snapshot.Name(index))
-	if errors.Is(err, snapshot.ErrDamaged) {
-		err = fmt.Errorf("%w. Nothing has been changed. An earlier snapshot would not do, because the log may have been cut for this one. %s", err, node.DamageAdvice)
-	}
 	if err != nil {
-		return b, nil, err
+		return b, nil, withAdvice(err)
 	}
 
 	s.at = state.Position
 	s.size = size
 	m, err = s.restore(state)
 	return state.Base, m, err
+}
+
+// withAdvice adds to err what an operator can do, if err says that the snapshot is damaged.
+func withAdvice(err error) error {
+	if !errors.Is(err, snapshot.ErrDamaged) {
+		return err
+	}
+	return fmt.Errorf("%w. Nothing has been changed. An earlier snapshot would not do, because the log may have been cut for this one. %s", err, node.DamageAdvice)
 }
 
 // restore returns the state machine that state holds and takes over its members.

@@ -1,6 +1,8 @@
 package snapshot
 
 import (
+	"strings"
+
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
 )
@@ -17,4 +19,11 @@ func (r *reader) slotOfVersion2() (s session.Slot) {
 	s.Result.Status = kv.Status(r.number())
 	s.Result.Version = kv.Version(r.number())
 	return s
+}
+
+// isOldTemporary reports whether name is what the first release called a snapshot while it wrote it.
+func isOldTemporary(name string) bool {
+	published, hasSuffix := strings.CutSuffix(name, ".new")
+	_, isSnapshot := parseName(published)
+	return hasSuffix && isSnapshot
 }

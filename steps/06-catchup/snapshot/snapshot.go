@@ -57,12 +57,13 @@ func parseName(name string) (index uint64, ok bool) {
 		return 0, false
 	}
 	index, err := strconv.ParseUint(digits, 10, 64)
-	return index, err == nil
+	return index, err == nil && Name(index) == name
 }
 
-// isTemporary reports whether name belongs to a snapshot that has not been published.
+// isTemporary reports whether name belongs to a snapshot that has not been published. Like
+// parseName, it accepts only the exact names that a node gives: any other file is somebody else's.
 func isTemporary(name string) bool {
-	return strings.Contains(name, "snapshot.") || strings.HasSuffix(name, ".part")
+	return name == Written || name == Received || isOldTemporary(name)
 }
 
 // Publish makes file the snapshot that counts. The file must be complete and synced.
@@ -81,7 +82,7 @@ func keepOnly(d disk.Disk, keep string) error {
 	}
 	names, err := d.List()
 	for _, name := range names {
-		if strings.HasSuffix(name, suffix) && name != keep {
+		if _, isSnapshot := parseName(name); isSnapshot && name != keep {
 			err = errors.Join(err, d.Remove(name))
 		}
 	}
@@ -96,16 +97,40 @@ func keepOnly(d disk.Disk, keep string) error {
 // cut.
 func Find(d disk.Disk) (index uint64, err error) {
 	names, err := d.List()
+	if err != nil {
+		return 0, err
+	}
+
+	count := 0
 	for _, name := range names {
 		if n, ok := parseName(name); ok {
 			index = max(index, n)
-		} else if isTemporary(name) {
-			err = errors.Join(err, d.Remove(name))
+			count++
+		}
+	}
+	if count > 1 {
+		if err := checkLatest(d, index); err != nil {
+			return index, err
 		}
 	}
 
+	for _, name := range names {
+		if isTemporary(name) {
+			err = errors.Join(err, d.Remove(name))
+		}
+	}
 	if err == nil && index > 0 {
 		err = keepOnly(d, Name(index))
 	}
 	return index, err
+}
+
+// checkLatest returns an error unless the snapshot named after index is whole and ends there. No
+// other snapshot may be removed for it until that is known.
+func checkLatest(d disk.Disk, index uint64) error {
+	s, _, err := Read(d, Name(index))
+	if err == nil && s.Index != index {
+		return fmt.Errorf("%s ends with entry %d, so no node gave it that name: move it out of the directory", Name(index), s.Index)
+	}
+	return err
 }

@@ -258,3 +258,45 @@ func TestALossOfPowerDuringTheNextStartLeavesASnapshot(t *testing.T) {
 		}
 	}
 }
+
+// plant makes a file that no node has made.
+func plant(t *testing.T, m *script.Memory, name string, content []byte) {
+	f, err := m.Create(name)
+	require.NoError(t, err)
+	require.NoError(t, f.Append(content))
+	require.NoError(t, f.Close())
+}
+
+func TestOnlyTheNodesOwnFilesAreRemoved(t *testing.T) {
+	m, w := script.NewMemory(), newWorld().goOn(5, 10)
+	require.NoError(t, publish(m, w.state()))
+	own := snapshot.Name(w.index)
+	strangers := []string{own + ".bak", "20270103.snapshot", "1.snapshot", "old.snapshot", "snapshot.txt", "film.part", "x.snapshot.new"}
+	for _, name := range append(slices.Clone(strangers), snapshot.Written, snapshot.Received, snapshot.Name(9)+".new") {
+		plant(t, m, name, m.Bytes(own))
+	}
+
+	index, err := snapshot.Find(m)
+	require.NoError(t, err)
+	require.Equal(t, w.index, index)
+	require.ElementsMatch(t, append(slices.Clone(strangers), own), m.Names())
+
+	require.NoError(t, publish(m, w.goOn(5, 10).state()))
+	require.ElementsMatch(t, append(strangers, snapshot.Name(w.index)), m.Names())
+}
+
+func TestNoSnapshotIsRemovedForALaterOneThatIsWrong(t *testing.T) {
+	for want, content := range map[string]func(own []byte) []byte{
+		"move it out of the directory": func(own []byte) []byte { return own },
+		"damaged":                      func(own []byte) []byte { return own[:len(own)-1] },
+	} {
+		m, w := script.NewMemory(), newWorld().goOn(5, 10)
+		require.NoError(t, publish(m, w.state()))
+		plant(t, m, snapshot.Name(20270103), content(m.Bytes(snapshot.Name(w.index))))
+		before := m.Names()
+
+		_, err := snapshot.Find(m)
+		require.ErrorContains(t, err, want)
+		require.Equal(t, before, m.Names())
+	}
+}
