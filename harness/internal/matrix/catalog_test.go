@@ -51,6 +51,7 @@ split               ....77+++
 one-way-split       ....~~+++
 bad-link            ......+++
 clock-jumps         ....+++++
+clock-set-back      ......+++
 membership-change   ......+++
 young-cluster       ......+++
 forced-by-mistake   ......+..
