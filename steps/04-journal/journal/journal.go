@@ -28,10 +28,9 @@ type Journal struct {
 	size     int64     // size of tail, in bytes
 	next     uint64    // index of the next entry
 	synced   uint64    // last entry known to be on the disk
-	unproven bool      // whether frames before the last lack a later frame that proves their sync
 	syncs    int
 	failed   error
-	buffer   []byte
+	buffer   []byte        // the frame that was appended last
 	marks    marks         // where some of the frames begin
 	cuts     atomic.Uint64 // number of times that CutBack or Restart began to cut
 }
@@ -81,7 +80,6 @@ func (j *Journal) Append(entries ...[]byte) error {
 
 	j.marks = j.marks.add(j.last(), mark{j.next, j.size})
 	j.size += int64(len(j.buffer))
-	j.unproven = j.synced < j.Last()
 	j.next += uint64(len(entries))
 	return nil
 }
@@ -181,11 +179,21 @@ func (j *Journal) rotate() error {
 
 // Close closes the journal. It does not sync any entry.
 func (j *Journal) Close() error {
-	lastIsEmpty := j.Last() < j.last().first
-	if j.failed == nil && j.unproven && j.synced == j.Last() && !lastIsEmpty {
+	if j.failed == nil && j.synced == j.Last() && j.lacksProof() {
 		j.proveSync()
 	}
 	return j.tail.Close()
+}
+
+// lacksProof reports whether the last frame that this process appended was written before the frames
+// ahead of it had been synced.
+func (j *Journal) lacksProof() bool {
+	lastIsEmpty := j.Last() < j.last().first
+	if len(j.buffer) == 0 || lastIsEmpty {
+		return false
+	}
+	h, err := readHeader(j.buffer, j.last().seed())
+	return err == nil && h.synced+1 < h.first
 }
 
 // proveSync appends a frame without entries, which says that all earlier frames were synced. Say
