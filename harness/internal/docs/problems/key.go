@@ -21,16 +21,17 @@ type part struct {
 	names   []string          // what people call the part, as in "refused: B C"
 	nouns   []string          // words that add nothing to a value or a label, as in "step C" or "12 ms"
 
-	isSet    bool
-	hasTicks bool // a tick can only mean "is in the set"; false if it could also mean "is fine"
-	noRanges bool // the values have no order
+	isSet           bool
+	hasAlternatives bool // solution is not the only right answer
+	hasTicks        bool // a tick can only mean "is in the set"; false if it could also mean "is fine"
+	noRanges        bool // the values have no order
 
 	length   int        // how many values a list has; 0 if the task doesn't say
 	labels   [][]string // ways to name the places of a list, apart from counting them
 	anyOrder bool       // without labels, the values of a list are taken in sorted order
 
 	accepts  func(values []string) bool // the values are in lower case, and a set's are sorted
-	solution []string                   // one right answer, which only the tests read
+	solution []string                   // one right answer
 }
 
 // numberKind says which numbers are values.
@@ -66,7 +67,7 @@ func subset(solution, choices []string) part {
 // ordering returns a list of all the names. It accepts every order that works. An order is a list of indexes into names.
 func ordering(names []string, solution []int, works func(order []int) bool) part {
 	return part{
-		values: names, names: []string{"order"}, length: len(names), solution: pick(names, solution),
+		values: names, names: []string{"order"}, hasAlternatives: true, length: len(names), solution: pick(names, solution),
 		accepts: func(got []string) bool {
 			var order []int
 			for _, name := range got {
@@ -132,28 +133,54 @@ func (p part) holds(word string) bool {
 	return slices.Contains(lower(p.values), word) || p.numbers != noNumbers && isNumber(word)
 }
 
-// mark reports whether an answer is right. It returns an error if it cannot be sure what the answer means.
-func (k key) mark(answer string) (bool, error) {
+// mark says where an answer is wrong, once for each part that is. It returns an error if it cannot be sure what the answer means.
+func (k key) mark(answer string) (misses []string, err error) {
 	tokens, err := k.tokens(answer)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
 	shares, err := k.split(tokens)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
-	isRight := true
 	for i, p := range k {
 		values, err := p.read(shares[i])
 		if err != nil && len(k) > 1 {
-			return false, fmt.Errorf("for %q, %w", p.names[0], err)
+			return nil, fmt.Errorf("for %q, %w", p.names[0], err)
 		}
 		if err != nil {
-			return false, err
+			return nil, err
 		}
-		isRight = isRight && p.accepts(values)
+		if p.accepts(values) {
+			continue
+		}
+		miss := p.describeMiss(values)
+		if len(k) > 1 {
+			miss = fmt.Sprintf("for %q, %s", p.names[0], miss)
+		}
+		misses = append(misses, miss)
 	}
-	return isRight, nil
+	return misses, nil
+}
+
+// describeMiss says where values that p does not accept go wrong, but not what would be right.
+func (p part) describeMiss(values []string) string {
+	solution := lower(p.solution)
+	switch {
+	case p.hasAlternatives:
+		return "that does not work"
+	case p.isSet && slices.ContainsFunc(values, func(value string) bool { return !slices.Contains(solution, value) }):
+		return "something that you name does not belong"
+	case p.isSet:
+		return "something is missing"
+	case p.anyOrder || len(values) != len(solution) || len(values) == 1:
+		return "that is not the result"
+	}
+	first := 0
+	for values[first] == solution[first] {
+		first++
+	}
+	return fmt.Sprintf("the first mistake is in place %d of %d", first+1, len(values))
 }
 
 func lower(words []string) (lowered []string) {

@@ -104,11 +104,11 @@ var forms = map[string]struct{ right, wrong, unreadable string }{
 }
 
 func verdictOn(k key, answer string) (verdict string, why error) {
-	isRight, err := k.mark(answer)
+	misses, err := k.mark(answer)
 	switch {
 	case err != nil:
 		return unreadable, err
-	case isRight:
+	case misses == nil:
 		return right, nil
 	}
 	return wrong, nil
@@ -187,4 +187,21 @@ func TestAnyJumbleGetsAVerdictAndAStrangeWordIsNeverPassedOver(t *testing.T) {
 			assert.Equal(t, unreadable, got, "%s: %s", name, answer)
 		}
 	})
+}
+
+func TestAMissNamesItsPartAndPlaceButNotTheAnswer(t *testing.T) {
+	k := key{
+		subset([]string{"A", "C"}, letters(4)).named("refused"),
+		sequence([]string{"4", "5", "6"}).with(anyNumbers).named("terms"),
+	}
+	for answer, want := range map[string][]string{
+		"refused: A C, terms: 4 5 6": nil,
+		"refused: A, terms: 4 5 6":   {`for "refused", something is missing`},
+		"refused: A C, terms: 4 7 9": {`for "terms", the first mistake is in place 2 of 3`},
+		"refused: A B, terms: 4 5 7": {`for "refused", something that you name does not belong`, `for "terms", the first mistake is in place 3 of 3`},
+	} {
+		misses, err := k.mark(answer)
+		require.NoError(t, err, answer)
+		assert.Equal(t, want, misses, answer)
+	}
 }

@@ -99,13 +99,13 @@ func (c chapter) markAnswer(i int, t task, texts []string) markedAnswer {
 	case utf8.RuneCountInString(oneLine(texts[0])) > maxAnswerLength:
 		return markedAnswer{verdict: unreadable, advice: fmt.Sprintf("it is longer than %d characters: put your reasoning after \"Why %d:\"", maxAnswerLength, i+1)}
 	}
-	isRight, err := t.key.mark(texts[0])
+	misses, err := t.key.mark(texts[0])
 	switch {
 	case err != nil:
 		return markedAnswer{verdict: unreadable, advice: err.Error()}
-	case !isRight:
+	case misses != nil:
 		page, heading := c.page, c.problems[i].section
-		return markedAnswer{verdict: wrong, advice: fmt.Sprintf("read on from %q in docs/%s", heading, page)}
+		return markedAnswer{verdict: wrong, advice: fmt.Sprintf("%s. Read on from %q in docs/%s", strings.Join(misses, "; "), heading, page)}
 	}
 	return markedAnswer{verdict: right}
 }

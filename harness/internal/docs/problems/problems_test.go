@@ -21,9 +21,9 @@ const classSize = 60
 
 func marks(t *testing.T, k key, answer string) bool {
 	t.Helper()
-	isRight, err := k.mark(answer)
+	misses, err := k.mark(answer)
 	require.NoError(t, err, answer)
-	return isRight
+	return misses == nil
 }
 
 // solutionOf returns a right answer in the form that the sheet asks for.

@@ -109,12 +109,12 @@ func TestASheetSurvivesEditors(t *testing.T) {
 	}
 }
 
-func TestAWrongAnswerIsToldWhereToReadAndNothingElse(t *testing.T) {
+func TestAWrongAnswerIsToldWhatIsWrongAndWhereToRead(t *testing.T) {
 	text := solvedSheet(t, "alice")
 	head, _, _ := strings.Cut(text, "Keep")
 	status, out := runMark(t, save(t, head+"Answer 1: n1 n2 n3 n4 n5 n6 n7\nAnswer 2: 1 2\n"))
 	assert.Equal(t, cmdline.ExitViolation, status)
-	assert.Regexp(t, `0 of 3 right ✗ 1\. Elect from seven logs wrong: read on from "[^"]+" in docs/\S+ `+
+	assert.Regexp(t, `0 of 3 right ✗ 1\. Elect from seven logs wrong: something that you name does not belong\. Read on from "[^"]+" in docs/\S+ `+
 		`\? 2\. Advance commitIndex unreadable: the problem asks for 4 answers, and you gave 2 \? 3\. Be the follower unanswered: `, out)
 
 	_, out = runMark(t, save(t, head+"Answer 1: the second\n"))
