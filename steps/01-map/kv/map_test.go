@@ -74,12 +74,15 @@ func TestNobodyChangesTheMapThroughASlice(t *testing.T) {
 	n := newNumbered()
 	given := []byte("value")
 	n.do(kv.Put("k", given))
-	got := n.Get("k").Value
-	scanned := n.Scan(kv.Range{}).Items[0].Value
+	given[0] = '!'
+	require.Equal(t, "value", string(n.Get("k").Value), "after a put, the caller changed its own slice, and the stored value changed too: Apply must keep a copy")
 
-	given[0], got[1], scanned[2] = '!', '!', '!'
-	_ = append(got[:0], "other"...)
-	require.Equal(t, "value", string(n.Get("k").Value), "the map shares its bytes with a caller: !alue points to Apply, va!ue to Scan, and other to Get")
+	_ = append(n.Get("k").Value[:0], "other"...)
+	require.Equal(t, "value", string(n.Get("k").Value), "a caller changed the slice that Get returned, and the stored value changed too: Get must return a copy")
+
+	scanned := n.Scan(kv.Range{}).Items[0].Value
+	scanned[2] = '!'
+	require.Equal(t, "value", string(n.Get("k").Value), "a caller changed a slice that Scan returned, and the stored value changed too: Scan must return copies")
 
 	kept := n.Get("k").Value
 	n.put("k", "later")
@@ -109,7 +112,7 @@ func TestAConditionThatFailsUsesUpAVersionAndChangesNothing(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			n := newNumbered()
 			n.put("there", "old")
-			requireResult(t, test.want, n.do(test.command), `the map holds only "there", at version 1, and a refusal names the key's current version`)
+			requireResult(t, test.want, n.do(test.command), `the map holds only the key "there", at version 1, so this `+test.name+" must be refused")
 			assert.Equal(t, 2, int(n.Applied()), "a refused entry must use up its version too")
 			assert.Equal(t, []kv.Item{there}, n.Scan(kv.Range{}).Items, "a refused command must leave the keys alone")
 		})

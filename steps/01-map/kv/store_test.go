@@ -38,7 +38,8 @@ func TestUpdateStartsAgainWhenSomebodyWasFaster(t *testing.T) {
 		return append(old, " + mine"...), nil
 	})
 	require.NoError(t, err)
-	require.Equal(t, []string{"", "rival 2", "rival 1", "rival 0"}, saw, "a rival wrote before each of the first three puts, and change must be called with each new value")
+	require.Equal(t, []string{"", "rival 2", "rival 1", "rival 0"}, saw,
+		"a rival wrote between your Get and your Do, three times. Each time, Do must answer Conflict, with no error, and Update must call change with the new value")
 	it, _ := s.Get(t.Context(), "k")
 	assert.Equal(t, kv.Item{Key: "k", Value: []byte("rival 0 + mine"), Version: r.Version}, it)
 }

@@ -284,7 +284,7 @@ func TestAScanTakesTheLocksInOneOrder(t *testing.T) {
 	for _, r := range []kv.Range{{}, {Prefix: "z"}, {After: "a", Limit: 1}} {
 		notes = nil
 		scan(t, s, r)
-		assert.Equal(t, []string{"take 1", "take 2", "take 3", "free", "free", "free"}, notes)
+		assert.Equal(t, []string{"take 1", "take 2", "take 3", "free", "free", "free"}, notes, "a scan must take all locks, from the first to the last, before it frees any")
 	}
 }
 

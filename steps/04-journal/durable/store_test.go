@@ -31,7 +31,7 @@ func TestNothingIsAcknowledgedOrShownBeforeItIsSynced(t *testing.T) {
 		other := laterPut(t.Context(), s, "other")
 		synctest.Wait()
 		require.Empty(t, answer)
-		require.Equal(t, "before", get(t, s, "k"))
+		require.Equal(t, "before", get(t, s, "k"), "the sync of a write is still under way, so a reader must see the old value")
 		requireKeys(t, s, "k")
 		fate(nil)
 		require.NoError(t, (<-answer).err)

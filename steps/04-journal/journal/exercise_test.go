@@ -1,0 +1,81 @@
+package journal_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"syscall"
+	"text/tabwriter"
+
+	"zeyrho/steps/04-journal/journal"
+)
+
+// The page of exercise 4.2 shows the output of this file's examples.
+
+// threeFrames returns a log whose frames begin at the offsets 32, 66 and 100. The third says which entry it holds,
+// and how far the log had been synced.
+func threeFrames(entry, synced uint64) *memory {
+	one := func(entry, synced uint64) []byte { return frame{2, entry, synced, []byte("\x01a")}.bytes() }
+	return oneSegment(segmentBytes(1, small.ID, 1), one(1, 0), one(2, 1), one(entry, synced))
+}
+
+func (m *memory) withoutLastByte() *memory {
+	f := m.files[name(1)]
+	f.bytes = f.bytes[:len(f.bytes)-1]
+	return m
+}
+
+func (m *memory) withBadSecondFrame() *memory {
+	m.files[name(1)].bytes[66] ^= 1
+	return m
+}
+
+// failingRead makes the n-th read fail, and no other.
+func (m *memory) failingRead(n int) *memory {
+	m.fail = func(c call) error {
+		if c.op == "read" && m.count("read") == n {
+			return syscall.EIO
+		}
+		return nil
+	}
+	return m
+}
+
+func Example_torn() {
+	notLast := threeFrames(3, 2).withoutLastByte()
+	notLast.files[name(4)] = &content{segmentBytes(1, small.ID, 4)}
+
+	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
+	defer w.Flush()
+	fmt.Fprintln(w, "what is on the disk\twhat torn does")
+	for _, row := range []struct {
+		what string
+		disk *memory
+	}{
+		{"frame 3 lacks its last byte", threeFrames(3, 2).withoutLastByte()},
+		{"the same, but another file follows", notLast},
+		{"frame 3 is sound, but holds entry 9", threeFrames(9, 2)},
+		{"frame 2 is bad; frame 3 says synced 1", threeFrames(3, 1).withBadSecondFrame()},
+		{"frame 2 is bad; frame 3 says synced 2", threeFrames(3, 2).withBadSecondFrame()},
+		{"the disk cannot read the frames", threeFrames(3, 2).failingRead(2)},
+	} {
+		_, r, err := replay(row.disk)
+		does := fmt.Sprint("returns ", err)
+		if damage, ok := errors.AsType[*journal.Damage](err); ok {
+			does = fmt.Sprint("reports damage at ", damage.At)
+		} else if errors.Is(err, syscall.EIO) {
+			does = "returns the disk's error"
+		} else if r.Torn != nil {
+			does = fmt.Sprintf("cuts %d bytes at %d", r.Torn.Bytes, r.Torn.At)
+		}
+		fmt.Fprintf(w, "%s\t%s\n", row.what, does)
+	}
+	// Output:
+	// what is on the disk                     what torn does
+	// frame 3 lacks its last byte             cuts 33 bytes at 100
+	// the same, but another file follows      reports damage at 100
+	// frame 3 is sound, but holds entry 9     reports damage at 100
+	// frame 2 is bad; frame 3 says synced 1   cuts 68 bytes at 66
+	// frame 2 is bad; frame 3 says synced 2   reports damage at 66
+	// the disk cannot read the frames         returns the disk's error
+}

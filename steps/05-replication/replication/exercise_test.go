@@ -1,0 +1,209 @@
+package replication_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/script/cluster05"
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+)
+
+// The pages of exercises 5.1 to 5.3 show the output of this file's examples.
+
+// atRest returns three nodes that all have entry 1, which is committed.
+func atRest(acks int) *script.World {
+	world := cluster05.New(3, acks)
+	if err := world.StartAll(); err != nil {
+		panic(err)
+	}
+	world.Settle()
+	return world
+}
+
+// committedAt lets n1 know how far n2 and n3 have got, and says what it commits.
+func committedAt(world *script.World, n2, n3 uint64) string {
+	n1 := world.Members[0]
+	n1.Replication.Followers[0].Match, n1.Replication.Followers[1].Match = n2, n3
+	world.Turn(n1)
+	if n1.Committed <= 1 {
+		return "nothing"
+	}
+	return fmt.Sprint("up to ", n1.Committed)
+}
+
+func Example_reached() {
+	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
+	defer w.Flush()
+	fmt.Fprintln(w, "leader\tn2\tn3\tn3 is a voter\tdisks needed\tthe leader commits")
+	for _, row := range []struct {
+		n2, n3  uint64
+		isVoter bool
+		acks    int
+	}{
+		{7, 4, true, 2}, {7, 4, true, 3}, {4, 9, false, 2}, {7, 9, false, 3},
+	} {
+		world := atRest(row.acks)
+		n1 := world.Members[0]
+		n1.Replication.Counts = func(f *replication.Follower) bool { return f.ID == 2 || row.isVoter }
+		world.Turn(n1, script.Fill(8, 1)...)
+		fmt.Fprintf(w, "%d\t%d\t%d\t%t\t%d\t%s\n", n1.Log.Last().Index, row.n2, row.n3, row.isVoter, row.acks, committedAt(world, row.n2, row.n3))
+	}
+	// Output:
+	// leader   n2   n3   n3 is a voter   disks needed   the leader commits
+	// 9        7    4    true            2              up to 7
+	// 9        7    4    true            3              up to 4
+	// 9        4    9    false           2              up to 4
+	// 9        7    9    false           3              nothing
+}
+
+func Example_advanceCommitIndex() {
+	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
+	defer w.Flush()
+	fmt.Fprintln(w, "the leader's term\ta quorum has got to\tthe leader commits")
+	for _, match := range []uint64{5, 6} {
+		world := atRest(2)
+		n1 := world.Members[0]
+		world.Turn(n1, script.Fill(4, 1)...)
+		world.Turn(n1, n1.Replication.StepDown)
+		world.Turn(n1, world.Promote(n1))
+		fmt.Fprintf(w, "%v\tentry %d, of term %v\t%s\n", n1.Epoch, match, n1.Log.At(match).Epoch, committedAt(world, match, 1))
+	}
+	// Output:
+	// the leader's term   a quorum has got to     the leader commits
+	// 2.n1                entry 5, of term 1.n1   nothing
+	// 2.n1                entry 6, of term 2.n1   up to 6
+}
+
+// terms holds the terms 1.n1 and 2.n3, each at its number.
+var terms = []node.Epoch{1: node.Epoch(0).Next(1), 2: node.Epoch(0).Next(1).Next(3)}
+
+// appendTo sends n2 entries of the given terms, from the leader of the last, and returns its answer.
+func appendTo(world *script.World, prev node.Position, entries ...int) replication.Ack {
+	m := replication.Append{ClusterID: world.Members[1].Log.ClusterID, Prev: prev}
+	for i, term := range entries {
+		m.Epoch = terms[term]
+		at := node.Position{Index: prev.Index + uint64(i) + 1, Epoch: m.Epoch}
+		m.Entries = append(m.Entries, node.Entry{Position: at, Record: machine.AppendRequest(nil, machine.Request{Command: kv.Put("k", nil)})})
+	}
+	m.Last = prev.Index + uint64(len(entries))
+	world.InFlight = nil
+	world.Arrive(node.Message{From: m.Epoch.Leader(), To: 2, Body: m})
+	answer, _ := world.Take(2, m.Epoch.Leader(), false)
+	ack, _ := answer.Body.(replication.Ack)
+	return ack
+}
+
+// termsOf returns the term of each entry in a log.
+func termsOf(log *node.Log) (numbers []int) {
+	for index := range log.Last().Index {
+		numbers = append(numbers, slices.Index(terms, log.At(index+1).Epoch))
+	}
+	return numbers
+}
+
+func Example_appendEntries() {
+	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
+	defer w.Flush()
+	fmt.Fprintln(w, "m.Prev\tm.Entries\treturns\tthe log afterwards")
+	for _, row := range []struct {
+		index   uint64
+		term    int
+		entries []int
+	}{
+		{4, 1, []int{1}}, {1, 1, []int{1}}, {2, 1, []int{1, 2}}, {2, 1, []int{2}}, {6, 1, []int{1}}, {4, 2, []int{2}},
+	} {
+		world := atRest(2)
+		log := world.Members[1].Log
+		appendTo(world, log.Last(), 1, 1, 1)
+		prev := node.Position{Index: row.index, Epoch: terms[row.term]}
+		ack := appendTo(world, prev, row.entries...)
+		fmt.Fprintf(w, "%v\t%v\t%t, %v\t%v\n", prev, row.entries, ack.OK, ack.At, termsOf(log))
+	}
+	// Output:
+	// m.Prev   m.Entries   returns         the log afterwards
+	// 4@1.n1   [1]         true, 5@1.n1    [1 1 1 1 1]
+	// 1@1.n1   [1]         true, 2@1.n1    [1 1 1 1]
+	// 2@1.n1   [1 2]       true, 4@2.n3    [1 1 1 2]
+	// 2@1.n1   [2]         true, 3@2.n3    [1 1 2]
+	// 6@1.n1   [1]         false, 4@1.n1   [1 1 1 1]
+	// 4@2.n3   [2]         false, 3@1.n1   [1 1 1 1]
+}
+
+func Example_mayRead() {
+	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
+	defer w.Flush()
+	fmt.Fprintln(w, "the node\tits log ends at\tq.Level\tq.Seen\treturns")
+	for _, row := range []struct {
+		node  string
+		level replication.Level
+		seen  uint64
+	}{
+		{"leads", replication.Leader, 0},
+		{"follows", replication.Leader, 0},
+		{"follows", replication.Session, 3},
+		{"follows", replication.Session, 5},
+		{"follows a new leader", replication.Session, 5},
+		{"follows", replication.Stale, 0},
+		{"has just restarted", replication.Stale, 0},
+	} {
+		world, m := prepared(row.node)
+		q := replication.Read{Level: row.level, Until: world.Now + time.Second, Look: func(*machine.Machine) {}}
+		seen := "-"
+		if row.seen > 0 {
+			q.Seen = node.Position{Index: row.seen, Epoch: terms[1]}
+			seen = q.Seen.String()
+		}
+		returns := "ErrNotYet"
+		q.Reply = func(s replication.Shown) { returns = nameOf(s.Err) }
+		world.Turn(m, q)
+		fmt.Fprintf(w, "%s\t%v\t%s\t%s\t%s\n", row.node, m.Log.Last(), row.level, seen, returns)
+	}
+	// Output:
+	// the node               its log ends at   q.Level   q.Seen   returns
+	// leads                  3@1.n1            leader    -        <nil>
+	// follows                3@1.n1            leader    -        NotLeader(n1)
+	// follows                3@1.n1            session   3@1.n1   <nil>
+	// follows                3@1.n1            session   5@1.n1   ErrNotYet
+	// follows a new leader   4@2.n3            session   5@1.n1   ErrVanished
+	// follows                3@1.n1            stale     -        <nil>
+	// has just restarted     3@1.n1            stale     -        ErrNotYet
+}
+
+// prepared returns a node of a cluster that has committed three entries.
+func prepared(what string) (*script.World, *script.Member) {
+	world := atRest(2)
+	n1, n2, n3 := world.Members[0], world.Members[1], world.Members[2]
+	world.Turn(n1, script.Fill(2, 1)...)
+	world.Settle()
+	switch what {
+	case "leads":
+		return world, n1
+	case "follows a new leader":
+		world.Turn(n3, world.Promote(n3))
+		world.Settle()
+	case "has just restarted":
+		world.Stop(n2, script.Kept)
+		if err := world.Start(n2, false); err != nil {
+			panic(err)
+		}
+	}
+	return world, n2
+}
+
+func nameOf(err error) string {
+	if leader, ok := errors.AsType[replication.NotLeader](err); ok {
+		return fmt.Sprintf("NotLeader(%v)", node.ID(leader))
+	}
+	if errors.Is(err, replication.ErrVanished) {
+		return "ErrVanished"
+	}
+	return fmt.Sprint(err)
+}
