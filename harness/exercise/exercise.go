@@ -3,14 +3,18 @@
 // An exercise is a function of a step for a learner to write. It has a page, such as
 // exercises/04-journal/2-torn-end/README.md, whose head says everything the tools know about it:
 //
-//	# 4.2 What the power cut in two
+//	# 4.2 Cut off a torn write
+//
+//	*25 minutes · …*
 //
 //	<!--
-//	- Minutes: 25
-//	- Tests: `Torn|CutOff` (in the function's package; without this line, all its tests)
+//	- Tests: `Torn|CutOff` (in the function's package, in this order; without this line, all its tests)
 //	- Caught by: power-loss × 04 (sim): durability, 1 seed
 //	- Story: torn-end (which the first make try tells; “05 fencing” for another step's)
 //	-->
+//
+// The page shows the starter, a table of what is given, and examples. The examples are the output of a Go
+// Example in the package's exercise_test.go, so every answer has to agree with them.
 //
 // The page ends with folded hints. If they are about different parts of the work, the summary of a
 // later part's first hint names its tests: “Hint 3, if TestConversations/29 fails”. While one of
@@ -169,6 +173,7 @@ func All(root string) (all []Exercise, err error) {
 
 var (
 	heading = regexp.MustCompile(`^# (\d\.\d) (.+)\n`)
+	minutes = regexp.MustCompile(`(?m)^(?:\*|- Minutes: )(\d+)`)
 	field   = regexp.MustCompile("(?m)^- ([A-Z][a-z ]+): (.+)")
 	stage   = regexp.MustCompile("(?m)^\\| *\\d+ *\\| *([^|]+?) *\\|([^|]*`Test[^|]+)\\|")
 	goFile  = regexp.MustCompile(`\w+\.go`)
@@ -179,7 +184,7 @@ func read(page string, hunts []Exercise) (e Exercise, err error) {
 	text, err := saved.ReadFile(page)
 	head := heading.FindStringSubmatch(string(text))
 	if err != nil || head == nil {
-		return e, cmp.Or(err, errors.New("a page begins with a line such as “# 4.2 What the power cut in two”"))
+		return e, cmp.Or(err, errors.New("a page begins with a line such as “# 4.2 Cut off a torn write”"))
 	}
 	fields := map[string]string{}
 	for _, m := range field.FindAllStringSubmatch(string(text), -1) {
@@ -216,7 +221,9 @@ func read(page string, hunts []Exercise) (e Exercise, err error) {
 		number, _, _ := strings.Cut(step, "-")
 		e.Story = number + " " + e.Story
 	}
-	e.Minutes, _ = strconv.Atoi(fields["Minutes"])
+	if m := minutes.FindStringSubmatch(string(text)); m != nil {
+		e.Minutes, _ = strconv.Atoi(m[1]) // they are digits
+	}
 	if e.Bug == nil && err == nil {
 		var starter []byte
 		starter, err = saved.ReadFile(filepath.Join(dir, name, e.parts("starter")[0]))

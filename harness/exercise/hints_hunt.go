@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/zoo"
 )
 
 // huntHints returns the hints of a hunt without a page: how to read its run, then the bug's
@@ -13,8 +15,31 @@ func (e Exercise) huntHints() []string {
 	return []string{
 		"In the output of make try, read the lines under each “violation”.\n" + leadFor(e.Cell.Checker),
 		"Search in the package " + pkg + ".",
-		"Read " + name + ". What would happen without each of its lines, and what is missing?",
+		"Read " + name + ". " + kindOf(e.Bug.Edits[0]),
 	}
+}
+
+// kindOf says what to look for in the function that an edit has changed.
+func kindOf(edit zoo.Edit) string {
+	old, fresh := trimmedLines(edit.Old), trimmedLines(edit.New)
+	switch {
+	case len(fresh) < len(old) && includes(old, fresh):
+		return "Its lines are right, but something is missing. What else must it do?"
+	case len(old) > 0 && len(old) < len(fresh) && includes(fresh, old):
+		return "It does too much. Which lines could go?"
+	}
+	return "Compare it with its comment, line by line. Where does it do something else?"
+}
+
+func trimmedLines(text string) (lines []string) {
+	for line := range strings.Lines(text) {
+		lines = append(lines, strings.TrimSpace(line))
+	}
+	return lines
+}
+
+func includes(lines, some []string) bool {
+	return !slices.ContainsFunc(some, func(line string) bool { return !slices.Contains(lines, line) })
 }
 
 // leadFor returns the question to ask about a checker's finding, or "" if there is none.
@@ -35,7 +60,7 @@ var leads = []struct {
 }{
 	{
 		[]string{"inside"},
-		"The cause may lie well before the moment at which the simulator noticed it.\nFollow what the message names back through the run. When was it last right, and what came next?",
+		"They say what the simulator found wrong inside a node. Which part of the code keeps that right?\nThe cause may lie well before the moment at which it was noticed.",
 	},
 	{
 		[]string{"durability"},
@@ -43,7 +68,7 @@ var leads = []struct {
 	},
 	{
 		[]string{"acknowledged", "errors", "told"},
-		"Put the disk's operations in order, and mark any that failed or had not finished.\nWhat did the store take for granted at that point, and what could it really know?",
+		"What was a client told, and what had the disk done by then?\nWhat did the store take for granted at that point, and what could it really know?",
 	},
 	{
 		[]string{"answers", "codec", "commits", "directory", "file", "flags", "full", "http", "journal", "map", "model", "shell", "stripes", "wire"},
@@ -67,7 +92,7 @@ var leads = []struct {
 	},
 	{
 		[]string{"linearizability"},
-		"Draw those operations on a timeline. Which answer fits no order of them?\nWho gave that answer, and on what evidence?",
+		"They show an answer that was out of date, or that no order of the requests explains.\nWhich code gives such an answer, and what must it know before it may?",
 	},
 	{
 		[]string{"bank", "isolation", "moment", "on-call"},

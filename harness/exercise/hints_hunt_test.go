@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/zoo"
 )
 
 func TestEveryHuntsFirstHintAsksAboutItsKindOfFailure(t *testing.T) {
@@ -28,4 +30,11 @@ func TestACheckerHasOneLead(t *testing.T) {
 			assert.Equal(t, l.question, leadFor(checker), checker)
 		}
 	}
+}
+
+func TestTheLastHintSaysThatSomethingIsMissingOnlyIfItIs(t *testing.T) {
+	assert.Contains(t, kindOf(zoo.Edit{Old: "write()\nsync()\n", New: "write()\n"}), "something is missing")
+	assert.Contains(t, kindOf(zoo.Edit{Old: "write()\n", New: "cut()\n\twrite()\n"}), "does too much")
+	assert.NotContains(t, kindOf(zoo.Edit{Old: "if a < b {\n", New: "if a <= b {\n"}), "missing")
+	assert.NotContains(t, kindOf(zoo.Edit{New: "func whole() {}\n"}), "missing")
 }

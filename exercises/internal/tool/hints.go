@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -35,26 +36,40 @@ func hint(e exercise.Exercise) error {
 		return nil
 	}
 
-	// Each part of an exercise has its own count, so that you may do the parts in any order.
-	skipped := hintsBefore(namedInHints(".", e), test)
-	count := "hints"
-	if skipped > 0 {
-		count = fmt.Sprint("hints-after-", skipped)
+	if e.Dir == "" && recall(e, "story") == "true" {
+		hints[0] = storyHint
 	}
-	shown, _ := strconv.Atoi(recall(e, count))
-	n := min(skipped+shown+1, len(hints))
-	remember(e, count, n-skipped)
+	seen := strings.Fields(recall(e, "hints"))
+	n := nextHint(seen, hintsBefore(namedInHints(".", e), test), len(hints))
+	seen = append(seen, strconv.Itoa(n))
+	remember(e, "hints", strings.Join(seen, " "))
 
 	fmt.Printf("Hint %d of %d\n\n%s\n", n, len(hints), plain(hints[n-1]))
-	if n == len(hints) {
-		fmt.Println("\nThat was the last one; make solution shows ours.")
+	next := nextHint(seen, n, len(hints))
+	switch {
+	case slices.Contains(seen, strconv.Itoa(next)):
+		fmt.Println("\nYou have seen them all; make solution shows our answer.")
+	case next < n:
+		fmt.Printf("\nYou have not seen hint %d yet: make hint shows it.\n", next)
 	}
 	return nil
 }
 
+// nextHint returns the number of the first unseen hint after the skipped ones, which are about other parts. Those
+// follow at the end. If all have been seen, it returns the last.
+func nextHint(seen []string, skipped, total int) int {
+	for i := range total {
+		n := (skipped+i)%total + 1
+		if !slices.Contains(seen, strconv.Itoa(n)) {
+			return n
+		}
+	}
+	return total
+}
+
 var (
 	hintSummary = regexp.MustCompile(`<summary>Hint.*?</summary>`)
-	testName    = regexp.MustCompile(`Test[\w/]+`)
+	testName    = regexp.MustCompile(`(Test|Example)[\w/]+`)
 )
 
 // namedInHints returns, for each hint on the exercise's page, the tests that its summary names, as

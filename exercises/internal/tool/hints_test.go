@@ -32,9 +32,3 @@ func TestEveryTestThatAHintNamesExists(t *testing.T) {
 	}
 	assert.NotZero(t, found)
 }
-
-func TestATestThatHangsIsNamedSoThatItsHintIsFound(t *testing.T) {
-	name, why := firstFailure("panic: test timed out after 2m0s\n\trunning tests:\n\t\tTestWord (2m0s)\n")
-	assert.Equal(t, "TestWord", name)
-	assert.Contains(t, why, "TestWord never ends")
-}

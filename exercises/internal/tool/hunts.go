@@ -1,11 +1,18 @@
 package tool
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/exercise"
+	"zeyrho/harness/zoo"
 )
 
 // offer is a hunt that the list recommends.
@@ -69,4 +76,82 @@ func hunts() (ranges string) {
 		}
 	}
 	return ranges
+}
+
+// tryHunt judges a repair by the hunt's run, and by the tests of the packages that differ from base.
+func tryHunt(e exercise.Exercise, base string) error {
+	theirs, err := unlike(base)
+	if err != nil {
+		return err
+	}
+	if theirs == nil {
+		return nil // nothing is left of the bug
+	}
+
+	fmt.Printf("%s %s. The bug is in %s.\n", e.ID, title(e), stepOf(e.Bug))
+	var run strings.Builder
+	err = play(&run, e.Cell)
+	if _, harmed := errors.AsType[*exec.ExitError](err); harmed {
+		return tellHarm(e, run.String(), err)
+	}
+	fmt.Print(run.String())
+	if err != nil {
+		return err
+	}
+	if show(os.Stdout, "go", append([]string{"test", "-vet=off"}, theirs...)...) != nil { // a repair that breaks something else is not a repair
+		return errors.New("not yet: that run is as it should be, but a test fails\nAgain:  go test " + strings.Join(theirs, " "))
+	}
+	return nil
+}
+
+// tellHarm shows why the harness has refused a hunt: a story if one fails, and otherwise the harness's run.
+// A hunt with a page gets both, because the page is about the run.
+func tellHarm(e exercise.Exercise, run string, verdict error) error {
+	story, err := e.Harm(context.Background(), ".")
+	remember(e, "story", story != "")
+	if story != "" {
+		fmt.Print("\n", story)
+	}
+	if story == "" || e.Dir != "" {
+		fmt.Print(run)
+		if err != nil {
+			fmt.Fprintln(os.Stderr, err)
+		}
+		return verdict
+	}
+	return errors.New("\nnot yet: the harness finds this bug too\nIts longer run:  go run ./harness " + strings.Join(runOf(e.Cell), " "))
+}
+
+// stepOf returns the folder of the step whose code has the bug. That may be an earlier step than the one that fails.
+func stepOf(b *zoo.Bug) string {
+	parent, name := path.Split(b.Edits[0].In)
+	if parent != "" {
+		folders := strings.Split(b.Edits[0].In, "/")
+		step, _, _ := strings.Cut(folders[1], ".")
+		return folders[0] + "/" + step
+	}
+	pkg, _, _ := strings.Cut(name, ".")
+	found, _ := filepath.Glob("steps/*/" + pkg) // the pattern is valid
+	if len(found) != 1 {
+		return "steps"
+	}
+	return path.Dir(found[0])
+}
+
+// storyHint is the first hint of a hunt that has told a story.
+const storyHint = `Read the story that make try tells, up to its ✗. Which earlier move should have prevented that answer?
+Find the code that handles that move.`
+
+// lesson returns what a solved hunt has taught, in whole lines.
+func lesson(e exercise.Exercise) string {
+	rule, _ := os.ReadFile(filepath.Join(".build", "withheld", e.ID)) // see Exercise.Harm
+	text := fmt.Sprintf("\nThe bug was this: %s\n", e.Bug.Title)
+	if len(rule) > 0 {
+		return fmt.Sprintf("%s\nIts story was about this rule.\n%s", text, rule)
+	}
+	inside := "docs/inside/" + path.Base(stepOf(e.Bug)) + ".md"
+	if _, missing := os.Stat(inside); missing == nil {
+		text += "read:  " + inside + "\n"
+	}
+	return text
 }

@@ -38,3 +38,18 @@ func TestAHuntBeginsWithTheSymptomThatTheListGaveIt(t *testing.T) {
 		require.NotContains(t, said, "watch", "make watch refuses a hunt")
 	}
 }
+
+func TestAHuntNamesTheStepThatHasItsBug(t *testing.T) {
+	t.Chdir(repository)
+	all, err := exercise.All(".")
+	require.NoError(t, err)
+	for _, e := range all {
+		if e.Bug != nil {
+			require.DirExists(t, stepOf(e.Bug), e.ID)
+			require.Equal(t, 1, strings.Count(stepOf(e.Bug), "/"), e.ID)
+		}
+	}
+	e, err := exercise.Find(".", "hunt-7.20")
+	require.NoError(t, err)
+	require.Equal(t, "steps/05-replication", stepOf(e.Bug), "step 07 fails, but the bug is in code that it imports")
+}

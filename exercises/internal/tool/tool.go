@@ -68,9 +68,27 @@ func run(args []string) error {
 	}
 	e, err := exercise.Find(".", id)
 	if err != nil {
-		return fmt.Errorf("%w\nThe hunts have these numbers:\n%s", err, hunts())
+		return fmt.Errorf("%w%s", err, choices(id))
 	}
 	return do(e)
+}
+
+// choices returns lines that show what somebody who asked for id may have meant, or "".
+func choices(id string) (text string) {
+	if strings.HasPrefix(id, "hunt-") {
+		return "\nThe hunts have these numbers:\n" + hunts()
+	}
+	step, _, _ := strings.Cut(strings.TrimPrefix(id, "0"), ".")
+	all, _ := exercise.All(".") // Find has reported any error
+	for _, e := range all {
+		if strings.HasPrefix(e.ID, step+".") {
+			text += fmt.Sprintf("\n  make exercise-%s   %s", e.ID, e.Title)
+		}
+	}
+	if text == "" {
+		return ""
+	}
+	return fmt.Sprintf("\nStep %s has these:%s", step, text)
 }
 
 // list prints the exercises, the hunts on offer, and any other hunt that has been begun.
@@ -82,12 +100,12 @@ func list() error {
 	}
 	for _, e := range all {
 		if e.Dir != "" || marks[e.ID] != "" && !isOffered(e.ID) {
-			fmt.Printf("%1s %-9s %-42s %d minutes\n", marks[e.ID], e.ID, e.Title, e.Minutes)
+			fmt.Printf("%1s %-9s %-46s %d minutes\n", marks[e.ID], e.ID, e.Title, e.Minutes)
 		}
 	}
 	fmt.Print("\nHunts: a store has a bug that nobody names, and a run shows it.\n\n")
 	for _, h := range offered {
-		fmt.Printf("%1s %-9s %-42s %s\n", marks[h.id], h.id, h.symptom, h.difficulty)
+		fmt.Printf("%1s %-9s %-46s %s\n", marks[h.id], h.id, h.symptom, h.difficulty)
 	}
 	fmt.Println("\n… begun   ✓ solved   make exercise-4.2 or make hunt-1.17 begins or continues one.")
 	return err
@@ -98,6 +116,9 @@ func begin(e exercise.Exercise, from string) error {
 		return err
 	}
 	fmt.Printf("%s %s (%d minutes)\n\n", e.ID, title(e), e.Minutes)
+	if e.Bug != nil {
+		fmt.Printf("  find   the bug in %s\n", stepOf(e.Bug))
+	}
 	if e.Dir != "" {
 		fmt.Printf("  read   exercises/%s/README.md\n", e.Dir)
 	}
@@ -145,6 +166,9 @@ func try(e exercise.Exercise) error {
 	if now != branches+e.ID {
 		return fmt.Errorf("\nyou switched to the branch %s in the meantime, so nothing was saved. Go back with make exercise-%s and try again", now, e.ID)
 	}
+	if e.Bug != nil {
+		fmt.Print(lesson(e))
+	}
 	fmt.Println("\n✓ Solved. make solution shows ours, and make leave goes back.")
 	if err := save("solved: "+e.ID, true); err != nil {
 		return err
@@ -158,13 +182,22 @@ func judgeWork(e exercise.Exercise, base string, isFirst bool) error {
 	if e.Bug != nil {
 		return tryHunt(e, base)
 	}
-	wrong := tests(e, true)
+	wrong := testAndAdvise(e)
 	switch {
 	case wrong == nil:
 		fmt.Println("The tests pass.")
 		return play(os.Stdout, e.Cell)
 	case isFirst && e.Climb == nil && !errors.Is(wrong, errBuild):
 		return withHarm(e, wrong)
+	}
+	return wrong
+}
+
+// testAndAdvise runs all tests that count. If they pass, it prints what the others advise.
+func testAndAdvise(e exercise.Exercise) error {
+	wrong := tests(e, true)
+	if wrong == nil {
+		fmt.Print(advice(e))
 	}
 	return wrong
 }
@@ -178,66 +211,6 @@ func withoutPrints(judge func() error) error {
 	wrong := judge()
 	fmt.Print(end())
 	return wrong
-}
-
-// tryHunt judges a repair by the hunt's run, and by the tests of the packages that differ from base.
-func tryHunt(e exercise.Exercise, base string) error {
-	theirs, err := unlike(base)
-	if err != nil {
-		return err
-	}
-	if theirs == nil {
-		return nil // nothing is left of the bug
-	}
-	if err := play(os.Stdout, e.Cell); err != nil {
-		return err
-	}
-	if show(os.Stdout, "go", append([]string{"test", "-vet=off"}, theirs...)...) != nil { // a repair that breaks something else is not a repair
-		return errors.New("not yet: that run is as it should be, but a test fails\nAgain:  go test " + strings.Join(theirs, " "))
-	}
-	return nil
-}
-
-// extra climbs the milestones that the verdict does not need, and says how far the work has got.
-func extra(e exercise.Exercise) {
-	if e.Extra == nil {
-		return
-	}
-	fmt.Printf("\nThe milestones after %d are extra. If you like, go on:\n\n", len(e.Climb))
-	err := withoutPrints(func() error { return tests(e.WithExtra(), false) })
-	if err != nil {
-		fmt.Println(strings.Replace(err.Error(), "\nnot yet: ", "\nsolved, and the next extra is open: ", 1))
-		return
-	}
-	fmt.Println("✓ You have reached those, too.")
-}
-
-// tests runs the exercise's tests up to the first failure. If withRest is set, the rest of its
-// package's tests follow, except for advice.
-func tests(e exercise.Exercise, withRest bool) error {
-	had, _ := strconv.Atoi(recall(e, "passed"))
-	passed, err := climb(".", e, had)
-	standing := ""
-	if e.Climb != nil {
-		standing = fmt.Sprintf("%d of %[1]d: all milestones are reached. This is one of the package's other tests.\n", passed)
-	}
-	remember(e, "passed", max(had, passed)) // the best result so far
-	if !errors.Is(err, errBuild) {
-		remember(e, "latest", passed)
-	}
-	if err == nil && e.Climb == nil {
-		err = test(".", e, 120, "", "run", e.Tests)
-	}
-	if err == nil && withRest {
-		skip := cmp.Or(e.Tests, ".")
-		if e.Advice != "" {
-			skip += "|" + e.Advice
-		}
-		err = test(".", e, 120, standing, "skip", skip)
-	}
-	f, _ := errors.AsType[failure](err)
-	remember(e, "failed", f.test)
-	return err
 }
 
 // withHarm puts the exercise's story in place of a failed test's output. If that story ends well, or there is
@@ -270,12 +243,17 @@ func play(out io.Writer, c zoo.Cell) error {
 	}
 	judge, err := harness()
 	if err == nil {
-		err = show(out, judge, "run", "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds), "-brief")
+		err = show(out, judge, runOf(c)...)
 	}
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 2 {
 		return errors.New("inconclusive: this run says nothing about your answer. Is the machine busy, or the store very slow? Type make try again")
 	}
 	return err
+}
+
+// runOf returns the arguments with which the harness runs a cell.
+func runOf(c zoo.Cell) []string {
+	return []string{"run", "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds), "-brief"}
 }
 
 // harness returns the path of the judging program. It is built once, not after every change to a
@@ -303,13 +281,22 @@ func watch(e exercise.Exercise) error {
 	for before := ""; ; time.Sleep(300 * time.Millisecond) {
 		if now, _ := sh(`cksum "$1"/*.go`, e.Package); now != before {
 			before = now
-			wrong := withoutPrints(func() error { return tests(e, true) })
+			clearScreen()
+			fmt.Printf("%s %s\n\n", e.ID, e.Title)
+			wrong := withoutPrints(func() error { return testAndAdvise(e) })
 			fmt.Println(cmp.Or(wrong, errors.New("✓ all tests that count pass. Now type make try: the harness has the last word")))
 			if wrong == nil {
 				extra(e)
 			}
 			fmt.Println("\nWaiting until you save a file. Ctrl-C ends this.")
 		}
+	}
+}
+
+// clearScreen removes the previous result from a terminal. A file or a pipe gets every result.
+func clearScreen() {
+	if info, err := os.Stdout.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
+		fmt.Print("\x1b[H\x1b[2J")
 	}
 }
 
@@ -341,7 +328,7 @@ func solution(e exercise.Exercise) error {
 		fmt.Println("\nThe bug was this:", e.Bug.Title)
 	}
 	if e.Dir != "" {
-		fmt.Printf("\nWhy, and some wrong answers: solutions/%s/README.md\n", e.Dir)
+		fmt.Printf("\nWhy it is right, and some wrong answers: solutions/%s/README.md\n", e.Dir)
 	}
 	return nil
 }

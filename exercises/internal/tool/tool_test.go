@@ -119,6 +119,7 @@ func TestAnExerciseIsBegunSolvedAndLeft(t *testing.T) {
 	require.Contains(t, d.run(d.tool), "✓ 1.1")
 	require.Contains(t, d.run(d.tool), "  1.11–")
 	d.refuses("hunt-1.99", "  1.11–")
+	require.NotContains(t, d.refuses("1", "Step 1 has these:\n  make exercise-1.1   A greeting"), "1.11–")
 }
 
 func TestExtrasAndAdviceDoNotCount(t *testing.T) {
@@ -165,12 +166,9 @@ func TestHintsBeginAtThePartThatFails(t *testing.T) {
 	d.do("1.1")
 	d.refuses("try", "TestWord fails")
 	require.Contains(t, d.do("hint"), "Hint 2 of 3\n\nSpeak.")
-	require.Contains(t, d.do("hint"), "Hint 3 of 3\n\nSay hello.")
+	require.Equal(t, "Hint 3 of 3\n\nSay hello.\n\nYou have not seen hint 1 yet: make hint shows it.\n", d.do("hint"))
+	require.Contains(t, d.do("hint"), "Hint 1 of 3\n\nBe polite.\n\nYou have seen them all", "a hint that was skipped is not lost")
 	require.Contains(t, d.do("hint"), "Hint 3 of 3")
-
-	d.write("steps/01-a/greet/first_test.go", "package greet\n\nimport \"testing\"\n\nfunc TestFirst(t *testing.T) { t.Fail() }\n")
-	d.refuses("try", "TestFirst fails")
-	require.Contains(t, d.do("hint"), "Hint 1 of 3\n\nBe polite.", "a hint that was skipped is not lost")
 }
 
 func TestAHintFitsTheTestThatFailed(t *testing.T) {

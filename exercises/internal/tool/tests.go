@@ -1,0 +1,196 @@
+package tool
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"zeyrho/harness/exercise"
+)
+
+// How much processor time one test may take before it counts as an endless loop. Time that it spends waiting for a
+// processor does not count, so a busy machine changes nothing.
+const (
+	ownLimit  = 5 * time.Second  // for a test that the exercise names
+	restLimit = 20 * time.Second // for the package's other tests, some of which are larger
+)
+
+var errBuild = errors.New("not yet: it does not compile")
+
+// failure is the error of a test that fails.
+type failure struct {
+	test       string // the test's full name; empty if unknown
+	output     string // what went wrong, in a few sentences
+	standing   string // how far the work has got, in whole lines
+	why        string // such as "TestWord fails"
+	again      string // the command that repeats the test
+	isCutShort bool   // the test crashed or never ended
+}
+
+func (f failure) Error() string {
+	return fmt.Sprintf("%s\n%snot yet: %s\nAgain:  %s", f.output, f.standing, f.why, f.again)
+}
+
+// tests runs the exercise's tests, and returns the first failure. If withRest is set, the rest of its
+// package's tests follow, except for advice.
+func tests(e exercise.Exercise, withRest bool) error {
+	had, _ := strconv.Atoi(recall(e, "passed"))
+	passed, err := climb(".", e, had)
+	remember(e, "passed", max(had, passed)) // the best result so far
+	if !errors.Is(err, errBuild) {
+		remember(e, "latest", passed)
+	}
+
+	standing := fmt.Sprintf("%d of %[1]d: all milestones are reached. This is one of the package's other tests.\n", passed)
+	if err == nil && e.Climb == nil {
+		passed, err = ownTests(e)
+		standing = fmt.Sprintf("The exercise's %d tests pass. This is one of the package's other tests.\n", passed)
+	}
+	if err == nil && withRest {
+		skip := strings.Trim(cmp.Or(e.Tests, ".")+"|"+e.Advice, "|")
+		err = untilFailure(e, ".", skip, standing)
+	}
+
+	f, _ := errors.AsType[failure](err)
+	remember(e, "failed", f.test)
+	return err
+}
+
+// ownTests runs the tests of a short exercise, in the order of its page, and counts those that pass.
+func ownTests(e exercise.Exercise) (passed int, err error) {
+	patterns, err := listTests(e, cmp.Or(e.Tests, "."))
+	if err != nil {
+		return 0, err
+	}
+	var first *failure
+	total, isComplete := 0, true
+	for _, pattern := range patterns {
+		r := runTest(".", e, ownLimit, pattern, e.Advice)
+		passed += r.passed
+		total += r.passed + r.failed
+		first = cmp.Or(first, r.wrong)
+		if r.isStuck {
+			first = r.wrong
+		}
+		if r.wrong != nil && r.wrong.isCutShort { // the others would most likely end in the same way
+			isComplete = false
+			break
+		}
+	}
+	if first == nil {
+		return passed, nil
+	}
+
+	first.standing = fmt.Sprintf("%d of %d tests pass.\n", passed, total)
+	if !isComplete {
+		first.standing = fmt.Sprintf("%d of the first %d tests pass.\n", passed, max(total, passed+1))
+	}
+	return passed, *first
+}
+
+// untilFailure runs the tests that match pattern and not skip, up to the first that fails.
+func untilFailure(e exercise.Exercise, pattern, skip, standing string) error {
+	patterns, err := listTests(e, pattern)
+	for _, pattern := range patterns {
+		if wrong := runTest(".", e, restLimit, pattern, skip).wrong; wrong != nil {
+			wrong.standing = standing
+			return *wrong
+		}
+	}
+	return err
+}
+
+// advice returns whole lines about the first test that fails although it does not count, or "".
+func advice(e exercise.Exercise) string {
+	if e.Advice == "" {
+		return ""
+	}
+	milestones := ""
+	if e.Climb != nil {
+		milestones = e.WithExtra().Tests
+	}
+	f, fails := errors.AsType[failure](untilFailure(e, e.Advice, milestones, ""))
+	if !fails {
+		return ""
+	}
+	if e.Climb != nil { // another design differs from ours in many lines
+		f.output = "Your answer differs from ours there, and may well be right.\n"
+	}
+	return fmt.Sprintf("Advice, which does not count for the verdict: %s.\n%sAgain:  %s\n\n", f.why, f.output, f.again)
+}
+
+// testProgram returns the path of the exercise's test binary. Each verb has its own, since make
+// watch and make try may run at the same time.
+func testProgram() string {
+	path, _ := filepath.Abs(".build/" + os.Args[1] + ".test")
+	return path
+}
+
+// listTests returns a pattern for each built test that pattern selects, in the order of pattern's alternatives.
+func listTests(e exercise.Exercise, pattern string) (patterns []string, err error) {
+	names, err := sh(`cd "$1"; "$2" -test.list .`, e.Package, testProgram())
+	if err != nil {
+		return nil, fmt.Errorf("%w\n\nnot yet: the tests cannot start", err)
+	}
+	for alternative := range strings.SplitSeq(pattern, "|") {
+		top, subtests, _ := strings.Cut(alternative, "/")
+		selects, err := regexp.Compile(top)
+		if err != nil {
+			return nil, fmt.Errorf("the tests on the page of exercise %s: %w", e.ID, err)
+		}
+		for _, name := range lines(names) {
+			one := strings.TrimSuffix("^"+name+"$/"+subtests, "/")
+			if selects.MatchString(name) && !strings.HasPrefix(name, "Benchmark") && !slices.Contains(patterns, one) {
+				patterns = append(patterns, one)
+			}
+		}
+	}
+	return patterns, nil
+}
+
+// testRun is what became of one test and its subtests.
+type testRun struct {
+	passed, failed int // a test with subtests counts as those
+	isStuck        bool
+	wrong          *failure
+}
+
+// runTest runs one built test, without the subtests that skip selects. It gets its own process, where an
+// endless loop or a panic hurts nobody else.
+func runTest(root string, e exercise.Exercise, limit time.Duration, pattern, skip string) testRun {
+	cmd := exec.Command("sh", "-c", `GOGC=${GOGC:-400} exec "$@"`, "sh", testProgram(), "-test.v", "-test.run", pattern, "-test.skip", skip)
+	cmd.Dir = filepath.Join(root, e.Package)
+	output, hang, err := exercise.RunTests(cmd, limit)
+
+	r := testRun{isStuck: hang != ""}
+	r.passed, r.failed = count(output)
+	if err == nil {
+		return r
+	}
+	f := explain(cmp.Or(output, err.Error()), hang, functionsOf(root, e))
+	if f.test != "" {
+		pattern = strings.TrimSuffix(exercise.Pattern(f.test), "$") + "$"
+	}
+	f.again = fmt.Sprintf("go test ./%s -run '%s'", e.Package, pattern)
+	r.wrong = &f
+	return r
+}
+
+var declared = regexp.MustCompile(`(?m)^func (?:\(.*?\) )?(\w+)`)
+
+// functionsOf returns the names of the functions that an exercise asks for, if it has a single starter.
+func functionsOf(root string, e exercise.Exercise) (names []string) {
+	starter, _ := os.ReadFile(filepath.Join(root, "exercises", e.Dir, "starter.go"))
+	for _, m := range declared.FindAllStringSubmatch(string(starter), -1) {
+		names = append(names, m[1])
+	}
+	return names
+}

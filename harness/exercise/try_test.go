@@ -1,0 +1,37 @@
+package exercise_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/exercise"
+	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/zoo"
+)
+
+func TestAHuntTellsItsStoryAndWithholdsTheRule(t *testing.T) {
+	root, err := filepath.Abs("../..")
+	require.NoError(t, err)
+	e, err := exercise.Find(root, "hunt-1.16")
+	require.NoError(t, err)
+	e.ID = "hunt-of-a-test" // a reader may have begun the real one in this clone
+	withheld := filepath.Join(root, ".build", "withheld", e.ID)
+	t.Cleanup(func() { os.Remove(withheld) })
+	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -overlay="+plant(t, root, *e.Bug))
+	t.Chdir(t.TempDir()) // for the program
+
+	told, err := e.Harm(t.Context(), root)
+	require.NoError(t, err)
+	assert.Empty(t, told, "the bug is not switched on")
+
+	t.Setenv(zoo.Variable, e.Bug.ID)
+	told, err = e.Harm(t.Context(), root)
+	require.NoError(t, err)
+	assert.Regexp(t, `(?s)should have heard.*make trace-1 STORY=\w+`, told)
+	assert.NotRegexp(t, `rule:|read:`, told)
+	assert.Regexp(t, `(?s)^rule: .*\nread:  docs/`, testdir.Text(t, withheld))
+}
