@@ -23,6 +23,7 @@ func (s *Sharded) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 		p := st.m.Scan(r)
 		st.lock.RUnlock()
 		all.Items = append(all.Items, p.Items...)
+		all.More = all.More || p.More
 	}
 	slices.SortFunc(all.Items, func(a, b kv.Item) int { return cmp.Compare(a.Key, b.Key) })
 	return cut(all, r), nil
