@@ -10,8 +10,8 @@ import (
 // takes eight seconds at 128 KiB/s. If every try ended after three, that value would never arrive,
 // although nothing is broken. So a transfer that makes progress gets more time.
 
-// timePerByte allows for a link as slow as 128 KiB/s.
-const timePerByte = 8 * time.Microsecond
+// timePerByte allows for 64 KiB/s: a link of 128 KiB/s, half of which other requests may need.
+const timePerByte = 16 * time.Microsecond
 
 // deadline is a context with a timeout that can be put off. Only one goroutine may put it off.
 type deadline struct {

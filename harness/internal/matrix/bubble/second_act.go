@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"sync"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/route"
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/rebalance"
 )
@@ -101,7 +103,7 @@ func (w *Deployment) compareAll(g partition.Group, nodes []*host, before content
 	visible := slices.DeleteFunc(slices.Clone(before.items), func(it kv.Item) bool { return it.Key >= hidden })
 	for _, h := range nodes {
 		for _, level := range levels {
-			page, err := w.Client(h.url(), level, client.Config{Timeout: backToWork}).Scan(context.Background(), kv.Range{})
+			page, err := w.scanShare(h, level)
 			if err == nil {
 				err = unchanged(page.Items, visible)
 			}
@@ -119,6 +121,28 @@ func (w *Deployment) compareAll(g partition.Group, nodes []*host, before content
 		}
 	}
 	return nil
+}
+
+// scanShare asks h for all keys of its group. The request names that group, or it would be refused.
+func (w *Deployment) scanShare(h *host, level replication.Level) (kv.Page, error) {
+	named := func(t http.RoundTripper) http.RoundTripper { return forGroup{t, h.group} }
+	c, err := route.Dial(h.url(), level, client.Config{Timeout: backToWork, Dial: w.network.dialServer, Wrap: named})
+	if err != nil {
+		return kv.Page{}, err
+	}
+	return c.Scan(context.Background(), kv.Range{})
+}
+
+// forGroup is a transport whose requests say which group they are meant for.
+type forGroup struct {
+	http.RoundTripper
+	name string
+}
+
+func (g forGroup) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set("Group", g.name)
+	return g.RoundTripper.RoundTrip(r)
 }
 
 // unchanged returns an error unless got is what the leader had before.
