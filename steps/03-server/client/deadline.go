@@ -10,8 +10,8 @@ import (
 // takes eight seconds at 128 KiB/s. If every try ended after three, that value would never arrive,
 // although nothing is broken. So a transfer that makes progress gets more time.
 
-// timePerByte allows for 64 KiB/s: a link of 128 KiB/s, half of which other requests may need.
-const timePerByte = 16 * time.Microsecond
+// timeFor returns how long size bytes take at 128 KiB/s.
+func timeFor(size int) time.Duration { return time.Duration(size) * 8 * time.Microsecond }
 
 // deadline is a context with a timeout that can be put off. Only one goroutine may put it off.
 type deadline struct {
@@ -66,16 +66,23 @@ func (d *deadline) putOff(end time.Time) {
 	}
 }
 
-// allowFor adds the time that size bytes need to the first timeout of a deadline in ctx.
-func allowFor(ctx context.Context, s scope, size int) {
+// allow makes a deadline in ctx last extra longer than its first timeout.
+func allow(ctx context.Context, s scope, extra time.Duration) {
 	if d, ok := ctx.Value(s).(*deadline); ok {
-		d.putOff(d.first.Add(time.Duration(size) * timePerByte))
+		d.putOff(d.first.Add(extra))
 	}
 }
 
+// allowForSending gives a request the time to send size bytes. The operating system buffers them,
+// so their progress can't be seen.
+func allowForSending(ctx context.Context, size int) {
+	allow(ctx, oneTry, timeFor(size))
+	allow(ctx, allTries, timeFor(size)) // otherwise one try at a silent server could use it all up
+}
+
 // arriving is the body of an answer. Whenever a part of it arrives, the try's timeout begins again.
-// The timeout for all tries grows only by the time that those bytes need, so a server that sends a
-// byte now and then can't hold a client for ever.
+// The timeout for all tries grows only with the number of bytes, so a server that sends a byte now
+// and then can't hold a client for ever.
 type arriving struct {
 	io.Reader
 	ctx        context.Context
@@ -85,9 +92,9 @@ type arriving struct {
 
 // Read implements io.Reader.
 func (a *arriving) Read(b []byte) (int, error) {
-	n, err := a.Reader.Read(b)
+	n, err := a.Reader.Read(b[:min(len(b), 8<<10)]) // a Read may wait until b is full, and so hide the progress
 	a.size += n
-	allowFor(a.ctx, allTries, a.size)
+	allow(a.ctx, allTries, 2*timeFor(a.size)) // other answers may need half of the link
 	if d, ok := a.ctx.Value(oneTry).(*deadline); ok {
 		d.putOff(time.Now().Add(a.tryTimeout))
 	}

@@ -1,8 +1,10 @@
 package client_test
 
 import (
+	"fmt"
 	"io"
 	"net/http"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -45,6 +47,26 @@ func TestAnAnswerThatKeepsArrivingIsNotGivenUp(t *testing.T) {
 	}
 }
 
+// Go's client fills the buffer that it is given from one chunk, however long that takes.
+func TestAnAnswerThatKeepsArrivingMayBeOneChunk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNetwork()
+		pretend(t, n, func(w http.ResponseWriter, _ *http.Request) {
+			conn, _, _ := w.(http.Hijacker).Hijack()
+			defer conn.Close()
+			fmt.Fprintf(conn, "HTTP/1.1 200 OK\r\nETag: \"7\"\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n", kv.MaxValue)
+			for range kv.MaxValue / (16 << 10) {
+				time.Sleep(time.Second / 8)
+				conn.Write(make([]byte, 16<<10))
+			}
+			io.WriteString(conn, "\r\n0\r\n\r\n")
+		})
+		it, err := dial(t, n, client.Config{Attempts: 1, TryTimeout: time.Second}).Get(t.Context(), "k")
+		require.NoError(t, err)
+		require.Len(t, it.Value, kv.MaxValue)
+	})
+}
+
 func TestAByteNowAndThenDoesNotHoldAClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork()
@@ -58,23 +80,30 @@ func TestAByteNowAndThenDoesNotHoldAClient(t *testing.T) {
 	})
 }
 
+// The first try meets silence, and the second a slow link.
 func TestALargeValueGetsTheTimeToBeSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork()
+		var tries atomic.Int64
 		pretend(t, n, func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/sessions" {
 				w.WriteHeader(http.StatusCreated)
 				io.WriteString(w, `{"session": "s"}`)
 				return
 			}
-			for range kv.MaxValue / (128 << 10) {
+			if tries.Add(1) == 1 {
+				io.Copy(io.Discard, r.Body)
+				<-r.Context().Done()
+				return
+			}
+			for range kv.MaxValue / (256 << 10) {
 				time.Sleep(time.Second)
-				io.CopyN(io.Discard, r.Body, 128<<10)
+				io.CopyN(io.Discard, r.Body, 256<<10)
 			}
 			w.Header().Set("ETag", `"7"`)
 			w.WriteHeader(http.StatusNoContent)
 		})
-		c := dial(t, n, client.Config{Attempts: 1, Timeout: 10 * time.Second})
+		c := dial(t, n, client.Config{Attempts: 2, Timeout: 10 * time.Second})
 		_, err := c.Do(t.Context(), kv.Put("k", make([]byte, kv.MaxValue)))
 		require.NoError(t, err)
 	})

@@ -67,7 +67,7 @@ func queryOf(r kv.Range) string {
 // The transport may resend a request on its own if a connection it kept open turns out to
 // be closed. That counts as a send, too.
 func (c *Client) try(ctx context.Context, q request) (a answer, err error) {
-	allowFor(ctx, oneTry, len(q.body)) // the operating system buffers the body, so we can't see its progress
+	allowForSending(ctx, len(q.body))
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { a.sends++ }}
 	req, err := c.httpRequest(httptrace.WithClientTrace(ctx, trace), q)
 	if err != nil {

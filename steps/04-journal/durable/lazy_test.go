@@ -28,14 +28,24 @@ func openLazy(t *testing.T, dir string) (*durable.Store, error) {
 }
 
 func TestDamageInALazyLogThatWasClosedIsNotTakenForATornEnd(t *testing.T) {
-	dir := t.TempDir()
-	s, err := openLazy(t, dir)
+	closed, killed := t.TempDir(), t.TempDir()
+	s, err := openLazy(t, closed)
 	require.NoError(t, err)
 	for i := range 10 {
 		put(t, s, "k", fmt.Sprint("value ", i))
 	}
+	require.NoError(t, os.CopyFS(killed, os.DirFS(closed)))
 	require.NoError(t, s.Close())
+	requireDamageIsRefused(t, closed)
 
+	s, err = openLazy(t, killed)
+	require.NoError(t, err)
+	require.NoError(t, s.Close())
+	requireDamageIsRefused(t, killed)
+}
+
+// requireDamageIsRefused changes a byte of an early put, and checks that the store then cuts nothing off.
+func requireDamageIsRefused(t *testing.T, dir string) {
 	path := filepath.Join(dir, firstFile)
 	text, err := os.ReadFile(path)
 	require.NoError(t, err)

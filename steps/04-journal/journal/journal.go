@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"sync/atomic"
 
 	"zeyrho/steps/04-journal/disk"
@@ -30,7 +31,7 @@ type Journal struct {
 	synced   uint64    // last entry known to be on the disk
 	syncs    int
 	failed   error
-	buffer   []byte        // the frame that was appended last
+	buffer   []byte
 	marks    marks         // where some of the frames begin
 	cuts     atomic.Uint64 // number of times that CutBack or Restart began to cut
 }
@@ -185,15 +186,17 @@ func (j *Journal) Close() error {
 	return j.tail.Close()
 }
 
-// lacksProof reports whether the last frame that this process appended was written before the frames
-// ahead of it had been synced.
+// lacksProof reports whether the last frame was written before the frames ahead of it had been synced.
 func (j *Journal) lacksProof() bool {
-	lastIsEmpty := j.Last() < j.last().first
-	if len(j.buffer) == 0 || lastIsEmpty {
-		return false
+	sc, err := newScanner(j.last(), j.tail, j.marks.near(j.last(), j.Last()))
+	lacks := false
+	for err == nil {
+		first := sc.next
+		if err = sc.frame(func(Entry) error { return nil }); err == nil {
+			lacks = sc.synced+1 < first
+		}
 	}
-	h, err := readHeader(j.buffer, j.last().seed())
-	return err == nil && h.synced+1 < h.first
+	return lacks && err == io.EOF
 }
 
 // proveSync appends a frame without entries, which says that all earlier frames were synced. Say

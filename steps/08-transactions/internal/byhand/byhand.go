@@ -18,6 +18,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 
 	"zeyrho/steps/01-map/kv"
@@ -80,6 +81,8 @@ func Extend(desk Desk, groups Groups) []shell.Verb {
 	verbs := slices.Clone(desk.Verbs())
 	for i, v := range verbs {
 		switch v.Name {
+		case "begin":
+			verbs[i].Run = c.warning(v.Run)
 		case "commit":
 			verbs[i] = withArguments(v, "[NAME at GROUP [put KEY VALUE]]", outside(desk, c.commit))
 		case "abort":
@@ -103,6 +106,21 @@ func outside(desk Desk, run runner) runner {
 			return errInsideBegin
 		}
 		return run(ctx, args, out)
+	}
+}
+
+// warning returns a begin that also names the transactions by hand which its commit will not finish.
+func (c *coordinator) warning(begin runner) runner {
+	return func(ctx context.Context, args []shell.Word, out io.Writer) error {
+		if err := begin(ctx, args, out); err != nil {
+			return err
+		}
+		for _, name := range slices.Sorted(maps.Keys(c.byName)) {
+			if c.byName[name].state == undecided {
+				fmt.Fprintf(out, "note: %s, which you prepared by hand, is not part of this transaction\n", name)
+			}
+		}
+		return nil
 	}
 }
 
@@ -131,6 +149,9 @@ func (c *coordinator) prepare(ctx context.Context, args []shell.Word, out io.Wri
 	}
 	if t.state != undecided || t.primary != r.primary || slices.Contains(t.asked, r.group) {
 		return fmt.Errorf("the name %s is taken: it %s, with primary %s; choose a new name", r.name, t.state, t.primary)
+	}
+	if t.refused {
+		return t.abortFirst(r.name)
 	}
 
 	_, err = c.groups.PostPart(ctx, r.group, twophase.Part{ID: t.id, Do: twophase.Prepare, Primary: t.primary, Txn: r.share})

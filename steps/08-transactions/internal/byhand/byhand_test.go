@@ -5,7 +5,6 @@ package byhand_test
 import (
 	"context"
 	"errors"
-	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -24,6 +23,7 @@ import (
 // groups notes what it is sent. It says yes, unless answers has an error for the request.
 type groups struct {
 	got     []string
+	said    strings.Builder // the shell's answers
 	answers map[string]error
 }
 
@@ -47,7 +47,7 @@ func newShell(t *testing.T, g *groups) func(line string) error {
 			words = append(words, shell.Word{Text: text})
 		}
 		verb := slices.IndexFunc(verbs, func(v shell.Verb) bool { return v.Name == words[0].Text })
-		return verbs[verb].Run(t.Context(), words[1:], io.Discard)
+		return verbs[verb].Run(t.Context(), words[1:], &g.said)
 	}
 }
 
@@ -77,6 +77,7 @@ func TestNoLineByHandIsSentInsideBegin(t *testing.T) {
 	require.NoError(t, run("prepare T at b put zoe 1 primary a"))
 
 	require.NoError(t, run("begin"))
+	assert.Contains(t, g.said.String(), "T, which you prepared by hand, is not part")
 	for _, line := range []string{"prepare U at b put nina 1 primary a", "commit T at a put alice 1", "abort T at b"} {
 		assert.ErrorContains(t, run(line), "would be a second transaction", line)
 	}
@@ -94,6 +95,7 @@ func TestAfterARefusedCommitOnlyThePrimaryCanAbort(t *testing.T) {
 		require.Error(t, run("commit T at a put alice 1"))
 
 		assert.ErrorContains(t, run("abort T at b"), "abort T at a")
+		assert.ErrorContains(t, run("prepare T at c put tom 1 primary a"), "abort T at a", "a no would abort it")
 		require.NoError(t, run("abort T at a"))
 		assert.Equal(t, outcome == "abort", run("abort T at b") == nil)
 		assert.Equal(t, outcome == "commit", run("commit T at b") == nil)
