@@ -10,8 +10,8 @@ import (
 // takes eight seconds at 128 KiB/s. If every try ended after three, that value would never arrive,
 // although nothing is broken. So a transfer that makes progress gets more time.
 
-// timeFor returns how long size bytes take at 128 KiB/s.
-func timeFor(size int) time.Duration { return time.Duration(size) * 8 * time.Microsecond }
+// timeFor returns how long size bytes take at 128 KiB/s. Less than 16 KiB takes no time to speak of.
+func timeFor(size int) time.Duration { return time.Duration(size/(16<<10)) * time.Second / 8 }
 
 // deadline is a context with a timeout that can be put off. Only one goroutine may put it off.
 type deadline struct {

@@ -278,7 +278,7 @@ func failOpenAtEveryCall(t *testing.T, m *memory, want []string) {
 	for n := 1; ; n++ {
 		d := m.clone()
 		count := d.failAt(n, fs.ErrInvalid)
-		_, _, err := replay(d)
+		_, _, err := journal.Open(d, small, nil)
 		if *count < n {
 			require.NoError(t, err)
 			require.Greater(t, n, 8)
