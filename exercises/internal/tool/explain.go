@@ -17,7 +17,7 @@ var (
 	dump     = regexp.MustCompile(`(?m)^(SIGQUIT|panic|fatal error): .*`) // the stacks follow
 	call     = regexp.MustCompile(`(?m)^zeyrho/steps/\S*/([^/\s]+)\(.*\)\n\s+\S*/(\w+\.go):(\d+)`)
 	literal  = regexp.MustCompile(`\[\.\.\.\]|(\.func\d+|\.\d+|-range\d+)+$`) // what the compiler adds to a function's name
-	echo     = regexp.MustCompile(`^\S+\.txt:\d+:\n(  .*\n)*  ----\n`)        // under -v, package datadriven repeats each move that went well
+	echo     = regexp.MustCompile(`^\S+:\d+:\n(  .*\n)*  ----\n`)             // under -v, package datadriven repeats each move that went well
 	gotWant  = regexp.MustCompile(`(?s)\ngot:\n(.*?)\nwant:\n(.*?)\nFAIL`)
 )
 
