@@ -35,6 +35,10 @@ func (g *generator) smallLimits() {
 		delete(small, "replication.maxBacklog")
 	}
 
+	if g.readsNoLog {
+		delete(small, "node.maxRecent")
+	}
+
 	// A node with little memory reads its journal in every turn, and must find its place quickly.
 	if _, forgetful := small["node.maxRecent"]; forgetful {
 		small.AtMost("journal.spacing", 512)

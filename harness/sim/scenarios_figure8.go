@@ -6,7 +6,6 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/steps/05-replication/replication"
 )
 
@@ -18,7 +17,7 @@ func figure8Scenarios() []Scenario {
 		Name:     "figure-8",
 		Question: "A leader copies entries of an earlier term to a majority and dies, and its successor replaces them: is a write lost that a client has already read?",
 		Judges:   append([]string{seenWrites}, standardCheckers...), Needs: []string{majorityOverruled}, Quick: 3,
-		columns: feature.Without(feature.ControlPlane, feature.Failover.Columns()),
+		columns: electing,
 		Client:  writeOrWatch, generate: (*generator).figure8,
 	}}
 }

@@ -17,7 +17,7 @@ var memberScenarios = []Scenario{
 	{
 		Name:     "young-cluster",
 		Question: "A new cluster acknowledges its first write, and at once loses a minority for good, the leader included: does the majority carry on, and has it got the write?",
-		Judges:   standardExcept("undisturbed"), Needs: []string{"disk-gone", "new leaders"},
+		Judges:   standardExcept("undisturbed"), Needs: []string{"first-write", "disk-gone", "new leaders"},
 		Quick: 4, columns: feature.Failover.Columns(), generate: (*generator).youngCluster,
 	},
 	{

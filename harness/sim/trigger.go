@@ -102,12 +102,16 @@ func (w *world) strike(f *Fault, o occurrence, inject func()) {
 
 	text := o.words(f.When.Delay)
 	w.count(triggers, 1)
+	w.count(atTrigger(f.Kind), 1)
 	w.story = slices.Insert(w.story, lines, line{w.now, w.name + o.self.name + " " + text})
 	w.event(history.Event{Kind: history.Note, Node: o.self.name, Text: text})
 }
 
 // triggers is the name under which a run counts the triggers that have fired.
 const triggers = "triggers"
+
+// atTrigger returns the name under which it counts those that have set off one kind of fault.
+func atTrigger(k Kind) string { return string(k) + " at a trigger" }
 
 // resolve turns self and peer into names that world.pick knows.
 func (o occurrence) resolve(name string) string {
