@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/matrix/bubble"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
@@ -73,7 +74,9 @@ func (d *moveDrill) dial() {
 }
 
 func (d *moveDrill) tell(format string, args ...any) {
-	d.story = append(d.story, fmt.Sprintf(format, args...))
+	text := fmt.Sprintf(format, args...)
+	d.story = append(d.story, text)
+	d.world.Recorder.Event(history.Event{Kind: history.Note, Node: "mover", Text: text})
 }
 
 // run plans a move, calls drill, finishes the move and checks the keys.

@@ -140,7 +140,11 @@ func keepMoving(w *bubble.Deployment, keys []string, moved *atomic.Bool) {
 		ctx, cancel := context.WithTimeout(context.Background(), stormLasts)
 		m.die = cancel
 		if s, err := kvClient.Layout(ctx); err == nil {
-			_ = kvClient.Move(ctx, partition.Group(drawGoal(w, s.Layout, keys)), func(rebalance.Move) {}) // a mover may fail anywhere
+			goal := partition.Group(drawGoal(w, s.Layout, keys))
+			err := kvClient.Move(ctx, goal, func(rebalance.Move) {}) // a mover may fail anywhere
+			if err == nil && goal.Name == w.Spare.Name {
+				w.Recorder.Event(history.Event{Kind: history.Note, Node: "mover", Text: "the spare group has joined"})
+			}
 		}
 		cancel()
 	}

@@ -3,6 +3,7 @@ package matrix
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -86,28 +87,21 @@ func writeForMonths(r *rig.Run) {
 }
 
 func manyKeys() Scenario {
-	var cells []Cell
-	for _, column := range feature.Columns() {
-		kind := "map"
-		if feature.Snapshots.In(column) {
-			kind = "tree"
-		}
-		cells = append(cells, forColumns([]string{column}, Cell{
-			World: Real, Expect: Fails, FixedBy: "06", Checker: "pages", Checkers: []check.Checker{check.Witness("pages"), check.Witness("crash")},
-			Why: "The map has no order: listing a single page means looking at every key.",
-			Run: func(r *rig.Run) { measureListing(r, kind) },
-		})...)
-	}
+	cells := forColumns(feature.Columns(), Cell{
+		World: Real, Expect: Fails, FixedBy: "06", Checker: "pages", Checkers: []check.Checker{check.Witness("pages"), check.Witness("crash")},
+		Why: "The map has no order: listing a single page means looking at every key.", Run: measureListing,
+	})
 	return Scenario{Name: "many-keys", Asks: "The store holds ten times as many keys: does it take longer to list one page of them?", Cells: cells}
 }
 
-// measureListing uses the step's map as a library. Writing this many keys through requests would take longer
+// measureListing uses the step's store as a library. Writing this many keys through requests would take longer
 // than anything else in the matrix.
-func measureListing(r *rig.Run, kind string) {
-	const keys = 10_000
+func measureListing(r *rig.Run) {
+	const keys = 2_000
 	var took driverout.Pages
+	r.Must(os.MkdirAll(r.Dir, 0o755))
 	began := time.Now()
-	broken := driverJSON(r, &took, "pages", "-what", kind, "-ops", fmt.Sprint(keys))
+	broken := driverJSON(r, &took, "pages", "-column", column(r), "-dir", r.Dir, "-ops", fmt.Sprint(keys))
 	r.Expect("crash", broken == "", "%s", cmp.Or(broken, "both stores were listed"))
 	if broken == "" {
 		r.ExpectInTime("pages", began, took[1] < 3*took[0], "a page of ten keys takes %v with %d keys in the store, and %v with %d",

@@ -44,19 +44,28 @@ func gatewayBank() Scenario {
 	}
 }
 
+// gatewayFaults are the faults that make a gateway bad, as package bubble records them.
+var gatewayFaults = []string{
+	"the request is lost", "the reply is lost", "the request is late", "the reply is late",
+	"the request comes again later", "the request is refused", nodeDies,
+}
+
+const nodeDies = "the node dies before it replies"
+
 // behindGateway returns a cell for a workload that ends with requests by hand.
 func behindGateway(what string, seeds int, checkers ...check.Checker) Cell {
-	load := gatewayLoad{what: what, seeds: seeds, batch: 5, clients: 5, ops: 150}
+	load := gatewayLoad{what: what, seeds: seeds, batch: 5, clients: 5, ops: 150, needs: gatewayFaults}
 	return load.cell(workload.With(checkers, workload.AnsweredWithoutFaults, check.Witness("answers"))...)
 }
 
 // gatewayLoad is a workload of the driver's verb gateway.
 type gatewayLoad struct {
 	what         string
-	seeds        int  // runs at the size Quick
-	batch        int  // runs per start of the driver
-	clients, ops int  // the numbers in each run
-	calm         bool // it has no random faults, so every outcome is known
+	seeds        int      // runs at the size Quick
+	batch        int      // runs per start of the driver
+	clients, ops int      // the numbers in each run
+	calm         bool     // it has no random faults, so every outcome is known
+	needs        []string // each must begin the text of an event in at least one run
 }
 
 // cell returns a cell that runs l with one seed after another.
@@ -77,6 +86,7 @@ func tryGateway(r *rig.Run, l gatewayLoad, seeds int, passes func(*history.Histo
 	defer func() { r.Rec.Take(h) }()
 
 	struck := 0 // runs in which a fault left an outcome unknown
+	missing := slices.Clone(l.needs)
 	for done := 0; done < seeds; done += l.batch {
 		first := 1 + (r.Seed-1)*mostSeeds + uint64(done)
 		files, _, err := adapterOf(r).runDriver(r.Ctx, "gateway", "-what", l.what, "-column", column(r), "-dir", r.Dir,
@@ -91,7 +101,13 @@ func tryGateway(r *rig.Run, l gatewayLoad, seeds int, passes func(*history.Histo
 			if slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Outcome == history.Unknown }) {
 				struck++
 			}
+			missing = slices.DeleteFunc(missing, func(need string) bool {
+				return slices.ContainsFunc(h.Events, func(e history.Event) bool { return strings.HasPrefix(e.Text, need) })
+			})
 		}
+	}
+	if len(missing) > 0 {
+		r.Fail(fmt.Errorf("too little happened: none of %d runs had %q", seeds, missing))
 	}
 	if struck == 0 && !l.calm {
 		r.Fail(fmt.Errorf("too little happened: in %d runs, no outcome was unknown", seeds))

@@ -36,10 +36,27 @@ func killRestart() Scenario {
 			Checkers: shared.Checkers,
 		},
 		{ // a node's real loop, which no simulation runs
-			Column: "05", World: Real, Expect: Pass, Run: once.Run, Checkers: once.Checkers, Irreplaceable: true,
-			Asks: "All nodes are killed at once under load, and restart: is every acknowledged write still there?",
+			Column: "05", World: Real, Expect: Pass, Run: killAllNodes, Irreplaceable: true,
+			Checkers: workload.With(once.Checkers, check.Coverage(check.Need{Faults: []string{allKilled}})),
+			Asks:     "All nodes are killed at once under load, and restart: is every acknowledged write still there?",
 		},
 	})
+}
+
+const allKilled = "kill -9 of every node, and restart"
+
+// killAllNodes kills the whole cluster under load, and only then starts it again.
+func killAllNodes(r *rig.Run) {
+	c := r.Cluster()
+	cases.LoadWithFault(r, 4, 1, 100, rig.Fault{Node: "store", Text: allKilled, Do: func() {
+		for _, n := range c.Nodes {
+			n.Kill()
+		}
+		for _, n := range c.Nodes {
+			n.Start()
+		}
+		c.AwaitLeader()
+	}})
 }
 
 // restartWithNextSync restarts the server with the next of the cell's sync policies, if it has any.

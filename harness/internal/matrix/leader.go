@@ -2,6 +2,10 @@ package matrix
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"os/exec"
 	"strings"
@@ -20,10 +24,12 @@ func hastyPromotion() Scenario {
 		Asks: "An operator promotes the node with the longest log while the leader is still writing: is anything lost?",
 		Cells: forColumns(feature.Without(feature.Failover, clustered), Cell{
 			World: Real, Expect: Pass, Run: promoteInHaste,
-			Checkers: workload.With(workload.With(workload.DurableCheckers(4), convergenceCheckers...), check.Coverage(check.Need{OK: 200, Faults: []string{"an operator"}})),
+			Checkers: workload.With(workload.With(workload.DurableCheckers(4), convergenceCheckers...), check.Coverage(check.Need{OK: 200, Faults: []string{"an operator", lateRequest}})),
 		}),
 	}
 }
+
+const lateRequest = "the request to promote it is late"
 
 // promoteInHaste plays an operator who can reach only the followers. The operator types what step
 // 05's status command advises when nobody leads.
@@ -32,16 +38,35 @@ func promoteInHaste(r *rig.Run) {
 	c, each := r.Cluster(), r.Scaled(60)
 	workload.LoadContended(r, workers, 2, each, workload.Keys(60), workload.SpreadFaults(r, 1, workers*each, rig.Fault{
 		Text: "an operator, who does not reach the leader, types: promote longest", Do: func() {
-			shell := exec.CommandContext(r.Ctx, stepProgram(r), "-connect", c.Addresses(2, 3))
+			second, third := slowToPromote(c, 2), slowToPromote(c, 3)
+			defer second.Close()
+			defer third.Close()
+
+			shell := exec.CommandContext(r.Ctx, stepProgram(r), "-connect", second.URL+","+third.URL)
 			shell.Env = append(os.Environ(), adapterOf(r).env...)
 			shell.Stdin = strings.NewReader("promote longest\n")
-			said, _ := shell.Output() // its status is 1 if it was refused
-			if len(said) == 0 {
-				r.Must(fmt.Errorf("the shell of %s says nothing", stepProgram(r)))
+			said, err := shell.CombinedOutput()
+			if err != nil {
+				r.Must(fmt.Errorf("nobody was promoted: %s: %w", strings.TrimSpace(string(said)), err))
 			}
 			r.Note("", "the answer: %s", strings.TrimSpace(string(said)))
 		},
 	})...)
+}
+
+// slowToPromote returns the operator's way to node i. It holds up a request to promote that node, which
+// meanwhile hears nothing from the leader. Unless the other follower has been fenced, it goes on
+// acknowledging writes that node i lacks.
+func slowToPromote(c *rig.Cluster, i int) *httptest.Server {
+	node := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: c.Node(i).Addr})
+	return httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+		if request.URL.Path == "/promote" {
+			repair := c.FaultLinks(lateRequest+", and nothing arrives", []rig.NodeLink{{From: c.Leader, To: i}}, rig.Freeze)
+			defer repair()
+			time.Sleep(200 * time.Millisecond)
+		}
+		node.ServeHTTP(w, request)
+	}))
 }
 
 func sharedMessages() Scenario {

@@ -47,7 +47,9 @@ func movingBank() Scenario {
 }
 
 func moverDies() Scenario {
-	c := gatewayLoad{what: "movers", seeds: 20, batch: 20, calm: true}.cell(workload.With(moveAssertions(), check.Witness("model"))...)
+	load := gatewayLoad{what: "movers", seeds: 20, batch: 20, calm: true}
+	load.needs = []string{"the mover dies", "a copy is held up", "a transaction puts every key", "clients put"}
+	c := load.cell(workload.With(moveAssertions(), check.Witness("model"))...)
 	return Scenario{
 		Name:  "mover-dies",
 		Asks:  "A move is abandoned after any step, overtaken by the next, or meets a write or a prepared transaction: does every key keep its value and its version, and is it back within a second?",
@@ -58,6 +60,7 @@ func moverDies() Scenario {
 // whileMoving returns a cell in which two movers work alongside the clients of a workload.
 func whileMoving(what string, checkers ...check.Checker) Cell {
 	load := gatewayLoad{what: what, seeds: 20, batch: 20, clients: 3, ops: 18}
+	load.needs = []string{"it is paused before", "it dies after", "the spare group has joined", nodeDies}
 	return load.cell(slices.Concat(checkers, moveAssertions(), []check.Checker{workload.AnsweredWithoutFaults})...)
 }
 

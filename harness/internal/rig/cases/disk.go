@@ -16,7 +16,7 @@ import (
 
 // destroyDisk kills the server and removes its directory for good. A new server takes its place.
 func destroyDisk(r *rig.Run) {
-	loadWithFault(r, 4, 1, 100, rig.Fault{Node: "server", Text: "the server is killed, and its directory is gone; a new one starts", Do: func() {
+	LoadWithFault(r, 4, 1, 100, rig.Fault{Node: "server", Text: "the server is killed, and its directory is gone; a new one starts", Do: func() {
 		s := r.TheServer()
 		s.Kill()
 		r.Must(os.RemoveAll(s.Dir))

@@ -7,12 +7,12 @@ import (
 
 // LoadWithKills kills and restarts whatever holds the data, the given number of times.
 func LoadWithKills(r *rig.Run, workers, times, n int) {
-	loadWithFault(r, workers, times, n, rig.Fault{Node: "store", Text: "kill -9, and restart", Do: r.KillAndRestart})
+	LoadWithFault(r, workers, times, n, rig.Fault{Node: "store", Text: "kill -9, and restart", Do: r.KillAndRestart})
 }
 
-// loadWithFault has workers write to n keys while f happens the given number of times. With many keys,
+// LoadWithFault has workers write to n keys while f happens the given number of times. With many keys,
 // some lost writes are never overwritten, so the final read notices that they are gone.
-func loadWithFault(r *rig.Run, workers, times, n int, f rig.Fault) {
+func LoadWithFault(r *rig.Run, workers, times, n int, f rig.Fault) {
 	each := r.Scaled(40)
 	faults := workload.SpreadFaults(r, times, workers*each, f)
 	if times == 1 {
