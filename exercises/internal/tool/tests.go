@@ -166,9 +166,18 @@ type testRun struct {
 // runTest runs one built test, without the subtests that skip selects. It gets its own process, where an
 // endless loop or a panic hurts nobody else.
 func runTest(root string, e exercise.Exercise, limit time.Duration, pattern, skip string) testRun {
-	cmd := exec.Command("sh", "-c", `GOGC=${GOGC:-400} exec "$@"`, "sh", testProgram(), "-test.v", "-test.run", pattern, "-test.skip", skip)
-	cmd.Dir = filepath.Join(root, e.Package)
-	output, hang, err := exercise.RunTests(cmd, limit)
+	command := func(env ...string) *exec.Cmd {
+		cmd := exec.Command("sh", "-c", `GOGC=${GOGC:-400} exec "$@"`, "sh", testProgram(), "-test.v", "-test.run", pattern, "-test.skip", skip)
+		cmd.Dir, cmd.Env = filepath.Join(root, e.Package), append(os.Environ(), env...)
+		return cmd
+	}
+	output, hang, err := exercise.RunTests(command(), limit)
+	if hang != "" && strings.Contains(output, "stack unavailable") {
+		// Go prints no stack for a goroutine that runs on another thread than the one that got the signal.
+		if again, where, _ := exercise.RunTests(command("GOMAXPROCS=1"), limit/2); where != "" {
+			output, hang = again, where
+		}
+	}
 
 	r := testRun{isStuck: hang != ""}
 	r.passed, r.failed = count(output)
