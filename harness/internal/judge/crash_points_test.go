@@ -29,6 +29,12 @@ func TestTeethSpareOtherDesignsAtTheirCrashPoints(t *testing.T) {
 	}
 }
 
+func TestTeethSpareAStoreWhoseRealDiskStalls(t *testing.T) {
+	skipUnlessFull(t, "seconds")
+	needSyncMethod(t, syncprobe.Power)
+	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, "the-real-disk-stalls"))
+}
+
 func TestARaftSurvivesTheCrashPointsOfAnEarlierStage(t *testing.T) {
 	skipUnlessFull(t, "seconds")
 	needSyncMethod(t, syncprobe.Power)

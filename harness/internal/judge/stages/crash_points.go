@@ -142,22 +142,21 @@ func recordPowerFailures(r *rig.Run, all []raftrules.PowerFailure) error {
 // recordedNode is a raftrules.RecordedNode.
 type recordedNode struct {
 	*loneNode
-	recordsNext bool
-	recording   *power.Recording
-	recorded    *real.Process
+	isRecorded bool
+	recording  *power.Recording
+	recorded   *real.Process
 }
 
-func (n *recordedNode) RecordNextStart() { n.recordsNext = true }
+func (n *recordedNode) RecordStarts() { n.isRecorded = true }
 
 func (n *recordedNode) Start(id int, peers map[int]string) (clients, nodes string, err error) {
-	records, path := n.recordsNext, n.dir+".recording"
-	n.recordsNext = false
+	path := n.dir + ".recording"
 	clients, nodes, err = n.startWith(id, peers, func(spec *real.Spec) {
-		if records {
+		if n.isRecorded {
 			spec.PowerDir, spec.Recording = n.dir, path
 		}
 	})
-	if records && err == nil {
+	if n.isRecorded && err == nil {
 		n.recording, n.recorded = power.NewRecording(path), n.starts[len(n.starts)-1]
 	}
 	return clients, nodes, err

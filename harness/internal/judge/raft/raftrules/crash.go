@@ -25,9 +25,10 @@ import (
 // RecordedNode is a Node whose changes to its directory can be recorded.
 type RecordedNode interface {
 	Node
-	// RecordNextStart makes the next start a recorded one.
-	RecordNextStart()
-	// Recording returns what the latest recorded start has done so far.
+	// RecordStarts has every later start recorded. Their syncs do not wait for the real disk, which the many
+	// images keep busy: a node that waited there would seem not to answer.
+	RecordStarts()
+	// Recording returns what the latest start has done so far.
 	Recording() (*power.Recording, error)
 	// SlowSyncs makes every later sync of that start take that much longer.
 	SlowSyncs(by time.Duration)
@@ -299,7 +300,7 @@ func (c *recordedConversation) startRecorded(start func()) {
 		c.notePowerFailures()
 	}
 	c.claims = []claim{c.now}
-	c.recordedNode().RecordNextStart()
+	c.recordedNode().RecordStarts()
 	start()
 	if c.from.failures == nil {
 		c.recordedNode().SlowSyncs(syncDelay)
