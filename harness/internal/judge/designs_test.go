@@ -31,6 +31,12 @@ func TestTeethAdmitThatChunksWereNotRead(t *testing.T) {
 	}
 }
 
+func TestTeethSpareASnapshotThatHoldsTheMembers(t *testing.T) {
+	skipUnlessFull(t, "half a minute")
+	said := requireStatus(t, cmdline.ExitOK, "-step", "8", "-scenario", "rules", "--", storeProgram(t, "a-snapshot-holds-the-first-list"))
+	assert.Contains(t, unwrapped(said), "✓ rules")
+}
+
 func TestTeethFindTheLeaderOfAGroupThatForwards(t *testing.T) {
 	skipUnlessFull(t, "seconds")
 	said := requireStatus(t, cmdline.ExitOK, "-part", "shards", "-scenario", "shards-failover", "--", storeProgram(t, "groups-forward"))

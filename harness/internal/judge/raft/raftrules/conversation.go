@@ -22,8 +22,6 @@ const (
 	initialWatchTime = 250 * time.Millisecond
 	// pollInterval is how often a wait looks at something other than the node's messages.
 	pollInterval = 20 * time.Millisecond
-	// enoughMessages is how many messages, within maxWait, show that a node and the judge both get to run.
-	enoughMessages = 50
 	// termJump is how far the played nodes jump ahead, so that a node's own elections do not get there first.
 	termJump = 100
 )
@@ -41,6 +39,7 @@ type conversation struct {
 
 	drawn         circumstances
 	yieldsSamples bool     // played leaders will send its entries or its snapshot in other conversations
+	sentSample    bool     // a played node has sent the node the store's sample snapshot
 	writes        []*write // in order; none if it yields samples
 
 	clusterSize int           // how many nodes the cluster has
@@ -80,12 +79,18 @@ func (s *suite) newConversation(ctx context.Context) *conversation {
 	return c
 }
 
-// run calls script in a goroutine of its own, which end can end.
+// run speaks, and then takes back a complaint that may be the judge's own doing.
 func (c *conversation) run(script func(*conversation)) {
+	c.speak(script)
+	c.excuseGuesses()
+	c.excuseForeignSnapshot()
+}
+
+// speak calls script in a goroutine of its own, which end can end.
+func (c *conversation) speak(script func(*conversation)) {
 	var speaker sync.WaitGroup
 	speaker.Go(func() { script(c) })
 	speaker.Wait()
-	c.excuseGuesses()
 }
 
 // close kills the node before anybody hangs up on it, so that it has nothing to complain about.
@@ -181,11 +186,13 @@ func (c *conversation) abandonForTimer() {
 func (c *conversation) mayTellMore() bool { return c.retryable && c.verdict != Broken }
 
 // endOnTimeout ends the conversation because the node has not done something for as long as maxWait.
+// Heartbeats do not rule out a hold-up: the one reply that mattered may still have come too late.
 func (c *conversation) endOnTimeout(what string) {
 	gaveUp := time.Now()
 	c.examineLateNode()
 	c.endIfHeldUp(gaveUp.Add(-maxWait), gaveUp, what)
-	c.failAsLate(what)
+	c.restsOnClock = true
+	c.end(Broken, "%s (the judge waited %v)%s", what, maxWait, c.peerPorts.describeMisfit())
 }
 
 // endIfHeldUp ends the conversation without a verdict if a hold-up from since to until explains the complaint, which
@@ -202,12 +209,6 @@ func (c *conversation) setAside(why string) {
 		c.SetAside(why)
 	}
 	c.end(Unknown, "%s", why)
-}
-
-// failAsLate is like endOnTimeout, for a node that is known to have been running.
-func (c *conversation) failAsLate(what string) {
-	c.restsOnClock = true
-	c.end(Broken, "%s (the judge waited %v)%s", what, maxWait, c.peerPorts.describeMisfit())
 }
 
 // endIfStopped ends the conversation if the run or the node has ended.
@@ -325,21 +326,13 @@ func (c *conversation) awaitOrFail(otherwise string, done func(*call) bool) {
 
 // awaitOrExplain is like awaitOrFail, for a complaint that depends on what the node has done instead.
 func (c *conversation) awaitOrExplain(complain func() string, done func(*call) bool) {
-	prompt := 0 // a leader's messages that arrived while it was still waiting for the reply
 	happened := c.happensWithin(maxWait, func(m *call) bool {
-		if m != nil && m.FromLeader() && m.isAwaited() {
-			prompt++
-		}
 		if c.nodeLeads && m.isKind(raftwatch.RequestVote) && m.Term > c.term {
 			c.abandonForTimer()
 		}
 		return done(m)
 	})
-	switch {
-	case happened:
-	case prompt >= enoughMessages: // however busy the machine is, the node has had its turns
-		c.failAsLate(complain())
-	default:
+	if !happened {
 		c.endOnTimeout(complain())
 	}
 }

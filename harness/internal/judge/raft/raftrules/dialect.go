@@ -176,6 +176,7 @@ func (c *conversation) snapshotBody(last raftwatch.Position) []byte {
 	case c.ownSnapshots[last] != nil:
 		return c.ownSnapshots[last]
 	}
+	c.sentSample = true
 	return c.snapshot.body
 }
 

@@ -498,3 +498,50 @@ func TestDelaysDoNotMakeATimeoutRandom(t *testing.T) {
 	assert.Equal(t, Kept, askOne(t, name, between(150*ms, 300*ms)).Verdict, "the narrowest range")
 	assert.Equal(t, Kept, askOne(t, name, between(1850*ms, 2000*ms)).Verdict, "the longest timeouts")
 }
+
+func TestHeartbeatsDoNotRuleOutABusyMachine(t *testing.T) {
+	t.Parallel()
+	const name = "an entry is committed while later ones wait"
+	commitsOnlyItsLast := func(n *raft) {
+		n.do.mayCommit = func(index int) bool { return n.mayCommit(n.lastIndex()) && n.mayCommit(index) }
+	}
+	assert.Equal(t, Broken, askOne(t, name, commitsOnlyItsLast).Verdict)
+	assert.Equal(t, Unknown, askOne(t, name, both(commitsOnlyItsLast, onABusyMachine)).Verdict)
+}
+
+func TestTheTermOfASnapshotThatNeverComesIsNotTested(t *testing.T) {
+	t.Parallel()
+	result := askOne(t, "a snapshot keeps the term of its last entry", func(n *raft) {
+		n.do.sendSnapshot = func(f *follower) {
+			if len(n.followers) == 2 { // so that there is a sample
+				n.sendSnapshot(f)
+			}
+		}
+	})
+	assert.Equal(t, Skipped, result.Verdict, result.Observed)
+}
+
+func TestASnapshotMayHoldTheMembers(t *testing.T) {
+	t.Parallel()
+	const name = "a node passes on the snapshot that it was sent"
+	afterInstall := func(change func(*raft)) func(*raft) {
+		return func(n *raft) {
+			n.do.install = func(snapshot entry) {
+				n.install(snapshot)
+				change(n)
+			}
+		}
+	}
+	neverStands := func(n *raft) { n.do.campaign = func() {} }
+	belongsToThree := func(n *raft) {
+		n.do.sendSnapshot = func(*follower) {} // the followers that need it are no members
+		if n.id > sampleClusterSize {
+			neverStands(n)
+		}
+	}
+
+	result := askOne(t, name, afterInstall(belongsToThree))
+	assert.Equal(t, Skipped, result.Verdict, result.Observed)
+	assert.Contains(t, result.Observed, "holds the list of members")
+	assert.Equal(t, Broken, askOne(t, name, afterInstall(neverStands)).Verdict)
+}

@@ -14,8 +14,9 @@ import (
 
 // observeRequest learns from a request of the node that leads while the dialect is learnt.
 func (c *conversation) observeRequest(m *call) {
+	const enough = 50
 	kind := sampleKindOf(m.Message)
-	if m.isKind(raftwatch.InstallSnapshot) || len(c.requestsSeen[kind]) == enoughMessages {
+	if m.isKind(raftwatch.InstallSnapshot) || len(c.requestsSeen[kind]) == enough {
 		return
 	}
 	seen := observation{situation{Message: m.Message, from: c.nodeID, to: m.to}, parseObject(m.body)}

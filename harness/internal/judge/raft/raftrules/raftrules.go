@@ -192,7 +192,8 @@ type suite struct {
 	cutsLog       bool
 	snapshot      *call             // an InstallSnapshot that the store has sent, or nil
 	snapshotLog   []json.RawMessage // the entries that it stands for
-	missedCut     bool              // a leader has not cut its log where that snapshot ends; only one rule uses it
+	membersProbe  membersProbe
+	missedCut     bool // a leader has not cut its log where that snapshot ends; only one rule uses it
 
 	// The entries and the InstallSnapshots of a whole log, if the store has shown one. They are sent in place of the samples.
 	ownEntries, ownSnapshots map[raftwatch.Position]json.RawMessage

@@ -278,13 +278,21 @@ func askSnapshotKeepsTerm(c *conversation) {
 	c.skipUnlessCut()
 
 	c.makeLeader()
-	c.happensWithin(4*initialWatchTime, func(m *call) bool {
-		if !c.isFromCurrentLeader(m) || !m.isKind(raftwatch.InstallSnapshot) {
-			return false
+	var sent *call
+	var write *request
+	led := time.Now()
+	c.happensWithin(maxWait, func(m *call) bool {
+		if time.Since(led) > 4*initialWatchTime { // it may wait for a client, but a write might move its snapshot into its own term
+			write = c.retryWrite(write)
 		}
-		c.require(m.Last.Index > last.Index || author.hasEntry(m.Last), "says that its snapshot ends at %v, but that entry is of an earlier term", m.Last)
-		return true
+		if c.isFromCurrentLeader(m) && m.isKind(raftwatch.InstallSnapshot) {
+			sent = m
+		}
+		return sent != nil || c.lastPeer().hasEntry(last)
 	})
+	c.skipUnlessApplicable(sent != nil, "your leader sent no snapshot to a follower that lacked its log")
+	c.skipUnlessApplicable(sent.Last.Index <= last.Index, "your leader sent only a snapshot that ends in its own term")
+	c.require(author.hasEntry(sent.Last), "says that its snapshot ends at %v, but that entry is of an earlier term", sent.Last)
 }
 
 // askSnapshotReplacesEntries ends with an election. No later leader has the replaced entries, so none can ask for them.
