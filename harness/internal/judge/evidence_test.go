@@ -92,3 +92,24 @@ func TestAReplyThatNobodyAwaitsIsTestedOnlyInPart(t *testing.T) {
 	}
 	requireVerdict(t, cmdline.ExitOK, "Tested only in part: your leader had stopped waiting", append([]string{"-scenario", "old-reply"}, onChallenge(t, "reads", "waits-briefly-for-a-reply")...)...)
 }
+
+func TestTeethAdmitThatAMomentNeverCame(t *testing.T) {
+	skipUnlessFull(t, "seconds for each test")
+	for _, c := range []struct{ store, level, test, untested string }{
+		{"a-no-op-hides-figure-8", "-step=7", "figure-8", "the entry of an earlier term was never overwritten"},
+		{"a-no-op-hides-any-change", "-part=members", "two-at-once", "your leader did not refuse the change"},
+		{"a-no-op-hides-any-change", "-part=members", "one-at-a-time", "your leader did not take one change and refuse the next"},
+		{"cuts-its-log-late", "-part=members", "undone-after-snapshot", "snapshot during the change"},
+	} {
+		t.Run(c.test, func(t *testing.T) {
+			said := unwrapped(requireStatus(t, cmdline.ExitOK, c.level, "-scenario", c.test, "--", storeProgram(t, c.store)))
+			assert.Regexp(t, "Tested only in part: .*"+c.untested, said)
+		})
+	}
+}
+
+// Seed 2 draws no restart, which would also empty the leader's memory.
+func TestTeethFindALeaderThatKeepsItsLogInMemory(t *testing.T) {
+	skipUnlessFull(t, "half a minute")
+	requireVerdict(t, cmdline.ExitViolation, "for a quorum", "-step", "8", "-scenario", "long-gone", "-seed", "2", "--", storeProgram(t, "keeps-its-log-in-memory"))
+}

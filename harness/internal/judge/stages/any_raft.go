@@ -30,7 +30,7 @@ func AnyRaft() []Level {
 		{"one node", onCluster(messagesTest(), ifMessagesReadable(rules))},
 		{"replication", onCluster(
 			smallHelloTest(), oneMapTest(), allDieTest(), leaderBurnsTest(replaceByElection),
-			followerReturnsTest(replaceByElection), onTheDisksTest(replaceByElection), farBehindTest(),
+			followerReturnsTest(replaceByElection), onTheDisksTest(replaceByElection, false), farBehindTest(),
 			ifMessagesReadable(crashPointsTest(wholeRaft)),
 		)},
 		{"failover", onCluster(
@@ -81,7 +81,7 @@ func farBehindTest() Test {
 		catchUpAfterCut(r, replaceByElection, func() {
 			draw(r)
 			r.Load("warm-up", workers, overwriteKeys(writesPastCut/workers, 0))
-		})
+		}, nil)
 		recordUntestedIfUnreadable(r.Cluster(), "a snapshot was sent")
 		if missed() {
 			recordUntested(r, fmt.Sprintf("no snapshot was sent to a follower that had missed %d writes", writesPastCut))

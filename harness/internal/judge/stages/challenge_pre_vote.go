@@ -185,12 +185,8 @@ func leaveUnevenPair(c *rig.Cluster) {
 	}
 
 	r.Await("a write is acknowledged", func() bool { return r.PutOnce(rig.OpTimeout, c.Node(old).Addr, "seats", "40") })
-	var ledAt atomic.Int64
 	r.RecordFault(rig.NodeName(old), "the leader is cut off and gets a write; every request for a vote is lost")
 	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
-		if m.From == old && m.FromLeader() {
-			ledAt.Store(r.Rec.Now())
-		}
 		return wiretap.MessageFate{Lose: m.From == old || m.To == old || m.Kind == raftwatch.RequestVote}
 	})
 	putAt(c, old, "seats", "only at "+rig.NodeName(old))
@@ -198,16 +194,21 @@ func leaveUnevenPair(c *rig.Cluster) {
 	if !awaitMoment(c, "a follower begins two elections", func() bool { return max(tap(c).Term(later), tap(c).Term(third)) >= term+2 }) {
 		return
 	}
-	// A leader would learn the term from the reply to a heartbeat. Whether it steps down is another test.
-	r.Within(2*time.Second, "", func() bool { return r.Rec.Now()-ledAt.Load() > int64(300*time.Millisecond) })
 	if tap(c).Term(third) > tap(c).Term(later) {
 		later, third = third, later
 	}
 
-	r.RecordFault(rig.NodeName(third), "kill -9; the other two reach each other again")
+	// A leader would learn the term from the reply to a heartbeat. A restart ends its lead, however late it would step down.
+	r.RecordFault(rig.NodeName(third), "kill -9; "+rig.NodeName(old)+" is restarted, and reaches "+rig.NodeName(later)+" again")
 	c.Node(third).Kill()
+	c.Node(old).Kill()
 	tap(c).SetPolicy(nil)
-	if hasQuorum(c, cause.ChallengeChecker, "%s has the longer log and %s the later term, and together they are a quorum", rig.NodeName(old), rig.NodeName(later)) {
-		r.ReadBack("seats")
+	c.Start(old)
+	if !hasQuorum(c, cause.ChallengeChecker, "%s has the longer log and %s the later term, and together they are a quorum", rig.NodeName(old), rig.NodeName(later)) {
+		return
 	}
+	if winner, _ := tap(c).Leader(); winner != old {
+		recordUntested(r, "the leader that was cut off did not keep its write, so it never had the longer log")
+	}
+	r.ReadBack("seats")
 }

@@ -29,7 +29,7 @@ var midSyncEnds = []struct {
 
 // interruptFollower leaves the leader one follower, and ends that during a sync in each of the
 // midSyncEnds. Then the power fails everywhere, and the leader is replaced.
-func interruptFollower(c *rig.Cluster, replace leaderReplacement) {
+func interruptFollower(c *rig.Cluster, replace leaderReplacement, cutsLog bool) {
 	r := c.R
 	findLeader(c)
 	leader := c.Leader
@@ -38,12 +38,20 @@ func interruptFollower(c *rig.Cluster, replace leaderReplacement) {
 
 	r.Rec.Phase("faults")
 	for i, end := range midSyncEnds {
-		other := leader + follower - c.Leader
-		if end.how == power.PowerStaysOn {
-			killAtRename(c, other)
+		if end.how == power.PowerStaysOn && !killAtRename(c, leader+follower-c.Leader) && cutsLog {
+			recordUntested(r, "your follower synced no directory in time, so it was not killed while it replaced its log")
 		}
-		if !putAndEndMidSync(c, fmt.Sprint("mid-sync-", i), other, end.how, end.text) {
-			c.AwaitLeader() // a leader may step down while it has no quorum
+		const tries = 3 // the write may meet an election
+		wasMidSync := false
+		for try := 0; try < tries && !wasMidSync; try++ {
+			var acknowledged bool
+			wasMidSync, acknowledged = putAndEndMidSync(c, fmt.Sprint("mid-sync-", i+try*len(midSyncEnds)), leader+follower-c.Leader, end.how, end.text)
+			if !acknowledged {
+				c.AwaitLeader() // a leader may step down while it has no quorum
+			}
+		}
+		if !wasMidSync {
+			recordUntested(r, untestedMidSync)
 		}
 	}
 
@@ -56,9 +64,9 @@ func interruptFollower(c *rig.Cluster, replace leaderReplacement) {
 }
 
 // killAtRename has clients write until node i syncs a directory, as it must when it has replaced its log.
-// Then it kills the node and starts it again, so the new name is there but not safe. Before stage 06,
-// that moment never comes.
-func killAtRename(c *rig.Cluster, i int) {
+// Then it kills the node and starts it again, so the new name is there but not safe. It reports whether
+// that moment came. Before stage 06, it never does.
+func killAtRename(c *rig.Cluster, i int) (came bool) {
 	const workers, each = 8, 20
 	r, n := c.R, c.Node(i)
 	n.Process.Power.StallAt(power.DirSync)
@@ -76,18 +84,19 @@ func killAtRename(c *rig.Cluster, i int) {
 		r.Until("", func() bool { return n.Process.Power.Stalled() || writing.Load() == 0 })
 		over.Store(true)
 		n.Process.Power.StallAt(0)
-		if n.Process.Power.Stalled() {
+		if came = n.Process.Power.Stalled(); came {
 			n.Process.Power.EndWith(power.PowerStaysOn)
 			r.RecordFault(n.Name, "kill -9 during the sync of a directory; the power stays on")
 			n.Kill()
 			c.Start(i)
 		}
 	}})
+	return came
 }
 
 // putAndEndMidSync sends the leader a write, ends node i while it syncs that, and starts it again. It
-// reports whether the write was acknowledged.
-func putAndEndMidSync(c *rig.Cluster, key string, i int, how power.Ending, text string) (acknowledged bool) {
+// reports whether there was such a sync, and whether the write was acknowledged.
+func putAndEndMidSync(c *rig.Cluster, key string, i int, how power.Ending, text string) (wasMidSync, acknowledged bool) {
 	const size = 1500 // several sectors
 	r, n, addr := c.R, c.Node(i), c.Node(c.Leader).Addr
 	n.Process.Power.Stall(false)
@@ -108,7 +117,7 @@ func putAndEndMidSync(c *rig.Cluster, key string, i int, how power.Ending, text 
 	})
 	r.ExitIfAborted()
 
-	if n.Process.Power.Stalled() {
+	if wasMidSync = n.Process.Power.Stalled(); wasMidSync {
 		n.Process.Power.EndWith(how)
 		r.RecordFault(n.Name, text)
 		n.Kill()
@@ -117,5 +126,5 @@ func putAndEndMidSync(c *rig.Cluster, key string, i int, how power.Ending, text 
 	}
 	c.Start(i)
 	client.Wait()
-	return acknowledged
+	return wasMidSync, acknowledged
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"zeyrho/harness/check"
@@ -42,18 +43,20 @@ const (
 
 // textLog is a file of a store with one line of JSON for each entry.
 type textLog struct {
-	path    string
-	data    []byte
-	lastKey string // the key of the last acknowledged write
+	path string
+	data []byte
+	keys []string // of the acknowledged writes, in order
 }
 
 // writeTextLog makes a few writes that fill several sectors, calls halt, and reads the store's log.
 // If the store has no such log, it marks the test as skipped and reports false.
 func writeTextLog(r *rig.Run, halt func()) (log textLog, found bool) {
 	const writes, padding = 12, 200
+	var keys []string
 	r.Load("warm-up", 1, func(w *rig.Worker) {
-		for i := 1; i <= writes; i++ {
-			w.Require(w.Put(fmt.Sprint("k", i), w.Value()+strings.Repeat(".", padding), nil))
+		for i := range writes {
+			keys = append(keys, fmt.Sprint("k", i+1))
+			w.Require(w.Put(keys[i], w.Value()+strings.Repeat(".", padding), nil))
 		}
 	})
 	halt()
@@ -62,7 +65,7 @@ func writeTextLog(r *rig.Run, halt func()) (log textLog, found bool) {
 		r.Rec.Event(history.Event{Kind: Absent, Text: "log with one line of JSON for each entry"})
 		return log, false
 	}
-	return textLog{path, bytes.Join(lines, nil), fmt.Sprint("k", writes)}, true
+	return textLog{path, bytes.Join(lines, nil), keys}, true
 }
 
 // lineAt returns the number of the line that holds an offset, from 1.
@@ -101,17 +104,18 @@ func damageLog(r *rig.Run) {
 			recordUntested(r, "your log is too short for a zero "+zero.place+" of a sector")
 			continue
 		}
-		dropped := dropsEntriesAfter(r, log, offset)
-		r.Expect(zero.checker, !dropped, "line %d of the %d in %s has one zero in it, %s of a sector. Your store started all the same, and answers 404 for %s, which it had acknowledged later",
-			log.lineAt(offset), log.lineCount(), filepath.Base(log.path), zero.place, log.lastKey)
-		if dropped {
+		lost := keyLostTo(r, log, offset)
+		r.Expect(zero.checker, lost == "", "line %d of the %d in %s has one zero in it, %s of a sector. Your store started all the same, and answers 404 for %s, which it had acknowledged",
+			log.lineAt(offset), log.lineCount(), filepath.Base(log.path), zero.place, lost)
+		if lost != "" {
 			return
 		}
 	}
 }
 
-// dropsEntriesAfter starts the store with a zero at an offset of its log, and reports whether it denies its last write.
-func dropsEntriesAfter(r *rig.Run, log textLog, offset int) bool {
+// keyLostTo starts the store with a zero at an offset of its log. It returns the key of the latest write that the
+// store denies, or "".
+func keyLostTo(r *rig.Run, log textLog, offset int) string {
 	s := r.TheServer()
 	s.Kill()
 	damaged := bytes.Clone(log.data)
@@ -121,9 +125,23 @@ func dropsEntriesAfter(r *rig.Run, log textLog, offset int) bool {
 	r.RecordFault("store", fmt.Sprintf("kill -9; byte %d of %s, in line %d of %d, becomes a zero", offset, filepath.Base(log.path), log.lineAt(offset), log.lineCount()))
 
 	launchMayEnd(s)
+	for _, key := range slices.Backward(log.keys) {
+		if denies(s, key) {
+			return key
+		}
+	}
+	return ""
+}
+
+// denies reports whether a server that may have exited answers 404 for a key.
+func denies(s *rig.Server, key string) bool {
+	if s.Process.Ended() {
+		return false
+	}
+	r := s.R
 	var answer curl.Reply
 	err := r.Until("an answer or an exit", func() bool {
-		answer = r.Curl(curl.Request{Method: http.MethodGet, Path: "/kv/" + log.lastKey}, s.Addr)
+		answer = r.Curl(curl.Request{Method: http.MethodGet, Path: curl.KeyPath(key)}, s.Addr)
 		return s.Process.Ended() || answer.Err == nil && answer.StatusCode != http.StatusServiceUnavailable
 	})
 	if answer.Err != nil {

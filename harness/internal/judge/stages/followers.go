@@ -87,22 +87,33 @@ func returnUndisturbed(c *rig.Cluster, late int) string {
 	return ""
 }
 
-// catchUp takes a follower down while write runs. Then it brings that follower back in place of the
-// other, with comeBack. In the end, it takes over.
-func catchUp(r *rig.Run, replace leaderReplacement, comeBack followerReturn, write func()) {
+// absence is a follower that misses writes, and the other follower.
+type absence struct {
+	c           *rig.Cluster
+	late, other int
+}
+
+// missWrites takes the late follower down while write runs. Then it brings that follower back in place of the other,
+// with comeBack. It reports whether the follower has caught up.
+func (a absence) missWrites(comeBack followerReturn, write func()) bool {
+	c, late, other := a.c, rig.NodeName(a.late), rig.NodeName(a.other)
+	c.R.RecordFault(late, "kill -9")
+	c.Node(a.late).Kill()
+	write()
+
+	c.R.RecordFault(late, "it is restarted; kill -9 of "+other)
+	c.Node(a.other).Kill()
+	how := comeBack(c, a.late)
+	return hasQuorum(c, cause.CatchUpChecker, "%s is back%s and %s is down, so the leader needs %[1]s for a quorum", late, how, other)
+}
+
+// catchUp has a follower miss writes, as story says, and catch up. In the end, that follower takes over.
+func catchUp(r *rig.Run, replace leaderReplacement, story func(absence) (caughtUp bool)) {
 	c := r.Cluster()
 	findLeader(c)
 	leader := c.Leader
 	late, other := c.Followers()
-	r.RecordFault(rig.NodeName(late), "kill -9")
-	c.Node(late).Kill()
-	writeOddData(r)
-	write()
-
-	r.RecordFault(rig.NodeName(late), "it is restarted; kill -9 of "+rig.NodeName(other))
-	c.Node(other).Kill()
-	how := comeBack(c, late)
-	if !hasQuorum(c, cause.CatchUpChecker, "%s is back%s and %s is down, so the leader needs %[1]s for a quorum", rig.NodeName(late), how, rig.NodeName(other)) {
+	if !story(absence{c, late, other}) {
 		return
 	}
 	r.Load("warm-up", 4, workload.MixedOps(30, []string{"more"})) // it may take a snapshot of what it has made of all this

@@ -17,7 +17,7 @@ func Levels(cluster bool) []Level {
 		return []Level{
 			{"three nodes are one map", onCluster(helloTest(), baselineTest(), contentionTest())},
 			{"and stay one", onCluster(
-				leaderDiesTest(), allDieTest(), onTheDisksTest(replaceByElection), splitTest(), leaderPausedTest(),
+				leaderDiesTest(), allDieTest(), onTheDisksTest(replaceByElection, false), splitTest(), leaderPausedTest(),
 				forgottenVoteTest(), staleLogTest(), lateMessageTest(), figure8Test(),
 			)},
 		}

@@ -30,13 +30,13 @@ func onTheDiskTest() Test {
 	}, cutServersPower, expectServerSynced)
 }
 
-// onTheDisksTest is onTheDiskTest for a cluster.
-func onTheDisksTest(replace leaderReplacement) Test {
+// onTheDisksTest is onTheDiskTest for a cluster. cutsLog says whether the pages have taught its nodes to cut their logs.
+func onTheDisksTest(replace leaderReplacement, cutsLog bool) Test {
 	return withPowerCuts(Test{
 		Name:   "on-the-disks",
 		Traits: guide.Traits{TakesLong: true},
 		Asks:   "The power may fail everywhere right after an answer: is the change on a quorum of disks by then?",
-	}, func(r *rig.Run) { cutClustersPower(r, replace) }, expectQuorumSynced)
+	}, func(r *rig.Run) { cutClustersPower(r, replace, cutsLog) }, expectQuorumSynced)
 }
 
 // withPowerCuts returns t, which asks about the disk in the best way that this machine allows.
@@ -108,10 +108,10 @@ func cutServersPower(r *rig.Run) {
 // write. After a power failure, it does without that follower; after another, without the leader. Each
 // time, only the disk that it relies on stalls first, so that the other may acknowledge more.
 // Before that, it ends the follower in the middle of some syncs.
-func cutClustersPower(r *rig.Run, replace leaderReplacement) {
+func cutClustersPower(r *rig.Run, replace leaderReplacement, cutsLog bool) {
 	c := r.Cluster()
 	watchWrites(c)
-	interruptFollower(c, replace)
+	interruptFollower(c, replace, cutsLog)
 	for round, leaderBurns := range []bool{false, true} {
 		findLeader(c)
 		leader := c.Leader
@@ -183,10 +183,11 @@ func writeUntilPowerFails(r *rig.Run, round int, atUnsafeSync bool, stalled *rig
 	fail := func() {
 		defer failed.Store(true)
 		if atUnsafeSync {
-			began := r.Rec.Counts().Ended
-			stallDisk(r, true, stalled, rig.OpTimeout, func() bool { return r.Rec.Counts().Ended-began > maxWrites })
+			stallDisk(r, true, stalled, maxWrites)
 		}
-		stallDisk(r, false, stalled, 200*time.Millisecond, func() bool { return false })
+		if !stallDisk(r, false, stalled, 2*warm) {
+			recordUntested(r, untestedMidSync)
+		}
 		r.Sleep(50 * time.Millisecond) // an answer that does not wait for its sync gets out
 		failed.Store(true)
 		cutPower(r, append(others, stalled)...)
@@ -195,10 +196,14 @@ func writeUntilPowerFails(r *rig.Run, round int, atUnsafeSync bool, stalled *rig
 	r.Load("faults", workers, write, rig.Fault{At: warm + r.Rand.IntN(warm), Node: stalled.Name, Text: "its disk is about to stall in the middle of a sync", Do: fail})
 }
 
-// stallDisk tells the disk of s to stall and waits until it has, or enough reports true.
-func stallDisk(r *rig.Run, atUnsafeSync bool, s *rig.Server, limit time.Duration, enough func() bool) {
+const untestedMidSync = "the judge waited in vain for a sync, so not every power failure came in the middle of one"
+
+// stallDisk tells the disk of s to stall, and reports whether it has before that many operations have ended.
+func stallDisk(r *rig.Run, atUnsafeSync bool, s *rig.Server, ops int) bool {
+	began := r.Rec.Counts().Ended
 	s.Process.Power.Stall(atUnsafeSync)
-	r.Within(limit, "", func() bool { return s.Process.Power.Stalled() || enough() }) // a store may never sync
+	r.Within(rig.OpTimeout, "", func() bool { return s.Process.Power.Stalled() || r.Rec.Counts().Ended-began > ops }) // a store may never sync
+	return s.Process.Power.Stalled()
 }
 
 // cutPower ends the servers. In a test with Power, every end is a power failure.

@@ -219,14 +219,14 @@ func figure8Test() Test {
 // took x for committed has applied it in place of y. That shows when the node leads again.
 func overwriteOnQuorum(c *rig.Cluster, names []string) {
 	r, first := c.R, c.Leader
-	x, y := names[0], names[1]
+	x, y, doomed := names[0], names[1], "only at "+rig.NodeName(first)
 	a, b := c.Followers()
 	net := rewire(c)
 
 	r.RecordFault(rig.NodeName(first), "the leader is cut off, and gets a write")
 	second := electInSilence(c, a, b, func() {
 		net.connectOnly(a, b)
-		putAt(c, first, x, "only at "+rig.NodeName(first))
+		putAt(c, first, x, doomed)
 	})
 	third := a + b - second
 	r.RecordFault(rig.NodeName(second), "the next leader is cut off, too, and gets another write")
@@ -239,13 +239,18 @@ func overwriteOnQuorum(c *rig.Cluster, names []string) {
 
 	// A request from a client would add an entry of the new term, and commit x for good.
 	awaitCopy(c, rig.NodeLink{From: first, To: third})
-	if missed() {
-		recordUntested(r, "the leader did not copy its entry of an earlier term before it was cut off again")
-	}
+	wasCopied := !missed()
 	r.RecordFault(rig.NodeName(first), "it leads again and has copied its write to "+rig.NodeName(third)+"; it is cut off")
 	net.connectOnly(second, third)
 	c.AwaitLeader(first)
-	readAt(c, []string{x, y}, second, third)
+	switch found := readAt(c, []string{x, y}, second, third)[0]; {
+	case !wasCopied:
+		recordUntested(r, "the leader did not copy its entry of an earlier term before it was cut off again")
+	case found.Outcome != history.OK:
+		recordMissedMoment(r, "a read shows whether the entry of an earlier term was overwritten")
+	case found.Value == doomed:
+		recordUntested(r, "the entry of an earlier term was never overwritten. It cannot be if a leader sends an entry of its own term along with it, such as a no-op")
+	}
 
 	leader := c.Leader
 	behind := second + third - leader
@@ -261,13 +266,14 @@ func overwriteOnQuorum(c *rig.Cluster, names []string) {
 }
 
 // readAt has a client that knows only the given nodes read the keys.
-func readAt(c *rig.Cluster, names []string, among ...int) {
+func readAt(c *rig.Cluster, names []string, among ...int) (reads []history.Op) {
 	c.R.Load("faults", 1, func(w *rig.Worker) {
 		w.KnownNodes = among
 		for _, k := range names {
-			w.Get(k)
+			reads = append(reads, w.Get(k))
 		}
 	})
+	return reads
 }
 
 // putAt sends one write to node i and waits only long enough for it to get into the node's log.

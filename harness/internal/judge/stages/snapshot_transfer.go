@@ -20,12 +20,12 @@ const earlyRestarts = 3
 
 // returnWithRestarts is a followerReturn. The follower is restarted after one chunk, then after two, and so on. The next
 // chunk waits meanwhile, so the leader need not notice. A snapshot that fits into one message causes no restart.
-func returnWithRestarts(c *rig.Cluster, late int) (how string) {
+func (t *transfer) returnWithRestarts(c *rig.Cluster, late int) (how string) {
 	if !messagesReadable(c) {
 		recordUntestedIfUnreadable(c, "a snapshot travels in chunks, and restarts no follower between them")
 		return returnUndisturbed(c, late)
 	}
-	t := &transfer{run: c.R, from: c.Leader, to: late}
+	t.run, t.from, t.to = c.R, c.Leader, late
 	tap(c).SetPolicy(t.fateOf)
 	tap(c).SetForwardPolicy(t.fateOfUnknown)
 	defer t.close()
@@ -56,6 +56,7 @@ type transfer struct {
 	chunks   int             // how many the node has answered since its start, apart from one that was held
 	held     chan struct{}   // not nil while messages wait for a restart
 	taken    *raftwatch.Call // the whole snapshot or the entries that ended the transfer; nil until then
+	hasBegun bool            // an InstallSnapshot has been sent
 	isGuess  bool            // a call that is not on the pages has been counted as a chunk
 	isClosed bool            // there will be no more restarts
 }
@@ -79,6 +80,7 @@ func (t *transfer) fateOf(m *raftwatch.Call) wiretap.MessageFate {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.hasBegun = t.hasBegun || isSnapshot
 	if isSnapshot && t.continuesTaken(m) {
 		t.recordUntested(untestedUnreadChunks)
 	} else if isSnapshot {
@@ -88,6 +90,13 @@ func (t *transfer) fateOf(m *raftwatch.Call) wiretap.MessageFate {
 		return wiretap.MessageFate{Hold: t.held}
 	}
 	return wiretap.MessageFate{OnReply: func(reply raftwatch.Reply) { t.noteReply(m, reply) }}
+}
+
+// lackedSnapshot reports whether the node is known to have been sent nothing but entries.
+func (t *transfer) lackedSnapshot() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.taken != nil && !t.hasBegun && !t.isGuess
 }
 
 // continuesTaken reports whether m brings more of a snapshot that had seemed whole.

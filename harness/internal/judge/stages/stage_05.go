@@ -18,7 +18,7 @@ func stage05(reached int) Level {
 	replace := replacementAt(reached)
 	return Level{"replication", onCluster(
 		conversationsTest(reached), oneMapTest(), allDieTest(), leaderBurnsTest(replace), followerReturnsTest(replace),
-		onTheDisksTest(replace), crashPointsTest(reached),
+		onTheDisksTest(replace, reached >= 6), crashPointsTest(reached),
 	)}
 }
 
@@ -161,10 +161,13 @@ func followerReturnsTest(replace leaderReplacement) Test {
 		Asks:     "A follower misses some writes and comes back: does it catch up?",
 		Patience: rig.OpTimeout, Checkers: catchUpCheckers(), NeedsLittleData: true,
 		Run: func(r *rig.Run) {
-			catchUp(r, replace, returnUndisturbed, func() {
-				r.Load("warm-up", 2, overwriteKeys(35, 0))
-				restartLeader(r)
-				draw(r)
+			catchUp(r, replace, func(a absence) bool {
+				return a.missWrites(returnUndisturbed, func() {
+					writeOddData(r)
+					r.Load("warm-up", 2, overwriteKeys(35, 0))
+					restartLeader(r)
+					draw(r)
+				})
 			})
 		},
 		Hints: guide.Hints{

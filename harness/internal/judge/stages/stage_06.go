@@ -67,7 +67,7 @@ func longGoneTest(replace leaderReplacement) Test {
 				writeBeyondLogLimit(r)
 				draw(r) // not later: a restart would replace the snapshot in the leader's memory with the one on its disk
 				inFixture(r, (*fixture.Fixture).FillSnapshot)
-			})
+			}, func() { writeBeyondLogLimit(r) })
 		},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
@@ -81,14 +81,46 @@ func longGoneTest(replace leaderReplacement) Test {
 }
 
 // catchUpAfterCut is catchUp for a follower that is down while fill makes the others cut their logs.
-func catchUpAfterCut(r *rig.Run, replace leaderReplacement, fill func()) {
+//
+// A leader may keep in memory the entries that it has cut from its disk. So if no snapshot is sent, the follower also
+// misses refill, unless that is nil, and the others are restarted before it comes back.
+func catchUpAfterCut(r *rig.Run, replace leaderReplacement, fill, refill func()) {
 	r.Load("warm-up", 1, func(w *rig.Worker) { w.Require(w.Put("doomed", w.Value(), nil)) })
 	r.Load("warm-up", 8, overwriteKeys(16, 0)) // so that every node has it in a snapshot of its own
-	catchUp(r, replace, returnWithRestarts, func() {
-		r.Load("warm-up", 1, func(w *rig.Worker) { w.Require(w.Delete("doomed", nil)) })
-		fill()
-		writeWithoutSession(r)
+	catchUp(r, replace, func(a absence) bool {
+		var first, second transfer
+		caughtUp := a.missWrites(first.returnWithRestarts, func() {
+			writeOddData(r)
+			r.Load("warm-up", 1, func(w *rig.Worker) { w.Require(w.Delete("doomed", nil)) })
+			fill()
+			writeWithoutSession(r)
+		})
+		if !caughtUp || refill == nil || !first.lackedSnapshot() {
+			return caughtUp
+		}
+
+		a.c.Start(a.other)
+		caughtUp = a.missWrites(second.returnWithRestarts, func() {
+			a.c.AwaitLeader()
+			refill()
+			restartAllBut(a.c, a.late)
+		})
+		if caughtUp && second.lackedSnapshot() {
+			recordUntested(r, "the follower caught up without a snapshot, even after the others had been restarted")
+		}
+		return caughtUp
 	})
+}
+
+// restartAllBut makes the nodes forget what is only in their memory. The node down stays down.
+func restartAllBut(c *rig.Cluster, down int) {
+	others := c.Group.Except(down)
+	c.R.RecordFault("store", "kill -9, and restart: "+nodeNames(others))
+	killAll(c)
+	for _, i := range others {
+		c.Start(i)
+	}
+	c.AwaitLeader()
 }
 
 // writeWithoutSession writes a few keys without a session. A follower that applies one of these writes

@@ -25,7 +25,7 @@ func loseReplies(r *rig.Run) {
 	late := workers * each * 9 / 10
 	workload.LoadContended(r, workers, 2, each, workload.Keys(3), append(faults,
 		rig.Fault{At: late, Node: "link", Text: "every reply to a client's writes is lost until it gives up", Do: func() { dropAllReplies(r) }},
-		rig.Fault{At: late, Node: "server", Text: "replies to a client's writes are lost, and its session is forgotten", Do: func() { evictSessions(r) }})...)
+		rig.Fault{At: late, Node: "server", Text: "replies to a client's writes are lost, while new sessions may crowd out its own", Do: func() { evictSessions(r) }})...)
 }
 
 // dropAllReplies loses every reply to one worker's writes until the worker gives up on a write.

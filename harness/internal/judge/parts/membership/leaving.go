@@ -17,7 +17,9 @@ func leaderLeaves(s *testbed.Script) {
 	c := start(s, 4, 4)
 	leader, others := c.nextAct()
 	c.Split(c.g, side(leader, others[0]))
-	if a := c.AskAmong(c.g, side(leader), c.setMembers(others), commitTime); a.Status == http.StatusOK {
+	a := c.AskAmong(c.g, side(leader), c.setMembers(others), commitTime)
+	c.noteIfRefused(leader, a)
+	if a.Status == http.StatusOK {
 		c.Suspect("A leader that is removing itself goes on leading, but must not count its own disk.", func() {
 			c.Fail("%s answered 200, but of the members %s only %s can have that entry. It is lost if the other two take over.", c.names(leader), listText(others), c.names(others[0]))
 		})
@@ -43,7 +45,7 @@ func halfRemoved(s *testbed.Script) {
 	c.change([]int{1, 2})
 	leader, others := c.nextAct()
 	c.Split(c.g)
-	c.attempt(leader, others)
+	c.beginChange(leader, others)
 	c.restart(leader)
 	c.Heal(c.g)
 	c.Suspect("The other node lacks the last entry, so it cannot win. "+rule, func() {
@@ -128,9 +130,10 @@ func removedReturns(s *testbed.Script) {
 	c := start(s, 3, 3)
 	leader, followers := c.nextAct()
 	removed, rest := followers[1], side(leader, followers[0])
+	awaitCandidacy := c.watchCandidacy(removed)
 	c.Split(c.g, rest)
 	c.change(rest, rest...)
-	c.Sleep(electionTime / 2)
+	awaitCandidacy()
 	c.Note(c.names(removed), "knows nothing of that, and stands for election")
 	c.Heal(c.g)
 

@@ -31,9 +31,13 @@ func spareAhead(s *testbed.Script) {
 	c := start(s, 4, 3)
 	leader, followers := c.settle()
 	dead := followers[1]
+	awaitCandidacy := c.watchCandidacy(dead)
 	c.Split(c.g, side(leader, followers[0]), side(dead, 4))
-	c.Sleep(electionTime / 2)
+	awaitCandidacy()
 	c.Note(c.names(dead), "has had time to stand for election")
+	if tap := c.g.Tap(); tap != nil && !c.Within(commitTime, func() bool { return tap.Term(4) > tap.Term(leader) }) {
+		c.RecordUntested("n4 did not hear of a later term than the leader's")
+	}
 	c.Kill(c.g, dead)
 	c.Heal(c.g)
 	c.Suspect("n4 may be in a later term than the leader, and so refuse its entries. A later term counts from any node, member or not.", func() {
@@ -100,10 +104,12 @@ func listInSnapshot(s *testbed.Script) {
 	c.change(without(c.members, followers[0]))
 	c.ForceSnapshot(c.g, "filler")
 
-	c.Revive(c.g, late)
 	old := without(c.members, late, 4)[0]
-	c.Split(c.g, side(old, late))
-	c.settle(old, late)
+	c.catchUpBySnapshot(late, func() {
+		c.Revive(c.g, late)
+		c.Split(c.g, side(old, late))
+		c.settle(old, late)
+	})
 	c.Split(c.g, side(late, 4))
 	c.Suspect("This node has heard of n4 only from a snapshot. Installing a snapshot must replace the list, too.", func() { c.serves(late, 4) })
 }

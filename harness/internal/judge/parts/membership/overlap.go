@@ -13,15 +13,33 @@ import (
 // common. A store may refuse the changes, or make them safely.
 
 // cutOffAndChange cuts the leader off with some other nodes, asks it for changes, and sells a seat on both sides.
-func (c *changingGroup) cutOffAndChange(leader int, companions []int, hint string, lists ...[]int) {
+// It returns the leader's answers.
+func (c *changingGroup) cutOffAndChange(leader int, companions []int, hint string, lists ...[]int) (answers []testbed.Answer) {
 	here := with(companions, leader)
 	there := without(c.members, here...)
 	c.Split(c.g, here, there)
 	for _, list := range lists {
-		c.attempt(leader, list)
+		answers = append(answers, c.attempt(leader, list))
 	}
 	c.sellOnBothSides(here, there, hint)
 	c.Heal(c.g)
+	return answers
+}
+
+// tryLargeChange is cutOffAndChange for a list that differs in two nodes. Only a refusal shows that the leader has looked
+// at it. A leader that says nothing may be making the change safely, or may be waiting to commit something else first.
+func (c *changingGroup) tryLargeChange(leader int, companions []int, hint string, list []int) {
+	if a := c.cutOffAndChange(leader, companions, hint, list)[0]; !a.IsDefinite() {
+		c.RecordUntested("your leader did not refuse the change for good while it was cut off, so the judge cannot tell whether it would ever make it in one step")
+	}
+}
+
+// tryTwoChanges is like tryLargeChange, for two small changes. The leader should take the first, and refuse the second.
+func (c *changingGroup) tryTwoChanges(leader int, companions []int, hint string, first, second []int) {
+	answers := c.cutOffAndChange(leader, companions, hint, first, second)
+	if isRefusal(answers[0]) || !isRefusal(answers[1]) {
+		c.RecordUntested("your leader did not take one change and refuse the next while it was cut off, so the judge cannot tell whether two can be under way at once")
+	}
 }
 
 // nextAct settles the cluster, and begins a new story.
@@ -36,29 +54,29 @@ func twoAtOnce(s *testbed.Script) {
 	const hint = "A majority of the new list need not meet a majority of the old if they differ in two nodes. "
 	c := start(s, 5, 3)
 	leader, _ := c.nextAct()
-	c.cutOffAndChange(leader, side(4, 5), hint+"Add one node at a time.", c.g.All())
+	c.tryLargeChange(leader, side(4, 5), hint+"Add one node at a time.", c.g.All())
 
 	leader, followers := c.nextAct()
-	c.cutOffAndChange(leader, side(4), hint+"Swapping one node for another is two changes, although the list keeps its length.", side(leader, followers[0], 4))
+	c.tryLargeChange(leader, side(4), hint+"Swapping one node for another is two changes, although the list keeps its length.", side(leader, followers[0], 4))
 
 	c.settle()
 	c.change(side(1, 2, 3, 4))
 	c.change(c.g.All())
 	leader, followers = c.nextAct()
-	c.cutOffAndChange(leader, followers[:1], hint+"That goes for removing nodes, too.", with(followers[:2], leader))
+	c.tryLargeChange(leader, followers[:1], hint+"That goes for removing nodes, too.", with(followers[:2], leader))
 }
 
 func oneAtATime(s *testbed.Script) {
 	const hint = "Two small changes make a large one. A leader must not begin a change until the one before is committed."
 	c := start(s, 5, 3)
 	leader, _ := c.nextAct()
-	c.cutOffAndChange(leader, side(4, 5), hint, side(1, 2, 3, 4), c.g.All())
+	c.tryTwoChanges(leader, side(4, 5), hint, side(1, 2, 3, 4), c.g.All())
 
 	c.settle()
 	c.change(side(1, 2, 3, 4))
 	c.change(c.g.All())
 	leader, followers := c.nextAct()
-	c.cutOffAndChange(leader, followers[:1], hint, with(followers[:3], leader), with(followers[:2], leader))
+	c.tryTwoChanges(leader, followers[:1], hint, with(followers[:3], leader), with(followers[:2], leader))
 }
 
 // ownTerm stages the bug that was found in the Raft thesis in 2015. Two leaders in a row each remove another of

@@ -22,8 +22,10 @@ func spareVotes(s *testbed.Script) {
 	c := start(s, 5, 3)
 	leader, followers := c.settle()
 	member, loner := followers[0], followers[1]
+	awaitCandidacy := c.watchCandidacy(loner)
 	c.Split(c.g, side(leader, member), side(loner, 4, 5))
 	c.write("tom", "100", leader, member)
+	awaitCandidacy()
 	c.Suspect("Only members count, in an election and in a commit. A node that is not a member does not stand, or count itself.", func() {
 		c.servesNot(electionTime, loner, 4, 5)
 		for range 5 { // a log that became shorter than its commit index would crash the member, and hide the cause

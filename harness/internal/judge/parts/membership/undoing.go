@@ -29,20 +29,25 @@ func (c *changingGroup) beginUndoing() undoing {
 
 // askInVain asks the leader for the change, which cannot reach its followers. It asks twice, as an operator would.
 func (u undoing) askInVain() {
-	for _, hint := range []string{"", "The list is in the log since the first request, but it is not committed."} {
-		if a := u.attempt(u.deposed, side(u.deposed, u.kept)); a.Status == http.StatusOK {
-			u.Suspect(hint, func() {
-				u.Fail("%s has got a change to nobody, and answered it with 200. That must mean that the change is committed.", u.names(u.deposed))
-			})
+	expectNo200 := func(a testbed.Answer) {
+		if a.Status == http.StatusOK {
+			u.Fail("%s has got a change to nobody, and answered it with 200. That must mean that the change is committed.", u.names(u.deposed))
 		}
 	}
+	list := side(u.deposed, u.kept)
+	expectNo200(u.beginChange(u.deposed, list))
+	u.Suspect("The list is in the log since the first request, but it is not committed.", func() { expectNo200(u.attempt(u.deposed, list)) })
 }
 
-// expectUndone repairs the deposed leader's log, and then makes it lead.
-func (u undoing) expectUndone(hint string) {
+// repairLog lets the deposed leader hear from its successor.
+func (u undoing) repairLog() {
 	u.Split(u.g, side(u.deposed, u.kept))
 	u.settle(u.deposed, u.kept)
 	u.Note(u.names(u.deposed), "has the new leader's log in place of its change")
+}
+
+// expectUndone follows repairLog, and makes the deposed leader lead.
+func (u undoing) expectUndone(hint string) {
 	u.Split(u.g, side(u.deposed, u.dropped))
 	u.Suspect(hint, func() { u.serves(u.deposed, u.dropped) })
 }
@@ -61,6 +66,7 @@ func changeUndone(s *testbed.Script) {
 	u.Split(u.g, side(u.kept, u.dropped))
 	u.askInVain()
 	u.serves(u.kept, u.dropped)
+	u.repairLog()
 	u.expectUndone("When an entry with a list is cut from the log, the list before it counts again.")
 	u.expectNextChange()
 }
@@ -70,17 +76,17 @@ func undoneBySnapshot(s *testbed.Script) {
 	u.Split(u.g, side(u.kept, u.dropped))
 	u.askInVain()
 	u.serves(u.kept, u.dropped)
-	u.writeMany(func(q testbed.Request) { u.Omit(u.AskAmong(u.g, side(u.kept, u.dropped), q, u.Limit()).Line) })
-	u.Note(u.names(u.kept, u.dropped), "take a snapshot, after %d writes", manyWrites)
+	u.ForceSnapshotAmong(u.g, side(u.kept, u.dropped), "filler")
+	u.catchUpBySnapshot(u.deposed, u.repairLog)
 	u.expectUndone("A snapshot that replaces the log also replaces every list that was in it, even one at a higher index.")
 	u.expectNextChange()
 }
 
-// writeMany calls send for many writes at once, each of its own key.
-func (u undoing) writeMany(send func(testbed.Request)) {
+// writeMany sends the leader many writes at once. Each has its own key.
+func (u undoing) writeMany() {
 	var all sync.WaitGroup
 	for i := range manyWrites {
-		all.Go(func() { send(testbed.Put(fmt.Sprint("many-", i), "x")) })
+		all.Go(func() { u.Send(u.g, u.deposed, testbed.Put(fmt.Sprint("many-", i), "x"), 2*commitTime) })
 	}
 	all.Wait()
 }
@@ -93,6 +99,7 @@ func undoneAfterSnapshot(s *testbed.Script) {
 		u.RecordUntested("the judge cannot read your nodes' messages, so it cannot let writes be committed and hold a later change back")
 		return
 	}
+	_, term := tap.Leader()
 	entriesMeet := func(fate wiretap.MessageFate) {
 		tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
 			if len(m.Entries) == 0 {
@@ -102,19 +109,31 @@ func undoneAfterSnapshot(s *testbed.Script) {
 		})
 	}
 	entriesMeet(wiretap.MessageFate{Lose: true})
-	u.writeMany(func(q testbed.Request) { u.Send(u.g, u.deposed, q, 2*commitTime) })
+	u.writeMany()
 	u.Note(u.names(u.deposed), "gets %d writes, and the messages that carry them are held up", manyWrites)
 	release := make(chan struct{})
 	entriesMeet(wiretap.MessageFate{Hold: release})
 	u.Sleep(newsTime)
 	entriesMeet(wiretap.MessageFate{Lose: true})
-	u.attempt(u.deposed, side(u.deposed, u.kept))
+	u.beginChange(u.deposed, side(u.deposed, u.kept))
+	uncut := u.g.DiskUse(u.deposed)
 	close(release)
-	u.Note(u.names(u.deposed), "commits those writes, but not the change, and takes a snapshot")
-	u.Sleep(newsTime)
+	hasShrunk := u.Within(electionTime, func() bool { return u.g.DiskUse(u.deposed) < uncut })
+	switch {
+	case tap.Term(u.deposed) != term:
+		u.RecordUntested(u.names(u.deposed) + " was deposed too early to take a snapshot during the change")
+	case !hasShrunk:
+		u.RecordUntested(fmt.Sprintf("the files of %s did not shrink after %d writes, so it may have taken no snapshot during the change", u.names(u.deposed), manyWrites))
+	default:
+		u.Note(u.names(u.deposed), "commits those writes, but not the change, and takes a snapshot")
+	}
+	u.Sleep(newsTime) // the followers cut their logs at the same entry, so neither will have a later snapshot to send
 
 	u.Split(u.g, side(u.kept, u.dropped))
 	tap.SetPolicy(nil)
 	u.serves(u.kept, u.dropped)
+	if sent := lastSnapshotSent(tap, u.deposed, u.repairLog); sent != nil && sent.Last.Term > term {
+		u.RecordUntested("the next leader sent " + u.names(u.deposed) + " a later snapshot, which replaced the one that it took during the change")
+	}
 	u.expectUndone("A snapshot must hold the list that counted at its last entry, and not a later one that may yet be cut from the log.")
 }

@@ -2,6 +2,7 @@ package testbed
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -190,11 +191,14 @@ func (s *Script) Restart(groups ...*Group) {
 	}
 }
 
-// ForceSnapshot writes a key until every running node of g has cut its log. Either its files shrink, or it
-// gets more than stage 06 lets it keep.
-func (s *Script) ForceSnapshot(g *Group, key string) {
+// ForceSnapshot writes a key until the files of every running node of g have shrunk, because it has cut its log. It gives
+// up after more writes than stage 06 lets a log keep. Then it records an untested part, unless the nodes left are idle.
+func (s *Script) ForceSnapshot(g *Group, key string) { s.ForceSnapshotAmong(g, g.All(), key) }
+
+// ForceSnapshotAmong is ForceSnapshot for some nodes, one of which has served the last request.
+func (s *Script) ForceSnapshotAmong(g *Group, nodes []int, key string) {
 	const writers, smallRounds, largeRounds, large = 8, 32, 80, 8 << 10
-	sizes, hasCut := map[int]int64{}, map[int]bool{}
+	sizes, hasCut, hasGrown := map[int]int64{}, map[int]bool{}, map[int]bool{}
 	writes := 0
 	for round := 0; round < smallRounds+largeRounds && !s.Over(); round++ {
 		value := "x"
@@ -209,16 +213,21 @@ func (s *Script) ForceSnapshot(g *Group, key string) {
 		writes += writers
 
 		done := true
-		for _, node := range g.All() {
+		for _, node := range nodes {
 			size := g.processes.DiskUse(node)
+			hasGrown[node] = hasGrown[node] || round >= smallRounds && size > sizes[node]
 			hasCut[node] = hasCut[node] || size < sizes[node]
 			sizes[node] = size
 			done = done && (hasCut[node] || g.Addr(node) == "")
 		}
 		if done {
-			s.Note(g.NameOf(g.All()...), "takes a snapshot, after %d writes of another key", writes)
+			s.Note(g.NameOf(nodes...), "takes a snapshot, after %d writes of another key", writes)
 			return
 		}
 	}
-	s.Note(g.NameOf(g.All()...), "gets %d writes of another key, more than stage 06 lets a log keep", writes)
+	s.Note(g.NameOf(nodes...), "gets %d writes of another key, more than stage 06 lets a log keep", writes)
+	anyHasCut := slices.ContainsFunc(nodes, func(node int) bool { return hasCut[node] })
+	if !anyHasCut || slices.ContainsFunc(nodes, func(node int) bool { return hasGrown[node] && !hasCut[node] }) {
+		s.RecordUntested("the files of a node never shrank, so the judge cannot tell whether it has taken a snapshot")
+	}
 }
