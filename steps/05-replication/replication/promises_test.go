@@ -19,7 +19,7 @@ import (
 func TestFollowersGetTheLog(t *testing.T) {
 	w := newTrial(t, 1)
 	w.Turn(w.n1, script.Fill(3, 10)...)
-	w.agree(w.n1, "ship sends the entries in an Append, and receiveAppend adds them to the log.")
+	w.agree(w.n1, "sendEntries sends the entries in an Append, and receiveAppend adds them to the log.")
 	w.must(w.n2.Replication.Leader() == 1, "n2 has n1's log but does not know that n1 leads.\nPass the term to ObserveEpoch, then set r.heard.")
 }
 

@@ -73,6 +73,7 @@ func commits(r *round) {
 		}
 		pick(r, s.close, s.losePower, s.failSync)()
 	}
+	s.disk.shut.Store(false) // Close may write a frame that proves the last sync
 	s.must("closing the store", s.store.Close())
 }
 

@@ -43,6 +43,10 @@ func (s *storeRun) close() {
 	for len(s.writing) > 0 {
 		s.pass()
 	}
+	if s.config.SyncEvery != 0 && s.disk.waiting.Load() {
+		s.tell("the disk takes the frame that proves the last sync")
+		s.disk.let(s.round, nil)
+	}
 	s.same("Close", closing.heard(), failure(nil))
 	s.isRefused("is closed")
 	s.safe = len(s.log)
