@@ -218,7 +218,9 @@ func replaceAll(s *testbed.Script) {
 
 	c.Kill(c.g, 4, 5, 6)
 	c.Split(c.g, side(1, 2, 3), side(4, 5, 6))
+	awaitCandidacy := c.watchCandidacy(4, 5) // the old machines need never stand, so these show when an election is due
 	c.Revive(c.g, 1, 2, 3, 4, 5)
+	awaitCandidacy()
 	c.Suspect("The old machines may have gone back to an earlier list. Each must use the last list in its log.", func() { c.servesNot(electionTime, 1, 2, 3) })
 	c.expect("tom", "150", 4, 5)
 	c.Heal(c.g)

@@ -79,7 +79,10 @@ func membersRestart(s *testbed.Script) {
 	splitAndRestart := func(hint string) {
 		c.settle()
 		c.Split(c.g, side(1, 2), side(3, 4, 5))
-		c.restart(c.g.All()...)
+		c.Kill(c.g, c.g.All()...)
+		awaitCandidacy := c.watchCandidacy(1, 2)
+		c.Revive(c.g, c.g.All()...)
+		awaitCandidacy()
 		c.Suspect(hint, func() {
 			c.servesNot(electionTime, 1, 2) // a majority of the first list
 			c.serves(3, 4, 5)               // a majority of no list but the last

@@ -2,6 +2,7 @@ package membership
 
 import (
 	"net/http"
+	"slices"
 	"sync/atomic"
 
 	"zeyrho/harness/internal/judge/parts/testbed"
@@ -37,26 +38,26 @@ func (c *changingGroup) noteIfRefused(leader int, a testbed.Answer) {
 	}
 }
 
-// watchCandidacy overhears a follower that is about to lose its leader. It returns a function that waits until that
-// node has asked for a vote.
-func (c *changingGroup) watchCandidacy(node int) (await func()) {
+// watchCandidacy overhears members that are about to be without a leader. It returns a function that waits until one
+// of them has asked for a vote.
+func (c *changingGroup) watchCandidacy(nodes ...int) (await func()) {
 	tap := c.g.Tap()
 	if tap == nil {
 		return func() {
 			c.Sleep(electionTime / 2)
-			c.RecordUntested(unreadable + c.names(node) + " stood for election")
+			c.RecordUntested(unreadable + c.names(nodes...) + " stood for election")
 		}
 	}
 	var asked atomic.Bool
 	tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
-		if m.From == node && !m.FromLeader() {
+		if slices.Contains(nodes, m.From) && !m.FromLeader() {
 			asked.Store(true)
 		}
 		return wiretap.MessageFate{}
 	})
 	return func() {
 		if !c.Within(c.Limit(), asked.Load) {
-			c.RecordUntested(c.names(node) + " did not stand for election while it was cut off")
+			c.RecordUntested(c.names(nodes...) + " had no leader, but did not stand for election")
 		}
 		tap.SetPolicy(nil)
 	}

@@ -10,7 +10,8 @@ import (
 )
 
 // shardsFailover keeps one of b's nodes down while shards come and go, and until the others have cut their
-// logs. Then it makes that node the leader. In the end, a leader is deposed.
+// logs. Then it restarts them, so that they have only a snapshot to send, and makes that node the leader.
+// In the end, a leader is deposed.
 func shardsFailover(m *model) {
 	m.start(1, 3)
 	a, b := m.groups[0], m.groups[1]
@@ -32,7 +33,8 @@ func shardsFailover(m *model) {
 	m.ForceSnapshot(b, filler)
 	m.check("tom", "uma")
 
-	m.Revive(b, late)
+	m.Kill(b, b.Except(late)...) // a leader may keep in memory the entries that it has cut from its disk
+	m.Revive(b, b.All()...)
 	m.makeLeader(b, late, filler)
 	const hint = "This node has only a snapshot of those moves. It must hold each shard's last phase, the frozen keys, the counter and the sessions, and replace all that the node had before."
 	m.Suspect(hint, func() {

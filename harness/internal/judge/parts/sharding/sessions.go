@@ -3,6 +3,7 @@ package sharding
 import (
 	"net/http"
 	"sync"
+	"time"
 
 	"zeyrho/harness/internal/judge/parts/testbed"
 )
@@ -110,19 +111,43 @@ func retryAfterRefusals(m *model) {
 }
 
 // retryJustBeforeInstall sends a retry to a group of three that does not know its session, and the install that
-// brings that session while the retry waits for a quorum.
+// brings that session while the retry waits for a quorum. On a busy machine, that may take several tries.
 func (m *model) retryJustBeforeInstall(from, to *testbed.Group) {
-	m.NewStory()
-	w := m.openSession(from).next(putOf("yan", m.newValue()))
-	m.send(from, w)
-	m.freeze("y")
-	s, leader := m.Script, m.AwaitLeader(to)
-	to.DelayReplies(commitDelay)
-	var retry sync.WaitGroup
-	retry.Go(func() { s.AskNode(to, leader, w.request, s.Limit()) })
-	m.Sleep(commitDelay / 4)
-	m.install("y", to)
-	retry.Wait()
-	to.DelayReplies(0)
-	m.Suspect("The parcel brought the session while the retry was under way. Opening a session must leave a known one alone.", func() { m.send(to, w) })
+	const tries = 5
+	for range tries {
+		m.NewStory()
+		w := m.openSession(from).next(putOf("yan", m.newValue()))
+		m.send(from, w)
+		m.freeze("y")
+		wasInTime := m.installDuringRetry("y", to, w)
+		m.Suspect("The parcel brought the session while the retry was under way. Opening a session must leave a known one alone.", func() { m.send(to, w) })
+		if wasInTime || m.Over() {
+			return
+		}
+		m.move("y", from)
+	}
+	m.RecordUntested("the leader's files did not show that an install got into its log while a retry waited for a quorum")
+}
+
+// installDuringRetry reports whether the leader's files grew for the retry, and again for the install, before any
+// follower's reply could commit the retry.
+func (m *model) installDuringRetry(shard string, g *testbed.Group, retry *write) (wasInTime bool) {
+	s, leader := m.Script, m.FindLeader(g)
+	g.DelayReplies(commitDelay)
+	defer g.DelayReplies(0)
+	earliestCommit := time.Now().Add(commitDelay)
+	growsInTime := func(from int64) bool {
+		return s.Within(time.Until(earliestCommit), func() bool { return g.DiskUse(leader) > from }) && time.Now().Before(earliestCommit)
+	}
+
+	var all sync.WaitGroup
+	withoutRetry := g.DiskUse(leader)
+	all.Go(func() { s.AskNode(g, leader, retry.request, s.Limit()) })
+	if growsInTime(withoutRetry) {
+		withRetry := g.DiskUse(leader)
+		all.Go(func() { wasInTime = growsInTime(withRetry) })
+	}
+	m.install(shard, g)
+	all.Wait()
+	return wasInTime
 }
