@@ -31,6 +31,11 @@ func TestTeethAdmitThatChunksWereNotRead(t *testing.T) {
 	}
 }
 
+func TestTeethSpareAStoreThatRefusesAfterDamage(t *testing.T) {
+	skipUnlessFull(t, "half a minute")
+	requireVerdict(t, cmdline.ExitOK, "✓ stray-zero", "-step", "4", "-scenario", "stray-zero", "--", storeProgram(t, "refuses-after-damage"))
+}
+
 func TestTeethSpareASnapshotThatHoldsTheMembers(t *testing.T) {
 	skipUnlessFull(t, "half a minute")
 	said := requireStatus(t, cmdline.ExitOK, "-step", "8", "-scenario", "rules", "--", storeProgram(t, "a-snapshot-holds-the-first-list"))

@@ -126,17 +126,20 @@ func keyLostTo(r *rig.Run, log textLog, offset int) string {
 
 	launchMayEnd(s)
 	for _, key := range slices.Backward(log.keys) {
-		if denies(s, key) {
+		switch awaitStatus(s, key) {
+		case http.StatusNotFound:
 			return key
+		case http.StatusServiceUnavailable: // it has stopped serving, and each further key would cost another wait
+			return ""
 		}
 	}
 	return ""
 }
 
-// denies reports whether a server that may have exited answers 404 for a key.
-func denies(s *rig.Server, key string) bool {
+// awaitStatus reads a key, and returns the status, or 0 if the server has exited. It takes a 503 only after a full wait.
+func awaitStatus(s *rig.Server, key string) int {
 	if s.Process.Ended() {
-		return false
+		return 0
 	}
 	r := s.R
 	var answer curl.Reply
@@ -146,8 +149,9 @@ func denies(s *rig.Server, key string) bool {
 	})
 	if answer.Err != nil {
 		r.Must(err)
+		return 0
 	}
-	return answer.Err == nil && answer.StatusCode == http.StatusNotFound
+	return answer.StatusCode
 }
 
 // launchMayEnd starts a server that is allowed to exit.
