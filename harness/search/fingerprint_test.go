@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/slow"
+	"zeyrho/steps/07-failover/reads"
 )
 
 // A field that is renamed would no longer be skipped, and the search would grow without a word.
@@ -34,6 +35,7 @@ func TestTheFingerprintSkipsOnlyFieldsThatExist(t *testing.T) {
 		}
 	}
 	visit(reflect.TypeOf(actor{}.parts))
+	visit(reflect.TypeFor[reads.Reads]()) // only the list of modules has it
 
 	exist := func(name string, fields []string) {
 		if !assert.Contains(t, structs, name) {

@@ -3,6 +3,7 @@ package api_test
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -26,6 +27,7 @@ func TestTheHeaderLagSaysHowFarBehindAStaleReadIs(t *testing.T) {
 
 		p.cut.Store(true)
 		time.Sleep(3 * time.Second) // of virtual time
+		synctest.Wait()
 		_, seconds := lag()
 		require.InDelta(t, 3, seconds, 0.25)
 
