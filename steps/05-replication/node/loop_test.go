@@ -196,6 +196,7 @@ func TestMessagesTakeNoRoomFromRequests(t *testing.T) {
 func TestWhatIsTakenBackNeverHappens(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := run(t)
+		r.Wait = 3 * time.Second // not the default
 		ctx, leave := context.WithCancel(t.Context())
 		r.held.Store(true)
 		taken, began := r.put(ctx, "taken", ""), time.Now()
