@@ -26,7 +26,8 @@ func diskErrors() Scenario {
 			journalCell("disk-errors", Safe, "errors"),
 			{ // a node's real loop, which no simulation runs
 				Column: "05", World: Real, Expect: Safe, Checkers: []check.Checker{check.Witness("acknowledged")},
-				Run: func(r *rig.Run) { runHeld(r, "loop") },
+				Asks: "The disk hangs in the middle of a sync: is the write acknowledged before it has reached the disk?",
+				Run:  func(r *rig.Run) { runHeld(r, "loop") },
 			},
 		},
 	}

@@ -20,7 +20,7 @@ func killRestart() Scenario {
 		{
 			Column: "01", World: Real, Expect: Fails, FixedBy: "04", Checker: "durability",
 			Run: func(r *rig.Run) { cases.LoadWithKills(r, 1, 1, 100) }, Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Durable, workload.Liveness(1)},
-			Why: why,
+			Asks: once.Asks, Why: why,
 		},
 		{
 			Column: "02", World: Real, Expect: Pass, Run: func(r *rig.Run) { cases.LoadWithKills(r, 4, 3, 5) },
@@ -29,7 +29,7 @@ func killRestart() Scenario {
 		{
 			Column: "03", World: Real, Expect: Fails, FixedBy: "04", Checker: "durability",
 			Run: once.Run, Checkers: once.Checkers,
-			Why: why,
+			Asks: once.Asks, Why: why,
 		},
 		{
 			Column: "04", World: Real, Expect: Pass, Run: shared.Run, Flags: []string{"-segment", "8192"}, Syncs: []string{"never", "20ms", "batch"},

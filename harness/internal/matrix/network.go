@@ -17,7 +17,7 @@ import (
 func badNetwork() Scenario {
 	return Scenario{
 		Name: "bad-network",
-		Asks: "Messages between nodes are delayed, lost, cut short and corrupted, and followers restart: do all nodes end up with the same data?",
+		Asks: "Messages between nodes are delayed, lost, cut short and corrupted, and a follower restarts: do all nodes end up with the same data?",
 		Cells: forColumns(clustered, Cell{
 			World: Real, Expect: Pass, Run: injectLinkFaults,
 			Checkers: workload.With(workload.With(workload.DurableCheckers(4), convergenceCheckers...), check.Coverage(check.Need{
