@@ -39,8 +39,9 @@ type moveDrill struct {
 	story        []string
 }
 
-// drillMoves runs a few drills on a new store. The last may give a group another past.
-func drillMoves(w *bubble.Deployment, _ config) {
+// drillMoves runs a few drills on a new store. Seeds take the first and the last in turn, and draw the
+// others. The last may give a group another past.
+func drillMoves(w *bubble.Deployment, c config) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	keys := listKeys[:5]
@@ -48,12 +49,20 @@ func drillMoves(w *bubble.Deployment, _ config) {
 	d := &moveDrill{ctx: ctx, world: w, keys: keys, truth: map[string]kv.Item{}}
 	d.dial()
 
+	planned := []func() error{d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze}
+	for next := range moveSteps {
+		planned = append(planned, func() error { return d.abandonBefore(next) })
+	}
+
 	err := d.rewrite(keys...)
+	if err == nil {
+		err = d.run(inTurn(c.seed, planned...))
+	}
 	for n := 0; n < 3 && err == nil; n++ {
 		err = d.run(pick(w.Rand, d.abandon, d.planAnother, d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze, d.sendWrongSteps, d.sendWrongSteps, d.goAllTheWay))
 	}
 	if err == nil {
-		err = pick(w.Rand, d.scanAsOlderShell, d.restoreCopy, d.restoreCopy, d.mixStores)()
+		err = inTurn(c.seed, d.scanAsOlderShell, d.restoreCopy, d.restoreCopy, d.mixStores)()
 	}
 	if err != nil {
 		w.Expect("model", false, "%s: %v", strings.Join(d.story, "; "), err)
@@ -191,12 +200,14 @@ func (d *moveDrill) rewrite(keys ...string) error {
 	return nil
 }
 
-// abandon lets the mover die. Clients must get at every key all the same.
-func (d *moveDrill) abandon() error {
-	if err := d.sendSome(); err != nil {
+func (d *moveDrill) abandon() error { return d.abandonBefore(d.world.Rand.IntN(len(moveSteps))) }
+
+// abandonBefore lets the mover die before moveSteps[next]. Clients must get at every key all the same.
+func (d *moveDrill) abandonBefore(next int) error {
+	if err := d.send(moveSteps[:next]...); err != nil {
 		return err
 	}
-	d.tell("the mover dies")
+	d.tell("the mover dies before it sends %s", moveSteps[next])
 	return d.useKeys()
 }
 

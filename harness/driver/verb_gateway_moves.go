@@ -59,12 +59,13 @@ func moveBorders(w *bubble.Deployment, c config, keys []string, newUser func(*tx
 	dial := func(patience client.Config) *txnWorker {
 		return &txnWorker{transactional: w.GroupsClient(patience), recorder: w.Recorder.Client(), rng: w.Rand}
 	}
-	var moved atomic.Bool
+	var moved, awaitsSpare atomic.Bool
+	awaitsSpare.Store(c.seed%10 == 1) // the other runs leave it to chance
 	w.Disturb(c.clients+2, func(n int) {
 		if n < c.clients {
 			keepAsking(w.Rand, c.ops/c.clients, newUser(dial(drawPatience(w.Rand)), n))
 		} else {
-			keepMoving(w, keys, &moved)
+			keepMoving(&mover{world: w, keys: keys, moved: &moved, awaitsSpare: &awaitsSpare})
 		}
 	})
 	if moved.Load() {
@@ -125,14 +126,13 @@ func drawGoal(w *bubble.Deployment, l rebalance.Layout, keys []string) rebalance
 	}
 }
 
-// keepMoving begins a few moves, and more until some mover has set moved. Those further movers each
+// keepMoving begins a few moves, and more until the movers have done enough. Those further movers each
 // draw their own patience: a hasty mover leaves before its freeze has outwaited a prepared
 // transaction.
-func keepMoving(w *bubble.Deployment, keys []string, moved *atomic.Bool) {
+func keepMoving(m *mover) {
 	const few = 2
-	m := &mover{world: w, keys: keys, moved: moved}
-	kvClient := m.dial()
-	for n := 0; n < few || n < 100 && !moved.Load(); n++ {
+	w, kvClient := m.world, m.dial()
+	for n := 0; n < few || n < 100 && !m.hasDoneEnough(); n++ {
 		if n >= few {
 			kvClient = m.dial()
 		}
@@ -140,11 +140,7 @@ func keepMoving(w *bubble.Deployment, keys []string, moved *atomic.Bool) {
 		ctx, cancel := context.WithTimeout(context.Background(), stormLasts)
 		m.die = cancel
 		if s, err := kvClient.Layout(ctx); err == nil {
-			goal := partition.Group(drawGoal(w, s.Layout, keys))
-			err := kvClient.Move(ctx, goal, func(rebalance.Move) {}) // a mover may fail anywhere
-			if err == nil && goal.Name == w.Spare.Name {
-				w.Recorder.Event(history.Event{Kind: history.Note, Node: "mover", Text: "the spare group has joined"})
-			}
+			_ = kvClient.Move(ctx, partition.Group(drawGoal(w, s.Layout, m.keys)), func(rebalance.Move) {}) // a mover may fail anywhere
 		}
 		cancel()
 	}
@@ -152,17 +148,20 @@ func keepMoving(w *bubble.Deployment, keys []string, moved *atomic.Bool) {
 
 // mover is the life of a process that moves borders.
 type mover struct {
-	world *bubble.Deployment
-	keys  []string
-	moved *atomic.Bool // set when a group has taken keys
-	die   func()
+	world       *bubble.Deployment
+	keys        []string
+	moved       *atomic.Bool // set when a group has taken keys
+	awaitsSpare *atomic.Bool // the movers must go on until the spare group has taken keys
+	die         func()
 }
+
+func (m *mover) hasDoneEnough() bool { return m.moved.Load() && !m.awaitsSpare.Load() }
 
 // dial returns a client of all groups that takes its steps through m.
 func (m *mover) dial() *partition.Client {
 	w, patience := m.world, drawPatience(m.world.Rand)
 	kvClient, _ := partition.NewClient(w.Groups, func(g partition.Group) (partition.Remote, error) { // only this function could fail
-		return moverClient{wire.Client{Client: w.Client(g.At, replication.Leader, patience)}, m}, nil
+		return moverClient{wire.Client{Client: w.Client(g.At, replication.Leader, patience)}, m, g.Name}, nil
 	})
 	return kvClient
 }
@@ -172,6 +171,7 @@ func (m *mover) dial() *partition.Client {
 type moverClient struct {
 	wire.Client
 	mover *mover
+	group string
 }
 
 // Post implements coordinator.Poster.
@@ -196,6 +196,10 @@ func (c moverClient) Post(ctx context.Context, path string, what any) (kv.Versio
 	if slices.Contains([]rebalance.Step{rebalance.Take, rebalance.Drop}, r.Do) && err == nil {
 		m.moved.Store(true)
 		w.ExpectOneServer(m.keys)
+	}
+	if r.Do == rebalance.Take && c.group == w.Spare.Name && err == nil {
+		m.awaitsSpare.Store(false)
+		w.Recorder.Event(history.Event{Kind: history.Note, Node: "mover", Text: "the spare group has joined"})
 	}
 	if w.Rand.IntN(12) == 0 {
 		suffer("it dies after")

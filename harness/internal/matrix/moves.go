@@ -48,11 +48,14 @@ func movingBank() Scenario {
 
 func moverDies() Scenario {
 	load := gatewayLoad{what: "movers", seeds: 20, batch: 20, calm: true}
-	load.needs = []string{"the mover dies", "a copy is held up", "a transaction puts every key", "clients put"}
+	load.needs = []string{"a copy is held up", "a drop is held up", "a transaction puts every key", "clients put"}
+	for _, step := range []string{"freeze", "copy", "take", "drop", "done"} {
+		load.needs = append(load.needs, "the mover dies before it sends "+step)
+	}
 	c := load.cell(workload.With(moveAssertions(), check.Witness("model"))...)
 	return Scenario{
 		Name:  "mover-dies",
-		Asks:  "A move is abandoned after any step, overtaken by the next, or meets a write or a prepared transaction: does every key keep its value and its version, and is it back within a second?",
+		Asks:  "A move is abandoned after any step, overtaken by another mover, or meets a write or a prepared transaction: does every key keep its value and its version, and is it back within a second?",
 		Cells: forColumns(feature.Transactions.Columns(), c),
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -23,6 +24,9 @@ import (
 // one run most commits are late, and in another only reads suffer. Trouble also comes in streaks:
 // the retry of a write that met a fault is likely to meet another, and for some writes every retry
 // is refused.
+//
+// So that no fault depends on luck, the first few writes of a run meet planned ones. Seeds take them
+// in turn, and a few seeds in a row plan them all.
 type gateway struct {
 	deployment *Deployment
 	seed       uint64
@@ -32,6 +36,7 @@ type gateway struct {
 
 	mu      sync.Mutex
 	stormy  bool
+	planned []fault           // the faults that the next writes meet
 	script  Script            // see Deployment.Follow
 	late    *exchange         // the copy that arrives when the script ends; nil if there is none
 	streaks map[string]streak // keyed by the group and identity of a write
@@ -46,12 +51,18 @@ const (
 	onlyRefusals
 )
 
+// seedsForAllFaults is how many seeds in a row it takes to plan every fault.
+const seedsForAllFaults = 5
+
 func newGateway(w *Deployment, seed uint64) *gateway {
 	g := &gateway{deployment: w, seed: seed, streaks: map[string]streak{}}
 	all := faults()
 	for _, i := range w.Rand.Perm(len(all))[:3+w.Rand.IntN(len(all)-2)] {
 		g.faults = append(g.faults, all[i])
 	}
+
+	turns := slices.Collect(slices.Chunk(all, (len(all)+seedsForAllFaults-1)/seedsForAllFaults))
+	g.planned = turns[seed%uint64(len(turns))]
 	return g
 }
 
@@ -96,9 +107,14 @@ func (g *gateway) draw(x *exchange) (f fault, struck bool) {
 		return f, false
 	}
 
+	identity := x.request.Header.Get("Idempotency-Key")
+	if identity != "" && len(g.planned) > 0 {
+		f, g.planned = g.planned[0], g.planned[1:]
+		return f, true
+	}
+
 	percents := []int{0, 2, 5, 10, 30}
 	percent := percents[crc32.ChecksumIEEE(fmt.Append(nil, g.seed, x.kind()))%uint32(len(percents))]
-	identity := x.request.Header.Get("Idempotency-Key")
 	write := x.host.group + identity
 	switch g.streaks[write] {
 	case moreFaults:
