@@ -243,6 +243,7 @@ func play(out io.Writer, c zoo.Cell) error {
 	}
 	judge, err := harness()
 	if err == nil {
+		fmt.Fprintf(os.Stderr, "Building your step, and running the scenario %s.\n", c.Scenario)
 		err = show(out, judge, runOf(c)...)
 	}
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 2 {

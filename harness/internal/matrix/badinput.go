@@ -97,7 +97,7 @@ func checkPaging(r *rig.Run, w *rig.Worker) {
 	one := w.Scan("large", "", 0)
 	rest := w.Scan("large", "large3", 0)
 	r.Expect("page", len(one.Items) == 4 && one.More && len(rest.Items) == 1 && !rest.More,
-		"of five values of 1 MiB, the first page shows %d and the second %d; a page ends after 4 MiB", len(one.Items), len(rest.Items))
+		"of five values of 1 MiB, the first page shows %d, and the page after the fourth value shows %d; a page must end after 4 MiB", len(one.Items), len(rest.Items))
 	for i := range 1001 {
 		w.Put(fmt.Sprintf("many%04d", i), "", nil)
 	}
@@ -152,7 +152,11 @@ func expectRefusal(w *rig.Worker, line, word string) {
 	op, err := w.Client().Ask(ctx, line)
 	w.R.Must(err)
 	ok := op.Outcome == history.Fail && strings.Contains(op.Error, word)
-	w.R.Expect("refusal", ok, "the line %s must be refused with a message that mentions %q: %s %s", describe.QuotedExcerpt(line), word, op.Outcome, describe.QuotedExcerpt(op.Error))
+	verdict := "must be refused"
+	if ok {
+		verdict = "is rightly refused"
+	}
+	w.R.Expect("refusal", ok, "the line %s %s with a message that mentions %q: %s %s", describe.QuotedExcerpt(line), verdict, word, op.Outcome, describe.QuotedExcerpt(op.Error))
 }
 
 // refusesToStart starts the step's program and expects it to exit at once, with the given status

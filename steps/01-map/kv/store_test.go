@@ -52,7 +52,9 @@ func TestUpdateEndsWithItsContext(t *testing.T) {
 		if tries++; tries == 10 {
 			cancel()
 		}
-		require.LessOrEqual(t, tries, 10, "the context has ended, but Update tries again")
+		if tries > 10 {
+			t.Fatal("The context has ended, but Update tries again.")
+		}
 		return nil, nil
 	})
 	assert.ErrorIs(t, err, context.Canceled, "Update must return the context's error")
