@@ -1,5 +1,6 @@
 story: 01 last-seat
 hide: ["Carol asks"]
+server: the store
 frames:
   - move: "Bob: get"
     headline: Alice and Bob both see the seat at version 1.
@@ -8,7 +9,6 @@ frames:
   - move: "Alice: put"
     function: kv.Entry.Decide
     line: case !c.If.holds(old)
-    keep: ["case !c.If.holds .. return Result{Conflict", "return Result{Done"]
     headline: Alice's put becomes entry 2, and its condition holds.
     caption: >-
       `old` is the version that the key has now. It's the one that she named, so the seat is hers, at version 2.
@@ -16,14 +16,12 @@ frames:
     function: kv.Map.Apply
     line: m.applied = e.Version
     picture: before
-    keep: ["m.applied = e.Version .. e.Decide"]
     headline: Bob's put becomes entry 3.
     caption: >-
-      This line is about to move the counter from 2 to 3, although nobody has looked at his condition yet. That comes two lines later.
+      This line is about to move the counter from 2 to 3, although nobody has looked at his condition yet. `Decide` does that next.
   - move: "Bob: put"
     function: kv.Entry.Decide
     line: case !c.If.holds(old)
-    keep: ["case !c.If.holds .. return Result{Conflict", "return Result{Done"]
     headline: His condition fails, and the map stays as it was.
     caption: >-
       The key is at version 2 now. Version 3 is used up all the same: it belongs to an entry that changed nothing.

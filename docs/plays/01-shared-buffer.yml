@@ -1,9 +1,9 @@
 story: 01 shared-buffer
+server: the map
 frames:
   - move: "Alice: put"
     function: kv.Map.Apply
     line: m.items[c.Key] = item
-    keep: ["m.items[c.Key] = item{append"]
     headline: Alice's program puts what is in its buffer.
     caption: >-
       `append([]byte{}, c.Value...)` is Go for “a copy of the value”. Next, the program will read another name into the same buffer.
@@ -12,7 +12,6 @@ without:
   - move: "Alice: put"
     function: kv.Map.Apply
     line: item{c.Value
-    keep: ["m.items[c.Key] = item{append"]
     headline: The map and the program share one array.
     caption: >-
       It looks right, and avoids the copying.

@@ -1,18 +1,16 @@
 story: 02 write-waits
+server: the lock
 frames:
   - move: "Bob: scan"
     function: locked.Map.Scan
     line: s.lock.RLock()
     picture: move
-    keep: ["s.lock.RLock() .. return s.m.Scan"]
     headline: Bob takes the lock to read, and is paused.
     caption: >-
       The operating system may do that to any goroutine, at any time.
   - move: "Carol: get"
     function: locked.Map.Get
     line: s.lock.RLock()
-    hide: [" asks"]
-    keep: ["s.lock.RLock() .. return s.m.Get"]
     headline: Carol reads too, and gets straight in.
     caption: >-
       Neither of them changes anything, so they can share the lock. In the small store she would have waited for Bob.
@@ -20,16 +18,13 @@ frames:
     function: locked.Map.Do
     line: s.lock.Lock()
     picture: move
-    keep: ["s.lock.Lock() .. return s.m.Apply"]
     headline: Alice wants to write, and has to wait.
     caption: >-
       Carol has had her answer and left. But a writer needs the lock to itself, and Bob is still inside.
   - move: "Bob's goroutine goes on"
     function: locked.Map.Do
     line: return s.m.Apply
-    hide: [" asks"]
     picture: before
-    keep: ["s.lock.Lock() .. return s.m.Apply"]
     headline: Bob leaves, and Alice has the map alone.
     caption: >-
       This one line chooses a version, checks any condition and writes, so nobody can come in between. Then she hears “ok”.

@@ -1,4 +1,5 @@
 story: 03 early-retry
+server: server
 frames:
   - move: "Alice: put #1"
     headline: This time the map is slow to return.
@@ -7,7 +8,6 @@ frames:
   - move: "Alice: put #2"
     function: session.Store.lookUp
     line: if !s.await
-    keep: ["s.table.Answer(id) .. return r, false, err", "other := s.busy .. other := s.busy", "if !s.await"]
     headline: Alice loses patience, and copy 2 arrives.
     caption: >-
       The slot calls it fresh. Only `busy` knows that another request of her session is under way.
@@ -16,7 +16,6 @@ without:
   - move: "Alice: put #2"
     function: session.Store.lookUp
     picture: move
-    keep: ["other := s.busy"]
     headline: Copy 2 goes to the map, and finds the seat taken.
     caption: >-
       It's taken by copy 1. Alice no longer listens for that one's answer, so she goes and books another seat.
@@ -29,7 +28,6 @@ with:
     function: session.Store.lookUp
     line: s.table.Answer(id)
     picture: move
-    keep: ["s.table.Answer(id) .. return r, false, err"]
     headline: Copy 1 fills the slot, and copy 2 looks again.
     caption: >-
       It goes round the loop once more, and now it's an ordinary retry.

@@ -1,4 +1,5 @@
 story: 04 early-read
+server: in memory
 frames:
   - move: "Alice: put"
     function: durable.Engine.Commit
@@ -27,7 +28,6 @@ without:
     caption: >-
       A read asks only the map. Bob tells his friends that the seat has gone to Alice.
   - move: "Carol: get"
-    hide: ["Alice asks"]
     headline: The power fails, and the booking was never made.
     caption: >-
       The unsynced frame is gone. The replay builds an empty map, and Carol finds the seat free,
@@ -42,7 +42,6 @@ with:
       The sync is under way, but nobody holds `e.mu`. His answer is right: Alice hasn't heard
       “ok”, so her put may count as later than his read.
   - move: "Carol: get"
-    hide: ["Alice asks"]
     headline: The power fails, and Carol sees what Bob saw.
     caption: >-
       The same frame is lost. But nobody had been told of it.

@@ -1,4 +1,5 @@
 story: 04 group-commit
+server: in memory
 frames:
   - move: "Alice: put"
     function: durable.Engine.Commit
@@ -7,8 +8,8 @@ frames:
     keep: ["// Write it down. .. e.journal.Append", "// Make it safe. .. e.Sync()"]
     headline: Alice's put is written, and its sync has begun.
     caption: >-
-      She was alone in the queue, so her batch is a frame with one entry. It lies beyond the synced part,
-      so a power failure could still take it. It isn't in the map yet, and she waits. (`Lazy` is the chapter's option to answer first and sync later.)
+      She was alone in the queue, so her batch is a frame with one entry. It isn't synced yet,
+      so a power failure could still take it. It isn't in the map yet, and she waits. (`Lazy` is false here. It's [an option](../../docs/04-more.md#when-to-sync) to answer first and sync later.)
   - move: "Dave: put"
     headline: Three more puts arrive, and wait in the queue.
     caption: >-
@@ -18,7 +19,6 @@ frames:
     function: durable.Store.commitNext
     line: s.queue.Take
     picture: move
-    keep: ["jobs, late := .. s.commitAndAnswer"]
     headline: The sync ends. The next batch is everybody who waits.
     caption: >-
       Alice's put is safe, so it's applied and answered. Then the goroutine comes back for more. No timer

@@ -7,20 +7,16 @@ frames:
       Alice's booking got no further than n1, which was cut off. The operator has promoted n2, and
       it has begun term 2 with a no-op entry.
   - move: stabilize
-    hide: ["Alice asks"]
     function: replication.Replication.appendEntries
     line: if !r.Log.Has(m.Prev)
-    keep: ["if !r.Log.Has(m.Prev)"]
     headline: The network heals. Bob books at n2, which sends n1 his entry.
     caption: >-
       It's entry 3, and n1's log ends at 2, so it seems to fit.
     ask: Suppose n1 doesn't check `Prev`. Once all is committed, whose seat does it show?
 without:
   - move: stabilize
-    hide: ["Alice asks"]
     function: replication.Replication.appendEntries
     line: r.Log.Append
-    keep: ["if !r.Log.Has(m.Prev) .. \t}"]
     headline: n1 puts Bob's booking after Alice's.
     caption: >-
       It answers “I have 3”. n2 takes that to mean that the two logs agree up to there, and will never send entry 2 again.
@@ -31,20 +27,16 @@ without:
       `if absent` fails. At n2 the seat is his.
 with:
   - move: stabilize
-    hide: ["Alice asks"]
     function: replication.Replication.appendEntries
     line: if !r.Log.Has(m.Prev)
     picture: turn
-    keep: ["if !r.Log.Has(m.Prev) .. return false"]
     headline: n1 refuses, and says where to try again.
     caption: >-
       Its entry 2 is of term 1, so it isn't the one that n2 means. The logs may still agree at entry 1.
   - move: stabilize
-    hide: ["Alice asks"]
     function: replication.Replication.appendEntries
     line: r.DiscardAfter
     picture: turn
-    keep: ["if e.Index <= .. r.DiscardAfter", "r.Log.Append"]
     headline: n2 goes back to entry 1, and n1 erases the rest.
     caption: >-
       This time `Prev` fits, so n2's entries 2 and 3 replace what n1 had. Alice's booking may go,

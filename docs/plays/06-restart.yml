@@ -8,7 +8,6 @@ frames:
   - move: settle
     function: catchup.Catchup.continueFrom
     line: c.publish
-    keep: ["c.Install"]
     headline: The network heals, and n2 fetches the snapshot.
     caption: >-
       The file is whole, checked and synced. `publish` gives it its real name, and syncs the directory. Then `Install` replaces n2's map and log.
@@ -18,7 +17,6 @@ without:
     function: catchup.Catchup.continueFrom
     line: c.Install
     picture: move
-    keep: ["c.Install"]
     headline: n2 has caught up, and all looks well.
     caption: >-
       It has dropped its log, and tells n1 that it has everything up to 12. But the file still has its temporary name.

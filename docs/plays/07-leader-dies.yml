@@ -6,7 +6,6 @@ frames:
     line: case e.Replica.Now >= e.deadline
     time: -1
     picture: move
-    keep: ["case e.Replica.Now .. e.becomeCandidate"]
     headline: n1 has died, and n3's timer runs out first.
     caption: >-
       n3 begins with a pre-vote, so it stays in term 1. It has one yes so far: its own.
@@ -14,7 +13,8 @@ frames:
     function: election.Election.becomeCandidate
     line: ObserveEpoch
     picture: move
-    keep: ["ObserveEpoch"]
+    keep: ["if !request.PreVote .. e.countVote"]
+    arrived: ["n2 to n3"]
     headline: n2 would vote for it, so n3 enters term 2.
     caption: >-
       That term is `2.n3`, so entering it is n3's vote for itself. The tally begins again, with real votes.
@@ -22,16 +22,15 @@ frames:
     function: replication.Replication.ObserveEpoch
     line: if e > r.Epoch
     picture: move
-    keep: ["if e > r.Epoch .. r.Epoch = e"]
     headline: n2 votes, by entering n3's term.
     caption: >-
       Step 05 had this function already. n2 can enter `2.n3` only once, and from then on it refuses n1.
       Its vote leaves after the turn's sync, so a restart can't undo it.
   - move: "deliver n2 n3 #2"
     function: election.Election.countVote
-    line: BecomeLeader
+    line: if !e.Members.Majority
+    arrived: ["n2 to n3: you have my vote"]
     picture: move
-    keep: ["e.votes = append"]
     headline: Two votes of three, and n3 leads.
     caption: >-
-      `BecomeLeader` is what the operator's `promote` called. From here on it's step 05 again, beginning with a no-op entry.
+      n2's vote and its own are a majority. `BecomeLeader` is what the operator's `promote` called. From here on it's step 05 again, beginning with a no-op entry.

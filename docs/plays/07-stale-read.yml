@@ -7,12 +7,13 @@ frames:
       Both followers answer, and their answers wait for n1 to wake up. Its clock has stopped too.
   - move: "stabilize #2"
     hide: ["n3 to n1: term"]
-    headline: n3 is elected, and Alice books there.
+    headline: n1 is cut off. n3 is elected, and Alice books there.
     caption: >-
       n1 hears nothing of that.
   - move: resume n1
     function: replication.Replication.mayRead
     line: stillLeads := r.ledAt
+    novalues: true
     keep: ["stillLeads := .. return nil"]
     headline: n1 wakes up, and finds both answers and Alice's read.
     caption: >-
@@ -37,6 +38,7 @@ with:
     caption: >-
       Each answer also says at what time n1 *sent* that heartbeat. Both were sent in an earlier turn than the one in which the read arrived, so they prove nothing about it.
   - move: "stabilize #3"
+    arrived: ["n2 to n1: term 2: no", "n3 to n1: term 2: no"]
     headline: Both refuse, and n1 steps down.
     caption: >-
       They are in term 2. Alice is told that n1 doesn't lead, and her client can try another node.

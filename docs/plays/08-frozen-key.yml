@@ -6,21 +6,22 @@ frames:
     caption: >-
       Both groups are healthy, but nobody serves nina, and no mover is sending the next phase.
   - move: "Alice: put nina 90"
+    server: group b
     function: rebalance.Map.veto
     line: return kv.Result{}, true // put off
-    keep: ["case !m.State.Serves .. put off"]
     headline: Alice's put of 90 reaches group b, just after the freeze.
     caption: >-
       A check on arrival isn't enough, since the freeze may be just ahead of her in the queue. So `veto` checks each entry as it's applied, and puts it off unless its keys are served here.
     ask: Suppose `b` applied her put. Later, somebody finishes the move. Is nina 90 or 100?
 without:
   - move: "Alice: put nina 90"
+    server: group b
     function: rebalance.Map.veto
-    keep: ["case !m.State.Serves .. put off"]
     headline: Alice hears “ok”, and b has two ninas.
     caption: >-
       Her 90 goes into the map. The frozen copy, which is the one that will travel, still says 100.
   - move: "Bob: get"
+    server: group a
     headline: The move is finished, with the old value.
     caption: >-
       Another mover sends all the phases, and Bob gets 100 from `a`. Alice's write is stranded in `b`, where nobody will look for it.
@@ -39,6 +40,7 @@ with:
     function: partition.following
     line: answer, err := request(
     time: 2
+    server: group a
     picture: move
     headline: Alice's client tries again, at group a.
     caption: >-

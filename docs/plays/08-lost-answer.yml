@@ -1,5 +1,5 @@
 story: 08 lost-answer
-hide: [": owns", client]
+hide: [": owns", has read, wants to write]
 frames:
   - move: "Alice: commit"
     function: coordinator.Commit
@@ -18,6 +18,7 @@ without:
     caption: >-
       The silence now counts as a no. Group `b` can't know better, so it deletes its note and unlocks `zoe`.
   - move: "Bob: get zoe"
+    server: group b
     headline: Alice has paid, and Zoe has got nothing.
     caption: >-
       Alice was told “unknown”, and Bob finds 90 and 100. No lock and no note is left, so nothing will put it right.
@@ -27,6 +28,7 @@ with:
     caption: >-
       Alice hears “unknown”, which is the truth. Both notes stay, and between them they have all that is needed to finish.
   - move: "Bob: get zoe"
+    server: group b
     headline: Bob runs into the lock, and the payment is finished.
     caption: >-
       His read makes `b` turn to the primary, as in the chapter. There the payment has already committed, so `b` writes the 110 before it answers him.

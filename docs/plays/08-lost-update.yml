@@ -1,11 +1,11 @@
 story: 08 lost-update
-hide: [root at, "Bob asks: put bob 100"]
+hide: ["store: snapshot", "Bob asks: put bob 100"]
+server: the store
 frames:
   - move: "Alice: get bob"
     function: txn.Tx.Get
     line: x.seen[key] = it.Version
     picture: move
-    keep: ["it, err := x.readSnapshot.Get", "x.seen[key] .. return it"]
     headline: Alice reads both accounts, and her client notes their versions.
     caption: >-
       The store takes no lock, and doesn't note what she has read.
@@ -19,9 +19,9 @@ frames:
       `bob` is now at version 3. Alice's note still says 2, and nobody tells her. Her 110 would wipe out his deposit.
   - move: "Alice: commit"
     function: txn.Tx.Conditions
-    line: for key, it := range x.writes
+    line: "t := mvcc.Txn{If"
+    novalues: true
     picture: before
-    keep: ["t := mvcc.Txn{If .. t.Put[key]"]
     headline: Alice commits, and her notes become one request.
     caption: >-
       The versions that she has read go under `If`, and the loop adds her writes. It's the `POST /txn` that you wrote by hand in the chapter.

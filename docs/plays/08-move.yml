@@ -9,7 +9,6 @@ frames:
   - move: move b p
     function: rebalance.Map.applyFreeze
     line: m.insert(transit+it.Key, it)
-    keep: ["for _, it := range items .. deletes = append"]
     headline: Group b freezes nina. Now nobody serves her.
     caption: >-
       She is stored under a prefix, `transit`, that no client can name. She's still a key of the map, so she survives a crash like any other.
@@ -17,6 +16,7 @@ frames:
     function: rebalance.checkPrevious
     line: "return Entry{Do: step"
     time: 2
+    novalues: true
     headline: Group a fetches a copy from b.
     caption: >-
       The mover only says “copy”, and carries no keys. Group `a` asks `b` itself whether the freeze has happened, and gets nina with the answer. `expect` finds nothing wrong.

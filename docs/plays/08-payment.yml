@@ -9,28 +9,27 @@ frames:
   - move: "Alice: commit"
     function: twophase.Map.prepare
     line: return m.vote
-    keep: [return m.vote]
-    hide: [client]
+    hide: [wants to write]
     headline: She commits. Group b votes yes, and writes only a note.
     caption: >-
       `vote` checks the conditions, of which this payment has none. The note has the new value, and names the group that will decide. While it's there, `zoe` is locked.
   - move: "Alice: commit"
     function: twophase.Map.commitPrimary
     line: return m.vote
-    keep: [return m.vote]
-    hide: [client]
+    hide: [wants to write]
     headline: One entry in group a pays, and decides.
     caption: >-
       It's the same `vote`, but with the writes, and a note that says “committed”. The maps now add up to 190. Nobody can see that, because a read of `zoe` has to wait.
   - move: "Alice: commit"
     picture: "shown b: commit"
-    hide: [client]
+    hide: [wants to write]
     headline: Group b writes what its note says.
     caption: >-
       It checks no conditions, since the lock has kept them true. The same entry deletes the note, and that unlocks `zoe`.
   - move: "Alice: commit"
     function: coordinator.Commit
     line: if allCommitted
+    hide: [wants to write]
     picture: move
     keep: ["allCommitted := .. return v, nil"]
     headline: Nobody is in doubt, so group a may forget.

@@ -1,14 +1,15 @@
 story: 08 read-snapshot
-hide: [will write, "store: log", "Bob's client", Bob asks, root at 4]
+hide: [wants to write, "store: log", "Bob's client", as of 4, "Bob asks: put bob 100"]
+server: the store
 frames:
   - move: "Alice: begin"
     function: mvcc.Map.Keep
     line: m.readSnapshots = append
+    novalues: true
     picture: move
-    keep: ["m.readSnapshots = append", "return version"]
-    headline: Alice begins, and the store keeps its root.
+    headline: Alice begins, and the store keeps a snapshot.
     caption: >-
-      The picture draws the keys twice, but the two trees share them, as in chapter 06. All that Alice gets is the number 2, her read timestamp, and she sends it with every read.
+      It's only the root of the tree: the picture draws the keys twice, but the two trees share them. All that Alice gets is the number 2, her read timestamp, and she sends it with every read.
   - move: "Bob: put alice"
     headline: She has read one account when Bob moves 10.
     caption: >-

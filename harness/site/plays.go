@@ -5,19 +5,18 @@ import (
 	"fmt"
 	"html"
 	"regexp"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/docs/play"
-	"zeyrho/harness/internal/docs/strip"
 )
 
 // These match a play in its still form, and its parts; see package play.
 var (
 	stillPlay    = regexp.MustCompile(`(?s)<!-- play: \S+ -->\n(.*?)<!-- /play -->`)
 	stillPart    = regexp.MustCompile("(?ms)^```.*?^```$|^\\S.*?$(?:\n\\S.*?$)*") // a listing, or a paragraph
-	stillStrip   = regexp.MustCompile(`^!\[(.*)\]\((\S+)\)$`)
-	stillCaption = regexp.MustCompile(`^\*\*\d+\. (.*?)\*\*`)
+	stillPicture = regexp.MustCompile(`^!\[(.*)\]\((\S+)\)$`)
+	stillCaption = regexp.MustCompile(`^\*\*\d+\. .*?\*\*`)
+	pictureSize  = regexp.MustCompile(`width="[\d.]+" height="[\d.]+"`)
 )
 
 // frame is a frame of a play, as Markdown and HTML.
@@ -34,12 +33,10 @@ type playReader struct {
 	page string
 
 	frames  []*frame
-	legend  []string
+	legend  string
 	run     string
 	listing []string // a listing whose file is not known yet
-
-	address string      // of the current strip
-	parts   strip.Parts // with only those frames that are still to come
+	picture string   // a picture whose caption is still to come
 }
 
 // layOutPlays puts each frame of a page's plays next to its words. docs/assets/play.js then shows one at a time.
@@ -56,18 +53,22 @@ func (s *Site) layOutPlays(page, text string) string {
 }
 
 // read takes in a paragraph or a listing. It reports whether that can stand where it does.
-func (r *playReader) read(part string) bool {
-	picture, caption := stillStrip.FindStringSubmatch(part), stillCaption.FindStringSubmatch(part)
+func (r *playReader) read(part string) (ok bool) {
+	picture := stillPicture.FindStringSubmatch(part)
 	switch {
 	case part == play.Fold, part == "</details>":
 	case part == play.WithoutMark:
 		r.run = "without"
 	case part == play.WithMark:
 		r.run = "with"
+	case strings.HasPrefix(part, play.LegendMark):
+		r.legend = strings.TrimSuffix(strings.TrimPrefix(part, "<sub>"), "</sub>")
 	case picture != nil:
-		return r.openStrip(picture[2])
-	case caption != nil:
-		r.frames = append(r.frames, &frame{run: r.run, words: part, picture: r.nextPicture(caption[1])})
+		r.picture, ok = r.image(picture[1], picture[2])
+		return ok
+	case stillCaption.MatchString(part):
+		r.frames = append(r.frames, &frame{run: r.run, words: part, picture: r.picture})
+		r.picture = ""
 	case len(r.frames) == 0:
 		return false
 	default:
@@ -92,31 +93,12 @@ func (r *playReader) addTo(f *frame, part string) {
 	}
 }
 
-func (r *playReader) openStrip(link string) bool {
+// image returns the element for a frame's picture. Its size keeps the page from jumping while it loads.
+func (r *playReader) image(title, link string) (element string, ok bool) {
 	text, err := r.site.read(linkedFile(r.page, link))
-	if err == nil {
-		r.parts, err = strip.ReadParts([]byte(text))
-	}
-	r.address = strings.Trim(r.site.link(r.page, "]("+link+")"), "]()")
-	for _, sentence := range strings.SplitAfter(r.parts.Legend+" ", ". ") {
-		if strings.TrimSpace(sentence) != "" && !slices.Contains(r.legend, sentence) {
-			r.legend = append(r.legend, sentence)
-		}
-	}
-	return err == nil
-}
-
-// nextPicture returns the strip, cropped to its next frame, or "" if it has no more.
-func (r *playReader) nextPicture(headline string) string {
-	if len(r.parts.Frames) == 0 {
-		return ""
-	}
-	f := r.parts.Frames[0]
-	r.parts.Frames = r.parts.Frames[1:]
-	height := f.To - f.From
-	return fmt.Sprintf(`<p class="picture"><img src="%s" alt="%s" style="aspect-ratio: %d / %d; object-position: 0 %.3f%%"></p>`,
-		html.EscapeString(r.address), html.EscapeString(strings.ReplaceAll(headline, "`", "")),
-		r.parts.Width, height, 100*float64(f.From)/float64(r.parts.Height-height))
+	size := pictureSize.FindString(text)
+	address := strings.Trim(r.site.link(r.page, "]("+link+")"), "]()")
+	return fmt.Sprintf(`<p class="picture"><img src="%s" alt="%s" %s></p>`, html.EscapeString(address), html.EscapeString(title), size), err == nil
 }
 
 var labels = map[string]string{"without": "Without the rule", "with": "With the rule"}
@@ -154,8 +136,8 @@ func (r *playReader) markup() string {
 	if folded != "" {
 		shown += play.Fold + "\n\n" + folded + "</details>\n\n"
 	}
-	if len(r.legend) > 1 { // a lone “+: new” would seem to speak of the listing above it
-		shown += `<p class="legend">` + html.EscapeString(strings.Join(r.legend, "")) + "</p>"
+	if r.legend != "" {
+		shown = `<p class="legend">` + html.EscapeString(r.legend) + "</p>\n\n" + shown
 	}
 	return division("play", shown)
 }

@@ -28,15 +28,13 @@ func readListing(lines []string) (l litListing) {
 		if lines[0] == "```diff" && text != "" {
 			line = litLine{text: text[1:], tag: tags[text[:1]]}
 		}
+		line.text, line.isLit = strings.CutSuffix(line.text, play.LitSuffix)
 		values, marks := strings.CutPrefix(strings.TrimSpace(line.text), play.LitMark)
 		if !marks || len(l) == 0 {
 			l = append(l, line)
 			continue
 		}
-		l[len(l)-1].isLit = true
-		if values != play.NoValues {
-			l[len(l)-1].values = values
-		}
+		l[len(l)-1].isLit, l[len(l)-1].values = true, values
 	}
 	return l
 }

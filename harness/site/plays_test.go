@@ -23,7 +23,7 @@ func TestEveryFrameOfEveryLabGetsItsPictureAndItsLitLine(t *testing.T) {
 		assert.Equal(t, 2, strings.Count(page, `<div class="play"`), "%s: one request followed, and one rule broken", file)
 		assert.Equal(t, 1, strings.Count(page, `<div class="frame endings"`), file)
 		assert.Equal(t, strings.Count(page, `<div class="frame`)+1, strings.Count(page, "<img "), "%s: the endings have two pictures", file)
-		assert.Equal(t, strings.Count(still, "// ▲ "), strings.Count(page, "<mark>"), file)
+		assert.Equal(t, strings.Count(still, "// ▲ ")+strings.Count(still, "// ◀"), strings.Count(page, "<mark>"), file)
 	}
 }
 

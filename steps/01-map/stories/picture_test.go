@@ -30,13 +30,13 @@ func arrays(s *store.Store, key string, buffer []byte) func(*story.Picture) {
 		var stored []story.Box
 		if item := reflect.ValueOf(story.Peek[any](s, "m.items")).MapIndex(reflect.ValueOf(key)); item.IsValid() {
 			value := item.FieldByName("value").Bytes()
-			stored = []story.Box{{Text: string(value), Note: "array 2", Hue: 1}}
+			stored = []story.Box{{Text: string(value), Note: "a copy", Hue: 1}}
 			if &value[0] == &buffer[0] {
-				stored[0].Note, stored[0].Hue = "array 1", 5
+				stored[0].Note, stored[0].Hue = "the buffer itself, not a copy", 5
 			}
 		}
 		p.Lanes = []story.Lane{
-			{Owner: "Alice's program", Name: "buffer", Boxes: []story.Box{{Text: string(buffer), Note: "array 1", Hue: 5}}},
+			{Owner: "Alice's program", Name: "buffer", Boxes: []story.Box{{Text: string(buffer), Hue: 5}}},
 			{Owner: "the map", Name: key, Boxes: stored},
 		}
 	}

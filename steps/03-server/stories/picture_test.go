@@ -28,7 +28,7 @@ func (c *copies) enter(ctx context.Context) (_ context.Context, leave func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.arrived++
-	box := &story.Box{Text: fmt.Sprint("copy ", c.arrived), Style: story.Pending}
+	box := &story.Box{Text: fmt.Sprint("copy ", c.arrived), Note: "not applied", Style: story.Pending}
 	c.inside, c.lostReply = append(c.inside, box), ""
 	return context.WithValue(ctx, copyKey{}, box), func() {
 		c.mu.Lock()
@@ -41,7 +41,7 @@ func (c *copies) atMap(ctx context.Context) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if box, ok := ctx.Value(copyKey{}).(*story.Box); ok {
-		box.Note, box.Style, box.Hue = "at the map", "", 5
+		box.Note, box.Style, box.Hue = "being applied", "", 5
 	}
 }
 
@@ -57,7 +57,7 @@ func (s *store) paint(p *story.Picture) {
 	s.copies.mu.Lock()
 	defer s.copies.mu.Unlock()
 
-	inside := story.Lane{Owner: owner, Name: "inside"}
+	inside := story.Lane{Owner: owner, Name: "requests under way"}
 	for _, box := range s.copies.inside {
 		inside.Boxes = append(inside.Boxes, *box)
 	}
@@ -66,7 +66,7 @@ func (s *store) paint(p *story.Picture) {
 	for _, it := range page.Items {
 		keys.Boxes = append(keys.Boxes, story.Box{Text: fmt.Sprintf("%s: %s", it.Key, it.Value), Note: fmt.Sprint("version ", it.Version), Hue: 3})
 	}
-	p.Lanes = []story.Lane{inside, {Owner: owner, Name: "her slot", Boxes: s.slots()}, keys}
+	p.Lanes = []story.Lane{inside, {Owner: owner, Name: "slot: last answer", Boxes: s.slots()}, keys}
 	if reply := s.copies.lostReply; reply != "" {
 		p.Messages = []story.Message{{From: owner, To: "Alice", Text: reply, Fate: "lost"}}
 	}

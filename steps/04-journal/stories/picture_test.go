@@ -3,7 +3,6 @@ package stories_test
 import (
 	"container/list"
 	"fmt"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/lab/story"
@@ -13,7 +12,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// paint draws the queue and the map, and the log's frames with a line where the synced part ends.
+// paint draws the queue and the map, and the log's frames before and after the end of the synced part.
 func (s *server) paint(p *story.Picture) {
 	if s.store == nil {
 		return
@@ -23,15 +22,12 @@ func (s *server) paint(p *story.Picture) {
 	for i := synced; i < len(frames); i++ {
 		frames[i].Style = story.Pending
 	}
-	frames = slices.Insert(frames, synced, story.Box{Text: "synced", Note: "to here", Style: story.Divider})
 
 	p.Lanes = []story.Lane{
 		{Owner: "in memory", Name: "queue", Boxes: s.queued()},
 		{Owner: "in memory", Name: "map", Boxes: s.keys()},
-		{Owner: "in the file", Name: "frames", Boxes: frames},
-	}
-	if s.restarted != "" {
-		p.Lanes = slices.Insert(p.Lanes, 0, story.Lane{Name: "restart", Boxes: []story.Box{{Text: s.restarted, Hue: 5, Style: story.Held}}})
+		{Owner: "in the file", Name: "synced", Boxes: frames[:synced]},
+		{Owner: "in the file", Name: "not yet synced", Boxes: frames[synced:]},
 	}
 }
 

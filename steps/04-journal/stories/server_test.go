@@ -24,8 +24,6 @@ type server struct {
 	disk   *slowdisk.Disk
 	engine *durable.Engine
 	store  *durable.Store // nil if it has refused to open
-
-	restarted string // why it was last restarted, if it was
 }
 
 func start(c *cast.Cast) *server { return startWith(c, queue.Config{}) }
@@ -55,7 +53,6 @@ func (s *server) open(d *slowdisk.Disk) bool {
 // restart abandons the store wherever it is, and opens another on what is left of its disk.
 func (s *server) restart(why string, left func() *slowdisk.Disk) {
 	s.cast.Then(why+", and the store restarts", func() {
-		s.restarted = why
 		if s.open(left()) {
 			s.cast.ShowWrapped("found: " + s.store.Found().String())
 		}

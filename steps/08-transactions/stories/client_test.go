@@ -29,6 +29,7 @@ func (w *world) request(name string, words []string) error {
 		w.clients[name] = c
 	}
 
+	defer w.network.as(name + "'s client")()
 	answer := w.clients[name].enter(strings.Join(words, " "))
 	if strings.Contains(answer, "; usage: ") {
 		return misread(answer)

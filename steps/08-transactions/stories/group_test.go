@@ -71,6 +71,7 @@ func (g *group) whenFree(ctx context.Context, need mvcc.Txn, try func() bool) er
 }
 
 func (g *group) clearWay(ctx context.Context, need mvcc.Txn) error {
+	defer g.world.network.as(g.owner())()
 	switch state := g.m.State; {
 	case !state.Owns(need):
 		envelope.Of(ctx).Misdirected = true

@@ -1,6 +1,7 @@
 package stories_test
 
 import (
+	"errors"
 	"fmt"
 
 	"zeyrho/harness/lab/story"
@@ -26,6 +27,16 @@ type network struct {
 	delayed      map[request]arrival
 	senderIsDead bool   // if so, nothing more is sent in this move
 	unheard      string // the group whose answer was lost in this move, if any
+
+	sender  string     // who sends the requests of this move
+	sent    []exchange // for the pictures
+	earlier int        // how many of those belong to earlier moves
+}
+
+// exchange is a request that has been sent, and what its sender knows of it.
+type exchange struct {
+	request
+	sender, heard string
 }
 
 // arrival logs a request and returns the group's answer.
@@ -35,8 +46,37 @@ func newNetwork(s *story.Story) *network {
 	return &network{story: s, faults: map[request]fault{}, delayed: map[request]arrival{}}
 }
 
+// beginMove forgets what has happened to the previous move's sender.
+func (n *network) beginMove() {
+	n.senderIsDead, n.unheard = false, ""
+	n.sender, n.earlier = "mover", len(n.sent)
+}
+
+// as makes somebody else the sender, until restore is called.
+func (n *network) as(sender string) (restore func()) {
+	was := n.sender
+	n.sender = sender
+	return func() { n.sender = was }
+}
+
 // send returns what the sender of r hears.
 func (n *network) send(r request, arrive arrival) (kv.Version, error) {
+	i := len(n.sent)
+	n.sent = append(n.sent, exchange{request: r, sender: n.sender})
+	v, err := n.carry(r, arrive)
+	switch {
+	case err == nil:
+		n.sent[i].heard = "ok"
+	case errors.Is(err, kv.ErrUnknown):
+		n.sent[i].heard = "no answer"
+	default:
+		n.sent[i].heard = "refused"
+	}
+	return v, err
+}
+
+// carry takes r to its group, unless a fault strikes.
+func (n *network) carry(r request, arrive arrival) (kv.Version, error) {
 	silence := fmt.Errorf("%s does not answer: %w", r.group, kv.ErrUnknown)
 	if n.senderIsDead {
 		return 0, silence

@@ -1,6 +1,7 @@
 package stories_test
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -34,7 +35,8 @@ type logged struct {
 // painter draws the open transactions and the groups.
 type painter struct {
 	*world
-	values map[keyAt][]byte // all that the keys have held, since a transaction notes only versions
+	values map[keyAt][]byte        // all that the keys have held, since a transaction notes only versions
+	notes  map[string][]story.Lane // each client's latest transaction, which is still drawn when it has ended
 }
 
 type keyAt struct {
@@ -42,7 +44,7 @@ type keyAt struct {
 	version kv.Version
 }
 
-func newPainter(w *world) painter { return painter{w, map[keyAt][]byte{}} }
+func newPainter(w *world) painter { return painter{w, map[keyAt][]byte{}, map[string][]story.Lane{}} }
 
 func (p painter) paint(picture *story.Picture) {
 	var all []kv.Item
@@ -63,21 +65,48 @@ func (p painter) paint(picture *story.Picture) {
 	for _, name := range slices.Sorted(maps.Keys(p.clients)) {
 		picture.Lanes = append(picture.Lanes, p.transactionOf(name)...)
 	}
-	picture.Lanes = append(picture.Lanes, groups...)
+	picture.Lanes = slices.Concat(picture.Lanes, p.senders(), groups)
 	if len(p.groups) > 1 {
 		picture.Lanes = append(picture.Lanes, story.Lane{Name: "total", Boxes: []story.Box{{Text: sumOf(all)}}})
 	}
-	if g := p.groups[p.network.unheard]; g != nil {
-		answer := outcome(g.log[len(g.log)-1].result)
-		picture.Messages = []story.Message{{From: g.owner(), To: "the sender", Text: answer, Fate: "lost"}}
-	}
+	picture.Messages = p.messages()
 }
 
-// transactionOf draws what a client has noted, if it is in a transaction.
+// senders draws what each mover or coordinator has sent, and what it has heard.
+func (p painter) senders() (lanes []story.Lane) {
+	for _, e := range p.network.sent {
+		i := slices.IndexFunc(lanes, func(l story.Lane) bool { return l.Owner == e.sender && l.Name == "has sent" })
+		if i < 0 {
+			if strings.HasSuffix(e.sender, "client") {
+				lanes = append(lanes, story.Lane{Owner: e.sender, Name: "role", Boxes: []story.Box{{Text: "coordinator"}}})
+			}
+			i, lanes = len(lanes), append(lanes, story.Lane{Owner: e.sender, Name: "has sent"})
+		}
+		lanes[i].Boxes = append(lanes[i].Boxes, story.Box{Text: e.do + " to " + e.group, Note: e.heard})
+	}
+	return lanes
+}
+
+// messages draws this move's latest request to another group, or the answer that was lost.
+func (p painter) messages() []story.Message {
+	for _, e := range slices.Backward(p.network.sent[p.network.earlier:]) {
+		g := p.groups[e.group]
+		switch {
+		case e.sender == g.owner():
+		case e.group == p.network.unheard:
+			return []story.Message{{From: g.owner(), To: e.sender, Text: outcome(g.log[len(g.log)-1].result), Fate: "lost"}}
+		default:
+			return []story.Message{{From: e.sender, To: g.owner(), Text: e.do}}
+		}
+	}
+	return nil
+}
+
+// transactionOf draws what a client has noted in its latest transaction.
 func (p painter) transactionOf(client string) []story.Lane {
 	x := story.Peek[*txn.Tx](&p.clients[client].desk, "tx")
 	if x == nil {
-		return nil
+		return p.notes[client]
 	}
 
 	var read []kv.Item
@@ -92,7 +121,8 @@ func (p painter) transactionOf(client string) []story.Lane {
 	}
 
 	owner := client + "'s client"
-	return []story.Lane{{Owner: owner, Name: "has read", Boxes: versioned(read)}, {Owner: owner, Name: "will write", Boxes: held}}
+	p.notes[client] = []story.Lane{{Owner: owner, Name: "has read", Boxes: versioned(read)}, {Owner: owner, Name: "wants to write", Boxes: held}}
+	return p.notes[client]
 }
 
 // roots draws the only group: the roots that it has kept, and its map as it is now.
@@ -100,19 +130,19 @@ func (g *group) roots() (lanes []story.Lane) {
 	const owner = "the store"
 	for _, kept := range reflect.ValueOf(story.Peek[any](g.m.Map.Map, "readSnapshots")).Seq2() {
 		root := kept.FieldByName("Frozen").Interface().(*tree.Frozen)
-		lanes = append(lanes, story.Lane{Owner: owner, Name: fmt.Sprint("root at ", root.Applied()), Boxes: versioned(itemsOf(root))})
+		lanes = append(lanes, story.Lane{Owner: owner, Name: fmt.Sprint("snapshot, as of ", root.Applied()), Boxes: versioned(itemsOf(root))})
 	}
 	return append(lanes,
 		story.Lane{Owner: owner, Name: "map", Boxes: versioned(itemsOf(g.m))},
 		story.Lane{Owner: owner, Name: "log", Boxes: g.entries()})
 }
 
-// versioned returns a box for each item, and the sum of their values if there are several.
+// versioned returns a box for each item, and the sum of their values if there are several numbers.
 func versioned(items []kv.Item) (boxes []story.Box) {
 	for _, it := range items {
 		boxes = append(boxes, story.Box{Text: pair(it.Key, it.Value), Note: fmt.Sprint("version ", it.Version), Hue: int(it.Version+4)%5 + 1})
 	}
-	if len(items) > 1 {
+	if len(items) > 1 && sumOf(items) != "0" {
 		boxes = append(boxes, story.Box{Text: "sum", Note: sumOf(items), Style: story.Divider})
 	}
 	return boxes
@@ -138,14 +168,26 @@ func (g *group) entries() (boxes []story.Box) {
 	for _, e := range g.log {
 		box := story.Box{Text: strings.Replace(e.title, "write of", "put", 1), Hue: logHue}
 		switch {
+		case twophase.WasPutOff(e.result):
+			box.Note, box.Hue = "not applied", 0
 		case e.result.Status != kv.Done:
-			box.Note, box.Hue = outcome(e.result), 0
+			box.Text, box.Note, box.Hue = box.Text+": refused", conditionsOf(e.need), 0
+		case e.title == "transaction":
+			box.Note = cmp.Or(conditionsOf(e.need), "no conditions")
 		case e.title == string(twophase.Commit) && len(e.need.Put) > 0:
 			box.Note = "commit point"
 		}
 		boxes = append(boxes, box)
 	}
 	return boxes
+}
+
+func conditionsOf(t mvcc.Txn) string {
+	var all []string
+	for _, key := range slices.Sorted(maps.Keys(t.If)) {
+		all = append(all, fmt.Sprintf("if %s has version %d", key, t.If[key]))
+	}
+	return strings.Join(all, ", ")
 }
 
 // keys draws the keys that clients can name, and then those in transit.

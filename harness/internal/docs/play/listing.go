@@ -14,6 +14,9 @@ import (
 	"zeyrho/harness/internal/text/plain"
 )
 
+// shortFunction is the number of lines up to which a function is never cut.
+const shortFunction = 20
+
 // listing is a function as a frame shows it.
 type listing struct {
 	file  string // absolute
@@ -24,7 +27,8 @@ type codeLine struct {
 	text   string
 	change byte   // '-' or '+' if the removal of the rule has taken or added it, and otherwise 0
 	number int    // in the file as it was built; 0 if it is not there
-	note   string // what stands below the lit line; "" for any other
+	note   string // the values that stand below the lit line, if it has any
+	isLit  bool
 }
 
 // list returns a frame's listing, and the index of the event at which its line runs, or -1.
@@ -42,22 +46,25 @@ func (r *recording) list(f Frame, move span) (l *listing, event int, err error) 
 		if event, err = r.findLine(f, move, l.file, l.lines[i].number); err != nil {
 			return nil, 0, err
 		}
-		l.lines[i].note = noteOn(r.program.RunAt(r.Events[event:move.to]), f.Ask != "")
+		l.lines[i].isLit = true
+		if !f.NoValues {
+			l.lines[i].note = noteOn(r.program.RunAt(r.Events[event:move.to]), f.Ask != "")
+		}
 	} else if !l.isChanged() {
 		return nil, 0, fmt.Errorf("%s is listed, but no line of it is lit or struck out", f.Function)
+	}
+	if len(f.Keep) > 0 && len(l.lines) <= shortFunction {
+		return nil, 0, fmt.Errorf("%s is short enough to be shown whole: leave out keep", f.Function)
 	}
 	return l, event, l.cut(f.Keep)
 }
 
 // noteOn returns the values of a run. A question leaves out what comes of them.
 func noteOn(run probe.Run, asks bool) string {
-	switch {
-	case !asks:
-		return cmp.Or(diagram.Spell(run.String())+branchOf(run), NoValues)
-	case run.Inputs() == "":
-		return NoValues
+	if asks {
+		return diagram.Spell(run.Inputs())
 	}
-	return diagram.Spell(run.Inputs())
+	return strings.TrimPrefix(diagram.Spell(run.String())+branchOf(run), ", so ")
 }
 
 // branchOf says where a condition has led, because a value under "if !ok" is easily read the wrong way round.
@@ -153,7 +160,7 @@ func (l *listing) keepOnly(isWanted func(index int) bool) {
 	stays := make([]bool, len(l.lines))
 	stays[0], stays[len(stays)-1] = true, true
 	for i, c := range l.lines {
-		if isWanted(i) || c.note != "" || c.change != 0 {
+		if isWanted(i) || c.isLit || c.change != 0 {
 			stays[i] = true
 			l.markBlocks(stays, i, -1)
 			l.markBlocks(stays, i, +1)
@@ -215,6 +222,9 @@ func (l *listing) markdown() []string {
 		lines = append(lines, text)
 	}
 	for _, c := range l.lines {
+		if c.isLit && c.note == "" {
+			c.text += LitSuffix
+		}
 		add(c.change, c.text)
 		if c.note != "" {
 			add(0, plain.Indent(c.text)+LitMark+c.note)

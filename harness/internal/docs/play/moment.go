@@ -25,13 +25,11 @@ type shot struct {
 // span is the events from one index up to another, which is not included.
 type span struct{ from, to int }
 
-// shoot finds the frames in the run. They must follow the event at index after.
-func (r *recording) shoot(frames []Frame, hide []string, after int) (shots []shot, err error) {
+// shoot finds some of p's frames in the run. They must follow the event at index after.
+func (r *recording) shoot(p Play, frames []Frame, after int) (shots []shot, err error) {
 	for _, f := range frames {
-		s, err := r.shootOne(f, slices.Concat(hide, f.Hide))
-		if err == nil && s.at < after {
-			err = errors.New("its picture is taken before that of the previous frame")
-		}
+		f.Hide, f.Server = slices.Concat(p.Hide, f.Hide), cmp.Or(f.Server, p.Server)
+		s, err := r.shootOne(f, after)
 		if err != nil {
 			return nil, fmt.Errorf("the frame “%s”: %w", f.Headline, err)
 		}
@@ -40,7 +38,7 @@ func (r *recording) shoot(frames []Frame, hide []string, after int) (shots []sho
 	return shots, nil
 }
 
-func (r *recording) shootOne(f Frame, hide []string) (s shot, err error) {
+func (r *recording) shootOne(f Frame, after int) (s shot, err error) {
 	s.Frame = f
 	move, err := r.findMove(f.Move)
 	if err != nil {
@@ -55,14 +53,35 @@ func (r *recording) shootOne(f Frame, hide []string) (s shot, err error) {
 	if s.at, err = r.findPicture(f, move, line); err != nil {
 		return s, err
 	}
-
-	state := *r.Events[s.at].State
-	s.drawn = strip.Frame{State: state, Caption: strings.ReplaceAll(f.Headline, "`", ""), Requests: r.requestsAt(s.at)}
-	s.drawn.Lanes = visible(state.Lanes, hide, func(l diagram.Lane) string { return l.Owner + ": " + l.Name })
-	s.drawn.Messages = visible(state.Messages, hide, func(m diagram.Message) string { return m.From + " to " + m.To + ": " + m.Text })
-	s.drawn.Requests = visible(s.drawn.Requests, hide, func(q strip.Request) string { return q.Client + " asks: " + q.Text })
-	return s, nil
+	if s.at < after {
+		return s, errors.New("its picture is taken before that of the previous frame")
+	}
+	s.drawn, err = r.draw(f, move, span{after, s.at})
+	return s, err
 }
+
+// draw returns the state at the end of the events since the previous frame, with signs for what has happened in them.
+func (r *recording) draw(f Frame, move, since span) (strip.Frame, error) {
+	state := *r.Events[since.to].State
+	d := strip.Frame{State: state, Caption: strings.ReplaceAll(f.Headline, "`", "")}
+	d.Lanes = visible(slices.Concat(r.incidents(since), state.Lanes), f.Hide, func(l diagram.Lane) string { return l.Owner + ": " + l.Name })
+	d.Requests = visible(r.requestsAt(since.to, move.to), f.Hide, func(q strip.Request) string { return q.Client + " asks: " + q.Text })
+
+	arrived, err := r.arrivals(f.Arrived, since)
+	d.Messages = append(arrived, visible(state.Messages, f.Hide, describeMessage)...)
+
+	if since.from == 0 {
+		since.from = move.from // earlier requests only set the scene
+	}
+	d.Calls = r.calls(d.Requests, f.Server, since)
+	isServer := func(l diagram.Lane) bool { return l.Owner == f.Server }
+	if f.Server != "" && !slices.ContainsFunc(d.Lanes, isServer) {
+		return d, fmt.Errorf("its picture has no panel %q", f.Server)
+	}
+	return d, err
+}
+
+func describeMessage(m diagram.Message) string { return m.From + " to " + m.To + ": " + m.Text }
 
 func visible[T any](all []T, hide []string, describe func(T) string) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(one T) bool { return isHidden(describe(one), hide) })

@@ -29,8 +29,10 @@ package play
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -49,6 +51,8 @@ type Play struct {
 	Hide  []string // no frame shows a lane, message or request that has one of these texts; see isHidden
 	From  int      // the first index of the logs that is drawn
 
+	Server string // the panel that clients ask, for their arrows; a request that names a node needs none
+
 	Frames        []Frame // the same in both runs. If the play has a rule, the last one asks
 	Without, With []Frame
 	Ending        string // the caption of the two endings
@@ -64,7 +68,8 @@ type Frame struct {
 	Line     string   // a piece of the line to light, which must run during the move
 	Node     string   // if set, the line counts only in this node's turns
 	Time     int      // which of the line's runs is meant: 2 is the second, and -1 the last
-	Keep     []string // the parts of the body to list, each as "piece of its first line .. piece of its last"
+	Keep     []string // the parts of the body to list, each as "piece of its first line .. piece of its last"; only for a long function
+	NoValues bool     // if set, the lit line has no note, because its values would tell nothing
 
 	// Picture says when the picture is taken:
 	//
@@ -75,8 +80,10 @@ type Frame struct {
 	//	shown TEXT  when the move's transcript first has that text
 	Picture string
 	Hide    []string
+	Arrived []string // pieces of messages that have been handled since the previous frame, and are drawn all the same
+	Server  string   // replaces the play's
 
-	Headline string // a short sentence, which the strip repeats
+	Headline string // a short sentence, which is also the picture's title
 	Caption  string
 	Ask      string // the question with which the play stops
 }
@@ -99,10 +106,30 @@ func parse(name string, text []byte) (Play, error) {
 	p := Play{name: name}
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	decoder.KnownFields(true)
-	if err := decoder.Decode(&p); err != nil {
+	if err := decoder.Decode(&p); errors.Is(err, io.EOF) {
+		return p, errors.New("it is empty: a play needs a story and frames")
+	} else if err != nil {
 		return p, err
 	}
-	return p, p.check()
+
+	var tree yaml.Node
+	if err := yaml.Unmarshal(text, &tree); err != nil {
+		return p, err
+	}
+	return p, cmp.Or(checkComments(&tree), p.check())
+}
+
+// checkComments finds words that YAML has cut short, as it does in "headline: Seat #1 is free".
+func checkComments(n *yaml.Node) error {
+	if n.Kind == yaml.ScalarNode && n.Style == 0 && n.LineComment != "" {
+		return fmt.Errorf("line %d: YAML takes %q for a comment: put the whole text in quotes", n.Line, n.LineComment)
+	}
+	for _, child := range n.Content {
+		if err := checkComments(child); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (p Play) hasRule() bool { return len(p.Without) > 0 }

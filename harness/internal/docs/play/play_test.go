@@ -51,7 +51,7 @@ func TestARuleIsAskedAboutAndThenPlayedWithoutAndWith(t *testing.T) {
 	require.NoError(t, err)
 	text := strings.Join(s.Markdown, "\n")
 	for _, next := range []string{
-		"](../../docs/assets/play-x.svg)", "// ▲ term 1 == term 2 && !r.Leads\n", "Well?", Fold,
+		LegendMark, "](../../docs/assets/play-x-1.svg)\n\n**1. n2 hears from n1.**", "// ▲ term 1 == term 2 && !r.Leads\n", "Well?", Fold,
 		WithoutMark, "-\tfromLeader := ",
 		WithMark, "// ▲ term 1 == term 2 && !r.Leads → fromLeader = false",
 		"| ✗ Bob asks `get seat, at n2` and hears `\"Alice\"` | ✓ Bob asks `get seat, at n2` and hears `\"Bob\"` |",
@@ -60,13 +60,15 @@ func TestARuleIsAskedAboutAndThenPlayedWithoutAndWith(t *testing.T) {
 		_, text, _ = strings.Cut(text, next)
 	}
 	assert.Len(t, s.Pictures, 3)
-	assert.Contains(t, string(s.Pictures["docs/assets/play-x-with.svg"]), "held until the sync")
+	assert.Contains(t, string(s.Pictures["docs/assets/play-x-3.svg"]), "held until the sync")
 }
 
 func TestAPlayThatTheRunDoesNotBearOutIsRefused(t *testing.T) {
 	for _, c := range []struct{ old, fresh, want string }{
 		{`line: "fromLeader :="`, "line: r.noteLeader(m)", `the line "r.noteLeader(m)" ran 0 times`},
 		{"node: n2", "node: n3", "ran 0 times"},
+		{"node: n2", "node: n2\n    arrived: [you have my vote]", "no message with"},
+		{"node: n2", "node: n2\n    server: the cloud", "has no panel"},
 		{`line: "fromLeader :="`, "line: return", "must be in one line"},
 		{`"stabilize #2"`, "stabilize", "2 moves begin with"},
 		{"ask: Well?", "ask: Well?\n    picture: move", "differs before the question"},
@@ -80,6 +82,8 @@ func TestAPlayThatTheRunDoesNotBearOutIsRefused(t *testing.T) {
 func TestAPlayOfTheWrongShapeIsRefused(t *testing.T) {
 	for _, c := range []struct{ old, fresh, want string }{
 		{"ending:", "endnig:", "endnig"},
+		{"headline: It refuses.", "headline: Seat #1 is taken.", `takes "#1 is taken." for a comment`},
+		{fencing, "", "it is empty"},
 		{"ask: Well?", "", "asks, and no other"},
 		{"ending: That is fencing.", "", "go together"},
 		{"with:", "with:" + strings.Repeat("\n  - {move: x, headline: x}", 5), "at most 8"},
@@ -98,10 +102,11 @@ func TestACutKeepsTheBlocksAroundItsLines(t *testing.T) {
 }
 
 // harness/listings plays them. This finds those that it would never get to.
-func TestEveryPlayAndEveryStripOfOneIsOnALab(t *testing.T) {
+func TestEveryPlayAndEveryPictureOfOneIsOnAPage(t *testing.T) {
 	var labs string
 	pages, _ := filepath.Glob("../../../../steps/*/*.md")
-	for _, page := range pages {
+	inside, _ := filepath.Glob("../../../../docs/inside/*.md")
+	for _, page := range append(pages, inside...) {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)
 		labs += string(text)

@@ -17,6 +17,7 @@ import (
 type recording struct {
 	storyrun.Run
 	root      string
+	step      string
 	program   *probe.Program
 	functions map[string]zoo.Function // the probed functions, as they are in the working copy
 }
@@ -30,7 +31,7 @@ func (p Play) record(ctx context.Context, root string, frames []Frame, edits []z
 	defer os.RemoveAll(dir)
 
 	step, name, _ := strings.Cut(p.Story, " ")
-	r := &recording{root: root, functions: map[string]zoo.Function{}}
+	r := &recording{root: root, step: step, functions: map[string]zoo.Function{}}
 	plan := probe.Plan{Step: step, Edits: edits}
 	for _, f := range frames {
 		if _, isKnown := r.functions[f.Function]; isKnown || f.Function == "" {

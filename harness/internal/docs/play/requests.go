@@ -11,7 +11,8 @@ import (
 )
 
 // requestsAt returns each client's latest request before the event at that index, in the order of their first.
-func (r *recording) requestsAt(index int) (all []strip.Request) {
+// An answer counts as wrong once the story has objected to it, before the event at index judged.
+func (r *recording) requestsAt(index, judged int) (all []strip.Request) {
 	for i, e := range r.Events[:index] {
 		at := slices.IndexFunc(all, func(q strip.Request) bool { return q.Client == e.Client })
 		switch {
@@ -20,18 +21,21 @@ func (r *recording) requestsAt(index int) (all []strip.Request) {
 				at, all = len(all), append(all, strip.Request{})
 			}
 			_, text := storyrun.SplitRequest(e.Text)
-			all[at] = strip.Request{Client: e.Client, Text: shortRequest(text)}
+			if text = shortRequest(text); text == all[at].Text {
+				text = "again: " + text
+			}
+			all[at] = strip.Request{Client: e.Client, Text: text}
 		case e.Kind == storyrun.Answer && at >= 0 && e.Text != storyrun.NoAnswer:
-			all[at].Heard, all[at].IsWrong = shortAnswer(e.Text), r.isJudgedWrong(i)
+			all[at].Heard, all[at].IsWrong = shortAnswer(e.Text), r.isJudgedWrong(span{i, judged})
 		}
 	}
 	return all
 }
 
-// isJudgedWrong reports whether the story objects to the answer at that index, however much later.
-func (r *recording) isJudgedWrong(index int) bool {
-	answer := r.Events[index]
-	for _, e := range r.Events[index:] {
+// isJudgedWrong reports whether the story objects to the answer with which some events begin.
+func (r *recording) isJudgedWrong(events span) bool {
+	answer := r.Events[events.from]
+	for _, e := range r.Events[events.from:events.to] {
 		switch {
 		case e.Client != answer.Client:
 		case e.Kind == storyrun.Move:

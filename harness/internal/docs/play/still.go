@@ -1,7 +1,6 @@
 package play
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -17,8 +16,9 @@ import (
 
 // The lines by which package site finds its way in the still form.
 const (
-	LitMark      = "// ▲ "     // begins the line below the lit line
-	NoValues     = "this line" // follows LitMark if there is nothing more to say
+	LegendMark   = "<sub>In the pictures: "
+	LitMark      = "// ▲ " // begins the values below the lit line
+	LitSuffix    = " // ◀" // ends a lit line that has no values
 	QuestionMark = "**Predict:** "
 	RuleMark     = "**The rule that is gone:** "
 	Fold         = `<details markdown="1"><summary>The answers: without the rule, and with it</summary>`
@@ -33,11 +33,10 @@ type Still struct {
 	Pictures map[string][]byte // by their paths from the root
 }
 
-// act is the frames that share a strip.
+// act is the frames before the question, or those of one run after it.
 type act struct {
-	shots  []shot
-	suffix string // of its file's name
-	mark   string
+	shots []shot
+	mark  string
 }
 
 // Still plays p, and writes it down for the page with that path from the root.
@@ -46,7 +45,7 @@ func (p Play) Still(ctx context.Context, root, page string) (Still, error) {
 	if err != nil {
 		return Still{}, err
 	}
-	opening, err := with.shoot(p.Frames, p.Hide, 0)
+	opening, err := with.shoot(p, p.Frames, 0)
 	if err != nil {
 		return Still{}, err
 	}
@@ -57,7 +56,7 @@ func (p Play) Still(ctx context.Context, root, page string) (Still, error) {
 			return Still{}, err
 		}
 	}
-	err = w.write(p, with.About.Title, acts)
+	err = w.write(p, acts)
 	return w.Still, err
 }
 
@@ -77,19 +76,19 @@ func (p Play) playBothWays(ctx context.Context, with *recording, opening []shot)
 		return nil, nil, err
 	}
 
-	broken, err := without.shoot(p.Without, p.Hide, fork)
+	broken, err := without.shoot(p, p.Without, fork)
 	if err != nil {
 		return nil, nil, fmt.Errorf("without the rule: %w", err)
 	}
 	if !slices.ContainsFunc(broken, func(s shot) bool { return s.listing != nil && s.listing.isChanged() }) {
 		return nil, nil, fmt.Errorf("no frame without the rule shows it struck out: list %s", edits[0].In)
 	}
-	kept, err := with.shoot(p.With, p.Hide, question)
+	kept, err := with.shoot(p, p.With, question)
 	if err != nil {
 		return nil, nil, fmt.Errorf("with the rule: %w", err)
 	}
 	rows, err = endings(without, with)
-	return []act{{shots: opening}, {broken, "-without", WithoutMark}, {kept, "-with", WithMark}}, rows, err
+	return []act{{shots: opening}, {broken, WithoutMark}, {kept, WithMark}}, rows, err
 }
 
 // follow checks that r begins with the same pictures as some events of another run. It returns the index of the last.
@@ -126,27 +125,26 @@ func (w *writer) linkTo(file string) string {
 	return link
 }
 
-func (w *writer) write(p Play, title string, acts []act) error {
-	strips, err := stripsOf(acts, title, p.From)
+func (w *writer) write(p Play, acts []act) error {
+	strips, err := stripsOf(acts, p.From)
 	if err != nil {
 		return err
 	}
-	for i, a := range acts {
-		var picture bytes.Buffer
-		if err := strips[i].DrawTall(&picture); err != nil {
-			return err
-		}
-		file := "docs/assets/play-" + p.name + a.suffix + ".svg"
-		w.Pictures[file] = picture.Bytes()
-
+	pictures, legend := strip.DrawApart(strips)
+	if legend != "" {
+		w.paragraph(LegendMark + legend + "</sub>")
+	}
+	for _, a := range acts {
 		if a.mark == WithoutMark {
 			w.paragraph(Fold)
 		}
 		if a.mark != "" {
 			w.paragraph(a.mark)
 		}
-		w.paragraph(fmt.Sprintf("![%s](%s)", strips[i].Title, w.linkTo(file)))
 		for j, s := range a.shots {
+			file := fmt.Sprintf("docs/assets/play-%s-%d.svg", p.name, w.frames+1)
+			w.Pictures[file] = []byte(pictures[w.frames])
+			w.paragraph(fmt.Sprintf("![%s](%s)", s.drawn.Caption, w.linkTo(file)))
 			w.writeFrame(s)
 			if a.mark == WithoutMark && j == 0 { // any earlier, it would answer the question
 				w.paragraph(RuleMark + w.rule)
@@ -188,12 +186,11 @@ func (w *writer) writeEndings(caption string) {
 	w.paragraph("</details>")
 }
 
-// stripsOf returns a strip for each act. All have the same columns, and their frames are numbered throughout.
-func stripsOf(acts []act, title string, from int) ([]strip.Strip, error) {
+// stripsOf returns a strip for each act. All have the same columns.
+func stripsOf(acts []act, from int) ([]strip.Strip, error) {
 	var frames []strip.Frame
 	for _, a := range acts {
 		for _, s := range a.shots {
-			s.drawn.Number = len(frames) + 1
 			frames = append(frames, s.drawn)
 		}
 	}
@@ -204,10 +201,9 @@ func stripsOf(acts []act, title string, from int) ([]strip.Strip, error) {
 
 	var strips []strip.Strip
 	for _, a := range acts {
-		s := strip.Strip{Title: title, From: first, Labels: labels, Frames: frames[:len(a.shots)]}
+		s := strip.Strip{From: first, Labels: labels, Frames: frames[:len(a.shots)]}
 		frames = frames[len(a.shots):]
 		if a.mark != "" {
-			s.Title += ", " + strings.ToLower(strings.Trim(a.mark, "*"))
 			s.Before = &strips[0].Frames[len(strips[0].Frames)-1]
 		}
 		strips = append(strips, s)

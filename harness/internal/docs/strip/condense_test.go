@@ -32,9 +32,4 @@ func TestACompactedEntryIsNotStruckOut(t *testing.T) {
 	require.NoError(t, Strip{From: 1, Frames: []Frame{frameOf(0, "ab"), frameOf(1, "b")}}.DrawTall(&b))
 	assert.Contains(t, b.String(), ">dropped<")
 	assert.NotContains(t, b.String(), "Struck out")
-
-	parts, err := ReadParts([]byte(b.String()))
-	require.NoError(t, err)
-	require.Len(t, parts.Frames, 2)
-	assert.IsIncreasing(t, []int{0, parts.Frames[0].From, parts.Frames[0].To, parts.Frames[1].From, parts.Frames[1].To, parts.Height})
 }

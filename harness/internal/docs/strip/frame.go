@@ -1,7 +1,6 @@
 package strip
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,8 +48,8 @@ func (c placedFrame) previous() Frame { return c.strip.before(c.number) }
 
 func (c placedFrame) drawCaption(b *strings.Builder, y float64) float64 {
 	caption := c.Caption
-	if number := cmp.Or(c.Number, c.number+1); number > 1 || len(c.strip.Frames) > 1 {
-		caption = fmt.Sprintf("%d. %s", number, caption)
+	if len(c.strip.Frames) > 1 {
+		caption = fmt.Sprintf("%d. %s", c.number+1, caption)
 	}
 	return paragraph(b, "caption", c.x, y, c.width, caption)
 }
@@ -107,6 +106,9 @@ func (c placedFrame) drawRole(b *strings.Builder, n, was diagram.Log, y float64)
 	class := "note"
 	if n.Role != was.Role || n.Term != was.Term {
 		class += " news"
+	}
+	if len(n.Role) > len(diagram.Leader) {
+		class += " tight"
 	}
 	lines := strings.Fields(n.Role)
 	if n.Term > 0 && n.Role != diagram.Down {
@@ -202,6 +204,7 @@ func drawTag(b *strings.Builder, kind, style string, x, y float64, word string) 
 func (c placedFrame) drawLinks(b *strings.Builder, tops map[string]float64) {
 	edge := c.x + gutter
 	c.drawArrows(b, tops)
+	c.drawCalls(b, tops)
 	for _, n := range c.Logs {
 		if n.CutFrom != "" {
 			from, to := tops[n.Name]+6, tops[n.CutFrom]+6
@@ -231,36 +234,6 @@ func (c placedFrame) drawAnswers(b *strings.Builder, y float64) float64 {
 		drawTag(b, kind, style, c.x, y+2, a.Customer)
 		svg.Text(b, class, c.x+boxWidth+6, y+15, "start", words)
 		y += tagPitch
-	}
-	return y
-}
-
-// drawRequests gives each client a row, with its request on the left and what it has heard on the right.
-func (c placedFrame) drawRequests(b *strings.Builder, y float64) float64 {
-	for _, r := range c.Requests {
-		kind, class, outcome := "plain", "note", "waits"
-		if r.Heard != "" {
-			outcome = "hears " + r.Heard
-		}
-		if c.isFirst() || !slices.Contains(c.previous().Requests, r) {
-			class += " news"
-		}
-		if r.IsWrong {
-			kind, class, outcome = "bad", "note news bad", "✗ "+outcome
-		}
-
-		drawTag(b, kind, "", c.x, y+2, r.Client)
-		left := c.x + boxWidth + 6
-		room := c.x + c.width - left
-		end := paragraph(b, "note", left, y-2, room, r.Text)
-		const small, bold = 0.9, 1.03 // of the usual width
-		if small*textWidth(r.Text)+bold*textWidth(outcome)+margin <= room {
-			svg.Text(b, class, c.x+c.width, end, "end", outcome)
-		} else {
-			end += smallLine + 1
-			svg.Text(b, class, left, end, "start", outcome)
-		}
-		y = end + 7
 	}
 	return y
 }

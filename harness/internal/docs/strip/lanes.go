@@ -19,17 +19,12 @@ const (
 
 func textWidth(s string) float64 { return float64(utf8.RuneCountInString(s) * svg.LetterWidth) }
 
-// drawPanels draws the lanes and messages of every owner that has no log, and notes in tops where each begins.
-func (c placedFrame) drawPanels(b *strings.Builder, tops map[string]float64, y float64) float64 {
-	for _, owner := range c.ownersWithoutLog() {
-		tops[owner] = y
-		hasLanes := slices.ContainsFunc(c.Lanes, func(l diagram.Lane) bool { return l.Owner == owner })
-		if hasLanes {
-			y = c.drawPanel(b, owner, y)
-		}
-		y = c.drawMessages(b, owner, y)
+// drawOwner draws the lanes and messages of an owner that has no log.
+func (c placedFrame) drawOwner(b *strings.Builder, owner string, y float64) float64 {
+	if slices.ContainsFunc(c.Lanes, func(l diagram.Lane) bool { return l.Owner == owner }) {
+		y = c.drawPanel(b, owner, y)
 	}
-	return y
+	return c.drawMessages(b, owner, y)
 }
 
 // ownersWithoutLog returns those that have lanes, and then those that only send messages.

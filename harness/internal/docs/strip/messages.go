@@ -29,12 +29,14 @@ func (c placedFrame) drawMessages(b *strings.Builder, sender string, y float64) 
 
 	for _, m := range said {
 		class, head := "says", fmt.Sprintf("%s to %s", sender, strings.Join(receivers[m], ", "))
-		if m.Fate == "" {
-			for _, to := range receivers[m] {
-				c.sent[diagram.Message{From: sender, To: to, Text: m.Text}] = y + tagHeight/2 - 2
-			}
-		} else {
-			class, head = "says waiting", fmt.Sprintf("%s (%s)", head, m.Fate)
+		for _, to := range receivers[m] {
+			c.sent[diagram.Message{From: sender, To: to, Text: m.Text, Fate: m.Fate}] = y + tagHeight/2 - 2
+		}
+		if m.Fate != "" {
+			head = fmt.Sprintf("%s (%s)", head, m.Fate)
+		}
+		if !travels(m) {
+			class += " waiting"
 		}
 		y = c.drawSpeech(b, class, fmt.Sprintf("%s: “%s”", head, m.Text), y)
 	}
@@ -53,12 +55,15 @@ func (c placedFrame) drawSpeech(b *strings.Builder, class, words string, y float
 	return y + height + 6
 }
 
-// drawArrows leads each message that is under way through the gutter. A receiver's row begins at tops[name].
+func travels(m diagram.Message) bool { return m.Fate == "" || m.Fate == Arrived }
+
+// drawArrows leads each message that travels through the gutter. A lost one ends in a cross, short of
+// its receiver, whose row begins at tops[name].
 func (c placedFrame) drawArrows(b *strings.Builder, tops map[string]float64) {
 	edge := c.x + gutter
 	for _, m := range c.Messages {
 		top, isDrawn := tops[m.To]
-		if m.Fate != "" || !isDrawn {
+		if !isDrawn {
 			continue
 		}
 		from, to := c.sent[m], top+boxHeight/2
@@ -66,6 +71,10 @@ func (c placedFrame) drawArrows(b *strings.Builder, tops map[string]float64) {
 		if to > from {
 			lane = c.x + 1
 		}
-		svg.Stroke(b, "message", "M%.0f %.0f H%.0f V%.0f H%.0f m-5 -4 l5 4 l-5 4", edge, from, lane, to, edge-1)
+		if travels(m) {
+			svg.Stroke(b, "message", "M%.0f %.0f H%.0f V%.0f H%.0f m-5 -4 l5 4 l-5 4", edge, from, lane, to, edge-1)
+		} else if m.Fate == "lost" {
+			svg.Stroke(b, "lost", "M%.0f %.0f H%.0f V%.0f m-4 -4 l8 8 m0 -8 l-8 8", edge, from, c.x+6, (from+to)/2)
+		}
 	}
 }

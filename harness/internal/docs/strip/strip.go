@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/docs/svg"
@@ -19,7 +20,6 @@ import (
 // Strip is a picture of a store at a few moments.
 //
 // Each frame is a group of the class "frame". The address NAME.svg#frames-2 shows only the first two.
-// Its attributes data-from and data-to say where it begins and ends without its caption; see Parts.
 type Strip struct {
 	Title  string
 	From   int      // the first index that is drawn
@@ -34,10 +34,10 @@ type Strip struct {
 // Frame is one moment of a strip.
 type Frame struct {
 	diagram.State
-	Number   int // 0 means its place in the strip
 	Caption  string
 	Answers  []Answer  // everything that customers have heard about one seat so far
 	Requests []Request // each client's latest, in a story that is about anything else
+	Calls    []Call    // the requests and answers that have travelled since the previous frame
 }
 
 // Answer is what a customer heard about a booking. The booking's entry holds the customer's name.
@@ -49,6 +49,15 @@ type Request struct {
 	Heard        string // "" while it waits
 	IsWrong      bool
 }
+
+// Call is an arrow between a client and the node or panel that it has asked.
+type Call struct {
+	Client, Server string
+	Asks, Hears    bool // whether the arrow points at the server, and at the client
+}
+
+// Arrived is the fate of a message that has just been handled. Like one that is under way, it has an arrow.
+const Arrived = "arrived"
 
 // Lengths in a strip.
 const (
@@ -144,34 +153,17 @@ func (s Strip) draw(w io.Writer, perRow int, least float64) error {
 	return err
 }
 
-// drawRow draws frames side by side below top, with each node level across them. It returns where they end.
+// drawRow draws frames side by side below top, with their captions. It returns where they end.
 func drawRow(b *strings.Builder, row []placedFrame, top float64) float64 {
 	drawn := make([]strings.Builder, len(row))
 	y := top
-	level := func(draw func(c placedFrame, b *strings.Builder, y float64) float64) {
-		start := y
-		for i, c := range row {
-			y = max(y, draw(c, &drawn[i], start))
-		}
+	for i, c := range row {
+		y = max(y, c.drawCaption(&drawn[i], top))
 	}
-
-	level(placedFrame.drawCaption)
-	captionEnd := y
-	level(placedFrame.drawIndexes)
-	tops := map[string]float64{}
-	for node, n := range row[0].Logs {
-		tops[n.Name] = y
-		level(func(c placedFrame, b *strings.Builder, y float64) float64 { return c.drawNode(b, node, y) })
-	}
-	level(func(c placedFrame, b *strings.Builder, y float64) float64 { return c.drawPanels(b, tops, y) })
-	level(placedFrame.drawAnswers)
-	level(placedFrame.drawRequests)
-	level(placedFrame.drawVerdict)
-	y += 6
+	y = drawLevel(drawn, row, y)
 
 	for i, c := range row {
-		c.drawLinks(&drawn[i], tops)
-		fmt.Fprintf(b, `<g class="frame" id="frames-%d" data-from="%.0f" data-to="%.0f">`+"\n%s", c.number+1, captionEnd+4, y-1, &drawn[i])
+		fmt.Fprintf(b, `<g class="frame" id="frames-%d">`+"\n%s", c.number+1, &drawn[i])
 		if i > 0 {
 			svg.Stroke(b, "rule", "M%.0f %.0f V%.0f", c.x-frameGap/2, top+margin, y)
 		}
@@ -179,6 +171,50 @@ func drawRow(b *strings.Builder, row []placedFrame, top float64) float64 {
 		b.WriteString("</g>\n")
 	}
 	return y + 2
+}
+
+// drawLevel draws frames below y, with each node, panel and client level across them. It returns where they end.
+func drawLevel(drawn []strings.Builder, row []placedFrame, y float64) float64 {
+	level := func(draw func(c placedFrame, b *strings.Builder, y float64) float64) {
+		start := y
+		for i, c := range row {
+			y = max(y, draw(c, &drawn[i], start))
+		}
+	}
+
+	level(placedFrame.drawIndexes)
+	tops := map[string]float64{}
+	for node, n := range row[0].Logs {
+		tops[n.Name] = y
+		level(func(c placedFrame, b *strings.Builder, y float64) float64 { return c.drawNode(b, node, y) })
+	}
+	for _, owner := range namesIn(row, placedFrame.ownersWithoutLog) {
+		tops[owner] = y
+		level(func(c placedFrame, b *strings.Builder, y float64) float64 { return c.drawOwner(b, owner, y) })
+	}
+	level(placedFrame.drawAnswers)
+	for _, client := range namesIn(row, placedFrame.clients) {
+		tops[client] = y + clientMiddle - boxHeight/2
+		level(func(c placedFrame, b *strings.Builder, y float64) float64 { return c.drawRequest(b, client, y) })
+	}
+	level(placedFrame.drawVerdict)
+
+	for i, c := range row {
+		c.drawLinks(&drawn[i], tops)
+	}
+	return y + 6
+}
+
+// namesIn returns the names that any of the frames has, in the order in which they first appear.
+func namesIn(row []placedFrame, namesOf func(placedFrame) []string) (all []string) {
+	for _, c := range row {
+		for _, name := range namesOf(c) {
+			if !slices.Contains(all, name) {
+				all = append(all, name)
+			}
+		}
+	}
+	return all
 }
 
 // legend explains those signs in the drawn frames that have no word next to them.
@@ -193,6 +229,7 @@ func legend(frames string) string {
 		{"struck", "Struck out: gone."},
 		{"zigzag", "Zigzag: cut off."},
 		{"link", "×: cut link."},
+		{"call", "Thick arrow: a client's request, or its answer."},
 	} {
 		if regexp.MustCompile(`class="([^"]* )?` + sign.class + `[ "]`).MatchString(frames) {
 			words = append(words, sign.meaning)

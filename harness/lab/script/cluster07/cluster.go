@@ -2,6 +2,7 @@
 package cluster07
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -19,8 +20,8 @@ import (
 
 // Usage gives the verbs that this step adds to script.Line's.
 const Usage = `
-cluster [nodes=NODES] [lease=TIME] [cold]
-    start again with new nodes, of which n1 leads
+cluster [nodes=NODES] [lease=TIME] [batch=NUMBER] [cold]
+    start again with new nodes, of which n1 leads; batch: bytes per message
 cluster [nodes=NODES] [mode=any|longest|leases] [cold]
     the same, and one more node is their control plane
 timeout NODE
@@ -45,7 +46,9 @@ func Begin(d script.Line) *script.World {
 		return BeginWithPlane(d)
 	}
 	lease, _ := time.ParseDuration(d.Value("lease")) // without a lease it is 0
-	return New(d.Nodes(), store.Config{Lease: lease}).World
+	w := New(d.Nodes(), store.Config{Lease: lease})
+	w.batch = d.Number("batch")
+	return w.World
 }
 
 // Cluster is a world of this step's nodes.
@@ -57,6 +60,7 @@ type Cluster struct {
 
 	clocks   map[node.ID]*clock
 	requests int // how many requests for a vote the nodes have sent
+	batch    int // each node's Replication.Batch; 0 means the usual size
 }
 
 // New returns n nodes that have not been started. All of them use c.
@@ -101,6 +105,7 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	n.Catchup.Replication.Batch = cmp.Or(w.batch, n.Catchup.Replication.Batch)
 	n.Modules = append(n.Modules, outgoing{w, n.Out, newVoter(w.World, n, c.Timeout)})
 	w.Nodes[m.ID], w.said[m.ID] = n, ""
 	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil

@@ -1,0 +1,36 @@
+package strip
+
+import (
+	"strings"
+
+	"zeyrho/harness/internal/docs/svg"
+	"zeyrho/harness/internal/stories/diagram"
+)
+
+// apartStyle is for the signs that only a play has.
+const apartStyle = `  path.call { stroke: var(--one); stroke-width: 2.5; }
+  path.lost { stroke: var(--wrong); stroke-width: 2; }
+  .tight { letter-spacing: -1.2px; }
+`
+
+// DrawApart returns a picture for each frame of the strips, without its caption, and a legend for them all.
+// A node, a panel or a client has the same place in every picture.
+func DrawApart(strips []Strip) (pictures []string, signs string) {
+	var row []placedFrame
+	for _, s := range strips {
+		for i, f := range s.Frames {
+			row = append(row, placedFrame{strip: s, Frame: f, number: i, x: margin, width: tallWidth - 2*margin, sent: map[diagram.Message]float64{}})
+		}
+	}
+
+	drawn := make([]strings.Builder, len(row))
+	height := drawLevel(drawn, row, 0)
+	var all strings.Builder
+	for i, c := range row {
+		var b strings.Builder
+		svg.Begin(&b, tallWidth, int(height), c.Caption, stripStyle+apartStyle)
+		pictures = append(pictures, b.String()+drawn[i].String()+"</svg>\n")
+		all.WriteString(drawn[i].String())
+	}
+	return pictures, legend(all.String())
+}
