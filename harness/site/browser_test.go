@@ -55,6 +55,7 @@ func TestThePublishedSite(t *testing.T) {
 	t.Run("ranks the path first", site.ranking)
 	t.Run("shows its blocks and folds on a phone", site.blocks)
 	t.Run("plays a story by mouse, keyboard and touch", site.plays)
+	t.Run("keeps a story's frame", site.keptFrame)
 	t.Run("is a place to read code", site.code)
 	t.Run("shows the playground's logs on a laptop", site.logs)
 	t.Run("opens its hardest chapters with a picture", site.openings)
@@ -66,7 +67,7 @@ func (p published) search(t *testing.T) {
 	for _, found := range []string{`"location":"04-journal.html`, `"title":"Exercise 4.2: `} {
 		assert.Regexp(t, found, index)
 	}
-	for _, hidden := range []string{`"location":"source/(solutions|harness|steps/[^"]*\.go)`, "Solution: write yours first", "The answer to hunt", "Hint 2", "Hint for milestone", "Length only breaks a tie"} {
+	for _, hidden := range []string{`"location":"source/(solutions|harness|steps/[^"]*\.go)`, "Solution: write yours first", "The answer to hunt", "Hint 2", "Hint for milestone", "Length only breaks a tie", `Page \d+ of \d+`} {
 		assert.NotRegexp(t, hidden, index)
 	}
 }
@@ -171,6 +172,7 @@ func (p published) ranking(t *testing.T) {
 		"install": "from-scratch/index", "windows": "from-scratch/index", "WAL": "04-journal",
 		"idempotent": "03-server", "ReadIndex": "07-failover", "2PC": "08-two-phase-commit",
 		"figure 8": "07-failover", "linearisability": "02-concurrency",
+		"CRDT": "without-a-leader", "distributed lock": "last-page",
 	} {
 		assert.Regexp(t, "^"+p.url+page+".html", firstThree(word), word)
 	}
@@ -281,6 +283,15 @@ func (p published) plays(t *testing.T) {
 	b.Press("ArrowLeft")
 	assert.Equal(t, "2 of 8", count())
 
+	swipeLeft(b)
+	b.Await(play + `.querySelector(".current.without")`)
+	assert.Equal(t, "true", b.Value(`document.documentElement.scrollWidth <= innerWidth`))
+
+	b.Call("Emulation.setEmulatedMedia", browsertest.Params{"media": "print"})
+	assert.Equal(t, "8", b.Value(`[...`+play+`.querySelectorAll(".frame")].filter(e => e.checkVisibility()).length`), "paper has every frame")
+}
+
+func swipeLeft(b *browsertest.Tab) {
 	b.Call("Emulation.setTouchEmulationEnabled", browsertest.Params{"enabled": true})
 	for _, touch := range []struct {
 		kind string
@@ -288,9 +299,23 @@ func (p published) plays(t *testing.T) {
 	}{{"touchStart", 300}, {"touchMove", 200}, {"touchMove", 100}, {"touchEnd", 100}} {
 		b.Call("Input.dispatchTouchEvent", browsertest.Params{"type": touch.kind, "touchPoints": []browsertest.Params{{"x": touch.x, "y": 150}}})
 	}
-	b.Await(play + `.querySelector(".current.without")`)
-	assert.Equal(t, "true", b.Value(`document.documentElement.scrollWidth <= innerWidth`))
+}
 
-	b.Call("Emulation.setEmulatedMedia", browsertest.Params{"media": "print"})
-	assert.Equal(t, "8", b.Value(`[...`+play+`.querySelectorAll(".frame")].filter(e => e.checkVisibility()).length`), "paper has every frame")
+func (p published) keptFrame(t *testing.T) {
+	const count = ".play .controls span"
+	lab := p.url + "source/steps/05-replication/README.md.html"
+	b := browsertest.Start(t, 390, 664)
+	b.Call("Emulation.setDeviceMetricsOverride", browsertest.Params{"width": 390, "height": 664, "deviceScaleFactor": 1, "mobile": true})
+	b.Open(lab)
+	b.Click(".play .controls button:last-child")
+	b.Open(p.url + "go.html")
+	b.Open(lab)
+	assert.Regexp(t, "^2 of", b.Text(count), "the reader has left and returned")
+
+	b.Value(`document.querySelector(".play").scrollIntoView({behavior: "instant"})`)
+	b.Call("Emulation.setPageScaleFactor", browsertest.Params{"pageScaleFactor": 1.2})
+	b.Await(`document.querySelector(".stage.zoomed")`)
+	swipeLeft(b)
+	b.Await(`visualViewport.offsetLeft > 0`)
+	assert.Regexp(t, "^2 of", b.Text(count), "a drag moves a zoomed page")
 }

@@ -50,6 +50,7 @@ func (l litListing) original() (lines []string) {
 }
 
 // html gives each line an element of its own, so that it can be lit, and wraps below its own indentation.
+// The newlines between them are for a browser's reader mode, which drops the styles.
 func (l litListing) html() string {
 	var b strings.Builder
 	for _, line := range l {
@@ -61,7 +62,7 @@ func (l litListing) html() string {
 		if line.isLit {
 			text = "<mark>" + text + "</mark>"
 		}
-		fmt.Fprintf(&b, `<%s style="--indent: %d">%s</%[1]s>`, line.tag, indent, text)
+		fmt.Fprintf(&b, `<%s style="--indent: %d">%s</%[1]s>`+"\n", line.tag, indent, text)
 	}
 	return `<pre class="highlight lit"><code>` + b.String() + "</code></pre>"
 }

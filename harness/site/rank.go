@@ -8,7 +8,7 @@ import (
 
 // The pages of the course's two routes.
 var (
-	chapterPage = regexp.MustCompile(`^((01|0[3-8])-[^/]+|02-concurrency|members|real-systems)\.html$`)
+	chapterPage = regexp.MustCompile(`^((01|0[3-8])-[^/]+|02-concurrency|members|real-systems|without-a-leader|last-page)\.html$`)
 	stepPage    = regexp.MustCompile(`^source/steps/(\d\d-[^/]+/)?[^/]+\.md\.html$`)
 	buildPage   = regexp.MustCompile(`^from-scratch/(index|members|shards|\d\d-[^/]+)\.html$`)
 
@@ -31,7 +31,10 @@ var keywords = map[string][]string{
 	"04-journal.html":          {"WAL", "fsync"},
 	"05-replication.html":      {"quorum"},
 	"07-failover.html":         {"Raft", "election", "ReadIndex"},
-	"08-two-phase-commit.html": {"2PC"},
+	"08-two-phase-commit.html": {"2PC", "distributed"},
+	"last-page.html":           {"distributed"},
+	"index.html":               {"distributed", "systems"},
+	"without-a-leader.html":    {"CRDT"},
 	"workshop.html":            {"slides", "cheat", "sheet"},
 
 	"07-failover.html#committing-entries-from-earlier-terms": {"figure", "8"},

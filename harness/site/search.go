@@ -14,6 +14,8 @@ var (
 	exercisePage = regexp.MustCompile(`^source/exercises/(\d\d-[^/]+/[^/]+/)?README\.md\.`)
 	// spoiler matches the folds that end an exercise, a section of a lab or an Inside page, or a round of the election game.
 	spoiler = regexp.MustCompile(`(?s)(Hint 1|Hint for milestone|The answers|Solution: write yours first).*`)
+	// standingText matches what is left of the line with which a page of the route says where it stands.
+	standingText = regexp.MustCompile(`Page \d+ of \d+ · about \d+ minutes( · \d+ hours? to go)?\s*`)
 	// othersWithAnswers lists the other pages that have such a fold.
 	othersWithAnswers = []string{"control-plane.html", "election-game.html"}
 )
@@ -75,6 +77,9 @@ func prune(entries []any) []any {
 				whole["text"], _, _ = strings.Cut(text, heading)
 			}
 			continue
+		}
+		if text, ok := entry["text"].(string); ok {
+			entry["text"] = standingText.ReplaceAllString(text, "") // or every teaser would begin with it
 		}
 		rank(entry, location)
 		kept = append(kept, entry)
