@@ -20,10 +20,10 @@ func (c *Catchup) isLastChanceToSave() bool {
 	return grown >= c.Every && c.Full(c.size+grown+c.Every)
 }
 
-// compactIfShortOfSpace gives up the entries that compact has spared, if the next snapshot needs their
+// compactIfShortOfSpace gives up the entries that Keep has spared, if the next snapshot needs their
 // space. Keep counts entries, and a thousand of them may be a gigabyte.
 func (c *Catchup) compactIfShortOfSpace() {
-	hasSpared := c.Log.First() <= c.at.Index && c.Log.Has(c.at)
+	hasSpared := c.Keep > 0 && c.Log.First() <= c.at.Index && c.Log.Has(c.at)
 	if hasSpared && c.Full(c.size+c.grown()+c.Every) {
 		c.Log.CutFront(c.at.Index)
 	}
