@@ -96,6 +96,7 @@ var protocolRows = map[string][]protocolRow{
 		{"POST", "/txn", `"delete":["bob"]`, statusOnly},
 		{"POST", "/txn", `"put":{"carol"`, statusOnly},
 		{"POST", "/txn", `"alice":0`, statusOnly},
+		{"POST", "/txn", `"put":{"alice":"11","bob":"80"}`, statusOnly},
 		{"POST", "/txn", "__proto__", statusOnly},
 		{"GET", "/kv/null", "", "body"}, // the first of the odd keys
 	},
