@@ -2,6 +2,7 @@ package stages
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
@@ -23,8 +24,7 @@ func checkSyncedAtAck(r *rig.Run, synced func(r *rig.Run, op history.Op, since t
 		r.Must(fmt.Errorf("the harness cannot see what is on the disk: %w", err))
 	}
 	change := func(w *rig.Worker, op history.Op) {
-		r.Sleep(30 * time.Millisecond) // a file system's clock is coarse
-		since := time.Now()
+		since := awaitNewFileTime(r)
 		if w.Do(op).Outcome == history.OK {
 			synced(r, op, since)
 		}
@@ -37,6 +37,31 @@ func checkSyncedAtAck(r *rig.Run, synced func(r *rig.Run, op history.Op, since t
 		}
 	})
 	r.ReadBack("k")
+}
+
+// awaitNewFileTime returns a time that tells the files which have changed so far from those which change next.
+// It reads the file system's clock, which is coarse and falls behind ours on a busy machine.
+func awaitNewFileTime(r *rig.Run) time.Time {
+	const gap = 30 * time.Millisecond // longer than the tolerance of real.Changes
+	earlier := fileTime(r)
+	for {
+		r.Sleep(gap)
+		r.ExitIfAborted()
+		if now := fileTime(r); now.Sub(earlier) >= gap {
+			return now
+		}
+	}
+}
+
+// fileTime returns the time that a file gets if it is changed now.
+func fileTime(r *rig.Run) time.Time {
+	f, err := os.CreateTemp(r.Dir, "clock")
+	r.Must(err)
+	defer os.Remove(f.Name())
+	defer f.Close()
+	info, err := f.Stat()
+	r.Must(err)
+	return info.ModTime()
 }
 
 // expectServerSynced expects that op can be on the disk.
