@@ -85,8 +85,11 @@ func longGoneTest(replace leaderReplacement) Test {
 // A leader may keep in memory the entries that it has cut from its disk. So if no snapshot is sent, the follower also
 // misses refill, unless that is nil, and the others are restarted before it comes back.
 func catchUpAfterCut(r *rig.Run, replace leaderReplacement, fill, refill func()) {
-	r.Load("warm-up", 1, func(w *rig.Worker) { w.Require(w.Put("doomed", w.Value(), nil)) })
-	r.Load("warm-up", 8, overwriteKeys(16, 0)) // so that every node has it in a snapshot of its own
+	r.Load("warm-up", 1, func(w *rig.Worker) {
+		w.Require(w.Put("doomed", w.Value(), nil))
+		w.Require(w.Put("doomed-later", w.Value(), nil))
+	})
+	r.Load("warm-up", 8, overwriteKeys(16, 0)) // so that every node has them in a snapshot of its own
 	catchUp(r, replace, func(a absence) bool {
 		var first, second transfer
 		caughtUp := a.missWrites(first.returnWithRestarts, func() {
@@ -102,6 +105,7 @@ func catchUpAfterCut(r *rig.Run, replace leaderReplacement, fill, refill func())
 		a.c.Start(a.other)
 		caughtUp = a.missWrites(second.returnWithRestarts, func() {
 			a.c.AwaitLeader()
+			r.Load("warm-up", 1, func(w *rig.Worker) { w.Require(w.Delete("doomed-later", nil)) })
 			refill()
 			restartAllBut(a.c, a.late)
 		})
