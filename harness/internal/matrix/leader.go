@@ -14,6 +14,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/rig/workload"
 )
@@ -105,4 +106,5 @@ func shareMessages(r *rig.Run) {
 			still("the leader is paused and replaced", c.AwaitNewLeader)
 		}
 	}, "clients", "-clients", "24", "-for", "6.5s", "-ops", "250")
+	cases.RequireOverlap(r, adapterOf(r).driverOps)
 }

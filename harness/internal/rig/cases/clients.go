@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/workload"
 )
@@ -14,4 +15,28 @@ func Contended(r *rig.Run) {
 		count(w)
 	})
 	r.ReadBack(append(workload.Keys(4), "counter")...)
+	RequireOverlap(r, r.Rec.History().Ops)
+}
+
+// RequireOverlap makes the run inconclusive unless two clients have written the same key at the same time.
+func RequireOverlap(r *rig.Run, ops []history.Op) {
+	if !writesOverlap(ops) {
+		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "too little happened: no two writes of one key were under way at the same time"})
+	}
+}
+
+// writesOverlap reports whether a write began before another write of its key was answered. The ops must be
+// in the order of their calls.
+func writesOverlap(ops []history.Op) bool {
+	busyUntil := map[string]int64{}
+	for _, op := range ops {
+		if op.Outcome != history.OK || op.Kind != history.Put && op.Kind != history.Delete {
+			continue
+		}
+		if op.Call < busyUntil[op.Key] {
+			return true
+		}
+		busyUntil[op.Key] = op.Return
+	}
+	return false
 }
