@@ -10,33 +10,42 @@ import (
 
 // fault is something that can happen to a request.
 type fault struct {
+	target target
 	name   string
 	strike func(*exchange)
 }
+
+// target is what a fault hits.
+type target int
+
+const (
+	onRequest target = iota
+	onHost           // through strikeHost, so it may not happen at all
+)
 
 // longest is the longest time that a fault lasts. It exceeds the patience of a server with a
 // promise, of a follower with its leader, and of most clients with a try.
 const longest = 1500 * time.Millisecond
 
-var refusal = fault{"the request is refused", (*exchange).refuse}
+var refusal = fault{onRequest, "the request is refused", (*exchange).refuse}
 
 func faults() []fault {
 	return []fault{
-		{"the request is lost", (*exchange).loseRequest},
-		{"the reply is lost", (*exchange).loseReply},
-		{"the reply breaks off", (*exchange).breakReply},
-		{"the reply loses its version", (*exchange).stripReply},
-		{"the request is late", (*exchange).delayRequest},
-		{"the reply is late", (*exchange).delayReply},
-		{"the request comes again later", (*exchange).double},
+		{onRequest, "the request is lost", (*exchange).loseRequest},
+		{onRequest, "the reply is lost", (*exchange).loseReply},
+		{onRequest, "the reply breaks off", (*exchange).breakReply},
+		{onRequest, "the reply loses its version", (*exchange).stripReply},
+		{onRequest, "the request is late", (*exchange).delayRequest},
+		{onRequest, "the reply is late", (*exchange).delayReply},
+		{onRequest, "the request comes again later", (*exchange).double},
 		refusal,
-		{"a proxy answers in the server's place", (*exchange).answerAsProxy},
-		{"the node dies before it replies", (*exchange).kill},
-		{"the node ends under its server", (*exchange).stopNode},
-		{"the disk hangs", func(x *exchange) { x.serveWhile(&x.host.slow) }},
-		{"the node is cut off", func(x *exchange) { x.serveWhile(&x.host.cutOff) }},
-		{"the node's links go silent", func(x *exchange) { x.serveWhile(&x.host.mute) }},
-		{"the node's links flip bits", func(x *exchange) { x.serveWhile(&x.host.noisy) }},
+		{onRequest, "a proxy answers in the server's place", (*exchange).answerAsProxy},
+		{onHost, "the node dies before it replies", (*exchange).kill},
+		{onHost, "the node ends under its server", (*exchange).stopNode},
+		{onHost, "the disk hangs", func(x *exchange) { x.serveWhile(&x.host.slow) }},
+		{onHost, "the node is cut off", func(x *exchange) { x.serveWhile(&x.host.cutOff) }},
+		{onHost, "the node's links go silent", func(x *exchange) { x.serveWhile(&x.host.mute) }},
+		{onHost, "the node's links flip bits", func(x *exchange) { x.serveWhile(&x.host.noisy) }},
 	}
 }
 
@@ -119,10 +128,11 @@ func (x *exchange) answerAsProxy() {
 	x.later(func() { x.serveAnyway() })
 }
 
-// strikeHost runs f in the background, unless the host suffers already.
+// strikeHost records the fault and runs f in the background, unless the host suffers already.
 func (x *exchange) strikeHost(f func()) {
 	h := x.host
 	if h.struck.CompareAndSwap(false, true) {
+		x.recordFault()
 		h.deployment.gateway.meanwhile(h.name(), func() {
 			defer h.struck.Store(false)
 			f()

@@ -93,8 +93,10 @@ func (g *gateway) before(h *host, inner http.Handler) http.Handler {
 			x.applyMishap(g.mishap(x))
 			return
 		}
-		text := fmt.Sprintf("%s: %s %s", f.name, x.kind(), r.Header.Get("Idempotency-Key"))
-		g.deployment.fault(h.name(), strings.TrimSpace(text))
+		x.fault = f.name
+		if f.target == onRequest {
+			x.recordFault()
+		}
 		f.strike(x)
 	})
 }
@@ -147,6 +149,12 @@ type exchange struct {
 	client  http.ResponseWriter
 	request *http.Request
 	body    []byte
+	fault   string // the name of the fault that it meets, if any
+}
+
+func (x *exchange) recordFault() {
+	text := fmt.Sprintf("%s: %s %s", x.fault, x.kind(), x.request.Header.Get("Idempotency-Key"))
+	x.host.deployment.fault(x.host.name(), strings.TrimSpace(text))
 }
 
 // action finds what a part of a transaction asks for.
