@@ -19,7 +19,7 @@ func (d desk) changedTests(e exercise.Exercise, base string) string {
 }
 
 func (d desk) unlike(base string) []string {
-	packages, err := unlike(base)
+	packages, err := unlike(base, "steps")
 	require.NoError(d, err)
 	return packages
 }

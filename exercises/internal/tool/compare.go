@@ -62,7 +62,7 @@ func textAt(clone, commit, file string) (string, error) {
 
 // changedTests returns the test files in which a test has changed or vanished since base.
 func changedTests(e exercise.Exercise, base string) (changed []string, err error) {
-	files, err := sh(`git diff --name-only --no-renames --diff-filter=a "$1" -- "$2/*_test.go" "$2/*testdata/*"`, base, cmp.Or(e.Package, "steps"))
+	files, err := sh(`git diff --name-only --no-renames --diff-filter=a "$1" -- "$2/*_test.go" "$2/*testdata/*"`, base, cmp.Or(e.Package, workFolder(e)))
 	if err != nil {
 		return nil, err
 	}
@@ -108,9 +108,17 @@ func tokens(code string, mode scanner.Mode) (all []string) {
 	return all
 }
 
-// unlike returns the steps' packages whose code has changed since base. Comments do not count.
-func unlike(base string) (packages []string, err error) {
-	files, err := sh(`git diff --name-only --no-renames "$1" -- "steps/*.go" ":!*_test.go"; git ls-files --others -- "steps/*.go" ":!*_test.go"`, base)
+// workFolder returns the folder in which a reader solves e: steps, unless a hunt's bug is elsewhere.
+func workFolder(e exercise.Exercise) string {
+	if e.Bug != nil && !strings.HasPrefix(stepOf(e.Bug), "steps") {
+		return stepOf(e.Bug)
+	}
+	return "steps"
+}
+
+// unlike returns the packages below folder whose code has changed since base. Comments do not count.
+func unlike(base, folder string) (packages []string, err error) {
+	files, err := sh(`git diff --name-only --no-renames "$1" -- "$2/*.go" ":!*_test.go"; git ls-files --others -- "$2/*.go" ":!*_test.go"`, base, folder)
 	if err != nil {
 		return nil, err
 	}

@@ -261,7 +261,7 @@ func judgeFetched(ctx context.Context, limit time.Duration, e exercise.Exercise,
 func checkOutFetched(e exercise.Exercise) (copied bool, err error) {
 	theirs := e.Package
 	if e.Bug != nil {
-		theirs = "steps"
+		theirs = workFolder(e)
 	}
 	if _, err := sh(`cd .build/grade; git reset --quiet --hard
 		git restore --source=FETCH_HEAD --staged --worktree -- "$1/*.go" ":!*_test.go"`, theirs); err != nil {

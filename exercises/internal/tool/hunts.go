@@ -80,7 +80,7 @@ func hunts() (ranges string) {
 
 // tryHunt judges a repair by the hunt's run, and by the tests of the packages that differ from base.
 func tryHunt(e exercise.Exercise, base string) error {
-	theirs, err := unlike(base)
+	theirs, err := unlike(base, workFolder(e))
 	if err != nil {
 		return err
 	}

@@ -47,6 +47,7 @@ func TestAHuntNamesTheStepThatHasItsBug(t *testing.T) {
 		if e.Bug != nil {
 			require.DirExists(t, stepOf(e.Bug), e.ID)
 			require.Equal(t, 1, strings.Count(stepOf(e.Bug), "/"), e.ID)
+			require.True(t, strings.HasPrefix(stepOf(e.Bug), workFolder(e)), "%s would count as solved at once", e.ID)
 		}
 	}
 	e, err := exercise.Find(".", "hunt-7.20")

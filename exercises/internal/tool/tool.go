@@ -320,9 +320,9 @@ func solution(e exercise.Exercise) error {
 	if err != nil {
 		return err
 	}
-	if _, differs := sh(`git diff --no-ext-diff --quiet "$1" -- steps ":!*_test.go"`, base); differs == nil {
+	if _, differs := sh(`git diff --no-ext-diff --quiet "$1" -- "$2" ":!*_test.go"`, base, workFolder(e)); differs == nil {
 		fmt.Println("There is nothing to compare: what you have is what we have.")
-	} else if err := show(os.Stdout, "git", "--no-pager", "diff", "--no-ext-diff", "-R", base, "--", "steps", ":!*_test.go"); err != nil {
+	} else if err := show(os.Stdout, "git", "--no-pager", "diff", "--no-ext-diff", "-R", base, "--", workFolder(e), ":!*_test.go"); err != nil {
 		return err
 	}
 	if e.Bug != nil {
