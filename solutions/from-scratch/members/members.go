@@ -54,7 +54,7 @@ func (n *Node) committedMembers() []int {
 
 func (n *Node) isMember(id int) bool { return slices.Contains(n.members(), id) }
 
-// isOutside reports whether this node may neither lead nor stand for election. Until its removal
+// isOutside reports whether this node may neither lead nor be a candidate. Until its removal
 // is committed it may do both: perhaps no other node has that entry, and so none can win.
 func (n *Node) isOutside() bool {
 	for _, e := range n.log.From(n.commitIndex + 1) {

@@ -64,7 +64,7 @@ func ownVote(s *testbed.Script) {
 	}
 	pair := side(leader, others[0])
 	if !c.spreadRemoval(leader, others) {
-		c.RecordUntested(c.names(leader) + " did not send its own removal to " + c.names(others[0]) + ", so it never stood for election while that was under way")
+		c.RecordUntested(c.names(leader) + " did not send its own removal to " + c.names(others[0]) + ", so it never became a candidate while that was under way")
 	}
 	c.Kill(c.g, pair...)
 	c.Split(c.g, pair, others[1:])
@@ -179,7 +179,7 @@ func downToOne(s *testbed.Script) {
 	}
 	c.settle()
 	c.Kill(c.g, last)
-	c.Suspect("A node that was removed and added again must stand for election, vote and count like any other.", func() { c.expect("tom", "150", removed...) })
+	c.Suspect("A node that was removed and added again must become a candidate, vote and count like any other.", func() { c.expect("tom", "150", removed...) })
 
 	c.change(removed)
 	leader, heir := c.settle(removed...)

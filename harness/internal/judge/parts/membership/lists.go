@@ -34,7 +34,7 @@ func spareAhead(s *testbed.Script) {
 	awaitCandidacy := c.watchCandidacy(dead)
 	c.Split(c.g, side(leader, followers[0]), side(dead, 4))
 	awaitCandidacy()
-	c.Note(c.names(dead), "has had time to stand for election")
+	c.Note(c.names(dead), "has had time to become a candidate")
 	if tap := c.g.Tap(); tap != nil && !c.Within(commitTime, func() bool { return tap.Term(4) > tap.Term(leader) }) {
 		c.RecordUntested("n4 did not hear of a later term than the leader's")
 	}

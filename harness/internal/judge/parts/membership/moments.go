@@ -45,7 +45,7 @@ func (c *changingGroup) watchCandidacy(nodes ...int) (await func()) {
 	if tap == nil {
 		return func() {
 			c.Sleep(electionTime / 2)
-			c.RecordUntested(unreadable + c.names(nodes...) + " stood for election")
+			c.RecordUntested(unreadable + c.names(nodes...) + " became a candidate")
 		}
 	}
 	var asked atomic.Bool
@@ -57,7 +57,7 @@ func (c *changingGroup) watchCandidacy(nodes ...int) (await func()) {
 	})
 	return func() {
 		if !c.Within(c.Limit(), asked.Load) {
-			c.RecordUntested(c.names(nodes...) + " had no leader, but did not stand for election")
+			c.RecordUntested(c.names(nodes...) + " had no leader, but did not become a candidate")
 		}
 		tap.SetPolicy(nil)
 	}
