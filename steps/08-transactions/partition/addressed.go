@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/internal/envelope"
+	"zeyrho/steps/08-transactions/internal/spans"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/rebalance"
 	"zeyrho/steps/08-transactions/txn"
@@ -100,11 +101,8 @@ func (a *addressed) scan(ctx context.Context, r kv.Range, ask func(context.Conte
 
 // covered returns the part of a share that a page of r speaks for. Borders elsewhere do not matter.
 func covered(share rebalance.Span, r kv.Range, page kv.Page) rebalance.Span {
-	end := r.Prefix + "\xff" // greater than every key with that prefix
-	if page.More && len(page.Items) > 0 {
-		end = page.Items[len(page.Items)-1].Key + "\x00"
-	}
-	return rebalance.Span{From: max(share.From, r.Prefix, r.After), To: min(share.End(), end)}
+	keys := spans.OfPage(r, page)
+	return rebalance.Span{From: max(share.From, keys.From), To: min(share.End(), keys.Before)}
 }
 
 func (a *addressed) Moment() txn.Moment { return addressedReadSnapshot{a.remote.Moment(), a} }

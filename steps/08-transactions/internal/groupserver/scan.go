@@ -8,6 +8,7 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/internal/envelope"
+	"zeyrho/steps/08-transactions/internal/spans"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/rebalance"
 	"zeyrho/steps/08-transactions/twophase"
@@ -63,10 +64,6 @@ func (s *Store) checkComplete(ctx context.Context, state rebalance.State, r kv.R
 
 // isWithin reports whether share holds every key that a page of r speaks for.
 func isWithin(share rebalance.Span, r kv.Range, page kv.Page) bool {
-	first := max(r.Prefix, r.After+"\x00")
-	end := r.Prefix + "\xff" // greater than every key with that prefix
-	if page.More && len(page.Items) > 0 {
-		end = page.Items[len(page.Items)-1].Key + "\x00"
-	}
-	return share.From <= first && (share.To == "" || end <= share.To)
+	keys := spans.OfPage(r, page)
+	return share.From <= keys.From && (share.To == "" || keys.Before <= share.To)
 }
