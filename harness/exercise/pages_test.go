@@ -121,7 +121,7 @@ func TestWhatAPageCallsGivenIsDeclaredLikeThat(t *testing.T) {
 	declared := declarations(t)
 	for _, e := range withPages(t) {
 		tables := table.FindAllStringSubmatch(pageOf(t, "exercises", e), -1)
-		assert.Equal(t, e.Bug == nil && e.Writes == nil, tables != nil, "%s: a short exercise has a table of what is given", e.ID)
+		assert.Equal(t, e.Bug == nil, tables != nil, "%s: an exercise has a table of what is given", e.ID)
 		for _, m := range tables {
 			for row := range strings.Lines(m[1]) {
 				for _, name := range given.FindAllStringSubmatch(strings.Split(row, "|")[1], -1) {
