@@ -14,3 +14,10 @@ func WithinBudget(*Tree) (found []string) { return nil }
 //
 // Deprecated: No rule counts lines.
 const RecipeCap = 60
+
+// SimulatorImports is the part of Wings that concerns the simulator of a reader's store.
+//
+// Deprecated: Use Wings.
+func SimulatorImports(t *Tree) []string {
+	return forbidImports(t, "the simulator", in([]string{"harness/simulate", "harness/internal/judge/readersim"}), isOurs)
+}

@@ -33,11 +33,6 @@ func Wings(t *Tree) []string {
 	)
 }
 
-// SimulatorImports is the part of Wings that concerns the simulator of a reader's store.
-func SimulatorImports(t *Tree) []string {
-	return forbidImports(t, "the simulator", in([]string{"harness/simulate", "harness/internal/judge/readersim"}), isOurs)
-}
-
 // unplaced reports the folders of harness/internal that none of the lists above has.
 func unplaced(t *Tree) (found []string) {
 	for _, f := range t.Go {
