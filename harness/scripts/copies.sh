@@ -11,7 +11,7 @@ same() { # FILES
 
 # agreed prints the last commit in which the files that it has were the same, or nothing.
 agreed() { # FILES
-	for commit in $(git log --format=%H -- "$@" 2>/dev/null); do
+	for commit in $(git rev-list HEAD -- "$@" 2>/dev/null); do
 		if [ "$(git ls-tree "$commit" -- "$@" | cut -f 1 | cut -d ' ' -f 3 | sort -u | wc -l)" -le 1 ]; then
 			echo "$commit"
 			return
