@@ -81,7 +81,7 @@ func (f *heartFunction) read(t *testing.T) {
 	t.Fatalf("%s names %s, which is not in %s", counterparts, f.name, f.file)
 }
 
-var cutListing = regexp.MustCompile("(?s)<!-- code: (\\S+) [^\n]* cut -->\n```go\n.*?```")
+var cutListing = regexp.MustCompile("(?s)<!-- code: (\\S+) [^\n]* keep \\[[^\n]* -->\n```go\n.*?```")
 
 // quotedAt returns where a page first quotes f, or -1. Package listings checks the cuts.
 func (f *heartFunction) quotedAt(page string) int {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/docs/play"
 	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/zoo"
 	"zeyrho/steps/01-map/saved"
@@ -21,7 +23,8 @@ import (
 //	path Name Type.Method …               these declarations, in this order
 //	path … nodoc                          without the comments above them
 //	path [Name] lines "text" .. "text"    from the line with one text to the next with the other
-var source = regexp.MustCompile(`^(\S+)((?: \S+)*?)( nodoc)?(?: lines "(.+)" \.\. "(.+)")?$`)
+//	path Name … keep ["a .. b", "c"]      without the comments, and cut as play.Cut says
+var source = regexp.MustCompile(`^(\S+)((?: \S+)*?)( nodoc)?(?: lines "(.+)" \.\. "(.+)"| keep (\[.*\]))?$`)
 
 // code returns what a code directive names.
 func code(root, arg string) ([]string, error) {
@@ -35,15 +38,22 @@ func code(root, arg string) ([]string, error) {
 	}
 	text := string(src)
 	if names := strings.Fields(m[2]); len(names) > 0 {
-		if text, err = declarations(m[1], text, names, m[3] == ""); err != nil {
+		if text, err = declarations(m[1], text, names, m[3] == "" && m[6] == ""); err != nil {
 			return nil, err
 		}
 	}
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
-	if m[4] == "" {
-		return lines, nil
+	switch {
+	case m[4] != "":
+		return between(lines, m[4], m[5])
+	case m[6] != "":
+		var parts []string
+		if err := json.Unmarshal([]byte(m[6]), &parts); err != nil {
+			return nil, fmt.Errorf(`keep takes a list of texts, as in ["first .. last", "one line"]: %w`, err)
+		}
+		return play.Cut(lines, parts)
 	}
-	return between(lines, m[4], m[5])
+	return lines, nil
 }
 
 // declarations returns the source text of the named declarations, with a blank

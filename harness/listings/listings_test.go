@@ -23,8 +23,7 @@ func TestTheDocumentsTellTheTruth(t *testing.T) {
 	if !slow.Full() {
 		d = usualDepth
 	}
-	c, err := check(t.Context(), root, false, d, nil)
-	require.NoError(t, err)
+	c := checkAll(t, root, &checker{depth: d})
 	for why, n := range c.left {
 		t.Run("left out", func(t *testing.T) { t.Skipf("%d blocks are left out, because %s", n, why) })
 	}
@@ -34,6 +33,17 @@ func TestTheDocumentsTellTheTruth(t *testing.T) {
 	if t.Failed() {
 		t.Log("if the sources are right and the text is old: make refresh")
 	}
+}
+
+// checkAll has c check every page below root.
+func checkAll(t *testing.T, root string, c *checker) *checker {
+	t.Helper()
+	var err error
+	c.root, err = filepath.Abs(root)
+	require.NoError(t, err)
+	c.out = t.Output()
+	require.NoError(t, c.check(t.Context(), nil))
+	return c
 }
 
 // lookAtSources touches every file that a page may quote or run, so that go's
@@ -110,6 +120,14 @@ func checkSmall(t *testing.T, refresh bool, text string, more ...string) (*check
 
 func checkSmallTo(t *testing.T, d depth, refresh bool, text string, more ...string) (*checker, string) {
 	t.Helper()
+	root := writeSmall(t, text, more...)
+	c := checkAll(t, root, &checker{refresh: refresh, depth: d})
+	return c, strings.ReplaceAll(testdir.Text(t, filepath.Join(root, "docs/index.md")), "`", "´")
+}
+
+// writeSmall writes the small repository with a page, and more files as pairs of a name and a text. It returns its root.
+func writeSmall(t *testing.T, text string, more ...string) string {
+	t.Helper()
 	root := t.TempDir()
 	write := func(name, text string) {
 		file := filepath.Join(root, name)
@@ -123,9 +141,7 @@ func checkSmallTo(t *testing.T, d depth, refresh bool, text string, more ...stri
 		write(more[i], more[i+1])
 	}
 	write("docs/index.md", strings.ReplaceAll(text, "´", "`"))
-	c, err := check(t.Context(), root, refresh, d, nil)
-	require.NoError(t, err)
-	return c, strings.ReplaceAll(testdir.Text(t, filepath.Join(root, "docs/index.md")), "`", "´")
+	return root
 }
 
 // truths are directives with blocks that are right.
@@ -133,6 +149,7 @@ var truths = []string{
 	"<!-- code: steps/01-echo/kv/kv.go T.M -->\n´´´go\n// M is a method.\nfunc (t *T[K]) M() int {\n\tif t.n > 0 {\n\t\treturn One\n\t}\n\treturn Zero\n}\n´´´\n",
 	"<!-- code: steps/01-echo/kv/kv.go One T nodoc -->\n\n´´´go\nconst (\n\tZero = 0\n\tOne  = 1 // not two\n)\n\ntype T[K any] struct{ n int } // and this belongs to it\n´´´\n",
 	"<!-- code: steps/01-echo/kv/kv.go T.M lines \"if t\" .. \"}\" -->\n´´´go\nif t.n > 0 {\n\treturn One\n}\n´´´\n",
+	"<!-- code: steps/01-echo/kv/kv.go T.M keep [\"Zero\"] -->\n´´´go\nfunc (t *T[K]) M() int {\n\t// …\n\treturn Zero\n}\n´´´\n",
 	"<!-- code: go.mod lines \"go 1\" .. \"1.26\" -->\n´´´text\ngo 1.26\n´´´\n",
 	"<!-- run: echo a b; echo c >&2 -->\n´´´text\na b\nc\n´´´\n",
 	"<!-- run: echo a; exit 3\nexit: 3 -->\n´´´text\na\n´´´\n",

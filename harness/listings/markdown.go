@@ -31,6 +31,14 @@ type block struct {
 // is reports whether b has a directive with this verb.
 func (b block) is(verb string) bool { return b.directive != nil && b.directive.verb == verb }
 
+// needsARun reports whether only a program can tell what b should hold.
+func (b block) needsARun() bool {
+	return b.directive != nil && !b.is("code") && !b.is("python") && !b.is("sketch")
+}
+
+// isTyped reports whether b holds something that a reader types, and that later blocks may build on.
+func (b block) isTyped() bool { return b.is("run") || b.is("shell") || b.is("try") || b.is("piece") }
+
 // A page is a Markdown file, cut into lines.
 type page struct {
 	path   string // path from the root, with slashes

@@ -111,7 +111,7 @@ func numbered(t *testing.T, n int) (chapter, step, build string) {
 }
 
 func TestEveryTourIsInTheMenu(t *testing.T) {
-	inside, err := pages("../../docs/inside")
+	inside, err := filesOf("../../docs/inside", ".md")
 	require.NoError(t, err)
 	require.NotEmpty(t, inside)
 	for _, name := range inside {
@@ -256,7 +256,7 @@ func TestNextLeadsAlongTheTeachersTab(t *testing.T) {
 }
 
 func TestEveryPageButTheLastEndsWithOneNext(t *testing.T) {
-	names, err := pages("../../docs")
+	names, err := filesOf("../../docs", ".md")
 	require.NoError(t, err)
 	require.NotEmpty(t, names)
 	for _, name := range names {

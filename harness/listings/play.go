@@ -5,8 +5,11 @@ import (
 	"context"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 
 	"zeyrho/harness/internal/docs/play"
 )
@@ -27,6 +30,39 @@ func (c *checker) still(ctx context.Context, p *page, b block) ([]string, error)
 	return still.Markdown, nil
 }
 
+var drawn = regexp.MustCompile(`^<!--\s*drawn:\s*(.*?)\s*-->$`)
+
+// drawings returns a block for each picture that a program draws. A line "<!-- drawn: command -->"
+// precedes the picture's line. The block's body is the picture's path from the root, if there is one.
+func (p *page) drawings() (blocks []block) {
+	for i, line := range p.lines {
+		m := drawn.FindStringSubmatch(line)
+		if m == nil {
+			continue
+		}
+		b := block{line: i + 1, directive: &directive{verb: "drawn", arg: m[1]}}
+		if pictures := links(p.lines[min(i+1, len(p.lines)-1)]); len(pictures) > 0 {
+			b.body = []string{path.Join(path.Dir(p.path), pictures[0])}
+		}
+		blocks = append(blocks, b)
+	}
+	return blocks
+}
+
+// checkDrawing checks that a picture's file holds the output of its command.
+func (c *checker) checkDrawing(ctx context.Context, s *stage, p *page, b block) {
+	if len(b.body) == 0 {
+		c.report(p, b.line, "no picture follows on the next line")
+		return
+	}
+	want, status, err := s.bash(ctx, b.directive.arg)
+	if err != nil || status != 0 {
+		c.report(p, b.line, "%s: exit status %d, %v\n%s", b.directive.arg, status, err, strings.Join(want, "\n"))
+		return
+	}
+	c.checkPicture(p, b.line, b.body[0], []byte(strings.Join(want, "\n")+"\n"))
+}
+
 // checkPicture checks that the file with that path from the root holds what a program has drawn.
 func (c *checker) checkPicture(p *page, line int, name string, want []byte) {
 	file := filepath.Join(c.root, filepath.FromSlash(name))
@@ -34,6 +70,7 @@ func (c *checker) checkPicture(p *page, line int, name string, want []byte) {
 	switch {
 	case bytes.Equal(got, want):
 	case !c.refresh:
+		c.old++
 		c.report(p, line, "%s is not what the command draws", name)
 	default:
 		if err := os.WriteFile(file, want, 0o644); err != nil {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"zeyrho/harness/internal/docs/play"
 	"zeyrho/harness/internal/stories/ablation"
@@ -57,12 +58,12 @@ func (c *checker) story(ctx context.Context, arg string) ([]string, error) {
 
 // play plays a story. It must end well with its rule, and in harm without.
 func (c *checker) play(ctx context.Context, number, name string, hasRule bool) (t storyrun.Run, err error) {
-	step := c.stories[number]
-	if step == nil {
-		if step, err = ablation.Build(ctx, c.root, number, c.bin); err != nil {
-			return t, err
-		}
-		c.stories[number] = step
+	if c.stories[number] == nil {
+		c.stories[number] = sync.OnceValues(func() (*ablation.Step, error) { return ablation.Build(ctx, c.root, number, c.bin) })
+	}
+	step, err := c.stories[number]()
+	if err != nil {
+		return t, err
 	}
 
 	var names []string

@@ -56,7 +56,7 @@ func (a sentences) allows(line string) bool {
 func TestPagesShowOnlyTestsThatExist(t *testing.T) {
 	const root = "../.."
 	tests := sentencesOfTheJudge()
-	paths, err := pages(root)
+	paths, err := filesOf(root, ".md")
 	require.NoError(t, err)
 	verdicts := 0
 	for _, path := range paths {

@@ -53,7 +53,7 @@ run_job() {
 	lint) lint ;;
 	house)
 		run '' "$packages"
-		check quotes 'If the sources are right and the text is old: make refresh' go run ./harness/listings -quotes
+		check stale 'To see this list again: make stale' go run ./harness/listings -quotes
 		;;
 	judge) judge "$packages" ;;
 	readme) run -skip=^TestTheRoute './harness/internal/docs/readme -type' ;;

@@ -60,7 +60,7 @@ func (b Bug) Called(name string) bool {
 }
 
 // Cell is a cell that catches a bug: with the bug planted, its checker sees a violation within
-// Seeds seeds. (The verb mutants shows that. This package's tests show that the bugs fit the
+// Seeds seeds. (The verb mutants shows that. make stale shows that the bugs fit the
 // sources and compile.)
 type Cell struct {
 	Scenario string

@@ -1,7 +1,6 @@
 package zoo_test
 
 import (
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -22,21 +21,6 @@ func bugs(t *testing.T) (all []zoo.Bug, root string) {
 	root, err = filepath.Abs("../..")
 	require.NoError(t, err)
 	return all, root
-}
-
-func TestEveryBugFitsTheSourcesAndCompiles(t *testing.T) {
-	_, root := bugs(t)
-	all, err := exercise.Bugs(root)
-	require.NoError(t, err)
-	overlay, stale, err := zoo.Plant(root, t.TempDir(), all)
-	require.NoError(t, err)
-	for _, err := range stale {
-		assert.NoError(t, err)
-	}
-	cmd := exec.Command("go", "build", "-buildmode", "archive", "-overlay", overlay, "./steps/...") // this build mode skips programs
-	cmd.Dir = root
-	out, err := cmd.CombinedOutput()
-	require.NoError(t, err, "%s", out)
 }
 
 func TestEveryBugAnswersToItsIDAndToItsName(t *testing.T) {

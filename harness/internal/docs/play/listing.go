@@ -3,7 +3,6 @@ package play
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -121,91 +120,9 @@ func (l *listing) find(piece string, isEligible func(codeLine) bool) (int, error
 		}
 	}
 	if len(found) != 1 {
-		return 0, fmt.Errorf("%q must be in one line, and is in %d of these:\n%s", piece, len(found), strings.Join(l.markdown(), "\n"))
+		return 0, fmt.Errorf("%q must be in one line, and is in %d: name a piece that only the line you mean has", piece, len(found))
 	}
 	return found[0], nil
-}
-
-// cut replaces the lines of the body that are not in a part with a mark. Without parts, all stay.
-func (l *listing) cut(parts []string) error {
-	if len(parts) == 0 {
-		return nil
-	}
-	isKept := map[int]bool{}
-	for _, part := range parts {
-		first, last, _ := strings.Cut(part, " .. ")
-		i, err := l.find(first, func(c codeLine) bool { return c.change != '+' })
-		if err != nil {
-			return err
-		}
-		n := slices.IndexFunc(l.lines[i:], func(c codeLine) bool { return strings.Contains(c.text, last) })
-		if n < 0 {
-			return fmt.Errorf("no line after %q has %q", first, last)
-		}
-		for j := range n + 1 {
-			isKept[i+j] = true
-		}
-	}
-
-	l.keepOnly(func(i int) bool { return isKept[i] })
-	return nil
-}
-
-// isPlain matches a line that a mark would not make any easier to read.
-var isPlain = regexp.MustCompile(`^\s*((return|continue|defer|//).{0,32})?$`)
-
-// keepOnly replaces each run of unwanted lines with a mark. A lit or changed line always stays, and so do
-// the lines that open and close the blocks around those that stay.
-func (l *listing) keepOnly(isWanted func(index int) bool) {
-	stays := make([]bool, len(l.lines))
-	stays[0], stays[len(stays)-1] = true, true
-	for i, c := range l.lines {
-		if isWanted(i) || c.isLit || c.change != 0 {
-			stays[i] = true
-			l.markBlocks(stays, i, -1)
-			l.markBlocks(stays, i, +1)
-		}
-	}
-
-	var kept []codeLine
-	isCut := false // whether the last kept line is a mark
-	for i, c := range l.lines {
-		switch {
-		case stays[i], stays[i-1] && stays[i+1] && isPlain.MatchString(c.text):
-			kept, isCut = append(kept, c), false
-		case !isCut && c.text != "":
-			kept, isCut = append(kept, codeLine{text: plain.Indent(c.text) + "// …"}), true
-		}
-	}
-	l.lines = kept
-}
-
-// markBlocks walks away from a line, and marks each that is indented less than all so far. If the line
-// opens or closes a block, that includes the other end of this block.
-func (l *listing) markBlocks(marked []bool, from, direction int) {
-	text := l.lines[from].text
-	depth := depthOf(text)
-	if direction > 0 && strings.HasSuffix(text, "{") || direction < 0 && strings.TrimSpace(text) == "}" {
-		depth++
-	}
-	for i := from + direction; 0 <= i && i < len(l.lines); i += direction {
-		text := l.lines[i].text
-		isLaterCase := direction > 0 && isCase.MatchString(text)
-		if text != "" && depthOf(text) < depth && !isLaterCase {
-			marked[i], depth = true, depthOf(text)
-		}
-	}
-}
-
-var isCase = regexp.MustCompile(`^\s*(case |default:)`)
-
-// depthOf puts a case between its switch and its statements, although it is not indented.
-func depthOf(line string) int {
-	depth := 2 * len(plain.Indent(line))
-	if isCase.MatchString(line) {
-		depth++
-	}
-	return depth
 }
 
 // markdown returns the listing with its fences. It is a diff if the rule has been removed from it.

@@ -68,7 +68,7 @@ type Frame struct {
 	Line     string   // a piece of the line to light, which must run during the move
 	Node     string   // if set, the line counts only in this node's turns
 	Time     int      // which of the line's runs is meant: 2 is the second, and -1 the last
-	Keep     []string // the parts of the body to list, each as "piece of its first line .. piece of its last"; only for a long function
+	Keep     []string // the parts of the body to list, as Cut takes them; only for a long function
 	NoValues bool     // if set, the lit line has no note, because its values would tell nothing
 
 	// Picture says when the picture is taken:

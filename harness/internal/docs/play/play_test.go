@@ -101,6 +101,18 @@ func TestACutKeepsTheBlocksAroundItsLines(t *testing.T) {
 	assert.Equal(t, want, strings.Join(l.markdown(), "\n"))
 }
 
+func TestAPartMayBeOpenEndedAndAGapMayHaveWords(t *testing.T) {
+	lines := strings.Split("func f() {\n\ta()\n\tb()\n\tc()\n\td()\n\te()\n}", "\n")
+	kept, err := Cut(lines, []string{".. a()", "// … why", "c()", "e() .."})
+	require.NoError(t, err)
+	assert.Equal(t, "func f() {\n\ta()\n\t// … why\n\tc()\n\t// …\n\te()\n}", strings.Join(kept, "\n"))
+
+	for part, want := range map[string]string{"x()": "is in 0", "() ..": "is in 6", "c() .. a()": "has no end"} {
+		_, err := Cut(lines, []string{part})
+		assert.ErrorContains(t, err, want)
+	}
+}
+
 // harness/listings plays them. This finds those that it would never get to.
 func TestEveryPlayAndEveryPictureOfOneIsOnAPage(t *testing.T) {
 	var labs string

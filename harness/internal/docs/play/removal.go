@@ -27,7 +27,7 @@ func Removal(root string, about storyrun.About) (diff []string, err error) {
 			return nil, err
 		}
 		l := listing{lines: compare(original, string(edited), 1)}
-		l.keepOnly(l.isNearChange)
+		l.keepOnly(l.isNearChange, nil)
 		lines := l.markdown()
 		diff = append(diff, lines[1:len(lines)-1]...)
 	}

@@ -1,0 +1,113 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// A changeSet is the files that a contributor has changed. A nil one affects everything.
+type changeSet struct {
+	root  string
+	since string   // the commit that they differ from, in words
+	files []string // paths from the root
+
+	imported map[string][]string // the results of imports, by its arguments
+}
+
+// findChange compares the working copy with the commit at which it left the remote's main branch. If nothing
+// differs, as in a fresh clone, the last commit is the change.
+func findChange(ctx context.Context, root string) (*changeSet, error) {
+	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil { // a download may lie in some other repository
+		return nil, errors.New("this is not a clone")
+	}
+	ch := &changeSet{root: root, imported: map[string][]string{}}
+	// A fork's origin may have the contributor's commits too, so upstream comes first.
+	for _, branch := range []string{"upstream/main", "origin/main", "origin/HEAD"} {
+		base, err := ch.ask(ctx, "git", "merge-base", "HEAD", "refs/remotes/"+branch)
+		if err != nil {
+			continue
+		}
+		if err := ch.compare(ctx, base[0], branch); err != nil || len(ch.files) > 0 {
+			return ch, err
+		}
+		return ch, ch.compare(ctx, "HEAD~1", "the commit before the last")
+	}
+	return nil, errors.New("there is no origin/main to compare with")
+}
+
+// compare finds the files that differ from a commit, new ones included.
+func (ch *changeSet) compare(ctx context.Context, commit, name string) error {
+	changed, err := ch.ask(ctx, "git", "-c", "diff.autoRefreshIndex=true", "-c", "diff.orderFile=/dev/null", "diff", "--name-only", "--no-renames", "-z", commit, "--")
+	if err != nil {
+		return err
+	}
+	added, err := ch.ask(ctx, "git", "ls-files", "--others", "--exclude-standard", "-z")
+	ch.since, ch.files = name, append(changed, added...)
+	return err
+}
+
+// ask runs a command and returns the items that it prints, each of which ends in a newline or a NUL.
+func (ch *changeSet) ask(ctx context.Context, name string, args ...string) ([]string, error) {
+	cmd := exec.CommandContext(ctx, name, args...)
+	cmd.Dir = ch.root
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%s %s: %w", name, args[0], err)
+	}
+	return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 || r == '\n' }), nil
+}
+
+// sourcesOfAPackage makes go list print the files of each package in our module.
+const sourcesOfAPackage = `{{if and .Module .Module.Main}}{{$dir := .ImportPath}}{{$dir}}/*.go
+{{range .EmbedFiles}}{{$dir}}/{{.}}
+{{end}}{{end}}`
+
+// imports returns patterns for the files that a package is built from. If Go cannot tell, they match every file.
+func (ch *changeSet) imports(ctx context.Context, pkg string, flags ...string) []string {
+	key := fmt.Sprint(pkg, flags)
+	if patterns, ok := ch.imported[key]; ok {
+		return slices.Clone(patterns)
+	}
+	patterns, err := ch.ask(ctx, "go", slices.Concat([]string{"list", "-deps", "-f", sourcesOfAPackage}, flags, []string{"./" + pkg})...)
+	for i, pattern := range patterns {
+		_, patterns[i], _ = strings.Cut(pattern, "/") // the module's name
+	}
+	if err != nil {
+		patterns = []string{"*"}
+	}
+	ch.imported[key] = patterns
+	return slices.Clone(patterns)
+}
+
+// touches reports whether a pattern matches a changed file, or a folder above one. A page counts only if
+// it is named in full, and *.go does not match a test.
+func (ch *changeSet) touches(patterns []string) bool {
+	for _, file := range ch.files {
+		if slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, file) }) {
+			return true
+		}
+	}
+	return false
+}
+
+func matches(pattern, file string) bool {
+	if path.Ext(file) == ".md" {
+		return pattern == file
+	}
+	if strings.HasSuffix(pattern, "*.go") && strings.HasSuffix(file, "_test.go") {
+		return false
+	}
+	for ; file != "."; file = path.Dir(file) {
+		if ok, _ := path.Match(pattern, file); ok { // a malformed pattern is a word of some command, and no path
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,96 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func git(t *testing.T, root string, args ...string) {
+	t.Helper()
+	cmd := exec.Command("git", append([]string{"-c", "user.name=A", "-c", "user.email=a@example.org"}, args...)...)
+	cmd.Dir, cmd.Env = root, []string{"GIT_CONFIG_NOSYSTEM=1"}
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+}
+
+func TestTheChangeIsWhatOriginLacksOrElseTheLastCommit(t *testing.T) {
+	root := writeSmall(t, "x\n")
+	write := func(name string) { require.NoError(t, os.WriteFile(filepath.Join(root, name), []byte("new\n"), 0o644)) }
+	commit := func() {
+		git(t, root, "add", ".")
+		git(t, root, "commit", "-m", "x")
+	}
+	files := func() []string {
+		ch, err := findChange(t.Context(), root)
+		require.NoError(t, err)
+		return ch.files
+	}
+	git(t, root, "init")
+	commit()
+	_, err := findChange(t.Context(), root)
+	require.ErrorContains(t, err, "no origin/main")
+
+	write("pushed")
+	commit()
+	git(t, root, "update-ref", "refs/remotes/origin/main", "HEAD")
+	assert.Equal(t, []string{"pushed"}, files())
+
+	write("committed")
+	commit()
+	write("Makefile")
+	write("untracked")
+	assert.ElementsMatch(t, []string{"committed", "Makefile", "untracked"}, files())
+}
+
+func TestAChangeRunsAllCommandsOfThePagesThatItAffectsAndNoOthers(t *testing.T) {
+	const builds, reads = "<!-- run: echo a >$TMP/f -->\n´´´text\n´´´\n", "<!-- run: cat $TMP/f docs/data -->\n´´´text\nold\n´´´\n"
+	root := writeSmall(t, builds+reads, "docs/data", "b\n", "harness/listings/main.go", "package main\n",
+		"other.md", "<!-- run: false -->\n```text\n```\n<!-- code: docs/data -->\n```text\nold\n```\n")
+	ch := &changeSet{root: root, files: []string{"docs/data"}, imported: map[string][]string{}}
+	c := checkAll(t, root, &checker{refresh: true, depth: usualDepth, change: ch})
+	assert.Empty(t, c.findings)
+	assert.ElementsMatch(t, []string{"docs/index.md", "other.md"}, c.changed)
+	assert.Subset(t, linesOf(root, "docs/index.md"), []string{"a", "b"})
+}
+
+func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
+	const election, kv = "steps/07-failover/election/election.go", "steps/01-map/kv/map.go"
+	root, err := filepath.Abs("../..")
+	require.NoError(t, err)
+	ch := &changeSet{root: root, imported: map[string][]string{}}
+	for _, c := range []struct {
+		page, directive    string
+		affects, leavesOut []string
+	}{
+		{"docs/inside/07-failover.md", "story: 07 majority",
+			[]string{election, kv, "harness/zoo/bugs/07w1-leads-without-majority.diff", "steps/07-failover/stories/02-majority.txt", "docs/inside/07-failover.md", "go.mod", "harness/listings/story.go"},
+			[]string{"steps/08-transactions/mvcc/map.go", "steps/07-failover/election/election_test.go", "steps/07-failover/README.md", "harness/zoo/bugs/04a-no-fsync.diff"}},
+		{"docs/inside/06-catchup.md", "story: 06 any", []string{kv}, []string{election}},
+		{"steps/08-transactions/README.md", "play: 08-lost-update", []string{election, "docs/plays/08-lost-update.yml", "docs/assets/play-08-lost-update-1.svg"}, []string{"docs/plays/08-move.yml"}},
+		{"docs/members.md", "shell: steps/07-failover -dir x", []string{election, kv}, []string{"harness/sim/scenario.go"}},
+		{"docs/05-more.md", "drawn: go run ./harness/plot 05-write", []string{kv, "harness/sim/scenario.go", "docs/runs/05-write.plan.json"}, []string{election}},
+		{"docs/07-more.md", "drawn: go run ./harness/plot 07-election", []string{election}, nil},
+		{"docs/01-map.md", "judge: docs/runs/01-contention.jsonl", []string{"docs/runs/01-contention.jsonl", "harness/check/check.go"}, []string{election}},
+		{"docs/from-scratch/02-lock.md", "piece: store.go", []string{"solutions/from-scratch/01/store.go", "harness/internal/judge/verdict.go"}, []string{election, kv, counterpartsFile}},
+		{"docs/harness.md", "run: make diff-7", []string{counterpartsFile}, nil},
+	} {
+		verb, arg, _ := strings.Cut(c.directive, ": ")
+		for _, file := range slices.Concat(c.affects, c.leavesOut) {
+			ch.files = []string{file}
+			got := ch.affects(t.Context(), &page{path: c.page}, block{directive: &directive{verb: verb, arg: arg}})
+			assert.Equal(t, slices.Contains(c.affects, file), got, "does %s affect %s?", file, c.directive)
+		}
+	}
+}
+
+func TestTheLastLineOfARefreshNeverAdvisesAnother(t *testing.T) {
+	c, _ := checkSmall(t, true, "<!-- code: gone.go F -->\n´´´go\nx\n´´´\n<!-- run: echo b -->\n´´´text\na\n´´´\n")
+	assert.Equal(t, "\nFiles refreshed: 1. Problems that need an edit by hand: 1, listed above.", c.summary())
+}

@@ -1,0 +1,143 @@
+package main
+
+import (
+	"context"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/docs/play"
+	"zeyrho/harness/internal/rig/feature"
+)
+
+var (
+	namedPath    = regexp.MustCompile(`(\./)?\b((?:steps|harness|docs|exercises|solutions)\b[\w./*-]*)`)
+	numberInPath = regexp.MustCompile(`(?:^|/)(0\d)-`)
+	plotOfAStep  = regexp.MustCompile(`harness/plot (0\d)-`)
+	makeCommand  = regexp.MustCompile(`\bmake [a-z]`)
+	makeForAMine = regexp.MustCompile(`\bmake (scratch|judge-|sim-)`)
+)
+
+// readAtRunTime lists the files that a program reads although its command does not name them.
+var readAtRunTime = map[string][]string{
+	"harness/plot": {"harness/plot/testdata", "docs/runs", "solutions/from-scratch"},
+}
+
+// affects reports whether the change can alter what a block of p should hold. It is a shortcut for
+// make refresh. The tests take none, so they find whatever it misses.
+func (ch *changeSet) affects(ctx context.Context, p *page, b block) bool {
+	if ch == nil {
+		return true
+	}
+	// The bugs that package zoo embeds are not part of the checker.
+	checker := slices.DeleteFunc(upToStep("", ch.imports(ctx, "harness/listings")), func(pattern string) bool { return path.Ext(pattern) == ".diff" })
+	return ch.touches(append(checker, "go.mod", "go.sum", p.path)) || ch.touches(ch.inputs(ctx, p, b))
+}
+
+// inputs returns patterns for the files that a block depends on, apart from its page.
+func (ch *changeSet) inputs(ctx context.Context, p *page, b block) []string {
+	switch d := b.directive; d.verb {
+	case "story":
+		return ch.storyInputs(ctx, d.arg)
+	case "play":
+		written, err := play.Read(ch.root, d.arg)
+		if err != nil {
+			return []string{"*"} // the check will say what is wrong
+		}
+		return append(ch.storyInputs(ctx, written.Story), "docs/plays/"+d.arg+".yml", "docs/assets/play-"+d.arg+"-*")
+	case "drawn":
+		return append(ch.commandInputs(ctx, p, d.arg), b.body...)
+	case "judge":
+		return ch.commandInputs(ctx, p, "./harness judge "+d.arg)
+	case "shell":
+		return ch.commandInputs(ctx, p, "./"+d.arg)
+	case "piece":
+		return ch.mineInputs(ctx)
+	}
+
+	typed := []string{b.directive.arg}
+	if server := b.directive.options["server"]; server != "" {
+		typed = append(typed, "./"+server)
+	}
+	if b.directive.options["launch"] != "" {
+		typed = append(typed, "make scratch")
+	}
+	for i, line := range b.body {
+		if strings.HasPrefix(line, "$ ") || i > 0 && strings.HasSuffix(b.body[i-1], `\`) {
+			typed = append(typed, line)
+		}
+	}
+	return ch.commandInputs(ctx, p, strings.Join(typed, "\n"))
+}
+
+// storyInputs returns the inputs of a story, such as "05 fencing". A step's stories are one program.
+func (ch *changeSet) storyInputs(ctx context.Context, story string) []string {
+	step, _, _ := strings.Cut(story, " ")
+	dir := path.Join("steps", feature.Dir(step), "stories")
+	inputs := append(ch.imports(ctx, dir, "-test"), dir)
+	for _, edit := range fields(ch.root, "Without", dir+"/*.*") {
+		inputs = append(inputs, edit.value)
+	}
+	return inputs
+}
+
+// mineInputs returns the inputs of the tools for a reader's own store. They start none of our steps.
+func (ch *changeSet) mineInputs(ctx context.Context) []string {
+	inputs := upToStep("", slices.Concat(ch.imports(ctx, "harness/judge"), ch.imports(ctx, "harness/simulate")))
+	return append(inputs, "Makefile", "harness/scripts/*.sh", "harness/scripts/*.mk", "harness/internal/judge",
+		"harness/internal/mistakes", "solutions/from-scratch", "solutions/challenges")
+}
+
+// commandInputs returns the files that some commands name, and the sources of the programs that they start.
+func (ch *changeSet) commandInputs(ctx context.Context, p *page, commands string) (inputs []string) {
+	if makeCommand.MatchString(makeForAMine.ReplaceAllString(commands, "")) {
+		return []string{"*"}
+	}
+	if makeForAMine.MatchString(commands) {
+		inputs = ch.mineInputs(ctx)
+	}
+	if m := plotOfAStep.FindStringSubmatch(commands); m != nil {
+		inputs = append(inputs, ch.storyInputs(ctx, m[1])...)
+	}
+	for _, m := range namedPath.FindAllStringSubmatch(commands, -1) {
+		isProgram, name := m[1] != "", path.Clean(m[2])
+		switch {
+		case !isProgram && name == "harness": // a program that an earlier command has built
+		case !isProgram:
+			inputs = append(inputs, name)
+		case name == "harness" && !long.MatchString(commands): // its other verbs run no step
+			inputs = append(inputs, upToStep("", ch.imports(ctx, name))...)
+		default:
+			inputs = slices.Concat(inputs, upToStep(lastStepShown(p, name), ch.imports(ctx, name)), readAtRunTime[name])
+		}
+	}
+	return inputs
+}
+
+// lastStepShown returns the last step that a program can show on p. Our tools import all steps, but the
+// pages of a chapter use them only on its own step and earlier ones.
+func lastStepShown(p *page, program string) string {
+	if step := stepOf(p.path); step != "" && !strings.HasPrefix(program, "steps/") {
+		return step
+	}
+	return allSteps
+}
+
+// allSteps is later than the number of any step.
+const allSteps = "99"
+
+// stepOf returns the number of the step or chapter that a file belongs to, such as "05", or "".
+func stepOf(file string) string {
+	if m := numberInPath.FindStringSubmatch(file); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+// upToStep drops the patterns for steps after last. If last is "", it drops those of all steps.
+func upToStep(last string, patterns []string) []string {
+	return slices.DeleteFunc(patterns, func(pattern string) bool {
+		return strings.HasPrefix(pattern, "steps/") && stepOf(pattern) > last
+	})
+}

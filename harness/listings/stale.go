@@ -1,0 +1,105 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/docs/play"
+	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/zoo"
+	"zeyrho/steps/01-map/saved"
+)
+
+const (
+	storyFiles       = "steps/*/stories/*.*"
+	playFiles        = "docs/plays/*.yml"
+	lessonsFile      = "harness/internal/matrix/steptest/lessons.go"
+	counterpartsFile = "harness/scripts/counterparts.txt"
+)
+
+// checkReferences checks everything outside the pages' blocks that names a part of the steps' code.
+func (c *checker) checkReferences(ctx context.Context) error {
+	for _, f := range fields(c.root, "[Ff]unction", storyFiles, playFiles, lessonsFile) {
+		if _, err := zoo.Find(c.root, f.value); err != nil {
+			c.reportAt(f.file, f.line, "%v", err)
+		}
+	}
+	c.checkCounterparts()
+	for _, file := range glob(c.root, playFiles) {
+		c.checkLinesOfPlay(file)
+	}
+	if err := c.checkPlanted(ctx); err != nil {
+		return err
+	}
+	return c.checkNames()
+}
+
+// glob returns the files that match the patterns, as paths from the root. It leaves out an editor's hidden files.
+func glob(root string, patterns ...string) (files []string) {
+	for _, pattern := range patterns {
+		found, _ := fs.Glob(os.DirFS(root), pattern) // ours are well formed
+		files = append(files, found...)
+	}
+	return slices.DeleteFunc(files, func(file string) bool { return strings.HasPrefix(path.Base(file), ".") })
+}
+
+// linesOf returns the lines of a file. One that cannot be read is reported by whatever uses it.
+func linesOf(root, file string) []string {
+	text, _ := saved.ReadFile(filepath.Join(root, file))
+	return strings.Split(string(text), "\n")
+}
+
+// A field is a line "name: value" in a story's script, in YAML or in Go.
+type field struct {
+	file  string
+	line  int
+	value string
+}
+
+// fields returns the fields with that name in the files that match the patterns.
+func fields(root, name string, patterns ...string) (found []field) {
+	form := regexp.MustCompile(`^[\s-]*` + name + `:\s+"?([^"\s]+)`)
+	for _, file := range glob(root, patterns...) {
+		for i, line := range linesOf(root, file) {
+			if m := form.FindStringSubmatch(line); m != nil {
+				found = append(found, field{file, i + 1, m[1]})
+			}
+		}
+	}
+	return found
+}
+
+// counterpart matches a row of counterpartsFile: its step, and the step's file and function.
+var counterpart = regexp.MustCompile(`^(\d\d)\S* +\S+ +(\S+) +(\S+)`)
+
+func (c *checker) checkCounterparts() {
+	for i, row := range linesOf(c.root, counterpartsFile) {
+		m := counterpart.FindStringSubmatch(row)
+		if m == nil {
+			continue
+		}
+		if _, err := code(c.root, fmt.Sprintf("steps/%s/%s %s", feature.Dir(m[1]), m[2], m[3])); err != nil {
+			c.reportAt(counterpartsFile, i+1, "%v", err)
+		}
+	}
+}
+
+// checkLinesOfPlay checks, without a run, that the lines which a play lights or keeps still exist.
+func (c *checker) checkLinesOfPlay(file string) {
+	written, err := play.Read(c.root, strings.TrimSuffix(path.Base(file), ".yml"))
+	if err != nil {
+		c.reportAt(file, 1, "%v", err)
+		return
+	}
+	for _, lost := range written.LostPieces(c.root) {
+		line := slices.IndexFunc(linesOf(c.root, file), func(line string) bool { return strings.Contains(line, lost.Piece) })
+		c.reportAt(file, max(1, line+1), "%v", lost.Err)
+	}
+}
