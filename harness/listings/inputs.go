@@ -14,15 +14,14 @@ import (
 var (
 	namedPath    = regexp.MustCompile(`(\./)?\b((?:steps|harness|docs|exercises|solutions)\b[\w./*-]*)`)
 	numberInPath = regexp.MustCompile(`(?:^|/)(0\d)-`)
-	plotOfAStep  = regexp.MustCompile(`harness/plot (0\d)-`)
+	plotOfARun   = regexp.MustCompile(`\./harness/plot (0\d-[a-z0-9-]+?)(?:-wide)?$`)
 	makeCommand  = regexp.MustCompile(`\bmake [a-z]`)
 	makeForAMine = regexp.MustCompile(`\bmake (scratch|judge-|sim-)`)
 )
 
-// readAtRunTime lists the files that a program reads although its command does not name them.
-var readAtRunTime = map[string][]string{
-	"harness/plot": {"harness/plot/testdata", "docs/runs", "solutions/from-scratch"},
-}
+// neverRun lists the earlier steps that a step's stories import but do not run. The stories of step 08
+// apply entries to their maps directly, without nodes.
+var neverRun = map[string][]string{"08": {"05", "07"}}
 
 // affects reports whether the change can alter what a block of p should hold. It is a shortcut for
 // make refresh. The tests take none, so they find whatever it misses.
@@ -75,11 +74,25 @@ func (ch *changeSet) inputs(ctx context.Context, p *page, b block) []string {
 func (ch *changeSet) storyInputs(ctx context.Context, story string) []string {
 	step, _, _ := strings.Cut(story, " ")
 	dir := path.Join("steps", feature.Dir(step), "stories")
-	inputs := append(ch.imports(ctx, dir, "-test"), dir)
+	inputs := slices.DeleteFunc(ch.imports(ctx, dir, "-test"), func(pattern string) bool {
+		return slices.Contains(neverRun[step], stepOf(pattern))
+	})
+	inputs = append(inputs, dir)
 	for _, edit := range fields(ch.root, "Without", dir+"/*.*") {
 		inputs = append(inputs, edit.value)
 	}
 	return inputs
+}
+
+// plotInputs returns the inputs of a picture such as 05-fencing, which begins with the number of its step.
+func (ch *changeSet) plotInputs(ctx context.Context, name string) []string {
+	inputs := append(ch.imports(ctx, "harness/plot"), "docs/runs")
+	beginsWithNodes := func(line string) bool { return strings.HasPrefix(line, "nodes ") }
+	if slices.ContainsFunc(linesOf(ch.root, "docs/runs/"+name+".story.txt"), beginsWithNodes) { // the small store plays it
+		return append(upToStep("", inputs), "harness/plot/testdata", "solutions/from-scratch")
+	}
+	step := stepOf(name)
+	return append(upToStep(step, inputs), ch.storyInputs(ctx, step)...)
 }
 
 // mineInputs returns the inputs of the tools for a reader's own store. They start none of our steps.
@@ -97,8 +110,8 @@ func (ch *changeSet) commandInputs(ctx context.Context, p *page, commands string
 	if makeForAMine.MatchString(commands) {
 		inputs = ch.mineInputs(ctx)
 	}
-	if m := plotOfAStep.FindStringSubmatch(commands); m != nil {
-		inputs = append(inputs, ch.storyInputs(ctx, m[1])...)
+	if m := plotOfARun.FindStringSubmatch(commands); m != nil {
+		return ch.plotInputs(ctx, m[1])
 	}
 	for _, m := range namedPath.FindAllStringSubmatch(commands, -1) {
 		isProgram, name := m[1] != "", path.Clean(m[2])
@@ -109,7 +122,7 @@ func (ch *changeSet) commandInputs(ctx context.Context, p *page, commands string
 		case name == "harness" && !long.MatchString(commands): // its other verbs run no step
 			inputs = append(inputs, upToStep("", ch.imports(ctx, name))...)
 		default:
-			inputs = slices.Concat(inputs, upToStep(lastStepShown(p, name), ch.imports(ctx, name)), readAtRunTime[name])
+			inputs = append(inputs, upToStep(lastStepShown(p, name), ch.imports(ctx, name))...)
 		}
 	}
 	return inputs
