@@ -18,7 +18,7 @@ type changeSet struct {
 	since string   // the commit that they differ from, in words
 	files []string // paths from the root
 
-	imported map[string][]string // the results of imports, by its arguments
+	packages map[string]goPackage // by folder
 }
 
 // findChange compares the working copy with the commit at which it left the remote's main branch. If nothing
@@ -27,7 +27,10 @@ func findChange(ctx context.Context, root string) (*changeSet, error) {
 	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil { // a download may lie in some other repository
 		return nil, errors.New("this is not a clone")
 	}
-	ch := &changeSet{root: root, imported: map[string][]string{}}
+	ch := &changeSet{root: root}
+	if err := ch.listPackages(ctx); err != nil {
+		return nil, err
+	}
 	// A fork's origin may have the contributor's commits too, so upstream comes first.
 	for _, branch := range []string{"upstream/main", "origin/main", "origin/HEAD"} {
 		base, err := ch.ask(ctx, "git", "merge-base", "HEAD", "refs/remotes/"+branch)
@@ -64,26 +67,42 @@ func (ch *changeSet) ask(ctx context.Context, name string, args ...string) ([]st
 	return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 || r == '\n' }), nil
 }
 
-// sourcesOfAPackage makes go list print the files of each package in our module.
-const sourcesOfAPackage = `{{if and .Module .Module.Main}}{{$dir := .ImportPath}}{{$dir}}/*.go
-{{range .EmbedFiles}}{{$dir}}/{{.}}
-{{end}}{{end}}`
+// goPackage is a package of our module. Its imports are folders, from the root.
+type goPackage struct{ imports, testImports, embedded []string }
 
-// imports returns patterns for the files that a package is built from. If Go cannot tell, they match every file.
-func (ch *changeSet) imports(ctx context.Context, pkg string, flags ...string) []string {
-	key := fmt.Sprint(pkg, flags)
-	if patterns, ok := ch.imported[key]; ok {
-		return slices.Clone(patterns)
+// packageRow makes go list print a package's path, its imports, those of its tests, and the files that it embeds.
+const packageRow = `{{.ImportPath}}|{{join .Imports " "}}|{{join .TestImports " "}} {{join .XTestImports " "}}|{{join .EmbedFiles " "}}`
+
+// listPackages asks Go for the imports of all our packages at once, because each question takes a while.
+func (ch *changeSet) listPackages(ctx context.Context) error {
+	rows, err := ch.ask(ctx, "go", "list", "-e", "-f", packageRow, "./...")
+	ch.packages = map[string]goPackage{}
+	for _, row := range rows {
+		module, _, _ := strings.Cut(row, "/")
+		if columns := strings.Split(strings.ReplaceAll(row, module+"/", ""), "|"); len(columns) == 4 {
+			ch.packages[columns[0]] = goPackage{strings.Fields(columns[1]), strings.Fields(columns[2]), strings.Fields(columns[3])}
+		}
 	}
-	patterns, err := ch.ask(ctx, "go", slices.Concat([]string{"list", "-deps", "-f", sourcesOfAPackage}, flags, []string{"./" + pkg})...)
-	for i, pattern := range patterns {
-		_, patterns[i], _ = strings.Cut(pattern, "/") // the module's name
+	return err
+}
+
+// imports returns patterns for the files that some packages are built from, as far as they are ours.
+func (ch *changeSet) imports(dirs ...string) (patterns []string) {
+	seen := map[string]bool{}
+	for queue := slices.Clone(dirs); len(queue) > 0; queue = queue[1:] {
+		dir := queue[0]
+		pkg, isOurs := ch.packages[dir]
+		if seen[dir] || !isOurs {
+			continue
+		}
+		seen[dir] = true
+		queue = append(queue, pkg.imports...)
+		patterns = append(patterns, dir+"/*.go")
+		for _, file := range pkg.embedded {
+			patterns = append(patterns, path.Join(dir, file))
+		}
 	}
-	if err != nil {
-		patterns = []string{"*"}
-	}
-	ch.imported[key] = patterns
-	return slices.Clone(patterns)
+	return patterns
 }
 
 // touches reports whether a pattern matches a changed file, or a folder above one. A page counts only if

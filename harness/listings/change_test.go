@@ -51,9 +51,9 @@ func TestTheChangeIsWhatOriginLacksOrElseTheLastCommit(t *testing.T) {
 
 func TestAChangeRunsAllCommandsOfThePagesThatItAffectsAndNoOthers(t *testing.T) {
 	const builds, reads = "<!-- run: echo a >$TMP/f -->\n´´´text\n´´´\n", "<!-- run: cat $TMP/f docs/data -->\n´´´text\nold\n´´´\n"
-	root := writeSmall(t, builds+reads, "docs/data", "b\n", "harness/listings/main.go", "package main\n",
+	root := writeSmall(t, builds+reads, "docs/data", "b\n",
 		"other.md", "<!-- run: false -->\n```text\n```\n<!-- code: docs/data -->\n```text\nold\n```\n")
-	ch := &changeSet{root: root, files: []string{"docs/data"}, imported: map[string][]string{}}
+	ch := &changeSet{root: root, files: []string{"docs/data"}}
 	c := checkAll(t, root, &checker{refresh: true, depth: usualDepth, change: ch})
 	assert.Empty(t, c.findings)
 	assert.ElementsMatch(t, []string{"docs/index.md", "other.md"}, c.changed)
@@ -64,7 +64,8 @@ func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
 	const election, kv = "steps/07-failover/election/election.go", "steps/01-map/kv/map.go"
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
-	ch := &changeSet{root: root, imported: map[string][]string{}}
+	ch := &changeSet{root: root}
+	require.NoError(t, ch.listPackages(t.Context()))
 	for _, c := range []struct {
 		page, directive    string
 		affects, leavesOut []string
@@ -85,7 +86,7 @@ func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
 		verb, arg, _ := strings.Cut(c.directive, ": ")
 		for _, file := range slices.Concat(c.affects, c.leavesOut) {
 			ch.files = []string{file}
-			got := ch.affects(t.Context(), &page{path: c.page}, block{directive: &directive{verb: verb, arg: arg}})
+			got := ch.affects(&page{path: c.page}, block{directive: &directive{verb: verb, arg: arg}})
 			assert.Equal(t, slices.Contains(c.affects, file), got, "does %s affect %s?", file, c.directive)
 		}
 	}

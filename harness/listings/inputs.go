@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"path"
 	"regexp"
 	"slices"
@@ -25,34 +24,34 @@ var neverRun = map[string][]string{"08": {"05", "07"}}
 
 // affects reports whether the change can alter what a block of p should hold. It is a shortcut for
 // make refresh. The tests take none, so they find whatever it misses.
-func (ch *changeSet) affects(ctx context.Context, p *page, b block) bool {
+func (ch *changeSet) affects(p *page, b block) bool {
 	if ch == nil {
 		return true
 	}
 	// The bugs that package zoo embeds are not part of the checker.
-	checker := slices.DeleteFunc(upToStep("", ch.imports(ctx, "harness/listings")), func(pattern string) bool { return path.Ext(pattern) == ".diff" })
-	return ch.touches(append(checker, "go.mod", "go.sum", p.path)) || ch.touches(ch.inputs(ctx, p, b))
+	checker := slices.DeleteFunc(upToStep("", ch.imports("harness/listings")), func(pattern string) bool { return path.Ext(pattern) == ".diff" })
+	return ch.touches(append(checker, "go.mod", "go.sum", p.path)) || ch.touches(ch.inputs(p, b))
 }
 
 // inputs returns patterns for the files that a block depends on, apart from its page.
-func (ch *changeSet) inputs(ctx context.Context, p *page, b block) []string {
+func (ch *changeSet) inputs(p *page, b block) []string {
 	switch d := b.directive; d.verb {
 	case "story":
-		return ch.storyInputs(ctx, d.arg)
+		return ch.storyInputs(d.arg)
 	case "play":
 		written, err := play.Read(ch.root, d.arg)
 		if err != nil {
 			return []string{"*"} // the check will say what is wrong
 		}
-		return append(ch.storyInputs(ctx, written.Story), "docs/plays/"+d.arg+".yml", "docs/assets/play-"+d.arg+"-*")
+		return append(ch.storyInputs(written.Story), "docs/plays/"+d.arg+".yml", "docs/assets/play-"+d.arg+"-*")
 	case "drawn":
-		return append(ch.commandInputs(ctx, p, d.arg), b.body...)
+		return append(ch.commandInputs(p, d.arg), b.body...)
 	case "judge":
-		return ch.commandInputs(ctx, p, "./harness judge "+d.arg)
+		return ch.commandInputs(p, "./harness judge "+d.arg)
 	case "shell":
-		return ch.commandInputs(ctx, p, "./"+d.arg)
+		return ch.commandInputs(p, "./"+d.arg)
 	case "piece":
-		return ch.mineInputs(ctx)
+		return ch.mineInputs()
 	}
 
 	typed := []string{b.directive.arg}
@@ -67,14 +66,15 @@ func (ch *changeSet) inputs(ctx context.Context, p *page, b block) []string {
 			typed = append(typed, line)
 		}
 	}
-	return ch.commandInputs(ctx, p, strings.Join(typed, "\n"))
+	return ch.commandInputs(p, strings.Join(typed, "\n"))
 }
 
 // storyInputs returns the inputs of a story, such as "05 fencing". A step's stories are one program.
-func (ch *changeSet) storyInputs(ctx context.Context, story string) []string {
+func (ch *changeSet) storyInputs(story string) []string {
 	step, _, _ := strings.Cut(story, " ")
 	dir := path.Join("steps", feature.Dir(step), "stories")
-	inputs := slices.DeleteFunc(ch.imports(ctx, dir, "-test"), func(pattern string) bool {
+	inputs := ch.imports(append([]string{dir}, ch.packages[dir].testImports...)...)
+	inputs = slices.DeleteFunc(inputs, func(pattern string) bool {
 		return slices.Contains(neverRun[step], stepOf(pattern))
 	})
 	inputs = append(inputs, dir)
@@ -85,44 +85,44 @@ func (ch *changeSet) storyInputs(ctx context.Context, story string) []string {
 }
 
 // plotInputs returns the inputs of a picture such as 05-fencing, which begins with the number of its step.
-func (ch *changeSet) plotInputs(ctx context.Context, name string) []string {
-	inputs := append(ch.imports(ctx, "harness/plot"), "docs/runs")
+func (ch *changeSet) plotInputs(name string) []string {
+	inputs := append(ch.imports("harness/plot"), "docs/runs")
 	beginsWithNodes := func(line string) bool { return strings.HasPrefix(line, "nodes ") }
 	if slices.ContainsFunc(linesOf(ch.root, "docs/runs/"+name+".story.txt"), beginsWithNodes) { // the small store plays it
 		return append(upToStep("", inputs), "harness/plot/testdata", "solutions/from-scratch")
 	}
 	step := stepOf(name)
-	return append(upToStep(step, inputs), ch.storyInputs(ctx, step)...)
+	return append(upToStep(step, inputs), ch.storyInputs(step)...)
 }
 
 // mineInputs returns the inputs of the tools for a reader's own store. They start none of our steps.
-func (ch *changeSet) mineInputs(ctx context.Context) []string {
-	inputs := upToStep("", slices.Concat(ch.imports(ctx, "harness/judge"), ch.imports(ctx, "harness/simulate")))
+func (ch *changeSet) mineInputs() []string {
+	inputs := upToStep("", ch.imports("harness/judge", "harness/simulate"))
 	return append(inputs, "Makefile", "harness/scripts/*.sh", "harness/scripts/*.mk", "harness/internal/judge",
 		"harness/internal/mistakes", "solutions/from-scratch", "solutions/challenges")
 }
 
 // commandInputs returns the files that some commands name, and the sources of the programs that they start.
-func (ch *changeSet) commandInputs(ctx context.Context, p *page, commands string) (inputs []string) {
+func (ch *changeSet) commandInputs(p *page, commands string) (inputs []string) {
 	if makeCommand.MatchString(makeForAMine.ReplaceAllString(commands, "")) {
 		return []string{"*"}
 	}
 	if makeForAMine.MatchString(commands) {
-		inputs = ch.mineInputs(ctx)
+		inputs = ch.mineInputs()
 	}
 	if m := plotOfARun.FindStringSubmatch(commands); m != nil {
-		return ch.plotInputs(ctx, m[1])
+		return ch.plotInputs(m[1])
 	}
 	for _, m := range namedPath.FindAllStringSubmatch(commands, -1) {
 		isProgram, name := m[1] != "", path.Clean(m[2])
 		switch {
 		case !isProgram && name == "harness": // a program that an earlier command has built
-		case !isProgram:
+		case !isProgram || len(ch.imports(name)) == 0: // a package may have been deleted
 			inputs = append(inputs, name)
 		case name == "harness" && !long.MatchString(commands): // its other verbs run no step
-			inputs = append(inputs, upToStep("", ch.imports(ctx, name))...)
+			inputs = append(inputs, upToStep("", ch.imports(name))...)
 		default:
-			inputs = append(inputs, upToStep(lastStepShown(p, name), ch.imports(ctx, name))...)
+			inputs = append(inputs, upToStep(lastStepShown(p, name), ch.imports(name))...)
 		}
 	}
 	return inputs
