@@ -16,7 +16,7 @@ explain_build_failure() {
 		;;
 	esac
 
-	changed=$(git --no-optional-locks status --porcelain -- '*.go' go.mod go.sum 2>/dev/null) || changed=
+	changed=$(git --no-optional-locks status --porcelain --untracked-files=all -- '*.go' go.mod go.sum 2>/dev/null) || changed=
 	if [ -n "$changed" ]; then
 		echo 'git status and git diff show what you have changed. If the cause is not there, type make doctor.'
 	else

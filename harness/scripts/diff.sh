@@ -46,7 +46,7 @@ show() {
 	[ -f "$old" ] || old=/dev/null state=new
 	if cmp -s "$old" "$new"; then return; fi
 	printf '\n%s\n' "── $new ($state)"
-	lines=$(git --no-pager diff --no-index --no-ext-diff --patience --color=$colour "$old" "$new") || true # 1 means that they differ
+	lines=$(git --no-pager diff --no-index --no-ext-diff --no-textconv -O/dev/null -U3 --patience --color=$colour "$old" "$new") || true # 1 means that they differ
 	[ -n "$lines" ] || { echo "git could not compare $old with $new." >&2; exit 1; }
 	printf '%s\n' "$lines" | sed -n '/@@ /,$p'
 }

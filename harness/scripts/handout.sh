@@ -34,7 +34,7 @@ root=$(cd -P "$(dirname "$0")/../.." && pwd -P)
 if [ ! -e "$root/.git" ] || ! git -C "$root" rev-parse --quiet --verify HEAD >/dev/null; then
 	die "The copy is made from the last commit, and git finds none in $root. Use a clone of your own."
 fi
-uncommitted=$(git -C "$root" --no-optional-locks status --porcelain)
+uncommitted=$(git -C "$root" --no-optional-locks status --porcelain --untracked-files=normal)
 branch=$(git -C "$root" branch --show-current)
 case $branch in
 exercise/*) die 'An exercise has changed the sources on this branch. First type: make leave' ;;
@@ -63,7 +63,7 @@ set -- ':!solutions/challenges' ':!harness/internal/mistakes' ':!harness/interna
 	':!harness/simulate/*_test.go' ':!harness/house/handout_test.go'
 # What runs on a schedule or on macOS, at the class's expense, and the tests that read it.
 set -- "$@" ':!.github/dependabot.yml' ':!.github/workflows/full.yml' ':!.github/workflows/test.yml' ':!.github/workflows/release.yml'
-tests=$(may_find_nothing git -C "$root" grep -l -F .github/workflows/ HEAD -- '*_test.go')
+tests=$(may_find_nothing git -C "$root" grep --no-color -l -F .github/workflows/ HEAD -- '*_test.go')
 for file in $tests; do
 	set -- "$@" ":!${file#HEAD:}"
 done
@@ -78,13 +78,13 @@ mkdir "$work/copy"
 	git symbolic-ref HEAD refs/heads/main
 	# A link to something that is left out becomes plain text, because a broken link would stop make docs.
 	for gone in solutions/challenges internal/mistakes workflows/full.yml workflows/test.yml workflows/release.yml; do
-		may_find_nothing git grep --no-index -l "](.*$gone" -- '*.md' >../pages
+		may_find_nothing git grep --no-index --no-color --basic-regexp -l "](.*$gone" -- '*.md' >../pages
 		while read -r page; do
 			sed "s|\[\([^]]*\)]([^):]*${gone}[^)]*)|\1|g" "$page" >../page
 			cat ../page >"$page"
 		done <../pages
 	done
-	git add --all --force
+	git -c core.safecrlf=false add --all --force
 	git -c user.name=Zeyrho -c user.email=handout@localhost -c core.hooksPath=/dev/null -c gc.auto=0 -c maintenance.auto=false \
 		commit --quiet --no-gpg-sign -m 'Hand out the course'
 )

@@ -15,7 +15,7 @@ exercise_base() {
 	branch=$(git branch --show-current 2>/dev/null) || return 0 # exercises need a repository that git can read
 	case $branch in
 	exercise/*)
-		begun=$(git log -1 --format=%b --encoding=UTF-8 --basic-regexp --grep="^begun: ${branch#exercise/}\$") || return
+		begun=$(git log -1 --no-show-signature --format=%b --encoding=UTF-8 --basic-regexp --grep="^begun: ${branch#exercise/}\$") || return
 		[ -n "$begun" ] || [ "$(git rev-parse --is-shallow-repository)" = false ] || return
 		printf '%s\n' "$begun" | sed -n 's/^from .* at \([0-9a-f]\{12\}\)[0-9a-f]*$/\1/p'
 		;;
