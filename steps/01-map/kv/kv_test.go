@@ -2,6 +2,7 @@ package kv_test
 
 import (
 	"bytes"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -21,7 +22,7 @@ func TestAKeyIsUTF8OfOneByteToOneKiB(t *testing.T) {
 	}
 	for _, test := range []struct{ key, complaint string }{
 		{"", "invalid key: it is empty"},
-		{strings.Repeat("k", kv.MaxKey+1), "invalid key: 1025 bytes, the limit is 1024"},
+		{strings.Repeat("k", kv.MaxKey+1), fmt.Sprintf("invalid key: %d bytes, the limit is %d", kv.MaxKey+1, kv.MaxKey)},
 		{"a\xff", `invalid key: "a\xff" is not UTF-8`},
 		{"\xed\xa0\x80", `invalid key: "\xed\xa0\x80" is not UTF-8`},
 	} {
@@ -38,7 +39,7 @@ func TestAValueIsAnyBytesUpToOneMiB(t *testing.T) {
 	}
 	err := kv.Put("k", bytes.Repeat([]byte{1}, kv.MaxValue+1)).Check()
 	assert.ErrorIs(t, err, kv.ErrInvalid)
-	assert.EqualError(t, err, "invalid value: 1048577 bytes, the limit is 1048576")
+	assert.EqualError(t, err, fmt.Sprintf("invalid value: %d bytes, the limit is %d", kv.MaxValue+1, kv.MaxValue))
 }
 
 func TestACommandIsAPutOrADelete(t *testing.T) {

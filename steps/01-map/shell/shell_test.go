@@ -94,7 +94,7 @@ func TestALongerLineIsOneErrorAndTheShellGoesOn(t *testing.T) {
 	lines := strings.Split(answers, "\n")
 	require.Len(t, lines, 5, answers)
 	assert.Contains(t, lines[0], "error: there is no command")
-	assert.Equal(t, "error: the line is longer than the limit of 4199424 bytes", lines[1])
+	assert.Equal(t, fmt.Sprintf("error: the line is longer than the limit of %d bytes", shell.MaxLine), lines[1])
 	assert.Equal(t, "absent", lines[2])
 	assert.Equal(t, lines[1], lines[3])
 	assert.Equal(t, 1, status)

@@ -276,7 +276,7 @@ func TestAWrapStandsBetweenTheClientAndTheWire(t *testing.T) {
 
 func TestWhoCannotBeHelpedIsToldWhatToDo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := dial(t, newNetwork(), client.Config{Attempts: 3, Advice: func() string { return "start the server" }})
+		c := dial(t, newNetwork(), client.Config{Attempts: 3, Timeout: time.Hour, Advice: func() string { return "start the server" }})
 		_, err := c.Get(t.Context(), "k")
 		require.ErrorContains(t, err, "(tries: 3); start the server", "with Attempts: 3, retry must return givenUp after the third try")
 		_, err = c.Do(t.Context(), put("k", "v"))

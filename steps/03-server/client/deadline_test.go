@@ -103,7 +103,7 @@ func TestALargeValueGetsTheTimeToBeSent(t *testing.T) {
 			w.Header().Set("ETag", `"7"`)
 			w.WriteHeader(http.StatusNoContent)
 		})
-		c := dial(t, n, client.Config{Attempts: 2, Timeout: 10 * time.Second})
+		c := dial(t, n, client.Config{Attempts: 2, Timeout: 10 * time.Second, TryTimeout: 3 * time.Second})
 		_, err := c.Do(t.Context(), kv.Put("k", make([]byte, kv.MaxValue)))
 		require.NoError(t, err)
 	})

@@ -115,6 +115,27 @@ func TestLateCopy(t *testing.T) {
 	})
 }
 
+func TestLateRefusal(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A copy of a refused request arrives late",
+		Rule:     "A conflict is an answer too, so it is recorded and repeated.",
+		Function: "session.Table.Record",
+		Read:     "docs/inside/03-server.md#the-slots",
+		Without:  "steps/03-server/stories/without/late-refusal.diff",
+	}, func(c *cast.Cast) {
+		s := newStore(c)
+		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
+		c.Ask("Bob", cast.Write(s.Do, cast.Book("seat", "Bob")))
+		c.Ask("Alice", booking)
+		c.Expect("Alice", "conflict")
+		c.Ask("Bob", cast.Write(s.Do, kv.Delete("seat")))
+		c.Say("A copy of Alice's request was held up in the network, and arrives now.")
+		c.Ask("Alice", booking)
+		c.Ask("Bob", cast.Get(s, "seat"))
+		c.Expect("Bob", "not found")
+	})
+}
+
 func TestReusedNumber(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "One number is used for two commands",

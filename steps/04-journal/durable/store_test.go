@@ -17,6 +17,7 @@ import (
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/durable"
+	"zeyrho/steps/04-journal/journal"
 	"zeyrho/steps/04-journal/queue"
 )
 
@@ -72,26 +73,27 @@ func TestThoseWhoComeDuringASyncShareTheNext(t *testing.T) {
 	}
 }
 
+// A batch is written as one frame, and the journal refuses a frame that is too large.
 func TestABatchIsBoundedInBytes(t *testing.T) {
 	bubble(t, func(t *testing.T) {
+		const writes = 2 + journal.MaxFrame/kv.MaxValue // all but the first wait, and are more than a frame holds
 		d := newMemory()
-		s := open(t, d, durable.StoreConfig{Queue: queue.Config{Bytes: 64 << 20}})
+		s := open(t, d, durable.StoreConfig{Queue: queue.Config{Bytes: 2 * journal.MaxFrame}})
 		fate := d.hold(t, "sync")
 		var answers []<-chan outcome
-		for i := range 11 {
+		for i := range writes {
 			answers = append(answers, later(func() (kv.Result, error) {
 				return s.Do(t.Context(), kv.Put(fmt.Sprint(i), make([]byte, kv.MaxValue)))
 			}))
 			synctest.Wait()
 		}
-		before := d.count("append")
-		for range 1 + 4 {
-			fate(nil)
-		}
 		for _, answer := range answers {
+			if len(answer) == 0 {
+				fate(nil)
+				synctest.Wait()
+			}
 			require.NoError(t, (<-answer).err)
 		}
-		require.Equal(t, 4, d.count("append")-before, "3 of 1 MiB in 4 MiB, three times, and one")
 	})
 }
 

@@ -387,7 +387,7 @@ func allocated(f func()) int {
 // Recovery holds one frame in memory, however long the journal is.
 func TestMemoryInRecoveryDoesNotGrowWithTheJournal(t *testing.T) {
 	m := newMemory()
-	j, _, _ := open(t, m, journal.Config{ID: small.ID})
+	j, _, _ := open(t, m, journal.Config{ID: small.ID, SegmentSize: 64 << 20})
 	for range 32 {
 		appendEntries(t, j, strings.Repeat("x", 1<<20))
 	}

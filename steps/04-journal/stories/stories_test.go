@@ -12,32 +12,6 @@ import (
 	"zeyrho/steps/04-journal/queue"
 )
 
-// This story is out of the page's order, because a jammed queue would spoil all the others.
-func TestSharedQueue(t *testing.T) {
-	cast.Play(t, story.About{
-		Title:    "Two goroutines use the queue",
-		Rule:     "A goroutine takes the queue's lock before it enters, and releases it afterwards.",
-		Function: "queue.Queue.Enter",
-		Read:     "docs/inside/04-journal.md#wait-in-the-queue",
-		Without:  "steps/04-journal/stories/without/shared-queue.diff",
-	}, func(c *cast.Cast) {
-		q := queue.New[string](queue.Config{}.WithDefaults())
-		enter := cast.Request{Words: "enter the queue", Send: func(context.Context) (string, error) {
-			_, err := q.Enter("a booking", 1, time.Now())
-			return "ok", err
-		}}
-		lock := cast.Locker(q)
-		c.Then("Bob's goroutine locks the queue, and is paused", lock.Lock)
-		c.Say("If two goroutines change the line at once, a request can drop out. Does Alice wait?")
-		c.Ask("Alice", enter)
-		c.Expect("Alice", "no answer")
-		c.Then("Bob's goroutine unlocks the queue", lock.Unlock)
-		c.Expect("Alice", "ok")
-		c.Ask("Carol", enter)
-		c.Expect("Carol", "ok")
-	})
-}
-
 func TestOneSeat(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "Alice books a seat",
@@ -255,6 +229,31 @@ func TestUnreadableProof(t *testing.T) {
 	})
 }
 
+func TestSharedQueue(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "Two goroutines use the queue",
+		Rule:     "A goroutine takes the queue's lock before it enters, and releases it afterwards.",
+		Function: "queue.Queue.Enter",
+		Read:     "docs/inside/04-journal.md#wait-in-the-queue",
+		Without:  "steps/04-journal/stories/without/shared-queue.diff",
+	}, func(c *cast.Cast) {
+		q := queue.New[string](queue.Config{}.WithDefaults())
+		enter := cast.Request{Words: "enter the queue", Send: func(context.Context) (string, error) {
+			_, err := q.Enter("a booking", 1, time.Now())
+			return "ok", err
+		}}
+		lock := cast.Locker(q)
+		c.Then("Bob's goroutine locks the queue, and is paused", lock.Lock)
+		c.Say("If two goroutines change the line at once, a request can drop out. Does Alice wait?")
+		c.Ask("Alice", enter)
+		c.Expect("Alice", "no answer")
+		c.Then("Bob's goroutine unlocks the queue", lock.Unlock)
+		c.Expect("Alice", "ok")
+		c.Ask("Carol", enter)
+		c.Expect("Carol", "ok")
+	})
+}
+
 func TestFullQueue(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "The queue is full",
@@ -285,7 +284,7 @@ func TestLongWait(t *testing.T) {
 		Read:     "docs/inside/04-journal.md#wait-in-the-queue",
 		Without:  "steps/04-journal/stories/without/long-wait.diff",
 	}, func(c *cast.Cast) {
-		s := start(c)
+		s := startWith(c, queue.Config{Wait: time.Second})
 		s.slowSync()
 		s.book("Alice", "A1")
 		s.book("Bob", "A2")

@@ -24,7 +24,7 @@ func play(t *testing.T, w *cluster06.Cluster, moves ...string) {
 // offered returns three nodes, of which only n1 has a snapshot. Its offer is on the way to n2.
 func offered(t *testing.T) (w *cluster06.Cluster, n2 *script.Member) {
 	w = started(t, 3)
-	play(t, w, "fill n1 5 size=100", "settle", "cut n1", "pass 11s", "fill n1 10 size=100")
+	play(t, w, "fill n1 5 size=100", "settle", "cut n1", "pass 1h", "fill n1 10 size=100")
 	play(t, w, "heal n1 n2", "pass 50ms", "deliver n1 n2", "deliver n2 n1")
 	return w, w.Members[1]
 }
@@ -87,7 +87,7 @@ func TestTheLogsGrowthIsMeasuredFromAFetchedSnapshot(t *testing.T) {
 
 func TestANodeLeadsALearnerThatItKnowsOnlyFromASnapshot(t *testing.T) {
 	w := started(t, 2)
-	play(t, w, "cut n2", "pass 11s", "join n3", "add n1 n3 127.0.0.1:9", "fill n1 10 size=100")
+	play(t, w, "cut n2", "pass 1h", "join n3", "add n1 n3 127.0.0.1:9", "fill n1 10 size=100")
 	play(t, w, "heal", "settle", "crash n1", "promote n2", "settle")
 	require.Equal(t, w.Members[1].Log.Last(), w.Members[2].Log.Last())
 }

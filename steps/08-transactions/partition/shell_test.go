@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/rebalance"
 )
 
 // typed runs a line with one of the verbs for groups and returns what it prints.
@@ -55,10 +56,11 @@ func TestAMoveThatMakesNoSenseChangesNothing(t *testing.T) {
 func TestTheShellShowsAndFinishesALargeMoveThatWasAbandoned(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := serve(t, "", "m")
-		for _, prefix := range []string{"n", "o"} {
+		const keys, perCommit = rebalance.MaxKeys * 6 / 5, rebalance.MaxKeys / 5
+		for first := 0; first < keys; first += perCommit {
 			puts := map[string]mvcc.Value{}
-			for i := range 600 {
-				puts[fmt.Sprintf("%s%03d", prefix, i)] = mvcc.Value("v")
+			for i := range perCommit {
+				puts[fmt.Sprintf("n%05d", first+i)] = mvcc.Value("v")
 			}
 			_, err := s.Moment().Commit(t.Context(), mvcc.Txn{Put: puts})
 			require.NoError(t, err)
@@ -70,11 +72,11 @@ func TestTheShellShowsAndFinishesALargeMoveThatWasAbandoned(t *testing.T) {
 
 		out, err := s.typed("groups")
 		require.NoError(t, err)
-		require.Contains(t, out, `move 1 is unfinished: the keys from "m" up to "o400", from g1 to g0`)
+		require.Contains(t, out, fmt.Sprintf(`move 1 is unfinished: the keys from "m" up to "n%05d", from g1 to g0`, rebalance.MaxKeys))
 
 		out, err = s.typed("move g1 p")
 		require.NoError(t, err)
 		require.Contains(t, out, "first finishing move 1")
-		require.Contains(t, out, `ok, g1 begins at "p"; keys moved: 1200`)
+		require.Contains(t, out, fmt.Sprint(`ok, g1 begins at "p"; keys moved: `, keys))
 	})
 }

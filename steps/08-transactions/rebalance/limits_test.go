@@ -35,7 +35,7 @@ func TestTheLargestPlanLeavesRoomForTheLargestCopy(t *testing.T) {
 	report := rebalance.Report{State: rebalance.State{Group: "a", Layout: entry.Move.Layout, Move: entry.Move}}
 	for i := range rebalance.MaxKeys {
 		key := fmt.Sprintf("%03d", i) + strings.Repeat("<", kv.MaxKey-3)
-		value := make([]byte, rebalance.MaxBytes/rebalance.MaxKeys-kv.MaxKey)
+		value := make([]byte, max(0, rebalance.MaxBytes/rebalance.MaxKeys-kv.MaxKey))
 		report.Items = append(report.Items, rebalance.Item{Key: key, Value: value, Version: math.MaxUint64})
 	}
 	text, err := json.Marshal(report)

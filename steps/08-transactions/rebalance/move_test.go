@@ -17,16 +17,17 @@ import (
 )
 
 func TestAMoveIsSmallWhateverArrivesAfterItsPlan(t *testing.T) {
+	const most = rebalance.MaxKeys
 	for _, c := range []struct {
 		group, goal, prefix string
 		keys, size          int
 		moves               []int
 	}{
-		{"b", "p", "n", 2500, 1, []int{1000, 1000, 500}},
-		{"b", "c", "d", 2500, 1, []int{1000, 1000, 500}},
-		{"c", "t", "x", 1001, 1, []int{1000, 1}},
-		{"b", "p", "n", 1000, 1, []int{1000}},
-		{"b", "p", "n", 5, 400 << 10, []int{2, 2, 1}},
+		{"b", "p", "n", most * 5 / 2, 1, []int{most, most, most / 2}},
+		{"b", "c", "d", most * 5 / 2, 1, []int{most, most, most / 2}},
+		{"c", "t", "x", most + 1, 1, []int{most, 1}},
+		{"b", "p", "n", most, 1, []int{most}},
+		{"b", "p", "n", 5, rebalance.MaxBytes * 2 / 5, []int{2, 2, 1}},
 		{"b", "c", "d", 2, kv.MaxValue, []int{1, 1}},
 	} {
 		s := newStore(t, "", "m")

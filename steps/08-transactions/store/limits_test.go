@@ -68,7 +68,7 @@ func TestTheLargestRecordsAreReadBack(t *testing.T) {
 	largest := kv.Put(longKey("n", 0), make([]byte, kv.MaxValue))
 	var many []rebalance.Item
 	for i := range rebalance.MaxKeys {
-		value := make([]byte, rebalance.MaxBytes/rebalance.MaxKeys-kv.MaxKey)
+		value := make([]byte, max(0, rebalance.MaxBytes/rebalance.MaxKeys-kv.MaxKey))
 		many = append(many, rebalance.Item{Key: longKey("n", i), Value: value, Version: math.MaxUint64})
 	}
 

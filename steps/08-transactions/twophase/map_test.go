@@ -205,7 +205,7 @@ func TestWhatIsNoPartIsRefused(t *testing.T) {
 		_, err := twophase.Read(text(change...))
 		require.ErrorIs(t, err, kv.ErrInvalid, "%.100q", change)
 	}
-	_, err = twophase.Read(text("txn", `{"at":1,"ranges":[{"count":1001}]}`))
+	_, err = twophase.Read(text("txn", fmt.Sprintf(`{"at": 1, "ranges": [{"count": %d}]}`, mvcc.MaxScanned+1)))
 	require.ErrorIs(t, err, mvcc.ErrTooLarge)
 }
 
