@@ -4,6 +4,7 @@ import (
 	"os"
 	"slices"
 
+	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/stories/storyrun"
 )
@@ -76,4 +77,4 @@ func (s *Story) direct(direction storyrun.Event) {
 }
 
 // Peek returns a private field for a picture, as in Peek[int](store, "queue.bytes"). It takes no lock.
-func Peek[T any](owner any, path string) T { return diagram.Peek[T](owner, path) }
+func Peek[T any](owner any, path string) T { return unexported.Value[T](owner, path) }

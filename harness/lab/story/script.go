@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,15 +37,15 @@ var number = regexp.MustCompile(`^\d+-`)
 //
 // A line that begins with "picture" is left to the program that draws the story.
 func Scripts(t *testing.T, newPlayer func(*Story) Player) {
-	files, _ := filepath.Glob("[^.]*.txt") // the pattern is valid
+	files, _ := filepath.Glob("[^.]*.[tT][xX][tT]") // the pattern is valid
 	if file := os.Getenv(storyrun.ScriptVariable); file != "" {
 		files = []string{file}
 	}
 	if len(files) == 0 {
 		t.Fatal("this folder has no script")
 	}
-	for _, file := range files {
-		name := number.ReplaceAllString(strings.TrimSuffix(filepath.Base(file), ".txt"), "")
+	for i, file := range files {
+		name := nameOf(file, files[i+1:])
 		t.Run(name, func(t *testing.T) {
 			about, body, err := storyrun.ReadScript(file)
 			s := begin(t, storyrun.Run{Name: name, Script: file, About: about})
@@ -56,6 +57,17 @@ func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 			}
 		})
 	}
+}
+
+// nameOf returns the name of a script's story. It keeps its number if a later script has the same name,
+// so a story of ours never hides one that a reader has saved.
+func nameOf(file string, later []string) string {
+	name := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
+	short := number.ReplaceAllString(name, "")
+	if slices.ContainsFunc(later, func(other string) bool { return nameOf(other, nil) == short }) {
+		return name
+	}
+	return short
 }
 
 // Accept notes the verbs that a Player understands from now on, and those of them that a client may use.

@@ -18,6 +18,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -164,6 +165,7 @@ func (s *Story) Heard(client string) string {
 
 // Expect judges the answer to a client's latest request, which must be one of those that are
 // right. "ok" also stands for "ok, …" and "ok: …", and "no answer" for a client that still waits.
+// A value needs no quotes.
 func (s *Story) Expect(client string, right ...string) {
 	s.mu.Lock()
 	heard, hasAsked := s.heard[client]
@@ -181,7 +183,7 @@ func (s *Story) Expect(client string, right ...string) {
 		return heard == want || strings.HasPrefix(heard, want+", ") || strings.HasPrefix(heard, want+": ")
 	}
 	verdict := storyrun.Wrong
-	if slices.ContainsFunc(right, matches) {
+	if slices.ContainsFunc(right, func(want string) bool { return matches(want) || matches(strconv.Quote(want)) }) {
 		verdict = storyrun.Right
 	}
 	s.add(storyrun.Event{Kind: verdict, Client: client, Heard: heard, Text: strings.Join(right, " or ")})

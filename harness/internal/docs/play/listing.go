@@ -63,18 +63,7 @@ func noteOn(run probe.Run, asks bool) string {
 	if asks {
 		return diagram.Spell(run.Inputs())
 	}
-	return strings.TrimPrefix(diagram.Spell(run.String())+branchOf(run), ", so ")
-}
-
-// branchOf says where a condition has led, because a value under "if !ok" is easily read the wrong way round.
-func branchOf(run probe.Run) string {
-	switch isTaken, isKnown := run.Branch(); {
-	case !isKnown:
-		return ""
-	case isTaken:
-		return ", so the branch is taken"
-	}
-	return ", so the branch is skipped"
+	return strings.TrimPrefix(diagram.Spell(run.String())+run.Consequence(), ", so ")
 }
 
 // compare merges a function with what an edit has made of it, whose first line has that number.

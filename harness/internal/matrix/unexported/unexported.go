@@ -34,6 +34,12 @@ func Pointer[T any](owner any, path string) *T {
 	return (*T)(f.Addr().UnsafePointer())
 }
 
+// Value returns the field of owner at path, whose type must be T or implement it. The field must be addressable.
+func Value[T any](owner any, path string) T {
+	f := Field(owner, path)
+	return reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem().Interface().(T)
+}
+
 // Check returns an error unless owner has a field of type T at path.
 func Check[T any](owner any, path string) error {
 	_, err := findOfType[T](owner, path)
@@ -60,6 +66,9 @@ func findOfType[T any](owner any, path string) (reflect.Value, error) {
 func find(owner any, path string) (reflect.Value, error) {
 	f := structOf(owner)
 	for name := range strings.SplitSeq(path, ".") {
+		if f.Kind() == reflect.Interface {
+			f = f.Elem()
+		}
 		parent := reflect.Indirect(f)
 		if !parent.IsValid() {
 			return parent, fmt.Errorf("the harness reads the field %s, but a pointer on the way to it is nil", path)

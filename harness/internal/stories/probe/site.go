@@ -72,12 +72,20 @@ func (r Run) String() string {
 	return inputs + " → " + results
 }
 
-// Branch reports whether the run went into the branch of its condition. isKnown is false for any other
-// site, and for a condition that is still being evaluated.
-func (r Run) Branch() (isTaken, isKnown bool) {
+// Consequence says where a condition has led, because a value under "if !ok" is easily read the wrong
+// way round. It is "" for any other site, and for a condition that is still being evaluated.
+func (r Run) Consequence() string {
 	if r.takenIf == "" || len(r.results) == 0 {
-		return false, false
+		return ""
 	}
-	value := r.values[r.results[0].slot]
-	return value == r.takenIf, value != ""
+	switch r.values[r.results[0].slot] {
+	case "":
+		return ""
+	case r.takenIf:
+		return ", so the branch is taken"
+	}
+	return ", so the branch is skipped"
 }
+
+// IsNegated reports whether the site is a condition that begins with "!". Its result is that of the rest.
+func (s Site) IsNegated() bool { return s.takenIf == "false" }

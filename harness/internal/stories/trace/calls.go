@@ -134,6 +134,9 @@ func (c *calls) printLines(k call) {
 func describeLine(line probe.Run) string {
 	code := plain.Printable(fmt.Sprintf("%s%5d  %s", margin, line.Line, line.Source))
 	values := plain.Printable(line.String())
+	if line.IsNegated() { // the values are those of what follows the "!"
+		values = strings.TrimPrefix(values+line.Consequence(), ", so ")
+	}
 	switch {
 	case values == "":
 		return code + "\n"

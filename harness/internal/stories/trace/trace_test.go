@@ -77,7 +77,7 @@ func TestATrace(t *testing.T) {
 	t.Run("shows the lines of a function with their values, at their true places", func(t *testing.T) {
 		s := begin(t)
 		out := typeInto(t, s, "booking", "", "deliver n1 n2", "why", "why appendentries", "why BecomeLeader", "why noteMatch", "why fly")
-		assert.Contains(t, out, "n2 runs receiveAppend, ")
+		assert.Contains(t, out, "n2 runs receiveAppend\n")
 		assert.Contains(t, out, "// r.Log.Has(1@1.n1) → true")
 		assert.Contains(t, out, "BecomeLeader has not run in this move")
 		assert.Contains(t, out, "n2 runs noteMatch, ", "it is not of the heart")
@@ -95,6 +95,18 @@ func TestATrace(t *testing.T) {
 		assert.Equal(t, 9, strings.Count(out, "error: "), out)
 		assert.Contains(t, out, "✓ Alice must hear ok")
 		assert.True(t, s.hasRefused)
+	})
+
+	t.Run("shows the function that a reader's own move has run", func(t *testing.T) {
+		out := typeInto(t, begin(t), "booking", "put seat Carol", "why", "deliver n1 n2", "why")
+		assert.Regexp(t, `(?s)n1 runs propose, steps/.*n2 runs appendEntries, steps/`, out)
+	})
+
+	t.Run("finds a reader's story in spite of its capitals, and of ours with the same name", func(t *testing.T) {
+		s := begin(t)
+		mine := strings.Replace(booking, "Alice books", "My own", 1)
+		require.NoError(t, os.WriteFile(filepath.Join(s.program.Dir, "99-booking.TXT"), []byte(mine), 0o644))
+		assert.Regexp(t, `(?s)1  01-booking .*2  booking .*“My own”`, typeInto(t, s, "booking"))
 	})
 
 	t.Run("completes verbs and functions", func(t *testing.T) {
@@ -125,6 +137,12 @@ Carol hears "Alice"
 		require.NoError(t, err)
 		assert.False(t, runs[0].Failed())
 	})
+}
+
+func TestWhySaysWhereANegatedConditionLeads(t *testing.T) {
+	s := newSession(t, "04")
+	out := typeInto(t, &s, "torn-write", "", "", "", "why torn", "", "why torn", "", "why torn")
+	assert.Regexp(t, `case !ok:\s+// true, so the branch is skipped`, out)
 }
 
 func TestAStoryIsFoundByWhateverNamesIt(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,7 +18,7 @@ import (
 )
 
 // why plays the last move again. It shows the lines of the function called name or, if that is "",
-// those of the story's own function, and the names of the others.
+// those of the move's main function, and the names of the others.
 func (s *session) why(ctx context.Context, name string) error {
 	if err := s.findHeart(); err != nil {
 		return err
@@ -30,7 +31,7 @@ func (s *session) why(ctx context.Context, name string) error {
 	if err := s.heart.build(ctx, s.root, s.step, filepath.Join(s.scratch, "probed")); err != nil {
 		return err
 	}
-	move, err := s.probeLastMove(ctx)
+	moves, err := s.probeMoves(ctx)
 	if err != nil {
 		return err
 	}
@@ -39,7 +40,10 @@ func (s *session) why(ctx context.Context, name string) error {
 	for _, f := range wanted {
 		c.wanted = append(c.wanted, probe.Label(s.root, f))
 	}
-	c.show(move)
+	if name == "" && s.own > 0 { // the story's function may have nothing to do with a reader's move
+		c.wanted = []string{mainFunction(s.heart.program, moves)}
+	}
+	c.show(moves[len(moves)-1])
 	switch {
 	case !c.hasShownLines && name != "":
 		fmt.Fprintf(s.out, "%s has not run in this move.\n", name)
@@ -52,6 +56,34 @@ func (s *session) why(ctx context.Context, name string) error {
 		fmt.Fprintln(s.out, strings.Join(plain.Wrap(note, width), "\n"))
 	}
 	return nil
+}
+
+// mainFunction returns the label of the function that sets the last move apart. The more often
+// a line has run in all the moves, the less it counts, because some run in every turn.
+func mainFunction(p *probe.Program, moves [][]storyrun.Event) (label string) {
+	runs, inLastMove := map[int]float64{}, map[int]string{} // by site
+	for n, move := range moves {
+		for i, e := range move {
+			if e.Kind != storyrun.Line {
+				continue
+			}
+			line := p.RunAt(move[i:])
+			runs[line.Number]++
+			if n == len(moves)-1 {
+				inLastMove[line.Number] = line.Function
+			}
+		}
+	}
+
+	weights := map[string]float64{}
+	for _, site := range slices.Sorted(maps.Keys(inLastMove)) {
+		function := inLastMove[site]
+		weights[function] += 1 / runs[site]
+		if weights[function] > weights[label] {
+			label = function
+		}
+	}
+	return label
 }
 
 func (s *session) findHeart() (err error) {
@@ -72,8 +104,8 @@ func (s *session) functionNames() (names []string) {
 	return names
 }
 
-// probeLastMove returns the events of the last move, with those of the probes.
-func (s *session) probeLastMove(ctx context.Context) ([]storyrun.Event, error) {
+// probeMoves returns the events of each move so far, with those of the probes.
+func (s *session) probeMoves(ctx context.Context) ([][]storyrun.Event, error) {
 	events := slices.Concat(s.shown...)
 	program, test := s.heart.program.Program, s.story.Test
 	program.Dir = s.program.Dir
@@ -95,5 +127,5 @@ func (s *session) probeLastMove(ctx context.Context) ([]storyrun.Event, error) {
 	if len(moves) < made {
 		return nil, errors.New("with probes, the story ends before this move: if you have changed the code, start the trace again")
 	}
-	return moves[made-1], nil
+	return moves[:made], nil
 }

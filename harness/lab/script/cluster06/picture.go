@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
@@ -29,7 +30,7 @@ func (w *Cluster) lanes(m *script.Member) []diagram.Lane {
 	live, frozen := diagram.Lane{Owner: owner, Name: "live map"}, diagram.Lane{Owner: owner, Name: "frozen map"}
 	if m.Node != nil && m.Machine != nil {
 		live.Boxes = keysOf(m.Machine.Scan(kv.Range{}), 3)
-		if p := w.parts[m.ID]; p.frozen != nil && diagram.Peek[bool](p.Catchup, "writing") {
+		if p := w.parts[m.ID]; p.frozen != nil && unexported.Value[bool](p.Catchup, "writing") {
 			frozen.Boxes = keysOf(p.frozen.Scan(kv.Range{}), 2)
 		}
 	}

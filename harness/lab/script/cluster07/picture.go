@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/replication"
@@ -20,7 +21,7 @@ func (w *Cluster) lanes(m *script.Member) (lanes []diagram.Lane) {
 	if e := w.Nodes[m.ID].Election; e != nil && e.Standing() != 0 {
 		lanes = append(lanes, tally(m, e))
 	}
-	if reads := diagram.Peek[[]replication.Read](m.Replication, "reads"); m.Leads && len(reads) > 0 {
+	if reads := unexported.Value[[]replication.Read](m.Replication, "reads"); m.Leads && len(reads) > 0 {
 		lanes = append(lanes, timeline(m, reads[0]))
 	}
 	return lanes
@@ -28,10 +29,10 @@ func (w *Cluster) lanes(m *script.Member) (lanes []diagram.Lane) {
 
 func tally(m *script.Member, e *election.Election) diagram.Lane {
 	lane := diagram.Lane{Owner: m.ID.String(), Name: "votes"}
-	if diagram.Peek[bool](e, "request.PreVote") {
+	if unexported.Value[bool](e, "request.PreVote") {
 		lane.Name = "pre-votes"
 	}
-	for _, voter := range diagram.Peek[[]members.Voter](e, "votes") {
+	for _, voter := range unexported.Value[[]members.Voter](e, "votes") {
 		lane.Boxes = append(lane.Boxes, diagram.Box{Text: voter.ID.String()})
 	}
 	return lane
