@@ -341,6 +341,7 @@ func commandsAreSpeltAsStarted(u user) {
 func refusalsGiveAdvice(u user) {
 	for args, advice := range map[string]string{
 		"matrix":                 "go run ./harness matrix",
+		"trace-5":                "make trace-5",
 		"mutants":                "needs the sources",
 		"exercises":              "make exercises",
 		"run -scenario baseline": "go run ./harness run",

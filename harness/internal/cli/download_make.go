@@ -34,7 +34,7 @@ func (d Download) makeVerb(args []string) (verb, bool) {
 		v.run = refuse("the simulator runs one group, and %[2]s needs several.\nTo test your store: %[1]s judge-%[2]s", cmdline.Harness(), which)
 	case kind == "sim":
 		v.run = refuse("the simulator needs the sources, Go, and a store written in Go.\nSkip this command. To test your store: %s judge-%s", cmdline.Harness(), which)
-	case slices.Contains([]string{"step", "diff", "exercise", "hunt", "break"}, kind):
+	case slices.Contains([]string{"step", "trace", "diff", "exercise", "hunt", "break"}, kind):
 		v.run = needsSources("make " + strings.Join(args, " "))
 	}
 	return v, v.run != nil
