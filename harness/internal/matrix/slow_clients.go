@@ -97,8 +97,9 @@ func awaitLargeValueStatus(r *rig.Run, want int) error {
 	return nil
 }
 
-// readTogether writes some large values and then reads them all at the same time, several times
-// over. If the server reuses a buffer too early, it shows in the bytes.
+// readTogether writes some large values and then asks for them all at the same time, several times over.
+// It reads one connection after the other, so the server has to stop in the middle of an answer while it
+// sends others. If it reuses a buffer too early, that shows in the bytes.
 func readTogether(r *rig.Run) {
 	addr := r.TheServer().Addr
 	var values [3]string
@@ -119,19 +120,12 @@ func readTogether(r *rig.Run) {
 		io.WriteString(c, strings.Repeat(askLarge(i), times))
 		in[i] = bufio.NewReader(c)
 	}
-	var bodies [len(values)]io.Reader
-	piece := make([]byte, 64<<10)
-	for at := range times << 20 / len(piece) {
-		for i := range in {
-			from := at * len(piece) % len(values[i])
-			if from == 0 {
-				resp, err := http.ReadResponse(in[i], nil)
-				r.Must(err)
-				bodies[i] = resp.Body
-			}
-			want := values[i][from : from+len(piece)]
-			if _, err := io.ReadFull(bodies[i], piece); err != nil || string(piece) != want {
-				r.Expect("bytes", false, "large values are read at the same moment, and from byte %d on one of them is %s, but %s was written%s", from, describe.QuotedExcerpt(string(piece)), describe.QuotedExcerpt(want), describe.ErrorSuffix(err))
+	for i, want := range values {
+		for range times {
+			resp, err := http.ReadResponse(in[i], nil)
+			r.Must(err)
+			if body, err := io.ReadAll(resp.Body); err != nil || string(body) != want {
+				r.Expect("bytes", false, "large values are read at the same moment, and one of them differs from what was written%s", describe.ErrorSuffix(err))
 				return
 			}
 		}
