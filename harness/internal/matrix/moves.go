@@ -16,7 +16,7 @@ import (
 )
 
 // In the scenarios of this file, the borders between groups move. The simulated cells run behind the
-// gateway of scenarios_gateway.go.
+// gateway of gateway.go.
 
 func movingKeys() Scenario {
 	return Scenario{

@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/internal/judge/parts/testbed"
 )
 
-// The tests themselves are tested against running stores, in ../judge/parts_test.go.
+// The tests themselves are tested against running stores, in harness/internal/judge/parts_test.go.
 
 func TestShrinkingKeepsOnlyTheActionsThatMatter(t *testing.T) {
 	var taken []int
