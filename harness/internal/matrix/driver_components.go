@@ -2,6 +2,7 @@ package matrix
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"zeyrho/harness/check"
@@ -18,6 +19,7 @@ func withParts(c Cell, trials ...string) Cell {
 	for _, name := range trials {
 		c.Checkers = workload.With(c.Checkers, check.Witness(name))
 	}
+	c.Parts = slices.Concat(c.Parts, trials)
 	run := c.Run
 	c.Run = func(r *rig.Run) {
 		compareParts(r, trials)

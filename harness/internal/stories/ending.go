@@ -39,6 +39,9 @@ func (o Opening) examine(step int, t storyrun.Run) failure {
 	if removal, err := zoo.Read(filepath.Join(o.root, t.About.Without)); err == nil {
 		f.lacksRule, f.shared = change.Disturbs(o.root, removal), o.change.Shares(removal)
 	}
+	if o.change.IsTuning() && f.outcome != storyrun.Harm { // another number is not another rule
+		f.lacksRule = false
+	}
 	return f
 }
 
@@ -109,6 +112,9 @@ func (o Opening) String() string {
 		text += fmt.Sprintf("again: go test %s/stories\n", folder(f.step))
 	} else {
 		text += fmt.Sprintf("again: make trace-%d STORY=%s\n", f.step, f.Name)
+	}
+	if !o.IsFinal() && len(o.failures) > 1 {
+		text += fmt.Sprintf("In all, %d stories fail. make trace-N marks those of step N.\n", len(o.failures))
 	}
 	if o.IsFinal() {
 		text += fmt.Sprintf("\nThe scenarios and the Go tests have not run. To go on with them:\n  go run ./harness step -tests %d\n", o.step)

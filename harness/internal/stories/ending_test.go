@@ -65,7 +65,7 @@ func TestAnEndingClaimsOnlyWhatItsStoriesShow(t *testing.T) {
 		{intact, "check waits misled", `leaves Alice waiting: steps/01-map/stories/check.txt`, `broken|rule:|Bob`, false},
 		{intact, "check gives-up", `could not be played.*needs a lock`, `broken|crash`, false},
 		{withoutWrite, "write impossible waits", `could not be played.*✗ Alice.*rule:  It must write`, `broken`, true},
-		{"write()", "mine misled", `^This clone is untouched.*of your own fails: steps/01-map/stories/mine.txt`, `broken|read:`, true},
+		{"write()", "mine misled", `^Git cannot point.*of your own fails: steps/01-map/stories/mine.txt`, `broken|read:`, true},
 		{intact, "mine misread", `cannot be read: steps/01-map/stories/mine.txt`, `broken|read:  `, true},
 	} {
 		clone.Write(heart, strings.Replace(heartCode, "write()", c.write, 1))

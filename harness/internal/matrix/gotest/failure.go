@@ -7,11 +7,11 @@ import (
 	"zeyrho/harness/internal/text/describe"
 )
 
-// Failure is a test that failed, or a package that failed outside its tests.
+// Failure is a test or subtest that failed, or a package that failed outside its tests.
 type Failure struct {
 	Dir     string // the package's folder in the module
 	Test    string // "" for a package
-	Subtest string // the first that failed, if any
+	Subtest string // "" for a test that has failed by itself
 	Message string // what it printed, without stack traces
 	Race    bool   // whether it ran under the race detector
 }
@@ -40,14 +40,17 @@ func (f Failure) Command() string {
 // compares no transcript, or did not get to its end.
 func (f Failure) Accept() string {
 	switch {
-	case f.Subtest == "" || brokeOff.MatchString(f.Message):
+	case !f.IsTranscript() || brokeOff.MatchString(f.Message):
 		return ""
 	case f.Test == "TestConversations":
 		return "go test ./" + f.Dir + " -run Conversations -rewrite"
-	case strings.HasSuffix(f.Test, "AsWritten"):
-		return "go test ./" + f.Dir + " -run AsWritten -update"
 	}
-	return ""
+	return "go test ./" + f.Dir + " -run AsWritten -update"
+}
+
+// IsTranscript reports whether the test compares a run with a file that is named after its subtest.
+func (f Failure) IsTranscript() bool {
+	return f.Subtest != "" && (f.Test == "TestConversations" || strings.HasSuffix(f.Test, "AsWritten"))
 }
 
 var brokeOff = regexp.MustCompile(`panic: |fatal error: |(?m)^and then: `)

@@ -20,7 +20,7 @@ func TestEachWayToFailIsNamedOnceWithoutItsStack(t *testing.T) {
 	t.Setenv("GOWORK", "off")
 	require.NoError(t, os.WriteFile("go.mod", []byte("module m\n\ngo 1.26\n"), 0o644))
 	for dir, body := range map[string]string{
-		"a": `for range 3 { t.Run("", func(t *testing.T) { t.Error("wrong") }) }`,
+		"a": `for range 2 { t.Run("", func(t *testing.T) { t.Error("wrong") }) }`,
 		"b": `go panic("boom"); select {}`,
 		"c": `oops()`,
 		"d": `t.Run("", func(*testing.T) {})`,
@@ -35,6 +35,7 @@ func TestEachWayToFailIsNamedOnceWithoutItsStack(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, gotest.Outcome{Passed: 1, Failures: []gotest.Failure{
 		{Dir: "a", Test: "TestIt", Subtest: "#00", Message: "p_test.go:1: wrong"},
+		{Dir: "a", Test: "TestIt", Subtest: "#01", Message: "p_test.go:1: wrong"},
 		{Dir: "b", Test: "TestIt", Message: "panic: boom"},
 		{Dir: "c", Message: "c/p_test.go:1:58: undefined: oops"},
 	}}, got)

@@ -162,7 +162,9 @@ func (t *tally) addHang(kind stall.Kind) {
 // and a package with its tests.
 func (t *tally) fail(failed test, output string) {
 	f := failed.failure(gist(output))
-	i := slices.IndexFunc(t.Failures, func(known Failure) bool { return known.Dir == f.Dir && (known.Test == f.Test || f.Test == "") })
+	i := slices.IndexFunc(t.Failures, func(known Failure) bool {
+		return known.Dir == f.Dir && (f.Test == "" || strings.HasPrefix(known.Name()+"/", f.Name()+"/"))
+	})
 	switch {
 	case i < 0:
 		t.Failures = append(t.Failures, f)

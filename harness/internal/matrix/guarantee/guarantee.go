@@ -69,6 +69,9 @@ func find(name string) Guarantee {
 // OfRace returns the guarantee that a data race breaks.
 func OfRace() Guarantee { return find("goroutines") }
 
+// OfReplay returns the guarantee that a clock in a node's code breaks.
+func OfReplay() Guarantee { return find("replay") }
+
 // Section returns the place to read about g, if it broke in that scenario and column: the scenario's own section,
 // or g's section in the latest chapter that the reader has reached.
 func (g Guarantee) Section(scenario, column string) string {

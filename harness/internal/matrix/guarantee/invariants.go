@@ -57,9 +57,15 @@ var invariants = []Guarantee{
 		sections: []string{preVote},
 	},
 	{
-		Kind: Invariant, names: []string{"lead only with a quorum", "step down before you hand over"},
-		Rule:     "A leader steps down when it has lost its quorum or hands over.",
-		Harm:     "Clients wait at a leader that can commit nothing, or read old data from it.",
+		Kind: Delay, names: []string{"lead only with a quorum"}, // how soon is our choice
+		Rule:     "A leader steps down when it has lost its quorum.",
+		Harm:     "Clients wait at a leader that can commit nothing.",
+		sections: []string{stepDown},
+	},
+	{
+		Kind: Invariant, names: []string{"step down before you hand over"},
+		Rule:     "A leader steps down before it hands over.",
+		Harm:     "A leader with a lease answers with old data, while its heir accepts writes.",
 		sections: []string{stepDown},
 	},
 	{

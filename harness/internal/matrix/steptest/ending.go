@@ -15,12 +15,25 @@ import (
 // writeEnding prints the verdict. In a red run, that is the reader's change and the story of one failure.
 func (t *tester) writeEnding() {
 	t.writeFindings()
-	fmt.Fprintln(t.out)
 	findings := t.findings()
+	if len(findings) > 0 && t.isUnrepeatable(findings[0]) {
+		t.tellUnrepeatable(findings[0])
+	} else {
+		t.tellVerdict(findings)
+	}
+	if t.stopped {
+		t.writeLeftOut()
+	}
+	t.writeVarying()
+}
+
+func (t *tester) tellVerdict(findings []finding) {
+	fmt.Fprintln(t.out)
 	isProven := len(findings) > 0 && t.isProven(findings[0])
-	isBroken := isProven && findings[0].Kind != guarantee.Delay
+	isBroken := isProven && !t.isOurLimit(findings[0])
 	if t.failedStory != nil && !isBroken && !t.stopped {
-		fmt.Fprintf(t.out, "%s\n%s\n", t.failedStory, noHarm)
+		fmt.Fprintf(t.out, "%s\n", t.failedStory)
+		t.writeNoHarm()
 		return
 	}
 
@@ -37,16 +50,26 @@ func (t *tester) writeEnding() {
 	default:
 		t.tellWorst(result.Worst(batch.Cells(t.runs)))
 	}
-	if t.stopped {
-		t.writeLeftOut()
+}
+
+const noHarm = "No scenario has shown a wrong answer or a violated safety rule."
+
+// writeNoHarm ends a failure that has hurt nobody.
+func (t *tester) writeNoHarm() {
+	fmt.Fprintln(t.out, noHarm)
+	if t.change.IsTuning() {
+		fmt.Fprintln(t.out, "You have changed only a number, and our tests assume the old value.")
 	}
 }
 
-const noHarm = "No scenario has shown a wrong answer or a violated invariant."
+// isOurLimit reports whether f may show no more than that the store has other limits than ours.
+func (t *tester) isOurLimit(f finding) bool {
+	return f.Kind == guarantee.Delay || f.Kind == guarantee.Misbehaviour && t.change.IsTuning()
+}
 
 // isProven reports whether f is the store's doing.
 func (t *tester) isProven(f finding) bool {
-	return !f.mayBeTheMachine() || t.hasRecurred(f) && !t.change.IsUntouched()
+	return !f.mayBeTheMachine() || t.hasRecurred(f) && !t.change.IsEmpty()
 }
 
 // writeLeftOut says what has not run, and how to run it.
@@ -80,21 +103,34 @@ func (t *tester) tellWorst(worst result.Cell) {
 		t.verbatim("again", t.replay(worst))
 	default:
 		fmt.Fprintf(t.out, "Step %s came out as planned.\n", t.step)
+		return
+	}
+	if t.change.IsTuning() {
+		fmt.Fprintln(t.out)
+		t.writeNoHarm()
 	}
 }
 
 func (t *tester) tellFinding(f finding) {
-	if f.Kind == guarantee.Delay { // the limit is ours, and a slower store may be right
+	switch {
+	case f.Kind == guarantee.Delay:
 		t.marked(result.Unexpected, "Step %s keeps clients waiting for longer than a scenario allows.", t.step)
-	} else {
+	case t.isOurLimit(f):
+		t.marked(result.Unexpected, "Step %s does not do what a scenario expects.", t.step)
+		t.part("expected", f.Rule, 2)
+	default:
 		t.marked(result.Unexpected, "Step %s is broken.", t.step)
 		t.part("guarantee", f.Rule, 2)
 		t.part("without it", f.Harm, 2)
 	}
-	t.part("scenario", f.run.Scenario+". "+f.run.Job.Cell.Asks, 3)
+	isPart, asks := slices.Contains(f.run.Job.Cell.Parts, f.Name), f.run.Job.Cell.Asks
+	if isPart {
+		asks = fmt.Sprintf("Before any client comes, it compares a part of the step with a model: “%s”.", f.Name)
+	}
+	t.part("scenario", f.run.Scenario+". "+asks, 3)
 	isSequel := false
 	switch {
-	case isHarm(f):
+	case isHarm(f) && !isPart:
 		t.part("client saw", f.Incident, 6)
 	case f.Kind == guarantee.Invariant:
 		t.part("invariant", f.Name+": "+f.Incident, 4)
@@ -112,6 +148,20 @@ func (t *tester) tellFinding(f finding) {
 	}
 	t.writeLink(t.leads()[f.run.Scenario].function, f.Section(f.run.Scenario, f.run.Column))
 	t.writeReplay(f, isSequel)
+	if t.isOurLimit(f) {
+		fmt.Fprintln(t.out)
+		t.writeNoHarm()
+	}
+}
+
+// tellUnrepeatable tells a simulated failure that its own seed has not repeated.
+func (t *tester) tellUnrepeatable(f finding) {
+	fmt.Fprintln(t.out)
+	t.marked(result.Unexpected, "A simulated run failed, but its own seed does not repeat that: %s", f.run.Scenario)
+	t.part("happened", f.Name+": "+f.Incident, 4)
+	t.part("so", "Something other than the seed had a say: the machine, our simulator, or code that is not deterministic. This run cannot tell which.", 3)
+	t.verbatim("history", f.run.History)
+	t.writeReplay(f, false)
 }
 
 // crashBeside returns a crash in the cell of f, unless f explains itself.

@@ -42,7 +42,7 @@ func (t *tester) tellGoTest(f gotest.Failure) {
 		t.marked(result.Unexpected, "Step %s is broken: a Go test has found a data race.", t.step)
 		t.part("at stake", guarantee.OfRace().Harm, 2)
 		section = guarantee.OfRace().Section("", t.step)
-	case f.Accept() != "":
+	case f.IsTranscript():
 		t.marked(result.Unexpected, "A transcript differs: %s", t.fileOf(f))
 	default:
 		t.marked(result.Unexpected, "A Go test fails: %s", t.fileOf(f))
@@ -59,7 +59,8 @@ func (t *tester) tellGoTest(f gotest.Failure) {
 		return
 	}
 
-	fmt.Fprintf(t.out, "\n%s\n", noHarm)
+	fmt.Fprintln(t.out)
+	t.writeNoHarm()
 	if f.Accept() != "" {
 		fmt.Fprintln(t.out, "If you meant the difference, accept it, and read git diff:")
 		var commands []string
@@ -84,7 +85,7 @@ func (t *tester) fileOf(f gotest.Failure) string {
 }
 
 func (t *tester) holds(file string, f gotest.Failure) bool {
-	if f.Accept() != "" {
+	if f.IsTranscript() {
 		return strings.HasSuffix(strings.TrimSuffix(file, ".txt"), "/"+strings.TrimSuffix(f.Subtest, ".txt"))
 	}
 	if path.Dir(file) != f.Dir || !strings.HasSuffix(file, "_test.go") {

@@ -2,6 +2,7 @@ package steptest
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -64,7 +65,7 @@ func TestWhatABusyMachineCanCauseIsBrokenOnlyIfItRecursAfterAChange(t *testing.T
 		want  string
 	}{
 		{"return", passed, `You changed .*\n\? A scenario failed, but the machine may have been too busy: bad-input\n.*no answer\n.*It passed`},
-		{"", silence, `This clone is untouched.*\n\? A scenario failed, but .*\n.*no answer\n.*It failed again`},
+		{"", silence, `Git cannot point.*\n.*\n\? A scenario failed, but .*\n.*no answer\n.*It failed again`},
 		{"return", silence, `You changed .*\n‼ Step 06 is broken`},
 	} {
 		run := pretend("06", in(map[string]check.Finding{"bad-input 06": silence}))
@@ -76,6 +77,68 @@ func TestWhatABusyMachineCanCauseIsBrokenOnlyIfItRecursAfterAChange(t *testing.T
 		assert.Regexp(t, c.want, finish(run))
 		assert.Equal(t, cmdline.ExitViolation, run.status())
 	}
+}
+
+func TestASimulatedFailureThatItsSeedDoesNotRepeatBlamesNobody(t *testing.T) {
+	for want, again := range map[string][]check.Finding{
+		`\n\n‼ A simulated run failed, but its own seed does not repeat that: power-loss\n.*n2 lacks 5`: nil,
+		`You changed .*\n‼ Step 06 is broken`:                                                           {badLeader},
+	} {
+		run := pretend("06", in(map[string]check.Finding{"power-loss 06": badLeader}))
+		run.change = changedSnapshots(t, "return")
+		require.NoError(t, run.confirm(t.Context(), func(_ context.Context, j batch.Job) (batch.Run, error) {
+			return batch.Judged(j, rig.Outcome{Findings: again}), nil
+		}))
+		said := finish(run)
+		assert.Regexp(t, want, said)
+		assert.Equal(t, again != nil, strings.Contains(said, "You changed"))
+		assert.Equal(t, cmdline.ExitViolation, run.status())
+	}
+}
+
+func TestAClockInTheMapIsNamedButAPrintIsNot(t *testing.T) {
+	const file, code = "steps/01-map/kv/map.go", "package kv\n\nimport (\n\"fmt\"\n\"time\"\n)\n\nfunc Apply() { fmt.Println(%s) }\n"
+	clone := changetest.Clone(t, map[string]string{file: "package kv\n"})
+	for printed, isNamed := range map[string]bool{"time.Now()": true, "time.Second": false} {
+		clone.Write(file, fmt.Sprintf(code, printed))
+		run := pretend("01", asPlanned)
+		run.root, run.change = clone.Dir, change.Find(t.Context(), clone.Dir, "01")
+		said := finish(run)
+		assert.Equal(t, isNamed, strings.Contains(said, file+":8: time.Now\n"), said)
+		assert.Equal(t, !isNamed, strings.HasSuffix(said, "as planned.\n"), said)
+	}
+}
+
+func TestAfterAChangeOfANumberOnlyHarmIsCalledBroken(t *testing.T) {
+	const file = "steps/06-catchup/catchup/catchup.go"
+	clone := changetest.Clone(t, map[string]string{file: "package catchup\n\nconst idle = 10\n"})
+	clone.Write(file, "package catchup\n\nconst idle = 30\n")
+	stepsDownLate := check.Finding{Checker: "inside", Verdict: check.Violation, Cause: "lead only with a quorum"}
+
+	failedTest, failedStory := pretend("06", asPlanned), pretend("06", asPlanned)
+	failedTest.failures = []gotest.Failure{{Dir: path.Dir(file), Test: "TestIdle"}}
+	failedStory.failedStory = []byte("‼ A story could not be played\n")
+	with := func(f check.Finding) *tester { return pretend("06", in(map[string]check.Finding{"power-loss 06": f})) }
+	for run, isHarm := range map[*tester]bool{
+		failedTest: false, failedStory: false, with(violation("cost", "too large")): false, with(stepsDownLate): false,
+		with(badLeader): true, with(violation("durability", "it is gone")): true,
+	} {
+		run.change = change.Find(t.Context(), clone.Dir, "06")
+		said := finish(run)
+		assert.Equal(t, isHarm, strings.Contains(said, "is broken"), said)
+		assert.Equal(t, !isHarm, strings.HasSuffix(said, "our tests assume the old value.\n"), said)
+		assert.Equal(t, cmdline.ExitViolation, run.status())
+	}
+}
+
+func TestAPartThatDiffersFromItsModelIsNotToldAsWhatAClientSaw(t *testing.T) {
+	said := finish(pretend("03", func(j batch.Job) []check.Finding {
+		if slices.Contains(j.Cell.Parts, "sessions") {
+			return []check.Finding{violation("sessions", "slot 1 differs")}
+		}
+		return nil
+	}))
+	assert.Regexp(t, `(?s)is broken.*Before any client comes.*happened: +slot 1 differs`, said)
 }
 
 func TestAStoreThatIsOnlySlowIsNotCalledBroken(t *testing.T) {

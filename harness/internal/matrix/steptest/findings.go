@@ -48,7 +48,7 @@ func (t *tester) findings() []finding {
 	slices.SortStableFunc(all, func(a, b finding) int {
 		return cmp.Or(
 			trueFirst(a.isHang, b.isHang),
-			trueFirst(a.isCertain(), b.isCertain()),
+			trueFirst(t.isCertain(a), t.isCertain(b)),
 			trueFirst(!a.mayBeTheMachine(), !b.mayBeTheMachine()),
 			trueFirst(a.Kind == guarantee.Invariant, b.Kind == guarantee.Invariant),
 			cmp.Compare(leads[b.run.Scenario].nearness, leads[a.run.Scenario].nearness),
@@ -61,18 +61,22 @@ func (t *tester) findings() []finding {
 	return all
 }
 
-// isCertain reports whether f shows by itself that the store is wrong, and not only slow.
-func (f finding) isCertain() bool { return f.Kind != guarantee.Delay && !f.mayBeTheMachine() }
+// isCertain reports whether f shows by itself that the store is wrong, and not only different.
+func (t *tester) isCertain(f finding) bool { return !t.isOurLimit(f) && !f.mayBeTheMachine() }
 
 // mayBeTheMachine reports whether a busy machine can cause f: time was real, and nobody saw a wrong answer or a crash.
 func (f finding) mayBeTheMachine() bool {
 	return !f.run.Job.Cell.Repeats() && (f.Kind == guarantee.Delay || f.Kind == guarantee.Misbehaviour)
 }
 
-// confirm repeats the run of the most telling finding, alone, if the machine may have caused it.
+// confirm repeats the run of the most telling finding, alone, if the machine may have caused it or if its
+// seed must repeat it. A hang would only keep the reader waiting again.
 func (t *tester) confirm(ctx context.Context, repeat func(context.Context, batch.Job) (batch.Run, error)) error {
 	findings := t.findings()
-	if len(findings) == 0 || !findings[0].mayBeTheMachine() {
+	if len(findings) == 0 {
+		return nil
+	}
+	if f := findings[0]; !f.mayBeTheMachine() && (!f.run.Job.Cell.Repeats() || f.isHang) {
 		return nil
 	}
 	r, err := repeat(ctx, findings[0].run.Job)
@@ -83,6 +87,11 @@ func (t *tester) confirm(ctx context.Context, repeat func(context.Context, batch
 // hasRecurred reports whether f has shown again when its scenario ran alone.
 func (t *tester) hasRecurred(f finding) bool {
 	return slices.ContainsFunc(findingsOf(t.repeats, false), func(again finding) bool { return again.Name == f.Name })
+}
+
+// isUnrepeatable reports whether the seed of f should have repeated it, and has not.
+func (t *tester) isUnrepeatable(f finding) bool {
+	return f.run.Job.Cell.Repeats() && len(t.repeats) > 0 && !t.hasRecurred(f)
 }
 
 func trueFirst(a, b bool) int {

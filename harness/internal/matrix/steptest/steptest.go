@@ -93,7 +93,7 @@ type tester struct {
 
 	runs     []batch.Run
 	sequels  []batch.Run // runs that were repeated past a broken invariant
-	repeats  []batch.Run // runs that were repeated alone, because the machine may have caused their failure
+	repeats  []batch.Run // runs that were repeated alone, to confirm their failure
 	goTests  []goTests
 	failures []gotest.Failure
 	noRace   error // why the race detector does not work, if it was wanted
@@ -142,7 +142,7 @@ func (t *tester) seeksHarm() bool { return !t.wantsAll && len(t.change.Packages(
 
 // isEnough reports whether r ends the run.
 func (t *tester) isEnough(r batch.Run) bool {
-	return r.Hangs() || t.seeksHarm() && slices.ContainsFunc(findingsOf([]batch.Run{r}, false), finding.isCertain)
+	return r.Hangs() || t.seeksHarm() && slices.ContainsFunc(findingsOf([]batch.Run{r}, false), t.isCertain)
 }
 
 // runScenarios runs the jobs and prints what came out as planned.

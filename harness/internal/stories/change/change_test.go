@@ -76,17 +76,53 @@ func TestAChangeIsNamedWhetherOrNotItIsCommitted(t *testing.T) {
 	assert.Contains(t, c.find().String(), "Map.Apply", "without a remote")
 }
 
+func TestAnEditIsNamedWithoutTheCommitsBeforeIt(t *testing.T) {
+	c := newClone(t)
+	c.Write("steps/01-map/kv/update.go", "package kv\n\nfunc Update() {}\n")
+	c.Commit()
+	assert.Equal(t, "You changed Map.Apply, in "+file+":9.\n", c.edit("m.write()", "m.Get()").String())
+}
+
+func TestWhatWasPulledThroughAForkIsNotTheReadersChange(t *testing.T) {
+	c := newClone(t)
+	c.Git("update-ref", "refs/remotes/upstream/main", "HEAD")
+	c.Git("switch", "--quiet", "--create", "fork")
+	c.edit("m.write()", "m.Get()")
+	c.Commit()
+	c.Git("switch", "--quiet", "-")
+	c.Git("pull", "--ff-only", ".", "fork")
+	assert.True(t, c.find().IsEmpty(), c.find())
+}
+
+func TestTheUsersSettingsChangeNothing(t *testing.T) {
+	c := newClone(t)
+	c.Git("config", "diff.autoRefreshIndex", "false")
+	c.Git("config", "diff.orderFile", "a file of another project")
+	require.NoError(t, os.Chtimes(filepath.Join(c.Dir, file), time.Time{}, time.Now().Add(time.Hour)))
+	assert.True(t, c.find().IsEmpty(), c.find())
+}
+
 func TestOnlyWhatDiffersIsNamed(t *testing.T) {
 	c := newClone(t)
-	assert.Contains(t, c.find().String(), "This clone is untouched")
 	c.Write("steps/02-concurrency/locked/lock.go", "package locked\n\nvar x int\n")
-	assert.Contains(t, c.find().String(), "Step 01 is untouched")
-	assert.True(t, c.find().IsUntouched())
+	assert.Contains(t, c.find().String(), "Git cannot point to a change")
+	assert.True(t, c.find().IsEmpty())
 
 	assert.Equal(t, "You changed "+file+".\n", c.edit("m.check()", "// Why?\n\n  m.check( )").String())
 	assert.Equal(t, "You changed limit, in "+file+":3.\n", c.edit("= 3", "= 4").String())
 	assert.Equal(t, "You changed kv.Map.Read and kv.Map.Get.\n", c.edit("Get", "Read").String())
 	assert.Equal(t, "You changed "+file+".\n", c.edit("{}", "{").String(), "it does not compile")
+}
+
+func TestAChangeOfOnlyANumberIsTuning(t *testing.T) {
+	c := newClone(t)
+	assert.False(t, c.find().IsTuning())
+	for _, amount := range []string{"6", "3 << 10", "2 * time.Second", "time.Minute / 2"} {
+		assert.True(t, c.edit("= 3", "= "+amount).IsTuning(), amount)
+	}
+	for use, want := range map[string]bool{"2*limit": true, "limit/2": true, "limit+1": false, "3": false, "-limit": false} {
+		assert.Equal(t, want, c.edit("_ = limit", "_ = "+use).IsTuning(), use)
+	}
 }
 
 func TestANewTestIsNoChangeToTheCode(t *testing.T) {
@@ -100,7 +136,7 @@ func TestWithoutGitTheDatesTell(t *testing.T) {
 	c := newClone(t)
 	require.NoError(t, os.RemoveAll(filepath.Join(c.Dir, ".git")))
 	assert.Contains(t, c.find().String(), "no telling")
-	assert.False(t, c.find().IsUntouched())
+	assert.False(t, c.find().IsEmpty())
 
 	require.NoError(t, os.Chtimes(filepath.Join(c.Dir, file), time.Time{}, time.Now().Add(time.Hour)))
 	assert.Regexp(t, `(?s)^Without git.*`+file, c.find().String())
@@ -128,6 +164,10 @@ func TestTheLinkLeadsToTheSectionThatQuotesTheFunction(t *testing.T) {
 
 	c.Write(file, strings.NewReplacer("m.write()", "", "Get() {}", "Get() { return }").Replace(code))
 	assert.Equal(t, []string{check}, c.find().Sections("kv.Map.Get"))
+
+	c.Write(file, code+"func Save() {}\n")
+	c.Write("docs/inside/01-map.md", "## Open\n<!-- code: steps/01-map/store/open.go Open -->\n```go\nkv.Save()\n```\n")
+	assert.Equal(t, []string{"docs/inside/01-map.md#open"}, c.find().Sections(""), "only another package's call is quoted")
 }
 
 func TestARuleIsDisturbedOnlyByAChangeToItsLines(t *testing.T) {

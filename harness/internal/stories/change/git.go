@@ -16,8 +16,11 @@ type git struct {
 	root string
 }
 
+// settings override those of the user's that change which files git lists.
+var settings = []string{"--no-optional-locks", "-c", "diff.autoRefreshIndex=true", "-c", "diff.orderFile=" + os.DevNull}
+
 func (g git) run(args ...string) (string, error) {
-	cmd := exec.CommandContext(g.ctx, "git", append([]string{"--no-optional-locks"}, args...)...)
+	cmd := exec.CommandContext(g.ctx, "git", slices.Concat(settings, args)...)
 	cmd.Dir = g.root
 	out, err := cmd.Output()
 	return string(out), err
@@ -28,9 +31,12 @@ func (g git) ours() (commit, name string) {
 	if _, err := os.Stat(filepath.Join(g.root, ".git")); err != nil { // a download may lie in some other repository
 		return "", ""
 	}
-	// A fork's origin has the reader's commits too, so upstream comes first.
+	// A fork's origin has the reader's commits too, so upstream comes first. But what she has pulled
+	// from there is ours, even if she has not fetched it from upstream.
+	pulled, _ := g.run("rev-list", "-1", "--walk-reflogs", "--grep-reflog=^pull.*: Fast-forward", "HEAD") // there may be none
 	for _, branch := range []string{"upstream/HEAD", "upstream/main", "origin/HEAD", "origin/main"} {
-		if out, err := g.run("merge-base", "HEAD", "refs/remotes/"+branch); err == nil {
+		args := append([]string{"merge-base", "HEAD", "refs/remotes/" + branch}, strings.Fields(pulled)...)
+		if out, err := g.run(args...); err == nil {
 			remote, _, _ := strings.Cut(branch, "/")
 			return strings.TrimSpace(out), "git's " + remote
 		}

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -35,6 +36,7 @@ type part struct {
 	declaration
 	differing []line // the lines that only one of the two versions has
 	at        int    // the line at which the difference begins; 0 if the declaration is gone
+	isTuned   bool   // only an amount differs
 }
 
 func (d declaration) dir() string { return path.Dir(d.file) }
@@ -105,7 +107,23 @@ func (c *Change) add(p part) {
 // difference compares two versions of a declaration.
 func difference(old, d declaration) part {
 	first := min(commonStart(old.lines, d.lines), len(d.lines)-1)
-	return part{d, differing(old.lines, d.lines), d.lines[first].number}
+	return part{d, differing(old.lines, d.lines), d.lines[first].number, withoutAmounts(old) == withoutAmounts(d)}
+}
+
+const number = `(\d[\w.]*|time \. (Micros|Millis|S)econd|time \. Minute|time \. Hour)`
+
+var (
+	factor = regexp.MustCompile(` (\*|/|<<) ` + number + `\b| ` + number + ` \*`)
+	amount = regexp.MustCompile(` ` + number + `\b`)
+)
+
+// withoutAmounts returns code that is the same for 4 << 20 and 100, or for timeout and 2*timeout.
+func withoutAmounts(d declaration) string {
+	var code strings.Builder
+	for _, l := range d.lines {
+		code.WriteString(" " + strings.Join(l.tokens, " "))
+	}
+	return amount.ReplaceAllString(factor.ReplaceAllString(code.String(), ""), " 0")
 }
 
 // commonStart counts the lines with which both versions begin.

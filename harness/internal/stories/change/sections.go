@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io/fs"
 	"os"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -36,7 +37,7 @@ func (c Change) Sections(function string) []string {
 		own := sectionOf(all, p)
 		user := c.firstSection(all, p, func(d declaration) bool { return mentions(d.lines, p.declaration) })
 		called := c.firstSection(all, p, func(d declaration) bool { return d.name != p.name && mentions(p.differing, d) })
-		if found := slices.DeleteFunc([]string{cmp.Or(own, user), called}, isEmpty); len(found) > 0 {
+		if found := slices.DeleteFunc([]string{cmp.Or(own, user, importerOf(all, p)), called}, isEmpty); len(found) > 0 {
 			return slices.Compact(found)
 		}
 	}
@@ -58,6 +59,17 @@ func sectionOf(all []listing, p part) (section string) {
 		section = cmp.Or(section, l.section)
 	}
 	return section
+}
+
+// importerOf returns the first section that quotes another package's use of p, or "".
+func importerOf(all []listing, p part) string {
+	use := regexp.MustCompile(`\b` + regexp.QuoteMeta(path.Base(p.dir())+"."+p.name) + `\b`)
+	for _, l := range all {
+		if use.MatchString(l.text) {
+			return l.section
+		}
+	}
+	return ""
 }
 
 // firstSection returns the first section that quotes a wanted neighbour of p, or "".

@@ -21,8 +21,8 @@ import (
 	"zeyrho/steps/01-map/saved"
 )
 
-// Run runs the scripts in dir. begin creates the world that a script's "cluster" verb asks for. The
-// first answer that differs ends the script, which is then retold as a play. After a change,
+// Run runs the scripts in dir. begin creates the world that a script's "cluster" verb asks for. A
+// script is retold as a play up to the first answer that differs. After a change,
 // rewrite the answers with this command and read the diff:
 //
 //	go test ./steps/NN-name/package -run Conversations -rewrite
@@ -32,16 +32,32 @@ import (
 func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
 	datadriven.Walk(t, dir, func(t *testing.T, path string) {
 		text, plain := plainCopy(t, path)
+		retell := func(d *datadriven.TestData, came string, err error) string {
+			at, _ := filepath.Abs(path + strings.TrimPrefix(d.Pos, plain))
+			return Play(string(text), at, d.Expected, came, err)
+		}
+
 		p, isRewritten := newPlayer(string(text), begin), false
+		var differs *datadriven.TestData // the first command whose answer does
+		var instead string
 		datadriven.RunTest(t, plain, func(t *testing.T, d *datadriven.TestData) string {
 			isRewritten = d.Rewrite
 			came, err := p.answer(d)
-			if err != nil || came != d.Expected && !d.Rewrite {
-				at, _ := filepath.Abs(path + strings.TrimPrefix(d.Pos, plain))
-				t.Error(Play(string(text), at, d.Expected, came, err))
+			if differs == nil && (err != nil || came != d.Expected && !d.Rewrite) {
+				first := *d
+				differs, instead = &first, came
 			}
-			return came
+			if err != nil {
+				t.Fatal(retell(differs, instead, fmt.Errorf("%s: %w", d.Cmd, err)))
+			}
+			if d.Rewrite {
+				return came
+			}
+			return d.Expected // play on, to see whether -rewrite would get to the end
 		})
+		if differs != nil {
+			t.Fatal(retell(differs, instead, nil))
+		}
 		if isRewritten {
 			markFormat(t, plain)
 		}

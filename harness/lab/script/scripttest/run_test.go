@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -81,6 +82,25 @@ func TestAScriptMayBeSavedAsEditorsSaveIt(t *testing.T) {
 	assert.Equal(t, 1, greeted)
 
 	assert.Equal(t, text, testdir.Text(t, path), "the file is left as it was")
+}
+
+// make step-N offers -rewrite only if no line says "and then".
+func TestAScriptThatDiffersSaysWhetherItGetsToItsEnd(t *testing.T) {
+	const variable = "ZEYRHO_FAILING_SCRIPTS"
+	if dir := os.Getenv(variable); dir != "" {
+		Run(t, dir, cluster05.Begin)
+		return
+	}
+	for next, breaksOff := range map[string]bool{"status": false, "deliver n2 n3": true} {
+		dir := t.TempDir()
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "mine.txt"), []byte("cluster\n----\nwrong\n\n"+next+"\n----\n"), 0o644))
+		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env = append(os.Environ(), variable+"="+dir)
+		out, err := cmd.CombinedOutput()
+		assert.Error(t, err)
+		assert.Regexp(t, `(?s)✗ cluster.*expected: +wrong`, string(out))
+		assert.Equal(t, breaksOff, strings.Contains(string(out), "and then:  deliver: there is no such message"), "%s", out)
+	}
 }
 
 func TestRewritingMarksTheFormatOnce(t *testing.T) {

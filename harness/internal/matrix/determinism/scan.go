@@ -1,4 +1,4 @@
-package house
+package determinism
 
 import (
 	"go/ast"
@@ -20,7 +20,7 @@ const (
 	useIntegers  = "it may differ from one processor to the next: use integers"
 	useField     = "all nodes of a process would share it: make it a field"
 	useOwnFiles  = "it belongs to what drives a node: move it, or do without"
-	useKnownOnes = "nobody has checked whether it behaves the same every time: if it does, name it in harness/house"
+	useKnownOnes = "nobody has checked whether it behaves the same every time: if it does, name it in harness/internal/matrix/determinism"
 )
 
 // harmless lists the packages that behave the same every time, apart from the names in unwanted.
@@ -50,7 +50,7 @@ var unwanted = map[string]string{
 }
 
 // run looks for breaches of all rules.
-func (s *scan) run() []string {
+func (s *scan) run() []Breach {
 	for _, f := range s.files {
 		for _, imp := range f.Imports {
 			s.imports(imp)
@@ -65,7 +65,7 @@ func (s *scan) run() []string {
 	}
 	for _, name := range append(slices.Clone(s.May), s.But...) {
 		if !slices.Contains(s.used, name) {
-			s.found = append(s.found, s.Dir+": the exception for "+name+" is no longer needed; take it out of NodePackages")
+			s.found = append(s.found, Breach{s.Dir, "the exception for " + name + " is no longer needed", "take it out of NodePackages"})
 		}
 	}
 	return s.found
@@ -107,7 +107,7 @@ func (s *scan) imports(imp *ast.ImportSpec) {
 	if imp.Name != nil && imp.Name.Name == "." {
 		s.breach(imp.Pos(), "imports ."+p, "then nobody sees where a name comes from: leave the dot out")
 	}
-	isNode := func(n NodePackage) bool { return strings.HasSuffix(p, "/"+n.Dir) }
+	isNode := func(n Package) bool { return strings.HasSuffix(p, "/"+n.Dir) }
 	switch {
 	case slices.Contains(s.May, p):
 		s.used = append(s.used, p)

@@ -1,0 +1,36 @@
+package steptest
+
+import (
+	"fmt"
+	"slices"
+
+	"zeyrho/harness/house"
+	"zeyrho/harness/internal/matrix/determinism"
+	"zeyrho/harness/internal/matrix/guarantee"
+	"zeyrho/harness/internal/matrix/result"
+)
+
+// writeVarying warns of changed code that reads a clock or draws by chance. A scenario seldom shows that
+// harm, because its replay comes so soon. It is no failure, because the value may only be printed.
+func (t *tester) writeVarying() {
+	changed := where(house.NodePackages, func(p house.NodePackage) bool { return slices.Contains(t.change.Packages(), p.Dir) })
+	if len(changed) == 0 {
+		return
+	}
+	breaches, _ := determinism.Find(t.root, changed, house.NodePackages) // the compiler has explained any error
+	breaches = where(breaches, determinism.Breach.Varies)
+	if len(breaches) == 0 {
+		return
+	}
+
+	fmt.Fprintln(t.out)
+	t.marked(result.Inconclusive, "This code is not deterministic, and no test here may notice:")
+	var lines []string
+	for _, b := range breaches {
+		lines = append(lines, b.Place+": "+b.What)
+	}
+	t.list(lines, 3)
+	t.field("  ", "If a decision depends on it, a replay or another node decides differently, and acknowledged writes can be lost. "+
+		"Put the time or the random number into the command, and sort a map's keys.", 4)
+	t.verbatim("read", guarantee.OfReplay().Section("", t.step))
+}
