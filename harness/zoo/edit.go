@@ -28,11 +28,20 @@ func Find(root, name string) (Function, error) {
 	if err != nil {
 		return Function{}, err
 	}
+	return findIn(pkg, own)
+}
+
+// findIn finds a function in a package, by a name such as Queue.Take.
+func findIn(pkg *build.Package, own string) (Function, error) {
+	name := own[strings.LastIndex(own, ".")+1:]
 	for _, file := range pkg.GoFiles {
 		file = filepath.Join(pkg.Dir, file)
 		text, err := saved.ReadFile(file)
 		if err != nil {
 			return Function{}, err
+		}
+		if !strings.Contains(string(text), name) { // parsing every file would take seconds for the whole zoo
+			continue
 		}
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, text, parser.ParseComments|parser.SkipObjectResolution)
 		if err != nil {

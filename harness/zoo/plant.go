@@ -2,6 +2,7 @@ package zoo
 
 import (
 	"fmt"
+	"go/build"
 	"go/parser"
 	"maps"
 	"path/filepath"
@@ -20,6 +21,21 @@ type plantedSources struct {
 	root  string
 	heads map[string]map[int]string // the code to insert at the head of a function, by file and offset
 	files map[string]string         // the contents of new files, by path
+
+	packages map[string]*build.Package // those that have been loaded, by the beginning of a function's name
+}
+
+// load is like the function load, but reads each package only once.
+func (g plantedSources) load(name string) (pkg *build.Package, own string, err error) {
+	parent, last := filepath.Split(name)
+	base, own, _ := strings.Cut(last, ".")
+	if g.packages[parent+base] == nil {
+		if pkg, _, err = load(g.root, name); err != nil {
+			return nil, "", err
+		}
+		g.packages[parent+base] = pkg
+	}
+	return g.packages[parent+base], own, nil
 }
 
 // Plant writes an overlay into dir with which go build builds the steps with all bugs in them. It
@@ -32,7 +48,7 @@ type plantedSources struct {
 //
 // A bug that no longer fits the sources is left out, and stale says why.
 func Plant(root, dir string, bugs []Bug) (overlay string, stale map[string]error, err error) {
-	g := plantedSources{root, map[string]map[int]string{}, map[string]string{}}
+	g := plantedSources{root, map[string]map[int]string{}, map[string]string{}, map[string]*build.Package{}}
 	stale = map[string]error{}
 	for _, b := range bugs {
 		if err := g.plant(b); err != nil {
@@ -62,7 +78,7 @@ func (g plantedSources) plant(b Bug) error {
 			added[filepath.Join(g.root, e.In)] = e.New
 			continue
 		}
-		pkg, function, err := load(g.root, e.In)
+		pkg, function, err := g.load(e.In)
 		if err != nil {
 			return err
 		}
@@ -76,7 +92,7 @@ func (g plantedSources) plant(b Bug) error {
 		}
 		added[filepath.Join(pkg.Dir, "zoo.go")] = fmt.Sprintf("package %s\n\nimport \"os\"\n\nvar planted = os.Getenv(%q)\n", pkg.Name, Variable)
 		if changed[e.In] == nil {
-			f, err := Find(g.root, e.In)
+			f, err := findIn(pkg, function)
 			if err != nil {
 				return err
 			}
