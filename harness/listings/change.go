@@ -99,7 +99,9 @@ func (ch *changeSet) imports(dirs ...string) (patterns []string) {
 		queue = append(queue, pkg.imports...)
 		patterns = append(patterns, dir+"/*.go")
 		for _, file := range pkg.embedded {
-			patterns = append(patterns, path.Join(dir, file))
+			if path.Ext(file) != ".diff" { // a bug of the zoo matters only to the story or the command that names it
+				patterns = append(patterns, path.Join(dir, file))
+			}
 		}
 	}
 	return patterns

@@ -76,10 +76,10 @@ func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
 		{"docs/inside/06-catchup.md", "story: 06 any", []string{kv}, []string{election}},
 		{"steps/08-transactions/README.md", "play: 08-lost-update", []string{kv, "docs/plays/08-lost-update.yml", "docs/assets/play-08-lost-update-1.svg"}, []string{election, "docs/plays/08-move.yml"}},
 		{"docs/members.md", "shell: steps/07-failover -dir x", []string{election, kv}, []string{"harness/sim/scenario.go"}},
-		{"docs/05-more.md", "drawn: go run ./harness/plot 05-write", []string{kv, "harness/sim/scenario.go", "docs/runs/05-write.plan.json"}, []string{election}},
+		{"docs/05-more.md", "drawn: go run ./harness/plot 05-write", []string{kv, "harness/sim/scenario.go", "docs/runs/05-write.plan.json"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
 		{"docs/07-more.md", "drawn: go run ./harness/plot 07-election", []string{election}, nil},
 		{"docs/07-failover.md", "drawn: go run ./harness/plot 07-figure-8", []string{"solutions/from-scratch/07/election.go"}, []string{election}},
-		{"docs/01-map.md", "judge: docs/runs/01-contention.jsonl", []string{"docs/runs/01-contention.jsonl", "harness/check/check.go"}, []string{election}},
+		{"docs/01-map.md", "judge: docs/runs/01-contention.jsonl", []string{"docs/runs/01-contention.jsonl", "harness/check/check.go"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
 		{"docs/from-scratch/02-lock.md", "piece: store.go", []string{"solutions/from-scratch/01/store.go", "harness/internal/judge/verdict.go"}, []string{election, kv, counterpartsFile}},
 		{"docs/harness.md", "run: make diff-7", []string{counterpartsFile}, nil},
 	} {

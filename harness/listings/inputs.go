@@ -28,8 +28,7 @@ func (ch *changeSet) affects(p *page, b block) bool {
 	if ch == nil {
 		return true
 	}
-	// The bugs that package zoo embeds are not part of the checker.
-	checker := slices.DeleteFunc(upToStep("", ch.imports("harness/listings")), func(pattern string) bool { return path.Ext(pattern) == ".diff" })
+	checker := upToStep("", ch.imports("harness/listings"))
 	return ch.touches(append(checker, "go.mod", "go.sum", p.path)) || ch.touches(ch.inputs(p, b))
 }
 
