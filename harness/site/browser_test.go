@@ -56,6 +56,8 @@ func TestThePublishedSite(t *testing.T) {
 	t.Run("shows its blocks and folds on a phone", site.blocks)
 	t.Run("plays a story by mouse, keyboard and touch", site.plays)
 	t.Run("keeps a story's frame", site.keptFrame)
+	t.Run("shows every lit line with its headline on a phone", site.litLines)
+	t.Run("has short lines of prose", site.prose)
 	t.Run("is a place to read code", site.code)
 	t.Run("shows the playground's logs on a laptop", site.logs)
 	t.Run("opens its hardest chapters with a picture", site.openings)
@@ -318,4 +320,35 @@ func (p published) keptFrame(t *testing.T) {
 	swipeLeft(b)
 	b.Await(`visualViewport.offsetLeft > 0`)
 	assert.Regexp(t, "^2 of", b.Text(count), "a drag moves a zoomed page")
+}
+
+func (p published) litLines(t *testing.T) {
+	const outOfSight = `[...document.querySelectorAll(".play")].flatMap(play => [...play.querySelectorAll(".frame")].flatMap(() => {
+		play.querySelector(".controls button:last-child").click();
+		const line = play.querySelector(".current .lit > code > :has(mark)");
+		if (!line) return [];
+		const { x, y, width, bottom } = line.getBoundingClientRect();
+		const shows = (element, at) => element.contains(document.elementFromPoint(x + width / 2, at));
+		const words = play.querySelector(".current .words");
+		const isSeen = shows(line, y + 2) && shows(line, bottom - 2) && shows(words, words.getBoundingClientRect().top + 2);
+		return isSeen ? [] : [line.textContent];
+	})).join("\n")`
+	labs, err := filepath.Glob("../../steps/*/*.md")
+	require.NoError(t, err)
+	b := browsertest.Start(t, 390, 664)
+	for _, lab := range labs {
+		b.Open(p.url + "source/" + strings.TrimPrefix(lab, "../../") + ".html")
+		require.NotEqual(t, "0", b.Value(`document.querySelectorAll(".stage mark").length`), lab)
+		assert.Empty(t, b.Value(outOfSight), lab)
+	}
+}
+
+func (p published) prose(t *testing.T) {
+	const perLine = `Math.max(...[...document.querySelectorAll("article > p:not(:has(img))")].filter(p => p.offsetHeight).map(
+		p => p.textContent.length / Math.round(p.offsetHeight / parseFloat(getComputedStyle(p).lineHeight))))`
+	b := browsertest.Start(t, 1280, 800)
+	for _, page := range []string{"04-journal.html", "last-page.html"} {
+		b.Open(p.url + page)
+		assert.Equal(t, "true", b.Value(perLine+" < 85"), "%s has %s characters in a line", page, b.Value(perLine))
+	}
 }
