@@ -16,7 +16,7 @@ frames:
     function: kv.Map.Apply
     line: m.applied = e.Version
     picture: before
-    headline: Bob's put becomes entry 3.
+    headline: Bob's put arrives, with the same condition.
     caption: >-
       This line is about to move the counter from 2 to 3, although nobody has looked at his condition yet. `Decide` does that next.
   - move: "Bob: put"

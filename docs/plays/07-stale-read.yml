@@ -25,6 +25,7 @@ without:
     line: if r.current() {
     picture: move
     keep: ["stillLeads := .. return nil"]
+    hide: [heartbeat]
     headline: n1 answers from its map, and Alice's booking is gone.
     caption: >-
       It's a stale read. The answers were true when they were sent, which was a whole election ago.

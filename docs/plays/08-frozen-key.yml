@@ -1,10 +1,10 @@
 story: 08 frozen-key
-hide: [": note", ": total", "put nina 100"]
+hide: [": note", ": total", "put nina 100", mover to group, "group b: last sent"]
 frames:
   - move: freeze
-    headline: A move has got no further than its freeze.
+    headline: The mover stops after the freeze.
     caption: >-
-      Both groups are healthy, but nobody serves nina, and no mover is sending the next phase.
+      Both groups are healthy, but nobody serves nina.
   - move: "Alice: put nina 90"
     server: group b
     function: rebalance.Map.veto
@@ -41,6 +41,7 @@ with:
     line: answer, err := request(
     time: 2
     server: group a
+    hide: [group b to group a]
     picture: move
     headline: Alice's client tries again, at group a.
     caption: >-

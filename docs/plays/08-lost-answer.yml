@@ -19,6 +19,7 @@ without:
       The silence now counts as a no. Group `b` can't know better, so it deletes its note and unlocks `zoe`.
   - move: "Bob: get zoe"
     server: group b
+    hide: [Alice asks]
     headline: Alice has paid, and Zoe has got nothing.
     caption: >-
       Alice was told “unknown”, and Bob finds 90 and 100. No lock and no note is left, so nothing will put it right.
@@ -31,6 +32,6 @@ with:
     server: group b
     headline: Bob runs into the lock, and the payment is finished.
     caption: >-
-      His read makes `b` turn to the primary, as in the chapter. There the payment has already committed, so `b` writes the 110 before it answers him.
+      His read makes `b` ask the primary to abort. But the payment has committed, so `a` refuses, and `b` writes the 110 before it answers him.
 ending: >-
   Until it sends the primary's commit, the coordinator may take silence for a no. After that, only the primary knows.

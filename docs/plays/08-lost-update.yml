@@ -10,6 +10,7 @@ frames:
     caption: >-
       The store takes no lock, and doesn't note what she has read.
   - move: "Alice: put bob"
+    server: Alice's client
     headline: Her two puts stay in her client.
     caption: >-
       Nothing has reached the log, so nobody can see half a transfer. If her client died now, there would be nothing to undo.

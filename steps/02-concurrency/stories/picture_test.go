@@ -1,6 +1,7 @@
 package stories_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -19,6 +20,7 @@ type drawnLock struct {
 
 	guard                     sync.Mutex
 	latest                    string // the client whose request began last
+	paused                    string // the client that is paused while it holds the lock, if any
 	readers, writers, waiting []string
 }
 
@@ -54,7 +56,14 @@ func (l *drawnLock) take(lock func(), holders *[]string) {
 		*holders = append(*holders, client)
 	})
 	l.cast.Look()
+
+	l.note(func() { l.paused = cmp.Or(l.paused, client) })
 	l.holding.Here()
+	l.note(func() {
+		if l.paused == client {
+			l.paused = ""
+		}
+	})
 }
 
 // release removes the latest holder, since an earlier one can only be paused.
@@ -74,6 +83,10 @@ func (l *drawnLock) paint(p *story.Picture) {
 	lane := func(name string, clients []string, box story.Box) {
 		lane := story.Lane{Owner: "the lock", Name: name}
 		for _, box.Text = range clients {
+			box.Note = ""
+			if box.Text == l.paused {
+				box.Note = "paused"
+			}
 			lane.Boxes = append(lane.Boxes, box)
 		}
 		p.Lanes = append(p.Lanes, lane)

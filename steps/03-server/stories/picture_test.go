@@ -28,13 +28,20 @@ func (c *copies) enter(ctx context.Context) (_ context.Context, leave func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.arrived++
-	box := &story.Box{Text: fmt.Sprint("copy ", c.arrived), Note: "not applied", Style: story.Pending}
+	box := &story.Box{Text: fmt.Sprint("copy ", c.arrived), Note: "has arrived", Style: story.Pending}
 	c.inside, c.lostReply = append(c.inside, box), ""
 	return context.WithValue(ctx, copyKey{}, box), func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.inside = slices.DeleteFunc(c.inside, func(b *story.Box) bool { return b == box })
 	}
+}
+
+// mayWait notes that a copy goes on into the store. If a picture finds it there, short of the map, it is waiting.
+func (c *copies) mayWait(ctx context.Context) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	ctx.Value(copyKey{}).(*story.Box).Note = "is waiting"
 }
 
 func (c *copies) atMap(ctx context.Context) {
@@ -66,7 +73,7 @@ func (s *store) paint(p *story.Picture) {
 	for _, it := range page.Items {
 		keys.Boxes = append(keys.Boxes, story.Box{Text: fmt.Sprintf("%s: %s", it.Key, it.Value), Note: fmt.Sprint("version ", it.Version), Hue: 3})
 	}
-	p.Lanes = []story.Lane{inside, {Owner: owner, Name: "slot: last answer", Boxes: s.slots()}, keys}
+	p.Lanes = []story.Lane{inside, {Owner: owner, Name: "answer slot", Boxes: s.slots()}, keys}
 	if reply := s.copies.lostReply; reply != "" {
 		p.Messages = []story.Message{{From: owner, To: "Alice", Text: reply, Fate: "lost"}}
 	}

@@ -45,6 +45,7 @@ func (s *store) numbered(in session.ID, number uint64, command kv.Command) cast.
 		ctx, leave := s.copies.enter(ctx)
 		defer leave()
 		s.cast.Look()
+		s.copies.mayWait(ctx)
 		return s.DoOnce(ctx, id, c)
 	}, command)
 	r.Words += fmt.Sprintf(" (request %s)", id)

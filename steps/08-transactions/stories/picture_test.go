@@ -72,22 +72,30 @@ func (p painter) paint(picture *story.Picture) {
 	picture.Messages = p.messages()
 }
 
-// senders draws what each mover or coordinator has sent, and what it has heard.
+// senders draws the latest request of each mover or coordinator, and what it has heard. The logs show the earlier ones.
 func (p painter) senders() (lanes []story.Lane) {
+	latest := map[string]exchange{}
 	for _, e := range p.network.sent {
-		i := slices.IndexFunc(lanes, func(l story.Lane) bool { return l.Owner == e.sender && l.Name == "has sent" })
-		if i < 0 {
-			if strings.HasSuffix(e.sender, "client") {
-				lanes = append(lanes, story.Lane{Owner: e.sender, Name: "role", Boxes: []story.Box{{Text: "coordinator"}}})
-			}
-			i, lanes = len(lanes), append(lanes, story.Lane{Owner: e.sender, Name: "has sent"})
+		if e.sender != p.groups[e.group].owner() {
+			latest[e.sender] = e
 		}
-		lanes[i].Boxes = append(lanes[i].Boxes, story.Box{Text: e.do + " to " + e.group, Note: e.heard})
+	}
+
+	for _, sender := range slices.Sorted(maps.Keys(latest)) {
+		e := latest[sender]
+		boxes := []story.Box{{Text: strings.TrimSuffix(e.do+" to "+e.group+": "+e.heard, ": ")}}
+		switch {
+		case strings.HasSuffix(sender, "client"):
+			lanes = append(lanes, story.Lane{Owner: sender, Name: "role", Boxes: []story.Box{{Text: "coordinator"}}})
+		case sender == "mover" && e.heard != "" && e.do != string(rebalance.Done):
+			boxes = append(boxes, story.Box{Text: "stopped", Hue: 5, Style: story.Held})
+		}
+		lanes = append(lanes, story.Lane{Owner: sender, Name: "last sent", Boxes: boxes})
 	}
 	return lanes
 }
 
-// messages draws this move's latest request to another group, or the answer that was lost.
+// messages draws this move's latest request to another group, or its answer if that was lost or a refusal.
 func (p painter) messages() []story.Message {
 	for _, e := range slices.Backward(p.network.sent[p.network.earlier:]) {
 		g := p.groups[e.group]
@@ -95,6 +103,8 @@ func (p painter) messages() []story.Message {
 		case e.sender == g.owner():
 		case e.group == p.network.unheard:
 			return []story.Message{{From: g.owner(), To: e.sender, Text: outcome(g.log[len(g.log)-1].result), Fate: "lost"}}
+		case e.do == string(twophase.Abort) && e.heard == "refused":
+			return []story.Message{{From: g.owner(), To: e.sender, Text: "it has committed"}}
 		default:
 			return []story.Message{{From: e.sender, To: g.owner(), Text: e.do}}
 		}

@@ -41,6 +41,9 @@ func (r *recording) incidents(since span) (lanes []diagram.Lane) {
 		switch verb, node, _ := strings.Cut(e.Text, " "); {
 		case r.step < firstScripts:
 			add("", e.Text)
+		case (verb == "start" || verb == "restart") && r.isDownAfter(i, node):
+			add(node, "cannot start")
+		case verb == "promote" && r.isDownAfter(i, node):
 		case befalls[verb] != "":
 			add(node, befalls[verb])
 		case e.Text == "heal":
@@ -52,6 +55,19 @@ func (r *recording) incidents(since span) (lanes []diagram.Lane) {
 		}
 	}
 	return lanes
+}
+
+// isDownAfter reports whether a node is down at the end of the move that begins at that index.
+func (r *recording) isDownAfter(move int, node string) (isDown bool) {
+	for _, e := range r.Events[move+1:] {
+		if e.Kind == storyrun.Move {
+			break
+		}
+		if e.Kind == storyrun.Picture {
+			isDown = slices.ContainsFunc(e.State.Logs, func(l diagram.Log) bool { return l.Name == node && l.Role == diagram.Down })
+		}
+	}
+	return isDown
 }
 
 // firstScripts is the first step whose stories are scripts. The moves of earlier ones are sentences.

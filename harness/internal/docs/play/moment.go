@@ -27,9 +27,9 @@ type span struct{ from, to int }
 
 // shoot finds some of p's frames in the run. They must follow the event at index after.
 func (r *recording) shoot(p Play, frames []Frame, after int) (shots []shot, err error) {
-	for _, f := range frames {
+	for i, f := range frames {
 		f.Hide, f.Server = slices.Concat(p.Hide, f.Hide), cmp.Or(f.Server, p.Server)
-		s, err := r.shootOne(f, after)
+		s, err := r.shootOne(f, after, i == len(frames)-1)
 		if err != nil {
 			return nil, fmt.Errorf("the frame “%s”: %w", f.Headline, err)
 		}
@@ -38,7 +38,7 @@ func (r *recording) shoot(p Play, frames []Frame, after int) (shots []shot, err 
 	return shots, nil
 }
 
-func (r *recording) shootOne(f Frame, after int) (s shot, err error) {
+func (r *recording) shootOne(f Frame, after int, isLast bool) (s shot, err error) {
 	s.Frame = f
 	move, err := r.findMove(f.Move)
 	if err != nil {
@@ -55,6 +55,9 @@ func (r *recording) shootOne(f Frame, after int) (s shot, err error) {
 	}
 	if s.at < after {
 		return s, errors.New("its picture is taken before that of the previous frame")
+	}
+	if isLast {
+		move.to = len(r.Events) // a story may object to an answer only at its end
 	}
 	s.drawn, err = r.draw(f, move, span{after, s.at})
 	return s, err

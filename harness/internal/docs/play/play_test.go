@@ -63,6 +63,20 @@ func TestARuleIsAskedAboutAndThenPlayedWithoutAndWith(t *testing.T) {
 	assert.Contains(t, string(s.Pictures["docs/assets/play-x-3.svg"]), "held until the sync")
 }
 
+func TestTheLastFrameWithoutTheRuleShowsTheHarm(t *testing.T) {
+	const root = "../../../.."
+	for picture, signs := range map[string][]string{
+		"03-early-retry-3": {"✗ hears conflict"}, // the story objects only after its next move
+		"06-restart-4":     {"cannot start", "✗ hears error"},
+	} {
+		drawn, err := os.ReadFile(root + "/docs/assets/play-" + picture + ".svg")
+		require.NoError(t, err)
+		for _, sign := range signs {
+			assert.Contains(t, string(drawn), sign, picture)
+		}
+	}
+}
+
 func TestAPlayThatTheRunDoesNotBearOutIsRefused(t *testing.T) {
 	for _, c := range []struct{ old, fresh, want string }{
 		{`line: "fromLeader :="`, "line: r.noteLeader(m)", `the line "r.noteLeader(m)" ran 0 times`},

@@ -24,10 +24,10 @@ func (c placedFrame) drawRequest(b *strings.Builder, client string, y float64) f
 		return y
 	}
 	r := c.Requests[i]
-	kind, class, outcome := "plain", "note", "no answer yet"
+	kind, class, outcome := "plain", "note", "is waiting"
 	isNews := c.isFirst() || !slices.Contains(c.previous().Requests, r)
 	if isNews {
-		class += " news"
+		class, outcome = "note news", "just asked"
 	}
 	switch {
 	case r.Heard != "" && isNews:
