@@ -25,6 +25,7 @@ frames:
     function: locked.Map.Do
     line: return s.m.Apply
     picture: before
+    hide: [Bob asks]
     headline: Bob leaves, and Alice has the map alone.
     caption: >-
       This one line chooses a version, checks any condition and writes, so nobody can come in between. Then she hears “ok”.
