@@ -325,7 +325,9 @@ func (p published) keptFrame(t *testing.T) {
 func (p published) litLines(t *testing.T) {
 	const outOfSight = `[...document.querySelectorAll(".play")].flatMap(play => [...play.querySelectorAll(".frame")].flatMap(() => {
 		play.querySelector(".controls button:last-child").click();
-		const line = play.querySelector(".current .lit > code > :has(mark)");
+		const listing = play.querySelector(".current .lit > code");
+		if (!listing) return [];
+		const line = listing.querySelector(":scope > :has(mark)") ?? listing.querySelector("del, ins");
 		if (!line) return [];
 		const { x, y, width, bottom } = line.getBoundingClientRect();
 		const shows = (element, at) => element.contains(document.elementFromPoint(x + width / 2, at));
