@@ -23,7 +23,7 @@ import (
 )
 
 // Package is a package that runs within the turns of a node.
-type Package struct {
+type Package = struct {
 	Dir string   // path from the root, with slashes
 	Not []string // files that are exempt: they drive nodes or serve other steps
 	May []string // imports that only this package may have, each with its reason
@@ -40,8 +40,18 @@ func (b Breach) Varies() bool {
 	return slices.Contains([]string{useEnvNow, useEnvRand, useSorted}, b.Instead)
 }
 
-// Find returns the breaches in packages of the module at root. They may import those in nodes.
-func Find(root string, packages, nodes []Package) (found []Breach, err error) {
+// Find returns the breaches in the wanted ones of the nodes' packages, in the module at root.
+func Find[P ~Package](root string, all []P, isWanted func(dir string) bool) (found []Breach, err error) {
+	var nodes, packages []Package
+	for _, p := range all {
+		nodes = append(nodes, Package(p))
+		if isWanted(Package(p).Dir) {
+			packages = append(packages, Package(p))
+		}
+	}
+	if len(packages) == 0 {
+		return nil, nil
+	}
 	listed, err := list(root, packages)
 	if err != nil {
 		return nil, err
