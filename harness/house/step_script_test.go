@@ -140,7 +140,7 @@ func TestARedStepEndsWithItsReason(t *testing.T) {
 
 func TestAStoryThatShowsNoHarmIsHandedToTheScenarios(t *testing.T) {
 	said, _ := typeInCourse(t, tinyCourse(t, map[string]string{"doubt": ""}), "sh harness/scripts/test.sh 1")
-	assert.Regexp(t, `(?s)^A story has failed.*\nthe scenarios 1 -failed-story \S+\n$`, said)
+	assert.Regexp(t, `(?s)^Not every story has ended well.*\nthe scenarios 1 -failed-story \S+\n$`, said)
 }
 
 // flaws are what only a linter or the race detector finds.

@@ -20,8 +20,8 @@ import (
 
 // Usage gives the verbs that this step adds to script.Line's.
 const Usage = `
-cluster [nodes=NODES] [lease=TIME] [batch=NUMBER] [cold]
-    start again with new nodes, of which n1 leads; batch: bytes per message
+cluster [nodes=NODES] [lease=TIME] [cold]
+    start again with new nodes, of which n1 leads
 cluster [nodes=NODES] [mode=any|longest|leases] [cold]
     the same, and one more node is their control plane
 timeout NODE
@@ -38,6 +38,11 @@ join [ID]
     one more node starts, which nobody knows yet
 add|learn|remove NODE ID [unsynced]
     an operator asks NODE to make ID a voter or a learner, or to remove it
+`
+
+// batchUsage stands apart, because the value of Usage is released.
+const batchUsage = `cluster [nodes=NODES] [lease=TIME] [batch=NUMBER] [cold]
+    new nodes whose messages have at most that many bytes of entries
 `
 
 // Begin returns the world that the verb "cluster" asks for.
@@ -67,7 +72,7 @@ type Cluster struct {
 func New(n int, c store.Config) *Cluster {
 	w := &Cluster{config: c, Nodes: map[node.ID]*store.Node{}, said: map[node.ID]string{}, clocks: map[node.ID]*clock{}}
 	w.World = script.New(n, script.Recipe{
-		Usage: Usage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who, Lanes: w.lanes,
+		Usage: Usage + batchUsage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who, Lanes: w.lanes,
 		Verbs: map[string]func(script.Line, *script.Member) error{
 			"join": script.Join, "add": w.change, "learn": w.change, "remove": w.change, "retire": w.retire,
 			"elect": w.elect, "timeout": w.timeout, "stop-clock": w.stopClock,
