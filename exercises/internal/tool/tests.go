@@ -91,7 +91,7 @@ func ownTests(e exercise.Exercise) (passed int, err error) {
 
 	first.standing = fmt.Sprintf("%d of %d tests pass.\n", passed, total)
 	if !isComplete {
-		first.standing = fmt.Sprintf("%d of the first %d tests pass.\n", passed, max(total, passed+1))
+		first.standing = fmt.Sprintf("Tests that pass so far: %d. The rest have not run.\n", passed)
 	}
 	return passed, *first
 }

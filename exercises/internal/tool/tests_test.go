@@ -81,7 +81,7 @@ func TestAdviceIsPrintedAndDoesNotCount(t *testing.T) {
 func TestAnEndlessLoopOrWaitIsReportedWithItsFunction(t *testing.T) {
 	d, word := newCountingDesk(t)
 	word("for { pause() }")
-	assert.Regexp(t, `TestIsPolite/at_all never ends: it spins in .*greet\.Word, greet\.go:3`, d.refuses("try", "0 of the first 1 tests pass"))
+	assert.Regexp(t, `TestIsPolite/at_all never ends: it spins in .*greet\.Word, greet\.go:3`, d.refuses("try", "Tests that pass so far: 0"))
 	word("select {}")
 	d.refuses("try", "never ends: it waits for ever in greet.Word, greet.go:3")
 }

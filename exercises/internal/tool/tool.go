@@ -213,11 +213,14 @@ func withoutPrints(judge func() error) error {
 	return wrong
 }
 
-// withHarm puts the exercise's story in place of a failed test's output. If that story ends well, or there is
-// none, it shows the harness's run instead.
+// withHarm puts the exercise's story in place of a failed test's output. If there is no story, it shows the
+// harness's run instead. If the story ends well, the answer is nearly right, and the test says best what it lacks.
 func withHarm(e exercise.Exercise, wrong error) error {
 	story, err := e.Harm(context.Background(), ".")
 	f, isTest := errors.AsType[failure](wrong)
+	if story == "" && e.Story != "" && isTest {
+		return errors.Join(err, wrong)
+	}
 	if story == "" || !isTest {
 		showHarm(e.Cell)
 		return errors.Join(err, wrong)

@@ -264,7 +264,7 @@ func TestABusyServerIsGivenTheTimeThatItAsksFor(t *testing.T) {
 			c := dial(t, refusals(t, 3, overloaded(after)), client.Config{})
 			began := time.Now()
 			r, err := c.Do(t.Context(), put("k", "v"))
-			require.NoError(t, err, "three tries were refused with Retry-After: %s, and the fourth would have succeeded", after)
+			require.NoError(t, err, "three tries were refused with Retry-After: %s, and the fourth would have succeeded. Did the client give up, or pause until its time was over?", after)
 			require.EqualValues(t, 7, r.Version)
 			took := time.Since(began).Round(10 * time.Millisecond)
 			require.GreaterOrEqual(t, took, bounds[0], "three pauses after Retry-After: %s were too short", after)

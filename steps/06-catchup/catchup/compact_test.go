@@ -24,7 +24,7 @@ func TestWhereTheLogIsCut(t *testing.T) {
 	}{
 		{"live", 0, 0, []int{30}, 1, "n2 is alive and has only entry 1. Without the later entries, it needs the whole snapshot"},
 		{"dead", 0, time.Minute, []int{30}, 31, "n2 has been silent for a minute, and a dead follower must not hold on to the log"},
-		{"slow", 0, 0, []int{30, 100}, 31, "n2 is alive and has only entry 1, but nothing that the previous snapshot covered is kept for a follower"},
+		{"slow", 0, 0, []int{30, 100}, 31, "n2 is alive and has only entry 1. The entries after the previous snapshot stay for it, and the earlier ones go"},
 		{"keep", 5, time.Minute, []int{30}, 26, "Keep is 5, and that many entries always stay"},
 		{"short", 100, time.Minute, []int{30}, 0, "Keep is 100, which is more than the whole log"},
 	} {

@@ -16,7 +16,7 @@ func (l *log) checkShows(t *testing.T, v kv.Version, want ...string) {
 	t.Helper()
 	then := l.At(v)
 	if then == nil {
-		t.Fatalf("Keep returned %d when the map held %v. Hardly anything was written since, but At(%[1]d) returns nil.", v, want)
+		t.Fatalf("Keep returned %d for a map with %d keys, but At(%[1]d) returns nil. It is too early for that read snapshot to be dropped.", v, len(want))
 	}
 
 	var got []string
