@@ -121,7 +121,7 @@ func TestAfterAChangeOfANumberOnlyHarmIsCalledBroken(t *testing.T) {
 	with := func(f check.Finding) *tester { return pretend("06", in(map[string]check.Finding{"power-loss 06": f})) }
 	for run, isHarm := range map[*tester]bool{
 		failedTest: false, failedStory: false, with(violation("cost", "too large")): false, with(stepsDownLate): false,
-		with(badLeader): true, with(violation("durability", "it is gone")): true,
+		with(badLeader): true, with(violation("durability", "it is gone")): true, with(violation("acknowledged", "before the sync")): true,
 	} {
 		run.change = change.Find(t.Context(), clone.Dir, "06")
 		said := finish(run)

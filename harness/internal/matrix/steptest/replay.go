@@ -13,7 +13,7 @@ import (
 // writeVarying warns of changed code that reads a clock or draws by chance. A scenario seldom shows that
 // harm, because its replay comes so soon. It is no failure, because the value may only be printed.
 func (t *tester) writeVarying() {
-	isChanged := func(dir string) bool { return slices.Contains(t.change.Packages(), dir) }
+	isChanged := func(dir string) bool { return slices.Contains(t.change.WithCommits().Packages(), dir) }
 	breaches, _ := determinism.Find(t.root, house.NodePackages, isChanged) // the compiler has explained any error
 	breaches = where(breaches, determinism.Breach.Varies)
 	if len(breaches) == 0 {

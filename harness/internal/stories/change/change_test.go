@@ -125,6 +125,18 @@ func TestAChangeOfOnlyANumberIsTuning(t *testing.T) {
 	}
 }
 
+func TestAChangeOfLogicIsNoTuningEvenIfItIsCommitted(t *testing.T) {
+	c := newClone(t)
+	c.edit("_ = limit", "_ = limit > 0")
+	c.Commit()
+	c.Write(file, strings.NewReplacer("_ = limit", "_ = limit > 0", "= 3", "= 6").Replace(code))
+	assert.False(t, c.find().IsTuning(), "a committed change of logic, and an edit to a constant")
+
+	c.Git("update-ref", "refs/remotes/origin/main", "HEAD")
+	assert.True(t, c.find().IsTuning(), "that commit is now ours")
+	assert.False(t, c.edit("_ = limit", "_ = limit > 1").IsTuning())
+}
+
 func TestANewTestIsNoChangeToTheCode(t *testing.T) {
 	c := newClone(t)
 	c.Write("steps/01-map/stories/my_test.go", "package stories\n\nfunc TestMine() {}\n")

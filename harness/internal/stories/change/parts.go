@@ -113,17 +113,23 @@ func difference(old, d declaration) part {
 const number = `(\d[\w.]*|time \. (Micros|Millis|S)econd|time \. Minute|time \. Hour)`
 
 var (
-	factor = regexp.MustCompile(` (\*|/|<<) ` + number + `\b| ` + number + ` \*`)
-	amount = regexp.MustCompile(` ` + number + `\b`)
+	factor   = regexp.MustCompile(` (\*|/|<<) ` + number + `\b| ` + number + ` \*`)
+	amount   = regexp.MustCompile(` ` + number + `\b`)
+	defaults = regexp.MustCompile(`[wW]ithDefaults$`)
 )
 
 // withoutAmounts returns code that is the same for 4 << 20 and 100, or for timeout and 2*timeout.
+// In a function, only a factor is an amount, because a number such as the 0 in n > 0 is part of its logic.
 func withoutAmounts(d declaration) string {
 	var code strings.Builder
 	for _, l := range d.lines {
 		code.WriteString(" " + strings.Join(l.tokens, " "))
 	}
-	return amount.ReplaceAllString(factor.ReplaceAllString(code.String(), ""), " 0")
+	unscaled := factor.ReplaceAllString(code.String(), "")
+	if strings.HasPrefix(unscaled, " func ") && !defaults.MatchString(d.name) {
+		return unscaled
+	}
+	return amount.ReplaceAllString(unscaled, " 0")
 }
 
 // commonStart counts the lines with which both versions begin.
