@@ -107,7 +107,7 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return hintForCrash(f, h)
 	}
 
-	_, traceback := nodeoutput.FirstTraceback(h)
+	tb, traceback := nodeoutput.FirstTraceback(h)
 	byCause, named := causeHints[f.Cause]
 	wrong := slices.Contains(wrongDataCheckers, f.Checker)
 	switch {
@@ -125,6 +125,8 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return scriptHint(h)
 	case named:
 		return byCause
+	case traceback && nodeoutput.Race.MatchesEndOf(tb.Error): // the race has given a wrong answer before the crash
+		return hintRace
 	case traceback: // better evidence than any guess
 		return ""
 	case endedBeforeFaults(f, h) && !forgotSession(f, h): // so it has nothing to do with what the test is about

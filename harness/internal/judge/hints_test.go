@@ -55,6 +55,15 @@ func TestAHintNeedsEvidence(t *testing.T) {
 	}
 }
 
+func TestARaceIsNamedAlthoughAWrongAnswerCameBeforeItsCrash(t *testing.T) {
+	var h history.History
+	for _, line := range []string{"fatal error: concurrent map iteration and map write", "", "goroutine 7 [running]:", "main.(*Store).list()", "\t/mine/store.go:27"} {
+		h.Events = append(h.Events, history.Event{Kind: history.Print, Node: "n1", Text: line})
+	}
+	f := check.Finding{Checker: "scan", Verdict: check.Violation}
+	assert.Equal(t, hintRace, new(options).genericHint(testNamed(t, "contention"), f, rig.Outcome{History: h}))
+}
+
 func TestATestGetsItsOwnHints(t *testing.T) {
 	for _, c := range []struct{ test, checker, want string }{
 		{"kill", "versions", "the highest ever handed out"},
