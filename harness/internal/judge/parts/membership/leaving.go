@@ -183,9 +183,11 @@ func downToOne(s *testbed.Script) {
 
 	c.change(removed)
 	leader, heir := c.settle(removed...)
-	c.change(heir, removed...)
-	c.Sleep(newsTime)
-	c.Kill(c.g, leader)
+	c.withoutElectionOf(heir[0], func() { // a new term would tell it that the change is committed
+		c.change(heir, removed...)
+		c.Sleep(newsTime)
+		c.Kill(c.g, leader)
+	})
 	c.restart(heir...)
 	c.Suspect("The last member may never have heard that the change is committed. After a restart, it must use the last list in its log.", func() { c.expect("tom", "150", heir...) })
 }

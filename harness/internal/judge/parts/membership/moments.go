@@ -63,6 +63,21 @@ func (c *changingGroup) watchCandidacy(nodes ...int) (await func()) {
 	}
 }
 
+// withoutElectionOf loses a node's requests for votes while f runs.
+func (c *changingGroup) withoutElectionOf(node int, f func()) {
+	tap := c.g.Tap()
+	if tap == nil {
+		f()
+		c.RecordUntested(unreadable + c.names(node) + " was elected too early")
+		return
+	}
+	tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
+		return wiretap.MessageFate{Lose: m.From == node && !m.FromLeader()}
+	})
+	defer tap.SetPolicy(nil)
+	f()
+}
+
 // catchUpBySnapshot calls catchUp, during which a node should be sent a snapshot.
 func (c *changingGroup) catchUpBySnapshot(node int, catchUp func()) {
 	switch tap := c.g.Tap(); {
