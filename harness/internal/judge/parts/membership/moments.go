@@ -63,16 +63,16 @@ func (c *changingGroup) watchCandidacy(nodes ...int) (await func()) {
 	}
 }
 
-// withoutElectionOf loses a node's requests for votes while f runs.
-func (c *changingGroup) withoutElectionOf(node int, f func()) {
+// withoutElectionOf loses some nodes' requests for votes while f runs.
+func (c *changingGroup) withoutElectionOf(nodes []int, f func()) {
 	tap := c.g.Tap()
 	if tap == nil {
 		f()
-		c.RecordUntested(unreadable + c.names(node) + " was elected too early")
+		c.RecordUntested(unreadable + c.names(nodes...) + " was elected too early")
 		return
 	}
 	tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
-		return wiretap.MessageFate{Lose: m.From == node && !m.FromLeader()}
+		return wiretap.MessageFate{Lose: slices.Contains(nodes, m.From) && !m.FromLeader()}
 	})
 	defer tap.SetPolicy(nil)
 	f()
