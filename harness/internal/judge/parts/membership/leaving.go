@@ -183,7 +183,7 @@ func downToOne(s *testbed.Script) {
 
 	c.change(removed)
 	leader, heir := c.settle(removed...)
-	c.change(heir, removed...)            // until this is answered, a leader may step aside for the heir
+	c.change(heir, removed...)         // until this is answered, a leader may step aside for the heir
 	c.withoutElectionOf(heir, func() { // a new term would tell it that the change is committed
 		c.Sleep(newsTime)
 		c.Kill(c.g, leader)
