@@ -134,7 +134,7 @@ func removedReturns(s *testbed.Script) {
 	c.Split(c.g, rest)
 	c.change(rest, rest...)
 	awaitCandidacy()
-	c.Note(c.names(removed), "knows nothing of that, and stands for election")
+	c.Note(c.names(removed), "knows nothing of that, and becomes a candidate")
 	c.Heal(c.g)
 
 	for range tries {
@@ -149,7 +149,7 @@ func removedReturns(s *testbed.Script) {
 		}
 		c.Note(c.names(leader), "is deposed")
 	}
-	c.Suspect("A removed node that hears from no leader stands for election again and again. Go on sending it the log, or let voters ignore candidates while they have a leader.", func() {
+	c.Suspect("A removed node that hears from no leader becomes a candidate again and again. Go on sending it the log, or let voters ignore candidates while they have a leader.", func() {
 		c.FailLate(calm, "Since %s came back, %d leaders in a row have each lasted less than %v.", c.names(removed), tries, calm)
 	})
 }

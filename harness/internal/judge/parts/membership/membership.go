@@ -51,7 +51,7 @@ func Tests() []testbed.Test {
 		{Piece: 5, Name: "half-removed", Run: halfRemoved,
 			Asks: "Only the leader has the entry that removes it, and it restarts: is there a leader again?"},
 		{Piece: 5, Name: "own-vote", Run: ownVote,
-			Asks: "A node stands for election while its removal is under way: does its own vote count for nothing?"},
+			Asks: "A node becomes a candidate while its removal is under way: does its own vote count for nothing?"},
 		{Piece: 5, Name: "removed-returns", Run: removedReturns,
 			Asks: "A node was removed while it was cut off, and comes back: does it leave the others in peace?"},
 		{Piece: 5, Name: "down-to-one", Run: downToOne,
