@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/stories/change"
 )
 
 // A changeSet is the files that a contributor has changed. A nil one affects everything.
@@ -24,47 +24,25 @@ type changeSet struct {
 // findChange compares the working copy with the commit at which it left the remote's main branch. If nothing
 // differs, as in a fresh clone, the last commit is the change.
 func findChange(ctx context.Context, root string) (*changeSet, error) {
-	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil { // a download may lie in some other repository
-		return nil, errors.New("this is not a clone")
-	}
-	ch := &changeSet{root: root}
-	if err := ch.listPackages(ctx); err != nil {
+	git, err := change.OpenGit(ctx, root)
+	if err != nil {
 		return nil, err
 	}
-	// A fork's origin may have the contributor's commits too, so upstream comes first.
-	for _, branch := range []string{"upstream/main", "origin/main", "origin/HEAD"} {
-		base, err := ch.ask(ctx, "git", "merge-base", "HEAD", "refs/remotes/"+branch)
-		if err != nil {
-			continue
-		}
-		if err := ch.compare(ctx, base[0], branch); err != nil || len(ch.files) > 0 {
-			return ch, err
-		}
-		return ch, ch.compare(ctx, "HEAD~1", "the commit before the last")
+	commit, remote := git.Published()
+	if commit == "" {
+		return nil, errors.New("there is no origin/main to compare with")
 	}
-	return nil, errors.New("there is no origin/main to compare with")
-}
 
-// compare finds the files that differ from a commit, new ones included.
-func (ch *changeSet) compare(ctx context.Context, commit, name string) error {
-	changed, err := ch.ask(ctx, "git", "-c", "diff.autoRefreshIndex=true", "-c", "diff.orderFile=/dev/null", "diff", "--name-only", "--no-renames", "-z", commit, "--")
-	if err != nil {
-		return err
+	ch := &changeSet{root: root, since: remote}
+	ch.files, err = git.ChangedSince(commit, ".")
+	if err == nil && len(ch.files) == 0 {
+		ch.since = "the commit before the last"
+		ch.files, err = git.ChangedSince("HEAD~1", ".")
 	}
-	added, err := ch.ask(ctx, "git", "ls-files", "--others", "--exclude-standard", "-z")
-	ch.since, ch.files = name, append(changed, added...)
-	return err
-}
-
-// ask runs a command and returns the items that it prints, each of which ends in a newline or a NUL.
-func (ch *changeSet) ask(ctx context.Context, name string, args ...string) ([]string, error) {
-	cmd := exec.CommandContext(ctx, name, args...)
-	cmd.Dir = ch.root
-	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("%s %s: %w", name, args[0], err)
+		return nil, err
 	}
-	return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 || r == '\n' }), nil
+	return ch, ch.listPackages(ctx)
 }
 
 // goPackage is a package of our module. Its imports are folders, from the root.
@@ -75,15 +53,20 @@ const packageRow = `{{.ImportPath}}|{{join .Imports " "}}|{{join .TestImports " 
 
 // listPackages asks Go for the imports of all our packages at once, because each question takes a while.
 func (ch *changeSet) listPackages(ctx context.Context) error {
-	rows, err := ch.ask(ctx, "go", "list", "-e", "-f", packageRow, "./...")
+	cmd := exec.CommandContext(ctx, "go", "list", "-e", "-f", packageRow, "./...")
+	cmd.Dir = ch.root
+	rows, err := cmd.Output()
+	if err != nil {
+		return fmt.Errorf("go list: %w", err)
+	}
 	ch.packages = map[string]goPackage{}
-	for _, row := range rows {
+	for row := range strings.Lines(string(rows)) {
 		module, _, _ := strings.Cut(row, "/")
 		if columns := strings.Split(strings.ReplaceAll(row, module+"/", ""), "|"); len(columns) == 4 {
 			ch.packages[columns[0]] = goPackage{strings.Fields(columns[1]), strings.Fields(columns[2]), strings.Fields(columns[3])}
 		}
 	}
-	return err
+	return nil
 }
 
 // imports returns patterns for the files that some packages are built from, as far as they are ours.

@@ -125,6 +125,27 @@ func TestAChangeOfOnlyANumberIsTuning(t *testing.T) {
 	}
 }
 
+func TestASizeATimeOrAConstantInAFunctionIsASetting(t *testing.T) {
+	const body = "{\nconst most = 5\nstart(1<<20, time.Second, 0)\n}"
+	c := newClone(t)
+	c.edit("{ _ = limit }", body)
+	c.Commit()
+	c.Git("update-ref", "refs/remotes/origin/main", "HEAD")
+	for _, edit := range []struct {
+		old, fresh string
+		isTuning   bool
+	}{
+		{"1<<20", "512<<10", true},
+		{"time.Second", "500*time.Millisecond", true},
+		{"most = 5", "most = 10", true},
+		{"time.Second", "0", false},
+		{", 0)", ", 1)", false},
+	} {
+		changed := c.edit("{ _ = limit }", strings.Replace(body, edit.old, edit.fresh, 1))
+		assert.Equal(t, edit.isTuning, changed.IsTuning(), edit.fresh)
+	}
+}
+
 func TestAChangeOfLogicIsNoTuningEvenIfItIsCommitted(t *testing.T) {
 	c := newClone(t)
 	c.edit("_ = limit", "_ = limit > 0")

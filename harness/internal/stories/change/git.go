@@ -3,6 +3,7 @@ package change
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,27 +11,36 @@ import (
 	"strings"
 )
 
-// git asks about the repository at root.
-type git struct {
+// Git asks about one clone. make refresh uses it too, so that it agrees with make step-N on whose commits are whose.
+type Git struct {
 	ctx  context.Context
 	root string
+}
+
+// OpenGit returns the clone at root. It fails for a download, even if that lies in some other repository.
+func OpenGit(ctx context.Context, root string) (Git, error) {
+	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil {
+		return Git{}, errors.New("this is not a clone")
+	}
+	return Git{ctx, root}, nil
 }
 
 // settings override those of the user's that change which files git lists.
 var settings = []string{"--no-optional-locks", "-c", "diff.autoRefreshIndex=true", "-c", "diff.orderFile=" + os.DevNull}
 
-func (g git) run(args ...string) (string, error) {
+func (g Git) run(args ...string) (string, error) {
 	cmd := exec.CommandContext(g.ctx, "git", slices.Concat(settings, args)...)
 	cmd.Dir = g.root
 	out, err := cmd.Output()
-	return string(out), err
+	if err != nil {
+		return "", fmt.Errorf("git %s: %w", args[0], err)
+	}
+	return string(out), nil
 }
 
-// ours returns the last commit that is not the reader's, and a name for it. Both are "" if git cannot tell.
-func (g git) ours() (commit, name string) {
-	if _, err := os.Stat(filepath.Join(g.root, ".git")); err != nil { // a download may lie in some other repository
-		return "", ""
-	}
+// Published returns the last commit that the remote's main branch has too, and a name for that remote.
+// Both are "" if there is no remote.
+func (g Git) Published() (commit, name string) {
 	// A fork's origin has the reader's commits too, so upstream comes first. But what she has pulled
 	// from there is ours, even if she has not fetched it from upstream.
 	pulled, _ := g.run("rev-list", "-1", "--walk-reflogs", "--grep-reflog=^pull.*: Fast-forward", "HEAD") // there may be none
@@ -41,6 +51,14 @@ func (g git) ours() (commit, name string) {
 			return strings.TrimSpace(out), "git's " + remote
 		}
 	}
+	return "", ""
+}
+
+// ours returns the last commit that is not the reader's, and a name for it. Both are "" if git cannot tell.
+func (g Git) ours() (commit, name string) {
+	if commit, name = g.Published(); commit != "" {
+		return commit, name
+	}
 	// Without a remote, a commit that changes only the steps is taken for the reader's.
 	out, err := g.run("rev-list", "-1", "--abbrev-commit", "HEAD", "--", ".", ":!steps")
 	if commit = strings.TrimSpace(out); err != nil || commit == "" {
@@ -49,24 +67,29 @@ func (g git) ours() (commit, name string) {
 	return commit, "commit " + commit
 }
 
-// changedSince returns the files of the steps and the harness that differ from a commit, new ones included.
-func (g git) changedSince(commit string) ([]string, error) {
+// ChangedSince returns the files below paths that differ from a commit, new ones included.
+func (g Git) ChangedSince(commit string, paths ...string) ([]string, error) {
 	if commit == "" {
 		return nil, errors.New("there is no commit to compare with")
 	}
-	paths := []string{"--", "steps", "harness", "go.mod"}
-	changed, err := g.run(append([]string{"diff", "--name-only", "--no-renames", "-z", commit}, paths...)...)
+	changed, err := g.run(append([]string{"diff", "--name-only", "--no-renames", "-z", commit, "--"}, paths...)...)
 	if err != nil {
 		return nil, err
 	}
-	added, err := g.run(append([]string{"ls-files", "--others", "--exclude-standard", "-z"}, paths...)...)
+	added, err := g.run(append([]string{"ls-files", "--others", "--exclude-standard", "-z", "--"}, paths...)...)
 	files := strings.FieldsFunc(changed+added, func(r rune) bool { return r == 0 })
 	slices.Sort(files)
 	return slices.Compact(files), err
 }
 
+// isHead reports whether a commit, which may be abbreviated, is the latest.
+func (g Git) isHead(commit string) bool {
+	head, err := g.run("rev-parse", "HEAD")
+	return err == nil && strings.HasPrefix(head, commit)
+}
+
 // textAt returns a file as a commit has it, or "" if it has none.
-func (g git) textAt(commit, file string) string {
+func (g Git) textAt(commit, file string) string {
 	text, _ := g.run("cat-file", "blob", commit+":"+file)
 	return text
 }

@@ -11,7 +11,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -108,28 +107,6 @@ func (c *Change) add(p part) {
 func difference(old, d declaration) part {
 	first := min(commonStart(old.lines, d.lines), len(d.lines)-1)
 	return part{d, differing(old.lines, d.lines), d.lines[first].number, withoutAmounts(old) == withoutAmounts(d)}
-}
-
-const number = `(\d[\w.]*|time \. (Micros|Millis|S)econd|time \. Minute|time \. Hour)`
-
-var (
-	factor   = regexp.MustCompile(` (\*|/|<<) ` + number + `\b| ` + number + ` \*`)
-	amount   = regexp.MustCompile(` ` + number + `\b`)
-	defaults = regexp.MustCompile(`[wW]ithDefaults$`)
-)
-
-// withoutAmounts returns code that is the same for 4 << 20 and 100, or for timeout and 2*timeout.
-// In a function, only a factor is an amount, because a number such as the 0 in n > 0 is part of its logic.
-func withoutAmounts(d declaration) string {
-	var code strings.Builder
-	for _, l := range d.lines {
-		code.WriteString(" " + strings.Join(l.tokens, " "))
-	}
-	unscaled := factor.ReplaceAllString(code.String(), "")
-	if strings.HasPrefix(unscaled, " func ") && !defaults.MatchString(d.name) {
-		return unscaled
-	}
-	return amount.ReplaceAllString(unscaled, " 0")
 }
 
 // commonStart counts the lines with which both versions begin.
