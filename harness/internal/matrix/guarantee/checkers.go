@@ -151,7 +151,7 @@ var checkers = []Guarantee{
 		Harm: "An operator asks for one thing and gets another.",
 	},
 	{
-		Kind: Misbehaviour, names: []string{"bounds", "places", "patience"},
+		Kind: Misbehaviour, IsLimit: true, names: []string{"bounds", "places", "patience"},
 		Rule:     "Memory, disk space, connections and time per request stay within their limits.",
 		Harm:     "Slow or numerous clients exhaust the server, and the others are not served.",
 		sections: []string{backpressure},
@@ -169,19 +169,19 @@ var checkers = []Guarantee{
 		sections: []string{outcomes},
 	},
 	{
-		Kind: Misbehaviour, names: []string{"shared"},
+		Kind: Misbehaviour, IsLimit: true, names: []string{"shared"},
 		Rule:     "Writes that arrive during a sync share the next one.",
 		Harm:     "The store manages only one write per sync, so clients queue up.",
 		sections: []string{groupCommit},
 	},
 	{
-		Kind: Misbehaviour, names: []string{"cost"},
+		Kind: Misbehaviour, IsLimit: true, names: []string{"cost"},
 		Rule:     "Disk use, restarts and catching up cost as much as the data, however old the store is.",
 		Harm:     "Disks fill up, and a node takes ever longer to come back.",
 		sections: []string{compaction},
 	},
 	{
-		Kind: Misbehaviour, names: []string{"resent"},
+		Kind: Misbehaviour, IsLimit: true, names: []string{"resent"},
 		Rule:     "A follower is sent each entry about once.",
 		Harm:     "A slow follower floods the network and falls further behind.",
 		sections: []string{oneLeader},
@@ -199,7 +199,7 @@ var checkers = []Guarantee{
 		sections: []string{oneLeader},
 	},
 	{
-		Kind: Misbehaviour, names: []string{"seated", "peace"},
+		Kind: Misbehaviour, IsLimit: true, names: []string{"seated", "peace"},
 		Rule:     "One node with a bad link does not unseat a working leader.",
 		Harm:     "Needless elections keep interrupting all clients.",
 		sections: []string{preVote},

@@ -32,6 +32,9 @@ type Guarantee struct {
 	Rule string // the guarantee, in a sentence
 	Harm string // what users suffer without it
 
+	// IsLimit is set if the checkers compare a size, a time or a count with what our own settings allow.
+	IsLimit bool
+
 	names    []string // the checkers or invariants
 	sections []string // below docs/, in the order of the chapters
 }

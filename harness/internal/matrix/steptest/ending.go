@@ -62,12 +62,9 @@ func (t *tester) writeNoHarm() {
 	}
 }
 
-// limitCheckers compare a size, a time or a count with what our own settings allow.
-var limitCheckers = []string{"bounds", "places", "patience", "shared", "cost", "resent", "seated", "peace"}
-
 // isOurLimit reports whether f may show no more than that the store has other limits than ours.
 func (t *tester) isOurLimit(f finding) bool {
-	return f.Kind == guarantee.Delay || slices.Contains(limitCheckers, f.Name) && t.change.IsTuning()
+	return f.Kind == guarantee.Delay || f.IsLimit && t.change.IsTuning()
 }
 
 // isProven reports whether f is the store's doing.
