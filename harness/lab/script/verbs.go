@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"zeyrho/steps/05-replication/node"
 )
@@ -38,8 +37,7 @@ func (w *World) Do(s Line) error {
 	case "next":
 		return w.deliverOldest()
 	case "pass":
-		d, _ := time.ParseDuration(s.Word(1)) // parse has checked it
-		w.Pass(d)
+		return s.pass()
 	case "wait":
 		return s.Wait()
 	case "cut", "heal":
@@ -143,23 +141,6 @@ func (w *World) settle() {
 	}
 	w.showing(onlyAnswers, w.Settle)
 	w.status()
-}
-
-// Wait carries out "wait TIME". It ends early once another node leads.
-func (s Line) Wait() error {
-	const tick = 10 * time.Millisecond
-	d, _ := time.ParseDuration(s.Word(1)) // parse has checked it
-	if d > time.Minute && s.Audience != nil {
-		return errors.New("in a story, wait takes at most a minute")
-	}
-	had := s.Leader()
-	s.WithoutHeartbeats(func() {
-		for end := s.Now + d; s.Now < end && (s.Leader() == had || s.Leader() == nil); {
-			s.Pass(tick)
-			s.Stabilize()
-		}
-	})
-	return nil
 }
 
 // promote promotes m or, if that is nil, does as the shell's "promote longest".

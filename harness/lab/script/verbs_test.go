@@ -67,6 +67,21 @@ func TestAnImpossibleMoveSaysWhy(t *testing.T) {
 	assert.ErrorContains(t, play(t, "pause n1").Do(line("put b 2 unsynced")), "is paused")
 }
 
+func TestUntilStopsAtANewMessageAndLeavesItInFlight(t *testing.T) {
+	for moves, want := range map[string]string{
+		"cut n3; put k v; pass until n1 sends n2 Append; net":  `^n1 → n2.*entry 2.*\nn1 → n2.*nothing new.*\n\(2 under way`,
+		"cut n3; put k v; wait until n2 sends leader Ack; net": `^n2 → n1.*I have 2\n\(1 under way`,
+	} {
+		assert.Regexp(t, want, play(t, moves).Text.String(), moves)
+	}
+}
+
+func TestUntilGivesUpAndSaysWhatWasSent(t *testing.T) {
+	assert.EqualError(t, play(t, "heal").Do(line("wait until n1 sends n2 Offer")), "n1 sends n2 no Offer, only Append")
+	assert.ErrorContains(t, play(t, "heal").Do(line("pass until n2 sends n1 Ack")), "no message from n2 to n1")
+	assert.ErrorContains(t, play(t, "kill n1").Do(line("wait until leader sends n2 Append")), "no node leads")
+}
+
 func TestUnsyncedWritesShareATurnAndNoAnswerIsLost(t *testing.T) {
 	assert.Regexp(t, `"a" "1": done.*\n.*"b" "2": done`, play(t, "put a 1 unsynced; put b 2 unsynced; sync n1; settle").Text.String())
 	assert.Regexp(t, `^\(0 under way`, play(t, "put a 1 unsynced; put b 2 unsynced; net").Text.String())
@@ -74,7 +89,7 @@ func TestUnsyncedWritesShareATurnAndNoAnswerIsLost(t *testing.T) {
 
 func TestARefusedLineSaysWhichWordIsWrong(t *testing.T) {
 	for text, want := range map[string]string{
-		"wait 2":            `"2" is not a time with its unit, such as 2s or 50ms. Write:` + "\n  wait TIME",
+		"wait 2":            `"2" is not a time with its unit, such as 2s or 50ms. Write:` + "\n  wait TIME\n  wait|pass until NODE sends NODE MESSAGE",
 		"cluster nodes=100": `"100" is not a number of nodes from 1 to 99. Write:` + "\n  cluster [nodes=NODES] [acks=ACKS] [batch=NUMBER] [cold]",
 		"cut n1 n9":         `"n9" is not a node: n1 to n3, or leader. Write:` + "\n  cut NODE NODE...",
 		"put k":             "VALUE is missing. Write:\n  put KEY VALUE [if VERSION]",
