@@ -242,14 +242,17 @@ func TestAPageHoldsAtMostMaxScanItems(t *testing.T) {
 func TestAPageEndsOnceItHoldsMaxPageBytes(t *testing.T) {
 	n := newNumbered()
 	big := bytes.Repeat([]byte("x"), kv.MaxValue)
-	for _, k := range strings.Fields("a b c d e") {
-		n.do(kv.Put(k, big))
+	const fit = (kv.MaxPage + kv.MaxValue - 1) / kv.MaxValue
+	var all []string
+	for i := range fit + 1 {
+		all = append(all, string(rune('a'+i)))
+		n.do(kv.Put(all[i], big))
 	}
 	first := n.Scan(kv.Range{})
-	assert.Equal(t, "a b c d", keys(first), "each value has 1 MiB, and a page must end once it holds MaxPage bytes")
+	assert.Equal(t, strings.Join(all[:fit], " "), keys(first), "each value has MaxValue bytes, and a page must end once it holds MaxPage bytes")
 	assert.True(t, first.More, "a page that MaxPage cuts short must set More")
-	last := n.Scan(kv.Range{After: "d"})
-	assert.Equal(t, "e", keys(last))
+	last := n.Scan(kv.Range{After: all[fit-1]})
+	assert.Equal(t, all[fit], keys(last))
 	assert.False(t, last.More)
 }
 

@@ -123,7 +123,7 @@ func TestNobodyHearsOfWhatIsNotSynced(t *testing.T) {
 		before := r.sent.Load()
 		first := r.put(t.Context(), "a", "")
 		second := r.put(t.Context(), "b", "")
-		time.Sleep(500 * time.Millisecond)
+		time.Sleep(node.NewLoop().Wait / 2) // the second write stays in the queue
 		require.Empty(t, first)
 		require.Equal(t, before, r.sent.Load())
 
