@@ -33,9 +33,11 @@ func TestTheLargestPlanLeavesRoomForTheLargestCopy(t *testing.T) {
 	require.NoError(t, err)
 
 	report := rebalance.Report{State: rebalance.State{Group: "a", Layout: entry.Move.Layout, Move: entry.Move}}
+	const itemBytes = rebalance.MaxBytes / rebalance.MaxKeys
 	for i := range rebalance.MaxKeys {
-		key := fmt.Sprintf("%03d", i) + strings.Repeat("<", kv.MaxKey-3)
-		value := make([]byte, max(0, rebalance.MaxBytes/rebalance.MaxKeys-kv.MaxKey))
+		key := fmt.Sprintf("%03d", i)
+		key += strings.Repeat("<", min(itemBytes, kv.MaxKey)-len(key))
+		value := make([]byte, itemBytes-len(key))
 		report.Items = append(report.Items, rebalance.Item{Key: key, Value: value, Version: math.MaxUint64})
 	}
 	text, err := json.Marshal(report)
