@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/stories/change"
 )
 
@@ -17,6 +18,9 @@ type changeSet struct {
 	root  string
 	since string   // the commit that they differ from, in words
 	files []string // paths from the root
+
+	// staysInStep assumes that a change to a step does not show in the later steps, which import it.
+	staysInStep bool
 
 	packages map[string]goPackage // by folder
 }
@@ -88,6 +92,20 @@ func (ch *changeSet) imports(dirs ...string) (patterns []string) {
 		}
 	}
 	return patterns
+}
+
+// isImportedLater reports whether a changed file belongs to a step that later ones import.
+func (ch *changeSet) isImportedLater() bool {
+	return ch.touches([]string{fmt.Sprintf("steps/0[1-%d]-*", feature.LastStep()-1)})
+}
+
+// isNamedOn reports whether a page quotes or links a changed file of a step.
+func (ch *changeSet) isNamedOn(p *page) bool {
+	text := strings.Join(p.lines, "\n")
+	return slices.ContainsFunc(ch.files, func(file string) bool {
+		name, inSteps := strings.CutPrefix(file, "steps/") // a lab's links lack that prefix
+		return inSteps && path.Ext(name) == ".go" && strings.Contains(text, name)
+	})
 }
 
 // touches reports whether a pattern matches a changed file, or a folder above one. A page counts only if

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -58,6 +59,29 @@ func TestAChangeRunsAllCommandsOfThePagesThatItAffectsAndNoOthers(t *testing.T) 
 	assert.Empty(t, c.findings)
 	assert.ElementsMatch(t, []string{"docs/index.md", "other.md"}, c.changed)
 	assert.Subset(t, linesOf(root, "docs/index.md"), []string{"a", "b"})
+}
+
+func TestALaterStepRunsOnlyIfAnOutputHasChangedOrItsPageNamesTheFile(t *testing.T) {
+	const source = "steps/01-map/kv/map.go"
+	block := func(files, body string) string {
+		return "<!-- run: cat " + files + " -->\n```text\n" + body + "\n```\n"
+	}
+	for _, test := range []struct {
+		name, shown, prose string
+		runsLater          bool
+	}{
+		{"the same output", "new", "", false},
+		{"another output", "old", "", true},
+		{"a quoted file", "new", source + "\n", true},
+	} {
+		root := writeSmall(t, block(source, test.shown), source, "new\n", "steps/02-concurrency/data", "x\n",
+			"later.md", test.prose+block("steps/01-map/kv/*.go steps/02-concurrency/data", "old"))
+		ch := &changeSet{root: root, files: []string{source}}
+		c := &checker{root: root, refresh: true, depth: usualDepth, change: ch, out: io.Discard}
+		require.NoError(t, c.checkNearestFirst(t.Context(), nil))
+		assert.Empty(t, c.findings, test.name)
+		assert.Equal(t, test.runsLater, slices.Contains(c.changed, "later.md"), test.name)
+	}
 }
 
 func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {

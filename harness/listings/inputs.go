@@ -28,8 +28,12 @@ func (ch *changeSet) affects(p *page, b block) bool {
 	if ch == nil {
 		return true
 	}
+	inputs := ch.inputs(p, b)
+	if ch.staysInStep && !ch.isNamedOn(p) {
+		inputs = withoutEarlierSteps(inputs)
+	}
 	checker := upToStep("", ch.imports("harness/listings"))
-	return ch.touches(append(checker, "go.mod", "go.sum", p.path)) || ch.touches(ch.inputs(p, b))
+	return ch.touches(append(checker, "go.mod", "go.sum", p.path)) || ch.touches(inputs)
 }
 
 // inputs returns patterns for the files that a block depends on, apart from its page.
@@ -145,6 +149,19 @@ func stepOf(file string) string {
 		return m[1]
 	}
 	return ""
+}
+
+// withoutEarlierSteps drops the patterns for all steps but the last that they name.
+func withoutEarlierSteps(patterns []string) []string {
+	last := ""
+	for _, pattern := range patterns {
+		if strings.HasPrefix(pattern, "steps/") {
+			last = max(last, stepOf(pattern))
+		}
+	}
+	return slices.DeleteFunc(patterns, func(pattern string) bool {
+		return strings.HasPrefix(pattern, "steps/0") && stepOf(pattern) < last
+	})
 }
 
 // upToStep drops the patterns for steps after last. If last is "", it drops those of all steps.
