@@ -29,8 +29,7 @@ func (w *World) deliverOldest() error {
 	if len(w.InFlight) == 0 {
 		return errors.New("no message is under way")
 	}
-	m := w.InFlight[0]
-	w.InFlight = w.InFlight[1:]
+	m := w.takeOldest()
 	w.Say("%v gets from %v: %s", m.To, m.From, Message(m.Body))
 	w.Arrive(m)
 	return nil

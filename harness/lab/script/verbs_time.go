@@ -77,9 +77,7 @@ func (w *World) advance(mayDeliver bool) (older int) {
 		w.Pass(tick)
 		return older
 	}
-	m := w.InFlight[0]
-	w.InFlight = w.InFlight[1:]
-	w.Arrive(m)
+	w.Arrive(w.takeOldest())
 	return older - 1
 }
 

@@ -25,7 +25,7 @@ func play(t *testing.T, w *cluster06.Cluster, moves ...string) {
 func offered(t *testing.T) (w *cluster06.Cluster, n2 *script.Member) {
 	w = started(t, 3)
 	play(t, w, "fill n1 5 size=100", "settle", "cut n1", "pass 1h", "fill n1 10 size=100")
-	play(t, w, "heal n1 n2", "pass 50ms", "deliver n1 n2", "deliver n2 n1")
+	play(t, w, "heal n1 n2", "wait until n1 sends n2 Offer")
 	return w, w.Members[1]
 }
 
