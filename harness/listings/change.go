@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/stories/change"
 )
 
@@ -19,9 +18,8 @@ type changeSet struct {
 	since string   // the commit that they differ from, in words
 	files []string // paths from the root
 
-	// staysInStep assumes that a change to a step does not show in the later steps, which import it.
-	staysInStep bool
-
+	git      change.Git
+	commit   string               // the same commit, for git
 	packages map[string]goPackage // by folder
 }
 
@@ -37,11 +35,11 @@ func findChange(ctx context.Context, root string) (*changeSet, error) {
 		return nil, errors.New("there is no origin/main to compare with")
 	}
 
-	ch := &changeSet{root: root, since: remote}
+	ch := &changeSet{root: root, since: remote, git: git, commit: commit}
 	ch.files, err = git.ChangedSince(commit, ".")
 	if err == nil && len(ch.files) == 0 {
-		ch.since = "the commit before the last"
-		ch.files, err = git.ChangedSince("HEAD~1", ".")
+		ch.commit, ch.since = "HEAD~1", "the commit before the last"
+		ch.files, err = git.ChangedSince(ch.commit, ".")
 	}
 	if err != nil {
 		return nil, err
@@ -92,20 +90,6 @@ func (ch *changeSet) imports(dirs ...string) (patterns []string) {
 		}
 	}
 	return patterns
-}
-
-// isImportedLater reports whether a changed file belongs to a step that later ones import.
-func (ch *changeSet) isImportedLater() bool {
-	return ch.touches([]string{fmt.Sprintf("steps/0[1-%d]-*", feature.LastStep()-1)})
-}
-
-// isNamedOn reports whether a page quotes or links a changed file of a step.
-func (ch *changeSet) isNamedOn(p *page) bool {
-	text := strings.Join(p.lines, "\n")
-	return slices.ContainsFunc(ch.files, func(file string) bool {
-		name, inSteps := strings.CutPrefix(file, "steps/") // a lab's links lack that prefix
-		return inSteps && path.Ext(name) == ".go" && strings.Contains(text, name)
-	})
 }
 
 // touches reports whether a pattern matches a changed file, or a folder above one. A page counts only if

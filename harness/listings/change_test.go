@@ -1,7 +1,6 @@
 package main
 
 import (
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/stories/change/changetest"
 )
 
 func git(t *testing.T, root string, args ...string) {
@@ -63,24 +64,33 @@ func TestAChangeRunsAllCommandsOfThePagesThatItAffectsAndNoOthers(t *testing.T) 
 
 func TestALaterStepRunsOnlyIfAnOutputHasChangedOrItsPageNamesTheFile(t *testing.T) {
 	const source = "steps/01-map/kv/map.go"
-	block := func(files, body string) string {
-		return "<!-- run: cat " + files + " -->\n```text\n" + body + "\n```\n"
+	block := func(command, body string) string {
+		return "<!-- run: " + command + " -->\n```text\n" + body + "\n```\n"
 	}
 	for _, test := range []struct {
-		name, shown, prose string
-		runsLater          bool
+		name, edited, prose  string
+		isResumed, runsLater bool
 	}{
-		{"the same output", "new", "", false},
-		{"another output", "old", "", true},
-		{"a quoted file", "new", source + "\n", true},
+		{name: "the same output", edited: "package kv\n// new\n"},
+		{name: "another output", edited: "package other\n", runsLater: true},
+		{name: "an output that is renewed already", edited: "package other\n", isResumed: true, runsLater: true},
+		{name: "a quoted file", edited: "package kv\n// new\n", prose: source + "\n", runsLater: true},
 	} {
-		root := writeSmall(t, block(source, test.shown), source, "new\n", "steps/02-concurrency/data", "x\n",
-			"later.md", test.prose+block("steps/01-map/kv/*.go steps/02-concurrency/data", "old"))
-		ch := &changeSet{root: root, files: []string{source}}
-		c := &checker{root: root, refresh: true, depth: usualDepth, change: ch, out: io.Discard}
-		require.NoError(t, c.checkNearestFirst(t.Context(), nil))
+		clone := changetest.Clone(t, map[string]string{
+			source: "package kv\n", "steps/02-concurrency/data": "x\n",
+			"own.md":   block("head -n 1 "+source, "package kv"),
+			"later.md": test.prose + block("cat steps/01-map/kv/*.go steps/02-concurrency/data", "package kv\nx"),
+		})
+		clone.Write(source, test.edited)
+		if test.isResumed {
+			clone.Write("own.md", block("head -n 1 "+source, "package other"))
+		}
+		ch, err := findChange(t.Context(), clone.Dir)
+		require.NoError(t, err)
+		c := checkAll(t, clone.Dir, &checker{refresh: true, depth: usualDepth, change: ch})
 		assert.Empty(t, c.findings, test.name)
 		assert.Equal(t, test.runsLater, slices.Contains(c.changed, "later.md"), test.name)
+		assert.Equal(t, test.runsLater, len(c.left) == 0, "%s: it must say what it has left out", test.name)
 	}
 }
 

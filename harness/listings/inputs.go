@@ -25,13 +25,11 @@ var neverRun = map[string][]string{"08": {"05", "07"}}
 // affects reports whether the change can alter what a block of p should hold. It is a shortcut for
 // make refresh. The tests take none, so they find whatever it misses.
 func (ch *changeSet) affects(p *page, b block) bool {
-	if ch == nil {
-		return true
-	}
-	inputs := ch.inputs(p, b)
-	if ch.staysInStep && !ch.isNamedOn(p) {
-		inputs = withoutEarlierSteps(inputs)
-	}
+	return ch == nil || ch.reaches(p, ch.inputs(p, b))
+}
+
+// reaches reports whether the change touches a block's inputs, its page, or this program.
+func (ch *changeSet) reaches(p *page, inputs []string) bool {
 	checker := upToStep("", ch.imports("harness/listings"))
 	return ch.touches(append(checker, "go.mod", "go.sum", p.path)) || ch.touches(inputs)
 }
@@ -149,19 +147,6 @@ func stepOf(file string) string {
 		return m[1]
 	}
 	return ""
-}
-
-// withoutEarlierSteps drops the patterns for all steps but the last that they name.
-func withoutEarlierSteps(patterns []string) []string {
-	last := ""
-	for _, pattern := range patterns {
-		if strings.HasPrefix(pattern, "steps/") {
-			last = max(last, stepOf(pattern))
-		}
-	}
-	return slices.DeleteFunc(patterns, func(pattern string) bool {
-		return strings.HasPrefix(pattern, "steps/0") && stepOf(pattern) < last
-	})
 }
 
 // upToStep drops the patterns for steps after last. If last is "", it drops those of all steps.

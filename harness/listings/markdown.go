@@ -160,8 +160,3 @@ func (p *page) with(bodies map[int][]string) string {
 	}
 	return strings.Join(append(out, p.lines[at:]...), "\n")
 }
-
-// showsCode reports whether a block that needs a run can change with the text of a function alone.
-func (b block) showsCode() bool {
-	return b.is("play") || b.is("story") && strings.HasSuffix(b.directive.arg, " edit")
-}

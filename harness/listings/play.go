@@ -77,6 +77,5 @@ func (c *checker) checkPicture(p *page, line int, name string, want []byte) {
 			c.report(p, line, "%v", err)
 		}
 		c.changed = append(c.changed, name)
-		c.newOutput = true
 	}
 }

@@ -54,17 +54,17 @@ func definitionsIn(text string) (all []definition) {
 	return all
 }
 
-// A revision is what a stage does to one definition. A new definition has no before, and a removed one no after.
-type revision struct {
+// A pythonChange is what a stage does to one definition. A new definition has no before, and a removed one no after.
+type pythonChange struct {
 	name          string
 	before, after []string
 }
 
 // changesBetween returns the definitions that differ in two versions of a file, in the order of the later one.
-func changesBetween(before, after string) (changes []revision) {
+func changesBetween(before, after string) (changes []pythonChange) {
 	old := definitionsIn(before)
 	for _, d := range definitionsIn(after) {
-		c := revision{name: d.name, after: d.lines}
+		c := pythonChange{name: d.name, after: d.lines}
 		if i := slices.IndexFunc(old, func(o definition) bool { return o.name == d.name }); i >= 0 {
 			c.before = old[i].lines
 			old = slices.Delete(old, i, i+1)
@@ -74,14 +74,14 @@ func changesBetween(before, after string) (changes []revision) {
 		}
 	}
 	for _, removed := range old {
-		changes = append(changes, revision{name: removed.name, before: removed.lines})
+		changes = append(changes, pythonChange{name: removed.name, before: removed.lines})
 	}
 	return changes
 }
 
 // pythonChanges returns what the argument of a python directive selects: "STAGE FILE" for all of a
 // file's changes, or "STAGE FILE NAME..." for those of some definitions.
-func pythonChanges(root, arg string) ([]revision, error) {
+func pythonChanges(root, arg string) ([]pythonChange, error) {
 	words := strings.Fields(arg)
 	n, err := strconv.Atoi(words[0])
 	if err != nil || n < 1 || n > 8 || len(words) < 2 {
@@ -102,12 +102,12 @@ func pythonChanges(root, arg string) ([]revision, error) {
 		return nil, fmt.Errorf("python: stage %02d does not change %s", n, file)
 	}
 	for _, name := range names {
-		if !slices.ContainsFunc(changes, func(c revision) bool { return c.name == name }) {
+		if !slices.ContainsFunc(changes, func(c pythonChange) bool { return c.name == name }) {
 			return nil, fmt.Errorf("python: stage %02d does not change %s in %s", n, name, file)
 		}
 	}
 	if len(names) > 0 {
-		changes = slices.DeleteFunc(changes, func(c revision) bool { return !slices.Contains(names, c.name) })
+		changes = slices.DeleteFunc(changes, func(c pythonChange) bool { return !slices.Contains(names, c.name) })
 	}
 	return changes, nil
 }
@@ -137,7 +137,7 @@ func python(root string, b block) (lines []string, err error) {
 
 // hunks returns c as a diff without line numbers. The system's diff would not do, because GNU's and
 // BSD's choose different hunks.
-func (c revision) hunks() (lines []string) {
+func (c pythonChange) hunks() (lines []string) {
 	add := func(sign string, part []string) {
 		for _, line := range part {
 			lines = append(lines, strings.TrimRight(sign+line, " "))

@@ -117,7 +117,7 @@ func TestOnlyWhatDiffersIsNamed(t *testing.T) {
 func TestAChangeOfOnlyANumberIsTuning(t *testing.T) {
 	c := newClone(t)
 	assert.False(t, c.find().IsTuning())
-	for _, amount := range []string{"6", "3 << 10", "2 * time.Second", "time.Minute / 2"} {
+	for _, amount := range []string{"6", "3 << 10", "2 * 3", "(3 << 10) / 2"} {
 		assert.True(t, c.edit("= 3", "= "+amount).IsTuning(), amount)
 	}
 	for use, want := range map[string]bool{"2*limit": true, "limit/2": true, "limit+1": false, "3": false, "-limit": false} {
@@ -126,7 +126,7 @@ func TestAChangeOfOnlyANumberIsTuning(t *testing.T) {
 }
 
 func TestASizeATimeOrAConstantInAFunctionIsASetting(t *testing.T) {
-	const body = "{\nconst most = 5\nstart(1<<20, time.Second, 0)\n}"
+	const body = "{\nconst most = 5\nstart(1<<20, time.Second, 0)\n_ = T{\nRoom: 16,\n}\n_ = voters/2 + 1\n}"
 	c := newClone(t)
 	c.edit("{ _ = limit }", body)
 	c.Commit()
@@ -138,7 +138,12 @@ func TestASizeATimeOrAConstantInAFunctionIsASetting(t *testing.T) {
 		{"1<<20", "512<<10", true},
 		{"time.Second", "500*time.Millisecond", true},
 		{"most = 5", "most = 10", true},
-		{"time.Second", "0", false},
+		{"time.Second", "time.Minute/2", true},
+		{"Room: 16", "Room: 8", true},
+		{"time.Second", "0*time.Second", false},
+		{"most = 5", "most = 5*time.Second", false},
+		{"voters/2", "voters/3", false},
+		{"voters/2", "voters", false},
 		{", 0)", ", 1)", false},
 	} {
 		changed := c.edit("{ _ = limit }", strings.Replace(body, edit.old, edit.fresh, 1))

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// Git asks about one clone. make refresh uses it too, so that it agrees with make step-N on whose commits are whose.
+// Git asks about one clone. Both make step-N and make refresh use it.
 type Git struct {
 	ctx  context.Context
 	root string
@@ -39,13 +39,11 @@ func (g Git) run(args ...string) (string, error) {
 }
 
 // Published returns the last commit that the remote's main branch has too, and a name for that remote.
-// Both are "" if there is no remote.
-func (g Git) Published() (commit, name string) {
-	// A fork's origin has the reader's commits too, so upstream comes first. But what she has pulled
-	// from there is ours, even if she has not fetched it from upstream.
-	pulled, _ := g.run("rev-list", "-1", "--walk-reflogs", "--grep-reflog=^pull.*: Fast-forward", "HEAD") // there may be none
+// Both are "" if there is no remote. The commits alsoOurs count as if that branch had them.
+func (g Git) Published(alsoOurs ...string) (commit, name string) {
+	// A fork's origin has the reader's commits too, so upstream comes first.
 	for _, branch := range []string{"upstream/HEAD", "upstream/main", "origin/HEAD", "origin/main"} {
-		args := append([]string{"merge-base", "HEAD", "refs/remotes/" + branch}, strings.Fields(pulled)...)
+		args := append([]string{"merge-base", "HEAD", "refs/remotes/" + branch}, alsoOurs...)
 		if out, err := g.run(args...); err == nil {
 			remote, _, _ := strings.Cut(branch, "/")
 			return strings.TrimSpace(out), "git's " + remote
@@ -56,7 +54,9 @@ func (g Git) Published() (commit, name string) {
 
 // ours returns the last commit that is not the reader's, and a name for it. Both are "" if git cannot tell.
 func (g Git) ours() (commit, name string) {
-	if commit, name = g.Published(); commit != "" {
+	// What she has pulled through a fork is ours, even if she has not fetched it from upstream.
+	pulled, _ := g.run("rev-list", "-1", "--walk-reflogs", "--grep-reflog=^pull.*: Fast-forward", "HEAD") // there may be none
+	if commit, name = g.Published(strings.Fields(pulled)...); commit != "" {
 		return commit, name
 	}
 	// Without a remote, a commit that changes only the steps is taken for the reader's.
@@ -88,8 +88,8 @@ func (g Git) isHead(commit string) bool {
 	return err == nil && strings.HasPrefix(head, commit)
 }
 
-// textAt returns a file as a commit has it, or "" if it has none.
-func (g Git) textAt(commit, file string) string {
+// TextAt returns a file as a commit has it, or "" if it has none.
+func (g Git) TextAt(commit, file string) string {
 	text, _ := g.run("cat-file", "blob", commit+":"+file)
 	return text
 }
