@@ -126,6 +126,7 @@ func (w *World) meaningOf(pattern string) string {
 		"REQUEST":  "a session and a number, such as s/1",
 		"ID":       "the name of a node, such as n4",
 		"POSITION": "a position, such as 2@1.n1",
+		"MESSAGE":  "one of " + strings.Join(messageKinds, ", "),
 		"TIME":     "a time with its unit, such as 2s or 50ms",
 	}[pattern]
 }

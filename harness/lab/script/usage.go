@@ -205,6 +205,8 @@ func (w *World) fits(word, pattern string) bool {
 	case "POSITION":
 		_, err := node.ParsePosition(word)
 		return err == nil
+	case "MESSAGE":
+		return slices.Contains(messageKinds, word)
 	case "TIME":
 		d, err := time.ParseDuration(word)
 		return err == nil && d >= 0

@@ -76,9 +76,12 @@ func TestUntilStopsAtANewMessageAndLeavesItInFlight(t *testing.T) {
 	}
 }
 
-func TestUntilGivesUpAndSaysWhatWasSent(t *testing.T) {
-	assert.EqualError(t, play(t, "heal").Do(line("wait until n1 sends n2 Offer")), "n1 sends n2 no Offer, only Append")
-	assert.ErrorContains(t, play(t, "heal").Do(line("pass until n2 sends n1 Ack")), "no message from n2 to n1")
+func TestUntilGivesUpOnAMessageThatNeverComes(t *testing.T) {
+	w := play(t, "heal")
+	assert.ErrorContains(t, w.Do(line("wait until n1 sends n2 Apend")), `"Apend" is not one of Append, Ack`)
+	assert.ErrorContains(t, w.Do(line("wait until n1 sends n2 Offer")), "no new Offer is on its way from n1 to n2")
+	assert.Empty(t, w.Text.String(), "heartbeats are hidden")
+	assert.ErrorContains(t, w.Do(line("pass until n2 sends n1 Ack")), "10s have passed")
 	assert.ErrorContains(t, play(t, "kill n1").Do(line("wait until leader sends n2 Append")), "no node leads")
 }
 

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"zeyrho/steps/05-replication/node"
 )
 
 // tick is how much time passes between two turns of a node that waits.
@@ -21,9 +23,10 @@ func (s Line) pass() error {
 }
 
 // Wait carries out "wait until …" or "wait TIME", which ends early once another node leads.
-func (s Line) Wait() error {
+func (s Line) Wait() (err error) {
 	if s.Word(1) == "until" {
-		return s.until()
+		s.WithoutHeartbeats(func() { err = s.until() })
+		return err
 	}
 	d, _ := time.ParseDuration(s.Word(1)) // parse has checked it
 	if d > time.Minute && s.Audience != nil {
@@ -47,26 +50,16 @@ func (s Line) until() error {
 		return errNoLeader
 	}
 
+	isAwaited := func(m node.Message) bool { return m.From == from.ID && m.To == to.ID && kindOf(m.Body) == kind }
 	const maxSteps = 1000 // each is a message or a tick
-	var others []string
+	began := s.Now
 	for range maxSteps {
 		older := s.advance(s.Word(0) == "wait")
-		for _, m := range s.InFlight[older:] {
-			if m.From != from.ID || m.To != to.ID {
-				continue
-			}
-			if kindOf(m.Body) == kind {
-				return nil
-			}
-			others = append(others, kindOf(m.Body))
+		if slices.ContainsFunc(s.InFlight[older:], isAwaited) {
+			return nil
 		}
 	}
-
-	if len(others) == 0 {
-		return fmt.Errorf("no message from %v to %v gets on its way", from.ID, to.ID)
-	}
-	slices.Sort(others)
-	return fmt.Errorf("%v sends %v no %.60s, only %s", from.ID, to.ID, kind, strings.Join(slices.Compact(others), ", "))
+	return fmt.Errorf("%v have passed, and no new %s is on its way from %v to %v", (s.Now - began).Round(time.Second), kind, from.ID, to.ID)
 }
 
 // advance delivers the oldest message, if there is one and it may, and otherwise lets a tick pass.
@@ -80,6 +73,9 @@ func (w *World) advance(mayDeliver bool) (older int) {
 	w.Arrive(w.takeOldest())
 	return older - 1
 }
+
+// messageKinds names the types of message that a script can wait for.
+var messageKinds = []string{"Append", "Ack", "Offer", "Want", "Piece", "VoteRequest", "Vote", "ReadIndex"}
 
 // kindOf returns the name of a message's type, such as "Append".
 func kindOf(body any) string {

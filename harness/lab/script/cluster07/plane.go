@@ -22,7 +22,7 @@ wait
 wait TIME
     time passes until the plane names another leader; with TIME, until that leads
 wait until NODE sends NODE MESSAGE
-    go on until it sends a message of that Go type, such as Append or Ack
+    go on until it sends a new one, such as an Append; give up after some seconds
 `
 
 // planeCluster is a world of this step's servers and the plane, which comes last.
