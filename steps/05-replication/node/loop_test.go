@@ -263,7 +263,7 @@ func TestWritesGatherWhileOthersAreAtWork(t *testing.T) {
 		replica, err := node.Open(l, 1, script.NewMemory(), node.Config{})
 		require.NoError(t, err)
 		ctx, stop := context.WithCancel(t.Context())
-		ended := make(chan error)
+		ended := make(chan error, 1)
 		go node.Submit(ctx, l, 1, func(func(int)) any { return 1 })
 		synctest.Wait()
 		go func() {
