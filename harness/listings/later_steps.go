@@ -55,7 +55,7 @@ func outputsIn(text string) (lines []string) {
 		return nil
 	}
 	for _, b := range p.blocks {
-		showsCode := b.is("play") || b.is("story") && strings.HasSuffix(b.directive.arg, " edit")
+		showsCode := b.is("play") || b.info == "diff" || b.info == "go"
 		if b.needsARun() && !showsCode {
 			lines = append(lines, b.body...)
 		}

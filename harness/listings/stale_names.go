@@ -62,8 +62,12 @@ func (c *checker) checkNames() error {
 
 	for _, m := range slices.Compact(mentions) {
 		inSteps, exists := known[m.name]
-		if !exists || aboutSteps.MatchString(m.file) && !inSteps {
-			c.reportAt(m.file, m.line, "%s is not a name in the code. Correct it, or list it in %s", m.name, otherNamesFile)
+		where := "our code"
+		if aboutSteps.MatchString(m.file) {
+			where, exists = "the steps' code", inSteps
+		}
+		if !exists {
+			c.reportAt(m.file, m.line, "%s is not a name in %s. Correct it, or list it in %s", m.name, where, otherNamesFile)
 		}
 	}
 	return err

@@ -75,7 +75,8 @@ func (c *checker) compile(ctx context.Context, bugs []zoo.Bug, packages string) 
 	})
 	for _, b := range bugs {
 		if stale[b.ID] != nil {
-			c.reportAt(b.File, 1, "%s", strings.TrimSpace(errors.Unwrap(stale[b.ID]).Error()))
+			firstEdit := slices.IndexFunc(linesOf(c.root, b.File), func(line string) bool { return strings.HasPrefix(line, "@@") })
+			c.reportAt(b.File, max(1, firstEdit+1), "%s", strings.TrimSpace(errors.Unwrap(stale[b.ID]).Error()))
 		}
 	}
 	return err

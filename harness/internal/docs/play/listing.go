@@ -108,7 +108,10 @@ func (l *listing) find(piece string, isEligible func(codeLine) bool) (int, error
 			found = append(found, i)
 		}
 	}
-	if len(found) != 1 {
+	if len(found) == 0 {
+		return 0, fmt.Errorf("no line has %q: quote a piece of the line as it is now", piece)
+	}
+	if len(found) > 1 {
 		return 0, fmt.Errorf("%q must be in one line, and is in %d: name a piece that only the line you mean has", piece, len(found))
 	}
 	return found[0], nil

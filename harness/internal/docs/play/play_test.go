@@ -121,7 +121,7 @@ func TestAPartMayBeOpenEndedAndAGapMayHaveWords(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, "func f() {\n\ta()\n\t// … why\n\tc()\n\t// …\n\te()\n}", strings.Join(kept, "\n"))
 
-	for part, want := range map[string]string{"x()": "is in 0", "() ..": "is in 6", "c() .. a()": "has no end"} {
+	for part, want := range map[string]string{"x()": "no line has", "() ..": "is in 6", "c() .. a()": "has no end"} {
 		_, err := Cut(lines, []string{part})
 		assert.ErrorContains(t, err, want)
 	}

@@ -110,7 +110,7 @@ func TestOnlyWhatDiffersIsNamed(t *testing.T) {
 
 	assert.Equal(t, "You changed "+file+".\n", c.edit("m.check()", "// Why?\n\n  m.check( )").String())
 	assert.Equal(t, "You changed limit, in "+file+":3.\n", c.edit("= 3", "= 4").String())
-	assert.Equal(t, "You changed kv.Map.Read and kv.Map.Get.\n", c.edit("Get", "Read").String())
+	assert.Equal(t, "You changed kv.Map.Read and kv.Map.Get (now gone).\n", c.edit("Get", "Read").String())
 	assert.Equal(t, "You changed "+file+".\n", c.edit("{}", "{").String(), "it does not compile")
 }
 
