@@ -111,9 +111,10 @@ func put(key, value string) curl.Request {
 
 // cover runs cases until every pair is reached. A stray election may spoil a round, and a message may not have room
 // for all its writes. So it goes on with the pairs that are left, unless hardly any case was reached.
+// A leader that batches may leave half of them each time, so only an attempt that does worse is a setback.
 func (t *test) cover() {
-	const attempts = 3
-	for range attempts {
+	const maxSetbacks = 3
+	for setbacks := 0; setbacks < maxSetbacks; {
 		choices := t.design.table().Complete(t.R.Rand, t.reached)
 		rounds := t.newRounds(choices)
 		var cases []*testCase
@@ -127,8 +128,12 @@ func (t *test) cover() {
 		for _, r := range rounds {
 			t.runRound(r)
 		}
-		if gained := len(t.reached) - before; gained == len(choices) || gained < len(choices)/4 {
+		gained := len(t.reached) - before
+		if gained == len(choices) || gained < len(choices)/4 {
 			return
+		}
+		if 2*gained < len(choices) {
+			setbacks++
 		}
 	}
 }
