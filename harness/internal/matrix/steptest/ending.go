@@ -64,7 +64,8 @@ func (t *tester) writeNoHarm() {
 
 // isOurLimit reports whether f may show no more than that the store has other limits than ours.
 func (t *tester) isOurLimit(f finding) bool {
-	return f.Kind == guarantee.Delay || f.IsLimit && t.change.IsTuning()
+	isAboutALimit := f.IsLimit || slices.ContainsFunc(f.CopiedLimits(), t.change.WithCommits().Has)
+	return f.Kind == guarantee.Delay || isAboutALimit && t.change.IsTuning()
 }
 
 // isProven reports whether f is the store's doing.

@@ -131,6 +131,28 @@ func TestAfterAChangeOfANumberOnlyHarmIsCalledBroken(t *testing.T) {
 	}
 }
 
+func TestACheckerIsExcusedOnlyForALimitThatItCopies(t *testing.T) {
+	const file, code = "steps/01-map/kv/kv.go", "package kv\n\nconst MaxScan = 1000\nconst other = 7\n"
+	clone := changetest.Clone(t, map[string]string{file: code})
+	for _, c := range []struct {
+		old, fresh, checker string
+		isBroken            bool
+	}{
+		{"1000", "500", "page", false},
+		{"1000", "500", "versions", true},
+		{"7", "8", "page", true},
+		{"1000", "other", "page", true},
+	} {
+		clone.Write(file, strings.Replace(code, c.old, c.fresh, 1))
+		run := pretend("01", in(map[string]check.Finding{"bad-input 01": violation(c.checker, "it differs")}))
+		run.change = change.Find(t.Context(), clone.Dir, "01")
+		said := finish(run)
+		assert.Equal(t, c.isBroken, strings.Contains(said, "is broken"), said)
+		assert.Equal(t, !c.isBroken, strings.Contains(said, "assume the old value"), said)
+		assert.Equal(t, cmdline.ExitViolation, run.status())
+	}
+}
+
 func TestAPartThatDiffersFromItsModelIsNotToldAsWhatAClientSaw(t *testing.T) {
 	said := finish(pretend("03", func(j batch.Job) []check.Finding {
 		if slices.Contains(j.Cell.Parts, "sessions") {

@@ -40,6 +40,8 @@ type part struct {
 
 func (d declaration) dir() string { return path.Dir(d.file) }
 
+func (d declaration) qualifiedName() string { return path.Base(d.dir()) + "." + d.name }
+
 // identifier returns the name by which other code uses d.
 func (d declaration) identifier() string { return d.name[strings.LastIndex(d.name, ".")+1:] }
 
