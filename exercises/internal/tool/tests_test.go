@@ -55,7 +55,7 @@ func newCountingDesk(t *testing.T) (desk, func(body string)) {
 	d.commit()
 	d.do("1.1")
 	return d, func(body string) {
-		d.write(greet, "package greet\n\nfunc Word() string { "+body+" }\n\nfunc loud() string { return `HELLO` }\n\nfunc pause() {}\n")
+		d.write(greet, "package greet\n\nfunc Word() string { "+body+" }\n\nfunc loud() string { return `HELLO` }\n\n//go:noinline\nfunc pause() {}\n")
 	}
 }
 

@@ -243,7 +243,7 @@ func TestALongExerciseIsClimbed(t *testing.T) {
 	word("return `hi`")
 	require.Contains(t, d.refuses("try", "the rest"), "other tests.\nnot yet: TestMore/04_rest fails", "the milestones are not everything")
 	require.Contains(t, d.do("hint"), "Smile.")
-	word("for { }")
+	word("for n := 1; n != 0; n = n * 3 % 7 { }; return ``") // an empty loop has no reliable line
 	d.refuses("try", "You had 3: your latest change broke this test.\nnot yet: TestAloud never ends: it spins in greet.Word, greet.go:3")
 	d.write(greet, ours)
 	d.write("steps/01-a/greet/more_test.go", strings.Replace(moreTest, "03_", "05_", 1))

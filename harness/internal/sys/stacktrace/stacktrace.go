@@ -37,6 +37,9 @@ func placeOf(m []string) string {
 	if path.Ext(file) != ".go" { // a planted bug is in no file
 		return function
 	}
+	if line == "1" { // the compiler gives the jump of an empty endless loop this false line, for debuggers
+		return function + ", " + file
+	}
 	return fmt.Sprintf("%s, %s:%s", function, file, line)
 }
 

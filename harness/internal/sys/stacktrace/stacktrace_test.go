@@ -22,6 +22,10 @@ zeyrho/steps/05-replication/node.(*Node).Handle(0xc000)
 	/home/my clone/steps/05-replication/node/node.go:75 +0x99
 `
 
+func TestTheFalseLineOfAnEmptyLoopIsLeftOut(t *testing.T) {
+	require.Equal(t, "kv.Update, update.go", stacktrace.Of("zeyrho/steps/01-map/kv.Update(...)\n\t/x/update.go:1 +0x1\n"))
+}
+
 func TestTheInnermostFunctionOfAStepIsNamed(t *testing.T) {
 	const want = "replication.(*Replication).Tick, replication.go:231"
 	require.Equal(t, want, stacktrace.Of(stack))
