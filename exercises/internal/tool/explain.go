@@ -93,7 +93,10 @@ func placeIn(stacks string, functions []string) (place string) {
 		if strings.HasSuffix(file, "_test.go") {
 			continue
 		}
-		here := fmt.Sprintf("%s, %s:%s", function, file, line)
+		here := function + ", " + file
+		if line != "1" { // the compiler's false line for an empty endless loop
+			here += ":" + line
+		}
 		if slices.Contains(functions, function[strings.LastIndex(function, ".")+1:]) {
 			return here
 		}

@@ -86,6 +86,10 @@ func TestAnEndlessLoopOrWaitIsReportedWithItsFunction(t *testing.T) {
 	d.refuses("try", "never ends: it waits for ever in greet.Word, greet.go:3")
 }
 
+func TestTheFalseLineOfAnEmptyLoopIsLeftOut(t *testing.T) {
+	assert.Equal(t, "kv.Update, update.go", placeIn("zeyrho/steps/01-map/kv.Update(0x1)\n\t/x/update.go:1 +0x1\n", nil))
+}
+
 func TestALoopIsBlamedOnTheExercisesFunctionAndNotOnWhatItCalls(t *testing.T) {
 	const output = `=== RUN   TestUpdate
 SIGQUIT: quit
