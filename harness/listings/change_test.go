@@ -94,6 +94,28 @@ func TestALaterStepRunsOnlyIfAnOutputHasChangedOrItsPageNamesTheFile(t *testing.
 	}
 }
 
+func TestAPlayWaitsOnlyIfItListsNoCodeOfTheChangedPackage(t *testing.T) {
+	root, err := filepath.Abs("../..")
+	require.NoError(t, err)
+	ch := &changeSet{root: root}
+	require.NoError(t, ch.listPackages(t.Context()))
+	const lab = "steps/07-failover/README.md"
+	p, err := parsePage(lab, strings.Join(linesOf(root, lab), "\n"))
+	require.NoError(t, err)
+	b := p.blocks[slices.IndexFunc(p.blocks, func(b block) bool { return b.is("play") && b.directive.arg == "07-leader-dies" })]
+	for file, isDirect := range map[string]bool{
+		"steps/07-failover/election/pace.go":              true,
+		"steps/05-replication/replication/replication.go": true,
+		"steps/07-failover/stories/01-leader-dies.txt":    true,
+		"docs/plays/07-leader-dies.yml":                   true,
+		"steps/07-failover/reads/reads.go":                false,
+	} {
+		ch.files = []string{file}
+		assert.True(t, ch.affects(p, b), file)
+		assert.Equal(t, isDirect, ch.affectsDirectly(p, b), file)
+	}
+}
+
 func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
 	const election, kv = "steps/07-failover/election/election.go", "steps/01-map/kv/map.go"
 	root, err := filepath.Abs("../..")

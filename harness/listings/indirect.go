@@ -6,23 +6,29 @@ import (
 	"strings"
 )
 
-// Every step imports the earlier ones, so a rename in step 01 would have them all compiled again, once for
-// each play. Instead, the pages of later steps wait, and run only if an output of the changed step differs.
+// Every step imports the earlier ones, and every play is a program of its own. So a rename in step 01 would
+// have all steps compiled dozens of times. Instead, a block that only imports the changed code waits, and
+// runs only if the output of a block nearer to the change differs.
 
-// affectsDirectly is affects without the earlier steps that a block's step imports, unless p names the changed file.
+// affectsDirectly reports whether an affected block cannot wait. A play cannot if it lists code of the changed
+// package. Any other block cannot if it shows the changed step, or if its page names the changed file.
 func (ch *changeSet) affectsDirectly(p *page, b block) bool {
-	if ch == nil || ch.isNamedOn(p) {
-		return ch.affects(p, b)
+	if ch == nil {
+		return true
 	}
-	return ch.reaches(p, withoutEarlierSteps(ch.inputs(p, b)))
+	inputs := ch.inputs(p, b)
+	if b.is("play") {
+		return ch.reaches(p, slices.DeleteFunc(inputs, func(pattern string) bool {
+			dir, isSource := strings.CutSuffix(pattern, "*.go")
+			return isSource && strings.HasPrefix(dir, "steps/") && !anyHas(b.body, dir)
+		}))
+	}
+	isNamed := func(file string) bool { return path.Ext(file) == ".go" && anyHas(p.lines, file) }
+	return slices.ContainsFunc(ch.files, isNamed) || ch.reaches(p, withoutEarlierSteps(inputs))
 }
 
-// isNamedOn reports whether a page quotes or links a changed source file of a step.
-func (ch *changeSet) isNamedOn(p *page) bool {
-	text := strings.Join(p.lines, "\n")
-	return slices.ContainsFunc(ch.files, func(file string) bool {
-		return strings.HasPrefix(file, "steps/") && path.Ext(file) == ".go" && strings.Contains(text, file)
-	})
+func anyHas(lines []string, text string) bool {
+	return slices.ContainsFunc(lines, func(line string) bool { return strings.Contains(line, text) })
 }
 
 // withoutEarlierSteps drops the patterns for all steps but the last that they name.
