@@ -94,7 +94,7 @@ func TestALaterStepRunsOnlyIfAnOutputHasChangedOrItsPageNamesTheFile(t *testing.
 	}
 }
 
-func TestAPlayWaitsOnlyIfItListsNoCodeOfTheChangedPackage(t *testing.T) {
+func TestAPlayWaitsOnlyIfItListsNoCodeOfAChangedFile(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
 	ch := &changeSet{root: root}
@@ -104,7 +104,7 @@ func TestAPlayWaitsOnlyIfItListsNoCodeOfTheChangedPackage(t *testing.T) {
 	require.NoError(t, err)
 	b := p.blocks[slices.IndexFunc(p.blocks, func(b block) bool { return b.is("play") && b.directive.arg == "07-leader-dies" })]
 	for file, isDirect := range map[string]bool{
-		"steps/07-failover/election/pace.go":              true,
+		"steps/07-failover/election/election.go":          true,
 		"steps/05-replication/replication/replication.go": true,
 		"steps/07-failover/stories/01-leader-dies.txt":    true,
 		"docs/plays/07-leader-dies.yml":                   true,

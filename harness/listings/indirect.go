@@ -10,25 +10,26 @@ import (
 // have all steps compiled dozens of times. Instead, a block that only imports the changed code waits, and
 // runs only if the output of a block nearer to the change differs.
 
-// affectsDirectly reports whether an affected block cannot wait. A play cannot if it lists code of the changed
-// package. Any other block cannot if it shows the changed step, or if its page names the changed file.
+// affectsDirectly reports whether an affected block cannot wait. A play cannot if it lists code of a changed
+// file. Any other block cannot if it shows the changed step, or if its page names the changed file.
 func (ch *changeSet) affectsDirectly(p *page, b block) bool {
-	if ch == nil {
+	switch {
+	case ch == nil:
 		return true
+	case b.is("play"):
+		return ch.isNamedIn(b.body) || ch.reaches(p, slices.DeleteFunc(ch.inputs(p, b), isPackageOfAStep))
 	}
-	inputs := ch.inputs(p, b)
-	if b.is("play") {
-		return ch.reaches(p, slices.DeleteFunc(inputs, func(pattern string) bool {
-			dir, isSource := strings.CutSuffix(pattern, "*.go")
-			return isSource && strings.HasPrefix(dir, "steps/") && !anyHas(b.body, dir)
-		}))
-	}
-	isNamed := func(file string) bool { return path.Ext(file) == ".go" && anyHas(p.lines, file) }
-	return slices.ContainsFunc(ch.files, isNamed) || ch.reaches(p, withoutEarlierSteps(inputs))
+	return ch.isNamedIn(p.lines) || ch.reaches(p, withoutEarlierSteps(ch.inputs(p, b)))
 }
 
-func anyHas(lines []string, text string) bool {
-	return slices.ContainsFunc(lines, func(line string) bool { return strings.Contains(line, text) })
+// isNamedIn reports whether some lines of a page quote or link a changed Go file.
+func (ch *changeSet) isNamedIn(lines []string) bool {
+	text := strings.Join(lines, "\n")
+	return slices.ContainsFunc(ch.files, func(file string) bool { return path.Ext(file) == ".go" && strings.Contains(text, file) })
+}
+
+func isPackageOfAStep(pattern string) bool {
+	return strings.HasPrefix(pattern, "steps/") && strings.HasSuffix(pattern, "*.go")
 }
 
 // withoutEarlierSteps drops the patterns for all steps but the last that they name.
