@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -169,6 +170,9 @@ func refusesToStart(r *rig.Run, status int, word string, args ...string) {
 func expectStartRefused(r *rig.Run, checker string, status int, word string, args ...string) {
 	p := adapterOf(r).run.Launch(real.Spec{Name: "bad start", Path: stepProgram(r), Args: args})
 	exit, err := r.AwaitExit(p)
+	if err != nil && status != 0 && strings.Contains(p.Stdout(), "listening on") { // no busy machine explains that
+		err = errors.New("it has begun to serve")
+	}
 	said := p.Stderr()
 	ok := err == nil && exit.Code == status && strings.Contains(said, word) && !strings.Contains(said, "goroutine ")
 	first, _, _ := strings.Cut(said, "\n")
