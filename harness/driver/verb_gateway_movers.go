@@ -88,10 +88,10 @@ func (d *moveDrill) tell(format string, args ...any) {
 	d.world.Recorder.Event(history.Event{Kind: history.Note, Node: "mover", Text: text})
 }
 
-// run plans a move, calls drill, finishes the move and checks the keys.
+// run plans a move, sees a second plan refused, calls drill, finishes the move and checks the keys.
 func (d *moveDrill) run(drill func() error) error {
 	d.story = nil
-	for _, do := range []func() error{d.planAny, drill, d.finish} {
+	for _, do := range []func() error{d.planAny, d.planTooSoon, drill, d.finish} {
 		if err := do(); err != nil {
 			return err
 		}
@@ -271,6 +271,11 @@ func (d *moveDrill) planAnother() error {
 	if err := d.sendSome(); err != nil {
 		return err
 	}
+	return d.planTooSoon()
+}
+
+// planTooSoon plans the next move while the latest is open.
+func (d *moveDrill) planTooSoon() error {
 	return d.planInVain(d.move.Layout, fmt.Sprintf("move %d is not done", d.move.Number()))
 }
 
@@ -280,34 +285,6 @@ func (d *moveDrill) planInVain(l rebalance.Layout, reason string) error {
 		return fmt.Errorf("that plan was accepted, although %s", reason)
 	}
 	return nil
-}
-
-func (d *moveDrill) overtakeCopy() error { return d.overtake(rebalance.Copy, "/layout/transit") }
-func (d *moveDrill) overtakeDrop() error { return d.overtake(rebalance.Drop, "/layout") }
-
-// overtake holds up a step after its group has asked at path whether it is due. Meanwhile another
-// mover finishes the move, a key changes, and the next move may take place.
-func (d *moveDrill) overtake(step rebalance.Step, path string) (err error) {
-	if err := d.send(moveSteps[:slices.Index(moveSteps, step)]...); err != nil {
-		return err
-	}
-
-	late := wire.Client{Client: d.world.Client(d.move.Where(step).At, replication.Leader, client.Config{})}
-	request := rebalance.Request{Move: d.move.Number(), Do: step}
-	d.tell("a %s is held up", step)
-	d.world.Overtake(path, func() {
-		_, _ = late.Post(d.ctx, "/move", request) // it may be refused or not, but must change nothing
-	}, func() {
-		err = errors.Join(d.finish(), d.rewrite(d.move.Span.From))
-		if err == nil && d.world.Rand.IntN(3) > 0 {
-			err = errors.Join(d.planAny(), d.finish())
-		}
-	})
-	d.tell("the %s of move %d arrives", step, request.Move)
-	if err == nil {
-		d.world.ExpectSettled()
-	}
-	return err
 }
 
 // leavePrepared commits a transaction on all keys, of which only the primary hears the outcome. The

@@ -48,7 +48,7 @@ func movingBank() Scenario {
 
 func moverDies() Scenario {
 	load := gatewayLoad{what: "movers", seeds: 20, batch: 20, calm: true}
-	load.needs = []string{"a copy is held up", "a drop is held up", "a transaction puts every key", "clients put"}
+	load.needs = []string{"a copy is held up", "a late copy with old values", "a drop is held up", "a transaction puts every key", "clients put"}
 	for _, step := range []string{"freeze", "copy", "take", "drop", "done"} {
 		load.needs = append(load.needs, "the mover dies before it sends "+step)
 	}

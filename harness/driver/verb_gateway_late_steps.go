@@ -1,0 +1,82 @@
+//go:build !early
+
+package main
+
+import (
+	"errors"
+	"slices"
+
+	"zeyrho/steps/03-server/client"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/wire"
+)
+
+// overtakeCopy lets a copy reach the log after its move has ended. A node runs one copy at a time, so holding
+// up a request is not enough: the next mover waits for it. The drill therefore also plays a node that
+// has fetched the keys, lost the lead, and won it back.
+func (d *moveDrill) overtakeCopy() error {
+	if err := d.send(rebalance.Freeze); err != nil {
+		return err
+	}
+	destination := d.move.Where(rebalance.Copy)
+	own, err := d.reportOf(destination, false)
+	if err != nil {
+		return err
+	}
+	late, err := rebalance.Check(own.State, rebalance.Request{Move: d.move.Number(), Do: rebalance.Copy}, d.reportOf)
+	if err != nil {
+		return err
+	}
+
+	if err := d.overtake(rebalance.Copy, "/layout/transit"); err != nil {
+		return err
+	}
+	if _, err := d.world.Log(destination.Name, machine.Request{Change: late.Record()}); err != nil {
+		return err
+	}
+	if len(late.Items) > 0 {
+		d.tell("a late copy with old values reaches the log")
+	}
+	d.world.ExpectSettled()
+	return nil
+}
+
+// reportOf is a rebalance.Ask.
+func (d *moveDrill) reportOf(g rebalance.Group, withItems bool) (report rebalance.Report, err error) {
+	const limit = 1 << 20 // the drill's keys and values are tiny
+	path := "/layout"
+	if withItems {
+		path = "/layout/transit"
+	}
+	err = d.groupClients[g.Name].Fetch(d.ctx, path, limit, &report)
+	return report, err
+}
+
+func (d *moveDrill) overtakeDrop() error { return d.overtake(rebalance.Drop, "/layout") }
+
+// overtake holds up a step after its group has asked at path whether it is due. Meanwhile another
+// mover finishes the move, a key changes, and the next move may take place.
+func (d *moveDrill) overtake(step rebalance.Step, path string) (err error) {
+	if err := d.send(moveSteps[:slices.Index(moveSteps, step)]...); err != nil {
+		return err
+	}
+
+	late := wire.Client{Client: d.world.Client(d.move.Where(step).At, replication.Leader, client.Config{})}
+	request := rebalance.Request{Move: d.move.Number(), Do: step}
+	d.tell("a %s is held up", step)
+	d.world.Overtake(path, func() {
+		_, _ = late.Post(d.ctx, "/move", request) // it may be refused or not, but must change nothing
+	}, func() {
+		err = errors.Join(d.finish(), d.rewrite(d.move.Span.From))
+		if err == nil && d.world.Rand.IntN(3) > 0 {
+			err = errors.Join(d.planAny(), d.finish())
+		}
+	})
+	d.tell("the %s of move %d arrives", step, request.Move)
+	if err == nil {
+		d.world.ExpectSettled()
+	}
+	return err
+}
