@@ -1,22 +1,18 @@
 package guarantee
 
-import "slices"
+// A probe is a checker in a scenario that goes right up to a limit. In any other scenario, the same
+// checker stays far below it, and what it finds there is no matter of the limit's value.
+type probe struct{ scenario, checker string }
 
-var (
-	sizes = []string{"kv.MaxKey", "kv.MaxValue", "kv.MaxScan", "kv.MaxPage"}
-	txns  = []string{"mvcc.MaxKeys", "mvcc.MaxRanges", "mvcc.MaxScanned"}
-)
-
-// copiedLimits lists, for each checker, the steps' constants of which it has its own copy. Clients rely
-// on these limits, so a checker that took them from the step would miss a change to the protocol.
-var copiedLimits = map[string][]string{
-	"model":    sizes,
-	"page":     sizes,
-	"scan":     sizes,
-	"refusal":  slices.Concat(sizes, txns),
-	"http":     {"session.maxID"},
-	"outcomes": {"client.longestWish"},
+// copiedLimits lists the steps' constants of which a probe has its own copy. Clients rely on these
+// limits, so a probe that took them from the step would miss a change to the protocol.
+var copiedLimits = map[probe][]string{
+	{"bad-input", "model"}:         {"kv.MaxKey", "kv.MaxValue"},
+	{"bad-input", "page"}:          {"kv.MaxValue", "kv.MaxScan", "kv.MaxPage"},
+	{"bad-input", "refusal"}:       {"kv.MaxKey", "kv.MaxValue", "mvcc.MaxKeys", "mvcc.MaxRanges", "mvcc.MaxScanned"},
+	{"bad-input", "http"}:          {"session.maxID"},
+	{"many-processes", "outcomes"}: {"client.longestWish"},
 }
 
-// CopiedLimits returns the constants, such as "kv.MaxKey", whose old values the checker insists on.
-func (b Breach) CopiedLimits() []string { return copiedLimits[b.Name] }
+// CopiedLimits returns the constants, such as "kv.MaxKey", whose old values the checker insists on in a scenario.
+func (b Breach) CopiedLimits(scenario string) []string { return copiedLimits[probe{scenario, b.Name}] }

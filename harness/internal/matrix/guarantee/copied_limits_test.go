@@ -13,8 +13,8 @@ import (
 )
 
 func TestEveryCopiedLimitNamesACheckerAndAConstant(t *testing.T) {
-	for checker, limits := range copiedLimits {
-		assert.NotEmpty(t, find(checker).Harm, "there is no checker %q", checker)
+	for p, limits := range copiedLimits {
+		assert.NotEmpty(t, find(p.checker).Harm, "there is no checker %q", p.checker)
 		for _, limit := range limits {
 			pkg, name, _ := strings.Cut(limit, ".")
 			declaration := regexp.MustCompile(`(?m)^(const |\t)` + name + ` += `)

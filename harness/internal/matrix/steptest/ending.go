@@ -64,7 +64,7 @@ func (t *tester) writeNoHarm() {
 
 // isOurLimit reports whether f may show no more than that the store has other limits than ours.
 func (t *tester) isOurLimit(f finding) bool {
-	isAboutALimit := f.IsLimit || slices.ContainsFunc(f.CopiedLimits(), t.change.WithCommits().Has)
+	isAboutALimit := f.IsLimit || slices.ContainsFunc(f.CopiedLimits(f.run.Scenario), t.change.WithCommits().Has)
 	return f.Kind == guarantee.Delay || isAboutALimit && t.change.IsTuning()
 }
 

@@ -132,19 +132,22 @@ func TestAfterAChangeOfANumberOnlyHarmIsCalledBroken(t *testing.T) {
 }
 
 func TestACheckerIsExcusedOnlyForALimitThatItCopies(t *testing.T) {
-	const file, code = "steps/01-map/kv/kv.go", "package kv\n\nconst MaxScan = 1000\nconst other = 7\n"
+	const file, code = "steps/01-map/kv/kv.go", "package kv\n\nconst MaxScan = 1000\nconst MaxKey = 1024\nconst other = 7\n"
 	clone := changetest.Clone(t, map[string]string{file: code})
 	for _, c := range []struct {
-		old, fresh, checker string
-		isBroken            bool
+		old, fresh, scenario, checker string
+		isBroken                      bool
 	}{
-		{"1000", "500", "page", false},
-		{"1000", "500", "versions", true},
-		{"7", "8", "page", true},
-		{"1000", "other", "page", true},
+		{"1000", "500", "bad-input", "page", false},
+		{"1000", "500", "bad-input", "versions", true},
+		{"1000", "500", "bad-input", "model", true},
+		{"1024", "2048", "bad-input", "model", false},
+		{"1024", "2048", "baseline", "model", true},
+		{"7", "8", "bad-input", "page", true},
+		{"1000", "other", "bad-input", "page", true},
 	} {
 		clone.Write(file, strings.Replace(code, c.old, c.fresh, 1))
-		run := pretend("01", in(map[string]check.Finding{"bad-input 01": violation(c.checker, "it differs")}))
+		run := pretend("01", in(map[string]check.Finding{c.scenario + " 01": violation(c.checker, "it differs")}))
 		run.change = change.Find(t.Context(), clone.Dir, "01")
 		said := finish(run)
 		assert.Equal(t, c.isBroken, strings.Contains(said, "is broken"), said)
