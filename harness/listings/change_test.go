@@ -94,6 +94,22 @@ func TestALaterStepRunsOnlyIfAnOutputHasChangedOrItsPageNamesTheFile(t *testing.
 	}
 }
 
+func TestAnOldListingCountsOnceAlthoughItsPageIsCheckedTwice(t *testing.T) {
+	const source = "steps/01-map/kv/map.go"
+	clone := changetest.Clone(t, map[string]string{
+		source: "package kv\n", "steps/02-concurrency/data": "x\n", "picture.svg": "old\n",
+		"later.md": "<!-- code: steps/02-concurrency/data -->\n```text\nold\n```\n" +
+			"<!-- run: cat steps/01-map/kv/*.go steps/02-concurrency/data -->\n```text\npackage kv\nx\n```\n",
+	})
+	clone.Write(source, "package other\n")
+	clone.Write("picture.svg", "new\n")
+	ch, err := findChange(t.Context(), clone.Dir)
+	require.NoError(t, err)
+	c := checkAll(t, clone.Dir, &checker{depth: usualDepth, change: ch})
+	assert.Len(t, c.findings, 2)
+	assert.Contains(t, c.summary(), "by hand: 0.")
+}
+
 func TestAPlayWaitsOnlyIfItListsNoCodeOfAChangedFile(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)

@@ -1,6 +1,9 @@
 package main
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -10,13 +13,30 @@ import (
 // have all steps compiled dozens of times. Instead, a block that only imports the changed code waits, and
 // runs only if the output of a block nearer to the change differs.
 
+// checkNearestFirst runs the blocks that cannot wait, and then the others if necessary.
+func (c *checker) checkNearestFirst(ctx context.Context, paths []string) error {
+	isNear := func(p *page, b block) bool { return c.isAffected(p, b) && c.change.affectsDirectly(p, b) }
+	isFar := func(p *page, b block) bool { return c.isAffected(p, b) && !c.change.affectsDirectly(p, b) }
+	err := c.runJobs(ctx, c.plan(paths, isNear))
+	waiting := slices.DeleteFunc(c.plan(paths, isFar), func(j job) bool { return j.runs == 0 })
+	if len(waiting) == 0 || ctx.Err() != nil {
+		return err
+	}
+
+	if c.change.hasNewOutput() {
+		fmt.Fprintln(c.out, "An output has changed, so everything else that imports your code runs too.")
+		return errors.Join(err, c.runJobs(ctx, waiting))
+	}
+	for _, j := range waiting {
+		c.left["they only import your code, and no output has changed; ALL=1 runs them too"] += j.runs
+	}
+	return err
+}
+
 // affectsDirectly reports whether an affected block cannot wait. A play cannot if it lists code of a changed
 // file. Any other block cannot if it shows the changed step, or if its page names the changed file.
 func (ch *changeSet) affectsDirectly(p *page, b block) bool {
-	switch {
-	case ch == nil:
-		return true
-	case b.is("play"):
+	if b.is("play") {
 		return ch.isNamedIn(b.body) || ch.reaches(p, slices.DeleteFunc(ch.inputs(p, b), isPackageOfAStep))
 	}
 	return ch.isNamedIn(p.lines) || ch.reaches(p, withoutEarlierSteps(ch.inputs(p, b)))

@@ -70,8 +70,7 @@ func (c *checker) checkPicture(p *page, line int, name string, want []byte) {
 	switch {
 	case bytes.Equal(got, want):
 	case !c.refresh:
-		c.old++
-		c.report(p, line, "%s is not what the command draws", name)
+		c.reportOld(p, line, "%s is not what the command draws", name)
 	default:
 		if err := os.WriteFile(file, want, 0o644); err != nil {
 			c.report(p, line, "%v", err)
