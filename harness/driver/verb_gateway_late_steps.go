@@ -17,7 +17,7 @@ import (
 // up a request is not enough: the next mover waits for it. The drill therefore also plays a node that
 // has fetched the keys, lost the lead, and won it back.
 func (d *moveDrill) overtakeCopy() error {
-	if err := d.send(rebalance.Freeze); err != nil {
+	if err := d.sendStepsBefore(rebalance.Copy); err != nil {
 		return err
 	}
 	destination := d.move.Where(rebalance.Copy)
@@ -54,15 +54,20 @@ func (d *moveDrill) reportOf(g rebalance.Group, withItems bool) (report rebalanc
 	return report, err
 }
 
-func (d *moveDrill) overtakeDrop() error { return d.overtake(rebalance.Drop, "/layout") }
+func (d *moveDrill) overtakeDrop() error {
+	if err := d.sendStepsBefore(rebalance.Drop); err != nil {
+		return err
+	}
+	return d.overtake(rebalance.Drop, "/layout")
+}
+
+func (d *moveDrill) sendStepsBefore(step rebalance.Step) error {
+	return d.send(moveSteps[:slices.Index(moveSteps, step)]...)
+}
 
 // overtake holds up a step after its group has asked at path whether it is due. Meanwhile another
 // mover finishes the move, a key changes, and the next move may take place.
 func (d *moveDrill) overtake(step rebalance.Step, path string) (err error) {
-	if err := d.send(moveSteps[:slices.Index(moveSteps, step)]...); err != nil {
-		return err
-	}
-
 	late := wire.Client{Client: d.world.Client(d.move.Where(step).At, replication.Leader, client.Config{})}
 	request := rebalance.Request{Move: d.move.Number(), Do: step}
 	d.tell("a %s is held up", step)
@@ -74,7 +79,7 @@ func (d *moveDrill) overtake(step rebalance.Step, path string) (err error) {
 			err = errors.Join(d.planAny(), d.finish())
 		}
 	})
-	d.tell("the %s of move %d arrives", step, request.Move)
+	d.tell("the %s of move %d is let go", step, request.Move)
 	if err == nil {
 		d.world.ExpectSettled()
 	}
