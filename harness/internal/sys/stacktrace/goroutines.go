@@ -52,6 +52,10 @@ func Spinning(dump string) string {
 	if strings.Contains(dump, "stack unavailable") { // the signal has reached another thread
 		return "spins, but Go could not see where this time"
 	}
+	running := strings.Join(stacks(dump, isRunning), "\n\n")
+	if place := Of(running); place != "" && Calls(dump) == "" { // an inlined function can be missing from the stack
+		return "spins in " + place + ", or in a function that it calls"
+	}
 	return "spins, and " + Blocked(dump) // in virtual time, the timers of a blocked program keep it busy
 }
 

@@ -91,3 +91,11 @@ goroutine 8 [running]:
 `
 	require.Equal(t, "spins, but Go could not see where this time", stacktrace.Spinning(dump))
 }
+
+func TestASpinThatWasInlinedIntoATestIsNotCalledAWait(t *testing.T) {
+	const dump = `goroutine 8 [running]:
+zeyrho/steps/p.TestIt(0x1)
+	/z/steps/p/p_test.go:7 +0x45
+`
+	require.Equal(t, "spins in p.TestIt, p_test.go:7, or in a function that it calls", stacktrace.Spinning(dump))
+}
