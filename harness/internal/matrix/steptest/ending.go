@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/matrix/batch"
+	"zeyrho/harness/internal/matrix/gotest"
 	"zeyrho/harness/internal/matrix/guarantee"
 	"zeyrho/harness/internal/matrix/result"
 	"zeyrho/harness/internal/rig/feature"
@@ -31,7 +32,8 @@ func (t *tester) tellVerdict(findings []finding) {
 	fmt.Fprintln(t.out)
 	isProven := len(findings) > 0 && t.isProven(findings[0])
 	isBroken := isProven && !t.isOurLimit(findings[0])
-	if t.failedStory != nil && !isBroken && !t.stopped {
+	hasRace := slices.ContainsFunc(t.failures, gotest.Failure.IsRace)
+	if t.failedStory != nil && !isBroken && !hasRace && !t.stopped {
 		fmt.Fprintf(t.out, "%s\n", t.failedStory)
 		t.writeNoHarm()
 		return
@@ -41,7 +43,7 @@ func (t *tester) tellVerdict(findings []finding) {
 		fmt.Fprint(t.out, t.change)
 	}
 	switch {
-	case isProven:
+	case isBroken, isProven && !hasRace:
 		t.tellFinding(findings[0])
 	case len(t.failures) > 0:
 		t.tellGoTest(t.nearestFailure())
@@ -52,13 +54,17 @@ func (t *tester) tellVerdict(findings []finding) {
 	}
 }
 
-const noHarm = "No scenario has shown a wrong answer or a violated safety rule."
+const (
+	noHarm   = "No scenario has shown a wrong answer or a violated safety rule."
+	oldValue = "You have changed only a number, and our tests assume the old value.\n" +
+		"Before you adapt them, check that the new value is safe: this run cannot tell."
+)
 
 // writeNoHarm ends a failure that has hurt nobody.
 func (t *tester) writeNoHarm() {
 	fmt.Fprintln(t.out, noHarm)
 	if t.change.IsTuning() {
-		fmt.Fprintln(t.out, "You have changed only a number, and our tests assume the old value.")
+		fmt.Fprintln(t.out, oldValue)
 	}
 }
 
@@ -97,18 +103,20 @@ func (t *tester) tellWorst(worst result.Cell) {
 		t.part("expected", worst.Why, 5)
 		t.part("so", "Either you have fixed that early, or the scenario has gone blind.", 3)
 		t.verbatim("again", t.replay(worst))
+		if t.change.IsTuning() {
+			fmt.Fprintln(t.out)
+			t.writeNoHarm()
+		}
 	case !worst.OK:
 		t.marked(worst.Look(), "Step %s could not be judged. If the machine was busy, try again.", t.step)
 		t.part("scenario", worst.Scenario, 3)
 		t.part("reason", worst.Reason, 8)
 		t.verbatim("again", t.replay(worst))
+		if t.change.IsTuning() {
+			fmt.Fprintln(t.out, "\nIf that happens on a quiet machine too, our tests assume your number's old value.")
+		}
 	default:
 		fmt.Fprintf(t.out, "Step %s came out as planned.\n", t.step)
-		return
-	}
-	if t.change.IsTuning() {
-		fmt.Fprintln(t.out)
-		t.writeNoHarm()
 	}
 }
 

@@ -60,7 +60,11 @@ func (t *tester) tellGoTest(f gotest.Failure) {
 	}
 
 	fmt.Fprintln(t.out)
-	t.writeNoHarm()
+	if t.change.WithCommits().HasTest(f.Dir, f.Test) { // it is not our test, so we cannot say what it assumes
+		fmt.Fprintln(t.out, noHarm)
+	} else {
+		t.writeNoHarm()
+	}
 	if f.Accept() != "" {
 		fmt.Fprintln(t.out, "If you meant the difference, accept it, and read git diff:")
 		var commands []string

@@ -126,8 +126,37 @@ func TestAfterAChangeOfANumberOnlyHarmIsCalledBroken(t *testing.T) {
 		run.change = change.Find(t.Context(), clone.Dir, "06")
 		said := finish(run)
 		assert.Equal(t, isHarm, strings.Contains(said, "is broken"), said)
-		assert.Equal(t, !isHarm, strings.HasSuffix(said, "our tests assume the old value.\n"), said)
+		assert.Equal(t, !isHarm, strings.HasSuffix(said, oldValue+"\n"), said)
 		assert.Equal(t, cmdline.ExitViolation, run.status())
+	}
+}
+
+func TestOurTestsAreSaidToAssumeTheOldValueOnlyIfOneOfThemDisagrees(t *testing.T) {
+	const dir = "steps/06-catchup/catchup"
+	clone := changetest.Clone(t, map[string]string{dir + "/catchup.go": "package catchup\n\nconst idle = 10\n"})
+	clone.Write(dir+"/catchup.go", "package catchup\n\nconst idle = 30\n")
+	clone.Write(dir+"/my_test.go", "package catchup\n\nfunc TestMine() {}\n")
+
+	ownTest := pretend("06", asPlanned)
+	ownTest.failures = []gotest.Failure{{Dir: dir, Test: "TestMine"}}
+	undecided := pretend("06", in(map[string]check.Finding{"power-loss 06": {Checker: "durability", Verdict: check.Inconclusive}}))
+	for run, want := range map[*tester]string{ownTest: "A Go test fails", undecided: "If that happens on a quiet machine too"} {
+		run.change = change.Find(t.Context(), clone.Dir, "06")
+		said := finish(run)
+		assert.Contains(t, said, want)
+		assert.NotContains(t, said, oldValue)
+	}
+}
+
+func TestAFailureWithoutHarmDoesNotHideADataRace(t *testing.T) {
+	failedStory := pretend("06", asPlanned)
+	failedStory.failedStory = []byte("‼ A story could not be played\n")
+	slow := pretend("06", in(map[string]check.Finding{"power-loss 06": violation("liveness", "client 4 completed 0")}))
+	for _, run := range []*tester{failedStory, slow} {
+		run.failures = []gotest.Failure{{Dir: "steps/06-catchup/catchup", Test: "TestIt", Message: "A data race. One goroutine writes."}}
+		said := finish(run)
+		assert.Contains(t, said, "Step 06 is broken: a Go test has found a data race.")
+		assert.NotContains(t, said, noHarm)
 	}
 }
 
