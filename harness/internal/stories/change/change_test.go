@@ -83,6 +83,17 @@ func TestAnEditIsNamedWithoutTheCommitsBeforeIt(t *testing.T) {
 	assert.Equal(t, "You changed Map.Apply, in "+file+":9.\n", c.edit("m.write()", "m.Get()").String())
 }
 
+func TestAStrayFileDoesNotTakeTheBlameForACommit(t *testing.T) {
+	c := newClone(t)
+	c.edit("m.write()", "m.Get()")
+	c.Commit()
+	c.Write("steps/01-map/notes.txt", "mine\n")
+	assert.Equal(t, "You changed Map.Apply, in "+file+":9.\n", c.find().String())
+
+	c.Write("steps/01-map/stories/mine.txt", "mine\n")
+	assert.Equal(t, "You changed steps/01-map/stories/mine.txt.\n", c.find().String())
+}
+
 func TestWhatWasPulledThroughAForkIsNotTheReadersChange(t *testing.T) {
 	c := newClone(t)
 	c.Git("update-ref", "refs/remotes/upstream/main", "HEAD")
