@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/docs/play"
-	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/zoo"
 	"zeyrho/steps/01-map/saved"
 )
@@ -45,7 +44,7 @@ func code(root, arg string) ([]string, error) {
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
 	switch {
 	case m[4] != "":
-		return between(lines, m[4], m[5])
+		return play.Excerpt(lines, m[4]+" .. "+m[5])
 	case m[6] != "":
 		var parts []string
 		if err := json.Unmarshal([]byte(m[6]), &parts); err != nil {
@@ -102,27 +101,4 @@ func declares(d ast.Decl) (names []string, doc *ast.CommentGroup) {
 		return names, d.Doc
 	}
 	return nil, nil
-}
-
-// between returns a range of lines, unindented. It starts at the only line that contains first and
-// ends at the next line that contains last.
-func between(lines []string, first, last string) (part []string, err error) {
-	var found []int
-	for i, line := range lines {
-		if strings.Contains(line, first) {
-			found = append(found, i+1)
-		}
-	}
-	if len(found) != 1 {
-		return nil, fmt.Errorf("%q must be in one line, and is in %v: quote something unique to that line", first, found)
-	}
-	lines = lines[found[0]-1:]
-	indent := plain.Indent(lines[0])
-	for _, line := range lines {
-		part = append(part, strings.TrimPrefix(line, indent))
-		if strings.Contains(line, last) {
-			return part, nil
-		}
-	}
-	return nil, fmt.Errorf("no line after %q contains %q", first, last)
 }

@@ -31,7 +31,7 @@ func TestTheDocumentsTellTheTruth(t *testing.T) {
 		t.Error(f)
 	}
 	if t.Failed() {
-		t.Log("if the sources are right and the text is old: make refresh")
+		t.Log(c.summary())
 	}
 }
 
@@ -195,7 +195,7 @@ func TestWhatIsFalseIsReported(t *testing.T) {
 		"a lost directory":      {"<!-- run -->\n´´´console\n$ cd steps\n$ ls\n01-echo\n´´´\n", "each command is run by itself"},
 		"a lost file":           {"<!-- code: steps/02.go F -->\n´´´go\n´´´\n", "no such file"},
 		"a lost declaration":    {"<!-- code: steps/01-echo/kv/kv.go F -->\n´´´go\n´´´\n", "does not declare F"},
-		"an ambiguous part":     {"<!-- code: steps/01-echo/kv/kv.go lines \"return\" .. \"}\" -->\n´´´go\n´´´\n", "must be in one line, and is in [16 18]"},
+		"an ambiguous part":     {"<!-- code: steps/01-echo/kv/kv.go lines \"return\" .. \"}\" -->\n´´´go\n´´´\n", "must be in one line, and is in 2"},
 		"code without a source": {"´´´go\nx := 1\n´´´\n", "a block of go without a directive"},
 		"output without a run":  {"´´´console\n$ ls\n´´´\n", "a block of console without a directive"},
 		"no language":           {"´´´\nx\n´´´\n", "a block without a language"},

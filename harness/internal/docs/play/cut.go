@@ -25,10 +25,7 @@ const cutMark = "// …"
 //
 // The blocks around a part keep their first and last lines. Each gap becomes a line "// …".
 func Cut(lines, parts []string) (kept []string, err error) {
-	var l listing
-	for _, text := range lines {
-		l.lines = append(l.lines, codeLine{text: text})
-	}
+	l := listingOf(lines)
 	if err := l.cut(parts); err != nil {
 		return nil, err
 	}
@@ -36,6 +33,26 @@ func Cut(lines, parts []string) (kept []string, err error) {
 		kept = append(kept, c.text)
 	}
 	return kept, nil
+}
+
+// Excerpt returns the lines of one part, unindented and without the blocks around them.
+func Excerpt(lines []string, part string) (kept []string, err error) {
+	from, to, err := listingOf(lines).place(part)
+	if err != nil {
+		return nil, err
+	}
+	for _, text := range lines[from : to+1] {
+		kept = append(kept, strings.TrimPrefix(text, plain.Indent(lines[from])))
+	}
+	return kept, nil
+}
+
+func listingOf(lines []string) *listing {
+	l := &listing{}
+	for _, text := range lines {
+		l.lines = append(l.lines, codeLine{text: text})
+	}
+	return l
 }
 
 // cut does the work of Cut. Without parts, all lines stay.
