@@ -38,7 +38,7 @@ func (c *checker) checkReferences(ctx context.Context) error {
 	if err := c.checkPlanted(ctx); err != nil {
 		return err
 	}
-	return c.checkNames()
+	return c.checkNames(ctx)
 }
 
 // glob returns the files that match the patterns, as paths from the root. It leaves out an editor's hidden files.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"go/scanner"
 	"go/token"
 	"regexp"
@@ -36,7 +37,7 @@ type mention struct {
 
 // checkNames checks the names in the prose, in the plays' captions and in the steps' comments. Text about
 // a step may use only the steps' names, and other text may use any name of our code.
-func (c *checker) checkNames() error {
+func (c *checker) checkNames(ctx context.Context) error {
 	sources, err := filesOf(c.root, ".go")
 	if err != nil {
 		return err
@@ -60,16 +61,20 @@ func (c *checker) checkNames() error {
 		}
 	}
 
+	var existing []mention
 	for _, m := range slices.Compact(mentions) {
 		inSteps, exists := known[m.name]
 		where := "our code"
 		if aboutSteps.MatchString(m.file) {
 			where, exists = "the steps' code", inSteps
 		}
-		if !exists {
+		if exists {
+			existing = append(existing, m)
+		} else {
 			c.reportAt(m.file, m.line, "%s is not a name in %s. Correct it, or list it in %s", m.name, where, otherNamesFile)
 		}
 	}
+	c.noteNamesakes(ctx, existing)
 	return err
 }
 

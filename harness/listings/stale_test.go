@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/stories/change/changetest"
 )
 
 func TestARenameAndARewrittenLineAreFoundEverywhere(t *testing.T) {
@@ -44,4 +46,17 @@ func TestARenameAndARewrittenLineAreFoundEverywhere(t *testing.T) {
 		delete(stale, file)
 	}
 	assert.Empty(t, stale, "these were not reported")
+}
+
+func TestAnOldNameThatOtherCodeHasTooIsListedButFailsNothing(t *testing.T) {
+	const source = "steps/01-map/tally/tally.go"
+	const text = "package tally\n\nfunc (t *Tally) take() {}\n\nfunc (q *Queue) take() {}\n\nfunc save() {}\n"
+	clone := changetest.Clone(t, map[string]string{source: text, "steps/01-map/README.md": "First `save` runs.\nThen `take` does.\n"})
+	clone.Write(source, strings.Replace(text, "Tally) take", "Tally) grab", 1))
+	c := &checker{root: clone.Dir}
+	require.NoError(t, c.checkNames(t.Context()))
+	assert.Empty(t, c.findings)
+	require.Len(t, c.namesakes, 1)
+	assert.Contains(t, c.namesakes[0], "steps/01-map/README.md:2: take is gone from "+source)
+	assert.NotEqual(t, "Nothing is stale.", c.summary())
 }
