@@ -57,7 +57,7 @@ func (t *tester) runGoTests(ctx context.Context, bar *progress.Bar) error {
 		limits, timeout = stall.Limits{Sleep: 5 * time.Minute}, "-timeout=4h"
 	}
 	test := func(how string, flags ...string) error {
-		bar.Show(0, "the Go tests"+how)
+		bar.Show(len(t.runs), "the Go tests"+how)
 		keep := keepingPrograms(t.step+strings.Join(flags, ""), packages)
 		o, err := gotest.RunWithin(ctx, log, limits, slices.Concat(flags, keep, []string{timeout}, packages)...)
 		t.addGoTests(o, how)
@@ -67,7 +67,7 @@ func (t *tester) runGoTests(ctx context.Context, bar *progress.Bar) error {
 		return err
 	}
 
-	bar.Show(0, "building the race detector")
+	bar.Show(len(t.runs), "building the race detector")
 	if t.noRace = t.buildWithRace(ctx); t.noRace != nil {
 		return ctx.Err()
 	}
