@@ -107,7 +107,7 @@ func TestAnOldListingCountsOnceAlthoughItsPageIsCheckedTwice(t *testing.T) {
 	require.NoError(t, err)
 	c := checkAll(t, clone.Dir, &checker{depth: usualDepth, change: ch})
 	assert.Len(t, c.findings, 2)
-	assert.Contains(t, c.summary(), "by hand: 0.")
+	assert.Contains(t, c.summary(), "Nothing needs an edit by hand. Old blocks: 2.")
 }
 
 func TestAPlayWaitsOnlyIfItListsNoCodeOfAChangedFile(t *testing.T) {

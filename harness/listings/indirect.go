@@ -28,7 +28,7 @@ func (c *checker) checkNearestFirst(ctx context.Context, paths []string) error {
 		return errors.Join(err, c.runJobs(ctx, waiting))
 	}
 	for _, j := range waiting {
-		c.left["they only import your code, and no output has changed; ALL=1 runs them too"] += j.runs
+		c.left["they run code that imports yours, and no nearer output has changed; ALL=1 runs them too"] += j.runs
 	}
 	return err
 }

@@ -1,12 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -75,9 +77,25 @@ func (c *checker) compile(ctx context.Context, bugs []zoo.Bug, packages string) 
 	})
 	for _, b := range bugs {
 		if stale[b.ID] != nil {
-			firstEdit := slices.IndexFunc(linesOf(c.root, b.File), func(line string) bool { return strings.HasPrefix(line, "@@") })
-			c.reportAt(b.File, max(1, firstEdit+1), "%s", strings.TrimSpace(errors.Unwrap(stale[b.ID]).Error()))
+			c.reportEdit(b.File, strings.TrimSpace(errors.Unwrap(stale[b.ID]).Error()))
 		}
 	}
 	return err
+}
+
+var (
+	placeInCopy   = regexp.MustCompile(`(?m)^(bug \S+ in )?\S+:\d+(:\d+)?: `)
+	undefinedName = regexp.MustCompile(`([\w.]+) undefined|undefined: (\S+)`)
+)
+
+// reportEdit reports a complaint about an edit, at the line that has the undefined name or else where the
+// edit begins. The compiler's own place is of no use, because it lies in a temporary copy.
+func (c *checker) reportEdit(file, complaint string) {
+	complaint = placeInCopy.ReplaceAllString(complaint, "")
+	wanted := "@@"
+	if m := undefinedName.FindStringSubmatch(complaint); m != nil {
+		wanted = cmp.Or(m[1], m[2])
+	}
+	line := slices.IndexFunc(linesOf(c.root, file), func(line string) bool { return strings.Contains(line, wanted) })
+	c.reportAt(file, max(1, line+1), "%s", complaint)
 }

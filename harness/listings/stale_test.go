@@ -40,6 +40,7 @@ func TestARenameAndARewrittenLineAreFoundEverywhere(t *testing.T) {
 	renamed := strings.NewReplacer("countVote(", "addVote(", "1 > 0", "0 < 1", "save", "store").Replace(text)
 	require.NoError(t, os.WriteFile(filepath.Join(c.root, source), []byte(renamed), 0o644))
 	require.NoError(t, c.checkReferences(t.Context()))
+	assert.Contains(t, c.findings, "solutions/01-map/1-x/wrong/call.diff:4: undefined: countVote")
 	for _, finding := range c.findings {
 		file, _, _ := strings.Cut(finding, ":")
 		assert.Contains(t, stale, file, finding)
