@@ -84,7 +84,7 @@ func (c *checker) compile(ctx context.Context, bugs []zoo.Bug, packages string) 
 }
 
 var (
-	placeInCopy   = regexp.MustCompile(`(?m)^(bug \S+ in )?\S+:\d+(:\d+)?: `)
+	placeInCopy   = regexp.MustCompile(`(?m)^.*?(\.go|bug \S+ in \S+?):\d+(:\d+)?: `)
 	undefinedName = regexp.MustCompile(`([\w.]+) undefined|undefined: (\S+)`)
 )
 
