@@ -96,9 +96,7 @@ func writeWhileLocked(event string) string {
 			holder.Close()
 		})
 	case "the context ends":
-		var cancel func()
-		ctx, cancel = context.WithTimeout(ctx, delay)
-		defer cancel()
+		ctx = giveUpAfter(delay, context.DeadlineExceeded)
 	default:
 		time.AfterFunc(delay, func() { s.Close() })
 	}

@@ -2,12 +2,14 @@ package mapped_test
 
 import (
 	"bufio"
+	"context"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -91,10 +93,12 @@ func (c *child) kill() {
 	c.cmd.Wait()
 }
 
-// stop pauses the child wherever it is. It returns once the child has stopped.
+// stop asks a child that plays writeAndStop to pause in the middle of its work. It returns once the
+// child has stopped.
 func (c *child) stop() {
 	c.t.Helper()
-	require.NoError(c.t, c.cmd.Process.Signal(syscall.SIGSTOP))
+	_, err := fmt.Fprintln(c.in)
+	require.NoError(c.t, err)
 	var status syscall.WaitStatus
 	for {
 		_, err := syscall.Wait4(c.cmd.Process.Pid, &status, syscall.WUNTRACED, nil)
@@ -146,5 +150,36 @@ func otherLockSoon(t *testing.T, path string) (free func()) {
 		}
 		require.Less(t, looks, 5000, "the lock was never given back")
 		<-time.After(time.Millisecond)
+	}
+}
+
+// patience is a context whose time begins to run at its first use. An ordinary timeout could pass
+// before the call that it is meant to interrupt has begun.
+type patience struct {
+	context.Context
+	start  func()
+	done   chan struct{}
+	reason error
+}
+
+// giveUpAfter returns a context that ends with reason, d after its first use.
+func giveUpAfter(d time.Duration, reason error) context.Context {
+	done := make(chan struct{})
+	start := sync.OnceFunc(func() { time.AfterFunc(d, func() { close(done) }) })
+	return patience{context.Background(), start, done, reason}
+}
+
+func (p patience) Done() <-chan struct{} {
+	p.start()
+	return p.done
+}
+
+func (p patience) Err() error {
+	defer p.start()
+	select {
+	case <-p.done:
+		return p.reason
+	default:
+		return nil
 	}
 }
