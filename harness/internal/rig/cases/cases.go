@@ -103,7 +103,7 @@ func MultiKey() Case {
 	return Case{
 		Name:     "multi-key",
 		Asks:     "Money moves between two keys while others look: is the total always right?",
-		Run:      func(r *rig.Run) { Transfers(r, transfer) },
+		Run:      transferKeyByKey,
 		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Bank("acct-", accounts*opening, "liveness", "quiet"), check.Versions},
 	}
 }
