@@ -6,14 +6,20 @@ import (
 	"zeyrho/harness/internal/rig/workload"
 )
 
-// Contended has eight users fight over four keys and a counter.
+// Contended has eight users fight over four keys and a counter. If each was done before the next had
+// started, they fight again.
 func Contended(r *rig.Run) {
 	fight, count := workload.MixedOps(r.Scaled(20), workload.Keys(4)), workload.Increments(r.Scaled(5), "counter")
-	r.Load("warm-up", 8, func(w *rig.Worker) {
-		fight(w)
-		w.Scan("k", "", 0)
-		count(w)
-	})
+	for range 5 {
+		r.Load("warm-up", 8, func(w *rig.Worker) {
+			fight(w)
+			w.Scan("k", "", 0)
+			count(w)
+		})
+		if writesOverlap(r.Rec.History().Ops) {
+			break
+		}
+	}
 	r.ReadBack(append(workload.Keys(4), "counter")...)
 	RequireOverlap(r, r.Rec.History().Ops)
 }

@@ -153,7 +153,7 @@ func LogFillingWrites(n int) func(*rig.Worker) {
 
 // ReadALot reads keys and pages, with an occasional write.
 func ReadALot(w *rig.Worker, n int, names []string) {
-	for i := range n {
+	for i := 0; w.HasMoreWork(i, n); i++ {
 		name := names[w.Rand.IntN(len(names))]
 		switch {
 		case i%8 == 3:
