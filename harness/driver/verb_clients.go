@@ -18,9 +18,9 @@ import (
 )
 
 // runClients has clients in this process use a cluster of step 07 for a while. They carry on for
-// longer if they have had fewer than -ops answers by then: a busy machine takes its time. Their
-// requests travel in shared messages, and they give up quickly. In the end, one client reads
-// everything.
+// longer if they have had fewer than -ops answers by then, or if faults are still to come: a busy
+// machine takes its time. Their requests travel in shared messages, and they give up quickly.
+// In the end, one client reads everything.
 func runClients(c config, out io.Writer) error {
 	rec := history.NewRecorder(c.header("clients", "07"))
 	shared := pipeline.New()
@@ -32,7 +32,8 @@ func runClients(c config, out io.Writer) error {
 	began := time.Now()
 	goesOn := func() bool {
 		past := time.Since(began)
-		return past < c.lasts || past < 5*c.lasts && rec.Counts().OK < c.ops
+		isUnfinished := rec.Counts().OK < c.ops || c.faultsPending()
+		return past < c.lasts || past < 5*c.lasts && isUnfinished
 	}
 	var users sync.WaitGroup
 	for n := range c.clients {
@@ -54,6 +55,9 @@ func runClients(c config, out io.Writer) error {
 		})
 	}
 	users.Wait()
+	if c.faultsPending() {
+		return fmt.Errorf("driver clients: faults were still to come after %v", 5*c.lasts)
+	}
 	rec.Phase("quiet")
 	last, err := dial(time.Second, 10*time.Second)
 	if err != nil {

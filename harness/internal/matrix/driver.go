@@ -110,13 +110,15 @@ func runHeld(r *rig.Run, what string) {
 	}
 }
 
-// runWithDriver has the driver's clients use the cluster while happens runs. Their history becomes the
-// run's history.
+// runWithDriver has the driver's clients use the cluster while happens runs, and they carry on at least until
+// it returns. Their history becomes the run's history.
 func runWithDriver(c *rig.Cluster, happens func(), verb string, args ...string) {
 	r, began := c.R, c.R.Rec.Now()
+	pending := filepath.Join(r.Dir, "faults-pending")
+	r.Must(os.WriteFile(pending, nil, 0o600))
 	var clients sync.WaitGroup
 	clients.Go(func() {
-		h, exit := drive(r, verb, append(args, "-connect", allAddresses(c))...)
+		h, exit := drive(r, verb, append(args, "-connect", allAddresses(c), "-while", pending)...)
 		if exit != "" {
 			r.Fail(fmt.Errorf("driver %s: %s", verb, exit))
 		}
@@ -126,7 +128,10 @@ func runWithDriver(c *rig.Cluster, happens func(), verb string, args ...string) 
 		}
 		adapterOf(r).driverOps = h.Ops
 	})
-	clients.Go(happens)
+	clients.Go(func() {
+		defer os.Remove(pending)
+		happens()
+	})
 	clients.Wait()
 	awaitConvergence(c)
 }

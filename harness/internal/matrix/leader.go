@@ -98,7 +98,7 @@ func shareMessages(r *rig.Run) {
 		r.Sleep(200 * time.Millisecond)
 	}
 	runWithDriver(c, func() {
-		r.Sleep(500 * time.Millisecond)
+		awaitEntries(c, 20)
 		for range 10 { // only some of these pauses part the requests of one message
 			still("the leader is paused for a moment", func() { r.Sleep(time.Duration(150+r.Rand.IntN(100)) * time.Millisecond) })
 		}
