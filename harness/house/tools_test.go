@@ -65,6 +65,16 @@ func TestAFailedBuildBlamesTheReaderOnlyForAChange(t *testing.T) {
 	assert.Contains(t, said, "WSL2")
 }
 
+func TestAProgramKeepsItsStatusIfTheTerminalCannotBeRestored(t *testing.T) {
+	dir := tinyCourse(t, map[string]string{"steps/01-map/main.go": "package main\n\nimport \"os\"\n\nfunc main() { os.Exit(len(os.Args) - 1) }\n"})
+	replaceProgram(t, "stty", `[ "$1" = -g ] && echo "state $$" || { echo "stty: invalid argument" >&2; exit 1; }`)
+	for arguments, want := range map[string]int{"": 0, "a b c": 3} {
+		said, status := typeInCourse(t, dir, "sh harness/scripts/run.sh ./steps/01-map "+arguments)
+		assert.Equal(t, want, status, said)
+		assert.NotContains(t, said, "invalid argument")
+	}
+}
+
 func TestALeftoverGOARCHIsNamed(t *testing.T) {
 	said, status := typeInCourse(t, tinyCourse(t, nil), "GOARCH=wasm make run-1")
 	assert.NotZero(t, status)

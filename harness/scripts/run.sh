@@ -27,5 +27,8 @@ terminal=$(stty -g 2>/dev/null) || exec "$program" "$@"
 trap : INT
 status=0
 "$program" "$@" || status=$?
-stty "$terminal"
+# Some stty refuse the state that they have printed. If nothing has changed it, nothing is lost.
+if [ "$(stty -g 2>/dev/null)" != "$terminal" ]; then
+	stty "$terminal" 2>/dev/null || stty sane 2>/dev/null || true
+fi
 exit $status
