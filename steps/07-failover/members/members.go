@@ -39,6 +39,7 @@ import (
 //   - current is the result of the applied entries and of the changes in unapplied.
 //   - No change may begin before the previous one has been applied.
 //   - A leader is a voter.
+//   - No node is among the followers twice.
 type Members struct {
 	*catchup.Catchup
 	first []node.ID // the other nodes that a new cluster begins with: its "first members"
@@ -93,11 +94,13 @@ func (m *Members) refresh() {
 	}
 	m.scanLog()
 
-	// A node gets entries until its removal is applied, so it usually learns that it is out.
+	// A node gets entries until its removal is applied, so it usually learns that it is out. Only
+	// its last change matters: it may have been added again, and its disk must not count twice.
 	var leaving []node.ID
 	next := m.Catchup.Members // the members as of Applied
 	for _, change := range m.unapplied {
 		next = change.Of(next)
+		leaving = slices.DeleteFunc(leaving, func(id node.ID) bool { return id == change.ID })
 		if change.Gone && change.ID != m.Self {
 			leaving = append(leaving, change.ID)
 		}
