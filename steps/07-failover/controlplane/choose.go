@@ -15,13 +15,11 @@ import (
 // If several servers would win, choose takes the server named longest ago, and then the most
 // up-to-date log. Otherwise a server that reaches the plane but not its followers would be named
 // again and again.
-//
-// On a first reading, skip conclusive. It objects only if a disk has lost entries: see torn.go.
 func (p *Plane) choose(c *cluster) *server {
 	var candidates []*server
 	for _, s := range p.servers {
 		available := s.ClusterID == c.id && p.hears(s)
-		if available && p.elects(s, p.hears) && p.conclusive(s, p.hears) {
+		if available && p.mayLead(s, p.hears) {
 			candidates = append(candidates, s)
 		}
 	}
@@ -40,6 +38,13 @@ func (p *Plane) choose(c *cluster) *server {
 			cmp.Compare(b.Last.Index, a.Last.Index),
 		)
 	})
+}
+
+// mayLead reports whether s has the votes to lead. On a first reading, look only at elects. The other
+// two matter only while a voter is being removed (leaving.go), or if a disk has lost entries (torn.go).
+func (p *Plane) mayLead(s *server, mayVote func(*server) bool) bool {
+	wins := p.elects(s, mayVote) || p.electsLeaving(s, mayVote)
+	return wins && p.conclusive(s, mayVote)
 }
 
 // elects reports whether s would win an election. Only servers for which mayVote returns true can

@@ -100,7 +100,7 @@ func (p *Plane) answer(id node.ID, report Report) Order {
 	readyToBegin := p.inCurrentEpoch(s) && !s.Leads && !s.Over
 	if named && readyToBegin {
 		fenced := func(other *server) bool { return other.Epoch == order.Epoch }
-		order.Lead = p.elects(s, fenced) && p.conclusive(s, fenced)
+		order.Lead = p.mayLead(s, fenced)
 	}
 	return order
 }

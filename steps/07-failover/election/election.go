@@ -56,6 +56,7 @@ type Election struct {
 
 	boundUntil time.Duration // lease.go: when any lease that this node granted before its start has run out
 	torn       []node.ID     // torn.go: the voters that may have lost entries which this node lacks
+	neededAt   time.Duration // leaving.go: when an election last had to wait for this node, which is not a voter
 	retired    bool          // handover.go: whether this node is about to be stopped
 	handover   handover
 	pace       pace
@@ -111,6 +112,9 @@ func (e *Election) Handle(input any) {
 	switch in := m.Body.(type) {
 	case VoteRequest:
 		e.noticeLeader()
+		if e.blocksWhileLeaving(in) {
+			e.neededAt = e.Replica.Now
+		}
 		answer := e.requestVote(in)
 		e.Replication.Send(m.From, e.withEndOfLog(answer))
 	case Vote:
@@ -193,9 +197,11 @@ func (e *Election) becomeCandidate(request VoteRequest) {
 	e.countVote(members.Voter{ID: e.Replica.Self, Disk: e.Replica.Disk})
 }
 
-// mayLead reports whether this node is a voter, and is not about to be stopped.
+// mayLead reports whether this node is a voter or is still needed, and is not about to be stopped.
 func (e *Election) mayLead() bool {
-	return !e.retired && e.Members.Counts(e.Replica.Self, e.Replica.Disk)
+	isVoter := e.Members.Counts(e.Replica.Self, e.Replica.Disk)
+	stillNeeded := e.neededAt > e.leaderSeen
+	return !e.retired && (isVoter || stillNeeded)
 }
 
 // requestVote answers a candidate. A term names its leader, so to enter the term is to vote.

@@ -33,6 +33,10 @@ func (m *Members) Tick() {
 		m.writeFirst()
 		return
 	}
+	if m.isLeaving() {
+		m.stepDownOnceRemoved()
+		return
+	}
 
 	if m.Now-m.goalSet > lately || !m.inOwnEpoch(m.goal) {
 		m.goal = m.Committed
@@ -108,6 +112,8 @@ func (m *Members) Ready() error {
 	switch {
 	case !m.Leads:
 		return replication.NotLeader(m.Leader())
+	case m.isLeaving():
+		return errLeaving
 	case len(m.unapplied) > 0:
 		return fmt.Errorf("%w: another change of the members is under way, at %d", ErrTooEarly, m.unapplied[0].index)
 	case !m.inOwnEpoch(m.Applied):

@@ -38,7 +38,7 @@ import (
 // Invariants:
 //   - current is the result of the applied entries and of the changes in unapplied.
 //   - No change may begin before the previous one has been applied.
-//   - A leader is a voter.
+//   - A leader is a voter, unless it leads only to commit its own removal: see leaving.go.
 //   - No node is among the followers twice.
 type Members struct {
 	*catchup.Catchup
@@ -70,7 +70,7 @@ func New(c *catchup.Catchup, first []node.ID) *Members {
 	m := &Members{Catchup: c, first: first}
 	c.Counts = func(f *replication.Follower) bool { return has(m.Enough(), f.ID, f.Disk) }
 	c.Changed = func() { m.refreshedAt = 0 }
-	c.Hold = m.hold
+	c.Hold = func(w replication.Write) bool { return m.refuseIfLeaving(w) || m.hold(w) }
 	m.refresh()
 	return m
 }
@@ -156,6 +156,9 @@ func (m *Members) announce(next []snapshot.Member, leaving []node.ID) {
 
 	m.SetFollowers(followers)
 	m.Acks = len(commitVoters(next))/2 + 1
+	if m.leadsWithoutVote(next) {
+		m.Acks++ // replication always counts the leader's disk, and this one must not help
+	}
 }
 
 // find returns the current member with the given ID, and whether there is one.

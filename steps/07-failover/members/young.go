@@ -76,15 +76,19 @@ func (m *Members) release() {
 		case !m.tooYoung():
 			m.Replication.Handle(w.Write)
 		case m.Now-w.came > maxHold:
-			err := fmt.Errorf("%w: the new cluster is waiting for %v", replication.ErrNotYet, m.Missing())
-			refuse := func() { w.Reply(replication.Result{Answer: machine.Answer{Err: err}}) }
-			m.Out.Replies = append(m.Out.Replies, refuse)
+			m.refuse(w.Write, fmt.Errorf("%w: the new cluster is waiting for %v", replication.ErrNotYet, m.Missing()))
 		default:
 			return
 		}
 		y.held = y.held[1:]
 	}
 	y.held = nil
+}
+
+// refuse answers w with an error.
+func (m *Members) refuse(w replication.Write, err error) {
+	reply := func() { w.Reply(replication.Result{Answer: machine.Answer{Err: err}}) }
+	m.Out.Replies = append(m.Out.Replies, reply)
 }
 
 // Missing returns the first members that are not voters, though they are meant to be.

@@ -12,18 +12,20 @@ import (
 // voters checks what follows from the members at a leader. Package sim compares the members
 // themselves with the log.
 func voters(m *members.Members) func() error {
+	committed := false // whether the leader's whole log was committed at the last check
 	return func() error {
 		if !m.Leads {
+			committed = false
 			return nil
 		}
 
-		all, voters, isVoter := m.All(), 0, false
+		all, voters, isVoter, isMeantToVote := m.All(), 0, false, false
 		for _, member := range all {
 			if member.Disk != 0 {
 				voters++
 			}
 			if member.ID == m.Self {
-				isVoter = member.Disk == m.Disk
+				isVoter, isMeantToVote = member.Disk == m.Disk, member.Voter
 				continue
 			}
 			if !slices.ContainsFunc(m.Followers, func(f *replication.Follower) bool { return f.ID == member.ID }) {
@@ -31,12 +33,21 @@ func voters(m *members.Members) func() error {
 			}
 		}
 
+		quorum := m.Quorum(voters)
+		if !isVoter {
+			quorum-- // replication counts the leader's own disk
+		}
+
+		// A leaving node may lead until the turn after it has committed its no-op entry, and write nothing else.
+		last := m.Log.Last()
+		onlyLeaves := !isMeantToVote && !committed && m.Log.At(last.Index-1).Epoch != last.Epoch
+		committed = m.Committed == last.Index
 		switch {
 		case len(all) == 0:
-		case !isVoter:
+		case !isVoter && !onlyLeaves:
 			return breach("a leader is a voter", "leads term %v, but its own log does not name its disk as a voter", m.Epoch)
-		case 2*m.Quorum(voters) <= voters:
-			return breach("a quorum is a majority", "has %d voters, but commits what %d disks have", voters, m.Quorum(voters))
+		case 2*quorum <= voters:
+			return breach("a quorum is a majority", "has %d voters, but commits what %d of them have", voters, quorum)
 		}
 		return nil
 	}

@@ -71,10 +71,11 @@ type Cluster struct {
 // New returns n nodes that have not been started. All of them use c.
 func New(n int, c store.Config) *Cluster {
 	w := &Cluster{config: c, Nodes: map[node.ID]*store.Node{}, said: map[node.ID]string{}, clocks: map[node.ID]*clock{}}
+	change := changeMembers(w.Nodes)
 	w.World = script.New(n, script.Recipe{
 		Usage: Usage + batchUsage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who, Lanes: w.lanes,
 		Verbs: map[string]func(script.Line, *script.Member) error{
-			"join": script.Join, "add": w.change, "learn": w.change, "remove": w.change, "retire": w.retire,
+			"join": script.Join, "add": change, "learn": change, "remove": change, "retire": w.retire,
 			"elect": w.elect, "timeout": w.timeout, "stop-clock": w.stopClock,
 		},
 	})
@@ -133,13 +134,20 @@ func (w *Cluster) who(m *script.Member) string {
 	return catchup.DescribeMembers(members)
 }
 
-func (w *Cluster) change(s script.Line, leader *script.Member) error {
-	id, err := node.ParseID(s.Word(2))
-	if err != nil {
-		return err
+// changeMembers returns the verb behind "add", "learn" and "remove".
+func changeMembers(nodes map[node.ID]*store.Node) func(script.Line, *script.Member) error {
+	return func(s script.Line, leader *script.Member) error {
+		id, err := node.ParseID(s.Word(2))
+		if err != nil {
+			return err
+		}
+		if nodes[leader.ID] == nil {
+			return fmt.Errorf("%v is not a running server", leader.ID)
+		}
+		member := snapshot.Member{ID: id, Peer: fmt.Sprintf("host%d:1", id), Voter: s.Word(0) == "add"}
+		c := catchup.Change{Member: member, Gone: s.Word(0) == "remove"}
+		return s.Begin(leader, s.Call(leader, s.Word(0)+" "+id.String(), func() error { return nodes[leader.ID].Members.Change(c) }))
 	}
-	c := catchup.Change{Member: snapshot.Member{ID: id, Peer: fmt.Sprintf("host%d:1", id), Voter: s.Word(0) == "add"}, Gone: s.Word(0) == "remove"}
-	return s.Begin(leader, w.Call(leader, s.Word(0)+" "+id.String(), func() error { return w.Nodes[leader.ID].Members.Change(c) }))
 }
 
 func (w *Cluster) retire(s script.Line, m *script.Member) error {

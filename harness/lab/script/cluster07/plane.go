@@ -18,6 +18,8 @@ cluster [nodes=NODES] [mode=any|longest|leases] [cold]
     start again with new servers, and one more node as their control plane
 promote NODE [unsynced]
     it hands over
+remove NODE ID [unsynced]
+    an operator asks NODE to remove ID
 wait
 wait TIME
     time passes until the plane names another leader; with TIME, until that leads
@@ -43,7 +45,7 @@ func BeginWithPlane(d script.Line) *script.World {
 	}
 	w.World = script.New(servers+1, script.Recipe{
 		Usage: planeUsage, Open: w.open, Status: w.status, Hide: w.hides,
-		Verbs: map[string]func(script.Line, *script.Member) error{"wait": w.wait},
+		Verbs: map[string]func(script.Line, *script.Member) error{"wait": w.wait, "remove": changeMembers(w.nodes)},
 	})
 	w.plane = w.Members[servers]
 	return w.World

@@ -1,0 +1,31 @@
+package controlplane
+
+import (
+	"slices"
+
+	"zeyrho/steps/07-failover/members"
+)
+
+// electsLeaving reports whether s must lead, and would win, although its own log no longer names it
+// as a voter. Read members/leaving.go first: it has the reason. s is needed if another server still
+// counts on its vote and cannot get it.
+func (p *Plane) electsLeaving(s *server, mayVote func(*server) bool) bool {
+	self := members.Voter{ID: s.id, Disk: s.Disk}
+	if slices.Contains(s.Voters, self) {
+		return false
+	}
+
+	needed := slices.ContainsFunc(p.servers, func(other *server) bool {
+		countsOnIt := slices.Contains(other.Voters, self)
+		return mayVote(other) && countsOnIt && other.Last.Before(s.Last)
+	})
+
+	votes := 0
+	for _, voter := range s.Voters {
+		other := p.find(voter.ID)
+		if other != nil && mayVote(other) && agrees(other, voter, s) {
+			votes++
+		}
+	}
+	return needed && 2*votes > len(s.Voters)
+}
