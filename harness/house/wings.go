@@ -13,7 +13,7 @@ var (
 	forPages  = []string{"harness/internal/docs"}
 	forAll    = []string{
 		"harness/internal/rig", "harness/internal/curl", "harness/internal/power", "harness/internal/limits",
-		"harness/internal/sys", "harness/internal/text",
+		"harness/internal/sys", "harness/internal/text", "harness/internal/promotion",
 	}
 	// frontEnds may reach all of those, and none of those may reach them.
 	frontEnds = []string{"harness/internal/cli", "harness/scenario", "harness/report"}

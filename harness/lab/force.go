@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"syscall"
+
+	"zeyrho/harness/internal/promotion"
 )
 
 // forceNew makes a node the only member of a new cluster. The other members are removed, so that
@@ -54,7 +56,7 @@ func (o *operator) survivor(ctx context.Context, id int) (*view, error) {
 	}
 
 	for _, other := range all {
-		if other.Cluster == v.Cluster && compareLogs(*v, other) < 0 {
+		if other.Cluster == v.Cluster && promotion.Compare(v.node(len(all)), other.node(len(all))) < 0 {
 			return nil, fmt.Errorf("the log of %s is more up to date than n%d's: force the new cluster there or, to give up its writes, kill it first", other.name, id)
 		}
 	}

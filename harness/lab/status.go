@@ -46,6 +46,7 @@ type report struct {
 		Receiving *struct{ Bytes, Size float64 }
 	}
 	Members []member
+	Voters  []string
 }
 
 // member is a member as nodes list it.

@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"testing"
 
@@ -67,47 +66,70 @@ func TestWhoeverHasTooFewDisksIsToldSo(t *testing.T) {
 	require.Contains(t, at(t, lab.Promotes, leader, node(t, 503, "")).says("status"), "a write needs a quorum of 2 disks, and 1 of 2 nodes can be reached\n")
 }
 
+// promotable is a server that goes to its next term at every fence and every promotion.
+type promotable struct {
+	url   string
+	asked []string
+}
+
+// newPromotable starts the node id in a term with that number. fields are the rest of its status.
+func newPromotable(t *testing.T, id, term int, fields string) *promotable {
+	p, leader := new(promotable), 1
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		p.asked = append(p.asked, r.Method+" "+r.URL.RequestURI())
+		if r.Method == http.MethodPost {
+			term, leader = term+1, id
+		}
+		fmt.Fprintf(w, `{"id":"n%d","role":"follower","epoch":"%d.n%d",%s}`, id, term, leader, fields)
+	}))
+	t.Cleanup(s.Close)
+	p.url = s.URL
+	return p
+}
+
 func TestPromoteLongestChoosesTheMostUpToDateLog(t *testing.T) {
 	for want, logs := range map[string][3]string{
-		"n2": {`"last":9,"last_epoch":"1.n1"`, `"last":8,"last_epoch":"2.n3"`, `"last":7,"last_epoch":"2.n3"`},
-		"n3": {`"last":9,"last_epoch":"1.n1"`, `"last":8,"last_epoch":"1.n1"`, `"last":10,"last_epoch":"1.n1"`},
-		"n1": {`"last":9,"last_epoch":"1.n1","torn":true`, `"last":8,"last_epoch":"1.n1"`, `"last":8,"last_epoch":"1.n1"`},
+		"n2": {`"last":9,"last_epoch":"1.n1"`, `"last":8,"last_epoch":"2.n1"`, `"last":7,"last_epoch":"2.n1"`},
+		"n3": {`"last":9,"last_epoch":"2.n1"`, `"last":8,"last_epoch":"2.n1"`, `"last":10,"last_epoch":"2.n1"`},
+		"n1": {`"last":9,"last_epoch":"2.n1","torn":true`, `"last":8,"last_epoch":"2.n1"`, `"last":8,"last_epoch":"2.n1"`},
 	} {
 		var urls []string
 		for i, log := range logs {
-			urls = append(urls, node(t, 200, fmt.Sprintf(`{"id":"n%d","role":"follower","epoch":"4.n%[1]d",%s}`, i+1, log)))
+			urls = append(urls, newPromotable(t, i+1, 2, log).url)
 		}
 		require.Equal(t, want+" leads, in term 4."+want+"\n", at(t, lab.Promotes, urls...).says("promote longest"))
 	}
-	torn := node(t, 200, `{"id":"n1","role":"starting","epoch":"1.n1","last":9,"last_epoch":"1.n1","torn":true}`)
-	whole := node(t, 200, `{"id":"n2","role":"follower","epoch":"2.n2","last":9,"last_epoch":"1.n1"}`)
-	require.Equal(t, "n2 leads, in term 2.n2\n", at(t, lab.Promotes, torn, whole).says("promote longest"))
+	torn := newPromotable(t, 1, 1, `"last":9,"last_epoch":"1.n1","torn":true`)
+	whole := newPromotable(t, 2, 1, `"last":9,"last_epoch":"1.n1"`)
+	require.Equal(t, "n2 leads, in term 3.n2\n", at(t, lab.Promotes, torn.url, whole.url).says("promote longest"))
 
 	learner := node(t, 200, `{"id":"n1","role":"learner","last":1}`)
 	require.Equal(t, "error: no node that could lead is answering\n", at(t, lab.Adds, learner).says("promote longest"))
 }
 
 func TestPromoteLongestFencesBeforeItCompares(t *testing.T) {
-	var asked []string
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		asked = append(asked, r.Method+" "+r.URL.Path)
-		io.WriteString(w, `{"id":"n2","role":"follower","epoch":"2.n1","leader":"n1","leader_heard_ms":20,"last":9,"last_epoch":"2.n1"}`)
-	}))
-	defer s.Close()
-	d := at(t, lab.Promotes, s.URL, node(t, 503, ""))
+	n2 := newPromotable(t, 2, 2, `"leader":"n1","leader_heard_ms":20,"last":9,"last_epoch":"2.n1"`)
+	d := at(t, lab.Promotes, n2.url, node(t, 503, ""))
 	require.Contains(t, d.says("status"), "n1 leads, according to the others, but is not among the nodes that were asked")
-	asked = nil
-	require.Equal(t, "only 1 of 2 nodes answered: anything that only the others have is lost\nn2 leads, in term 2.n1\n", d.says("promote longest"))
-	require.Subset(t, asked, []string{"POST /fence", "POST /promote"})
-	require.Less(t, slices.Index(asked, "POST /fence"), slices.Index(asked, "POST /promote"))
+	n2.asked = nil
+	require.Equal(t, "only 1 of 2 nodes answered: anything that only the others have is lost\nn2 leads, in term 4.n2\n", d.says("promote longest"))
+	require.Equal(t, []string{"GET /status", "POST /fence", "POST /promote?epoch=3.n2"}, n2.asked)
+}
+
+func TestPromoteLongestCountsEachVoterOnceAndNoOtherNode(t *testing.T) {
+	const status = `"voters":["n1","n2","n3"],"last":9,"last_epoch":"1.n1"`
+	n3, learner := newPromotable(t, 3, 1, status), newPromotable(t, 4, 1, status)
+	said := at(t, lab.Adds, n3.url, learner.url).says("promote longest")
+	require.Equal(t, "only 1 of 3 nodes answered: anything that only the others have is lost\nn3 leads, in term 3.n3\n", said)
+
+	sameNode := newPromotable(t, 2, 1, status).url + "," + newPromotable(t, 2, 1, status).url
+	require.Contains(t, at(t, lab.Adds, sameNode).says("promote longest"), "only 1 of 3 nodes answered")
 }
 
 func TestPromoteLongestLeavesALeaderThatIsAsGood(t *testing.T) {
 	leader := node(t, 200, `{"id":"n1","role":"leader","epoch":"2.n1","last":8,"last_epoch":"2.n1"}`)
 	same := node(t, 200, `{"id":"n2","role":"follower","epoch":"2.n1","last":9,"last_epoch":"2.n1"}`) // asked a little later
-	later := node(t, 200, `{"id":"n3","role":"follower","epoch":"3.n2","last":7,"last_epoch":"3.n2"}`)
 	require.Equal(t, "n1 already leads, and no log is more up to date than its own\n", at(t, lab.Promotes, leader, same).says("promote longest"))
-	require.Equal(t, "n3 leads, in term 3.n2\n", at(t, lab.Promotes, leader, same, later).says("promote longest"), "n1 was replaced, and its successor is gone")
 }
 
 func TestWhoeverHasNoLeaderIsToldWhatItTakes(t *testing.T) {

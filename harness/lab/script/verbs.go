@@ -143,46 +143,6 @@ func (w *World) settle() {
 	w.status()
 }
 
-// promote promotes m or, if that is nil, does as the shell's "promote longest".
-func (s Line) promote(m *Member) error {
-	if m == nil {
-		return s.promoteLongest()
-	}
-	if m.Node == nil {
-		return fmt.Errorf("%v is down", m.ID)
-	}
-	if m.Node.Promote == nil {
-		return fmt.Errorf("%v is not a server, so it cannot lead", m.ID)
-	}
-	return s.Begin(m, s.Promote(m))
-}
-
-// promoteLongest promotes the node whose log is most up to date, and fences the previous leader
-// at every node that answers.
-func (w *World) promoteLongest() error {
-	up := slices.DeleteFunc(slices.Clone(w.Members), func(m *Member) bool {
-		return m.Node == nil || m.Replication == nil || m.paused
-	})
-	if len(up) == 0 {
-		return errors.New("no node answers")
-	}
-	best, latest := up[0], node.Epoch(0)
-	for _, m := range up {
-		latest = max(latest, m.Epoch)
-		if best.Log.Last().Before(m.Log.Last()) {
-			best = m
-		}
-	}
-
-	w.Turn(best, func() { best.Replication.ObserveEpoch(latest) }, w.Promote(best))
-	for _, m := range up {
-		if m != best && best.Node != nil {
-			w.Turn(m, func() { m.Replication.ObserveEpoch(best.Epoch) })
-		}
-	}
-	return nil
-}
-
 // showLog prints a node's log, one entry to a line.
 func (s Line) showLog(m *Member) error {
 	entries, err := m.Log.From(m.Log.First(), 1<<20)

@@ -37,6 +37,19 @@ func programOf(open func(*host.Host) error) program.Program {
 	return host.Step{Name: "test", Kinds: host.Kinds(), Flags: func(*flag.FlagSet, *host.Flags) {}, Open: open}.Program()
 }
 
+func TestALatePromotionIsRefused(t *testing.T) {
+	_, o := serve(t, "-new")
+	labtest.Ask(o, "POST", "/fence", "")
+	labtest.Ask(o, "POST", "/fence", "")
+
+	status, body := labtest.Ask(o, "POST", "/promote?epoch=2.n1", "")
+	require.Equal(t, 409, status)
+	require.Contains(t, body, "n1 is in term 3.n1")
+
+	_, body = labtest.Ask(o, "POST", "/promote?epoch=3.n1", "")
+	require.JSONEq(t, `{"epoch": "4.n1"}`, body)
+}
+
 func TestAFencedLeaderLeadsAgainOnlyWhenPromoted(t *testing.T) {
 	_, o := serve(t, "-new")
 	status, body := labtest.Ask(o, "POST", "/promote", "")

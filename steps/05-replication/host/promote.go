@@ -1,6 +1,7 @@
 package host
 
 import (
+	"fmt"
 	"maps"
 	"net/http"
 
@@ -9,10 +10,17 @@ import (
 
 // Promote returns the handler that makes this node the leader, by calling promote in a turn. It
 // answers with the new term.
+//
+// The request may name the term in which the node was fenced, as in /promote?epoch=2.n3. If the node
+// has left that term, the request is late: another node may have led since the logs were compared.
 func Promote(h *Host, promote func() error) Handler {
 	return func(r *http.Request) (any, error) {
 		answer := map[string]string{}
 		err := h.Do(r.Context(), func() error {
+			fenced := r.URL.Query().Get("epoch")
+			if fenced != "" && fenced != h.Node.Epoch.String() {
+				return fmt.Errorf("%v is in term %v, not in %.40q: compare the logs again", h.Node.Self, h.Node.Epoch, fenced)
+			}
 			err := promote()
 			answer["epoch"] = h.Node.Epoch.String()
 			return err

@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"zeyrho/steps/04-journal/machine"
@@ -58,7 +59,8 @@ func addLog(s Status, r *replication.Replication) {
 	maps.Copy(s, Status{
 		"alarm":      r.Alarm(),
 		"torn":       r.Torn,
-		"acks":       r.Quorum(voters(r)),
+		"voters":     voters(r),
+		"acks":       r.Quorum(len(voters(r))),
 		"pending":    r.Pending(),
 		"cluster":    r.Log.ClusterID,
 		"first":      r.Log.First(),
@@ -72,15 +74,16 @@ func addLog(s Status, r *replication.Replication) {
 	})
 }
 
-// voters counts this node and its voting followers.
-func voters(r *replication.Replication) int {
-	n := 1
+// voters names this node and its voting followers.
+func voters(r *replication.Replication) []string {
+	names := []string{r.Self.String()}
 	for _, f := range r.Followers {
 		if r.Counts(f) {
-			n++
+			names = append(names, f.ID.String())
 		}
 	}
-	return n
+	slices.Sort(names)
+	return names
 }
 
 // addMachine adds the fields that describe the state machine.

@@ -28,6 +28,10 @@ func learnerStatus(c *catchup.Catchup) func(host05.Status) {
 		if hasJoined && s["role"] == "follower" {
 			s["role"] = "learner"
 		}
+		if hasJoined || c.Join {
+			voters, _ := s["voters"].([]string)
+			s["voters"] = slices.DeleteFunc(voters, func(name string) bool { return name == c.Self.String() })
+		}
 	}
 }
 

@@ -29,6 +29,7 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 	return func(s host05.Status) {
 		known := n.Members.All()
 		s["members"] = describeMembers(n)
+		delete(s, "voters") // the members say more
 		s["alarm"] = w.alarm()
 
 		var candidacy node.Epoch

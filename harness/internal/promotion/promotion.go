@@ -1,0 +1,154 @@
+// Package promotion is the rule behind "promote longest": fence the nodes, compare their logs, and
+// choose the most up-to-date one. The shell, the stories and the simulator's operator all call it.
+package promotion
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// Term is a term as step 05 stores it: a number, and in the lowest 16 bits the leader.
+type Term uint64
+
+func (t Term) number() uint64 { return uint64(t >> 16) }
+
+// String returns the number and the leader, such as 2.n3.
+func (t Term) String() string { return fmt.Sprintf("%d.n%d", t.number(), uint16(t)) }
+
+// Node is what a voter says about itself.
+type Node struct {
+	Name     string
+	Cluster  string // the ID of the cluster whose log it has; "" if the log is empty
+	Term     Term   // the latest term that it has entered
+	Leads    bool
+	LastTerm Term   // the term of its last entry
+	Last     uint64 // the index of that entry; 0 if the log is empty
+	Torn     bool   // whether the log has lost its end
+
+	Voters int // how many voters it knows of, with itself
+	Acks   int // how many disks it waits for when it leads; 0 if unknown
+}
+
+// Choice is the node that should lead.
+type Choice struct {
+	Node
+	Warning string // why acknowledged writes may be lost if it does; "" if none can be
+}
+
+// Longest chooses a leader among the voters that answer. If one of them leads and none has heard of
+// a later term, that leader stays, and Choice.Leads is set. Otherwise the caller must promote the choice.
+//
+// fence moves a node to its next term, and returns what the node says once that term is on its disk.
+func Longest(nodes []Node, fence func(Node) (Node, error)) (Choice, error) {
+	nodes = ofLargestCluster(nodes)
+	if len(nodes) == 0 {
+		return Choice{}, errors.New("no node that could lead is answering")
+	}
+
+	latest := slices.MaxFunc(nodes, func(a, b Node) int { return cmp.Compare(a.Term, b.Term) }).Term
+	for _, n := range nodes {
+		if n.Leads && n.Term == latest {
+			return Choice{Node: n}, nil
+		}
+	}
+
+	if err := fenceAll(nodes, fenceNumber(nodes, latest), fence); err != nil {
+		return Choice{}, err
+	}
+	return Choice{Node: slices.MaxFunc(nodes, Compare), Warning: warning(nodes)}, nil
+}
+
+// ofLargestCluster returns a copy of nodes without those whose disks belong to another cluster than most do.
+func ofLargestCluster(nodes []Node) []Node {
+	sizes, largest := map[string]int{}, ""
+	for _, n := range nodes {
+		if n.Cluster == "" {
+			continue
+		}
+		sizes[n.Cluster]++
+		if sizes[n.Cluster] > sizes[largest] {
+			largest = n.Cluster
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return n.Cluster != "" && n.Cluster != largest })
+}
+
+// fenceNumber returns a term's number that no leader has reached, not even one that does not answer.
+//
+// A node is promoted in the term after the fence of a majority, so one of these nodes knows of that
+// fence at least. If no log ends in the latest term, that may be such a fence. Then a leader may
+// have begun the next term, although none of these nodes has heard of it.
+func fenceNumber(nodes []Node, latest Term) uint64 {
+	hadLeader := slices.ContainsFunc(nodes, func(n Node) bool { return n.LastTerm == latest })
+	if hadLeader {
+		return latest.number() + 1
+	}
+	return latest.number() + 2
+}
+
+// fenceAll brings all nodes to terms with the same number, which is goal or more. One fence per node
+// would not do: a node that has missed term 2.n3 would go from 1.n1 to 2.n2, and still follow n3.
+func fenceAll(nodes []Node, goal uint64, fence func(Node) (Node, error)) error {
+	for {
+		i := slices.IndexFunc(nodes, func(n Node) bool { return n.Term.number() < goal })
+		if i < 0 {
+			return nil
+		}
+
+		fenced, err := fence(nodes[i])
+		if err != nil {
+			return fmt.Errorf("%s could not be fenced, so nobody was promoted: %w", nodes[i].Name, err)
+		}
+		if fenced.Term.number() <= nodes[i].Term.number() {
+			return fmt.Errorf("%s has not entered a later term, so nobody was promoted", nodes[i].Name)
+		}
+		nodes[i] = fenced
+		goal = max(goal, fenced.Term.number()) // it may have heard of a later term in the meantime
+	}
+}
+
+// Compare puts the less up to date of two logs first. If they end at the same position, a log that
+// has lost entries comes first: it may have filled their positions with something else.
+func Compare(a, b Node) int {
+	order := cmp.Or(cmp.Compare(a.LastTerm, b.LastTerm), cmp.Compare(a.Last, b.Last))
+	switch {
+	case order != 0 || a.Torn == b.Torn:
+		return order
+	case a.Torn:
+		return -1
+	}
+	return 1
+}
+
+// warning says why the logs of these nodes may lack an acknowledged write. It returns "" if they cannot.
+func warning(nodes []Node) string {
+	voters, logs, whole := len(nodes), 0, 0
+	for _, n := range nodes {
+		voters = max(voters, n.Voters)
+		if n.Last > 0 {
+			logs++
+		}
+		if n.Last > 0 && !n.Torn {
+			whole++
+		}
+	}
+
+	// The logs must overlap with every quorum. If a write needs few disks, a majority does not.
+	needed := voters/2 + 1
+	for _, n := range nodes {
+		if n.Acks > 0 {
+			needed = max(needed, voters-n.Acks+1)
+		}
+	}
+
+	const harm = "anything that only the others have is lost"
+	switch {
+	case len(nodes) < needed:
+		return fmt.Sprintf("only %d of %d nodes answered: %s", len(nodes), voters, harm)
+	case whole < needed && logs < voters: // if every voter has shown a log, none can be better
+		return fmt.Sprintf("only %d of %d nodes answered with a whole log: %s", whole, voters, harm)
+	}
+	return ""
+}

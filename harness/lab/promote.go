@@ -1,0 +1,97 @@
+package lab
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+
+	"zeyrho/harness/internal/promotion"
+	"zeyrho/steps/01-map/shell"
+)
+
+// promoteAny promotes the node that is named or, for "longest", the most up-to-date node.
+func (o *operator) promoteAny(ctx context.Context, args []shell.Word, out io.Writer) error {
+	if len(args) == 1 && args[0].Text == "longest" {
+		return o.promoteLongest(ctx, out)
+	}
+	return o.about("promote N", o.promote).Run(ctx, args, out)
+}
+
+// promote asks a node, wherever it is, to lead.
+func (o *operator) promote(ctx context.Context, id int, _ []int, out io.Writer) error {
+	all := o.look(ctx)
+	i := slices.IndexFunc(all, func(v view) bool { return v.name == name(id) })
+	if i < 0 {
+		return fmt.Errorf("n%d is not among those that answer", id)
+	}
+	if all[i].trouble != "" {
+		return fmt.Errorf("n%d does not answer: %s", id, all[i].trouble)
+	}
+	return askToLead(ctx, all[i].name, all[i].url+"/promote", out)
+}
+
+// askToLead sends a request for a promotion, and prints the new term.
+func askToLead(ctx context.Context, name, url string, out io.Writer) error {
+	var now struct{ Epoch string }
+	if err := call(ctx, http.MethodPost, url, "", &now); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "%s leads, in term %s\n", name, now.Epoch)
+	return nil
+}
+
+// promoteLongest promotes the node whose log is most up to date, unless there is a leader.
+func (o *operator) promoteLongest(ctx context.Context, out io.Writer) error {
+	all := o.look(ctx)
+	urls := map[string]string{}
+	var voters []promotion.Node
+	for _, v := range all {
+		if v.isVoter() && urls[v.name] == "" { // -connect may name a node twice
+			urls[v.name] = v.url
+			voters = append(voters, v.node(len(all)))
+		}
+	}
+
+	choice, err := promotion.Longest(voters, func(n promotion.Node) (promotion.Node, error) {
+		fenced := view{name: n.Name}
+		err := call(ctx, http.MethodPost, urls[n.Name]+"/fence", "", &fenced.report)
+		return fenced.node(len(all)), err
+	})
+	switch {
+	case err != nil:
+		return err
+	case choice.Leads:
+		fmt.Fprintf(out, "%s already leads, and no log is more up to date than its own\n", choice.Name)
+		return nil
+	case choice.Warning != "":
+		fmt.Fprintln(out, choice.Warning)
+	}
+	return askToLead(ctx, choice.Name, urls[choice.Name]+"/promote?epoch="+choice.Term.String(), out)
+}
+
+// isVoter reports whether a node answers, and is a voter. A learner that has just been started has
+// the role "starting", so only its list of the voters gives it away.
+func (v view) isVoter() bool {
+	hasRole := slices.Contains([]string{"leader", "follower", "starting"}, v.Role)
+	isListed := len(v.Voters) == 0 || slices.Contains(v.Voters, v.name)
+	return v.Last != "" && hasRole && isListed
+}
+
+// node returns v as package promotion wants it. If v does not list the voters, there are taken to be
+// as many as the shell knows nodes.
+func (v view) node(known int) promotion.Node {
+	return promotion.Node{
+		Name:     v.name,
+		Cluster:  v.Cluster,
+		Term:     promotion.Term(epoch(v.Epoch)),
+		Leads:    v.Role == "leader",
+		LastTerm: promotion.Term(epoch(v.LastEpoch)),
+		Last:     uint64(number(v.Last)),
+		Torn:     v.Torn,
+		Voters:   cmp.Or(len(v.Voters), known),
+		Acks:     int(number(v.Acks)),
+	}
+}

@@ -1,0 +1,72 @@
+package script
+
+import (
+	"fmt"
+	"slices"
+
+	"zeyrho/harness/internal/promotion"
+	"zeyrho/harness/internal/promotion/selfreport"
+	"zeyrho/steps/05-replication/node"
+)
+
+// promote promotes m or, if that is nil, does as the shell's "promote longest".
+func (s Line) promote(m *Member) error {
+	if m == nil {
+		return s.promoteLongest()
+	}
+	if m.Node == nil {
+		return fmt.Errorf("%v is down", m.ID)
+	}
+	if m.Node.Promote == nil {
+		return fmt.Errorf("%v is not a server, so it cannot lead", m.ID)
+	}
+	return s.Begin(m, s.Promote(m))
+}
+
+// promoteLongest promotes the node whose log is most up to date.
+//
+// No message moves during a verb, so the logs hold still without a fence of their own. The nodes
+// enter the new leader's term instead, all at once, and that fences them. So a script skips no term.
+func (w *World) promoteLongest() error {
+	up := w.runningVoters()
+	var nodes []promotion.Node
+	var latest node.Epoch
+	for _, m := range up {
+		nodes = append(nodes, selfreport.Of(m.Replication))
+		latest = max(latest, m.Epoch)
+	}
+
+	choice, err := promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
+		term := node.Epoch(n.Term)
+		n.Term, n.Leads = promotion.Term(term.Next(term.Leader())), false
+		return n, nil
+	})
+	if err != nil {
+		return err
+	}
+	if choice.Warning != "" && w.Audience != nil { // a conversation shows only what the nodes do
+		w.Say("%s", choice.Warning)
+	}
+
+	best := up[slices.IndexFunc(up, func(m *Member) bool { return m.ID.String() == choice.Name })]
+	w.Turn(best, func() { best.Replication.ObserveEpoch(latest) }, w.Promote(best))
+	for _, m := range up {
+		if m != best && best.Node != nil {
+			w.Turn(m, func() { m.Replication.ObserveEpoch(best.Epoch) })
+		}
+	}
+	return nil
+}
+
+// runningVoters returns the voters that an operator can reach. The first such node says who the voters
+// are: learners join later, so they have the higher numbers.
+func (w *World) runningVoters() []*Member {
+	up := slices.DeleteFunc(slices.Clone(w.Members), func(m *Member) bool {
+		return m.Node == nil || m.Replication == nil || m.paused
+	})
+	if len(up) == 0 {
+		return nil
+	}
+	voters := selfreport.Voters(up[0].Replication)
+	return slices.DeleteFunc(up, func(m *Member) bool { return !slices.Contains(voters, m.ID) })
+}
