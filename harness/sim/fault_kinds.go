@@ -61,12 +61,20 @@ const (
 	Campaign Kind = "campaign"  // Node is asked to become the leader, with the consent of the others
 	Meddle   Kind = "meddle"    // Node is asked for changes of the members that it must refuse, or that change nothing
 	Retire   Kind = "retire"    // Node is stopped in good order: if it leads, it hands over first
+
+	fenceNode      Kind = "fence"             // Node enters a term without a leader
+	promoteLongest Kind = "promote-longest"   // the shell's "promote longest"; it cannot reach Node, if set; with a Size, even if too few nodes answer
+	wipe           Kind = "wipe"              // like DiskGone, but nobody checks that the disk can be spared
+	addMember      Kind = "add-member"        // Node is started, and To is asked to make it a learner or, if Size is not 0, a voter
+	removeMember   Kind = "remove-member"     // To is asked to remove Node; if For is set, Node is ended then, unless it is a member
+	forceNew       Kind = "force-new-cluster" // the shell's "force-new-cluster", on the most up-to-date node
 )
 
 var kinds = []Kind{
 	Kill, Power, PowerAll, DiskGone, Stranger, Pause, Rot, RotEnd, Tear, Forced, FirstWrite, NewFlags, setBack, SlowDisk, DiskError, DiskFull, ShortWrite, FailedSync,
 	Cut, Split, Bridge, Deaf, Mute, Flap, SlowLink, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients,
 	Drift, Freeze, Promote, Appoint, Takeover, Join, Leave, Move, HandOver, Campaign, Meddle, Retire, Drop, Hold, Repeat,
+	fenceNode, promoteLongest, wipe, addMember, removeMember, forceNew,
 }
 
 // onMessage are the kinds that act on a single message, and so need a trigger.

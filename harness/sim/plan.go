@@ -50,6 +50,8 @@ type Operator string
 const (
 	Soon   Operator = ""        // once everything is healed
 	AtLast Operator = "at last" // only after everything the cluster does by itself has been judged
+
+	atShell Operator = "at the shell" // like Soon, but only with what the shell offers: see operator_shell.go
 )
 
 // Workload describes the clients and their operations.

@@ -52,7 +52,7 @@ func (p Plan) checkSettings() error {
 		return fmt.Errorf("limits: %w", err)
 	}
 	return cmp.Or(
-		oneOf("operator", p.Operator, Soon, AtLast),
+		oneOf("operator", p.Operator, Soon, AtLast, atShell),
 		oneOf("stage", p.Stage, "", controlplane.Any, controlplane.Longest, controlplane.Leases),
 		between("groups", p.Groups, 0, 'z'-'a'+1),
 		notNegative("segment", p.Segment),
@@ -125,7 +125,7 @@ func (p Plan) checkFaults() error {
 }
 
 // victimless are the kinds of fault that need no Node.
-var victimless = []Kind{PowerAll, Takeover, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients, Drop, Hold, Repeat}
+var victimless = []Kind{PowerAll, Takeover, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients, Drop, Hold, Repeat, promoteLongest, forceNew}
 
 // checkFault returns an error that begins with the name of the field that is wrong.
 func (p Plan) checkFault(f Fault) error {
@@ -136,6 +136,8 @@ func (p Plan) checkFault(f Fault) error {
 		return fmt.Errorf("node: %s needs one, such as n1 or leader", f.Kind)
 	case f.To == "" && (f.Kind == Cut || f.Kind == Flap):
 		return fmt.Errorf("to: %s needs the other end of the link", f.Kind)
+	case f.To == "" && (f.Kind == addMember || f.Kind == removeMember):
+		return fmt.Errorf("to: %s needs the node that is asked, such as leader", f.Kind)
 	case f.At < 0 || f.At > p.Times.Faults:
 		return fmt.Errorf("at: %v is not within the %v of times.faults", f.At, p.Times.Faults)
 	case f.For < 0 && (f.For != forGood || f.Kind == PowerAll):

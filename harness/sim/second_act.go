@@ -12,7 +12,6 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
-	"zeyrho/steps/06-catchup/snapshot"
 )
 
 // A fault may damage a node in silence: a follower that could no longer vote, a disk from which no
@@ -120,8 +119,7 @@ func (w *world) voters(l *host) (voters []*host, spare int) {
 func (w *world) members(h *host) []*host {
 	who := w.invariants.who(h)
 	return slices.DeleteFunc(slices.Clone(w.hosts), func(other *host) bool {
-		named := slices.ContainsFunc(who, func(m snapshot.Member) bool { return m.ID == other.id })
-		return other.process == nil || other.gone || w.system.elects && !named
+		return other.process == nil || other.gone || w.system.elects && !who.has(other.id)
 	})
 }
 

@@ -31,6 +31,7 @@ power-loss          444++++++
 disk-gone           ...5+++++
 hasty-promotion     ....++...
 wrong-promotion     ....77+++
+operator-promotes   ....++...
 disk-errors         ...~~~+++
 bit-rot             ...~~~+++
 torn-log            ......+++
@@ -53,6 +54,7 @@ bad-link            ......+++
 clock-jumps         ....+++++
 clock-set-back      ......+++
 membership-change   ......+++
+operator-replaces   ......+++
 young-cluster       ......+++
 forced-by-mistake   ......+..
 figure-8            .......++

@@ -19,13 +19,13 @@ func voters(m *members.Members) func() error {
 			return nil
 		}
 
-		all, voters, isVoter, isMeantToVote := m.All(), 0, false, false
+		all, voters, isVoter := m.All(), 0, false
 		for _, member := range all {
 			if member.Disk != 0 {
 				voters++
 			}
 			if member.ID == m.Self {
-				isVoter, isMeantToVote = member.Disk == m.Disk, member.Voter
+				isVoter = member.Disk == m.Disk
 				continue
 			}
 			if !slices.ContainsFunc(m.Followers, func(f *replication.Follower) bool { return f.ID == member.ID }) {
@@ -40,7 +40,7 @@ func voters(m *members.Members) func() error {
 
 		// A leaving node may lead until the turn after it has committed its no-op entry, and write nothing else.
 		last := m.Log.Last()
-		onlyLeaves := !isMeantToVote && !committed && m.Log.At(last.Index-1).Epoch != last.Epoch
+		onlyLeaves := !committed && m.Log.At(last.Index-1).Epoch != last.Epoch
 		committed = m.Committed == last.Index
 		switch {
 		case len(all) == 0:

@@ -57,6 +57,7 @@ var sectionOfScenario = map[string]string{
 	"broken-transfer":   transfer,
 	"figure-8":          earlierTerms,
 	"membership-change": membership,
+	"operator-replaces": membership,
 	"two-banks":         twoPhaseCommit,
 	"coordinator-dies":  recovery,
 	"promise-and-kill":  recovery,

@@ -1,0 +1,218 @@
+package sim
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/promotion"
+	"zeyrho/harness/internal/promotion/selfreport"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/06-catchup/snapshot"
+	membership "zeyrho/steps/07-failover/members"
+)
+
+// The operator of operator.go knows more than any reader, and goes by the book. This one has only
+// the shell and the API, and types whatever they accept. A command may lose writes only if the shell
+// warns of that or the pages describe it: see excuse.
+
+// adminTimeout is how long an operator's request may take, as on a real node.
+const adminTimeout = 5 * time.Second
+
+// excused is the code of the event after which a run may lose acknowledged writes. A run counts it
+// under the same name.
+const excused = "excused"
+
+// command carries out one of the shell's commands.
+func (w *world) command(h *host, f *Fault) {
+	switch f.Kind {
+	case fenceNode:
+		if h.process != nil && !w.system.elects {
+			w.count(string(fenceNode), 1)
+			w.does(h, "fences %v", h.id)
+			h.inbox = append(h.inbox, h.fence)
+			h.scheduleTurn()
+		}
+	case promoteLongest:
+		w.promoteLongest(h, f.Size > 0)
+	case wipe:
+		w.wipe(h, f)
+	case addMember, removeMember:
+		w.askForChange(h, f)
+	case forceNew:
+		w.forceNew()
+	}
+}
+
+// excuse notes that acknowledged writes may be lost from now on.
+func (w *world) excuse(why string) {
+	w.count(excused, 1)
+	w.tell("writes may be lost from here on: %s", why)
+	w.event(history.Event{Kind: history.Note, Code: excused, Text: w.story[len(w.story)-1].text})
+	w.careless = !w.system.elects // a forced cluster must keep every rule from its start
+}
+
+// fence does what POST /fence does. It must be called in a turn.
+func (h *host) fence() { h.process.replication.ObserveEpoch(h.process.Epoch.Next(h.id)) }
+
+// await has h run do in a turn, and returns what h says about itself then. Until that turn is synced,
+// the world goes on, so any fault can fall between two requests of one command.
+func (w *world) await(h *host, do func()) (report promotion.Node, err error) {
+	p, deadline := h.process, w.now+adminTimeout
+	answered := false
+	h.inbox = append(h.inbox, func() {
+		do()
+		report = selfreport.Of(p.replication)
+		p.Out.Replies = append(p.Out.Replies, func() { answered = true })
+	})
+	h.scheduleTurn()
+
+	w.runUntil(func() bool { return answered || p == nil || h.process != p || w.now > deadline || w.over })
+	if !answered {
+		return promotion.Node{}, errors.New("it does not answer")
+	}
+	return report, nil
+}
+
+// promoteLongest types "promote longest" at a shell that reaches all nodes but hidden, which may be nil.
+// Unless the operator insists, nothing is typed if the status shows that too few nodes answer.
+func (w *world) promoteLongest(hidden *host, insists bool) {
+	if w.taking || w.system.elects {
+		return
+	}
+	w.taking = true
+	defer func() { w.taking = false }()
+
+	var nodes []promotion.Node
+	for _, h := range w.hosts {
+		if h == hidden || h.learns() || h.paused > 0 {
+			continue
+		}
+		if report, err := w.await(h, func() {}); err == nil {
+			nodes = append(nodes, report)
+		}
+	}
+	if !insists && len(nodes) < max(w.needed(), w.plan.Nodes/2+1) {
+		return
+	}
+
+	halfFilled := false // whether a wiped node counts, although it still lacks writes
+	choice, err := promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
+		h := w.pick(n.Name, 0)
+		fenced, err := w.await(h, h.fence)
+		if err == nil {
+			w.does(h, "has fenced %v in term %v", h.id, fenced.Term)
+		}
+		halfFilled = halfFilled || h.amnesiac && fenced.Last > 0
+		return fenced, err
+	})
+	switch {
+	case err != nil || choice.Leads:
+		return
+	case choice.Warning != "":
+		w.excuse("the shell warns that " + choice.Warning)
+	case halfFilled:
+		w.excuse("a wiped node has only a part of the log, and the shell cannot tell")
+	}
+
+	h := w.pick(choice.Name, 0)
+	w.count(string(promoteLongest), 1)
+	w.does(h, "promotes %v, whose log is the most up to date", h.id)
+	_, _ = w.await(h, func() { // if it fails, the operator will notice
+		if h.process.Epoch == node.Epoch(choice.Term) { // the condition of POST /promote?epoch=
+			_ = h.process.promote()
+		}
+	})
+}
+
+// wipe ends a node and empties its disk, whether or not the others can do without it. It spares only
+// the last log, without which there would be no store left to judge.
+func (w *world) wipe(h *host, f *Fault) {
+	hasLog := func(other *host) bool {
+		mayLead := w.system.elects || !other.learns()
+		return other != h && mayLead && !other.gone && w.invariants.of(other).safe.Index > 0
+	}
+	if h.absent || !slices.ContainsFunc(w.hosts, hasLog) {
+		return
+	}
+	if !w.system.elects && !h.learns() && !w.spare(h) {
+		w.excuse("the others cannot do without the disk of " + h.name)
+	}
+	w.count(string(wipe), 1)
+	w.crash(h, h.disk.Clone(), &Fault{Kind: DiskGone, For: f.For}, "")
+}
+
+// askForChange asks the node f.To to add or remove h, whatever the state of the cluster.
+func (w *world) askForChange(h *host, f *Fault) {
+	c := catchup.Change{Member: snapshot.Member{ID: h.id}, Gone: true}
+	what := "remove " + h.name
+	if f.Kind == addMember {
+		c = catchup.Change{Member: snapshot.Member{ID: h.id, Peer: h.address, Voter: f.Size > 0}}
+		what = "make " + h.name + []string{" a learner", " a voter"}[min(f.Size, 1)]
+		h.absent = false
+		w.restart(h)
+	}
+
+	asked := w.pick(f.To, f.Draw)
+	if asked == nil || asked == w.plane {
+		return
+	}
+	w.does(h, "asks %v to %s", asked.id, what)
+	w.request(asked, c, w.now+adminTimeout, func() { w.count(string(f.Kind), 1) })
+
+	if c.Gone && f.For > 0 {
+		w.after(f.For.time(), func() {
+			if h.process != nil && !w.healed && w.invariants.agreed(c) {
+				w.does(h, "ends %v, which is not a member", h.id)
+				h.exit()
+			}
+		})
+	}
+}
+
+// request asks h for a change, again and again while h says that it is too early, as the API does.
+// If h accepts, it calls accepted.
+func (w *world) request(h *host, c catchup.Change, deadline time.Duration, accepted func()) {
+	if h.process == nil || w.healed || w.now > deadline {
+		return
+	}
+	h.inbox = append(h.inbox, func() {
+		err := h.process.change(c)
+		if err == nil {
+			accepted()
+		} else if errors.Is(err, membership.ErrTooEarly) {
+			w.after(10*ms, func() { w.request(h, c, deadline, accepted) })
+		}
+	})
+	h.scheduleTurn()
+}
+
+// attendAtShell is the round of this operator where nobody elects, once everything is healed. It names
+// every learner again, as the shell does when it starts: a promotion may have cut off that entry.
+func (w *world) attendAtShell() {
+	w.promoteLongest(nil, true)
+	l := w.leader()
+	for _, h := range w.hosts {
+		if l != nil && h.learns() && !h.absent && !w.invariants.who(l).has(h.id) {
+			c := catchup.Change{Member: snapshot.Member{ID: h.id, Peer: h.address}}
+			l.inbox = append(l.inbox, call(func() error { return l.process.change(c) }))
+			l.scheduleTurn()
+		}
+	}
+}
+
+// endStrangers ends the nodes that are running without being members, as the shell's "remove" does.
+// They get no log, so nothing is promised to a client that asks them.
+func (w *world) endStrangers() {
+	for _, h := range w.hosts {
+		if h.absent || h.gone || w.invariants.committedMembers().has(h.id) {
+			continue
+		}
+		h.gone = true
+		if h.process != nil {
+			h.exit()
+		}
+	}
+}
