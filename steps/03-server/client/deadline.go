@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"io"
+	"sync"
 	"time"
 )
 
@@ -13,13 +14,16 @@ import (
 // timeFor returns how long size bytes take at 128 KiB/s. Less than 16 KiB takes no time to speak of.
 func timeFor(size int) time.Duration { return time.Duration(size/(16<<10)) * time.Second / 8 }
 
-// deadline is a context with a timeout that can be put off. Only one goroutine may put it off.
+// deadline is a context with a timeout that can be put off.
 type deadline struct {
-	context.Context
-	scope scope
-	timer *time.Timer
-	first time.Time // when it would have ended
-	end   time.Time // when it ends
+	context.Context // ends with parent, or when the timer cancels it
+	parent          context.Context
+	scope           scope
+	timer           *time.Timer
+	first           time.Time // when it would have ended
+
+	mu  sync.Mutex
+	end time.Time // when it ends
 }
 
 // scope says what a deadline limits. It is also the key under which a context holds that deadline.
@@ -39,7 +43,17 @@ func withDeadline(parent context.Context, s scope, timeout time.Duration) (conte
 		timer.Stop()
 		cancel(nil)
 	}
-	return &deadline{Context: ctx, scope: s, timer: timer, first: end, end: end}, stop
+	return &deadline{Context: ctx, parent: parent, scope: s, timer: timer, first: end, end: end}, stop
+}
+
+// Deadline implements context.Context. It returns when d will end unless it is put off again.
+func (d *deadline) Deadline() (time.Time, bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if outer, limited := d.parent.Deadline(); limited && outer.Before(d.end) {
+		return outer, true
+	}
+	return d.end, true
 }
 
 // Err implements context.Context.
@@ -50,16 +64,22 @@ func (d *deadline) Err() error {
 	return d.Context.Err()
 }
 
-// Value implements context.Context.
+// Value implements context.Context. It skips d.Context: a derived context would find that here,
+// attach itself to it, and then report a timeout as context.Canceled.
 func (d *deadline) Value(key any) any {
 	if key == d.scope {
 		return d
 	}
-	return d.Context.Value(key)
+	return d.parent.Value(key)
 }
+
+// AfterFunc lets a derived context wait for d without a goroutine: see context.AfterFunc.
+func (d *deadline) AfterFunc(f func()) (stop func() bool) { return context.AfterFunc(d.Context, f) }
 
 // putOff makes d last until end, unless it lasts longer already.
 func (d *deadline) putOff(end time.Time) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	if end.After(d.end) {
 		d.end = end
 		d.timer.Reset(time.Until(end))

@@ -1,6 +1,8 @@
 package client_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -9,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
@@ -107,4 +110,44 @@ func TestALargeValueGetsTheTimeToBeSent(t *testing.T) {
 		_, err := c.Do(t.Context(), kv.Put("k", make([]byte, kv.MaxValue)))
 		require.NoError(t, err)
 	})
+}
+
+// roundTripper is a transport that is only a function.
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// The cause is what net/http returns for a request whose context has ended.
+func TestAWrapSeesWhenAndWhyATryEnds(t *testing.T) {
+	impatient := errors.New("the caller is impatient")
+	for name, c := range map[string]struct {
+		try, all, caller time.Duration
+		cause            error
+	}{
+		"the try ends first":    {time.Second, time.Minute, time.Hour, context.DeadlineExceeded},
+		"all tries end first":   {time.Minute, time.Second, time.Hour, context.DeadlineExceeded},
+		"the caller ends first": {time.Minute, time.Hour, time.Second, impatient},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				silent := roundTripper(func(r *http.Request) (*http.Response, error) {
+					end, _ := r.Context().Deadline()
+					assert.Equal(t, time.Second, time.Until(end))
+
+					derived, cancel := context.WithCancel(r.Context())
+					defer cancel()
+					<-derived.Done()
+					assert.Equal(t, context.DeadlineExceeded, derived.Err())
+					return nil, context.Cause(derived)
+				})
+				wrap := func(http.RoundTripper) http.RoundTripper { return silent }
+				store := dial(t, newNetwork(), client.Config{Attempts: 1, TryTimeout: c.try, Timeout: c.all, Wrap: wrap})
+
+				ctx, cancel := context.WithTimeoutCause(t.Context(), c.caller, impatient)
+				defer cancel()
+				_, err := store.Get(ctx, "k")
+				require.ErrorIs(t, err, c.cause)
+			})
+		})
+	}
 }
