@@ -3,6 +3,7 @@ package client_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -416,4 +417,44 @@ func TestWithoutAConnectionNothingWasSent(t *testing.T) {
 		require.Error(t, err)
 		require.NotErrorIs(t, err, kv.ErrUnknown, "no try got a connection, so the write certainly did not happen")
 	})
+}
+
+// A request that was refused has not happened, but the network may still deliver a copy of it.
+func TestOnlyAWriteThatNeverLeftIsCalledUnsent(t *testing.T) {
+	type unsent interface {
+		error
+		Unsent()
+	}
+	for name, c := range map[string]struct {
+		refused string // the path that gets 503; "" if nobody listens
+		want    bool
+	}{
+		"nobody listens":         {"", true},
+		"the session is refused": {"/sessions", true},
+		"the write is refused":   {"/kv/k", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := newNetwork()
+				pretend(t, n, func(w http.ResponseWriter, r *http.Request) {
+					if r.URL.Path == c.refused {
+						server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "busy").ServeHTTP(w, r)
+						return
+					}
+					w.WriteHeader(http.StatusCreated)
+					fmt.Fprint(w, `{"session": "s"}`)
+				})
+				if c.refused == "" {
+					n.Close()
+					synctest.Wait()
+				}
+
+				_, err := dial(t, n, client.Config{Attempts: 2}).Do(t.Context(), put("k", "v"))
+				require.Error(t, err)
+				require.NotErrorIs(t, err, kv.ErrUnknown)
+				_, got := errors.AsType[unsent](err)
+				require.Equal(t, c.want, got, err)
+			})
+		})
+	}
 }

@@ -27,6 +27,7 @@ type request struct {
 	header       http.Header
 	body         []byte
 	limit        int64 // the longest body that a sensible answer can have
+	sent         *bool // set to true once the request has left this process; it may be nil
 }
 
 // answer is what came back.
@@ -74,6 +75,9 @@ func (c *Client) try(ctx context.Context, q request) (a answer, err error) {
 		return a, err
 	}
 	resp, err := c.wire.RoundTrip(req)
+	if hasLeft := a.sends > 0 || err == nil; hasLeft && q.sent != nil {
+		*q.sent = true
+	}
 	if err != nil {
 		return a, err
 	}

@@ -23,6 +23,7 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/08-transactions/internal/unsent"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/twophase"
 )
@@ -281,6 +282,8 @@ func (c *coordinator) commitPrimary(ctx context.Context, r request, t *transacti
 	case votedNo:
 		t.state = aborted
 		fmt.Fprintf(out, "conflict: %v, so %s is aborted\n", conflict, r.name)
+	case unsent.Is(err):
+		return err // it has no copies, so the transaction is as it was
 	case err != nil:
 		t.refused = true
 		return err
