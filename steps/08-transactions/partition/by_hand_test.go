@@ -6,13 +6,16 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/08-transactions/internal/byhand"
 	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"
@@ -124,4 +127,31 @@ func TestACoordinatorByHandDoesNotGuessALostAnswer(t *testing.T) {
 		s.coordinate(answerLost{s.Client, "g0"}, prepareZoe, "commit T at g0 put alice 90 → unknown", "abort T at g1 → error: T may have committed")
 		require.Equal(t, []int{90, 110}, values(t, s, "alice", "zoe"))
 	})
+}
+
+// The prepare arrives during the turn in which g1 looks for it. So g1 finds none, and yet logs the end after it.
+func TestAnEndByHandThatMeetsItsPrepareCannotSplitATransaction(t *testing.T) {
+	for _, do := range []string{"abort", "forget", "commit"} {
+		t.Run(do, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				s := serve(t, "", "m")
+				give(t, s, "alice", "zoe")
+				resumed := make(chan struct{})
+				resume := func() { resumed <- struct{}{} }
+				pause := func() { s.latest.Look(t.Context(), func(*machine.Machine) { <-resumed }) }
+				end := func() { s.part(1, fmt.Sprintf(`{"id": "T", "do": %q}`, do)) }
+				prepare := func() { s.part(1, `{"id": "T", "do": "prepare", "primary": "g0", "txn": {"put": {"zoe": "110"}}}`) }
+				var all sync.WaitGroup
+				for _, next := range []func(){pause, end, pause, resume, prepare, resume} {
+					all.Go(next)
+					synctest.Wait()
+				}
+				all.Wait()
+
+				status := s.part(0, `{"id": "T", "do": "commit", "txn": {"put": {"alice": "90"}}}`)
+				require.Equal(t, 412, status, "g1 has prepared T, so it must have settled T with the primary")
+				require.Equal(t, []int{100, 100}, values(t, s, "alice", "zoe"))
+			})
+		})
+	}
 }

@@ -23,6 +23,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/06-catchup/tree"
+	"zeyrho/steps/08-transactions/internal/unasked"
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
@@ -76,6 +77,9 @@ func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
 		}
 		return m.applyPart(v, p), nil
 	}
+	if record, isUnasked := unasked.Cut(what); isUnasked {
+		return m.applyUnasked(v, record)
+	}
 	if text, isJSON := bytes.CutPrefix(what, jsonPrefix); isJSON { // see compat_log.go
 		return m.applyJSON(v, text)
 	}
@@ -114,6 +118,18 @@ func (m *Map) applyPart(v kv.Version, p Part) kv.Result {
 			panic("applyPart has no case for " + string(p.Do))
 		}
 	})
+}
+
+// applyUnasked carries out a part unless its transaction is in doubt here: see package unasked.
+func (m *Map) applyUnasked(v kv.Version, record []byte) (kv.Result, error) {
+	p, err := Decode(record)
+	if err != nil {
+		return kv.Result{}, unreadable(err)
+	}
+	if open, _ := m.Find(p.ID); open.Do == Prepare {
+		return m.putOff(v), nil
+	}
+	return m.applyPart(v, p), nil
 }
 
 func unreadable(err error) error {

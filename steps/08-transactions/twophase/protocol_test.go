@@ -71,10 +71,33 @@ func TestTheRecordsAndNotesOfParts(t *testing.T) {
 
 	for _, record := range []string{
 		"2pc ", "2pc ponder 1:T 0:", "2pc abort 0: 0:", "2pc abort 9:T 0:", "2pc abort 1:T", "2pc abort 1:T 0: txn",
-		"2pc abort 1:T 0: urgent", "2pc prepare 1:T 1:a", "2pc commit 1:T 0: txn lock 1:k",
+		"2pc abort 1:T 0: urgent", "2pc prepare 1:T 1:a", "2pc commit 1:T 0: txn lock 1:k", "unasked txn",
 	} {
 		_, err := newLog(t).Change(1, []byte(record))
 		require.ErrorIs(t, err, machine.ErrRecord, "%q", record)
+	}
+}
+
+// What these entries decide is part of the stored format.
+func TestAnUnaskedEndIsPutOffOnlyByAPrepare(t *testing.T) {
+	const hold = `{"id":"T","do":"hold","txn":{"if":{"k":0}}}`
+	for _, do := range []string{"abort", "forget", "commit"} {
+		for _, earlier := range []string{`{"put":{"k":"0"}}`, prepare, hold, commitPrimary, abort} {
+			plain, marked := newLog(t), newLog(t)
+			plain.add(earlier)
+			marked.add(earlier)
+			record := "2pc " + do + " 1:T 0:"
+
+			got, err := marked.Change(marked.Applied()+1, []byte("unasked "+record))
+			require.NoError(t, err)
+			if earlier == prepare {
+				require.True(t, twophase.WasPutOff(got), do)
+			} else {
+				require.Equal(t, plain.add(record), got, "%s after %s", do, earlier)
+			}
+			require.Equal(t, slices.Collect(plain.All()), slices.Collect(marked.All()), "%s after %s", do, earlier)
+			require.Equal(t, plain.Open, marked.Open)
+		}
 	}
 }
 
