@@ -18,7 +18,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
+	"reflect"
 	"slices"
 
 	"zeyrho/steps/01-map/kv"
@@ -26,6 +26,7 @@ import (
 	"zeyrho/steps/08-transactions/internal/unsent"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/twophase"
+	"zeyrho/steps/08-transactions/txn"
 )
 
 // Groups sends a part to the group with that name, as a partition.Client does.
@@ -47,15 +48,17 @@ const (
 type transaction struct {
 	id      string // the name with a random ending, because a group may know the name from another shell
 	primary string
-	asked   []string // the groups that may have prepared; while undecided, all have voted yes
+	asked   map[string]*mvcc.Txn // the groups that may have prepared, with their shares; while undecided, all have voted yes
 	state   state
 	refused bool // whether the primary has refused a commit without a vote, so that a late copy may still commit
 }
 
 type coordinator struct {
-	groups Groups
-	byName map[string]*transaction
-	unsent map[string][]string // for each name, the keys whose prepare has failed without a vote
+	desk       *txn.Desk // the shell's own transactions
+	groups     Groups
+	byName     map[string]*transaction
+	unvoted    map[string][]string // for each name, the keys whose prepare has failed
+	sinceBegin map[string]bool     // the names that were used inside desk's transaction
 }
 
 const (
@@ -70,60 +73,36 @@ With "put zoe 110 if 7", the vote is yes only if zoe is at version 7.`
 	helpEnd = "\nWith a NAME, send one request of a two-phase commit instead: see \"help prepare\"."
 )
 
-// Desk is the shell's own transactions, as in a txn.Desk.
-type Desk interface {
-	Verbs() []shell.Verb
-	Unfinished() error // returns nil unless a begin is waiting for its commit or abort
-}
-
 // Extend returns desk's verbs with the verb prepare, and with a commit and an abort that also take a name.
-func Extend(desk Desk, groups Groups) []shell.Verb {
-	c := &coordinator{groups: groups, byName: map[string]*transaction{}, unsent: map[string][]string{}}
+func Extend(desk *txn.Desk, groups Groups) []shell.Verb {
+	c := &coordinator{
+		desk:       desk,
+		groups:     groups,
+		byName:     map[string]*transaction{},
+		unvoted:    map[string][]string{},
+		sinceBegin: map[string]bool{},
+	}
 	verbs := slices.Clone(desk.Verbs())
 	for i, v := range verbs {
 		switch v.Name {
 		case "begin":
-			verbs[i].Run = c.warning(v.Run)
+			verbs[i].Run = c.beginning(v.Run)
 		case "commit":
-			verbs[i] = withArguments(v, "[NAME at GROUP [put KEY VALUE]]", outside(desk, c.commit))
+			v.Run = c.ending(c.unlessHalf(v.Run))
+			verbs[i] = withArguments(v, "[NAME at GROUP [put KEY VALUE]]", c.unlessWriting(c.commit))
 		case "abort":
-			verbs[i] = withArguments(v, "[NAME at GROUP]", outside(desk, c.abort))
+			v.Run = c.ending(v.Run)
+			verbs[i] = withArguments(v, "[NAME at GROUP]", c.unlessWriting(c.abort))
+		case "rollback":
+			verbs[i].Run = c.ending(v.Run)
 		}
 	}
-	return append(verbs, shell.Verb{Name: "prepare", Usage: "NAME at GROUP put KEY VALUE primary GROUP", Help: helpPrepare, Run: outside(desk, c.prepare)})
+	prepare := c.notingKey(c.unlessWriting(c.prepare))
+	return append(verbs, shell.Verb{Name: "prepare", Usage: "NAME at GROUP put KEY VALUE primary GROUP", Help: helpPrepare, Run: prepare})
 }
 
 // runner is what a verb does.
 type runner = func(context.Context, []shell.Word, io.Writer) error
-
-var errInsideBegin = errors.New(`this line would be a second transaction, which the one since "begin" can neither commit nor undo; ` +
-	`to write in another group, type a plain put, or end this transaction first`)
-
-// outside returns a runner that refuses to run inside a transaction of desk. Otherwise a plain commit
-// would write its own half of a payment, and leave the prepared half to be aborted.
-func outside(desk Desk, run runner) runner {
-	return func(ctx context.Context, args []shell.Word, out io.Writer) error {
-		if desk.Unfinished() != nil {
-			return errInsideBegin
-		}
-		return run(ctx, args, out)
-	}
-}
-
-// warning returns a begin that also names the transactions by hand which its commit will not finish.
-func (c *coordinator) warning(begin runner) runner {
-	return func(ctx context.Context, args []shell.Word, out io.Writer) error {
-		if err := begin(ctx, args, out); err != nil {
-			return err
-		}
-		for _, name := range slices.Sorted(maps.Keys(c.byName)) {
-			if c.byName[name].state == undecided {
-				fmt.Fprintf(out, "note: %s, which you prepared by hand, is not part of this transaction\n", name)
-			}
-		}
-		return nil
-	}
-}
 
 // withArguments returns a verb that is v if it has no arguments, and otherwise calls run.
 func withArguments(v shell.Verb, usage string, run runner) shell.Verb {
@@ -146,9 +125,9 @@ func (c *coordinator) prepare(ctx context.Context, args []shell.Word, out io.Wri
 	}
 	t := c.byName[r.name]
 	if t == nil {
-		t = &transaction{id: r.name + "-" + rand.Text()[:8], primary: r.primary, state: undecided}
+		t = &transaction{id: r.name + "-" + rand.Text()[:8], primary: r.primary, asked: map[string]*mvcc.Txn{}, state: undecided}
 	}
-	if t.state != undecided || t.primary != r.primary || slices.Contains(t.asked, r.group) {
+	if t.state != undecided || t.primary != r.primary || t.asked[r.group] != nil {
 		return fmt.Errorf("the name %s is taken: it %s, with primary %s; choose a new name", r.name, t.state, t.primary)
 	}
 	if t.refused {
@@ -158,12 +137,10 @@ func (c *coordinator) prepare(ctx context.Context, args []shell.Word, out io.Wri
 	_, err = c.groups.PostPart(ctx, r.group, twophase.Part{ID: t.id, Do: twophase.Prepare, Primary: t.primary, Txn: r.share})
 	conflict, votedNo := errors.AsType[*mvcc.Conflict](err)
 	if err != nil && !votedNo && !errors.Is(err, kv.ErrUnknown) {
-		c.unsent[r.name] = append(c.unsentBut(r), r.key)
 		return err // the group has not been asked, so the line can be corrected
 	}
-	c.unsent[r.name] = c.unsentBut(r)
 	c.byName[r.name] = t
-	t.asked = append(t.asked, r.group)
+	t.asked[r.group] = r.share
 
 	switch {
 	case votedNo:
@@ -178,9 +155,33 @@ func (c *coordinator) prepare(ctx context.Context, args []shell.Word, out io.Wri
 	return nil
 }
 
-// unsentBut returns the keys of r's transaction that no group has voted on, apart from r's own.
-func (c *coordinator) unsentBut(r request) []string {
-	return slices.DeleteFunc(slices.Clone(c.unsent[r.name]), func(key string) bool { return key == r.key })
+// wasAskedFor reports whether r's group was asked to prepare r's share, by r or by an earlier line.
+func (t *transaction) wasAskedFor(r request) bool {
+	return reflect.DeepEqual(t.asked[r.group], r.share)
+}
+
+// notingKey returns a prepare that remembers the key of a line that fails, for whatever reason.
+// Otherwise the transaction could commit without that key.
+func (c *coordinator) notingKey(prepare runner) runner {
+	return func(ctx context.Context, args []shell.Word, out io.Writer) error {
+		err := prepare(ctx, args, out)
+
+		r, _ := parse(args) // even a line with a mistake may name a key
+		if r.share == nil {
+			return err
+		}
+		keys := c.unvotedBut(r)
+		if t := c.byName[r.name]; t == nil || !t.wasAskedFor(r) {
+			keys = append(keys, r.key)
+		}
+		c.unvoted[r.name] = keys
+		return err
+	}
+}
+
+// unvotedBut returns the keys of r's transaction that no group has voted on, apart from r's own.
+func (c *coordinator) unvotedBut(r request) []string {
+	return slices.DeleteFunc(slices.Clone(c.unvoted[r.name]), func(key string) bool { return key == r.key })
 }
 
 func (c *coordinator) commit(ctx context.Context, args []shell.Word, out io.Writer) error {
@@ -250,7 +251,7 @@ func (c *coordinator) find(args []shell.Word) (request, *transaction, error) {
 		return r, nil, shell.UsageError("only a prepare names the primary")
 	case t == nil:
 		return r, nil, fmt.Errorf("no group has voted on %s: prepare it first, in this shell", r.name)
-	case r.group != t.primary && !slices.Contains(t.asked, r.group):
+	case r.group != t.primary && t.asked[r.group] == nil:
 		return r, nil, fmt.Errorf("%s has no part in %s", r.group, r.name)
 	}
 	return r, t, nil
@@ -264,7 +265,7 @@ func (c *coordinator) commitPrimary(ctx context.Context, r request, t *transacti
 	if r.share == nil {
 		return shell.UsageError("the primary has not prepared, so its commit needs a put")
 	}
-	if keys := c.unsentBut(r); len(keys) > 0 {
+	if keys := c.unvotedBut(r); len(keys) > 0 {
 		return fmt.Errorf("no group has voted on %q: prepare it again, or abort %s", keys[0], r.name)
 	}
 

@@ -5,6 +5,7 @@ package byhand_test
 import (
 	"context"
 	"errors"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -36,11 +37,15 @@ func (g *groups) PostPart(_ context.Context, group string, p twophase.Part) (kv.
 	return 1, g.answers[request]
 }
 
-// newShell returns a function that runs a line. The shell's own transactions stay empty.
+// newShell returns a function that runs a line. A put goes to the shell's own transaction.
 func newShell(t *testing.T, g *groups) func(line string) error {
 	desk := txn.NewDesk(nil, unread{})
 	desk.Several = true
-	verbs := byhand.Extend(&desk, g)
+	put := shell.Verb{Name: "put", Run: func(ctx context.Context, args []shell.Word, _ io.Writer) error {
+		_, err := desk.Do(ctx, kv.Put(args[0].Text, []byte(args[1].Text)))
+		return err
+	}}
+	verbs := append(byhand.Extend(&desk, g), put)
 	return func(line string) error {
 		var words []shell.Word
 		for text := range strings.FieldsSeq(line) {
@@ -51,10 +56,14 @@ func newShell(t *testing.T, g *groups) func(line string) error {
 	}
 }
 
-// unread is a store for transactions that never read or commit.
-type unread struct{}
+// unread is a store for transactions that never read. It says yes to every commit.
+type unread struct{ moment }
 
-func (unread) Moment() txn.Moment { return nil }
+type moment = txn.Moment
+
+func (unread) Moment() txn.Moment                                   { return unread{} }
+func (unread) Version() kv.Version                                  { return 0 }
+func (unread) Commit(context.Context, mvcc.Txn) (kv.Version, error) { return 1, nil }
 
 func TestThePrimaryCommitsOnlyOnceEveryKeyHasAVote(t *testing.T) {
 	g := &groups{}
@@ -71,13 +80,63 @@ func TestThePrimaryCommitsOnlyOnceEveryKeyHasAVote(t *testing.T) {
 	assert.Equal(t, []string{"prepare b", "prepare c", "commit a", "commit b"}, g.got)
 }
 
-func TestNoLineByHandIsSentInsideBegin(t *testing.T) {
+func TestAKeyWhosePrepareWasRefusedIsNeverLeftOut(t *testing.T) {
+	for line, missing := range map[string]string{
+		"prepare T at b put nina 1 primary a":         "nina", // b has voted already
+		"prepare T at b put zoe 2 primary a":          "zoe",
+		"prepare T at c put nina 1 primary b":         "nina",
+		"prepare T at c put nina 1":                   "nina",
+		"prepare T at c put nina 1 if soon primary a": "nina",
+		"prepare T at b put zoe 1 primary a":          "", // the same line again asks for nothing new
+	} {
+		t.Run(line, func(t *testing.T) {
+			run := newShell(t, &groups{})
+			require.NoError(t, run("prepare T at b put zoe 1 primary a"))
+			require.Error(t, run(line))
+
+			err := run("commit T at a put alice 1")
+			if missing == "" {
+				require.NoError(t, err)
+				return
+			}
+			require.ErrorContains(t, err, `no group has voted on "`+missing)
+			require.NoError(t, run("abort T at b"))
+		})
+	}
+}
+
+func TestLinesByHandWorkInsideATransactionThatOnlyReads(t *testing.T) {
+	for _, end := range []string{"commit", "abort", "rollback"} {
+		g := &groups{}
+		run := newShell(t, g)
+		for _, line := range []string{"begin", "prepare T at b put zoe 1 primary a", "commit T at a put alice 1", "commit T at b", end, "begin", end} {
+			require.NoError(t, run(line), line)
+		}
+		assert.Equal(t, []string{"prepare b", "commit a", "commit b"}, g.got)
+		assert.Equal(t, 1, strings.Count(g.said.String(), "note: T was not part of this transaction, and has committed\n"), end)
+	}
+}
+
+func TestAPlainCommitDoesNotPayHalfOfWhatWasPreparedSinceBegin(t *testing.T) {
+	run := newShell(t, &groups{})
+	for _, line := range []string{"begin", "prepare T at b put zoe 1 primary a", "put alice 1"} {
+		require.NoError(t, run(line), line)
+	}
+	assert.ErrorContains(t, run("commit"), "without T")
+
+	for _, line := range []string{"abort", "begin", "put tom 1", "commit", "commit T at a put alice 1"} {
+		require.NoError(t, run(line), line)
+	}
+}
+
+func TestNoLineByHandIsSentInsideATransactionThatWrites(t *testing.T) {
 	g := &groups{}
 	run := newShell(t, g)
 	require.NoError(t, run("prepare T at b put zoe 1 primary a"))
 
 	require.NoError(t, run("begin"))
 	assert.Contains(t, g.said.String(), "T, which you prepared by hand, is not part")
+	require.NoError(t, run("put tom 1"))
 	for _, line := range []string{"prepare U at b put nina 1 primary a", "commit T at a put alice 1", "abort T at b"} {
 		assert.ErrorContains(t, run(line), "would be a second transaction", line)
 	}

@@ -32,6 +32,7 @@ func (w *words) take(keyword string, n int) []shell.Word {
 	return rest[1 : 1+n]
 }
 
+// parse parses the arguments of a verb. With an error, it returns as much as it has understood.
 func parse(args []shell.Word) (request, error) {
 	if len(args) == 0 {
 		return request{}, shell.UsageError("it needs a name")
@@ -50,19 +51,19 @@ func parse(args []shell.Word) (request, error) {
 		if condition := rest.take("if", 1); condition != nil {
 			version, err := strconv.ParseUint(condition[0].Text, 10, 64)
 			if err != nil || version == 0 {
-				return request{}, shell.UsageError(`a version must follow "if"`)
+				return r, shell.UsageError(`a version must follow "if"`)
 			}
 			r.share.If = map[string]kv.Version{key: kv.Version(version)}
 		}
 		if err := kv.CheckKey(key); err != nil {
-			return request{}, err
+			return r, err
 		}
 	}
 	if primary := rest.take("primary", 1); primary != nil {
 		r.primary = primary[0].Text
 	}
 	if len(rest) > 0 {
-		return request{}, shell.UsageError(fmt.Sprintf("the line makes no sense from %.60q on", rest[0].Text))
+		return r, shell.UsageError(fmt.Sprintf("the line makes no sense from %.60q on", rest[0].Text))
 	}
 	return r, nil
 }
