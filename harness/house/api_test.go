@@ -16,7 +16,7 @@ import (
 )
 
 // lastRelease is the commit whose API must keep working. Raise it after each release.
-const lastRelease = "da76ba3d04dfea4643499e890149a25c41aec809"
+const lastRelease = "1293bc92f456bc5ac63529e6215de244ef454473"
 
 // firstCommit is in every clone that has the whole history.
 const firstCommit = "be555dc2155f82a0f6d6c9f7897dda58bd0bf336"
