@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/stories/prompt"
 	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/text/describe"
 )
@@ -18,7 +19,7 @@ import (
 func (s *session) choose(ctx context.Context, name string) (ok bool, err error) {
 	all, err := s.list(ctx, name)
 	if err != nil {
-		return false, inWords(err)
+		return false, prompt.InWords(err)
 	}
 	if name == "" {
 		s.story, ok = s.askForStory(ctx, all)
@@ -29,11 +30,11 @@ func (s *session) choose(ctx context.Context, name string) (ok bool, err error) 
 		return ok, ctx.Err()
 	}
 
-	ctx, stop := interruptible(ctx)
+	ctx, stop := prompt.Interruptible(ctx)
 	defer stop()
 	alone, err := withBoxes(s.program).Play(ctx, s.story.Test)
 	if err != nil {
-		return false, inWords(err)
+		return false, prompt.InWords(err)
 	}
 	s.story = alone[0]
 	return true, nil
@@ -48,7 +49,7 @@ func withBoxes(p stories.Program) stories.Program {
 // list returns all the step's stories. Unless name stands for one, it plays them for the menu. Those
 // after a crash or a hang are left unplayed, because each might hang too.
 func (s *session) list(ctx context.Context, name string) ([]storyrun.Run, error) {
-	ctx, stop := interruptible(ctx)
+	ctx, stop := prompt.Interruptible(ctx)
 	defer stop()
 	lister := s.program
 	lister.Env = []string{storyrun.ListVariable + "=1"}
@@ -95,14 +96,14 @@ func (s *session) askForStory(ctx context.Context, all []storyrun.Run) (storyrun
 
 	fmt.Fprintf(s.out, "%s\n\n", s.menu(all))
 	for {
-		name, ok := s.ask(ctx, "Which one? [1] ")
-		if !ok || name == "quit" || name == "exit" {
+		name, ok := s.in.Ask(ctx, "Which one? [1] ")
+		if !ok || prompt.Leaves(name) {
 			return storyrun.Run{}, false
 		}
 		if t, ok := find(all, cmp.Or(name, "1")); ok {
 			return t, true
 		}
-		s.report(fmt.Errorf("type a story's name, a number from 1 to %d, or quit", len(all)))
+		s.in.Report(fmt.Errorf("type a story's name, a number from 1 to %d, or quit", len(all)))
 	}
 }
 

@@ -60,18 +60,18 @@ func TestATrace(t *testing.T) {
 		assert.Regexp(t, `(?s)n1 .*\(1 Alice\).*✓ Alice must hear ok.*n3 .*\[1 Alice\]`, out)
 		assert.Equal(t, 3, strings.Count(out, "\n    n1  ["), out)
 		assert.NotContains(t, out, ".go:")
-		assert.False(t, s.hasRefused)
+		assert.Zero(t, s.in.Status())
 	})
 
 	t.Run("lets a pipe send more Enters than there are moves, but no impossible move", func(t *testing.T) {
 		enters := append([]string{"booking"}, make([]string, 12)...)
 		s := begin(t)
 		assert.NotContains(t, typeInto(t, s, enters...), "error")
-		assert.False(t, s.hasRefused)
+		assert.Zero(t, s.in.Status())
 
 		s = begin(t)
 		typeInto(t, s, append(enters, "next")...)
-		assert.True(t, s.hasRefused)
+		assert.NotZero(t, s.in.Status())
 	})
 
 	t.Run("shows the lines of a function with their values, at their true places", func(t *testing.T) {
@@ -94,7 +94,7 @@ func TestATrace(t *testing.T) {
 		out := typeInto(t, s, "no such story", "booking", "undo", "", "undo 2", "cut n9", "fly", "deliver n2 n3", "put k \xff", "kill leader", "undo", "save ../x", "save early")
 		assert.Equal(t, 9, strings.Count(out, "error: "), out)
 		assert.Contains(t, out, "✓ Alice must hear ok")
-		assert.True(t, s.hasRefused)
+		assert.NotZero(t, s.in.Status())
 	})
 
 	t.Run("shows the function that a reader's own move has run", func(t *testing.T) {

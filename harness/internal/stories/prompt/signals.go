@@ -1,0 +1,36 @@
+package prompt
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"zeyrho/harness/internal/sys/cmdline"
+	"zeyrho/steps/01-map/shell"
+)
+
+// UntilEnded returns a context that is cancelled by the signals that end a shell. A person's ctrl-C is
+// not among them; see Interruptible.
+func UntilEnded() (context.Context, context.CancelFunc) {
+	signal.Ignore(syscall.SIGPIPE) // otherwise "| head" would end the program before it has tidied up
+	if !shell.Interactive() {
+		return cmdline.UntilInterrupted()
+	}
+	signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+	return signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGHUP)
+}
+
+// Interruptible returns a context that ctrl-C cancels.
+func Interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
+	return signal.NotifyContext(ctx, os.Interrupt)
+}
+
+// InWords rewords the error of something that ctrl-C has ended.
+func InWords(err error) error {
+	if errors.Is(err, context.Canceled) {
+		return errors.New("interrupted")
+	}
+	return err
+}
