@@ -38,7 +38,7 @@ const (
 // atShell begins a plan for one to five nodes and a light load.
 func (g *generator) atShell() {
 	g.Operator = atShell
-	g.cluster(1+g.rng.IntN(5), 0)
+	g.cluster(1+int(g.Seed%5), 0)
 	g.Work.Clients, g.Work.Rate, g.Work.Keys, g.Work.Size, g.Work.Cold = 4, 40, 2, 20, 50
 	g.Snapshot, g.Keep = int64(1+g.rng.IntN(32))<<10, 1+g.rng.IntN(20)
 	g.Times.Faults, g.Times.Settle = Span(opening+commands), Span(3*sec)
