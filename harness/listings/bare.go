@@ -12,6 +12,7 @@ import (
 const bareRules = "say where it comes from (code, run, shell, judge), or mark it as a sketch; only blocks of text and sh may go without"
 
 var (
+	lab        = regexp.MustCompile(`^steps/[^/]+/README\.md$`) // the job route compares all its transcripts
 	remark     = regexp.MustCompile(`(^|\s)#(\s|$)`)
 	makeVerb   = regexp.MustCompile(`(?m)^\s*(?:\$ )?make ([a-z]+)`)
 	goRunPath  = regexp.MustCompile(`go (?:run|test) (?:-\S+ )*\./([\w./-]+)`)
@@ -22,6 +23,10 @@ var (
 func (c *checker) checkBare(p *page, b block) {
 	switch b.info {
 	case "text":
+	case "console":
+		if !lab.MatchString(p.path) {
+			c.report(p, b.line, "a block of console without a directive: %s", bareRules)
+		}
 	case "sh":
 		c.checkCommands(p, b)
 	case "":

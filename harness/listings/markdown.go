@@ -33,7 +33,7 @@ func (b block) is(verb string) bool { return b.directive != nil && b.directive.v
 
 // needsARun reports whether only a program can tell what b should hold.
 func (b block) needsARun() bool {
-	return b.directive != nil && !b.is("code") && !b.is("python") && !b.is("sketch")
+	return b.directive != nil && !b.is("code") && !b.is("edit") && !b.is("python") && !b.is("sketch")
 }
 
 // isTyped reports whether b holds something that a reader types, and that later blocks may build on.
@@ -56,7 +56,7 @@ var (
 const playEnds = "<!-- /play -->"
 
 // verbs lists the directives, and options lists what may follow a directive's first line.
-var verbs, options = []string{"code", "python", "story", "run", "shell", "judge", "sketch", "piece", "try"}, []string{"mask", "exit", "server", "only", "store", "above", "launch", "unfinished"}
+var verbs, options = []string{"code", "edit", "python", "story", "run", "shell", "judge", "sketch", "piece", "try"}, []string{"mask", "exit", "server", "only", "store", "above", "launch", "unfinished"}
 
 // parsePage finds the blocks of a page and their directives.
 func parsePage(path, text string) (*page, error) {

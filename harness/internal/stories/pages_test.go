@@ -22,7 +22,7 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-// broken matches the comment above a story that an Inside page tells without its rule, or above the edit that a lab asks for.
+// broken matches the comment above a story that an Inside page tells without its rule, or above the edit that an elective asks for.
 var broken = regexp.MustCompile(`<!-- story: (\d\d) (\S+) (without|edit)\b`)
 
 // plant makes the go command build the bugs in. zoo.Variable then picks one.
@@ -57,6 +57,9 @@ func distinct(bugs []zoo.Bug) []zoo.Bug {
 	return slices.Collect(maps.Values(byID))
 }
 
+// isLab reports whether the job route makes a page's edits.
+func isLab(page string) bool { return filepath.Base(page) == "README.md" }
+
 func TestAfterEachChangeUnderBreakItTheQuotedStoryIsToldFirst(t *testing.T) {
 	programs := t.TempDir()
 	for step := 1; step <= feature.LastStep(); step++ {
@@ -64,6 +67,7 @@ func TestAfterEachChangeUnderBreakItTheQuotedStoryIsToldFirst(t *testing.T) {
 		t.Run(dir, func(t *testing.T) {
 			pages, err := filepath.Glob(filepath.Join(root, "steps", dir, "*.md"))
 			require.NoError(t, err)
+			pages = slices.DeleteFunc(pages, isLab)
 			var quotes [][]string
 			var sections []string // the one that each quote stands in
 			for _, page := range append(pages, filepath.Join(root, "docs", "inside", dir+".md")) {

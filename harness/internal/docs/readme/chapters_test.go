@@ -61,10 +61,17 @@ func clone(t *testing.T, root string) string {
 
 // followPages types pages in dir, as one reader whose stores keep their data from page to page.
 func followPages(t *testing.T, dir string, env, pages []string) {
-	requireFreePorts(t)
+	portsAreOurs := false
 	for _, name := range pages {
 		t.Run(strings.ReplaceAll(name, "/", "-"), func(t *testing.T) {
-			r := reader{t: t, page: experimentsOf(t, dir, name), dir: dir, env: env}
+			r := reader{t: t, page: experimentsOf(t, dir, name), dir: dir, env: env, isLab: isLab(t, dir, name)}
+			if !portsAreOurs && r.needsPorts() {
+				requireFreePorts(t)
+				portsAreOurs = true
+			}
+			if r.isLab {
+				t.Cleanup(r.requireNoEdits)
+			}
 			r.follow()
 		})
 	}

@@ -5,10 +5,9 @@
 //	go test -count 1 -timeout 30m ./harness/internal/docs/readme -type
 //
 // One of them, the job route, follows the links called Next, to the last page and through its
-// electives. It also types each chapter's More page, and the section "Run it" of each step's page
-// and of the control plane's.
-// Then it does all that again, on the data that the first round has left. To type
-// a single page twice, add -run Twice/./docs-07 or -run Twice/./steps-05.
+// electives. It also types each chapter's More page, each lab (see harness/pages.md), and the section
+// "Run it" of the electives' steps. Then it does all that again, on the data that the first round has
+// left. To type a single page twice, add -run Twice/./docs-07 or -run Twice/./steps-05.
 //
 // That job also types the workshop's plans without code, twice: -run EachWorkshop. It takes the blocks
 // marked Experiment in docs/workshop*.md, and compares every line of their answers.

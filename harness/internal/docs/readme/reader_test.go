@@ -28,10 +28,19 @@ type reader struct {
 	noted     map[string]string // what the groups of "sees" have matched
 
 	next manner
+
+	isLab bool
+	notes labNotes
 }
 
 // manner says how the next block or command is typed.
-type manner struct{ slowly, mustFail, onlyReads bool }
+type manner struct {
+	slowly, mustFail, onlyReads bool
+
+	// Only in labs.
+	eachLine, looksBack bool
+	name                string // under which its moves can be repeated
+}
 
 var controlKeys = map[string]string{"ctrl-C": "\x03", "ctrl-D": "\x04", "ctrl-Z": "\x1a"}
 
@@ -41,10 +50,13 @@ func (r *reader) follow() {
 	r.lastTyped, r.noted = map[int][]command{}, map[string]string{}
 	for _, c := range scriptOf(r.page) {
 		r.t.Logf("line %d, in terminal %d: %s", c.line, r.current, c.action)
-		if c.block != nil {
-			r.typeBlock(c.block)
-		} else {
+		switch block := commandsOf(c.language, c.body); {
+		case c.action != "":
 			r.act(c.action)
+		case r.isLab:
+			r.readInLab(c)
+		case block != nil:
+			r.typeBlock(block)
 		}
 	}
 	for number, term := range r.terminals {
@@ -63,7 +75,7 @@ func (r *reader) act(action string) {
 	verb, argument, _ := strings.Cut(action, " ")
 	switch {
 	case verb == "terminal":
-		r.current = r.number(argument)
+		r.current = r.terminalNumber(argument)
 	case verb == "types":
 		require.Contains(r.t, r.page, "`"+argument+"`", "the page does not tell the reader to type that")
 		r.typeBlock([]command{{text: argument}})
@@ -88,6 +100,8 @@ func (r *reader) act(action string) {
 		r.next.mustFail = true
 	case action == "only reads":
 		r.next.onlyReads = true
+	case r.isLab:
+		r.actInLab(action)
 	default:
 		require.Fail(r.t, "there is no such action", action)
 	}
@@ -109,15 +123,18 @@ func (r *reader) typeBlock(block []command) {
 	failed := false
 	for i, c := range block {
 		if c.terminal != "" {
-			r.current = r.number(c.terminal)
+			r.current = r.terminalNumber(c.terminal)
 		}
 		got := r.terminal().enter(r.fillIn(c.text))
 		r.said += got.said
+		if r.isLab {
+			got = r.compareInLab(c, got)
+		} else {
+			firstLine, _, _ := strings.Cut(c.answer, "\n")
+			require.Contains(r.t, withoutNumbers(got.said), withoutNumbers(firstLine), "the answer to %s", c.text)
+		}
 		failed = failed || got.failed
 		require.False(r.t, got.failed && !how.mustFail, "this has failed:\n%s", got.said)
-		if c.answer != "" {
-			require.Contains(r.t, withoutNumbers(got.said), withoutNumbers(c.answer), "the answer to %s", c.text)
-		}
 		if got.serving && i < len(block)-1 {
 			r.current++
 		}

@@ -70,18 +70,18 @@ func chapters(t *testing.T, root string) []string {
 	return slices.DeleteFunc(route(t, root), isStepPage)
 }
 
-// experimentsOf returns the text to follow: all of a chapter, or the section "Run it" of a step's page.
+// experimentsOf returns the text to follow: all of a chapter or a lab, or the section "Run it" of an elective's step.
 // Lines keep their numbers.
 func experimentsOf(t *testing.T, root, name string) string {
 	page := testdir.Text(t, filepath.Join(root, name))
-	if !isStepPage(name) {
+	if !isStepPage(name) || isLab(t, root, name) {
 		return page
 	}
 	const heading = "\n## Run it\n"
 	before, rest, found := strings.Cut(page, heading)
 	require.True(t, found, "%s has no section Run it", name)
 	section, _, _ := strings.Cut(rest, "\n## ")
-	require.NotEmpty(t, scriptOf(section), "%s: Run it has no block and no Reader comment, so nothing would be typed", name)
+	require.Regexp(t, `(?m)^(\x60{3}sh|[$>] |<!-- Reader: )`, section, "%s: Run it has nothing to type", name)
 	return strings.Repeat("\n", strings.Count(before, "\n")) + heading + section
 }
 

@@ -24,6 +24,8 @@ const patience = 5 * time.Minute
 var (
 	// prompt matches bash's prompt, with the last exit status, or the prompt of a store's shell.
 	prompt = regexp.MustCompile(`‹(\d+|more)›|\n[\w ]*> `)
+	// bashPrompt is what ends make step-N, whose stories have lines that look like a shell's prompt.
+	bashPrompt = regexp.MustCompile(`‹(\d+|more)›`)
 	// refusal matches an answer with which a store's shell reports a failure.
 	refusal = regexp.MustCompile(`(?m)^(error|unknown): `)
 	// smallStore matches a command that starts the small store, which prints nothing.
@@ -107,6 +109,10 @@ func (term *terminal) enter(line string) outcome {
 
 // await waits for a prompt, or until serves reports true. serves may be nil.
 func (term *terminal) await(offset int, what string, serves func() bool) outcome {
+	prompt := prompt
+	if strings.HasPrefix(what, "make step-") {
+		prompt = bashPrompt
+	}
 	done := func() bool { return prompt.MatchString(term.since(offset)) || serves != nil && serves() }
 	require.True(term.t, poll.Until(term.t.Context(), patience, done), "no prompt after %s", what)
 
