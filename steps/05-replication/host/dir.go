@@ -62,6 +62,6 @@ func freeBytes(path string) int64 {
 		return plenty
 	}
 
-	available := s.Bavail * uint64(s.Bsize)
+	available := availableBytes(&s)
 	return int64(min(available, uint64(limit.Cur), plenty)) //nolint:unconvert // the types differ between systems
 }
