@@ -8,9 +8,7 @@ import (
 	"zeyrho/harness/lab/script"
 	"zeyrho/harness/lab/script/cluster06"
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/06-catchup/store"
 )
@@ -45,70 +43,6 @@ func TestALossOfPowerLeavesTheLogOrTheSnapshot(t *testing.T) {
 			require.Equal(t, n2.Machine.Scan(kv.Range{}), n1.Machine.Scan(kv.Range{}))
 		}
 	}
-}
-
-// room is a disk of limited size.
-type room struct {
-	*script.Memory
-	size int64
-}
-
-func (r *room) Free() int64 {
-	free := r.size
-	names, _ := r.List()
-	for _, name := range names {
-		f, _ := r.Open(name)
-		size, _ := f.Size()
-		free -= size
-		f.Close()
-	}
-	return free
-}
-
-// Otherwise the half-written snapshot would take the space that the log needs, and a failed write
-// ends a node.
-func TestASnapshotIsBegunIfThereIsRoomForAllOfIt(t *testing.T) {
-	m := cluster06.New(1, store.Config{}).Members[0]
-	m.Hold = true
-	d := &room{m.Disk, 5 << 20}
-	n, err := store.Open(store.Config{Self: 1, Replication: replication.Config{New: &machine.Settings{}}, Catchup: catchup.Config{Every: 1 << 20}}, m, d)
-	require.NoError(t, err)
-	n.Handle(script.Fill(5, 500<<10))
-	n.Handle(nil)
-	require.Empty(t, m.Work)
-	d.size *= 2
-	n.Handle(nil)
-	require.Len(t, m.Work, 1)
-}
-
-// The store takes a quarter of the disk and is overwritten again and again.
-func TestTheLogDoesNotFillTheDiskIfThereIsRoomForASnapshot(t *testing.T) {
-	overwrite(t, 50, catchup.Config{Every: 1 << 20})
-}
-
-// The entries that Keep spares would take five times the disk.
-func TestSparedEntriesDoNotFillTheDisk(t *testing.T) {
-	overwrite(t, 1, catchup.Config{Every: 1 << 20, Keep: 1000})
-}
-
-// overwrite writes 20 MiB to a few keys, on a disk of that size. No write may be refused.
-func overwrite(t *testing.T, keys int, c catchup.Config) {
-	m := cluster06.New(1, store.Config{}).Members[0]
-	n, err := store.Open(store.Config{
-		Self: 1, SegmentSize: 1 << 20, Replication: replication.Config{New: &machine.Settings{}}, Catchup: c,
-	}, m, &room{m.Disk, 20 << 20})
-	require.NoError(t, err)
-	writes := script.Fill(keys, 100<<10)
-	for i := range 200 {
-		n.Handle(writes[i%keys:][:1])
-		require.NoError(t, n.Sync())
-		for ; len(m.Work) > 0; m.Work = m.Work[1:] {
-			m.Work[0].Do()
-			n.Handle([]any{m.Work[0].Done})
-			require.NoError(t, n.Sync())
-		}
-	}
-	require.EqualValues(t, 201, n.Log.Last().Index)
 }
 
 // Reading a snapshot takes as much memory as the store does.

@@ -9,22 +9,51 @@ import (
 // A snapshot frees space only after it has taken some: the previous snapshot and the log must stay
 // until the new file is safe.
 
-// hasSpaceToSave reports whether the next snapshot fits on the disk. It is at most as large as the
-// previous one and the log since then.
-func (c *Catchup) hasSpaceToSave() bool { return !c.Full(c.size + c.grown()) }
+const (
+	sessionBytes = 64      // the most that a session takes in a snapshot
+	borrowable   = 2 << 20 // half of the space that Full keeps in reserve
+)
+
+// nextSize returns how large the next snapshot may be. It is at most as large as the previous one
+// and the log since then, and much smaller if keys have been deleted or overwritten.
+func (c *Catchup) nextSize() int64 {
+	if c.Machine == nil {
+		return 0
+	}
+
+	size := c.size + c.grown()
+	if keys, ok := c.Machine.Map.(interface{ Bytes() int64 }); ok {
+		sessions := sessionBytes * int64(c.Machine.Sessions())
+		size = min(size, keys.Bytes()+sessions)
+	}
+	return size
+}
+
+// hasSpaceToSave reports whether the next snapshot fits on the disk. Once the disk is full, the log
+// no longer grows, so a small snapshot may borrow from its reserve. Nothing else would free space.
+func (c *Catchup) hasSpaceToSave() bool {
+	if c.Full(0) {
+		return !c.Full(c.nextSize() - borrowable)
+	}
+	return !c.Full(c.nextSize())
+}
+
+// isShortOfSpace reports whether the next snapshot would no longer fit after Every more bytes of log.
+func (c *Catchup) isShortOfSpace() bool { return c.Full(c.nextSize() + c.Every) }
 
 // isLastChanceToSave reports whether there would be no space for a snapshot later. The log could
 // then never be cut, and would fill the disk.
 func (c *Catchup) isLastChanceToSave() bool {
-	grown := c.grown()
-	return grown >= c.Every && c.Full(c.size+grown+c.Every)
+	logHasGrown := c.grown() >= c.Every
+	storeHasShrunk := c.size-c.nextSize() >= c.Every
+	return (logHasGrown || storeHasShrunk) && c.isShortOfSpace()
 }
 
 // compactIfShortOfSpace gives up the entries that Keep has spared, if the next snapshot needs their
 // space. Keep counts entries, and a thousand of them may be a gigabyte.
 func (c *Catchup) compactIfShortOfSpace() {
 	hasSpared := c.Keep > 0 && c.Log.First() <= c.at.Index && c.Log.Has(c.at)
-	if hasSpared && c.Full(c.size+c.grown()+c.Every) {
+	if hasSpared && c.isShortOfSpace() {
 		c.Log.CutFront(c.at.Index)
 	}
 }

@@ -80,8 +80,11 @@ func withAdvice(err error) error {
 func (s *Stored) restore(state snapshot.State) (*machine.Machine, error) {
 	s.Members = state.Members
 	sessions, err := session.Import(state.Sessions)
+	if err != nil {
+		return nil, err
+	}
 	keys := s.Map(state.Map.Thaw())
-	return machine.Restore(sessions, keys), err
+	return machine.Restore(sessions, keys), nil
 }
 
 // Forget implements node.Snapshot.

@@ -192,7 +192,10 @@ func (c *Catchup) continueFrom(s snapshot.State, size int64) {
 	c.publish(snapshot.Received, s.Position, size)
 
 	m, err := c.restore(s)
-	c.Fail(err)
+	if err != nil {
+		c.Fail(err)
+		return
+	}
 	c.Install(s.Base, m)
 
 	c.since = c.Bytes

@@ -41,6 +41,7 @@ type Frozen struct{ view }
 type view struct {
 	items   btree.Map[string, item]
 	applied kv.Version
+	bytes   int64 // the sum of sizeOf over the items
 }
 
 type item struct {
@@ -57,15 +58,16 @@ func Restore(applied kv.Version, items iter.Seq[kv.Item]) *Frozen {
 	f := &Frozen{view{applied: applied}}
 	for it := range items {
 		f.items.Load(it.Key, item{append([]byte{}, it.Value...), it.Version})
+		f.bytes += sizeOf(it.Key, it.Value)
 	}
 	return f
 }
 
 // Freeze returns the map as it is now. It takes the same time however many keys there are.
-func (m *Map) Freeze() *Frozen { return &Frozen{view{*m.items.Copy(), m.applied}} }
+func (m *Map) Freeze() *Frozen { return &Frozen{view{*m.items.Copy(), m.applied, m.bytes}} }
 
 // Thaw returns a map that continues from f. Only one goroutine at a time may call it.
-func (f *Frozen) Thaw() *Map { return &Map{view{*f.items.Copy(), f.applied}} }
+func (f *Frozen) Thaw() *Map { return &Map{view{*f.items.Copy(), f.applied, f.bytes}} }
 
 // Apply carries out e's command, as kv.Map.Apply does.
 func (m *Map) Apply(e kv.Entry) kv.Result {
@@ -89,9 +91,9 @@ func (m *Map) Change(v kv.Version, all ...kv.Command) {
 	for _, c := range all {
 		switch c.Op {
 		case kv.OpPut:
-			m.items.Set(c.Key, item{append([]byte{}, c.Value...), v}) // never nil
+			m.Insert(kv.Item{Key: c.Key, Value: c.Value, Version: v})
 		case kv.OpDelete:
-			m.items.Delete(c.Key)
+			m.remove(c.Key)
 		default:
 			panic(fmt.Sprintf("tree: entry %d has op %d", v, c.Op))
 		}
@@ -100,8 +102,31 @@ func (m *Map) Change(v kv.Version, all ...kv.Command) {
 
 // Insert stores an item with the version that it already has. It copies the value.
 func (m *Map) Insert(it kv.Item) {
-	m.items.Set(it.Key, item{append([]byte{}, it.Value...), it.Version})
+	value := append([]byte{}, it.Value...) // never nil
+	old, replaced := m.items.Set(it.Key, item{value, it.Version})
+	m.bytes += sizeOf(it.Key, value)
+	if replaced {
+		m.bytes -= sizeOf(it.Key, old.value)
+	}
 }
+
+// remove deletes key, if it is there.
+func (m *Map) remove(key string) {
+	old, removed := m.items.Delete(key)
+	if removed {
+		m.bytes -= sizeOf(key, old.value)
+	}
+}
+
+// sizeOf returns the most bytes that an item takes in a snapshot.
+func sizeOf(key string, value []byte) int64 {
+	const versionAndLengths = 16
+	return int64(len(key) + len(value) + versionAndLengths)
+}
+
+// Bytes returns the most bytes that the items take in a snapshot. It takes the same time however
+// many keys there are.
+func (v *view) Bytes() int64 { return v.bytes }
 
 // Applied returns the version of the last entry that was applied, or 0.
 func (v *view) Applied() kv.Version { return v.applied }

@@ -221,3 +221,19 @@ func TestARestoredMapIsTheMap(t *testing.T) {
 		require.Equal(t, frozen.Len(), len(items), "that stays as it is")
 	}
 }
+
+func TestBytesDependsOnlyOnWhatTheMapHolds(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 0))
+	m := tree.New()
+	for range 20 {
+		grow(m, r, 100, 50)
+		require.Equal(t, tree.Restore(m.Applied(), m.All()).Bytes(), m.Bytes())
+		m = m.Freeze().Thaw()
+	}
+	require.Positive(t, m.Bytes())
+
+	for it := range m.Freeze().All() {
+		m.Change(m.Applied()+1, kv.Delete(it.Key))
+	}
+	require.Zero(t, m.Bytes())
+}
