@@ -8,8 +8,8 @@
 //
 // The node that needs a snapshot asks for it chunk by chunk and asks again if no answer comes.
 // Once it has all the chunks and the checksums are right, it continues from the snapshot. The
-// sender keeps no record of the snapshot transfer. But while a follower needs the current snapshot,
-// the sender puts off making the next.
+// sender keeps no record of which chunks it has sent. But while a follower needs the current
+// snapshot, the sender puts off making the next.
 //
 // A node that joins is a learner: it gets everything, but it is not a voter, so no quorum
 // includes it.
@@ -65,6 +65,8 @@ type Catchup struct {
 	incoming disk.File     // the file for the incoming snapshot
 	asked    time.Duration // when a chunk of it was last asked for
 	checking bool          // whether a snapshot, incoming or outgoing, is being read and checked
+
+	attempts map[node.ID]attempt // slow_link.go: the size of the chunks for each follower
 }
 
 // Status describes a node's snapshots.
@@ -82,7 +84,7 @@ const (
 
 // New returns the module.
 func New(r *replication.Replication, s *Stored) *Catchup {
-	c := &Catchup{Replication: r, Stored: s}
+	c := &Catchup{Replication: r, Stored: s, attempts: map[node.ID]attempt{}}
 
 	// The voters are the followers that the node starts with. "All but the learners" would not do.
 	// If the entry that added n4 is cut off, n4 is no longer listed as a learner, but it is still a

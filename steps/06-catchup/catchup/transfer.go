@@ -105,7 +105,8 @@ func (c *Catchup) sendSnapshot(to node.ID, w Want) {
 	defer f.Close()
 
 	remaining := max(0, w.Size-w.Offset)
-	data := make([]byte, min(pieceBytes, remaining))
+	limit := c.chunkSize(to, w.Offer)
+	data := make([]byte, min(limit, remaining))
 	n, _ := f.ReadAt(data, w.Offset)
 	if n == len(data) {
 		c.Send(to, Piece{Want: w, Data: data})
@@ -125,7 +126,7 @@ func (c *Catchup) expect(o Offer) {
 	c.Coming = Want{Offer: o}
 }
 
-// abandonIfUseless ends a snapshot transfer that will never be completed, because another node leads
+// abandonIfUseless ends a snapshot transfer that will never be completed, because its term is over
 // or the log has got that far by itself. Otherwise its chunks would stay on the disk.
 func (c *Catchup) abandonIfUseless() {
 	if c.incoming == nil {
