@@ -66,7 +66,7 @@ type Catchup struct {
 	asked    time.Duration // when a chunk of it was last asked for
 	checking bool          // whether a snapshot, incoming or outgoing, is being read and checked
 
-	attempts map[node.ID]attempt // slow_link.go: the size of the chunks for each follower
+	attempt attempt // slow_link.go: the size of the chunks that this node sends
 }
 
 // Status describes a node's snapshots.
@@ -84,7 +84,7 @@ const (
 
 // New returns the module.
 func New(r *replication.Replication, s *Stored) *Catchup {
-	c := &Catchup{Replication: r, Stored: s, attempts: map[node.ID]attempt{}}
+	c := &Catchup{Replication: r, Stored: s}
 
 	// The voters are the followers that the node starts with. "All but the learners" would not do.
 	// If the entry that added n4 is cut off, n4 is no longer listed as a learner, but it is still a

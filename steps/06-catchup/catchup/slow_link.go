@@ -1,26 +1,24 @@
 package catchup
 
-import "zeyrho/steps/05-replication/node"
-
 // Heartbeats wait behind a chunk. On a link of 256 KiB/s, a whole chunk holds them up for a second.
 // If the quorum needs that follower, a leader of step 07 steps down. It may be elected again, but a
 // snapshot transfer ends with its term, so the next attempt would fail in the same way.
 //
-// So the sender halves its chunks whenever a follower asks for the same snapshot in a later term.
+// So the sender halves its chunks whenever it is asked for the same snapshot in a later term.
 // Real systems give snapshots a connection of their own, and limit its bandwidth.
 
 // smallestChunk takes an eighth of a second on the slowest link that the transport allows for.
 const smallestChunk = 16 << 10
 
-// attempt is this node's latest attempt to send a snapshot to some follower.
+// attempt is this node's latest attempt to send a snapshot, to however many followers.
 type attempt struct {
 	offer Offer
 	chunk int64 // the size of its chunks, in bytes
 }
 
-// chunkSize returns how many bytes of the snapshot o to send to a follower at a time.
-func (c *Catchup) chunkSize(to node.ID, o Offer) int64 {
-	a := c.attempts[to]
+// chunkSize returns how many bytes of the snapshot o to send at a time.
+func (c *Catchup) chunkSize(o Offer) int64 {
+	a := &c.attempt
 	switch {
 	case a.offer.At != o.At:
 		a.chunk = pieceBytes
@@ -29,6 +27,5 @@ func (c *Catchup) chunkSize(to node.ID, o Offer) int64 {
 	}
 
 	a.offer = o
-	c.attempts[to] = a
 	return a.chunk
 }

@@ -105,7 +105,7 @@ func (c *Catchup) sendSnapshot(to node.ID, w Want) {
 	defer f.Close()
 
 	remaining := max(0, w.Size-w.Offset)
-	limit := c.chunkSize(to, w.Offer)
+	limit := c.chunkSize(w.Offer)
 	data := make([]byte, min(limit, remaining))
 	n, _ := f.ReadAt(data, w.Offset)
 	if n == len(data) {
