@@ -108,13 +108,10 @@ nav:
           - "Build 08: Transactions": from-scratch/08-transactions.md
       - "The last page: a distributed lock": last-page.md
   - Electives:
-      - Membership changes:
-          - Membership changes: members.md
-          - "Build: Members": from-scratch/members.md
+      - Membership changes: members.md
       - Sharding:
           - Sharding: 08-partitions.md
           - "Lab: Shards": source/steps/08-transactions/shards.md.md
-          - "Build: Shards": from-scratch/shards.md
       - Two-phase commit:
           - Two-phase commit: 08-two-phase-commit.md
           - "Lab: Two-phase commit": source/steps/08-transactions/two-phase-commit.md.md
@@ -149,19 +146,31 @@ nav:
           - Planted bugs that the tests catch: zoo.md
           - Benchmarks: bench.md
           - Backups: backup.md
-      - Bring your own Raft: your-own-raft.md
-      - Deterministic simulation: from-scratch/simulator.md
+  - For builders:
+      - How your own store is tested: your-own-store.md
+      - The HTTP protocol: protocol.md
+      - Working without Go: download.md
+      - "Build: Members": from-scratch/members.md
+      - "Build: Shards": from-scratch/shards.md
       - Protecting shards from operator errors: from-scratch/operator-slips.md
-      - Challenges for your own store:
-          - Pre-vote: challenges/pre-vote.md
-          - Reads without the log: challenges/reads.md
-          - Group commit: challenges/group-commit.md
-          - Two-phase commit: challenges/two-phase-commit.md
-          - A transaction coordinator: challenges/coordinator.md
+      - Deterministic simulation: from-scratch/simulator.md
+      - Challenges:
+          - "Challenge: pre-vote": challenges/pre-vote.md
+          - "Challenge: reads without the log": challenges/reads.md
+          - "Challenge: group commit": challenges/group-commit.md
+          - "Challenge: two-phase commit": challenges/two-phase-commit.md
+          - "Challenge: a transaction coordinator": challenges/coordinator.md
+      - Bring your own Raft: your-own-raft.md
   - Teach it:
-      - "Workshops: failover and others": workshop.md
+      - Workshops: workshop.md
+      - "Workshop: failover": workshop-failover.md
       - "Workshop: one machine": workshop-one-machine.md
       - "Workshop: transactions": workshop-transactions.md
+      - "Workshop: a store of your own": workshop-own-store.md
+      - "Workshop: an acknowledged write": workshop-acknowledged-write.md
+      - "Workshop: the whole game": workshop-whole-game.md
+      - "Workshop: half a day": workshop-half-a-day.md
+      - "Workshop: two days": workshop-two-days.md
       - The slides: projector.html
       - Cheat sheet on failover: workshop-sheet.html
       - Cheat sheet on one machine: workshop-sheet-one-machine.html
@@ -174,9 +183,6 @@ nav:
   - Reference:
       - Troubleshooting: stuck.md
       - Glossary: glossary.md
-      - The HTTP protocol: protocol.md
-      - How your own store is tested: your-own-store.md
-      - Working without Go: download.md
       - Flags and routes: flags-and-routes.md
       - Our store as a Go library: library.md
       - Upgrading: upgrading.md

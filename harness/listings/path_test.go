@@ -72,13 +72,17 @@ func listedUnder(t *testing.T, key string) (names []string) {
 	list := regexp.MustCompile(`(?m)^` + key + `:\n((?:    .*\n)+)`).FindStringSubmatch(testdir.Text(t, "../../mkdocs.yml"))
 	require.NotNil(t, list, "mkdocs.yml has no %q", key)
 	for _, name := range regexp.MustCompile(`\S+\.md`).FindAllString(list[1], -1) {
-		if source, ok := strings.CutPrefix(name, "source/"); ok { // a page from outside docs
-			names = append(names, strings.TrimSuffix(source, ".md"))
-		} else {
-			names = append(names, "docs/"+name)
-		}
+		names = append(names, fileOf(name))
 	}
 	return names
+}
+
+// fileOf returns the file that an entry of the menu shows.
+func fileOf(entry string) string {
+	if source, ok := strings.CutPrefix(entry, "source/"); ok { // a page from outside docs
+		return strings.TrimSuffix(source, ".md")
+	}
+	return "docs/" + entry
 }
 
 // thePath returns the pages in the first tab of the site's menu.
@@ -108,6 +112,16 @@ func numbered(t *testing.T, n int) (chapter, step, build string) {
 	require.Regexp(t, fmt.Sprintf(`^steps/%02d-.*/README.md$`, n), names[i+1])
 	require.Regexp(t, fmt.Sprintf(`^docs/from-scratch/%02d-`, n), names[i+2])
 	return names[i], names[i+1], names[i+2]
+}
+
+func TestTheMenuCallsEveryPageByItsTitle(t *testing.T) {
+	entries := regexp.MustCompile(`(?m)^ +- "?(.+?)"?: (\S+\.md)$`).FindAllStringSubmatch(testdir.Text(t, "../../mkdocs.yml"), -1)
+	require.Greater(t, len(entries), 80)
+	for _, entry := range entries {
+		if name := fileOf(entry[2]); name != "docs/index.md" {
+			assert.Equal(t, entry[1], linkTo(t, name).text, name)
+		}
+	}
 }
 
 func TestEveryTourIsInTheMenu(t *testing.T) {

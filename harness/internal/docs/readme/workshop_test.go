@@ -34,14 +34,13 @@ func TestTheRouteOfEachWorkshopCanBeTypedTwice(t *testing.T) {
 	requireFreePorts(t)
 	pages, err := filepath.Glob(filepath.Join(dir, "docs/workshop*.md"))
 	require.NoError(t, err)
-	require.NotEmpty(t, pages)
+	pages = slices.DeleteFunc(pages, func(page string) bool { return !experimentBlock.MatchString(testdir.Text(t, page)) })
+	require.Len(t, pages, 3, "the plans without code: failover, one machine and transactions")
 	for _, round := range []string{"first", "second"} {
 		for _, page := range pages {
 			t.Run(round+"/"+filepath.Base(page), func(t *testing.T) {
 				p := pair{reader: reader{t: t, dir: dir, env: env, terminals: map[int]*terminal{}}}
-				blocks := experimentBlock.FindAllStringSubmatch(testdir.Text(t, page), -1)
-				require.NotEmpty(t, blocks)
-				for _, m := range blocks {
+				for _, m := range experimentBlock.FindAllStringSubmatch(testdir.Text(t, page), -1) {
 					p.typeExperiment(m[1])
 				}
 				p.leaveShells()
