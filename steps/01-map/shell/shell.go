@@ -3,7 +3,8 @@
 // Line by line: a request goes in, an answer comes out. A person at a terminal gets a
 // prompt, line editing, a history and some colour. A program on a pipe gets the bare
 // answers. Each is sent as soon as it is known, so the program can wait for it before
-// asking again. The requests and answers are the same for both.
+// asking again. The requests and answers are the same for both. A person who feeds the
+// shell a file sees each of its lines above the answer.
 //
 // Every step uses this shell, with its own kv.Store and verbs of its own.
 package shell
@@ -72,6 +73,7 @@ func (sh Shell) Run(ctx context.Context) int {
 		s.reportUnfinished()
 		return 0
 	}
+	s.echo = fromFileToTerminal(sh.In, sh.Out)
 	// Otherwise writing to a reader that has left would kill the process before the step
 	// could clean up.
 	signal.Ignore(syscall.SIGPIPE)
@@ -127,6 +129,7 @@ type session struct {
 	out    *bufio.Writer
 	paint  func(color.Attribute, string) string
 	person bool   // somebody is at a terminal
+	echo   bool   // somebody reads the answers, but has not typed the lines
 	line   string // the latest line
 	lines  int    // number of lines read so far
 	failed bool   // a line got an error, or its outcome is unknown
@@ -181,6 +184,10 @@ func nextLine(ctx context.Context, src source) (string, error) {
 
 // answer carries out a line and prints its error, if any. It returns errExit or nil.
 func (s *session) answer(ctx context.Context, line string) error {
+	if s.echo {
+		fmt.Fprintln(s.out, s.prompt()+line)
+		s.out.Flush() // the answer may take a while; loop reports an error
+	}
 	if text := strings.TrimLeft(line, blanks); text == "" || text[0] == '#' && !strings.Contains(text, "\r") {
 		return nil
 	}

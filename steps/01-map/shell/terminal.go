@@ -27,6 +27,15 @@ func onTerminal(in, out any) bool {
 		term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
 }
 
+// fromFileToTerminal reports whether a person watches while a file is replayed.
+func fromFileToTerminal(in, out any) bool {
+	if in != os.Stdin || out != os.Stdout {
+		return false
+	}
+	info, err := os.Stdin.Stat()
+	return err == nil && info.Mode().IsRegular() && term.IsTerminal(int(os.Stdout.Fd()))
+}
+
 // converse runs the loop for a person.
 //
 // ctrl-C abandons the line being typed or the running command, but never ends the shell.

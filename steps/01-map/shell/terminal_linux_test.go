@@ -4,8 +4,10 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -73,4 +75,38 @@ func TestTabCompletesAVerbAndTheArrowBringsBackALine(t *testing.T) {
 		await(line[1])
 	}
 	require.NoError(t, c.Wait())
+}
+
+func TestTheLinesOfAFileAreShownOnlyOnATerminal(t *testing.T) {
+	if os.Getenv("BE_THE_SHELL") != "" {
+		os.Exit(shell.Shell{Store: store.Open()}.Run(t.Context()))
+	}
+	const script = "put k v\nget k\n"
+	path := filepath.Join(t.TempDir(), "log.txt")
+	require.NoError(t, os.WriteFile(path, []byte(script), 0o644))
+	file := func() io.Reader {
+		f, err := os.Open(path)
+		require.NoError(t, err)
+		t.Cleanup(func() { f.Close() })
+		return f
+	}
+	run := func(in io.Reader, out io.Writer) {
+		c := exec.CommandContext(t.Context(), os.Args[0], "-test.run", t.Name())
+		c.Env, c.Stdin, c.Stdout = append(os.Environ(), "BE_THE_SHELL=1"), in, out
+		require.NoError(t, c.Run())
+	}
+	onScreen := func(in io.Reader) string {
+		person, program := pseudoTerminal(t)
+		run(in, program)
+		require.NoError(t, program.Close())
+		shown, _ := io.ReadAll(person) // a terminal that was closed ends with an error
+		return strings.ReplaceAll(string(shown), "\r", "")
+	}
+
+	const answers = "ok, version 1\n\"v\", version 1\n"
+	require.Equal(t, "> put k v\nok, version 1\n> get k\n\"v\", version 1\n", onScreen(file()))
+	require.Equal(t, answers, onScreen(strings.NewReader(script)))
+	var piped strings.Builder
+	run(file(), &piped)
+	require.Equal(t, answers, piped.String())
 }
