@@ -1,10 +1,12 @@
 package stories_test
 
 import (
+	"context"
 	"sync"
 	"testing"
 
 	"zeyrho/harness/lab/cast"
+	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/02-concurrency/locked"
 	"zeyrho/steps/02-concurrency/mapped"
 )
@@ -52,4 +54,25 @@ func openFile(t *testing.T, file string) *mapped.Store {
 	}
 	t.Cleanup(func() { s.Close() })
 	return s
+}
+
+// slowWriter is a process that a story can pause on its way to the writers' lock.
+type slowWriter struct {
+	store      *mapped.Store
+	beforeLock *cast.Pause
+}
+
+func (w slowWriter) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
+	return w.store.Do(slowContext{ctx, w.beforeLock}, c)
+}
+
+// slowContext pauses whoever asks whether it has ended, as a writer does before it takes the lock.
+type slowContext struct {
+	context.Context
+	asked *cast.Pause
+}
+
+func (c slowContext) Err() error {
+	c.asked.Here()
+	return c.Context.Err()
 }

@@ -50,12 +50,7 @@ func TestCheckThenAct(t *testing.T) {
 		c.Ask("Alice", cast.Write(s.Do, cast.Book("seat", "Alice")))
 		c.Ask("Bob", cast.Write(s.Do, cast.Book("seat", "Bob")))
 		c.Then("Alice's goroutine goes on", slow.released.Resume)
-		c.Expect("Bob", "ok", "conflict")
-		if strings.HasPrefix(c.Heard("Bob"), "ok") {
-			c.Expect("Alice", "conflict")
-		} else {
-			c.Expect("Alice", "ok")
-		}
+		expectOneBooking(c)
 	})
 }
 
@@ -123,4 +118,35 @@ func TestSharedFile(t *testing.T) {
 		c.Ask("Bob", cast.Get(his, "seat"))
 		c.Expect("Bob", `"Alice"`)
 	})
+}
+
+func TestEarlyCheck(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "Two processes want the last seat",
+		Rule:     "A condition goes into the log with its command, and is checked when that is applied.",
+		Function: "mapped.Store.Do",
+		Read:     "docs/02-processes.md#a-log-in-a-file",
+		Without:  "steps/02-concurrency/stories/without/early-check.diff",
+	}, func(c *cast.Cast) {
+		file := filepath.Join(c.T.TempDir(), "seats.kv")
+		hers, his := openFile(c.T, file), openFile(c.T, file)
+		c.Paint(processes(hers, his))
+		c.Say("Alice's process will be paused just before it takes the lock.")
+		slow := slowWriter{hers, c.NewPause()}
+		slow.beforeLock.Arm()
+		c.Ask("Alice", cast.Write(slow.Do, cast.Book("seat", "Alice")))
+		c.Ask("Bob", cast.Write(his.Do, cast.Book("seat", "Bob")))
+		c.Then("Alice's process goes on", slow.beforeLock.Resume)
+		expectOneBooking(c)
+	})
+}
+
+// expectOneBooking lets either client have the seat, but not both.
+func expectOneBooking(c *cast.Cast) {
+	c.Expect("Bob", "ok", "conflict")
+	if strings.HasPrefix(c.Heard("Bob"), "ok") {
+		c.Expect("Alice", "conflict")
+	} else {
+		c.Expect("Alice", "ok")
+	}
 }
