@@ -39,7 +39,8 @@ type manner struct {
 
 	// Only in labs.
 	eachLine, looksBack bool
-	name                string // under which its moves can be repeated
+	name                string // under which its moves can be repeated, or its edit undone
+	file                string // in which it is saved
 }
 
 var controlKeys = map[string]string{"ctrl-C": "\x03", "ctrl-D": "\x04", "ctrl-Z": "\x1a"}
@@ -48,6 +49,7 @@ var controlKeys = map[string]string{"ctrl-C": "\x03", "ctrl-D": "\x04", "ctrl-Z"
 func (r *reader) follow() {
 	r.terminals, r.current = map[int]*terminal{}, 1
 	r.lastTyped, r.noted = map[int][]command{}, map[string]string{}
+	r.notes = newLabNotes()
 	for _, c := range scriptOf(r.page) {
 		r.t.Logf("line %d, in terminal %d: %s", c.line, r.current, c.action)
 		switch block := commandsOf(c.language, c.body); {

@@ -78,9 +78,9 @@ func experimentsOf(t *testing.T, root, name string) string {
 		return page
 	}
 	const heading = "\n## Run it\n"
-	before, rest, found := strings.Cut(page, heading)
+	before, _, found := strings.Cut(page, heading)
 	require.True(t, found, "%s has no section Run it", name)
-	section, _, _ := strings.Cut(rest, "\n## ")
+	section := sectionOf(page, "Run it")
 	require.Regexp(t, `(?m)^(\x60{3}sh|[$>] |<!-- Reader: )`, section, "%s: Run it has nothing to type", name)
 	return strings.Repeat("\n", strings.Count(before, "\n")) + heading + section
 }

@@ -24,8 +24,9 @@ const patience = 5 * time.Minute
 var (
 	// prompt matches bash's prompt, with the last exit status, or the prompt of a store's shell.
 	prompt = regexp.MustCompile(`‹(\d+|more)›|\n[\w ]*> `)
-	// bashPrompt is what ends make step-N, whose stories have lines that look like a shell's prompt.
-	bashPrompt = regexp.MustCompile(`‹(\d+|more)›`)
+	// showsPrompts matches a command that prints lines which begin like a shell's prompt. Only bashPrompt ends it.
+	showsPrompts = regexp.MustCompile(`^make (step-|run-\d < )`)
+	bashPrompt   = regexp.MustCompile(`‹(\d+|more)›`)
 	// refusal matches an answer with which a store's shell reports a failure.
 	refusal = regexp.MustCompile(`(?m)^(error|unknown): `)
 	// smallStore matches a command that starts the small store, which prints nothing.
@@ -110,7 +111,7 @@ func (term *terminal) enter(line string) outcome {
 // await waits for a prompt, or until serves reports true. serves may be nil.
 func (term *terminal) await(offset int, what string, serves func() bool) outcome {
 	prompt := prompt
-	if strings.HasPrefix(what, "make step-") {
+	if showsPrompts.MatchString(what) {
 		prompt = bashPrompt
 	}
 	done := func() bool { return prompt.MatchString(term.since(offset)) || serves != nil && serves() }

@@ -110,6 +110,9 @@ func (p *pair) leaveShells() {
 	}
 }
 
+// eraseLine ends make's line of progress.
+const eraseLine = "\x1b[K"
+
 // hasExcerpt reports whether said has the excerpt's lines, in order. "…" stands for any text, and spacing may differ.
 func hasExcerpt(said, excerpt string) bool {
 	pattern := "(?m)"
@@ -117,7 +120,6 @@ func hasExcerpt(said, excerpt string) bool {
 		words := strings.Join(strings.Fields(regexp.QuoteMeta(line)), " +")
 		pattern += "^ *" + strings.ReplaceAll(words, "…", ".*") + " *$(?s:.*)"
 	}
-	const eraseLine = "\x1b[K" // ends make's line of progress
 	return regexp.MustCompile(pattern).MatchString(strings.ReplaceAll(said, eraseLine, "\n"))
 }
 
