@@ -23,7 +23,8 @@ func (p *Plane) electsLeaving(s *server, mayVote func(*server) bool) bool {
 	votes := 0
 	for _, voter := range s.Voters {
 		other := p.find(voter.ID)
-		if other != nil && mayVote(other) && agrees(other, voter, s) {
+		hasVote := voter.Disk != 0 // without a disk, it agrees with any log
+		if hasVote && other != nil && mayVote(other) && agrees(other, voter, s) {
 			votes++
 		}
 	}

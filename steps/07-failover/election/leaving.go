@@ -16,11 +16,11 @@ import (
 func (e *Election) blocksWhileLeaving(request VoteRequest) bool {
 	last := e.Replica.Log.Last()
 	ahead := request.ClusterID == e.Replica.Log.ClusterID && request.Last.Before(last)
-	uncommitted := e.Replica.Committed < last.Index
+	unsettled := e.Replica.Committed < last.Index && !e.Replica.Leads // a leader is about to settle it
 
 	// A node with a new disk is not leaving. Its vote counts for no candidate, so it blocks none.
 	stays := slices.ContainsFunc(e.Members.All(), func(m snapshot.Member) bool {
 		return m.ID == e.Replica.Self && m.Voter
 	})
-	return ahead && uncommitted && !stays
+	return ahead && unsettled && !stays
 }
