@@ -58,6 +58,7 @@ type coordinator struct {
 	groups     Groups
 	byName     map[string]*transaction
 	unvoted    map[string][]string // for each name, the keys whose prepare has failed
+	garbled    map[string]bool     // the names whose last prepare did not even name a key
 	sinceBegin map[string]bool     // the names that were used inside desk's transaction
 }
 
@@ -80,6 +81,7 @@ func Extend(desk *txn.Desk, groups Groups) []shell.Verb {
 		groups:     groups,
 		byName:     map[string]*transaction{},
 		unvoted:    map[string][]string{},
+		garbled:    map[string]bool{},
 		sinceBegin: map[string]bool{},
 	}
 	verbs := slices.Clone(desk.Verbs())
@@ -127,8 +129,11 @@ func (c *coordinator) prepare(ctx context.Context, args []shell.Word, out io.Wri
 	if t == nil {
 		t = &transaction{id: r.name + "-" + rand.Text()[:8], primary: r.primary, asked: map[string]*mvcc.Txn{}, state: undecided}
 	}
-	if t.state != undecided || t.primary != r.primary || t.asked[r.group] != nil {
+	if t.state != undecided || t.primary != r.primary {
 		return fmt.Errorf("the name %s is taken: it %s, with primary %s; choose a new name", r.name, t.state, t.primary)
+	}
+	if t.asked[r.group] != nil {
+		return fmt.Errorf(`%s has voted on %s, and a group votes only once; to write two of its keys, abort %[2]s and use "begin"`, r.group, r.name)
 	}
 	if t.refused {
 		return t.abortFirst(r.name)
@@ -168,8 +173,12 @@ func (c *coordinator) notingKey(prepare runner) runner {
 
 		r, _ := parse(args) // even a line with a mistake may name a key
 		if r.share == nil {
+			if len(args) > 0 {
+				c.garbled[args[0].Text] = true
+			}
 			return err
 		}
+		delete(c.garbled, r.name) // this line is taken to be the correction
 		keys := c.unvotedBut(r)
 		if t := c.byName[r.name]; t == nil || !t.wasAskedFor(r) {
 			keys = append(keys, r.key)
@@ -266,7 +275,10 @@ func (c *coordinator) commitPrimary(ctx context.Context, r request, t *transacti
 		return shell.UsageError("the primary has not prepared, so its commit needs a put")
 	}
 	if keys := c.unvotedBut(r); len(keys) > 0 {
-		return fmt.Errorf("no group has voted on %q: prepare it again, or abort %s", keys[0], r.name)
+		return fmt.Errorf("no group has voted on %q: prepare it at a group that has not voted yet, or abort %s", keys[0], r.name)
+	}
+	if c.garbled[r.name] {
+		return fmt.Errorf("the last prepare of %s made no sense, so a key may be missing: correct that line, or abort %[1]s", r.name)
 	}
 
 	_, err := c.groups.PostPart(ctx, r.group, twophase.Part{ID: t.id, Do: twophase.Commit, Txn: r.share})

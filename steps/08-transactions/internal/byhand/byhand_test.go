@@ -105,6 +105,18 @@ func TestAKeyWhosePrepareWasRefusedIsNeverLeftOut(t *testing.T) {
 	}
 }
 
+func TestAPrepareThatMakesNoSenseMustBeCorrected(t *testing.T) {
+	for _, slip := range []string{"prepare T c put zed 5 primary a", "prepare T at c put zed", "prepare T at c delete zed primary a"} {
+		run := newShell(t, new(groups))
+		require.NoError(t, run("prepare T at b put nina 1 primary a"))
+		require.Error(t, run(slip))
+		require.ErrorContains(t, run("commit T at a put alice 1"), "a key may be missing", slip)
+
+		require.NoError(t, run("prepare T at c put zed 5 primary a"))
+		require.NoError(t, run("commit T at a put alice 1"))
+	}
+}
+
 func TestLinesByHandWorkInsideATransactionThatOnlyReads(t *testing.T) {
 	for _, end := range []string{"commit", "abort", "rollback"} {
 		g := &groups{}
