@@ -11,7 +11,7 @@ import (
 
 const (
 	sessionBytes = 64      // the most that a session takes in a snapshot
-	borrowable   = 2 << 20 // half of the space that Full keeps in reserve
+	borrowable   = 1 << 20 // a quarter of the space that Full keeps in reserve: three nodes may share a disk
 )
 
 // nextSize returns how large the next snapshot may be. It is at most as large as the previous one
@@ -46,7 +46,8 @@ func (c *Catchup) isShortOfSpace() bool { return c.Full(c.nextSize() + c.Every) 
 func (c *Catchup) isLastChanceToSave() bool {
 	logHasGrown := c.grown() >= c.Every
 	storeHasShrunk := c.size-c.nextSize() >= c.Every
-	return (logHasGrown || storeHasShrunk) && c.isShortOfSpace()
+	mayWork := c.Status.Failed == nil // after a failure, the store would still have shrunk, turn after turn
+	return (logHasGrown || (storeHasShrunk && mayWork)) && c.isShortOfSpace()
 }
 
 // compactIfShortOfSpace gives up the entries that Keep has spared, if the next snapshot needs their
