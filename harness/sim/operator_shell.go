@@ -36,7 +36,7 @@ func (w *world) command(h *host, f *Fault) {
 			h.scheduleTurn()
 		}
 	case promoteLongest:
-		w.promoteLongest(h, f.Size > 0)
+		w.promoteLongest(shell{hidden: h, insists: f.Size > 0, delay: f.For.time()})
 	case wipe:
 		w.wipe(h, f)
 	case addMember, removeMember:
@@ -57,55 +57,68 @@ func (w *world) excuse(why string) {
 // fence does what POST /fence does. It must be called in a turn.
 func (h *host) fence() { h.process.replication.ObserveEpoch(h.process.Epoch.Next(h.id)) }
 
-// await has h run do in a turn, and returns what h says about itself then. Until that turn is synced,
-// the world goes on, so any fault can fall between two requests of one command.
-func (w *world) await(h *host, do func()) (report promotion.Node, err error) {
-	p, deadline := h.process, w.now+adminTimeout
-	answered := false
-	h.inbox = append(h.inbox, func() {
-		do()
-		report = selfreport.Of(p.replication)
-		p.Out.Replies = append(p.Out.Replies, func() { answered = true })
-	})
-	h.scheduleTurn()
+// shell says how an operator types "promote longest".
+type shell struct {
+	hidden  *host         // a node that it cannot reach; it may be nil
+	delay   time.Duration // how long each of its requests is on its way
+	insists bool          // if not, nothing is typed when the status shows that too few nodes answer
+}
 
-	w.runUntil(func() bool { return answered || p == nil || h.process != p || w.now > deadline || w.over })
+// await has h run do in a turn, and returns what h says about itself then. Until that turn is synced,
+// the world goes on. So any fault can fall between two requests of one command, and so can another command.
+func (w *world) await(s shell, h *host, do func()) (report promotion.Node, err error) {
+	var asked *process
+	arrived, answered := false, false
+	w.after(s.delay, func() {
+		asked, arrived = h.process, true
+		h.inbox = append(h.inbox, func() {
+			do()
+			report = selfreport.Of(h.process.replication)
+			h.process.Out.Replies = append(h.process.Out.Replies, func() { answered = true })
+		})
+		h.scheduleTurn()
+	})
+
+	deadline := w.now + adminTimeout
+	w.runUntil(func() bool {
+		isDown := arrived && (asked == nil || h.process != asked)
+		return answered || isDown || w.now > deadline || w.over
+	})
 	if !answered {
 		return promotion.Node{}, errors.New("it does not answer")
 	}
 	return report, nil
 }
 
-// promoteLongest types "promote longest" at a shell that reaches all nodes but hidden, which may be nil.
-// Unless the operator insists, nothing is typed if the status shows that too few nodes answer.
-func (w *world) promoteLongest(hidden *host, insists bool) {
-	if w.taking || w.system.elects {
+// promoteLongest types "promote longest" at one of two shells.
+func (w *world) promoteLongest(s shell) {
+	if w.shells == 2 || w.system.elects {
 		return
 	}
-	w.taking = true
-	defer func() { w.taking = false }()
+	w.shells++
+	defer func() { w.shells-- }()
 
 	var nodes []promotion.Node
 	for _, h := range w.hosts {
-		if h == hidden || h.learns() || h.paused > 0 {
+		if h == s.hidden || h.learns() || h.paused > 0 {
 			continue
 		}
-		if report, err := w.await(h, func() {}); err == nil {
+		if report, err := w.await(shell{}, h, func() {}); err == nil { // the shell asks all at once
 			nodes = append(nodes, report)
 		}
 	}
-	if !insists && len(nodes) < max(w.needed(), w.plan.Nodes/2+1) {
+	if !s.insists && len(nodes) < max(w.needed(), w.plan.Nodes/2+1) {
 		return
 	}
 
 	halfFilled := false // whether a wiped node counts, although it still lacks writes
 	choice, err := promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
 		h := w.pick(n.Name, 0)
-		fenced, err := w.await(h, h.fence)
+		fenced, err := w.await(s, h, h.fence)
 		if err == nil {
 			w.does(h, "has fenced %v in term %v", h.id, fenced.Term)
 		}
-		halfFilled = halfFilled || h.amnesiac && fenced.Last > 0
+		halfFilled = halfFilled || h.amnesiac && fenced.Last > 0 && !fenced.Torn
 		return fenced, err
 	})
 	switch {
@@ -120,7 +133,7 @@ func (w *world) promoteLongest(hidden *host, insists bool) {
 	h := w.pick(choice.Name, 0)
 	w.count(string(promoteLongest), 1)
 	w.does(h, "promotes %v, whose log is the most up to date", h.id)
-	_, _ = w.await(h, func() { // if it fails, the operator will notice
+	_, _ = w.await(s, h, func() { // if it fails, the operator will notice
 		if h.process.Epoch == node.Epoch(choice.Term) { // the condition of POST /promote?epoch=
 			_ = h.process.promote()
 		}
@@ -192,7 +205,7 @@ func (w *world) request(h *host, c catchup.Change, deadline time.Duration, accep
 // attendAtShell is the round of this operator where nobody elects, once everything is healed. It names
 // every learner again, as the shell does when it starts: a promotion may have cut off that entry.
 func (w *world) attendAtShell() {
-	w.promoteLongest(nil, true)
+	w.promoteLongest(shell{insists: true})
 	l := w.leader()
 	for _, h := range w.hosts {
 		if l != nil && h.learns() && !h.absent && !w.invariants.who(l).has(h.id) {

@@ -69,6 +69,9 @@ func (g *generator) typeAtRandom(from time.Duration, choices []func(at time.Dura
 			g.mishap(at)
 		}
 	}
+	if from == 0 { // an opening needs its messages on time
+		g.swarm(badLinks[:3])
+	}
 }
 
 // anyStep returns the commands that the shells of all steps have.
@@ -83,14 +86,14 @@ func (g *generator) anyStep() []func(time.Duration) {
 }
 
 // mishap strikes in the middle of a command: some nodes stop hearing the leader, and a node is paused,
-// killed, or gone for good.
+// killed, gone for good, or left with a torn log.
 func (g *generator) mishap(at time.Duration) {
 	for n := range g.Nodes + g.Learners {
 		if g.rng.IntN(2) == 0 {
 			g.at(at, Fault{Kind: Cut, Node: leader, To: fmt.Sprintf("n%d", n+1), For: g.downtime()})
 		}
 	}
-	blows := []Fault{{Kind: Pause, For: g.downtime()}, {Kind: Kill, For: g.downtime()}, {Kind: DiskGone}}
+	blows := []Fault{{Kind: Pause, For: g.downtime()}, {Kind: Kill, For: g.downtime()}, {Kind: DiskGone}, {Kind: RotEnd, For: g.downtime()}}
 	blow := blows[g.rng.IntN(len(blows))]
 	blow.Node = []string{leader, g.anyNode()}[g.rng.IntN(2)]
 	g.at(at+g.between(0, 20*ms), blow)
@@ -112,12 +115,20 @@ func (g *generator) operatorPromotes() {
 		from = 0
 	}
 
-	longest := func(at time.Duration) { g.at(at, Fault{Kind: promoteLongest}) }
-	choices := append(g.anyStep(), longest,
-		func(at time.Duration) { g.at(at, Fault{Kind: promoteLongest, Node: leader}) },
+	longest := func(at time.Duration, hidden string) {
+		delay := Span(g.rng.IntN(2)) * Span(g.between(0, 200*ms))
+		g.at(at, Fault{Kind: promoteLongest, Node: hidden, For: delay})
+	}
+	choices := append(g.anyStep(),
+		func(at time.Duration) { longest(at, "") },
+		func(at time.Duration) { longest(at, leader) },
 		func(at time.Duration) {
 			g.at(at, Fault{Kind: fenceNode, Node: g.anyNode()})
-			longest(at + g.between(0, 500*ms))
+			longest(at+g.between(0, 500*ms), "")
+		},
+		func(at time.Duration) { // two operators at once
+			longest(at, leader)
+			longest(at+g.between(0, 300*ms), g.anyNode())
 		},
 	)
 	if feature.Learners.In(g.Column) {
@@ -165,6 +176,8 @@ func (g *generator) operatorReplaces() {
 		g.memberReturns()
 	case 2:
 		g.halfRemoved()
+	case 3:
+		g.removedAmongNewDisks()
 	default:
 		from = 0
 	}
@@ -221,4 +234,18 @@ func (g *generator) halfRemoved() {
 	g.at(sec, Fault{Kind: Cut, Node: "n1", To: "n3", For: Span(sec)})
 	g.at(sec, Fault{Kind: removeMember, Node: "n4", To: "n1"})
 	g.at(sec+100*ms, Fault{Kind: DiskGone, Node: "n1"})
+}
+
+// removedAmongNewDisks removes n2 while n3 and n4 have new disks, so that n1 is the only voter. n3 catches
+// up, and n4 is left with a log that still names n2. Then n1 is away for a while, and n2 lacks writes.
+func (g *generator) removedAmongNewDisks() {
+	g.cluster(4, 0)
+	g.Snapshot, g.Batch = 1<<20, 64 // so that a new disk fills slowly
+	g.at(0, Fault{Kind: SlowLink, Node: "n1", To: "n3", Size: 100, For: Span(sec)})
+	g.at(0, Fault{Kind: SlowLink, Node: "n1", To: "n4", Size: 100, For: Span(sec)})
+	g.at(0, Fault{Kind: wipe, Node: "n3", For: Span(ms)})
+	g.at(200*ms, Fault{Kind: wipe, Node: "n4", For: Span(ms)})
+	g.at(700*ms, Fault{Kind: Cut, Node: "n1", To: "n4", For: Span(3 * sec)})
+	g.at(700*ms, Fault{Kind: removeMember, Node: "n2", To: "n1"})
+	g.at(2*sec, Fault{Kind: Kill, Node: "n1", For: Span(2 * sec)})
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/history"
 )
 
 // An excuse switches checks off, so it must stay the exception.
@@ -48,5 +49,17 @@ func TestTheOperatorForcesANewClusterOnlyWithoutAQuorum(t *testing.T) {
 		require.Equal(t, check.Pass, r.Verdict, r.Story)
 		require.Equal(t, forced, r.Coverage[string(forceNew)], r.Story)
 		require.Equal(t, forced, r.Coverage[excused])
+	}
+}
+
+func TestAnExcuseDoesNotCoverWhatCameBefore(t *testing.T) {
+	// The get begins after the put has ended, and misses it.
+	ops := []history.Op{
+		{ID: 0, Kind: history.Put, Key: "k", Value: "v", Call: 1, Return: 2, Outcome: history.OK, Status: history.Done, Version: 1},
+		{ID: 1, Kind: history.Get, Key: "k", Call: 4, Return: 6, Outcome: history.OK, Status: history.Absent},
+	}
+	for at, want := range map[int64]check.Verdict{3: check.Pass, 5: check.Pass, 7: check.Violation} {
+		h := history.History{Ops: ops, Events: []history.Event{{Kind: history.Note, Code: excused, At: at}}}
+		require.Equal(t, want, historyCheckers()["linearizability"](&h).Verdict, "an excuse at %d", at)
 	}
 }

@@ -88,25 +88,25 @@ func fenceNumber(nodes []Node, latest Term) uint64 {
 	return latest.number() + 2
 }
 
-// fenceAll brings all nodes to terms with the same number, which is goal or more. One fence per node
-// would not do: a node that has missed term 2.n3 would go from 1.n1 to 2.n2, and still follow n3.
+// fenceAll brings all nodes to terms with the number goal. One fence per node would not do: a node
+// that has missed term 2.n3 would go from 1.n1 to 2.n2, and still follow n3.
 func fenceAll(nodes []Node, goal uint64, fence func(Node) (Node, error)) error {
-	for {
-		i := slices.IndexFunc(nodes, func(n Node) bool { return n.Term.number() < goal })
-		if i < 0 {
-			return nil
-		}
+	for i, n := range nodes {
+		for nodes[i].Term.number() < goal {
+			fenced, err := fence(nodes[i])
+			if err != nil {
+				return fmt.Errorf("%s could not be fenced, so nobody was promoted: %w", n.Name, err)
+			}
 
-		fenced, err := fence(nodes[i])
-		if err != nil {
-			return fmt.Errorf("%s could not be fenced, so nobody was promoted: %w", nodes[i].Name, err)
+			// If it has entered another term in the meantime, goal may be too low. A second shell may
+			// be about to promote a node.
+			if fenced.Term.number() != nodes[i].Term.number()+1 {
+				return fmt.Errorf("%s has gone from term %v to %v, so nobody was promoted; make sure that nobody else is promoting, and try again", n.Name, nodes[i].Term, fenced.Term)
+			}
+			nodes[i] = fenced
 		}
-		if fenced.Term.number() <= nodes[i].Term.number() {
-			return fmt.Errorf("%s has not entered a later term, so nobody was promoted", nodes[i].Name)
-		}
-		nodes[i] = fenced
-		goal = max(goal, fenced.Term.number()) // it may have heard of a later term in the meantime
 	}
+	return nil
 }
 
 // Compare puts the less up to date of two logs first. If they end at the same position, a log that

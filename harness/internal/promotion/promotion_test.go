@@ -91,6 +91,9 @@ func TestNobodyIsChosenIfAFenceFails(t *testing.T) {
 	_, err := promotion.Longest(nodes, func(promotion.Node) (promotion.Node, error) { return promotion.Node{}, errors.New("timeout") })
 	require.EqualError(t, err, "n1 could not be fenced, so nobody was promoted: timeout")
 
-	_, err = promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) { return n, nil })
-	require.EqualError(t, err, "n1 has not entered a later term, so nobody was promoted")
+	_, err = promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
+		n.Term = term(3, 1) // a second shell has fenced it first, and its leader may have 3.n3
+		return n, nil
+	})
+	require.ErrorContains(t, err, "n1 has gone from term 1.n1 to 3.n1, so nobody was promoted")
 }
