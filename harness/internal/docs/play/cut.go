@@ -159,6 +159,19 @@ func (l *listing) keepOnly(isWanted func(index int) bool, marks map[int]string) 
 	l.lines = kept
 }
 
+// keepAroundMark cuts l down to the lines near its mark. A closing brace does not count, since it would bring
+// its block along.
+func (l *listing) keepAroundMark() {
+	l.keepOnly(func(i int) bool { return l.isNearMark(i) && strings.TrimSpace(l.lines[i].text) != "}" }, nil)
+}
+
+// isNearMark reports whether a line is lit or changed, or next to such a line.
+func (l *listing) isNearMark(i int) bool {
+	near := l.lines[max(i-1, 0):min(i+2, len(l.lines))]
+	isMarked := func(c codeLine) bool { return c.isLit || c.change != 0 }
+	return strings.TrimSpace(l.lines[i].text) != "" && slices.ContainsFunc(near, isMarked)
+}
+
 // markBlocks walks away from a line, and marks each that is indented less than all so far. If the line
 // opens or closes a block, that includes the other end of this block.
 func (l *listing) markBlocks(marked []bool, from, direction int) {

@@ -1,4 +1,4 @@
-// Package play turns a story into the frames that a lab's page shows.
+// Package play turns a story into the frames that a page shows.
 //
 // A play is a file docs/plays/NAME.yml. It chooses the frames and gives them their words. The pictures, the
 // code, the values and the answers come from a run of the step's own story, with its rule and without it:
@@ -24,6 +24,7 @@
 //	<!-- play: 05-prefix-check -->
 //	<!-- /play -->
 //
+// A function is listed once. Later frames show only the lines around their mark, unless they name others to keep.
 // Package site turns that form into frames, and docs/assets/play.js shows them one at a time.
 package play
 

@@ -43,7 +43,7 @@ func still(t *testing.T, old, fresh string) (Still, error) {
 	if err != nil {
 		return Still{}, err
 	}
-	return p.Still(t.Context(), root, "steps/05-replication/README.md")
+	return p.Still(t.Context(), root, "docs/inside/05-replication.md")
 }
 
 func TestARuleIsAskedAboutAndThenPlayedWithoutAndWith(t *testing.T) {
@@ -51,7 +51,7 @@ func TestARuleIsAskedAboutAndThenPlayedWithoutAndWith(t *testing.T) {
 	require.NoError(t, err)
 	text := strings.Join(s.Markdown, "\n")
 	for _, next := range []string{
-		LegendMark, "](../../docs/assets/play-x-1.svg)\n\n**1. n2 hears from n1.**", "// ▲ term 1 == term 2 && !r.Leads\n", "Well?", Fold,
+		LegendMark, "](../assets/play-x-1.svg)\n\n**1. n2 hears from n1.**", "// ▲ term 1 == term 2 && !r.Leads\n", "Well?", Fold,
 		WithoutMark, "-\tfromLeader := ",
 		WithMark, "// ▲ term 1 == term 2 && !r.Leads → fromLeader = false",
 		"| ✗ Bob asks `get seat, at n2` and hears `\"Alice\"` | ✓ Bob asks `get seat, at n2` and hears `\"Bob\"` |",
@@ -61,6 +61,15 @@ func TestARuleIsAskedAboutAndThenPlayedWithoutAndWith(t *testing.T) {
 	}
 	assert.Len(t, s.Pictures, 3)
 	assert.Contains(t, string(s.Pictures["docs/assets/play-x-3.svg"]), "held until the sync")
+}
+
+func TestAFunctionIsListedOnceAndThenOnlyAroundItsMark(t *testing.T) {
+	s, err := still(t, "", "")
+	require.NoError(t, err)
+	text := strings.Join(s.Markdown, "\n")
+	assert.Equal(t, 3, strings.Count(text, "func (r *Replication) receiveAppend("), "every frame says where it is")
+	assert.Equal(t, 3, strings.Count(text, "r.ObserveEpoch(m.Epoch)"), "the line above the mark")
+	assert.Equal(t, 1, strings.Count(text, "r.appendEntries("), "a line far from the mark")
 }
 
 func TestTheLastFrameWithoutTheRuleShowsTheHarm(t *testing.T) {
@@ -115,6 +124,14 @@ func TestACutKeepsTheBlocksAroundItsLines(t *testing.T) {
 	assert.Equal(t, want, strings.Join(l.markdown(), "\n"))
 }
 
+func TestTheBlockAboveAMarkIsLeftOut(t *testing.T) {
+	const function = "func f() {\n\tif a {\n\t\tb()\n\t}\n\tc()\n\td()\n\te()\n}"
+	l := listing{lines: compare(function, function, 1)}
+	l.lines[4].isLit = true
+	l.keepAroundMark()
+	assert.Equal(t, "```go\nfunc f() {\n\t// …\n\tc() // ◀\n\td()\n\t// …\n}\n```", strings.Join(l.markdown(), "\n"))
+}
+
 func TestAPartMayBeOpenEndedAndAGapMayHaveWords(t *testing.T) {
 	lines := strings.Split("func f() {\n\ta()\n\tb()\n\tc()\n\td()\n\te()\n}", "\n")
 	kept, err := Cut(lines, []string{".. a()", "// … why", "c()", "e() .."})
@@ -129,21 +146,21 @@ func TestAPartMayBeOpenEndedAndAGapMayHaveWords(t *testing.T) {
 
 // harness/listings plays them. This finds those that it would never get to.
 func TestEveryPlayAndEveryPictureOfOneIsOnAPage(t *testing.T) {
-	var labs string
+	var shown string
 	pages, _ := filepath.Glob("../../../../steps/*/*.md")
 	inside, _ := filepath.Glob("../../../../docs/inside/*.md")
 	for _, page := range append(pages, inside...) {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)
-		labs += string(text)
+		shown += string(text)
 	}
 	plays, _ := filepath.Glob("../../../../docs/plays/*.yml")
 	require.NotEmpty(t, plays)
 	for _, file := range plays {
-		assert.True(t, strings.Contains(labs, "<!-- play: "+strings.TrimSuffix(filepath.Base(file), ".yml")+" -->"), file)
+		assert.True(t, strings.Contains(shown, "<!-- play: "+strings.TrimSuffix(filepath.Base(file), ".yml")+" -->"), file)
 	}
 	strips, _ := filepath.Glob("../../../../docs/assets/play-*.svg")
 	for _, file := range strips {
-		assert.True(t, strings.Contains(labs, filepath.Base(file)), file)
+		assert.True(t, strings.Contains(shown, filepath.Base(file)), file)
 	}
 }

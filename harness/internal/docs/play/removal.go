@@ -2,7 +2,6 @@ package play
 
 import (
 	"go/format"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/stories/probe"
@@ -27,14 +26,9 @@ func Removal(root string, about storyrun.About) (diff []string, err error) {
 			return nil, err
 		}
 		l := listing{lines: compare(original, string(edited), 1)}
-		l.keepOnly(l.isNearChange, nil)
+		l.keepOnly(l.isNearMark, nil)
 		lines := l.markdown()
 		diff = append(diff, lines[1:len(lines)-1]...)
 	}
 	return diff, nil
-}
-
-func (l *listing) isNearChange(i int) bool {
-	near := l.lines[max(i-1, 0):min(i+2, len(l.lines))]
-	return strings.TrimSpace(l.lines[i].text) != "" && slices.ContainsFunc(near, func(c codeLine) bool { return c.change != 0 })
 }

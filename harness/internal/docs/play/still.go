@@ -49,7 +49,8 @@ func (p Play) Still(ctx context.Context, root, page string) (Still, error) {
 	if err != nil {
 		return Still{}, err
 	}
-	w := writer{root: root, page: page, rule: with.About.Rule, Still: Still{Pictures: map[string][]byte{}}}
+	w := writer{root: root, page: page, rule: with.About.Rule, listed: map[string]bool{}}
+	w.Pictures = map[string][]byte{}
 	acts := []act{{shots: opening}}
 	if p.hasRule() {
 		if acts, w.endings, err = p.playBothWays(ctx, with, opening); err != nil {
@@ -113,7 +114,8 @@ type writer struct {
 	root, page string
 	rule       string
 	endings    [][2]string
-	frames     int // how many have been written
+	frames     int             // how many have been written
+	listed     map[string]bool // the functions that those frames list
 }
 
 // paragraph adds lines, and an empty one before them.
@@ -168,6 +170,10 @@ func oneLine(text string) string { return strings.Join(strings.Fields(text), " "
 func (w *writer) writeFrame(s shot) {
 	w.writeCaption(s.Headline, s.Caption)
 	if s.listing != nil {
+		if w.listed[s.Function] && len(s.Keep) == 0 {
+			s.listing.keepAroundMark()
+		}
+		w.listed[s.Function] = true
 		file := strings.TrimPrefix(s.listing.file, w.root+"/")
 		w.paragraph(s.listing.markdown()...)
 		w.paragraph(fmt.Sprintf("<sup>[%s](%s)</sup>", file, w.linkTo(file)))
