@@ -219,6 +219,16 @@ func TestTheLinkLeadsToTheSectionThatQuotesTheFunction(t *testing.T) {
 	assert.Equal(t, []string{"docs/inside/01-map.md#open"}, c.find().Sections(""), "only another package's call is quoted")
 }
 
+func TestAPlayTeachesAFunctionThatNoOtherListingShows(t *testing.T) {
+	frame := func(signature string) string {
+		return "```go\n" + signature + "\n}\n```\n\n<sup>[" + file + "](../../" + file + ")</sup>\n"
+	}
+	c := newClone(t)
+	c.Write("docs/inside/01-map.md", "## Watch\n"+frame("func (m *Map) write() {")+frame("func (m *Map) Get() {")+page)
+	assert.Equal(t, []string{"docs/inside/01-map.md#watch"}, c.edit("write() {}", "write() { return }").Sections(""))
+	assert.Equal(t, []string{"docs/inside/01-map.md#is-it-true"}, c.edit("Get() {}", "Get() { return }").Sections(""))
+}
+
 func TestARuleIsDisturbedOnlyByAChangeToItsLines(t *testing.T) {
 	removes := zoo.Bug{Edits: []zoo.Edit{{In: "kv.Map.Apply", Old: "m.check()\n"}}}
 	inserts := zoo.Bug{Edits: []zoo.Edit{{In: "kv.Map.Apply", Old: "m.write()\n", New: "m.write()\nm.Get()\n"}}}

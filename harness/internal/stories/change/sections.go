@@ -19,6 +19,8 @@ type listing struct {
 
 var (
 	directive = regexp.MustCompile(`^<!-- code: (\S+) ([\w. ]+)`)
+	playFile  = regexp.MustCompile(`^<sup>\[(steps/\S+)\]`) // below a play's listing, which has no directive
+	signature = regexp.MustCompile(`^func (?:\(\w+ \*?(\w+).*?\) )?(\w+)`)
 	heading   = regexp.MustCompile(`^#+ +(.*)`)
 	unnamed   = regexp.MustCompile(`\]\([^)]*\)|[^\pL\pN _-]`)
 	pageStep  = regexp.MustCompile(`\d\d`)
@@ -102,21 +104,29 @@ func (c Change) listings() (all []listing) {
 	return append(all, later...)
 }
 
+// listingsIn returns a page's listings. Those of its plays come last.
 func listingsIn(page, text string) (all []listing) {
 	section, isCode := page, false
 	var open []listing // those whose block has not ended
+	var played []listing
+	block := "" // the latest
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		title, quoted := heading.FindStringSubmatch(line), directive.FindStringSubmatch(line)
 		switch {
 		case strings.HasPrefix(line, "```") && isCode:
-			all, open, isCode = append(all, open...), nil, false
-		case strings.HasPrefix(line, "```"):
-			isCode = true
-		case isCode:
-			for i := range open {
-				open[i].text += line + "\n"
+			for _, l := range open {
+				l.text = block
+				all = append(all, l)
 			}
+			open, isCode = nil, false
+		case strings.HasPrefix(line, "```"):
+			block, isCode = "", true
+		case isCode:
+			block += line + "\n"
+		case playFile.MatchString(line):
+			file := playFile.FindStringSubmatch(line)[1]
+			played = append(played, listing{file: file, name: functionIn(block), section: section, text: block})
 		case title != nil:
 			section = page + "#" + strings.ReplaceAll(strings.ToLower(unnamed.ReplaceAllString(title[1], "")), " ", "-")
 		case quoted != nil:
@@ -125,5 +135,14 @@ func listingsIn(page, text string) (all []listing) {
 			}
 		}
 	}
-	return all
+	return append(all, played...)
+}
+
+// functionIn returns the name of the function with which a block begins, as a directive would give it, or "".
+func functionIn(block string) string {
+	m := signature.FindStringSubmatch(block)
+	if m == nil {
+		return ""
+	}
+	return strings.TrimPrefix(m[1]+"."+m[2], ".")
 }
