@@ -13,12 +13,13 @@ frames:
     caption: >-
       `old` is the version that the key has now. It's the one that she named, so the seat is hers, at version 2.
   - move: "Bob: put"
-    function: kv.Map.Apply
-    line: m.applied = e.Version
+    function: steps/01-map/store.Store.Do
+    line: return s.m.Apply
+    novalues: true
     picture: before
     headline: Bob's put arrives, with the same condition.
     caption: >-
-      This line is about to move the counter from 2 to 3, although nobody has looked at his condition yet. `Decide` does that next.
+      This line gives it version 3, although nobody has looked at his condition yet. `Decide` does that next.
   - move: "Bob: put"
     function: kv.Entry.Decide
     line: case !c.If.holds(old)

@@ -25,4 +25,4 @@ with:
   - move: "Alice: get"
     headline: The program reuses its buffer, and the map doesn't notice.
 ending: >-
-  Only an entry may change the map. For the same reason, `Get` hands out a copy too.
+  Only an entry may change the map. For the same reason, `Get` and `Scan` hand out copies too.

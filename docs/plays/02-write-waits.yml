@@ -28,4 +28,4 @@ frames:
     hide: [Bob asks]
     headline: Bob leaves, and Alice has the map alone.
     caption: >-
-      This one line chooses a version, checks any condition and writes, so nobody can come in between. Then she hears “ok”.
+      This one line chooses a version, checks any condition and writes.

@@ -4,7 +4,7 @@ frames:
   - move: "Alice: put"
     function: durable.Engine.Commit
     line: if err := e.journal.Append
-    keep: ["// Write it down. .. e.journal.Append", "// Make it safe. .. e.Sync()", "// Apply it. .. e.machine.Apply"]
+    keep: ["// Write it down. .. e.journal.Append"]
     headline: Alice's put is about to be committed.
     caption: >-
       Its sync will be slow.

@@ -5,11 +5,10 @@ frames:
     function: durable.Engine.Commit
     line: if err := e.Sync()
     picture: move
-    keep: ["// Write it down. .. e.journal.Append", "// Make it safe. .. e.Sync()"]
+    keep: ["// Make it safe. .. e.Sync()"]
     headline: Alice's put is written, and its sync has begun.
     caption: >-
-      She was alone in the queue, so her batch is a frame with one entry. It isn't synced yet,
-      so a power failure could still take it. It isn't in the map yet, and she waits. (`Lazy` is false here. It's [an option](../../docs/04-more.md#when-to-sync) to answer first and sync later.)
+      She was alone in the queue, so her batch is a frame with one entry. It isn't in the map yet, and she waits.
   - move: "Dave: put"
     headline: Three more puts arrive, and wait in the queue.
     caption: >-
@@ -31,5 +30,4 @@ frames:
     keep: ["// Apply it. .. e.machine.Apply"]
     headline: One more sync, and three clients hear “ok”.
     caption: >-
-      Four puts have cost two syncs. The map's lock, `e.mu`, is taken only now, when the disk
-      has finished.
+      Four puts have cost two syncs.

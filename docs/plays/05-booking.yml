@@ -6,7 +6,7 @@ frames:
     headline: n1 logs Alice's put, and lets her wait.
     caption: >-
       In the same turn it writes a message to each follower. So far all of this is only in memory,
-      so the messages are held back. (Entry 1 holds the cluster's settings.)
+      so the messages are held back.
   - move: "Alice: write"
     function: replication.Replication.sendEntries
     line: "Prev:"
@@ -18,6 +18,7 @@ frames:
   - move: deliver n1 n2
     function: replication.Replication.appendEntries
     line: if !r.Log.Has(m.Prev)
+    keep: ["if !r.Log.Has(m.Prev)"]
     headline: n2 has that entry, so it takes the new one.
     caption: >-
       Its answer is held back too. n1 is going to count it, so “I have 2” must still be true after a power failure.

@@ -9,6 +9,7 @@ frames:
   - move: stabilize
     function: replication.Replication.appendEntries
     line: if !r.Log.Has(m.Prev)
+    keep: ["if !r.Log.Has(m.Prev) .. return false"]
     headline: The network heals. Bob books at n2, which sends n1 his entry.
     caption: >-
       It's entry 3, and n1's log ends at 2, so it seems to fit.

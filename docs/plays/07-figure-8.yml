@@ -19,7 +19,8 @@ frames:
     arrived: ["n1 to n2: term 3: take entry 7"]
     headline: n1 wins term 3, and copies Alice's entry to n2.
     caption: >-
-      Her entry keeps its old term, 1. It's now on two disks of three, so `reached` returns 7.
+      n1 has also appended its no-op, entry 8. But a message has a limited size, and in this story it holds only one entry, so entry 7 travels alone.
+      It keeps its old term, 1. It's now on two disks of three, so `reached` returns 7.
     ask: A majority has the entry. Suppose n1 commits it, without `ownEpoch`. Could any node still win an election and erase it?
 without:
   - move: "Alice: read"
@@ -41,7 +42,8 @@ with:
     arrived: ["n2 to n3: you have my vote"]
     headline: n3 wins and erases the entry, but nobody was told of it.
     caption: >-
-      The election goes exactly as before. An entry that isn't committed may be erased.
+      The election goes exactly as before. Bob gets the seat here too, which is fine: an entry that isn't committed may be erased.
 ending: >-
-  A majority protects an entry only if its members refuse every candidate that lacks it, and they judge by the last term. Had n2 also got entry 8, its log would end in term 3.
-  It would refuse n3, and both entries would be safe. So a leader counts only for entries of its own term, and the earlier ones are committed with them.
+  Bob gets the seat in both runs. So it was a lie to show Alice her booking, and “not found” was the right answer.
+  Had n2 also got entry 8, its log would end in term 3. It would refuse n3, and both entries would be safe.
+  So a leader counts only for entries of its own term, and the earlier ones are committed with them.

@@ -24,7 +24,6 @@ without:
     function: replication.Replication.mayRead
     line: if r.current() {
     picture: move
-    keep: ["stillLeads := .. return nil"]
     hide: [heartbeat]
     headline: n1 answers from its map, and Alice's booking is gone.
     caption: >-
@@ -34,7 +33,6 @@ with:
     function: replication.Replication.mayRead
     line: stillLeads := r.ledAt
     picture: move
-    keep: ["stillLeads := .. return nil"]
     headline: n1 holds the read, and sends new heartbeats.
     caption: >-
       Each answer also says at what time n1 *sent* that heartbeat. Both were sent in an earlier turn than the one in which the read arrived, so they prove nothing about it.

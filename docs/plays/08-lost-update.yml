@@ -22,15 +22,12 @@ frames:
     function: txn.Tx.Conditions
     line: "t := mvcc.Txn{If"
     novalues: true
+    keep: ["t := mvcc.Txn{If"]
     picture: before
     headline: Alice commits, and her notes become one request.
     caption: >-
-      The versions that she has read go under `If`, and the loop adds her writes. It's the `POST /txn` that you wrote by hand in the chapter.
+      The versions that she has read go under `If`, and her writes under `Put`. It's the `POST /txn` that you wrote by hand in the chapter.
   - move: "Alice: commit"
-    function: mvcc.Map.Try
-    line: "return kv.Result{Status: kv.Conflict}"
-    picture: move
     headline: The request is logged, and then refused.
     caption: >-
       The check runs when the entry is applied, so no write can slip in after it. One version differs, so neither key is written.
-      Otherwise the second `m.write` would have written both.

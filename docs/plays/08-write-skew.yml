@@ -33,9 +33,6 @@ with:
     caption: >-
       The condition holds. `alice` gets version 3, while Bob's note still says 1.
   - move: "Bob: commit"
-    function: mvcc.Map.Try
-    line: "return kv.Result{Status: kv.Conflict}"
-    picture: move
     headline: Bob's commit is refused, and he stays on call.
     caption: >-
       His request says “if `alice` has version 1”, and she has version 3. When he tries again, he'll see that she has left.

@@ -83,8 +83,24 @@ func (f *heartFunction) read(t *testing.T) {
 
 var cutListing = regexp.MustCompile("(?s)<!-- code: (\\S+) [^\n]* keep \\[[^\n]* -->\n```go\n.*?```")
 
-// quotedAt returns where a page first quotes f, or -1. Package listings checks the cuts.
+// quotedAt returns where a page quotes f, or -1. The fullest frame of a play counts if f has no listing of its own.
 func (f *heartFunction) quotedAt(page string) int {
+	if at := f.listedAt(page); at >= 0 {
+		return at
+	}
+	signature, _, _ := strings.Cut(f.code, "\n")
+	frame := regexp.MustCompile("```go\n" + regexp.QuoteMeta(signature) + "\n(?:\t.*\n|\n)*}\n```\n\n<sup>" + regexp.QuoteMeta("["+f.file+"]"))
+	at, longest := -1, 0
+	for _, m := range frame.FindAllStringIndex(page, -1) {
+		if m[1]-m[0] > longest {
+			at, longest = m[0], m[1]-m[0]
+		}
+	}
+	return at
+}
+
+// listedAt returns where a page first lists f, or -1. Package listings checks the cuts.
+func (f *heartFunction) listedAt(page string) int {
 	whole := strings.Index(page, f.code)
 	signature, _, _ := strings.Cut(f.code, "\n")
 	for _, m := range cutListing.FindAllStringSubmatchIndex(page, -1) {
@@ -137,26 +153,27 @@ var (
 	linkTarget  = regexp.MustCompile(`\]\(([^)]+)\)`)
 )
 
-func TestAStepsPageGivesTheSizeOfEveryPackage(t *testing.T) {
+func TestAStepsInsidePageGivesTheSizeOfEveryPackage(t *testing.T) {
 	for n := 1; n <= 8; n++ {
 		step := stepFolder(t, n)
-		_, section, _ := strings.Cut(testdir.Text(t, filepath.Join(root, step, "README.md")), "## What else is in the folder")
+		page := "docs/inside/" + path.Base(step) + ".md"
+		_, section, _ := strings.Cut(testdir.Text(t, filepath.Join(root, page)), "## What else is in the folder")
 
 		listed := map[string]bool{step: true} // main.go needs no row
 		for _, row := range rowWithSize.FindAllStringSubmatch(section, -1) {
 			lines := 0
 			for _, link := range linkTarget.FindAllStringSubmatch(row[1], -1) {
-				for file, length := range linesOfGo(t, path.Join(step, link[1])) {
+				for file, length := range linesOfGo(t, path.Join(path.Dir(page), link[1])) {
 					listed[path.Dir(file)] = true
 					lines += length
 				}
 			}
 			said, err := strconv.Atoi(strings.ReplaceAll(row[2], ",", ""))
 			require.NoError(t, err)
-			assert.InDelta(t, lines, said, float64(max(5, lines/10)), "%s/README.md: the lines of %s", step, row[1])
+			assert.InDelta(t, lines, said, float64(max(5, lines/10)), "%s: the lines of %s", page, row[1])
 		}
 		for file := range linesOfGo(t, step) {
-			assert.True(t, listed[path.Dir(file)], "%s/README.md has no row for the package of %s", step, file)
+			assert.True(t, listed[path.Dir(file)], "%s has no row for the package of %s", page, file)
 		}
 	}
 }

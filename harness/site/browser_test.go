@@ -272,7 +272,7 @@ func (p published) menu(t *testing.T) {
 func (p published) plays(t *testing.T) {
 	const play, next = `[...document.querySelectorAll(".play")].at(-1)`, ".play:has(.endings) .controls button:last-child"
 	b := browsertest.Start(t, 390, 664)
-	b.Open(p.url + "source/steps/05-replication/README.md.html")
+	b.Open(p.url + "inside/05-replication.html")
 	count := func() string { return b.Text(".play:has(.endings) .controls span") }
 	assert.Empty(t, b.Text(".play .without"), "the answer is out of sight")
 
@@ -305,13 +305,13 @@ func swipeLeft(b *browsertest.Tab) {
 
 func (p published) keptFrame(t *testing.T) {
 	const count = ".play .controls span"
-	lab := p.url + "source/steps/05-replication/README.md.html"
+	page := p.url + "inside/05-replication.html"
 	b := browsertest.Start(t, 390, 664)
 	b.Call("Emulation.setDeviceMetricsOverride", browsertest.Params{"width": 390, "height": 664, "deviceScaleFactor": 1, "mobile": true})
-	b.Open(lab)
+	b.Open(page)
 	b.Click(".play .controls button:last-child")
 	b.Open(p.url + "go.html")
-	b.Open(lab)
+	b.Open(page)
 	assert.Regexp(t, "^2 of", b.Text(count), "the reader has left and returned")
 
 	b.Value(`document.querySelector(".play").scrollIntoView({behavior: "instant"})`)
@@ -320,6 +320,12 @@ func (p published) keptFrame(t *testing.T) {
 	swipeLeft(b)
 	b.Await(`visualViewport.offsetLeft > 0`)
 	assert.Regexp(t, "^2 of", b.Text(count), "a drag moves a zoomed page")
+}
+
+var pagesWithPlays = []string{
+	"inside/01-map.html", "inside/02-concurrency.html", "inside/03-server.html", "inside/04-journal.html",
+	"inside/05-replication.html", "inside/06-catchup.html", "inside/07-failover.html", "inside/08-transactions.html",
+	"source/steps/08-transactions/shards.md.html", "source/steps/08-transactions/two-phase-commit.md.html",
 }
 
 func (p published) litLines(t *testing.T) {
@@ -335,13 +341,11 @@ func (p published) litLines(t *testing.T) {
 		const isSeen = shows(line, y + 2) && shows(line, bottom - 2) && shows(words, words.getBoundingClientRect().top + 2);
 		return isSeen ? [] : [line.textContent];
 	})).join("\n")`
-	labs, err := filepath.Glob("../../steps/*/*.md")
-	require.NoError(t, err)
 	b := browsertest.Start(t, 390, 664)
-	for _, lab := range labs {
-		b.Open(p.url + "source/" + strings.TrimPrefix(lab, "../../") + ".html")
-		require.NotEqual(t, "0", b.Value(`document.querySelectorAll(".stage mark").length`), lab)
-		assert.Empty(t, b.Value(outOfSight), lab)
+	for _, page := range pagesWithPlays {
+		b.Open(p.url + page)
+		require.NotEqual(t, "0", b.Value(`document.querySelectorAll(".stage mark").length`), page)
+		assert.Empty(t, b.Value(outOfSight), page)
 	}
 }
 

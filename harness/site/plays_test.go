@@ -11,18 +11,28 @@ import (
 	"zeyrho/harness/internal/sys/testdir"
 )
 
-func TestEveryFrameOfEveryLabGetsItsPictureAndItsLitLine(t *testing.T) {
-	labs, err := filepath.Glob("../../steps/*/*.md")
+func TestEveryFrameOfEveryPlayGetsItsPictureAndItsLitLine(t *testing.T) {
+	inside, err := filepath.Glob("../../docs/inside/0[1-7]-*.md")
 	require.NoError(t, err)
-	require.Len(t, labs, 10)
-	for _, file := range labs {
+	require.Len(t, inside, 7)
+	pages := map[string]string{} // each file's page on the site
+	for _, file := range append(inside, "../../docs/inside/08-transactions.md") {
+		pages[file] = "inside/" + filepath.Base(file)
+	}
+	for _, lab := range []string{"steps/08-transactions/shards.md", "steps/08-transactions/two-phase-commit.md"} {
+		pages["../../"+lab] = sourcePage(lab)
+	}
+
+	for file, name := range pages {
 		still := testdir.Text(t, file)
 		s := Site{Root: "../.."}
-		page := s.layOutPlays(sourcePage(strings.TrimPrefix(file, "../../")), still)
+		page := s.layOutPlays(name, still)
 
-		assert.Equal(t, 2, strings.Count(page, `<div class="play"`), "%s: one request followed, and one rule broken", file)
-		assert.Equal(t, 1, strings.Count(page, `<div class="frame endings"`), file)
-		assert.Equal(t, strings.Count(page, `<div class="frame`)+1, strings.Count(page, "<img "), "%s: the endings have two pictures", file)
+		plays, endings := strings.Count(page, `<div class="play"`), strings.Count(page, `<div class="frame endings"`)
+		assert.Equal(t, strings.Count(still, "<!-- play: "), plays, file)
+		assert.Positive(t, endings, "%s: a play breaks a rule", file)
+		assert.Equal(t, plays-1, endings, "%s: one play only follows a request", file)
+		assert.Equal(t, strings.Count(page, `<div class="frame`)+endings, strings.Count(page, "<img "), "%s: the endings have two pictures", file)
 		assert.Equal(t, strings.Count(still, "// ▲ ")+strings.Count(still, "// ◀"), strings.Count(page, "<mark>"), file)
 	}
 }

@@ -70,7 +70,7 @@ func TestAfterEachChangeUnderBreakItTheQuotedStoryIsToldFirst(t *testing.T) {
 			pages = slices.DeleteFunc(pages, isLab)
 			var quotes [][]string
 			var sections []string // the one that each quote stands in
-			for _, page := range append(pages, filepath.Join(root, "docs", "inside", dir+".md")) {
+			for _, page := range pages {
 				_, section, _ := strings.Cut(testdir.Text(t, page), "\n## Break it\n")
 				section, _, _ = strings.Cut(section, "\n## ")
 				found := broken.FindAllStringSubmatch(section, -1)
