@@ -115,16 +115,16 @@ func TestAPlayWaitsOnlyIfItListsNoCodeOfAChangedFile(t *testing.T) {
 	require.NoError(t, err)
 	ch := &changeSet{root: root}
 	require.NoError(t, ch.listPackages(t.Context()))
-	const lab = "steps/07-failover/README.md"
-	p, err := parsePage(lab, strings.Join(linesOf(root, lab), "\n"))
+	const inside = "docs/inside/07-failover.md"
+	p, err := parsePage(inside, strings.Join(linesOf(root, inside), "\n"))
 	require.NoError(t, err)
-	b := p.blocks[slices.IndexFunc(p.blocks, func(b block) bool { return b.is("play") && b.directive.arg == "07-leader-dies" })]
+	b := p.blocks[slices.IndexFunc(p.blocks, func(b block) bool { return b.is("play") && b.directive.arg == "07-figure-8" })]
 	for file, isDirect := range map[string]bool{
-		"steps/07-failover/election/election.go":          true,
-		"steps/05-replication/replication/replication.go": true,
-		"steps/07-failover/stories/01-leader-dies.txt":    true,
-		"docs/plays/07-leader-dies.yml":                   true,
-		"steps/07-failover/reads/reads.go":                false,
+		"steps/07-failover/election/election.go":     false,
+		"steps/05-replication/replication/leader.go": true,
+		"steps/07-failover/stories/19-figure-8.txt":  true,
+		"docs/plays/07-figure-8.yml":                 true,
+		"steps/07-failover/reads/reads.go":           false,
 	} {
 		ch.files = []string{file}
 		assert.True(t, ch.affects(p, b), file)
@@ -146,7 +146,7 @@ func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
 			[]string{election, kv, "harness/zoo/bugs/07w1-leads-without-majority.diff", "steps/07-failover/stories/02-majority.txt", "docs/inside/07-failover.md", "go.mod", "harness/listings/story.go"},
 			[]string{"steps/08-transactions/mvcc/map.go", "steps/07-failover/election/election_test.go", "steps/07-failover/README.md", "harness/zoo/bugs/04a-no-fsync.diff"}},
 		{"docs/inside/06-catchup.md", "story: 06 any", []string{kv}, []string{election}},
-		{"steps/08-transactions/README.md", "play: 08-lost-update", []string{kv, "docs/plays/08-lost-update.yml", "docs/assets/play-08-lost-update-1.svg"}, []string{election, "docs/plays/08-move.yml"}},
+		{"docs/inside/08-transactions.md", "play: 08-lost-update", []string{kv, "docs/plays/08-lost-update.yml", "docs/assets/play-08-lost-update-1.svg"}, []string{election, "docs/plays/08-move.yml"}},
 		{"docs/members.md", "shell: steps/07-failover -dir x", []string{election, kv}, []string{"harness/sim/scenario.go"}},
 		{"docs/05-more.md", "drawn: go run ./harness/plot 05-write", []string{kv, "harness/sim/scenario.go", "docs/runs/05-write.plan.json"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
 		{"docs/07-more.md", "drawn: go run ./harness/plot 07-election", []string{election}, nil},
