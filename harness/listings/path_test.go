@@ -28,7 +28,7 @@ func readPage(t *testing.T, name string) *page {
 }
 
 // nextLine matches the last line of a page. It may offer a builder a second link.
-var nextLine = regexp.MustCompile(`(?m)^\*\*Next:\*\* \[([^\]]+)\]\(([^)#]+)[^)]*\)(?: · Building your own store\? \[([^\]]+)\]\(([^)#]+)\))?$`)
+var nextLine = regexp.MustCompile(`(?m)^\*\*Next:\*\* \[([^\]]+)\]\(([^)#]+)[^)]*\)(?: · (?:Building your own store|Built this into a store of your own)\? \[([^\]]+)\]\(([^)#]+)\))?$`)
 
 // onward is a link on a page's last line.
 type onward struct{ text, page string }

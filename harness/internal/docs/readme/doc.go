@@ -22,7 +22,7 @@
 //
 //	<!-- Reader: terminal 2; types get seats; sees "39" -->
 //
-//	terminal 2           go to that terminal
+//	terminal 2           go to that terminal; a name that sees has filled in will do
 //	types COMMAND        type a command that the page has in backticks
 //	ctrl-C               press that key; also ctrl-D and ctrl-Z
 //	resumes              type fg

@@ -77,7 +77,7 @@ func (r *reader) act(action string) {
 	verb, argument, _ := strings.Cut(action, " ")
 	switch {
 	case verb == "terminal":
-		r.current = r.terminalNumber(argument)
+		r.current = r.terminalNumber(r.fillIn(argument))
 	case verb == "types":
 		require.Contains(r.t, r.page, "`"+argument+"`", "the page does not tell the reader to type that")
 		r.typeBlock([]command{{text: argument}})
