@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"zeyrho/harness/internal/sys/settle"
 	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/lab/story"
 	"zeyrho/steps/01-map/kv"
@@ -39,10 +40,10 @@ type reply struct {
 
 // Play plays a story in virtual time.
 func Play(t *testing.T, about story.About, plot func(*Cast)) {
-	startCollector()
+	settle.StartCollector()
 	synctest.Test(t, func(t *testing.T) {
 		s := story.Begin(t, about)
-		plot(&Cast{Story: s, T: t, outsiders: goroutines()})
+		plot(&Cast{Story: s, T: t, outsiders: settle.Goroutines()})
 	})
 }
 
@@ -64,7 +65,7 @@ func (c *Cast) Ask(client string, r Request) {
 func (c *Cast) Then(move string, do func()) {
 	c.Move("%s", move)
 	do()
-	settle(c.outsiders)
+	settle.Wait(c.outsiders)
 	var still []call
 	for _, w := range c.waiting {
 		select {
