@@ -81,7 +81,7 @@ func (j *judge) end(c *call) (although string) {
 	for _, other := range slices.Backward(j.calls[c.op.Key]) {
 		named := len(finding.Ops) < 2 || slices.Contains(finding.Ops, other.op.ID)
 		if named && other != c && other.op.Outcome == history.OK {
-			return fmt.Sprintf("although %s has heard %s for %s", other.client, other.answer, other.request)
+			return fmt.Sprintf("although %s heard %s for “%s”", other.client, other.answer, other.request)
 		}
 	}
 	return "which no request explains"

@@ -19,11 +19,11 @@ import (
 	"zeyrho/harness/internal/sys/stacktrace"
 )
 
-const help = `  Alice: put KEY VALUE [if absent]  a client writes; any name will do
-  Alice: get KEY                    a client reads
+const help = `  Alice: put KEY VALUE [if absent]  any client writes; VALUE is one word
+  Alice: get KEY                    any client reads
   sync                              the disk finishes the sync that is under way
   kill                              the store's process dies
-  power-loss                        the machine dies, and its page cache with it
+  power-loss                        the machine dies, and the page cache with it
   start                             the store starts again
   show                              draw the map, the page cache and the disk
   undo, quit                        take back a move; leave
@@ -99,7 +99,7 @@ func (g *game) replay(ctx context.Context, move string) error {
 		fmt.Print(strings.ReplaceAll(string(out), "  ✗ ", color.RedString("  ✗ ")))
 		return nil
 	case child.ProcessState.ExitCode() == exitRefused:
-		return errors.New(reason)
+		return errors.New(strings.TrimSpace(complaint.String()))
 	case reason != "":
 		return fmt.Errorf("that move crashes the store%s: %s", stacktrace.Crashed(complaint.String()), reason)
 	}

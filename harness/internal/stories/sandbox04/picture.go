@@ -58,6 +58,8 @@ func describe(index uint64, record []byte) string {
 		return "config"
 	case err != nil:
 		return "?"
+	case r.Command.If.Checked:
+		return fmt.Sprintf("%s=%s if absent", r.Command.Key, r.Command.Value)
 	}
 	return fmt.Sprintf("%s=%s", r.Command.Key, r.Command.Value)
 }

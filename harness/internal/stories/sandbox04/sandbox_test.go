@@ -68,9 +68,14 @@ func TestOurStore(t *testing.T) {
 		assert.Equal(t, `  Alice hears ok
   the store asks for a sync
     map        | seat=Alice
-    page cache | [seat=Bob, A1=Carol]
-    disk       | [config] [seat=Alice]
+    page cache | [seat=Bob if absent, A1=Carol]
+    disk       | [config] [seat=Alice if absent]
 `, s.last(t, aliceAsks, "Bob: put seat Bob if absent", "Carol: put A1 Carol", "sync"))
+	})
+
+	t.Run("says who waits in the queue", func(t *testing.T) {
+		assert.Contains(t, s.last(t, aliceAsks), "  Alice waits\n")
+		assert.Equal(t, "  Bob waits in the queue\n", s.last(t, aliceAsks, "Bob: put A1 Bob"))
 	})
 
 	t.Run("keeps the page cache through a kill, but not through a power failure after it", func(t *testing.T) {
@@ -112,7 +117,7 @@ func randomMoves(seed uint64, n int) (moves []string) {
 
 func TestWithoutTheSync(t *testing.T) {
 	s := build(t, theSync, "if false {")
-	const although = ", although Alice has heard ok for put seat Alice if absent\n"
+	const although = ", although Alice heard ok for “put seat Alice if absent”\n"
 
 	t.Run("a kill hurts nobody", func(t *testing.T) {
 		out, status := s.play(t, aliceAsks, "kill", "start", "Bob: put seat Bob if absent")
@@ -129,7 +134,7 @@ func TestWithoutTheSync(t *testing.T) {
 	t.Run("after a loss, only a new loss is harm", func(t *testing.T) {
 		sold := []string{aliceAsks, "power-loss", "start", "Bob: put seat Bob if absent", "Carol: get seat"}
 		assert.NotContains(t, s.last(t, sold...), "✗")
-		assert.Contains(t, s.last(t, append(sold, "power-loss", "start")...), "✗ seat is now gone, although Bob has heard ok")
+		assert.Contains(t, s.last(t, append(sold, "power-loss", "start")...), "✗ seat is now gone, although Bob heard ok")
 	})
 
 	t.Run("overwriting a lost key is not harm, although its version repeats", func(t *testing.T) {
@@ -142,7 +147,7 @@ func TestAReadOfAnUnsyncedWriteIsHarmOnlyOnceTheWriteIsLost(t *testing.T) {
 	s := build(t, theSync, "if false {", theApply, "defer e.Sync()")
 	assert.Equal(t, "  Bob hears \"Alice\"\n", s.last(t, aliceAsks, "Bob: get seat"))
 	assert.Contains(t, s.last(t, aliceAsks, "Bob: get seat", "power-loss", "start", "Bob: get seat"),
-		`✗ Bob hears not found, although Bob has heard "Alice" for get seat`)
+		`✗ Bob hears not found, although Bob heard "Alice" for “get seat”`)
 }
 
 func TestTheSandboxOutlivesAStoreThatPanicsDeadlocksOrLoops(t *testing.T) {

@@ -30,7 +30,7 @@ const (
 	forever     = 1000 * time.Hour // the clock is stopped, so nobody waits too long in the queue
 )
 
-var clientMove = regexp.MustCompile(`^(\pL+) ?: ?(get [^\pZ\pC"]+|put [^\pZ\pC"]+ [^\pZ\pC"]+(?: if absent)?)$`)
+var clientMove = regexp.MustCompile(`^([\pL\d]+) ?: ?(get [^\pZ\pC"]+|put [^\pZ\pC"]+ [^\pZ\pC"]+(?: if absent)?)$`)
 
 // world is the store, its disk and its clients. Between moves, all other goroutines are blocked.
 type world struct {
@@ -82,7 +82,7 @@ func (w *world) move(line string) error {
 	case line == "start":
 		return w.start()
 	case line != "kill" && line != "sync" && words == nil:
-		return errors.New("the moves are Alice: put KEY VALUE [if absent], Alice: get KEY, sync, kill, power-loss, start and undo")
+		return errors.New("that is not a move here; these are:\n" + help)
 	case w.store == nil:
 		return errors.New("the store is down: start it first")
 	case line == "kill":
@@ -165,7 +165,11 @@ func (w *world) run(asked *call) {
 	}
 	w.waiting = still
 
-	if slices.Contains(still, asked) {
+	switch queued, _ := w.store.Queued(); {
+	case !slices.Contains(still, asked):
+	case queued > 0 && asked.op.Kind == history.Put:
+		w.say("%s waits in the queue", asked.client)
+	default:
 		w.say("%s waits", asked.client)
 	}
 	if w.syncs.Swap(0) > 0 {
