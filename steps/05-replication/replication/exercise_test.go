@@ -39,28 +39,40 @@ func committedAt(world *script.World, n2, n3 uint64) string {
 	return fmt.Sprint("up to ", n1.Committed)
 }
 
-func Example_reached() {
+// standing is how far n2 and n3 have got when the leader has 9 entries.
+type standing struct {
+	n2, n3  uint64
+	isVoter bool // whether n3 is one
+	acks    int
+}
+
+// printCommitted prints a table of what the leader commits.
+func printCommitted(rows ...standing) {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	defer w.Flush()
 	fmt.Fprintln(w, "leader\tn2\tn3\tn3 is a voter\tdisks needed\tthe leader commits")
-	for _, row := range []struct {
-		n2, n3  uint64
-		isVoter bool
-		acks    int
-	}{
-		{7, 4, true, 2}, {7, 4, true, 3}, {4, 9, false, 2}, {7, 9, false, 3},
-	} {
+	for _, row := range rows {
 		world := atRest(row.acks)
 		n1 := world.Members[0]
 		n1.Replication.Counts = func(f *replication.Follower) bool { return f.ID == 2 || row.isVoter }
 		world.Turn(n1, script.Fill(8, 1)...)
 		fmt.Fprintf(w, "%d\t%d\t%d\t%t\t%d\t%s\n", n1.Log.Last().Index, row.n2, row.n3, row.isVoter, row.acks, committedAt(world, row.n2, row.n3))
 	}
+}
+
+func Example_reached() {
+	printCommitted(standing{7, 4, true, 2}, standing{7, 4, true, 3}, standing{4, 9, false, 2})
 	// Output:
 	// leader   n2   n3   n3 is a voter   disks needed   the leader commits
 	// 9        7    4    true            2              up to 7
 	// 9        7    4    true            3              up to 4
 	// 9        4    9    false           2              up to 4
+}
+
+func Example_tooFewVoters() {
+	printCommitted(standing{7, 9, false, 3})
+	// Output:
+	// leader   n2   n3   n3 is a voter   disks needed   the leader commits
 	// 9        7    9    false           3              nothing
 }
 
