@@ -39,7 +39,7 @@ func hint(e exercise.Exercise) error {
 	if e.Dir == "" && recall(e, "story") == "true" {
 		hints[0] = storyHint
 	}
-	seen := strings.Fields(recall(e, "hints"))
+	seen := seenHints(e, len(hints))
 	n := nextHint(seen, hintsBefore(namedInHints(".", e), test), len(hints))
 	seen = append(seen, strconv.Itoa(n))
 	remember(e, "hints", strings.Join(seen, " "))
@@ -53,6 +53,27 @@ func hint(e exercise.Exercise) error {
 		fmt.Printf("\nYou have not seen hint %d yet: make hint shows it.\n", next)
 	}
 	return nil
+}
+
+// seenHints returns the numbers of the hints that have been shown, after a 0. Earlier releases kept counts instead:
+// a single number under "hints", and under "hints-after-N" the count for the part that follows hint N.
+func seenHints(e exercise.Exercise, total int) []string {
+	seen := strings.Fields(recall(e, "hints"))
+	if len(seen) > 1 {
+		return seen
+	}
+	seen = []string{"0"}
+	for skipped := range total {
+		note := "hints"
+		if skipped > 0 {
+			note = fmt.Sprint("hints-after-", skipped)
+		}
+		count, _ := strconv.Atoi(recall(e, note))
+		for i := range count {
+			seen = append(seen, strconv.Itoa(skipped+i+1))
+		}
+	}
+	return seen
 }
 
 // nextHint returns the number of the first unseen hint after the skipped ones, which are about other parts. Those
