@@ -8,6 +8,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"go/scanner"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -222,10 +223,11 @@ func notJudged(e exercise.Exercise, clone, format string, args ...any) result {
 
 // judgeByLatest judges a clone's work by our last commit.
 func judgeByLatest(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
-	if r, fetched := fetch(e, clone); !fetched {
+	_, r, isReady := checkOut(e, clone)
+	if !isReady {
 		return r
 	}
-	return judgeFetched(ctx, limit, e, clone)
+	return runTests(ctx, limit, e, clone)
 }
 
 // fetch makes a clone's work the FETCH_HEAD of .build/grade. If it cannot, it returns the verdict.
@@ -245,29 +247,66 @@ func fetch(e exercise.Exercise, clone string) (r result, fetched bool) {
 	return result{}, true
 }
 
-// judgeFetched judges the fetched work by our last commit.
-func judgeFetched(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
-	copied, err := checkOutFetched(e)
+// checkOut puts a clone's work into .build/grade. It returns the earlier commit of ours that the work was written for,
+// or "" if that plays no part: an earlier version would not recognise today's answer. If there is nothing to test, it
+// returns the verdict.
+func checkOut(e exercise.Exercise, clone string) (commit string, r result, isReady bool) {
+	if r, fetched := fetch(e, clone); !fetched {
+		return "", r, false
+	}
+	commit, err := earlierVersion(e.ID)
 	if err != nil {
-		return notJudged(e, clone, "Git cannot compare this work with ours: %v", err)
+		return "", notJudged(e, clone, "Git cannot tell which version of the course this work is for: %v", err), false
+	}
+	copied, err := checkOutFetched(e, commit)
+	if err != nil {
+		return commit, notJudged(e, clone, "Git cannot compare this work with ours: %v", err), false
 	}
 	if copied {
-		return result{Clone: clone, Exercise: e.ID, Verdict: "same as ours"}
+		return "", result{Clone: clone, Exercise: e.ID, Verdict: "same as ours"}, false
 	}
-	return runTests(ctx, limit, e, clone)
+	return commit, result{}, true
 }
 
-// checkOutFetched puts the fetched work in place of the exercise's package. (A hunt may end in any package.)
-func checkOutFetched(e exercise.Exercise) (copied bool, err error) {
+// checkOutFetched puts the fetched work, which was written for commit, in the exercise's package. (A hunt may end in
+// any package.)
+func checkOutFetched(e exercise.Exercise, commit string) (copied bool, err error) {
 	theirs := e.Package
 	if e.Bug != nil {
 		theirs = workFolder(e)
 	}
-	if _, err := sh(`cd .build/grade; git reset --quiet --hard
-		git restore --source=FETCH_HEAD --staged --worktree -- "$1/*.go" ":!*_test.go"`, theirs); err != nil {
+	if err := restore("FETCH_HEAD", theirs); err != nil {
+		return false, err
+	}
+	copied, err = isCopied(e, theirs)
+	if copied || err != nil || !hasChangedSince(commit, theirs) {
+		return copied, err
+	}
+
+	t, err := newTransplant(e, commit, theirs)
+	if _, isMalformed := errors.AsType[scanner.ErrorList](err); isMalformed {
+		return false, restore("FETCH_HEAD", theirs) // the compiler says best what is wrong
+	}
+	if err != nil {
+		return false, err
+	}
+	if err := t.write(); err != nil {
 		return false, err
 	}
 	return isCopied(e, theirs)
+}
+
+// restore gives .build/grade our last commit, but a version's code below dir. The tests stay ours.
+func restore(version, dir string) error {
+	_, err := sh(`cd .build/grade; git reset --quiet --hard
+		git restore --source="$1" --staged --worktree -- "$2/*.go" ":!*_test.go"`, version, dir)
+	return err
+}
+
+// hasChangedSince reports whether we have changed the code below dir since commit. "" stands for our last commit.
+func hasChangedSince(commit, dir string) bool {
+	_, differs := sh(`git diff --quiet "$1" HEAD -- "$2/*.go" ":!*_test.go"`, cmp.Or(commit, "HEAD"), dir)
+	return differs != nil
 }
 
 // runTests runs our tests and our harness on the code in .build/grade.

@@ -22,24 +22,16 @@ const earlierTree = ".build/grade-earlier"
 // judgeByItsVersion judges a clone's work by the version that it was written for. The work also gets today's
 // tests: the update may have corrected one, or added one that the teacher wants to hear about.
 func judgeByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
-	if r, fetched := fetch(e, clone); !fetched {
-		return r
+	commit, now, isReady := checkOut(e, clone)
+	if isReady {
+		now = runTests(ctx, limit, e, clone)
 	}
-	commit, err := earlierVersion(e.ID)
-	if err != nil {
-		return notJudged(e, clone, "Git cannot tell which version of the course this work is for: %v", err)
-	}
-	copied, err := checkOutFetched(e) // the earlier version would not recognise today's answer
-	if commit == "" || copied || err != nil {
-		return judgeFetched(ctx, limit, e, clone)
+	if commit == "" || ctx.Err() != nil {
+		return now
 	}
 
 	fmt.Fprintf(os.Stderr, "  It was written for commit %.12s, so that commit's tests judge it (-latest uses today's) …\n", commit)
 	then := judgeAt(ctx, commit, limit, e, clone)
-	if ctx.Err() != nil {
-		return then
-	}
-	now := judgeFetched(ctx, limit, e, clone)
 	switch {
 	case now.passes() && !then.passes():
 		return now

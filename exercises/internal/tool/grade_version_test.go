@@ -2,6 +2,7 @@ package tool
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -42,8 +43,8 @@ func TestAnUpdateOfTheCourseChangesNoVerdict(t *testing.T) {
 			d.commitFile("steps/01-a/greet/bye_test.go", "package greet\n\nvar _ = bye\n")
 
 			said := d.run(d.tool, "grade", "1.1", "-json", right, wrong, copied)
-			require.Regexp(t, `(?s)"solved","commit":"`+before+`","latest":"does not build".*"not yet","why":"--- FAIL: TestWord.*"same as ours"`, said)
-			require.Contains(t, d.run(d.tool, "grade", "1.1", "-latest", right), "does not build")
+			require.Regexp(t, `(?s)"solved","commit":"`+before+`"}.*"not yet","why":"--- FAIL: TestWord.*"same as ours"`, said)
+			require.Contains(t, d.run(d.tool, "grade", "1.1", "-latest", "-json", right), `"verdict":"solved"}`)
 			require.Len(t, lines(d.run("git", "worktree", "list")), 1)
 		})
 	}
@@ -85,4 +86,47 @@ func TestTodaysAnswerOnAnEarlierBranchIsOurs(t *testing.T) {
 	clone := d.handIn("true", `"hel" + "lo"`)
 	d.commitFile(greet, contents(t, clone+"/"+greet))
 	require.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"same as ours"`)
+}
+
+func TestTodaysTestsJudgeAnAnswerInTodaysCode(t *testing.T) {
+	d := newTeachersDesk(t)
+	right, wrong := d.handIn("true", `fmt.Sprint("hel", "lo")`), d.handIn("true", `"hi"`)
+	earlierAnswer := d.handIn("true", `"hello"`)
+	// The update moves Word to another file and rewrites it. It also changes given code, and tests that.
+	d.write("steps/01-a/greet/word.go", "package greet\n\nfunc Word() string { return `hello` }\n")
+	d.write(greet, "package greet\n\nimport \"strings\"\n\nfunc loud() string { return strings.ToUpper(Word()) + `!` }\n")
+	d.commitFile(greetTest, strings.Replace(contents(t, greetTest), `"HELLO"`, `"HELLO!"`, 1))
+
+	said := d.run(d.tool, "grade", "1.1", "-latest", "-json", right, wrong, earlierAnswer)
+	require.Regexp(t, `(?s)"verdict":"solved"}.*"not yet","why":"--- FAIL: TestWord.*"verdict":"solved"}`, said)
+	require.NotContains(t, d.run(d.tool, "grade", "1.1", "-json", right), `"latest"`)
+}
+
+func TestAStudentsHelperAndHerEditOfGivenCodeMeetOurUpdate(t *testing.T) {
+	d := newTeachersDesk(t)
+	const given, word = "steps/01-a/greet/given.go", "func half() string { return `hel` }\n"
+	fields := func(first, last string) string {
+		return "package greet\n\ntype state struct {\n" + first + "\ta int\n\tb int\n" + last + "}\n\n"
+	}
+	d.commitFile(given, fields("", "")+word)
+	clone := d.handIn("true", `half() + state{hers: "lo"}.rest()`)
+	course, err := os.Getwd()
+	require.NoError(t, err)
+	d.Chdir(clone)
+	d.commitFile(given, fields("\thers string\n", "")+word+"\nfunc (s state) rest() string { return s.hers }\n")
+	d.Chdir(course)
+
+	d.write(given, fields("", "\tours int\n")) // and half is gone
+	d.commitFile("steps/01-a/greet/given_test.go", "package greet\n\nvar _ = state{}.ours\n")
+	require.Contains(t, d.run(d.tool, "grade", "1.1", "-latest", "-json", clone), `"verdict":"solved"}`)
+}
+
+func TestAnUpdateLendsNobodyOurAnswer(t *testing.T) {
+	d := newTeachersDesk(t)
+	wrong, broken := d.handIn("true", `"hi"`), d.handIn("true", `"hello"(`)
+	for _, file := range []string{greet, "exercises/01-a/1-hi/starter.go"} {
+		d.commitFile(file, strings.ReplaceAll(contents(t, file), "Word", "Greeting"))
+	}
+	said := d.run(d.tool, "grade", "1.1", "-latest", "-json", wrong, broken)
+	require.NotRegexp(t, `"solved"|"same as ours"|"not judged"`, said)
 }
