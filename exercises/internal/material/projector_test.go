@@ -220,7 +220,8 @@ func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
 	require.NoError(t, os.CopyFS(filepath.Join(site, "assets"), os.DirFS(repository+"/docs/assets")))
 	page := filepath.Join(site, "projector.html")
 	require.NoError(t, os.WriteFile(page, []byte(contents(t, projector)), 0o644))
-	for width, height := range map[int]int{1280: 720, 1024: 768} {
+	for _, screen := range [][2]int{{1280, 720}, {1280, 800}, {1024, 768}} {
+		width, height := screen[0], screen[1]
 		b, _ := project(t, page, width, height)
 		for i, p := range plans(t) {
 			choose(b, i+1)
