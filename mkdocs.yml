@@ -149,6 +149,7 @@ nav:
   - For builders:
       - How your own store is tested: your-own-store.md
       - The HTTP protocol: protocol.md
+      - The protocol of members and shards: protocol-parts.md
       - Working without Go: download.md
       - "Build: Members": from-scratch/members.md
       - "Build: Shards": from-scratch/shards.md
@@ -184,6 +185,8 @@ nav:
       - Troubleshooting: stuck.md
       - Glossary: glossary.md
       - Flags and routes: flags-and-routes.md
+      - Running a cluster: running.md
       - Our store as a Go library: library.md
       - Upgrading: upgrading.md
       - Further reading: further-reading.md
+      - How to contribute: source/_github/CONTRIBUTING.md.md

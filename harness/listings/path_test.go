@@ -80,7 +80,7 @@ func listedUnder(t *testing.T, key string) (names []string) {
 // fileOf returns the file that an entry of the menu shows.
 func fileOf(entry string) string {
 	if source, ok := strings.CutPrefix(entry, "source/"); ok { // a page from outside docs
-		return strings.TrimSuffix(source, ".md")
+		return strings.TrimSuffix(strings.Replace(source, "_github/", ".github/", 1), ".md")
 	}
 	return "docs/" + entry
 }
@@ -269,12 +269,17 @@ func TestNextLeadsAlongTheTeachersTab(t *testing.T) {
 	}
 }
 
-func TestEveryPageButTheLastEndsWithOneNext(t *testing.T) {
+func TestEveryPageEndsWithOneNextUnlessItIsLookedUp(t *testing.T) {
 	names, err := filesOf("../../docs", ".md")
 	require.NoError(t, err)
 	require.NotEmpty(t, names)
+	withoutNext := slices.Concat(listedUnder(t, "  - Reference"), listedUnder(t, "      - Testing and running the steps"),
+		[]string{lastPage, "docs/your-own-store.md", "docs/protocol.md", "docs/protocol-parts.md", "docs/grading.md"})
 	for _, name := range names {
-		if name = "docs/" + name; name != lastPage {
+		name = "docs/" + name
+		if slices.Contains(withoutNext, name) {
+			assert.NotContains(t, strings.Join(readPage(t, name).prose(), "\n"), "**Next:**", name)
+		} else {
 			assert.NotEqual(t, name, nextOf(t, name))
 		}
 	}

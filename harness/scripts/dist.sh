@@ -35,7 +35,7 @@ done
 # harness/zeyrho/bundle, so that nothing is written among the sources.
 echo "${VERSION:-$(git describe --tags --always --dirty 2>/dev/null || echo unknown)}" >"$work/bundle/version"
 cp exercises/your-own-store/[Ss]tore.* exercises/your-own-store/start-*.sh exercises/your-own-store/Cargo.toml "$work/bundle"
-cp "$work/docs/protocol.md" "$work/docs/your-own-store.md" "$work/bundle"
+cp "$work/docs/protocol.md" "$work/docs/protocol-parts.md" "$work/docs/your-own-store.md" "$work/bundle"
 cp "$work/docs/play.html" "$work/bundle/playground.html"
 touch "$work/bundle/stage-08" # the challenges measure it; each archive builds its own
 entries=

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -11,14 +12,14 @@ import (
 )
 
 // referencePages are the pages that the verb protocol prints, in order. They come with the download's commands.
-var referencePages = []string{"protocol.md", "your-own-store.md"}
+var referencePages = []string{"protocol.md", "protocol-parts.md", "your-own-store.md"}
 
 // sectionsOf lists the headings of the sections that each stage needs.
 var sectionsOf = map[string][]string{
 	"1": {"What your program is told", "Keys and values", "What HTTP asks of you"},
 	"2": {"Keys and values", "How long you may take"},
 	"3": {"Sessions"},
-	"4": {"Power failures", "How to sync", "A full disk"},
+	"4": {"Power failures", "How to sync", "A full disk", "Where power failures can be simulated"},
 	"5": {"Three nodes", "The messages"},
 	"6": {"The messages", "Stage by stage"},
 	"7": {"Three nodes", "The messages", "How long you may take"},
@@ -59,23 +60,20 @@ With the name of a part, it prints what that part adds: `+course.ListParts()+"."
 // printSections prints the sections of page whose headings are wanted, or all of them if wanted is nil.
 // It leaves out the introduction, which only links to them.
 func printSections(page string, wanted []string) {
+	page = forBrowsers.ReplaceAllString(page, "")
 	printing := false
 	for line := range strings.Lines(unfold(page)) {
 		if strings.HasPrefix(line, "##") {
 			printing = wanted == nil || slices.Contains(wanted, strings.Trim(line, "# \n"))
 		}
-		if printing && !forBrowsers(line) {
+		if printing {
 			fmt.Print(strings.ReplaceAll(line, "./zeyrho ", cmdline.Harness()+" "))
 		}
 	}
 }
 
-// forBrowsers reports whether a line of the page means nothing in a terminal: a comment, an anchor,
-// or the link to the next page.
-func forBrowsers(line string) bool {
-	comment := strings.HasPrefix(line, "<!--") && strings.HasSuffix(line, "-->\n")
-	return comment || strings.HasPrefix(line, "<a id=") || strings.HasPrefix(line, "**Next:**")
-}
+// forBrowsers matches the lines of a page that mean nothing in a terminal: comments and anchors.
+var forBrowsers = regexp.MustCompile(`(?m)^(<!--(?s:.*?)-->|<a id=.*)\n`)
 
 // unfold turns the page's folded parts into sections, since a terminal would show their tags.
 func unfold(page string) string {

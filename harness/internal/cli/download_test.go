@@ -18,7 +18,7 @@ import (
 // protocol returns what the verb protocol prints.
 func protocol(t *testing.T, args ...string) string {
 	files := fstest.MapFS{}
-	for _, name := range []string{"protocol.md", "your-own-store.md"} {
+	for _, name := range []string{"protocol.md", "protocol-parts.md", "your-own-store.md"} {
 		page := testdir.Text(t, "../../../docs/"+name)
 		files["bundle/"+name] = &fstest.MapFile{Data: []byte(page)}
 	}
@@ -40,7 +40,7 @@ func printed(t *testing.T, download cli.Download, args ...string) string {
 }
 
 func TestTheProtocolIsPrintedForOneStage(t *testing.T) {
-	for stage, sections := range map[string]int{"1": 3, "2": 2, "3": 1, "4": 3, "05": 2, "6": 2, "7": 3, "8": 1} {
+	for stage, sections := range map[string]int{"1": 3, "2": 2, "3": 1, "4": 4, "05": 2, "6": 2, "7": 3, "8": 1} {
 		assert.Equal(t, sections, strings.Count("\n"+protocol(t, stage), "\n##"), "stage %s: was a heading renamed?", stage)
 	}
 	assert.Contains(t, protocol(t, "5"), "AppendEntries")

@@ -163,8 +163,11 @@ func namesIn(levels ...stages.Level) (names []string) {
 
 // protocolSentences gives a section the tests of the stages that need it, and those of its part.
 func protocolSentences(t *testing.T) (all []demanding) {
-	passages, err := demand.Sentences(repository(t), "protocol.md", "Keys and values", "Challenges")
+	passages, err := demand.Sentences(repository(t), "protocol.md", "Keys and values", "After stage 08")
 	require.NoError(t, err)
+	ofParts, err := demand.Sentences(repository(t), "protocol-parts.md", "Members", "Challenges")
+	require.NoError(t, err)
+	passages = append(passages, ofParts...)
 	levels, _ := stages.UpTo(stages.Last)
 	for _, p := range passages {
 		_, heading, _ := strings.Cut(p.Place, ": ")
@@ -239,8 +242,8 @@ func partPieces(t *testing.T) (all []demanding) {
 // confessionsAbout returns what the protocol's section on a part says that the judge doesn't test.
 func confessionsAbout(t *testing.T, name string) string {
 	passages := protocolSentences(t)
-	i := slices.IndexFunc(passages, func(p demanding) bool { return strings.EqualFold(p.Place, "protocol.md: "+name) })
-	require.GreaterOrEqual(t, i, 0, "protocol.md has no section on %s", name)
+	i := slices.IndexFunc(passages, func(p demanding) bool { return strings.EqualFold(p.Place, "protocol-parts.md: "+name) })
+	require.GreaterOrEqual(t, i, 0, "protocol-parts.md has no section on %s", name)
 	return passages[i].Confessions
 }
 

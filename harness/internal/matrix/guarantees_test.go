@@ -71,8 +71,9 @@ func TestEveryGuaranteeNamesACellOrATestThatExists(t *testing.T) {
 	}
 }
 
-func TestEveryFlagOfAStepIsAmongTheGuarantees(t *testing.T) {
+func TestEveryFlagOfAStepIsAmongTheGuaranteesAndInTheReference(t *testing.T) {
 	root, sections := guarantees(t)
+	reference := testdir.Text(t, filepath.Join(root, "docs/flags-and-routes.md"))
 	var steps []string
 	for _, section := range sections {
 		name, _, _ := strings.Cut(section, "\n")
@@ -92,6 +93,8 @@ func TestEveryFlagOfAStepIsAmongTheGuarantees(t *testing.T) {
 		require.True(t, i == 0 || len(flags) > 0, "the help of %s lists no flags", steps[i])
 		for _, flag := range flags {
 			assert.True(t, slices.Contains(named, flag[1]), "%s has the flag %s: add its guarantee to harness/guarantees.md", steps[i], flag[1])
+			inRow := regexp.MustCompile("(?m)^\\| .*`" + flag[1] + "[ `]")
+			assert.True(t, inRow.MatchString(reference), "%s has the flag %s: add a row to docs/flags-and-routes.md", steps[i], flag[1])
 		}
 	}
 }

@@ -84,7 +84,7 @@ func (a answer) mayBeCausedByLoad() bool {
 	return !slices.ContainsFunc(a.findings, func(f finding) bool { return !f.Late })
 }
 
-// control returns the answer of the original, which has no mutation. It is run each test once, when that
+// control returns the answer of the original, which has no mutation. Each test runs on it once, when that
 // test first finds a mutant, and so under the same load.
 func (t *evaluator) control(ctx context.Context, test string) (answer, error) {
 	t.mu.Lock()
