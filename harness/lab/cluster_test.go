@@ -112,6 +112,16 @@ error: n1 has no link to n9: there are n1 to n3
 	told("2", "")
 }
 
+func TestLinksAreCutWithoutElectionsTooAndHealAloneRepairsAll(t *testing.T) {
+	d := start(t, lab.Config{}, t.TempDir(), "-say", `{"id":"ID","role":"leader","epoch":"4.ID"}`)
+	require.Equal(t, `n1 is cut off from n2
+n3 is cut off from n1, n2
+every node reaches all others
+n2 is cut off from n3
+`, d.says("cut 1 2", "cut 3", "heal", "cut 2 3"))
+	require.Eventually(t, func() bool { return strings.HasSuffix(d.says("log 1 1"), "told: \n") }, 10*time.Second, time.Millisecond)
+}
+
 func TestAClusterThatCannotStartLeavesNothing(t *testing.T) {
 	dir := t.TempDir()
 	_, err := sit(t.Context(), t, lab.Config{Port: 32_100}, dir, "-broken", "2")

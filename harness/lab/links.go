@@ -7,6 +7,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"zeyrho/steps/01-map/shell"
 )
 
 // links returns a phrase that names the nodes n is cut off from, or "" if there are none.
@@ -50,4 +52,25 @@ func (c *Cluster) link(cut bool) does {
 			return nil
 		})
 	}
+}
+
+// healVerb returns "heal", which repairs every link if it names no node.
+func (o *operator) healVerb() shell.Verb {
+	c := o.nodes
+	v := o.about("heal [N] [M]...", c.link(false))
+	healNamed := v.Run
+	v.Run = func(ctx context.Context, words []shell.Word, out io.Writer) error {
+		if len(words) > 0 {
+			return healNamed(ctx, words, out)
+		}
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		for _, n := range c.nodes {
+			clear(n.cut)
+			n.tell()
+		}
+		fmt.Fprintln(out, "every node reaches all others")
+		return nil
+	}
+	return v
 }

@@ -107,7 +107,11 @@ func (o Opening) String() string {
 	if f.step != o.step {
 		text += fmt.Sprintf("  It is a story of step %02d, whose code step %02d uses.\n", f.step, o.step)
 	}
-	text += "\n" + f.tell() + "\n" + o.explain(f)
+	text += "\n" + f.tell()
+	if f.weight() != undecided { // that one is not told to its end
+		text += o.logs
+	}
+	text += "\n" + o.explain(f)
 	if f.Name == "" {
 		text += fmt.Sprintf("again: go test %s/stories\n", folder(f.step))
 	} else {

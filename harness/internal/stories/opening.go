@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/stories/boxes"
 	"zeyrho/harness/internal/stories/change"
 	"zeyrho/harness/internal/stories/storyrun"
 )
@@ -21,6 +22,7 @@ type Opening struct {
 	change change.Change
 
 	failures     []failure // the most telling first
+	logs         string    // the nodes' logs at the end of that story, drawn; "" if it has none
 	own, earlier int       // how many stories were played
 }
 
@@ -46,11 +48,27 @@ func Open(ctx context.Context, root string, step int, dir string, c change.Chang
 			return o, err
 		}
 		o.add(n, runs)
+		if len(o.failures) > 0 && o.failures[0].step == n {
+			o.logs = program.finalLogs(ctx, o.failures[0].Run)
+		}
 		if o.IsFinal() {
 			break
 		}
 	}
 	return o, nil
+}
+
+// finalLogs plays a script again, and draws the logs at its end. The first run takes no pictures, because drawing
+// a reader's store may fail, which is not the store's fault.
+func (p Program) finalLogs(ctx context.Context, t storyrun.Run) string {
+	if t.Script == "" {
+		return ""
+	}
+	runs, err := p.WithBoxes().Play(ctx, t.Test)
+	if err != nil || len(storyrun.Only(runs[0].Events, storyrun.Failure)) > 0 {
+		return ""
+	}
+	return boxes.Logs(boxes.PicturesIn(runs[0].Events))
 }
 
 // order returns the steps up to the one under test, those that have changed first.

@@ -58,6 +58,12 @@ func Build(ctx context.Context, root, step, path string, flags ...string) (Progr
 	return Program{Path: path, Dir: filepath.Join(root, dir)}, nil
 }
 
+// WithBoxes returns a program whose stories take a picture after each move.
+func (p Program) WithBoxes() Program {
+	p.Env = append(slices.Clip(p.Env), storyrun.PicturesVariable+"="+storyrun.AfterMoves)
+	return p
+}
+
 // Play plays the story whose Test is given, or all if that is "". A story that crashes or hangs
 // is the last one. A failure outside any story is a run without a Name.
 func (p Program) Play(ctx context.Context, test string) ([]storyrun.Run, error) {

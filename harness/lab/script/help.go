@@ -80,7 +80,7 @@ func entriesOf(usage, verb string) (entries string) {
 
 func unknownVerb(verb string) error {
 	if strings.HasSuffix(verb, ":") {
-		return fmt.Errorf("%.60q is not a client with a request. Write one as in “Bob: get seat”, or “Bob: read n2 seat”", verb)
+		return fmt.Errorf("%.60q is not a client with a request. Write one as in “Bob: get seat”, or “Bob: get seat at n2”", verb)
 	}
 	return fmt.Errorf("%.60q is not a verb. Try %s, or help", verb, strings.Join(verbsOf(everyday()), ", "))
 }

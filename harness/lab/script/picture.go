@@ -15,7 +15,13 @@ import (
 // Paint adds the nodes and their messages to a story's picture; see story.Story.Paint.
 func (w *World) Paint(s *diagram.State) {
 	for _, m := range w.Members {
-		s.Logs = append(s.Logs, m.paintLog())
+		log := m.paintLog()
+		for _, other := range m.Others() {
+			if w.isCut(m.ID, other) {
+				log.Unreached = append(log.Unreached, other.String())
+			}
+		}
+		s.Logs = append(s.Logs, log)
 		if w.recipe.Lanes != nil {
 			s.Lanes = append(s.Lanes, w.recipe.Lanes(m)...)
 		}
@@ -66,6 +72,7 @@ func (m *Member) paintLog() diagram.Log {
 		Name:      m.ID.String(),
 		Role:      m.paintedRole(),
 		Term:      termOf(m.Epoch),
+		TermName:  m.Epoch.String(),
 		Compacted: int(m.Log.First()) - 1,
 		Unsynced:  max(0, int(m.Log.Last().Index)-int(m.Log.Synced())),
 		Commit:    int(m.Committed),
@@ -81,7 +88,7 @@ func (m *Member) paintLog() diagram.Log {
 		panic(fmt.Sprintf("drawing the log of %v: %v", m.ID, err))
 	}
 	for _, e := range entries {
-		m.painted.Entries = append(m.painted.Entries, diagram.Entry{Index: int(e.Index), Term: termOf(e.Epoch), Content: contentOf(e)})
+		m.painted.Entries = append(m.painted.Entries, diagram.Entry{Index: int(e.Index), Term: termOf(e.Epoch), TermName: e.Epoch.String(), Content: contentOf(e)})
 	}
 	return m.painted
 }

@@ -72,16 +72,39 @@ func hasShellQuotes(words []string) bool {
 	return slices.ContainsFunc(words, func(word string) bool { return strings.IndexAny(word, `"'`) == 0 })
 }
 
-// fromShell rewrites a request that is written as in the step's shell.
+// alone gives the meaning of a verb that is written without its arguments.
+var alone = map[string]string{"deliver": "stabilize", "wait": "settle", "fill": "fill leader 10 size=100"}
+
+// cutNode removes "at NODE" from a request. Without those words, it is for the leader.
+func cutNode(words []string) (rest []string, at string) {
+	operands := 2
+	if words[0] == "put" {
+		operands = 3
+	}
+	at = "leader"
+	for i := 0; i < len(words); i++ {
+		if i >= operands && words[i] == "at" && i+1 < len(words) {
+			i++
+			at = words[i]
+		} else {
+			rest = append(rest, words[i])
+		}
+	}
+	return rest, at
+}
+
+// fromShell rewrites a move that is written as in the step's shell, or in the sandbox.
 func fromShell(words []string) []string {
 	if len(words) == 0 {
 		return nil
 	}
-	switch {
+	switch request, at := cutNode(words); {
+	case len(words) == 1 && alone[words[0]] != "":
+		return strings.Fields(alone[words[0]])
 	case slices.Contains(commands(), words[0]):
-		words = slices.Concat([]string{"write", "leader"}, words)
+		words = slices.Concat([]string{"write", at}, request)
 	case words[0] == "get":
-		words = slices.Concat([]string{"read", "leader"}, words[1:])
+		words = slices.Concat([]string{"read", at}, request[1:])
 	}
 
 	const afterKey = 4 // write n1 delete k

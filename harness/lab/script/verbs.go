@@ -86,7 +86,7 @@ func (s Line) about(m *Member) error {
 		s.Stop(m, Lost)
 	case "wipe":
 		s.Stop(m, Lost)
-		m.Disk = NewMemory()
+		m.Disk, m.painted.Entries, m.painted.Compacted = NewMemory(), nil, 0
 	case "rot":
 		s.Stop(m, Kept)
 		m.Disk.rotEnd()

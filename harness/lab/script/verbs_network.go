@@ -9,6 +9,9 @@ import (
 )
 
 func (s Line) stabilize() {
+	if len(s.InFlight) == 0 && s.narrator() != nil {
+		s.Say("no message is under way")
+	}
 	if !s.Has("quietly") {
 		s.Stabilize()
 		return
@@ -20,7 +23,7 @@ func (s Line) stabilize() {
 
 func (w *World) showNetwork() {
 	for _, m := range w.InFlight {
-		w.Say("%v → %v: %s", m.From, m.To, Message(m.Body))
+		w.Say("%v → %v: %s", m.From, m.To, w.describe(m))
 	}
 	w.Say("(%d under way)", len(w.InFlight))
 }
@@ -30,7 +33,7 @@ func (w *World) deliverOldest() error {
 		return errors.New("no message is under way")
 	}
 	m := w.takeOldest()
-	w.Say("%v gets from %v: %s", m.To, m.From, Message(m.Body))
+	w.Say("%v gets from %v: %s", m.To, m.From, w.describe(m))
 	w.Arrive(m)
 	return nil
 }
@@ -52,6 +55,9 @@ func (s Line) deliver(from *Member) error {
 	if err != nil {
 		return err
 	}
+	if s.Member(2).Node == nil {
+		s.sayLost(m)
+	}
 	if s.Has("copy") {
 		s.InFlight = append(s.InFlight, m)
 	}
@@ -64,11 +70,21 @@ func (s Line) deliver(from *Member) error {
 }
 
 func (s Line) drop(from *Member) error {
-	_, err := s.take(from)
-	for more := err; more == nil && s.Has("all"); {
-		_, more = s.take(from)
+	m, err := s.take(from)
+	for more := err; more == nil; m, more = s.take(from) {
+		s.sayLost(m)
+		if !s.Has("all") {
+			break
+		}
 	}
 	return err
+}
+
+// sayLost tells a narrator of a message that was under way, and will not arrive.
+func (w *World) sayLost(m node.Message) {
+	if n := w.narrator(); n != nil {
+		n.Sent(m, true)
+	}
 }
 
 // changeLinks carries out "cut" or "heal".

@@ -38,6 +38,11 @@ func TestTheShellsWordsMeanWhatTheyDoThere(t *testing.T) {
 		"put if=9 unsynced; settle; get if=9":             `"unsynced"`,
 		"put k v unsynced; pass 1ms; net":                 `^n1 → n2.*entry 2`,
 		"cut 2; put k v; heal; wait 1s; status":           `n2 +follower +1.n1 +2@`,
+		"put k v at n2":                                   `^n2: put.*does not lead`,
+		"put k at at n1 if absent; deliver; get k at n1":  `"at"`,
+		"put k v; deliver; net":                           `^\(0 under way`,
+		"put k v; wait; get k at n2 level=stale":          `^n2: read "k": "v"`,
+		"fill; deliver; get k10":                          `"x{100}"`,
 		"kill leader; status":                             `n1 +down`,
 		"pause 2; put k v; settle":                        `n2 +follower +1.n1 +1@`,
 		"pause 2; put k v; settle; resume 2":              `I have 2`,
@@ -95,8 +100,8 @@ func TestARefusedLineSaysWhichWordIsWrong(t *testing.T) {
 		"wait 2":            `"2" is not a time with its unit, such as 2s or 50ms. Write:` + "\n  wait TIME\n  wait|pass until NODE sends NODE MESSAGE",
 		"cluster nodes=100": `"100" is not a number of nodes from 1 to 99. Write:` + "\n  cluster [nodes=NODES] [acks=ACKS] [batch=NUMBER] [cold]",
 		"cut n1 n9":         `"n9" is not a node: n1 to n3, or leader. Write:` + "\n  cut NODE NODE...",
-		"put k":             "VALUE is missing. Write:\n  put KEY VALUE [if VERSION]",
-		"put k v if soon":   `"soon" is not a version, such as 7 or absent. Write:` + "\n  put KEY VALUE [if VERSION]",
+		"put k":             "VALUE is missing. Write:\n  put KEY VALUE [if VERSION] [at NODE]",
+		"put k v if soon":   `"soon" is not a version, such as 7 or absent. Write:` + "\n  put KEY VALUE [if VERSION] [at NODE]",
 		"kill n1 n2":        `"n2" does not fit. Write:` + "\n  kill NODE",
 	} {
 		assert.EqualError(t, play(t, "heal").Do(line(text)), want)
@@ -113,7 +118,7 @@ func TestAnUnknownCommandDoesNotRunAsAnother(t *testing.T) {
 
 func TestHelpLeadsWithOneVerbOfEachPairAndExplainsEveryVerb(t *testing.T) {
 	everyday, others, _ := strings.Cut(play(t, "help").Text.String(), "For finer moves")
-	for first, second := range map[string]string{"settle": "stabilize", "wait": "pass", "kill": "crash"} {
+	for first, second := range map[string]string{"deliver": "stabilize", "wait": "pass", "kill": "crash"} {
 		assert.Regexp(t, `(?m)^`+first, everyday)
 		assert.NotRegexp(t, `(?m)^`+second, everyday)
 		assert.Contains(t, others, second)

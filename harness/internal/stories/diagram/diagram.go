@@ -12,6 +12,7 @@ type State struct {
 	Logs     []Log     `json:",omitempty"`
 	Lanes    []Lane    `json:",omitempty"`
 	Messages []Message `json:",omitempty"`
+	Harm     []string  `json:",omitempty"` // in a sandbox, how the last move has hurt a client, a sentence each
 }
 
 // Log is a node and its log.
@@ -25,6 +26,9 @@ type Log struct {
 	Commit    int     // the highest index that this node knows to be committed
 	CutOff    bool    // if set, a line separates it from the others
 	CutFrom   string  // the one node that it cannot reach, if any
+
+	TermName  string   `json:",omitempty"` // the term with its leader, such as 2.n3
+	Unreached []string `json:",omitempty"` // all the nodes that it cannot reach
 }
 
 // The roles that have a sign.
@@ -38,9 +42,10 @@ func (l Log) Last() int { return l.Compacted + len(l.Entries) }
 
 // Entry is an entry of a log.
 type Entry struct {
-	Index   int
-	Term    int // 0 in a store that has no terms
-	Content string
+	Index    int
+	Term     int // 0 in a store that has no terms
+	Content  string
+	TermName string `json:",omitempty"` // as in Log
 }
 
 // Lane is a named row of boxes, such as a queue or a map.

@@ -15,9 +15,10 @@ import (
 
 // The environment of a story's test.
 const (
-	EventsVariable = "ZEYRHO_STORY_EVENTS" // if set, the test writes its events
-	ScriptVariable = "ZEYRHO_STORY_SCRIPT" // a file to play instead of the step's own scripts
-	ListVariable   = "ZEYRHO_STORY_LIST"   // if set, each story ends before its first move
+	EventsVariable  = "ZEYRHO_STORY_EVENTS"  // if set, the test writes its events
+	ScriptVariable  = "ZEYRHO_STORY_SCRIPT"  // a file to play instead of the step's own scripts
+	ListVariable    = "ZEYRHO_STORY_LIST"    // if set, each story ends before its first move
+	ChangedVariable = "ZEYRHO_STORY_CHANGED" // if set, the reader has changed the steps, so any rule may be missing
 
 	PicturesVariable = "ZEYRHO_STORY_PICTURES" // if set, the events include pictures and directions
 )

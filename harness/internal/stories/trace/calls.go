@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -16,6 +17,7 @@ import (
 
 const (
 	width    = 80
+	margin   = "    "
 	maxLines = 40 // how many lines of one call are shown; a loop may have no end
 )
 
@@ -130,11 +132,17 @@ func (c *calls) printLines(k call) {
 	}
 }
 
+// negated finds what a condition negates.
+var negated = regexp.MustCompile(`!([^=].*?)( \{|:)( //.*)?$`)
+
 // describeLine returns a line of code with its values, which go below it if they do not fit next to it.
 func describeLine(line probe.Run) string {
 	code := plain.Printable(fmt.Sprintf("%s%5d  %s", margin, line.Line, line.Source))
 	values := plain.Printable(line.String())
 	if line.IsNegated() { // the values are those of what follows the "!"
+		if m := negated.FindStringSubmatch(line.Source); m != nil && (values == "true" || values == "false") {
+			values = m[1] + " is " + values
+		}
 		values = strings.TrimPrefix(values+line.Consequence(), ", so ")
 	}
 	switch {

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"zeyrho/harness/internal/stories"
 	"zeyrho/harness/internal/stories/prompt"
 	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/text/describe"
@@ -32,18 +31,12 @@ func (s *session) choose(ctx context.Context, name string) (ok bool, err error) 
 
 	ctx, stop := prompt.Interruptible(ctx)
 	defer stop()
-	alone, err := withBoxes(s.program).Play(ctx, s.story.Test)
+	alone, err := s.program.WithBoxes().Play(ctx, s.story.Test)
 	if err != nil {
 		return false, prompt.InWords(err)
 	}
 	s.story = alone[0]
 	return true, nil
-}
-
-// withBoxes returns a program whose stories take a picture after each move.
-func withBoxes(p stories.Program) stories.Program {
-	p.Env = append(slices.Clip(p.Env), storyrun.PicturesVariable+"="+storyrun.AfterMoves)
-	return p
 }
 
 // list returns all the step's stories. Unless name stands for one, it plays them for the menu. Those

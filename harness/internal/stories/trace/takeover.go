@@ -59,7 +59,7 @@ func (s *session) takeOver(ctx context.Context, line string) error {
 		return impossibleError(bad[0].Text)
 	}
 	if len(storyrun.Only(events, storyrun.Move, storyrun.Right, storyrun.Wrong)) == 0 || onlyLooks.MatchString(line) {
-		show(s.out, events)
+		show(s.out, s.withoutEcho(events))
 		return nil
 	}
 
@@ -75,7 +75,7 @@ func (s *session) takeOver(ctx context.Context, line string) error {
 // replayWith plays the moves so far and then line, and returns the events of that line.
 func (s *session) replayWith(ctx context.Context, line string) ([]storyrun.Event, error) {
 	const mark = "The new line follows."
-	program, test, err := s.withMovesSoFar(withBoxes(s.program), "# "+mark+"\n\n"+line+"\n")
+	program, test, err := s.withMovesSoFar(s.program.WithBoxes(), "# "+mark+"\n\n"+line+"\n")
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +112,7 @@ func (s *session) save(name string) error {
 		return fmt.Errorf("the story %s exists: choose another name", taken[0])
 	}
 	if len(storyrun.Only(slices.Concat(s.shown...), storyrun.Answer)) == 0 {
-		return errors.New("no client has heard anything, so the test would check nothing: try get seat, then settle")
+		return errors.New("no client has heard anything, so the test would check nothing: try get seat, then deliver")
 	}
 
 	script := "Title: " + name + "\n\n"

@@ -57,8 +57,8 @@ func TestATrace(t *testing.T) {
 	t.Run("plays to the end in a pipe, with boxes where a log has changed, and no functions", func(t *testing.T) {
 		s := begin(t)
 		out := typeInto(t, s, "booking", "# a comment", "status", "cut n3", "undo")
-		assert.Regexp(t, `(?s)n1 .*\(1 Alice\).*✓ Alice must hear ok.*n3 .*\[1 Alice\]`, out)
-		assert.Equal(t, 3, strings.Count(out, "\n    n1  ["), out)
+		assert.Regexp(t, `(?s)n1 .*\(t1 Alice\).*✓ Alice must hear ok.*n3 .*\[t1 Alice\]`, out)
+		assert.Equal(t, 4, strings.Count(out, "\n    n1  term 1  ["), out)
 		assert.NotContains(t, out, ".go:")
 		assert.Zero(t, s.in.Status())
 	})
@@ -142,7 +142,7 @@ Carol hears "Alice"
 func TestWhySaysWhereANegatedConditionLeads(t *testing.T) {
 	s := newSession(t, "04")
 	out := typeInto(t, &s, "torn-write", "", "", "", "why torn", "", "why torn", "", "why torn")
-	assert.Regexp(t, `case !ok:\s+// true, so the branch is skipped`, out)
+	assert.Regexp(t, `case !ok:\s+// ok is true, so the branch is skipped`, out)
 }
 
 func TestAStoryIsFoundByWhateverNamesIt(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,6 +20,9 @@ import (
 // why plays the last move again. It shows the lines of the function called name or, if that is "",
 // those of the move's main function, and the names of the others.
 func (s *session) why(ctx context.Context, name string) error {
+	if s.isSandbox && s.own == 0 {
+		return errors.New("why shows the code of your last move, so make one first")
+	}
 	if err := s.findHeart(); err != nil {
 		return err
 	}
@@ -36,14 +39,14 @@ func (s *session) why(ctx context.Context, name string) error {
 		return err
 	}
 
-	c := calls{out: s.out, program: s.heart.program, namesOthers: name == ""}
+	c := calls{out: s.out, program: s.heart.program, namesOthers: name == "" && !s.isSandbox}
 	for _, f := range wanted {
 		c.wanted = append(c.wanted, probe.Label(s.root, f))
 	}
 	if name == "" && s.own > 0 { // the story's function may have nothing to do with a reader's move
 		c.wanted = []string{mainFunction(s.heart.program, moves)}
 	}
-	c.show(moves[len(moves)-1])
+	c.show(s.withoutEcho(moves[len(moves)-1]))
 	switch {
 	case !c.hasShownLines && name != "":
 		fmt.Fprintf(s.out, "%s has not run in this move.\n", name)
@@ -58,29 +61,28 @@ func (s *session) why(ctx context.Context, name string) error {
 	return nil
 }
 
-// mainFunction returns the label of the function that sets the last move apart. The more often
-// a line has run in all the moves, the less it counts, because some run in every turn.
+// deciders are the functions that a move is about whenever they run in it.
+var deciders = []string{"requestVote", "save"}
+
+// mainFunction returns the label of the function that sets the last move apart. Some lines run in every turn, so
+// it looks for the line that had run least often before the move. The first such line has caused the others.
 func mainFunction(p *probe.Program, moves [][]storyrun.Event) (label string) {
-	runs, inLastMove := map[int]float64{}, map[int]string{} // by site
+	earlier, least := map[int]int{}, math.MaxInt // runs, by site
 	for n, move := range moves {
 		for i, e := range move {
 			if e.Kind != storyrun.Line {
 				continue
 			}
 			line := p.RunAt(move[i:])
-			runs[line.Number]++
-			if n == len(moves)-1 {
-				inLastMove[line.Number] = line.Function
+			name, _, _ := strings.Cut(line.Function, " ")
+			switch {
+			case n < len(moves)-1:
+				earlier[line.Number]++
+			case slices.Contains(deciders, name):
+				return line.Function
+			case earlier[line.Number] < least:
+				label, least = line.Function, earlier[line.Number]
 			}
-		}
-	}
-
-	weights := map[string]float64{}
-	for _, site := range slices.Sorted(maps.Keys(inLastMove)) {
-		function := inLastMove[site]
-		weights[function] += 1 / runs[site]
-		if weights[function] > weights[label] {
-			label = function
 		}
 	}
 	return label
@@ -108,7 +110,7 @@ func (s *session) functionNames() (names []string) {
 func (s *session) probeMoves(ctx context.Context) ([][]storyrun.Event, error) {
 	events := slices.Concat(s.shown...)
 	program, test := s.heart.program.Program, s.story.Test
-	program.Dir = s.program.Dir
+	program.Dir, program.Env = s.program.Dir, slices.Concat(program.Env, s.program.Env)
 	if len(storyrun.Only(events, storyrun.Failure)) == 0 {
 		program.CPU = time.Minute // the moves are known to end, and probes slow them down a lot
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/stories/sandbox"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
@@ -77,6 +78,9 @@ func New(n int, c store.Config) *Cluster {
 func (w *Cluster) Catchup(id node.ID) *catchup.Catchup { return w.parts[id].Catchup }
 
 func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
+	if n := sandbox.Of(w.World); n != nil {
+		n.DescribeLater = describePlainly
+	}
 	c, p := w.config, &part{table: map[node.ID]string{}}
 	if c.Self = m.ID; first {
 		c.Replication.New = &machine.Settings{Sessions: 10}
@@ -113,19 +117,40 @@ func (d limitedDisk) Free() int64 {
 func (w *Cluster) changed(m *script.Member) {
 	p := w.parts[m.ID]
 	made, fetched, failed := p.DescribeSnapshots(p.shown)
-	if made != "" {
-		at, _ := p.Saved()
-		made += untrue(m, at.Index)
+	at, _ := p.Saved()
+	isPlain := sandbox.Of(w.World) != nil
+	switch {
+	case made != "" && isPlain:
+		w.Say("%v makes a snapshot up to entry %d", m.ID, at.Index)
+	case made != "":
+		w.Say("%v: %s%s", m.ID, made, untrue(m, at.Index))
 	}
-	for _, news := range []string{made, fetched, failed} {
-		if news != "" {
-			w.Say("%v: %s", m.ID, news)
-		}
+	switch {
+	case fetched != "" && isPlain:
+		w.Say("%v loads the snapshot", m.ID)
+	case fetched != "":
+		w.Say("%v: %s", m.ID, fetched)
 	}
-	if first := m.Log.First(); first != p.first {
+	if failed != "" {
+		w.Say("%v: %s", m.ID, failed)
+	}
+	if first := m.Log.First(); first != p.first && !isPlain {
 		w.Say("%v: its log begins with entry %d", m.ID, first)
 	}
 	p.shown, p.first = p.Status, m.Log.First()
+}
+
+// describePlainly returns a sandbox's words for a message of this step.
+func describePlainly(body any) string {
+	switch m := body.(type) {
+	case catchup.Offer:
+		return fmt.Sprintf("I have a snapshot up to entry %d", m.At.Index)
+	case catchup.Want:
+		return fmt.Sprintf("send it, from byte %d", m.Offset)
+	case catchup.Piece:
+		return fmt.Sprintf("a chunk of %d bytes", len(m.Data))
+	}
+	return ""
 }
 
 // untrue describes how a snapshot differs from what the entries up to index add up to.

@@ -6,6 +6,7 @@ import (
 
 	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/harness/internal/stories/diagram"
+	"zeyrho/harness/internal/stories/sandbox"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/06-catchup/snapshot"
@@ -34,7 +35,21 @@ func (w *Cluster) lanes(m *script.Member) []diagram.Lane {
 			frozen.Boxes = keysOf(p.frozen.Scan(kv.Range{}), 2)
 		}
 	}
-	return []diagram.Lane{live, frozen, {Owner: owner, Name: "files", Boxes: snapshotsOn(m.Disk)}}
+	if sandbox.Of(w.World) == nil {
+		return []diagram.Lane{live, frozen, {Owner: owner, Name: "files", Boxes: snapshotsOn(m.Disk, "snapshot of ")}}
+	}
+
+	lanes := []diagram.Lane{{Owner: owner, Name: "snapshot", Boxes: snapshotsOn(m.Disk, "up to entry ")}}
+	if lanes[0].Boxes == nil {
+		lanes[0].Boxes = []diagram.Box{{Text: "none"}}
+	}
+	if m.Node != nil {
+		lanes = append(lanes, diagram.Lane{Owner: owner, Name: "map", Boxes: live.Boxes})
+	}
+	if frozen.Boxes != nil {
+		lanes = append(lanes, frozen)
+	}
+	return lanes
 }
 
 // keysOf gives each key a box, but only one to all that the verb "fill" has written.
@@ -54,13 +69,13 @@ func keysOf(page kv.Page, hue int) (boxes []diagram.Box) {
 }
 
 // snapshotsOn returns a box for each whole snapshot, and says which still have a temporary name.
-func snapshotsOn(disk *script.Memory) (boxes []diagram.Box) {
+func snapshotsOn(disk *script.Memory, beforeLabel string) (boxes []diagram.Box) {
 	for _, name := range disk.Names() {
 		s, _, err := snapshot.Read(disk.Clone(), name)
 		if err != nil {
 			continue
 		}
-		box := diagram.Box{Text: fmt.Sprint("snapshot of ", s.Index), Hue: 5}
+		box := diagram.Box{Text: fmt.Sprint(beforeLabel, s.Index), Hue: 5}
 		if name != snapshot.Name(s.Index) {
 			box.Note, box.Style = "temporary name", diagram.Pending
 		}

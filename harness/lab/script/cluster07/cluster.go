@@ -3,12 +3,12 @@ package cluster07
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
 
+	"zeyrho/harness/internal/stories/sandbox"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
@@ -63,6 +63,8 @@ type Cluster struct {
 	Nodes  map[node.ID]*store.Node
 	said   map[node.ID]string // the list of members last printed for each node
 
+	voters   map[node.ID]*voter
+	refusals map[election.Vote]string // for a sandbox, the words of each refusal that has been sent
 	clocks   map[node.ID]*clock
 	requests int // how many requests for a vote the nodes have sent
 	batch    int // each node's Replication.Batch; 0 means the usual size
@@ -71,6 +73,7 @@ type Cluster struct {
 // New returns n nodes that have not been started. All of them use c.
 func New(n int, c store.Config) *Cluster {
 	w := &Cluster{config: c, Nodes: map[node.ID]*store.Node{}, said: map[node.ID]string{}, clocks: map[node.ID]*clock{}}
+	w.voters, w.refusals = map[node.ID]*voter{}, map[election.Vote]string{}
 	change := changeMembers(w.Nodes)
 	w.World = script.New(n, script.Recipe{
 		Usage: Usage + batchUsage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who, Lanes: w.lanes,
@@ -112,14 +115,18 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 		return nil, err
 	}
 	n.Catchup.Replication.Batch = cmp.Or(w.batch, n.Catchup.Replication.Batch)
-	n.Modules = append(n.Modules, outgoing{w, n.Out, newVoter(w.World, n, c.Timeout)})
+	if narrator := sandbox.Of(w.World); narrator != nil {
+		narrator.DescribeLater = w.describePlainly
+	}
+	w.voters[m.ID] = newVoter(w, n, c.Timeout)
+	n.Modules = append(n.Modules, outgoing{w, n.Out, w.voters[m.ID]})
 	w.Nodes[m.ID], w.said[m.ID] = n, ""
 	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil
 }
 
 // changed prints the members, if they are news to m.
 func (w *Cluster) changed(m *script.Member) {
-	if now := w.who(m); now != w.said[m.ID] {
+	if now := w.who(m); now != w.said[m.ID] && sandbox.Of(w.World) == nil {
 		w.said[m.ID] = now
 		w.Say("%v: %s", m.ID, now)
 	}
@@ -152,32 +159,4 @@ func changeMembers(nodes map[node.ID]*store.Node) func(script.Line, *script.Memb
 
 func (w *Cluster) retire(s script.Line, m *script.Member) error {
 	return s.Begin(m, func() { w.Nodes[m.ID].Election.Retire(func() { w.Say("%v: may be stopped", m.ID) }) })
-}
-
-func (w *Cluster) elect(_ script.Line, m *script.Member) error {
-	for range 10 {
-		if m.Node == nil {
-			return fmt.Errorf("%v is down", m.ID)
-		}
-		if m.Leads {
-			return nil
-		}
-		w.Now += defaultTimeout // long enough for every node to give up on the leader
-		w.Turn(m, func() { w.Nodes[m.ID].Election.Promote() })
-		for i := 0; i < len(w.InFlight); {
-			msg := w.InFlight[i]
-			_, asks := msg.Body.(election.VoteRequest)
-			_, votes := msg.Body.(election.Vote)
-			if !asks && !votes {
-				i++
-				continue
-			}
-			w.InFlight = slices.Delete(w.InFlight, i, i+1)
-			if msg.From == m.ID || msg.To == m.ID && votes {
-				w.Arrive(msg)
-				i = 0
-			}
-		}
-	}
-	return errors.New("it is not elected")
 }

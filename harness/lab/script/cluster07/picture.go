@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/harness/internal/stories/diagram"
+	"zeyrho/harness/internal/stories/sandbox"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/election"
@@ -15,7 +16,7 @@ import (
 
 // lanes draws a candidate's tally, and the reads that wait at a leader.
 func (w *Cluster) lanes(m *script.Member) (lanes []diagram.Lane) {
-	if m.Node == nil || m.Replication == nil {
+	if m.Node == nil || m.Replication == nil || sandbox.Of(w.World) != nil {
 		return nil
 	}
 	if e := w.Nodes[m.ID].Election; e != nil && e.Standing() != 0 {

@@ -1,4 +1,4 @@
-package main
+package boxes
 
 import (
 	"strings"
@@ -18,31 +18,31 @@ func entries(first int, contents ...string) (all []diagram.Entry) {
 
 func TestLogsAreDrawnSideBySide(t *testing.T) {
 	logs := []diagram.Log{
-		{Name: "n1", Role: diagram.Leader, Compacted: 3, Entries: entries(4, "Alice", "a long\x1b value"), Commit: 4, Unsynced: 1},
-		{Name: "n2", Entries: entries(1, "config", "Bob", "Carol"), Commit: 2},
-		{Name: "n3", Role: diagram.Down, Entries: entries(1, "config")},
+		{Name: "n1", Term: 1, Role: diagram.Leader, Compacted: 3, Entries: entries(4, "Alice", "a long\x1b value"), Commit: 4, Unsynced: 1},
+		{Name: "n2", Term: 1, Entries: entries(1, "config", "Bob", "Carol"), Commit: 2},
+		{Name: "n3", Term: 1, Role: diagram.Down, Entries: entries(1, "config")},
 		{Name: "n4"},
 	}
 	assert.Equal(t, `
-         2       3         4         5
-    n1 …[≡]     [≡]       [1 Alice] (1 a long\x1…)  leads, ≡ snapshot to 3, synced to 4
-    n2 …[1 Bob] (1 Carol)
-    n3 …                                            down, ends at 1
-    n4                                              empty
+                 2        3          4          5
+    n1  term 1 …[≡]      [≡]        [t1 Alice] (t1 a long\x1…)  leads, synced to 4
+    n2  term 1 …[t1 Bob] (t1 Carol)
+    n3  term 1 …                                                down, ends at 1
+    n4  term 0                                                  empty
 `, "\n"+drawLogs(logs, 2))
 }
 
 func TestALongLogShowsItsEnd(t *testing.T) {
 	long := diagram.Log{Name: "n1", Entries: entries(1, strings.Fields(strings.Repeat("other ", 999)+"last")...)}
 	drawn := drawLogs([]diagram.Log{long}, 1)
-	assert.Regexp(t, `1000\n    n1 …\(1 other\).*\(1 last\)\n$`, drawn)
-	assert.Less(t, len(drawn), 2*width)
+	assert.Regexp(t, `1000\n    n1  term 0 …\(t1 other\).*\(t1 last\)\n$`, drawn)
+	assert.Less(t, len(drawn), 160)
 }
 
 func TestOnlyALaneThatHasChangedIsDrawn(t *testing.T) {
 	same := diagram.Lane{Name: "map", Boxes: []diagram.Box{{Text: "seat"}}}
 	queue := diagram.Lane{Owner: "n1", Name: "queue", Boxes: []diagram.Box{{Text: "Bob", Note: "waits", Style: diagram.Pending}}}
 	var out strings.Builder
-	showBoxes(&out, []diagram.State{{Lanes: []diagram.Lane{same}}}, []diagram.State{{Lanes: []diagram.Lane{same, queue, {Name: "files"}}}})
+	ShowChanges(&out, []diagram.State{{Lanes: []diagram.Lane{same}}}, []diagram.State{{Lanes: []diagram.Lane{same, queue, {Name: "files"}}}})
 	assert.Equal(t, "    n1 queue: (Bob, waits)\n", out.String())
 }

@@ -1,0 +1,72 @@
+package sandbox_test
+
+import (
+	"math/rand/v2"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/stories/sandbox"
+	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/script/cluster05"
+	"zeyrho/harness/lab/script/cluster07"
+)
+
+type silentAudience struct{}
+
+func (silentAudience) Turn(string)         {}
+func (silentAudience) Show(string, ...any) {}
+
+var moves = []string{
+	"put seat V at N", "put seat V if absent", "put seat V if absent at N", "delete seat", "get seat at N", "get seat",
+	"get seat at N level=stale", "get k1", "fill", "deliver", "deliver", "deliver", "deliver N N", "drop N N", "wait 200ms",
+	"cut N", "cut N N", "heal", "heal", "kill N", "start N", "start N",
+}
+
+// harmIn makes random moves, among them the one that changes the leader. It returns the moves up to the first harm, and that harm.
+func harmIn(begin func(script.Line) *script.World, change string, seed uint64) (made, harm []string) {
+	random := rand.New(rand.NewPCG(seed, 0))
+	w := begin(script.Line{Words: []string{"cluster"}})
+	n := sandbox.New(w, silentAudience{})
+	w.Audience = n
+	for move := "cluster"; len(made) < 60 && n.Harm == nil; {
+		words := strings.Fields(strings.Replace(move, "V", strconv.Itoa(len(made)), 1))
+		for i := range words {
+			words[i] = strings.Replace(words[i], "N", strconv.Itoa(1+random.IntN(3)), 1)
+		}
+		made = append(made, strings.Join(words, " "))
+		client := "Alice"
+		if move == "fill" {
+			client = ""
+		}
+		n.Begin(client, words[0])
+		_ = w.Do(script.Line{Words: words}) // many random moves are impossible
+		n.End()
+
+		if move = moves[random.IntN(len(moves))]; random.IntN(8) == 0 {
+			move = change
+		}
+	}
+	return made, n.Harm
+}
+
+func TestNoMovesHurtAClientOfStep07(t *testing.T) {
+	for seed := range uint64(100) {
+		made, harm := harmIn(cluster07.Begin, "elect N", seed)
+		require.Empty(t, harm, strings.Join(made, "\n"))
+	}
+}
+
+func TestTheSameMovesHurtAClientOfStep05WhoseOperatorPromotesAnyNode(t *testing.T) {
+	var all []string
+	for seed := range uint64(100) {
+		_, harm := harmIn(cluster05.Begin, "promote N", seed)
+		all = append(all, harm...)
+	}
+	for _, kind := range []string{"A write is lost", "although Alice heard ok"} {
+		assert.Contains(t, strings.Join(all, "\n"), kind)
+	}
+}

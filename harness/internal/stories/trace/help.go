@@ -1,0 +1,94 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/stories/storyrun"
+)
+
+// ownVerbs explains the verbs that package script does not know.
+var ownVerbs = map[string]string{
+	"why":  "why [FUNCTION]\n    play the last move again, and show a function's lines with their values;\n    without a name, it picks one that has run, and lists the others",
+	"undo": "undo\n    take back the last move",
+	"save": "save NAME\n    keep the moves so far as a story, which expects the answers that you saw",
+	"help": "help [all|VERB]\n    list the usual moves, or all of them, or explain one",
+	"quit": "quit\n    leave, as ctrl-D does",
+	"exit": "exit\n    leave, as ctrl-D does",
+
+	"connect": "Alice: connect\n    she opens a session, so that she can retry her writes",
+	"retry":   "Alice: retry [at NODE]\n    she sends her last write again, with the same number",
+}
+
+// usualMoves are the moves that a lab needs, and the steps in which it needs them.
+var usualMoves = []struct{ steps, form, meaning string }{
+	{"05 06 07", "Alice: put KEY VALUE [if absent]", "a client writes, at the leader"},
+	{"05 06 07", "Alice: get KEY", "or reads; add “at n2” to choose the node"},
+	{"06", "Alice: retry", "she sends her last write again"},
+	{"06", "fill", "others write ten keys: enough for a snapshot"},
+	{"05 06 07", "net", "list the messages that are under way"},
+	{"05 06 07", "deliver [NODE NODE]", "all arrive, or the oldest between two nodes"},
+	{"05 06 07", "drop NODE NODE", "the oldest between two nodes is lost"},
+	{"05 06 07", "wait [TIME]", "time passes, such as 2s, and messages arrive"},
+	{"05 06 07", "cut NODE [NODE]", "cut a node off, or cut one link"},
+	{"05 06 07", "heal", "repair all links"},
+	{"05 06 07", "kill NODE", "a node crashes"},
+	{"05 06 07", "start NODE", "it starts again from its disk"},
+	{"05 06", "promote NODE", "you make that node the leader"},
+	{"07", "elect NODE", "time passes, and that node asks for votes"},
+}
+
+// Help implements prompt.Game.
+func (s *session) Help(ctx context.Context, topic string) error {
+	switch {
+	case ownVerbs[topic] != "":
+		s.say(ownVerbs[topic])
+	case !s.mayTakeOver():
+		s.say(ownVerbs["why"])
+		fmt.Fprintln(s.out, watchHelp)
+	case topic == "all":
+		defer s.say(strings.Join([]string{ownVerbs["connect"], ownVerbs["retry"], ownVerbs["save"], ownVerbs["why"]}, "\n"))
+		return s.takeOver(ctx, "help")
+	case topic != "":
+		return s.takeOver(ctx, "help "+topic)
+	default:
+		for _, move := range usualMoves {
+			if strings.Contains(move.steps, s.step) {
+				s.say(fmt.Sprintf("%-33s %s", move.form, move.meaning))
+			}
+		}
+		s.say("undo takes a move back, why shows the code that it ran, and quit leaves.\nhelp all lists more moves.")
+	}
+	return nil
+}
+
+func (s *session) say(text string) {
+	fmt.Fprint(s.out, storyrun.Event{Kind: storyrun.Detail, Text: text})
+}
+
+// checkVerb refuses a line whose verb does not exist, and names the moves that help lists.
+func (s *session) checkVerb(line string) error {
+	client, move := storyrun.SplitRequest(storyrun.ParseScript([]string{line})[0].Text)
+	verb, _, _ := strings.Cut(move, " ")
+	known := s.verbs(storyrun.Verbs)
+	if client != "" {
+		known = s.verbs(storyrun.Requests)
+	}
+	if slices.Contains(known, verb) || strings.Contains(line, " hears ") {
+		return nil
+	}
+
+	var usual []string
+	for _, move := range usualMoves {
+		name := strings.Fields(strings.TrimPrefix(move.form, "Alice: "))[0]
+		if strings.Contains(move.steps, s.step) && slices.Contains(known, name) {
+			usual = append(usual, name)
+		}
+	}
+	if client != "" {
+		return fmt.Errorf("a client cannot %.40q. Try %s, or help", verb, strings.Join(usual, ", "))
+	}
+	return fmt.Errorf("%.40q is not a move. A request looks like “Bob: get seat”.\nTry %s, or help", verb, strings.Join(usual, ", "))
+}
