@@ -138,6 +138,8 @@ func (l *ledger) end(r *request, heard string) {
 		l.tell("%v, which no order of the requests explains.", r)
 	case r.isBooking() && earlier.isBooking() && r.client != earlier.client:
 		l.tell("%s and %s have both heard ok for %s.", earlier.client, r.client, r.Key)
+	case r.isDoneWrite() && earlier.isDoneWrite():
+		l.tell("Conflicting writes: %v, and %v from a node that lacked the first.", earlier, r)
 	case r.Kind == history.Get && !slices.Contains(l.lostKeys, r.Key):
 		l.tell("A stale read: %v, although %v.", r, earlier)
 	default:

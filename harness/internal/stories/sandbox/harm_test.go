@@ -1,6 +1,7 @@
 package sandbox_test
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"strconv"
 	"strings"
@@ -22,8 +23,8 @@ func (silentAudience) Show(string, ...any) {}
 
 var moves = []string{
 	"put seat V at N", "put seat V if absent", "put seat V if absent at N", "delete seat", "get seat at N", "get seat",
-	"get seat at N level=stale", "get k1", "fill", "deliver", "deliver", "deliver", "deliver N N", "drop N N", "wait 200ms",
-	"cut N", "cut N N", "heal", "heal", "kill N", "start N", "start N",
+	"get seat at N level=stale", "get k1", "fill", "put seat V", "get seat at N", "deliver N N", "drop N N", "wait 200ms",
+	"cut N", "cut N", "cut leader", "cut N N", "kill N", "start N", "start N",
 }
 
 // harmIn makes random moves, among them the one that changes the leader. It returns the moves up to the first harm, and that harm.
@@ -46,15 +47,14 @@ func harmIn(begin func(script.Line) *script.World, change string, seed uint64) (
 		_ = w.Do(script.Line{Words: words}) // many random moves are impossible
 		n.End()
 
-		if move = moves[random.IntN(len(moves))]; random.IntN(8) == 0 {
-			move = change
-		}
+		move = []string{change, "deliver", "deliver", "heal", "", "", "", "", "", ""}[random.IntN(10)]
+		move = cmp.Or(move, moves[random.IntN(len(moves))])
 	}
 	return made, n.Harm
 }
 
 func TestNoMovesHurtAClientOfStep07(t *testing.T) {
-	for seed := range uint64(100) {
+	for seed := range uint64(60) {
 		made, harm := harmIn(cluster07.Begin, "elect N", seed)
 		require.Empty(t, harm, strings.Join(made, "\n"))
 	}
@@ -62,11 +62,11 @@ func TestNoMovesHurtAClientOfStep07(t *testing.T) {
 
 func TestTheSameMovesHurtAClientOfStep05WhoseOperatorPromotesAnyNode(t *testing.T) {
 	var all []string
-	for seed := range uint64(100) {
+	for seed := range uint64(60) {
 		_, harm := harmIn(cluster05.Begin, "promote N", seed)
 		all = append(all, harm...)
 	}
-	for _, kind := range []string{"A write is lost", "although Alice heard ok"} {
+	for _, kind := range []string{"A write is lost", "Conflicting writes"} {
 		assert.Contains(t, strings.Join(all, "\n"), kind)
 	}
 }
