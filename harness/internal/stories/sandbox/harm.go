@@ -58,7 +58,7 @@ func (l *ledger) WatchWrite(w replication.Write) replication.Write {
 			r.result, r.Status, r.Version = a.Result, statuses[a.Result.Status], uint64(a.Result.Version)
 			l.end(r, map[kv.Status]string{kv.Done: "ok", kv.Conflict: "conflict", kv.NotFound: "not found"}[a.Result.Status])
 		case r.result != a.Result:
-			l.tell("One request was carried out twice: %v, and the retry was taken for a new request.", r)
+			l.tell("%s's retry was taken for a new request. The first answer had been %s.", r.client, r.heard)
 			l.forgive(r.Key)
 		}
 	}

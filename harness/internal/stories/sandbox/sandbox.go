@@ -59,6 +59,9 @@ func Of(w *script.World) *Narrator {
 func (n *Narrator) Begin(client, verb string) {
 	n.verb, n.said = verb, map[string]bool{}
 	n.client, n.Harm = client, nil
+	if verb == "cluster" {
+		n.Audience.Show("new nodes take the place of the old")
+	}
 }
 
 // Show implements script.Audience.
@@ -129,14 +132,16 @@ func (n *Narrator) Changed(m *script.Member) {
 	}
 }
 
-// Sent shows a message, once in a move. One for a node that is down is shown only when it is lost.
+// Sent shows a message, once in a move. It leaves out one for a node that is down, until that is lost, and
+// the many that a cut link swallows while time passes.
 func (n *Narrator) Sent(m node.Message, isLost bool) {
 	line := fmt.Sprintf("%v → %v: %s", m.From, m.To, n.Describe(m))
+	isNews := int(m.To) <= len(n.world.Members) && n.world.Members[m.To-1].Node != nil
 	if isLost {
 		line += " (lost)"
+		isNews = n.verb != "wait" && n.verb != "elect"
 	}
-	isUp := int(m.To) <= len(n.world.Members) && n.world.Members[m.To-1].Node != nil
-	if !n.said[line] && (isUp || isLost) {
+	if isNews && !n.said[line] {
 		n.said[line] = true
 		n.Show("%s", line)
 	}

@@ -63,7 +63,7 @@ func TestTheSandboxOfStep06ShowsTheLabelAndNotWhereTheLogIsCut(t *testing.T) {
 
 func TestInTheSandboxAnElectionIsOneTryAndDeposesNoHealthyLeader(t *testing.T) {
 	play := sandboxOf(t, "07")
-	assert.Equal(t, "  time passes, but n2 keeps hearing from a leader, so it asks for no votes\n", play("elect n2"))
+	assert.Equal(t, "  time passes: 500ms\n  n2 still hears from a leader, so it asks for no votes\n", play("elect n2"))
 	assert.Regexp(t, `(?s)n2 → n3: no, I heard from a leader .*n1  term 1 …\[t1 config\]  leads`, play("cut n1 n3; elect n3"))
 
 	refused := play("cut n3; put k v; deliver; kill n1; heal; elect n3")

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"zeyrho/harness/internal/stories/sandbox"
 	"zeyrho/harness/lab/script"
@@ -35,13 +34,13 @@ func (w *Cluster) electOnce(m *script.Member) error {
 	if m.Leads {
 		return fmt.Errorf("%v leads already", m.ID)
 	}
-	var lastSign time.Duration
+	began, end := w.Now, w.Now
 	for _, v := range w.voters {
-		lastSign = max(lastSign, v.heard, v.started)
+		end = max(end, v.heard+v.timeout, v.started+v.timeout)
 	}
 	w.WithoutHeartbeats(func() {
-		for end := max(w.Now, lastSign+defaultTimeout); w.Now <= end; {
-			w.Now += tick
+		for w.Now < end { // and no longer, or a leader that is cut off would notice
+			w.Now = min(w.Now+tick, end)
 			if leader := w.Leader(); leader != nil && w.isHeard(leader) {
 				w.Turn(leader)
 				w.Stabilize()
@@ -49,11 +48,14 @@ func (w *Cluster) electOnce(m *script.Member) error {
 		}
 	})
 
+	if w.Now > began {
+		w.Say("time passes: %v", (w.Now - began).Round(tick))
+	}
 	if m.Node == nil || m.Leads || w.voters[m.ID].hearsLeader() {
-		w.Say("time passes, but %v keeps hearing from a leader, so it asks for no votes", m.ID)
+		w.Say("%v still hears from a leader, so it asks for no votes", m.ID)
 		return nil
 	}
-	w.Say("time passes, and %v's timer runs out first; its requests and the votes arrive", m.ID)
+	w.Say("%v's timer runs out first, and the messages of its election arrive", m.ID)
 	w.holdElection(m)
 	return nil
 }
@@ -61,31 +63,30 @@ func (w *Cluster) electOnce(m *script.Member) error {
 // isHeard reports whether a running node has a link to m.
 func (w *Cluster) isHeard(m *script.Member) bool {
 	return slices.ContainsFunc(w.Members, func(other *script.Member) bool {
-		isCut := func(link [2]node.ID) bool {
-			return link == [2]node.ID{m.ID} || link == [2]node.ID{other.ID} ||
-				link == [2]node.ID{m.ID, other.ID} || link == [2]node.ID{other.ID, m.ID}
-		}
-		return other != m && other.Node != nil && !slices.ContainsFunc(w.Cuts, isCut)
+		cuts := [][2]node.ID{{m.ID}, {other.ID}, {m.ID, other.ID}, {other.ID, m.ID}}
+		isCut := slices.ContainsFunc(w.Cuts, func(link [2]node.ID) bool { return slices.Contains(cuts, link) })
+		return other != m && other.Node != nil && !isCut
 	})
 }
 
-// holdElection makes m ask for votes, and delivers its requests and their answers. Those of other candidates are lost.
+// holdElection makes m ask for votes, and delivers its requests and their answers. Those of other
+// candidates are lost, except in a sandbox, where they wait for the reader.
 func (w *Cluster) holdElection(m *script.Member) {
 	w.Turn(m, func() { w.Nodes[m.ID].Election.Promote() })
 	for i := 0; i < len(w.InFlight); {
 		msg := w.InFlight[i]
 		_, asks := msg.Body.(election.VoteRequest)
 		_, votes := msg.Body.(election.Vote)
-		if !asks && !votes {
+		isOwn := asks && msg.From == m.ID || votes && (msg.To == m.ID || msg.From == m.ID)
+		isLost := (asks || votes) && !isOwn && sandbox.Of(w.World) == nil
+		if !isOwn && !isLost {
 			i++
 			continue
 		}
 		w.InFlight = slices.Delete(w.InFlight, i, i+1)
-		if msg.From == m.ID || msg.To == m.ID && votes {
+		if isOwn {
 			w.Arrive(msg)
 			i = 0
-		} else if n := sandbox.Of(w.World); n != nil {
-			n.Sent(msg, true)
 		}
 	}
 }
