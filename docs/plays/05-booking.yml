@@ -1,13 +1,13 @@
 story: 05 booking
 frames:
-  - move: "Alice: write"
+  - move: "Alice: put"
     function: replication.Replication.propose
     line: r.Log.Append
     headline: n1 logs Alice's put, and lets her wait.
     caption: >-
       In the same turn it writes a message to each follower. So far all of this is only in memory,
       so the messages are held back.
-  - move: "Alice: write"
+  - move: "Alice: put"
     function: replication.Replication.sendEntries
     line: "Prev:"
     picture: turn

@@ -2,7 +2,7 @@ story: 07 figure-8
 from: 7
 hide: [" to n"]
 frames:
-  - move: "Alice: write"
+  - move: "Alice: put"
     headline: Alice's booking gets no further than n1.
     caption: >-
       n1 leads in term 1, but it's cut off. Her booking is entry 7, on one disk of three.
@@ -23,22 +23,22 @@ frames:
       It keeps its old term, 1. It's now on two disks of three, so `reached` returns 7.
     ask: A majority has the entry. Suppose n1 commits it, without `ownEpoch`. Could any node still win an election and erase it?
 without:
-  - move: "Alice: read"
+  - move: "Alice: get"
     function: replication.Replication.advanceCommitIndex
     headline: n1 commits entry 7, and shows Alice her seat.
     caption: >-
       It has counted two disks, and applied the entry to its map.
-  - move: settle
+  - move: wait
     arrived: ["n2 to n3: you have my vote"]
     headline: n1 crashes. n3 wins, and erases a committed entry.
     caption: >-
       A voter compares last terms first. n3's log ends in term 2 and n2's in term 1, so n2 votes for n3. Then n3's entries replace Alice's, and Bob gets her seat.
 with:
-  - move: "Alice: read"
+  - move: "Alice: get"
     headline: n1 doesn't commit, and promises Alice nothing.
     caption: >-
       Entry 7 isn't of its own term. n1 waits until a majority also has entry 8, its no-op of term 3.
-  - move: settle
+  - move: wait
     arrived: ["n2 to n3: you have my vote"]
     headline: n3 wins and erases the entry, but nobody was told of it.
     caption: >-

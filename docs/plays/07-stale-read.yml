@@ -1,11 +1,11 @@
 story: 07 stale-read
 hide: ["n3 to n2", "n2 to n3"]
 frames:
-  - move: "stabilize #1"
+  - move: "deliver #1"
     headline: n1 sends heartbeats, and its machine is suspended.
     caption: >-
       Both followers answer, and their answers wait for n1 to wake up. Its clock has stopped too.
-  - move: "stabilize #2"
+  - move: "deliver #2"
     hide: ["n3 to n1: term"]
     headline: n1 is cut off. n3 is elected, and Alice books there.
     caption: >-
@@ -36,7 +36,7 @@ with:
     headline: n1 holds the read, and sends new heartbeats.
     caption: >-
       Each answer also says at what time n1 *sent* that heartbeat. Both were sent in an earlier turn than the one in which the read arrived, so they prove nothing about it.
-  - move: "stabilize #3"
+  - move: "deliver #3"
     arrived: ["n2 to n1: term 2: no", "n3 to n1: term 2: no"]
     headline: Both refuse, and n1 steps down.
     caption: >-

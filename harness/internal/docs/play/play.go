@@ -63,7 +63,7 @@ type Play struct {
 
 // Frame chooses a moment of a run.
 type Frame struct {
-	Move string // how the move begins. If several do, "settle #2" is the second
+	Move string // how the move begins. If several do, "deliver #2" is the second
 
 	Function string   // the function to list, as package zoo names it; may be empty
 	Line     string   // a piece of the line to light, which must run during the move

@@ -17,16 +17,16 @@ func TestMain(m *testing.M) { os.Exit(slow.Run(m)) }
 const fencing = `
 story: 05 fencing
 frames:
-  - move: "stabilize #2"
+  - move: "deliver #2"
     function: replication.Replication.receiveAppend
     line: "fromLeader :="
     node: n2
     headline: n2 hears from n1.
     ask: Well?
 without:
-  - {move: "stabilize #2", function: replication.Replication.receiveAppend, headline: It gives way.}
+  - {move: "deliver #2", function: replication.Replication.receiveAppend, headline: It gives way.}
 with:
-  - move: "stabilize #2"
+  - move: "deliver #2"
     function: replication.Replication.receiveAppend
     line: "fromLeader :="
     node: n2
@@ -93,7 +93,7 @@ func TestAPlayThatTheRunDoesNotBearOutIsRefused(t *testing.T) {
 		{"node: n2", "node: n2\n    arrived: [you have my vote]", "no message with"},
 		{"node: n2", "node: n2\n    server: the cloud", "has no panel"},
 		{`line: "fromLeader :="`, "line: return", "must be in one line"},
-		{`"stabilize #2"`, "stabilize", "2 moves begin with"},
+		{`"deliver #2"`, "deliver", "2 moves begin with"},
 		{"ask: Well?", "ask: Well?\n    picture: move", "differs before the question"},
 		{"function: replication.Replication.receiveAppend, ", "", "no frame without the rule shows it struck out"},
 	} {

@@ -48,15 +48,12 @@ func (r *recording) isJudgedWrong(events span) bool {
 }
 
 var (
-	scriptWrite = regexp.MustCompile(`^write (n\d+) (.*)`)
-	scriptRead  = regexp.MustCompile(`^read (n\d+) (\S+).*`)
-	position    = regexp.MustCompile(`, (at|as of) \d+@.*`)
+	atNode   = regexp.MustCompile(` at (n\d+)( \S+=\S+)*$`)
+	position = regexp.MustCompile(`, (at|as of) \d+@.*`)
 )
 
-// shortRequest puts a script's request into the shell's words.
-func shortRequest(text string) string {
-	return scriptRead.ReplaceAllString(scriptWrite.ReplaceAllString(text, "$2, at $1"), "get $2, at $1")
-}
+// shortRequest sets a request's node apart, and leaves out its options.
+func shortRequest(text string) string { return atNode.ReplaceAllString(text, ", at $1") }
 
 // shortAnswer leaves out a position, which the logs show, and a long explanation.
 func shortAnswer(text string) string {
