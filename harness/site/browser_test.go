@@ -150,7 +150,7 @@ func (p published) chapters(t *testing.T) {
 	assert.NotEmpty(t, b.Text(".tour.live > p a:last-of-type"), "its link stays, as a caption")
 	assert.Equal(t, "true", b.Value(fitsScreen))
 
-	b.Open(p.url + "workshop-failover.html")
+	b.Open(p.url + "workshop-acknowledged-write.html")
 	assert.Equal(t, "true", b.Value(`document.querySelector("td[data-label=minute]").offsetWidth > 300`), "the plan's cells are stacked, each as wide as the screen")
 
 	b.Open(p.url + "from-scratch/01-map.html")
