@@ -16,7 +16,7 @@ var (
 	runsOurStore = regexp.MustCompile(`^(\d|> |\$ go run \./(harness|steps))`)
 	prompt       = regexp.MustCompile(`^(\d?)[$>] `)
 	// startsAfresh matches a command that needs nothing from before it. Steps 01 and 03 keep no data.
-	startsAfresh = regexp.MustCompile(`^1?\$ (make (fresh-|run-[13])|go run \./(harness|steps/03))`)
+	startsAfresh = regexp.MustCompile(`^1?\$ (make (fresh-|sandbox-|run-[13])|go run \./(harness|steps/03))`)
 )
 
 // commands returns what the slide has a class with Go type, with the prompts.

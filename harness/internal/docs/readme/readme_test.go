@@ -23,6 +23,8 @@ var (
 	textBlock = regexp.MustCompile("(?ms)^```text\n(.*?)^```$")
 	// deletedLine matches a line that a diff removes.
 	deletedLine = regexp.MustCompile(`(?m)^-(\t.*\n)`)
+	// typedLine matches a line of a transcript that the reader types.
+	typedLine = regexp.MustCompile(`(?m)^> .*\n`)
 	// setting matches the variables that would change what make does. A newcomer has none of them.
 	setting = regexp.MustCompile(`^(MAKE\w+|MINE|FROM|RUN|ONLY|MAP|SEEDS?|GROUP|SLOW|FULL)=`)
 	// asTyped fills in the repository's address. It leaves out make test, which is the first job of .ci/run.
@@ -52,7 +54,7 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 	home := emptyHome(t, root)
 	readme := succeed(t, root, "git show HEAD:README.md")
 	outputs := textBlock.FindAllStringSubmatch(readme, -1)
-	require.Len(t, outputs, 2, "the README quotes make step-4, before and after it breaks the step")
+	require.Len(t, outputs, 2, "the README quotes make step-4, and the sandbox after it breaks the step")
 	clone := filepath.Join(home, "zeyrho")
 	blocks := []block{
 		{"step 04 answers and turns a cell green", home, 0, `ok, version 3` + quotedLines(outputs[0][1])},
@@ -73,8 +75,9 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 
 	t.Run("step 04 sells a seat twice without its sync", func(t *testing.T) {
 		deleteLines(t, filepath.Join(clone, "steps/04-journal/durable/engine.go"), readme)
-		said, status := typeIn(t, clone, "make step-4", newcomer(t))
-		assert.Equal(t, 2, status, said)
+		moves := strings.Join(typedLine.FindAllString(outputs[1][1], -1), "")
+		said, status := typeIn(t, clone, "make sandbox-4 <<END\n"+moves+"END\n", newcomer(t))
+		assert.Zero(t, status, said)
 		assert.Regexp(t, quotedLines(outputs[1][1]), said)
 		assert.Empty(t, succeed(t, clone, "git restore steps && git status --short"))
 	})
