@@ -64,7 +64,7 @@ func followPages(t *testing.T, dir string, env, pages []string) {
 	portsAreOurs := false
 	for _, name := range pages {
 		t.Run(strings.ReplaceAll(name, "/", "-"), func(t *testing.T) {
-			r := reader{t: t, page: experimentsOf(t, dir, name), dir: dir, env: env, isLab: isLab(t, dir, name)}
+			r := reader{t: t, page: experimentsOf(t, dir, name), dir: dir, env: env, isLab: isLab(name)}
 			if !portsAreOurs && r.needsPorts() {
 				requireFreePorts(t)
 				portsAreOurs = true

@@ -40,9 +40,8 @@ var (
 )
 
 // isLab reports whether a page is typed from top to bottom, by the rules for labs.
-func isLab(t *testing.T, root, name string) bool {
-	isReadme := strings.HasPrefix(name, "steps/") && path.Base(name) == "README.md"
-	return isReadme && !strings.Contains(testdir.Text(t, filepath.Join(root, name)), "\n## Run it\n")
+func isLab(name string) bool {
+	return strings.HasPrefix(name, "steps/") && path.Base(name) == "README.md"
 }
 
 func (r *reader) needsPorts() bool {
@@ -214,7 +213,7 @@ func (r *reader) requireNoEdits() {
 func TestEveryLabHasItsReaderBreakTheStepAndSolveAPuzzle(t *testing.T) {
 	const root = "../../../.."
 	for _, name := range route(t, root) {
-		if !isLab(t, root, name) {
+		if !isLab(name) {
 			continue
 		}
 		page := testdir.Text(t, filepath.Join(root, name))

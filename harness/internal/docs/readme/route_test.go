@@ -74,7 +74,7 @@ func chapters(t *testing.T, root string) []string {
 // Lines keep their numbers.
 func experimentsOf(t *testing.T, root, name string) string {
 	page := testdir.Text(t, filepath.Join(root, name))
-	if !isStepPage(name) || isLab(t, root, name) {
+	if !isStepPage(name) || isLab(name) {
 		return page
 	}
 	const heading = "\n## Run it\n"
