@@ -10,7 +10,8 @@ import (
 )
 
 // lacksQuorum reports whether an election may be impossible with the nodes that are running. That is
-// so if too few are voters, according to the committed members or to a later list in a running node's log.
+// so if too few are voters with whole logs, according to the committed members or to a later list in a
+// running node's log.
 func (w *world) lacksQuorum() bool {
 	g := w.invariants
 	var running uint64
@@ -19,7 +20,9 @@ func (w *world) lacksQuorum() bool {
 		if h.process == nil {
 			continue
 		}
-		running |= 1 << h.bit
+		if h.process.LostIn() == 0 {
+			running |= 1 << h.bit
+		}
 		if g.of(h).safe.Index > g.most {
 			lists = append(lists, g.who(h))
 		}

@@ -107,7 +107,8 @@ func (w *world) promoteLongest(s shell) {
 			nodes = append(nodes, report)
 		}
 	}
-	if !s.insists && len(nodes) < max(w.needed(), w.plan.Nodes/2+1) {
+	tooFew := len(nodes) < max(w.needed(), w.plan.Nodes/2+1)
+	if w.over || tooFew && !s.insists {
 		return
 	}
 
