@@ -19,20 +19,25 @@ import (
 	"zeyrho/harness/internal/sys/stacktrace"
 )
 
+// exitRefused is the status of a child that has refused its last move. A panic exits with 2.
+const exitRefused = 1
+
 const help = `  Alice: put KEY VALUE [if absent]  any client writes; VALUE is one word
   Alice: get KEY                    any client reads
   sync                              the disk finishes the sync that is under way
   kill                              the store's process dies
   power-loss                        the machine dies, and the page cache with it
   start                             the store starts again
-  show                              draw the map, the page cache and the disk
   undo, quit                        take back a move; leave
 `
 
 func main() {
 	switch args := os.Args[1:]; {
 	case len(args) > 0 && args[0] == "-play":
-		play(args[1:])
+		if err := play(args[1:]); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(exitRefused)
+		}
 	case cmdline.AsksForHelp(args):
 		fmt.Print("usage: make sandbox-4\n\n", help)
 	default:
@@ -47,7 +52,7 @@ func main() {
 func converse(ctx context.Context) (status int, err error) {
 	fmt.Println("This is your copy of step 04, and you are its disk. help lists the moves.")
 	var g game
-	if err := g.replay(ctx, "show"); err != nil {
+	if err := g.replay(ctx, redraw); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	p := prompt.New(os.Stdin, os.Stdout, nil)
@@ -61,7 +66,7 @@ type game struct{ moves []string }
 
 func (g *game) Move(ctx context.Context, line string) error {
 	err := g.replay(ctx, line)
-	if err == nil && line != "show" {
+	if err == nil {
 		g.moves = append(g.moves, line)
 	}
 	return err
@@ -72,9 +77,9 @@ func (g *game) Undo(ctx context.Context) error {
 	if last < 0 {
 		return errors.New("this is the beginning")
 	}
-	fmt.Println("  took back:", g.moves[last])
+	fmt.Println("undone:", g.moves[last])
 	g.moves = g.moves[:last]
-	return g.replay(ctx, "show")
+	return g.replay(ctx, redraw)
 }
 
 func (g *game) Help(context.Context, string) error {
@@ -96,7 +101,7 @@ func (g *game) replay(ctx context.Context, move string) error {
 	reason, _, _ := strings.Cut(complaint.String(), "\n")
 	switch {
 	case err == nil:
-		fmt.Print(strings.ReplaceAll(string(out), "  ✗ ", color.RedString("  ✗ ")))
+		fmt.Print(strings.ReplaceAll(string(out), "\n✗", "\n"+color.RedString("✗")))
 		return nil
 	case child.ProcessState.ExitCode() == exitRefused:
 		return errors.New(strings.TrimSpace(complaint.String()))

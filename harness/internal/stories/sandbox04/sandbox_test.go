@@ -84,7 +84,7 @@ func TestOurStore(t *testing.T) {
 	})
 
 	t.Run("takes back a move, but not a refused one", func(t *testing.T) {
-		assert.Equal(t, s.last(t, aliceAsks, "sync"), s.last(t, aliceAsks, "power-loss", "fly", "show", "undo", "sync"))
+		assert.Equal(t, s.last(t, aliceAsks, "sync"), s.last(t, aliceAsks, "power-loss", "fly", "undo", "sync"))
 	})
 
 	t.Run("refuses impossible moves, which fails a pipe", func(t *testing.T) {
@@ -117,7 +117,7 @@ func randomMoves(seed uint64, n int) (moves []string) {
 
 func TestWithoutTheSync(t *testing.T) {
 	s := build(t, theSync, "if false {")
-	const although = ", although Alice heard ok for “put seat Alice if absent”\n"
+	const although = ", although Alice heard ok for “put seat Alice if absent”.\n"
 
 	t.Run("a kill hurts nobody", func(t *testing.T) {
 		out, status := s.play(t, aliceAsks, "kill", "start", "Bob: put seat Bob if absent")
@@ -127,14 +127,14 @@ func TestWithoutTheSync(t *testing.T) {
 	})
 
 	t.Run("the loss shows at the start, and again when a client meets it", func(t *testing.T) {
-		assert.Contains(t, s.last(t, aliceAsks, "power-loss", "start"), "✗ seat is now gone"+although)
+		assert.Contains(t, s.last(t, aliceAsks, "power-loss", "start"), "✗ Now seat is gone"+although)
 		assert.Contains(t, s.last(t, aliceAsks, "power-loss", "start", "Bob: put seat Bob if absent"), "✗ Bob hears ok"+although)
 	})
 
 	t.Run("after a loss, only a new loss is harm", func(t *testing.T) {
 		sold := []string{aliceAsks, "power-loss", "start", "Bob: put seat Bob if absent", "Carol: get seat"}
 		assert.NotContains(t, s.last(t, sold...), "✗")
-		assert.Contains(t, s.last(t, append(sold, "power-loss", "start")...), "✗ seat is now gone, although Bob heard ok")
+		assert.Contains(t, s.last(t, append(sold, "power-loss", "start")...), "✗ Now seat is gone, although Bob heard ok")
 	})
 
 	t.Run("overwriting a lost key is not harm, although its version repeats", func(t *testing.T) {

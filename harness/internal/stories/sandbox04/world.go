@@ -1,12 +1,10 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"regexp"
 	"runtime"
 	"slices"
@@ -25,64 +23,80 @@ import (
 )
 
 const (
-	exitRefused = 1                // a panic exits with 2
-	patience    = 5 * time.Second  // with a move, which takes a millisecond unless the store loops
-	forever     = 1000 * time.Hour // the clock is stopped, so nobody waits too long in the queue
+	redraw   = ""               // the move that only draws the picture
+	patience = 5 * time.Second  // with a move, which takes a millisecond unless the store loops
+	forever  = 1000 * time.Hour // the clock is stopped, so nobody waits too long in the queue
 )
 
 var clientMove = regexp.MustCompile(`^([\pL\d]+) ?: ?(get [^\pZ\pC"]+|put [^\pZ\pC"]+ [^\pZ\pC"]+(?: if absent)?)$`)
 
 // world is the store, its disk and its clients. Between moves, all other goroutines are blocked.
 type world struct {
-	out       bytes.Buffer
-	outsiders map[string]string // the goroutines that no move waits for
-	disk      *simdisk.Disk
-	store     *durable.Store // nil while it is down
-	endSync   chan struct{}  // a sync is under way until it receives from this
-	syncs     atomic.Int32   // how many syncs have begun during this move
-	syncing   atomic.Int32   // how many are under way
-	waiting   []*call        // in the order of their requests
-	judge     judge
+	said, harm string            // what the current move prints
+	outsiders  map[string]string // the goroutines that no move waits for
+	disk       *simdisk.Disk
+	store      *durable.Store // nil while it is down
+	endSync    chan struct{}  // a sync is under way until it receives from this
+	syncs      atomic.Int32   // how many syncs have begun during this move
+	syncing    atomic.Int32   // how many are under way
+	waiting    []*call        // in the order of their requests
+	judge      judge
 }
 
-// play makes the moves on a new store, and prints what the last one does.
-func play(moves []string) {
-	refuse := func(why any) {
-		fmt.Fprintln(os.Stderr, why)
-		os.Exit(exitRefused)
-	}
+// play starts a new store, makes the moves, and prints what the last one does.
+func play(moves []string) error {
 	runtime.GOMAXPROCS(1)
 	settle.StartCollector()
-	watchdog := time.AfterFunc(patience, func() {
-		refuse("that move never ends: the store " + stacktrace.Spinning(settle.Stacks()))
-	})
-	w := &world{disk: simdisk.New(), outsiders: settle.Goroutines(), judge: judge{calls: map[string][]*call{}}}
-	for _, move := range append([]string{"start"}, moves...) {
-		watchdog.Reset(patience)
-		w.out.Reset()
-		before := w.picture()
-		if err := w.move(move); err != nil {
-			refuse(err)
+	w := &world{disk: simdisk.New(), judge: judge{calls: map[string][]*call{}}}
+	moves = append([]string{"start"}, moves...)
+	results := make(chan error)
+	go func() {
+		w.outsiders = settle.Goroutines()
+		for _, move := range moves {
+			results <- w.tell(move)
 		}
-		if after := w.picture(); after != before || move == "show" {
-			w.out.WriteString(after)
+	}()
+	for range moves {
+		select {
+		case err := <-results:
+			if err != nil {
+				return err
+			}
+		case <-time.After(patience):
+			return fmt.Errorf("that move never ends: the store %s", stacktrace.Spinning(settle.Stacks()))
 		}
 	}
-	fmt.Print(cmp.Or(plain.Printable(w.out.String()), "  nothing changes\n"))
+	fmt.Print(cmp.Or(plain.Printable(w.said+w.harm), "  nothing changes\n"))
+	return nil
 }
 
-func (w *world) say(format string, args ...any) { fmt.Fprintf(&w.out, "  "+format+"\n", args...) }
+// tell makes a move, and draws the picture if that has changed.
+func (w *world) tell(move string) error {
+	w.said, w.harm = "", ""
+	before := w.picture()
+	err := w.move(move)
+	if after := w.picture(); after != before || move == redraw {
+		w.said += after
+	}
+	return err
+}
+
+func (w *world) hurt(format string, args ...any) {
+	w.harm += "✗ " + fmt.Sprintf(format, args...) + ".\n"
+}
+
+func (w *world) say(format string, args ...any) { w.said += "  " + fmt.Sprintf(format, args...) + "\n" }
 
 func (w *world) move(line string) error {
 	words := clientMove.FindStringSubmatch(line)
 	switch {
-	case line == "show":
+	case line == redraw:
 	case line == "power-loss":
 		w.stop(w.disk.After(nil))
 	case line == "start":
 		return w.start()
 	case line != "kill" && line != "sync" && words == nil:
-		return errors.New("that is not a move here; these are:\n" + help)
+		return fmt.Errorf("%q is not a move; these are:\n%s", line, help)
 	case w.store == nil:
 		return errors.New("the store is down: start it first")
 	case line == "kill":
@@ -159,7 +173,7 @@ func (w *world) run(asked *call) {
 		}
 		w.say("%s hears %s", c.client, c.answer)
 		if although := w.judge.end(c); although != "" {
-			w.say("✗ %s hears %s, %s", c.client, c.answer, although)
+			w.hurt("%s hears %s, %s", c.client, c.answer, although)
 			w.judge.forgive(c)
 		}
 	}
@@ -176,7 +190,7 @@ func (w *world) run(asked *call) {
 		w.say("the store asks for a sync")
 	}
 	if len(still) > 0 && w.syncing.Load() == 0 {
-		w.say("✗ %s has no answer, but the store %s", still[0].client, cmp.Or(stacktrace.Locked(settle.Stacks()), "has stopped working"))
+		w.hurt("%s has no answer, but the store %s", still[0].client, cmp.Or(stacktrace.Locked(settle.Stacks()), "has stopped working"))
 	}
 }
 
@@ -187,7 +201,7 @@ func (w *world) audit() {
 		w.judge.begin(c)
 		c.get(w.store)
 		if although := w.judge.end(c); although != "" {
-			w.say("✗ %s is now %s, %s", key, strings.Replace(c.answer, "not found", "gone", 1), although)
+			w.hurt("Now %s is %s, %s", key, strings.Replace(c.answer, "not found", "gone", 1), although)
 		}
 		c.op.Outcome = history.Unknown // no client has heard it
 	}
