@@ -55,8 +55,12 @@ func drawnModel(names []string) porcupine.Model {
 			if r.knownOpsDone {
 				return "the end"
 			}
+			var value string
+			if r.exists {
+				value = names[r.value]
+			}
 			// Porcupine's page takes a state for HTML, and everything else for text.
-			return html.EscapeString(r.describe(names[r.value]))
+			return html.EscapeString(r.describe(value))
 		},
 	}
 }

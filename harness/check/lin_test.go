@@ -223,3 +223,9 @@ func TestTheOperationsOnAKeyCanBeSeenOnAPage(t *testing.T) {
 	require.Contains(t, page.String(), "found \\\"x\\\" absent")
 	require.ErrorContains(t, check.WriteLinHTML(&page, h, "y", time.Second), "no operation")
 }
+
+func TestAKeyThatWasNeverWrittenCanBeSeenOnAPage(t *testing.T) {
+	var page bytes.Buffer
+	require.NoError(t, check.WriteLinHTML(&page, script(t, `1-2 c0 get x -> absent`), "x", time.Second))
+	require.Contains(t, page.String(), `"StateDescription":"absent"`)
+}
