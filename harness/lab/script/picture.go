@@ -3,7 +3,6 @@ package script
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/steps/01-map/kv"
@@ -124,7 +123,7 @@ func contentOf(e node.Entry) string {
 		return "session"
 	case r.Command.Op == kv.OpDelete:
 		return "delete"
-	case strings.Trim(string(r.Command.Value), "x") == "": // the verb "fill"
+	case diagram.IsFiller(r.Command.Key, r.Command.Value):
 		return "other"
 	}
 	return string(r.Command.Value)

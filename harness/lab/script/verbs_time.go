@@ -30,7 +30,7 @@ func (s Line) Wait() (err error) {
 	}
 	d, _ := time.ParseDuration(s.Word(1)) // parse has checked it
 	if d > time.Minute && s.Audience != nil {
-		return errors.New("in a story, wait takes at most a minute")
+		return errors.New("wait takes at most a minute here")
 	}
 	had := s.Leader()
 	s.WithoutHeartbeats(func() {

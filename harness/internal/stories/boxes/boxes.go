@@ -73,10 +73,11 @@ func Logs(pictures []diagram.State) string {
 	return drawLogs(pictures[len(pictures)-1].Logs, lastIndex(pictures[first].Logs))
 }
 
-// Lanes draws a row for each owner of lanes.
+// Lanes draws the lanes of each owner, the first two in one row.
 func Lanes(picture diagram.State) (text string) {
 	for i, lane := range picture.Lanes {
-		if i == 0 || lane.Owner != picture.Lanes[i-1].Owner {
+		isThird := i >= 2 && lane.Owner == picture.Lanes[i-2].Owner
+		if i == 0 || lane.Owner != picture.Lanes[i-1].Owner || isThird {
 			text += "\n" + margin + lane.Owner + "  "
 		}
 		text += padded(drawLane(lane)+"  ", laneWidth)

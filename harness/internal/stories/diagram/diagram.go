@@ -81,6 +81,11 @@ type Message struct {
 	Fate     string // such as "lost"; empty if it is under way
 }
 
+// IsFiller reports whether the verb "fill" writes such a key and value. A picture calls them "other".
+func IsFiller(key string, value []byte) bool {
+	return len(key) > 1 && strings.TrimRight(key, "0123456789") == "k" && strings.Trim(string(value), "x") == ""
+}
+
 // Spell rewrites a terminal's 2@1.n1 as "entry 2 of term 1", and its 1.n1 as "term 1".
 func Spell(text string) string {
 	// As variables of the package, these would link package regexp into the playground.

@@ -7,12 +7,17 @@ package sandbox
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
+
+// width is the length of the longest line, without its margin.
+const width = 78
 
 // Narrator is the script.Audience of a sandbox. It passes its lines on to a story.
 type Narrator struct {
@@ -26,9 +31,8 @@ type Narrator struct {
 	said  map[string]bool // the messages that this move has shown
 
 	nodes    map[node.ID]nodeState
-	entered  map[string]node.Epoch // the first term of each number that a node has entered
-	shared   map[string]bool       // the numbers that more than one term has
-	lastLead node.Epoch            // the latest term that has had a leader
+	entered  map[string][]node.Epoch // the terms that nodes have entered, by their number
+	lastLead node.Epoch              // the latest term that has had a leader
 
 	ledger
 }
@@ -45,7 +49,7 @@ type nodeState struct {
 func New(w *script.World, story script.Audience) *Narrator {
 	return &Narrator{
 		Audience: story, world: w, DescribeLater: func(any) string { return "" },
-		nodes: map[node.ID]nodeState{}, entered: map[string]node.Epoch{}, shared: map[string]bool{},
+		nodes: map[node.ID]nodeState{}, entered: map[string][]node.Epoch{},
 	}
 }
 
@@ -71,7 +75,7 @@ func (n *Narrator) Show(format string, args ...any) {
 	case "status", "log", "help": // these are for a reader who wants the details
 		n.Audience.Show("%s", text)
 	default:
-		n.Audience.Show("%s", n.Plain(text))
+		n.Audience.Show("%s", strings.Join(plain.Wrap(n.Plain(text), width), "\n"))
 	}
 }
 
@@ -90,18 +94,25 @@ func (n *Narrator) Plain(text string) string {
 	})
 }
 
-// name returns a term's number, or its full name if another term has that number too.
+// name returns a term's number, or its full name if nodes have entered two terms of that number.
 func (n *Narrator) name(term node.Epoch) string {
-	number := numberOf(term)
-	if first, ok := n.entered[number]; ok && first != term && !n.shared[number] {
-		n.shared[number] = true
-		n.Audience.Show("(Two terms have the number %s, so each shows its leader's name. %v counts as\nlater than %v, so a node may enter both, but only in that order.)",
-			number, max(first, term), min(first, term))
-	}
-	if n.shared[number] {
+	if len(n.entered[numberOf(term)]) > 1 {
 		return term.String()
 	}
-	return number
+	return numberOf(term)
+}
+
+// noteTerm notes that a node is in a term. It explains a number that a second term comes to share.
+func (n *Narrator) noteTerm(term node.Epoch) {
+	number := numberOf(term)
+	if slices.Contains(n.entered[number], term) {
+		return
+	}
+	n.entered[number] = append(n.entered[number], term)
+	if both := n.entered[number]; len(both) == 2 {
+		n.Show("(Two terms have the number %s, so each shows its leader's name. %v counts as later than %v, "+
+			"so a node may enter both, but only in that order.)", number, slices.Max(both), slices.Min(both))
+	}
 }
 
 func numberOf(term node.Epoch) string {
@@ -116,9 +127,7 @@ func (n *Narrator) Changed(m *script.Member) {
 	if had.process != now.process {
 		had = nodeState{}
 	}
-	if _, ok := n.entered[numberOf(now.term)]; !ok {
-		n.entered[numberOf(now.term)] = now.term
-	}
+	n.noteTerm(now.term)
 
 	switch {
 	case now.leads && (!had.leads || had.term != now.term):

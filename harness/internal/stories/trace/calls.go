@@ -33,6 +33,7 @@ type calls struct {
 	program     *probe.Program
 	wanted      []string // the labels of the functions whose lines are shown
 	namesOthers bool
+	isBrief     bool // whether a call is left out if any node has been seen to decide the same
 
 	node          string          // whose turn it is; "" if there are no nodes
 	waiting       []call          // since the last printed line
@@ -85,11 +86,14 @@ func (c *calls) isRoutine(k call) bool {
 }
 
 func (c *calls) pathOf(k call) string {
-	numbers := make([]int, len(k.lines))
-	for i, line := range k.lines {
-		numbers[i] = line.Line
+	path := k.label
+	if !c.isBrief {
+		path += c.node
 	}
-	return fmt.Sprint(c.node, k.label, numbers)
+	for _, line := range k.lines {
+		path += fmt.Sprint(" ", line.Line, c.isBrief && strings.HasSuffix(line.Results(), "false"))
+	}
+	return path
 }
 
 // flush prints the waiting calls.
@@ -97,6 +101,7 @@ func (c *calls) flush() {
 	var others []string
 	for _, k := range c.waiting {
 		switch {
+		case c.isBrief && c.isRoutine(k):
 		case slices.Contains(c.wanted, k.label):
 			c.printNames(others)
 			c.printLines(k)

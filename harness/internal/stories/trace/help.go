@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/internal/text/plain"
 )
 
 // ownVerbs explains the verbs that package script does not know.
@@ -48,6 +49,8 @@ func (s *session) Help(ctx context.Context, topic string) error {
 	case !s.mayTakeOver():
 		s.say(ownVerbs["why"])
 		fmt.Fprintln(s.out, watchHelp)
+	case topic == "elect" && s.isSandbox && s.step == "07": // a story's tries again and again
+		s.say("elect NODE\n    time passes, and unless it hears a leader it asks for votes, once;\n    its requests and the votes are delivered")
 	case topic == "all":
 		defer s.say(strings.Join([]string{ownVerbs["connect"], ownVerbs["retry"], ownVerbs["save"], ownVerbs["why"]}, "\n"))
 		return s.takeOver(ctx, "help")
@@ -70,13 +73,14 @@ func (s *session) say(text string) {
 
 // checkVerb refuses a line whose verb does not exist, and names the moves that help lists.
 func (s *session) checkVerb(line string) error {
-	client, move := storyrun.SplitRequest(storyrun.ParseScript([]string{line})[0].Text)
+	parsed := storyrun.ParseScript([]string{line})[0]
+	client, move := storyrun.SplitRequest(parsed.Text)
 	verb, _, _ := strings.Cut(move, " ")
 	known := s.verbs(storyrun.Verbs)
 	if client != "" {
 		known = s.verbs(storyrun.Requests)
 	}
-	if slices.Contains(known, verb) || strings.Contains(line, " hears ") {
+	if slices.Contains(known, verb) || parsed.Kind == storyrun.Right {
 		return nil
 	}
 
@@ -90,5 +94,6 @@ func (s *session) checkVerb(line string) error {
 	if client != "" {
 		return fmt.Errorf("a client cannot %.40q. Try %s, or help", verb, strings.Join(usual, ", "))
 	}
-	return fmt.Errorf("%.40q is not a move. A request looks like “Bob: get seat”.\nTry %s, or help", verb, strings.Join(usual, ", "))
+	advice := plain.Wrap("Try "+strings.Join(usual, ", ")+", or help", width)
+	return fmt.Errorf("%.40q is not a move. A request looks like “Bob: get seat”.\n%s", verb, strings.Join(advice, "\n"))
 }

@@ -39,7 +39,7 @@ func (s *session) why(ctx context.Context, name string) error {
 		return err
 	}
 
-	c := calls{out: s.out, program: s.heart.program, namesOthers: name == "" && !s.isSandbox}
+	c := calls{out: s.out, program: s.heart.program, namesOthers: name == "" && !s.isSandbox, isBrief: s.isSandbox}
 	for _, f := range wanted {
 		c.wanted = append(c.wanted, probe.Label(s.root, f))
 	}
@@ -50,6 +50,8 @@ func (s *session) why(ctx context.Context, name string) error {
 	switch {
 	case !c.hasShownLines && name != "":
 		fmt.Fprintf(s.out, "%s has not run in this move.\n", name)
+	case !c.hasShownLines && s.isSandbox:
+		s.say("none of the step's main functions has run in this move")
 	case !c.hasShownLines:
 		fmt.Fprintln(s.out, "For the lines of a function, type why and its name.")
 	}

@@ -2,7 +2,6 @@ package cluster06
 
 import (
 	"fmt"
-	"strings"
 
 	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/harness/internal/stories/diagram"
@@ -56,7 +55,7 @@ func (w *Cluster) lanes(m *script.Member) []diagram.Lane {
 func keysOf(page kv.Page, hue int) (boxes []diagram.Box) {
 	others := 0
 	for _, it := range page.Items {
-		if strings.Trim(string(it.Value), "x") == "" {
+		if diagram.IsFiller(it.Key, it.Value) {
 			others++
 		} else {
 			boxes = append(boxes, diagram.Box{Text: fmt.Sprintf("%s: %s", it.Key, it.Value), Hue: hue})

@@ -55,7 +55,7 @@ func (w *Cluster) electOnce(m *script.Member) error {
 		w.Say("%v still hears from a leader, so it asks for no votes", m.ID)
 		return nil
 	}
-	w.Say("%v's timer runs out first, and the messages of its election arrive", m.ID)
+	w.Say("%v's timer runs out first; its requests and any votes are delivered", m.ID)
 	w.holdElection(m)
 	return nil
 }

@@ -21,7 +21,7 @@ func (p *player) inSession(client string, words []string) ([]string, error) {
 		p.sessions[client] = &session{}
 		return slices.Concat([]string{"open", "leader", client}, words[1:]), nil
 	case verb == "retry" && s == nil:
-		return nil, fmt.Errorf("a retry needs a session: type “%s: connect” and deliver, before the write", client)
+		return nil, fmt.Errorf("a retry needs a session, which “%s: connect” opens", client)
 	case verb == "retry" && s.last == nil:
 		return nil, errors.New(client + " has written nothing yet")
 	case verb == "retry":
