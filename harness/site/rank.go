@@ -36,6 +36,7 @@ var keywords = map[string][]string{
 	"index.html":               {"distributed", "systems"},
 	"without-a-leader.html":    {"CRDT"},
 	"workshop.html":            {"slides", "cheat", "sheet"},
+	"grading.html":             {"grade", "marks"},
 
 	"07-failover.html#committing-entries-from-earlier-terms": {"figure", "8"},
 }
