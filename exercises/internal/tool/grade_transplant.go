@@ -211,17 +211,21 @@ func (t transplant) write() error {
 	return nil
 }
 
-// withOurChanges returns the text of a student's declaration. If it is given code that both of us have changed, such as a
-// struct to which each has added a field, it has both changes. If those conflict, it is the student's.
+// withOurChanges returns the text of a student's declaration. If it is given code that both of us have changed, it has
+// both changes. If those conflict, a type gets the fields of both, and anything else is the student's.
 func (t transplant) withOurChanges(d declaration) string {
 	name := d.names[0]
 	isShared := t.base.texts[name] != "" && t.ours.texts[name] != "" && t.theirs.texts[name] == d.text
 	if !isShared || slices.ContainsFunc(d.names, t.isAsked) {
 		return d.text
 	}
+	onConflict := "--quiet"
+	if strings.HasPrefix(d.text, "type ") {
+		onConflict = "--union"
+	}
 	merged, err := sh(`cd .build
 		printf '%s\n' "$1" >merge-theirs; printf '%s\n' "$2" >merge-base; printf '%s\n' "$3" >merge-ours
-		git merge-file --stdout merge-theirs merge-base merge-ours`, d.text, t.base.texts[name], t.ours.texts[name])
+		git merge-file --stdout "$4" merge-theirs merge-base merge-ours`, d.text, t.base.texts[name], t.ours.texts[name], onConflict)
 	if err != nil {
 		return d.text
 	}

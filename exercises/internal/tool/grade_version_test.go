@@ -105,18 +105,18 @@ func TestTodaysTestsJudgeAnAnswerInTodaysCode(t *testing.T) {
 func TestAStudentsHelperAndHerEditOfGivenCodeMeetOurUpdate(t *testing.T) {
 	d := newTeachersDesk(t)
 	const given, word = "steps/01-a/greet/given.go", "func half() string { return `hel` }\n"
-	fields := func(first, last string) string {
-		return "package greet\n\ntype state struct {\n" + first + "\ta int\n\tb int\n" + last + "}\n\n"
+	fields := func(last string) string {
+		return "package greet\n\ntype state struct {\n\ta int\n\tb int\n" + last + "}\n\n"
 	}
-	d.commitFile(given, fields("", "")+word)
+	d.commitFile(given, fields("")+word)
 	clone := d.handIn("true", `half() + state{hers: "lo"}.rest()`)
 	course, err := os.Getwd()
 	require.NoError(t, err)
 	d.Chdir(clone)
-	d.commitFile(given, fields("\thers string\n", "")+word+"\nfunc (s state) rest() string { return s.hers }\n")
+	d.commitFile(given, fields("\thers string\n")+word+"\nfunc (s state) rest() string { return s.hers }\n")
 	d.Chdir(course)
 
-	d.write(given, fields("", "\tours int\n")) // and half is gone
+	d.write(given, fields("\tours int\n")) // and half is gone
 	d.commitFile("steps/01-a/greet/given_test.go", "package greet\n\nvar _ = state{}.ours\n")
 	require.Contains(t, d.run(d.tool, "grade", "1.1", "-latest", "-json", clone), `"verdict":"solved"}`)
 }
