@@ -108,7 +108,7 @@ func (n *server) book(t *testing.T, s *story.Story, client string) {
 	defer cancel()
 
 	clients := api.Store{Loop: n.loop, ClientURL: func(node.ID) string { return "" }}
-	s.Move("%s: write %v put seat %s if absent", client, n.id, client)
+	s.Move("%s: put seat %s if absent at %v", client, client, n.id)
 	result, err := clients.Do(ctx, cast.Book("seat", client))
 	if err != nil {
 		s.Answer(client, "error: "+err.Error())
