@@ -5,21 +5,18 @@
 package determinism
 
 import (
-	"encoding/json"
+	"context"
 	"errors"
 	"fmt"
 	"go/ast"
-	"go/importer"
-	"go/parser"
 	"go/token"
 	"go/types"
-	"io"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
+
+	"zeyrho/harness/internal/sys/typecheck"
 )
 
 // Package is a package that runs within the turns of a node.
@@ -43,62 +40,31 @@ func (b Breach) Varies() bool {
 // Find returns the breaches in the wanted ones of the nodes' packages, in the module at root.
 func Find[P ~Package](root string, all []P, isWanted func(dir string) bool) (found []Breach, err error) {
 	var nodes, packages []Package
+	args := []string{"-e"} // a package that does not compile is left for the type checker to complain about
 	for _, p := range all {
 		nodes = append(nodes, Package(p))
-		if isWanted(Package(p).Dir) {
+		if dir := Package(p).Dir; isWanted(dir) {
 			packages = append(packages, Package(p))
+			args = append(args, "./"+dir)
 		}
 	}
 	if len(packages) == 0 {
 		return nil, nil
 	}
-	listed, err := list(root, packages)
+	fset := token.NewFileSet()
+	imports, err := typecheck.Imports(context.Background(), root, fset, args...)
 	if err != nil {
 		return nil, err
 	}
 	for _, p := range packages {
-		s, bad := newScan(p, nodes, listed)
-		if bad != nil {
+		s := &scan{Package: p, nodes: nodes, fset: fset}
+		if bad := s.load(filepath.Join(root, p.Dir), imports); bad != nil {
 			err = errors.Join(err, fmt.Errorf("%s: %w", p.Dir, bad))
 			continue
 		}
 		found = append(found, s.run()...)
 	}
 	return found, err
-}
-
-// listing is what the go command says about a package.
-type listing struct {
-	ImportPath, Dir, Export string
-	GoFiles                 []string
-}
-
-// list asks the go command to compile the packages and everything they import. With -e, a package
-// that does not compile is left for the type checker to complain about.
-func list(root string, packages []Package) (map[string]listing, error) {
-	args := []string{"list", "-e", "-export", "-deps", "-json=ImportPath,Dir,Export,GoFiles"}
-	for _, p := range packages {
-		args = append(args, "./"+p.Dir)
-	}
-	cmd := exec.Command("go", args...)
-	cmd.Dir = root
-	out, err := cmd.Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		return nil, fmt.Errorf("go list: %w: %s", err, exit.Stderr)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("go list: %w", err)
-	}
-	listed := map[string]listing{}
-	for d := json.NewDecoder(strings.NewReader(string(out))); ; {
-		var l listing
-		if err := d.Decode(&l); errors.Is(err, io.EOF) {
-			return listed, nil
-		} else if err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
-		listed[l.ImportPath] = l
-	}
 }
 
 // scan looks through one package.
@@ -113,36 +79,24 @@ type scan struct {
 	used  []string // the entries of May and But that were needed
 }
 
-func newScan(p Package, nodes []Package, listed map[string]listing) (*scan, error) {
-	s := &scan{Package: p, nodes: nodes, fset: token.NewFileSet()}
-	var all []*ast.File
-	var name string
-	for _, l := range listed {
-		if !strings.HasSuffix(l.ImportPath, "/"+p.Dir) {
-			continue
-		}
-		name = l.ImportPath
-		for _, base := range l.GoFiles {
-			f, err := parser.ParseFile(s.fset, filepath.Join(l.Dir, base), nil, parser.SkipObjectResolution)
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, f)
-			if !slices.Contains(p.Not, base) {
-				s.files = append(s.files, f)
-			}
-		}
+// load reads the package in dir, and checks its types.
+func (s *scan) load(dir string, imports types.Importer) error {
+	if _, err := os.Stat(dir); err != nil {
+		return errors.New("there is no such package")
 	}
-	if all == nil {
-		return nil, errors.New("there is no such package")
+	all, err := typecheck.Parse(s.fset, dir, nil)
+	if err != nil {
+		return err
+	}
+	for _, f := range all {
+		if !slices.Contains(s.Not, filepath.Base(s.fset.File(f.Pos()).Name())) {
+			s.files = append(s.files, f)
+		}
 	}
 	s.info = &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{}}
-	c := types.Config{Importer: importer.ForCompiler(s.fset, "gc", func(path string) (io.ReadCloser, error) {
-		return os.Open(listed[path].Export)
-	})}
-	var err error
-	s.pkg, err = c.Check(name, s.fset, all, s.info)
-	return s, err
+	config := types.Config{Importer: imports}
+	s.pkg, err = config.Check(s.Dir, s.fset, all, s.info)
+	return err
 }
 
 // breach records a breach: what was found and what to do instead.

@@ -4,19 +4,14 @@ import (
 	"context"
 	"fmt"
 	"go/ast"
-	"go/build"
 	"go/format"
-	"go/importer"
-	"go/parser"
 	"go/token"
 	"go/types"
-	"io"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/sys/typecheck"
 	"zeyrho/harness/zoo"
 )
 
@@ -72,7 +67,7 @@ func (s sources) format() error {
 	return nil
 }
 
-// checkTypes fills in info for the packages of the functions. It adds their other files to parsed.
+// checkTypes fills in info for the packages of the functions. Their files are read unless parsed has them.
 func checkTypes(ctx context.Context, root string, set *token.FileSet, parsed map[string]*ast.File, functions []zoo.Function, info *types.Info) error {
 	var dirs []string
 	for _, f := range functions {
@@ -83,14 +78,14 @@ func checkTypes(ctx context.Context, root string, set *token.FileSet, parsed map
 	if len(dirs) == 0 {
 		return nil
 	}
-	open, err := compiledImports(ctx, root, dirs)
+	imports, err := typecheck.Imports(ctx, root, set, dirs...)
 	if err != nil {
 		return err
 	}
 
-	config := types.Config{Importer: importer.ForCompiler(set, "gc", open)}
+	config := types.Config{Importer: imports}
 	for _, dir := range dirs {
-		files, err := parsePackage(set, parsed, dir)
+		files, err := typecheck.Parse(set, dir, parsed)
 		if err == nil {
 			_, err = config.Check(dir, set, files, info)
 		}
@@ -99,39 +94,4 @@ func checkTypes(ctx context.Context, root string, set *token.FileSet, parsed map
 		}
 	}
 	return nil
-}
-
-func parsePackage(set *token.FileSet, parsed map[string]*ast.File, dir string) (files []*ast.File, err error) {
-	pkg, err := build.ImportDir(dir, 0)
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range pkg.GoFiles {
-		file := filepath.Join(dir, name)
-		if parsed[file] == nil {
-			if parsed[file], err = parser.ParseFile(set, file, nil, parser.SkipObjectResolution); err != nil {
-				return nil, err
-			}
-		}
-		files = append(files, parsed[file])
-	}
-	return files, nil
-}
-
-// compiledImports returns a function that opens the compiler's description of any package that those in dirs import.
-func compiledImports(ctx context.Context, root string, dirs []string) (importer.Lookup, error) {
-	var complaint strings.Builder
-	cmd := exec.CommandContext(ctx, "go", append([]string{"list", "-export", "-deps", "-f={{.ImportPath}} {{.Export}}"}, dirs...)...)
-	cmd.Dir, cmd.Stderr = root, &complaint
-	out, err := cmd.Output()
-	if err != nil {
-		return nil, fmt.Errorf("go list: %w\n%s", err, &complaint)
-	}
-
-	files := map[string]string{}
-	for line := range strings.Lines(string(out)) {
-		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
-		files[path] = file
-	}
-	return func(path string) (io.ReadCloser, error) { return os.Open(files[path]) }, nil
 }
