@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/mistakes"
 )
 
 // Stage is the number of the stage that is mutated, and on which the parts are built.
@@ -81,10 +83,5 @@ func (s Source) Write(dir string) error {
 	if err := errors.Join(os.MkdirAll(filepath.Dir(dir), 0o755), os.Mkdir(dir, 0o755)); err != nil {
 		return err
 	}
-	for name, text := range s {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
-			return err
-		}
-	}
-	return nil
+	return mistakes.Source(s).Write(dir)
 }

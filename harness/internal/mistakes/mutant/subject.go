@@ -3,8 +3,8 @@ package mutant
 import (
 	"cmp"
 	"fmt"
-	"os"
-	"path/filepath"
+	"maps"
+	"path"
 	"strings"
 
 	"zeyrho/harness/internal/judge/course"
@@ -47,32 +47,14 @@ func (s Subject) Original(root string) (Source, error) {
 	if s.IsChallenge() {
 		return withAnswers(root, course.ChallengesUpTo(s.Part))
 	}
-	module, err := os.ReadFile(filepath.Join(root, "go.mod"))
-	if err != nil {
-		return nil, err
-	}
-	source := Source{}
-	for line := range strings.Lines(string(module)) {
-		if strings.HasPrefix(line, "go ") {
-			source["go.mod"] = "module store\n\n" + line
-		}
-	}
+	source, err := mistakes.Load(root, s.String())
+	maps.DeleteFunc(source, func(name, _ string) bool { return !isBuilt(name) })
+	return Source(source), err
+}
 
-	dir := filepath.Join(root, "solutions", "from-scratch", s.String())
-	files, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, err
-	}
-	for _, file := range files {
-		if name := file.Name(); isGo(name) && !strings.HasSuffix(name, "_test.go") {
-			text, err := os.ReadFile(filepath.Join(dir, name))
-			if err != nil {
-				return nil, err
-			}
-			source[name] = string(text)
-		}
-	}
-	return source, nil
+// isBuilt reports whether a file of a store's folder goes into its program.
+func isBuilt(name string) bool {
+	return name == "go.mod" || path.Dir(name) == "." && isGo(name) && !strings.HasSuffix(name, "_test.go")
 }
 
 // withAnswers returns the part that some challenges need, with our answers to them.
