@@ -23,11 +23,6 @@ type Outcome struct {
 	Hung     bool // the first failure is a hang, which has ended the run
 }
 
-// Run is RunWithin for the packages that match pattern, with the usual limits.
-func Run(ctx context.Context, log io.Writer, pattern string, flags ...string) (Outcome, error) {
-	return RunWithin(ctx, log, stall.ForTests(), append(flags, pattern)...)
-}
-
 // RunWithin runs go test with args, and writes its output to log. The limits count from when a test last began or ended.
 func RunWithin(ctx context.Context, log io.Writer, limits stall.Limits, args ...string) (Outcome, error) {
 	t := newTally(log)

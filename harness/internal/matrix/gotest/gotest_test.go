@@ -31,7 +31,7 @@ func TestEachWayToFailIsNamedOnceWithoutItsStack(t *testing.T) {
 	}
 
 	var log strings.Builder
-	got, err := gotest.Run(t.Context(), &log, "./...")
+	got, err := gotest.RunWithin(t.Context(), &log, stall.ForTests(), "./...")
 	require.NoError(t, err)
 	assert.Equal(t, gotest.Outcome{Passed: 1, Failures: []gotest.Failure{
 		{Dir: "a", Test: "TestIt", Subtest: "#00", Message: "p_test.go:1: wrong"},
@@ -41,7 +41,7 @@ func TestEachWayToFailIsNamedOnceWithoutItsStack(t *testing.T) {
 	}}, got)
 	assert.Contains(t, log.String(), "goroutine ")
 
-	_, err = gotest.Run(t.Context(), &log, "./...", "-timeout", "nonsense")
+	_, err = gotest.RunWithin(t.Context(), &log, stall.ForTests(), "-timeout", "nonsense", "./...")
 	assert.Error(t, err, "a go test that ran nothing has not passed")
 }
 

@@ -63,8 +63,13 @@ const (
 // writeNoHarm ends a failure that has hurt nobody.
 func (t *tester) writeNoHarm() {
 	fmt.Fprintln(t.out, noHarm)
+	t.writeIfTuned(oldValue)
+}
+
+// writeIfTuned prints a remark on the old value, if the reader has changed only a number.
+func (t *tester) writeIfTuned(remark string) {
 	if t.change.IsTuning() {
-		fmt.Fprintln(t.out, oldValue)
+		fmt.Fprintln(t.out, remark)
 	}
 }
 
@@ -103,18 +108,13 @@ func (t *tester) tellWorst(worst result.Cell) {
 		t.part("expected", worst.Why, 5)
 		t.part("so", "Either you have fixed that early, or the scenario has gone blind.", 3)
 		t.verbatim("again", t.replay(worst))
-		if t.change.IsTuning() {
-			fmt.Fprintln(t.out)
-			t.writeNoHarm()
-		}
+		t.writeIfTuned("\n" + noHarm + "\n" + oldValue)
 	case !worst.OK:
 		t.marked(worst.Look(), "Step %s could not be judged. If the machine was busy, try again.", t.step)
 		t.part("scenario", worst.Scenario, 3)
 		t.part("reason", worst.Reason, 8)
 		t.verbatim("again", t.replay(worst))
-		if t.change.IsTuning() {
-			fmt.Fprintln(t.out, "\nIf that happens on a quiet machine too, our tests assume your number's old value.")
-		}
+		t.writeIfTuned("\nIf that happens on a quiet machine too, our tests assume your number's old value.")
 	default:
 		fmt.Fprintf(t.out, "Step %s came out as planned.\n", t.step)
 	}
