@@ -64,7 +64,7 @@ func explainStandstill(h *history.History, begin int64) (text string) {
 		}
 	}
 	if last != nil {
-		text = fmt.Sprintf(". The last error, at client %d: %.200s", last.Client, last.Error)
+		text = describe.LastError(*last)
 	}
 
 	for _, e := range h.Events {

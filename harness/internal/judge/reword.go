@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/nodeoutput"
 	"zeyrho/steps/01-map/kv"
 )
@@ -42,7 +43,7 @@ func rewordErrors(text string, h history.History) string {
 // describeUnserved rewords a finding of check.Answered.
 func describeUnserved(f check.Finding, h history.History) string {
 	i := slices.IndexFunc(h.Ops, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
-	excuse, _, found := strings.Cut(f.Reason, "nothing was broken in the phase")
+	excuse, _, found := strings.Cut(f.Reason, describe.NothingBroken)
 	if i < 0 || !found {
 		return f.Reason
 	}
@@ -64,7 +65,7 @@ func whyFailed(op history.Op) string {
 func withoutLastError(reason string, h history.History) string {
 	for _, op := range slices.Backward(h.Ops) {
 		if op.Error != "" {
-			reason = strings.Replace(reason, fmt.Sprintf(". The last error, at client %d: %.200s", op.Client, op.Error), "", 1)
+			reason = strings.Replace(reason, describe.LastError(op), "", 1)
 		}
 	}
 	return reason
