@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net"
 
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/sys/ports"
 )
 
 const (
@@ -54,8 +54,7 @@ func freePorts(n int) (int, error) {
 	for range 1000 {
 		first, free := 5000+10*rand.N(190), 0
 		for port := first; port < first+n; port++ {
-			if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
-				l.Close()
+			if ports.IsFree(port) {
 				free++
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"zeyrho/harness/internal/stories/change"
 	"zeyrho/steps/01-map/saved"
 )
 
@@ -16,8 +17,6 @@ var (
 	heading    = regexp.MustCompile(`(?m)^#{1,6} +(.*?) *#*$`)
 	placed     = regexp.MustCompile(`<a id="([^"]+)"></a>`) // an anchor where no heading can be, as in a table
 	scheme     = regexp.MustCompile(`^[a-z][a-z0-9+.-]*:`)
-	markup     = regexp.MustCompile("[`*\\[]|\\]\\([^)]*\\)|\\]")
-	unnamed    = regexp.MustCompile(`[^\pL\pN _-]`)
 	// plainAnchor matches the anchors that are the same on the site and on the repository's own pages.
 	// For any other heading, the two follow different rules.
 	plainAnchor = regexp.MustCompile(`^[a-z0-9_]+(-[a-z0-9_]+)*$`)
@@ -44,8 +43,7 @@ func links(line string) (found []string) {
 func (p *page) anchors() map[string]bool {
 	found := map[string]bool{}
 	for _, m := range heading.FindAllStringSubmatch(strings.Join(p.prose(), "\n"), -1) {
-		name := unnamed.ReplaceAllString(markup.ReplaceAllString(m[1], ""), "")
-		name = strings.ReplaceAll(strings.ToLower(name), " ", "-")
+		name := change.Anchor(m[1])
 		found[name] = plainAnchor.MatchString(name)
 	}
 	for _, m := range placed.FindAllStringSubmatch(strings.Join(p.prose(), "\n"), -1) {

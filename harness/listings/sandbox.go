@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/harness/real"
 )
 
@@ -90,12 +90,9 @@ func (s *stage) place() error {
 		for i := range 9 {
 			port := 7108 + i/3*10 + i%3
 			for _, one := range []int{port, port + 100} { // the peer port is 100 higher
-				l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", one+move))
-				if err != nil {
-					continue
+				if ports.IsFree(one + move) {
+					s.ports = append(s.ports, fmt.Sprint("127.0.0.1:", one), fmt.Sprint("127.0.0.1:", one+move))
 				}
-				l.Close()
-				s.ports = append(s.ports, fmt.Sprint("127.0.0.1:", one), fmt.Sprint("127.0.0.1:", one+move))
 			}
 			at[i/3] = append(at[i/3], fmt.Sprint("http://127.0.0.1:", port+move))
 		}

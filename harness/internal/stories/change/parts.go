@@ -42,6 +42,8 @@ func (d declaration) dir() string { return path.Dir(d.file) }
 
 func (d declaration) qualifiedName() string { return path.Base(d.dir()) + "." + d.name }
 
+func (d declaration) isFunction() bool { return d.lines[0].tokens[0] == "func" }
+
 // identifier returns the name by which other code uses d.
 func (d declaration) identifier() string { return d.name[strings.LastIndex(d.name, ".")+1:] }
 
@@ -87,6 +89,21 @@ func (c *Change) compare(file, ourText string) {
 			c.tests = append(c.tests, p.declaration)
 		}
 	}
+}
+
+// GoneFunctions returns the functions and methods that a Go file has lost since a commit.
+func (g Git) GoneFunctions(commit, file string) (names []string) {
+	before, _ := declarationsIn(file, g.TextAt(commit, file)) // a new file has none
+	now, err := Change{root: g.root}.read(file)
+	if err != nil { // the compiler will explain
+		return nil
+	}
+	for _, d := range before {
+		if d.isFunction() && !slices.ContainsFunc(now, func(other declaration) bool { return other.name == d.name }) {
+			names = append(names, d.identifier())
+		}
+	}
+	return names
 }
 
 // add notes a part and, with the first of its package, its neighbours.

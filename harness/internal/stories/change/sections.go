@@ -128,7 +128,7 @@ func listingsIn(page, text string) (all []listing) {
 			file := playFile.FindStringSubmatch(line)[1]
 			played = append(played, listing{file: file, name: functionIn(block), section: section, text: block})
 		case title != nil:
-			section = page + "#" + strings.ReplaceAll(strings.ToLower(unnamed.ReplaceAllString(title[1], "")), " ", "-")
+			section = page + "#" + Anchor(title[1])
 		case quoted != nil:
 			for name := range strings.FieldsSeq(quoted[2]) { // an option such as nodoc matches no declaration
 				open = append(open, listing{file: quoted[1], name: name, section: section})
@@ -136,6 +136,11 @@ func listingsIn(page, text string) (all []listing) {
 		}
 	}
 	return append(all, played...)
+}
+
+// Anchor returns the name by which a link leads to a heading of Markdown.
+func Anchor(title string) string {
+	return strings.ReplaceAll(strings.ToLower(unnamed.ReplaceAllString(title, "")), " ", "-")
 }
 
 // functionIn returns the name of the function with which a block begins, as a directive would give it, or "".

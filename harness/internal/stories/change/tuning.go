@@ -47,5 +47,5 @@ func withoutAmounts(d declaration) string {
 
 // holdsSettings reports whether every number in d is a setting.
 func (d declaration) holdsSettings() bool {
-	return d.lines[0].tokens[0] != "func" || defaults.MatchString(d.name)
+	return !d.isFunction() || defaults.MatchString(d.name)
 }
