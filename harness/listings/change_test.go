@@ -168,3 +168,11 @@ func TestTheLastLineOfARefreshNeverAdvisesAnother(t *testing.T) {
 	c, _ := checkSmall(t, true, "<!-- code: gone.go F -->\n´´´go\nx\n´´´\n<!-- run: echo b -->\n´´´text\na\n´´´\n")
 	assert.Equal(t, "\nFiles refreshed: 1. Problems that need an edit by hand: 1, listed above.", c.summary())
 }
+
+func TestAPageThatCannotBeWrittenKeepsItsText(t *testing.T) {
+	const text = "<!-- code: docs/data -->\n```text\n```\n"
+	root := writeSmall(t, text, "docs/data", "b\n", "docs/index.md.new/in-the-way", "")
+	c := &checker{root: root, refresh: true, out: t.Output()}
+	require.Error(t, c.check(t.Context(), []string{"docs/index.md"}))
+	assert.Equal(t, text, strings.Join(linesOf(root, "docs/index.md"), "\n"))
+}

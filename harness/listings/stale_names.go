@@ -19,6 +19,8 @@ var (
 	// loneName matches inline code that is just a name, as in `save`, `Catchup.save()` and `why save`.
 	loneName = regexp.MustCompile("^`(why )?(\\w+\\.)?[a-zA-Z]+(\\(\\))?`$")
 	fileName = regexp.MustCompile("\\.(go|log|md|txt)`$")
+	// breakpoint matches a line for Delve, and captures the function.
+	breakpoint = regexp.MustCompile(`^break ([a-z]\w*)(?: if |$)`)
 	// aboutSteps matches the files whose text is about the code of a step, and not about the small store's.
 	aboutSteps = regexp.MustCompile(`^(steps/|docs/inside/|docs/plays/|(exercises|solutions)/0)`)
 )
@@ -101,7 +103,7 @@ func (v vocabulary) learn(file, text string) (mentions []mention) {
 	return mentions
 }
 
-// mentions returns the names in the inline code of a page. A single plain word counts only on a page about a step.
+// mentions returns the names in the inline code and the breakpoints of a page. A single plain word counts only on a page about a step.
 func (p *page) mentions() (found []mention) {
 	for i, line := range p.prose() {
 		for _, span := range inlineCode.FindAllString(line, -1) {
@@ -112,6 +114,11 @@ func (p *page) mentions() (found []mention) {
 			for _, name := range form.FindAllString(strings.TrimPrefix(span, "`why "), -1) {
 				found = append(found, mention{p.path, i + 1, name})
 			}
+		}
+	}
+	for i, line := range p.lines {
+		if m := breakpoint.FindStringSubmatch(line); m != nil && aboutSteps.MatchString(p.path) {
+			found = append(found, mention{p.path, i + 1, m[1]})
 		}
 	}
 	return found

@@ -26,6 +26,7 @@ func TestARenameAndARewrittenLineAreFoundEverywhere(t *testing.T) {
 		"docs/plays/01-caption.yml":              frames + "    caption: See `countVote`.\n",
 		counterpartsFile:                         "01 - tally/tally.go countVote Count\n",
 		"steps/README.md":                        "Type `why countVote`.\n",
+		"steps/debugging.md":                     "```text\nbreak countVote if b\n```\n",
 		"steps/01-map/README.md":                 "Then `save` runs.\n",
 		source:                                   text,
 	}
