@@ -180,6 +180,11 @@ func (s Line) Begin(m *Member, in ...any) error {
 	if m.Node == nil {
 		return fmt.Errorf("%v is down", m.ID)
 	}
+	if n := s.narrator(); n != nil {
+		for i := range in {
+			in[i] = n.Watch(s, in[i])
+		}
+	}
 	if s.Has("unsynced") {
 		if m.paused {
 			return fmt.Errorf("%v is paused", m.ID)

@@ -12,7 +12,6 @@ type State struct {
 	Logs     []Log     `json:",omitempty"`
 	Lanes    []Lane    `json:",omitempty"`
 	Messages []Message `json:",omitempty"`
-	Harm     []string  `json:",omitempty"` // in a sandbox, how the last move has hurt a client, a sentence each
 }
 
 // Log is a node and its log.

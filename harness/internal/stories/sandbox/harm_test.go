@@ -2,6 +2,7 @@ package sandbox_test
 
 import (
 	"cmp"
+	"fmt"
 	"math/rand/v2"
 	"strconv"
 	"strings"
@@ -16,10 +17,16 @@ import (
 	"zeyrho/harness/lab/script/cluster07"
 )
 
-type silentAudience struct{}
+// harms is an audience that keeps only the lines with a ✗.
+type harms []string
 
-func (silentAudience) Turn(string)         {}
-func (silentAudience) Show(string, ...any) {}
+func (*harms) Turn(string) {}
+
+func (h *harms) Show(format string, args ...any) {
+	if line := fmt.Sprintf(format, args...); strings.HasPrefix(line, "✗") {
+		*h = append(*h, line)
+	}
+}
 
 var moves = []string{
 	"put seat V at N", "put seat V if absent", "put seat V if absent at N", "delete seat", "get seat at N", "get seat",
@@ -31,9 +38,9 @@ var moves = []string{
 func harmIn(begin func(script.Line) *script.World, change string, seed uint64) (made, harm []string) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	w := begin(script.Line{Words: []string{"cluster"}})
-	n := sandbox.New(w, silentAudience{})
+	n := sandbox.New(w, (*harms)(&harm))
 	w.Audience = n
-	for move := "cluster"; len(made) < 60 && n.Harm == nil; {
+	for move := "cluster"; len(made) < 60 && harm == nil; {
 		words := strings.Fields(strings.Replace(move, "V", strconv.Itoa(len(made)), 1))
 		for i := range words {
 			words[i] = strings.Replace(words[i], "N", strconv.Itoa(1+random.IntN(3)), 1)
@@ -50,7 +57,7 @@ func harmIn(begin func(script.Line) *script.World, change string, seed uint64) (
 		move = []string{change, "deliver", "deliver", "heal", "", "", "", "", "", ""}[random.IntN(10)]
 		move = cmp.Or(move, moves[random.IntN(len(moves))])
 	}
-	return made, n.Harm
+	return made, harm
 }
 
 func TestNoMovesHurtAClientOfStep07(t *testing.T) {

@@ -5,13 +5,17 @@
 package sandbox
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/stories/ledger"
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/lab/script"
+	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
@@ -23,18 +27,20 @@ const width = 78
 type Narrator struct {
 	script.Audience
 
-	// DescribeLater returns the words for a message of step 06 or 07, or "" for the message's own.
-	DescribeLater func(body any) string
+	// StepWords, if set, returns the words for a message of a later step than 05, or "" for the message's own.
+	StepWords func(body any) string
 
-	world *script.World
-	verb  string          // the verb of the current move
-	said  map[string]bool // the messages that this move has shown
+	world  *script.World
+	client string          // who makes the current move, or ""
+	verb   string          // the verb of the current move
+	said   map[string]bool // the messages that this move has shown
 
 	nodes    map[node.ID]nodeState
 	entered  map[string][]node.Epoch // the terms that nodes have entered, by their number
 	lastLead node.Epoch              // the latest term that has had a leader
 
-	ledger
+	ledger ledger.Ledger
+	writes map[session.Identity]*write
 }
 
 // nodeState is a node as it was after its last turn.
@@ -47,10 +53,13 @@ type nodeState struct {
 
 // New returns a narrator for w, which tells story.
 func New(w *script.World, story script.Audience) *Narrator {
-	return &Narrator{
-		Audience: story, world: w, DescribeLater: func(any) string { return "" },
-		nodes: map[node.ID]nodeState{}, entered: map[string][]node.Epoch{},
+	n := &Narrator{
+		Audience: story, world: w,
+		nodes: map[node.ID]nodeState{}, entered: map[string][]node.Epoch{}, writes: map[session.Identity]*write{},
 	}
+	n.ledger.Say = n.Show
+	n.ledger.Hurt = func(format string, args ...any) { story.Show(storyrun.HarmMark+format, args...) }
+	return n
 }
 
 // Of returns the narrator of w, or nil if w is not a sandbox.
@@ -61,8 +70,7 @@ func Of(w *script.World) *Narrator {
 
 // Begin announces a move. client is "" unless a client makes it.
 func (n *Narrator) Begin(client, verb string) {
-	n.verb, n.said = verb, map[string]bool{}
-	n.client, n.Harm = client, nil
+	n.client, n.verb, n.said = client, verb, map[string]bool{}
 	if verb == "cluster" {
 		n.Audience.Show("new nodes take the place of the old")
 	}
@@ -164,8 +172,8 @@ func (n *Narrator) Describe(m node.Message) string {
 	case replication.Ack:
 		return describeAck(body, n.nodes[m.To].term)
 	}
-	if text := n.DescribeLater(m.Body); text != "" {
-		return text
+	if n.StepWords != nil {
+		return cmp.Or(n.StepWords(m.Body), script.Message(m.Body))
 	}
 	return script.Message(m.Body)
 }

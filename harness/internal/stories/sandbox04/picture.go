@@ -21,13 +21,17 @@ func (w *world) picture() string {
 	keys := []string{"(the store is down)"}
 	if w.store != nil {
 		keys = nil
-		m := unexported.Value[*machine.Machine](w.store, "engine.machine") // the store may be holding its lock
-		for _, it := range m.Scan(kv.Range{}).Items {
+		for _, it := range w.machine().Scan(kv.Range{}).Items {
 			keys = append(keys, fmt.Sprintf("%s=%s", it.Key, it.Value))
 		}
 	}
 	all, safe := frames(w.disk.Clone()), frames(w.disk.After(nil))
 	return row("map", keys) + row("page cache", all[min(len(safe), len(all)):]) + row("disk", safe)
+}
+
+// machine reaches past the store's lock, which the store may be holding.
+func (w *world) machine() *machine.Machine {
+	return unexported.Value[*machine.Machine](w.store, "engine.machine")
 }
 
 func row(name string, boxes []string) string {

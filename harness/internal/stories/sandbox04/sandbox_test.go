@@ -83,6 +83,19 @@ func TestOurStore(t *testing.T) {
 		assert.Contains(t, s.last(t, aliceAsks, "kill", "power-loss", "start", "Bob: get seat"), "Bob hears not found")
 	})
 
+	t.Run("knows a client without her capital", func(t *testing.T) {
+		assert.Contains(t, s.last(t, aliceAsks, "alice: get seat"), "Alice is still waiting")
+	})
+
+	t.Run("says once that too many requests overlap to be checked", func(t *testing.T) {
+		var moves []string
+		for i := range 12 {
+			moves = append(moves, fmt.Sprintf("C%d: put seat %d", i, i))
+		}
+		out, _ := s.play(t, append(moves, "sync", "sync", "Bob: get seat")...)
+		assert.Equal(t, 1, strings.Count(out, "may miss harm to seat"), out)
+	})
+
 	t.Run("takes back a move, but not a refused one", func(t *testing.T) {
 		assert.Equal(t, s.last(t, aliceAsks, "sync"), s.last(t, aliceAsks, "power-loss", "fly", "undo", "sync"))
 	})
@@ -117,7 +130,6 @@ func randomMoves(seed uint64, n int) (moves []string) {
 
 func TestWithoutTheSync(t *testing.T) {
 	s := build(t, theSync, "if false {")
-	const although = ", although Alice heard ok for “put seat Alice if absent”.\n"
 
 	t.Run("a kill hurts nobody", func(t *testing.T) {
 		out, status := s.play(t, aliceAsks, "kill", "start", "Bob: put seat Bob if absent")
@@ -127,14 +139,14 @@ func TestWithoutTheSync(t *testing.T) {
 	})
 
 	t.Run("the loss shows at the start, and again when a client meets it", func(t *testing.T) {
-		assert.Contains(t, s.last(t, aliceAsks, "power-loss", "start"), "✗ Now seat is gone"+although)
-		assert.Contains(t, s.last(t, aliceAsks, "power-loss", "start", "Bob: put seat Bob if absent"), "✗ Bob hears ok"+although)
+		assert.Contains(t, s.last(t, aliceAsks, "power-loss", "start"), "✗ A write is lost: Alice heard ok for “put seat Alice”, but the store lacks it.\n")
+		assert.Contains(t, s.last(t, aliceAsks, "power-loss", "start", "Bob: put seat Bob if absent"), "✗ Alice and Bob have both heard ok for seat.\n")
 	})
 
 	t.Run("after a loss, only a new loss is harm", func(t *testing.T) {
 		sold := []string{aliceAsks, "power-loss", "start", "Bob: put seat Bob if absent", "Carol: get seat"}
 		assert.NotContains(t, s.last(t, sold...), "✗")
-		assert.Contains(t, s.last(t, append(sold, "power-loss", "start")...), "✗ Now seat is gone, although Bob heard ok")
+		assert.Contains(t, s.last(t, append(sold, "power-loss", "start")...), "✗ A write is lost: Bob heard ok")
 	})
 
 	t.Run("overwriting a lost key is not harm, although its version repeats", func(t *testing.T) {
@@ -147,7 +159,7 @@ func TestAReadOfAnUnsyncedWriteIsHarmOnlyOnceTheWriteIsLost(t *testing.T) {
 	s := build(t, theSync, "if false {", theApply, "defer e.Sync()")
 	assert.Equal(t, "  Bob hears \"Alice\"\n", s.last(t, aliceAsks, "Bob: get seat"))
 	assert.Contains(t, s.last(t, aliceAsks, "Bob: get seat", "power-loss", "start", "Bob: get seat"),
-		`✗ Bob hears not found, although Bob heard "Alice" for “get seat”`)
+		`✗ Bob heard not found for “get seat”, although Bob heard "Alice" for “get seat”`)
 }
 
 func TestTheSandboxOutlivesAStoreThatPanicsDeadlocksOrLoops(t *testing.T) {

@@ -2,9 +2,9 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
 	"runtime"
 	"slices"
@@ -12,11 +12,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/history"
+	"zeyrho/harness/internal/stories/ledger"
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/sys/settle"
 	"zeyrho/harness/internal/sys/stacktrace"
 	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/simdisk"
+	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/durable"
 	"zeyrho/steps/04-journal/queue"
 	"zeyrho/steps/04-journal/store"
@@ -28,7 +30,7 @@ const (
 	forever  = 1000 * time.Hour // the clock is stopped, so nobody waits too long in the queue
 )
 
-var clientMove = regexp.MustCompile(`^([\pL\d]+) ?: ?(get [^\pZ\pC"]+|put [^\pZ\pC"]+ [^\pZ\pC"]+(?: if absent)?)$`)
+var clientMove = regexp.MustCompile(`^([\pL\d]+): (get [^\pZ\pC"]+|put [^\pZ\pC"]+ [^\pZ\pC"]+(?: if absent)?)$`)
 
 // world is the store, its disk and its clients. Between moves, all other goroutines are blocked.
 type world struct {
@@ -40,14 +42,22 @@ type world struct {
 	syncs      atomic.Int32   // how many syncs have begun during this move
 	syncing    atomic.Int32   // how many are under way
 	waiting    []*call        // in the order of their requests
-	judge      judge
+	ledger     ledger.Ledger
+}
+
+// call is a client's request that the store is working on.
+type call struct {
+	*ledger.Request
+	isWrite bool
+	answer  chan func() // gets the function that enters the answer in the ledger
 }
 
 // play starts a new store, makes the moves, and prints what the last one does.
 func play(moves []string) error {
 	runtime.GOMAXPROCS(1)
 	settle.StartCollector()
-	w := &world{disk: simdisk.New(), judge: judge{calls: map[string][]*call{}}}
+	w := &world{disk: simdisk.New()}
+	w.ledger.Say, w.ledger.Hurt = w.say, w.hurt
 	moves = append([]string{"start"}, moves...)
 	results := make(chan error)
 	go func() {
@@ -74,7 +84,7 @@ func play(moves []string) error {
 func (w *world) tell(move string) error {
 	w.said, w.harm = "", ""
 	before := w.picture()
-	err := w.move(move)
+	err := w.move(storyrun.Tidy(move))
 	if after := w.picture(); after != before || move == redraw {
 		w.said += after
 	}
@@ -82,7 +92,7 @@ func (w *world) tell(move string) error {
 }
 
 func (w *world) hurt(format string, args ...any) {
-	w.harm += "✗ " + fmt.Sprintf(format, args...) + ".\n"
+	w.harm += storyrun.HarmMark + fmt.Sprintf(format, args...) + "\n"
 }
 
 func (w *world) say(format string, args ...any) { w.said += "  " + fmt.Sprintf(format, args...) + "\n" }
@@ -130,34 +140,44 @@ func (w *world) start() error {
 			w.syncing.Add(-1)
 		}
 	}
-	w.judge.starts = append(w.judge.starts, s.Stats().Last)
 	w.run(nil)
-	w.audit()
+	w.ledger.Audit(w.machine().Get, "the store lacks it")
 	return nil
 }
 
 // stop abandons the store's goroutines wherever they are.
 func (w *world) stop(left *simdisk.Disk) {
 	for _, c := range w.waiting {
-		w.say("%s gets no answer", c.client)
+		w.say("%s gets no answer", c.Client)
 	}
 	w.disk, w.store, w.waiting = left, nil, nil
 	w.syncing.Store(0)
 }
 
 func (w *world) ask(client, request string) error {
-	if slices.ContainsFunc(w.waiting, func(c *call) bool { return c.client == client }) {
+	if slices.ContainsFunc(w.waiting, func(c *call) bool { return c.Client == client }) {
 		return fmt.Errorf("%s is still waiting for an answer; let somebody else ask", client)
 	}
-	words := strings.Fields(request)
-	c := &call{client: client, request: request, op: history.Op{Kind: history.Kind(words[0]), Key: words[1]}}
-	w.judge.begin(c)
-	w.waiting = append(w.waiting, c)
-	if c.op.Kind == history.Get {
-		go c.get(w.store)
+	words, s := strings.Fields(request), w.store
+	c := &call{isWrite: words[0] == "put", answer: make(chan func(), 1)}
+	if c.isWrite {
+		command := kv.Put(words[1], []byte(words[2]))
+		if len(words) > 3 {
+			command = command.IfAbsent()
+		}
+		c.Request = w.ledger.Write(client, command)
+		go func() {
+			result, err := s.Do(context.Background(), command)
+			c.answer <- func() { w.ledger.Wrote(c.Request, result, err) }
+		}()
 	} else {
-		go c.put(w.store, words[2], len(words) > 3)
+		c.Request = w.ledger.Read(client, words[1])
+		go func() {
+			it, err := s.Get(context.Background(), words[1])
+			c.answer <- func() { w.ledger.Found(c.Request, it, err) }
+		}()
 	}
+	w.waiting = append(w.waiting, c)
 	w.run(c)
 	return nil
 }
@@ -167,42 +187,27 @@ func (w *world) run(asked *call) {
 	settle.Wait(w.outsiders)
 	var still []*call
 	for _, c := range w.waiting {
-		if !c.answered.Load() {
+		select {
+		case enter := <-c.answer:
+			enter()
+			w.say("%s hears %s", c.Client, c.Heard)
+		default:
 			still = append(still, c)
-			continue
-		}
-		w.say("%s hears %s", c.client, c.answer)
-		if although := w.judge.end(c); although != "" {
-			w.hurt("%s hears %s, %s", c.client, c.answer, although)
-			w.judge.forgive(c)
 		}
 	}
 	w.waiting = still
 
 	switch queued, _ := w.store.Queued(); {
 	case !slices.Contains(still, asked):
-	case queued > 0 && asked.op.Kind == history.Put:
-		w.say("%s waits in the queue", asked.client)
+	case queued > 0 && asked.isWrite:
+		w.say("%s waits in the queue", asked.Client)
 	default:
-		w.say("%s waits", asked.client)
+		w.say("%s waits", asked.Client)
 	}
 	if w.syncs.Swap(0) > 0 {
 		w.say("the store asks for a sync")
 	}
 	if len(still) > 0 && w.syncing.Load() == 0 {
-		w.hurt("%s has no answer, but the store %s", still[0].client, cmp.Or(stacktrace.Locked(settle.Stacks()), "has stopped working"))
-	}
-}
-
-// audit reads every key that clients have used, so that a lost write shows before somebody asks for it.
-func (w *world) audit() {
-	for _, key := range slices.Sorted(maps.Keys(w.judge.calls)) {
-		c := &call{op: history.Op{Kind: history.Get, Key: key}}
-		w.judge.begin(c)
-		c.get(w.store)
-		if although := w.judge.end(c); although != "" {
-			w.hurt("Now %s is %s, %s", key, strings.Replace(c.answer, "not found", "gone", 1), although)
-		}
-		c.op.Outcome = history.Unknown // no client has heard it
+		w.hurt("%s has no answer, but the store %s.", still[0].Client, cmp.Or(stacktrace.Locked(settle.Stacks()), "has stopped working"))
 	}
 }

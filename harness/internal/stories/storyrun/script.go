@@ -9,6 +9,9 @@ import (
 	"zeyrho/steps/01-map/saved"
 )
 
+// HarmMark begins a Detail in which a sandbox says that a client has been hurt.
+const HarmMark = "✗ "
+
 var (
 	request = regexp.MustCompile(`^(\p{Lu}[\pL\pN_-]*):\s+(\S.*)`)
 
@@ -50,7 +53,7 @@ func ParseScript(lines []string) (events []Event) {
 	continues := false // whether the previous line was narration
 	clients := map[string]bool{}
 	for _, line := range lines {
-		line = tidy(strings.TrimSpace(line))
+		line = Tidy(strings.TrimSpace(line))
 		narration, narrates := strings.CutPrefix(line, "#")
 		direction, directs := strings.CutPrefix(line, "picture ")
 		expects := expectation.FindStringSubmatch(line)
@@ -73,8 +76,8 @@ func ParseScript(lines []string) (events []Event) {
 	return events
 }
 
-// tidy turns "bob:get seat" into "Bob: get seat".
-func tidy(line string) string {
+// Tidy turns "bob:get seat" into "Bob: get seat".
+func Tidy(line string) string {
 	m := typedRequest.FindStringSubmatch(line)
 	if m == nil || nodeName.MatchString(m[1]) {
 		return line

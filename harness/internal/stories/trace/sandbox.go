@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"zeyrho/harness/internal/stories/boxes"
 	"zeyrho/harness/internal/stories/diagram"
@@ -47,7 +48,14 @@ func (s *session) keepInSandbox(move []storyrun.Event) {
 	s.shown = append(s.shown, move)
 	now := s.picture()
 
-	lines := s.withoutEcho(move)
+	var lines, harms []storyrun.Event
+	for _, e := range s.withoutEcho(move) {
+		if harm, is := strings.CutPrefix(e.Text, storyrun.HarmMark); is && e.Kind == storyrun.Detail {
+			harms = append(harms, storyrun.Event{Kind: storyrun.Failure, Text: harm})
+		} else {
+			lines = append(lines, e)
+		}
+	}
 	show(s.out, lines)
 	switch {
 	case !reflect.DeepEqual(before.Logs, now.Logs), !reflect.DeepEqual(before.Lanes, now.Lanes):
@@ -55,11 +63,7 @@ func (s *session) keepInSandbox(move []storyrun.Event) {
 	case storyrun.Text(lines) == "":
 		s.say("nothing changes that you can see")
 	}
-	for _, picture := range boxes.PicturesIn(move) {
-		for _, harm := range picture.Harm {
-			fmt.Fprint(s.out, painted(storyrun.Event{Kind: storyrun.Failure, Text: harm}))
-		}
-	}
+	show(s.out, harms)
 }
 
 // withoutEcho leaves out the moves in a sandbox, where the reader sees them behind the prompt.

@@ -28,16 +28,19 @@ func TestTheSandboxOfStep05(t *testing.T) {
 	)
 	play := sandboxOf(t, "05")
 	for moves, want := range map[string]string{
-		"> alice: put seat Alice":               `^  n1 → n2: take entry 2 \(term 1\)\n.*\n  Alice waits\n.*\n    n1  term 1  \[t1 config\] \(t1 Alice\)  leads\n`,
-		"put k v; drop n1 n2":                   `^  n1 → n2: take entry 2 \(term 1\) \(lost\)\n$`,
-		"deliver":                               `^  no message is under way\n$`,
-		"heal":                                  `^  nothing changes that you can see\n$`,
-		"cut n1 n2; cut n1 n3":                  `leads, cut off\n`,
-		"kill n2; undo":                         `^undone: kill n2\n.*\n.*\n    n2  term 1  \[t1 config\]\n`,
-		"elect n2":                              `^error: "elect" is not a move.*\nTry put, get, net, deliver, drop, wait, cut, heal, kill, start, promote, or help\n$`,
-		"Bob: kill n1":                          `^error: a client cannot "kill". Try put, get, or help\n$`,
-		"put k v; deliver; why":                 `^    n2 runs appendEntries, .*\n(     .*\n)+(  \w.*\n)+$`,
-		"kill n2; why":                          `^  none of the step's main functions has run`,
+		"> alice: put seat Alice":        `^  n1 → n2: take entry 2 \(term 1\)\n.*\n  Alice waits\n.*\n    n1  term 1  \[t1 config\] \(t1 Alice\)  leads\n`,
+		"put k v; drop n1 n2":            `^  n1 → n2: take entry 2 \(term 1\) \(lost\)\n$`,
+		"deliver":                        `^  no message is under way\n$`,
+		"heal":                           `^  nothing changes that you can see\n$`,
+		"cut n1 n2; cut n1 n3":           `leads, cut off\n`,
+		"kill n2; undo":                  `^undone: kill n2\n.*\n.*\n    n2  term 1  \[t1 config\]\n`,
+		"elect n2":                       `^error: "elect" is not a move.*\nTry put, get, net, deliver, drop, wait, cut, heal, kill, start, promote, or help\n$`,
+		"Bob: kill n1":                   `^error: a client cannot "kill". Try put, get, or help\n$`,
+		"put k v; deliver; why":          `^    n2 runs appendEntries, .*\n(     .*\n)+(  \w.*\n)+$`,
+		"kill n2; why":                   `^  none of the step's main functions has run`,
+		"Bob: put k v; kill n1":          `^  Bob gets no answer\n`,
+		"Bob: put k v; deliver; kill n1": `^    `,
+		"cut n2; promote n2; promote n3; deliver; heal; wait": `n3  term 2.n3 `,
 		"put seat x":                            `\(t1 x\)`,
 		"get k at n7":                           `^error: "n7" is not a node`,
 		"help all":                              `(?s)power-loss.*save NAME`,
@@ -57,10 +60,32 @@ func TestTheSandboxOfStep05(t *testing.T) {
 	}
 }
 
+func TestEachHarmIsToldAndNamesWhoWasHurt(t *testing.T) {
+	const (
+		stale = "Alice: put a 1; deliver; cut n1; promote n2; deliver; Bob: put a 2; deliver; Alice: get a at n1; "
+		read  = "Alice: put a 1; deliver; cut n3; Bob: put a 2; deliver n1 n2; kill n1; promote n2; start n1; wait; Carol: get a; "
+		lost  = "Alice: put a 1; deliver n1 n2; deliver n2 n1; drop n1 n3; kill n1; promote n3; deliver; "
+		later = "cut n3; put x 1; put y 1; Alice: put a 1; deliver; kill n1; heal; promote n3; deliver; "
+		again = "Bob: put a 2; deliver n3 n2; deliver n2 n3; kill n3; start n1; wait; promote n1; wait"
+	)
+	play := sandboxOf(t, "05")
+	for moves, want := range map[string]string{
+		stale + "Alice: get a at n1":                    `✗ A stale read: Alice heard "1" for “get a”, although Bob heard ok`,
+		stale + "kill n2; heal; wait; promote n1; wait": `✗ A write is lost: Bob heard ok`,
+		read + "heal; promote n3; deliver":              `✗ A write is lost: Carol heard "2"`,
+		lost + again:                                    `✗ A write is lost: Bob heard ok`,
+		later + again:                                   `✗ A write is lost: Bob heard ok`,
+	} {
+		assert.Regexp(t, want, play(moves), moves)
+	}
+}
+
 func TestTheSandboxOfStep06ShowsTheLabelAndNotWhereTheLogIsCut(t *testing.T) {
 	play := sandboxOf(t, "06")
 	assert.Regexp(t, `(?s)n1 …?.*\[t1 other\].*n1  snapshot: \[up to entry 13\]  map: \[10 other keys\]`, play("fill; drop n1 n3; deliver"))
 	assert.Regexp(t, `Alice hears ok\n[^✗]*$`, play("Alice: put seat Alice if absent; fill; deliver; kill n1; start n1; Alice: retry; deliver"))
+	assert.Contains(t, play("Alice: put a 1; deliver; Alice: connect; Alice: put a 2; deliver; get a"), `Carol hears "2"`)
+	assert.Contains(t, play("Alice: connect; deliver; Alice: put a 1; deliver; Alice: connect; deliver; Alice: put a 2; deliver"), "Alice hears ok")
 	assert.Contains(t, play("Alice: retry"), "Alice has written nothing yet")
 	assert.Contains(t, play("put k v; retry"), "a retry needs a session")
 }
@@ -69,6 +94,10 @@ func TestInTheSandboxAnElectionIsOneTryAndDeposesNoHealthyLeader(t *testing.T) {
 	play := sandboxOf(t, "07")
 	assert.Equal(t, "  time passes: 500ms\n  n2 still hears from a leader, so it asks for no votes\n", play("elect n2"))
 	assert.Regexp(t, `(?s)n2 → n3: no, I heard from a leader .*n1  term 1 …\[t1 config\]  leads`, play("cut n1 n3; elect n3"))
+	assert.Contains(t, play("timeout n2; deliver n2 n1"), "it was the leader itself when the request came")
+	assert.Equal(t, "error: n2 is down\n", play("kill n2; elect n2"))
+	assert.Equal(t, "error: n1 leads already\n", play("elect n1"))
+	assert.NotContains(t, play("kill n1; timeout n2; elect n2"), "still hears")
 
 	refused := play("cut n3; put k v; deliver; kill n1; heal; elect n3")
 	require.Contains(t, refused, "n2 → n3: no, your log is behind mine, which ends with entry 7 of term 1\n")

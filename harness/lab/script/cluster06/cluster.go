@@ -79,7 +79,7 @@ func (w *Cluster) Catchup(id node.ID) *catchup.Catchup { return w.parts[id].Catc
 
 func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	if n := sandbox.Of(w.World); n != nil {
-		n.DescribeLater = describePlainly
+		n.StepWords = describePlainly
 	}
 	c, p := w.config, &part{table: map[node.ID]string{}}
 	if c.Self = m.ID; first {

@@ -116,7 +116,7 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	}
 	n.Catchup.Replication.Batch = cmp.Or(w.batch, n.Catchup.Replication.Batch)
 	if narrator := sandbox.Of(w.World); narrator != nil {
-		narrator.DescribeLater = w.describePlainly
+		narrator.StepWords = w.describePlainly
 	}
 	w.voters[m.ID] = newVoter(w, n, c.Timeout)
 	n.Modules = append(n.Modules, outgoing{w, n.Out, w.voters[m.ID]})
