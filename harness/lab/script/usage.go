@@ -75,8 +75,8 @@ func hasShellQuotes(words []string) bool {
 // alone gives the meaning of a verb that is written without its arguments.
 var alone = map[string]string{"deliver": "stabilize", "wait": "settle", "fill": "fill leader 10 size=100"}
 
-// cutNode removes "at NODE" from a request. Without those words, it is for the leader.
-func cutNode(words []string) (rest []string, at string) {
+// splitAddressee separates a request from its "at NODE". Without those words, it is for the leader.
+func splitAddressee(words []string) (rest []string, at string) {
 	operands := 2
 	if words[0] == "put" {
 		operands = 3
@@ -98,7 +98,7 @@ func fromShell(words []string) []string {
 	if len(words) == 0 {
 		return nil
 	}
-	switch request, at := cutNode(words); {
+	switch request, at := splitAddressee(words); {
 	case len(words) == 1 && alone[words[0]] != "":
 		return strings.Fields(alone[words[0]])
 	case slices.Contains(commands(), words[0]):

@@ -182,7 +182,7 @@ func (s Line) Begin(m *Member, in ...any) error {
 	}
 	if n := s.narrator(); n != nil {
 		for i := range in {
-			in[i] = n.Watch(s, in[i])
+			in[i] = n.Watch(s, m, in[i])
 		}
 	}
 	if s.Has("unsynced") {

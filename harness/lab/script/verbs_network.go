@@ -9,9 +9,6 @@ import (
 )
 
 func (s Line) stabilize() {
-	if len(s.InFlight) == 0 && s.narrator() != nil {
-		s.Say("no message is under way")
-	}
 	if !s.Has("quietly") {
 		s.Stabilize()
 		return

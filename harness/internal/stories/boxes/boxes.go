@@ -70,7 +70,7 @@ func Logs(pictures []diagram.State) string {
 	if first < 0 {
 		return ""
 	}
-	return drawLogs(pictures[len(pictures)-1].Logs, lastIndex(pictures[first].Logs))
+	return drawLogs(pictures[len(pictures)-1].Logs, lastIndex(pictures[first].Logs), termNames(pictures))
 }
 
 // Lanes draws the lanes of each owner, the first two in one row.
@@ -104,19 +104,15 @@ func lastIndex(logs []diagram.Log) (last int) {
 	return last
 }
 
-// terms holds the full names that each term's number has in a picture.
+// terms holds, for each number, the full names of the terms that nodes have entered so far.
 type terms map[int][]string
 
-func termNames(logs []diagram.Log) terms {
+func termNames(pictures []diagram.State) terms {
 	names := terms{}
-	for _, l := range logs {
-		names[l.Term] = append(names[l.Term], l.TermName)
-		for _, e := range l.Entries {
-			names[e.Term] = append(names[e.Term], e.TermName)
+	for _, picture := range pictures {
+		for _, l := range picture.Logs {
+			names[l.Term] = slices.Compact(append(names[l.Term], l.TermName))
 		}
-	}
-	for number, all := range names {
-		names[number] = slices.Compact(all)
 	}
 	return names
 }
@@ -134,8 +130,7 @@ type column struct{ index, width int }
 
 // drawLogs draws a row for each log, below their indexes. It leaves out the entries before from, which
 // have set the cluster up, and any more that do not fit.
-func drawLogs(logs []diagram.Log, from int) string {
-	names := termNames(logs)
+func drawLogs(logs []diagram.Log, from int, names terms) string {
 	columns := columnsOf(logs, from, names)
 	label := func(l diagram.Log) string { return l.Name + "  term " + names.of(l.Term, l.TermName) }
 	nameWidth := 0

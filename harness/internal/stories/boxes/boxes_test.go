@@ -29,12 +29,12 @@ func TestLogsAreDrawnSideBySide(t *testing.T) {
     n2  term 1 …[t1 Bob] (t1 Carol)
     n3  term 1 …                                                down, ends at 1
     n4  term 0                                                  empty
-`, "\n"+drawLogs(logs, 2))
+`, "\n"+drawLogs(logs, 2, nil))
 }
 
 func TestALongLogShowsItsEnd(t *testing.T) {
 	long := diagram.Log{Name: "n1", Entries: entries(1, strings.Fields(strings.Repeat("other ", 999)+"last")...)}
-	drawn := drawLogs([]diagram.Log{long}, 1)
+	drawn := drawLogs([]diagram.Log{long}, 1, nil)
 	assert.Regexp(t, `1000\n    n1  term 0 …\(t1 other\).*\(t1 last\)\n$`, drawn)
 	assert.Less(t, len(drawn), 160)
 }

@@ -5,6 +5,7 @@ package ledger
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -16,12 +17,15 @@ import (
 
 // Ledger is a history of requests. Only those whose outcome is history.OK bind the store.
 type Ledger struct {
-	Hurt func(format string, args ...any) // is called with a sentence for each harm
-	Say  func(format string, args ...any) // is called with any other remark
+	hurt, say func(format string, args ...any)
+	requests  map[string][]*Request // by key
+	clock     int64                 // ticks at each request and each answer, because the store's clock may stand still
+	unchecked map[string]bool       // the keys that the checker has given up on
+}
 
-	requests  []*Request
-	clock     int64    // ticks at each request and each answer, because the store's clock may stand still
-	unchecked []string // the keys that the checker has given up on
+// New returns a ledger that calls hurt with a sentence for each harm, and say with any other remark.
+func New(hurt, say func(format string, args ...any)) *Ledger {
+	return &Ledger{hurt: hurt, say: say, requests: map[string][]*Request{}, unchecked: map[string]bool{}}
 }
 
 // Request is an operation of the history, and what its client has said and heard.
@@ -31,7 +35,8 @@ type Request struct {
 
 	op     history.Op
 	words  string
-	isLost bool // whether the last audit has told of its loss
+	result kv.Result // the first answer to a write
+	isLost bool      // whether the last audit has told of its loss
 }
 
 func (r *Request) String() string {
@@ -63,14 +68,24 @@ func (l *Ledger) Read(client, key string) *Request {
 
 func (l *Ledger) begin(client string, op history.Op, words string) *Request {
 	l.clock++
-	op.ID, op.Client, op.Call, op.Outcome = len(l.requests), len(l.requests), l.clock, history.Unknown
+	id := len(l.requests[op.Key])
+	op.ID, op.Client, op.Call, op.Outcome = id, id, l.clock, history.Unknown
 	r := &Request{Client: client, op: op, words: words}
-	l.requests = append(l.requests, r)
+	l.requests[op.Key] = append(l.requests[op.Key], r)
 	return r
 }
 
-// Wrote notes the answer to a write.
+// Wrote notes the answer to a write, or to a retry of it.
 func (l *Ledger) Wrote(r *Request, result kv.Result, err error) {
+	if r.Heard != "" {
+		if result == r.result {
+			return
+		}
+		l.hurt("%s's retry was taken for a new request. The first answer had been %s.", r.Client, r.Heard)
+		r = l.begin(r.Client, r.op, r.words)
+	}
+
+	r.result = result
 	switch {
 	case err != nil:
 		r.fail(err)
@@ -125,16 +140,16 @@ func (l *Ledger) judge(r *Request) {
 	}
 	switch earlier := l.witness(r); {
 	case earlier == nil:
-		l.Hurt("%v, which no order of the requests explains.", r)
+		l.hurt("%v, which no order of the requests explains.", r)
 	case r.isDoneWrite() && r.op.If == nil && earlier.isLost: // it only repeats a lost version, which nobody sees
 	case r.isBooking() && earlier.isBooking() && r.Client != earlier.Client:
-		l.Hurt("%s and %s have both heard ok for %s.", earlier.Client, r.Client, r.op.Key)
+		l.hurt("%s and %s have both heard ok for %s.", earlier.Client, r.Client, r.op.Key)
 	case r.isDoneWrite() && earlier.isDoneWrite():
-		l.Hurt("Conflicting writes: %v, and %v from a store that lacked the first.", earlier, r)
+		l.hurt("Conflicting writes: %v, and %v from a store that lacked the first.", earlier, r)
 	case r.op.Kind == history.Get && !earlier.isLost:
-		l.Hurt("A stale read: %v, although %v.", r, earlier)
+		l.hurt("A stale read: %v, although %v.", r, earlier)
 	default:
-		l.Hurt("%v, although %v.", r, earlier)
+		l.hurt("%v, although %v.", r, earlier)
 	}
 	l.forgive(r)
 }
@@ -142,36 +157,27 @@ func (l *Ledger) judge(r *Request) {
 // Audit reads each key from a map that must explain all answers so far, so that a loss is told before a
 // client meets it. without ends that sentence, as in "n3 leads without it".
 func (l *Ledger) Audit(get func(key string) kv.Item, without string) {
-	var keys []string
-	for _, r := range l.requests {
-		if r.op.Outcome == history.OK && !slices.Contains(keys, r.op.Key) {
-			keys = append(keys, r.op.Key)
-		}
-	}
-	for _, key := range keys {
+	for _, key := range slices.Sorted(maps.Keys(l.requests)) {
+		requests := l.requests[key]
 		look := l.Read("", key)
 		l.answerRead(look, get(key))
-		lost, isLost := l.witness(look), l.isViolated(key)
-		if isLost && !lost.isLost {
-			l.Hurt("A write is lost: %v, but %s.", lost, without)
+		if lost := l.witness(look); lost != nil {
+			isLost := l.isViolated(key)
+			if isLost && !lost.isLost {
+				l.hurt("A write is lost: %v, but %s.", lost, without)
+			}
+			lost.isLost = isLost
 		}
-		lost.isLost = isLost
-		l.requests = l.requests[:len(l.requests)-1] // no client has heard it
+		l.requests[key] = requests // no client has heard the look
 	}
-}
-
-// answered returns the other requests for r's key that bind the store.
-func (l *Ledger) answered(r *Request) []*Request {
-	return slices.DeleteFunc(slices.Clone(l.requests), func(other *Request) bool {
-		return other == r || other.op.Key != r.op.Key || other.op.Outcome != history.OK
-	})
 }
 
 // witness returns the answer that r is held against, or nil. That is the one with the highest version, and
 // the write rather than a read of it.
 func (l *Ledger) witness(r *Request) (best *Request) {
-	for _, other := range l.answered(r) {
+	for _, other := range l.requests[r.op.Key] {
 		switch {
+		case other == r, other.op.Outcome != history.OK:
 		case best == nil, other.op.Version > best.op.Version:
 			best = other
 		case other.op.Version == best.op.Version && other.isDoneWrite():
@@ -188,8 +194,9 @@ func (l *Ledger) witness(r *Request) (best *Request) {
 func (l *Ledger) forgive(r *Request) {
 	if r.isDoneWrite() {
 		r.op.If = nil
-		for _, other := range l.answered(r) {
-			if !other.isDoneWrite() || other.op.Version >= r.op.Version {
+		for _, other := range l.requests[r.op.Key] {
+			isEarlierWrite := other.isDoneWrite() && other.op.Version < r.op.Version
+			if other != r && other.op.Outcome == history.OK && !isEarlierWrite {
 				other.op.Outcome = history.Fail
 			}
 		}
@@ -201,15 +208,13 @@ func (l *Ledger) forgive(r *Request) {
 
 func (l *Ledger) isViolated(key string) bool {
 	var h history.History
-	for _, r := range l.requests {
-		if r.op.Key == key {
-			h.Ops = append(h.Ops, r.op)
-		}
+	for _, r := range l.requests[key] {
+		h.Ops = append(h.Ops, r.op)
 	}
 	finding := check.Linearizable(time.Second)(&h)
-	if finding.Verdict == check.Inconclusive && !slices.Contains(l.unchecked, key) {
-		l.unchecked = append(l.unchecked, key)
-		l.Say("from now on the sandbox may miss harm to %s: too many requests overlap", key)
+	if finding.Verdict == check.Inconclusive && !l.unchecked[key] {
+		l.unchecked[key] = true
+		l.say("from now on the sandbox may miss harm to %s: too many requests overlap", key)
 	}
 	return finding.Verdict == check.Violation
 }

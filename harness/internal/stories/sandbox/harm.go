@@ -2,22 +2,19 @@ package sandbox
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 
-	"zeyrho/harness/internal/stories/ledger"
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/replication"
 )
 
-// write is a write in the ledger, and the first answer to it.
-type write struct {
-	*ledger.Request
-	result kv.Result
-}
-
-// Watch notes a client's request, and returns an input whose answer is noted too.
-func (n *Narrator) Watch(line script.Line, input any) any {
+// Watch notes a client's request to m, and returns an input whose answer is noted too.
+func (n *Narrator) Watch(line script.Line, m *script.Member, input any) any {
+	n.asked[n.client] = m.Node
 	switch in := input.(type) {
 	case replication.Write:
 		if !in.Request.OpenSession {
@@ -32,23 +29,18 @@ func (n *Narrator) Watch(line script.Line, input any) any {
 }
 
 func (n *Narrator) watchWrite(in replication.Write) replication.Write {
-	id, command, reply := in.Request.Identity, in.Request.Command, in.Reply
-	w := n.writes[id] // a retry is the same operation as its first attempt
-	if id.Session == "" || w == nil {
-		w = &write{Request: n.ledger.Write(n.client, command)}
-		n.writes[id] = w
+	id, reply := in.Request.Identity, in.Reply
+	if id.Session == "" || n.writes[id] == nil { // a retry is the same operation as its first attempt
+		n.writes[id] = n.ledger.Write(n.client, in.Request.Command)
 	}
+	r := n.writes[id]
 	in.Reply = func(a replication.Result) {
 		reply(a)
 		switch {
 		case a.Err != nil && id.Session != "": // another attempt may succeed
-		case w.Client == "": // nobody hears the answers to "fill"
-		case w.Heard == "":
-			w.result = a.Result
-			n.ledger.Wrote(w.Request, a.Result, a.Err)
-		case w.result != a.Result:
-			n.ledger.Hurt("%s's retry was taken for a new request. The first answer had been %s.", w.Client, w.Heard)
-			n.ledger.Wrote(n.ledger.Write(w.Client, command), a.Result, nil)
+		case r.Client == "": // nobody hears the answers to "fill"
+		default:
+			n.ledger.Wrote(r, a.Result, a.Err)
 		}
 	}
 	return in
@@ -68,9 +60,24 @@ func (n *Narrator) watchRead(in replication.Read, key string) replication.Read {
 	return in
 }
 
-// End ends a move. Once the latest leader has applied its whole log, its map must explain all answers so far.
-// Until then a loss is not told, even if every copy of the write is gone.
+func (n *Narrator) hurt(format string, args ...any) { n.Story.Show(storyrun.HarmMark+format, args...) }
+
+// End ends a move. It says who is left without an answer, and looks for lost writes.
 func (n *Narrator) End() {
+	for _, client := range slices.Sorted(maps.Keys(n.asked)) {
+		hasRequest := func(m *script.Member) bool { return m.Node == n.asked[client] }
+		switch {
+		case client == "", n.Heard(client) != storyrun.NoAnswer:
+		case !slices.ContainsFunc(n.world.Members, hasRequest):
+			n.Show("%s gets no answer", client)
+			delete(n.asked, client)
+		case client == n.client:
+			n.Show("%s waits", client)
+		}
+	}
+
+	// Once the latest leader has applied its whole log, its map must explain all answers so far. Until
+	// then a loss is not told, even if every copy of the write is gone.
 	m := n.world.Leader()
 	if m != nil && m.Epoch >= n.lastLead && m.Machine != nil && m.Applied >= m.Log.Last().Index {
 		n.ledger.Audit(m.Machine.Get, fmt.Sprintf("%v leads without it", m.ID))

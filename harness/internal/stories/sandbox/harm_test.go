@@ -22,6 +22,8 @@ type harms []string
 
 func (*harms) Turn(string) {}
 
+func (*harms) Heard(string) string { return "" }
+
 func (h *harms) Show(format string, args ...any) {
 	if line := fmt.Sprintf(format, args...); strings.HasPrefix(line, "✗") {
 		*h = append(*h, line)
@@ -38,8 +40,8 @@ var moves = []string{
 func harmIn(begin func(script.Line) *script.World, change string, seed uint64) (made, harm []string) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	w := begin(script.Line{Words: []string{"cluster"}})
-	n := sandbox.New(w, (*harms)(&harm))
-	w.Audience = n
+	var n sandbox.Narrator
+	n.Follow(w, (*harms)(&harm))
 	for move := "cluster"; len(made) < 60 && harm == nil; {
 		words := strings.Fields(strings.Replace(move, "V", strconv.Itoa(len(made)), 1))
 		for i := range words {

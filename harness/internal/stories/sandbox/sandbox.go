@@ -5,14 +5,12 @@
 package sandbox
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/stories/ledger"
-	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/03-server/session"
@@ -23,57 +21,48 @@ import (
 // width is the length of the longest line, without its margin.
 const width = 78
 
-// Narrator is the script.Audience of a sandbox. It passes its lines on to a story.
-type Narrator struct {
+// Story is where a narrator's lines go.
+type Story interface {
 	script.Audience
+	Heard(client string) string
+}
 
-	// StepWords, if set, returns the words for a message of a later step than 05, or "" for the message's own.
-	StepWords func(body any) string
+// Narrator is the script.Audience of a sandbox, once it follows a world.
+type Narrator struct {
+	Story
 
 	world  *script.World
 	client string          // who makes the current move, or ""
 	verb   string          // the verb of the current move
 	said   map[string]bool // the messages that this move has shown
 
-	nodes    map[node.ID]nodeState
+	terms    map[node.ID]node.Epoch  // each node's term after its last turn
 	entered  map[string][]node.Epoch // the terms that nodes have entered, by their number
 	lastLead node.Epoch              // the latest term that has had a leader
 
-	ledger ledger.Ledger
-	writes map[session.Identity]*write
+	ledger *ledger.Ledger
+	asked  map[string]*script.Node // by client, the process that has her latest request
+	writes map[session.Identity]*ledger.Request
 }
 
-// nodeState is a node as it was after its last turn.
-type nodeState struct {
-	process *script.Node
-	term    node.Epoch
-	leads   bool
-	last    node.Position
-}
-
-// New returns a narrator for w, which tells story.
-func New(w *script.World, story script.Audience) *Narrator {
-	n := &Narrator{
-		Audience: story, world: w,
-		nodes: map[node.ID]nodeState{}, entered: map[string][]node.Epoch{}, writes: map[session.Identity]*write{},
+// Follow forgets any earlier world, and tells story of w.
+func (n *Narrator) Follow(w *script.World, story Story) {
+	*n = Narrator{
+		Story: story, world: w, terms: map[node.ID]node.Epoch{}, entered: map[string][]node.Epoch{},
+		ledger: ledger.New(n.hurt, n.Show), asked: map[string]*script.Node{}, writes: map[session.Identity]*ledger.Request{},
 	}
-	n.ledger.Say = n.Show
-	n.ledger.Hurt = func(format string, args ...any) { story.Show(storyrun.HarmMark+format, args...) }
-	return n
+	w.Audience = n
 }
 
-// Of returns the narrator of w, or nil if w is not a sandbox.
-func Of(w *script.World) *Narrator {
-	n, _ := w.Audience.(*Narrator)
-	return n
+// Is reports whether w is a sandbox.
+func Is(w *script.World) bool {
+	_, is := w.Audience.(*Narrator)
+	return is
 }
 
 // Begin announces a move. client is "" unless a client makes it.
 func (n *Narrator) Begin(client, verb string) {
 	n.client, n.verb, n.said = client, verb, map[string]bool{}
-	if verb == "cluster" {
-		n.Audience.Show("new nodes take the place of the old")
-	}
 }
 
 // Show implements script.Audience.
@@ -81,38 +70,32 @@ func (n *Narrator) Show(format string, args ...any) {
 	switch text := fmt.Sprintf(format, args...); n.verb {
 	case "cluster": // the picture shows the result
 	case "status", "log", "help": // these are for a reader who wants the details
-		n.Audience.Show("%s", text)
+		n.Story.Show("%s", text)
 	default:
-		n.Audience.Show("%s", strings.Join(plain.Wrap(n.Plain(text), width), "\n"))
+		n.Story.Show("%s", strings.Join(plain.Wrap(n.Plain(text), width), "\n"))
 	}
 }
 
-var positionOrTerm = regexp.MustCompile(`\b(\d+@)?\d+\.n\d+\b`)
+var (
+	position = regexp.MustCompile(`\b(\d+)@(\d+\.n\d+)\b`)
+	termName = regexp.MustCompile(`\b\d+\.n\d+\b`)
+	inTerm   = regexp.MustCompile(`^in term \S+: `) // begins the messages about a snapshot
+)
 
-// Plain writes 7@2.n3 as "entry 7 of term 2", and 2.n3 as "2".
+// Plain writes 7@2.n3 as "entry 7 of term 2.n3", and then 2.n3 as "2" unless nodes have entered two terms of that number.
 func (n *Narrator) Plain(text string) string {
-	return positionOrTerm.ReplaceAllStringFunc(text, func(found string) string {
-		if at, err := node.ParsePosition(found); err == nil {
-			return fmt.Sprintf("entry %d of term %s", at.Index, n.name(at.Epoch))
+	text = position.ReplaceAllString(text, "entry $1 of term $2")
+	return termName.ReplaceAllStringFunc(text, func(name string) string {
+		if number, _, _ := strings.Cut(name, "."); len(n.entered[number]) < 2 {
+			return number
 		}
-		if at, err := node.ParsePosition("1@" + found); err == nil {
-			return n.name(at.Epoch)
-		}
-		return found
+		return name
 	})
-}
-
-// name returns a term's number, or its full name if nodes have entered two terms of that number.
-func (n *Narrator) name(term node.Epoch) string {
-	if len(n.entered[numberOf(term)]) > 1 {
-		return term.String()
-	}
-	return numberOf(term)
 }
 
 // noteTerm notes that a node is in a term. It explains a number that a second term comes to share.
 func (n *Narrator) noteTerm(term node.Epoch) {
-	number := numberOf(term)
+	number, _, _ := strings.Cut(term.String(), ".")
 	if slices.Contains(n.entered[number], term) {
 		return
 	}
@@ -123,28 +106,18 @@ func (n *Narrator) noteTerm(term node.Epoch) {
 	}
 }
 
-func numberOf(term node.Epoch) string {
-	number, _, _ := strings.Cut(term.String(), ".")
-	return number
-}
-
-// Changed says what a node has done in a turn, unless the picture shows it well enough.
-func (n *Narrator) Changed(m *script.Member) {
-	had, now := n.nodes[m.ID], nodeState{m.Node, m.Epoch, m.Leads, m.Log.Last()}
-	n.nodes[m.ID] = now
-	if had.process != now.process {
-		had = nodeState{}
-	}
-	n.noteTerm(now.term)
-
+// Changed says what a node has done in a turn, unless the picture shows it well enough. led and last are from before the turn.
+func (n *Narrator) Changed(m *script.Member, led bool, last node.Position) {
+	n.noteTerm(m.Epoch)
 	switch {
-	case now.leads && (!had.leads || had.term != now.term):
-		n.lastLead = max(n.lastLead, now.term)
-		n.Show("%v leads in term %v", m.ID, now.term)
-	case had.leads && !now.leads:
+	case m.Leads && (!led || n.terms[m.ID] != m.Epoch):
+		n.lastLead = max(n.lastLead, m.Epoch)
+		n.Show("%v leads in term %v", m.ID, m.Epoch)
+	case led && !m.Leads:
 		n.Show("%v steps down", m.ID)
 	}
-	if had.last.Index >= m.Log.First() && !m.Log.Has(had.last) {
+	n.terms[m.ID] = m.Epoch
+	if last.Index >= m.Log.First() && !m.Log.Has(last) {
 		n.Show("%v erases the end of its log", m.ID)
 	}
 }
@@ -170,12 +143,9 @@ func (n *Narrator) Describe(m node.Message) string {
 	case replication.Append:
 		return describeAppend(body)
 	case replication.Ack:
-		return describeAck(body, n.nodes[m.To].term)
+		return describeAck(body, n.terms[m.To])
 	}
-	if n.StepWords != nil {
-		return cmp.Or(n.StepWords(m.Body), script.Message(m.Body))
-	}
-	return script.Message(m.Body)
+	return inTerm.ReplaceAllString(script.Message(m.Body), "")
 }
 
 func describeAppend(m replication.Append) string {

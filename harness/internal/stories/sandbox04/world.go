@@ -42,7 +42,7 @@ type world struct {
 	syncs      atomic.Int32   // how many syncs have begun during this move
 	syncing    atomic.Int32   // how many are under way
 	waiting    []*call        // in the order of their requests
-	ledger     ledger.Ledger
+	ledger     *ledger.Ledger
 }
 
 // call is a client's request that the store is working on.
@@ -57,7 +57,7 @@ func play(moves []string) error {
 	runtime.GOMAXPROCS(1)
 	settle.StartCollector()
 	w := &world{disk: simdisk.New()}
-	w.ledger.Say, w.ledger.Hurt = w.say, w.hurt
+	w.ledger = ledger.New(w.hurt, w.say)
 	moves = append([]string{"start"}, moves...)
 	results := make(chan error)
 	go func() {

@@ -30,7 +30,7 @@ func TestTheSandboxOfStep05(t *testing.T) {
 	for moves, want := range map[string]string{
 		"> alice: put seat Alice":        `^  n1 → n2: take entry 2 \(term 1\)\n.*\n  Alice waits\n.*\n    n1  term 1  \[t1 config\] \(t1 Alice\)  leads\n`,
 		"put k v; drop n1 n2":            `^  n1 → n2: take entry 2 \(term 1\) \(lost\)\n$`,
-		"deliver":                        `^  no message is under way\n$`,
+		"deliver":                        `^  nothing changes that you can see\n$`,
 		"heal":                           `^  nothing changes that you can see\n$`,
 		"cut n1 n2; cut n1 n3":           `leads, cut off\n`,
 		"kill n2; undo":                  `^undone: kill n2\n.*\n.*\n    n2  term 1  \[t1 config\]\n`,
@@ -70,11 +70,13 @@ func TestEachHarmIsToldAndNamesWhoWasHurt(t *testing.T) {
 	)
 	play := sandboxOf(t, "05")
 	for moves, want := range map[string]string{
-		stale + "Alice: get a at n1":                    `✗ A stale read: Alice heard "1" for “get a”, although Bob heard ok`,
-		stale + "kill n2; heal; wait; promote n1; wait": `✗ A write is lost: Bob heard ok`,
-		read + "heal; promote n3; deliver":              `✗ A write is lost: Carol heard "2"`,
-		lost + again:                                    `✗ A write is lost: Bob heard ok`,
-		later + again:                                   `✗ A write is lost: Bob heard ok`,
+		stale + "Alice: get a at n1":                                                  `✗ A stale read: Alice heard "1" for “get a”, although Bob heard ok`,
+		stale + "kill n2; heal; wait; promote n1; wait":                               `✗ A write is lost: Bob heard ok`,
+		read + "heal; promote n3; deliver":                                            `✗ A write is lost: Carol heard "2"`,
+		strings.Replace(read, "put a 2", "delete a", 1) + "heal; promote n3; deliver": `✗ A write is lost: Carol heard not found`,
+
+		lost + again:  `✗ A write is lost: Bob heard ok`,
+		later + again: `✗ A write is lost: Bob heard ok`,
 	} {
 		assert.Regexp(t, want, play(moves), moves)
 	}
@@ -93,13 +95,13 @@ func TestTheSandboxOfStep06ShowsTheLabelAndNotWhereTheLogIsCut(t *testing.T) {
 func TestInTheSandboxAnElectionIsOneTryAndDeposesNoHealthyLeader(t *testing.T) {
 	play := sandboxOf(t, "07")
 	assert.Equal(t, "  time passes: 500ms\n  n2 still hears from a leader, so it asks for no votes\n", play("elect n2"))
-	assert.Regexp(t, `(?s)n2 → n3: no, I heard from a leader .*n1  term 1 …\[t1 config\]  leads`, play("cut n1 n3; elect n3"))
+	assert.Regexp(t, `(?s)n2: refuses n3: it heard from a leader .*n1  term 1 …\[t1 config\]  leads`, play("cut n1 n3; elect n3"))
 	assert.Contains(t, play("timeout n2; deliver n2 n1"), "it was the leader itself when the request came")
 	assert.Equal(t, "error: n2 is down\n", play("kill n2; elect n2"))
 	assert.Equal(t, "error: n1 leads already\n", play("elect n1"))
-	assert.NotContains(t, play("kill n1; timeout n2; elect n2"), "still hears")
+	assert.NotContains(t, play("promote n2; elect n2"), "still hears")
 
 	refused := play("cut n3; put k v; deliver; kill n1; heal; elect n3")
-	require.Contains(t, refused, "n2 → n3: no, your log is behind mine, which ends with entry 7 of term 1\n")
+	require.Contains(t, refused, "n2: refuses n3: a log that ends with entry 6 of term 1 is behind its own")
 	assert.Equal(t, 1, strings.Count(refused, "would you vote"))
 }

@@ -78,9 +78,6 @@ func New(n int, c store.Config) *Cluster {
 func (w *Cluster) Catchup(id node.ID) *catchup.Catchup { return w.parts[id].Catchup }
 
 func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
-	if n := sandbox.Of(w.World); n != nil {
-		n.StepWords = describePlainly
-	}
 	c, p := w.config, &part{table: map[node.ID]string{}}
 	if c.Self = m.ID; first {
 		c.Replication.New = &machine.Settings{Sessions: 10}
@@ -118,7 +115,7 @@ func (w *Cluster) changed(m *script.Member) {
 	p := w.parts[m.ID]
 	made, fetched, failed := p.DescribeSnapshots(p.shown)
 	at, _ := p.Saved()
-	isPlain := sandbox.Of(w.World) != nil
+	isPlain := sandbox.Is(w.World)
 	switch {
 	case made != "" && isPlain:
 		w.Say("%v makes a snapshot up to entry %d", m.ID, at.Index)
@@ -138,19 +135,6 @@ func (w *Cluster) changed(m *script.Member) {
 		w.Say("%v: its log begins with entry %d", m.ID, first)
 	}
 	p.shown, p.first = p.Status, m.Log.First()
-}
-
-// describePlainly returns a sandbox's words for a message of this step.
-func describePlainly(body any) string {
-	switch m := body.(type) {
-	case catchup.Offer:
-		return fmt.Sprintf("I have a snapshot up to entry %d", m.At.Index)
-	case catchup.Want:
-		return fmt.Sprintf("send it, from byte %d", m.Offset)
-	case catchup.Piece:
-		return fmt.Sprintf("a chunk of %d bytes", len(m.Data))
-	}
-	return ""
 }
 
 // untrue describes how a snapshot differs from what the entries up to index add up to.

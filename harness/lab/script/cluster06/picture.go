@@ -34,14 +34,11 @@ func (w *Cluster) lanes(m *script.Member) []diagram.Lane {
 			frozen.Boxes = keysOf(p.frozen.Scan(kv.Range{}), 2)
 		}
 	}
-	if sandbox.Of(w.World) == nil {
+	if !sandbox.Is(w.World) {
 		return []diagram.Lane{live, frozen, {Owner: owner, Name: "files", Boxes: snapshotsOn(m.Disk, "snapshot of ")}}
 	}
 
 	lanes := []diagram.Lane{{Owner: owner, Name: "snapshot", Boxes: snapshotsOn(m.Disk, "up to entry ")}}
-	if lanes[0].Boxes == nil {
-		lanes[0].Boxes = []diagram.Box{{Text: "none"}}
-	}
 	if m.Node != nil {
 		lanes = append(lanes, diagram.Lane{Owner: owner, Name: "map", Boxes: live.Boxes})
 	}

@@ -64,7 +64,6 @@ type Cluster struct {
 	said   map[node.ID]string // the list of members last printed for each node
 
 	voters   map[node.ID]*voter
-	refusals map[election.Vote]string // for a sandbox, the words of each refusal that has been sent
 	clocks   map[node.ID]*clock
 	requests int // how many requests for a vote the nodes have sent
 	batch    int // each node's Replication.Batch; 0 means the usual size
@@ -73,7 +72,7 @@ type Cluster struct {
 // New returns n nodes that have not been started. All of them use c.
 func New(n int, c store.Config) *Cluster {
 	w := &Cluster{config: c, Nodes: map[node.ID]*store.Node{}, said: map[node.ID]string{}, clocks: map[node.ID]*clock{}}
-	w.voters, w.refusals = map[node.ID]*voter{}, map[election.Vote]string{}
+	w.voters = map[node.ID]*voter{}
 	change := changeMembers(w.Nodes)
 	w.World = script.New(n, script.Recipe{
 		Usage: Usage + batchUsage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who, Lanes: w.lanes,
@@ -115,9 +114,6 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 		return nil, err
 	}
 	n.Catchup.Replication.Batch = cmp.Or(w.batch, n.Catchup.Replication.Batch)
-	if narrator := sandbox.Of(w.World); narrator != nil {
-		narrator.StepWords = w.describePlainly
-	}
 	w.voters[m.ID] = newVoter(w, n, c.Timeout)
 	n.Modules = append(n.Modules, outgoing{w, n.Out, w.voters[m.ID]})
 	w.Nodes[m.ID], w.said[m.ID] = n, ""
@@ -126,7 +122,7 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 
 // changed prints the members, if they are news to m.
 func (w *Cluster) changed(m *script.Member) {
-	if now := w.who(m); now != w.said[m.ID] && sandbox.Of(w.World) == nil {
+	if now := w.who(m); now != w.said[m.ID] && !sandbox.Is(w.World) {
 		w.said[m.ID] = now
 		w.Say("%v: %s", m.ID, now)
 	}

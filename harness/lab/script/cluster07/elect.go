@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"slices"
 
+	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/stories/sandbox"
 	"zeyrho/harness/lab/script"
-	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/07-failover/election"
 )
 
 func (w *Cluster) elect(_ script.Line, m *script.Member) error {
-	if m.Node != nil && sandbox.Of(w.World) != nil {
+	if m.Node != nil && sandbox.Is(w.World) {
 		return w.electOnce(m)
 	}
 	for range 10 {
@@ -51,21 +51,23 @@ func (w *Cluster) electOnce(m *script.Member) error {
 	if w.Now > began {
 		w.Say("time passes: %v", (w.Now - began).Round(tick))
 	}
-	if m.Node == nil || m.Leads || w.voters[m.ID].hearsLeader() {
+	switch {
+	case m.Node == nil, m.Leads: // that has been told
+	case w.voters[m.ID].hearsLeader():
 		w.Say("%v still hears from a leader, so it asks for no votes", m.ID)
-		return nil
+	default:
+		w.Say("%v's timer runs out first; its requests and any votes are delivered", m.ID)
+		w.holdElection(m)
 	}
-	w.Say("%v's timer runs out first; its requests and any votes are delivered", m.ID)
-	w.holdElection(m)
 	return nil
 }
 
 // isHeard reports whether a running node has a link to m.
 func (w *Cluster) isHeard(m *script.Member) bool {
-	return slices.ContainsFunc(w.Members, func(other *script.Member) bool {
-		cuts := [][2]node.ID{{m.ID}, {other.ID}, {m.ID, other.ID}, {other.ID, m.ID}}
-		isCut := slices.ContainsFunc(w.Cuts, func(link [2]node.ID) bool { return slices.Contains(cuts, link) })
-		return other != m && other.Node != nil && !isCut
+	var picture diagram.State
+	w.Paint(&picture)
+	return slices.ContainsFunc(picture.Logs, func(l diagram.Log) bool {
+		return l.Name != m.ID.String() && l.Role != diagram.Down && !slices.Contains(l.Unreached, m.ID.String())
 	})
 }
 
@@ -78,7 +80,7 @@ func (w *Cluster) holdElection(m *script.Member) {
 		_, asks := msg.Body.(election.VoteRequest)
 		_, votes := msg.Body.(election.Vote)
 		isOwn := asks && msg.From == m.ID || votes && (msg.To == m.ID || msg.From == m.ID)
-		isLost := (asks || votes) && !isOwn && sandbox.Of(w.World) == nil
+		isLost := (asks || votes) && !isOwn && !sandbox.Is(w.World)
 		if !isOwn && !isLost {
 			i++
 			continue

@@ -16,7 +16,7 @@ import (
 
 // lanes draws a candidate's tally, and the reads that wait at a leader.
 func (w *Cluster) lanes(m *script.Member) (lanes []diagram.Lane) {
-	if m.Node == nil || m.Replication == nil || sandbox.Of(w.World) != nil {
+	if m.Node == nil || m.Replication == nil || sandbox.Is(w.World) {
 		return nil
 	}
 	if e := w.Nodes[m.ID].Election; e != nil && e.Standing() != 0 {
