@@ -66,6 +66,9 @@ func (l *Ledger) Read(client, key string) *Request {
 	return l.begin(client, history.Op{Kind: history.Get, Key: key}, "get "+key)
 }
 
+// AllowStale lets a read show any moment of the past. What it shows must still not be lost.
+func (r *Request) AllowStale() { r.op.Call = 0 }
+
 func (l *Ledger) begin(client string, op history.Op, words string) *Request {
 	l.clock++
 	id := len(l.requests[op.Key])
@@ -139,6 +142,7 @@ func (l *Ledger) judge(r *Request) {
 		return
 	}
 	switch earlier := l.witness(r); {
+	case r.op.Call == 0: // it may show a write that forgive has struck out
 	case earlier == nil:
 		l.hurt("%v, which no order of the requests explains.", r)
 	case r.isDoneWrite() && r.op.If == nil && earlier.isLost: // it only repeats a lost version, which nobody sees

@@ -21,9 +21,7 @@ func (n *Narrator) Watch(line script.Line, m *script.Member, input any) any {
 			return n.watchWrite(in)
 		}
 	case replication.Read:
-		if in.Level != replication.Stale && in.Level != replication.Session { // those may show the past
-			return n.watchRead(in, line.Word(2))
-		}
+		return n.watchRead(in, line.Word(2))
 	}
 	return input
 }
@@ -48,6 +46,9 @@ func (n *Narrator) watchWrite(in replication.Write) replication.Write {
 
 func (n *Narrator) watchRead(in replication.Read, key string) replication.Read {
 	r, look, reply := n.ledger.Read(n.client, key), in.Look, in.Reply
+	if in.Level == replication.Stale || in.Level == replication.Session {
+		r.AllowStale()
+	}
 	var it kv.Item
 	in.Look = func(m *machine.Machine) {
 		look(m)

@@ -75,6 +75,8 @@ func TestEachHarmIsToldAndNamesWhoWasHurt(t *testing.T) {
 		read + "heal; promote n3; deliver":                                            `✗ A write is lost: Carol heard "2"`,
 		strings.Replace(read, "put a 2", "delete a", 1) + "heal; promote n3; deliver": `✗ A write is lost: Carol heard not found`,
 
+		strings.Replace(read, "get a", "get a level=stale", 1) + "heal; promote n3; deliver": `✗ A write is lost: Carol heard "2"`,
+
 		lost + again:  `✗ A write is lost: Bob heard ok`,
 		later + again: `✗ A write is lost: Bob heard ok`,
 	} {
