@@ -38,7 +38,7 @@ type BuildError struct {
 }
 
 func (e BuildError) Error() string {
-	return fmt.Sprintf("building the stories of step %s: %v\n%s", e.step, e.exit, e.Output)
+	return fmt.Sprintf("step %s cannot be built (%v):\n%s\ngit diff shows what you have changed.", e.step, e.exit, strings.TrimSpace(e.Output))
 }
 
 // Build compiles the stories of a step, such as "05", to the file path. The flags are for go test.

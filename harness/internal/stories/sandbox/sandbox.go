@@ -5,6 +5,7 @@
 package sandbox
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -30,6 +31,7 @@ type Story interface {
 // Narrator is the script.Audience of a sandbox, once it follows a world.
 type Narrator struct {
 	Story
+	StepWords func(body any) string // describes a later step's message, or returns ""
 
 	world  *script.World
 	client string          // who makes the current move, or ""
@@ -50,6 +52,7 @@ func (n *Narrator) Follow(w *script.World, story Story) {
 	*n = Narrator{
 		Story: story, world: w, terms: map[node.ID]node.Epoch{}, entered: map[string][]node.Epoch{},
 		ledger: ledger.New(n.hurt, n.Show), asked: map[string]*script.Node{}, writes: map[session.Identity]*ledger.Request{},
+		StepWords: func(any) string { return "" },
 	}
 	w.Audience = n
 }
@@ -79,7 +82,6 @@ func (n *Narrator) Show(format string, args ...any) {
 var (
 	position = regexp.MustCompile(`\b(\d+)@(\d+\.n\d+)\b`)
 	termName = regexp.MustCompile(`\b\d+\.n\d+\b`)
-	inTerm   = regexp.MustCompile(`^in term \S+: `) // begins the messages about a snapshot
 )
 
 // Plain writes 7@2.n3 as "entry 7 of term 2.n3", and then 2.n3 as "2" unless nodes have entered two terms of that number.
@@ -145,18 +147,18 @@ func (n *Narrator) Describe(m node.Message) string {
 	case replication.Ack:
 		return describeAck(body, n.terms[m.To])
 	}
-	return inTerm.ReplaceAllString(script.Message(m.Body), "")
+	return cmp.Or(n.StepWords(m.Body), script.Message(m.Body))
 }
 
 func describeAppend(m replication.Append) string {
 	first, last := m.Prev.Index+1, m.Prev.Index+uint64(len(m.Entries))
 	switch len(m.Entries) {
 	case 0:
-		return fmt.Sprintf("heartbeat (term %v)", m.Epoch)
+		return fmt.Sprintf("heartbeat (I lead term %v)", m.Epoch)
 	case 1:
-		return fmt.Sprintf("take entry %d (term %v)", first, m.Epoch)
+		return fmt.Sprintf("take entry %d (I lead term %v)", first, m.Epoch)
 	}
-	return fmt.Sprintf("take entries %d to %d (term %v)", first, last, m.Epoch)
+	return fmt.Sprintf("take entries %d to %d (I lead term %v)", first, last, m.Epoch)
 }
 
 // describeAck describes an answer to a node that is in the given term.

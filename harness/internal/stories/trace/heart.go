@@ -126,7 +126,7 @@ func (h *heart) build(ctx context.Context, root, step, dir string) error {
 		return nil
 	}
 	bar := progress.New(1)
-	bar.Show(0, "building step "+step+" with probes")
+	bar.Show(0, "one moment: compiling step "+step+" again, to watch its lines")
 	defer bar.Clear()
 	program, err := probe.Build(ctx, root, dir, probe.Plan{Step: step, Calls: h.functions, Lines: h.functions})
 	if err == nil {

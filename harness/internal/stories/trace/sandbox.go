@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/stories/boxes"
+	"zeyrho/harness/internal/stories/change"
 	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/stories/prompt"
 	"zeyrho/harness/internal/stories/storyrun"
@@ -37,6 +38,9 @@ func (s *session) runSandbox(ctx context.Context) error {
 	s.shown = append(s.shown, events)
 
 	fmt.Fprintf(s.out, "Three nodes of step %s. Nothing happens until you type it; help lists the moves.\n%s\n", s.step, boxes.Legend)
+	if edits := change.Find(ctx, s.root, s.step); len(edits.Packages()) > 0 { // it may be left from an earlier lab
+		fmt.Fprintln(s.out, edits)
+	}
 	s.draw()
 	s.in.Play(ctx, s)
 	return ctx.Err()

@@ -28,8 +28,8 @@ func TestTheSandboxOfStep05(t *testing.T) {
 	)
 	play := sandboxOf(t, "05")
 	for moves, want := range map[string]string{
-		"> alice: put seat Alice":        `^  n1 → n2: take entry 2 \(term 1\)\n.*\n  Alice waits\n.*\n    n1  term 1  \[t1 config\] \(t1 Alice\)  leads\n`,
-		"put k v; drop n1 n2":            `^  n1 → n2: take entry 2 \(term 1\) \(lost\)\n$`,
+		"> alice: put seat Alice":        `^  n1 → n2: take entry 2 \(I lead term 1\)\n.*\n  Alice waits\n.*\n    n1  term 1  \[t1 config\] \(t1 Alice\)  leads\n`,
+		"put k v; drop n1 n2":            `^  n1 → n2: take entry 2 \(I lead term 1\) \(lost\)\n$`,
 		"deliver":                        `^  nothing changes that you can see\n$`,
 		"heal":                           `^  nothing changes that you can see\n$`,
 		"cut n1 n2; cut n1 n3":           `leads, cut off\n`,
@@ -86,7 +86,7 @@ func TestEachHarmIsToldAndNamesWhoWasHurt(t *testing.T) {
 
 func TestTheSandboxOfStep06ShowsTheLabelAndNotWhereTheLogIsCut(t *testing.T) {
 	play := sandboxOf(t, "06")
-	assert.Regexp(t, `(?s)n1 …?.*\[t1 other\].*n1  snapshot: \[up to entry 13\]  map: \[10 other keys\]`, play("fill; drop n1 n3; deliver"))
+	assert.Regexp(t, `(?s)n1 …?.*\[t1 other\].*n1  snapshot: \[up to entry 13\]  live map: \[10 other keys\]`, play("fill; drop n1 n3; deliver"))
 	assert.Regexp(t, `Alice hears ok\n[^✗]*$`, play("Alice: put seat Alice if absent; fill; deliver; kill n1; start n1; Alice: retry; deliver"))
 	assert.Contains(t, play("Alice: put a 1; deliver; Alice: connect; Alice: put a 2; deliver; get a"), `Carol hears "2"`)
 	assert.Contains(t, play("Alice: connect; deliver; Alice: put a 1; deliver; Alice: connect; deliver; Alice: put a 2; deliver"), "Alice hears ok")

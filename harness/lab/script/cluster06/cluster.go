@@ -78,6 +78,9 @@ func New(n int, c store.Config) *Cluster {
 func (w *Cluster) Catchup(id node.ID) *catchup.Catchup { return w.parts[id].Catchup }
 
 func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
+	if narrator, is := w.Audience.(*sandbox.Narrator); is {
+		narrator.StepWords = describePlainly
+	}
 	c, p := w.config, &part{table: map[node.ID]string{}}
 	if c.Self = m.ID; first {
 		c.Replication.New = &machine.Settings{Sessions: 10}
@@ -135,6 +138,19 @@ func (w *Cluster) changed(m *script.Member) {
 		w.Say("%v: its log begins with entry %d", m.ID, first)
 	}
 	p.shown, p.first = p.Status, m.Log.First()
+}
+
+// describePlainly returns a sandbox's words for a message of this step.
+func describePlainly(body any) string {
+	switch m := body.(type) {
+	case catchup.Offer:
+		return fmt.Sprintf("I have a snapshot up to entry %d", m.At.Index)
+	case catchup.Want:
+		return fmt.Sprintf("send it, from byte %d", m.Offset)
+	case catchup.Piece:
+		return fmt.Sprintf("a chunk of %d bytes", len(m.Data))
+	}
+	return ""
 }
 
 // untrue describes how a snapshot differs from what the entries up to index add up to.

@@ -40,7 +40,7 @@ func (w *Cluster) lanes(m *script.Member) []diagram.Lane {
 
 	lanes := []diagram.Lane{{Owner: owner, Name: "snapshot", Boxes: snapshotsOn(m.Disk, "up to entry ")}}
 	if m.Node != nil {
-		lanes = append(lanes, diagram.Lane{Owner: owner, Name: "map", Boxes: live.Boxes})
+		lanes = append(lanes, live)
 	}
 	if frozen.Boxes != nil {
 		lanes = append(lanes, frozen)
