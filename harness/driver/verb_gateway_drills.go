@@ -87,19 +87,22 @@ func drawTxnSpec(w *bubble.Deployment, value string, keys []string, percent int)
 }
 
 // begin does everything but commit.
-func (s txnSpec) begin(ctx context.Context, store txn.Store) (*txn.Tx, error) {
+func (s txnSpec) begin(ctx context.Context, store txn.Store) *txn.Tx {
 	tx := txn.Begin(deleting{store.Moment(), s.deletes}, txn.Serializable)
 	for _, key := range s.reads {
-		if _, err := tx.Get(ctx, key); err != nil {
-			return nil, err
-		}
+		_, err := tx.Get(ctx, key)
+		must(err)
 	}
+	s.putInto(ctx, tx)
+	return tx
+}
+
+// putInto does the puts of s.
+func (s txnSpec) putInto(ctx context.Context, store kv.Store) {
 	for _, key := range s.puts {
-		if _, err := tx.Do(ctx, kv.Put(key, []byte(s.value))); err != nil {
-			return nil, err
-		}
+		_, err := store.Do(ctx, kv.Put(key, []byte(s.value)))
+		must(err)
 	}
-	return tx, nil
 }
 
 // applyTo does to a map what the transaction does to a store.
@@ -135,6 +138,7 @@ type commitDrill struct {
 	hasty, calm   transactional // the clients of the first and of the second
 	keys          []string
 	first, second txnSpec
+	reset         txnSpec // puts every key beforehand, which ends every transaction that holds one
 	plain         txnSpec // puts outside a transaction, between the two commits
 	mishap        bubble.Mishap
 	struck        string // the kind of request that met the mishap
@@ -148,10 +152,10 @@ func drillCommits(w *bubble.Deployment, hasty, calm transactional, drills int) e
 	}
 	keys = append(keys, "~", "~~")[:3]
 
-	ctx := context.Background()
+	ctx, reset := context.Background(), txnSpec{value: "old", puts: keys}
 	for i := range drills {
 		d := &commitDrill{
-			world: w, hasty: hasty, calm: calm, keys: keys,
+			world: w, hasty: hasty, calm: calm, keys: keys, reset: reset,
 			first: drawTxnSpec(w, "first", keys, 95), second: drawTxnSpec(w, "second", keys, 10),
 			mishap: pick(w.Rand, bubble.Refused, bubble.RequestLost, bubble.ReplyLost),
 		}
@@ -161,7 +165,7 @@ func drillCommits(w *bubble.Deployment, hasty, calm transactional, drills int) e
 		if w.Rand.IntN(3) == 0 {
 			d.plain = txnSpec{value: "plain", puts: pick(w.Rand, keys[1:], keys[1:], keys[:2])}
 		}
-		if err := d.run(ctx); err != nil {
+		if err := firstViolation(func() { d.run(ctx) }); err != nil {
 			between := ""
 			if len(d.plain.puts) > 0 {
 				between = fmt.Sprintf(", then plain requests put %q", d.plain.puts)
@@ -169,60 +173,27 @@ func drillCommits(w *bubble.Deployment, hasty, calm transactional, drills int) e
 			return fmt.Errorf("one transaction %v (%s: %s)%s, then another %v: %w", d.first, d.struck, d.mishap, between, d.second, err)
 		}
 	}
-	_, err := resetKeys(ctx, calm, keys)
-	return err
+	return firstViolation(func() { reset.putInto(ctx, calm) })
 }
 
-// resetKeys writes each key, which ends every transaction that holds it. It returns the values.
-func resetKeys(ctx context.Context, store kv.Store, keys []string) (map[string]string, error) {
-	values := map[string]string{}
-	for _, key := range keys {
-		values[key] = "old"
-		if _, err := store.Do(ctx, kv.Put(key, []byte("old"))); err != nil {
-			return nil, err
-		}
-	}
-	return values, nil
-}
-
-func (d *commitDrill) run(ctx context.Context) error {
-	before, err := resetKeys(ctx, d.calm, d.keys)
-	if err != nil {
-		return err
-	}
-	second, err := d.second.begin(ctx, d.calm)
-	if err != nil {
-		return err
-	}
-	possible, err := d.commitFirst(ctx)
-	if err != nil {
-		return err
-	}
+func (d *commitDrill) run(ctx context.Context) {
+	d.reset.putInto(ctx, d.calm)
+	second := d.second.begin(ctx, d.calm)
+	possible := d.commitFirst(ctx)
 	if d.world.Rand.IntN(4) == 0 {
 		d.world.Abandon(pick(d.world.Rand, d.keys...))
 	} else if d.world.Rand.IntN(4) == 0 {
-		if err := d.scanThenGet(ctx); err != nil {
-			return err
-		}
+		d.scanThenGet(ctx)
 	}
+	d.plain.putInto(ctx, d.calm)
 
-	for _, key := range d.plain.puts {
-		if _, err := d.calm.Do(ctx, kv.Put(key, []byte(d.plain.value))); err != nil {
-			return err
-		}
-	}
-
-	_, err = second.Commit(ctx)
+	_, err := second.Commit(ctx)
 	_, conflict := errors.AsType[*mvcc.Conflict](err)
-	if err != nil && !conflict {
-		return err
-	}
+	need(err == nil || conflict, "%w", err)
 	got := map[string]string{}
 	for _, key := range d.keys {
 		it, err := d.calm.Get(ctx, key)
-		if err != nil {
-			return err
-		}
+		must(err)
 		if it.Exists() {
 			got[key] = string(it.Value)
 		}
@@ -230,13 +201,13 @@ func (d *commitDrill) run(ctx context.Context) error {
 
 	var expected []string
 	for _, happened := range possible {
-		want, overtaken := d.predict(happened, before)
+		want, overtaken := d.predict(happened)
 		if conflict == overtaken && maps.Equal(want, got) {
-			return nil
+			return
 		}
 		expected = append(expected, fmt.Sprintf("if the first %s, %s", map[bool]string{true: "has happened", false: "has not happened"}[happened], ending(overtaken, want)))
 	}
-	return fmt.Errorf("%s; but by what the first's client was told, we expected: %s", ending(conflict, got), strings.Join(expected, "; or "))
+	need(false, "%s; but by what the first's client was told, we expected: %s", ending(conflict, got), strings.Join(expected, "; or "))
 }
 
 // ending puts the end of a commitDrill into words.
@@ -249,35 +220,25 @@ func ending(conflict bool, values map[string]string) string {
 
 // scanThenGet checks that a scan waits for a transaction in doubt, as a get does. Nobody else writes,
 // so the two must agree. The last key comes first: its group is the least likely to be the primary.
-func (d *commitDrill) scanThenGet(ctx context.Context) error {
+func (d *commitDrill) scanThenGet(ctx context.Context) {
 	for _, key := range slices.Backward(d.keys) {
 		page, err := d.calm.Scan(ctx, kv.Range{Prefix: key, Limit: 1})
-		if err != nil {
-			return err
-		}
+		must(err)
 		var listed kv.Version
 		if len(page.Items) > 0 && page.Items[0].Key == key {
 			listed = page.Items[0].Version
 		}
 
 		it, err := d.calm.Get(ctx, key)
-		if err != nil {
-			return err
-		}
-		if it.Version != listed {
-			return fmt.Errorf("a scan shows %q at version %d, and then a get at version %d", key, listed, it.Version)
-		}
+		must(err)
+		need(it.Version == listed, "a scan shows %q at version %d, and then a get at version %d", key, listed, it.Version)
 	}
-	return nil
 }
 
 // commitFirst commits the first transaction. It returns whether that has happened, by what its
 // client says: true, false, or both.
-func (d *commitDrill) commitFirst(ctx context.Context) (possible []bool, err error) {
-	tx, err := d.first.begin(ctx, d.hasty)
-	if err != nil {
-		return nil, err
-	}
+func (d *commitDrill) commitFirst(ctx context.Context) (possible []bool) {
+	tx := d.first.begin(ctx, d.hasty)
 	var identities []string
 	victim := d.world.Rand.IntN(2*len(d.world.Groups) - 1)
 	if d.world.Rand.IntN(2) == 0 { // the commit point or the next request: they leave the most behind
@@ -296,38 +257,36 @@ func (d *commitDrill) commitFirst(ctx context.Context) (possible []bool, err err
 		d.struck = kind
 		return d.mishap
 	}
+	var err error
 	d.world.Follow(script, func() { _, err = tx.Commit(ctx) })
 
 	switch {
 	case err == nil:
-		return []bool{true}, nil
+		return []bool{true}
 	case errors.Is(err, kv.ErrUnknown):
 		decisive := d.struck == "POST /txn" || d.struck == bubble.CommitPoint
-		if !decisive || d.mishap == bubble.Refused {
-			return nil, fmt.Errorf("the client can know that nothing has happened, but says: %w", err)
-		}
-		if _, err := tx.Commit(ctx); !errors.Is(err, txn.ErrEnded) {
-			return nil, fmt.Errorf("a commit that may have happened must end the transaction, but the error of another is %v", err)
-		}
-		return []bool{true, false}, nil
+		need(decisive && d.mishap != bubble.Refused, "the client can know that nothing has happened, but says: %w", err)
+		_, err = tx.Commit(ctx)
+		need(errors.Is(err, txn.ErrEnded), "a commit that may have happened must end the transaction, but the error of another is %v", err)
+		return []bool{true, false}
 	case d.world.Rand.IntN(2) == 0:
-		return []bool{false}, nil
+		return []bool{false}
 	}
-	if _, err := tx.Commit(ctx); err != nil {
-		return nil, fmt.Errorf("nothing had happened, but another commit fails: %w", err)
-	}
-	return []bool{true}, nil
+	_, err = tx.Commit(ctx)
+	need(err == nil, "nothing had happened, but another commit fails: %w", err)
+	return []bool{true}
 }
 
 // predict returns how a map ends if the first transaction happened or not, and whether the second
 // must then meet a conflict.
-func (d *commitDrill) predict(happened bool, before map[string]string) (want map[string]string, overtaken bool) {
-	want = maps.Clone(before)
+func (d *commitDrill) predict(happened bool) (want map[string]string, overtaken bool) {
+	want = map[string]string{}
+	d.reset.applyTo(want)
 	if happened {
 		d.first.applyTo(want)
 	}
 	d.plain.applyTo(want)
-	overtaken = slices.ContainsFunc(d.second.reads, func(key string) bool { return want[key] != before[key] })
+	overtaken = slices.ContainsFunc(d.second.reads, func(key string) bool { return want[key] != d.reset.value })
 	if !overtaken {
 		d.second.applyTo(want)
 	}

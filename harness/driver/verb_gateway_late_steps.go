@@ -16,31 +16,21 @@ import (
 // overtakeCopy lets a copy reach the log after its move has ended. A node runs one copy at a time, so holding
 // up a request is not enough: the next mover waits for it. The drill therefore also plays a node that
 // has fetched the keys, lost the lead, and won it back.
-func (d *moveDrill) overtakeCopy() error {
-	if err := d.sendStepsBefore(rebalance.Copy); err != nil {
-		return err
-	}
+func (d *moveDrill) overtakeCopy() {
+	d.sendStepsBefore(rebalance.Copy)
 	destination := d.move.Where(rebalance.Copy)
 	own, err := d.reportOf(destination, false)
-	if err != nil {
-		return err
-	}
+	must(err)
 	late, err := rebalance.Check(own.State, rebalance.Request{Move: d.move.Number(), Do: rebalance.Copy}, d.reportOf)
-	if err != nil {
-		return err
-	}
+	must(err)
 
-	if err := d.overtake(rebalance.Copy, "/layout/transit"); err != nil {
-		return err
-	}
-	if _, err := d.world.Log(destination.Name, machine.Request{Change: late.Record()}); err != nil {
-		return err
-	}
+	d.overtake(rebalance.Copy, "/layout/transit")
+	_, err = d.world.Log(destination.Name, machine.Request{Change: late.Record()})
+	must(err)
 	if len(late.Items) > 0 {
 		d.tell("a late copy with old values reaches the log")
 	}
 	d.world.ExpectSettled()
-	return nil
 }
 
 // reportOf is a rebalance.Ask.
@@ -54,20 +44,19 @@ func (d *moveDrill) reportOf(g rebalance.Group, withItems bool) (report rebalanc
 	return report, err
 }
 
-func (d *moveDrill) overtakeDrop() error {
-	if err := d.sendStepsBefore(rebalance.Drop); err != nil {
-		return err
-	}
-	return d.overtake(rebalance.Drop, "/layout")
+func (d *moveDrill) overtakeDrop() {
+	d.sendStepsBefore(rebalance.Drop)
+	d.overtake(rebalance.Drop, "/layout")
 }
 
-func (d *moveDrill) sendStepsBefore(step rebalance.Step) error {
-	return d.send(moveSteps[:slices.Index(moveSteps, step)]...)
+func (d *moveDrill) sendStepsBefore(step rebalance.Step) {
+	must(d.send(moveSteps[:slices.Index(moveSteps, step)]...))
 }
 
 // overtake holds up a step after its group has asked at path whether it is due. Meanwhile another
 // mover finishes the move, a key changes, and the next move may take place.
-func (d *moveDrill) overtake(step rebalance.Step, path string) (err error) {
+func (d *moveDrill) overtake(step rebalance.Step, path string) {
+	var err error
 	late := wire.Client{Client: d.world.Client(d.move.Where(step).At, replication.Leader, client.Config{})}
 	request := rebalance.Request{Move: d.move.Number(), Do: step}
 	d.tell("a %s is held up", step)
@@ -80,8 +69,6 @@ func (d *moveDrill) overtake(step rebalance.Step, path string) (err error) {
 		}
 	})
 	d.tell("the %s of move %d is let go", step, request.Move)
-	if err == nil {
-		d.world.ExpectSettled()
-	}
-	return err
+	must(err)
+	d.world.ExpectSettled()
 }

@@ -49,21 +49,19 @@ func drillMoves(w *bubble.Deployment, c config) {
 	d := &moveDrill{ctx: ctx, world: w, keys: keys, truth: map[string]kv.Item{}}
 	d.dial()
 
-	planned := []func() error{d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze}
+	planned := []func(){d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze}
 	for next := range moveSteps {
-		planned = append(planned, func() error { return d.abandonBefore(next) })
+		planned = append(planned, func() { d.abandonBefore(next) })
 	}
 
-	err := d.rewrite(keys...)
-	if err == nil {
-		err = d.run(inTurn(c.seed, planned...))
-	}
-	for n := 0; n < 3 && err == nil; n++ {
-		err = d.run(pick(w.Rand, d.abandon, d.planAnother, d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze, d.sendWrongSteps, d.sendWrongSteps, d.goAllTheWay))
-	}
-	if err == nil {
-		err = inTurn(c.seed, d.scanAsOlderShell, d.restoreCopy, d.restoreCopy, d.mixStores)()
-	}
+	err := firstViolation(func() {
+		must(d.rewrite(keys...))
+		d.run(inTurn(c.seed, planned...))
+		for range 3 {
+			d.run(pick(w.Rand, d.abandon, d.planAnother, d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze, d.sendWrongSteps, d.sendWrongSteps, d.goAllTheWay))
+		}
+		inTurn(c.seed, d.scanAsOlderShell, d.restoreCopy, d.restoreCopy, d.mixStores)()
+	})
 	if err != nil {
 		w.Expect("model", false, "%s: %v", strings.Join(d.story, "; "), err)
 		return
@@ -89,23 +87,20 @@ func (d *moveDrill) tell(format string, args ...any) {
 }
 
 // run plans a move, sees a second plan refused, calls drill, finishes the move and checks the keys.
-func (d *moveDrill) run(drill func() error) error {
+func (d *moveDrill) run(drill func()) {
 	d.story = nil
-	for _, do := range []func() error{d.planAny, d.planTooSoon, drill, d.finish} {
-		if err := do(); err != nil {
-			return err
-		}
-	}
+	must(d.planAny())
+	d.planTooSoon()
+	drill()
+	must(d.finish())
 	d.world.ExpectSettled()
-	return d.useKeys()
+	d.useKeys()
 }
 
 // useKeys reads every key, and then writes one that the latest move was planned for.
-func (d *moveDrill) useKeys() error {
-	if err := d.compare(d.keys...); err != nil {
-		return err
-	}
-	return d.rewrite(d.move.Span.From)
+func (d *moveDrill) useKeys() {
+	must(d.compare(d.keys...))
+	must(d.rewrite(d.move.Span.From))
 }
 
 // planAny plans a move at random.
@@ -145,7 +140,7 @@ func (d *moveDrill) send(steps ...rebalance.Step) error {
 }
 
 // sendSome sends the first few steps, but never the last.
-func (d *moveDrill) sendSome() error { return d.send(moveSteps[:d.world.Rand.IntN(len(moveSteps))]...) }
+func (d *moveDrill) sendSome() { must(d.send(moveSteps[:d.world.Rand.IntN(len(moveSteps))]...)) }
 
 // finish sends all steps, as a mover does who does not know which of them have happened.
 func (d *moveDrill) finish() error {
@@ -200,62 +195,46 @@ func (d *moveDrill) rewrite(keys ...string) error {
 	return nil
 }
 
-func (d *moveDrill) abandon() error { return d.abandonBefore(d.world.Rand.IntN(len(moveSteps))) }
+func (d *moveDrill) abandon() { d.abandonBefore(d.world.Rand.IntN(len(moveSteps))) }
 
 // abandonBefore lets the mover die before moveSteps[next]. Clients must get at every key all the same.
-func (d *moveDrill) abandonBefore(next int) error {
-	if err := d.send(moveSteps[:next]...); err != nil {
-		return err
-	}
+func (d *moveDrill) abandonBefore(next int) {
+	must(d.send(moveSteps[:next]...))
 	d.tell("the mover dies before it sends %s", moveSteps[next])
-	return d.useKeys()
+	d.useKeys()
 }
 
 // goAllTheWay moves the border to its goal, in as many moves as the limits call for.
-func (d *moveDrill) goAllTheWay() error {
-	if err := d.finish(); err != nil {
-		return err
-	}
+func (d *moveDrill) goAllTheWay() {
+	must(d.finish())
 	moves, goal := []rebalance.Move{d.move}, d.move.Goal
 	d.tell("a mover goes on until %s begins at %q", goal.Name, goal.From)
-	if err := d.client.Move(d.ctx, partition.Group(goal), func(m rebalance.Move) { moves = append(moves, m) }); err != nil {
-		return err
-	}
+	must(d.client.Move(d.ctx, partition.Group(goal), func(m rebalance.Move) { moves = append(moves, m) }))
 
 	for _, m := range moves {
-		if err := d.checkSize(m); err != nil {
-			return err
-		}
+		d.checkSize(m)
 	}
 	d.move = moves[len(moves)-1]
-	if reached, _ := d.move.Layout.Named(goal.Name); reached.From != goal.From {
-		return fmt.Errorf("the mover has ended without an error, but its last move let %s begin at %q", goal.Name, reached.From)
-	}
-	return nil
+	reached, _ := d.move.Layout.Named(goal.Name)
+	need(reached.From == goal.From, "the mover has ended without an error, but its last move let %s begin at %q", goal.Name, reached.From)
 }
 
-// checkSize returns an error unless m has kept to the limits and counted its keys.
-func (d *moveDrill) checkSize(m rebalance.Move) error {
+// checkSize checks that m has kept to the limits and counted its keys.
+func (d *moveDrill) checkSize(m rebalance.Move) {
 	keys, size := d.keysWhere(m.Span.Holds), 0
 	for _, key := range keys {
 		size += len(key) + len(d.truth[key].Value)
 	}
 
-	switch {
-	case len(keys) > rebalance.MaxKeys:
-		return fmt.Errorf("move %d took %d keys, but MaxKeys is %d", m.Number(), len(keys), rebalance.MaxKeys)
-	case len(keys) > 1 && size > rebalance.MaxBytes:
-		return fmt.Errorf("move %d took %d keys with %d bytes, but MaxBytes is %d", m.Number(), len(keys), size, rebalance.MaxBytes)
-	case len(keys) != m.Keys:
-		return fmt.Errorf("move %d took %d keys, but says that it took %d", m.Number(), len(keys), m.Keys)
-	}
-	return nil
+	need(len(keys) <= rebalance.MaxKeys, "move %d took %d keys, but MaxKeys is %d", m.Number(), len(keys), rebalance.MaxKeys)
+	need(len(keys) <= 1 || size <= rebalance.MaxBytes, "move %d took %d keys with %d bytes, but MaxBytes is %d", m.Number(), len(keys), size, rebalance.MaxBytes)
+	need(len(keys) == m.Keys, "move %d took %d keys, but says that it took %d", m.Number(), len(keys), m.Keys)
 }
 
 // scanAsOlderShell scans like a shell that cannot follow a move. It must be refused.
-func (d *moveDrill) scanAsOlderShell() error {
+func (d *moveDrill) scanAsOlderShell() {
 	d.tell("a shell that knows no moves scans")
-	return d.expectByHand(d.world.Groups[0].At, byHand{request: "GET /kv?limit=9", want: "421 other-group"})
+	must(d.expectByHand(d.world.Groups[0].At, byHand{request: "GET /kv?limit=9", want: "421 other-group"}))
 }
 
 // expectByHand returns an error unless the node at that URL gives q the answer that it must.
@@ -267,29 +246,25 @@ func (d *moveDrill) expectByHand(at string, q byHand) error {
 }
 
 // planAnother lets a second mover plan the next move before this one is done.
-func (d *moveDrill) planAnother() error {
-	if err := d.sendSome(); err != nil {
-		return err
-	}
-	return d.planTooSoon()
+func (d *moveDrill) planAnother() {
+	d.sendSome()
+	d.planTooSoon()
 }
 
 // planTooSoon plans the next move while the latest is open.
-func (d *moveDrill) planTooSoon() error {
-	return d.planInVain(d.move.Layout, fmt.Sprintf("move %d is not done", d.move.Number()))
+func (d *moveDrill) planTooSoon() {
+	d.planInVain(d.move.Layout, fmt.Sprintf("move %d is not done", d.move.Number()))
 }
 
 // planInVain plans a move from l, which must be refused for the given reason.
-func (d *moveDrill) planInVain(l rebalance.Layout, reason string) error {
-	if d.plan(l, drawGoal(d.world, l, d.keys)) == nil {
-		return fmt.Errorf("that plan was accepted, although %s", reason)
-	}
-	return nil
+func (d *moveDrill) planInVain(l rebalance.Layout, reason string) {
+	err := d.plan(l, drawGoal(d.world, l, d.keys))
+	need(err != nil, "that plan was accepted, although %s", reason)
 }
 
 // leavePrepared commits a transaction on all keys, of which only the primary hears the outcome. The
 // other groups still hold their keys when the freeze comes.
-func (d *moveDrill) leavePrepared() error {
+func (d *moveDrill) leavePrepared() {
 	d.tell("a transaction puts every key, and only its primary hears the commit")
 	t := mvcc.Txn{Put: map[string]mvcc.Value{}}
 	for _, key := range d.keys {
@@ -307,15 +282,14 @@ func (d *moveDrill) leavePrepared() error {
 	}
 	hasty := d.world.GroupsClient(client.Config{Attempts: 1})
 	_, err := hasty.Layout(d.ctx)
-	if err == nil {
-		d.world.Follow(script, func() { _, err = hasty.Moment().Commit(d.ctx, t) })
-	}
-	return err
+	must(err)
+	d.world.Follow(script, func() { _, err = hasty.Moment().Commit(d.ctx, t) })
+	must(err)
 }
 
 // raceFreeze sends the freeze while several clients write a key that it freezes. The write with the
 // greatest version must stay.
-func (d *moveDrill) raceFreeze() error {
+func (d *moveDrill) raceFreeze() {
 	key := d.move.Span.From
 	d.tell("clients put %q during the freeze", key)
 	written, errs := make([]kv.Item, 8), make([]error, 8)
@@ -341,5 +315,5 @@ func (d *moveDrill) raceFreeze() error {
 			d.truth[key] = it
 		}
 	}
-	return errors.Join(append(errs, err)...)
+	must(errors.Join(append(errs, err)...))
 }

@@ -20,29 +20,22 @@ import (
 // it must delete no value.
 
 // restoreCopy runs a move, after which its giver or its taker goes back to a copy of its disk.
-func (d *moveDrill) restoreCopy() error { return d.run(d.forgetMove) }
+func (d *moveDrill) restoreCopy() { d.run(d.forgetMove) }
 
-func (d *moveDrill) forgetMove() error {
+func (d *moveDrill) forgetMove() {
 	early := moveSteps[:d.world.Rand.IntN(2)] // the steps that the copy knows of
 	g := d.move.Where(pick(d.world.Rand, rebalance.Freeze, rebalance.Take))
-	if err := d.send(early...); err != nil {
-		return err
-	}
+	must(d.send(early...))
 	d.tell("the disk of %s is copied", g.Name)
 	restore, old := d.world.Backup(g.Name), maps.Clone(d.truth)
-	if err := d.finish(); err != nil {
-		return err
-	}
-	if err := errors.Join(d.rewrite(d.move.Span.From), d.goBack(g, restore)); err != nil {
-		return err
-	}
+	must(d.finish())
+	must(errors.Join(d.rewrite(d.move.Span.From), d.goBack(g, restore)))
 
-	if err := d.planInVain(d.move.Layout, fmt.Sprintf("%s has forgotten move %d", g.Name, d.move.Number())); err != nil {
-		return err
-	}
+	d.planInVain(d.move.Layout, fmt.Sprintf("%s has forgotten move %d", g.Name, d.move.Number()))
 	frozen := g.Name == d.move.Giver && len(early) > 0
 	if frozen && g.Name == d.move.Layout.Groups[0].Name {
-		return d.dispute(g, nil) // no other group knows of its later steps, so it needs no help
+		d.dispute(g, nil) // no other group knows of its later steps, so it needs no help
+		return
 	}
 	if !frozen { // otherwise the drop is due, and would leave nothing to dispute
 		d.sendAgain()
@@ -53,10 +46,8 @@ func (d *moveDrill) forgetMove() error {
 		strays = nil
 		maps.DeleteFunc(d.truth, func(key string, _ kv.Item) bool { return d.move.Span.Holds(key) }) // lost with the disk
 	}
-	if err := d.dispute(g, moved); err != nil {
-		return err
-	}
-	return d.rejoin(g, strays, old)
+	d.dispute(g, moved)
+	must(d.rejoin(g, strays, old))
 }
 
 // sendAgain sends every step of the latest move. Whether it is refused or not, it must do no harm.
@@ -77,11 +68,9 @@ func (d *moveDrill) goBack(g rebalance.Group, restore func() error) error {
 
 // dispute lets the groups hear from each other. Then g must refuse the disputed keys, and all other
 // keys must be served.
-func (d *moveDrill) dispute(g rebalance.Group, disputed []string) error {
-	if err := errors.Join(d.hearOthers(), d.expectRefused(g, disputed)); err != nil {
-		return err
-	}
-	return d.compare(d.keysWhere(func(key string) bool { return !slices.Contains(disputed, key) })...)
+func (d *moveDrill) dispute(g rebalance.Group, disputed []string) {
+	must(errors.Join(d.hearOthers(), d.expectRefused(g, disputed)))
+	must(d.compare(d.keysWhere(func(key string) bool { return !slices.Contains(disputed, key) })...))
 }
 
 func (d *moveDrill) hearOthers() error {
@@ -152,7 +141,7 @@ func (d *moveDrill) listAside(g rebalance.Group) (all []rebalance.Item, err erro
 }
 
 // mixStores founds another store, and starts its second group on a disk of the first store.
-func (d *moveDrill) mixStores() error {
+func (d *moveDrill) mixStores() {
 	w := d.world
 	a, b := rebalance.Group(w.Groups[0]), rebalance.Group(w.Groups[1])
 	d.story = nil
@@ -163,19 +152,13 @@ func (d *moveDrill) mixStores() error {
 	w.Refound()
 	d.truth = map[string]kv.Item{}
 	d.dial()
-	if err := errors.Join(d.rewrite(d.keys...), d.goBack(b, restore)); err != nil {
-		return err
-	}
-	if err := d.planInVain(rebalance.Layout{Groups: []rebalance.Group{a, b}}, b.Name+" belongs to another store"); err != nil {
-		return err
-	}
+	must(errors.Join(d.rewrite(d.keys...), d.goBack(b, restore)))
+	d.planInVain(rebalance.Layout{Groups: []rebalance.Group{a, b}}, b.Name+" belongs to another store")
 
 	due := rebalance.Span{From: b.From}.Holds
 	disputed := d.keysWhere(func(key string) bool { return had(key) != due(key) })
 	strays := d.keysWhere(func(key string) bool { return had(key) && !due(key) })
-	if err := errors.Join(d.hearOthers(), d.expectRefused(b, disputed), d.rejoin(b, strays, old)); err != nil {
-		return err
-	}
+	must(errors.Join(d.hearOthers(), d.expectRefused(b, disputed), d.rejoin(b, strays, old)))
 
 	for _, key := range d.keysWhere(due) {
 		d.truth[key] = old[key]
@@ -183,5 +166,5 @@ func (d *moveDrill) mixStores() error {
 			delete(d.truth, key)
 		}
 	}
-	return errors.Join(d.compare(d.keys...), d.rewrite(d.keys...))
+	must(errors.Join(d.compare(d.keys...), d.rewrite(d.keys...)))
 }

@@ -63,7 +63,7 @@ func tryShapes(w *bubble.Deployment, c config, store transactional, keys []strin
 	}
 	for range 12 {
 		s.story = []string{"the store holds " + listValues(s.truth)}
-		err := s.transact()
+		err := firstViolation(s.transact)
 		if err == nil {
 			err = errors.Join(s.scan(store, s.truth, kv.Range{}), s.scan(store, s.truth, s.someRange()))
 		}
@@ -137,60 +137,47 @@ func (s *shapes) tell(format string, args ...any) {
 }
 
 // transact runs one transaction. Sometimes another client changes a key before it commits.
-func (s *shapes) transact() error {
+func (s *shapes) transact() {
 	level := pick(s.rng, txn.Serializable, txn.Snapshot)
 	s.tell("begin %s", map[txn.Level]string{txn.Serializable: "serializable", txn.Snapshot: "snapshot"}[level])
 	store := watched{s.store.Moment(), map[string]kv.Version{}}
 	tx := txn.Begin(store, level)
 	view := maps.Clone(s.truth)
 	for range s.rng.IntN(7) {
-		if err := s.step(tx, view); err != nil {
-			return err
-		}
+		must(s.step(tx, view))
 	}
 
 	if s.rng.IntN(2) == 0 { // with short pages, the transaction's own writes lie at their edges
-		if err := s.scan(tx, view, kv.Range{Limit: 1 + s.rng.IntN(2)}); err != nil {
-			return err
-		}
+		must(s.scan(tx, view, kv.Range{Limit: 1 + s.rng.IntN(2)}))
 	}
 
 	overtaken := s.rng.IntN(4) == 0
 	if overtaken {
-		if err := s.overtake(tx, view); err != nil {
-			return err
-		}
+		s.overtake(tx, view)
 	}
-	if err := store.checkConditions(tx, level); err != nil {
-		return err
-	}
+	store.checkConditions(tx, level)
 	s.tell("commit")
 	_, err := tx.Commit(s.ctx)
 	_, conflict := errors.AsType[*mvcc.Conflict](err)
-	switch {
-	case overtaken && !conflict:
-		return fmt.Errorf("expected a conflict, got the error %v", err)
-	case !overtaken && err != nil:
-		return err
-	case !overtaken:
+	if overtaken {
+		need(conflict, "expected a conflict, got the error %v", err)
+	} else {
+		must(err)
 		s.truth = view
 	}
-	return s.checkEnded(tx)
+	s.checkEnded(tx)
 }
 
-// checkEnded returns an error unless every operation of tx says that it has ended.
-func (s *shapes) checkEnded(tx *txn.Tx) error {
+// checkEnded checks that every operation of tx says that it has ended.
+func (s *shapes) checkEnded(tx *txn.Tx) {
 	_, getErr := tx.Get(s.ctx, s.keys[0])
 	_, scanErr := tx.Scan(s.ctx, kv.Range{})
 	_, putErr := tx.Do(s.ctx, kv.Put(s.keys[0], nil))
 	_, commitErr := tx.Commit(s.ctx)
 	names := []string{"get", "scan", "put", "second commit"}
 	for i, err := range []error{getErr, scanErr, putErr, commitErr} {
-		if !errors.Is(err, txn.ErrEnded) {
-			return fmt.Errorf("a %s must say that the transaction has ended, but its error is %v", names[i], err)
-		}
+		need(errors.Is(err, txn.ErrEnded), "a %s must say that the transaction has ended, but its error is %v", names[i], err)
 	}
-	return nil
 }
 
 // watched is a store for one transaction. It notes which keys that reads, at which versions.
@@ -209,41 +196,33 @@ func (w watched) Get(ctx context.Context, key string) (kv.Item, error) {
 	return it, err
 }
 
-// checkConditions returns an error unless a commit of tx depends on each key that it has read. At
+// checkConditions checks that a commit of tx depends on each key that it has read. At
 // the level Snapshot, that need hold only for the keys that it writes.
-func (w watched) checkConditions(tx *txn.Tx, level txn.Level) error {
+func (w watched) checkConditions(tx *txn.Tx, level txn.Level) {
 	t := tx.Conditions()
 	for _, key := range slices.Sorted(maps.Keys(w.read)) {
 		_, puts := t.Put[key]
 		version, checked := t.If[key]
-		switch needed := level == txn.Serializable || puts || slices.Contains(t.Delete, key); {
-		case needed && !checked:
-			return fmt.Errorf("the transaction has read %q, but its commit would not check that key", key)
-		case checked && version != w.read[key]:
-			return fmt.Errorf("the transaction has read %q at version %d, but its commit would check for version %d", key, w.read[key], version)
-		}
+		matters := level == txn.Serializable || puts || slices.Contains(t.Delete, key)
+		need(checked || !matters, "the transaction has read %q, but its commit would not check that key", key)
+		need(!checked || version == w.read[key], "the transaction has read %q at version %d, but its commit would check for version %d", key, w.read[key], version)
 	}
-	return nil
 }
 
 // overtake lets tx write a key it has read, then changes that key and its neighbour from
 // outside. The transaction must go on seeing the neighbour as it was.
-func (s *shapes) overtake(tx *txn.Tx, view map[string]string) error {
+func (s *shapes) overtake(tx *txn.Tx, view map[string]string) {
 	const key, neighbour = "~", "~~" // not among s.keys, and no border lies between them
-	if err := errors.Join(s.get(tx, view, key), s.put(tx, view, key)); err != nil {
-		return err
-	}
+	must(errors.Join(s.get(tx, view, key), s.put(tx, view, key)))
 
 	s.tell("outside the transaction")
 	change := s.put
 	if _, exists := s.truth[key]; exists && s.rng.IntN(2) == 0 {
 		change = s.remove
 	}
-	if err := errors.Join(change(s.store, s.truth, key), change(s.store, s.truth, neighbour)); err != nil {
-		return err
-	}
+	must(errors.Join(change(s.store, s.truth, key), change(s.store, s.truth, neighbour)))
 	s.tell("inside again")
-	return s.get(tx, view, neighbour)
+	must(s.get(tx, view, neighbour))
 }
 
 // step does one thing to store, which must hold want.

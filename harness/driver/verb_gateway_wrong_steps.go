@@ -52,10 +52,8 @@ func (b wrongStep) send(ctx context.Context, w *bubble.Deployment) error {
 
 // sendWrongSteps lets a mover who is wrong loose on a move that has got anywhere. Most of its steps go to
 // the right group, which then has to find out whether they are due.
-func (d *moveDrill) sendWrongSteps() error {
-	if err := d.sendSome(); err != nil {
-		return err
-	}
+func (d *moveDrill) sendWrongSteps() {
+	d.sendSome()
 
 	w := d.world
 	for range 16 {
@@ -69,14 +67,9 @@ func (d *moveDrill) sendWrongSteps() error {
 
 		d.tell("a wrong mover's %v is accepted", b)
 		w.ExpectOneServer(d.keys)
-		if err := d.askForMove(); err != nil {
-			return err
-		}
+		must(d.askForMove())
 		if w.Rand.IntN(4) == 0 {
-			if err := d.useKeys(); err != nil {
-				return err
-			}
+			d.useKeys()
 		}
 	}
-	return nil
 }
