@@ -22,9 +22,9 @@ import (
 // A drill is one client alone with mishaps that are chosen beforehand. A history can only show that
 // a client said something false. A drill also shows that it said less than it knew.
 
-// drillWrites sends writes whose sends meet a row of mishaps, the last of which repeats. It returns
-// an error for the first outcome that is reported wrongly.
-func drillWrites(w *bubble.Deployment, leader string) error {
+// drillWrites sends writes whose sends meet a row of mishaps, the last of which repeats. Each outcome
+// must be reported rightly.
+func drillWrites(w *bubble.Deployment, leader string) {
 	ctx := context.Background()
 	for n := range 12 {
 		var row, met []bubble.Mishap
@@ -43,11 +43,10 @@ func drillWrites(w *bubble.Deployment, leader string) error {
 		w.Follow(script, func() { r, err = kvClient.Do(ctx, kv.Put(key, nil).IfVersion(0)) })
 		it, readErr := kvClient.Get(ctx, key)
 		kvClient.Close()
+		need(readErr == nil, "nothing was broken, and yet: %w", readErr)
 
 		right := !it.Exists()
 		switch {
-		case readErr != nil:
-			return fmt.Errorf("nothing was broken, and yet: %w", readErr)
 		case slices.Contains(met, bubble.Served):
 			right = err == nil && r == kv.Result{Status: kv.Done, Version: it.Version}
 		case slices.ContainsFunc(met, bubble.Mishap.Silent):
@@ -55,11 +54,8 @@ func drillWrites(w *bubble.Deployment, leader string) error {
 		default:
 			right = right && err != nil && !errors.Is(err, kv.ErrUnknown)
 		}
-		if !right {
-			return fmt.Errorf("the sends of a write met %q, and its key is at version %d, but the client reports %s", met, it.Version, outcomeOf(r, err))
-		}
+		need(right, "the sends of a write met %q, and its key is at version %d, but the client reports %s", met, it.Version, outcomeOf(r, err))
 	}
-	return nil
 }
 
 // txnSpec describes a transaction. It deletes without reading, as a request by hand can.

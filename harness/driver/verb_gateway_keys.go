@@ -62,7 +62,8 @@ func useKeys(w *bubble.Deployment, c config) {
 	}
 	ask(context.Background(), scan(""))
 	ask(context.Background(), put("last", "write"))
-	expectNil(w, "answers", drillWrites(w, lastLeader(w)), "after every row of mishaps, the client said what it knew")
+	err := firstViolation(func() { drillWrites(w, lastLeader(w)) })
+	expectNil(w, "answers", err, "after every row of mishaps, the client said what it knew")
 	w.Rest()
 	if status, err := last.Status(context.Background()); err != nil || status["in_flight"] != 0.0 {
 		w.Expect("rest", false, "the status must say that no request is in flight, but \"in_flight\" is %v (error: %v)", status["in_flight"], err)

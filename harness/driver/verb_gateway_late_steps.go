@@ -8,9 +8,7 @@ import (
 
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/04-journal/machine"
-	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/rebalance"
-	"zeyrho/steps/08-transactions/wire"
 )
 
 // overtakeCopy lets a copy reach the log after its move has ended. A node runs one copy at a time, so holding
@@ -57,7 +55,7 @@ func (d *moveDrill) sendStepsBefore(step rebalance.Step) {
 // mover finishes the move, a key changes, and the next move may take place.
 func (d *moveDrill) overtake(step rebalance.Step, path string) {
 	var err error
-	late := wire.Client{Client: d.world.Client(d.move.Where(step).At, replication.Leader, client.Config{})}
+	late := d.world.LeaderClient(d.move.Where(step).At, client.Config{})
 	request := rebalance.Request{Move: d.move.Number(), Do: step}
 	d.tell("a %s is held up", step)
 	d.world.Overtake(path, func() {

@@ -16,7 +16,6 @@ import (
 	"zeyrho/harness/internal/matrix/bubble"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/rebalance"
@@ -76,7 +75,7 @@ func (d *moveDrill) dial() {
 	w := d.world
 	d.client, d.groupClients = w.GroupsClient(client.Config{}), map[string]wire.Client{}
 	for _, g := range append(slices.Clone(w.Groups), w.Spare) {
-		d.groupClients[g.Name] = wire.Client{Client: w.Client(g.At, replication.Leader, client.Config{})}
+		d.groupClients[g.Name] = w.LeaderClient(g.At, client.Config{})
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 	"zeyrho/harness/internal/matrix/bubble"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/rebalance"
 	"zeyrho/steps/08-transactions/wire"
@@ -161,7 +160,7 @@ func (m *mover) hasDoneEnough() bool { return m.moved.Load() && !m.awaitsSpare.L
 func (m *mover) dial() *partition.Client {
 	w, patience := m.world, drawPatience(m.world.Rand)
 	kvClient, _ := partition.NewClient(w.Groups, func(g partition.Group) (partition.Remote, error) { // only this function could fail
-		return moverClient{wire.Client{Client: w.Client(g.At, replication.Leader, patience)}, m, g.Name}, nil
+		return moverClient{w.LeaderClient(g.At, patience), m, g.Name}, nil
 	})
 	return kvClient
 }

@@ -14,9 +14,7 @@ import (
 	"zeyrho/harness/internal/matrix/bubble"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/txn"
-	"zeyrho/steps/08-transactions/wire"
 )
 
 // The keys of useLists and useAccounts, in order. Any but the first may be a border.
@@ -54,7 +52,7 @@ func useGroups(w *bubble.Deployment, c config, keys []string, work, look func(*t
 	dial := func(patience client.Config) *txnWorker {
 		u := &txnWorker{transactional: w.GroupsClient(patience), recorder: w.Recorder.Client(), rng: w.Rand}
 		if len(w.Groups) == 1 {
-			u.transactional = wire.Client{Client: w.Client(w.Groups[0].At, replication.Leader, patience)}
+			u.transactional = w.LeaderClient(w.Groups[0].At, patience)
 		}
 		return u
 	}

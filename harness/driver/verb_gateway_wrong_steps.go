@@ -8,9 +8,7 @@ import (
 
 	"zeyrho/harness/internal/matrix/bubble"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/rebalance"
-	"zeyrho/steps/08-transactions/wire"
 )
 
 // wrongStep is a request of a mover who is wrong: any step, to any group, perhaps with another move's
@@ -44,7 +42,7 @@ func (b wrongStep) String() string {
 
 // send sends b once.
 func (b wrongStep) send(ctx context.Context, w *bubble.Deployment) error {
-	kvClient := wire.Client{Client: w.Client(b.to.At, replication.Leader, client.Config{Attempts: 1})}
+	kvClient := w.LeaderClient(b.to.At, client.Config{Attempts: 1})
 	defer kvClient.Close()
 	_, err := kvClient.Post(ctx, "/move", b.Request)
 	return err

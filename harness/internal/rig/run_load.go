@@ -68,7 +68,7 @@ func (r *Run) tryRunWorkers(n int, body func(*Worker)) {
 		w := r.worker(i)
 		w.KnownNodes, w.Level, w.Pad, w.Impatient = nil, "", 0, false
 		all.Go(func() {
-			defer w.endPhase()
+			defer w.busy.Store(false)
 			body(w)
 		})
 	}
@@ -96,8 +96,8 @@ func (r *Run) SomeWorker() *Worker {
 	var others []*Worker
 	again := false
 	for _, w := range r.pool {
-		switch {
-		case !w.busy || w.proc == nil || w.proc.Ended():
+		switch p := w.Current(); {
+		case !w.busy.Load() || p == nil || p.Ended():
 		case w == r.lastVictim:
 			again = true
 		default:

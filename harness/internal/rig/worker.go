@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/check"
@@ -21,10 +22,10 @@ type Worker struct {
 	N          int // its number in the run
 	Rand       *rand.Rand
 	Rec        *history.Client
-	proc       *real.Client // nil until the next operation starts one; guarded by Run.mu
-	busy       bool         // whether it is working in a phase; guarded by Run.mu
-	ValuesMade int          // how many values it has made up
-	Pad        int          // bytes of padding for each value
+	proc       atomic.Pointer[real.Client] // nil until the next operation starts one
+	busy       atomic.Bool                 // whether it is working in a phase
+	ValuesMade int                         // how many values it has made up
+	Pad        int                         // bytes of padding for each value
 
 	// Impatient makes it give up a request sooner than the protocol allows, so that it gets round to
 	// other nodes while one is away. Only a phase with faults may set it.
@@ -50,39 +51,19 @@ func (r *Run) worker(n int) *Worker {
 		w := &Worker{R: r, N: i, Rand: rand.New(rand.NewPCG(r.Seed, uint64(100+i))), Rec: r.Rec.Client()}
 		r.pool = append(r.pool, w)
 	}
-	r.pool[n].busy = true
+	r.pool[n].busy.Store(true)
 	return r.pool[n]
-}
-
-// endPhase ends the worker's part in a phase. Its process stays.
-func (w *Worker) endPhase() {
-	w.R.mu.Lock()
-	defer w.R.mu.Unlock()
-	w.busy = false
 }
 
 // Close ends the worker's process.
 func (w *Worker) Close() {
-	if p := w.swapProcess(nil); p != nil {
+	if p := w.proc.Swap(nil); p != nil {
 		p.Kill()
 	}
 }
 
-// swapProcess replaces the worker's process with next and returns the old one.
-func (w *Worker) swapProcess(next *real.Client) *real.Client {
-	w.R.mu.Lock()
-	defer w.R.mu.Unlock()
-	p := w.proc
-	w.proc = next
-	return p
-}
-
 // Current returns the worker's process, or nil.
-func (w *Worker) Current() *real.Client {
-	w.R.mu.Lock()
-	defer w.R.mu.Unlock()
-	return w.proc
-}
+func (w *Worker) Current() *real.Client { return w.proc.Load() }
 
 // Client returns the worker's process. It starts one if there is none that knows the right nodes.
 // To the store, a new process is a new client.
@@ -100,7 +81,7 @@ func (w *Worker) Client() *real.Client {
 	}
 	w.startSlack = w.R.Slack()
 	p := w.R.launchClient(w.R.adapter.ClientSpec(w, w.address()))
-	w.swapProcess(p)
+	w.proc.Store(p)
 	w.procConfig = knows
 	return p
 }

@@ -128,6 +128,11 @@ func (w *Deployment) Client(at string, level replication.Level, c client.Config)
 	return kvClient
 }
 
+// LeaderClient returns a client of step 08 that asks the leader among the nodes at.
+func (w *Deployment) LeaderClient(at string, c client.Config) wire.Client {
+	return wire.Client{Client: w.Client(at, replication.Leader, c)}
+}
+
 // GroupsClient returns a client of all groups.
 func (w *Deployment) GroupsClient(c client.Config) *partition.Client {
 	return w.dialGroups(w.Groups, c)
@@ -135,7 +140,7 @@ func (w *Deployment) GroupsClient(c client.Config) *partition.Client {
 
 func (w *Deployment) dialGroups(all partition.Groups, c client.Config) *partition.Client {
 	kvClient, _ := partition.NewClient(all, func(g partition.Group) (partition.Remote, error) { // only this function could fail
-		return wire.Client{Client: w.Client(g.At, replication.Leader, c)}, nil
+		return w.LeaderClient(g.At, c), nil
 	})
 	return kvClient
 }
@@ -149,13 +154,13 @@ func (w *Deployment) HTTP() http.RoundTripper {
 // done, every fault is over and no request is on its way.
 func (w *Deployment) Disturb(n int, work func(i int)) {
 	w.Recorder.Phase("faults")
-	w.gateway.setStormy(true)
+	w.gateway.stormy.Store(true)
 	var users sync.WaitGroup
 	for i := range n {
 		users.Go(func() { w.guard(fmt.Sprint("client ", i), func() { work(i) }) })
 	}
 	users.Wait()
-	w.gateway.setStormy(false)
+	w.gateway.stormy.Store(false)
 	for w.gateway.busy.Load() > 0 {
 		time.Sleep(100 * time.Millisecond)
 	}

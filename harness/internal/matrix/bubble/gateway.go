@@ -31,11 +31,11 @@ type gateway struct {
 	deployment *Deployment
 	seed       uint64
 	faults     []fault              // the faults of this run
+	stormy     atomic.Bool          // whether requests meet random faults
 	busy       atomic.Int64         // faults and requests that are under way
 	hold       atomic.Pointer[hold] // see Deployment.Overtake
 
 	mu      sync.Mutex
-	stormy  bool
 	planned []fault           // the faults that the next writes meet
 	script  Script            // see Deployment.Follow
 	late    *exchange         // the copy that arrives when the script ends; nil if there is none
@@ -64,12 +64,6 @@ func newGateway(w *Deployment, seed uint64) *gateway {
 	turns := slices.Collect(slices.Chunk(all, (len(all)+seedsForAllFaults-1)/seedsForAllFaults))
 	g.planned = turns[seed%uint64(len(turns))]
 	return g
-}
-
-func (g *gateway) setStormy(stormy bool) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.stormy = stormy
 }
 
 // before returns the handler that stands before inner, the handler of h.
@@ -105,7 +99,7 @@ func (g *gateway) before(h *host, inner http.Handler) http.Handler {
 func (g *gateway) draw(x *exchange) (f fault, struck bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if !g.stormy {
+	if !g.stormy.Load() {
 		return f, false
 	}
 

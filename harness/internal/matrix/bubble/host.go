@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -50,8 +49,7 @@ type host struct {
 	struck                    atomic.Bool // a fault of the whole host is under way
 	cutOff, mute, noisy, slow atomic.Bool // its links are cut; they swallow what it sends; they flip bits; its disk hangs
 
-	mu      sync.Mutex
-	process *process
+	process atomic.Pointer[process] // the latest
 }
 
 // process is a node with everything that a step's program puts around it.
@@ -69,11 +67,7 @@ func (h *host) name() string        { return h.group + "." + h.id.String() }
 func (h *host) url() string         { return "http://" + h.name() + ":80" }
 func (h *host) peerAddress() string { return h.name() + ":81" }
 
-func (h *host) current() *process {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.process
-}
+func (h *host) current() *process { return h.process.Load() }
 
 // start starts a process. If first is set, its node begins the cluster.
 func (h *host) start(first bool) {
@@ -93,9 +87,7 @@ func (h *host) start(first bool) {
 	if h.id != plane {
 		h.serve(alive, p, peers)
 	}
-	h.mu.Lock()
-	h.process = p
-	h.mu.Unlock()
+	h.process.Store(p)
 
 	w.tasks.Go(func() {
 		defer close(p.stopped)
