@@ -1,7 +1,6 @@
 package matrix
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -118,17 +117,15 @@ func shardMapFile(r *rig.Run) string { return filepath.Join(r.Dir, "groups.json"
 // see the driver. Clients ask group a first, and it is the primary of the transactions that span both.
 func (a *adapter) openGroups() {
 	r := a.run.Run
-	var shards []map[string]string
+	var shards []string
 	for _, shard := range []struct{ name, from string }{{"a", ""}, {"b", "acct-2"}} {
 		c := a.addCluster(shard.name)
 		for _, n := range c.Nodes {
 			addFlags(n, "-group", shard.name, "-groups", shardMapFile(r))
 		}
-		shards = append(shards, map[string]string{"name": shard.name, "from": shard.from, "at": allAddresses(c)})
+		shards = append(shards, mapEntry(shard.name, shard.from, allAddresses(c)))
 	}
-	text, err := json.Marshal(shards)
-	r.Must(err)
-	r.Must(os.WriteFile(shardMapFile(r), text, 0o600))
+	r.Must(os.WriteFile(shardMapFile(r), []byte(groupsMap(shards...)), 0o600))
 	for _, c := range a.clusters {
 		a.openCluster(c)
 	}

@@ -1,11 +1,8 @@
 package matrix
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -138,15 +135,8 @@ func badScripts(r *rig.Run) {
 		{"begni; put s1 1; commit", 1, "not committed"},
 		{"begi; put s1 1; commit", 1, "not committed"},
 	} {
-		ctx, cancel := context.WithTimeout(r.Ctx, 2*rig.OpTimeout)
-		shell := exec.CommandContext(ctx, stepProgram(r), "-connect", allAddresses(r.Cluster()))
-		shell.Env = append(os.Environ(), adapterOf(r).env...)
-		shell.Stdin = strings.NewReader(strings.ReplaceAll(s.lines, "; ", "\n") + "\n")
-		said, _ := shell.CombinedOutput() // the status says more than the error
-		adapterOf(r).addCPUTime(shell.ProcessState)
-		status := shell.ProcessState.ExitCode()
-		ok := status == s.status && strings.Contains(string(said), s.says)
-		r.Expect("refusal", ok, "the script %q ended with status %d and said %q; expected %d and %q%s", s.lines, status, said, s.status, s.says, describe.ErrorSuffix(ctx.Err()))
-		cancel()
+		said, status, err := runToEnd(r, strings.ReplaceAll(s.lines, "; ", "\n")+"\n", "-connect", allAddresses(r.Cluster()))
+		ok := status == s.status && strings.Contains(said, s.says)
+		r.Expect("refusal", ok, "the script %q ended with status %d and said %q; expected %d and %q%s", s.lines, status, said, s.status, s.says, describe.ErrorSuffix(err))
 	}
 }

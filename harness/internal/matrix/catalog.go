@@ -23,7 +23,7 @@ func forColumns(columns []string, c Cell) []Cell {
 		fixed := slices.Contains(feature.Since(c.FixedBy), column)
 		mustServe := c.Expect == Safe && feature.Failover.In(column)
 		if fixed || mustServe {
-			one = one.mustPass()
+			one.Expect, one.FixedBy, one.Checker, one.Why = Pass, "", "", ""
 		}
 		cells = append(cells, one)
 	}
@@ -74,12 +74,8 @@ func Find(name string) Scenario {
 // fill adds the cells that do not apply and gives the scenario's question to every cell that has
 // none of its own.
 func fill(s *Scenario) {
-	has := map[string]bool{}
-	for _, c := range s.Cells {
-		has[c.Column] = true
-	}
 	for _, col := range feature.Columns() {
-		if !has[col] {
+		if !slices.ContainsFunc(s.Cells, func(c Cell) bool { return c.Column == col }) {
 			s.Cells = append(s.Cells, Cell{Column: col, World: s.Cells[0].World, Expect: NA})
 		}
 	}

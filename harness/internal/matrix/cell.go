@@ -107,12 +107,6 @@ func (c Cell) AsExpected(findings []check.Finding) bool {
 	return c.Expect == NA || seen || (c.Expect != Fails && len(findings) > 0)
 }
 
-// mustPass returns c without the failure that was planned for it, if any.
-func (c Cell) mustPass() Cell {
-	c.Expect, c.FixedBy, c.Checker, c.Why = Pass, "", "", ""
-	return c
-}
-
 // IsCheaper reports whether a cell of the named scenario is the one to run, if its column has a cell in each world. The
 // baseline is always real: it shows for every step that the real program works.
 func (c Cell) IsCheaper(scenario string) bool {

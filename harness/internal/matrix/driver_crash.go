@@ -29,25 +29,19 @@ func (t crashRun) flag() string {
 	return t.sync
 }
 
-// crashRuns returns the runs that make up a scenario's cell for step 04. Each sync policy is judged
+// crashRuns holds the runs that make up each scenario's cell for step 04. Each sync policy is judged
 // by what it promises.
-func crashRuns(scenario string) []crashRun {
-	switch scenario {
-	case "power-loss":
-		return []crashRun{{"power", "batch", 6000}, {"power", "interval", 2000}, {"power", "never", 2000}}
-	case "disk-errors":
-		return []crashRun{{"errors", "batch", 5000}, {"errors", "interval", 2000}}
-	case "bit-rot":
-		return []crashRun{{"rot", "batch", 10_000}}
-	}
-	return nil
+var crashRuns = map[string][]crashRun{
+	"power-loss":  {{"power", "batch", 6000}, {"power", "interval", 2000}, {"power", "never", 2000}},
+	"disk-errors": {{"errors", "batch", 5000}, {"errors", "interval", 2000}},
+	"bit-rot":     {{"rot", "batch", 10_000}},
 }
 
 // journalCell returns a cell that carries out the scenario's crash runs. Their results are recorded
 // under the given checker.
 func journalCell(scenario string, e Expect, checker string) Cell {
 	return Cell{Column: "04", World: Sim, Expect: e, Checkers: []check.Checker{check.Witness(checker)}, Run: func(r *rig.Run) {
-		for _, t := range crashRuns(scenario) {
+		for _, t := range crashRuns[scenario] {
 			if !checkCrashStates(r, t, checker) {
 				return
 			}
@@ -74,7 +68,7 @@ func (rn *Runner) runCrashStates(ctx context.Context, t crashRun, seed uint64, m
 // that leads there down to the essentials. If there is no such state, the report's verdict is a
 // pass.
 func (rn *Runner) Shrink(ctx context.Context, scenario string, seed uint64) (got crash.Report, err error) {
-	all := crashRuns(scenario)
+	all := crashRuns[scenario]
 	if all == nil {
 		return got, fmt.Errorf("%s is not made of plans that can be shrunk; power-loss, disk-errors and bit-rot are", scenario)
 	}

@@ -156,15 +156,13 @@ func abandonMove(r *rig.Run, n int, m abandonedMove) {
 		if i == 0 {
 			body = fmt.Sprintf(`{"move": %d, "do": "plan", "group": "b", "from": %q}`, n, m.splitPoint)
 		}
-		r.Await("a group accepts "+body, func() bool {
-			c.AwaitLeader()
-			return r.Send(rig.OpTimeout, curl.Request{Method: http.MethodPost, Path: "/move", Body: body}, c.Node(c.Leader).Addr).OK()
-		})
+		r.Await("a group accepts "+body, leaderAccepts(c, "/move", body))
 	}
 
 	last := m.steps[len(m.steps)-1]
 	r.RecordFault(last.Node(last.Leader).Name, fmt.Sprintf("kill -9 after the %s of move %d, and the mover is gone", names[len(m.steps)-1], n))
 	cases.ForceFailover(last)
+	isDone := leaderAccepts(primary, "/move", fmt.Sprintf(`{"move": %d, "do": "done"}`, n))
 	r.Await(fmt.Sprintf("move %d is done, because somebody needs a key", n), func() bool {
 		source.AwaitLeader()
 		r.Send(rig.OpTimeout, curl.Request{Method: http.MethodGet, Path: "/kv/" + m.key}, source.Node(source.Leader).Addr)
@@ -173,9 +171,7 @@ func abandonMove(r *rig.Run, n int, m abandonedMove) {
 			return false
 		}
 		// A request that finishes a move may be cut off before the last step, which no key waits for.
-		primary.AwaitLeader()
-		done := curl.Request{Method: http.MethodPost, Path: "/move", Body: fmt.Sprintf(`{"move": %d, "do": "done"}`, n)}
-		return r.Send(rig.OpTimeout, done, primary.Node(primary.Leader).Addr).OK()
+		return isDone()
 	})
 	r.Expect("moved", true, "group b begins at %q", m.splitPoint)
 }

@@ -35,7 +35,7 @@ func (n *groupNode) url() string { return "http://" + n.Addr }
 
 // newOperator chooses the addresses and writes the maps. It starts nothing.
 func newOperator(r *rig.Run) *operator {
-	o := &operator{r: r, file: filepath.Join(r.Dir, "groups.json")}
+	o := &operator{r: r, file: shardMapFile(r)}
 	o.a, o.b, o.c = o.newNode("a", 1), o.newNode("b", 1), o.newNode("c", 1)
 
 	a, b, c := mapEntry("a", "", o.a.url()), mapEntry("b", "m", o.b.url()), mapEntry("c", "t", o.c.url())

@@ -36,7 +36,8 @@ func (o *operator) writeBadMaps() {
 
 // refusesMap starts a node of group a on the map in file, which what describes.
 func (o *operator) refusesMap(file, what, says string) {
-	said, status, err := o.run("", "-serve", "-new", "-listen", o.a.Addr, "-dir", filepath.Join(o.r.Dir, "unused"), "-group", "a", "-groups", file)
+	o.r.ExitIfAborted()
+	said, status, err := runToEnd(o.r, "", "-serve", "-new", "-listen", o.a.Addr, "-dir", filepath.Join(o.r.Dir, "unused"), "-group", "a", "-groups", file)
 	o.r.Expect("refusal", status == 1 && strings.Contains(said, says),
 		"a node whose map is %s must exit with status 1 and say %q; it said %q, and its status was %d%s", what, says, said, status, describe.ErrorSuffix(err))
 }

@@ -16,11 +16,9 @@ import (
 	"zeyrho/harness/real"
 )
 
-// run runs the step's program to its end. It returns what the program printed and its exit status.
+// runToEnd runs the step's program to its end. It returns what the program printed and its exit status.
 // The error says why it was cut short, if it was.
-func (o *operator) run(input string, args ...string) (said string, status int, err error) {
-	r := o.r
-	r.ExitIfAborted()
+func runToEnd(r *rig.Run, input string, args ...string) (said string, status int, err error) {
 	ctx, cancel := context.WithTimeout(r.Ctx, 2*rig.OpTimeout)
 	defer cancel()
 
@@ -42,8 +40,9 @@ const shellPatience = 2 * time.Second
 // runShellScript gives a new shell a script, whose lines are separated by "; ". The shell must print the lines
 // in want, where … stands for any text.
 func (o *operator) runShellScript(script string, want ...string) {
+	o.r.ExitIfAborted()
 	began := time.Now()
-	said, _, err := o.run(strings.ReplaceAll(script, "; ", "\n")+"\n", o.shellArgs()...)
+	said, _, err := runToEnd(o.r, strings.ReplaceAll(script, "; ", "\n")+"\n", o.shellArgs()...)
 	difference := firstDifference(strings.Split(said, "\n"), want)
 
 	e := history.Event{Node: "shell"}

@@ -3,7 +3,6 @@ package matrix
 import (
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -32,13 +31,7 @@ func prepareAndKill() Scenario {
 
 // listsOnly leaves out the transactions that move money: they append to no list.
 func listsOnly(c check.Checker) check.Checker {
-	return func(h *history.History) check.Finding {
-		some := *h
-		some.Ops = slices.DeleteFunc(slices.Clone(h.Ops), func(op history.Op) bool {
-			return len(op.Writes) > 0 && strings.HasPrefix(op.Writes[0].Key, "acct-")
-		})
-		return c(&some)
-	}
+	return leavingOut(c, func(op history.Op) bool { return len(op.Writes) > 0 && strings.HasPrefix(op.Writes[0].Key, "acct-") })
 }
 
 // prepareAndDie kills a's leader after it has committed something, but before anybody has heard the
@@ -50,7 +43,7 @@ func prepareAndDie(r *rig.Run) {
 		for range r.Scaled(1) {
 			awaitEntries(a, 20)
 			r.RecordFault(a.Node(a.Leader).Name, "its replies are lost; then kill -9, and another node leads")
-			failOverWithLostReplies(a)
+			cases.DropRepliesAndKillLeader(a)
 			for _, f := range a.ClientProxies {
 				f.DropReply(1<<20, "POST")
 			}
@@ -77,17 +70,19 @@ func prepareAndDie(r *rig.Run) {
 // abandonPrepared gets the cluster to prepare a transaction and then abandons it. Next, a transaction needs the
 // locked key, along with all the cluster's other keys.
 func abandonPrepared(c *rig.Cluster) {
-	answers := func(path, body string) func() bool {
-		return func() bool {
-			c.AwaitLeader()
-			return c.R.Send(rig.OpTimeout, curl.Request{Method: http.MethodPost, Path: path, Body: body}, c.Node(c.Leader).Addr).OK()
-		}
-	}
-	c.R.Await("b prepares", answers("/part", `{"id": "T", "do": "prepare", "primary": "a", "txn": {"put": {"zoe": "1"}}}`))
+	c.R.Await("b prepares", leaderAccepts(c, "/part", `{"id": "T", "do": "prepare", "primary": "a", "txn": {"put": {"zoe": "1"}}}`))
 	began := time.Now()
-	err := c.R.Until("the transaction ends, because somebody needs its key", answers("/txn", `{"delete": ["acct-2", "acct-3", "z1", "z3", "z5", "z7", "zoe"]}`))
+	err := c.R.Until("the transaction ends, because somebody needs its key", leaderAccepts(c, "/txn", `{"delete": ["acct-2", "acct-3", "z1", "z3", "z5", "z7", "zoe"]}`))
 	c.R.ExitIfAborted()
 	c.R.ExpectAwaited("blocked", err, "a dead client's lock was in the way for %v%s", time.Since(began).Round(time.Millisecond), describe.ErrorSuffix(err))
+}
+
+// leaderAccepts returns a condition that posts body to whichever node leads, and holds if that succeeds.
+func leaderAccepts(c *rig.Cluster, path, body string) func() bool {
+	return func() bool {
+		c.AwaitLeader()
+		return c.R.Send(rig.OpTimeout, curl.Request{Method: http.MethodPost, Path: path, Body: body}, c.Node(c.Leader).Addr).OK()
+	}
 }
 
 // prepared returns the number of transactions that are still prepared at the leader.

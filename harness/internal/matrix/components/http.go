@@ -78,7 +78,7 @@ func requests(r *round) {
 	small.Set()
 	r.tell("it has one place each way for large transfers; %s", small.Note())
 	s := serve(failingStore{store.Open(store.Config{Sessions: h.table.room})}, server.Config{Transfers: 1})
-	h.wire = s.transport()
+	h.wire = &http.Transport{DialContext: s.dial, DisableCompression: true}
 	for range 100 {
 		pick(r, h.open, h.change, h.change, h.change, h.change, h.get, h.get, h.get)()
 	}

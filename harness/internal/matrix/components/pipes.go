@@ -4,7 +4,6 @@ import (
 	"context"
 	"log/slog"
 	"net"
-	"net/http"
 	"sync/atomic"
 	"testing/synctest"
 
@@ -70,8 +69,4 @@ func (s *site) client(r *round) *client.Client {
 	c, err := client.New(nowhere, client.Config{Dial: s.dial})
 	r.must("making a client", err)
 	return c
-}
-
-func (s *site) transport() *http.Transport {
-	return &http.Transport{DialContext: s.dial, DisableCompression: true}
 }

@@ -108,20 +108,16 @@ func crowdedServer(r *round) {
 	}
 }
 
-func (c *crowd) count(is func(*visitor) bool) (n int) {
-	for _, v := range c.line {
-		if is(v) {
-			n++
-		}
-	}
-	return n
+// where returns the wanted visitors.
+func (c *crowd) where(isWanted func(*visitor) bool) []*visitor {
+	return slices.DeleteFunc(slices.Clone(c.line), func(v *visitor) bool { return !isWanted(v) })
 }
 
-func (c *crowd) inFlight() int { return c.count(func(v *visitor) bool { return v.state == inStore }) }
+func (c *crowd) inFlight() int { return len(c.those(inStore)) }
 
 // take gives v a place for a large transfer, and reports whether there was one.
 func (c *crowd) take(v *visitor, place string) bool {
-	if c.count(func(v *visitor) bool { return v.place == place }) == c.config.Transfers {
+	if len(c.where(func(v *visitor) bool { return v.place == place })) == c.config.Transfers {
 		return false
 	}
 	v.place = place
@@ -281,7 +277,7 @@ func (c *crowd) finish(v *visitor) {
 
 // those returns the visitors that are in a state.
 func (c *crowd) those(state string) []*visitor {
-	return slices.DeleteFunc(slices.Clone(c.line), func(v *visitor) bool { return v.state != state })
+	return c.where(func(v *visitor) bool { return v.state == state })
 }
 
 func (c *crowd) sleep(d time.Duration) {

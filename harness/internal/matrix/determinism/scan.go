@@ -1,6 +1,7 @@
 package determinism
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -115,11 +116,7 @@ func (s *scan) imports(imp *ast.ImportSpec) {
 	case slices.Contains(harmless, p), slices.ContainsFunc(s.nodes, isNode):
 		return
 	}
-	instead, ok := unwanted[p]
-	if !ok {
-		instead = useKnownOnes
-	}
-	s.breach(imp.Pos(), "imports "+p, instead)
+	s.breach(imp.Pos(), "imports "+p, cmp.Or(unwanted[p], useKnownOnes))
 }
 
 // sorts records the calls whose results are passed straight to a sorting function.
@@ -175,9 +172,9 @@ func (s *scan) statement(n ast.Stmt) {
 		s.breach(n.Pos(), "a send on a channel", useEnvStart)
 	case *ast.RangeStmt:
 		switch {
-		case s.is(n.X, isMap):
+		case s.is(n.X, isA[*types.Map]):
 			s.breach(n.Pos(), "a range over a map", useSorted)
-		case s.is(n.X, isChan):
+		case s.is(n.X, isA[*types.Chan]):
 			s.breach(n.Pos(), "a range over a channel", useEnvStart)
 		}
 	case *ast.IncDecStmt:
@@ -284,13 +281,8 @@ func mayBe(t types.Type, kind func(types.Type) bool) bool {
 	return kind(t.Underlying())
 }
 
-func isMap(t types.Type) bool {
-	_, ok := t.(*types.Map)
-	return ok
-}
-
-func isChan(t types.Type) bool {
-	_, ok := t.(*types.Chan)
+func isA[T types.Type](t types.Type) bool {
+	_, ok := t.(T)
 	return ok
 }
 

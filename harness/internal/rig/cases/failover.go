@@ -10,8 +10,9 @@ func ForceFailover(c *rig.Cluster) {
 	c.Start(old)
 }
 
-// DropRepliesAndKillLeader is ForceFailover, after the replies of c.Leader have been lost for a while.
+// DropRepliesAndKillLeader is ForceFailover, after the leader's replies have been lost for a while.
 func DropRepliesAndKillLeader(c *rig.Cluster) {
+	c.AwaitLeader()
 	link := c.ClientProxies[c.Leader-1]
 	drop(c.R, link, 1<<20, "PUT", "DELETE", "POST")
 	link.Freeze() // so that clients find nobody there for a while

@@ -118,9 +118,9 @@ func dropReplies(r *rig.Run, n int) *real.Proxy {
 	return p
 }
 
-// drop loses the next n replies on a link. It returns once two have been lost, or one if n is 1.
+// drop loses the next n replies on a link. It returns once two have been lost.
 func drop(r *rig.Run, p *real.Proxy, n int, methods ...string) {
 	before := p.Counts().Dropped
 	p.DropReply(n, methods...)
-	r.Must(r.Within(rig.OpTimeout, "replies are lost", func() bool { return p.Counts().Dropped >= before+min(n, 2) }))
+	r.Must(r.Within(rig.OpTimeout, "replies are lost", func() bool { return p.Counts().Dropped >= before+2 }))
 }

@@ -22,10 +22,12 @@ func Until(ctx context.Context, limit time.Duration, holds func() bool) bool {
 	}
 }
 
-// Sleep sleeps for d, or until ctx ends.
-func Sleep(ctx context.Context, d time.Duration) {
+// Sleep sleeps for d, or until ctx ends. It reports whether all of d has passed.
+func Sleep(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):
+		return true
 	case <-ctx.Done():
+		return false
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"zeyrho/harness/internal/sys/poll"
 	"zeyrho/harness/internal/sys/stacktrace"
 )
 
@@ -74,7 +75,7 @@ func (l Limits) Run(cmd *exec.Cmd) (kind Kind, exit error) {
 		for _, p := range slices.Backward(family(cmd.Process.Pid)) {
 			_ = p.signal(signal) // it may have ended
 		}
-		pause(runs, time.Second)
+		poll.Sleep(runs, time.Second)
 	}
 	return kind, exit
 }
@@ -82,7 +83,7 @@ func (l Limits) Run(cmd *exec.Cmd) (kind Kind, exit error) {
 // Await waits until the process pid has stalled, or returns None when ctx ends.
 func (l Limits) Await(ctx context.Context, pid int) Kind {
 	m := meter{Limits: l}
-	for pause(ctx, l.Sleep/looks) {
+	for poll.Sleep(ctx, l.Sleep/looks) {
 		if l.Progressed != nil && l.Progressed() {
 			m = meter{Limits: l}
 		} else if kind := m.look(family(pid)); kind != None {
@@ -90,16 +91,6 @@ func (l Limits) Await(ctx context.Context, pid int) Kind {
 		}
 	}
 	return None
-}
-
-// pause reports whether d passes before ctx ends.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }
 
 // meter adds up a program's own time since its last progress.
