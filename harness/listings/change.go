@@ -95,12 +95,9 @@ func (ch *changeSet) imports(dirs ...string) (patterns []string) {
 // touches reports whether a pattern matches a changed file, or a folder above one. A page counts only if
 // it is named in full, and *.go does not match a test.
 func (ch *changeSet) touches(patterns []string) bool {
-	for _, file := range ch.files {
-		if slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, file) }) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(ch.files, func(file string) bool {
+		return slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, file) })
+	})
 }
 
 func matches(pattern, file string) bool {

@@ -5,6 +5,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/stories/change"
@@ -15,7 +16,6 @@ var (
 	inlineCode = regexp.MustCompile("`+[^`]+`+")
 	link       = regexp.MustCompile(`\]\(\s*<?([^)\s>]+)|^\s{0,3}\[[^\]^]+\]:\s*(\S+)|(?:src|srcset|href)="([^"]+)"`)
 	heading    = regexp.MustCompile(`(?m)^#{1,6} +(.*?) *#*$`)
-	placed     = regexp.MustCompile(`<a id="([^"]+)"></a>`) // an anchor where no heading can be, as in a table
 	scheme     = regexp.MustCompile(`^[a-z][a-z0-9+.-]*:`)
 	// plainAnchor matches the anchors that are the same on the site and on the repository's own pages.
 	// For any other heading, the two follow different rules.
@@ -39,17 +39,12 @@ func links(line string) (found []string) {
 	return found
 }
 
-// anchors returns the anchors of a page, and for each whether it is plain.
-func (p *page) anchors() map[string]bool {
-	found := map[string]bool{}
-	for _, m := range heading.FindAllStringSubmatch(strings.Join(p.prose(), "\n"), -1) {
-		name := change.Anchor(m[1])
-		found[name] = plainAnchor.MatchString(name)
-	}
-	for _, m := range placed.FindAllStringSubmatch(strings.Join(p.prose(), "\n"), -1) {
-		found[m[1]] = plainAnchor.MatchString(m[1])
-	}
-	return found
+// hasAnchor reports whether a page has an anchor, and a plain one. Where no heading can be, as in a table, it is in HTML.
+func (p *page) hasAnchor(name string) bool {
+	prose := strings.Join(p.prose(), "\n")
+	isNamed := func(m []string) bool { return change.Anchor(m[1]) == name }
+	isThere := slices.ContainsFunc(heading.FindAllStringSubmatch(prose, -1), isNamed) || strings.Contains(prose, `<a id="`+name+`"></a>`)
+	return isThere && plainAnchor.MatchString(name)
 }
 
 // checkLinks checks that the links of a page lead somewhere in the repository,
@@ -81,7 +76,7 @@ func (c *checker) checkLink(p *page, line int, target string) {
 	case os.IsNotExist(err):
 		c.report(p, line, "dead link: there is no %s", dest)
 	case anchor != "" && path.Ext(dest) == ".md":
-		if other, err := parsePage(dest, string(text)); err == nil && !other.anchors()[anchor] {
+		if other, err := parsePage(dest, string(text)); err == nil && !other.hasAnchor(anchor) {
 			c.report(p, line, "dead link: %s has no heading #%s, or one that not every reader knows by that name: letters, digits and single blanks do", dest, anchor)
 		}
 	}

@@ -291,9 +291,9 @@ func TestPublishedAddressesLeadSomewhere(t *testing.T) {
 	text := testdir.Text(t, "testdata/addresses.txt")
 	for line := range strings.Lines(text) {
 		words := strings.Fields(line)
-		anchors := readPage(t, words[0]).anchors()
+		p := readPage(t, words[0])
 		for _, anchor := range words[1:] {
-			assert.True(t, anchors[anchor], "%s#%s", words[0], anchor)
+			assert.True(t, p.hasAnchor(anchor), "%s#%s", words[0], anchor)
 		}
 	}
 }

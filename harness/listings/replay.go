@@ -41,11 +41,6 @@ func replayedWith(path string) []string {
 	return []string{path}
 }
 
-func hasSequel(path string) bool {
-	together := replayedWith(path)
-	return path != together[len(together)-1]
-}
-
 // A replay does what the reader of a page does: it begins with the previous stage, types in each
 // piece, and runs each command.
 type replay struct {
@@ -272,10 +267,12 @@ func (c *checker) endReplay(s *stage, p *page) error {
 	if err != nil {
 		return err
 	}
+	together := replayedWith(p.path)
+	hasSequel := p.path != together[len(together)-1]
 	both := maps.Clone(got)
 	maps.Copy(both, want)
 	for _, name := range slices.Sorted(maps.Keys(both)) {
-		if got[name] != want[name] && !hasSequel(p.path) {
+		if got[name] != want[name] && !hasSequel {
 			c.report(p, len(p.lines), "the pieces do not add up to %s/%s:\n%s", s.replay.ours, name, diff([]string{got[name]}, []string{want[name]}))
 		}
 	}

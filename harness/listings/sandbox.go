@@ -79,30 +79,41 @@ func (s *stage) shown(text string) string {
 	return strings.NewReplacer(append(back, s.scratch, shownScratch, s.address, shownAddress)...).Replace(text)
 }
 
-// place finds free ports for three groups of nodes, whose usual ports may be taken. The new ports
-// have the same number of digits, so that tables look the same. The map has the first two groups;
-// a page that starts the third writes its own.
-func (s *stage) place() error {
+// movePorts replaces the ports that a page shows, which may be taken, with free ones that lie as far apart.
+// draw proposes the first, which is returned. It must give four digits, so that tables look the same.
+func (s *stage) movePorts(shown []int, draw func() int) (first int, err error) {
 	for range 1000 {
-		move := 40 * (25 + rand.N(40))
-		var at [3][]string
+		move := draw() - shown[0]
+		if slices.ContainsFunc(shown, func(port int) bool { return !ports.IsFree(port + move) }) {
+			continue
+		}
 		s.ports = nil
-		for i := range 9 {
-			port := 7108 + i/3*10 + i%3
-			for _, one := range []int{port, port + 100} { // the peer port is 100 higher
-				if ports.IsFree(one + move) {
-					s.ports = append(s.ports, fmt.Sprint("127.0.0.1:", one), fmt.Sprint("127.0.0.1:", one+move))
-				}
-			}
-			at[i/3] = append(at[i/3], fmt.Sprint("http://127.0.0.1:", port+move))
+		for _, port := range shown {
+			s.ports = append(s.ports, fmt.Sprint("127.0.0.1:", port), fmt.Sprint("127.0.0.1:", port+move))
 		}
-		if len(s.ports) == 36 {
-			s.groups = filepath.Join(s.scratch, "groups.json")
-			text := fmt.Sprintf(`[{"name": "a", "from": "", "at": %q}, {"name": "b", "from": "m", "at": %q}]`, strings.Join(at[0], ","), strings.Join(at[1], ","))
-			return os.WriteFile(s.groups, []byte(text), 0o644)
-		}
+		return shown[0] + move, nil
 	}
-	return errors.New("no ports are free for three groups of nodes")
+	return 0, errors.New("no ports are free for the page's nodes")
+}
+
+// place finds free ports for three groups of nodes. The map has the first two groups; a page that
+// starts the third writes its own.
+func (s *stage) place() error {
+	var usual []int
+	for i := range 9 {
+		port := 7108 + i/3*10 + i%3
+		usual = append(usual, port, port+100) // the peer port is 100 higher
+	}
+	first, err := s.movePorts(usual, func() int { return 8108 + 40*rand.N(40) })
+	if err != nil {
+		return err
+	}
+	at := func(port int) string {
+		return fmt.Sprintf("http://127.0.0.1:%d,http://127.0.0.1:%d,http://127.0.0.1:%d", port, port+1, port+2)
+	}
+	s.groups = filepath.Join(s.scratch, "groups.json")
+	text := fmt.Sprintf(`[{"name": "a", "from": "", "at": %q}, {"name": "b", "from": "m", "at": %q}]`, at(first), at(first+10))
+	return os.WriteFile(s.groups, []byte(text), 0o644)
 }
 
 // build returns the path of one of the repository's programs, which it compiles once.

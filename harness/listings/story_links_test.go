@@ -33,7 +33,7 @@ func TestEveryStoryNamesAHeadingToRead(t *testing.T) {
 			checked++
 			name, anchor, _ := strings.Cut(read[1], "#")
 			if assert.FileExists(t, filepath.Join("../..", name), file) {
-				assert.True(t, readPage(t, name).anchors()[anchor], "%s: %s has no heading #%s", file, name, anchor)
+				assert.True(t, readPage(t, name).hasAnchor(anchor), "%s: %s has no heading #%s", file, name, anchor)
 			}
 		}
 	}
