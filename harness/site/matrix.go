@@ -16,21 +16,19 @@ const matrixFile = "assets/matrix.svg"
 
 // plot names the scenarios that tell the story of the course, in the order in which the steps fix
 // them. All others are folded.
-func plot() []string {
-	return []string{
-		"contention", "client-paused", "kill-restart", "power-loss", "disk-gone",
-		"months-of-writes", "leader-dies", "split", "multi-key", "coordinator-dies",
-	}
+var plot = []string{
+	"contention", "client-paused", "kill-restart", "power-loss", "disk-gone",
+	"months-of-writes", "leader-dies", "split", "multi-key", "coordinator-dies",
 }
 
 // matrix returns the matrix as make matrix ought to print it, with each scenario's question. A
 // column's head links to its chapter, and a cell marked ▶ to its recorded run.
 func (s *Site) matrix() string {
-	shown := make([]string, len(plot()))
+	shown := make([]string, len(plot))
 	var rest []string
 	for _, sc := range scenario.All() {
 		row := s.row(sc.Once())
-		if i := slices.Index(plot(), sc.Name); i >= 0 {
+		if i := slices.Index(plot, sc.Name); i >= 0 {
 			shown[i] = row
 		} else if row != "" {
 			rest = append(rest, row)

@@ -2,6 +2,8 @@ package site
 
 import (
 	"io"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,21 +26,18 @@ func (c chapter) opens(step string) bool { return strings.HasPrefix(c.title, "Ch
 // survey reads the chapters and the recorded runs, which link to each other.
 func (s *Site) survey() error {
 	s.chapters, s.recordings = nil, nil
-	files, _ := filepath.Glob(filepath.Join(s.Root, "docs", "[0-9][0-9]-*.md"))
-	inside, _ := filepath.Glob(filepath.Join(s.Root, "docs", "inside", "*.md"))
-	for _, file := range slices.DeleteFunc(append(files, inside...), isLeftover) {
-		text, err := saved.ReadFile(file)
+	docs := filepath.Join(s.Root, "docs")
+	files, _ := fs.Glob(os.DirFS(docs), "[0-9][0-9]-*.md")
+	inside, _ := fs.Glob(os.DirFS(docs), "inside/*.md")
+	for _, name := range slices.DeleteFunc(append(files, inside...), isLeftover) {
+		text, err := saved.ReadFile(filepath.Join(docs, name))
 		if err != nil {
 			return err
 		}
 		title, _, _ := strings.Cut(strings.TrimPrefix(string(text), "# "), "\n")
-		name, err := filepath.Rel(filepath.Join(s.Root, "docs"), strings.TrimSuffix(file, ".md"))
-		if err != nil {
-			return err
-		}
-		s.chapters = append(s.chapters, chapter{filepath.ToSlash(name) + ".html", title, string(text)})
+		s.chapters = append(s.chapters, chapter{strings.TrimSuffix(name, ".md") + ".html", title, string(text)})
 	}
-	files, _ = filepath.Glob(filepath.Join(s.Root, "docs", "runs", "*.jsonl*"))
+	files, _ = filepath.Glob(filepath.Join(docs, "runs", "*.jsonl*"))
 	for _, file := range slices.DeleteFunc(files, isLeftover) {
 		scenario, column, err := s.Cell(file)
 		if err != nil {

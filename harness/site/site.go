@@ -103,31 +103,20 @@ func (s *Site) put(name, text string) error {
 
 // file copies or converts a file in docs/.
 func (s *Site) file(name string) error {
-	from := filepath.Join(s.Root, "docs", filepath.FromSlash(name))
-	_, isRun := runName(name)
-	switch {
-	case path.Ext(name) == ".md":
-		text, err := os.ReadFile(from)
-		if err != nil {
-			return err
-		}
-		return s.put(name, s.text(name, string(text)))
-	case isRun: // writeRuns makes its page
+	if _, isRun := runName(name); isRun { // writeRuns makes its page
 		return nil
 	}
-	return s.make(name, func(w io.Writer) error {
-		f, err := os.Open(from)
-		if err != nil {
-			return err
-		}
-		defer f.Close()
-		_, err = io.Copy(w, f)
+	text, err := s.read("docs/" + name)
+	if err != nil {
 		return err
-	})
+	}
+	if path.Ext(name) == ".md" {
+		text = s.text(name, text)
+	}
+	return s.put(name, text)
 }
 
 // runName returns the name of a recorded run, if a file is one.
 func runName(file string) (name string, is bool) {
-	name, is = strings.CutSuffix(strings.TrimSuffix(path.Base(file), ".gz"), ".jsonl")
-	return name, is
+	return strings.CutSuffix(strings.TrimSuffix(path.Base(file), ".gz"), ".jsonl")
 }

@@ -155,10 +155,7 @@ func linkedFile(page, to string) string {
 
 // relative returns the path from one page of the site to another.
 func relative(page, to string) string {
-	rel, err := filepath.Rel(filepath.FromSlash(path.Dir(page)), filepath.FromSlash(to))
-	if err != nil {
-		return to
-	}
+	rel, _ := filepath.Rel(path.Dir(page), to) // both lie within the site
 	return filepath.ToSlash(rel)
 }
 
