@@ -111,7 +111,7 @@ func placeDots(rng *rand.Rand) (task, bool) {
 	if orders == nil {
 		return task{}, false
 	}
-	byStart := slices.Sorted(slices.Values(orders[0]))
+	byStart := indexes(len(h))
 	byEnd := slices.SortedFunc(slices.Values(byStart), func(i, j int) int { return cmp.Compare(h[i].end, h[j].end) })
 	return task{
 		text: []string{aboutBars, h.bars(letters(len(h))), "This history is linearizable. Write the seven letters in an order that shows it."},
@@ -168,6 +168,6 @@ func fillInRead(rng *rand.Rand) (task, bool) {
 			h.bars(letters(len(h))),
 			"The store is linearizable. Write all the values that " + letter(i) + " may return.",
 		},
-		key: key{subset(numerals(possible), numerals([]int{0, 1, 2, 3, 4})).with(digits).withTicks().named(letter(i), "values").about("may return", "can return")},
+		key: key{subset(numerals(possible), numerals(indexes(5))).with(digits).withTicks().named(letter(i), "values").about("may return", "can return")},
 	}, len(possible) >= 2 && len(possible) < len(h.answersOf(i)) // the other gets rule out a value
 }

@@ -12,6 +12,8 @@ import (
 // raftLog holds the term of each entry. It is never empty.
 type raftLog []int
 
+func ofOneTerm(length int) raftLog { return make(raftLog, length) }
+
 func (l raftLog) lastTerm() int { return l[len(l)-1] }
 
 func (l raftLog) isAsUpToDateAs(other raftLog) bool {
@@ -43,20 +45,9 @@ func (l raftLog) accept(m appendEntries) (raftLog, bool) {
 	return l, true
 }
 
-// winners returns the nodes that can win an election in which the nodes in down take no part.
-func winners(logs []raftLog, down []int) (found []int) {
-	for candidate := range logs {
-		votes := 0
-		for voter := range logs {
-			if !slices.Contains(down, voter) && logs[candidate].isAsUpToDateAs(logs[voter]) {
-				votes++
-			}
-		}
-		if !slices.Contains(down, candidate) && 2*votes > len(logs) {
-			found = append(found, candidate)
-		}
-	}
-	return found
+// winners returns the nodes that can win an election in which the nodes in down take no part. All nodes are members.
+func winners(logs []raftLog, down nodeSet) []int {
+	return winnersByLists(logs, down, func(int) nodeSet { return indexes(len(logs)) })
 }
 
 // runRaft plays five short terms, so that the logs that it returns can really occur. It also returns each leader's
@@ -77,6 +68,15 @@ func runRaft(rng *rand.Rand, size int) (logs, leaders []raftLog) {
 	return logs, leaders
 }
 
+// someWinners returns the set of those among n nodes that can win. A number alone may name a node.
+func someWinners(found []int, n int) part {
+	p := someNodes(each(found, node), nodes(n)).withTicks().named("can win", "winners")
+	for i := range n {
+		p = p.alias(node(i), strconv.Itoa(i+1))
+	}
+	return p
+}
+
 func electLeader(rng *rand.Rand) (task, bool) {
 	logs, _ := runRaft(rng, 7)
 	down := rng.Perm(len(logs))[:1]
@@ -84,20 +84,16 @@ func electLeader(rng *rand.Rand) (task, bool) {
 	var byLength []raftLog // what a voter sees who compares only lengths
 	for i, log := range logs {
 		rows.add("%s\t%s", node(i), strings.Join(numerals(log), " "))
-		byLength = append(byLength, make(raftLog, len(log)))
+		byLength = append(byLength, ofOneTerm(len(log)))
 	}
 	found := winners(logs, down)
-	candidates := someNodes(pick(nodes(len(logs)), found), nodes(len(logs))).withTicks().named("can win", "winners")
-	for i := range logs {
-		candidates = candidates.alias(node(i), strconv.Itoa(i+1))
-	}
 	return task{
 		text: []string{
 			"Here are the logs of seven nodes of Raft. Each number is the term of one entry.",
 			rows.String(),
 			node(down[0]) + " is down for good. The others hold an election in term 6. Messages may be lost. Which nodes can win it?",
 		},
-		key: key{candidates},
+		key: key{someWinners(found, len(logs))},
 	}, !slices.Equal(found, winners(byLength, down))
 }
 

@@ -149,14 +149,7 @@ func shareSyncs(rng *rand.Rand) (task, bool) {
 		arrivals = append(arrivals, arrivals[len(arrivals)-1]+oneOf(rng, 1, 1, 2, 3, 5, 14))
 	}
 	times := answerTimes(arrivals, syncTime, room)
-	var answers []string
-	for _, at := range times {
-		if at == 0 {
-			answers = append(answers, "refuse")
-		} else {
-			answers = append(answers, strconv.Itoa(at))
-		}
-	}
+	answers := numeralsOr("refuse", times)
 	hasTie := slices.ContainsFunc(arrivals, func(at int) bool { return slices.Contains(times, at) })
 	return task{
 		text: []string{

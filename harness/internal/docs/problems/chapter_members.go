@@ -1,7 +1,6 @@
 package problems
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -15,14 +14,7 @@ func drawNodes(rng *rand.Rand, size, n int) nodeSet {
 	return slices.Sorted(slices.Values(rng.Perm(n)[:size]))
 }
 
-func (s nodeSet) String() string { return strings.Join(s.names(), " ") }
-
-func (s nodeSet) names() (names []string) {
-	for _, i := range s {
-		names = append(names, node(i))
-	}
-	return names
-}
+func (s nodeSet) String() string { return strings.Join(each(s, node), " ") }
 
 func (s nodeSet) has(i int) bool { return slices.Contains(s, i) }
 
@@ -83,17 +75,12 @@ func findUnsafeChanges(rng *rand.Rand) (task, bool) {
 	}, !hasEmptyList && largeButSafe && len(unsafe) >= 2 // counting the changed nodes won't do
 }
 
-// winnersByLists returns the nodes that can win while one is down. Node i has lengths[i] entries, all of one term,
-// and counts its votes by listOf(i).
-func winnersByLists(lengths []int, down int, listOf func(i int) nodeSet) (found nodeSet) {
-	for candidate := range lengths {
-		var votes nodeSet
-		for voter := range lengths {
-			if voter != down && lengths[voter] <= lengths[candidate] {
-				votes = append(votes, voter)
-			}
-		}
-		if candidate != down && votes.isQuorumOf(listOf(candidate)) {
+// winnersByLists is like winners, but node i counts its votes by listOf(i).
+func winnersByLists(logs []raftLog, down nodeSet, listOf func(i int) nodeSet) (found nodeSet) {
+	running := nodeSet(indexes(len(logs))).without(down)
+	for _, candidate := range running {
+		refuses := func(voter int) bool { return !logs[candidate].isAsUpToDateAs(logs[voter]) }
+		if votes := slices.DeleteFunc(slices.Clone(running), refuses); votes.isQuorumOf(listOf(candidate)) {
 			found = append(found, candidate)
 		}
 	}
@@ -133,16 +120,13 @@ func electWithLists(rng *rand.Rand) (task, bool) {
 	lengths[leader] = len(log)
 	lastList := func(i int) nodeSet { return lists[(lengths[i]-1)/2] }
 
-	found := winnersByLists(lengths, leader, lastList)
-	candidates := someNodes(found.names(), nodes(machines)).withTicks().named("can win", "winners")
-	for i := range machines {
-		candidates = candidates.alias(node(i), fmt.Sprint(i+1))
-	}
+	logs := each(lengths, ofOneTerm)
+	found := winnersByLists(logs, nodeSet{leader}, lastList)
 	isPossible := couldAppend(first, second, 3, lengths) && couldAppend(second, third, 5, lengths)
 	// Whether a node outside its own list may stand depends on its commit index, which the task doesn't give.
 	outsiderWins := slices.ContainsFunc(found, func(i int) bool { return !lastList(i).has(i) })
 	oneListWillDo := slices.ContainsFunc([]nodeSet{first, third}, func(list nodeSet) bool {
-		return slices.Equal(found, winnersByLists(lengths, leader, func(int) nodeSet { return list }))
+		return slices.Equal(found, winnersByLists(logs, nodeSet{leader}, func(int) nodeSet { return list }))
 	})
 	return task{
 		text: []string{
@@ -152,7 +136,7 @@ func electWithLists(rng *rand.Rand) (task, bool) {
 			table{"\t" + strings.Join(nodes(machines), "\t"), "last index\t" + cells(lengths)}.String(),
 			node(leader) + " is down for good. All the others are running, and follow the rules of the part on members. Messages may be lost. Which nodes can win term 2?",
 		},
-		key: key{candidates},
+		key: key{someWinners(found, machines)},
 	}, isPossible && len(found) > 0 && !outsiderWins && !oneListWillDo
 }
 

@@ -23,10 +23,7 @@ func boundAcknowledged(rng *rand.Rand) (task, bool) {
 	var answers []string
 	for _, name := range letters(5) {
 		waitedFor, silent, base := between(rng, 1, 4), between(rng, 0, 2), between(rng, 10, 80)
-		var lengths []int
-		for _, ahead := range rng.Perm(12)[:4-silent] {
-			lengths = append(lengths, base+ahead)
-		}
+		lengths := each(rng.Perm(12)[:4-silent], func(ahead int) int { return base + ahead })
 		row := append(numerals(lengths), slices.Repeat([]string{"?"}, silent)...)
 		clusters.add("%s\t%d of 4\t%s\t", name, waitedFor, strings.Join(shuffled(rng, row...), "\t"))
 		answers = append(answers, acknowledgedUpTo(lengths, silent, waitedFor))

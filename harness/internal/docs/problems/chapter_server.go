@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -168,14 +167,7 @@ func deliverDuplicates(rng *rand.Rand) (task, bool) {
 		lines.add("version %d\t%v\t%s", s.version, c, note)
 	}
 	duplicates := pick(log, duplicated)
-	var values []string
-	for _, value := range endings(log, duplicates) {
-		if value == 0 {
-			values = append(values, "absent")
-		} else {
-			values = append(values, strconv.Itoa(value))
-		}
-	}
+	values := numeralsOr("absent", endings(log, duplicates))
 	return task{
 			text: []string{
 				"A store without sessions has carried out these writes, and no others. Four of them were sent twice.",

@@ -141,10 +141,7 @@ func followCounter(rng *rand.Rand) (task, bool) {
 	last := rng.IntN(len(groups))
 	events.add("group %s writes z", names[last])
 	past := groups[last].past
-	var sources []string
-	for _, name := range past {
-		sources = append(sources, writers[slices.Index(writes, name)])
-	}
+	sources := each(past, func(name string) string { return writers[slices.Index(writes, name)] })
 	return task{
 		text: []string{intro, events.String(), "Write the version of z, and the names of all the writes that happen before z, in Lamport's sense."},
 		key: key{

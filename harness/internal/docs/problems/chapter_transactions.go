@@ -63,10 +63,7 @@ func commitAtTwoLevels(rng *rand.Rand) (task, bool) {
 	snapshot := committed(txns, schedule, func(t transaction) []string { return t.writes })
 	serializable := committed(txns, schedule, func(t transaction) []string { return t.reads })
 	names := map[[2]bool]string{{true, true}: "both", {true, false}: "snapshot", {false, true}: "serializable", {}: "neither"}
-	var answers []string
-	for i := range txns {
-		answers = append(answers, names[[2]bool{snapshot[i], serializable[i]}])
-	}
+	answers := each(indexes(len(txns)), func(i int) string { return names[[2]bool{snapshot[i], serializable[i]}] })
 	return task{
 		text: []string{
 			"All these keys exist. Each transaction reads the store as it was when the transaction began. One that is refused writes nothing, and isn't retried.",
@@ -85,10 +82,7 @@ func valuesRead(txns []transaction, values, order []int) []string {
 	state := map[string]int{}
 	seen := make([]string, len(txns))
 	for _, i := range order {
-		var reads []string
-		for _, key := range txns[i].reads {
-			reads = append(reads, fmt.Sprintf("%s=%d", key, state[key]))
-		}
+		reads := each(txns[i].reads, func(key string) string { return fmt.Sprintf("%s=%d", key, state[key]) })
 		seen[i] = strings.Join(reads, ", ")
 		for _, key := range txns[i].writes {
 			state[key] = values[i]
@@ -111,10 +105,7 @@ func findSerialOrder(rng *rand.Rand) (task, bool) {
 	}
 	var rows table
 	for i, t := range txns {
-		var writes []string
-		for _, key := range t.writes {
-			writes = append(writes, fmt.Sprintf("%s=%d", key, values[i]))
-		}
+		writes := each(t.writes, func(key string) string { return fmt.Sprintf("%s=%d", key, values[i]) })
 		rows.add("%s\tread %s\tthen wrote %s", letter(i), seen[i], strings.Join(writes, ", "))
 	}
 	return task{

@@ -32,13 +32,24 @@ func interleave[T any](rng *rand.Rand, lists [][]T) (merged []T) {
 	return merged
 }
 
-// pick returns the items at some indexes.
-func pick[T any](items []T, indexes []int) (picked []T) {
-	for _, i := range indexes {
-		picked = append(picked, items[i])
+// each returns what convert makes of each item.
+func each[T, U any](items []T, convert func(T) U) (converted []U) {
+	for _, item := range items {
+		converted = append(converted, convert(item))
 	}
-	return picked
+	return converted
 }
+
+// indexes returns the numbers from 0 to n-1.
+func indexes(n int) (all []int) {
+	for i := range n {
+		all = append(all, i)
+	}
+	return all
+}
+
+// pick returns the items at some indexes.
+func pick[T any](items []T, at []int) []T { return each(at, func(i int) T { return items[i] }) }
 
 // ordersThat returns every order of the indexes 0 to n-1 that works. The beginning of such an order must work, too.
 func ordersThat(n int, works func(order []int) bool) (found [][]int) {
@@ -63,26 +74,21 @@ func ordersThat(n int, works func(order []int) bool) (found [][]int) {
 func letter(i int) string { return string(rune('A' + i)) }
 
 // letters returns the names of n things: A, B, and so on.
-func letters(n int) (names []string) {
-	for i := range n {
-		names = append(names, letter(i))
-	}
-	return names
-}
+func letters(n int) []string { return each(indexes(n), letter) }
 
 // node returns the name of a node. The first has index 0.
 func node(i int) string { return "n" + strconv.Itoa(i+1) }
 
-func nodes(n int) (names []string) {
-	for i := range n {
-		names = append(names, node(i))
-	}
-	return names
-}
+func nodes(n int) []string { return each(indexes(n), node) }
 
-func numerals(numbers []int) (words []string) {
-	for _, n := range numbers {
-		words = append(words, strconv.Itoa(n))
-	}
-	return words
+func numerals(numbers []int) []string { return each(numbers, strconv.Itoa) }
+
+// numeralsOr is like numerals, but has a word for 0.
+func numeralsOr(word string, numbers []int) []string {
+	return each(numbers, func(n int) string {
+		if n == 0 {
+			return word
+		}
+		return strconv.Itoa(n)
+	})
 }

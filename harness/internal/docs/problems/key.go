@@ -69,10 +69,7 @@ func ordering(names []string, solution []int, works func(order []int) bool) part
 	return part{
 		values: names, names: []string{"order"}, hasAlternatives: true, length: len(names), solution: pick(names, solution),
 		accepts: func(got []string) bool {
-			var order []int
-			for _, name := range got {
-				order = append(order, slices.Index(lower(names), name))
-			}
+			order := each(got, func(name string) int { return slices.Index(lower(names), name) })
 			return len(asSet(got)) == len(names) && works(order)
 		},
 	}
@@ -144,21 +141,17 @@ func (k key) mark(answer string) (misses []string, err error) {
 		return nil, err
 	}
 	for i, p := range k {
-		values, err := p.read(shares[i])
-		if err != nil && len(k) > 1 {
-			return nil, fmt.Errorf("for %q, %w", p.names[0], err)
-		}
-		if err != nil {
-			return nil, err
-		}
-		if p.accepts(values) {
-			continue
-		}
-		miss := p.describeMiss(values)
+		where := ""
 		if len(k) > 1 {
-			miss = fmt.Sprintf("for %q, %s", p.names[0], miss)
+			where = fmt.Sprintf("for %q, ", p.names[0])
 		}
-		misses = append(misses, miss)
+		values, err := p.read(shares[i])
+		if err != nil {
+			return nil, fmt.Errorf("%s%w", where, err)
+		}
+		if !p.accepts(values) {
+			misses = append(misses, where+p.describeMiss(values))
+		}
 	}
 	return misses, nil
 }
@@ -183,11 +176,6 @@ func (p part) describeMiss(values []string) string {
 	return fmt.Sprintf("the first mistake is in place %d of %d", first+1, len(values))
 }
 
-func lower(words []string) (lowered []string) {
-	for _, word := range words {
-		lowered = append(lowered, strings.ToLower(word))
-	}
-	return lowered
-}
+func lower(words []string) []string { return each(words, strings.ToLower) }
 
 func asSet(words []string) []string { return slices.Compact(slices.Sorted(slices.Values(words))) }

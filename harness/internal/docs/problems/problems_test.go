@@ -172,7 +172,7 @@ func TestTheModelsAgreeWithTheChapterOnMembers(t *testing.T) {
 	assert.False(t, quorumsCanMiss(nodeSet{1, 2}, nodeSet{1, 2, 3, 4}), "two nodes apart, and safe")
 
 	lists := []nodeSet{{0, 2, 3}, {0, 2, 3}, {0, 1, 2}, {0, 2, 3}}
-	found := winnersByLists([]int{3, 3, 1, 3}, 0, func(i int) nodeSet { return lists[i] })
+	found := winnersByLists(each([]int{3, 3, 1, 3}, ofOneTerm), nodeSet{0}, func(i int) nodeSet { return lists[i] })
 	assert.Contains(t, found, 3, "n4 wins with the vote of n3, which has never heard of it")
 	assert.NotContains(t, found, 2)
 }

@@ -3,7 +3,6 @@ package problems
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -104,14 +103,8 @@ func pairUp(atoms []token) (entries []entry, err error) {
 
 // place puts each value where its label says. If the task itself repeats a label, its values keep their order.
 func (p part) place(entries []entry) ([]string, error) {
-	var given []string
-	for _, e := range entries {
-		given = append(given, e.label)
-	}
-	var counted []string
-	for i := range p.length {
-		counted = append(counted, strconv.Itoa(i+1))
-	}
+	given := each(entries, func(e entry) string { return e.label })
+	counted := numerals(indexes(p.length + 1)[1:])
 	schemes := append(slices.Clone(p.labels), counted)
 	i := slices.IndexFunc(schemes, func(labels []string) bool {
 		return slices.Equal(slices.Sorted(slices.Values(lower(labels))), slices.Sorted(slices.Values(given)))

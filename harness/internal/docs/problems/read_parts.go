@@ -87,10 +87,7 @@ func (p part) splitDigits(tokens []token) ([]token, error) {
 	case !isAlone:
 		return nil, unclear(tokens[i])
 	}
-	var pieces []token
-	for digit := range strings.SplitSeq(tokens[i].typed, "") {
-		pieces = append(pieces, token{kind: atom, text: digit, typed: digit})
-	}
+	pieces := each(strings.Split(tokens[i].typed, ""), func(digit string) token { return token{kind: atom, text: digit, typed: digit} })
 	return slices.Concat(tokens[:i], pieces, tokens[i+1:]), nil
 }
 

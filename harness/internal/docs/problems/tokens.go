@@ -249,12 +249,7 @@ func only(tokens []token, kinds ...kind) []token {
 	return slices.DeleteFunc(slices.Clone(tokens), func(t token) bool { return !is(kinds...)(t) })
 }
 
-func texts(tokens []token) (words []string) {
-	for _, t := range tokens {
-		words = append(words, t.text)
-	}
-	return words
-}
+func texts(tokens []token) []string { return each(tokens, func(t token) string { return t.text }) }
 
 // unclear returns the error for a token that is known, but makes no sense where it stands.
 func unclear(t token) error {
