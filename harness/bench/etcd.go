@@ -59,20 +59,7 @@ func ordinary(what string, share bool) users {
 			b.after(shared.Close)
 			config.Wrap = shared.Wrap
 		}
-		all := b.dial(urls, n, replication.Leader, config)
-		return b.load(n, map[string]clients.Ask{
-			"put": func(ctx context.Context, i int, key string) error {
-				_, err := all[i].Do(ctx, kv.Put(key, b.value))
-				return err
-			},
-			"get": func(ctx context.Context, i int, key string) error {
-				it, err := all[i].Get(ctx, key)
-				return expect(it.Value, b.value, err)
-			},
-			"txn": b.transactions(n, func(ctx context.Context, i int, txn []byte) (kv.Version, error) {
-				return all[i].Change(ctx, "/txn", txn)
-			}),
-		}[what])
+		return b.routed(what, urls, n, replication.Leader, config)
 	})
 }
 

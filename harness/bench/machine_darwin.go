@@ -8,10 +8,7 @@ import (
 
 // cpuName returns what the system calls the CPU.
 func cpuName() string {
-	name, err := unix.Sysctl("machdep.cpu.brand_string")
-	if err != nil {
-		return ""
-	}
+	name, _ := unix.Sysctl("machdep.cpu.brand_string") // "" after an error
 	return name
 }
 

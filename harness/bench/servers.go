@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/bench/clients"
 	"zeyrho/harness/lab"
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"
@@ -98,26 +99,20 @@ func (b *bench) nodes(ctx context.Context, step string, c lab.Config) *lab.Clust
 
 // writers write with the client of step 05.
 func writers(_ context.Context, b *bench, urls string, n int) take {
-	return b.routed(urls, n, replication.Leader, func(ctx context.Context, c *client.Client, key string) error {
-		_, err := c.Do(ctx, kv.Put(key, b.value))
-		return err
-	})
+	return b.routed("put", urls, n, replication.Leader, client.Config{})
 }
 
 // readers returns users that read with the client of step 05.
 func readers(level replication.Level) users {
 	return func(ctx context.Context, b *bench, urls string, n int) take {
-		get := func(ctx context.Context, c *client.Client, key string) error {
-			it, err := c.Get(ctx, key)
-			return expect(it.Value, b.value, err)
-		}
 		c := got(route.Dial(urls, level, client.Config{}))
 		defer c.Close()
 		for _, key := range b.keys {
 			got(c.Do(ctx, kv.Put(key, b.value)))
 		}
-		must(get(ctx, c, b.keys[len(b.keys)-1])) // waits, at the level session
-		return b.routed(urls, n, level, get)
+		it, err := c.Get(ctx, b.keys[len(b.keys)-1]) // waits, at the level session
+		must(expect(it.Value, b.value, err))
+		return b.routed("get", urls, n, level, client.Config{})
 	}
 }
 
@@ -127,19 +122,28 @@ func follower(ctx context.Context, b *bench, urls string, n int) take {
 	return readers(replication.Session)(ctx, b, followers, n)
 }
 
-func (b *bench) routed(urls string, n int, level replication.Level, ask func(context.Context, *client.Client, string) error) take {
-	all := b.dial(urls, n, level, client.Config{})
-	return b.load(n, func(ctx context.Context, client int, key string) error { return ask(ctx, all[client], key) })
-}
-
-// dial returns n clients of a cluster. They are closed with the comparison.
-func (b *bench) dial(urls string, n int, level replication.Level, config client.Config) (all []*client.Client) {
+// routed returns a take in which n clients of a cluster each ask for what: a put, a get or a txn.
+// They are closed with the comparison.
+func (b *bench) routed(what, urls string, n int, level replication.Level, config client.Config) take {
+	var all []*client.Client
 	for range n {
 		c := got(route.Dial(urls, level, config))
 		b.after(c.Close)
 		all = append(all, c)
 	}
-	return all
+	return b.load(n, map[string]clients.Ask{
+		"put": func(ctx context.Context, i int, key string) error {
+			_, err := all[i].Do(ctx, kv.Put(key, b.value))
+			return err
+		},
+		"get": func(ctx context.Context, i int, key string) error {
+			it, err := all[i].Get(ctx, key)
+			return expect(it.Value, b.value, err)
+		},
+		"txn": b.transactions(n, func(ctx context.Context, i int, txn []byte) (kv.Version, error) {
+			return all[i].Change(ctx, "/txn", txn)
+		}),
+	}[what])
 }
 
 // appended connects users that append each value to a file and sync it before they put it.
