@@ -70,21 +70,16 @@ const style = `
 // draw writes the picture. Coordinates are rounded to a tenth, so that the last
 // digits of a calculation do not show.
 func (p picture) draw(w io.Writer) error {
-	var b strings.Builder
-	total := 0
-	for _, one := range p.panels {
-		total += one.above() + height + below
-	}
-	svg.Begin(&b, width, total, p.title, style)
+	var head, body strings.Builder
 	top := 0
 	for _, one := range p.panels {
-		one.heading(&b, float64(top))
+		one.heading(&body, float64(top))
 		top += one.above()
-		p.panel(&b, one, float64(top))
+		p.panel(&body, one, float64(top))
 		top += height + below
 	}
-	b.WriteString("</svg>\n")
-	_, err := io.WriteString(w, b.String())
+	svg.Begin(&head, width, top, p.title, style)
+	_, err := fmt.Fprintf(w, "%s%s</svg>\n", &head, &body)
 	return err
 }
 

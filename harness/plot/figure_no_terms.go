@@ -5,8 +5,6 @@ import (
 	"zeyrho/harness/internal/stories/diagram"
 )
 
-var success = []diagram.Message{{From: "n2", To: "n3", Text: "success"}}
-
 // unnoticed is chapter 05's experiment on the small store, whose entries have no terms.
 func unnoticed() strip.Strip {
 	return strip.Strip{
@@ -21,15 +19,7 @@ func unnoticed() strip.Strip {
 				plainLog("n3", diagram.Down, "Hamlet"),
 			}},
 			Answers: []strip.Answer{{Customer: "Alice", Word: "done"}},
-		}, {
-			Caption: "n1 burns, and n3 is promoted. n2 already has an entry 2, so it skips Bob's and reports success.",
-			State: diagram.State{Logs: []diagram.Log{
-				plainLog("n1", diagram.Down, "Hamlet", "Alice"),
-				plainLog("n2", "", "Hamlet", "Alice"),
-				plainLog("n3", diagram.Leader, "Hamlet", "Bob"),
-			}, Messages: success},
-			Answers: []strip.Answer{{Customer: "Alice", Word: "done"}, {Customer: "Bob", Word: "done"}},
-		}},
+		}, soldTwice(diagram.Down, "n1 burns, and n3 is promoted. n2 already has an entry 2, so it skips Bob's and reports success.")},
 	}
 }
 
@@ -39,15 +29,20 @@ func noTerms() strip.Strip {
 		Title:   "Without terms, two leaders each count the same follower towards their majority",
 		From:    1,
 		Verdict: "Alice and Bob both hold the one seat, and the logs disagree.",
-		Frames: []strip.Frame{{
-			Caption: "n1 and n3 both lead. n2 stores n1's entry 2, skips n3's, and reports success to both.",
-			State: diagram.State{Logs: []diagram.Log{
-				plainLog("n1", diagram.Leader, "Hamlet", "Alice"),
-				plainLog("n2", "", "Hamlet", "Alice"),
-				plainLog("n3", diagram.Leader, "Hamlet", "Bob"),
-			}, Messages: success},
-			Answers: []strip.Answer{{Customer: "Alice", Word: "done"}, {Customer: "Bob", Word: "done"}},
-		}},
+		Frames:  []strip.Frame{soldTwice(diagram.Leader, "n1 and n3 both lead. n2 stores n1's entry 2, skips n3's, and reports success to both.")},
+	}
+}
+
+// soldTwice is how both pictures end.
+func soldTwice(roleOfN1, caption string) strip.Frame {
+	return strip.Frame{
+		Caption: caption,
+		State: diagram.State{Logs: []diagram.Log{
+			plainLog("n1", roleOfN1, "Hamlet", "Alice"),
+			plainLog("n2", "", "Hamlet", "Alice"),
+			plainLog("n3", diagram.Leader, "Hamlet", "Bob"),
+		}, Messages: []diagram.Message{{From: "n2", To: "n3", Text: "success"}}},
+		Answers: []strip.Answer{{Customer: "Alice", Word: "done"}, {Customer: "Bob", Word: "done"}},
 	}
 }
 

@@ -86,14 +86,12 @@ func (r *recording) draw(f Frame, move, since span) (strip.Frame, error) {
 
 func describeMessage(m diagram.Message) string { return m.From + " to " + m.To + ": " + m.Text }
 
-func visible[T any](all []T, hide []string, describe func(T) string) []T {
-	return slices.DeleteFunc(slices.Clone(all), func(one T) bool { return isHidden(describe(one), hide) })
-}
-
-// isHidden reports whether a description has one of the texts. A lane is described as "n1: map",
+// visible returns the things whose description has none of the texts in hide. A lane is described as "n1: map",
 // a message as "n1 to n2: heartbeat", and a request as "Bob asks: get seat".
-func isHidden(description string, hide []string) bool {
-	return slices.ContainsFunc(hide, func(text string) bool { return strings.Contains(description, text) })
+func visible[T any](all []T, hide []string, describe func(T) string) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(one T) bool {
+		return slices.ContainsFunc(hide, func(text string) bool { return strings.Contains(describe(one), text) })
+	})
 }
 
 var nth = regexp.MustCompile(`^(.*) #([1-9]\d?)$`)

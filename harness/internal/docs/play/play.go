@@ -49,7 +49,7 @@ const maxFrames = 8
 // Play is the part of a play that is written by hand.
 type Play struct {
 	Story string   // its step and its name
-	Hide  []string // no frame shows a lane, message or request that has one of these texts; see isHidden
+	Hide  []string // no frame shows a lane, message or request that has one of these texts; see visible
 	From  int      // the first index of the logs that is drawn
 
 	Server string // the panel that clients ask, for their arrows; a request that names a node needs none

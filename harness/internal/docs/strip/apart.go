@@ -25,12 +25,10 @@ func DrawApart(strips []Strip) (pictures []string, signs string) {
 
 	drawn := make([]strings.Builder, len(row))
 	height := drawLevel(drawn, row, 0)
-	var all strings.Builder
 	for i, c := range row {
 		var b strings.Builder
 		svg.Begin(&b, tallWidth, int(height), c.Caption, stripStyle+apartStyle)
 		pictures = append(pictures, b.String()+drawn[i].String()+"</svg>\n")
-		all.WriteString(drawn[i].String())
 	}
-	return pictures, legend(all.String())
+	return pictures, legend(strings.Join(pictures, ""))
 }

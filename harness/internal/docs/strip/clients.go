@@ -25,7 +25,8 @@ func (c placedFrame) drawRequest(b *strings.Builder, client string, y float64) f
 	}
 	r := c.Requests[i]
 	kind, class, outcome := "plain", "note", "is waiting"
-	isNews := c.isFirst() || !slices.Contains(c.previous().Requests, r)
+	isFirst := c.number == 0 && c.strip.Before == nil
+	isNews := isFirst || !slices.Contains(c.previous().Requests, r)
 	if isNews {
 		class, outcome = "note news", "just asked"
 	}

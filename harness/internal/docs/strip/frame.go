@@ -71,7 +71,8 @@ func (c placedFrame) drawNode(b *strings.Builder, node int, y float64) float64 {
 	c.drawRole(b, n, was, y)
 	c.drawLog(b, n, was, y)
 
-	for _, e := range c.strip.erased(c.number, node) {
+	erased := c.strip.erased(c.number, node)
+	for _, e := range erased {
 		kind := "plain"
 		if !c.strip.before(c.number).committed(e) {
 			kind += " uncommitted"
@@ -81,7 +82,10 @@ func (c placedFrame) drawNode(b *strings.Builder, node int, y float64) float64 {
 		}
 		drawTag(b, kind, "struck", c.left(e.Index), y+boxHeight+2, e.Content)
 	}
-	y += c.logHeight(node)
+	y += logPitch
+	if len(erased) > 0 {
+		y += tagPitch
+	}
 
 	y = c.drawLanes(b, n.Name, y)
 	y = c.drawMessages(b, n.Name, y)
@@ -91,14 +95,6 @@ func (c placedFrame) drawNode(b *strings.Builder, node int, y float64) float64 {
 		y += 11
 	}
 	return y
-}
-
-// logHeight returns the height of a node's log, with the entries that it has erased.
-func (c placedFrame) logHeight(node int) float64 {
-	if len(c.strip.erased(c.number, node)) > 0 {
-		return logPitch + tagPitch
-	}
-	return logPitch
 }
 
 // drawRole writes a node's role and term, in bold if either has changed.
@@ -237,9 +233,6 @@ func (c placedFrame) drawAnswers(b *strings.Builder, y float64) float64 {
 	}
 	return y
 }
-
-// isFirst reports whether there is no earlier frame to compare with.
-func (c placedFrame) isFirst() bool { return c.number == 0 && c.strip.Before == nil }
 
 func (c placedFrame) drawVerdict(b *strings.Builder, y float64) float64 {
 	if c.strip.Verdict == "" || c.number < len(c.strip.Frames)-1 {

@@ -27,21 +27,17 @@ func (c placedFrame) drawOwner(b *strings.Builder, owner string, y float64) floa
 	return c.drawMessages(b, owner, y)
 }
 
-// ownersWithoutLog returns those that have lanes, and then those that only send messages.
+// ownersWithoutLog returns the owner of each lane and then the sender of each message, unless it has a log.
 func (c placedFrame) ownersWithoutLog() (owners []string) {
-	add := func(owner string) {
-		hasLog := slices.ContainsFunc(c.Logs, func(l diagram.Log) bool { return l.Name == owner })
-		if !hasLog && !slices.Contains(owners, owner) {
-			owners = append(owners, owner)
-		}
-	}
 	for _, l := range c.Lanes {
-		add(l.Owner)
+		owners = append(owners, l.Owner)
 	}
 	for _, m := range c.Messages {
-		add(m.From)
+		owners = append(owners, m.From)
 	}
-	return owners
+	return slices.DeleteFunc(owners, func(owner string) bool {
+		return slices.ContainsFunc(c.Logs, func(l diagram.Log) bool { return l.Name == owner })
+	})
 }
 
 func (c placedFrame) drawPanel(b *strings.Builder, owner string, top float64) float64 {
