@@ -10,6 +10,7 @@ import (
 	"compress/gzip"
 	"embed"
 	"encoding/ascii85"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -77,12 +78,8 @@ func program() ([]byte, error) {
 		return nil, err
 	}
 	var packed bytes.Buffer
-	z, err := gzip.NewWriterLevel(&packed, gzip.BestCompression)
-	if err == nil {
-		_, err = z.Write(text)
-	}
-	if err == nil {
-		err = z.Close()
-	}
+	z, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression) // the level is valid
+	_, err = z.Write(text)
+	err = errors.Join(err, z.Close())
 	return packed.Bytes(), err
 }

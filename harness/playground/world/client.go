@@ -41,12 +41,7 @@ type request struct {
 }
 
 func (w *World) waits() bool {
-	for _, q := range w.asked {
-		if q.told == 0 && w.Now <= q.until {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(w.asked, func(q *request) bool { return q.told == 0 && w.Now <= q.until })
 }
 
 // ask sends a request to a node, or to nobody if there is none.

@@ -168,6 +168,16 @@ func show(e node.Entry) Entry {
 	return in
 }
 
+// writesIn describes those entries that are writes.
+func writesIn(entries []node.Entry) (all []string) {
+	for _, e := range entries {
+		if text := show(e).Text; text != "" {
+			all = append(all, text)
+		}
+	}
+	return all
+}
+
 // written returns what a record writes: x=1, or x=1 y=2 for a transaction.
 func written(record []byte) string {
 	r, err := machine.ReadRequest(record)
@@ -209,13 +219,7 @@ func describe(m node.Message) label {
 		if len(b.Entries) == 0 {
 			return label{"alive", "", b.Epoch}
 		}
-		var all []string
-		for _, e := range b.Entries {
-			if text := show(e).Text; text != "" {
-				all = append(all, text)
-			}
-		}
-		return label{"append", strings.Join(all, " "), b.Entries[len(b.Entries)-1].Epoch}
+		return label{"append", strings.Join(writesIn(b.Entries), " "), b.Entries[len(b.Entries)-1].Epoch}
 	case replication.Ack:
 		if b.OK {
 			return label{"ack", "", b.Epoch}

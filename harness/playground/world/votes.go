@@ -94,13 +94,8 @@ func (s *server) objection(vote election.Vote) string {
 
 // writesAfter names the writes in the node's log that a log which ends at last cannot have.
 func (s *server) writesAfter(last node.Position) string {
-	var all []string
 	entries, _ := s.Log.From(max(last.Index+1, s.Log.First()), 1<<20)
-	for _, e := range entries {
-		if text := show(e).Text; text != "" {
-			all = append(all, text)
-		}
-	}
+	all := writesIn(entries)
 	if len(all) > 2 {
 		return fmt.Sprintf("%s and %d more writes", all[0], len(all)-1)
 	}

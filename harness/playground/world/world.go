@@ -170,15 +170,10 @@ func (w *World) leader(group int) (best *server) {
 
 // quiet reports whether somebody leads each group, and there has been no news for a while.
 func (w *World) quiet() bool {
-	for _, p := range w.flying {
-		if !p.lost && p.kind != "alive" && p.kind != "ack" {
-			w.news = w.Now
-		}
-	}
-	for _, s := range w.servers {
-		if s.works > 0 && s.Node != nil {
-			w.news = w.Now
-		}
+	isNews := func(p *parcel) bool { return !p.lost && p.kind != "alive" && p.kind != "ack" }
+	isWorking := func(s *server) bool { return s.works > 0 && s.Node != nil }
+	if slices.ContainsFunc(w.flying, isNews) || slices.ContainsFunc(w.servers, isWorking) {
+		w.news = w.Now
 	}
 	for i := range w.Groups {
 		if w.leader(i) == nil {
