@@ -104,16 +104,14 @@ type Rule func(*Tree) []string
 func TopLevel(t *Tree) (found []string) {
 	allowed := []string{"steps", "docs", "exercises", "solutions", "harness",
 		"go.mod", "go.sum", "README.md", "Makefile", "mkdocs.yml", "LICENSE"}
-	var seen []string
 	for _, name := range t.Names {
 		top, _, _ := strings.Cut(name, "/")
-		if strings.HasPrefix(top, ".") || slices.Contains(allowed, top) || slices.Contains(seen, top) {
+		if strings.HasPrefix(top, ".") || slices.Contains(allowed, top) {
 			continue
 		}
-		seen = append(seen, top)
 		found = append(found, fmt.Sprintf("%s: does not belong at the top level; move it into one of %s", top, strings.Join(allowed[:5], ", ")))
 	}
-	return found
+	return slices.Compact(found)
 }
 
 // stepOf returns the number of the step that a path lies in, or "".
@@ -160,7 +158,7 @@ func OutsideTests(t *Tree) (found []string) {
 func NoMagic(t *Tree) (found []string) {
 	for _, f := range t.Go {
 		wakes := f.Test() && !slices.Contains(f.Imports(), "testing/synctest")
-		ast.Inspect(f.AST, func(n ast.Node) bool {
+		for n := range ast.Preorder(f.AST) {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
 				if n.Recv == nil && n.Name.Name == "init" && !f.Test() {
@@ -171,8 +169,7 @@ func NoMagic(t *Tree) (found []string) {
 					found = append(found, fmt.Sprintf("%s: time.Sleep in a test; wait for the condition itself, or use testing/synctest", f.fset.Position(n.Pos())))
 				}
 			}
-			return true
-		})
+		}
 	}
 	return found
 }

@@ -62,7 +62,7 @@ With the name of a part, it prints what that part adds: `+course.ListParts()+"."
 func printSections(page string, wanted []string) {
 	page = forBrowsers.ReplaceAllString(page, "")
 	printing := false
-	for line := range strings.Lines(unfold(page)) {
+	for line := range strings.Lines(unfold.Replace(page)) {
 		if strings.HasPrefix(line, "##") {
 			printing = wanted == nil || slices.Contains(wanted, strings.Trim(line, "# \n"))
 		}
@@ -75,7 +75,5 @@ func printSections(page string, wanted []string) {
 // forBrowsers matches the lines of a page that mean nothing in a terminal: comments and anchors.
 var forBrowsers = regexp.MustCompile(`(?m)^(<!--(?s:.*?)-->|<a id=.*)\n`)
 
-// unfold turns the page's folded parts into sections, since a terminal would show their tags.
-func unfold(page string) string {
-	return strings.NewReplacer(`<details markdown="1"><summary>`, "### ", "</summary>", "", "\n</details>\n", "").Replace(page)
-}
+// unfold turns a page's folded parts into sections, since a terminal would show their tags.
+var unfold = strings.NewReplacer(`<details markdown="1"><summary>`, "### ", "</summary>", "", "\n</details>\n", "")

@@ -102,10 +102,7 @@ func (l *locks) take(path string) error {
 		return err
 	}
 	// A node that was started by hand locks only its own directory, below its cluster's.
-	nodes, err := fs.Glob(os.DirFS(path), "*/lock")
-	if err != nil {
-		return err
-	}
+	nodes, _ := fs.Glob(os.DirFS(path), "*/lock") // the pattern is valid
 	for _, node := range nodes {
 		if err := l.takeDir(filepath.Join(path, filepath.Dir(node))); err != nil {
 			return err

@@ -2,6 +2,7 @@ package nodeoutput
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -29,13 +30,9 @@ func FirstTraceback(h history.History) (first Traceback, found bool) {
 		}
 	}
 
-	for node, all := range byNode {
-		begin, end, has := findTraceback(all)
-		if !has {
-			continue
-		}
-		at := all[begin].At
-		if !found || at < first.At || at == first.At && node < first.Node {
+	for _, node := range slices.Sorted(maps.Keys(byNode)) {
+		all := byNode[node]
+		if begin, end, has := findTraceback(all); has && (!found || all[begin].At < first.At) {
 			first, found = shortenTraceback(all[begin:end]), true
 		}
 	}
