@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/stories/boxes"
-	"zeyrho/harness/internal/stories/change"
 	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/stories/prompt"
 	"zeyrho/harness/internal/stories/storyrun"
@@ -38,8 +37,8 @@ func (s *session) runSandbox(ctx context.Context) error {
 	s.shown = append(s.shown, events)
 
 	fmt.Fprintf(s.out, "Three nodes of step %s. Nothing happens until you type it; help lists the moves.\n%s\n", s.step, boxes.Legend)
-	if edits := change.Find(ctx, s.root, s.step); len(edits.Packages()) > 0 { // it may be left from an earlier lab
-		fmt.Fprintln(s.out, edits)
+	if len(s.change.Packages()) > 0 { // it may be left from an earlier lab
+		fmt.Fprintln(s.out, s.change)
 	}
 	s.draw()
 	s.in.Play(ctx, s)

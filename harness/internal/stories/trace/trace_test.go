@@ -32,8 +32,7 @@ func newSession(t *testing.T, step string) session {
 	root, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
 	s := session{root: root, step: step, scratch: t.TempDir()}
-	s.program, err = build(t.Context(), root, step, s.scratch)
-	require.NoError(t, err)
+	require.NoError(t, s.build(t.Context()))
 	return s
 }
 
