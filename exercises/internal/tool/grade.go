@@ -35,7 +35,8 @@ type result struct {
 	Why      string `json:"why,omitempty" xml:"failure,omitempty"`
 	Commit   string `json:"commit,omitempty" xml:"commit,attr,omitempty"` // the earlier version of the course that gave the verdict, if any
 
-	// Work that passes at Commit keeps its verdict. These two are set if it does not pass today's tests.
+	// Work that passes at Commit, or that was solved before a test was added, keeps its verdict.
+	// These two are set if it does not pass today's tests.
 	Latest string `json:"latest,omitempty" xml:"latest,attr,omitempty"` // the verdict that -latest gives
 	Note   string `json:"note,omitempty" xml:"system-out,omitempty"`    // the same in words, with the reason
 }
@@ -337,7 +338,7 @@ func runTests(ctx context.Context, limit time.Duration, e exercise.Exercise, clo
 	switch {
 	case tooLong != "":
 		r.Verdict, r.Why = late, tooLong
-	case strings.HasSuffix(out, "\nsolved\n"):
+	case strings.HasSuffix(out, "\nsolved\n") && reachedTheEnd(out):
 		r.Verdict, r.Why = "solved", ""
 	case regexp.MustCompile(`(?m)^FAIL.*(build|setup) failed\]$|^harness run: build `).MatchString(out):
 		r.Verdict = "does not build"

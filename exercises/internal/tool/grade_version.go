@@ -24,7 +24,7 @@ const earlierTree = ".build/grade-earlier"
 func judgeByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
 	commit, now, isReady := checkOut(e, clone)
 	if isReady {
-		now = runTests(ctx, limit, e, clone)
+		now = runTestsKeepingTheMark(ctx, limit, e, clone)
 	}
 	if commit == "" || ctx.Err() != nil {
 		return now

@@ -25,6 +25,11 @@ const (
 
 var errBuild = errors.New("not yet: it does not compile")
 
+var errEndedEarly = errors.New("the program exits before its tests have run to their end")
+
+// reachedTheEnd reports whether a test program has given its verdict. An answer that exits may leave the status 0 too.
+func reachedTheEnd(output string) bool { return strings.Contains(output, "PASS\n") }
+
 // failure is the error of a test that fails.
 type failure struct {
 	test       string // the test's full name; empty if unknown
@@ -121,7 +126,7 @@ func advice(e exercise.Exercise) string {
 	if !fails {
 		return ""
 	}
-	if e.Climb != nil { // another design differs from ours in many lines
+	if e.Climb != nil || strings.HasPrefix(f.test, "TestConversations") { // another design differs from ours in many lines
 		f.output = "Your answer differs from ours there, and may well be right.\n"
 	}
 	return fmt.Sprintf("Advice, which does not count for the verdict: %s.\n%sAgain:  %s\n\n", f.why, f.output, f.again)
@@ -137,6 +142,9 @@ func testProgram() string {
 // listTests returns a pattern for each built test that pattern selects, in the order of pattern's alternatives.
 func listTests(e exercise.Exercise, pattern string) (patterns []string, err error) {
 	names, err := sh(`cd "$1"; "$2" -test.list .`, e.Package, testProgram())
+	if program, _ := os.Stat(testProgram()); err == nil && names == "" && program.Size() > 0 { // see climb for the empty one
+		err = errEndedEarly
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w\n\nnot yet: the tests cannot start", err)
 	}
@@ -167,7 +175,7 @@ type testRun struct {
 // endless loop or a panic hurts nobody else.
 func runTest(root string, e exercise.Exercise, limit time.Duration, pattern, skip string) testRun {
 	command := func(env ...string) *exec.Cmd {
-		cmd := exec.Command("sh", "-c", `GOGC=${GOGC:-400} exec "$@"`, "sh", testProgram(), "-test.v", "-test.run", pattern, "-test.skip", skip)
+		cmd := exec.Command("sh", "-c", `GOGC=${GOGC:-400} exec "$@"`, "sh", testProgram(), "-test.v", "-test.paniconexit0", "-test.run", pattern, "-test.skip", skip)
 		cmd.Dir, cmd.Env = filepath.Join(root, e.Package), append(os.Environ(), env...)
 		return cmd
 	}
@@ -181,6 +189,9 @@ func runTest(root string, e exercise.Exercise, limit time.Duration, pattern, ski
 
 	r := testRun{isStuck: hang != ""}
 	r.passed, r.failed = count(output)
+	if err == nil && !reachedTheEnd(output) {
+		err = errEndedEarly
+	}
 	if err == nil {
 		return r
 	}

@@ -195,6 +195,11 @@ func judgeWork(e exercise.Exercise, base string, isFirst bool) error {
 
 // testAndAdvise runs all tests that count. If they pass, it prints what the others advise.
 func testAndAdvise(e exercise.Exercise) error {
+	base, err := baseOf(e.ID)
+	if err != nil {
+		return err
+	}
+	e = withLaterTestsAsAdvice(e, ".", "HEAD", base)
 	wrong := tests(e, true)
 	if wrong == nil {
 		fmt.Print(advice(e))

@@ -1,0 +1,70 @@
+package tool
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+const quietTest = "package greet\n\nimport \"testing\"\n\nfunc TestIsQuiet(t *testing.T) {\n\tif Word() != `hello` {\n\t\tt.Error(`Do not shout.`)\n\t}\n}\n"
+
+func TestSolvedWorkKeepsItsMarkAfterAPullAndGetsAdvice(t *testing.T) {
+	d := newTeachersDesk(t)
+	course, err := os.Getwd()
+	require.NoError(t, err)
+	shouting := strings.Replace(contents(t, greet), `"hello"`, `"HELLO"`, 1)
+	shout := func() (clone string) {
+		d.Chdir(course)
+		_, clone = d.moveToClone("")
+		d.do("1.1")
+		d.commitFile(greet, shouting)
+		return clone
+	}
+	pull := func(clone string) {
+		d.Chdir(clone)
+		d.run("env", "EMAIL=a@b", "git", "pull", "--quiet", "--no-rebase", "--no-edit", "origin", "trunk")
+	}
+
+	begun, solved := shout(), shout()
+	require.Contains(t, d.do("try"), "✓ Solved")
+	d.Chdir(course)
+	d.commitFile("steps/01-a/greet/quiet_test.go", quietTest)
+
+	pull(begun)
+	d.refuses("try", "not yet: TestIsQuiet fails")
+	pull(solved)
+	for range 2 { // each try adds a commit "solved"
+		assert.Regexp(t, `(?s)Advice, .*: TestIsQuiet fails\.\nDo not shout\..*✓ Solved`, d.do("try"))
+	}
+
+	d.Chdir(course)
+	assert.Regexp(t, `"verdict":"solved","latest":"not yet","note":"It was solved before.*TestIsQuiet`, d.run(d.tool, "grade", "1.1", "-json", solved))
+	assert.Contains(t, d.run(d.tool, "grade", "1.1", "-json", begun), `"verdict":"not yet"`)
+	assert.Contains(t, d.run(d.tool, "grade", "1.1", "-json", "-latest", solved), `"verdict":"not yet"`)
+
+	d.Chdir(solved)
+	d.commitFile(greet, strings.Replace(shouting, "HELLO", "HI", 1))
+	d.refuses("try", "not yet: TestWord fails")
+}
+
+func TestATestThatNeverReachesItsEndHasNotPassed(t *testing.T) {
+	d := newTeachersDesk(t)
+	course, clone := d.moveToClone("")
+	d.do("1.1")
+	const head = "package greet\n\nimport (\"os\"; \"runtime\"; \"syscall\")\n\nvar _, _, _ = os.Exit, runtime.Goexit, syscall.Exit\n\nfunc loud() string { return Word() }\n\n"
+	for _, answer := range []string{
+		"func Word() string { os.Exit(0); return `` }",
+		"func Word() string { syscall.Exit(0); return `` }",
+		"func Word() string { runtime.Goexit(); return `` }",
+		"func Word() string { return `` }\n\nfunc init() { os.Exit(0) }",
+	} {
+		d.Chdir(clone)
+		d.commitFile(greet, head+answer+"\n")
+		d.refuses("try", "not yet")
+		d.Chdir(course)
+		assert.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"not yet"`, answer)
+	}
+}
