@@ -49,3 +49,43 @@ func TestWhereTheLogIsCut(t *testing.T) {
 		})
 	}
 }
+
+func TestWhereTheLogIsCutForSeveralFollowers(t *testing.T) {
+	const dead = 0
+	for _, c := range []struct {
+		matches [3]uint64
+		cut     uint64
+	}{
+		{[3]uint64{40, 60, 80}, 40},
+		{[3]uint64{80, 40, 60}, 40},
+		{[3]uint64{60, 80, 40}, 40},
+		{[3]uint64{60, 1, 80}, 30},
+		{[3]uint64{dead, 80, 60}, 60},
+		{[3]uint64{60, 80, dead}, 60},
+	} {
+		world := atRest(4, 1, 10)
+		n1 := world.Members[0]
+		for i, match := range c.matches {
+			if match == dead {
+				world.Stop(world.Members[i+1], script.Kept)
+			}
+		}
+		world.Pass(time.Minute)
+		world.Settle()
+		world.Cuts = [][2]node.ID{{1, 2}, {1, 3}, {1, 4}}
+		world.Turn(n1, script.Fill(29, 100)...)
+		world.Settle()
+
+		acknowledge := func() {
+			for i, f := range n1.Replication.Followers {
+				f.Match = c.matches[i]
+			}
+		}
+		world.Turn(n1, append(script.Fill(70, 100), acknowledge)...)
+		world.Settle()
+		if cut := n1.Log.First() - 1; cut != c.cut {
+			t.Fatalf("The snapshot is of entry 100, the previous one of 30, and Keep is 10. Three followers have got to %v, where 0 stands for a dead one.\n"+
+				"n1 cut its log at %d, and should have at %d. The live follower that is furthest behind decides, wherever it is in the list.", c.matches, cut, c.cut)
+		}
+	}
+}

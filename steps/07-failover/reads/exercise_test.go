@@ -1,0 +1,186 @@
+package reads_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/script/cluster07"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/07-failover/reads"
+)
+
+// These tests judge exercise 7.3. They look at what reads return, and leave the order of the messages to the answer.
+
+// cluster is a few nodes, of which n1 leads at first.
+type cluster struct {
+	*script.World
+	t         *testing.T
+	questions int // how many ReadIndex messages have arrived
+}
+
+func newCluster(t *testing.T, nodes string) *cluster {
+	line := "cluster nodes=" + nodes
+	c := &cluster{World: cluster07.Begin(script.Line{Words: strings.Fields(line)}), t: t}
+	c.do(line)
+	return c
+}
+
+// do carries out lines of a conversation.
+func (c *cluster) do(lines ...string) {
+	for _, line := range lines {
+		require.NoError(c.t, c.Do(script.Line{World: c.World, Words: strings.Fields(line)}), line)
+	}
+}
+
+// run lets time pass. Every message arrives at once, except those that isLate selects, which run returns.
+func (c *cluster) run(d time.Duration, isLate func(node.Message) bool) (late []node.Message) {
+	const step = 5 * time.Millisecond
+	for range d / step {
+		for n := 0; len(c.InFlight) > 0; n++ {
+			require.Less(c.t, n, 10000, "The nodes never stop sending messages.")
+			m := c.InFlight[0]
+			c.InFlight = c.InFlight[1:]
+			if isLate(m) {
+				late = append(late, m)
+				continue
+			}
+			if _, isQuestion := m.Body.(reads.ReadIndex); isQuestion {
+				c.questions++
+			}
+			c.Arrive(m)
+		}
+		c.Pass(step)
+	}
+	return late
+}
+
+func none(node.Message) bool { return false }
+
+func entriesForN3(m node.Message) bool {
+	_, is := m.Body.(replication.Append)
+	return is && m.To == 3
+}
+
+func answersAndEntriesForN3(m node.Message) bool {
+	_, is := m.Body.(reads.At)
+	return is || entriesForN3(m)
+}
+
+// read is a client's read of the key "seat".
+type read struct {
+	replies int
+	isTaken bool
+	err     error
+}
+
+func (r *read) isStale() bool { return r.replies > 0 && r.err == nil && !r.isTaken }
+
+func (c *cluster) read(at node.ID, level replication.Level) *read {
+	r := &read{}
+	c.Turn(c.Members[at-1], replication.Read{
+		Level: level,
+		Until: c.Now + 5*time.Second,
+		Look:  func(m *machine.Machine) { r.isTaken = m.Map.Get("seat").Version != 0 },
+		Reply: func(s replication.Shown) {
+			r.replies++
+			r.err = s.Err
+		},
+	})
+	return r
+}
+
+// mustBeFresh lets every message arrive. The read must then have shown that the seat is taken.
+func (c *cluster) mustBeFresh(r *read, story string) {
+	c.t.Helper()
+	c.run(time.Second, none)
+	switch {
+	case r.isStale():
+		c.t.Fatal(story)
+	case r.replies == 0:
+		c.t.Fatal("The network has worked for a second, and Bob's read at n3 still has no answer.")
+	case r.err != nil:
+		c.t.Fatalf("Bob's read at n3 could have been answered, and ends with an error: %v.", r.err)
+	}
+}
+
+func TestAFollowerShowsAWriteThatItHadMissed(t *testing.T) {
+	c := newCluster(t, "3")
+	c.do("write n1 put seat Alice")
+	c.run(10*time.Millisecond, entriesForN3)
+	last := c.Members[0].Log.Last()
+
+	r := c.read(3, reads.Linearizable)
+	c.run(100*time.Millisecond, entriesForN3)
+	c.mustBeFresh(r, "Alice was told that the seat is hers. Then Bob read at n3, which lacked her write, and saw a free seat.\n"+
+		"The read must wait until n3 has applied the entry that the leader names.")
+	if c.Members[0].Log.Last() != last {
+		t.Fatal("The leader's log has grown. A read must add nothing to it.")
+	}
+}
+
+func TestAnAnswerIsNoGoodForALaterRead(t *testing.T) {
+	c := newCluster(t, "3")
+	c.read(3, reads.Linearizable)
+	late := c.run(20*time.Millisecond, answersAndEntriesForN3)
+	c.do("write n1 put seat Alice")
+	c.run(10*time.Millisecond, answersAndEntriesForN3)
+
+	r := c.read(3, reads.Linearizable)
+	for _, m := range late {
+		c.Arrive(m)
+	}
+	c.mustBeFresh(r, "n3 asked the leader, and the answer was slow. Meanwhile Alice was told that the seat is hers, and then Bob read at n3.\n"+
+		"The old answer released his read too, and he saw a free seat. It is good only for the reads that came before the question.")
+}
+
+func TestANewLeaderNamesTheWritesOfTheOldOne(t *testing.T) {
+	c := newCluster(t, "3")
+	c.do("write n1 put seat Alice", "deliver n1 n2", "deliver n1 n3", "deliver n2 n1", "kill n1", "elect n2", "deliver n2 n3")
+
+	r := c.read(3, reads.Linearizable)
+	c.do("deliver n3 n2 last") // the question overtakes the Ack with which n2 could commit
+	c.mustBeFresh(r, "n1 told Alice that the seat is hers, and died. The new leader n2 had not applied her write yet when n3 asked how far it is.\n"+
+		"n2 named an entry before her write, and Bob saw a free seat at n3. Choose the entry only once the leader's own read has succeeded.")
+}
+
+func TestAReplacedLeaderDoesNotAnswer(t *testing.T) {
+	c := newCluster(t, "5")
+	c.do("cut n1 n2 n4 n5", "cut n3 n2 n4 n5", "elect n2", "write n2 put seat Alice", "deliver")
+
+	r := c.read(3, reads.Linearizable)
+	c.run(1500*time.Millisecond, none)
+	c.do("heal")
+	c.mustBeFresh(r, "n1 and n3 were cut off. The others elected n2, which told Alice that the seat is hers. Then Bob read at n3, and n3 asked n1.\n"+
+		"n1 answered although no quorum had confirmed it, and Bob saw a free seat. Answer only if the leader's own read succeeds.")
+}
+
+func TestAReadTakesOneQuestionAndNoPause(t *testing.T) {
+	c := newCluster(t, "3")
+	for i, which := range []string{"first", "second"} {
+		r := c.read(3, reads.Linearizable)
+		c.run(30*time.Millisecond, none)
+		if r.replies == 0 {
+			t.Fatalf("Every message arrives at once, and n3's %s read has no answer after 30 ms.\nTick sends no new question while r.asked is set.", which)
+		}
+		if c.questions > i+1 {
+			t.Fatal("n3 asked twice for one read. An answer is also good for a read that came at the very time of the question.")
+		}
+	}
+}
+
+func TestReadsAtOtherLevelsAreLeftAlone(t *testing.T) {
+	for _, level := range replication.Levels {
+		c := newCluster(t, "3")
+		r := c.read(3, level)
+		c.run(100*time.Millisecond, none)
+		if r.replies != 1 {
+			t.Fatalf("A read at the level %s got %d replies. Step 05 answers it, so Handle must queue only linearizable reads.", level, r.replies)
+		}
+	}
+}
