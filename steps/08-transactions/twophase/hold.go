@@ -5,12 +5,14 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// A transaction that writes nothing has no outcome to agree on. It only needs the keys in several
-// groups to stay unchanged while it looks at them. So it does not prepare, and is never in doubt. It
-// asks for a hold: shared locks that the group may abort whenever it likes, without asking anybody.
-// When the reader has finished, it releases the hold, and the answer says whether the hold lasted.
+// A transaction that only reads needs its keys in several groups to stay unchanged while it looks at
+// them. So it asks for a hold, looks, and releases the hold.
+//
+// A group stores a hold just as it stores a prepare: as a note in the state prepared, which locks the
+// keys. But a hold has no writes and no primary, so the group is never in doubt, and may abort the hold
+// without asking anybody. The reader learns of that when its release is refused.
 
-// hold locks the keys of p. It compares no versions: the reader looks afterwards.
+// hold locks the keys of p. Unlike prepare, it takes no vote, because the reader has seen nothing yet.
 func (m *Map) hold(v kv.Version, p Part, n note) kv.Result {
 	if n.state != unknown {
 		return m.repeat(v, p, n)
@@ -26,12 +28,14 @@ func (m *Map) hold(v kv.Version, p Part, n note) kv.Result {
 
 // release ends a hold. It says yes only if the keys have been locked all along.
 func (m *Map) release(v kv.Version, n note) kv.Result {
+	isStillHeld := n.state == prepared && n.part.Do == Hold
+	wasReleased := n.state == committed
 	switch {
-	case n.state == prepared && n.part.Do == Hold:
+	case isStillHeld:
 		return m.Try(v, mvcc.Txn{}, noteEnd(n.part, committed))
-	case n.state == committed:
+	case wasReleased:
 		return m.alreadyDone(v)
-	default:
+	default: // the hold was aborted, or there never was one
 		return m.refuse(v, n)
 	}
 }
