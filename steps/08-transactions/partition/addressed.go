@@ -93,16 +93,11 @@ func (a *addressed) scan(ctx context.Context, r kv.Range, ask func(context.Conte
 
 	fields, _ := url.ParseQuery(header) // a garbled share differs from ours
 	share := rebalance.Span{From: fields.Get("from"), To: fields.Get("to")}
-	if covered(share, r, page) != covered(a.share, r, page) {
+	keys := spans.OfPage(r, page) // a border outside these keys does not matter
+	if keys.Clip(share.From, share.To) != keys.Clip(a.share.From, a.share.To) {
 		return kv.Page{}, a.refresh(ctx, fmt.Errorf("group %q has %v, although the layout gives it %v", a.group.Name, share, a.share))
 	}
 	return page, nil
-}
-
-// covered returns the part of a share that a page of r speaks for. Borders elsewhere do not matter.
-func covered(share rebalance.Span, r kv.Range, page kv.Page) rebalance.Span {
-	keys := spans.OfPage(r, page)
-	return rebalance.Span{From: max(share.From, keys.From), To: min(share.End(), keys.Before)}
 }
 
 func (a *addressed) Moment() txn.Moment { return addressedReadSnapshot{a.remote.Moment(), a} }

@@ -50,20 +50,20 @@ func expectsAllKeys(r *http.Request) bool {
 // checkComplete returns an error if the client would take page for all keys in r, although another
 // group may have some of them.
 func (s *Store) checkComplete(ctx context.Context, state rebalance.State, r kv.Range, page kv.Page) error {
-	if !state.Joined() || isWithin(state.Layout.Share(state.Group), r, page) {
+	if !state.Joined() {
 		return nil
 	}
+
+	share := state.Layout.Share(state.Group)
+	keys := spans.OfPage(r, page)
+	hasAllKeys := keys.Clip(share.From, share.To) == keys
 	switch {
+	case hasAllKeys:
+		return nil
 	case s.name == "":
 		return misdirected("group %q does not have all keys in this range, and this node can't say which: start it with -group %[1]s", state.Group)
 	case exchangeOf(ctx).expectsAllKeys:
 		return misdirected("group %q does not have all keys in this range: to scan all groups, start the shell of step 08 with -group %[1]s", state.Group)
 	}
 	return nil
-}
-
-// isWithin reports whether share holds every key that a page of r speaks for.
-func isWithin(share rebalance.Span, r kv.Range, page kv.Page) bool {
-	keys := spans.OfPage(r, page)
-	return share.From <= keys.From && (share.To == "" || keys.Before <= share.To)
 }

@@ -13,3 +13,12 @@ func OfPage(r kv.Range, page kv.Page) Span {
 	}
 	return s
 }
+
+// Clip returns the part of s that lies in a group's share. If to is "", the share has no end.
+func (s Span) Clip(from, to string) Span {
+	s.From = max(s.From, from)
+	if to != "" {
+		s.Before = min(s.Before, to)
+	}
+	return s
+}

@@ -16,3 +16,16 @@ func TestAPageSpeaksOnlyForTheKeysUpToItsLastIfThereAreMore(t *testing.T) {
 	assert.Equal(t, spans.Span{"ab\x00", "ac\x00"}, spans.OfPage(r, kv.Page{Items: items, More: true}))
 	assert.Equal(t, spans.Span{"ab\x00", "a\xff"}, spans.OfPage(r, kv.Page{Items: items}))
 }
+
+func TestAShareClipsAPageOnlyWhereItsBordersFallInside(t *testing.T) {
+	keys := spans.Span{"c", "m"}
+	assert.Equal(t, keys, keys.Clip("a", "z"))
+	assert.Equal(t, keys, keys.Clip("c", "m"))
+	assert.Equal(t, spans.Span{"d", "k"}, keys.Clip("d", "k"))
+	assert.Equal(t, spans.Span{"d", "m"}, keys.Clip("d", ""))
+}
+
+func TestAShareWithoutAnEndHoldsEvenAPrefixAfterAllKeys(t *testing.T) {
+	keys := spans.OfPage(kv.Range{Prefix: "\xff"}, kv.Page{})
+	assert.Equal(t, keys, keys.Clip("m", ""))
+}
