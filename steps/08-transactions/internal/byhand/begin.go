@@ -3,6 +3,7 @@
 package byhand
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,74 +22,63 @@ import (
 var errInsideBegin = errors.New(`this line would be a second transaction, which the one since "begin" can neither commit nor undo; ` +
 	`to write in another group, type a plain put, or end this transaction first`)
 
-// inside reports whether a begin is waiting for its commit or abort.
-func (c *coordinator) inside() bool { return c.desk.Unfinished() != nil }
+// insideBegin reports whether a begin is waiting for its commit or abort.
+func (c *coordinator) insideBegin() bool { return c.desk.Unfinished() != nil }
 
-// writes reports whether the shell's own transaction writes, or may have been meant to.
-func (c *coordinator) writes() bool {
+// deskWrites reports whether the shell's own transaction writes, or may have been meant to.
+func (c *coordinator) deskWrites() bool {
 	tx, isIntact := c.desk.Store.(*txn.Tx)
 	if !isIntact {
-		return c.inside() // the line that has spoilt it may have been a write
+		return c.insideBegin() // the line that has spoilt it may have been a write
 	}
 	t := tx.Conditions()
 	return len(t.Put) > 0 || len(t.Delete) > 0
 }
 
-// unlessWriting returns a verb by hand that is refused inside a transaction that writes.
-func (c *coordinator) unlessWriting(run runner) runner {
-	return func(ctx context.Context, args []shell.Word, out io.Writer) error {
-		if c.writes() {
-			return errInsideBegin
-		}
-		err := run(ctx, args, out)
-
-		r, _ := parse(args) // run has reported any mistake
-		if c.inside() && c.byName[r.name] != nil {
-			c.sinceBegin[r.name] = true
-		}
+// begin begins the shell's own transaction, and names the transactions by hand that its commit will not finish.
+func (c *coordinator) begin(ctx context.Context, args []shell.Word, out io.Writer) error {
+	if err := c.plain["begin"].Run(ctx, args, out); err != nil {
 		return err
 	}
-}
-
-// unlessHalf returns a plain commit that covers the other order: first a prepare, and then a write.
-func (c *coordinator) unlessHalf(commit runner) runner {
-	return func(ctx context.Context, args []shell.Word, out io.Writer) error {
-		for _, name := range slices.Sorted(maps.Keys(c.sinceBegin)) {
-			if c.byName[name].state == undecided && c.writes() {
-				return fmt.Errorf("this transaction would commit without %s, which you prepared by hand; abort, and use only one of the two ways", name)
-			}
+	for _, t := range c.sorted() {
+		t.usedSinceBegin = false
+		if !t.state.isFinal() {
+			fmt.Fprintf(out, "note: %s, which you prepared by hand, is not part of this transaction\n", t.name)
 		}
-		return commit(ctx, args, out)
 	}
+	return nil
 }
 
-// beginning returns a begin that also names the transactions by hand which its commit will not finish.
-func (c *coordinator) beginning(begin runner) runner {
-	return func(ctx context.Context, args []shell.Word, out io.Writer) error {
-		if err := begin(ctx, args, out); err != nil {
-			return err
+// plainCommit commits the shell's own transaction, unless that first prepared by hand and then wrote.
+func (c *coordinator) plainCommit(ctx context.Context, args []shell.Word, out io.Writer) error {
+	for _, t := range c.sorted() {
+		if t.usedSinceBegin && !t.state.isFinal() && c.deskWrites() {
+			return fmt.Errorf("this transaction would commit without %s, which you prepared by hand; abort, and use only one of the two ways", t.name)
 		}
-		clear(c.sinceBegin)
-		for _, name := range slices.Sorted(maps.Keys(c.byName)) {
-			if c.byName[name].state == undecided {
-				fmt.Fprintf(out, "note: %s, which you prepared by hand, is not part of this transaction\n", name)
-			}
-		}
-		return nil
 	}
+	return c.end(ctx, c.plain["commit"], args, out)
 }
 
-// ending returns a plain commit or abort that also names the transactions by hand which its answer does not cover.
-func (c *coordinator) ending(end runner) runner {
-	return func(ctx context.Context, args []shell.Word, out io.Writer) error {
-		err := end(ctx, args, out)
-		if c.inside() {
-			return err
-		}
-		for _, name := range slices.Sorted(maps.Keys(c.sinceBegin)) {
-			fmt.Fprintf(out, "note: %s was not part of this transaction, and %s\n", name, c.byName[name].state)
-		}
-		clear(c.sinceBegin)
+func (c *coordinator) plainAbort(ctx context.Context, args []shell.Word, out io.Writer) error {
+	return c.end(ctx, c.plain["abort"], args, out)
+}
+
+// end runs the desk's commit or abort, and names the transactions by hand that its answer does not cover.
+func (c *coordinator) end(ctx context.Context, verb shell.Verb, args []shell.Word, out io.Writer) error {
+	err := verb.Run(ctx, args, out)
+	if c.insideBegin() {
 		return err
 	}
+	for _, t := range c.sorted() {
+		if t.usedSinceBegin {
+			fmt.Fprintf(out, "note: %s was not part of this transaction, and %s\n", t.name, t.state)
+		}
+		t.usedSinceBegin = false
+	}
+	return err
+}
+
+// sorted returns the transactions by hand, in the order of their names.
+func (c *coordinator) sorted() []*transaction {
+	return slices.SortedFunc(maps.Values(c.byName), func(a, b *transaction) int { return cmp.Compare(a.name, b.name) })
 }

@@ -1,0 +1,216 @@
+//go:build !js
+
+package byhand
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/08-transactions/internal/unsent"
+	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/twophase"
+)
+
+// state is what the coordinator knows about a transaction's outcome. A transaction may move from
+// undecided to refused, and from either to one of the last three states, which are final.
+type state int
+
+const (
+	undecided state = iota // every group that was asked has voted yes
+	refused                // the primary has refused the commit without a vote, so a late copy may still commit
+	unknown                // the primary has not answered the commit
+	committed
+	aborted
+)
+
+func (s state) isFinal() bool { return s != undecided && s != refused }
+
+func (s state) String() string {
+	switch s {
+	case unknown:
+		return "may have committed"
+	case committed:
+		return "has committed"
+	case aborted:
+		return "is aborted"
+	}
+	return "is undecided"
+}
+
+// transaction is what the coordinator remembers under a name.
+type transaction struct {
+	name    string
+	id      string // the name with a random ending, because a group may know the name from another shell
+	primary string
+	asked   map[string]*mvcc.Txn // the groups that may have prepared, with their shares
+	state   state
+
+	usedSinceBegin bool // whether a line has named it inside the shell's own transaction
+}
+
+// sendPrepare asks a group to vote. Anything but a yes aborts the transaction.
+func (c *coordinator) sendPrepare(ctx context.Context, r request, out io.Writer) error {
+	t := c.byName[r.name]
+	if t == nil {
+		t = &transaction{name: r.name, id: r.name + "-" + rand.Text()[:8], primary: r.primary, asked: map[string]*mvcc.Txn{}}
+	}
+	switch {
+	case r.share == nil || r.primary == "":
+		return shell.UsageError("it needs a put and a primary")
+	case t.state.isFinal() || t.primary != r.primary:
+		return fmt.Errorf("the name %s is taken: it %s, with primary %s; choose a new name", t.name, t.state, t.primary)
+	case t.asked[r.group] != nil:
+		return fmt.Errorf(`%s has voted on %s, and a group votes only once; to write two of its keys, abort %[2]s and use "begin"`, r.group, t.name)
+	case t.state == refused:
+		return errAskPrimary(t)
+	}
+
+	_, err := c.groups.PostPart(ctx, r.group, twophase.Part{ID: t.id, Do: twophase.Prepare, Primary: t.primary, Txn: r.share})
+	conflict, votedNo := errors.AsType[*mvcc.Conflict](err)
+	if err != nil && !votedNo && !errors.Is(err, kv.ErrUnknown) {
+		return err // the group has not been asked, so the line can be corrected
+	}
+	c.byName[t.name] = t
+	t.asked[r.group] = r.share
+
+	switch {
+	case votedNo:
+		t.state = aborted
+		fmt.Fprintf(out, "no: %v, so %s is aborted\n", conflict, t.name)
+	case err != nil:
+		t.state = aborted
+		return fmt.Errorf("%s has not voted, so %s is aborted: %v", r.group, t.name, err)
+	default:
+		fmt.Fprintf(out, "yes: %s has prepared %s, and is in doubt\n", r.group, t.name)
+	}
+	return nil
+}
+
+// sendCommit asks the primary to decide, or tells another group that the primary has committed.
+func (c *coordinator) sendCommit(ctx context.Context, r request, out io.Writer) error {
+	t, err := c.find(r)
+	switch {
+	case err != nil:
+		return err
+	case r.group == t.primary:
+		return c.commitAtPrimary(ctx, r, t, out)
+	case !t.state.isFinal():
+		return fmt.Errorf("%s is undecided: first commit it at its primary, %s", t.name, t.primary)
+	case t.state != committed:
+		return errFinal(t)
+	case r.share != nil:
+		return shell.UsageError(r.group + " has its put from the prepare")
+	}
+	return c.tell(ctx, r.group, t, twophase.Commit, out)
+}
+
+// commitAtPrimary sends the request that decides.
+func (c *coordinator) commitAtPrimary(ctx context.Context, r request, t *transaction, out io.Writer) error {
+	if t.state.isFinal() {
+		return errFinal(t)
+	}
+	if r.share == nil {
+		return shell.UsageError("the primary has not prepared, so its commit needs a put")
+	}
+	if err := c.checkNothingLeftOut(r); err != nil {
+		return err
+	}
+
+	_, err := c.groups.PostPart(ctx, t.primary, twophase.Part{ID: t.id, Do: twophase.Commit, Txn: r.share})
+	conflict, votedNo := errors.AsType[*mvcc.Conflict](err)
+	hadEnded := votedNo && len(conflict.Keys) == 0
+	switch {
+	case errors.Is(err, kv.ErrUnknown):
+		t.state = unknown
+		return err
+	case hadEnded && t.state == refused:
+		return errAskPrimary(t)
+	case hadEnded:
+		t.state = aborted
+		fmt.Fprintf(out, "conflict: too late, %s was aborted\n", t.name)
+	case votedNo:
+		t.state = aborted
+		fmt.Fprintf(out, "conflict: %v, so %s is aborted\n", conflict, t.name)
+	case unsent.Is(err):
+		return err // it has no copies, so the transaction is as it was
+	case err != nil:
+		t.state = refused
+		return err
+	default:
+		t.state = committed
+		fmt.Fprintf(out, "ok, %s has committed\n", t.name)
+	}
+	return nil
+}
+
+// sendAbort tells a group that the transaction is aborted, if it can no longer commit.
+func (c *coordinator) sendAbort(ctx context.Context, r request, out io.Writer) error {
+	t, err := c.find(r)
+	switch {
+	case err != nil:
+		return err
+	case r.share != nil:
+		return shell.UsageError("it takes no put")
+	case t.state == committed || t.state == unknown:
+		return errFinal(t)
+	case t.state == refused && r.group != t.primary:
+		return errAskPrimary(t)
+	case t.state == refused:
+		return c.abortAtPrimary(ctx, t, out)
+	}
+	t.state = aborted // only this shell could commit it, and now it never will
+	return c.tell(ctx, r.group, t, twophase.Abort, out)
+}
+
+// abortAtPrimary decides a transaction whose commit was refused: either this abort or a late copy of the commit is first.
+func (c *coordinator) abortAtPrimary(ctx context.Context, t *transaction, out io.Writer) error {
+	_, err := c.groups.PostPart(ctx, t.primary, twophase.Part{ID: t.id, Do: twophase.Abort})
+	_, tooLate := errors.AsType[*mvcc.Conflict](err)
+	switch {
+	case tooLate:
+		t.state = committed
+		fmt.Fprintf(out, "conflict: too late, %s has committed\n", t.name)
+	case err != nil:
+		return err
+	default:
+		t.state = aborted
+		fmt.Fprintf(out, "ok, %s knows that %s %s\n", t.primary, t.name, t.state)
+	}
+	return nil
+}
+
+// tell sends a group the outcome of t.
+func (c *coordinator) tell(ctx context.Context, group string, t *transaction, outcome twophase.Do, out io.Writer) error {
+	if _, err := c.groups.PostPart(ctx, group, twophase.Part{ID: t.id, Do: outcome}); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "ok, %s knows that %s %s\n", group, t.name, t.state)
+	return nil
+}
+
+// find returns the transaction that r, a commit or an abort, is about.
+func (c *coordinator) find(r request) (*transaction, error) {
+	t := c.byName[r.name]
+	switch {
+	case r.primary != "":
+		return nil, shell.UsageError("only a prepare names the primary")
+	case t == nil:
+		return nil, fmt.Errorf("no group has voted on %s: prepare it first, in this shell", r.name)
+	case r.group != t.primary && t.asked[r.group] == nil:
+		return nil, fmt.Errorf("%s has no part in %s", r.group, r.name)
+	}
+	return t, nil
+}
+
+func errAskPrimary(t *transaction) error {
+	return fmt.Errorf("a late copy of the refused commit may still commit %s, or have done so; find out with: abort %[1]s at %s", t.name, t.primary)
+}
+
+func errFinal(t *transaction) error {
+	return fmt.Errorf("%s %s, and you can't change that; a group that is in doubt will ask %s when somebody needs its key", t.name, t.state, t.primary)
+}
