@@ -2,11 +2,9 @@ package host
 
 import (
 	"cmp"
-	"fmt"
 	"log/slog"
 	"reflect"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -94,85 +92,54 @@ func (w *watch) logWarning() {
 	w.seen = warning
 }
 
-// rejoin explains how a node that belongs to another cluster can become a member.
-const rejoin = `If the cluster of %v is the one to keep, stop %v, start it with an empty directory, and add it as a member ("voter %[2]d", or POST /members)`
+// trouble is the reason why a node has long been without a leader.
+type trouble int
 
-// alarm returns the node's alarm. If two clusters have met, it adds what to do.
-func (w *watch) alarm() string {
-	r := w.node.Catchup.Replication
-	alarm := cmp.Or(w.obstacle(), r.Alarm(), w.node.Members.Fragility())
-	if alarm == "" {
-		return ""
-	}
+const (
+	noTrouble    trouble = iota
+	otherCluster         // the leader that it hears belongs to another cluster
+	noData               // it knows of no voters
+	leaseWait            // it may not yet help to choose a leader
+	tornLog              // its log has lost its end, so its vote may make no quorum
+	notYetVoter          // the leader went before making it a voter
+	noQuorum             // nothing is wrong with this node, so others must be missing
+)
 
-	for _, f := range r.Followers {
-		if f.Foreign && r.Leads {
-			return alarm + ". " + fmt.Sprintf(rejoin, r.Self, f.ID)
-		}
-	}
-	if w.metStranger() {
-		return alarm + ". " + fmt.Sprintf(rejoin, w.stranger, r.Self)
-	}
-	return alarm
-}
-
-// obstacle returns an alarm if the node has long been without a leader and knows why even a running majority
-// may not elect one. Otherwise it returns "".
-func (w *watch) obstacle() string {
+// diagnose returns the first trouble that the node has. For what to say about it, see advice.go.
+func (w *watch) diagnose() trouble {
 	m := w.node.Members
 	switch {
-	case !w.silent.Load() || w.metStranger() || len(m.Voters()) == 0:
-		return ""
+	case !w.silent.Load():
+		return noTrouble
+	case w.metStranger():
+		return otherCluster
+	case len(m.Voters()) == 0:
+		return noData
 	case w.waitsForLease():
-		return w.leaseAdvice()
+		return leaseWait
 	case m.LostIn() != 0:
-		const torn = "its log has lost its end, which may have been acknowledged, so its vote makes no quorum unless the candidate is sure to have everything from term %v. "
-		return fmt.Sprintf(torn, m.LostIn()) + w.advice()
+		return tornLog
 	case slices.Contains(m.Missing(), m.Self):
-		return "it had not become a voter when the leader went, and only a leader can make it one. " + w.advice()
+		return notYetVoter
 	}
-	return ""
+	return noQuorum
 }
+
+// twoClusters reports whether this node is one of two that have met: a leader, and a node of another cluster.
+func (w *watch) twoClusters() (leader, outsider node.ID, met bool) {
+	r := w.node.Catchup.Replication
+	for _, f := range r.Followers {
+		if f.Foreign && r.Leads {
+			return r.Self, f.ID, true
+		}
+	}
+	return w.stranger, r.Self, w.metStranger()
+}
+
+func (w *watch) metStranger() bool { return w.stranger != 0 && w.node.Now-w.strangerAt < longSilence }
 
 // waitsForLease reports whether this node may not yet help to choose a leader.
 func (w *watch) waitsForLease() bool { return w.node.Now < w.node.BoundUntil }
 
-// leaseAdvice explains that wait. Its words stay the same as time passes, so it is logged once.
-func (w *watch) leaseAdvice() string {
-	return fmt.Sprintf("%v may have granted a read lease before it was restarted, so it helps to choose no leader until %v after its start. "+
-		"Leave it running: a restart begins the wait again", w.node.Self, w.node.BoundUntil-w.startedAt)
-}
-
-func (w *watch) metStranger() bool {
-	return w.stranger != 0 && w.node.Now-w.strangerAt < longSilence
-}
-
-// advice explains how to get a leader if the node has long been without one. Otherwise it returns "".
-func (w *watch) advice() string {
-	m := w.node.Members
-	switch {
-	case !w.silent.Load():
-		return ""
-	case w.metStranger():
-		return fmt.Sprintf("%v leads another cluster. ", w.stranger) + fmt.Sprintf(rejoin, w.stranger, m.Self)
-	case len(m.Voters()) == 0:
-		return fmt.Sprintf("%v has no data and hears from no leader. Start the other nodes or, if none of them has any data, start one with -new", m.Self)
-	case w.waitsForLease():
-		return w.leaseAdvice()
-	case w.node.Now < w.node.BoundUntil+longSilence:
-		return "" // the election has only now become possible
-	}
-
-	var voters []string
-	for _, v := range m.Voters() {
-		voters = append(voters, v.ID.String())
-	}
-	needed := fmt.Sprintf("%d of the voters (%s) with whole logs, or else all of them", len(voters)/2+1, strings.Join(voters, ", "))
-	if w.node.Agent != nil {
-		needed = "the control plane and " + needed
-	}
-	return fmt.Sprintf(`%v hears from no leader, and a new one needs %s. Start or reconnect those that are missing. `+
-		`If all are running, see their status: one may be waiting for a lease. `+
-		`If too many voters are gone for good, restart the node whose log is most up to date with -force-new-cluster NODE:%s, which may lose writes (in the shell: "help force-new-cluster")`,
-		m.Self, needed, m.Log.ClusterID)
-}
+// electionIsOverdue reports whether an election has been possible for a long time.
+func (w *watch) electionIsOverdue() bool { return w.node.Now >= w.node.BoundUntil+longSilence }

@@ -1,0 +1,74 @@
+package host
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"zeyrho/steps/05-replication/node"
+)
+
+// alarm returns what is wrong with this node, or "". Merely lacking a quorum is no alarm.
+func (w *watch) alarm() string {
+	m := w.node.Members
+	var alarm string
+	switch w.diagnose() {
+	case leaseWait:
+		alarm = w.leaseAdvice()
+	case tornLog:
+		alarm = fmt.Sprintf("its log has lost its end, which may have been acknowledged, so its vote makes no quorum "+
+			"unless the candidate is sure to have everything from term %v. %s", m.LostIn(), w.advice())
+	case notYetVoter:
+		alarm = "it had not become a voter when the leader went, and only a leader can make it one. " + w.advice()
+	default:
+		alarm = cmp.Or(w.node.Catchup.Replication.Alarm(), m.Fragility())
+	}
+
+	if leader, outsider, met := w.twoClusters(); met && alarm != "" {
+		return alarm + ". " + rejoinAdvice(leader, outsider)
+	}
+	return alarm
+}
+
+// advice explains how to get a leader if the node has long been without one. Otherwise it returns "".
+func (w *watch) advice() string {
+	switch w.diagnose() {
+	case otherCluster:
+		return fmt.Sprintf("%v leads another cluster. %s", w.stranger, rejoinAdvice(w.stranger, w.node.Self))
+	case noData:
+		return fmt.Sprintf("%v has no data and hears from no leader. Start the other nodes or, if none of them has any data, start one with -new", w.node.Self)
+	case leaseWait:
+		return w.leaseAdvice()
+	case tornLog, notYetVoter, noQuorum:
+		if w.electionIsOverdue() {
+			return w.quorumAdvice()
+		}
+	}
+	return ""
+}
+
+func rejoinAdvice(leader, outsider node.ID) string {
+	return fmt.Sprintf(`If the cluster of %v is the one to keep, stop %v, start it with an empty directory, `+
+		`and add it as a member ("voter %[2]d", or POST /members)`, leader, outsider)
+}
+
+// leaseAdvice stays the same as time passes, so that it is logged once.
+func (w *watch) leaseAdvice() string {
+	return fmt.Sprintf("%v may have granted a read lease before it was restarted, so it helps to choose no leader until %v after its start. "+
+		"Leave it running: a restart begins the wait again", w.node.Self, w.node.BoundUntil-w.startedAt)
+}
+
+func (w *watch) quorumAdvice() string {
+	var voters []string
+	for _, v := range w.node.Members.Voters() {
+		voters = append(voters, v.ID.String())
+	}
+	needed := fmt.Sprintf("%d of the voters (%s) with whole logs, or else all of them", len(voters)/2+1, strings.Join(voters, ", "))
+	if w.node.Agent != nil {
+		needed = "the control plane and " + needed
+	}
+	return fmt.Sprintf(`%v hears from no leader, and a new one needs %s. Start or reconnect those that are missing. `+
+		`If all are running, see their status: one may be waiting for a lease. `+
+		`If too many voters are gone for good, restart the node whose log is most up to date with -force-new-cluster NODE:%s, which may lose writes (in the shell: "help force-new-cluster")`,
+		w.node.Self, needed, w.node.Log.ClusterID)
+}
