@@ -15,9 +15,10 @@ var (
 	speaker  = regexp.MustCompile(`(?m)^=== (?:RUN|CONT|NAME) +(\S+)\n`) // names the test whose lines follow
 	logEntry = regexp.MustCompile(`(?m)^    \S+\.go:\d+: ?(.*\n(?:        .*\n)*)`)
 	dump     = regexp.MustCompile(`(?m)^(SIGQUIT|panic|fatal error): .*`) // the stacks follow
-	call     = regexp.MustCompile(`(?m)^zeyrho/steps/\S*/([^/\s]+)\(.*\)\n\s+\S*/(\w+\.go):(\d+)`)
+	call     = regexp.MustCompile(`(?m)^zeyrho/steps/\S*/([^/\s]+)\(.*\)\n\s+.*/(\w+\.go):(\d+)`)
 	literal  = regexp.MustCompile(`\[\.\.\.\]|(\.func\d+|\.\d+|-range\d+)+$`) // what the compiler adds to a function's name
 	echo     = regexp.MustCompile(`^\S+:\d+:\n(  .*\n)*  ----\n`)             // under -v, package datadriven repeats each move that went well
+	sleeper  = regexp.MustCompile(`(?m)^goroutine .*\[sleep[,\]].*\n(.+\n)*`) // the stack of a goroutine in time.Sleep
 	gotWant  = regexp.MustCompile(`(?s)\ngot:\n(.*?)\nwant:\n(.*?)\nFAIL`)
 )
 
@@ -48,23 +49,53 @@ func explain(output, hang string, functions []string) failure {
 		return failure{test: name, output: complaint(output, name), why: name + " fails"}
 	}
 
-	name := lastSpeaker(output[:at[0]])
-	f := failure{test: name, isCutShort: true}
-	name = cmp.Or(name, "a test")
-	place := placeIn(output[at[1]:], functions)
-	if hang != "" {
-		f.why = name + " never ends: it " + hang
-		if !strings.Contains(hang, place) {
-			f.output = fmt.Sprintf("Look for an endless loop or wait in %s.\n", place)
+	said, reason, stacks := output[:at[0]], output[at[0]:at[1]], output[at[1]:]
+	f := failure{test: lastSpeaker(said), isCutShort: true}
+	name := cmp.Or(f.test, "a test")
+	switch {
+	case hasFailedBefore(saidBy(said, f.test), reason):
+		f.why, f.output = name+" fails", complaint(said, f.test)
+	case hang != "":
+		f.why, f.output = explainHang(hang, reason, stacks, functions)
+		f.why = name + " " + f.why
+	default:
+		crash, _, _ := strings.Cut(reason, " [recovered")
+		f.why, f.output = name+" crashes", crash+"\n"
+		if place, _ := placeIn(stacks, functions); place != "" {
+			f.output += "in " + place + "\n"
 		}
-		return f
-	}
-	crash, _, _ := strings.Cut(output[at[0]:at[1]], " [recovered")
-	f.why, f.output = name+" crashes", crash+"\n"
-	if place != "" {
-		f.output += "in " + place + "\n"
 	}
 	return f
+}
+
+// hasFailedBefore reports whether a test had found something wrong before its program ended for the given reason.
+// The hang or the crash is then only a consequence.
+func hasFailedBefore(said, reason string) bool {
+	hasReturned := strings.Contains(reason, "main bubble goroutine has exited") // as package synctest says
+	return strings.Contains(said, "\tError Trace:") || hasReturned && logEntry.MatchString(said)
+}
+
+// explainHang says why a test was ended, without naming the test, and where to look. It says “never” only if that is certain,
+// or if the test has used up its processor time.
+func explainHang(hang, reason, stacks string, functions []string) (why, advice string) {
+	isWaiting := strings.HasPrefix(hang, "waits")
+	sleepers := strings.Join(sleeper.FindAllString(stacks, -1), "")
+	if place, isListed := placeIn(sleepers, functions); isWaiting && isListed {
+		return "takes too long: it sleeps in " + place, "The test was stopped, because it did little but sleep. It may call your function many times.\n"
+	}
+
+	why = "never ends: it " + hang
+	if where, found := strings.CutPrefix(hang, "waits for ever"); found && strings.HasPrefix(reason, "SIGQUIT") {
+		why = "takes too long: it was still waiting" + where
+	}
+	place, isListed := placeIn(stacks, functions)
+	switch {
+	case isWaiting && !isListed && functions != nil:
+		advice = "Your function is not running. Has it left something undone that others wait for, such as releasing a lock?\n"
+	case !strings.Contains(hang, place):
+		advice = fmt.Sprintf("Look for an endless loop or wait in %s.\n", place)
+	}
+	return why, advice
 }
 
 // firstFailure returns the first test that has failed, down to its subtest, or "".
@@ -86,8 +117,8 @@ func lastSpeaker(output string) (name string) {
 }
 
 // placeIn returns the innermost call of one of the functions in some stacks, such as "kv.Update, store.go:57".
-// Without one, it returns the innermost call of any function of a step, or "".
-func placeIn(stacks string, functions []string) (place string) {
+// Without one, it returns the innermost call of any function of a step, or "", and isListed is false.
+func placeIn(stacks string, functions []string) (place string, isListed bool) {
 	for _, m := range call.FindAllStringSubmatch(stacks, -1) {
 		function, file, line := literal.ReplaceAllString(m[1], ""), m[2], m[3]
 		if strings.HasSuffix(file, "_test.go") {
@@ -98,11 +129,11 @@ func placeIn(stacks string, functions []string) (place string) {
 			here += ":" + line
 		}
 		if slices.Contains(functions, function[strings.LastIndex(function, ".")+1:]) {
-			return here
+			return here, true
 		}
 		place = cmp.Or(place, here)
 	}
-	return place
+	return place, false
 }
 
 // complaint returns what a test has said, in whole lines. Of testify's reports, only the first is kept, and shortened.

@@ -48,7 +48,17 @@ var findings = []struct {
 	{regexp.MustCompile(`^Target error should not be in err chain:\nfound: (.*)\nin chain: (.*)`), "The error must not wrap %s, but it is %s"},
 	{regexp.MustCompile(`^func .* should not panic\n\s*Panic value:\s*(.*)`), "It panics: %s"},
 	{regexp.MustCompile(`^func .* should panic`), "It does not panic"},
-	{regexp.MustCompile(`^Should be (?:true|false)`), ""},
+	{regexp.MustCompile(`^An error is expected but got nil`), "Expected an error, but got none"},
+	{regexp.MustCompile(`^Error (".*") does not contain (".*")`), "Expected an error that says %[2]s, but got %[1]s"},
+	{regexp.MustCompile(`^"(.*)" is not greater than "(.*)"`), "Expected more than %[2]s, but got %[1]s"},
+	{regexp.MustCompile(`^"(.*)" is not greater than or equal to "(.*)"`), "Expected at least %[2]s, but got %[1]s"},
+	{regexp.MustCompile(`^"(.*)" is not less than "(.*)"`), "Expected less than %[2]s, but got %[1]s"},
+	{regexp.MustCompile(`^"(.*)" is not less than or equal to "(.*)"`), "Expected at most %[2]s, but got %[1]s"},
+	{regexp.MustCompile(`(?s)^".*" should have (\d+) item\(s\), but has (\d+)`), "Expected %s, but got %s"},
+	{regexp.MustCompile(`^Should not be: (.*)`), "Expected anything but %s"},
+	{regexp.MustCompile(`^Should be empty, but was 0x`), ""}, // a channel, of which testify knows only the address
+	{regexp.MustCompile(`^(?:Should be (?:empty|zero), but was|Expected nil, but got:) (.*)`), "Expected nothing, but got %s"},
+	{regexp.MustCompile(`^(?:Should be (?:true|false)|Should NOT be empty|Should not be zero|Expected value not to be nil|Condition never satisfied)`), ""},
 }
 
 // finding returns a sentence for the field Error, or "".
@@ -86,16 +96,17 @@ func readable(value string) string {
 	return value
 }
 
-// sentence gives text a capital, a full stop and a line break, unless it is empty.
+// sentence gives text a capital, a full stop if it needs one, and a line break, unless it is empty.
 func sentence(text string) string {
 	if text == "" {
 		return ""
 	}
-	letters := []rune(strings.TrimSuffix(text, "."))
-	if len(letters) > 0 {
-		letters[0] = unicode.ToUpper(letters[0])
+	letters := []rune(text)
+	letters[0] = unicode.ToUpper(letters[0])
+	if !strings.ContainsRune(".?…", letters[len(letters)-1]) {
+		letters = append(letters, '.')
 	}
-	return string(letters) + ".\n"
+	return string(letters) + "\n"
 }
 
 // quoteCheck stands in for a message. It quotes the line of the test at which trace begins.

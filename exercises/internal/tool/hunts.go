@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -28,6 +29,9 @@ const (
 	medium = "medium" // the run names the promise, and you must find who keeps it
 	hard   = "hard"   // cause and symptom are far apart
 )
+
+// minutesFor says roughly how long a hunt of each difficulty takes.
+var minutesFor = map[string]int{easy: 15, medium: 30, hard: 45}
 
 // offered is a few hunts from every step. Each breaks a promise that its chapter is about.
 var offered = []offer{
@@ -63,6 +67,16 @@ func title(e exercise.Exercise) string {
 	return e.Title
 }
 
+// minutes returns how long an exercise takes. For a hunt on offer, that depends on its difficulty.
+func minutes(e exercise.Exercise) int {
+	for _, o := range offered {
+		if o.id == e.ID {
+			return minutesFor[o.difficulty]
+		}
+	}
+	return e.Minutes
+}
+
 // hunts returns the hunts' numbers and nothing else: a title would give the answer away.
 func hunts() (ranges string) {
 	all, _ := exercise.All(".")
@@ -89,37 +103,81 @@ func tryHunt(e exercise.Exercise, base string) error {
 	}
 
 	fmt.Printf("%s %s. The bug is in %s.\n", e.ID, title(e), stepOf(e.Bug))
+	if _, err := sh(`go build -o /dev/null "$@"`, theirs...); err != nil {
+		return buildFailure(err)
+	}
 	var run strings.Builder
 	err = play(&run, e.Cell)
 	if _, harmed := errors.AsType[*exec.ExitError](err); harmed {
-		return tellHarm(e, run.String(), err)
+		return tellHarm(e, run.String())
 	}
-	fmt.Print(run.String())
 	if err != nil {
+		fmt.Print(run.String())
 		return err
 	}
-	if show(os.Stdout, "go", append([]string{"test", "-vet=off"}, theirs...)...) != nil { // a repair that breaks something else is not a repair
-		return errors.New("not yet: that run is as it should be, but a test fails\nAgain:  go test " + strings.Join(theirs, " "))
+	fmt.Print("The scenario passes. Running the tests of the code that you have changed.\n\n")
+	return testRepair(e, theirs)
+}
+
+// testRepair returns the first test of the packages that fails. A repair that breaks something else is not a repair.
+func testRepair(e exercise.Exercise, packages []string) error {
+	const standing = "The scenario no longer finds the bug. But this test passes on our code, and fails on yours.\n"
+	for _, pkg := range packages {
+		e.Package = path.Clean(pkg)
+		if _, err := climb(".", e, 0); err != nil { // a hunt has no milestones, so this only builds
+			return err
+		}
+		if err := untilFailure(e, ".", "", standing); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// tellHarm shows why the harness has refused a hunt: a story if one fails, and otherwise the harness's run.
-// A hunt with a page gets both, because the page is about the run.
-func tellHarm(e exercise.Exercise, run string, verdict error) error {
+// runFile keeps all that the harness has printed about the latest try of a hunt.
+const runFile = ".build/hunt.txt"
+
+// tellHarm shows why the harness has refused a hunt: a story if one fails, and otherwise the end of the harness's run.
+func tellHarm(e exercise.Exercise, run string) error {
 	story, err := e.Harm(context.Background(), ".")
 	remember(e, "story", story != "")
-	if story != "" {
-		fmt.Print("\n", story)
+	if story == "" {
+		story = shortRun(run)
 	}
-	if story == "" || e.Dir != "" {
-		fmt.Print(run)
-		if err != nil {
-			fmt.Fprintln(os.Stderr, err)
-		}
-		return verdict
+	fmt.Print("\n", story)
+	if step := strings.TrimPrefix(e.Cell.Column[:2], "0"); "4" <= step && step <= "7" {
+		fmt.Printf("Try a guess:     make sandbox-%s\n", step)
 	}
-	return errors.New("\nnot yet: the harness finds this bug too\nIts longer run:  go run ./harness " + strings.Join(runOf(e.Cell), " "))
+	err = errors.Join(err, os.WriteFile(runFile, []byte(run), 0o644))
+	return errors.Join(err, fmt.Errorf("\nnot yet: the scenario %s still fails. Its whole run is in %s", e.Cell.Scenario, runFile))
+}
+
+// Parts of what the harness prints about a run.
+var (
+	question   = regexp.MustCompile(`(?m)^\S+ × .*?\): (.*)`)
+	event      = regexp.MustCompile(`(?m)^ +\d+\.\d+s  .*\n`)
+	violations = regexp.MustCompile(`(?m)^  \S+: violation\n(  .*\n)*`)
+	shrinkNote = regexp.MustCompile(`(?m)^.*To cut it down: (.*)\n`)
+)
+
+// shortRun returns a run's question, its last events and its violations. If it finds no violation, it returns all of the run.
+func shortRun(run string) string {
+	const maxEvents = 8
+	asked, found := question.FindStringSubmatch(run), violations.FindString(run)
+	if asked == nil || found == "" {
+		return run
+	}
+	text := asked[1] + "\n\n"
+	events := event.FindAllString(shrinkNote.ReplaceAllString(run, ""), -1)
+	if len(events) > maxEvents {
+		text += "The run ends like this:\n"
+		events = events[len(events)-maxEvents:]
+	}
+	text += strings.Join(events, "") + found + "\n"
+	if m := shrinkNote.FindStringSubmatch(run); m != nil {
+		text += "A simpler run:   " + m[1] + "\n"
+	}
+	return text
 }
 
 // stepOf returns the folder of the step whose code has the bug. That may be an earlier step than the one that fails.
@@ -142,16 +200,30 @@ func stepOf(b *zoo.Bug) string {
 const storyHint = `Read the story that make try tells, up to its ✗. Which earlier move should have prevented that answer?
 Find the code that handles that move.`
 
-// lesson returns what a solved hunt has taught, in whole lines.
+// lesson returns what a solved hunt has taught, in whole lines: where the bug was, what it did, which rule
+// it broke, and who else has met it.
 func lesson(e exercise.Exercise) string {
-	rule, _ := os.ReadFile(filepath.Join(".build", "withheld", e.ID)) // see Exercise.Harm
-	text := fmt.Sprintf("\nThe bug was this: %s\n", e.Bug.Title)
-	if len(rule) > 0 {
-		return fmt.Sprintf("%s\nIts story was about this rule.\n%s", text, rule)
+	text := fmt.Sprintf("\nThe bug was in %s.\n%s\n\n", strings.Join(functionsWith(e.Bug), " and "), e.Bug.Title)
+	if e.Bug.Wild != "" {
+		text += fmt.Sprintf("Outside this course: %s\n\n", e.Bug.Wild)
+	}
+	if rule, _ := os.ReadFile(filepath.Join(".build", "withheld", e.ID)); len(rule) > 0 { // see Exercise.Harm
+		return fmt.Sprintf("%sThe story was about this rule.\n%s", text, rule)
 	}
 	inside := "docs/inside/" + path.Base(stepOf(e.Bug)) + ".md"
 	if _, missing := os.Stat(inside); missing == nil {
 		text += "read:  " + inside + "\n"
 	}
 	return text
+}
+
+// functionsWith returns the functions that a bug changes, such as "snapshot.Publish".
+func functionsWith(b *zoo.Bug) (names []string) {
+	for _, edit := range b.Edits {
+		name := path.Base(edit.In)
+		if strings.Contains(name, ".") && !slices.Contains(names, name) { // without a dot, it is a package
+			names = append(names, name)
+		}
+	}
+	return names
 }

@@ -54,3 +54,45 @@ func TestAHuntNamesTheStepThatHasItsBug(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "steps/05-replication", stepOf(e.Bug), "step 07 fails, but the bug is in code that it imports")
 }
+
+func TestAHarderHuntTakesLonger(t *testing.T) {
+	of := func(id string) int { return minutes(exercise.Exercise{ID: id, Minutes: 20}) }
+	require.Less(t, of("hunt-4.23"), of("hunt-4.19"))
+	require.Less(t, of("hunt-4.19"), of("hunt-4.24"))
+	require.Equal(t, 20, of("4.2"))
+}
+
+func TestALongRunIsCutToItsEndAndNamesOneSeed(t *testing.T) {
+	const violation = "  inside: violation\n    recovery: n1 cannot start\n    from its disk\n"
+	run := "\n$ judge run -seeds 1\npower-loss × 06 (sim world, seed 1): The power fails (at n1): is it all there?\n" +
+		strings.Repeat("    1.007s    early\n", 70) + strings.Repeat("    2.269s    late\n", 8) +
+		"    2.358s    this is number 2. To cut it down: go run ./harness shrink -seed 2\n" +
+		violation + "\n‼ FAILED in 0.2 s.\nAgain: go run ./harness replay -seed 1\n"
+	require.Equal(t, "The power fails (at n1): is it all there?\n\nThe run ends like this:\n"+strings.Repeat("    2.269s    late\n", 8)+
+		violation+"\nA simpler run:   go run ./harness shrink -seed 2\n", shortRun(run))
+	require.Equal(t, "the store does not start\n", shortRun("the store does not start\n"))
+}
+
+func TestARepairThatBreaksATestIsExplainedLikeAnExercise(t *testing.T) {
+	_, word := newCountingDesk(t)
+	repaired := func() error { return testRepair(exercise.Exercise{}, []string{"./steps/01-a/greet"}) }
+	word("return ``")
+	require.ErrorContains(t, repaired(), "Word is silent.\nSay something.\n\nThe scenario no longer finds the bug.")
+	word("return hello")
+	require.ErrorIs(t, repaired(), errBuild)
+	word("return `hello`")
+	require.NoError(t, repaired())
+}
+
+func TestTheLessonOfAHuntNamesItsFunctionAndWhatTheZooKnows(t *testing.T) {
+	t.Chdir(repository)
+	all, err := exercise.All(".")
+	require.NoError(t, err)
+	for _, e := range all {
+		if e.Bug != nil {
+			require.Regexp(t, `The bug was in \w+\.\w`, lesson(e), e.ID)
+			require.Contains(t, lesson(e), e.Bug.Title)
+			require.Contains(t, lesson(e), e.Bug.Wild)
+		}
+	}
+}

@@ -13,7 +13,7 @@ func climb(root string, e exercise.Exercise, had int) (passed int, err error) {
 	// If somebody has removed all tests, they all pass; changedTests notices that later.
 	// Inlining is off, because the stack of an endless loop can lack a function that was inlined.
 	if _, err = sh(`rm -f "$2"; cd "$1"; go test -c -vet=off -gcflags=-l -ldflags "-s -w" -o "$2" .; test -x "$2" || install /dev/null "$2"`, root+"/"+e.Package, testProgram()); err != nil {
-		return 0, fmt.Errorf("%w\n\n%w", err, errBuild)
+		return 0, buildFailure(err)
 	}
 	for i, m := range e.Climb {
 		for _, name := range m.Tests {

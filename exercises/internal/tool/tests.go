@@ -30,6 +30,17 @@ var errEndedEarly = errors.New("the program exits before its tests have run to t
 // reachedTheEnd reports whether a test program has given its verdict. An answer that exits may leave the status 0 too.
 func reachedTheEnd(output string) bool { return strings.Contains(output, "PASS\n") }
 
+// machineTrouble matches what the go command says if a build fails whatever the code is.
+var machineTrouble = regexp.MustCompile(`no space left on device|dis[ck] quota exceeded|read-only file system|permission denied|cannot allocate memory|signal: killed|dial tcp`)
+
+// buildFailure returns the error for a build that has failed with err. It wraps errBuild only if the code is to blame.
+func buildFailure(err error) error {
+	if trouble := machineTrouble.FindString(err.Error()); trouble != "" {
+		return fmt.Errorf("%w\n\ninconclusive: Go cannot build on this machine (%s), which says nothing about your answer", err, trouble)
+	}
+	return fmt.Errorf("%w\n\n%w", err, errBuild)
+}
+
 // failure is the error of a test that fails.
 type failure struct {
 	test       string // the test's full name; empty if unknown
@@ -82,9 +93,6 @@ func ownTests(e exercise.Exercise) (passed int, err error) {
 		passed += r.passed
 		total += r.passed + r.failed
 		first = cmp.Or(first, r.wrong)
-		if r.isStuck {
-			first = r.wrong
-		}
 		if r.wrong != nil && r.wrong.isCutShort { // the others would most likely end in the same way
 			isComplete = false
 			break
@@ -167,7 +175,6 @@ func listTests(e exercise.Exercise, pattern string) (patterns []string, err erro
 // testRun is what became of one test and its subtests.
 type testRun struct {
 	passed, failed int // a test with subtests counts as those
-	isStuck        bool
 	wrong          *failure
 }
 
@@ -187,7 +194,7 @@ func runTest(root string, e exercise.Exercise, limit time.Duration, pattern, ski
 		}
 	}
 
-	r := testRun{isStuck: hang != ""}
+	var r testRun
 	r.passed, r.failed = count(output)
 	if err == nil && !reachedTheEnd(output) {
 		err = errEndedEarly

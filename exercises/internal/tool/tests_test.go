@@ -87,7 +87,8 @@ func TestAnEndlessLoopOrWaitIsReportedWithItsFunction(t *testing.T) {
 }
 
 func TestTheFalseLineOfAnEmptyLoopIsLeftOut(t *testing.T) {
-	assert.Equal(t, "kv.Update, update.go", placeIn("zeyrho/steps/01-map/kv.Update(0x1)\n\t/x/update.go:1 +0x1\n", nil))
+	place, _ := placeIn("zeyrho/steps/01-map/kv.Update(0x1)\n\t/x/update.go:1 +0x1\n", nil)
+	assert.Equal(t, "kv.Update, update.go", place)
 }
 
 func TestALoopIsBlamedOnTheExercisesFunctionAndNotOnWhatItCalls(t *testing.T) {

@@ -115,7 +115,7 @@ func begin(e exercise.Exercise, from string) error {
 	if err := enter(e, from); err != nil {
 		return err
 	}
-	fmt.Printf("%s %s (%d minutes)\n\n", e.ID, title(e), e.Minutes)
+	fmt.Printf("%s %s (%d minutes)\n\n", e.ID, title(e), minutes(e))
 	if e.Bug != nil {
 		fmt.Printf("  find   the bug in %s\n", stepOf(e.Bug))
 	}
