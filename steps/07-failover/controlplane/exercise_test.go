@@ -3,6 +3,8 @@ package controlplane_test
 import (
 	"fmt"
 	"os"
+	"slices"
+	"testing"
 	"text/tabwriter"
 	"time"
 
@@ -14,15 +16,22 @@ import (
 
 // The page of exercise 7.4 shows the output of this file's examples.
 
-// isElected reports whether a new plane accepts that n2 leads. logs holds the last index of each server that reports.
+// isElected reports whether a new plane accepts that n2 leads three voters. logs holds the last index of each server that reports.
 func isElected(mode controlplane.Stage, logs map[node.ID]uint64, diskOfN2 uint64) bool {
+	return isElectedAmong(3, mode, logs, diskOfN2)
+}
+
+func isElectedAmong(n node.ID, mode controlplane.Stage, logs map[node.ID]uint64, diskOfN2 uint64) bool {
 	env := script.New(1, script.Recipe{}).Members[0]
 	env.World.Now = time.Second
 	plane := controlplane.NewPlane(&node.Replica{Env: env}, &node.Outbox{}, controlplane.Config{Stage: mode})
 
 	old := node.Epoch(0).Next(1)
-	voters := []members.Voter{{ID: 1, Disk: 1}, {ID: 2, Disk: 2}, {ID: 3, Disk: 3}}
-	for _, voter := range []members.Voter{voters[2], {ID: 2, Disk: diskOfN2}} {
+	var voters []members.Voter
+	for id := node.ID(1); id <= n; id++ {
+		voters = append(voters, members.Voter{ID: id, Disk: uint64(id)})
+	}
+	for _, voter := range slices.Concat(voters[2:], []members.Voter{{ID: 2, Disk: diskOfN2}}) {
 		if last, reports := logs[voter.ID]; reports {
 			plane.Handle(node.Message{From: voter.ID, Body: controlplane.Report{
 				Epoch: old.Next(2), Leads: voter.ID == 2, Last: node.Position{Index: last, Epoch: old},
@@ -62,4 +71,13 @@ func Example_elects() {
 	// longest   9                  no report          the same    false
 	// any       8                  9                  the same    true
 	// any       9                  8                  a new one   false
+}
+
+func TestHalfOfTheVotersAreNotEnough(t *testing.T) {
+	if isElectedAmong(4, controlplane.Longest, map[node.ID]uint64{2: 9, 3: 8}, 2) {
+		t.Fatal("Two of four voters agree to n2, and it is elected. It takes more than half: the other two could elect a leader too.")
+	}
+	if !isElectedAmong(4, controlplane.Longest, map[node.ID]uint64{2: 9, 3: 8, 4: 8}, 2) {
+		t.Fatal("Three of four voters agree to n2, and it is not elected. That is more than half.")
+	}
 }

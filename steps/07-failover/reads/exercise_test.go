@@ -184,3 +184,16 @@ func TestReadsAtOtherLevelsAreLeftAlone(t *testing.T) {
 		}
 	}
 }
+
+// This test is advice. See the type questions for how such an answer comes about.
+func TestAnAnswerForAnEarlierProcessIsIgnored(t *testing.T) {
+	c := newCluster(t, "3")
+	old := reads.At{Sent: c.Now + time.Hour, At: c.Members[0].Log.Last()}
+	c.do("write n1 put seat Alice")
+	c.run(10*time.Millisecond, entriesForN3)
+
+	r := c.read(3, reads.Linearizable)
+	c.Arrive(node.Message{From: 1, To: 3, Body: old})
+	c.mustBeFresh(r, "n3 asked the leader, and restarted with its clock set back. The old answer then seemed newer than Bob's read, and he saw a free seat.\n"+
+		"Ignore an answer unless r.open.answeredBy says that this process has asked for it.")
+}
