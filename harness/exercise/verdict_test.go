@@ -103,7 +103,7 @@ type judge struct{ dir, program string }
 
 func newJudge(t *testing.T, root string, e exercise.Exercise, answers []zoo.Bug) judge {
 	j := judge{filepath.Join(root, e.Package), filepath.Join(t.TempDir(), "test")}
-	out, err := run(j.dir, "go", "test", "-c", "-vet=off", "-overlay", plant(t, root, answers...), "-o", j.program)
+	out, err := run(j.dir, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay", plant(t, root, answers...), "-o", j.program)
 	require.NoError(t, err, out)
 	return j
 }

@@ -26,7 +26,7 @@ func (s Subject) Harmless() (map[string]string, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	return parseList(string(text))
+	return ParseList(string(text))
 }
 
 // Harmless returns the harmless mutants of the stage.
@@ -36,10 +36,10 @@ func Harmless() (map[string]string, error) { return Subject{}.Harmless() }
 var leftToTheJudge string
 
 // LeftToTheJudge returns the stage's other mutants that the simulator's default seeds do not find, and why.
-func LeftToTheJudge() (map[string]string, error) { return parseList(leftToTheJudge) }
+func LeftToTheJudge() (map[string]string, error) { return ParseList(leftToTheJudge) }
 
-// parseList reads paragraphs, each of which has one or more names and then an indented reason.
-func parseList(text string) (map[string]string, error) {
+// ParseList reads paragraphs, each of which has one or more names and then an indented reason.
+func ParseList(text string) (map[string]string, error) {
 	reasons := map[string]string{}
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
 		if strings.HasPrefix(paragraph, "#") {

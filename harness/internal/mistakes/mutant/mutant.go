@@ -1,6 +1,6 @@
 // Package mutant generates the mutants of stage 08 and of the parts after it, and lists the harmless ones.
 //
-// It only generates them. The program in mutation/ asks the judge about each.
+// It only generates them. The program in mutation/ asks the judge about each. A test of package exercise mutates our answers to the exercises.
 package mutant
 
 import (
@@ -60,7 +60,7 @@ func (s Source) mutantsBeyond(base Source, wanted func(name string) bool) ([]Mut
 			continue
 		}
 		added := addedLines(base[file], s[file])
-		for _, mutation := range mutationsIn(p.fset, p.files[file], s[file]) {
+		for _, mutation := range mutationsIn(p.fset, p.files[file], s[file], noMore) {
 			isNew := slices.Contains(added[mutation.firstLine-1:mutation.lastLine], true)
 			if name := file + " " + mutation.name; isNew && wanted(name) && p.compilesWith(file, mutation.text) {
 				mutated := maps.Clone(s)

@@ -51,12 +51,12 @@ func TestEveryListBelongsToASubject(t *testing.T) {
 }
 
 func TestAListNeedsOneReasonForEachName(t *testing.T) {
-	reasons, err := parseList("# A comment.\n\na\nb\n\tIt is\n\tfine.\n")
+	reasons, err := ParseList("# A comment.\n\na\nb\n\tIt is\n\tfine.\n")
 	require.NoError(t, err)
 	assert.Equal(t, map[string]string{"a": "It is fine.", "b": "It is fine."}, reasons)
 
 	for _, wrong := range []string{"a\n", "a\n\nb\n\tFine.", "a\n\tFine.\nb", "a\n\tFine.\n\na\n\tFine."} {
-		_, err := parseList(wrong)
+		_, err := ParseList(wrong)
 		assert.Error(t, err, wrong)
 	}
 }
