@@ -140,11 +140,13 @@ func TestAnAnswerIsNoGoodForALaterRead(t *testing.T) {
 }
 
 func TestANewLeaderNamesTheWritesOfTheOldOne(t *testing.T) {
-	c := newCluster(t, "3")
-	c.do("write n1 put seat Alice", "deliver n1 n2", "deliver n1 n3", "deliver n2 n1", "kill n1", "elect n2", "deliver n2 n3")
+	c := newCluster(t, "5")
+	c.do("write n1 put seat Alice", "deliver n1 n2", "deliver n1 n3", "deliver n2 n1", "deliver n3 n1")
+	c.do("kill n1", "elect n2", "deliver n2 n3") // n3 follows n2, and neither knows that the write is committed
 
 	r := c.read(3, reads.Linearizable)
-	c.do("deliver n3 n2 last") // the question overtakes the Ack with which n2 could commit
+	c.do("deliver n3 n2 last")
+	c.run(100*time.Millisecond, entriesForN3)
 	c.mustBeFresh(r, "n1 told Alice that the seat is hers, and died. The new leader n2 had not applied her write yet when n3 asked how far it is.\n"+
 		"n2 named an entry before her write, and Bob saw a free seat at n3. Choose the entry only once the leader's own read has succeeded.")
 }
