@@ -173,7 +173,7 @@ func All(root string) (all []Exercise, err error) {
 
 var (
 	heading = regexp.MustCompile(`^# (\d\.\d) (.+)\n`)
-	minutes = regexp.MustCompile(`(?m)^(?:\*|- Minutes: )(\d+)`)
+	minutes = regexp.MustCompile(`(?m)^(?:[*_]|- Minutes: )(\d+)`)
 	field   = regexp.MustCompile("(?m)^- ([A-Z][a-z ]+): (.+)")
 	stage   = regexp.MustCompile("(?m)^\\| *\\d+ *\\| *([^|]+?) *\\|([^|]*`Test[^|]+)\\|")
 	goFile  = regexp.MustCompile(`\w+\.go`)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 
 	"zeyrho/harness/exercise"
@@ -66,9 +67,9 @@ func sh(script string, args ...string) (string, error) {
 }
 
 // remember keeps a note about an exercise; git deletes it along with the branch. Losing a note
-// costs a hint at worst.
+// costs a hint at worst. If another terminal has left the exercise, the note is about other code and is dropped.
 func remember(e exercise.Exercise, name string, value any) {
-	_, _ = sh(`git config "branch.$1.$2" "$3"`, branches+e.ID, name, fmt.Sprint(value))
+	_, _ = sh(`test "$(git branch --show-current)" = "$1"; git config "branch.$1.$2" "$3"`, branches+e.ID, name, fmt.Sprint(value))
 }
 
 // recall returns a note, or "" if there is none.
@@ -76,6 +77,9 @@ func recall(e exercise.Exercise, name string) string {
 	value, _ := sh(`git config "branch.$1.$2"`, branches+e.ID, name)
 	return value
 }
+
+// pullCorrections merges our latest commits into an exercise. Where we have changed our answer, the reader's stays.
+const pullCorrections = "git pull --no-rebase -X ours origin main"
 
 // checkedOut returns the current branch, or an error if leaving it could lose something.
 func checkedOut() (string, error) {
@@ -104,6 +108,9 @@ Or, without a network, make this folder one:  git init -b main && git add -A && 
 		status, _ := sh("git status --untracked-files=no")
 		err = errors.New("finish what is under way here, or go to a branch (git switch main); then try again. Git says:\n" + status)
 	}
+	if busy == "MERGE_HEAD" && strings.HasPrefix(branch, branches) {
+		err = fmt.Errorf("%w\n\nIf this is a pull of our corrections, keep your side:  git merge --abort && %s", err, pullCorrections)
+	}
 	return branch, err
 }
 
@@ -112,11 +119,33 @@ Or, without a network, make this folder one:  git init -b main && git add -A && 
 func refuseUncommitted() error {
 	changes, err := sh(`changed=$(git diff --name-only)
 		test -n "$changed" || git add --update
-		git status --porcelain --untracked-files=all`)
-	if err == nil && changes != "" {
-		return errors.New("you have uncommitted changes. Commit them, or put them aside with git stash -u (git stash pop brings them back); then begin again:\n" + changes)
+		git status --porcelain --untracked-files=normal`)
+	if err != nil || changes == "" {
+		return err
 	}
-	return err
+	edits, err := sh(`git diff --name-only --diff-filter=a HEAD -- steps`)
+	if err != nil {
+		return err
+	}
+	advice := "Commit them, or put them aside with git stash -u (git stash pop brings them back)."
+	if edits != "" { // after a commit, a lab's edit would break the exercise and every later lab
+		advice = "If you have forgotten to undo a lab's edit:  git restore --staged --worktree steps\n" +
+			"To keep your changes, put them aside with git stash -u (git stash pop brings them back)."
+	}
+	var listed []string
+	for _, line := range lines(changes) {
+		listed = append(listed, strings.TrimSpace(line))
+	}
+	return fmt.Errorf("you have uncommitted changes:\n  %s\n%s Then begin again", strings.Join(few(listed), "\n  "), advice)
+}
+
+// few shortens a list that would push the advice off the screen.
+func few(all []string) []string {
+	const most = 8
+	if len(all) <= most+1 {
+		return all
+	}
+	return append(slices.Clone(all[:most]), fmt.Sprintf("and %d more", len(all)-most))
 }
 
 // putAside saves the work on the current exercise, and returns the branch that it came from.
@@ -139,17 +168,44 @@ func enter(e exercise.Exercise, from string) (err error) {
 	if err != nil {
 		return err
 	}
-	if _, missing := sh(`git rev-parse --verify "refs/heads/$1"`, branch); missing != nil {
+	_, missing := sh(`git rev-parse --verify "refs/heads/$1"`, branch)
+	switch {
+	case missing == nil:
+		fmt.Println("You have begun this exercise before: here is your work.")
+	case isOnlyPushed(branch):
+		fmt.Printf("You have begun this exercise elsewhere: here is your work from origin/%s.\n", branch)
+		_, err = sh(`git branch --no-track "$1" "refs/remotes/origin/$1"`, branch)
+	default:
 		if err = create(e, branch, home); err == nil && home == from {
 			_, _ = harness() // build it here, where most of it is already compiled
 		}
-	} else {
-		fmt.Println("You have begun this exercise before: here is your work.")
 	}
 	if err == nil {
 		err = goTo(branch)
 	}
+	if err == nil && isBehindPushed(e.ID) {
+		fmt.Printf("There is newer work on origin. To get it:  git pull --no-rebase origin %s\n", branch)
+	}
 	return err
+}
+
+// isOnlyPushed reports whether origin has work on an exercise that this clone has never had. A reader who
+// has renamed her branch has had it, and wants to start afresh.
+func isOnlyPushed(branch string) bool {
+	_, no := sh(`first=$(git log -1 --format=%H --grep="^begun: $2$" "refs/remotes/origin/$1" --)
+		holders=$(git for-each-ref --contains "${first:-refs/remotes/origin/$1}" refs/heads)
+		test -z "$holders"`, branch, strings.TrimPrefix(branch, branches))
+	return no == nil
+}
+
+// isBehindPushed reports whether origin continues the open exercise with commits that this clone lacks.
+func isBehindPushed(id string) bool {
+	o, err := originOf(id)
+	if err != nil {
+		return false
+	}
+	newer, err := sh(`git merge-base --is-ancestor "$2" "$1"; git rev-list -1 "HEAD..$1"`, "refs/remotes/origin/"+branches+id, o.begun)
+	return err == nil && newer != ""
 }
 
 // create creates an exercise's branch in a separate working tree, so that nothing of yours is
@@ -179,21 +235,24 @@ func create(e exercise.Exercise, branch, home string) error {
 }
 
 func goTo(branch string) error {
-	_, err := sh(`git switch --no-overwrite-ignore "$1"`, branch)
+	from, err := sh(`from=$(git branch --show-current); git switch --no-overwrite-ignore "$1" >&2; echo "$from"`, branch)
 	if err != nil {
 		return fmt.Errorf("%w\nNothing is lost. If that branch is gone, pick another with git switch", err)
 	}
 	fmt.Printf("You are on the branch %s.\n", branch)
+	if from != branch {
+		fmt.Println("If a store or a sandbox is still running, start it again: it has the old code.")
+	}
 	if _, none := sh(`git stash list --format=%gs | grep -Ei "^(wip )?on $1: "`, branch); none == nil {
 		fmt.Println("You have put changes aside here: git stash pop brings them back.")
 	}
 	return nil
 }
 
-// progress returns a mark for every exercise that was begun or solved. A folder without git has none.
+// progress returns a mark for every exercise that was begun or solved, here or on origin. A folder without git has none.
 func progress() (map[string]string, error) {
 	marks := map[string]string{}
-	titles, err := sh(`test ! -e .git || git log --format=%s "--branches=$1*"`, branches)
+	titles, err := sh(`test ! -e .git || git log --format=%s "--branches=$1*" "--remotes=origin/$1*"`, branches)
 	for _, title := range lines(titles) {
 		what, id, _ := strings.Cut(title, ": ")
 		marks[id] = max(marks[id], map[string]string{"begun": "…", "solved": "✓"}[what])
@@ -210,7 +269,7 @@ func save(title string, always bool) error {
 			git commit --quiet --allow-empty --no-verify --no-gpg-sign -m "$1"
 		fi`, title, fmt.Sprint(always))
 	if err == nil && files != "" {
-		fmt.Printf("Saved on the exercise's branch: %s\n", strings.ReplaceAll(files, "\n", ", "))
+		fmt.Printf("Saved on the exercise's branch: %s\n", strings.Join(few(lines(files)), ", "))
 	}
 	return err
 }

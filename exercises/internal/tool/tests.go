@@ -207,6 +207,9 @@ func runTest(root string, e exercise.Exercise, limit time.Duration, pattern, ski
 		pattern = strings.TrimSuffix(exercise.Pattern(f.test), "$") + "$"
 	}
 	f.again = fmt.Sprintf("go test ./%s -run '%s'", e.Package, pattern)
+	if hang != "" { // go test would let it run for ten minutes
+		f.again += " -timeout " + limit.String()
+	}
 	r.wrong = &f
 	return r
 }

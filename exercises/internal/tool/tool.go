@@ -5,21 +5,16 @@
 package tool
 
 import (
-	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"os/signal"
-	"strconv"
 	"strings"
 	"syscall"
-	"time"
 
 	"zeyrho/harness/exercise"
-	"zeyrho/harness/zoo"
 )
 
 const usage = `usage: go run ./exercises [list | 4.2 | hunt-1.15 | try | watch | hint | rescue | solution | leave]
@@ -28,14 +23,18 @@ Without an argument it lists the exercises and the numbers of all hunts; exercis
 // Main runs the verb that the command line names and returns the exit status.
 func Main() int {
 	os.Unsetenv("FULL") // it would lengthen a step's tests, and a verdict must not depend on that
-	err := run(os.Args[1:])
-	if _, said := errors.AsType[*exec.ExitError](err); err != nil && !said { // the harness has already explained, and said it best
-		fmt.Fprintln(os.Stderr, err)
-	}
-	if err != nil {
+	if err := run(os.Args[1:]); err != nil {
+		complain(err)
 		return 1
 	}
 	return 0
+}
+
+// complain prints an error, unless it is the exit status of a program that has explained itself.
+func complain(err error) {
+	if _, said := errors.AsType[*exec.ExitError](err); !said {
+		fmt.Fprintln(os.Stderr, err)
+	}
 }
 
 func run(args []string) error {
@@ -64,7 +63,7 @@ func run(args []string) error {
 		do = func(e exercise.Exercise) error { return begin(e, branch) }
 	}
 	if !here {
-		return fmt.Errorf("you are on the branch %s, which is not an exercise. make exercises lists them, and make exercise-4.2 begins or continues one", branch)
+		return noneOpen(branch)
 	}
 	e, err := exercise.Find(".", id)
 	if err != nil {
@@ -108,6 +107,9 @@ func list() error {
 		fmt.Printf("%1s %-9s %-46s %s\n", marks[h.id], h.id, h.symptom, h.difficulty)
 	}
 	fmt.Println("\n… begun   ✓ solved   make exercise-4.2 or make hunt-1.17 begins or continues one.")
+	if id, _ := openExercise(); id != "" { // git's complaint has been printed
+		fmt.Printf("%s is open. make try tests it, and make leave saves your work and brings our code back.\n", spoken(id))
+	}
 	return err
 }
 
@@ -138,175 +140,6 @@ func begin(e exercise.Exercise, from string) error {
 	}
 	fmt.Println("  type   make try, which shows what is wrong; see also make", verbs)
 	return nil
-}
-
-// try judges the work by the tests and, once they pass, by the harness, which shows what the code
-// does to a store. The first time, it shows the harm even if the tests fail, since that is the
-// point of the exercise.
-func try(e exercise.Exercise) error {
-	first := untouched(e)
-	base, err := baseOf(e.ID)
-	if err != nil {
-		return err
-	}
-	if wrong := withoutPrints(func() error { return judgeWork(e, base, first) }); wrong != nil {
-		return wrong
-	}
-	changed, err := changedTests(e, base)
-	if err != nil {
-		return err
-	}
-	if changed != nil {
-		return fmt.Errorf("\nnot yet: in these files, tests are missing or have changed: %s\nMove your additions to another file and get ours back:  git restore --source=%.12s -- %[1]s", strings.Join(changed, " "), base)
-	}
-	now, err := sh("git branch --show-current")
-	if err != nil {
-		return err
-	}
-	if now != branches+e.ID {
-		return fmt.Errorf("\nyou switched to the branch %s in the meantime, so nothing was saved. Go back with make exercise-%s and try again", now, e.ID)
-	}
-	if e.Bug != nil {
-		fmt.Print(lesson(e))
-	}
-	fmt.Println("\n✓ Solved. make solution shows ours, and make leave goes back.")
-	if err := save("solved: "+e.ID, true); err != nil {
-		return err
-	}
-	extra(e)
-	return nil
-}
-
-// judgeWork returns what is wrong with the work.
-func judgeWork(e exercise.Exercise, base string, isFirst bool) error {
-	if e.Bug != nil {
-		return tryHunt(e, base)
-	}
-	wrong := testAndAdvise(e)
-	switch {
-	case wrong == nil:
-		fmt.Println("The tests pass.")
-		return play(os.Stdout, e.Cell)
-	case isFirst && e.Climb == nil && !errors.Is(wrong, errBuild):
-		return withHarm(e, wrong)
-	}
-	return wrong
-}
-
-// testAndAdvise runs all tests that count. If they pass, it prints what the others advise.
-func testAndAdvise(e exercise.Exercise) error {
-	base, err := baseOf(e.ID)
-	if err != nil {
-		return err
-	}
-	e = withLaterTestsAsAdvice(e, ".", "HEAD", base)
-	wrong := tests(e, true)
-	if wrong == nil {
-		fmt.Print(advice(e))
-	}
-	return wrong
-}
-
-// withoutPrints runs judge while the learner's prints go to files, and says where those are.
-func withoutPrints(judge func() error) error {
-	end, err := exercise.DivertPrints(".", os.Args[1])
-	if err != nil {
-		return err
-	}
-	wrong := judge()
-	fmt.Print(end())
-	return wrong
-}
-
-// withHarm puts the exercise's story in place of a failed test's output. If there is no story, it shows the
-// harness's run instead. If the story ends well, the answer is nearly right, and the test says best what it lacks.
-func withHarm(e exercise.Exercise, wrong error) error {
-	story, err := e.Harm(context.Background(), ".")
-	f, isTest := errors.AsType[failure](wrong)
-	if story == "" && e.Story != "" && isTest {
-		return errors.Join(err, wrong)
-	}
-	if story == "" || !isTest {
-		showHarm(e.Cell)
-		return errors.Join(err, wrong)
-	}
-	fmt.Printf("This is what the code does to its clients:\n\n%s", story)
-	f.output = ""
-	return f
-}
-
-// showHarm shows what an answer that has failed a test does to a store. A run that finds nothing
-// is not shown, because its ✓ would pass for the verdict.
-func showHarm(c zoo.Cell) {
-	var story strings.Builder
-	if _, harmed := errors.AsType[*exec.ExitError](play(&story, c)); harmed {
-		fmt.Print(story.String())
-	}
-}
-
-// play runs a cell with our harness and your steps.
-func play(out io.Writer, c zoo.Cell) error {
-	if c.Scenario == "" {
-		return nil
-	}
-	judge, err := harness()
-	if err == nil {
-		fmt.Fprintf(os.Stderr, "Building your step, and running the scenario %s.\n", c.Scenario)
-		err = show(out, judge, runOf(c)...)
-	}
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 2 {
-		return errors.New("inconclusive: this run says nothing about your answer. Is the machine busy, or the store very slow? Type make try again")
-	}
-	return err
-}
-
-// runOf returns the arguments with which the harness runs a cell.
-func runOf(c zoo.Cell) []string {
-	return []string{"run", "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds), "-brief"}
-}
-
-// harness returns the path of the judging program. It is built once, not after every change to a
-// step. It builds the stores that it starts, and the steps compiled into it play no part in
-// judging.
-func harness() (string, error) {
-	tree, err := sh("git rev-parse HEAD:harness")
-	if err != nil {
-		return "", err
-	}
-	program := fmt.Sprintf(".build/judge-%.12s", tree)
-	if _, missing := os.Stat(program); missing == nil {
-		return program, nil
-	}
-	fmt.Fprintln(os.Stderr, "Building the harness, which takes a while the first time.")
-	_, err = sh(`rm -f .build/judge-*; go build -ldflags "-s -w" -o "$1" ./harness`, program)
-	return program, err
-}
-
-// watch judges the work by its tests whenever a file of their package has changed.
-func watch(e exercise.Exercise) error {
-	if e.Bug != nil {
-		return errors.New("a hunt has no tests to watch: type make try")
-	}
-	for before := ""; ; time.Sleep(300 * time.Millisecond) {
-		if now, _ := sh(`cksum "$1"/*.go`, e.Package); now != before {
-			before = now
-			clearScreen()
-			fmt.Printf("%s %s\n\n", e.ID, e.Title)
-			wrong := withoutPrints(func() error { return testAndAdvise(e) })
-			fmt.Println(cmp.Or(wrong, errors.New("✓ all tests that count pass. Now type make try: the harness has the last word")))
-			if wrong == nil {
-				extra(e)
-			}
-			fmt.Println("\nWaiting until you save a file. Ctrl-C ends this.")
-		}
-	}
-}
-
-// clearScreen removes the previous result from a terminal. A file or a pipe gets every result.
-func clearScreen() {
-	if info, err := os.Stdout.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
-		fmt.Print("\x1b[H\x1b[2J")
-	}
 }
 
 // untouched reports whether this is the first action on an exercise. It returns true only once.
@@ -347,7 +180,11 @@ func leave(e exercise.Exercise) error {
 	if err != nil {
 		return err
 	}
-	return goTo(home)
+	if err := goTo(home); err != nil {
+		return err
+	}
+	fmt.Printf("No exercise is open now. %s takes you back to your work.\n", opener(e.ID))
+	return nil
 }
 
 // show runs a command and prints it to out. Ctrl-C first ends the command, which may have to clean up,

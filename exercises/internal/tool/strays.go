@@ -1,0 +1,85 @@
+package tool
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/exercise"
+)
+
+// A stray is an edit that is not where the exercise is: a lab's edit that was never undone, or an answer in the wrong file.
+
+// strays returns paragraphs about the strays that may explain a failure, or "". They are only advice,
+// so a git that fails has none. Before the first verdict, nobody is expected to have written anything.
+func strays(e exercise.Exercise, isFirst bool) string {
+	o, err := originOf(e.ID)
+	if err != nil || o.begun == "" {
+		return ""
+	}
+	base, err := baseOf(e.ID)
+	if err != nil {
+		return ""
+	}
+	ours := oursBefore(base)
+	if e.Bug != nil { // any edit to the steps may be a guess, and to name the others would show where the bug is
+		return committedStrays(ours, base) + editedStrays(ours, base, []string{workFolder(e)})
+	}
+
+	names, _ := sh(`git diff-tree -r --name-only --no-commit-id "$1"`, o.begun)
+	own := lines(names)
+	edited := editedStrays(ours, base, own)
+	isWritten := slices.ContainsFunc(own, func(file string) bool { return !isAsIn(o.begun, file) })
+	if !isWritten && (edited != "" || !isFirst) {
+		edited += fmt.Sprintf("\nYour answer belongs in %s, where the starter is still unchanged.\n", strings.Join(own, " and "))
+	}
+	return committedStrays(ours, base) + edited
+}
+
+// oursBefore returns the latest commit up to base that is not the reader's. A fork's origin has her commits
+// too, so upstream comes first. Without a remote, the commits that change only the steps are taken for hers.
+func oursBefore(base string) string {
+	commit, _ := sh(`for branch in upstream/HEAD upstream/main origin/HEAD origin/main; do
+			git merge-base "$1" "refs/remotes/$branch" && exit
+		done
+		git rev-list -1 "$1" -- . ":!steps"`, base)
+	return cmp.Or(commit, base)
+}
+
+// committedStrays returns a paragraph about the reader's commits from before the exercise whose edits are still in the steps.
+func committedStrays(ours, base string) string {
+	files, _ := sh(`git diff-tree -r --name-only --diff-filter=M "$1" "$2" -- "steps/*.go" ":!*_test.go" |
+		while read -r file; do
+			if git diff-tree -p "$1" "$2" -- "$file" | git apply --reverse --check -C1 2>/dev/null; then echo "$file"; fi
+		done`, ours, base)
+	if files == "" {
+		return ""
+	}
+	commits, _ := sh(`git log --no-merges --format=%h "$@"`, append([]string{ours + ".." + base, "--"}, lines(files)...)...)
+	return fmt.Sprintf("\nBefore you began, you committed a change to %s.\nIf that is a lab's edit, even a right answer may fail. Take it back:\n  git revert --no-edit %s\n",
+		strings.Join(few(lines(files)), ", "), strings.Join(lines(commits), " "))
+}
+
+// editedStrays returns a paragraph about our Go files whose code has changed since base, apart from tests and the paths in own.
+func editedStrays(ours, base string, own []string) string {
+	args := []string{base, "--", "*.go", ":!*_test.go"}
+	for _, path := range own {
+		args = append(args, ":!"+path)
+	}
+	names, _ := sh(`git diff-index --name-only --diff-filter=a "$@"`, args...)
+	files := slices.DeleteFunc(lines(names), func(file string) bool { return isAsIn(base, file) || isAsIn(ours, file) })
+	if len(files) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("\nYou have changed code that this exercise is not about: %s.\nIf that is a slip or a lab's edit, copy what you want to keep, and undo it:\n  git restore --source=%.12s -- %s\n",
+		strings.Join(few(files), ", "), base, strings.Join(files, " "))
+}
+
+// isAsIn reports whether a file has the same code as in a commit. Comments and layout do not count.
+func isAsIn(commit, file string) bool {
+	was, _ := textAt(".", commit, file)
+	is, _ := os.ReadFile(file)
+	return slices.Equal(words(was), words(string(is)))
+}

@@ -1,0 +1,97 @@
+package tool
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/exercise"
+	"zeyrho/harness/zoo"
+)
+
+const (
+	page    = "exercises/01-a/1-hi/README.md"
+	starter = "exercises/01-a/1-hi/starter.go"
+
+	rule        = "steps/01-a/greet/rule.go"
+	withRule    = "package greet\n\nfunc allows(name string) bool {\n\tif name == `` {\n\t\treturn false\n\t}\n\treturn true\n}\n"
+	withoutRule = "package greet\n\nfunc allows(name string) bool {\n\treturn true\n}\n"
+)
+
+// newLabDesk returns a desk whose step has a rule that a lab deletes, and our answer to its exercise.
+func newLabDesk(t *testing.T) (d desk, answer string) {
+	d = newCourseDesk(t)
+	d.write(rule, withRule)
+	d.write("steps/01-a/greet/rule_test.go", "package greet\n\nimport \"testing\"\n\nfunc TestRule(t *testing.T) {\n\tif allows(``) {\n\t\tt.Fail()\n\t}\n}\n")
+	d.commitFile("README.md", "the course")
+	return d, contents(t, greet)
+}
+
+func TestALabsEditIsToBeUndoneAndNotCommitted(t *testing.T) {
+	d, _ := newLabDesk(t)
+	d.write(rule, withoutRule)
+	d.run("git", "add", rule)
+	said := d.refuses("1.1", "a lab's edit")
+	assert.NotContains(t, said, "Commit them")
+	d.obey(said, "git restore")
+	d.do("1.1")
+	assert.Equal(t, withRule, contents(t, rule))
+}
+
+func TestAFailureNamesALabsEditThatWasCommitted(t *testing.T) {
+	for name, hasRemote := range map[string]bool{"in a clone": true, "without a remote": false} {
+		t.Run(name, func(t *testing.T) {
+			d, answer := newLabDesk(t)
+			if hasRemote {
+				d.moveToClone("")
+			}
+			d.commitFile(rule, withoutRule)
+			d.do("1.1")
+			d.write(greet, strings.Replace(answer, "hello", "hi", 1))
+			d.obey(d.refuses("try", "you committed a change to "+rule), "git revert")
+			assert.NotContains(t, d.refuses("try", "TestWord fails"), rule)
+			d.write(greet, answer)
+			assert.Contains(t, d.do("try"), "Solved")
+		})
+	}
+}
+
+func TestAFailureNamesALabsEditFromDuringTheExercise(t *testing.T) {
+	d, answer := newLabDesk(t)
+	d.do("1.1")
+	d.write(greet, answer)
+	d.write(rule, withoutRule)
+	d.do("leave")
+	d.do("1.1")
+	said := d.refuses("try", "not about: "+rule+".\n")
+	assert.NotContains(t, said, "belongs in")
+	d.obey(said, "git restore")
+	assert.Contains(t, d.do("try"), "Solved")
+}
+
+func TestAnAnswerInTheWrongFileIsPointedToTheRightOne(t *testing.T) {
+	const right = "Your answer belongs in " + greet
+	d, answer := newLabDesk(t)
+	d.do("1.1")
+	d.write(rule, "// A remark.\n"+withRule)
+	assert.True(t, strings.HasSuffix(d.refuses("try", "not yet"), "$'\n"), "nothing follows the first verdict")
+	assert.NotContains(t, d.refuses("try", right), "not about", "she may not have saved it")
+
+	d.write(starter, answer)
+	assert.Contains(t, d.refuses("try", right), "not about: "+starter+".\n")
+}
+
+func TestAHuntsStraysDoNotShowWhereItsBugIs(t *testing.T) {
+	d, answer := newLabDesk(t)
+	d.commitFile(rule, withoutRule)
+	hunt := exercise.Exercise{ID: "hunt-1.1", Bug: &zoo.Bug{Edits: []zoo.Edit{{In: "greet.Word", Old: "hello", New: "hi"}}}}
+	require.NoError(t, create(hunt, branches+hunt.ID, "trunk"))
+	d.run("git", "switch", "-q", branches+hunt.ID)
+	require.NotEqual(t, answer, contents(t, greet))
+
+	note := strays(hunt, false)
+	assert.Contains(t, note, rule)
+	assert.NotContains(t, note, "greet.go")
+}

@@ -1,0 +1,171 @@
+package tool
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strconv"
+	"strings"
+
+	"zeyrho/harness/exercise"
+	"zeyrho/harness/zoo"
+)
+
+// try judges the work by the tests and, once they pass, by the harness, which shows what the code
+// does to a store. The first time, it shows the harm even if the tests fail, since that is the
+// point of the exercise.
+func try(e exercise.Exercise) error {
+	first := untouched(e)
+	base, err := baseOf(e.ID)
+	if err != nil {
+		return err
+	}
+	judged, err := takeStock()
+	if err != nil {
+		return err
+	}
+	wrong := withoutPrints(func() error { return judgeWork(e, base, first) })
+	if err := judged.checkSwitches(e); err != nil {
+		return err
+	}
+	if wrong != nil {
+		return withStrays(e, wrong, first)
+	}
+	changed, err := changedTests(e, base)
+	if err != nil {
+		return err
+	}
+	if changed != nil {
+		return fmt.Errorf("\nnot yet: in these files, tests are missing or have changed: %s\nMove your additions to another file and get ours back:  git restore --source=%.12s -- %[1]s", strings.Join(changed, " "), base)
+	}
+	if err := judged.checkFiles(); err != nil {
+		return err
+	}
+	if e.Bug != nil {
+		fmt.Print(lesson(e))
+	}
+	fmt.Println("\n✓ Solved. make solution shows ours, and make leave goes back.")
+	if err := save("solved: "+e.ID, true); err != nil {
+		return err
+	}
+	extra(e)
+	return nil
+}
+
+// withStrays puts a note after the verdict, if the cause may be an edit in the wrong place.
+func withStrays(e exercise.Exercise, wrong error, isFirst bool) error {
+	note := strays(e, isFirst)
+	if note == "" {
+		return wrong
+	}
+	complain(wrong)
+	return errors.New(strings.TrimSuffix(note, "\n"))
+}
+
+// judgeWork returns what is wrong with the work.
+func judgeWork(e exercise.Exercise, base string, isFirst bool) error {
+	if e.Bug != nil {
+		return tryHunt(e, base)
+	}
+	wrong := testAndAdvise(e)
+	switch {
+	case wrong == nil:
+		fmt.Println("The tests pass.")
+		return play(os.Stdout, e.Cell)
+	case isFirst && e.Climb == nil && !errors.Is(wrong, errBuild):
+		return withHarm(e, wrong)
+	}
+	return wrong
+}
+
+// testAndAdvise runs all tests that count. If they pass, it prints what the others advise.
+func testAndAdvise(e exercise.Exercise) error {
+	base, err := baseOf(e.ID)
+	if err != nil {
+		return err
+	}
+	e = withLaterTestsAsAdvice(e, ".", "HEAD", base)
+	wrong := tests(e, true)
+	if wrong == nil {
+		fmt.Print(advice(e))
+	}
+	return wrong
+}
+
+// withoutPrints runs judge while the learner's prints go to files, and says where those are.
+func withoutPrints(judge func() error) error {
+	end, err := exercise.DivertPrints(".", os.Args[1])
+	if err != nil {
+		return err
+	}
+	wrong := judge()
+	fmt.Print(end())
+	return wrong
+}
+
+// withHarm puts the exercise's story in place of a failed test's output. If there is no story, it shows the
+// harness's run instead. If the story ends well, the answer is nearly right, and the test says best what it lacks.
+func withHarm(e exercise.Exercise, wrong error) error {
+	story, err := e.Harm(context.Background(), ".")
+	f, isTest := errors.AsType[failure](wrong)
+	if story == "" && e.Story != "" && isTest {
+		return errors.Join(err, wrong)
+	}
+	if story == "" || !isTest {
+		showHarm(e.Cell)
+		return errors.Join(err, wrong)
+	}
+	fmt.Printf("This is what the code does to its clients:\n\n%s", story)
+	f.output = ""
+	return f
+}
+
+// showHarm shows what an answer that has failed a test does to a store. A run that finds nothing
+// is not shown, because its ✓ would pass for the verdict.
+func showHarm(c zoo.Cell) {
+	var story strings.Builder
+	if _, harmed := errors.AsType[*exec.ExitError](play(&story, c)); harmed {
+		fmt.Print(story.String())
+	}
+}
+
+// play runs a cell with our harness and your steps.
+func play(out io.Writer, c zoo.Cell) error {
+	if c.Scenario == "" {
+		return nil
+	}
+	judge, err := harness()
+	if err == nil {
+		fmt.Fprintf(os.Stderr, "Building your step, and running the scenario %s.\n", c.Scenario)
+		err = show(out, judge, runOf(c)...)
+	}
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 2 {
+		return errors.New("inconclusive: this run says nothing about your answer. Is the machine busy, or the store very slow? Type make try again")
+	}
+	return err
+}
+
+// runOf returns the arguments with which the harness runs a cell.
+func runOf(c zoo.Cell) []string {
+	return []string{"run", "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds), "-brief"}
+}
+
+// harness returns the path of the judging program. It is built once, not after every change to a
+// step. It builds the stores that it starts, and the steps compiled into it play no part in
+// judging.
+func harness() (string, error) {
+	tree, err := sh("git rev-parse HEAD:harness")
+	if err != nil {
+		return "", err
+	}
+	program := fmt.Sprintf(".build/judge-%.12s", tree)
+	if _, missing := os.Stat(program); missing == nil {
+		return program, nil
+	}
+	fmt.Fprintln(os.Stderr, "Building the harness, which takes a while the first time.")
+	_, err = sh(`rm -f .build/judge-*; go build -ldflags "-s -w" -o "$1" ./harness`, program)
+	return program, err
+}

@@ -1,0 +1,71 @@
+package tool
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"zeyrho/harness/exercise"
+)
+
+// watch judges the work by its tests whenever a Go file has changed. If another terminal opens another
+// exercise, it follows. It ends when none is open.
+func watch(e exercise.Exercise) error {
+	for before := ""; ; time.Sleep(300 * time.Millisecond) {
+		id, err := openExercise()
+		if err != nil {
+			return err
+		}
+		if id == "" {
+			fmt.Printf("\nNo exercise is open now, so there is nothing to watch. %s takes you back.\n", opener(e.ID))
+			return nil
+		}
+		if id != e.ID {
+			if e, err = exercise.Find(".", id); err != nil {
+				return err
+			}
+		}
+		if e.Bug != nil {
+			return errors.New("a hunt has no tests to watch: type make try")
+		}
+		if now := savedState(e); now != before {
+			isFirst := before == ""
+			before = now
+			showResult(e, isFirst)
+		}
+	}
+}
+
+// savedState returns a text that changes when a file of the exercise's package is saved, when any other Go file
+// begins or ceases to differ, and when git switches branches. It takes none of git's locks.
+func savedState(e exercise.Exercise) string {
+	switches, _ := countSwitches()
+	files, _ := sh(`git ls-files --modified -- "*.go"; cksum "$1"/*.go`, e.Package) // a file may vanish while it is saved
+	return switches + files
+}
+
+// showResult runs the tests and prints their verdict, unless the exercise was left while they ran.
+func showResult(e exercise.Exercise, isFirst bool) {
+	clearScreen()
+	fmt.Printf("%s %s\n\n", e.ID, e.Title)
+	wrong := withoutPrints(func() error { return testAndAdvise(e) })
+	if id, _ := openExercise(); id != e.ID { // watch reports the error
+		return
+	}
+	fmt.Println(cmp.Or(wrong, errors.New("✓ all tests that count pass. Now type make try: the harness has the last word")))
+	if wrong == nil {
+		extra(e)
+	} else {
+		fmt.Print(strays(e, isFirst))
+	}
+	fmt.Println("\nWaiting until you save a file. Ctrl-C ends this.")
+}
+
+// clearScreen removes the previous result from a terminal. A file or a pipe gets every result.
+func clearScreen() {
+	if info, err := os.Stdout.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
+		fmt.Print("\x1b[H\x1b[2J")
+	}
+}
