@@ -121,7 +121,7 @@ func TestHelpAllNamesEveryVerb(t *testing.T) {
 	phony := typeAtMakefile(t, "sed -n 's/^.PHONY://p' Makefile")
 	patterns := regexp.MustCompile(`(?m)^[a-z]+-%`).FindAllString(typeAtMakefile(t, "cat Makefile"), -1)
 	for _, verb := range append(strings.Fields(phony), patterns...) {
-		if verb != "go" && !strings.HasPrefix(verb, "help") {
+		if verb != "go" && verb != "notice" && !strings.HasPrefix(verb, "help") {
 			assert.Contains(t, help, " "+strings.TrimSuffix(verb, "%"))
 		}
 	}

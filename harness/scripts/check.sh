@@ -77,11 +77,6 @@ run_job() {
 	esac
 }
 
-exercise=$(git branch --show-current 2>/dev/null | sed -n 's|^exercise/||p')
-if [ -n "$exercise" ]; then
-	echo "You are in exercise $exercise: the tests that compare documents and bugs with the sources fail until you run make leave."
-fi
-
 for job in $jobs; do
 	run_job "$job"
 done
