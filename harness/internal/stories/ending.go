@@ -165,7 +165,7 @@ func (o Opening) explain(f failure) (text string) {
 	}
 
 	sections := o.change.Sections(f.About.Function)
-	if f.blamesRule() {
+	if f.blamesRule() && !o.change.IsHunt {
 		text += storyrun.Part("rule", f.About.Rule)
 		if f.About.Read != "" && (f.lacksRule || len(sections) == 0) {
 			sections = []string{f.About.Read}

@@ -78,3 +78,10 @@ func TestAnEndingClaimsOnlyWhatItsStoriesShow(t *testing.T) {
 		assert.Equal(t, c.isFinal, o.IsFinal(), c.stories)
 	}
 }
+
+func TestAnEndingKeepsAHuntsRuleToItself(t *testing.T) {
+	o := Opening{root: t.TempDir(), step: 1, change: change.Change{IsHunt: true}}
+	o.add(1, []storyrun.Run{failed("check misled")})
+	assert.Contains(t, o.String(), "✗ Bob")
+	assert.NotRegexp(t, "It must|page#", o.String())
+}

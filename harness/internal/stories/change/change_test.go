@@ -105,6 +105,38 @@ func TestWhatWasPulledThroughAForkIsNotTheReadersChange(t *testing.T) {
 	assert.True(t, c.find().IsEmpty(), c.find())
 }
 
+// begin commits a change to Map.Apply as the exercises' tool does. how is a flag of git checkout.
+func (c clone) begin(how, id string) {
+	c.Git("checkout", "--quiet", how, "exercise/"+id)
+	c.edit("m.write()", "m.Get()")
+	c.Git("-c", "user.name=Pat", "-c", "user.email=pat@example.org", "commit", "--quiet", "--all", "--message=begun: "+id)
+}
+
+func TestAStarterIsNotTheReadersChange(t *testing.T) {
+	c := newClone(t)
+	c.begin("-b", "1.1")
+	assert.Equal(t, "The exercise's branch changes Map.Apply, in "+file+":9.\n", c.find().String())
+	assert.False(t, c.find().IsHunt)
+	assert.Contains(t, c.edit("m.write()", "m.check()").String(), "You changed Map.Apply")
+}
+
+func TestAHuntsBugIsNeverNamed(t *testing.T) {
+	for _, id := range []string{"hunt-1.17", "2.5"} { // the second has a page
+		c := newClone(t)
+		c.begin("--orphan", id)
+		planted := c.find()
+		assert.True(t, planted.IsHunt)
+		assert.False(t, planted.IsEmpty(), "a failure is not the machine's fault")
+		assert.Empty(t, planted.WithCommits().Packages())
+		assert.Equal(t, "You have changed nothing here since the hunt planted its bug.\n", planted.String())
+
+		c.Write(file, strings.NewReplacer("m.write()", "m.Get()", "= 3", "= 4").Replace(code))
+		assert.Equal(t, "You changed limit, in "+file+":3.\n", c.find().WithCommits().String())
+		c.Commit()
+		assert.Equal(t, "You changed limit, in "+file+":3.\n", c.find().String())
+	}
+}
+
 func TestTheUsersSettingsChangeNothing(t *testing.T) {
 	c := newClone(t)
 	c.Git("config", "diff.autoRefreshIndex", "false")

@@ -67,6 +67,13 @@ func (g Git) ours() (commit, name string) {
 	return commit, "commit " + commit
 }
 
+// exercise reports whether an exercise is open, and whether that is a hunt. Only a hunt's first commit has no parent.
+func (g Git) exercise() (isOpen, isHunt bool) {
+	branch, _ := g.run("branch", "--show-current") // a git that fails has no exercise
+	first, _ := g.run("rev-list", "--max-parents=0", "--basic-regexp", "--grep=^begun: ", "HEAD")
+	return strings.HasPrefix(branch, "exercise/"), first != ""
+}
+
 // ChangedSince returns the files below paths that differ from a commit, new ones included.
 func (g Git) ChangedSince(commit string, paths ...string) ([]string, error) {
 	if commit == "" {

@@ -36,6 +36,9 @@ func (s *session) choose(ctx context.Context, name string) (ok bool, err error) 
 		return false, prompt.InWords(err)
 	}
 	s.story = alone[0]
+	if s.change.IsHunt && s.story.Failed() { // its rule and its function would give the answer away
+		s.story.About.Rule, s.story.About.Function = "", ""
+	}
 	return true, nil
 }
 

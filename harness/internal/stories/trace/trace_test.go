@@ -62,6 +62,17 @@ func TestATrace(t *testing.T) {
 		assert.Zero(t, s.in.Status())
 	})
 
+	t.Run("keeps the rule of a failing story to itself in a hunt", func(t *testing.T) {
+		failing := strings.NewReplacer("\n\n", "\nRule: Count the disks.\nFunction: replication.Replication.advanceCommitIndex\n\n", "hears ok", "hears conflict").Replace(booking)
+		for _, isHunt := range []bool{false, true} {
+			s := begin(t)
+			s.change.IsHunt = isHunt
+			require.NoError(t, os.WriteFile(filepath.Join(s.program.Dir, "01-booking.txt"), []byte(failing), 0o644))
+			assert.Equal(t, !isHunt, strings.Contains(typeInto(t, s, "booking"), "Count the disks."))
+			assert.Equal(t, isHunt, s.story.About.Function == "", "why would show it")
+		}
+	})
+
 	t.Run("lets a pipe send more Enters than there are moves, but no impossible move", func(t *testing.T) {
 		enters := append([]string{"booking"}, make([]string, 12)...)
 		s := begin(t)
