@@ -12,21 +12,10 @@ import "zeyrho/steps/05-replication/node"
 // So a time counts only in the term in which it was read. From step 07 on, a term ends with the
 // process of its leader. In steps 05 and 06 it goes on, but there no read depends on these times.
 
-// timedForTerm returns a, the answer to m, without its time if m belongs to another term.
-func timedForTerm(a Ack, m Append) Ack {
-	if a.Epoch != m.Epoch {
-		a.Sent = 0
-	}
-	return a
-}
-
-// timedByThisProcess returns a without its time, if an earlier process may have read that time.
-func (r *Replication) timedByThisProcess(a Ack) Ack {
+// mayBeTimedByEarlierProcess reports whether an earlier process may have read the time in a.
+func (r *Replication) mayBeTimedByEarlierProcess(a Ack) bool {
 	fromTheFuture := a.Sent > r.Now
-	if fromTheFuture || fencesEarlierTerm(a) {
-		a.Sent = 0
-	}
-	return a
+	return fromTheFuture || fencesEarlierTerm(a)
 }
 
 // fencesEarlierTerm reports whether a refuses a message of an earlier term. Nodes of older releases

@@ -15,32 +15,14 @@ import (
 // A shortcut: only the entries that a message mentions are compared, not the whole log before them.
 // With a chain of checksums, each entry would vouch for all earlier ones.
 
-// checkAppend passes m on to receiveAppend, unless m shows that its sender has lost entries.
-func (r *Replication) checkAppend(m Append) Ack {
-	fromLeader := m.ClusterID == r.Log.ClusterID && m.Epoch >= r.Epoch
-	if !fromLeader {
-		return r.receiveAppend(m)
-	}
-
-	at, differs := r.firstDifference(m)
-	if differs && at.Epoch == m.Epoch { // this leader wrote both entries
-		refusal := r.Ack(m.Sent, false, node.Position{})
-		refusal.Differs = true
-		return refusal
-	}
-	if differs { // an earlier leader did, and this leader's log is the one that counts
-		r.ObserveEpoch(m.Epoch)
-		r.DiscardAfter(at.Index - 1)
-	}
-	return r.receiveAppend(m)
-}
-
 // compareBytes is about how much of the log is read at a time.
 const compareBytes = 64 << 10
 
 // firstDifference returns the first position that holds one record in m and another in this log.
+// A message from a leader that has been replaced is not compared.
 func (r *Replication) firstDifference(m Append) (at node.Position, differs bool) {
-	if !r.Log.Has(m.Prev) {
+	fromLeader := m.ClusterID == r.Log.ClusterID && m.Epoch >= r.Epoch
+	if !fromLeader || !r.Log.Has(m.Prev) {
 		return at, false
 	}
 	if m.PrevSum != 0 {
@@ -94,15 +76,10 @@ func (r *Replication) checksum(index uint64) uint32 {
 	return crc32.ChecksumIEEE(entries[0].Record) | 1
 }
 
-// checkAck passes a on to receiveAck, unless a shows that this leader has lost entries. Then it
-// stops leading, as it would have if it had found a torn end.
-func (r *Replication) checkAck(from node.ID, a Ack) {
+// provesOwnLogTorn reports whether a shows that this node, which leads, has lost entries: the
+// follower has more of this term's entries than it does, or different ones.
+func (r *Replication) provesOwnLogTorn(a Ack) bool {
 	forThisReign := r.Leads && a.Epoch == r.Epoch && a.ClusterID == r.Log.ClusterID
 	hasMore := r.Log.Last().Before(a.Last)
-	if forThisReign && (hasMore || a.Differs) {
-		r.StepDown()
-		r.MarkTorn()
-		return
-	}
-	r.receiveAck(from, a)
+	return forThisReign && (hasMore || a.Differs)
 }

@@ -24,7 +24,9 @@ func (r *Replication) receiveAppend(m Append) Ack {
 	}
 
 	r.noteLeader(m)
-	ok, at := r.appendEntries(r.heartbeatIfFull(m))
+	m = r.heartbeatIfFull(m) // a full disk takes no entries
+
+	ok, at := r.appendEntries(m)
 	if ok {
 		r.noteMatch(at)
 	}

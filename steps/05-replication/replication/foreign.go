@@ -3,28 +3,24 @@ package replication
 import "zeyrho/steps/05-replication/node"
 
 // A disk may hold the log of another cluster, say because an operator has mixed up two directories.
-// Its terms and positions look like ours and mean something else, so its messages stop here, before
+// Its terms and positions look like ours and mean something else, so its messages are stopped before
 // any is compared. An empty disk belongs to no cluster yet.
 
-// admitAppend passes m on, unless it comes from the leader of another cluster.
-func (r *Replication) admitAppend(m Append) Ack {
-	otherCluster := r.Log.ClusterID != "" && r.Log.ClusterID != m.ClusterID
-	if otherCluster {
-		r.foreign = m.Epoch.Leader()
-		return r.Ack(m.Sent, false, node.Position{})
-	}
-	return timedForTerm(r.checkAppend(m), m)
+// isFromForeignLeader reports whether m comes from the leader of another cluster than this disk's.
+func (r *Replication) isFromForeignLeader(m Append) bool {
+	return r.Log.ClusterID != "" && r.Log.ClusterID != m.ClusterID
 }
 
-// admitAck passes a on, unless it comes from a disk of another cluster.
-func (r *Replication) admitAck(from node.ID, a Ack) {
-	otherCluster := a.ClusterID != "" && a.ClusterID != r.Log.ClusterID
+// isFromForeignDisk reports whether a comes from a disk of another cluster.
+func (r *Replication) isFromForeignDisk(a Ack) bool {
+	return a.ClusterID != "" && a.ClusterID != r.Log.ClusterID
+}
+
+// setForeignFlag records whether the follower with this ID has a disk of another cluster.
+func (r *Replication) setForeignFlag(id node.ID, foreign bool) {
 	for _, f := range r.Followers {
-		if f.ID == from {
-			f.Foreign = otherCluster
+		if f.ID == id {
+			f.Foreign = foreign
 		}
-	}
-	if !otherCluster {
-		r.checkAck(from, r.timedByThisProcess(a))
 	}
 }

@@ -5,48 +5,22 @@ import (
 	"time"
 )
 
+// A node asks itself two questions before it answers a read. They sound alike, but differ:
+//
+//	caughtUp   Has it got back to where it was before it started? After a restart the state machine
+//	           is empty, and would show less than it has shown before. Every read needs a yes.
+//	current()  Does it know, right now, how the log ends? Leader and Session reads need that too.
+
 // reading is what a node must know about itself so that reads never see time run backwards.
 type reading struct {
-	caughtUp bool          // whether it has reapplied the committed log since it started or rebuilt its state machine
-	fresh    time.Duration // when the state machine was last known to be up to date
-}
-
-// current reports whether the state machine is up to date. A leader must have applied everything
-// that was acknowledged before its reign; a follower's whole log must be known to match its
-// leader's.
-func (r *Replication) current() bool {
-	if !r.caughtUp || r.Applied < r.Committed {
-		return false
-	}
-	asLeader := r.Leads && r.Applied >= r.epochStart
-	asFollower := r.heard > 0 && r.matched >= r.Log.Last().Index
-	return asLeader || asFollower
-}
-
-// noteProgress updates caughtUp and fresh.
-func (r *Replication) noteProgress() {
-	if r.fresh == 0 {
-		r.fresh = r.Now // the node has only now started
-	}
-
-	asLeader := r.Leads && r.Applied >= r.epochStart
-	asFollower := r.heard > 0 && r.Applied >= r.leaderCommit
-	if r.Applied > 0 && (asLeader || asFollower) {
-		r.caughtUp = true
-	}
-
-	if r.current() && r.Applied >= r.leaderCommit {
-		if r.Leads {
-			r.fresh = r.FollowedAt()
-		} else {
-			r.fresh = r.heard
-		}
-	}
+	caughtUp bool          // false from a start, or a cut that rebuilds the state machine, until the log is reapplied
+	ageSince time.Duration // the moment from which Shown.Age counts
 }
 
 // answerReads answers the reads that can be answered now. The others wait.
 func (r *Replication) answerReads() {
-	r.noteProgress()
+	r.noteCaughtUp()
+	r.noteAge()
 
 	var waiting []Read
 	for _, q := range r.reads {
@@ -64,12 +38,54 @@ func (r *Replication) answerReads() {
 	r.reads = waiting
 }
 
+// noteCaughtUp sets caughtUp once this node has applied all that it knows to be committed. It can
+// know that only from a leader: a follower is told, and a leader's first entry comes after it all.
+func (r *Replication) noteCaughtUp() {
+	goal := r.leaderCommit
+	if r.Leads {
+		goal = r.epochStart
+	}
+	if r.Leader() != 0 && r.Applied > 0 && r.Applied >= goal {
+		r.caughtUp = true
+	}
+}
+
+// current reports whether the state machine is up to date. A leader must have applied everything
+// that was acknowledged before its reign; a follower's whole log must be known to match its
+// leader's.
+func (r *Replication) current() bool {
+	if !r.caughtUp || r.Applied < r.Committed {
+		return false
+	}
+	if r.Leads {
+		return r.Applied >= r.epochStart
+	}
+	return r.heard > 0 && r.matched >= r.Log.Last().Index
+}
+
+// noteAge moves ageSince forward if the state machine holds all that the leader had committed: to the
+// time when a follower last heard its leader, or a leader was last followed.
+func (r *Replication) noteAge() {
+	if r.ageSince == 0 {
+		r.ageSince = r.Now // the node has only now started
+	}
+
+	if !r.current() || r.Applied < r.leaderCommit {
+		return
+	}
+	if r.Leads {
+		r.ageSince = r.FollowedAt()
+	} else {
+		r.ageSince = r.heard
+	}
+}
+
 // Shown describes the state that this node would answer a read from now.
 func (r *Replication) Shown(err error) Shown {
 	return Shown{
 		At:     r.Log.At(r.Applied),
 		Behind: max(r.leaderHas, r.Applied) - r.Applied,
-		Age:    max(0, r.Env.Now()-r.fresh),
+		Age:    max(0, r.Env.Now()-r.ageSince),
 		Err:    err,
 	}
 }

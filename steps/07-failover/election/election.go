@@ -111,12 +111,7 @@ func (e *Election) Handle(input any) {
 	m, _ := input.(node.Message)
 	switch in := m.Body.(type) {
 	case VoteRequest:
-		e.noticeLeader()
-		if e.blocksWhileLeaving(in) {
-			e.neededAt = e.Replica.Now
-		}
-		answer := e.requestVote(in)
-		e.Replication.Send(m.From, e.withEndOfLog(answer))
+		e.answerVoteRequest(m.From, in)
 	case Vote:
 		e.noticeLeader()
 		e.noticeTorn(m.From, in)
@@ -202,6 +197,21 @@ func (e *Election) mayLead() bool {
 	isVoter := e.Members.Counts(e.Replica.Self, e.Replica.Disk)
 	stillNeeded := e.neededAt > e.leaderSeen
 	return !e.retired && (isVoter || stillNeeded)
+}
+
+// answerVoteRequest sends a candidate this node's vote. It also says how this node's log ends, and
+// whether it has lost entries, so that the candidate knows how far to trust the vote: see torn.go.
+func (e *Election) answerVoteRequest(from node.ID, request VoteRequest) {
+	e.noticeLeader()
+	if e.blocksWhileLeaving(request) {
+		e.neededAt = e.Replica.Now
+	}
+
+	answer := e.requestVote(request)
+	answer.End = e.Replica.Log.Last()
+	answer.LostIn = e.Replica.LostIn()
+	answer.Torn = answer.LostIn != 0
+	e.Replication.Send(from, answer)
 }
 
 // requestVote answers a candidate. A term names its leader, so to enter the term is to vote.

@@ -16,14 +16,6 @@ func (e *Election) reliesOnTornLog() bool {
 	return !members.Conclusive(e.Members.Voters(), e.votes, e.torn)
 }
 
-// withEndOfLog adds to a voter's answer what the candidate's noticeTorn needs.
-func (e *Election) withEndOfLog(answer Vote) Vote {
-	answer.End = e.Replica.Log.Last()
-	answer.LostIn = e.Replica.LostIn()
-	answer.Torn = answer.LostIn != 0
-	return answer
-}
-
 // noticeOwnTornLog puts a candidate on its own list, if it may have lost entries.
 func (e *Election) noticeOwnTornLog() {
 	if e.Replica.LostIn() != 0 && !e.covers(e.Replica.LostIn()) {
