@@ -15,7 +15,7 @@ frames:
 without:
   - move: wait
     function: catchup.Catchup.continueFrom
-    line: c.Install
+    line: c.Replica.Install
     picture: move
     headline: n2 has caught up, and all looks well.
     caption: >-

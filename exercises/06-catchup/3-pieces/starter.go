@@ -11,7 +11,7 @@ func (c *Catchup) take(from node.ID, p Piece) {
 	if c.incoming == nil {
 		return
 	}
-	c.Fail(c.incoming.Append(p.Data))
+	c.Replica.Fail(c.incoming.Append(p.Data))
 	c.Coming.Offset += int64(len(p.Data))
 	c.askOrInstall(from)
 }

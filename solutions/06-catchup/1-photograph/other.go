@@ -5,35 +5,35 @@ package catchup
 import "zeyrho/steps/06-catchup/snapshot"
 
 func (c *Catchup) save() {
-	began := c.Env.Now()
+	began := c.Replica.Env.Now()
 	s := c.photograph()
 	c.writing = true
-	c.since = c.Bytes
-	c.Status.Paused = c.Env.Now() - began
+	c.since = c.Replica.Bytes
+	c.Status.Paused = c.Replica.Env.Now() - began
 
 	var size int64
 	var err error
 	write := func() {
-		size, err = snapshot.Write(c.disk, snapshot.Written, s)
+		size, err = snapshot.Write(c.Stored.disk, snapshot.Written, s)
 	}
 	done := func() {
 		c.writing = false
-		c.Status.Took = c.Env.Now() - began
+		c.Status.Took = c.Replica.Env.Now() - began
 		c.Status.Failed = err
 		if err != nil {
-			c.disk.Remove(snapshot.Written) // it may be what filled the disk
+			c.Stored.disk.Remove(snapshot.Written) // it may be what filled the disk
 			return
 		}
 		c.adopt(s.Position, size)
 	}
-	c.Env.Start(write, done)
+	c.Replica.Env.Start(write, done)
 }
 
 // photograph returns everything that must come from one moment. It must be called in a turn.
 func (c *Catchup) photograph() (s snapshot.State) {
-	s.Map = c.Machine.Map.(Map).Freeze()
-	s.Sessions = c.Machine.Export()
-	s.Base = c.Log.BaseAt(c.Applied)
-	s.Members = c.Members
+	s.Map = c.Replica.Machine.Map.(Map).Freeze()
+	s.Sessions = c.Replica.Machine.Export()
+	s.Base = c.Replica.Log.BaseAt(c.Replica.Applied)
+	s.Members = c.Stored.Members
 	return s
 }

@@ -3,12 +3,12 @@
 package catchup
 
 func (c *Catchup) compact(previous uint64) {
-	keep := c.at.Index + 1 - min(c.at.Index, c.Keep) // the first entry that stays
-	for _, f := range c.Followers {
+	keep := c.Stored.at.Index + 1 - min(c.Stored.at.Index, c.Config.Keep) // the first entry that stays
+	for _, f := range c.Replication.Followers {
 		next := f.Match + 1
 		if c.alive(f) && next < keep {
 			keep = max(next, min(keep, previous+1))
 		}
 	}
-	c.Log.CutFront(keep - 1)
+	c.Replica.Log.CutFront(keep - 1)
 }

@@ -10,7 +10,7 @@ func (c *Catchup) take(from node.ID, p Piece) {
 		return // a duplicate, late, or from another snapshot; the right chunk has been asked for already
 	}
 	err := c.incoming.Append(p.Data)
-	c.Fail(err)
+	c.Replica.Fail(err)
 	c.Coming.Offset += int64(len(p.Data))
 	c.askOrInstall(from)
 }

@@ -47,12 +47,8 @@ type Map interface {
 // module, which it needs. Stored is separate because the replica needs it before either module
 // exists.
 //
-// Many names after "c." come from the embedded types:
-//
-//	at size disk Members    snapshot.go: the snapshot on this node's disk
-//	Every Keep Join         Config
-//	Followers Send          05-replication/replication/replication.go
-//	Log Applied Bytes Full  05-replication/node/replica.go
+// The code names the layer whenever it uses one: Replica is this node's term and log, Replication
+// is step 05's protocol, and Stored is the snapshot on the disk, with its Config.
 type Catchup struct {
 	*replication.Replication
 	*Stored
@@ -91,9 +87,9 @@ func New(r *replication.Replication, s *Stored) *Catchup {
 	// follower and keeps answering. Its disk would then count towards a quorum.
 	voters := r.Followers
 	r.Counts = func(f *replication.Follower) bool {
-		return slices.Contains(voters, f) && !c.isLearner(f.ID)
+		return slices.Contains(voters, f) && !c.Stored.isLearner(f.ID)
 	}
-	r.Behind = func(f *replication.Follower) { c.Send(f.ID, c.offer()) }
+	r.Behind = func(f *replication.Follower) { c.Replication.Send(f.ID, c.offer()) }
 
 	s.Changed = c.introduce
 	c.introduce()
@@ -105,7 +101,7 @@ func (c *Catchup) Tick() {
 	c.abandonIfUseless()
 	c.compactIfShortOfSpace()
 
-	anythingNew := c.Applied > c.at.Index
+	anythingNew := c.Replica.Applied > c.Stored.at.Index
 	if c.due() && !c.writing && anythingNew && c.hasSpaceToSave() {
 		c.save()
 	}
@@ -121,12 +117,12 @@ func (c *Catchup) due() bool {
 }
 
 // grown returns how many bytes of log have been applied since the last snapshot.
-func (c *Catchup) grown() int64 { return c.Bytes - c.since }
+func (c *Catchup) grown() int64 { return c.Replica.Bytes - c.since }
 
 // interval returns how many bytes of log usually lie between two snapshots. It grows with the
 // store. Writing a snapshot of 1 GiB after every 8 MiB of log would cost 128 bytes for each byte of
 // log; waiting for 1 GiB of log makes it one.
-func (c *Catchup) interval() int64 { return max(c.Every, c.size) }
+func (c *Catchup) interval() int64 { return max(c.Config.Every, c.Stored.size) }
 
 // needed reports whether a follower needs the current snapshot. If new snapshots replaced it faster
 // than they can be sent, none would ever arrive. But the log must not grow forever. Once it is
@@ -136,8 +132,8 @@ func (c *Catchup) needed() bool {
 	if c.grown() >= 4*c.interval() {
 		return false
 	}
-	for _, f := range c.Followers {
-		behindLog := f.Match+1 < c.Log.First()
+	for _, f := range c.Replication.Followers {
+		behindLog := f.Match+1 < c.Replica.Log.First()
 		if behindLog && c.alive(f) && !f.Full {
 			return true
 		}
@@ -148,33 +144,33 @@ func (c *Catchup) needed() bool {
 // save makes a snapshot of the applied state. Freezing the map takes no time to speak of; writing
 // it down happens in the background.
 func (c *Catchup) save() {
-	began := c.Env.Now()
+	began := c.Replica.Env.Now()
 	s := snapshot.State{
-		Base:     c.Log.BaseAt(c.Applied),
-		Members:  c.Members,
-		Sessions: c.Machine.Export(),
-		Map:      c.Machine.Map.(Map).Freeze(),
+		Base:     c.Replica.Log.BaseAt(c.Replica.Applied),
+		Members:  c.Stored.Members,
+		Sessions: c.Replica.Machine.Export(),
+		Map:      c.Replica.Machine.Map.(Map).Freeze(),
 	}
 	c.writing = true
-	c.since = c.Bytes
-	c.Status.Paused = c.Env.Now() - began
+	c.since = c.Replica.Bytes
+	c.Status.Paused = c.Replica.Env.Now() - began
 
 	var size int64
 	var err error
 	write := func() {
-		size, err = snapshot.Write(c.disk, snapshot.Written, s)
+		size, err = snapshot.Write(c.Stored.disk, snapshot.Written, s)
 	}
 	done := func() {
 		c.writing = false
-		c.Status.Took = c.Env.Now() - began
+		c.Status.Took = c.Replica.Env.Now() - began
 		c.Status.Failed = err
 		if err != nil {
-			c.disk.Remove(snapshot.Written) // it may be what filled the disk
+			c.Stored.disk.Remove(snapshot.Written) // it may be what filled the disk
 			return
 		}
 		c.adopt(s.Position, size)
 	}
-	c.Env.Start(write, done)
+	c.Replica.Env.Start(write, done)
 }
 
 // adopt makes the snapshot that has just been written the current one and cuts the log, unless
@@ -183,8 +179,8 @@ func (c *Catchup) save() {
 // That takes many turns. While n3 writes its snapshot of entry 500, a new leader may cut n3's log
 // back to 480, or send it a snapshot of entry 900.
 func (c *Catchup) adopt(at node.Position, size int64) {
-	previous := c.at.Index
-	cutOff := !c.Log.Has(at)          // its last entry is no longer part of the log
+	previous := c.Stored.at.Index
+	cutOff := !c.Replica.Log.Has(at)  // its last entry is no longer part of the log
 	overtaken := at.Index <= previous // the leader has sent a later snapshot
 	if cutOff || overtaken {
 		return
@@ -198,7 +194,7 @@ func (c *Catchup) adopt(at node.Position, size int64) {
 // Promote makes this node the leader, unless it is a learner. No quorum includes a learner, so it
 // may lack acknowledged writes.
 func (c *Catchup) Promote() error {
-	if c.Join || c.isLearner(c.Self) {
+	if c.Config.Join || c.Stored.isLearner(c.Replica.Self) {
 		return errors.New("this node is a learner, and cannot lead")
 	}
 	return c.Replication.Promote()

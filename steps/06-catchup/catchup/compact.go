@@ -10,20 +10,20 @@ import "zeyrho/steps/05-replication/replication"
 // up to 900 go. If n2 has only got to 750, the cut is at 750, which saves sending it a snapshot. If
 // n2 has only got to 200, the cut is at 600: one slow node must not make the log grow for ever.
 func (c *Catchup) compact(previous uint64) {
-	spared := min(c.at.Index, c.Keep)
-	cut := c.at.Index - spared
+	spared := min(c.Stored.at.Index, c.Config.Keep)
+	cut := c.Stored.at.Index - spared
 
-	for _, f := range c.Followers {
+	for _, f := range c.Replication.Followers {
 		if c.alive(f) {
 			dispensable := max(f.Match, previous)
 			cut = min(cut, dispensable)
 		}
 	}
 
-	c.Log.CutFront(cut)
+	c.Replica.Log.CutFront(cut)
 }
 
 // alive reports whether f has answered lately.
 func (c *Catchup) alive(f *replication.Follower) bool {
-	return f.Contact() > 0 && c.Now-f.Contact() < idle
+	return f.Contact() > 0 && c.Replica.Now-f.Contact() < idle
 }

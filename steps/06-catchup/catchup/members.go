@@ -67,35 +67,35 @@ func (s *Stored) isLearner(id node.ID) bool {
 // introduce tells the rest of the node about the members, all of which are learners.
 func (c *Catchup) introduce() {
 	var ids []node.ID
-	for _, f := range c.Followers {
+	for _, f := range c.Replication.Followers {
 		ids = append(ids, f.ID)
 	}
 
-	for _, m := range c.Members {
-		if m.ID != c.Self && !slices.Contains(ids, m.ID) {
+	for _, m := range c.Stored.Members {
+		if m.ID != c.Replica.Self && !slices.Contains(ids, m.ID) {
 			ids = append(ids, m.ID)
 		}
-		c.Table(m.ID, m.Peer)
+		c.Config.Table(m.ID, m.Peer)
 	}
 
-	c.SetFollowers(ids)
+	c.Replication.SetFollowers(ids)
 }
 
 // Add makes a node a learner of this cluster or, if it is one already, changes its peer address. It
 // must be called in one of the leader's turns.
 func (c *Catchup) Add(m snapshot.Member) error {
-	isVoter := slices.ContainsFunc(c.Followers, func(f *replication.Follower) bool {
-		return f.ID == m.ID && c.Counts(f)
+	isVoter := slices.ContainsFunc(c.Replication.Followers, func(f *replication.Follower) bool {
+		return f.ID == m.ID && c.Replication.Counts(f)
 	})
 	switch {
-	case !c.Leads:
-		return replication.NotLeader(c.Leader())
-	case m.ID == c.Self || isVoter:
+	case !c.Replica.Leads:
+		return replication.NotLeader(c.Replication.Leader())
+	case m.ID == c.Replica.Self || isVoter:
 		return fmt.Errorf("%v is in the cluster already", m.ID)
 	case m.ID == 0 || m.Peer == "":
 		return errors.New("a node needs a number and a peer address")
 	}
 
-	c.Log.Append(c.Epoch, Change{Member: m}.Record())
+	c.Replica.Log.Append(c.Replica.Epoch, Change{Member: m}.Record())
 	return nil
 }

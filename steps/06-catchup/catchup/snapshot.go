@@ -97,10 +97,10 @@ func (s *Stored) Forget() error {
 
 // publish replaces the previous snapshot with file, which must be on the disk.
 func (c *Catchup) publish(file string, at node.Position, size int64) {
-	c.Fail(snapshot.Publish(c.disk, file, at.Index))
-	c.at = at
-	c.size = size
+	c.Replica.Fail(snapshot.Publish(c.Stored.disk, file, at.Index))
+	c.Stored.at = at
+	c.Stored.size = size
 }
 
 // Saved returns the position and size of the snapshot on the disk, or zeros if there is none.
-func (c *Catchup) Saved() (at node.Position, size int64) { return c.at, c.size }
+func (c *Catchup) Saved() (at node.Position, size int64) { return c.Stored.at, c.Stored.size }

@@ -44,7 +44,9 @@ type Piece struct {
 var Kinds = []reflect.Type{reflect.TypeFor[Offer](), reflect.TypeFor[Want](), reflect.TypeFor[Piece]()}
 
 // offer describes this node's snapshot, for followers that need entries the log no longer has.
-func (c *Catchup) offer() Offer { return Offer{Epoch: c.Epoch, At: c.at, Size: c.size} }
+func (c *Catchup) offer() Offer {
+	return Offer{Epoch: c.Replica.Epoch, At: c.Stored.at, Size: c.Stored.size}
+}
 
 // Handle implements node.Module.
 func (c *Catchup) Handle(input any) {
@@ -63,22 +65,22 @@ func (c *Catchup) Handle(input any) {
 
 // receiveOffer begins or continues to fetch the offered snapshot, if this node needs it.
 func (c *Catchup) receiveOffer(from node.ID, o Offer) {
-	fromLeader := o.Epoch == c.Epoch && !c.Leads
+	fromLeader := o.Epoch == c.Replica.Epoch && !c.Replica.Leads
 	if !fromLeader || c.checking {
 		return
 	}
 
 	switch {
-	case c.Log.Has(o.At): // this node has got that far by now
-		c.Send(from, c.Ack(0, true, o.At))
-	case o.At.Index < c.Log.First()-1: // this node's own snapshot is not from the leader's log
-		c.DiscardAfter(0)
+	case c.Replica.Log.Has(o.At): // this node has got that far by now
+		c.Replication.Send(from, c.Replication.Ack(0, true, o.At))
+	case o.At.Index < c.Replica.Log.First()-1: // this node's own snapshot is not from the leader's log
+		c.Replication.DiscardAfter(0)
 	case !c.hasSpaceToFetch(o):
 		c.reportNoSpace(from, o)
 	case c.Coming.Offer != o:
 		c.expect(o)
 		c.ask(from)
-	case c.Now-c.asked > overdue:
+	case c.Replica.Now-c.asked > overdue:
 		c.ask(from)
 	}
 }
@@ -91,14 +93,14 @@ func (c *Catchup) take(from node.ID, p Piece) {
 		return
 	}
 
-	c.Fail(c.incoming.Append(p.Data))
+	c.Replica.Fail(c.incoming.Append(p.Data))
 	c.Coming.Offset += int64(len(p.Data))
 	c.askOrInstall(from)
 }
 
 // sendSnapshot sends the chunk that w asks for.
 func (c *Catchup) sendSnapshot(to node.ID, w Want) {
-	f, err := c.disk.Open(snapshot.Name(w.At.Index))
+	f, err := c.Stored.disk.Open(snapshot.Name(w.At.Index))
 	if err != nil {
 		return
 	}
@@ -109,7 +111,7 @@ func (c *Catchup) sendSnapshot(to node.ID, w Want) {
 	data := make([]byte, min(limit, remaining))
 	n, _ := f.ReadAt(data, w.Offset)
 	if n == len(data) {
-		c.Send(to, Piece{Want: w, Data: data})
+		c.Replication.Send(to, Piece{Want: w, Data: data})
 	}
 	c.verifyOnFirstChunk(w)
 }
@@ -121,8 +123,8 @@ func (c *Catchup) expect(o Offer) {
 	}
 
 	var err error
-	c.incoming, err = node.Create(c.disk, snapshot.Received)
-	c.Fail(err)
+	c.incoming, err = node.Create(c.Stored.disk, snapshot.Received)
+	c.Replica.Fail(err)
 	c.Coming = Want{Offer: o}
 }
 
@@ -132,12 +134,12 @@ func (c *Catchup) abandonIfUseless() {
 	if c.incoming == nil {
 		return
 	}
-	if c.Coming.Epoch == c.Epoch && !c.Log.Has(c.Coming.At) {
+	if c.Coming.Epoch == c.Replica.Epoch && !c.Replica.Log.Has(c.Coming.At) {
 		return
 	}
 
 	c.incoming.Close()
-	c.disk.Remove(snapshot.Received) // if that fails, the next start removes it
+	c.Stored.disk.Remove(snapshot.Received) // if that fails, the next start removes it
 	c.incoming = nil
 	c.Coming = Want{}
 }
@@ -153,8 +155,8 @@ func (c *Catchup) askOrInstall(from node.ID) {
 
 // ask asks for the next chunk.
 func (c *Catchup) ask(from node.ID) {
-	c.asked = c.Now
-	c.Send(from, c.Coming)
+	c.asked = c.Replica.Now
+	c.Replication.Send(from, c.Coming)
 }
 
 // install checks the snapshot that has arrived and makes the node continue from it.
@@ -167,7 +169,7 @@ func (c *Catchup) install() {
 	var s snapshot.State
 	var err error
 	read := func() {
-		s, _, err = snapshot.Read(c.disk, snapshot.Received)
+		s, _, err = snapshot.Read(c.Stored.disk, snapshot.Received)
 		err = errors.Join(err, file.Sync(), file.Close())
 	}
 	done := func() {
@@ -178,28 +180,28 @@ func (c *Catchup) install() {
 			return
 		}
 
-		leaderChanged := c.Epoch != offer.Epoch // the new leader's log may differ
-		caughtUp := c.Log.Has(s.Position)
+		leaderChanged := c.Replica.Epoch != offer.Epoch // the new leader's log may differ
+		caughtUp := c.Replica.Log.Has(s.Position)
 		if leaderChanged || caughtUp {
 			return
 		}
 		c.continueFrom(s, offer.Size)
 	}
-	c.Env.Start(read, done)
+	c.Replica.Env.Start(read, done)
 }
 
 // continueFrom replaces everything this node has with the received snapshot s, of size bytes.
 func (c *Catchup) continueFrom(s snapshot.State, size int64) {
 	c.publish(snapshot.Received, s.Position, size)
 
-	m, err := c.restore(s)
+	m, err := c.Stored.restore(s)
 	if err != nil {
-		c.Fail(err)
+		c.Replica.Fail(err)
 		return
 	}
-	c.Install(s.Base, m)
+	c.Replica.Install(s.Base, m)
 
-	c.since = c.Bytes
+	c.since = c.Replica.Bytes
 	c.Status.Fetched++
 	c.introduce()
 }

@@ -21,13 +21,13 @@ func (c *Catchup) verify(name string) {
 
 	var err error
 	read := func() {
-		_, _, err = snapshot.Read(c.disk, name)
+		_, _, err = snapshot.Read(c.Stored.disk, name)
 	}
 	done := func() {
 		c.checking = false
 		if errors.Is(err, snapshot.ErrDamaged) {
-			c.Fail(err)
+			c.Replica.Fail(err)
 		}
 	}
-	c.Env.Start(read, done)
+	c.Replica.Env.Start(read, done)
 }

@@ -26,7 +26,7 @@ func (m *Members) Handle(any) {}
 func (m *Members) Tick() {
 	m.release()
 
-	if !m.Leads {
+	if !m.Replica.Leads {
 		return
 	}
 	if len(m.All()) == 0 {
@@ -38,9 +38,9 @@ func (m *Members) Tick() {
 		return
 	}
 
-	if m.Now-m.goalSet > lately || !m.inOwnEpoch(m.goal) {
-		m.goal = m.Committed
-		m.goalSet = m.Now
+	if m.Replica.Now-m.goalSet > lately || !m.inOwnEpoch(m.goal) {
+		m.goal = m.Replica.Committed
+		m.goalSet = m.Replica.Now
 	}
 
 	if m.Ready() == nil {
@@ -55,7 +55,7 @@ func (m *Members) Tick() {
 // empty disk, 85. The first change sets its Disk to 0, which takes its vote away. Once n3 has
 // caught up, the second sets it to 85.
 func (m *Members) updateOneVoter() {
-	for _, f := range m.Followers {
+	for _, f := range m.Replication.Followers {
 		member, ok := m.find(f.ID)
 		if !ok || !member.Voter {
 			continue
@@ -87,36 +87,36 @@ func (m *Members) caughtUp(f *replication.Follower) bool {
 
 // inOwnEpoch reports whether this leader wrote the entry at index.
 func (m *Members) inOwnEpoch(index uint64) bool {
-	return m.Log.At(index).Epoch == m.Epoch
+	return m.Replica.Log.At(index).Epoch == m.Replica.Epoch
 }
 
 func (m *Members) heardWithin(f *replication.Follower, d time.Duration) bool {
-	return f.Contact() > 0 && m.Now-f.Contact() < d
+	return f.Contact() > 0 && m.Replica.Now-f.Contact() < d
 }
 
 // writeFirst writes down the first members of a cluster: this node, which is a voter at once, and
 // the others, which will be voters when they have caught up.
 func (m *Members) writeFirst() {
-	m.write(catchup.Change{Member: snapshot.Member{ID: m.Self, Voter: true, Disk: m.Disk}})
+	m.write(catchup.Change{Member: snapshot.Member{ID: m.Replica.Self, Voter: true, Disk: m.Replica.Disk}})
 	for _, id := range m.first {
 		m.write(catchup.Change{Member: snapshot.Member{ID: id, Voter: true}})
 	}
 }
 
-func (m *Members) write(c catchup.Change) { m.Log.Append(m.Epoch, c.Record()) }
+func (m *Members) write(c catchup.Change) { m.Replica.Log.Append(m.Replica.Epoch, c.Record()) }
 
 // Ready returns nil if a change may begin now, and otherwise the reason why not.
 func (m *Members) Ready() error {
 	m.refresh()
 
 	switch {
-	case !m.Leads:
-		return replication.NotLeader(m.Leader())
+	case !m.Replica.Leads:
+		return replication.NotLeader(m.Replication.Leader())
 	case m.isLeaving():
 		return errLeaving
 	case len(m.unapplied) > 0:
 		return fmt.Errorf("%w: another change of the members is under way, at %d", ErrTooEarly, m.unapplied[0].index)
-	case !m.inOwnEpoch(m.Applied):
+	case !m.inOwnEpoch(m.Replica.Applied):
 		return fmt.Errorf("%w: this leader has not committed anything yet", ErrTooEarly)
 	}
 	return nil
@@ -137,7 +137,7 @@ func (m *Members) Change(c catchup.Change) error {
 		return errors.New("a node needs a number")
 	case c.Gone && !isMember:
 		return nil // perhaps a retry, after the first answer was lost
-	case c.ID == m.Self && losesVote:
+	case c.ID == m.Replica.Self && losesVote:
 		return fmt.Errorf("%v leads: let another node lead first", c.ID)
 	case !isMember && c.Peer == "":
 		return errors.New("a new node needs an address at which the others can reach it")
@@ -170,8 +170,8 @@ func (m *Members) Change(c catchup.Change) error {
 // surelyAlive returns this leader and the followers that have answered very recently. It is strict,
 // because a disk that was lost a moment ago may still seem to be alive.
 func (m *Members) surelyAlive() []Voter {
-	alive := []Voter{{m.Self, m.Disk}}
-	for _, f := range m.Followers {
+	alive := []Voter{{m.Replica.Self, m.Replica.Disk}}
+	for _, f := range m.Replication.Followers {
 		if m.heardWithin(f, lately/4) {
 			alive = append(alive, Voter{f.ID, f.Disk})
 		}

@@ -31,8 +31,10 @@ func (m *Members) isLeaving() bool { return m.leadsWithoutVote(m.All()) }
 // leadsWithoutVote reports whether this node leads, and is not a voter among the given members. An
 // empty list belongs to a new cluster, whose leader is about to name itself.
 func (m *Members) leadsWithoutVote(members []snapshot.Member) bool {
-	isSelf := func(member snapshot.Member) bool { return member.ID == m.Self && member.Disk == m.Disk }
-	return m.Leads && len(members) > 0 && !slices.ContainsFunc(members, isSelf)
+	isSelf := func(member snapshot.Member) bool {
+		return member.ID == m.Replica.Self && member.Disk == m.Replica.Disk
+	}
+	return m.Replica.Leads && len(members) > 0 && !slices.ContainsFunc(members, isSelf)
 }
 
 // refuseIfLeaving refuses w if this leader is about to step down, and reports whether it did.
@@ -47,7 +49,7 @@ func (m *Members) refuseIfLeaving(w replication.Write) bool {
 // stepDownOnceRemoved ends a leaving node's reign when its no-op entry is committed, and with it the
 // removal. A quorum of the remaining voters then has the whole log, and can elect one of its own.
 func (m *Members) stepDownOnceRemoved() {
-	if m.inOwnEpoch(m.Committed) {
-		m.StepDown()
+	if m.inOwnEpoch(m.Replica.Committed) {
+		m.Replication.StepDown()
 	}
 }

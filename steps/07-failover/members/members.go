@@ -33,7 +33,8 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// Members is the module.
+// Members is the module. The code names the layer whenever it uses one: Replica is this node's term
+// and log, Replication is step 05's protocol, and Stored has the members as of the last applied entry.
 //
 // Invariants:
 //   - current is the result of the applied entries and of the changes in unapplied.
@@ -68,9 +69,9 @@ const scanBytes = 1 << 20
 // with.
 func New(c *catchup.Catchup, first []node.ID) *Members {
 	m := &Members{Catchup: c, first: first}
-	c.Counts = func(f *replication.Follower) bool { return has(m.Enough(), f.ID, f.Disk) }
-	c.Changed = func() { m.refreshedAt = 0 }
-	c.Hold = func(w replication.Write) bool { return m.refuseIfLeaving(w) || m.hold(w) }
+	c.Replication.Counts = func(f *replication.Follower) bool { return has(m.Enough(), f.ID, f.Disk) }
+	c.Stored.Changed = func() { m.refreshedAt = 0 }
+	c.Replication.Hold = func(w replication.Write) bool { return m.refuseIfLeaving(w) || m.hold(w) }
 	m.refresh()
 	return m
 }
@@ -87,8 +88,8 @@ func (m *Members) All() []snapshot.Member {
 // current is n1–n4. If a new leader cuts off entry 22, there is nothing to undo: refresh starts
 // from n1–n3 again and finds no change.
 func (m *Members) refresh() {
-	sameLog := m.scanned == m.Log.Last()
-	sameApplied := m.refreshedAt > 0 && m.refreshedAt == m.Applied
+	sameLog := m.scanned == m.Replica.Log.Last()
+	sameApplied := m.refreshedAt > 0 && m.refreshedAt == m.Replica.Applied
 	if sameLog && sameApplied {
 		return
 	}
@@ -97,32 +98,32 @@ func (m *Members) refresh() {
 	// A node gets entries until its removal is applied, so it usually learns that it is out. Only
 	// its last change matters: it may have been added again, and its disk must not count twice.
 	var leaving []node.ID
-	next := m.Catchup.Members // the members as of Applied
+	next := m.Stored.Members // as of Applied
 	for _, change := range m.unapplied {
 		next = change.Of(next)
 		leaving = slices.DeleteFunc(leaving, func(id node.ID) bool { return id == change.ID })
-		if change.Gone && change.ID != m.Self {
+		if change.Gone && change.ID != m.Replica.Self {
 			leaving = append(leaving, change.ID)
 		}
 	}
 
 	m.announce(next, leaving)
 	m.current = next
-	m.refreshedAt = m.Applied
+	m.refreshedAt = m.Replica.Applied
 }
 
 // scanLog brings unapplied up to date, reading only the entries after scanned.
 func (m *Members) scanLog() {
-	cutOff := !m.Log.Has(m.scanned)
-	overtaken := m.scanned.Index < m.Applied
+	cutOff := !m.Replica.Log.Has(m.scanned)
+	overtaken := m.scanned.Index < m.Replica.Applied
 	if cutOff || overtaken {
-		m.scanned = m.Log.At(m.Applied)
+		m.scanned = m.Replica.Log.At(m.Replica.Applied)
 		m.unapplied = nil
 	}
-	m.unapplied = slices.DeleteFunc(m.unapplied, func(c loggedChange) bool { return c.index <= m.Applied })
+	m.unapplied = slices.DeleteFunc(m.unapplied, func(c loggedChange) bool { return c.index <= m.Replica.Applied })
 
-	for m.scanned.Index < m.Log.Last().Index {
-		entries := m.From(m.scanned.Index+1, scanBytes)
+	for m.scanned.Index < m.Replica.Log.Last().Index {
+		entries := m.Replica.From(m.scanned.Index+1, scanBytes)
 		if len(entries) == 0 {
 			return // the disk has failed, and the node with it
 		}
@@ -144,20 +145,20 @@ func (m *Members) announce(next []snapshot.Member, leaving []node.ID) {
 
 	followers := leaving
 	for _, member := range next {
-		if member.ID != m.Self {
+		if member.ID != m.Replica.Self {
 			followers = append(followers, member.ID)
 		}
 		// An unchanged address is not repeated: the flags or the node may have given a newer one.
 		previous, _ := m.find(member.ID)
 		if member.Peer != "" && member.Peer != previous.Peer {
-			m.Table(member.ID, member.Peer)
+			m.Config.Table(member.ID, member.Peer)
 		}
 	}
 
-	m.SetFollowers(followers)
-	m.Acks = len(commitVoters(next))/2 + 1
+	m.Replication.SetFollowers(followers)
+	m.Replication.Acks = len(commitVoters(next))/2 + 1
 	if m.leadsWithoutVote(next) {
-		m.Acks++ // replication always counts the leader's disk, and this one must not help
+		m.Replication.Acks++ // replication always counts the leader's disk, and this one must not help
 	}
 }
 

@@ -37,23 +37,23 @@ func (m *Members) hold(w replication.Write) bool {
 		return false
 	}
 	if m.young.since == 0 {
-		m.young.since = m.Now
+		m.young.since = m.Replica.Now
 	}
-	m.young.held = append(m.young.held, heldWrite{w, m.Now})
+	m.young.held = append(m.young.held, heldWrite{w, m.Replica.Now})
 	return true
 }
 
 // tooYoung reports whether this node leads an empty store, and a first member may be about to
 // become a voter.
 func (m *Members) tooYoung() bool {
-	empty := m.Machine == nil || m.Machine.Len()+m.Machine.Sessions() == 0
-	if !m.Leads || !empty {
+	empty := m.Replica.Machine == nil || m.Replica.Machine.Len()+m.Replica.Machine.Sessions() == 0
+	if !m.Replica.Leads || !empty {
 		return false
 	}
 
 	missing := m.Missing()
-	for _, f := range m.Followers {
-		justAsked := m.young.since == 0 || m.Now-m.young.since < lately
+	for _, f := range m.Replication.Followers {
+		justAsked := m.young.since == 0 || m.Replica.Now-m.young.since < lately
 		expected := justAsked || m.heardWithin(f, lately)
 		if slices.Contains(missing, f.ID) && expected && !f.Full {
 			return true
@@ -66,8 +66,8 @@ func (m *Members) tooYoung() bool {
 // waited too long.
 func (m *Members) release() {
 	y := &m.young
-	if y.since != 0 && !m.inOwnEpoch(m.Committed) {
-		y.since = m.Now // without a quorum there is nothing to go on with
+	if y.since != 0 && !m.inOwnEpoch(m.Replica.Committed) {
+		y.since = m.Replica.Now // without a quorum there is nothing to go on with
 	}
 
 	for len(y.held) > 0 {
@@ -75,7 +75,7 @@ func (m *Members) release() {
 		switch {
 		case !m.tooYoung():
 			m.Replication.Handle(w.Write)
-		case m.Now-w.came > maxHold:
+		case m.Replica.Now-w.came > maxHold:
 			m.refuse(w.Write, fmt.Errorf("%w: the new cluster is waiting for %v", replication.ErrNotYet, m.Missing()))
 		default:
 			return
@@ -88,7 +88,7 @@ func (m *Members) release() {
 // refuse answers w with an error.
 func (m *Members) refuse(w replication.Write, err error) {
 	reply := func() { w.Reply(replication.Result{Answer: machine.Answer{Err: err}}) }
-	m.Out.Replies = append(m.Out.Replies, reply)
+	m.Replication.Out.Replies = append(m.Replication.Out.Replies, reply)
 }
 
 // Missing returns the first members that are not voters, though they are meant to be.
@@ -110,7 +110,7 @@ func (m *Members) Missing() []node.ID {
 // Fragility returns an alarm if this node leads, and a silent first member leaves the cluster more
 // fragile than it is meant to be. Otherwise it returns "".
 func (m *Members) Fragility() string {
-	if !m.Leads {
+	if !m.Replica.Leads {
 		return ""
 	}
 
@@ -124,7 +124,7 @@ func (m *Members) Fragility() string {
 	if n := canLose(voters); n > 0 {
 		loss = fmt.Sprintf("more than %d of its nodes", n)
 	}
-	for _, f := range m.Followers {
+	for _, f := range m.Replication.Followers {
 		stuck := f.Full || !m.heardWithin(f, lately)
 		if stuck && slices.Contains(missing, f.ID) {
 			return fmt.Sprintf("this cluster cannot lose %s, because %v is not a voter yet: start it and let it catch up, or replace it", loss, f.ID)
