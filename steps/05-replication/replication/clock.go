@@ -12,8 +12,8 @@ import "zeyrho/steps/05-replication/node"
 // So a time counts only in the term in which it was read. From step 07 on, a term ends with the
 // process of its leader. In steps 05 and 06 it goes on, but there no read depends on these times.
 
-// mayBeTimedByEarlierProcess reports whether an earlier process may have read the time in a.
-func (r *Replication) mayBeTimedByEarlierProcess(a Ack) bool {
+// mayPredateRestart reports whether the time in a may have been read before this process started.
+func (r *Replication) mayPredateRestart(a Ack) bool {
 	fromTheFuture := a.Sent > r.Now
 	return fromTheFuture || fencesEarlierTerm(a)
 }

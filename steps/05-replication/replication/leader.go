@@ -111,13 +111,13 @@ func (r *Replication) receiveAck(from node.ID, a Ack) {
 	if !forThisReign || f == nil || f.isFromOldDisk(a) {
 		return
 	}
-	f.noteDisk(a)
+	f.noteDisk(a) // on a new disk, Match starts again at 0
 	f.contact = max(f.contact, a.Sent)
 
 	switch {
 	case a.OK:
 		f.advance(a.At.Index)
-	case a.Sent >= f.rewoundAt: // the refusal of an earlier message has been dealt with
+	case a.Sent >= f.rewoundAt: // a new refusal: those from before the last rewind are dealt with
 		r.resume(f, a.At)
 	}
 	r.reportIfBehind(f)
