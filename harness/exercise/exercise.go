@@ -21,9 +21,9 @@
 // those is the first to fail, make hint begins there.
 //
 // Next to the page is starter.go. It holds versions of the step's functions that do the first thing
-// that comes to mind, and get caught. Other correct answers are in solutions/, at the same path.
-// The first function in such a file replaces ours. Each further function replaces ours if the step
-// has it, and is added otherwise.
+// that comes to mind, and get caught. If its package is not directly below the step, a line “- Package: steps/…” in the
+// head gives the path. Other correct answers are in solutions/, at the same path as the page. The first function in
+// such a file replaces ours. Each further function replaces ours if the step has it, and is added otherwise.
 //
 // A long exercise replaces whole files instead. Its head has a line that names them:
 //
@@ -227,7 +227,7 @@ func read(page string, hunts []Exercise) (e Exercise, err error) {
 	if e.Bug == nil && err == nil {
 		var starter []byte
 		starter, err = saved.ReadFile(filepath.Join(dir, name, e.parts("starter")[0]))
-		e.Package = "steps/" + step + "/" + strings.TrimSpace(strings.TrimPrefix(string(clause.Find(starter)), "package"))
+		e.Package = cmp.Or(fields["Package"], "steps/"+step+"/"+strings.TrimSpace(strings.TrimPrefix(string(clause.Find(starter)), "package")))
 	}
 	return e, err
 }

@@ -1,0 +1,65 @@
+// Package history answers: could a single map have given these answers?
+//
+// It does for a few gets and puts of one key what chapter 02 does with a pencil. The store does not
+// need it: it is the subject of exercise 2.6. The harness checks its long histories with Porcupine.
+package history
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"zeyrho/steps/01-map/kv"
+)
+
+// MaxOps is the length of the longest history that Check accepts. Eight operations have 40,320 orders.
+const MaxOps = 8
+
+// Never is the End of an operation that got no answer. It is later than any other time.
+const Never = math.MaxInt
+
+// Kind is what an operation does.
+type Kind string
+
+// The two kinds of operation.
+const (
+	Get Kind = "get"
+	Put Kind = "put"
+)
+
+// Op is one bar of a history. One clock times all bars, and a bar includes both of its ends.
+type Op struct {
+	Kind  Kind
+	Value int // what a put wrote, or what a get returned
+	Begin int // when the request was sent
+	End   int // when the answer came, or Never
+}
+
+// Check reports whether ops, in any order, are a linearizable history of a key that holds value at first.
+// If it cannot judge them, the error wraps kv.ErrInvalid and says why.
+func Check(value int, ops []Op) (bool, error) {
+	if len(ops) > MaxOps {
+		return false, fmt.Errorf("%w history: %d operations, the limit is %d", kv.ErrInvalid, len(ops), MaxOps)
+	}
+	for i, op := range ops {
+		if flaw := op.flaw(); flaw != "" {
+			return false, fmt.Errorf("%w history: operation %d %s", kv.ErrInvalid, i+1, flaw)
+		}
+	}
+	return linearizable(value, slices.Clone(ops)), nil
+}
+
+// flaw returns why op cannot be part of a history, or "".
+func (op Op) flaw() string {
+	switch {
+	case op.Kind != Get && op.Kind != Put:
+		return "is neither a get nor a put"
+	case op.Begin < 0 || op.Begin == Never:
+		return "must begin at time 0 or later, and before Never"
+	case op.End < op.Begin:
+		return "ends before it begins"
+	case op.Kind == Get && op.End == Never:
+		return "is a get without an answer, which shows nothing; leave it out"
+	}
+	return ""
+}

@@ -1,0 +1,99 @@
+package history_test
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/02-concurrency/store"
+)
+
+// open opens step 02's store, as one more process would.
+func open(t *testing.T, file string) kv.Store {
+	s, err := store.Open(store.Config{File: file, Size: 1 << 20})
+	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, s.Close()) })
+	return s
+}
+
+func write(t *testing.T, s kv.Store, seats int) {
+	_, err := s.Do(t.Context(), kv.Put("seats", []byte(strconv.Itoa(seats))))
+	assert.NoError(t, err)
+}
+
+func read(t *testing.T, s kv.Store) int {
+	it, err := s.Get(t.Context(), "seats")
+	assert.NoError(t, err)
+	seats, err := strconv.Atoi(string(it.Value))
+	assert.NoError(t, err)
+	return seats
+}
+
+// clock ticks whenever a client looks at it.
+type clock struct{ ticks atomic.Int64 }
+
+func (c *clock) now() int { return int(c.ticks.Add(1)) }
+
+func TestTheRealStoreIsLinearizable(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "store")
+	offices := []kv.Store{open(t, file), open(t, file), open(t, file)}
+	for range 50 {
+		write(t, offices[0], 40)
+
+		var c clock
+		var selling sync.WaitGroup
+		recorded := make([]bars, len(offices))
+		for i, s := range offices {
+			selling.Go(func() {
+				begin := c.now()
+				seats := read(t, s)
+				recorded[i] = append(recorded[i], get(seats, begin, c.now()))
+
+				begin = c.now()
+				write(t, s, seats-1)
+				recorded[i] = append(recorded[i], put(seats-1, begin, c.now()))
+			})
+		}
+		selling.Wait()
+
+		yes(t, "Three ticket offices got these answers from step 02's store. They may lose an update, but each operation has its instant.",
+			slices.Concat(recorded...)...)
+	}
+}
+
+// Alice's answer is slow, and Bob and then Carol read while she waits: the chapter's history 2, if Carol reads a copy.
+func TestACopyOfTheRealStoreThatLagsIsCaught(t *testing.T) {
+	record := func(carolReadsACopy bool) bars {
+		file := filepath.Join(t.TempDir(), "store")
+		alice, bob, carol := open(t, file), open(t, file), open(t, file)
+		write(t, alice, 40)
+		if carolReadsACopy {
+			data, err := os.ReadFile(file)
+			require.NoError(t, err)
+			require.NoError(t, os.WriteFile(file+".copy", data, 0o600))
+			carol = open(t, file+".copy")
+		}
+
+		var c clock
+		var ops bars
+		sent := c.now()
+		write(t, alice, 39)
+		for _, reader := range []kv.Store{bob, carol} {
+			begin := c.now()
+			seats := read(t, reader)
+			ops = append(ops, get(seats, begin, c.now()))
+		}
+		return append(ops, put(39, sent, c.now()))
+	}
+
+	yes(t, "Alice, Bob and Carol got these answers from one file of step 02's store.", record(false)...)
+	no(t, "Bob read step 02's store, and then Carol read an old copy of its file.", record(true)...)
+}

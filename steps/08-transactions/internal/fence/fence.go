@@ -1,0 +1,40 @@
+// Package fence answers: how does a store refuse a client that has lost its lock, and doesn't know it?
+//
+// Every holder of a lock gets a higher version of the lock's key than the last, so that version is a
+// fencing token. The holder sends it with each write, and a Guard in front of the store checks it.
+//
+// The course's last page tells the story. Step 08 does not need this package: it is the subject of exercise 8.7.
+package fence
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"zeyrho/steps/01-map/kv"
+)
+
+// ErrStale is wrapped by the error for a command whose sender has lost the lock. Nothing has happened,
+// and retrying with the same token will not help.
+var ErrStale = errors.New("stale fencing token")
+
+// Guard lets the holders of one lock write to a store. It is safe for concurrent use.
+// It keeps the highest token only in memory, so a new Guard accepts any token.
+type Guard struct {
+	store kv.Store
+
+	mu      sync.Mutex
+	highest kv.Version
+}
+
+// New returns a guard for s. Every write to s must go through that one guard.
+func New(s kv.Store) *Guard { return &Guard{store: s} }
+
+// Do carries out c for the client that got the lock at version token, unless a later holder has been here.
+func (g *Guard) Do(ctx context.Context, token kv.Version, c kv.Command) (kv.Result, error) {
+	if token == 0 {
+		return kv.Result{}, fmt.Errorf("%w token: 0 is the version of a lock that nobody holds", kv.ErrInvalid)
+	}
+	return g.write(ctx, token, c)
+}
