@@ -1,7 +1,6 @@
 package coordinator_test
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -18,24 +17,27 @@ import (
 func Example_settle() {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	defer w.Flush()
-	fmt.Fprintln(w, "the primary answers\tthe participant is sent\tSettle returns")
+	fmt.Fprintln(w, "the primary\tthe participant\tSettle returns")
 	for _, row := range []struct {
-		answer string
-		err    error
+		state string
+		err   error
 	}{
-		{"nil", nil}, {"a *mvcc.Conflict", &mvcc.Conflict{}}, {"any other error", kv.ErrUnknown},
+		{"has no outcome yet", nil}, {"has committed", &mvcc.Conflict{}}, {"cannot be reached", kv.ErrUnknown},
 	} {
 		participant := new(clerk)
 		returns := "nil"
 		if coordinator.Settle(context.Background(), &clerk{says: row.err}, participant, "T") != nil {
 			returns = "an error"
 		}
-		told := cmp.Or(strings.Trim(fmt.Sprint(participant.asked), "[]"), "nothing")
-		fmt.Fprintf(w, "%s\t%s\t%s\n", row.answer, told, returns)
+		fate := "stays in doubt"
+		if participant.asked != nil {
+			fate = "is told to " + strings.Trim(fmt.Sprint(participant.asked), "[]")
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\n", row.state, fate, returns)
 	}
 	// Output:
-	// the primary answers   the participant is sent   Settle returns
-	// nil                   abort                     nil
-	// a *mvcc.Conflict      commit                    nil
-	// any other error       nothing                   an error
+	// the primary          the participant     Settle returns
+	// has no outcome yet   is told to abort    nil
+	// has committed        is told to commit   nil
+	// cannot be reached    stays in doubt      an error
 }
