@@ -234,7 +234,11 @@ func TestAnExerciseLeadsBackToItsLab(t *testing.T) {
 		step := strings.Split(name, "/")[1]
 		text := strings.TrimSpace(strings.Join(readPage(t, name).lines, "\n"))
 		lastLine := text[strings.LastIndex(text, "\n")+1:]
-		assert.Regexp(t, `^\*\*Next:\*\* .*/steps/`+step+"/", lastLine, name)
+		back := "/steps/" + step + "/"
+		if strings.Contains(text, " · after [the last page](") { // it comes after all the labs
+			back = "/docs/last-page.md"
+		}
+		assert.Regexp(t, `^\*\*Next:\*\* .*`+back, lastLine, name)
 	}
 }
 
