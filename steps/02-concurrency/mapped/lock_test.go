@@ -13,7 +13,7 @@ import (
 )
 
 // This test is inside the package, because a Store cannot make flock fail without closing l.gone too.
-func TestALockThatFailsGivesUpItsTurn(t *testing.T) {
+func TestAFailedFlockGivesUpItsTurn(t *testing.T) {
 	file, err := os.Create(filepath.Join(t.TempDir(), "some.kv"))
 	require.NoError(t, err)
 	require.NoError(t, file.Close())

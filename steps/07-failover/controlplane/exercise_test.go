@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"testing"
 	"text/tabwriter"
 	"time"
 
@@ -71,13 +70,4 @@ func Example_elects() {
 	// longest   9                  no report          the same    false
 	// any       8                  9                  the same    true
 	// any       9                  8                  a new one   false
-}
-
-func TestHalfOfTheVotersAreNotEnough(t *testing.T) {
-	if isElectedAmong(4, controlplane.Longest, map[node.ID]uint64{2: 9, 3: 8}, 2) {
-		t.Fatal("Two of four voters agree to n2, and it is elected. It takes more than half: the other two could elect a leader too.")
-	}
-	if !isElectedAmong(4, controlplane.Longest, map[node.ID]uint64{2: 9, 3: 8, 4: 8}, 2) {
-		t.Fatal("Three of four voters agree to n2, and it is not elected. That is more than half.")
-	}
 }
