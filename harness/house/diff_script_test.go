@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"zeyrho/harness/internal/stories/counterparts"
+
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
@@ -26,7 +28,7 @@ func TestADiffShowsTheSmallStoresLinesAndThenTheStepsHeart(t *testing.T) {
 			for _, f := range heartOf(t, n) {
 				assert.Contains(t, step, fmt.Sprintf("%s:%d: %s\n\n%s\n\n", f.file, f.line, f.name, f.text))
 				if f.small != "-" {
-					assert.Regexp(t, `func .*\b`+f.small+`\(`, small, "%s names a function that is not shown", counterparts)
+					assert.Regexp(t, `func .*\b`+f.small+`\(`, small, "%s names a function that is not shown", counterparts.File)
 				}
 			}
 		})

@@ -19,17 +19,15 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/stories/counterparts"
 	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/zoo"
 )
 
-const (
-	counterparts = "harness/scripts/counterparts.txt"
-	maxHeart     = 250 // lines, with comments
-)
+const maxHeart = 250 // lines, with comments
 
 // furtherLessons names the pages in docs/inside that are not called after a step's folder.
-var furtherLessons = map[string]string{"08-shards": "08-partitions", "08-two-phase-commit": "08-two-phase-commit"}
+var furtherLessons = map[string]string{"shards": "08-partitions", "two-phase-commit": "08-two-phase-commit"}
 
 // heartFunction is a row of counterparts, and the function that it names.
 type heartFunction struct {
@@ -48,13 +46,14 @@ func stepFolder(t *testing.T, n int) string {
 
 func heartOf(t *testing.T, n int) (heart []heartFunction) {
 	step := stepFolder(t, n)
-	for row := range strings.Lines(testdir.Text(t, filepath.Join(root, counterparts))) {
-		if !strings.HasPrefix(row, fmt.Sprintf("%02d", n)) {
+	rows, err := counterparts.Read(root)
+	require.NoError(t, err)
+	for _, row := range rows {
+		if row.Step != fmt.Sprintf("%02d", n) {
 			continue
 		}
-		words := strings.Fields(row)
-		page := cmp.Or(furtherLessons[words[0]], path.Base(step))
-		f := heartFunction{page: "docs/inside/" + page + ".md", small: words[1], file: path.Join(step, words[2]), name: words[3]}
+		page := cmp.Or(furtherLessons[row.Lesson], path.Base(step))
+		f := heartFunction{page: "docs/inside/" + page + ".md", small: row.Small, file: row.Path, name: row.Name}
 		f.read(t)
 		heart = append(heart, f)
 	}
@@ -78,7 +77,7 @@ func (f *heartFunction) read(t *testing.T) {
 			return
 		}
 	}
-	t.Fatalf("%s names %s, which is not in %s", counterparts, f.name, f.file)
+	t.Fatalf("%s names %s, which is not in %s", counterparts.File, f.name, f.file)
 }
 
 var cutListing = regexp.MustCompile("(?s)<!-- code: (\\S+) [^\n]* keep \\[[^\n]* -->\n```go\n.*?```")
@@ -119,7 +118,7 @@ func TestAHeartIsShortAndItsPageQuotesItInOrder(t *testing.T) {
 		for _, f := range heartOf(t, n) {
 			lines[f.page] += strings.Count(f.text, "\n") + 1
 			at := f.quotedAt(testdir.Text(t, filepath.Join(root, f.page)))
-			assert.Greater(t, at, previous[f.page], "%s must quote %s, whole or with marked cuts, in the order of %s", f.page, f.name, counterparts)
+			assert.Greater(t, at, previous[f.page], "%s must quote %s, whole or with marked cuts, in the order of %s", f.page, f.name, counterparts.File)
 			previous[f.page] = at
 		}
 		for page, length := range lines {
@@ -144,7 +143,7 @@ func TestAMainGoNamesTheFilesOfItsHeart(t *testing.T) {
 		for _, row := range listedFile.FindAllStringSubmatch(testdir.Text(t, filepath.Join(root, step, "main.go")), -1) {
 			named = append(named, path.Join(step, row[1]))
 		}
-		assert.ElementsMatch(t, want, named, "the comment of %s/main.go must list the files that %s has for it", step, counterparts)
+		assert.ElementsMatch(t, want, named, "the comment of %s/main.go must list the files that %s has for it", step, counterparts.File)
 	}
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os/exec"
 	"path"
@@ -14,37 +13,10 @@ import (
 
 // A changeSet is the files that a contributor has changed. A nil one affects everything.
 type changeSet struct {
-	root  string
-	since string   // the commit that they differ from, in words
-	files []string // paths from the root
-
-	git      change.Git
-	commit   string               // the same commit, for git
+	root     string
+	baseline change.Baseline
+	files    []string             // paths from the root
 	packages map[string]goPackage // by folder
-}
-
-// findChange compares the working copy with the commit at which it left the remote's main branch. If nothing
-// differs, as in a fresh clone, the last commit is the change.
-func findChange(ctx context.Context, root string) (*changeSet, error) {
-	git, err := change.OpenGit(ctx, root)
-	if err != nil {
-		return nil, err
-	}
-	commit, remote := git.Published()
-	if commit == "" {
-		return nil, errors.New("there is no origin/main to compare with")
-	}
-
-	ch := &changeSet{root: root, since: remote, git: git, commit: commit}
-	ch.files, err = git.ChangedSince(commit, ".")
-	if err == nil && len(ch.files) == 0 {
-		ch.commit, ch.since = "HEAD~1", "the commit before the last"
-		ch.files, err = git.ChangedSince(ch.commit, ".")
-	}
-	if err != nil {
-		return nil, err
-	}
-	return ch, ch.listPackages(ctx)
 }
 
 // goPackage is a package of our module. Its imports are folders, from the root.

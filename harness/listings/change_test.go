@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/stories/change/changetest"
+	"zeyrho/harness/internal/stories/counterparts"
 )
 
 func git(t *testing.T, root string, args ...string) {
@@ -22,6 +23,14 @@ func git(t *testing.T, root string, args ...string) {
 	require.NoError(t, err, "%s", out)
 }
 
+// narrowed returns what make refresh takes for the change in a clone, or nil, and what it says about that.
+func narrowed(t *testing.T, root string) (*changeSet, string) {
+	var said strings.Builder
+	c := &checker{root: root, out: &said}
+	c.narrow(t.Context())
+	return c.change, said.String()
+}
+
 func TestTheChangeIsWhatOriginLacksOrElseTheLastCommit(t *testing.T) {
 	root := writeSmall(t, "x\n")
 	write := func(name string) { require.NoError(t, os.WriteFile(filepath.Join(root, name), []byte("new\n"), 0o644)) }
@@ -30,14 +39,14 @@ func TestTheChangeIsWhatOriginLacksOrElseTheLastCommit(t *testing.T) {
 		git(t, root, "commit", "-m", "x")
 	}
 	files := func() []string {
-		ch, err := findChange(t.Context(), root)
-		require.NoError(t, err)
+		ch, said := narrowed(t, root)
+		require.NotNil(t, ch, said)
 		return ch.files
 	}
 	git(t, root, "init")
 	commit()
-	_, err := findChange(t.Context(), root)
-	require.ErrorContains(t, err, "no origin/main")
+	_, said := narrowed(t, root)
+	require.Contains(t, said, "no origin/main")
 
 	write("pushed")
 	commit()
@@ -85,8 +94,8 @@ func TestALaterStepRunsOnlyIfAnOutputHasChangedOrItsPageNamesTheFile(t *testing.
 		if test.isResumed {
 			clone.Write("own.md", block("head -n 1 "+source, "package other"))
 		}
-		ch, err := findChange(t.Context(), clone.Dir)
-		require.NoError(t, err)
+		ch, said := narrowed(t, clone.Dir)
+		require.NotNil(t, ch, said)
 		c := checkAll(t, clone.Dir, &checker{refresh: true, depth: usualDepth, change: ch})
 		assert.Empty(t, c.findings, test.name)
 		assert.Equal(t, test.runsLater, slices.Contains(c.changed, "later.md"), test.name)
@@ -103,8 +112,8 @@ func TestAnOldListingCountsOnceAlthoughItsPageIsCheckedTwice(t *testing.T) {
 	})
 	clone.Write(source, "package other\n")
 	clone.Write("picture.svg", "new\n")
-	ch, err := findChange(t.Context(), clone.Dir)
-	require.NoError(t, err)
+	ch, said := narrowed(t, clone.Dir)
+	require.NotNil(t, ch, said)
 	c := checkAll(t, clone.Dir, &checker{depth: usualDepth, change: ch})
 	assert.Len(t, c.findings, 2)
 	assert.Contains(t, c.summary(), "Nothing needs an edit by hand. Old blocks: 2.")
@@ -152,8 +161,8 @@ func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
 		{"docs/07-more.md", "drawn: go run ./harness/plot 07-election", []string{election}, nil},
 		{"docs/07-failover.md", "drawn: go run ./harness/plot 07-figure-8", []string{"solutions/from-scratch/07/election.go"}, []string{election}},
 		{"docs/01-map.md", "judge: docs/runs/01-contention.jsonl", []string{"docs/runs/01-contention.jsonl", "harness/check/check.go"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
-		{"docs/from-scratch/02-lock.md", "piece: store.go", []string{"solutions/from-scratch/01/store.go", "harness/internal/judge/verdict.go"}, []string{election, kv, counterpartsFile}},
-		{"docs/harness.md", "run: make diff-7", []string{counterpartsFile}, nil},
+		{"docs/from-scratch/02-lock.md", "piece: store.go", []string{"solutions/from-scratch/01/store.go", "harness/internal/judge/verdict.go"}, []string{election, kv, counterparts.File}},
+		{"docs/harness.md", "run: make diff-7", []string{counterparts.File}, nil},
 	} {
 		verb, arg, _ := strings.Cut(c.directive, ": ")
 		for _, file := range slices.Concat(c.affects, c.leavesOut) {

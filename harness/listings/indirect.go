@@ -68,9 +68,9 @@ func withoutEarlierSteps(patterns []string) []string {
 // hasNewOutput reports whether an output or a picture differs by now, or git cannot tell. It asks git
 // because an earlier refresh may have renewed that output, and then been interrupted.
 func (ch *changeSet) hasNewOutput() bool {
-	files, err := ch.git.ChangedSince(ch.commit, "*.md", "*.svg")
+	files, err := ch.baseline.Changed("*.md", "*.svg")
 	return err != nil || slices.ContainsFunc(files, func(file string) bool {
-		before, now := ch.git.TextAt(ch.commit, file), strings.Join(linesOf(ch.root, file), "\n")
+		before, now := ch.baseline.Text(file), strings.Join(linesOf(ch.root, file), "\n")
 		return path.Ext(file) == ".svg" || !slices.Equal(outputsIn(before), outputsIn(now))
 	})
 }

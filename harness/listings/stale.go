@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"io/fs"
 	"os"
 	"path"
@@ -12,16 +11,15 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/docs/play"
-	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/stories/counterparts"
 	"zeyrho/harness/zoo"
 	"zeyrho/steps/01-map/saved"
 )
 
 const (
-	storyFiles       = "steps/*/stories/*.*"
-	playFiles        = "docs/plays/*.yml"
-	lessonsFile      = "harness/internal/matrix/steptest/lessons.go"
-	counterpartsFile = "harness/scripts/counterparts.txt"
+	storyFiles  = "steps/*/stories/*.*"
+	playFiles   = "docs/plays/*.yml"
+	lessonsFile = "harness/internal/matrix/steptest/lessons.go"
 )
 
 // checkReferences checks everything outside the pages' blocks that names a part of the steps' code.
@@ -76,17 +74,11 @@ func fields(root, name string, patterns ...string) (found []field) {
 	return found
 }
 
-// counterpart matches a row of counterpartsFile: its step, and the step's file and function.
-var counterpart = regexp.MustCompile(`^(\d\d)\S* +\S+ +(\S+) +(\S+)`)
-
 func (c *checker) checkCounterparts() {
-	for i, row := range linesOf(c.root, counterpartsFile) {
-		m := counterpart.FindStringSubmatch(row)
-		if m == nil {
-			continue
-		}
-		if _, err := code(c.root, fmt.Sprintf("steps/%s/%s %s", feature.Dir(m[1]), m[2], m[3])); err != nil {
-			c.reportAt(counterpartsFile, i+1, "%v", err)
+	rows, _ := counterparts.Read(c.root) // the tests of package house report a missing file
+	for _, row := range rows {
+		if _, err := code(c.root, row.Path+" "+row.Name); err != nil {
+			c.reportAt(counterparts.File, row.Line, "%v", err)
 		}
 	}
 }

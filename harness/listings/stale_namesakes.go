@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"path"
 	"strings"
+
+	"zeyrho/harness/internal/stories/change"
 )
 
 // A renamed function may have a namesake elsewhere, so that its old name is still a word of our code.
@@ -12,14 +14,14 @@ import (
 
 // noteNamesakes lists the mentions of functions that the contributor has removed from a step.
 func (c *checker) noteNamesakes(ctx context.Context, mentions []mention) {
-	ch, err := findChange(ctx, c.root)
+	baseline, files, err := change.Unpublished(ctx, c.root)
 	if err != nil { // without git, no name is known to be old
 		return
 	}
 	gone := map[string]string{} // the file that had each function
-	for _, file := range ch.files {
+	for _, file := range files {
 		if strings.HasPrefix(file, "steps/") && path.Ext(file) == ".go" {
-			for _, name := range ch.git.GoneFunctions(ch.commit, file) {
+			for _, name := range baseline.GoneFunctions(file) {
 				gone[name] = file
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/stories/change/changetest"
+	"zeyrho/harness/internal/stories/counterparts"
 )
 
 func TestARenameAndARewrittenLineAreFoundEverywhere(t *testing.T) {
@@ -24,7 +25,7 @@ func TestARenameAndARewrittenLineAreFoundEverywhere(t *testing.T) {
 		"docs/plays/01-function.yml":             frames + "    function: tally.countVote\n",
 		"docs/plays/01-line.yml":                 frames + "    function: tally.first\n    line: 1 > 0\n",
 		"docs/plays/01-caption.yml":              frames + "    caption: See `countVote`.\n",
-		counterpartsFile:                         "01 - tally/tally.go countVote Count\n",
+		counterparts.File:                        "01 - tally/tally.go countVote Count\n",
 		"steps/README.md":                        "Type `why countVote`.\n",
 		"steps/debugging.md":                     "```text\nbreak countVote if b\n```\n",
 		"steps/01-map/README.md":                 "Then `save` runs.\n",

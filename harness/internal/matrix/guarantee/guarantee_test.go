@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/matrix"
 	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/stories/change"
 	"zeyrho/harness/internal/sys/testdir"
 )
 
@@ -55,8 +56,8 @@ func TestEverySectionExists(t *testing.T) {
 	}
 	for section := range sections {
 		file, anchor, _ := strings.Cut(section, "#")
-		heading := regexp.MustCompile(`(?im)^#+ ` + strings.ReplaceAll(anchor, "-", `[:,]?[ -]`) + `$`)
-		assert.True(t, heading.MatchString(testdir.Text(t, "../../../../"+file)), section)
+		headings := regexp.MustCompile(`(?m)^#+ (.*)`).FindAllStringSubmatch(testdir.Text(t, "../../../../"+file), -1)
+		assert.True(t, slices.ContainsFunc(headings, func(m []string) bool { return change.Anchor(m[1]) == anchor }), section)
 	}
 }
 

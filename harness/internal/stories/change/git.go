@@ -11,26 +11,28 @@ import (
 	"strings"
 )
 
-// Git asks about one clone. Both make step-N and make refresh use it.
-type Git struct {
-	ctx  context.Context
-	root string
+// Baseline is the commit of a clone that its working copy is compared with. Both make step-N and make refresh use it.
+type Baseline struct {
+	Name string // the commit, in words
+
+	ctx          context.Context
+	root, commit string // commit is "" until one is chosen
 }
 
-// OpenGit returns the clone at root. It fails for a download, even if that lies in some other repository.
-func OpenGit(ctx context.Context, root string) (Git, error) {
+// openClone fails for a download, even if that lies in some other repository.
+func openClone(ctx context.Context, root string) (Baseline, error) {
 	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil {
-		return Git{}, errors.New("this is not a clone")
+		return Baseline{}, errors.New("this is not a clone")
 	}
-	return Git{ctx, root}, nil
+	return Baseline{ctx: ctx, root: root}, nil
 }
 
 // settings override those of the user's that change which files git lists.
 var settings = []string{"--no-optional-locks", "-c", "diff.autoRefreshIndex=true", "-c", "diff.orderFile=" + os.DevNull}
 
-func (g Git) run(args ...string) (string, error) {
-	cmd := exec.CommandContext(g.ctx, "git", slices.Concat(settings, args)...)
-	cmd.Dir = g.root
+func (b Baseline) run(args ...string) (string, error) {
+	cmd := exec.CommandContext(b.ctx, "git", slices.Concat(settings, args)...)
+	cmd.Dir = b.root
 	out, err := cmd.Output()
 	if err != nil {
 		return "", fmt.Errorf("git %s: %w", args[0], err)
@@ -38,65 +40,83 @@ func (g Git) run(args ...string) (string, error) {
 	return string(out), nil
 }
 
-// Published returns the last commit that the remote's main branch has too, and a name for that remote.
-// Both are "" if there is no remote. The commits alsoOurs count as if that branch had them.
-func (g Git) Published(alsoOurs ...string) (commit, name string) {
+// published returns the last commit that the remote's main branch has too. It chooses none if there is
+// no remote. The commits alsoOurs count as if that branch had them.
+func (b Baseline) published(alsoOurs ...string) Baseline {
 	// A fork's origin has the reader's commits too, so upstream comes first.
 	for _, branch := range []string{"upstream/HEAD", "upstream/main", "origin/HEAD", "origin/main"} {
 		args := append([]string{"merge-base", "HEAD", "refs/remotes/" + branch}, alsoOurs...)
-		if out, err := g.run(args...); err == nil {
+		if out, err := b.run(args...); err == nil {
 			remote, _, _ := strings.Cut(branch, "/")
-			return strings.TrimSpace(out), "git's " + remote
+			b.commit, b.Name = strings.TrimSpace(out), "git's "+remote
+			break
 		}
 	}
-	return "", ""
+	return b
 }
 
-// ours returns the last commit that is not the reader's, and a name for it. Both are "" if git cannot tell.
-func (g Git) ours() (commit, name string) {
+// Unpublished returns the files in which a contributor's working copy differs from the remote's main branch, as it was
+// when she left it. If nothing differs, as in a fresh clone, it returns those of the last commit.
+func Unpublished(ctx context.Context, root string) (b Baseline, files []string, err error) {
+	if b, err = openClone(ctx, root); err != nil {
+		return b, nil, err
+	}
+	if b = b.published(); b.commit == "" {
+		return b, nil, errors.New("there is no origin/main to compare with")
+	}
+	files, err = b.Changed(".")
+	if err == nil && len(files) == 0 {
+		b.commit, b.Name = "HEAD~1", "the commit before the last"
+		files, err = b.Changed(".")
+	}
+	return b, files, err
+}
+
+// ours returns the last commit that is not the reader's. It chooses none if git cannot tell.
+func (b Baseline) ours() Baseline {
 	// What she has pulled through a fork is ours, even if she has not fetched it from upstream.
-	pulled, _ := g.run("rev-list", "-1", "--walk-reflogs", "--grep-reflog=^pull.*: Fast-forward", "HEAD") // there may be none
-	if commit, name = g.Published(strings.Fields(pulled)...); commit != "" {
-		return commit, name
+	pulled, _ := b.run("rev-list", "-1", "--walk-reflogs", "--grep-reflog=^pull.*: Fast-forward", "HEAD") // there may be none
+	if b = b.published(strings.Fields(pulled)...); b.commit != "" {
+		return b
 	}
 	// Without a remote, a commit that changes only the steps is taken for the reader's.
-	out, err := g.run("rev-list", "-1", "--abbrev-commit", "HEAD", "--", ".", ":!steps")
-	if commit = strings.TrimSpace(out); err != nil || commit == "" {
-		return "", ""
+	out, _ := b.run("rev-list", "-1", "--abbrev-commit", "HEAD", "--", ".", ":!steps") // likewise
+	if b.commit = strings.TrimSpace(out); b.commit != "" {
+		b.Name = "commit " + b.commit
 	}
-	return commit, "commit " + commit
+	return b
 }
 
 // exercise reports whether an exercise is open, and whether that is a hunt. Only a hunt's first commit has no parent.
-func (g Git) exercise() (isOpen, isHunt bool) {
-	branch, _ := g.run("branch", "--show-current") // a git that fails has no exercise
-	first, _ := g.run("rev-list", "--max-parents=0", "--basic-regexp", "--grep=^begun: ", "HEAD")
+func (b Baseline) exercise() (isOpen, isHunt bool) {
+	branch, _ := b.run("branch", "--show-current") // a git that fails has no exercise
+	first, _ := b.run("rev-list", "--max-parents=0", "--basic-regexp", "--grep=^begun: ", "HEAD")
 	return strings.HasPrefix(branch, "exercise/"), first != ""
 }
 
-// ChangedSince returns the files below paths that differ from a commit, new ones included.
-func (g Git) ChangedSince(commit string, paths ...string) ([]string, error) {
-	if commit == "" {
+// Changed returns the files below paths that differ from b, new ones included.
+func (b Baseline) Changed(paths ...string) ([]string, error) {
+	if b.commit == "" {
 		return nil, errors.New("there is no commit to compare with")
 	}
-	changed, err := g.run(append([]string{"diff", "--name-only", "--no-renames", "-z", commit, "--"}, paths...)...)
+	changed, err := b.run(append([]string{"diff", "--name-only", "--no-renames", "-z", b.commit, "--"}, paths...)...)
 	if err != nil {
 		return nil, err
 	}
-	added, err := g.run(append([]string{"ls-files", "--others", "--exclude-standard", "-z", "--"}, paths...)...)
+	added, err := b.run(append([]string{"ls-files", "--others", "--exclude-standard", "-z", "--"}, paths...)...)
 	files := strings.FieldsFunc(changed+added, func(r rune) bool { return r == 0 })
 	slices.Sort(files)
 	return slices.Compact(files), err
 }
 
-// isHead reports whether a commit, which may be abbreviated, is the latest.
-func (g Git) isHead(commit string) bool {
-	head, err := g.run("rev-parse", "HEAD")
-	return err == nil && strings.HasPrefix(head, commit)
+// isHead reports whether b is the latest commit.
+func (b Baseline) isHead() bool {
+	head, err := b.run("rev-parse", "HEAD")
+	return err == nil && strings.HasPrefix(head, b.commit) // it may be abbreviated
 }
 
-// TextAt returns a file as a commit has it, or "" if it has none.
-func (g Git) TextAt(commit, file string) string {
-	text, _ := g.run("cat-file", "blob", commit+":"+file)
+// Text returns a file as b has it, or "" if it has none.
+func (b Baseline) Text(file string) string {
+	text, _ := b.run("cat-file", "blob", b.commit+":"+file)
 	return text
 }

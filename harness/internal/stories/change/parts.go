@@ -91,10 +91,10 @@ func (c *Change) compare(file, ourText string) {
 	}
 }
 
-// GoneFunctions returns the functions and methods that a Go file has lost since a commit.
-func (g Git) GoneFunctions(commit, file string) (names []string) {
-	before, _ := declarationsIn(file, g.TextAt(commit, file)) // a new file has none
-	now, err := Change{root: g.root}.read(file)
+// GoneFunctions returns the functions and methods that a Go file has lost since b.
+func (b Baseline) GoneFunctions(file string) (names []string) {
+	before, _ := declarationsIn(file, b.Text(file)) // a new file has none
+	now, err := Change{root: b.root}.read(file)
 	if err != nil { // the compiler will explain
 		return nil
 	}

@@ -12,14 +12,11 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/rig/feature"
+	"zeyrho/harness/internal/stories/counterparts"
 	"zeyrho/harness/internal/stories/probe"
 	"zeyrho/harness/internal/text/progress"
 	"zeyrho/harness/zoo"
-	"zeyrho/steps/01-map/saved"
 )
-
-const heartsFile = "harness/scripts/counterparts.txt"
 
 // heart is the functions that the verb why can show.
 type heart struct {
@@ -33,22 +30,21 @@ func hasNodes(step string) bool { return "05" <= step && step <= "07" }
 
 // findHeart returns the functions of a step's heart.
 func findHeart(root, step string) (*heart, error) {
-	rows, err := saved.ReadFile(filepath.Join(root, heartsFile))
+	rows, err := counterparts.Read(root)
 	if err != nil {
 		return nil, fmt.Errorf("run this in the root of the repository: %w", err)
 	}
 	h := &heart{}
-	for row := range strings.Lines(string(rows)) {
-		words := strings.Fields(row)
-		isWanted := strings.HasPrefix(row, step) || hasNodes(step) && strings.HasPrefix(row, "05")
-		if !isWanted || len(words) < 4 {
+	for _, row := range rows {
+		isWanted := row.Step == step || hasNodes(step) && row.Step == "05"
+		if !isWanted {
 			continue
 		}
-		dir := filepath.Join("steps", feature.Dir(row[:2]), filepath.Dir(words[2]))
-		if f, err := zoo.Find(root, dir+"."+words[3]); err == nil {
+		dir := filepath.Dir(row.Path)
+		if f, err := zoo.Find(root, dir+"."+row.Name); err == nil {
 			h.add(f)
 		} else {
-			h.missing = append(h.missing, filepath.Base(dir)+"."+words[3])
+			h.missing = append(h.missing, filepath.Base(dir)+"."+row.Name)
 		}
 	}
 	return h, nil

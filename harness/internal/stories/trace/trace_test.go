@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/stories/counterparts"
 	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/sys/overlay"
 	"zeyrho/harness/internal/sys/testdir"
@@ -174,7 +175,7 @@ func TestAStoryIsFoundByWhateverNamesIt(t *testing.T) {
 func TestARenamedFunctionIsMissedAloudAndFoundByItsNewName(t *testing.T) {
 	root := t.TempDir()
 	for file, text := range map[string]string{
-		heartsFile:               "01 - kv/map.go Apply Apply it\n01 - kv/map.go Scan List the keys\n",
+		counterparts.File:        "01 - kv/map.go Apply Apply it\n01 - kv/map.go Scan List the keys\n",
 		"steps/01-map/kv/map.go": "package kv\nfunc CarryOut() {}\nfunc Scan() {}\n",
 	} {
 		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(root, file)), 0o755))

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/internal/stories/counterparts"
 	"zeyrho/harness/internal/stories/probe"
 	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/text/describe"
@@ -57,7 +58,7 @@ func (s *session) why(ctx context.Context, name string) error {
 	}
 	if len(s.heart.missing) > 0 && name == "" {
 		note := fmt.Sprintf("Not found: %s. If you have renamed it, type why and the new name, or change its row in %s.",
-			strings.Join(s.heart.missing, ", "), heartsFile)
+			strings.Join(s.heart.missing, ", "), counterparts.File)
 		fmt.Fprintln(s.out, strings.Join(plain.Wrap(note, width), "\n"))
 	}
 	return nil
