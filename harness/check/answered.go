@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/text/describe"
 )
 
 // CutShort is the error of an operation that was under way when the harness ended the run.
@@ -24,7 +23,7 @@ func Answered(phases ...string) Checker {
 			if op.Outcome == history.Unknown {
 				what = "was left unknown"
 			}
-			return answeredChecker.violation([]int{op.ID}, describe.NothingBroken+" %q, and yet a %s of %s by client %d at %s %s: %s",
+			return answeredChecker.violation([]int{op.ID}, "nothing was broken in the phase %q, and yet a %s of %s by client %d at %s %s: %s",
 				op.Phase, op.Kind, quote(op.Key), op.Client, formatInstant(op.Call), what, op.Error)
 		}
 		return answeredChecker.pass()

@@ -64,7 +64,7 @@ func explainStandstill(h *history.History, begin int64) (text string) {
 		}
 	}
 	if last != nil {
-		text = describe.LastError(*last)
+		text = fmt.Sprintf(". The last error, at client %d: %.200s", last.Client, last.Error)
 	}
 
 	for _, e := range h.Events {

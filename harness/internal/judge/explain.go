@@ -43,9 +43,9 @@ func findingSentence(f check.Finding, out rig.Outcome) string {
 	case cause.HelloChecker, cause.NumbersChecker, cause.TxnChecker, cause.TxnsChecker, fixture.Checker: // these quote a request and its answer
 		return "\n" + rewordErrors(text, out.History)
 	case cause.LivenessChecker:
-		text = rewordErrors(withoutLastError(text, out.History)+describeLatency(out.History), out.History)
+		text = rewordErrors(text+describeLatency(out.History), out.History)
 	case cause.AnsweredChecker:
-		return rewordErrors(describe.Unpadded(describeUnserved(f, out.History)), out.History)
+		return rewordErrors(describe.Unpadded(text), out.History)
 	default:
 		if involvesConflict(f, out.History) {
 			text += " (a conflict is the answer 412, or 404 to a conditional DELETE)"

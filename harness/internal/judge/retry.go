@@ -74,6 +74,7 @@ func (j *judgeRun) awaitRetries() {
 
 // runTestOnce runs a test. The caller holds j.runLock.
 func (j *judgeRun) runTestOnce(ctx context.Context, test placedTest) verdict {
+	test.Checkers = inReadersWords(test.Checkers)
 	v := decideVerdict(test, j.runner.Execute(ctx, test.Test, j.seed))
 	v.runner = j.runner
 	return v

@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/nodeoutput"
 	"zeyrho/steps/01-map/kv"
 )
@@ -40,33 +40,44 @@ func rewordErrors(text string, h history.History) string {
 	})
 }
 
-// describeUnserved rewords a finding of check.Answered.
-func describeUnserved(f check.Finding, h history.History) string {
-	i := slices.IndexFunc(h.Ops, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
-	excuse, _, found := strings.Cut(f.Reason, describe.NothingBroken)
-	if i < 0 || !found {
-		return f.Reason
+// inReadersWords returns checkers whose complaints about missing answers are written for a reader's store.
+func inReadersWords(checkers []check.Checker) (all []check.Checker) {
+	for _, checker := range checkers {
+		all = append(all, func(h *history.History) check.Finding {
+			f := checker(h)
+			switch {
+			case f.Verdict != check.Violation:
+			case f.Checker == cause.AnsweredChecker:
+				i := slices.IndexFunc(h.Ops, func(op history.Op) bool { return op.ID == f.Ops[0] })
+				f.Reason = describeUnserved(h.Ops[i])
+			case f.Checker == cause.LivenessChecker: // it quotes the last error, which may be the judge's own doing
+				return checker(withoutErrors(*h))
+			}
+			return f
+		})
 	}
-	op := h.Ops[i]
-	return fmt.Sprintf("%sa request failed while the judge was injecting no fault. Client %d sent a %s of %.60q at %.3f s: %s.",
-		excuse, op.Client, op.Kind, op.Key, time.Duration(op.Call).Seconds(), whyFailed(op))
+	return all
 }
 
-// whyFailed returns op's error, without the client's words on the request and its outcome.
+func describeUnserved(op history.Op) string {
+	return fmt.Sprintf("a request failed while the judge was injecting no fault. Client %d sent a %s of %.60q at %.3f s: %s.",
+		op.Client, op.Kind, op.Key, time.Duration(op.Call).Seconds(), whyFailed(op))
+}
+
+func withoutErrors(h history.History) *history.History {
+	h.Ops = slices.Clone(h.Ops)
+	for i := range h.Ops {
+		h.Ops[i].Error = ""
+	}
+	return &h
+}
+
+// whyFailed returns op's error, without the client's words on the request and its outcome. A client is
+// a process of its own, and a history keeps only the text of its error.
 func whyFailed(op history.Op) string {
 	_, why, named := strings.Cut(op.Error, fmt.Sprintf(" %q: ", op.Key))
 	if !named {
 		return op.Error
 	}
 	return strings.TrimPrefix(why, kv.ErrUnknown.Error()+": ")
-}
-
-// withoutLastError removes the error that check.Live quotes, which may be the judge's own doing.
-func withoutLastError(reason string, h history.History) string {
-	for _, op := range slices.Backward(h.Ops) {
-		if op.Error != "" {
-			reason = strings.Replace(reason, describe.LastError(op), "", 1)
-		}
-	}
-	return reason
 }

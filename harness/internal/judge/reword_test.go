@@ -29,6 +29,18 @@ func printedPanic(at int64) history.Event {
 	return history.Event{Kind: history.Print, Node: rig.ServerName, At: at, Text: "http: panic serving a client: nil map"}
 }
 
+// sentenceFor returns what the judge says about h, in a test with one checker.
+func sentenceFor(checker check.Checker, h history.History) string {
+	findings := rig.Judge(&h, inReadersWords([]check.Checker{checker}), "")
+	return findingSentence(findings[0], rig.Outcome{History: h, Said: "BrokenPipeError"})
+}
+
+func TestRewordingKeepsTheExcuseOfABusyMachine(t *testing.T) {
+	h := historyOfFailedPuts("no answer")
+	h.Events = append(h.Events, history.Event{Kind: history.HeldUp, At: 3e9, Value: 2, Text: "held up"})
+	assert.Regexp(t, `^this machine was too busy .*: a request failed while .* at 1.000 s: no answer\.$`, sentenceFor(check.Answered(check.Liveness), h))
+}
+
 func TestRewordingSparesTheStoresOwnWords(t *testing.T) {
 	for err, want := range map[string]string{
 		"EOF":                       "the connection was closed",
@@ -36,14 +48,14 @@ func TestRewordingSparesTheStoresOwnWords(t *testing.T) {
 		`the body "read: EOF"`:      `the body "read: EOF"`,
 	} {
 		h := historyOfFailedPuts(`write "k": it may have happened: ` + err)
-		said := findingSentence(check.Answered(check.Liveness)(&h), rig.Outcome{History: h, Said: "BrokenPipeError"})
+		said := sentenceFor(check.Answered(check.Liveness), h)
 		assert.Equal(t, `a request failed while the judge was injecting no fault. Client 0 sent a put of "k" at 1.000 s: `+want+".", said)
 	}
 }
 
 func TestRewordingLeavesOneLastError(t *testing.T) {
 	h := historyOfFailedPuts("no room", check.CutShort)
-	said := findingSentence(check.Live(1, 1, time.Second)(&h), rig.Outcome{History: h})
+	said := sentenceFor(check.Live(1, 1, time.Second), h)
 	assert.Equal(t, 1, strings.Count(said, "The last error"), said)
 	assert.Contains(t, said, "no room")
 }
