@@ -22,17 +22,9 @@ func (t *options) checkAnyRaft() error {
 	return nil
 }
 
-// proposedMap returns the map that the store's messages call for, if that is not the one that was given.
-func (v verdict) proposedMap() (settings string, proposed bool) {
-	if proposals := eventsOf(v.History, cause.MapProposal); proposals != nil && v.result == grade.Inconclusive {
-		return proposals[0].Text, true
-	}
-	return "", false
-}
-
+// proposesMap reports whether the store's messages call for another map than the one that was given.
 func (v verdict) proposesMap() bool {
-	_, proposed := v.proposedMap()
-	return proposed
+	return v.result == grade.Inconclusive && eventsOf(v.History, cause.MapProposal) != nil
 }
 
 // mapRemarks returns a list of what the judge has to say about the store's names, or nil.
@@ -44,11 +36,12 @@ func (v verdict) mapRemarks() (lines []string) {
 }
 
 // explainProposal says what the judge cannot read, and gives the command with which it can.
-func (t *options) explainProposal(v verdict, settings string) string {
+func (t *options) explainProposal(v verdict) string {
 	const (
 		intro = "Not yet. Your Raft has its own names or numbers. That is no mistake, but the judge must know them before it can blame anything:"
 		outro = "Check that against your code. Then run it again with all of it:"
 	)
+	settings := textsOf(v.History, cause.MapProposal)[0]
 	again := t.typedCommand + t.seedVariable() + " MAP=" + settings
 	if t.typedCommand == "" {
 		again = "-map " + describe.Word(settings)
@@ -65,14 +58,6 @@ func (v verdict) explainUnreadable() string {
 		return ""
 	}
 	return "\n" + indent(v.mapRemarks(), plain.Wrap(outro, wrapWidth))
-}
-
-// typedWithMap returns the verb that the reader typed, with the map that was given.
-func (t *options) typedWithMap() string {
-	if settings := t.messageMap.String(); settings != "" {
-		return t.typedCommand + " MAP=" + settings
-	}
-	return t.typedCommand
 }
 
 // withFirstTest puts the first test for any Raft before another. Under a wrong map, any other may blame a right Raft.

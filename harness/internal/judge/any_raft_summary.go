@@ -54,7 +54,7 @@ func (v verdict) describeBugs() []string {
 		return slices.Concat(plain.Wrap(heading, wrapWidth), listItem("  ", v.findingInBrief()))
 	}
 
-	broken := v.countRules(raftrules.Broken)
+	broken := len(rulesMarked(v.History, raftrules.Broken))
 	heading := fmt.Sprintf("Your Raft breaks %d rules. It looks like %s:", broken, describe.Plural(len(bugs), "bug"))
 	if broken == 1 {
 		heading = "The judge found 1 bug in your Raft:"
@@ -111,7 +111,7 @@ func anyRaftSummary(all verdictList) string {
 	for _, v := range all {
 		if v.result == grade.Pass {
 			passed++
-			kept += v.countRules(raftrules.Kept)
+			kept += len(rulesMarked(v.History, raftrules.Kept))
 		}
 	}
 	var survived []string
@@ -130,16 +130,7 @@ func anyRaftSummary(all verdictList) string {
 		text += fmt.Sprintf(" It kept %s while the judge played the other nodes.", describe.Plural(kept, "rule"))
 	}
 	if survived != nil {
-		text += fmt.Sprintf(" As a cluster, it lost no acknowledged write through %s.", enumerate(survived))
+		text += fmt.Sprintf(" As a cluster, it lost no acknowledged write through %s.", plain.List(survived))
 	}
 	return text + all.describeNotTested()
-}
-
-// enumerate joins one or more things as in "a, b and c".
-func enumerate(things []string) string {
-	last := len(things) - 1
-	if last == 0 {
-		return things[0]
-	}
-	return strings.Join(things[:last], ", ") + " and " + things[last]
 }

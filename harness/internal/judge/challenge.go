@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/stages"
@@ -78,14 +77,6 @@ func (t *options) referenceProgram(ctx context.Context, dir string) (string, err
 	}
 	file := filepath.Join(dir, "stage-08")
 	return file, t.buildStage08(ctx, file)
-}
-
-// measurementsOf returns the measurements of a run.
-func measurementsOf(h history.History) (all []string) {
-	for _, e := range eventsOf(h, stages.Figure) {
-		all = append(all, e.Text)
-	}
-	return all
 }
 
 // isChallenge reports whether the test comes after the stages, in a challenge or a part.

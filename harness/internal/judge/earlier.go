@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -53,7 +54,7 @@ func (t *options) suspect(test placedTest, f check.Finding, h history.History) s
 
 // stageOfBrokenRule returns the stage of the first rule that was broken, or 0.
 func stageOfBrokenRule(h history.History) (stage int) {
-	fmt.Sscanf(strings.TrimSpace(listBrokenRules(h)), string(raftrules.Broken)+" %d.", &stage)
+	fmt.Sscanf(cmp.Or(rulesMarked(h, raftrules.Broken)...), string(raftrules.Broken)+" %d.", &stage)
 	return stage
 }
 

@@ -138,7 +138,7 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	if tb, found := nodeoutput.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
 		parts = append(parts, tb.Quote())
 	}
-	for _, text := range probeResults(out.History) {
+	for _, text := range textsOf(out.History, probeKinds...) {
 		parts = append(parts, plain.Wrap(text, wrapWidth))
 	}
 	if f.Verdict != check.Violation {
@@ -146,28 +146,13 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	}
 	parts = append(parts, quoteLosses(f, out.History))
 	for _, advice := range t.advise(test, f, out) {
-		parts = append(parts, wrapIfAny(advice))
+		parts = append(parts, plain.Wrap(advice, wrapWidth))
 	}
 	return parts
 }
 
-// probeResults returns a paragraph for each thing that the judge's own requests have shown, after a wait in vain.
-func probeResults(h history.History) (paragraphs []string) {
-	for _, kind := range []string{cause.OneConnection, cause.Silent, cause.LateUnknown} {
-		for _, e := range eventsOf(h, kind) {
-			paragraphs = append(paragraphs, e.Text)
-		}
-	}
-	return paragraphs
-}
-
-// wrapIfAny returns the lines of a paragraph, or nil if it is empty.
-func wrapIfAny(text string) []string {
-	if text == "" {
-		return nil
-	}
-	return plain.Wrap(text, wrapWidth)
-}
+// probeKinds holds the kinds of event that say what the judge's own requests have shown, after a wait in vain.
+var probeKinds = []string{cause.OneConnection, cause.Silent, cause.LateUnknown}
 
 // describeConsequence describes what else went wrong in a run in which a rule was broken, if anything did.
 func describeConsequence(out rig.Outcome) []string {
@@ -217,7 +202,7 @@ func lastMessages(f check.Finding, h history.History) []string {
 
 // nextSteps explains how to repeat a run and where to look at it.
 func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, file string) []string {
-	lines := []string{"Again:    " + t.rerunCommand(test.Test), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
+	lines := []string{"Again:    " + t.commandFor(test.Name), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
 	if drawn := fixture.Drawn(out.History); drawn != "" {
 		lines = slices.Insert(lines, 1, "Drawn:    "+drawn+" (maybe unrelated)")
 	}
@@ -247,12 +232,12 @@ func indent(paragraphs ...[]string) string {
 	return text.String()
 }
 
-// rerunCommand returns the command that repeats one test.
-func (t *options) rerunCommand(s stages.Test) string { return t.commandFor(s.Name) }
-
 // commandFor returns the command that repeats a test or some pieces with this run's seed. "" means all tests.
 func (t *options) commandFor(only string) string {
-	typed, flags := t.typedWithMap(), t.testFlags()
+	typed, flags := t.typedCommand, t.testFlags()
+	if settings := t.messageMap.String(); settings != "" {
+		typed += " MAP=" + settings
+	}
 	if t.lastRules != (stagePiece{}) {
 		only = t.lastRules.String()
 	}

@@ -150,9 +150,4 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 }
 
 // scriptHint returns the hint that a script has chosen, or "".
-func scriptHint(h history.History) string {
-	if hints := eventsOf(h, cause.Hint); hints != nil {
-		return hints[0].Text
-	}
-	return ""
-}
+func scriptHint(h history.History) string { return cmp.Or(textsOf(h, cause.Hint)...) }

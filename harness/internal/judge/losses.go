@@ -12,12 +12,11 @@ import (
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/text/describe"
-	"zeyrho/harness/internal/text/plain"
 )
 
-// lossNotes returns the notes about what power failures have done to files, without their common beginning.
-// It leaves out those that came too late to have caused f. Of the notes that say the same about one
-// file, it keeps the first.
+// lossNotes returns the notes about what power failures have done to files, in the order of lossHints and
+// without their common beginning. It leaves out those that came too late to have caused f. Of the notes that
+// say the same about one file, it keeps the first.
 func lossNotes(f check.Finding, h history.History) []history.Event {
 	until := rafttrace.EndOf(h, f.Ops)
 	var all []history.Event
@@ -34,6 +33,7 @@ func lossNotes(f check.Finding, h history.History) []history.Event {
 			all = append(all, e)
 		}
 	}
+	slices.SortStableFunc(all, func(a, b history.Event) int { return lossRank(a) - lossRank(b) })
 	return all
 }
 
@@ -77,16 +77,9 @@ func lossRank(e history.Event) int {
 	return slices.IndexFunc(lossHints, func(l lossHint) bool { return l.cause == e.Code })
 }
 
-// lossesByLikelihood returns the losses of a run in the order of lossHints.
-func lossesByLikelihood(f check.Finding, h history.History) []history.Event {
-	all := lossNotes(f, h)
-	slices.SortStableFunc(all, func(a, b history.Event) int { return lossRank(a) - lossRank(b) })
-	return all
-}
-
 // hintByLoss returns the cause that the power failures of a run point to, or "".
 func hintByLoss(f check.Finding, h history.History) string {
-	all := lossesByLikelihood(f, h)
+	all := lossNotes(f, h)
 	if len(all) == 0 {
 		return ""
 	}
@@ -112,7 +105,7 @@ func wasIdleAt(loss history.Event, h history.History) bool {
 // quoteLosses returns the lines that say which file lost what. There are none if no file lost anything.
 func quoteLosses(f check.Finding, h history.History) []string {
 	const most = 4
-	all := lossesByLikelihood(f, h)
+	all := lossNotes(f, h)
 	if len(all) == 0 {
 		return nil
 	}
@@ -123,11 +116,7 @@ func quoteLosses(f check.Finding, h history.History) []string {
 		if e.Node != "server" {
 			text = fmt.Sprintf("on %s, %s", e.Node, text)
 		}
-		bullet := "  - "
-		for _, line := range plain.Wrap(text, wrapWidth-len(bullet)) {
-			lines = append(lines, bullet+line)
-			bullet = "    "
-		}
+		lines = append(lines, listItem("  - ", text)...)
 	}
 	return lines
 }

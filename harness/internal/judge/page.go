@@ -43,26 +43,20 @@ func (t *options) verdictParagraphs(v verdict) []string {
 	f := v.finding
 	if f.Checker == raftrules.Name {
 		saw, rule, _ := strings.Cut(f.Reason, "\n")
-		if eventsOf(v.History, cause.BugSummary) != nil {
-			return []string{saw, rule, "\n" + strings.Join(v.describeBugs(), "\n"), listBrokenRules(v.History)}
+		var broken string
+		for _, line := range rulesMarked(v.History, raftrules.Broken) {
+			broken += "\n" + line
 		}
-		return []string{saw, rule, listBrokenRules(v.History)}
+		if eventsOf(v.History, cause.BugSummary) != nil {
+			return []string{saw, rule, "\n" + strings.Join(v.describeBugs(), "\n"), broken}
+		}
+		return []string{saw, rule, broken}
 	}
 	paragraphs := []string{findingSentence(f, v.Outcome), heldwrites.CaseOf(f, v.History)}
-	paragraphs = append(paragraphs, measurementsOf(v.History)...)
+	paragraphs = append(paragraphs, textsOf(v.History, stages.Figure)...)
 	if fixture.ReachedEnding(v.History) && v.Kind != stages.Script {
 		paragraphs = append(paragraphs, inTheEnding)
 	}
-	paragraphs = slices.Concat(paragraphs, probeResults(v.History), t.advise(v.placedTest, f, v.Outcome))
+	paragraphs = slices.Concat(paragraphs, textsOf(v.History, probeKinds...), t.advise(v.placedTest, f, v.Outcome))
 	return append(paragraphs, strings.Join(quoteLosses(f, v.History), "\n"))
-}
-
-// listBrokenRules returns a paragraph with a line for each rule that was broken.
-func listBrokenRules(h history.History) (text string) {
-	for _, e := range eventsOf(h, raftrules.Name) {
-		if raftrules.Verdict(e.Code) == raftrules.Broken {
-			text += "\n" + e.Text
-		}
-	}
-	return text
 }

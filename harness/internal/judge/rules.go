@@ -39,9 +39,19 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	} else if _, last, said := strings.Cut(v.Said, "\n"); said {
 		words = append([]string{"Its last words:"}, strings.Split(last, "\n")...)
 	}
-	suspicion := wrapIfAny(j.suspect(test, v.finding, v.History).String())
+	suspicion := plain.Wrap(j.suspect(test, v.finding, v.History).String(), wrapWidth)
 	conversation := raftrules.Transcript("The conversation of the first ✗", v.History.Events)
 	return text + "\n" + indent(adviseOnLaterRules(v.History), conversation, plain.Wrap(saw, wrapWidth), words, plain.Wrap(rule, wrapWidth), suspicion, steps)
+}
+
+// rulesMarked returns the lines of the test rules that have that mark.
+func rulesMarked(h history.History, mark raftrules.Verdict) (lines []string) {
+	for _, e := range eventsOf(h, raftrules.Name) {
+		if raftrules.Verdict(e.Code) == mark {
+			lines = append(lines, e.Text)
+		}
+	}
+	return lines
 }
 
 // listRules returns a line for each rule that the reader needs to see. The others are counted,
@@ -96,7 +106,7 @@ func adviseOnGuesses(h history.History) string {
 
 // adviseOnLaterRules returns a paragraph if several rules were broken.
 func adviseOnLaterRules(h history.History) []string {
-	if strings.Count(listBrokenRules(h), "\n") < 2 {
+	if len(rulesMarked(h, raftrules.Broken)) < 2 {
 		return nil
 	}
 	return plain.Wrap("Start with the first ✗. The later ones may follow from the same bug, even if your code for their rules is right.", wrapWidth)

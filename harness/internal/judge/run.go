@@ -60,10 +60,8 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 			j.printHeadings(test, previous)
 		}
 		j.showNext(i, test.Name)
-		var v verdict
-		select {
-		case v = <-verdicts[i]:
-		case <-ctx.Done():
+		v, ok := awaitVerdict(ctx, verdicts[i])
+		if !ok {
 			return cmdline.ExitUsage, ctx.Err()
 		}
 		if test.failsByDesign { // its heading depends on its verdict
@@ -213,14 +211,14 @@ func (j *judgeRun) printVerdict(v verdict) error {
 		look, mark = colour.Undecided, "?"
 	}
 	text := look.On(fmt.Sprintf("   %s %s: %s", mark, test.title(), test.Asks))
-	for _, figure := range measurementsOf(v.History) {
+	for _, figure := range textsOf(v.History, stages.Figure) {
 		text += "\n     " + figure
 	}
 	for _, untested := range v.partsNotTested() {
 		text += "\n     " + strings.Join(plain.Wrap(untested, wrapWidth), "\n     ")
 	}
-	if settings, proposed := v.proposedMap(); proposed {
-		text += "\n" + j.explainProposal(v, settings)
+	if v.proposesMap() {
+		text += "\n" + j.explainProposal(v)
 	} else if test.Kind == stages.Rules {
 		text += j.ruleLines(test, v, file)
 	} else if v.finding.Verdict != check.Pass {
@@ -247,25 +245,22 @@ func (t *options) historyPath(test placedTest) string {
 	return filepath.Join(t.outputPath("runs"), fmt.Sprintf("%s-%s-%d.jsonl", t.historyPrefix, test.Name, t.seed))
 }
 
-// printSyncsUnchecked says that fsync cannot be checked here. It says so once.
+// printSyncsUnchecked says that fsync cannot be checked here. Unless a test needs more than that, it says so once.
 func (j *judgeRun) printSyncsUnchecked(v verdict) {
-	test, why := v.placedTest, v.skipReason
-	if v.needsPowerFailure {
-		line := fmt.Sprintf("   – %s: not checked, because the power cannot be cut here", test.Name)
-		j.progressBar.Above(j.out, line+"\n"+indent(plain.Wrap("The reason: "+why+".", wrapWidth)))
+	var because string
+	switch {
+	case v.needsPowerFailure:
+		because = "the power cannot be cut here"
+	case v.isChallenge():
+		because = "syncs cannot be counted here"
+	case j.saidSyncsUnchecked:
 		return
+	default:
+		because = "this machine cannot tell whether a file was synced"
+		j.saidSyncsUnchecked = true
 	}
-	if test.isChallenge() {
-		line := fmt.Sprintf("   – %s: not checked, because syncs cannot be counted here", test.Name)
-		j.progressBar.Above(j.out, line+"\n"+indent(plain.Wrap("The reason: "+why+".", wrapWidth)))
-		return
-	}
-	if j.saidSyncsUnchecked {
-		return
-	}
-	j.saidSyncsUnchecked = true
-	line := fmt.Sprintf("   – %s: not checked, because this machine cannot tell whether a file was synced", test.Name)
-	j.progressBar.Above(j.out, line+"\n"+indent(plain.Wrap("The reason: "+why+".", wrapWidth)))
+	line := fmt.Sprintf("   – %s: not checked, because %s", v.Name, because)
+	j.progressBar.Above(j.out, line+"\n"+indent(plain.Wrap("The reason: "+v.skipReason+".", wrapWidth)))
 }
 
 // newTraceback returns the text that follows a green line if the store has printed a traceback. One

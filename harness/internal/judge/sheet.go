@@ -51,10 +51,8 @@ func (j *judgeRun) collectVerdicts(ctx context.Context, tests []placedTest) (all
 	pending := j.startTests(ctx, &running, tests)
 	for i, test := range tests {
 		j.showNext(i, test.Name)
-		select {
-		case v := <-pending[i]:
+		if v, ok := awaitVerdict(ctx, pending[i]); ok {
 			all = append(all, v)
-		case <-ctx.Done():
 		}
 		if ctx.Err() != nil || j.endsRun(all[i]) {
 			break
@@ -104,7 +102,7 @@ func (v verdict) storeUnreachable() bool {
 
 // fillSheetLine enters a verdict in its line of the sheet.
 func (j *judgeRun) fillSheetLine(line *grade.Test, v verdict) {
-	line.Result, line.Figures = v.result, measurementsOf(v.History)
+	line.Result, line.Figures = v.result, textsOf(v.History, stages.Figure)
 	switch v.result {
 	case grade.Pass:
 		line.Why = v.remarks()
@@ -116,7 +114,7 @@ func (j *judgeRun) fillSheetLine(line *grade.Test, v verdict) {
 			line.Why = "Not checked, because the power cannot be cut here: " + v.skipReason + "."
 		}
 	case grade.Fail, grade.Inconclusive:
-		line.Why, line.Again = j.describeFailure(v.placedTest, v), j.rerunCommand(v.Test)
+		line.Why, line.Again = j.describeFailure(v.placedTest, v), j.commandFor(v.Name)
 	}
 }
 
@@ -126,8 +124,8 @@ func (j *judgeRun) describeFailure(test placedTest, v verdict) string {
 		return strings.Join(slices.Concat(j.describeViolation(test, v.finding, v.Outcome)...), "\n")
 	}
 	var lines []string
-	for _, e := range v.History.Events {
-		if e.Kind == raftrules.Name && raftrules.Verdict(e.Code) != raftrules.Kept {
+	for _, e := range eventsOf(v.History, raftrules.Name) {
+		if raftrules.Verdict(e.Code) != raftrules.Kept {
 			lines = append(lines, e.Text)
 		}
 	}

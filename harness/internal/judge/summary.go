@@ -108,19 +108,9 @@ func (v verdict) partsNotTested() (all []string) {
 	return all
 }
 
-// countRules returns how many lines of the test rules have that mark.
-func (v verdict) countRules(mark raftrules.Verdict) (n int) {
-	for _, e := range eventsOf(v.History, raftrules.Name) {
-		if raftrules.Verdict(e.Code) == mark {
-			n++
-		}
-	}
-	return n
-}
-
 // skippedRules says how many of the conversations could not be held, or returns "".
 func (v verdict) skippedRules() string {
-	n := v.countRules(raftrules.Skipped)
+	n := len(rulesMarked(v.History, raftrules.Skipped))
 	if n == 0 {
 		return ""
 	}

@@ -160,6 +160,16 @@ func eventsOf(h history.History, kind string) (all []history.Event) {
 	return all
 }
 
+// textsOf returns the texts of the events of some kinds, one kind after another, or nil.
+func textsOf(h history.History, kinds ...string) (texts []string) {
+	for _, kind := range kinds {
+		for _, e := range eventsOf(h, kind) {
+			texts = append(texts, e.Text)
+		}
+	}
+	return texts
+}
+
 // decidingFinding returns the finding to report. A broken rule comes first and then a crash, because they
 // explain most others. A script that has failed says more than a rule, because it knows what it was staging.
 func decidingFinding(all []check.Finding) check.Finding {

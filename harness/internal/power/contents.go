@@ -108,13 +108,6 @@ func (c contents) sector(offset int64) []byte {
 	return page[offset%pageSize:][:sectorSize]
 }
 
-// withSectors returns a copy of c in which these sectors are replaced. Its size stays.
-func (c contents) withSectors(sectors map[int64][]byte) contents {
-	c = c.resized(c.Size)
-	c.setSectors(sectors)
-	return c
-}
-
 // setSectors replaces these sectors. It copies their pages, which other contents may share.
 func (c contents) setSectors(sectors map[int64][]byte) {
 	for offset, sector := range sectors {

@@ -257,11 +257,8 @@ func (s *diskState) crash(fates []changeFate, rng *rand.Rand) Crash {
 		if fates[i] == survives || c.Kind != namesChanged && !named {
 			continue
 		}
-		loss := Loss{s.causeOfLoss(i, fates, path), c.Text + " " + texts[i]}
-		if temporaryName.MatchString(cmp.Or(path, c.Path)) {
-			loss.Cause = cause.LostTemporary
-		}
-		crash.Losses = append(crash.Losses, loss)
+		loss := Loss{s.causeOfLoss(i, fates, path), texts[i]}
+		crash.Losses = append(crash.Losses, loss.of(cmp.Or(path, c.Path), c.Text))
 		kinds = append(kinds, c.Text, string(rune('a'+fates[i])))
 	}
 	crash.Kind = strings.Join(strings.FieldsFunc(strings.Join(slices.Compact(kinds), " "), isDigit), "")

@@ -1,7 +1,6 @@
 package power
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -75,7 +74,7 @@ func (d *disk) loseUnsyncedData(how Ending) (losses []Loss, err error) {
 		}
 		if loss.Cause != "" {
 			name, _ := filepath.Rel(d.root, s.path) // it is below the root
-			losses = append(losses, loss.withFileName(name))
+			losses = append(losses, loss.of(name, name))
 		}
 	}
 	return losses, nil
@@ -141,11 +140,7 @@ func (s dirEntry) replaceFile(like *inode, c contents) error {
 	if err := ignoreGone(os.Remove(s.path)); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(s.path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, a.Mode.Perm())
-	if err != nil {
-		return err
-	}
-
-	_ = f.Chown(a.User, a.Group) // only root may, and only for root can the owner differ
-	return errors.Join(c.writeTo(f), f.Close())
+	err := createFile(s.path, a.Mode, c)
+	_ = os.Chown(s.path, a.User, a.Group) // only root may, and only for root can the owner differ
+	return err
 }

@@ -33,7 +33,9 @@ func (im Image) apply(c change) {
 	case truncated:
 		im.files[c.File] = file.resized(c.Size)
 	case written:
-		im.files[c.File] = file.withSectors(c.Sectors).resized(max(file.Size, c.Size))
+		file = file.resized(file.Size) // a copy
+		file.setSectors(c.Sectors)
+		im.files[c.File] = file.resized(max(file.Size, c.Size))
 	}
 }
 

@@ -11,12 +11,12 @@ type Loss struct {
 	Text  string // a sentence that names the file
 }
 
-// withFileName returns l as the loss of the named file.
-func (l Loss) withFileName(name string) Loss {
-	if temporaryName.MatchString(name) {
+// of returns l as the loss of the file at path. Its text follows subject.
+func (l Loss) of(path, subject string) Loss {
+	if temporaryName.MatchString(path) {
 		l.Cause = cause.LostTemporary
 	}
-	l.Text = name + " " + l.Text
+	l.Text = subject + " " + l.Text
 	return l
 }
 

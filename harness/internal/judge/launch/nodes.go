@@ -3,11 +3,11 @@ package launch
 import (
 	"cmp"
 	"fmt"
-	"net"
 	"path/filepath"
 	"slices"
 
 	"zeyrho/harness/internal/judge/program"
+	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
@@ -46,8 +46,8 @@ func (sh *shell) start(nodes ...*node) error {
 }
 
 func (sh *shell) startOne(n *node) error {
-	if err := checkFree(n.Port); err != nil {
-		return err
+	if !ports.IsFree(n.Port) {
+		return errTaken(n.Port)
 	}
 	spec, err := sh.program.Spec(sh.ctx, &n.Node)
 	if err != nil {
@@ -82,14 +82,6 @@ func (sh *shell) showWarning(n program.Notice) {
 	if n.Kind == program.Warning {
 		sh.say("%s Ctrl-C gives up.", n.Text)
 	}
-}
-
-func checkFree(port int) error {
-	l, err := net.Listen("tcp", loopback(port))
-	if err != nil {
-		return errTaken(port)
-	}
-	return l.Close()
 }
 
 func errTaken(port int) error {

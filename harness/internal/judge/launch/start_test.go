@@ -18,6 +18,7 @@ import (
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/sys/poll"
+	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/real"
@@ -91,7 +92,7 @@ func answerAt(addr string) string {
 func freePorts(t *testing.T, n int) int {
 	free := 0
 	for port := 30_000 + os.Getpid()%200*10; port < 32_700; port++ {
-		if free++; checkFree(port) != nil {
+		if free++; !ports.IsFree(port) {
 			free = 0
 		} else if free == n {
 			return port - n + 1

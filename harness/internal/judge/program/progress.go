@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/sys/poll"
 	"zeyrho/harness/real"
 )
 
@@ -92,12 +93,7 @@ func (p *Program) watchStart(port int, look func() effort) (stalled func() time.
 	var watcher sync.WaitGroup
 	watcher.Go(func() {
 		var before effort
-		for waited := lookInterval; ; waited += lookInterval {
-			select {
-			case <-time.After(lookInterval):
-			case <-ctx.Done():
-				return
-			}
+		for waited := lookInterval; poll.Sleep(ctx, lookInterval); waited += lookInterval {
 			now := look()
 			isAtWork := waited == lookInterval || now.differsFrom(before) // every program does something at first
 			isStarved := now.waited-before.waited > lookInterval/2

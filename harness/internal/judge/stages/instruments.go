@@ -2,7 +2,6 @@ package stages
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,10 +12,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/judge/syncprobe"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
-	"zeyrho/harness/real"
 )
 
 // This file finds out whether one of the judge's own instruments has kept a reader's store from
@@ -122,14 +119,4 @@ func (a *adapter) loneServer(name string) *rig.Server {
 	n := all[max(0, slices.IndexFunc(all, func(n *rig.Server) bool { return n.Name == name }))]
 	a.linkWatched(n.Cluster)
 	return n
-}
-
-// syncVisibilityWithoutFilter is syncVisibility for a store that does not start while its system calls
-// are watched.
-func syncVisibilityWithoutFilter(r *rig.Run) (syncprobe.Method, error) {
-	why := errors.New("your store does not start while the judge watches its system calls")
-	if real.ProbeDirty(r.Dir) != nil {
-		return syncprobe.Blind, why
-	}
-	return syncprobe.Cache, why
 }

@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/workload"
+	"zeyrho/harness/real"
 )
 
 // The tests in this file cut the power of a reader's store while clients write. Where this machine
@@ -65,7 +66,11 @@ func syncVisibility(r *rig.Run) (syncprobe.Method, error) {
 		return syncprobe.Cache, errors.New("the store has no keeper")
 	}
 	if best == syncprobe.Power && a.isDisabled(cause.SyscallFilter) {
-		return syncVisibilityWithoutFilter(r)
+		why = errors.New("your store does not start while the judge watches its system calls")
+		if real.ProbeDirty(r.Dir) != nil {
+			return syncprobe.Blind, why
+		}
+		return syncprobe.Cache, why
 	}
 	return best, why
 }

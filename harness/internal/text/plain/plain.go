@@ -30,6 +30,15 @@ func Printable(text string) string {
 // Indent returns the tabs at the start of line.
 func Indent(line string) string { return line[:len(line)-len(strings.TrimLeft(line, "\t"))] }
 
+// List joins one or more things as in "a, b and c".
+func List(things []string) string {
+	last := len(things) - 1
+	if last == 0 {
+		return things[0]
+	}
+	return strings.Join(things[:last], ", ") + " and " + things[last]
+}
+
 // Wrap breaks text at spaces into lines of at most width characters. The rows of a table stay as
 // they are. The text may quote a store, so control characters are made visible.
 func Wrap(text string, width int) (lines []string) {

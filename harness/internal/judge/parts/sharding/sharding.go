@@ -32,29 +32,16 @@ const (
 	pieceTwoPhase = 100 // the challenge, which comes after all pieces
 )
 
-// test is a testbed.Test whose story is told through a model.
-type test struct {
-	piece      int // 0 for the challenge
-	name, asks string
-	story      func(*model)
-
-	powerFails bool
-	enumerates bool
-}
-
-func scripts(tests []test) (all []testbed.Test) {
-	for _, t := range tests {
-		all = append(all, testbed.Test{Piece: t.piece, Name: t.name, Asks: t.asks, Run: t.run, PowerFails: t.powerFails, Enumerates: t.enumerates})
+// modelled returns test, whose story is told through a model. A test without a piece belongs to the challenge.
+func modelled(story func(*model), test testbed.Test) testbed.Test {
+	test.Run = func(s *testbed.Script) {
+		seedFor(s, test.Name)
+		m := newModel(s, cmp.Or(test.Piece, pieceTwoPhase))
+		s.AtEnd(m.lookAgain)
+		story(m)
+		m.playSequel()
 	}
-	return all
-}
-
-func (t test) run(s *testbed.Script) {
-	seedFor(s, t.name)
-	m := newModel(s, cmp.Or(t.piece, pieceTwoPhase))
-	s.AtEnd(m.lookAgain)
-	t.story(m)
-	m.playSequel()
+	return test
 }
 
 // seedFor gives a test draws of its own. All tests of a run have the same seed.
@@ -64,44 +51,44 @@ func seedFor(s *testbed.Script, test string) {
 
 // Tests returns the tests of docs/from-scratch/shards.md, in the order of its pieces.
 func Tests() []testbed.Test {
-	return scripts([]test{
-		{piece: 1, name: "wrong-group", story: wrongGroupRefuses,
-			asks: "A client asks the wrong group: is it sent away?"},
-		{piece: 2, name: "one-move", story: oneMove,
-			asks: "A shard moves from a to b: does b have its keys, and has a stopped serving them?"},
-		{piece: 2, name: "in-flight", story: inFlight,
-			asks: "Writes arrive while a freeze is being committed: does each move with the shard, or get refused?"},
-		{piece: 2, name: "shards-restart", story: shardsRestart, powerFails: true,
-			asks: "Groups restart in the middle of a move: do they remember what they serve?"},
-		{piece: 3, name: "mover-repeats", story: moverRepeats,
-			asks: "Each phase arrives twice: does the second change nothing?"},
-		{piece: 3, name: "late-mover", story: lateMover,
-			asks: "A paused mover wakes up after later moves: are its phases harmless?"},
-		{piece: 4, name: "there-and-back", story: thereAndBack,
-			asks: "A shard returns to a group that never dropped it: do deleted keys stay deleted?"},
-		{piece: 5, name: "versions-grow", story: versionsGrow,
-			asks: "A shard moves between a busy group and an idle one: do its keys' versions keep growing?"},
-		{piece: 6, name: "retry-follows", story: retryFollows,
-			asks: "A reply is lost, and the shard moves before the retry: is the write applied once?"},
-		{piece: 7, name: "bad-steps", story: badSteps,
-			asks: "Somebody mistypes a phase: is it refused, and nothing lost?"},
-		{piece: 7, name: "shards-failover", story: shardsFailover,
-			asks: "Leaders change: does one that has only a snapshot know every move, and does a deposed one claim none?"},
-		{piece: 7, name: "random-moves", story: randomMoves,
-			asks: "Clients and a mover act at random, one at a time: is every answer right?"},
-		{piece: 7, name: "moving-storm", story: movingStorm, powerFails: true,
-			asks: "Clients count while shards move and leaders lose power: is every increment applied once?"},
-		{piece: 8, name: "moves", story: moves,
-			asks: "Your mover is asked for one move after another: does the shard arrive each time?"},
-		{piece: 8, name: "step-lost", story: stepLost, enumerates: true,
-			asks: "A phase or its answer is lost: does the move end when it is asked for again?"},
-		{piece: 9, name: "mover-dies", story: moverDies, enumerates: true, powerFails: true,
-			asks: "The mover dies before or after each phase: can the shard still go anywhere?"},
-		{piece: 10, name: "mover-overtaken", story: moverOvertaken, enumerates: true,
-			asks: "One mover is held up, and another overtakes it: does the shard map stay true?"},
-		{piece: 10, name: "two-movers", story: twoMovers,
-			asks: "Several movers begin at once: does exactly one group end up with the shard?"},
-	})
+	return []testbed.Test{
+		modelled(wrongGroupRefuses, testbed.Test{Piece: 1, Name: "wrong-group",
+			Asks: "A client asks the wrong group: is it sent away?"}),
+		modelled(oneMove, testbed.Test{Piece: 2, Name: "one-move",
+			Asks: "A shard moves from a to b: does b have its keys, and has a stopped serving them?"}),
+		modelled(inFlight, testbed.Test{Piece: 2, Name: "in-flight",
+			Asks: "Writes arrive while a freeze is being committed: does each move with the shard, or get refused?"}),
+		modelled(shardsRestart, testbed.Test{Piece: 2, Name: "shards-restart", PowerFails: true,
+			Asks: "Groups restart in the middle of a move: do they remember what they serve?"}),
+		modelled(moverRepeats, testbed.Test{Piece: 3, Name: "mover-repeats",
+			Asks: "Each phase arrives twice: does the second change nothing?"}),
+		modelled(lateMover, testbed.Test{Piece: 3, Name: "late-mover",
+			Asks: "A paused mover wakes up after later moves: are its phases harmless?"}),
+		modelled(thereAndBack, testbed.Test{Piece: 4, Name: "there-and-back",
+			Asks: "A shard returns to a group that never dropped it: do deleted keys stay deleted?"}),
+		modelled(versionsGrow, testbed.Test{Piece: 5, Name: "versions-grow",
+			Asks: "A shard moves between a busy group and an idle one: do its keys' versions keep growing?"}),
+		modelled(retryFollows, testbed.Test{Piece: 6, Name: "retry-follows",
+			Asks: "A reply is lost, and the shard moves before the retry: is the write applied once?"}),
+		modelled(badSteps, testbed.Test{Piece: 7, Name: "bad-steps",
+			Asks: "Somebody mistypes a phase: is it refused, and nothing lost?"}),
+		modelled(shardsFailover, testbed.Test{Piece: 7, Name: "shards-failover",
+			Asks: "Leaders change: does one that has only a snapshot know every move, and does a deposed one claim none?"}),
+		modelled(randomMoves, testbed.Test{Piece: 7, Name: "random-moves",
+			Asks: "Clients and a mover act at random, one at a time: is every answer right?"}),
+		modelled(movingStorm, testbed.Test{Piece: 7, Name: "moving-storm", PowerFails: true,
+			Asks: "Clients count while shards move and leaders lose power: is every increment applied once?"}),
+		modelled(moves, testbed.Test{Piece: 8, Name: "moves",
+			Asks: "Your mover is asked for one move after another: does the shard arrive each time?"}),
+		modelled(stepLost, testbed.Test{Piece: 8, Name: "step-lost", Enumerates: true,
+			Asks: "A phase or its answer is lost: does the move end when it is asked for again?"}),
+		modelled(moverDies, testbed.Test{Piece: 9, Name: "mover-dies", Enumerates: true, PowerFails: true,
+			Asks: "The mover dies before or after each phase: can the shard still go anywhere?"}),
+		modelled(moverOvertaken, testbed.Test{Piece: 10, Name: "mover-overtaken", Enumerates: true,
+			Asks: "One mover is held up, and another overtakes it: does the shard map stay true?"}),
+		modelled(twoMovers, testbed.Test{Piece: 10, Name: "two-movers",
+			Asks: "Several movers begin at once: does exactly one group end up with the shard?"}),
+	}
 }
 
 // CounterPiece is the piece from which on a key's versions keep growing when it moves.

@@ -12,20 +12,20 @@ import (
 
 // TwoPhaseTests returns the tests of docs/challenges/two-phase-commit.md.
 func TwoPhaseTests() []testbed.Test {
-	return scripts([]test{
-		{name: "locks", story: locks, enumerates: true,
-			asks: "A group has prepared: does it keep everybody away from the keys, until it hears the outcome?"},
-		{name: "in-doubt", story: inDoubt, powerFails: true,
-			asks: "The coordinator dies, and the groups restart: can somebody else still finish its transaction?"},
-		{name: "first-wins", story: firstWins,
-			asks: "A slow coordinator commits, and somebody else aborts: does only the first count?"},
-		{name: "late-copies", story: lateCopies,
-			asks: "Requests arrive again after their transaction has ended: do they change nothing?"},
-		{name: "bad-parts", story: badParts,
-			asks: "A coordinator sends nonsense: is it refused, and nothing locked?"},
-		{name: "bank", story: bank, powerFails: true,
-			asks: "Coordinators pay and die, and leaders lose power: is every payment made at both groups, or at neither?"},
-	})
+	return []testbed.Test{
+		modelled(locks, testbed.Test{Name: "locks", Enumerates: true,
+			Asks: "A group has prepared: does it keep everybody away from the keys, until it hears the outcome?"}),
+		modelled(inDoubt, testbed.Test{Name: "in-doubt", PowerFails: true,
+			Asks: "The coordinator dies, and the groups restart: can somebody else still finish its transaction?"}),
+		modelled(firstWins, testbed.Test{Name: "first-wins",
+			Asks: "A slow coordinator commits, and somebody else aborts: does only the first count?"}),
+		modelled(lateCopies, testbed.Test{Name: "late-copies",
+			Asks: "Requests arrive again after their transaction has ended: do they change nothing?"}),
+		modelled(badParts, testbed.Test{Name: "bad-parts",
+			Asks: "A coordinator sends nonsense: is it refused, and nothing locked?"}),
+		modelled(bank, testbed.Test{Name: "bank", PowerFails: true,
+			Asks: "Coordinators pay and die, and leaders lose power: is every payment made at both groups, or at neither?"}),
+	}
 }
 
 // startAccounts starts two groups, with the account ann at a, and zoe and zed at b.

@@ -113,20 +113,17 @@ func (s *Script) Fail(format string, args ...any) { s.FailAbout("", format, args
 
 // FailAbout is Fail with a story that leaves out the lines about other keys than key, and other shards.
 func (s *Script) FailAbout(key, format string, args ...any) {
-	s.end(Failure{Saw: fmt.Sprintf(format, args...)}, key)
+	s.FailWith(key, Failure{Saw: fmt.Sprintf(format, args...)})
 }
 
 // FailLate ends the script because the store has not done something in time. A busy machine may excuse that.
 func (s *Script) FailLate(waited time.Duration, format string, args ...any) {
-	s.end(Failure{Saw: fmt.Sprintf(format, args...), Waited: waited}, "")
+	s.FailWith("", Failure{Saw: fmt.Sprintf(format, args...), Waited: waited})
 }
-
-// FailWith ends the script with f, and the story about key. It is for scripts that probe several things at once.
-func (s *Script) FailWith(key string, f Failure) { s.end(f, key) }
 
 // Abandon ends the script without a verdict, because a moment that it needs did not come about.
 func (s *Script) Abandon(format string, args ...any) {
-	s.end(Failure{Saw: fmt.Sprintf(format, args...), Unstaged: true}, "")
+	s.FailWith("", Failure{Saw: fmt.Sprintf(format, args...), Unstaged: true})
 }
 
 // RecordUntested records that a part of the test cannot be run against this store, however often it is tried.
@@ -136,7 +133,8 @@ func (s *Script) RecordUntested(what string) {
 	}
 }
 
-func (s *Script) end(f Failure, key string) {
+// FailWith ends the script with f, and the story about key, or the whole story for "".
+func (s *Script) FailWith(key string, f Failure) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	f.Story = s.storyOf(f.Saw, cmp.Or(key, s.focus))
