@@ -115,7 +115,7 @@ func tryHunt(e exercise.Exercise, base string) error {
 		fmt.Print(run.String())
 		return err
 	}
-	fmt.Print("The scenario passes. Running the tests of the code that you have changed.\n\n")
+	fmt.Print("The scenario passes. Running the tests of the code that you have changed.\n")
 	return testRepair(e, theirs)
 }
 
@@ -144,10 +144,10 @@ func tellHarm(e exercise.Exercise, run string) error {
 	if story == "" {
 		story = shortRun(run)
 	}
-	fmt.Print("\n", story)
 	if step := strings.TrimPrefix(e.Cell.Column[:2], "0"); "4" <= step && step <= "7" {
-		fmt.Printf("Try a guess:     make sandbox-%s\n", step)
+		story += "Try a guess:     make sandbox-" + step
 	}
+	fmt.Printf("\n%s\n", strings.TrimRight(story, "\n"))
 	err = errors.Join(err, os.WriteFile(runFile, []byte(run), 0o644))
 	return errors.Join(err, fmt.Errorf("\nnot yet: the scenario %s still fails. Its whole run is in %s", e.Cell.Scenario, runFile))
 }

@@ -41,7 +41,7 @@ func TestAVersionIsNeverUsedTwice(t *testing.T) {
 	seen := n.put("k", "same").Version
 	n.do(kv.Delete("k"))
 	again := n.put("k", "same").Version
-	assert.Greater(t, again, seen)
+	assert.Greater(t, again, seen, "a key was put, deleted and put again. It must get the version of its entry, which is higher than its first")
 
 	r := n.do(kv.Put("k", []byte("mine")).IfVersion(seen))
 	requireResult(t, kv.Result{Status: kv.Conflict, Version: again}, r, "a key was deleted and put again, so its old version must not match")
@@ -112,7 +112,7 @@ func TestAConditionThatFailsUsesUpAVersionAndChangesNothing(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			n := newNumbered()
 			n.put("there", "old")
-			requireResult(t, test.want, n.do(test.command), `the map holds only the key "there", at version 1, so this `+test.name+" must be refused")
+			requireResult(t, test.want, n.do(test.command), `the map holds only the key "there", at version 1, so this `+test.name+" must be refused, with the version that its key has now")
 			assert.Equal(t, 2, int(n.Applied()), "a refused entry must use up its version too")
 			assert.Equal(t, []kv.Item{there}, n.Scan(kv.Range{}).Items, "a refused command must leave the keys alone")
 		})
@@ -176,7 +176,7 @@ func TestAScanKeepsToItsRange(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			p := n.Scan(test.r)
-			assert.Equal(t, test.want, keys(p), "the keys of the range %+v", test.r)
+			assert.Equal(t, test.want, keys(p), "a scan of %+v must list the keys that have the prefix and are greater than After, up to the limit", test.r)
 			assert.Equal(t, test.more, p.More, "More must say whether the range has keys after %q", keys(p))
 		})
 	}

@@ -68,6 +68,6 @@ func TestARefusedChangeMayHaveHappenedBefore(t *testing.T) {
 		_, err := dial(t, n, client.Config{}).Change(t.Context(), "/change", nil)
 		require.ErrorIs(t, err, kv.ErrUnknown, "the first try got no answer, and the refusal of the second says nothing about it")
 		_, ok := errors.AsType[*server.Problem](err)
-		require.False(t, ok)
+		require.False(t, ok, "the outcome is unknown, but the error also wraps the refusal of the last try. A caller that finds a refusal takes it for a no, so keep only its text, and neither wrap nor join it")
 	})
 }

@@ -284,7 +284,7 @@ func TestWhoCannotBeHelpedIsToldWhatToDo(t *testing.T) {
 		ctx, giveUp := context.WithCancel(t.Context())
 		giveUp()
 		_, err = c.Get(ctx, "k")
-		require.ErrorContains(t, err, "(tries: 1)", "retry must give up once its context has ended")
+		require.ErrorContains(t, err, "(tries: 1)", "the context had ended, so retry must give up after one try. The first try counts as 1")
 		require.NotContains(t, err.Error(), "start", "a caller that gave up did not ask for advice")
 	})
 }

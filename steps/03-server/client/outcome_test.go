@@ -268,7 +268,7 @@ func TestABusyServerIsGivenTheTimeThatItAsksFor(t *testing.T) {
 			require.NoError(t, err, "three tries were refused with Retry-After: %s, and the fourth would have succeeded. Did the client give up, or pause until its time was over?", after)
 			require.EqualValues(t, 7, r.Version)
 			took := time.Since(began).Round(10 * time.Millisecond)
-			require.GreaterOrEqual(t, took, bounds[0], "three pauses after Retry-After: %s were too short", after)
+			require.GreaterOrEqual(t, took, bounds[0], "three tries were refused with Retry-After: %s, and the pauses after them add up to too little. A pause must last as long as the server asks", after)
 			require.LessOrEqual(t, took, bounds[1], "three pauses after Retry-After: %s were too long", after)
 		})
 	}

@@ -239,7 +239,7 @@ func TestASessionForgottenWhileItsCommandRunsIsNotTriedAgain(t *testing.T) {
 		close(s.release)
 		require.NoError(t, <-first)
 		_, err := s.DoOnce(t.Context(), id, kv.Put("k", nil))
-		require.ErrorIs(t, err, session.ErrForgotten)
+		require.ErrorIs(t, err, session.ErrForgotten, "the table no longer knows this session, so it cannot tell a retry from a new request, and must refuse it")
 		require.EqualValues(t, 1, s.calls.Load())
 	})
 }

@@ -28,6 +28,8 @@ func TestARecordedRequestIsNeverFreshAgain(t *testing.T) {
 	require.Equal(t, done(7), r, "the answer that was given the first time")
 
 	third := session.Identity{Session: first.Session, Number: 3} // numbers may have gaps
+	_, fresh, _ = table.Answer(third)
+	require.True(t, fresh, "request 3 comes after request 1. Numbers may have gaps, so any higher number is fresh")
 	table.Record(third, done(8))
 	for _, old := range []uint64{1, 2} {
 		_, fresh, err = table.Answer(session.Identity{Session: first.Session, Number: old})

@@ -54,8 +54,8 @@ func TestABatchIsOneWriteAndOneSync(t *testing.T) {
 		command(kv.Delete("k").IfVersion(2)),
 	})
 	require.NoError(t, err)
-	require.Equal(t, appends+1, d.count("append"), "writes for the whole batch")
-	require.Equal(t, syncs+1, d.count("sync"), "syncs for the whole batch")
+	require.Equal(t, 1, d.count("append")-appends, "a batch must go to the disk in one append, however many requests it has")
+	require.Equal(t, 1, d.count("sync")-syncs, "a batch must get one sync, however many requests it has")
 	require.Equal(t, machine.Answer{Result: kv.Result{Status: kv.Done, Version: 2}}, got[0])
 	require.Equal(t, machine.Answer{Session: "inc-1"}, got[1])
 	require.Equal(t, machine.Answer{Result: kv.Result{Status: kv.Done, Version: 4}}, got[2])

@@ -70,10 +70,11 @@ func requireOver(t *testing.T, s *durable.Store, id session.Identity) {
 	_, do := s.Do(t.Context(), kv.Put("too late", nil))
 	_, once := s.DoOnce(t.Context(), id, kv.Put("too late", nil))
 	_, opened := s.OpenSession(t.Context())
+	calls := []string{"Get", "Scan", "Do", "DoOnce", "OpenSession"}
 	for i, err := range []error{get, scan, do, once, opened} {
-		require.ErrorContains(t, err, "the store has failed", "call %d", i)
-		require.ErrorContains(t, err, syscall.EIO.Error(), "call %d", i)
-		require.NotErrorIs(t, err, kv.ErrUnknown, "call %d", i)
+		require.ErrorContains(t, err, "the store has failed", "the disk has failed before, so %s must be refused without touching the log", calls[i])
+		require.ErrorContains(t, err, syscall.EIO.Error(), "%s must say why the store has failed", calls[i])
+		require.NotErrorIs(t, err, kv.ErrUnknown, "%s came after the failure, so it certainly did not happen", calls[i])
 	}
 }
 

@@ -63,6 +63,9 @@ func Example_torn() {
 		does := fmt.Sprint("returns ", err)
 		if damage, ok := errors.AsType[*journal.Damage](err); ok {
 			does = fmt.Sprint("reports damage at ", damage.At)
+			if damage.File != name(1) {
+				does = "cuts, which leaves a gap before the next file"
+			}
 		} else if errors.Is(err, syscall.EIO) {
 			does = "returns the disk's error"
 		} else if r.Torn != nil {

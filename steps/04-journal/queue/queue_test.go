@@ -71,9 +71,9 @@ func TestWhatDoesNotFitIsRefusedAtOnce(t *testing.T) {
 func TestOneThatIsTooLargeIsLetInAlone(t *testing.T) {
 	q := queue.New[int](queue.Config{Bytes: 100, Wait: time.Minute})
 	_, err := q.Enter(0, 5000, at(0))
-	require.NoError(t, err)
+	require.NoError(t, err, "an empty queue must let in work of any size, or large work would never get done")
 	_, err = q.Enter(1, 1, at(0))
-	require.ErrorIs(t, err, queue.ErrFull)
+	require.ErrorIs(t, err, queue.ErrFull, "5000 bytes are waiting in a queue of 100, so nothing more fits")
 	work, _ := q.Take(10, 100, at(0))
 	require.Equal(t, []int{0}, work, "it is taken, although it does not fit")
 	_, err = q.Enter(1, 1, at(0))
@@ -85,12 +85,12 @@ func TestOneThatIsTooLargeIsLetInAlone(t *testing.T) {
 func TestNobodyIsLetInWhileTheFirstHasWaitedTooLong(t *testing.T) {
 	q, _ := fill(t, 1, roomy)
 	_, err := q.Enter(1, 10, at(10))
-	require.NoError(t, err, "not yet too long")
+	require.NoError(t, err, "the first in line has waited exactly Wait, which is not yet too long")
 	_, err = q.Enter(2, 10, at(11))
 	require.ErrorIs(t, err, queue.ErrFull, "the first in line has waited longer than Wait, so a newcomer must be refused")
 	work, late := q.Take(10, 1000, at(11))
-	require.Equal(t, []int{1}, work)
-	require.Equal(t, []int{0}, late)
+	require.Equal(t, []int{1}, work, "work 0 has waited too long and work 1 has not, so only 1 may be served")
+	require.Equal(t, []int{0}, late, "work 0 has waited too long. It must be returned as late, so that its client can be told")
 	_, err = q.Enter(3, 10, at(11))
 	require.NoError(t, err)
 }
