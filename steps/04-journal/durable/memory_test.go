@@ -78,7 +78,7 @@ func (m *memory) hold(t *testing.T, op string) (fate func(error)) {
 		select {
 		case fates <- err:
 		case <-time.After(timeout):
-			t.Fatalf("the store does not call %s when it should", op)
+			t.Fatalf("The store does not call %s, although a write is waiting for that. Every batch needs its own.", op)
 		}
 	}
 }
