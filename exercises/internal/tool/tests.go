@@ -151,7 +151,10 @@ func testProgram() string {
 func listTests(e exercise.Exercise, pattern string) (patterns []string, err error) {
 	names, err := sh(`cd "$1"; "$2" -test.list .`, e.Package, testProgram())
 	if program, _ := os.Stat(testProgram()); err == nil && names == "" && program.Size() > 0 { // see climb for the empty one
-		err = errEndedEarly
+		// Either the tests were deleted, which changedTests notices later, or the program exits before it lists them.
+		if verdict, _ := sh(`cd "$1"; "$2"`, e.Package, testProgram()); !reachedTheEnd(verdict + "\n") {
+			err = errEndedEarly
+		}
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w\n\nnot yet: the tests cannot start", err)
