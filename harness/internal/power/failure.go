@@ -140,7 +140,9 @@ func (s dirEntry) replaceFile(like *inode, c contents) error {
 	if err := ignoreGone(os.Remove(s.path)); err != nil {
 		return err
 	}
-	err := createFile(s.path, a.Mode, c)
-	_ = os.Chown(s.path, a.User, a.Group) // only root may, and only for root can the owner differ
-	return err
+	if err := createFile(s.path, a.Mode, c); err != nil {
+		return err
+	}
+	_ = os.Lchown(s.path, a.User, a.Group) // only root may, and only for root can the owner differ
+	return nil
 }

@@ -9,7 +9,8 @@ import (
 //
 //	caughtUp   Has it got back to where it was before it started? After a restart the state machine
 //	           is empty, and would show less than it has shown before. Every read needs a yes.
-//	current()  Does it know, right now, how the log ends? Leader and Session reads need that too.
+//	current()  Has it applied all that it should have by now, as far as it knows? Leader and
+//	           Session reads need that too.
 
 // reading is what a node must know about itself so that reads never see time run backwards.
 type reading struct {
@@ -50,9 +51,9 @@ func (r *Replication) noteCaughtUp() {
 	}
 }
 
-// current reports whether the state machine is up to date. A leader must have applied everything
-// that was acknowledged before its reign; a follower's whole log must be known to match its
-// leader's.
+// current reports whether this node has applied all that it should have. A leader must have applied
+// everything that was acknowledged before its reign; a follower's whole log must be known to match
+// its leader's.
 func (r *Replication) current() bool {
 	if !r.caughtUp || r.Applied < r.Committed {
 		return false

@@ -11,28 +11,33 @@ import (
 	"strings"
 )
 
+// clone runs git in a working copy.
+type clone struct {
+	ctx  context.Context
+	root string
+}
+
 // Baseline is the commit of a clone that its working copy is compared with. Both make step-N and make refresh use it.
 type Baseline struct {
-	Name string // the commit, in words
-
-	ctx          context.Context
-	root, commit string // commit is "" until one is chosen
+	clone
+	Name   string // the commit, in words
+	commit string // "" if git could not tell
 }
 
 // openClone fails for a download, even if that lies in some other repository.
-func openClone(ctx context.Context, root string) (Baseline, error) {
+func openClone(ctx context.Context, root string) (clone, error) {
 	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil {
-		return Baseline{}, errors.New("this is not a clone")
+		return clone{}, errors.New("this is not a clone")
 	}
-	return Baseline{ctx: ctx, root: root}, nil
+	return clone{ctx, root}, nil
 }
 
 // settings override those of the user's that change which files git lists.
 var settings = []string{"--no-optional-locks", "-c", "diff.autoRefreshIndex=true", "-c", "diff.orderFile=" + os.DevNull}
 
-func (b Baseline) run(args ...string) (string, error) {
-	cmd := exec.CommandContext(b.ctx, "git", slices.Concat(settings, args)...)
-	cmd.Dir = b.root
+func (c clone) run(args ...string) (string, error) {
+	cmd := exec.CommandContext(c.ctx, "git", slices.Concat(settings, args)...)
+	cmd.Dir = c.root
 	out, err := cmd.Output()
 	if err != nil {
 		return "", fmt.Errorf("git %s: %w", args[0], err)
@@ -42,26 +47,26 @@ func (b Baseline) run(args ...string) (string, error) {
 
 // published returns the last commit that the remote's main branch has too. It chooses none if there is
 // no remote. The commits alsoOurs count as if that branch had them.
-func (b Baseline) published(alsoOurs ...string) Baseline {
+func (c clone) published(alsoOurs ...string) Baseline {
 	// A fork's origin has the reader's commits too, so upstream comes first.
 	for _, branch := range []string{"upstream/HEAD", "upstream/main", "origin/HEAD", "origin/main"} {
 		args := append([]string{"merge-base", "HEAD", "refs/remotes/" + branch}, alsoOurs...)
-		if out, err := b.run(args...); err == nil {
+		if out, err := c.run(args...); err == nil {
 			remote, _, _ := strings.Cut(branch, "/")
-			b.commit, b.Name = strings.TrimSpace(out), "git's "+remote
-			break
+			return Baseline{clone: c, Name: "git's " + remote, commit: strings.TrimSpace(out)}
 		}
 	}
-	return b
+	return Baseline{clone: c}
 }
 
 // Unpublished returns the files in which a contributor's working copy differs from the remote's main branch, as it was
 // when she left it. If nothing differs, as in a fresh clone, it returns those of the last commit.
 func Unpublished(ctx context.Context, root string) (b Baseline, files []string, err error) {
-	if b, err = openClone(ctx, root); err != nil {
+	c, err := openClone(ctx, root)
+	if err != nil {
 		return b, nil, err
 	}
-	if b = b.published(); b.commit == "" {
+	if b = c.published(); b.commit == "" {
 		return b, nil, errors.New("there is no origin/main to compare with")
 	}
 	files, err = b.Changed(".")
@@ -73,14 +78,15 @@ func Unpublished(ctx context.Context, root string) (b Baseline, files []string, 
 }
 
 // ours returns the last commit that is not the reader's. It chooses none if git cannot tell.
-func (b Baseline) ours() Baseline {
+func (c clone) ours() Baseline {
 	// What she has pulled through a fork is ours, even if she has not fetched it from upstream.
-	pulled, _ := b.run("rev-list", "-1", "--walk-reflogs", "--grep-reflog=^pull.*: Fast-forward", "HEAD") // there may be none
-	if b = b.published(strings.Fields(pulled)...); b.commit != "" {
+	pulled, _ := c.run("rev-list", "-1", "--walk-reflogs", "--grep-reflog=^pull.*: Fast-forward", "HEAD") // there may be none
+	b := c.published(strings.Fields(pulled)...)
+	if b.commit != "" {
 		return b
 	}
 	// Without a remote, a commit that changes only the steps is taken for the reader's.
-	out, _ := b.run("rev-list", "-1", "--abbrev-commit", "HEAD", "--", ".", ":!steps") // likewise
+	out, _ := c.run("rev-list", "-1", "--abbrev-commit", "HEAD", "--", ".", ":!steps") // likewise
 	if b.commit = strings.TrimSpace(out); b.commit != "" {
 		b.Name = "commit " + b.commit
 	}
@@ -88,9 +94,9 @@ func (b Baseline) ours() Baseline {
 }
 
 // exercise reports whether an exercise is open, and whether that is a hunt. Only a hunt's first commit has no parent.
-func (b Baseline) exercise() (isOpen, isHunt bool) {
-	branch, _ := b.run("branch", "--show-current") // a git that fails has no exercise
-	first, _ := b.run("rev-list", "--max-parents=0", "--basic-regexp", "--grep=^begun: ", "HEAD")
+func (c clone) exercise() (isOpen, isHunt bool) {
+	branch, _ := c.run("branch", "--show-current") // a git that fails has no exercise
+	first, _ := c.run("rev-list", "--max-parents=0", "--basic-regexp", "--grep=^begun: ", "HEAD")
 	return strings.HasPrefix(branch, "exercise/"), first != ""
 }
 

@@ -37,7 +37,7 @@ func (c *coordinator) deskWrites() bool {
 
 // begin begins the shell's own transaction, and names the transactions by hand that its commit will not finish.
 func (c *coordinator) begin(ctx context.Context, args []shell.Word, out io.Writer) error {
-	if err := c.plain["begin"].Run(ctx, args, out); err != nil {
+	if err := c.deskVerbs["begin"].Run(ctx, args, out); err != nil {
 		return err
 	}
 	for _, t := range c.sorted() {
@@ -56,11 +56,11 @@ func (c *coordinator) plainCommit(ctx context.Context, args []shell.Word, out io
 			return fmt.Errorf("this transaction would commit without %s, which you prepared by hand; abort, and use only one of the two ways", t.name)
 		}
 	}
-	return c.end(ctx, c.plain["commit"], args, out)
+	return c.end(ctx, c.deskVerbs["commit"], args, out)
 }
 
 func (c *coordinator) plainAbort(ctx context.Context, args []shell.Word, out io.Writer) error {
-	return c.end(ctx, c.plain["abort"], args, out)
+	return c.end(ctx, c.deskVerbs["abort"], args, out)
 }
 
 // end runs the desk's commit or abort, and names the transactions by hand that its answer does not cover.

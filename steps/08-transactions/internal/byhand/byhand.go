@@ -36,8 +36,8 @@ type coordinator struct {
 	byName  map[string]*transaction // the transactions that some group has been asked to prepare
 	leftOut map[string]leftOut      // for each name, the keys whose prepare has failed
 
-	desk  *txn.Desk             // the shell's own transactions: see begin.go
-	plain map[string]shell.Verb // desk's verbs, by name
+	desk      *txn.Desk             // the shell's own transactions: see begin.go
+	deskVerbs map[string]shell.Verb // desk's verbs, by name
 }
 
 const (
@@ -55,15 +55,15 @@ With "put zoe 110 if 7", the vote is yes only if zoe is at version 7.`
 // Extend returns desk's verbs with the verb prepare, and with a commit and an abort that also take a name.
 func Extend(desk *txn.Desk, groups Groups) []shell.Verb {
 	c := &coordinator{
-		groups:  groups,
-		byName:  map[string]*transaction{},
-		leftOut: map[string]leftOut{},
-		desk:    desk,
-		plain:   map[string]shell.Verb{},
+		groups:    groups,
+		byName:    map[string]*transaction{},
+		leftOut:   map[string]leftOut{},
+		desk:      desk,
+		deskVerbs: map[string]shell.Verb{},
 	}
 	verbs := desk.Verbs()
 	for i, v := range verbs {
-		c.plain[v.Name] = v
+		c.deskVerbs[v.Name] = v
 		switch v.Name {
 		case "begin":
 			verbs[i].Run = c.begin
@@ -79,7 +79,7 @@ func Extend(desk *txn.Desk, groups Groups) []shell.Verb {
 }
 
 func (c *coordinator) prepare(ctx context.Context, args []shell.Word, out io.Writer) error {
-	err := c.byHand(ctx, c.sendPrepare, args, out)
+	err := c.runNamed(ctx, c.sendPrepare, args, out)
 	c.noteLeftOut(args)
 	return err
 }
@@ -88,18 +88,18 @@ func (c *coordinator) commit(ctx context.Context, args []shell.Word, out io.Writ
 	if len(args) == 0 {
 		return c.plainCommit(ctx, args, out)
 	}
-	return c.byHand(ctx, c.sendCommit, args, out)
+	return c.runNamed(ctx, c.sendCommit, args, out)
 }
 
 func (c *coordinator) abort(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if len(args) == 0 {
 		return c.plainAbort(ctx, args, out)
 	}
-	return c.byHand(ctx, c.sendAbort, args, out)
+	return c.runNamed(ctx, c.sendAbort, args, out)
 }
 
-// byHand carries out a line that names a transaction.
-func (c *coordinator) byHand(ctx context.Context, send func(context.Context, request, io.Writer) error, args []shell.Word, out io.Writer) error {
+// runNamed carries out a line that names a transaction.
+func (c *coordinator) runNamed(ctx context.Context, send func(context.Context, request, io.Writer) error, args []shell.Word, out io.Writer) error {
 	if c.deskWrites() {
 		return errInsideBegin
 	}
