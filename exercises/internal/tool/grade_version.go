@@ -35,6 +35,8 @@ func judgeByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exer
 	switch {
 	case now.passes() && !then.passes():
 		return now
+	case then.passes() && now.passes():
+		then.Latest, then.Note = now.Latest, now.Note // they are set if now only kept its mark
 	case then.passes() && !now.passes():
 		then.Latest = now.Verdict
 		today := "fails today's"

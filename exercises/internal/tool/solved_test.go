@@ -32,6 +32,7 @@ func TestSolvedWorkKeepsItsMarkAfterAPullAndGetsAdvice(t *testing.T) {
 	require.Contains(t, d.do("try"), "✓ Solved")
 	d.Chdir(course)
 	d.commitFile("steps/01-a/greet/quiet_test.go", quietTest)
+	assert.Regexp(t, `"verdict":"solved","commit":"\w+","latest":"not yet","note":".*TestIsQuiet`, d.run(d.tool, "grade", "1.1", "-json", solved))
 
 	pull(begun)
 	d.refuses("try", "not yet: TestIsQuiet fails")
