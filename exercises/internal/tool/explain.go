@@ -75,18 +75,18 @@ func hasFailedBefore(said, reason string) bool {
 	return strings.Contains(said, "\tError Trace:") || hasReturned && logEntry.MatchString(said)
 }
 
-// explainHang says why a test was ended, without naming the test, and where to look. It says “never” only if that is certain,
-// or if the test has used up its processor time.
+// explainHang says why a test was ended, without naming the test, and where to look. It is sure of “never” only if
+// nothing can run, or if the test has used up its processor time.
 func explainHang(hang, reason, stacks string, functions []string) (why, advice string) {
 	isWaiting := strings.HasPrefix(hang, "waits")
 	sleepers := strings.Join(sleeper.FindAllString(stacks, -1), "")
 	if place, isListed := placeIn(sleepers, functions); isWaiting && isListed {
-		return "takes too long: it sleeps in " + place, "The test was stopped, because it did little but sleep. It may call your function many times.\n"
+		return "is too slow, or never ends: it sleeps in " + place, "The test was stopped, because it did little but sleep. It may call your function many times.\n"
 	}
 
 	why = "never ends: it " + hang
 	if where, found := strings.CutPrefix(hang, "waits for ever"); found && strings.HasPrefix(reason, "SIGQUIT") {
-		why = "takes too long: it was still waiting" + where
+		why = "is too slow, or never ends: it was still waiting" + where
 	}
 	place, isListed := placeIn(stacks, functions)
 	switch {

@@ -29,9 +29,9 @@ func TestATestThatIsCutShortSaysWhy(t *testing.T) {
 		"a test that gave up and left a goroutine behind has not hung": {
 			"    a_test.go:9: It must retry.\n" + leftOne + stackOf("select", "Get"), waits, "TestA fails", "It must retry.\n"},
 		"a sleep is not for ever": {
-			quit + stackOf("sleep", "Update"), waits, "TestA takes too long: it sleeps in kv.Update, store.go:57", "did little but sleep"},
+			quit + stackOf("sleep", "Update"), waits, "TestA is too slow, or never ends: it sleeps in kv.Update, store.go:57", "did little but sleep"},
 		"a wait that was interrupted may have ended, and the function that waits is not blamed": {
-			quit + stackOf("select", "Get"), waits, "TestA takes too long: it was still waiting in kv.Get, store.go:57", "left something undone"},
+			quit + stackOf("select", "Get"), waits, "TestA is too slow, or never ends: it was still waiting in kv.Get, store.go:57", "left something undone"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := explain("=== RUN   TestA\n"+c.output, c.hang, []string{"Update"})
