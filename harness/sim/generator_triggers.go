@@ -31,10 +31,7 @@ func discoverEvents(scenario, column string, stage func(*generator)) []string {
 // eventsOf returns the events that occur during the faults of p. It does not judge the run: a bug
 // that shows here shows in the scenario's own runs, too.
 func eventsOf(p Plan) map[string]bool {
-	w, err := newWorld(&p, false)
-	if err != nil {
-		return nil
-	}
+	w := newWorld(&p, false)
 	w.occurred = map[string]bool{}
 	if spins := w.watch(w.run); spins != "" {
 		return nil

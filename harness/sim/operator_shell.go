@@ -32,8 +32,7 @@ func (w *world) command(h *host, f *Fault) {
 		if h.process != nil && !w.system.elects {
 			w.count(string(fenceNode), 1)
 			w.does(h, "fences %v", h.id)
-			h.inbox = append(h.inbox, h.fence)
-			h.scheduleTurn()
+			h.hand(h.fence)
 		}
 	case promoteLongest:
 		w.promoteLongest(shell{hidden: h, insists: f.Size > 0, delay: f.For.time()})
@@ -71,12 +70,11 @@ func (w *world) await(s shell, h *host, do func()) (report promotion.Node, err e
 	arrived, answered := false, false
 	w.after(s.delay, func() {
 		asked, arrived = h.process, true
-		h.inbox = append(h.inbox, func() {
+		h.hand(func() {
 			do()
 			report = selfreport.Of(h.process.replication)
 			h.process.Out.Replies = append(h.process.Out.Replies, func() { answered = true })
 		})
-		h.scheduleTurn()
 	})
 
 	deadline := w.now + adminTimeout
@@ -192,7 +190,7 @@ func (w *world) request(h *host, c catchup.Change, deadline time.Duration, accep
 	if h.process == nil || w.healed || w.now > deadline {
 		return
 	}
-	h.inbox = append(h.inbox, func() {
+	h.hand(func() {
 		err := h.process.change(c)
 		if err == nil {
 			accepted()
@@ -200,7 +198,6 @@ func (w *world) request(h *host, c catchup.Change, deadline time.Duration, accep
 			w.after(10*ms, func() { w.request(h, c, deadline, accepted) })
 		}
 	})
-	h.scheduleTurn()
 }
 
 // attendAtShell is the round of this operator where nobody elects, once everything is healed. It names
@@ -211,8 +208,7 @@ func (w *world) attendAtShell() {
 	for _, h := range w.hosts {
 		if l != nil && h.learns() && !h.absent && !w.invariants.who(l).has(h.id) {
 			c := catchup.Change{Member: snapshot.Member{ID: h.id, Peer: h.address}}
-			l.inbox = append(l.inbox, call(func() error { return l.process.change(c) }))
-			l.scheduleTurn()
+			l.hand(call(func() error { return l.process.change(c) }))
 		}
 	}
 }

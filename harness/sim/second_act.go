@@ -185,8 +185,7 @@ func (a *act) ask(p *probe) {
 		}
 	}
 	until := h.clock.at(a.w.now) + time.Second
-	h.inbox = append(h.inbox, replication.Read{Level: p.level, Seen: a.seen, Until: until, Look: look, Reply: reply})
-	h.scheduleTurn()
+	h.hand(replication.Read{Level: p.level, Seen: a.seen, Until: until, Look: look, Reply: reply})
 }
 
 // scene says where in the act the world is.

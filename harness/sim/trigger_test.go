@@ -112,8 +112,7 @@ func TestTheFieldsThatMustBeIdleExist(t *testing.T) {
 	for _, column := range []string{"07-election", "07-controlplane"} {
 		p := threeNodes()
 		p.Column = column
-		w, err := newWorld(&p, false)
-		require.NoError(t, err)
+		w := newWorld(&p, false)
 		w.hosts[0].start(true)
 		for _, m := range w.hosts[0].process.Modules {
 			v := reflect.ValueOf(m).Elem()
