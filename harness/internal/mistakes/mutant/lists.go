@@ -29,9 +29,6 @@ func (s Subject) Harmless() (map[string]string, error) {
 	return ParseList(string(text))
 }
 
-// Harmless returns the harmless mutants of the stage.
-func Harmless() (map[string]string, error) { return Subject{}.Harmless() }
-
 //go:embed left-to-the-judge.txt
 var leftToTheJudge string
 

@@ -38,9 +38,6 @@ func (s Subject) FileName(stem, extension string) string {
 	return stem + "-" + s.Part + extension
 }
 
-// Original returns the stage in the repository at root.
-func Original(root string) (Source, error) { return Subject{}.Original(root) }
-
 // Original returns the subject in the repository at root, as a reader would have it: with a go.mod of
 // its own. The tests are left out.
 func (s Subject) Original(root string) (Source, error) {
@@ -72,7 +69,7 @@ func (s Subject) base(root string) (Source, error) {
 	case s.IsChallenge():
 		return withAnswers(root, challenges[:len(challenges)-1])
 	case s.Part != "":
-		return Original(root)
+		return Subject{}.Original(root)
 	}
 	return nil, nil
 }

@@ -13,7 +13,7 @@ import (
 var shards = mutant.Subject{Part: course.Shards}
 
 func TestTheLikelyTestsExist(t *testing.T) {
-	stage, err := mutant.Original("../../../..")
+	stage, err := mutant.Subject{}.Original("../../../..")
 	require.NoError(t, err)
 	for file, names := range likelyTests {
 		assert.Contains(t, stage, file)
