@@ -30,8 +30,7 @@ func increment(old []byte) ([]byte, error) {
 
 func put(t *testing.T, s kv.Store, key, value string) kv.Version {
 	t.Helper()
-	r, err := s.Do(t.Context(), kv.Put(key, []byte(value)))
-	require.NoError(t, err)
+	r := do(t, s, kv.Put(key, []byte(value)))
 	require.Equal(t, kv.Done, r.Status)
 	return r.Version
 }
@@ -91,8 +90,7 @@ func TestAVersionIsNeverUsedTwice(t *testing.T) {
 func TestAFailedConditionUsesUpAVersion(t *testing.T) {
 	each(t, func(t *testing.T, s kv.Store) {
 		first := put(t, s, "a", "1")
-		r, err := s.Do(t.Context(), kv.Put("a", []byte("2")).IfAbsent())
-		require.NoError(t, err)
+		r := do(t, s, kv.Put("a", []byte("2")).IfAbsent())
 		assert.Equal(t, kv.Result{Status: kv.Conflict, Version: first}, r)
 		assert.Equal(t, first+2, put(t, s, "b", "3"))
 	})
@@ -131,8 +129,7 @@ func TestAPageOfAScanIsOneInstant(t *testing.T) {
 }
 
 func checkInstant(t *testing.T, s kv.Store, keys int) {
-	p, err := s.Scan(t.Context(), kv.Range{})
-	require.NoError(t, err)
+	p := scan(t, s, kv.Range{})
 	require.Len(t, p.Items, keys, "a page must hold the keys of all stripes")
 	require.IsIncreasing(t, keysOf(p), "the keys of all stripes must be sorted together")
 	round := func(i int) int {
@@ -150,15 +147,13 @@ func TestTwoPagesAreTwoInstants(t *testing.T) {
 	each(t, func(t *testing.T, s kv.Store) {
 		put(t, s, "a", "old")
 		put(t, s, "b", "old")
-		first, err := s.Scan(t.Context(), kv.Range{Limit: 1})
-		require.NoError(t, err)
+		first := scan(t, s, kv.Range{Limit: 1})
 		require.True(t, first.More)
 
 		put(t, s, "a", "new")
 		put(t, s, "b", "new")
 
-		second, err := s.Scan(t.Context(), kv.Range{After: "a"})
-		require.NoError(t, err)
+		second := scan(t, s, kv.Range{After: "a"})
 		assert.Equal(t, "old", string(first.Items[0].Value))
 		assert.Equal(t, "new", string(second.Items[0].Value), "b was never new while a was old")
 	})

@@ -14,11 +14,8 @@ import (
 // inside returns the entries that the open journal says it holds.
 func inside(t *testing.T, j *journal.Journal) []string {
 	t.Helper()
-	got := []string{}
-	for e, err := range j.Read(j.First()) {
-		require.NoError(t, err)
-		require.NoError(t, keep(&got)(e))
-	}
+	got, err := list(j.Read(j.First()))
+	require.NoError(t, err)
 	return got
 }
 
@@ -42,9 +39,7 @@ func TestCutBackAtEveryIndex(t *testing.T) {
 				require.NoError(t, j.Sync())
 			}
 			require.Equal(t, want, inside(t, j))
-			got, r, err := replay(m)
-			require.NoError(t, err)
-			require.Equal(t, want, got)
+			r := requireHolds(t, m, want)
 			require.Nil(t, r.Torn)
 		}
 	}
@@ -129,9 +124,7 @@ func TestCutFrontTakesWholeSegmentsOnly(t *testing.T) {
 		}
 		want := append(all[j.First()-1:len(all):len(all)], appendEntries(t, j, "after the cut")...)
 		require.Equal(t, want, inside(t, j))
-		got, r, err := replay(m)
-		require.NoError(t, err)
-		require.Equal(t, want, got)
+		r := requireHolds(t, m, want)
 		require.EqualValues(t, len(want), r.Entries)
 	}
 }

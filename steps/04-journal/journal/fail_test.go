@@ -50,9 +50,7 @@ func TestAFailedAppendIsUndoneAndTheJournalGoesOn(t *testing.T) {
 		m.fail = nil
 		want = append(want, appendEntries(t, j, "there is room again")...)
 		require.NoError(t, j.Sync())
-		got, r, err := replay(m)
-		require.NoError(t, err)
-		require.Equal(t, want, got)
+		r := requireHolds(t, m, want)
 		require.Nil(t, r.Torn)
 	}
 }
@@ -66,9 +64,7 @@ func TestAnAppendThatCannotBeUndoneIsTheEnd(t *testing.T) {
 		require.ErrorIs(t, err, journal.ErrFailed)
 		require.ErrorIs(t, err, syscall.EIO)
 		requireFailed(t, m, j)
-		got, _, err := replay(m)
-		require.NoError(t, err)
-		require.Equal(t, want, got)
+		requireHolds(t, m, want)
 	}
 }
 
@@ -109,9 +105,7 @@ func TestASegmentThatCannotBeBegunYetIsBegunLater(t *testing.T) {
 		m.fail = nil
 		want = append(want, appendEntries(t, j, "there is room again")...)
 		require.Equal(t, []string{name(1), name(2)}, m.names())
-		got, _, err := replay(m)
-		require.NoError(t, err)
-		require.Equal(t, want, got)
+		requireHolds(t, m, want)
 	}
 }
 
@@ -244,9 +238,7 @@ func TestACutFrontThatFailedCanBeTriedAgain(t *testing.T) {
 	m.fail = nil
 	require.NoError(t, cutFront(j, j.Last()))
 	require.Greater(t, int(j.First()), 1)
-	got, _, err := replay(m)
-	require.NoError(t, err)
-	require.Equal(t, want[j.First()-1:], got)
+	requireHolds(t, m, want[j.First()-1:])
 }
 
 func TestAFileThatSomebodyHasChangedIsTheEnd(t *testing.T) {

@@ -90,8 +90,6 @@ func requireGoesOn(t *testing.T, m *memory, want []string) {
 	require.Equal(t, want, got)
 	want = append(want, appendEntries(t, j, "the next", "and one more")...)
 	require.NoError(t, j.Sync())
-	got, r, err := replay(m)
-	require.NoError(t, err)
+	r = requireHolds(t, m, want)
 	require.Nil(t, r.Torn)
-	require.Equal(t, want, got)
 }

@@ -28,6 +28,15 @@ func open(t testing.TB, d disk.Disk, c journal.Config) (*journal.Journal, journa
 	return j, r, got
 }
 
+// requireHolds checks that the journal on d opens with exactly these entries.
+func requireHolds(t *testing.T, d disk.Disk, want []string) journal.Recovery {
+	t.Helper()
+	got, r, err := replay(d)
+	require.NoError(t, err)
+	require.Equal(t, want, got)
+	return r
+}
+
 // replay opens the journal on d to see what is in it.
 func replay(d disk.Disk) ([]string, journal.Recovery, error) {
 	got := []string{}

@@ -74,9 +74,7 @@ func TestAFrameIsWrittenInOneCall(t *testing.T) {
 // A new segment gets its name once its header is safe, and its first frame once its name is
 // safe. Only the last segment holds anything that is not synced.
 func TestANewSegmentBeginsInTheRightOrder(t *testing.T) {
-	m := newMemory()
-	j, _, _ := open(t, m, small)
-	appendEntries(t, j, strings.Repeat("x", 250))
+	m, j, _ := filled(t)
 	m.calls = nil
 	appendEntries(t, j, "too much for one file")
 	when := func(op, name string) int {
@@ -102,9 +100,7 @@ func TestASegmentHoldsOneFrameAtLeast(t *testing.T) {
 		want = append(want, appendEntries(t, j, strings.Repeat("x", 100*i))...)
 	}
 	require.Len(t, m.files, 5)
-	got, _, err := replay(m)
-	require.NoError(t, err)
-	require.Equal(t, want, got)
+	requireHolds(t, m, want)
 }
 
 func TestASegmentThatIsStillEmptyIsNotBegunAgain(t *testing.T) {
@@ -235,9 +231,7 @@ func TestOpenKeepsOtherPeoplesFiles(t *testing.T) {
 	for _, other := range others {
 		m.files[other] = &content{[]byte("mine")}
 	}
-	got, _, err := replay(m)
-	require.NoError(t, err)
-	require.Equal(t, want, got)
+	requireHolds(t, m, want)
 	for _, other := range others {
 		assert.Contains(t, m.files, other)
 	}

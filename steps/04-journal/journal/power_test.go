@@ -126,8 +126,6 @@ func TestThePowerMayFailBeforeEveryOperation(t *testing.T) {
 		require.EqualValues(t, 100, j.First())
 		want := appendEntries(t, j, "the next")
 		require.Equal(t, []string{"100:the next"}, want)
-		got, _, err := replay(m)
-		require.NoError(t, err)
-		require.Equal(t, want, got)
+		requireHolds(t, m, want)
 	})
 }

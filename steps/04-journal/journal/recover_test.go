@@ -69,9 +69,7 @@ func TestATornEndIsCutOffAtEveryByte(t *testing.T) {
 	}
 	d := m.clone()
 	d.files[m.last()].bytes = b[:at:at]
-	got, r, err := replay(d)
-	require.NoError(t, err)
-	require.Equal(t, want, got)
+	r := requireHolds(t, d, want)
 	require.Nil(t, r.Torn, "nothing is left of the last frame")
 }
 
@@ -330,9 +328,7 @@ func TestASegmentThatWasNotCompletedIsRemoved(t *testing.T) {
 		for _, text := range []string{"", "half a hea", string(segmentBytes(1, small.ID, uint64(len(want)+1)))} {
 			d := m.clone()
 			d.files[left+".new"] = &content{[]byte(text)}
-			got, r, err := replay(d)
-			require.NoError(t, err)
-			require.Equal(t, want, got)
+			r := requireHolds(t, d, want)
 			require.Nil(t, r.Torn)
 			require.Equal(t, m.names(), d.names(), "Open must remove %s.new", left)
 			require.Equal(t, m.bytes(), d.bytes())
@@ -453,9 +449,7 @@ func followAdvice(t *testing.T, m *memory, want []string) {
 		require.NoError(t, err)
 		m.files[cut[1]].bytes = m.files[cut[1]].bytes[:size]
 	}
-	got, r, err := replay(m)
-	require.NoError(t, err)
-	require.Equal(t, want, got)
+	r := requireHolds(t, m, want)
 	require.Nil(t, r.Torn)
 }
 

@@ -65,11 +65,7 @@ func TestASnapshotThatIsSentIsCheckedOnceAtATime(t *testing.T) {
 // them with fewer entries, as many, or more.
 func TestASnapshotOfEntriesThatWereReplacedIsDropped(t *testing.T) {
 	for replaced := 9; replaced <= 14; replaced++ {
-		c := store.Config{}
-		c.Replication.Acks, c.Catchup.Every = 1, 1000
-		w := cluster06.New(2, c)
-		require.NoError(t, w.StartAll())
-		w.Settle()
+		w := atRest(2, 1, 0)
 		n1, n2 := w.Members[0], w.Members[1]
 		w.Cuts, n1.Hold, n2.Hold = [][2]node.ID{{1, 2}}, true, true
 		w.Turn(n1, script.Fill(12, 100)...)

@@ -4,12 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-
 	"zeyrho/harness/lab/script"
-	"zeyrho/harness/lab/script/cluster06"
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/06-catchup/store"
 )
 
 // The hints of exercise 6.2 go by the names of these subtests.
@@ -29,11 +25,7 @@ func TestWhereTheLogIsCut(t *testing.T) {
 		{"short", 100, time.Minute, []int{30}, 0, "Keep is 100, which is more than the whole log"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			var config store.Config
-			config.Replication.Acks, config.Catchup.Every, config.Catchup.Keep = 1, 1000, c.keep
-			w := cluster06.New(2, config)
-			require.NoError(t, w.StartAll())
-			w.Settle()
+			w := atRest(2, 1, c.keep)
 			w.Cuts = [][2]node.ID{{1, 2}}
 			w.Now += c.silence
 

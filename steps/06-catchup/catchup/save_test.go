@@ -7,23 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
-	"zeyrho/harness/lab/script/cluster06"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/snapshot"
-	"zeyrho/steps/06-catchup/store"
 )
-
-// started returns nodes whose leader waits for no other disk. Ten writes of 100 bytes make a
-// snapshot due.
-func started(t *testing.T, nodes int) *cluster06.Cluster {
-	var c store.Config
-	c.Replication.Acks = 1
-	c.Catchup.Every = 1000
-	w := cluster06.New(nodes, c)
-	require.NoError(t, w.StartAll())
-	w.Settle()
-	return w
-}
 
 // failNext makes the next operation on m's disk fail, after skipping some.
 func failNext(m *script.Member, skip int) {
@@ -32,7 +18,7 @@ func failNext(m *script.Member, skip int) {
 }
 
 func TestOneSnapshotIsWrittenAtATime(t *testing.T) {
-	w := started(t, 1)
+	w := atRest(1, 1, 0)
 	n1 := w.Members[0]
 	n1.Hold = true
 	w.Turn(n1, script.Fill(10, 100)...)
@@ -41,7 +27,7 @@ func TestOneSnapshotIsWrittenAtATime(t *testing.T) {
 }
 
 func TestASnapshotThatCannotBeWrittenLeavesTheLogAndNoFile(t *testing.T) {
-	w := started(t, 1)
+	w := atRest(1, 1, 0)
 	n1 := w.Members[0]
 	n1.Hold = true
 	w.Turn(n1, script.Fill(10, 100)...)
@@ -65,7 +51,7 @@ func (c runningClock) Now() time.Duration {
 }
 
 func TestTheStatusSaysHowLongASnapshotTook(t *testing.T) {
-	w := started(t, 1)
+	w := atRest(1, 1, 0)
 	n1 := w.Members[0]
 	n1.Env = runningClock{n1}
 	w.Turn(n1, script.Fill(10, 100)...)
@@ -76,7 +62,7 @@ func TestTheStatusSaysHowLongASnapshotTook(t *testing.T) {
 
 // n1 has applied enough for a second snapshot when it has to discard everything.
 func TestAnEmptyNodeMakesNoSnapshot(t *testing.T) {
-	w := started(t, 2)
+	w := atRest(2, 1, 0)
 	n1, c := w.Members[0], w.Catchup(1)
 	w.Cuts = [][2]node.ID{{1, 2}}
 	n1.Hold = true

@@ -23,7 +23,7 @@ func play(t *testing.T, w *cluster06.Cluster, moves ...string) {
 
 // offered returns three nodes, of which only n1 has a snapshot. Its offer is on the way to n2.
 func offered(t *testing.T) (w *cluster06.Cluster, n2 *script.Member) {
-	w = started(t, 3)
+	w = atRest(3, 1, 0)
 	play(t, w, "fill n1 5 size=100", "settle", "cut n1", "pass 1h", "fill n1 10 size=100")
 	play(t, w, "heal n1 n2", "wait until n1 sends n2 Offer")
 	return w, w.Members[1]
@@ -86,7 +86,7 @@ func TestTheLogsGrowthIsMeasuredFromAFetchedSnapshot(t *testing.T) {
 }
 
 func TestANodeLeadsALearnerThatItKnowsOnlyFromASnapshot(t *testing.T) {
-	w := started(t, 2)
+	w := atRest(2, 1, 0)
 	play(t, w, "cut n2", "pass 1h", "join n3", "add n1 n3 127.0.0.1:9", "fill n1 10 size=100")
 	play(t, w, "heal", "settle", "crash n1", "promote n2", "settle")
 	require.Equal(t, w.Members[1].Log.Last(), w.Members[2].Log.Last())

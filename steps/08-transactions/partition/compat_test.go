@@ -26,8 +26,7 @@ func TestCancelLeavesAPreparedTransactionAlone(t *testing.T) {
 		require.Equal(t, 200, s.part(1, `{"id": "T", "do": "promise", "home": "g0", "txn": {"put": {"zoe": "110"}}}`))
 		require.Equal(t, 200, s.part(0, `{"id": "T", "do": "decide", "txn": {"put": {"alice": "90"}}}`))
 		for group, why := range []string{"has committed", "is prepared"} {
-			status, body, _ := s.ask(group, "POST /part", `{"id": "T", "do": "cancel"}`)
-			require.Equal(t, 412, status, body)
+			body := s.expect(group, "POST /part", `{"id": "T", "do": "cancel"}`, 412)
 			require.Contains(t, body, why)
 		}
 		require.Equal(t, []int{90, 110}, values(t, s, "alice", "zoe"))
@@ -63,8 +62,7 @@ func TestAnOlderClientMayStillAskForQuiet(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := serve(t, "", "m")
 		for body, want := range map[string]int{`{"id": "S", "prefix": "a"}`: 200, `{"id": "S", "end": true}`: 200, `{"prefix": "a"}`: 400} {
-			status, _, _ := s.ask(0, "POST /quiet", body)
-			require.Equal(t, want, status, body)
+			s.expect(0, "POST /quiet", body, want)
 		}
 	})
 }

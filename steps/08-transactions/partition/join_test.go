@@ -99,8 +99,7 @@ func TestAFirstGroupThatHasLostItsDiskClaimsNoKeysThatHaveMoved(t *testing.T) {
 
 		silent := s.listen(1)
 		stopFirst = s.start(0, script.NewMemory())
-		status, body, _ := s.ask(0, "PUT /kv/gina", "0")
-		require.Equal(t, 503, status, body)
+		s.expect(0, "PUT /kv/gina", "0", 503)
 		require.NoError(t, silent.Close())
 
 		s.soon(0, "GET /layout", 200) // with g1 stopped, this looks like a new store
@@ -129,8 +128,7 @@ func TestAGroupThatHasJoinedLaterTakesPartInTransactions(t *testing.T) {
 		s.start(2, script.NewMemory())
 		const plan = `{"move": 1, "do": "plan", "group": "g2", "from": "f", "at": %q}`
 		mistyped := unstarted(t, "").groups[0].At
-		status, body, _ := s.ask(0, "POST /move", fmt.Sprintf(plan, mistyped))
-		require.Equal(t, 503, status, body)
+		s.expect(0, "POST /move", fmt.Sprintf(plan, mistyped), 503)
 		impatient := (&served{t: t, groups: all[:2]}).dial(client.Config{Timeout: time.Second}, "")
 		require.ErrorContains(t, impatient.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: mistyped}, nil), "must be running at")
 		require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: all[2].At}, func(rebalance.Move) {}))

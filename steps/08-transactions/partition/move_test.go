@@ -38,12 +38,10 @@ func TestAMoverMayWalkAwayAfterAnyStep(t *testing.T) {
 
 				for i, step := range byHand[:last+1] {
 					for _, later := range byHand[i+1:] {
-						status, body, _ := s.ask(later.group, "POST /move", later.body)
-						require.Equal(t, 409, status, body)
+						s.expect(later.group, "POST /move", later.body, 409)
 					}
 					for range 2 {
-						status, body, _ := s.ask(step.group, "POST /move", step.body)
-						require.Equal(t, 200, status, body)
+						s.expect(step.group, "POST /move", step.body, 200)
 					}
 				}
 
@@ -55,8 +53,7 @@ func TestAMoverMayWalkAwayAfterAnyStep(t *testing.T) {
 				require.Equal(t, before.Items[1], nina)
 
 				require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g1", From: "c"}, func(rebalance.Move) {}))
-				status, body, _ := s.ask(1, "POST /move", byHand[4].body)
-				require.Equal(t, 412, status, body)
+				s.expect(1, "POST /move", byHand[4].body, 412)
 				after, err = s.Scan(t.Context(), kv.Range{})
 				require.NoError(t, err)
 				require.Equal(t, before, after)
@@ -70,8 +67,7 @@ func TestAnImpatientClientGetsAKeyThatTheDeadHold(t *testing.T) {
 	for name, hold := range map[string]func(*served){
 		"a move": func(s *served) {
 			for _, step := range byHand[:2] {
-				status, body, _ := s.ask(step.group, "POST /move", step.body)
-				require.Equal(s.t, 200, status, body)
+				s.expect(step.group, "POST /move", step.body, 200)
 			}
 		},
 		"a transaction": func(s *served) {

@@ -19,13 +19,6 @@ func (s *served) enter(line string) string {
 	return said
 }
 
-// status sends a request without a body and returns the status.
-func (s *served) status(group int, what string) int {
-	s.t.Helper()
-	status, _, _ := s.ask(group, what, "")
-	return status
-}
-
 // restoreAfter starts two groups, gives them keys, and takes one back to before the shell's line.
 func restoreAfter(t *testing.T, line string, victim int) *served {
 	s := unstarted(t, "", "m")
@@ -45,16 +38,16 @@ func restoreAfter(t *testing.T, line string, victim int) *served {
 func TestAGiverThatHasGoneBackInTimeServesNoKeyThatItGaveAway(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := restoreAfter(t, "move g1 p", 1)
-		status, body, _ := s.ask(1, "PUT /kv/nina", "twice") // its very first request
-		require.Equal(t, 500, status)
+		body := s.expect(1, "PUT /kv/nina", "twice", 500) // its very first request
 		require.Contains(t, body, `type \"rejoin g1\"`)
-		require.Equal(t, []int{200, 200}, []int{s.status(0, "GET /kv/nina"), s.status(1, "GET /kv/zoe")})
+		s.expect(0, "GET /kv/nina", "", 200)
+		s.expect(1, "GET /kv/zoe", "", 200)
 		require.Contains(t, s.enter("groups"), `warning: group "g1" has gone back in time`)
 		_, err := s.typed("move g1 q")
 		require.ErrorContains(t, err, "has gone back in time")
 
 		require.Contains(t, s.enter("rejoin g1"), "keys set aside: 1")
-		require.Equal(t, 307, s.status(1, "GET /kv/nina"))
+		s.expect(1, "GET /kv/nina", "", 307)
 		require.Contains(t, s.soon(1, "GET /layout/aside", 200), `{"key":"nina","value":"100"`)
 		require.NotContains(t, s.soon(1, "GET /layout/aside?skip=1", 200), "nina")
 		require.NotContains(t, s.enter("groups"), "warning")
@@ -69,10 +62,10 @@ func TestATakerThatHasGoneBackInTimeSaysSo(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := restoreAfter(t, "move g1 p", 0)
 		require.Contains(t, s.soon(0, "GET /kv/nina", 500), `the keys from \"m\" up to \"p\"`)
-		require.Equal(t, 200, s.status(0, "GET /kv/alice"))
+		s.expect(0, "GET /kv/alice", "", 200)
 
 		require.Equal(t, "ok, g0 has the keys before \"p\"\n", s.enter("rejoin g0"))
-		require.Equal(t, 404, s.status(0, "GET /kv/nina"))
+		s.expect(0, "GET /kv/nina", "", 404)
 	})
 }
 
@@ -112,14 +105,13 @@ func TestAGroupOfAnEarlierStoreGetsNoKeysUntilItHasRejoined(t *testing.T) {
 		stopSecond()
 
 		first.start(0, script.NewMemory())
-		status, _, _ := first.ask(0, "PUT /kv/zoe", "new")
-		require.Equal(t, 204, status)
+		first.expect(0, "PUT /kv/zoe", "new", 204)
 		both.start(1, kept)
 		both.Client = both.dial(client.Config{}, "")
 		_, err := both.typed("move g1 m")
 		require.ErrorContains(t, err, "belongs to another store")
 		require.Equal(t, "new", first.soon(0, "GET /kv/zoe", 200))
-		require.Equal(t, 500, both.status(1, "GET /kv/zoe"))
+		both.expect(1, "GET /kv/zoe", "", 500)
 
 		require.Contains(t, both.enter("rejoin g1"), "ok, g1 has no keys")
 		both.enter("move g1 m")
@@ -135,8 +127,7 @@ func TestAMoveEndsAlthoughItsPlanIsLost(t *testing.T) {
 		s.start(1, script.NewMemory())
 		give(t, s, "nina")
 		for _, step := range byHand[:2] {
-			status, body, _ := s.ask(step.group, "POST /move", step.body)
-			require.Equal(t, 200, status, body)
+			s.expect(step.group, "POST /move", step.body, 200)
 		}
 		stop()
 		s.start(0, script.NewMemory())
@@ -182,8 +173,7 @@ func TestASecondRejoinDoesNotFollowAStoreThatWasGivenUp(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := twoStores(t)
 		for group, name := range []string{"g0", "g1"} {
-			status, body, _ := s.ask(group, "POST /rejoin", fmt.Sprintf(`{"group": %q}`, name))
-			require.Equal(t, 200, status, body)
+			s.expect(group, "POST /rejoin", fmt.Sprintf(`{"group": %q}`, name), 200)
 		}
 		require.NotContains(t, s.soon(1, "GET /layout/aside", 200), "gina")
 		require.Equal(t, "100", s.soon(1, "GET /kv/gina", 200))

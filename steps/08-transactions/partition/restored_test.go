@@ -50,8 +50,7 @@ func TestARejoinDoesNotBringBackAMoveThatNoLogHas(t *testing.T) {
 		s.soon(0, "GET /kv/nina", 500)
 		s.restore(1)
 
-		status, body, _ := s.ask(0, "POST /rejoin", `{"group": "g0"}`)
-		require.Equal(t, 400, status)
+		body := s.expect(0, "POST /rejoin", `{"group": "g0"}`, 400)
 		require.Contains(t, body, `group \"g2\" is not running`)
 		s.restore(2)
 		s.soon(0, "GET /kv/nina", 307)
@@ -71,9 +70,8 @@ func TestAGroupThatIsNewerThanTheBackupIsWaitedForOnlyIfTheMapListsIt(t *testing
 		stop := all.start(1, s.copies[1])
 		s.soon(1, "GET /kv/zoe", 500)
 		stopNewer()
-		status, body, _ := s.ask(1, "POST /rejoin", `{"group": "g1"}`)
-		require.Equal(t, 400, status, body)
-		require.Equal(t, 500, s.status(1, "GET /kv/zoe"))
+		s.expect(1, "POST /rejoin", `{"group": "g1"}`, 400)
+		s.expect(1, "GET /kv/zoe", "", 500)
 
 		stop()
 		s.restore(1) // with the backup's map
@@ -98,8 +96,7 @@ func TestTwoMovesWithOneNumberDoNotGiveAKeyTwoOwners(t *testing.T) {
 		s.soon(0, "GET /kv/hal", 500)
 		s.soon(1, "GET /kv/nina", 500)
 
-		status, body, _ := all.ask(2, "POST /rejoin", `{"group": "g2"}`)
-		require.Equal(t, 200, status, body)
+		all.expect(2, "POST /rejoin", `{"group": "g2"}`, 200)
 		require.Equal(t, "100", s.soon(0, "GET /kv/hal", 200))
 		all.soon(2, "GET /kv/hal", 307)
 		s.soon(1, "GET /kv/nina", 307)

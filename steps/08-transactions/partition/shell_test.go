@@ -47,8 +47,7 @@ func TestAMoveThatMakesNoSenseChangesNothing(t *testing.T) {
 			require.ErrorContains(t, err, want, line)
 		}
 
-		out, err := s.typed("groups")
-		require.NoError(t, err)
+		out := s.enter("groups")
 		require.Equal(t, "layout 0\ng0  the keys before \"m\"\ng1  the keys from \"m\" on\n", out)
 	})
 }
@@ -66,16 +65,13 @@ func TestTheShellShowsAndFinishesALargeMoveThatWasAbandoned(t *testing.T) {
 			require.NoError(t, err)
 		}
 		for _, step := range byHand[:2] {
-			status, body, _ := s.ask(step.group, "POST /move", step.body)
-			require.Equal(t, 200, status, body)
+			s.expect(step.group, "POST /move", step.body, 200)
 		}
 
-		out, err := s.typed("groups")
-		require.NoError(t, err)
+		out := s.enter("groups")
 		require.Contains(t, out, fmt.Sprintf(`move 1 is unfinished: the keys from "m" up to "n%05d", from g1 to g0`, rebalance.MaxKeys))
 
-		out, err = s.typed("move g1 p")
-		require.NoError(t, err)
+		out = s.enter("move g1 p")
 		require.Contains(t, out, "first finishing move 1")
 		require.Contains(t, out, fmt.Sprint(`ok, g1 begins at "p"; keys moved: `, keys))
 	})

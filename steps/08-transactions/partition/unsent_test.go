@@ -43,8 +43,7 @@ func down(context.Context, string, string) (net.Conn, error) { return nil, errDo
 // requireNoLock fails the test if g1 has a prepared transaction.
 func (s *served) requireNoLock() {
 	s.t.Helper()
-	status, body, _ := s.ask(1, "POST /txn", `{"put": {"zoe": "100"}}`)
-	require.Equal(s.t, 200, status, body)
+	s.expect(1, "POST /txn", `{"put": {"zoe": "100"}}`, 200)
 }
 
 // The primary is silent to g1, so only the coordinator can unlock zoe.

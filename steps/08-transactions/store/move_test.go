@@ -1,16 +1,12 @@
 package store_test
 
 import (
-	"os"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/machine"
-	"zeyrho/steps/05-replication/node"
-	failover "zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/rebalance"
 	"zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/08-transactions/twophase"
@@ -20,13 +16,7 @@ import (
 // The snapshot, at 28, holds every kind of hidden key: the state, the keys in transit, the addresses,
 // the prepare of T1 and a note that T2 was aborted. The log after it commits T3 and prepares T4.
 func TestADirectoryInTheMiddleOfAMoveOpensWhole(t *testing.T) {
-	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/mid-move")))
-	d, err := disk.OpenDir(dir)
-	require.NoError(t, err)
-	n, err := store.Open(failover.Config{Self: 1}, node.NewLoop(), d)
-	require.NoError(t, err)
-	defer n.Close()
+	n := openCopy(t, "testdata/mid-move", 1)
 	name, err := store.GroupOf(n)
 	require.NoError(t, err)
 	require.Equal(t, "b", name)

@@ -16,17 +16,24 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
+// openCopy opens a copy of a stored directory as the node self.
+func openCopy(t *testing.T, stored string, self node.ID) *failover.Node {
+	t.Helper()
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS(stored)))
+	d, err := disk.OpenDir(dir)
+	require.NoError(t, err)
+	n, err := store.Open(failover.Config{Self: self}, node.NewLoop(), d)
+	require.NoError(t, err)
+	t.Cleanup(func() { n.Close() })
+	return n
+}
+
 // The directory was written by the program as it was at commit 3aa567e. The last entry is
 //
 //	{"if": {"k0": 0}, "put": {"alice": "90", "bob": "110"}, "delete": ["k1"]}
 func TestATransactionThatAnEarlierVersionHasStoredIsApplied(t *testing.T) {
-	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/3aa567e")))
-	d, err := disk.OpenDir(dir)
-	require.NoError(t, err)
-	n, err := store.Open(failover.Config{Self: 3}, node.NewLoop(), d)
-	require.NoError(t, err)
-	defer n.Close()
+	n := openCopy(t, "testdata/3aa567e", 3)
 	require.Equal(t, []any{"2.n2", "73@2.n2"}, []any{n.Epoch.String(), n.Log.Last().String()})
 	require.Len(t, n.Members.Voters(), 3)
 
@@ -53,13 +60,7 @@ func TestATransactionThatAnEarlierVersionHasStoredIsApplied(t *testing.T) {
 //
 //	part {"id": "T3", "do": "promise", "home": "a", "txn": {"delete": ["yan"]}}
 func TestAPrepareThatAnEarlierVersionStoredStillCommits(t *testing.T) {
-	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/90cdcb1")))
-	d, err := disk.OpenDir(dir)
-	require.NoError(t, err)
-	n, err := store.Open(failover.Config{Self: 1}, node.NewLoop(), d)
-	require.NoError(t, err)
-	defer n.Close()
+	n := openCopy(t, "testdata/90cdcb1", 1)
 	n.Commit(49)
 	n.Handle(nil)
 	require.NoError(t, n.Sync())

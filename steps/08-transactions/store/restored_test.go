@@ -1,28 +1,17 @@
 package store_test
 
 import (
-	"os"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/steps/04-journal/disk"
-	"zeyrho/steps/05-replication/node"
-	failover "zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/rebalance"
-	"zeyrho/steps/08-transactions/store"
 )
 
 // The directory is group b's, restored from a copy that still had "nina". Its log holds a layout with
 // a store's identity, both kinds of rejoin, the hold R1 with its release, and the hold R2.
 func TestADirectoryThatHasRejoinedOpensWhole(t *testing.T) {
-	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/rejoined")))
-	d, err := disk.OpenDir(dir)
-	require.NoError(t, err)
-	n, err := store.Open(failover.Config{Self: 1}, node.NewLoop(), d)
-	require.NoError(t, err)
-	defer n.Close()
+	n := openCopy(t, "testdata/rejoined", 1)
 	n.Commit(n.Log.Last().Index)
 	n.Handle(nil)
 	require.NoError(t, n.Sync())
