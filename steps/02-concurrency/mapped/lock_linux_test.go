@@ -1,0 +1,102 @@
+package mapped_test
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/02-concurrency/mapped"
+)
+
+func TestAFailedFlockGivesUpItsTurn(t *testing.T) {
+	const limit = 10 * time.Second
+	path := filepath.Join(t.TempDir(), "some.kv")
+	s, err := mapped.Open(path, mapped.MinSize)
+	require.NoError(t, err)
+	defer s.Close()
+	descriptor := descriptorOf(t, path)
+
+	holder, err := os.Open(path)
+	require.NoError(t, err)
+	defer holder.Close()
+	require.NoError(t, syscall.Flock(int(holder.Fd()), syscall.LOCK_EX))
+
+	done := make(chan error, 1)
+	go func() {
+		_, err := s.Do(t.Context(), kv.Put("k", nil))
+		done <- err
+	}()
+	hasArrived := func() bool { return isWaitingForTheLock() || len(done) > 0 }
+	require.Eventually(t, hasArrived, limit, time.Millisecond, "the write must wait for the lock")
+	require.Empty(t, done, "another process has the lock, and the write has not waited for it")
+
+	repair := breakFlock(t, descriptor, path)
+	hasReturned := func() bool {
+		interruptSystemCalls()
+		return len(done) > 0
+	}
+	require.Eventually(t, hasReturned, limit, time.Millisecond, "flock has failed, so the write must return its error")
+	require.Error(t, <-done, "flock has failed, so this process does not have the lock")
+
+	repair()
+	require.NoError(t, holder.Close())
+	ctx, cancel := context.WithTimeout(t.Context(), limit)
+	defer cancel()
+	_, err = s.Do(ctx, kv.Put("k", nil))
+	require.NoError(t, err, "after a flock that has failed, the token must come out of l.turn, or this process can never write again")
+}
+
+// descriptorOf returns the descriptor on which this process has the file open.
+func descriptorOf(t *testing.T, path string) int {
+	file, err := os.Stat(path)
+	require.NoError(t, err)
+	links, _ := filepath.Glob("/proc/self/fd/*") // the pattern is valid
+	for _, link := range links {
+		if open, err := os.Stat(link); err == nil && os.SameFile(file, open) {
+			descriptor, err := strconv.Atoi(filepath.Base(link))
+			require.NoError(t, err)
+			return descriptor
+		}
+	}
+	t.Fatalf("%s is not open", path)
+	return 0
+}
+
+func isWaitingForTheLock() bool {
+	stacks := make([]byte, 1<<20)
+	stacks = stacks[:runtime.Stack(stacks, true)]
+	return strings.Contains(string(stacks), "(*writerLock).wait(")
+}
+
+// breakFlock replaces a descriptor with one that only names the file, and that flock refuses.
+func breakFlock(t *testing.T, descriptor int, path string) (repair func()) {
+	saved, err := unix.Dup(descriptor)
+	require.NoError(t, err)
+	t.Cleanup(func() { unix.Close(saved) })
+
+	useless, err := unix.Open(path, unix.O_PATH, 0)
+	require.NoError(t, err)
+	defer unix.Close(useless)
+	require.NoError(t, unix.Dup3(useless, descriptor, unix.O_CLOEXEC))
+	return func() { require.NoError(t, unix.Dup3(saved, descriptor, unix.O_CLOEXEC)) }
+}
+
+// interruptSystemCalls makes a flock that waits begin again, and so look its descriptor up again. It
+// sends each thread of this process a signal that Go ignores.
+func interruptSystemCalls() {
+	threads, _ := os.ReadDir("/proc/self/task") // without them, the test fails on its own
+	for _, thread := range threads {
+		id, _ := strconv.Atoi(thread.Name())
+		_ = unix.Tgkill(os.Getpid(), id, unix.SIGURG) // it may have ended
+	}
+}
