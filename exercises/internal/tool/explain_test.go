@@ -54,6 +54,7 @@ func TestOnlyTheCodesOwnFaultIsCalledNotCompiling(t *testing.T) {
 	assert.ErrorIs(t, buildFailure(errors.New("./map.go:3:1: undefined: x")), errBuild)
 	full := buildFailure(errors.New("compile: writing output: write $WORK/b001/_pkg_.a: no space left on device"))
 	assert.NotErrorIs(t, full, errBuild)
+	assert.ErrorIs(t, full, errMachine)
 	assert.ErrorContains(t, full, "Go cannot build on this machine (no space left on device)")
 }
 

@@ -78,9 +78,6 @@ func recall(e exercise.Exercise, name string) string {
 	return value
 }
 
-// pullCorrections merges our latest commits into an exercise. Where we have changed our answer, the reader's stays.
-const pullCorrections = "git pull --no-rebase -X ours origin main"
-
 // checkedOut returns the current branch, or an error if leaving it could lose something.
 func checkedOut() (string, error) {
 	if _, err := sh(`test ! -e .git || { test -O .git && test -w .git; }`); err != nil {
@@ -109,7 +106,7 @@ Or, without a network, make this folder one:  git init -b main && git add -A && 
 		err = errors.New("finish what is under way here, or go to a branch (git switch main); then try again. Git says:\n" + status)
 	}
 	if busy == "MERGE_HEAD" && strings.HasPrefix(branch, branches) {
-		err = fmt.Errorf("%w\n\nIf this is a pull of our corrections, keep your side:  git merge --abort && %s", err, pullCorrections)
+		err = fmt.Errorf("%w\n\nIf this is a pull of our corrections, keep your side of each conflict: the lines between <<<<<<< and =======", err)
 	}
 	return branch, err
 }
@@ -129,8 +126,7 @@ func refuseUncommitted() error {
 	}
 	advice := "Commit them, or put them aside with git stash -u (git stash pop brings them back)."
 	if edits != "" { // after a commit, a lab's edit would break the exercise and every later lab
-		advice = "If you have forgotten to undo a lab's edit:  git restore --staged --worktree steps\n" +
-			"To keep your changes, put them aside with git stash -u (git stash pop brings them back)."
+		advice = "If one is a lab's edit, don't commit it. git stash -u undoes them all, and git stash pop can bring them back."
 	}
 	var listed []string
 	for _, line := range lines(changes) {
@@ -173,7 +169,9 @@ func enter(e exercise.Exercise, from string) (err error) {
 	case missing == nil:
 		fmt.Println("You have begun this exercise before: here is your work.")
 	case isOnlyPushed(branch):
-		fmt.Printf("You have begun this exercise elsewhere: here is your work from origin/%s.\n", branch)
+		author, _ := sh(`git log -1 --format="%an, %as" "refs/remotes/origin/$1"`, branch) // isOnlyPushed has found it
+		fmt.Printf("This exercise was begun elsewhere: here is the work from origin/%s (%s).\n", branch, author)
+		fmt.Printf("If that isn't yours, type make leave, and then:  git branch -m %s theirs-%s\n", branch, e.ID)
 		_, err = sh(`git branch --no-track "$1" "refs/remotes/origin/$1"`, branch)
 	default:
 		if err = create(e, branch, home); err == nil && home == from {
@@ -249,10 +247,10 @@ func goTo(branch string) error {
 	return nil
 }
 
-// progress returns a mark for every exercise that was begun or solved, here or on origin. A folder without git has none.
+// progress returns a mark for every exercise that was begun or solved. A folder without git has none.
 func progress() (map[string]string, error) {
 	marks := map[string]string{}
-	titles, err := sh(`test ! -e .git || git log --format=%s "--branches=$1*" "--remotes=origin/$1*"`, branches)
+	titles, err := sh(`test ! -e .git || git log --format=%s "--branches=$1*"`, branches)
 	for _, title := range lines(titles) {
 		what, id, _ := strings.Cut(title, ": ")
 		marks[id] = max(marks[id], map[string]string{"begun": "…", "solved": "✓"}[what])

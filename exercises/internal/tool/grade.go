@@ -35,8 +35,7 @@ type result struct {
 	Why      string `json:"why,omitempty" xml:"failure,omitempty"`
 	Commit   string `json:"commit,omitempty" xml:"commit,attr,omitempty"` // the earlier version of the course that gave the verdict, if any
 
-	// Work that passes at Commit, or that was solved before a test was added, keeps its verdict.
-	// These two are set if it does not pass today's tests.
+	// Work that passes at Commit keeps its verdict. These two are set if it does not pass today's tests.
 	Latest string `json:"latest,omitempty" xml:"latest,attr,omitempty"` // the verdict that -latest gives
 	Note   string `json:"note,omitempty" xml:"system-out,omitempty"`    // the same in words, with the reason
 }
@@ -324,7 +323,11 @@ func runTests(ctx context.Context, limit time.Duration, e exercise.Exercise, clo
 		tested = "./steps/" + e.Cell.Column[:2] + "-..."
 	}
 	if e.Climb != nil {
-		if _, err := climb(".build/grade", e, 0); err != nil && !errors.Is(err, errBuild) {
+		_, err := climb(".build/grade", e, 0)
+		if errors.Is(err, errMachine) {
+			return notJudged(e, clone, "%v", err)
+		}
+		if err != nil && !errors.Is(err, errBuild) {
 			r.Why = err.Error()
 			return r
 		}

@@ -24,19 +24,28 @@ const earlierTree = ".build/grade-earlier"
 func judgeByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
 	commit, now, isReady := checkOut(e, clone)
 	if isReady {
-		now = runTestsKeepingTheMark(ctx, limit, e, clone)
+		now = runTests(ctx, limit, e, clone)
+	}
+
+	work := clone
+	solved, version := firstSolved(e, ".build/grade", "FETCH_HEAD", "HEAD")
+	if isReady && !now.passes() && solved != "" && hasMergedSince(solved) {
+		defer func() { _ = os.RemoveAll(solvedClone) }()
+		if err := cloneSolved(e, solved); err != nil {
+			return notJudged(e, clone, "Git cannot go back to commit %.12s, in which this work was solved: %v", solved, err)
+		}
+		work, commit = solvedClone, version
 	}
 	if commit == "" || ctx.Err() != nil {
 		return now
 	}
 
 	fmt.Fprintf(os.Stderr, "  It was written for commit %.12s, so that commit's tests judge it (-latest uses today's) …\n", commit)
-	then := judgeAt(ctx, commit, limit, e, clone)
+	then := judgeAt(ctx, commit, limit, e, work)
+	then.Clone = clone
 	switch {
 	case now.passes() && !then.passes():
 		return now
-	case then.passes() && now.passes():
-		then.Latest, then.Note = now.Latest, now.Note // they are set if now only kept its mark
 	case then.passes() && !now.passes():
 		then.Latest = now.Verdict
 		today := "fails today's"
@@ -46,6 +55,21 @@ func judgeByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exer
 		then.Note = fmt.Sprintf("It passes the tests of commit %.12s, but %s (%s):\n%s", commit, today, now.Verdict, now.Why)
 	}
 	return then
+}
+
+// solvedClone holds work as it was when it was solved, before it merged an update.
+const solvedClone = ".build/grade-solved"
+
+// hasMergedSince reports whether the fetched work has a merge after commit.
+func hasMergedSince(commit string) bool {
+	merge, _ := sh(`git -C .build/grade rev-list -1 --merges "$1..FETCH_HEAD"`, commit) // then today's verdict stands
+	return merge != ""
+}
+
+// cloneSolved makes solvedClone, in which the exercise's branch ends at the commit solved.
+func cloneSolved(e exercise.Exercise, solved string) error {
+	_, err := sh(`rm -rf "$1"; git clone --quiet --shared --bare . "$1"; git -C "$1" update-ref "refs/heads/$2" "$3"`, solvedClone, branches+e.ID, solved)
+	return err
 }
 
 // earlierVersion returns our commit for which the fetched work was written, or "" if that has today's code.
@@ -143,6 +167,6 @@ func judgeAt(ctx context.Context, commit string, limit time.Duration, e exercise
 		said, _ := sh(`tail "$1/errors.txt"`, earlierTree)
 		return notJudged(e, clone, "This work is for commit %.12s, which cannot grade it here. Have the student merge your update. It says:\n%s", commit, said)
 	}
-	r.Clone, r.Commit = clone, commit
+	r.Commit = commit
 	return r
 }

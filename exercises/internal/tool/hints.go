@@ -36,7 +36,11 @@ func hint(e exercise.Exercise) error {
 		return nil
 	}
 
-	if e.Dir == "" && recall(e, "story") == "true" {
+	if e.Bug != nil && recall(e, "story") == onlyATest {
+		fmt.Println("The bug no longer shows, and only a test fails.\n" + earlierGuess)
+		return nil
+	}
+	if e.Dir == "" && recall(e, "story") == aStory {
 		hints[0] = storyHint
 	}
 	seen := seenHints(e, len(hints))

@@ -25,7 +25,7 @@ type offer struct {
 
 // How hard a hunt is.
 const (
-	easy   = "easy"   // the run all but names the function
+	easy   = "easy"   // the run names the rule, and few functions could break it
 	medium = "medium" // the run names the promise, and you must find who keeps it
 	hard   = "hard"   // cause and symptom are far apart
 )
@@ -45,10 +45,10 @@ var offered = []offer{
 	{"hunt-4.24", hard, "Synced, and gone all the same"},
 	{"hunt-5.33", easy, "Committed on too few disks"},
 	{"hunt-5.27", medium, "A follower loses entries"},
-	{"hunt-6.23", medium, "A node restarts in a different state"},
+	{"hunt-6.23", easy, "A node restarts in a different state"},
 	{"hunt-6.16", hard, "A node does not come back"},
 	{"hunt-7.14", easy, "A new leader lacks a write"},
-	{"hunt-7.20", hard, "A leader answers from the past"},
+	{"hunt-7.20", medium, "A leader answers from the past"},
 	{"hunt-8.12", medium, "A write succeeds on an old version"},
 	{"hunt-8.40", hard, "An update is lost between two groups"},
 }
@@ -103,6 +103,9 @@ func tryHunt(e exercise.Exercise, base string) error {
 	}
 
 	fmt.Printf("%s %s. The bug is in %s.\n", e.ID, title(e), stepOf(e.Bug))
+	if step := e.Cell.Column[:2]; !strings.HasPrefix(path.Base(stepOf(e.Bug)), step) {
+		fmt.Printf("Step %s uses that code, and the harm shows there.\n", step)
+	}
 	if _, err := sh(`go build -o /dev/null "$@"`, theirs...); err != nil {
 		return buildFailure(err)
 	}
@@ -119,15 +122,25 @@ func tryHunt(e exercise.Exercise, base string) error {
 	return testRepair(e, theirs)
 }
 
+// What the latest try of a hunt has shown, as its note "story" records it.
+const (
+	aStory    = "true"
+	aRun      = "false"
+	onlyATest = "test"
+)
+
+const earlierGuess = "Is an earlier guess still in your code? git diff shows what you have changed since you last left the hunt."
+
 // testRepair returns the first test of the packages that fails. A repair that breaks something else is not a repair.
 func testRepair(e exercise.Exercise, packages []string) error {
-	const standing = "The scenario no longer finds the bug. But this test passes on our code, and fails on yours.\n"
+	const standing = "The scenario no longer finds the bug. But this test passes on our code, and fails on yours.\n" + earlierGuess + "\n"
 	for _, pkg := range packages {
 		e.Package = path.Clean(pkg)
 		if _, err := climb(".", e, 0); err != nil { // a hunt has no milestones, so this only builds
 			return err
 		}
 		if err := untilFailure(e, ".", "", standing); err != nil {
+			remember(e, "story", onlyATest)
 			return err
 		}
 	}
@@ -140,12 +153,20 @@ const runFile = ".build/hunt.txt"
 // tellHarm shows why the harness has refused a hunt: a story if one fails, and otherwise the end of the harness's run.
 func tellHarm(e exercise.Exercise, run string) error {
 	story, err := e.Harm(context.Background(), ".")
-	remember(e, "story", story != "")
+	shown := aStory
 	if story == "" {
-		story = shortRun(run)
+		shown, story = aRun, shortRun(run)
 	}
+	if shown == aRun && recall(e, "story") == aStory {
+		story = "The story now ends well, but the harness still finds harm. Your change may only hide the bug.\n\n" + story
+	}
+	remember(e, "story", shown)
+
 	if step := strings.TrimPrefix(e.Cell.Column[:2], "0"); "4" <= step && step <= "7" {
 		story += "Try a guess:     make sandbox-" + step
+		if shown == aStory && step != "4" {
+			story += "\n                 It takes the story's moves too, the lines that begin with >."
+		}
 	}
 	fmt.Printf("\n%s\n", strings.TrimRight(story, "\n"))
 	err = errors.Join(err, os.WriteFile(runFile, []byte(run), 0o644))
@@ -203,7 +224,7 @@ Find the code that handles that move.`
 // lesson returns what a solved hunt has taught, in whole lines: where the bug was, what it did, which rule
 // it broke, and who else has met it.
 func lesson(e exercise.Exercise) string {
-	text := fmt.Sprintf("\nThe bug was in %s.\n%s\n\n", strings.Join(functionsWith(e.Bug), " and "), e.Bug.Title)
+	text := fmt.Sprintf("\nThe bug was in %s. This is what it did:\n%s\n\n", strings.Join(functionsWith(e.Bug), " and "), e.Bug.Title)
 	if e.Bug.Wild != "" {
 		text += fmt.Sprintf("Outside this course: %s\n\n", e.Bug.Wild)
 	}

@@ -112,8 +112,8 @@ func TestWorkThatWasPushedGoesOnAtAnotherComputer(t *testing.T) {
 	d.write(greet, "package greet // at home")
 	d.do("leave")
 	home, laptop := d.moveToClone("")
-	assert.Contains(t, d.do("list"), "… 1.1")
-	assert.Contains(t, d.do("1.1"), "here is your work from origin/exercise/1.1")
+	assert.NotContains(t, d.do("list"), "… 1.1", "origin may be a teacher's clone")
+	assert.Regexp(t, `the work from origin/exercise/1.1 \(.+, \d+-\d+-\d+\)\.\nIf that isn't yours, .* git branch -m exercise/1.1 `, d.do("1.1"))
 	assert.Equal(t, "package greet // at home", contents(t, greet))
 	d.do("leave")
 
@@ -135,6 +135,7 @@ func TestWorkThatWasPushedGoesOnAtAnotherComputer(t *testing.T) {
 }
 
 func TestAPullOfOurCorrectionsKeepsTheReadersAnswer(t *testing.T) {
+	const pullCorrections = "git pull --no-rebase -X ours origin main"
 	assert.Contains(t, contents(t, repository+"/exercises/README.md"), "`"+pullCorrections+"`")
 	d := newCourseDesk(t)
 	d.run("git", "branch", "-m", "main")
@@ -149,7 +150,8 @@ func TestAPullOfOurCorrectionsKeepsTheReadersAnswer(t *testing.T) {
 	d.commitFile(greet, strings.Replace(ours, `"hello"`, `"h" + "ello"`, 1))
 	d.Chdir(student)
 	d.run("sh", "-c", "! EMAIL=a@b git pull --no-rebase origin main")
-	d.obey(d.refuses("try", "keep your side"), "git merge --abort &&")
+	d.refuses("try", "keep your side")
+	d.run("sh", "-c", "git merge --abort && EMAIL=a@b "+pullCorrections)
 	assert.Equal(t, hers, contents(t, greet))
 	assert.Contains(t, contents(t, greetTest), "t.Fatal")
 	assert.Contains(t, d.do("try"), "Solved")

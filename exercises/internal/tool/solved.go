@@ -1,30 +1,40 @@
 package tool
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"zeyrho/harness/exercise"
 )
 
-// An update of the course may bring a test that finds a mistake in work that was solved before. That work
-// stays solved, and its author hears about the mistake.
+// An update of the course may bring a test that finds a mistake in an answer that was solved before. That answer
+// stays solved for as long as it stays the same, and its author hears about the mistake.
 
-// withLaterTestsAsAdvice returns the exercise with more advice: the tests that the course has got since the work
-// was first solved. In the clone, work names the learner's commit, and course names ours. Both lists of tests come from our
-// history, so it does not help a learner to remove a test.
-func withLaterTestsAsAdvice(e exercise.Exercise, clone, work, course string) exercise.Exercise {
-	then, err := sh(`cd "$1"
-		solved=$(git log --format=%H --grep="^solved: $2$" "$3" | tail -1)
-		test -n "$solved" && git merge-base "$solved" "$4"`, clone, e.ID, work, course)
-	if err != nil || e.Bug != nil || e.Advice == "." { // the last says that only milestones count
+// firstSolved returns the commit in which the present answer was first called solved, and the version of the course
+// that it had then. Both are "" if the answer has changed since it was last solved. In the clone, work names the
+// learner's latest commit, and course names ours.
+func firstSolved(e exercise.Exercise, clone, work, course string) (solved, version string) {
+	found, err := sh(`cd "$1"
+		changed=$(git rev-list -1 --first-parent --no-merges "$3" -- "$5/*.go" ":!*_test.go")
+		solved=$(git log --first-parent --format=%H --grep="^solved: $2$" "$changed^..$3" | tail -1)
+		test -n "$solved" && echo "$solved" "$(git merge-base "$solved" "$4")"`, clone, e.ID, work, course, e.Package)
+	if n, _ := fmt.Sscan(found, &solved, &version); err != nil || n < 2 || e.Bug != nil {
+		return "", ""
+	}
+	return solved, version
+}
+
+// withLaterTestsAsAdvice returns the exercise with more advice: the tests that base has got since the answer in the
+// working copy was solved. Both lists of tests come from our history, so it does not help a learner to remove a test.
+func withLaterTestsAsAdvice(e exercise.Exercise, base string) exercise.Exercise {
+	_, version := firstSolved(e, ".", "HEAD", base)
+	edited, err := unlike("HEAD", e.Package)
+	if version == "" || edited != nil || err != nil || e.Advice == "." { // the last says that only milestones count
 		return e
 	}
-	earlier := testsAt(clone, then, e.Package)
-	for _, name := range testsAt(clone, course, e.Package) {
+	earlier := testsAt(version, e.Package)
+	for _, name := range testsAt(base, e.Package) {
 		if !slices.Contains(earlier, name) {
 			e.Advice = strings.TrimSuffix(exercise.Pattern(name)+"|"+e.Advice, "|")
 		}
@@ -33,23 +43,7 @@ func withLaterTestsAsAdvice(e exercise.Exercise, clone, work, course string) exe
 }
 
 // testsAt returns the names of the tests and examples that a package has in a commit.
-func testsAt(clone, commit, dir string) []string {
-	found, _ := sh(`git -C "$1" grep -hoE '^func (Test|Example)[[:alnum:]_]*' "$2" -- ":(glob)$3/*_test.go"`, clone, commit, dir) // it fails if there are none
+func testsAt(commit, dir string) []string {
+	found, _ := sh(`git grep -hoE '^func (Test|Example)[[:alnum:]_]*' "$1" -- ":(glob)$2/*_test.go"`, commit, dir) // it fails if there are none
 	return lines(strings.ReplaceAll(found, "func ", ""))
-}
-
-// runTestsKeepingTheMark is runTests, except that solved work stays solved if it fails only tests that came later.
-func runTestsKeepingTheMark(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
-	now := runTests(ctx, limit, e, clone)
-	lenient := withLaterTestsAsAdvice(e, ".build/grade", "FETCH_HEAD", "HEAD")
-	if now.passes() || lenient.Advice == e.Advice {
-		return now
-	}
-	kept := runTests(ctx, limit, lenient, clone)
-	if !kept.passes() {
-		return now
-	}
-	kept.Latest = now.Verdict
-	kept.Note = fmt.Sprintf("It was solved before some of today's tests were added, and fails those (%s):\n%s", now.Verdict, now.Why)
-	return kept
 }

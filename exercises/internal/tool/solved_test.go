@@ -42,13 +42,31 @@ func TestSolvedWorkKeepsItsMarkAfterAPullAndGetsAdvice(t *testing.T) {
 	}
 
 	d.Chdir(course)
-	assert.Regexp(t, `"verdict":"solved","latest":"not yet","note":"It was solved before.*TestIsQuiet`, d.run(d.tool, "grade", "1.1", "-json", solved))
+	assert.Regexp(t, `"verdict":"solved","commit":"\w+","latest":"not yet","note":".*TestIsQuiet`, d.run(d.tool, "grade", "1.1", "-json", solved))
 	assert.Contains(t, d.run(d.tool, "grade", "1.1", "-json", begun), `"verdict":"not yet"`)
 	assert.Contains(t, d.run(d.tool, "grade", "1.1", "-json", "-latest", solved), `"verdict":"not yet"`)
 
 	d.Chdir(solved)
-	d.commitFile(greet, strings.Replace(shouting, "HELLO", "HI", 1))
-	d.refuses("try", "not yet: TestWord fails")
+	another := strings.Replace(shouting, "HELLO", "Hello", 1) // the earlier tests pass it too
+	d.write(greet, another)
+	d.refuses("try", "not yet: TestIsQuiet fails")
+	d.commitFile(greet, another)
+	d.refuses("try", "not yet: TestIsQuiet fails")
+	d.Chdir(course)
+	assert.Contains(t, d.run(d.tool, "grade", "1.1", "-json", solved), `"verdict":"not yet"`, "the mark was for another answer")
+}
+
+func TestGradeDoesNotTrustACommitThatCallsItselfSolved(t *testing.T) {
+	d := newTeachersDesk(t)
+	course, clone := d.moveToClone("")
+	d.do("1.1")
+	d.run("env", "EMAIL=a@b", "git", "commit", "--quiet", "--allow-empty", "-m", "solved: 1.1")
+	d.Chdir(course)
+	d.commitFile("steps/01-a/greet/quiet_test.go", quietTest)
+	d.Chdir(clone)
+	d.run("env", "EMAIL=a@b", "git", "pull", "--quiet", "--no-rebase", "--no-edit", "origin", "trunk")
+	d.Chdir(course)
+	assert.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"not yet"`)
 }
 
 func TestATestThatNeverReachesItsEndHasNotPassed(t *testing.T) {

@@ -35,7 +35,8 @@ func TestALabsEditIsToBeUndoneAndNotCommitted(t *testing.T) {
 	d.run("git", "add", rule)
 	said := d.refuses("1.1", "a lab's edit")
 	assert.NotContains(t, said, "Commit them")
-	d.obey(said, "git restore")
+	assert.Contains(t, said, "git stash -u undoes them")
+	d.run("env", "EMAIL=a@b", "git", "stash", "-u")
 	d.do("1.1")
 	assert.Equal(t, withRule, contents(t, rule))
 }

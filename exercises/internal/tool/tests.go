@@ -25,6 +25,8 @@ const (
 
 var errBuild = errors.New("not yet: it does not compile")
 
+var errMachine = errors.New("inconclusive: Go cannot build on this machine")
+
 var errEndedEarly = errors.New("the program exits before its tests have run to their end")
 
 // reachedTheEnd reports whether a test program has given its verdict. An answer that exits may leave the status 0 too.
@@ -33,10 +35,10 @@ func reachedTheEnd(output string) bool { return strings.Contains(output, "PASS\n
 // machineTrouble matches what the go command says if a build fails whatever the code is.
 var machineTrouble = regexp.MustCompile(`no space left on device|dis[ck] quota exceeded|read-only file system|permission denied|cannot allocate memory|signal: killed|dial tcp`)
 
-// buildFailure returns the error for a build that has failed with err. It wraps errBuild only if the code is to blame.
+// buildFailure returns the error for a build that has failed with err. It wraps errBuild or errMachine, whichever is to blame.
 func buildFailure(err error) error {
 	if trouble := machineTrouble.FindString(err.Error()); trouble != "" {
-		return fmt.Errorf("%w\n\ninconclusive: Go cannot build on this machine (%s), which says nothing about your answer", err, trouble)
+		return fmt.Errorf("%w\n\n%w (%s), which says nothing about your answer", err, errMachine, trouble)
 	}
 	return fmt.Errorf("%w\n\n%w", err, errBuild)
 }
@@ -61,7 +63,7 @@ func tests(e exercise.Exercise, withRest bool) error {
 	had, _ := strconv.Atoi(recall(e, "passed"))
 	passed, err := climb(".", e, had)
 	remember(e, "passed", max(had, passed)) // the best result so far
-	if !errors.Is(err, errBuild) {
+	if !errors.Is(err, errBuild) && !errors.Is(err, errMachine) {
 		remember(e, "latest", passed)
 	}
 

@@ -75,7 +75,9 @@ func judgeWork(e exercise.Exercise, base string, isFirst bool) error {
 	case wrong == nil:
 		fmt.Println("The tests pass.")
 		return play(os.Stdout, e.Cell)
-	case isFirst && e.Climb == nil && !errors.Is(wrong, errBuild):
+	case errors.Is(wrong, errBuild) || errors.Is(wrong, errMachine):
+		return wrong
+	case isFirst && e.Climb == nil:
 		return withHarm(e, wrong)
 	}
 	return wrong
@@ -87,7 +89,7 @@ func testAndAdvise(e exercise.Exercise) error {
 	if err != nil {
 		return err
 	}
-	e = withLaterTestsAsAdvice(e, ".", "HEAD", base)
+	e = withLaterTestsAsAdvice(e, base)
 	wrong := tests(e, true)
 	if wrong == nil {
 		fmt.Print(advice(e))

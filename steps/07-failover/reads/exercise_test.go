@@ -139,6 +139,23 @@ func TestAnAnswerIsNoGoodForALaterRead(t *testing.T) {
 		"The old answer released his read too, and he saw a free seat. It is good only for the reads that came before the question.")
 }
 
+func TestAnAnswerIsNoGoodForALaterReadEvenAfterASecondQuestion(t *testing.T) {
+	c := newCluster(t, "3")
+	c.read(3, reads.Linearizable)
+	late := c.run(20*time.Millisecond, answersAndEntriesForN3)
+	c.do("write n1 put seat Alice")
+	c.run(10*time.Millisecond, answersAndEntriesForN3)
+
+	r := c.read(3, reads.Linearizable)
+	c.run(110*time.Millisecond, answersAndEntriesForN3)
+	require.Greater(t, c.questions, 1, "n3 must ask again if no answer comes")
+	for _, m := range late {
+		c.Arrive(m)
+	}
+	c.mustBeFresh(r, "n3 asked the leader. Then Alice was told that the seat is hers, Bob read at n3, and n3 asked again.\n"+
+		"The first answer released his read, and he saw a free seat. Go by the time that the answer repeats, not by the latest question.")
+}
+
 func TestANewLeaderNamesTheWritesOfTheOldOne(t *testing.T) {
 	c := newCluster(t, "5")
 	c.do("write n1 put seat Alice", "deliver n1 n2", "deliver n1 n3", "deliver n2 n1", "deliver n3 n1")

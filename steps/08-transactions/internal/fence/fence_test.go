@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -164,7 +165,7 @@ func pauseAWrite(t *testing.T, p *poster, which string, others []kv.Version) {
 	close(wake)
 	clients.Wait()
 
-	story := fmt.Sprintf("Alice's %s write, with token 14, passes your check and is paused on its way to the store. Then writes with the tokens %v arrive.", which, others)
+	story := fmt.Sprintf("Alice's %s write, with token 14, passes your check and is paused on its way to the store. Then other clients write, with these tokens: %s.", which, strings.Trim(fmt.Sprint(others), "[]"))
 	if seen.late != 0 {
 		t.Fatalf("%s\nThe store gets token %d after token %d, so an earlier holder overwrites a later one.", story, seen.late, seen.after)
 	}
