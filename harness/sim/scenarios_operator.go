@@ -217,14 +217,24 @@ func (g *generator) operatorReplaces() {
 }
 
 // memberReturns removes a node and adds it again. Then all nodes restart, and find both changes in their logs.
+// That node is the first to answer the next leader, and the two are not yet a quorum.
 func (g *generator) memberReturns() {
-	g.cluster(3+g.rng.IntN(3), 0)
+	g.cluster(4+g.rng.IntN(2), 0)
 	g.Snapshot = 1 << 20
 	name := fmt.Sprintf("n%d", g.Nodes)
 	g.at(0, Fault{Kind: removeMember, Node: name, To: leader})
 	g.at(200*ms, Fault{Kind: wipe, Node: name, For: Span(100 * ms)})
 	g.at(500*ms, Fault{Kind: addMember, Node: name, To: leader, Size: 1})
 	g.at(2*sec, Fault{Kind: PowerAll, For: Span(100 * ms)})
+
+	g.at(2400*ms, Fault{Kind: Kill, Node: name, For: Span(100 * ms)}) // puts off its candidacy
+	for from := 1; from < g.Nodes; from++ {
+		for to := 1; to < g.Nodes; to++ {
+			if from != to {
+				g.at(2*sec, Fault{Kind: SlowLink, Node: fmt.Sprint("n", from), To: fmt.Sprint("n", to), Size: 20, For: Span(2 * sec)})
+			}
+		}
+	}
 }
 
 // halfRemoved removes one of four voters. Only that node hears of it before the leader is gone for good.
