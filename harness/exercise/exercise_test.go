@@ -111,7 +111,7 @@ func TestEveryHuntIsAStoreThatBuilds(t *testing.T) {
 			continue
 		}
 		t.Run(e.ID, func(t *testing.T) {
-			for _, dir := range []string{"steps", "harness/lab", "harness/internal/sys/ports"} {
+			for _, dir := range []string{"steps", "harness/lab", "harness/internal/promotion", "harness/internal/sys/ports"} {
 				require.NoError(t, os.RemoveAll(filepath.Join(root, dir)))
 				require.NoError(t, os.CopyFS(filepath.Join(root, dir), os.DirFS("../../"+dir)))
 			}
