@@ -49,7 +49,7 @@ function tourCard() {
 }
 
 // The course's pages are next door on the site, in a clone, and in the unpacked download.
-const onSite = location.pathname.endsWith("/play.html");
+const onSite = /\/play(\.html)?$/.test(location.pathname); // some hosts drop the .html
 let inClone = false;
 
 // findClone checks whether make play wrote this page. A picture is the only file that it may load.
@@ -62,7 +62,7 @@ function findClone() {
 
 // readOn leads to the chapter that explains a tour, and to the stage that builds it, unless the reader is on either page.
 function readOn({ chapter, stage, page }) {
-  const isHere = name => parent !== window && document.referrer.endsWith(`/${name}.html`);
+  const isHere = name => parent !== window && document.referrer.replace(/\.html$/, "").endsWith(`/${name}`);
   if (isHere(chapter) || isHere(page)) return "";
   return `${linkTo(chapter, "Read Zeyrho's chapter on this")}, or ${linkTo(page, `build it: ${safe(stage)}`)}`;
 }
