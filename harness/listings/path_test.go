@@ -98,7 +98,7 @@ const lastPage = "docs/last-page.md"
 // theRoute returns the pages that Next leads a reader through, from the playground on.
 func theRoute(t *testing.T) []string {
 	return slices.DeleteFunc(thePath(t), func(name string) bool {
-		return isBuildPage(name) || name == "docs/index.md" || name == "docs/go.md"
+		return isBuildPage(name) || name == "docs/index.md"
 	})
 }
 
@@ -197,7 +197,7 @@ func TestEveryPageOfTheRouteSaysWhereItStands(t *testing.T) {
 		if name != lastPage {
 			want += " · " + inHours(minutesLeft) + " to go"
 		}
-		assert.Equal(t, "*"+want+"*", line, name)
+		assert.Equal(t, "*"+want+", by our estimate*", line, name)
 	}
 	for _, front := range []string{"README.md", "docs/index.md"} {
 		assert.Contains(t, strings.Join(readPage(t, front).lines, "\n"), "about "+inHours(minutesLeft), front)

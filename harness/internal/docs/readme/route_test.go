@@ -89,10 +89,10 @@ func TestEveryChapterSaysWhatItAssumes(t *testing.T) {
 	const root = "../../../.."
 	names := chapters(t, root)
 	require.Len(t, names, 18)
-	assumes := regexp.MustCompile(`(?m)^- \*\*It assumes\*\* .*\(glossary\.md\)`)
+	assumes := regexp.MustCompile(`(?m)^(This chapter assumes|- \*\*It assumes\*\*) .*\(glossary\.md\)`)
 	for _, name := range names {
 		page := testdir.Text(t, filepath.Join(root, name))
-		assert.True(t, assumes.MatchString(page), "%s needs a line **It assumes**, with a link to the glossary", name)
+		assert.True(t, assumes.MatchString(page), "%s needs a line that says what it assumes, with a link to the glossary", name)
 	}
 }
 
