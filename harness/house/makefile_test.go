@@ -20,7 +20,7 @@ func typeAtMakefile(t *testing.T, line string) string {
 	dir := t.TempDir()
 	scripts := filepath.Join(dir, "harness", "scripts")
 	require.NoError(t, os.MkdirAll(scripts, 0o755))
-	for _, name := range []string{"Makefile", "harness/scripts/settings.mk"} {
+	for _, name := range []string{"Makefile", "harness/scripts/settings.mk", "harness/scripts/clone.sh"} {
 		text, err := os.ReadFile(filepath.Join(root, name))
 		require.NoError(t, err)
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), text, 0o644))

@@ -13,6 +13,7 @@ import (
 
 	"zeyrho/harness/internal/stories/change/changetest"
 	"zeyrho/harness/internal/stories/counterparts"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 func git(t *testing.T, root string, args ...string) {
@@ -32,7 +33,7 @@ func narrowed(t *testing.T, root string) (*changeSet, string) {
 }
 
 func TestTheChangeIsWhatOriginLacksOrElseTheLastCommit(t *testing.T) {
-	root := writeSmall(t, "x\n")
+	root := writeSmall(t, "x\n", "harness/scripts/clone.sh", testdir.Text(t, "../scripts/clone.sh"))
 	write := func(name string) { require.NoError(t, os.WriteFile(filepath.Join(root, name), []byte("new\n"), 0o644)) }
 	commit := func() {
 		git(t, root, "add", ".")

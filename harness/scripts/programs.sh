@@ -12,14 +12,11 @@
 # exercise_base prints the commit that the current exercise began from, or nothing if there is no
 # exercise. exercises/internal/tool/git.go writes it into the first commit of the exercise's branch.
 exercise_base() {
-	branch=$(git branch --show-current 2>/dev/null) || return 0 # exercises need a repository that git can read
-	case $branch in
-	exercise/*)
-		begun=$(git log -1 --no-show-signature --format=%b --encoding=UTF-8 --basic-regexp --grep="^begun: ${branch#exercise/}\$") || return
-		[ -n "$begun" ] || [ "$(git rev-parse --is-shallow-repository)" = false ] || return
-		printf '%s\n' "$begun" | sed -n 's/^from .* at \([0-9a-f]\{12\}\)[0-9a-f]*$/\1/p'
-		;;
-	esac
+	id=$(sh "$here/clone.sh" exercise 2>/dev/null) || return 0 # exercises need a repository that git can read
+	[ -n "$id" ] || return 0
+	begun=$(git log -1 --no-show-signature --format=%b --encoding=UTF-8 --basic-regexp --grep="^begun: $id\$") || return
+	[ -n "$begun" ] || [ "$(git rev-parse --is-shallow-repository)" = false ] || return
+	printf '%s\n' "$begun" | sed -n 's/^from .* at \([0-9a-f]\{12\}\)[0-9a-f]*$/\1/p'
 }
 
 if ! base=$(exercise_base); then

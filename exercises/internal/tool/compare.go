@@ -116,14 +116,26 @@ func workFolder(e exercise.Exercise) string {
 	return "steps"
 }
 
-// unlike returns the packages below folder whose code has changed since base. Comments do not count.
+// unlike returns the packages below folder whose code has changed since base.
 func unlike(base, folder string) (packages []string, err error) {
-	files, err := sh(`git diff --name-only --no-renames "$1" -- "$2/*.go" ":!*_test.go"; git ls-files --others -- "$2/*.go" ":!*_test.go"`, base, folder)
+	files, err := changedCode(base, folder)
+	for _, file := range files {
+		if dir := "./" + path.Dir(file); !slices.Contains(packages, dir) {
+			packages = append(packages, dir)
+		}
+	}
+	return packages, err
+}
+
+// changedCode returns the Go files below folder whose code has changed since base. Tests and comments do not count.
+func changedCode(base, folder string) (changed []string, err error) {
+	files, err := askClone("changed", base, folder)
 	if err != nil {
 		return nil, err
 	}
-	for _, file := range lines(files) {
-		if strings.HasPrefix(path.Base(file), ".") { // an editor's file, which Go ignores too
+	for file := range strings.SplitSeq(files, "\x00") {
+		isEditors := strings.HasPrefix(path.Base(file), ".") // Go ignores it too
+		if isEditors || path.Ext(file) != ".go" || strings.HasSuffix(file, "_test.go") {
 			continue
 		}
 		was, err := textAt(".", base, file)
@@ -131,9 +143,9 @@ func unlike(base, folder string) (packages []string, err error) {
 			return nil, err
 		}
 		is, _ := os.ReadFile(file)
-		if dir := "./" + path.Dir(file); !slices.Contains(packages, dir) && !slices.Equal(words(was), words(string(is))) {
-			packages = append(packages, dir)
+		if !slices.Equal(words(was), words(string(is))) {
+			changed = append(changed, file)
 		}
 	}
-	return packages, nil
+	return changed, nil
 }

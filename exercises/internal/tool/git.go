@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"sync"
 
 	"zeyrho/harness/exercise"
 )
@@ -64,6 +65,21 @@ func sh(script string, args ...string) (string, error) {
 		err = errors.New(cmp.Or(strings.TrimSpace(said.String()+string(out)), err.Error()))
 	}
 	return strings.TrimSpace(string(out)), err
+}
+
+// cloneScript is the script that says what the reader has changed, here and for the harness.
+const cloneScript = "harness/scripts/clone.sh"
+
+// readCloneScript reads it only once, because an exercise that was begun on an earlier release may lack it.
+var readCloneScript = sync.OnceValues(func() ([]byte, error) { return os.ReadFile(cloneScript) })
+
+// askClone runs a verb of cloneScript, and returns its output.
+func askClone(args ...string) (string, error) {
+	script, err := readCloneScript()
+	if err != nil {
+		return "", err
+	}
+	return sh(string(script), args...)
 }
 
 // remember keeps a note about an exercise; git deletes it along with the branch. Losing a note

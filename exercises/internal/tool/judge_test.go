@@ -30,6 +30,7 @@ func newJudgesDesk(t *testing.T) desk {
 	d := newDesk(t)
 	t.Setenv("MAKEFLAGS", "")
 	t.Setenv("MINE", "mine")
+	require.NoError(t, os.Remove(cloneScript)) // CopyFS replaces no file
 	require.NoError(t, os.CopyFS("harness/scripts", os.DirFS(scripts)))
 	d.write("Makefile", makefile)
 	d.write("harness/judge/main.go", greeter)

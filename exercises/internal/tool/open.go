@@ -12,13 +12,7 @@ import (
 // This file finds out which exercise is open. Another terminal or an editor can change that, and the code, at any time.
 
 // openExercise returns the number of the open exercise, or "" if there is none.
-func openExercise() (string, error) {
-	branch, err := sh("test ! -e .git || git branch --show-current")
-	if id, isOpen := strings.CutPrefix(branch, branches); isOpen {
-		return id, err
-	}
-	return "", err
-}
+func openExercise() (string, error) { return askClone("exercise") }
 
 // spoken returns an exercise's name at the start of a sentence.
 func spoken(id string) string {

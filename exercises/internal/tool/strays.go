@@ -1,7 +1,6 @@
 package tool
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -14,13 +13,9 @@ import (
 
 // strays returns paragraphs about the strays that may explain a failure, or "". They are only advice,
 // so a git that fails has none. Before the first verdict, nobody is expected to have written anything.
-func strays(e exercise.Exercise, isFirst bool) string {
+func strays(e exercise.Exercise, base string, isFirst bool) string {
 	o, err := originOf(e.ID)
 	if err != nil || o.begun == "" {
-		return ""
-	}
-	base, err := baseOf(e.ID)
-	if err != nil {
 		return ""
 	}
 	ours := oursBefore(base)
@@ -38,14 +33,14 @@ func strays(e exercise.Exercise, isFirst bool) string {
 	return committedStrays(ours, base) + edited
 }
 
-// oursBefore returns the latest commit up to base that is not the reader's. A fork's origin has her commits
-// too, so upstream comes first. Without a remote, the commits that change only the steps are taken for hers.
+// oursBefore returns the latest commit up to base that is not the reader's, or base if git cannot tell.
 func oursBefore(base string) string {
-	commit, _ := sh(`for branch in upstream/HEAD upstream/main origin/HEAD origin/main; do
-			git merge-base "$1" "refs/remotes/$branch" && exit
-		done
-		git rev-list -1 "$1" -- . ":!steps"`, base)
-	return cmp.Or(commit, base)
+	found, err := askClone("ours", base)
+	if err != nil {
+		return base
+	}
+	commit, _, _ := strings.Cut(found, " ")
+	return commit
 }
 
 // committedStrays returns a paragraph about the reader's commits from before the exercise whose edits are still in the steps.
@@ -64,16 +59,16 @@ func committedStrays(ours, base string) string {
 
 // editedStrays returns a paragraph about our Go files whose code has changed since base, apart from tests and the paths in own.
 func editedStrays(ours, base string, own []string) string {
-	args := []string{base, "--", "*.go", ":!*_test.go"}
-	for _, path := range own {
-		args = append(args, ":!"+path)
-	}
-	names, _ := sh(`git diff-index --name-only --diff-filter=a "$@"`, args...)
-	files := slices.DeleteFunc(lines(names), func(file string) bool { return isAsIn(base, file) || isAsIn(ours, file) })
+	files, _ := changedCode(base, ".")
+	files = slices.DeleteFunc(files, func(file string) bool {
+		isOwn := slices.ContainsFunc(own, func(path string) bool { return strings.HasPrefix(file+"/", path+"/") })
+		was, _ := textAt(".", base, file)
+		return isOwn || was == "" || isAsIn(ours, file)
+	})
 	if len(files) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("\nYou have changed code that this exercise is not about: %s.\nIf that is a slip or a lab's edit, copy what you want to keep, and undo it:\n  git restore --source=%.12s -- %s\n",
+	return fmt.Sprintf("\nYou have changed code that this exercise is not about: %s.\nIf that is a slip or a lab's edit, copy what you want to keep, and undo it:\n  git checkout %.12s -- %s\n",
 		strings.Join(few(files), ", "), base, strings.Join(files, " "))
 }
 

@@ -59,6 +59,18 @@ func TestAFailureNamesALabsEditThatWasCommitted(t *testing.T) {
 	}
 }
 
+func TestWhatWasPulledThroughAForkIsNoStray(t *testing.T) {
+	d, _ := newLabDesk(t)
+	fork, clone := d.moveToClone("")
+	d.run("git", "update-ref", "refs/remotes/upstream/main", "HEAD")
+	d.Chdir(fork)
+	d.commitFile(rule, withRule+"\nvar _ = allows\n")
+	d.Chdir(clone)
+	d.run("git", "pull", "--quiet", "--ff-only")
+	d.do("1.1")
+	assert.NotContains(t, d.refuses("try", "TestWord fails"), rule)
+}
+
 func TestAFailureNamesALabsEditFromDuringTheExercise(t *testing.T) {
 	d, answer := newLabDesk(t)
 	d.do("1.1")
@@ -68,7 +80,8 @@ func TestAFailureNamesALabsEditFromDuringTheExercise(t *testing.T) {
 	d.do("1.1")
 	said := d.refuses("try", "not about: "+rule+".\n")
 	assert.NotContains(t, said, "belongs in")
-	d.obey(said, "git restore")
+	d.obey(said, "git checkout")
+	d.run("git", "diff", "--cached", "--exit-code", "trunk", "--", rule)
 	assert.Contains(t, d.do("try"), "Solved")
 }
 
@@ -92,7 +105,7 @@ func TestAHuntsStraysDoNotShowWhereItsBugIs(t *testing.T) {
 	d.run("git", "switch", "-q", branches+hunt.ID)
 	require.NotEqual(t, answer, contents(t, greet))
 
-	note := strays(hunt, false)
+	note := strays(hunt, "trunk", false)
 	assert.Contains(t, note, rule)
 	assert.NotContains(t, note, "greet.go")
 }

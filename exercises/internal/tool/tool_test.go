@@ -42,6 +42,7 @@ func newDesk(t *testing.T) desk {
 	require.NoError(t, err)
 	d := desk{t, tool}
 	t.Setenv("BE_THE_TOOL", "1")
+	script := contents(t, repository+"/"+cloneScript)
 	t.Chdir(t.TempDir())
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
@@ -53,6 +54,7 @@ func newDesk(t *testing.T) desk {
 		"exercises/01-a/1-hi/README.md":  "# 1.1 A greeting\n\n- Minutes: 5\n- Caught by: baseline × 01 (real): model, 1 seed\n\n<details><summary>Hint 1</summary>\n\nBe polite.\n\n</details>\n",
 		"exercises/01-a/1-hi/starter.go": "//go:build starter\n\npackage greet\n\nimport \"errors\"\n\n// Word is silent.\n//\n// EXERCISE 1.1: it says nothing.\nfunc Word() string { return errors.New(silence).Error() }\n\nconst silence = \"\"\n",
 		"harness/main.go":                "package main\n\nimport (\n\t\"os\"\n\t\"syscall\"\n)\n\nfunc main() { syscall.Exec(`/bin/sh`, append([]string{`sh`, `-c`, `if test -f harness.sh; then . ./harness.sh; fi`, `sh`}, os.Args[1:]...), os.Environ()) }\n",
+		cloneScript:                      script,
 		"harness.sh":                     "echo \"$@\"\n",
 	} {
 		d.write(path, text)
@@ -264,7 +266,7 @@ func TestAnExerciseIsNotSolvedWithoutItsTests(t *testing.T) {
 	d.do("1.1")
 	d.write(greet, ours)
 	require.NoError(t, os.Remove(greetTest))
-	d.refuses("try", "git restore")
+	d.refuses("try", "git checkout")
 	d.write(greetTest, strings.Replace(tests, "\tif", "\tt.Skip()\n\tif", 1))
 	changed := func() string { return d.changedTests(exercise.Exercise{Package: "steps/01-a/greet"}, "main") }
 	require.Equal(t, greetTest, changed())

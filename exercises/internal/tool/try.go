@@ -32,14 +32,14 @@ func try(e exercise.Exercise) error {
 		return err
 	}
 	if wrong != nil {
-		return withStrays(e, wrong, first)
+		return withStrays(e, base, wrong, first)
 	}
 	changed, err := changedTests(e, base)
 	if err != nil {
 		return err
 	}
 	if changed != nil {
-		return fmt.Errorf("\nnot yet: in these files, tests are missing or have changed: %s\nMove your additions to another file and get ours back:  git restore --source=%.12s -- %[1]s", strings.Join(changed, " "), base)
+		return fmt.Errorf("\nnot yet: in these files, tests are missing or have changed: %s\nMove your additions to another file and get ours back:  git checkout %.12s -- %[1]s", strings.Join(changed, " "), base)
 	}
 	if err := judged.checkFiles(); err != nil {
 		return err
@@ -56,8 +56,8 @@ func try(e exercise.Exercise) error {
 }
 
 // withStrays puts a note after the verdict, if the cause may be an edit in the wrong place.
-func withStrays(e exercise.Exercise, wrong error, isFirst bool) error {
-	note := strays(e, isFirst)
+func withStrays(e exercise.Exercise, base string, wrong error, isFirst bool) error {
+	note := strays(e, base, isFirst)
 	if note == "" {
 		return wrong
 	}
@@ -70,7 +70,7 @@ func judgeWork(e exercise.Exercise, base string, isFirst bool) error {
 	if e.Bug != nil {
 		return tryHunt(e, base)
 	}
-	wrong := testAndAdvise(e)
+	wrong := testAndAdvise(e, base)
 	switch {
 	case wrong == nil:
 		fmt.Println("The tests pass.")
@@ -84,11 +84,7 @@ func judgeWork(e exercise.Exercise, base string, isFirst bool) error {
 }
 
 // testAndAdvise runs all tests that count. If they pass, it prints what the others advise.
-func testAndAdvise(e exercise.Exercise) error {
-	base, err := baseOf(e.ID)
-	if err != nil {
-		return err
-	}
+func testAndAdvise(e exercise.Exercise, base string) error {
 	e = withLaterTestsAsAdvice(e, base)
 	wrong := tests(e, true)
 	if wrong == nil {

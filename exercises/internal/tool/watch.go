@@ -33,7 +33,11 @@ func watch(e exercise.Exercise) error {
 		if now := savedState(e); now != before {
 			isFirst := before == ""
 			before = now
-			showResult(e, isFirst)
+			base, err := baseOf(e.ID)
+			if err != nil {
+				return err
+			}
+			showResult(e, base, isFirst)
 		}
 	}
 }
@@ -47,10 +51,10 @@ func savedState(e exercise.Exercise) string {
 }
 
 // showResult runs the tests and prints their verdict, unless the exercise was left while they ran.
-func showResult(e exercise.Exercise, isFirst bool) {
+func showResult(e exercise.Exercise, base string, isFirst bool) {
 	clearScreen()
 	fmt.Printf("%s %s\n\n", e.ID, e.Title)
-	wrong := withoutPrints(func() error { return testAndAdvise(e) })
+	wrong := withoutPrints(func() error { return testAndAdvise(e, base) })
 	if id, _ := openExercise(); id != e.ID { // watch reports the error
 		return
 	}
@@ -58,7 +62,7 @@ func showResult(e exercise.Exercise, isFirst bool) {
 	if wrong == nil {
 		extra(e)
 	} else {
-		fmt.Print(strays(e, isFirst))
+		fmt.Print(strays(e, base, isFirst))
 	}
 	fmt.Println("\nWaiting until you save a file. Ctrl-C ends this.")
 }

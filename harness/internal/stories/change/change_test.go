@@ -95,14 +95,37 @@ func TestAStrayFileDoesNotTakeTheBlameForACommit(t *testing.T) {
 }
 
 func TestWhatWasPulledThroughAForkIsNotTheReadersChange(t *testing.T) {
+	for _, how := range []string{"--ff-only", "--no-rebase", "--rebase"} {
+		for _, remote := range []string{"upstream", "school"} {
+			t.Run(how+" "+remote, func(t *testing.T) {
+				c := newClone(t)
+				c.Git("update-ref", "-d", "refs/remotes/origin/main")
+				c.Git("update-ref", "refs/remotes/"+remote+"/main", "HEAD")
+				c.Git("switch", "--quiet", "--create", "fork")
+				c.edit("m.write()", "m.Get()")
+				c.Commit()
+				c.Git("switch", "--quiet", "-")
+				if how != "--ff-only" {
+					c.Write("steps/01-map/notes.txt", "mine\n")
+					c.Commit()
+				}
+				c.Git("-c", "user.name=Pat", "-c", "user.email=pat@example.org", "pull", "--no-edit", how, ".", "fork")
+				assert.True(t, c.find().IsEmpty(), c.find())
+			})
+		}
+	}
+}
+
+func TestTheAdviceUndoesAStagedEdit(t *testing.T) {
 	c := newClone(t)
-	c.Git("update-ref", "refs/remotes/upstream/main", "HEAD")
-	c.Git("switch", "--quiet", "--create", "fork")
-	c.edit("m.write()", "m.Get()")
-	c.Commit()
-	c.Git("switch", "--quiet", "-")
-	c.Git("pull", "--ff-only", ".", "fork")
+	assert.NotContains(t, c.edit("m.write()", "m.Get()").String(), "staged")
+	c.Write("steps/01-map/notes.txt", "mine\n")
+	c.Git("add", "--all")
+	_, advice, found := strings.Cut(c.find().String(), "To undo: git ")
+	require.True(t, found, c.find())
+	c.Git(strings.Fields(advice)...)
 	assert.True(t, c.find().IsEmpty(), c.find())
+	assert.FileExists(t, filepath.Join(c.Dir, "steps/01-map/notes.txt"))
 }
 
 // begin commits a change to Map.Apply as the exercises' tool does. how is a flag of git checkout.

@@ -21,6 +21,7 @@ func Clone(t *testing.T, files map[string]string) Copy {
 	t.Helper()
 	c := Copy{t, t.TempDir()}
 	c.Write("go.mod", "module zeyrho\n\ngo 1.26\n")
+	c.copyFromCourse("harness/scripts/clone.sh")
 	for file, text := range files {
 		c.Write(file, text)
 	}
@@ -28,6 +29,16 @@ func Clone(t *testing.T, files map[string]string) Copy {
 	c.Commit()
 	c.Git("update-ref", "refs/remotes/origin/main", "HEAD")
 	return c
+}
+
+// copyFromCourse copies a file of the module in which the test runs.
+func (c Copy) copyFromCourse(file string) {
+	c.t.Helper()
+	module, err := exec.Command("go", "env", "GOMOD").Output()
+	require.NoError(c.t, err)
+	text, err := os.ReadFile(filepath.Join(filepath.Dir(string(module)), file))
+	require.NoError(c.t, err)
+	c.Write(file, string(text))
 }
 
 // Write writes a file.
