@@ -121,9 +121,6 @@ Or, without a network, make this folder one:  git init -b main && git add -A && 
 		status, _ := sh("git status --untracked-files=no")
 		err = errors.New("finish what is under way here, or go to a branch (git switch main); then try again. Git says:\n" + status)
 	}
-	if busy == "MERGE_HEAD" && strings.HasPrefix(branch, branches) {
-		err = fmt.Errorf("%w\n\nIf this is a pull of our corrections, keep your side of each conflict: the lines between <<<<<<< and =======", err)
-	}
 	return branch, err
 }
 

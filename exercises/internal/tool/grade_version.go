@@ -165,7 +165,7 @@ func judgeAt(ctx context.Context, commit string, limit time.Duration, e exercise
 	var r result
 	if json.Unmarshal([]byte(out), &r) != nil {
 		said, _ := sh(`tail "$1/errors.txt"`, earlierTree)
-		return notJudged(e, clone, "This work is for commit %.12s, which cannot grade it here. Have the student merge your update. It says:\n%s", commit, said)
+		return notJudged(e, clone, "This work is for commit %.12s, which cannot grade it here. Have the student begin afresh, and copy her answer. It says:\n%s", commit, said)
 	}
 	r.Commit = commit
 	return r

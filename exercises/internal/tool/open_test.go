@@ -134,27 +134,24 @@ func TestWorkThatWasPushedGoesOnAtAnotherComputer(t *testing.T) {
 	assert.Contains(t, contents(t, greet), "EXERCISE 1.1", "renaming the branch still starts afresh")
 }
 
-func TestAPullOfOurCorrectionsKeepsTheReadersAnswer(t *testing.T) {
-	const pullCorrections = "git pull --no-rebase -X ours origin main"
-	assert.Contains(t, contents(t, repository+"/exercises/README.md"), "`"+pullCorrections+"`")
+func TestThePagesWayToACorrectedTestShowsTheAnswerToCopy(t *testing.T) {
+	block := regexp.MustCompile("(?s)### A test has been corrected.*?```\\w+\n(.*?)```").FindStringSubmatch(contents(t, repository+"/docs/stuck.md"))
+	require.NotNil(t, block)
+	commands := strings.NewReplacer("make exercise-", `"$0" `, "make ", `"$0" `, "4.2", "1.1").Replace(block[1])
 	d := newCourseDesk(t)
-	d.run("git", "branch", "-m", "main")
-	ours := contents(t, greet)
+	hers := strings.Replace(contents(t, greet), `"hello"`, `"hel", "lo"`, 1)
 	course, student := d.moveToClone("")
 	d.do("1.1")
-	hers := strings.Replace(ours, `"hello"`, `"hel", "lo"`, 1)
-	d.commitFile(greet, hers)
+	d.write(greet, hers)
 
 	d.Chdir(course)
-	d.write(greetTest, strings.Replace(contents(t, greetTest), "t.Error", "t.Fatal", 1))
-	d.commitFile(greet, strings.Replace(ours, `"hello"`, `"h" + "ello"`, 1))
+	d.commitFile(greetTest, strings.Replace(contents(t, greetTest), "t.Error", "t.Fatal", 1))
 	d.Chdir(student)
-	d.run("sh", "-c", "! EMAIL=a@b git pull --no-rebase origin main")
-	d.refuses("try", "keep your side")
-	d.run("sh", "-c", "git merge --abort && EMAIL=a@b "+pullCorrections)
-	assert.Equal(t, hers, contents(t, greet))
+	said := d.run("sh", "-ec", commands, d.tool)
+	assert.Contains(t, said, `+func Word() string { return fmt.Sprint("hel", "lo") }`)
+	assert.NotContains(t, said, "t.Fatal", "the diff has only her own changes")
 	assert.Contains(t, contents(t, greetTest), "t.Fatal")
-	assert.Contains(t, d.do("try"), "Solved")
+	assert.Contains(t, contents(t, greet), "EXERCISE 1.1")
 }
 
 func TestManyFilesDoNotPushTheAdviceOffTheScreen(t *testing.T) {

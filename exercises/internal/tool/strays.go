@@ -11,26 +11,25 @@ import (
 
 // A stray is an edit that is not where the exercise is: a lab's edit that was never undone, or an answer in the wrong file.
 
-// strays returns paragraphs about the strays that may explain a failure, or "". They are only advice,
-// so a git that fails has none. Before the first verdict, nobody is expected to have written anything.
+// strays returns paragraphs about the strays and the vanished work that may explain a failure, or "". They are only
+// advice, so a git that fails has none. Before the first verdict, nobody is expected to have written anything.
 func strays(e exercise.Exercise, base string, isFirst bool) string {
 	o, err := originOf(e.ID)
 	if err != nil || o.begun == "" {
 		return ""
 	}
-	ours := oursBefore(base)
-	if e.Bug != nil { // any edit to the steps may be a guess, and to name the others would show where the bug is
-		return committedStrays(ours, base) + editedStrays(ours, base, []string{workFolder(e)})
+	ours, own := oursBefore(base), answerPaths(e, o)
+	edited := editedStrays(ours, base, own) // in a hunt, none of the steps: to name some would show where the bug is
+	note := committedStrays(ours, base) + edited
+	if gone := vanished(e); gone != "" || e.Bug != nil {
+		return note + gone
 	}
 
-	names, _ := sh(`git diff-tree -r --name-only --no-commit-id "$1"`, o.begun)
-	own := lines(names)
-	edited := editedStrays(ours, base, own)
 	isWritten := slices.ContainsFunc(own, func(file string) bool { return !isAsIn(o.begun, file) })
 	if !isWritten && (edited != "" || !isFirst) {
-		edited += fmt.Sprintf("\nYour answer belongs in %s, where the starter is still unchanged.\n", strings.Join(own, " and "))
+		note += fmt.Sprintf("\nYour answer belongs in %s, where the starter is still unchanged.\n", strings.Join(own, " and "))
 	}
-	return committedStrays(ours, base) + edited
+	return note
 }
 
 // oursBefore returns the latest commit up to base that is not the reader's, or base if git cannot tell.

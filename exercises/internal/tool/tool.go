@@ -38,6 +38,7 @@ func complain(err error) {
 }
 
 func run(args []string) error {
+	keepCopy()
 	if len(args) == 0 {
 		err := list()
 		fmt.Printf("\nThese are the numbers of all hunts:\n%s\n", hunts())
@@ -139,6 +140,7 @@ func begin(e exercise.Exercise, from string) error {
 		verbs = "watch, " + verbs
 	}
 	fmt.Println("  type   make try, which shows what is wrong; see also make", verbs)
+	fmt.Print(vanished(e))
 	return nil
 }
 

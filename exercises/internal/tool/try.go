@@ -52,6 +52,7 @@ func try(e exercise.Exercise) error {
 		return err
 	}
 	extra(e)
+	fmt.Print(vanished(e))
 	return nil
 }
 

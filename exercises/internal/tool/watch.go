@@ -33,6 +33,7 @@ func watch(e exercise.Exercise) error {
 		if now := savedState(e); now != before {
 			isFirst := before == ""
 			before = now
+			keepCopy()
 			base, err := baseOf(e.ID)
 			if err != nil {
 				return err

@@ -1,0 +1,78 @@
+package tool
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"strings"
+
+	"zeyrho/harness/exercise"
+)
+
+// A reader who forgets make leave goes on to the next lab, whose git restore steps erases her unfinished answer.
+// So every command that sees her work keeps a copy in refs/saved, and this file finds the copy again.
+
+// keepCopy saves the work on the open exercise, if there is one. A failure stops no verb.
+func keepCopy() {
+	if id, _ := openExercise(); id == "" { // the verb reports the error
+		return
+	}
+	if _, err := askClone("save"); err != nil {
+		fmt.Fprintf(os.Stderr, "Git could not keep a copy of your work. Make one yourself before you undo anything.\n%v\n", err)
+	}
+}
+
+// vanished returns a paragraph that says how to get back work that has been undone since it was saved, or "".
+// It is only advice, so a git that fails has none.
+func vanished(e exercise.Exercise) (note string) {
+	o, err := originOf(e.ID)
+	if err != nil || o.begun == "" {
+		return ""
+	}
+	for _, path := range answerPaths(e, o) {
+		saved := lastCopy(e, path)
+		if saved == "" || strings.Contains(note, saved) {
+			continue
+		}
+		files := goneSince(saved, cmp.Or(e.Package, path))
+		if len(files) == 0 {
+			continue
+		}
+		when, _ := sh(`git log -1 --format=%cr "$1"`, saved)
+		note += fmt.Sprintf("\nYour latest changes are gone, but we saved them %s. If you want them back:\n  git restore --source=%s -- %s\n",
+			when, saved, strings.Join(files, " "))
+	}
+	return note
+}
+
+// answerPaths returns the files that the starter has changed or, for a hunt, the folder in which any file may be the one.
+func answerPaths(e exercise.Exercise, o origin) []string {
+	if e.Bug != nil {
+		return []string{workFolder(e)}
+	}
+	names, _ := sh(`git diff-tree -r --name-only --no-commit-id "$1"`, o.begun)
+	return lines(names)
+}
+
+// lastCopy returns the latest copy that has changes to path, if path has none now. A copy is outdated once she has
+// committed a change to path, or has begun afresh.
+func lastCopy(e exercise.Exercise, path string) string {
+	saved, _ := sh(`changes() { git diff --name-only --no-renames --diff-filter=d "$@"; }
+		test -z "$(changes HEAD -- "$2")"
+		git log --format="%h %s" --grep="^seen on " "refs/saved/$1" -- | while read -r saved _ _ head; do
+			git merge-base --is-ancestor "$head" HEAD
+			git diff --quiet "$head" HEAD -- "$2"
+			if test -n "$(changes "$head" "$saved" -- "$2")"; then echo "$saved"; break; fi
+		done`, e.ID, path)
+	return saved
+}
+
+// goneSince returns the files below folder that have changes in a copy, and none now.
+func goneSince(saved, folder string) []string {
+	files, _ := sh(`head=$(git log -1 --format=%s "$1" | cut -d " " -f 3)
+		git diff --name-only --no-renames --diff-filter=d "$head" "$1" -- "$2" | while read -r file; do
+			test -e "$file" || { echo "$file"; continue; }
+			if git cat-file -e "$head:$file" && git diff --quiet "$head" -- "$file"; then echo "$file"; fi
+		done`, saved, folder)
+	return lines(files)
+}

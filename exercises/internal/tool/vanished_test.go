@@ -1,0 +1,106 @@
+package tool
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/exercise"
+	"zeyrho/harness/zoo"
+)
+
+const (
+	unfinished = "package greet\n\nfunc Word() string { return half }\n\nfunc loud() string { return Word() }\n"
+	getItBack  = "git restore --source="
+)
+
+func TestAnAnswerThatTheNextLabErasesComesBack(t *testing.T) {
+	for _, verb := range []string{"sandbox-2", "step-2", "try", "hint", "list"} {
+		t.Run("seen by "+verb, func(t *testing.T) {
+			const lab, labsEdit = "steps/02-b/lab.go", "package lab // without its rule\n"
+			d := newJudgesDesk(t)
+			d.write("harness/scripts/sandbox.sh", "")
+			d.write("harness/scripts/test.sh", "")
+			d.write(lab, "package lab\n")
+			d.commitFile(rule, withRule)
+			d.do("1.1")
+
+			d.write(greet, unfinished)
+			d.write(rule, withRule+"\nconst half = `hel`\n")
+			d.write(lab, labsEdit)
+			before := d.run("git", "status", "--porcelain=2", "--branch")
+			if strings.HasSuffix(verb, "-2") {
+				d.run("make", verb)
+			} else {
+				d.run("sh", "-c", `"$0" "$1" || true`, d.tool, verb)
+			}
+			require.Equal(t, before, d.run("git", "status", "--porcelain=2", "--branch"), "the branch and the index are hers")
+
+			d.run("git", "restore", "steps")
+			d.write(lab, labsEdit) // the lab's second edit is saved too
+			d.run("make", "sandbox-2")
+			d.run("git", "restore", "steps")
+			assert.NotContains(t, d.refuses("try", getItBack), "belongs in")
+			d.do("leave")
+			d.run("git", "gc", "--quiet", "--prune=now")
+			d.obey(d.do("1.1"), getItBack)
+
+			assert.Equal(t, unfinished, contents(t, greet))
+			assert.Contains(t, contents(t, rule), "half")
+			assert.Equal(t, "package lab\n", contents(t, lab))
+			assert.NotContains(t, d.refuses("try", "TestWord fails"), getItBack)
+		})
+	}
+}
+
+func TestACopyIsOfferedOnlyIfTheWorkIsGone(t *testing.T) {
+	d, answer := newLabDesk(t)
+	d.do("1.1")
+	d.write(rule, withoutRule)
+	d.refuses("try", "not yet")
+	d.run("git", "restore", "steps")
+	assert.NotContains(t, d.refuses("try", "not yet"), getItBack, "that was a lab's edit")
+
+	d.write(greet, unfinished)
+	d.refuses("try", "not yet")
+	require.NoError(t, os.Remove(greet))
+	d.obey(d.refuses("try", "not yet"), getItBack)
+	assert.Equal(t, unfinished, contents(t, greet))
+
+	d.commitFile(greet, answer)
+	assert.NotContains(t, d.do("try"), getItBack, "she has gone on from that draft")
+
+	d.write(greet, answer+"\n// An afterthought.\n")
+	d.do("list")
+	d.run("git", "restore", "steps")
+	assert.Regexp(t, "(?s)✓ Solved.*"+getItBack, d.do("try"))
+
+	d.do("leave")
+	d.run("git", "branch", "-m", "exercise/1.1", "mine")
+	assert.NotContains(t, d.do("1.1"), getItBack, "she has begun afresh")
+}
+
+func TestARepairInAHuntComesBack(t *testing.T) {
+	d, answer := newLabDesk(t)
+	hunt := exercise.Exercise{ID: "hunt-1.1", Bug: &zoo.Bug{Edits: []zoo.Edit{{In: "greet.Word", Old: "hello", New: "hi"}}}}
+	require.NoError(t, create(hunt, branches+hunt.ID, "trunk"))
+	d.run("git", "switch", "-q", branches+hunt.ID)
+	d.write(greet, answer)
+	keepCopy()
+	assert.Empty(t, vanished(hunt))
+
+	d.run("git", "restore", "steps")
+	d.obey(vanished(hunt), getItBack)
+	assert.Equal(t, answer, contents(t, greet))
+}
+
+func TestACopyThatCannotBeKeptIsReportedAndStopsNothing(t *testing.T) {
+	d, answer := newLabDesk(t)
+	d.do("1.1")
+	d.write(greet, answer)
+	d.intercept("git", "update-ref", "echo out of order >&2; exit 128")
+	assert.Regexp(t, "(?s)could not keep a copy.*out of order.*✓ Solved", d.do("try"))
+}
