@@ -283,6 +283,35 @@ func TestAScanTakesTheLocksInOneOrder(t *testing.T) {
 	}
 }
 
+// besieged is a stripe's lock at which a writer gets in just before every reader, and just after.
+type besieged struct {
+	sync.RWMutex
+	write func(value string)
+}
+
+func (l *besieged) RLock() {
+	l.write("locked")
+	l.RWMutex.RLock()
+}
+
+func (l *besieged) RUnlock() {
+	l.RWMutex.RUnlock()
+	l.write("after you released its lock")
+}
+
+func TestAScanReadsOnlyWhileItHoldsTheLocks(t *testing.T) {
+	lock := new(besieged)
+	s := locked.NewShardedWith(1, func() locked.RWLocker { return lock })
+	lock.write = func(value string) { put(t, s, "a", value) }
+	lock.write("before you took its lock")
+
+	p := scan(t, s, kv.Range{})
+	require.Len(t, p.Items, 1)
+	if when := string(p.Items[0].Value); when != "locked" {
+		t.Fatalf("The page shows a stripe as it was %s. A writer can get in then, so read the stripes while you hold the locks.", when)
+	}
+}
+
 func TestBadRequestsAreRefusedAndChangeNothing(t *testing.T) {
 	each(t, func(t *testing.T, s kv.Store) {
 		_, err := s.Get(t.Context(), "")

@@ -22,6 +22,8 @@ type cluster struct {
 	*script.World
 	t         *testing.T
 	questions int // how many ReadIndex messages have arrived
+
+	behind time.Duration // how far the followers' clocks are behind the leader's
 }
 
 func newCluster(t *testing.T, nodes string) *cluster {
@@ -44,7 +46,7 @@ func (c *cluster) run(d time.Duration, isLate func(node.Message) bool) (late []n
 	for range d / step {
 		for n := 0; len(c.InFlight) > 0; n++ {
 			require.Less(c.t, n, 10000, "The nodes never stop sending messages.")
-			m := c.InFlight[0]
+			m := c.onReceiversClock(c.InFlight[0])
 			c.InFlight = c.InFlight[1:]
 			if isLate(m) {
 				late = append(late, m)
@@ -58,6 +60,20 @@ func (c *cluster) run(d time.Duration, isLate func(node.Message) bool) (late []n
 		c.Pass(step)
 	}
 	return late
+}
+
+// onReceiversClock gives the nodes different clocks, although the world has only one. It changes the time in a question
+// to what the follower's clock showed, and the time in an answer back to the world's.
+func (c *cluster) onReceiversClock(m node.Message) node.Message {
+	switch body := m.Body.(type) {
+	case reads.ReadIndex:
+		body.Sent -= c.behind
+		m.Body = body
+	case reads.At:
+		body.Sent += c.behind
+		m.Body = body
+	}
+	return m
 }
 
 func none(node.Message) bool { return false }
@@ -154,6 +170,25 @@ func TestAnAnswerIsNoGoodForALaterReadEvenAfterASecondQuestion(t *testing.T) {
 	}
 	c.mustBeFresh(r, "n3 asked the leader. Then Alice was told that the seat is hers, Bob read at n3, and n3 asked again.\n"+
 		"The first answer released his read, and he saw a free seat. Go by the time that the answer repeats, not by the latest question.")
+}
+
+func TestTheLeadersClockMayShowAnotherTime(t *testing.T) {
+	const advice = "Times from two clocks cannot be compared, so the answer must repeat the question's Sent."
+	c := newCluster(t, "3")
+	c.behind = 500 * time.Millisecond
+	first := c.read(3, reads.Linearizable)
+	late := c.run(20*time.Millisecond, answersAndEntriesForN3)
+	c.do("write n1 put seat Alice")
+	c.run(10*time.Millisecond, answersAndEntriesForN3)
+
+	r := c.read(3, reads.Linearizable)
+	c.Arrive(late...)
+	c.run(time.Second, none)
+	if first.replies == 0 {
+		t.Fatal("n3's clock is half a second behind the leader's, and a read at n3 gets no answer.\n" + advice)
+	}
+	c.mustBeFresh(r, "n3's clock is half a second behind the leader's. n3 asked, Alice was told that the seat is hers, and then Bob read at n3.\n"+
+		"The old answer seemed newer than his read, and he saw a free seat. "+advice)
 }
 
 func TestANewLeaderNamesTheWritesOfTheOldOne(t *testing.T) {

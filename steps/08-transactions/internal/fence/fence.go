@@ -24,12 +24,15 @@ var ErrStale = errors.New("stale fencing token")
 type Guard struct {
 	store kv.Store
 
-	mu      sync.Mutex
+	mu      sync.Locker
 	highest kv.Version
 }
 
 // New returns a guard for s. Every write to s must go through that one guard.
-func New(s kv.Store) *Guard { return &Guard{store: s} }
+func New(s kv.Store) *Guard { return NewWith(s, new(sync.Mutex)) }
+
+// NewWith returns a guard that uses mu, with which a test can pause a call.
+func NewWith(s kv.Store, mu sync.Locker) *Guard { return &Guard{store: s, mu: mu} }
 
 // Do carries out c for the client that got the lock at version token, unless a later holder has been here.
 func (g *Guard) Do(ctx context.Context, token kv.Version, c kv.Command) (kv.Result, error) {

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/internal/fence"
 )
 
 // Why a command must be carried out, or refused.
@@ -70,7 +71,7 @@ func TestATokenCountsEvenIfItsCommandFails(t *testing.T) {
 	p.send(t, 15, kv.Delete("hero"), "not found", passOn)
 	p.send(t, 14, put("hero", "Antony"), stale, counts)
 
-	for want, failure := range map[string]error{"kv.ErrUnknown": kv.ErrUnknown, "error: " + kv.ErrOverloaded.Error(): kv.ErrOverloaded} {
+	for want, failure := range map[string]error{"kv.ErrUnknown": kv.ErrUnknown, "kv.ErrOverloaded": kv.ErrOverloaded} {
 		p = newPoster()
 		p.carryOut = func(context.Context, kv.Command) (kv.Result, error) { return kv.Result{}, failure }
 		p.send(t, 15, put("hero", "Romeo"), want, passOn)
@@ -173,6 +174,57 @@ func pauseAWrite(t *testing.T, p *poster, which string, others []kv.Version) {
 	if answer := answers[slices.Index(tokens, latest)]; answer != "done" {
 		t.Fatalf("%s\nToken %d gets the answer “%s”. It is the highest, so its write may have to wait, but must be carried out.", story, latest, answer)
 	}
+}
+
+// pausingMutex calls pause whenever a goroutine is about to lock it, and whenever one has unlocked it.
+type pausingMutex struct {
+	mu    sync.Mutex
+	pause func(when string)
+}
+
+func (m *pausingMutex) Lock() {
+	m.pause("before it locks g.mu")
+	m.mu.Lock()
+}
+
+func (m *pausingMutex) Unlock() {
+	m.mu.Unlock()
+	m.pause("after it has unlocked g.mu")
+}
+
+func TestAPauseOutsideTheMutexDoesNoHarm(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	const mostPlaces = 8 // enough for an answer that locks four times
+	for place := range int32(mostPlaces) {
+		overtake(t, place+1)
+	}
+}
+
+// overtake pauses Alice's write at the given place, counted from 1, at which she doesn't hold the mutex. Bob writes meanwhile.
+func overtake(t *testing.T, place int32) {
+	var reached atomic.Int32
+	where, wake := "", make(chan struct{})
+	p := newPoster()
+	p.guard = fence.NewWith(p, &pausingMutex{pause: func(when string) {
+		if reached.Add(1) == place {
+			where = when
+			<-wake
+		}
+	}})
+
+	var clients sync.WaitGroup
+	for _, token := range []kv.Version{14, 15} {
+		clients.Go(func() { _, _ = p.guard.Do(t.Context(), token, signed(token)) }) // the poster shows what has happened
+		letOthersRun()
+	}
+	close(wake)
+	clients.Wait()
+
+	story := fmt.Sprintf("Alice's call, with token 14, is paused %s. Bob's call, with token 15, runs meanwhile. Then hers goes on.", where)
+	if p.shows("hero") != "15" {
+		t.Fatalf("%s\nThe poster must then show Bob's write, and doesn't. Nothing may come between a check and its write.", story)
+	}
+	p.send(t, 14, signed(14), stale, story+" The guard must not forget Bob's token.")
 }
 
 func TestManyHoldersAtOnceReachTheStoreInOrder(t *testing.T) {

@@ -94,6 +94,8 @@ func outcome(r kv.Result, err error) string {
 		return stale
 	case errors.Is(err, kv.ErrUnknown):
 		return "kv.ErrUnknown"
+	case errors.Is(err, kv.ErrOverloaded):
+		return "kv.ErrOverloaded"
 	case err != nil:
 		return "error: " + err.Error()
 	case r == kv.Result{}:
