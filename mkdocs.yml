@@ -121,6 +121,9 @@ nav:
   - Go deeper:
       - Exercises: source/exercises/README.md.md
       - More on the chapters:
+          - More on the map: 01-more.md
+          - More on concurrency: 02-more.md
+          - More on the server: 03-more.md
           - More on the write-ahead log: 04-more.md
           - More on replication: 05-more.md
           - More on snapshots: 06-more.md

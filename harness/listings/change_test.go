@@ -161,7 +161,7 @@ func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
 		{"docs/05-more.md", "drawn: go run ./harness/plot 05-write", []string{kv, "harness/sim/scenario.go", "docs/runs/05-write.plan.json"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
 		{"docs/07-more.md", "drawn: go run ./harness/plot 07-election", []string{election}, nil},
 		{"docs/07-failover.md", "drawn: go run ./harness/plot 07-figure-8", []string{"solutions/from-scratch/07/election.go"}, []string{election}},
-		{"docs/01-map.md", "judge: docs/runs/01-contention.jsonl", []string{"docs/runs/01-contention.jsonl", "harness/check/check.go"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
+		{"docs/01-more.md", "judge: docs/runs/01-contention.jsonl", []string{"docs/runs/01-contention.jsonl", "harness/check/check.go"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
 		{"docs/from-scratch/02-lock.md", "piece: store.go", []string{"solutions/from-scratch/01/store.go", "harness/internal/judge/verdict.go"}, []string{election, kv, counterparts.File}},
 		{"docs/harness.md", "run: make diff-7", []string{counterparts.File}, nil},
 	} {

@@ -1,12 +1,16 @@
 package site_test
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/report"
 	"zeyrho/harness/scenario"
 )
 
@@ -19,5 +23,27 @@ func TestTheMatrixShowsTenQuestionsAndFoldsTheRest(t *testing.T) {
 	assert.Regexp(t, `<code>write-skew</code></th>(<td>–</td>){8}<td[^>]*>✗<span> fails</span>→08\*</td></tr>`, folded, "a weaker variant is marked")
 	for _, sc := range scenario.All() {
 		assert.Equal(t, 1, strings.Count(page, "? <code>"+sc.Name+"</code>"), "%s has one row, with its question", sc.Name)
+	}
+}
+
+func TestEachStepOnTheLastPageIsTheFirstToPassItsTest(t *testing.T) {
+	page := testdir.Text(t, "../../docs/last-page.md")
+	rows := regexp.MustCompile("(?m)^\\| (0\\d) \\|.*\\| `(.+)` \\|$").FindAllStringSubmatch(page, -1)
+	require.Len(t, rows, 8)
+	all := scenario.All()
+	for _, row := range rows {
+		step, name := row[1], row[2]
+		i := slices.IndexFunc(all, func(sc scenario.Scenario) bool { return sc.Name == name })
+		require.NotEqual(t, -1, i, "there is no scenario %s", name)
+		passes := map[string]bool{}
+		for _, cell := range report.Plan(all[i : i+1]).Cells {
+			if slices.Contains(scenario.Columns(), cell.Column) && cell.Look() == report.Good {
+				passes[scenario.StepOf(cell.Column)] = true
+			}
+		}
+		for _, column := range scenario.Columns() {
+			other := scenario.StepOf(column)
+			assert.Equal(t, other >= step, passes[other], "%s in step %s", name, other)
+		}
 	}
 }

@@ -5,7 +5,7 @@ const (
 	theMap          = "01-map.md#the-idea-in-full"
 	versions        = "01-map.md#why-a-version-never-comes-back"
 	sameLog         = "01-map.md#the-same-log-the-same-map"
-	cursors         = "01-map.md#pages-and-cursors"
+	cursors         = "01-more.md#pages-and-cursors"
 	linearizability = "02-concurrency.md#linearizability"
 	locks           = "02-concurrency.md#why-a-lock-gives-it"
 	lostUpdates     = "02-concurrency.md#one-operation-is-atomic-two-are-not"
