@@ -150,6 +150,11 @@ func (p published) chapters(t *testing.T) {
 	assert.NotEmpty(t, b.Text(".tour.live > p a:last-of-type"), "its link stays, as a caption")
 	assert.Equal(t, "true", b.Value(fitsScreen))
 
+	b.Open(p.url + "source/steps/05-replication/README.md.html")
+	const logs = `[...document.querySelectorAll("article pre > code")].filter(e => /n1 +term \d/.test(e.textContent))`
+	require.NotEqual(t, "0", b.Value(logs+".length"))
+	assert.Equal(t, "true", b.Value(logs+`.every(e => getComputedStyle(e).whiteSpace === "pre")`), "a row of a log stays whole")
+
 	b.Open(p.url + "workshop-acknowledged-write.html")
 	assert.Equal(t, "true", b.Value(`document.querySelector("td[data-label=minute]").offsetWidth > 300`), "the plan's cells are stacked, each as wide as the screen")
 
@@ -162,7 +167,10 @@ func (p published) chapters(t *testing.T) {
 func (p published) ranking(t *testing.T) {
 	b := browsertest.Start(t, 1280, 800)
 	b.Open(p.url + "glossary.html")
+	const hasIndex = `performance.getEntriesByType("resource").some(e => e.name.endsWith("search_index.json"))`
+	assert.Equal(t, "false", b.Value(hasIndex), "the index waits until somebody searches")
 	b.Click(".md-search__input")
+	b.Await(hasIndex)
 	firstThree := func(words string) string {
 		b.Value(`document.querySelector(".md-search-result__list").replaceChildren(); document.querySelector(".md-search__input").select()`)
 		b.Call("Input.insertText", browsertest.Params{"text": words})
@@ -181,6 +189,7 @@ func (p published) ranking(t *testing.T) {
 	for words, page := range map[string]string{
 		"quorum": "05-replication", "fsync": "04-journal", "leader election": "07-failover", "raft": "07-failover",
 		"what is a term": "glossary", "write skew": "glossary", "cheat sheet": "workshop",
+		"undo my changes": "stuck", "follower write redirect": "flags-and-routes", "rerun one check": "harness",
 		"make run-5": "source/steps/05-replication/README.md", "lab shards": "source/steps/08-transactions/shards.md",
 	} {
 		assert.Contains(t, firstThree(words), p.url+page+".html", words)

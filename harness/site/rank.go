@@ -38,6 +38,9 @@ var keywords = map[string][]string{
 	"workshop.html":            {"slides", "cheat", "sheet"},
 	"grading.html":             {"grade", "marks"},
 
+	"stuck.html#an-experiment-goes-differently":              {"undo", "changes"},
+	"flags-and-routes.html#refusals":                         {"redirect", "307"},
+	"harness.html#playing-with-it":                           {"rerun"},
 	"07-failover.html#committing-entries-from-earlier-terms": {"figure", "8"},
 }
 
