@@ -56,7 +56,13 @@ func (e Exercise) Harm(ctx context.Context, root string) (string, error) {
 		}
 	}
 	told.About.Rule = ""
-	return fmt.Sprintf("%s\nIn slow motion:  make trace-%s STORY=%s\n", told.Tell(), strings.TrimPrefix(step, "0"), told.Name), nil
+	step = strings.TrimPrefix(step, "0")
+	text := fmt.Sprintf("%s\nIn slow motion:  make trace-%s STORY=%s\n", told.Tell(), step, told.Name)
+	sandboxRepeatsIt := told.Script != "" && "5" <= step && step <= "7"
+	if e.Bug != nil && sandboxRepeatsIt {
+		text += "Try a guess:     make sandbox-" + step + "\n                 It takes the story's moves, the lines that begin with >.\n"
+	}
+	return text, nil
 }
 
 // showsHarm reports whether one of our stories proves that the store is wrong.

@@ -3,6 +3,7 @@ package exercise_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -32,6 +33,26 @@ func TestAHuntTellsItsStoryAndWithholdsTheRule(t *testing.T) {
 	told, err = e.Harm(t.Context(), root)
 	require.NoError(t, err)
 	assert.Regexp(t, `(?s)should have heard.*make trace-1 STORY=\w+`, told)
-	assert.NotRegexp(t, `rule:|read:`, told)
+	assert.NotRegexp(t, `rule:|read:|sandbox`, told)
 	assert.Regexp(t, `(?s)^rule: .*\nread:  docs/`, testdir.Text(t, withheld))
+}
+
+func TestAHuntRecommendsTheSandboxOnlyWithAStoryToRepeat(t *testing.T) {
+	root, err := filepath.Abs("../..")
+	require.NoError(t, err)
+	for id, hasStory := range map[string]bool{"hunt-5.27": true, "hunt-5.52": false} {
+		t.Run(id, func(t *testing.T) {
+			e, err := exercise.Find(root, id)
+			require.NoError(t, err)
+			e.ID = "hunt-of-a-test"
+			t.Cleanup(func() { os.Remove(filepath.Join(root, ".build", "withheld", e.ID)) })
+			t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -overlay="+plant(t, root, *e.Bug))
+			t.Setenv(zoo.Variable, e.Bug.ID)
+			t.Chdir(t.TempDir())
+
+			told, err := e.Harm(t.Context(), root)
+			require.NoError(t, err)
+			assert.Equal(t, hasStory, strings.Contains(told, "make sandbox-5"), told)
+		})
+	}
 }

@@ -162,12 +162,6 @@ func tellHarm(e exercise.Exercise, run string) error {
 	}
 	remember(e, "story", shown)
 
-	if step := strings.TrimPrefix(e.Cell.Column[:2], "0"); "4" <= step && step <= "7" {
-		story += "Try a guess:     make sandbox-" + step
-		if shown == aStory && step != "4" {
-			story += "\n                 It takes the story's moves too, the lines that begin with >."
-		}
-	}
 	fmt.Printf("\n%s\n", strings.TrimRight(story, "\n"))
 	err = errors.Join(err, os.WriteFile(runFile, []byte(run), 0o644))
 	return errors.Join(err, fmt.Errorf("\nnot yet: the scenario %s still fails. Its whole run is in %s", e.Cell.Scenario, runFile))
