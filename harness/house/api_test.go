@@ -16,7 +16,7 @@ import (
 )
 
 // lastRelease is the commit whose API must keep working. Raise it after each release.
-const lastRelease = "1293bc92f456bc5ac63529e6215de244ef454473"
+const lastRelease = "685c02d01fdc7034ae052bc4c370b8ebad0d50d0"
 
 // firstCommit is in every clone that has the whole history.
 const firstCommit = "be555dc2155f82a0f6d6c9f7897dda58bd0bf336"

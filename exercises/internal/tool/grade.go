@@ -8,7 +8,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"go/scanner"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -27,6 +26,9 @@ const risk = `This runs code that others wrote, and it can do whatever you can d
 holds no secrets and that you can afford to lose. docs/grading.md says more. Ctrl-C stops it.
 `
 
+// gradeTree holds our last commit, with the work that is being judged.
+const gradeTree = ".build/grade"
+
 // result is the verdict on somebody's exercise. Its JSON form is stable.
 type result struct {
 	Clone    string `json:"clone" xml:"name,attr"`
@@ -35,9 +37,8 @@ type result struct {
 	Why      string `json:"why,omitempty" xml:"failure,omitempty"`
 	Commit   string `json:"commit,omitempty" xml:"commit,attr,omitempty"` // the earlier version of the course that gave the verdict, if any
 
-	// Work that passes at Commit keeps its verdict. These two are set if it does not pass today's tests.
-	Latest string `json:"latest,omitempty" xml:"latest,attr,omitempty"` // the verdict that -latest gives
-	Note   string `json:"note,omitempty" xml:"system-out,omitempty"`    // the same in words, with the reason
+	Latest string `json:"latest,omitempty" xml:"latest,attr,omitempty"` // the verdict that -latest gives, if the work passes only without that flag
+	Note   string `json:"note,omitempty" xml:"system-out,omitempty"`    // the same in words, or why today's tests cannot judge the work
 }
 
 // passes reports whether the tests have found nothing.
@@ -70,7 +71,7 @@ func grade(args []string) error {
 	asJSON := fs.Bool("json", false, "print a line of JSON for each clone")
 	junit := fs.String("junit", "", "also write a JUnit report to this `file`")
 	limit := fs.Duration("limit", 5*time.Minute, "how long judging one clone may take")
-	latest := fs.Bool("latest", false, "use only the tests of your last commit, even for work that was written for an earlier one")
+	latest := fs.Bool("latest", false, "use only the tests of your last commit for earlier work too, wherever they can judge it")
 	fs.Usage = func() {
 		fmt.Fprintln(fs.Output(), gradeUsage)
 		fs.PrintDefaults()
@@ -113,11 +114,7 @@ func grade(args []string) error {
 	if r := runTests(ctx, noLimit, e, ""); ctx.Err() == nil && r.Verdict != "solved" {
 		return fmt.Errorf("on this machine our own answer is judged “%s”, so nobody else's can pass:\n%s", r.Verdict, r.Why)
 	}
-	judge := judgeByItsVersion
-	if *latest {
-		judge = judgeByLatest
-	}
-	judged := func(clone string) result { return judge(ctx, *limit, e, clone) }
+	judged := func(clone string) result { return judge(ctx, *limit, e, clone, *latest) }
 	return report(ctx, clones, judged, *asJSON, *junit)
 }
 
@@ -168,7 +165,7 @@ func report(ctx context.Context, clones []string, judged func(clone string) resu
 		case asJSON:
 			err = json.NewEncoder(os.Stdout).Encode(r)
 		default:
-			line := strings.TrimSpace(fmt.Sprintf("%-14s  %s\n%s", r.Verdict, clone, cmp.Or(r.Why, r.Note)))
+			line := strings.TrimSpace(fmt.Sprintf("%-14s  %s\n%s", r.Verdict, clone, strings.TrimSpace(r.Note+"\n"+r.Why)))
 			fmt.Println(strings.ReplaceAll(line, "\n", "\n    "))
 		}
 		suite.add(r)
@@ -221,15 +218,6 @@ func notJudged(e exercise.Exercise, clone, format string, args ...any) result {
 	return result{Clone: clone, Exercise: e.ID, Verdict: "not judged", Why: fmt.Sprintf(format, args...)}
 }
 
-// judgeByLatest judges a clone's work by our last commit.
-func judgeByLatest(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
-	_, r, isReady := checkOut(e, clone)
-	if !isReady {
-		return r
-	}
-	return runTests(ctx, limit, e, clone)
-}
-
 // fetch makes a clone's work the FETCH_HEAD of .build/grade. If it cannot, it returns the verdict.
 func fetch(e exercise.Exercise, clone string) (r result, fetched bool) {
 	branch := branches + e.ID
@@ -247,53 +235,12 @@ func fetch(e exercise.Exercise, clone string) (r result, fetched bool) {
 	return result{}, true
 }
 
-// checkOut puts a clone's work into .build/grade. It returns the earlier commit of ours that the work was written for,
-// or "" if that plays no part: an earlier version would not recognise today's answer. If there is nothing to test, it
-// returns the verdict.
-func checkOut(e exercise.Exercise, clone string) (commit string, r result, isReady bool) {
-	if r, fetched := fetch(e, clone); !fetched {
-		return "", r, false
-	}
-	commit, err := earlierVersion(e.ID)
-	if err != nil {
-		return "", notJudged(e, clone, "Git cannot tell which version of the course this work is for: %v", err), false
-	}
-	copied, err := checkOutFetched(e, commit)
-	if err != nil {
-		return commit, notJudged(e, clone, "Git cannot compare this work with ours: %v", err), false
-	}
-	if copied {
-		return "", result{Clone: clone, Exercise: e.ID, Verdict: "same as ours"}, false
-	}
-	return commit, result{}, true
-}
-
-// checkOutFetched puts the fetched work, which was written for commit, in the exercise's package. (A hunt may end in
-// any package.)
-func checkOutFetched(e exercise.Exercise, commit string) (copied bool, err error) {
-	theirs := e.Package
+// workOf returns the folder in which a student's code counts. A hunt may end in any package.
+func workOf(e exercise.Exercise) string {
 	if e.Bug != nil {
-		theirs = workFolder(e)
+		return workFolder(e)
 	}
-	if err := restore("FETCH_HEAD", theirs); err != nil {
-		return false, err
-	}
-	copied, err = isCopied(e, theirs)
-	if copied || err != nil || !hasChangedSince(commit, theirs) {
-		return copied, err
-	}
-
-	t, err := newTransplant(e, commit, theirs)
-	if _, isMalformed := errors.AsType[scanner.ErrorList](err); isMalformed {
-		return false, restore("FETCH_HEAD", theirs) // the compiler says best what is wrong
-	}
-	if err != nil {
-		return false, err
-	}
-	if err := t.write(); err != nil {
-		return false, err
-	}
-	return isCopied(e, theirs)
+	return e.Package
 }
 
 // restore gives .build/grade our last commit, but a version's code below dir. The tests stay ours.
@@ -301,12 +248,6 @@ func restore(version, dir string) error {
 	_, err := sh(`cd .build/grade; git reset --quiet --hard
 		git restore --source="$1" --staged --worktree -- "$2/*.go" ":!*_test.go"`, version, dir)
 	return err
-}
-
-// hasChangedSince reports whether we have changed the code below dir since commit. "" stands for our last commit.
-func hasChangedSince(commit, dir string) bool {
-	_, differs := sh(`git diff --quiet "$1" HEAD -- "$2/*.go" ":!*_test.go"`, cmp.Or(commit, "HEAD"), dir)
-	return differs != nil
 }
 
 // runTests runs our tests and our harness on the code in .build/grade.
@@ -364,10 +305,10 @@ func fetchBranch(clone, branch string) (found bool, err error) {
 	return true, err
 }
 
-// isCopied reports whether the work that has just been fetched is merely our own code below dir. A hunt that was
+// isCopied reports whether the work that has just been fetched is merely our own code. A hunt that was
 // begun is not: its bug was there, so to arrive at our code is to solve it.
-func isCopied(e exercise.Exercise, dir string) (bool, error) {
-	same, err := sameAsOurs(dir)
+func isCopied(e exercise.Exercise) (bool, error) {
+	same, err := sameAsOurs(workOf(e))
 	if !same || e.Bug == nil {
 		return same, err
 	}

@@ -54,7 +54,8 @@ func TestTheRightAnswersOfTheLastReleasePassTodaysTests(t *testing.T) {
 		for _, answer := range append(others, "ours") {
 			t.Run(then.ID+"/"+answer, func(t *testing.T) {
 				handInAt(t, student, commit, then, answer)
-				r := judgeByLatest(t.Context(), noLimit, now, student)
+				r := judge(t.Context(), noLimit, now, student, true)
+				assert.Empty(t, r.Note, "Today's tests must judge a plain answer. Keep the names that it uses.")
 				assert.True(t, r.passes(), "%s:\n%s", r.Verdict, r.Why)
 			})
 		}

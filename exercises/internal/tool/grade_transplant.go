@@ -1,11 +1,12 @@
 package tool
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,44 +19,32 @@ import (
 )
 
 // Work that was written for an earlier commit also holds that commit's given code, which we may have corrected since.
-// Today's tests would blame the student for it. So only what she wrote is transplanted into today's code.
-// The unit is a declaration, because we may have moved it to another file or rewritten our own answer.
-
-// gradeTree holds our last commit, with the work that is being judged.
-const gradeTree = ".build/grade"
+// Today's tests would blame the student for it. So what the exercise asks for, and her new declarations, are
+// transplanted into today's code. The unit is a declaration, because we may have moved it to another file.
+// Nothing is merged: if she has changed given code, there is no transplant.
 
 // declaration is a function, or a declaration of types, variables or constants.
 type declaration struct {
 	file       string
 	start, end int // offsets in the file
 	line       int
-	text       string
-	names      []string // each with its folder, as in "steps/01-map/kv Map.Apply"
+	names      []string // such as "Map.Apply"
 }
 
-// code is the Go files below a folder, apart from tests, at some version.
+// code is the Go files of a package, apart from tests, at some version.
 type code struct {
 	files        map[string]string
 	declarations []declaration
 	texts        map[string]string // by name; with build constraints, several declarations may share one
+	fileOf       map[string]string // by name
 }
 
-// readCode calls change, which changes gradeTree, and reads the code below dir. It then undoes the change.
-func readCode(dir string, change func() error) (c code, err error) {
-	defer func() { _, _ = sh(`git -C "$1" reset --quiet --hard`, gradeTree) }()
-	if err := restore("HEAD", dir); err != nil {
-		return code{}, err
-	}
-	if err := change(); err != nil {
-		return code{}, err
-	}
-	files, err := sh(`git -C "$1" ls-files -- "$2/*.go"`, gradeTree, dir)
-	if err != nil {
-		return code{}, err
-	}
-	c = code{files: map[string]string{}, texts: map[string]string{}}
-	for _, file := range lines(files) {
-		if strings.HasSuffix(file, "_test.go") { // some versions of git ls-files list nothing if asked to exclude these
+// readCode reads the package that gradeTree has in dir.
+func readCode(dir string) (code, error) {
+	c := code{files: map[string]string{}, texts: map[string]string{}, fileOf: map[string]string{}}
+	files, _ := filepath.Glob(filepath.Join(gradeTree, dir, "[^._]*.go")) // the pattern is valid; Go ignores the others too
+	for _, file := range files {
+		if strings.HasSuffix(file, "_test.go") {
 			continue
 		}
 		if err := c.add(file); err != nil {
@@ -66,7 +55,7 @@ func readCode(dir string, change func() error) (c code, err error) {
 }
 
 func (c *code) add(file string) error {
-	text, err := os.ReadFile(filepath.Join(gradeTree, file))
+	text, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}
@@ -77,15 +66,15 @@ func (c *code) add(file string) error {
 	}
 	c.files[file] = string(text)
 	for _, node := range parsed.Decls {
-		start, end := positions.Position(node.Pos()), positions.Position(node.End())
-		d := declaration{file: file, start: start.Offset, end: end.Offset, line: start.Line, text: string(text[start.Offset:end.Offset])}
+		start, end := positions.PositionFor(node.Pos(), false), positions.PositionFor(node.End(), false)
+		d := declaration{file: file, start: start.Offset, end: end.Offset, line: start.Line}
 		for _, name := range namesOf(node) {
 			if name == "_" || name == "init" { // a package may have any number of these
-				name += strings.Join(words(d.text), " ")
+				name += strings.Join(words(c.text(d)), " ")
 			}
-			name = filepath.Dir(file) + " " + name
 			d.names = append(d.names, name)
-			c.texts[name] += d.text
+			c.texts[name] += c.text(d)
+			c.fileOf[name] = file
 		}
 		if d.names != nil {
 			c.declarations = append(c.declarations, d)
@@ -93,6 +82,8 @@ func (c *code) add(file string) error {
 	}
 	return nil
 }
+
+func (c *code) text(d declaration) string { return c.files[d.file][d.start:d.end] }
 
 // namesOf returns the names that node declares. An import declares none.
 func namesOf(node ast.Decl) (names []string) {
@@ -119,7 +110,7 @@ func differ(a, b code, name string) bool {
 	return !slices.Equal(words(a.texts[name]), words(b.texts[name]))
 }
 
-// transplant holds the four versions of the code that decide whose each declaration is.
+// transplant holds the four versions of a package that decide whose each declaration is.
 type transplant struct {
 	base    code // ours, when the student began
 	theirs  code
@@ -128,123 +119,78 @@ type transplant struct {
 	isLong  bool // the exercise asks for whole files
 }
 
-// newTransplant reads the code below dir, for fetched work that was written for the commit base.
-func newTransplant(e exercise.Exercise, base, dir string) (t transplant, err error) {
+// newTransplant reads the exercise's package, for fetched work that was written for the commit base.
+// It leaves our last commit in gradeTree.
+func newTransplant(e exercise.Exercise, base string) (t transplant, err error) {
 	t.isLong = e.Writes != nil
-	for version, change := range map[*code]func() error{
-		&t.base:    func() error { return restore(base, dir) },
-		&t.theirs:  func() error { return restore("FETCH_HEAD", dir) },
-		&t.ours:    func() error { return nil },
-		&t.starter: func() error { return e.Write(gradeTree) },
+	for version, put := range map[*code]func() error{
+		&t.base:    func() error { return restore(base, e.Package) },
+		&t.theirs:  func() error { return restore("FETCH_HEAD", e.Package) },
+		&t.ours:    func() error { return restore("HEAD", e.Package) },
+		&t.starter: func() error { return errors.Join(restore("HEAD", e.Package), e.Write(gradeTree)) },
 	} {
-		if *version, err = readCode(dir, change); err != nil {
+		if err := put(); err != nil {
+			return transplant{}, err
+		}
+		if *version, err = readCode(e.Package); err != nil {
 			return transplant{}, err
 		}
 	}
-	return t, nil
+	return t, restore("HEAD", e.Package)
 }
 
-// isAsked reports whether the exercise asks for name. Our version of it must never stand in for the student's.
-func (t transplant) isAsked(name string) bool { return differ(t.ours, t.starter, name) }
-
-// isTheirs reports whether the student's version of name replaces ours. If she has none, ours is removed.
-func (t transplant) isTheirs(name string) bool {
-	isUnusedHelper := t.theirs.texts[name] == "" && !t.isLong // she has removed it, but today's code may need it
-	hasChanged := differ(t.theirs, t.base, name) && !isUnusedHelper
-	return (hasChanged || t.isAsked(name)) && differ(t.theirs, t.ours, name)
+// isAsked reports whether the student's version of name replaces ours. If she has none, ours is removed: it must never
+// stand in for hers. A long exercise also leaves her free to change whatever its files had.
+func (t transplant) isAsked(name string) bool {
+	file := t.base.fileOf[name]
+	wasInHerFile := t.isLong && t.starter.files[file] != t.ours.files[file]
+	isStillGiven := t.ours.texts[name] != "" && !differ(t.theirs, t.base, name)
+	return differ(t.ours, t.starter, name) || wasInHerFile && !isStillGiven
 }
 
-// taken returns the student's declarations that are transplanted: those that she wrote, and the given ones that
-// they use and that we have since removed.
-func (t transplant) taken() (taken []declaration) {
-	used := map[string]bool{}
-	isLostButUsed := func(name string) bool {
-		last := name[strings.LastIndexAny(name, " .")+1:]
-		return t.ours.texts[name] == "" && used[token.IDENT.String()+last]
-	}
-	for before := -1; before < len(taken); {
-		before, taken = len(taken), nil
-		for _, d := range t.theirs.declarations {
-			if !slices.ContainsFunc(d.names, t.isTheirs) && !slices.ContainsFunc(d.names, isLostButUsed) {
-				continue
-			}
-			taken = append(taken, d)
-			for _, word := range words(d.text) {
-				used[word] = true
-			}
+// changedGiven returns the names of the given declarations that the student has changed or removed.
+func (t transplant) changedGiven() (names []string) {
+	for name := range t.base.texts {
+		if differ(t.theirs, t.base, name) && !t.isAsked(name) {
+			names = append(names, name)
 		}
 	}
-	return taken
+	slices.Sort(names)
+	return names
 }
 
-// write removes our versions of the student's declarations from gradeTree, and adds hers in files of their own.
+// write removes our answer from gradeTree, and adds the student's in files of their own. If a new name of hers is
+// a new name of ours too, both stay, and the package does not compile.
 func (t transplant) write() error {
-	theirs := map[string]string{} // the declarations, by file
-	var takenNames []string
-	for _, d := range t.taken() {
-		theirs[d.file] += fmt.Sprintf("\n//line %s:%d:1\n%s\n", filepath.Base(d.file), d.line, t.withOurChanges(d))
-		takenNames = append(takenNames, d.names...)
-	}
-	isReplaced := func(name string) bool { return t.isTheirs(name) || slices.Contains(takenNames, name) }
+	isReplaced := func(name string) bool { return t.isAsked(name) && differ(t.theirs, t.ours, name) }
+	isNew := func(name string) bool { return t.base.texts[name] == "" && differ(t.theirs, t.ours, name) }
 
 	files := map[string]string{}
 	for _, d := range slices.Backward(t.ours.declarations) {
 		if slices.ContainsFunc(d.names, isReplaced) {
-			text, isBegun := files[d.file]
-			if !isBegun {
-				text = t.ours.files[d.file]
-			}
+			text := cmp.Or(files[d.file], t.ours.files[d.file])
 			files[d.file] = text[:d.start] + text[d.end:]
 		}
 	}
-	for file, declarations := range theirs {
-		first := slices.IndexFunc(t.theirs.declarations, func(d declaration) bool { return d.file == file })
-		head := t.theirs.files[file][:t.theirs.declarations[first].start]
-		files[filepath.Join(filepath.Dir(file), "student-"+filepath.Base(file))] = head + declarations
+	heads := map[string]string{} // what precedes a file's first declaration
+	for _, d := range t.theirs.declarations {
+		heads[d.file] = cmp.Or(heads[d.file], t.theirs.files[d.file][:d.start])
+		if slices.ContainsFunc(d.names, isReplaced) || slices.ContainsFunc(d.names, isNew) {
+			dir, name := filepath.Split(d.file)
+			file := dir + "student-" + name
+			files[file] = cmp.Or(files[file], heads[d.file]) + fmt.Sprintf("\n//line %s:%d:1\n%s\n", name, d.line, t.theirs.text(d))
+		}
 	}
 
-	for _, file := range slices.Sorted(maps.Keys(files)) {
-		if err := writeGo(file, files[file]); err != nil {
+	for file, text := range files {
+		pruned, err := goimports.Process(file, []byte(text), nil) // the work compiles, so it lacks no import
+		if err != nil {
+			return err
+		}
+		if err := os.WriteFile(file, pruned, 0o644); err != nil {
 			return err
 		}
 	}
-	return nil
-}
-
-// withOurChanges returns the text of a student's declaration. If it is given code that both of us have changed, it has
-// both changes. If those conflict, a type gets the fields of both, and anything else is the student's.
-func (t transplant) withOurChanges(d declaration) string {
-	name := d.names[0]
-	isShared := t.base.texts[name] != "" && t.ours.texts[name] != "" && t.theirs.texts[name] == d.text
-	if !isShared || slices.ContainsFunc(d.names, t.isAsked) {
-		return d.text
-	}
-	onConflict := "--quiet"
-	if strings.HasPrefix(d.text, "type ") {
-		onConflict = "--union"
-	}
-	merged, err := sh(`cd .build
-		printf '%s\n' "$1" >merge-theirs; printf '%s\n' "$2" >merge-base; printf '%s\n' "$3" >merge-ours
-		git merge-file --stdout "$4" merge-theirs merge-base merge-ours`, d.text, t.base.texts[name], t.ours.texts[name], onConflict)
-	if err != nil {
-		return d.text
-	}
-	return merged
-}
-
-// writeGo writes a file of gradeTree, with just the imports that it needs, and adds it to the index.
-func writeGo(file, text string) error {
-	path := filepath.Join(gradeTree, file)
-	fixed, err := goimports.Process(path, []byte(text), nil)
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return err
-	}
-	if err := os.WriteFile(path, fixed, 0o644); err != nil {
-		return err
-	}
-	_, err = sh(`git -C "$1" add --force -- "$2"`, gradeTree, file)
+	_, err := sh(`git -C "$1" add --all --force steps`, gradeTree) // so that the next restore removes her files
 	return err
 }

@@ -19,28 +19,91 @@ import (
 // earlierTree holds an earlier version while it judges.
 const earlierTree = ".build/grade-earlier"
 
-// judgeByItsVersion judges a clone's work by the version that it was written for. The work also gets today's
-// tests: the update may have corrected one, or added one that the teacher wants to hear about.
-func judgeByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
-	commit, now, isReady := checkOut(e, clone)
-	if isReady {
-		now = runTests(ctx, limit, e, clone)
+// judge judges a clone's work by today's tests, where they can: an update may have corrected one, or added one that
+// the teacher wants to hear about. Unless onlyLatest is set, it is enough to pass the tests of the work's own version.
+func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string, onlyLatest bool) result {
+	if r, fetched := fetch(e, clone); !fetched {
+		return r
+	}
+	commit, err := earlierVersion(e.ID)
+	if err != nil {
+		return notJudged(e, clone, "Git cannot tell which version of the course this work is for: %v", err)
+	}
+	now, obstacle, err := judgeToday(ctx, limit, e, clone, commit)
+	if err != nil {
+		now = notJudged(e, clone, "Git cannot compare this work with ours: %v", err)
+	}
+	if obstacle != "" {
+		now = judgeAt(ctx, commit, limit, e, clone)
+		now.Note = fmt.Sprintf("Its own release, commit %.12s, judges this work, because %s.", commit, obstacle)
+	}
+	if onlyLatest || now.Verdict == "same as ours" { // an earlier version would not recognise today's answer
+		return now
+	}
+	return orByItsVersion(ctx, limit, e, now, commit)
+}
+
+// judgeToday judges the fetched work by today's tests. It was written for an earlier commit, unless that is "".
+// If today's tests cannot judge it fairly, obstacle says why.
+func judgeToday(ctx context.Context, limit time.Duration, e exercise.Exercise, clone, commit string) (r result, obstacle string, err error) {
+	if err := restore("FETCH_HEAD", workOf(e)); err != nil {
+		return r, "", err
+	}
+	copied, err := isCopied(e)
+	if err == nil && !copied && commit != "" {
+		if obstacle, err = moveToToday(e, commit); obstacle != "" || err != nil {
+			return r, obstacle, err
+		}
+		copied, err = isCopied(e)
+	}
+	if copied || err != nil {
+		return result{Clone: clone, Exercise: e.ID, Verdict: "same as ours"}, "", err
 	}
 
+	r = runTests(ctx, limit, e, clone)
+	if r.Verdict == "does not build" && commit != "" {
+		return r, "it does not compile with today's code", nil
+	}
+	return r, "", nil
+}
+
+// moveToToday transplants the fetched work, which was written for commit, into gradeTree, or says why it must not.
+func moveToToday(e exercise.Exercise, commit string) (obstacle string, err error) {
+	if e.Bug != nil { // nothing tells her repair from the code around it
+		return "it is a hunt", nil
+	}
+	// A transplant leaves some of her code behind, and might thereby repair it.
+	if _, broken := sh(`cd "$1"; git reset --quiet --hard; git restore --source="$2" --staged --worktree .
+		git restore --source=FETCH_HEAD --staged --worktree -- "$3/*.go" ":!*_test.go"; go build "./$3"`, gradeTree, commit, e.Package); broken != nil {
+		return "its package " + e.Package + " is missing or does not compile", nil
+	}
+	t, err := newTransplant(e, commit)
+	if err != nil {
+		return "", err
+	}
+	if changed := t.changedGiven(); changed != nil {
+		return "it has changed given code (" + strings.Join(few(changed), ", ") + ")", nil
+	}
+	return "", t.write()
+}
+
+// orByItsVersion returns the better of now, the verdict that -latest gives, and the verdict of the work's own version.
+func orByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exercise, now result, commit string) result {
+	clone := now.Clone
 	work := clone
-	solved, version := firstSolved(e, ".build/grade", "FETCH_HEAD", "HEAD")
-	if isReady && !now.passes() && solved != "" && hasMergedSince(solved) {
+	solved, version := firstSolved(e, gradeTree, "FETCH_HEAD", "HEAD")
+	if !now.passes() && solved != "" && hasMergedSince(solved) {
 		defer func() { _ = os.RemoveAll(solvedClone) }()
 		if err := cloneSolved(e, solved); err != nil {
 			return notJudged(e, clone, "Git cannot go back to commit %.12s, in which this work was solved: %v", solved, err)
 		}
 		work, commit = solvedClone, version
 	}
-	if commit == "" || ctx.Err() != nil {
+	hasJudged := now.Note != "" && work == clone
+	if commit == "" || hasJudged || ctx.Err() != nil {
 		return now
 	}
 
-	fmt.Fprintf(os.Stderr, "  It was written for commit %.12s, so that commit's tests judge it (-latest uses today's) …\n", commit)
 	then := judgeAt(ctx, commit, limit, e, work)
 	then.Clone = clone
 	switch {
@@ -153,6 +216,7 @@ func closest(files, changes string) (best string) {
 
 // judgeAt has the program of an earlier commit grade a clone. Only that program knows its exercises and hunts.
 func judgeAt(ctx context.Context, commit string, limit time.Duration, e exercise.Exercise, clone string) result {
+	fmt.Fprintf(os.Stderr, "  It was written for commit %.12s, so that commit's tests judge it …\n", commit)
 	defer func() { _, _ = sh(`rm -rf "$1"; git worktree prune`, earlierTree) }()
 	if _, err := sh(`rm -rf "$1"; git worktree add --quiet --force --detach "$1" "$2"`, earlierTree, commit); err != nil {
 		return notJudged(e, clone, "Git cannot check out commit %.12s: %v", commit, err)
@@ -167,6 +231,6 @@ func judgeAt(ctx context.Context, commit string, limit time.Duration, e exercise
 		said, _ := sh(`tail "$1/errors.txt"`, earlierTree)
 		return notJudged(e, clone, "This work is for commit %.12s, which cannot grade it here. Have the student begin afresh, and copy her answer. It says:\n%s", commit, said)
 	}
-	r.Commit = commit
+	r.Clone, r.Commit = clone, commit
 	return r
 }

@@ -1,13 +1,18 @@
 package tool
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/exercise"
+	"zeyrho/harness/zoo"
 )
 
 // newTeachersDesk returns a course whose every commit can grade, by running this test's program.
@@ -102,23 +107,59 @@ func TestTodaysTestsJudgeAnAnswerInTodaysCode(t *testing.T) {
 	require.NotContains(t, d.run(d.tool, "grade", "1.1", "-json", right), `"latest"`)
 }
 
-func TestAStudentsHelperAndHerEditOfGivenCodeMeetOurUpdate(t *testing.T) {
+func TestOnlyAPlainAnswerIsTransplantedAndItsOwnReleaseJudgesTheRest(t *testing.T) {
+	const (
+		given = "steps/01-a/greet/given.go"
+		head  = "package greet\n\n"
+		state = "type state struct {\n\ta int\n}\n\n"
+		half  = "func half() string { return `hel` }\n"
+	)
 	d := newTeachersDesk(t)
-	const given, word = "steps/01-a/greet/given.go", "func half() string { return `hel` }\n"
-	fields := func(last string) string {
-		return "package greet\n\ntype state struct {\n\ta int\n\tb int\n" + last + "}\n\n"
-	}
-	d.commitFile(given, fields("")+word)
-	clone := d.handIn("true", `half() + state{hers: "lo"}.rest()`)
+	d.commitFile(given, head+state+half)
 	course, err := os.Getwd()
 	require.NoError(t, err)
-	d.Chdir(clone)
-	d.commitFile(given, fields("\thers string\n")+word+"\nfunc (s state) rest() string { return s.hers }\n")
-	d.Chdir(course)
 
-	d.write(given, fields("\tours int\n")) // and half is gone
+	cases := []struct{ name, word, given, verdict, because string }{
+		{"a helper of her own", "mine()", head + state + half + "func mine() string { return `hello` }\n", "solved", ""},
+		{"a comment in given code", `"hel" + "lo"`, head + "// Why?\n" + state + half, "solved", ""},
+		{"a new field", `"hel" + "lo"`, head + "type state struct{ a, hers int }\n" + half, "solved", "it has changed given code (state)"},
+		{"a wrong answer and a new field", `"hi"`, head + "type state struct{ a, hers int }\n" + half, "not yet", "it has changed given code (state)"},
+		{"a helper that we have removed", `half() + "lo"`, head + state + half, "solved", "it does not compile with today's code"},
+		{"a name that we have taken", "fresh()", head + state + half + "func fresh() string { return `hello` }\n", "solved", "it does not compile with today's code"},
+		{"a missing import", "mine()", head + state + half + "func mine() string { return strings.ToLower(`HELLO`) }\n", "does not build", "does not compile"},
+		{"an unused import", `"hel" + "lo"`, head + "import `os`\n" + state + half, "does not build", "does not compile"},
+	}
+	var clones []string
+	for _, c := range cases {
+		clone := d.handIn("true", c.word)
+		d.Chdir(clone)
+		d.write(given, c.given)
+		d.do("leave")
+		d.Chdir(course)
+		clones = append(clones, clone)
+	}
+	d.write(given, head+"type state struct {\n\ta, ours int\n}\n\nfunc fresh() string { return `ours` }\n")
 	d.commitFile("steps/01-a/greet/given_test.go", "package greet\n\nvar _ = state{}.ours\n")
-	require.Contains(t, d.run(d.tool, "grade", "1.1", "-latest", "-json", clone), `"verdict":"solved"}`)
+
+	for _, flags := range []string{"-json", "-json -latest"} {
+		verdicts := lines(d.run("sh", append([]string{"-c", `"$0" grade 1.1 ` + flags + ` "$@" 2>/dev/null`, d.tool}, clones...)...))
+		require.Len(t, verdicts, len(cases))
+		for i, c := range cases {
+			var r result
+			require.NoError(t, json.Unmarshal([]byte(verdicts[i]), &r))
+			assert.Equal(t, c.verdict, r.Verdict, "%s, %s", c.name, flags)
+			assert.Equal(t, clones[i], r.Clone)
+			assert.Contains(t, r.Note, c.because, "%s, %s", c.name, flags)
+			assert.Equal(t, c.because == "", r.Note == "", "%s, %s", c.name, flags)
+		}
+	}
+	assert.Regexp(t, `(?m)^not yet +\S+\n +Its own release, commit \w+, judges this work, because .*\n +--- FAIL: TestWord`, d.run(d.tool, "grade", "1.1", "-latest", clones[3]))
+}
+
+func TestAHuntIsNeverTransplanted(t *testing.T) {
+	obstacle, err := moveToToday(exercise.Exercise{Bug: &zoo.Bug{}}, "HEAD~1")
+	require.NoError(t, err)
+	assert.Equal(t, "it is a hunt", obstacle)
 }
 
 func TestAnUpdateLendsNobodyOurAnswer(t *testing.T) {
