@@ -48,7 +48,8 @@
 //
 // Later milestones are extra. Tests that are advice describe our answer, and a right answer may fail
 // them. The folders right and wrong, next to the other answers, hold edits of our answer in the form
-// of the zoo's bugs: the verdict must accept the former and refuse the latter.
+// of the zoo's bugs: the verdict must accept the former and refuse the latter. A short exercise has a folder
+// wrong only for answers that do harm at an unlucky moment, which a test must force.
 //
 // A hunt is a bug from the zoo that nobody names. Its number is in the bug's file. Some hunts also
 // have a page, with a line such as “- Hunt: 4.30” and no starter.
