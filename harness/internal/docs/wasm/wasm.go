@@ -1,0 +1,57 @@
+// Package wasm compiles a program for the browser.
+package wasm
+
+import (
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+// Build compiles a package with a build tag, from the folder dir. It returns the program, compressed
+// with gzip, and the script with which Go starts a program in a browser.
+func Build(dir, tag, pkg string) (program []byte, glue string, err error) {
+	out, err := os.MkdirTemp("", "wasm")
+	if err != nil {
+		return nil, "", err
+	}
+	defer os.RemoveAll(out)
+	file := filepath.Join(out, "main.wasm")
+	// Inlining makes the program larger by a fifteenth, and nobody would notice the speed.
+	build := exec.Command("go", "build", "-buildvcs=false", "-trimpath", "-tags="+tag, "-gcflags=all=-l", "-ldflags=-s -w", "-o", file, pkg)
+	build.Dir, build.Env = dir, append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOWORK=off")
+	if said, err := build.CombinedOutput(); err != nil {
+		return nil, "", fmt.Errorf("go build for js/wasm: %w\n%s", err, said)
+	}
+	if program, err = compress(file); err != nil {
+		return nil, "", err
+	}
+
+	where := exec.Command("go", "env", "GOROOT")
+	where.Dir, where.Env = build.Dir, build.Env // the script must be of the same Go
+	root, err := where.Output()
+	if err != nil {
+		return nil, "", fmt.Errorf("go env GOROOT: %w", err)
+	}
+	script, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js"))
+	if err != nil {
+		return nil, "", fmt.Errorf("the part of Go that starts programs in a browser: %w", err)
+	}
+	return program, string(script), nil
+}
+
+func compress(file string) ([]byte, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	var packed bytes.Buffer
+	z, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression) // the level is valid
+	_, err = z.Write(text)
+	err = errors.Join(err, z.Close())
+	return packed.Bytes(), err
+}
