@@ -1,0 +1,215 @@
+// Draws a game. Every control keeps its place and its size whatever happens, and all text is set as text.
+
+/**
+ * @typedef {import("./game.js").Game} Game
+ * @typedef {import("./game.js").Button} Button
+ * @typedef {Node | string | false | null | undefined} Child
+ */
+
+const legend =
+  "A box is an entry. It is dashed until its node knows that it is committed, and applies it to its map, which says who has the seat. " +
+  "A ring marks a leader. Each message stands in the row of the node that is asked, and turns into that node's reply. " +
+  "There is no clock: a leader always has a message under way to a follower that lacks something, " +
+  "and a heartbeat appears only if it would change something. A log has room for four entries.";
+
+/**
+ * @param {string} tag with its classes, as in CSS
+ * @param {...(Child | Child[])} children
+ */
+function element(tag, ...children) {
+  const [name, ...classes] = tag.split(".");
+  const made = document.createElement(name);
+  made.className = classes.join(" ");
+  for (const child of children.flat()) {
+    if (child) made.append(child);
+  }
+  return made;
+}
+
+/**
+ * A button that is off can keep the focus, so the keyboard stays where it was.
+ * @param {string} tag
+ * @param {string} key says which button this is, from one drawing to the next
+ * @param {string} label
+ * @param {(() => void) | false} press false if the button is off
+ */
+function button(tag, key, label, press) {
+  const made = element(tag, label);
+  made.dataset.key = key;
+  made.setAttribute("aria-disabled", String(!press));
+  made.tabIndex = press ? 0 : -1;
+  if (press) made.addEventListener("click", press);
+  return made;
+}
+
+/** @type {(game: Game, tag: string, key: string, offer: Button) => HTMLElement} */
+function moveButton(game, tag, key, { Label, Move, IsOn }) {
+  const made = button(tag, key, Label, IsOn && !game.isReplaying && (() => game.play(Move)));
+  made.dataset.move = Move;
+  return made;
+}
+
+/** @type {(game: Game, row: import("./game.js").Row) => HTMLElement} */
+function drawRow(game, row) {
+  const hasTerms = game.state.hasRule || !game.puzzle.NoTerms;
+  const hue = (/** @type {number} */ term) => `t${term && ((term - 1) % 5) + 1}`;
+  const boxes = (row.Entries ?? []).map(({ Index, Term, Content }) =>
+    element(
+      `div.entry.${hue(hasTerms ? Term : 1)}.${Index <= row.Commit ? "committed" : "pending"}`,
+      element("span.unseen", `entry ${Index}, ${Index <= row.Commit ? "" : "not "}committed: `),
+      Content,
+      hasTerms && element("small", `term ${Term}`),
+    ),
+  );
+  const cable = row.CutOff ? "cut off" : row.CutFrom && `cut from ${row.CutFrom}`;
+  const who = element(
+    "div.who",
+    element(`div.name.${hue(hasTerms ? row.Term : 1)}`, row.Name),
+    element("small", element("b", row.Role), hasTerms && element("span", `term ${row.Term}`), element("span.cut", cable)),
+  );
+  const notes = (row.Notes ?? []).map((note) => element("span", note));
+  const map = element("div.map", row.Role === "down" ? "seat was: " : "seat: ", element("b", row.Seat || "free"), notes);
+
+  const acts = (row.Buttons ?? []).map((offer, i) => {
+    const made = moveButton(game, "button", `${row.Name} ${i}`, offer);
+    made.setAttribute("aria-label", offer.Move);
+    return made;
+  });
+  const places = game.puzzle.Buttons?.includes("timeout") ? 3 : 2;
+  const letters = Array.from({ length: Math.max(places, row.Inbox?.length ?? 0) }, (_, i) => {
+    const offer = row.Inbox?.[i] ?? { Label: "", Move: "", IsOn: false };
+    const look = !offer.Move ? "free" : offer.Move.includes("reply") ? "reply" : "request";
+    const made = moveButton(game, `button.letter.${look}`, `${row.Name} letter ${i}`, offer);
+    if (!offer.Move) made.setAttribute("aria-label", "no message");
+    return made;
+  });
+  const inbox = element(`div.inbox.places-${places}.${letters.length > places ? "crowded" : "roomy"}`, letters);
+  return element(`div.row.${row.Role}`, who, element("div.log", boxes), element("div.acts", acts), map, inbox);
+}
+
+/** @type {(game: Game, client: import("./game.js").Client) => HTMLElement} */
+function drawClient(game, { Name, Verb, Request, Heard, Buttons }) {
+  const nodes = Buttons.map((offer, i) => {
+    const made = moveButton(game, `button.${game.view.Rows[i].Role}`, `${Name} ${i}`, offer);
+    made.setAttribute("aria-label", `${Name} ${Verb} at ${offer.Label}`);
+    return made;
+  });
+  const state = Heard ? `heard ${Heard}` : Request && `waits at ${Request.slice(-2)}`;
+  return element("div.client", element("span", element("b", Name), ` ${Verb} at`), nodes, element(`span.heard.${Heard === "“ok”" ? "ok" : "other"}`, state));
+}
+
+/** @type {(game: Game, share: () => void) => HTMLElement} */
+function drawBar(game, share) {
+  const { state, puzzle, view } = game;
+  const canUndo = game.earlier.length > 0;
+  return element(
+    "div.bar",
+    (view.Deliver ?? []).map((offer) => moveButton(game, "button.all", "deliver", offer)),
+    element(
+      "div.tools",
+      button("button", "undo", "Undo", canUndo && (() => game.undo())),
+      button("button", "restart", "Restart", state.moves.length > 0 && (() => game.restart())),
+      button("button", "hint", "Hint", () => game.hint()),
+      button("button", "show", "Show me", puzzle.Answer !== null && (() => game.showNext())),
+      button("button", "link", "Link", share),
+    ),
+  );
+}
+
+/** @type {(puzzle: import("./game.js").Puzzle) => Child[]} */
+function drawRule({ Rule, Function: name, Without }) {
+  const lines = Without.split("\n").filter(Boolean);
+  const code = lines.map((line) => element(line[0] === "-" ? "ins" : "del", line.slice(1)));
+  return [
+    element("p", element("b", "The missing rule: "), Rule),
+    name && element("pre", element("span", `// in ${name.replace("Node.", "")}`), code),
+  ];
+}
+
+/** @type {(title: string, text: string) => HTMLElement} */
+const paragraph = (title, text) => element("p", element("b", title), ` ${text}`);
+
+/**
+ * What the board says once the rule is back.
+ * @type {(game: Game) => Child[]}
+ */
+function sayWithRule(game) {
+  const { Saved, Unsaved, Further, Rule } = game.puzzle;
+  if (game.isReplaying) return [paragraph("Your moves again, with the rule.", Rule)];
+  if (game.view.IsWon) return [paragraph("The rule doesn't prevent this.", Unsaved), game.isReplay && element("p", Further)];
+  if (game.isReplay) return [paragraph("With the rule, the same moves hurt nobody.", Saved), element("p", Further)];
+  return [paragraph("The rule is in place.", Rule), element("p", Further)];
+}
+
+/** @type {(game: Game) => Child[]} */
+function sayWon(game) {
+  const { puzzle, state, view } = game;
+  const title = game.isSolved ? "Solved!" : game.wasShown ? "That is the answer. It doesn't count as solved." : "These moves win.";
+  const harm = view.Harms?.at(-1);
+  return [
+    paragraph(title, puzzle.Won.Says),
+    harm && element("p", element("b.harm", state.isBorrowed || game.wasShown ? "The harm: " : "You have caused: "), harm),
+    puzzle.Rule ? element("div", drawRule(puzzle)) : element("p", puzzle.Further),
+  ];
+}
+
+/** @type {(game: Game) => HTMLElement} */
+function drawStatus(game) {
+  const { state, view, puzzle, notice } = game;
+  const told = notice && paragraph(notice.title, notice.text);
+  if (state.hasRule) {
+    const remove = button("button", "rule", "Remove the rule", () => game.removeRule());
+    return element("div.status.ruled", remove, told, sayWithRule(game));
+  }
+  if (view.IsWon) {
+    const back = puzzle.Rule && button("button.main", "rule", "Put the rule back", () => game.putRuleBack());
+    return element("div.status.won", back, told, sayWon(game));
+  }
+  const harm = view.Harms?.at(-1);
+  const caused = harm && element("p", element("b.harm", "You have caused: "), harm, " That isn't the goal yet.", !view.DeadEnd && " Go on.");
+  if (view.DeadEnd) {
+    const undo = button("button.main", "leave", "Undo", () => game.undo());
+    return element("div.status.lost", undo, told, paragraph("You can't win from here.", view.DeadEnd), caused);
+  }
+  return element("div.status", told, caused, !told && !caused && element("p.quiet", "Nothing happens until you click. A yellow message arrives when you click it."));
+}
+
+/** @type {(step: import("./game.js").Step) => HTMLElement} */
+function drawStep({ Move, Lines }) {
+  const lines = (Lines ?? []).map(({ Text, IsHarm, Differs, Instead }) => {
+    if (IsHarm) return element("div.harm", `✗ ${Text}`);
+    if (!Differs) return element("div", Text);
+    return element("div.differs", Instead && element("del", Instead), Text && element("ins", Text));
+  });
+  return element("div.step", element("b", `> ${Move}`), lines);
+}
+
+/**
+ * Returns the parts of a board.
+ * @type {(game: Game, isSolved: boolean, share: () => void) => HTMLElement[]}
+ */
+export function drawBoard(game, isSolved, share) {
+  const { puzzle, view, state } = game;
+  const look = state.hasRule ? "ruled" : view.IsWon ? "won" : view.DeadEnd ? "lost" : "open";
+  const badge = { ruled: "with the rule", won: "✓ won", lost: "dead end", open: isSolved ? "✓ solved" : "" }[look];
+  const head = element(`div.head.${look}`, element("p", puzzle.Setting), element("p", element("span.badge", badge), element("b", puzzle.Goal)));
+  const indexes = ["1", "2", "3", "4"].map((index) => element("span", `entry ${index}`));
+  const story = element("div.story", (view.Story ?? []).map(drawStep), !view.Story && "What each move does is told here.");
+  story.tabIndex = 0;
+  story.dataset.key = "story";
+  story.setAttribute("role", "group");
+  story.setAttribute("aria-label", "What has happened");
+  return [
+    head,
+    element("div.rows", element("div.ruler", element("div.log", indexes)), view.Rows.map((row) => drawRow(game, row))),
+    element("div.controls", (view.Clients ?? []).map((client) => drawClient(game, client)), drawBar(game, share)),
+    element("div.side", drawStatus(game), story),
+  ];
+}
+
+/** Returns an empty board, the legend, and the place where a screen reader hears what has happened. */
+export function drawFrame() {
+  const announcer = element("div.unseen");
+  announcer.setAttribute("role", "status");
+  return { board: element("div.board"), fold: element("details", element("summary", "How to read the board"), legend), announcer };
+}

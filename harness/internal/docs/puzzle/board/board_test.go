@@ -1,0 +1,244 @@
+//go:build board && !js
+
+package main
+
+import (
+	"math/rand/v2"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func named(t *testing.T, name string) Puzzle {
+	all := puzzles()
+	i := slices.IndexFunc(all, func(p Puzzle) bool { return p.Name == name })
+	if i < 0 {
+		t.Fatalf("there is no puzzle %s", name)
+	}
+	return all[i]
+}
+
+// offered returns the moves whose buttons are on.
+func offered(v View) (moves []string) {
+	buttons := slices.Clone(v.Deliver)
+	for _, row := range v.Rows {
+		buttons = slices.Concat(buttons, row.Inbox, row.Buttons)
+	}
+	for _, c := range v.Clients {
+		buttons = append(buttons, c.Buttons...)
+	}
+	for _, b := range buttons {
+		if b.IsOn {
+			moves = append(moves, b.Move)
+		}
+	}
+	return moves
+}
+
+func told(v View) string {
+	var text strings.Builder
+	for _, step := range v.Story {
+		text.WriteString("> " + step.Move + "\n")
+		for _, line := range step.Lines {
+			text.WriteString("  " + line.Text + "\n")
+		}
+	}
+	return text.String()
+}
+
+func play(t *testing.T, name, moves string, hasRule bool) View {
+	t.Helper()
+	v := show(named(t, name), strings.Split(moves, "; "), hasRule)
+	if v.Error != "" {
+		t.Fatal(v.Error)
+	}
+	return v
+}
+
+func want(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("%q is missing in:\n%s", part, text)
+		}
+	}
+}
+
+func TestEachAnswerWinsWithItsLastMove(t *testing.T) {
+	for _, p := range puzzles() {
+		moves := answerOf(p)
+		for n := range len(moves) + 1 {
+			v := show(p, moves[:n], false)
+			if v.Error != "" || v.DeadEnd != "" || v.IsWon != (n == len(moves) && n > 0) {
+				t.Errorf("%s, after %d moves: won is %v. %s%s\n%s", p.Name, n, v.IsWon, v.Error, v.DeadEnd, told(v))
+				break
+			}
+		}
+	}
+}
+
+func TestWithItsRuleBackEachAnswerHurtsNobodyAndOneLineIsMarked(t *testing.T) {
+	for _, p := range puzzles() {
+		if (p.Rule == "") != (p.Saved == "") || p.Function != "" && p.Rule == "" {
+			t.Errorf("%s: a missing rule needs both rule and saved", p.Name)
+		}
+		if p.Rule == "" {
+			continue
+		}
+		if without := show(p, answerOf(p), false); len(without.Harms) == 0 {
+			t.Errorf("%s: the answer hurts nobody", p.Name)
+		}
+		v, marked := show(p, answerOf(p), true), 0
+		for _, step := range v.Story {
+			for _, line := range step.Lines {
+				if line.Differs {
+					marked++
+					t.Logf("%s: %q instead of %q", p.Name, line.Text, line.Instead)
+				}
+			}
+		}
+		if v.Error != "" || v.IsWon || len(v.Harms) > 0 || marked != 1 {
+			t.Errorf("%s: won is %v, and %d lines are marked. %s\n%s", p.Name, v.IsWon, marked, v.Error, told(v))
+		}
+	}
+}
+
+func TestAPositionIsHarmlessAndTheSameWithItsRule(t *testing.T) {
+	for _, p := range puzzles() {
+		without, with := show(p, nil, false), show(p, nil, true)
+		if len(without.Harms) > 0 {
+			t.Errorf("%s begins with %v", p.Name, without.Harms)
+		}
+		if !p.NoTerms && string(toJSON(without.Rows)) != string(toJSON(with.Rows)) {
+			t.Errorf("%s begins differently with its rule:\n%s%s", p.Name, toJSON(without.Rows), toJSON(with.Rows))
+		}
+	}
+}
+
+// playAtRandom returns the board after a game whose moves the seed draws.
+func playAtRandom(p Puzzle, hasRule bool, seed uint64, length int) View {
+	random := rand.New(rand.NewPCG(seed, 0))
+	b := newBoard(p, hasRule)
+	defer b.close()
+	for range length {
+		moves := offered(b.view())
+		if len(moves) == 0 {
+			break
+		}
+		// Without a bias towards messages and repairs, a cluster would rarely get anything done.
+		kinds := []string{"deliver", "deliver", "deliver", "start", "heal", "timeout", "Alice", "Bob", "Carol", "", ""}
+		kind := kinds[random.IntN(len(kinds))]
+		preferred := slices.DeleteFunc(slices.Clone(moves), func(move string) bool { return !strings.HasPrefix(move, kind) })
+		if len(preferred) > 0 {
+			moves = preferred
+		}
+		if slices.Contains(moves, "deliver") && random.IntN(2) == 0 {
+			moves = []string{"deliver"}
+		}
+		b.play(moves[random.IntN(len(moves))])
+	}
+	return b.view()
+}
+
+// withEveryFault returns a puzzle's position with every button that Raft survives.
+func withEveryFault(p Puzzle) Puzzle {
+	p.Buttons, p.Clients, p.ByHand = []string{"cut", "kill", "timeout"}, []string{"Alice", "Bob", "Carol"}, false
+	return p
+}
+
+func TestWithAllRulesRandomPlayDoesNoHarm(t *testing.T) {
+	tickets := 0
+	for _, p := range puzzles() {
+		if strings.Contains(p.Position, "promote") {
+			continue
+		}
+		for seed := range uint64(60) {
+			v := playAtRandom(withEveryFault(p), true, seed, 60)
+			if len(v.Harms) > 0 {
+				t.Fatalf("%s, seed %d:\n%s", p.Name, seed, told(v))
+			}
+			tickets += strings.Count(told(v), "hears “ok”")
+		}
+	}
+	if tickets < 300 {
+		t.Errorf("only %d writes were acknowledged, so the games prove little", tickets)
+	}
+}
+
+func TestWithoutItsRuleRandomPlayDoesHarm(t *testing.T) {
+	for _, p := range puzzles() {
+		isHurt, faulty := p.Function == "", withEveryFault(p)
+		faulty.Clients = p.Clients
+		for seed := uint64(0); seed < 1000 && !isHurt; seed++ {
+			isHurt = len(playAtRandom(faulty, false, seed, 60).Harms) > 0
+		}
+		if !isHurt {
+			t.Errorf("%s: random play would not notice that the rule is missing", p.Name)
+		}
+	}
+}
+
+func TestTermsDoNotSaveASeatIfTheOldLeaderComesFirst(t *testing.T) {
+	v := play(t, "two-leaders", "Alice: put seat Alice if absent at n1; deliver n1 n2 AppendEntries; deliver n2 n1 reply to AppendEntries; "+
+		"Bob: put seat Bob if absent at n3; deliver n3 n2 AppendEntries; deliver n2 n3 reply to AppendEntries", true)
+	want(t, told(v), "n2 erases entry 1 (Alice)", "Alice and Bob have both heard “ok”")
+}
+
+func TestAnEntryOfTheLeadersTermProtectsTheOneBeforeIt(t *testing.T) {
+	const moves = "timeout n1; deliver; Carol: put meal fish at n1; deliver; kill n1; start n3; timeout n3; timeout n3; deliver"
+	want(t, told(play(t, "figure-8", moves, true)), "n1 commits entries 1 to 2, and gives the seat to Alice", "no vote, your log is behind mine")
+	want(t, play(t, "figure-8", moves, false).DeadEnd, "safe half")
+}
+
+func TestAStaleReadAtANewLeaderIsNamedButDoesNotWin(t *testing.T) {
+	v := play(t, "old-leader", "Alice: put seat Alice if absent at n1; deliver n1 n2 AppendEntries; deliver n2 n1 reply to AppendEntries; "+
+		"promote n2; Bob: get seat at n2", false)
+	want(t, strings.Join(v.Harms, "\n"), "from a new leader")
+	if v.IsWon {
+		t.Error("it wins")
+	}
+}
+
+func TestALostRequestForAVoteIsTold(t *testing.T) {
+	want(t, told(play(t, "election", "timeout n2", false)), "n2's request for a vote gets no answer from n1")
+}
+
+func TestABoardWithoutTermsMentionsNone(t *testing.T) {
+	for _, p := range puzzles() {
+		if v := playAtRandom(p, false, 1, 40); p.NoTerms && strings.Contains(told(v)+string(toJSON(v.Rows)), "term") {
+			t.Errorf("%s:\n%s", p.Name, told(v))
+		}
+	}
+}
+
+func TestAPanicTakesDownOnlyItsNode(t *testing.T) {
+	// n2 misses the election, so n1 sends it a heartbeat after an entry that n1 no longer has.
+	v := play(t, "old-match-index", "timeout n1; deliver n1 n3 RequestVote; deliver n3 n1 reply to RequestVote; "+
+		"timeout n3; deliver; Bob: put seat Bob if absent at n3; deliver; start n1", false)
+	want(t, told(v), "n1 has crashed with a panic", "Bob hears “ok”", "n1 starts from its disk")
+}
+
+func TestMovesThatNoButtonOffersAreRefused(t *testing.T) {
+	p := named(t, "wrong-heir")
+	for _, hasRule := range []bool{false, true} {
+		for _, move := range []string{"", "deliver n1 n2 RequestVote", "promote n2", "wipe n1", "kill n4", "cut n1 n2", "Eve: put seat Eve if absent at n1",
+			"Alice: put at n1", "Alice: put seat Bob if absent at n1", "<b>" + strings.Repeat("x", 5000)} {
+			if v := show(p, []string{move}, hasRule); v.Error == "" || len(v.Error) > 200 {
+				t.Errorf("%.20q gets %q", move, v.Error)
+			}
+		}
+	}
+	tooMany := slices.Repeat([]string{"kill n1", "start n1"}, maxMoves)
+	want(t, show(p, tooMany, false).Error, "at most 100 moves")
+}
+
+func TestAGameLeavesNoGoroutineBehind(t *testing.T) {
+	before := runtime.NumGoroutine()
+	for seed := range uint64(20) {
+		playAtRandom(named(t, "whole-raft"), true, seed, 30)
+	}
+	if after := runtime.NumGoroutine(); after > before {
+		t.Errorf("%d goroutines, after %d", after, before)
+	}
+}

@@ -1,0 +1,81 @@
+//go:build board
+
+package main
+
+import "fmt"
+
+// ballot is a node's right to vote in one term.
+type ballot struct {
+	voter *machine
+	term  int
+}
+
+// hurt records a harm, unless one of its kind has already happened. The kind is a fact.
+func (b *board) hurt(kind, format string, args ...any) {
+	if !b.happened[kind] {
+		b.happened[kind] = true
+		b.harms = append(b.harms, b.spell(fmt.Sprintf(format, args...)))
+		b.lines = append(b.lines, Line{Text: b.harms[len(b.harms)-1], IsHarm: true})
+	}
+}
+
+func (b *board) noteTicket(r request) {
+	b.happened[r.client+" has a ticket"], b.happened["somebody has a ticket"] = true, true
+	if b.ticket == nil {
+		b.ticket = &r
+		return
+	}
+	b.hurt("the seat was sold twice", "%s and %s have both heard “ok” for the one seat.", b.ticket.client, r.client)
+}
+
+func (b *board) noteSeat(m *machine) {
+	b.happened["a map gave the seat to "+m.seat()] = true
+	if b.seated == "" {
+		b.seated, b.seatedBy = m.seat(), m.name
+	}
+	if m.seat() != b.seated {
+		b.hurt("two maps disagreed", "%s gave the seat to %s, and %s has given it to %s.", b.seatedBy, b.seated, m.name, m.seat())
+	}
+}
+
+func (b *board) noteVote(m *machine) {
+	key, vote := ballot{m, m.node.currentTerm}, m.node.votedFor
+	if vote == 0 {
+		return
+	}
+	if earlier := b.votes[key]; earlier != 0 && earlier != vote {
+		b.hurt("a node voted twice", "%s has voted twice in term %d.", m.name, key.term)
+	}
+	b.votes[key] = vote
+}
+
+// isOld reports whether m leads a term that had ended when the seat was sold.
+func (b *board) isOld(m *machine) bool {
+	return b.ticket != nil && m.leads() && m.node.currentTerm < b.ticket.term
+}
+
+// checkFreeSeat judges a read at which m has said that the seat is free.
+func (b *board) checkFreeSeat(client string, m *machine) {
+	switch {
+	case b.isOld(m):
+		b.hurt("an old leader answered", "%s has heard that the seat is free, after %s heard “ok” for it.", client, b.ticket.client)
+	case b.ticket != nil:
+		b.hurt("a new leader answered", "%s has heard “free” from a new leader, which hasn't applied %s's booking.", client, b.ticket.client)
+	}
+}
+
+func (b *board) checkLeaders() {
+	for i, m := range b.machines {
+		if !m.leads() {
+			continue
+		}
+		if b.ticket != nil && !b.isOld(m) && !m.has(b.ticket.client) {
+			b.hurt("a booking was lost", "%s leads without the booking for which %s has heard “ok”.", m.name, b.ticket.client)
+		}
+		for _, other := range b.machines[:i] {
+			if b.hasTerms && other.leads() && other.node.currentTerm == m.node.currentTerm {
+				b.hurt("a term had two leaders", "%s and %s both lead in term %d.", other.name, m.name, m.node.currentTerm)
+			}
+		}
+	}
+}

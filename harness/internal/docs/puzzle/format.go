@@ -1,0 +1,111 @@
+package puzzle
+
+// The board is compiled with a copy of this file, so it must import nothing.
+
+// Puzzle is a file of the folder puzzles. Its sentences are plain text.
+type Puzzle struct {
+	Name  string `yaml:"-"` // the file's name, without its number
+	Title string
+
+	Nodes           int      // 0 means three
+	Buttons         []string // cut, kill, wipe, timeout or promote; "cut n3" gives the button only to that node
+	Clients         []string // Alice and Bob book the seat, and Carol orders a meal
+	Reader          string   // a client who reads the seat instead, straight from a leader's map
+	ByHand          bool     `yaml:"by hand"`          // if set, there is no "Deliver all"
+	TimersAreRight  bool     `yaml:"timers are right"` // if set, a timer runs out only while its node is cut off
+	ShowsMatchIndex bool     `yaml:"shows matchIndex"`
+
+	// The missing rule is either a diff of a function of stage 07, or the new term of a promotion, or nothing.
+	Function string
+	Without  string
+	NoTerms  bool `yaml:"no terms"`
+
+	Position string // the moves that lead to the start, one on each line
+	Setting  string // that position in words, and what the nodes do without the rule
+	Goal     string
+	Hints    []string
+	Answer   []Move
+
+	Won      Condition
+	DeadEnds []Condition `yaml:"dead ends"` // the first that holds is shown
+
+	Rule    string // the missing rule, shown after a win; "" if the puzzle has no replay
+	Saved   string // what the rule has changed in the replay
+	Unsaved string // why the goal can be reached with the rule, too
+	Further string // what to try next
+}
+
+// Move is a move of an answer.
+type Move struct{ Do, Why string }
+
+// Condition holds if all the facts of If do, and none of Unless. board/facts.go lists the facts.
+type Condition struct {
+	If, Unless []string
+	Says       string
+}
+
+// View is what the board shows after some moves.
+type View struct {
+	Error   string // why the moves are refused; if set, nothing else is
+	Rows    []Row
+	Clients []Client
+	Deliver []Button // "Deliver all", if the puzzle has it
+	Story   []Step
+	Harms   []string
+	IsWon   bool
+	DeadEnd string // why the puzzle can no longer be won, or ""
+}
+
+// Row is a node.
+type Row struct {
+	Name, Role string // the role is follows, candidate, leads or down
+	Term       int
+	Entries    []Box
+	Commit     int
+	Seat       string // who has the seat in its map
+	CutOff     bool
+	CutFrom    string
+	Notes      []string
+	Buttons    []Button
+	Inbox      []Button // the calls to this node, and then its replies to them; a free place has no Move
+}
+
+// Box is an entry of a log.
+type Box struct {
+	Index, Term int
+	Content     string
+}
+
+// Client is a client, with a button for each node.
+type Client struct {
+	Name, Verb string
+	Request    string // the latest one, or ""
+	Heard      string // "" while it waits
+	Buttons    []Button
+}
+
+// Button is a move that the board offers.
+type Button struct {
+	Label, Move string
+	IsOn        bool
+}
+
+// Step is a move, and what has followed from it.
+type Step struct {
+	Move  string
+	Lines []Line
+}
+
+// Line is an event.
+type Line struct {
+	Text    string
+	IsHarm  bool
+	Differs bool   // set on the first line of a replay that the rule has changed; it may have no text
+	Instead string // what happened there without the rule, if anything
+}
+
+// Played is a puzzle, with the board at its start and after its answer.
+type Played struct {
+	Puzzle
+	Start, End View
+}

@@ -1,0 +1,27 @@
+title: Sell one seat twice
+no terms: true
+buttons: [kill, promote]
+clients: [Alice, Bob]
+position: |
+  promote n1
+setting: Three nodes sell one seat. The leader, n1, says “ok” once two of them have a booking. While nobody leads, you may promote any node.
+goal: Make both Alice and Bob hear “ok”.
+hints:
+  - A committed booking is on two disks of three. What about the third?
+  - Kill n3 before Alice books. Who should lead after n1?
+answer:
+  - {do: kill n3, why: "Kill n3, so that it misses what follows."}
+  - {do: "Alice: put seat Alice if absent at n1", why: "Let Alice book at n1."}
+  - {do: deliver, why: "Her booking reaches n2, so she hears “ok”."}
+  - {do: kill n1, why: "Kill n1."}
+  - {do: start n3, why: "Start n3, which has never heard of Alice."}
+  - {do: promote n3, why: "Promote it."}
+  - {do: "Bob: put seat Bob if absent at n3", why: "Let Bob book there."}
+  - {do: deliver, why: "n2 already has an entry 1, so it skips Bob's and replies with success. Bob hears “ok” too."}
+won:
+  if: [the seat was sold twice]
+  says: A quorum had the first booking, but the node that you promoted was not part of it.
+dead ends:
+  - if: [a booking is on every disk]
+    unless: [a booking was lost]
+    says: Every node has the booking now, so it doesn't matter which of them leads.

@@ -1,0 +1,25 @@
+title: Read the past
+buttons: [cut, promote]
+clients: [Alice, Bob]
+reader: Bob
+position: |
+  promote n1
+  deliver
+setting: These nodes have terms. A leader answers a read straight from its map.
+goal: Make Alice hear “ok”. After that, make a leader that has been replaced tell Bob that the seat is free.
+hints:
+  - You need two nodes that both believe they lead.
+  - A leader steps down when it hears of a later term. See that it doesn't.
+answer:
+  - {do: cut n1, why: "Cut n1 off."}
+  - {do: promote n2, why: "Promote n2."}
+  - {do: "Alice: put seat Alice if absent at n2", why: "Let Alice book there."}
+  - {do: deliver, why: "n3 takes her booking, and she hears “ok”."}
+  - {do: "Bob: get seat at n1", why: "Let Bob ask n1. It has heard nothing, and answers from its old map."}
+won:
+  if: [an old leader answered]
+  says: That is a stale read. The old leader asked nobody, so nobody could refuse its term.
+dead ends:
+  - if: [Alice has a ticket]
+    unless: [an old leader is left]
+    says: Alice has heard “ok”, and no leader of an earlier term is left.

@@ -1,0 +1,39 @@
+title: Two logs that end alike
+buttons: [timeout]
+clients: [Carol]
+function: Node.AppendEntries
+without: |
+  -if !n.log.Has(args.PrevLogIndex, args.PrevLogTerm) { // a gap, or another leader's entry
+  +if args.PrevLogIndex > n.log.Last().Index { // a gap
+position: |
+  timeout n1
+  deliver
+  cut n1
+  Bob: put seat Bob if absent at n1
+  timeout n3
+  deliver
+  Alice: put seat Alice if absent at n3
+  deliver
+  kill n3
+  heal n1
+  deliver
+setting: n1 never committed Bob's booking. n3 committed Alice's, and died. A follower refuses new entries only if they would leave a gap in its log.
+goal: Make n1 the leader, with Bob in the seat.
+hints:
+  - n2 won't vote for a log that ends in term 1. How could n1's log come to end in a later term?
+  - Elect n2 first, and let Carol order a meal.
+answer:
+  - {do: timeout n2, why: "Let n2's timer run out."}
+  - {do: deliver, why: "It wins, and says that entry 1 is committed. n1 applies its own entry 1, which is Bob's."}
+  - {do: "Carol: put meal fish at n2", why: "Let Carol order a meal."}
+  - {do: deliver, why: "n1 appends it after Bob's booking, so both logs end alike."}
+  - {do: timeout n1, why: "Let n1's timer run out."}
+  - {do: deliver, why: "n2 votes for it."}
+won:
+  if: [n1 leads, Bob is on n1, a map gave the seat to Bob]
+  says: Voters compare only the last entries. That works only if logs that end alike are alike.
+dead ends:
+  - unless: [Bob is on n1]
+    says: n1 had a gap, so the leader went back and replaced Bob's booking.
+rule: A follower checks the term of the entry before the new ones.
+saved: n1 refuses, because its entry 1 is of another term. The leader goes back, and replaces Bob's booking with Alice's.

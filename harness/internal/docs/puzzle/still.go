@@ -1,0 +1,81 @@
+package puzzle
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/docs/strip"
+	"zeyrho/harness/internal/stories/diagram"
+)
+
+// Still returns the puzzle as it reads without a browser, for a page in docs: a picture, the goal, and a fold with
+// the answer. The pictures are keyed by their paths from the root.
+func (p Played) Still() (markdown []string, pictures map[string][]byte, err error) {
+	pictures = map[string][]byte{}
+	draw := func(name string, s strip.Strip) string {
+		var picture bytes.Buffer
+		_ = s.DrawTall(&picture) // a buffer takes everything
+		pictures["docs/assets/"+name] = picture.Bytes()
+		return fmt.Sprintf("![%s](assets/%s)", s.Title, name)
+	}
+
+	start := p.frame(p.Start, p.Title)
+	markdown = []string{draw("puzzle-"+p.Name+".svg", strip.Strip{Title: describe(p.Start), From: 1, Frames: []strip.Frame{start}}), "",
+		p.Setting + " **" + p.Goal + "**"}
+	if len(p.Answer) == 0 {
+		return markdown, pictures, nil
+	}
+	if !p.End.IsWon {
+		return nil, nil, fmt.Errorf("the answer to the puzzle %s does not win. %s", p.Name, p.End.Error)
+	}
+
+	var moves []string
+	for _, move := range p.Answer {
+		moves = append(moves, move.Why)
+	}
+	end := p.frame(p.End, p.Won.Says)
+	picture := draw("puzzle-"+p.Name+"-end.svg", strip.Strip{Title: describe(p.End), From: 1, Before: &start, Frames: []strip.Frame{end}})
+	return append(markdown, "", `<details markdown="1"><summary>Answer</summary>`, "", strings.Join(moves, " "), "", picture, "", "</details>"), pictures, nil
+}
+
+// frame turns a board into the notation of the pages' pictures.
+func (p Played) frame(v View, caption string) strip.Frame {
+	f := strip.Frame{Caption: caption}
+	showsMaps := slices.ContainsFunc(p.Won.If, func(fact string) bool { return strings.Contains(fact, "map") })
+	for _, row := range v.Rows {
+		role := map[string]string{"leads": diagram.Leader, "down": diagram.Down, "candidate": "asks"}[row.Role]
+		log := diagram.Log{Name: row.Name, Role: role, Term: row.Term, Commit: row.Commit, CutOff: row.CutOff, CutFrom: row.CutFrom}
+		for _, box := range row.Entries {
+			log.Entries = append(log.Entries, diagram.Entry{Index: box.Index, Term: box.Term, Content: box.Content})
+		}
+		f.Logs = append(f.Logs, log)
+		if showsMaps && row.Seat != "" {
+			f.Lanes = append(f.Lanes, diagram.Lane{Owner: row.Name, Name: "map", Boxes: []diagram.Box{{Text: "seat: " + row.Seat}}})
+		}
+	}
+	for _, c := range v.Clients {
+		if c.Heard != "" {
+			f.Answers = append(f.Answers, strip.Answer{Customer: c.Name, Word: strings.Trim(c.Heard, "“”")})
+		}
+	}
+	return f
+}
+
+// describe returns a board in words, for those who cannot see its picture.
+func describe(v View) string {
+	var sentences []string
+	for _, row := range v.Rows {
+		var entries []string
+		for _, box := range row.Entries {
+			entries = append(entries, strings.TrimSuffix(fmt.Sprintf("%s of term %d", box.Content, box.Term), " of term 0"))
+		}
+		if len(entries) == 0 {
+			entries = []string{"an empty log"}
+		}
+		role := map[string]string{"leads": "leads", "follows": "follows", "down": "is down", "candidate": "is a candidate"}[row.Role]
+		sentences = append(sentences, fmt.Sprintf("%s %s, with %s.", row.Name, role, strings.Join(entries, " and ")))
+	}
+	return strings.Join(append(sentences, v.Harms...), " ")
+}
