@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/docs/play"
+	"zeyrho/harness/internal/docs/puzzle"
 	"zeyrho/harness/internal/rig/feature"
 )
 
@@ -45,6 +46,8 @@ func (ch *changeSet) inputs(p *page, b block) []string {
 			return []string{"*"} // the check will say what is wrong
 		}
 		return append(ch.storyInputs(written.Story), "docs/plays/"+d.arg+".yml", "docs/assets/play-"+d.arg+"-*")
+	case "puzzle":
+		return []string{puzzle.Stage, "harness/internal/docs/puzzle", "docs/assets/puzzle-*"}
 	case "drawn":
 		return append(ch.commandInputs(p, d.arg), b.body...)
 	case "judge":

@@ -18,7 +18,7 @@ type directive struct {
 
 func (d directive) String() string { return strings.TrimSuffix(d.verb+": "+d.arg, ": ") }
 
-// A block is a fenced block of a page, or all that stands between the two comments of a play.
+// A block is a fenced block of a page, or all that stands between the two comments of a play or a puzzle.
 type block struct {
 	line      int    // line number of its opening fence, from 1
 	info      string // the word after the fence: its language
@@ -50,10 +50,8 @@ var (
 	fence  = regexp.MustCompile("^([ \t]*)(`{3,}|~{3,})[ \t]*([^` ]*)[^`]*$")
 	option = regexp.MustCompile(`^([a-z]+)(?::\s*(.*))?$`)
 
-	playBegins = regexp.MustCompile(`^<!-- play: (\S+) -->$`)
+	stillBegins = regexp.MustCompile(`^<!-- (play|puzzle): (\S+) -->$`)
 )
-
-const playEnds = "<!-- /play -->"
 
 // verbs lists the directives, and options lists what may follow a directive's first line.
 var verbs, options = []string{"code", "edit", "python", "story", "run", "shell", "judge", "sketch", "piece", "try"}, []string{"mask", "exit", "server", "only", "store", "above", "launch", "unfinished"}
@@ -62,12 +60,13 @@ var verbs, options = []string{"code", "edit", "python", "story", "run", "shell",
 func parsePage(path, text string) (*page, error) {
 	p := &page{path: path, lines: strings.Split(text, "\n")}
 	for i := 0; i < len(p.lines); i++ {
-		if m := playBegins.FindStringSubmatch(p.lines[i]); m != nil {
-			length := slices.Index(p.lines[i+1:], playEnds)
+		if m := stillBegins.FindStringSubmatch(p.lines[i]); m != nil {
+			end := "<!-- /" + m[1] + " -->"
+			length := slices.Index(p.lines[i+1:], end)
 			if length < 0 {
-				return nil, fmt.Errorf("%s:%d: the play lacks its %s", path, i+1, playEnds)
+				return nil, fmt.Errorf("%s:%d: the %s lacks its %s", path, i+1, m[1], end)
 			}
-			b := block{line: i + 1, from: i + 1, to: i + 1 + length, directive: &directive{verb: "play", arg: m[1]}}
+			b := block{line: i + 1, from: i + 1, to: i + 1 + length, directive: &directive{verb: m[1], arg: m[2]}}
 			b.body = p.lines[b.from:b.to]
 			p.blocks = append(p.blocks, b)
 			i = b.to

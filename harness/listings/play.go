@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"maps"
 	"os"
 	"path"
@@ -12,6 +13,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/docs/play"
+	"zeyrho/harness/internal/docs/puzzle"
 )
 
 // still returns what a play directive names, and checks its pictures.
@@ -28,6 +30,24 @@ func (c *checker) still(ctx context.Context, p *page, b block) ([]string, error)
 		c.checkPicture(p, b.line, name, still.Pictures[name])
 	}
 	return still.Markdown, nil
+}
+
+// puzzle returns what a puzzle directive names, and checks its pictures.
+func (c *checker) puzzle(p *page, b block) (markdown []string, err error) {
+	if c.puzzles == nil {
+		if c.puzzles, err = puzzle.Play(c.root); err != nil {
+			return nil, err
+		}
+	}
+	i := slices.IndexFunc(c.puzzles, func(played puzzle.Played) bool { return played.Name == b.directive.arg })
+	if i < 0 {
+		return nil, fmt.Errorf("there is no puzzle %s in harness/internal/docs/puzzle/puzzles", b.directive.arg)
+	}
+	markdown, pictures, err := c.puzzles[i].Still()
+	for _, name := range slices.Sorted(maps.Keys(pictures)) {
+		c.checkPicture(p, b.line, name, pictures[name])
+	}
+	return markdown, err
 }
 
 var drawn = regexp.MustCompile(`^<!--\s*drawn:\s*(.*?)\s*-->$`)

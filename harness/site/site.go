@@ -10,7 +10,8 @@
 //   - the matrix is a table, with the question of each scenario;
 //   - the harness's output is coloured, and its long lines wrap;
 //   - in a story's transcript each kind of line has a look of its own, and a run without its rule says so;
-//   - a link to a tour of the playground starts it, and a page can embed a tour.
+//   - a link to a tour of the playground starts it, and a page can embed a tour;
+//   - every puzzle is a board.
 //
 // mkdocs builds the site from that copy, with the templates in theme/. PruneIndex then takes the
 // answers out of its search. mkdocs_hook.py makes mkdocs call both. source_hook.py speeds up the
@@ -43,7 +44,7 @@ type Site struct {
 	recordings []recording
 }
 
-// Write makes the copy. If only the text has changed, the playground and the pages of runs stay as they are.
+// Write makes the copy. If only the text has changed, the playground, the boards and the pages of runs stay as they are.
 func (s *Site) Write(onlyText bool) error {
 	if err := s.survey(); err != nil {
 		return err
@@ -56,6 +57,7 @@ func (s *Site) Write(onlyText bool) error {
 	}
 	var all errgroup.Group
 	all.Go(func() error { return s.make("play.html", s.Play) })
+	all.Go(s.writeBoard)
 	all.Go(s.writeRuns)
 	all.Go(s.writePages)
 	return all.Wait()

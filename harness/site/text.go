@@ -40,6 +40,7 @@ func division(class, markdown string) string {
 
 // text converts a page. Its name is the one it has on the site.
 func (s *Site) text(name, text string) string {
+	text = embedPuzzles(name, text)
 	page := next.ReplaceAllString(s.lines(name, embedTours(name, markFolds(name, s.layOutPlays(name, text)))), `<p class="next" markdown="1">$0</p>`)
 	page = forBuilders.ReplaceAllString(page, division("small-print", "$0"))
 	page = standing.ReplaceAllString(page, `<p class="standing">$1<progress value="$2" max="$3" aria-hidden="true"></progress></p>`)
@@ -48,7 +49,7 @@ func (s *Site) text(name, text string) string {
 		page = "---\ntitle: Learn distributed systems with a key-value store in eight steps\nhide: [navigation, toc]\n---\n" + page
 	case "glossary.md":
 		page = headEntries(page)
-	case "matrix.md", "last-page.md", "playground.md": // they need the room
+	case "matrix.md", "last-page.md", "playground.md", "puzzles.md": // they need the room
 		page = "---\nhide: [toc]\n---\n" + page
 	}
 	if exercisePage.MatchString(name) {

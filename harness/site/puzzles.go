@@ -1,0 +1,33 @@
+package site
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+
+	"zeyrho/harness/internal/docs/puzzle"
+)
+
+// stillPuzzle matches a puzzle's name, and then its picture and its goal. The fold with the answer follows.
+var stillPuzzle = regexp.MustCompile(`(?m)^<!-- puzzle: (\S+) -->\n(.+\n\n.+\n)`)
+
+// embedPuzzles wraps each puzzle's picture and goal in an element, in whose place board.js draws a board.
+func embedPuzzles(page, text string) string {
+	if !stillPuzzle.MatchString(text) {
+		return text
+	}
+	text = stillPuzzle.ReplaceAllString(text, "<div class=\"puzzle\" data-puzzle=\"$1\" markdown=\"1\">\n\n$2\n</div>\n")
+	return fmt.Sprintf("%s\n<script src=%q></script>\n", text, relative(page, "assets/board.js"))
+}
+
+// writeBoard writes the boards' scripts, if the documents have puzzles.
+func (s *Site) writeBoard() error {
+	if _, err := s.read("docs/puzzles.md"); err != nil {
+		return nil
+	}
+	board, engine, err := puzzle.Scripts(s.Root)
+	if err != nil {
+		return err
+	}
+	return errors.Join(s.put("assets/board.js", board), s.put("assets/board-engine.js", engine))
+}
