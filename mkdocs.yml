@@ -108,6 +108,7 @@ nav:
           - "Build 08: Transactions": from-scratch/08-transactions.md
       - "The last page: a distributed lock": last-page.md
   - Electives:
+      - Raft puzzles: puzzles.md
       - Membership changes: members.md
       - Sharding:
           - Sharding: 08-partitions.md
