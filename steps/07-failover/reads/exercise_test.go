@@ -182,7 +182,9 @@ func TestTheLeadersClockMayShowAnotherTime(t *testing.T) {
 	c.run(10*time.Millisecond, answersAndEntriesForN3)
 
 	r := c.read(3, reads.Linearizable)
-	c.Arrive(late...)
+	for _, m := range late {
+		c.Arrive(m)
+	}
 	c.run(time.Second, none)
 	if first.replies == 0 {
 		t.Fatal("n3's clock is half a second behind the leader's, and a read at n3 gets no answer.\n" + advice)
