@@ -28,7 +28,16 @@ lint() {
 	check modules 'Run go mod tidy, here and in exercises/real-systems.' both cached env GOFLAGS=-mod=mod go mod tidy -diff
 	check staticcheck '' both linter staticcheck ./...
 	check revive '' both linter revive -config "$scripts/revive.toml" -set_exit_status ./...
+	check board '' lint_board
 }
+
+# The puzzles' board compiles only together with stage 07, of which it leaves some functions unused.
+lint_board() (
+	go run ./harness/internal/docs/puzzle/page -sources "$TMPDIR/board" && cd "$TMPDIR/board" || exit
+	GOOS=js GOARCH=wasm go vet . && go vet . &&
+		linter staticcheck -checks inherit,-U1000 . &&
+		linter revive -config "$scripts/revive.toml" -set_exit_status .
+)
 
 run_with_one_alone() { # FLAG, PACKAGES, THE ONE
 	run "$1" "$(echo "$2" | grep -vx "$3")"

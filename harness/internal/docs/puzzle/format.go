@@ -51,6 +51,7 @@ type View struct {
 	Clients []Client
 	Deliver []Button // "Deliver all", if the puzzle has it
 	Story   []Step
+	Tickets []string // the clients who have heard “ok” for the seat, in that order
 	Harms   []string
 	IsWon   bool
 	DeadEnd string // why the puzzle can no longer be won, or ""

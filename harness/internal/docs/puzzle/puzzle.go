@@ -46,6 +46,9 @@ var keptParts = map[string][]string{
 // goStatement matches what the board must schedule itself, so that moves replay exactly and a panic can be caught.
 var goStatement = regexp.MustCompile(`(?m)^(\t+)go (.+)$`)
 
+// boardTag removes the build tag that keeps the go command away from the board while it lacks the stage.
+var boardTag = strings.NewReplacer("//go:build board && ", "//go:build ", "//go:build board\n\n", "")
+
 // All returns the puzzles, the easiest first.
 func All() (all []Puzzle, err error) {
 	names, _ := fs.Glob(files, "puzzles/*.yml") // the pattern is valid
@@ -71,7 +74,6 @@ func embedded(name string) string {
 }
 
 // Assemble writes a module into dir: the board, and the stage with a switch at each rule that a puzzle lacks.
-// It compiles with the tag board.
 func Assemble(root, dir string) error {
 	all, err := All()
 	if err != nil {
@@ -83,7 +85,7 @@ func Assemble(root, dir string) error {
 	}
 	own, _ := fs.Glob(files, "board/*.go") // the pattern is valid
 	for _, name := range own {
-		sources[path.Base(name)] = embedded(name)
+		sources[path.Base(name)] = boardTag.Replace(embedded(name))
 	}
 	list, _ := json.Marshal(all) // it has only strings, numbers and booleans
 	sources["puzzles.json"] = string(list)
@@ -181,7 +183,7 @@ func withBoard(root string, use func(dir string) error) error {
 func Play(root string) (played []Played, err error) {
 	err = withBoard(root, func(dir string) error {
 		var said bytes.Buffer
-		run := exec.Command("go", "run", "-buildvcs=false", "-tags=board", ".")
+		run := exec.Command("go", "run", "-buildvcs=false", ".")
 		run.Dir, run.Env, run.Stderr = dir, append(os.Environ(), "GOWORK=off"), &said
 		text, err := run.Output()
 		if err != nil {

@@ -31,7 +31,7 @@ func Scripts(root string) (board, engine string, err error) {
 	board = fmt.Sprintf("(() => {\n\"use strict\";\n%s\nstart(%s, %s);\n})();\n", moduleSyntax.ReplaceAllString(modules, ""), puzzles, style)
 
 	err = withBoard(root, func(dir string) error {
-		program, glue, err := wasm.Build(dir, "board", ".")
+		program, glue, err := wasm.Build(dir, "", ".")
 		engine = fmt.Sprintf("%s\nglobalThis.zeyrhoProgram = %q;\n", glue, base64.StdEncoding.EncodeToString(program))
 		return err
 	})

@@ -21,7 +21,10 @@ func (p Played) Still() (markdown []string, pictures map[string][]byte, err erro
 		return fmt.Sprintf("![%s](assets/%s)", s.Title, name)
 	}
 
-	start := p.frame(p.Start, p.Title)
+	start := p.frame(p.Start, p.Title+".")
+	if !slices.ContainsFunc(p.Start.Rows, func(row Row) bool { return len(row.Entries) > 0 }) {
+		start.Caption += " The logs are empty."
+	}
 	markdown = []string{draw("puzzle-"+p.Name+".svg", strip.Strip{Title: describe(p.Start), From: 1, Frames: []strip.Frame{start}}), "",
 		p.Setting + " **" + p.Goal + "**"}
 	if len(p.Answer) == 0 {
@@ -55,8 +58,11 @@ func (p Played) frame(v View, caption string) strip.Frame {
 			f.Lanes = append(f.Lanes, diagram.Lane{Owner: row.Name, Name: "map", Boxes: []diagram.Box{{Text: "seat: " + row.Seat}}})
 		}
 	}
+	for _, client := range v.Tickets {
+		f.Answers = append(f.Answers, strip.Answer{Customer: client, Word: "ok"})
+	}
 	for _, c := range v.Clients {
-		if c.Heard != "" {
+		if c.Heard != "" && c.Heard != "“ok”" {
 			f.Answers = append(f.Answers, strip.Answer{Customer: c.Name, Word: strings.Trim(c.Heard, "“”")})
 		}
 	}

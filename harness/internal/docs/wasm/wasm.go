@@ -12,9 +12,9 @@ import (
 	"strings"
 )
 
-// Build compiles a package with a build tag, from the folder dir. It returns the program, compressed
+// Build compiles a package from the folder dir, with the build tags in tags. It returns the program, compressed
 // with gzip, and the script with which Go starts a program in a browser.
-func Build(dir, tag, pkg string) (program []byte, glue string, err error) {
+func Build(dir, tags, pkg string) (program []byte, glue string, err error) {
 	out, err := os.MkdirTemp("", "wasm")
 	if err != nil {
 		return nil, "", err
@@ -22,7 +22,7 @@ func Build(dir, tag, pkg string) (program []byte, glue string, err error) {
 	defer os.RemoveAll(out)
 	file := filepath.Join(out, "main.wasm")
 	// Inlining makes the program larger by a fifteenth, and nobody would notice the speed.
-	build := exec.Command("go", "build", "-buildvcs=false", "-trimpath", "-tags="+tag, "-gcflags=all=-l", "-ldflags=-s -w", "-o", file, pkg)
+	build := exec.Command("go", "build", "-buildvcs=false", "-trimpath", "-tags="+tags, "-gcflags=all=-l", "-ldflags=-s -w", "-o", file, pkg)
 	build.Dir, build.Env = dir, append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOWORK=off")
 	if said, err := build.CombinedOutput(); err != nil {
 		return nil, "", fmt.Errorf("go build for js/wasm: %w\n%s", err, said)

@@ -6,8 +6,12 @@
  * @typedef {Node | string | false | null | undefined} Child
  */
 
+/** How many entries a log can have. */
+const logLength = 4;
+
 const legend =
   "A box is an entry. It is dashed until its node knows that it is committed, and applies it to its map, which says who has the seat. " +
+  "If the node erases an entry that it has applied, its map keeps the effect, so a solid box can stand next to a map that disagrees. " +
   "A ring marks a leader. Each message stands in the row of the node that is asked, and turns into that node's reply. " +
   "There is no clock: a leader always has a message under way to a follower that lacks something, " +
   "and a heartbeat appears only if it would change something. A log has room for four entries.";
@@ -61,14 +65,25 @@ function drawRow(game, row) {
       hasTerms && element("small", `term ${Term}`),
     ),
   );
+  while (boxes.length < logLength) boxes.push(element("div.entry.none"));
   const cable = row.CutOff ? "cut off" : row.CutFrom && `cut from ${row.CutFrom}`;
   const who = element(
     "div.who",
     element(`div.name.${hue(hasTerms ? row.Term : 1)}`, row.Name),
-    element("small", element("b", row.Role), hasTerms && element("span", `term ${row.Term}`), element("span.cut", cable)),
+    element(
+      "small",
+      element("b", row.Role),
+      hasTerms && element("span", `term ${row.Term}`),
+      element("span.cut", cable),
+    ),
   );
   const notes = (row.Notes ?? []).map((note) => element("span", note));
-  const map = element("div.map", row.Role === "down" ? "seat was: " : "seat: ", element("b", row.Seat || "free"), notes);
+  const map = element(
+    "div.map",
+    row.Role === "down" ? "seat was: " : "seat: ",
+    element("b", row.Seat || "free"),
+    notes,
+  );
 
   const acts = (row.Buttons ?? []).map((offer, i) => {
     const made = moveButton(game, "button", `${row.Name} ${i}`, offer);
@@ -83,8 +98,18 @@ function drawRow(game, row) {
     if (!offer.Move) made.setAttribute("aria-label", "no message");
     return made;
   });
-  const inbox = element(`div.inbox.places-${places}.${letters.length > places ? "crowded" : "roomy"}`, letters);
-  return element(`div.row.${row.Role}`, who, element("div.log", boxes), element("div.acts", acts), map, inbox);
+  const inbox = element(
+    `div.inbox.places-${places}.${letters.length > places ? "crowded" : "roomy"}`,
+    letters,
+  );
+  return element(
+    `div.row.${row.Role}`,
+    who,
+    element("div.log", boxes),
+    element("div.acts", acts),
+    map,
+    inbox,
+  );
 }
 
 /** @type {(game: Game, client: import("./game.js").Client) => HTMLElement} */
@@ -95,7 +120,12 @@ function drawClient(game, { Name, Verb, Request, Heard, Buttons }) {
     return made;
   });
   const state = Heard ? `heard ${Heard}` : Request && `waits at ${Request.slice(-2)}`;
-  return element("div.client", element("span", element("b", Name), ` ${Verb} at`), nodes, element(`span.heard.${Heard === "“ok”" ? "ok" : "other"}`, state));
+  return element(
+    "div.client",
+    element("span", element("b", Name), ` ${Verb} at`),
+    nodes,
+    element(`span.heard.${Heard === "“ok”" ? "ok" : "other"}`, state),
+  );
 }
 
 /** @type {(game: Game, share: () => void) => HTMLElement} */
@@ -136,19 +166,33 @@ const paragraph = (title, text) => element("p", element("b", title), ` ${text}`)
 function sayWithRule(game) {
   const { Saved, Unsaved, Further, Rule } = game.puzzle;
   if (game.isReplaying) return [paragraph("Your moves again, with the rule.", Rule)];
-  if (game.view.IsWon) return [paragraph("The rule doesn't prevent this.", Unsaved), game.isReplay && element("p", Further)];
-  if (game.isReplay) return [paragraph("With the rule, the same moves hurt nobody.", Saved), element("p", Further)];
+  if (game.view.IsWon)
+    return [
+      paragraph("The rule doesn't prevent this.", Unsaved),
+      game.isReplay && element("p", Further),
+    ];
+  if (game.isReplay)
+    return [paragraph("With the rule, the same moves hurt nobody.", Saved), element("p", Further)];
   return [paragraph("The rule is in place.", Rule), element("p", Further)];
 }
 
 /** @type {(game: Game) => Child[]} */
 function sayWon(game) {
   const { puzzle, state, view } = game;
-  const title = game.isSolved ? "Solved!" : game.wasShown ? "That is the answer. It doesn't count as solved." : "These moves win.";
+  const title = game.isSolved
+    ? "Solved!"
+    : game.wasShown
+      ? "That is the answer. It doesn't count as solved."
+      : "These moves win.";
   const harm = view.Harms?.at(-1);
   return [
     paragraph(title, puzzle.Won.Says),
-    harm && element("p", element("b.harm", state.isBorrowed || game.wasShown ? "The harm: " : "You have caused: "), harm),
+    harm &&
+      element(
+        "p",
+        element("b.harm", state.isBorrowed || game.wasShown ? "The harm: " : "You have caused: "),
+        harm,
+      ),
     puzzle.Rule ? element("div", drawRule(puzzle)) : element("p", puzzle.Further),
   ];
 }
@@ -162,16 +206,41 @@ function drawStatus(game) {
     return element("div.status.ruled", remove, told, sayWithRule(game));
   }
   if (view.IsWon) {
-    const back = puzzle.Rule && button("button.main", "rule", "Put the rule back", () => game.putRuleBack());
+    const back =
+      puzzle.Rule && button("button.main", "rule", "Put the rule back", () => game.putRuleBack());
     return element("div.status.won", back, told, sayWon(game));
   }
   const harm = view.Harms?.at(-1);
-  const caused = harm && element("p", element("b.harm", "You have caused: "), harm, " That isn't the goal yet.", !view.DeadEnd && " Go on.");
+  const caused =
+    harm &&
+    element(
+      "p",
+      element("b.harm", "You have caused: "),
+      harm,
+      " That isn't the goal yet.",
+      !view.DeadEnd && " Go on.",
+    );
   if (view.DeadEnd) {
     const undo = button("button.main", "leave", "Undo", () => game.undo());
-    return element("div.status.lost", undo, told, paragraph("You can't win from here.", view.DeadEnd), caused);
+    return element(
+      "div.status.lost",
+      undo,
+      told,
+      paragraph("You can't win from here.", view.DeadEnd),
+      caused,
+    );
   }
-  return element("div.status", told, caused, !told && !caused && element("p.quiet", "Nothing happens until you click. A yellow message arrives when you click it."));
+  return element(
+    "div.status",
+    told,
+    caused,
+    !told &&
+      !caused &&
+      element(
+        "p.quiet",
+        "Nothing happens until you click. A yellow message arrives when you click it.",
+      ),
+  );
 }
 
 /** @type {(step: import("./game.js").Step) => HTMLElement} */
@@ -191,18 +260,39 @@ function drawStep({ Move, Lines }) {
 export function drawBoard(game, isSolved, share) {
   const { puzzle, view, state } = game;
   const look = state.hasRule ? "ruled" : view.IsWon ? "won" : view.DeadEnd ? "lost" : "open";
-  const badge = { ruled: "with the rule", won: "✓ won", lost: "dead end", open: isSolved ? "✓ solved" : "" }[look];
-  const head = element(`div.head.${look}`, element("p", puzzle.Setting), element("p", element("span.badge", badge), element("b", puzzle.Goal)));
-  const indexes = ["1", "2", "3", "4"].map((index) => element("span", `entry ${index}`));
-  const story = element("div.story", (view.Story ?? []).map(drawStep), !view.Story && "What each move does is told here.");
+  const badge = {
+    ruled: "with the rule",
+    won: "✓ won",
+    lost: "dead end",
+    open: isSolved ? "✓ solved" : "",
+  }[look];
+  const head = element(
+    `div.head.${look}`,
+    element("p", puzzle.Setting),
+    element("p", element("span.badge", badge), element("b", puzzle.Goal)),
+  );
+  const indexes = Array.from({ length: logLength }, (_, i) => element("span", `entry ${i + 1}`));
+  const story = element(
+    "div.story",
+    (view.Story ?? []).map(drawStep),
+    !view.Story && "What each move does is told here.",
+  );
   story.tabIndex = 0;
   story.dataset.key = "story";
   story.setAttribute("role", "group");
   story.setAttribute("aria-label", "What has happened");
   return [
     head,
-    element("div.rows", element("div.ruler", element("div.log", indexes)), view.Rows.map((row) => drawRow(game, row))),
-    element("div.controls", (view.Clients ?? []).map((client) => drawClient(game, client)), drawBar(game, share)),
+    element(
+      "div.rows",
+      element("div.ruler", element("div.log", indexes)),
+      view.Rows.map((row) => drawRow(game, row)),
+    ),
+    element(
+      "div.controls",
+      (view.Clients ?? []).map((client) => drawClient(game, client)),
+      drawBar(game, share),
+    ),
     element("div.side", drawStatus(game), story),
   ];
 }
@@ -211,5 +301,9 @@ export function drawBoard(game, isSolved, share) {
 export function drawFrame() {
   const announcer = element("div.unseen");
   announcer.setAttribute("role", "status");
-  return { board: element("div.board"), fold: element("details", element("summary", "How to read the board"), legend), announcer };
+  return {
+    board: element("div.board"),
+    fold: element("details", element("summary", "How to read the board"), legend),
+    announcer,
+  };
 }

@@ -73,14 +73,18 @@ export class Game {
    */
   enter(state) {
     clearTimeout(this.replayTimer);
-    const view = this.engine({ Name: this.puzzle.Name, Moves: state.moves, HasRule: state.hasRule });
+    const view = this.engine({
+      Name: this.puzzle.Name,
+      Moves: state.moves,
+      HasRule: state.hasRule,
+    });
     if (view.Error) return view.Error;
     Object.assign(this, { state, view, notice: null, isReplaying: false });
     return "";
   }
 
   /**
-   * Changes the state in a way that Undo takes back.
+   * Changes the state in a way that Undo takes back, and reports whether that was possible.
    * @param {Partial<State>} change
    * @param {string} [refused] the title of a refusal
    */
@@ -90,6 +94,7 @@ export class Game {
     if (error) this.notice = { title: refused, text: error };
     else this.earlier.push(before);
     this.changed();
+    return !error;
   }
 
   /** @param {string} move */
@@ -97,10 +102,22 @@ export class Game {
     this.change({ moves: [...this.state.moves, move] });
   }
 
+  /**
+   * Takes over the moves of a link, so that Undo goes back through them.
+   * @param {string[]} moves
+   * @param {boolean} hasRule
+   */
+  borrow(moves, hasRule) {
+    const state = { moves, hasRule, replayed: [], isBorrowed: moves.length > 0 };
+    if (!this.change(state, "This link is damaged. Ask for it again.")) return;
+    for (let count = 1; count < moves.length; count++) {
+      this.earlier.push({ ...state, moves: moves.slice(0, count) });
+    }
+    this.changed();
+  }
+
   undo() {
-    const { moves } = this.state;
-    const isInsideLink = this.state.isBorrowed && moves.length > 0 && this.earlier.length <= 1;
-    this.enter(isInsideLink ? { ...this.state, moves: moves.slice(0, -1) } : (this.earlier.pop() ?? this.state));
+    this.enter(this.earlier.pop() ?? this.state);
     this.changed();
   }
 
@@ -141,7 +158,11 @@ export class Game {
     if (matchMedia("(prefers-reduced-motion: reduce)").matches) return;
     /** @param {number} count */
     const showFirst = (count) => {
-      this.view = this.engine({ Name: this.puzzle.Name, Moves: moves.slice(0, count), HasRule: true });
+      this.view = this.engine({
+        Name: this.puzzle.Name,
+        Moves: moves.slice(0, count),
+        HasRule: true,
+      });
       this.isReplaying = count < moves.length;
       const pause = Math.min(replayPause, (10 * replayPause) / moves.length);
       if (this.isReplaying) this.replayTimer = setTimeout(showFirst, pause, count + 1);

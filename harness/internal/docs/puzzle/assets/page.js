@@ -6,7 +6,10 @@ import { Game } from "./game.js";
 /** The longest link that is read, in characters. The engine's hundred moves fit. */
 const longestLink = 8000;
 
-const engineAddress = /** @type {HTMLScriptElement} */ (document.currentScript).src.replace("board.js", "board-engine.js");
+const engineAddress = /** @type {HTMLScriptElement} */ (document.currentScript).src.replace(
+  "board.js",
+  "board-engine.js",
+);
 
 /** @type {any} what board-engine.js and the program add to the page */
 const host = globalThis;
@@ -18,11 +21,19 @@ async function startEngine() {
   if (!host.zeyrhoProgram) {
     await new Promise((resolve, reject) => {
       const onerror = () => reject(new Error("board-engine.js cannot be loaded"));
-      document.head.append(Object.assign(document.createElement("script"), { src: engineAddress, onload: resolve, onerror }));
+      document.head.append(
+        Object.assign(document.createElement("script"), {
+          src: engineAddress,
+          onload: resolve,
+          onerror,
+        }),
+      );
     });
   }
   const packed = Uint8Array.from(atob(host.zeyrhoProgram), (letter) => letter.charCodeAt(0));
-  const program = await new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
+  const program = await new Response(
+    new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip")),
+  ).arrayBuffer();
   const runtime = new host.Go();
   runtime.run((await WebAssembly.instantiate(program, runtime.importObject)).instance);
 }
@@ -69,7 +80,12 @@ class Board {
     this.frame = drawFrame();
     this.root = place.attachShadow({ mode: "open" }); // which keeps the page's style out
     const { board, fold, announcer } = this.frame;
-    this.root.append(Object.assign(document.createElement("style"), { textContent: style }), board, fold, announcer);
+    this.root.append(
+      Object.assign(document.createElement("style"), { textContent: style }),
+      board,
+      fold,
+      announcer,
+    );
     board.inert = true;
     place.setAttribute("role", "group");
     place.setAttribute("aria-label", `Puzzle: ${puzzle.Title}`);
@@ -83,7 +99,10 @@ class Board {
     try {
       await engineStart;
     } catch (error) {
-      this.root.replaceChildren(document.createElement("slot"), `This is only a picture, because the nodes do not start here (${error}).`);
+      this.root.replaceChildren(
+        document.createElement("slot"),
+        `This is only a picture, because the nodes do not start here (${error}).`,
+      );
       return false;
     }
     this.frame.board.inert = false;
@@ -99,11 +118,15 @@ class Board {
 
     /** @type {(selector: string) => HTMLElement | null} */
     const find = (selector) => board.querySelector(selector);
-    if (focused) (find(`[data-key="${focused}"]`) ?? find('[data-key="undo"]'))?.focus({ preventScroll: true });
+    if (focused)
+      (find(`[data-key="${focused}"]`) ?? find('[data-key="undo"]'))?.focus({
+        preventScroll: true,
+      });
     const story = /** @type {HTMLElement} */ (find(".story"));
     const mark = game.isReplay && find(".differs");
     story.scrollTop = mark ? mark.offsetTop - story.clientHeight / 3 : story.scrollHeight;
-    if (!board.inert) announcer.textContent = `${find(".step:last-child")?.innerText ?? ""} ${find(".status:not(:has(.quiet))")?.innerText ?? ""}`;
+    const news = board.querySelectorAll(".step:last-child > div, .status p:not(.quiet)");
+    announcer.textContent = [...news].map((line) => line.textContent).join(". ");
   }
 
   async share() {
@@ -125,7 +148,7 @@ class Board {
     if (!(await this.wake())) return;
     const moves = link.get("moves") ? `${link.get("moves")}`.split(",") : [];
     const hasRule = link.has("rule") && this.game.puzzle.Rule !== "";
-    this.game.change({ moves, hasRule, replayed: [], isBorrowed: moves.length > 0 }, "This link is damaged. Ask for it again.");
+    this.game.borrow(moves, hasRule);
   }
 }
 
@@ -138,9 +161,15 @@ function followLink(boards) {
   const shown = board ?? boards[0];
   shown.place.scrollIntoView({ block: "center" });
   if (location.hash.length > longestLink) {
-    shown.game.tell("This link is too long.", `A link has at most ${longestLink} characters, and a game at most 100 moves.`);
+    shown.game.tell(
+      "This link is too long.",
+      `A link has at most ${longestLink} characters, and a game at most 100 moves.`,
+    );
   } else if (!board) {
-    shown.game.tell("This link is damaged. Ask for it again.", `This page has no puzzle “${name.slice(0, 60)}”.`);
+    shown.game.tell(
+      "This link is damaged. Ask for it again.",
+      `This page has no puzzle “${name.slice(0, 60)}”.`,
+    );
   } else {
     board.follow(link);
   }

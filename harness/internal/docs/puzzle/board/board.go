@@ -42,6 +42,7 @@ type board struct {
 	asked, heard     map[string]string // each client's latest request, and its answer
 	happened         map[string]bool   // facts
 	votes            map[ballot]int
+	tickets          []string // the clients whose bookings were acknowledged
 	ticket           *request // the first booking that was acknowledged
 	seated, seatedBy string   // the first client to whom a map gave the seat, and that map's node
 

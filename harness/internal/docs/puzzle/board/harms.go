@@ -21,6 +21,7 @@ func (b *board) hurt(kind, format string, args ...any) {
 
 func (b *board) noteTicket(r request) {
 	b.happened[r.client+" has a ticket"], b.happened["somebody has a ticket"] = true, true
+	b.tickets = append(b.tickets, r.client)
 	if b.ticket == nil {
 		b.ticket = &r
 		return

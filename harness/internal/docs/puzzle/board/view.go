@@ -68,7 +68,7 @@ func markDifference(story, other []Step, ignoresTerms bool) {
 }
 
 func (b *board) view() View {
-	v := View{Story: b.story, Harms: b.harms, IsWon: b.isWon, DeadEnd: b.deadEnd()}
+	v := View{Story: b.story, Tickets: b.tickets, Harms: b.harms, IsWon: b.isWon, DeadEnd: b.deadEnd()}
 	for _, m := range b.machines {
 		v.Rows = append(v.Rows, m.row())
 	}
@@ -124,11 +124,11 @@ func (m *machine) row() Row {
 
 // notes returns what else the reader needs to know about a node.
 func (m *machine) notes() (notes []string) {
+	if seat := m.seat(); seat != "" && !m.has(seat) {
+		notes = append(notes, "applied, then erased")
+	}
 	if vote := m.voteAfter(""); vote != "" {
 		notes = append(notes, vote)
-	}
-	if seat := m.seat(); seat != "" && !m.has(seat) {
-		notes = append(notes, "applied "+seat+", then erased it")
 	}
 	if m.board.ShowsMatchIndex {
 		var counts []string

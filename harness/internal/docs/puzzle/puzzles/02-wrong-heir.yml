@@ -11,12 +11,12 @@ hints:
   - Kill n3 before Alice books. Who should lead after n1?
 answer:
   - {do: kill n3, why: "Kill n3, so that it misses what follows."}
-  - {do: "Alice: put seat Alice if absent at n1", why: "Let Alice book at n1."}
+  - {do: "Alice: put seat Alice if absent at n1", why: "Let Alice book at the leader, n1."}
   - {do: deliver, why: "Her booking reaches n2, so she hears “ok”."}
-  - {do: kill n1, why: "Kill n1."}
+  - {do: kill n1, why: "Kill n1, so that somebody must take over."}
   - {do: start n3, why: "Start n3, which has never heard of Alice."}
-  - {do: promote n3, why: "Promote it."}
-  - {do: "Bob: put seat Bob if absent at n3", why: "Let Bob book there."}
+  - {do: promote n3, why: "Promote it, though its log is empty."}
+  - {do: "Bob: put seat Bob if absent at n3", why: "Let Bob book there, since the seat looks free."}
   - {do: deliver, why: "n2 already has an entry 1, so it skips Bob's and replies with success. Bob hears “ok” too."}
 won:
   if: [the seat was sold twice]

@@ -11,8 +11,8 @@ goal: Make each leader sell the seat.
 hints:
   - Each leader needs one more disk than its own. Whose?
 answer:
-  - {do: "Alice: put seat Alice if absent at n1", why: "Let Alice book at n1."}
-  - {do: "Bob: put seat Bob if absent at n3", why: "Let Bob book at n3."}
+  - {do: "Alice: put seat Alice if absent at n1", why: "Let Alice book at the old leader, n1."}
+  - {do: "Bob: put seat Bob if absent at n3", why: "Let Bob book at the new one, n3."}
   - {do: deliver n3 n2 AppendEntries, why: "n2 takes Bob's booking."}
   - {do: deliver n2 n3 reply to AppendEntries, why: "n3 counts two disks."}
   - {do: deliver n1 n2 AppendEntries, why: "n2 says yes to n1 as well."}

@@ -11,9 +11,9 @@ hints:
   - You need two nodes that both believe they lead.
   - A leader steps down when it hears of a later term. See that it doesn't.
 answer:
-  - {do: cut n1, why: "Cut n1 off."}
-  - {do: promote n2, why: "Promote n2."}
-  - {do: "Alice: put seat Alice if absent at n2", why: "Let Alice book there."}
+  - {do: cut n1, why: "Cut n1 off, so that it hears of nothing that follows."}
+  - {do: promote n2, why: "Promote n2, which begins term 2."}
+  - {do: "Alice: put seat Alice if absent at n2", why: "Let Alice book at that new leader."}
   - {do: deliver, why: "n3 takes her booking, and she hears “ok”."}
   - {do: "Bob: get seat at n1", why: "Let Bob ask n1. It has heard nothing, and answers from its old map."}
 won:

@@ -14,9 +14,9 @@ answer:
   - {do: timeout n3, why: "Let n3's timer run out. It votes for itself in term 2."}
   - {do: deliver n3 n2 RequestVote, why: "n2 votes for it."}
   - {do: deliver n2 n3 reply to RequestVote, why: "With two votes of three, n3 leads."}
-  - {do: "Alice: put seat Alice if absent at n3", why: "Let Alice book there."}
+  - {do: "Alice: put seat Alice if absent at n3", why: "Let Alice book at that new leader."}
   - {do: deliver n3 n2 AppendEntries, why: "n2 takes her booking."}
-  - {do: deliver n2 n3 reply to AppendEntries, why: "She hears “ok”."}
+  - {do: deliver n2 n3 reply to AppendEntries, why: "That makes two disks, so she hears “ok”."}
 won:
   if: [Alice has a ticket]
   says: Two nodes of three have replaced their leader, with no operator.

@@ -11,10 +11,10 @@ goal: Get two leaders in the same term.
 hints:
   - Let two timers run out before any message arrives.
 answer:
-  - {do: timeout n1, why: "Let n1's timer run out."}
+  - {do: timeout n1, why: "Let n1's timer run out, so that it asks for votes."}
   - {do: timeout n3, why: "Let n3's run out too, so that both are candidates in term 1."}
   - {do: deliver n1 n2 RequestVote, why: "n2 votes for n1."}
-  - {do: deliver n2 n1 reply to RequestVote, why: "n1 leads."}
+  - {do: deliver n2 n1 reply to RequestVote, why: "With its own vote, that makes two, so n1 leads."}
   - {do: deliver n3 n2 RequestVote, why: "n2 also votes for n3."}
   - {do: deliver n2 n3 reply to RequestVote, why: "n3 leads as well."}
 won:

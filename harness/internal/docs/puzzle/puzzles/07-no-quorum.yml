@@ -1,6 +1,6 @@
 title: A leader by its own vote
 buttons: [cut, timeout]
-clients: [Bob]
+clients: [Alice, Bob]
 function: Node.countVote
 without: |
   -if n.votes == n.quorum() {
@@ -20,8 +20,8 @@ hints:
   - A follower obeys any leader with a later term, even one that it has refused to vote for.
 answer:
   - {do: timeout n3, why: "Let n3's timer run out. It leads term 2 at once."}
-  - {do: "Bob: put seat Bob if absent at n3", why: "Let Bob book there."}
-  - {do: heal n3, why: "Repair n3's cable."}
+  - {do: "Bob: put seat Bob if absent at n3", why: "Let Bob book there, since the seat looks free."}
+  - {do: heal n3, why: "Repair n3's cable, because the write still needs a quorum."}
   - {do: deliver, why: "The others obey the later term, and replace Alice's booking with Bob's."}
 won:
   if: [the seat was sold twice]

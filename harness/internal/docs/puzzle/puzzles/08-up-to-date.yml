@@ -15,14 +15,14 @@ hints:
   - One node must miss the first booking, and then lead.
   - Cut n3 off while Alice books. Let its timer run out before it has caught up.
 answer:
-  - {do: cut n3, why: "Cut n3 off."}
-  - {do: "Alice: put seat Alice if absent at n1", why: "Let Alice book at n1."}
+  - {do: cut n3, why: "Cut n3 off, so that it misses what follows."}
+  - {do: "Alice: put seat Alice if absent at n1", why: "Let Alice book at the leader, n1."}
   - {do: deliver, why: "Her booking reaches n2, so she hears “ok”."}
-  - {do: kill n1, why: "Kill n1."}
-  - {do: heal n3, why: "Repair n3's cable."}
-  - {do: timeout n3, why: "Let its timer run out."}
+  - {do: kill n1, why: "Kill n1, so that it can't bring n3 up to date."}
+  - {do: heal n3, why: "Repair n3's cable, because it needs a vote."}
+  - {do: timeout n3, why: "Let its timer run out first."}
   - {do: deliver, why: "n2 votes for n3, although n3 lacks the booking."}
-  - {do: "Bob: put seat Bob if absent at n3", why: "Let Bob book at n3."}
+  - {do: "Bob: put seat Bob if absent at n3", why: "Let Bob book at n3, where the seat looks free."}
   - {do: deliver, why: "His booking replaces Alice's."}
 won:
   if: [the seat was sold twice]

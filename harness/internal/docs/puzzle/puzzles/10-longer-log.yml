@@ -1,6 +1,6 @@
 title: The longer log
 buttons: [cut, kill, timeout]
-clients: [Bob]
+clients: [Alice, Bob]
 function: Node.upToDate
 without: |
   -if args.LastLogTerm != last.Term {
@@ -24,13 +24,13 @@ goal: Make Bob hear “ok” too.
 hints:
   - Which log is the longest? Keep n3 from repairing it.
 answer:
-  - {do: kill n3, why: "Kill n3."}
-  - {do: start n1, why: "Start n1."}
+  - {do: kill n3, why: "Kill n3, so that it can't repair n1's log."}
+  - {do: start n1, why: "Start n1, which has the longest log."}
   - {do: timeout n1, why: "Its timer runs out, but term 2 already has a leader."}
   - {do: timeout n1, why: "Let it try again, in term 3."}
   - {do: deliver, why: "n2 votes for the longer log, and erases Alice's booking."}
-  - {do: "Bob: put seat Bob if absent at n1", why: "Let Bob book at n1."}
-  - {do: deliver, why: "He hears “ok”."}
+  - {do: "Bob: put seat Bob if absent at n1", why: "Let Bob book at n1, where the seat looks free."}
+  - {do: deliver, why: "n2 takes his booking, and he hears “ok”."}
 won:
   if: [the seat was sold twice]
   says: The longest log had only entries that were never committed.

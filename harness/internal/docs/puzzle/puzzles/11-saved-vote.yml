@@ -15,12 +15,12 @@ hints:
   - What does a restart do to n2?
   - Get a second leader in term 1 before anybody books.
 answer:
-  - {do: kill n2, why: "Kill n2."}
+  - {do: kill n2, why: "Kill n2, to clear its memory."}
   - {do: start n2, why: "Start it again. It has forgotten its vote."}
   - {do: timeout n3, why: "Let n3 ask for votes in term 1."}
   - {do: deliver, why: "n2 votes a second time."}
-  - {do: "Alice: put seat Alice if absent at n1", why: "Let Alice book at n1."}
-  - {do: "Bob: put seat Bob if absent at n3", why: "Let Bob book at n3."}
+  - {do: "Alice: put seat Alice if absent at n1", why: "Let Alice book at the first leader, n1."}
+  - {do: "Bob: put seat Bob if absent at n3", why: "Let Bob book at the second, n3."}
   - {do: deliver, why: "Both bookings are entry 1 of term 1, so n2 takes them for the same entry, and says yes twice."}
 won:
   if: [the seat was sold twice]

@@ -20,7 +20,7 @@ goal: Get n1 to give the seat to Bob.
 hints:
   - Repair the cable, and read both messages. Which of them would correct n1's log?
 answer:
-  - {do: heal n1, why: "Repair n1's cable."}
+  - {do: heal n1, why: "Repair n1's cable, so that n3 sends it an entry and a heartbeat."}
   - {do: deliver n3 n1 heartbeat, why: "Let the heartbeat overtake the entry. It says that entry 1 is committed, so n1 applies its own entry 1."}
 won:
   if: [two maps disagreed]

@@ -23,12 +23,12 @@ hints:
   - n2 won't vote for a log that ends in term 1. How could n1's log come to end in a later term?
   - Elect n2 first, and let Carol order a meal.
 answer:
-  - {do: timeout n2, why: "Let n2's timer run out."}
+  - {do: timeout n2, why: "Let n2's timer run out, since only n2 can win."}
   - {do: deliver, why: "It wins, and says that entry 1 is committed. n1 applies its own entry 1, which is Bob's."}
-  - {do: "Carol: put meal fish at n2", why: "Let Carol order a meal."}
+  - {do: "Carol: put meal fish at n2", why: "Let Carol order a meal, which makes an entry of term 3."}
   - {do: deliver, why: "n1 appends it after Bob's booking, so both logs end alike."}
-  - {do: timeout n1, why: "Let n1's timer run out."}
-  - {do: deliver, why: "n2 votes for it."}
+  - {do: timeout n1, why: "Now let n1's timer run out."}
+  - {do: deliver, why: "n2 sees only n1's last entry, and votes for it."}
 won:
   if: [n1 leads, Bob is on n1, a map gave the seat to Bob]
   says: Voters compare only the last entries. That works only if logs that end alike are alike.

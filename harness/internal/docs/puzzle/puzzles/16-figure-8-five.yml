@@ -25,11 +25,11 @@ goal: Get one node to give the seat to Alice, and another to give it to Bob.
 hints:
   - A quorum is three. Which log would every node vote for, and which must therefore go first?
 answer:
-  - {do: timeout n2, why: "Let n2's timer run out."}
+  - {do: timeout n2, why: "Let n2's timer run out, while n5 is down."}
   - {do: deliver, why: "n2 wins term 3, and copies Alice's booking to n3 and n4. It is on four disks of five, and she gets the seat."}
-  - {do: start n5, why: "Start n5."}
-  - {do: timeout n5, why: "It asks for votes in term 3, which is taken."}
-  - {do: timeout n5, why: "Let it try term 4."}
+  - {do: start n5, why: "Start n5, which still has Bob's booking."}
+  - {do: timeout n5, why: "Its timer runs out, but term 3 already has a leader."}
+  - {do: timeout n5, why: "Let it try again, in term 4."}
   - {do: deliver, why: "Its log ends in term 2, so everybody votes for it, and Bob's booking replaces Alice's."}
 won:
   if: [two maps disagreed]

@@ -32,14 +32,14 @@ hints:
   - If n1 leads again, how many copies will it count for a new entry 2?
   - Let Alice book at n1, and kill it before her booking has left.
 answer:
-  - {do: timeout n1, why: "Let n1's timer run out."}
-  - {do: deliver, why: "n1 leads, and still believes that n2 has entry 2."}
+  - {do: timeout n1, why: "Let n1's timer run out, so that it leads again."}
+  - {do: deliver, why: "n1 wins, and still believes that n2 has entry 2."}
   - {do: "Alice: put seat Alice if absent at n1", why: "Let Alice book. Her booking is entry 2, so she hears “ok” at once."}
   - {do: kill n1, why: "Kill n1, which has the only copy."}
-  - {do: timeout n2, why: "Let n2's timer run out."}
-  - {do: deliver, why: "It wins."}
-  - {do: "Bob: put seat Bob if absent at n2", why: "Let Bob book there."}
-  - {do: deliver, why: "He hears “ok” too."}
+  - {do: timeout n2, why: "Let n2's timer run out, to replace n1."}
+  - {do: deliver, why: "It wins, because no voter has the booking."}
+  - {do: "Bob: put seat Bob if absent at n2", why: "Let Bob book there, since the seat looks free."}
+  - {do: deliver, why: "n3 takes his booking, and he hears “ok” too."}
 won:
   if: [the seat was sold twice]
   says: n1 counted a copy of an entry that had been erased long ago.
