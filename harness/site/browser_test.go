@@ -52,6 +52,7 @@ func TestThePublishedSite(t *testing.T) {
 	t.Run("plays its front page on a phone", site.frontPage)
 	t.Run("shows the tour's verdict without scrolling", site.verdict)
 	t.Run("shows its chapters on a phone", site.chapters)
+	t.Run("loads the puzzles' nodes once, when a board comes into view", site.puzzles)
 	t.Run("ranks the path first", site.ranking)
 	t.Run("shows its blocks and folds on a phone", site.blocks)
 	t.Run("plays a story by mouse, keyboard and touch", site.plays)
@@ -60,7 +61,7 @@ func TestThePublishedSite(t *testing.T) {
 	t.Run("has short lines of prose", site.prose)
 	t.Run("is a place to read code", site.code)
 	t.Run("shows the playground's logs on a laptop", site.logs)
-	t.Run("opens its hardest chapters with a picture", site.openings)
+	t.Run("opens its hard chapters with a picture", site.openings)
 	t.Run("has a menu for the keyboard", site.menu)
 }
 
@@ -93,6 +94,7 @@ func (p published) address(t *testing.T) {
 
 const (
 	inner      = `document.querySelector("iframe").contentDocument`
+	firstBoard = `document.querySelector(".puzzle").shadowRoot.querySelector(".board")`
 	fitsScreen = `document.documentElement.scrollWidth <= innerWidth`
 )
 
@@ -108,9 +110,13 @@ func (p published) frontPage(t *testing.T) {
 	b.Open(p.url)
 	assert.Regexp(t, `course.* Go,.* Raft`, b.Text(".hero h1 + p"))
 	assert.Equal(t, "true", b.Value(`document.querySelector(".hero").getBoundingClientRect().bottom < innerHeight`), "the button is on the first screen")
+	b.Await(`!` + firstBoard + `.inert`)
+	assert.Equal(t, "true", b.Value(firstBoard+`.getBoundingClientRect().top < innerHeight`), "so is a puzzle")
+	assert.Equal(t, "rgb(230, 237, 243)", b.Value(`getComputedStyle(`+firstBoard+`).color`), "which is dark too")
+	b.Value(`document.querySelector(".tour").scrollIntoView()`)
 	b.Await(`document.querySelector(".tour.live")`)
 	assert.Equal(t, "false", b.Value(`document.querySelector(".tour img").checkVisibility()`), "the tour replaces its still")
-	assert.Equal(t, "2", b.Value(inner+`.querySelectorAll(".edition").length`), "the split screen opens the front page")
+	assert.Equal(t, "2", b.Value(inner+`.querySelectorAll(".edition").length`), "the tour is a split screen")
 	b.Await(`getComputedStyle(` + inner + `.documentElement).backgroundColor === getComputedStyle(document.body).backgroundColor`)
 	b.Await(inner + `.documentElement.scrollHeight <= document.querySelector("iframe").clientHeight`)
 	b.Value(`document.querySelector(".tour").scrollIntoView()`)
@@ -127,6 +133,7 @@ func (p published) verdict(t *testing.T) {
 	b := browsertest.Start(t, 390, 664)
 	b.Prefer("prefers-reduced-motion", "reduce") // a click then jumps to its result
 	b.Open(p.url)
+	b.Value(`document.querySelector(".tour").scrollIntoView()`)
 	b.Await(`document.querySelector(".tour.live")`)
 	for range 3 {
 		assert.NotRegexp(t, `ring|dot|cross|slice`, b.Value(inner+`.querySelector("#note").textContent`), "the nodes are hidden")
@@ -135,7 +142,7 @@ func (p published) verdict(t *testing.T) {
 	}
 	b.Await(inner + `.querySelector(".verdict").textContent.startsWith("x=1 is lost")`)
 	bottom := bottomOf(".verdict")
-	assert.Equal(t, "true", b.Value(bottom+` + scrollY <= innerHeight`), "it ends at %s", b.Value(bottom))
+	assert.Equal(t, "true", b.Value(bottom+` <= innerHeight`), "it ends at %s", b.Value(bottom))
 	assert.Equal(t, "true", b.Value(`document.querySelector("article table").getBoundingClientRect().right <= innerWidth`), "the table of chapters fits")
 }
 
@@ -144,6 +151,9 @@ func (p published) chapters(t *testing.T) {
 	b.Open(p.url + "05-replication.html")
 	assert.Equal(t, "true", b.Value(`[...document.querySelectorAll("article img")].every(img => img.width <= innerWidth)`), "pictures fit")
 	assert.Contains(t, b.Text(".next"), "Build 06")
+	assert.Equal(t, "true", b.Value(fitsScreen))
+
+	b.Open(p.url + "05-more.html")
 	assert.Equal(t, "0", b.Value(`document.querySelectorAll("iframe").length`), "a tour is not loaded before the reader comes near")
 	b.Value(`document.querySelector(".tour").scrollIntoView()`)
 	b.Await(`document.querySelector(".tour.live")`)
@@ -162,6 +172,28 @@ func (p published) chapters(t *testing.T) {
 	const broken = `[...document.querySelectorAll("table:not([data-stacked]) td code")].filter(e => /^\w+$/.test(e.textContent) && e.getClientRects().length > 1)`
 	assert.Empty(t, b.Value(broken+`.map(e => e.textContent).join()`), "a name in a table stays whole")
 	assert.Equal(t, "true", b.Value(fitsScreen))
+}
+
+func (p published) puzzles(t *testing.T) {
+	const engines = `document.querySelectorAll('script[src$="board-engine.js"]').length`
+	b := browsertest.Start(t, 1280, 720)
+	for _, page := range []string{p.url + "07-failover.html", "file://" + p.dir + "/05-replication.html"} {
+		b.Open(page)
+		assert.Equal(t, "0", b.Value(engines), page)
+		assert.Equal(t, "false", b.Value(`document.querySelector(".puzzle img").checkVisibility()`), "a board replaces its still")
+		b.Value(`document.querySelector(".puzzle").scrollIntoView()`)
+		b.Await(`[...document.querySelectorAll(".puzzle")].every(e => !e.shadowRoot.querySelector(".board").inert)`)
+		b.Value(firstBoard + `.querySelector('[data-key="show"]').click()`)
+		assert.Equal(t, "1", b.Value(firstBoard+`.querySelectorAll(".step").length`), page)
+		assert.Equal(t, "1", b.Value(engines), page)
+	}
+
+	engine := filepath.Join(p.dir, "assets", "board-engine.js")
+	require.NoError(t, os.Rename(engine, engine+".away"))
+	defer func() { assert.NoError(t, os.Rename(engine+".away", engine)) }()
+	b.Open("file://" + p.dir + "/index.html")
+	b.Await(`document.querySelector(".puzzle img").checkVisibility()`)
+	assert.Contains(t, b.Value(`document.querySelector(".puzzle").shadowRoot.textContent`), "only a picture")
 }
 
 func (p published) ranking(t *testing.T) {
@@ -241,7 +273,7 @@ func (p published) blocks(t *testing.T) {
 
 func (p published) openings(t *testing.T) {
 	b := browsertest.Start(t, 1280, 720)
-	for _, chapter := range []string{"04-journal", "05-replication", "07-failover", "08-transactions"} {
+	for _, chapter := range []string{"04-journal", "08-transactions"} { // in 05 and 07, it would give a puzzle away
 		b.Open(p.url + chapter + ".html")
 		b.Await(`document.querySelector("article img").complete`)
 		assert.Equal(t, "true", b.Value(`document.querySelector("article img").getBoundingClientRect().bottom < innerHeight`), chapter)

@@ -132,6 +132,8 @@ func holdsNoSources(t *testing.T, unpacked string) {
 func browserShowsThePages(t *testing.T, unpacked string) {
 	b := browsertest.Start(t, 360, 640)
 	b.Open("file://" + unpacked + "/docs/index.html")
+	b.Await(`!document.querySelector(".puzzle").shadowRoot.querySelector(".board").inert`)
+	b.Value(`document.querySelector(".tour").scrollIntoView()`)
 	b.Await(`document.querySelector(".tour.live")`)
 
 	b.Open("file://" + unpacked + "/docs/from-scratch/05-replication.html")

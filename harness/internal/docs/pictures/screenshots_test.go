@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/browsertest"
+	"zeyrho/harness/internal/docs/puzzle"
 	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/playground"
@@ -77,6 +79,31 @@ func TestThePlaygroundsPictures(t *testing.T) {
 		}
 		assertFresh(t, p.name, words)
 	}
+}
+
+func TestThePuzzlesPicture(t *testing.T) {
+	if !slow.Full() {
+		t.Skip("compiles the nodes for the browser: FULL=1")
+	}
+	var page bytes.Buffer
+	require.NoError(t, puzzle.WritePage(&page, root))
+	file := filepath.Join(t.TempDir(), "puzzles.html")
+	require.NoError(t, os.WriteFile(file, page.Bytes(), 0o644))
+
+	const (
+		name  = "puzzle.png"
+		place = `[data-puzzle="up-to-date"]`
+		board = `document.querySelector('` + place + `').shadowRoot`
+		moves = "cut n3,Alice: put seat Alice if absent at n1,deliver,kill n1,heal n3,timeout n3"
+	)
+	b := start(t, 1160, 900)
+	b.Open("file://" + file + "#puzzle=up-to-date&moves=" + url.QueryEscape(moves))
+	b.Await(board + `.querySelector(".letter.request")`)
+	words := b.Value(board + `.querySelector(".board").innerText`)
+	if *retake {
+		save(t, name, screenshot(t, b, place), words)
+	}
+	assertFresh(t, name, words)
 }
 
 // labels are the words of a run's page that don't depend on what else happened in the run.
