@@ -63,6 +63,8 @@ func TestThePublishedSite(t *testing.T) {
 	t.Run("shows the playground's logs on a laptop", site.logs)
 	t.Run("opens its hard chapters with a picture", site.openings)
 	t.Run("has a menu for the keyboard", site.menu)
+	t.Run("keeps its links on a host that drops .html", site.withoutEndings)
+	t.Run("keeps its pictures on a host that forbids frames", site.withoutFrames)
 }
 
 func (p published) search(t *testing.T) {
