@@ -206,7 +206,6 @@ function fromText(text) {
   listen();
   findClone();
   document.documentElement.dataset.ready = "yes";
-  if (parent !== window) parent.postMessage({ ready: true }, "*");
 })().catch(e => {
   $("#card p").textContent = `The nodes do not start in this browser: ${e}`;
   document.documentElement.dataset.ready = "no";
