@@ -93,7 +93,7 @@ func (ch *changeSet) plotInputs(name string) []string {
 	inputs := append(ch.imports("harness/plot"), "docs/runs")
 	beginsWithNodes := func(line string) bool { return strings.HasPrefix(line, "nodes ") }
 	if slices.ContainsFunc(linesOf(ch.root, "docs/runs/"+name+".story.txt"), beginsWithNodes) { // the small store plays it
-		return append(upToStep("", inputs), "harness/plot/testdata", "solutions/from-scratch")
+		return append(upToStep("", inputs), "harness/internal/docs/puzzle", "solutions/from-scratch")
 	}
 	step := stepOf(name)
 	return append(upToStep(step, inputs), ch.storyInputs(step)...)

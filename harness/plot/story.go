@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"zeyrho/harness/internal/docs/puzzle"
 	"zeyrho/harness/internal/docs/strip"
 	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/real"
@@ -27,7 +29,7 @@ import (
 //	picture show TEXT                  the logs are drawn, with this caption
 //	picture ✓ TEXT                     why nobody is hurt, or with ✗, who is. The run must agree
 //
-// If the moves begin with "nodes", the small store plays them: see playStage. Otherwise see playStep.
+// If the moves begin with "nodes", the small store plays them: see puzzle.Frames. Otherwise see playStep.
 type story struct {
 	strip.Strip // has no frames until the story is played
 
@@ -84,7 +86,11 @@ func playFile(root, file string) (strip.Strip, error) {
 		return strip.Strip{}, err
 	}
 	if strings.HasPrefix(s.lines[0].Text, "nodes ") {
-		s.Frames, err = playStage(root, s.lines)
+		var moves []string
+		for _, line := range s.lines {
+			moves = append(moves, cmp.Or(verbOf(line), line.Text))
+		}
+		s.Frames, err = puzzle.Frames(root, moves)
 	} else {
 		s.Frames, err = playStep(root, s)
 	}

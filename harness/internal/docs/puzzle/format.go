@@ -53,9 +53,13 @@ type View struct {
 	Story   []Step
 	Tickets []string // the clients who have heard “ok” for the seat, in that order
 	Harms   []string
+	Said    []Message // only in a story
 	IsWon   bool
 	DeadEnd string // why the puzzle can no longer be won, or ""
 }
+
+// Message is a message in a picture.
+type Message struct{ From, To, Text string }
 
 // Row is a node.
 type Row struct {

@@ -181,15 +181,20 @@ func withBoard(root string, use func(dir string) error) error {
 
 // Play plays every puzzle's answer. root is the root of the repository.
 func Play(root string) (played []Played, err error) {
-	err = withBoard(root, func(dir string) error {
+	err = runBoard(root, &played)
+	return played, err
+}
+
+// runBoard runs the board on this machine, and decodes what it prints into result.
+func runBoard(root string, result any, args ...string) error {
+	return withBoard(root, func(dir string) error {
 		var said bytes.Buffer
-		run := exec.Command("go", "run", "-buildvcs=false", ".")
+		run := exec.Command("go", append([]string{"run", "-buildvcs=false", "."}, args...)...)
 		run.Dir, run.Env, run.Stderr = dir, append(os.Environ(), "GOWORK=off"), &said
 		text, err := run.Output()
 		if err != nil {
-			return fmt.Errorf("play the puzzles on %s: %w\n%s", Stage, err, &said)
+			return fmt.Errorf("play on %s: %w\n%s", Stage, err, &said)
 		}
-		return json.Unmarshal(text, &played)
+		return json.Unmarshal(text, result)
 	})
-	return played, err
 }

@@ -43,10 +43,40 @@ func (p Played) Still() (markdown []string, pictures map[string][]byte, err erro
 	return append(markdown, "", `<details markdown="1"><summary>Answer</summary>`, "", strings.Join(moves, " "), "", picture, "", "</details>"), pictures, nil
 }
 
-// frame turns a board into the notation of the pages' pictures.
+// Frames plays the story of a picture on stage 07, and returns a frame for each "show". A story says who times
+// out and which messages arrive:
+//
+//	nodes n1 n2 n3   these nodes start
+//	elect n1 n2      n1 becomes a candidate in a new term, and its request reaches n2
+//	write n1 x y     n1 appends these commands
+//	send n1 n2 n3    n1's whole log reaches n2 and n3
+//	offer n1 n2      one message with entries reaches n2, which may refuse them; both messages are drawn
+//	cut n1           n1 reaches nobody, until "heal n1"
+//	crash n1         n1 is down, until "restart n1"
+func Frames(root string, story []string) (frames []strip.Frame, err error) {
+	var views []View
+	err = runBoard(root, &views, story...)
+	for _, v := range views {
+		frames = append(frames, frameOf(v))
+	}
+	return frames, err
+}
+
+// frame returns a board of the puzzle, with the nodes' maps if its goal is about them.
 func (p Played) frame(v View, caption string) strip.Frame {
-	f := strip.Frame{Caption: caption}
+	f := frameOf(v)
+	f.Caption = caption
 	showsMaps := slices.ContainsFunc(p.Won.If, func(fact string) bool { return strings.Contains(fact, "map") })
+	for _, row := range v.Rows {
+		if showsMaps && row.Seat != "" {
+			f.Lanes = append(f.Lanes, diagram.Lane{Owner: row.Name, Name: "map", Boxes: []diagram.Box{{Text: "seat: " + row.Seat}}})
+		}
+	}
+	return f
+}
+
+// frameOf turns a board into the notation of the pages' pictures.
+func frameOf(v View) (f strip.Frame) {
 	for _, row := range v.Rows {
 		role := map[string]string{"leads": diagram.Leader, "down": diagram.Down, "candidate": "asks"}[row.Role]
 		log := diagram.Log{Name: row.Name, Role: role, Term: row.Term, Commit: row.Commit, CutOff: row.CutOff, CutFrom: row.CutFrom}
@@ -54,9 +84,9 @@ func (p Played) frame(v View, caption string) strip.Frame {
 			log.Entries = append(log.Entries, diagram.Entry{Index: box.Index, Term: box.Term, Content: box.Content})
 		}
 		f.Logs = append(f.Logs, log)
-		if showsMaps && row.Seat != "" {
-			f.Lanes = append(f.Lanes, diagram.Lane{Owner: row.Name, Name: "map", Boxes: []diagram.Box{{Text: "seat: " + row.Seat}}})
-		}
+	}
+	for _, m := range v.Said {
+		f.Messages = append(f.Messages, diagram.Message{From: m.From, To: m.To, Text: m.Text})
 	}
 	for _, client := range v.Tickets {
 		f.Answers = append(f.Answers, strip.Answer{Customer: client, Word: "ok"})

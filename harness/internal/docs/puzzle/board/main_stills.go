@@ -2,16 +2,22 @@
 
 package main
 
-import "os"
+import (
+	"fmt"
+	"os"
+)
 
-// main prints every puzzle as Played, in JSON.
+// main prints JSON: the views of the story whose lines are its arguments or, without any, every puzzle as Played.
 func main() {
+	if len(os.Args) > 1 {
+		fmt.Printf("%s", toJSON(tell(os.Args[1:])))
+		return
+	}
 	var all []Played
 	for _, p := range puzzles() {
 		all = append(all, Played{p, show(p, nil, false), show(p, answerOf(p), false)})
 	}
-	_, err := os.Stdout.Write(toJSON(all))
-	must(err)
+	fmt.Printf("%s", toJSON(all))
 }
 
 func answerOf(p Puzzle) (moves []string) {

@@ -28,8 +28,7 @@ func (b *board) parse(move string) func() {
 		return nil
 	}
 	return map[string]func(){
-		"cut": func() { m.isCut = true }, "heal": func() { m.isCut = false },
-		"kill": m.kill, "start": m.start, "wipe": m.wipe, "timeout": m.timeOut, "promote": m.promote,
+		"cut": m.cut, "heal": m.heal, "kill": m.kill, "start": m.start, "wipe": m.wipe, "timeout": m.timeOut, "promote": m.promote,
 	}[verb]
 }
 
@@ -84,6 +83,9 @@ func (b *board) deliverAll() {
 	}
 }
 
+func (m *machine) cut()  { m.isCut = true }
+func (m *machine) heal() { m.isCut = false }
+
 func (m *machine) kill() {
 	m.isDown, m.board.happened[m.name+" was killed"] = true, true
 	m.board.say("%s is down", m.name)
@@ -111,12 +113,15 @@ func (m *machine) timeOut() {
 func (m *machine) promote() {
 	m.turn(func(n *Node) {
 		if m.board.hasTerms {
-			latest := 0
-			for _, other := range m.board.machines {
-				latest = max(latest, other.node.currentTerm)
-			}
-			n.persist(latest+1, myID)
+			n.persist(m.board.latestTerm()+1, myID)
 		}
 		n.becomeLeader()
 	})
+}
+
+func (b *board) latestTerm() (term int) {
+	for _, m := range b.machines {
+		term = max(term, m.node.currentTerm)
+	}
+	return term
 }
