@@ -158,7 +158,7 @@ func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
 		{"docs/inside/06-catchup.md", "story: 06 any", []string{kv}, []string{election}},
 		{"docs/inside/08-transactions.md", "play: 08-lost-update", []string{kv, "docs/plays/08-lost-update.yml", "docs/assets/play-08-lost-update-1.svg"}, []string{election, "docs/plays/08-move.yml"}},
 		{"docs/members.md", "shell: steps/07-failover -dir x", []string{election, kv}, []string{"harness/sim/scenario.go"}},
-		{"docs/05-more.md", "drawn: go run ./harness/plot 05-write", []string{kv, "harness/sim/scenario.go", "docs/runs/05-write.plan.json"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
+		{"docs/05-more.md", "drawn: go run ./harness/plot 05-tail", []string{kv, "docs/runs/05-tail.story.txt"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
 		{"docs/07-more.md", "drawn: go run ./harness/plot 07-election", []string{election}, nil},
 		{"docs/07-failover.md", "drawn: go run ./harness/plot 07-figure-8", []string{"solutions/from-scratch/07/election.go"}, []string{election}},
 		{"docs/01-more.md", "judge: docs/runs/01-contention.jsonl", []string{"docs/runs/01-contention.jsonl", "harness/check/check.go"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},

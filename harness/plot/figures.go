@@ -1,8 +1,14 @@
 package main
 
-import "io"
+import (
+	"io"
+	"os"
+	"path/filepath"
 
-// figures holds the pictures that compute what they show, by name.
+	"zeyrho/harness/real"
+)
+
+// figures holds the pictures that no story tells, by name.
 var figures = map[string]func(w io.Writer) error{
 	"05-unnoticed":        unnoticed().DrawTall,
 	"05-unnoticed-wide":   unnoticed().DrawWide,
@@ -13,4 +19,21 @@ var figures = map[string]func(w io.Writer) error{
 	"02-history-1-solved": overlappingReadsSolved().draw,
 	"02-history-2":        newThenOld().draw,
 	"02-history-3":        unansweredWrite().draw,
+	"05-write":            illustration("05-write.svg"),
+	"06-transfer":         illustration("06-transfer.svg"),
+}
+
+// illustration prints a picture that is drawn by hand, because it needs an axis of time.
+func illustration(name string) func(io.Writer) error {
+	return func(w io.Writer) error {
+		root, err := real.Root(".")
+		if err != nil {
+			return err
+		}
+		picture, err := os.ReadFile(filepath.Join(root, "docs", "assets", name))
+		if err == nil {
+			_, err = w.Write(picture)
+		}
+		return err
+	}
 }
