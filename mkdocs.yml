@@ -108,7 +108,6 @@ nav:
           - "Build 08: Transactions": from-scratch/08-transactions.md
       - "The last page: a distributed lock": last-page.md
   - Electives:
-      - Raft puzzles: puzzles.md
       - Membership changes: members.md
       - Sharding:
           - Sharding: 08-partitions.md
@@ -120,6 +119,7 @@ nav:
       - Without a leader: without-a-leader.md
       - What real systems do: real-systems.md
   - Go deeper:
+      - Raft puzzles: puzzles.md
       - Exercises: source/exercises/README.md.md
       - More on the chapters:
           - More on the map: 01-more.md
