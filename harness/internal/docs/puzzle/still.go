@@ -35,12 +35,13 @@ func (p Played) Still() (markdown []string, pictures map[string][]byte, err erro
 	}
 
 	var moves []string
-	for _, move := range p.Answer {
-		moves = append(moves, move.Why)
+	for i, move := range p.Answer {
+		moves = append(moves, fmt.Sprintf("%d. %s", i+1, move.Why))
 	}
 	end := p.frame(p.End, p.Won.Says)
 	picture := draw("puzzle-"+p.Name+"-end.svg", strip.Strip{Title: describe(p.End), From: 1, Before: &start, Frames: []strip.Frame{end}})
-	return append(markdown, "", `<details markdown="1"><summary>Answer</summary>`, "", strings.Join(moves, " "), "", picture, "", "</details>"), pictures, nil
+	markdown = append(markdown, "", `<details markdown="1"><summary>Answer</summary>`, "")
+	return slices.Concat(markdown, moves, []string{"", picture, "", "</details>"}), pictures, nil
 }
 
 // Frames plays the story of a picture on stage 07, and returns a frame for each "show". A story says who times

@@ -166,33 +166,32 @@ const paragraph = (title, text) => element("p", element("b", title), ` ${text}`)
 function sayWithRule(game) {
   const { Saved, Unsaved, Further, Rule } = game.puzzle;
   if (game.isReplaying) return [paragraph("Your moves again, with the rule.", Rule)];
-  if (game.view.IsWon)
-    return [
-      paragraph("The rule doesn't prevent this.", Unsaved),
-      game.isReplay && element("p", Further),
-    ];
+  const further = element("p", Further);
+  if (game.view.Harms)
+    return [paragraph("In this order, the rule comes too late.", Unsaved), further];
   if (game.isReplay)
-    return [paragraph("With the rule, the same moves hurt nobody.", Saved), element("p", Further)];
-  return [paragraph("The rule is in place.", Rule), element("p", Further)];
+    return [paragraph("With the rule, the same moves hurt nobody.", Saved), further];
+  return [paragraph("The rule is in place.", Rule), further];
+}
+
+/** @type {(game: Game, more: string) => Child} */
+function sayHarm(game, more) {
+  const harm = game.view.Harms?.at(-1);
+  const label = game.state.isBorrowed || game.wasShown ? "The harm: " : "You caused this: ";
+  return harm && element("p", element("b.harm", label), harm, more);
 }
 
 /** @type {(game: Game) => Child[]} */
 function sayWon(game) {
-  const { puzzle, state, view } = game;
+  const { puzzle } = game;
   const title = game.isSolved
     ? "Solved!"
     : game.wasShown
       ? "That is the answer. It doesn't count as solved."
       : "These moves win.";
-  const harm = view.Harms?.at(-1);
   return [
     paragraph(title, puzzle.Won.Says),
-    harm &&
-      element(
-        "p",
-        element("b.harm", state.isBorrowed || game.wasShown ? "The harm: " : "You have caused: "),
-        harm,
-      ),
+    sayHarm(game, ""),
     puzzle.Rule ? element("div", drawRule(puzzle)) : element("p", puzzle.Further),
   ];
 }
@@ -210,37 +209,17 @@ function drawStatus(game) {
       puzzle.Rule && button("button.main", "rule", "Put the rule back", () => game.putRuleBack());
     return element("div.status.won", back, told, sayWon(game));
   }
-  const harm = view.Harms?.at(-1);
-  const caused =
-    harm &&
-    element(
-      "p",
-      element("b.harm", "You have caused: "),
-      harm,
-      " That isn't the goal yet.",
-      !view.DeadEnd && " Go on.",
-    );
   if (view.DeadEnd) {
     const undo = button("button.main", "leave", "Undo", () => game.undo());
-    return element(
-      "div.status.lost",
-      undo,
-      told,
-      paragraph("You can't win from here.", view.DeadEnd),
-      caused,
-    );
+    const why = paragraph("You can't win from here.", view.DeadEnd);
+    return element("div.status.lost", undo, told, why, sayHarm(game, ""));
   }
-  return element(
-    "div.status",
-    told,
-    caused,
-    !told &&
-      !caused &&
-      element(
-        "p.quiet",
-        "Nothing happens until you click. A yellow message arrives when you click it.",
-      ),
-  );
+  const caused = sayHarm(game, " That isn't the whole goal yet, so go on.");
+  const hasMessages = view.Rows.some((row) => row.Inbox);
+  const advice = hasMessages
+    ? "Click a yellow message to deliver it."
+    : "Nothing happens until you click a button.";
+  return element("div.status", told, caused, !told && !caused && element("p.quiet", advice));
 }
 
 /** @type {(step: import("./game.js").Step) => HTMLElement} */

@@ -20,7 +20,7 @@
  * @typedef {object} State
  * @property {string[]} moves
  * @property {boolean} hasRule
- * @property {string[]} replayed the moves that were on the board when the rule came back
+ * @property {State | null} won the state in which the rule was put back
  * @property {boolean} isBorrowed whether the first moves came from a link
  * @typedef {(game: {Name: string, Moves: string[], HasRule: boolean}) => View} Engine
  */
@@ -31,9 +31,12 @@ const replayPause = 600;
 /** @type {(moves: string[], start: string[]) => boolean} */
 const beginsWith = (moves, start) => start.every((move, i) => move === moves[i]);
 
+/** @type {State} */
+const opening = { moves: [], hasRule: false, won: null, isBorrowed: false };
+
 export class Game {
   /** @type {State} */
-  state = { moves: [], hasRule: false, replayed: [], isBorrowed: false };
+  state = opening;
   /** @type {State[]} what Undo returns to */
   earlier = [];
   /** @type {{title: string, text: string} | null} a hint, a reason or a refusal; the next move removes it */
@@ -62,8 +65,8 @@ export class Game {
 
   /** Whether the board shows her winning moves with the rule, and no others. */
   get isReplay() {
-    const { moves, replayed, hasRule } = this.state;
-    return hasRule && moves.length > 0 && moves.join() === replayed.join();
+    const { moves, won, hasRule } = this.state;
+    return hasRule && moves.join() === won?.moves.join();
   }
 
   /**
@@ -108,7 +111,7 @@ export class Game {
    * @param {boolean} hasRule
    */
   borrow(moves, hasRule) {
-    const state = { moves, hasRule, replayed: [], isBorrowed: moves.length > 0 };
+    const state = { moves, hasRule, won: null, isBorrowed: moves.length > 0 };
     if (!this.change(state, "This link is damaged. Ask for it again.")) return;
     for (let count = 1; count < moves.length; count++) {
       this.earlier.push({ ...state, moves: moves.slice(0, count) });
@@ -154,7 +157,7 @@ export class Game {
   /** Puts the rule back, and plays her moves again, one by one. */
   putRuleBack() {
     const { moves } = this.state;
-    this.change({ hasRule: true, replayed: moves });
+    this.change({ hasRule: true, won: this.state });
     if (matchMedia("(prefers-reduced-motion: reduce)").matches) return;
     /** @param {number} count */
     const showFirst = (count) => {
@@ -172,6 +175,6 @@ export class Game {
   }
 
   removeRule() {
-    this.change({ hasRule: false, moves: this.state.replayed });
+    this.change(this.state.won ?? opening);
   }
 }

@@ -85,7 +85,7 @@ func (b *board) play(move string) bool {
 	b.lines = nil
 	do := b.parse(move)
 	if do == nil {
-		b.say("That is not possible now.")
+		b.say("With the rule, this move no longer comes up.")
 	} else {
 		do()
 		b.settle()

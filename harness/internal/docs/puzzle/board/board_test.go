@@ -4,6 +4,7 @@ package main
 
 import (
 	"math/rand/v2"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -194,9 +195,55 @@ func TestAnEntryOfTheLeadersTermProtectsTheOneBeforeIt(t *testing.T) {
 func TestAStaleReadAtANewLeaderIsNamedButDoesNotWin(t *testing.T) {
 	v := play(t, "old-leader", "Alice: put seat Alice if absent at n1; deliver n1 n2 AppendEntries; deliver n2 n1 reply to AppendEntries; "+
 		"promote n2; Bob: get seat at n2", false)
-	want(t, strings.Join(v.Harms, "\n"), "from a new leader")
+	want(t, strings.Join(v.Harms, "\n"), "from a newer leader")
 	if v.IsWon {
 		t.Error("it wins")
+	}
+}
+
+// spell expands a game's shorthand: t1, k1, s1 and p1 for timeout, kill, start and promote; A1 and B1 for bookings; d for
+// deliver; v12 and e12 for n1's RequestVote and AppendEntries to n2; v12r and e12r for their replies; V12 and E12 for both.
+func spell(short string) string {
+	for _, r := range [][2]string{
+		{`V(\d\d)`, "v$1 v${1}r"}, {`E(\d\d)`, "e$1 e${1}r"}, {` `, "; "}, {`\bd\b`, "deliver"},
+		{`\bv(\d)(\d)r`, "deliver n$2 n$1 reply to RequestVote"}, {`\bv(\d)(\d)`, "deliver n$1 n$2 RequestVote"},
+		{`\be(\d)(\d)r`, "deliver n$2 n$1 reply to AppendEntries"}, {`\be(\d)(\d)`, "deliver n$1 n$2 AppendEntries"},
+		{`\bt(\d)`, "timeout n$1"}, {`\bk(\d)`, "kill n$1"}, {`\bs(\d)`, "start n$1"}, {`\bp(\d)`, "promote n$1"},
+		{`\bA(\d)`, "Alice: put seat Alice if absent at n$1"}, {`\bB(\d)`, "Bob: put seat Bob if absent at n$1"},
+	} {
+		short = regexp.MustCompile(r[0]).ReplaceAllString(short, r[1])
+	}
+	return short
+}
+
+func TestAGameIsNoDeadEndWhileAnOldReplyCanWinIt(t *testing.T) {
+	for name, game := range map[string]string{
+		"figure-8":        "t1 V12 E12 e12 s3 t3 t3 V32 E32 e32 e12r e32r",
+		"figure-8-five":   "t2 V23 V24 E23 e23 E24 e24 e23r s5 t5 t5 V53 V54 E53 e53 E54 e54 e24r d",
+		"old-match-index": "t1 v13 t2 t2 V23 B2 E23 E23 k2 v13r A1",
+		"election":        "t3 V32 A3 e32 t2 V23 A2 E23 E23", // her retry hears “taken”, but the seat is hers
+	} {
+		moves := strings.Split(spell(game), "; ")
+		for n := range moves {
+			if v := show(named(t, name), moves[:n], false); v.DeadEnd != "" {
+				t.Errorf("%s, after %d moves: %s", name, n, v.DeadEnd)
+			}
+		}
+		if !play(t, name, spell(game), false).IsWon {
+			t.Errorf("%s is not won", name)
+		}
+	}
+}
+
+func TestABookingOnEveryDiskIsADeadEndEvenAfterSomeHarm(t *testing.T) {
+	for name, game := range map[string]string{
+		"wrong-heir": "k3 A1 d k1 s3 p3 k3 p2 s3 s1 d",
+		"saved-vote": "k2 s2 t3 d k3 A1 d s3 t2 d",
+		"longer-log": "k3 s1 t1 d B1 e12 k1 s1 s3 t1 d B1 d",
+	} {
+		if v := play(t, name, spell(game), false); len(v.Harms) == 0 || v.DeadEnd == "" {
+			t.Errorf("%s has the dead end %q:\n%s", name, v.DeadEnd, told(v))
+		}
 	}
 }
 

@@ -8,6 +8,24 @@ import (
 	"strings"
 )
 
+// deadEnd returns why the puzzle can no longer be won, or "". The facts are about disks, so it gives no verdict
+// while a leader or a candidate of an earlier term may still hear a yes.
+func (b *board) deadEnd() string {
+	mayHearYes := func(c *call) bool {
+		return c.caller.node.role != follower && c.caller.node.currentTerm < b.latestTerm()
+	}
+	if b.isWon || slices.ContainsFunc(b.calls, mayHearYes) {
+		return ""
+	}
+	if i := slices.IndexFunc(b.DeadEnds, b.meets); i >= 0 {
+		return b.DeadEnds[i].Says
+	}
+	if slices.Contains(b.Won.If, soldTwice) && len(b.requests) == 0 && b.isOn("a booking", "every disk") {
+		return "Every node has the same booking now. Whichever of them leads, the next client hears “taken”."
+	}
+	return ""
+}
+
 func (b *board) meets(c Condition) bool {
 	fails := func(fact string) bool { return !b.holds(fact) }
 	return !slices.ContainsFunc(c.If, fails) && !slices.ContainsFunc(c.Unless, b.holds)

@@ -4,6 +4,8 @@ package main
 
 import "fmt"
 
+const soldTwice = "the seat was sold twice"
+
 // ballot is a node's right to vote in one term.
 type ballot struct {
 	voter *machine
@@ -26,7 +28,7 @@ func (b *board) noteTicket(r request) {
 		b.ticket = &r
 		return
 	}
-	b.hurt("the seat was sold twice", "%s and %s have both heard “ok” for the one seat.", b.ticket.client, r.client)
+	b.hurt(soldTwice, "%s and %s have both heard “ok” for the one seat.", b.ticket.client, r.client)
 }
 
 func (b *board) noteSeat(m *machine) {
@@ -61,7 +63,7 @@ func (b *board) checkFreeSeat(client string, m *machine) {
 	case b.isOld(m):
 		b.hurt("an old leader answered", "%s has heard that the seat is free, after %s heard “ok” for it.", client, b.ticket.client)
 	case b.ticket != nil:
-		b.hurt("a new leader answered", "%s has heard “free” from a new leader, which hasn't applied %s's booking.", client, b.ticket.client)
+		b.hurt("a new leader answered", "%s has heard “free” from a newer leader, which lacks %s's booking or hasn't applied it.", client, b.ticket.client)
 	}
 }
 

@@ -105,7 +105,7 @@ func (m *machine) turn(act func(n *Node)) {
 		switch {
 		case n.log.Has(box.Index, box.Term):
 		case box.Index <= commit:
-			b.say("%s erases entry %d (%s), which it has already applied to its map", m.name, box.Index, box.Content)
+			b.say("%s erases entry %d (%s), which it has already applied. Its map stays as it is, although the new box is solid", m.name, box.Index, box.Content)
 		default:
 			b.say("%s erases entry %d (%s)", m.name, box.Index, box.Content)
 		}

@@ -13,7 +13,7 @@ func (b *board) parse(move string) func() {
 	if i := slices.IndexFunc(b.calls, func(c *call) bool { return c.move() == move }); i >= 0 {
 		return func() { b.deliver(b.calls[i]) }
 	}
-	if move == "deliver" && len(b.calls) > 0 && !(b.isSetUp && b.ByHand) {
+	if move == "deliver" && (!b.isSetUp || len(b.calls) > 0 && !b.ByHand) {
 		return b.deliverAll
 	}
 	if client, rest, ok := strings.Cut(move, ": "); ok {
@@ -111,6 +111,7 @@ func (m *machine) timeOut() {
 
 // promote is chapter 05's operator, who knows the latest term.
 func (m *machine) promote() {
+	m.board.happened["a node was promoted"] = true
 	m.turn(func(n *Node) {
 		if m.board.hasTerms {
 			n.persist(m.board.latestTerm()+1, myID)

@@ -80,8 +80,9 @@ func shrink(p Puzzle, moves []string) []string {
 	return moves
 }
 
-// wander plays at random, after a part of the answer, until it wins. It also returns the dead ends that it was shown.
-func wander(p Puzzle, seed uint64) (moves, deadEnds []string, isWon bool) {
+// wander plays at random, after a part of the answer, until it wins. It also returns the dead ends that it was shown,
+// and adds the facts that it met to wasTrue.
+func wander(p Puzzle, seed uint64, wasTrue map[string]bool) (moves, deadEnds []string, isWon bool) {
 	random := rand.New(rand.NewPCG(seed, 1))
 	b := newBoard(p, false)
 	defer b.close()
@@ -99,11 +100,21 @@ func wander(p Puzzle, seed uint64) (moves, deadEnds []string, isWon bool) {
 		}
 		moves = append(moves, offers[random.IntN(len(offers))])
 		b.play(moves[len(moves)-1])
+		for _, fact := range factsOf(p) {
+			wasTrue[fact] = wasTrue[fact] || b.holds(fact)
+		}
 		if says := b.deadEnd(); says != "" {
 			deadEnds = append(deadEnds, says)
 		}
 	}
 	return moves, deadEnds, b.isWon
+}
+
+func factsOf(p Puzzle) (facts []string) {
+	for _, c := range append([]Condition{p.Won}, p.DeadEnds...) {
+		facts = slices.Concat(facts, c.If, c.Unless)
+	}
+	return facts
 }
 
 // who matches what two wins may differ in and still have the same idea.
@@ -124,9 +135,9 @@ func TestSearchForShortWinsAndFalseDeadEnds(t *testing.T) {
 			continue
 		}
 		wins, complete := search(p)
-		shown := map[string]bool{}
-		for seed := range uint64(400) {
-			moves, deadEnds, isWon := wander(p, seed)
+		shown, wasTrue := map[string]bool{}, map[string]bool{}
+		for seed := range uint64(1000) {
+			moves, deadEnds, isWon := wander(p, seed, wasTrue)
 			for _, says := range deadEnds {
 				shown[says] = true
 			}
@@ -135,6 +146,11 @@ func TestSearchForShortWinsAndFalseDeadEnds(t *testing.T) {
 			}
 			if isWon && seed < 100 {
 				wins = append(wins, shrink(p, moves))
+			}
+		}
+		for _, fact := range factsOf(p) {
+			if !wasTrue[fact] {
+				t.Errorf("%s: %q never holds. Is it misspelt?", p.Name, fact)
 			}
 		}
 		for _, deadEnd := range p.DeadEnds {

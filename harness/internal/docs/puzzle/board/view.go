@@ -86,13 +86,6 @@ func (b *board) view() View {
 	return v
 }
 
-func (b *board) deadEnd() string {
-	if i := slices.IndexFunc(b.DeadEnds, b.meets); i >= 0 && !b.isWon {
-		return b.DeadEnds[i].Says
-	}
-	return ""
-}
-
 func (b *board) button(label, move string) Button { return Button{label, move, b.parse(move) != nil} }
 
 func (m *machine) row() Row {
@@ -125,7 +118,7 @@ func (m *machine) row() Row {
 // notes returns what else the reader needs to know about a node.
 func (m *machine) notes() (notes []string) {
 	if seat := m.seat(); seat != "" && !m.has(seat) {
-		notes = append(notes, "applied, then erased")
+		notes = append(notes, "from an erased entry")
 	}
 	if vote := m.voteAfter(""); vote != "" {
 		notes = append(notes, vote)
@@ -142,7 +135,7 @@ func (m *machine) notes() (notes []string) {
 
 // voteAfter returns prefix and the node's vote. It returns "" if there is no vote, or if the puzzle has no elections.
 func (m *machine) voteAfter(prefix string) string {
-	if m.node.votedFor == 0 || strings.Contains(m.board.Position, "promote") {
+	if m.node.votedFor == 0 || m.board.happened["a node was promoted"] {
 		return ""
 	}
 	return fmt.Sprintf("%svoted for n%d", prefix, m.node.votedFor)

@@ -50,15 +50,15 @@ func (c *call) appendWords(args AppendEntriesArgs) string {
 	}
 
 	text := "take " + span(args.PrevLogIndex+1, last)
-	switch {
-	case c.kind == heartbeatCall:
+	if c.kind == heartbeatCall {
 		text = "heartbeat"
-	case len(args.Entries) == 0:
-		text = "nothing new"
 	}
-	if args.PrevLogIndex > 0 {
+	switch {
+	case c.kind == entriesCall && len(args.Entries) == 0:
+		text = "check that you have " + previous
+	case args.PrevLogIndex > 0:
 		text += " after " + previous
-	} else if args.LeaderCommit > 0 {
+	case args.LeaderCommit > 0:
 		text += " at the start of the log"
 	}
 	if args.LeaderCommit > 0 {

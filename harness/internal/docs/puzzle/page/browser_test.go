@@ -90,7 +90,7 @@ func (r *reader) places() string {
 
 // cutOff returns the text of whatever does not fit its box.
 func (r *reader) cutOff() string {
-	return r.Value(`[...` + r.board + `.querySelectorAll("button, .map, .client, .inbox, .board")]
+	return r.Value(`[...` + r.board + `.querySelectorAll("button, .who, .map, .client, .inbox, .board")]
 		.filter(e => e.scrollHeight > e.clientHeight + 1 || e.scrollWidth > e.clientWidth + 1).map(e => e.innerText).join("\n")`)
 }
 
@@ -147,7 +147,7 @@ func TestADeadEndOffersUndoAndAnotherHarmIsNamed(t *testing.T) {
 
 	r.goTo("log-matching")
 	r.move("timeout n2", "deliver")
-	assert.Regexp(t, "You have caused: n3 gave the seat to Alice, and n1 has given it to Bob.*Go on", r.text(".status"))
+	assert.Regexp(t, "You caused this: n3 gave the seat to Alice, and n1 has given it to Bob.*go on", r.text(".status"))
 }
 
 func TestTheKeyboardIsEnough(t *testing.T) {
@@ -171,7 +171,9 @@ func TestALinkCarriesMovesButSolvesNothing(t *testing.T) {
 	r.Await(r.find(".step"))
 	assert.Equal(t, story, r.text(".story"))
 	assert.NotContains(t, r.Text("ol"), "✓")
-	r.press("undo")
+	r.press("rule", "restart", "rule")
+	assert.Contains(t, r.text(".status"), "These moves win.", "a detour through the rule doesn't make them hers")
+	r.press("undo", "undo", "undo", "undo")
 	assert.Equal(t, "1", r.Value(r.board+`.querySelectorAll(".step").length`), "Undo goes back through a link's moves")
 
 	r.Open(link + "&rule=back")

@@ -4,7 +4,7 @@ buttons: [kill, promote]
 clients: [Alice, Bob]
 position: |
   promote n1
-setting: Three nodes sell one seat. The leader, n1, says “ok” once two of them have a booking. While nobody leads, you may promote any node.
+setting: Three nodes sell one seat. The leader, n1, copies each booking to the others, and says “ok” once two nodes have it. If it dies, you promote another node to leader.
 goal: Make both Alice and Bob hear “ok”.
 hints:
   - A committed booking is on two disks of three. What about the third?
@@ -20,8 +20,4 @@ answer:
   - {do: deliver, why: "n2 already has an entry 1, so it skips Bob's and replies with success. Bob hears “ok” too."}
 won:
   if: [the seat was sold twice]
-  says: A quorum had the first booking, but the node that you promoted was not part of it.
-dead ends:
-  - if: [a booking is on every disk]
-    unless: [a booking was lost]
-    says: Every node has the booking now, so it doesn't matter which of them leads.
+  says: One client heard “ok”, and then you promoted a node that lacked the booking.

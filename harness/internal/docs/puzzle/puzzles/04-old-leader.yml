@@ -6,7 +6,7 @@ position: |
   promote n1
   deliver
 setting: These nodes have terms. A leader answers a read straight from its map.
-goal: Make Alice hear “ok”. After that, make a leader that has been replaced tell Bob that the seat is free.
+goal: Replace the leader, and make Alice hear “ok” from the new one. After that, make the old one tell Bob that the seat is free.
 hints:
   - You need two nodes that both believe they lead.
   - A leader steps down when it hears of a later term. See that it doesn't.
@@ -22,4 +22,4 @@ won:
 dead ends:
   - if: [Alice has a ticket]
     unless: [an old leader is left]
-    says: Alice has heard “ok”, and no leader of an earlier term is left.
+    says: Alice has heard “ok”, and no leader is left whose term is earlier than her booking's.

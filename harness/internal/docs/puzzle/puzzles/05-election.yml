@@ -18,6 +18,6 @@ answer:
   - {do: deliver n3 n2 AppendEntries, why: "n2 takes her booking."}
   - {do: deliver n2 n3 reply to AppendEntries, why: "That makes two disks, so she hears “ok”."}
 won:
-  if: [Alice has a ticket]
+  if: [a map gave the seat to Alice]
   says: Two nodes of three have replaced their leader, with no operator.
 further: Now restart, and let both timers run out before any message arrives. Who wins?

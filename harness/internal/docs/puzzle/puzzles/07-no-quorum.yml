@@ -26,8 +26,5 @@ answer:
 won:
   if: [the seat was sold twice]
   says: Followers don't check whether a leader was elected. They rely on the candidate to count.
-dead ends:
-  - if: [Alice is on every disk]
-    says: Every node has Alice's booking now, so it doesn't matter which of them leads.
 rule: A candidate leads only with the votes of a quorum.
 saved: A quorum includes a node that has Alice's booking, and that node refuses its vote.

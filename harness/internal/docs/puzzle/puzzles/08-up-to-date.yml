@@ -27,9 +27,5 @@ answer:
 won:
   if: [the seat was sold twice]
   says: A node that had the first booking voted for one that lacked it.
-dead ends:
-  - if: [a booking is on every disk]
-    unless: [a booking was lost]
-    says: Every node has the booking now, so it doesn't matter which of them leads.
 rule: A node votes only for a log that is at least as up to date as its own.
 saved: Every quorum includes a node that has the booking, and that node refuses a candidate who lacks it.

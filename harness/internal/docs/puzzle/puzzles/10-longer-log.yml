@@ -17,8 +17,10 @@ position: |
   deliver n2 n3 reply to RequestVote
   Alice: put seat Alice if absent at n3
   deliver
-  kill n1
   heal n1
+  deliver n1 n2 AppendEntries
+  deliver n2 n1 reply to AppendEntries
+  kill n1
 setting: n1 took two orders for meals in term 1, and crashed. Then n3 won term 2, and committed Alice's booking. Voters compare only the lengths of logs.
 goal: Make Bob hear “ok” too.
 hints:
@@ -26,8 +28,7 @@ hints:
 answer:
   - {do: kill n3, why: "Kill n3, so that it can't repair n1's log."}
   - {do: start n1, why: "Start n1, which has the longest log."}
-  - {do: timeout n1, why: "Its timer runs out, but term 2 already has a leader."}
-  - {do: timeout n1, why: "Let it try again, in term 3."}
+  - {do: timeout n1, why: "Let its timer run out."}
   - {do: deliver, why: "n2 votes for the longer log, and erases Alice's booking."}
   - {do: "Bob: put seat Bob if absent at n1", why: "Let Bob book at n1, where the seat looks free."}
   - {do: deliver, why: "n2 takes his booking, and he hears “ok”."}
@@ -36,7 +37,7 @@ won:
   says: The longest log had only entries that were never committed.
 dead ends:
   - unless: [fish is on a disk]
-    says: n1's log has been repaired, so every log has Alice's booking.
+    says: A leader has replaced n1's long log with its own.
   - if: [n2 has entry 3, n3 has entry 3]
     unless: [a booking was lost]
     says: The logs that have Alice's booking are now the longer ones.

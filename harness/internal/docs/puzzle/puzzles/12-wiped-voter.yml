@@ -25,8 +25,6 @@ won:
   if: [the seat was sold twice]
   says: Raft assumes that a disk keeps its promises. A node with a new disk must not vote until it has caught up.
 dead ends:
-  - if: [Alice is on every disk]
-    says: Every disk has Alice's booking now. You may wipe only one, and the other two are a quorum.
   - if: [a disk was wiped, Alice is on a quorum]
     unless: [a booking was lost]
     says: You have used your wipe, and a quorum has Alice's booking.

@@ -17,8 +17,8 @@ position: |
   kill n3
   heal n1
   deliver
-setting: n1 never committed Bob's booking. n3 committed Alice's, and died. A follower refuses new entries only if they would leave a gap in its log.
-goal: Make n1 the leader, with Bob in the seat.
+setting: n1 never committed Bob's booking. n3 committed Alice's, and died. A follower refuses new entries only if they would leave a gap in its log. Carol can add an entry, by ordering a meal.
+goal: Get n1 to give the seat to Bob, and then make it the leader.
 hints:
   - n2 won't vote for a log that ends in term 1. How could n1's log come to end in a later term?
   - Elect n2 first, and let Carol order a meal.

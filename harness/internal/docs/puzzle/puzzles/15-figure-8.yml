@@ -17,11 +17,11 @@ position: |
   deliver n2 n1 reply to AppendEntries
   Bob: put seat Bob if absent at n3
   kill n3
-setting: n1 took Alice's booking in term 1, but sent it nowhere. n3 won term 2, took Bob's booking, and crashed. A leader commits whatever is on a quorum.
+setting: n1 took Alice's booking in term 1, but sent it nowhere. n3 won term 2 with n2's vote, took Bob's booking, and crashed. A leader commits whatever is on a quorum.
 goal: Get one node to give the seat to Alice, and another to give it to Bob.
 hints:
   - Begin by electing n1, while n3 is down.
-  - Now look at the term of the last entry in each log. Who could still win n2's vote?
+  - Now look at the term of the last entry in each log. Who could still win n2's vote? It may take two timeouts to reach a new term.
 answer:
   - {do: timeout n1, why: "Let n1's timer run out, while n3 is down."}
   - {do: deliver, why: "n1 wins term 3, copies Alice's booking to n2, counts two disks, and gives her the seat."}
@@ -32,7 +32,7 @@ answer:
   - {do: deliver, why: "n2's log ends in term 1, and n3's in term 2. So n2 votes for n3, which replaces Alice's booking with Bob's."}
 won:
   if: [two maps disagreed]
-  says: Two copies didn't protect Alice's booking. It kept its term, 1, and voters compare terms, not copies.
+  says: Two copies didn't protect a booking. It kept its old term, and voters compare terms, not copies.
 dead ends:
   - unless: [Bob is on a disk, a map gave the seat to Bob]
     says: n1 has replaced Bob's booking, and that was its only copy.
@@ -41,5 +41,5 @@ dead ends:
   - unless: [a log with Alice can win, a map gave the seat to Alice]
     says: No log that has Alice's booking can win an election now, and no node has given her the seat.
 rule: A leader counts copies only for entries of its own term.
-saved: Alice's booking can be erased as before. But no node has called it committed, so no node has given her the seat.
+saved: A booking on a quorum can be erased as before. But no node has called it committed, so no map has applied it.
 further: "Now play the safe half: restart, elect n1, and let Carol order there. Then try to elect n3."

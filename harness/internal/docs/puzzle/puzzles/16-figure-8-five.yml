@@ -33,12 +33,12 @@ answer:
   - {do: deliver, why: "Its log ends in term 2, so everybody votes for it, and Bob's booking replaces Alice's."}
 won:
   if: [two maps disagreed]
-  says: No number of copies protects an entry of term 1 from a log that ends in term 2.
+  says: No number of copies protects an old entry from a log that ends in a later term.
 dead ends:
   - unless: [a log with Bob can win, a map gave the seat to Bob]
     says: No log that has Bob's booking can win an election now, and no node has given him the seat.
   - unless: [a log with Alice can win, a map gave the seat to Alice]
     says: No log that has Alice's booking can win an election now, and no node has given her the seat.
 rule: A leader counts copies only for entries of its own term.
-saved: Alice's booking can be erased as before. But no node has called it committed, so no node has given her the seat.
+saved: A booking on a quorum can be erased as before. But no node has called it committed, so no map has applied it.
 further: "Now play the safe half: restart, elect n2, and let Carol order there. Then try to elect n5."

@@ -42,7 +42,7 @@ answer:
   - {do: deliver, why: "n3 takes his booking, and he hears “ok” too."}
 won:
   if: [the seat was sold twice]
-  says: n1 counted a copy of an entry that had been erased long ago.
+  says: n1 counted a copy of an entry that had been erased long ago. (With a running clock, the booking would have to come before n1's next heartbeat to n2, which crashes n1.)
 dead ends:
   - if: [a booking is on a quorum]
     unless: [a booking was lost]
