@@ -157,7 +157,7 @@ func expectRefusal(w *rig.Worker, line, word string) {
 	if ok {
 		verdict = "is rightly refused"
 	}
-	w.R.Expect("refusal", ok, "the line %s %s with a message that mentions %q: %s %s", describe.QuotedExcerpt(line), verdict, word, op.Outcome, describe.QuotedExcerpt(op.Error))
+	w.R.ExpectResult("refusal", errors.New(op.Error), ok, "the line %s %s with a message that mentions %q: %s %s", describe.QuotedExcerpt(line), verdict, word, op.Outcome, describe.QuotedExcerpt(op.Error))
 }
 
 // refusesToStart starts the step's program and expects it to exit at once, with the given status
@@ -176,7 +176,7 @@ func expectStartRefused(r *rig.Run, checker string, status int, word string, arg
 	said := p.Stderr()
 	ok := err == nil && exit.Code == status && strings.Contains(said, word) && !strings.Contains(said, "goroutine ")
 	first, _, _ := strings.Cut(said, "\n")
-	r.Expect(checker, ok, "started with %q, it %v; its message must mention %q: %s%s", args, exit, word, describe.QuotedExcerpt(first), describe.ErrorSuffix(err))
+	r.ExpectResult(checker, errors.Join(err, errors.New(first)), ok, "started with %q, it %v; its message must mention %q: %s%s", args, exit, word, describe.QuotedExcerpt(first), describe.ErrorSuffix(err))
 	p.Kill()
 }
 
@@ -255,7 +255,7 @@ type badRequest struct {
 func refusesRequests(r *rig.Run, all []badRequest, addr string) {
 	for _, q := range all {
 		status, err := curl.Raw(r.Ctx, addr, q.text)
-		r.Expect("refusal", err == nil && status == q.status, "%s got status %d; expected %d%s", describe.QuotedExcerpt(q.text), status, q.status, describe.ErrorSuffix(err))
+		r.ExpectResult("refusal", err, err == nil && status == q.status, "%s got status %d; expected %d%s", describe.QuotedExcerpt(q.text), status, q.status, describe.ErrorSuffix(err))
 	}
 }
 

@@ -2,6 +2,7 @@ package matrix
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -64,7 +65,7 @@ func badNodes(r *rig.Run) {
 	} {
 		refusal, err := post(c, p.cluster, c.Leader, other, p.flipped)
 		fits := strings.Contains(refusal, p.says) && (refusal == "") == (p.says == "")
-		r.Expect("refusal", err == nil && fits, "a post from cluster %q with bits %b flipped is refused with %q, and should be with %q%s", p.cluster, p.flipped, refusal, p.says, describe.ErrorSuffix(err))
+		r.ExpectResult("refusal", err, err == nil && fits, "a post from cluster %q with bits %b flipped is refused with %q, and should be with %q%s", p.cluster, p.flipped, refusal, p.says, describe.ErrorSuffix(err))
 	}
 	for i, n := range c.Nodes {
 		if n.Process.Ended() {
@@ -114,7 +115,7 @@ func badTransactions(r *rig.Run) {
 			err = json.Unmarshal([]byte(a.Text), &problem)
 			problem.Code = fmt.Sprint(a.StatusCode, " ", problem.Code)
 		}
-		r.Expect("refusal", err == nil && problem.Code == q.want, "%s %s got %s; expected %s%s", q.request, describe.QuotedExcerpt(q.body), problem.Code, q.want, describe.ErrorSuffix(err))
+		r.ExpectResult("refusal", err, err == nil && problem.Code == q.want, "%s %s got %s; expected %s%s", q.request, describe.QuotedExcerpt(q.body), problem.Code, q.want, describe.ErrorSuffix(err))
 	}
 }
 
@@ -137,6 +138,6 @@ func badScripts(r *rig.Run) {
 	} {
 		said, status, err := runToEnd(r, strings.ReplaceAll(s.lines, "; ", "\n")+"\n", "-connect", allAddresses(r.Cluster()))
 		ok := status == s.status && strings.Contains(said, s.says)
-		r.Expect("refusal", ok, "the script %q ended with status %d and said %q; expected %d and %q%s", s.lines, status, said, s.status, s.says, describe.ErrorSuffix(err))
+		r.ExpectResult("refusal", errors.Join(err, errors.New(said)), ok, "the script %q ended with status %d and said %q; expected %d and %q%s", s.lines, status, said, s.status, s.says, describe.ErrorSuffix(err))
 	}
 }

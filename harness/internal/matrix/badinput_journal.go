@@ -29,7 +29,7 @@ func badJournals(r *rig.Run) {
 	damagedJournals(r)
 	r.KillAndRestart()
 	b, err := os.ReadFile(notes)
-	r.Expect("refusal", err == nil && string(b) == "buy milk", "somebody else's file in the store's directory is left alone: %q%s", b, describe.ErrorSuffix(err))
+	r.ExpectResult("refusal", err, err == nil && string(b) == "buy milk", "somebody else's file in the store's directory is left alone: %q%s", b, describe.ErrorSuffix(err))
 }
 
 // badStoreFlags tries invalid values for the flags of step 04.
@@ -164,7 +164,7 @@ func truncateOpenJournal(r *rig.Run) {
 	r.Expect("refusal", status != http.StatusNoContent, "the last file was cut short while the server ran, and the next put got the answer %d", status)
 	if status != http.StatusNoContent {
 		exit, err := r.AwaitExit(s.Process)
-		r.Expect("refusal", err == nil && exit.Code == 1, "after that the server %v%s", exit, describe.ErrorSuffix(err))
+		r.ExpectResult("refusal", err, err == nil && exit.Code == 1, "after that the server %v%s", exit, describe.ErrorSuffix(err))
 	}
 	s.Kill()
 	r.Must(os.WriteFile(path, j[name], 0o644))

@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -24,7 +25,7 @@ func baseline() Scenario {
 			// The shell copies every value, so only a caller of the API can see whether the map
 			// holds on to the caller's slice.
 			ops, ok, said := runLibraryLoad(r, []check.Checker{check.Model}, "model", "-ops", fmt.Sprint(r.Scaled(2000)))
-			r.Expect("api", ok, "%d calls of the library, every buffer scribbled over after use: %s", len(ops), said)
+			r.ExpectResult("api", errors.New(said), ok, "%d calls of the library, every buffer scribbled over after use: %s", len(ops), said)
 			run(r)
 		}},
 		withParts(Cell{Column: "02", World: Real, Expect: Pass, Checkers: checkers, Run: run}, "stripes"),
@@ -70,7 +71,7 @@ func runGoroutines(r *rig.Run, stores ...string) {
 		ops, ok, said := runLibraryLoad(r, []check.Checker{workload.Linearizable, check.Versions, check.Scans},
 			"goroutines", "-store", store, "-clients", "8", "-ops", fmt.Sprint(r.Scaled(1000)))
 		adapterOf(r).driverOps = ops
-		r.Expect("goroutines", ok, "%s, %d operations by 8 goroutines: %s", store, len(ops), said)
+		r.ExpectResult("goroutines", errors.New(said), ok, "%s, %d operations by 8 goroutines: %s", store, len(ops), said)
 		if !ok {
 			return
 		}
@@ -122,7 +123,7 @@ func sharedFileLoad(r *rig.Run, faults ...rig.Fault) {
 // that handle again. It must keep its lock.
 func manyProcesses02(r *rig.Run) {
 	_, ok, said := runLibraryLoad(r, []check.Checker{workload.Linearizable, check.Versions}, "handles", "-ops", fmt.Sprint(r.Scaled(400)))
-	r.Expect("handles", ok, "one process opens the file twice and closes one of the two: %s", said)
+	r.ExpectResult("handles", errors.New(said), ok, "one process opens the file twice and closes one of the two: %s", said)
 	sharedFileLoad(r)
 }
 

@@ -2,6 +2,7 @@ package matrix
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -47,7 +48,7 @@ func fillUp(r *rig.Run) {
 			if op.Outcome != history.OK {
 				refused = op.Error
 				again := w.Put(key, w.Value(), nil)
-				r.Expect("full", again.Outcome == history.Fail && strings.Contains(again.Error, "full"), "asked again, the full store says: %s", again.Error)
+				r.ExpectResult("full", errors.New(again.Error), again.Outcome == history.Fail && strings.Contains(again.Error, "full"), "asked again, the full store says: %s", again.Error)
 				return
 			}
 			live[key] = len(key) + len(op.Value)
@@ -75,7 +76,7 @@ func writeForMonths(r *rig.Run) {
 	dir := filepath.Join(r.Dir, "months")
 	var got driverout.Fill
 	broken := driverJSON(r, &got, "fill", "-dir", dir, "-ops", fmt.Sprint(ops), "-clients", "250")
-	r.Expect("kept", broken == "", "%d writes to %d keys, and each key has its last value when the store is reopened %s", got.Writes, got.Keys, broken)
+	r.ExpectResult("kept", errors.New(broken), broken == "", "%d writes to %d keys, and each key has its last value when the store is reopened %s", got.Writes, got.Keys, broken)
 	if broken != "" {
 		return
 	}
@@ -102,7 +103,7 @@ func measureListing(r *rig.Run) {
 	r.Must(os.MkdirAll(r.Dir, 0o755))
 	began := time.Now()
 	broken := driverJSON(r, &took, "pages", "-column", column(r), "-dir", r.Dir, "-ops", fmt.Sprint(keys))
-	r.Expect("crash", broken == "", "%s", cmp.Or(broken, "both stores were listed"))
+	r.ExpectResult("crash", errors.New(broken), broken == "", "%s", cmp.Or(broken, "both stores were listed"))
 	if broken == "" {
 		r.ExpectInTime("pages", began, took[1] < 3*took[0], "a page of ten keys takes %v with %d keys in the store, and %v with %d",
 			took[0].Round(100*time.Nanosecond), keys, took[1].Round(100*time.Nanosecond), 10*keys)

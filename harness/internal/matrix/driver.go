@@ -106,7 +106,7 @@ func runHeld(r *rig.Run, what string) {
 	var findings driverout.Held
 	driverJSON(r, &findings, "held", "-what", what)
 	for _, f := range findings {
-		r.Expect(f.Checker, f.OK, "%s", f.Text)
+		r.ExpectResult(f.Checker, errors.New(f.Text), f.OK, "%s", f.Text)
 	}
 }
 

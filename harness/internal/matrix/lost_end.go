@@ -49,7 +49,7 @@ func restoreLeader(r *rig.Run) {
 
 	c.Leader = 2
 	promoted := r.Send(time.Second, curl.Request{Method: http.MethodPost, Path: "/promote"}, c.Node(c.Leader).Addr)
-	r.Expect("refusal", promoted.OK(), "POST /promote at n2 got the answer %s", promoted)
+	r.ExpectReply("refusal", promoted, time.Now(), promoted.OK(), "POST /promote at n2 got the answer %s", promoted)
 	awaitConvergence(c)
 	workload.CheckLiveness(r, 2)
 	r.ReadBack("precious")

@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -38,7 +39,7 @@ func (o *operator) writeBadMaps() {
 func (o *operator) refusesMap(file, what, says string) {
 	o.r.ExitIfAborted()
 	said, status, err := runToEnd(o.r, "", "-serve", "-new", "-listen", o.a.Addr, "-dir", filepath.Join(o.r.Dir, "unused"), "-group", "a", "-groups", file)
-	o.r.Expect("refusal", status == 1 && strings.Contains(said, says),
+	o.r.ExpectResult("refusal", errors.Join(err, errors.New(said)), status == 1 && strings.Contains(said, says),
 		"a node whose map is %s must exit with status 1 and say %q; it said %q, and its status was %d%s", what, says, said, status, describe.ErrorSuffix(err))
 }
 

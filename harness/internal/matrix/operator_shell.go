@@ -3,6 +3,7 @@ package matrix
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -74,5 +75,5 @@ func (o *operator) expectReadOfOtherGroup(shell *real.Client, when string) {
 	ctx, cancel := context.WithTimeout(o.r.Ctx, 2*rig.OpTimeout)
 	defer cancel()
 	a, err := shell.Do(ctx, history.Op{Kind: history.Get, Key: "zoe"})
-	o.r.Expect("addresses", a.Value == "5", "%s, a shell that stays open must read zoe = 5; it got %q%s", when, cmp.Or(a.Error, a.Value), describe.ErrorSuffix(err))
+	o.r.ExpectResult("addresses", errors.Join(err, errors.New(a.Error)), a.Value == "5", "%s, a shell that stays open must read zoe = 5; it got %q%s", when, cmp.Or(a.Error, a.Value), describe.ErrorSuffix(err))
 }

@@ -25,7 +25,7 @@ func rollingRestart() Scenario {
 func ourDrain() cases.Drain {
 	return cases.Drain{WriteStatuses: []int{http.StatusNoContent}, CheckExit: func(s *rig.Server) {
 		exit, err := s.R.AwaitExit(s.Process)
-		s.R.Expect("drain", err == nil && exit.Code == 0 && exit.Signal == 0, "the server %v%s", exit, describe.ErrorSuffix(err))
+		s.R.ExpectResult("drain", err, err == nil && exit.Code == 0 && exit.Signal == 0, "the server %v%s", exit, describe.ErrorSuffix(err))
 	}}
 }
 

@@ -29,7 +29,7 @@ func playSecondAct(c *rig.Cluster) {
 	c.AwaitLeader()
 	noteLeader(c) // before step 07, an operator may have promoted a node behind the harness's back
 	before := c.R.CurlLeader(firstKeys(replication.Leader))
-	c.R.Expect(cause.SecondActChecker, before.OK(), "after the last write, a list of the first keys got the answer %s", before)
+	c.R.ExpectReply(cause.SecondActChecker, before, time.Now(), before.OK(), "after the last write, a list of the first keys got the answer %s", before)
 
 	if down > 0 {
 		allServeSameData(c, before, "with the node away that the scenario has taken")

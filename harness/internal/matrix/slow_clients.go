@@ -125,7 +125,7 @@ func readTogether(r *rig.Run) {
 			resp, err := http.ReadResponse(in[i], nil)
 			r.Must(err)
 			if body, err := io.ReadAll(resp.Body); err != nil || string(body) != want {
-				r.Expect("bytes", false, "large values are read at the same moment, and one of them differs from what was written%s", describe.ErrorSuffix(err))
+				r.ExpectResult("bytes", err, false, "large values are read at the same moment, and one of them differs from what was written%s", describe.ErrorSuffix(err))
 				return
 			}
 		}

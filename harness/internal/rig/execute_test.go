@@ -98,7 +98,7 @@ func TestARequestThatTheRunsEndCutsShortBlamesNobody(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			job := unstartedJob(t, nil, func(r *Run) {
 				r.Within(time.Second, "", func() bool { return false })
-				r.Expect("txn", false, "answered: %s", curl.Reply{Err: errors.New("no answer")})
+				r.ExpectReply("txn", curl.Reply{Err: errors.New("no answer")}, time.Now(), false, "no answer")
 			})
 			job.Timeout, job.Simulated = timeout, true
 			job.Judge = func(h *history.History) []check.Finding { return Judge(h, []check.Checker{check.Witness("txn")}, "") }

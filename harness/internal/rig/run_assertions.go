@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"zeyrho/harness/history"
@@ -12,27 +11,26 @@ import (
 	"zeyrho/harness/internal/rig/cause"
 )
 
-// This file records what a test sees with its own eyes. An assertion about time says which wait it is about.
+// This file records what a test sees with its own eyes. A busy machine may excuse a store that was late, but never one
+// that was wrong. So an assertion that can fail by lateness takes the wait, the reply or the error as a parameter.
+// Its text decides nothing.
 
 // Expect records something that the test saw, apart from the operations, and whether it was right.
-// check.Witness(checker) judges it. If one of args is a timeout, or a reply that settles nothing, it was wrong
-// only by being late.
+// check.Witness(checker) judges it.
 func (r *Run) Expect(checker string, ok bool, format string, args ...any) {
-	e := history.Event{Node: checker}
-	if !ok {
-		e = markIfAnyLate(e, args)
-	}
-	r.RecordObservation(e, ok, format, args...)
+	r.RecordObservation(history.Event{Node: checker}, ok, format, args...)
 }
 
-// markIfAnyLate returns e, marked with the wait for the first of args that is a missing or indefinite answer.
-func markIfAnyLate(e history.Event, args []any) history.Event {
-	for _, quoted := range args {
-		if marked := markIfLate(e, quoted); marked.Late {
-			return marked
-		}
+// ExpectReply is like Expect, for a reply that came at the given time. If it settles nothing, the store was only late.
+func (r *Run) ExpectReply(checker string, a curl.Reply, came time.Time, ok bool, format string, args ...any) {
+	if isCutShort := a.Err != nil && r.isOutOfTime(); ok || !isCutShort {
+		r.RecordObservation(LateIfIndefinite(a, came, history.Event{Node: checker}), ok, format, args...)
 	}
-	return e
+}
+
+// ExpectResult is like Expect, for something that has ended with err. If that is a timeout, the store was only late.
+func (r *Run) ExpectResult(checker string, err error, ok bool, format string, args ...any) {
+	r.RecordObservation(lateIfTimeout(err, history.Event{Node: checker}), ok, format, args...)
 }
 
 // ExpectInTime is like Expect, for something that may only have taken too long. The wait for it began at since.
@@ -47,8 +45,8 @@ func (r *Run) ExpectNoElection(checker string, since time.Time, ok bool, format 
 
 // ExpectAwaited is ExpectInTime for the result of Within or AwaitExit.
 func (r *Run) ExpectAwaited(checker string, err error, format string, args ...any) {
-	if !r.isCutShort(err) {
-		r.RecordObservation(markIfLate(history.Event{Node: checker}, err), err == nil, format, args...)
+	if isCutShort := r.isOutOfTime() && errors.Is(err, context.Cause(r.Ctx)); !isCutShort {
+		r.RecordObservation(lateIfOverdue(err, history.Event{Node: checker}), err == nil, format, args...)
 	}
 }
 
@@ -78,6 +76,22 @@ func LateIfIndefinite(a curl.Reply, ended time.Time, e history.Event) history.Ev
 	return Overdue{Since: ended.Add(-a.Waited), Until: ended}.mark(e)
 }
 
+// lateIfOverdue returns e, marked with the wait if err is an Overdue error or a timeout.
+func lateIfOverdue(err error, e history.Event) history.Event {
+	if overdue, ok := errors.AsType[Overdue](err); ok {
+		return overdue.mark(e)
+	}
+	return lateIfTimeout(err, e)
+}
+
+// lateIfTimeout returns e, marked with a wait if err is a timeout.
+func lateIfTimeout(err error, e history.Event) history.Event {
+	if err != nil && namesTimeout(err.Error()) {
+		e.Late, e.Value = true, ClientTimeout.Seconds() // no limit is shorter; after an earlier hold-up, there was time to answer
+	}
+	return e
+}
+
 // RecordObservation is Expect for an event that has more to say, such as a cause. e.Node is the checker.
 // If the store was only late, e must say so.
 func (r *Run) RecordObservation(e history.Event, ok bool, format string, args ...any) {
@@ -86,22 +100,10 @@ func (r *Run) RecordObservation(e history.Event, ok bool, format string, args ..
 		r.Rec.Event(history.Event{Kind: history.Seen, Node: e.Node, Text: text})
 		return
 	}
-	if slices.ContainsFunc(args, r.isCutShort) {
-		return // the run is undecided, and execute says why
-	}
 	e.Kind, e.Text = history.Broken, text
 	r.Rec.Event(e)
 }
 
-// isCutShort reports whether quoted is a request or a wait that came to nothing because the whole run's time was up.
-func (r *Run) isCutShort(quoted any) bool {
-	switch q := quoted.(type) {
-	case curl.Reply:
-		return q.Err != nil && r.isOutOfTime()
-	case error:
-		return r.isOutOfTime() && errors.Is(q, context.Cause(r.Ctx))
-	}
-	return false
-}
-
+// isOutOfTime reports whether the whole run's time is up. A wait that this cuts short blames nobody: the run is
+// undecided, and execute says why.
 func (r *Run) isOutOfTime() bool { return errors.Is(r.Ctx.Err(), context.DeadlineExceeded) }

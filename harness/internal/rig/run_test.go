@@ -2,6 +2,7 @@ package rig
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -19,35 +20,45 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/rig/cause"
-	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
 
-func TestAnAssertionThatQuotesAMissingAnswerCarriesItsWait(t *testing.T) {
-	status := func(code int) curl.Reply {
-		return curl.Reply{Response: &http.Response{StatusCode: code}, Waited: time.Second}
+func TestOnlyAnAssertionsParameterSaysThatTheStoreWasLate(t *testing.T) {
+	reply := func(a curl.Reply) func(*Run) {
+		return func(r *Run) { r.ExpectReply("refusal", a, time.Now(), false, "") }
+	}
+	status := func(code int) func(*Run) {
+		return reply(curl.Reply{Response: &http.Response{StatusCode: code}, Waited: time.Second})
+	}
+	result := func(err error) func(*Run) {
+		return func(r *Run) { r.ExpectResult("refusal", err, false, "") }
 	}
 	now := time.Now()
-	r := &Run{Ctx: t.Context()}
-	for _, c := range []struct {
-		quoted any
+	overdue := Overdue{context.DeadlineExceeded, now.Add(-7 * time.Second), now}
+	silence := curl.Reply{Err: fmt.Errorf("no answer came in time: %w", context.DeadlineExceeded), Waited: 2 * time.Second}
+
+	for name, c := range map[string]struct {
+		expect func(*Run)
 		waited float64 // 0 if the answer is wrong, and not late
 	}{
-		{context.DeadlineExceeded, 2},
-		{describe.ErrorSuffix(&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}), 2},
-		{Overdue{context.DeadlineExceeded, now.Add(-7 * time.Second), now}, 7},
-		{curl.Reply{Err: fmt.Errorf("no answer came in time: %w", context.DeadlineExceeded), Waited: 2 * time.Second}, 2},
-		{status(http.StatusServiceUnavailable), 1},
-		{status(http.StatusInternalServerError), 1},
-		{status(http.StatusOK), 0},
-		{status(http.StatusNotImplemented), 0},
-		{nil, 0},
+		"a timeout":          {result(context.DeadlineExceeded), 2},
+		"a socket's timeout": {result(&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}), 2},
+		"a timeout as text":  {result(errors.New(silence.String())), 2},
+		"another error":      {result(os.ErrNotExist), 0},
+		"no error":           {result(nil), 0},
+		"a wait in vain":     {func(r *Run) { r.ExpectAwaited("refusal", overdue, "") }, 7},
+		"no reply":           {reply(silence), 2},
+		"503":                {status(http.StatusServiceUnavailable), 1},
+		"500":                {status(http.StatusInternalServerError), 1},
+		"200":                {status(http.StatusOK), 0},
+		"501":                {status(http.StatusNotImplemented), 0},
+		"only in the text":   {func(r *Run) { r.Expect("refusal", false, "%v, %v", silence, overdue) }, 0},
 	} {
-		r.Rec = history.NewRecorder(history.Header{})
-		r.Expect("refusal", false, "it got %v", c.quoted)
+		r := &Run{Ctx: t.Context(), Rec: history.NewRecorder(history.Header{})}
+		c.expect(r)
 		e := r.Rec.History().Events[0]
-		assert.Equal(t, c.waited > 0, e.Late, "%v", c.quoted)
-		assert.Equal(t, c.waited, e.Value, "%v", c.quoted)
+		assert.Equal(t, c.waited > 0, e.Late, name)
+		assert.Equal(t, c.waited, e.Value, name)
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
@@ -106,8 +105,8 @@ func sendTxn(r *rig.Run, body string, latest uint64) (version uint64) {
 	case got.StatusCode == http.StatusInternalServerError && r.Within(rig.OpTimeout, "", hasNewLeader) == nil:
 		return 0 // a leader that is deposed cannot know the outcome
 	}
-	e := rig.LateIfIndefinite(got, answered, history.Event{Node: cause.TxnChecker}) // a busy machine may have deposed it unseen
-	r.RecordObservation(e, false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, latest+1)
+	// A 500 counts as late, because a busy machine may have deposed the leader unseen.
+	r.ExpectReply(cause.TxnChecker, got, answered, false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, latest+1)
 	return 0
 }
 

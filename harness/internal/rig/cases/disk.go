@@ -2,6 +2,7 @@ package cases
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -126,5 +127,5 @@ func checkRefusals(r *rig.Run) {
 			example = fmt.Sprintf("; a %s: %s", op.Kind, op.Error)
 		}
 	}
-	r.Expect("full", refused > 0 && other == 0, "%d writes were refused because the file is full, and %d operations for another reason%s", refused, other, example)
+	r.ExpectResult("full", errors.New(example), refused > 0 && other == 0, "%d writes were refused because the file is full, and %d operations for another reason%s", refused, other, example)
 }

@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -103,7 +104,7 @@ func checkRetried(r *rig.Run, restarts []Span) {
 		case op.Outcome == history.OK:
 			told++
 		case cause.SaysForgotten(op.Error):
-			r.Expect(cause.RetriedChecker, false, "a write that was sent again after the restart got the answer: %s", op.Error)
+			r.ExpectResult(cause.RetriedChecker, errors.New(op.Error), false, "a write that was sent again after the restart got the answer: %s", op.Error)
 		}
 	}
 	if told > 0 {

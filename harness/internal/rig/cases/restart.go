@@ -107,7 +107,7 @@ func (d Drain) Restart(s *rig.Server, want ...int) Span {
 				status = http.StatusNoContent
 			}
 			put.call.End(curl.AnswerOf(status, put.ETag))
-			r.Expect("drain", err == nil && slices.Contains(want, status), "a request that was half sent at SIGTERM got the answer %d%s", status, describe.ErrorSuffix(err))
+			r.ExpectResult("drain", err, err == nil && slices.Contains(want, status), "a request that was half sent at SIGTERM got the answer %d%s", status, describe.ErrorSuffix(err))
 		}
 		d.CheckExit(s)
 		s.Kill()
