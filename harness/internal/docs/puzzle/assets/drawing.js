@@ -90,7 +90,7 @@ function drawRow(game, row) {
     made.setAttribute("aria-label", offer.Move);
     return made;
   });
-  const places = game.puzzle.Buttons?.some((verb) => verb.startsWith("timeout")) ? 3 : 2;
+  const places = game.puzzle.NoTerms && !game.puzzle.Rule ? 2 : 3; // a single leader needs only two
   const letters = Array.from({ length: Math.max(places, row.Inbox?.length ?? 0) }, (_, i) => {
     const offer = row.Inbox?.[i] ?? { Label: "", Move: "", IsOn: false };
     const look = !offer.Move ? "free" : offer.Move.includes("reply") ? "reply" : "request";

@@ -18,6 +18,7 @@ import (
 const (
 	maxMoves      = 100
 	maxEntries    = 4  // in a log
+	visiblePlaces = 3  // for messages, in a row. Further ones need scrolling
 	maxDeliveries = 60 // in one "deliver"
 )
 

@@ -247,6 +247,18 @@ func TestABookingOnEveryDiskIsADeadEndEvenAfterSomeHarm(t *testing.T) {
 	}
 }
 
+func TestNoMessageHidesBelowAFreePlace(t *testing.T) {
+	for _, p := range puzzles() {
+		for seed := range uint64(40) {
+			for _, row := range playAtRandom(p, p.Rule != "" && seed%2 == 0, seed, 1+int(seed%12)).Rows {
+				if len(row.Inbox) > visiblePlaces && slices.Contains(row.Inbox, Button{}) {
+					t.Errorf("%s, seed %d: %v", p.Name, seed, row.Inbox)
+				}
+			}
+		}
+	}
+}
+
 func TestALostRequestForAVoteIsTold(t *testing.T) {
 	want(t, told(play(t, "election", "timeout n2", false)), "n2's request for a vote gets no answer from n1")
 }

@@ -47,15 +47,21 @@ func begin(kind string, send func()) {
 func rpc(addr, _ string, args, reply any) bool {
 	c, b := calling, acting.board
 	c.callee, c.args = b.machine(addr), args
-	for slices.ContainsFunc(b.calls, func(other *call) bool { return other.callee == c.callee && other.place == c.place }) {
-		c.place++
-	}
+	b.findPlace(c)
 	b.calls = append(b.calls, c)
 	c.wait(struct{}{})
 	if c.reply != nil {
 		*reply.(*Reply) = *c.reply
 	}
 	return c.reply != nil
+}
+
+// findPlace gives a call the first free place in its callee's row.
+func (b *board) findPlace(c *call) {
+	c.place = 0
+	for slices.ContainsFunc(b.calls, func(other *call) bool { return other != c && other.callee == c.callee && other.place == c.place }) {
+		c.place++
+	}
 }
 
 // ends returns the sender and the receiver of the message that is under way.
@@ -138,6 +144,11 @@ func (b *board) settle() {
 	}
 	b.drop(func(c *call) bool { return c.caller.isDown || c.isIdle() })
 	b.lose(func(c *call) bool { return !c.caller.reaches(c.callee) })
+	for _, c := range b.calls {
+		if c.place >= visiblePlaces { // the others stay where the reader has seen them
+			b.findPlace(c)
+		}
+	}
 	b.answerClients()
 	b.checkLeaders()
 }

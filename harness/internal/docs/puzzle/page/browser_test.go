@@ -118,6 +118,7 @@ func TestEveryPuzzleCanBeClickedThrough(t *testing.T) {
 				assert.Contains(t, r.text(".status"), p.Saved)
 				assert.NotEmpty(t, r.text(".differs"), p.Name)
 				assert.Equal(t, places, r.places(), "%s: a button has moved with the rule", p.Name)
+				assert.Empty(t, r.cutOff(), "%s, with the rule", p.Name)
 			}
 			assert.Equal(t, "true", r.Value(`document.documentElement.scrollWidth <= innerWidth`))
 			r.Open(r.page)
