@@ -119,8 +119,8 @@ nav:
       - Without a leader: without-a-leader.md
       - What real systems do: real-systems.md
   - Go deeper:
-      - Raft puzzles: puzzles.md
       - Exercises: source/exercises/README.md.md
+      - Raft puzzles: puzzles.md
       - More on the chapters:
           - More on the map: 01-more.md
           - More on concurrency: 02-more.md

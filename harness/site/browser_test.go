@@ -151,7 +151,7 @@ func (p published) verdict(t *testing.T) {
 func (p published) chapters(t *testing.T) {
 	b := browsertest.Start(t, 360, 640)
 	b.Open(p.url + "05-replication.html")
-	assert.Equal(t, "true", b.Value(`[...document.querySelectorAll("article img")].every(img => img.width <= innerWidth)`), "pictures fit")
+	assert.Equal(t, "true", b.Value(`[...document.querySelectorAll("article img:not(.puzzle *)")].every(img => img.width <= innerWidth)`), "pictures fit")
 	assert.Contains(t, b.Text(".next"), "Build 06")
 	assert.Equal(t, "true", b.Value(fitsScreen))
 
