@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
 
 	"zeyrho/harness/bench/clients"
+	"zeyrho/harness/internal/sys/gocmd"
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
@@ -120,9 +120,9 @@ func (b *bench) startEtcd(path string) (endpoints string) {
 func buildEtcd(ctx context.Context) (users, server string) {
 	root := got(real.Root("."))
 	dir := filepath.Join(root, ".build", "etcd")
-	out, err := exec.CommandContext(ctx, "go", "build", "-C", filepath.Join(root, "harness/bench/etcd"), "-buildvcs=false", "-o", dir+"/", "./...").CombinedOutput()
+	out, err := gocmd.In(filepath.Join(root, "harness/bench/etcd")).Run(ctx, "build", "-buildvcs=false", "-o", dir+"/", "./...")
 	if err != nil && ctx.Err() == nil {
-		lines := strings.Split(strings.TrimSpace(string(out)), "\n")
+		lines := strings.Split(strings.TrimSpace(out), "\n")
 		err = fmt.Errorf("%w: etcd cannot be built, which needs the network the first time: %s", errSkipped, lines[len(lines)-1])
 	}
 	must(err)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/internal/sys/gocmd"
 	"zeyrho/harness/real"
 )
 
@@ -44,7 +45,7 @@ func (s suite) side(name, benchmark string) source {
 func (b *bench) buildTests(ctx context.Context, pkg string) string {
 	if b.tests[pkg] == "" {
 		program := filepath.Join(b.files(), "tests")
-		output(ctx, exec.CommandContext(ctx, "go", "test", "-C", got(real.Root(".")), "-c", "-vet=off", "-o", program, "./"+pkg))
+		got(gocmd.In(got(real.Root("."))).Run(ctx, "test", "-c", "-vet=off", "-o", program, "./"+pkg))
 		b.tests[pkg] = program
 	}
 	return b.tests[pkg]

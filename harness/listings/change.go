@@ -3,12 +3,12 @@ package main
 import (
 	"context"
 	"fmt"
-	"os/exec"
 	"path"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/stories/change"
+	"zeyrho/harness/internal/sys/gocmd"
 )
 
 // A changeSet is the files that a contributor has changed. A nil one affects everything.
@@ -27,14 +27,12 @@ const packageRow = `{{.ImportPath}}|{{join .Imports " "}}|{{join .TestImports " 
 
 // listPackages asks Go for the imports of all our packages at once, because each question takes a while.
 func (ch *changeSet) listPackages(ctx context.Context) error {
-	cmd := exec.CommandContext(ctx, "go", "list", "-e", "-f", packageRow, "./...")
-	cmd.Dir = ch.root
-	rows, err := cmd.Output()
+	rows, err := gocmd.In(ch.root).Run(ctx, "list", "-e", "-f", packageRow, "./...")
 	if err != nil {
 		return fmt.Errorf("go list: %w", err)
 	}
 	ch.packages = map[string]goPackage{}
-	for row := range strings.Lines(string(rows)) {
+	for row := range strings.Lines(rows) {
 		module, _, _ := strings.Cut(row, "/")
 		if columns := strings.Split(strings.ReplaceAll(row, module+"/", ""), "|"); len(columns) == 4 {
 			ch.packages[columns[0]] = goPackage{strings.Fields(columns[1]), strings.Fields(columns[2]), strings.Fields(columns[3])}

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/exercise"
+	"zeyrho/harness/internal/sys/gocmd"
 	"zeyrho/harness/zoo"
 )
 
@@ -68,12 +68,8 @@ func (c *checker) compile(ctx context.Context, bugs []zoo.Bug, packages string) 
 		if err != nil {
 			return err
 		}
-		cmd := exec.CommandContext(ctx, "go", "build", "-buildmode=archive", "-overlay", overlay, packages) // this mode skips programs
-		cmd.Dir = c.root
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("%w\n%s", err, out)
-		}
-		return nil
+		_, err = gocmd.In(c.root).Run(ctx, "build", "-buildmode=archive", "-overlay", overlay, packages) // this mode skips programs
+		return err
 	})
 	for _, b := range bugs {
 		if stale[b.ID] != nil {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"strconv"
@@ -16,6 +15,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
+
+	"zeyrho/harness/internal/sys/gocmd"
 )
 
 // Builder builds the programs that run in the real world, using the go command.
@@ -103,16 +104,8 @@ func (b Builder) build(ctx context.Context, pkg, program, overlay string) error 
 	if overlay != "" {
 		args = append(args, "-overlay", overlay)
 	}
-	cmd := exec.CommandContext(ctx, "go", append(args, "./"+pkg)...)
-	cmd.Dir = b.Root
-	// The compiler is quicker if it collects its garbage less often. The user's own GOGC comes later, and wins.
-	cmd.Env = append([]string{"GOGC=400"}, cmd.Environ()...)
-	out, err := cmd.CombinedOutput()
-	if err != nil && ctx.Err() != nil {
-		err = context.Cause(ctx)
-	}
-	if err != nil {
-		return fmt.Errorf("build %s: %w\n%s", pkg, err, out)
+	if _, err := gocmd.In(b.Root).Run(ctx, append(args, "./"+pkg)...); err != nil {
+		return fmt.Errorf("build %s: %w", pkg, err)
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/sys/gocmd"
 	"zeyrho/harness/real"
 )
 
@@ -62,10 +63,8 @@ func buildStage08(ctx context.Context, file string) error {
 	if err != nil {
 		return fmt.Errorf("a challenge compares your store with stage 08. Run it in the clone, or name that program with -beside: %w", err)
 	}
-	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", file, "./solutions/from-scratch/08")
-	cmd.Dir = root
-	if said, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("build stage 08, to compare your store with it: %w\n%s", err, said)
+	if _, err := gocmd.In(root).Run(ctx, "build", "-buildvcs=false", "-o", file, "./solutions/from-scratch/08"); err != nil {
+		return fmt.Errorf("build stage 08, to compare your store with it: %w", err)
 	}
 	return nil
 }

@@ -1,12 +1,14 @@
 package mistakes
 
 import (
+	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"sync"
+
+	"zeyrho/harness/internal/sys/gocmd"
 )
 
 // Builder builds each store once, and those on the same base into one program where it can.
@@ -103,10 +105,8 @@ func CombineDiffs(root, base string, diffs []Diff) (combined Source, alone []str
 
 // Compile builds the store in dir.
 func Compile(dir, program string) error {
-	cmd := exec.Command("go", "build", "-buildvcs=false", "-o", program)
-	cmd.Dir = dir
-	if said, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("the store does not compile: %w\n%s", err, said)
+	if _, err := gocmd.In(dir).Run(context.Background(), "build", "-buildvcs=false", "-o", program); err != nil {
+		return fmt.Errorf("the store does not compile: %w", err)
 	}
 	return nil
 }

@@ -2,8 +2,8 @@ package stories
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/internal/stories/boxes"
 	"zeyrho/harness/internal/stories/change"
 	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/internal/sys/gocmd"
 )
 
 // Opening is how the stories with which make step-N begins have ended.
@@ -120,14 +121,11 @@ func importsOf(ctx context.Context, root string, step int) ([]string, error) {
 	if step == 1 {
 		return nil, nil
 	}
-	var complaint strings.Builder
-	cmd := exec.CommandContext(ctx, "go", "list", "-deps", folder(step))
-	cmd.Dir, cmd.Stderr = root, &complaint
-	out, err := cmd.Output()
+	out, err := gocmd.In(root).Run(ctx, "list", "-deps", folder(step))
 	if err != nil {
-		return nil, BuildError{number(step), complaint.String(), err}
+		return nil, BuildError{number(step), out, errors.Unwrap(err)}
 	}
-	return strings.Fields(string(out)), nil
+	return strings.Fields(out), nil
 }
 
 // liesIn reports whether a function, as package zoo names it, belongs to one of the steps' packages.

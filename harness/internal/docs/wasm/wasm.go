@@ -4,12 +4,14 @@ package wasm
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"zeyrho/harness/internal/sys/gocmd"
 )
 
 // Build compiles a package from the folder dir, with the build tags in tags. It returns the program, compressed
@@ -21,23 +23,20 @@ func Build(dir, tags, pkg string) (program []byte, glue string, err error) {
 	}
 	defer os.RemoveAll(out)
 	file := filepath.Join(out, "main.wasm")
+	ctx, forBrowser := context.Background(), gocmd.In(dir, "GOOS=js", "GOARCH=wasm", "GOWORK=off")
 	// Inlining makes the program larger by a fifteenth, and nobody would notice the speed.
-	build := exec.Command("go", "build", "-buildvcs=false", "-trimpath", "-tags="+tags, "-gcflags=all=-l", "-ldflags=-s -w", "-o", file, pkg)
-	build.Dir, build.Env = dir, append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOWORK=off")
-	if said, err := build.CombinedOutput(); err != nil {
-		return nil, "", fmt.Errorf("go build for js/wasm: %w\n%s", err, said)
+	if _, err := forBrowser.Run(ctx, "build", "-buildvcs=false", "-trimpath", "-tags="+tags, "-gcflags=all=-l", "-ldflags=-s -w", "-o", file, pkg); err != nil {
+		return nil, "", fmt.Errorf("go build for js/wasm: %w", err)
 	}
 	if program, err = compress(file); err != nil {
 		return nil, "", err
 	}
 
-	where := exec.Command("go", "env", "GOROOT")
-	where.Dir, where.Env = build.Dir, build.Env // the script must be of the same Go
-	root, err := where.Output()
+	root, err := forBrowser.Run(ctx, "env", "GOROOT") // the script must be of the same Go
 	if err != nil {
 		return nil, "", fmt.Errorf("go env GOROOT: %w", err)
 	}
-	script, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js"))
+	script, err := os.ReadFile(filepath.Join(strings.TrimSpace(root), "lib", "wasm", "wasm_exec.js"))
 	if err != nil {
 		return nil, "", fmt.Errorf("the part of Go that starts programs in a browser: %w", err)
 	}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -20,6 +19,7 @@ import (
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/experimental"
 
+	"zeyrho/harness/internal/sys/gocmd"
 	"zeyrho/harness/internal/sys/overlay"
 )
 
@@ -95,11 +95,11 @@ func build(ctx context.Context, dir, scratch string) ([]byte, Differences, error
 		return nil, Differences{}, err
 	}
 
-	version, err := goCommand(ctx, dir, nil, "env", "GOVERSION").Output()
+	version, err := gocmd.In(dir).Run(ctx, "env", "GOVERSION")
 	if err != nil {
 		return nil, Differences{}, fmt.Errorf("go env: %w", err)
 	}
-	o.GoVersion = strings.TrimSpace(string(version))
+	o.GoVersion = strings.TrimSpace(version)
 
 	file := filepath.Join(scratch, wasmFile)
 	if output, err := goBuild(ctx, dir, wasmEnv, "-trimpath", "-ldflags=-s -w -checklinkname=0", "-overlay", list, "-o", file); err != nil {
@@ -140,19 +140,12 @@ var wasmEnv = []string{"GOOS=wasip1", "GOARCH=wasm"}
 // buildFlags overrule what the reader may have in GOFLAGS. WebAssembly has none of these detectors.
 var buildFlags = []string{"-buildvcs=false", "-race=false", "-msan=false", "-asan=false"}
 
-func goCommand(ctx context.Context, dir string, env []string, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir = dir
-	cmd.Env = append(cmd.Environ(), env...)
-	return cmd
-}
-
 func goBuild(ctx context.Context, dir string, env []string, flags ...string) (string, error) {
-	output, err := goCommand(ctx, dir, env, slices.Concat([]string{"build"}, buildFlags, flags)...).CombinedOutput()
-	if len(output) == 0 && err != nil {
-		return err.Error(), err
+	output, err := gocmd.In(dir, env...).Run(ctx, slices.Concat([]string{"build"}, buildFlags, flags)...)
+	if output == "" && err != nil {
+		output = err.Error()
 	}
-	return strings.TrimSpace(string(output)), err
+	return strings.TrimSpace(output), err
 }
 
 // program is the reader's store, compiled once and started many times. It is not safe for concurrent use.

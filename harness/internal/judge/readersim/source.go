@@ -1,7 +1,6 @@
 package readersim
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -15,6 +14,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"zeyrho/harness/internal/sys/gocmd"
 )
 
 // This file reads the program that Go would build: go list says which files belong to it.
@@ -42,16 +43,13 @@ type listedPackage struct {
 
 func readStore(ctx context.Context, dir string) (storeSource, error) {
 	args := []string{"list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Module,DepOnly"}
-	list := goCommand(ctx, dir, wasmEnv, append(args, buildFlags...)...)
-	var complaint strings.Builder
-	list.Stderr = &complaint
-	text, err := list.Output()
+	text, err := gocmd.In(dir, wasmEnv...).Run(ctx, append(args, buildFlags...)...)
 	if err != nil {
-		return storeSource{}, fmt.Errorf("go list: %w\n%s", err, complaint.String())
+		return storeSource{}, fmt.Errorf("go list: %w", err)
 	}
 
 	var s storeSource
-	for packages := json.NewDecoder(bytes.NewReader(text)); packages.More(); {
+	for packages := json.NewDecoder(strings.NewReader(text)); packages.More(); {
 		var p listedPackage
 		if err := packages.Decode(&p); err != nil {
 			return storeSource{}, fmt.Errorf("go list: %w", err)

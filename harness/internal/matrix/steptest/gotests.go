@@ -7,7 +7,6 @@ import (
 	"go/build"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
@@ -18,6 +17,7 @@ import (
 	"zeyrho/harness/internal/matrix/result"
 	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/sys/cmdline"
+	"zeyrho/harness/internal/sys/gocmd"
 	"zeyrho/harness/internal/sys/stall"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/progress"
@@ -109,13 +109,8 @@ func keepingPrograms(name string, packages []string) []string {
 
 // buildWithRace finds out whether the race detector works, by trying. Go's cache keeps the result.
 func (t *tester) buildWithRace(ctx context.Context) error {
-	cmd := exec.CommandContext(ctx, "go", "build", "-race", "-o", os.DevNull, "./steps/01-map")
-	cmd.Dir = t.root
-	cmd.Env = append([]string{"GOGC=400"}, cmd.Environ()...) // quicker; the user's own GOGC comes later, and wins
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("%w: %s", err, out)
-	}
-	return nil
+	_, err := gocmd.In(t.root).Run(ctx, "build", "-race", "-o", os.DevNull, "./steps/01-map")
+	return err
 }
 
 func (t *tester) addGoTests(o gotest.Outcome, how string) {

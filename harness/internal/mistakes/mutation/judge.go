@@ -20,6 +20,7 @@ import (
 	"zeyrho/harness/internal/mistakes/mutant"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/sys/cmdline"
+	"zeyrho/harness/internal/sys/gocmd"
 	"zeyrho/harness/real"
 )
 
@@ -86,10 +87,8 @@ func buildStore(ctx context.Context, source mutant.Source, dir string) (program 
 	if err := source.Write(dir); err != nil {
 		return "", err
 	}
-	cmd := exec.CommandContext(ctx, "go", "build", "-C", dir, "-buildvcs=false", "-ldflags", "-s -w", "-o", "store")
-	cmd.Env = append(os.Environ(), "GOWORK=off")
-	if output, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("go build: %w\n%s", err, output)
+	if _, err := gocmd.In(dir, "GOWORK=off").Run(ctx, "build", "-buildvcs=false", "-ldflags", "-s -w", "-o", "store"); err != nil {
+		return "", fmt.Errorf("go build: %w", err)
 	}
 	return filepath.Join(dir, "store"), nil
 }

@@ -13,24 +13,22 @@ import (
 	"go/types"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"zeyrho/harness/internal/sys/gocmd"
 )
 
 // Imports compiles some packages of the module at root, and returns an importer for all that they import.
 // args are for go list.
 func Imports(ctx context.Context, root string, set *token.FileSet, args ...string) (types.Importer, error) {
-	var complaint strings.Builder
-	cmd := exec.CommandContext(ctx, "go", append([]string{"list", "-export", "-deps", "-f={{.ImportPath}} {{.Export}}"}, args...)...)
-	cmd.Dir, cmd.Stderr = root, &complaint
-	out, err := cmd.Output()
+	out, err := gocmd.In(root).Run(ctx, append([]string{"list", "-export", "-deps", "-f={{.ImportPath}} {{.Export}}"}, args...)...)
 	if err != nil {
-		return nil, fmt.Errorf("go list: %w\n%s", err, &complaint)
+		return nil, fmt.Errorf("go list: %w", err)
 	}
 
 	files := map[string]string{}
-	for line := range strings.Lines(string(out)) {
+	for line := range strings.Lines(out) {
 		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
 		files[path] = file
 	}

@@ -1,0 +1,34 @@
+// Package gocmd runs the go command.
+package gocmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+)
+
+// Go is the go command in one folder.
+type Go struct {
+	dir string
+	env []string
+}
+
+// In returns the go command in dir, with env added to its environment.
+func In(dir string, env ...string) Go { return Go{dir, env} }
+
+// Run returns the command's standard output. If it fails, Run returns all that it printed, and the error quotes that.
+func (g Go) Run(ctx context.Context, args ...string) (string, error) {
+	var out, complaint strings.Builder
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = g.dir, &out, &complaint
+	// The compiler is quicker if it collects its garbage less often. The user's own GOGC comes later, and wins.
+	cmd.Env = slices.Concat([]string{"GOGC=400"}, cmd.Environ(), g.env)
+	if err := cmd.Run(); err != nil {
+		said := complaint.String() + out.String()
+		return said, fmt.Errorf("%w\n%s", cmp.Or(context.Cause(ctx), err), said)
+	}
+	return out.String(), nil
+}
