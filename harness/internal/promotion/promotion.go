@@ -25,7 +25,7 @@ type Node struct {
 	Leads    bool
 	LastTerm Term   // the term of its last entry
 	Last     uint64 // the index of that entry; 0 if the log is empty
-	Torn     bool   // whether the log has lost its end
+	Torn     bool   // whether the log has lost its end, or is on a new disk, and has not caught up since
 
 	Voters int // how many voters it knows of, with itself
 	Acks   int // how many disks it waits for when it leads; 0 if unknown

@@ -41,7 +41,7 @@ func stateOf(t *testing.T, r *node.Replica) state {
 // life is what a node does in its turns: it leads, is replaced, cuts off the entries that the new
 // leader lacks, leads again, and cuts off more than one file.
 var life = []func(r *node.Replica){
-	func(r *node.Replica) { lead(r, 1); write(r, 3) },
+	func(r *node.Replica) { lead(r, 1); r.Torn = false; write(r, 3) },
 	func(r *node.Replica) { write(r, 4) },
 	func(r *node.Replica) { lead(r, 2); r.Rewind(5); write(r, 1) },
 	func(r *node.Replica) { r.Rewind(4) },
@@ -219,5 +219,23 @@ func journalFiles(d *script.Memory) []string {
 func removeJournal(t *testing.T, d *script.Memory) {
 	for _, name := range journalFiles(d) {
 		require.NoError(t, d.Remove(name))
+	}
+}
+
+func TestANewDiskIsTornUntilItsFirstEntriesAreSafe(t *testing.T) {
+	for at, survived := 1, false; !survived; at++ {
+		d := script.NewMemory()
+		r, err := open(d)
+		require.NoError(t, err)
+		lead(r, 2)
+		write(r, 3)
+		r.Torn = false // it has caught up in its very first turn
+		d.DieAt(at)
+		survived = r.Sync() == nil
+
+		r, err = open(d.After(script.Lost))
+		require.NoError(t, err)
+		require.True(t, r.Torn || r.Log.Last().Index == 3, "the power failed at operation %d", at)
+		require.False(t, survived && r.Torn)
 	}
 }

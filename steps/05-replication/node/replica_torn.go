@@ -5,6 +5,11 @@ package node
 // went on leading, its next write, y, would be 9@1.n1 as well. n2 would answer "I have that" and
 // keep x. So a node whose log has lost its end stops leading, and writes that down before the cut
 // removes the evidence.
+//
+// A new disk begins torn too, whether it is empty or restored from a backup. Say n1 and n2 have
+// acknowledged entry 9, and n2 is wiped. Once n2 has entries 1 to 4 again, it would look like any
+// follower that lags, and an operator who compares only n2 and n3 would not know that 9 is missing.
+// LostIn stays 0, because the new disk itself has acknowledged nothing.
 
 // lostEntries reports whether the epoch file proves that the log once had more. The file is written
 // after the journal is created, and it says Leads only once the term's first entry is safe.

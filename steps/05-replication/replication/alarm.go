@@ -16,7 +16,7 @@ func (r *Replication) Alarm() string {
 		return fmt.Sprintf("%v leads with another cluster ID than the log on this disk has: %s", r.foreign, mixed)
 	case r.lost != "":
 		return r.lost
-	case r.Torn && r.Leader() == 0:
+	case r.Torn && r.Leader() == 0 && r.Log.Last().Index > 0: // every node begins with an empty log
 		return "its log has lost its end. That may have been acknowledged: then other nodes have it, and one of them should lead"
 	case r.full:
 		return "there is hardly any space left on this disk, so this node writes nothing new: free some, and it goes on"

@@ -1,6 +1,7 @@
 package replication
 
-// A log that has lost its end is torn: see node/replica_torn.go. It is whole again in one of two ways.
+// A log that has lost its end is torn, and so is the log on a new disk: see node/replica_torn.go. It
+// becomes whole in one of two ways.
 
 // trustOwnLog is for a new leader. Whatever its log has lost, it is the cluster's log from now on.
 func (r *Replication) trustOwnLog() { r.Torn = false }

@@ -49,6 +49,7 @@ type server struct {
 
 // NewPlane makes the module of the plane.
 func NewPlane(r *node.Replica, out *node.Outbox, c Config) *Plane {
+	r.Torn = false // a new disk is torn until it has caught up, and the plane has no log to catch up with
 	return &Plane{Replica: r, out: out, config: c.WithDefaults()}
 }
 
