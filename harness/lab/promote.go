@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 
 	"zeyrho/harness/internal/promotion"
 	"zeyrho/steps/01-map/shell"
@@ -65,11 +66,34 @@ func (o *operator) promoteLongest(ctx context.Context, out io.Writer) error {
 		return err
 	case choice.Leads:
 		fmt.Fprintf(out, "%s already leads, and no log is more up to date than its own\n", choice.Name)
+		fmt.Fprint(out, wayOut(all, choice.Node, voters))
 		return nil
 	case choice.Warning != "":
 		fmt.Fprintln(out, choice.Warning)
 	}
 	return askToLead(ctx, choice.Name, urls[choice.Name]+"/promote?epoch="+choice.Term.String(), out)
+}
+
+// wayOut returns advice if a leader hears from too few voters to commit anything, and otherwise "". Its log
+// is still the most up to date, so no other node can be chosen while it answers.
+func wayOut(all []view, leader promotion.Node, answering []promotion.Node) string {
+	v := all[slices.IndexFunc(all, func(v view) bool { return v.name == leader.Name && v.isVoter() })]
+	reached := []string{leader.Name}
+	for _, p := range v.Peers {
+		if p.LastHeard != nil && *p.LastHeard < silence && slices.Contains(v.Voters, p.ID) {
+			reached = append(reached, p.ID)
+		}
+	}
+	if len(reached) >= leader.Acks || len(v.Voters) == 0 { // an older node does not list the voters
+		return ""
+	}
+
+	advice := "bring back the other nodes, or heal the network"
+	beyond := slices.DeleteFunc(slices.Clone(answering), func(n promotion.Node) bool { return slices.Contains(reached, n.Name) })
+	if 2*len(beyond) > leader.Voters {
+		advice = fmt.Sprintf(`heal the network, or kill %s and type "promote longest" again`, strings.Join(reached, " and "))
+	}
+	return fmt.Sprintf("but it can commit nothing: a write needs %d disks, and it reaches %d of %d\n%s\n", leader.Acks, len(reached), leader.Voters, advice)
 }
 
 // isVoter reports whether a node answers, and is a voter. A learner that has just been started has

@@ -47,6 +47,10 @@ type report struct {
 	}
 	Members []member
 	Voters  []string
+	Peers   []struct { // a leader's followers
+		ID        string
+		LastHeard *int64 `json:"last_heard_ms"`
+	}
 }
 
 // member is a member as nodes list it.

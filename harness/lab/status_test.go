@@ -132,6 +132,22 @@ func TestPromoteLongestLeavesALeaderThatIsAsGood(t *testing.T) {
 	require.Equal(t, "n1 already leads, and no log is more up to date than its own\n", at(t, lab.Promotes, leader, same).says("promote longest"))
 }
 
+func TestPromoteLongestGivesAWayOutIfTheLeaderIsCutOff(t *testing.T) {
+	const log = `"voters":["n1","n2","n3"],"acks":2,"epoch":"1.n1","last":8,"last_epoch":"1.n1"`
+	leader := func(peers string) string {
+		return node(t, 200, `{"id":"n1","role":"leader",`+log+`,"peers":[`+peers+`]}`)
+	}
+	n2, n3 := node(t, 200, `{"id":"n2","role":"follower",`+log+`}`), node(t, 200, `{"id":"n3","role":"follower",`+log+`}`)
+	cutOff := leader(`{"id":"n2","last_heard_ms":900},{"id":"n3"},{"id":"n4","last_heard_ms":10}`) // n4 is a learner
+	followed := leader(`{"id":"n2","last_heard_ms":900},{"id":"n3","last_heard_ms":10}`)
+
+	const leads = "n1 already leads, and no log is more up to date than its own\n"
+	const stuck = leads + "but it can commit nothing: a write needs 2 disks, and it reaches 1 of 3\n"
+	require.Equal(t, leads, at(t, lab.Adds, followed, n2, n3).says("promote longest"))
+	require.Equal(t, stuck+`heal the network, or kill n1 and type "promote longest" again`+"\n", at(t, lab.Adds, cutOff, n2, n3).says("promote longest"))
+	require.Equal(t, stuck+"bring back the other nodes, or heal the network\n", at(t, lab.Adds, cutOff, n2).says("promote longest"), "n2 alone may lack a write")
+}
+
 func TestWhoeverHasNoLeaderIsToldWhatItTakes(t *testing.T) {
 	follower := node(t, 200, `{"id":"n2","role":"follower"}`)
 	for want, urls := range map[string][]string{
