@@ -208,16 +208,21 @@ func (s *site) expect(value string) {
 	}
 }
 
-// ask sends a request to the first node, follows redirects, and returns the status and the body.
+// ask sends a request to the first node.
 func (s *site) ask(method, path, text string) string {
-	req, err := http.NewRequest(method, urlOf(s.ports[0])+path, strings.NewReader(text))
-	require.NoError(s.t, err)
+	return askAt(s.t, s.ports[0], method, path, text)
+}
+
+// askAt sends a request, follows redirects, and returns the status and the body.
+func askAt(t *testing.T, port int, method, path, text string) string {
+	req, err := http.NewRequest(method, urlOf(port)+path, strings.NewReader(text))
+	require.NoError(t, err)
 	resp, err := (&http.Client{Timeout: 10 * time.Second}).Do(req)
 	if err != nil {
 		return err.Error()
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
-	require.NoError(s.t, err)
+	require.NoError(t, err)
 	return resp.Status + " " + string(body)
 }

@@ -86,6 +86,7 @@ func (a *Agent) report() {
 	r.ClusterID = a.Log.ClusterID
 	r.Voters = a.Enough()
 	r.Heard = a.planeClock
+	r.ifLeaving.Leads = true
 
 	a.lastReport = r
 	a.reportedAt = a.Now

@@ -9,9 +9,12 @@ import (
 // electsLeaving reports whether s must lead, and would win, although its own log no longer names it
 // as a voter. Read members/leaving.go first: it has the reason. s is needed if another server still
 // counts on its vote and cannot get it.
+//
+// During an upgrade, s may run a version that lacks members/leaving.go. It would count its own disk
+// and go on leading, so it is never named. The cluster waits until another voter returns or s is upgraded.
 func (p *Plane) electsLeaving(s *server, mayVote func(*server) bool) bool {
 	self := members.Voter{ID: s.id, Disk: s.Disk}
-	if slices.Contains(s.Voters, self) {
+	if slices.Contains(s.Voters, self) || !s.ifLeaving.Leads {
 		return false
 	}
 

@@ -12,7 +12,7 @@ import (
 )
 
 // play makes moves of a conversation, each of which must be possible.
-func play(t *testing.T, w *cluster07.Cluster, moves ...string) {
+func play(t *testing.T, w interface{ Do(script.Line) error }, moves ...string) {
 	t.Helper()
 	for _, move := range moves {
 		require.NoError(t, w.Do(script.Line{Words: strings.Fields(move)}), move)

@@ -23,12 +23,26 @@ func TestMessagesAreTheSameWhenTheyArrive(t *testing.T) {
 	r := rand.New(rand.NewSource(7))
 	for _, kind := range slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, reads.Kinds, controlplane.Kinds) {
 		for range 20 {
-			sent, _ := quick.Value(kind, r)
+			sent := reflect.New(kind).Elem()
+			drawFields(sent, r)
 			text, err := cbor.Marshal(sent.Interface())
 			require.NoError(t, err)
 			got := reflect.New(kind)
 			require.NoError(t, cbor.Unmarshal(text, got.Interface()))
 			require.Equal(t, sent.Interface(), got.Elem().Interface())
 		}
+	}
+}
+
+// drawFields gives every field of a struct a random value. Unlike quick.Value, it can fill an embedded
+// struct whose type is not exported.
+func drawFields(v reflect.Value, r *rand.Rand) {
+	for field, value := range v.Fields() {
+		if field.Anonymous {
+			drawFields(value, r)
+			continue
+		}
+		drawn, _ := quick.Value(field.Type, r)
+		value.Set(drawn)
 	}
 }

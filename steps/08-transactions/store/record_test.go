@@ -6,6 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/08-transactions/twophase"
 )
 
 // The directory was begun by the program as it was at commit 4ada386, which logged JSON, and
@@ -21,4 +23,27 @@ func TestALogWithTransactionsInBothFormsIsApplied(t *testing.T) {
 	require.NoError(t, n.Sync())
 	want := []kv.Item{{Key: "a", Value: []byte("x\ny"), Version: 5}, {Key: "b", Value: []byte{0xff}, Version: 5}}
 	require.Equal(t, want, n.Machine.Scan(kv.Range{}).Items)
+}
+
+// The directory was written by package store as it was at commit 685c02d0. Entries 3 to 5 are
+//
+//	2pc prepare 2:T1 1:a txn put 3:zoe 3:110
+//	unasked 2pc abort 2:T1 0:
+//	unasked 2pc abort 2:T2 0:
+func TestAStoredUnaskedAbortSparesOnlyAPreparedTransaction(t *testing.T) {
+	n := openCopy(t, "testdata/685c02d0", 1)
+	n.Commit(5)
+	n.Handle(nil)
+	require.NoError(t, n.Sync())
+
+	m := twophase.Of(n.Machine.Map)
+	do := func(part string) kv.Status {
+		a := n.Machine.Apply(uint64(m.Applied())+1, machine.Request{Change: twophase.Record([]byte(part))})
+		require.NoError(t, a.Err)
+		return a.Result.Status
+	}
+	require.Equal(t, kv.Done, do(`{"id": "T1", "do": "commit"}`))
+	require.Equal(t, "110", string(m.Get("zoe").Value))
+	require.Equal(t, kv.Conflict, do(`{"id": "T2", "do": "prepare", "primary": "a", "txn": {"put": {"yan": "1"}}}`))
+	require.Equal(t, kv.Done, do(`{"id": "T3", "do": "prepare", "primary": "a", "txn": {"put": {"yan": "1"}}}`))
 }

@@ -1,0 +1,126 @@
+package store_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/script/cluster07"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/controlplane"
+)
+
+// These tests are about members/leaving.go, and the files of that name in election and controlplane.
+
+// forBothFailovers runs test on four voters, once with elections and once with a control plane, which is n5.
+func forBothFailovers(t *testing.T, test func(*testing.T, *script.World)) {
+	for name, cluster := range map[string]string{"election": "cluster nodes=4", "plane": "cluster nodes=4 mode=leases"} {
+		t.Run(name, func(t *testing.T) { test(t, begin(t, cluster)) })
+	}
+}
+
+func begin(t *testing.T, cluster string) *script.World {
+	w := cluster07.Begin(script.Line{Words: strings.Fields(cluster)})
+	play(t, w, cluster, "put seat Alice", "settle")
+	return w
+}
+
+// halfRemove lets n1 remove n4 and die. Only n4 has that entry, so n2 and n3 cannot lead.
+func halfRemove(t *testing.T, w *script.World) (n4 *script.Member) {
+	play(t, w, "remove n1 n4", "deliver n1 n4", "drop n1 n2 all", "drop n1 n3 all", "kill n1")
+	return w.Members[3]
+}
+
+// leadWhileLeaving goes on until n4 leads. None of its entries has arrived yet.
+func leadWhileLeaving(t *testing.T, w *script.World) (n4 *script.Member) {
+	n4 = halfRemove(t, w)
+	play(t, w, "wait until n4 sends n2 Append")
+	require.True(t, n4.Leads)
+	return n4
+}
+
+func TestALeavingLeaderCommitsItsRemovalAndMakesWay(t *testing.T) {
+	forBothFailovers(t, func(t *testing.T, w *script.World) {
+		n4 := leadWhileLeaving(t, w)
+		noop := n4.Log.Last()
+		play(t, w, "stabilize", "pass 1ms")
+		require.Equal(t, noop.Index, n4.Committed)
+		require.False(t, n4.Leads)
+
+		play(t, w, "wait 3s", "settle")
+		require.Contains(t, w.Members[1:3], w.Leader())
+		require.Equal(t, "Alice", string(w.Leader().Machine.Get("seat").Value))
+	})
+}
+
+func TestALeavingLeaderDoesNotCountItsOwnDisk(t *testing.T) {
+	forBothFailovers(t, func(t *testing.T, w *script.World) {
+		n4 := leadWhileLeaving(t, w)
+		committed := n4.Committed
+		play(t, w, "drop n4 n2 all", "cut n4 n2", "settle")
+		require.Equal(t, n4.Log.Last(), w.Members[2].Log.Last())
+		require.Equal(t, committed, n4.Committed, "n3 is one voter of three")
+	})
+}
+
+func TestALeavingLeaderAcceptsNeitherWritesNorChanges(t *testing.T) {
+	forBothFailovers(t, func(t *testing.T, w *script.World) {
+		n4 := leadWhileLeaving(t, w)
+		noop := n4.Log.Last()
+		play(t, w, "write n4 put seat Bob", "remove n4 n1")
+		require.Equal(t, noop, n4.Log.Last())
+		require.Equal(t, 2, strings.Count(w.Text.String(), "did not happen: this node does not lead"), w.Text.String())
+	})
+}
+
+func TestALeavingNodeDoesNotCountItsOwnVote(t *testing.T) {
+	forBothFailovers(t, func(t *testing.T, w *script.World) {
+		n4 := halfRemove(t, w)
+		play(t, w, "kill n2", "wait 5s")
+		require.Equal(t, "1.n1", n4.Epoch.String(), "n3 is one voter of three")
+
+		play(t, w, "start n2", "wait until n4 sends n2 Append")
+		require.True(t, n4.Leads)
+	})
+}
+
+func TestALeavingNodeDoesNotLeadUnlessItIsNeeded(t *testing.T) {
+	forBothFailovers(t, func(t *testing.T, w *script.World) {
+		play(t, w, "remove n1 n2", "deliver n1 n2", "deliver n1 n3", "deliver n1 n4", "kill n1")
+		require.Equal(t, w.Members[1].Log.Last(), w.Members[2].Log.Last(), "between equal logs, the plane prefers n2")
+
+		w.Text.Reset()
+		play(t, w, "cut n3 n4", "wait 3s", "heal", "wait 3s", "settle") // for a while, no other node can be elected
+		require.Contains(t, w.Members[2:4], w.Leader())
+		require.NotContains(t, w.Text.String(), "n2 → n3: would you vote")
+		require.NotContains(t, w.Text.String(), "n2: leads")
+	})
+}
+
+func TestThePlaneNamesALeavingNodeOnlyOnceItIsUpgraded(t *testing.T) {
+	w := begin(t, "cluster nodes=4 mode=leases")
+	n4, plane := halfRemove(t, w), w.Members[4]
+	for range 100 {
+		play(t, w, "pass 50ms")
+		for len(w.InFlight) > 0 {
+			if report, ok := w.InFlight[0].Body.(controlplane.Report); ok {
+				w.InFlight[0].Body = asOlderVersion(report)
+			}
+			play(t, w, "next")
+		}
+	}
+	require.Equal(t, node.ID(1), plane.Epoch.Leader(), "it has named a node")
+
+	play(t, w, "wait until n4 sends n2 Append")
+	require.True(t, n4.Leads)
+}
+
+// asOlderVersion returns only those fields of r that release 1293bc92 sends.
+func asOlderVersion(r controlplane.Report) controlplane.Report {
+	return controlplane.Report{
+		Epoch: r.Epoch, Leads: r.Leads, Followed: r.Followed, Over: r.Over, Last: r.Last, Torn: r.Torn,
+		LostIn: r.LostIn, Disk: r.Disk, ClusterID: r.ClusterID, Voters: r.Voters, Heard: r.Heard,
+	}
+}
