@@ -1,6 +1,7 @@
 package script
 
 import (
+	"errors"
 	"regexp"
 	"strings"
 )
@@ -48,4 +49,21 @@ func (w *World) FirstFormat() string {
 		b.WriteString(line)
 	}
 	return b.String()
+}
+
+// promoteFirstOfLongest is "promote longest" as release 1293bc92 had it. Of equal logs, that of the node with
+// the lowest number wins, even if another node leads, or this one is torn or a learner.
+func (w *World) promoteFirstOfLongest() error {
+	up := w.runningServers()
+	if len(up) == 0 {
+		return errors.New("no node answers")
+	}
+	best := up[0]
+	for _, m := range up {
+		if best.Log.Last().Before(m.Log.Last()) {
+			best = m
+		}
+	}
+	w.promoteAmong(up, best)
+	return nil
 }

@@ -11,6 +11,9 @@ import (
 
 // promote promotes m or, if that is nil, does as the shell's "promote longest".
 func (s Line) promote(m *Member) error {
+	if s.Value("ties") == "lowest" {
+		return s.promoteFirstOfLongest()
+	}
 	if m == nil {
 		return s.promoteLongest()
 	}
@@ -30,10 +33,8 @@ func (s Line) promote(m *Member) error {
 func (w *World) promoteLongest() error {
 	up := w.runningVoters()
 	var nodes []promotion.Node
-	var latest node.Epoch
 	for _, m := range up {
 		nodes = append(nodes, selfreport.Of(m.Replication))
-		latest = max(latest, m.Epoch)
 	}
 
 	choice, err := promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
@@ -48,22 +49,36 @@ func (w *World) promoteLongest() error {
 		w.Say("%s", choice.Warning)
 	}
 
-	best := up[slices.IndexFunc(up, func(m *Member) bool { return m.ID.String() == choice.Name })]
+	w.promoteAmong(up, w.member(choice.Name))
+	return nil
+}
+
+// promoteAmong promotes best in a term that none of the nodes up has reached, and has them enter it.
+func (w *World) promoteAmong(up []*Member, best *Member) {
+	var latest node.Epoch
+	for _, m := range up {
+		latest = max(latest, m.Epoch)
+	}
+
 	w.Turn(best, func() { best.Replication.ObserveEpoch(latest) }, w.Promote(best))
 	for _, m := range up {
 		if m != best && best.Node != nil {
 			w.Turn(m, func() { m.Replication.ObserveEpoch(best.Epoch) })
 		}
 	}
-	return nil
+}
+
+// runningServers returns the servers that an operator can reach.
+func (w *World) runningServers() []*Member {
+	return slices.DeleteFunc(slices.Clone(w.Members), func(m *Member) bool {
+		return m.Node == nil || m.Replication == nil || m.paused
+	})
 }
 
 // runningVoters returns the voters that an operator can reach. The first such node says who the voters
 // are: learners join later, so they have the higher numbers.
 func (w *World) runningVoters() []*Member {
-	up := slices.DeleteFunc(slices.Clone(w.Members), func(m *Member) bool {
-		return m.Node == nil || m.Replication == nil || m.paused
-	})
+	up := w.runningServers()
 	if len(up) == 0 {
 		return nil
 	}

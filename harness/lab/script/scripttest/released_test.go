@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/tools/txtar"
 
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/lab/script"
 	"zeyrho/harness/lab/script/cluster05"
 	"zeyrho/harness/lab/script/cluster06"
@@ -39,11 +40,6 @@ func released(t *testing.T) map[string]string {
 	}
 	return texts
 }
-
-// quiet keeps package datadriven from logging each of thousands of commands.
-type quiet struct{ testing.TB }
-
-func (quiet) Logf(string, ...any) {}
 
 // mismatches plays a conversation, and describes each command whose output is not as recorded.
 func mismatches(t *testing.T, name, text string) (found []string) {
@@ -114,4 +110,15 @@ func TestRewritingGivesTodaysFormat(t *testing.T) {
 	})
 	assert.Contains(t, rewritten.String(), `n1: put "k" "v": done`)
 	assert.Contains(t, rewritten.String(), "n1 becomes a voter")
+}
+
+// The conversations were recorded by releases 1293bc92 and 685c02d0, from the same commands.
+func TestAConversationWithPromoteLongestPassesInEitherReleasedMeaning(t *testing.T) {
+	const dir = "testdata/ties"
+	Run(t, dir, cluster05.Begin)
+
+	older := testdir.Text(t, dir+"/1293bc92.txt")
+	assert.True(t, needsOlderTies(t, older, cluster05.Begin))
+	assert.False(t, needsOlderTies(t, testdir.Text(t, dir+"/685c02d0.txt"), cluster05.Begin))
+	assert.False(t, needsOlderTies(t, strings.Replace(older, "leads in term 3.n1", "leads in term 3.n3", 1), cluster05.Begin))
 }

@@ -38,6 +38,7 @@ func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
 		}
 
 		p, isRewritten := newPlayer(string(text), begin), false
+		p.olderTies = needsOlderTies(t, string(text), begin)
 		var differs *datadriven.TestData // the first command whose answer does
 		var instead string
 		datadriven.RunTest(t, plain, func(t *testing.T, d *datadriven.TestData) string {
@@ -88,6 +89,7 @@ type player struct {
 	world            *script.World
 	inFirstFormat    bool // the script may have been recorded in the first format
 	needsFirstFormat bool // some output so far differs between the formats
+	olderTies        bool // see needsOlderTies
 }
 
 func newPlayer(text string, begin func(script.Line) *script.World) *player {
@@ -100,6 +102,9 @@ func (p *player) answer(d *datadriven.TestData) (string, error) {
 	line := script.Line{Words: []string{d.Cmd}, Input: d.Input}
 	for _, arg := range d.CmdArgs {
 		line.Words = append(line.Words, arg.String())
+	}
+	if p.olderTies && slices.Equal(line.Words, []string{"promote", "longest"}) {
+		line.Words = append(line.Words, "ties=lowest")
 	}
 	if d.Cmd == "cluster" {
 		p.world = p.begin(line)
