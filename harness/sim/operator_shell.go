@@ -110,23 +110,22 @@ func (w *world) promoteLongest(s shell) {
 		return
 	}
 
-	halfFilled := false // whether a wiped node counts, although it still lacks writes
+	fenced := map[string]promotion.Node{}
 	choice, err := promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
 		h := w.pick(n.Name, 0)
-		fenced, err := w.await(s, h, h.fence)
+		report, err := w.await(s, h, h.fence)
 		if err == nil {
-			w.does(h, "has fenced %v in term %v", h.id, fenced.Term)
+			fenced[n.Name] = report
+			w.does(h, "has fenced %v in term %v; its log ends at %v", h.id, report.Term, endOf(report))
 		}
-		halfFilled = halfFilled || h.amnesiac && fenced.Last > 0 && !fenced.Torn
-		return fenced, err
+		return report, err
 	})
-	switch {
-	case err != nil || choice.Leads:
+	if err != nil || choice.Leads {
 		return
-	case choice.Warning != "":
+	}
+	w.checkChoice(choice.Name, fenced)
+	if choice.Warning != "" {
 		w.excuse("the shell warns that " + choice.Warning)
-	case halfFilled:
-		w.excuse("a wiped node has only a part of the log, and the shell cannot tell")
 	}
 
 	h := w.pick(choice.Name, 0)
@@ -137,6 +136,23 @@ func (w *world) promoteLongest(s shell) {
 			_ = h.process.promote()
 		}
 	})
+}
+
+// checkChoice demands the most up-to-date of the logs that the fences have stopped. No excuse covers that:
+// a warning is about the nodes that did not answer.
+func (w *world) checkChoice(chosen string, fenced map[string]promotion.Node) {
+	for _, h := range w.hosts {
+		own, other := endOf(fenced[chosen]), endOf(fenced[h.id.String()])
+		if own.Before(other) {
+			w.invariants.fail("the best log is promoted", "“promote longest” chooses %s, whose log ends at %v, although the log of %v ends at %v", chosen, own, h.id, other)
+			return
+		}
+	}
+}
+
+// endOf returns the position at which the log of n ends.
+func endOf(n promotion.Node) node.Position {
+	return node.Position{Index: n.Last, Epoch: node.Epoch(n.LastTerm)}
 }
 
 // wipe ends a node and empties its disk, whether or not the others can do without it. It spares only

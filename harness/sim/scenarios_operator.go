@@ -94,6 +94,9 @@ func (g *generator) mishap(at time.Duration) {
 		}
 	}
 	blows := []Fault{{Kind: Pause, For: g.downtime()}, {Kind: Kill, For: g.downtime()}, {Kind: DiskGone}, {Kind: RotEnd, For: g.downtime()}}
+	if g.Acks == 1 && !g.elects() { // the frame that rots could be the only copy of a write, which no operator can save
+		blows = blows[:3]
+	}
 	blow := blows[g.rng.IntN(len(blows))]
 	blow.Node = []string{leader, g.anyNode()}[g.rng.IntN(2)]
 	g.at(at+g.between(0, 20*ms), blow)
@@ -102,18 +105,8 @@ func (g *generator) mishap(at time.Duration) {
 // operatorPromotes draws the commands of steps 05 and 06.
 func (g *generator) operatorPromotes() {
 	g.atShell()
-	from := opening
-	switch g.Seed % 8 {
-	case 1:
-		g.missedTerm()
-	case 2:
-		g.wipedWitness()
-	case 3:
-		g.anyAcks()
-		fallthrough
-	default:
-		from = 0
-	}
+	g.Work.Patience = Span(150 * ms) // so that a leader that is cut off gets many writes
+	from := g.openPromotions()
 
 	longest := func(at time.Duration, hidden string) {
 		delay := Span(g.rng.IntN(2)) * Span(g.between(0, 200*ms))
@@ -143,6 +136,41 @@ func (g *generator) operatorPromotes() {
 		)
 	}
 	g.typeAtRandom(from, choices)
+
+	// Leaders are cut off, go on taking writes and are replaced, often before the last has returned.
+	for at := from + g.between(0, sec); at < g.Times.Faults.time(); at += g.between(200*ms, 1500*ms) {
+		g.at(at, Fault{Kind: Split, Node: leader, Size: 1, For: Span(g.between(500*ms, 2*sec))})
+		at += g.between(0, 800*ms)
+		longest(at, leader)
+	}
+}
+
+// openPromotions plans the opening of this seed, if it has one, and returns when the drawn commands may begin.
+func (g *generator) openPromotions() time.Duration {
+	switch g.Seed % 16 { // a quick run has the seeds 1 to 8
+	case 1:
+		g.missedTerm()
+	case 2:
+		g.wipedWitness()
+	case 3:
+		g.asynchronousLeader()
+	case 4:
+		g.twoOfFiveAnswer()
+	case 5:
+		g.longLogOfEarlierTerm()
+	case 6:
+		g.overtakenBeforeFence()
+	case 7:
+		g.halfFilledWitness()
+	case 9:
+		g.unheardLeader()
+	case 11, 13:
+		g.anyAcks()
+		return 0
+	default:
+		return 0
+	}
+	return opening
 }
 
 // missedTerm replaces the leader while n3 is down. Then the new leader is paused and replaced in its turn.
@@ -164,6 +192,65 @@ func (g *generator) wipedWitness() {
 	g.at(sec, Fault{Kind: Kill, Node: "n1", For: Span(2 * sec)})
 	g.at(sec, Fault{Kind: wipe, Node: "n2", For: Span(100 * ms)})
 	g.at(1300*ms, Fault{Kind: promoteLongest})
+}
+
+// halfFilledWitness is like wipedWitness, but n2 has a part of the log again when the leader stops.
+func (g *generator) halfFilledWitness() {
+	g.cluster(3, 0)
+	g.Snapshot, g.Batch = 1<<20, 64 // so that a new disk fills slowly
+	g.at(0, Fault{Kind: Kill, Node: "n3", For: Span(1600 * ms)})
+	g.at(sec, Fault{Kind: wipe, Node: "n2", For: Span(ms)})
+	g.at(sec, Fault{Kind: SlowLink, Node: "n1", To: "n2", Size: 100, For: Span(sec)})
+	g.at(1500*ms, Fault{Kind: Kill, Node: "n1", For: Span(2 * sec)})
+	g.at(1900*ms, Fault{Kind: promoteLongest})
+}
+
+// asynchronousLeader cuts off a leader that acknowledges writes by itself. A majority answers, and lacks them.
+func (g *generator) asynchronousLeader() {
+	g.cluster(3, 1)
+	g.at(0, Fault{Kind: Split, Node: "n1", Size: 1, For: Span(2 * sec)})
+	g.at(sec, Fault{Kind: promoteLongest, Node: "n1", Size: 1})
+}
+
+// unheardLeader promotes n3, and replaces it before any node has heard of its term. Then it is heard,
+// and its successor is not.
+func (g *generator) unheardLeader() {
+	g.cluster(3, 0)
+	g.at(0, Fault{Kind: Cut, Node: "n1", To: "n2", For: Span(400 * ms)})
+	g.at(200*ms, Fault{Kind: Mute, Node: self, When: Trigger{Event: beginsToLead}, For: Span(sec)})
+	g.at(300*ms, Fault{Kind: promoteLongest, Node: "n1"})
+	g.at(900*ms, Fault{Kind: Mute, Node: self, When: Trigger{Event: beginsToLead}, For: Span(2 * sec)})
+	g.at(sec, Fault{Kind: promoteLongest, Node: "n3"})
+}
+
+// twoOfFiveAnswer leaves the operator with n2 and n3, of which n2 has missed some writes. The shell
+// warns, and must still choose n3.
+func (g *generator) twoOfFiveAnswer() {
+	g.cluster(5, 0)
+	g.at(0, Fault{Kind: Kill, Node: "n2", For: Span(1100 * ms)})
+	for _, name := range []string{"n1", "n4", "n5"} {
+		g.at(sec, Fault{Kind: Kill, Node: name, For: Span(2 * sec)})
+	}
+	g.at(1300*ms, Fault{Kind: promoteLongest, Size: 1})
+}
+
+// longLogOfEarlierTerm cuts off n1, whose log grows with writes that it cannot commit. Its successor commits
+// a few and stops. Then n1 has the longest log, and lacks those.
+func (g *generator) longLogOfEarlierTerm() {
+	g.cluster(3, 0)
+	g.at(0, Fault{Kind: Split, Node: "n1", Size: 1, For: Span(3500 * ms)})
+	g.at(2500*ms, Fault{Kind: promoteLongest, Node: "n1"})
+	g.at(2800*ms, Fault{Kind: Kill, Node: leader, For: Span(sec)})
+	g.at(2900*ms, Fault{Kind: promoteLongest})
+}
+
+// overtakenBeforeFence lets n2 be ahead of n3 when the shell looks. While the fences are on their way,
+// the leader reaches only n3, and commits more writes with it.
+func (g *generator) overtakenBeforeFence() {
+	g.cluster(3, 0)
+	g.at(0, Fault{Kind: Cut, Node: "n1", To: "n3", For: Span(600 * ms)})
+	g.at(500*ms, Fault{Kind: promoteLongest, Node: "n1", For: Span(500 * ms)})
+	g.at(600*ms, Fault{Kind: Cut, Node: "n1", To: "n2", For: Span(2 * sec)})
 }
 
 // operatorReplaces draws the commands of step 07.

@@ -27,7 +27,7 @@ var invariants = []Guarantee{
 		sections: []string{fencing, neverLost},
 	},
 	{
-		Kind: Invariant, names: []string{"leaders have everything", "vote for a log that is up to date", "a leader's log is whole"},
+		Kind: Invariant, names: []string{"leaders have everything", "vote for a log that is up to date", "a leader's log is whole", "the best log is promoted"},
 		Rule:     "Only a node that has every committed entry may lead.",
 		Harm:     "A new leader erases acknowledged writes from all nodes.",
 		sections: []string{oneLeader, neverLost},
