@@ -49,7 +49,10 @@ func runClients(c config, out io.Writer) error {
 				if rnd.IntN(2) == 0 {
 					op.Kind, op.Value = history.Put, fmt.Sprintf("%d-%d", n, i)
 				}
-				ask(context.Background(), op)
+				answered := ask(context.Background(), op).Outcome == history.OK
+				for !answered && op.Kind == history.Put && goesOn() { // find out whether it happened, before another put hides that
+					answered = ask(context.Background(), get(op.Key)).Outcome == history.OK
+				}
 				time.Sleep(time.Duration(rnd.IntN(100)) * time.Millisecond) // a few requests are enough, if they wait for a leader together
 			}
 		})

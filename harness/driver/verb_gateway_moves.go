@@ -34,6 +34,7 @@ func moveKeys(w *bubble.Deployment, c config) {
 			}
 		}
 	}
+	openMovable(w, listKeys, drawNodes(w))
 	moveBorders(w, c, listKeys, newUser, (*txnWorker).scanLists)
 }
 
@@ -43,18 +44,51 @@ func moveLists(w *bubble.Deployment, c config) {
 		u.appendAlone(ctx, pick(w.Rand, listKeys...)) // the faults may have let no other append through
 		u.scanLists(ctx)
 	}
+	openMovable(w, listKeys, drawNodes(w))
 	moveBorders(w, c, listKeys, func(u *txnWorker, _ int) func(context.Context) { return u.touchLists }, look)
 }
 
 // moveAccounts moves borders while clients move money and add it up.
 func moveAccounts(w *bubble.Deployment, c config) {
+	openMovable(w, accountKeys, drawNodes(w))
+	if c.seed%10 == 1 { // the other runs leave it to chance
+		expectNil(w, "shares", firstViolation(func() { scanFrozenAccounts(w) }), "accounts were scanned while some were frozen")
+	}
 	moveBorders(w, c, accountKeys, func(u *txnWorker, _ int) func(context.Context) { return u.touchAccounts }, (*txnWorker).scanAccounts)
 }
 
-// moveBorders lets two movers shift the borders among keys, while users work on those keys. Every
+// scanFrozenAccounts lets a mover die right after its freeze, and then adds up the accounts. One is overdrawn
+// by what the others hold, so the total is wrong whichever of them are left out.
+func scanFrozenAccounts(w *bubble.Deployment) {
+	w.Recorder.Phase("faults")
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	d := &moveDrill{ctx: ctx, world: w, keys: accountKeys}
+	d.dial()
+	u := &txnWorker{transactional: d.client, recorder: w.Recorder.Client(), rng: w.Rand}
+	opened := u.transact(ctx, func(tx *recordedTx) {
+		tx.setBalance(accountKeys[0], 1-len(accountKeys))
+		for _, key := range accountKeys[1:] {
+			tx.setBalance(key, 1)
+		}
+	})
+	need(opened.Status == history.Done, "nothing was broken, but the accounts could not be opened: %s", opened.Error)
+
+	s, err := d.client.Layout(ctx)
+	must(err)
+	goal := rebalance.Group(w.Groups[1])
+	goal.From = d.keysWhere(func(key string) bool { return key != goal.From })[1]
+	must(d.plan(s.Layout, goal))
+	must(d.send(rebalance.Freeze))
+	u.scanAccounts(ctx)
+}
+
+// drawNodes draws the size of the groups. Most have one node, which costs the least.
+func drawNodes(w *bubble.Deployment) int { return pick(w.Rand, 1, 1, 1, 1, 1, 1, 1, 3) }
+
+// moveBorders lets two movers shift the borders of open groups among keys, while users work on those keys. Every
 // client begins with the first layout, and so does the client that looks at everything in the end.
 func moveBorders(w *bubble.Deployment, c config, keys []string, newUser func(*txnWorker, int) func(context.Context), look func(*txnWorker, context.Context)) {
-	openMovable(w, keys, pick(w.Rand, 1, 1, 1, 1, 1, 1, 1, 3))
 	dial := func(patience client.Config) *txnWorker {
 		return &txnWorker{transactional: w.GroupsClient(patience), recorder: w.Recorder.Client(), rng: w.Rand}
 	}

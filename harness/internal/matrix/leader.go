@@ -78,15 +78,18 @@ func sharedMessages() Scenario {
 			World: Real, Expect: Pass, Run: shareMessages,
 			Checkers: []check.Checker{
 				check.Durable, workload.Linearizable, check.Versions,
-				check.Coverage(check.Need{OK: 250, Unknown: 1, Faults: []string{"the leader is paused for a moment", "the leader is paused and replaced"}}),
+				check.Coverage(check.Need{OK: 250, Unknown: 1, Faults: []string{"the leader is paused for a moment", outlastingPause, "the leader is paused and replaced"}}),
 			},
 		}),
 	}
 }
 
+const outlastingPause = "the leader is paused until its clients have given up"
+
 // shareMessages runs many impatient clients in one process. A leader that is paused briefly still
-// answers some of the requests in a message, after their fellow travellers have given up. If it is
-// replaced, the requests under way may or may not have happened.
+// answers some of the requests in a message, after their fellow travellers have given up. After a
+// longer pause, it carries out writes whose clients have all given up. If it is replaced, the requests
+// under way may or may not have happened.
 func shareMessages(r *rig.Run) {
 	c := r.Cluster()
 	still := func(text string, until func()) {
@@ -101,6 +104,9 @@ func shareMessages(r *rig.Run) {
 		awaitEntries(c, 20)
 		for range 10 { // only some of these pauses part the requests of one message
 			still("the leader is paused for a moment", func() { r.Sleep(time.Duration(150+r.Rand.IntN(100)) * time.Millisecond) })
+		}
+		for range 3 { // a client waits for 300 ms, and a follower for at least 500
+			still(outlastingPause, func() { r.Sleep(400 * time.Millisecond) })
 		}
 		for range 2 {
 			still("the leader is paused and replaced", c.AwaitNewLeader)
