@@ -93,7 +93,7 @@ func TestASheetExplainsTheCommandsOfItsPlan(t *testing.T) {
 func TestEveryCommandOnASheetExists(t *testing.T) {
 	verbs := matches(t, `(?m)(?:\A|\n\n)(\S+)`, contents(t, repository+"/harness/lab/help.txt"))
 	verbs = append(verbs, "put", "get", "delete", "scan", "begin", "prepare", "commit", "abort", "help")
-	verbs = append(verbs, matches(t, `(?m)(?:^|\x60)  (\S+)`, contents(t, repository+"/harness/internal/stories/sandbox04/main.go"))...)
+	verbs = append(verbs, matches(t, `\{"04", "([^" ]+)`, contents(t, repository+"/harness/internal/stories/trace/help.go"))...)
 	targets := strings.Fields(strings.Join(matches(t, `(?m)^([a-z][a-z %-]*):`, contents(t, repository+"/Makefile")), " "))
 	number := regexp.MustCompile(`[\d.]+$`)
 	for _, sheet := range sheets {

@@ -41,13 +41,20 @@ func (e BuildError) Error() string {
 	return fmt.Sprintf("step %s cannot be built (%v):\n%s\ngit diff shows what you have changed.", e.step, e.exit, strings.TrimSpace(e.Output))
 }
 
+// Sandbox04 takes the place of a step, for Build. A step's tests may import nothing below harness/internal, so
+// the stories that make sandbox-4 plays are not among step 04's.
+const Sandbox04 = "04's sandbox"
+
 // Build compiles the stories of a step, such as "05", to the file path. The flags are for go test.
 func Build(ctx context.Context, root, step, path string, flags ...string) (Program, error) {
 	path, err := filepath.Abs(path)
 	if err != nil {
 		return Program{}, err
 	}
-	dir := filepath.Join("steps", feature.Dir(step), "stories")
+	dir := "harness/internal/stories/sandbox04"
+	if step != Sandbox04 {
+		dir = filepath.Join("steps", feature.Dir(step), "stories")
+	}
 	cmd := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", path)
 	cmd.Args = append(append(cmd.Args, flags...), "./"+dir)
 	cmd.Dir = root
@@ -139,6 +146,7 @@ func failureIn(lastWords string, stalled stall.Kind) storyrun.Event {
 	switch {
 	case stalled != stall.None && strings.Contains(lastWords, "SIGQUIT: "):
 		e.Text = "The store " + stalled.Describe(lastWords) + "."
+		e.Stalled = true
 	case deadlock.MatchString(lastWords):
 		e.Text = "The store " + stacktrace.Blocked(lastWords) + "."
 	case strings.Contains(lastWords, "panic: "+storyrun.Needs):

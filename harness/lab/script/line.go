@@ -81,7 +81,7 @@ func (w *World) member(name string) *Member {
 	if name == "leader" {
 		return w.Leader()
 	}
-	id, err := node.ParseID("n" + strings.TrimPrefix(name, "n"))
+	id, err := node.ParseID("n" + strings.TrimPrefix(strings.ToLower(name), "n"))
 	if err != nil || int(id) > len(w.Members) {
 		return nil
 	}

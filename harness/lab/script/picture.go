@@ -2,6 +2,7 @@ package script
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"zeyrho/harness/internal/stories/diagram"
@@ -82,7 +83,7 @@ func (m *Member) paintLog() diagram.Log {
 			m.painted.CutFrom = cut[1].String()
 		}
 	}
-	entries, err := m.Log.From(m.Log.First(), 1<<20)
+	entries, err := m.Log.From(m.Log.First(), math.MaxInt)
 	if err != nil {
 		panic(fmt.Sprintf("drawing the log of %v: %v", m.ID, err))
 	}
@@ -90,6 +91,13 @@ func (m *Member) paintLog() diagram.Log {
 		m.painted.Entries = append(m.painted.Entries, diagram.Entry{Index: int(e.Index), Term: termOf(e.Epoch), TermName: e.Epoch.String(), Content: contentOf(e)})
 	}
 	return m.painted
+}
+
+// erasePaintedUnsynced makes a sandbox's picture show at once what a power failure has taken.
+func (m *Member) erasePaintedUnsynced() {
+	if log := &m.painted; m.World.narrator() != nil && log.Unsynced <= len(log.Entries) {
+		log.Entries, log.Unsynced = log.Entries[:len(log.Entries)-log.Unsynced], 0
+	}
 }
 
 func (m *Member) paintedRole() string {

@@ -84,6 +84,7 @@ func (s Line) about(m *Member) error {
 		s.Stop(m, Kept)
 	case "power-loss":
 		s.Stop(m, Lost)
+		m.erasePaintedUnsynced()
 	case "wipe":
 		s.Stop(m, Lost)
 		m.Disk, m.painted.Entries, m.painted.Compacted = NewMemory(), nil, 0
@@ -180,15 +181,15 @@ func (s Line) Begin(m *Member, in ...any) error {
 	if m.Node == nil {
 		return fmt.Errorf("%v is down", m.ID)
 	}
+	if m.paused && s.Has("unsynced") {
+		return fmt.Errorf("%v is paused", m.ID)
+	}
 	if n := s.narrator(); n != nil {
 		for i := range in {
 			in[i] = n.Watch(s, m, in[i])
 		}
 	}
 	if s.Has("unsynced") {
-		if m.paused {
-			return fmt.Errorf("%v is paused", m.ID)
-		}
 		s.Handle(m, in...)
 		m.midTurn = true
 		s.Say("%v: has written up to %v, and has not synced", m.ID, m.Log.Last())

@@ -35,7 +35,8 @@ var number = regexp.MustCompile(`^\d+-`)
 //	settle
 //	Alice hears ok or unknown
 //
-// A line that begins with "picture" is left to the program that draws the story.
+// A line that begins with "picture" is left to the program that draws the story. After the line
+// "nobody may be hurt", a story that was saved in a sandbox fails wherever that would show a ✗.
 func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 	files, _ := filepath.Glob("[^.]*.[tT][xX][tT]") // the pattern is valid
 	if file := os.Getenv(storyrun.ScriptVariable); file != "" {
@@ -85,7 +86,7 @@ func (s *Story) play(lines []storyrun.Event, p Player) error {
 		case storyrun.Direction:
 			s.direct(line)
 		case storyrun.Right:
-			s.Expect(line.Client, strings.Split(line.Text, " or ")...)
+			s.Expect(line.Client, storyrun.Answers(line.Text)...)
 		default:
 			if err := s.makeMove(line.Text, p); err != nil {
 				return err
@@ -104,6 +105,10 @@ func (s *Story) makeMove(line string, p Player) error {
 	}()
 
 	s.Move("%s", line)
+	if line == storyrun.NobodyHurt {
+		s.failsOnHarm.Store(true)
+		return nil
+	}
 	client, move := storyrun.SplitRequest(line)
 	err := p(client, wordsOf(move))
 	if unsent, ok := errors.AsType[storyrun.Unsent](err); ok {
@@ -120,7 +125,7 @@ func (s *Story) makeMove(line string, p Player) error {
 
 var (
 	shellRequest = regexp.MustCompile(`^(put|get|delete)\s`)
-	shellWord    = regexp.MustCompile(`"(?:[^"\\]|\\.)*"\S*|\S+`)
+	shellWord    = regexp.MustCompile(storyrun.Quoted + `\S*|\S+`)
 )
 
 // wordsOf splits a move. In a request that is written as in the shell, a quoted word keeps its spaces and its quotes.

@@ -34,12 +34,13 @@ func verdicts(t *testing.T, script string) (kinds []storyrun.Kind, err error) {
 
 func TestAStoryIsJudgedByTheLatestAnswerAndPlaysToItsEnd(t *testing.T) {
 	for script, want := range map[string][]storyrun.Kind{
-		"Bob: echo ok, at 3; Bob hears error or ok":                  {storyrun.Right},
-		`Bob: echo "Alice", at 3; Bob hears Alice; Bob hears Ali`:    {storyrun.Right, storyrun.Wrong},
-		"Bob: echo okay; Bob hears ok":                               {storyrun.Wrong},
-		"Bob: echo ok; Bob: wait; Bob hears ok; Bob hears no answer": {storyrun.Wrong, storyrun.Right},
-		"Bob: echo ok; Bbo hears no answer":                          {storyrun.Misread},
-		"cannot; panic; Bob: echo ok; Bob hears ok":                  {storyrun.Impossible, storyrun.Failure, storyrun.Right},
+		"Bob: echo ok, at 3; Bob hears error or ok":                                       {storyrun.Right},
+		`Bob: echo "Alice", at 3; Bob hears Alice; Bob hears Ali`:                         {storyrun.Right, storyrun.Wrong},
+		`Bob: echo "a or b"; Bob hears ok or "a or b"; Bob hears “a or b”; Bob hears "a"`: {storyrun.Right, storyrun.Right, storyrun.Wrong},
+		"Bob: echo okay; Bob hears ok":                                                    {storyrun.Wrong},
+		"Bob: echo ok; Bob: wait; Bob hears ok; Bob hears no answer":                      {storyrun.Wrong, storyrun.Right},
+		"Bob: echo ok; Bbo hears no answer":                                               {storyrun.Misread},
+		"cannot; panic; Bob: echo ok; Bob hears ok":                                       {storyrun.Impossible, storyrun.Failure, storyrun.Right},
 	} {
 		got, err := verdicts(t, script)
 		assert.NoError(t, err)

@@ -21,6 +21,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"zeyrho/harness/internal/stories/storyrun"
@@ -44,7 +45,8 @@ type Story struct {
 	run   storyrun.Run
 	heard map[string]string // the answer to each client's latest request; "" until it comes
 
-	painters []func(*Picture)
+	painters    []func(*Picture)
+	failsOnHarm atomic.Bool // see storyrun.NobodyHurt
 }
 
 var wordBreak = regexp.MustCompile(`([a-z0-9])([A-Z])`)
@@ -134,9 +136,13 @@ func (s *Story) Move(format string, args ...any) {
 	s.Look()
 }
 
-// Show notes something inside the store. It is never judged.
+// Show notes something inside the store. It is never judged, except as Scripts says.
 func (s *Story) Show(format string, args ...any) {
-	s.add(storyrun.Event{Kind: storyrun.Detail, Text: fmt.Sprintf(format, args...)})
+	e := storyrun.Event{Kind: storyrun.Detail, Text: fmt.Sprintf(format, args...)}
+	if harm, isHarm := strings.CutPrefix(e.Text, storyrun.HarmMark); isHarm && s.failsOnHarm.Load() {
+		e = storyrun.Event{Kind: storyrun.Failure, Text: harm}
+	}
+	s.add(e)
 	s.Look()
 }
 
@@ -165,7 +171,7 @@ func (s *Story) Heard(client string) string {
 
 // Expect judges the answer to a client's latest request, which must be one of those that are
 // right. "ok" also stands for "ok, …" and "ok: …", and "no answer" for a client that still waits.
-// A value needs no quotes.
+// A value needs no quotes, and may have curly ones.
 func (s *Story) Expect(client string, right ...string) {
 	s.mu.Lock()
 	heard, hasAsked := s.heard[client]
@@ -183,7 +189,10 @@ func (s *Story) Expect(client string, right ...string) {
 		return heard == want || strings.HasPrefix(heard, want+", ") || strings.HasPrefix(heard, want+": ")
 	}
 	verdict := storyrun.Wrong
-	if slices.ContainsFunc(right, func(want string) bool { return matches(want) || matches(strconv.Quote(want)) }) {
+	straight := strings.NewReplacer("“", `"`, "”", `"`).Replace
+	if slices.ContainsFunc(right, func(want string) bool {
+		return matches(want) || matches(strconv.Quote(want)) || matches(straight(want))
+	}) {
 		verdict = storyrun.Right
 	}
 	s.add(storyrun.Event{Kind: verdict, Client: client, Heard: heard, Text: strings.Join(right, " or ")})

@@ -24,11 +24,11 @@ func TestLogsAreDrawnSideBySide(t *testing.T) {
 		{Name: "n4"},
 	}
 	assert.Equal(t, `
-                 2        3          4          5
-    n1  term 1 …[≡]      [≡]        [t1 Alice] (t1 a long\x1…)  leads, synced to 4
-    n2  term 1 …[t1 Bob] (t1 Carol)
-    n3  term 1 …                                                down, ends at 1
-    n4  term 0                                                  empty
+                 3          4          5
+    n1  term 1 …[≡]        [t1 Alice] (t1 a long\x1b va…)  leads, synced to 4
+    n2  term 1 …(t1 Carol)
+    n3  term 1 …                                           down, ends at 1
+    n4  term 0                                             empty
 `, "\n"+drawLogs(logs, 2, nil))
 }
 
@@ -37,6 +37,15 @@ func TestALongLogShowsItsEnd(t *testing.T) {
 	drawn := drawLogs([]diagram.Log{long}, 1, nil)
 	assert.Regexp(t, `1000\n    n1  term 0 …\(t1 other\).*\(t1 last\)\n$`, drawn)
 	assert.Less(t, len(drawn), 160)
+}
+
+func TestTheLeadersEndAndTheFirstConflictShowBesideALongerLog(t *testing.T) {
+	old := diagram.Log{Name: "n1", Term: 1, Entries: entries(1, strings.Fields(strings.Repeat("other ", 30))...)}
+	leader := diagram.Log{Name: "n2", Term: 2, Role: diagram.Leader, Entries: entries(1, strings.Fields(strings.Repeat("other ", 9))...)}
+	for i := 3; i < 9; i++ {
+		leader.Entries[i].Term, leader.Entries[i].TermName = 2, "2.n2"
+	}
+	assert.Regexp(t, `^ +4 +9 .* 30\n.*\n    n2  term 2 …\(t2 other\)…\(t2 other\) +leads\n$`, drawLogs([]diagram.Log{old, leader}, 1, nil))
 }
 
 func TestOnlyALaneThatHasChangedIsDrawn(t *testing.T) {

@@ -12,6 +12,7 @@ type State struct {
 	Logs     []Log     `json:",omitempty"`
 	Lanes    []Lane    `json:",omitempty"`
 	Messages []Message `json:",omitempty"`
+	Terms    []string  `json:",omitempty"` // in a sandbox, the terms that its lines have named, such as 2.n3
 }
 
 // Log is a node and its log.

@@ -1,5 +1,7 @@
-// Package ledger keeps what the clients of a sandbox have asked and heard, and says when one has been hurt.
-// check.Linearizable decides that, and the ledger puts it into words. It imports no step but the first.
+// Package ledger keeps what the clients of a sandbox have asked and heard, and says when one has been hurt:
+// when no single map could have given those answers. It imports no step but the first.
+//
+// It goes by what a sandbox shows. So, unlike package check, it compares no versions unless a request names one.
 package ledger
 
 import (
@@ -8,100 +10,147 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"time"
+	"strings"
 
-	"zeyrho/harness/check"
-	"zeyrho/harness/history"
 	"zeyrho/steps/01-map/kv"
 )
 
-// Ledger is a history of requests. Only those whose outcome is history.OK bind the store.
+// Ledger is a history of requests.
 type Ledger struct {
 	hurt, say func(format string, args ...any)
-	requests  map[string][]*Request // by key
-	clock     int64                 // ticks at each request and each answer, because the store's clock may stand still
-	unchecked map[string]bool       // the keys that the checker has given up on
+	keys      map[string]*history
+	clock     int64 // ticks at each request and each answer, because the store's clock may stand still
+}
+
+// history holds the requests for one key, in the order in which they were sent.
+type history struct {
+	requests    []*Request
+	lost        *Request // the answer whose loss the last audit has told
+	hasForgiven bool     // whether forgive has struck out earlier answers
+	isUnchecked bool     // whether the search has given up on this key
 }
 
 // New returns a ledger that calls hurt with a sentence for each harm, and say with any other remark.
 func New(hurt, say func(format string, args ...any)) *Ledger {
-	return &Ledger{hurt: hurt, say: say, requests: map[string][]*Request{}, unchecked: map[string]bool{}}
+	return &Ledger{hurt: hurt, say: say, keys: map[string]*history{}}
 }
 
-// Request is an operation of the history, and what its client has said and heard.
+// The answers, apart from a value and an error.
+const (
+	ok       = "ok"
+	conflict = "conflict"
+	notFound = "not found"
+)
+
+// Request is what a client has said and heard.
 type Request struct {
 	Client string
 	Heard  string // "" until it is answered
 
-	op     history.Op
-	words  string
-	result kv.Result // the first answer to a write
-	isLost bool      // whether the last audit has told of its loss
+	key      string
+	command  *kv.Command // nil for a read
+	sent     int64       // 0 for a read that may show any moment of the past
+	answered int64       // 0 while it may or may not have happened
+	version  kv.Version  // of a write that was acknowledged
+	attempts int         // how many have not been refused; with 0, it has not happened
 }
 
 func (r *Request) String() string {
-	return fmt.Sprintf("%s heard %s for “%s”", r.Client, r.Heard, r.words)
+	return fmt.Sprintf("%s heard %s for “%s”", r.Client, shortened(r.Heard), r.words())
 }
 
-func (r *Request) isDoneWrite() bool { return r.op.Kind != history.Get && r.op.Status == history.Done }
+func shortened(text string) string {
+	if short := fmt.Sprintf("%.40s", text); short != text {
+		return short + "…"
+	}
+	return text
+}
+
+// inFull is String with the condition "if absent", for a request whose answer rests on that.
+func (r *Request) inFull() string {
+	if r.needsAbsence() {
+		return strings.TrimSuffix(r.String(), "”") + " if absent”"
+	}
+	return r.String()
+}
+
+func (r *Request) words() string {
+	words := "get " + r.key
+	if c := r.command; c != nil {
+		words = fmt.Sprintf("put %s %s", c.Key, shortened(string(c.Value)))
+		if c.Op == kv.OpDelete {
+			words = "delete " + c.Key
+		}
+		if c.If.Checked && c.If.Version != 0 {
+			words += fmt.Sprint(" if ", c.If.Version)
+		}
+	}
+	return words
+}
+
+func (r *Request) isDoneWrite() bool { return r.command != nil && r.Heard == ok }
+
+func (r *Request) needsAbsence() bool {
+	return r.command != nil && r.command.If.Checked && r.command.If.Version == 0
+}
 
 // isBooking reports whether r is an acknowledged write of a key that had to be absent.
-func (r *Request) isBooking() bool { return r.isDoneWrite() && r.op.If != nil && *r.op.If == 0 }
+func (r *Request) isBooking() bool { return r.isDoneWrite() && r.needsAbsence() }
 
 // Write notes that a client sends a command.
 func (l *Ledger) Write(client string, c kv.Command) *Request {
-	op := history.Op{Kind: history.Put, Key: c.Key, Value: string(c.Value)}
-	words := fmt.Sprintf("put %s %.40s", c.Key, c.Value)
-	if c.Op == kv.OpDelete {
-		op.Kind, words = history.Delete, "delete "+c.Key
-	}
-	if c.If.Checked {
-		op.If = new(uint64(c.If.Version))
-	}
-	return l.begin(client, op, words)
+	r := l.Read(client, c.Key)
+	r.command = &c
+	return r
 }
 
 // Read notes that a client asks for a key.
 func (l *Ledger) Read(client, key string) *Request {
-	return l.begin(client, history.Op{Kind: history.Get, Key: key}, "get "+key)
+	l.clock++
+	if l.keys[key] == nil {
+		l.keys[key] = &history{}
+	}
+	r := &Request{Client: client, key: key, sent: l.clock, attempts: 1}
+	l.keys[key].requests = append(l.keys[key].requests, r)
+	return r
 }
 
 // AllowStale lets a read show any moment of the past. What it shows must still not be lost.
-func (r *Request) AllowStale() { r.op.Call = 0 }
+func (r *Request) AllowStale() { r.sent = 0 }
 
-func (l *Ledger) begin(client string, op history.Op, words string) *Request {
-	l.clock++
-	id := len(l.requests[op.Key])
-	op.ID, op.Client, op.Call, op.Outcome = id, id, l.clock, history.Unknown
-	r := &Request{Client: client, op: op, words: words}
-	l.requests[op.Key] = append(l.requests[op.Key], r)
-	return r
+// Retry notes that a write is sent again, as the same request of a session.
+func (l *Ledger) Retry(r *Request) {
+	if r.answered != 0 {
+		return
+	}
+	if r.attempts == 0 {
+		l.clock++
+		r.sent = l.clock
+	}
+	r.attempts++
 }
 
 // Wrote notes the answer to a write, or to a retry of it.
 func (l *Ledger) Wrote(r *Request, result kv.Result, err error) {
-	if r.Heard != "" {
-		if result == r.result {
-			return
-		}
-		l.hurt("%s's retry was taken for a new request. The first answer had been %s.", r.Client, r.Heard)
-		r = l.begin(r.Client, r.op, r.words)
-	}
-
-	r.result = result
+	heard := map[kv.Status]string{kv.Done: ok, kv.Conflict: conflict, kv.NotFound: notFound}[result.Status]
 	switch {
+	case r.answered != 0 && (err != nil || heard == r.Heard):
+	case r.answered != 0:
+		l.hurt("%s's retry was taken for a new request. The first answer had been %s.", r.Client, r.Heard)
+		l.Wrote(l.Write(r.Client, *r.command), result, nil)
 	case err != nil:
 		r.fail(err)
-	case result.Status == kv.Done:
-		l.answer(r, "ok", history.Done, result.Version)
-	case result.Status == kv.Conflict:
-		l.answer(r, "conflict", history.Conflict, result.Version)
-	case result.Status == kv.NotFound:
-		l.answer(r, "not found", history.Absent, result.Version)
-	default:
+		if !l.isExplained(r.key) {
+			l.hurt("%s's “%s” was refused, although an earlier answer has shown that it happened.", r.Client, r.words())
+			r.attempts++
+		}
+	case heard == "":
 		r.Heard = "an empty answer"
+	default:
+		r.version = result.Version
+		l.answer(r, heard)
+		l.judge(r)
 	}
-	l.judge(r)
 }
 
 // Found notes the answer to a read.
@@ -110,115 +159,96 @@ func (l *Ledger) Found(r *Request, it kv.Item, err error) {
 		r.fail(err)
 		return
 	}
-	l.answerRead(r, it)
+	l.answer(r, shown(it))
 	l.judge(r)
+}
+
+func shown(it kv.Item) string {
+	if it.Exists() {
+		return strconv.Quote(string(it.Value))
+	}
+	return notFound
 }
 
 func (r *Request) fail(err error) {
 	r.Heard = "error: " + err.Error()
 	if !errors.Is(err, kv.ErrUnknown) {
-		r.op.Outcome = history.Fail
+		r.attempts--
 	}
 }
 
-func (l *Ledger) answerRead(r *Request, it kv.Item) {
-	r.op.Value = string(it.Value)
-	if it.Exists() {
-		l.answer(r, strconv.Quote(r.op.Value), history.Done, it.Version)
-	} else {
-		l.answer(r, "not found", history.Absent, it.Version)
-	}
-}
-
-func (l *Ledger) answer(r *Request, heard string, status history.Status, version kv.Version) {
+func (l *Ledger) answer(r *Request, heard string) {
 	l.clock++
-	r.Heard = heard
-	r.op.Outcome, r.op.Return, r.op.Status, r.op.Version = history.OK, l.clock, status, uint64(version)
+	r.Heard, r.answered = heard, l.clock
 }
 
 // judge tells of the harm if no single map could have given r's answer.
 func (l *Ledger) judge(r *Request) {
-	if r.op.Outcome != history.OK || !l.isViolated(r.op.Key) {
+	earlier, isWrong := l.witness(r)
+	if !isWrong {
 		return
 	}
-	switch earlier := l.witness(r); {
-	case r.op.Call == 0: // it may show a write that forgive has struck out
+	switch h, refused := l.keys[r.key], l.refusedCause(r); {
+	case r.sent == 0 && h.hasForgiven: // it may show a write that forgive has struck out
+	case refused != nil && h.lost == nil:
+		l.hurt("%v, although %s's “%s” was refused.", r.inFull(), refused.Client, refused.words())
 	case earlier == nil:
-		l.hurt("%v, which no order of the requests explains.", r)
-	case r.isDoneWrite() && r.op.If == nil && earlier.isLost: // it only repeats a lost version, which nobody sees
+		l.hurt("%v, which no order of the requests explains.", r.inFull())
 	case r.isBooking() && earlier.isBooking() && r.Client != earlier.Client:
-		l.hurt("%s and %s have both heard ok for %s.", earlier.Client, r.Client, r.op.Key)
+		l.hurt("%s and %s have both heard ok for %s.", earlier.Client, r.Client, r.key)
 	case r.isDoneWrite() && earlier.isDoneWrite():
-		l.hurt("Conflicting writes: %v, and %v from a store that lacked the first.", earlier, r)
-	case r.op.Kind == history.Get && !earlier.isLost:
+		l.hurt("Conflicting writes: %v, and %v from a store that lacked the first.", earlier, r.inFull())
+	case r.command == nil && h.lost == nil:
 		l.hurt("A stale read: %v, although %v.", r, earlier)
 	default:
-		l.hurt("%v, although %v.", r, earlier)
+		l.hurt("%v, although %v.", r.inFull(), earlier)
 	}
 	l.forgive(r)
 }
 
-// Audit reads each key from a map that must explain all answers so far, so that a loss is told before a
-// client meets it. without ends that sentence, as in "n3 leads without it".
-func (l *Ledger) Audit(get func(key string) kv.Item, without string) {
-	for _, key := range slices.Sorted(maps.Keys(l.requests)) {
-		requests := l.requests[key]
-		look := l.Read("", key)
-		l.answerRead(look, get(key))
-		if lost := l.witness(look); lost != nil {
-			isLost := l.isViolated(key)
-			if isLost && !lost.isLost {
-				l.hurt("A write is lost: %v, but %s.", lost, without)
-			}
-			lost.isLost = isLost
+// refusedCause returns a write that was refused, and would explain r's answer if it had happened, or nil.
+func (l *Ledger) refusedCause(r *Request) *Request {
+	for _, other := range l.keys[r.key].requests {
+		if other.command == nil || other.attempts > 0 || other.answered != 0 {
+			continue
 		}
-		l.requests[key] = requests // no client has heard the look
-	}
-}
-
-// witness returns the answer that r is held against, or nil. That is the one with the highest version, and
-// the write rather than a read of it.
-func (l *Ledger) witness(r *Request) (best *Request) {
-	for _, other := range l.requests[r.op.Key] {
-		switch {
-		case other == r, other.op.Outcome != history.OK:
-		case best == nil, other.op.Version > best.op.Version:
-			best = other
-		case other.op.Version == best.op.Version && other.isDoneWrite():
-			best = other
-		case other.op.Version == 0 && other.op.Call > best.op.Return && best.op.Kind != history.Delete:
-			best = other // it has seen a delete whose own client heard nothing
+		other.attempts = 1
+		explains := l.isExplained(r.key)
+		other.attempts = 0
+		if explains {
+			return other
 		}
 	}
-	return best
+	return nil
 }
 
-// forgive makes the history linearizable again, so that later requests are not blamed for r. An answer that
-// has changed nothing is forgotten. A write stays, in place of the answers that it contradicts.
+// forgive strikes out requests until one map explains the rest, so that later ones are not blamed for r.
+// An answer that has changed nothing is forgotten. A write stays, in place of the answers that it contradicts.
 func (l *Ledger) forgive(r *Request) {
-	if r.isDoneWrite() {
-		r.op.If = nil
-		for _, other := range l.requests[r.op.Key] {
-			isEarlierWrite := other.isDoneWrite() && other.op.Version < r.op.Version
-			if other != r && other.op.Outcome == history.OK && !isEarlierWrite {
-				other.op.Outcome = history.Fail
-			}
+	h := l.keys[r.key]
+	if !r.isDoneWrite() {
+		r.attempts = 0
+	}
+	for _, other := range slices.Backward(h.requests) {
+		if other != r && other.answered != 0 && !l.isExplained(r.key) {
+			other.attempts, h.hasForgiven = 0, true
 		}
 	}
-	if l.isViolated(r.op.Key) {
-		r.op.Outcome = history.Fail
+	if !l.isExplained(r.key) {
+		r.attempts = 0
 	}
 }
 
-func (l *Ledger) isViolated(key string) bool {
-	var h history.History
-	for _, r := range l.requests[key] {
-		h.Ops = append(h.Ops, r.op)
+// Audit reads each key from a map that must explain all answers so far, so that a loss is told before a
+// client meets it. without ends that sentence, as in "the store lacks it".
+func (l *Ledger) Audit(get func(key string) kv.Item, without string) {
+	for _, key := range slices.Sorted(maps.Keys(l.keys)) {
+		h, look := l.keys[key], l.Read("", key)
+		l.answer(look, shown(get(key)))
+		lost, _ := l.witness(look)
+		if lost != nil && lost != h.lost {
+			l.hurt("A write is lost: %v, but %s.", lost, without)
+		}
+		h.lost, h.requests = lost, h.requests[:len(h.requests)-1] // no client has heard the look
 	}
-	finding := check.Linearizable(time.Second)(&h)
-	if finding.Verdict == check.Inconclusive && !l.unchecked[key] {
-		l.unchecked[key] = true
-		l.say("from now on the sandbox may miss harm to %s: too many requests overlap", key)
-	}
-	return finding.Verdict == check.Violation
 }

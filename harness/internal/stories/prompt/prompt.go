@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
 	"github.com/fatih/color"
 
+	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/text/plain"
 	"zeyrho/steps/01-map/shell"
 )
@@ -91,13 +93,12 @@ func (p *Prompt) Do(ctx context.Context, g Game, line string) {
 	}
 }
 
-// Ask returns the next line that is not a comment, or false at the end of the input. It drops extra
-// spaces, and a prompt that was pasted from a page.
+// Ask returns the next line that is not a comment, or false at the end of the input. It tidies the line.
 func (p *Prompt) Ask(ctx context.Context, prompt string) (line string, ok bool) {
 	const erasePreviousLine = "\x1b[A\x1b[K"
 	for {
 		line, err := p.in.Next(ctx, prompt)
-		line = strings.Join(strings.Fields(strings.TrimLeft(line, ">» \t")), " ")
+		line = tidy(line)
 		switch {
 		case errors.Is(err, io.EOF):
 			p.printForPerson("\n") // the cursor is still on the line of the prompt
@@ -111,6 +112,20 @@ func (p *Prompt) Ask(ctx context.Context, prompt string) (line string, ok bool) 
 			return line, true
 		}
 	}
+}
+
+var (
+	word        = regexp.MustCompile(storyrun.Quoted + `[^\s\pZ]*|[^\s\pZ]+`)
+	namesClient = regexp.MustCompile(`^\S+ ?:|^\S+ hears `)
+)
+
+// tidy drops a prompt that was pasted from a page, extra spaces outside quotes, and the capitals of a verb.
+func tidy(line string) string {
+	words := word.FindAllString(strings.TrimLeft(line, ">» \t"), -1)
+	if len(words) > 0 && !namesClient.MatchString(strings.Join(words, " ")) {
+		words[0] = strings.ToLower(words[0])
+	}
+	return strings.Join(words, " ")
 }
 
 func (p *Prompt) printForPerson(text string) {

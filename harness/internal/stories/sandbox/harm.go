@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
 
@@ -18,7 +19,7 @@ func (n *Narrator) Watch(line script.Line, m *script.Member, input any) any {
 	switch in := input.(type) {
 	case replication.Write:
 		if !in.Request.OpenSession {
-			return n.watchWrite(in)
+			return n.watchWrite(in, m.ID)
 		}
 	case replication.Read:
 		return n.watchRead(in, line.Word(2))
@@ -26,18 +27,21 @@ func (n *Narrator) Watch(line script.Line, m *script.Member, input any) any {
 	return input
 }
 
-func (n *Narrator) watchWrite(in replication.Write) replication.Write {
+func (n *Narrator) watchWrite(in replication.Write, at node.ID) replication.Write {
 	id, reply := in.Request.Identity, in.Reply
-	if id.Session == "" || n.writes[id] == nil { // a retry is the same operation as its first attempt
-		n.writes[id] = n.ledger.Write(n.client, in.Request.Command)
-	}
 	r := n.writes[id]
+	if id.Session != "" && r != nil { // a retry is the same operation as its first attempt
+		n.ledger.Retry(r)
+	} else {
+		r = n.ledger.Write(n.client, in.Request.Command)
+		n.writes[id] = r
+	}
 	in.Reply = func(a replication.Result) {
 		reply(a)
-		switch {
-		case a.Err != nil && id.Session != "": // another attempt may succeed
-		case r.Client == "": // nobody hears the answers to "fill"
-		default:
+		if a.Err == nil {
+			n.results[place{at, a.At}] = a.Result.Status
+		}
+		if r.Client != "" || a.Err != nil { // nobody hears the answers to "fill", but its writes may be refused
 			n.ledger.Wrote(r, a.Result, a.Err)
 		}
 	}
@@ -81,6 +85,6 @@ func (n *Narrator) End() {
 	// then a loss is not told, even if every copy of the write is gone.
 	m := n.world.Leader()
 	if m != nil && m.Epoch >= n.lastLead && m.Machine != nil && m.Applied >= m.Log.Last().Index {
-		n.ledger.Audit(m.Machine.Get, fmt.Sprintf("%v leads without it", m.ID))
+		n.ledger.Audit(m.Machine.Get, fmt.Sprintf("%v leads, and its map lacks that write", m.ID))
 	}
 }

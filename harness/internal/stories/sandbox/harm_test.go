@@ -36,13 +36,13 @@ var moves = []string{
 	"cut N", "cut N", "cut leader", "cut N N", "kill N", "start N", "start N",
 }
 
-// harmIn makes random moves, among them the one that changes the leader. It returns the moves up to the first harm, and that harm.
+// harmIn makes random moves, among them the one that changes the leader. It returns them, and the harm.
 func harmIn(begin func(script.Line) *script.World, change string, seed uint64) (made, harm []string) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	w := begin(script.Line{Words: []string{"cluster"}})
 	var n sandbox.Narrator
 	n.Follow(w, (*harms)(&harm))
-	for move := "cluster"; len(made) < 60 && harm == nil; {
+	for move := "cluster"; len(made) < 60; {
 		words := strings.Fields(strings.Replace(move, "V", strconv.Itoa(len(made)), 1))
 		for i := range words {
 			words[i] = strings.Replace(words[i], "N", strconv.Itoa(1+random.IntN(3)), 1)
@@ -71,11 +71,12 @@ func TestNoMovesHurtAClientOfStep07(t *testing.T) {
 
 func TestTheSameMovesHurtAClientOfStep05WhoseOperatorPromotesAnyNode(t *testing.T) {
 	var all []string
-	for seed := range uint64(60) {
+	for seed := range uint64(250) {
 		_, harm := harmIn(cluster05.Begin, "promote N", seed)
 		all = append(all, harm...)
 	}
-	for _, kind := range []string{"A write is lost", "Conflicting writes"} {
+	assert.NotContains(t, strings.Join(all, "\n"), "no order of the requests", "each ✗ must name what it contradicts")
+	for _, kind := range []string{"A write is lost", "A stale read", "Conflicting writes"} {
 		assert.Contains(t, strings.Join(all, "\n"), kind)
 	}
 }

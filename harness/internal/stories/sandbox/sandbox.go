@@ -7,14 +7,18 @@ package sandbox
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/stories/diagram"
 	"zeyrho/harness/internal/stories/ledger"
 	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/lab/script"
+	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
+	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
@@ -38,21 +42,35 @@ type Narrator struct {
 	verb   string          // the verb of the current move
 	said   map[string]bool // the messages that this move has shown
 
-	terms    map[node.ID]node.Epoch  // each node's term after its last turn
-	entered  map[string][]node.Epoch // the terms that nodes have entered, by their number
-	lastLead node.Epoch              // the latest term that has had a leader
+	terms    map[node.ID]node.Epoch // each node's term after its last turn
+	clusters map[node.ID]string     // the same for the ID of its cluster
+	named    map[string][]string    // the terms that nodes have entered, and their rivals, by their number
+	lastLead node.Epoch             // the latest term that has had a leader
+
+	logs      map[node.ID]diagram.Log           // each node's log, as it was last drawn
+	positions map[node.ID][]node.Position       // the same from entry 1 on, even if a snapshot has replaced that
+	pictured  map[node.ID][]node.Position       // positions, when this move began
+	commands  map[node.Position]machine.Request // the writes that any log has held
+	results   map[place]kv.Status               // what a node has answered for an entry
 
 	ledger *ledger.Ledger
 	asked  map[string]*script.Node // by client, the process that has her latest request
 	writes map[session.Identity]*ledger.Request
 }
 
+// place is an entry of one node's log.
+type place struct {
+	node.ID
+	node.Position
+}
+
 // Follow forgets any earlier world, and tells story of w.
 func (n *Narrator) Follow(w *script.World, story Story) {
 	*n = Narrator{
-		Story: story, world: w, terms: map[node.ID]node.Epoch{}, entered: map[string][]node.Epoch{},
-		ledger: ledger.New(n.hurt, n.Show), asked: map[string]*script.Node{}, writes: map[session.Identity]*ledger.Request{},
-		StepWords: func(any) string { return "" },
+		Story: story, world: w, terms: map[node.ID]node.Epoch{}, clusters: map[node.ID]string{}, named: map[string][]string{},
+		logs: map[node.ID]diagram.Log{}, positions: map[node.ID][]node.Position{}, commands: map[node.Position]machine.Request{},
+		ledger: ledger.New(n.hurt, story.Show), asked: map[string]*script.Node{}, writes: map[session.Identity]*ledger.Request{},
+		results: map[place]kv.Status{}, StepWords: func(any) string { return "" },
 	}
 	w.Audience = n
 }
@@ -66,6 +84,8 @@ func Is(w *script.World) bool {
 // Begin announces a move. client is "" unless a client makes it.
 func (n *Narrator) Begin(client, verb string) {
 	n.client, n.verb, n.said = client, verb, map[string]bool{}
+	n.pictured = maps.Clone(n.positions)
+	delete(n.asked, client) // only her latest request is followed
 }
 
 // Show implements script.Audience.
@@ -84,25 +104,25 @@ var (
 	termName = regexp.MustCompile(`\b\d+\.n\d+\b`)
 )
 
-// Plain writes 7@2.n3 as "entry 7 of term 2.n3", and then 2.n3 as "2" unless nodes have entered two terms of that number.
+// Plain writes 7@2.n3 as "entry 7 of term 2.n3", and then 2.n3 as "2" unless two terms have that number.
 func (n *Narrator) Plain(text string) string {
 	text = position.ReplaceAllString(text, "entry $1 of term $2")
 	return termName.ReplaceAllStringFunc(text, func(name string) string {
-		if number, _, _ := strings.Cut(name, "."); len(n.entered[number]) < 2 {
+		if number, _, _ := strings.Cut(name, "."); len(n.named[number]) < 2 {
 			return number
 		}
 		return name
 	})
 }
 
-// noteTerm notes that a node is in a term. It explains a number that a second term comes to share.
-func (n *Narrator) noteTerm(term node.Epoch) {
-	number, _, _ := strings.Cut(term.String(), ".")
-	if slices.Contains(n.entered[number], term) {
+// noteTerm notes a term that a node is in, or asks for. It explains a number that a second term comes to share.
+func (n *Narrator) noteTerm(term string) {
+	number, _, _ := strings.Cut(term, ".")
+	if slices.Contains(n.named[number], term) {
 		return
 	}
-	n.entered[number] = append(n.entered[number], term)
-	if both := n.entered[number]; len(both) == 2 {
+	n.named[number] = append(n.named[number], term)
+	if both := n.named[number]; len(both) == 2 {
 		n.Show("(Two terms have the number %s, so each shows its leader's name. %v counts as later than %v, "+
 			"so a node may enter both, but only in that order.)", number, slices.Max(both), slices.Min(both))
 	}
@@ -110,7 +130,7 @@ func (n *Narrator) noteTerm(term node.Epoch) {
 
 // Changed says what a node has done in a turn, unless the picture shows it well enough. led and last are from before the turn.
 func (n *Narrator) Changed(m *script.Member, led bool, last node.Position) {
-	n.noteTerm(m.Epoch)
+	n.noteTerm(m.Epoch.String())
 	switch {
 	case m.Leads && (!led || n.terms[m.ID] != m.Epoch):
 		n.lastLead = max(n.lastLead, m.Epoch)
@@ -118,25 +138,35 @@ func (n *Narrator) Changed(m *script.Member, led bool, last node.Position) {
 	case led && !m.Leads:
 		n.Show("%v steps down", m.ID)
 	}
-	n.terms[m.ID] = m.Epoch
+	n.terms[m.ID], n.clusters[m.ID] = m.Epoch, m.Log.ClusterID
 	if last.Index >= m.Log.First() && !m.Log.Has(last) {
-		n.Show("%v erases the end of its log", m.ID)
+		n.sayErased(m)
+	}
+	if last != m.Log.Last() {
+		n.Paint(new(diagram.State)) // so that n.logs has what a later turn of this move may erase
 	}
 }
 
-// Sent shows a message, once in a move. It leaves out one for a node that is down, until that is lost, and
-// the many that a cut link swallows while time passes.
+// Sent shows a message, once in a move. It leaves out the many that go to a node that is down, or that a cut link
+// swallows while time passes. But a reply always shows, because it says that a dead node's message has arrived.
 func (n *Narrator) Sent(m node.Message, isLost bool) {
 	line := fmt.Sprintf("%v → %v: %s", m.From, m.To, n.Describe(m))
-	isNews := int(m.To) <= len(n.world.Members) && n.world.Members[m.To-1].Node != nil
+	_, isReply := m.Body.(replication.Ack)
+	isNews := isReply || int(m.To) <= len(n.world.Members) && n.world.Members[m.To-1].Node != nil
 	if isLost {
 		line += " (lost)"
 		isNews = n.verb != "wait" && n.verb != "elect"
 	}
-	if isNews && !n.said[line] {
-		n.said[line] = true
-		n.Show("%s", line)
+	if !isNews || n.said[line] {
+		return
 	}
+	n.said[line] = true
+	for _, term := range termName.FindAllString(line, -1) {
+		if number, _, _ := strings.Cut(term, "."); n.named[number] != nil { // a pre-vote names a term that nobody is in
+			n.noteTerm(term)
+		}
+	}
+	n.Show("%s", line)
 }
 
 // Describe puts a message into words.
@@ -145,7 +175,7 @@ func (n *Narrator) Describe(m node.Message) string {
 	case replication.Append:
 		return describeAppend(body)
 	case replication.Ack:
-		return describeAck(body, n.terms[m.To])
+		return describeAck(body, n.terms[m.To], n.clusters[m.To])
 	}
 	return cmp.Or(n.StepWords(m.Body), script.Message(m.Body))
 }
@@ -161,8 +191,8 @@ func describeAppend(m replication.Append) string {
 	return fmt.Sprintf("take entries %d to %d (I lead term %v)", first, last, m.Epoch)
 }
 
-// describeAck describes an answer to a node that is in the given term.
-func describeAck(m replication.Ack, term node.Epoch) string {
+// describeAck describes an answer to a node that is in the given term and cluster.
+func describeAck(m replication.Ack, term node.Epoch, cluster string) string {
 	switch {
 	case m.Differs, m.Full:
 		return script.Message(m)
@@ -172,6 +202,8 @@ func describeAck(m replication.Ack, term node.Epoch) string {
 		return fmt.Sprintf("I have entry %d", m.At.Index)
 	case m.Last.Index == 0:
 		return "no, my log is empty"
+	case m.ClusterID != cluster:
+		return "no, my log belongs to another cluster"
 	case m.At.Index == 0:
 		return fmt.Sprintf("no, it is term %v now", m.Epoch)
 	case m.At == m.Last:

@@ -1,12 +1,12 @@
-package main
+package sandbox04
 
 import (
 	"errors"
-	"fmt"
 	"regexp"
 	"strings"
 
 	"zeyrho/harness/internal/matrix/unexported"
+	"zeyrho/harness/lab/story"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/dump"
@@ -16,17 +16,26 @@ import (
 // entryLine matches an entry in what package dump prints.
 var entryLine = regexp.MustCompile(`(?m)^    \d+  (.*)`)
 
-// picture shows the map, the frames that are only in the page cache, and those on the disk.
-func (w *world) picture() string {
-	keys := []string{"(the store is down)"}
+// paint draws the map, the frames that are only in the page cache, and those on the disk.
+func (w *world) paint(picture *story.Picture) {
+	keys := []story.Box{{Text: "(the store is down)"}}
 	if w.store != nil {
 		keys = nil
 		for _, it := range w.machine().Scan(kv.Range{}).Items {
-			keys = append(keys, fmt.Sprintf("%s=%s", it.Key, it.Value))
+			keys = append(keys, story.Box{Text: pair(it.Key, it.Value)})
 		}
 	}
 	all, safe := frames(w.disk.Clone()), frames(w.disk.After(nil))
-	return row("map", keys) + row("page cache", all[min(len(safe), len(all)):]) + row("disk", safe)
+	picture.Lanes = []story.Lane{
+		{Name: "map", Boxes: keys},
+		{Name: "page cache", Boxes: all[min(len(safe), len(all)):]},
+		{Name: "disk", Boxes: safe},
+	}
+}
+
+// pair puts a key and its value on one line.
+func pair(key string, value []byte) string {
+	return strings.ReplaceAll(key+"="+string(value), "\n", `\n`)
 }
 
 // machine reaches past the store's lock, which the store may be holding.
@@ -34,12 +43,8 @@ func (w *world) machine() *machine.Machine {
 	return unexported.Value[*machine.Machine](w.store, "engine.machine")
 }
 
-func row(name string, boxes []string) string {
-	return strings.TrimRight(fmt.Sprintf("    %-10s | %s", name, strings.Join(boxes, " ")), " ") + "\n"
-}
-
 // frames returns a box for each frame in the log.
-func frames(d disk.Disk) (boxes []string) {
+func frames(d disk.Disk) (boxes []story.Box) {
 	var text strings.Builder
 	err := dump.Journal(&text, d, describe)
 	for _, frame := range strings.Split(text.String(), ": a frame of")[1:] {
@@ -47,10 +52,10 @@ func frames(d disk.Disk) (boxes []string) {
 		for _, m := range entryLine.FindAllStringSubmatch(frame, -1) {
 			entries = append(entries, m[1])
 		}
-		boxes = append(boxes, "["+strings.Join(entries, ", ")+"]")
+		boxes = append(boxes, story.Box{Text: "[" + strings.Join(entries, ", ") + "]"})
 	}
 	if errors.Is(err, dump.ErrBad) {
-		boxes = append(boxes, "(a bad frame)")
+		boxes = append(boxes, story.Box{Text: "(a bad frame)"})
 	}
 	return boxes
 }
@@ -62,8 +67,10 @@ func describe(index uint64, record []byte) string {
 		return "config"
 	case err != nil:
 		return "?"
+	case r.Command.Op == kv.OpDelete:
+		return "delete " + r.Command.Key
 	case r.Command.If.Checked:
-		return fmt.Sprintf("%s=%s if absent", r.Command.Key, r.Command.Value)
+		return pair(r.Command.Key, r.Command.Value) + " if absent"
 	}
-	return fmt.Sprintf("%s=%s", r.Command.Key, r.Command.Value)
+	return pair(r.Command.Key, r.Command.Value)
 }

@@ -1,14 +1,13 @@
-package main
+// Package sandbox04 plays the moves of make sandbox-4: step 04, on a simulated disk whose syncs the reader ends.
+package sandbox04
 
 import (
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"runtime"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -16,7 +15,7 @@ import (
 	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/sys/settle"
 	"zeyrho/harness/internal/sys/stacktrace"
-	"zeyrho/harness/internal/text/plain"
+	"zeyrho/harness/lab/story"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/durable"
@@ -24,25 +23,20 @@ import (
 	"zeyrho/steps/04-journal/store"
 )
 
-const (
-	redraw   = ""               // the move that only draws the picture
-	patience = 5 * time.Second  // with a move, which takes a millisecond unless the store loops
-	forever  = 1000 * time.Hour // the clock is stopped, so nobody waits too long in the queue
-)
-
-var clientMove = regexp.MustCompile(`^([\pL\d]+): (get [^\pZ\pC"]+|put [^\pZ\pC"]+ [^\pZ\pC"]+(?: if absent)?)$`)
+const forever = 1000 * time.Hour // the clock is stopped, so nobody waits too long in the queue
 
 // world is the store, its disk and its clients. Between moves, all other goroutines are blocked.
 type world struct {
-	said, harm string            // what the current move prints
-	outsiders  map[string]string // the goroutines that no move waits for
-	disk       *simdisk.Disk
-	store      *durable.Store // nil while it is down
-	endSync    chan struct{}  // a sync is under way until it receives from this
-	syncs      atomic.Int32   // how many syncs have begun during this move
-	syncing    atomic.Int32   // how many are under way
-	waiting    []*call        // in the order of their requests
-	ledger     *ledger.Ledger
+	story     *story.Story
+	harms     []string          // what the current move has done, which is told after its answers
+	outsiders map[string]string // the goroutines that no move waits for
+	disk      *simdisk.Disk
+	store     *durable.Store // nil while it is down
+	endSync   chan struct{}  // a sync is under way until it receives from this
+	syncs     atomic.Int32   // how many syncs have begun during this move
+	syncing   atomic.Int32   // how many are under way
+	waiting   []*call        // in the order of their requests
+	ledger    *ledger.Ledger
 }
 
 // call is a client's request that the store is working on.
@@ -52,72 +46,74 @@ type call struct {
 	answer  chan func() // gets the function that enters the answer in the ledger
 }
 
-// play starts a new store, makes the moves, and prints what the last one does.
-func play(moves []string) error {
+// NewPlayer returns the player of a store that has an empty disk, and has not been started.
+func NewPlayer(s *story.Story) story.Player {
 	runtime.GOMAXPROCS(1)
 	settle.StartCollector()
-	w := &world{disk: simdisk.New()}
-	w.ledger = ledger.New(w.hurt, w.say)
-	moves = append([]string{"start"}, moves...)
-	results := make(chan error)
-	go func() {
-		w.outsiders = settle.Goroutines()
-		for _, move := range moves {
-			results <- w.tell(move)
+	w := &world{story: s, disk: simdisk.New(), outsiders: settle.Goroutines()}
+	w.ledger = ledger.New(w.hurt, s.Show)
+	s.Paint(w.paint)
+	return func(client string, words []string) error {
+		err := w.move(client, storyrun.Unquoted(words))
+		for _, harm := range w.harms {
+			s.Show("%s", storyrun.HarmMark+harm)
 		}
-	}()
-	for range moves {
-		select {
-		case err := <-results:
-			if err != nil {
-				return err
-			}
-		case <-time.After(patience):
-			return fmt.Errorf("that move never ends: the store %s", stacktrace.Spinning(settle.Stacks()))
-		}
+		w.harms = nil
+		return err
 	}
-	fmt.Print(cmp.Or(plain.Printable(w.said+w.harm), "  nothing changes\n"))
-	return nil
-}
-
-// tell makes a move, and draws the picture if that has changed.
-func (w *world) tell(move string) error {
-	w.said, w.harm = "", ""
-	before := w.picture()
-	err := w.move(storyrun.Tidy(move))
-	if after := w.picture(); after != before || move == redraw {
-		w.said += after
-	}
-	return err
 }
 
 func (w *world) hurt(format string, args ...any) {
-	w.harm += storyrun.HarmMark + fmt.Sprintf(format, args...) + "\n"
+	w.harms = append(w.harms, fmt.Sprintf(format, args...))
 }
 
-func (w *world) say(format string, args ...any) { w.said += "  " + fmt.Sprintf(format, args...) + "\n" }
+var (
+	requests = []string{"put", "get", "delete"}
+	verbs    = append([]string{"sync", "kill", "power-loss", "start"}, requests...)
+)
 
-func (w *world) move(line string) error {
-	words := clientMove.FindStringSubmatch(line)
-	switch {
-	case line == redraw:
-	case line == "power-loss":
+// check refuses words that are no move.
+func check(client string, words []string) error {
+	switch verb := words[0]; {
+	case !slices.Contains(verbs, verb):
+		return fmt.Errorf("%w: %.40q is not a move", story.ErrMisread, verb)
+	case client == "" && !slices.Contains(requests, verb) && len(words) > 1:
+		return fmt.Errorf("%w: type %s alone", story.ErrMisread, verb)
+	case client == "" && !slices.Contains(requests, verb):
+		return nil
+	case client == "", !isRequest(words):
+		return fmt.Errorf("%w. Write:\n  Alice: put KEY VALUE [if absent]\n  Alice: get KEY\n  Alice: delete KEY", story.ErrMisread)
+	}
+	return kv.CheckKey(words[1])
+}
+
+func isRequest(words []string) bool {
+	if words[0] == "put" {
+		return len(words) == 3 || len(words) == 5 && words[3] == "if" && words[4] == "absent"
+	}
+	return slices.Contains(requests, words[0]) && len(words) == 2
+}
+
+func (w *world) move(client string, words []string) error {
+	if err := check(client, words); err != nil {
+		return err
+	}
+	switch verb := words[0]; {
+	case verb == "power-loss":
 		w.stop(w.disk.After(nil))
-	case line == "start":
+	case verb == "start":
 		return w.start()
-	case line != "kill" && line != "sync" && words == nil:
-		return fmt.Errorf("%q is not a move; these are:\n%s", line, help)
 	case w.store == nil:
 		return errors.New("the store is down: start it first")
-	case line == "kill":
+	case verb == "kill":
 		w.stop(w.disk.Clone())
-	case line == "sync" && w.syncing.Load() == 0:
+	case verb == "sync" && w.syncing.Load() == 0:
 		return errors.New("the store has not asked for a sync")
-	case line == "sync":
+	case verb == "sync":
 		w.endSync <- struct{}{}
 		w.run(nil)
 	default:
-		return w.ask(words[1], words[2])
+		return w.ask(client, words)
 	}
 	return nil
 }
@@ -127,6 +123,7 @@ func (w *world) start() error {
 	if w.store != nil {
 		return errors.New("the store is running")
 	}
+	w.story.Accept(verbs, requests)
 	s, err := store.Open(w.disk, store.Config{Queue: queue.Config{Wait: forever}})
 	if err != nil {
 		return fmt.Errorf("the store refuses to start: %w", err)
@@ -148,20 +145,22 @@ func (w *world) start() error {
 // stop abandons the store's goroutines wherever they are.
 func (w *world) stop(left *simdisk.Disk) {
 	for _, c := range w.waiting {
-		w.say("%s gets no answer", c.Client)
+		w.story.Show("%s gets no answer", c.Client)
 	}
 	w.disk, w.store, w.waiting = left, nil, nil
 	w.syncing.Store(0)
 }
 
-func (w *world) ask(client, request string) error {
+func (w *world) ask(client string, words []string) error {
 	if slices.ContainsFunc(w.waiting, func(c *call) bool { return c.Client == client }) {
 		return fmt.Errorf("%s is still waiting for an answer; let somebody else ask", client)
 	}
-	words, s := strings.Fields(request), w.store
-	c := &call{isWrite: words[0] == "put", answer: make(chan func(), 1)}
+	s, c := w.store, &call{isWrite: words[0] != "get", answer: make(chan func(), 1)}
 	if c.isWrite {
-		command := kv.Put(words[1], []byte(words[2]))
+		command := kv.Delete(words[1])
+		if words[0] == "put" {
+			command = kv.Put(words[1], []byte(words[2]))
+		}
 		if len(words) > 3 {
 			command = command.IfAbsent()
 		}
@@ -190,7 +189,7 @@ func (w *world) run(asked *call) {
 		select {
 		case enter := <-c.answer:
 			enter()
-			w.say("%s hears %s", c.Client, c.Heard)
+			w.story.Answer(c.Client, c.Heard)
 		default:
 			still = append(still, c)
 		}
@@ -200,12 +199,12 @@ func (w *world) run(asked *call) {
 	switch queued, _ := w.store.Queued(); {
 	case !slices.Contains(still, asked):
 	case queued > 0 && asked.isWrite:
-		w.say("%s waits in the queue", asked.Client)
+		w.story.Show("%s waits in the queue", asked.Client)
 	default:
-		w.say("%s waits", asked.Client)
+		w.story.Show("%s waits", asked.Client)
 	}
 	if w.syncs.Swap(0) > 0 {
-		w.say("the store asks for a sync")
+		w.story.Show("the store asks for a sync")
 	}
 	if len(still) > 0 && w.syncing.Load() == 0 {
 		w.hurt("%s has no answer, but the store %s.", still[0].Client, cmp.Or(stacktrace.Locked(settle.Stacks()), "has stopped working"))

@@ -1,9 +1,15 @@
 package storyrun
 
 import (
+	"encoding/binary"
+	"errors"
 	"fmt"
+	"os"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
+	"unicode/utf16"
 	"unicode/utf8"
 
 	"zeyrho/steps/01-map/saved"
@@ -12,19 +18,29 @@ import (
 // HarmMark begins a Detail in which a sandbox says that a client has been hurt.
 const HarmMark = "✗ "
 
+// Quoted is the pattern of a key or a value in quotes.
+const Quoted = `"(?:[^"\\]|\\.)*"`
+
+// NobodyHurt is a line of a script. After it, whatever has a HarmMark fails the story.
+const NobodyHurt = "nobody may be hurt"
+
 var (
-	request = regexp.MustCompile(`^(\p{Lu}[\pL\pN_-]*):\s+(\S.*)`)
+	request = regexp.MustCompile(`^([\p{Lu}\p{Lo}][\pL\pN_-]*):\s+(\S.*)`)
 
 	// In a script, a client's name may lack its capital, and its colon the space.
 	typedRequest = regexp.MustCompile(`^(\pL[\pL\pN_-]*)\s*:\s*(\S.*)`)
 	expectation  = regexp.MustCompile(`^(\pL[\pL\pN_-]*)\s+hears\s+(.+)`)
 	nodeName     = regexp.MustCompile(`^[nN]\d+$`)
+	quotedOrOr   = regexp.MustCompile(Quoted + `|“[^”]*”| or `)
 )
 
 // ReadScript reads a story's file; see story.Scripts. If it fails, the title is still set.
 func ReadScript(file string) (about About, lines []Event, err error) {
 	about.Title = file
 	text, err := saved.ReadFile(file)
+	if errors.Is(err, saved.ErrUTF16) {
+		text, err = readUTF16(file)
+	}
 	if err != nil {
 		return about, nil, err
 	}
@@ -35,7 +51,8 @@ func ReadScript(file string) (about About, lines []Event, err error) {
 	all := strings.Split(strings.TrimSpace(string(text)), "\n")
 	for i, line := range all {
 		if strings.TrimSpace(line) == "" {
-			return about, ParseScript(all[i:]), nil
+			lines = ParseScript(all[i:])
+			break
 		}
 		name, value, _ := strings.Cut(line, ":")
 		name = capitalised(strings.ToLower(strings.TrimSpace(name)))
@@ -44,7 +61,52 @@ func ReadScript(file string) (about About, lines []Event, err error) {
 		}
 		*fields[name] = strings.TrimSpace(value)
 	}
-	return about, nil, fmt.Errorf("%s has no moves", file)
+	if len(Only(lines, Move)) == 0 {
+		return about, nil, fmt.Errorf("%s has no moves", file)
+	}
+	return about, lines, nil
+}
+
+// readUTF16 reads a script as PowerShell saves it. That begins with a byte order mark or with a letter of ASCII.
+func readUTF16(file string) ([]byte, error) {
+	data, err := os.ReadFile(file)
+	if err != nil || len(data) < 2 {
+		return nil, err
+	}
+	var order binary.ByteOrder = binary.LittleEndian
+	if data[0] == 0 || data[0] == 0xfe {
+		order = binary.BigEndian
+	}
+	units := make([]uint16, len(data)/2)
+	for i := range units {
+		units[i] = order.Uint16(data[2*i:])
+	}
+	return saved.Text([]byte(string(utf16.Decode(units))))
+}
+
+// Answers splits what follows "hears" at each "or" that is not part of a value.
+func Answers(text string) (answers []string) {
+	begin := 0
+	for _, at := range quotedOrOr.FindAllStringIndex(text, -1) {
+		if text[at[0]] == ' ' {
+			answers, begin = append(answers, text[begin:at[0]]), at[1]
+		}
+	}
+	return append(answers, text[begin:])
+}
+
+// Unquoted removes the quotes that the shell would remove from a request.
+func Unquoted(words []string) []string {
+	if !slices.Contains([]string{"put", "get", "delete"}, words[0]) {
+		return words
+	}
+	words = slices.Clone(words)
+	for i, word := range words {
+		if text, err := strconv.Unquote(word); err == nil && word[0] == '"' {
+			words[i] = text
+		}
+	}
+	return words
 }
 
 // ParseScript turns the lines below a script's first paragraph into the events that they ask for:
@@ -76,13 +138,14 @@ func ParseScript(lines []string) (events []Event) {
 	return events
 }
 
-// Tidy turns "bob:get seat" into "Bob: get seat".
+// Tidy turns "bob:Get seat" into "Bob: get seat".
 func Tidy(line string) string {
 	m := typedRequest.FindStringSubmatch(line)
 	if m == nil || nodeName.MatchString(m[1]) {
 		return line
 	}
-	return capitalised(m[1]) + ": " + m[2]
+	verb, _, _ := strings.Cut(m[2], " ")
+	return capitalised(m[1]) + ": " + strings.ToLower(verb) + m[2][len(verb):]
 }
 
 func capitalised(word string) string {

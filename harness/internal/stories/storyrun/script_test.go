@@ -1,10 +1,12 @@
 package storyrun_test
 
 import (
+	"encoding/binary"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"unicode/utf16"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -35,6 +37,27 @@ func TestAFieldNeedsNoCapital(t *testing.T) {
 	about, err := read(t, "title: Mine\n\ncluster\n")
 	require.NoError(t, err)
 	assert.Equal(t, "Mine", about.Title)
+}
+
+func TestAScriptWithoutMovesIsRefused(t *testing.T) {
+	for _, script := range []string{"", "\n\n", "Title: Mine\n", "Title: Mine\n\n# one day\n"} {
+		_, err := read(t, script)
+		assert.ErrorContains(t, err, "has no moves", script)
+	}
+}
+
+func TestAScriptMayBeInUTF16(t *testing.T) {
+	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
+		for _, mark := range []string{"", "\ufeff"} {
+			var script []byte
+			for _, unit := range utf16.Encode([]rune(mark + "Title: Zoë 🎭\r\n\r\ncluster\r\n")) {
+				script = order.AppendUint16(script, unit)
+			}
+			about, err := read(t, string(script))
+			require.NoError(t, err)
+			assert.Equal(t, "Zoë 🎭", about.Title)
+		}
+	}
 }
 
 func TestAHugeLineIsNotEchoed(t *testing.T) {

@@ -52,6 +52,7 @@ type Event struct {
 
 	Unsent  bool `json:",omitempty"` // with Answer: the request reached no node; see type Unsent
 	OfStory bool `json:",omitempty"` // with Failure: the story gave up, and the store neither crashed nor hung
+	Stalled bool `json:",omitempty"` // with Failure: the move never ends
 }
 
 // Unsent is a player's error for a request that reaches no node, such as one for a node that is down. Its client hears the reason.

@@ -2,6 +2,7 @@ package storyrun
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"zeyrho/harness/internal/text/plain"
@@ -56,6 +57,9 @@ func (e Event) String() string {
 	case Print:
 		return indent("  | ", e.Text)
 	case Answer:
+		if strings.Contains(Gist(e.Text), "  ") { // wrapping would change the value
+			return indent("  ", e.Client+" hears "+e.Text)
+		}
 		return wrap("  ", e.Client+" hears "+e.Text)
 	case Wrong:
 		return wrap("✗ ", fmt.Sprintf("%s should have heard %s, but heard %s", e.Client, e.Text, e.gist()))
@@ -87,6 +91,9 @@ func (e Event) gist() string {
 
 // Gist returns an answer without its details: the "ok" of "ok, version 3".
 func Gist(answer string) string {
+	if value, err := strconv.QuotedPrefix(answer); err == nil {
+		return value
+	}
 	answer, _, _ = strings.Cut(answer, ", ")
 	answer, _, _ = strings.Cut(answer, ": ")
 	return answer

@@ -12,12 +12,13 @@ import (
 
 // ownVerbs explains the verbs that package script does not know.
 var ownVerbs = map[string]string{
-	"why":  "why [FUNCTION]\n    play the last move again, and show a function's lines with their values;\n    without a name, it picks one that has run, and lists the others",
-	"undo": "undo\n    take back the last move",
-	"save": "save NAME\n    keep the moves so far as a story, which expects the answers that you saw",
-	"help": "help [all|VERB]\n    list the usual moves, or all of them, or explain one",
-	"quit": "quit\n    leave, as ctrl-D does",
-	"exit": "exit\n    leave, as ctrl-D does",
+	"why":   "why [FUNCTION]\n    play the last move again, and show a function's lines with their values;\n    without a name, those that decide such a move",
+	"reset": "reset\n    in a sandbox, take back all moves",
+	"undo":  "undo\n    take back the last move",
+	"save":  "save NAME\n    keep the moves so far as a story, which expects the answers that you saw,\n    or fails at the ✗ if there was one",
+	"help":  "help [all|VERB]\n    list the usual moves, or all of them, or explain one",
+	"quit":  "quit\n    leave, as ctrl-D does",
+	"exit":  "exit\n    leave, as ctrl-D does",
 
 	"connect": "Alice: connect\n    she opens a session, so that she can retry her writes",
 	"retry":   "Alice: retry [at NODE]\n    she sends her last write again, with the same number",
@@ -25,8 +26,16 @@ var ownVerbs = map[string]string{
 
 // usualMoves are the moves that a lab needs, and the steps in which it needs them.
 var usualMoves = []struct{ steps, form, meaning string }{
+	{"04", "Alice: put KEY VALUE [if absent]", "a client writes"},
+	{"04", "Alice: get KEY", "or reads"},
+	{"04", "Alice: delete KEY", "or deletes"},
+	{"04", "sync", "the disk finishes the sync that is under way"},
+	{"04", "kill", "the store's process dies"},
+	{"04", "power-loss", "the machine dies, and the page cache with it"},
+	{"04", "start", "the store starts again"},
 	{"05 06 07", "Alice: put KEY VALUE [if absent]", "a client writes, at the leader"},
 	{"05 06 07", "Alice: get KEY", "or reads; add “at n2” to choose the node"},
+	{"06", "Alice: delete KEY", "or deletes"},
 	{"06", "Alice: retry", "she sends her last write again"},
 	{"06", "fill", "others write ten keys: enough for a snapshot"},
 	{"05 06 07", "net", "list the messages that are under way"},
@@ -38,7 +47,8 @@ var usualMoves = []struct{ steps, form, meaning string }{
 	{"05 06 07", "kill NODE", "a node crashes"},
 	{"05 06 07", "start NODE", "it starts again from its disk"},
 	{"05 06", "promote NODE", "you make that node the leader"},
-	{"07", "elect NODE", "time passes, and that node asks for votes"},
+	{"07", "timeout NODE", "time passes until that node asks for votes"},
+	{"07", "elect NODE", "the same, and its election's messages arrive"},
 }
 
 // Help implements prompt.Game.
@@ -51,20 +61,30 @@ func (s *session) Help(ctx context.Context, topic string) error {
 		fmt.Fprintln(s.out, watchHelp)
 	case topic == "elect" && s.isSandbox && s.step == "07": // a story's tries again and again
 		s.say("elect NODE\n    time passes, and unless it hears a leader it asks for votes, once;\n    its requests and the votes are delivered")
+	case topic == "" || s.step == "04": // that step has no other moves
+		s.listUsualMoves()
 	case topic == "all":
 		defer s.say(strings.Join([]string{ownVerbs["connect"], ownVerbs["retry"], ownVerbs["save"], ownVerbs["why"]}, "\n"))
 		return s.takeOver(ctx, "help")
-	case topic != "":
-		return s.takeOver(ctx, "help "+topic)
 	default:
-		for _, move := range usualMoves {
-			if strings.Contains(move.steps, s.step) {
-				s.say(fmt.Sprintf("%-33s %s", move.form, move.meaning))
-			}
-		}
-		s.say("undo takes a move back, why shows the code that it ran, and quit leaves.\nhelp all lists more moves.")
+		return s.takeOver(ctx, "help "+topic)
 	}
 	return nil
+}
+
+func (s *session) listUsualMoves() {
+	for _, move := range usualMoves {
+		if strings.Contains(move.steps, s.step) {
+			s.say(fmt.Sprintf("%-33s %s", move.form, move.meaning))
+		}
+	}
+	s.say("undo takes a move back, why shows the code that it ran, and quit leaves.")
+	if s.isSandbox {
+		s.say(fmt.Sprintf("reset starts again, and save NAME keeps your moves as a test.\nYou have %d moves, of up to %d bytes each.", maxMoves, maxLine))
+	}
+	if hasNodes(s.step) {
+		s.say("help all lists more moves.")
+	}
 }
 
 func (s *session) say(text string) {

@@ -47,7 +47,7 @@ func (s *session) takeOver(ctx context.Context, line string) error {
 	if verb, _, _ := strings.Cut(line, " "); slices.Contains(s.verbs(storyrun.Requests), verb) {
 		line = "Carol: " + line
 	}
-	events, err := s.replayWith(ctx, line)
+	events, err := s.replayWith(ctx, s.withSetUp(line))
 	if err != nil {
 		return err
 	}
@@ -61,6 +61,10 @@ func (s *session) takeOver(ctx context.Context, line string) error {
 	if len(storyrun.Only(events, storyrun.Move, storyrun.Right, storyrun.Wrong)) == 0 || onlyLooks.MatchString(line) {
 		show(s.out, s.withoutEcho(events))
 		return nil
+	}
+
+	if s.isSandbox && s.own == maxMoves {
+		return fmt.Errorf("a sandbox keeps at most %d moves: type undo, or reset to start again", maxMoves)
 	}
 
 	isFirst := s.storyGoesOn()
@@ -111,12 +115,20 @@ func (s *session) save(name string) error {
 	if taken, _ := fs.Glob(os.DirFS(s.program.Dir), "[0-9][0-9]-"+name+".txt"); len(taken) > 0 {
 		return fmt.Errorf("the story %s exists: choose another name", taken[0])
 	}
-	if len(storyrun.Only(slices.Concat(s.shown...), storyrun.Answer)) == 0 {
-		return errors.New("no client has heard anything, so the test would check nothing: try get seat, then deliver")
+	events := slices.Concat(s.shown...)
+	hasHarm := slices.ContainsFunc(events, isHarm)
+	if !hasHarm && len(storyrun.Only(events, storyrun.Answer)) == 0 {
+		return errors.New("no client has heard anything, so the test would check nothing: first let one get an answer")
 	}
 
-	script := "Title: " + name + "\n\n"
-	events := slices.Concat(s.shown...)
+	script, verdict := "Title: "+name+"\n\n", "It expects the answers that you saw."
+	if s.isSandbox {
+		script += storyrun.NobodyHurt + "\n"
+	}
+	if hasHarm { // right code would give other answers
+		events = slices.DeleteFunc(events, func(e storyrun.Event) bool { return e.Kind == storyrun.Answer })
+		verdict = "It is a test that fails at the ✗, until the moves hurt nobody or you delete it."
+	}
 	for _, move := range (storyrun.Run{Events: events}).Moves() {
 		script += scriptOf(move)
 	}
@@ -124,7 +136,7 @@ func (s *session) save(name string) error {
 	if err := os.WriteFile(file, []byte(script), 0o644); err != nil {
 		return err
 	}
-	fmt.Fprintf(s.out, "Saved as %s. To run it:\n  go test ./%s -v -run Scripts/%s\n", cmdline.Near(file), cmdline.Near(s.program.Dir), name)
+	fmt.Fprintf(s.out, "Saved as %s.\n%s\nTo run it:\n  go test ./%s -v -run Scripts/%s\n", cmdline.Near(file), verdict, cmdline.Near(s.program.Dir), name)
 	return nil
 }
 

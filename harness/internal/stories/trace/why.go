@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,20 +18,30 @@ import (
 )
 
 // why plays the last move again. It shows the lines of the function called name or, if that is "",
-// those of the move's main function, and the names of the others.
+// those of the functions that decide the move, and the names of the others.
 func (s *session) why(ctx context.Context, name string) error {
 	if s.isSandbox && s.own == 0 {
 		return errors.New("why shows the code of your last move, so make one first")
 	}
+	last := s.shown[len(s.shown)-1]
+	if at := slices.IndexFunc(last, func(e storyrun.Event) bool { return e.Stalled }); at >= 0 {
+		return fmt.Errorf("that move never ends, so why cannot play it again; undo takes it back.\n%s", last[at].Text)
+	}
 	if err := s.findHeart(); err != nil {
 		return err
 	}
-	subject := cmp.Or(name, s.story.About.Function)
-	wanted := s.heart.lookUp(s.root, subject)
-	if name != "" && len(wanted) == 0 {
-		return fmt.Errorf("the heart's packages have no function %s; why alone names those that have run", describe.QuotedExcerpt(name))
+	groups := [][]string{{cmp.Or(name, s.story.About.Function)}}
+	if name == "" && s.own > 0 { // the story's function may have nothing to do with a reader's move
+		groups = s.deciders(last)
 	}
-	if err := s.heart.build(ctx, s.root, s.step, filepath.Join(s.scratch, "probed")); err != nil {
+	var labels [][]string
+	for _, group := range groups {
+		labels = append(labels, s.labelsOf(group))
+	}
+	if name != "" && labels[0] == nil {
+		return fmt.Errorf("why knows no function %s; why alone names those that have run", describe.QuotedExcerpt(name))
+	}
+	if err := s.heart.build(ctx, s.root, s.player(), filepath.Join(s.scratch, "probed")); err != nil {
 		return err
 	}
 	moves, err := s.probeMoves(ctx)
@@ -41,16 +50,23 @@ func (s *session) why(ctx context.Context, name string) error {
 	}
 
 	c := calls{out: s.out, program: s.heart.program, namesOthers: name == "" && !s.isSandbox, isBrief: s.isSandbox}
-	for _, f := range wanted {
-		c.wanted = append(c.wanted, probe.Label(s.root, f))
+	move := moves[len(moves)-1]
+	acted := actedIn(s.heart.program, move)
+	hasActed := func(label string) bool { return slices.Contains(acted, label) }
+	if len(labels) > 0 {
+		c.wanted = labels[max(0, slices.IndexFunc(labels, func(group []string) bool { return slices.ContainsFunc(group, hasActed) }))]
 	}
-	if name == "" && s.own > 0 { // the story's function may have nothing to do with a reader's move
-		c.wanted = []string{mainFunction(s.heart.program, moves)}
-	}
-	c.show(s.withoutEcho(moves[len(moves)-1]))
+	c.show(s.withoutEcho(move))
+	others := slices.DeleteFunc(acted, func(label string) bool { return slices.Contains(c.wanted, label) })
 	switch {
 	case !c.hasShownLines && name != "":
 		fmt.Fprintf(s.out, "%s has not run in this move.\n", name)
+	case s.isSandbox && name == "" && len(others) > 0:
+		for i, label := range others {
+			others[i], _, _ = strings.Cut(label, " ")
+		}
+		slices.Sort(others)
+		s.say(strings.Join(plain.Wrap("For more, type why and one of these: "+strings.Join(slices.Compact(others), " "), width-2), "\n"))
 	case !c.hasShownLines && s.isSandbox:
 		s.say("none of the step's main functions has run in this move")
 	case !c.hasShownLines:
@@ -64,31 +80,66 @@ func (s *session) why(ctx context.Context, name string) error {
 	return nil
 }
 
-// deciders are the functions that a move is about whenever they run in it.
-var deciders = []string{"requestVote", "save"}
+// kindsOfMove names the functions that decide a move, by its verb. A move in which messages arrive may do many
+// things, so a kind has several groups of functions, and why shows the first that has acted.
+var kindsOfMove = []struct {
+	steps, verbs string
+	groups       [][]string
+}{
+	{"04", "put delete sync", [][]string{{"Engine.Commit"}, {"Queue.Enter"}}},
+	{"04", "get", [][]string{{"Engine.Get"}}},
+	{"04", "start", [][]string{{"Engine.replay"}}},
+	{"05 06 07", "put delete write fill retry connect open", [][]string{{"Replication.propose"}}},
+	{"05 06", "get read", [][]string{{"Replication.mayRead"}}},
+	{"07", "get read", [][]string{{"Replication.mayRead", "Replication.ledAt"}}},
+	{"05 06", "promote", [][]string{{"Replication.BecomeLeader"}}},
+	{"07", "promote timeout", [][]string{{"Election.becomeCandidate"}}},
+	{"07", "elect", [][]string{{"Election.requestVote"}, {"Election.becomeCandidate"}}},
+	{"05 06 07", "deliver next stabilize settle wait pass resume", [][]string{
+		{"Election.requestVote"},
+		{"Election.checkQuorum"},
+		{"Election.countVote"},
+		{"Catchup.save"},
+		{"Catchup.install"},
+		{"Catchup.receiveOffer"},
+		{"Replication.mayRead"},
+		{"Replication.receiveAppend", "Replication.appendEntries"},
+		{"Replication.receiveAck", "Replication.advanceCommitIndex"},
+	}},
+}
 
-// mainFunction returns the label of the function that sets the last move apart. Some lines run in every turn, so
-// it looks for the line that had run least often before the move. The first such line has caused the others.
-func mainFunction(p *probe.Program, moves [][]storyrun.Event) (label string) {
-	earlier, least := map[int]int{}, math.MaxInt // runs, by site
-	for n, move := range moves {
-		for i, e := range move {
-			if e.Kind != storyrun.Line {
-				continue
-			}
-			line := p.RunAt(move[i:])
-			name, _, _ := strings.Cut(line.Function, " ")
-			switch {
-			case n < len(moves)-1:
-				earlier[line.Number]++
-			case slices.Contains(deciders, name):
-				return line.Function
-			case earlier[line.Number] < least:
-				label, least = line.Function, earlier[line.Number]
+// deciders returns the groups of functions for a move of the reader's.
+func (s *session) deciders(move []storyrun.Event) [][]string {
+	for _, e := range storyrun.Only(move, storyrun.Move) {
+		_, request := storyrun.SplitRequest(e.Text)
+		verb, _, _ := strings.Cut(request, " ")
+		for _, kind := range kindsOfMove {
+			if strings.Contains(kind.steps, s.step) && slices.Contains(strings.Fields(kind.verbs), verb) {
+				return kind.groups
 			}
 		}
 	}
-	return label
+	return nil
+}
+
+// labelsOf returns the labels of the functions that the names stand for in this step.
+func (s *session) labelsOf(names []string) (labels []string) {
+	for _, name := range names {
+		for _, f := range s.heart.lookUp(s.root, name) {
+			labels = append(labels, probe.Label(s.root, f))
+		}
+	}
+	return labels
+}
+
+// actedIn returns the labels of the functions that have done more in a move than find that they have nothing to do.
+func actedIn(p *probe.Program, move []storyrun.Event) (labels []string) {
+	for _, e := range storyrun.Only(move, storyrun.Line) {
+		if site := p.Sites[e.Site]; !site.IsTest && !slices.Contains(labels, site.Function) {
+			labels = append(labels, site.Function)
+		}
+	}
+	return labels
 }
 
 func (s *session) findHeart() (err error) {

@@ -26,12 +26,15 @@ func (m drawnMap) Freeze() *tree.Frozen {
 
 // lanes draws a node's live map, the frozen map that it is writing, and the snapshots on its disk.
 func (w *Cluster) lanes(m *script.Member) []diagram.Lane {
-	owner := m.ID.String()
+	owner, sign := m.ID.String(), ": "
+	if sandbox.Is(w.World) {
+		sign = "="
+	}
 	live, frozen := diagram.Lane{Owner: owner, Name: "live map"}, diagram.Lane{Owner: owner, Name: "frozen map"}
 	if m.Node != nil && m.Machine != nil {
-		live.Boxes = keysOf(m.Machine.Scan(kv.Range{}), 3)
+		live.Boxes = sandbox.Keys(m.Machine.Scan(kv.Range{}), sign, 3)
 		if p := w.parts[m.ID]; p.frozen != nil && unexported.Value[bool](p.Catchup, "writing") {
-			frozen.Boxes = keysOf(p.frozen.Scan(kv.Range{}), 2)
+			frozen.Boxes = sandbox.Keys(p.frozen.Scan(kv.Range{}), sign, 2)
 		}
 	}
 	if !sandbox.Is(w.World) {
@@ -46,22 +49,6 @@ func (w *Cluster) lanes(m *script.Member) []diagram.Lane {
 		lanes = append(lanes, frozen)
 	}
 	return lanes
-}
-
-// keysOf gives each key a box, but only one to all that the verb "fill" has written.
-func keysOf(page kv.Page, hue int) (boxes []diagram.Box) {
-	others := 0
-	for _, it := range page.Items {
-		if diagram.IsFiller(it.Key, it.Value) {
-			others++
-		} else {
-			boxes = append(boxes, diagram.Box{Text: fmt.Sprintf("%s: %s", it.Key, it.Value), Hue: hue})
-		}
-	}
-	if others > 0 {
-		boxes = append([]diagram.Box{{Text: fmt.Sprint(others, " other keys"), Hue: hue}}, boxes...)
-	}
-	return boxes
 }
 
 // snapshotsOn returns a box for each whole snapshot, and says which still have a temporary name.

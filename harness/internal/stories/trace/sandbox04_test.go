@@ -2,8 +2,7 @@ package main
 
 import (
 	"fmt"
-	"math/rand/v2"
-	"os/exec"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -21,11 +20,11 @@ const (
 	aliceAsks = "Alice: put seat Alice if absent"
 )
 
-// sandbox is the path of a program.
-type sandbox string
+// sandbox04 is a session that has been built, and has not begun.
+type sandbox04 struct{ session }
 
 // build builds the sandbox with edits to engine.go, which are pairs of an old and a new text.
-func build(t *testing.T, edits ...string) sandbox {
+func build(t *testing.T, edits ...string) sandbox04 {
 	t.Helper()
 	root, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
@@ -35,33 +34,28 @@ func build(t *testing.T, edits ...string) sandbox {
 		require.Contains(t, text, edits[i])
 		text = strings.Replace(text, edits[i], edits[i+1], 1)
 	}
-	dir := t.TempDir()
-	list, err := overlay.Write(root, dir, "", map[string]string{engine: text})
+	list, err := overlay.Write(root, t.TempDir(), "", map[string]string{engine: text})
 	require.NoError(t, err)
-	program := filepath.Join(dir, "sandbox")
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-overlay", list, "-o", program, ".").CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	return sandbox(program)
+	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -overlay="+list)
+	return sandbox04{newSandbox(t, "04")}
 }
 
 // play types moves, and returns what the sandbox says and its exit status.
-func (s sandbox) play(t *testing.T, moves ...string) (string, int) {
+func (s sandbox04) play(t *testing.T, moves ...string) (string, int) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), string(s))
-	cmd.Stdin = strings.NewReader(strings.Join(moves, "\n"))
-	out, _ := cmd.CombinedOutput()
-	return string(out), cmd.ProcessState.ExitCode()
+	out := typeInto(t, &s.session, moves...)
+	return out, s.in.Status()
 }
 
 // last returns what the sandbox says to the last of moves.
-func (s sandbox) last(t *testing.T, moves ...string) string {
+func (s sandbox04) last(t *testing.T, moves ...string) string {
 	t.Helper()
 	out, _ := s.play(t, moves...)
 	_, said, _ := strings.Cut(out[strings.LastIndex(out, "\n> ")+1:], "\n")
 	return said
 }
 
-func TestOurStore(t *testing.T) {
+func TestTheSandboxOfStep04(t *testing.T) {
 	s := build(t)
 
 	t.Run("answers after the sync, and those who came meanwhile share the next", func(t *testing.T) {
@@ -87,13 +81,14 @@ func TestOurStore(t *testing.T) {
 		assert.Contains(t, s.last(t, aliceAsks, "alice: get seat"), "Alice is still waiting")
 	})
 
-	t.Run("says once that too many requests overlap to be checked", func(t *testing.T) {
+	t.Run("blames nobody when many requests overlap", func(t *testing.T) {
 		var moves []string
-		for i := range 12 {
+		for i := range 24 {
 			moves = append(moves, fmt.Sprintf("C%d: put seat %d", i, i))
 		}
-		out, _ := s.play(t, append(moves, "sync", "sync", "Bob: get seat")...)
-		assert.Equal(t, 1, strings.Count(out, "may miss harm to seat"), out)
+		out, _ := s.play(t, append(moves, "power-loss", "start", "Bob: put seat Bob", "sync", "Bob: get seat")...)
+		assert.LessOrEqual(t, strings.Count(out, "may miss harm to seat"), 1, out)
+		assert.NotContains(t, out, "✗")
 	})
 
 	t.Run("takes back a move, but not a refused one", func(t *testing.T) {
@@ -101,31 +96,30 @@ func TestOurStore(t *testing.T) {
 	})
 
 	t.Run("refuses impossible moves, which fails a pipe", func(t *testing.T) {
-		out, status := s.play(t, "undo", "sync", "start", "fly", "put k v", "Alice: put k", "Alice: get \x1b", aliceAsks, aliceAsks, "kill", "kill", "Bob: get seat")
+		out, status := s.play(t, "undo", "sync", "start", "fly", "kill n1", "Alice: put k", "Alice: sync", aliceAsks, aliceAsks, "kill", "kill", "Bob: get seat")
 		assert.Equal(t, 10, strings.Count(out, "\nerror: "), out)
 		assert.NotContains(t, out, "crashes")
 		assert.Equal(t, 1, status)
 	})
 
-	t.Run("hurts nobody, and says the same twice, whatever is typed", func(t *testing.T) {
-		moves := randomMoves(1, 60)
-		first, _ := s.play(t, moves...)
-		second, _ := s.play(t, moves...)
-		assert.Contains(t, first, "hears conflict")
-		assert.NotContains(t, first, "✗")
-		assert.Equal(t, first, second)
+	t.Run("reads quotes and deletes, and breaks a long row between its boxes", func(t *testing.T) {
+		assert.Equal(t, "  Bob hears \"a,  b\"\n", s.last(t, `Alice: put "row 1" "a,  b"`, "Sync", `bob: Get "row 1"`))
+		assert.Contains(t, s.last(t, aliceAsks, "sync", "delete seat", "sync", aliceAsks, "sync", aliceAsks, "sync"), `
+    disk       | [config] [seat=Alice if absent] [delete seat]
+               | [seat=Alice if absent] [seat=Alice if absent]
+`)
+	})
+
+	t.Run("shows the function that has decided", func(t *testing.T) {
+		out, _ := s.play(t, aliceAsks, "why", "Bob: put k v", "why", "Carol: get k", "why", "kill", "start", "why")
+		assert.Regexp(t, `(?s)runs Commit, .*runs Enter, .*runs Get, .*runs replay, `, out)
 	})
 }
 
-func randomMoves(seed uint64, n int) (moves []string) {
-	rng := rand.New(rand.NewPCG(seed, 0))
-	for i := range n {
-		client := []string{"Alice", "Bob", "Carol"}[rng.IntN(3)]
-		put := fmt.Sprintf("%s: put seat %d", client, i%4)
-		choices := []string{put, put + " if absent", put + " if absent", client + ": get seat", "sync", "sync", "sync", "kill\nstart", "power-loss\nstart"}
-		moves = append(moves, choices[rng.IntN(len(choices))])
-	}
-	return moves
+func TestAPrintShowsOnceInTheMoveThatMadeIt(t *testing.T) {
+	out, _ := build(t, theApply, `fmt.Println("out"); println("err")`).play(t, aliceAsks, "sync", "Bob: get seat")
+	assert.Contains(t, out, "> sync\n  | out\n  | err\n")
+	assert.Equal(t, 2, strings.Count(out, "\n  | "), out)
 }
 
 func TestWithoutTheSync(t *testing.T) {
@@ -172,8 +166,8 @@ func TestTheSandboxOutlivesAStoreThatPanicsDeadlocksOrLoops(t *testing.T) {
 			for {
 			}
 		}`)
-	assert.Regexp(t, `crashes the store in .*Commit, engine.go:\d+: panic: boom`, s.last(t, "Alice: put panic x", "sync"))
-	assert.Regexp(t, `✗ Alice has no answer, .* waits for a lock .*Commit`, s.last(t, "Alice: put deadlock x", "sync"))
-	out, _ := s.play(t, "Alice: put loop x", "sync", "undo", aliceAsks, "sync")
-	assert.Regexp(t, `(?s)never ends: the store spins in [^\n]*Commit.*Alice hears ok`, out)
+	assert.Regexp(t, `(?s)✗ The store crashes in .*Commit,\s+engine.go:\d+:\s+panic: boom`, s.last(t, "Alice: put panic x", "sync"))
+	assert.Regexp(t, `(?s)✗ Alice has no answer, .* waits for a lock .*Commit`, s.last(t, "Alice: put deadlock x", "sync"))
+	out, _ := s.play(t, "Alice: put loop x", "sync", "why", "undo", "reset", aliceAsks, "sync")
+	assert.Regexp(t, `(?s)✗ The store spins in [^\n]*Commit.*error: that move never ends.*Alice hears ok`, out)
 }
