@@ -7,7 +7,11 @@ import (
 )
 
 // A snapshot frees space only after it has taken some: the previous snapshot and the log must stay
-// until the new file is safe.
+// until the new file is safe. A node whose next snapshot no longer fits could never cut its log again.
+//
+// So a snapshot is saved or fetched only if it fits, and a node acts before it is too late. It is short
+// of space once Every more bytes of log would leave too little for the next snapshot. It then frees
+// what it can: it gives up the entries that Keep has spared, and saves early.
 
 const (
 	sessionBytes = 64      // the most that a session takes in a snapshot
@@ -29,25 +33,32 @@ func (c *Catchup) nextSize() int64 {
 	return size
 }
 
+// fits reports whether size more bytes fit on the disk.
+func (c *Catchup) fits(size int64) bool { return !c.Replica.Full(size) }
+
 // hasSpaceToSave reports whether the next snapshot fits on the disk. Once the disk is full, the log
 // no longer grows, so a small snapshot may borrow from its reserve. Nothing else would free space.
 func (c *Catchup) hasSpaceToSave() bool {
+	size := c.nextSize()
 	if c.Replica.Full(0) {
-		return !c.Replica.Full(c.nextSize() - borrowable)
+		size -= borrowable
 	}
-	return !c.Replica.Full(c.nextSize())
+	return c.fits(size)
 }
 
 // isShortOfSpace reports whether the next snapshot would no longer fit after Every more bytes of log.
-func (c *Catchup) isShortOfSpace() bool { return c.Replica.Full(c.nextSize() + c.Config.Every) }
+func (c *Catchup) isShortOfSpace() bool { return !c.fits(c.nextSize() + c.Config.Every) }
 
-// isLastChanceToSave reports whether there would be no space for a snapshot later. The log could
-// then never be cut, and would fill the disk.
-func (c *Catchup) isLastChanceToSave() bool {
+// isLastChanceToSave reports whether a snapshot would free space now, and might not fit later.
+func (c *Catchup) isLastChanceToSave() bool { return c.savingFreesSpace() && c.isShortOfSpace() }
+
+// savingFreesSpace reports whether a snapshot would free at least Every bytes: of the log, or of the
+// previous snapshot. A store that has shrunk stays so after a failed attempt, so that reason counts
+// only until a failure. Otherwise the node would try again in every turn.
+func (c *Catchup) savingFreesSpace() bool {
 	logHasGrown := c.grown() >= c.Config.Every
 	storeHasShrunk := c.Stored.size-c.nextSize() >= c.Config.Every
-	mayWork := c.Status.Failed == nil // after a failure, the store would still have shrunk, turn after turn
-	return (logHasGrown || (storeHasShrunk && mayWork)) && c.isShortOfSpace()
+	return logHasGrown || (storeHasShrunk && c.Status.Failed == nil)
 }
 
 // compactIfShortOfSpace gives up the entries that Keep has spared, if the next snapshot needs their
@@ -60,7 +71,7 @@ func (c *Catchup) compactIfShortOfSpace() {
 }
 
 // hasSpaceToFetch reports whether the rest of the offered snapshot fits on the disk.
-func (c *Catchup) hasSpaceToFetch(o Offer) bool { return !c.Replica.Full(o.Size - c.Coming.Offset) }
+func (c *Catchup) hasSpaceToFetch(o Offer) bool { return c.fits(o.Size - c.Coming.Offset) }
 
 // reportNoSpace tells the operator why this node does not fetch the offered snapshot.
 func (c *Catchup) reportNoSpace(from node.ID, o Offer) {
