@@ -18,6 +18,11 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
+// A group that was restored from a backup may have forgotten a move, and only the other groups can tell
+// it so: see rebalance/restored_missed.go. What it learns from them goes into its log as a note,
+// State.Missed. The note stays until an operator lets the group rejoin, or until it proves wrong and
+// is withdrawn.
+
 // compare asks the other groups how far the moves have got, and logs whatever this group has missed.
 // Every node does that before its first request, and a leader keeps doing it. Groups that do not
 // answer are not waited for, or no group could start while another is down.
@@ -36,34 +41,50 @@ func (s *Store) compare(ctx context.Context) error {
 	if err != nil || !own.Joined() {
 		return err
 	}
-	first, due := rebalance.Compare(own, s.withDisbanded(ctx, own, others))
-	if first.Withdraw { // those reports may come from followers that are behind
-		others = s.withDisbanded(ctx, own, s.askAgain(ctx, own, others))
+
+	// Any node may have answered for its group, and followers may be behind. So may this node be.
+	suspected, mayBeDue := rebalance.Compare(own, s.withDisbanded(ctx, own, others))
+	if suspected.Withdraw {
+		others = s.withDisbanded(ctx, own, s.latestStates(ctx, own, others))
 	}
-	if due { // so may this node be
+	if mayBeDue {
 		if own, err = s.state(ctx); err != nil {
 			return err
 		}
-	}
-	if r, due := rebalance.Compare(own, others); due && (!r.Withdraw || reflect.DeepEqual(r, first)) {
-		if _, err := s.logStep(ctx, r.Record()); err != nil {
+		if err := s.logIfConfirmed(ctx, suspected, own, others); err != nil {
 			return err
 		}
 	}
 
 	s.compared.Store(true)
-	return s.all.Adopt(own.Layout)
+	return s.peers.Adopt(own.Layout)
 }
 
-// askAgain returns the latest states of the same groups, as far as they answer.
-func (s *Store) askAgain(ctx context.Context, own rebalance.State, others []rebalance.State) (latest []rebalance.State) {
+// logIfConfirmed compares again, with this group's latest state, and logs the entry that is due, if any.
+//
+// An old state of another group is enough to write a note, because a step that has happened stays so.
+// It is not enough to withdraw one: that group may have heard of the move since. And others holds the
+// latest states only if the suspected entry was that very withdrawal.
+func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, own rebalance.State, others []rebalance.State) error {
+	entry, due := rebalance.Compare(own, others)
+	withdrawsOnOldStates := entry.Withdraw && !reflect.DeepEqual(entry, suspected)
+	if !due || withdrawsOnOldStates {
+		return nil
+	}
+	_, err := s.logStep(ctx, entry.Record())
+	return err
+}
+
+// latestStates asks the same groups again, this time for their latest states. It leaves out those that
+// do not answer.
+func (s *Store) latestStates(ctx context.Context, own rebalance.State, others []rebalance.State) (latest []rebalance.State) {
 	for _, other := range others {
 		g, hasShare := other.Layout.Named(other.Group)
 		if !hasShare { // it may have lost it by a rejoin, and then only the note has its address
 			g, _ = own.Missed.Move.Layout.Named(other.Group)
 		}
 		g.Name = other.Group // it may have no share
-		if report, err := s.all.Fetch(ctx, g, envelope.PathStored); err == nil {
+		if report, err := s.peers.Fetch(ctx, g, envelope.PathStored); err == nil {
 			latest = append(latest, report.State)
 		}
 	}
@@ -74,7 +95,7 @@ func (s *Store) askAgain(ctx context.Context, own rebalance.State, others []reba
 //
 // A group that was added after a backup has no copy, and is deleted when all the others are restored. It
 // will never answer again. So a group counts as disbanded if only this group's note names it, neither a
-// layout nor the map's file does, and all its nodes refuse connections.
+// layout nor the shard map's file does, and all its nodes refuse connections.
 func (s *Store) withDisbanded(ctx context.Context, own rebalance.State, others []rebalance.State) []rebalance.State {
 	noted := own.Missed.Move.Layout
 	if own.Missed.Group == "" || noted.Store != own.Layout.Store {
@@ -91,7 +112,8 @@ func (s *Store) withDisbanded(ctx context.Context, own rebalance.State, others [
 			_, hasShare := state.Layout.Named(g.Name)
 			return hasShare || state.Group == g.Name
 		}
-		if !s.inFile(g.Name) && !knows(own) && !slices.ContainsFunc(others, knows) && s.hasStopped(ctx, g) {
+		onlyInNote := !s.isConfigured(g.Name) && !knows(own) && !slices.ContainsFunc(others, knows)
+		if onlyInNote && s.hasStopped(ctx, g) {
 			all = append(all, rebalance.State{Group: g.Name, Layout: own.Layout})
 		}
 	}
@@ -105,7 +127,7 @@ func (s *Store) hasStopped(ctx context.Context, g rebalance.Group) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, stoppedTimeout)
 	defer cancel()
-	s.book.Enter(g.Name, s.all.AddressesOf(g).At)
+	s.book.Enter(g.Name, s.peers.AddressesOf(g).At)
 	return s.book.Stopped(ctx, g.Name)
 }
 
