@@ -116,11 +116,3 @@ func (c *Cluster) LinksTo(i int) (all []NodeLink) {
 
 // LinksOf returns the links to and from node i.
 func (c *Cluster) LinksOf(i int) []NodeLink { return append(c.LinksFrom(i), c.LinksTo(i)...) }
-
-func (c *Cluster) routeLinksTo(i int, addr string) {
-	for link, p := range c.Links {
-		if link.To == i {
-			c.R.Must(p.SetBackend(addr))
-		}
-	}
-}

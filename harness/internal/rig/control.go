@@ -60,6 +60,8 @@ var errOtherStore = errors.New("this test was written for another kind of store:
 // Control is an adapter's side of a run. It sets up what a test then finds in place.
 type Control struct{ *Run }
 
+func (r *Run) control() *Control { return &Control{r} }
+
 // StoryFailed reports whether the test's story has broken a guarantee. The story must be over: only the first
 // call runs the checkers.
 func (c *Control) StoryFailed() bool { return c.storyFailed() }
@@ -108,7 +110,13 @@ func (c *Control) Link(cluster *Cluster, a, b int) {
 }
 
 // RouteLinksTo points the links to node i at addr, where it listens for other nodes.
-func (c *Control) RouteLinksTo(cluster *Cluster, i int, addr string) { cluster.routeLinksTo(i, addr) }
+func (c *Control) RouteLinksTo(cluster *Cluster, i int, addr string) {
+	for link, p := range cluster.Links {
+		if link.To == i {
+			c.Must(p.SetBackend(addr))
+		}
+	}
+}
 
 func (c *Control) newProxy() *real.Proxy {
 	p, err := c.world.Proxy("")
@@ -117,21 +125,45 @@ func (c *Control) newProxy() *real.Proxy {
 }
 
 // Launch starts a program. The run ends if it cannot.
-func (c *Control) Launch(spec real.Spec) *real.Process { return c.launch(spec) }
+func (c *Control) Launch(spec real.Spec) *real.Process {
+	p, err := c.LaunchUntracked(spec)
+	c.Must(err)
+	c.Track(p)
+	return p
+}
 
 // LaunchClient is Launch for a shell.
-func (c *Control) LaunchClient(spec real.Spec) *real.Client { return c.launchClient(spec) }
+func (c *Control) LaunchClient(spec real.Spec) *real.Client {
+	client, err := c.world.StartClient(c.withEnv(spec))
+	c.Must(err)
+	c.Track(client.Process)
+	return client
+}
 
-// LaunchUntracked starts a program whose exit nobody watches, until it is passed to Track.
+// LaunchUntracked starts a program of the store whose exit nobody watches, until it is passed to Track.
 func (c *Control) LaunchUntracked(spec real.Spec) (*real.Process, error) {
-	return c.startProgram(spec)
+	p, err := c.world.Start(c.withEnv(spec))
+	if err == nil {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.storeProcesses = append(c.storeProcesses, p)
+	}
+	return p, err
 }
 
 // Track adds p to the run's programs.
-func (c *Control) Track(p *real.Process) { c.track(p) }
+func (c *Control) Track(p *real.Process) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.processes = append(c.processes, p)
+}
 
 // Processes returns every program that the run has started so far.
-func (c *Control) Processes() []*real.Process { return c.tracked() }
+func (c *Control) Processes() []*real.Process {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clone(c.processes)
+}
 
 // RecordPrint keeps a line that a node has printed, for the history.
 func (c *Control) RecordPrint(at int64, node, line string) { c.prints.Add(at, node, line) }
@@ -144,45 +176,8 @@ func (r *Run) withEnv(spec real.Spec) real.Spec {
 	return spec
 }
 
-// startProgram starts a program of the store.
-func (r *Run) startProgram(spec real.Spec) (*real.Process, error) {
-	p, err := r.world.Start(r.withEnv(spec))
-	if err == nil {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.storeProcesses = append(r.storeProcesses, p)
-	}
-	return p, err
-}
-
-func (r *Run) launch(spec real.Spec) *real.Process {
-	p, err := r.startProgram(spec)
-	r.Must(err)
-	r.track(p)
-	return p
-}
-
-func (r *Run) launchClient(spec real.Spec) *real.Client {
-	c, err := r.world.StartClient(r.withEnv(spec))
-	r.Must(err)
-	r.track(c.Process)
-	return c
-}
-
-func (r *Run) track(p *real.Process) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.processes = append(r.processes, p)
-}
-
 func (r *Run) startedPrograms() []*real.Process {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.storeProcesses)
-}
-
-func (r *Run) tracked() []*real.Process {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.Clone(r.processes)
 }

@@ -51,7 +51,7 @@ func (s *Server) Launch() {
 		spec.Args = append([]string{"-c", fmt.Sprintf(`ulimit -f %d; exec "$0" "$@"`, s.FileLimitBlocks*512/shellBlock()), spec.Path}, spec.Args...)
 		spec.Path, spec.MayEnd = "/bin/sh", true
 	}
-	s.Process = s.R.launch(spec)
+	s.Process = s.R.control().Launch(spec)
 }
 
 // AwaitReady is the second half: it waits until the server listens, then points its proxies at it.
@@ -67,7 +67,7 @@ func (s *Server) AwaitReady() {
 
 	if c := s.Cluster; c != nil {
 		s.R.Must(c.ClientProxies[s.ID-1].SetBackend(s.Addr))
-		c.routeLinksTo(s.ID, s.PeerAddr)
+		s.R.control().RouteLinksTo(c, s.ID, s.PeerAddr)
 	}
 }
 

@@ -80,7 +80,7 @@ func (w *Worker) Client() *real.Client {
 		w.Rec = w.R.Rec.Client()
 	}
 	w.startSlack = w.R.Slack()
-	p := w.R.launchClient(w.R.adapter.ClientSpec(w, w.address()))
+	p := w.R.control().LaunchClient(w.R.adapter.ClientSpec(w, w.address()))
 	w.proc.Store(p)
 	w.procConfig = knows
 	return p
