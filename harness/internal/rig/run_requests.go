@@ -26,18 +26,15 @@ func (r *Run) Curl(q curl.Request, addr string) curl.Reply {
 // safe: a store may need a moment after it has started, or for an election. A leader that is deposed
 // answers 500, "it may have happened", so a cluster is also asked again if that can do no harm.
 func (r *Run) CurlLeader(q curl.Request) curl.Reply {
-	servers := []*Server{r.TheServer()}
 	retried := []int{http.StatusServiceUnavailable}
-	if c, ok := r.OnlyCluster(); ok {
-		if q.Path == "/sessions" || strings.HasPrefix(q.Header, "Idempotency-Key") {
-			retried = append(retried, http.StatusInternalServerError)
-		}
-		for _, n := range c.Nodes {
-			if n != servers[0] && !n.Process.Ended() {
-				servers = append(servers, n)
-			}
-		}
+	isRepeatable := q.Path == "/sessions" || strings.HasPrefix(q.Header, "Idempotency-Key")
+	if _, isCluster := r.OnlyCluster(); isCluster && isRepeatable {
+		retried = append(retried, http.StatusInternalServerError)
 	}
+
+	leader := r.TheServer()
+	followers := slices.DeleteFunc(r.RunningServers(), func(s *Server) bool { return s == leader })
+	servers := append([]*Server{leader}, followers...)
 	settles := func(_ *Server, a curl.Reply) bool { return a.Err != nil || !slices.Contains(retried, a.StatusCode) }
 	return r.AskInTurn(q, func() []*Server { return servers }, ClientTimeout, OpTimeout, settles)
 }

@@ -15,6 +15,15 @@ func (r *Run) TheServer() *Server {
 	return r.server
 }
 
+// RunningServers returns the single server, or those nodes of the only cluster that are up.
+func (r *Run) RunningServers() []*Server {
+	c, ok := r.OnlyCluster()
+	if !ok {
+		return []*Server{r.server}
+	}
+	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *Server) bool { return n.Process.Ended() })
+}
+
 // OnlyCluster returns the run's cluster. ok is false if it has none, or several.
 func (r *Run) OnlyCluster() (c *Cluster, ok bool) {
 	if len(r.clusters) != 1 {

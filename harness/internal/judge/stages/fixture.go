@@ -95,19 +95,10 @@ type runningStore struct {
 	answered atomic.Pointer[rig.Server] // the node that last gave a definite answer
 }
 
-// running returns the nodes that are up.
-func (s *runningStore) running() []*rig.Server {
-	c, ok := s.r.OnlyCluster()
-	if !ok {
-		return []*rig.Server{s.r.TheServer()}
-	}
-	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *rig.Server) bool { return n.Process.Ended() })
-}
-
 // Ask returns a definite answer. If none comes, it prefers any node's last reply to a 503, which every follower gives.
 func (s *runningStore) Ask(q curl.Request) curl.Reply {
 	latest := map[*rig.Server]curl.Reply{}
-	servers := func() []*rig.Server { return testbed.BeginningWith(s.answered.Load(), s.running()) }
+	servers := func() []*rig.Server { return testbed.BeginningWith(s.answered.Load(), s.r.RunningServers()) }
 	last := s.r.AskInTurn(q, servers, rig.OpTimeout, s.r.WaitLimit(), func(n *rig.Server, a curl.Reply) bool {
 		latest[n] = a
 		if a.IsDefinite() {
@@ -133,7 +124,7 @@ func (s *runningStore) Restart() {
 		how = "the power fails everywhere, and comes back"
 	}
 	s.r.RecordFault("store", how)
-	nodes := s.running()
+	nodes := s.r.RunningServers()
 	for _, n := range nodes {
 		n.Kill()
 	}
