@@ -36,12 +36,13 @@ func (l oneNodeLab) Start(...testbed.Spec) []testbed.Processes {
 	l.node.Start()
 	return []testbed.Processes{l.node}
 }
-func (oneNodeLab) Now() int64            { return time.Now().UnixNano() }
-func (oneNodeLab) Slack() time.Duration  { return 0 }
-func (oneNodeLab) CutsPower() bool       { return false }
-func (oneNodeLab) FailPowerFromNowOn()   {}
-func (oneNodeLab) Requests() *curl.Log   { return nil }
-func (oneNodeLab) RecordUntested(string) {}
+func (oneNodeLab) Now() int64                { return time.Now().UnixNano() }
+func (oneNodeLab) Slack() time.Duration      { return 0 }
+func (oneNodeLab) CutsPower() bool           { return false }
+func (oneNodeLab) FailPowerFromNowOn()       {}
+func (oneNodeLab) Requests() *curl.Log       { return nil }
+func (oneNodeLab) RecordUntested(string)     {}
+func (oneNodeLab) RecordPairs(int, []string) {}
 
 func (n *oneNode) Addr(int) string              { return n.addr }
 func (n *oneNode) Erase(int)                    {}

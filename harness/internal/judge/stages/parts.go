@@ -62,9 +62,6 @@ func runScript(r *rig.Run, q testbed.Test) {
 	a.runInFixture(testbed.Store{Script: s}, endIfFailed, func(prepare func()) bool {
 		s.BeforeStory(prepare)
 		q.Run(s)
-		for _, e := range s.Pairs() {
-			r.Rec.Event(e)
-		}
 		return !s.Over()
 	})
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/power"
@@ -26,6 +27,12 @@ func (l *scriptLab) CutsPower() bool            { return adapterOf(l.r).cutsPowe
 func (l *scriptLab) FailPowerFromNowOn()        { adapterOf(l.r).failPowerFromNowOn() }
 func (l *scriptLab) Requests() *curl.Log        { return l.r.Requests }
 func (l *scriptLab) RecordUntested(what string) { recordUntested(l.r, what) }
+
+func (l *scriptLab) RecordPairs(possible int, missed []string) {
+	for _, e := range pairwise.Events(possible, missed) {
+		l.r.Rec.Event(e)
+	}
+}
 
 func (l *scriptLab) Start(specs ...testbed.Spec) (started []testbed.Processes) {
 	var nodes []*rig.Server

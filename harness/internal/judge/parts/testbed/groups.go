@@ -29,6 +29,8 @@ type Lab interface {
 	Requests() *curl.Log
 	// RecordUntested records that a part of the test cannot be run against this store.
 	RecordUntested(what string)
+	// RecordPairs records the results of pairwise.Table.Count.
+	RecordPairs(possible int, missed []string)
 }
 
 // Spec describes a group to start.

@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/sys/poll"
@@ -49,7 +48,6 @@ type Script struct {
 	story   []*Line
 	hint    func(Failure) string // nil unless a probe is under way; see Suspect
 	focus   string               // see Focus
-	pairs   []history.Event      // see RecordPairs
 	failure *Failure
 }
 
@@ -132,6 +130,9 @@ func (s *Script) RecordUntested(what string) {
 		s.lab.RecordUntested(what)
 	}
 }
+
+// RecordPairs records the results of pairwise.Table.Count.
+func (s *Script) RecordPairs(possible int, missed []string) { s.lab.RecordPairs(possible, missed) }
 
 // FailWith ends the script with f, and the story about key, or the whole story for "".
 func (s *Script) FailWith(key string, f Failure) {

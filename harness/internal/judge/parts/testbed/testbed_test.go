@@ -32,6 +32,7 @@ func (l *fakeLab) Slack() time.Duration      { return l.slack }
 func (l *fakeLab) FailPowerFromNowOn()       { l.cutsPower = true }
 func (l *fakeLab) Requests() *curl.Log       { return nil }
 func (l *fakeLab) RecordUntested(string)     {}
+func (l *fakeLab) RecordPairs(int, []string) {}
 func (l *fakeLab) CutsPower() bool           { return l.cutsPower }
 
 type fakeProcesses struct {
