@@ -31,14 +31,10 @@ type gateway struct {
 	leader atomic.Int64 // the index of the node that has answered last
 }
 
-// answer is what the gateway says.
-type answer struct {
-	status int
-	header http.Header
-	body   []byte
+// ownReply returns an answer of the gateway's own, for when no node has given one.
+func ownReply(status int, text string) curl.Reply {
+	return curl.Reply{Response: &http.Response{StatusCode: status}, Text: text + "\n"}
 }
-
-func answerOf(a curl.Reply) answer { return answer{a.StatusCode, a.Header, []byte(a.Text)} }
 
 // openGateway serves until ctx ends.
 func openGateway(ctx context.Context, port int, nodes []string) (*gateway, error) {
@@ -62,14 +58,14 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var header strings.Builder
 	r.Header.Write(&header)
 	a := g.ask(r.Context(), curl.Request{Method: r.Method, Path: r.URL.RequestURI(), Header: header.String(), Body: string(body)})
-	maps.Copy(w.Header(), a.header)
-	w.WriteHeader(a.status)
-	w.Write(a.body)
+	maps.Copy(w.Header(), a.Header)
+	w.WriteHeader(a.StatusCode)
+	io.WriteString(w, a.Text)
 }
 
 // ask tries one node after another, as long as the request is known not to have happened.
-func (g *gateway) ask(ctx context.Context, q curl.Request) answer {
-	last := answer{status: http.StatusServiceUnavailable, body: []byte("no node is running\n")}
+func (g *gateway) ask(ctx context.Context, q curl.Request) curl.Reply {
+	last := ownReply(http.StatusServiceUnavailable, "no node is running")
 	for began := time.Now(); time.Since(began) < electionLimit && ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
 		first := int(g.leader.Load())
 		for i := range g.nodes {
@@ -78,12 +74,12 @@ func (g *gateway) ask(ctx context.Context, q curl.Request) answer {
 			switch {
 			case errors.Is(reply.Err, syscall.ECONNREFUSED):
 			case reply.Err != nil:
-				return answer{status: http.StatusBadGateway, body: fmt.Appendf(nil, "n%d gave no answer, so the outcome is unknown\n", node+1)}
+				return ownReply(http.StatusBadGateway, fmt.Sprintf("n%d gave no answer, so the outcome is unknown", node+1))
 			case reply.StatusOf(q) == http.StatusServiceUnavailable:
-				last = answerOf(reply)
+				last = reply
 			default:
 				g.leader.Store(int64(node))
-				return answerOf(reply)
+				return reply
 			}
 		}
 	}

@@ -38,15 +38,15 @@ func TestTheGatewayFindsTheLeader(t *testing.T) {
 	dead := labtest.FreeAddress(t)
 	g := gateway{client: curl.OneShot(), nodes: []string{dead, answering(t, 503, ""), answering(t, 412, "here")}}
 	a := g.ask(t.Context(), curl.Request{Method: http.MethodPut, Path: "/kv/k"})
-	assert.Equal(t, "412 here", fmt.Sprint(a.status, " ", string(a.body)))
+	assert.Equal(t, "412 here", fmt.Sprint(a.StatusCode, " ", a.Text))
 
 	g = gateway{client: curl.OneShot(), nodes: []string{answering(t, 200, `{"Status":503}`), answering(t, 200, `{"Status":400}`)}}
-	assert.JSONEq(t, `{"Status":400}`, string(g.ask(t.Context(), curl.Request{Method: http.MethodPost, Path: "/rpc/SetMembers"}).body))
+	assert.JSONEq(t, `{"Status":400}`, g.ask(t.Context(), curl.Request{Method: http.MethodPost, Path: "/rpc/SetMembers"}).Text)
 }
 
 func TestAValueIsNotTakenForAStatus(t *testing.T) {
 	g := gateway{client: curl.OneShot(), nodes: []string{answering(t, 200, `{"Status":503}`), answering(t, 404, "")}}
-	assert.Equal(t, 200, g.ask(t.Context(), curl.Request{Method: http.MethodGet, Path: "/kv/k"}).status)
+	assert.Equal(t, 200, g.ask(t.Context(), curl.Request{Method: http.MethodGet, Path: "/kv/k"}).StatusCode)
 }
 
 func TestTheGatewayNeverRepeatsWhatMayHaveHappened(t *testing.T) {
@@ -55,7 +55,7 @@ func TestTheGatewayNeverRepeatsWhatMayHaveHappened(t *testing.T) {
 	hangsUp := serving(t, func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
 	for first, want := range map[string]int{hangsUp: http.StatusBadGateway, answering(t, 500, ""): 500} {
 		g := gateway{client: curl.OneShot(), nodes: []string{first, next}}
-		assert.Equal(t, want, g.ask(t.Context(), curl.Request{Method: http.MethodPut, Path: "/kv/k"}).status)
+		assert.Equal(t, want, g.ask(t.Context(), curl.Request{Method: http.MethodPut, Path: "/kv/k"}).StatusCode)
 	}
 	assert.False(t, repeated.Load())
 }

@@ -84,7 +84,7 @@ func (l *load) increment(ctx context.Context, g *gateway) bool {
 		return false
 	}
 	a := g.ask(ctx, curl.Request{Method: http.MethodPut, Path: loadKey, Header: condition, Body: fmt.Sprint(count + 1)})
-	if a.status >= http.StatusMultipleChoices {
+	if !a.OK() {
 		return false
 	}
 	l.writes, l.highest = l.writes+1, count+1
@@ -93,12 +93,12 @@ func (l *load) increment(ctx context.Context, g *gateway) bool {
 
 // read returns the count, and the condition under which it may be overwritten.
 func (l *load) read(ctx context.Context, g *gateway) (count int, condition string, answered bool) {
-	switch a := g.ask(ctx, curl.Request{Method: http.MethodGet, Path: loadKey}); a.status {
+	switch a := g.ask(ctx, curl.Request{Method: http.MethodGet, Path: loadKey}); a.StatusCode {
 	case http.StatusNotFound:
 		condition = "If-None-Match: *"
 	case http.StatusOK:
-		count, _ = strconv.Atoi(string(a.body)) // anything else is 0, and so a loss
-		condition = "If-Match: " + a.header.Get("ETag")
+		count, _ = strconv.Atoi(a.Text) // anything else is 0, and so a loss
+		condition = "If-Match: " + a.Header.Get("ETag")
 	default:
 		return 0, "", false
 	}
