@@ -201,17 +201,13 @@ func (r *round) cutOffFollower() {
 func (r *round) flood() {
 	const writers = 12
 	r.Note(r.names(r.leader), "gets up to %d writes, enough for a snapshot", manyWrites)
-	var all sync.WaitGroup
-	for writer := range writers {
-		all.Go(func() {
-			for i := range manyWrites / writers {
-				if !r.Send(r.g, r.leader, testbed.Put(fmt.Sprint("flood-", writer), fmt.Sprint(i)), commitTime).OK() {
-					return
-				}
+	testbed.AtOnce(writers, func(writer int) {
+		for i := range manyWrites / writers {
+			if !r.Send(r.g, r.leader, testbed.Put(fmt.Sprint("flood-", writer), fmt.Sprint(i)), commitTime).OK() {
+				return
 			}
-		})
-	}
-	all.Wait()
+		}
+	})
 }
 
 func (r *round) restartOne() { r.restart(r.order[0]) }

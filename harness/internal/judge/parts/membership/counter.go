@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/judge/parts/testbed"
@@ -21,21 +20,15 @@ type counter struct {
 func (c *changingGroup) startCounting() (ctr *counter, stop func()) {
 	const clients = 3
 	ctr = &counter{writers: map[int]int{}}
-	var stopped atomic.Bool
-	var counting sync.WaitGroup
-	for i := range clients {
-		counting.Go(func() {
-			for node := i + 1; !stopped.Load() && !c.Over(); c.Sleep(20 * time.Millisecond) {
-				if !c.increment(ctr, node) {
-					node = node%c.g.Nodes + 1
-				}
+	return ctr, c.StartClients(clients, func(i int) func() {
+		node := i + 1
+		return func() {
+			if !c.increment(ctr, node) {
+				node = node%c.g.Nodes + 1
 			}
-		})
-	}
-	return ctr, func() {
-		stopped.Store(true)
-		counting.Wait()
-	}
+			c.Sleep(20 * time.Millisecond)
+		}
+	})
 }
 
 // increment reports whether the node has answered.

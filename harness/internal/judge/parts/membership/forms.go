@@ -3,7 +3,6 @@ package membership
 import (
 	"fmt"
 	"net/http"
-	"sync"
 
 	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/requests"
@@ -51,11 +50,7 @@ func (c *changingGroup) answersNone(all []requests.Request, cutOff, majority []i
 		c.write(r.Key, "150", majority...)
 	}
 	answers := make([]testbed.Answer, len(all))
-	var asking sync.WaitGroup
-	for i, r := range all {
-		asking.Go(func() { answers[i] = c.AskAmong(c.g, cutOff, testbed.From(r), commitTime) })
-	}
-	asking.Wait()
+	testbed.AtOnce(len(all), func(i int) { answers[i] = c.AskAmong(c.g, cutOff, testbed.From(all[i]), commitTime) })
 
 	for i, a := range answers {
 		if a.IsDefinite() {

@@ -3,7 +3,6 @@ package membership
 import (
 	"fmt"
 	"net/http"
-	"sync"
 
 	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
@@ -84,11 +83,7 @@ func undoneBySnapshot(s *testbed.Script) {
 
 // writeMany sends the leader many writes at once. Each has its own key.
 func (u undoing) writeMany() {
-	var all sync.WaitGroup
-	for i := range manyWrites {
-		all.Go(func() { u.Send(u.g, u.deposed, testbed.Put(fmt.Sprint("many-", i), "x"), 2*commitTime) })
-	}
-	all.Wait()
+	testbed.AtOnce(manyWrites, func(i int) { u.Send(u.g, u.deposed, testbed.Put(fmt.Sprint("many-", i), "x"), 2*commitTime) })
 }
 
 // undoneAfterSnapshot lets the leader commit many writes, and so take a snapshot, while a later change is in its log.

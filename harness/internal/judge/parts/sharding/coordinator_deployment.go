@@ -174,11 +174,7 @@ func inEach(trials []*trial, do func(*trial)) {
 
 // forceSnapshots makes the groups cut their logs. No test moves the shards of the first lane.
 func (d *deployment) forceSnapshots() {
-	var all sync.WaitGroup
-	for i, g := range d.groups {
-		all.Go(func() { d.ForceSnapshot(g, d.lanes[0].shards[i]+"-filler") })
-	}
-	all.Wait()
+	testbed.AtOnce(len(d.groups), func(i int) { d.ForceSnapshot(d.groups[i], d.lanes[0].shards[i]+"-filler") })
 }
 
 // retryAndLook is the ending. All nodes have just been restarted.

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"sync"
 
 	"zeyrho/harness/internal/judge/parts/testbed"
 )
@@ -164,15 +163,11 @@ func (m *moverModel) writeAnywhere(sh *shard) {
 // lengthenLog gives the shard map a reason for a snapshot. It opens sessions, because the map's keys are the mover's.
 func lengthenLog(s *testbed.Script, shardMap *testbed.Group) {
 	const clients, each = 8, 13
-	var all sync.WaitGroup
-	for range clients {
-		all.Go(func() {
-			for range each {
-				s.AwaitLeader(shardMap)
-			}
-		})
-	}
-	all.Wait()
+	testbed.AtOnce(clients, func(int) {
+		for range each {
+			s.AwaitLeader(shardMap)
+		}
+	})
 	s.Note(shardMap.Name, "opens %d sessions, and may take a snapshot", clients*each)
 }
 

@@ -26,25 +26,17 @@ func movingStorm(m *model) {
 	m.start(3, 3)
 	s := m.Script
 	counters := []*counter{{key: "tom"}, {key: "uma"}}
-	var stop atomic.Bool
-	var clients sync.WaitGroup
-	defer clients.Wait()
-	defer stop.Store(true)
-	for i := range 2 * len(counters) {
+	stop := s.StartClients(2*len(counters), func(i int) func() {
 		c := countingClient{s, m.groups, m.openSession(m.groups[i%2]), rand.New(rand.NewPCG(s.Rand.Uint64(), 0))}
-		clients.Go(func() {
-			for !stop.Load() && !s.Over() {
-				c.increment(counters[c.rng.IntN(len(counters))])
-			}
-		})
-	}
+		return func() { c.increment(counters[c.rng.IntN(len(counters))]) }
+	})
+	defer stop()
 
 	for round := 0; round < rounds && !s.Over(); round++ {
 		name := counters[s.Rand.IntN(len(counters))].key[:1]
 		m.moveInStorm(name, round%roundsPerFailure == roundsPerFailure/2)
 	}
-	stop.Store(true)
-	clients.Wait()
+	stop()
 
 	var total int64
 	for _, c := range counters {

@@ -48,23 +48,16 @@ func bank(m *model) {
 // startPaying starts coordinators that count their payments in paid. stop returns once each has settled its last.
 func startPaying(s *testbed.Script, a, b *testbed.Group, paid *atomic.Int64) (stop func()) {
 	const coordinators = 3
-	var stopped atomic.Bool
-	var running sync.WaitGroup
-	for i := range coordinators {
-		c := coordinator{s, a, b, rand.New(rand.NewPCG(s.Rand.Uint64(), 0))}
-		running.Go(func() {
-			for n := 1; !stopped.Load() && !s.Over(); n++ {
-				if c.pay(fmt.Sprintf("T%d.%d", i+1, n)) {
-					paid.Add(1)
-				}
-				s.Sleep(time.Duration(c.rng.Int64N(int64(30 * time.Millisecond))))
+	return s.StartClients(coordinators, func(i int) func() {
+		c, attempts := coordinator{s, a, b, rand.New(rand.NewPCG(s.Rand.Uint64(), 0))}, 0
+		return func() {
+			attempts++
+			if c.pay(fmt.Sprintf("T%d.%d", i+1, attempts)) {
+				paid.Add(1)
 			}
-		})
-	}
-	return func() {
-		stopped.Store(true)
-		running.Wait()
-	}
+			s.Sleep(time.Duration(c.rng.Int64N(int64(30 * time.Millisecond))))
+		}
+	})
 }
 
 // awaitPayments waits for a few more payments.

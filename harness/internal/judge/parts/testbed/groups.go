@@ -207,11 +207,7 @@ func (s *Script) ForceSnapshotAmong(g *Group, nodes []int, key string) {
 		if round >= smallRounds {
 			value = strings.Repeat("x", large)
 		}
-		var all sync.WaitGroup
-		for range writers {
-			all.Go(func() { s.Omit(s.Ask(g, Put(key, value).Harmless()).Line) })
-		}
-		all.Wait()
+		AtOnce(writers, func(int) { s.Omit(s.Ask(g, Put(key, value).Harmless()).Line) })
 		writes += writers
 
 		done := true
