@@ -18,7 +18,7 @@
  * @property {string} [picture] a file in assets, without .svg
  * @property {string[]} [cluster] the states of n1 to n3, such as "leader", "down" or, for n1,
  *   "cut off"; "?" is for the class to predict
- * @property {string} [tour] a tour or a puzzle in the playground
+ * @property {string} [tour] a tour in the playground
  * @property {boolean} [drawing] shows the three torn files
  * @property {boolean} [matrix] shows a corner of the matrix
  *

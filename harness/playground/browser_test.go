@@ -9,11 +9,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/browsertest"
+	"zeyrho/harness/internal/sys/poll"
 	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/playground"
 )
@@ -45,6 +47,11 @@ func (r reader) visit(link string) {
 	r.Open(link)
 	r.Await(`document.documentElement.dataset.ready`)
 	r.Value(`document.querySelector("#speed").value = "1"`)
+}
+
+// address asks the browser where it is. The page can't be asked while it is being left.
+func (r reader) address() string {
+	return r.Call("Target.getTargetInfo", browsertest.Params{})["targetInfo"].(map[string]any)["url"].(string)
 }
 
 // do clicks and waits until the clock has stopped.
@@ -252,7 +259,7 @@ func TestLogsAndNodesFitALaptopsScreen(t *testing.T) {
 	const covered = `[...document.querySelectorAll(".logs, .node")]
 		.filter(e => e.getBoundingClientRect().bottom > $("#time").getBoundingClientRect().top).length`
 	r := open(t, "")
-	for _, address := range []string{"tour=one-click-two-fates", "tour=the-coordinator-dies", "challenge&step=7&nodes=5", "step=5&nodes=5&against=elections"} {
+	for _, address := range []string{"tour=one-click-two-fates", "tour=the-coordinator-dies", "step=7&nodes=5", "step=5&nodes=5&against=elections"} {
 		r.visit(r.page + "#" + address)
 		assert.Equal(t, "0", r.Value(covered), address)
 	}
@@ -266,11 +273,12 @@ func TestEmptyLogsHaveNoScrollbars(t *testing.T) {
 func TestAProjectorShowsNoTextBelow14Pixels(t *testing.T) {
 	const small = `[...document.querySelectorAll("body *")].filter(e => e.checkVisibility() && [...e.childNodes].some(n => n.nodeType === 3 && n.data.trim()))
 		.filter(e => parseFloat(getComputedStyle(e).fontSize) * (e.getScreenCTM?.().a ?? 1) < 14).map(e => e.outerHTML).join()`
-	for _, address := range []string{"", "tour=the-coordinator-dies", "challenge"} {
+	for _, address := range []string{"", "tour=the-coordinator-dies"} {
 		r := open(t, address)
 		r.do("#go", "#go", "#go")
 		assert.Empty(t, r.Value(small), address)
 	}
+	assert.Empty(t, open(t, "step=7").Value(small), "without a tour, the client's buttons show")
 }
 
 func TestTheKeyboardGoesWhereTheEyeGoes(t *testing.T) {
@@ -291,21 +299,17 @@ func TestTheKeyboardGoesWhereTheEyeGoes(t *testing.T) {
 	assert.Regexp(t, `n2 loses power.*\n.*n2 loses power`, r.Text(".story"))
 }
 
-func TestALinkHoldsAnAttemptAtAPuzzle(t *testing.T) {
-	r := open(t, "challenge")
+func TestALinkHoldsARun(t *testing.T) {
+	r := open(t, "step=7")
 	r.do("[data-ask='write x']", "[data-node='1']", "[data-do='crash n1']")
-	assert.Contains(t, r.Text("#card"), "1 act of sabotage")
 	story := r.Text(".story")
+	assert.Contains(t, story, "You kill n1.")
 	r.Click("#share")
 	r.Await(`document.querySelector("#notice input")`)
 	r.visit(r.Value(`document.querySelector("#notice input").value`))
 	r.Await(`!playing`)
 	assert.Equal(t, story, r.Text(".story"))
-	assert.Contains(t, r.Text("#card"), "1 act of sabotage")
 	assert.Empty(t, r.Text("#notice"))
-
-	r.visit(r.page + "#challenge&step=5&acks=1")
-	assert.Empty(t, r.Text("#card"), "losing a write in another store is no win")
 }
 
 func TestTheClientDiesBetweenTwoGroups(t *testing.T) {
@@ -326,30 +330,32 @@ func TestAnAddressIsText(t *testing.T) {
 	assert.Contains(t, r.Text(".story"), `there is no node "<b>n9</b>"`)
 }
 
-func TestTheFirstTwoPuzzlesCanBeWon(t *testing.T) {
-	r := open(t, "tour=challenge-1")
-	r.Prefer("prefers-reduced-motion", "reduce")
-	for range 2 {
-		assert.NotContains(t, r.Text("#card p"), "n3", "only the last hint gives the solution away")
-		r.do("#go")
+func TestTheAddressOfAPuzzleLeadsToThePuzzles(t *testing.T) {
+	r := open(t, "challenge-1")
+	assert.Contains(t, r.Text("#notice"), "make puzzles", "no page is next to this file")
+
+	text, err := written()
+	require.NoError(t, err)
+	site := t.TempDir()
+	require.NoError(t, os.WriteFile(site+"/play.html", text, 0o644))
+	require.NoError(t, os.WriteFile(site+"/puzzles.html", []byte("<title>Puzzles</title>"), 0o644))
+	page, err := os.ReadFile("../../docs/puzzles.md")
+	require.NoError(t, err)
+	for address, puzzle := range map[string]string{
+		"challenge-1":      "wrong-heir",
+		"tour=challenge-1": "wrong-heir",
+		"tour=challenge-2": "old-leader",
+		"challenge":        "whole-raft",
+	} {
+		assert.Contains(t, string(page), `<a id="`+puzzle+`">`)
+		r.visit("file://" + site + "/play.html")
+		r.Value(`location.hash = "` + address + `"`)
+		arrived := func() bool { return r.address() == "file://"+site+"/puzzles.html#"+puzzle }
+		require.True(t, poll.Until(t.Context(), 30*time.Second, arrived), "%s leads to %s", address, r.address())
 	}
-	assert.Contains(t, r.Text("#card p"), "Click on n3 and cut all its links. Then write x, and promote n3.")
-	r.do("[data-node='3']", "[data-do='cut n3']", "[data-ask='write x']", "[data-node='3']", "[data-do='promote n3']")
-	assert.Regexp(t, `^You won\.`, r.Text("#card p"), "the instruction is enough")
-	assert.Equal(t, "Next puzzle", r.Text(".main"))
-	r.Click("[data-share]")
-	r.Await(`document.querySelector("#notice input")`)
-	r.do("[data-node='3']", "[data-do='heal n3']")
-	assert.Contains(t, r.Text("#card p"), "You have lost an acknowledged write")
 
-	r.do("#go", "[data-node='1']", "[data-do='cut n1']", "[data-node='2']", "[data-do='promote n2']", "[data-ask='write x']")
-	assert.Contains(t, r.Text("#card p"), "the store holds")
-	r.Value(`document.querySelector("#via").value = "n1"`)
-	r.do("[data-ask='read x']")
-	assert.Contains(t, r.Text("#card p"), "You won. That is a stale read")
-
-	r.do("#go")
-	assert.Contains(t, r.Text("#card h2"), "lose a write in step 07")
+	r.visit("file://" + site + "/play.html#" + savedAttempt + "&at=2500")
+	assert.Contains(t, r.Text(".story"), "You kill n1.", "a saved attempt is a run like any other")
 }
 
 func TestMissingMoneyIsNotGreen(t *testing.T) {
@@ -378,12 +384,6 @@ func TestAPresenterNeedsNoMouseAndFillsTheScreen(t *testing.T) {
 	r.Await(`innerWidth === 1920`)
 	assert.Equal(t, "true", r.Value(`parseFloat(getComputedStyle(document.querySelector("#card p")).fontSize) >= 24`))
 	assert.Equal(t, "true", r.Value(`document.body.offsetHeight > 0.9 * innerHeight`))
-}
-
-func TestWipingEveryCopyIsNoWin(t *testing.T) {
-	r := open(t, "challenge&step=5&acks=2&do=1+write+n1+x=1,200+wipe+n3,200+wipe+n2,200+wipe+n1&end=300&at=300")
-	assert.Contains(t, r.Text("#card p"), "Wiping every copy")
-	assert.Equal(t, "Show a hint", r.Text(".main"))
 }
 
 // This link was saved before the story explained promotions.

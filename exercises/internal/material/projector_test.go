@@ -222,7 +222,7 @@ func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
 	require.NoError(t, os.WriteFile(page, []byte(contents(t, projector)), 0o644))
 	for _, screen := range [][2]int{{1280, 720}, {1280, 800}, {1024, 768}} {
 		width, height := screen[0], screen[1]
-		b, _ := project(t, page, width, height)
+		b, address := project(t, page, width, height)
 		for i, p := range plans(t) {
 			choose(b, i+1)
 			for _, phase := range p.Phases {
@@ -239,8 +239,8 @@ func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
 				}
 			}
 		}
-		choose(b, 1)
-		assert.Equal(t, "play.html#tour=challenge", b.Value(`$("main .link").getAttribute("href")`))
+		b.Open(address + "#day-2")
+		assert.Equal(t, "play.html#tour=lose-a-write", b.Value(`$("main .link").getAttribute("href")`))
 		b.Prefer("prefers-color-scheme", "dark")
 		assert.Equal(t, "rgb(46, 48, 62)", b.Value(`getComputedStyle(document.documentElement).backgroundColor`))
 	}

@@ -56,10 +56,9 @@ func (p plan) experiments() (all []experiment) {
 	return all
 }
 
-// asks reports whether the slide has the class predict something. The playground's puzzles are homework.
+// asks reports whether the slide has the class predict something.
 func (s slide) asks() bool {
-	tour := s.Tour != "" && !strings.HasPrefix(s.Tour, "challenge")
-	return s.Result == "" && (s.Predict != "" || s.Round > 0 || s.Drawing || s.Matrix || tour)
+	return s.Result == "" && (s.Predict != "" || s.Round > 0 || s.Drawing || s.Matrix || s.Tour != "")
 }
 
 // An experiment may take several slides, and may itself settle a question.

@@ -176,7 +176,6 @@ func TestEverythingThatTheWorkshopNamesExists(t *testing.T) {
 		assert.True(t, exists[id], "there is no exercise %s", id)
 	}
 	tours := matches(t, `"name": "(.*?)"`, contents(t, repository+"/harness/playground/world/tours.json"))
-	tours = append(tours, matches(t, `anchor: "(.*?)"`, contents(t, repository+"/harness/playground/assets/challenge.js"))...)
 	assert.Subset(t, tours, matches(t, `(?:"tour": "|playground\.md#)([\w-]+)`, both))
 }
 

@@ -9,7 +9,7 @@ const readingTime = caption => Math.max(2500, 250 * caption.split(" ").length);
 
 // startAutoplay plays the tour, as soon as it is on the screen.
 function startAutoplay() {
-  if (!guide?.cards || lessMotion()) return;
+  if (!guide || lessMotion()) return;
   autoplay = guide.playsByItself = true;
   const watch = new IntersectionObserver(seen => {
     if (!seen.some(s => s.isIntersecting)) return;

@@ -1,5 +1,5 @@
 
-// The guide is the card at the top: a tour, a puzzle, or nothing. The note below the
+// The guide is the card at the top: a tour, or nothing. The note below the
 // editions explains the picture, one idea at a time.
 let tours = [];
 let guide = null;
@@ -12,21 +12,21 @@ function startTour(number) {
 
 // leaveGuide ends the guide here. The rest of a tour does not happen.
 function leaveGuide() {
-  if (guide?.cards) forgetFuture();
+  if (guide) forgetFuture();
   guide = null;
   play(false);
 }
 
 function drawGuide() {
-  const { title = "", say, go, more = "", build = "" } = inPuzzle() ? puzzleCard() : guide ? tourCard() : {};
-  document.documentElement.dataset.guide = !guide ? "" : guide.cards ? "tour" : "puzzle";
+  const { title = "", say, go, more = "", build = "" } = guide ? tourCard() : {};
+  document.documentElement.dataset.guide = guide ? "tour" : "";
   $("#card").hidden = $("#leave").hidden = !guide;
-  $("#tours").value = guide?.anchor ?? guide?.number ?? "";
+  $("#tours").value = guide?.number ?? "";
   set($("#card h2"), safe(title));
   set($("#card p"), safe(say ?? "").replace(/\*\*(.+?)\*\*/g, "<b>$1</b>"));
   set($("#build"), build);
   set($("#onward span"), more);
-  const waits = playing && !!guide?.cards && !autoplay;
+  const waits = playing && !!guide && !autoplay;
   $("#go").hidden = !go;
   $("#go").ariaDisabled = waits;
   if (!waits && document.activeElement === $("#skip")) $("#go").focus({ preventScroll: true });
@@ -42,7 +42,7 @@ function tourCard() {
   if (card.go) return { ...card, go: !playing && now > guide.cards[i] ? "Go on" : card.go };
   if (guide.startsCourse) return { ...card, go: "Now break it yourself", build: linkTo("01-map", "Begin the course with chapter 01") };
   const more = [
-    editions.length > 1 ? `<button data-puzzle="challenge-1">Try a puzzle</button>` : editions[0].kind.step === 5 && `<button data-compare>The same with elections</button>`,
+    editions.length === 1 && editions[0].kind.step === 5 && `<button data-compare>The same with elections</button>`,
     next && `<button data-tour="${guide.number + 1}">Next: ${safe(next.title)}</button>`,
   ];
   return { ...card, go: "Now break it yourself", more: more.filter(Boolean).join(""), build: readOn(tours[guide.number]) };
@@ -75,11 +75,8 @@ function linkTo(page, text) {
 
 // go is the card's main button.
 function go() {
-  if (nextPuzzle()) clicks.puzzle(nextPuzzle().anchor);
-  else if (hasWon()) share();
-  else if (inPuzzle()) nextHint();
-  else if (playing) return;
-  else if (now < guide.cards.at(-1)) proceed();
+  if (playing) return;
+  if (now < guide.cards.at(-1)) proceed();
   else {
     leaveGuide();
     $("#ask button").focus({ preventScroll: true });

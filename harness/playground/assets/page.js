@@ -34,8 +34,8 @@ function draw() {
 function change(changes) {
   const to = { ...run, ...changes }, groups = r => !!kinds[r.kinds[0]].groups;
   if (to.nodes === run.nodes && to.kinds.join() === run.kinds.join()) return;
-  if (guide?.cards) forgetFuture(); // the rest of a tour is not something that you did
-  if (!inPuzzle() || changes.kinds) guide = null;
+  if (guide) forgetFuture(); // the rest of a tour is not something that you did
+  guide = null;
   if (groups(to) !== groups(run)) {
     const before = run.script.length ? `${address()}&at=${now}` : "";
     open({ ...to, nodes: 3, script: [] });
@@ -115,7 +115,6 @@ const clicks = {
   split: () => change({ kinds: editions.length > 1 ? [run.kinds[0]] : [run.kinds[0], editions[0].kind.step < 7 ? "elections" : "two-disks"] }),
   compare: () => change({ kinds: [run.kinds[0], "elections"] }),
   tour: n => { startTour(+n); $("#go").focus({ preventScroll: true }); },
-  puzzle: anchor => { startPuzzle(anchor); $("#ask button").focus({ preventScroll: true }); },
   play: () => play(!playing),
   again: () => jump(0),
   next: nextMessage,
@@ -148,7 +147,7 @@ function listen() {
     }
     if (menuOf || e.altKey || e.ctrlKey || e.metaKey) return;
     const turn = { PageDown: forward, PageUp: back }[e.key];
-    if (turn && guide?.cards && !document.documentElement.matches(".embedded")) { e.preventDefault(); return turn(); }
+    if (turn && guide && !document.documentElement.matches(".embedded")) { e.preventDefault(); return turn(); }
     if (e.target.matches("input, select, .logbook, .story")) return; // they have their own use for these keys
     const key = { " ": clicks.play, ArrowRight: nextMessage, ArrowLeft: () => jump(Math.max(0, now - 10)), Home: clicks.again }[e.key];
     if (key) { e.preventDefault(); key(); }
@@ -161,8 +160,7 @@ function listen() {
   $("#tours").addEventListener("change", ({ target: { value } }) => {
     stopAutoplay();
     notice("");
-    if (value.startsWith("challenge")) startPuzzle(value);
-    else if (value) startTour(+value);
+    if (value) startTour(+value);
     else leaveGuide();
   });
   addEventListener("hashchange", () => follow(location.hash.slice(1)));
@@ -201,7 +199,7 @@ function fromText(text) {
   const runtime = new Go();
   runtime.run((await WebAssembly.instantiate(program, runtime.importObject)).instance);
   tours = JSON.parse(zeyrho.tours());
-  $("#tours").append(...tours.map((t, i) => new Option(t.title, i)), ...puzzles.map(c => new Option(c.title, c.anchor)));
+  $("#tours").append(...tours.map((t, i) => new Option(t.title, i)));
   follow(location.hash.slice(1));
   listen();
   findClone();

@@ -61,13 +61,13 @@ function forgetFuture() {
 function act(action) {
   seek(Math.ceil(now));
   forgetFuture();
-  if (guide?.cards) guide = null; // the tour's captions would no longer be true
+  guide = null; // the tour's captions would no longer be true
   run.script.push({ at: now, do: action });
   seek(now);
   proceed();
 }
 
-// ---- Addresses: #tour=NAME, #challenge for a puzzle, or a whole run; with &embed within a page, with &play by itself, with &start before chapter 01. ----
+// ---- Addresses: #tour=NAME, or a whole run; with &embed within a page, with &play by itself, with &start before chapter 01. ----
 
 const longest = 60000, mostActions = 500; // limits of a run in an address; longest is in milliseconds
 
@@ -77,15 +77,24 @@ const explanations = ["vote", "declined", "handover"];
 const sum = () => [...editions.flatMap(e => e.state.story.filter(s => !explanations.includes(s.kind)).map(s => `${s.at} ${s.kind}`)).join()].reduce((n, c) => (n * 31 + c.charCodeAt(0)) >>> 0, 7).toString(36);
 
 function address() {
-  if (guide?.name) return `tour=${guide.name}`;
+  if (guide) return `tour=${guide.name}`;
   const at = now, { step, acks, groups = 1 } = kinds[run.kinds[0]];
   seek(Math.ceil(end));
   const text = [
-    inPuzzle() && "challenge", `step=${step}&nodes=${run.nodes}&acks=${acks}&groups=${groups}&seed=${run.seed}`,
+    `step=${step}&nodes=${run.nodes}&acks=${acks}&groups=${groups}&seed=${run.seed}`,
     run.kinds[1] && `against=${run.kinds[1]}`, `do=${run.script.map(a => `${a.at} ${a.do}`.replace(/[^\w =]+/g, encodeURIComponent)).join(",").replaceAll(" ", "+")}`, `end=${now}&sum=${sum()}`,
   ].filter(Boolean).join("&");
   seek(at);
   return text;
+}
+
+// Links with these names are in use. Each stands for a board on the page of puzzles.
+const puzzles = { "challenge-1": "wrong-heir", "challenge-2": "old-leader", challenge: "whole-raft" };
+
+/** @param {string} name a board's anchor on that page */
+function leadToPuzzle(name) {
+  if (onSite) location.replace(`puzzles.html#${name}`);
+  else notice("The puzzles have a page of their own. In a clone, type “make puzzles”. In the download, open docs/puzzles.html.");
 }
 
 function follow(text) {
@@ -95,8 +104,8 @@ function follow(text) {
   notice("");
   stopAutoplay();
   if (!q.has("step")) {
-    const puzzle = puzzles.find(c => q.has(c.anchor) || q.get("tour") === c.anchor);
-    if (puzzle) return startPuzzle(puzzle.anchor);
+    const link = Object.keys(puzzles).find(name => q.has(name) || q.get("tour") === name);
+    if (link) leadToPuzzle(puzzles[link]);
     startTour(Math.max(0, tours.findIndex(t => t.name === q.get("tour"))));
     guide.startsCourse = q.has("start");
     if (q.has("play")) startAutoplay();
@@ -105,7 +114,7 @@ function follow(text) {
   const script = (q.get("do") ?? "").split(",").slice(0, mostActions).map(a => ({ at: parseFloat(a), do: a.slice(a.indexOf(" ") + 1) }));
   const first = kindOf({ step: n("step", 5, 8, 5), acks: n("acks", 1, 5, 2), groups: n("groups", 2, 2, 1) }), second = q.get("against");
   const split = Object.hasOwn(kinds, second) && !kinds[second].groups && !kinds[first].groups;
-  guide = q.has("challenge") && !split && puzzles.find(c => c.kind === first) || null;
+  guide = null;
   open({
     kinds: split ? [first, second] : [first], nodes: kinds[first].groups ? 3 : n("nodes", 5, 5, 3), seed: n("seed", 0, 2 ** 32, 7),
     script: script.filter(a => a.at >= 0 && a.at <= longest).sort((a, b) => a.at - b.at),
@@ -135,7 +144,7 @@ function jump(t) {
 }
 
 // nextStop is where the clock stops by itself: at the next card, or where the run ends.
-const nextStop = () => guide?.cards?.find(at => at > now) ?? (now < end ? end : Infinity);
+const nextStop = () => guide?.cards.find(at => at > now) ?? (now < end ? end : Infinity);
 
 // skip goes to the next stop without the wait. If there is none, it allows time for an election.
 const skip = () => jump(nextStop() < Infinity ? nextStop() : now + 1000);
@@ -151,7 +160,7 @@ const idle = ({ state }) => state.flying.every(p => p.kind === "alive" || p.kind
 function frame(time) {
   if (!playing) return;
   const to = now + Math.max(0, Math.min(time - last, 100)) / $("#speed").value * (editions.every(idle) ? 4 : 1);
-  const news = Math.max(0, ...editions.map(e => e.state.story.at(-1)?.at ?? 0), run.script.at(-1)?.at ?? 0, guide?.cards?.at(-1) ?? 0);
+  const news = Math.max(0, ...editions.map(e => e.state.story.at(-1)?.at ?? 0), run.script.at(-1)?.at ?? 0, guide?.cards.at(-1) ?? 0);
   if (to >= nextStop() || to > Math.max(end, news + 2000)) {
     jump(Math.min(to, nextStop()));
     return waitAtCard();
