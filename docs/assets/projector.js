@@ -9,6 +9,7 @@
  *   "or: " marks the download's spelling of the one before
  * @property {string} [note] small print, such as a warning that a command takes a while
  * @property {string} [predict] a chapter and the number of its question
+ * @property {string} [puzzle] the anchor of a puzzle in puzzles.md
  * @property {string} [rules] some of the election game's rules, such as "1 to 3"
  * @property {number} [round] a round of that game
  * @property {string} [result] what happened in the experiment before, or the question's answer
@@ -16,8 +17,6 @@
  * @property {string} [from] that page and its heading; by default, the experiment in the plan's notes
  * @property {Record<string, string>} [words] words and their meanings
  * @property {string} [picture] a file in assets, without .svg
- * @property {string[]} [cluster] the states of n1 to n3, such as "leader", "down" or, for n1,
- *   "cut off"; "?" is for the class to predict
  * @property {string} [tour] a tour in the playground
  * @property {boolean} [drawing] shows the three torn files
  * @property {boolean} [matrix] shows a corner of the matrix
@@ -235,11 +234,11 @@ function quote(kind, name) {
 }
 
 /**
- * pictureName allows for a question that has a picture of its own.
+ * pictureName allows for a question or a puzzle that has a picture of its own.
  * @param {Slide} slide
  */
 function pictureName(slide) {
-  return slide.picture ?? slide.predict;
+  return slide.picture ?? questionName(slide);
 }
 
 /**
@@ -307,17 +306,14 @@ function numberTurns(lines) {
 }
 
 /**
- * @param {HTMLElement} figure
- * @param {Slide} slide
+ * aim points a link at a place in its page, and removes a link that has none.
+ * @param {HTMLElement} link
+ * @param {string | undefined} fragment
  */
-function drawCluster(figure, { cluster = [], type }) {
-  for (const [i, nodeState] of cluster.entries()) {
-    const node = figure.querySelectorAll("g")[i];
-    node.dataset.state = nodeState;
-    $(".state", node).textContent = nodeState;
-  }
-  $("svg", figure).setAttribute("aria-label", cluster.map((s, i) => `n${i + 1}: ${s}`).join(", "));
-  $("figcaption", figure).hidden = !type;
+function aim(link, fragment) {
+  const page = inClone ? link.dataset.inClone : link.getAttribute("href");
+  if (fragment) link.setAttribute("href", `${page}#${fragment}`);
+  else link.remove();
 }
 
 /** @param {Slide} slide */
@@ -325,6 +321,7 @@ function label(slide) {
   if (slide.result) return slide.output ? "What happened" : "The answer";
   if (takesTurns(slide)) return "Take turns: wait until the line above yours has its answer";
   if (slide.rules) return `Rules ${slide.rules}`;
+  if (slide.puzzle) return "Puzzle";
   if (!slide.predict) return undefined;
   const [page, number] = slide.predict.split(" ");
   if (page === "08-two-phase-commit") return `Predict: two-phase commit, question ${number}`;
@@ -335,6 +332,7 @@ function label(slide) {
 function questionName(slide) {
   if (slide.round) return `round ${slide.round}`;
   if (slide.rules) return `rules ${slide.rules}`;
+  if (slide.puzzle) return `puzzle ${slide.puzzle}`;
   return slide.predict;
 }
 
@@ -344,18 +342,16 @@ function render(slide) {
   const view = $(".slide", document.importNode(parts.content, true));
   /** @param {string} name */
   const part = (name) => $(`.${name}`, view);
-  const { words = {}, type = [], output = [], drawing, matrix, cluster, tour } = slide;
+  const { words = {}, type = [], output = [], drawing, matrix, tour, puzzle } = slide;
 
-  drawCluster(part("cluster"), slide);
-  const playground = inClone ? part("link").dataset.inClone : "play.html";
-  part("link").setAttribute("href", `${playground}#tour=${tour}`);
-  for (const [name, used] of Object.entries({ drawing, matrix, cluster, link: tour })) {
-    if (!used) part(name).remove();
-  }
+  aim(part("tour"), tour && `tour=${tour}`);
+  aim(part("puzzle"), puzzle);
+  if (!drawing) part("drawing").remove();
+  if (!matrix) part("matrix").remove();
 
   const lines = [...type, ...output];
   const fitsColumns = lines.every((line) => line.length <= columnWidth);
-  part("terminal").classList.toggle("columns", fitsColumns && !slide.picture && !cluster);
+  part("terminal").classList.toggle("columns", fitsColumns && !slide.picture);
   const isLong = type.some((line) => line.length > longCommand);
   part("terminal").classList.toggle("long", isLong);
   const shown = terminalLines(lines);

@@ -14,7 +14,7 @@ import (
 	"zeyrho/harness/internal/sys/testdir"
 )
 
-// The indexes and terms are those that docs/workshop-failover.md and the chapters name.
+// The indexes and terms are those that the chapters and their More pages name.
 func TestTheStoriesEndAsTheExperimentsDo(t *testing.T) {
 	aliceOK, bobOK, bobRefused := strip.Answer{Customer: "Alice", Word: "ok"}, strip.Answer{Customer: "Bob", Word: "ok"}, strip.Answer{Customer: "Bob", Word: "conflict"}
 	for _, c := range []struct {

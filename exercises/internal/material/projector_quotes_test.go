@@ -33,7 +33,7 @@ func TestTheMaterialQuotesTheChapters(t *testing.T) {
 	checkQuotes(t, projector, strings.Join(quotes(t), ""))
 	checkQuotes(t, rulesPage, toHTML(t, section(t, game, "The rules")))
 	for _, p := range plansWithoutCode(t) {
-		checkQuotes(t, sheets[p.Name], p.backOfTheSheet())
+		checkQuotes(t, sheets[p.Name], p.backOfTheSheet(t))
 	}
 }
 
@@ -96,6 +96,10 @@ func quotes(t *testing.T) (templates []string) {
 				addQuestion("rules "+s.Rules, rules(t, s.Rules))
 			case s.Round > 0:
 				addQuestion(fmt.Sprint("round ", s.Round), rounds(t)[s.Round-1])
+			case s.Puzzle != "":
+				quoted := puzzleCalled(t, s.Puzzle)
+				addQuestion("puzzle "+s.Puzzle, "## "+quoted.title+"\n"+quoted.task)
+				addPicture("puzzle "+s.Puzzle, quoted.position)
 			case s.Predict != "":
 				text := question(t, s.Predict)
 				addQuestion(s.Predict, pictureLine.ReplaceAllString(text, ""))
@@ -169,12 +173,12 @@ func rounds(t *testing.T) []string {
 	return matches(t, `(?s)\n#(## Round .*?)<details`, contents(t, game))
 }
 
-// chapterPictures returns the line of Markdown that shows each picture of the chapters and the game, by its name.
+// chapterPictures returns the line of Markdown that shows each picture of the chapters, the puzzles and the game, by its name.
 func chapterPictures(t *testing.T) map[string]string {
 	chapters, err := filepath.Glob(repository + "/docs/0*.md")
 	require.NoError(t, err)
 	pictures := map[string]string{}
-	for _, chapter := range append(chapters, game) {
+	for _, chapter := range append(chapters, puzzlesPage, game) {
 		for _, m := range pictureLine.FindAllStringSubmatch(contents(t, chapter), -1) {
 			pictures[m[1]] = m[0]
 		}

@@ -80,34 +80,36 @@ func TestTheProjectorCountsDownAndWaits(t *testing.T) {
 func TestTheSlidesOfAPhaseShareItsClock(t *testing.T) {
 	b, address := project(t, projector, 1280, 720)
 	shown := func() string { return b.Text("h1, #slide, #clock") }
+	b.Open(address + "#one-machine")
 	b.Click("#more")
 	b.Press("ArrowRight")
-	assert.Equal(t, "Three disks\nslide 2 of 3\n9:00", shown())
+	assert.Equal(t, "Forty seats\nslide 2 of 3\n9:00", shown())
 	b.Open(address)
-	assert.Equal(t, "Three disks\nslide 2 of 3\n9:00", shown(), "after a reload")
+	assert.Equal(t, "Forty seats\nslide 2 of 3\n9:00", shown(), "after a reload")
 	b.Press("ArrowRight")
 	b.Press("ArrowRight")
-	assert.Equal(t, "The leader dies\nslide 1 of 4\n12:00", shown())
-	assert.Equal(t, "Predict: chapter 05, question 1", b.Text("main .source"))
+	assert.Equal(t, "Two ticket offices\nslide 1 of 8\n19:00", shown())
 	b.Press("ArrowLeft")
-	assert.Equal(t, "Three disks\nslide 3 of 3\n9:00", shown(), "one slide too many costs nothing")
+	assert.Equal(t, "Forty seats\nslide 3 of 3\n9:00", shown(), "one slide too many costs nothing")
 	b.Press("Home")
-	assert.Equal(t, "Three disks\nslide 1 of 3\n8:00", shown())
+	assert.Equal(t, "Forty seats\nslide 1 of 3\n8:00", shown())
 }
 
 func TestASlideSaysWhereToTypeEachCommand(t *testing.T) {
-	b, _ := project(t, projector, 1280, 720)
+	b, address := project(t, projector, 1280, 720)
+	b.Open(address + "#one-machine/forty-seats/2")
+	assert.Equal(t, "make run-1\nor: ./zeyrho run-1\nput seats 40\nput seats 39 if 1\nput seats 38 if 1\nget seats", b.Text("main .terminal span"), "a copy has no prompts")
+	assert.Equal(t, `"$ ","> ","> ","> ","> "`, b.Value(`[...document.querySelectorAll("main .command")].map(e => getComputedStyle(e, "::before").content).join()`))
 	b.Press("ArrowRight")
-	assert.Equal(t, "make fresh-5\nor: ./zeyrho fresh-5\nput show Hamlet\nstatus", b.Text("main .terminal span"), "a copy has no prompts")
-	assert.Equal(t, `"$ ","> ","> "`, b.Value(`[...document.querySelectorAll("main .command")].map(e => getComputedStyle(e, "::before").content).join()`))
-	b.Press("ArrowRight")
-	assert.Contains(t, b.Text("main .terminal .reply"), "ok, version")
+	assert.Contains(t, b.Text("main .terminal .reply"), "conflict")
 	assert.Empty(t, b.Text("body > :not(header, main, footer)"), "everything is in a landmark")
 }
 
 func TestAStoryComesOneFrameAtATime(t *testing.T) {
 	b, address := project(t, projector, 1280, 720)
-	b.Open(address + "#failover/the-leader-dies/4")
+	b.Open(address + "#day-2/step-05/4")
+	assert.Equal(t, "Predict: chapter 05, question 1", b.Text("main .source"))
+	b.Press("ArrowRight")
 	drawn := func() string {
 		b.Await(`$("main img").complete`)
 		belowTheHeader := browsertest.Params{"x": 0, "y": 100, "width": 1280, "height": 550, "scale": 1}
@@ -122,9 +124,9 @@ func TestAStoryComesOneFrameAtATime(t *testing.T) {
 		b.Press("ArrowRight")
 	}
 	assert.Equal(t, frames, len(seen), "each key changes the picture")
-	assert.Equal(t, "A second try", b.Text("h1"))
+	assert.Equal(t, "Stage 05, first half", b.Text("h1"))
 	b.Press("ArrowLeft")
-	assert.Equal(t, fmt.Sprintf("slide 4 of 4, frame %d of %d", frames, frames), b.Text("#slide"))
+	assert.Equal(t, fmt.Sprintf("slide 5 of 5, frame %d of %d", frames, frames), b.Text("#slide"))
 }
 
 func TestEverySlideHasAnAddress(t *testing.T) {
@@ -154,12 +156,12 @@ func TestTheMenuJumpsToAPhaseByKeyboard(t *testing.T) {
 	b, _ := project(t, projector, 1280, 720)
 	b.Call("Input.dispatchKeyEvent", browsertest.Params{"type": "keyDown", "key": "m"})
 	b.Press("ArrowRight")
-	assert.Equal(t, "slide 1 of 3", b.Text("#slide"), "nothing moves behind the menu")
+	assert.Equal(t, "slide 1 of 4", b.Text("#slide"), "nothing moves behind the menu")
 	for range 5 {
 		b.Press("Tab")
 	}
 	b.Press("Enter")
-	assert.Equal(t, "Act out an election", b.Text("h1"))
+	assert.Equal(t, "All the rules", b.Text("h1"))
 	assert.Empty(t, b.Text("#menu"))
 	b.Await(`document.activeElement === document.body`)
 	b.Press("Space")
@@ -191,9 +193,9 @@ func TestARemoteControlAndAnyKeyboardWork(t *testing.T) {
 		b.Call("Input.dispatchKeyEvent", browsertest.Params{"type": "keyDown", "key": key, "code": code})
 	}
 	press("ArrowDown", "ArrowDown")
-	assert.Equal(t, "slide 2 of 3", b.Text("#slide"))
+	assert.Equal(t, "slide 2 of 4", b.Text("#slide"))
 	press("ArrowUp", "ArrowUp")
-	assert.Equal(t, "slide 1 of 3", b.Text("#slide"))
+	assert.Equal(t, "slide 1 of 4", b.Text("#slide"))
 	press("ь", "KeyM")
 	assert.Contains(t, b.Text("#menu"), "Failover")
 }
@@ -228,9 +230,9 @@ func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
 			for _, phase := range p.Phases {
 				for _, s := range phase.Slides {
 					require.Equal(t, phase.Title, b.Text("h1"))
-					assert.Equal(t, s.Predict != "" || s.Rules != "" || s.Round > 0, b.Text("main .question") != "", phase.Title)
-					if s.Picture != "" {
-						assert.Equal(t, "true", b.Value(`$("main .picture img").decode().then(() => $("main .picture img").height > 350)`), s.Picture)
+					assert.Equal(t, s.Predict != "" || s.Puzzle != "" || s.Rules != "" || s.Round > 0, b.Text("main .question") != "", phase.Title)
+					if s.Picture != "" || s.Puzzle != "" {
+						assert.Equal(t, "true", b.Value(`$("main .picture img").decode().then(() => $("main .picture img").height > 350)`), b.Value("location.hash"))
 					}
 					assert.Equal(t, fmt.Sprint(width, height), b.Value(`document.documentElement.scrollWidth + " " + document.documentElement.scrollHeight`), b.Value("location.hash"))
 					finishStory(t, b)
@@ -241,6 +243,8 @@ func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
 		}
 		b.Open(address + "#day-2")
 		assert.Equal(t, "play.html#tour=lose-a-write", b.Value(`$("main .link").getAttribute("href")`))
+		b.Open(address + "#failover/counting-copies")
+		assert.Equal(t, "puzzles.html#figure-8", b.Value(`$("main .link").getAttribute("href")`))
 		b.Prefer("prefers-color-scheme", "dark")
 		assert.Equal(t, "rgb(46, 48, 62)", b.Value(`getComputedStyle(document.documentElement).backgroundColor`))
 	}

@@ -58,7 +58,7 @@ func (p plan) experiments() (all []experiment) {
 
 // asks reports whether the slide has the class predict something.
 func (s slide) asks() bool {
-	return s.Result == "" && (s.Predict != "" || s.Round > 0 || s.Drawing || s.Matrix || s.Tour != "")
+	return s.Result == "" && (s.Predict != "" || s.Round > 0 || s.Drawing || s.Matrix || s.Tour != "" || s.Puzzle != "")
 }
 
 // An experiment may take several slides, and may itself settle a question.
@@ -84,7 +84,7 @@ func TestAResultFollowsEveryExperimentAndEveryQuestion(t *testing.T) {
 
 func TestAPairCanJoinAtEveryPhase(t *testing.T) {
 	for _, p := range plansWithoutCode(t) {
-		begun := map[string]bool{"The network heals": true} // it needs the two leaders of the phase before
+		begun := map[string]bool{}
 		for _, e := range p.experiments() {
 			if !begun[e.phase] {
 				assert.Regexp(t, startsAfresh, e.commands[0], e.phase)
@@ -97,6 +97,9 @@ func TestAPairCanJoinAtEveryPhase(t *testing.T) {
 // harness/internal/docs/readme types the notes' experiments into terminals, and compares the answers.
 func TestTheSlidesHaveTheExperimentsOfTheNotes(t *testing.T) {
 	for _, p := range plansWithoutCode(t) {
+		if p.Name == planOfPuzzles {
+			continue
+		}
 		notes := matches(t, `(?s)<!-- plan: `+p.Name+` -->(.*?)\*\*Next:`, allNotes(t))[0]
 		transcripts := matches(t, "(?s)<!-- Experiment -->\n```text\n(.*?)```", notes)
 		require.Len(t, transcripts, len(p.experiments()), p.Name)

@@ -31,9 +31,14 @@ func plansWithoutCode(t *testing.T) []plan {
 	return found
 }
 
-// backOfTheSheet returns the plan's experiments as HTML, with their questions and without their results.
-func (p plan) backOfTheSheet() string {
+// backOfTheSheet returns the plan's puzzles and experiments as HTML, with their questions and without their results.
+func (p plan) backOfTheSheet(t *testing.T) string {
 	var back strings.Builder
+	for _, s := range p.slides() {
+		if s.Puzzle != "" {
+			back.WriteString(puzzleCalled(t, s.Puzzle).onPaper(t))
+		}
+	}
 	asked := regexp.MustCompile(`[A-Z][^.?]*\?`)
 	for _, e := range p.experiments() {
 		title := fmt.Sprintf("%s, slide %d", e.phase, e.number)

@@ -45,8 +45,9 @@ type plan struct {
 type slide struct {
 	Use, Say, Note, Result, From  string
 	Predict, Rules, Picture, Tour string
+	Puzzle                        string
 	Round                         int
-	Type, Output, Cluster         []string
+	Type, Output                  []string
 	Words                         map[string]string
 	Drawing, Matrix               bool
 }

@@ -35,7 +35,7 @@ func TestTheRouteOfEachWorkshopCanBeTypedTwice(t *testing.T) {
 	pages, err := filepath.Glob(filepath.Join(dir, "docs/workshop*.md"))
 	require.NoError(t, err)
 	pages = slices.DeleteFunc(pages, func(page string) bool { return !experimentBlock.MatchString(testdir.Text(t, page)) })
-	require.Len(t, pages, 3, "the plans without code: failover, one machine and transactions")
+	require.Len(t, pages, 2, "the plans with experiments: one machine and transactions")
 	for _, round := range []string{"first", "second"} {
 		for _, page := range pages {
 			t.Run(round+"/"+filepath.Base(page), func(t *testing.T) {
