@@ -18,6 +18,7 @@ func choose(b *browsertest.Tab, n int) {
 	b.Click("#choose")
 	b.Click(fmt.Sprintf("#plans :nth-child(%d)", n))
 	b.Click("#close")
+	b.Await(`document.activeElement === document.body`) // until then, Space would open the menu again
 }
 
 func project(t *testing.T, file string, width, height int) (b *browsertest.Tab, address string) {
