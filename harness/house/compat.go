@@ -1,5 +1,9 @@
 package house
 
+import (
+	"strings"
+)
+
 // Budgets is empty.
 //
 // Deprecated: No rule counts lines.
@@ -19,5 +23,8 @@ const RecipeCap = 60
 //
 // Deprecated: Use Wings.
 func SimulatorImports(t *Tree) []string {
-	return forbidImports(t, "the simulator", in([]string{"harness/simulate", "harness/internal/judge/readersim"}), isOurs)
+	isSimulator := func(dir string) bool {
+		return strings.HasPrefix(dir+"/", "harness/simulate/") || strings.HasPrefix(dir+"/", "harness/internal/judge/readersim/")
+	}
+	return forbidImports(t, "the simulator", isSimulator, isOurs)
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -103,6 +104,10 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 		"a shared package takes a side":     {house.Wings, "harness/internal/text/describe/a.go", `package describe; import _ "zeyrho/harness/internal/judge/raft/rafttrace"`, "so a package that all of them use depends on it"},
 		"a shared package plays stories":    {house.Wings, "harness/internal/sys/poll/a.go", `package poll; import _ "zeyrho/harness/internal/stories"`, "so a package that all of them use depends on it"},
 		"a shared package draws a page":     {house.Wings, "harness/internal/rig/a.go", `package rig; import _ "zeyrho/harness/internal/docs/svg"`, "so a package that all of them use depends on it"},
+		"a new folder at the top":           {house.Wings, "harness/util/a.go", `package util`, "whom does it serve?"},
+		"a checker takes a side":            {house.Wings, "harness/check/a.go", `package check; import _ "zeyrho/harness/sim"`, "so a package that all of them use depends on it"},
+		"the simulator draws a run's page":  {house.Wings, "harness/sim/a.go", `package sim; import _ "zeyrho/harness/page"`, "so a test of our steps depends on it"},
+		"a chart imports the judge":         {house.Wings, "harness/plot/a.go", `package main; import _ "zeyrho/harness/internal/judge"`, "so a package for the pages depends on it"},
 		"a folder serves nobody":            {house.Wings, "harness/internal/util/a.go", `package util`, "whom does it serve?"},
 		"the judge uses our Raft":           {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
 		"a test of the judge uses our Raft": {house.Wings, "harness/internal/judge/a_test.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
@@ -155,6 +160,7 @@ func TestImportsAreFollowedThroughOtherPackages(t *testing.T) {
 					"harness/a/a.go": `package a; import _ "zeyrho/harness/b"`,
 					file:             `package b; import _ "zeyrho/` + target + `"`,
 				}))
+				found = slices.DeleteFunc(found, func(f string) bool { return strings.Contains(f, "whom does it serve?") }) // a and b
 				if slices.Contains(allowed[start], target) || !compiled {
 					assert.Empty(t, found, "%s reaches %s through %s", start, target, file)
 				} else if assert.Len(t, found, 1, "%s reaches %s through %s", start, target, file) {

@@ -2,22 +2,46 @@ package house
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 )
 
-// Whom the harness's folders serve. Each list includes what lies below its folders.
-var (
-	forSteps  = []string{"harness/internal/matrix", "harness/internal/stories", "harness/internal/fresh", "harness/driver"}
-	forReader = []string{"harness/internal/judge", "harness/internal/mistakes", "harness/judge", "harness/simulate"}
-	forPages  = []string{"harness/internal/docs"}
-	forAll    = []string{
-		"harness/internal/rig", "harness/internal/curl", "harness/internal/power", "harness/internal/limits",
-		"harness/internal/sys", "harness/internal/text", "harness/internal/promotion",
-	}
-	// frontEnds may reach all of those, and none of those may reach them.
-	frontEnds = []string{"harness/internal/cli", "harness/scenario", "harness/report"}
+// A wing is the folders that serve one kind of user.
+type wing int
+
+const (
+	nowhere wing = iota
+	forSteps
+	forReader
+	forPages
+	forAll
+	frontEnds // may reach all of those, and none of those may reach them
+	forRules  // its tests look at all the others
 )
+
+// folders lists each wing's folders below harness. What lies below one goes with it, unless it is listed itself.
+var folders = map[wing]string{
+	forSteps:  "internal/matrix internal/stories internal/fresh driver sim explore crash search lab zoo bench",
+	forReader: "internal/judge internal/mistakes judge simulate page",
+	forPages:  "internal/docs plot playground",
+	forAll: "internal/rig internal/curl internal/power internal/limits internal/sys internal/text internal/promotion " +
+		"real simdisk history check browsertest lab/slow lab/labtest",
+	frontEnds: "internal/cli scenario report site listings exercise zeyrho",
+	forRules:  "house",
+}
+
+// wingOf returns the wing of a folder, whose path begins at the root.
+func wingOf(dir string) wing {
+	for ; strings.HasPrefix(dir, "harness/"); dir = path.Dir(dir) {
+		for w, list := range folders {
+			if slices.Contains(strings.Fields(list), strings.TrimPrefix(dir, "harness/")) {
+				return w
+			}
+		}
+	}
+	return nowhere
+}
 
 // Wings is the rule that a folder serves one kind of user, and imports no folder that serves another, even through
 // other packages. So a reader whose store is judged compiles neither the matrix nor a step after 04, and our Raft
@@ -33,11 +57,10 @@ func Wings(t *Tree) []string {
 	)
 }
 
-// unplaced reports the folders of harness/internal that none of the lists above has.
+// unplaced reports the folders of the harness that are in no wing.
 func unplaced(t *Tree) (found []string) {
 	for _, f := range t.Go {
-		dir := f.Dir()
-		if strings.HasPrefix(dir, "harness/internal/") && !within(dir, forSteps, forReader, forPages, forAll, frontEnds) {
+		if dir := f.Dir(); strings.HasPrefix(dir, "harness/") && wingOf(dir) == nowhere {
 			found = append(found, dir+": whom does it serve? Move it into one of the folders that harness/README.md lists")
 		}
 	}
@@ -45,18 +68,11 @@ func unplaced(t *Tree) (found []string) {
 }
 
 // isOurs reports whether dir holds a step after 04, or something that tests or shows our steps.
-func isOurs(dir string) bool { return within(dir, forSteps, forPages, frontEnds) || stepOf(dir) > "04" }
+func isOurs(dir string) bool { return in(forSteps, forPages, frontEnds)(dir) || stepOf(dir) > "04" }
 
-// in returns a function that reports whether a folder is within wings.
-func in(wings ...[]string) func(dir string) bool {
-	return func(dir string) bool { return within(dir, wings...) }
-}
-
-// within reports whether dir is one of the folders in wings, or lies below one.
-func within(dir string, wings ...[]string) bool {
-	return slices.ContainsFunc(slices.Concat(wings...), func(folder string) bool {
-		return dir == folder || strings.HasPrefix(dir, folder+"/")
-	})
+// in returns a function that reports whether a folder is in one of the wings.
+func in(wings ...wing) func(dir string) bool {
+	return func(dir string) bool { return slices.Contains(wings, wingOf(dir)) }
 }
 
 // forbidImports follows every import of the packages that belong to subject, and reports those that are forbidden.
@@ -93,7 +109,7 @@ func (r importRule) check(t *Tree) (found []string) {
 				dir, isOwn := strings.CutPrefix(imp, "zeyrho/")
 				chain := chains[f.Dir()] + " → " + dir
 				switch {
-				case !isOwn || f.Test() && within(dir, frontEnds):
+				case !isOwn || f.Test() && wingOf(dir) == frontEnds:
 				case r.forbidden(dir):
 					found = append(found, fmt.Sprintf("%s: imports %s, so %s (%s); move the code that needs it out of that chain", f.Path, imp, r.consequence, chain))
 				case (!f.Test() || r.followTests) && chains[dir] == "":
