@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/internal/sys/gocmd"
 )
 
-// A changeSet is the files that a contributor has changed. A nil one affects everything.
+// A changeSet is the files that a contributor has changed.
 type changeSet struct {
 	root     string
 	baseline change.Baseline

@@ -15,8 +15,8 @@ import (
 
 // checkNearestFirst runs the blocks that cannot wait, and then the others if necessary.
 func (c *checker) checkNearestFirst(ctx context.Context, paths []string) error {
-	isNear := func(p *page, b block) bool { return c.isAffected(p, b) && c.change.affectsDirectly(p, b) }
-	isFar := func(p *page, b block) bool { return c.isAffected(p, b) && !c.change.affectsDirectly(p, b) }
+	isNear := func(p *page, b block) bool { return c.change.affects(p, b) && c.change.affectsDirectly(p, b) }
+	isFar := func(p *page, b block) bool { return c.change.affects(p, b) && !c.change.affectsDirectly(p, b) }
 	err := c.runJobs(ctx, c.plan(paths, isNear))
 	waiting := slices.DeleteFunc(c.plan(paths, isFar), func(j job) bool { return j.runs == 0 })
 	if len(waiting) == 0 || ctx.Err() != nil {

@@ -26,7 +26,7 @@ var neverRun = map[string][]string{"08": {"05", "07"}}
 // affects reports whether the change can alter what a block of p should hold. It is a shortcut for
 // make refresh. The tests take none, so they find whatever it misses.
 func (ch *changeSet) affects(p *page, b block) bool {
-	return ch == nil || ch.reaches(p, ch.inputs(p, b))
+	return ch.reaches(p, ch.inputs(p, b))
 }
 
 // reaches reports whether the change touches a block's inputs, its page, or this program.
