@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"zeyrho/harness/internal/sys/gocmd"
+	"zeyrho/harness/internal/sys/poll"
 )
 
 // Builder builds the programs that run in the real world, using the go command.
@@ -116,10 +117,8 @@ func awaitDir(ctx context.Context, dir string) (unlock func(), err error) {
 		if unlock, err = lockDir(dir); !errors.Is(err, unix.EWOULDBLOCK) {
 			return unlock, err
 		}
-		select {
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, 50*time.Millisecond) {
 			return nil, ctx.Err()
-		case <-time.After(50 * time.Millisecond):
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"unicode"
 
 	"zeyrho/harness/internal/sys/cmdline"
+	"zeyrho/harness/internal/sys/poll"
 )
 
 // rerunOnChange calls run, and calls it again whenever the person changes a file, until ctx ends.
@@ -31,10 +32,8 @@ func rerunOnChange(ctx context.Context, out io.Writer, command []string, run fun
 		}
 		fmt.Fprintf(out, "Waiting for a change in %s. Press ctrl-C to stop.\n\n", strings.Join(places, " or "))
 		for duringRun, again := true, false; !again; duringRun = false {
-			select {
-			case <-ctx.Done():
+			if !poll.Sleep(ctx, pause) { // the first pause lets tee write what we have just printed
 				return cmdline.ExitInterrupted, ctx.Err()
-			case <-time.After(pause): // the first pause lets tee write what we have just printed
 			}
 			now := scanFiles(roots, before)
 			again = slices.ContainsFunc(changedFiles(before, now), func(name string) bool { return !duringRun || isSource(name) })

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/internal/sys/poll"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/session"
@@ -202,12 +203,8 @@ func (u *unreliable) deliver(ctx context.Context, f tryFate, sends int) (*http.R
 			trace.GotConn(httptrace.GotConnInfo{})
 		}
 	}
-	if f.text == metSilence {
-		select {
-		case <-ctx.Done():
-		case <-time.After(u.config.TryTimeout + time.Millisecond):
-			u.need(false, "a try meets silence, and the client still waits when its TryTimeout is up")
-		}
+	if f.text == metSilence && poll.Sleep(ctx, u.config.TryTimeout+time.Millisecond) {
+		u.need(false, "a try meets silence, and the client still waits when its TryTimeout is up")
 	}
 	if f.status == 0 {
 		return nil, errors.New(f.text)
