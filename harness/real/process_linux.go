@@ -74,13 +74,11 @@ func (p *Process) Files() (n int, ok bool) {
 // on some file systems, /proc/locks and stat disagree about the device number.
 func lockedBy(pid int, path string) (mine, known bool) {
 	var stat unix.Stat_t
-	text, err := os.ReadFile("/proc/locks")
-	if err != nil || unix.Stat(path, &stat) != nil {
+	if unix.Stat(path, &stat) != nil {
 		return false, false
 	}
-	for line := range strings.Lines(string(text)) {
+	for _, f := range readRows("/proc/locks") {
 		// 1: FLOCK  ADVISORY  WRITE 25431 fe:00:9978487 0 EOF
-		f := strings.Fields(line)
 		if len(f) < 6 || f[1] != "FLOCK" || !strings.HasSuffix(f[5], fmt.Sprintf(":%d", stat.Ino)) {
 			continue // waiters have an arrow in the second field
 		}
