@@ -6,7 +6,6 @@ package pythonstage
 import (
 	"fmt"
 	"io/fs"
-	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -47,19 +46,22 @@ func Files(repository fs.FS, stage string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	files, err := read(repository, finished, Given())
-	if err != nil {
-		return nil, err
-	}
 	names, err := sources(repository, folder)
 	if err != nil {
 		return nil, err
 	}
-	own, err := read(repository, folder, names)
-	if err != nil {
-		return nil, err
+	files := map[string]string{}
+	for _, name := range slices.Concat(Given(), names) {
+		from := finished
+		if slices.Contains(names, name) {
+			from = folder
+		}
+		text, err := fs.ReadFile(repository, path.Join(from, name))
+		if err != nil {
+			return nil, err
+		}
+		files[name] = string(text)
 	}
-	maps.Copy(files, own)
 	return files, nil
 }
 
@@ -73,16 +75,4 @@ func sources(repository fs.FS, folder string) (names []string, err error) {
 		}
 	}
 	return names, err
-}
-
-func read(repository fs.FS, folder string, names []string) (map[string]string, error) {
-	files := map[string]string{}
-	for _, name := range names {
-		text, err := fs.ReadFile(repository, path.Join(folder, name))
-		if err != nil {
-			return nil, err
-		}
-		files[name] = string(text)
-	}
-	return files, nil
 }
