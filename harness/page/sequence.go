@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // sequence is a diagram with a column for each lane and a row for each step. A step takes a millisecond
@@ -52,7 +53,7 @@ func (m *model) sequence() *sequence {
 	}
 	s := &sequence{Lanes: m.lanes()}
 	for _, step := range m.steps {
-		r := row{At: clock(step.At, 3), Who: whoOf(step), Text: step.Text, Failed: m.hasFailed(step)}
+		r := row{At: clock(step.At, 3), Who: describe.Who(step), Text: step.Text, Failed: m.hasFailed(step)}
 		for _, l := range s.Lanes {
 			state := m.stateOf(l, step.At)
 			r.Cells = append(r.Cells, laneState{State: state})
@@ -68,14 +69,6 @@ func (m *model) sequence() *sequence {
 		s.Rows = append(s.Rows, r)
 	}
 	return s
-}
-
-// whoOf returns who a step is about: for a message, its sender and its receiver.
-func whoOf(step history.Event) string {
-	if step.Kind == history.Message {
-		return step.Node + " → " + step.To
-	}
-	return step.Node
 }
 
 // arrowOf returns the arrow of a message. If one of several lanes has got it, it also returns those.

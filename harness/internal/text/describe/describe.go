@@ -104,6 +104,14 @@ func Answer(op history.Op) string {
 	return fmt.Sprintf("ok, version %d", op.Version)
 }
 
+// Who names the node of an event, or both ends of a message.
+func Who(e history.Event) string {
+	if e.Kind == history.Message {
+		return e.Node + " → " + e.To
+	}
+	return e.Node
+}
+
 // Op describes an operation and its answer.
 func Op(op history.Op) string {
 	s := Request(op) + " → " + Answer(op)
