@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/docs/svg"
 )
 
 // bar is one person's operation on a key that holds 40 at first. Times are pixels from the left.
@@ -103,20 +104,16 @@ func (b bars) verify() error {
 	return nil
 }
 
-const barsHead = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 360 200" width="450" height="250" role="img">
-<title>%[1]s</title>
-<style>
-svg { --ground: #ffffff; --ink: #1f2328; --note: #57606a; --one: #0b7285; --two: #8f4fd1; }
-@media (prefers-color-scheme: dark) { svg { --ground: #1e2129; --ink: #e6edf3; --note: #a5afba; --one: #3bc9db; --two: #c297ff; } }
-svg { background: var(--ground); font: 13px system-ui, sans-serif; }
+const barsStyle = `
 text, circle { fill: var(--ink); }
 .note { fill: var(--note); }
 path { fill: none; stroke: var(--note); }
 rect { fill-opacity: 0.25; stroke-width: 1.5; }
 .put { fill: var(--two); stroke: var(--two); }
 .get { fill: var(--one); stroke: var(--one); }
-</style>
-<text x="10" y="20" font-weight="600">%[1]s</text>
+`
+
+const barsHead = `<text x="10" y="20" font-weight="600">%s</text>
 <path d="M60 174H345m-7 -4l7 4l-7 4"/>
 <text class="note" x="60" y="191">seats is 40 at first</text>
 <text class="note" x="345" y="191" text-anchor="end">time</text>
@@ -128,6 +125,7 @@ func (b bars) draw(w io.Writer) error {
 		return err
 	}
 	var s strings.Builder
+	svg.Begin(&s, 360, 200, b.title, barsStyle)
 	fmt.Fprintf(&s, barsHead, b.title)
 	for i, op := range b.ops {
 		op.draw(&s, 52+46*i)

@@ -9,14 +9,11 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/docs/svg"
 )
 
-const ringHead = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 360 560" width="450" height="700" role="img">
-<title>Consistent hashing: a new group takes over only the arcs before its marks</title>
-<style>
-svg { --ground: #ffffff; --ink: #1f2328; --note: #57606a; --one: #0b7285; --two: #8f4fd1; --wrong: #c01c28; --right: #1a7f37; }
-@media (prefers-color-scheme: dark) { svg { --ground: #1e2129; --ink: #e6edf3; --note: #a5afba; --one: #3bc9db; --two: #c297ff; --wrong: #ff7b72; --right: #3fb950; } }
-svg { background: var(--ground); font: 13px system-ui, sans-serif; }
+const ringStyle = `
 text { fill: var(--ink); text-anchor: middle; dominant-baseline: central; }
 .head, .moved { font-weight: bold; }
 .note { fill: var(--note); font-size: 12px; }
@@ -26,7 +23,6 @@ text { fill: var(--ink); text-anchor: middle; dominant-baseline: central; }
 .pin { stroke: var(--ink); }
 .a { stroke: var(--one); } .b { stroke: var(--two); } .c { stroke: var(--right); }
 .arc.c { stroke-dasharray: 7 3; }
-</style>
 `
 
 const ringRadius = 78
@@ -65,7 +61,7 @@ func drawRing(w io.Writer) error {
 	two, three := newHashRing("a", "b"), newHashRing("a", "b", "c")
 
 	var b strings.Builder
-	b.WriteString(ringHead)
+	svg.Begin(&b, 360, 560, "Consistent hashing: a new group takes over only the arcs before its marks", ringStyle)
 	two.draw(&b, 0, "Groups a and b, with two marks each", two)
 	three.draw(&b, 280, "Group c joins, and two keys move", two)
 	b.WriteString("</svg>\n")
