@@ -7,6 +7,7 @@ package stories
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -17,6 +18,7 @@ import (
 
 	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/internal/sys/gocmd"
 	"zeyrho/harness/internal/sys/stacktrace"
 	"zeyrho/harness/internal/sys/stall"
 )
@@ -55,12 +57,9 @@ func Build(ctx context.Context, root, step, path string, flags ...string) (Progr
 	if step != Sandbox04 {
 		dir = filepath.Join("steps", feature.Dir(step), "stories")
 	}
-	cmd := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", path)
-	cmd.Args = append(append(cmd.Args, flags...), "./"+dir)
-	cmd.Dir = root
-	cmd.Env = append([]string{"GOGC=400"}, cmd.Environ()...) // quicker; the user's own GOGC comes later, and wins
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return Program{}, cmp.Or[error](ctx.Err(), BuildError{step, string(out), err})
+	args := slices.Concat([]string{"test", "-c", "-vet=off", "-ldflags=-s -w", "-o", path}, flags, []string{"./" + dir})
+	if out, err := gocmd.In(root).Run(ctx, args...); err != nil {
+		return Program{}, cmp.Or[error](ctx.Err(), BuildError{step, out, errors.Unwrap(err)})
 	}
 	return Program{Path: path, Dir: filepath.Join(root, dir)}, nil
 }
