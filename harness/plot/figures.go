@@ -10,9 +10,9 @@ import (
 
 // figures holds the pictures that no story tells, by name.
 var figures = map[string]func(w io.Writer) error{
-	"05-unnoticed":        unnoticed().DrawTall,
-	"05-unnoticed-wide":   unnoticed().DrawWide,
-	"05-no-terms":         noTerms().DrawTall,
+	"05-unnoticed":        illustration("05-unnoticed.svg"),
+	"05-unnoticed-wide":   illustration("05-unnoticed-wide.svg"),
+	"05-no-terms":         illustration("05-no-terms.svg"),
 	"08-ring":             drawRing,
 	"02-points":           barsWithPoints().draw,
 	"02-history-1":        overlappingReads().draw,
@@ -23,7 +23,7 @@ var figures = map[string]func(w io.Writer) error{
 	"06-transfer":         illustration("06-transfer.svg"),
 }
 
-// illustration prints a picture that is drawn by hand, because it needs an axis of time.
+// illustration prints a picture that is drawn by hand, and claims no run.
 func illustration(name string) func(io.Writer) error {
 	return func(w io.Writer) error {
 		root, err := real.Root(".")

@@ -6,7 +6,7 @@
 package puzzle
 
 import (
-	"bytes"
+	"context"
 	"embed"
 	"encoding/json"
 	"fmt"
@@ -16,7 +16,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -25,6 +24,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"zeyrho/harness/internal/sys/gocmd"
 	"zeyrho/harness/zoo"
 )
 
@@ -188,13 +188,10 @@ func Play(root string) (played []Played, err error) {
 // runBoard runs the board on this machine, and decodes what it prints into result.
 func runBoard(root string, result any, args ...string) error {
 	return withBoard(root, func(dir string) error {
-		var said bytes.Buffer
-		run := exec.Command("go", append([]string{"run", "-buildvcs=false", "."}, args...)...)
-		run.Dir, run.Env, run.Stderr = dir, append(os.Environ(), "GOWORK=off"), &said
-		text, err := run.Output()
+		text, err := gocmd.In(dir, "GOWORK=off").Run(context.Background(), append([]string{"run", "-buildvcs=false", "."}, args...)...)
 		if err != nil {
-			return fmt.Errorf("play on %s: %w\n%s", Stage, err, &said)
+			return fmt.Errorf("play on %s: %w", Stage, err)
 		}
-		return json.Unmarshal(text, result)
+		return json.Unmarshal([]byte(text), result)
 	})
 }
