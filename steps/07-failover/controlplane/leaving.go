@@ -3,14 +3,14 @@ package controlplane
 import (
 	"slices"
 
+	"zeyrho/steps/07-failover/internal/leaving"
 	"zeyrho/steps/07-failover/members"
 )
 
 // electsLeaving reports whether s must lead, and would win, although its own log no longer names it
-// as a voter. Read members/leaving.go first: it has the reason. s is needed if another server still
-// counts on its vote and cannot get it.
+// as a voter. The rule is in package leaving, and the plane applies it to the servers' reports.
 //
-// During an upgrade, s may run a version that lacks members/leaving.go. It would count its own disk
+// During an upgrade, s may run a version that lacks that rule. It would count its own disk
 // and go on leading, so it is never named. The cluster waits until another voter returns or s is upgraded.
 func (p *Plane) electsLeaving(s *server, mayVote func(*server) bool) bool {
 	self := members.Voter{ID: s.id, Disk: s.Disk}
@@ -20,7 +20,7 @@ func (p *Plane) electsLeaving(s *server, mayVote func(*server) bool) bool {
 
 	needed := slices.ContainsFunc(p.servers, func(other *server) bool {
 		countsOnIt := slices.Contains(other.Voters, self)
-		return mayVote(other) && countsOnIt && other.Last.Before(s.Last)
+		return mayVote(other) && countsOnIt && leaving.Blocks(s.Last, other.Last)
 	})
 
 	votes := 0

@@ -30,6 +30,7 @@ import (
 	"time"
 
 	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/internal/leaving"
 	"zeyrho/steps/07-failover/members"
 )
 
@@ -56,7 +57,7 @@ type Election struct {
 
 	boundUntil time.Duration // lease.go: when any lease that this node granted before its start has run out
 	torn       []node.ID     // torn.go: the voters that may have lost entries which this node lacks
-	neededAt   time.Duration // leaving.go: when an election last had to wait for this node, which is not a voter
+	need       leaving.Need  // whether an election waits for this node, although it is not a voter
 	retired    bool          // handover.go: whether this node is about to be stopped
 	handover   handover
 	pace       pace
@@ -195,7 +196,7 @@ func (e *Election) becomeCandidate(request VoteRequest) {
 // mayLead reports whether this node is a voter or is still needed, and is not about to be stopped.
 func (e *Election) mayLead() bool {
 	isVoter := e.Members.Counts(e.Replica.Self, e.Replica.Disk)
-	stillNeeded := e.neededAt > e.leaderSeen
+	stillNeeded := e.need.Lasts(e.leaderSeen)
 	return !e.retired && (isVoter || stillNeeded)
 }
 
@@ -203,9 +204,7 @@ func (e *Election) mayLead() bool {
 // whether it has lost entries, so that the candidate knows how far to trust the vote: see torn.go.
 func (e *Election) answerVoteRequest(from node.ID, request VoteRequest) {
 	e.noticeLeader()
-	if e.blocksWhileLeaving(request) {
-		e.neededAt = e.Replica.Now
-	}
+	e.need.Notice(e.Replica, e.Members.All(), request.ClusterID, request.Last)
 
 	answer := e.requestVote(request)
 	answer.End = e.Replica.Log.Last()

@@ -8,6 +8,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/06-catchup/snapshot"
+	"zeyrho/steps/07-failover/internal/leaving"
 )
 
 // lately has two uses. A follower is alive if it was heard within this time. And a future voter
@@ -34,7 +35,7 @@ func (m *Members) Tick() {
 		return
 	}
 	if m.isLeaving() {
-		m.stepDownOnceRemoved()
+		leaving.StepDownOnceRemoved(m.Replication)
 		return
 	}
 
@@ -113,7 +114,7 @@ func (m *Members) Ready() error {
 	case !m.Replica.Leads:
 		return replication.NotLeader(m.Replication.Leader())
 	case m.isLeaving():
-		return errLeaving
+		return leaving.ErrLeaving
 	case len(m.unapplied) > 0:
 		return fmt.Errorf("%w: another change of the members is under way, at %d", ErrTooEarly, m.unapplied[0].index)
 	case !m.inOwnEpoch(m.Replica.Applied):

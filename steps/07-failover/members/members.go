@@ -31,6 +31,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/06-catchup/snapshot"
+	"zeyrho/steps/07-failover/internal/leaving"
 )
 
 // Members is the module. The code names the layer whenever it uses one: Replica is this node's term
@@ -39,7 +40,7 @@ import (
 // Invariants:
 //   - current is the result of the applied entries and of the changes in unapplied.
 //   - No change may begin before the previous one has been applied.
-//   - A leader is a voter, unless it leads only to commit its own removal: see leaving.go.
+//   - A leader is a voter, unless it leads only to commit its own removal: see package leaving.
 //   - No node is among the followers twice.
 type Members struct {
 	*catchup.Catchup
@@ -71,10 +72,23 @@ func New(c *catchup.Catchup, first []node.ID) *Members {
 	m := &Members{Catchup: c, first: first}
 	c.Replication.Counts = func(f *replication.Follower) bool { return has(m.Enough(), f.ID, f.Disk) }
 	c.Stored.Changed = func() { m.refreshedAt = 0 }
-	c.Replication.Hold = func(w replication.Write) bool { return m.refuseIfLeaving(w) || m.hold(w) }
+	c.Replication.Hold = m.intercept
 	m.refresh()
 	return m
 }
+
+// intercept reports whether it has kept a write from the log. A leaving leader refuses it, and a young
+// cluster holds it back.
+func (m *Members) intercept(w replication.Write) bool {
+	if m.isLeaving() {
+		m.refuse(w, leaving.ErrLeaving)
+		return true
+	}
+	return m.hold(w)
+}
+
+// isLeaving reports whether this node leads although it is not a voter.
+func (m *Members) isLeaving() bool { return leaving.Leads(m.Replica, m.All()) }
 
 // All returns the members. The caller must not modify the slice.
 func (m *Members) All() []snapshot.Member {
@@ -97,17 +111,17 @@ func (m *Members) refresh() {
 
 	// A node gets entries until its removal is applied, so it usually learns that it is out. Only
 	// its last change matters: it may have been added again, and its disk must not count twice.
-	var leaving []node.ID
+	var removed []node.ID
 	next := m.Stored.Members // as of Applied
 	for _, change := range m.unapplied {
 		next = change.Of(next)
-		leaving = slices.DeleteFunc(leaving, func(id node.ID) bool { return id == change.ID })
+		removed = slices.DeleteFunc(removed, func(id node.ID) bool { return id == change.ID })
 		if change.Gone && change.ID != m.Replica.Self {
-			leaving = append(leaving, change.ID)
+			removed = append(removed, change.ID)
 		}
 	}
 
-	m.announce(next, leaving)
+	m.announce(next, removed)
 	m.current = next
 	m.refreshedAt = m.Replica.Applied
 }
@@ -138,12 +152,12 @@ func (m *Members) scanLog() {
 
 // announce tells the rest of the node about the next members: where they are, who gets the log, and
 // how many disks a commit needs. It must be called while current still holds the previous members.
-func (m *Members) announce(next []snapshot.Member, leaving []node.ID) {
+func (m *Members) announce(next []snapshot.Member, removed []node.ID) {
 	if len(next) == 0 {
 		return // the log names no members yet, so the flags apply
 	}
 
-	followers := leaving
+	followers := removed
 	for _, member := range next {
 		if member.ID != m.Replica.Self {
 			followers = append(followers, member.ID)
@@ -156,10 +170,8 @@ func (m *Members) announce(next []snapshot.Member, leaving []node.ID) {
 	}
 
 	m.Replication.SetFollowers(followers)
-	m.Replication.Acks = len(commitVoters(next))/2 + 1
-	if m.leadsWithoutVote(next) {
-		m.Replication.Acks++ // replication always counts the leader's disk, and this one must not help
-	}
+	quorum := len(commitVoters(next))/2 + 1
+	m.Replication.Acks = leaving.Acks(m.Replica, next, quorum)
 }
 
 // find returns the current member with the given ID, and whether there is one.

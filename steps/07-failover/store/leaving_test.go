@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/07-failover/controlplane"
 )
 
-// These tests are about members/leaving.go, and the files of that name in election and controlplane.
+// These tests are about the rule in internal/leaving.
 
 // forBothFailovers runs test on four voters, once with elections and once with a control plane, which is n5.
 func forBothFailovers(t *testing.T, test func(*testing.T, *script.World)) {

@@ -1,0 +1,84 @@
+// Package leaving answers: who leads, if only a node that is being removed can?
+//
+// Say the voters are n1–n4, and n1 removes n4 and dies. Only n4 has stored that entry:
+//
+//	n2, n3  … 8     voters n1, n2, n3, n4
+//	n4      … 8 9   voters n1, n2, n3
+//
+// n2 and n3 need three votes of four, and n4 refuses them because its log is longer. So there is one
+// exception to the rule that a leader is a voter: a leaving node that blocks the others may lead, for
+// as long as it takes to commit its removal. (Ongaro's thesis, section 4.2.2.)
+//
+//  1. It tries only if it blocks another node: see Blocks. With elections it finds that out itself,
+//     and a Need remembers it. With a control plane, the plane does.
+//  2. It needs a quorum of the voters that its log names, n2 and n3. Neither its vote nor its disk
+//     counts: see Acks.
+//  3. It accepts no write and no change, and steps down once its log is committed.
+//
+// All this also holds for a voter that is being turned into a learner.
+package leaving
+
+import (
+	"slices"
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/06-catchup/snapshot"
+)
+
+// Blocks reports whether a leaving node, whose log ends at own, must refuse a candidate that still
+// counts on its vote, and whose log ends at candidate.
+func Blocks(own, candidate node.Position) bool { return candidate.Before(own) }
+
+// Need is a leaving node's proof that an election waits for it.
+//
+// Such a node seldom hears that its removal is committed, because the leader stops writing to it at
+// that moment. If it became a candidate whenever it heard no leader, every removed node would ask for
+// votes for ever.
+type Need struct {
+	shownAt time.Duration // when it last blocked a candidate; 0 if it never has
+}
+
+// Notice takes a request for this node's vote, from a candidate whose log belongs to the given cluster
+// and ends at last.
+func (n *Need) Notice(r *node.Replica, members []snapshot.Member, clusterID string, last node.Position) {
+	// A node with a new disk is not leaving. Its vote counts for no candidate, so it blocks none.
+	stays := slices.ContainsFunc(members, func(m snapshot.Member) bool { return m.ID == r.Self && m.Voter })
+	unsettled := r.Committed < r.Log.Last().Index && !r.Leads // a leader is about to settle it
+
+	if !stays && unsettled && clusterID == r.Log.ClusterID && Blocks(r.Log.Last(), last) {
+		n.shownAt = r.Now
+	}
+}
+
+// Lasts reports whether this node is still needed, given when it last knew of a leader.
+func (n *Need) Lasts(leaderSeen time.Duration) bool { return n.shownAt > leaderSeen }
+
+// Leads reports whether this node leads, and is not a voter among the given members. An empty list
+// belongs to a new cluster, whose leader is about to name itself.
+func Leads(r *node.Replica, members []snapshot.Member) bool {
+	isSelf := func(m snapshot.Member) bool { return m.ID == r.Self && m.Disk == r.Disk }
+	return r.Leads && len(members) > 0 && !slices.ContainsFunc(members, isSelf)
+}
+
+// Acks returns how many disks must have an entry, if the given number of voters must. Step 05 counts the
+// leader's disk among them, and a leader has every entry. So a leaving leader's disk comes on top.
+func Acks(r *node.Replica, members []snapshot.Member, voters int) int {
+	if Leads(r, members) {
+		return voters + 1
+	}
+	return voters
+}
+
+// ErrLeaving is a leaving leader's answer to every write and every change. It names no leader, so the
+// client tries the other nodes.
+const ErrLeaving = replication.NotLeader(0)
+
+// StepDownOnceRemoved ends a leaving node's reign when its no-op entry is committed, and with it the
+// removal. A quorum of the remaining voters then has the whole log, and can elect one of its own.
+func StepDownOnceRemoved(r *replication.Replication) {
+	if r.Log.At(r.Committed).Epoch == r.Epoch {
+		r.StepDown()
+	}
+}
