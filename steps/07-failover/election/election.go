@@ -196,7 +196,7 @@ func (e *Election) becomeCandidate(request VoteRequest) {
 // mayLead reports whether this node is a voter or is still needed, and is not about to be stopped.
 func (e *Election) mayLead() bool {
 	isVoter := e.Members.Counts(e.Replica.Self, e.Replica.Disk)
-	stillNeeded := e.need.Lasts(e.leaderSeen)
+	stillNeeded := e.need.Lasts(e.Replica.Now, e.leaderSeen, e.timeout)
 	return !e.retired && (isVoter || stillNeeded)
 }
 

@@ -99,6 +99,26 @@ func TestALeavingNodeDoesNotLeadUnlessItIsNeeded(t *testing.T) {
 	})
 }
 
+// n4 is needed for a moment. Then the others commit its removal without it, and never speak to it again.
+func TestARemovedNodeStopsAskingForVotes(t *testing.T) {
+	const asks = "n4 → n2: would you vote"
+	w := begin(t, "cluster nodes=4")
+	n4 := halfRemove(t, w)
+	play(t, w, "wait until n4 sends n2 VoteRequest")
+	require.Contains(t, w.Text.String(), asks)
+
+	play(t, w, "drop n4 n2 all", "drop n4 n3 all", "cut n4 n1", "cut n4 n2", "cut n4 n3", "start n1", "wait 5s", "settle")
+	leader := w.Leader()
+	require.NotNil(t, leader)
+	require.Greater(t, leader.Committed, n4.Log.Last().Index, "the removal is committed")
+
+	play(t, w, "heal", "wait 10s")
+	w.Text.Reset()
+	play(t, w, "wait 10s")
+	require.Less(t, n4.Committed, n4.Log.Last().Index, "n4 has not heard of that")
+	require.NotContains(t, w.Text.String(), asks)
+}
+
 func TestThePlaneNamesALeavingNodeOnlyOnceItIsUpgraded(t *testing.T) {
 	w := begin(t, "cluster nodes=4 mode=leases")
 	n4, plane := halfRemove(t, w), w.Members[4]

@@ -52,8 +52,17 @@ func (n *Need) Notice(r *node.Replica, members []snapshot.Member, clusterID stri
 	}
 }
 
-// Lasts reports whether this node is still needed, given when it last knew of a leader.
-func (n *Need) Lasts(leaderSeen time.Duration) bool { return n.shownAt > leaderSeen }
+// needTimeouts is how many election timeouts a need lasts. That is well beyond the longest wait for this
+// node's next candidacy.
+const needTimeouts = 10
+
+// Lasts reports whether this node is still needed, given when it last knew of a leader. The others may
+// have elected one without it, and it would never hear of that. But a candidate that is still blocked
+// keeps asking, so an old request proves nothing.
+func (n *Need) Lasts(now, leaderSeen, timeout time.Duration) bool {
+	isRecent := now-n.shownAt < needTimeouts*timeout
+	return isRecent && n.shownAt > leaderSeen
+}
 
 // Leads reports whether this node leads, and is not a voter among the given members. An empty list
 // belongs to a new cluster, whose leader is about to name itself.
