@@ -8,6 +8,7 @@ class Store {
         System.setProperty("sun.net.httpserver.nodelay", "true"); // otherwise each value takes 40 ms
         int port = Integer.parseInt(System.getenv("PORT"));
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+        // The server itself answers 400 to a request that it cannot read, such as GET /kv/100%.
         server.createContext("/", exchange -> { // getRequestURI() is /kv/seats
             byte[] value = exchange.getRequestBody().readAllBytes(); // the body of a PUT
             boolean get = exchange.getRequestMethod().equals("GET");

@@ -12,26 +12,38 @@ fn answer(method: &str, path: &str, headers: &[(String, String)], value: &[u8]) 
     }
 }
 
-/// Reads one request, answers it, and closes the connection.
-fn serve(mut conn: TcpStream) -> io::Result<()> {
-    let mut input = BufReader::new(conn.try_clone()?);
+/// Reports whether two hexadecimal digits follow each percent sign, which they don't in /kv/100%.
+fn is_well_escaped(path: &str) -> bool {
+    let is_byte = |digits: &str| digits.bytes().all(|digit| digit.is_ascii_hexdigit());
+    path.split('%').skip(1).all(|rest| rest.get(..2).is_some_and(is_byte))
+}
+
+/// Reads one request and returns its answer, or None if it cannot be read.
+fn read_and_answer(conn: &TcpStream) -> Option<Answer> {
+    let mut input = BufReader::new(conn);
     let (mut first, mut headers, mut length) = (String::new(), vec![], 0);
-    input.read_line(&mut first)?;
+    input.read_line(&mut first).ok()?;
     for line in input.by_ref().lines() {
-        let line = line?;
+        let line = line.ok()?;
         let Some((name, text)) = line.split_once(':') else { break };
         let (name, text) = (name.to_lowercase(), text.trim().to_string());
         if name == "content-length" {
-            length = text.parse().unwrap_or(0);
+            length = text.parse().ok()?;
         }
         headers.push((name, text)); // names are in lower case
     }
-    let mut value = vec![0; length];
-    input.read_exact(&mut value)?;
+    let mut value = vec![]; // it grows with what arrives, whatever the header claims
+    input.take(length).read_to_end(&mut value).ok()?;
 
     let mut words = first.split(' ');
-    let (method, path) = (words.next().unwrap_or(""), words.next().unwrap_or(""));
-    let (status, version, body) = answer(method, path, &headers, &value);
+    let (method, path) = (words.next()?, words.next()?);
+    let is_readable = value.len() as u64 == length && is_well_escaped(path);
+    is_readable.then(|| answer(method, path, &headers, &value))
+}
+
+/// Answers one request, and closes the connection.
+fn serve(mut conn: TcpStream) -> io::Result<()> {
+    let (status, version, body) = read_and_answer(&conn).unwrap_or((400, None, vec![]));
     write!(conn, "HTTP/1.1 {status} \r\nConnection: close\r\n")?;
     if let Some(version) = version {
         write!(conn, "ETag: \"{version}\"\r\n")?;

@@ -137,11 +137,33 @@ func TestScratchOverwritesNothing(t *testing.T) {
 	}
 }
 
+func TestScratchWritesEachStarterAndOverwritesNoneOfItsFiles(t *testing.T) {
+	for language, files := range map[string]map[string]string{
+		"javascript": {"store.js": "createServer", "start.sh": "\nexec node store.js\n"},
+		"java":       {"Store.java": "class Store", "start.sh": "\nexec java "},
+		"rust":       {"store.rs": "fn main", "Cargo.toml": "[package]", "start.sh": "cargo rustc"},
+	} {
+		mine := filepath.Join(t.TempDir(), "my store")
+		makeSucceeds(t, "scratch", "IN="+language, "MINE="+mine)
+		written := testdir.Files(t, mine)
+		assert.Len(t, written, len(files), language)
+		for name, part := range files {
+			assert.Contains(t, written[name], part)
+
+			taken := t.TempDir()
+			require.NoError(t, os.WriteFile(filepath.Join(taken, name), []byte("mine"), 0o644))
+			assert.Contains(t, makeFails(t, "scratch", "IN="+language, "MINE="+taken), "make scratch IN="+language+" MINE=../another")
+			assert.Equal(t, map[string]string{name: "mine"}, testdir.Files(t, taken))
+		}
+	}
+}
+
 func TestTheVerbsSayWhatToDo(t *testing.T) {
 	nowhere := filepath.Join(t.TempDir(), "nowhere")
 	for want, args := range map[string][]string{
 		"FROM=1 to FROM=8":               {"scratch", "FROM=9", "MINE=" + nowhere},
-		"IN=go or IN=python":             {"scratch", "IN=rust", "MINE=" + nowhere},
+		"IN=go or IN=python":             {"scratch", "IN=rust", "FROM=4", "MINE=" + nowhere},
+		"javascript, java or rust":       {"scratch", "IN=ruby", "MINE=" + nowhere},
 		"make scratch IN=python FROM=8":  {"scratch", "IN=python", "FROM=reads", "MINE=" + nowhere},
 		"is a file":                      {"scratch", "MINE=go.mod"},
 		"inside the course's repository": {"scratch", "MINE=.build/not/here"},

@@ -1,8 +1,8 @@
 #!/bin/sh
-# usage: [MINE=FOLDER] [FROM=N | FROM=PART | FROM=CHALLENGE | FROM=raft] scratch.sh [go | python]
+# usage: [MINE=FOLDER] [FROM=N | FROM=PART | FROM=CHALLENGE | FROM=raft] scratch.sh [go | python | javascript | java | rust]
 # Starts the reader's own store in a folder outside the repository: the given files, and a program that refuses
 # everything or, with FROM, our stage N, our answer to a part or a challenge, or everything around a Raft.
-# The last two exist only in Go. It never overwrites a file.
+# The last two exist only in Go, and the stages and parts only in Go and Python. It never overwrites a file.
 set -eu
 
 . "$(dirname "$0")/mine.sh"
@@ -15,8 +15,16 @@ answers=solutions/challenges # make handout leaves it out
 case ${1:-go} in
 go | Go) language=go extension=go clash=start.py in='' ;;
 python | Python) language=python extension=py clash=start.sh in=' IN=python' ;;
-*) die "There are no stages in '$1'. Type IN=go or IN=python, or leave IN out for Go." \
-	'For a starter in JavaScript, Java or Rust, see docs/from-scratch/index.md.' ;;
+javascript | JavaScript) language=javascript extension=js clash=start.sh in=' IN=javascript' ;;
+java | Java) language=java extension=java clash=start.sh in=' IN=java' ;;
+rust | Rust) language=rust extension=rs clash=start.sh in=' IN=rust' ;;
+*) die "There is no starter in '$1'. IN takes go, python, javascript, java or rust; leave it out for Go." \
+	'For any other language, see docs/from-scratch/index.md.' ;;
+esac
+
+case $language/$from in
+go/* | python/* | */0 | */00) ;;
+*) die "FROM=$from does not exist in $1. Type IN=go or IN=python, or begin before stage 01: make scratch$in$where" ;;
 esac
 
 need_go() { # the FROM to offer in its place
@@ -46,10 +54,14 @@ for file in "$mine"/*.go "$mine/go.mod" "$mine"/*."$extension" "$mine/$clash"; d
 			"Move that folder away, or name another: make scratch$in${FROM:+ FROM=$from} MINE=../another"
 	fi
 done
-if [ "$from" = raft ] && { [ -e "$mine/course" ] || [ -L "$mine/course" ]; }; then
-	die "There is already a $mine/course, and it is left as it is." \
-		"Move it away, or name another folder: make scratch FROM=raft MINE=../another"
-fi
+refuse_if_taken() { # NAME
+	if [ -e "$mine/$1" ] || [ -L "$mine/$1" ]; then
+		die "There is already a $mine/$1, and it is left as it is." \
+			"Move it away, or name another folder: make scratch$in${FROM:+ FROM=$from} MINE=../another"
+	fi
+}
+[ "$from" != raft ] || refuse_if_taken course
+[ "$language" != rust ] || refuse_if_taken Cargo.toml
 
 if ! mkdir -p "$mine" || [ ! -w "$mine" ]; then
 	die "You may not write to $mine. Name another folder: make scratch$in MINE=~/mine"
@@ -97,13 +109,36 @@ write_python() {
 	chmod u+w "$mine"/*.py "$mine/start.sh" # the clone may be read-only
 }
 
-if [ "$language" = go ]; then
+copy_starter() { # FILE, and its new name if it gets one
+	cat "exercises/your-own-store/$1" >"$mine/${2:-$1}" # cp would keep the mode of a read-only clone
+}
+
+case $language in
+go)
 	write_go
 	starter='go.mod, http.go and a main.go'
-else
+	;;
+python)
 	write_python
 	starter='server.py, main.py, start.sh and a start.py'
-fi
+	;;
+javascript)
+	copy_starter store.js
+	printf '%s\n' "# Starts the store. The judge runs this in the store's folder." 'exec node store.js' >"$mine/start.sh"
+	starter='start.sh and a store.js'
+	;;
+java)
+	copy_starter Store.java
+	copy_starter start-java.sh start.sh
+	starter='start.sh and a Store.java'
+	;;
+rust)
+	copy_starter store.rs
+	copy_starter Cargo.toml
+	copy_starter start-rust.sh start.sh
+	starter='Cargo.toml, start.sh and a store.rs'
+	;;
+esac
 
 case $from in
 0) echo "Your store begins in $mine, with $starter that refuses every request." ;;

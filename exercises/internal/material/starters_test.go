@@ -1,6 +1,7 @@
 package material
 
 import (
+	"bufio"
 	"fmt"
 	"net"
 	"net/http"
@@ -55,6 +56,27 @@ func TestTheStartersOfYourOwnStoreAnswerTheFirstRequest(t *testing.T) {
 			require.Eventually(t, func() bool { return ask("GET", "") != 0 }, time.Minute, 50*time.Millisecond)
 			require.Equal(t, http.StatusNotFound, ask("GET", ""))
 			require.Equal(t, http.StatusNotImplemented, ask("PUT", "40"), "what is not written yet must not look as if it were")
+
+			if file == "store.py" { // Python's unquote takes a stray percent sign for itself
+				return
+			}
+			for _, unreadable := range []string{"GET /kv/100% HTTP/1.1", "PUT /kv/seats HTTP/1.1\r\nContent-Length: many"} {
+				assert.Equal(t, http.StatusBadRequest, statusOfRaw(t, port, unreadable), unreadable)
+			}
+			assert.Equal(t, http.StatusNotFound, ask("GET", ""), "it must stay up")
 		})
 	}
+}
+
+// statusOfRaw sends a request that Go's client would refuse to write.
+func statusOfRaw(t *testing.T, port, beginning string) int {
+	conn, err := net.Dial("tcp", "127.0.0.1:"+port)
+	require.NoError(t, err)
+	defer conn.Close()
+	_, err = fmt.Fprint(conn, beginning, "\r\nHost: store\r\n\r\n")
+	require.NoError(t, err)
+	resp, err := http.ReadResponse(bufio.NewReader(conn), nil)
+	require.NoError(t, err)
+	defer resp.Body.Close()
+	return resp.StatusCode
 }
