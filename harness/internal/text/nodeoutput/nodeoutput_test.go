@@ -35,6 +35,8 @@ func TestTracebacksAreShortened(t *testing.T) {
 		python + "AttributeError: matchindex": "  File \"store.py\", line 7, in send\n    p.matchindex\nAttributeError: matchindex",
 		"http: panic serving 127.0.0.1:9: nil map\ngoroutine 7 [running]:\nnet/http.(*conn).serve.func1()\n\t/go/server.go:1 +0x1\n" +
 			"main.(*Node).send(0x1, {0x2})\n\t/mine/node.go:7 +0x2": "http: panic serving 127.0.0.1:9: nil map\nmain.(*Node).send\n\t/mine/node.go:7",
+		"Error: x\n    at open (node:fs:1:2)\n    at node:internal/a:3:4\n    at f (/node.js:7:3)": "Error: x\n    at f (/node.js:7:3)",
+
 		java: java, javascript: javascript, rust: rust,
 	} {
 		got, found := FirstTraceback(historyOf("listening\n" + output + "\nelected"))
@@ -66,6 +68,8 @@ func TestWhatOurFaultsCauseIsNoTraceback(t *testing.T) {
 		"Error: read ECONNRESET\n    at TCP.onStreamRead (node:internal/stream:2:2)",
 		"java.io.IOException: Broken pipe\n\tat Store.send(Store.java:7)",
 		"thread 'main' panicked at src/main.rs:7:5:\nOs { code: 32, kind: BrokenPipe }",
+		"TypeError: fetch failed\n    at rpc (/s.js:7:3) {\n  [cause]: SocketError: other side closed\n      at Socket.emit (node:events:5:3)",
+		"java.io.IOException: connection closed\n\tat Store.send(Store.java:7)\nCaused by: java.io.EOFException\n\tat Http.read(Http.java:9)",
 		"Error: no leader\n  at least not yet",
 	} {
 		_, found := FirstTraceback(historyOf(output))

@@ -51,6 +51,11 @@ var (
 	exceptionLine  = lazyregexp.New(`(Error|Exception)\b`) // JavaScript and Java, if a frame follows
 	stackFrameLine = lazyregexp.New(`^\s+at \S.*(\)|:\d+)( \{)?$`)
 
+	// nestedError matches the cause of another error, which belongs to that one's traceback, and
+	// nodeLibrary a frame that is Node's own.
+	nestedError = lazyregexp.New(`^(\s+\[cause\]|Caused by): `)
+	nodeLibrary = lazyregexp.New(`^\s+at (.* \(|async )?node:`)
+
 	// goFileLine matches the second line of a frame of Go, and goLibrary a function that is not the reader's.
 	goFileLine = lazyregexp.New(`^\t.*\.(go|s):\d+`)
 	goLibrary  = lazyregexp.New(`^(created by |panic\(|(runtime|internal|net|sync)[./])`)
@@ -106,7 +111,7 @@ func tracebackAtStart(lines []history.Event) (n int, cause string) {
 	case rustPanic.MatchString(first): // the message is on the next line
 		n = min(len(lines), 2)
 		return n, first + lines[n-1].Text
-	case exceptionLine.MatchString(first) && !stackFrameLine.MatchString(first):
+	case exceptionLine.MatchString(first) && !stackFrameLine.MatchString(first) && !nestedError.MatchString(first):
 		for n = 1; n < len(lines) && stackFrameLine.MatchString(lines[n].Text); n++ {
 		}
 		if n > 1 {
@@ -131,6 +136,9 @@ func shortenTraceback(events []history.Event) Traceback {
 	case goPanic.MatchString(lines[0]):
 		t.Lines = innermostOfGo(lines)
 	default:
+		if own := slices.DeleteFunc(slices.Clone(lines), nodeLibrary.MatchString); len(own) > 1 {
+			lines = own
+		}
 		t.Lines = lines[:min(len(lines), 4)]
 	}
 	return t
