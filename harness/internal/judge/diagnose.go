@@ -1,8 +1,10 @@
 package judge
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -10,6 +12,7 @@ import (
 	"zeyrho/harness/internal/judge/raft/rafttrace"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/text/nodeoutput"
@@ -45,16 +48,55 @@ func hintForCrash(f check.Finding, h history.History) string {
 // hintForServer returns the cause that the run of one server points to, whichever test was run, or "".
 func hintForServer(f check.Finding, h history.History) string {
 	switch {
+	case restartsOf(h) == nil && forgotSession(f, h):
+		return hintForgottenSession
+	case restartsOf(h) == nil: // all other hints speak of one
+		return ""
 	case f.Checker == cause.DurabilityChecker && wroteToFullDisk(h):
 		return guide.Unproven(hintTornWrite)
 	case forgotSession(f, h):
 		return hintForgottenSession + " " + hintReplaySessions
-	case f.Checker == cause.DurabilityChecker && hadFault(h):
+	case f.Checker == cause.DurabilityChecker:
 		return hintForDurability(f, h)
-	case f.Checker == cause.VersionsChecker && hadFault(h):
-		return guide.Unproven(hintVersionsGoOn)
+	case f.Checker == cause.VersionsChecker && spansRestart(f, h):
+		return guide.Unproven(hintVersionsGoOn + " " + hintReplayOrder)
 	}
 	return ""
+}
+
+// hintForReplay returns the hint for answers of one server that contradict each other across a restart, or "".
+func hintForReplay(f check.Finding, h history.History) string {
+	if f.Checker != cause.LinearizabilityChecker || !spansRestart(f, h) {
+		return ""
+	}
+	return "Your store was restarted between these requests. " + guide.Unproven(hintReplayOrder)
+}
+
+// restartsOf returns the instants at which the restarts of a single server began. A cluster has none.
+func restartsOf(h history.History) (began []int64) {
+	for _, e := range eventsOf(h, history.Sample) {
+		if e.Text == cases.StartSample && h.Header.Column != feature.YourNodes {
+			began = append(began, e.At-int64(e.Value*float64(time.Second)))
+		}
+	}
+	if len(began) < 2 {
+		return nil
+	}
+	return began[1:]
+}
+
+// spansRestart reports whether a single server was restarted between the operations that show f.
+func spansRestart(f check.Finding, h history.History) bool {
+	end := rafttrace.EndOf(h, f.Ops)
+	return slices.ContainsFunc(restartsOf(h), func(restart int64) bool {
+		precedes := func(op history.Op) bool { return op.Call < restart && slices.Contains(f.Ops, op.ID) }
+		return restart < end && slices.ContainsFunc(h.Ops, precedes)
+	})
+}
+
+// liesBetweenRestarts reports whether a server that was restarted has contradicted itself within one of its lives.
+func liesBetweenRestarts(f check.Finding, h history.History) bool {
+	return len(f.Ops) > 1 && restartsOf(h) != nil && !spansRestart(f, h)
 }
 
 // hintForEnding returns the cause of a failure that only the last restart has brought out, or "".
@@ -73,7 +115,7 @@ func hintForEnding(f check.Finding, h history.History) string {
 	case f.Cause == cause.RetryDiffers:
 		return hintKeepAnswers
 	}
-	return hintForServer(f, h)
+	return cmp.Or(hintForServer(f, h), hintForReplay(f, h))
 }
 
 // hintForCluster returns the cause of a wrong answer from a cluster, or "". An answer that was late, or

@@ -81,6 +81,7 @@ const (
 	hintReplicateSessions = "Every node must know the sessions, under the same names, so they must go through the log and into the snapshot."
 	hintReadBeforeReplay  = "The leader was restarted before the others and answered a read without them. It must keep its log on disk, and must not serve reads until it has applied every previously committed entry."
 	hintVersionsGoOn      = "After a restart, versions must continue from the highest ever handed out, which may be higher than any left in the map."
+	hintReplayOrder       = "A replay must give each write the version that it got the first time. So apply commands in the order of the log: hold the lock from appending a command until it is applied, and put no await between the two."
 	hintKeepAnswers       = "The same Idempotency-Key arrived before and after the restart. Each session's last answer must be persisted, even if it was a refusal."
 	hintLoadEverything    = "Check what a node reads when it starts: every entry of its log, whatever its size. After a restart, the snapshot stands in for the dropped entries, so load it first. It must hold everything: the keys, the version counter and the sessions."
 	hintTornWrite         = "A write was cut short, so a file may end with half an entry: a torn write. That entry was never acknowledged: skip it when you read the file, and truncate it before you append again. (If your language's write call can return after a partial write, check the count it returns.)"
@@ -100,53 +101,107 @@ func (t *options) hint(s stages.Test, f check.Finding, out rig.Outcome) string {
 }
 
 // genericHint is hint, with SYNC in place of the language's own word. It goes from the best evidence to
-// the weakest, and stops where the run shows no more.
+// the weakest, and stops where the run shows no more. So a source that decides on "" means: give no hint.
 func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) string {
-	h := out.History
+	e := evidence{options: t, test: s, finding: f, out: out, wrongData: slices.Contains(wrongDataCheckers, f.Checker)}
+	for _, source := range []func() (hint string, decides bool){e.fromDamage, e.fromWait, e.fromNamedCause, e.fromMoment} {
+		if hint, decides := source(); decides {
+			return hint
+		}
+	}
+	return e.fromTest()
+}
+
+// evidence is what a hint can rest on.
+type evidence struct {
+	options   *options
+	test      stages.Test
+	finding   check.Finding
+	out       rig.Outcome
+	wrongData bool // the finding is about what an answer said, and not about when it came
+}
+
+// fromDamage looks for what was seen to break: a process, a disk, a file, or a rule of Raft.
+func (e evidence) fromDamage() (hint string, decides bool) {
+	f, h := e.finding, e.out.History
 	if f.Checker == cause.CrashChecker && f.Cause != cause.NotEmpty {
-		return hintForCrash(f, h)
+		return hintForCrash(f, h), true
 	}
-
-	tb, traceback := nodeoutput.FirstTraceback(h)
-	byCause, named := causeHints[f.Cause]
-	wrong := slices.Contains(wrongDataCheckers, f.Checker)
-	switch {
-	case wrong && s.Hints.Unavoidable != "" && hadFault(h) && !endedBeforeFaults(f, h):
-		return s.Hints.Unavoidable
-	case (wrong || brokeRule(f) || f.Cause == cause.CrashPoint) && hintByLoss(f, h) != "":
-		return hintByLoss(f, h)
-	case brokeRule(f): // it names its own cause
-		return ""
-	case f.Cause == cause.Unavailable:
-		return t.hintForUnavailable(h)
-	case eventsOf(h, cause.LateUnknown) != nil && !wrong && !traceback && s.Kind != stages.Script && t.mayReplicate():
-		return cmp.Or(hintForStallAtFault(s, f, h), hintForLateUnknown(h))
-	case s.Kind == stages.Script && !named && (f.Checker == guide.ScriptChecker || !fixture.ReachedEnding(h)):
-		return scriptHint(h)
-	case named:
-		return byCause
-	case traceback && nodeoutput.Race.MatchesEndOf(tb.Error): // the race has given a wrong answer before the crash
-		return hintRace
-	case traceback: // better evidence than any guess
-		return ""
-	case endedBeforeFaults(f, h) && !forgotSession(f, h): // so it has nothing to do with what the test is about
-		return checkerHints[f.Checker]
-	case wrong && s.Hints.AppliedTwice != "" && hasViolation(out, cause.SessionsChecker) && !forgotSession(f, h):
-		return s.Hints.AppliedTwice
-	case fixture.ReachedEnding(h):
-		return hintForEnding(f, h)
-	case s.Hints.Challenge != "" && (wrong || f.Checker == cause.ChallengeChecker):
-		return guide.Unproven(s.Hints.Challenge)
+	metFault := hadFault(h) && !endedBeforeFaults(f, h)
+	if e.wrongData && metFault && e.test.Hints.Unavoidable != "" {
+		return e.test.Hints.Unavoidable, true
 	}
+	lossMayExplain := e.wrongData || brokeRule(f) || f.Cause == cause.CrashPoint
+	if byLoss := hintByLoss(f, h); lossMayExplain && byLoss != "" {
+		return byLoss, true
+	}
+	return "", brokeRule(f) // a rule names its own cause
+}
 
-	symptom := guide.Unproven(s.Hints.ByChecker[f.Checker])
+// fromWait looks at what the store answered while the judge waited for it in vain.
+func (e evidence) fromWait() (hint string, decides bool) {
+	f, h := e.finding, e.out.History
+	if f.Cause == cause.Unavailable {
+		return e.options.hintForUnavailable(h), true
+	}
+	_, hasTraceback := nodeoutput.FirstTraceback(h)
+	awaitedCommit := eventsOf(h, cause.LateUnknown) != nil && e.options.mayReplicate()
+	if awaitedCommit && !e.wrongData && !hasTraceback && e.test.Kind != stages.Script {
+		return cmp.Or(hintForStallAtFault(e.test, f, h), hintForLateUnknown(h)), true
+	}
+	return "", false
+}
+
+// fromNamedCause looks for a cause that the finding, a script or the store itself has named.
+func (e evidence) fromNamedCause() (hint string, decides bool) {
+	f, h := e.finding, e.out.History
+	if byCause, named := causeHints[f.Cause]; named {
+		return byCause, true
+	}
+	failedInStory := f.Checker == guide.ScriptChecker || !fixture.ReachedEnding(h)
+	if e.test.Kind == stages.Script && failedInStory {
+		return scriptHint(h), true
+	}
+	tb, hasTraceback := nodeoutput.FirstTraceback(h)
+	if hasTraceback && nodeoutput.Race.MatchesEndOf(tb.Error) { // the race has given a wrong answer before the crash
+		return hintRace, true
+	}
+	return "", hasTraceback // it is better evidence than any guess
+}
+
+// fromMoment looks at when the store failed: apart from the test's faults, at a retry, or in the ending.
+func (e evidence) fromMoment() (hint string, decides bool) {
+	f, h := e.finding, e.out.History
+	apartFromFaults := endedBeforeFaults(f, h) || e.wrongData && liesBetweenRestarts(f, h)
+	appliedTwice := e.wrongData && hasViolation(e.out, cause.SessionsChecker)
+	if !forgotSession(f, h) { // that has a hint of its own, whenever it shows
+		if apartFromFaults { // so it has nothing to do with what the test is about
+			return checkerHints[f.Checker], true
+		}
+		if appliedTwice && e.test.Hints.AppliedTwice != "" {
+			return e.test.Hints.AppliedTwice, true
+		}
+	}
+	if fixture.ReachedEnding(h) {
+		return hintForEnding(f, h), true
+	}
+	return "", false
+}
+
+// fromTest is the last resort: what usually turns this test and this checker red.
+func (e evidence) fromTest() string {
+	own, f, h := e.test.Hints, e.finding, e.out.History
+	if own.Challenge != "" && (e.wrongData || f.Checker == cause.ChallengeChecker) {
+		return guide.Unproven(own.Challenge)
+	}
+	symptom := guide.Unproven(own.ByChecker[f.Checker])
 	if h.Header.Column != feature.YourNodes {
-		return cmp.Or(hintForServer(f, h), symptom, checkerHints[f.Checker])
+		return cmp.Or(hintForServer(f, h), symptom, hintForReplay(f, h), checkerHints[f.Checker])
 	}
 	if forgotSession(f, h) {
-		return hintForgottenSession + " " + cmp.Or(guide.Unproven(s.Hints.WrongData), hintReplicateSessions)
+		return hintForgottenSession + " " + cmp.Or(guide.Unproven(own.WrongData), hintReplicateSessions)
 	}
-	return cmp.Or(symptom, t.hintForCluster(s.Hints, f, out))
+	return cmp.Or(symptom, e.options.hintForCluster(own, f, e.out))
 }
 
 // scriptHint returns the hint that a script has chosen, or "".

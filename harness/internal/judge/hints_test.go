@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
 )
 
@@ -66,7 +67,6 @@ func TestARaceIsNamedAlthoughAWrongAnswerCameBeforeItsCrash(t *testing.T) {
 
 func TestATestGetsItsOwnHints(t *testing.T) {
 	for _, c := range []struct{ test, checker, want string }{
-		{"kill", "versions", "the highest ever handed out"},
 		{"contention", "scan", "one atomic step"},
 		{"one-map", "counter", "Three nodes must act as one"},
 		{"leader-burns", "quorum", "must not wait for every follower"},
@@ -93,6 +93,25 @@ func TestATestGetsItsOwnHints(t *testing.T) {
 		assert.Regexp(t, "^$|does not show the cause", got, "this history holds no evidence")
 		assert.Equal(t, c.want == "", got == "", "%s, %s: %s", c.test, c.checker, got)
 	}
+}
+
+func TestAHintSpeaksOfARestartOnlyIfOneLayBetweenTheAnswers(t *testing.T) {
+	hintWithStartsAt := func(test, checker string, instants ...int64) string {
+		h := history.History{
+			Ops:    []history.Op{{ID: 1, Call: 10, Return: 11}, {ID: 2, Call: 20, Return: 21}},
+			Events: []history.Event{{Kind: history.Fault, At: 2}},
+		}
+		for _, at := range instants {
+			h.Events = append(h.Events, history.Event{Kind: history.Sample, Text: cases.StartSample, At: at})
+		}
+		f := check.Finding{Checker: checker, Verdict: check.Violation, Ops: []int{2, 1}}
+		return new(options).genericHint(testNamed(t, test), f, rig.Outcome{History: h})
+	}
+	assert.Contains(t, hintWithStartsAt("kill", "versions", 0, 15), "the highest ever handed out")
+	assert.Regexp(t, "restarted between.*order of the log", hintWithStartsAt("kill", "linearizability", 0, 15))
+	assert.Equal(t, checkerHints["versions"], hintWithStartsAt("lost-reply", "versions", 0))
+	assert.Equal(t, checkerHints["versions"], hintWithStartsAt("kill", "versions", 0, 5, 25))
+	assert.Empty(t, hintWithStartsAt("kill-restart", "linearizability", 0, 5, 25))
 }
 
 func TestAConflictIsExplainedOnlyIfItIsBlamed(t *testing.T) {

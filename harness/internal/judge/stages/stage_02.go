@@ -23,7 +23,8 @@ func stage02() Level {
 func contentionTest() Test {
 	return inMemory(fromCase(cases.Contention(), guide.Hints{
 		ByChecker: guide.ForCheckers(
-			"Two requests ran concurrently. Checking the condition, assigning a version and writing must be one atomic step, under one lock. Reads need that lock, too.",
+			"Two requests ran concurrently. Checking the condition, assigning a version and writing must be one atomic step. "+
+				"With threads, hold one lock throughout, for reads too. In JavaScript, put no await between the check and the write.",
 			cause.VersionsChecker, cause.ScanChecker, cause.LinearizabilityChecker, cause.CounterChecker,
 		),
 	}))
