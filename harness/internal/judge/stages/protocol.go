@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"zeyrho/harness/check"
@@ -22,7 +23,7 @@ import (
 )
 
 // probe is a request and a check of its answer. expectedIfWrong returns the right answer, or ""
-// if the actual one is right.
+// if the actual one is right. It must shorten what it quotes.
 type probe struct {
 	curl.Request
 	expectedIfWrong func(curl.Reply) string
@@ -43,13 +44,23 @@ func runProbes(r *rig.Run, checker string, probes func(*prober) []probe) (ok boo
 
 // runProbe asks q and reports whether the answer is right.
 func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
+	q.Request = g.fillIn(q.Request)
+	return checkAnswer(r, checker, q, r.CurlLeader(q.Request))
+}
+
+// fillIn replaces the placeholders in q with the versions and the session that g remembers.
+func (g *prober) fillIn(q curl.Request) curl.Request {
 	known := strings.NewReplacer(
 		"OLD", g.previousETag, "THEN", strings.Trim(g.previousETag, `"`),
 		"LAST", g.lastETag, "NOW", strings.Trim(g.lastETag, `"`),
 		"SESSION", g.session,
 	)
 	q.Header, q.Body = known.Replace(q.Header), known.Replace(q.Body)
-	a := r.CurlLeader(q.Request)
+	return q
+}
+
+// checkAnswer reports whether a is the right answer to q, and records it if it is not.
+func checkAnswer(r *rig.Run, checker string, q probe, a curl.Reply) bool {
 	wrong := "an answer"
 	if a.Err == nil {
 		wrong = q.expectedIfWrong(a)
@@ -57,7 +68,7 @@ func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
 	if wrong == "" {
 		return true
 	}
-	text := fmt.Sprintf("asked:      %s\nanswered:   %s\nexpected:   %s", q.Request, a, describe.Excerpt(wrong))
+	text := fmt.Sprintf("asked:      %s\nanswered:   %s\nexpected:   %s", q.Request, a, wrong)
 	answered := time.Now()
 	if a.Err != nil {
 		r.Sleep(200 * time.Millisecond) // it may be about to say why, or to exit
@@ -135,7 +146,7 @@ func because(reason string, expect func(curl.Reply) string) func(curl.Reply) str
 	}
 }
 
-var etag = regexp.MustCompile(`^"[1-9][0-9]*"$`)
+var etag = regexp.MustCompile(`^"[1-9][0-9]{0,19}"$`)
 
 // expectWritten expects a successful write with a higher version than the last.
 func (g *prober) expectWritten(a curl.Reply) string {
@@ -240,6 +251,33 @@ func (g *prober) sessionProbes() []probe {
 		{curl.Request{Method: "DELETE", Path: seats, Header: "Idempotency-Key: SESSION/4"}, g.expectWritten},
 		{curl.Request{Method: "DELETE", Path: seats, Header: "Idempotency-Key: SESSION/4"}, g.expectSameAnswer},
 	}
+}
+
+// runOverlappingRetries sends two copies of a numbered write at the same moment, and reports whether both got one answer.
+// Only chance decides whether they meet inside the store, so it tries several writes. They must leave the key seats behind.
+func (g *prober) runOverlappingRetries(r *rig.Run, checker string, write curl.Request, expectFirst, expectSame func(curl.Reply) string) bool {
+	const rounds = 10
+	const rule = "Two copies of this request were sent at the same moment. " +
+		"Nothing may come between checking Seq and saving the answer: hold the lock throughout, and put no await between them"
+	if !runProbe(r, checker, g, g.openSession()) {
+		return false
+	}
+	for seq := 1; seq <= rounds; seq++ {
+		write.Header = fmt.Sprintf("Idempotency-Key: %s/%d", g.session, seq)
+		var answers [2]curl.Reply
+		var copies sync.WaitGroup
+		for i := range answers {
+			copies.Go(func() { answers[i] = r.CurlLeader(write) })
+		}
+		copies.Wait()
+		r.ExitIfAborted()
+		for i, expect := range []func(curl.Reply) string{expectFirst, expectSame} {
+			if !checkAnswer(r, checker, probe{write, because(rule, expect)}, answers[i]) {
+				return false
+			}
+		}
+	}
+	return runProbe(r, checker, g, probe{curl.Request{Method: "DELETE", Path: "/kv/seats"}, g.expectWritten})
 }
 
 const sameRefusal = "A retry gets the first answer, even if its condition now holds"

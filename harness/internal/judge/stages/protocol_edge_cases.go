@@ -32,7 +32,7 @@ func (g *prober) edgeCaseProbes() (all []probe) {
 func (g *prober) itemProbes(key, value string) []probe {
 	path, initial := curl.KeyPath(key), string([]rune(key)[0])
 	rule := fmt.Sprintf("A key is any text, here %s, and a value is any bytes", describe.QuotedExcerpt(key))
-	written := fmt.Sprintf("The last PUT wrote the key %s, as %s", describe.QuotedExcerpt(key), path)
+	written := fmt.Sprintf("The last PUT wrote the key %s, as %s", describe.QuotedExcerpt(key), describe.Excerpt(path))
 	if strings.Contains(path, "+") {
 		written += ". In a path, + is a plus. Only in a query does it stand for a space"
 	}

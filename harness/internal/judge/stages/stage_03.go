@@ -1,7 +1,9 @@
 package stages
 
 import (
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
 )
@@ -18,5 +20,12 @@ func lostReplyTest() Test {
 			cause.LinearizabilityChecker, cause.CounterChecker, cause.SessionsChecker,
 		),
 	})
+	run := t.Run
+	t.Run = func(r *rig.Run) {
+		g, put := &prober{}, curl.Request{Method: "PUT", Path: "/kv/seats", Body: "36"}
+		if g.runOverlappingRetries(r, cause.NumbersChecker, put, g.expectWritten, g.expectSameAnswer) {
+			run(r)
+		}
+	}
 	return withProbesFirst(cause.NumbersChecker, inMemory(t), (*prober).sessionProbes)
 }

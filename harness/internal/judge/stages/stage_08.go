@@ -37,6 +37,10 @@ func transfersAtOnceTest() Test {
 	})
 	t.Checkers = workload.With([]check.Checker{check.Witness(cause.TxnChecker)}, t.Checkers...)
 	t.Run = func(r *rig.Run) {
+		g, txn := &prober{}, curl.Request{Method: "POST", Path: "/txn", Body: `{"put":{"seats":"36"}}`}
+		if !lacksEndpoint(r, "/sessions") && !g.runOverlappingRetries(r, cause.TxnsChecker, txn, g.expectCommitted, g.expectSameCommit) {
+			return
+		}
 		inviteWriteSkew(r)
 		var moved atomic.Bool
 		cases.Transfers(r, func(w *rig.Worker, from, to string, amount int) {

@@ -215,8 +215,18 @@ func (c *conversation) dispatch(from *peer, m raftwatch.Message) *raftwatch.Call
 
 // deliverToNode lets a dispatched request arrive, and passes the reply back.
 func (c *conversation) deliverToNode(watched *raftwatch.Call) raftwatch.Reply {
+	return c.beginDelivery(watched)()
+}
+
+// beginDelivery is like deliverToNode, but does not wait. So another request can arrive while the node works on this one.
+func (c *conversation) beginDelivery(watched *raftwatch.Call) (awaitReply func() raftwatch.Reply) {
 	watched.RecordDelivery()
-	r := c.post(watched.From, watched.Message)
+	awaitPost := c.beginPost(watched.From, watched.Message)
+	return func() raftwatch.Reply { return c.takeReply(watched, awaitPost()) }
+}
+
+// takeReply notes the node's reply to a request, and passes it back.
+func (c *conversation) takeReply(watched *raftwatch.Call, r raftwatch.Reply) raftwatch.Reply {
 	if !c.hasTerms() {
 		r.Term = 0
 	}
@@ -242,13 +252,26 @@ func (c *conversation) send(from *peer, m raftwatch.Message) raftwatch.Reply {
 
 // post sends m over the network and returns the reply. It ends the conversation if there is none.
 func (c *conversation) post(from int, m raftwatch.Message) raftwatch.Reply {
+	return c.beginPost(from, m)()
+}
+
+// beginPost is like post, but does not wait.
+func (c *conversation) beginPost(from int, m raftwatch.Message) (awaitReply func() raftwatch.Reply) {
 	request, filled := c.encodeRequest(from, m)
 	if c.mindsGuesses.Load() {
 		c.guessed.note(filled, true)
 	}
 	arrived := c.recordMessage(from, c.nodeID, c.describeRequest(m)+describeFields(filled))
-	status, body, err := c.postBody(m.Kind, request)
-	arrived()
+	awaitAnswer := c.beginPostBody(m.Kind, request)
+	return func() raftwatch.Reply {
+		status, body, err := awaitAnswer()
+		arrived()
+		return c.readReply(from, m, status, body, err)
+	}
+}
+
+// readReply returns the reply in the node's answer to m. It ends the conversation if there is none.
+func (c *conversation) readReply(from int, m raftwatch.Message, status int, body []byte, err error) raftwatch.Reply {
 	if errors.Is(err, context.DeadlineExceeded) {
 		c.failureUnrelated = true
 		c.endOnTimeout("does not reply to this " + string(m.Kind))
@@ -290,15 +313,30 @@ func (c *conversation) postRaw(from int, m raftwatch.Message) (status int, body 
 
 // postBody is like postRaw, for a request that has been written.
 func (c *conversation) postBody(kind raftwatch.Kind, request []byte) (status int, body []byte, err error) {
-	ctx, cancel := context.WithTimeout(c.ctx, maxWait)
-	defer cancel()
-	q := rpc(kind, request)
-	a := c.client.Send(ctx, q, c.nodes)
-	if errors.Is(a.Err, context.DeadlineExceeded) {
-		c.examineWith(q)
+	return c.beginPostBody(kind, request)()
+}
+
+// beginPostBody is like postBody, but does not wait.
+func (c *conversation) beginPostBody(kind raftwatch.Kind, request []byte) (await func() (status int, body []byte, err error)) {
+	q, addr := rpc(kind, request), c.nodes
+	answered := make(chan curl.Reply, 1)
+	c.tasks.Go(func() {
+		ctx, cancel := context.WithTimeout(c.ctx, maxWait)
+		defer cancel()
+		a := c.client.Send(ctx, q, addr)
+		if a.Err != nil {
+			a.Err = cmp.Or(ctx.Err(), a.Err)
+		}
+		answered <- a
+	})
+	return func() (int, []byte, error) {
+		a := <-answered
+		if errors.Is(a.Err, context.DeadlineExceeded) {
+			c.examineWith(q)
+		}
+		if a.Err != nil {
+			return 0, nil, a.Err
+		}
+		return a.StatusCode, []byte(a.Text), nil
 	}
-	if a.Err != nil {
-		return 0, nil, cmp.Or(ctx.Err(), a.Err)
-	}
-	return a.StatusCode, []byte(a.Text), nil
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 )
@@ -48,6 +49,40 @@ func appliesWaitingEntriesAgain(n *raft) {
 	})
 }
 
+// letOthersIn releases the lock for a while, as an await does.
+func (n *raft) letOthersIn(d time.Duration) {
+	<-n.lock
+	defer n.acquire()
+	wait(n.ctx, d)
+}
+
+// storesAfterAGap finds the entries that it lacks, lets others in, and only then passes them to write. A shorter
+// message takes longer, so that it comes last.
+func storesAfterAGap(write func(n *raft, missing []entry)) func(*raft) {
+	return func(n *raft) {
+		n.do.store = func(a appendArgs) {
+			if i := slices.IndexFunc(a.Entries, func(e entry) bool { return !n.has(e.Index, e.Term) }); i >= 0 {
+				n.letOthersIn(time.Millisecond / time.Duration(len(a.Entries)))
+				write(n, a.Entries[i:])
+			}
+		}
+	}
+}
+
+func TestAnOldReplyIsNotBlamedForACommitThatCameWithoutIt(t *testing.T) {
+	t.Parallel()
+	result := askOne(t, "a reply from an earlier term does not count", func(n *raft) {
+		n.do.lead = func() {
+			n.lead()
+			if n.term > 2*termJump { // it leads for the second time
+				n.followers[0].matchIndex = 3
+			}
+		}
+	})
+	assert.Equal(t, Skipped, result.Verdict)
+	assert.Contains(t, result.Observed, "forgets old acknowledgements")
+}
+
 func TestAVariantTurnsItsRulesLineRed(t *testing.T) {
 	t.Parallel()
 	results := askSome(t, Judge{Stage: 7}, commitsWithHalfOf(4), "one disk")
@@ -80,6 +115,28 @@ var variantMistakes = map[string][]mistake{
 				n.disk.log = n.disk.log[:last+1]
 			}
 		}},
+	},
+	"a message that comes twice counts once": {
+		{"it appends after a gap", "at once, and claims to have an entry 3", storesAfterAGap(func(n *raft, missing []entry) {
+			n.replaceFrom(n.lastIndex()+1, missing...)
+		})},
+		{"it truncates after a gap", "at once, and no longer has entry 2", storesAfterAGap(func(n *raft, missing []entry) {
+			n.replaceFrom(missing[0].Index, missing...)
+		})},
+	},
+	"a late snapshot takes nothing away": {
+		{"it installs after a gap", "was arriving, and no longer has it", func(n *raft) {
+			n.do.install = func(snapshot entry) {
+				n.letOthersIn(time.Millisecond)
+				n.install(snapshot)
+			}
+		}},
+	},
+	"one vote per term": {
+		{"it votes after a gap", "at once, and voted for both in term 100", voteIf(func(n *raft, a voteArgs) bool {
+			n.letOthersIn(time.Millisecond)
+			return n.isUpToDate(a)
+		})},
 	},
 	"the leader counts only what it has sent": {
 		{"the median is of text", "although no follower has that entry", commitIf(func(n *raft, index int) bool {

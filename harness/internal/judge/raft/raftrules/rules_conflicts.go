@@ -234,6 +234,14 @@ const oldAcknowledgement = "only two of five nodes have it: a third has acknowle
 func askIgnoresOldReply(c *conversation) {
 	old := c.copyToFirstPeer()
 	write := c.overwriteEntries()
+
+	// The old reply is not to blame for a commit that comes without it. Once the leader goes on from
+	// its new entry, it has counted the second node's acknowledgement.
+	c.happensWithin(initialWatchTime, func(m *call) bool {
+		return c.isFor(c.secondPeer(), m) && m.Prev.Term == c.term
+	})
+	c.skipUnlessPrerequisite(!c.nodeActivity.committed && !write.succeeded(), "a new leader that forgets old acknowledgements")
+
 	c.retryable = !old.isAwaited() // its next election may come sooner
 	c.skipUnlessApplicable(old.isAwaited(), "your node stops waiting for a reply before it can be elected again")
 	old.answer()

@@ -25,19 +25,20 @@ func askLeavesNoGaps(c *conversation) {
 }
 
 func askDuplicateCountsOnce(c *conversation) {
+	const sent = "was sent two entries, and then the same and a third"
 	c.beginNewTerm()
 	c.sendEntries(c.base, c.entry(2))
 	last := c.sendEntries(c.base, c.entry(3))
-	c.require(c.hasEntry(last), "was sent two entries, and then the same and a third, and lacks entry %d", last.Index)
-	c.require(!c.hasEntry(c.entry(4)), "was sent two entries, and then the same and a third, and claims to have an entry %d", last.Index+1)
+	c.require(c.hasEntry(last), "%s, and lacks entry %d", sent, last.Index)
+	c.require(!c.hasEntry(c.entry(4)), "%s, and claims to have an entry %d", sent, last.Index+1)
 	if c.replicates { // the pages have a follower take entries before they have a leader send any
-		c.requireEachEntryOnce(c.sendEntries(last, c.entry(4)))
+		c.requireEachEntryOnce(sent, c.sendEntries(last, c.entry(4)))
 	}
 }
 
 // requireEachEntryOnce makes the node lead, and show its log up to last to a follower that lacks it. A log that takes
-// its end from its last entry's Index can hold 1, 2, 1, 2, 3, and still answer every heartbeat rightly.
-func (c *conversation) requireEachEntryOnce(last raftwatch.Position) {
+// its end from its last entry's Index can hold 1, 2, 1, 2, 3, and still answer every heartbeat rightly. A complaint begins with sent.
+func (c *conversation) requireEachEntryOnce(sent string, last raftwatch.Position) {
 	c.makeLeader()
 	follower := c.secondPeer()
 	places := map[int]int{} // where each entry was sent, by its own Index
@@ -49,7 +50,7 @@ func (c *conversation) requireEachEntryOnce(last raftwatch.Position) {
 				continue
 			}
 			first, seen := places[index]
-			c.require(!seen || first == place, "was sent two entries, and then the same and a third, and has entry %d twice: as the leader, it sends that entry again in place of entry %d", index, place)
+			c.require(!seen || first == place, "%s, and has entry %d twice: as the leader, it sends that entry again in place of entry %d", sent, index, place)
 			places[index] = place
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 // Some mistakes show only with certain numbers. Half of the nodes is a quorum to a formula that is right for
 // three and five, and text sorts as numbers do until 9 becomes 10. Others show only while a node is behind with
-// its work. So some rules are asked again in those circumstances.
+// its work, or if a second message arrives between its check and its write. So some rules are asked again in those circumstances.
 
 // variant is a further conversation about a rule. It has no line of its own.
 type variant struct {
@@ -32,6 +32,11 @@ func fromNineToTen(script func(*conversation)) []variant {
 func whileEntriesWait(script func(*conversation)) []variant {
 	const advice = "Your node keeps this rule when it is idle. If it applies entries in the background, some may be waiting when a snapshot arrives. The snapshot includes them, so drop them."
 	return []variant{{" (while entries wait to be applied)", advice, 0, script}}
+}
+
+func atTheSameMoment(script func(*conversation)) []variant {
+	const advice = "Your node keeps this rule if messages come one at a time. Nothing may come between a handler's check and its write: hold the lock throughout, and put no await between them."
+	return []variant{{" (with two messages at once)", advice, 0, script}}
 }
 
 // as returns the rule that v asks.
@@ -150,4 +155,59 @@ func askSnapshotOvertakesEntries(c *conversation) {
 	after := c.readAsLeader(sampleKey).version
 	c.require(before == after, "heard that entry %d is committed, and at once got a snapshot up to entry %d. Then it had %q at version %d, but at version %d after a restart",
 		last.Index, snapshot.Last.Index, sampleKey, before, after)
+}
+
+// overlapRounds is how often two messages are sent at once. Only chance decides whether they meet inside the node.
+const overlapRounds = 10
+
+// beginAsLeader has the played leader send m, and does not wait for the reply.
+func (c *conversation) beginAsLeader(m raftwatch.Message) (awaitReply func() raftwatch.Reply) {
+	return c.beginDelivery(c.dispatch(c.leader, inTerm(c.term, m)))
+}
+
+// askOverlappingCopiesCountOnce sends an entry, and at the same moment that entry and the next. A node that finds it
+// missing both times appends it twice, or truncates its log after it has acknowledged the next.
+func askOverlappingCopiesCountOnce(c *conversation) {
+	const sent = "was sent the same entry in two messages at once"
+	c.beginNewTerm()
+	last := c.base
+	for round := range overlapRounds {
+		prev, first := last, c.entry(2*round+1)
+		last = c.entry(2*round + 2)
+		short, long := c.beginAsLeader(c.appendRequest(prev, first)), c.beginAsLeader(c.appendRequest(prev, last))
+		short()
+		if !long().Success { // its timer may have run out
+			c.sendEntries(prev, last)
+		}
+		c.require(c.hasEntry(last), "%s, and no longer has entry %d, which it acknowledged", sent, last.Index)
+		c.require(!c.hasEntry(c.entry(2*round+3)), "%s, and claims to have an entry %d", sent, last.Index+1)
+	}
+	if c.replicates {
+		c.requireEachEntryOnce(sent, last)
+	}
+}
+
+// askEntriesOvertakeSnapshot sends a snapshot that the node needs, and meanwhile the entries that make it needless.
+func askEntriesOvertakeSnapshot(c *conversation) {
+	snapshot := c.startBehindSnapshot()
+	prev := c.sendEntries(logStart, c.entry(-1))
+	beyond := c.entry(1)
+	installed := c.beginAsLeader(snapshot)
+	c.sendAsLeader(c.appendRequest(prev, snapshot.Last)) // this gives the snapshot a head start
+	acknowledged := c.sendAsLeader(c.appendRequest(snapshot.Last, beyond))
+	installed()
+	c.require(!acknowledged || c.hasEntry(beyond), "acknowledged entry %d while a snapshot up to entry %d was arriving, and no longer has it", beyond.Index, snapshot.Last.Index)
+}
+
+func askOneVoteForTwoAtOnce(c *conversation) {
+	ask := func(p *peer) func() raftwatch.Reply { return c.beginDelivery(c.dispatch(p, c.campaign(p, c.term))) }
+	for range overlapRounds {
+		c.beginElection()
+		c.askUntilHeard(func() raftwatch.Reply {
+			awaitFirst, awaitSecond := ask(c.firstPeer()), ask(c.secondPeer())
+			first, second := awaitFirst(), awaitSecond()
+			c.require(!first.Success || !second.Success, "was asked by two candidates at once, and voted for both in term %d", c.term)
+			return first
+		})
+	}
 }
