@@ -182,7 +182,27 @@ func hintForDurability(f check.Finding, h history.History) string {
 			return hintMangledValue
 		}
 	}
-	return guide.Unproven(withSizeHint(hintUnwritten, f, h))
+	usual := guide.Unproven(withSizeHint(hintUnwritten, f, h))
+	if readOtherVersion(h) {
+		return guide.Before("After the restart, a write had another version than its client was told. "+hintReplayOrder, usual)
+	}
+	return usual
+}
+
+// readOtherVersion reports whether a read gave a value another version than the only put of that value had got.
+func readOtherVersion(h history.History) bool {
+	puts := map[history.Item][]history.Op{}
+	for _, op := range h.Ops {
+		if op.Kind == history.Put {
+			item := history.Item{Key: op.Key, Value: op.Value}
+			puts[item] = append(puts[item], op)
+		}
+	}
+	isDone := func(op history.Op) bool { return op.Outcome == history.OK && op.Status == history.Done }
+	return slices.ContainsFunc(h.Ops, func(read history.Op) bool {
+		put := puts[history.Item{Key: read.Key, Value: read.Value}]
+		return read.Kind == history.Get && isDone(read) && len(put) == 1 && isDone(put[0]) && put[0].Version != read.Version
+	})
 }
 
 // readUnwrittenValue reports whether read returned a value that nobody has put.
