@@ -176,6 +176,8 @@ func hintForDurability(f check.Finding, h history.History) string {
 	for _, op := range h.Ops {
 		switch {
 		case !slices.Contains(f.Ops, op.ID):
+		case op.Kind == history.Delete && readOtherVersion(h): // a replay that lacks a delete renumbers the later writes, too
+			return guide.Unproven(hintLostDelete + " " + hintReplayOrder)
 		case op.Kind == history.Delete:
 			return guide.Unproven(hintLostDelete)
 		case readUnwrittenValue(op, h):

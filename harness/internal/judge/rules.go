@@ -33,10 +33,11 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 		return text + "\n" + stories + indent(steps)
 	}
 	saw, rule, _ := strings.Cut(v.finding.Reason, "\n")
+	rule, last, said := strings.Cut(rule, "\n")
 	var words []string
 	if tb, found := nodeoutput.FirstTraceback(v.History); found {
 		words = tb.Quote()
-	} else if _, last, said := strings.Cut(v.Said, "\n"); said {
+	} else if said {
 		words = append([]string{"Its last words:"}, strings.Split(last, "\n")...)
 	}
 	suspicion := plain.Wrap(j.suspect(test, v.finding, v.History).String(), wrapWidth)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -56,7 +57,12 @@ func runConversations(r *rig.Run, stage, piece int) {
 		if results[red].RestsOnClock {
 			code = cause.RuleOverdue
 		}
-		r.RecordObservation(history.Event{Node: raftrules.Name, Code: code}, false, "Your node %s.\n%s", results[red].Observed, results[red].Rule)
+		lines := []string{"Your node " + results[red].Observed + ".", results[red].Rule}
+		if shown.hasExited { // even an error that the judge has provoked matters, if it ended the node
+			_, lastWords := shown.LastWords()
+			lines = append(lines, lastWords...)
+		}
+		r.RecordObservation(history.Event{Node: raftrules.Name, Code: code}, false, "%s", strings.Join(lines, "\n"))
 	}
 	open := false
 	for i, one := range results {
