@@ -39,6 +39,11 @@ func TestAQuorumThatIsRightOnlyForOddClustersBreaksAWrittenRule(t *testing.T) {
 	assert.Contains(t, said, "✗ 05.5 one disk is not enough (in a cluster of two)")
 }
 
+func TestANodeThatEndsInAConversationIsQuoted(t *testing.T) {
+	said := runRules(t, cmdline.ExitViolation, 5, "a-lost-reply-ends-the-leader")
+	assert.Regexp(t, "Its last words: .*AppendEntries: connection reset", unwrapped(said))
+}
+
 // evidenceCases are stores that would pass a rule if it were enough that nothing bad happens.
 var evidenceCases = []struct {
 	store, pattern string
