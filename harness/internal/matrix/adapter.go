@@ -160,4 +160,7 @@ func (a *adapter) Slack() time.Duration        { return 0 }
 func (a *adapter) AfterKill(*rig.Server, bool) {}
 func (a *adapter) AfterRun()                   {}
 
-func (a *adapter) CleanUp([]check.Finding) { os.RemoveAll(a.run.Dir) }
+func (a *adapter) CleanUp([]check.Finding) string {
+	os.RemoveAll(a.run.Dir)
+	return ""
+}

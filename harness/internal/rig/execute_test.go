@@ -31,9 +31,9 @@ func (a setUpOnly) Open() {
 	}
 }
 
-func (setUpOnly) AfterRun()               {}
-func (setUpOnly) EventKind(error) string  { return history.Trouble }
-func (setUpOnly) CleanUp([]check.Finding) {}
+func (setUpOnly) AfterRun()                      {}
+func (setUpOnly) EventKind(error) string         { return history.Trouble }
+func (setUpOnly) CleanUp([]check.Finding) string { return "" }
 
 // unstartedJob returns a job whose run has its clusters and their links, but no process.
 func unstartedJob(t *testing.T, groups topology.Topology, run func(*Run)) Job {

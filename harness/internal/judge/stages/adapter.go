@@ -27,6 +27,7 @@ type adapter struct {
 	powerFails bool             // the ending has begun
 	files      fileWatch        // zero unless the test has a single server
 	hangs      hangWatch
+	lastWords  string // from the latest node that ended by itself
 }
 
 func adapterOf(r *rig.Run) *adapter { return rig.AdapterOf[*adapter](r) }
@@ -120,13 +121,18 @@ func (a *adapter) AfterRun() {
 	for _, s := range a.hangs.servers() {
 		a.noteSnapshot(cause.SnapshotAtEnd, s.name, s.dir)
 	}
+	for _, p := range a.run.Processes() {
+		if p.Ended() && !p.Asked() && !isClient(p) {
+			a.lastWords = lastWords(p)
+		}
+	}
 }
 
 // CleanUp keeps the store's files and its output, unless the run passed.
-func (a *adapter) CleanUp(findings []check.Finding) {
+func (a *adapter) CleanUp(findings []check.Finding) (said string) {
 	if check.All(findings).Verdict == check.Pass {
 		os.RemoveAll(a.run.Dir)
-		return
+		return ""
 	}
 	starts := map[string]int{}
 	for _, p := range a.run.Processes() {
@@ -136,4 +142,5 @@ func (a *adapter) CleanUp(findings []check.Finding) {
 			os.WriteFile(filepath.Join(a.run.Dir, name), []byte(p.Stdout()+p.Stderr()), 0o644)
 		}
 	}
+	return a.lastWords
 }
