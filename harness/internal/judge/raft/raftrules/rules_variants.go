@@ -193,7 +193,10 @@ func askEntriesOvertakeSnapshot(c *conversation) {
 	prev := c.sendEntries(logStart, c.entry(-1))
 	beyond := c.entry(1)
 	installed := c.beginAsLeader(snapshot)
-	c.sendAsLeader(c.appendRequest(prev, snapshot.Last)) // this gives the snapshot a head start
+	for range 2 { // a head start, in which the node finds that it needs the snapshot
+		c.hasEntry(prev)
+	}
+	c.sendAsLeader(c.appendRequest(prev, snapshot.Last))
 	acknowledged := c.sendAsLeader(c.appendRequest(snapshot.Last, beyond))
 	installed()
 	c.require(!acknowledged || c.hasEntry(beyond), "acknowledged entry %d while a snapshot up to entry %d was arriving, and no longer has it", beyond.Index, snapshot.Last.Index)
