@@ -57,12 +57,7 @@ func runConversations(r *rig.Run, stage, piece int) {
 		if results[red].RestsOnClock {
 			code = cause.RuleOverdue
 		}
-		lines := []string{"Your node " + results[red].Observed + ".", results[red].Rule}
-		if shown.hasExited { // even an error that the judge has provoked matters, if it ended the node
-			_, lastWords := shown.LastWords()
-			lines = append(lines, lastWords...)
-		}
-		r.RecordObservation(history.Event{Node: raftrules.Name, Code: code}, false, "%s", strings.Join(lines, "\n"))
+		r.RecordObservation(history.Event{Node: raftrules.Name, Code: code}, false, "%s", describeBrokenRule(results[red], shown))
 	}
 	open := false
 	for i, one := range results {
@@ -92,4 +87,14 @@ func runConversations(r *rig.Run, stage, piece int) {
 	if red < 0 && !open {
 		r.Expect(raftrules.Name, true, "no rule was broken")
 	}
+}
+
+// describeBrokenRule returns a line for what the node did, one for the rule, and its last words if it has ended.
+func describeBrokenRule(result raftrules.Result, node *loneNode) string {
+	lines := []string{"Your node " + result.Observed + ".", result.Rule}
+	if node.hasExited { // then even an error that the judge has provoked matters
+		_, lastWords := node.LastWords()
+		lines = append(lines, lastWords...)
+	}
+	return strings.Join(lines, "\n")
 }

@@ -127,7 +127,7 @@ var variantMistakes = map[string][]mistake{
 	"a late snapshot takes nothing away": {
 		{"it installs after a gap", "was arriving, and no longer has it", func(n *raft) {
 			n.do.install = func(snapshot entry) {
-				n.letOthersIn(time.Millisecond)
+				n.letOthersIn(10 * latency) // four round trips take eight
 				n.install(snapshot)
 			}
 		}},
