@@ -178,6 +178,7 @@ func solution(e exercise.Exercise) error {
 }
 
 func leave(e exercise.Exercise) error {
+	isGone := vanished(e) != ""
 	home, err := putAside(e.ID)
 	if err != nil {
 		return err
@@ -186,6 +187,9 @@ func leave(e exercise.Exercise) error {
 		return err
 	}
 	fmt.Printf("No exercise is open now. %s takes you back to your work.\n", opener(e.ID))
+	if isGone {
+		fmt.Println("Your latest changes had been undone. We kept a copy, and that command says how to get it back.")
+	}
 	return nil
 }
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"zeyrho/harness/exercise"
@@ -29,18 +31,21 @@ func vanished(e exercise.Exercise) (note string) {
 	if err != nil || o.begun == "" {
 		return ""
 	}
+	var offered []string
 	for _, path := range answerPaths(e, o) {
-		saved := lastCopy(e, path)
-		if saved == "" || strings.Contains(note, saved) {
-			continue
+		for _, saved := range copiesOf(e, path) { // in a hunt, the latest may have only a lab's edit
+			files := slices.DeleteFunc(goneSince(saved, cmp.Or(e.Package, path)), func(file string) bool { return slices.Contains(offered, file) })
+			if len(files) == 0 {
+				continue
+			}
+			offered = append(offered, files...)
+			when, _ := sh(`git log -1 --format=%cr "$1"`, saved)
+			note += fmt.Sprintf("\nYour latest changes to %s are gone, but we saved them %s. If you want them back:\n  git restore --source=%s -- %s\n",
+				filepath.Base(files[0]), when, saved, strings.Join(files, " "))
 		}
-		files := goneSince(saved, cmp.Or(e.Package, path))
-		if len(files) == 0 {
-			continue
-		}
-		when, _ := sh(`git log -1 --format=%cr "$1"`, saved)
-		note += fmt.Sprintf("\nYour latest changes are gone, but we saved them %s. If you want them back:\n  git restore --source=%s -- %s\n",
-			when, saved, strings.Join(files, " "))
+	}
+	if note != "" {
+		note += fmt.Sprintf("If that was a lab's edit, look for your own work in the earlier copies:  git log -p saved/%s\n", e.ID)
 	}
 	return note
 }
@@ -54,17 +59,18 @@ func answerPaths(e exercise.Exercise, o origin) []string {
 	return lines(names)
 }
 
-// lastCopy returns the latest copy that has changes to path, if path has none now. A copy is outdated once she has
+// copiesOf returns the copies that have changes to path, the latest first, if path has none now.
+// A copy is outdated once she has
 // committed a change to path, or has begun afresh.
-func lastCopy(e exercise.Exercise, path string) string {
+func copiesOf(e exercise.Exercise, path string) []string {
 	saved, _ := sh(`changes() { git diff --name-only --no-renames --diff-filter=d "$@"; }
 		test -z "$(changes HEAD -- "$2")"
 		git log --format="%h %s" --grep="^seen on " "refs/saved/$1" -- | while read -r saved _ _ head; do
 			git merge-base --is-ancestor "$head" HEAD
 			git diff --quiet "$head" HEAD -- "$2"
-			if test -n "$(changes "$head" "$saved" -- "$2")"; then echo "$saved"; break; fi
+			if test -n "$(changes "$head" "$saved" -- "$2")"; then echo "$saved"; fi
 		done`, e.ID, path)
-	return saved
+	return lines(saved)
 }
 
 // goneSince returns the files below folder that have changes in a copy, and none now.

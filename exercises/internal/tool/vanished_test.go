@@ -78,7 +78,7 @@ func TestACopyIsOfferedOnlyIfTheWorkIsGone(t *testing.T) {
 	d.run("git", "restore", "steps")
 	assert.Regexp(t, "(?s)✓ Solved.*"+getItBack, d.do("try"))
 
-	d.do("leave")
+	assert.Contains(t, d.do("leave"), "We kept a copy")
 	d.run("git", "branch", "-m", "exercise/1.1", "mine")
 	assert.NotContains(t, d.do("1.1"), getItBack, "she has begun afresh")
 }
@@ -93,8 +93,13 @@ func TestARepairInAHuntComesBack(t *testing.T) {
 	assert.Empty(t, vanished(hunt))
 
 	d.run("git", "restore", "steps")
-	d.obey(vanished(hunt), getItBack)
+	d.write(rule, withoutRule) // the next lab's edit is saved too, and later
+	keepCopy()
+	d.run("git", "restore", "steps")
+	_, hers, _ := strings.Cut(vanished(hunt), "changes to greet.go")
+	d.obey(hers, getItBack)
 	assert.Equal(t, answer, contents(t, greet))
+	assert.Equal(t, withRule, contents(t, rule))
 }
 
 func TestACopyThatCannotBeKeptIsReportedAndStopsNothing(t *testing.T) {
