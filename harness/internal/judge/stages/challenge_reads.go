@@ -82,6 +82,7 @@ func costOfReads(c *rig.Cluster) (cost readCost) {
 		}
 		began := time.Now()
 		answer := r.Send(rig.OpTimeout, curl.Request{Method: http.MethodGet, Path: path}, leader.Addr)
+		r.ExitIfAborted() // a request that the run's end has cut short says nothing about the store
 		took = append(took, time.Since(began))
 		if !answer.OK() && currentTerm(c) == term {
 			recordUnserved(r, began, "nothing is broken, but the leader answered GET %s with %s", path, answer)
