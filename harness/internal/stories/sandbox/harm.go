@@ -61,6 +61,9 @@ func (n *Narrator) watchRead(in replication.Read, key string) replication.Read {
 	in.Reply = func(s replication.Shown) {
 		reply(s)
 		n.ledger.Found(r, it, s.Err)
+		if s.Err == nil && in.Level == replication.Session && s.At.Index < in.Seen.Index {
+			n.hurt("A read from the past: it is answered from entry %d, but its client has seen entry %d.", s.At.Index, in.Seen.Index)
+		}
 	}
 	return in
 }

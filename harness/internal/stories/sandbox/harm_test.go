@@ -15,6 +15,8 @@ import (
 	"zeyrho/harness/lab/script"
 	"zeyrho/harness/lab/script/cluster05"
 	"zeyrho/harness/lab/script/cluster07"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
 )
 
 // harms is an audience that keeps only the lines with a ✗.
@@ -78,5 +80,19 @@ func TestTheSameMovesHurtAClientOfStep05WhoseOperatorPromotesAnyNode(t *testing.
 	assert.NotContains(t, strings.Join(all, "\n"), "no order of the requests", "each ✗ must name what it contradicts")
 	for _, kind := range []string{"A write is lost", "A stale read", "Conflicting writes"} {
 		assert.Contains(t, strings.Join(all, "\n"), kind)
+	}
+}
+
+func TestASessionReadFromBeforeWhatItsClientHasSeenIsHarm(t *testing.T) {
+	for answeredFrom, want := range map[uint64]int{1: 1, 2: 0} {
+		w := cluster05.Begin(script.Line{Words: []string{"cluster"}})
+		var n sandbox.Narrator
+		var harm harms
+		n.Follow(w, &harm)
+		n.Begin("Alice", "read")
+		read := replication.Read{Level: replication.Session, Seen: node.Position{Index: 2}, Reply: func(replication.Shown) {}}
+		watched := n.Watch(script.Line{Words: []string{"read", "n2", "seat"}}, w.Members[1], read).(replication.Read)
+		watched.Reply(replication.Shown{At: node.Position{Index: answeredFrom}})
+		assert.Len(t, harm, want)
 	}
 }

@@ -47,7 +47,7 @@ func TestTheSandboxOfStep05(t *testing.T) {
 		"heal":                           `^  nothing changes that you can see\n$`,
 		"cut n1 n2; cut n1 n3":           `leads, cut off\n`,
 		"kill n2; undo":                  `^undone: kill n2\n.*\n.*\n    n2  term 1  \[t1 config\]\n`,
-		"elect n2":                       `^error: "elect" is not a move.*\nTry put, get, net, deliver, drop, wait, cut, heal, kill, start, promote, or help\n$`,
+		"elect n2":                       `^error: "elect" is not a move.*\nTry put, get, net, deliver, drop, wait, cut, heal, kill, power-loss, start,\npromote, or help\n$`,
 		"Bob: kill n1":                   `^error: a client cannot "kill". Try put, get, or help\n$`,
 		"put k v; deliver; why":          `(?s)^    n2 runs receiveAppend, .*n2 runs appendEntries, .*For more, .* advanceCommitIndex`,
 		"kill n2; why":                   `^  none of the step's main functions has run`,

@@ -137,6 +137,7 @@ func (s *session) save(name string) error {
 		return err
 	}
 	fmt.Fprintf(s.out, "Saved as %s.\n%s\nTo run it:\n  go test ./%s -v -run Scripts/%s\n", cmdline.Near(file), verdict, cmdline.Near(s.program.Dir), name)
+	fmt.Fprintln(s.out, "Commit it or delete it before you begin an exercise.")
 	return nil
 }
 
