@@ -142,8 +142,9 @@ func newTransplant(e exercise.Exercise, base string) (t transplant, err error) {
 // isAsked reports whether the student's version of name replaces ours. If she has none, ours is removed: it must never
 // stand in for hers. A long exercise also leaves her free to change whatever its files had.
 func (t transplant) isAsked(name string) bool {
-	file := t.base.fileOf[name]
-	wasInHerFile := t.isLong && t.starter.files[file] != t.ours.files[file]
+	file, wasOurs := t.base.fileOf[name]
+	isGone := wasOurs && t.ours.files[file] == "" // it may have held helpers of our answer then
+	wasInHerFile := t.isLong && (t.starter.files[file] != t.ours.files[file] || isGone)
 	isStillGiven := t.ours.texts[name] != "" && !differ(t.theirs, t.base, name)
 	return differ(t.ours, t.starter, name) || wasInHerFile && !isStillGiven
 }
