@@ -11,7 +11,7 @@ import (
 type following struct {
 	matched       uint64 // this log is known to match the leader's up to this index
 	leaderHas     uint64 // the leader's last index
-	catchUpTarget uint64 // the leader's last index when this node first heard from it
+	catchUpTarget uint64 // the leader's last index when the two met, or 0: see torn.go
 	leaderCommit  uint64 // the highest index that the leader has reported as committed
 }
 
@@ -77,9 +77,7 @@ func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
 
 // noteLeader records that the leader has been heard from, and how far it has got.
 func (r *Replication) noteLeader(m Append) {
-	if r.heard == 0 {
-		r.catchUpTarget = m.Last
-	}
+	r.noteCatchUpTarget(m)
 	r.heard = r.Env.Now()
 	r.foreign = 0
 	r.leaderHas = max(r.leaderHas, m.Last)

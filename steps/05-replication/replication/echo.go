@@ -1,0 +1,36 @@
+package replication
+
+import "zeyrho/steps/05-replication/node"
+
+// A message may have been meant for an earlier process, even one with another disk. Say a heartbeat
+// with Last = 2 is delayed, while n2 acknowledges entries 3 to 5 and is then wiped. If n2 believed
+// that heartbeat, it would think that it had caught up at entry 2: see torn.go.
+//
+// So each Ack has the number of its process, and each Append repeats the number that the leader last
+// heard. A process that finds its own there knows that the message was sent after it had started.
+
+// noProcess is the Echo to a node that has not named its process. It differs from 0, which comes
+// from a leader that repeats no numbers.
+const noProcess = 1
+
+// processNumber tells a process that starts now from the earlier ones of its node: they had another
+// disk, or started at another time. It is neither 0 nor noProcess.
+func processNumber(r *node.Replica) uint64 {
+	return (r.Disk + uint64(r.Now)) | 1<<63
+}
+
+// withEcho returns body, with its Echo filled in if it is an Append.
+func (r *Replication) withEcho(to node.ID, body any) any {
+	m, isAppend := body.(Append)
+	if !isAppend {
+		return body
+	}
+	m.Echo = max(r.processes[to], noProcess)
+	return m
+}
+
+// mayPredateProcess reports whether m may have been sent before this process started. A leader of an
+// older release does not say, and must be believed: otherwise a torn log would never become whole.
+func (r *Replication) mayPredateProcess(m Append) bool {
+	return m.Echo != 0 && m.Echo != r.process
+}

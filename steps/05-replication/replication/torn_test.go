@@ -1,0 +1,87 @@
+package replication_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+)
+
+// A message may have been meant for an earlier process. The end of the log that it names says nothing
+// about what that process went on to acknowledge.
+func TestALateHeartbeatDoesNotMakeATornLogWhole(t *testing.T) {
+	for name, harm := range map[string]func(*testing.T, *script.World, *script.Member, *script.Memory){
+		"new disk": func(_ *testing.T, w *script.World, m *script.Member, _ *script.Memory) {
+			w.Stop(m, script.Kept)
+			m.Disk = script.NewMemory()
+		},
+		"restored disk": func(t *testing.T, w *script.World, m *script.Member, backup *script.Memory) {
+			w.Stop(m, script.Kept)
+			require.NoError(t, backup.Remove("epoch"))
+			m.Disk = backup
+		},
+		"damaged log": func(t *testing.T, w *script.World, m *script.Member, _ *script.Memory) {
+			require.NoError(t, w.Do(script.Line{Words: []string{"rot", m.ID.String()}}))
+			w.Stop(m, script.Kept)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := started(t, 3, 2)
+			n1, n2 := w.Members[0], w.Members[1]
+			backup := n2.Disk.After(script.Kept)
+			late := nextHeartbeat(t, w)
+			w.Cuts = [][2]node.ID{{1, 3}}
+			w.Turn(n1, script.Fill(3, 1)...)
+			w.Settle()
+			require.EqualValues(t, 5, n1.Committed)
+
+			harm(t, w, n2, backup)
+			require.NoError(t, w.Start(n2, false))
+			require.True(t, n2.Torn)
+			n1.Replication.Batch = 1
+			w.Arrive(late)
+			for n2.Log.Last().Index < 5 {
+				require.True(t, n2.Torn, "it has %d of the 5 entries that it once acknowledged", n2.Log.Last().Index)
+				w.Arrive(late) // it may also come twice
+				answerAll(w)
+				w.Arrive(nextHeartbeat(t, w))
+			}
+
+			w.Settle()
+			require.False(t, n2.Torn)
+		})
+	}
+}
+
+// answerAll delivers what n2 has sent to n1.
+func answerAll(w *script.World) {
+	for {
+		m, ok := w.Take(2, 1, false)
+		if !ok {
+			return
+		}
+		w.Arrive(m)
+	}
+}
+
+// A leader of an older release repeats no number. Its followers must become whole all the same.
+func TestATornLogBecomesWholeUnderALeaderWithoutEcho(t *testing.T) {
+	w := started(t, 2, 2)
+	n2 := w.Members[1]
+	backup := n2.Disk.After(script.Kept)
+	require.NoError(t, backup.Remove("epoch"))
+	w.Stop(n2, script.Kept)
+	n2.Disk = backup
+	require.NoError(t, w.Start(n2, false))
+	require.True(t, n2.Torn)
+
+	m := nextHeartbeat(t, w)
+	heartbeat := m.Body.(replication.Append)
+	heartbeat.Echo = 0
+	m.Body = heartbeat
+	w.Arrive(m)
+	require.False(t, n2.Torn)
+}
