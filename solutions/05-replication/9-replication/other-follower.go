@@ -13,7 +13,7 @@ import (
 // following is what a node remembers about the leader of its term.
 type following struct {
 	said  Append // the highest Last and Committed that the leader has sent
-	began uint64 // the leader's last index when this node first heard from it
+	began uint64 // the leader's last index when it met this process, or 0
 	same  uint64 // the two logs agree up to this index
 }
 
@@ -22,7 +22,7 @@ func (r *Replication) receiveAppend(m Append) Ack {
 	if r.Leads || m.Epoch < r.Epoch {
 		return r.Ack(m.Sent, false, node.Position{})
 	}
-	if r.heard == 0 {
+	if r.began == 0 && !r.mayPredateProcess(m) {
 		r.began = m.Last
 	}
 	r.heard, r.foreign = r.Env.Now(), 0
@@ -37,7 +37,7 @@ func (r *Replication) receiveAppend(m Append) Ack {
 		}
 	}
 	r.same = max(r.same, at.Index)
-	r.Torn = r.Torn && r.same < r.began
+	r.Torn = r.Torn && (r.began == 0 || r.same < r.began)
 	r.Commit(min(m.Committed, at.Index))
 	return r.Ack(m.Sent, true, at)
 }
