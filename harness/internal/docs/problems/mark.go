@@ -104,7 +104,7 @@ func (c chapter) markAnswer(i int, t task, texts []string) markedAnswer {
 	case err != nil:
 		return markedAnswer{verdict: unreadable, advice: err.Error()}
 	case misses != nil:
-		page, heading := c.page, c.problems[i].section
+		page, heading := c.lessonOf(c.problems[i])
 		return markedAnswer{verdict: wrong, advice: fmt.Sprintf("%s. Read on from %q in docs/%s", strings.Join(misses, "; "), heading, page)}
 	}
 	return markedAnswer{verdict: right}

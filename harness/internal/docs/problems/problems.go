@@ -25,10 +25,18 @@ type chapter struct {
 // problem is a kind of task.
 type problem struct {
 	title   string
-	section string // the heading that teaches it
+	section string // the heading that teaches it, after PAGE# if that is not in the chapter
 
 	// draw returns a task, and reports whether it is worth setting. A task that a wrong rule solves too is not.
 	draw func(*rand.Rand) (task, bool)
+}
+
+// lessonOf returns where one of the chapter's problems is taught.
+func (c chapter) lessonOf(p problem) (page, heading string) {
+	if page, heading, isElsewhere := strings.Cut(p.section, "#"); isElsewhere {
+		return page, heading
+	}
+	return c.page, p.section
 }
 
 // task is a problem with its numbers filled in.
@@ -42,7 +50,7 @@ func chapters() []chapter {
 		{"1", "01-map.md", [3]problem{
 			{"Replay a log", "Conditions", replayLog},
 			{"Lose the right updates", "What breaks", loseUpdates},
-			{"Page through a changing list", "Pages and cursors", pageThroughList},
+			{"Page through a changing list", "01-more.md#Pages and cursors", pageThroughList},
 		}},
 		{"2", "02-concurrency.md", [3]problem{
 			{"Place the dots", "Linearizability", placeDots},

@@ -89,7 +89,8 @@ func TestEachChapterNamesItsProblemsAndTeachesThem(t *testing.T) {
 		assert.True(t, strings.Contains(page, "make problems-"+c.name+" "), "%s lacks the command", c.page)
 		for _, p := range c.problems {
 			assert.True(t, strings.Contains(page, "**"+p.title+".**"), "%s lacks %q", c.page, p.title)
-			assert.True(t, strings.Contains(page, "# "+p.section+"\n"), "%s has no heading %q", c.page, p.section)
+			lesson, heading := c.lessonOf(p)
+			assert.True(t, strings.Contains(testdir.Text(t, "../../../../docs/"+lesson), "# "+heading+"\n"), "%s has no heading %q", lesson, heading)
 		}
 	}
 }
