@@ -9,7 +9,13 @@ import "zeyrho/steps/05-replication/node"
 // So each Ack has the number of its process, and each Append repeats the number that the leader last
 // heard. A process that finds its own there knows that the message was sent after it had started.
 
-// noProcess is the Echo to a node that has not named its process. It differs from 0, which comes
+// These types carry the two numbers. A message embeds them, so that they are sent without being exported.
+type (
+	process struct{ Disk uint64 } // the number of the disk, plus the time at which the process started
+	echo    struct{ Last uint64 } // the last such number that the leader has heard
+)
+
+// noProcess is the echo to a node that has not named its process. It differs from 0, which comes
 // from a leader that repeats no numbers.
 const noProcess = 1
 
@@ -19,18 +25,18 @@ func processNumber(r *node.Replica) uint64 {
 	return (r.Disk + uint64(r.Now)) | 1<<63
 }
 
-// withEcho returns body, with its Echo filled in if it is an Append.
+// withEcho returns body, with its echo filled in if it is an Append.
 func (r *Replication) withEcho(to node.ID, body any) any {
 	m, isAppend := body.(Append)
 	if !isAppend {
 		return body
 	}
-	m.Echo = max(r.processes[to], noProcess)
+	m.echo.Last = max(r.processes[to], noProcess)
 	return m
 }
 
 // mayPredateProcess reports whether m may have been sent before this process started. A leader of an
 // older release does not say, and must be believed: otherwise a torn log would never become whole.
 func (r *Replication) mayPredateProcess(m Append) bool {
-	return m.Echo != 0 && m.Echo != r.process
+	return m.echo.Last != 0 && m.echo.Last != r.process
 }

@@ -22,7 +22,8 @@ type Append struct {
 	Last      uint64        // the leader's last index
 	Sent      time.Duration // the time on the leader's clock; the Ack repeats it
 	Entries   []node.Entry
-	Echo      uint64 `json:",omitempty"` // the Process in the follower's latest Ack: see echo.go
+
+	echo `json:"Echo,omitzero"` // which of the follower's processes the leader last heard: see echo.go
 }
 
 // Ack is a follower's reply to an Append.
@@ -37,7 +38,8 @@ type Ack struct {
 	Last      node.Position // the end of the follower's log
 	Differs   bool          // whether the leader has given one of its positions to a second record
 	Lease     time.Duration `json:",omitempty"` // step 07: how long after Sent the leader may rely on this answer
-	Process   uint64        `json:",omitempty"` // the number of the follower's process: see echo.go
+
+	process `json:"Process,omitzero"` // which of the follower's processes replies: see echo.go
 }
 
 // Kinds lists this package's message types.

@@ -79,9 +79,8 @@ func TestATornLogBecomesWholeUnderALeaderWithoutEcho(t *testing.T) {
 	require.True(t, n2.Torn)
 
 	m := nextHeartbeat(t, w)
-	heartbeat := m.Body.(replication.Append)
-	heartbeat.Echo = 0
-	m.Body = heartbeat
+	a := m.Body.(replication.Append)
+	m.Body = replication.Append{Epoch: a.Epoch, ClusterID: a.ClusterID, Prev: a.Prev, PrevSum: a.PrevSum, Committed: a.Committed, Last: a.Last, Sent: a.Sent}
 	w.Arrive(m)
 	require.False(t, n2.Torn)
 }
