@@ -35,6 +35,10 @@ func watch(e exercise.Exercise) error {
 			before = now
 			keepCopy()
 			base, err := baseOf(e.ID)
+			if id, _ := openExercise(); id != e.ID { // another terminal has just left it, so base means nothing
+				before = "left"
+				continue
+			}
 			if err != nil {
 				return err
 			}
