@@ -77,8 +77,8 @@ func TestAFaultThatIsDrawnAfterTheHealingIsLeftOut(t *testing.T) {
 	}
 }
 
-func TestPlansOfAnEarlierReleaseCanBeRead(t *testing.T) {
-	files, err := filepath.Glob("testdata/plans/*.plan.json")
+func TestEveryExamplePlanCanBeRead(t *testing.T) {
+	files, err := filepath.Glob("../../docs/runs/*.plan.json")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {
