@@ -83,6 +83,18 @@ func TestACopyIsOfferedOnlyIfTheWorkIsGone(t *testing.T) {
 	assert.NotContains(t, d.do("1.1"), getItBack, "she has begun afresh")
 }
 
+// Students' clones keep such copies, so their form must stay readable.
+func TestACopyInTheStoredFormComesBack(t *testing.T) {
+	d, _ := newLabDesk(t)
+	d.do("1.1")
+	d.write(greet, unfinished)
+	d.run("sh", "-ec", `git add steps; head=$(git rev-parse HEAD)
+		git update-ref refs/saved/1.1 "$(git -c user.name=a -c user.email=a@b commit-tree -p "$head" -m "seen on $head" "$(git write-tree)")"
+		git checkout HEAD steps`)
+	d.obey(d.refuses("try", "not yet"), getItBack)
+	assert.Equal(t, unfinished, contents(t, greet))
+}
+
 func TestARepairInAHuntComesBack(t *testing.T) {
 	d, answer := newLabDesk(t)
 	hunt := exercise.Exercise{ID: "hunt-1.1", Bug: &zoo.Bug{Edits: []zoo.Edit{{In: "greet.Word", Old: "hello", New: "hi"}}}}
