@@ -181,6 +181,19 @@ func TestALinkCarriesMovesButSolvesNothing(t *testing.T) {
 	r.Await(r.find(".differs"))
 }
 
+// Readers keep their links, and their browsers keep their marks.
+func TestASavedLinkAndASavedMarkStillWork(t *testing.T) {
+	const link = "#puzzle=up-to-date&moves=cut+n3%2CAlice%3A+put+seat+Alice+if+absent+at+n1%2Cdeliver+n1+n2+AppendEntries" +
+		"%2Cdeliver+n2+n1+reply+to+AppendEntries%2Ckill+n1%2Cheal+n3%2Ctimeout+n3%2Cdeliver&rule=back"
+	r := open(t, 1280)
+	r.Value(`localStorage.setItem("zeyrho-puzzle-up-to-date", "solved")`)
+	r.Open(r.page + link)
+	r.goTo("up-to-date")
+	r.Await(`!` + r.find(".quiet"))
+	assert.Contains(t, r.text(".differs"), "no vote")
+	assert.Contains(t, r.Text("ol"), "Elect the wrong node ✓")
+}
+
 func TestADamagedOrHugeLinkIsRefusedAsText(t *testing.T) {
 	const markup = `<img src=x onerror="document.title='hurt'">`
 	r := open(t, 390)

@@ -37,7 +37,7 @@ func run(out, sources string) error {
 	fmt.Println("The puzzles are in", out, "- one file, which needs only a browser.")
 	if opens {
 		if err := cmdline.Browse(context.Background(), out); err != nil { // the page is there all the same
-			fmt.Println(err)
+			fmt.Println("No browser could be started, so open that file yourself.")
 		}
 	}
 	return nil
