@@ -1,6 +1,7 @@
 package real
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,10 +51,7 @@ func (p *Process) StopHolding(ctx context.Context, path string, tries int) (bool
 		if holds && !p.Ended() {
 			return true, nil
 		}
-		if err2 := p.Continue(); err == nil {
-			err = err2
-		}
-		if err != nil {
+		if err := cmp.Or(err, p.Continue()); err != nil {
 			return false, fmt.Errorf("stop %s while it holds %s: %w", p.Name, path, err)
 		}
 		time.Sleep(time.Duration(try%16) * 50 * time.Microsecond) // vary the wait, to stay out of step with the process

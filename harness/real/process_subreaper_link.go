@@ -64,7 +64,7 @@ func closeAll(files ...*os.File) {
 }
 
 // exit returns how the first process ended. The subreaper must have ended; if it did so without a
-// report, exit returns keepers, its own exit.
+// report, exit returns subreapers, its own exit.
 func (k *subreaperLink) exit(subreapers Exit) Exit {
 	defer closeAll(k.lifeline, k.reports)
 	var status syscall.WaitStatus

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -109,17 +108,14 @@ func listeners(tree []member, port int) (pids map[int]bool, complete bool) {
 
 // listeningAddrs returns where each pid in tree listens. complete is as for listeners.
 func listeningAddrs(tree []member) (addrs map[int][]netip.AddrPort, complete bool) {
-	sockets := listeningSockets()
+	listening := listeningSockets()
 	addrs = map[int][]netip.AddrPort{}
 	complete = unix.Access("/proc/net/tcp", unix.R_OK) == nil
 	for _, m := range tree {
-		dir := fmt.Sprintf("/proc/%d/fd", m.pid)
-		files, err := os.ReadDir(dir)
-		complete = complete && !os.IsPermission(err)
-		for _, file := range files {
-			target, err := os.Readlink(filepath.Join(dir, file.Name()))
-			complete = complete && !os.IsPermission(err)
-			if addr, listens := sockets[target]; listens {
+		sockets, isHidden := m.sockets()
+		complete = complete && !isHidden
+		for inode := range sockets {
+			if addr, listens := listening[inode]; listens {
 				addrs[m.pid] = append(addrs[m.pid], addr)
 			}
 		}
@@ -127,14 +123,14 @@ func listeningAddrs(tree []member) (addrs map[int][]netip.AddrPort, complete boo
 	return addrs, complete
 }
 
-// listeningSockets returns the addresses of the sockets that listen, by their names in /proc/PID/fd.
+// listeningSockets returns the addresses of the sockets that listen, by inode.
 func listeningSockets() map[string]netip.AddrPort {
 	// 0: 0100007F:1B9E 00000000:0000 0A 00000000:00000000 00:00000000 00000000 1000 0 9978487 …
 	const address, state, inode, listening = 1, 3, 9, "0A"
 	sockets := map[string]netip.AddrPort{}
 	for _, f := range readRows("/proc/net/tcp", "/proc/net/tcp6") {
 		if len(f) > inode && f[state] == listening {
-			sockets["socket:["+f[inode]+"]"] = parseSocketAddr(f[address])
+			sockets[f[inode]] = parseSocketAddr(f[address])
 		}
 	}
 	return sockets

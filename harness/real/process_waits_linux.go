@@ -39,7 +39,7 @@ func (m member) awaitsFileLock() bool {
 
 // isConnected reports whether m has a connection, by TCP or by a Unix socket, or is making one.
 func (m member) isConnected(exceptPorts []int) bool {
-	sockets := m.sockets()
+	sockets, _ := m.sockets()
 	isExcepted := func(addr string) bool { return slices.Contains(exceptPorts, int(parseSocketAddr(addr).Port())) }
 
 	const local, remote, state, tcpInode, established, synSent = 1, 2, 3, 9, "01", "02"
@@ -62,17 +62,19 @@ func (m member) isConnected(exceptPorts []int) bool {
 	})
 }
 
-// sockets returns the descriptors of m's sockets, by inode.
-func (m member) sockets() map[string]int {
+// sockets returns the descriptors of m's sockets, by inode. It reports whether the system hides any of m's files.
+func (m member) sockets() (_ map[string]int, isHidden bool) {
 	sockets, dir := map[string]int{}, fmt.Sprintf("/proc/%d/fd/", m.pid)
-	files, _ := os.ReadDir(dir)
+	files, err := os.ReadDir(dir)
+	isHidden = os.IsPermission(err)
 	for _, file := range files {
-		target, _ := os.Readlink(dir + file.Name())
+		target, err := os.Readlink(dir + file.Name())
+		isHidden = isHidden || os.IsPermission(err)
 		if inode, ok := strings.CutPrefix(target, "socket:["); ok {
 			sockets[strings.TrimSuffix(inode, "]")], _ = strconv.Atoi(file.Name())
 		}
 	}
-	return sockets
+	return sockets, isHidden
 }
 
 // isSocketPair reports whether it is certain that the other end of a Unix socket has no name, and so is no daemon.

@@ -68,11 +68,11 @@ func (w *World) Proxy(backend string) (*Proxy, error) {
 	// A link that is cut does not listen. Without a reservation, another run could get its port, and its messages.
 	var reserved context.Context
 	reserved, p.release = context.WithCancel(context.Background())
-	err := w.own(func() (_ closer, err error) {
+	err := w.own(p, func() (err error) {
 		if p.addr, err = ports.Reserve(reserved); err != nil {
-			return nil, err
+			return err
 		}
-		return p, p.listen(p.addr)
+		return p.listen()
 	})
 	if err != nil {
 		p.release()
@@ -82,8 +82,8 @@ func (w *World) Proxy(backend string) (*Proxy, error) {
 }
 
 // listen is called with mu held, or before p is shared.
-func (p *Proxy) listen(addr string) error {
-	l, err := net.Listen("tcp", addr)
+func (p *Proxy) listen() error {
+	l, err := net.Listen("tcp", p.addr)
 	if err != nil {
 		return err
 	}
@@ -171,7 +171,7 @@ func (p *Proxy) Pass() error {
 	if p.closed || p.listener != nil {
 		return nil
 	}
-	if err := p.listen(p.addr); err != nil {
+	if err := p.listen(); err != nil {
 		return fmt.Errorf("restore a link that was cut: %w", err)
 	}
 	return nil
@@ -215,7 +215,14 @@ func (p *Proxy) Forget() (gone int) {
 // accepted and stay open, but nothing arrives until Pass. With one direction, this is how a one-way
 // cut looks over TCP.
 func (p *Proxy) Freeze(directions ...Direction) {
-	p.each(directions, func(w *way) { w.frozen = true })
+	if len(directions) == 0 {
+		directions = []Direction{ToServer, ToClient}
+	}
+	p.change(func() {
+		for _, d := range directions {
+			p.ways[d].frozen = true
+		}
+	})
 }
 
 // Blocked reports whether the link is cut, or frozen in a direction.
@@ -227,23 +234,23 @@ func (p *Proxy) Blocked() bool {
 
 // Delay delays every byte in direction d by the given time.
 func (p *Proxy) Delay(d Direction, by time.Duration) {
-	p.each([]Direction{d}, func(w *way) { w.delay = by })
+	p.change(func() { p.ways[d].delay = by })
 }
 
 // Trickle limits direction d to the given bytes per second. Zero means no limit.
 func (p *Proxy) Trickle(d Direction, bytes int) {
-	p.each([]Direction{d}, func(w *way) { w.rate = bytes })
+	p.change(func() { p.ways[d].rate = bytes })
 }
 
 // Flip flips one bit in every n-th byte of each connection in direction d. Zero means none.
 func (p *Proxy) Flip(d Direction, n int) {
-	p.each([]Direction{d}, func(w *way) { w.flip = n })
+	p.change(func() { p.ways[d].flip = n })
 }
 
 // BreakAfter delivers n more bytes in direction d, then breaks the connection that carried the last
 // of them: a message is cut short. This happens once. Zero calls it off.
 func (p *Proxy) BreakAfter(d Direction, n int) {
-	p.each([]Direction{d}, func(w *way) { w.fuse = n })
+	p.change(func() { p.ways[d].fuse = n })
 }
 
 // Counts returns what has happened so far.
@@ -287,17 +294,6 @@ func (p *Proxy) pass(d Direction, b []byte, before int) (rest []byte, breaks boo
 	return b, breaks
 }
 
-func (p *Proxy) each(directions []Direction, do func(*way)) {
-	if len(directions) == 0 {
-		directions = []Direction{ToServer, ToClient}
-	}
-	p.change(func() {
-		for _, d := range directions {
-			do(&p.ways[d])
-		}
-	})
-}
-
 // DropReply loses the next n replies. The proxy waits for each reply, so the server has done the
 // work. Then it throws the reply away and breaks the connection with a reset. If methods are given
 // ("PUT", "DELETE"), replies to other requests pass and do not count. An n of zero calls it off.
@@ -326,9 +322,7 @@ func (p *Proxy) Close() {
 }
 
 func (p *Proxy) kill() {
-	p.mu.Lock()
-	p.closed = true
-	p.mu.Unlock()
+	p.change(func() { p.closed = true })
 	p.Cut()
 }
 

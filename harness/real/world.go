@@ -67,23 +67,18 @@ func (w *World) starter() {
 	}
 }
 
-// own runs start in the starter's thread and adds the result to the world.
-func (w *World) own(start func() (closer, error)) error {
+// own runs start in the starter's thread. If that succeeds, it adds thing to the world.
+func (w *World) own(thing closer, start func() error) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.closed {
 		return ErrClosed
 	}
-	var made closer
-	var err error
-	done := make(chan struct{})
-	w.starts <- func() {
-		made, err = start()
-		close(done)
-	}
-	<-done
+	started := make(chan error)
+	w.starts <- func() { started <- start() }
+	err := <-started
 	if err == nil {
-		w.things = append(w.things, made)
+		w.things = append(w.things, thing)
 	}
 	return err
 }
