@@ -20,11 +20,14 @@ import (
 var errOtherArchitecture = errors.New("the program was built for another architecture than the harness")
 
 // inspectCall notes what a call is about to do, and returns the response. The error says why
-// it could not look into the caller.
-func (s *Supply) inspectCall(c call) (how response, err error) {
+// it could not look into the caller. release is for recordCall.
+func (s *Supply) inspectCall(c call, release func(response)) (how response, err error) {
 	if c.arch != arch {
 		s.noteError(errOtherArchitecture)
 		return carriedOut, nil
+	}
+	if s.recorder != nil {
+		return s.recordCall(c, release)
 	}
 	s.callReturned(c.thread)
 

@@ -15,14 +15,10 @@ import (
 	"zeyrho/harness/internal/sys/procfs"
 )
 
-// recordCall is inspectCall for a supply that records. If it holds the call, it calls release, at once or
+// recordCall is the rest of inspectCall for a supply that records. If it holds the call, it calls release, at once or
 // later. A sync of a part of a file counts for the whole file.
 func (s *Supply) recordCall(c call, release func(response)) (how response, err error) {
 	r := s.recorder
-	if c.arch != arch {
-		s.noteError(errOtherArchitecture)
-		return carriedOut, nil
-	}
 	r.callReturned(c.thread)
 	if _, writes := writeCalls[c.number]; writes {
 		return carriedOut, r.beforeWrite(c)

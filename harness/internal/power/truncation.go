@@ -37,9 +37,7 @@ func (t truncationDetector) truncated() bool {
 }
 
 func (t truncationDetector) remove() {
-	if t != nil {
-		_ = unix.Munmap(t) // it fails only for memory that is not mapped
-	}
+	_ = unix.Munmap(t) // it fails only for memory that is not mapped, as with a nil detector
 }
 
 // ignoringFaults calls access, and cuts it short if it touches a page beyond the end of a mapped file.

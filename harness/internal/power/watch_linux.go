@@ -63,12 +63,7 @@ func (s *Supply) listen(listener int, starter uint32) {
 			_ = finish(listener, c, unix.ENOSYS) // it fails if the caller has been killed
 			continue
 		}
-		var how response
-		if s.recorder != nil {
-			how, err = s.recordCall(c, func(how response) { release(listener, c, how) })
-		} else {
-			how, err = s.inspectCall(c)
-		}
+		how, err := s.inspectCall(c, func(how response) { release(listener, c, how) })
 		// A call with nonsense for arguments does nothing, and a caller that has died refuses every look.
 		if errors.Is(err, os.ErrPermission) && isWaiting(listener, c) {
 			s.noteError(fmt.Errorf("the harness may not look at which files the program uses: %w", err))

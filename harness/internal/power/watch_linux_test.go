@@ -256,7 +256,7 @@ func TestADeathDuringTheSyncOfADirectoryLosesNoFile(t *testing.T) {
 func TestACallOfSyncMakesEverythingDurable(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	runScript(t, s, dir, "append b x")
-	how, err := s.inspectCall(call{number: unix.SYS_SYNC, arch: arch})
+	how, err := s.inspectCall(call{number: unix.SYS_SYNC, arch: arch}, nil)
 	require.NoError(t, err)
 	assert.Equal(t, carriedOut, how)
 	cutPower(t, s)
@@ -265,7 +265,7 @@ func TestACallOfSyncMakesEverythingDurable(t *testing.T) {
 
 func TestAProgramOfAnotherArchitectureIsNotJudged(t *testing.T) {
 	s, _ := newSupply(t, nil)
-	_, err := s.inspectCall(call{arch: unix.AUDIT_ARCH_I386})
+	_, err := s.inspectCall(call{arch: unix.AUDIT_ARCH_I386}, nil)
 	require.NoError(t, err)
 	_, err = s.CutPower()
 	assert.ErrorContains(t, err, "another architecture")
