@@ -24,7 +24,7 @@ type Function struct {
 // Find finds a step's function by its name, which is made of the package, the type (for a method)
 // and the function, as in "replication.Replication.depose".
 func Find(root, name string) (Function, error) {
-	pkg, own, err := load(root, name)
+	pkg, own, err := load(root, name, map[string]*build.Package{})
 	if err != nil {
 		return Function{}, err
 	}
@@ -59,10 +59,13 @@ func findIn(pkg *build.Package, own string) (Function, error) {
 }
 
 // load returns the package that name begins with and the rest of the name. Files for other systems
-// are left out.
-func load(root, name string) (pkg *build.Package, own string, err error) {
+// are left out. It reads a package only if it is not in loaded, and adds it there.
+func load(root, name string, loaded map[string]*build.Package) (pkg *build.Package, own string, err error) {
 	parent, last := filepath.Split(name)
 	base, own, _ := strings.Cut(last, ".")
+	if pkg := loaded[parent+base]; pkg != nil {
+		return pkg, own, nil
+	}
 	dirs := []string{filepath.Join(root, parent, base)}
 	if parent == "" {
 		dirs, _ = filepath.Glob(filepath.Join(root, "steps", "*", base))
@@ -70,7 +73,9 @@ func load(root, name string) (pkg *build.Package, own string, err error) {
 	if len(dirs) != 1 {
 		return nil, "", fmt.Errorf("%d packages of the steps are called %s; if there are several, give the path of one, as in steps/04-journal/store.Open", len(dirs), base)
 	}
-	pkg, err = build.ImportDir(dirs[0], 0)
+	if pkg, err = build.ImportDir(dirs[0], 0); err == nil {
+		loaded[parent+base] = pkg
+	}
 	return pkg, own, err
 }
 

@@ -25,19 +25,6 @@ type plantedSources struct {
 	packages map[string]*build.Package // those that have been loaded, by the beginning of a function's name
 }
 
-// load is like the function load, but reads each package only once.
-func (g plantedSources) load(name string) (pkg *build.Package, own string, err error) {
-	parent, last := filepath.Split(name)
-	base, own, _ := strings.Cut(last, ".")
-	if g.packages[parent+base] == nil {
-		if pkg, _, err = load(g.root, name); err != nil {
-			return nil, "", err
-		}
-		g.packages[parent+base] = pkg
-	}
-	return g.packages[parent+base], own, nil
-}
-
 // Plant writes an overlay into dir with which go build builds the steps with all bugs in them. It
 // returns the path to pass to -overlay. Each function that a bug changes gets its buggy twin at its
 // head, so a program behaves as before until Variable names the bug:
@@ -78,7 +65,7 @@ func (g plantedSources) plant(b Bug) error {
 			added[filepath.Join(g.root, e.In)] = e.New
 			continue
 		}
-		pkg, function, err := g.load(e.In)
+		pkg, function, err := load(g.root, e.In, g.packages)
 		if err != nil {
 			return err
 		}
