@@ -60,8 +60,8 @@ type dice struct {
 	source rand.Source
 }
 
-func newDice(seed, stream uint64) *rand.Rand {
-	return rand.New(&dice{source: rand.NewPCG(seed, stream)})
+func newDice(seed uint64) *rand.Rand {
+	return rand.New(&dice{source: rand.NewPCG(seed, 1)})
 }
 
 func (d *dice) Uint64() uint64 {
@@ -87,8 +87,4 @@ func (w *Deployment) crash(who, why string) {
 
 func (w *Deployment) fault(who, what string) {
 	w.Recorder.Event(history.Event{Kind: history.Fault, Node: who, Text: what})
-}
-
-func (w *Deployment) note(format string, args ...any) {
-	w.Recorder.Event(history.Event{Kind: history.Note, Text: fmt.Sprintf(format, args...)})
 }

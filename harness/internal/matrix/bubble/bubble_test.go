@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/matrix/bubble"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 )
@@ -47,7 +48,7 @@ func TestADeploymentMeetsWithFaultsAndComesToRest(t *testing.T) {
 	}
 	assert.Positive(t, kinds[history.Fault])
 	assert.Zero(t, kinds[history.Crash])
-	for _, checker := range []string{"rest", bubble.Inside, bubble.Act} {
+	for _, checker := range []string{"rest", bubble.Inside, cause.SecondActChecker} {
 		found := check.Witness(checker)(&h)
 		assert.Equal(t, check.Pass, found.Verdict, found.Reason)
 	}

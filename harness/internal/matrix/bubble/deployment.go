@@ -31,6 +31,7 @@ type Deployment struct {
 	Groups   partition.Groups // set by Open
 	Spare    partition.Group  // set by Open if the settings ask for it; it is not in Groups
 
+	all      partition.Groups // Groups, and Spare if it runs; only the spare group has this as its map
 	column   string
 	limits   limits.Values
 	broken   atomic.Bool // a broken guarantee or a crash has been recorded
@@ -51,7 +52,7 @@ type Settings struct {
 }
 
 func newDeployment(h history.Header) *Deployment {
-	w := &Deployment{Recorder: history.NewRecorderBy(h, newClock()), Rand: newDice(h.Seed, 1), column: h.Column}
+	w := &Deployment{Recorder: history.NewRecorderBy(h, newClock()), Rand: newDice(h.Seed), column: h.Column}
 	w.network = &network{listeners: map[string]*listener{}}
 	w.gateway = newGateway(w, h.Seed)
 	return w
@@ -61,20 +62,19 @@ func newDeployment(h history.Header) *Deployment {
 // Disturb.
 func (w *Deployment) Open(s Settings) {
 	w.settings = s
-	var all partition.Groups
 	for i, from := range append([]string{""}, s.Borders...) {
-		all = append(all, partition.Group{Name: string(rune('a' + i)), From: from})
+		w.all = append(w.all, partition.Group{Name: string(rune('a' + i)), From: from})
 	}
 	if s.Spare {
-		all = append(all, partition.Group{Name: "spare", From: string(utf8.MaxRune)})
+		w.all = append(w.all, partition.Group{Name: "spare", From: string(utf8.MaxRune)})
 	}
 
-	for i, g := range all {
-		all[i].At = w.addGroup(g.Name)
+	for i, g := range w.all {
+		w.all[i].At = w.addGroup(g.Name)
 	}
-	w.Groups = all[:1+len(s.Borders)]
+	w.Groups = w.all[:1+len(s.Borders)]
 	if s.Spare {
-		w.Spare = all[len(all)-1]
+		w.Spare = w.all[len(w.all)-1]
 	}
 	w.startAll()
 }
@@ -96,14 +96,6 @@ func (w *Deployment) addGroup(name string) string {
 		w.addHost(name, plane)
 	}
 	return strings.Join(urls, ",")
-}
-
-// withSpare returns all groups that run. Only the spare group has this as its map.
-func (w *Deployment) withSpare() partition.Groups {
-	if !w.settings.Spare {
-		return w.Groups
-	}
-	return append(slices.Clone(w.Groups), w.Spare)
 }
 
 func (w *Deployment) addHost(group string, id node.ID) *host {
@@ -170,7 +162,7 @@ func (w *Deployment) Disturb(n int, work func(i int)) {
 // election, and for a transport to find that a connection has died.
 func (w *Deployment) CalmDown() {
 	time.Sleep(2 * electionTimeout)
-	if hasLinks := len(w.hosts) > len(w.withSpare()); hasLinks {
+	if hasLinks := len(w.hosts) > len(w.all); hasLinks {
 		time.Sleep(6 * electionTimeout)
 	}
 	w.Recorder.Phase(check.Quiet)

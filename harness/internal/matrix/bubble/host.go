@@ -206,7 +206,7 @@ func (h *host) serve(alive context.Context, p *process, peers *transport.Transpo
 	if feature.Transactions.In(w.column) {
 		all, self := w.Groups, h.group
 		if self == w.Spare.Name {
-			all = w.withSpare()
+			all = w.all
 		}
 		if len(all) == 1 { // behave as if there were no -group
 			all, self = nil, ""

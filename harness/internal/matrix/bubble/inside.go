@@ -14,18 +14,15 @@ const Inside = "inside"
 // inspector is a node's last module. It records the first breach of the node's invariants.
 type inspector struct {
 	host    *host
-	auditor *audit.Auditor // nil after a breach
+	auditor *audit.Auditor // the zero Auditor after a breach
 }
 
 func (*inspector) Handle(any) {}
 
 func (i *inspector) Tick() {
-	if i.auditor == nil {
-		return
-	}
 	if b, ok := errors.AsType[*audit.Breach](i.auditor.Check()); ok {
 		text := fmt.Sprintf("%s: %s %s", b.Invariant, i.host.name(), b.Text)
 		i.host.deployment.witness(history.Event{Kind: history.Broken, Node: Inside, Code: b.Invariant, Text: text})
-		i.auditor = nil
+		i.auditor = new(audit.Auditor)
 	}
 }

@@ -30,5 +30,5 @@ func (w *Deployment) Lift(name string) {
 	synctest.Wait() // no code of the steps is running now
 	delete(w.limits, name)
 	w.limits.Set()
-	w.note("%s has its real value from now on", name)
+	w.Recorder.Event(history.Event{Kind: history.Note, Text: name + " has its real value from now on"})
 }

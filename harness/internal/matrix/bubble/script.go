@@ -32,25 +32,19 @@ type Script func(kind, identity string) Mishap
 func (w *Deployment) Follow(script Script, f func()) {
 	w.gateway.setScript(script)
 	f()
-	late := w.gateway.endScript()
+	late := w.gateway.setScript(nil)
 	w.network.noClients.Store(false)
 	if late != nil {
 		late.serveAnyway()
 	}
 }
 
-func (g *gateway) setScript(script Script) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.script = script
-}
-
-// endScript returns the copy that an Outage has left on its way, or nil.
-func (g *gateway) endScript() (late *exchange) {
+// setScript replaces the script. It returns the copy that an Outage of the previous one has left on its way, or nil.
+func (g *gateway) setScript(script Script) (late *exchange) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	late = g.late
-	g.script, g.late = nil, nil
+	g.script, g.late = script, nil
 	return late
 }
 

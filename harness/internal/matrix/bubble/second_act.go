@@ -11,6 +11,7 @@ import (
 
 	"zeyrho/harness/internal/matrix/digest"
 	"zeyrho/harness/internal/matrix/recipe"
+	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
@@ -21,9 +22,6 @@ import (
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/rebalance"
 )
-
-// Act is the checker for the second act.
-const Act = "second-act"
 
 // backToWork is how long a group may take to accept writes again, as step 07 promises.
 const backToWork = 10 * electionTimeout
@@ -42,17 +40,17 @@ func (w *Deployment) SecondAct() {
 	}
 
 	var groups sync.WaitGroup
-	for _, g := range w.withSpare() {
+	for _, g := range w.all {
 		groups.Go(func() {
 			w.guard("the second act", func() {
 				if err := w.upset(g); err != nil {
-					w.Expect(Act, false, "%v", err)
+					w.Expect(cause.SecondActChecker, false, "%v", err)
 				}
 			})
 		})
 	}
 	groups.Wait()
-	w.Expect(Act, true, "every group has got over the loss of a node")
+	w.Expect(cause.SecondActChecker, true, "every group has got over the loss of a node")
 }
 
 // upset strikes one node of g, and returns an error unless the group gets over it.

@@ -40,7 +40,7 @@ func (w *Deployment) ExpectOneServer(keys []string) {
 // states returns the state of each group, or nil if some group has no leader that answers.
 func (w *Deployment) states() []rebalance.State {
 	var states []rebalance.State
-	for _, g := range w.withSpare() {
+	for _, g := range w.all {
 		if !w.lookAt(g.Name, func(m *rebalance.Map) { states = append(states, m.State) }) {
 			return nil
 		}
@@ -52,7 +52,7 @@ func (w *Deployment) states() []rebalance.State {
 // behind. No client or mover may be working.
 func (w *Deployment) ExpectSettled() {
 	var layout rebalance.Layout // the first group's, which is the latest
-	for i, g := range w.withSpare() {
+	for i, g := range w.all {
 		problem := "has no leader that answers"
 		w.lookAt(g.Name, func(m *rebalance.Map) {
 			if i == 0 {
