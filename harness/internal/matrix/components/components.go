@@ -61,12 +61,11 @@ func (trial Trial) Run(t *testing.T, seed uint64, times int, dir string) error {
 			n:    n, dir: dir, limits: limits.Draw(own, trial.Name).Only("journal", "durable"),
 		}
 		r.limits.Set()
+		play := func(*testing.T) { r.guard(func() { trial.run(r) }) }
 		if trial.bubble {
-			r.guard(func() {
-				synctest.Test(t, func(*testing.T) { r.guard(func() { trial.run(r) }) })
-			})
+			r.guard(func() { synctest.Test(t, play) })
 		} else {
-			r.guard(func() { trial.run(r) })
+			play(t)
 		}
 		if r.broken != "" {
 			return fmt.Errorf("%s\n%s", r.broken, r.excerpt())

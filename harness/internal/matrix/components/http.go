@@ -93,8 +93,10 @@ func requests(r *round) {
 	s.close(r)
 }
 
-// send sends a request such as "GET /kv/a", and sums up the answer.
-func (h *httpRun) send(line string, body []byte, headers ...string) (summary string, answer []byte) {
+// expect sends a request such as "GET /kv/a", whose answer must sum up to want. It returns that answer's body.
+func (h *httpRun) expect(want, line string, body []byte, headers ...string) []byte {
+	what := strings.Join(append([]string{line}, headers...), ", ")
+	h.tell("%s", what)
 	method, path, _ := strings.Cut(line, " ")
 	q, err := http.NewRequest(method, nowhere+path, bytes.NewReader(body))
 	h.must("making a request", err)
@@ -106,10 +108,11 @@ func (h *httpRun) send(line string, body []byte, headers ...string) (summary str
 	a, err := h.wire.RoundTrip(q)
 	h.must(line, err)
 	defer a.Body.Close()
-	answer, err = io.ReadAll(a.Body)
+	answer, err := io.ReadAll(a.Body)
 	h.must("reading the answer to "+line, err)
 	h.need(a.Header.Get("Cache-Control") == "no-store", "the answer to %s does not forbid caches to keep it", line)
-	return sumUp(a, answer), answer
+	h.same(what, sumUp(a, answer), want)
+	return answer
 }
 
 // sumUp returns the status of an answer and whatever else programs rely on.
@@ -128,14 +131,6 @@ func sumUp(a *http.Response, body []byte) string {
 		}
 	}
 	return text
-}
-
-func (h *httpRun) expect(want, line string, body []byte, headers ...string) []byte {
-	what := strings.Join(append([]string{line}, headers...), ", ")
-	h.tell("%s", what)
-	got, answer := h.send(line, body, headers...)
-	h.same(what, got, want)
-	return answer
 }
 
 func (h *httpRun) open() {

@@ -135,12 +135,14 @@ func (c *crowd) stillOpen() {
 	}
 }
 
-// closed checks that the server has got rid of v.
-func (c *crowd) closed(v *visitor, why string) {
-	synctest.Wait()
-	c.need(v.far.closed.Load(), "%s %s, and %s, but the server has not closed it", v.name, v.state, why)
-	v.conn.Close()
-	c.remove(v)
+// closed checks that the server has got rid of these visitors.
+func (c *crowd) closed(why string, visitors ...*visitor) {
+	for _, v := range visitors {
+		synctest.Wait()
+		c.need(v.far.closed.Load(), "%s %s, and %s, but the server has not closed it", v.name, v.state, why)
+		v.conn.Close()
+		c.remove(v)
+	}
 }
 
 func (c *crowd) connect() {
@@ -151,7 +153,7 @@ func (c *crowd) connect() {
 	v.in = bufio.NewReader(v.conn)
 	if len(c.line) == c.config.Connections {
 		oldest := c.line[slices.IndexFunc(c.line, func(v *visitor) bool { return v.state != inStore })]
-		c.closed(oldest, "has kept a full server waiting longest")
+		c.closed("has kept a full server waiting longest", oldest)
 	}
 	c.line = append(c.line, v)
 }
@@ -238,12 +240,12 @@ func (c *crowd) put(v *visitor) {
 	c.receive(v, busy)
 	c.tell("%s sends its body all the same", v.name)
 	c.send(v, tooLarge[:v.size])
-	c.closed(v, "has sent the body of a refused request")
+	c.closed("has sent the body of a refused request", v)
 }
 
 func (c *crowd) hangUp(v *visitor) {
 	v.conn.Close()
-	c.closed(v, "has hung up")
+	c.closed("has hung up", v)
 }
 
 func (c *crowd) status(v *visitor) {
@@ -292,9 +294,7 @@ func (c *crowd) waitOut() {
 	c.sleep(c.config.Timeout - moment)
 	c.stillOpen()
 	c.sleep(2 * moment)
-	for _, v := range c.those(silent) {
-		c.closed(v, "its time is up")
-	}
+	c.closed("its time is up", c.those(silent)...)
 	late := c.those(sending)
 	for _, v := range late {
 		c.receive(v, "408 slow-request")
@@ -303,19 +303,13 @@ func (c *crowd) waitOut() {
 		c.receive(v, busy)
 	}
 	c.sleep(linger)
-	for _, v := range late {
-		c.closed(v, "was told that its body is too late")
-	}
+	c.closed("was told that its body is too late", late...)
 	c.sleep(2*c.config.Timeout - linger - 2*moment)
 	c.stillOpen()
 	c.sleep(2 * moment)
-	for _, v := range c.those(reading) {
-		c.closed(v, "the time for all three phases of its request is up")
-	}
+	c.closed("the time for all three phases of its request is up", c.those(reading)...)
 	c.sleep(c.config.Idle)
-	for _, v := range c.those(idle) {
-		c.closed(v, "has been for longer than the server allows")
-	}
+	c.closed("has been for longer than the server allows", c.those(idle)...)
 }
 
 // drain stops the server. It must refuse new requests and answer the others, if they end in time.
@@ -330,9 +324,7 @@ func (c *crowd) drain() {
 		c.hangUp(all[0])
 	}
 	c.sleep(300 * time.Millisecond)
-	for _, v := range append(c.those(silent), c.those(idle)...) {
-		c.closed(v, "the server is stopping")
-	}
+	c.closed("the server is stopping", append(c.those(silent), c.those(idle)...)...)
 	c.stillOpen()
 	for patient := !c.oneIn(4); patient && len(c.line) > 0; {
 		v := c.line[0]
@@ -344,8 +336,6 @@ func (c *crowd) drain() {
 	c.need(len(c.site.ended) == 1, "the server's time for draining is up, but Run has not returned")
 	err := <-c.site.ended
 	c.need((err != nil) == (len(c.line) > 0), "the server has stopped with %d requests unanswered, and its error is: %v", len(c.line), err)
-	for _, v := range slices.Clone(c.line) {
-		c.closed(v, "the server has stopped")
-	}
+	c.closed("the server has stopped", slices.Clone(c.line)...)
 	c.sleep(c.config.Timeout) // for the last handlers to notice
 }
