@@ -112,17 +112,14 @@ func (s *scan) imports(imp *ast.ImportSpec) {
 	switch {
 	case slices.Contains(s.May, p):
 		s.used = append(s.used, p)
-		return
-	case slices.Contains(harmless, p), slices.ContainsFunc(s.nodes, isNode):
-		return
+	case !slices.Contains(harmless, p) && !slices.ContainsFunc(s.nodes, isNode):
+		s.breach(imp.Pos(), "imports "+p, cmp.Or(unwanted[p], useKnownOnes))
 	}
-	s.breach(imp.Pos(), "imports "+p, cmp.Or(unwanted[p], useKnownOnes))
 }
 
 // sorts records the calls whose results are passed straight to a sorting function.
 func (s *scan) sorts(call *ast.CallExpr, sorted map[ast.Node]bool) {
-	name, ok := s.callee(call.Fun)
-	if !ok || name != "slices.Sorted" && name != "slices.SortedFunc" {
+	if name := s.callee(call.Fun); name != "slices.Sorted" && name != "slices.SortedFunc" {
 		return
 	}
 	if keys, ok := call.Args[0].(*ast.CallExpr); ok {
@@ -130,23 +127,20 @@ func (s *scan) sorts(call *ast.CallExpr, sorted map[ast.Node]bool) {
 	}
 }
 
-// callee returns the qualified name of the package-level function that x refers to.
-func (s *scan) callee(x ast.Expr) (name string, ok bool) {
-	sel, ok := ast.Unparen(x).(*ast.SelectorExpr)
-	if !ok {
-		return "", false
+// callee returns the qualified name of the package-level function that x refers to, or "" if there is none.
+func (s *scan) callee(x ast.Expr) string {
+	if sel, ok := ast.Unparen(x).(*ast.SelectorExpr); ok {
+		if obj := s.info.Uses[sel.Sel]; isPackageLevel(obj) {
+			return obj.Pkg().Path() + "." + obj.Name()
+		}
 	}
-	obj := s.info.Uses[sel.Sel]
-	if obj == nil || obj.Pkg() == nil || obj.Parent() != obj.Pkg().Scope() {
-		return "", false
-	}
-	return obj.Pkg().Path() + "." + obj.Name(), true
+	return ""
 }
 
 // names checks a pkg.Name against unwanted.
 func (s *scan) names(sel *ast.SelectorExpr, sorted bool) {
-	name, ok := s.callee(sel)
-	if instead, bad := unwanted[name]; ok && bad && !sorted {
+	name := s.callee(sel)
+	if instead, bad := unwanted[name]; bad && !sorted {
 		s.breach(sel.Pos(), path.Base(name), instead)
 	}
 }
@@ -226,33 +220,23 @@ func (s *scan) converts(call *ast.CallExpr) {
 
 // assigns checks the target of an assignment: a package-level variable would be shared.
 func (s *scan) assigns(x ast.Expr) {
-	for {
-		switch at := ast.Unparen(x).(type) {
-		case *ast.IndexExpr:
-			x = at.X
-		case *ast.StarExpr:
-			x = at.X
-		case *ast.SelectorExpr:
-			if v, ok := s.info.Uses[at.Sel].(*types.Var); ok && !v.IsField() {
-				s.shared(at, v)
-				return
-			}
-			x = at.X
-		case *ast.Ident:
-			if v, ok := s.info.Uses[at].(*types.Var); ok {
-				s.shared(at, v)
-			}
-			return
-		default:
-			return
+	switch at := ast.Unparen(x).(type) {
+	case *ast.IndexExpr:
+		s.assigns(at.X)
+	case *ast.StarExpr:
+		s.assigns(at.X)
+	case *ast.SelectorExpr:
+		s.assigns(at.X)   // a variable that has this field,
+		s.assigns(at.Sel) // or a variable of another package
+	case *ast.Ident:
+		if v, ok := s.info.Uses[at].(*types.Var); ok && isPackageLevel(v) {
+			s.breach(at.Pos(), "writes to "+v.Name()+", a variable of a package", useField)
 		}
 	}
 }
 
-func (s *scan) shared(at ast.Node, v *types.Var) {
-	if v.Pkg() != nil && v.Parent() == v.Pkg().Scope() {
-		s.breach(at.Pos(), "writes to "+v.Name()+", a variable of a package", useField)
-	}
+func isPackageLevel(obj types.Object) bool {
+	return obj != nil && obj.Pkg() != nil && obj.Parent() == obj.Pkg().Scope()
 }
 
 // is reports whether the type of x is of the given kind, whatever its name.
