@@ -75,7 +75,7 @@ func awaitAllVoters(c *rig.Cluster) {
 
 // voters returns the number of voters according to node i's log, or 0 if the node does not answer.
 func voters(c *rig.Cluster, i int) (n int) {
-	var all []struct{ Voter, Counts bool }
+	var all []struct{ Counts bool }
 	if getJSON(c, i, "/members", &all) != nil {
 		return 0
 	}
@@ -191,15 +191,12 @@ func awaitIdle(c *rig.Cluster) bool {
 	return err == nil
 }
 
+// DescribeNodes says who leads a single cluster, and what each node waits for.
 func (a *adapter) DescribeNodes() string {
-	if c, ok := a.run.OnlyCluster(); ok {
-		return describeNodes(c)
+	c, ok := a.run.OnlyCluster()
+	if !ok {
+		return ""
 	}
-	return ""
-}
-
-// describeNodes says who leads and what each node waits for.
-func describeNodes(c *rig.Cluster) string {
 	nodes := make([]describe.Node, len(c.Nodes))
 	for i, n := range c.Nodes {
 		nodes[i].Name = n.Name

@@ -178,5 +178,5 @@ func tornInPipe(r *rig.Run) {
 		last := j.name(len(j) - 1)
 		j[last] = j[last][:len(j[last])-1]
 	})
-	expectStartRefused(r, "refusal", 0, "cut off", "-listen", "127.0.0.1:0", "-dir", dir)
+	refusesToStart(r, 0, "cut off", "-listen", "127.0.0.1:0", "-dir", dir)
 }

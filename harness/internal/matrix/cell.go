@@ -1,7 +1,6 @@
 package matrix
 
 import (
-	"fmt"
 	"time"
 
 	"zeyrho/harness/check"
@@ -122,18 +121,6 @@ func Heading(column string) string {
 		return column
 	}
 	return StepName(column)
-}
-
-// Planned explains why a cell is red as planned, and what turns it green: a later step, or, if the
-// cell runs a deliberately weaker variant, another part of the same step.
-func Planned(column, why, fixedBy string) string {
-	if fixedBy == "" {
-		return why + " No step fixes it."
-	}
-	if feature.Step(column) == fixedBy {
-		return fmt.Sprintf("A deliberately weaker variant of step %s. %s Another part of the step fixes it.", fixedBy, why)
-	}
-	return fmt.Sprintf("%s Step %s fixes it.", why, fixedBy)
 }
 
 // clustered are the columns whose step is a cluster of processes.

@@ -30,9 +30,7 @@ func withParts(c Cell, trials ...string) Cell {
 
 func compareParts(r *rig.Run, trials []string) {
 	var findings driverout.Held
-	_, err := adapterOf(r).askDriver(r.Ctx, &findings, "parts", "-what", strings.Join(trials, ","),
-		"-dir", r.Dir, "-seed", fmt.Sprint(r.Seed), "-seeds", fmt.Sprint(r.Scaled(1)))
-	r.Must(err)
+	driverJSON(r, &findings, "parts", "-what", strings.Join(trials, ","), "-dir", r.Dir, "-seeds", fmt.Sprint(r.Scaled(1)))
 	for _, f := range findings {
 		reason, story, _ := strings.Cut(f.Text, "\n")
 		for line := range strings.Lines(story) {

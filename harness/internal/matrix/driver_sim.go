@@ -23,12 +23,11 @@ import (
 // withSimulated adds the simulated cluster cells to the scenarios in all. It also adds the
 // scenarios that have no other cells.
 func withSimulated(all []Scenario) []Scenario {
-	for i := range all {
-		all[i].Cells = append(all[i].Cells, simulated(all[i].Name)...)
-	}
 	for _, s := range sim.Scenarios() {
-		if !s.Stress && !slices.ContainsFunc(all, func(o Scenario) bool { return o.Name == s.Name }) {
-			all = append(all, Scenario{Name: s.Name, Asks: s.Question, Cells: simulated(s.Name)})
+		if i := slices.IndexFunc(all, func(o Scenario) bool { return o.Name == s.Name }); i >= 0 {
+			all[i].Cells = append(all[i].Cells, simulated(s)...)
+		} else if !s.Stress {
+			all = append(all, Scenario{Name: s.Name, Asks: s.Question, Cells: simulated(s)})
 		}
 	}
 	return all
@@ -41,7 +40,7 @@ func FindOutsideMatrix(name string) (Scenario, bool) {
 	if err != nil || !s.Stress {
 		return Scenario{}, false
 	}
-	one := Scenario{Name: name, Asks: s.Question, Cells: simulated(name)}
+	one := Scenario{Name: name, Asks: s.Question, Cells: simulated(s)}
 	fill(&one)
 	return one, true
 }
@@ -49,16 +48,12 @@ func FindOutsideMatrix(name string) (Scenario, bool) {
 // simulated returns a scenario's cells that run a cluster in a simulated world. Package sim
 // provides that world and says what the result must be. The driver runs these cells, because it is
 // rebuilt with every planted bug.
-func simulated(name string) []Cell {
-	s, err := sim.Find(name)
-	if err != nil {
-		return nil
-	}
+func simulated(s sim.Scenario) []Cell {
 	var cells []Cell
 	for _, column := range s.Columns() {
 		c := Cell{
 			Column: column, World: Sim, Asks: s.Question, Expect: Pass,
-			Checkers: s.Checkers(column), Run: func(r *rig.Run) { simulate(r, name) },
+			Checkers: s.Checkers(column), Run: func(r *rig.Run) { simulate(r, s.Name) },
 		}
 		if s.Refuses && !feature.Failover.In(column) {
 			c.Expect = Safe

@@ -20,30 +20,24 @@ import (
 // there are no proxies: the addresses are what is being tried.
 type operator struct {
 	r          *rig.Run
-	a, b, c    *groupNode
+	a, b, c    *rig.Server
 	file       string // the map of partitions with a and b
 	longerFile string // the map that lists c too
 }
 
-// groupNode is a node that keeps its addresses when it is restarted.
-type groupNode struct {
-	*rig.Server
-	group string
-}
-
-func (n *groupNode) url() string { return "http://" + n.Addr }
+func urlOf(n *rig.Server) string { return "http://" + n.Addr }
 
 // newOperator chooses the addresses and writes the maps. It starts nothing.
 func newOperator(r *rig.Run) *operator {
 	o := &operator{r: r, file: shardMapFile(r)}
 	o.a, o.b, o.c = o.newNode("a", 1), o.newNode("b", 1), o.newNode("c", 1)
 
-	a, b, c := mapEntry("a", "", o.a.url()), mapEntry("b", "m", o.b.url()), mapEntry("c", "t", o.c.url())
+	a, b, c := mapEntry("a", "", urlOf(o.a)), mapEntry("b", "m", urlOf(o.b)), mapEntry("c", "t", urlOf(o.c))
 	o.writeFile("groups.json", groupsMap(a, b))
 	o.longerFile = o.writeFile("three-groups.json", groupsMap(a, b, c))
 
-	addFlags(o.a.Server, "-snapshot-every", "1", "-keep", "1", "-segment", "512") // b has only its log
-	addFlags(o.c.Server, "-groups", o.longerFile)
+	addFlags(o.a, "-snapshot-every", "1", "-keep", "1", "-segment", "512") // b has only its log
+	addFlags(o.c, "-groups", o.longerFile)
 	return o
 }
 
@@ -60,8 +54,8 @@ func (o *operator) writeFile(name, text string) string {
 	return path
 }
 
-// newNode sets up a node of a group, without starting it.
-func (o *operator) newNode(group string, id int) *groupNode {
+// newNode sets up a node of a group, without starting it. It keeps its addresses when it is restarted.
+func (o *operator) newNode(group string, id int) *rig.Server {
 	addr, err := ports.Reserve(o.r.Ctx)
 	o.r.Must(err)
 	peers, err := ports.Reserve(o.r.Ctx)
@@ -69,12 +63,12 @@ func (o *operator) newNode(group string, id int) *groupNode {
 
 	s := adapterOf(o.r).newServer(group+"."+rig.NodeName(id), "-id", fmt.Sprint(id), "-peer-listen", peers, "-group", group, "-groups", o.file)
 	s.Addr, s.PeerAddr = addr, peers
-	return &groupNode{s, group}
+	return s
 }
 
 // start starts the only node of a group and waits until it leads.
-func (o *operator) start(n *groupNode, more ...string) {
-	commandOf(n.Server).once = more
+func (o *operator) start(n *rig.Server, more ...string) {
+	commandOf(n).once = more
 	n.Start()
 	o.r.Await(n.Name+" leads", func() bool {
 		var s nodeStatus
@@ -83,14 +77,14 @@ func (o *operator) start(n *groupNode, more ...string) {
 	})
 }
 
-func (o *operator) stop(nodes ...*groupNode) {
+func (o *operator) stop(nodes ...*rig.Server) {
 	for _, n := range nodes {
 		stopsWhenAsked(o.r, "drain", n.Process)
 	}
 }
 
 // request repeats a request until n accepts it, and returns the body of the answer.
-func (o *operator) request(n *groupNode, method, path, body string) string {
+func (o *operator) request(n *rig.Server, method, path, body string) string {
 	var a curl.Reply
 	err := o.r.Until(fmt.Sprintf("%s accepts %s %s %s", n.Name, method, path, body), func() bool {
 		a = o.r.Send(rig.OpTimeout, curl.Request{Method: method, Path: path, Body: body}, n.Addr)
@@ -103,7 +97,7 @@ func (o *operator) request(n *groupNode, method, path, body string) string {
 }
 
 // getJSON is like request, for a GET whose answer is JSON.
-func (o *operator) getJSON(n *groupNode, path string, into any) {
+func (o *operator) getJSON(n *rig.Server, path string, into any) {
 	o.r.Must(json.Unmarshal([]byte(o.request(n, http.MethodGet, path, "")), into))
 }
 
@@ -124,7 +118,7 @@ func (o *operator) eventually(checker, what string, look func() (found string, o
 }
 
 // awaitRedirect waits until n redirects a request for key to owner, and owner answers it.
-func (o *operator) awaitRedirect(n *groupNode, key string, owner *groupNode) {
+func (o *operator) awaitRedirect(n *rig.Server, key string, owner *rig.Server) {
 	path := "/kv/" + key
 	o.eventually("addresses", fmt.Sprintf("%s redirects GET %s to %s, at %s", n.Name, path, owner.Name, owner.Addr), func() (string, bool) {
 		a := o.r.Send(rig.OpTimeout, curl.Request{Method: http.MethodGet, Path: path}, n.Addr)
@@ -136,7 +130,7 @@ func (o *operator) awaitRedirect(n *groupNode, key string, owner *groupNode) {
 }
 
 // awaitKnown waits until n reports that a group has exactly these nodes.
-func (o *operator) awaitKnown(n *groupNode, group string, nodes ...*groupNode) {
+func (o *operator) awaitKnown(n *rig.Server, group string, nodes ...*rig.Server) {
 	var want []string
 	for _, one := range nodes {
 		want = append(want, one.Addr)
@@ -202,7 +196,7 @@ func (o *operator) mistype() {
 		{"groups a", "it takes no arguments; usage: groups"},
 		{"move b", "…usage: move GROUP KEY [URL,...]"},
 		{"move c t nowhere", `"nowhere" must look like http://HOST:PORT…`},
-		{"move b p " + o.c.url(), `group "b" is not new…`},
+		{"move b p " + urlOf(o.c), `group "b" is not new…`},
 		{"move a c", "…is the first…"},
 		{"move c t", "…say where it is…"},
 		{"rejoin", "…usage: rejoin GROUP"},
@@ -244,7 +238,7 @@ func (o *operator) abandonMove() {
 func (o *operator) restoreCopy() {
 	r, older := o.r, o.b.Dir+"-copy"
 	o.stop(o.b)
-	o.mistakeDirectory(o.b, "a")
+	o.mistakeDirectory(o.b, "b", "a")
 	r.Must(os.CopyFS(older, os.DirFS(o.b.Dir)))
 	o.start(o.b, shortElectionFlags...)
 	o.runShellScript("move b p; put nina 6", `ok, b begins at "p"; keys moved: 2`, "ok, version …")
@@ -258,7 +252,7 @@ func (o *operator) restoreCopy() {
 
 	layout := []string{"layout 4", `a  the keys before "p"`, `b  the keys from "p" on`}
 	o.runShellScript("groups", append(layout, `warning: group "b" has gone back in time: …type "rejoin b"`, `  keys in b: 4; "rejoin b" would set aside 2`)...)
-	o.runShellScript("rejoin b", `ok, b has the keys from "p" on`, fmt.Sprintf("keys set aside: 2; …curl -L %s/layout/aside …", o.b.url()))
+	o.runShellScript("rejoin b", `ok, b has the keys from "p" on`, fmt.Sprintf("keys set aside: 2; …curl -L %s/layout/aside …", urlOf(o.b)))
 	o.expectKeysSetAside("", "bob nina")
 	o.expectKeysSetAside("?skip=1", "nina")
 	o.runShellScript("groups", layout...)
@@ -285,7 +279,7 @@ func (o *operator) replaceNode() {
 	o.expectReadOfOtherGroup(shell, "before the node of group b is replaced")
 
 	o.b = o.newNode("b", 2)
-	addFlags(o.b.Server, "-peers", "1="+old.PeerAddr)
+	addFlags(o.b, "-peers", "1="+old.PeerAddr)
 	o.b.Start()
 	o.request(old, http.MethodPost, "/members", fmt.Sprintf(`{"id": 2, "peer": %q, "voter": true}`, o.b.PeerAddr))
 	o.awaitKnown(o.a, "b", old, o.b)
@@ -312,7 +306,7 @@ func (o *operator) copyFirstGroup() string {
 func (o *operator) restartFirstGroup(older string) {
 	o.stop(o.a)
 	o.a.Dir = older
-	o.mistakeDirectory(o.a, "b")
+	o.mistakeDirectory(o.a, "a", "b")
 	o.start(o.a, shortElectionFlags...)
 	o.awaitRedirect(o.a, "zoe", o.b)
 	o.runShellScript("begin; put alice 7; put pia 8; commit", "ok, you see each group …", "…", "…", "ok, version …")
@@ -329,7 +323,7 @@ func (o *operator) addGroup() {
 	informed.file = o.longerFile
 	informed.runShellScript("groups", "layout 4", `a  the keys before "p"`, `b  the keys from "p" on`, `c  no keys yet; "move c t" gives it some`)
 
-	o.runShellScript("move c t "+o.c.url(), `ok, c begins at "t"; keys moved: 1`)
+	o.runShellScript("move c t "+urlOf(o.c), `ok, c begins at "t"; keys moved: 1`)
 	o.runShellScript("groups", "layout 5", `a  the keys before "p"`, `b  the keys from "p" up to "t"`, `c  the keys from "t" on`)
 	o.awaitRedirect(o.b, "zoe", o.c)
 	o.runShellScript("scan", `…alice…"7"…`, `…bob…"2"…`, `…nina…"6"…`, `…pia…"8"…`, `…zoe…"5"…`, "…5…")

@@ -6,13 +6,14 @@ import (
 	"path/filepath"
 	"strings"
 
+	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/text/describe"
 )
 
 // writeBadMaps starts a node on maps of partitions that have one mistake each. It must refuse to
 // start, and say in which group and field the mistake is.
 func (o *operator) writeBadMaps() {
-	a, b := o.a.url(), o.b.url()
+	a, b := urlOf(o.a), urlOf(o.b)
 	second := func(name, from, at string) string { return groupsMap(mapEntry("a", "", a), mapEntry(name, from, at)) }
 
 	for _, bad := range []struct{ text, says string }{
@@ -43,8 +44,8 @@ func (o *operator) refusesMap(file, what, says string) {
 		"a node whose map is %s must exit with status 1 and say %q; it said %q, and its status was %d%s", what, says, said, status, describe.ErrorSuffix(err))
 }
 
-// mistakeDirectory starts a node of another group on the directory of n, which must not be running.
-func (o *operator) mistakeDirectory(n *groupNode, other string) {
-	says := fmt.Sprintf("it has the data of group %q, not of group %q", n.group, other)
-	refusesToStart(o.r, 1, says, append(args(n.Server, n.Addr, n.Dir), "-group", other)...)
+// mistakeDirectory starts a node of the other group on the directory of n, which is in group own and not running.
+func (o *operator) mistakeDirectory(n *rig.Server, own, other string) {
+	says := fmt.Sprintf("it has the data of group %q, not of group %q", own, other)
+	refusesToStart(o.r, 1, says, append(args(n, n.Addr, n.Dir), "-group", other)...)
 }

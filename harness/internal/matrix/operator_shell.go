@@ -32,7 +32,7 @@ func runToEnd(r *rig.Run, input string, args ...string) (said string, status int
 }
 
 func (o *operator) shellArgs() []string {
-	return []string{"-connect", o.a.url(), "-group", "a", "-groups", o.file, "-timeout", rig.OpTimeout.String()}
+	return []string{"-connect", urlOf(o.a), "-group", "a", "-groups", o.file, "-timeout", rig.OpTimeout.String()}
 }
 
 // shellPatience is how long the shell waits for a group before it leaves that group out of its answer.

@@ -11,13 +11,12 @@ import (
 
 func clientPaused() Scenario {
 	shared := cases.ClientPaused()
-	checkers := shared.Checkers
 	return rowOf(shared, append([]Cell{
 		{
-			Column: "02", World: Real, Expect: Fails, FixedBy: "03", Checker: "gap", Run: pauseHolder, Flags: largeFileFlags, Checkers: checkers,
+			Column: "02", World: Real, Expect: Fails, FixedBy: "03", Checker: "gap", Run: pauseHolder, Flags: largeFileFlags, Checkers: shared.Checkers,
 			Why: "A process that is paused, not killed, keeps the lock: nobody else can write until it resumes.",
 		},
-	}, forColumns([]string{"03", "04"}, Cell{World: Real, Expect: Pass, Run: shared.Run, Checkers: checkers})...))
+	}, forColumns([]string{"03", "04"}, Cell{World: Real, Expect: Pass, Run: shared.Run, Checkers: shared.Checkers})...))
 }
 
 // pauseHolder stops a process of step 02 while it holds the lock: once for a long time, and several

@@ -79,7 +79,7 @@ func servesSameData(c *rig.Cluster, n *rig.Server, level replication.Level, befo
 	said := fmt.Sprintf("after the last write, %s, a read at the level %s at %s got the answer %s", scene, level, n.Name, now)
 	switch {
 	case err != nil:
-		c.R.ExpectAwaited(cause.SecondActChecker, err, "%s. %s", said, describeNodes(c))
+		c.R.ExpectAwaited(cause.SecondActChecker, err, "%s. %s", said, adapterOf(c.R).DescribeNodes())
 	case now.Text != before.Text:
 		c.R.Expect(cause.SecondActChecker, false, "%s, but before it was %s", said, describe.QuotedExcerpt(before.Text))
 	}
