@@ -203,10 +203,7 @@ func (t terms) of(number int, name string) string {
 }
 
 // column is one index of all logs.
-type column struct {
-	index, width int
-	followsGap   bool // whether the entries just before it are left out
-}
+type column struct{ index, width int }
 
 // drawLogs draws a row for each log, below their indexes. It leaves out the entries before from, which
 // have set the cluster up, and any more that do not fit.
@@ -232,9 +229,10 @@ func drawLogs(logs []diagram.Log, from int, names terms) string {
 	text := margin + color.New(color.Faint).Sprint(strings.TrimRight(head, " ")) + "\n"
 	for _, l := range logs {
 		row := padded(label(l), nameWidth+1)
-		for i, c := range columns {
+		previous := 0
+		for _, c := range columns {
 			box, term := boxAt(l, c.index, names)
-			if hasEarlier := i == 0 && l.Last() > 0 || i > 0 && l.Last() > columns[i-1].index; c.followsGap && hasEarlier {
+			if skipsEntries := c.index > previous+1 && l.Last() > previous; skipsEntries {
 				box = "…" + box
 			} else {
 				box = " " + box
@@ -244,6 +242,7 @@ func drawLogs(logs []diagram.Log, from int, names terms) string {
 			} else {
 				row += padded(box, c.width)
 			}
+			previous = c.index
 		}
 		text += strings.TrimRight(margin+row+"  "+remarksOn(l, logs, columns), " ") + "\n"
 	}
@@ -275,16 +274,12 @@ func columnsOf(logs []diagram.Log, from int, names terms, room int) (columns []c
 		}
 		if used+width+1 <= room || columns == nil {
 			used += width + 1
-			columns = append(columns, column{index: index, width: width + 1})
+			columns = append(columns, column{index, width + 1})
 		} else if i >= telling {
 			break
 		}
 	}
 	slices.SortFunc(columns, func(a, b column) int { return a.index - b.index })
-	previous := 0
-	for i, c := range columns {
-		columns[i].followsGap, previous = c.index > previous+1, c.index
-	}
 	return columns
 }
 

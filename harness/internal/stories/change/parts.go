@@ -82,12 +82,10 @@ func (c *Change) compare(file, ourText string) {
 		parts = append(parts, part{declaration: gone})
 	}
 
-	for _, p := range parts {
-		if isSource(file) {
-			c.add(p)
-		} else {
-			c.tests = append(c.tests, p.declaration)
-		}
+	if isSource(file) {
+		c.parts = append(c.parts, parts...)
+	} else {
+		c.tests = append(c.tests, parts...)
 	}
 }
 
@@ -106,17 +104,12 @@ func (b Baseline) GoneFunctions(file string) (names []string) {
 	return names
 }
 
-// add notes a part and, with the first of its package, its neighbours.
-func (c *Change) add(p part) {
-	isFirst := !slices.Contains(c.Packages(), p.dir())
-	c.parts = append(c.parts, p)
-	if !isFirst {
-		return
-	}
-	entries, _ := os.ReadDir(filepath.Join(c.root, p.dir())) // a package that is gone has none
+// readNeighbours notes all that a package declares, outside its tests.
+func (c *Change) readNeighbours(dir string) {
+	entries, _ := os.ReadDir(filepath.Join(c.root, dir)) // a package that is gone has none
 	for _, entry := range entries {
 		if isSource(entry.Name()) {
-			declared, _ := c.read(path.Join(p.dir(), entry.Name())) // the other files will do
+			declared, _ := c.read(path.Join(dir, entry.Name())) // the other files will do
 			c.neighbours = append(c.neighbours, declared...)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"io/fs"
 	"os"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,8 +36,8 @@ func (c Change) Sections(function string) []string {
 	all := c.listings()
 	for _, p := range parts {
 		own := sectionOf(all, p)
-		user := c.firstSection(all, p, func(d declaration) bool { return mentions(d.lines, p.declaration) })
-		called := c.firstSection(all, p, func(d declaration) bool { return d.name != p.name && mentions(p.differing, d) })
+		user := c.neighbourOf(all, p, func(d declaration) bool { return mentions(d.lines, p.declaration) })
+		called := c.neighbourOf(all, p, func(d declaration) bool { return d.name != p.name && mentions(p.differing, d) })
 		if found := slices.DeleteFunc([]string{cmp.Or(own, user, importerOf(all, p)), called}, isEmpty); len(found) > 0 {
 			return slices.Compact(found)
 		}
@@ -65,24 +64,22 @@ func sectionOf(all []listing, p part) (section string) {
 
 // importerOf returns the first section that quotes another package's use of p, or "".
 func importerOf(all []listing, p part) string {
-	use := regexp.MustCompile(`\b` + regexp.QuoteMeta(path.Base(p.dir())+"."+p.name) + `\b`)
-	for _, l := range all {
-		if use.MatchString(l.text) {
-			return l.section
-		}
-	}
-	return ""
+	use := regexp.MustCompile(`\b` + regexp.QuoteMeta(p.qualifiedName()) + `\b`)
+	return firstSection(all, func(l listing) bool { return use.MatchString(l.text) })
 }
 
-// firstSection returns the first section that quotes a wanted neighbour of p, or "".
-func (c Change) firstSection(all []listing, p part, wanted func(declaration) bool) string {
-	for _, l := range all {
-		isQuoted := func(d declaration) bool {
+// neighbourOf returns the first section that quotes a wanted neighbour of p, or "".
+func (c Change) neighbourOf(all []listing, p part, wanted func(declaration) bool) string {
+	return firstSection(all, func(l listing) bool {
+		return slices.ContainsFunc(c.neighbours, func(d declaration) bool {
 			return d.dir() == p.dir() && d.file == l.file && d.name == l.name && wanted(d)
-		}
-		if slices.ContainsFunc(c.neighbours, isQuoted) {
-			return l.section
-		}
+		})
+	})
+}
+
+func firstSection(all []listing, wanted func(listing) bool) string {
+	if i := slices.IndexFunc(all, wanted); i >= 0 {
+		return all[i].section
 	}
 	return ""
 }

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"go/ast"
@@ -45,18 +46,12 @@ func (s sources) edit(root string, edits []zoo.Edit) error {
 	// Last first, so that a change moves no function that is still to come.
 	slices.SortFunc(changed, func(a, b *zoo.Function) int { return int(b.Decl.Pos() - a.Decl.Pos()) })
 	for _, f := range changed {
-		if s[f.File] == "" {
-			s[f.File] = f.Text
-		}
-		text, body, name := s[f.File], f.Decl.Body, f.Decl.Name
+		text, body, name := cmp.Or(s[f.File], f.Text), f.Decl.Body, f.Decl.Name
 		// The original stays, without a name, since it may be the last to use an import.
 		original := f.Text[f.Decl.Pos()-1:name.Pos()-1] + "_" + f.Text[name.End()-1:f.Decl.End()-1]
 		s[f.File] = text[:body.Pos()-1] + f.Body + text[body.End()-1:] + "\n" + original + "\n"
 	}
-	return s.format()
-}
 
-func (s sources) format() error {
 	for file, text := range s {
 		formatted, err := format.Source([]byte(text))
 		if err != nil {

@@ -29,21 +29,15 @@ type Game interface {
 
 // Prompt is a source of lines, and the place where their errors go.
 type Prompt struct {
-	in         *shell.Input
+	*shell.Input
 	out        io.Writer
 	hasRefused bool
 }
 
 // New reads from in. On tab, a person gets the lines that complete returns. The caller must call Close.
 func New(in io.Reader, out io.Writer, complete func(line string) []string) *Prompt {
-	return &Prompt{in: shell.NewInput(in, out, complete), out: out}
+	return &Prompt{Input: shell.NewInput(in, out, complete), out: out}
 }
-
-// Close saves the history and leaves the terminal as it was found.
-func (p *Prompt) Close() { p.in.Close() }
-
-// Interactive reports whether a person types the lines.
-func (p *Prompt) Interactive() bool { return p.in.Interactive() }
 
 // Status returns the exit status. A person sees an error and corrects it, so only a pipe can spoil it.
 func (p *Prompt) Status() int {
@@ -97,7 +91,7 @@ func (p *Prompt) Do(ctx context.Context, g Game, line string) {
 func (p *Prompt) Ask(ctx context.Context, prompt string) (line string, ok bool) {
 	const erasePreviousLine = "\x1b[A\x1b[K"
 	for {
-		line, err := p.in.Next(ctx, prompt)
+		line, err := p.Next(ctx, prompt)
 		line = tidy(line)
 		switch {
 		case errors.Is(err, io.EOF):

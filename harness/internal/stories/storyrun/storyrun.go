@@ -156,20 +156,18 @@ func Only(events []Event, kinds ...Kind) []Event {
 
 // Moves splits the events into moves. Each begins with the narration that leads up to it.
 func (t Run) Moves() (moves [][]Event) {
-	begin, hasMoved := 0, false
+	first := slices.IndexFunc(t.Events, func(e Event) bool { return e.Kind == Move })
+	begin := 0
 	for i, e := range t.Events {
-		if e.Kind != Move {
+		if e.Kind != Move || i == first {
 			continue
 		}
-		if hasMoved {
-			end := i
-			for t.Events[end-1].Kind == Narration {
-				end--
-			}
-			moves = append(moves, t.Events[begin:end])
-			begin = end
+		end := i
+		for t.Events[end-1].Kind == Narration {
+			end--
 		}
-		hasMoved = true
+		moves = append(moves, t.Events[begin:end])
+		begin = end
 	}
 	return append(moves, t.Events[begin:])
 }

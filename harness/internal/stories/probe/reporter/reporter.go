@@ -51,7 +51,8 @@ func Format(value any) string {
 }
 
 func format(v reflect.Value) string {
-	if !v.IsValid() || isReference(v) && v.IsNil() {
+	isReference := v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface
+	if !v.IsValid() || isReference && v.IsNil() {
 		return "nil"
 	}
 	switch value := v.Interface().(type) {
@@ -79,10 +80,6 @@ func format(v reflect.Value) string {
 		return ""
 	}
 	return fmt.Sprint(v)
-}
-
-func isReference(v reflect.Value) bool {
-	return v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface
 }
 
 func formatBytes(b []byte) string {
