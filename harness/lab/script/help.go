@@ -107,26 +107,9 @@ func (s Line) explain(m misfit) string {
 			}
 			pattern = kind
 		}
-		if meaning := s.meaningOf(pattern); meaning != "" {
+		if _, meaning := s.judge(value, pattern); meaning != "" {
 			return fmt.Sprintf("%.60q is not %s", value, meaning)
 		}
 	}
 	return fmt.Sprintf("%.60q does not fit", word)
-}
-
-// meaningOf says which words fit a pattern, or returns "" if the pattern says so itself.
-func (w *World) meaningOf(pattern string) string {
-	return map[string]string{
-		"NODE":     fmt.Sprintf("a node: n1 to n%d, or leader", len(w.Members)),
-		"NODES":    fmt.Sprintf("a number of nodes from 1 to %d", maxNodes),
-		"COUNT":    fmt.Sprintf("a number from 0 to %d", maxCount),
-		"NUMBER":   "a whole number from 0 up",
-		"ACKS":     "a number of disks, async or all",
-		"VERSION":  "a version, such as 7 or absent",
-		"REQUEST":  "a session and a number, such as s/1",
-		"ID":       "the name of a node, such as n4",
-		"POSITION": "a position, such as 2@1.n1",
-		"MESSAGE":  "one of " + strings.Join(messageKinds, ", "),
-		"TIME":     "a time with its unit, such as 2s or 50ms",
-	}[pattern]
 }

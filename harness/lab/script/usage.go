@@ -13,7 +13,7 @@ import (
 )
 
 // usage is both the help and the grammar of the common verbs. A line that is not indented is a
-// form: [brackets] mark an option, a|b is a choice, and fits says what the capitals stand for.
+// form: [brackets] mark an option, a|b is a choice, and judge says what the capitals stand for.
 // The forms that are written as in the step's shell are only help; see fromShell.
 //
 //go:embed usage.txt
@@ -119,8 +119,7 @@ func fromShell(words []string) []string {
 // formsOf returns the forms that a usage has for verb.
 func formsOf(usage, verb string) (forms []string) {
 	for line := range strings.SplitSeq(usage, "\n") {
-		verbs, _, _ := strings.Cut(line, " ")
-		if verbs != "" && slices.Contains(strings.Split(verbs, "|"), verb) {
+		if slices.Contains(verbsOf(line), verb) {
 			forms = append(forms, line)
 		}
 	}
@@ -203,38 +202,43 @@ func (w *World) fits(word, pattern string) bool {
 		value, isNamed := strings.CutPrefix(word, name+"=")
 		return isNamed && w.fits(value, kind)
 	}
+	fits, _ := w.judge(word, pattern)
+	return fits
+}
 
+// judge is fits for a pattern without a name. meaning says which words fit, unless the pattern says so itself.
+func (w *World) judge(word, pattern string) (fits bool, meaning string) {
 	n, err := strconv.Atoi(word)
 	isNumber := err == nil && n >= 0
 	switch pattern {
 	case "NODE":
-		return word == "leader" || w.member(word) != nil
+		return word == "leader" || w.member(word) != nil, fmt.Sprintf("a node: n1 to n%d, or leader", len(w.Members))
 	case "NODES":
-		return isNumber && 0 < n && n <= maxNodes
+		return isNumber && 0 < n && n <= maxNodes, fmt.Sprintf("a number of nodes from 1 to %d", maxNodes)
 	case "COUNT":
-		return isNumber && n <= maxCount
+		return isNumber && n <= maxCount, fmt.Sprintf("a number from 0 to %d", maxCount)
 	case "NUMBER":
-		return isNumber
+		return isNumber, "a whole number from 0 up"
 	case "ACKS":
-		return err == nil && n >= -1 || word == "async" || word == "all"
+		return err == nil && n >= -1 || word == "async" || word == "all", "a number of disks, async or all"
 	case "VERSION":
-		return isNumber || word == "absent"
+		return isNumber || word == "absent", "a version, such as 7 or absent"
 	case "REQUEST":
 		_, number, _ := strings.Cut(word, "/")
-		return w.fits(number, "NUMBER")
+		return w.fits(number, "NUMBER"), "a session and a number, such as s/1"
 	case "ID":
 		_, err := node.ParseID(word)
-		return err == nil
+		return err == nil, "the name of a node, such as n4"
 	case "POSITION":
 		_, err := node.ParsePosition(word)
-		return err == nil
+		return err == nil, "a position, such as 2@1.n1"
 	case "MESSAGE":
-		return slices.Contains(messageKinds, word)
+		return slices.Contains(messageKinds, word), "one of " + strings.Join(messageKinds, ", ")
 	case "TIME":
 		d, err := time.ParseDuration(word)
-		return err == nil && d >= 0
+		return err == nil && d >= 0, "a time with its unit, such as 2s or 50ms"
 	case strings.ToUpper(pattern): // any other name, such as KEY
-		return word != ""
+		return word != "", ""
 	}
-	return slices.Contains(strings.Split(pattern, "|"), word)
+	return slices.Contains(strings.Split(pattern, "|"), word), ""
 }

@@ -36,15 +36,13 @@ func (w *World) deliverOldest() error {
 }
 
 // take removes the message that the line refers to from the network.
-func (s Line) take(from *Member) (m node.Message, err error) {
-	to, ok := s.Member(2), false
-	if to != nil {
-		m, ok = s.Take(from.ID, to.ID, s.Has("last"))
+func (s Line) take(from *Member) (node.Message, error) {
+	if to := s.Member(2); to != nil {
+		if m, ok := s.Take(from.ID, to.ID, s.Has("last")); ok {
+			return m, nil
+		}
 	}
-	if !ok {
-		err = errors.New("there is no such message")
-	}
-	return m, err
+	return node.Message{}, errors.New("there is no such message")
 }
 
 func (s Line) deliver(from *Member) error {
