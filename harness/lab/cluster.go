@@ -132,11 +132,12 @@ func (c *Cluster) startAll(ctx context.Context, port int) error {
 		}
 		all.Go(func() error { return n.named(c.start(ctx, n, c.fresh && n.id == 1)) })
 	}
-	if err = all.Wait(); err != nil {
-		err = errors.Join(err, c.stopAll())
+	if err = all.Wait(); err == nil {
+		return nil
 	}
+	c.stopAll()
 	for _, n := range c.nodes {
-		if err != nil && c.fresh { // nobody has read the new cluster's log yet
+		if c.fresh { // nobody has read the new cluster's log yet
 			err = errors.Join(err, os.RemoveAll(c.file(n.name(), "")))
 		}
 	}
@@ -214,17 +215,18 @@ func (c *Cluster) URLs() (urls []string) {
 func (c *Cluster) Close() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return errors.Join(c.stopAll(), c.lock.Close())
+	c.stopAll()
+	return c.lock.Close()
 }
 
-func (c *Cluster) stopAll() error {
-	var all errgroup.Group
+func (c *Cluster) stopAll() {
+	var all sync.WaitGroup
 	for _, n := range c.nodes {
 		if n.up() {
-			all.Go(func() error { return n.end(syscall.SIGTERM) })
+			all.Go(func() { n.end(syscall.SIGTERM) })
 		}
 	}
-	return all.Wait()
+	all.Wait()
 }
 
 // errClash means that another process has taken a port that was free.

@@ -85,9 +85,7 @@ func hasLiveMajority(all []view, v *view) bool {
 // restartWith ends a node and starts it again, this once with further flags.
 func (c *Cluster) restartWith(ctx context.Context, id int, flags ...string) error {
 	return c.with(id, func(n *node) error {
-		if err := n.end(syscall.SIGTERM); err != nil {
-			return err
-		}
+		n.end(syscall.SIGTERM)
 		return c.start(ctx, n, false, flags...)
 	})
 }

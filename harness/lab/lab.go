@@ -72,6 +72,9 @@ func (s Step) Shell(p *program.Program) {
 			return kvClient, err
 		}
 	}
+	if s.DialWriter == nil {
+		s.DialWriter = func(address string, c client.Config) (Writer, error) { return s.Dial(address, c) }
+	}
 
 	var flags *flag.FlagSet
 	o, register := operator{level: s.Level}, p.Flags
@@ -93,17 +96,9 @@ func (s Step) Shell(p *program.Program) {
 			c.Attempts = 12 // about 2 s; only this shell can name the next leader, so waiting is pointless
 		}
 		kvClient, err := s.Dial(address, c)
-		l := load{prefix: s.Load, dial: func() (Writer, error) { return s.writer(address, c) }}
+		l := load{prefix: s.Load, dial: func() (Writer, error) { return s.DialWriter(address, c) }}
 		return kvClient, append(o.verbs(), verb("load [N | off | rising | hashed]", l.run)), err
 	}
-}
-
-// writer returns a client for "load".
-func (s *Step) writer(address string, c client.Config) (Writer, error) {
-	if s.DialWriter != nil {
-		return s.DialWriter(address, c)
-	}
-	return s.Dial(address, c)
 }
 
 // start starts a cluster, or finds the cluster that is already running.

@@ -81,7 +81,8 @@ func (c *Cluster) start(ctx context.Context, n *node, first bool, flags ...strin
 	if err == nil {
 		return os.RemoveAll(c.file(n.name(), ".removed"))
 	}
-	err = fmt.Errorf("does not listen: %w", errors.Join(err, n.end(syscall.SIGKILL)))
+	n.end(syscall.SIGKILL)
+	err = fmt.Errorf("does not listen: %w", err)
 	if !free(n.port) {
 		err = fmt.Errorf("%w: it %w", errClash, err)
 	}
@@ -117,15 +118,14 @@ func until(ctx context.Context, f func() (done bool, err error)) error {
 }
 
 // end ends the process with the signal by or, if the process ignores that, with SIGKILL.
-func (n *node) end(by syscall.Signal) error {
+func (n *node) end(by syscall.Signal) {
 	n.state = "down"
 	n.cmd.Process.Signal(by)
 	n.cmd.Process.Signal(syscall.SIGCONT) // otherwise a paused process would not get the signal
 	select {
 	case <-n.ended:
-		return nil
 	case <-time.After(5 * time.Second):
-		return n.end(syscall.SIGKILL)
+		n.end(syscall.SIGKILL)
 	}
 }
 
@@ -167,7 +167,8 @@ func (c *Cluster) signal(s syscall.Signal) func(context.Context, int) error {
 			n.state = ""
 			return n.cmd.Process.Signal(s)
 		}
-		return n.end(s)
+		n.end(s)
+		return nil
 	}
 	return func(_ context.Context, id int) error { return c.with(id, do) }
 }
@@ -209,12 +210,12 @@ func (c *Cluster) add(ctx context.Context, out io.Writer) (*node, error) {
 // remove ends a node that is no longer a member; it may be down already. From now on it does not
 // start with the cluster, but the method Start can bring it back.
 func (c *Cluster) remove(id int) error {
-	return c.with(id, func(n *node) (err error) {
+	return c.with(id, func(n *node) error {
 		if n.up() {
-			err = n.end(syscall.SIGTERM)
+			n.end(syscall.SIGTERM)
 		}
 		n.state = "removed"
-		return errors.Join(err, os.WriteFile(c.file(n.name(), ".removed"), nil, 0o600))
+		return os.WriteFile(c.file(n.name(), ".removed"), nil, 0o600)
 	})
 }
 

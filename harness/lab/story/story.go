@@ -15,7 +15,6 @@ import (
 	"os"
 	"path"
 	"regexp"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -25,6 +24,7 @@ import (
 	"testing"
 
 	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/internal/sys/settle"
 	"zeyrho/harness/internal/sys/stacktrace"
 )
 
@@ -95,8 +95,7 @@ func (s *Story) nameDeadlock() {
 	if !waitedInVain {
 		return
 	}
-	stacks := make([]byte, 1<<20)
-	if where := stacktrace.Locked(string(stacks[:runtime.Stack(stacks, true)])); where != "" {
+	if where := stacktrace.Locked(settle.Stacks()); where != "" {
 		s.add(storyrun.Event{Kind: storyrun.Failure, Text: "The store " + where + "."})
 	}
 }
