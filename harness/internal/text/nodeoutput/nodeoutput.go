@@ -65,7 +65,7 @@ func (n *nodeLines) trim() {
 		return
 	}
 	if n.traceback == nil {
-		if begin, end, found := findTraceback(n.lastLines); found && begin < drop {
+		if begin, end, found := findTraceback(n.lastLines, isUnexplained); found && begin < drop {
 			drop = max(drop, end)
 			n.traceback = slices.Clone(n.lastLines[begin:end])
 		}

@@ -32,7 +32,7 @@ func FirstTraceback(h history.History) (first Traceback, found bool) {
 
 	for _, node := range slices.Sorted(maps.Keys(byNode)) {
 		all := byNode[node]
-		if begin, end, has := findTraceback(all); has && (!found || all[begin].At < first.At) {
+		if begin, end, has := findTraceback(all, isUnexplained); has && (!found || all[begin].At < first.At) {
 			first, found = shortenTraceback(all[begin:end]), true
 		}
 	}
@@ -75,13 +75,11 @@ var (
 // maxTracebackLines is how many lines of a traceback are looked at.
 const maxTracebackLines = 100
 
-// findTraceback finds the first traceback in one node's lines that no injected fault explains.
-func findTraceback(all []history.Event) (begin, end int, found bool) {
-	return findTracebackFunc(all, func(cause string) bool { return !causedByFault.MatchString(cause) })
-}
+// isUnexplained reports whether no injected fault explains the cause of a traceback.
+func isUnexplained(cause string) bool { return !causedByFault.MatchString(cause) }
 
-// findTracebackFunc finds the first traceback whose cause is wanted.
-func findTracebackFunc(all []history.Event, wanted func(cause string) bool) (begin, end int, found bool) {
+// findTraceback finds the first traceback in one node's lines whose cause is wanted.
+func findTraceback(all []history.Event, wanted func(cause string) bool) (begin, end int, found bool) {
 	for i := range all {
 		near := all[i:min(len(all), i+maxTracebackLines)]
 		n, cause := tracebackAtStart(near)
@@ -195,6 +193,6 @@ func HasTraceback(output string) bool {
 	for line := range strings.SplitSeq(StripColours(output), "\n") {
 		lines = append(lines, history.Event{Text: line})
 	}
-	_, _, found := findTracebackFunc(lines, func(string) bool { return true })
+	_, _, found := findTraceback(lines, func(string) bool { return true })
 	return found
 }
