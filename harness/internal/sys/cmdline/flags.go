@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strconv"
 	"strings"
 )
 
@@ -64,4 +65,17 @@ func ParseOperands(fs *flag.FlagSet, args []string) (operands []string, err erro
 		}
 		operands, args = append(operands, fs.Arg(0)), fs.Args()[1:]
 	}
+}
+
+// StageVar defines the flag -stage, and its older name -step.
+// It takes 08, as the pages number a stage; flag.IntVar would read that as octal.
+func StageVar(fs *flag.FlagSet, stage *int, usage string) {
+	set := func(text string) (err error) {
+		if *stage, err = strconv.Atoi(text); err != nil {
+			return errors.New("a stage is a number, such as 5 or 05")
+		}
+		return nil
+	}
+	fs.Func("stage", usage, set)
+	fs.Func("step", "the older name of -stage `N`", set)
 }

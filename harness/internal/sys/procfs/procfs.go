@@ -7,6 +7,7 @@ package procfs
 import (
 	"fmt"
 	"os"
+	"strings"
 
 	"golang.org/x/sys/unix"
 )
@@ -57,4 +58,12 @@ func readAt(dir int, path string) (text string, err error) {
 			return text, nil
 		}
 	}
+}
+
+// OutOfMemoryKills returns how many processes Linux has killed for want of memory since it started, or 0 if that is unknown.
+func OutOfMemoryKills() (kills int) {
+	text, _ := Read("/proc/vmstat")
+	_, count, _ := strings.Cut(text, "\noom_kill ")
+	fmt.Sscan(count, &kills)
+	return kills
 }
