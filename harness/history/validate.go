@@ -49,6 +49,7 @@ func (e Event) problem() string {
 
 var (
 	kinds    = []Kind{Get, Put, Delete, Scan, Txn}
+	outcomes = []Outcome{OK, Fail, Unknown}
 	statuses = []Status{Done, Absent, Conflict} // whether one fits its operation is for check.Judge to say
 )
 
@@ -75,29 +76,15 @@ func (op *Op) problem() string {
 		return "is not a transaction, and yet has the fields of one"
 	case op.Kind == Txn && (op.Key != "" || op.Level != "" && op.Level != "snapshot"):
 		return fmt.Sprintf("is a transaction, and yet has the key %q or the level %q", op.Key, op.Level)
-	}
-	switch op.Outcome {
-	case OK:
-		return op.problemOK()
-	case Fail, Unknown:
-		if op.Status != "" || op.Version != 0 || op.Items != nil && op.Kind != Txn || op.More {
-			return fmt.Sprintf("has the outcome %q, and yet an answer", op.Outcome)
-		}
-		if op.Outcome == Fail && op.Return < op.Call {
-			return "was answered before it was called"
-		}
-		return ""
-	}
-	return fmt.Sprintf("has the outcome %q", op.Outcome)
-}
-
-func (op *Op) problemOK() string {
-	switch {
-	case op.Return < op.Call:
+	case !slices.Contains(outcomes, op.Outcome):
+		return fmt.Sprintf("has the outcome %q", op.Outcome)
+	case op.Outcome != OK && (op.Status != "" || op.Version != 0 || op.Items != nil && op.Kind != Txn || op.More):
+		return fmt.Sprintf("has the outcome %q, and yet an answer", op.Outcome)
+	case op.Outcome != Unknown && op.Return < op.Call:
 		return "was answered before it was called"
-	case op.Kind != Scan && op.Kind != Txn && op.Key == "":
+	case op.Outcome == OK && op.Kind != Scan && op.Kind != Txn && op.Key == "":
 		return "has no key"
-	case !slices.Contains(statuses, op.Status):
+	case op.Outcome == OK && !slices.Contains(statuses, op.Status):
 		return fmt.Sprintf("is a %s with the status %q", op.Kind, op.Status)
 	}
 	return ""
