@@ -69,12 +69,9 @@ func describeSendTime(op *history.Op) string {
 
 // describeRequest describes a request: its put of "8" to "x" if at version 12.
 func describeRequest(op *history.Op) string {
-	s := fmt.Sprintf("its put of %s to %s", quote(op.Value), quote(op.Key))
-	if op.Kind == history.Delete {
-		s = fmt.Sprintf("its delete of %s", quote(op.Key))
-	}
-	if op.Kind == history.Get || op.Kind == history.Scan {
-		s = fmt.Sprintf("its %s of %s", op.Kind, quote(op.Key))
+	s := fmt.Sprintf("its %s of %s", op.Kind, quote(op.Key))
+	if op.Kind == history.Put {
+		s = fmt.Sprintf("its put of %s to %s", quote(op.Value), quote(op.Key))
 	}
 	switch {
 	case op.If == nil:

@@ -27,16 +27,11 @@ type serialOp struct {
 	writes map[int]int32 // what it puts at each place of the state
 }
 
-func newSerialModel(ops []*history.Op) (*serialModel, []*serialOp) {
-	m := &serialModel{
+func newSerialModel() *serialModel {
+	return &serialModel{
 		keys: map[string]int{}, puts: []history.Item{{Deleted: true}},
 		valueAt: map[keyVersion]string{}, putsOf: map[keyValue]int{},
 	}
-	var all []*serialOp
-	for _, op := range ops {
-		all = append(all, m.add(op))
-	}
-	return m, all
 }
 
 func (m *serialModel) add(op *history.Op) *serialOp {

@@ -60,18 +60,17 @@ type serialSearch struct {
 
 // checkSerializable looks for an order of ops, which must be sorted by their calls.
 func checkSerializable(ops []*history.Op) Finding {
-	var s serialSearch
-	s.model, s.ops = newSerialModel(ops)
-	s.orders = []serialOrder{{state: make([]int32, len(s.model.keys))}}
-
+	s := serialSearch{model: newSerialModel()}
 	var replies []int32
 	for i, op := range ops {
+		s.ops = append(s.ops, s.model.add(op))
 		if op.Outcome == history.OK {
 			replies = append(replies, int32(i))
 		}
 	}
 	slices.SortStableFunc(replies, func(a, b int32) int { return cmp.Compare(ops[a].Return, ops[b].Return) })
 
+	s.orders = []serialOrder{{state: make([]int32, len(s.model.keys))}}
 	called := 0
 	for _, reply := range replies {
 		for ; called < len(ops) && ops[called].Call <= ops[reply].Return; called++ {
