@@ -134,10 +134,7 @@ func (c *Client) send(ctx context.Context, q Request, addr string) Reply {
 	if err != nil {
 		return Reply{Err: err}
 	}
-	for line := range strings.Lines(q.Header) {
-		name, value, _ := strings.Cut(line, ":")
-		req.Header.Add(name, strings.TrimSpace(value))
-	}
+	req.Header = q.headers()
 	AddDefaultHeaders(req.Header, q.Method)
 	resp, err := c.http.Do(req)
 	if err != nil {

@@ -18,14 +18,14 @@ import (
 // KeyPath returns the path of a key.
 func KeyPath(key string) string { return "/kv/" + url.PathEscape(key) }
 
-// header returns the value of one of q's headers, or "".
-func (q Request) header(name string) string {
+// headers returns q's extra headers.
+func (q Request) headers() http.Header {
+	all := http.Header{}
 	for line := range strings.Lines(q.Header) {
-		if found, value, _ := strings.Cut(line, ":"); strings.EqualFold(found, name) {
-			return strings.TrimSpace(value)
-		}
+		name, value, _ := strings.Cut(line, ":")
+		all.Add(name, strings.TrimSpace(value))
 	}
-	return ""
+	return all
 }
 
 var kindsByMethod = map[string]history.Kind{http.MethodGet: history.Get, http.MethodPut: history.Put, http.MethodDelete: history.Delete}
@@ -54,10 +54,10 @@ func operationOf(q Request) (op history.Op, ok bool) {
 
 // conditionOf returns the version that a write requires, or nil.
 func conditionOf(q Request) *uint64 {
-	if q.header("If-None-Match") == "*" {
+	if q.headers().Get("If-None-Match") == "*" {
 		return new(uint64)
 	}
-	if version := versionIn(q.header("If-Match")); version > 0 {
+	if version := versionIn(q.headers().Get("If-Match")); version > 0 {
 		return &version
 	}
 	return nil

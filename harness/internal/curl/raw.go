@@ -90,10 +90,7 @@ func Knock(addr string) bool {
 	go func() {
 		defer c.Close()
 		c.SetDeadline(time.Now().Add(rawTimeout))
-		io.WriteString(c, Head(http.MethodGet, Ping().Path, addr)+"Connection: close\r\n\r\n")
-		if a, err := readAnswer(limitedReader(c)); err == nil {
-			io.Copy(io.Discard, a.Body)
-		}
+		answersPing(c, addr, "Connection: close\r\n")
 	}()
 	return true
 }

@@ -1,7 +1,6 @@
 package curl
 
 import (
-	"cmp"
 	"maps"
 	"net/http"
 	"slices"
@@ -140,16 +139,12 @@ func (l *Log) LastWrites() (all []Exchange) {
 	defer l.mu.Unlock()
 	last := map[string]*operation{}
 	for id, o := range l.numbered {
-		if id.atShardMap {
-			continue
-		}
-		if known := last[id.session]; known == nil || known.id.number < id.number {
+		if known := last[id.session]; !id.atShardMap && (known == nil || known.id.number < id.number) {
 			last[id.session] = o
 		}
 	}
-	inOrder := func(a, b *operation) int { return cmp.Compare(a.id.session, b.id.session) }
-	for _, o := range slices.SortedFunc(maps.Values(last), inOrder) {
-		if o.settled != nil {
+	for _, session := range slices.Sorted(maps.Keys(last)) {
+		if o := last[session]; o.settled != nil {
 			all = append(all, *o.settled)
 		}
 	}
@@ -157,7 +152,7 @@ func (l *Log) LastWrites() (all []Exchange) {
 }
 
 func writeIDOf(q Request) writeID {
-	session, text, _ := strings.Cut(q.header("Idempotency-Key"), "/")
+	session, text, _ := strings.Cut(q.headers().Get("Idempotency-Key"), "/")
 	number, _ := strconv.Atoi(text) // 0 if there is none
 	return writeID{session: session, number: number}
 }

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"strings"
 	"time"
 )
 
@@ -42,8 +43,8 @@ func ServesOneConnection(ctx context.Context, addr string, patience time.Duratio
 }
 
 // answersPing sends Ping over c, and reports whether a whole answer came.
-func answersPing(c net.Conn, addr string) bool {
-	if _, err := io.WriteString(c, Head(http.MethodGet, Ping().Path, addr)+"\r\n"); err != nil {
+func answersPing(c net.Conn, addr string, headerLines ...string) bool {
+	if _, err := io.WriteString(c, Head(http.MethodGet, Ping().Path, addr)+strings.Join(headerLines, "")+"\r\n"); err != nil {
 		return false
 	}
 	resp, err := readAnswer(limitedReader(c))
