@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -49,13 +50,14 @@ func Overlay(root, dir, base string) (string, error) {
 
 // rewrite returns the files that must change or be added, by path.
 func rewrite(root string, replace map[string]string) (map[string][]byte, error) {
-	sources, err := filepath.Glob(filepath.Join(quoted(root), "steps", "*", "*", "*.go"))
+	sources, err := fs.Glob(os.DirFS(root), "steps/*/*/*.go")
 	if err != nil {
 		return nil, err
 	}
 
 	files := map[string][]byte{}
-	for _, file := range sources {
+	for _, source := range sources {
+		file := filepath.Join(root, source)
 		if strings.HasSuffix(file, "_test.go") || strings.HasPrefix(filepath.Base(file), ".") {
 			continue
 		}
@@ -77,20 +79,10 @@ func rewrite(root string, replace map[string]string) (map[string][]byte, error) 
 		}
 		for _, l := range declared {
 			added := filepath.Join(filepath.Dir(file), "limit_"+strings.ToLower(l.constant)+".go")
-			files[added] = l.source()
+			files[added] = fmt.Appendf(nil, declaration, path.Base(l.dir), l.constant, l.kind, l.name(), l.kind[1:])
 		}
 	}
 	return files, nil
-}
-
-// quoted returns a pattern for filepath.Glob that matches only dir.
-func quoted(dir string) string {
-	return strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`).Replace(dir)
-}
-
-// source returns a file that declares the variable for l.
-func (l limit) source() []byte {
-	return fmt.Appendf(nil, declaration, path.Base(l.dir), l.constant, l.kind, l.name(), l.kind[1:])
 }
 
 // renameConstants appends suffix to every limit that the constants of a file in pkg mention. So a
@@ -109,13 +101,13 @@ func renameConstants(pkg string, text []byte) (changed []byte, declared []limit)
 	var ends []int // where each mention ends
 	for _, spec := range constants(file) {
 		for _, name := range spec.Names {
-			if l, ok := find(pkg + "." + name.Name); ok {
-				declared = append(declared, l)
+			if i := slices.Index(names(), pkg+"."+name.Name); i >= 0 {
+				declared = append(declared, all[i])
 			}
 		}
 		ast.Inspect(spec, func(n ast.Node) bool {
 			name := qualified(pkg, n)
-			if _, ok := find(name); ok {
+			if slices.Contains(names(), name) {
 				ends = append(ends, int(n.End()-file.FileStart))
 			}
 			return name == ""
@@ -151,12 +143,4 @@ func qualified(pkg string, n ast.Node) string {
 		return fmt.Sprint(n.X, ".", n.Sel)
 	}
 	return ""
-}
-
-func find(name string) (limit, bool) {
-	i := slices.Index(names(), name)
-	if i < 0 {
-		return limit{}, false
-	}
-	return all[i], true
 }
