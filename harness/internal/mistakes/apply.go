@@ -35,11 +35,9 @@ func load(root, name string, above []string) (Source, error) {
 		return nil, fmt.Errorf("%s is on %s: %w", d.File(), d.On, err)
 	}
 	for _, file := range d.Takes {
-		text, err := os.ReadFile(filepath.Join(solutions, file))
-		if err != nil {
+		if err := source.take(filepath.Base(file), filepath.Join(solutions, file)); err != nil {
 			return nil, fmt.Errorf("%s: %w", d.File(), err)
 		}
-		source[filepath.Base(file)] = string(text)
 	}
 	return source, source.Add(name)
 }
@@ -50,11 +48,16 @@ func readFolder(dir string) (Source, error) {
 		if err != nil || e.IsDir() {
 			return err
 		}
-		text, err := os.ReadFile(filepath.Join(dir, name))
-		source[name] = string(text)
-		return err
+		return source.take(name, filepath.Join(dir, name))
 	})
 	return source, err
+}
+
+// take adds a file from the disk to s, under a name.
+func (s Source) take(name, file string) error {
+	text, err := os.ReadFile(file)
+	s[name] = string(text)
+	return err
 }
 
 // Write makes dir a reader's folder that holds s.

@@ -1,10 +1,8 @@
 package mistakes
 
 import (
-	"fmt"
-	"os"
+	"errors"
 	"path/filepath"
-	"strings"
 )
 
 // The shapes: right stores for stage 08 that differ from ours. No test may fail them.
@@ -19,40 +17,22 @@ var Shapes = []string{EventLoop, Forwarding}
 // WriteShape makes dir a reader's folder, a module of its own, that holds the store of one of the Shapes.
 // root is the root of the repository.
 func WriteShape(root, dir, shape string) error {
-	switch shape {
-	case EventLoop:
-		return writeEventLoop(root, dir)
-	case Forwarding:
-		source, err := Load(root, Forwarding)
-		if err != nil {
-			return err
-		}
-		return source.Write(dir)
+	source, err := loadShape(root, shape)
+	if err != nil {
+		return err
 	}
-	return fmt.Errorf("there is no shape %q: choose from %s", shape, strings.Join(Shapes, ", "))
+	return source.Write(dir)
 }
 
-// writeEventLoop copies the packages below eventloop, and adds package main. That needs the given
-// http.go to compile, so its own part is kept in testdata.
-func writeEventLoop(root, dir string) error {
-	here := filepath.Join(root, "harness", "internal", "mistakes")
-	if err := os.CopyFS(dir, os.DirFS(filepath.Join(here, "eventloop"))); err != nil {
-		return err
+// loadShape is Load, apart from the event loop: it reads the packages below eventloop, and adds package main.
+// That needs the given http.go to compile, so its own part is kept in testdata.
+func loadShape(root, shape string) (Source, error) {
+	if shape != EventLoop {
+		return Load(root, shape)
 	}
-	if err := os.Remove(filepath.Join(dir, "wal", "wal_test.go")); err != nil { // it needs modules that a reader lacks
-		return err
-	}
-	for name, source := range map[string]string{
-		"http.go": filepath.Join(root, "solutions", "from-scratch", "08", "http.go"),
-		"main.go": filepath.Join(here, "testdata", "event-loop.go"),
-	} {
-		text, err := os.ReadFile(source)
-		if err != nil {
-			return err
-		}
-		if err := os.WriteFile(filepath.Join(dir, name), text, 0o644); err != nil {
-			return err
-		}
-	}
-	return os.WriteFile(filepath.Join(dir, "go.mod"), []byte(goMod), 0o644)
+	source, err := readFolder(filepath.Join(root, "harness", "internal", "mistakes", "eventloop"))
+	delete(source, "wal/wal_test.go") // it needs modules that a reader lacks
+	return source, errors.Join(err,
+		source.take("http.go", filepath.Join(root, "solutions", "from-scratch", "08", "http.go")),
+		source.take("main.go", filepath.Join(root, Home, "event-loop.go")))
 }

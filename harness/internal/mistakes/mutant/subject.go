@@ -41,9 +41,6 @@ func (s Subject) FileName(stem, extension string) string {
 // Original returns the subject in the repository at root, as a reader would have it: with a go.mod of
 // its own. The tests are left out.
 func (s Subject) Original(root string) (Source, error) {
-	if s.IsChallenge() {
-		return withAnswers(root, course.ChallengesUpTo(s.Part))
-	}
 	source, err := mistakes.Load(root, s.String())
 	maps.DeleteFunc(source, func(name, _ string) bool { return !isBuilt(name) })
 	return Source(source), err
@@ -54,20 +51,15 @@ func isBuilt(name string) bool {
 	return name == "go.mod" || path.Dir(name) == "." && isGo(name) && !strings.HasSuffix(name, "_test.go")
 }
 
-// withAnswers returns the part that some challenges need, with our answers to them.
-func withAnswers(root string, challenges []string) (Source, error) {
-	source, err := Subject{course.PartNeededBy(challenges[0])}.Original(root)
-	if err != nil {
-		return nil, err
-	}
-	return source, mistakes.Source(source).Add(challenges...)
-}
-
 // base returns what the subject adds its lines to, or nil.
 func (s Subject) base(root string) (Source, error) {
-	switch challenges := course.ChallengesUpTo(s.Part); {
+	switch {
 	case s.IsChallenge():
-		return withAnswers(root, challenges[:len(challenges)-1])
+		answer, err := mistakes.Named(s.Part)
+		if err != nil {
+			return nil, err
+		}
+		return Subject{answer.On}.Original(root)
 	case s.Part != "":
 		return Subject{}.Original(root)
 	}

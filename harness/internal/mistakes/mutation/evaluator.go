@@ -20,13 +20,7 @@ type buildFunc func(context.Context, mutant.Source) (ask askFunc, done func(), e
 type evaluator struct {
 	build    buildFunc
 	original mutant.Source
-
-	mu       sync.Mutex
-	controls map[string]func() (answer, error) // the original's own answer to each test
-}
-
-func newEvaluator(build buildFunc, original mutant.Source) *evaluator {
-	return &evaluator{build: build, original: original, controls: map[string]func() (answer, error){}}
+	controls sync.Map // for each test, a function that returns the original's own answer
 }
 
 // ask puts tests to a mutant until one finds it. If none does, it is green only if all are.
@@ -87,18 +81,13 @@ func (a answer) mayBeCausedByLoad() bool {
 // control returns the answer of the original, which has no mutation. Each test runs on it once, when that
 // test first finds a mutant, and so under the same load.
 func (t *evaluator) control(ctx context.Context, test string) (answer, error) {
-	t.mu.Lock()
-	if t.controls[test] == nil {
-		t.controls[test] = sync.OnceValues(func() (answer, error) {
-			ask, done, err := t.build(ctx, t.original)
-			if err != nil {
-				return answer{}, err
-			}
-			defer done()
-			return ask(test)
-		})
-	}
-	control := t.controls[test]
-	t.mu.Unlock()
-	return control()
+	first, _ := t.controls.LoadOrStore(test, sync.OnceValues(func() (answer, error) {
+		ask, done, err := t.build(ctx, t.original)
+		if err != nil {
+			return answer{}, err
+		}
+		defer done()
+		return ask(test)
+	}))
+	return first.(func() (answer, error))()
 }

@@ -23,7 +23,8 @@ func TestAMutantIsUndecidedIfAnyOfItsTestsIs(t *testing.T) {
 		build := func(context.Context, mutant.Source) (askFunc, func(), error) { return ask, func() {}, nil }
 
 		var source mutant.Source
-		o, err := newEvaluator(build, source).ask(t.Context(), source, tests)
+		e := evaluator{build: build, original: source}
+		o, err := e.ask(t.Context(), source, tests)
 		require.NoError(t, err)
 		assert.Equal(t, undecided, o.Verdict, open)
 	}

@@ -47,8 +47,11 @@ func tests(subject mutant.Subject) (all []stages.Test) {
 	return append(all, partTests(subject)...)
 }
 
-func isTest(subject mutant.Subject, name string) bool {
-	return slices.ContainsFunc(tests(subject), func(q stages.Test) bool { return q.Name == name })
+func namesOf(all []stages.Test) (names []string) {
+	for _, q := range all {
+		names = append(names, q.Name)
+	}
+	return names
 }
 
 // testFlags returns the flags with which harness try runs one test of a subject, or allTests.
@@ -66,14 +69,11 @@ func testFlags(subject mutant.Subject, test string) []string {
 
 // fullRun returns the tests that a mutant must pass to count as green. A challenge has no pieces by which
 // to ask for all of its own.
-func fullRun(subject mutant.Subject) (names []string) {
+func fullRun(subject mutant.Subject) []string {
 	if !subject.IsChallenge() {
 		return []string{allTests}
 	}
-	for _, q := range partTests(subject) {
-		names = append(names, q.Name)
-	}
-	return names
+	return namesOf(partTests(subject))
 }
 
 // singleTests returns the tests that m gets one by one, the likeliest first. finders has, by a
@@ -86,8 +86,9 @@ func singleTests(subject mutant.Subject, m mutant.Mutant, finders map[string]str
 	} else if subject.Part != "" { // with the part turned off, its lines must leave the stage's guarantees alone
 		candidates = slices.Concat(byNeighbours(partTests(subject), m, finders), []string{"hello"}, candidates)
 	}
+	known := namesOf(tests(subject))
 	for _, name := range slices.Concat([]string{finders[m.Name]}, candidates) {
-		if isTest(subject, name) && !slices.Contains(names, name) {
+		if slices.Contains(known, name) && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
@@ -110,9 +111,7 @@ func byNeighbours(all []stages.Test, m mutant.Mutant, finders map[string]string)
 	}
 	likelierFirst := func(a, b string) int { return cmp.Or(inFunction[b]-inFunction[a], inFile[b]-inFile[a]) }
 
-	for _, q := range all {
-		names = append(names, q.Name)
-	}
+	names = namesOf(all)
 	likeliest := slices.Index(names, slices.MinFunc(names, likelierFirst))
 	names = slices.Concat(names[likeliest:], names[:likeliest])
 	slices.SortStableFunc(names, likelierFirst)

@@ -18,7 +18,7 @@ func TestTheLikelyTestsExist(t *testing.T) {
 	for file, names := range likelyTests {
 		assert.Contains(t, stage, file)
 		for _, name := range names {
-			assert.True(t, isTest(mutant.Subject{}, name), name)
+			assert.Contains(t, namesOf(tests(mutant.Subject{})), name)
 		}
 	}
 }

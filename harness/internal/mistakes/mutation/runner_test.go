@@ -55,7 +55,7 @@ func (b *fixture) run(answers ...answer) (int, error) {
 	saved, err := openResults(b.file)
 	require.NoError(b.t, err)
 	defer saved.close()
-	s := &runner{options: b.options, evaluator: newEvaluator(build, nil), judge: b.judge, saved: saved, listed: b.listed, out: &b.out}
+	s := &runner{options: b.options, evaluator: &evaluator{build: build}, judge: b.judge, saved: saved, listed: b.listed, out: &b.out}
 	status, err := s.run(b.t.Context(), []mutant.Mutant{{Name: "m", File: "txn.go", Source: mutant.Source{"txn.go": b.source}}})
 	assert.Empty(b.t, answers, "these were not asked for")
 	return status, err
