@@ -29,9 +29,10 @@ type changingGroup struct {
 	members []int // the last list that was acknowledged
 	seats   int   // how many have been put up for sale
 
-	lastAsked []int   // the last list that was asked for; nil if none was
-	sides     [][]int // how the network is split; nil while it is whole
-	lastSide  []int   // the running nodes of the side that has last served since then, or nil
+	lastAsked   []int   // the last list that was asked for; nil if none was
+	sides       [][]int // how the network is split; nil while it is whole
+	lastSide    []int   // the side that has last served
+	lastServers []int   // its nodes that were running then; nil if the network has changed since
 }
 
 // start starts some machines, of which the first are members. Those in down are left for later.
@@ -48,7 +49,7 @@ func start(s *testbed.Script, machines, members int, down ...int) *changingGroup
 func (c *changingGroup) Split(g *testbed.Group, sides ...[]int) {
 	if !c.Over() {
 		c.Script.Split(g, sides...)
-		c.sides, c.lastSide = sides, nil
+		c.sides, c.lastServers = sides, nil
 	}
 }
 
@@ -56,7 +57,7 @@ func (c *changingGroup) Split(g *testbed.Group, sides ...[]int) {
 func (c *changingGroup) Heal(g *testbed.Group) {
 	if !c.Over() {
 		c.Script.Heal(g)
-		c.sides, c.lastSide = nil, nil
+		c.sides, c.lastServers = nil, nil
 	}
 }
 
@@ -80,7 +81,7 @@ var probe = testbed.Put("probe", "x").Harmless()
 // serves fails unless one of the nodes acknowledges a write. They must be a majority of the members.
 func (c *changingGroup) serves(nodes ...int) {
 	if slices.ContainsFunc(c.sides, func(side []int) bool { return slices.Equal(with(side), with(nodes)) }) {
-		c.lastSide = c.running(nodes)
+		c.lastSide, c.lastServers = with(nodes), c.running(nodes)
 	}
 	a := c.AskAmong(c.g, nodes, probe, c.Limit())
 	if !a.OK() {

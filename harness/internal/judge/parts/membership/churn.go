@@ -21,8 +21,7 @@ type round struct {
 	leader int           // the node that answered last before the round
 	struck chan struct{} // closed once the fault has struck
 
-	isInDoubt bool  // the list may differ from members, by one node
-	left      []int // the nodes that the move has failed to add or remove
+	left []int // the nodes that the move has failed to add or remove; if any, the list may differ from members by one
 }
 
 // moves holds what the operator does. No list is more than one node away from c.members.
@@ -82,7 +81,7 @@ func (c *changingGroup) play(move, fault func(*round)) {
 	})
 	r.strike(fault, delay)
 	operator.Wait()
-	if r.isInDoubt {
+	if len(r.left) > 0 {
 		r.finish()
 	}
 	c.Sleep(newsTime)
@@ -144,7 +143,7 @@ func (r *round) overlap() {
 		operators.Go(func() { r.AskAmong(r.g, asked, q, 2*commitTime) })
 	}
 	operators.Wait()
-	r.left, r.isInDoubt = r.order[:2], true // a store that has put one off may still make it
+	r.left = r.order[:2] // a store that has put one off may still make it
 }
 
 // toggle adds or removes one node after another. If a change is not acknowledged, it goes on to the next all the
@@ -156,7 +155,7 @@ func (r *round) toggle(nodes ...int) {
 		if len(r.left) < mostFailures && r.AskAmong(r.g, r.g.All(), r.request(list), 2*commitTime).Status == http.StatusOK {
 			r.members = list
 		} else {
-			r.left, r.isInDoubt = append(r.left, node), true
+			r.left = append(r.left, node)
 		}
 	}
 }

@@ -6,9 +6,9 @@ import "slices"
 // list, so it shows only in which nodes can serve together.
 
 func (c *changingGroup) lookAgain() {
-	if len(c.lastSide) > 0 && slices.Equal(c.lastSide, c.running(c.sideOf(c.lastSide[0]))) {
+	if len(c.lastServers) > 0 && slices.Equal(c.lastServers, c.running(c.lastSide)) {
 		c.Suspect("These nodes were a quorum until they were restarted. A node must find the same list on its disk that it was using: the last one in its log or, failing that, the one that was committed when it took its snapshot.", func() {
-			c.serves(c.lastSide...)
+			c.serves(c.lastServers...)
 		})
 	}
 	c.Heal(c.g)
@@ -38,12 +38,4 @@ func (c *changingGroup) checkQuorum() {
 // running returns those of nodes that are up.
 func (c *changingGroup) running(nodes []int) []int {
 	return without(with(nodes), c.g.Except(c.g.Running()...)...)
-}
-
-// sideOf returns the nodes that a node can reach while the network is split, or nil.
-func (c *changingGroup) sideOf(node int) []int {
-	if i := slices.IndexFunc(c.sides, func(side []int) bool { return slices.Contains(side, node) }); i >= 0 {
-		return c.sides[i]
-	}
-	return nil
 }

@@ -184,14 +184,14 @@ func lossesTable(moments []txnMoment) txnTable {
 // rivalsTable puts every rival together with every moment, key and fate.
 func rivalsTable(moments []txnMoment) txnTable {
 	return newTxnTable(overTxnMoments(moments), overRoles(), overGroups(),
-		overTxnFates(pass, duplicate, lose, strand, sayUnknown, sayNoLeader),
+		overTxnFates(everyStepFate...),
 		pairwise.Over("rival", func(c *txnCase) *rival { return &c.rival }, everyRival()...))
 }
 
 // shortcutsTable is for transactions with fewer groups. Its rivals are those that the coordinator itself must handle.
 func shortcutsTable(moments []txnMoment) txnTable {
 	return newTxnTable(overTxnMoments(moments), overRoles(), overGroups(),
-		overTxnFates(pass, duplicate, lose, strand, sayUnknown, sayNoLeader),
+		overTxnFates(everyStepFate...),
 		pairwise.Over("rival", func(c *txnCase) *rivalKind { return &c.rival.kind }, noRival, rivalRetry, rivalNext, rivalMove))
 }
 

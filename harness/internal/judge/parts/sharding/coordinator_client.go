@@ -83,10 +83,9 @@ func (t *trial) awaitAnswers() (isFinal bool) {
 func (t *trial) noteAnswers() {
 	var open []awaited
 	for _, sent := range t.awaited {
-		select {
-		case a := <-sent.answer:
-			t.judgeAnswer(sent.txn, a)
-		default:
+		if sent.isAnswered() {
+			t.judgeAnswer(sent.txn, <-sent.answer)
+		} else {
 			open = append(open, sent)
 		}
 	}

@@ -2,7 +2,6 @@ package sharding
 
 import (
 	"net/http"
-	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -133,12 +132,11 @@ func (m *model) readFirst(from, to *testbed.Group) {
 
 // makeLeader leaves g with a quorum in which only node has the last entry, so that only node can win.
 func (m *model) makeLeader(g *testbed.Group, node int, filler string) {
-	others := slices.DeleteFunc(g.All(), func(other int) bool { return other == node })
 	leader := m.FindLeader(g)
 	if leader == node {
 		return
 	}
-	follower := others[0] + others[1] - leader
+	follower := g.Except(node, leader)[0]
 	m.Kill(g, follower)
 	m.Omit(m.Ask(g, testbed.Put(filler, "x").Harmless()).Line)
 	m.Kill(g, leader)

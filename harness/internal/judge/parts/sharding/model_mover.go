@@ -76,7 +76,7 @@ func (m *moverModel) requireMove(sh *shard, to *testbed.Group) {
 func (m *moverModel) explaining(sh *shard, suspicion string, probe func()) {
 	m.Focus(sh.keys()[0])
 	defer m.Focus("")
-	m.Diagnose(func() string { return diagnose(m.relay.passagesOf(sh.name), suspicion) }, probe)
+	m.Diagnose(func(testbed.Failure) string { return diagnose(m.relay.passagesOf(sh.name), suspicion) }, probe)
 }
 
 // begin asks a node of the shard map for a move, and does not wait for the answer.

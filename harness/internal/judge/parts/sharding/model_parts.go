@@ -104,7 +104,8 @@ func changes(t testbed.Txn, key string) bool {
 }
 
 // sendPart sends a coordinator's request to g. txn is nil unless the request asks for a vote, or is a copy of one that did.
-func (m *model) sendPart(g *testbed.Group, do, id string, txn *testbed.Txn) {
+// It returns what g then knows about the transaction.
+func (m *model) sendPart(g *testbed.Group, do, id string, txn *testbed.Txn) *transaction {
 	t, q := m.transaction(g, id), part(do, id, txn)
 	if txn != nil {
 		t.vote, t.txn = do, txn
@@ -115,7 +116,7 @@ func (m *model) sendPart(g *testbed.Group, do, id string, txn *testbed.Txn) {
 	switch {
 	case t.state == commit || t.state == abort:
 		m.Expect(g, q, t.answersAfterItsEnd(do)...)
-		return
+		return t
 	case t.state == "" && do != abort:
 		if !m.askForVote(t, q) {
 			do = abort
@@ -127,6 +128,7 @@ func (m *model) sendPart(g *testbed.Group, do, id string, txn *testbed.Txn) {
 	if do == commit {
 		m.noteCommitted(t)
 	}
+	return t
 }
 
 func (t *transaction) answersAfterItsEnd(do string) []int {

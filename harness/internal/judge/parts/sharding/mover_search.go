@@ -1,8 +1,6 @@
 package sharding
 
-import (
-	"time"
-)
+import "time"
 
 // This file disturbs the reader's mover at random, with several faults in one move.
 

@@ -20,7 +20,7 @@ func (m *model) drawActions(length int) (actions []action) {
 			actions = append(actions, m.drawWrite(shard))
 		case roll < 97 && m.piece >= pieceSteps:
 			actions = append(actions, m.drawStep(shard))
-		case roll < 100 && m.piece >= pieceCounter:
+		case roll < 100 && m.piece >= CounterPiece:
 			g := pick(m.Rand, m.groups)
 			actions = append(actions, func(c *conversation) { c.advanceCounter(g, 5) })
 		case m.piece >= pieceTwoPhase:
@@ -94,11 +94,9 @@ func (m *model) drawWrite(shard int) action {
 		switch s := c.clients[client]; {
 		case !hasSession:
 			w = newWrite(c)
-		case len(s.writes) == 0:
-			w = s.next(newWrite(c))
-		case isCopy:
+		case len(s.writes) > 0 && isCopy:
 			w = s.writes[max(0, len(s.writes)-1-writesAgo)]
-		case s.writes[len(s.writes)-1].first == nil: // a client goes on only once it has an answer
+		case len(s.writes) > 0 && s.writes[len(s.writes)-1].first == nil: // a client goes on only once it has an answer
 			w = s.writes[len(s.writes)-1]
 		default:
 			w = s.next(newWrite(c))
@@ -149,8 +147,7 @@ func drawPart(rng *rand.Rand, shard int) action {
 			if abortIsFirst {
 				c.sendPart(g, abort, id, nil)
 			}
-			c.sendPart(g, vote, id, &txn)
-			c.parts[coordinator] = c.transaction(g, id)
+			c.parts[coordinator] = c.sendPart(g, vote, id, &txn)
 		}
 	}
 }

@@ -145,14 +145,14 @@ func (r *relay) stepMessage(st step, g *testbed.Group, body string) message {
 func (r *relay) forward(w http.ResponseWriter, msg message) {
 	name := msg.name()
 	if f := r.meetFate(msg, moment{name, false}); !f.goesOn() {
-		r.Tell(testbed.Line{From: msg.from, To: msg.to, Topic: msg.topic, Text: msg.text + " ⇒ it does not arrive" + msg.describeFate(f), Lost: true})
+		r.Tell(testbed.Line{From: msg.from, To: msg.to, Topic: msg.topic, Text: msg.text + " ⇒ it does not arrive" + describeFate(f), Lost: true})
 		msg.deliver(w, f, reply{})
 		return
 	}
 	answer := msg.arrive(msg.text)
 	f := r.meetFate(msg, moment{name, true})
 	if !f.goesOn() {
-		r.Tell(testbed.Line{To: msg.to, Topic: msg.topic, Text: "its answer to “" + msg.text + "” is lost" + msg.describeFate(f)})
+		r.Tell(testbed.Line{To: msg.to, Topic: msg.topic, Text: "its answer to “" + msg.text + "” is lost" + describeFate(f)})
 	}
 	msg.deliver(w, f, answer)
 }
@@ -192,25 +192,25 @@ func (r *relay) deliverCopies(rng *rand.Rand, isDue func(message) bool) {
 	}
 }
 
-func (msg message) describeFate(f relayFate) string {
-	switch f {
-	case sayUnknown:
-		return "; its sender gets 500"
-	case sayNoLeader:
-		return "; its sender gets 503"
+// falseStatuses holds what the relay answers in a group's place.
+var falseStatuses = map[relayFate]int{sayUnknown: http.StatusInternalServerError, sayNoLeader: http.StatusServiceUnavailable}
+
+func describeFate(f relayFate) string {
+	if status, isFalse := falseStatuses[f]; isFalse {
+		return fmt.Sprint("; its sender gets ", status)
 	}
 	return ""
 }
 
 // deliver ends the sender's request.
 func (msg message) deliver(w http.ResponseWriter, f relayFate, answer reply) {
-	switch f {
-	case lose, strand:
+	switch status, isFalse := falseStatuses[f]; {
+	case isFalse && msg.isCall:
+		answer = reply{status: http.StatusOK, body: fmt.Sprintf(`{"Status":%d}`, status)}
+	case isFalse:
+		answer = reply{status: status}
+	case !f.goesOn():
 		answer = reply{}
-	case sayUnknown:
-		answer = msg.bareReply(http.StatusInternalServerError)
-	case sayNoLeader:
-		answer = msg.bareReply(http.StatusServiceUnavailable)
 	}
 	if answer.status == 0 {
 		panic(http.ErrAbortHandler)
@@ -222,13 +222,6 @@ func (msg message) deliver(w http.ResponseWriter, f relayFate, answer reply) {
 	w.Header().Set("Content-Length", fmt.Sprint(len(answer.body)))
 	w.WriteHeader(answer.status)
 	io.WriteString(w, answer.body)
-}
-
-func (msg message) bareReply(status int) reply {
-	if msg.isCall {
-		return reply{status: http.StatusOK, body: fmt.Sprintf(`{"Status":%d}`, status)}
-	}
-	return reply{status: status}
 }
 
 // checkMoveEnds fails a mover that goes round in circles. Waiting for its answer would decide nothing, because

@@ -95,10 +95,9 @@ func (m *model) leaveUnfinished() {
 func (m *model) prepareIn(sh *shard) *transaction {
 	id, keys := m.unusedID(), sh.keys()
 	read := pick(m.Rand, keys)
-	m.sendPart(sh.owner, prepare, id, &testbed.Txn{
+	return m.sendPart(sh.owner, prepare, id, &testbed.Txn{
 		If: map[string]int{read: sh.items[read].Version}, Put: map[string]string{sh.name + id: m.newValue()}, Delete: []string{pick(m.Rand, keys)},
 	})
-	return m.transaction(sh.owner, id)
 }
 
 // longWait is how long the judge keeps a group waiting, to see whether it gives up. The pages name this time.

@@ -24,7 +24,7 @@ const (
 	pieceSteps    = 2  // shards move, if each step is sent once
 	pieceNumbers  = 3  // steps may be repeated or late
 	pieceReplace  = 4  // a shard may return to a group that has not dropped it
-	pieceCounter  = 5  // a key's versions grow across a move
+	CounterPiece  = 5  // a key's versions grow across a move
 	pieceSessions = 6  // sessions travel
 	piecePlan     = 9  // a mover may die, and an operator may choose another group
 	pieceRivals   = 10 // several movers may work on one shard
@@ -90,6 +90,3 @@ func Tests() []testbed.Test {
 			Asks: "Several movers begin at once: does exactly one group end up with the shard?"}),
 	}
 }
-
-// CounterPiece is the piece from which on a key's versions keep growing when it moves.
-const CounterPiece = pieceCounter

@@ -124,9 +124,7 @@ func (m *model) lockNewKey(role lockRole) (key string, holder *transaction) {
 
 // sendVote asks g to vote on a new transaction.
 func (m *model) sendVote(g *testbed.Group, do string, txn testbed.Txn) *transaction {
-	id := m.unusedID()
-	m.sendPart(g, do, id, &txn)
-	return m.transaction(g, id)
+	return m.sendPart(g, do, m.unusedID(), &txn)
 }
 
 // tryLock runs cases that differ only in their rival. After the outcome, the sessions and the mover try again.

@@ -111,7 +111,7 @@ func (s *Script) Send(g *Group, node int, q Request, limit time.Duration) (a Ans
 	if addr == "" {
 		return noAnswer(errors.New("the node is down"))
 	}
-	sender := s.client.To(g.recipient())
+	sender := s.client.To(curl.Recipient{Group: g.Name, IsShardMap: g.hasVariable("ROUTES")})
 	reply := sender.SendWithin(s.ctx, limit, q.sent, addr)
 	if reply.Err != nil {
 		return noAnswer(shorten(reply.Err))
@@ -121,11 +121,6 @@ func (s *Script) Send(g *Group, node int, q Request, limit time.Duration) (a Ans
 		g.leader.Store(int64(node))
 	}
 	return a
-}
-
-func (g *Group) recipient() curl.Recipient {
-	isRoutes := func(variable string) bool { return strings.HasPrefix(variable, "ROUTES=") }
-	return curl.Recipient{Group: g.Name, IsShardMap: slices.ContainsFunc(g.Env, isRoutes)}
 }
 
 // Forward sends one node's request to the leader of g, once. That is no client's request, so it stays out of the history.

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"zeyrho/harness/internal/curl"
@@ -35,8 +34,7 @@ func (s Store) Ask(q curl.Request) (a curl.Reply) {
 
 // groupsWithKeys leaves out the shard map and any other store that would answer for every key.
 func (s Store) groupsWithKeys() []*Group {
-	isGroupVariable := func(variable string) bool { return strings.HasPrefix(variable, "GROUP=") }
-	sharded := slices.DeleteFunc(slices.Clone(s.groups), func(g *Group) bool { return !slices.ContainsFunc(g.Env, isGroupVariable) })
+	sharded := slices.DeleteFunc(slices.Clone(s.groups), func(g *Group) bool { return !g.hasVariable("GROUP") })
 	if len(sharded) == 0 {
 		return s.groups
 	}

@@ -135,6 +135,10 @@ func (g *Group) SetEnv(env ...string) {
 	g.processes.SetEnv(env)
 }
 
+func (g *Group) hasVariable(name string) bool {
+	return slices.ContainsFunc(g.Env, func(variable string) bool { return strings.HasPrefix(variable, name+"=") })
+}
+
 // NameOf returns what the story calls some of the group's nodes.
 func (g *Group) NameOf(nodes ...int) string {
 	if g.Name != "" && len(nodes) == g.Nodes {

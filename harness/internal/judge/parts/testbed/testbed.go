@@ -157,20 +157,16 @@ func (s *Script) setFailure(f *Failure) {
 // seen the store behave until the one act that the hint is about. A wait in vain has too many causes, so after
 // one the hint is marked as unproven.
 func (s *Script) Suspect(hint string, probe func()) {
-	s.withHint(probe, func(f Failure) string {
+	s.Diagnose(func(f Failure) string {
 		if f.Waited > 0 {
 			return guide.Unproven(hint)
 		}
 		return hint
-	})
+	}, probe)
 }
 
 // Diagnose is Suspect for a hint that is worked out when probe fails. hint must not call the script.
-func (s *Script) Diagnose(hint func() string, probe func()) {
-	s.withHint(probe, func(Failure) string { return hint() })
-}
-
-func (s *Script) withHint(probe func(), hint func(Failure) string) {
+func (s *Script) Diagnose(hint func(Failure) string, probe func()) {
 	s.setHint(hint)
 	defer s.setHint(nil)
 	probe()
