@@ -42,92 +42,46 @@ func includes(lines, some []string) bool {
 	return !slices.ContainsFunc(some, func(line string) bool { return !slices.Contains(lines, line) })
 }
 
-// leadFor returns the question to ask about a checker's finding, or "" if there is none.
+// leadFor returns the question to ask about a checker's finding, or "" if there is none. A question must suit
+// everything that its checkers can find. For example, durability finds both a lost write and a store that won't open.
 func leadFor(checker string) string {
-	for _, l := range leads {
-		if slices.Contains(l.checkers, checker) {
-			return l.question
-		}
+	switch checker {
+	case "inside":
+		return "They say what the simulator found wrong inside a node. Which part of the code keeps that right?\nThe cause may lie well before the moment at which it was noticed."
+	case "durability":
+		return "What was on the disk when the store stopped, and what did the restart make of it?\nDecide which half is at fault: the code that writes, or the code that recovers."
+	case "acknowledged", "errors", "told":
+		return "What was a client told, and what had the disk done by then?\nWhat did the store take for granted at that point, and what could it really know?"
+	case "answers", "codec", "commits", "directory", "file", "flags", "full", "http", "journal", "map", "model", "shell", "stripes", "wire":
+		return "What should have happened, and what happened instead?\nWhat sets this case apart from the ordinary ones, and which code handles that difference?"
+	case "refusal":
+		return "The store was given bad or unusual input, in a request or in a file.\nWhat should it have said? Follow that input to the first code that could have known."
+	case "api", "bytes":
+		return "Bytes changed while somebody still relied on them. Who else can reach the same memory?"
+	case "goroutines", "interleavings":
+		return "Each operation works when it runs alone.\nWhat do the operations share, and between which two steps of one can another get in?"
+	case "handles", "one-owner", "shares":
+		return "Something here must have one owner at a time.\nHow does an owner get it and lose it, and what keeps the others out?"
+	case "linearizability":
+		return "They show an answer that was out of date, or that no order of the requests explains.\nWhich code gives such an answer, and what must it know before it may?"
+	case "bank", "isolation", "moment", "on-call":
+		return "A transaction must see one moment of the store, and take effect whole and at most once.\nIts commit must notice a conflict. Which of these rules, if broken, would explain the finding?"
+	case "counter", "outcomes", "retried", "sessions", "versions":
+		return "Follow one request from the client to the map and back, with any retries.\nHow does the store tell it from other requests, and what can the client know about its outcome?"
+	case "addresses", "answered", "closed", "drain", "gap", "liveness", "queue", "second-act", "shared":
+		return "Work that should have been done was late, or was not done at all.\nWhat did it need in order to go on, and who should have provided that?"
+	case "abandoned", "late", "patience":
+		return "A wait has to end when it is no longer of use.\nWho is waiting for whom here, what should end the wait, and what should happen then?"
+	case "bounds", "page", "places", "rest":
+		return "Which resource is this about, and what is its limit?\nFind where it is used and counted, and what should happen at the limit or after use."
+	case "capacity", "cost", "goodput", "pages", "resent":
+		return "This is about cost, so look at the figures.\nWhich work is repeated, put off or done in one place, although it need not be?"
+	case "convergence", "replicas":
+		return "The nodes should end up alike. Is one merely behind, or has it applied something different?\nFollow an entry from the leader's log to that node's map."
+	case "seated":
+		return "A healthy leader lost its place. Which node started that, and why did the others go along?"
+	case "crash":
+		return "A program crashed by itself. Where did it stop, and what does that code assume about its input?"
 	}
 	return ""
-}
-
-// leads holds a question for each kind of failure. It must suit everything that its checkers can
-// find. For example, durability finds both a lost write and a store that won't open.
-var leads = []struct {
-	checkers []string
-	question string
-}{
-	{
-		[]string{"inside"},
-		"They say what the simulator found wrong inside a node. Which part of the code keeps that right?\nThe cause may lie well before the moment at which it was noticed.",
-	},
-	{
-		[]string{"durability"},
-		"What was on the disk when the store stopped, and what did the restart make of it?\nDecide which half is at fault: the code that writes, or the code that recovers.",
-	},
-	{
-		[]string{"acknowledged", "errors", "told"},
-		"What was a client told, and what had the disk done by then?\nWhat did the store take for granted at that point, and what could it really know?",
-	},
-	{
-		[]string{"answers", "codec", "commits", "directory", "file", "flags", "full", "http", "journal", "map", "model", "shell", "stripes", "wire"},
-		"What should have happened, and what happened instead?\nWhat sets this case apart from the ordinary ones, and which code handles that difference?",
-	},
-	{
-		[]string{"refusal"},
-		"The store was given bad or unusual input, in a request or in a file.\nWhat should it have said? Follow that input to the first code that could have known.",
-	},
-	{
-		[]string{"api", "bytes"},
-		"Bytes changed while somebody still relied on them. Who else can reach the same memory?",
-	},
-	{
-		[]string{"goroutines", "interleavings"},
-		"Each operation works when it runs alone.\nWhat do the operations share, and between which two steps of one can another get in?",
-	},
-	{
-		[]string{"handles", "one-owner", "shares"},
-		"Something here must have one owner at a time.\nHow does an owner get it and lose it, and what keeps the others out?",
-	},
-	{
-		[]string{"linearizability"},
-		"They show an answer that was out of date, or that no order of the requests explains.\nWhich code gives such an answer, and what must it know before it may?",
-	},
-	{
-		[]string{"bank", "isolation", "moment", "on-call"},
-		"A transaction must see one moment of the store, and take effect whole and at most once.\nIts commit must notice a conflict. Which of these rules, if broken, would explain the finding?",
-	},
-	{
-		[]string{"counter", "outcomes", "retried", "sessions", "versions"},
-		"Follow one request from the client to the map and back, with any retries.\nHow does the store tell it from other requests, and what can the client know about its outcome?",
-	},
-	{
-		[]string{"addresses", "answered", "closed", "drain", "gap", "liveness", "queue", "second-act", "shared"},
-		"Work that should have been done was late, or was not done at all.\nWhat did it need in order to go on, and who should have provided that?",
-	},
-	{
-		[]string{"abandoned", "late", "patience"},
-		"A wait has to end when it is no longer of use.\nWho is waiting for whom here, what should end the wait, and what should happen then?",
-	},
-	{
-		[]string{"bounds", "page", "places", "rest"},
-		"Which resource is this about, and what is its limit?\nFind where it is used and counted, and what should happen at the limit or after use.",
-	},
-	{
-		[]string{"capacity", "cost", "goodput", "pages", "resent"},
-		"This is about cost, so look at the figures.\nWhich work is repeated, put off or done in one place, although it need not be?",
-	},
-	{
-		[]string{"convergence", "replicas"},
-		"The nodes should end up alike. Is one merely behind, or has it applied something different?\nFollow an entry from the leader's log to that node's map.",
-	},
-	{
-		[]string{"seated"},
-		"A healthy leader lost its place. Which node started that, and why did the others go along?",
-	},
-	{
-		[]string{"crash"},
-		"A program crashed by itself. Where did it stop, and what does that code assume about its input?",
-	},
 }

@@ -17,18 +17,10 @@ func TestEveryHuntsFirstHintAsksAboutItsKindOfFailure(t *testing.T) {
 			continue
 		}
 		lead := leadFor(e.Cell.Checker)
-		assert.NotEmpty(t, lead, "%s: add the checker %q to leads, in hints_hunt.go", e.ID, e.Cell.Checker)
+		assert.NotEmpty(t, lead, "%s: add the checker %q to leadFor, in hints_hunt.go", e.ID, e.Cell.Checker)
 		hints, err := e.Hints("../..")
 		require.NoError(t, err)
 		assert.Contains(t, hints[0], lead, e.ID)
-	}
-}
-
-func TestACheckerHasOneLead(t *testing.T) {
-	for _, l := range leads {
-		for _, checker := range l.checkers {
-			assert.Equal(t, l.question, leadFor(checker), checker)
-		}
 	}
 }
 
