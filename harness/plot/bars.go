@@ -125,13 +125,11 @@ func (b bars) draw(w io.Writer) error {
 		return err
 	}
 	var s strings.Builder
-	svg.Begin(&s, 360, 200, b.title, barsStyle)
 	fmt.Fprintf(&s, barsHead, b.title)
 	for i, op := range b.ops {
 		op.draw(&s, 52+46*i)
 	}
-	s.WriteString("</svg>\n")
-	_, err := io.WriteString(w, s.String())
+	_, err := io.WriteString(w, svg.File(360, 200, b.title, barsStyle, s.String()))
 	return err
 }
 

@@ -70,7 +70,7 @@ const style = `
 // draw writes the picture. Coordinates are rounded to a tenth, so that the last
 // digits of a calculation do not show.
 func (p picture) draw(w io.Writer) error {
-	var head, body strings.Builder
+	var body strings.Builder
 	top := 0
 	for _, one := range p.panels {
 		one.heading(&body, float64(top))
@@ -78,8 +78,7 @@ func (p picture) draw(w io.Writer) error {
 		p.panel(&body, one, float64(top))
 		top += height + below
 	}
-	svg.Begin(&head, width, top, p.title, style)
-	_, err := fmt.Fprintf(w, "%s%s</svg>\n", &head, &body)
+	_, err := io.WriteString(w, svg.File(width, top, p.title, style, body.String()))
 	return err
 }
 

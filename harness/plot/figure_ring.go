@@ -58,15 +58,14 @@ func (r hashRing) owner(key string) string {
 
 // drawRing draws a ring of two groups, and below it the same ring with a third.
 func drawRing(w io.Writer) error {
+	const title = "Consistent hashing: a new group takes over only the arcs before its marks"
 	two, three := newHashRing("a", "b"), newHashRing("a", "b", "c")
 
 	var b strings.Builder
-	svg.Begin(&b, 360, 560, "Consistent hashing: a new group takes over only the arcs before its marks", ringStyle)
 	two.draw(&b, 0, "Groups a and b, with two marks each", two)
 	three.draw(&b, 280, "Group c joins, and two keys move", two)
-	b.WriteString("</svg>\n")
 
-	_, err := io.WriteString(w, b.String())
+	_, err := io.WriteString(w, svg.File(360, 560, title, ringStyle, b.String()))
 	return err
 }
 

@@ -26,9 +26,7 @@ func DrawApart(strips []Strip) (pictures []string, signs string) {
 	drawn := make([]strings.Builder, len(row))
 	height := drawLevel(drawn, row, 0)
 	for i, c := range row {
-		var b strings.Builder
-		svg.Begin(&b, tallWidth, int(height), c.Caption, stripStyle+apartStyle)
-		pictures = append(pictures, b.String()+drawn[i].String()+"</svg>\n")
+		pictures = append(pictures, svg.File(tallWidth, int(height), c.Caption, stripStyle+apartStyle, drawn[i].String()))
 	}
 	return pictures, legend(strings.Join(pictures, ""))
 }

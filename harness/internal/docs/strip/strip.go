@@ -146,10 +146,9 @@ func (s Strip) draw(w io.Writer, perRow int, least float64) error {
 	words := legend(body.String())
 	body.WriteString(`<g class="legend">` + "\n")
 	y = paragraph(&body, "note", margin, y, width-2*margin, words)
+	body.WriteString("</g>\n")
 
-	var b strings.Builder
-	svg.Begin(&b, int(width), int(y)+margin, s.Title, stripStyle)
-	_, err := fmt.Fprintf(w, "%s%s</g>\n</svg>\n", &b, &body)
+	_, err := io.WriteString(w, svg.File(int(width), int(y)+margin, s.Title, stripStyle, body.String()))
 	return err
 }
 

@@ -10,15 +10,15 @@ import (
 // LetterWidth is the average width of a letter, in a wide font.
 const LetterWidth = 7
 
-// Begin writes the opening of an SVG file, with the colours that all pictures share. A page shows the
+// File returns an SVG file with the elements in body, and the colours that all pictures share. A page shows the
 // picture a quarter larger than it is drawn, if there is room.
-func Begin(b *strings.Builder, width, height int, title, style string) {
+func File(width, height int, title, style, body string) string {
 	const shared = `
   svg { --ground: #ffffff; --ink: #1f2328; --note: #57606a; --one: #0b7285; --two: #8f4fd1; --wrong: #c01c28; --right: #1a7f37; }
   @media (prefers-color-scheme: dark) { svg { --ground: #1e2129; --ink: #e6edf3; --note: #a5afba; --one: #3bc9db; --two: #c297ff; --wrong: #ff7b72; --right: #3fb950; } }
   svg { background: var(--ground); font: 13px system-ui, sans-serif; }`
-	fmt.Fprintf(b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%g" height="%g" role="img">`+"\n", width, height, 1.25*float64(width), 1.25*float64(height))
-	fmt.Fprintf(b, "<title>%s</title>\n<style>%s%s</style>\n", html.EscapeString(title), shared, style)
+	head := fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%g" height="%g" role="img">`+"\n", width, height, 1.25*float64(width), 1.25*float64(height))
+	return head + fmt.Sprintf("<title>%s</title>\n<style>%s%s</style>\n%s</svg>\n", html.EscapeString(title), shared, style, body)
 }
 
 // Text writes one line, whose anchor is start, middle or end.
