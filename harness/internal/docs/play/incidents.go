@@ -30,12 +30,9 @@ func (r *recording) incidents(since span) (lanes []diagram.Lane) {
 		lanes[i].Boxes = append(lanes[i].Boxes, diagram.Box{Text: text, Hue: 5, Style: diagram.Held})
 	}
 
-	var logs []diagram.Log // as they were before the move
-	for i, e := range r.Events[:since.to] {
-		if e.Kind == storyrun.Picture {
-			logs = e.State.Logs
-		}
-		if i < since.from || e.Kind != storyrun.Move || e.Client != "" {
+	for i := since.from; i < since.to; i++ {
+		e := r.Events[i]
+		if e.Kind != storyrun.Move || e.Client != "" {
 			continue
 		}
 		switch verb, node, _ := strings.Cut(e.Text, " "); {
@@ -47,7 +44,7 @@ func (r *recording) incidents(since span) (lanes []diagram.Lane) {
 		case befalls[verb] != "":
 			add(node, befalls[verb])
 		case e.Text == "heal":
-			for _, l := range logs {
+			for _, l := range r.logsAfter(span{0, i}) {
 				if l.CutOff {
 					add(l.Name, "is reconnected")
 				}
@@ -58,16 +55,16 @@ func (r *recording) incidents(since span) (lanes []diagram.Lane) {
 }
 
 // isDownAfter reports whether a node is down at the end of the move that begins at that index.
-func (r *recording) isDownAfter(move int, node string) (isDown bool) {
-	for _, e := range r.Events[move+1:] {
-		if e.Kind == storyrun.Move {
-			break
-		}
-		if e.Kind == storyrun.Picture {
-			isDown = slices.ContainsFunc(e.State.Logs, func(l diagram.Log) bool { return l.Name == node && l.Role == diagram.Down })
-		}
+func (r *recording) isDownAfter(move int, node string) bool {
+	return slices.ContainsFunc(r.logsAfter(r.moveAt(move)), func(l diagram.Log) bool { return l.Name == node && l.Role == diagram.Down })
+}
+
+// logsAfter returns the logs in the last picture among some events.
+func (r *recording) logsAfter(events span) (logs []diagram.Log) {
+	for _, e := range storyrun.Only(r.Events[events.from:events.to], storyrun.Picture) {
+		logs = e.State.Logs
 	}
-	return isDown
+	return logs
 }
 
 // firstScripts is the first step whose stories are scripts. The moves of earlier ones are sentences.

@@ -104,9 +104,9 @@ func (r *recording) findMove(name string) (span, error) {
 		number, _ = strconv.Atoi(m[2]) // they are digits
 	}
 	var found []span
-	for _, move := range r.moves() {
-		if strings.HasPrefix(r.Events[move.from].Text, beginning) {
-			found = append(found, move)
+	for i, e := range r.Events {
+		if e.Kind == storyrun.Move && strings.HasPrefix(e.Text, beginning) {
+			found = append(found, r.moveAt(i))
 		}
 	}
 	if number > len(found) || number == 0 && len(found) != 1 {
@@ -115,17 +115,13 @@ func (r *recording) findMove(name string) (span, error) {
 	return found[max(number-1, 0)], nil
 }
 
-func (r *recording) moves() (all []span) {
-	for i, e := range r.Events {
-		if e.Kind != storyrun.Move {
-			continue
-		}
-		if len(all) > 0 {
-			all[len(all)-1].to = i
-		}
-		all = append(all, span{i, len(r.Events)})
+// moveAt returns the events of the move that begins at that index.
+func (r *recording) moveAt(index int) span {
+	end := index + 1
+	for end < len(r.Events) && r.Events[end].Kind != storyrun.Move {
+		end++
 	}
-	return all
+	return span{index, end}
 }
 
 // findLine returns the index of the event with which a frame's line begins to run.
