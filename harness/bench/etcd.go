@@ -12,6 +12,7 @@ import (
 
 	"zeyrho/harness/bench/clients"
 	"zeyrho/harness/internal/sys/gocmd"
+	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
@@ -84,7 +85,7 @@ func etcd(what string, n int) source {
 	return func(ctx context.Context, b *bench) side {
 		users, server := buildEtcd(ctx)
 		_, address := b.serve(ctx, real.Spec{Name: "etcd's clients", Path: users, Args: []string{
-			"-endpoints", b.startEtcd(server), "-keys", strconv.Itoa(b.Keys), "-value", strconv.Itoa(b.Value),
+			"-endpoints", b.startEtcd(ctx, server), "-keys", strconv.Itoa(b.Keys), "-value", strconv.Itoa(b.Value),
 			"-ask", what, "-clients", strconv.Itoa(n),
 		}})
 		return side{"etcd " + version(ctx, server) + ", three nodes", func(ctx context.Context, length time.Duration) Numbers {
@@ -97,12 +98,10 @@ func etcd(what string, n int) source {
 
 // startEtcd starts three nodes and returns their client URLs. They sync and make snapshots with
 // etcd's default settings.
-func (b *bench) startEtcd(path string) (endpoints string) {
-	free := freeAddresses(6) // three for clients, then three for peers
-	for i := range free {
-		free[i] = "http://" + free[i]
-	}
-	ours, peers := free[:3], free[3:]
+func (b *bench) startEtcd(ctx context.Context, path string) (endpoints string) {
+	reserve := func() string { return "http://" + got(ports.Reserve(ctx)) }
+	ours := []string{reserve(), reserve(), reserve()}
+	peers := []string{reserve(), reserve(), reserve()}
 	for i := range ours {
 		name := fmt.Sprintf("n%d", i+1)
 		b.run(real.Spec{Name: "etcd " + name, Path: path, Args: []string{

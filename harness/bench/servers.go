@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"zeyrho/harness/bench/clients"
+	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/harness/lab"
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"
@@ -165,7 +166,7 @@ func redis(ctx context.Context, b *bench) side {
 	if err != nil {
 		must(fmt.Errorf("%w: redis-server is not installed", errSkipped))
 	}
-	address := freeAddresses(1)[0]
+	address := got(ports.Reserve(ctx))
 	_, port, _ := net.SplitHostPort(address)
 	process := b.run(real.Spec{Name: "redis-server", Path: path, Args: []string{
 		"--port", port, "--bind", "127.0.0.1", "--save", "",
@@ -175,17 +176,6 @@ func redis(ctx context.Context, b *bench) side {
 	defer cancel()
 	got(process.WaitLine(ready, regexp.MustCompile("Ready to accept connections")))
 	return side{"Redis " + version(ctx, path) + ", appendfsync always", wired(set)(ctx, b, address, crowd)}
-}
-
-// freeAddresses returns n unused addresses. Another process may take one before our program does;
-// the program then says so and ends.
-func freeAddresses(n int) (free []string) {
-	for range n {
-		l := got(net.Listen("tcp", "127.0.0.1:0"))
-		defer l.Close() // only once all are chosen, so that they differ
-		free = append(free, l.Addr().String())
-	}
-	return free
 }
 
 // version returns the version that a program reports.
