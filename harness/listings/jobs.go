@@ -42,13 +42,7 @@ type job struct {
 
 // includes reports whether the job checks b.
 func (j job) includes(p *page, b block) bool {
-	switch {
-	case !b.needsARun():
-		return true
-	case b.isTyped() && j.replays:
-		return true
-	}
-	return j.isChosen(p, b)
+	return !b.needsARun() || b.isTyped() && j.replays || j.isChosen(p, b)
 }
 
 // plan sorts the pages into jobs.

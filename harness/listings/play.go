@@ -26,9 +26,7 @@ func (c *checker) still(ctx context.Context, p *page, b block) ([]string, error)
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range slices.Sorted(maps.Keys(still.Pictures)) {
-		c.checkPicture(p, b.line, name, still.Pictures[name])
-	}
+	c.checkPictures(p, b.line, still.Pictures)
 	return still.Markdown, nil
 }
 
@@ -44,9 +42,7 @@ func (c *checker) puzzle(p *page, b block) (markdown []string, err error) {
 		return nil, fmt.Errorf("there is no puzzle %s in harness/internal/docs/puzzle/puzzles", b.directive.arg)
 	}
 	markdown, pictures, err := c.puzzles[i].Still()
-	for _, name := range slices.Sorted(maps.Keys(pictures)) {
-		c.checkPicture(p, b.line, name, pictures[name])
-	}
+	c.checkPictures(p, b.line, pictures)
 	return markdown, err
 }
 
@@ -80,21 +76,23 @@ func (c *checker) checkDrawing(ctx context.Context, s *stage, p *page, b block) 
 		c.report(p, b.line, "%s: exit status %d, %v\n%s", b.directive.arg, status, err, strings.Join(want, "\n"))
 		return
 	}
-	c.checkPicture(p, b.line, b.body[0], []byte(strings.Join(want, "\n")+"\n"))
+	c.checkPictures(p, b.line, map[string][]byte{b.body[0]: []byte(strings.Join(want, "\n") + "\n")})
 }
 
-// checkPicture checks that the file with that path from the root holds what a program has drawn.
-func (c *checker) checkPicture(p *page, line int, name string, want []byte) {
-	file := filepath.Join(c.root, filepath.FromSlash(name))
-	got, _ := os.ReadFile(file) // a missing file differs
-	switch {
-	case bytes.Equal(got, want):
-	case !c.refresh:
-		c.reportOld(p, line, "%s is not what the command draws", name)
-	default:
-		if err := os.WriteFile(file, want, 0o644); err != nil {
-			c.report(p, line, "%v", err)
+// checkPictures checks that files hold what a program has drawn. The pictures are keyed by their paths from the root.
+func (c *checker) checkPictures(p *page, line int, pictures map[string][]byte) {
+	for _, name := range slices.Sorted(maps.Keys(pictures)) {
+		file := filepath.Join(c.root, filepath.FromSlash(name))
+		got, _ := os.ReadFile(file) // a missing file differs
+		switch {
+		case bytes.Equal(got, pictures[name]):
+		case !c.refresh:
+			c.reportOld(p, line, "%s is not what the command draws", name)
+		default:
+			if err := os.WriteFile(file, pictures[name], 0o644); err != nil {
+				c.report(p, line, "%v", err)
+			}
+			c.changed = append(c.changed, name)
 		}
-		c.changed = append(c.changed, name)
 	}
 }
