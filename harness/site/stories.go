@@ -14,8 +14,8 @@ var told = regexp.MustCompile(`^<!-- story: \d\d \S+(?: [\d.]+)?( without)?`)
 // storyWidth is the column at which package storyrun breaks its sentences.
 const storyWidth = 80
 
-// storyKinds gives a line of a transcript its class for docs/assets/extra.css. The first match counts.
-// Only some kinds are sentences, which may go on in the next line.
+// storyKinds gives a line of a transcript its class for docs/assets/extra.css. The first match counts, and
+// any other line is narration. Only some kinds are sentences, which may go on in the next line.
 var storyKinds = []struct {
 	class      string
 	line       *regexp.Regexp
@@ -27,7 +27,6 @@ var storyKinds = []struct {
 	{"message", regexp.MustCompile(`^  \S+ → \S+: `), false},
 	{"lesson", regexp.MustCompile(`^(rule|read):  `), true},
 	{"detail", regexp.MustCompile(`^( |…$|$)`), false},
-	{"narration", regexp.MustCompile(``), true},
 }
 
 // markStory returns a story's transcript as HTML in which each line names its kind. A sentence that was
@@ -57,7 +56,7 @@ func storyKindOf(line string) (class string, isSentence bool) {
 			return kind.class, kind.isSentence
 		}
 	}
-	return "", false
+	return "narration", true
 }
 
 // continues reports whether line goes on with the sentence before it: it has no mark of its own,

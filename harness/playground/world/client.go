@@ -16,13 +16,7 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// client asks nodes and remembers their answers. It never retries.
-type client struct {
-	asked  []*request
-	broken []Event
-}
-
-// request is something that the client has asked for.
+// request is something that the client has asked for. The client never retries.
 type request struct {
 	read    bool
 	text    string // x=1

@@ -55,11 +55,12 @@ type World struct {
 	servers []*server
 	flying  []*parcel
 	cuts    map[[2]node.ID]bool
-	client
-	tasks []*task
-	story []Event
-	began time.Duration // time 0 on the page: all is quiet, and somebody leads
-	news  time.Duration // when something last happened that a reader would wait for
+	asked   []*request
+	broken  []Event // the lines of the story in which a promise breaks
+	tasks   []*task
+	story   []Event
+	began   time.Duration // time 0 on the page: all is quiet, and somebody leads
+	news    time.Duration // when something last happened that a reader would wait for
 }
 
 // Event is a line of the story.

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -28,7 +27,7 @@ func Build(dir, tags, pkg string) (program []byte, glue string, err error) {
 	if _, err := forBrowser.Run(ctx, "build", "-buildvcs=false", "-trimpath", "-tags="+tags, "-gcflags=all=-l", "-ldflags=-s -w", "-o", file, pkg); err != nil {
 		return nil, "", fmt.Errorf("go build for js/wasm: %w", err)
 	}
-	if program, err = compress(file); err != nil {
+	if program, err = os.ReadFile(file); err != nil {
 		return nil, "", err
 	}
 
@@ -40,17 +39,13 @@ func Build(dir, tags, pkg string) (program []byte, glue string, err error) {
 	if err != nil {
 		return nil, "", fmt.Errorf("the part of Go that starts programs in a browser: %w", err)
 	}
-	return program, string(script), nil
+	return compress(program), string(script), nil
 }
 
-func compress(file string) ([]byte, error) {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
+func compress(data []byte) []byte {
 	var packed bytes.Buffer
-	z, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression) // the level is valid
-	_, err = z.Write(text)
-	err = errors.Join(err, z.Close())
-	return packed.Bytes(), err
+	z, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression) // the level is valid, and a buffer takes everything
+	z.Write(data)
+	z.Close()
+	return packed.Bytes()
 }
