@@ -257,86 +257,78 @@ func (c *conversation) post(from int, m raftwatch.Message) raftwatch.Reply {
 
 // beginPost is like post, but does not wait.
 func (c *conversation) beginPost(from int, m raftwatch.Message) (awaitReply func() raftwatch.Reply) {
-	request, filled := c.encodeRequest(from, m)
+	q, filled := c.encodeRequest(from, m)
 	if c.mindsGuesses.Load() {
 		c.guessed.note(filled, true)
 	}
 	arrived := c.recordMessage(from, c.nodeID, c.describeRequest(m)+describeFields(filled))
-	awaitAnswer := c.beginPostBody(m.Kind, request)
+	awaitAnswer := c.beginRPC(q)
 	return func() raftwatch.Reply {
-		status, body, err := awaitAnswer()
+		a := awaitAnswer()
 		arrived()
-		return c.readReply(from, m, status, body, err)
+		return c.readReply(from, m, a)
 	}
 }
 
 // readReply returns the reply in the node's answer to m. It ends the conversation if there is none.
-func (c *conversation) readReply(from int, m raftwatch.Message, status int, body []byte, err error) raftwatch.Reply {
-	if errors.Is(err, context.DeadlineExceeded) {
+func (c *conversation) readReply(from int, m raftwatch.Message, a curl.Reply) raftwatch.Reply {
+	if errors.Is(a.Err, context.DeadlineExceeded) {
 		c.failureUnrelated = true
 		c.endOnTimeout("does not reply to this " + string(m.Kind))
 	}
-	if err != nil {
+	if a.Err != nil {
 		c.loses = everything
 		c.watchMessages(func(*call) {}) // it may be about to exit, which says more
 		c.failUnrelated("hung up on this %s instead of replying", m.Kind)
 	}
-	if status != http.StatusOK {
-		c.routeMissing = status == http.StatusNotFound || status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented
-		c.failUnrelated("answered POST %s%s with %s", raftwatch.Path, m.Kind, raftwatch.DescribeHTTPError(status, body))
+	if a.StatusCode != http.StatusOK {
+		c.routeMissing = lacksRoute(a)
+		c.failUnrelated("answered POST %s%s with %s", raftwatch.Path, m.Kind, raftwatch.DescribeHTTPError(a.StatusCode, []byte(a.Text)))
 	}
-	r, err := m.ReadReply(body)
+	r, err := m.ReadReply([]byte(a.Text))
 	if err != nil {
 		c.replyUnreadable = true
-		c.failUnrelated("answered this %s with %.60q, which the judge cannot read as %v", m.Kind, body, err)
+		c.failUnrelated("answered this %s with %.60q, which the judge cannot read as %v", m.Kind, a.Text, err)
 	}
 	c.recordMessage(c.nodeID, from, r.Describe(m))()
 	c.peerPorts.noteTerm(r.Term)
 	return r
 }
 
-// requestOf returns the request that carries m.
-func (c *conversation) requestOf(from int, m raftwatch.Message) curl.Request {
-	body, _ := c.encodeRequest(from, m)
-	return rpc(m.Kind, body)
+// lacksRoute reports whether a has the status for an unknown path or method.
+func lacksRoute(a curl.Reply) bool {
+	return a.Err == nil && slices.Contains([]int{http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusNotImplemented}, a.StatusCode)
 }
 
-func rpc(kind raftwatch.Kind, body []byte) curl.Request {
-	return curl.Request{Method: http.MethodPost, Path: raftwatch.Path + string(kind), Body: string(body), Header: curl.JSONHeader}
+// replyIn returns the reply in the node's answer to m, and reports whether there is one.
+func replyIn(a curl.Reply, m raftwatch.Message) (raftwatch.Reply, bool) {
+	r, err := m.ReadReply([]byte(a.Text))
+	return r, err == nil && a.Err == nil && a.StatusCode == http.StatusOK
 }
 
 // postRaw is like post, but returns the answer as it comes.
-func (c *conversation) postRaw(from int, m raftwatch.Message) (status int, body []byte, err error) {
-	request, _ := c.encodeRequest(from, m)
-	return c.postBody(m.Kind, request)
+func (c *conversation) postRaw(from int, m raftwatch.Message) curl.Reply {
+	q, _ := c.encodeRequest(from, m)
+	return c.beginRPC(q)()
 }
 
-// postBody is like postRaw, for a request that has been written.
-func (c *conversation) postBody(kind raftwatch.Kind, request []byte) (status int, body []byte, err error) {
-	return c.beginPostBody(kind, request)()
-}
-
-// beginPostBody is like postBody, but does not wait.
-func (c *conversation) beginPostBody(kind raftwatch.Kind, request []byte) (await func() (status int, body []byte, err error)) {
-	q, addr := rpc(kind, request), c.nodes
-	answered := make(chan curl.Reply, 1)
+// beginRPC sends q to the node's port for other nodes, and does not wait. A node that never answers is examined.
+func (c *conversation) beginRPC(q curl.Request) (await func() curl.Reply) {
+	addr, answered := c.nodes, make(chan curl.Reply, 1)
 	c.tasks.Go(func() {
 		ctx, cancel := context.WithTimeout(c.ctx, maxWait)
 		defer cancel()
 		a := c.client.Send(ctx, q, addr)
 		if a.Err != nil {
-			a.Err = cmp.Or(ctx.Err(), a.Err)
+			a = curl.Reply{Err: cmp.Or(ctx.Err(), a.Err)}
 		}
 		answered <- a
 	})
-	return func() (int, []byte, error) {
+	return func() curl.Reply {
 		a := <-answered
 		if errors.Is(a.Err, context.DeadlineExceeded) {
 			c.examineWith(q)
 		}
-		if a.Err != nil {
-			return 0, nil, a.Err
-		}
-		return a.StatusCode, []byte(a.Text), nil
+		return a
 	}
 }

@@ -102,7 +102,7 @@ type caseKey struct {
 }
 
 func (j Judge) newCrashRun(ctx context.Context) *crashRun {
-	return &crashRun{suite: j.newSuite(ctx, mapped{newLoopback(), j.Map}), rng: rand.New(rand.NewPCG(j.Seed, 0)), known: map[caseKey]bool{}}
+	return &crashRun{suite: j.newSuite(ctx, newLoopback(j.Map)), rng: rand.New(rand.NewPCG(j.Seed, 0)), known: map[caseKey]bool{}}
 }
 
 // ask runs the scripts and tries their images, and the images of the conversations in earlier.

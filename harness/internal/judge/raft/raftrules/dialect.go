@@ -3,12 +3,14 @@ package raftrules
 import (
 	"encoding/json"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
@@ -126,7 +128,7 @@ func (d *dialect) closestSample(m raftwatch.Message) sampleKind {
 }
 
 // encodeRequest writes m as the store would, if it were node from. Its entries must have been prepared.
-func (c *conversation) encodeRequest(from int, m raftwatch.Message) ([]byte, []filledField) {
+func (c *conversation) encodeRequest(from int, m raftwatch.Message) (curl.Request, []filledField) {
 	var o jsonObject
 	kind := c.closestSample(m)
 	switch m.Kind {
@@ -165,7 +167,7 @@ func (c *conversation) encodeRequest(from int, m raftwatch.Message) ([]byte, []f
 			filled = append(filled, f)
 		}
 	}
-	return encodeJSON(o), filled
+	return curl.Request{Method: http.MethodPost, Path: raftwatch.Path + string(m.Kind), Body: string(encodeJSON(o)), Header: curl.JSONHeader}, filled
 }
 
 // snapshotBody returns the store's InstallSnapshot that ends at last.

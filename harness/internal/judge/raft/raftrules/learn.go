@@ -29,8 +29,8 @@ func (s *suite) learnDialect() ([]Result, error) {
 	if follower.verdict != Kept {
 		return []Result{follower.result(startRule)}, nil
 	}
-	status, body, _ := follower.postRaw(1, raftwatch.Message{Kind: raftwatch.AppendEntries})
-	if status == http.StatusNotFound || status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented {
+	answer := follower.postRaw(1, heartbeat(logStart, 0))
+	if lacksRoute(answer) {
 		return nil, ForeignProtocolError{"POST " + raftwatch.Path + string(raftwatch.AppendEntries)}
 	}
 
@@ -57,8 +57,8 @@ func (s *suite) learnDialect() ([]Result, error) {
 	s.learnReply(follower, ackSample, raftwatch.Message{Kind: raftwatch.AppendEntries, Term: 2 * termJump})
 	if !s.hasSample(ackSample) && !s.replicates {
 		lacks := "replies like those on the pages"
-		if status >= http.StatusBadRequest {
-			lacks += fmt.Sprintf(" (it answers a heartbeat with %s)", raftwatch.DescribeHTTPError(status, body))
+		if answer.Err == nil && answer.StatusCode >= http.StatusBadRequest {
+			lacks += fmt.Sprintf(" (it answers a heartbeat with %s)", raftwatch.DescribeHTTPError(answer.StatusCode, []byte(answer.Text)))
 		}
 		return nil, ForeignProtocolError{lacks}
 	}
@@ -136,18 +136,18 @@ func (s *suite) learnReply(follower *conversation, kind sampleKind, m raftwatch.
 	if s.hasSample(kind) {
 		return
 	}
-	request, _ := follower.encodeRequest(1, m)
-	status, body, err := follower.postBody(m.Kind, request)
-	if _, unread := m.ReadReply(body); err != nil || unread != nil || status != http.StatusOK {
+	q, _ := follower.encodeRequest(1, m)
+	a := follower.beginRPC(q)()
+	if _, replied := replyIn(a, m); !replied {
 		return
 	}
-	s.keepSample(kind, body)
+	s.keepSample(kind, []byte(a.Text))
 
-	at := situation{Message: m, from: 1, to: follower.nodeID, request: parseObject(request), receiver: peer{log: []int{0}}}
+	at := situation{Message: m, from: 1, to: follower.nodeID, request: parseObject([]byte(q.Body)), receiver: peer{log: []int{0}}}
 	right := at.receiver.handleRequest(1, m, nil)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.replyForms[replyKindOf(at, right)] = newReplyForm([]observation{{at, parseObject(body)}})
+	s.replyForms[replyKindOf(at, right)] = newReplyForm([]observation{{at, parseObject([]byte(a.Text))}})
 }
 
 // entryFromFiles looks for a sample of an entry in a log with one line of JSON for each. The pages

@@ -2,7 +2,6 @@ package raftrules
 
 import (
 	"encoding/json"
-	"net/http"
 	"slices"
 	"time"
 
@@ -100,9 +99,8 @@ func (c *conversation) takesLog(log []int, opening []json.RawMessage) bool {
 	leader := &peer{term: 3 * termJump, log: log}
 	accepts := func(m raftwatch.Message) bool {
 		c.prepareEntries(leader, m)
-		status, body, err := c.postRaw(1, m)
-		r, unread := m.ReadReply(body)
-		return err == nil && unread == nil && status == http.StatusOK && r.Success
+		r, replied := replyIn(c.postRaw(1, m), m)
+		return replied && r.Success
 	}
 
 	last := leader.lastEntry().Index

@@ -1,7 +1,6 @@
 package raftrules
 
 import (
-	"net/http"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -77,18 +76,17 @@ func (s *suite) learnReplies(script func(*probe)) {
 
 // ask sends m, and reports whether the node replies as its twin does. Only such a reply is kept.
 func (p *probe) ask(m raftwatch.Message) bool {
-	request, _ := p.encodeRequest(p.sender, m)
-	a := p.client.SendWithin(p.ctx, maxWait, rpc(m.Kind, request), p.nodes)
+	q, _ := p.encodeRequest(p.sender, m)
+	a := p.client.SendWithin(p.ctx, maxWait, q, p.nodes)
 	p.skipUnlessApplicable(a.Err == nil, "no reply")
-	body := []byte(a.Text)
-	got, err := m.ReadReply(body)
+	got, replied := replyIn(a, m)
 	want := p.twin.handleRequest(p.sender, m, slices.Repeat([]int{m.Last.Term}, m.Last.Index+1))
-	if err != nil || a.StatusCode != http.StatusOK || got.Success != want.Success || p.holdsElections && got.Term != want.Term {
+	if !replied || got.Success != want.Success || p.holdsElections && got.Term != want.Term {
 		return false
 	}
-	s := situation{Message: m, from: p.sender, to: p.nodeID, request: parseObject(request), receiver: p.twin.clone()}
+	s := situation{Message: m, from: p.sender, to: p.nodeID, request: parseObject([]byte(q.Body)), receiver: p.twin.clone()}
 	kind := replyKindOf(s, want)
-	p.seen[kind] = append(p.seen[kind], observation{s, parseObject(body)})
+	p.seen[kind] = append(p.seen[kind], observation{s, parseObject([]byte(a.Text))})
 	return true
 }
 

@@ -18,33 +18,26 @@ type network interface {
 	listen(ctx context.Context, handler http.Handler) (addr string, serve func(), err error)
 }
 
-// mapped is a network on which the judge's end speaks the form of the pages, and the node its own.
-type mapped struct {
-	network
-	mapping.Map
+// loopback is the network of a real node. The judge's end speaks the form of the pages, and the node its own.
+type loopback struct {
+	transport *http.Transport
+	mapping   mapping.Map
 }
 
-func (m mapped) RoundTrip(r *http.Request) (*http.Response, error) {
-	return m.Map.RoundTrip(m.network, r)
+func newLoopback(m mapping.Map) loopback {
+	return loopback{&http.Transport{DisableKeepAlives: true, DisableCompression: true}, m}
 }
 
-func (m mapped) listen(ctx context.Context, handler http.Handler) (addr string, serve func(), err error) {
-	return m.network.listen(ctx, m.Handler(handler))
+func (l loopback) RoundTrip(r *http.Request) (*http.Response, error) {
+	return l.mapping.RoundTrip(l.transport, r)
 }
 
-// loopback is the network of a real node.
-type loopback struct{ *http.Transport }
-
-func newLoopback() loopback {
-	return loopback{&http.Transport{DisableKeepAlives: true, DisableCompression: true}}
-}
-
-func (loopback) listen(ctx context.Context, handler http.Handler) (addr string, serve func(), err error) {
+func (l loopback) listen(ctx context.Context, handler http.Handler) (addr string, serve func(), err error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", nil, err
 	}
-	server := &http.Server{Handler: handler, ErrorLog: log.New(io.Discard, "", 0)}
+	server := &http.Server{Handler: l.mapping.Handler(handler), ErrorLog: log.New(io.Discard, "", 0)}
 	context.AfterFunc(ctx, func() { server.Close() })
 	return listener.Addr().String(), func() { server.Serve(listener) }, nil
 }

@@ -153,7 +153,7 @@ const maxAttempts = 4
 // Ask returns a result for each rule of the stage, in the order of the pages, then one for a log that is only a snapshot,
 // one for the random conversations, and one for the endings. If no node can be started, or it campaigns without a pause, it returns only that result. The error is a ForeignProtocolError.
 func (j Judge) Ask(ctx context.Context) ([]Result, error) {
-	n := mapped{newLoopback(), j.Map}
+	n := newLoopback(j.Map)
 	if j.FailFast {
 		if first, found := j.newSuite(ctx, n).askUntilBroken(); found {
 			return []Result{first}, nil

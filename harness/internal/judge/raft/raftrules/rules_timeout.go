@@ -117,8 +117,8 @@ func (c *conversation) timeNextElection(last election, late *raftwatch.Call) ele
 
 // peekTerm returns the term with which the node refuses late. The transcript shows only a try that goes wrong.
 func (c *conversation) peekTerm(late *raftwatch.Call) int {
-	_, body, _ := c.postRaw(late.From, late.Message) // without a reply, there is no body to read
-	if r, err := late.ReadReply(body); err == nil && r.Term > late.Term {
+	a := c.postRaw(late.From, late.Message) // without a reply, there is no body to read
+	if r, err := late.ReadReply([]byte(a.Text)); err == nil && r.Term > late.Term {
 		return r.Term
 	}
 	return c.deliverToNode(late.Duplicate()).Term

@@ -8,7 +8,6 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/hang"
-	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
 // Examiner is a Node that can find out whether it hangs.
@@ -51,7 +50,8 @@ func (c *conversation) examineLateNode() {
 		c.examine(hang.NewProbe(curl.Ping(), c.clients, false))
 		return
 	}
-	c.examineWith(c.requestOf(c.nodeID%c.clusterSize+1, raftwatch.Message{Kind: raftwatch.AppendEntries}))
+	q, _ := c.encodeRequest(c.nodeID%c.clusterSize+1, heartbeat(logStart, 0))
+	c.examineWith(q)
 }
 
 // examineWith has the node examined with q, a message from a played node.
