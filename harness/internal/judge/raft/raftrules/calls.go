@@ -149,18 +149,12 @@ func (p *peerPorts) noteTerm(term int) {
 	}
 }
 
-// unreadableMessage returns why one of the node's messages was not understood, or nil.
-func (p *peerPorts) unreadableMessage() error {
+// misfits returns why one of the node's messages was not understood, and names a request of the node that is not on
+// the pages. Either may be nil.
+func (p *peerPorts) misfits() (unreadable, unknown error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.whyUnreadable
-}
-
-// unknownRequest names a request of the node that is not on the pages, or returns nil.
-func (p *peerPorts) unknownRequest() error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.unknownRequestErr
+	return p.whyUnreadable, p.unknownRequestErr
 }
 
 // describeMisfit returns a sentence about a message that the node has sent but no played node could take, or "". It may
@@ -169,11 +163,11 @@ func (p *peerPorts) describeMisfit() string {
 	if p == nil {
 		return ""
 	}
-	if err := p.unreadableMessage(); err != nil {
-		return fmt.Sprintf(". It did send a message that the judge cannot read. %v", err)
-	}
-	if err := p.unknownRequest(); err != nil && strings.Contains(err.Error(), raftwatch.Path) {
-		return fmt.Sprintf(". But %v, and no message on the pages has that name", err)
+	switch unreadable, unknown := p.misfits(); {
+	case unreadable != nil:
+		return fmt.Sprintf(". It did send a message that the judge cannot read. %v", unreadable)
+	case unknown != nil && strings.Contains(unknown.Error(), raftwatch.Path):
+		return fmt.Sprintf(". But %v, and no message on the pages has that name", unknown)
 	}
 	return ""
 }

@@ -65,35 +65,28 @@ var defaultSamples = map[sampleKind]jsonObject{
 func (d *dialect) keepSample(kind sampleKind, text []byte) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.samples == nil {
-		d.samples = map[sampleKind]jsonObject{}
-	}
 	if d.samples[kind] == nil {
 		d.samples[kind] = parseObject(text)
 	}
 }
 
-// hasSample reports whether the store has shown a sample of that kind.
-func (d *dialect) hasSample(kind sampleKind) bool {
+// sample returns the sample of that kind, which never changes, or nil if the store has shown none.
+func (d *dialect) sample(kind sampleKind) jsonObject {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.samples[kind] != nil
+	return d.samples[kind]
 }
 
+func (d *dialect) hasSample(kind sampleKind) bool { return d.sample(kind) != nil }
+
 // entriesHaveTerms reports whether the store has come as far as piece 07.5.
-func (d *dialect) entriesHaveTerms() bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.samples[entrySample].get("term") != nil
-}
+func (d *dialect) entriesHaveTerms() bool { return d.sample(entrySample).get("term") != nil }
 
 // copySample returns a copy of a sample. Some stores leave out fields that are zero, so the copy gains
 // any of the pages' fields that it lacks.
 func (s *suite) copySample(kind sampleKind) jsonObject {
-	s.mu.Lock()
 	o := jsonObject{}
-	maps.Copy(o, s.samples[kind])
-	s.mu.Unlock()
+	maps.Copy(o, s.sample(kind))
 	for name, value := range defaultSamples[kind] {
 		if o[name] != nil {
 			continue

@@ -160,7 +160,7 @@ type ending struct {
 func (c *conversation) holdEnding(r rule) *ending {
 	c.run(func(c *conversation) {
 		c.finish(!r.hasNoEnding)
-		if err := c.peerPorts.unreadableMessage(); err != nil {
+		if err, _ := c.peerPorts.misfits(); err != nil {
 			c.end(Skipped, "a message could not be read: %v", err)
 		}
 	})

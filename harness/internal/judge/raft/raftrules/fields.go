@@ -104,6 +104,7 @@ type field struct {
 	name    string
 	example json.RawMessage // its first value
 	seen    []observation
+	meaning meaning // nil if it is not understood
 }
 
 // The folded names of the fields that the judge knows without looking.
@@ -113,14 +114,16 @@ var (
 )
 
 // furtherFields returns the fields that are not known, sorted by name.
-func furtherFields(seen []observation, known []string) (fields []field) {
+func furtherFields(seen []observation, known []string, meaningOf func(field) meaning) (fields []field) {
 	examples := jsonObject{}
 	for _, o := range slices.Backward(seen) {
 		maps.Copy(examples, o.written)
 	}
 	for _, name := range slices.Sorted(maps.Keys(examples)) {
 		if !slices.Contains(known, raftwatch.FoldName(name)) {
-			fields = append(fields, field{name, examples[name], seen})
+			f := field{name: name, example: examples[name], seen: seen}
+			f.meaning = meaningOf(f)
+			fields = append(fields, f)
 		}
 	}
 	return fields

@@ -15,27 +15,18 @@ import (
 // form says how to fill in the further fields of one kind of message.
 type form struct {
 	fields      []field
-	meanings    []meaning // one for each field; nil if it is not understood
-	provisional bool      // it rests on a single message, or on messages of another kind
-}
-
-func newForm(fields []field, meaningOf func(field) meaning) form {
-	f := form{fields: fields}
-	for _, one := range fields {
-		f.meanings = append(f.meanings, meaningOf(one))
-	}
-	return f
+	provisional bool // it rests on a single message, or on messages of another kind
 }
 
 func newReplyForm(seen []observation) form {
-	f := newForm(furtherFields(seen, knownInReplies), field.meaningInReplies)
+	f := form{fields: furtherFields(seen, knownInReplies, field.meaningInReplies)}
 	f.provisional = !slices.ContainsFunc(seen, func(o observation) bool { return o.to != seen[0].to })
 	return f
 }
 
 // varies reports whether the field of a request depends on its sender, receiver, term or serial number.
 func (f form) varies(name string) bool {
-	m := f.meanings[slices.IndexFunc(f.fields, func(one field) bool { return one.name == name })]
+	m := f.fields[slices.IndexFunc(f.fields, func(one field) bool { return one.name == name })].meaning
 	other := situation{Message: raftwatch.Message{Term: 1}, from: 1, to: 1, serial: 1}
 	return m != nil && !bytes.Equal(m(situation{}), m(other))
 }
@@ -49,8 +40,8 @@ type filledField struct {
 
 // fill returns the fields for a situation. One that is not understood keeps its value from sample.
 func (f form) fill(s situation, sample jsonObject) (filled []filledField) {
-	for i, one := range f.fields {
-		value, m := one.example, f.meanings[i]
+	for _, one := range f.fields {
+		value, m := one.example, one.meaning
 		if m != nil {
 			value = m(s)
 		} else if sample[one.name] != nil {

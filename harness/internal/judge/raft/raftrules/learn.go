@@ -44,9 +44,9 @@ func (s *suite) learnDialect() ([]Result, error) {
 	if leader.verdict != Kept {
 		return []Result{leader.result(startRule)}, nil
 	}
-	err := leader.peerPorts.unreadableMessage()
+	err, unknown := leader.peerPorts.misfits()
 	if !s.sendsHeartbeats && !s.holdsElections { // otherwise it may send further messages
-		err = cmp.Or(err, leader.peerPorts.unknownRequest())
+		err = cmp.Or(err, unknown)
 	}
 	if err != nil && !s.replicates {
 		return nil, ForeignProtocolError{fmt.Sprintf("messages like those on the pages (%v)", err)}
@@ -62,7 +62,7 @@ func (s *suite) learnDialect() ([]Result, error) {
 		}
 		return nil, ForeignProtocolError{lacks}
 	}
-	if !s.replicates && leader.peerPorts.unknownRequest() == nil { // perhaps no write has reached it
+	if _, unknown := leader.peerPorts.misfits(); !s.replicates && unknown == nil { // perhaps no write has reached it
 		if leader.run((*conversation).awaitPort); leader.verdict != Kept {
 			return []Result{leader.result(startRule)}, nil
 		}
@@ -105,7 +105,8 @@ func (c *conversation) collectSamples(follower *conversation) (first *call) {
 		if write.succeeded() && done.IsZero() {
 			done = time.Now()
 		}
-		return c.peerPorts.unreadableMessage() != nil || !done.IsZero() && time.Since(done) > time.Second
+		unreadable, _ := c.peerPorts.misfits()
+		return unreadable != nil || !done.IsZero() && time.Since(done) > time.Second
 	})
 	return first
 }

@@ -20,7 +20,7 @@ func (c *conversation) observeRequest(m *call) {
 	}
 	seen := observation{situation{Message: m.Message, from: c.nodeID, to: m.to}, parseObject(m.body)}
 	c.requestsSeen[kind] = append(c.requestsSeen[kind], seen)
-	c.requestForms[kind] = newForm(furtherFields(c.requestsSeen[kind], knownInRequests), field.meaningInRequests)
+	c.requestForms[kind] = form{fields: furtherFields(c.requestsSeen[kind], knownInRequests, field.meaningInRequests)}
 }
 
 // needsProbes reports whether the store may have further fields that are not understood yet.
@@ -33,7 +33,7 @@ func (s *suite) needsProbes() bool {
 		}
 	}
 	for _, f := range s.requestForms {
-		if slices.ContainsFunc(f.meanings, func(m meaning) bool { return m == nil }) {
+		if slices.ContainsFunc(f.fields, func(one field) bool { return one.meaning == nil }) {
 			return true
 		}
 	}

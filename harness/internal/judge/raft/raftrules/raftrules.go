@@ -172,6 +172,7 @@ const maxNodes = 60
 func (j Judge) newSuite(ctx context.Context, n network) *suite {
 	s := &suite{Judge: j, ctx: ctx, network: n, admission: admission.NewGate(maxNodes), snapshotTaken: make(chan struct{})}
 	s.requestsSeen, s.requestForms, s.replyForms = map[sampleKind][]observation{}, map[sampleKind]form{}, map[replyKind]form{}
+	s.samples = map[sampleKind]jsonObject{}
 	s.endSampling = sync.OnceFunc(func() { close(s.snapshotTaken) })
 	return s
 }
