@@ -169,24 +169,21 @@ func (c *conversation) readAs(form requests.Form, key string) *request {
 	return r
 }
 
-// findsKey makes the node lead, and reports whether its store has key.
-func (c *conversation) findsKey(key string) bool { return c.readAsLeader(key).succeeded() }
-
 // readAsLeader makes the node lead, and returns its answer to a read of key.
 func (c *conversation) readAsLeader(key string) *request {
 	c.loses = nothing
 	c.makeLeader()
-	return c.awaitRead(key, c.get(key))
+	return c.awaitRead(c.get(key))
 }
 
-// awaitRead repeats read until the leader finds key, or says that it is absent. It returns the last try.
-func (c *conversation) awaitRead(key string, read *request) *request {
+// awaitRead repeats read until the leader finds its key, or says that it is absent. It returns the last try.
+func (c *conversation) awaitRead(read *request) *request {
 	c.awaitOrFail("does not answer a read, although its followers acknowledge everything", func(m *call) bool {
 		if read.status() == http.StatusNotFound {
 			return true
 		}
 		if read.failed() && m == nil {
-			read = c.get(key)
+			read = c.get(read.key)
 		}
 		return read.succeeded()
 	})
@@ -209,4 +206,14 @@ func (c *conversation) awaitWhileWriting(otherwise string, done func(*call) bool
 		return done(m)
 	})
 	return write
+}
+
+// awaitAcknowledgedWrite has a client retry one write until it succeeds. It calls see for every poll until then.
+func (c *conversation) awaitAcknowledgedWrite(otherwise string, see func(*call)) {
+	var write *request
+	c.awaitOrFail(otherwise, func(m *call) bool {
+		see(m)
+		write = c.retryWrite(write)
+		return write.succeeded()
+	})
 }

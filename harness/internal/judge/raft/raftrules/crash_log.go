@@ -98,13 +98,11 @@ func (c *recordedConversation) collectLog() *leaderLog {
 	l.write(c, &written, writerCount, longWrites)
 	written.Add(int64(l.addEveryForm(c)))
 
-	writes := int(written.Load()) + 2*writerCount
 	if c.Stage >= 6 {
-		writes = entriesPastCut + 10
-	}
-	l.write(c, &written, writerCount, writes)
-	if c.Stage >= 6 {
+		l.write(c, &written, writerCount, entriesPastCut+10)
 		l.addLastWrites(c)
+	} else {
+		l.write(c, &written, writerCount, int(written.Load())+2*writerCount)
 	}
 	l.items = c.listItems()
 	c.require(len(l.items) > 0, "lists no key, although it has acknowledged writes")

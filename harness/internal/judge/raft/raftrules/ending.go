@@ -149,15 +149,9 @@ func (c *conversation) probeAcknowledged() {
 	}
 }
 
-// ending is the outcome of review and finish, for a written conversation whose own rule was kept. It has a line of its own,
-// so that a mistake in a later piece turns no line of an earlier piece red.
-type ending struct {
-	Result
-	nodeActivity activity
-}
-
-// holdEnding finishes the conversation about r.
-func (c *conversation) holdEnding(r rule) *ending {
+// holdEnding returns the outcome of review and finish, for a written conversation whose own rule r was kept. It has a line
+// of its own, so that a mistake in a later piece turns no line of an earlier piece red.
+func (c *conversation) holdEnding(r rule) *Result {
 	c.run(func(c *conversation) {
 		c.finish(!r.hasNoEnding)
 		if err, _ := c.peerPorts.misfits(); err != nil {
@@ -165,7 +159,7 @@ func (c *conversation) holdEnding(r rule) *ending {
 		}
 	})
 
-	e := &ending{c.result(rule{}), c.nodeActivity}
+	e := new(c.result(rule{}))
 	e.Piece, e.Name = c.allPieces(), "a node starts again, and goes on"
 	if c.breach != nil {
 		e.Piece, e.Name, e.Events = c.breach.Piece, c.breach.Name, c.eventsUpToBreach
@@ -184,18 +178,17 @@ func (s *suite) summariseEndings(asked []rule, all round) Result {
 	for r, result := range all.conversations(asked) {
 		e := result.ending
 		if e != nil && e.Verdict == Unknown { // see askRules
-			unclear := &ending{Result: Result{Verdict: Unknown, Observed: "it did not get as far as its ending again"}}
 			again := s.askRule(s.ctx, r)
 			if s.showsMistake(r, again) {
 				return again
 			}
-			e = cmp.Or(again.ending, unclear)
+			e = cmp.Or(again.ending, &Result{Verdict: Unknown, Observed: "it did not get as far as its ending again"})
 		}
 		switch {
 		case e == nil:
 			continue
 		case e.Verdict == Broken:
-			return e.Result
+			return *e
 		case e.Verdict != Kept && line.Verdict != Unknown:
 			line = s.endingsResult(e.Verdict, r.name+": "+e.Observed)
 		}

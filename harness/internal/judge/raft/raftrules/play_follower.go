@@ -62,13 +62,14 @@ func (c *conversation) electNode() {
 	c.leader, c.nodeLeads = nil, false
 	asked := c.term           // the latest term in which the node has asked for votes
 	refused := map[int]bool{} // the voters that have found its log too old
-	seen := candidacy{votes: map[int][]int{}}
-	c.awaitOrExplain(func() string { return c.explainNoHeartbeat(seen) }, func(m *call) bool {
-		seen.latest = cmp.Or(m, seen.latest)
+	votes := map[int][]int{}  // for each term, the played nodes that have granted their votes
+	var latest *call
+	c.awaitOrExplain(func() string { return c.explainNoHeartbeat(latest, votes) }, func(m *call) bool {
+		latest = cmp.Or(m, latest)
 		if m.isKind(raftwatch.RequestVote) {
 			asked = max(asked, m.Term)
 			if m.answer() {
-				seen.votes[m.Term] = append(seen.votes[m.Term], m.to)
+				votes[m.Term] = append(votes[m.Term], m.to)
 			} else if m.Term > c.term && m.reply.Term == m.Term {
 				refused[m.to] = true
 			}
@@ -84,24 +85,17 @@ func (c *conversation) electNode() {
 	})
 }
 
-// candidacy is what a node has done while the judge waited for it to lead.
-type candidacy struct {
-	latest *call         // its latest message, or nil
-	votes  map[int][]int // for each term, the played nodes that have granted their votes
-}
-
-// explainNoHeartbeat says what the node has done instead of leading a new term. No message shows a node's role, so
-// one that has the votes and stops asking is taken to lead.
-func (c *conversation) explainNoHeartbeat(seen candidacy) string {
-	m := seen.latest
+// explainNoHeartbeat says what the node has done instead of leading a new term. m is its latest message, or nil. No
+// message shows a node's role, so one that has the votes and stops asking is taken to lead.
+func (c *conversation) explainNoHeartbeat(m *call, votes map[int][]int) string {
 	if m == nil {
 		return noElectionComplaint
 	}
 	if m.FromLeader() {
 		return fmt.Sprintf("acts as the leader of term %d, and never leads a later one", m.Term)
 	}
-	hasQuorum := 1+c.countPeers(func(p *peer) bool { return slices.Contains(seen.votes[m.Term], p.id) }) >= c.firstPeer().quorum()
-	if !hasQuorum || len(seen.votes) > 1 {
+	hasQuorum := 1+c.countPeers(func(p *peer) bool { return slices.Contains(votes[m.Term], p.id) }) >= c.firstPeer().quorum()
+	if !hasQuorum || len(votes) > 1 {
 		return "asks for votes, but never sends a heartbeat, although the others grant every vote that they may"
 	}
 	c.nodeLeads = true

@@ -129,11 +129,12 @@ type Result struct {
 	RestsOnClock bool            // the node has broken the rule only by not acting in time
 	Brief        string          // for a broken rule that needs it even if it is not the first: Observed, in a sentence
 
-	symptom           symptom // zero unless the rule was broken
-	ending            *ending // nil unless the rule of a written conversation was kept
-	sentence          string  // Rule, without what it says about the circumstances
-	failureUnrelated  bool    // the node has ended, or has not replied
-	lacksPrerequisite bool    // it was skipped for want of something that every right store has
+	symptom           symptom  // zero unless the rule was broken
+	ending            *Result  // nil unless the rule of a written conversation was kept
+	nodeActivity      activity // what the node was seen to do
+	sentence          string   // Rule, without what it says about the circumstances
+	failureUnrelated  bool     // the node has ended, or has not replied
+	lacksPrerequisite bool     // it was skipped for want of something that every right store has
 }
 
 // BlocksGreenVerdict reports whether r stands in the way of a green verdict, although its rule was not seen to be broken.

@@ -22,9 +22,8 @@ var clusterSizes = []int{3, 2, 3, 4, 3, 5}
 type trial struct {
 	script // if a rule is broken for certain, its moves end with the one that showed it
 	Result
-	breach       *raftwatch.Breach // nil unless a message has broken a rule
-	nodeActivity activity
-	guessed      guesses
+	breach  *raftwatch.Breach // nil unless a message has broken a rule
+	guessed guesses
 }
 
 func (s *suite) drawScripts() (all []script) {
@@ -72,7 +71,7 @@ func (s *suite) tryScript(ctx context.Context, one script) trial {
 	if result.IsCertain() {
 		one.moves = one.moves[:made]
 	}
-	t := trial{script: one, Result: result, breach: k.breach, nodeActivity: k.nodeActivity, guessed: k.guessed}
+	t := trial{script: one, Result: result, breach: k.breach, guessed: k.guessed}
 	t.Events = slices.DeleteFunc(t.Events, func(e history.Event) bool { return e.Kind == history.Message && e.Until == 0 })
 	return t
 }

@@ -81,7 +81,7 @@ func (c *conversation) requireStaleWriteIsNotApplied(although string, tempt func
 	c.sendAsLeader(heartbeat(theirs, theirs.Index))
 
 	answered := c.happensWithin(initialWatchTime, func(*call) bool { return stale.status() != 0 })
-	found := c.findsKey(stale.key)
+	found := c.readAsLeader(stale.key).succeeded()
 	c.skipUnlessApplicable(!found || answered || !stale.succeeded(), "your node proposes a write again once it has been replaced")
 	c.require(!found, "has applied its own entry %d, which was replaced by %v, although %s", theirs.Index, theirs, although)
 }
@@ -185,13 +185,10 @@ func askGoneClientBlocksNobody(c *conversation) {
 	write.hangUp()
 
 	c.loses, c.nodeLeads = nothing, false // it may have stepped down, which shows only at its next election
-	var next *request
-	c.awaitOrFail("does not answer a write, although the others grant every vote and acknowledge everything", func(m *call) bool {
+	c.awaitAcknowledgedWrite("does not answer a write, although the others grant every vote and acknowledge everything", func(m *call) {
 		if m.isKind(raftwatch.RequestVote) {
 			m.answer()
 		}
-		next = c.retryWrite(next)
-		return next.succeeded()
 	})
 	c.beginNewTerm()
 	c.hasEntry(c.base)
@@ -303,5 +300,5 @@ func askFirstReadIsFresh(c *conversation) {
 	read := c.get(write.key)
 	c.happensWithin(c.watchTime, func(*call) bool { return read.status() != 0 })
 	c.loses = nothing
-	c.require(c.awaitRead(write.key, read).succeeded(), "has acknowledged a write, and as the next leader does not find its key")
+	c.require(c.awaitRead(read).succeeded(), "has acknowledged a write, and as the next leader does not find its key")
 }

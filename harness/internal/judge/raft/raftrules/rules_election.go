@@ -99,11 +99,7 @@ func askLoneNodeElectsItself(c *conversation) {
 	c.skipUnlessPrerequisite(c.holdsElections, "elections")
 	c.openPeerPorts(1) // nobody is told where they are
 	c.startInClusterOf(1, nil)
-	var write *request
-	c.awaitOrFail("has no peers, yet does not accept a write", func(*call) bool {
-		write = c.retryWrite(write)
-		return write.succeeded()
-	})
+	c.awaitAcknowledgedWrite("has no peers, yet does not accept a write", func(*call) {})
 }
 
 // shortestTimeout is less than any sensible election timeout. The paper's begin at 150 ms.

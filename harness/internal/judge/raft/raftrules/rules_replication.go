@@ -215,16 +215,10 @@ func askSendsMixedSizes(c *conversation) {
 			keepSecondAway(m)
 			return write.status() != 0
 		})
-		if write.succeeded() {
-			continue
+		if !write.succeeded() { // a store may refuse a large value, but it must go on
+			c.awaitAcknowledgedWrite("commits nothing after some large writes, although one follower acknowledges everything", keepSecondAway)
+			c.end(Skipped, "your store answers a large write with %d", write.status())
 		}
-		var small *request // a store may refuse a large value, but it must go on
-		c.awaitOrFail("commits nothing after some large writes, although one follower acknowledges everything", func(m *call) bool {
-			keepSecondAway(m)
-			small = c.retryWrite(small)
-			return small.succeeded()
-		})
-		c.end(Skipped, "your store answers a large write with %d", write.status())
 	}
 	c.awaitOrFail("never sends all its entries to a follower that lags, if some of them are large", func(m *call) bool {
 		if c.isFromCurrentLeader(m) {

@@ -201,13 +201,12 @@ func (s *suite) measureCut() (cut int) {
 	c.run(func(c *conversation) {
 		c.leadWithOneWrite()
 		c.loses = c.keepSecondPeerEmpty
-		seesSnapshot := func(m *call) bool {
+		c.fillLog(1, func(m *call) bool {
 			if cut == 0 && m.isKind(raftwatch.InstallSnapshot) {
 				cut = m.Last.Index
 			}
 			return cut != 0
-		}
-		c.fillLog(1, seesSnapshot)
+		})
 	})
 	return cut
 }
@@ -221,7 +220,7 @@ func askInstallsSnapshot(c *conversation) {
 	snapshot := c.startBehindSnapshot()
 	c.installSnapshot(snapshot)
 	c.require(c.hasEntry(snapshot.Last), "accepted a snapshot up to %v, and then refuses what follows it", snapshot.Last)
-	c.require(c.findsKey(sampleKey), "accepted a snapshot, and as the leader does not find a key that is in it")
+	c.require(c.readAsLeader(sampleKey).succeeded(), "accepted a snapshot, and as the leader does not find a key that is in it")
 	if c.holdsElections { // otherwise it has been restarted in order to lead
 		c.restartNode(c.nodeID)
 		c.beginNewTerm()

@@ -182,7 +182,7 @@ var formatVerb = regexp.MustCompile(`%[\\.0-9]*[a-z]`)
 
 // complaints returns the texts that the conversations pass to the functions that can turn a line red.
 func complaints(t *testing.T) (texts []string) {
-	blames := []string{"require", "awaitOrFail", "awaitWhileWriting", "failUnrelated", "endOnTimeout", "requireNoLeadership", "requireNoCommitAfter", "requireStaleWriteIsNotApplied"}
+	blames := []string{"require", "awaitOrFail", "awaitWhileWriting", "awaitAcknowledgedWrite", "failUnrelated", "endOnTimeout", "requireNoLeadership", "requireNoCommitAfter", "requireStaleWriteIsNotApplied"}
 	files, err := filepath.Glob("*.go")
 	require.NoError(t, err)
 	for _, name := range files {

@@ -273,7 +273,7 @@ func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
 // hasBrokenRule reports whether any conversation of a round has shown a mistake.
 func (s *suite) hasBrokenRule(asked []rule, all round) bool {
 	for r, result := range all.conversations(asked) {
-		if s.showsMistake(r, result) || result.ending != nil && isBroken(result.ending.Result) {
+		if s.showsMistake(r, result) || result.ending != nil && isBroken(*result.ending) {
 			return true
 		}
 	}
