@@ -99,13 +99,7 @@ func (c *conversation) peerWith(entry raftwatch.Position) *peer {
 
 // mostUpToDate returns the first of the played nodes whose logs are the most up to date.
 func (c *conversation) mostUpToDate() *peer {
-	best := c.firstPeer()
-	for _, p := range c.peers {
-		if best.lastEntry().Before(p.lastEntry()) {
-			best = p
-		}
-	}
-	return best
+	return slices.MaxFunc(c.peers, func(p, q *peer) int { return p.lastEntry().Compare(q.lastEntry()) })
 }
 
 func (c *conversation) countPeers(counts func(*peer) bool) (n int) {

@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/sys/admission"
+	"zeyrho/harness/internal/sys/poll"
 )
 
 // This file decides which conversations are held, and when: first all side by side, and then alone those that stayed open.
@@ -300,13 +301,8 @@ func (s *suite) reportProgress() (stop func()) {
 	ctx, cancel := context.WithCancel(s.ctx)
 	var reporter sync.WaitGroup
 	reporter.Go(func() {
-		for ticks := time.Tick(progressInterval); s.Progress != nil; {
-			select {
-			case <-ticks:
-				s.Progress(int(s.done.Load()), int(s.begun.Load()))
-			case <-ctx.Done():
-				return
-			}
+		for s.Progress != nil && poll.Sleep(ctx, progressInterval) {
+			s.Progress(int(s.done.Load()), int(s.begun.Load()))
 		}
 	})
 	return func() {

@@ -7,6 +7,7 @@ package raftwatch
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -43,13 +44,13 @@ func (p Position) String() string {
 	return fmt.Sprintf("%d@%d", p.Index, p.Term)
 }
 
-// Before reports whether a log that ends at p is less up to date than a log that ends at q.
-func (p Position) Before(q Position) bool {
-	if p.Term != q.Term {
-		return p.Term < q.Term
-	}
-	return p.Index < q.Index
+// Compare orders the logs that end at p and at q, the less up to date first.
+func (p Position) Compare(q Position) int {
+	return cmp.Or(cmp.Compare(p.Term, q.Term), cmp.Compare(p.Index, q.Index))
 }
+
+// Before reports whether a log that ends at p is less up to date than a log that ends at q.
+func (p Position) Before(q Position) bool { return p.Compare(q) < 0 }
 
 // Message is a request from one node to another. Stages 05 and 06 have no terms, so theirs are 0.
 type Message struct {

@@ -49,7 +49,6 @@ func (r *rules) checkLeader(c *Call) *Breach {
 	if !known {
 		r.leaders[c.Term] = c.From
 	}
-	votes := r.votesFor(c.From, c.Term)
 
 	switch {
 	case c.Term == 0: // before stage 07 there are no elections
@@ -62,7 +61,7 @@ func (r *rules) checkLeader(c *Call) *Breach {
 			NodeName(c.From), c.Term, NodeName(leader))
 	case !known && !r.mayHaveWon(c.From, c.Term):
 		return ruleLeadsByQuorum.breachBy("%s acts as the leader of term %d, with %d of %d votes in that term. A node needs a quorum of that term's votes to lead, and a leader that sees a later term must step down",
-			NodeName(c.From), c.Term, votes, len(r.group.Members))
+			NodeName(c.From), c.Term, r.votesFor(c.From, c.Term), len(r.group.Members))
 	default:
 		return nil
 	}

@@ -30,7 +30,7 @@ func (r *relay) run() {
 		}
 	}()
 
-	if r.dialect.known.Load() == dialectUnknown && !r.awaitFirstBytes() {
+	if !r.awaitFirstBytes() {
 		r.sender.abortConnection()
 		return
 	}
@@ -76,17 +76,18 @@ func (r *relay) passUnparsed(why error) {
 // connect reports whether there is a connection to the receiver and makes one if there is none.
 func (r *relay) connect() bool {
 	if r.receiver == nil {
-		r.receiver, _ = r.newReceiver() // the link may be cut
+		r.receiver = r.newReceiver()
 	}
 	return r.receiver != nil
 }
 
-func (r *relay) newReceiver() (*stream, error) {
+// newReceiver returns nil if the link is cut.
+func (r *relay) newReceiver() *stream {
 	conn, err := r.dial()
 	if err != nil {
-		return nil, err
+		return nil
 	}
-	return r.newStream(conn), nil
+	return r.newStream(conn)
 }
 
 // forward carries a request and its response. It reports whether the connection goes on.
@@ -197,10 +198,8 @@ func (r *relay) deliverDuplicate(q request, call *raftwatch.Call, after time.Dur
 	if !r.wait(after, nil) {
 		return
 	}
-	to, err := r.newReceiver()
-	if err != nil {
-		return // the link is cut
+	if to := r.newReceiver(); to != nil {
+		defer to.close()
+		r.deliver(to, q, call.Duplicate())
 	}
-	defer to.close()
-	r.deliver(to, q, call.Duplicate())
 }
