@@ -29,14 +29,14 @@ func (s *Samples) Infer(given Map) Inference {
 	in := &inferrer{Inference: Inference{Map: given.clone()}, byPath: s.byPath, offers: map[object][]string{}}
 	in.inferPaths()
 	for _, kind := range []raftwatch.Kind{raftwatch.RequestVote, raftwatch.AppendEntries, raftwatch.InstallSnapshot} {
-		exchanges := in.byPath[in.Map.path(kind)]
-		if exchanges == nil {
+		requests, replies := in.samplesOf(kind)
+		if requests == nil {
 			in.Unseen = append(in.Unseen, kind)
 		}
-		in.inferNames(requestOf(kind), requests(exchanges))
-		in.inferNames(replyTo(kind), replies(exchanges))
+		in.inferNames(requestOf(kind), requests)
+		in.inferNames(replyTo(kind), replies)
 		if kind == raftwatch.AppendEntries {
-			in.inferNames(entry, in.entries(exchanges))
+			in.inferNames(entry, in.entries(requests))
 		}
 	}
 	in.inferOffsets()
@@ -142,23 +142,18 @@ type sample struct {
 	from int
 }
 
-func requests(exchanges []Exchange) (all []sample) {
-	for _, e := range exchanges {
-		all = append(all, sample{ParseObject(e.Request), e.From})
+// samplesOf returns the requests of one kind, and their replies.
+func (in *inferrer) samplesOf(kind raftwatch.Kind) (requests, replies []sample) {
+	for _, e := range in.byPath[in.Map.path(kind)] {
+		requests = append(requests, sample{ParseObject(e.Request), e.From})
+		replies = append(replies, sample{ParseObject(e.Reply), e.From})
 	}
-	return all
-}
-
-func replies(exchanges []Exchange) (all []sample) {
-	for _, e := range exchanges {
-		all = append(all, sample{ParseObject(e.Reply), e.From})
-	}
-	return all
+	return requests, replies
 }
 
 // entries returns the last entry of each AppendEntries.
-func (in *inferrer) entries(exchanges []Exchange) (all []sample) {
-	for _, request := range requests(exchanges) {
+func (in *inferrer) entries(requests []sample) (all []sample) {
+	for _, request := range requests {
 		if last := in.lastEntry(request); last != nil {
 			all = append(all, sample{ParseObject(last), request.from})
 		}
@@ -258,12 +253,12 @@ func isNeeded(f field) bool {
 
 // inferOffsets finds where the store begins to count. Without a sample that shows it, the given setting stays.
 func (in *inferrer) inferOffsets() {
-	votes := requests(in.byPath[in.Map.path(raftwatch.RequestVote)])
+	votes, _ := in.samplesOf(raftwatch.RequestVote)
 	if offset, consistent := senderOffset(votes, in.Map.name(field{"RequestVote", "CandidateID"})); consistent {
 		in.setOffset(&in.Map.nodesFromZero, offset == -1, fmt.Sprintf("The node with ID=%d calls itself %d", votes[0].from, votes[0].from+offset))
 	}
 
-	appends := requests(in.byPath[in.Map.path(raftwatch.AppendEntries)])
+	appends, _ := in.samplesOf(raftwatch.AppendEntries)
 	appends = slices.DeleteFunc(appends, func(request sample) bool { return in.lastEntry(request) == nil })
 	if prev, seen := lowest(appends, in.Map.name(field{"AppendEntries", "PrevLogIndex"})); seen && (prev == 0 || prev == -1) {
 		in.setOffset(&in.Map.indexesFromZero, prev == -1, fmt.Sprintf("The first entry comes after index %d", prev))

@@ -70,10 +70,7 @@ func (m Map) keepsEntries() bool {
 var omittedIfZero = map[object][]string{"RequestVote": {"LastLogIndex"}, "AppendEntries": {"PrevLogIndex", "LeaderCommit"}}
 
 func (m Map) toPages(of object, text []byte) []byte {
-	if m.keepsBodies() {
-		return text
-	}
-	return editObject(text, func(o JSONObject) {
+	return m.editObject(text, func(o JSONObject) {
 		o.rename(of, m.name, func(f field) string { return f.name })
 		for _, name := range omittedIfZero[of] {
 			if m.indexesFromZero && o.spelling(name) == "" {
@@ -86,10 +83,7 @@ func (m Map) toPages(of object, text []byte) []byte {
 }
 
 func (m Map) toStore(of object, text []byte) []byte {
-	if m.keepsBodies() {
-		return text
-	}
-	return editObject(text, func(o JSONObject) {
+	return m.editObject(text, func(o JSONObject) {
 		m.editEntries(o, m.toStore)
 		m.shiftNumbers(o, -1)
 		o.rename(of, func(f field) string { return f.name }, m.name)
@@ -146,8 +140,11 @@ func ParseObject(text []byte) JSONObject {
 	return o
 }
 
-// editObject returns text after edit, or unchanged if it is not a JSON object.
-func editObject(text []byte, edit func(JSONObject)) []byte {
+// editObject returns text after edit, or unchanged if it is not a JSON object or m changes no body.
+func (m Map) editObject(text []byte, edit func(JSONObject)) []byte {
+	if m.keepsBodies() {
+		return text
+	}
 	o := ParseObject(text)
 	if o == nil {
 		return text
