@@ -21,18 +21,15 @@ func BreachIndexes(events []history.Event) (message, rule int, found bool) {
 	return 0, 0, false
 }
 
-// exchange is a request and its reply.
-type exchange struct {
-	request        history.Event
-	reply          *history.Event // nil if there is none
-	hasLastMessage bool           // whether it holds the last message of all
-}
+// exchange is a request and its reply, which is zero if there is none.
+type exchange struct{ request, reply history.Event }
+
+func (x exchange) hasReply() bool { return x.reply.Kind != "" }
 
 // pairExchanges pairs each reply with its request. A request counts as having arrived just before its
-// reply is recorded.
-func pairExchanges(events []history.Event) (all []exchange) {
+// reply is recorded. last is the index of the exchange that holds the last message of all.
+func pairExchanges(events []history.Event) (all []exchange, last int) {
 	waiting := map[[2]string][]int{} // for each link, the requests that have yet to get their reply
-	last := -1
 	for _, e := range events {
 		if e.Kind != history.Message {
 			continue
@@ -41,7 +38,7 @@ func pairExchanges(events []history.Event) (all []exchange) {
 		k := slices.IndexFunc(waiting[back], func(i int) bool { return all[i].request.Until <= e.At })
 		if k >= 0 && raftwatch.IsReply(e) {
 			last = waiting[back][k]
-			all[last].reply = &e
+			all[last].reply = e
 			waiting[back] = slices.Delete(waiting[back], k, k+1)
 			continue
 		}
@@ -52,17 +49,15 @@ func pairExchanges(events []history.Event) (all []exchange) {
 			waiting[there] = append(waiting[there], last)
 		}
 	}
-	if last >= 0 {
-		all[last].hasLastMessage = true
-	}
-	return all
+	return all, last
 }
 
 // messageLines returns a line for each exchange. If a node has broken a rule with the last message,
 // only its own exchanges count.
 func messageLines(events []history.Event, until int64, nodeAtFault string) (lines []line) {
 	faults := slices.DeleteFunc(slices.Clone(events), history.Event.Frequent)
-	for _, x := range pairExchanges(events) {
+	exchanges, last := pairExchanges(events)
+	for i, x := range exchanges {
 		q := x.request
 		if nodeAtFault != "" && q.Node != nodeAtFault && q.To != nodeAtFault {
 			continue
@@ -70,18 +65,18 @@ func messageLines(events []history.Event, until int64, nodeAtFault string) (line
 
 		answer := x.describeAnswer(faults, until)
 		l := line{at: q.At, who: q.Node + " → " + q.To, text: q.Text + "  ⇒ " + answer}
-		if x.reply != nil && 0 < x.reply.Until && x.reply.Until <= until {
+		if 0 < x.reply.Until && x.reply.Until <= until {
 			l.replyTime = time.Duration(x.reply.Until - q.At)
 		}
 		switch kind := raftwatch.Kind(q.Code); {
-		case x.hasLastMessage && nodeAtFault != "" && x.reply == nil:
+		case i == last && nodeAtFault != "" && !x.hasReply():
 			l.brokeRule, l.text = true, q.Text
-		case x.hasLastMessage && nodeAtFault != "":
+		case i == last && nodeAtFault != "":
 			l.brokeRule, l.at, l.text = true, x.reply.At, q.Text+"  ⇒ "+x.replyInShort()
-		case kind == raftwatch.RequestVote && x.replyCode() == raftwatch.Granted:
+		case kind == raftwatch.RequestVote && x.reply.Code == raftwatch.Granted:
 			l.isLandmark = nodeAtFault != ""
 		case kind == raftwatch.RequestVote, kind == raftwatch.PreVote: // one election after another
-			l.foldKey = l.who + q.Code + cmp.Or(x.replyCode(), answer)
+			l.foldKey = l.who + q.Code + cmp.Or(x.reply.Code, answer)
 		default:
 			l.foldKey = l.who + q.Code + q.Epoch + answer
 		}
@@ -93,11 +88,11 @@ func messageLines(events []history.Event, until int64, nodeAtFault string) (line
 // describeAnswer describes what the sender had heard by the end of the trace.
 func (x exchange) describeAnswer(faults []history.Event, until int64) string {
 	switch {
-	case x.reply != nil && x.reply.Until == 0:
+	case x.hasReply() && x.reply.Until == 0:
 		return x.replyInShort() + " (lost)"
-	case x.reply != nil && x.reply.Until > until:
+	case x.hasReply() && x.reply.Until > until:
 		return x.replyInShort() + " (on its way)"
-	case x.reply != nil:
+	case x.hasReply():
 		return x.replyInShort()
 	case x.request.Until > 0:
 		return "no reply yet"
@@ -105,14 +100,6 @@ func (x exchange) describeAnswer(faults []history.Event, until int64) string {
 		return "lost"
 	}
 	return "no reply"
-}
-
-// replyCode returns the code of the reply, or "" if there is none.
-func (x exchange) replyCode() string {
-	if x.reply == nil {
-		return ""
-	}
-	return x.reply.Code
 }
 
 // replyInShort leaves out of a reply what its request has said already.
