@@ -60,9 +60,7 @@ func (a *challengeRun) expect(met bool, format string, args ...any) {
 }
 
 func (a *challengeRun) recordMeasurement(format string, value float64) {
-	if !a.ended {
-		a.measurements = append(a.measurements, Measurement{format, value})
-	}
+	a.measurements = append(a.measurements, Measurement{format, value})
 }
 
 // recordFaultf puts a line into the story.

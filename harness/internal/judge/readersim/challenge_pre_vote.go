@@ -3,8 +3,6 @@ package readersim
 import (
 	"net/http"
 	"time"
-
-	"zeyrho/harness/history"
 )
 
 // partitionDuration is long enough for a node to time out twice, even with timeouts of two seconds.
@@ -46,7 +44,7 @@ func (a *challengeRun) partition(n *node, from ...*node) {
 	for _, other := range from {
 		for _, ends := range [][2]*node{{n, other}, {other, n}} {
 			a.link(ends[0], ends[1]).cutUntil = a.now + partitionDuration
-			a.scheduleAfter(partitionDuration, a.rec.Lasting(history.Event{Kind: history.Fault, Node: ends[0].name, To: ends[1].name, Text: "nothing arrives"}))
+			a.scheduleAfter(partitionDuration, a.recordCut(ends[0], ends[1]))
 		}
 	}
 }

@@ -45,38 +45,17 @@ func (a *challengeRun) checkReadsAreCheap() {
 func (a *challengeRun) readAtReplacedLeader() {
 	old := a.leader
 	a.recordFaultf(old, "the leader is cut off, and is read from once the others have acknowledged a write")
-	reconnect := a.cutOff(old)
+	for _, other := range a.otherNodes(old) {
+		a.sever(old, other)
+		a.sever(other, old)
+	}
 
 	key, acknowledged := a.writeAtOneOf(a.otherNodes(old))
 	a.expect(acknowledged, "only %s is cut off, and the others are a quorum, but none has acknowledged a write for %v", old.name, recoveryLimit)
 	for _, kind := range []history.Kind{history.Get, history.Scan} {
 		a.requestAndWait(old, history.Op{Kind: kind, Key: key})
 	}
-	reconnect()
-}
-
-// cutOff cuts all links of n, both ways, until reconnect is called.
-func (a *challengeRun) cutOff(n *node) (reconnect func()) {
-	if a.ended {
-		return func() {}
-	}
-	var cut []*link
-	for _, other := range a.otherNodes(n) {
-		for _, ends := range [][2]*node{{n, other}, {other, n}} {
-			l := a.link(ends[0], ends[1])
-			l.repair = a.rec.Lasting(history.Event{Kind: history.Fault, Node: ends[0].name, To: ends[1].name, Text: "nothing arrives"})
-			cut = append(cut, l)
-		}
-	}
-	return func() {
-		if a.ended { // a story ends with the links as they were
-			return
-		}
-		for _, l := range cut {
-			l.repair()
-			l.repair = nil
-		}
-	}
+	a.rejoin()
 }
 
 // writeAtOneOf sends writes to some nodes in turn until one is acknowledged, for at most recoveryLimit.

@@ -198,7 +198,7 @@ func (w *simulation) cutLink(from, to *node, d time.Duration) {
 	d = min(d, faultPhaseDuration-w.now)
 	l := w.link(from, to)
 	l.cutUntil = max(l.cutUntil, w.now+d)
-	w.scheduleAfter(d, w.rec.Lasting(history.Event{Kind: history.Fault, Node: from.name, To: to.name, Text: "nothing arrives"}))
+	w.scheduleAfter(d, w.recordCut(from, to))
 }
 
 // delayLink holds the messages on a link back for d, or until the faults end.
@@ -216,7 +216,7 @@ func (w *simulation) isolate(n *node, rng *rand.Rand) {
 		for _, ends := range [][2]*node{{n, other}, {other, n}} {
 			l := w.link(ends[0], ends[1])
 			l.isolations++
-			over := w.rec.Lasting(history.Event{Kind: history.Fault, Node: ends[0].name, To: ends[1].name, Text: "nothing arrives"})
+			over := w.recordCut(ends[0], ends[1])
 			reconnect := sync.OnceFunc(func() {
 				l.isolations--
 				over()

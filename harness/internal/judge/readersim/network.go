@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -51,6 +52,36 @@ func (w *simulation) link(from, to *node) *link {
 		w.network.links[key] = &link{rng: w.rngFor(fmt.Sprint("link ", key))}
 	}
 	return w.network.links[key]
+}
+
+// split cuts the links between side and the other machines, and repairs all others. Messages that are on their
+// way are lost too.
+func (w *simulation) split(side ...int) {
+	for _, from := range w.nodes {
+		for _, to := range w.nodes {
+			switch l := w.link(from, to); {
+			case slices.Contains(side, from.id) != slices.Contains(side, to.id):
+				w.sever(from, to)
+			case l.repair != nil && !w.ended: // a story ends with the links as they were
+				l.repair()
+				l.repair = nil
+			}
+		}
+	}
+}
+
+func (w *simulation) rejoin() { w.split() }
+
+// sever cuts one direction of a link, until a split repairs it.
+func (w *simulation) sever(from, to *node) {
+	if l := w.link(from, to); l.repair == nil && !w.isInterrupted() {
+		l.repair = w.recordCut(from, to)
+	}
+}
+
+// recordCut records that nothing arrives on a link, until over is called.
+func (w *simulation) recordCut(from, to *node) (over func()) {
+	return w.rec.Lasting(history.Event{Kind: history.Fault, Node: from.name, To: to.name, Text: "nothing arrives"})
 }
 
 // message is a request from one node to another.

@@ -31,7 +31,6 @@ type operator struct {
 	rng      *rand.Rand
 	members  []int // the list that was acknowledged last
 	requests []*request
-	inEnding bool // whether it has begun the work that follows the faults
 }
 
 // request is one call of SetMembers.
@@ -155,8 +154,9 @@ func (o *operator) randomStep(list []int, rng *rand.Rand) []int {
 	return toggle(list, pick(rng, o.nodes...).id)
 }
 
-// isInterrupted reports whether the run is over, or the end of the faults has cut a manoeuvre short.
-func (o *operator) isInterrupted() bool { return o.ended || o.healed && !o.inEnding }
+// isInterrupted reports whether the run is over, or the end of the faults has cut a manoeuvre short. Endings
+// and challenges begin once the clients have read all keys.
+func (w *simulation) isInterrupted() bool { return w.ended || w.healed && !w.clients.allKeysRead }
 
 // wait is like await, but also ends when the operator is interrupted.
 func (o *operator) wait(limit time.Duration, done func() bool) bool {

@@ -32,7 +32,7 @@ const (
 
 // runEnding begins when the clients have finished, with all machines up.
 func (o *operator) runEnding() {
-	o.inEnding, o.rng = true, o.rngFor("ending")
+	o.rng = o.rngFor("ending")
 	if o.plan.delayRate > 0 { // a request that a node has passed on may still arrive
 		o.sleep(max(0, faultPhaseDuration+o.plan.maxDelay-o.now))
 	}

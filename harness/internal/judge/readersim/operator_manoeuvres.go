@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"zeyrho/harness/history"
 )
 
 // Random requests hardly ever bring about two quorums without a node in common. The manoeuvres in this file try
@@ -208,31 +206,6 @@ func (o *operator) shuffled(ids []int) []int {
 	ids = slices.Clone(ids)
 	o.rng.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
 	return ids
-}
-
-// split cuts the links between side and the other machines, and repairs all others. Messages that are on their
-// way are lost too.
-func (o *operator) split(side ...int) {
-	for _, from := range o.nodes {
-		for _, to := range o.nodes {
-			switch l := o.link(from, to); {
-			case slices.Contains(side, from.id) != slices.Contains(side, to.id):
-				o.sever(from, to)
-			case l.repair != nil && !o.ended: // a story ends with the links as they were
-				l.repair()
-				l.repair = nil
-			}
-		}
-	}
-}
-
-func (o *operator) rejoin() { o.split() }
-
-// sever cuts one direction of a link, until a split repairs it.
-func (o *operator) sever(from, to *node) {
-	if l := o.link(from, to); l.repair == nil && !o.isInterrupted() {
-		l.repair = o.rec.Lasting(history.Event{Kind: history.Fault, Node: from.name, To: to.name, Text: "nothing arrives"})
-	}
 }
 
 // writeEverywhereFor gives every leader something to commit, whichever the clients have found.
