@@ -44,8 +44,6 @@ func (l *link) isUp(now time.Duration) bool {
 	return l.cutUntil <= now && l.isolations == 0 && l.repair == nil
 }
 
-func newNetwork() network { return network{links: map[[2]int]*link{}, acked: map[int]int{}} }
-
 func (w *simulation) link(from, to *node) *link {
 	key := [2]int{from.id, to.id}
 	if w.network.links[key] == nil {

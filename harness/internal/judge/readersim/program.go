@@ -182,13 +182,8 @@ func loadProgram(ctx context.Context, folder string) (*program, error) {
 // program may never call them.
 func (p *program) linkImports(ctx context.Context) error {
 	hosts := map[string]wazero.HostModuleBuilder{}
-	linked := map[[2]string]bool{}
 	for _, f := range p.module.ImportedFunctions() {
-		module, name, _ := f.Import()
-		if linked[[2]string{module, name}] {
-			continue
-		}
-		linked[[2]string{module, name}] = true
+		module, name, _ := f.Import() // a name that comes twice is exported once
 		if hosts[module] == nil {
 			hosts[module] = p.runtime.NewHostModuleBuilder(module)
 		}

@@ -81,7 +81,7 @@ func newSimulation(p *program, job Job, marker *resumeMarker) *simulation {
 	header := history.Header{Scenario: "storm", Column: fmt.Sprintf("%02d-yours", job.Stage), World: "sim", Seed: job.Seed}
 	w.rec = history.NewRecorderBy(header, func() int64 { return int64(w.now) })
 	w.watch = raftwatch.NewGroupWatch(w.rec, w.plan.group)
-	w.network = newNetwork()
+	w.network = network{links: map[[2]int]*link{}, acked: map[int]int{}}
 	if job.hasOperator() {
 		w.operator = &operator{simulation: w, members: w.plan.group.Members}
 	}

@@ -97,15 +97,13 @@ func (w *simulation) collectFindings(h *history.History) []check.Finding {
 		return []check.Finding{rule}
 	}
 
-	var findings []check.Finding
-	endedEarly := w.finding != nil
-	comesLast := endedEarly && w.mayBeASymptom(*w.finding)
-	if endedEarly && !comesLast {
+	findings := w.judgeAnswers(h)
+	switch {
+	case w.finding == nil:
+	case w.mayBeASymptom(*w.finding):
 		findings = append(findings, *w.finding)
-	}
-	findings = append(findings, w.judgeAnswers(h)...)
-	if comesLast {
-		findings = append(findings, *w.finding)
+	default:
+		findings = slices.Insert(findings, 0, *w.finding)
 	}
 	return slices.DeleteFunc(findings, func(f check.Finding) bool { return f.Verdict == check.Pass })
 }

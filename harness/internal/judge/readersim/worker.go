@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"strings"
@@ -54,10 +53,10 @@ func WorkIfAsked() (worked bool, err error) {
 
 	go endWithParent()
 	jobs, results := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
-	for {
+	for jobs.More() {
 		var job Job
 		if err := jobs.Decode(&job); err != nil {
-			return true, ignoreEOF(err)
+			return true, err
 		}
 		r := p.run(job, &resumeMarker{shared})
 		convertValues(r.History, func(value string) string { return base64.StdEncoding.EncodeToString([]byte(value)) })
@@ -65,6 +64,7 @@ func WorkIfAsked() (worked bool, err error) {
 			return true, err
 		}
 	}
+	return true, nil
 }
 
 // convertValues replaces each value that was put or read in h, which may be nil. Values leave a worker in
@@ -96,13 +96,6 @@ func endWithParent() {
 			syscall.Kill(os.Getpid(), syscall.SIGKILL)
 		}
 	}
-}
-
-func ignoreEOF(err error) error {
-	if errors.Is(err, io.EOF) {
-		return nil
-	}
-	return err
 }
 
 // worker is the other end of a worker process. It starts one when it needs one.
