@@ -297,7 +297,7 @@ func (c *recordedConversation) startRecorded(start func()) {
 	if c.from.failures != nil {
 		c.now.operation = "during the restart"
 		c.restore(c.from.last().Image)
-		c.notePowerFailures()
+		c.node.NotePowerFailures(c.from.failures)
 	}
 	c.claims = []claim{c.now}
 	c.recordedNode().RecordStarts()
@@ -346,7 +346,7 @@ func (c *recordedConversation) failPowerAgain() (image uint64) {
 	crash := c.recording.Durable()
 	c.restore(crash.Image)
 	c.from.failures = append(slices.Clip(c.from.failures), PowerFailure{Crash: crash, Operation: "when it had accepted further writes"})
-	c.notePowerFailures()
+	c.node.NotePowerFailures(c.from.failures)
 	c.rec.Event(history.Event{Kind: history.Fault, Node: raftwatch.NodeName(c.nodeID), Text: "the power fails again"})
 	return crash.Hash()
 }

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/hang"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -83,6 +85,10 @@ func (m *memoryNode) LastWords() (summary string, lines []string) {
 func (m *memoryNode) Starved(_, _ time.Time) bool { return m.running.starved }
 
 func (m *memoryNode) Dir() string { return "" }
+
+func (m *memoryNode) ExamineSilence(hang.Probe, []history.Event) {}
+func (m *memoryNode) AwaitPort() error                           { return nil }
+func (m *memoryNode) NotePowerFailures([]PowerFailure)           {}
 
 // process is one start of a memoryNode.
 type process struct {

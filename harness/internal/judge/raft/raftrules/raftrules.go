@@ -70,6 +70,7 @@ const Name = "rules"
 
 // Node is a store's program with a directory of its own, which outlives each start.
 type Node interface {
+	Examiner
 	// Start starts the program as node id and waits until it listens. peers holds the addresses of
 	// the other nodes, by their numbers. It returns the addresses for clients and for other nodes.
 	Start(id int, peers map[int]string) (clients, nodes string, err error)

@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/internal/judge/hang"
 )
 
-// Examiner is a Node that can find out whether it hangs.
+// Examiner is the part of a Node that finds out whether it hangs.
 type Examiner interface {
 	// ExamineSilence ends the whole run if the node hangs.
 	ExamineSilence(probe hang.Probe, conversation []history.Event)
@@ -22,12 +22,11 @@ type Examiner interface {
 
 // awaitPort answers the node's messages until it listens for clients. It may want a quorum first.
 func (c *conversation) awaitPort() {
-	node, ok := c.node.(Examiner)
-	if !ok || curl.Accepts(c.clients) {
+	if curl.Accepts(c.clients) {
 		return
 	}
 	began, done := time.Now(), make(chan error, 1)
-	c.tasks.Go(func() { done <- node.AwaitPort() })
+	c.tasks.Go(func() { done <- c.node.AwaitPort() })
 	for len(done) == 0 {
 		c.happensWithin(maxWait, func(*call) bool { return len(done) > 0 })
 	}
@@ -38,16 +37,10 @@ func (c *conversation) awaitPort() {
 	}
 }
 
-func (c *recordedConversation) notePowerFailures() {
-	if node, ok := c.node.(Examiner); ok {
-		node.NotePowerFailures(c.from.failures)
-	}
-}
-
 // examineLateNode has a node examined that has not acted in time.
 func (c *conversation) examineLateNode() {
 	if c.clusterSize == 1 {
-		c.examine(hang.NewProbe(curl.Ping(), c.clients, false))
+		c.node.ExamineSilence(hang.NewProbe(curl.Ping(), c.clients, false), c.rec.History().Events)
 		return
 	}
 	q, _ := c.encodeRequest(c.nodeID%c.clusterSize+1, heartbeat(logStart, 0))
@@ -59,13 +52,7 @@ func (c *conversation) examineWith(q curl.Request) {
 	if c.owesReplies() {
 		addr := c.nodes
 		send := func(ctx context.Context) curl.Reply { return c.client.Send(ctx, q, addr) }
-		c.examine(hang.Probe{Name: q.Method + " " + q.Path, Send: send})
-	}
-}
-
-func (c *conversation) examine(probe hang.Probe) {
-	if node, ok := c.node.(Examiner); ok {
-		node.ExamineSilence(probe, c.rec.History().Events)
+		c.node.ExamineSilence(hang.Probe{Name: q.Method + " " + q.Path, Send: send}, c.rec.History().Events)
 	}
 }
 
