@@ -107,12 +107,8 @@ func (j Judge) newCrashRun(ctx context.Context) *crashRun {
 
 // ask runs the scripts and tries their images, and the images of the conversations in earlier.
 func (r *crashRun) ask(q crashTest, earlier ...*recordedConversation) CrashResult {
-	held := make([]*recordedConversation, len(q.scripts)+len(q.compactions))
-	var all sync.WaitGroup
-	for i, script := range slices.Concat(q.scripts, q.compactions) {
-		all.Go(func() { held[i] = r.converse(crashCase{}, script) })
-	}
-	all.Wait()
+	fromEmpty := func(script func(*recordedConversation)) *recordedConversation { return r.converse(crashCase{}, script) }
+	held := mapSideBySide(slices.Concat(q.scripts, q.compactions), fromEmpty)
 	if slices.ContainsFunc(held, r.endsTest) {
 		return r.CrashResult
 	}

@@ -2,7 +2,6 @@ package raftrules
 
 import (
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -51,21 +50,16 @@ type probe struct {
 
 // learnReplies runs script on two new nodes with different numbers, and learns from their replies.
 func (s *suite) learnReplies(script func(*probe)) {
-	var probes []*probe
-	var running sync.WaitGroup
-	for _, id := range []int{2, 3} {
+	probes := mapSideBySide([]int{2, 3}, func(id int) *probe {
 		p := &probe{s.newConversation(s.ctx), &peer{id: id, log: []int{0}}, 1, map[replyKind][]observation{}}
+		defer p.close()
 		p.skipsQueue = true
-		probes = append(probes, p)
-		running.Go(func() {
-			defer p.close()
-			p.run(func(*conversation) {
-				p.startNode(id)
-				script(p)
-			})
+		p.run(func(*conversation) {
+			p.startNode(id)
+			script(p)
 		})
-	}
-	running.Wait()
+		return p
+	})
 
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
@@ -36,13 +35,7 @@ func (s *suite) drawScripts() (all []script) {
 
 // tryScripts holds a conversation for each script, side by side.
 func (s *suite) tryScripts(ctx context.Context, all []script) []trial {
-	tried := make([]trial, len(all))
-	var running sync.WaitGroup
-	for i := range all {
-		running.Go(func() { tried[i] = s.tryScript(ctx, all[i]) })
-	}
-	running.Wait()
-	return tried
+	return mapSideBySide(all, func(one script) trial { return s.tryScript(ctx, one) })
 }
 
 func (s *suite) tryScript(ctx context.Context, one script) trial {

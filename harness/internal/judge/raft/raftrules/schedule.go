@@ -170,6 +170,17 @@ func (s *suite) askSideBySide(asked []rule, scripts []script) round {
 	return all
 }
 
+// mapSideBySide calls f for all inputs at once, and returns the results in their order.
+func mapSideBySide[In, Out any](inputs []In, f func(In) Out) []Out {
+	results := make([]Out, len(inputs))
+	var running sync.WaitGroup
+	for i, input := range inputs {
+		running.Go(func() { results[i] = f(input) })
+	}
+	running.Wait()
+	return results
+}
+
 // askRule holds the conversation about r, again if it could not be told. If every attempt meets the same obstacle,
 // on a machine that is not busy, the rule cannot be asked of this design.
 func (s *suite) askRule(ctx context.Context, r rule) Result {
