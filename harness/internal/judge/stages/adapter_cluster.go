@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"sync"
 	"time"
 
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
@@ -59,13 +59,10 @@ func (a *adapter) WaitForLeader(c *rig.Cluster, but []int) error {
 func pollForLeader(c *rig.Cluster, but []int) error {
 	err := c.R.Until("a node leads", func() bool {
 		leads := make([]bool, len(c.Nodes))
-		var asking sync.WaitGroup // side by side, so that the waits for silent nodes do not add up
-		for i, n := range c.Nodes {
-			if !n.Process.Ended() && !slices.Contains(but, n.ID) {
-				asking.Go(func() { leads[i] = answersAsLeader(n) })
-			}
-		}
-		asking.Wait()
+		testbed.AtOnce(len(c.Nodes), func(i int) { // so that the waits for silent nodes do not add up
+			n := c.Nodes[i]
+			leads[i] = !n.Process.Ended() && !slices.Contains(but, n.ID) && answersAsLeader(n)
+		})
 		first := slices.Index(leads, true)
 		if first < 0 {
 			return false

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
@@ -151,15 +151,11 @@ func provokeEveryMessage(c *rig.Cluster) {
 
 	var written atomic.Int64
 	deadline := time.Now().Add(2 * rig.OpTimeout)
-	var all sync.WaitGroup
-	for range writers {
-		all.Go(func() {
-			for written.Load() < writesPastCut && time.Now().Before(deadline) && putSample(c, c.Leader) {
-				written.Add(1)
-			}
-		})
-	}
-	all.Wait()
+	testbed.AtOnce(writers, func(int) {
+		for written.Load() < writesPastCut && time.Now().Before(deadline) && putSample(c, c.Leader) {
+			written.Add(1)
+		}
+	})
 
 	c.Start(late)
 	c.Kill()

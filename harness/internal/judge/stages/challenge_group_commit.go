@@ -2,13 +2,13 @@ package stages
 
 import (
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/syncprobe"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
@@ -91,23 +91,20 @@ func measureConcurrentWrites(c *rig.Cluster, syncTakes time.Duration) writeCost 
 	slowDisks(c, syncTakes)
 	before := syncCounts(c)
 	var acknowledged atomic.Int64
-	var clients sync.WaitGroup
-	for client, key := range workload.Keys(writerCount) {
-		clients.Go(func() {
-			asked := c.Leader
-			for i := range writesEach {
-				for try := 0; try < 100 && c.R.Ctx.Err() == nil; try++ { // the burst may cost the leader its place
-					if c.R.PutOnce(rig.OpTimeout, c.Node(asked).Addr, key, fmt.Sprint(client, "-", i, "-", try)) {
-						acknowledged.Add(1)
-						break
-					}
-					asked = c.Group.NextMember(asked)
-					c.R.Sleep(20 * time.Millisecond)
+	keys := workload.Keys(writerCount)
+	testbed.AtOnce(writerCount, func(client int) {
+		asked := c.Leader
+		for i := range writesEach {
+			for try := 0; try < 100 && c.R.Ctx.Err() == nil; try++ { // the burst may cost the leader its place
+				if c.R.PutOnce(rig.OpTimeout, c.Node(asked).Addr, keys[client], fmt.Sprint(client, "-", i, "-", try)) {
+					acknowledged.Add(1)
+					break
 				}
+				asked = c.Group.NextMember(asked)
+				c.R.Sleep(20 * time.Millisecond)
 			}
-		})
-	}
-	clients.Wait()
+		}
+	})
 	c.R.ExitIfAborted()
 	return writeCost{int(acknowledged.Load()), mostSyncsSince(c, before)}
 }

@@ -6,12 +6,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 )
@@ -68,16 +68,12 @@ func (rn *Runner) failsWhenStartedTogether(ctx context.Context, t Test, dir stri
 	defer os.RemoveAll(dir)
 	var failed atomic.Bool
 	for round := 0; round < rounds && !failed.Load(); round++ {
-		var all sync.WaitGroup
-		for i := range crowd {
-			all.Go(func() {
-				time.Sleep(time.Duration(i*round) * 10 * time.Millisecond) // one start may have to meet the middle of another
-				if !rn.startsAndStaysUp(ctx, t, filepath.Join(dir, fmt.Sprint(round, "-", i)), i) {
-					failed.Store(true)
-				}
-			})
-		}
-		all.Wait()
+		testbed.AtOnce(crowd, func(i int) {
+			time.Sleep(time.Duration(i*round) * 10 * time.Millisecond) // one start may have to meet the middle of another
+			if !rn.startsAndStaysUp(ctx, t, filepath.Join(dir, fmt.Sprint(round, "-", i)), i) {
+				failed.Store(true)
+			}
+		})
 	}
 	return failed.Load()
 }

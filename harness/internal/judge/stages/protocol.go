@@ -9,13 +9,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/fixture"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/edgecase"
 	"zeyrho/harness/internal/rig/workload"
@@ -265,11 +265,7 @@ func (g *prober) runOverlappingRetries(r *rig.Run, checker string, write curl.Re
 	for seq := 1; seq <= rounds; seq++ {
 		write.Header = fmt.Sprintf("Idempotency-Key: %s/%d", g.session, seq)
 		var answers [2]curl.Reply
-		var copies sync.WaitGroup
-		for i := range answers {
-			copies.Go(func() { answers[i] = r.CurlLeader(write) })
-		}
-		copies.Wait()
+		testbed.AtOnce(len(answers), func(i int) { answers[i] = r.CurlLeader(write) })
 		r.ExitIfAborted()
 		for i, expect := range []func(curl.Reply) string{expectFirst, expectSame} {
 			if !checkAnswer(r, checker, probe{write, because(rule, expect)}, answers[i]) {

@@ -2,13 +2,13 @@ package stages
 
 import (
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
@@ -138,11 +138,8 @@ func outgrowSuccessor(c *rig.Cluster, names []string) {
 	r.RecordFault(rig.NodeName(old), "the leader is cut off, and gets writes that it cannot commit")
 	net := rewire(c)
 	net.connectOnly(a, b)
-	var writers sync.WaitGroup
-	for _, key := range workload.Keys(40)[len(names):] {
-		writers.Go(func() { putAt(c, old, key, "in vain") })
-	}
-	writers.Wait()
+	others := workload.Keys(40)[len(names):]
+	testbed.AtOnce(len(others), func(i int) { putAt(c, old, others[i], "in vain") })
 	c.AwaitNewLeader()
 	var copied atomic.Int64 // how far the successor has copied its log
 	missed := watchForMessage(c, func(m *raftwatch.Call, reply raftwatch.Reply) bool {

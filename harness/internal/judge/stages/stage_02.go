@@ -4,12 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
@@ -84,18 +84,14 @@ func provokeRaces(r *rig.Run) {
 func hammer(r *rig.Run, n int, limit time.Duration, ask func(client, i int)) {
 	deadline := time.Now().Add(limit)
 	var asked atomic.Int64
-	var clients sync.WaitGroup
-	for client := range 8 {
-		clients.Go(func() {
-			for time.Now().Before(deadline) && r.Ctx.Err() == nil {
-				i := int(asked.Add(1))
-				if i > n {
-					return
-				}
-				ask(client, i)
+	testbed.AtOnce(8, func(client int) {
+		for time.Now().Before(deadline) && r.Ctx.Err() == nil {
+			i := int(asked.Add(1))
+			if i > n {
+				return
 			}
-		})
-	}
-	clients.Wait()
+			ask(client, i)
+		}
+	})
 	r.ExitIfAborted()
 }

@@ -3,13 +3,13 @@ package stages
 import (
 	"fmt"
 	"net/http"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
@@ -68,15 +68,11 @@ func inviteWriteSkew(r *rig.Run) {
 			version = sendTxn(r, fmt.Sprintf(`{"put":{%q:"on call",%q:"on call"}}`, keys[0], keys[1]), 0)
 		}
 		var began, ended [2]time.Time
-		var both sync.WaitGroup
-		for n, key := range keys {
-			both.Go(func() {
-				began[n] = time.Now()
-				sendTxn(r, fmt.Sprintf(`{"if":{%q:%d},"put":{%q:"at home"}}`, keys[1-n], version, key), version)
-				ended[n] = time.Now()
-			})
-		}
-		both.Wait()
+		testbed.AtOnce(len(keys), func(n int) {
+			began[n] = time.Now()
+			sendTxn(r, fmt.Sprintf(`{"if":{%q:%d},"put":{%q:"at home"}}`, keys[1-n], version, keys[n]), version)
+			ended[n] = time.Now()
+		})
 		r.ExitIfAborted()
 		overlapped = overlapped || began[0].Before(ended[1]) && began[1].Before(ended[0])
 	}
