@@ -48,8 +48,12 @@ func (c *Cluster) WaitForLeader(but ...int) error { return c.R.adapter.WaitForLe
 // AwaitNewLeader waits until some node other than c.Leader leads.
 func (c *Cluster) AwaitNewLeader() { c.AwaitLeader(c.Leader) }
 
-// Start starts node i with whatever is left on its disk.
-func (c *Cluster) Start(i int) { c.Node(i).Start() }
+// Start starts nodes one after another, with whatever is left on their disks.
+func (c *Cluster) Start(nodes ...int) {
+	for _, i := range nodes {
+		c.Node(i).Start()
+	}
+}
 
 // KillAndRestart kills node i and starts it again.
 func (c *Cluster) KillAndRestart(i int) {
@@ -96,6 +100,13 @@ func Freeze(p *real.Proxy) { p.Freeze() }
 // Isolate cuts node i off from the others. It returns a function that reconnects it.
 func (c *Cluster) Isolate(i int) (repair func()) {
 	return c.FaultLinks("nothing arrives", c.LinksOf(i), Freeze)
+}
+
+// BreakLinks breaks the connections to and from node i. Messages that were held up are lost.
+func (c *Cluster) BreakLinks(i int) {
+	for _, link := range c.LinksOf(i) {
+		c.Links[link].Break()
+	}
 }
 
 // LinksFrom returns the links from node i to every other node.

@@ -78,6 +78,12 @@ func (s *Server) Kill() {
 	s.R.adapter.AfterKill(s, wasRunning)
 }
 
+// KillAsFault records a fault of the server, and kills it.
+func (s *Server) KillAsFault(text string) {
+	s.R.RecordFault(s.Name, text)
+	s.Kill()
+}
+
 // Proxy returns the link through which worker n reaches a single server.
 func (s *Server) Proxy(n int) *real.Proxy {
 	s.R.mu.Lock()

@@ -148,8 +148,7 @@ func (t *test) prepareBySnapshot(cases []*testCase) {
 	t.traffic.locked(func() { clear(t.traffic.installed) })
 	a, b := t.Followers()
 	for _, n := range []int{a, b, t.Leader} {
-		t.R.RecordFault(rig.NodeName(n), "kill -9; it is restarted when it needs a snapshot")
-		t.Node(n).Kill()
+		t.Node(n).KillAsFault("kill -9; it is restarted when it needs a snapshot")
 		t.AwaitLeader()
 		t.cutLog()
 		t.Start(n)

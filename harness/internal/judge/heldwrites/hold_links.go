@@ -50,9 +50,7 @@ func (h *linkHold) await(writes calls) calls {
 
 func (h *linkHold) release() {
 	if h.fate != delivered && h.fate != leaderDeposed {
-		for _, link := range h.LinksOf(h.leader) {
-			h.Links[link].Break()
-		}
+		h.BreakLinks(h.leader)
 	}
 	for _, repair := range h.repairs {
 		repair()

@@ -109,9 +109,7 @@ func inferMap(r *rig.Run) {
 	c := a.addClusters()[0]
 	sampler := wiretap.NewSampler(r.Ctx)
 	linkThrough(c, sampler.Network)
-	for i := range c.Nodes { // one after another, since nothing is known yet about how the store starts
-		c.Start(i + 1)
-	}
+	c.Start(c.Group.Except()...) // one after another, since nothing is known yet about how the store starts
 	provokeEveryMessage(c)
 	r.ExitIfAborted()
 

@@ -173,8 +173,7 @@ func stallEachDisk(c *rig.Cluster) {
 		cutPower(r, c.Node(other))
 
 		r.Note(rig.NodeName(other), "it stays down for now")
-		c.Start(third)
-		c.Start(stalled)
+		c.Start(third, stalled)
 		c.AwaitLeader()
 		r.ReadBack()
 		c.Start(other)

@@ -199,8 +199,7 @@ func leaveUnevenPair(c *rig.Cluster) {
 	}
 
 	// A leader would learn the term from the reply to a heartbeat. A restart ends its lead, however late it would step down.
-	r.RecordFault(rig.NodeName(third), "kill -9; "+rig.NodeName(old)+" is restarted, and reaches "+rig.NodeName(later)+" again")
-	c.Node(third).Kill()
+	c.Node(third).KillAsFault("kill -9; " + rig.NodeName(old) + " is restarted, and reaches " + rig.NodeName(later) + " again")
 	c.Node(old).Kill()
 	tap(c).SetPolicy(nil)
 	c.Start(old)

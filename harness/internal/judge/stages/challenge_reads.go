@@ -124,9 +124,7 @@ func readFromNewLeader(c *rig.Cluster) {
 	if messagesReadable(c) {
 		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate { return wiretap.MessageFate{Lose: len(m.Entries) > 0} })
 	}
-	for i := range c.Nodes {
-		c.Start(i + 1)
-	}
+	c.Start(c.Group.Except()...)
 
 	served := false
 	readEverywhere := func() bool {

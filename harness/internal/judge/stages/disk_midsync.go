@@ -86,8 +86,7 @@ func killAtRename(c *rig.Cluster, i int) (came bool) {
 		n.Process.Power.StallAt(0)
 		if came = n.Process.Power.Stalled(); came {
 			n.Process.Power.EndWith(power.PowerStaysOn)
-			r.RecordFault(n.Name, "kill -9 during the sync of a directory; the power stays on")
-			n.Kill()
+			n.KillAsFault("kill -9 during the sync of a directory; the power stays on")
 			c.Start(i)
 		}
 	}})
@@ -119,8 +118,7 @@ func putAndEndMidSync(c *rig.Cluster, key string, i int, how power.Ending, text 
 
 	if wasMidSync = n.Process.Power.Stalled(); wasMidSync {
 		n.Process.Power.EndWith(how)
-		r.RecordFault(n.Name, text)
-		n.Kill()
+		n.KillAsFault(text)
 	} else {
 		cutPower(r, n)
 	}

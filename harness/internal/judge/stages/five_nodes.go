@@ -53,15 +53,12 @@ func disruptFiveNodes(r *rig.Run, workers int) {
 			minority = leaderAndFollower(c)
 			heal()
 			for _, i := range minority {
-				r.RecordFault(rig.NodeName(i), "kill -9")
-				c.Node(i).Kill()
+				c.Node(i).KillAsFault("kill -9")
 			}
 			c.AwaitLeader()
 		}},
 		rig.Fault{At: 95, Node: "network", Text: "both are restarted, and the network is reliable again", Do: func() {
-			for _, i := range minority {
-				c.Start(i)
-			}
+			c.Start(minority...)
 			tap(c).SetPolicy(nil)
 		}},
 	)

@@ -38,9 +38,7 @@ func replaceByHand(c *rig.Cluster, successor, third int) {
 	if tap(c) != nil {
 		tap(c).RecordRestart(c.Leader, true)
 	}
-	c.Start(successor)
-	c.Start(third)
-	c.Start(c.Leader)
+	c.Start(successor, third, c.Leader)
 }
 
 // replaceByElection leaves it to the other two nodes. The one that is behind asks first.
@@ -68,13 +66,6 @@ func hasQuorum(c *rig.Cluster, checker, format string, args ...any) bool {
 	return err == nil
 }
 
-// breakLinks breaks the connections to and from node i. Messages that were held up are lost.
-func breakLinks(c *rig.Cluster, i int) {
-	for _, link := range c.LinksOf(i) {
-		c.Links[link].Break()
-	}
-}
-
 func catchUpCheckers() []check.Checker {
 	return []check.Checker{check.Witness(cause.CatchUpChecker), workload.AnsweredWithoutFaults}
 }
@@ -97,8 +88,7 @@ type absence struct {
 // with comeBack. It reports whether the follower has caught up.
 func (a absence) missWrites(comeBack followerReturn, write func()) bool {
 	c, late, other := a.c, rig.NodeName(a.late), rig.NodeName(a.other)
-	c.R.RecordFault(late, "kill -9")
-	c.Node(a.late).Kill()
+	c.Node(a.late).KillAsFault("kill -9")
 	write()
 
 	c.R.RecordFault(late, "it is restarted; kill -9 of "+other)

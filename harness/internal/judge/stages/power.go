@@ -129,8 +129,7 @@ func cutClustersPower(r *rig.Run, replace leaderReplacement, cutsLog bool) {
 		}
 		writeUntilPowerFails(r, round, false, c.Node(leader), c.Node(follower))
 		r.Note(rig.NodeName(follower), "it stays down for now")
-		c.Start(third)
-		c.Start(leader)
+		c.Start(third, leader)
 		c.AwaitLeader()
 		r.ReadBack()
 		c.Start(follower)
@@ -214,7 +213,6 @@ func stallDisk(r *rig.Run, atUnsafeSync bool, s *rig.Server, ops int) bool {
 // cutPower ends the servers. In a test with Power, every end is a power failure.
 func cutPower(r *rig.Run, servers ...*rig.Server) {
 	for _, s := range servers {
-		r.RecordFault(s.Name, "the power fails")
-		s.Kill()
+		s.KillAsFault("the power fails")
 	}
 }

@@ -152,8 +152,7 @@ func outgrowSuccessor(c *rig.Cluster, names []string) {
 
 	successor := c.Leader
 	survivor := a + b - successor
-	r.RecordFault(rig.NodeName(successor), "kill -9 of the new leader; the old one reaches "+rig.NodeName(survivor)+" again")
-	c.Kill()
+	c.Node(successor).KillAsFault("kill -9 of the new leader; the old one reaches " + rig.NodeName(survivor) + " again")
 	awaitLaterTerm(c, old, survivor, net.heal)
 
 	r.RecordFault(rig.NodeName(old), "kill -9 of the other two, and restart")
@@ -181,8 +180,7 @@ func overtakeMessage(c *rig.Cluster, names []string) {
 	const large = 2000 // more than a heartbeat
 	r, old := c.R, c.Leader
 	follower, third := c.Followers()
-	r.RecordFault(rig.NodeName(third), "kill -9")
-	c.Node(third).Kill()
+	c.Node(third).KillAsFault("kill -9")
 
 	r.RecordFault(rig.NodeName(old), "one of its messages to "+rig.NodeName(follower)+" is held back")
 	deliver := holdBackEntries(c, rig.NodeLink{From: old, To: follower}, large)
@@ -194,8 +192,7 @@ func overtakeMessage(c *rig.Cluster, names []string) {
 		overwriteKeys(len(names), 0)(w)
 	})
 
-	r.RecordFault(rig.NodeName(old), "kill -9 of the leader; then its message arrives, and "+rig.NodeName(third)+" is restarted")
-	c.Kill()
+	c.Node(old).KillAsFault("kill -9 of the leader; then its message arrives, and " + rig.NodeName(third) + " is restarted")
 	deliver()
 	c.Start(third)
 	c.AwaitLeader()

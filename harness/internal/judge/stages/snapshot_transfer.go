@@ -33,8 +33,7 @@ func (t *transfer) returnWithRestarts(c *rig.Cluster, late int) (how string) {
 
 	restarts := 0
 	for limit := 2 * time.Second; t.awaitRestart(c.R, limit+c.R.Slack()); limit = rig.OpTimeout {
-		c.R.RecordFault(rig.NodeName(late), "kill -9 between two messages of a snapshot, and a restart")
-		c.Node(late).Kill()
+		c.Node(late).KillAsFault("kill -9 between two messages of a snapshot, and a restart")
 		c.Start(late)
 		restarts++
 		t.release()

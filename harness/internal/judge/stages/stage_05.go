@@ -75,9 +75,7 @@ func killNodes(r *rig.Run) {
 			for _, n := range who {
 				c.Node(n).Kill()
 			}
-			for _, n := range who {
-				c.Start(n)
-			}
+			c.Start(who...)
 		}})
 	}
 	workload.LoadContended(r, workers, 3, each, workload.Keys(4), faults...)
@@ -95,8 +93,7 @@ func askLoneLeader(c *rig.Cluster) {
 	killAll(c)
 	c.Start(leader)
 	r.GetOnce(500*time.Millisecond, c.Node(leader).Addr, key)
-	c.Start(a)
-	c.Start(b)
+	c.Start(a, b)
 	c.AwaitLeader()
 }
 
@@ -132,8 +129,7 @@ func destroyLeader(r *rig.Run, replace leaderReplacement) {
 	findLeader(c)
 	leader := c.Leader
 	successor, third := c.Followers()
-	r.RecordFault(rig.NodeName(third), "kill -9")
-	c.Node(third).Kill()
+	c.Node(third).KillAsFault("kill -9")
 	if !hasQuorum(c, cause.QuorumChecker, "%s is down, but the other two are a quorum", rig.NodeName(third)) {
 		return
 	}
@@ -146,7 +142,7 @@ func destroyLeader(r *rig.Run, replace leaderReplacement) {
 		reconnect := c.Isolate(c.Leader)
 		r.Sleep(100 * time.Millisecond) // no other node has what it acknowledges now
 		c.Kill()
-		breakLinks(c, c.Leader)
+		c.BreakLinks(c.Leader)
 		reconnect()
 		replace(c, successor, third)
 		c.AwaitLeader()

@@ -121,9 +121,7 @@ func restartAllBut(c *rig.Cluster, down int) {
 	others := c.Group.Except(down)
 	c.R.RecordFault("store", "kill -9, and restart: "+nodeNames(others))
 	killAll(c)
-	for _, i := range others {
-		c.Start(i)
-	}
+	c.Start(others...)
 	c.AwaitLeader()
 }
 

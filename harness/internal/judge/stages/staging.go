@@ -90,13 +90,11 @@ func killVoter(c *rig.Cluster, net wiring) vote {
 	defer tap(c).SetPolicy(nil)
 
 	old := c.Leader
-	c.R.RecordFault(rig.NodeName(old), "kill -9 of the leader")
-	c.Kill()
+	c.Node(old).KillAsFault("kill -9 of the leader")
 	c.R.Await("one of the other two votes for a successor", func() bool { return granted.Load() != nil })
 
 	v := *granted.Load()
-	c.R.RecordFault(rig.NodeName(v.voter), "the voter is killed as soon as it has voted for "+rig.NodeName(v.candidate))
-	c.Node(v.voter).Kill()
+	c.Node(v.voter).KillAsFault("the voter is killed as soon as it has voted for " + rig.NodeName(v.candidate))
 	net.connectOnly(old, v.voter)
 	return v
 }

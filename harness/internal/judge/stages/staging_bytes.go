@@ -14,8 +14,7 @@ import (
 func killVoterByBytes(c *rig.Cluster, net wiring) vote {
 	r, old := c.R, c.Leader
 	first, voter := c.Followers()
-	r.RecordFault(rig.NodeName(old), "kill -9 of the leader, and of "+rig.NodeName(voter))
-	c.Kill()
+	c.Node(old).KillAsFault("kill -9 of the leader, and of " + rig.NodeName(voter))
 	c.Node(voter).Kill()
 
 	answers := bytesSent(c, voter, first)
