@@ -47,6 +47,13 @@ func (r *Run) Within(limit time.Duration, what string, holds func() bool) error 
 	return Overdue{fmt.Errorf("waited %v in vain for this: %s", limit.Round(100*time.Millisecond), what), began, time.Now()}
 }
 
+// HoldsWithin reports whether a condition comes to hold within limit. It ends the goroutine if the run is over.
+func (r *Run) HoldsWithin(limit time.Duration, holds func() bool) bool {
+	inTime := poll.Until(r.Ctx, limit, holds)
+	r.ExitIfAborted()
+	return inTime
+}
+
 // WaitLimit is a limit for Within that allows for a busy machine.
 func (r *Run) WaitLimit() time.Duration { return 2*OpTimeout + r.Slack() }
 

@@ -152,7 +152,7 @@ func (t *test) prepareBySnapshot(cases []*testCase) {
 		t.AwaitLeader()
 		t.cutLog()
 		t.Start(n)
-		if t.design.isReadable && !t.within(rig.ClientTimeout, t.traffic.shows(func() bool { return t.traffic.installed[n] })) {
+		if t.design.isReadable && !t.R.HoldsWithin(rig.ClientTimeout, t.traffic.shows(func() bool { return t.traffic.installed[n] })) {
 			t.design.sendsSnapshots = false
 			return
 		}
@@ -195,13 +195,6 @@ func (t *test) recordEvidence() {
 		recordUntested(fmt.Sprintf("a node that had missed %d writes got no snapshot, so no write was known to meet a key that came in one", fixture.WritesForCut))
 	}
 	t.R.Expect(Checker, true, "the model explains all %d cases", len(t.cases))
-}
-
-// within reports whether holds came true before limit had passed.
-func (t *test) within(limit time.Duration, holds func() bool) bool {
-	err := t.R.Within(limit, "", holds)
-	t.R.ExitIfAborted()
-	return err == nil
 }
 
 // fail records the first wrong answer. Any goroutine may call it.

@@ -38,12 +38,12 @@ func (h *linkHold) freeze() {
 func (h *linkHold) await(writes calls) calls {
 	if h.message == commitNotice {
 		defer h.freeze()
-		if !h.within(rig.ClientTimeout, writes.haveEnded) {
+		if !h.R.HoldsWithin(rig.ClientTimeout, writes.haveEnded) {
 			return nil
 		}
 		return writes
 	}
-	h.within(time.Second, writes.areSent)
+	h.R.HoldsWithin(time.Second, writes.areSent)
 	h.R.Sleep(timeToAct)
 	return writes
 }

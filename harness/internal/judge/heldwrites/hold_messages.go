@@ -186,8 +186,8 @@ func (h *messageHold) catch(count func()) wiretap.MessageFate {
 
 func (h *messageHold) await(writes calls) (came calls) {
 	h.traffic.locked(func() { h.entries.writes = writes })
-	h.within(2*time.Second, h.traffic.shows(func() bool { return h.caught > 0 || writes.haveEnded() }))
-	h.within(300*time.Millisecond, h.traffic.shows(func() bool { return len(h.caughtWrites()) >= h.expected() }))
+	h.R.HoldsWithin(2*time.Second, h.traffic.shows(func() bool { return h.caught > 0 || writes.haveEnded() }))
+	h.R.HoldsWithin(300*time.Millisecond, h.traffic.shows(func() bool { return len(h.caughtWrites()) >= h.expected() }))
 	h.traffic.locked(func() {
 		came = h.caughtWrites()
 		h.hasHeldMessage = h.hasHeldMessage || h.caught > 0
@@ -222,7 +222,7 @@ func (h *messageHold) release() {
 
 func (h *messageHold) deliverStragglers() {
 	close(h.overtaken)
-	h.within(time.Second, h.traffic.shows(func() bool { return h.stragglers == 0 }))
+	h.R.HoldsWithin(time.Second, h.traffic.shows(func() bool { return h.stragglers == 0 }))
 	if h.fate == repeated {
 		h.R.Sleep(repeatAfter)
 	}

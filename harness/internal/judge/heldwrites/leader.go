@@ -53,9 +53,9 @@ func (t *test) endLeader(f holdFate, h hold) {
 	process := t.Node(t.Leader).Process
 	t.R.RecordFault(rig.NodeName(t.Leader), "SIGTERM")
 	t.R.Must(process.Terminate())
-	t.within(2*timeToAct, process.Ended)
+	t.R.HoldsWithin(2*timeToAct, process.Ended)
 	h.release()
-	t.within(time.Second, process.Ended)
+	t.R.HoldsWithin(time.Second, process.Ended)
 	t.Kill()
 }
 
@@ -68,12 +68,12 @@ func (t *test) elect(node int) bool {
 		return leader == node
 	}
 	hasCaughtUp := t.traffic.shows(func() bool { return t.traffic.accepted[node] == t.traffic.last })
-	t.within(time.Second, func() bool { return hasCaughtUp() || leads() })
+	t.R.HoldsWithin(time.Second, func() bool { return hasCaughtUp() || leads() })
 
 	t.R.RecordFault(rig.NodeName(node), "only its messages arrive, until it leads again")
 	t.traffic.locked(func() { t.traffic.candidate = node })
 	defer t.traffic.locked(func() { t.traffic.candidate = 0 })
-	return t.within(limit, leads)
+	return t.R.HoldsWithin(limit, leads)
 }
 
 func (t *test) askSuccessor(cases []*testCase) {

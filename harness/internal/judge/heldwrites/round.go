@@ -91,8 +91,8 @@ func (t *test) injectFault(r round) (held []*testCase) {
 			rivals = append(rivals, t.startRival(c, t.route(c.rivalAt)...))
 		}
 	}
-	t.within(time.Second, rivals.areSent)
-	t.within(timeToAct, rivals.haveEnded)
+	t.R.HoldsWithin(time.Second, rivals.areSent)
+	t.R.HoldsWithin(timeToAct, rivals.haveEnded)
 
 	if !r.fault.fate.endsTerm() {
 		h.release()
@@ -145,7 +145,7 @@ func (t *test) startRival(c *testCase, nodes ...int) *call {
 
 // awaitAnswers waits as long as a client does, and then gives up.
 func (t *test) awaitAnswers(all calls) {
-	t.within(rig.ClientTimeout, all.haveEnded)
+	t.R.HoldsWithin(rig.ClientTimeout, all.haveEnded)
 	for _, c := range all {
 		c.giveUp()
 	}

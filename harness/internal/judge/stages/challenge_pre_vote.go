@@ -158,11 +158,10 @@ func timeToStepDown(c *rig.Cluster) time.Duration {
 	defer net.heal()
 
 	began := time.Now()
-	c.R.Within(twoTimeouts, "", func() bool {
+	c.R.HoldsWithin(twoTimeouts, func() bool {
 		answer := c.R.Send(100*time.Millisecond, noOpWrite("x"), c.Node(c.Leader).Addr)
 		return answer.Err == nil && answer.StatusCode == http.StatusServiceUnavailable
 	})
-	c.R.ExitIfAborted()
 	return time.Since(began)
 }
 

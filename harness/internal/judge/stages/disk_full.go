@@ -57,13 +57,11 @@ func limitFileSize(r *rig.Run, s *rig.Server, size int) {
 }
 
 // comesUp waits until a store that has just been started serves a read, and reports whether it did.
-func comesUp(r *rig.Run, s *rig.Server) bool {
-	served := false
-	r.Until("", func() bool {
+func comesUp(r *rig.Run, s *rig.Server) (served bool) {
+	r.HoldsWithin(r.WaitLimit(), func() bool {
 		served = r.Curl(curl.Ping(), s.Addr).OK()
 		return served || s.Process.Ended()
 	})
-	r.ExitIfAborted()
 	return served
 }
 

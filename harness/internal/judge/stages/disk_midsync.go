@@ -106,7 +106,7 @@ func putAndEndMidSync(c *rig.Cluster, key string, i int, how power.Ending, text 
 		defer close(answered)
 		acknowledged = r.PutOnce(rig.OpTimeout+r.Slack(), addr, key, key+strings.Repeat(".", size))
 	})
-	r.Within(time.Second, "", func() bool { // a store may never sync
+	r.HoldsWithin(time.Second, func() bool { // a store may never sync
 		select {
 		case <-answered:
 			return true
@@ -114,7 +114,6 @@ func putAndEndMidSync(c *rig.Cluster, key string, i int, how power.Ending, text 
 			return n.Process.Power.Stalled()
 		}
 	})
-	r.ExitIfAborted()
 
 	if wasMidSync = n.Process.Power.Stalled(); wasMidSync {
 		n.Process.Power.EndWith(how)

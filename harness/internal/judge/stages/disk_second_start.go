@@ -92,8 +92,7 @@ func keepsCopyOut(r *rig.Run, log textLog) bool {
 		now, _ := os.ReadFile(log.path) // a file that is gone has been touched
 		return bytes.Equal(now, halfWritten)
 	}
-	r.Until("", func() bool { return second.Ended() || !isUntouched() }) // a copy may also wait for its turn
-	r.ExitIfAborted()
+	r.HoldsWithin(r.WaitLimit(), func() bool { return second.Ended() || !isUntouched() }) // a copy may also wait for its turn
 	second.Kill()
 	return isUntouched()
 }

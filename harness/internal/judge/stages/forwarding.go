@@ -33,15 +33,14 @@ func findLeader(c *rig.Cluster) {
 		writes++
 		c.R.Curl(noOpWrite(check.MakeValue(node, writes, 2000)), c.Node(node).Addr)
 	}
-	err := c.R.Within(rig.OpTimeout, "", func() bool {
+	found := c.R.HoldsWithin(rig.OpTimeout, func() bool {
 		hub, ok := leaderByTraffic(c, c.Group.Members, writeLarge)
 		if ok {
 			c.Leader = hub
 		}
 		return ok
 	})
-	c.R.ExitIfAborted()
-	if err != nil {
+	if !found {
 		c.R.Must(errors.New("several nodes answer writes, and their traffic does not show which of them leads, so the harness cannot aim at the leader. Have the others answer writes with 503"))
 	}
 }

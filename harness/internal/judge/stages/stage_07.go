@@ -195,7 +195,7 @@ func awaitFollowers(c *rig.Cluster) {
 	})
 	defer tap(c).SetPolicy(nil)
 
-	c.R.Within(rig.OpTimeout, "", func() bool { // if they never do, the checkers say what clients make of that
+	c.R.HoldsWithin(rig.OpTimeout, func() bool { // if they never do, the checkers say what clients make of that
 		leader, term := tap(c).Leader()
 		for i, n := range c.Nodes {
 			if i+1 != leader && !n.Process.Ended() && accepted[i+1].Load() != int64(term) {
@@ -204,7 +204,6 @@ func awaitFollowers(c *rig.Cluster) {
 		}
 		return true
 	})
-	c.R.ExitIfAborted()
 }
 
 // askOldLeader reads some keys. Then it reads them again and writes one: a store may forget its doubts once a request

@@ -30,12 +30,11 @@ func requireTraffic(c *rig.Cluster) {
 // awaitMoment waits for a moment of a script, and reports whether it came. If it did not, the script still
 // goes on, because the store may have broken a guarantee on the way.
 func awaitMoment(c *rig.Cluster, moment string, came func() bool) bool {
-	err := c.R.Until(moment, came)
-	c.R.ExitIfAborted()
-	if err != nil {
+	hasCome := c.R.HoldsWithin(c.R.WaitLimit(), came)
+	if !hasCome {
 		recordMissedMoment(c.R, moment)
 	}
-	return err == nil
+	return hasCome
 }
 
 func recordMissedMoment(r *rig.Run, moment string) {
