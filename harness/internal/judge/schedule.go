@@ -36,14 +36,11 @@ func mostNodes(tests []placedTest) int {
 	const inAScript = 6 // it starts its own: six machines, or three groups of one and a shard map of three
 	most := 1
 	for _, test := range tests {
-		nodes := 0
-		for _, group := range test.Topology {
-			nodes += group.Nodes
-		}
 		if test.Kind == stages.Script {
-			nodes = inAScript
+			most = max(most, inAScript)
+		} else if test.Topology != nil {
+			most = max(most, test.Topology.Nodes)
 		}
-		most = max(most, nodes)
 	}
 	return most
 }

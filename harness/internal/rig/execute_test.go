@@ -53,8 +53,8 @@ func TestARunHasAClusterForEachGroup(t *testing.T) {
 		only   bool
 	}{
 		"a server":   {nil, nil, false},
-		"a cluster":  {topology.Single(3), []string{"n1", "n2", "n3"}, true},
-		"five nodes": {topology.Single(5), []string{"n1", "n2", "n3", "n4", "n5"}, true},
+		"a cluster":  {topology.Topology{topology.NewGroup("", 3)}, []string{"n1", "n2", "n3"}, true},
+		"five nodes": {topology.Topology{topology.NewGroup("", 5)}, []string{"n1", "n2", "n3", "n4", "n5"}, true},
 		"two groups": {twoGroups, []string{"a.n1", "a.n2", "a.n3", "b.n1", "b.n2", "b.n3"}, false},
 	} {
 		var nodes []string

@@ -41,24 +41,18 @@ func (a *adapter) Open() {
 		s.BeforeLaunch = a.files.beforeStart
 		s.Start()
 	default:
-		for _, c := range a.addClusters() {
-			a.linkWatched(c)
-			a.startTogether(c.Nodes)
-			c.AwaitLeader()
-		}
+		c := a.addCluster()
+		a.linkWatched(c)
+		a.startTogether(c.Nodes)
+		c.AwaitLeader()
 	}
 	if a.test.Power {
 		recordMissingPowerFailure(a.run.Run)
 	}
 }
 
-// addClusters sets up the groups of the test. It starts no node.
-func (a *adapter) addClusters() (all []*rig.Cluster) {
-	for _, g := range a.test.Topology {
-		all = append(all, a.run.AddCluster(g))
-	}
-	return all
-}
+// addCluster sets up the nodes of the test. It starts none.
+func (a *adapter) addCluster() *rig.Cluster { return a.run.AddCluster(*a.test.Topology) }
 
 func (a *adapter) Slack() time.Duration { return a.program.Slack() }
 

@@ -106,7 +106,7 @@ func messagesTest() Test {
 // a right Raft would seem to break some.
 func inferMap(r *rig.Run) {
 	a := adapterOf(r)
-	c := a.addClusters()[0]
+	c := a.addCluster()
 	sampler := wiretap.NewSampler(r.Ctx)
 	linkThrough(c, sampler.Network)
 	c.Start(c.Group.Except()...) // one after another, since nothing is known yet about how the store starts

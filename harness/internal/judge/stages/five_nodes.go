@@ -19,7 +19,7 @@ func fiveNodesTest() Test {
 	return Test{
 		Name:     "five-nodes",
 		Asks:     "Five nodes, of which two are cut off and two die, on a network that loses, delays and repeats messages: do clients see one store?",
-		Topology: topology.Single(5), Run: func(r *rig.Run) { disruptFiveNodes(r, workers) },
+		Topology: new(topology.NewGroup("", 5)), Run: func(r *rig.Run) { disruptFiveNodes(r, workers) },
 		Checkers: []check.Checker{workload.AnsweredWithoutFaults, workload.Liveness(workers), check.Coverage(check.Need{OK: 60})},
 	}
 }

@@ -105,14 +105,10 @@ func (rn *Runner) startsAndStaysUp(ctx context.Context, t Test, dir string, numb
 // loneServer returns the server, or the node of that name in a cluster whose other nodes are down. If
 // no node has that name, it returns the first.
 func (a *adapter) loneServer(name string) *rig.Server {
-	var all []*rig.Server
-	for _, c := range a.addClusters() {
-		all = append(all, c.Nodes...)
-	}
-	if all == nil {
+	if a.test.Topology == nil {
 		return a.run.NewServer(name)
 	}
-	n := all[max(0, slices.IndexFunc(all, func(n *rig.Server) bool { return n.Name == name }))]
-	a.linkWatched(n.Cluster)
-	return n
+	c := a.addCluster()
+	a.linkWatched(c)
+	return c.Nodes[max(0, slices.IndexFunc(c.Nodes, func(n *rig.Server) bool { return n.Name == name }))]
 }

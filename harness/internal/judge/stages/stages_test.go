@@ -36,7 +36,7 @@ func TestFewTestsHaveTraits(t *testing.T) {
 
 func TestConnectingTwoNodesCutsOffAllOthers(t *testing.T) {
 	run := func(r *rig.Run) {
-		c := adapterOf(r).addClusters()[0]
+		c := adapterOf(r).addCluster()
 		open := func() (links []rig.NodeLink) {
 			for link, proxy := range c.Links {
 				if !proxy.Blocked() {
@@ -53,7 +53,7 @@ func TestConnectingTwoNodesCutsOffAllOthers(t *testing.T) {
 		net.heal()
 		r.Expect("healed", len(open()) == 20, "%d links are open", len(open()))
 	}
-	test := Test{Run: run, Checkers: []check.Checker{check.Witness("healed")}, Topology: topology.Single(5), Kind: Standalone}
+	test := Test{Run: run, Checkers: []check.Checker{check.Witness("healed")}, Topology: new(topology.NewGroup("", 5)), Kind: Standalone}
 	finding := check.All(Store{Dir: t.TempDir()}.NewRunner().Execute(t.Context(), test, 1).Findings)
 	assert.Equal(t, check.Pass, finding.Verdict, finding.Reason)
 }

@@ -1,7 +1,6 @@
 package stages
 
 import (
-	"slices"
 	"time"
 
 	"zeyrho/harness/check"
@@ -22,8 +21,8 @@ type Test struct {
 
 	Kind     Kind
 	Traits   guide.Traits
-	Topology topology.Topology // nil means a single server; see onCluster
-	Patience time.Duration     // the clients' timeout for a request; 0 means 2 s
+	Topology *topology.Group // its nodes; nil means a single server; see onCluster
+	Patience time.Duration   // the clients' timeout for a request; 0 means 2 s
 
 	Power bool // every kill is a power failure, if this machine can do that
 	Plain bool // clients do not use sessions
@@ -69,7 +68,7 @@ func (t Test) Column() string {
 // NeedsReadableMessages reports whether t is skipped once the store's messages are known to be its own. Such a
 // store might also support only three nodes.
 func (t Test) NeedsReadableMessages() bool {
-	return slices.ContainsFunc(t.Topology, func(g topology.Group) bool { return g.Nodes > clusterSize })
+	return t.Topology != nil && t.Topology.Nodes > clusterSize
 }
 
 // inMemory returns t, for a store that need not keep anything yet.
@@ -95,7 +94,7 @@ const clusterSize = 3
 // OnCluster returns t, run on three nodes unless it has a topology of its own.
 func (t Test) OnCluster() Test {
 	if t.Topology == nil {
-		t.Topology = topology.Single(clusterSize)
+		t.Topology = new(topology.NewGroup("", clusterSize))
 	}
 	return t
 }

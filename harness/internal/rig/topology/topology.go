@@ -24,9 +24,6 @@ func NewGroup(name string, nodes int) Group {
 	return g
 }
 
-// Single returns a topology with one group, in which every node is a member.
-func Single(nodes int) Topology { return Topology{NewGroup("", nodes)} }
-
 // Quorum returns the size of the smallest majority of the members.
 func (g Group) Quorum() int { return len(g.Members)/2 + 1 }
 
