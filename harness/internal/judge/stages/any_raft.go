@@ -43,15 +43,13 @@ func AnyRaft() []Level {
 
 // ifMessagesReadable skips s if an earlier test has found that the store's messages cannot be read.
 func ifMessagesReadable(t Test) Test {
-	run := t.Run
-	t.Run = func(r *rig.Run) {
-		if adapterOf(r).dialect.IsForeign() {
+	return t.onlyIf(func(r *rig.Run) bool {
+		isForeign := adapterOf(r).dialect.IsForeign()
+		if isForeign {
 			skipUnreadableMessages(r)
-			return
 		}
-		run(r)
-	}
-	return t
+		return !isForeign
+	})
 }
 
 // smallHelloTest is hello without its large value, which a Raft that sends its whole tail with every

@@ -222,14 +222,8 @@ func (g *prober) expectPage(key, value string, more bool) func(curl.Reply) strin
 
 // withProbesFirst makes a test begin with probes and end there if an answer is wrong.
 func withProbesFirst(checker string, t Test, probes func(*prober) []probe) Test {
-	run := t.Run
 	t.Checkers = workload.With([]check.Checker{check.Witness(checker)}, t.Checkers...)
-	t.Run = func(r *rig.Run) {
-		if runProbes(r, checker, probes) {
-			run(r)
-		}
-	}
-	return t
+	return t.onlyIf(func(r *rig.Run) bool { return runProbes(r, checker, probes) })
 }
 
 // sessionProbes asks what happens to a request that arrives twice, or too late.
@@ -328,13 +322,9 @@ func (g *prober) txnProbes() []probe {
 // withTxnRetriesFirst makes a test begin with txnRetryProbes. A store that did not follow the stages may have
 // transactions and no sessions, and then it has no retries to answer.
 func withTxnRetriesFirst(checker string, t Test) Test {
-	run := t.Run
-	t.Run = func(r *rig.Run) {
-		if lacksEndpoint(r, "/sessions") || runProbes(r, checker, (*prober).txnRetryProbes) {
-			run(r)
-		}
-	}
-	return t
+	return t.onlyIf(func(r *rig.Run) bool {
+		return lacksEndpoint(r, "/sessions") || runProbes(r, checker, (*prober).txnRetryProbes)
+	})
 }
 
 // txnRetryProbes repeats a transaction that has committed, and one that was refused.

@@ -43,13 +43,11 @@ func lacksEndpoint(r *rig.Run, path string) bool {
 
 // ifEndpointExists makes s run only if the store has something at path.
 func ifEndpointExists(path string, t Test) Test {
-	run := t.Run
-	t.Run = func(r *rig.Run) {
-		if lacksEndpoint(r, path) {
+	return t.onlyIf(func(r *rig.Run) bool {
+		lacks := lacksEndpoint(r, path)
+		if lacks {
 			r.Rec.Event(history.Event{Kind: Absent, Text: "POST " + path})
-			return
 		}
-		run(r)
-	}
-	return t
+		return !lacks
+	})
 }

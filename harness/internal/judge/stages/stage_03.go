@@ -20,12 +20,9 @@ func lostReplyTest() Test {
 			cause.LinearizabilityChecker, cause.CounterChecker, cause.SessionsChecker,
 		),
 	})
-	run := t.Run
-	t.Run = func(r *rig.Run) {
+	t = t.onlyIf(func(r *rig.Run) bool {
 		g, put := &prober{}, curl.Request{Method: "PUT", Path: "/kv/seats", Body: "36"}
-		if g.runOverlappingRetries(r, cause.NumbersChecker, put, g.expectWritten, g.expectSameAnswer) {
-			run(r)
-		}
-	}
+		return g.runOverlappingRetries(r, cause.NumbersChecker, put, g.expectWritten, g.expectSameAnswer)
+	})
 	return withProbesFirst(cause.NumbersChecker, inMemory(t), (*prober).sessionProbes)
 }

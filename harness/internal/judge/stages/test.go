@@ -71,6 +71,17 @@ func (t Test) NeedsReadableMessages() bool {
 	return t.Topology != nil && t.Topology.Nodes > clusterSize
 }
 
+// onlyIf returns t, which calls first and goes on to its story only if that reports true.
+func (t Test) onlyIf(first func(*rig.Run) bool) Test {
+	story := t.Run
+	t.Run = func(r *rig.Run) {
+		if first(r) {
+			story(r)
+		}
+	}
+	return t
+}
+
 // inMemory returns t, for a store that need not keep anything yet.
 func inMemory(t Test) Test {
 	t.Ending = NoEnding
