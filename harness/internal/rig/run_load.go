@@ -93,23 +93,16 @@ func (r *Run) ReadBack(keys ...string) {
 // survive.
 func (r *Run) SomeWorker() *Worker {
 	r.mu.Lock()
-	var others []*Worker
-	again := false
-	for _, w := range r.pool {
-		switch p := w.Current(); {
-		case !w.busy.Load() || p == nil || p.Ended():
-		case w == r.lastVictim:
-			again = true
-		default:
-			others = append(others, w)
-		}
-	}
-	if len(others) > 0 {
-		r.lastVictim, again = others[r.Rand.IntN(len(others))], true
+	busy := slices.DeleteFunc(slices.Clone(r.pool), func(w *Worker) bool {
+		p := w.Current()
+		return !w.busy.Load() || p == nil || p.Ended()
+	})
+	if others := slices.DeleteFunc(slices.Clone(busy), func(w *Worker) bool { return w == r.lastVictim }); len(others) > 0 {
+		r.lastVictim = others[r.Rand.IntN(len(others))]
 	}
 	w := r.lastVictim
 	r.mu.Unlock()
-	if !again {
+	if len(busy) == 0 {
 		r.Must(errors.New("no client is running"))
 	}
 	return w

@@ -49,7 +49,7 @@ func (d design) adds(sequel, t Test) Test {
 	t.Run = func(r *rig.Run) {
 		story(r)
 		r.Rec.Phase("design")
-		if c := r.Cluster(); currentTerm(c) > 0 && d.isShown(c) && !hasViolationSoFar(r) {
+		if c := r.Cluster(); currentTerm(c) > 0 && d.isShown(c) && !r.HasViolation() { // the story's own would be simpler to explain
 			r.Rec.Event(history.Event{Kind: history.Note, Code: sequelBegins, Text: fmt.Sprintf(
 				"Your store %s, so this test went on with %s, from the challenge %s. %s", d.does, sequel.Name, d.challenge, sequel.Asks)})
 			sequel.Run(r)
@@ -58,12 +58,6 @@ func (d design) adds(sequel, t Test) Test {
 		}
 	}
 	return t
-}
-
-// hasViolationSoFar runs the checkers on the story. Its own violation would be the simpler one to explain.
-func hasViolationSoFar(r *rig.Run) bool {
-	h := r.History()
-	return check.All(adapterOf(r).test.Judge(&h)).Verdict == check.Violation
 }
 
 // SequelThatShows returns the sequel of t, and why it was run, if f has arisen there. Otherwise why is "".
