@@ -177,7 +177,7 @@ func (n *loneNode) ExamineSilence(probe hang.Probe, conversation []history.Event
 
 // AwaitPort implements raftrules.Examiner.
 func (n *loneNode) AwaitPort() error {
-	err := adapterOf(n.r.Run).program.AwaitPort(n.r.Ctx, *n.latest, n.starts[len(n.starts)-1])
+	err := n.adapter.program.AwaitPort(n.r.Ctx, *n.latest, n.starts[len(n.starts)-1])
 	n.reportHang(examineStart(n.toExamine(), err), nil)
 	return err
 }
@@ -194,7 +194,7 @@ func examineStart(n hang.Node, err error) *hang.Report {
 }
 
 func (n *loneNode) toExamine(probes ...hang.Probe) hang.Node {
-	a, p := adapterOf(n.r.Run), n.starts[len(n.starts)-1]
+	a, p := n.adapter, n.starts[len(n.starts)-1]
 	node := hang.Node{Name: p.Name, Process: p, Probes: probes, MachineWasBusy: a.machineWasBusy}
 	if a.test.Topology == nil {
 		node.Name = rig.ServerName
@@ -211,7 +211,7 @@ func (n *loneNode) reportHang(report *hang.Report, conversation []history.Event)
 	if report == nil || !report.Hangs { // its rule says what the node has failed to do
 		return
 	}
-	adapterOf(n.r.Run).reportHang(report, func() {
+	n.adapter.reportHang(report, func() {
 		n.Kill()
 		n.r.Fail(recordPowerFailures(n.r.Run, n.powerFailures))
 		n.r.Rec.Take(history.History{Events: conversation})

@@ -46,7 +46,7 @@ func runConversations(r *rig.Run, stage, piece int) {
 
 	red := slices.IndexFunc(results, func(one raftrules.Result) bool { return one.Verdict == raftrules.Broken })
 	var causes []raftrules.Cause
-	if nodes.runner.AnyRaft && red >= 0 { // along the pages, most red lines are pieces that are yet to be built
+	if nodes.adapter.AnyRaft && red >= 0 { // along the pages, most red lines are pieces that are yet to be built
 		causes = raftrules.Causes(results)
 		red = causes[0].Shown
 	}

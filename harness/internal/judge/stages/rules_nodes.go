@@ -24,9 +24,8 @@ import (
 // loneNodes are the nodes of all conversations. None of them knows of another.
 type loneNodes struct {
 	r          *rig.Control
-	runner     *Runner
+	adapter    *adapter
 	program    *program.Program
-	forms      []requests.Form
 	startSlots chan struct{} // a place for each start that may be under way, since a start needs a processor
 
 	mu  sync.Mutex
@@ -38,17 +37,17 @@ func newLoneNodes(r *rig.Run) *loneNodes {
 	if a.isDisabled(cause.ConcurrentStarts) {
 		starts = 1
 	}
-	forms := requests.All(requests.Features{Sessions: !a.AnyRaft, Txns: a.test.mayHaveTxns})
-	return &loneNodes{r: a.run, runner: a.Runner, program: a.program.Hurried(), forms: forms, startSlots: make(chan struct{}, starts)}
+	return &loneNodes{r: a.run, adapter: a, program: a.program.Hurried(), startSlots: make(chan struct{}, starts)}
 }
 
 // newJudge returns a judge for the rules of a stage, which gets its nodes from newNode.
 func (l *loneNodes) newJudge(stage int, newNode func() raftrules.Node) raftrules.Judge {
+	a := l.adapter
 	killsBefore := procfs.OutOfMemoryKills()
 	return raftrules.Judge{
 		Stage: stage, Seed: l.r.Seed, NewNode: newNode, Now: l.r.Rec.Now,
-		Forms: l.forms,
-		Map:   l.runner.dialect.Map, AnyRaft: l.runner.AnyRaft, FailFast: l.runner.FailFast,
+		Forms: requests.All(requests.Features{Sessions: !a.AnyRaft, Txns: a.test.mayHaveTxns}),
+		Map:   a.dialect.Map, AnyRaft: a.AnyRaft, FailFast: a.FailFast,
 		Progress: func(done, begun int) {
 			l.program.Tell(program.Notice{Text: fmt.Sprintf("%d of %d conversations are done", done, begun), Kind: program.Progress})
 		},
@@ -151,8 +150,8 @@ func (n *loneNode) LastWords() (summary string, lines []string) {
 	if n.Ended() == "" {
 		return "", nil
 	}
-	_, said, saidAny := strings.Cut(lastWords(n.starts[len(n.starts)-1]), "\n")
-	if !saidAny {
+	said := latestOutput(n.starts[len(n.starts)-1])
+	if said == "" {
 		return "", nil
 	}
 	lines = strings.Split(said, "\n")
