@@ -73,13 +73,11 @@ type Node struct {
 
 // Report describes a node that has kept a probe waiting although it can run.
 type Report struct {
-	Node  string
 	Hangs bool   // otherwise it has answered late, or may be waiting for other nodes
 	Dump  string // what it printed when it was asked for its stacks
 
+	node         Node
 	stalledStart string // what was seen of a node that has not come up
-	background   string
-	lastServed   string
 	ignored      attempt
 	isBusy       bool // it has kept a processor busy
 	threads      []thread
@@ -114,55 +112,43 @@ func (a attempt) weight() int {
 	return 0
 }
 
-// Silent holds nodes that have ignored a probe, at least for some seconds, although they could run.
-type Silent []*silentNode
-
-type silentNode struct {
-	Node
-	ignored attempt
-	isBusy  bool
-}
+// Silent holds the first reports on nodes that have ignored a probe, at least for some seconds, although they could run.
+type Silent []*Report
 
 // FindSilent is the first half of Examine. It only sends the probes, so a test may still pass afterwards.
 func FindSilent(ctx context.Context, nodes ...Node) Silent {
-	found := make(Silent, len(nodes))
-	var all sync.WaitGroup
-	for i, n := range nodes {
-		all.Go(func() { found[i] = n.checkSilence(ctx) })
-	}
-	all.Wait()
-	return slices.DeleteFunc(found, func(n *silentNode) bool { return n == nil })
+	found := sideBySide(nodes, func(n Node) *Report { return n.checkSilence(ctx) })
+	return slices.DeleteFunc(found, func(r *Report) bool { return r == nil })
 }
 
 // Examine is the second half of the function Examine.
 func (s Silent) Examine(ctx context.Context) *Report {
-	reports := make([]*Report, len(s))
+	if len(s) == 0 {
+		return nil
+	}
+	reports := sideBySide(s, func(r *Report) *Report { return r.completed(ctx) })
+	return slices.MaxFunc(reports, func(a, b *Report) int { return cmp.Compare(a.weight(), b.weight()) })
+}
+
+// sideBySide calls do for all items at once, and returns the results in their order.
+func sideBySide[T, R any](items []T, do func(T) R) []R {
+	results := make([]R, len(items))
 	var all sync.WaitGroup
-	for i, n := range s {
-		all.Go(func() { reports[i] = n.report(ctx) })
+	for i, item := range items {
+		all.Go(func() { results[i] = do(item) })
 	}
 	all.Wait()
-
-	var best *Report
-	for _, r := range reports {
-		if r.weight() > best.weight() {
-			best = r
-		}
-	}
-	return best
+	return results
 }
 
 func (r *Report) weight() int {
-	switch {
-	case r == nil:
-		return 0
-	case !r.Hangs:
+	if !r.Hangs {
 		return 1
 	}
 	return r.ignored.weight()
 }
 
-func (n Node) checkSilence(ctx context.Context) *silentNode {
+func (n Node) checkSilence(ctx context.Context) *Report {
 	before := n.Process.Turns()
 	ignored, isSilent := n.probe(ctx)
 	if !isSilent {
@@ -174,30 +160,30 @@ func (n Node) checkSilence(ctx context.Context) *silentNode {
 	if isStarved || after == (real.Turns{}) && n.MachineWasBusy(patience) {
 		return nil
 	}
-	return &silentNode{n, ignored, isBusy}
+	return &Report{node: n, ignored: ignored, isBusy: isBusy}
 }
 
-// report takes the stacks while the ignored probe is under way again. A handler may have left when its client hung up.
-func (n *silentNode) report(ctx context.Context) *Report {
-	if n.ignored.wasAnswered() {
-		return &Report{Node: n.Name, ignored: n.ignored}
+// completed returns r with the stacks, which it takes while the ignored probe is under way again. A handler may have
+// left when its client hung up.
+func (r *Report) completed(ctx context.Context) *Report {
+	if r.ignored.wasAnswered() {
+		return r
 	}
 	var sending sync.WaitGroup
 	defer sending.Wait()
 	ctx, hangUp := context.WithCancel(ctx)
 	defer hangUp()
-	sending.Go(func() { n.ignored.Send(ctx) })
+	sending.Go(func() { r.ignored.Send(ctx) })
 	time.Sleep(lookInterval)
 
-	r := n.askForStacks()
-	r.ignored, r.isBusy = n.ignored, n.isBusy
-	r.Hangs = !n.ignored.NeedsOthers || r.has(awaitsLock)
+	r.askForStacks()
+	r.Hangs = !r.ignored.NeedsOthers || r.has(awaitsLock)
 	return r
 }
 
-func (n Node) askForStacks() *Report {
-	dump := n.Process.Stacks(dumpLimit)
-	return &Report{Node: n.Name, Dump: dump, threads: parseStacks(dump), lastServed: n.LastServed, background: n.Background}
+func (r *Report) askForStacks() {
+	r.Dump = r.node.Process.Stacks(dumpLimit)
+	r.threads = parseStacks(r.Dump)
 }
 
 // probe returns the attempt that shows the most, if any shows something and the node was not halted.
@@ -205,18 +191,15 @@ func (n Node) probe(ctx context.Context) (ignored attempt, found bool) {
 	probes := slices.DeleteFunc(slices.Clone(n.Probes), func(p Probe) bool { return p.NeedsOthers && !n.HasQuorum })
 	waiting, stopWaiting := context.WithCancel(ctx)
 	defer stopWaiting()
-	attempts, done := make([]attempt, len(probes)), make(chan struct{})
+	var attempts []attempt
+	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		began := time.Now()
-		var all sync.WaitGroup
-		for i, p := range probes {
-			all.Go(func() {
-				reply := p.Send(waiting)
-				attempts[i] = attempt{p, reply, time.Since(began)}
-			})
-		}
-		all.Wait()
+		attempts = sideBySide(probes, func(p Probe) attempt {
+			reply := p.Send(waiting)
+			return attempt{p, reply, time.Since(began)}
+		})
 	}()
 
 	if !n.runsUntil(done) {
@@ -254,10 +237,10 @@ func (r *Report) has(s state) bool {
 // Event returns the event for a node that hangs. Its text follows the node's name.
 func (r *Report) Event() history.Event {
 	text := cmp.Or(r.stalledStart, r.describeSilence())
-	if r.background != "" {
-		text += " " + r.background
+	if r.node.Background != "" {
+		text += " " + r.node.Background
 	}
-	return history.Event{Kind: history.Crash, Node: r.Node, Code: r.cause(), Text: text + r.describeStacks()}
+	return history.Event{Kind: history.Crash, Node: r.node.Name, Code: r.cause(), Text: text + r.describeStacks()}
 }
 
 func (r *Report) describeSilence() string {
@@ -267,8 +250,8 @@ func (r *Report) describeSilence() string {
 	} else {
 		text += ", although the process was alive and not paused."
 	}
-	if r.lastServed != "" {
-		text += " The last operation served in the test's history: " + r.lastServed + "."
+	if r.node.LastServed != "" {
+		text += " The last operation served in the test's history: " + r.node.LastServed + "."
 	}
 	return text
 }
@@ -278,7 +261,7 @@ func (r *Report) Doubt() (e history.Event, ok bool) {
 	if r.Hangs {
 		return e, false
 	}
-	e = history.Event{Kind: cause.Silent, Node: r.Node, Text: fmt.Sprintf("The judge also tried %s at %s, and ", r.ignored.Name, r.Node)}
+	e = history.Event{Kind: cause.Silent, Node: r.node.Name, Text: fmt.Sprintf("The judge also tried %s at %s, and ", r.ignored.Name, r.node.Name)}
 	if r.ignored.wasAnswered() {
 		e.Text += fmt.Sprintf("waited longer. The answer came after %.1f s: %s.", r.ignored.took.Seconds(), r.ignored.reply)
 		if r.ignored.reply.StatusCode == http.StatusInternalServerError {
