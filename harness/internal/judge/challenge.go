@@ -15,16 +15,6 @@ import (
 	"zeyrho/harness/real"
 )
 
-// challengeLevels returns the levels of the challenge that the flags name, if they name one.
-func (t *options) challengeLevels() (all []stages.Level) {
-	for _, name := range course.ChallengesUpTo(t.challenge) {
-		if level, named := levelNamed(stages.Challenges(), name); named {
-			all = append(all, level)
-		}
-	}
-	return all
-}
-
 // checkChallenge refuses a -challenge that makes no sense. One that does implies the last stage.
 func (t *options) checkChallenge() error {
 	if t.challenge == "" {

@@ -27,7 +27,7 @@ func needsCountedSyncs(t *testing.T, name string) {
 
 func TestEveryChallengeCanBeMet(t *testing.T) {
 	for _, name := range course.ChallengesOfOneGroup() { // parts_test.go has the others
-		level, _ := levelNamed(stages.Challenges(), name)
+		level := (&options{challenge: name}).laterLevels()[0]
 		t.Run(level.Name, func(t *testing.T) {
 			needsCountedSyncs(t, level.Name)
 			args := onChallenge(t, level.Name, level.Name)

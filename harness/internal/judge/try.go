@@ -327,10 +327,7 @@ func (t *options) allTests(top int) (all []placedTest) {
 	if t.anyRaft {
 		levels = stages.AnyRaft()
 	}
-	if level, named := t.partLevel(); named {
-		levels = append(levels, level)
-	}
-	levels = append(levels, t.challengeLevels()...)
+	levels = append(levels, t.laterLevels()...)
 	if top > 0 {
 		levels = levels[:top]
 	}
