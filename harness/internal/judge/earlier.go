@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -21,9 +20,11 @@ import (
 
 // suspicion is what points from a red test of an earlier stage to code that was written later.
 type suspicion struct {
-	stage   int        // the stage that the test, or its broken rule, belongs to
-	greenAt int        // the stage as which the store last passed the test; 0 if it never has
-	uses    []stageUse // what the run has used of the stages since then, the newest first
+	stage   int    // the stage that the test, or its broken rule, belongs to
+	greenAt int    // the stage as which the store last passed the test; 0 if it never has
+	uses    string // sentences on what the run has used of the stages since then, the newest first, each after a space
+
+	usesCurrent bool // those include the stage that the reader is working on
 }
 
 // suspect returns the suspicion about a violation. It is zero unless the test belongs to an earlier stage.
@@ -46,7 +47,8 @@ func (t *options) suspect(test placedTest, f check.Finding, h history.History) s
 	}
 	for stage := t.step; stage > passed; stage-- {
 		if what := describeUse(stage, stage == t.step, f, h); what != "" {
-			s.uses = append(s.uses, stageUse{stage, what})
+			s.uses += fmt.Sprintf(" The run used what stage %02d adds: %s", stage, what)
+			s.usesCurrent = s.usesCurrent || stage == t.step
 		}
 	}
 	return s
@@ -59,23 +61,18 @@ func stageOfBrokenRule(h history.History) (stage int) {
 }
 
 // pointsToNewCode reports whether there is a reason to look at the current stage before the test's own.
-func (s suspicion) pointsToNewCode(current int) bool {
-	return s.greenAt > 0 || slices.ContainsFunc(s.uses, func(u stageUse) bool { return u.stage == current })
-}
+func (s suspicion) pointsToNewCode() bool { return s.greenAt > 0 || s.usesCurrent }
 
 // String returns a paragraph, or "" if nothing is known.
 func (s suspicion) String() string {
-	if s.greenAt == 0 && s.uses == nil {
+	if s.greenAt == 0 && s.uses == "" {
 		return ""
 	}
 	text := fmt.Sprintf("This check is from stage %02d, but the cause may be in newer code.", s.stage)
 	if s.greenAt > 0 {
 		text = fmt.Sprintf("This check is from stage %02d, and it was green when you judged this store as stage %02d. Unless the bug shows only now and then, it is in what you have changed since.", s.stage, s.greenAt)
 	}
-	for _, u := range s.uses {
-		text += fmt.Sprintf(" The run used what stage %02d adds: %s", u.stage, u.what)
-	}
-	return text
+	return text + s.uses
 }
 
 // advise returns the paragraphs about the cause of a violation, the best evidence first. Some may be empty.

@@ -16,12 +16,6 @@ import (
 
 // This file finds out from a history what a run has used of the code that a stage adds.
 
-// stageUse says what a run has used of a stage.
-type stageUse struct {
-	stage int
-	what  string // sentences; the first follows a colon
-}
-
 const (
 	checkSnapshot = "Check that a snapshot holds the keys, the version counter and the sessions, with every field (in Go, JSON leaves out those in lower case); " +
 		"that loading it restores all of them, and commitIndex; and that the log keeps exactly the entries after it."
@@ -32,8 +26,8 @@ const (
 	checkTxnInLog           = "Check that a transaction takes one new version for all of its writes, and goes into the log whole."
 )
 
-// describeUse returns the text of a stageUse, or "" if the run shows none. Most tests restart a node, so that
-// counts only for the stage that the reader is working on.
+// describeUse says what a run has used of a stage, in sentences that follow a colon, or returns "". Most tests
+// restart a node, so that counts only for the stage that the reader is working on.
 func describeUse(stage int, isCurrent bool, f check.Finding, whole history.History) string {
 	h := upToFailure(f, whole)
 	restarted := isCurrent && hadFault(h) && eventsOf(h, cause.Restart) != nil

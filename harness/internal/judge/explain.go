@@ -119,19 +119,15 @@ func failedInCommand(f check.Finding, h history.History) bool {
 
 const inTheEnding = "This came after the test's own story. At its end, the test restarts the running nodes from their disks and checks everything again."
 
-// describeViolation returns the paragraphs about what a checker saw, and its usual cause.
+// describeViolation returns the paragraphs about what a checker saw, and its usual cause. Some may be empty.
 func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Outcome) [][]string {
 	said := findingSentence(f, out)
 	parts := [][]string{describe.WrapFirst(said, wrapWidth), rafttrace.Refusals(out.History)}
 	if brokeRule(f) {
 		parts = append(parts, describeConsequence(out))
 	}
-	if story := heldwrites.CaseOf(f, out.History); story != "" {
-		parts = append(parts, plain.Wrap(story, wrapWidth))
-	}
-	if _, why := test.SequelThatShows(f, out.History); why != "" {
-		parts = append(parts, plain.Wrap(why, wrapWidth))
-	}
+	_, whySequel := test.SequelThatShows(f, out.History)
+	parts = append(parts, plain.Wrap(heldwrites.CaseOf(f, out.History), wrapWidth), plain.Wrap(whySequel, wrapWidth))
 	if fixture.ReachedEnding(out.History) && test.Kind != stages.Script && f.Verdict == check.Violation { // a script's story says so
 		parts = append(parts, plain.Wrap(inTheEnding, wrapWidth))
 	}

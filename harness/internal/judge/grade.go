@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -62,16 +63,13 @@ The exit status is 0 whatever the verdicts are.
 	if err := g.parse(fs, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
-	if err := g.check(); err != nil {
-		return cmdline.ExitUsage, err
-	}
 	if err := g.run(ctx); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	return cmdline.ExitOK, nil
 }
 
-// parse reads flags and folders, in any order, and the command after them.
+// parse reads flags and folders, in any order, and the command after them. It also checks them.
 func (g *gradeOptions) parse(fs *flag.FlagSet, args []string) error {
 	if i := slices.Index(args, "--"); i >= 0 {
 		args, g.tryOptions.command = args[:i], args[i+1:]
@@ -81,7 +79,7 @@ func (g *gradeOptions) parse(fs *flag.FlagSet, args []string) error {
 		return err
 	}
 	g.folders = folders
-	return checkStage(fs, g.tryOptions.step)
+	return cmp.Or(checkStage(fs, g.tryOptions.step), g.check())
 }
 
 // check refuses arguments that make no sense, before the first store is started.

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -32,12 +33,7 @@ func rewordErrors(text string, h history.History) string {
 	if _, found := nodeoutput.FirstTraceback(h); found { // the likelier reason for a closed connection
 		text = strings.ReplaceAll(text, curl.KeepAliveRule, "")
 	}
-	return quoteOrGoError.ReplaceAllStringFunc(text, func(match string) string {
-		if plain, known := plainWords[match]; known {
-			return plain
-		}
-		return match
-	})
+	return quoteOrGoError.ReplaceAllStringFunc(text, func(match string) string { return cmp.Or(plainWords[match], match) })
 }
 
 // inReadersWords returns checkers whose complaints about missing answers are written for a reader's store.

@@ -117,7 +117,7 @@ func (j *judgeRun) leadWithEarliest(ctx context.Context, red verdict, remaining 
 		}
 		j.showWaiting(program.Notice{Text: "is red; checking the earlier test " + test.Name})
 		v, ok := awaitVerdict(ctx, verdicts[i])
-		if ok && v.result == grade.Fail && !j.suspect(test, v.finding, v.History).pointsToNewCode(j.step) {
+		if ok && v.result == grade.Fail && !j.suspect(test, v.finding, v.History).pointsToNewCode() {
 			lead = v
 		}
 	}

@@ -1,6 +1,7 @@
 package grade
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -49,9 +50,7 @@ func remedy(name string, paths []string) string {
 		parent, rest := splitLike(path, name)
 		switch {
 		case isArchive(path):
-			if archive == "" {
-				archive = path
-			}
+			archive = cmp.Or(archive, path)
 		case !resembles(rest, name):
 		case parent == "":
 			return fmt.Sprintf("But there is %q: rename it to %s.", path, name)
