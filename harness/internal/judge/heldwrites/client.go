@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -83,12 +84,7 @@ func (all calls) open() (n int) {
 func (all calls) haveEnded() bool { return all.open() == 0 }
 
 func (all calls) areSent() bool {
-	for _, c := range all {
-		if !c.isSent.Load() && !c.hasEnded.Load() {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(all, func(c *call) bool { return !c.isSent.Load() && !c.hasEnded.Load() })
 }
 
 // askAgain is ask for the retry of a write of c. It adds the answer to the story of c.
