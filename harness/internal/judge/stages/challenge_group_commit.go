@@ -168,9 +168,9 @@ func stallEachDisk(c *rig.Cluster) {
 		if round == 1 {
 			stalled, other = other, stalled
 		}
-		cutPower(r, c.Node(third))
+		cutPower(c.Node(third))
 		writeUntilPowerFails(r, round, false, c.Node(stalled))
-		cutPower(r, c.Node(other))
+		cutPower(c.Node(other))
 
 		r.Note(rig.NodeName(other), "it stays down for now")
 		c.Start(third, stalled)

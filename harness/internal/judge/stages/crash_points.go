@@ -142,22 +142,16 @@ func recordPowerFailures(r *rig.Run, all []raftrules.PowerFailure) error {
 // recordedNode is a raftrules.RecordedNode.
 type recordedNode struct {
 	*loneNode
-	isRecorded bool
-	recording  *power.Recording
-	recorded   *real.Process
+	recording *power.Recording
+	recorded  *real.Process
 }
 
-func (n *recordedNode) RecordStarts() { n.isRecorded = true }
+func (n *recordedNode) RecordStarts() { n.recordingFile = n.dir + ".recording" }
 
 func (n *recordedNode) Start(id int, peers map[int]string) (clients, nodes string, err error) {
-	path := n.dir + ".recording"
-	clients, nodes, err = n.startWith(id, peers, func(spec *real.Spec) {
-		if n.isRecorded {
-			spec.PowerDir, spec.Recording = n.dir, path
-		}
-	})
-	if n.isRecorded && err == nil {
-		n.recording, n.recorded = power.NewRecording(path), n.starts[len(n.starts)-1]
+	clients, nodes, err = n.loneNode.Start(id, peers)
+	if n.recordingFile != "" && err == nil {
+		n.recording, n.recorded = power.NewRecording(n.recordingFile), n.starts[len(n.starts)-1]
 	}
 	return clients, nodes, err
 }
@@ -172,5 +166,5 @@ func (n *recordedNode) SlowSyncs(by time.Duration) { n.recorded.Power.Slow(by) }
 // Kill also removes the file of the recording, which has been read.
 func (n *recordedNode) Kill() {
 	n.loneNode.Kill()
-	os.Remove(n.dir + ".recording")
+	os.Remove(n.recordingFile)
 }

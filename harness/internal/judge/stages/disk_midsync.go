@@ -34,7 +34,7 @@ func interruptFollower(c *rig.Cluster, replace leaderReplacement, cutsLog bool) 
 	findLeader(c)
 	leader := c.Leader
 	follower, third := c.Followers()
-	cutPower(r, c.Node(third))
+	cutPower(c.Node(third))
 
 	r.Rec.Phase("faults")
 	for i, end := range midSyncEnds {
@@ -55,7 +55,7 @@ func interruptFollower(c *rig.Cluster, replace leaderReplacement, cutsLog bool) 
 		}
 	}
 
-	cutPower(r, c.Node(follower), c.Node(leader))
+	cutPower(c.Node(follower), c.Node(leader))
 	c.Leader = leader
 	restartWithoutLeader(c, replace, follower, third)
 	if c.Node(leader).Process.Ended() {
@@ -119,7 +119,7 @@ func putAndEndMidSync(c *rig.Cluster, key string, i int, how power.Ending, text 
 		n.Process.Power.EndWith(how)
 		n.KillAsFault(text)
 	} else {
-		cutPower(r, n)
+		cutPower(n)
 	}
 	c.Start(i)
 	client.Wait()

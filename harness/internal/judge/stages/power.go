@@ -96,11 +96,11 @@ func cutServersPower(r *rig.Run) {
 		func(w *rig.Worker) { w.Require(w.Delete("lone", nil)) },
 	} {
 		r.Load("warm-up", 1, change)
-		if endIfUnwatched(r, s) {
+		if endIfUnwatched(s) {
 			restart()
 			r.Load("warm-up", 1, change)
 		}
-		cutPower(r, s)
+		cutPower(s)
 		restart()
 	}
 	for round := range 3 {
@@ -121,7 +121,7 @@ func cutClustersPower(r *rig.Run, replace leaderReplacement, cutsLog bool) {
 		findLeader(c)
 		leader := c.Leader
 		follower, third := c.Followers()
-		cutPower(r, c.Node(third))
+		cutPower(c.Node(third))
 		if leaderBurns {
 			writeUntilPowerFails(r, round, true, c.Node(follower), c.Node(leader))
 			restartWithoutLeader(c, replace, follower, third)
@@ -146,11 +146,11 @@ func restartWithoutLeader(c *rig.Cluster, replace leaderReplacement, successor, 
 
 // endIfUnwatched ends s if a power failure would prove nothing, because it has opened a file with O_DSYNC
 // and its writes are not watched yet. It reports whether it did.
-func endIfUnwatched(r *rig.Run, s *rig.Server) bool {
+func endIfUnwatched(s *rig.Server) bool {
 	if s.Process.Power == nil || !s.Process.Power.MissesWrites() {
 		return false
 	}
-	cutPower(r, s)
+	cutPower(s)
 	return true
 }
 
@@ -158,7 +158,7 @@ func endIfUnwatched(r *rig.Run, s *rig.Server) bool {
 func watchWrites(c *rig.Cluster) {
 	restarted := false
 	for i, n := range c.Nodes {
-		if endIfUnwatched(c.R, n) {
+		if endIfUnwatched(n) {
 			c.Start(i + 1)
 			restarted = true
 		}
@@ -194,7 +194,7 @@ func writeUntilPowerFails(r *rig.Run, round int, atUnsafeSync bool, stalled *rig
 		}
 		r.Sleep(50 * time.Millisecond) // an answer that does not wait for its sync gets out
 		failed.Store(true)
-		cutPower(r, append(others, stalled)...)
+		cutPower(append(others, stalled)...)
 		r.KillClients() // otherwise they would go on waiting
 	}
 	r.Load("faults", workers, write, rig.Fault{At: warm + r.Rand.IntN(warm), Node: stalled.Name, Text: "its disk is about to stall in the middle of a sync", Do: fail})
@@ -211,7 +211,7 @@ func stallDisk(r *rig.Run, atUnsafeSync bool, s *rig.Server, ops int) bool {
 }
 
 // cutPower ends the servers. In a test with Power, every end is a power failure.
-func cutPower(r *rig.Run, servers ...*rig.Server) {
+func cutPower(servers ...*rig.Server) {
 	for _, s := range servers {
 		s.KillAsFault("the power fails")
 	}

@@ -76,6 +76,7 @@ type loneNode struct {
 
 	latest        *program.Node            // as it was last started
 	powerFailures []raftrules.PowerFailure // those that have left its files
+	recordingFile string                   // takes the calls to its disk from the next start on; "" means that they are not recorded
 }
 
 // maxPrintedLines is how many of the lines that a node prints are kept.
@@ -162,11 +163,6 @@ func (n *loneNode) LastWords() (summary string, lines []string) {
 }
 
 func (n *loneNode) Start(id int, peers map[int]string) (clients, nodes string, err error) {
-	return n.startWith(id, peers, func(*real.Spec) {})
-}
-
-// startWith is Start for a process whose description is changed by adjust.
-func (n *loneNode) startWith(id int, peers map[int]string, adjust func(*real.Spec)) (clients, nodes string, err error) {
 	n.startSlots <- struct{}{}
 	defer func() { <-n.startSlots }()
 
@@ -175,7 +171,9 @@ func (n *loneNode) startWith(id int, peers map[int]string, adjust func(*real.Spe
 	n.r.Must(err)
 	spec.Prints = func(text string) { n.keepLine(node.Name, text) }
 	spec.MayEnd = true // the conversation reports that
-	adjust(&spec)
+	if n.recordingFile != "" {
+		spec.PowerDir, spec.Recording = n.dir, n.recordingFile
+	}
 	process, err := n.r.LaunchUntracked(spec) // constantly checking whether twenty programs are starved would starve them
 	if err != nil {
 		n.r.Fail(err)
