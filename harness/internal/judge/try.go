@@ -163,7 +163,7 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 
 // printSyncDetection prints, as one word, how this machine finds a missing sync.
 func (t *options) printSyncDetection() (int, error) {
-	if err := checkFolder("-dir", t.dataDir); err != nil {
+	if err := program.CheckFolder("-dir", t.dataDir); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	fmt.Fprintln(t.out, t.syncMethod())
@@ -210,7 +210,7 @@ func (t *options) storeCommand() program.Command {
 
 // checkTests refuses flags that choose no tests, or with which none can be run.
 func (t *options) checkTests() error {
-	if err := checkFolder("-dir", t.dataDir); err != nil {
+	if err := program.CheckFolder("-dir", t.dataDir); err != nil {
 		return err
 	}
 	if t.startTimeout <= 0 {
@@ -233,14 +233,6 @@ func (t *options) checkTests() error {
 	}
 	if !known {
 		return fmt.Errorf("-scenario %q: choose from %s", t.onlyScenario, strings.Join(names, ", "))
-	}
-	return nil
-}
-
-// checkFolder refuses a flag whose value is neither empty nor a folder.
-func checkFolder(name, value string) error {
-	if info, err := os.Stat(value); value != "" && (err != nil || !info.IsDir()) {
-		return fmt.Errorf("%s %q: there is no such folder", name, value)
 	}
 	return nil
 }

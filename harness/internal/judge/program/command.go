@@ -29,15 +29,20 @@ func (c Command) Check(example string) error {
 		return fmt.Errorf("which program? Name it after two dashes: %s", example)
 	}
 	if c.Dir != "" {
-		if info, err := os.Stat(c.Dir); err != nil || !info.IsDir() {
-			return fmt.Errorf("-in %q: there is no such folder", c.Dir)
-		}
-		return nil
+		return CheckFolder("-in", c.Dir)
 	}
 	if _, err := exec.LookPath(c.Words[0]); errors.Is(err, os.ErrPermission) {
 		return fmt.Errorf("%s may not be run. To allow it: chmod +x %[1]s", describe.Word(c.Words[0]))
 	} else if err != nil {
 		return fmt.Errorf("there is no program %q to start: %w", c.Words[0], errors.Unwrap(err))
+	}
+	return nil
+}
+
+// CheckFolder refuses a flag whose value is neither empty nor a folder.
+func CheckFolder(flag, value string) error {
+	if info, err := os.Stat(value); value != "" && (err != nil || !info.IsDir()) {
+		return fmt.Errorf("%s %q: there is no such folder", flag, value)
 	}
 	return nil
 }
