@@ -89,8 +89,7 @@ func restartsOf(h history.History) (began []int64) {
 func spansRestart(f check.Finding, h history.History) bool {
 	end := rafttrace.EndOf(h, f.Ops)
 	return slices.ContainsFunc(restartsOf(h), func(restart int64) bool {
-		precedes := func(op history.Op) bool { return op.Call < restart && slices.Contains(f.Ops, op.ID) }
-		return restart < end && slices.ContainsFunc(h.Ops, precedes)
+		return restart < end && slices.ContainsFunc(rig.OpsOf(h, f), func(op history.Op) bool { return op.Call < restart })
 	})
 }
 
@@ -127,8 +126,9 @@ func (t *options) hintForCluster(own guide.Hints, f check.Finding, out rig.Outco
 	}
 	checked := rulesChecked(h)
 	lost := hasViolation(out, cause.DurabilityChecker) || hasViolation(out, cause.VersionsChecker) // a version that is used twice is a lost write, too
-	readAlone := slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Phase == cause.PhaseAlone && slices.Contains(f.Ops, op.ID) })
-	staleRead := f.Checker == cause.LinearizabilityChecker && blamesRead(f, h)
+	readAlone := slices.ContainsFunc(rig.OpsOf(h, f), func(op history.Op) bool { return op.Phase == cause.PhaseAlone })
+	blamesRead := slices.ContainsFunc(rig.OpsOf(h, f), func(op history.Op) bool { return op.Kind == history.Get })
+	staleRead := f.Checker == cause.LinearizabilityChecker && blamesRead
 	suspectElection := t.mayElect() && lost && !checked
 	ownAllowsElection := own.WrongData == hintQuorum || own.EndsInElection
 
@@ -173,9 +173,8 @@ func forgotSession(f check.Finding, h history.History) bool {
 // hintForDurability looks at the operations of a violation of durability: the read that went wrong and,
 // if there is one, the write that it should have seen.
 func hintForDurability(f check.Finding, h history.History) string {
-	for _, op := range h.Ops {
+	for _, op := range rig.OpsOf(h, f) {
 		switch {
-		case !slices.Contains(f.Ops, op.ID):
 		case op.Kind == history.Delete && readOtherVersion(h): // a replay that lacks a delete renumbers the later writes, too
 			return guide.Unproven(hintLostDelete + " " + hintReplayOrder)
 		case op.Kind == history.Delete:
@@ -238,11 +237,6 @@ func endedBeforeFaults(f check.Finding, h history.History) bool {
 	// An operation that was under way then may be what makes f inexplicable, so it must have ended too.
 	meetsFault := func(op history.Op) bool { return op.Call <= end && max(op.Call, op.Return) >= faults[0].At }
 	return end < faults[0].At && !slices.ContainsFunc(h.Ops, meetsFault)
-}
-
-// blamesRead reports whether a read is among the operations that show f.
-func blamesRead(f check.Finding, h history.History) bool {
-	return slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Kind == history.Get && slices.Contains(f.Ops, op.ID) })
 }
 
 // wroteToFullDisk reports whether the store was given writes while its disk filled up.

@@ -111,8 +111,8 @@ func sentMessage(h history.History, kind raftwatch.Kind) *history.Event {
 // involvesTxn reports whether a transaction has written a key that shows f, or came before a start that failed.
 func involvesTxn(f check.Finding, h history.History) bool {
 	blamed := map[string]bool{}
-	for _, op := range h.Ops {
-		blamed[op.Key] = blamed[op.Key] || slices.Contains(f.Ops, op.ID)
+	for _, op := range rig.OpsOf(h, f) {
+		blamed[op.Key] = true
 	}
 	return slices.ContainsFunc(h.Ops, func(op history.Op) bool {
 		wroteBlamed := slices.ContainsFunc(op.Writes, func(w history.Item) bool { return blamed[w.Key] })

@@ -57,8 +57,8 @@ func findingSentence(f check.Finding, out rig.Outcome) string {
 // involvesConflict reports whether an operation that shows f met a conflict, or may have been due one
 // according to the model.
 func involvesConflict(f check.Finding, h history.History) bool {
-	return slices.ContainsFunc(h.Ops, func(op history.Op) bool {
-		return slices.Contains(f.Ops, op.ID) && (op.Status == history.Conflict || f.Checker == cause.ModelChecker && op.If != nil)
+	return slices.ContainsFunc(rig.OpsOf(h, f), func(op history.Op) bool {
+		return op.Status == history.Conflict || f.Checker == cause.ModelChecker && op.If != nil
 	})
 }
 
@@ -205,9 +205,8 @@ func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, f
 	if f.Verdict == check.Violation {
 		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")
 	}
-	blamed := slices.IndexFunc(out.History.Ops, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
-	if blamed >= 0 && f.Checker == cause.LinearizabilityChecker {
-		key := describe.WordExcerpt(out.History.Ops[blamed].Key)
+	if blamed := rig.OpsOf(out.History, f); len(blamed) > 0 && f.Checker == cause.LinearizabilityChecker {
+		key := describe.WordExcerpt(blamed[0].Key)
 		lines = append(lines, fmt.Sprintf("Draw it:  %s judge -html %s -key %s %s",
 			cmp.Or(t.harnessCommand, cmdline.Harness()), describe.Word(cmdline.Output("key.html")), key, describe.Word(file)))
 	}

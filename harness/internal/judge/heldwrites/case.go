@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/fixture"
 	"zeyrho/harness/internal/judge/requests"
+	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/text/describe"
 )
@@ -163,10 +164,7 @@ const caseEvent = "case"
 
 // CaseOf describes the case whose key a checker's finding is about, or returns "".
 func CaseOf(f check.Finding, h history.History) string {
-	for _, op := range h.Ops {
-		if !slices.Contains(f.Ops, op.ID) {
-			continue
-		}
+	for _, op := range rig.OpsOf(h, f) {
 		key := op.Key
 		if len(op.Writes) > 0 {
 			key = op.Writes[0].Key

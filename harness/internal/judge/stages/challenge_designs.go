@@ -66,9 +66,9 @@ func (t Test) SequelThatShows(f check.Finding, h history.History) (sequel Test, 
 	if i < 0 || t.sequel == nil || fixture.ReachedEnding(h) {
 		return Test{}, ""
 	}
-	isLater := func(op history.Op) bool { return op.Call >= h.Events[i].At && slices.Contains(f.Ops, op.ID) }
+	isLater := func(op history.Op) bool { return op.Call >= h.Events[i].At }
 	hasEndedRun := slices.Contains([]string{cause.ChallengeChecker, cause.OverdueChecker, cause.HarnessChecker}, f.Checker)
-	if !hasEndedRun && !slices.ContainsFunc(h.Ops, isLater) {
+	if !hasEndedRun && !slices.ContainsFunc(rig.OpsOf(h, f), isLater) {
 		return Test{}, ""
 	}
 	return *t.sequel, h.Events[i].Text
