@@ -260,9 +260,7 @@ func (t *options) testFlags() (words []string) {
 	if t.anyRaft {
 		words = append(words, "-raft")
 	}
-	if settings := t.messageMap.String(); settings != "" {
-		words = append(words, "-map", settings)
-	}
+	words = append(words, OptionalFlag("-map", t.messageMap.String())...)
 	if t.challenge != "" {
 		words = append(words, "-challenge", t.challenge)
 	} else if t.part != "" {
@@ -270,14 +268,13 @@ func (t *options) testFlags() (words []string) {
 	} else if t.step > 0 {
 		words = append(words, "-stage", fmt.Sprint(t.step))
 	}
-	if t.referencePath != "" {
-		words = append(words, "-beside", t.referencePath)
+	return slices.Concat(words, OptionalFlag("-beside", t.referencePath), OptionalFlag("-dir", t.dataDir), OptionalFlag("-in", t.workDir))
+}
+
+// OptionalFlag returns a flag and its value, or nothing if the value is empty.
+func OptionalFlag(flag, value string) []string {
+	if value == "" {
+		return nil
 	}
-	if t.dataDir != "" {
-		words = append(words, "-dir", t.dataDir)
-	}
-	if t.workDir != "" {
-		words = append(words, "-in", t.workDir)
-	}
-	return words
+	return []string{flag, value}
 }
