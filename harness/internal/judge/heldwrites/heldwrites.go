@@ -100,13 +100,9 @@ func (t *test) askFollower() {
 	t.R.Sleep(100 * time.Millisecond) // the slower follower learns who leads
 	follower, _ := t.Followers()
 	t.traffic.locked(func() { t.traffic.forwarded = 0 })
-	a := t.R.Curl(put("at-a-follower", "x"), t.Node(follower).Addr)
+	a := t.R.Curl(requests.PutOf("at-a-follower", "x").HTTP(), t.Node(follower).Addr)
 	t.design.refuses = isUnavailable(a)
 	t.traffic.locked(func() { t.design.forwards = a.OK() && t.traffic.forwarded > 0 })
-}
-
-func put(key, value string) curl.Request {
-	return requests.Request{Form: requests.Form{Verb: requests.Put}, Key: key, Value: value}.HTTP()
 }
 
 // cover runs cases until every pair is reached. A stray election may spoil a round, and a message may not have room
@@ -164,7 +160,7 @@ func (t *test) cutLog() {
 	const keys = 16
 	var writes []curl.Request
 	for i := range fixture.WritesForCut {
-		writes = append(writes, put(fmt.Sprint("filler-", i%keys), fmt.Sprint(t.R.Rand.Uint32())))
+		writes = append(writes, requests.PutOf(fmt.Sprint("filler-", i%keys), fmt.Sprint(t.R.Rand.Uint32())).HTTP())
 	}
 	before := t.traffic.lastIndex()
 	sideBySide(t, writes, func(q curl.Request) { t.require(q) })

@@ -108,6 +108,9 @@ type Request struct {
 	Number  int
 }
 
+// PutOf returns a plain write.
+func PutOf(key, value string) Request { return Request{Form: Form{Verb: Put}, Key: key, Value: value} }
+
 // Txn is the body of a transaction.
 type Txn struct {
 	If     map[string]int    `json:"if,omitempty"` // 0 means absent
