@@ -102,7 +102,7 @@ func (g *invariants) justified(h *host, out node.Outbox) {
 	if d == nil {
 		return
 	}
-	d.hearing = !p.Leads && p.replication.Heard() >= d.turn
+	d.hearing = !p.Leads && p.Replication.Heard() >= d.turn
 	if p.Leads {
 		g.justifiedLeader(h)
 	}
@@ -152,7 +152,7 @@ func (g *invariants) elected(h *host, wanted func(election.VoteRequest) bool) bo
 // nodes elect, that it still hears from a quorum.
 func (g *invariants) justifiedLeader(h *host) {
 	d, p := h.evidence, h.process
-	if !g.w.system.elects || g.who(h) == nil {
+	if !g.w.elects || g.who(h) == nil {
 		return
 	}
 
@@ -162,7 +162,7 @@ func (g *invariants) justifiedLeader(h *host) {
 	}
 
 	since := d.turn - h.timeout()*3/2
-	if !g.w.system.plane && d.excused < since && !g.quorum(h, h.answered(func(a answers) bool { return a.sent >= since })) {
+	if g.w.plane == nil && d.excused < since && !g.quorum(h, h.answered(func(a answers) bool { return a.sent >= since })) {
 		g.fail("lead only with a quorum", "%v still leads, although no quorum has answered it for %v", h.id, d.turn-since)
 	}
 }
@@ -170,7 +170,7 @@ func (g *invariants) justifiedLeader(h *host) {
 // checkElected checks that a node which begins to lead has received the votes of a quorum.
 func (g *invariants) checkElected(h *host, e node.Epoch) {
 	binding := func(r election.VoteRequest) bool { return r.Epoch == e && !r.PreVote }
-	if h.evidence != nil && !g.w.system.plane && g.who(h) != nil && !g.elected(h, binding) {
+	if h.evidence != nil && g.w.plane == nil && g.who(h) != nil && !g.elected(h, binding) {
 		g.fail("lead on votes", "%v leads term %v, but has not received the votes of a quorum", h.id, e)
 	}
 }
@@ -213,7 +213,7 @@ type arrival struct {
 // lease.
 func (g *invariants) justifiedRead(h *host, q query, came arrival, r reply) {
 	upToDate := slices.Contains([]replication.Level{replication.Leader, reads.Linearizable}, q.Level)
-	if h.evidence == nil || !g.w.system.elects || !upToDate || r.Err != nil {
+	if h.evidence == nil || !g.w.elects || !upToDate || r.Err != nil {
 		return
 	}
 	if r.At.Index < came.committed {
@@ -232,7 +232,7 @@ func (g *invariants) justifiedChange(h *host, e *node.Entry) {
 	previous := g.changed[e.Epoch]
 	g.changed[e.Epoch] = e.Index
 	restarted := !h.process.Leads // if so, it has forgotten what it had committed
-	if h.evidence == nil || !g.w.system.elects || g.most == 0 || restarted {
+	if h.evidence == nil || !g.w.elects || g.most == 0 || restarted {
 		return
 	}
 	if needed := max(previous, g.begins[e.Epoch]); h.process.Committed < needed {

@@ -70,12 +70,12 @@ func (h *host) leftOver() string {
 	if h.unanswered > 0 {
 		return fmt.Sprintf("has never answered %d of the requests that it took", h.unanswered)
 	}
-	if r := h.process.replication; r != nil && r.Leads && r.Refuse != nil {
+	if r := h.process.Replication; r != nil && r.Leads && r.Refuse != nil {
 		return fmt.Sprintf("leads, but still refuses all writes: %v", r.Refuse)
 	}
 	complete := h.w.countHosts(func(other *host) bool { return other.process == nil }) == 0
-	if alarm := h.process.fragility; alarm != nil && complete && alarm() != "" {
-		return "still warns, although all nodes are up: " + alarm()
+	if f := h.process.Failover; f != nil && complete && f.Members.Fragility() != "" {
+		return "still warns, although all nodes are up: " + f.Members.Fragility()
 	}
 
 	for _, module := range h.process.Modules {

@@ -46,7 +46,7 @@ func (w *world) forceNew() {
 			survivor = h
 		}
 	}
-	if !w.system.elects || survivor == nil || last(survivor).Index == 0 || !w.lacksQuorum() {
+	if !w.elects || survivor == nil || last(survivor).Index == 0 || !w.lacksQuorum() {
 		return
 	}
 	if survivor.busy && survivor.paused == 0 { // it is stopped between two turns

@@ -29,7 +29,7 @@ const excused = "excused"
 func (w *world) command(h *host, f *Fault) {
 	switch f.Kind {
 	case fenceNode:
-		if h.process != nil && !w.system.elects {
+		if h.process != nil && !w.elects {
 			w.count(string(fenceNode), 1)
 			w.does(h, "fences %v", h.id)
 			h.hand(h.fence)
@@ -50,11 +50,11 @@ func (w *world) excuse(why string) {
 	w.count(excused, 1)
 	w.tell("writes may be lost from here on: %s", why)
 	w.event(history.Event{Kind: history.Note, Code: excused, Text: w.story[len(w.story)-1].text})
-	w.careless = !w.system.elects // a forced cluster must keep every rule from its start
+	w.careless = !w.elects // a forced cluster must keep every rule from its start
 }
 
 // fence does what POST /fence does. It must be called in a turn.
-func (h *host) fence() { h.process.replication.ObserveEpoch(h.process.Epoch.Next(h.id)) }
+func (h *host) fence() { h.process.Replication.ObserveEpoch(h.process.Epoch.Next(h.id)) }
 
 // shell says how an operator types "promote longest".
 type shell struct {
@@ -72,7 +72,7 @@ func (w *world) await(s shell, h *host, do func()) (report promotion.Node, err e
 		asked, arrived = h.process, true
 		h.hand(func() {
 			do()
-			report = selfreport.Of(h.process.replication)
+			report = selfreport.Of(h.process.Replication)
 			h.process.Out.Replies = append(h.process.Out.Replies, func() { answered = true })
 		})
 	})
@@ -90,7 +90,7 @@ func (w *world) await(s shell, h *host, do func()) (report promotion.Node, err e
 
 // promoteLongest types "promote longest" at one of two shells.
 func (w *world) promoteLongest(s shell) {
-	if w.shells == 2 || w.system.elects {
+	if w.shells == 2 || w.elects {
 		return
 	}
 	w.shells++
@@ -133,7 +133,7 @@ func (w *world) promoteLongest(s shell) {
 	w.does(h, "promotes %v, whose log is the most up to date", h.id)
 	_, _ = w.await(s, h, func() { // if it fails, the operator will notice
 		if h.process.Epoch == node.Epoch(choice.Term) { // the condition of POST /promote?epoch=
-			_ = h.process.promote()
+			_ = h.process.Promote()
 		}
 	})
 }
@@ -159,13 +159,13 @@ func endOf(n promotion.Node) node.Position {
 // the last log, without which there would be no store left to judge.
 func (w *world) wipe(h *host, f *Fault) {
 	hasLog := func(other *host) bool {
-		mayLead := w.system.elects || !other.learns()
+		mayLead := w.elects || !other.learns()
 		return other != h && mayLead && !other.gone && w.invariants.of(other).safe.Index > 0
 	}
 	if h.absent || !slices.ContainsFunc(w.hosts, hasLog) {
 		return
 	}
-	if !w.system.elects && !h.learns() && !w.spare(h) {
+	if !w.elects && !h.learns() && !w.spare(h) {
 		w.excuse("the others cannot do without the disk of " + h.name)
 	}
 	w.count(string(wipe), 1)

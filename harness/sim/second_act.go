@@ -91,7 +91,7 @@ func (a *act) begin(deadline time.Duration) {
 		return
 	}
 
-	if !w.system.elects {
+	if !w.elects {
 		w.appoint(voters[spare])
 	}
 	a.demand(a.comeBack)
@@ -103,12 +103,12 @@ func (w *world) voters(l *host) (voters []*host, spare int) {
 		switch {
 		case h == l:
 			voters = slices.Insert(voters, 0, h)
-		case w.system.elects && w.invariants.isVoter(h, l), !w.system.elects && !h.learns():
+		case w.elects && w.invariants.isVoter(h, l), !w.elects && !h.learns():
 			voters = append(voters, h)
 		}
 	}
 
-	if !w.system.elects {
+	if !w.elects {
 		return voters, min(len(voters)-w.plan.Acks, (w.plan.Nodes-1)/2)
 	}
 	_, quorum := w.invariants.votes(l, 0)
@@ -119,7 +119,7 @@ func (w *world) voters(l *host) (voters []*host, spare int) {
 func (w *world) members(h *host) []*host {
 	who := w.invariants.who(h)
 	return slices.DeleteFunc(slices.Clone(w.hosts), func(other *host) bool {
-		return other.process == nil || other.gone || w.system.elects && !who.has(other.id)
+		return other.process == nil || other.gone || w.elects && !who.has(other.id)
 	})
 }
 

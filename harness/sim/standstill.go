@@ -55,7 +55,7 @@ func (h *host) describe() describe.Node {
 		return n
 	}
 	n.Role, n.Epoch = p.role(), p.Epoch.String()
-	r := p.replication
+	r := p.Replication
 	if r == nil {
 		return n
 	}
@@ -65,8 +65,8 @@ func (h *host) describe() describe.Node {
 	if r.Leader() != 0 {
 		n.Leader, n.Behind = h.w.name+r.Leader().String(), r.Shown(nil).Behind
 	}
-	if e := p.election; e != nil && e.Standing() != 0 {
-		n.Role, n.Epoch = "candidate", e.Standing().String()
+	if f := p.Failover; f != nil && f.Election != nil && f.Election.Standing() != 0 {
+		n.Role, n.Epoch = "candidate", f.Election.Standing().String()
 	}
 	if p.Leads && r.Refuse != nil {
 		n.Alarm = fmt.Sprint("it refuses all writes: ", r.Refuse)
