@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"time"
-
-	"zeyrho/steps/08-transactions/twophase"
 )
 
 // checkJoinersCatchUp checks, while clients are still writing, that each node that joined has reached the
@@ -45,14 +43,13 @@ func (w *world) blocked(since map[string]time.Duration) {
 		since = nil // a primary without a leader knows nothing
 	}
 	for _, g := range w.groups {
-		l := g.leader()
-		if len(w.groups) == 1 || l == nil || l.process.Machine == nil {
-			continue
+		if len(w.groups) == 1 {
+			break
 		}
-		for _, p := range twophase.Of(l.process.Machine.Map).Open {
+		for _, p := range g.prepared() {
 			open[p.ID] = cmp.Or(since[p.ID], w.now)
 			if w.now > open[p.ID]+2*sec {
-				w.addFinding("blocked", false, "%s%v has held keys for %s for two seconds, although nothing was broken", g.name, l.id, p.ID)
+				w.addFinding("blocked", false, "%s%v has held keys for %s for two seconds, although nothing was broken", g.name, g.leader().id, p.ID)
 				return
 			}
 		}

@@ -48,8 +48,8 @@ func (w *world) costs() {
 // resent compares the bytes sent to each node with the size of its log. After a lost message, the
 // entries in flight may be sent again once, but not once for every message that followed it.
 func (w *world) resent() {
-	for _, h := range w.hosts {
-		if p := h.process; p != nil && int64(h.shipped) > 3*p.Bytes {
+	for _, h := range w.running() {
+		if p := h.process; int64(h.shipped) > 3*p.Bytes {
 			w.addFinding("resent", false, "%v was sent %d bytes of entries, for a log of %d", h.id, h.shipped, p.Bytes)
 			return
 		}

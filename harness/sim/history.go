@@ -28,13 +28,6 @@ func (w *world) sent(m node.Message) int {
 	return w.event(history.Event{Kind: history.Message, Node: m.From.String(), To: m.To.String(), Text: script.Message(m.Body)})
 }
 
-// arrived records that a message has arrived.
-func (w *world) arrived(event int) {
-	if event >= 0 {
-		w.events[event].Until = int64(w.now)
-	}
-}
-
 // place adds a node's position to a detailed history, if the position has changed.
 func (w *world) place(h *host) {
 	if !w.detailed {

@@ -73,7 +73,7 @@ func (h *host) leftOver() string {
 	if r := h.process.Replication; r != nil && r.Leads && r.Refuse != nil {
 		return fmt.Sprintf("leads, but still refuses all writes: %v", r.Refuse)
 	}
-	complete := h.w.countHosts(func(other *host) bool { return other.process == nil }) == 0
+	complete := len(h.w.running()) == len(h.w.hosts)
 	if f := h.process.Failover; f != nil && complete && f.Members.Fragility() != "" {
 		return "still warns, although all nodes are up: " + f.Members.Fragility()
 	}

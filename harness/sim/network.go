@@ -123,7 +123,9 @@ func (w *world) deliver(m node.Message, event int) {
 	w.trace.add(uint64(w.now))
 	w.trace.add(uint64(m.From)<<32 | uint64(m.To))
 	w.trace.add(uint64(sizeOf(m)))
-	w.arrived(event)
+	if w.detailed {
+		w.events[event].Until = int64(w.now)
+	}
 	w.observeReceive(m)
 }
 

@@ -16,10 +16,7 @@ func (w *world) lacksQuorum() bool {
 	g := w.invariants
 	var running uint64
 	lists := []members{g.committedMembers()}
-	for _, h := range w.hosts {
-		if h.process == nil {
-			continue
-		}
+	for _, h := range w.running() {
 		if h.process.LostIn() == 0 {
 			running |= 1 << h.bit
 		}
@@ -40,12 +37,7 @@ const forcedStart = time.Second
 // forceNew types "force-new-cluster" for the running node with the most up-to-date log, and wipes the
 // others, so that they can be added again. Like the shell, it does nothing while a quorum is running.
 func (w *world) forceNew() {
-	var survivor *host
-	for _, h := range w.hosts {
-		if h.process != nil && (survivor == nil || last(survivor).Before(last(h))) {
-			survivor = h
-		}
-	}
+	survivor := mostUpToDate(w.running())
 	if !w.elects || survivor == nil || last(survivor).Index == 0 || !w.lacksQuorum() {
 		return
 	}
@@ -89,7 +81,6 @@ func (g *invariants) beginAgain(n *recipe.Node) {
 	}
 
 	g.frozen = map[node.Position]frozen{base: {contentsOf(n.Machine), true}}
-	g.leading = base.Epoch
 	maps.DeleteFunc(g.begins, func(e node.Epoch, _ uint64) bool { return e > base.Epoch })
 	clear(g.reigns)
 	clear(g.changed)

@@ -223,8 +223,7 @@ func (w *world) attendAtShell() {
 	l := w.leader()
 	for _, h := range w.hosts {
 		if l != nil && h.learns() && !h.absent && !w.invariants.who(l).has(h.id) {
-			c := catchup.Change{Member: snapshot.Member{ID: h.id, Peer: h.address}}
-			l.hand(call(func() error { return l.process.change(c) }))
+			l.askFor(catchup.Change{Member: snapshot.Member{ID: h.id, Peer: h.address}})
 		}
 	}
 }
@@ -233,12 +232,8 @@ func (w *world) attendAtShell() {
 // They get no log, so nothing is promised to a client that asks them.
 func (w *world) endStrangers() {
 	for _, h := range w.hosts {
-		if h.absent || h.gone || w.invariants.committedMembers().has(h.id) {
-			continue
-		}
-		h.gone = true
-		if h.process != nil {
-			h.exit()
+		if !h.absent && !h.gone && !w.invariants.committedMembers().has(h.id) {
+			h.exitForGood()
 		}
 	}
 }

@@ -118,9 +118,7 @@ func (w *world) voters(l *host) (voters []*host, spare int) {
 // members returns the running nodes that belong to the cluster, according to the log of h.
 func (w *world) members(h *host) []*host {
 	who := w.invariants.who(h)
-	return slices.DeleteFunc(slices.Clone(w.hosts), func(other *host) bool {
-		return other.process == nil || other.gone || w.elects && !who.has(other.id)
-	})
+	return w.hostsWhere(func(other *host) bool { return other.process != nil && !other.gone && (!w.elects || who.has(other.id)) })
 }
 
 func (a *act) comeBack() {
