@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"math/rand/v2"
 	"time"
 
@@ -139,12 +140,11 @@ type request struct {
 	past   *pastRead
 }
 
-// answer is what comes back to a client. If it has no reply, the node was unreachable or died.
-type answer struct {
-	reply   reply
-	refused bool // the request had no effect
-	broken  bool // the request may or may not have taken effect
-}
+// The errors of a request to a node that was unreachable, or that died.
+var (
+	errRefused = errors.New("the connection was refused") // the request had no effect
+	errBroken  = errors.New("the connection broke")       // the request may or may not have taken effect
+)
 
 // ask sends a request to a node.
 func (w *world) ask(r *request) {
@@ -154,7 +154,7 @@ func (w *world) ask(r *request) {
 	}
 	w.after(w.net.delay(LateClients), func() {
 		if r.host.process == nil {
-			w.answer(r, answer{refused: true})
+			w.answer(r, reply{Err: errRefused})
 			return
 		}
 		r.host.admit(r)
@@ -162,8 +162,8 @@ func (w *world) ask(r *request) {
 }
 
 // answer sends an answer to the client.
-func (w *world) answer(r *request, a answer) {
-	if !a.refused && w.net.happens(LoseReply) {
+func (w *world) answer(r *request, a reply) {
+	if !errors.Is(a.Err, errRefused) && w.net.happens(LoseReply) {
 		w.count("replies lost", 1)
 		return
 	}

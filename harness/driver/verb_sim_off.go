@@ -1,5 +1,0 @@
-//go:build early
-
-package main
-
-var simVerbs map[string]verb
