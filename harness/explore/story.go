@@ -19,23 +19,19 @@ func (r *Run) Story() string {
 		widths[e.Task] = max(widths[e.Task], utf8.RuneCountInString(e.Text))
 	}
 	var b strings.Builder
-	line := func(fill string, between string, cell func(task int) string) {
+	line := func(fill, between string, cells []string) {
 		var row []string
-		for i, w := range widths {
-			text := cell(i)
-			row = append(row, text+strings.Repeat(fill, w-utf8.RuneCountInString(text)))
+		for i, text := range cells {
+			row = append(row, text+strings.Repeat(fill, widths[i]-utf8.RuneCountInString(text)))
 		}
 		fmt.Fprintln(&b, strings.TrimRight(strings.Join(row, between), " "))
 	}
-	line(" ", " | ", func(i int) string { return r.Tasks[i] })
-	line("-", "-+-", func(int) string { return "" })
+	line(" ", " | ", r.Tasks)
+	line("-", "-+-", make([]string, len(r.Tasks)))
 	for _, e := range r.Trace {
-		line(" ", " | ", func(i int) string {
-			if i == e.Task {
-				return e.Text
-			}
-			return ""
-		})
+		cells := make([]string, len(r.Tasks))
+		cells[e.Task] = e.Text
+		line(" ", " | ", cells)
 	}
 	if r.Err != nil {
 		fmt.Fprintf(&b, "%s%v\n", describe.Conclusion, r.Err)
