@@ -166,11 +166,7 @@ func (d *moveDrill) keysWhere(meets func(key string) bool) []string {
 // compare reads keys. A version of 0 in truth stands for any.
 func (d *moveDrill) compare(keys ...string) error {
 	for _, key := range keys {
-		var got kv.Item
-		expectAvailable(d.world, key, func() (err error) {
-			got, err = d.client.Get(d.ctx, key)
-			return err
-		})
+		got := getAvailable(d.ctx, d.world, d.client, key)
 		want := d.truth[key]
 		if string(got.Value) != string(want.Value) || want.Version != 0 && got.Version != want.Version {
 			return fmt.Errorf("%q is %q at version %d, but must be %q at version %d", key, got.Value, got.Version, want.Value, want.Version)

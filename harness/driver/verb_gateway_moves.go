@@ -110,7 +110,7 @@ func moveBorders(w *bubble.Deployment, c config, keys []string, newUser func(*tx
 	defer cancel()
 	last := dial(client.Config{})
 	for _, key := range keys {
-		expectAvailable(w, key, func() error { _, err := last.Get(ctx, key); return err })
+		getAvailable(ctx, w, last, key)
 	}
 	look(last, ctx)
 	settleBorders(ctx, w, keys)
@@ -123,12 +123,13 @@ func openMovable(w *bubble.Deployment, keys []string, nodes int) {
 	w.Open(s)
 }
 
-// expectAvailable records whether read succeeds within longestWait.
-func expectAvailable(w *bubble.Deployment, key string, read func() error) {
+// getAvailable reads a key, and records whether that succeeds within longestWait.
+func getAvailable(ctx context.Context, w *bubble.Deployment, s kv.Store, key string) kv.Item {
 	began := time.Now()
-	err := read()
+	it, err := s.Get(ctx, key)
 	took := time.Since(began)
 	w.Expect("available", err == nil && took <= longestWait, "nothing was broken, and reading %q took %v (error: %v)", key, took.Round(time.Millisecond), err)
+	return it
 }
 
 // settleBorders finishes a move that nobody has needed, and ends every prepared transaction.

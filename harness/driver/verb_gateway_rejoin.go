@@ -47,7 +47,7 @@ func (d *moveDrill) forgetMove() {
 		maps.DeleteFunc(d.truth, func(key string, _ kv.Item) bool { return d.move.Span.Holds(key) }) // lost with the disk
 	}
 	d.dispute(g, moved)
-	must(d.rejoin(g, strays, old))
+	d.rejoin(g, strays, old)
 }
 
 // sendAgain sends every step of the latest move. Whether it is refused or not, it must do no harm.
@@ -93,51 +93,34 @@ func (d *moveDrill) expectRefused(g rebalance.Group, disputed []string) error {
 }
 
 // rejoin tells g to rejoin. It must set aside exactly the keys in strays, as they are in old.
-func (d *moveDrill) rejoin(g rebalance.Group, strays []string, old map[string]kv.Item) error {
+func (d *moveDrill) rejoin(g rebalance.Group, strays []string, old map[string]kv.Item) {
 	d.tell("rejoin %s", g.Name)
-	if _, err := d.groupClients[g.Name].Post(d.ctx, "/rejoin", map[string]string{"group": g.Name}); err != nil {
-		return err
-	}
-	if err := d.hearOthers(); err != nil {
-		return err
-	}
+	_, err := d.groupClients[g.Name].Post(d.ctx, "/rejoin", map[string]string{"group": g.Name})
+	must(err)
+	must(d.hearOthers())
 
-	aside, err := d.listAside(g)
-	if err != nil {
-		return err
-	}
 	var got, want []string
-	for _, it := range aside {
+	for _, it := range d.listAside(g) {
 		got = append(got, fmt.Sprintf("%s=%s at version %d", it.Key, it.Value, it.Version))
 	}
 	for _, key := range strays {
 		want = append(want, fmt.Sprintf("%s=%s at version %d", key, old[key].Value, old[key].Version))
 	}
-	if !slices.Equal(got, want) {
-		return fmt.Errorf("%s has set aside %q, but the keys that it had no right to were %q", g.Name, got, want)
-	}
-	return nil
+	need(slices.Equal(got, want), "%s has set aside %q, but the keys that it had no right to were %q", g.Name, got, want)
 }
 
 // listAside returns the keys that g has set aside. It must have no warning.
-func (d *moveDrill) listAside(g rebalance.Group) (all []rebalance.Item, err error) {
-	for len(all) <= len(d.keys) {
+func (d *moveDrill) listAside(g rebalance.Group) (all []rebalance.Item) {
+	for more := true; more && len(all) <= len(d.keys); {
 		got, _ := byHand{request: fmt.Sprint("GET /layout/aside?skip=", len(all))}.send(d.world, g.At)
 		text, ok := strings.CutPrefix(got, "200 ")
 		var page rebalance.Report
-		switch {
-		case !ok || json.Unmarshal([]byte(text), &page) != nil:
-			return nil, fmt.Errorf("GET /layout/aside at %s got %.200q", g.Name, got)
-		case page.Warning() != "":
-			return nil, fmt.Errorf("it still warns: %s", page.Warning())
-		case len(page.Items) > rebalance.MaxKeys:
-			return nil, fmt.Errorf("GET /layout/aside lists %d keys at once, but MaxKeys is %d", len(page.Items), rebalance.MaxKeys)
-		case len(page.Items) == 0:
-			return all, nil
-		}
-		all = append(all, page.Items...)
+		need(ok && json.Unmarshal([]byte(text), &page) == nil, "GET /layout/aside at %s got %.200q", g.Name, got)
+		need(page.Warning() == "", "it still warns: %s", page.Warning())
+		need(len(page.Items) <= rebalance.MaxKeys, "GET /layout/aside lists %d keys at once, but MaxKeys is %d", len(page.Items), rebalance.MaxKeys)
+		all, more = append(all, page.Items...), len(page.Items) > 0
 	}
-	return all, nil
+	return all
 }
 
 // mixStores founds another store, and starts its second group on a disk of the first store.
@@ -158,7 +141,7 @@ func (d *moveDrill) mixStores() {
 	due := rebalance.Span{From: b.From}.Holds
 	disputed := d.keysWhere(func(key string) bool { return had(key) != due(key) })
 	strays := d.keysWhere(func(key string) bool { return had(key) && !due(key) })
-	must(errors.Join(d.hearOthers(), d.expectRefused(b, disputed), d.rejoin(b, strays, old)))
+	must(errors.Join(d.hearOthers(), d.expectRefused(b, disputed), firstViolation(func() { d.rejoin(b, strays, old) })))
 
 	for _, key := range d.keysWhere(due) {
 		d.truth[key] = old[key]

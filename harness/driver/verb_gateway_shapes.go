@@ -48,70 +48,52 @@ func deleteAll(ctx context.Context, store kv.Store, keys []string) error {
 	return nil
 }
 
-// tryShapes deletes keys and then uses them at random. It returns the first wrong answer.
-func tryShapes(w *bubble.Deployment, c config, store transactional, keys []string) error {
+// tryShapes deletes keys and then uses them at random, until an answer is wrong.
+func tryShapes(w *bubble.Deployment, c config, store transactional, keys []string) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	s := &shapes{ctx: ctx, store: store, rng: w.Rand, keys: keys, truth: map[string]string{}}
-	if err := deleteAll(ctx, store, keys); err != nil {
-		return err
-	}
+	must(deleteAll(ctx, store, keys))
 	if c.triesFixedCases() {
-		if err := errors.Join(s.tryLimits(), s.tryPhantom(), s.tryRefusal()); err != nil {
-			return err
-		}
+		must(errors.Join(firstViolation(s.tryLimits), firstViolation(s.tryPhantom), firstViolation(s.tryRefusal)))
 	}
 	for range 12 {
 		s.story = []string{"the store holds " + listValues(s.truth)}
 		err := firstViolation(s.transact)
-		if err == nil {
-			err = errors.Join(s.scan(store, s.truth, kv.Range{}), s.scan(store, s.truth, s.someRange()))
-		}
-		if err != nil {
-			return fmt.Errorf("%s: %w", strings.Join(s.story, "; "), err)
-		}
+		need(err == nil, "%s: %w", strings.Join(s.story, "; "), err)
 	}
-	return nil
 }
 
 // tryLimits commits transactions that are too large, by their keys and by their bytes.
-func (s *shapes) tryLimits() error {
+func (s *shapes) tryLimits() {
 	for keys, value := range map[int][]byte{mvcc.MaxKeys + 1: nil, 1: make([]byte, kv.MaxValue)} {
 		tx := txn.Begin(s.store, txn.Serializable)
 		for i := range keys {
-			if _, err := tx.Do(s.ctx, kv.Put(fmt.Sprint("~", i), value)); err != nil {
-				return err
-			}
+			_, err := tx.Do(s.ctx, kv.Put(fmt.Sprint("~", i), value))
+			must(err)
 		}
-		if _, err := tx.Commit(s.ctx); !errors.Is(err, mvcc.ErrTooLarge) {
-			return fmt.Errorf("a transaction with %d keys of %d bytes is too large, but its commit %s", keys, len(value), afterCommit(err))
-		}
+		_, err := tx.Commit(s.ctx)
+		need(errors.Is(err, mvcc.ErrTooLarge), "a transaction with %d keys of %d bytes is too large, but its commit %s", keys, len(value), afterCommit(err))
 	}
-	return nil
 }
 
 // tryPhantom lets a key appear after the last key of a scan that has reached its end. It leaves the
 // store empty again.
-func (s *shapes) tryPhantom() error {
+func (s *shapes) tryPhantom() {
 	const seen, phantom = "~", "~~"
-	if err := s.put(s.store, s.truth, seen); err != nil {
-		return err
-	}
+	must(s.put(s.store, s.truth, seen))
 	tx, view := txn.Begin(s.store, txn.Serializable), maps.Clone(s.truth)
-	if err := errors.Join(s.scan(tx, view, kv.Range{Prefix: seen}), s.put(tx, view, seen), s.put(s.store, s.truth, phantom)); err != nil {
-		return err
-	}
+	must(errors.Join(s.scan(tx, view, kv.Range{Prefix: seen}), s.put(tx, view, seen), s.put(s.store, s.truth, phantom)))
 
 	_, err := tx.Commit(s.ctx)
-	if _, conflict := errors.AsType[*mvcc.Conflict](err); !conflict {
-		return fmt.Errorf("%q has appeared at the end of a range that a transaction scanned, but its commit %s", phantom, afterCommit(err))
-	}
-	return errors.Join(s.remove(s.store, s.truth, seen), s.remove(s.store, s.truth, phantom))
+	_, conflict := errors.AsType[*mvcc.Conflict](err)
+	need(conflict, "%q has appeared at the end of a range that a transaction scanned, but its commit %s", phantom, afterCommit(err))
+	must(errors.Join(s.remove(s.store, s.truth, seen), s.remove(s.store, s.truth, phantom)))
 }
 
 // tryRefusal lets a transaction give up after it has read two keys, which another changes in between.
 // Its reason must rest on one state of the store. It leaves the store empty again.
-func (s *shapes) tryRefusal() error {
+func (s *shapes) tryRefusal() {
 	first, last := s.keys[0], s.keys[len(s.keys)-1]
 	both := mvcc.Txn{Put: map[string]mvcc.Value{first: {}, last: {}}}
 	change := sync.OnceValues(func() (kv.Version, error) { return s.store.Moment().Commit(s.ctx, both) })
@@ -126,17 +108,16 @@ func (s *shapes) tryRefusal() error {
 		}
 		return cmp.Or(earlyErr, changeErr, lateErr, whole)
 	})
-	if !errors.Is(err, whole) {
-		return fmt.Errorf("a transaction reads %q and %q while another puts both, and gives up; its reason must rest on one state of the store, but is: %v", first, last, err)
-	}
-	return deleteAll(s.ctx, s.store, []string{first, last})
+	need(errors.Is(err, whole), "a transaction reads %q and %q while another puts both, and gives up; its reason must rest on one state of the store, but is: %v", first, last, err)
+	must(deleteAll(s.ctx, s.store, []string{first, last}))
 }
 
 func (s *shapes) tell(format string, args ...any) {
 	s.story = append(s.story, fmt.Sprintf(format, args...))
 }
 
-// transact runs one transaction. Sometimes another client changes a key before it commits.
+// transact runs one transaction and checks what it leaves. Sometimes another client changes a key
+// before it commits.
 func (s *shapes) transact() {
 	level := pick(s.rng, txn.Serializable, txn.Snapshot)
 	s.tell("begin %s", map[txn.Level]string{txn.Serializable: "serializable", txn.Snapshot: "snapshot"}[level])
@@ -166,6 +147,7 @@ func (s *shapes) transact() {
 		s.truth = view
 	}
 	s.checkEnded(tx)
+	must(errors.Join(s.scan(s.store, s.truth, kv.Range{}), s.scan(s.store, s.truth, s.someRange())))
 }
 
 // checkEnded checks that every operation of tx says that it has ended.

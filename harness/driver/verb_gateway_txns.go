@@ -67,7 +67,8 @@ func useGroups(w *bubble.Deployment, c config, keys []string, work, look func(*t
 	defer cancel()
 	look(last, ctx)
 	w.Lift("mvcc.maxWritten") // from here on, a read snapshot must outlast the few writes of others
-	if !expectNil(w, "model", tryShapes(w, c, last, keys), "transactions of every shape did what they do to a map") {
+	err := firstViolation(func() { tryShapes(w, c, last, keys) })
+	if !expectNil(w, "model", err, "transactions of every shape did what they do to a map") {
 		return
 	}
 	drills := 4

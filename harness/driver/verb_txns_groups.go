@@ -14,17 +14,12 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// groups presents several groups as one store. Its user may die in the middle of any transaction.
+// groups presents several groups as one store. Its user may die in the middle of any transaction: it
+// never hears the answer to its last request and sends nothing after it.
 type groups struct {
 	*partition.Client
-	countdown *countdown
-}
-
-// countdown is a client's lifespan, counted in requests for parts of transactions. The client never
-// hears the answer to its last request and sends nothing after it.
-type countdown struct {
-	left int
-	draw func() int
+	left     int        // how many requests for parts of transactions the user has left
+	lifespan func() int // draws that number
 }
 
 // dialGroups returns a client of the groups in a map of shards.
@@ -33,25 +28,25 @@ func dialGroups(file string, patience time.Duration, rng *rand.Rand, mortal bool
 	if err != nil {
 		return nil, err
 	}
-	remaining := &countdown{draw: func() int { return -1 }} // it never gets to 0
+	user := &groups{lifespan: func() int { return -1 }} // it never gets to 0
 	if mortal {
-		remaining.draw = func() int { return 1 + rng.IntN(16) }
+		user.lifespan = func() int { return 1 + rng.IntN(16) }
 	}
-	c, err := partition.NewClient(all, func(g partition.Group) (partition.Remote, error) {
+	user.Client, err = partition.NewClient(all, func(g partition.Group) (partition.Remote, error) {
 		s, err := dialTxn(g.At, client.Config{TryTimeout: patience / 2, Timeout: patience})
-		return crashingClient{s, remaining}, err
+		return crashingClient{s, user}, err
 	})
-	return groups{c, remaining}, err
+	return user, err
 }
 
 // Moment implements txn.Store. Here a transaction begins, and with it a new countdown.
-func (g groups) Moment() txn.Moment {
-	g.countdown.left = g.countdown.draw()
+func (g *groups) Moment() txn.Moment {
+	g.left = g.lifespan()
 	return g.Client.Moment()
 }
 
 // Scan implements kv.Store. It shows all groups as they were at one time.
-func (g groups) Scan(ctx context.Context, r kv.Range) (p kv.Page, err error) {
+func (g *groups) Scan(ctx context.Context, r kv.Range) (p kv.Page, err error) {
 	_, err = txn.Run(ctx, g, txn.Serializable, func(tx kv.Store) error {
 		p, err = tx.Scan(ctx, r)
 		return err
@@ -62,16 +57,16 @@ func (g groups) Scan(ctx context.Context, r kv.Range) (p kv.Page, err error) {
 // crashingClient is how a client reaches a group while it lives.
 type crashingClient struct {
 	wire.Client
-	countdown *countdown
+	user *groups
 }
 
 // Post implements coordinator.Poster.
 func (c crashingClient) Post(ctx context.Context, path string, what any) (v kv.Version, err error) {
-	if c.countdown.left != 0 {
+	if c.user.left != 0 {
 		v, err = c.Client.Post(ctx, path, what)
-		c.countdown.left--
+		c.user.left--
 	}
-	if c.countdown.left == 0 {
+	if c.user.left == 0 {
 		return 0, kv.ErrUnknown
 	}
 	return v, err
