@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"zeyrho/harness/internal/stories/prompt"
 	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/text/describe"
 )
@@ -18,7 +17,7 @@ import (
 func (s *session) choose(ctx context.Context, name string) (ok bool, err error) {
 	all, err := s.list(ctx, name)
 	if err != nil {
-		return false, prompt.InWords(err)
+		return false, inWords(err)
 	}
 	if name == "" {
 		s.story, ok = s.askForStory(ctx, all)
@@ -29,11 +28,11 @@ func (s *session) choose(ctx context.Context, name string) (ok bool, err error) 
 		return ok, ctx.Err()
 	}
 
-	ctx, stop := prompt.Interruptible(ctx)
+	ctx, stop := interruptible(ctx)
 	defer stop()
 	alone, err := s.program.WithBoxes().Play(ctx, s.story.Test)
 	if err != nil {
-		return false, prompt.InWords(err)
+		return false, inWords(err)
 	}
 	s.story = alone[0]
 	if s.change.IsHunt && s.story.Failed() { // its rule and its function would give the answer away
@@ -45,7 +44,7 @@ func (s *session) choose(ctx context.Context, name string) (ok bool, err error) 
 // list returns all the step's stories. Unless name stands for one, it plays them for the menu. Those
 // after a crash or a hang are left unplayed, because each might hang too.
 func (s *session) list(ctx context.Context, name string) ([]storyrun.Run, error) {
-	ctx, stop := prompt.Interruptible(ctx)
+	ctx, stop := interruptible(ctx)
 	defer stop()
 	lister := s.program
 	lister.Env = []string{storyrun.ListVariable + "=1"}
@@ -92,14 +91,14 @@ func (s *session) askForStory(ctx context.Context, all []storyrun.Run) (storyrun
 
 	fmt.Fprintf(s.out, "%s\n\n", s.menu(all))
 	for {
-		name, ok := s.in.Ask(ctx, "Which one? [1] ")
-		if !ok || prompt.Leaves(name) {
+		name, ok := s.ask(ctx, "Which one? [1] ")
+		if !ok || leaves(name) {
 			return storyrun.Run{}, false
 		}
 		if t, ok := find(all, cmp.Or(name, "1")); ok {
 			return t, true
 		}
-		s.in.Report(fmt.Errorf("type a story's name, a number from 1 to %d, or quit", len(all)))
+		s.report(fmt.Errorf("type a story's name, a number from 1 to %d, or quit", len(all)))
 	}
 }
 

@@ -52,8 +52,8 @@ var usualMoves = []struct{ steps, form, meaning string }{
 	{"07", "elect NODE", "the same, and its election's messages arrive"},
 }
 
-// Help implements prompt.Game.
-func (s *session) Help(ctx context.Context, topic string) error {
+// explain is the verb help. topic is what follows that word, if anything.
+func (s *session) explain(ctx context.Context, topic string) error {
 	switch {
 	case ownVerbs[topic] != "":
 		s.say(ownVerbs[topic])

@@ -12,7 +12,6 @@ import (
 
 	"zeyrho/harness/internal/stories/boxes"
 	"zeyrho/harness/internal/stories/diagram"
-	"zeyrho/harness/internal/stories/prompt"
 	"zeyrho/harness/internal/stories/storyrun"
 )
 
@@ -78,7 +77,7 @@ func (s *session) runSandbox(ctx context.Context) error {
 	s.story = storyrun.Run{Test: "TestScripts", Script: "sandbox"}
 	events, err := s.replayWith(ctx, setUp)
 	if err != nil {
-		return prompt.InWords(err)
+		return inWords(err)
 	}
 	if failures := storyrun.Only(events, storyrun.Failure, storyrun.Impossible, storyrun.Misread); len(failures) > 0 {
 		return errors.New("your code does not start:\n" + storyrun.Text(failures))
@@ -90,7 +89,7 @@ func (s *session) runSandbox(ctx context.Context) error {
 		fmt.Fprintln(s.out, s.change)
 	}
 	s.draw()
-	s.in.Play(ctx, s)
+	s.play(ctx)
 	return ctx.Err()
 }
 

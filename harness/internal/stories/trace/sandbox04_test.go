@@ -44,7 +44,7 @@ func build(t *testing.T, edits ...string) sandbox04 {
 func (s sandbox04) play(t *testing.T, moves ...string) (string, int) {
 	t.Helper()
 	out := typeInto(t, &s.session, moves...)
-	return out, s.in.Status()
+	return out, s.status()
 }
 
 // last returns what the sandbox says to the last of moves.

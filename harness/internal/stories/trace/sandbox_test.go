@@ -162,8 +162,8 @@ func TestASandboxRefusesAMoveTooMany(t *testing.T) {
 	s := newSandbox(t, "05")
 	typeInto(t, &s)
 	s.own = maxMoves
-	assert.ErrorContains(t, s.Move(t.Context(), "heal"), "at most 200 moves")
-	assert.NoError(t, s.Move(t.Context(), "status"), "it only looks")
+	assert.ErrorContains(t, s.move(t.Context(), "heal"), "at most 200 moves")
+	assert.NoError(t, s.move(t.Context(), "status"), "it only looks")
 }
 
 func TestARunWithHarmIsSavedAsATestThatFailsThere(t *testing.T) {

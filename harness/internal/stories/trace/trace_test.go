@@ -60,7 +60,7 @@ func TestATrace(t *testing.T) {
 		assert.Regexp(t, `(?s)n1 .*\(t1 Alice\).*✓ Alice must hear ok.*n3 .*\[t1 Alice\]`, out)
 		assert.Equal(t, 4, strings.Count(out, "\n    n1  term 1  ["), out)
 		assert.NotContains(t, out, ".go:")
-		assert.Zero(t, s.in.Status())
+		assert.Zero(t, s.status())
 	})
 
 	t.Run("keeps the rule of a failing story to itself in a hunt", func(t *testing.T) {
@@ -78,11 +78,11 @@ func TestATrace(t *testing.T) {
 		enters := append([]string{"booking"}, make([]string, 12)...)
 		s := begin(t)
 		assert.NotContains(t, typeInto(t, s, enters...), "error")
-		assert.Zero(t, s.in.Status())
+		assert.Zero(t, s.status())
 
 		s = begin(t)
 		typeInto(t, s, append(enters, "next")...)
-		assert.NotZero(t, s.in.Status())
+		assert.NotZero(t, s.status())
 	})
 
 	t.Run("shows the lines of a function with their values, at their true places", func(t *testing.T) {
@@ -105,7 +105,7 @@ func TestATrace(t *testing.T) {
 		out := typeInto(t, s, "no such story", "booking", "undo", "", "undo 2", "cut n9", "fly", "deliver n2 n3", "put k \xff", "kill leader", "undo", "save ../x", "save early")
 		assert.Equal(t, 9, strings.Count(out, "error: "), out)
 		assert.Contains(t, out, "✓ Alice must hear ok")
-		assert.NotZero(t, s.in.Status())
+		assert.NotZero(t, s.status())
 	})
 
 	t.Run("shows the function that a reader's own move has run", func(t *testing.T) {

@@ -1,4 +1,4 @@
-package prompt
+package main
 
 import (
 	"context"
@@ -11,9 +11,9 @@ import (
 	"zeyrho/steps/01-map/shell"
 )
 
-// UntilEnded returns a context that is cancelled by the signals that end a shell. A person's ctrl-C is
-// not among them; see Interruptible.
-func UntilEnded() (context.Context, context.CancelFunc) {
+// untilEnded returns a context that is cancelled by the signals that end a shell. A person's ctrl-C is
+// not among them; see interruptible.
+func untilEnded() (context.Context, context.CancelFunc) {
 	signal.Ignore(syscall.SIGPIPE) // otherwise "| head" would end the program before it has tidied up
 	if !shell.Interactive() {
 		return cmdline.UntilInterrupted()
@@ -22,13 +22,13 @@ func UntilEnded() (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGHUP)
 }
 
-// Interruptible returns a context that ctrl-C cancels.
-func Interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
+// interruptible returns a context that ctrl-C cancels.
+func interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(ctx, os.Interrupt)
 }
 
-// InWords rewords the error of something that ctrl-C has ended.
-func InWords(err error) error {
+// inWords rewords the error of something that ctrl-C has ended.
+func inWords(err error) error {
 	if errors.Is(err, context.Canceled) {
 		return errors.New("interrupted")
 	}
