@@ -32,7 +32,9 @@ func loseReplies(r *rig.Run) {
 // dropAllReplies loses every reply to one worker's writes until the worker gives up on a write.
 func dropAllReplies(r *rig.Run) {
 	p, now := r.TheServer().Proxy(r.SomeWorker().N), r.Rec.Now()
-	isUnderWay := func(op history.Op) bool { return op.Call < now && op.Outcome == history.Unknown && op.Return <= op.Call }
+	isUnderWay := func(op history.Op) bool {
+		return op.Call < now && op.Outcome == history.Unknown && op.Return <= op.Call
+	}
 	r.Await("the retries so far end", func() bool { return !slices.ContainsFunc(r.Rec.History().Ops, isUnderWay) })
 	unknown := slices.DeleteFunc(r.Rec.History().Ops, func(op history.Op) bool { return !endedUnknown(op) })
 	before := r.Rec.Counts().Unknown
