@@ -34,9 +34,12 @@ func whileEntriesWait(script func(*conversation)) []variant {
 	return []variant{{" (while entries wait to be applied)", advice, 0, script}}
 }
 
-func atTheSameMoment(script func(*conversation)) []variant {
+func atTheSameMoment(scripts ...func(*conversation)) (variants []variant) {
 	const advice = "Your node keeps this rule if messages come one at a time. Nothing may come between a handler's check and its write: hold the lock throughout, and put no await between them."
-	return []variant{{" (with two messages at once)", advice, 0, script}}
+	for _, script := range scripts {
+		variants = append(variants, variant{" (with two messages at once)", advice, 0, script})
+	}
+	return variants
 }
 
 // as returns the rule that v asks.
@@ -187,19 +190,22 @@ func askOverlappingCopiesCountOnce(c *conversation) {
 	}
 }
 
-// askEntriesOvertakeSnapshot sends a snapshot that the node needs, and meanwhile the entries that make it needless.
-func askEntriesOvertakeSnapshot(c *conversation) {
-	snapshot := c.startBehindSnapshot()
-	prev := c.sendEntries(logStart, c.entry(-1))
-	beyond := c.entry(1)
-	installed := c.beginAsLeader(snapshot)
-	for range 2 { // a head start, in which the node finds that it needs the snapshot
-		c.hasEntry(prev)
+// askAppendDuringSnapshot returns a script that sends a snapshot which the node needs, and meanwhile the entries that make
+// it needless. They must arrive just after the node has checked its log, so the snapshot gets a head start, in round trips.
+func askAppendDuringSnapshot(headStart int) func(*conversation) {
+	return func(c *conversation) {
+		snapshot := c.startBehindSnapshot()
+		prev, beyond := c.sendEntries(logStart, c.entry(-1)), c.entry(1)
+		m := c.appendRequest(prev, beyond)
+		installed := c.beginAsLeader(snapshot)
+		for range headStart {
+			c.hasEntry(prev)
+		}
+		r := c.replyToLeader(m)
+		installed()
+		acknowledged := r.Success && !r.MayStopShort(m, snapshot.Last.Index)
+		c.require(!acknowledged || c.hasEntry(beyond), "acknowledged entry %d while a snapshot up to entry %d was arriving, and no longer has it", beyond.Index, snapshot.Last.Index)
 	}
-	c.sendAsLeader(c.appendRequest(prev, snapshot.Last))
-	acknowledged := c.sendAsLeader(c.appendRequest(snapshot.Last, beyond))
-	installed()
-	c.require(!acknowledged || c.hasEntry(beyond), "acknowledged entry %d while a snapshot up to entry %d was arriving, and no longer has it", beyond.Index, snapshot.Last.Index)
 }
 
 func askOneVoteForTwoAtOnce(c *conversation) {
