@@ -190,7 +190,7 @@ func hintForDurability(f check.Finding, h history.History) string {
 	return usual
 }
 
-// readOtherVersion reports whether a read gave a value another version than the only put of that value had got.
+// readOtherVersion reports whether a read gave a value another version than its only put had got before a restart.
 func readOtherVersion(h history.History) bool {
 	puts := map[history.Item][]history.Op{}
 	for _, op := range h.Ops {
@@ -202,7 +202,8 @@ func readOtherVersion(h history.History) bool {
 	isDone := func(op history.Op) bool { return op.Outcome == history.OK && op.Status == history.Done }
 	return slices.ContainsFunc(h.Ops, func(read history.Op) bool {
 		put := puts[history.Item{Key: read.Key, Value: read.Value}]
-		return read.Kind == history.Get && isDone(read) && len(put) == 1 && isDone(put[0]) && put[0].Version != read.Version
+		differs := read.Kind == history.Get && isDone(read) && len(put) == 1 && isDone(put[0]) && put[0].Version != read.Version
+		return differs && spansRestart(check.Finding{Ops: []int{put[0].ID, read.ID}}, h)
 	})
 }
 

@@ -132,3 +132,19 @@ func TestATransactionsValueIsNotCalledMangled(t *testing.T) {
 	assert.False(t, readUnwrittenValue(history.Op{Kind: history.Get, Status: history.Done, Value: "old"}, h))
 	assert.True(t, readUnwrittenValue(history.Op{Kind: history.Get, Status: history.Done, Value: "ol?"}, h))
 }
+
+func TestAVersionIsSaidToChangeInARestartOnlyIfOneLayBetween(t *testing.T) {
+	hintWithRestartAt := func(at int64) string {
+		put := history.Op{ID: 1, Kind: history.Put, Key: "k", Value: "v", Version: 1, Call: 10, Return: 11, Outcome: history.OK, Status: history.Done}
+		read := put
+		read.ID, read.Kind, read.Version, read.Call, read.Return = 2, history.Get, 2, 20, 21
+		h := history.History{Ops: []history.Op{put, read}, Events: []history.Event{
+			{Kind: history.Sample, Text: cases.StartSample},
+			{Kind: history.Sample, Text: cases.StartSample, At: at},
+		}}
+		return hintForDurability(check.Finding{Checker: "durability", Ops: []int{2}}, h)
+	}
+	assert.Contains(t, hintWithRestartAt(15), "After the restart")
+	assert.NotContains(t, hintWithRestartAt(5), "After the restart")
+	assert.NotContains(t, hintWithRestartAt(25), "After the restart")
+}
