@@ -250,24 +250,48 @@ func (g *prober) sessionProbes() []probe {
 // runOverlappingRetries sends two copies of a numbered write at the same moment, and reports whether both got one answer.
 // Only chance decides whether they meet inside the store, so it tries several writes. They must leave the key seats behind.
 func (g *prober) runOverlappingRetries(r *rig.Run, checker string, write curl.Request, expectFirst, expectSame func(curl.Reply) string) bool {
-	const rounds = 10
-	const rule = "Two copies of this request were sent at the same moment. " +
-		"Nothing may come between checking Seq and saving the answer: hold the lock throughout, and put no await between them"
-	if !runProbe(r, checker, g, g.openSession()) {
+	const (
+		rounds = 10
+		sent   = "Two copies of this request were sent at the same moment"
+		advice = ". Nothing may come between checking Seq and saving the answer: hold the lock throughout, and put no await between them"
+	)
+	if !runProbe(r, checker, g, g.openSession()) || !runProbe(r, checker, g, probe{write, expectFirst}) {
 		return false
 	}
+	overlapped := false
 	for seq := 1; seq <= rounds; seq++ {
 		write.Header = fmt.Sprintf("Idempotency-Key: %s/%d", g.session, seq)
 		var answers [2]curl.Reply
-		testbed.AtOnce(len(answers), func(i int) { answers[i] = r.CurlLeader(write) })
-		r.ExitIfAborted()
+		overlapped = sendPair(r, func(i int) { answers[i] = r.CurlLeader(write) }) || overlapped
 		for i, expect := range []func(curl.Reply) string{expectFirst, expectSame} {
-			if !checkAnswer(r, checker, probe{write, because(rule, expect)}, answers[i]) {
+			if answers[i].Err == nil && !answers[i].IsDefinite() { // a right answer while the other copy is under way
+				answers[i] = r.CurlLeader(write)
+			}
+			reason := sent
+			if i == 1 && answers[i].OK() { // if this answer is wrong, the write was applied twice
+				reason += advice
+			}
+			if !checkAnswer(r, checker, probe{write, because(reason, expect)}, answers[i]) {
 				return false
 			}
 		}
 	}
+	if !overlapped {
+		recordMissedMoment(r, "two copies of a write are under way at once")
+	}
 	return runProbe(r, checker, g, probe{curl.Request{Method: "DELETE", Path: "/kv/seats"}, g.expectWritten})
+}
+
+// sendPair calls send with 0 and with 1, side by side, and reports whether the two calls have overlapped.
+func sendPair(r *rig.Run, send func(i int)) (overlapped bool) {
+	var began, ended [2]time.Time
+	testbed.AtOnce(2, func(i int) {
+		began[i] = time.Now()
+		send(i)
+		ended[i] = time.Now()
+	})
+	r.ExitIfAborted()
+	return began[0].Before(ended[1]) && began[1].Before(ended[0])
 }
 
 const sameRefusal = "A retry gets the first answer, even if its condition now holds"

@@ -9,7 +9,6 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
-	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
 	"zeyrho/harness/internal/rig/cause"
@@ -67,14 +66,10 @@ func inviteWriteSkew(r *rig.Run) {
 		if i%2 == 0 {
 			version = sendTxn(r, fmt.Sprintf(`{"put":{%q:"on call",%q:"on call"}}`, keys[0], keys[1]), 0)
 		}
-		var began, ended [2]time.Time
-		testbed.AtOnce(len(keys), func(n int) {
-			began[n] = time.Now()
+		goHome := func(n int) {
 			sendTxn(r, fmt.Sprintf(`{"if":{%q:%d},"put":{%q:"at home"}}`, keys[1-n], version, keys[n]), version)
-			ended[n] = time.Now()
-		})
-		r.ExitIfAborted()
-		overlapped = overlapped || began[0].Before(ended[1]) && began[1].Before(ended[0])
+		}
+		overlapped = sendPair(r, goHome) || overlapped
 	}
 	if !overlapped {
 		recordMissedMoment(r, "two transactions are under way at once")
