@@ -30,7 +30,7 @@ func (a *adapter) recordHang(who, where string) {
 	a.run.Rec.Event(history.Event{Kind: history.Crash, Node: who, Code: hangs, Text: where})
 }
 
-// ExamineSilence implements rig.Examiner.
+// ExamineSilence looks at every server that can run, unless the cell is meant to fail.
 func (a *adapter) ExamineSilence() {
 	if a.cell.Expect == Fails || !a.run.HadSetback() {
 		return

@@ -34,6 +34,9 @@ type Adapter interface {
 	// DescribeNodes says who leads and what each node waits for, or returns "" if the nodes do not tell.
 	DescribeNodes() string
 
+	// ExamineSilence finds out why the store does not answer. It is called if a run has waited in vain and can no
+	// longer pass. The programs are still running, and so may the test be.
+	ExamineSilence()
 	// UnexpectedExit describes how p ended if it should not have, and otherwise returns "".
 	UnexpectedExit(p *real.Process) string
 	// EventKind returns the kind of event under which to record the error that has ended the run.

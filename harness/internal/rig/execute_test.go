@@ -31,6 +31,7 @@ func (a setUpOnly) Open() {
 	}
 }
 
+func (setUpOnly) ExamineSilence()                {}
 func (setUpOnly) AfterRun()                      {}
 func (setUpOnly) EventKind(error) string         { return history.Trouble }
 func (setUpOnly) CleanUp([]check.Finding) string { return "" }

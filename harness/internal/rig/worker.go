@@ -160,7 +160,7 @@ func (r *Run) HadSetback() bool { return r.setbacks.Load() > 0 }
 // countSetback counts one setback; see maxSetbacks.
 func (r *Run) countSetback() {
 	if r.setbacks.Add(1) == maxSetbacks {
-		r.examineSilence()
+		r.adapter.ExamineSilence()
 		r.giveUp(fmt.Errorf("the run was cut short after %d operations that waited in vain, or clients that ended by themselves", maxSetbacks))
 	}
 }

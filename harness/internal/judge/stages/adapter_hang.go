@@ -80,7 +80,7 @@ func (s startedServer) hasQuorum(all []startedServer) bool {
 	return reached > nodes/2
 }
 
-// ExamineSilence implements rig.Examiner.
+// ExamineSilence probes the nodes once in a run, also with a request like the last that waited in vain.
 func (a *adapter) ExamineSilence() {
 	a.hangs.examined.Do(func() {
 		h := a.run.History()
