@@ -22,7 +22,7 @@ import (
 type setUpOnly struct {
 	Adapter
 	control *Control
-	groups  topology.Topology
+	groups  []topology.Group
 }
 
 func (a setUpOnly) Open() {
@@ -37,7 +37,7 @@ func (setUpOnly) EventKind(error) string         { return history.Trouble }
 func (setUpOnly) CleanUp([]check.Finding) string { return "" }
 
 // unstartedJob returns a job whose run has its clusters and their links, but no process.
-func unstartedJob(t *testing.T, groups topology.Topology, run func(*Run)) Job {
+func unstartedJob(t *testing.T, groups []topology.Group, run func(*Run)) Job {
 	return Job{
 		Dir: t.TempDir(), Timeout: time.Minute, Bare: true, Run: run,
 		Adapter: func(c *Control) Adapter { return setUpOnly{control: c, groups: groups} },
@@ -45,17 +45,17 @@ func unstartedJob(t *testing.T, groups topology.Topology, run func(*Run)) Job {
 	}
 }
 
-var twoGroups = topology.Topology{topology.NewGroup("a", 3), topology.NewGroup("b", 3)}
+var twoGroups = []topology.Group{topology.NewGroup("a", 3), topology.NewGroup("b", 3)}
 
 func TestARunHasAClusterForEachGroup(t *testing.T) {
 	for name, c := range map[string]struct {
-		groups topology.Topology
+		groups []topology.Group
 		nodes  []string
 		only   bool
 	}{
 		"a server":   {nil, nil, false},
-		"a cluster":  {topology.Topology{topology.NewGroup("", 3)}, []string{"n1", "n2", "n3"}, true},
-		"five nodes": {topology.Topology{topology.NewGroup("", 5)}, []string{"n1", "n2", "n3", "n4", "n5"}, true},
+		"a cluster":  {[]topology.Group{topology.NewGroup("", 3)}, []string{"n1", "n2", "n3"}, true},
+		"five nodes": {[]topology.Group{topology.NewGroup("", 5)}, []string{"n1", "n2", "n3", "n4", "n5"}, true},
 		"two groups": {twoGroups, []string{"a.n1", "a.n2", "a.n3", "b.n1", "b.n2", "b.n3"}, false},
 	} {
 		var nodes []string
@@ -87,7 +87,7 @@ func TestATestForOneGroupEndsARunWithTwo(t *testing.T) {
 
 func TestOnlyMembersAreFollowers(t *testing.T) {
 	var followers [2]int
-	Execute(t.Context(), unstartedJob(t, topology.Topology{{Nodes: 6, Members: []int{1, 2, 4, 5}}}, func(r *Run) {
+	Execute(t.Context(), unstartedJob(t, []topology.Group{{Nodes: 6, Members: []int{1, 2, 4, 5}}}, func(r *Run) {
 		r.Cluster().Leader = 5
 		followers[0], followers[1] = r.Cluster().Followers()
 	}))

@@ -6,7 +6,6 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/rig/cause"
 )
 
@@ -15,22 +14,12 @@ import (
 // The requests that do not come from a worker are kept apart until the history is read. They are not part of the
 // load: they must not bring its faults forward, and a node may refuse them in any phase.
 
-// recordRequests makes r record whatever is sent through Send.
-func (r *Run) recordRequests() {
-	r.asides = history.NewRecorderBy(history.Header{}, r.Rec.Now)
-	r.asides.Phase(cause.AsidePhase)
-	r.Requests = curl.NewLog(r.asides)
-}
-
 // BeginLastLook says that the answers to Send are now those of the phase check.Quiet.
 func (r *Run) BeginLastLook() { r.asides.Phase(check.Quiet) }
 
 // History returns what has happened so far.
 func (r *Run) History() history.History {
 	h := r.Rec.History()
-	if r.asides == nil {
-		return h
-	}
 	asides := r.asides.History().Ops
 	if len(asides) == 0 {
 		return h

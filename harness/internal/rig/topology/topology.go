@@ -7,9 +7,6 @@ import (
 	"strings"
 )
 
-// Topology lists the groups of a run. A run with a single server has none.
-type Topology []Group
-
 // Group is a set of nodes that replicate one log.
 type Group struct {
 	Name    string // empty if it is the only group
