@@ -3,7 +3,6 @@ package stages
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -15,7 +14,6 @@ import (
 	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
-	"zeyrho/harness/real"
 )
 
 // The tests in this file let the power fail between any two calls to the disk. Their conversations are
@@ -51,9 +49,7 @@ func withCrashPoints(t Test, stage int, ask func(*rig.Run, raftrules.Judge) (raf
 			recordPowerStaysOn(r, why)
 			return
 		}
-		nodes := newLoneNodes(r)
-		newNode := func() raftrules.Node { return &recordedNode{loneNode: nodes.add().(*loneNode)} }
-		result, err := ask(r, nodes.newJudge(stage, newNode))
+		result, err := ask(r, newRulesJudge(r, stage))
 		if hasHung(r) {
 			return
 		}
@@ -79,7 +75,7 @@ func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
 	if adapterOf(r).test.Topology == nil {
 		subject = "Your store"
 	}
-	node, _ := result.Node.(*recordedNode)
+	node, _ := result.Node.(*loneNode)
 	switch {
 	case result.RecordingErr != nil && syncprobe.ForgetsRemovedFiles(r.Dir):
 		recordPowerStaysOn(r, syncprobe.ErrSharedFolder)
@@ -139,32 +135,11 @@ func recordPowerFailures(r *rig.Run, all []raftrules.PowerFailure) error {
 	return nil
 }
 
-// recordedNode is a raftrules.RecordedNode.
-type recordedNode struct {
-	*loneNode
-	recording *power.Recording
-	recorded  *real.Process
-}
+func (n *loneNode) RecordStarts() { n.recordingFile = n.dir + ".recording" }
 
-func (n *recordedNode) RecordStarts() { n.recordingFile = n.dir + ".recording" }
-
-func (n *recordedNode) Start(id int, peers map[int]string) (clients, nodes string, err error) {
-	clients, nodes, err = n.loneNode.Start(id, peers)
-	if n.recordingFile != "" && err == nil {
-		n.recording, n.recorded = power.NewRecording(n.recordingFile), n.starts[len(n.starts)-1]
-	}
-	return clients, nodes, err
-}
-
-func (n *recordedNode) Recording() (*power.Recording, error) {
+func (n *loneNode) Recording() (*power.Recording, error) {
 	n.recorded.Power.Flush()
 	return n.recording, n.recording.Update()
 }
 
-func (n *recordedNode) SlowSyncs(by time.Duration) { n.recorded.Power.Slow(by) }
-
-// Kill also removes the file of the recording, which has been read.
-func (n *recordedNode) Kill() {
-	n.loneNode.Kill()
-	os.Remove(n.recordingFile)
-}
+func (n *loneNode) SlowSyncs(by time.Duration) { n.recorded.Power.Slow(by) }

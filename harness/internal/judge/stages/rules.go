@@ -31,8 +31,7 @@ func RulesUpTo(stage, piece int) Test {
 }
 
 func runConversations(r *rig.Run, stage, piece int) {
-	nodes := newLoneNodes(r)
-	judge := nodes.newJudge(stage, nodes.add)
+	judge := newRulesJudge(r, stage)
 	judge.Piece = piece
 	results, err := judge.Ask(r.Ctx)
 	if hasHung(r) {
@@ -46,7 +45,7 @@ func runConversations(r *rig.Run, stage, piece int) {
 
 	red := slices.IndexFunc(results, func(one raftrules.Result) bool { return one.Verdict == raftrules.Broken })
 	var causes []raftrules.Cause
-	if nodes.adapter.AnyRaft && red >= 0 { // along the pages, most red lines are pieces that are yet to be built
+	if judge.AnyRaft && red >= 0 { // along the pages, most red lines are pieces that are yet to be built
 		causes = raftrules.Causes(results)
 		red = causes[0].Shown
 	}

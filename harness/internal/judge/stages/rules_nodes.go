@@ -14,6 +14,7 @@ import (
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/requests"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/sys/procfs"
@@ -32,27 +33,23 @@ type loneNodes struct {
 	all []*loneNode
 }
 
-func newLoneNodes(r *rig.Run) *loneNodes {
+// newRulesJudge returns a judge for the rules of a stage, which talks to lone nodes.
+func newRulesJudge(r *rig.Run, stage int) raftrules.Judge {
 	a, starts := adapterOf(r), 2*runtime.NumCPU()
 	if a.isDisabled(cause.ConcurrentStarts) {
 		starts = 1
 	}
-	return &loneNodes{r: a.run, adapter: a, program: a.program.Hurried(), startSlots: make(chan struct{}, starts)}
-}
-
-// newJudge returns a judge for the rules of a stage, which gets its nodes from newNode.
-func (l *loneNodes) newJudge(stage int, newNode func() raftrules.Node) raftrules.Judge {
-	a := l.adapter
+	l := &loneNodes{r: a.run, adapter: a, program: a.program.Hurried(), startSlots: make(chan struct{}, starts)}
 	killsBefore := procfs.OutOfMemoryKills()
 	return raftrules.Judge{
-		Stage: stage, Seed: l.r.Seed, NewNode: newNode, Now: l.r.Rec.Now,
+		Stage: stage, Seed: r.Seed, NewNode: l.add, Now: r.Rec.Now,
 		Forms: requests.All(requests.Features{Sessions: !a.AnyRaft, Txns: a.test.mayHaveTxns}),
 		Map:   a.dialect.Map, AnyRaft: a.AnyRaft, FailFast: a.FailFast,
 		Progress: func(done, begun int) {
 			l.program.Tell(program.Notice{Text: fmt.Sprintf("%d of %d conversations are done", done, begun), Kind: program.Progress})
 		},
 		RanOutOfMemory: func() bool { return procfs.OutOfMemoryKills() > killsBefore },
-		SetAside:       func(why string) { l.r.Rec.Event(history.Event{Kind: cause.SetAside, Text: why}) },
+		SetAside:       func(why string) { r.Rec.Event(history.Event{Kind: cause.SetAside, Text: why}) },
 	}
 }
 
@@ -64,7 +61,7 @@ func (l *loneNodes) add() raftrules.Node {
 	return n
 }
 
-// loneNode is a raftrules.Node.
+// loneNode is a raftrules.RecordedNode.
 type loneNode struct {
 	*loneNodes
 	dir     string
@@ -77,6 +74,8 @@ type loneNode struct {
 	latest        *program.Node            // as it was last started
 	powerFailures []raftrules.PowerFailure // those that have left its files
 	recordingFile string                   // takes the calls to its disk from the next start on; "" means that they are not recorded
+	recording     *power.Recording
+	recorded      *real.Process // the latest start that has come up with a recording
 }
 
 // maxPrintedLines is how many of the lines that a node prints are kept.
@@ -121,6 +120,7 @@ func (n *loneNode) Kill() {
 		}
 		p.Kill()
 	}
+	os.Remove(n.recordingFile) // if there is one, it has been read
 }
 
 func (n *loneNode) Starved(since, until time.Time) bool { return n.r.WasHeldUp(since, until) }
@@ -184,6 +184,8 @@ func (n *loneNode) Start(id int, peers map[int]string) (clients, nodes string, e
 	if _, err = n.program.Await(n.r.Ctx, node, process); err != nil {
 		n.reportHang(examineStart(n.toExamine(), err), nil)
 		err = fmt.Errorf("did not start: %w", err)
+	} else if n.recordingFile != "" {
+		n.recording, n.recorded = power.NewRecording(n.recordingFile), process
 	}
 	if err != nil && process.Ended() {
 		n.failure = cause.NotStarted
