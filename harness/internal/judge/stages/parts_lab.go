@@ -2,6 +2,7 @@ package stages
 
 import (
 	"errors"
+	"maps"
 	"os"
 	"slices"
 	"time"
@@ -105,16 +106,7 @@ func (s scriptProcesses) Hub(nodes []int, write func(node int)) (hub int, found 
 
 func (s scriptProcesses) Tap() *wiretap.Network { return tap(s.c) }
 
-// SetLinks cuts before it repairs, so that there is no moment in which both the old links and the new are open.
 func (s scriptProcesses) SetLinks(isOpen func(from, to int) bool) {
-	for link := range s.c.Links {
-		if !isOpen(link.From, link.To) {
-			s.cutOnce(link)
-		}
-	}
-	for link := range s.c.Links {
-		if isOpen(link.From, link.To) {
-			s.repair(link)
-		}
-	}
+	all := slices.Collect(maps.Keys(s.c.Links))
+	s.cutOnly(slices.DeleteFunc(all, func(link rig.NodeLink) bool { return isOpen(link.From, link.To) }))
 }

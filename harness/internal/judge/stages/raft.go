@@ -285,34 +285,28 @@ func rewire(c *rig.Cluster) wiring { return wiring{c, map[rig.NodeLink]func(){}}
 
 // connectOnly lets a and b reach each other, and cuts every other node off.
 func (w wiring) connectOnly(a, b int) {
+	var links []rig.NodeLink
 	for _, other := range w.c.Group.Except(a, b) {
-		for _, link := range w.c.LinksOf(other) {
-			w.cutOnce(link)
-		}
+		links = append(links, w.c.LinksOf(other)...)
 	}
-	w.repair(rig.NodeLink{From: a, To: b})
-	w.repair(rig.NodeLink{From: b, To: a})
-}
-
-// cutOnce cuts a link unless it is cut already.
-func (w wiring) cutOnce(link rig.NodeLink) {
-	if w.cut[link] == nil {
-		w.cut[link] = w.c.FaultLinks("nothing arrives", []rig.NodeLink{link}, rig.Freeze)
-	}
+	w.cutOnly(links)
 }
 
 // heal repairs every link.
-func (w wiring) heal() {
-	for link := range w.cut {
-		w.repair(link)
-	}
-}
+func (w wiring) heal() { w.cutOnly(nil) }
 
-// repair repairs a link if it is cut. Messages that were sent in the meantime are lost.
-func (w wiring) repair(link rig.NodeLink) {
-	if repair := w.cut[link]; repair != nil {
-		w.c.Links[link].Break()
-		repair()
-		delete(w.cut, link)
+// cutOnly cuts links, and then repairs all others. Messages that were sent while a link was cut are lost.
+func (w wiring) cutOnly(links []rig.NodeLink) {
+	for _, link := range links {
+		if w.cut[link] == nil {
+			w.cut[link] = w.c.FaultLinks("nothing arrives", []rig.NodeLink{link}, rig.Freeze)
+		}
+	}
+	for link, repair := range w.cut {
+		if !slices.Contains(links, link) {
+			w.c.Links[link].Break()
+			repair()
+			delete(w.cut, link)
+		}
 	}
 }
