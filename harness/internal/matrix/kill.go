@@ -49,12 +49,8 @@ const allKilled = "kill -9 of every node, and restart"
 func killAllNodes(r *rig.Run) {
 	c := r.Cluster()
 	cases.LoadWithFault(r, 4, 1, 100, rig.Fault{Node: "store", Text: allKilled, Do: func() {
-		for _, n := range c.Nodes {
-			n.Kill()
-		}
-		for _, n := range c.Nodes {
-			n.Start()
-		}
+		c.KillAll()
+		c.Start(c.Group.Except()...)
 		c.AwaitLeader()
 	}})
 }
@@ -101,14 +97,7 @@ func killHolders(r *rig.Run) {
 		w.Close()
 	}})
 	// With large values, a holder spends most of its time writing.
-	write, count := workload.Checksummed(each, 32<<10, workload.Keys(3)), workload.Increments(each, "counter")
-	r.Load("faults", 4, func(w *rig.Worker) {
-		if w.N%2 == 0 {
-			count(w)
-		} else {
-			write(w)
-		}
-	}, faults...)
+	r.Load("faults", 4, workload.WithCounting(2, each, workload.Checksummed(each, 32<<10, workload.Keys(3))), faults...)
 	workload.CheckLiveness(r, 4)
 	r.ReadBack(append(workload.Keys(3), "counter")...)
 }

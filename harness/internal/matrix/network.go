@@ -80,14 +80,10 @@ func injectLinkFaults(r *rig.Run) {
 			})
 		}
 	}
-	r.Load("faults", workers, func(w *rig.Worker) {
-		if w.N%2 == 0 {
-			workload.Increments(each, "counter")(w)
-			return
-		}
+	r.Load("faults", workers, workload.WithCounting(2, each, func(w *rig.Worker) {
 		w.Pad = 200 // longer messages are easier to damage
 		workload.MixedOps(each, workload.Keys(3))(w)
-	}, faults...)
+	}), faults...)
 	repair()
 	forget(c)
 	workload.CheckRecovery(r, workers, append(workload.Keys(3), "counter")...)

@@ -52,9 +52,7 @@ func prepareAndDie(r *rig.Run) {
 			cases.ForceFailover(b)
 			r.Await("the next leader knows of a prepared transaction", func() bool { return prepared(b) > 0 })
 			r.RecordFault("a", "the whole group is away for two seconds")
-			for i := range a.Nodes {
-				a.Node(i + 1).Kill()
-			}
+			a.KillAll()
 			r.Sleep(2 * time.Second)
 			for i, f := range a.ClientProxies {
 				r.Must(f.Pass())

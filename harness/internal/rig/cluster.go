@@ -64,6 +64,13 @@ func (c *Cluster) KillAndRestart(i int) {
 // Kill ends the leader.
 func (c *Cluster) Kill() { c.Node(c.Leader).Kill() }
 
+// KillAll ends every node.
+func (c *Cluster) KillAll() {
+	for _, n := range c.Nodes {
+		n.Kill()
+	}
+}
+
 // Restart brings the leader back. Another node may have taken over by then.
 func (c *Cluster) Restart() {
 	c.Start(c.Leader)

@@ -120,7 +120,7 @@ func readFromNewLeader(c *rig.Cluster) {
 		r.Await("a write is acknowledged", func() bool { return r.PutOnce(rig.OpTimeout, c.Node(c.Leader).Addr, "seats", seats) })
 	}
 	r.RecordFault("store", "kill -9 of every node, and restart; for a while, only messages without entries arrive")
-	killAll(c)
+	c.KillAll()
 	if messagesReadable(c) {
 		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate { return wiretap.MessageFate{Lose: len(m.Entries) > 0} })
 	}

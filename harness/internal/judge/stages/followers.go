@@ -30,7 +30,7 @@ func replacementAt(stage int) leaderReplacement {
 
 // replaceByHand is for stores that cannot elect: a new machine gets a copy of the successor's disk.
 func replaceByHand(c *rig.Cluster, successor, third int) {
-	killAll(c)
+	c.KillAll()
 	dir := c.Node(c.Leader).Dir
 	c.R.Note(rig.NodeName(c.Leader), "a new machine starts with a copy of %s's directory", rig.NodeName(successor))
 	c.R.Must(errors.Join(os.RemoveAll(dir), power.Forget(dir)))
@@ -43,14 +43,8 @@ func replaceByHand(c *rig.Cluster, successor, third int) {
 
 // replaceByElection leaves it to the other two nodes. The one that is behind asks first.
 func replaceByElection(c *rig.Cluster, successor, third int) {
-	killAll(c)
+	c.KillAll()
 	startWhenAsked(c, nextVote(c, successor, third), 1)
-}
-
-func killAll(c *rig.Cluster) {
-	for _, n := range c.Nodes {
-		n.Kill()
-	}
 }
 
 // hasQuorum reports whether a leader can commit, and records the answer for checker. The other

@@ -156,7 +156,7 @@ func outgrowSuccessor(c *rig.Cluster, names []string) {
 	awaitLaterTerm(c, old, survivor, net.heal)
 
 	r.RecordFault(rig.NodeName(old), "kill -9 of the other two, and restart")
-	killAll(c)
+	c.KillAll()
 	startWhenAsked(c, nextVote(c, survivor, old), 2) // in its second election at the latest, its term is new
 	c.AwaitLeader()
 	if missed() {

@@ -90,7 +90,7 @@ func askLoneLeader(c *rig.Cluster) {
 	r.Load("warm-up", 1, func(w *rig.Worker) { w.Require(w.Put(key, w.Value(), nil)) })
 	r.Rec.Phase(cause.PhaseAlone)
 	r.RecordFault(rig.NodeName(leader), "kill -9 of every node; the leader is restarted first, and asked")
-	killAll(c)
+	c.KillAll()
 	c.Start(leader)
 	r.GetOnce(500*time.Millisecond, c.Node(leader).Addr, key)
 	c.Start(a, b)

@@ -120,7 +120,7 @@ func catchUpAfterCut(r *rig.Run, replace leaderReplacement, fill, refill func())
 func restartAllBut(c *rig.Cluster, down int) {
 	others := c.Group.Except(down)
 	c.R.RecordFault("store", "kill -9, and restart: "+nodeNames(others))
-	killAll(c)
+	c.KillAll()
 	c.Start(others...)
 	c.AwaitLeader()
 }

@@ -31,14 +31,7 @@ func CheckRecovery(r *rig.Run, n int, keys ...string) {
 // whether anything was lost or applied twice. The others fight over keys. Afterwards, everybody
 // must be served again.
 func LoadContended(r *rig.Run, workers, n, each int, keys []string, faults ...rig.Fault) {
-	fight, count := MixedOps(each, keys), Increments(each, "counter")
-	r.Load("faults", workers, func(w *rig.Worker) {
-		if w.N%n == 0 {
-			count(w)
-		} else {
-			fight(w)
-		}
-	}, faults...)
+	r.Load("faults", workers, WithCounting(n, each, MixedOps(each, keys)), faults...)
 	CheckLiveness(r, workers)
 	r.ReadBack(append(keys, "counter")...)
 }

@@ -71,6 +71,17 @@ func Increments(n int, key string) func(*rig.Worker) {
 	}
 }
 
+// WithCounting is work, except that every n-th worker increments the key counter instead, so many times.
+func WithCounting(n, times int, work func(*rig.Worker)) func(*rig.Worker) {
+	return func(w *rig.Worker) {
+		if w.N%n == 0 {
+			Increments(times, "counter")(w)
+		} else {
+			work(w)
+		}
+	}
+}
+
 // Add adds amount to the number in key. It reads the number and writes the sum, on condition that
 // no other client was faster. If one was, it starts again.
 func Add(w *rig.Worker, key string, amount int) {
