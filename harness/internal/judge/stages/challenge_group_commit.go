@@ -162,21 +162,14 @@ func syncFirstTest() Test {
 func stallEachDisk(c *rig.Cluster) {
 	r := c.R
 	for round := range 2 {
-		findLeader(c)
-		follower, third := c.Followers()
-		stalled, other := c.Leader, follower
+		stalled, other, third := findRoles(c)
 		if round == 1 {
 			stalled, other = other, stalled
 		}
 		cutPower(c.Node(third))
 		writeUntilPowerFails(r, round, false, c.Node(stalled))
 		cutPower(c.Node(other))
-
-		r.Note(rig.NodeName(other), "it stays down for now")
-		c.Start(third, stalled)
-		c.AwaitLeader()
-		r.ReadBack()
-		c.Start(other)
+		readBackWithout(c, other, third, stalled)
 		awaitFollowers(c)
 	}
 	r.Expect(cause.ChallengeChecker, true, "the clients' reads decide")

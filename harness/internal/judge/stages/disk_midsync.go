@@ -31,9 +31,7 @@ var midSyncEnds = []struct {
 // midSyncEnds. Then the power fails everywhere, and the leader is replaced.
 func interruptFollower(c *rig.Cluster, replace leaderReplacement, cutsLog bool) {
 	r := c.R
-	findLeader(c)
-	leader := c.Leader
-	follower, third := c.Followers()
+	leader, follower, third := findRoles(c)
 	cutPower(c.Node(third))
 
 	r.Rec.Phase("faults")

@@ -94,9 +94,7 @@ func (a absence) missWrites(comeBack followerReturn, write func()) bool {
 // catchUp has a follower miss writes, as story says, and catch up. In the end, that follower takes over.
 func catchUp(r *rig.Run, replace leaderReplacement, story func(absence) (caughtUp bool)) {
 	c := r.Cluster()
-	findLeader(c)
-	leader := c.Leader
-	late, other := c.Followers()
+	leader, late, other := findRoles(c)
 	if !story(absence{c, late, other}) {
 		return
 	}

@@ -45,6 +45,13 @@ func findLeader(c *rig.Cluster) {
 	}
 }
 
+// findRoles is findLeader for a group of three. It returns the leader and its followers.
+func findRoles(c *rig.Cluster) (leader, a, b int) {
+	findLeader(c)
+	a, b = c.Followers()
+	return c.Leader, a, b
+}
+
 // leaderByTraffic calls write a few times for each of nodes, and returns the node through which the
 // traffic goes: followers talk to their leader, but hardly to each other. ok is false if no node
 // stands out.

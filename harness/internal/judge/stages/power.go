@@ -117,23 +117,25 @@ func cutClustersPower(r *rig.Run, replace leaderReplacement, cutsLog bool) {
 	c := r.Cluster()
 	watchWrites(c)
 	interruptFollower(c, replace, cutsLog)
-	for round, leaderBurns := range []bool{false, true} {
-		findLeader(c)
-		leader := c.Leader
-		follower, third := c.Followers()
-		cutPower(c.Node(third))
-		if leaderBurns {
-			writeUntilPowerFails(r, round, true, c.Node(follower), c.Node(leader))
-			restartWithoutLeader(c, replace, follower, third)
-			return
-		}
-		writeUntilPowerFails(r, round, false, c.Node(leader), c.Node(follower))
-		r.Note(rig.NodeName(follower), "it stays down for now")
-		c.Start(third, leader)
-		c.AwaitLeader()
-		r.ReadBack()
-		c.Start(follower)
-	}
+
+	leader, follower, third := findRoles(c)
+	cutPower(c.Node(third))
+	writeUntilPowerFails(r, 0, false, c.Node(leader), c.Node(follower))
+	readBackWithout(c, follower, third, leader)
+
+	leader, follower, third = findRoles(c)
+	cutPower(c.Node(third))
+	writeUntilPowerFails(r, 1, true, c.Node(follower), c.Node(leader))
+	restartWithoutLeader(c, replace, follower, third)
+}
+
+// readBackWithout starts the others after a power failure, and reads everything from them. Only then does it start late.
+func readBackWithout(c *rig.Cluster, late int, others ...int) {
+	c.R.Note(rig.NodeName(late), "it stays down for now")
+	c.Start(others...)
+	c.AwaitLeader()
+	c.R.ReadBack()
+	c.Start(late)
 }
 
 // restartWithoutLeader starts the other two nodes after a power failure, and reads everything from them.

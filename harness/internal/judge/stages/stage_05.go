@@ -40,8 +40,7 @@ func oneMapTest() Test {
 func readAtFollowers(r *rig.Run) {
 	const key, rounds = "fresh", 10
 	c := r.Cluster()
-	findLeader(c)
-	a, b := c.Followers()
+	_, a, b := findRoles(c)
 	r.Load("followers", 1, func(w *rig.Worker) {
 		for range rounds {
 			w.Put(key, w.Value(), nil)
@@ -126,9 +125,7 @@ func leaderBurnsTest(replace leaderReplacement) Test {
 func destroyLeader(r *rig.Run, replace leaderReplacement) {
 	const workers, each = 4, 40
 	c, names := r.Cluster(), workload.Keys(100)
-	findLeader(c)
-	leader := c.Leader
-	successor, third := c.Followers()
+	leader, successor, third := findRoles(c)
 	c.Node(third).KillAsFault("kill -9")
 	if !hasQuorum(c, cause.QuorumChecker, "%s is down, but the other two are a quorum", rig.NodeName(third)) {
 		return
@@ -161,7 +158,8 @@ func followerReturnsTest(replace leaderReplacement) Test {
 				return a.missWrites(returnUndisturbed, func() {
 					writeOddData(r)
 					r.Load("warm-up", 2, overwriteKeys(35, 0))
-					restartLeader(r)
+					r.RecordFault(rig.NodeName(a.c.Leader), "kill -9 of the leader, and restart")
+					a.c.KillAndRestart(a.c.Leader) // so that it forgets how far its followers have got
 					draw(r)
 				})
 			})
@@ -174,11 +172,4 @@ func followerReturnsTest(replace leaderReplacement) Test {
 			EndsInElection: true,
 		},
 	}
-}
-
-// restartLeader makes the leader forget how far its followers have got.
-func restartLeader(r *rig.Run) {
-	c := r.Cluster()
-	r.RecordFault(rig.NodeName(c.Leader), "kill -9 of the leader, and restart")
-	c.KillAndRestart(c.Leader)
 }

@@ -138,9 +138,7 @@ func deposeLeader(r *rig.Run, how isolation) {
 	c, names := r.Cluster(), workload.Keys(4)
 	r.Load("warm-up", workers, workload.MixedOps(20, names))
 	requireTraffic(c)
-	findLeader(c)
-	old := c.Leader
-	a, b := c.Followers()
+	old, a, b := findRoles(c)
 	var end func()
 	var ask atomic.Bool
 	asked := make(chan struct{})
