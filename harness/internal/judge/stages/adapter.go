@@ -113,7 +113,7 @@ func (a *adapter) AfterRun() {
 	a.noteRealFullDisk()
 	a.noteOneConnection()
 	for _, s := range a.hangs.servers() {
-		a.noteSnapshot(cause.SnapshotAtEnd, s.name, s.dir)
+		a.noteSnapshot(cause.SnapshotAtEnd, s.Name, s.Dir)
 	}
 	for _, p := range a.run.Processes() {
 		if p.Ended() && !p.Asked() && !isClient(p) {

@@ -19,7 +19,7 @@ func (a *adapter) noteOneConnection() {
 	if len(all) != 1 || !all[0].canRun() || !slices.ContainsFunc(a.run.History().Ops, rig.WaitedInVain) {
 		return
 	}
-	if curl.ServesOneConnection(a.run.Ctx, all[0].addr, time.Second) {
+	if curl.ServesOneConnection(a.run.Ctx, all[0].Addr, time.Second) {
 		a.run.Rec.Event(history.Event{Kind: cause.OneConnection, Text: oneConnection})
 	}
 }

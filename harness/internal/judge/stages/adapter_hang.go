@@ -34,18 +34,10 @@ type hangWatch struct {
 	reported sync.Once
 }
 
-// startedServer is one start of a server. Unlike a rig.Server, it does not change while faults go on.
+// startedServer is a copy of a server that has just started. Unlike the original, it does not change while faults go on.
 type startedServer struct {
-	name, addr, peerAddr string
-	dir                  string
-	id                   int
-	cluster              *rig.Cluster
-	process              *real.Process
-	power                *real.Power
-}
-
-func (w *hangWatch) add(s *rig.Server) {
-	w.started.Store(s.Name, startedServer{s.Name, s.Addr, s.PeerAddr, s.Dir, s.ID, s.Cluster, s.Process, s.Process.Power})
+	rig.Server
+	power *real.Power
 }
 
 // servers returns the servers that have come up, by name.
@@ -53,26 +45,26 @@ func (w *hangWatch) servers() (all []startedServer) {
 	for _, s := range w.started.Range {
 		all = append(all, s.(startedServer))
 	}
-	slices.SortFunc(all, func(a, b startedServer) int { return cmp.Compare(a.name, b.name) })
+	slices.SortFunc(all, func(a, b startedServer) int { return cmp.Compare(a.Name, b.Name) })
 	return all
 }
 
 // canRun reports whether s is free of the faults that silence a node.
 func (s startedServer) canRun() bool {
-	return !s.process.Asked() && !s.process.Halted() && (s.power == nil || !s.power.Stalled())
+	return !s.Process.Asked() && !s.Process.Halted() && (s.power == nil || !s.power.Stalled())
 }
 
 // hasQuorum reports whether s can reach most of the nodes in its group that have ever come up.
 func (s startedServer) hasQuorum(all []startedServer) bool {
 	isOpen := func(from, to int) bool {
-		link := s.cluster.Links[rig.NodeLink{From: from, To: to}]
+		link := s.Cluster.Links[rig.NodeLink{From: from, To: to}]
 		return link != nil && !link.Blocked()
 	}
 	nodes, reached := 1, 1
 	for _, other := range all {
-		if s.cluster != nil && other.cluster == s.cluster && other.id != s.id {
+		if s.Cluster != nil && other.Cluster == s.Cluster && other.ID != s.ID {
 			nodes++
-			if other.canRun() && isOpen(s.id, other.id) && isOpen(other.id, s.id) {
+			if other.canRun() && isOpen(s.ID, other.ID) && isOpen(other.ID, s.ID) {
 				reached++
 			}
 		}
@@ -120,7 +112,7 @@ func (a *adapter) nodesToExamine(h history.History, further []curl.Request) (nod
 		if !s.canRun() {
 			continue
 		}
-		n := hang.Node{Name: s.name, Process: s.process, HasQuorum: s.hasQuorum(all), MachineWasBusy: a.machineWasBusy}
+		n := hang.Node{Name: s.Name, Process: s.Process, HasQuorum: s.hasQuorum(all), MachineWasBusy: a.machineWasBusy}
 		n.Probes = a.probesFor(s, n.HasQuorum, h, further)
 		if len(all) == 1 { // a history does not say which node has served an operation
 			n.LastServed = lastServed(h)
@@ -138,12 +130,12 @@ var staleHeartbeat = curl.Request{
 
 func (a *adapter) probesFor(s startedServer, hasQuorum bool, h history.History, further []curl.Request) (probes []hang.Probe) {
 	for _, q := range append(slices.Clip(further), curl.Ping(), noOpWrite("x")) {
-		probes = append(probes, hang.NewProbe(q, s.addr, s.cluster != nil))
+		probes = append(probes, hang.NewProbe(q, s.Addr, s.Cluster != nil))
 	}
 	wasRead := func(e history.Event) bool { return e.Kind == history.Message && e.Code != cause.Story }
-	peerAddr := cmp.Or(s.peerAddr, s.addr)
-	speaksLikePages := !a.AnyRaft && !a.dialect.IsForeign() && (peerAddr == s.addr && hasQuorum || slices.ContainsFunc(h.Events, wasRead))
-	if s.cluster != nil && speaksLikePages {
+	peerAddr := cmp.Or(s.PeerAddr, s.Addr)
+	speaksLikePages := !a.AnyRaft && !a.dialect.IsForeign() && (peerAddr == s.Addr && hasQuorum || slices.ContainsFunc(h.Events, wasRead))
+	if s.Cluster != nil && speaksLikePages {
 		probes = append(probes, hang.NewProbe(staleHeartbeat, peerAddr, false))
 	}
 	return probes

@@ -135,7 +135,7 @@ func (a *adapter) AwaitReady(s *rig.Server) {
 		a.reportFailedStart(s, err)
 	}
 	state.cameUp, s.PeerAddr = true, state.PeerAddr
-	a.hangs.add(s)
+	a.hangs.started.Store(s.Name, startedServer{*s, s.Process.Power})
 
 	if took == 0 && len(state.Peers) == 0 { // it was compiled, so time a second start
 		s.Kill()

@@ -38,7 +38,8 @@ func (a *adapter) runInFixture(store fixture.Store, afterWrites func(), story fu
 		story(func() {})
 		return
 	}
-	a.fixture = fixture.New(a.run.Run, store, a.features(), currentName(a.test.Name))
+	features := fixture.Features{Sessions: !a.test.Plain, Txns: a.test.mayHaveTxns, Large: !a.AnyRaft, Sharded: a.test.sharded}
+	a.fixture = fixture.New(a.run.Run, store, features, currentName(a.test.Name))
 	prepare := func() {
 		if a.test.BeginsEmpty {
 			return
@@ -74,11 +75,6 @@ func settle(r *rig.Run) {
 	if c, ok := r.OnlyCluster(); ok {
 		c.AwaitLeader()
 	}
-}
-
-// features returns what the fixture of this run may demand.
-func (a *adapter) features() fixture.Features {
-	return fixture.Features{Sessions: !a.test.Plain, Txns: a.test.mayHaveTxns, Large: !a.AnyRaft, Sharded: a.test.sharded}
 }
 
 // storyWentWell reports whether the run may go on to its ending. After a violation, that would overwrite
@@ -133,18 +129,14 @@ func (s *runningStore) Restart() {
 
 func (s *runningStore) FailPower() bool {
 	if c, ok := s.r.OnlyCluster(); ok {
-		s.heal(c)
+		if tap(c) != nil {
+			tap(c).SetPolicy(nil)
+		}
+		for _, link := range c.Links {
+			s.r.Must(link.Pass())
+		}
 	}
 	adapterOf(s.r).failPowerFromNowOn()
 	s.Restart()
 	return true
-}
-
-func (s *runningStore) heal(c *rig.Cluster) {
-	if tap(c) != nil {
-		tap(c).SetPolicy(nil)
-	}
-	for _, link := range c.Links {
-		s.r.Must(link.Pass())
-	}
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/raft/mapping"
@@ -63,13 +62,11 @@ func (rn *Runner) Execute(ctx context.Context, t Test, seed uint64) rig.Outcome 
 		t = Test{Name: t.Name, Run: skipUnreadableMessages, Checkers: t.Checkers, Topology: t.Topology, Kind: Standalone}
 	}
 	header := history.Header{Scenario: t.Name, Column: t.Column(), World: rig.Real, Seed: seed}
-	checkers := t.AllCheckers()
 	return rig.Execute(ctx, rig.Job{
 		Header: header, Env: rn.env, Size: rig.Thorough, Timeout: rn.timeout(t), Patience: t.Patience, Bare: !kinds[t.Kind].emptyCheck,
 		Dir:     filepath.Join(rn.Dir, strings.Join(rn.env, " "), fmt.Sprintf("%s-%s-%s-%d", t.Name, header.Column, header.World, seed)),
 		Adapter: func(c *rig.Control) rig.Adapter { return &adapter{Runner: rn, run: c, test: t} },
-		Judge:   func(h *history.History) []check.Finding { return rig.Judge(h, checkers, "") },
-		Run:     runTest, RecordsRequests: true,
+		Run:     runTest, Judge: t.Judge, RecordsRequests: true,
 	})
 }
 
