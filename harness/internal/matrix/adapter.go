@@ -22,9 +22,9 @@ type adapter struct {
 	run  *rig.Control
 	cell Cell
 
-	clusters   []*rig.Cluster
-	leaderTerm int  // the term of the leader that was last seen
-	seenIdle   bool // the cluster was seen at rest, with every counter zero
+	nodeNames  []string // of all clusters
+	leaderTerm int      // the term of the leader that was last seen
+	seenIdle   bool     // the cluster was seen at rest, with every counter zero
 
 	driverOps      []history.Op    // operations that the driver recorded; they replace the run's own
 	driverFindings []check.Finding // the driver's findings, if nobody wants the run's history

@@ -34,8 +34,8 @@ func allAddresses(c *rig.Cluster) string { return c.Addresses(c.Group.Except()..
 // addCluster sets up the nodes of a group. It starts none.
 func (a *adapter) addCluster(name string) *rig.Cluster {
 	c := a.run.AddCluster(topology.NewGroup(name, clusterSize))
-	a.clusters = append(a.clusters, c)
 	for _, n := range c.Nodes {
+		a.nodeNames = append(a.nodeNames, n.Name)
 		if hasControlPlane(c.R) {
 			a.run.Link(c, n.ID, controlPlaneID)
 		}
@@ -126,7 +126,6 @@ func (a *adapter) openGroups() {
 		shards = append(shards, mapEntry(shard.name, shard.from, allAddresses(c)))
 	}
 	r.Must(os.WriteFile(shardMapFile(r), []byte(groupsMap(shards...)), 0o600))
-	for _, c := range a.clusters {
-		a.openCluster(c)
-	}
+	a.openCluster(r.Group("a"))
+	a.openCluster(r.Group("b"))
 }

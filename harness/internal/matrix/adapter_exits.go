@@ -30,11 +30,7 @@ func (a *adapter) UnexpectedExit(p *real.Process) string {
 }
 
 // isNode reports whether p is, or was, a node of one of the run's clusters.
-func (a *adapter) isNode(p *real.Process) bool {
-	return slices.ContainsFunc(a.clusters, func(c *rig.Cluster) bool {
-		return slices.ContainsFunc(c.Nodes, func(n *rig.Server) bool { return n.Name == p.Name })
-	})
-}
+func (a *adapter) isNode(p *real.Process) bool { return slices.Contains(a.nodeNames, p.Name) }
 
 // panicLine matches the first line of a panic, as the runtime prints it or as a server logs it.
 var panicLine = regexp.MustCompile(`(?m)^(panic: |fatal error: ).*|http: (panic) serving \S+(: .*?)(\\n|$)`)

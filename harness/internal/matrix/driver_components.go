@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/matrix/driverout"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/workload"
@@ -36,10 +35,6 @@ func compareParts(r *rig.Run, trials []string) {
 		for line := range strings.Lines(story) {
 			r.Note("", "%s", strings.TrimSpace(line))
 		}
-		verdict := history.Event{Kind: history.Seen, Node: f.Checker, Text: reason}
-		if !f.OK {
-			verdict.Kind = history.Broken // never late: a trial has its own clock, so a busy machine is no excuse
-		}
-		r.Rec.Event(verdict)
+		r.Expect(f.Checker, f.OK, "%s", reason) // never late: a trial has its own clock, so a busy machine is no excuse
 	}
 }
