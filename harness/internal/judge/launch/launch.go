@@ -57,7 +57,11 @@ empty. Ctrl-D ends them and deletes their data.`)
 	defer sh.world.Close()
 	sh.program = program.New(program.Config{Command: words, Subreaper: subreaper, Tell: sh.showWarning})
 
-	if err := sh.setUp(*name, *firstPort); err != nil {
+	setUp := sh.setUpShards
+	if *name == course.Members {
+		setUp = sh.setUpMembers
+	}
+	if err := setUp(*firstPort); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	return cmdline.ExitOK, sh.readCommands(in)

@@ -3,17 +3,7 @@ package launch
 import (
 	"fmt"
 	"strings"
-
-	"zeyrho/harness/internal/judge/course"
 )
-
-// setUp starts the nodes that a part begins with.
-func (sh *shell) setUp(name string, firstPort int) error {
-	if name == course.Members {
-		return sh.setUpMembers(firstPort)
-	}
-	return sh.setUpShards(firstPort)
-}
 
 // setUpShards starts three groups of one node each, and a shard map at the first port.
 func (sh *shell) setUpShards(firstPort int) error {
