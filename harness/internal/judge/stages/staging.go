@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
@@ -44,15 +45,11 @@ func recordMissedMoment(r *rig.Run, moment string) {
 // watchForMessage overhears the messages from now on, for one that shows that a moment has come. It returns a
 // function that reports whether the moment is known not to have come. Only one watch can be kept at a time.
 func watchForMessage(c *rig.Cluster, shows func(*raftwatch.Call, raftwatch.Reply) bool) (missed func() bool) {
-	var came atomic.Bool
+	shown := func() *raftwatch.Call { return nil }
 	if messagesReadable(c) {
-		tap(c).SetObserver(func(m *raftwatch.Call, reply raftwatch.Reply) {
-			if shows(m, reply) {
-				came.Store(true)
-			}
-		})
+		shown = testbed.WatchFor(tap(c), shows)
 	}
-	return func() bool { return messagesReadable(c) && !came.Load() }
+	return func() bool { return messagesReadable(c) && shown() == nil }
 }
 
 // recordUntestedIfUnreadable records an untested part if the messages cannot be read, so that the judge cannot tell whether what

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/judge/parts/testbed"
@@ -98,17 +97,14 @@ func (c *changingGroup) describeLeader(nodes []int) string {
 	if tap == nil {
 		return ""
 	}
-	var sender atomic.Int64
-	tap.SetObserver(func(m *raftwatch.Call, reply raftwatch.Reply) {
-		if m.FromLeader() && reply.Success && slices.Contains(nodes, m.To) {
-			sender.Store(int64(m.From))
-		}
+	followed := testbed.WatchFor(tap, func(m *raftwatch.Call, reply raftwatch.Reply) bool {
+		return m.FromLeader() && reply.Success && slices.Contains(nodes, m.To)
 	})
-	if !c.Within(commitTime, func() bool { return sender.Load() != 0 }) {
+	if !c.Within(commitTime, func() bool { return followed() != nil }) {
 		return ""
 	}
 
-	leader := int(sender.Load())
+	leader := followed().From
 	text := fmt.Sprintf(" %s still sends heartbeats, and is followed", c.names(leader))
 	if c.lastAsked == nil || slices.Contains(c.lastAsked, leader) {
 		return text + "."

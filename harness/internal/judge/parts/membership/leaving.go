@@ -81,17 +81,14 @@ func ownVote(s *testbed.Script) {
 // spreadRemoval asks the leader to remove itself, and keeps it from committing that. It reports whether the first of
 // the others has accepted the entry.
 func (c *changingGroup) spreadRemoval(leader int, others []int) bool {
-	var accepted atomic.Bool
 	tap := c.g.Tap()
-	tap.SetObserver(func(m *raftwatch.Call, reply raftwatch.Reply) {
-		if m.From == leader && m.To == others[0] && len(m.Entries) > 0 && reply.Success {
-			accepted.Store(true)
-		}
+	accepted := testbed.WatchFor(tap, func(m *raftwatch.Call, reply raftwatch.Reply) bool {
+		return m.From == leader && m.To == others[0] && len(m.Entries) > 0 && reply.Success
 	})
 	tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate { return wiretap.MessageFate{LoseReply: len(m.Entries) > 0} })
 	c.Note("network", "loses the replies to all entries")
 	c.attempt(leader, others)
-	return c.Within(electionTime, accepted.Load)
+	return c.Within(electionTime, func() bool { return accepted() != nil })
 }
 
 // electAmong starts a pair of nodes that can reach only each other. It returns the node that they elect, or 0.

@@ -91,12 +91,9 @@ func (c *changingGroup) catchUpBySnapshot(node int, catchUp func()) {
 
 // lastSnapshotSent returns the last snapshot that a node is sent while catchUp runs, or nil.
 func lastSnapshotSent(tap *wiretap.Network, node int, catchUp func()) *raftwatch.Call {
-	var sent atomic.Pointer[raftwatch.Call]
-	tap.SetObserver(func(m *raftwatch.Call, _ raftwatch.Reply) {
-		if m.To == node && m.Kind == raftwatch.InstallSnapshot {
-			sent.Store(m)
-		}
+	sent := testbed.WatchFor(tap, func(m *raftwatch.Call, _ raftwatch.Reply) bool {
+		return m.To == node && m.Kind == raftwatch.InstallSnapshot
 	})
 	catchUp()
-	return sent.Load()
+	return sent()
 }

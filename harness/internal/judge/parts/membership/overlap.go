@@ -2,7 +2,6 @@ package membership
 
 import (
 	"net/http"
-	"sync/atomic"
 
 	"zeyrho/harness/internal/judge/parts/testbed"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
@@ -107,11 +106,8 @@ func ownTerm(s *testbed.Script) {
 	follower := without(others, second, voter)[0]
 	c.Note(c.names(second), "is elected, and has sent nothing yet")
 	c.Split(c.g, side(second, follower))
-	var hasLed atomic.Bool
-	tap.SetObserver(func(m *raftwatch.Call, reply raftwatch.Reply) {
-		if m.FromLeader() && m.Term == term && reply.Success {
-			hasLed.Store(true)
-		}
+	followed := testbed.WatchFor(tap, func(m *raftwatch.Call, reply raftwatch.Reply) bool {
+		return m.FromLeader() && m.Term == term && reply.Success
 	})
 	tap.SetPolicy(nil)
 
@@ -128,7 +124,7 @@ func ownTerm(s *testbed.Script) {
 			c.Abandon("the first leader begins a change just after it is cut off")
 		}
 	}
-	if !hasLed.Load() {
+	if followed() == nil {
 		c.Abandon("the second leader reaches one follower before the next election")
 	}
 	c.Heal(c.g)

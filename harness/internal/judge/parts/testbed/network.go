@@ -3,7 +3,9 @@ package testbed
 import (
 	"slices"
 	"strings"
+	"sync/atomic"
 
+	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 )
 
@@ -46,4 +48,16 @@ func (g *Group) MembersMayChange() {
 	if tap := g.processes.Tap(); tap != nil {
 		tap.MembersMayChange()
 	}
+}
+
+// WatchFor overhears the messages that are answered from now on, until another observer is set. It returns a function
+// that gives the last of them that fits, or nil.
+func WatchFor(tap *wiretap.Network, fits func(*raftwatch.Call, raftwatch.Reply) bool) (last func() *raftwatch.Call) {
+	var seen atomic.Pointer[raftwatch.Call]
+	tap.SetObserver(func(m *raftwatch.Call, reply raftwatch.Reply) {
+		if fits(m, reply) {
+			seen.Store(m)
+		}
+	})
+	return seen.Load
 }
