@@ -81,11 +81,6 @@ func undoneBySnapshot(s *testbed.Script) {
 	u.expectNextChange()
 }
 
-// writeMany sends the leader many writes at once. Each has its own key.
-func (u undoing) writeMany() {
-	testbed.AtOnce(manyWrites, func(i int) { u.Send(u.g, u.deposed, testbed.Put(fmt.Sprint("many-", i), "x"), 2*commitTime) })
-}
-
 // undoneAfterSnapshot lets the leader commit many writes, and so take a snapshot, while a later change is in its log.
 func undoneAfterSnapshot(s *testbed.Script) {
 	u := start(s, 3, 3).beginUndoing()
@@ -104,7 +99,7 @@ func undoneAfterSnapshot(s *testbed.Script) {
 		})
 	}
 	entriesMeet(wiretap.MessageFate{Lose: true})
-	u.writeMany()
+	testbed.AtOnce(manyWrites, func(i int) { u.Send(u.g, u.deposed, testbed.Put(fmt.Sprint("many-", i), "x"), 2*commitTime) })
 	u.Note(u.names(u.deposed), "gets %d writes, and the messages that carry them are held up", manyWrites)
 	release := make(chan struct{})
 	entriesMeet(wiretap.MessageFate{Hold: release})

@@ -18,11 +18,12 @@ func (s *Script) FindLeader(g *Group) int {
 // If there is no telling, it records an untested part and returns the node that answered.
 func (s *Script) LeaderAmong(g *Group, nodes []int) int {
 	leader := g.Leader()
+	servesToo := func(node int) bool { return node != leader && s.serves(g, node) }
 	if tap := g.Tap(); tap != nil {
 		if seen, _ := tap.Leader(); slices.Contains(nodes, seen) {
 			leader = seen
 		}
-	} else if s.anotherServes(g, nodes, leader) {
+	} else if slices.ContainsFunc(nodes, servesToo) {
 		if hub, found := s.awaitHub(g, nodes); found {
 			leader = hub
 		} else {
@@ -31,11 +32,6 @@ func (s *Script) LeaderAmong(g *Group, nodes []int) int {
 	}
 	g.leader.Store(int64(leader))
 	return leader
-}
-
-// anotherServes reports whether one of nodes, apart from the given one, accepts a write.
-func (s *Script) anotherServes(g *Group, nodes []int, but int) bool {
-	return slices.ContainsFunc(nodes, func(node int) bool { return node != but && s.serves(g, node) })
 }
 
 func (s *Script) serves(g *Group, node int) bool {

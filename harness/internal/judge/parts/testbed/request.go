@@ -62,9 +62,7 @@ func List(prefix string) Request {
 }
 
 // Put returns a request that writes a key.
-func Put(key, value string) Request {
-	return From(requests.Request{Form: requests.Form{Verb: requests.Put}, Key: key, Value: value})
-}
+func Put(key, value string) Request { return From(requests.PutOf(key, value)) }
 
 // PutIf is Put with the condition that the key is at a version; 0 means absent.
 func PutIf(key, value string, version int) Request {
