@@ -49,8 +49,7 @@ func badInput() Scenario {
 func sendBadInput(more ...func(*rig.Run)) func(*rig.Run) {
 	return func(r *rig.Run) {
 		odd := []string{"a/b", "a//b", "..", ".", "%2F", "a?b#c", "ä ö", "line\nbreak", `quo"te`, strings.Repeat("k", 1024)}
-		r.Rec.Phase("warm-up")
-		r.RunWorkers(1, func(w *rig.Worker) {
+		r.Load("warm-up", 1, func(w *rig.Worker) {
 			for _, k := range odd {
 				w.Put(k, w.Value(), nil)
 			}

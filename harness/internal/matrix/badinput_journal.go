@@ -15,7 +15,6 @@ import (
 
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/text/describe"
-	"zeyrho/harness/real"
 )
 
 // badJournals starts step 04 with flags and directories that it must refuse. Then it restarts the
@@ -142,12 +141,9 @@ func newerFormat(file []byte) {
 
 // otherJournal returns the first file of another store's journal.
 func otherJournal(r *rig.Run) []byte {
-	dir := filepath.Join(r.Dir, "other-store")
-	p := adapterOf(r).run.Launch(real.Spec{Name: "another server", Path: stepProgram(r), Args: args(r.TheServer(), "127.0.0.1:0", dir)})
-	_, err := p.Listening(r.Ctx)
-	r.Must(err)
-	p.Kill()
-	j := readJournal(r, dir)
+	other := startWithFlags(r, "another server", commandOf(r.TheServer()).flags...)
+	other.Kill()
+	j := readJournal(r, other.Dir)
 	return j[j.name(0)]
 }
 
