@@ -178,9 +178,3 @@ func (r *Run) withEnv(spec real.Spec) real.Spec {
 	spec.Env = slices.Concat(spec.Env, r.job.Env)
 	return spec
 }
-
-func (r *Run) startedPrograms() []*real.Process {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.Clone(r.storeProcesses)
-}
