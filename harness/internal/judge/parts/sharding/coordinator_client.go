@@ -5,6 +5,8 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/judge/parts/testbed"
@@ -16,13 +18,27 @@ import (
 // usualTimeout is how long a node commonly waits for another. After that, it may have given up.
 const usualTimeout = time.Second
 
-// awaited is a copy of a transaction whose answer the model has not been told.
-type awaited struct {
-	txn    *clientTxn
-	answer chan testbed.Answer
+// pendingAnswer is the answer to a request that has been sent in the background. Both functions may be called at any time.
+type pendingAnswer struct {
+	await      func() testbed.Answer
+	isAnswered func() bool
 }
 
-func (a awaited) isAnswered() bool { return len(a.answer) > 0 }
+func askInBackground(ask func() testbed.Answer) pendingAnswer {
+	var answered atomic.Bool
+	await := sync.OnceValue(func() testbed.Answer {
+		defer answered.Store(true)
+		return ask()
+	})
+	go await()
+	return pendingAnswer{await, answered.Load}
+}
+
+// awaited is a copy of a transaction whose answer the model has not been told.
+type awaited struct {
+	txn *clientTxn
+	pendingAnswer
+}
 
 // newTxn returns a transaction that does with each key what its form says.
 func (t *trial) newTxn(forms map[int]requests.Form) *clientTxn {
@@ -47,9 +63,8 @@ func (t *clientTxn) setSession(session, alias string, number int) {
 // send gives a copy of txn to the shard map, and does not wait for the answer.
 func (t *trial) send(txn *clientTxn) awaited {
 	t.model.noteSent(txn)
-	sent := awaited{txn, make(chan testbed.Answer, 1)}
+	sent := awaited{txn, askInBackground(func() testbed.Answer { return t.askMap(txn) })}
 	t.awaited = append(t.awaited, sent)
-	go func() { sent.answer <- t.askMap(txn) }()
 	return sent
 }
 
@@ -71,7 +86,7 @@ func (t *trial) askMap(txn *clientTxn) (a testbed.Answer) {
 // awaitAnswers waits for every copy that has been sent, and judges its answer. It reports whether the last got 200 or 412.
 func (t *trial) awaitAnswers() (isFinal bool) {
 	for _, sent := range t.awaited {
-		a := <-sent.answer
+		a := sent.await()
 		t.judgeAnswer(sent.txn, a)
 		isFinal = a.OK() || a.Status == stale
 	}
@@ -84,7 +99,7 @@ func (t *trial) noteAnswers() {
 	var open []awaited
 	for _, sent := range t.awaited {
 		if sent.isAnswered() {
-			t.judgeAnswer(sent.txn, <-sent.answer)
+			t.judgeAnswer(sent.txn, sent.await())
 		} else {
 			open = append(open, sent)
 		}
@@ -149,16 +164,15 @@ func (t *trial) retry() {
 }
 
 // beginMove asks for a shard to be moved, and does not wait for the answer.
-func (t *trial) beginMove(shard string, to *testbed.Group) <-chan testbed.Answer {
-	answer := make(chan testbed.Answer, 1)
-	go func() {
-		answer <- t.AskNode(t.shardMap, t.shardMap.Leader(), moveRequest(shard, to.Name).About(t.topic), t.Limit())
-	}()
+func (t *trial) beginMove(shard string, to *testbed.Group) pendingAnswer {
+	asked := askInBackground(func() testbed.Answer {
+		return t.AskNode(t.shardMap, t.shardMap.Leader(), moveRequest(shard, to.Name).About(t.topic), t.Limit())
+	})
 	t.finishMove = func() {
-		<-answer
+		asked.await()
 		t.move(shard, to)
 	}
-	return answer
+	return asked
 }
 
 // move asks for a move until it gets 200.

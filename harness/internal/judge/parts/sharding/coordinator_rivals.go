@@ -84,8 +84,8 @@ func (t *trial) sendRival() {
 	case noRival:
 		return
 	case rivalMove:
-		answered := t.beginMove(t.shards[t.group], t.groups[nextGroup(t.group)])
-		t.Within(usualTimeout, func() bool { return len(answered) > 0 })
+		asked := t.beginMove(t.shards[t.group], t.groups[nextGroup(t.group)])
+		t.Within(usualTimeout, asked.isAnswered)
 	case rivalGlobalTxn, rivalRetry, rivalNext:
 		sent := t.send(t.rivalTxn(t.rival, t.group))
 		t.Within(usualTimeout, sent.isAnswered)

@@ -25,10 +25,9 @@ type operation struct {
 	shard *shard
 	to    *testbed.Group
 
-	since    int // how many of the shard's steps had passed when it was sent
-	answer   testbed.Answer
+	since    int       // how many of the shard's steps had passed when it was sent
 	passages []passage // the shard's steps until the answer came
-	answered chan struct{}
+	pendingAnswer
 }
 
 // startMover starts the groups a, b and c, and a shard map with the given number of nodes.
@@ -82,37 +81,28 @@ func (m *moverModel) explaining(sh *shard, suspicion string, probe func()) {
 // begin asks a node of the shard map for a move, and does not wait for the answer.
 func (m *moverModel) begin(node int, sh *shard, to *testbed.Group) *operation {
 	sh.unchecked, m.unsettled[sh] = true, to
-	op := &operation{shard: sh, to: to, since: len(m.relay.passagesOf(sh.name)), answered: make(chan struct{})}
+	op := &operation{shard: sh, to: to, since: len(m.relay.passagesOf(sh.name))}
 	s := m.Script
-	go func() {
-		defer close(op.answered)
-		op.answer = s.AskNode(m.shardMap, node, moveRequest(sh.name, to.Name), s.Limit())
+	op.pendingAnswer = askInBackground(func() testbed.Answer {
+		a := s.AskNode(m.shardMap, node, moveRequest(sh.name, to.Name), s.Limit())
 		op.passages = m.relay.passagesOf(sh.name)
-	}()
+		return a
+	})
 	return op
-}
-
-func (op *operation) isAnswered() bool {
-	select {
-	case <-op.answered:
-		return true
-	default:
-		return false
-	}
 }
 
 // await waits for the answers to some operations. Whatever has happened to them, a 200 must be true, and a move
 // must have one destination.
 func (m *moverModel) await(ops []*operation, hint string) {
 	for _, op := range ops {
-		<-op.answered
+		op.await()
 	}
 	for _, op := range ops {
 		m.explaining(op.shard, hint, func() {
 			if first, second, found := installedTwice(op.passages); found {
 				m.Fail("Both %s and %s have installed move %d of shard %s. A move must have one destination, or two groups serve the same keys.", first.group, second.group, first.Move, first.Shard)
 			}
-			if op.answer.OK() && !hasServed(op.passages, op.since, op.to.Name) {
+			if op.await().OK() && !hasServed(op.passages, op.since, op.to.Name) {
 				m.Fail("The shard map answered “move %s to %s” with 200, but %[2]s has not served that shard since the request was sent.", op.shard.name, op.to.Name)
 			}
 		})
