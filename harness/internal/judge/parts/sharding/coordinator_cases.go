@@ -18,8 +18,8 @@ type txnCase struct {
 	contact
 	delivery
 	when    txnMoment
-	session txnSession
-	origin  keyOrigin
+	session txnSession // the zero value means withSession
+	origin  keyOrigin  // the zero value means keyIsLocal
 
 	others     keyRole // the role of the keys in the other groups
 	isOutdated bool    // the key changes between the client's read and its transaction
@@ -77,42 +77,34 @@ func (r keyRole) String() string {
 
 // delivery is how the network treats the message that is held.
 type delivery struct {
-	fate    relayFate
+	fate    relayFate    // the zero value means pass
 	order   addressOrder // the zero value means that the seed chooses
 	cutsOff bool         // the coordinator's next messages are lost too
 }
 
 func (d delivery) String() string {
-	text := d.fate.String()
+	text := string(d.fate)
 	if d.cutsOff {
 		text += ", and the next ones are lost too"
 	}
 	return fmt.Sprintf("%s (a group's addresses: %s)", text, d.order)
 }
 
-type txnSession int
+type txnSession string
 
 const (
-	withSession txnSession = iota
-	withoutSession
+	withSession    txnSession = "with a session"
+	withoutSession txnSession = "without a session"
 )
-
-func (s txnSession) String() string {
-	return [...]string{withSession: "with a session", withoutSession: "without a session"}[s]
-}
 
 // keyOrigin is how a trial's keys have come to their groups.
-type keyOrigin int
+type keyOrigin string
 
 const (
-	keyIsLocal keyOrigin = iota
-	keyHasMoved
-	keyHasMovedAndChanged
+	keyIsLocal            keyOrigin = "has never moved"
+	keyHasMoved           keyOrigin = "has moved there"
+	keyHasMovedAndChanged keyOrigin = "has moved there and changed since"
 )
-
-func (o keyOrigin) String() string {
-	return [...]string{keyIsLocal: "has never moved", keyHasMoved: "has moved there", keyHasMovedAndChanged: "has moved there and changed since"}[o]
-}
 
 type (
 	txnTable     = pairwise.Table[txnCase]

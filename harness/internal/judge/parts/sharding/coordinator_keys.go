@@ -72,18 +72,19 @@ func (t *trial) askGroup(form requests.Form, key int) (testbed.Request, testbed.
 
 // askOwner is askGroups, beginning with the group that should own key.
 func (t *trial) askOwner(key int, q testbed.Request) testbed.Answer {
-	return askGroups(t.Script, testbed.BeginningWith(t.owners[firstCharacter(t.keys[key])], t.groups), q.About(t.topic))
+	_, a := askGroups(t.Script, testbed.BeginningWith(t.owners[firstCharacter(t.keys[key])], t.groups), q.About(t.topic))
+	return a
 }
 
-// askGroups sends q to one group after another, until one serves its key. If none does, the answer is 421.
-func askGroups(s *testbed.Script, groups []*testbed.Group, q testbed.Request) (a testbed.Answer) {
-	for _, g := range groups {
+// askGroups sends q to one group after another, and returns the first that serves its key. If none does, the answer is 421.
+func askGroups(s *testbed.Script, groups []*testbed.Group, q testbed.Request) (g *testbed.Group, a testbed.Answer) {
+	for _, g = range groups {
 		if a = s.Ask(g, q); a.Status != wrongGroup {
 			break
 		}
 		s.Omit(a.Line)
 	}
-	return a
+	return g, a
 }
 
 func (t *trial) get(key int) (testbed.Request, testbed.Answer) {

@@ -73,8 +73,8 @@ type partLog struct {
 }
 
 type partsOfTrial struct {
-	topic               string
-	messages, questions int // how many the coordinator has sent, and the groups
+	topic               string // of its lines in the story, and of its traps
+	messages, questions int    // how many the coordinator has sent, and the groups
 	passages            []partPassage
 	isCutOff            atomic.Bool // the coordinator's messages are lost
 }
@@ -86,13 +86,8 @@ func questionName(n int) string { return fmt.Sprint("groups' message ", n) }
 func (l *partLog) register(t *trial) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.byKey == nil {
-		l.byKey, l.byID = map[string]*partsOfTrial{}, map[string]*partsOfTrial{}
-	}
-	parts := &partsOfTrial{topic: t.topic}
-	t.isCutOff = &parts.isCutOff
 	for _, key := range t.keys {
-		l.byKey[key] = parts
+		l.byKey[key] = &t.partsOfTrial
 	}
 }
 
@@ -120,7 +115,7 @@ func (l *partLog) hasAny() bool {
 func (l *partLog) passagesOf(t *trial) []partPassage {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.Clone(l.byKey[t.keys[0]].passages)
+	return slices.Clone(t.partsOfTrial.passages)
 }
 
 // readPart is the relay's readOther.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
-	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/judge/parts/testbed"
@@ -17,8 +16,8 @@ type trial struct {
 	*deployment
 	*lane
 	txnCase
+	partsOfTrial
 	number  int
-	topic   string // of its lines in the story, and of its traps
 	rng     *rand.Rand
 	makeWay func() // see inEach
 
@@ -35,8 +34,7 @@ type trial struct {
 	finishMove  func() // nil unless a move has been begun
 
 	trap      *trap
-	isCutOff  *atomic.Bool // see partsOfTrial
-	isReached bool         // the transaction has come to the case's moment
+	isReached bool // the transaction has come to the case's moment
 }
 
 // extraKey is the second key in one of a trial's shards. The seed chooses its shard and its role.
@@ -46,7 +44,7 @@ func (d *deployment) newTrial(c txnCase, l *lane) *trial {
 	d.trialCount++
 	t := &trial{
 		deployment: d, lane: l, txnCase: c,
-		number: d.trialCount, topic: fmt.Sprintf("(%d)", d.trialCount),
+		number: d.trialCount, partsOfTrial: partsOfTrial{topic: fmt.Sprintf("(%d)", d.trialCount)},
 		rng: rand.New(rand.NewPCG(d.Rand.Uint64(), 0)), makeWay: func() {},
 		model: newTrialStates(), versions: map[string]int{},
 	}
@@ -55,6 +53,7 @@ func (d *deployment) newTrial(c txnCase, l *lane) *trial {
 	}
 	t.roles[c.group] = c.role
 	t.keys[extraKey], t.roles[extraKey] = t.drawExtraKey(), pick(t.rng, everyRole())
+	t.fate, t.session, t.origin = cmp.Or(c.fate, pass), cmp.Or(c.session, withSession), cmp.Or(c.origin, keyIsLocal)
 	t.order = cmp.Or(c.order, pick(t.rng, everyOrder))
 
 	d.setOrder(t.topic, t.order)

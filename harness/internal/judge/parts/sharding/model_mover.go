@@ -140,13 +140,8 @@ func (m *moverModel) awaitDrops(sh *shard) {
 // writeAnywhere writes a key of an unsettled shard at the first group that takes it. A frozen shard has none.
 func (m *moverModel) writeAnywhere(sh *shard) {
 	w := putOf(sh.keys()[0], m.newValue())
-	for _, g := range shuffled(m.Rand, m.groups) {
-		a := m.Ask(g, w.request)
-		if a.Status != wrongGroup {
-			m.explaining(sh, "", func() { m.judgeOutcome(g, w, a) })
-			return
-		}
-		m.Omit(a.Line)
+	if g, a := askGroups(m.Script, shuffled(m.Rand, m.groups), w.request); a.Status != wrongGroup {
+		m.explaining(sh, "", func() { m.judgeOutcome(g, w, a) })
 	}
 }
 

@@ -26,8 +26,10 @@ type session struct {
 	opening     *testbed.Line
 }
 
-func putOf(key, value string) *write {
-	return writeOf(requests.Request{Form: requests.Form{Verb: requests.Put}, Key: key, Value: value})
+func putOf(key, value string) *write { return writeOf(requests.PutOf(key, value)) }
+
+func putIf(key, value string, version int) *write {
+	return &write{request: testbed.PutIf(key, value, version), effect: testbed.Txn{If: map[string]int{key: version}, Put: map[string]string{key: value}}}
 }
 
 func deleteOf(key string) *write {
@@ -47,14 +49,6 @@ func topicOf(t testbed.Txn) (name string) {
 		name = firstCharacter(key)
 	}
 	return name
-}
-
-// onCondition makes a put a compare-and-set.
-func (w *write) onCondition(version int) *write {
-	key := w.effect.Keys()[0]
-	w.request = testbed.PutIf(key, w.effect.Put[key], version)
-	w.effect.If = map[string]int{key: version}
-	return w
 }
 
 // openSession opens a session at g.

@@ -93,9 +93,7 @@ func (m *moverModel) beginMoves(plans []*movePlan) (batch []*heldMove) {
 	}
 	leader := m.AwaitLeader(m.shardMap)
 	for _, h := range batch {
-		if h.order != (addressOrder{}) {
-			m.relay.setOrder(h.shard.name, h.order)
-		}
+		m.relay.setOrder(h.shard.name, h.order)
 		h.trap = m.relay.setTrap(h.shard.name, h.at)
 		h.ops = []*operation{m.begin(leader, h.shard, h.groups[toDestination])}
 	}

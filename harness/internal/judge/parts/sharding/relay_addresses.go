@@ -1,6 +1,7 @@
 package sharding
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 )
@@ -36,14 +37,11 @@ func (r *relay) setOrder(topic string, order addressOrder) {
 	r.orders[topic] = order
 }
 
-// orderOf returns the order that is set for a topic. If none is, each group has another.
+// orderOf returns the order that is set for a topic. If that is zero, each group has another.
 func (r *relay) orderOf(topic string, group int) addressOrder {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if order, isSet := r.orders[topic]; isSet {
-		return order
-	}
-	return everyOrder[group]
+	return cmp.Or(r.orders[topic], everyOrder[group])
 }
 
 // addressHandler serves one of a group's addresses, for one sender.

@@ -23,29 +23,17 @@ func (at moment) String() string {
 var everyMoment = []moment{{freeze, false}, {freeze, true}, {install, false}, {install, true}, {drop, false}, {drop, true}}
 
 // relayFate is what the relay does with a message at a moment.
-type relayFate int
+type relayFate string
 
 const (
-	pass        relayFate = iota
-	delay                 // it goes on a little later
-	duplicate             // it goes on, and a copy arrives much later
-	lose                  // the sender's connection breaks
-	strand                // the sender's connection breaks, and a copy arrives much later
-	sayUnknown            // the sender gets 500, as from a leader that was deposed
-	sayNoLeader           // the sender gets 503, which is true only before the message arrives
+	pass        relayFate = "delivered"
+	delay       relayFate = "delayed"                // it goes on a little later
+	duplicate   relayFate = "repeated"               // it goes on, and a copy arrives much later
+	lose        relayFate = "lost"                   // the sender's connection breaks
+	strand      relayFate = "lost, with a late copy" // the sender's connection breaks, and a copy arrives much later
+	sayUnknown  relayFate = "answered with 500"      // as by a leader that was deposed
+	sayNoLeader relayFate = "answered with 503"      // which is true only before the message arrives
 )
-
-func (f relayFate) String() string {
-	return [...]string{
-		pass:        "delivered",
-		delay:       "delayed",
-		duplicate:   "repeated",
-		lose:        "lost",
-		strand:      "lost, with a late copy",
-		sayUnknown:  "answered with 500",
-		sayNoLeader: "answered with 503",
-	}[f]
-}
 
 // isPossibleAt reports whether a right network and a right group can cause f at a moment.
 func (f relayFate) isPossibleAt(at moment) bool { return f != sayNoLeader || !at.after }

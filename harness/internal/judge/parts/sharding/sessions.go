@@ -15,7 +15,7 @@ func retryFollows(m *model) {
 	a, b := m.groups[0], m.groups[1]
 	atA, atB := m.openSession(a), m.openSession(b) // while the groups are alike, and so might choose the same name
 	const staysBehind = "The destination must know which writes the source has answered. The sessions, with their last answers, must travel with the shard."
-	w := atA.next(putOf("tom", m.newValue()).onCondition(0))
+	w := atA.next(putIf("tom", m.newValue(), 0))
 	m.send(a, w)
 	m.move("t", b)
 	m.send(a, w)
@@ -102,7 +102,7 @@ func retryAfterRefusals(m *model) {
 
 	m.NewStory()
 	m.put("zoe")
-	refused := m.openSession(a).next(putOf("zoe", m.newValue()).onCondition(0))
+	refused := m.openSession(a).next(putIf("zoe", m.newValue(), 0))
 	m.send(a, refused)
 	m.send(a, deleteOf("zoe"))
 	m.move("z", b)

@@ -99,7 +99,7 @@ func (c countingClient) increment(ctr *counter) {
 	}
 	c.Omit(read.Line)
 
-	w := c.session.next(putOf(ctr.key, fmt.Sprint(value+1)).onCondition(read.Version))
+	w := c.session.next(putIf(ctr.key, fmt.Sprint(value+1), read.Version))
 	q := w.request
 	a := c.askAnywhere(q)
 	w.first = &a
@@ -135,7 +135,7 @@ func (ctr *counter) noteAcknowledged(value int64) {
 func (c countingClient) askAnywhere(q testbed.Request) (a testbed.Answer) {
 	limit := 2 * c.Limit() // a move may have to wait for an election in each group
 	served := c.Within(limit, func() bool {
-		a = askGroups(c.Script, shuffled(c.rng, c.groups), q)
+		_, a = askGroups(c.Script, shuffled(c.rng, c.groups), q)
 		return a.Status != wrongGroup
 	})
 	if !served {
