@@ -12,10 +12,11 @@ const maxBodySize = 64 << 20
 // RoundTrip sends a request in the form of the pages to a store, through next. It returns the reply in
 // the form of the pages. A client's request passes unchanged.
 func (m Map) RoundTrip(next http.RoundTripper, r *http.Request) (*http.Response, error) {
-	if _, isMessage := findKind(r.URL.Path, pagesPath); !isMessage {
+	kind, isMessage := findKind(r.URL.Path, pagesPath)
+	if !isMessage {
 		return next.RoundTrip(r)
 	}
-	r, err := translateRequest(r, m.requestToStore)
+	r, err := translateRequest(r, func(_ string, body []byte) (string, []byte) { return m.path(kind), m.toStore(requestOf(kind), body) })
 	if err != nil {
 		return nil, err
 	}
@@ -39,9 +40,13 @@ func (m Map) Handler(next http.Handler) http.Handler {
 		if err != nil {
 			panic(http.ErrAbortHandler) // the store has hung up
 		}
-		reply := &bufferedWriter{ResponseWriter: w}
-		next.ServeHTTP(reply, translated)
-		w.Write(m.replyToStore(r.URL.Path, reply.body.Bytes()))
+		if kind, isMessage := findKind(r.URL.Path, m.path); isMessage {
+			reply := &bufferedWriter{ResponseWriter: w}
+			next.ServeHTTP(reply, translated)
+			w.Write(m.toStore(replyTo(kind), reply.body.Bytes()))
+		} else {
+			next.ServeHTTP(w, translated)
+		}
 	})
 }
 

@@ -255,37 +255,30 @@ func isNeeded(f field) bool {
 func (in *inferrer) inferOffsets() {
 	votes, _ := in.samplesOf(raftwatch.RequestVote)
 	if offset, consistent := senderOffset(votes, in.Map.name(field{"RequestVote", "CandidateID"})); consistent {
-		in.setOffset(&in.Map.nodesFromZero, offset == -1, fmt.Sprintf("The node with ID=%d calls itself %d", votes[0].from, votes[0].from+offset))
+		in.setOffset("nodes-from", 1+offset, fmt.Sprintf("The node with ID=%d calls itself %d", votes[0].from, votes[0].from+offset))
 	}
 
 	appends, _ := in.samplesOf(raftwatch.AppendEntries)
 	appends = slices.DeleteFunc(appends, func(request sample) bool { return in.lastEntry(request) == nil })
 	if prev, seen := lowest(appends, in.Map.name(field{"AppendEntries", "PrevLogIndex"})); seen && (prev == 0 || prev == -1) {
-		in.setOffset(&in.Map.indexesFromZero, prev == -1, fmt.Sprintf("The first entry comes after index %d", prev))
+		in.setOffset("indexes-from", prev+1, fmt.Sprintf("The first entry comes after index %d", prev))
 	}
 	if term, seen := lowest(appends, in.Map.name(field{"AppendEntries", "PrevLogTerm"})); seen && (term == 0 || term == -1) {
-		in.setOffset(&in.Map.emptyTermMinusOne, term == -1, fmt.Sprintf("An empty log ends in term %d", term))
+		in.setOffset("empty-term", term, fmt.Sprintf("An empty log ends in term %d", term))
 	}
 }
 
-func (in *inferrer) setOffset(isLowered *bool, lowered bool, evidence string) {
-	for _, o := range in.Map.offsets() {
-		if o.isLowered != isLowered || *isLowered == lowered {
-			continue
-		}
-		*isLowered = lowered
-		value := o.pages
-		if lowered {
-			value = o.lowered
-		}
-		in.noteChange("%s: %s=%s", evidence, o.name, value)
+func (in *inferrer) setOffset(name string, value int, evidence string) {
+	before := in.Map.String()
+	if in.Map.set(name, fmt.Sprint(value)) == nil && in.Map.String() != before {
+		in.noteChange("%s: %s=%d", evidence, name, value)
 	}
 }
 
 // lowest returns the lowest number in a field, and whether any sample has the field. Where it is left out, it is zero.
 func lowest(samples []sample, name string) (n int, seen bool) {
 	for i, s := range samples {
-		value, _, ok := readNumber(s.Get(name))
+		value, ok := readNumber(s.Get(name))
 		seen = seen || ok
 		if i == 0 || value < n {
 			n = value
@@ -298,7 +291,7 @@ func lowest(samples []sample, name string) (n int, seen bool) {
 func senderOffset(samples []sample, name string) (offset int, consistent bool) {
 	offsets, seen := map[int]bool{}, false
 	for _, s := range samples {
-		n, _, ok := readNumber(s.Get(name))
+		n, ok := readNumber(s.Get(name))
 		offset, seen = n-s.from, seen || ok
 		offsets[offset] = true
 	}

@@ -1,11 +1,11 @@
 package mapping
 
 import (
+	"bytes"
 	"encoding/json"
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/text/lazyregexp"
@@ -26,23 +26,6 @@ func (m Map) RequestToPages(path string, body []byte) (string, []byte) {
 func (m Map) ReplyToPages(path string, body []byte) []byte {
 	if kind, known := findKind(path, m.path); known {
 		return m.toPages(replyTo(kind), body)
-	}
-	return body
-}
-
-// requestToStore translates a request that the judge is about to send.
-func (m Map) requestToStore(path string, body []byte) (string, []byte) {
-	kind, known := findKind(path, pagesPath)
-	if !known {
-		return path, body
-	}
-	return m.path(kind), m.toStore(requestOf(kind), body)
-}
-
-// replyToStore translates the judge's reply to a request that the store sent to path.
-func (m Map) replyToStore(path string, body []byte) []byte {
-	if kind, known := findKind(path, m.path); known {
-		return m.toStore(replyTo(kind), body)
 	}
 	return body
 }
@@ -97,7 +80,7 @@ var indexName = lazyregexp.New(`index|idx|^leadercommit$|^match$`)
 // shiftNumbers adds by to the numbers that the store counts from lower down. o has the names of the pages.
 func (m Map) shiftNumbers(o JSONObject, by int) {
 	for name, value := range o {
-		n, quoted, ok := readNumber(value)
+		n, ok := readNumber(value)
 		if !ok {
 			continue
 		}
@@ -105,27 +88,19 @@ func (m Map) shiftNumbers(o JSONObject, by int) {
 		isNode := folded == "candidateid" || folded == "leaderid"
 		isEmptyTerm := (folded == "prevlogterm" || folded == "lastlogterm") && min(n, n+by) == -1
 		if m.nodesFromZero && isNode || m.indexesFromZero && indexName.MatchString(folded) || m.emptyTermMinusOne && isEmptyTerm {
-			o[name] = writeNumber(n+by, quoted)
+			o[name] = bytes.Replace(value, bytes.Trim(value, `"`), []byte(strconv.Itoa(n+by)), 1) // any quotes stay
 		}
 	}
 }
 
 // readNumber reads a whole number, which some stores keep as text.
-func readNumber(value json.RawMessage) (n int, quoted, ok bool) {
+func readNumber(value json.RawMessage) (n int, ok bool) {
 	const longest = 20
 	if len(value) > longest {
-		return 0, false, false
+		return 0, false
 	}
-	digits := strings.Trim(string(value), `"`)
-	n, err := strconv.Atoi(digits)
-	return n, len(digits) < len(value), err == nil
-}
-
-func writeNumber(n int, quoted bool) json.RawMessage {
-	if quoted {
-		return json.RawMessage(`"` + strconv.Itoa(n) + `"`)
-	}
-	return json.RawMessage(strconv.Itoa(n))
+	n, err := strconv.Atoi(string(bytes.Trim(value, `"`)))
+	return n, err == nil
 }
 
 // JSONObject is a JSON object whose values have not been parsed.
