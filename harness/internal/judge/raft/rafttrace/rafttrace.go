@@ -133,22 +133,12 @@ func dropRepeats(all []line) (kept []line) {
 
 // chooseLines returns the very last lines and the latest landmarks. Other lines fill what room is left.
 func chooseLines(all []line) (chosen []line) {
-	shown, room := make([]bool, len(all)), maxLines
-	take := func(wanted func(i int) bool) {
-		for i := len(all) - 1; i >= 0 && room > 0; i-- {
-			if !shown[i] && wanted(i) {
-				shown[i] = true
-				room--
-			}
-		}
-	}
-	take(func(i int) bool { return i >= len(all)-recentLines })
-	take(func(i int) bool { return all[i].isLandmark })
-	take(func(int) bool { return true })
-
-	for i, l := range all {
-		if shown[i] {
-			chosen = append(chosen, l)
+	for _, l := range all {
+		chosen = append(chosen, l)
+		if len(chosen) > maxLines { // the oldest line goes, and a landmark only if there is no other
+			older := chosen[:len(chosen)-recentLines]
+			i := max(0, slices.IndexFunc(older, func(l line) bool { return !l.isLandmark }))
+			chosen = slices.Delete(chosen, i, i+1)
 		}
 	}
 	return chosen
