@@ -39,23 +39,8 @@ func (c *Call) requestEvent() history.Event {
 }
 
 func (c *Call) replyEvent() history.Event {
-	e := history.Event{Kind: history.Message, Node: NodeName(c.To), To: NodeName(c.From), Text: c.reply.Describe(c.Message), Epoch: epoch(c.reply.Term)}
-	vote := c.Kind == RequestVote || c.Kind == PreVote
-	switch {
-	case !c.IsRaft():
-		e.Code = Replied
-	case c.Kind == PreVote && c.reply.Success:
-		e.Code = PreGranted
-	case vote && c.reply.Success:
-		e.Code = Granted
-	case vote:
-		e.Code = Denied
-	case c.reply.Success:
-		e.Code = Accepted
-	default:
-		e.Code = Rejected
-	}
-	return e
+	text, code := c.reply.classify(c.Message)
+	return history.Event{Kind: history.Message, Node: NodeName(c.To), To: NodeName(c.From), Text: text, Code: code, Epoch: epoch(c.reply.Term)}
 }
 
 // DescribeHTTPError returns the status with which a node has refused a message, and the reason in its body.

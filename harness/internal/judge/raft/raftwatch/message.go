@@ -134,22 +134,27 @@ func (r Reply) MayStopShort(m Message, commit int) bool {
 
 // Describe describes r as the answer to m.
 func (r Reply) Describe(m Message) string {
-	verdict := "refused"
-	if r.Success {
-		verdict = "granted"
-	}
+	text, _ := r.classify(m)
+	return text
+}
 
-	switch {
+// classify returns the text and the code of the event for r, the answer to m.
+func (r Reply) classify(m Message) (text, code string) {
+	switch term := inTerm(r.Term); {
 	case !m.IsRaft():
-		return "reply"
+		return "reply", Replied
+	case m.Kind == RequestVote && r.Success:
+		return "vote granted" + term, Granted
 	case m.Kind == RequestVote:
-		return "vote " + verdict + inTerm(r.Term)
+		return "vote refused" + term, Denied
+	case m.Kind == PreVote && r.Success:
+		return "pre-vote granted" + term, PreGranted
 	case m.Kind == PreVote:
-		return "pre-vote " + verdict + inTerm(r.Term)
-	case !r.Success:
-		return "refuse" + inTerm(r.Term)
+		return "pre-vote refused" + term, Denied
+	case r.Success:
+		return "ack up to " + m.End().String() + term, Accepted
 	default:
-		return fmt.Sprintf("ack up to %v%s", m.End(), inTerm(r.Term))
+		return "refuse" + term, Rejected
 	}
 }
 
@@ -204,9 +209,7 @@ func (m Message) ReadReply(body []byte) (Reply, error) {
 		r.Success = r.Term <= m.Term
 	}
 
-	if o.err == nil && !saysSuccess && !saysGranted && o.hasUntakenField("true") {
-		o.err = errors.New("it has no field Success")
-	}
+	o.require(saysSuccess || saysGranted || !o.hasUntakenField("true"), "it has no field Success")
 	for _, value := range o.fields {
 		if n := 0; json.Unmarshal(value, &n) == nil && n > 0 {
 			r.extraNumbers = append(r.extraNumbers, n)
@@ -277,6 +280,13 @@ func stringLength(text []byte) int {
 	}
 }
 
+// require notes a mistake unless ok is true.
+func (o *jsonObject) require(ok bool, format string, args ...any) {
+	if !ok && o.err == nil {
+		o.err = fmt.Errorf(format, args...)
+	}
+}
+
 // take reads a field into v, and reports whether there is such a field.
 func (o *jsonObject) take(name string, v any) bool {
 	value, has := o.fields[name]
@@ -284,9 +294,7 @@ func (o *jsonObject) take(name string, v any) bool {
 		return false
 	}
 	delete(o.fields, name)
-	if json.Unmarshal(value, v) != nil && o.err == nil {
-		o.err = fmt.Errorf("its field %q has the wrong type: %.20s", name, value)
-	}
+	o.require(json.Unmarshal(value, v) == nil, "its field %q has the wrong type: %.20s", name, value)
 	return true
 }
 
@@ -298,9 +306,7 @@ func (o *jsonObject) number(name string) (n int) {
 // index is like number, for the index of an entry.
 func (o *jsonObject) index(name string) int {
 	n := o.number(name)
-	if n < 0 && o.err == nil {
-		o.err = fmt.Errorf("its field %q is %d, but entries count from 1, and an empty log ends at 0", name, n)
-	}
+	o.require(n >= 0, "its field %q is %d, but entries count from 1, and an empty log ends at 0", name, n)
 	return n
 }
 
@@ -319,9 +325,7 @@ func (o *jsonObject) hasUntakenField(value string) bool {
 func (o *jsonObject) rejectSimilarField(words ...string) {
 	for _, name := range slices.Sorted(maps.Keys(o.fields)) {
 		resembles := slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })
-		if resembles && o.err == nil {
-			o.err = fmt.Errorf("the pages have no field %.40q", name)
-		}
+		o.require(!resembles, "the pages have no field %.40q", name)
 	}
 }
 
@@ -356,12 +360,8 @@ func (o *jsonObject) lastIncluded() Position {
 	}
 
 	var p Position
-	if !from.take(index, &p.Index) && o.err == nil {
-		o.err = errors.New("it does not say at which index the snapshot ends")
-	}
-	if p.Index < 0 && o.err == nil {
-		o.err = fmt.Errorf("its snapshot ends at index %d, but entries count from 1", p.Index)
-	}
+	o.require(from.take(index, &p.Index), "it does not say at which index the snapshot ends")
+	o.require(p.Index >= 0, "its snapshot ends at index %d, but entries count from 1", p.Index)
 	p.Term = from.number(term)
 	return p
 }

@@ -15,7 +15,7 @@ func (r *rules) checkRequest(c *Call) *Breach {
 		r.nodes[c.From].term = max(r.nodes[c.From].term, c.Term)
 		return cmp.Or(r.checkLeader(c), r.checkEntries(c), r.checkLeadersLog(c), r.checkCommit(c), r.checkNamedEntries(c))
 	case c.Kind == RequestVote && c.Term == 0:
-		r.whyUnreadable = errors.New("RequestVote has no field Term")
+		c.watch.stopChecking(errors.New("RequestVote has no field Term"))
 	case c.Kind == RequestVote:
 		defer func() { r.nodes[c.From].term = max(r.nodes[c.From].term, c.Term) }()
 		return cmp.Or(r.checkCandidate(c), r.checkVote(c.From, c.From, c.Term), r.checkNamedEntries(c))
@@ -53,7 +53,7 @@ func (r *rules) checkLeader(c *Call) *Breach {
 	switch {
 	case c.Term == 0: // before stage 07 there are no elections
 		if known && leader != c.From {
-			r.whyUnreadable = errors.New("AppendEntries has no field Term, yet several nodes send it")
+			c.watch.stopChecking(errors.New("AppendEntries has no field Term, yet several nodes send it"))
 		}
 		return nil
 	case known && leader != c.From:

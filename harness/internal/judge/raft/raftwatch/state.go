@@ -23,7 +23,6 @@ type rules struct {
 	maxCommit       int                // the last index that some leader was entitled to commit
 	committed       map[int]commitment // keyed by index
 	leaderRestarted bool               // whether a leader without terms has just restarted
-	whyUnreadable   error              // why these messages do not match the pages after all
 }
 
 // termState is what is known about one term.

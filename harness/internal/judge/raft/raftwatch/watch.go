@@ -280,9 +280,6 @@ func (w *Watch) recordRole(node int, now roleInTerm) {
 
 // recordBreach records the first breach of a rule.
 func (w *Watch) recordBreach(node int, breach *Breach) {
-	if w.rules.whyUnreadable != nil {
-		w.stopChecking(w.rules.whyUnreadable)
-	}
 	if breach == nil || w.breach != nil || w.stopReason != nil {
 		return
 	}
