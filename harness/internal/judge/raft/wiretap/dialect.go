@@ -64,19 +64,19 @@ const prefixLength = len("POST /sessions ")
 func (r *relay) awaitFirstBytes() bool {
 	const peekTimeout = 100 * time.Millisecond
 	for wait := time.Second; r.dialect.known.Load() == dialectUnknown; wait = peekTimeout {
-		first, open := r.sender.peek(prefixLength, wait)
+		first, err := r.sender.peek(prefixLength, wait)
 		if len(first) > 0 {
 			r.dialect.learn(first)
 			return true
 		}
-		if !open || !r.connect() {
+		if err != nil || !r.connect() {
 			return false
 		}
 
-		greeting, open := r.receiver.peek(1, peekTimeout)
+		greeting, err := r.receiver.peek(1, peekTimeout)
 		if len(greeting) > 0 {
 			r.dialect.learn(greeting)
-		} else if !open {
+		} else if err != nil {
 			return false
 		}
 	}

@@ -54,29 +54,28 @@ func (s *stream) takeParsedBytes() []byte {
 	return raw
 }
 
-// peek returns the next n bytes without taking them, or as many as come within limit. It also reports
-// whether more may come.
-func (s *stream) peek(n int, limit time.Duration) (next []byte, open bool) {
-	next, err := s.peekWithin(n, limit)
-	return next, err == nil || errors.Is(err, os.ErrDeadlineExceeded)
-}
-
-// peekWithin is like peek, but its error says why fewer than n bytes have come.
-func (s *stream) peekWithin(n int, limit time.Duration) ([]byte, error) {
+// peek returns the next n bytes without taking them, or as many as come within limit. The error is nil if more
+// may come.
+func (s *stream) peek(n int, limit time.Duration) ([]byte, error) {
 	s.conn.SetReadDeadline(time.Now().Add(limit))
 	defer s.conn.SetReadDeadline(time.Time{})
-	return s.parser.Peek(n)
+	next, err := s.parser.Peek(n)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return next, nil
+	}
+	return next, err
 }
 
 // isOpen reports whether the other end has not hung up.
 func (s *stream) isOpen() bool {
-	_, open := s.peek(1, 5*time.Millisecond)
-	return open
+	_, err := s.peek(1, 5*time.Millisecond)
+	return err == nil
 }
 
-// hasEnded reports, without waiting, whether the other end has closed the connection in good order.
+// hasEnded reports, without waiting, whether the other end has closed the connection in good order. That takes
+// a pipe: TCP would report the deadline instead.
 func (s *stream) hasEnded() bool {
-	_, err := s.peekWithin(1, 0)
+	_, err := s.peek(1, 0)
 	return errors.Is(err, io.EOF)
 }
 

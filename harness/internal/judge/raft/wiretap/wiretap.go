@@ -54,7 +54,7 @@ func New(ctx context.Context, w *raftwatch.Watch, d *Dialect) *Network {
 }
 
 // Link opens a relay for the messages from one node to another and returns its address. It passes
-// them on through the connections that dial makes, each of which must be a socket.Conn.
+// them on through the connections that dial makes, each of which must be an end of a socket.Pipe: see hasEnded.
 func (n *Network) Link(from, to int, dial func() (net.Conn, error)) (string, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
