@@ -177,6 +177,11 @@ func (c *conversation) recordMessage(from, to int, text string) (arrived func())
 	return c.rec.Lasting(history.Event{Kind: history.Message, Node: raftwatch.NodeName(from), To: raftwatch.NodeName(to), Text: text})
 }
 
+// recordNote adds a line about a node to the transcript.
+func (c *conversation) recordNote(node int, format string, args ...any) {
+	c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(node), Text: fmt.Sprintf(format, args...)})
+}
+
 // isKind reports whether there is a message, and it is of that kind.
 func (m *call) isKind(kind raftwatch.Kind) bool { return m != nil && m.Kind == kind }
 

@@ -70,11 +70,6 @@ func (c *conversation) observeSymptom() symptom {
 	return s
 }
 
-// failsAlike reports whether both r and other are broken rules, with symptoms that look like one bug.
-func (r Result) failsAlike(other Result) bool {
-	return isBroken(r) && isBroken(other) && r.symptom.likeness == other.symptom.likeness
-}
-
 // Cause is a group of red lines that look like one bug. That is a guess: a bug may show in two ways, and two in one.
 type Cause struct {
 	Lines []int // the indexes of its results
@@ -92,7 +87,9 @@ func Causes(results []Result) (all []Cause) {
 			continue
 		}
 		like := r.symptom.likeness
-		needsNoRestart := func(other Result) bool { return r.failsAlike(other) && !other.symptom.afterRestart }
+		needsNoRestart := func(other Result) bool {
+			return isBroken(other) && other.symptom.likeness == like && !other.symptom.afterRestart
+		}
 		if !slices.ContainsFunc(results, needsNoRestart) {
 			like = likeness{kind: forgot}
 		}

@@ -11,7 +11,6 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/requests"
 )
 
@@ -57,12 +56,12 @@ func (c *conversation) sendClientRequest(q requests.Request) *request {
 	if q.InTxn { // every form of transaction sets its other key
 		q.Key, q.Other = "with-"+q.Key, q.Key
 	}
-	name, addr, what := raftwatch.NodeName(c.nodeID), c.clients, r.name
+	node, addr, what := c.nodeID, c.clients, r.name
 	if len(q.Value) >= kibibyte {
 		what += fmt.Sprintf(" (%d KiB)", len(q.Value)/kibibyte)
 	}
 
-	c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: "gets a client's " + what})
+	c.recordNote(node, "gets a client's %s", what)
 	running := c.rec.Client().Begin(history.Op{Kind: kind, Key: r.key, Value: r.value})
 	c.tasks.Go(func() {
 		a := c.client.Send(ctx, q.HTTP(), addr)
@@ -72,7 +71,7 @@ func (c *conversation) sendClientRequest(q requests.Request) *request {
 			return
 		}
 		r.op, r.version = running.End(interpret(q, a)), a.Version()
-		c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: fmt.Sprintf("answers the %s with %d", what, a.StatusCode)})
+		c.recordNote(node, "answers the %s with %d", what, a.StatusCode)
 		r.httpStatus.Store(int64(a.StatusCode))
 	})
 	return r
@@ -126,10 +125,6 @@ var (
 	getForm = requests.Form{Verb: requests.Get}
 )
 
-func plainPut(key, value string) requests.Request {
-	return requests.Request{Form: putForm, Key: key, Value: value}
-}
-
 const kibibyte = 1 << 10
 
 // put writes a value. The first of a conversation has the size that the seed has drawn.
@@ -146,7 +141,7 @@ func (c *conversation) putAs(form requests.Form) *request {
 // putOfSize writes a value of at least that many bytes. Any Raft gets a tenth, since some send their whole log with each heartbeat.
 func (c *conversation) putOfSize(form requests.Form, size int) *request {
 	if c.yieldsSamples {
-		return c.sendClientRequest(plainPut(sampleKey, "40"))
+		return c.sendClientRequest(requests.PutOf(sampleKey, "40"))
 	}
 	if c.AnyRaft {
 		size /= 10

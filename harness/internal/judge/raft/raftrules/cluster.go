@@ -54,17 +54,6 @@ type activity struct {
 	readBack    bool // it has answered the reads after that
 }
 
-// and returns what has been seen in either of two conversations.
-func (a activity) and(b activity) activity {
-	return activity{
-		accepted:    a.accepted || b.accepted,
-		committed:   a.committed || b.committed,
-		showedWrite: a.showedWrite || b.showedWrite,
-		restarted:   a.restarted || b.restarted,
-		readBack:    a.readBack || b.readBack,
-	}
-}
-
 // addPeers makes the played nodes around the node with that number, unless they exist.
 func (c *conversation) addPeers(id int) {
 	if c.watch != nil {

@@ -28,13 +28,13 @@ const (
 // retry shows whether the refusal has been kept. It returns what the store has turned out to offer.
 func (c *recordedConversation) writeEveryForm(use sessionUse) requests.Features {
 	c.now.store = &model{items: c.listItems()}
-	first := plainPut("key-00", strings.Repeat("several sectors ", 100))
+	first := requests.PutOf("key-00", strings.Repeat("several sectors ", 100))
 	c.write(first)
 
 	hasTxns := slices.ContainsFunc(c.Forms, func(f requests.Form) bool { return f.InTxn }) && c.acceptsTxn()
 	hasSessions := slices.ContainsFunc(c.Forms, func(f requests.Form) bool { return f.InSession }) && c.openSession()
 	if hasSessions {
-		refused := plainPut(first.Key, "refused")
+		refused := requests.PutOf(first.Key, "refused")
 		refused.Condition = requests.IfAbsent
 		c.write(c.now.store.numbered(refused))
 	}

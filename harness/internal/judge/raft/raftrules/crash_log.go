@@ -140,7 +140,7 @@ func (l *leaderLog) addLastWrites(c *recordedConversation) {
 		c.write(c.now.store.items.requestThatSucceeds(requests.Form{Verb: requests.Delete, InTxn: true}, 0))
 		note("a transaction", nil)
 	}
-	newest := plainPut("newest", "1")
+	newest := requests.PutOf("newest", "1")
 	if l.offered.Sessions && c.openSession() {
 		note("the opening of a session", nil)
 		writeInSession("a put in a session", newest)
@@ -154,7 +154,7 @@ func (l *leaderLog) addLastWrites(c *recordedConversation) {
 	}
 	c.write(requests.Request{Form: requests.Form{Verb: requests.Delete}, Key: newest.Key})
 	note("a delete", nil)
-	c.write(plainPut("next", "1")) // its version shows how far the store had counted
+	c.write(requests.PutOf("next", "1")) // its version shows how far the store had counted
 	c.lastMoment = lastMoment
 }
 
@@ -184,7 +184,7 @@ func (l *leaderLog) write(c *recordedConversation, written *atomic.Int64, client
 		c.tasks.Go(func() {
 			defer writing.Add(-1)
 			for n := int(written.Add(1)); n <= total; n = int(written.Add(1)) {
-				c.requestUntilServed(plainPut(leaderWrite(n)).HTTP())
+				c.requestUntilServed(requests.PutOf(leaderWrite(n)).HTTP())
 			}
 			written.Add(-1)
 		})

@@ -171,9 +171,9 @@ func (c *conversation) holdEnding(r rule) *Result {
 // summariseEndings returns one line for the endings of all written conversations.
 func (s *suite) summariseEndings(asked []rule, all round) Result {
 	line := s.endingsResult(Kept, "")
-	var seen activity
+	var seen []activity
 	for _, t := range all.tried {
-		seen = seen.and(t.nodeActivity)
+		seen = append(seen, t.nodeActivity)
 	}
 	for r, result := range all.conversations(asked) {
 		e := result.ending
@@ -192,16 +192,16 @@ func (s *suite) summariseEndings(asked []rule, all round) Result {
 		case e.Verdict != Kept && line.Verdict != Unknown:
 			line = s.endingsResult(e.Verdict, r.name+": "+e.Observed)
 		}
-		seen = seen.and(e.nodeActivity)
+		seen = append(seen, e.nodeActivity)
 	}
 
 	switch {
 	case line.Verdict != Kept:
-	case !seen.restarted:
+	case !slices.ContainsFunc(seen, func(a activity) bool { return a.restarted }):
 		return s.endingsResult(Skipped, "no conversation got as far as its restart")
-	case !seen.readBack:
+	case !slices.ContainsFunc(seen, func(a activity) bool { return a.readBack }):
 		return s.endingsResult(Skipped, "your node answered no read after a restart")
-	case !seen.showedWrite:
+	case !slices.ContainsFunc(seen, func(a activity) bool { return a.showedWrite }):
 		return s.endingsResult(Skipped, "only reads were judged: the judge cannot find a client's value in your entries")
 	}
 	return line

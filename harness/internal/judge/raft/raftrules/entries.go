@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -145,7 +144,6 @@ func (c *conversation) describeRequest(m raftwatch.Message) string {
 // showLastCopy adds to the transcript the last entry that the judge has made for the node, if there is one.
 func (c *conversation) showLastCopy() {
 	if e, found := c.playedEntries[c.lastSent]; found && e.origin != own {
-		text := fmt.Sprintf("(for reference: the entries that the judge sent earlier were modelled on your own; %v was %.200s)", c.lastSent, encodeJSON(e.fields))
-		c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(c.nodeID), Text: text})
+		c.recordNote(c.nodeID, "(for reference: the entries that the judge sent earlier were modelled on your own; %v was %.200s)", c.lastSent, encodeJSON(e.fields))
 	}
 }

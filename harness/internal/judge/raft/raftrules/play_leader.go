@@ -1,11 +1,9 @@
 package raftrules
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -63,7 +61,7 @@ func (c *conversation) electAmongPeers(p *peer, term int) {
 }
 
 func (c *conversation) noteVictory(p *peer) {
-	c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(p.id), Text: fmt.Sprint("wins the election of term ", p.term)})
+	c.recordNote(p.id, "wins the election of term %d", p.term)
 }
 
 // replicateAmongPeers has leader copy its whole log to the other played nodes.

@@ -144,23 +144,23 @@ func (s *suite) summariseTrials(tried []trial) Result {
 		return s.failureResult(tried[late])
 	}
 
-	var all activity
 	for _, t := range tried {
 		if t.Verdict != Kept {
 			line := s.randomResult(t.Verdict, t.Observed)
 			line.lacksPrerequisite = t.lacksPrerequisite
 			return line
 		}
-		all = all.and(t.nodeActivity)
 	}
 
+	accepted := slices.ContainsFunc(tried, func(t trial) bool { return t.nodeActivity.accepted })
+	committed := slices.ContainsFunc(tried, func(t trial) bool { return t.nodeActivity.committed })
 	misled := slices.IndexFunc(tried, func(t trial) bool { return t.guessed.names != nil })
 	switch {
-	case (!all.accepted || !all.committed) && misled >= 0:
+	case (!accepted || !committed) && misled >= 0:
 		return s.randomResult(Skipped, tried[misled].guessed.reason())
-	case !all.accepted:
+	case !accepted:
 		return s.randomResult(Unknown, "your node accepted no entry in any of them")
-	case !all.committed:
+	case !committed:
 		return s.randomResult(Unknown, "your node committed no entry in any of them")
 	}
 	return s.randomResult(Kept, "")

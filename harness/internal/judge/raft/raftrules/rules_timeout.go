@@ -1,11 +1,9 @@
 package raftrules
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -66,15 +64,14 @@ func askTimeoutIsRandom(c *conversation) {
 	c.startForElection()
 	late := c.dispatchHeartbeat()
 	c.showLaterTerm()
-	c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(c.nodeID), Text: "is asked for its term again and again, with a heartbeat of an earlier term"})
+	c.recordNote(c.nodeID, "is asked for its term again and again, with a heartbeat of an earlier term")
 
 	var all timeouts
 	last := c.timeNextElection(election{term: c.term, notDue: c.started, notBegun: c.started}, late)
 	for range maxTimeouts {
 		next := c.timeNextElection(last, late)
 		all.add(last, next)
-		text := fmt.Sprintf("has begun this election %d ms after the one before", next.seen.Sub(last.seen).Milliseconds())
-		c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(c.nodeID), Text: text})
+		c.recordNote(c.nodeID, "has begun this election %d ms after the one before", next.seen.Sub(last.seen).Milliseconds())
 		if all.differ() {
 			return
 		}

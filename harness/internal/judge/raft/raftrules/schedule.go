@@ -9,8 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"zeyrho/harness/history"
-	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/sys/admission"
 	"zeyrho/harness/internal/sys/poll"
 )
@@ -196,8 +194,7 @@ func (s *suite) askRule(ctx context.Context, r rule) Result {
 		c.drawn, c.watchTime = s.circumstancesOf(r), watchTime
 		if r.clusterSize != 0 {
 			c.clusterSize = r.clusterSize
-			size := map[int]string{2: "two", 4: "four", 5: "five"}[r.clusterSize]
-			c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(c.followerID()), Text: "is one of " + size + " nodes"})
+			c.recordNote(c.followerID(), "is one of %s nodes", map[int]string{2: "two", 4: "four", 5: "five"}[r.clusterSize])
 		}
 		c.run(r.script)
 		result, watchTime = c.result(r), c.watchTime
