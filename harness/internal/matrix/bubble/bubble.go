@@ -60,10 +60,6 @@ type dice struct {
 	source rand.Source
 }
 
-func newDice(seed uint64) *rand.Rand {
-	return rand.New(&dice{source: rand.NewPCG(seed, 1)})
-}
-
 func (d *dice) Uint64() uint64 {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -81,7 +77,6 @@ func (w *Deployment) guard(who string, f func()) {
 }
 
 func (w *Deployment) crash(who, why string) {
-	w.broken.Store(true)
 	w.Recorder.Event(history.Event{Kind: history.Crash, Node: who, Text: why})
 }
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 	"unicode/utf8"
 
@@ -34,7 +33,6 @@ type Deployment struct {
 	all      partition.Groups // Groups, and Spare if it runs; only the spare group has this as its map
 	column   string
 	limits   limits.Values
-	broken   atomic.Bool // a broken guarantee or a crash has been recorded
 	settings Settings
 	network  *network
 	gateway  *gateway
@@ -52,7 +50,7 @@ type Settings struct {
 }
 
 func newDeployment(h history.Header) *Deployment {
-	w := &Deployment{Recorder: history.NewRecorderBy(h, newClock()), Rand: newDice(h.Seed), column: h.Column}
+	w := &Deployment{Recorder: history.NewRecorderBy(h, newClock()), Rand: rand.New(&dice{source: rand.NewPCG(h.Seed, 1)}), column: h.Column}
 	w.network = &network{listeners: map[string]*listener{}}
 	w.gateway = newGateway(w, h.Seed)
 	return w
@@ -174,15 +172,12 @@ func (w *Deployment) Expect(checker string, ok bool, format string, args ...any)
 	if !ok {
 		e.Kind = history.Broken
 	}
-	w.witness(e)
+	w.Recorder.Event(e)
 }
 
-// witness records an event about a guarantee.
-func (w *Deployment) witness(e history.Event) {
-	if e.Kind == history.Broken {
-		w.broken.Store(true)
-	}
-	w.Recorder.Event(e)
+// isBroken reports whether a broken guarantee or a crash has been recorded.
+func (w *Deployment) isBroken() bool {
+	return slices.ContainsFunc(w.Recorder.History().Events, func(e history.Event) bool { return e.Kind == history.Broken || e.Kind == history.Crash })
 }
 
 // upTo draws a time that is greater than 0 and at most d.

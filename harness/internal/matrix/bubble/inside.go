@@ -22,7 +22,7 @@ func (*inspector) Handle(any) {}
 func (i *inspector) Tick() {
 	if b, ok := errors.AsType[*audit.Breach](i.auditor.Check()); ok {
 		text := fmt.Sprintf("%s: %s %s", b.Invariant, i.host.name(), b.Text)
-		i.host.deployment.witness(history.Event{Kind: history.Broken, Node: Inside, Code: b.Invariant, Text: text})
+		i.host.deployment.Recorder.Event(history.Event{Kind: history.Broken, Node: Inside, Code: b.Invariant, Text: text})
 		i.auditor = new(audit.Auditor)
 	}
 }

@@ -32,10 +32,10 @@ const backToWork = 10 * electionTimeout
 //
 // The conditions of Rest apply. If a guarantee is already broken, SecondAct does nothing.
 func (w *Deployment) SecondAct() {
-	if !w.broken.Load() {
+	if !w.isBroken() {
 		w.Rest() // a restart would forget a counter that has leaked
 	}
-	if w.broken.Load() {
+	if w.isBroken() {
 		return
 	}
 
@@ -69,17 +69,13 @@ func (w *Deployment) upset(g partition.Group) error {
 	if !elects {
 		victim = nodes[w.Rand.IntN(len(nodes))]
 	}
-	fate := "is restarted"
+	fate, strike := "is restarted", func() { victim.restart(0) }
 	if dispensable := len(nodes) > 1 && (elects || victim != leader); dispensable && w.Rand.IntN(2) == 0 {
-		fate = "is gone for good"
+		fate, strike = "is gone for good", victim.stop
 		nodes = slices.DeleteFunc(nodes, func(h *host) bool { return h == victim })
 	}
 	w.fault(victim.name(), "the node "+fate+", when the store is at rest")
-	if slices.Contains(nodes, victim) {
-		victim.restart(0)
-	} else {
-		victim.stop()
-	}
+	strike()
 
 	if err := w.compareAll(g, nodes, before); err != nil {
 		return fmt.Errorf("the store is at rest, and %s %s: %w", victim.name(), fate, err)
