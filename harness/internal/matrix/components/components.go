@@ -84,9 +84,6 @@ type round struct {
 	broken string   // the first broken guarantee; "" if there is none
 }
 
-// breach is what need panics with.
-type breach string
-
 // need ends the round unless ok is true.
 func (r *round) need(ok bool, format string, args ...any) {
 	if ok {
@@ -97,7 +94,8 @@ func (r *round) need(ok bool, format string, args ...any) {
 			args[i] = "none"
 		}
 	}
-	panic(breach(fmt.Sprintf(format, args...)))
+	r.broken = fmt.Sprintf(format, args...)
+	panic(r.broken)
 }
 
 // must ends the round if what was done has failed.
@@ -114,14 +112,8 @@ func (r *round) same(what, got, want string) {
 // over, which is no news after an earlier breach.
 func (r *round) guard(f func()) {
 	defer func() {
-		switch p := recover().(type) {
-		case nil:
-		case breach:
-			r.broken = string(p)
-		default:
-			if r.broken == "" {
-				r.broken = fmt.Sprintf("panic%s: %v", stacktrace.Here(), p)
-			}
+		if p := recover(); p != nil && r.broken == "" {
+			r.broken = fmt.Sprintf("panic%s: %v", stacktrace.Here(), p)
 		}
 	}()
 	f()

@@ -25,32 +25,34 @@ func directory(r *round) {
 	got, want := &diskUser{Disk: dir}, &diskUser{Disk: simdisk.New()}
 	defer got.close()
 	for range 100 {
-		a := diskAction{
-			verb: pick(r, "create", "open", "open", "append", "append", "append", "truncate", "rewrite", "sync", "rename", "remove", "lock"),
-			name: pick(r, "a", "b"), to: pick(r, "a", "b", "c"), n: r.Int64N(10),
-		}
-		r.tell("%v", a)
-		r.same(a.String(), got.do(a), want.do(a))
+		text, act := drawDiskAction(r)
+		r.tell("%s", text)
+		r.same(text, got.describe(act(got)), want.describe(act(want)))
 	}
 }
 
-type diskAction struct {
-	verb, name, to string
-	n              int64 // a number of bytes, or an offset
-}
-
-func (a diskAction) String() string {
-	switch a.verb {
-	case "create", "open", "remove":
-		return a.verb + " " + a.name
+// drawDiskAction returns something to do with a disk, and its description.
+func drawDiskAction(r *round) (text string, act func(*diskUser) error) {
+	verb := pick(r, "create", "open", "open", "append", "append", "append", "truncate", "rewrite", "sync", "rename", "remove", "lock")
+	name, to, n := pick(r, "a", "b"), pick(r, "a", "b", "c"), r.Int64N(10)
+	switch verb {
+	case "create":
+		return "create " + name, func(u *diskUser) error { return u.use(u.Create(name)) }
+	case "open":
+		return "open " + name, func(u *diskUser) error { return u.use(u.Open(name)) }
 	case "rename":
-		return "rename " + a.name + " to " + a.to
+		return "rename " + name + " to " + to, func(u *diskUser) error {
+			u.close() // a renamed file must be opened again
+			return u.Rename(name, to)
+		}
+	case "remove":
+		return "remove " + name, func(u *diskUser) error { return u.Remove(name) }
 	case "lock":
-		return "lock the directory twice, and unlock it"
+		return "lock the directory twice, and unlock it", (*diskUser).lockTwice
 	case "sync":
-		return "sync the open file"
+		return "sync the open file", func(u *diskUser) error { return u.changeFile(verb, n) }
 	}
-	return fmt.Sprintf("%s the open file, with %d", a.verb, a.n)
+	return fmt.Sprintf("%s the open file, with %d", verb, n), func(u *diskUser) error { return u.changeFile(verb, n) }
 }
 
 // diskUser has at most one file open.
@@ -66,9 +68,9 @@ func (u *diskUser) close() {
 	}
 }
 
-// do carries out an action, and describes its error and what can be seen afterwards.
-func (u *diskUser) do(a diskAction) string {
-	text := errorKind(u.act(a))
+// describe puts the error of an action into words, with what can be seen afterwards.
+func (u *diskUser) describe(result error) string {
+	text := errorKind(result)
 	names, err := u.List()
 	text += fmt.Sprintf("; the files are [%s] (%s)", strings.Join(names, " "), errorKind(err))
 	if u.file == nil {
@@ -79,31 +81,19 @@ func (u *diskUser) do(a diskAction) string {
 	return text + fmt.Sprintf("; the open file has %d bytes, %q (%s)", size, content, errorKind(errors.Join(noSize, err)))
 }
 
-func (u *diskUser) act(a diskAction) error {
-	switch a.verb {
-	case "create":
-		return u.use(u.Create(a.name))
-	case "open":
-		return u.use(u.Open(a.name))
-	case "rename":
-		u.close() // a renamed file must be opened again
-		return u.Rename(a.name, a.to)
-	case "remove":
-		return u.Remove(a.name)
-	case "lock":
-		return u.lockTwice()
-	}
+// changeFile does something to the open file, if there is one. n is a number of bytes, or an offset.
+func (u *diskUser) changeFile(verb string, n int64) error {
 	if u.file == nil {
 		return nil
 	}
-	size, _ := u.file.Size() // do reports its error
-	switch a.verb {
+	size, _ := u.file.Size() // describe reports its error
+	switch verb {
 	case "append":
-		return u.file.Append([]byte("0123456789")[a.n:])
+		return u.file.Append([]byte("0123456789")[n:])
 	case "truncate":
-		return u.file.Truncate(min(a.n, size))
+		return u.file.Truncate(min(n, size))
 	case "rewrite":
-		return u.rewrite(min(a.n, size))
+		return u.rewrite(min(n, size))
 	}
 	return u.file.Sync()
 }
