@@ -41,8 +41,8 @@ func (a *adapter) WaitForLeader(c *rig.Cluster, but []int) error {
 // it sets c.Leader to the leader of the latest term.
 func noteLeader(c *rig.Cluster, but ...int) bool {
 	latest := 0
-	for _, n := range c.Nodes {
-		if n.Process.Ended() || slices.Contains(but, n.ID) {
+	for _, n := range c.Running() {
+		if slices.Contains(but, n.ID) {
 			continue
 		}
 		if term := termAsLeader(c, n.ID); term > latest {
@@ -67,9 +67,7 @@ func awaitAllVoters(c *rig.Cluster) {
 	// A change takes effect as soon as it is in a log, so every log must have it. Otherwise, if the
 	// leader were lost now, the others would count without it.
 	c.R.Await("every node is a voter", func() bool {
-		return !slices.ContainsFunc(c.Nodes, func(n *rig.Server) bool {
-			return !n.Process.Ended() && voters(c, n.ID) != len(c.Group.Members)
-		})
+		return !slices.ContainsFunc(c.Running(), func(n *rig.Server) bool { return voters(c, n.ID) != len(c.Group.Members) })
 	})
 }
 
@@ -105,19 +103,16 @@ func awaitConvergence(c *rig.Cluster) {
 // have all caught up and agree.
 func converged(c *rig.Cluster, noted map[int]history.Event) bool {
 	all := map[nodeStatus]bool{}
-	for i, n := range c.Nodes {
-		if n.Process.Ended() {
-			continue
-		}
-		s, err := status(c, i+1)
+	for _, n := range c.Running() {
+		s, err := status(c, n.ID)
 		if err != nil {
 			all[nodeStatus{}] = true
 			continue
 		}
 		e := s.event(n.Name)
-		if old := noted[i]; old.Positions == nil || *e.Positions != *old.Positions || e.Epoch != old.Epoch || e.Role != old.Role {
+		if old := noted[n.ID]; old.Positions == nil || *e.Positions != *old.Positions || e.Epoch != old.Epoch || e.Role != old.Role {
 			c.R.Rec.Event(e)
-			noted[i] = e
+			noted[n.ID] = e
 		}
 		all[nodeStatus{Last: s.Last, Epoch: s.Epoch}] = true
 		if s.Last != s.Synced || s.Last != s.Committed || s.Last != s.Applied || s.Role == "starting" {
@@ -173,10 +168,7 @@ type counters struct {
 func awaitIdle(c *rig.Cluster) bool {
 	var state string
 	err := c.R.Until("every counter is zero", func() bool {
-		for _, n := range c.Nodes {
-			if n.Process.Ended() {
-				continue
-			}
+		for _, n := range c.Running() {
 			var now counters
 			if err := getJSON(c, n.ID, "/status", &now); err != nil || now != (counters{}) {
 				state = fmt.Sprintf("%s counts %d requests in flight, %d bytes in its queue and %d pending writes%s", n.Name, now.InFlight, now.QueuedBytes, now.Pending, describe.ErrorSuffix(err))

@@ -5,7 +5,6 @@ package matrix
 import (
 	"fmt"
 	"net/http"
-	"slices"
 	"time"
 
 	"zeyrho/harness/internal/curl"
@@ -20,7 +19,7 @@ import (
 // running node must answer reads of every level with what the cluster held before. Where the nodes
 // replace their leader by themselves, it is the leader that goes.
 func playSecondAct(c *rig.Cluster) {
-	down := len(slices.DeleteFunc(slices.Clone(c.Nodes), func(n *rig.Server) bool { return !n.Process.Ended() }))
+	down := len(c.Nodes) - len(c.Running())
 	if 2*down > len(c.Nodes) {
 		return // the scenario ends by stopping the cluster
 	}

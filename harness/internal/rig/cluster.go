@@ -2,6 +2,7 @@ package rig
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"zeyrho/harness/history"
@@ -32,6 +33,11 @@ func NodeName(i int) string { return fmt.Sprintf("n%d", i) }
 
 // Node returns node i.
 func (c *Cluster) Node(i int) *Server { return c.Nodes[i-1] }
+
+// Running returns the nodes that are up.
+func (c *Cluster) Running() []*Server {
+	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *Server) bool { return n.Process.Ended() })
+}
 
 // Followers returns the two members after the leader. In a group of three, those are all its followers.
 func (c *Cluster) Followers() (a, b int) {

@@ -17,11 +17,10 @@ func (r *Run) TheServer() *Server {
 
 // RunningServers returns the single server, or those nodes of the only cluster that are up.
 func (r *Run) RunningServers() []*Server {
-	c, ok := r.OnlyCluster()
-	if !ok {
-		return []*Server{r.server}
+	if c, ok := r.OnlyCluster(); ok {
+		return c.Running()
 	}
-	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *Server) bool { return n.Process.Ended() })
+	return []*Server{r.server}
 }
 
 // OnlyCluster returns the run's cluster. ok is false if it has none, or several.

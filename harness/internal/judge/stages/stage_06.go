@@ -37,10 +37,7 @@ func writeBeyondLogLimit(r *rig.Run) {
 	const live = 4 * size
 	const limit = 10*live + 4<<20
 	r.Load("warm-up", workers, overwriteKeys(each, size))
-	for _, n := range r.Cluster().Nodes {
-		if n.Process.Ended() {
-			continue
-		}
+	for _, n := range r.Cluster().Running() {
 		var used int64
 		err := r.Within(2*time.Second, "", func() bool { // it may cut its log in the background
 			used = r.SizeOf(n.Dir)

@@ -1,6 +1,7 @@
 package stages
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -195,12 +196,8 @@ func awaitFollowers(c *rig.Cluster) {
 
 	c.R.HoldsWithin(rig.OpTimeout, func() bool { // if they never do, the checkers say what clients make of that
 		leader, term := tap(c).Leader()
-		for i, n := range c.Nodes {
-			if i+1 != leader && !n.Process.Ended() && accepted[i+1].Load() != int64(term) {
-				return false
-			}
-		}
-		return true
+		isBehind := func(n *rig.Server) bool { return n.ID != leader && accepted[n.ID].Load() != int64(term) }
+		return !slices.ContainsFunc(c.Running(), isBehind)
 	})
 }
 
