@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/fatih/color"
 
@@ -48,10 +47,8 @@ func render(all []view, width int) string {
 }
 
 // table returns a heading and a row for each node, without colours.
-func table(all []view, columns []string) (lines []string) {
-	var text strings.Builder
-	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, strings.Join(columns, "\t"))
+func table(all []view, columns []string) []string {
+	rows := []string{strings.Join(columns, "\t")}
 	leader := leaderOf(all)
 	for i := range all {
 		cells := all[i].cells(leader)
@@ -59,13 +56,9 @@ func table(all []view, columns []string) (lines []string) {
 		for _, column := range columns {
 			row = append(row, cells[column])
 		}
-		fmt.Fprintln(w, strings.Join(row, "\t"))
+		rows = append(rows, strings.Join(row, "\t"))
 	}
-	w.Flush()
-	for line := range strings.Lines(text.String()) {
-		lines = append(lines, strings.TrimSpace(line))
-	}
-	return lines
+	return plain.Align(rows)
 }
 
 // cells returns what the table says about a node, by column.

@@ -112,9 +112,7 @@ func label(c Cell) string {
 func Paint(l Look, s string) string { return result.Paint(l, s) }
 
 // pad fills s with spaces to a width in characters.
-func pad(s string, width int) string {
-	return s + strings.Repeat(" ", max(0, width-utf8.RuneCountInString(s)))
-}
+func pad(s string, width int) string { return fmt.Sprintf("%-*s", max(0, width), s) }
 
 // WriteGrid prints the matrix. If it is wider than 100 characters, it is printed in parts, one below
 // the other.

@@ -3,7 +3,8 @@ package problems
 import (
 	"fmt"
 	"strings"
-	"text/tabwriter"
+
+	"zeyrho/harness/internal/text/plain"
 )
 
 // tableIndent begins every line of a table. It tells a table from a paragraph.
@@ -14,17 +15,7 @@ type table []string
 
 func (t *table) add(format string, args ...any) { *t = append(*t, fmt.Sprintf(format, args...)) }
 
-func (t table) String() string {
-	var aligned strings.Builder
-	w := tabwriter.NewWriter(&aligned, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, strings.Join(t, "\n"))
-	w.Flush()
-	var lines []string
-	for line := range strings.Lines(aligned.String()) {
-		lines = append(lines, strings.TrimRight(tableIndent+line, " \n"))
-	}
-	return strings.Join(lines, "\n")
-}
+func (t table) String() string { return tableIndent + strings.Join(plain.Align(t), "\n"+tableIndent) }
 
 // steps returns a table of lines, each with its letter.
 func steps[T any](lines []T) string {

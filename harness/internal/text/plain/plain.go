@@ -6,6 +6,7 @@ package plain
 import (
 	"strconv"
 	"strings"
+	"text/tabwriter"
 	"unicode"
 	"unicode/utf8"
 )
@@ -37,6 +38,18 @@ func List(things []string) string {
 		return things[0]
 	}
 	return strings.Join(things[:last], ", ") + " and " + things[last]
+}
+
+// Align lines up the cells of rows, which are separated by tabs. No line ends in a space.
+func Align(rows []string) (lines []string) {
+	var text strings.Builder
+	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	w.Write([]byte(strings.Join(rows, "\n") + "\n")) // a Builder never fails
+	w.Flush()
+	for line := range strings.Lines(text.String()) {
+		lines = append(lines, strings.TrimRight(line, " \n"))
+	}
+	return lines
 }
 
 // Wrap breaks text at spaces into lines of at most width characters. The rows of a table stay as
