@@ -62,7 +62,7 @@ func (t *options) listRules(v verdict) (lines []string) {
 	unlisted := map[raftrules.Verdict]int{}
 	for _, e := range eventsOf(v.History, raftrules.Name) {
 		if mark := raftrules.Verdict(e.Code); t.listsRule(mark, e.Text, isRed) {
-			lines = append(lines, paintRule(mark, e.Text))
+			lines = append(lines, colour.OfMark(e.Code, e.Text))
 		} else {
 			unlisted[mark]++
 		}
@@ -111,16 +111,4 @@ func adviseOnLaterRules(h history.History) []string {
 		return nil
 	}
 	return plain.Wrap("Start with the first ✗. The later ones may follow from the same bug, even if your code for their rules is right.", wrapWidth)
-}
-
-func paintRule(v raftrules.Verdict, line string) string {
-	switch v {
-	case raftrules.Kept:
-		return colour.Kept.On(line)
-	case raftrules.Broken:
-		return colour.Broken.On(line)
-	case raftrules.Unknown:
-		return colour.Undecided.On(line)
-	}
-	return line
 }

@@ -203,14 +203,8 @@ func (j *judgeRun) printVerdict(v verdict) error {
 		j.printSyncsUnchecked(v)
 		return nil
 	}
-	look, mark := colour.Kept, "✓"
-	switch v.finding.Verdict {
-	case check.Violation:
-		look, mark = colour.Broken, "✗"
-	case check.Inconclusive:
-		look, mark = colour.Undecided, "?"
-	}
-	text := look.On(fmt.Sprintf("   %s %s: %s", mark, test.title(), test.Asks))
+	mark := v.result.Mark()
+	text := colour.OfMark(mark, fmt.Sprintf("   %s %s: %s", mark, test.title(), test.Asks))
 	for _, figure := range textsOf(v.History, stages.Figure) {
 		text += "\n     " + figure
 	}

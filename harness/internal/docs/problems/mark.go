@@ -22,6 +22,8 @@ const (
 	unreadable = "unreadable"
 )
 
+var signs = map[string]string{right: "✓", wrong: "✗", unanswered: "?", unreadable: "?"}
+
 const maxAnswerLength = 1000
 
 // noAnswer matches what people write when they have no answer.
@@ -126,14 +128,8 @@ func (m markedSheet) print(w io.Writer) {
 	}
 	fmt.Fprintln(w, plain.Printable(fmt.Sprintf("%s: chapter %s, seed %s: %d of %d right", m.file, m.chapter.name, m.seed, m.points(), len(m.answers))))
 	for i, a := range m.answers {
-		look, sign := colour.Undecided, "?"
-		switch a.verdict {
-		case right:
-			look, sign = colour.Kept, "✓"
-		case wrong:
-			look, sign = colour.Broken, "✗"
-		}
-		fmt.Fprintln(w, look.On(fmt.Sprintf("   %s %d. %s", sign, i+1, m.chapter.problems[i].title)))
+		sign := signs[a.verdict]
+		fmt.Fprintln(w, colour.OfMark(sign, fmt.Sprintf("   %s %d. %s", sign, i+1, m.chapter.problems[i].title)))
 		if a.advice != "" {
 			fmt.Fprintln(w, "        "+strings.Join(plain.Wrap(a.verdict+": "+a.advice, sheetWidth-8), "\n        "))
 		}

@@ -23,7 +23,8 @@ const (
 
 func (r Result) counts() bool { return r != Unchecked && r != Inconclusive }
 
-func (r Result) mark() string {
+// Mark returns the sign that stands for r.
+func (r Result) Mark() string {
 	switch r {
 	case Pass:
 		return "✓"
@@ -153,7 +154,7 @@ func reasons(tests []Test) string {
 		switch {
 		case test.Result == Pass, test.Result == NotAsked:
 		case failed:
-			later = append(later, test.Result.mark()+" "+test.Name)
+			later = append(later, test.Result.Mark()+" "+test.Name)
 		default:
 			lines = append(lines, test.explained())
 			failed = test.Result == Fail
@@ -166,6 +167,6 @@ func reasons(tests []Test) string {
 }
 
 func (test Test) explained() string {
-	text := fmt.Sprintf("%s %s: %s\n%s", test.Result.mark(), test.Name, test.Asks, test.Why)
+	text := fmt.Sprintf("%s %s: %s\n%s", test.Result.Mark(), test.Name, test.Asks, test.Why)
 	return strings.ReplaceAll(strings.TrimSpace(text), "\n", "\n   ")
 }

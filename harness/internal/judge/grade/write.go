@@ -128,7 +128,7 @@ func WriteMarkdown(w io.Writer, sheets []Sheet) error {
 			fmt.Fprintf(&page, ", %s\n\n| test | result | asks |\n|---|---|---|", s.score())
 			for _, test := range s.Tests {
 				asks := strings.Join(append([]string{test.Asks}, test.Figures...), " · ")
-				fmt.Fprintf(&page, "\n| %s | %s %s | %s |", test.Name, test.Result.mark(), test.Result, literal(asks))
+				fmt.Fprintf(&page, "\n| %s | %s %s | %s |", test.Name, test.Result.Mark(), test.Result, literal(asks))
 			}
 		}
 		page.WriteString("\n\n")
