@@ -31,7 +31,7 @@ type gradeOptions struct {
 	seeds         int
 	limit         time.Duration
 	printJSON     bool
-	byteOrderMark bool // the CSV begins with a byte order mark
+	byteOrderMark bool // Excel needs one before the CSV, but many scripts then miss the first column
 
 	csvFile, markdownFile, junitFile string // files; "" means none
 }
@@ -63,10 +63,7 @@ The exit status is 0 whatever the verdicts are.
 	if err := g.parse(fs, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
-	if err := g.run(ctx); err != nil {
-		return cmdline.ExitUsage, err
-	}
-	return cmdline.ExitOK, nil
+	return cmdline.ExitOK, g.run(ctx)
 }
 
 // parse reads flags and folders, in any order, and the command after them. It also checks them.
@@ -155,18 +152,18 @@ func (g *gradeOptions) print(s grade.Sheet) error {
 }
 
 func (g *gradeOptions) writeReports(sheets []grade.Sheet) (err error) {
-	report := func(file string, write func(io.Writer, []grade.Sheet) error) {
+	report := func(file string, fill func(io.Writer) error) {
 		if file != "" {
-			err = errors.Join(err, cmdline.WriteTo(file, func(w io.Writer) error { return write(w, sheets) }))
+			err = errors.Join(err, cmdline.WriteTo(file, fill))
 		}
 	}
+	csv := grade.CSV(sheets)
 	if g.byteOrderMark {
-		report(g.csvFile, grade.WriteCSVWithBOM)
-	} else {
-		report(g.csvFile, grade.WriteCSV)
+		csv = "\uFEFF" + csv
 	}
-	report(g.markdownFile, grade.WriteMarkdown)
-	report(g.junitFile, grade.WriteJUnit)
+	report(g.csvFile, cmdline.Text(csv))
+	report(g.markdownFile, cmdline.Text(grade.Markdown(sheets)))
+	report(g.junitFile, func(w io.Writer) error { return grade.WriteJUnit(w, sheets) })
 	return err
 }
 

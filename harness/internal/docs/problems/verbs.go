@@ -94,8 +94,5 @@ marked. To get a sheet: go run ./harness problems -h`)
 	if *withBOM {
 		text = "\ufeff" + text
 	}
-	return status, cmdline.WriteAndAnnounce(*csvFile, func(w io.Writer) error {
-		_, err := io.WriteString(w, text)
-		return err
-	})
+	return status, cmdline.WriteAndAnnounce(*csvFile, cmdline.Text(text))
 }

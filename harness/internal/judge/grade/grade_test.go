@@ -58,9 +58,7 @@ func TestAPointNeedsEverySeed(t *testing.T) {
 }
 
 func table(t *testing.T, sheets ...Sheet) [][]string {
-	var text strings.Builder
-	require.NoError(t, WriteCSV(&text, sheets))
-	rows, err := csv.NewReader(strings.NewReader(text.String())).ReadAll()
+	rows, err := csv.NewReader(strings.NewReader(CSV(sheets))).ReadAll()
 	require.NoError(t, err)
 	return rows
 }
@@ -86,11 +84,10 @@ func TestNamesAndMessagesStayTextInASpreadsheet(t *testing.T) {
 func TestNamesAndMessagesStayTextInMarkdown(t *testing.T) {
 	tests := asked(Fail)
 	tests[0].Asks, tests[0].Why = "a | b?", "```\n# <b>"
-	var page strings.Builder
-	require.NoError(t, WriteMarkdown(&page, []Sheet{Score("<i>\n*ada*", tests, levels)}))
+	page := Markdown([]Sheet{Score("<i>\n*ada*", tests, levels)})
 	assert.Equal(t, "### \\<i\\> \\*ada\\*: level 0, 0 of 1 points\n\n"+
 		"| test | result | asks |\n|---|---|---|\n| q1 | ✗ fail | a \\| b? |\n\n"+
-		"    ✗ q1: a | b?\n       ```\n       # <b>\n    \n    try q1\n\n", page.String())
+		"    ✗ q1: a | b?\n       ```\n       # <b>\n    \n    try q1\n\n", page)
 }
 
 func TestAStoreThatWasNotJudgedToTheEndGetsAnotherTurn(t *testing.T) {

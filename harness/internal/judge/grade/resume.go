@@ -71,17 +71,9 @@ func (c Checkpoint) fileOf(folder string) string { return filepath.Join(c.dir, d
 
 // sameStore reports whether every file is still as it was, and no source has been added.
 func (c Checkpoint) sameStore(before, after map[string]string) bool {
-	for name := range after {
-		if before[name] == "" && c.isSource(name) {
-			return false
-		}
-	}
-	for name, sum := range before {
-		if after[name] != sum {
-			return false
-		}
-	}
-	return true
+	written := maps.Clone(after)
+	maps.DeleteFunc(written, func(name, _ string) bool { return before[name] == "" && !c.isSource(name) }) // a build has left it
+	return maps.Equal(before, written)
 }
 
 // files returns a checksum for each file in folder, and for each that the command names. It fails if it

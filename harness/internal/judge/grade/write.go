@@ -41,27 +41,14 @@ func (s Sheet) score() string {
 // WriteJSON writes the sheet as one line.
 func (s Sheet) WriteJSON(w io.Writer) error { return json.NewEncoder(w).Encode(s) }
 
-// WriteCSV writes a row for each store and a column for each test. A test's cell is 1 or 0,
-// or empty if the test does not count. All sheets must have the same tests.
-func WriteCSV(w io.Writer, sheets []Sheet) error {
-	var table strings.Builder
-	for i, s := range sheets {
-		if i == 0 {
-			table.WriteString(strings.Join(s.header(), ",") + "\r\n")
-		}
-		table.WriteString(strings.Join(s.row(), ",") + "\r\n")
+// CSV returns a row for each store and a column for each test. A test's cell is 1 or 0,
+// or empty if the test does not count. There must be a sheet, and all must have the same tests.
+func CSV(sheets []Sheet) string {
+	table := strings.Join(sheets[0].header(), ",") + "\r\n"
+	for _, s := range sheets {
+		table += strings.Join(s.row(), ",") + "\r\n"
 	}
-	_, err := io.WriteString(w, table.String())
-	return err
-}
-
-// WriteCSVWithBOM is WriteCSV after a byte order mark. Without one, Excel does not take the file for UTF-8.
-// With one, many scripts do not find the first column by its name.
-func WriteCSVWithBOM(w io.Writer, sheets []Sheet) error {
-	if _, err := io.WriteString(w, "\uFEFF"); err != nil {
-		return err
-	}
-	return WriteCSV(w, sheets)
+	return table
 }
 
 func (s Sheet) header() []string {
@@ -119,8 +106,8 @@ func WriteJUnit(w io.Writer, sheets []Sheet) error {
 	return encoder.Encode(suite)
 }
 
-// WriteMarkdown writes a table of tests for each store.
-func WriteMarkdown(w io.Writer, sheets []Sheet) error {
+// Markdown returns a table of tests for each store.
+func Markdown(sheets []Sheet) string {
 	var page strings.Builder
 	for _, s := range sheets {
 		fmt.Fprintf(&page, "### %s: %s", literal(s.Folder), s.Verdict)
@@ -137,8 +124,7 @@ func WriteMarkdown(w io.Writer, sheets []Sheet) error {
 			page.WriteString("    " + strings.NewReplacer("\n", "\n    ", "\r", " ").Replace(why) + "\n\n")
 		}
 	}
-	_, err := io.WriteString(w, page.String())
-	return err
+	return page.String()
 }
 
 var markup = regexp.MustCompile("[\\\\`*_\\[\\]<>|&~#$]")

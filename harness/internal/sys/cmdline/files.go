@@ -65,6 +65,14 @@ func WriteTo(name string, fill func(io.Writer) error) error {
 	return os.WriteFile(name, text.Bytes(), 0o644)
 }
 
+// Text returns the function that fills a file with text.
+func Text(text string) func(io.Writer) error {
+	return func(w io.Writer) error {
+		_, err := io.WriteString(w, text)
+		return err
+	}
+}
+
 // Browse opens a file in the system's browser.
 func Browse(ctx context.Context, file string) error {
 	program := map[string]string{"darwin": "open", "linux": "xdg-open"}[runtime.GOOS]
