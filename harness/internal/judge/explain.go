@@ -260,7 +260,7 @@ func (t *options) testFlags() (words []string) {
 	if t.anyRaft {
 		words = append(words, "-raft")
 	}
-	words = append(words, OptionalFlag("-map", t.messageMap.String())...)
+	words = append(words, cmdline.Optional("-map", t.messageMap.String())...)
 	if t.challenge != "" {
 		words = append(words, "-challenge", t.challenge)
 	} else if t.part != "" {
@@ -268,13 +268,5 @@ func (t *options) testFlags() (words []string) {
 	} else if t.step > 0 {
 		words = append(words, "-stage", fmt.Sprint(t.step))
 	}
-	return slices.Concat(words, OptionalFlag("-beside", t.referencePath), OptionalFlag("-dir", t.dataDir), OptionalFlag("-in", t.workDir))
-}
-
-// OptionalFlag returns a flag and its value, or nothing if the value is empty.
-func OptionalFlag(flag, value string) []string {
-	if value == "" {
-		return nil
-	}
-	return []string{flag, value}
+	return slices.Concat(words, cmdline.Optional("-beside", t.referencePath), cmdline.Optional("-dir", t.dataDir), cmdline.Optional("-in", t.workDir))
 }

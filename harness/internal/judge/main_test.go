@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/internal/cli"
 	"zeyrho/harness/internal/judge"
+	"zeyrho/harness/internal/sys/cmdline"
 )
 
 // The test binary also stands in for the harness, which starts itself, and for two stores.
@@ -24,6 +25,6 @@ func TestMain(m *testing.M) {
 	case "forwarding-node":
 		panic(judge.ServeForwarding(os.Args[2] == "to-all"))
 	}
-	ctx, _ := cli.UntilInterrupted()
+	ctx, _ := cmdline.UntilInterrupted()
 	os.Exit(cli.Run(ctx, os.Args[1:]))
 }

@@ -56,7 +56,7 @@ func (r Runner) Judge(ctx context.Context, which string, args []string) (int, er
 	}
 	typed := r.Command + " judge-" + g.name + vars.spell("MINE", "RUN", "DATA")
 	flags := slices.Concat(g.flags, seeds, []string{"-typed", typed},
-		judge.OptionalFlag("-scenario", vars["ONLY"]), judge.OptionalFlag("-dir", cmdline.ExpandHome(vars["DATA"])), judge.OptionalFlag("-map", vars["MAP"]))
+		cmdline.Optional("-scenario", vars["ONLY"]), cmdline.Optional("-dir", cmdline.ExpandHome(vars["DATA"])), cmdline.Optional("-map", vars["MAP"]))
 	if r.buildsStore(vars) {
 		flags = append(flags, "-simulator", simulatorScript)
 	}
@@ -113,7 +113,7 @@ func (r Runner) Launch(ctx context.Context, name string, args []string) (int, er
 	if err != nil {
 		return cmdline.ExitUsage, err
 	}
-	return launch.Run(ctx, slices.Concat(g.flags, judge.OptionalFlag("-port", vars["PORT"]), store))
+	return launch.Run(ctx, slices.Concat(g.flags, cmdline.Optional("-port", vars["PORT"]), store))
 }
 
 // goal is what a store is meant to be: a stage, a part, a challenge, or any Raft.

@@ -67,6 +67,14 @@ func ParseOperands(fs *flag.FlagSet, args []string) (operands []string, err erro
 	}
 }
 
+// Optional returns a flag and its value, or nothing if the value is empty.
+func Optional(flag, value string) []string {
+	if value == "" {
+		return nil
+	}
+	return []string{flag, value}
+}
+
 // StageVar defines the flag -stage, and its older name -step.
 // It takes 08, as the pages number a stage; flag.IntVar would read that as octal.
 func StageVar(fs *flag.FlagSet, stage *int, usage string) {
