@@ -1,7 +1,10 @@
 package cmdline
 
 import (
+	"bufio"
+	"bytes"
 	"compress/gzip"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -21,33 +24,47 @@ func WriteHistory(file string, h history.History) error {
 }
 
 // ReadHistory reads a history from a file, which may be packed with gzip.
-func ReadHistory(file string) (h history.History, err error) {
+func ReadHistory(file string) (history.History, error) { return readFile(file, history.Read) }
+
+// ReadHeader is like ReadHistory, but reads only the first line.
+func ReadHeader(file string) (history.Header, error) {
+	const maxHeader = 1 << 20
+	h, err := readFile(file, func(in io.Reader) (history.History, error) {
+		line, err := bufio.NewReaderSize(in, maxHeader).ReadSlice('\n')
+		if errors.Is(err, bufio.ErrBufferFull) {
+			err = fmt.Errorf("its first line is no header: it has more than %d bytes", maxHeader)
+		}
+		if err != nil && err != io.EOF {
+			return history.History{}, err
+		}
+		return history.Read(bytes.NewReader(line))
+	})
+	return h.Header, err
+}
+
+// readFile calls read with the unpacked content of a file.
+func readFile(file string, read func(io.Reader) (history.History, error)) (h history.History, err error) {
 	f, err := os.Open(file)
 	if err != nil {
 		return h, err
 	}
 	defer f.Close()
-	if h, err = readWithinLimit(f); err != nil {
+	in := io.Reader(f)
+	info, err := f.Stat()
+	switch {
+	case err != nil:
+	case info.Size() > largestHistory:
+		err = errHistoryTooLarge
+	case strings.HasSuffix(file, ".gz"): // a long history, kept for a chapter
+		in, err = gzip.NewReader(f)
+	}
+	if err == nil {
+		h, err = read(&limited{in, largestHistory})
+	}
+	if err != nil {
 		return h, fmt.Errorf("%s: %w", file, err)
 	}
 	return h, nil
-}
-
-func readWithinLimit(f *os.File) (history.History, error) {
-	info, err := f.Stat()
-	if err != nil {
-		return history.History{}, err
-	}
-	if info.Size() > largestHistory {
-		return history.History{}, errHistoryTooLarge
-	}
-	in := io.Reader(f)
-	if strings.HasSuffix(f.Name(), ".gz") { // a long history, kept for a chapter
-		if in, err = gzip.NewReader(f); err != nil {
-			return history.History{}, err
-		}
-	}
-	return history.Read(&limited{in, largestHistory})
 }
 
 // limited is a reader that fails with errHistoryTooLarge once more than left bytes have been read.
