@@ -150,17 +150,11 @@ func (b *bench) limitCPUs(n int) {
 // contains the working directory, and leaves no process or file behind. An error means that
 // something could not be measured at all, or that ctx has ended. The report then holds the
 // comparisons that were finished; it is nil if there are none.
-func Run(ctx context.Context, o Options) (*Report, error) {
-	b, err := newBench(ctx, o)
-	if err != nil {
-		return nil, err
-	}
+func Run(ctx context.Context, o Options) (r *Report, err error) {
+	defer catch(&err)
+	b := got(newBench(ctx, o))
 	defer b.close()
-	list, err := selected(o.Only)
-	if err != nil {
-		return nil, err
-	}
-	return b.compareAll(ctx, list)
+	return b.compareAll(ctx, got(selected(o.Only)))
 }
 
 func (b *bench) compareAll(ctx context.Context, list []comparison) (*Report, error) {

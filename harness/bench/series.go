@@ -27,11 +27,8 @@ type Place struct {
 // meaning of an acknowledgement. Both run under more and more writing clients. "growth" is steps 05
 // and 06 after more and more writes.
 func RunSeries(ctx context.Context, o Options, name string) (s *Series, err error) {
-	b, err := newBench(ctx, o)
-	if err != nil {
-		return nil, err
-	}
 	defer catch(&err)
+	b := got(newBench(ctx, o))
 	defer b.close()
 	s = &Series{Machine: thisMachine(), Of: "clients"}
 	switch name {
