@@ -64,14 +64,6 @@ func (e effort) differsFrom(before effort) bool {
 	return e.printed != before.printed || e.elsewhere != before.elsewhere || (e.ran-before.ran).Abs() > lookInterval/20
 }
 
-// whereItListens returns a sentence to append to another, or "".
-func (e effort) whereItListens() string {
-	if e.elsewhere == "" {
-		return ""
-	}
-	return " Your command listens at " + e.elsewhere + "."
-}
-
 // showProgress tells the reader what the judge is waiting for, if a start is slow, until stop is called.
 func (p *Program) showProgress() (stop func()) {
 	what := "starting your store…"
@@ -118,16 +110,18 @@ func (p *Program) watchStart(port int, look func() effort) (stalled func() time.
 // warnUnheard says why a start may be taking so long. It doubts the port only if the command is idle, and the store
 // has never listened. Each warning is given once, however many starts there are.
 func (p *Program) warnUnheard(port int, isAtWork bool, seen effort) {
-	switch {
-	case isAtWork:
-		p.warnOnce(port, stillAtWork, seen)
-	case p.Slack() == 0:
-		p.warnOnce(port, wrongPort, seen)
+	if !isAtWork && p.Slack() > 0 {
+		return
 	}
-}
-
-func (p *Program) warnOnce(port int, why string, seen effort) {
-	if _, given := p.warned.LoadOrStore(why, true); !given {
-		p.Tell(Notice{fmt.Sprint(Unheard, port, " yet. ", why, seen.whereItListens()), Warning})
+	why := wrongPort
+	if isAtWork {
+		why = stillAtWork
 	}
+	if _, given := p.warned.LoadOrStore(why, true); given {
+		return
+	}
+	if seen.elsewhere != "" {
+		why += " Your command listens at " + seen.elsewhere + "."
+	}
+	p.Tell(Notice{fmt.Sprint(Unheard, port, " yet. ", why), Warning})
 }

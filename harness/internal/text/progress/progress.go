@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/term"
 
+	"zeyrho/harness/internal/sys/poll"
 	"zeyrho/harness/internal/text/lazyregexp"
 )
 
@@ -60,14 +61,9 @@ func (p *Bar) narrate(w io.Writer, growth time.Duration) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var narrator sync.WaitGroup
 	narrator.Go(func() {
-		for ticks := time.Tick(time.Second); !p.shown; {
-			select {
-			case <-ctx.Done():
-				return
-			case <-ticks:
-				if p.breakSilence(w, silence) {
-					silence *= growth
-				}
+		for !p.shown && poll.Sleep(ctx, time.Second) {
+			if p.breakSilence(w, silence) {
+				silence *= growth
 			}
 		}
 	})
