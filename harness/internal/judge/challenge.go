@@ -33,9 +33,6 @@ func (t *options) checkChallenge() error {
 	return nil
 }
 
-// stage08Builder writes the program of stage 08 to a file. The download replaces it with one that needs no Go.
-type stage08Builder func(ctx context.Context, file string) error
-
 // findSources returns the clone that holds this program, or else the one that holds the current folder. During
 // an exercise, the first is a copy of the commit that the exercise began from; see scripts/programs.sh.
 func findSources() (string, error) {
@@ -47,7 +44,7 @@ func findSources() (string, error) {
 	return real.Root(".")
 }
 
-// buildStage08 is the stage08Builder that compiles it.
+// buildStage08 compiles stage 08 to a file.
 func buildStage08(ctx context.Context, file string) error {
 	root, err := findSources()
 	if err != nil {
@@ -65,7 +62,10 @@ func (t *options) referenceProgram(ctx context.Context, dir string) (string, err
 		return t.referencePath, nil
 	}
 	file := filepath.Join(dir, "stage-08")
-	return file, t.buildStage08(ctx, file)
+	if t.host.Stage08 != nil {
+		return file, t.host.Stage08(ctx, file)
+	}
+	return file, buildStage08(ctx, file)
 }
 
 // isChallenge reports whether the test comes after the stages, in a challenge or a part.

@@ -208,7 +208,7 @@ func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, f
 	if blamed := rig.OpsOf(out.History, f); len(blamed) > 0 && f.Checker == cause.LinearizabilityChecker {
 		key := describe.WordExcerpt(blamed[0].Key)
 		lines = append(lines, fmt.Sprintf("Draw it:  %s judge -html %s -key %s %s",
-			cmp.Or(t.harnessCommand, cmdline.Harness()), describe.Word(cmdline.Output("key.html")), key, describe.Word(file)))
+			cmp.Or(t.host.Harness, cmdline.Harness()), describe.Word(cmdline.Output("key.html")), key, describe.Word(file)))
 	}
 	return lines
 }

@@ -161,7 +161,7 @@ func tryHolding(t testing.TB, lock sync.Locker, outputDir string, args []string)
 	lock.Lock()
 	defer lock.Unlock()
 	var out lockedBuffer
-	o := options{out: &out, outputDir: outputDir, harnessProgram: harnessProgram(t), buildStage08: buildStage08}
+	o := options{out: &out, outputDir: outputDir, harnessProgram: harnessProgram(t)}
 	status, err := o.try(t.Context(), args)
 	if err != nil {
 		fmt.Fprint(&out, err)

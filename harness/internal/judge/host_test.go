@@ -14,7 +14,7 @@ import (
 
 // The program behind make judge-N lacks the harness's verb judge.
 func TestTheNextStepsNameAProgramThatHasTheVerb(t *testing.T) {
-	o := options{typedCommand: "make judge-2", harnessCommand: "go run ./harness"}
+	o := options{typedCommand: "make judge-2", host: Host{Harness: "go run ./harness"}}
 	var test stages.Test
 	test.Name = "contention"
 	f := check.Finding{Checker: "linearizability", Verdict: check.Violation, Ops: []int{1}}

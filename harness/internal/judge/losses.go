@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/internal/rig/cause"
 	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // lossNotes returns the notes about what power failures have done to files, in the order of lossHints and
@@ -22,14 +23,12 @@ func lossNotes(f check.Finding, h history.History) []history.Event {
 	var all []history.Event
 	seen := map[string]bool{}
 	for _, e := range h.Events {
-		if until > 0 && e.At > until {
+		if e.Kind != history.Note || lossRank(e) < 0 || until > 0 && e.At > until {
 			continue
 		}
-		text := strings.TrimPrefix(e.Text, power.LossNotePrefix)
-		kind := e.Node + " " + strings.Map(dropDigit, text)
-		if e.Kind == history.Note && lossRank(e) >= 0 && !seen[kind] {
+		e.Text = strings.TrimPrefix(e.Text, power.LossNotePrefix)
+		if kind := e.Node + " " + digits.ReplaceAllString(e.Text, ""); !seen[kind] {
 			seen[kind] = true
-			e.Text = text
 			all = append(all, e)
 		}
 	}
@@ -37,12 +36,7 @@ func lossNotes(f check.Finding, h history.History) []history.Event {
 	return all
 }
 
-func dropDigit(r rune) rune {
-	if '0' <= r && r <= '9' {
-		return -1
-	}
-	return r
-}
+var digits = lazyregexp.New(`\d`)
 
 // lossHint is the hint for one kind of loss.
 type lossHint struct{ cause, hint string }

@@ -57,17 +57,16 @@ type options struct {
 	lastRules stagePiece // the test rules ends with this piece; zero means with the stage
 
 	challenge     string // tested after the last stage; "" means none
-	referencePath string // the program that a challenge compares the store with; "" means that buildStage08 makes it
-	buildStage08  stage08Builder
+	referencePath string // the program that a challenge compares the store with; "" means that the host makes it
 
 	anyRaft    bool // run the tests for a Raft that was not written along the pages
 	messageMap mapping.Map
 
-	typedCommand   string // the verb judge-N and its variables but ONLY, MAP and the seeds, if that is what the reader typed
-	harnessCommand string // see Host.Harness
+	typedCommand string // the verb judge-N and its variables but ONLY, MAP and the seeds, if that is what the reader typed
 
 	simulatorScript string // builds the simulator and runs the store in it; "" means that the store cannot be simulated
 
+	host           Host
 	out            io.Writer // receives the verdicts
 	outputDir      string    // holds the histories and the files of the runs; "" means that cmdline.Output decides
 	harnessProgram string    // the program whose verb client the judge starts; "" means this one
@@ -83,8 +82,8 @@ func (t *options) outputPath(name string) string {
 
 // Host says what the judge can expect of the program that it is part of. The zero value is for the harness.
 type Host struct {
-	Stage08 stage08Builder // nil means that stage 08 is compiled from the clone
-	Harness string         // the command that has all the harness's verbs; "" means this program
+	Stage08 func(ctx context.Context, file string) error // writes the program of stage 08; nil means that it is compiled from the clone
+	Harness string                                       // the command that has all the harness's verbs; "" means this program
 }
 
 // Try is the harness's verb try.
@@ -92,10 +91,7 @@ func Try(ctx context.Context, args []string) (int, error) { return Host{}.Try(ct
 
 // Try is the verb try.
 func (h Host) Try(ctx context.Context, args []string) (int, error) {
-	t := options{buildStage08: h.Stage08, harnessCommand: h.Harness, out: os.Stdout}
-	if t.buildStage08 == nil {
-		t.buildStage08 = buildStage08
-	}
+	t := options{host: h, out: os.Stdout}
 	return t.try(ctx, args)
 }
 
