@@ -36,13 +36,12 @@ func Quote(s string) string {
 // Request describes what an operation asked for.
 func Request(op history.Op) string {
 	s := string(op.Kind) + " " + Quote(op.Key)
-	if op.Kind == history.Put {
+	switch {
+	case op.Kind == history.Put:
 		s += " = " + Quote(op.Value)
-	}
-	if op.Kind == history.Txn {
+	case op.Kind == history.Txn:
 		s = txnRequest(op)
-	}
-	if op.Kind == history.Scan && op.After != "" {
+	case op.Kind == history.Scan && op.After != "":
 		s += " after " + Quote(op.After)
 	}
 	if op.Level != "" {

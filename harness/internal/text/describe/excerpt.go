@@ -33,11 +33,16 @@ func ErrorExcerpt(err error) error {
 }
 
 // QuotedExcerpt returns text in Go's quotes, shortened if it is too long to read.
-func QuotedExcerpt(text string) string {
-	if len(text) > 160 {
-		return fmt.Sprintf("%q… (%d bytes)", text[:60], len(text))
+func QuotedExcerpt(text string) string { return quoteStart(text, 160, 60) }
+
+// ValueExcerpt returns the start of a stored value, in quotes.
+func ValueExcerpt(value string) string { return quoteStart(value, 24, 24) }
+
+func quoteStart(text string, longestWhole, kept int) string {
+	if len(text) > longestWhole {
+		return fmt.Sprintf("%q… (%d bytes)", text[:kept], len(text))
 	}
-	return fmt.Sprintf("%q", text)
+	return strconv.Quote(text)
 }
 
 // WordExcerpt quotes word for a shell, if it needs quoting. It shortens a long word to its beginning.
@@ -46,15 +51,6 @@ func WordExcerpt(word string) string {
 		return Word(word[:40]+"…") + fmt.Sprintf(" (%d bytes)", len(word))
 	}
 	return Word(word)
-}
-
-// ValueExcerpt returns the start of a stored value, in quotes.
-func ValueExcerpt(value string) string {
-	const most = 24
-	if len(value) > most {
-		return fmt.Sprintf("%q… (%d bytes)", value[:most], len(value))
-	}
-	return strconv.Quote(value)
 }
 
 // ErrorSuffix formats err for the end of a sentence. It returns "" if err is nil.
