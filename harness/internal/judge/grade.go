@@ -67,15 +67,13 @@ The exit status is 0 whatever the verdicts are.
 }
 
 // parse reads flags and folders, in any order, and the command after them. It also checks them.
-func (g *gradeOptions) parse(fs *flag.FlagSet, args []string) error {
+func (g *gradeOptions) parse(fs *flag.FlagSet, args []string) (err error) {
 	if i := slices.Index(args, "--"); i >= 0 {
 		args, g.tryOptions.command = args[:i], args[i+1:]
 	}
-	folders, err := cmdline.ParseOperands(fs, args)
-	if err != nil {
+	if g.folders, err = cmdline.ParseOperands(fs, args); err != nil {
 		return err
 	}
-	g.folders = folders
 	return cmp.Or(checkStage(fs, g.tryOptions.step), g.check())
 }
 

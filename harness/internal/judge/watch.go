@@ -57,9 +57,7 @@ func pathsToWatch(command []string) []string {
 	}
 	roots := []string{"."}
 	for _, word := range words {
-		if rest, ok := strings.CutPrefix(word, "~/"); ok {
-			word = filepath.Join(home, rest)
-		}
+		word = cmdline.ExpandHome(word)
 		info, err := os.Stat(word)
 		if err != nil || holdsMuchElse(word) || !info.IsDir() && !info.Mode().IsRegular() {
 			continue
@@ -109,17 +107,14 @@ func scanFiles(roots []string, before map[string]fileState) map[string]fileState
 	for _, root := range roots {
 		root, _ = filepath.EvalSymlinks(root)
 		filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
-			if err != nil {
-				return nil
-			}
-			if name != root && isGenerated(d.Name()) {
-				if d.IsDir() {
-					return filepath.SkipDir
+			switch {
+			case err != nil:
+			case name == root || !isGenerated(d.Name()):
+				if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
+					files[name] = fileStateOf(name, info, before[name])
 				}
-				return nil
-			}
-			if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
-				files[name] = fileStateOf(name, info, before[name])
+			case d.IsDir():
+				return filepath.SkipDir
 			}
 			return nil
 		})
