@@ -2,7 +2,6 @@ package problems
 
 import (
 	"fmt"
-	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -39,8 +38,8 @@ func (s filledSheet) field(name string) string { return oneLine(strings.Join(s.t
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // readSheet returns the fields of a sheet. An answer or a reason may go on in later lines.
-func readSheet(r io.Reader) (filledSheet, error) {
-	lines, err := readLines(r)
+func readSheet(file string) (filledSheet, error) {
+	lines, err := readLines(file)
 	if err != nil {
 		return nil, err
 	}

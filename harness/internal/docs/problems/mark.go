@@ -47,13 +47,8 @@ type markedAnswer struct {
 
 // markFile marks the sheet in a file. If it can't, the result's note says why.
 func markFile(file string) markedSheet {
-	f, err := os.Open(file)
-	if err != nil {
-		return notMarked(file, err)
-	}
-	defer f.Close()
 	m := markedSheet{file: file}
-	if err := m.mark(f); err != nil {
+	if err := m.mark(); err != nil {
 		m.note = notMarked(file, err).note
 	}
 	return m
@@ -66,8 +61,8 @@ func notMarked(file string, why error) markedSheet {
 	return markedSheet{file: file, note: "not marked: " + why.Error()}
 }
 
-func (m *markedSheet) mark(r io.Reader) error {
-	sheet, err := readSheet(r)
+func (m *markedSheet) mark() error {
+	sheet, err := readSheet(m.file)
 	if err != nil {
 		return err
 	}

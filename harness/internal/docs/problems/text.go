@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"unicode/utf8"
 
@@ -25,8 +26,13 @@ var otherFormats = map[string]string{
 var lineBreaks = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\v", "\n", "\f", "\n", "\u0085", "\n", "\u2028", "\n", "\u2029", "\n", "\ufeff", "")
 
 // readLines returns the lines of a text file in UTF-8, UTF-16 or Windows-1252.
-func readLines(r io.Reader) ([]string, error) {
-	data, err := io.ReadAll(io.LimitReader(r, maxSheetBytes+1))
+func readLines(file string) ([]string, error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, maxSheetBytes+1))
 	if err != nil {
 		return nil, err
 	}
@@ -45,11 +51,22 @@ func readLines(r io.Reader) ([]string, error) {
 	return strings.Split(lineBreaks.Replace(text), "\n"), nil
 }
 
-// decode returns data in UTF-8.
+// decode returns data in UTF-8. A sheet is mostly ASCII, so in UTF-16, with or without a byte order mark, zeros fill
+// one half of most characters.
 func decode(data []byte) (string, error) {
-	if order, isWide := byteOrder(data); isWide {
-		return unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder().String(string(data))
+	var zeros [2]int
+	for i, b := range data {
+		if b == 0 {
+			zeros[i%2]++
+		}
 	}
+	switch {
+	case bytes.HasPrefix(data, []byte("\xff\xfe")) || zeros[1] > len(data)/4:
+		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder().String(string(data))
+	case bytes.HasPrefix(data, []byte("\xfe\xff")) || zeros[0] > len(data)/4:
+		return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder().String(string(data))
+	}
+
 	var text strings.Builder
 	for len(data) > 0 { // one character at a time, because two editors may have written the file
 		r, size := utf8.DecodeRune(data)
@@ -60,22 +77,4 @@ func decode(data []byte) (string, error) {
 		data = data[size:]
 	}
 	return text.String(), nil
-}
-
-// byteOrder reports whether data is in UTF-16, and in which order. A sheet is mostly ASCII, so with or without a
-// byte order mark, zeros fill one half of most characters.
-func byteOrder(data []byte) (order unicode.Endianness, isWide bool) {
-	var zeros [2]int
-	for i, b := range data {
-		if b == 0 {
-			zeros[i%2]++
-		}
-	}
-	switch {
-	case bytes.HasPrefix(data, []byte("\xff\xfe")) || zeros[1] > len(data)/4:
-		return unicode.LittleEndian, true
-	case bytes.HasPrefix(data, []byte("\xfe\xff")) || zeros[0] > len(data)/4:
-		return unicode.BigEndian, true
-	}
-	return order, false
 }
