@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"syscall"
 
 	"zeyrho/harness/internal/promotion"
@@ -66,20 +67,15 @@ func (o *operator) survivor(ctx context.Context, id int) (*view, error) {
 // hasLiveMajority reports whether more than half of the voters that v knows of are running with
 // whole logs.
 func hasLiveMajority(all []view, v *view) bool {
-	voters, alive := 0, 0
-	for _, m := range v.Members {
-		if !m.Voter {
-			continue
-		}
-		voters++
-		for _, other := range all {
-			whole := other.Cluster == v.Cluster && other.Role != "learner" && !other.Torn
-			if other.name == m.ID && whole {
-				alive++
-			}
+	voters := slices.DeleteFunc(slices.Clone(v.Members), func(m member) bool { return !m.Voter })
+	alive := 0
+	for _, other := range all {
+		whole := other.Cluster == v.Cluster && other.Role != "learner" && !other.Torn
+		if whole && slices.ContainsFunc(voters, func(m member) bool { return m.ID == other.name }) {
+			alive++
 		}
 	}
-	return 2*alive > voters
+	return 2*alive > len(voters)
 }
 
 // restartWith ends a node and starts it again, this once with further flags.

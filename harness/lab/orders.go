@@ -32,9 +32,12 @@ func hashedKey(number int) string {
 
 // writeOrders writes new keys, one after another. Their numbers go on from the previous call.
 func (l *load) writeOrders(ctx context.Context, key func(int) string, args []shell.Word, out io.Writer) error {
-	count, err := orderCount(args)
-	if err != nil {
-		return err
+	count := defaultOrders
+	if len(args) > 0 {
+		count, _ = strconv.Atoi(args[0].Text) // after an error it is out of range
+	}
+	if len(args) > 1 || count < 1 || count > maxOrders {
+		return shell.UsageError(fmt.Sprintf("only a number from 1 to %d may follow rising or hashed", maxOrders))
 	}
 	c, err := l.dial()
 	if err != nil {
@@ -52,16 +55,4 @@ func (l *load) writeOrders(ctx context.Context, key func(int) string, args []she
 	}
 	fmt.Fprintf(out, "ok, wrote %s to %s\n", key(first), key(l.orders))
 	return nil
-}
-
-// orderCount returns how many orders args ask for.
-func orderCount(args []shell.Word) (int, error) {
-	if len(args) == 0 {
-		return defaultOrders, nil
-	}
-	count, err := strconv.Atoi(args[0].Text)
-	if len(args) > 1 || err != nil || count < 1 || count > maxOrders {
-		return 0, shell.UsageError(fmt.Sprintf("only a number from 1 to %d may follow rising or hashed", maxOrders))
-	}
-	return count, nil
 }

@@ -173,12 +173,7 @@ const silence = 500
 // lacking returns the reason why writes cannot be acknowledged, or "" if they can.
 func lacking(all []view) string {
 	if leader := leaderOf(all); leader != nil {
-		there := len(all)
-		for _, v := range all {
-			if v.trouble != "" {
-				there--
-			}
-		}
+		there := len(slices.DeleteFunc(slices.Clone(all), func(v view) bool { return v.trouble != "" }))
 		if int64(there) < number(leader.Acks) {
 			return fmt.Sprintf("a write needs a quorum of %s disks, and %d of %d nodes can be reached", leader.Acks, there, len(all))
 		}
