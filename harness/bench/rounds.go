@@ -34,13 +34,8 @@ type side struct {
 // take measures for about the given length of time.
 type take func(ctx context.Context, length time.Duration) Numbers
 
-// sample measures once. An error names the side.
+// sample measures once.
 func (s side) sample(ctx context.Context, length time.Duration) (n Numbers, err error) {
-	defer func() {
-		if err != nil {
-			err = fmt.Errorf("%s: %w", s.name, err)
-		}
-	}()
 	defer catch(&err)
 	return s.take(ctx, length), ctx.Err()
 }
@@ -108,7 +103,10 @@ func (b *bench) takeTurns(ctx context.Context, p pace, sides []side) [][]Numbers
 		b.Progress(round, warm+p.rounds, b.doing)
 		for i := range sides {
 			at := (round + i) % len(sides)
-			n := got(sides[at].sample(ctx, p.length))
+			n, err := sides[at].sample(ctx, p.length)
+			if err != nil {
+				must(fmt.Errorf("%s: %w", sides[at].name, err))
+			}
 			if round >= warm {
 				samples[at] = append(samples[at], n)
 			}
