@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/limits"
+	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/steps/03-server/strictjson"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
@@ -47,6 +48,9 @@ func (p Plan) checkCluster() error {
 func (p Plan) checkSettings() error {
 	if !slices.Contains(Columns(), p.Column) {
 		return fmt.Errorf("nothing is known about column %q; there are %s", p.Column, strings.Join(Columns(), ", "))
+	}
+	if p.Groups > 1 && !feature.Transactions.In(p.Column) {
+		return fmt.Errorf("groups: step %s has only one group; several need step 08", p.Column)
 	}
 	if err := limits.Values(p.Limits).Check(); err != nil {
 		return fmt.Errorf("limits: %w", err)

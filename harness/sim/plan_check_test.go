@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -86,5 +87,20 @@ func TestEveryExamplePlanCanBeRead(t *testing.T) {
 		require.NoError(t, err)
 		_, err = sim.ReadPlan(text)
 		assert.NoError(t, err, file)
+	}
+}
+
+func TestOnlyAStepWithTransactionsRunsSeveralGroups(t *testing.T) {
+	for _, column := range sim.Columns() {
+		p := draw(t, "baseline", column, 1)
+		p.Groups, p.Times.Faults = 2, sim.Span(time.Second)
+		p.Faults = []sim.Fault{{Kind: sim.Kill, Node: "leader"}}
+
+		_, err := sim.Run(p, false)
+		if column == "08" {
+			assert.NoError(t, err)
+		} else {
+			assert.ErrorContains(t, err, "groups: step "+column+" has only one group")
+		}
 	}
 }
