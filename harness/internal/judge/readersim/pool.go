@@ -39,29 +39,10 @@ func (p *Pool) RunEach(ctx context.Context, n int, job func(i int) Job, more fun
 		done chan outcome
 	}
 
-	// A job that is running when the search ends is left to finish: that is quicker than a new worker.
-	var running sync.WaitGroup
-	defer running.Wait()
-	feeding, stop := context.WithCancel(ctx)
-	defer stop()
-
 	// The workers run ahead of more, so that a long job leaves none idle. A single worker would gain nothing.
 	ahead := 4*len(p.workers) - 3
-	tasks, pending, unfinished := make(chan task), make(chan task, ahead), make(chan task, ahead)
-	running.Go(func() {
-		defer close(tasks)
-		defer close(pending)
-		for i := range n {
-			t := task{job(i), make(chan outcome, 1)}
-			for _, to := range []chan task{unfinished, tasks, pending} {
-				select {
-				case to <- t:
-				case <-feeding.Done():
-					return
-				}
-			}
-		}
-	})
+	tasks := make(chan task, ahead)
+	var running sync.WaitGroup
 	for _, k := range p.workers {
 		running.Go(func() {
 			for t := range tasks {
@@ -71,11 +52,25 @@ func (p *Pool) RunEach(ctx context.Context, n int, job func(i int) Job, more fun
 		})
 	}
 
-	for t := range pending {
-		if o := <-t.done; o.err != nil || !more(o.Result) {
+	// A job that is running when the search ends is left to finish: that is quicker than a new worker.
+	defer func() {
+		close(tasks)
+		for range tasks { // no worker has begun these
+		}
+		running.Wait()
+	}()
+
+	var pending []task // those from number i on that have been handed out
+	for i := range n {
+		for len(pending) < min(ahead, n-i) {
+			t := task{job(i + len(pending)), make(chan outcome, 1)}
+			pending = append(pending, t)
+			tasks <- t
+		}
+		if o := <-pending[0].done; o.err != nil || !more(o.Result) {
 			return o.err
 		}
-		<-unfinished
+		pending = pending[1:]
 	}
 	return ctx.Err()
 }

@@ -6,80 +6,73 @@ import (
 	"time"
 )
 
-// shrinkBudget is how much simulated time shrinkFaults may spend. Real time would make its result differ from one
-// machine to the next.
+// shrinkBudget is how much simulated time shrinker.faults may spend. Real time would make its result differ from
+// one machine to the next.
 const shrinkBudget = 4 * time.Minute
+
+// shrinker cuts a failed run down. After an error, it runs nothing more.
+type shrinker struct {
+	pool   *Pool
+	failed Result // the smallest run so far
+	err    error
+}
 
 // Shrink takes the last restart, draws and faults away from a run that has broken a guarantee, for as long
 // as the same checker objects. It calls progress now and then, with the number of faults that are left.
 func (p *Pool) Shrink(ctx context.Context, failed Result, progress func(left int)) (Result, error) {
-	withoutRestart := failed.Job
-	withoutRestart.NoLastRestart = true
-	failed, err := p.preferIfFailing(ctx, withoutRestart, failed)
-	if err != nil {
-		return failed, err
-	}
-	if failed, err = p.shrinkDraws(ctx, failed); err != nil {
-		return failed, err
-	}
-	if failed, err = p.shrinkFaults(ctx, failed, progress); err != nil {
-		return failed, err
-	}
-	return p.shrinkDraws(ctx, failed) // a draw may only have moved a fault to its moment
+	s := shrinker{pool: p, failed: failed}
+	s.try(ctx, func(j *Job) { j.NoLastRestart = true })
+	s.draws(ctx)
+	s.faults(ctx, progress)
+	s.draws(ctx) // a draw may only have moved a fault to its moment
+	return s.failed, s.err
 }
 
-// preferIfFailing returns the result of job if that fails like failed, and otherwise failed.
-func (p *Pool) preferIfFailing(ctx context.Context, job Job, failed Result) (Result, error) {
-	r, err := p.Run(ctx, job)
-	if err != nil || !r.FailsLike(failed) {
-		return failed, err
+// try runs a changed job, and keeps it if it fails in the same way.
+func (s *shrinker) try(ctx context.Context, change func(*Job)) {
+	if s.err != nil {
+		return
 	}
-	return r, nil
+	job := s.failed.Job
+	change(&job)
+	var r Result
+	if r, s.err = s.pool.Run(ctx, job); s.err == nil && r.FailsLike(s.failed) {
+		s.failed = r
+	}
 }
 
-func (p *Pool) shrinkDraws(ctx context.Context, failed Result) (_ Result, err error) {
-	for _, draw := range failed.Draws {
-		job := failed.Job
-		job.OmittedDraws = append(slices.Clone(job.OmittedDraws), draw)
-		if failed, err = p.preferIfFailing(ctx, job, failed); err != nil {
-			break
-		}
+func (s *shrinker) draws(ctx context.Context) {
+	for _, draw := range s.failed.Draws {
+		s.try(ctx, func(j *Job) { j.OmittedDraws = append(slices.Clone(j.OmittedDraws), draw) })
 	}
-	return failed, err
 }
 
-func (p *Pool) shrinkFaults(ctx context.Context, failed Result, progress func(left int)) (Result, error) {
+func (s *shrinker) faults(ctx context.Context, progress func(left int)) {
 	var spent time.Duration
-
-	for size := max(1, len(failed.Faults)/2); size > 0; size /= 2 {
-		for kept := 0; kept < len(failed.Faults) && spent < shrinkBudget; { // the last faults, which are needed
-			base := failed.Job
-			chunks := chunksFromEnd(failed.Faults[:len(failed.Faults)-kept], size)
+	for size := max(1, len(s.failed.Faults)/2); size > 0; size /= 2 {
+		for kept := 0; kept < len(s.failed.Faults) && spent < shrinkBudget && s.err == nil; { // the last faults, which are needed
+			chunks := chunksFromEnd(s.failed.Faults[:len(s.failed.Faults)-kept], size)
 			without := func(i int) Job {
-				job := base
-				job.OmittedFaults = slices.Concat(base.OmittedFaults, chunks[i])
+				job := s.failed.Job
+				job.OmittedFaults = slices.Concat(job.OmittedFaults, chunks[i])
 				return job
 			}
 
 			next := 0
-			err := p.RunEach(ctx, len(chunks), without, func(r Result) bool {
+			s.err = s.pool.RunEach(ctx, len(chunks), without, func(r Result) bool {
 				spent += r.Simulated
-				stillFails := r.FailsLike(failed)
+				stillFails := r.FailsLike(s.failed)
 				if stillFails {
-					failed = r
+					s.failed = r
 				} else {
 					kept += len(chunks[next])
 				}
 				next++
-				progress(len(failed.Faults))
+				progress(len(s.failed.Faults))
 				return !stillFails && spent < shrinkBudget
 			})
-			if err != nil {
-				return failed, err
-			}
 		}
 	}
-	return failed, nil
 }
 
 // chunksFromEnd cuts numbers into chunks, the last first. A late fault is the least likely to matter.
