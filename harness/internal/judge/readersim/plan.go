@@ -144,17 +144,20 @@ func (j Job) drawPlan() plan {
 	p.minorityDown = keep(rng.IntN(2) == 0 && p.nodes > 1 && !j.hasOperator()) // its ending sees to that
 	p.replacesLeader = keep(rng.IntN(2) == 0 && p.nodes > 1 && j.Stage < firstElectionStage)
 
-	for _, f := range append(j.drawGoroutineHolds(rng, p.nodes), j.drawFaults(rng, p.nodes)...) {
+	for _, f := range slices.Concat(j.drawGoroutineHolds(rng, p.nodes), j.drawFaults(rng, p.nodes), j.drawRequests()) {
 		if keep(f.kind != holdGoroutines || !j.DiskOnly && !j.NoGoroutineHolds) {
 			f.number = number
 			p.faults = append(p.faults, f)
 		}
 	}
-	if j.hasOperator() {
-		j.drawOperator(&p, func() (int, bool) {
-			kept := keep(true)
-			return number, kept
-		})
+	for _, m := range j.drawManoeuvres() {
+		if keep(true) {
+			m.number = number
+			p.manoeuvres = append(p.manoeuvres, m)
+		}
+	}
+	if keep(j.hasOperator()) { // the seeds take the endings in turn
+		p.ending = endings[j.Seed%uint64(len(endings))]
 	}
 	return p
 }

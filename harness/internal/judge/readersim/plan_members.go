@@ -35,7 +35,11 @@ func (j Job) drawGroup() topology.Group {
 }
 
 // drawRequests draws the moments at which the operator asks for a change, whatever the state of the cluster.
-func drawRequests(rng *rand.Rand) (all []fault) {
+func (j Job) drawRequests() (all []fault) {
+	if !j.hasOperator() || j.hasManoeuvres() {
+		return nil
+	}
+	rng := newRNG(j.Seed, "operator")
 	for at := time.Second; at < faultPhaseDuration; at += randomBetween(rng, 100*time.Millisecond, 1200*time.Millisecond) {
 		all = append(all, fault{kind: askForChange, at: at})
 	}
@@ -58,27 +62,15 @@ func drawSparseFaults(rng *rand.Rand, kinds []faultKind) (all []fault) {
 	return all
 }
 
-// drawOperator adds the operator's work to p. The seeds take the first manoeuvre, and the ending, in turn.
-// keep numbers a fault, and reports whether it stays in the plan.
-func (j Job) drawOperator(p *plan, keep func() (number int, kept bool)) {
-	rng := newRNG(j.Seed, "operator")
-	if j.hasManoeuvres() {
-		run := manoeuvres[j.Seed/2%uint64(len(manoeuvres))]
-		for at := time.Second; at < faultPhaseDuration-2*time.Second; at += 2300 * time.Millisecond {
-			if number, kept := keep(); kept {
-				p.manoeuvres = append(p.manoeuvres, manoeuvre{number, at, run})
-			}
-			run = pick(rng, manoeuvres...)
-		}
-	} else {
-		for _, f := range drawRequests(rng) {
-			if number, kept := keep(); kept {
-				f.number = number
-				p.faults = append(p.faults, f)
-			}
-		}
+// drawManoeuvres draws the operator's manoeuvres. The seeds take the first in turn.
+func (j Job) drawManoeuvres() (all []manoeuvre) {
+	if !j.hasManoeuvres() {
+		return nil
 	}
-	if _, kept := keep(); kept {
-		p.ending = endings[j.Seed%uint64(len(endings))]
+	rng, run := newRNG(j.Seed, "operator"), manoeuvres[j.Seed/2%uint64(len(manoeuvres))]
+	for at := time.Second; at < faultPhaseDuration-2*time.Second; at += 2300 * time.Millisecond {
+		all = append(all, manoeuvre{at: at, run: run})
+		run = pick(rng, manoeuvres...)
 	}
+	return all
 }
