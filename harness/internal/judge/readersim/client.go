@@ -123,15 +123,15 @@ func (c *client) beginNextOp() {
 	case w.job.Stage >= firstTxnStage && percent < 10 && !c.sessionless:
 		c.transferMoney()
 	case w.job.Stage >= firstTxnStage && percent < 14:
-		c.scan(accountPrefix, c.scheduleNext)
+		c.scan(accountPrefix, "", 0, c.scheduleNext)
 	case w.plan.has(hotKey) && percent < 80: // a compare-and-set can race only while its version is fresh
 		c.get(key, func(history.Op) { c.putIfUnchanged(key) })
 	case percent < 42:
 		c.get(key, c.scheduleNext)
 	case percent < 46:
-		c.scan(keyPrefix, c.scheduleNext)
+		c.scan(keyPrefix, "", 0, c.scheduleNext)
 	case percent < 50:
-		c.scanPage(pick(c.rng, "", key), 1+c.rng.IntN(len(w.plan.keys)))
+		c.scan(keyPrefix, pick(c.rng, "", key), 1+c.rng.IntN(len(w.plan.keys)), c.scheduleNext)
 	case percent < 58:
 		c.write(history.Op{Kind: history.Delete, Key: key}, c.scheduleNext)
 	case percent < 72:
@@ -179,7 +179,7 @@ func (c *client) readAll(rest []string, done func()) {
 		c.get(rest[0], func(history.Op) { c.readAll(rest[1:], done) })
 		return
 	}
-	c.scan(accountPrefix, func(scan history.Op) {
+	c.scan(accountPrefix, "", 0, func(scan history.Op) {
 		c.simulation.checkBalances(scan)
 		done()
 	})
@@ -210,12 +210,9 @@ func (c *client) get(key string, then func(history.Op)) {
 	c.runOp(history.Op{Kind: history.Get, Key: key}, command{Op: "get", Key: key}, then)
 }
 
-func (c *client) scan(prefix string, then func(history.Op)) {
-	c.runOp(history.Op{Kind: history.Scan, Key: prefix}, command{Op: "list", Key: prefix}, then)
-}
-
-func (c *client) scanPage(after string, limit int) {
-	c.runOp(history.Op{Kind: history.Scan, Key: keyPrefix, After: after, Limit: limit}, command{Op: "list", Key: keyPrefix, After: after, Limit: limit}, c.scheduleNext)
+// scan asks for the keys with a prefix that follow after. A limit of 0 leaves the size of the page to the store.
+func (c *client) scan(prefix, after string, limit int, then func(history.Op)) {
+	c.runOp(history.Op{Kind: history.Scan, Key: prefix, After: after, Limit: limit}, command{Op: "list", Key: prefix, After: after, Limit: limit}, then)
 }
 
 func (c *client) write(op history.Op, then func(history.Op)) {
@@ -301,16 +298,14 @@ func (c *client) answerOf(op history.Op, r result) (history.Answer, bool) {
 		return a, false
 	}
 
-	switch op.Kind {
-	case history.Scan:
+	switch {
+	case op.Kind == history.Scan:
 		a.More, a.Version = r.More, 0
 		for _, it := range r.Items {
 			a.Items = append(a.Items, history.Item{Key: it.Key, Value: string(it.Value), Version: it.Version})
 		}
-	case history.Txn:
-		if a.Status == history.Conflict {
-			a.Version = 0
-		}
+	case op.Kind == history.Txn && a.Status == history.Conflict:
+		a.Version = 0
 	}
 	return a, true
 }

@@ -67,18 +67,15 @@ func (c *client) writeForm(form requests.Form, done func()) {
 // sendWrite sends q, in the client's session if it has one.
 func (c *client) sendWrite(q requests.Request, then func(history.Op)) {
 	t := q.Txn()
-	if !q.InTxn {
-		op := history.Op{Kind: history.Kind(q.Verb), Key: q.Key, Value: t.Put[q.Key]}
-		if version, isConditional := t.If[q.Key]; isConditional {
-			op.If = new(uint64(version))
-		}
-		c.write(op, then)
-		return
-	}
-
+	op := history.Op{Kind: history.Kind(q.Verb), Key: q.Key, Value: t.Put[q.Key]}
 	sent := &txn{If: map[string]uint64{}, Put: t.Put, Delete: t.Delete}
 	if version, isConditional := t.If[q.Key]; isConditional {
-		sent.If[q.Key] = uint64(version)
+		op.If, sent.If[q.Key] = new(uint64(version)), uint64(version)
+	}
+
+	if !q.InTxn {
+		c.write(op, then)
+		return
 	}
 	c.runOp(curl.TxnOp(sent.If, sent.Put, sent.Delete), c.withSession(command{Op: "txn", Txn: sent}), then)
 }

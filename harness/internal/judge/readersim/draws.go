@@ -12,7 +12,7 @@ import (
 // leaves the rest plain, which finds more than all at once (Groce et al., "Swarm Testing", 2012).
 
 // Draw is one way in which the data of a run is unusual. Its text tells the reader how.
-type Draw string
+type Draw = string
 
 const (
 	oddKeys     Draw = "keys with odd characters, or 1000 bytes long"

@@ -89,7 +89,7 @@ func (w *simulation) strike(f fault, victim *node, rng *rand.Rand) {
 		w.operator.askAtRandom(victim, rng)
 	case holdGoroutines:
 		if h := victim.goroutineHold; !h.betweenLocks || h.until <= w.now {
-			victim.startGoroutineHold(min(f.duration, faultPhaseDuration-w.now), rng)
+			victim.startGoroutineHold(f.duration, rng)
 		}
 	case deposeBetweenLocks:
 		victim.deposeBetweenLocks(rng)
@@ -170,16 +170,12 @@ func (n *node) pause(d time.Duration) {
 
 // disturbLinks cuts or holds up most of the links of a node.
 func (w *simulation) disturbLinks(kind faultKind, n *node, rng *rand.Rand) {
-	duration := randomBetween(rng, 300*time.Millisecond, 2500*time.Millisecond)
-	if kind == delayMessages {
-		duration = randomBetween(rng, 500*time.Millisecond, 950*time.Millisecond) // the given rpc waits for a second
+	disturb, duration := w.cutLink, randomBetween(rng, 300*time.Millisecond, 2500*time.Millisecond)
+	if kind == delayMessages { // the given rpc waits for a second
+		disturb, duration = w.delayLink, randomBetween(rng, 500*time.Millisecond, 950*time.Millisecond)
 	}
 	outwards := rng.IntN(2) == 0
 
-	disturb := w.cutLink
-	if kind == delayMessages {
-		disturb = w.delayLink
-	}
 	for _, other := range w.nodes {
 		if other == n || rng.IntN(5) == 0 {
 			continue

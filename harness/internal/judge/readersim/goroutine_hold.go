@@ -25,10 +25,9 @@ type goroutineHold struct {
 // releaseWindow is the time over which the goroutines of a hold are let go, so that their order is drawn too.
 const releaseWindow = 3 * time.Millisecond
 
-// startGoroutineHold begins a goroutineHold that lasts for d.
+// startGoroutineHold begins a goroutineHold that lasts for d, or until the faults end.
 func (n *node) startGoroutineHold(d time.Duration, rng *rand.Rand) {
-	w := n.simulation
-	n.goroutineHold = goroutineHold{until: w.now + d, rng: rng, stopsAtPlace: map[string]bool{}}
+	n.goroutineHold = goroutineHold{until: min(n.simulation.now+d, faultPhaseDuration), rng: rng, stopsAtPlace: map[string]bool{}}
 	n.noteGoroutinesHeld(n.goroutineHold.until)
 }
 
@@ -52,7 +51,7 @@ func (n *node) deposeBetweenLocks(rng *rand.Rand) {
 		w.delayLink(other, n, d) // a lost message would keep its successor waiting
 	}
 	if !w.job.NoGoroutineHolds {
-		n.startGoroutineHold(min(d+timeToHear, faultPhaseDuration-w.now), rng)
+		n.startGoroutineHold(d+timeToHear, rng)
 		n.goroutineHold.betweenLocks = true
 	}
 }

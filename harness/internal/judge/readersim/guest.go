@@ -64,8 +64,8 @@ func changesFor(ctx context.Context, dir string) (changes, error) {
 		goroutineFuncs:  goroutineFuncsIn(store.files),
 	}
 	for _, f := range store.files {
-		if err := f.checkNetwork(); err != nil && f != store.givenFile {
-			return changes{}, err
+		if use := f.networkUse(); use != "" && f != store.givenFile {
+			return changes{}, UnsupportedError{use + ". " + OnlyRPCReason}
 		}
 		o.files[f.path] = in.instrument(f)
 	}

@@ -27,7 +27,11 @@ type edits struct {
 func (in instrumenter) instrument(f *sourceFile) []byte {
 	e := edits{f, map[token.Pos]string{}}
 	for n := range ast.Preorder(f.tree) {
-		e.addYieldPoints(statementsOf(n))
+		for _, statement := range statementsOf(n) {
+			if at, what := firstBlockingOp(statement); what != "" {
+				e.addYieldPoint(statement.Pos(), at, what)
+			}
+		}
 		for _, body := range in.goroutineBodiesAt(n) {
 			e.addYieldPoint(body.Lbrace+1, body.Lbrace, "the start of "+describeFunction(n))
 		}
@@ -78,14 +82,6 @@ func statementsOf(n ast.Node) []ast.Stmt {
 		return n.Body
 	}
 	return nil
-}
-
-func (e edits) addYieldPoints(list []ast.Stmt) {
-	for _, statement := range list {
-		if at, what := firstBlockingOp(statement); what != "" {
-			e.addYieldPoint(statement.Pos(), at, what)
-		}
-	}
 }
 
 // firstBlockingOp finds the first thing in a statement at which it may wait for another goroutine. It

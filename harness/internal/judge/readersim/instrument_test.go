@@ -61,8 +61,8 @@ func TestOnlyWhatReachesOutIsRefused(t *testing.T) {
 		"http.StatusOK": false, "http.ServeMux{}": false, "net.SplitHostPort": false, "net.Listener(nil)": false,
 		"http.Post": true, "http.Client{}": true, "net.DialTimeout": true, "net.ListenTCP": true, "run.Command": true,
 	} {
-		err := parsed(t, `package a; import ("net"; "net/http"; run "os/exec"); var _ = `+code).checkNetwork()
-		assert.Equal(t, refused, err != nil, code)
+		use := parsed(t, `package a; import ("net"; "net/http"; run "os/exec"); var _ = `+code).networkUse()
+		assert.Equal(t, refused, use != "", code)
 	}
 }
 
@@ -89,6 +89,6 @@ func TestOnlyAChangeToTheCodeOfTheGivenFileCountsAsAnEdit(t *testing.T) {
 
 	require.NoError(t, given.dropReplaced())
 	assert.Empty(t, replacedFuncsIn(given))
-	assert.NoError(t, given.checkNetwork())
+	assert.Empty(t, given.networkUse())
 	assert.Equal(t, bytes.Index(text, []byte("func toJSON")), bytes.Index(given.text, []byte("func toJSON")))
 }

@@ -35,7 +35,7 @@ func (w *simulation) restartAndLook() {
 	w.awaitClients(reader, (*client).readEverything)
 	w.awaitClients(sessions, (*client).repeatLastWrite)
 	w.awaitClients(sessions, (*client).writeAgain)
-	w.awaitClients(reader, func(c *client, done func()) { c.scan(keyPrefix, func(history.Op) { done() }) })
+	w.awaitClients(reader, func(c *client, done func()) { c.scan(keyPrefix, "", 0, func(history.Op) { done() }) })
 }
 
 // writeLoad writes the values that the draws have kept for the end.
@@ -96,7 +96,7 @@ func (c *client) readEverything(done func()) {
 
 // scanAll lists all keys that follow after, in pages of the store's own size.
 func (c *client) scanAll(after string, done func()) {
-	c.runOp(history.Op{Kind: history.Scan, After: after}, command{Op: "list", After: after}, func(page history.Op) {
+	c.scan("", after, 0, func(page history.Op) {
 		if page.More && len(page.Items) > 0 {
 			c.scanAll(page.Items[len(page.Items)-1].Key, done)
 			return

@@ -129,7 +129,7 @@ func (o *operator) overtakeARequest() {
 	}
 	side := toggle(followers[:1], leader.id)
 	if !o.job.NoGoroutineHolds {
-		leader.startGoroutineHold(min(held, faultPhaseDuration-o.now), o.rng)
+		leader.startGoroutineHold(held, o.rng)
 		leader.goroutineHold.betweenLocks = true
 	}
 	if r := o.ask(leader, side); r != nil {

@@ -263,10 +263,7 @@ type timer struct {
 }
 
 func (t timer) before(other timer) bool {
-	if t.at != other.at {
-		return t.at < other.at
-	}
-	return t.number < other.number
+	return t.at < other.at || t.at == other.at && t.number < other.number
 }
 
 func (w *simulation) scheduleAfter(d time.Duration, do func()) {

@@ -153,14 +153,6 @@ var networkAPIs = map[string]*regexp.Regexp{
 	"os/exec":         regexp.MustCompile(`^(Command|Cmd)`),
 }
 
-// checkNetwork refuses a file that talks to the world without the given functions.
-func (f *sourceFile) checkNetwork() error {
-	if use := f.networkUse(); use != "" {
-		return UnsupportedError{use + ". " + OnlyRPCReason}
-	}
-	return nil
-}
-
 // OnlyRPCReason is the reason why a store that uses the network by itself gets no verdict.
 const OnlyRPCReason = "Here, nodes can talk only through the given serve, handle and rpc"
 

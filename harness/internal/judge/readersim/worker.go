@@ -67,18 +67,14 @@ func WorkIfAsked() (worked bool, err error) {
 	return true, nil
 }
 
-// convertValues replaces each value that was put or read in h, which may be nil. Values leave a worker in
-// base64, because JSON would mangle those that are not UTF-8.
+// convertValues replaces the value of each operation in h, which may be nil. Values leave a worker in base64,
+// because JSON would mangle those that are not UTF-8. A history.Item sees to that by itself.
 func convertValues(h *history.History, convert func(string) string) {
 	if h == nil {
 		return
 	}
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		op.Value = convert(op.Value)
-		for j := range op.Items {
-			op.Items[j].Value = convert(op.Items[j].Value)
-		}
+	for i, op := range h.Ops {
+		h.Ops[i].Value = convert(op.Value)
 	}
 }
 
