@@ -25,23 +25,12 @@ const adminTimeout = 5 * time.Second
 // under the same name.
 const excused = "excused"
 
-// command carries out one of the shell's commands.
-func (w *world) command(h *host, f *Fault) {
-	switch f.Kind {
-	case fenceNode:
-		if h.process != nil && !w.elects {
-			w.count(string(fenceNode), 1)
-			w.does(h, "fences %v", h.id)
-			h.hand(h.fence)
-		}
-	case promoteLongest:
-		w.promoteLongest(shell{hidden: h, insists: f.Size > 0, delay: f.For.time()})
-	case wipe:
-		w.wipe(h, f)
-	case addMember, removeMember:
-		w.askForChange(h, f)
-	case forceNew:
-		w.forceNew()
+// fenceNode types "fence", which only the steps without elections have.
+func (w *world) fenceNode(h *host) {
+	if h.process != nil && !w.elects {
+		w.count(string(fenceNode), 1)
+		w.does(h, "fences %v", h.id)
+		h.hand(h.fence)
 	}
 }
 
