@@ -43,9 +43,6 @@ func (w *world) blocked(since map[string]time.Duration) {
 		since = nil // a primary without a leader knows nothing
 	}
 	for _, g := range w.groups {
-		if len(w.groups) == 1 {
-			break
-		}
 		for _, p := range g.prepared() {
 			open[p.ID] = cmp.Or(since[p.ID], w.now)
 			if w.now > open[p.ID]+2*sec {

@@ -15,15 +15,11 @@ import (
 const mostSnapshots = 4
 
 // costs compares the bytes kept, read and sent with the size of the store. It allows for entries
-// that are still on their way into a snapshot.
+// that are still on their way into a snapshot. The nodes must be level.
 func (w *world) costs() {
 	w.resent()
-	l := w.leader()
-	if l == nil {
-		return
-	}
 	live := 0
-	for it := range items(l.process.Machine) {
+	for it := range items(w.leader().process.Machine) {
 		live += len(it.Key) + len(it.Value) + 32
 	}
 	bound := 6*live + 6*int(w.plan.Snapshot) + 4*int(w.plan.Segment)

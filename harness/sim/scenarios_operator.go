@@ -147,30 +147,24 @@ func (g *generator) operatorPromotes() {
 
 // openPromotions plans the opening of this seed, if it has one, and returns when the drawn commands may begin.
 func (g *generator) openPromotions() time.Duration {
-	switch g.Seed % 16 { // a quick run has the seeds 1 to 8
-	case 1:
-		g.missedTerm()
-	case 2:
-		g.wipedWitness()
-	case 3:
-		g.asynchronousLeader()
-	case 4:
-		g.twoOfFiveAnswer()
-	case 5:
-		g.longLogOfEarlierTerm()
-	case 6:
-		g.overtakenBeforeFence()
-	case 7:
-		g.halfFilledWitness()
-	case 9:
-		g.unheardLeader()
-	case 11, 13:
-		g.anyAcks()
-		return 0
-	default:
-		return 0
+	openings := [16]func(){ // a quick run has the seeds 1 to 8
+		1: g.missedTerm,
+		2: g.wipedWitness,
+		3: g.asynchronousLeader,
+		4: g.twoOfFiveAnswer,
+		5: g.longLogOfEarlierTerm,
+		6: g.overtakenBeforeFence,
+		7: g.halfFilledWitness,
+		9: g.unheardLeader,
 	}
-	return opening
+	switch n := g.Seed % 16; {
+	case openings[n] != nil:
+		openings[n]()
+		return opening
+	case n == 11 || n == 13:
+		g.anyAcks()
+	}
+	return 0
 }
 
 // missedTerm replaces the leader while n3 is down. Then the new leader is paused and replaced in its turn.

@@ -32,7 +32,6 @@ type occurrence struct {
 	event      string
 	self, peer *host         // peer is nil unless the event is about a message
 	message    *node.Message // the message, if it is being sent
-	disk       bool          // whether the event is a disk operation
 }
 
 // armed is a fault that is waiting for its trigger.
@@ -81,7 +80,7 @@ func (w *world) fire(f Fault, o occurrence) {
 	switch {
 	case slices.Contains(onMessage, f.Kind):
 		w.strike(&f, o, func() { w.divert(*o.message, &f) })
-	case o.disk && f.When.Delay == 0 && slices.Contains(throughDisk, f.Kind):
+	case strings.HasPrefix(o.event, aboutTo) && f.When.Delay == 0 && slices.Contains(throughDisk, f.Kind):
 		f.Op = cmp.Or(f.Op, 1)
 		w.strike(&f, o, func() { w.inject(&f) })
 	default:

@@ -97,7 +97,7 @@ func (h *host) observeDisk(op simdisk.Op) {
 	h.w.invariants.checkRepair(h, op)
 	if h.w.watching() && op.Kind.Changes() {
 		what := string(op.Kind) + " " + fileNumber.ReplaceAllString(op.Name, "*")
-		h.w.observe(occurrence{event: aboutTo + strings.TrimSpace(what), self: h, disk: true})
+		h.w.observe(occurrence{event: aboutTo + strings.TrimSpace(what), self: h})
 	}
 	h.pendingCrash.approach(h.disk, op)
 }
