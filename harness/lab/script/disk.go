@@ -42,29 +42,20 @@ func (m *Memory) DieAt(n int) {
 	m.Faults = []simdisk.Fault{{At: m.Ops() + n, Times: 1 << 30, Kind: simdisk.EIO}}
 }
 
-// rotEnd changes the last byte of the journal, in a frame that was synced.
-func (m *Memory) rotEnd() {
-	last := m.lastJournalFile()
-	m.Flip(last, int64(len(m.Bytes(last))-1), 0)
-}
-
-// tearEnd appends the beginning of a frame to the journal, as a write that broke off would.
-func (m *Memory) tearEnd() {
-	m.Change(m.lastJournalFile(), func(b []byte) []byte { return append(b, "FRAM\x10\x00\x00\x00"...) })
-}
-
-// dropLastFrame cuts the journal exactly between two frames, which leaves no trace.
-func (m *Memory) dropLastFrame() {
-	m.Change(m.lastJournalFile(), func(b []byte) []byte {
-		if at := bytes.LastIndex(b, []byte("FRAM")); at > 0 {
-			return b[:at]
+// damageEnd does to the end of the journal what a verb says.
+func (m *Memory) damageEnd(verb string) {
+	last := slices.Max(slices.DeleteFunc(m.Names(), func(name string) bool { return !strings.HasSuffix(name, ".journal") }))
+	m.Change(last, func(b []byte) []byte {
+		switch lastFrame := bytes.LastIndex(b, []byte("FRAM")); {
+		case verb == "rot": // the last byte changes, in a frame that was synced
+			b[len(b)-1] ^= 1
+		case verb == "tear": // a write broke off at the beginning of a frame
+			b = append(b, "FRAM\x10\x00\x00\x00"...)
+		case verb == "shorten" && lastFrame > 0: // a cut exactly between two frames leaves no trace
+			b = b[:lastFrame]
 		}
 		return b
 	})
-}
-
-func (m *Memory) lastJournalFile() string {
-	return slices.Max(slices.DeleteFunc(m.Names(), func(name string) bool { return !strings.HasSuffix(name, ".journal") }))
 }
 
 // Fill sets whether the disk is full.

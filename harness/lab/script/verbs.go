@@ -62,9 +62,6 @@ func (s Line) about(m *Member) error {
 	if up := []string{"log", "sync", "pause", "resume"}; m.Node == nil && slices.Contains(up, s.Word(0)) {
 		return fmt.Errorf("%v is down", m.ID)
 	}
-	if slices.Contains([]string{"rot", "tear", "shorten"}, s.Word(0)) && len(m.Disk.Names()) == 0 {
-		return fmt.Errorf("the disk of %v is empty", m.ID)
-	}
 	switch s.Word(0) {
 	case "write":
 		return s.write(m)
@@ -88,15 +85,12 @@ func (s Line) about(m *Member) error {
 	case "wipe":
 		s.Stop(m, Lost)
 		m.Disk, m.painted.Entries, m.painted.Compacted = NewMemory(), nil, 0
-	case "rot":
+	case "rot", "tear", "shorten":
+		if len(m.Disk.Names()) == 0 {
+			return fmt.Errorf("the disk of %v is empty", m.ID)
+		}
 		s.Stop(m, Kept)
-		m.Disk.rotEnd()
-	case "tear":
-		s.Stop(m, Kept)
-		m.Disk.tearEnd()
-	case "shorten":
-		s.Stop(m, Kept)
-		m.Disk.dropLastFrame()
+		m.Disk.damageEnd(s.Word(0))
 	case "start", "restart":
 		return s.restart(m)
 	case "pause":

@@ -110,17 +110,12 @@ func (w *World) read(s *server, key string) {
 				answer(shown.Err, func() {
 					if stale && shown.Err == nil && !q.expects.lost {
 						q.lost = true
-						w.breaks("%v answered %s, but %s had already been acknowledged.", s.ID, q.text, q.expects.text)
+						w.tell("broken", "%v answered %s, but %s had already been acknowledged.", s.ID, q.text, q.expects.text)
 					}
 				})
 			},
 		}
 	})
-}
-
-func (w *World) breaks(format string, args ...any) {
-	w.tell("broken", format, args...)
-	w.broken = append(w.broken, w.story[len(w.story)-1])
 }
 
 // guard checks that every acknowledged write is still in the latest leader's log. Whoever leads,
@@ -133,10 +128,10 @@ func (w *World) guard() {
 		switch l := w.leader(w.group(q.entry.Epoch.Leader())); {
 		case l != nil && q.entry.Epoch <= l.Epoch && !l.Log.Has(q.entry):
 			q.lost = true
-			w.breaks("%s is lost. %v acknowledged it, but %v leads now and does not have it.", q.text, q.via, l.ID)
+			w.tell("broken", "%s is lost. %v acknowledged it, but %v leads now and does not have it.", q.text, q.via, l.ID)
 		case !w.survives(q.entry):
 			q.lost = true
-			w.breaks("%s is lost. No disk has it now.", q.text)
+			w.tell("broken", "%s is lost. No disk has it now.", q.text)
 		}
 	}
 }

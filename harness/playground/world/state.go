@@ -28,7 +28,7 @@ type State struct {
 	Flying   []Parcel  `json:"flying"`
 	Requests []Request `json:"requests"`
 	Cuts     [][2]int  `json:"cuts"`
-	Broken   []Event   `json:"broken"`
+	Broken   []Event   `json:"broken"` // the lines of the story in which a promise breaks
 	Story    []Event   `json:"story"`
 	Money    Money     `json:"money"`
 	Dead     bool      `json:"dead"` // the client has died, and no other has asked anything since
@@ -89,8 +89,9 @@ type Request struct {
 func (w *World) State() string {
 	s := State{ // empty lists, not null
 		Now: milliseconds(w.At()), Flying: []Parcel{}, Requests: []Request{}, Cuts: [][2]int{},
-		Broken: append([]Event{}, w.broken...), Story: append([]Event{}, w.story...),
+		Story: append([]Event{}, w.story...),
 	}
+	s.Broken = slices.DeleteFunc(slices.Clone(s.Story), func(e Event) bool { return e.Kind != "broken" })
 	s.Money = w.money()
 	s.Dead = len(w.asked) > 0 && w.asked[len(w.asked)-1].dead
 	if l := w.leader(0); l != nil {

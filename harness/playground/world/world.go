@@ -56,7 +56,6 @@ type World struct {
 	flying  []*parcel
 	cuts    map[[2]node.ID]bool
 	asked   []*request
-	broken  []Event // the lines of the story in which a promise breaks
 	tasks   []*task
 	story   []Event
 	began   time.Duration // time 0 on the page: all is quiet, and somebody leads

@@ -1,9 +1,7 @@
 package cluster07
 
 import (
-	"cmp"
 	"slices"
-	"time"
 
 	"zeyrho/harness/internal/matrix/unexported"
 	"zeyrho/harness/internal/stories/diagram"
@@ -41,14 +39,9 @@ func tally(m *script.Member, e *election.Election) diagram.Lane {
 
 // timeline puts a read and the latest heartbeat that a quorum has answered in the order of the leader's clock.
 func timeline(m *script.Member, read replication.Read) diagram.Lane {
-	type event struct {
-		at  time.Duration
-		box diagram.Box
+	boxes := []diagram.Box{{Text: "heartbeat sent", Note: "and answered", Hue: 1}, {Text: "read arrives", Style: diagram.Pending}}
+	if read.Came < m.Replication.FollowedAt() {
+		slices.Reverse(boxes)
 	}
-	events := []event{
-		{m.Replication.FollowedAt(), diagram.Box{Text: "heartbeat sent", Note: "and answered", Hue: 1}},
-		{read.Came, diagram.Box{Text: "read arrives", Style: diagram.Pending}},
-	}
-	slices.SortFunc(events, func(a, b event) int { return cmp.Compare(a.at, b.at) })
-	return diagram.Lane{Owner: m.ID.String(), Name: "what came first", Boxes: []diagram.Box{events[0].box, events[1].box}}
+	return diagram.Lane{Owner: m.ID.String(), Name: "what came first", Boxes: boxes}
 }
