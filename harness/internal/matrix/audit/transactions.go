@@ -35,17 +35,7 @@ func transactions(r *node.Replica) func() error {
 			return nil
 		}
 		m, checked = now, now.Applied()
-
-		if err := readSnapshots(m.Map.Map, &written); err != nil {
-			return err
-		}
-		if err := index(m.Map); err != nil {
-			return err
-		}
-		if err := locked(m.Map); err != nil {
-			return err
-		}
-		return share(m)
+		return cmp.Or(readSnapshots(m.Map.Map, &written), index(m.Map), locked(m.Map), share(m))
 	}
 }
 
