@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"path"
-	"strings"
 
 	"zeyrho/harness/internal/stories/change"
 )
@@ -20,10 +18,8 @@ func (c *checker) noteNamesakes(ctx context.Context, mentions []mention) {
 	}
 	gone := map[string]string{} // the file that had each function
 	for _, file := range files {
-		if strings.HasPrefix(file, "steps/") && path.Ext(file) == ".go" {
-			for _, name := range baseline.GoneFunctions(file) {
-				gone[name] = file
-			}
+		for _, name := range baseline.GoneFunctions(file) {
+			gone[name] = file
 		}
 	}
 	for _, m := range mentions {

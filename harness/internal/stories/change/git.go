@@ -11,37 +11,36 @@ import (
 	"strings"
 )
 
-// clone runs git in a working copy.
-type clone struct {
-	ctx  context.Context
-	root string
-}
-
 // Baseline is the commit of a clone that its working copy is compared with. Both make step-N and make refresh use it.
 type Baseline struct {
-	clone
+	ctx    context.Context
+	root   string
 	Name   string // the commit, in words
 	commit string // "" if git could not tell
 }
 
-// openClone fails for a download, even if that lies in some other repository.
-func openClone(ctx context.Context, root string) (clone, error) {
+// findBaseline returns the commit that a verb of the script names. It chooses none if git cannot tell.
+// It fails for a download, even if that lies in some other repository.
+func findBaseline(ctx context.Context, root string, args ...string) (Baseline, error) {
 	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil {
-		return clone{}, errors.New("this is not a clone")
+		return Baseline{}, errors.New("this is not a clone")
 	}
-	return clone{ctx, root}, nil
+	b := Baseline{ctx: ctx, root: root}
+	out, _ := b.ask(args...)
+	b.commit, b.Name, _ = strings.Cut(strings.TrimSpace(out), " ")
+	return b, nil
 }
 
-func (c clone) git(args ...string) (string, error) { return c.run("git", args...) }
+func (b Baseline) git(args ...string) (string, error) { return b.run("git", args...) }
 
 // ask runs a verb of the script that the exercises' tool asks too.
-func (c clone) ask(args ...string) (string, error) {
-	return c.run("sh", append([]string{"harness/scripts/clone.sh"}, args...)...)
+func (b Baseline) ask(args ...string) (string, error) {
+	return b.run("sh", append([]string{"harness/scripts/clone.sh"}, args...)...)
 }
 
-func (c clone) run(program string, args ...string) (string, error) {
-	cmd := exec.CommandContext(c.ctx, program, args...)
-	cmd.Dir = c.root
+func (b Baseline) run(program string, args ...string) (string, error) {
+	cmd := exec.CommandContext(b.ctx, program, args...)
+	cmd.Dir = b.root
 	out, err := cmd.Output()
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", cmd, err)
@@ -49,21 +48,13 @@ func (c clone) run(program string, args ...string) (string, error) {
 	return string(out), nil
 }
 
-// baseline returns the commit that a verb of the script names. It chooses none if git cannot tell.
-func (c clone) baseline(args ...string) Baseline {
-	out, _ := c.ask(args...)
-	commit, name, _ := strings.Cut(strings.TrimSpace(out), " ")
-	return Baseline{clone: c, Name: name, commit: commit}
-}
-
 // Unpublished returns the files in which a contributor's working copy differs from the remote's main branch, as it was
 // when she left it. If nothing differs, as in a fresh clone, it returns those of the last commit.
 func Unpublished(ctx context.Context, root string) (b Baseline, files []string, err error) {
-	c, err := openClone(ctx, root)
-	if err != nil {
+	if b, err = findBaseline(ctx, root, "published"); err != nil {
 		return b, nil, err
 	}
-	if b = c.baseline("published"); b.commit == "" {
+	if b.commit == "" {
 		return b, nil, errors.New("there is no origin/main to compare with")
 	}
 	files, err = b.Changed(".")
@@ -75,15 +66,15 @@ func Unpublished(ctx context.Context, root string) (b Baseline, files []string, 
 }
 
 // exercise reports whether an exercise is open, and whether that is a hunt. Only a hunt's first commit has no parent.
-func (c clone) exercise() (isOpen, isHunt bool) {
-	id, _ := c.ask("exercise") // a git that fails has no exercise
-	first, _ := c.git("rev-list", "--max-parents=0", "--basic-regexp", "--grep=^begun: ", "HEAD")
+func (b Baseline) exercise() (isOpen, isHunt bool) {
+	id, _ := b.ask("exercise") // a git that fails has no exercise
+	first, _ := b.git("rev-list", "--max-parents=0", "--basic-regexp", "--grep=^begun: ", "HEAD")
 	return id != "", first != ""
 }
 
 // hasStagedEdit reports whether git add has taken an edit to one of the steps' files.
-func (c clone) hasStagedEdit() bool {
-	files, _ := c.git("diff-index", "--cached", "--name-only", "--diff-filter=a", "HEAD", "--", "steps") // it is only for advice
+func (b Baseline) hasStagedEdit() bool {
+	files, _ := b.git("diff-index", "--cached", "--name-only", "--diff-filter=a", "HEAD", "--", "steps") // it is only for advice
 	return files != ""
 }
 

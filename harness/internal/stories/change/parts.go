@@ -60,14 +60,16 @@ func mentions(lines []line, d declaration) bool {
 	return slices.ContainsFunc(lines, func(l line) bool { return slices.Contains(l.tokens, d.identifier()) })
 }
 
-// compare notes the declarations in which a Go file differs from our text of it.
-func (c *Change) compare(file, ourText string) {
-	ours, _ := declarationsIn(file, ourText) // a new file has none
-	theirs, err := c.read(file)
-	if err != nil { // the compiler will explain
-		return
+// compare returns the declarations in which a file differs from b, if it is a step's Go file.
+func (b Baseline) compare(file string) (parts []part) {
+	if !strings.HasPrefix(file, "steps/") || path.Ext(file) != ".go" {
+		return nil
 	}
-	var parts []part
+	ours, _ := declarationsIn(file, b.Text(file)) // a new file has none
+	theirs, err := read(b.root, file)
+	if err != nil { // the compiler will explain
+		return nil
+	}
 	for _, d := range theirs {
 		var old declaration
 		if i := slices.IndexFunc(ours, func(o declaration) bool { return o.name == d.name }); i >= 0 {
@@ -81,24 +83,14 @@ func (c *Change) compare(file, ourText string) {
 	for _, gone := range ours {
 		parts = append(parts, part{declaration: gone})
 	}
-
-	if isSource(file) {
-		c.parts = append(c.parts, parts...)
-	} else {
-		c.tests = append(c.tests, parts...)
-	}
+	return parts
 }
 
-// GoneFunctions returns the functions and methods that a Go file has lost since b.
+// GoneFunctions returns the functions and methods that a step's Go file has lost since b.
 func (b Baseline) GoneFunctions(file string) (names []string) {
-	before, _ := declarationsIn(file, b.Text(file)) // a new file has none
-	now, err := Change{root: b.root}.read(file)
-	if err != nil { // the compiler will explain
-		return nil
-	}
-	for _, d := range before {
-		if d.isFunction() && !slices.ContainsFunc(now, func(other declaration) bool { return other.name == d.name }) {
-			names = append(names, d.identifier())
+	for _, p := range b.compare(file) {
+		if p.at == 0 && p.isFunction() {
+			names = append(names, p.identifier())
 		}
 	}
 	return names
@@ -109,7 +101,7 @@ func (c *Change) readNeighbours(dir string) {
 	entries, _ := os.ReadDir(filepath.Join(c.root, dir)) // a package that is gone has none
 	for _, entry := range entries {
 		if isSource(entry.Name()) {
-			declared, _ := c.read(path.Join(dir, entry.Name())) // the other files will do
+			declared, _ := read(c.root, path.Join(dir, entry.Name())) // the other files will do
 			c.neighbours = append(c.neighbours, declared...)
 		}
 	}
@@ -151,8 +143,8 @@ func unmatched(lines, others []line) (found []line) {
 }
 
 // read returns what a file of the working copy declares, which is nothing if it is gone.
-func (c Change) read(file string) ([]declaration, error) {
-	text, err := saved.ReadFile(filepath.Join(c.root, file))
+func read(root, file string) ([]declaration, error) {
+	text, err := saved.ReadFile(filepath.Join(root, file))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
