@@ -3,13 +3,11 @@ package stories
 import (
 	"cmp"
 	"fmt"
-	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 
+	"zeyrho/harness/internal/matrix/gotest"
 	"zeyrho/harness/internal/stories/change"
 	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/zoo"
@@ -31,7 +29,10 @@ type failure struct {
 
 func (o Opening) examine(step int, t storyrun.Run) failure {
 	dir := path.Join(folder(step), "stories")
-	f := failure{Run: t, step: step, file: fileOf(o.root, dir, t), nearness: o.change.To(t.About.Function)}
+	f := failure{Run: t, step: step, file: path.Join(dir, t.Script), nearness: o.change.To(t.About.Function)}
+	if t.Script == "" {
+		f.file = gotest.FileOf(o.root, dir, t.Test)
+	}
 	f.outcome, f.at = t.Outcome()
 
 	isEdited := t.Script != "" && o.change.HasFile(f.file) || o.change.HasTest(dir, t.Test)
@@ -43,21 +44,6 @@ func (o Opening) examine(step int, t storyrun.Run) failure {
 		f.lacksRule = false
 	}
 	return f
-}
-
-// fileOf returns the file in dir that holds a story, or dir if none does.
-func fileOf(root, dir string, t storyrun.Run) string {
-	if t.Script != "" {
-		return path.Join(dir, t.Script)
-	}
-	files, _ := fs.Glob(os.DirFS(root), dir+"/*_test.go") // the pattern is valid
-	for _, file := range files {
-		text, _ := os.ReadFile(filepath.Join(root, file)) // it has just been compiled
-		if strings.Contains(string(text), "\nfunc "+t.Test+"(") {
-			return file
-		}
-	}
-	return dir
 }
 
 // weight orders failures by what they prove.

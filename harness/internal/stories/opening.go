@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/matrix/gotest"
 	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/stories/boxes"
 	"zeyrho/harness/internal/stories/change"
@@ -149,6 +150,6 @@ func (p Program) PlayWanted(ctx context.Context, wanted func(storyrun.Run) bool)
 		if last.HasEnded() || wanted(last) || last.Test == "" {
 			return slices.DeleteFunc(runs, func(t storyrun.Run) bool { return !wanted(t) }), nil
 		}
-		skip = append(skip, pattern(last.Test))
+		skip = append(skip, gotest.Pattern(last.Test))
 	}
 }

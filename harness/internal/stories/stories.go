@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/internal/matrix/gotest"
 	"zeyrho/harness/internal/rig/feature"
 	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/sys/gocmd"
@@ -76,12 +77,7 @@ func (p Program) Play(ctx context.Context, test string) ([]storyrun.Run, error) 
 	if test == "" {
 		return p.play(ctx)
 	}
-	return p.play(ctx, "-test.run="+pattern(test))
-}
-
-// pattern selects one test or subtest.
-func pattern(test string) string {
-	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
+	return p.play(ctx, "-test.run="+gotest.Pattern(test))
 }
 
 func (p Program) play(ctx context.Context, args ...string) ([]storyrun.Run, error) {

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -77,24 +75,16 @@ func (t *tester) tellGoTest(f gotest.Failure) {
 
 // fileOf returns the transcript that differs or the file with the test, or else the package's folder.
 func (t *tester) fileOf(f gotest.Failure) string {
-	found := f.Dir
+	if !f.IsTranscript() {
+		return gotest.FileOf(t.root, f.Dir, f.Test)
+	}
+	found, name := f.Dir, "/"+strings.TrimSuffix(f.Subtest, ".txt")
 	_ = fs.WalkDir(os.DirFS(t.root), f.Dir, func(file string, entry fs.DirEntry, err error) error { // the folder will do
-		if err == nil && !entry.IsDir() && t.holds(file, f) {
+		if err == nil && !entry.IsDir() && strings.HasSuffix(strings.TrimSuffix(file, ".txt"), name) {
 			found = file
 			return fs.SkipAll
 		}
 		return err
 	})
 	return found
-}
-
-func (t *tester) holds(file string, f gotest.Failure) bool {
-	if f.IsTranscript() {
-		return strings.HasSuffix(strings.TrimSuffix(file, ".txt"), "/"+strings.TrimSuffix(f.Subtest, ".txt"))
-	}
-	if path.Dir(file) != f.Dir || !strings.HasSuffix(file, "_test.go") {
-		return false
-	}
-	text, _ := os.ReadFile(filepath.Join(t.root, file)) // it has just been compiled
-	return strings.Contains(string(text), "\nfunc "+f.Test+"(")
 }
