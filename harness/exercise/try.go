@@ -3,7 +3,6 @@ package exercise
 import (
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -16,6 +15,7 @@ import (
 	"zeyrho/harness/internal/stories/storyrun"
 	"zeyrho/harness/internal/sys/cmdline"
 	"zeyrho/harness/internal/sys/stall"
+	"zeyrho/harness/internal/sys/textfile"
 )
 
 // This file runs a learner's code, which may print, hang and do harm.
@@ -51,7 +51,7 @@ func (e Exercise) Harm(ctx context.Context, root string) (string, error) {
 		if own := slices.IndexFunc(runs, func(t storyrun.Run) bool { return t.About.Without == e.Bug.File }); own >= 0 {
 			told = runs[own]
 		}
-		if err := e.withhold(root, told.Lesson()); err != nil {
+		if err := textfile.Write(filepath.Join(root, ".build", "withheld", e.ID), told.Lesson()); err != nil {
 			return "", err
 		}
 	}
@@ -69,15 +69,6 @@ func (e Exercise) Harm(ctx context.Context, root string) (string, error) {
 func showsHarm(t storyrun.Run) bool {
 	outcome, _ := t.Outcome()
 	return outcome == storyrun.Harm && t.About.Rule != ""
-}
-
-// withhold keeps the lesson of a hunt's story.
-func (e Exercise) withhold(root, lesson string) error {
-	dir := filepath.Join(root, ".build", "withheld")
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-	return os.WriteFile(filepath.Join(dir, e.ID), []byte(lesson), 0o644)
 }
 
 // DivertPrints keeps what a learner prints in the steps at root from changing a verdict. Whatever this process

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/sys/textfile"
 )
 
 var (
@@ -46,11 +48,7 @@ func PruneIndex(file string) error {
 	if text, err = json.Marshal(index); err != nil {
 		return err
 	}
-	// A server may be reading the file, so replace it as a whole.
-	if err := os.WriteFile(file+".new", text, 0o644); err != nil {
-		return err
-	}
-	return os.Rename(file+".new", file)
+	return textfile.Replace(file, string(text)) // a server may be reading it
 }
 
 // prune returns the entries that may be found. An entry is a page, or a section of one.

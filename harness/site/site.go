@@ -19,7 +19,6 @@
 package site
 
 import (
-	"bytes"
 	"io"
 	"io/fs"
 	"os"
@@ -28,6 +27,8 @@ import (
 	"strings"
 
 	"golang.org/x/sync/errgroup"
+
+	"zeyrho/harness/internal/sys/textfile"
 )
 
 // Site is what a copy is made of.
@@ -83,24 +84,22 @@ func (s *Site) writePages() error {
 	return err
 }
 
-// make writes a file of the copy, unless it is up to date: mkdocs serve --dirty goes by the time of the last change.
+// make puts what a function writes into a file of the copy.
 func (s *Site) make(name string, write func(io.Writer) error) error {
-	var text bytes.Buffer
+	var text strings.Builder
 	if err := write(&text); err != nil {
 		return err
 	}
-	to := filepath.Join(s.Out, filepath.FromSlash(name))
-	if old, err := os.ReadFile(to); err == nil && bytes.Equal(old, text.Bytes()) {
-		return nil
-	}
-	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
-		return err
-	}
-	return os.WriteFile(to, text.Bytes(), 0o666)
+	return s.put(name, text.String())
 }
 
+// put writes a file of the copy, unless it is up to date: mkdocs serve --dirty goes by the time of the last change.
 func (s *Site) put(name, text string) error {
-	return s.make(name, func(w io.Writer) error { _, err := io.WriteString(w, text); return err })
+	to := filepath.Join(s.Out, filepath.FromSlash(name))
+	if old, err := os.ReadFile(to); err == nil && string(old) == text {
+		return nil
+	}
+	return textfile.Write(to, text)
 }
 
 // file copies or converts a file in docs/.

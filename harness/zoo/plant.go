@@ -6,7 +6,6 @@ import (
 	"go/parser"
 	"maps"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/sys/overlay"
@@ -19,8 +18,8 @@ const Variable = "ZEYRHO_BUG"
 // plantedSources is the sources with bugs in them.
 type plantedSources struct {
 	root  string
-	heads map[string]map[int]string // the code to insert at the head of a function, by file and offset
-	files map[string]string         // the contents of new files, by path
+	heads overlay.Insertions // the code to insert at the head of a function
+	files map[string]string  // the contents of new files, by path
 
 	packages map[string]*build.Package // those that have been loaded, by the beginning of a function's name
 }
@@ -99,10 +98,7 @@ func (g plantedSources) plant(b Bug) error {
 	}
 	maps.Copy(g.files, added)
 	for name, f := range changed {
-		if g.heads[f.File] == nil {
-			g.heads[f.File] = map[int]string{}
-		}
-		g.heads[f.File][int(f.Decl.Body.Lbrace)] += f.head(b.ID, name)
+		g.heads.Add(f.File, int(f.Decl.Body.Lbrace), f.head(b.ID, name))
 	}
 	return nil
 }
@@ -119,16 +115,12 @@ func (f Function) head(bug, name string) string {
 }
 
 func (g plantedSources) write(dir string) (string, error) {
-	for file, heads := range g.heads {
-		b, err := saved.ReadFile(file)
+	for file := range g.heads {
+		text, err := saved.ReadFile(file)
 		if err != nil {
 			return "", err
 		}
-		text := string(b)
-		for _, at := range slices.Backward(slices.Sorted(maps.Keys(heads))) {
-			text = text[:at] + heads[at] + text[at:]
-		}
-		g.files[file] = text
+		g.files[file] = g.heads.Apply(file, string(text))
 	}
 	return overlay.Write(g.root, dir, "", g.files)
 }

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/sys/textfile"
 )
 
 // Source holds the files of a store, by their names.
@@ -63,11 +65,7 @@ func (s Source) take(name, file string) error {
 // Write makes dir a reader's folder that holds s.
 func (s Source) Write(dir string) error {
 	for name, text := range s {
-		file := filepath.Join(dir, name)
-		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-			return err
-		}
-		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+		if err := textfile.Write(filepath.Join(dir, name), text); err != nil {
 			return err
 		}
 	}

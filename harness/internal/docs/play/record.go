@@ -32,7 +32,7 @@ func (p Play) record(ctx context.Context, root string, frames []Frame, edits []z
 
 	step, name, _ := strings.Cut(p.Story, " ")
 	r := &recording{root: root, step: step, functions: map[string]zoo.Function{}}
-	plan := probe.Plan{Step: step, Edits: edits}
+	var probed []zoo.Function
 	for _, f := range frames {
 		if _, isKnown := r.functions[f.Function]; isKnown || f.Function == "" {
 			continue
@@ -40,9 +40,9 @@ func (p Play) record(ctx context.Context, root string, frames []Frame, edits []z
 		if r.functions[f.Function], err = zoo.Find(root, f.Function); err != nil {
 			return nil, err
 		}
-		plan.Lines = append(plan.Lines, r.functions[f.Function])
+		probed = append(probed, r.functions[f.Function])
 	}
-	if r.program, err = probe.Build(ctx, root, dir, plan); err != nil {
+	if r.program, err = probe.Build(ctx, root, step, dir, probed, edits...); err != nil {
 		return nil, err
 	}
 

@@ -1,13 +1,13 @@
 package probe
 
 import (
-	"cmp"
 	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
-	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/sys/overlay"
 )
 
 // inserter adds calls of the reporter to source files. An operand is reported by a call around it,
@@ -16,32 +16,14 @@ type inserter struct {
 	set        *token.FileSet
 	info       *types.Info
 	files      sources
-	insertions map[string][]insertion // by file
-	sites      []Site                 // the last is the one being probed
-	function   string                 // the label of the function being probed
+	insertions overlay.Insertions
+	sites      []Site // the last is the one being probed
+	function   string // the label of the function being probed
 }
 
-type insertion struct {
-	offset int
-	text   string
-}
-
-func (in *inserter) insert(at token.Pos, text string) {
+func (in *inserter) insert(at token.Pos, code string) {
 	p := in.set.Position(at)
-	in.insertions[p.Filename] = append(in.insertions[p.Filename], insertion{p.Offset, text})
-}
-
-// result returns a file with its insertions. Those at one place keep their order.
-func (in *inserter) result(file string) string {
-	all, text := in.insertions[file], in.files[file]
-	slices.SortStableFunc(all, func(a, b insertion) int { return cmp.Compare(a.offset, b.offset) })
-	var b strings.Builder
-	done := 0
-	for _, i := range all {
-		b.WriteString(text[done:i.offset] + i.text)
-		done = i.offset
-	}
-	return b.String() + text[done:]
+	in.insertions.Add(p.Filename, p.Offset, code)
 }
 
 // probe makes a site of everything in body that a page may light.

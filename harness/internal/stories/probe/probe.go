@@ -1,5 +1,5 @@
-// Package probe builds a step's stories so that chosen functions report each call, or each line that
-// runs and the values that it computes. It edits copies, so the steps carry no hooks, and every line
+// Package probe builds a step's stories so that chosen functions report each call, each line that
+// runs, and the values that it computes. It edits copies, so the steps carry no hooks, and every line
 // keeps its number.
 package probe
 
@@ -14,7 +14,6 @@ import (
 	"go/types"
 	"maps"
 	"path/filepath"
-	"slices"
 
 	"zeyrho/harness/internal/stories"
 	"zeyrho/harness/internal/stories/storyrun"
@@ -28,14 +27,6 @@ var reporterSource string
 // reporterDir is where the overlay puts the reporter, for the steps to import.
 const reporterDir = "steps/internal/reporter"
 
-// Plan says what to build.
-type Plan struct {
-	Step  string         // such as "05"
-	Calls []zoo.Function // these write a storyrun.Call when they begin
-	Lines []zoo.Function // these write a storyrun.Line before each statement, and then its values
-	Edits []zoo.Edit     // changes to make first, such as the removal of a rule
-}
-
 // Program is a step's stories with their probes.
 type Program struct {
 	stories.Program
@@ -44,16 +35,18 @@ type Program struct {
 	files sources
 }
 
-// Build compiles the stories that a plan asks for. The program and the changed sources go into dir.
-func Build(ctx context.Context, root, dir string, plan Plan) (*Program, error) {
+// Build compiles the stories of a step, such as "05", after some edits, such as the removal of a rule. Each of the
+// functions writes a storyrun.Call when it begins, a storyrun.Line before each statement, and then its values.
+// The program and the changed sources go into dir.
+func Build(ctx context.Context, root, step, dir string, functions []zoo.Function, edits ...zoo.Edit) (*Program, error) {
 	p := &Program{files: sources{}}
-	if err := p.files.edit(root, plan.Edits); err != nil {
+	if err := p.files.edit(root, edits); err != nil {
 		return nil, err
 	}
-	for _, f := range slices.Concat(plan.Calls, plan.Lines) {
+	for _, f := range functions {
 		p.files[f.File] = cmp.Or(p.files[f.File], f.Text)
 	}
-	probed, err := p.insertProbes(ctx, root, plan)
+	probed, err := p.insertProbes(ctx, root, functions)
 	if err != nil {
 		return nil, err
 	}
@@ -63,12 +56,12 @@ func Build(ctx context.Context, root, dir string, plan Plan) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.Program, err = stories.Build(ctx, root, plan.Step, filepath.Join(dir, "stories"), "-overlay="+list)
+	p.Program, err = stories.Build(ctx, root, step, filepath.Join(dir, "stories"), "-overlay="+list)
 	return p, err
 }
 
 // insertProbes returns the text of every file that differs from the working copy.
-func (p *Program) insertProbes(ctx context.Context, root string, plan Plan) (sources, error) {
+func (p *Program) insertProbes(ctx context.Context, root string, functions []zoo.Function) (sources, error) {
 	set, parsed := token.NewFileSet(), map[string]*ast.File{}
 	for file, text := range p.files {
 		var err error
@@ -77,25 +70,23 @@ func (p *Program) insertProbes(ctx context.Context, root string, plan Plan) (sou
 		}
 	}
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}
-	if err := checkTypes(ctx, root, set, parsed, plan.Lines, info); err != nil {
+	if err := checkTypes(ctx, root, set, parsed, functions, info); err != nil {
 		return nil, err
 	}
 
-	in := inserter{set: set, info: info, files: p.files, insertions: map[string][]insertion{}}
-	for _, f := range plan.Calls {
+	in := inserter{set: set, info: info, files: p.files, insertions: overlay.Insertions{}}
+	for _, f := range functions {
 		body := declarationOf(parsed[f.File], f).Body
-		in.insert(body.Lbrace+1, fmt.Sprintf(" reporter.Call(%q);", Label(root, f)))
-	}
-	for _, f := range plan.Lines {
 		in.function = Label(root, f)
-		in.probe(declarationOf(parsed[f.File], f).Body)
+		in.insert(body.Lbrace+1, fmt.Sprintf(" reporter.Call(%q);", in.function))
+		in.probe(body)
 	}
 	p.Sites = in.sites
 
 	probed := maps.Clone(p.files)
 	for file := range in.insertions {
 		in.insert(parsed[file].Name.End(), fmt.Sprintf("; import %q", "zeyrho/"+reporterDir))
-		probed[file] = in.result(file)
+		probed[file] = in.insertions.Apply(file, p.files[file])
 	}
 	return probed, nil
 }
@@ -113,7 +104,7 @@ func declarationOf(file *ast.File, f zoo.Function) *ast.FuncDecl {
 	panic("an edit has removed " + zoo.NameOf(f.Decl)) // it can change only a body
 }
 
-// Source returns f as it was built, without its probes, and the number of its first line. It must be one of the plan's functions.
+// Source returns f as it was built, without its probes, and the number of its first line. It must be one of the probed functions.
 func (p *Program) Source(f zoo.Function) (text string, firstLine int) {
 	set := token.NewFileSet()
 	file, _ := parser.ParseFile(set, f.File, p.files[f.File], parser.SkipObjectResolution) // Build has parsed it

@@ -5,15 +5,14 @@ import (
 	"context"
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/stories/counterparts"
 	"zeyrho/harness/internal/stories/probe"
+	"zeyrho/harness/internal/sys/typecheck"
 	"zeyrho/harness/internal/text/progress"
 	"zeyrho/harness/zoo"
 )
@@ -60,7 +59,7 @@ func (h *heart) add(f zoo.Function) {
 // lookUp returns the functions that a name stands for. If the heart has none, it takes in those
 // that package zoo finds under that name, or else those of the heart's packages.
 func (h *heart) lookUp(root, name string) []zoo.Function {
-	isOther := func(f zoo.Function) bool { return !isCalled(f.File, f.Decl, name) }
+	isOther := func(f zoo.Function) bool { return !isCalled(filepath.Dir(f.File), f.Decl, name) }
 	if found := slices.DeleteFunc(slices.Clone(h.functions), isOther); len(found) > 0 {
 		return found
 	}
@@ -83,11 +82,10 @@ func (h *heart) neighbours(root, name string) (names []string) {
 	}
 	slices.Sort(dirs)
 	for _, dir := range slices.Compact(dirs) {
-		entries, _ := os.ReadDir(dir) // zoo.Find has just read it
-		for _, entry := range entries {
-			file := filepath.Join(dir, entry.Name())
-			for _, d := range functionsIn(file) {
-				if isCalled(file, d, name) {
+		files, _ := typecheck.Parse(token.NewFileSet(), dir, nil) // those that can be read will do
+		for _, file := range files {
+			for _, d := range file.Decls {
+				if d, ok := d.(*ast.FuncDecl); ok && isCalled(dir, d, name) {
 					names = append(names, strings.TrimPrefix(dir, root+"/")+"."+zoo.NameOf(d))
 				}
 			}
@@ -96,23 +94,9 @@ func (h *heart) neighbours(root, name string) (names []string) {
 	return names
 }
 
-// functionsIn returns the functions of a file, or none if it is not Go.
-func functionsIn(file string) (functions []*ast.FuncDecl) {
-	parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
-	if err != nil {
-		return nil
-	}
-	for _, d := range parsed.Decls {
-		if d, ok := d.(*ast.FuncDecl); ok {
-			functions = append(functions, d)
-		}
-	}
-	return functions
-}
-
 // isCalled reports whether name is the end of a function's full name, such as election.Election.role.
-func isCalled(file string, d *ast.FuncDecl, name string) bool {
-	full := "." + filepath.Base(filepath.Dir(file)) + "." + zoo.NameOf(d)
+func isCalled(dir string, d *ast.FuncDecl, name string) bool {
+	full := "." + filepath.Base(dir) + "." + zoo.NameOf(d)
 	return strings.HasSuffix(strings.ToLower(full), "."+strings.ToLower(strings.TrimSuffix(name, "()")))
 }
 
@@ -124,7 +108,7 @@ func (h *heart) build(ctx context.Context, root, step, dir string) error {
 	bar := progress.New(1)
 	bar.Show(0, "one moment: compiling step "+step+" again, to watch its lines")
 	defer bar.Clear()
-	program, err := probe.Build(ctx, root, dir, probe.Plan{Step: step, Calls: h.functions, Lines: h.functions})
+	program, err := probe.Build(ctx, root, step, dir, h.functions)
 	if err == nil {
 		h.program = program
 	}

@@ -5,15 +5,37 @@ package overlay
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/sys/textfile"
 )
 
 type list struct{ Replace map[string]string }
+
+// Insertions holds code to put into files, by their paths and by the offsets in them.
+type Insertions map[string]map[int]string
+
+// Add notes code to insert. It follows whatever that place has already.
+func (all Insertions) Add(file string, offset int, code string) {
+	if all[file] == nil {
+		all[file] = map[int]string{}
+	}
+	all[file][offset] += code
+}
+
+// Apply returns the text of a file with its insertions.
+func (all Insertions) Apply(file, text string) string {
+	for _, at := range slices.Backward(slices.Sorted(maps.Keys(all[file]))) {
+		text = text[:at] + all[file][at] + text[at:]
+	}
+	return text
+}
 
 // Write writes an overlay into dir, and returns the path to pass to -overlay. files holds the new
 // text for each absolute path; a copy lies below dir as its original does below root. If base is
@@ -25,18 +47,14 @@ func Write[Text string | []byte](root, dir, base string, files map[string]Text) 
 	}
 	for file, text := range files {
 		replace[file] = filepath.Join(dir, strings.TrimPrefix(file, root))
-		if err := writeFile(replace[file], []byte(text)); err != nil {
+		if err := textfile.Write(replace[file], string(text)); err != nil {
 			return "", err
 		}
 	}
 
 	text, _ := json.Marshal(list{replace}) // strings always have a JSON form
 	name := filepath.Join(dir, "overlay.json")
-	return name, writeFile(name, text)
-}
-
-func writeFile(file string, text []byte) error {
-	return errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, text, 0o644))
+	return name, textfile.Write(name, string(text))
 }
 
 // Read returns which file an overlay builds in place of which. If file is "", the map is empty.

@@ -3,6 +3,7 @@
 package typecheck
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"go/ast"
@@ -37,6 +38,7 @@ func Imports(ctx context.Context, root string, set *token.FileSet, args ...strin
 }
 
 // Parse returns the files of the package in dir, without its tests. A file that parsed has, by its path, is not read.
+// A file with a mistake is left out, and the error is about the first of those.
 func Parse(set *token.FileSet, dir string, parsed map[string]*ast.File) (files []*ast.File, err error) {
 	pkg, err := build.ImportDir(dir, 0)
 	if err != nil {
@@ -44,13 +46,13 @@ func Parse(set *token.FileSet, dir string, parsed map[string]*ast.File) (files [
 	}
 	for _, name := range pkg.GoFiles {
 		path := filepath.Join(dir, name)
-		file := parsed[path]
-		if file == nil {
-			if file, err = parser.ParseFile(set, path, nil, parser.SkipObjectResolution); err != nil {
-				return nil, err
-			}
+		if file := parsed[path]; file != nil {
+			files = append(files, file)
+		} else if file, bad := parser.ParseFile(set, path, nil, parser.SkipObjectResolution); bad == nil {
+			files = append(files, file)
+		} else {
+			err = cmp.Or(err, bad)
 		}
-		files = append(files, file)
 	}
-	return files, nil
+	return files, err
 }

@@ -8,6 +8,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/internal/sys/textfile"
+	"zeyrho/harness/real"
 )
 
 // Copy is a reader's working copy.
@@ -19,9 +23,12 @@ type Copy struct {
 // Clone returns a repository whose origin has a module with these files, by their paths.
 func Clone(t *testing.T, files map[string]string) Copy {
 	t.Helper()
+	const script = "harness/scripts/clone.sh"
+	course, err := real.Root(".")
+	require.NoError(t, err)
 	c := Copy{t, t.TempDir()}
 	c.Write("go.mod", "module zeyrho\n\ngo 1.26\n")
-	c.copyFromCourse("harness/scripts/clone.sh")
+	c.Write(script, testdir.Text(t, filepath.Join(course, script)))
 	for file, text := range files {
 		c.Write(file, text)
 	}
@@ -31,22 +38,10 @@ func Clone(t *testing.T, files map[string]string) Copy {
 	return c
 }
 
-// copyFromCourse copies a file of the module in which the test runs.
-func (c Copy) copyFromCourse(file string) {
-	c.t.Helper()
-	module, err := exec.Command("go", "env", "GOMOD").Output()
-	require.NoError(c.t, err)
-	text, err := os.ReadFile(filepath.Join(filepath.Dir(string(module)), file))
-	require.NoError(c.t, err)
-	c.Write(file, string(text))
-}
-
 // Write writes a file.
 func (c Copy) Write(file, text string) {
 	c.t.Helper()
-	file = filepath.Join(c.Dir, file)
-	require.NoError(c.t, os.MkdirAll(filepath.Dir(file), 0o755))
-	require.NoError(c.t, os.WriteFile(file, []byte(text), 0o644))
+	require.NoError(c.t, textfile.Write(filepath.Join(c.Dir, file), text))
 }
 
 // Commit commits everything.
