@@ -79,11 +79,7 @@ func (s *session) takeOver(ctx context.Context, line string) error {
 // replayWith plays the moves so far and then line, and returns the events of that line.
 func (s *session) replayWith(ctx context.Context, line string) ([]storyrun.Event, error) {
 	const mark = "The new line follows."
-	program, test, err := s.withMovesSoFar(s.program.WithBoxes(), "# "+mark+"\n\n"+line+"\n")
-	if err != nil {
-		return nil, err
-	}
-	runs, err := program.Play(ctx, test)
+	runs, err := s.playMovesSoFar(ctx, s.program.WithBoxes(), "# "+mark+"\n\n"+line+"\n")
 	if err != nil {
 		return nil, err
 	}
@@ -95,16 +91,22 @@ func (s *session) replayWith(ctx context.Context, line string) ([]storyrun.Event
 	return events[at+1:], nil
 }
 
-// withMovesSoFar returns a program and its test that play the moves so far, and then more lines.
-func (s *session) withMovesSoFar(p stories.Program, more string) (_ stories.Program, test string, err error) {
+// playMovesSoFar has p play the moves so far, and then more lines. A story in Go is played whole.
+func (s *session) playMovesSoFar(ctx context.Context, p stories.Program, more string) ([]storyrun.Run, error) {
+	if s.story.Script == "" {
+		return p.Play(ctx, s.story.Test)
+	}
 	script := "Title: A trace\n\n"
 	for _, e := range storyrun.Only(slices.Concat(s.shown...), storyrun.Move) {
 		script += e.Text + "\n"
 	}
 	file := filepath.Join(s.scratch, "trace.txt")
+	if err := os.WriteFile(file, []byte(script+more), 0o644); err != nil {
+		return nil, err
+	}
 	p.Env = append(slices.Clip(p.Env), storyrun.ScriptVariable+"="+file)
-	test, _, _ = strings.Cut(s.story.Test, "/")
-	return p, test, os.WriteFile(file, []byte(script+more), 0o644)
+	test, _, _ := strings.Cut(s.story.Test, "/")
+	return p.Play(ctx, test)
 }
 
 // save writes the moves so far as one more story of the step.

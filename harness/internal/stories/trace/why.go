@@ -163,19 +163,13 @@ func (s *session) functionNames() (names []string) {
 // probeMoves returns the events of each move so far, with those of the probes.
 func (s *session) probeMoves(ctx context.Context) ([][]storyrun.Event, error) {
 	events := slices.Concat(s.shown...)
-	program, test := s.heart.program.Program, s.story.Test
+	program := s.heart.program.Program
 	program.Dir, program.Env = s.program.Dir, slices.Concat(program.Env, s.program.Env)
 	if len(storyrun.Only(events, storyrun.Failure)) == 0 {
 		program.CPU = time.Minute // the moves are known to end, and probes slow them down a lot
 	}
-	if s.story.Script != "" {
-		var err error
-		if program, test, err = s.withMovesSoFar(program, ""); err != nil {
-			return nil, err
-		}
-	}
 
-	runs, err := program.Play(ctx, test)
+	runs, err := s.playMovesSoFar(ctx, program, "")
 	if err != nil {
 		return nil, err
 	}
