@@ -82,20 +82,15 @@ var files embed.FS
 
 // Bugs returns all bugs, by their IDs.
 func Bugs() ([]Bug, error) {
-	entries, err := files.ReadDir("bugs")
-	if err != nil {
-		return nil, err
-	}
+	entries, _ := files.ReadDir("bugs") // what is embedded can be read
 	bugs := make([]Bug, len(entries))
 	for i, e := range entries {
-		text, err := files.ReadFile("bugs/" + e.Name())
+		text, _ := files.ReadFile("bugs/" + e.Name())
+		text, err := saved.Text(text)
 		if err == nil {
-			text, err = saved.Text(text)
+			bugs[i], err = parse(strings.TrimSuffix(e.Name(), path.Ext(e.Name())), string(text))
 		}
 		if err != nil {
-			return nil, fmt.Errorf("harness/zoo/bugs/%s: %w", e.Name(), err)
-		}
-		if bugs[i], err = parse(strings.TrimSuffix(e.Name(), path.Ext(e.Name())), string(text)); err != nil {
 			return nil, fmt.Errorf("harness/zoo/bugs/%s: %w", e.Name(), err)
 		}
 	}

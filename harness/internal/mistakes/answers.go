@@ -20,41 +20,24 @@ const (
 
 // readAnswers returns our answers to the challenges.
 func readAnswers() (all []Diff, err error) {
-	folders, err := challenges.Files.ReadDir(".")
-	if err != nil {
-		return nil, err
-	}
+	folders, _ := challenges.Files.ReadDir(".") // what is embedded can be read
 	for _, folder := range folders {
-		d, err := readAnswer(folder.Name())
+		text, err := challenges.Files.ReadFile(path.Join(folder.Name(), answerDiff))
 		if err != nil {
 			return nil, err
+		}
+		d, err := parse(Answers, folder.Name(), string(text))
+		if err != nil {
+			return nil, err
+		}
+
+		d.adds = Source{}
+		goFiles, _ := fs.Glob(challenges.Files, path.Join(folder.Name(), "*.go"))
+		for _, file := range goFiles {
+			code, _ := challenges.Files.ReadFile(file)
+			d.adds[path.Base(file)] = strings.TrimSpace(strings.TrimPrefix(string(code), buildTag)) + "\n"
 		}
 		all = append(all, d)
 	}
 	return all, nil
-}
-
-func readAnswer(name string) (Diff, error) {
-	text, err := challenges.Files.ReadFile(path.Join(name, answerDiff))
-	if err != nil {
-		return Diff{}, err
-	}
-	d, err := parse(Answers, name, string(text))
-	if err != nil {
-		return Diff{}, err
-	}
-
-	goFiles, err := fs.Glob(challenges.Files, path.Join(name, "*.go"))
-	if err != nil {
-		return Diff{}, err
-	}
-	d.adds = Source{}
-	for _, file := range goFiles {
-		text, err := challenges.Files.ReadFile(file)
-		if err != nil {
-			return Diff{}, err
-		}
-		d.adds[path.Base(file)] = strings.TrimSpace(strings.TrimPrefix(string(text), buildTag)) + "\n"
-	}
-	return d, nil
 }

@@ -99,15 +99,9 @@ var readAll = sync.OnceValues(func() (all []Diff, err error) {
 	if err != nil {
 		return nil, err
 	}
-	names, err := fs.Glob(files, "testdata/*/*.diff")
-	if err != nil {
-		return nil, err
-	}
+	names, _ := fs.Glob(files, "testdata/*/*.diff") // the pattern is valid
 	for _, name := range names {
-		text, err := files.ReadFile(name)
-		if err != nil {
-			return nil, err
-		}
+		text, _ := files.ReadFile(name) // what is embedded can be read
 		d, err := parse(path.Base(path.Dir(name)), strings.TrimSuffix(path.Base(name), ".diff"), string(text))
 		if err != nil {
 			return nil, err

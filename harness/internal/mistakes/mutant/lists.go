@@ -2,9 +2,7 @@ package mutant
 
 import (
 	"embed"
-	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 	"strings"
 )
@@ -21,10 +19,8 @@ func (s Subject) ListFile() string {
 // does no harm, or why its harm cannot be seen from outside. A subject without a list has none.
 func (s Subject) Harmless() (map[string]string, error) {
 	text, err := harmlessLists.ReadFile(path.Base(s.ListFile()))
-	if errors.Is(err, fs.ErrNotExist) {
+	if err != nil { // it is not among the embedded files
 		return map[string]string{}, nil
-	} else if err != nil {
-		return nil, err
 	}
 	return ParseList(string(text))
 }

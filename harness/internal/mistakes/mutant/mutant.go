@@ -42,13 +42,10 @@ type Source map[string]string
 
 func isGo(name string) bool { return filepath.Ext(name) == ".go" }
 
-// Mutants returns the mutants of s that compile, in the order of its files and their lines.
-func (s Source) Mutants() ([]Mutant, error) { return s.mutantsBeyond(nil, anyName) }
-
 func anyName(string) bool { return true }
 
-// mutantsBeyond returns the mutants of the lines that s adds to base. It returns only those whose names
-// are wanted, which saves checking the types of the others.
+// mutantsBeyond returns the mutants of the lines that s adds to base, in the order of its files and their lines. It
+// returns only those that compile and whose names are wanted, which saves checking the types of the others.
 func (s Source) mutantsBeyond(base Source, wanted func(name string) bool) ([]Mutant, error) {
 	p, err := parse(s)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 )
 
 func namesOf(t *testing.T, s Source) (names []string) {
-	all, err := s.Mutants()
+	all, err := s.mutantsBeyond(nil, anyName)
 	require.NoError(t, err)
 	for _, m := range all {
 		names = append(names, m.Name)
@@ -108,7 +108,7 @@ func TestOnlyTheLinesThatAPartAddsAreMutated(t *testing.T) {
 func TestAMutantThatDoesNotCompileIsLeftOut(t *testing.T) {
 	assert.Empty(t, namesOf(t, Source{"a.go": "package main\nfunc f() int { panic(0) }"}))
 
-	_, err := Source{"a.go": "package main\nfunc f() int {}"}.Mutants()
+	_, err := Source{"a.go": "package main\nfunc f() int {}"}.mutantsBeyond(nil, anyName)
 	assert.ErrorContains(t, err, "does not compile")
 }
 
