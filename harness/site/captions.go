@@ -7,9 +7,6 @@ import (
 	"strings"
 )
 
-// quotes matches the comment above a listing, which names the file that it comes from.
-var quotes = regexp.MustCompile(`^<!-- code: (\S+)`)
-
 // footnote matches a line below a listing that links to its file, for readers of the repository.
 var footnote = regexp.MustCompile(`^<sup>\[[^\]]+\]\(([^)#]+)\)</sup>$`)
 

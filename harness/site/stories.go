@@ -8,9 +8,6 @@ import (
 	"unicode/utf8"
 )
 
-// told matches the comment above a story's transcript, and captures whether the story lacks its rule.
-var told = regexp.MustCompile(`^<!-- story: \d\d \S+(?: [\d.]+)?( without)?`)
-
 // storyWidth is the column at which package storyrun breaks its sentences.
 const storyWidth = 80
 

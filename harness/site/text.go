@@ -10,10 +10,7 @@ import (
 	"strings"
 )
 
-var (
-	linked = regexp.MustCompile(`\]\(([^)\s#]*)(#[^)\s]*)?\)`) // the text before it may begin on another line
-	judged = regexp.MustCompile(`^<!-- judge: docs/(\S+)`)
-)
+var linked = regexp.MustCompile(`\]\(([^)\s#]*)(#[^)\s]*)?\)`) // the text before it may begin on another line
 
 // harnessCommand matches a typed line whose output is the harness's.
 var harnessCommand = regexp.MustCompile(`^\$ (go run \./harness |make (judge|sim)-)`)
@@ -62,40 +59,29 @@ func (s *Site) text(name, text string) string {
 	return page
 }
 
-// directives is what the comments above a block say about it.
-type directives struct {
-	run, quoted        string // the files of a recorded run and of a listing
-	isStory, lacksRule bool
-}
+// directive is the first line of the comment above a block; see package listings.
+type directive struct{ verb, arg, rest string }
 
-func (d *directives) read(line string) {
-	if m := judged.FindStringSubmatch(line); m != nil {
-		d.run = m[1]
-	}
-	if m := quotes.FindStringSubmatch(line); m != nil {
-		d.quoted = m[1]
-	}
-	if m := told.FindStringSubmatch(line); m != nil {
-		d.isStory, d.lacksRule = true, m[1] != ""
-	}
-}
+// directiveLine matches the directives that change how a block looks.
+var directiveLine = regexp.MustCompile(`^<!-- (code|judge|story): (\S+)(.*)`)
 
 // lines converts a page's blocks, links and pictures.
 func (s *Site) lines(name, text string) string {
 	var out, block []string
-	var above directives
+	var above directive
 	fence, captioned := "", "" // captioned is the file of the last listing, until other text follows it
 	for _, line := range strings.Split(text, "\n") {
 		ticks := line[:len(line)-len(strings.TrimLeft(line, "`"))]
 		switch {
 		case fence == "" && len(ticks) >= 3:
-			fence, block = ticks, []string{line}
+			fence, block, captioned = ticks, []string{line}, ""
 		case fence != "" && line == fence:
-			if above.quoted != "" {
-				out = append(out, s.caption(name, above.quoted, block[1:])...)
+			if above.verb == "code" {
+				captioned = above.arg
+				out = append(out, s.caption(name, captioned, block[1:])...)
 			}
 			out = append(out, s.block(name, append(block, line), above)...)
-			captioned, above, fence = above.quoted, directives{}, ""
+			above, fence = directive{}, ""
 		case fence != "":
 			block = append(block, line)
 		case repeatsCaption(name, line, captioned):
@@ -103,7 +89,9 @@ func (s *Site) lines(name, text string) string {
 			if line != "" {
 				captioned = ""
 			}
-			above.read(line)
+			if m := directiveLine.FindStringSubmatch(line); m != nil {
+				above = directive{m[1], m[2], m[3]}
+			}
 			if strings.HasPrefix(line, "![") && strings.HasSuffix(line, "("+matrixFile+")") {
 				line = s.matrix()
 			}
@@ -161,18 +149,18 @@ func relative(page, to string) string {
 }
 
 // block converts a block of code or output: the harness's output gets colours, and so do stories and several shells.
-func (s *Site) block(page string, lines []string, above directives) []string {
+func (s *Site) block(page string, lines []string, above directive) []string {
 	body := lines[1 : len(lines)-1]
-	if above.isStory && lines[0] == "```diff" {
+	if above.verb == "story" && lines[0] == "```diff" {
 		return []string{readListing(lines).html()}
 	}
-	if above.isStory {
-		return markStory(body, above.lacksRule)
+	if above.verb == "story" {
+		return markStory(body, slices.Contains(strings.Fields(above.rest), "without"))
 	}
 	if hasSeveralShells(body) {
 		return []string{markShells(body)}
 	}
-	if above.run == "" && (lines[0] != "```console" || !slices.ContainsFunc(body, harnessCommand.MatchString)) {
+	if above.verb != "judge" && (lines[0] != "```console" || !slices.ContainsFunc(body, harnessCommand.MatchString)) {
 		return lines
 	}
 	said := `<pre class="harness"><code>`
@@ -187,7 +175,7 @@ func (s *Site) block(page string, lines []string, above directives) []string {
 		said += text + "&#10;" // a blank line would end the block
 	}
 	out := []string{said + `</code></pre>`}
-	if name, ok := runName(above.run); ok {
+	if name, ok := runName(above.arg); ok && above.verb == "judge" {
 		out = append(out, "", `<p class="watch"><a href="`+relative(page, "runs/"+name+".html")+`">▶ Watch this run</a></p>`)
 	}
 	return out
