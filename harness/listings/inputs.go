@@ -83,7 +83,7 @@ func (ch *changeSet) storyInputs(story string) []string {
 	})
 	inputs = append(inputs, dir)
 	for _, edit := range fields(ch.root, "Without", dir+"/*.*") {
-		inputs = append(inputs, edit.value)
+		inputs = append(inputs, edit.name)
 	}
 	return inputs
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -141,21 +142,15 @@ func parseDirective(text string) (*directive, error) {
 // with returns the page's text with the bodies of some blocks replaced; bodies is keyed by block
 // index. Everything else stays as it is.
 func (p *page) with(bodies map[int][]string) string {
-	var out []string
-	at := 0
-	for i, b := range p.blocks {
-		body, ok := bodies[i]
-		if !ok {
-			continue
-		}
-		out = append(out, p.lines[at:b.from]...)
-		for _, line := range body {
+	lines := slices.Clone(p.lines)
+	for _, i := range slices.Backward(slices.Sorted(maps.Keys(bodies))) { // so that no block moves before its turn
+		b, body := p.blocks[i], slices.Clone(bodies[i])
+		for j, line := range body {
 			if line != "" {
-				line = b.indent + line
+				body[j] = b.indent + line
 			}
-			out = append(out, line)
 		}
-		at = b.to
+		lines = slices.Replace(lines, b.from, b.to, body...)
 	}
-	return strings.Join(append(out, p.lines[at:]...), "\n")
+	return strings.Join(lines, "\n")
 }

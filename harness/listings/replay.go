@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -236,22 +237,15 @@ func (s *stage) startMine(ctx context.Context, settings string) (stop func(), er
 
 // goFiles returns the text of each Go file in a folder, by name.
 func goFiles(folder string) (map[string]string, error) {
-	entries, err := os.ReadDir(folder)
-	if err != nil {
-		return nil, err
-	}
 	files := map[string]string{}
+	entries, err := os.ReadDir(folder)
 	for _, e := range entries {
-		if filepath.Ext(e.Name()) != ".go" {
-			continue
+		if filepath.Ext(e.Name()) == ".go" {
+			text, bad := os.ReadFile(filepath.Join(folder, e.Name()))
+			files[e.Name()], err = string(text), cmp.Or(err, bad)
 		}
-		text, err := os.ReadFile(filepath.Join(folder, e.Name()))
-		if err != nil {
-			return nil, err
-		}
-		files[e.Name()] = string(text)
 	}
-	return files, nil
+	return files, err
 }
 
 // endReplay checks that the page has led to its stage, unless a sequel follows, and that it has the form of such a page.

@@ -25,7 +25,7 @@ const (
 // checkReferences checks everything outside the pages' blocks that names a part of the steps' code.
 func (c *checker) checkReferences(ctx context.Context) error {
 	for _, f := range fields(c.root, "[Ff]unction", storyFiles, playFiles, lessonsFile) {
-		if _, err := zoo.Find(c.root, f.value); err != nil {
+		if _, err := zoo.Find(c.root, f.name); err != nil {
 			c.reportAt(f.file, f.line, "%v", err)
 		}
 	}
@@ -54,20 +54,13 @@ func linesOf(root, file string) []string {
 	return strings.Split(string(text), "\n")
 }
 
-// A field is a line "name: value" in a story's script, in YAML or in Go.
-type field struct {
-	file  string
-	line  int
-	value string
-}
-
-// fields returns the fields with that name in the files that match the patterns.
-func fields(root, name string, patterns ...string) (found []field) {
+// fields returns the values of the lines "name: value" in the files that match the patterns: scripts, YAML or Go.
+func fields(root, name string, patterns ...string) (found []mention) {
 	form := regexp.MustCompile(`^[\s-]*` + name + `:\s+"?([^"\s]+)`)
 	for _, file := range glob(root, patterns...) {
 		for i, line := range linesOf(root, file) {
 			if m := form.FindStringSubmatch(line); m != nil {
-				found = append(found, field{file, i + 1, m[1]})
+				found = append(found, mention{file, i + 1, m[1]})
 			}
 		}
 	}

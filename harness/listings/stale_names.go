@@ -30,7 +30,7 @@ type vocabulary map[string]bool
 
 func (v vocabulary) add(word string, inSteps bool) { v[word] = v[word] || inSteps }
 
-// A mention is a name in a comment or on a page.
+// A mention is a name in a comment, in a field or on a page.
 type mention struct {
 	file string
 	line int

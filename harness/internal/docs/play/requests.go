@@ -95,8 +95,8 @@ func (j judgement) String() string {
 	return strings.ReplaceAll(fmt.Sprintf("%s %s asks `%s` and %s", sign, j.Client, j.request, heard), "|", `\|`)
 }
 
-// endings pairs each wrong answer of the run without the rule with the answer that the client gets with it.
-func endings(without, with *recording) (rows [][2]string, err error) {
+// endings returns a table's row for each wrong answer of the run without the rule, with the answer that the rule gives.
+func endings(without, with *recording) (rows []string, err error) {
 	right := with.judgements()
 	for i, wrong := range without.judgements() {
 		if wrong.Kind != storyrun.Wrong {
@@ -105,7 +105,7 @@ func endings(without, with *recording) (rows [][2]string, err error) {
 		if i >= len(right) || right[i].Client != wrong.Client || right[i].request != wrong.request {
 			return nil, fmt.Errorf("only the run without the rule judges this answer: %s", wrong)
 		}
-		rows = append(rows, [2]string{wrong.String(), right[i].String()})
+		rows = append(rows, fmt.Sprintf("| %s | %s |", wrong, right[i]))
 	}
 	return rows, nil
 }

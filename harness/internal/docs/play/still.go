@@ -62,7 +62,7 @@ func (p Play) Still(ctx context.Context, root, page string) (Still, error) {
 }
 
 // playBothWays returns the three acts of a play about a rule, and how its two runs end.
-func (p Play) playBothWays(ctx context.Context, with *recording, opening []shot) (acts []act, rows [][2]string, err error) {
+func (p Play) playBothWays(ctx context.Context, with *recording, opening []shot) (acts []act, rows []string, err error) {
 	edits, err := removalOf(with.root, with.About)
 	if err != nil {
 		return nil, nil, err
@@ -113,7 +113,7 @@ type writer struct {
 	Still
 	root, page string
 	rule       string
-	endings    [][2]string
+	endings    []string
 	frames     int             // how many have been written
 	listed     map[string]bool // the functions that those frames list
 }
@@ -186,9 +186,7 @@ func (w *writer) writeFrame(s shot) {
 func (w *writer) writeEndings(caption string) {
 	w.writeCaption("Both endings.", caption)
 	w.paragraph(EndingsHead, "|---|---|")
-	for _, row := range w.endings {
-		w.Markdown = append(w.Markdown, fmt.Sprintf("| %s | %s |", row[0], row[1]))
-	}
+	w.Markdown = append(w.Markdown, w.endings...)
 	w.paragraph("</details>")
 }
 

@@ -51,11 +51,6 @@ func citedBy(r batch.Run, f check.Finding) []history.Op {
 	return where(r.Cited, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
 }
 
-// keysOf counts the keys of the operations that show a finding.
-func keysOf(r batch.Run, f check.Finding) int {
-	return len(groupBy(citedBy(r, f), func(op history.Op) string { return op.Key }))
-}
-
 // tellOp returns a request and its answer.
 func tellOp(op history.Op) string {
 	const maxValue = 10

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/matrix"
 	"zeyrho/harness/internal/matrix/batch"
 	"zeyrho/harness/internal/matrix/guarantee"
@@ -32,7 +33,8 @@ func findingsOf(runs []batch.Run, areSequels bool) (all []finding) {
 			if f.Verdict == check.Violation && f.Checker != r.Job.Cell.Checker {
 				breach := guarantee.Of(f)
 				breach.Incident = evidence(r, f, breach.Incident)
-				all = append(all, finding{breach, r, areSequels, matrix.IsHang(f), keysOf(r, f)})
+				keys := groupBy(citedBy(r, f), func(op history.Op) string { return op.Key })
+				all = append(all, finding{breach, r, areSequels, matrix.IsHang(f), len(keys)})
 			}
 		}
 	}

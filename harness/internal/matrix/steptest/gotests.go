@@ -68,7 +68,8 @@ func (t *tester) runGoTests(ctx context.Context, bar *progress.Bar) error {
 	}
 
 	bar.Show(len(t.runs), "building the race detector")
-	if t.noRace = t.buildWithRace(ctx); t.noRace != nil {
+	// Only trying shows whether it works here. Go's cache keeps the result.
+	if _, t.noRace = gocmd.In(t.root).Run(ctx, "build", "-race", "-o", os.DevNull, "./steps/01-map"); t.noRace != nil {
 		return ctx.Err()
 	}
 	limits.CPU *= raceSlowdown
@@ -105,12 +106,6 @@ func keepingPrograms(name string, packages []string) []string {
 		return nil
 	}
 	return []string{"-ldflags=-s -w", "-o", filepath.Join(cmdline.Output("tests"), name) + "/"}
-}
-
-// buildWithRace finds out whether the race detector works, by trying. Go's cache keeps the result.
-func (t *tester) buildWithRace(ctx context.Context) error {
-	_, err := gocmd.In(t.root).Run(ctx, "build", "-race", "-o", os.DevNull, "./steps/01-map")
-	return err
 }
 
 func (t *tester) addGoTests(o gotest.Outcome, how string) {

@@ -11,10 +11,8 @@ type allowance struct {
 	later bool // a slower tier runs the test
 }
 
-type list []allowance
-
 // parseList returns the lines of a list that hold on system, which is a value of GOOS.
-func parseList(text, system string) (all list, err error) {
+func parseList(text, system string) (all []allowance, err error) {
 	for i, line := range strings.Split(text, "\n") {
 		fields := strings.Fields(line)
 		if len(fields) == 0 || strings.HasPrefix(line, "#") {
@@ -29,14 +27,4 @@ func parseList(text, system string) (all list, err error) {
 		}
 	}
 	return all, nil
-}
-
-// find returns the line that allows a skip for this reason.
-func (all list) find(reason string) (a allowance, found bool) {
-	for _, a := range all {
-		if strings.Contains(reason, a.words) {
-			return a, true
-		}
-	}
-	return allowance{}, false
 }

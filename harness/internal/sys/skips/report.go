@@ -24,7 +24,7 @@ type event struct {
 // report prints the events of one run of go test.
 type report struct {
 	out      io.Writer
-	allowed  list
+	allowed  []allowance
 	listFile string
 	verbose  bool
 
@@ -113,14 +113,14 @@ func (r *report) endTest(p *packageRun, e event) {
 
 func (r *report) judgeSkip(p *packageRun, test, output string) {
 	reason := lastMessage(output)
-	a, found := r.allowed.find(reason)
+	i := slices.IndexFunc(r.allowed, func(a allowance) bool { return strings.Contains(reason, a.words) })
 	switch {
-	case !found:
+	case i < 0:
 		r.refused++
 		p.refused = true
 		p.failed = append(p.failed, fmt.Sprintf("--- FAIL: %s (skipped)\n%s", test, output))
-	case a.later:
-		r.later[a.words]++
+	case r.allowed[i].later:
+		r.later[r.allowed[i].words]++
 	default:
 		p.skipped = append(p.skipped, fmt.Sprintf("    skipped %s: %s\n", test, reason))
 	}
