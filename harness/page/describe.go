@@ -21,12 +21,12 @@ var timeIn = lazyregexp.New(`"(?:[^"\\]|\\.)*"|[\w.]*\d([mµn]?s)\b`)
 func rounded(text string) string {
 	for digits := 2; ; digits++ {
 		exact, clash := map[time.Duration]time.Duration{}, false
-		short := timeIn.ReplaceAllStringFunc(text, func(word string) string {
+		short := timeIn().ReplaceAllStringFunc(text, func(word string) string {
 			d, err := time.ParseDuration(word)
 			if err != nil {
 				return word
 			}
-			unit := timeIn.FindStringSubmatch(word)[1]
+			unit := timeIn().FindStringSubmatch(word)[1]
 			one, _ := time.ParseDuration("1" + unit)
 			_, decimals, _ := strings.Cut(strings.TrimSuffix(word, unit), ".")
 			places := max(1, digits+len(fmt.Sprint(int64(one)))-len(fmt.Sprint(int64(d)))-1)
@@ -52,13 +52,13 @@ var padded = lazyregexp.New(`("?\w[\w-]*)\.{8,}("?)(?:…|\.\.\.) \(\d+ bytes\)`
 // otherwise look equal.
 func unpadded(text string) string {
 	whole := map[string]string{}
-	for _, m := range padded.FindAllStringSubmatch(text, -1) {
+	for _, m := range padded().FindAllStringSubmatch(text, -1) {
 		if other, seen := whole[m[1]]; seen && other != m[0] {
 			return text
 		}
 		whole[m[1]] = m[0]
 	}
-	return padded.ReplaceAllString(text, "${1}…${2}")
+	return padded().ReplaceAllString(text, "${1}…${2}")
 }
 
 // opInWords describes an operation and its answer.
@@ -94,7 +94,7 @@ var entriesIn = lazyregexp.New(`\bentr(?:y|ies) (\d+)(?:@\S+)?(?: to (\d+))?|\b(
 // carried returns the first entry that a message carries, and how many; 0, 0 if
 // it carries none.
 func carried(text string) (first, n uint64) {
-	m := entriesIn.FindStringSubmatch(text)
+	m := entriesIn().FindStringSubmatch(text)
 	if m == nil {
 		return 0, 0
 	}

@@ -14,7 +14,7 @@ var rated = lazyregexp.New(`^([a-z-]+), (\d+) in a thousand$`)
 // faultInWords turns the simulator's name for a fault into words that need no manual. Any other
 // text stays as it is.
 func faultInWords(text string) string {
-	if m := rated.FindStringSubmatch(text); m != nil {
+	if m := rated().FindStringSubmatch(text); m != nil {
 		n, _ := strconv.ParseFloat(m[2], 64)
 		if what, known := ratedFaults[m[1]]; known {
 			return strconv.FormatFloat(n/10, 'f', -1, 64) + "\u00a0% of " + what

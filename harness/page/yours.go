@@ -22,7 +22,7 @@ const yourServer = "server"
 
 // yourNodes returns the names of a reader's own programs. Nothing else gets a lane in the timeline.
 func yourNodes(h *history.History) []string {
-	nodes := slices.DeleteFunc(nodesOf(h), func(name string) bool { return !yourNode.MatchString(name) })
+	nodes := slices.DeleteFunc(nodesOf(h), func(name string) bool { return !yourNode().MatchString(name) })
 	if len(nodes) == 0 {
 		return []string{yourServer}
 	}

@@ -49,7 +49,7 @@ func (s adaptedStore) correct(err error) error {
 	if err == nil || actual == "" {
 		return err
 	}
-	quoted := quotedRefusal.FindString(err.Error())
+	quoted := quotedRefusal().FindString(err.Error())
 	if quoted == "" {
 		return err
 	}

@@ -27,7 +27,7 @@ func lossNotes(f check.Finding, h history.History) []history.Event {
 			continue
 		}
 		e.Text = strings.TrimPrefix(e.Text, power.LossNotePrefix)
-		if kind := e.Node + " " + digits.ReplaceAllString(e.Text, ""); !seen[kind] {
+		if kind := e.Node + " " + digits().ReplaceAllString(e.Text, ""); !seen[kind] {
 			seen[kind] = true
 			all = append(all, e)
 		}

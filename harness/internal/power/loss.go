@@ -13,7 +13,7 @@ type Loss struct {
 
 // of returns l as the loss of the file at path. Its text follows subject.
 func (l Loss) of(path, subject string) Loss {
-	if temporaryName.MatchString(path) {
+	if temporaryName().MatchString(path) {
 		l.Cause = cause.LostTemporary
 	}
 	l.Text = subject + " " + l.Text

@@ -51,7 +51,7 @@ func (f frame) source() string {
 // parseStacks returns the threads that are in the reader's code. All three languages end a stack with an empty line.
 func parseStacks(dump string) (threads []thread) {
 	goRoot := ""
-	if m := goRuntime.FindStringSubmatch(dump); m != nil {
+	if m := goRuntime().FindStringSubmatch(dump); m != nil {
 		goRoot = m[1]
 	}
 	for stack := range strings.SplitSeq(dump, "\n\n") {
@@ -73,7 +73,7 @@ var (
 
 // parseGo reads a goroutine. root is the folder of the standard library, or "" if the paths were trimmed.
 func parseGo(stack, root string) (t thread) {
-	heading := goHeading.FindStringSubmatch(stack)
+	heading := goHeading().FindStringSubmatch(stack)
 	switch {
 	case heading == nil:
 		return t
@@ -82,10 +82,10 @@ func parseGo(stack, root string) (t thread) {
 	case !strings.HasPrefix(heading[1], "runn"): // running or runnable
 		t.state = elsewhere
 	}
-	for _, m := range goFrame.FindAllStringSubmatch(stack, -1) {
+	for _, m := range goFrame().FindAllStringSubmatch(stack, -1) {
 		function, isMain := strings.CutPrefix(m[1], "main.")
 		isLibrary := strings.HasPrefix(m[2], root) || strings.Contains(m[2], "@v")
-		if (isMain || !isLibrary) && !goWrapper.MatchString(function) {
+		if (isMain || !isLibrary) && !goWrapper().MatchString(function) {
 			t.frames = append(t.frames, newFrame(function, m[2], m[3]))
 		}
 	}
@@ -101,12 +101,12 @@ func parseJava(stack string) (t thread) {
 	switch {
 	case !strings.Contains(stack, "java.lang.Thread.State"): // the report on a deadlock repeats stacks
 		return t
-	case javaLock.MatchString(stack):
+	case javaLock().MatchString(stack):
 		t.state = awaitsLock
 	case !strings.Contains(stack, "State: RUNNABLE"), strings.Contains(stack, "Native Method"): // such as accept
 		t.state = elsewhere
 	}
-	for _, m := range javaFrame.FindAllStringSubmatch(stack, -1) {
+	for _, m := range javaFrame().FindAllStringSubmatch(stack, -1) {
 		t.frames = append(t.frames, newFrame(m[1], m[2], m[3]))
 	}
 	return t
@@ -127,16 +127,16 @@ func parsePython(stack string) (t thread) {
 		return t
 	}
 	var all []frame
-	for _, m := range pythonFrame.FindAllStringSubmatch(stack, -1) {
+	for _, m := range pythonFrame().FindAllStringSubmatch(stack, -1) {
 		all = append(all, newFrame(m[3], m[1], m[2]))
 	}
 	t.state = elsewhere
 	if all != nil {
-		if code := all[0].source(); pythonLock.MatchString(code) && !strings.Contains(code, "waiter.acquire") { // that is Condition.wait
+		if code := all[0].source(); pythonLock().MatchString(code) && !strings.Contains(code, "waiter.acquire") { // that is Condition.wait
 			t.state = awaitsLock
 		}
 	}
-	if own := slices.DeleteFunc(all, func(f frame) bool { return pythonLibrary.MatchString(f.file) }); len(own) > 0 {
+	if own := slices.DeleteFunc(all, func(f frame) bool { return pythonLibrary().MatchString(f.file) }); len(own) > 0 {
 		t.frames = own
 	}
 	return t

@@ -8,9 +8,9 @@ import (
 
 func TestAPatternIsCompiledOnlyWhenItIsUsed(t *testing.T) {
 	bad := New(`(`)
-	assert.Panics(t, func() { bad.MatchString("") })
+	assert.Panics(t, func() { bad().MatchString("") })
 
 	digits := New(`\d+`)
-	assert.False(t, digits.MatchString("n"))
-	assert.Equal(t, "12", digits.FindString("n12 n3"))
+	assert.False(t, digits().MatchString("n"))
+	assert.Equal(t, "12", digits().FindString("n12 n3"))
 }

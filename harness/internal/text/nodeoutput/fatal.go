@@ -17,21 +17,21 @@ var (
 // FatalErrorIndex returns the index of the line that names the error with which a program's output ends, if
 // its details follow that line. Otherwise it returns -1.
 func FatalErrorIndex(lines []string) int {
-	if i := slices.IndexFunc(lines, goCrash.MatchString); i >= 0 {
+	if i := slices.IndexFunc(lines, goCrash().MatchString); i >= 0 {
 		return i
 	}
 	i := len(lines) - 1
-	for i >= 0 && errorDetail.MatchString(lines[i]) {
+	for i >= 0 && errorDetail().MatchString(lines[i]) {
 		i--
 	}
-	if i < 0 || i == len(lines)-1 || !exceptionLine.MatchString(lines[i]) {
+	if i < 0 || i == len(lines)-1 || !exceptionLine().MatchString(lines[i]) {
 		return -1
 	}
 	return i
 }
 
 // ErrorPattern recognises one kind of fatal error in a program's output.
-type ErrorPattern struct{ pattern *lazyregexp.Regexp }
+type ErrorPattern struct{ pattern lazyregexp.Regexp }
 
 // MatchesEndOf reports whether the error with which output ends matches s. What was logged before does not count.
 func (s ErrorPattern) MatchesEndOf(output string) bool {
@@ -40,7 +40,7 @@ func (s ErrorPattern) MatchesEndOf(output string) bool {
 	if begin < 0 {
 		begin = max(0, len(lines)-2) // Rust adds a note
 	}
-	return slices.ContainsFunc(lines[begin:], s.pattern.MatchString)
+	return slices.ContainsFunc(lines[begin:], s.pattern().MatchString)
 }
 
 // The kinds of fatal error, as the usual languages word them.

@@ -76,7 +76,7 @@ var (
 const maxTracebackLines = 100
 
 // isUnexplained reports whether no injected fault explains the cause of a traceback.
-func isUnexplained(cause string) bool { return !causedByFault.MatchString(cause) }
+func isUnexplained(cause string) bool { return !causedByFault().MatchString(cause) }
 
 // findTraceback finds the first traceback in one node's lines whose cause is wanted.
 func findTraceback(all []history.Event, wanted func(cause string) bool) (begin, end int, found bool) {
@@ -96,21 +96,21 @@ func tracebackAtStart(lines []history.Event) (n int, cause string) {
 	first := lines[0].Text
 	switch {
 	case strings.HasSuffix(first, pythonHeading): // another thread may have begun the line
-		last := slices.IndexFunc(lines, func(e history.Event) bool { return pythonError.MatchString(e.Text) })
+		last := slices.IndexFunc(lines, func(e history.Event) bool { return pythonError().MatchString(e.Text) })
 		if last < 0 {
 			return 0, ""
 		}
-		if handled := last+1 < len(lines) && pythonChain.MatchString(lines[last+1].Text); handled {
+		if handled := last+1 < len(lines) && pythonChain().MatchString(lines[last+1].Text); handled {
 			return 0, ""
 		}
 		return last + 1, lines[last].Text
-	case goPanic.MatchString(first):
+	case goPanic().MatchString(first):
 		return min(len(lines), 24), first
-	case rustPanic.MatchString(first): // the message is on the next line
+	case rustPanic().MatchString(first): // the message is on the next line
 		n = min(len(lines), 2)
 		return n, first + lines[n-1].Text
-	case exceptionLine.MatchString(first) && !stackFrameLine.MatchString(first) && !nestedError.MatchString(first):
-		for n = 1; n < len(lines) && stackFrameLine.MatchString(lines[n].Text); n++ {
+	case exceptionLine().MatchString(first) && !stackFrameLine().MatchString(first) && !nestedError().MatchString(first):
+		for n = 1; n < len(lines) && stackFrameLine().MatchString(lines[n].Text); n++ {
 		}
 		if n > 1 {
 			return n, first
@@ -127,14 +127,14 @@ func shortenTraceback(events []history.Event) Traceback {
 	}
 
 	t := Traceback{Node: events[0].Node, At: events[0].At, Error: lines[0]}
-	t.ServesClient = slices.ContainsFunc(lines, clientFrame.MatchString)
+	t.ServesClient = slices.ContainsFunc(lines, clientFrame().MatchString)
 	switch {
 	case strings.HasSuffix(lines[0], pythonHeading):
 		t.Error, t.Lines = lines[len(lines)-1], innermostOfPython(lines)
-	case goPanic.MatchString(lines[0]):
+	case goPanic().MatchString(lines[0]):
 		t.Lines = innermostOfGo(lines)
 	default:
-		if own := slices.DeleteFunc(slices.Clone(lines), nodeLibrary.MatchString); len(own) > 1 {
+		if own := slices.DeleteFunc(slices.Clone(lines), nodeLibrary().MatchString); len(own) > 1 {
 			lines = own
 		}
 		t.Lines = lines[:min(len(lines), 4)]
@@ -166,7 +166,7 @@ func innermostOfPython(lines []string) []string {
 func innermostOfGo(lines []string) []string {
 	kept := []string{lines[0]}
 	for i := 2; i < len(lines) && len(kept) < 5; i++ {
-		if place := goFileLine.FindString(lines[i]); place != "" && !goLibrary.MatchString(lines[i-1]) {
+		if place := goFileLine().FindString(lines[i]); place != "" && !goLibrary().MatchString(lines[i-1]) {
 			function := lines[i-1]
 			if arguments := strings.LastIndexByte(function, '('); arguments > 0 {
 				function = function[:arguments]

@@ -92,7 +92,7 @@ func (p *Bar) breakSilence(w io.Writer, silence time.Duration) bool {
 var narration = lazyregexp.New(`(?m)^… (\d+ of \d+ )?after \d+ s: .*\n`)
 
 // WithoutNarration returns a program's output without the lines of Narrate, which depend on the machine's speed.
-func WithoutNarration(output string) string { return narration.ReplaceAllString(output, "") }
+func WithoutNarration(output string) string { return narration().ReplaceAllString(output, "") }
 
 // During narrates a job that has no parts and no bar, on standard error, until stop is called.
 func During(what string) (stop func()) {

@@ -10,9 +10,9 @@ import (
 
 // guess describes a field under the names that people give it.
 type guess struct {
-	begins       string             // the characters that its value may begin with
-	like, unlike *lazyregexp.Regexp // for its folded name; unlike may be nil
-	plain        *lazyregexp.Regexp // the folded names that leave no doubt
+	begins       string            // the characters that its value may begin with
+	like, unlike lazyregexp.Regexp // for its folded name; unlike may be nil
+	plain        lazyregexp.Regexp // the folded names that leave no doubt
 }
 
 // The characters that begin the JSON of each type.
@@ -53,14 +53,15 @@ var guesses = map[string]guess{
 // isPlain reports whether a name that looks like f can mean nothing else. PrevIndex is plain for PrevLogIndex.
 // NextIndex and LogLength are not, since they may be off by one.
 func isPlain(f field, name string) bool {
-	return guesses[f.name].plain.MatchString(raftwatch.FoldName(name))
+	return guesses[f.name].plain().MatchString(raftwatch.FoldName(name))
 }
 
 // looksLike reports whether the store's field of that name may be f.
 func looksLike(f field, name string, samples []sample) bool {
 	g, folded := guesses[f.name], raftwatch.FoldName(name)
-	isNamedAlike := g.like.MatchString(folded) && (g.unlike == nil || !g.unlike.MatchString(folded))
-	if g.like != senderName || !hasType(samples, name, number) {
+	isNamedAlike := g.like().MatchString(folded) && (g.unlike == nil || !g.unlike().MatchString(folded))
+	isSender := f.name == "CandidateID" || f.name == "LeaderID"
+	if !isSender || !hasType(samples, name, number) {
 		return isNamedAlike && hasType(samples, name, g.begins)
 	}
 	_, namesSender := senderOffset(samples, name)

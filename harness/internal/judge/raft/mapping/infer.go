@@ -63,7 +63,7 @@ func (in *inferrer) noteUnreadable(format string, args ...any) {
 // pathGuesses holds what the last part of each message's path usually contains. An earlier guess takes precedence.
 var pathGuesses = []struct {
 	kind raftwatch.Kind
-	like *lazyregexp.Regexp
+	like lazyregexp.Regexp
 }{
 	{raftwatch.PreVote, lazyregexp.New(`prevote[^/.]*$`)},
 	{raftwatch.RequestVote, lazyregexp.New(`(vote|elect|ballot)[^/.]*$`)},
@@ -81,7 +81,7 @@ func (in *inferrer) inferPaths() {
 		if in.byPath[in.Map.path(guess.kind)] != nil {
 			continue
 		}
-		path, found := only(in.OtherPaths, func(path string) bool { return guess.like.MatchString(raftwatch.FoldName(path)) })
+		path, found := only(in.OtherPaths, func(path string) bool { return guess.like().MatchString(raftwatch.FoldName(path)) })
 		if !found {
 			missing = append(missing, guess.kind)
 			continue
@@ -99,7 +99,7 @@ func (in *inferrer) inferPaths() {
 
 // only returns the one name that fits and that a Map can hold. It returns false if there are none, or several.
 func only(names []string, fits func(string) bool) (string, bool) {
-	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !validName.MatchString(name) || !fits(name) })
+	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !validName().MatchString(name) || !fits(name) })
 	if len(names) != 1 {
 		return "", false
 	}
@@ -112,7 +112,7 @@ const maxListed = 8
 // settingsFor returns a setting for each of the store's names that a Map can hold.
 func settingsFor(ours string, yours []string) (settings []string) {
 	for _, name := range yours[:min(len(yours), maxListed)] {
-		if validName.MatchString(name) {
+		if validName().MatchString(name) {
 			settings = append(settings, ours+"="+name)
 		}
 	}

@@ -112,7 +112,7 @@ func Parse(text string) (Map, error) {
 	m := Map{}.clone()
 	for _, setting := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {
 		ours, yours, _ := strings.Cut(setting, "=")
-		if !validName.MatchString(yours) {
+		if !validName().MatchString(yours) {
 			return Map{}, fmt.Errorf("%q must be the judge's name, an equals sign and your name, as in PrevLogIndex=PrevIndex", setting)
 		}
 		if err := m.set(ours, yours); err != nil {

@@ -87,7 +87,7 @@ func (m Map) shiftNumbers(o JSONObject, by int) {
 		folded := raftwatch.FoldName(name)
 		isNode := folded == "candidateid" || folded == "leaderid"
 		isEmptyTerm := (folded == "prevlogterm" || folded == "lastlogterm") && min(n, n+by) == -1
-		if m.nodesFromZero && isNode || m.indexesFromZero && indexName.MatchString(folded) || m.emptyTermMinusOne && isEmptyTerm {
+		if m.nodesFromZero && isNode || m.indexesFromZero && indexName().MatchString(folded) || m.emptyTermMinusOne && isEmptyTerm {
 			o[name] = bytes.Replace(value, bytes.Trim(value, `"`), []byte(strconv.Itoa(n+by)), 1) // any quotes stay
 		}
 	}

@@ -44,7 +44,7 @@ var numbers = lazyregexp.New(`0x[0-9a-f]+|\d[\d@.]*`)
 
 // observeSymptom returns the symptom of a conversation that has just ended with a broken rule.
 func (c *conversation) observeSymptom() symptom {
-	s := symptom{likeness: likeness{complained, numbers.ReplaceAllString(c.observed, "")}, act: c.observed}
+	s := symptom{likeness: likeness{complained, numbers().ReplaceAllString(c.observed, "")}, act: c.observed}
 	var printedError string
 	if c.failureUnrelated {
 		printedError, s.lastWords = c.node.LastWords()
@@ -53,7 +53,7 @@ func (c *conversation) observeSymptom() symptom {
 	before := c.rec.History().Events
 	switch b := c.breach; {
 	case printedError != "":
-		s.likeness = likeness{crashed, numbers.ReplaceAllString(printedError, "")}
+		s.likeness = likeness{crashed, numbers().ReplaceAllString(printedError, "")}
 		s.act += fmt.Sprintf(", with the words “%s”", printedError)
 	case b != nil && b.Node == c.nodeID && (c.endsAtBreach || !b.RestsOnClock()):
 		s.likeness, before = likeness{breached, b.Name}, c.eventsUpToBreach

@@ -37,7 +37,7 @@ type meaning func(situation) json.RawMessage
 // quantity is a number that a field may hold, give or take one.
 type quantity struct {
 	of    func(situation) int
-	named *lazyregexp.Regexp // the folded names that suggest it; may be nil
+	named lazyregexp.Regexp // the folded names that suggest it; may be nil
 }
 
 var (
@@ -129,8 +129,8 @@ func furtherFields(seen []observation, known []string, meaningOf func(field) mea
 	return fields
 }
 
-func (f field) isNamed(pattern *lazyregexp.Regexp) bool {
-	return pattern != nil && pattern.MatchString(raftwatch.FoldName(f.name))
+func (f field) isNamed(pattern lazyregexp.Regexp) bool {
+	return pattern != nil && pattern().MatchString(raftwatch.FoldName(f.name))
 }
 
 // meaningInRequests returns nil if nothing explains f.
@@ -155,7 +155,7 @@ func (f field) meaningInReplies() meaning {
 	for _, name := range slices.Sorted(maps.Keys(f.seen[0].request)) {
 		echo := func(s situation) json.RawMessage { return s.request[name] }
 		isTooLongForChance := len(f.example) > len("false")
-		if name == f.name || f.isNamed(serialName) && serialName.MatchString(raftwatch.FoldName(name)) || isTooLongForChance {
+		if name == f.name || f.isNamed(serialName) && serialName().MatchString(raftwatch.FoldName(name)) || isTooLongForChance {
 			likely = append(likely, echo)
 		} else {
 			others = append(others, echo)
@@ -188,10 +188,10 @@ var (
 // asQuantities returns the meanings that f has if it holds one of the quantities. The likely ones are a better
 // explanation than a constant, because of its name or because constants are small.
 func (f field) asQuantities(all []quantity) (likely, others []meaning) {
-	if !numeral.MatchString(string(f.example)) {
+	if !numeral().MatchString(string(f.example)) {
 		return nil, nil
 	}
-	digits := integer.FindString(string(f.example))
+	digits := integer().FindString(string(f.example))
 	before, after, _ := strings.Cut(string(f.example), digits)
 	offsets := []int{0, 1, -1}
 	if f.isNamed(termName) {
@@ -228,7 +228,7 @@ func (f field) asSerial() meaning {
 	if first, err := strconv.Atoi(string(f.example)); err == nil {
 		return func(s situation) json.RawMessage { return encodeJSON(first + s.serial) }
 	}
-	if !hexadecimalEnd.MatchString(string(f.example)) {
+	if !hexadecimalEnd().MatchString(string(f.example)) {
 		return nil
 	}
 	stem := f.example[:len(f.example)-len(`000000"`)]
