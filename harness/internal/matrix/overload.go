@@ -73,7 +73,7 @@ func floodQueue(r *rig.Run) {
 	floodServer(r, clientLoad{few: 3, put: put, pause: 5 * time.Millisecond, what: "puts of 512 bytes"})
 }
 
-// flood measures goodput three times: with as many clients as the server can serve, with five times
+// floodServer measures goodput three times: with as many clients as the server can serve, with five times
 // as many, and with the first number again.
 //
 // Goodput is counted in windows of time, and a busy machine can spoil any window. But a store that

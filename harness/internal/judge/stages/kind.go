@@ -7,7 +7,7 @@ type Kind int
 const (
 	Story      Kind = iota // clients and faults on a running store; most tests are stories
 	Protocol               // single requests to a store that may not be able to list its keys yet
-	Script                 // it starts its own groups, tells its own story and chooses its own hint; see package script
+	Script                 // it starts its own groups, tells its own story and chooses its own hint; see package testbed
 	Standalone             // it starts a node for each conversation or image of a disk, and judges each by itself
 	Rules                  // the same, and its history has a verdict on each rule, which is shown below its own
 )
