@@ -29,9 +29,13 @@ func breach(invariant, format string, args ...any) error {
 // Auditor watches one process of a node. The zero Auditor checks nothing.
 type Auditor struct{ checks []func() error }
 
-// New returns the auditor of n.
+// New returns the auditor of n. It has nothing to check at a control plane.
 func New(n *recipe.Node) *Auditor {
 	a := new(Auditor)
+	if n.Replication == nil {
+		return a
+	}
+
 	a.checks = append(a.checks, replica(n.Replica), applying(n.Replica), log(n.Log))
 	a.checks = append(a.checks, pending(n.Replication), leader(n.Replication), follower(n.Replication))
 	if f := n.Failover; f != nil {

@@ -35,7 +35,17 @@ func transactions(r *node.Replica) func() error {
 			return nil
 		}
 		m, checked = now, now.Applied()
-		return cmp.Or(readSnapshots(m.Map.Map, &written), index(m.Map), locked(m.Map), share(m))
+
+		if err := readSnapshots(m.Map.Map, &written); err != nil {
+			return err
+		}
+		if err := index(m.Map); err != nil {
+			return err
+		}
+		if err := locked(m.Map); err != nil {
+			return err
+		}
+		return share(m)
 	}
 }
 

@@ -6,7 +6,6 @@
 package storage
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -61,7 +60,12 @@ func Journal(j *journal.Journal, d *simdisk.Disk) error {
 	if len(files) == 0 {
 		return errors.New("the journal is open, but has no file")
 	}
-	return cmp.Or(checkEnds(j, files), checkSegments(j, files), checkMarks(j, files), checkSynced(j, files, d))
+	for _, check := range []func(*journal.Journal, []File) error{checkEnds, checkSegments, checkMarks} {
+		if err := check(j, files); err != nil {
+			return err
+		}
+	}
+	return checkSynced(j, files, d)
 }
 
 func checkEnds(j *journal.Journal, files []File) error {
