@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"zeyrho/harness/lab/script"
@@ -29,7 +30,7 @@ func (w *Cluster) stopClock(_ script.Line, m *script.Member) error {
 	if m.Node == nil {
 		return fmt.Errorf("%v is down", m.ID)
 	}
-	c := w.voters[m.ID].clock
+	c := w.clocks[m.ID]
 	c.stoppedAt = c.Now()
 	return nil
 }
@@ -52,6 +53,32 @@ func (w *Cluster) timeout(_ script.Line, m *script.Member) error {
 		return fmt.Errorf("%v have passed, and %v has asked for no vote", longest, m.ID)
 	}
 	return nil
+}
+
+// outgoing is a node's last module, which sees what the node is about to send.
+type outgoing struct {
+	cluster *Cluster
+	out     *node.Outbox
+	voter   *voter
+}
+
+// Handle implements node.Module.
+func (outgoing) Handle(any) {}
+
+// Tick implements node.Module. A story loses every report on a disk's pace: those are never shown, so
+// "deliver" would seem to do nothing.
+func (o outgoing) Tick() {
+	if o.cluster.Audience != nil {
+		o.voter.explainRefusals()
+	}
+	for _, m := range o.out.Messages {
+		if request, asks := m.Body.(election.VoteRequest); asks {
+			o.cluster.noteRequest(m.From, request)
+		}
+	}
+	if o.cluster.Audience != nil {
+		o.out.Messages = slices.DeleteFunc(o.out.Messages, isPace)
+	}
 }
 
 // noteRequest counts a request for a vote. In a story, a real candidacy also ends the node's

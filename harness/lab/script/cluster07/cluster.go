@@ -61,15 +61,18 @@ type Cluster struct {
 	*script.World
 	config store.Config // shared by all nodes; open fills in the rest
 	Nodes  map[node.ID]*store.Node
+	said   map[node.ID]string // the list of members last printed for each node
 
 	voters   map[node.ID]*voter
+	clocks   map[node.ID]*clock
 	requests int // how many requests for a vote the nodes have sent
 	batch    int // each node's Replication.Batch; 0 means the usual size
 }
 
 // New returns n nodes that have not been started. All of them use c.
 func New(n int, c store.Config) *Cluster {
-	w := &Cluster{config: c, Nodes: map[node.ID]*store.Node{}, voters: map[node.ID]*voter{}}
+	w := &Cluster{config: c, Nodes: map[node.ID]*store.Node{}, said: map[node.ID]string{}, clocks: map[node.ID]*clock{}}
+	w.voters = map[node.ID]*voter{}
 	change := changeMembers(w.Nodes)
 	w.World = script.New(n, script.Recipe{
 		Usage: Usage + batchUsage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who, Lanes: w.lanes,
@@ -105,22 +108,22 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	if c.Self, c.Peers = m.ID, m.Others(); first {
 		c.New = &machine.Settings{Sessions: 10}
 	}
-	env := &clock{Env: m}
-	n, err := store.Open(c, env, m.Disk)
+	w.clocks[m.ID] = &clock{Env: m}
+	n, err := store.Open(c, w.clocks[m.ID], m.Disk)
 	if err != nil {
 		return nil, err
 	}
 	n.Catchup.Replication.Batch = cmp.Or(w.batch, n.Catchup.Replication.Batch)
-	v := &voter{cluster: w, node: n, clock: env, timeout: cmp.Or(c.Timeout, defaultTimeout), started: w.Now}
-	n.Modules = append(n.Modules, v)
-	w.Nodes[m.ID], w.voters[m.ID] = n, v
+	w.voters[m.ID] = newVoter(w, n, c.Timeout)
+	n.Modules = append(n.Modules, outgoing{w, n.Out, w.voters[m.ID]})
+	w.Nodes[m.ID], w.said[m.ID] = n, ""
 	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil
 }
 
 // changed prints the members, if they are news to m.
 func (w *Cluster) changed(m *script.Member) {
-	if now := w.who(m); now != w.voters[m.ID].members && !sandbox.Is(w.World) {
-		w.voters[m.ID].members = now
+	if now := w.who(m); now != w.said[m.ID] && !sandbox.Is(w.World) {
+		w.said[m.ID] = now
 		w.Say("%v: %s", m.ID, now)
 	}
 }
