@@ -56,6 +56,13 @@ func (n *raft) letOthersIn(d time.Duration) {
 	wait(n.ctx, d)
 }
 
+func installsAfterAGap(n *raft) {
+	n.do.install = func(snapshot entry) {
+		n.letOthersIn(3 * latency) // a round trip takes two
+		n.install(snapshot)
+	}
+}
+
 // storesAfterAGap finds the entries that it lacks, lets others in, and only then passes them to write. A shorter
 // message takes longer, so that it comes last.
 func storesAfterAGap(write func(n *raft, missing []entry)) func(*raft) {
@@ -125,12 +132,8 @@ var variantMistakes = map[string][]mistake{
 		})},
 	},
 	"a late snapshot takes nothing away": {
-		{"it installs after a gap", "was arriving, and no longer has it", func(n *raft) {
-			n.do.install = func(snapshot entry) {
-				n.letOthersIn(10 * latency) // four round trips take eight
-				n.install(snapshot)
-			}
-		}},
+		{"it installs after a gap", "was arriving, and no longer has it", installsAfterAGap},
+		{"likewise, and its replies have hints", "was arriving, and no longer has it", both(withHints(startOfTerm), installsAfterAGap)},
 	},
 	"one vote per term": {
 		{"it votes after a gap", "at once, and voted for both in term 100", voteIf(func(n *raft, a voteArgs) bool {

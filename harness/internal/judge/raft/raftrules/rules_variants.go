@@ -195,7 +195,8 @@ func askOverlappingCopiesCountOnce(c *conversation) {
 func askAppendDuringSnapshot(headStart int) func(*conversation) {
 	return func(c *conversation) {
 		snapshot := c.startBehindSnapshot()
-		prev, beyond := c.sendEntries(logStart, c.entry(-1)), c.entry(1)
+		prev := c.sendEntries(logStart, c.entry(-1))
+		beyond := c.entry(2) // in a reply, the index of entry 1 could also mean that the node has taken nothing
 		m := c.appendRequest(prev, beyond)
 		installed := c.beginAsLeader(snapshot)
 		for range headStart {
