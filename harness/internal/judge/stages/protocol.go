@@ -264,8 +264,11 @@ func (g *prober) runOverlappingRetries(r *rig.Run, checker string, write curl.Re
 		var answers [2]curl.Reply
 		overlapped = sendPair(r, func(i int) { answers[i] = r.CurlLeader(write) }) || overlapped
 		for i, expect := range []func(curl.Reply) string{expectFirst, expectSame} {
-			if answers[i].Err == nil && !answers[i].IsDefinite() { // a right answer while the other copy is under way
-				answers[i] = r.CurlLeader(write)
+			if isUnknown(answers[i]) { // a right answer while the other copy is under way
+				r.HoldsWithin(rig.OpTimeout, func() bool {
+					answers[i] = r.CurlLeader(write)
+					return !isUnknown(answers[i])
+				})
 			}
 			reason := sent
 			if i == 1 && answers[i].OK() { // if this answer is wrong, the write was applied twice
@@ -281,6 +284,8 @@ func (g *prober) runOverlappingRetries(r *rig.Run, checker string, write curl.Re
 	}
 	return runProbe(r, checker, g, probe{curl.Request{Method: "DELETE", Path: "/kv/seats"}, g.expectWritten})
 }
+
+func isUnknown(a curl.Reply) bool { return a.Err == nil && a.StatusCode == 500 }
 
 // sendPair calls send with 0 and with 1, side by side, and reports whether the two calls have overlapped.
 func sendPair(r *rig.Run, send func(i int)) (overlapped bool) {
