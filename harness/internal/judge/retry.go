@@ -39,18 +39,17 @@ func (j *judgeRun) judgeTest(ctx context.Context, test placedTest) verdict {
 
 	j.runLock.Lock()
 	defer j.runLock.Unlock()
-	attempt := func(isFirst bool) verdict {
-		v := first
-		if !isFirst {
-			j.showRetry(test)
-		}
-		if !isFirst || !concurrent {
-			v = j.runTestOnce(ctx, test)
-		}
-		v.obstacle = j.obstacleOf(ctx, v, isFirst && concurrent && !test.exclusive)
+	if !concurrent {
+		first = j.runTestOnce(ctx, test)
+	}
+	first.obstacle = j.obstacleOf(ctx, first, concurrent && !test.exclusive)
+	again := func() verdict {
+		j.showRetry(test)
+		v := j.runTestOnce(ctx, test)
+		v.obstacle = j.obstacleOf(ctx, v, false)
 		return v
 	}
-	v, setAside := rig.JoinAttempts(attempt, func(v verdict) string { return v.obstacle })
+	v, setAside := rig.JoinAttempts(first, again, func(v verdict) string { return v.obstacle })
 	v.setAside = setAside
 	return v
 }

@@ -135,14 +135,11 @@ func (b *Batch) Run(ctx context.Context, jobs []Job) ([]Run, error) {
 
 // repeatIfUndecided returns the run that counts for a job, given its first.
 func (b *Batch) repeatIfUndecided(ctx context.Context, first Run) (counts Run, err error) {
-	attempt := func(isFirst bool) (r Run) {
-		if isFirst {
-			return first
-		}
+	again := func() (r Run) {
 		r, err = b.Repeat(ctx, first.Job)
 		return r
 	}
-	counts, setAside := rig.JoinAttempts(attempt, func(r Run) string {
+	counts, setAside := rig.JoinAttempts(first, again, func(r Run) string {
 		if r.Look() == result.Inconclusive {
 			return rig.Undecided
 		}
