@@ -12,7 +12,6 @@ import (
 
 	"zeyrho/harness/bench/clients"
 	"zeyrho/harness/internal/sys/gocmd"
-	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
@@ -99,7 +98,7 @@ func etcd(what string, n int) source {
 // startEtcd starts three nodes and returns their client URLs. They sync and make snapshots with
 // etcd's default settings.
 func (b *bench) startEtcd(ctx context.Context, path string) (endpoints string) {
-	reserve := func() string { return "http://" + got(ports.Reserve(ctx)) }
+	reserve := func() string { return "http://" + b.reserveAddress(ctx) }
 	ours := []string{reserve(), reserve(), reserve()}
 	peers := []string{reserve(), reserve(), reserve()}
 	for i := range ours {

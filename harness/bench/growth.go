@@ -10,7 +10,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/disk"
@@ -150,7 +149,7 @@ func (g *grower) restarted(context.Context) take {
 // joined starts a leader on the directory. The take that it returns starts a second node with an
 // empty disk each time. A proxy between the two counts the bytes.
 func (g *grower) joined(ctx context.Context) take {
-	first, second := got(ports.Reserve(ctx)), got(ports.Reserve(ctx))
+	first, second := g.reserveAddress(ctx), g.reserveAddress(ctx)
 	way := got(g.world.Proxy(second))
 	g.after(way.Close)
 	_, address := g.start(ctx, 1, g.dir, "-acks", "async", "-peer-listen", first, "-peers", "2="+way.Addr())

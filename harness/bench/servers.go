@@ -166,7 +166,7 @@ func redis(ctx context.Context, b *bench) side {
 	if err != nil {
 		must(fmt.Errorf("%w: redis-server is not installed", errSkipped))
 	}
-	address := got(ports.Reserve(ctx))
+	address := b.reserveAddress(ctx)
 	_, port, _ := net.SplitHostPort(address)
 	process := b.run(real.Spec{Name: "redis-server", Path: path, Args: []string{
 		"--port", port, "--bind", "127.0.0.1", "--save", "",
@@ -176,6 +176,13 @@ func redis(ctx context.Context, b *bench) side {
 	defer cancel()
 	got(process.WaitLine(ready, regexp.MustCompile("Ready to accept connections")))
 	return side{"Redis " + version(ctx, path) + ", appendfsync always", wired(set)(ctx, b, address, crowd)}
+}
+
+// reserveAddress returns an address that is ours until the measurement ends.
+func (b *bench) reserveAddress(ctx context.Context) string {
+	ctx, release := context.WithCancel(ctx)
+	b.after(release)
+	return got(ports.Reserve(ctx))
 }
 
 // version returns the version that a program reports.
