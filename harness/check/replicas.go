@@ -90,7 +90,7 @@ func Converge(nodes int, within time.Duration) Checker {
 				continue
 			}
 			latest[e.Node] = e
-			if took := time.Duration(e.At - begin); len(latest) >= nodes && describeLag(latest) == "" {
+			if took := time.Duration(e.At - begin); len(latest) >= nodes && atSamePosition(latest) {
 				if took <= within {
 					return convergenceChecker.pass()
 				}
@@ -105,16 +105,28 @@ func Converge(nodes int, within time.Duration) Checker {
 	}
 }
 
-// describeLag says what keeps the nodes from coming to rest. If they are all equally far, none lags behind another.
-// It returns "" if they also have nothing under way.
+// atSamePosition reports whether all nodes are at the same position, with nothing under way.
+func atSamePosition(latest map[string]history.Event) bool {
+	var first *history.Event
+	for _, e := range latest {
+		if first == nil {
+			first = &e
+		}
+		n := e.Positions.Written
+		if *e.Positions != (history.Positions{Written: n, Synced: n, Committed: n, Applied: n}) || n != first.Positions.Written || e.Epoch != first.Epoch {
+			return false
+		}
+	}
+	return true
+}
+
+// describeLag says what kept the nodes from coming to rest. If they are all equally far, none lags behind another.
 func describeLag(latest map[string]history.Event) string {
 	all := slices.Collect(maps.Values(latest))
 	p := *all[0].Positions
 	switch {
 	case slices.ContainsFunc(all, func(e history.Event) bool { return *e.Positions != p || e.Epoch != all[0].Epoch }):
 		return "the nodes never held the same entries"
-	case p.Synced == p.Written && p.Committed == p.Written && p.Applied == p.Written:
-		return ""
 	case p.Synced < p.Written:
 		return fmt.Sprintf("no node ever synced the entries after %d", p.Synced)
 	case p.Committed < p.Written:
