@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -237,15 +236,22 @@ func (s *stage) startMine(ctx context.Context, settings string) (stop func(), er
 
 // goFiles returns the text of each Go file in a folder, by name.
 func goFiles(folder string) (map[string]string, error) {
-	files := map[string]string{}
 	entries, err := os.ReadDir(folder)
-	for _, e := range entries {
-		if filepath.Ext(e.Name()) == ".go" {
-			text, bad := os.ReadFile(filepath.Join(folder, e.Name()))
-			files[e.Name()], err = string(text), cmp.Or(err, bad)
-		}
+	if err != nil {
+		return nil, err
 	}
-	return files, err
+	files := map[string]string{}
+	for _, e := range entries {
+		if filepath.Ext(e.Name()) != ".go" {
+			continue
+		}
+		text, err := os.ReadFile(filepath.Join(folder, e.Name()))
+		if err != nil {
+			return nil, err
+		}
+		files[e.Name()] = string(text)
+	}
+	return files, nil
 }
 
 // endReplay checks that the page has led to its stage, unless a sequel follows, and that it has the form of such a page.

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"strings"
@@ -53,9 +54,11 @@ func WorkIfAsked() (worked bool, err error) {
 
 	go endWithParent()
 	jobs, results := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
-	for jobs.More() {
+	for {
 		var job Job
-		if err := jobs.Decode(&job); err != nil {
+		if err := jobs.Decode(&job); errors.Is(err, io.EOF) {
+			return true, nil
+		} else if err != nil {
 			return true, err
 		}
 		r := p.run(job, &resumeMarker{shared})
@@ -64,7 +67,6 @@ func WorkIfAsked() (worked bool, err error) {
 			return true, err
 		}
 	}
-	return true, nil
 }
 
 // convertValues replaces the value of each operation in h, which may be nil. Values leave a worker in base64,

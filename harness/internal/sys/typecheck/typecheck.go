@@ -38,7 +38,7 @@ func Imports(ctx context.Context, root string, set *token.FileSet, args ...strin
 }
 
 // Parse returns the files of the package in dir, without its tests. A file that parsed has, by its path, is not read.
-// A file with a mistake is left out, and the error is about the first of those.
+// It reports the first mistake. One in a package clause or an import costs all files, and any other only its own.
 func Parse(set *token.FileSet, dir string, parsed map[string]*ast.File) (files []*ast.File, err error) {
 	pkg, err := build.ImportDir(dir, 0)
 	if err != nil {
@@ -46,13 +46,15 @@ func Parse(set *token.FileSet, dir string, parsed map[string]*ast.File) (files [
 	}
 	for _, name := range pkg.GoFiles {
 		path := filepath.Join(dir, name)
-		if file := parsed[path]; file != nil {
-			files = append(files, file)
-		} else if file, bad := parser.ParseFile(set, path, nil, parser.SkipObjectResolution); bad == nil {
-			files = append(files, file)
-		} else {
-			err = cmp.Or(err, bad)
+		file := parsed[path]
+		if file == nil {
+			var mistake error
+			if file, mistake = parser.ParseFile(set, path, nil, parser.SkipObjectResolution); mistake != nil {
+				err = cmp.Or(err, mistake)
+				continue
+			}
 		}
+		files = append(files, file)
 	}
 	return files, err
 }
