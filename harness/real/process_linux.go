@@ -37,11 +37,8 @@ func waitStopped(pid int) error {
 // it has ended or the system does not say.
 func (p *Process) RSS() (bytes int64, ok bool) {
 	var size, resident int64
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", p.Pid()))
-	if err != nil || p.Ended() {
-		return 0, false
-	}
-	if _, err := fmt.Sscan(string(text), &size, &resident); err != nil {
+	text, _ := procfs.Read(fmt.Sprintf("/proc/%d/statm", p.Pid()))
+	if _, err := fmt.Sscan(text, &size, &resident); err != nil || p.Ended() {
 		return 0, false
 	}
 	return resident * int64(os.Getpagesize()), resident > 0

@@ -3,7 +3,6 @@ package real
 import (
 	"encoding/binary"
 	"encoding/hex"
-	"fmt"
 	"net/netip"
 	"os"
 	"slices"
@@ -46,7 +45,10 @@ var listsChildren = sync.OnceValue(func() bool {
 // processesBelow lists the descendants of root, and perhaps other processes.
 func processesBelow(root int) (all []member) {
 	if !listsChildren() {
-		return processTable()
+		for _, s := range procfs.Processes() {
+			all = append(all, memberOf(s))
+		}
+		return all
 	}
 
 	for _, list := range procfs.ReadEachThread(root, "children") {
@@ -60,37 +62,14 @@ func processesBelow(root int) (all []member) {
 	return all
 }
 
-// processTable lists the processes of this machine.
-func processTable() (all []member) {
-	entries, _ := os.ReadDir("/proc")
-	for _, entry := range entries {
-		pid, err := strconv.Atoi(entry.Name())
-		if err != nil {
-			continue
-		}
-		if m, ok := lookUp(pid); ok {
-			all = append(all, m)
-		}
-	}
-	return all
-}
-
 // lookUp returns the process that has pid now.
 func lookUp(pid int) (m member, ok bool) {
-	text, err := procfs.Read(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return m, false
-	}
-	// 25431 (any name, even with a bracket) S 25430 …; see proc_pid_stat(5)
-	const state, parent, born = 0, 1, 19
-	fields := strings.Fields(text[strings.LastIndexByte(text, ')')+1:])
-	if len(fields) <= born {
-		return m, false
-	}
-	m = member{pid: pid, halted: strings.Contains("TtZXD", fields[state])}
-	m.parent, _ = strconv.Atoi(fields[parent])
-	m.born, _ = strconv.ParseInt(fields[born], 10, 64)
-	return m, true
+	s, ok := procfs.Process(pid)
+	return memberOf(s), ok
+}
+
+func memberOf(s procfs.Stat) member {
+	return member{pid: s.Pid, parent: s.Parent, born: s.Born, halted: strings.ContainsAny(s.State, "TtZXD")}
 }
 
 // listeners returns the pids in tree that hold a socket which listens on port. complete is false

@@ -11,7 +11,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"strings"
 	"syscall"
 	"time"
 
@@ -170,21 +169,6 @@ const (
 	pollInterval = 100 * time.Millisecond
 	hangTime     = 4 * time.Second
 )
-
-// processorTime returns how long the worker has computed. On a busy machine, that is far less than the time
-// that has passed. Only Linux tells. Elsewhere it counts the polls, so that a machine that sleeps does no harm.
-func (k *worker) processorTime(polls int) time.Duration {
-	const userField, systemField, tick = 11, 12, 10 * time.Millisecond // the fields count from the program's name
-	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", k.cmd.Process.Pid))
-	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
-	if len(fields) > systemField {
-		var user, system time.Duration
-		if _, err := fmt.Sscan(fields[userField]+" "+fields[systemField], &user, &system); err == nil && user > 0 {
-			return (user + system) * tick
-		}
-	}
-	return time.Duration(polls) * pollInterval
-}
 
 // runOnce carries out a job, or returns the number of the resume in which the program hangs.
 func (k *worker) runOnce(ctx context.Context, job Job) (r Result, hangsAt int, err error) {
