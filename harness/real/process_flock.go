@@ -11,29 +11,22 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// flock calls flock(2), retrying if a signal interrupts it.
-func flock(f *os.File, how int) error {
+// tryLock opens the file at path and takes its flock. If somebody else holds that, the error is EWOULDBLOCK.
+func tryLock(path string, openFlags int) (unlock func(), err error) {
+	f, err := os.OpenFile(path, openFlags, 0o644)
+	if err != nil {
+		return nil, err
+	}
 	for {
-		err := unix.Flock(int(f.Fd()), how)
-		if !errors.Is(err, unix.EINTR) {
-			return err
+		switch err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB); err {
+		case nil:
+			return func() { f.Close() }, nil
+		case unix.EINTR: // a signal has interrupted it
+		default:
+			f.Close()
+			return nil, err
 		}
 	}
-}
-
-// locked reports whether anybody holds a flock on the file at path. If the lock is free, locked
-// takes it for an instant.
-func locked(path string) (bool, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return false, err
-	}
-	defer f.Close() // closing unlocks
-	err = flock(f, unix.LOCK_EX|unix.LOCK_NB)
-	if errors.Is(err, unix.EWOULDBLOCK) {
-		return true, nil
-	}
-	return false, err
 }
 
 // StopHolding stops the process at the worst moment: while it holds the flock on the file at path.
@@ -61,12 +54,15 @@ func (p *Process) StopHolding(ctx context.Context, path string, tries int) (bool
 
 // holds reports whether the process, which is stopped, holds the flock. If the system does not say
 // who owns a lock, holds keeps checking for a while: a lock held by a running process comes free
-// sooner or later.
+// sooner or later. If the lock is free, holds takes it for an instant.
 func (p *Process) holds(ctx context.Context, path string) (bool, error) {
 	const looks = 100
 	for range looks {
-		held, err := locked(path)
-		if err != nil || !held {
+		unlock, err := tryLock(path, os.O_RDONLY)
+		if err == nil {
+			unlock()
+		}
+		if !errors.Is(err, unix.EWOULDBLOCK) {
 			return false, err
 		}
 		if mine, known := lockedBy(p.Pid(), path); known {

@@ -1,7 +1,6 @@
 package real
 
 import (
-	"bufio"
 	"fmt"
 	"os"
 	"slices"
@@ -14,7 +13,6 @@ import (
 type subreaperLink struct {
 	lifeline *os.File
 	reports  *os.File
-	lines    *bufio.Reader // reads reports
 	process  member
 	first    int // the pid of the program's first process
 
@@ -34,7 +32,7 @@ func (w *World) startBelowSubreaper(p *Process) error {
 		closeAll(theirLifeline, lifeline)
 		return err
 	}
-	k := &subreaperLink{lifeline: lifeline, reports: reports, lines: bufio.NewReader(reports)}
+	k := &subreaperLink{lifeline: lifeline, reports: reports}
 	p.subreaper = k
 	p.cmd.ExtraFiles = []*os.File{theirLifeline, theirReports}
 	p.cmd.SysProcAttr = subreaperAttributes()
@@ -53,7 +51,7 @@ func (w *World) startBelowSubreaper(p *Process) error {
 		return err
 	}
 	k.process, _ = lookUp(p.cmd.Process.Pid)
-	fmt.Fscan(k.lines, &k.first) // if the subreaper fails, the program seems to end, with the reason in its output
+	fmt.Fscan(k.reports, &k.first) // if the subreaper fails, the program seems to end, with the reason in its output
 	return nil
 }
 
@@ -68,7 +66,7 @@ func closeAll(files ...*os.File) {
 func (k *subreaperLink) exit(subreapers Exit) Exit {
 	defer closeAll(k.lifeline, k.reports)
 	var status syscall.WaitStatus
-	if _, err := fmt.Fscan(k.lines, &status); err != nil {
+	if _, err := fmt.Fscan(k.reports, &status); err != nil {
 		return subreapers
 	}
 	return exitOf(status)

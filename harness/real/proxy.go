@@ -152,26 +152,20 @@ func (p *Proxy) change(what func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	what()
-	p.wake()
-}
-
-// wake is called with mu held.
-func (p *Proxy) wake() {
 	close(p.changed)
 	p.changed = make(chan struct{})
 }
 
 // Pass ends every disturbance. After a Cut it may fail, because another program may have taken the
 // port.
-func (p *Proxy) Pass() error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.ways, p.drop = [2]way{}, drop{}
-	p.wake()
-	if p.closed || p.listener != nil {
-		return nil
-	}
-	if err := p.listen(); err != nil {
+func (p *Proxy) Pass() (err error) {
+	p.change(func() {
+		p.ways, p.drop = [2]way{}, drop{}
+		if !p.closed && p.listener == nil {
+			err = p.listen()
+		}
+	})
+	if err != nil {
 		return fmt.Errorf("restore a link that was cut: %w", err)
 	}
 	return nil
@@ -302,11 +296,9 @@ func (p *Proxy) DropReply(n int, methods ...string) {
 }
 
 // takeReply reports whether to lose the reply to a request that began with the given text. If so,
-// it counts the loss.
+// it counts the loss. It is called with mu held.
 func (p *Proxy) takeReply(request string) bool {
 	matches := func(method string) bool { return strings.HasPrefix(request, method+" ") }
-	p.mu.Lock()
-	defer p.mu.Unlock()
 	if p.drop.left <= 0 || len(p.drop.methods) > 0 && !slices.ContainsFunc(p.drop.methods, matches) {
 		return false
 	}

@@ -52,12 +52,11 @@ type link struct {
 	ctx    context.Context // ends when the link breaks
 	cancel context.CancelFunc
 
-	forgotten bool // nothing gets through, ever again; guarded by Proxy.mu
-
-	mu      sync.Mutex
-	server  *net.TCPConn // nil until dialled
-	request string       // the first bytes of the client's last request
-	replied bool         // whether the server has said anything since
+	// Guarded by Proxy.mu.
+	forgotten bool         // nothing gets through, ever again
+	server    *net.TCPConn // nil until dialled
+	request   string       // the first bytes of the client's last request
+	replied   bool         // whether the server has said anything since
 }
 
 // chunk is some bytes on their way. An empty chunk marks the end of the stream.
@@ -105,8 +104,8 @@ func (k *link) dial() bool {
 	if err != nil {
 		return false
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
+	k.p.mu.Lock()
+	defer k.p.mu.Unlock()
 	k.server = server.(*net.TCPConn)
 	if k.ctx.Err() != nil { // drop came too early to see it
 		socket.Reset(k.server)
@@ -119,8 +118,8 @@ func (k *link) dial() bool {
 func (k *link) drop() {
 	k.cancel()
 	socket.Reset(k.client)
-	k.mu.Lock()
-	defer k.mu.Unlock()
+	k.p.mu.Lock()
+	defer k.p.mu.Unlock()
 	if k.server != nil {
 		socket.Reset(k.server)
 	}
@@ -189,7 +188,8 @@ func (k *link) put(queue chan<- chunk, c chunk) bool {
 // that the client's first bytes after the server's last begin a new request. That holds as long as
 // clients wait for replies, as HTTP/1.1 clients do.
 func (k *link) saw(d Direction, b []byte) (lose bool) {
-	k.mu.Lock()
+	k.p.mu.Lock()
+	defer k.p.mu.Unlock()
 	if d == ToServer && (k.request == "" || k.replied) {
 		k.request, k.replied = string(b[:min(len(b), 16)]), false
 	}
@@ -197,9 +197,7 @@ func (k *link) saw(d Direction, b []byte) (lose bool) {
 	if begins {
 		k.replied = true
 	}
-	request := k.request
-	k.mu.Unlock()
-	return begins && k.p.takeReply(request)
+	return begins && k.p.takeReply(k.request)
 }
 
 // isInterim reports whether b is nothing but an interim answer, such as 100 Continue. The server's work is

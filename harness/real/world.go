@@ -37,7 +37,6 @@ type World struct {
 	things []closer
 	starts chan func() // run by the one thread that starts processes
 	once   sync.Once
-	ended  func() bool // stops watching the context
 }
 
 // closer is something that a world owns: kill tells it to end, and end waits until it has.
@@ -50,17 +49,15 @@ type closer interface {
 // so that a panic leaves no process behind either.
 func NewWorld(ctx context.Context) *World {
 	w := &World{starts: make(chan func())}
-	go w.starter()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.ended = context.AfterFunc(ctx, w.Close)
+	go w.starter(context.AfterFunc(ctx, w.Close))
 	return w
 }
 
 // starter starts all processes from one thread. On Linux, a child is killed as soon as the thread
 // that started it ends, even if the process lives on. So that thread must live as long as the
 // world. It stays locked on purpose: it ends with this goroutine.
-func (w *World) starter() {
+func (w *World) starter(stopWatchingContext func() bool) {
+	defer stopWatchingContext()
 	runtime.LockOSThread()
 	for start := range w.starts {
 		start()
@@ -100,9 +97,7 @@ func (w *World) close() {
 	w.mu.Lock()
 	w.closed = true
 	things := slices.Clone(w.things)
-	ended := w.ended
 	w.mu.Unlock()
-	ended()
 	for _, thing := range things {
 		thing.kill()
 	}
