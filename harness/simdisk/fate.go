@@ -218,12 +218,8 @@ func (d *Disk) enumerate(limit int) (fates []Fate) {
 // “lost”.
 func (d *Disk) After(f Fate) *Disk {
 	out := New()
-	at := map[*inode]*inode{}
 	for _, r := range d.decide(f.answer()).files {
-		if at[r.node] == nil {
-			at[r.node] = r.inode()
-		}
-		out.names[r.name] = at[r.node]
+		out.names[r.name] = r.inode()
 	}
 	out.synced = maps.Clone(out.names)
 	return out

@@ -130,6 +130,17 @@ func (d *Disk) begin(op Op) (fault Fault, err error) {
 	return fault, err
 }
 
+// beginOn is begin for an operation on a file that must exist. It returns that file.
+func (d *Disk) beginOn(op Op) (*inode, error) {
+	if _, err := d.begin(op); err != nil {
+		return nil, err
+	}
+	if n := d.names[op.Name]; n != nil {
+		return n, nil
+	}
+	return nil, &fs.PathError{Op: string(op.Kind), Path: op.Name, Err: fs.ErrNotExist}
+}
+
 // Ops returns the number of operations so far.
 func (d *Disk) Ops() int { return d.ops }
 
@@ -157,42 +168,29 @@ func (d *Disk) Create(name string) (disk.File, error) {
 
 // Open implements disk.Disk.
 func (d *Disk) Open(name string) (disk.File, error) {
-	if _, err := d.begin(Op{Kind: Open, Name: name}); err != nil {
+	n, err := d.beginOn(Op{Kind: Open, Name: name})
+	if err != nil {
 		return nil, err
-	}
-	n := d.names[name]
-	if n == nil {
-		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
 	}
 	return &file{d: d, node: n}, nil
 }
 
 // Rename implements disk.Disk.
 func (d *Disk) Rename(from, to string) error {
-	if _, err := d.begin(Op{Kind: Rename, Name: from, To: to}); err != nil {
-		return err
-	}
-	n := d.names[from]
-	switch {
-	case n == nil:
-		return &fs.PathError{Op: "rename", Path: from, Err: fs.ErrNotExist}
-	case from != to:
+	n, err := d.beginOn(Op{Kind: Rename, Name: from, To: to})
+	if err == nil && from != to {
 		d.move(rename{node: n, from: from, to: to})
 	}
-	return nil
+	return err
 }
 
 // Remove implements disk.Disk.
 func (d *Disk) Remove(name string) error {
-	if _, err := d.begin(Op{Kind: Remove, Name: name}); err != nil {
-		return err
+	n, err := d.beginOn(Op{Kind: Remove, Name: name})
+	if err == nil {
+		d.move(rename{node: n, from: name})
 	}
-	n := d.names[name]
-	if n == nil {
-		return &fs.PathError{Op: "remove", Path: name, Err: fs.ErrNotExist}
-	}
-	d.move(rename{node: n, from: name})
-	return nil
+	return err
 }
 
 // move changes a name, until further notice.
