@@ -93,11 +93,13 @@ func seccompFilter(reported reach) []unix.SockFilter {
 	for _, call := range always {
 		f = append(f, ifEquals(unix.BPF_JEQ, uint32(call), reportCall)...)
 	}
+	for _, call := range legacyOpenCalls {
+		f = append(f, reportIfSet(uint32(call), 1, openFlags)...)
+	}
 	return slices.Concat(f,
 		reportIfSet(unix.SYS_OPENAT, 2, openFlags),
 		reportIfSet(unix.SYS_MSYNC, 2, unix.MS_SYNC),
 		reportIfSet(unix.SYS_PWRITEV2, 5, syncWriteFlags),
-		legacyCallFilter(openFlags),
 		[]unix.SockFilter{allowCall},
 	)
 }

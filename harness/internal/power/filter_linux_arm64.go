@@ -4,6 +4,4 @@ import "golang.org/x/sys/unix"
 
 const arch = unix.AUDIT_ARCH_AARCH64
 
-func legacyCallFilter(uint32) []unix.SockFilter { return nil }
-
-var legacyResizeCalls, legacyNameCalls []int32
+var legacyOpenCalls, legacyResizeCalls, legacyNameCalls []int32
