@@ -117,10 +117,7 @@ func advanceCommit(rng *rand.Rand) (task, bool) {
 		}
 		term := log.lastTerm() + oneOf(rng, 0, 0, 0, 1)
 		commitIndex := between(rng, 1, 3)
-		var matchIndexes []int
-		for range 4 {
-			matchIndexes = append(matchIndexes, between(rng, commitIndex, len(log)))
-		}
+		matchIndexes := several(4, func() int { return between(rng, commitIndex, len(log)) })
 		committed, quorumHas := newCommitIndex(log, term, commitIndex, matchIndexes)
 		if committed > commitIndex {
 			advanced++
@@ -161,6 +158,8 @@ func beFollower(rng *rand.Rand) (task, bool) {
 		keptTail = len(after) > m.prevIndex+len(m.entries)
 		log = after
 	}
+	terms := sequence(numerals(log)).with(digits).named("log", "final log", "terms", "entries")
+	terms.length = 0 // it is part of the answer
 	return task{
 		text: []string{
 			fmt.Sprintf("A follower is in term %d. The terms of its entries, beginning with entry 1, are %s. It gets these AppendEntries, some of them late:",
@@ -168,13 +167,6 @@ func beFollower(rng *rand.Rand) (task, bool) {
 			rows.String(),
 			"Write the letters of the messages that it refuses. Then write the terms of all entries in its log at the end.",
 		},
-		key: refusalsAndLog(refused, log),
+		key: key{subset(refused, letters(6)).named("refused", "refuses", "refuse", "rejected", "rejects").about("message", "messages"), terms},
 	}, before.lastTerm() < 4 && len(refused) >= 1 && len(refused) <= 3 && replaced && keptTail
-}
-
-// refusalsAndLog returns the key for letters in any order, and the terms of a log.
-func refusalsAndLog(refused []string, log raftLog) key {
-	terms := sequence(numerals(log)).with(digits).named("log", "final log", "terms", "entries")
-	terms.length = 0 // it is part of the answer
-	return key{subset(refused, letters(6)).named("refused", "refuses", "refuse", "rejected", "rejects").about("message", "messages"), terms}
 }

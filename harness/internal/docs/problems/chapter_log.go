@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // logStep is one thing that a store with a write-ahead log does.
@@ -102,15 +103,11 @@ func recoverLogs(rng *rand.Rand) (task, bool) {
 			notes = append(notes, oneOf(rng, last, last, between(rng, last, len(notes))))
 		}
 		bad := []int{between(rng, 2, 6), between(rng, 3, 7)}[:between(rng, 1, 2)]
-		row := "log " + name + "\t"
-		for i, synced := range notes {
-			if slices.Contains(bad, i+1) {
-				row += "BAD\t"
-			} else {
-				row += fmt.Sprintf("s=%d\t", synced)
-			}
+		frames := each(notes, func(synced int) string { return fmt.Sprintf("s=%d", synced) })
+		for _, entry := range bad {
+			frames[entry-1] = "BAD"
 		}
-		logs = append(logs, row)
+		logs.add("log %s\t%s\t", name, strings.Join(frames, "\t"))
 		answers = append(answers, recovery(notes, bad))
 	}
 	return task{

@@ -90,12 +90,8 @@ func winnersByLists(logs []raftLog, down nodeSet, listOf func(i int) nodeSet) (f
 // couldAppend reports whether a leader may have appended the list next at an index, given how much of its log each
 // node has now. The entry before it must have been committed, and have reached a node that the list adds.
 func couldAppend(old, next nodeSet, index int, lengths []int) bool {
-	var caughtUp nodeSet
-	for i, length := range lengths {
-		if length >= index-1 {
-			caughtUp = append(caughtUp, i)
-		}
-	}
+	lags := func(i int) bool { return lengths[i] < index-1 }
+	caughtUp := slices.DeleteFunc(nodeSet(indexes(len(lengths))), lags)
 	return caughtUp.isQuorumOf(old) && len(next.without(old).without(caughtUp)) == 0
 }
 
@@ -113,10 +109,7 @@ func electWithLists(rng *rand.Rand) (task, bool) {
 		log.add("%d\tthe members are %v", 2*i+1, list)
 		log.add("%d\ta write", 2*i+2)
 	}
-	lengths := make([]int, machines)
-	for i := range lengths {
-		lengths[i] = between(rng, 1, len(log))
-	}
+	lengths := several(machines, func() int { return between(rng, 1, len(log)) })
 	lengths[leader] = len(log)
 	lastList := func(i int) nodeSet { return lists[(lengths[i]-1)/2] }
 

@@ -39,10 +39,7 @@ func nameOutcomes(rng *rand.Rand) (task, bool) {
 	conflictsAfterDoubt := map[bool]bool{}
 	for i := range 7 {
 		hasSession := oneIn(rng, 2)
-		var tries []string
-		for range between(rng, 1, 2) {
-			tries = append(tries, oneOf(rng, tryRefused, tryRefused, tryTimedOut, tryBroke))
-		}
+		tries := several(between(rng, 1, 2), func() string { return oneOf(rng, tryRefused, tryRefused, tryTimedOut, tryBroke) })
 		inDoubt := slices.ContainsFunc(tries, isInDoubt)
 		last := oneOf(rng, tryRefused, tryDone, tryConflict, tryConflict)
 		if hasSession && inDoubt && oneIn(rng, 4) {

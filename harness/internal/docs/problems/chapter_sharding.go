@@ -23,10 +23,7 @@ func sum(numbers []int) (total int) {
 
 func chooseSplitPoints(rng *rand.Rand) (task, bool) {
 	keys := lower(letters(12))
-	var loads []int
-	for range keys {
-		loads = append(loads, oneOf(rng, between(rng, 1, 9), between(rng, 1, 9), between(rng, 10, 40)))
-	}
+	loads := several(len(keys), func() int { return oneOf(rng, between(rng, 1, 9), between(rng, 1, 9), between(rng, 10, 40)) })
 	best := []int{1, 2}
 	for j := range keys {
 		for i := 1; i < j; i++ {
@@ -68,7 +65,7 @@ func growRing(rng *rand.Rand) (task, bool) {
 	positions := rng.Perm(ringSize)
 	marks := map[int]string{}
 	var before map[int]string
-	var groups, keys table
+	var groups table
 	for i, group := range []string{"a", "b", "c"} {
 		before = maps.Clone(marks)
 		own := slices.Sorted(slices.Values(positions[3*i : 3*i+3]))
@@ -78,7 +75,6 @@ func growRing(rng *rand.Rand) (task, bool) {
 		groups.add("group %s\t%s", group, cells(own))
 	}
 	hashes := positions[9:17]
-	keys.add("hashes of the keys\t%s", cells(hashes))
 	var answers []string
 	wraps := false
 	for _, hash := range hashes {
@@ -93,7 +89,7 @@ func growRing(rng *rand.Rand) (task, bool) {
 		text: []string{
 			"A ring has the positions 0 to 99, which grow clockwise. Groups a and b hold eight keys. Then group c joins. Each group has three marks:",
 			groups.String(),
-			keys.String(),
+			table{"hashes of the keys\t" + cells(hashes)}.String(),
 			"For each key, in order, write the group that it leaves (a or b), or write stays.",
 		},
 		key: key{sequence(answers, "a", "b", "stays").labelled(numerals(hashes)).alias("stays", "stay").about("key", "group", "leaves", "from")},

@@ -87,10 +87,7 @@ func copiesPerWrite(leaves int, writes []int) (copies []int) {
 
 func countCopies(rng *rand.Rand) (task, bool) {
 	keys := lower(letters(16))
-	var writes []int
-	for range 7 {
-		writes = append(writes, rng.IntN(len(keys)))
-	}
+	writes := several(7, func() int { return rng.IntN(len(keys)) })
 	copies := numerals(copiesPerWrite(len(keys), writes))
 	return task{
 		text: []string{

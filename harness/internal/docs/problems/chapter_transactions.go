@@ -10,9 +10,11 @@ import (
 // transaction names the keys that one reads and writes.
 type transaction struct{ reads, writes []string }
 
-func drawTransaction(rng *rand.Rand) transaction {
+func drawTransactions(rng *rand.Rand, n int) []transaction {
 	keys := []string{"v", "w", "x", "y", "z"}
-	return transaction{asSet(shuffled(rng, keys...)[:2]), asSet(shuffled(rng, keys...)[:oneOf(rng, 1, 1, 2)])}
+	return several(n, func() transaction {
+		return transaction{asSet(shuffled(rng, keys...)[:2]), asSet(shuffled(rng, keys...)[:oneOf(rng, 1, 1, 2)])}
+	})
 }
 
 func (t transaction) String() string {
@@ -45,12 +47,8 @@ func committed(txns []transaction, schedule []int, conditions func(transaction) 
 }
 
 func commitAtTwoLevels(rng *rand.Rand) (task, bool) {
-	var txns []transaction
-	var lifetimes [][]int
-	for i := range 5 {
-		txns = append(txns, drawTransaction(rng))
-		lifetimes = append(lifetimes, []int{i, i})
-	}
+	txns := drawTransactions(rng, 5)
+	lifetimes := each(indexes(len(txns)), func(i int) []int { return []int{i, i} })
 	schedule := interleave(rng, lifetimes)
 	var events []string
 	for at, i := range schedule {
@@ -92,12 +90,8 @@ func valuesRead(txns []transaction, values, order []int) []string {
 }
 
 func findSerialOrder(rng *rand.Rand) (task, bool) {
-	var txns []transaction
-	var values []int
-	for _, n := range rng.Perm(9)[:6] {
-		txns = append(txns, drawTransaction(rng))
-		values = append(values, n+1)
-	}
+	values := each(rng.Perm(9)[:6], func(n int) int { return n + 1 })
+	txns := drawTransactions(rng, len(values))
 	solution := rng.Perm(len(txns))
 	seen := valuesRead(txns, values, solution)
 	works := func(order []int) bool {
@@ -124,12 +118,11 @@ func dependOnEachOther(a, b transaction) bool {
 }
 
 func findWriteSkew(rng *rand.Rand) (task, bool) {
-	var txns []transaction
+	txns := drawTransactions(rng, 5)
 	var pairs, skewed []string
 	hasLookalike := false
-	for j := range 5 {
-		b := drawTransaction(rng)
-		for i, a := range txns {
+	for j, b := range txns {
+		for i, a := range txns[:j] {
 			pairs = append(pairs, letter(i)+letter(j))
 			switch {
 			case !dependOnEachOther(a, b):
@@ -139,7 +132,6 @@ func findWriteSkew(rng *rand.Rand) (task, bool) {
 				skewed = append(skewed, letter(i)+letter(j))
 			}
 		}
-		txns = append(txns, b)
 	}
 	return task{
 		text: []string{

@@ -133,10 +133,7 @@ func readPrimaryLog(rng *rand.Rand) (task, bool) {
 			entries = slices.Insert(entries, between(rng, 1, 2), "forget")
 		}
 		answers = append(answers, whoWrites(entries))
-		for i := range entries {
-			entries[i] += " " + name
-		}
-		perTransaction = append(perTransaction, entries)
+		perTransaction = append(perTransaction, each(entries, func(entry string) string { return entry + " " + name }))
 	}
 	return task{
 		text: []string{

@@ -18,6 +18,9 @@ func oneOf[T any](rng *rand.Rand, choices ...T) T { return choices[rng.IntN(len(
 
 func shuffled[T any](rng *rand.Rand, items ...T) []T { return pick(items, rng.Perm(len(items))) }
 
+// several returns the results of n draws.
+func several[T any](n int, draw func() T) []T { return each(indexes(n), func(int) T { return draw() }) }
+
 // interleave merges lists at random, and keeps the order within each.
 func interleave[T any](rng *rand.Rand, lists [][]T) (merged []T) {
 	var turns []int

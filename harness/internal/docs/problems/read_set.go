@@ -75,10 +75,8 @@ func (p part) readMembers(tokens []token) (choice, error) {
 }
 
 // readAllBut reads what follows the word "all".
-func (p part) readAllBut(tokens []token) (c choice, err error) {
-	for _, value := range lower(p.values) {
-		c.in = append(c.in, token{kind: atom, text: value})
-	}
+func (p part) readAllBut(tokens []token) (choice, error) {
+	c := choice{in: each(lower(p.values), func(value string) token { return token{kind: atom, text: value} })}
 	switch {
 	case len(tokens) == 0:
 		return c, nil
