@@ -18,12 +18,7 @@ type Money struct {
 
 // money adds up the accounts.
 func (w *World) money() Money {
-	var kept []*request
-	for _, q := range w.asked {
-		if !q.read && w.outcome(q) == "ok" {
-			kept = append(kept, q)
-		}
-	}
+	kept := slices.DeleteFunc(slices.Clone(w.asked), func(q *request) bool { return q.read || w.outcome(q) != "ok" })
 	slices.SortFunc(kept, func(a, b *request) int { return cmp.Compare(a.entry.Index, b.entry.Index) })
 
 	balances := map[string]int{}
