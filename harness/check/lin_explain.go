@@ -22,7 +22,7 @@ func explainNoOrder(ops, replies []*history.Op, deadline time.Time) Finding {
 	}
 	late := false
 	first := sort.Search(len(replies), func(i int) bool {
-		result := linearizable(regOps(opsKnownAt(ops, replies[:i+1])), deadline)
+		result := linearizable(regOps(opsKnownAt(ops, replies[:i+1]), valueNumbers{}), deadline)
 		late = late || result == porcupine.Unknown
 		return result == porcupine.Illegal
 	})

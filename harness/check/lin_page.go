@@ -26,32 +26,41 @@ func WriteLinHTML(w io.Writer, h *history.History, key string, timeout time.Dura
 	if n := len(keys[i]); n > maxDrawnOps {
 		return fmt.Errorf("key %q has %d operations, and a page holds at most %d; choose another key, or a shorter run", key, n, maxDrawnOps)
 	}
-	ops := regOps(keys[i])
+	numbers := valueNumbers{}
+	ops := regOps(keys[i], numbers)
 	newPruning(ops)
 	assignTurns(ops)
-	_, info := porcupine.CheckOperationsVerbose(drawnModel, porcupineOps(ops, endOf(ops)), timeout)
+	model := drawnModel(numbers.names())
+	_, info := porcupine.CheckOperationsVerbose(model, porcupineOps(ops, endOf(ops)), timeout)
 	for _, e := range h.Events {
 		if e.Kind != history.Sample {
 			info.AddAnnotations([]porcupine.Annotation{{Tag: e.Kind, Start: e.At, End: e.At, Description: e.Text, Details: e.Node}})
 		}
 	}
-	return porcupine.Visualize(drawnModel, info, w)
+	return porcupine.Visualize(model, info, w)
 }
 
-// drawnModel is register as a porcupine model that can describe itself.
-var drawnModel = porcupine.Model{
-	Init: func() any { return register{} },
-	Step: func(state, input, _ any) (bool, any) {
-		next, ok := state.(register).step(*input.(*regOp))
-		return ok, next
-	},
-	DescribeOperation: func(input, _ any) string { return input.(*regOp).String() },
-	DescribeState: func(state any) string {
-		r := state.(register)
-		if r.knownOpsDone {
-			return "the end"
-		}
-		// Porcupine's page takes a state for HTML, and everything else for text.
-		return html.EscapeString(r.describe())
-	},
+// drawnModel returns register as a porcupine model that can describe itself. The slice names gives
+// each value by its number.
+func drawnModel(names []string) porcupine.Model {
+	return porcupine.Model{
+		Init: func() any { return register{} },
+		Step: func(state, input, _ any) (bool, any) {
+			next, ok := state.(register).step(*input.(*regOp))
+			return ok, next
+		},
+		DescribeOperation: func(input, _ any) string { return input.(*regOp).String() },
+		DescribeState: func(state any) string {
+			r := state.(register)
+			if r.knownOpsDone {
+				return "the end"
+			}
+			var value string
+			if r.exists {
+				value = names[r.value]
+			}
+			// Porcupine's page takes a state for HTML, and everything else for text.
+			return html.EscapeString(r.describe(value))
+		},
+	}
 }
