@@ -66,10 +66,14 @@ func hintForServer(f check.Finding, h history.History) string {
 
 // hintForReplay returns the hint for answers of one server that contradict each other across a restart, or "".
 func hintForReplay(f check.Finding, h history.History) string {
-	if f.Checker != cause.LinearizabilityChecker || !spansRestart(f, h) {
-		return ""
+	switch {
+	case f.Checker != cause.LinearizabilityChecker:
+	case spansRestart(f, h):
+		return "Your store was restarted between these requests. " + guide.Unproven(hintReplayOrder)
+	case readOtherVersion(h): // f may blame a single request
+		return hintVersionChanged
 	}
-	return "Your store was restarted between these requests. " + guide.Unproven(hintReplayOrder)
+	return ""
 }
 
 // restartsOf returns the instants at which the restarts of a single server began. A cluster has none.
@@ -185,7 +189,7 @@ func hintForDurability(f check.Finding, h history.History) string {
 	}
 	usual := guide.Unproven(withSizeHint(hintUnwritten, f, h))
 	if readOtherVersion(h) {
-		return guide.Before("After the restart, a write had another version than its client was told. "+hintReplayOrder, usual)
+		return guide.Before(hintVersionChanged, usual)
 	}
 	return usual
 }

@@ -80,6 +80,7 @@ const (
 	hintReplaySessions    = "Opening a session is a write, too. Replaying the log must reopen it under the same name, so pick the random name before the command goes into the log. Otherwise the replay also rejects the session's writes."
 	hintReplicateSessions = "Every node must know the sessions, under the same names, so they must go through the log and into the snapshot."
 	hintReadBeforeReplay  = "The leader was restarted before the others and answered a read without them. It must keep its log on disk, and must not serve reads until it has applied every previously committed entry."
+	hintVersionChanged    = "After the restart, a write had another version than its client was told. " + hintReplayOrder
 	hintVersionsGoOn      = "After a restart, versions must continue from the highest ever handed out, which may be higher than any left in the map."
 	hintReplayOrder       = "A replay must give each write the version that it got the first time. So apply commands in the order of the log: hold the lock from appending a command until it is applied, and put no await between the two."
 	hintKeepAnswers       = "The same Idempotency-Key arrived before and after the restart. Each session's last answer must be persisted, even if it was a refusal."

@@ -134,7 +134,7 @@ func TestATransactionsValueIsNotCalledMangled(t *testing.T) {
 }
 
 func TestAVersionIsSaidToChangeInARestartOnlyIfOneLayBetween(t *testing.T) {
-	hintWithRestartAt := func(at int64) string {
+	hintWithRestartAt := func(checker string, at int64) string {
 		put := history.Op{ID: 1, Kind: history.Put, Key: "k", Value: "v", Version: 1, Call: 10, Return: 11, Outcome: history.OK, Status: history.Done}
 		read := put
 		read.ID, read.Kind, read.Version, read.Call, read.Return = 2, history.Get, 2, 20, 21
@@ -142,9 +142,13 @@ func TestAVersionIsSaidToChangeInARestartOnlyIfOneLayBetween(t *testing.T) {
 			{Kind: history.Sample, Text: cases.StartSample},
 			{Kind: history.Sample, Text: cases.StartSample, At: at},
 		}}
-		return hintForDurability(check.Finding{Checker: "durability", Ops: []int{2}}, h)
+		h.Events = append(h.Events, history.Event{Kind: history.Fault, At: 2})
+		f := check.Finding{Checker: checker, Verdict: check.Violation, Ops: []int{2}}
+		return new(options).genericHint(testNamed(t, "kill"), f, rig.Outcome{History: h})
 	}
-	assert.Contains(t, hintWithRestartAt(15), "After the restart")
-	assert.NotContains(t, hintWithRestartAt(5), "After the restart")
-	assert.NotContains(t, hintWithRestartAt(25), "After the restart")
+	for _, checker := range []string{"durability", "linearizability"} {
+		assert.Contains(t, hintWithRestartAt(checker, 15), "After the restart")
+		assert.NotContains(t, hintWithRestartAt(checker, 5), "After the restart")
+		assert.NotContains(t, hintWithRestartAt(checker, 25), "After the restart")
+	}
 }
