@@ -32,12 +32,16 @@ func (s Step) directory(f *Flags, log *slog.Logger) (*disk.Dir, error) {
 	return d, nil
 }
 
-// dir is a directory that knows how much space is left; see node.Replica.Full.
+// dir is a directory that knows how much space is left, and whether it is a copy. Package node asks both.
 type dir struct {
 	*disk.Dir
-	free  int64
-	asked time.Time
+	isCopy bool
+	free   int64
+	asked  time.Time
 }
+
+// IsCopy reports whether the directory was a copy when this process started.
+func (d *dir) IsCopy() bool { return d.isCopy }
 
 // Free returns roughly how many bytes can still be written.
 func (d *dir) Free() int64 {

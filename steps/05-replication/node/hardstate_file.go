@@ -23,7 +23,7 @@ import (
 //	26      1      Torn, 0 or 1
 //	27      1      zero
 //	28      2      Owner
-//	30      8      LostIn, only while the log is torn and LostIn differs from Epoch
+//	30      8      LostIn, only while the log is torn and LostIn differs from Epoch; all ones for a copy
 //	38      8      Promise in nanoseconds, only if it is not 0; then LostIn is always there
 //	last    4      CRC-32C of everything before it
 //

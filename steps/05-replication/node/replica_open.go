@@ -65,6 +65,9 @@ func (r *Replica) load() (err error) {
 	if err := r.checkOwner(r.Self); err != nil {
 		return err
 	}
+	if err := r.noticeCopy(); err != nil {
+		return err
+	}
 
 	b, err := r.resetMachine()
 	if err != nil {

@@ -15,6 +15,8 @@ func (w *watch) alarm() string {
 	switch w.diagnose() {
 	case leaseWait:
 		alarm = w.leaseAdvice()
+	case restored:
+		alarm = "its directory is a copy, so it may lack acknowledged writes, and its vote makes no quorum. " + w.advice()
 	case tornLog:
 		alarm = fmt.Sprintf("its log has lost its end, which may have been acknowledged, so its vote makes no quorum "+
 			"unless the candidate is sure to have everything from term %v. %s", m.LostIn(), w.advice())
@@ -39,7 +41,7 @@ func (w *watch) advice() string {
 		return fmt.Sprintf("%v has no data and hears from no leader. Start the other nodes or, if none of them has any data, start one with -new", w.node.Self)
 	case leaseWait:
 		return w.leaseAdvice()
-	case tornLog, notYetVoter, noQuorum:
+	case restored, tornLog, notYetVoter, noQuorum:
 		if w.electionIsOverdue() {
 			return w.quorumAdvice()
 		}

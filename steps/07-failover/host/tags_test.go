@@ -21,6 +21,8 @@ import (
 // from the names of a type and its package, and a node silently drops a tag that it does not know.
 var releasedTags = map[string]uint64{
 	"replication.Append":   0xc560f14b,
+	"replication.Inquiry":  0x648d2e0d,
+	"replication.Progress": 0xe133c8ca,
 	"replication.Ack":      0xf01b0b0b,
 	"catchup.Offer":        0x87611975,
 	"catchup.Want":         0x545b14ca,
