@@ -6,3 +6,9 @@ func (e *Election) sameCluster(request VoteRequest) bool {
 	own := e.Replica.Log.ClusterID
 	return own == "" || own == request.ClusterID
 }
+
+// isForeign reports whether the candidate is known to belong to another cluster. It must not hear how
+// this node's log ends: it would take that for entries which its own voters have lost, and distrust them.
+func (e *Election) isForeign(request VoteRequest) bool {
+	return request.ClusterID != "" && !e.sameCluster(request)
+}
