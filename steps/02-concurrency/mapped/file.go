@@ -15,6 +15,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"unsafe"
+
+	"zeyrho/steps/02-concurrency/place"
 )
 
 // The file begins with a header. Apart from one word, the published length, it is written
@@ -55,6 +57,22 @@ func header(size int64) []byte {
 	binary.LittleEndian.PutUint64(b[16:], uint64(size))
 	binary.LittleEndian.PutUint32(b[sumAt:], crc32.Checksum(b[:sumAt], castagnoli))
 	return b
+}
+
+// openOwnFile is openFile, but refuses a place that another user has taken.
+func openOwnFile(path string, size int64) (*os.File, error) {
+	if err := place.CheckOwner(path); err != nil {
+		return nil, err
+	}
+	f, err := openFile(path, size)
+	if err != nil {
+		return nil, err
+	}
+	if err := place.CheckOwner(path); err != nil { // somebody may have been faster
+		f.Close()
+		return nil, err
+	}
+	return f, nil
 }
 
 // openFile opens the file at path, creating it first if it does not exist.

@@ -82,7 +82,7 @@ func Open(path string, size int64) (*Store, error) {
 }
 
 func open(path string, size int64) (*Store, error) {
-	f, err := openFile(path, size)
+	f, err := openOwnFile(path, size)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,79 @@
+//go:build unix
+
+package place
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+)
+
+// Anybody can create a name in /tmp. If Mallory creates /tmp/zeyrho-alice before Alice does, she can
+// replace whatever Alice keeps there with files that she can read.
+//
+// Elsewhere, another owner is no cause for alarm. Root may work in a user's directory, and a container's
+// volume belongs to whoever made it.
+
+// CheckOwner returns an error if path, or a directory or link on the way to it, is a name that another
+// user has taken in a shared directory such as /tmp. A path that does not exist yet can still be taken,
+// so check again after creating it.
+func CheckOwner(path string) error {
+	path, err := filepath.Abs(path)
+	if err != nil {
+		return err
+	}
+	for ; path != filepath.Dir(path); path = filepath.Dir(path) {
+		if err := checkName(path); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkName checks the last name in path and, if that is a link, the way to its target.
+func checkName(path string) error {
+	info, err := os.Lstat(path)
+	if err != nil {
+		return nil // whoever opens it will create it, or report why not
+	}
+	above, err := os.Stat(filepath.Dir(path))
+	if err != nil {
+		return err
+	}
+
+	owner := int(stat(info).Uid)
+	isStranger := owner != os.Geteuid() && owner != 0
+	isVolume := info.IsDir() && stat(info).Dev != stat(above).Dev
+	if isStranger && isShared(above) && !isVolume {
+		return fmt.Errorf("%s belongs to another user (uid %d), who could read or replace your data: choose another place, or take it over with chown", path, owner)
+	}
+
+	if info.Mode()&fs.ModeSymlink == 0 {
+		return nil
+	}
+	target, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return err
+	}
+	return CheckOwner(target)
+}
+
+// isShared reports whether dir is meant for all users: it has the mode of /tmp, or is the temporary directory.
+func isShared(dir fs.FileInfo) bool {
+	const likeTmp = fs.ModeSticky | 0o002
+	if dir.Mode()&likeTmp == likeTmp {
+		return true
+	}
+	temporary, err := os.Stat(os.TempDir())
+	return err == nil && os.SameFile(dir, temporary)
+}
+
+// isOwn reports whether path exists and belongs to this user.
+func isOwn(path string) bool {
+	info, err := os.Lstat(path)
+	return err == nil && int(stat(info).Uid) == os.Geteuid()
+}
+
+func stat(info fs.FileInfo) *syscall.Stat_t { return info.Sys().(*syscall.Stat_t) }
