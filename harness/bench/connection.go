@@ -38,7 +38,7 @@ func dial(ctx context.Context, urls string) (*connection, error) {
 
 // ask sends a request and returns the body of the answer. header may be empty.
 func (c *connection) ask(method, path, header string, body []byte) ([]byte, error) {
-	fmt.Fprintf(&c.out, "%s %s HTTP/1.1\r\nHost: bench\r\nContent-Length: %d\r\n%s\r\n", method, path, len(body), header)
+	fmt.Fprintf(&c.out, "%s %s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n%s\r\n", method, path, len(body), header)
 	c.out.Write(body)
 	if _, err := c.out.WriteTo(c.conn); err != nil {
 		return nil, err

@@ -217,23 +217,25 @@ func badRequests(r *rig.Run) {
 	}
 	addr := r.TheServer().Addr
 	refusesRequests(r, []badRequest{
-		{"GET /nowhere HTTP/1.1\r\nHost: h\r\n\r\n", 404},
-		{"PATCH /kv/k HTTP/1.1\r\nHost: h\r\n\r\n", 405},
-		{"GET /kv/ HTTP/1.1\r\nHost: h\r\n\r\n", 400},
-		{"GET /kv/%ff%fe HTTP/1.1\r\nHost: h\r\n\r\n", 400},
-		{"GET /kv/" + strings.Repeat("k", 1025) + " HTTP/1.1\r\nHost: h\r\n\r\n", 400},
-		{"GET /kv?limit=-1 HTTP/1.1\r\nHost: h\r\n\r\n", 400},
-		{"GET /kv?limit=many HTTP/1.1\r\nHost: h\r\n\r\n", 400},
-		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nIf-Match: seven\r\nContent-Length: 1\r\n\r\nv", 400},
-		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nIdempotency-Key: nonsense\r\nContent-Length: 1\r\n\r\nv", 400},
-		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nIdempotency-Key: nobody/1\r\nContent-Length: 1\r\n\r\nv", 410},
-		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nIf-Match: \"1\"\r\nContent-Length: 1\r\n\r\nv", 412},
-		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nOrigin: http://h\r\nContent-Length: 1\r\n\r\nv", 403},
-		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nContent-Length: 1048577\r\n\r\n", 413},
-		{"GET /kv/k HTTP/1.1\r\nHost: h\r\nX: " + strings.Repeat("x", 64<<10) + "\r\n\r\n", 431},
+		{"GET /nowhere HTTP/1.1\r\nHost: localhost\r\n\r\n", 404},
+		{"PATCH /kv/k HTTP/1.1\r\nHost: localhost\r\n\r\n", 405},
+		{"GET /kv/ HTTP/1.1\r\nHost: localhost\r\n\r\n", 400},
+		{"GET /kv/%ff%fe HTTP/1.1\r\nHost: localhost\r\n\r\n", 400},
+		{"GET /kv/" + strings.Repeat("k", 1025) + " HTTP/1.1\r\nHost: localhost\r\n\r\n", 400},
+		{"GET /kv?limit=-1 HTTP/1.1\r\nHost: localhost\r\n\r\n", 400},
+		{"GET /kv?limit=many HTTP/1.1\r\nHost: localhost\r\n\r\n", 400},
+		{"PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nIf-Match: seven\r\nContent-Length: 1\r\n\r\nv", 400},
+		{"PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nIdempotency-Key: nonsense\r\nContent-Length: 1\r\n\r\nv", 400},
+		{"PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nIdempotency-Key: nobody/1\r\nContent-Length: 1\r\n\r\nv", 410},
+		{"PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nIf-Match: \"1\"\r\nContent-Length: 1\r\n\r\nv", 412},
+		{"PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nOrigin: http://localhost\r\nContent-Length: 1\r\n\r\nv", 403},
+		{"GET /kv HTTP/1.1\r\nHost: page.example\r\n\r\n", 403},
+		{"GET /status HTTP/1.1\r\nHost: page\r\n\r\n", 403},
+		{"PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1048577\r\n\r\n", 413},
+		{"GET /kv/k HTTP/1.1\r\nHost: localhost\r\nX: " + strings.Repeat("x", 64<<10) + "\r\n\r\n", 431},
 		{"GET /kv/k HTTP/1.1\r\n\r\n", 400},
 		{"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03 this is no HTTP\r\n\r\n", 400},
-		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nContent-Length: -5\r\n\r\n", 400},
+		{"PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: -5\r\n\r\n", 400},
 	}, addr)
 	reusedNumber(r, addr)
 	endlessBody(r, addr)
@@ -263,7 +265,7 @@ func endlessBody(r *rig.Run, addr string) {
 	c, err := curl.Dial(r.Ctx, addr)
 	r.Must(err)
 	defer c.Close()
-	io.WriteString(c, "PUT /kv/endless HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n")
+	io.WriteString(c, "PUT /kv/endless HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n")
 	chunk := fmt.Sprintf("%x\r\n%s\r\n", 64<<10, strings.Repeat("e", 64<<10))
 	sent := 0
 	for range 4096 {
@@ -289,7 +291,7 @@ func reusedNumber(r *rig.Run, addr string) {
 	r.Must(a.Err)
 	r.Must(json.Unmarshal([]byte(a.Text), &opened))
 	request := func(method, key, condition, value string) string {
-		return fmt.Sprintf("%s /kv/%s HTTP/1.1\r\nHost: h\r\nIdempotency-Key: %s/1\r\n%sContent-Length: %d\r\n\r\n%s", method, key, opened.Session, condition, len(value), value)
+		return fmt.Sprintf("%s /kv/%s HTTP/1.1\r\nHost: localhost\r\nIdempotency-Key: %s/1\r\n%sContent-Length: %d\r\n\r\n%s", method, key, opened.Session, condition, len(value), value)
 	}
 	const never = "If-Match: \"1\"\r\n" // so nothing is written
 	refusesRequests(r, []badRequest{

@@ -41,17 +41,17 @@ func badNodes(r *rig.Run) {
 	other, _ := c.Followers()
 	leader, follower, name := c.Node(c.Leader), c.Node(other), StepName(column(r))
 	refusesRequests(r, []badRequest{
-		{"GET /promote HTTP/1.1\r\nHost: h\r\n\r\n", 405},
-		{"POST /promote HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\n\r\n", 409}, // it already leads
-		{"GET /kv/k?read=tomorrow HTTP/1.1\r\nHost: h\r\n\r\n", 400},
-		{"GET /kv/k?read=session&seen=much HTTP/1.1\r\nHost: h\r\n\r\n", 400},
+		{"GET /promote HTTP/1.1\r\nHost: localhost\r\n\r\n", 405},
+		{"POST /promote HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n", 409}, // it already leads
+		{"GET /kv/k?read=tomorrow HTTP/1.1\r\nHost: localhost\r\n\r\n", 400},
+		{"GET /kv/k?read=session&seen=much HTTP/1.1\r\nHost: localhost\r\n\r\n", 400},
 	}, leader.Addr)
 	refusesRequests(r, []badRequest{
-		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\nv", 307},
-		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nContent-Length: 1048577\r\n\r\n", 413},
+		{"PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\nv", 307},
+		{"PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1048577\r\n\r\n", 413},
 	}, follower.Addr)
 	refusesRequests(r, []badRequest{
-		{"GET /kv/k HTTP/1.1\r\nHost: h\r\n\r\n", 404},
+		{"GET /kv/k HTTP/1.1\r\nHost: localhost\r\n\r\n", 404},
 		{"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03 this is no HTTP\r\n\r\n", 404},
 	}, follower.PeerAddr)
 	for _, p := range []struct {

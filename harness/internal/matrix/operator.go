@@ -205,9 +205,9 @@ func (o *operator) mistype() {
 		o.runShellScript(typo.line, "error: "+typo.says)
 	}
 	refusesRequests(o.r, []badRequest{
-		{"DELETE /layout HTTP/1.1\r\nHost: h\r\n\r\n", http.StatusMethodNotAllowed},
-		{"GET /layout/aside?skip=some HTTP/1.1\r\nHost: h\r\n\r\n", http.StatusBadRequest},
-		{"GET /layout HTTP/1.1\r\nHost: h\r\nGroup: b\r\n\r\n", http.StatusMisdirectedRequest},
+		{"DELETE /layout HTTP/1.1\r\nHost: localhost\r\n\r\n", http.StatusMethodNotAllowed},
+		{"GET /layout/aside?skip=some HTTP/1.1\r\nHost: localhost\r\n\r\n", http.StatusBadRequest},
+		{"GET /layout HTTP/1.1\r\nHost: localhost\r\nGroup: b\r\n\r\n", http.StatusMisdirectedRequest},
 	}, o.a.Addr)
 	o.runShellScript("rejoin b", `ok, b has the keys from "m" on`) // it has missed nothing
 	o.runShellScript("groups", "layout 0", `a  the keys before "m"`, `b  the keys from "m" on`)

@@ -80,7 +80,9 @@ func tinyReceiveBuffer(_, _ string, c syscall.RawConn) error {
 	return c.Control(func(fd uintptr) { unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RCVBUF, 1024) })
 }
 
-func askLarge(i int) string { return fmt.Sprintf("GET /kv/large%d HTTP/1.1\r\nHost: h\r\n\r\n", i) }
+func askLarge(i int) string {
+	return fmt.Sprintf("GET /kv/large%d HTTP/1.1\r\nHost: localhost\r\n\r\n", i)
+}
 
 // awaitLargeValueStatus asks for a large value until the answer has the status want.
 func awaitLargeValueStatus(r *rig.Run, want int) error {
@@ -105,7 +107,7 @@ func readTogether(r *rig.Run) {
 	var values [3]string
 	for i := range values {
 		values[i] = check.MakeValue(i, 0, 1<<20)
-		put := fmt.Sprintf("PUT /kv/large%d HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n%s", i, len(values[i]), values[i])
+		put := fmt.Sprintf("PUT /kv/large%d HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%s", i, len(values[i]), values[i])
 		r.Must(r.Within(slowBound, "a large value is taken", func() bool { // a busy machine may cause an election
 			status, err := curl.Raw(r.Ctx, addr, put)
 			return err == nil && status == http.StatusNoContent
@@ -140,7 +142,7 @@ func checkConnectionLimit(r *rig.Run, s *slowClientSet) {
 		r.Sleep(5 * time.Millisecond)
 	}
 	stay := s.connected()
-	status, err := curl.Raw(r.Ctx, r.TheServer().Addr, "GET /status HTTP/1.1\r\nHost: new\r\n\r\n")
+	status, err := curl.Raw(r.Ctx, r.TheServer().Addr, "GET /status HTTP/1.1\r\nHost: localhost\r\n\r\n")
 	if early := time.Since(s.start) < 900*time.Millisecond; !early {
 		r.Fail(errors.New("the machine is too slow: there is no telling which clients were crowded out and which timed out"))
 		return
@@ -195,7 +197,7 @@ func newSlow(ctx context.Context, addr string, n int) *slowClientSet {
 		case 1:
 			go dribble(c, "GET /kv/k0 HTTP/1.1\r\nX: ")
 		case 2:
-			go dribble(c, "PUT /kv/slow HTTP/1.1\r\nHost: slow\r\nContent-Length: 1000000\r\n\r\n")
+			go dribble(c, "PUT /kv/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000\r\n\r\n")
 		}
 	}
 	return s

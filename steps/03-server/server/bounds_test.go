@@ -36,9 +36,9 @@ func TestNoPhaseOfARequestTakesForEver(t *testing.T) {
 	}{
 		"silent from the beginning": {func(*wire) {}, 10 * time.Second},
 		"half a header":             {func(w *wire) { w.send("GET /kv/k HTTP/1.1\r\nHo") }, 10 * time.Second},
-		"half a body":               {func(w *wire) { w.send("PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\nabc") }, 10 * time.Second},
+		"half a body":               {func(w *wire) { w.send("PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\nabc") }, 10 * time.Second},
 		"half a chunk": {func(w *wire) {
-			w.send("PUT /kv/k HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n9\r\nabc")
+			w.send("PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n9\r\nabc")
 		}, 10 * time.Second},
 		"silent after an answer": {func(w *wire) { w.get("/kv/k"); w.mustRead() }, time.Minute},
 	} {
@@ -70,7 +70,7 @@ func TestATricklingHeaderIsCutAllTheSame(t *testing.T) {
 func TestABodyThatDoesNotArriveIsAnswered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := startInMemory(t, newStore(), server.Config{}).connect()
-		w.send("PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\nabc")
+		w.send("PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\nabc")
 		require.Equal(t, server.CodeSlow, w.mustRead().code())
 	})
 }
@@ -112,11 +112,11 @@ func TestALargeBodyIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startInMemory(t, newStore(), server.Config{})
 		w := r.connect()
-		w.send(fmt.Sprintf("PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n", kv.MaxValue+1))
+		w.send(fmt.Sprintf("PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n", kv.MaxValue+1))
 		require.Equal(t, server.CodeTooLarge, w.mustRead().code(), "before a byte of it was sent")
 
 		w = r.connect()
-		w.send("PUT /kv/k HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n")
+		w.send("PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n")
 		sent := make(chan int)
 		go func() { // endless chunks
 			chunk := fmt.Sprintf("%x\r\n%s\r\n", 1<<16, strings.Repeat("x", 1<<16))
@@ -148,9 +148,9 @@ func TestClientsWhoSayNothingDoNotLockAnybodyOut(t *testing.T) {
 	for name, says := range map[string]string{
 		"silent":         "",
 		"half a header":  "GET /kv/k HTTP/1.1\r\n",
-		"half a body":    "PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\nabc",
-		"half a large":   "PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 999999\r\n\r\nabc",
-		"idle, answered": "GET /status HTTP/1.1\r\nHost: x\r\n\r\n",
+		"half a body":    "PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\nabc",
+		"half a large":   "PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 999999\r\n\r\nabc",
+		"idle, answered": "GET /status HTTP/1.1\r\nHost: localhost\r\n\r\n",
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -204,8 +204,8 @@ func TestBeyondTheLimitRequestsAreShedAtOnce(t *testing.T) {
 		<-g.entered
 		began := time.Now()
 		for _, head := range []string{
-			"GET /kv/k HTTP/1.1\r\nHost: x\r\n\r\n",
-			"PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n", // the body never comes
+			"GET /kv/k HTTP/1.1\r\nHost: localhost\r\n\r\n",
+			"PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n", // the body never comes
 		} {
 			w := r.connect()
 			w.send(head)
@@ -228,7 +228,7 @@ func TestLargeBodiesOnTheirWayAreBounded(t *testing.T) {
 		r := startInMemory(t, newStore(), server.Config{Transfers: 1})
 		large := strings.Repeat("x", 1<<20)
 		slow := r.connect()
-		slow.send(fmt.Sprintf("PUT /kv/slow HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\nx", len(large)))
+		slow.send(fmt.Sprintf("PUT /kv/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\nx", len(large)))
 		synctest.Wait()
 		require.Equal(t, 503, r.do("PUT", "/kv/k", large).StatusCode, "one at a time")
 		require.Equal(t, 204, r.do("PUT", "/kv/k", "small").StatusCode, "the small ones pass")

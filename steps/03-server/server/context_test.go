@@ -88,7 +88,7 @@ func TestACopyOfWhatIsUnderWayIsToldToAskAgain(t *testing.T) {
 		id, err := inner.OpenSession(t.Context())
 		require.NoError(t, err)
 		identity := "Idempotency-Key: " + string(id) + "/1"
-		r.connect().send("PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n" + identity + "\r\n\r\nv")
+		r.connect().send("PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n" + identity + "\r\n\r\nv")
 		synctest.Wait()
 
 		a := r.do("PUT", "/kv/k", "v", identity)

@@ -155,7 +155,7 @@ func (r *running) connect() *wire {
 func (w *wire) send(text string) { io.WriteString(w, text) }
 
 // get sends a GET for a path, which must be escaped.
-func (w *wire) get(path string) { w.send("GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n") }
+func (w *wire) get(path string) { w.send("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n") }
 
 // answer is what the server sent back, with its body.
 type answer struct {
@@ -195,7 +195,7 @@ func (r *running) do(method, path, body string, headers ...string) answer {
 	w := r.connect()
 	defer w.Close()
 	headers = append(headers, fmt.Sprintf("Content-Length: %d", len(body)))
-	go w.send(fmt.Sprintf("%s %s HTTP/1.1\r\nHost: x\r\n%s\r\n\r\n%s", method, path, strings.Join(headers, "\r\n"), body))
+	go w.send(fmt.Sprintf("%s %s HTTP/1.1\r\nHost: localhost\r\n%s\r\n\r\n%s", method, path, strings.Join(headers, "\r\n"), body))
 	a, err := w.read(method)
 	require.NoError(r.t, err)
 	return a

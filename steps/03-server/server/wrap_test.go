@@ -143,7 +143,7 @@ func TestWhileTheServerDrainsAWrapIsNotAsked(t *testing.T) {
 		<-g.entered
 		r.stop()
 		synctest.Wait()
-		late.send("POST /hello HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n")
+		late.send("POST /hello HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n")
 		require.Equal(t, server.CodeDraining, late.mustRead().code())
 		close(g.release)
 		a := busy.mustRead()

@@ -167,7 +167,7 @@ func TestAClientIsSentElsewhereBeforeItsBody(t *testing.T) {
 			c, err := memnet.Dial(t.Context(), "tcp", strings.TrimPrefix(p.urls[i], "http://"))
 			require.NoError(t, err)
 			defer c.Close()
-			fmt.Fprintf(c, "PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\nExpect: 100-continue\r\n\r\n")
+			fmt.Fprintf(c, "PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000\r\nExpect: 100-continue\r\n\r\n")
 			r, err := http.ReadResponse(bufio.NewReader(c), nil)
 			require.NoError(t, err)
 			require.Equal(t, status, r.StatusCode)

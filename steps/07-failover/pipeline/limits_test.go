@@ -59,17 +59,17 @@ func send(t *testing.T, at, text string) answered {
 
 // announce returns the head of a message of size bytes.
 func announce(size int) string {
-	return fmt.Sprintf("POST /pipeline HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n", size)
+	return fmt.Sprintf("POST /pipeline HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n", size)
 }
 
-const holdAPlace = "GET /kv/hold HTTP/1.1\r\nHost: x\r\n\r\n"
+const holdAPlace = "GET /kv/hold HTTP/1.1\r\nHost: localhost\r\n\r\n"
 
 func TestHeadersHaveTheSameLimitInAMessage(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		at := limited(t, server.Config{}, nil)
 		for _, end := range []string{"\r\n", "\n"} {
 			get := func(size int) string {
-				head := "GET /kv/a HTTP/1.1" + end + "Host: x" + end + "Padding: "
+				head := "GET /kv/a HTTP/1.1" + end + "Host: localhost" + end + "Padding: "
 				return head + strings.Repeat("x", size-len(head)-2*len(end)) + end + end
 			}
 			fits, tooLong := get(server.MaxHeader), get(server.MaxHeader+1)
@@ -88,14 +88,14 @@ func TestHeadersHaveTheSameLimitInAMessage(t *testing.T) {
 func TestALargeMessageNeedsAPlaceBeforeItIsRead(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		at := limited(t, server.Config{Transfers: 1}, server.RoomForBody)
-		put := "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 60000\r\n\r\n" + strings.Repeat("v", 60000)
+		put := "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 60000\r\n\r\n" + strings.Repeat("v", 60000)
 		for range 2 { // the first must give the place back
 			require.Equal(t, http.StatusOK, send(t, at, announce(2*len(put))+put+put).Status)
 		}
 
 		require.Equal(t, http.StatusNoContent, send(t, at, holdAPlace).Status)
 		require.Equal(t, http.StatusServiceUnavailable, send(t, at, announce(2*len(put))).Status)
-		chunked := "POST /pipeline HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
+		chunked := "POST /pipeline HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
 		require.Equal(t, http.StatusServiceUnavailable, send(t, at, chunked).Status)
 		require.Equal(t, http.StatusOK, send(t, at, announce(len(put))+put).Status, "a small message needs none")
 	})

@@ -1,0 +1,19 @@
+package program
+
+import (
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestAServerHasTheNamesInItsFlags(t *testing.T) {
+	machine, err := os.Hostname()
+	require.NoError(t, err)
+
+	require.Equal(t, []string{"127.0.0.1:1"}, ownHosts("127.0.0.1:1", ""))
+	require.Equal(t, []string{"inner:1", "outer.example:2"}, ownHosts("inner:1", "http://outer.example:2"))
+	for _, everywhere := range []string{":1", "0.0.0.0:1", "[::]:1"} {
+		require.Equal(t, []string{everywhere, machine}, ownHosts(everywhere, ""))
+	}
+}

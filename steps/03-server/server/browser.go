@@ -1,0 +1,56 @@
+package server
+
+import (
+	"net"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// Any web page can make a browser send requests to a server on the same machine. This server has no
+// pages of its own, so every page is a stranger.
+
+// writesForPage reports whether a browser sent r on behalf of a web page and r would change
+// something. It does not matter whether the page's host name resolves to this server.
+func writesForPage(r *http.Request) bool {
+	reads := r.Method == http.MethodGet || r.Method == http.MethodHead || r.Method == http.MethodOptions
+	site := r.Header.Get("Sec-Fetch-Site")
+	return !reads && (r.Header["Origin"] != nil || site != "" && site != "none")
+}
+
+// hasForeignHost reports whether r came over loopback under a name that is not this server's.
+//
+// A browser lets a page read only from the page's own host. But whoever owns that name can point it at
+// 127.0.0.1 (DNS rebinding), and then only the header Host gives the page away. A name without a dot
+// is no safer: anybody on the local network can answer for it.
+func (s *Server) hasForeignHost(r *http.Request) bool {
+	local, _ := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	overLoopback := local != nil && local.IP.IsLoopback()
+	return overLoopback && !s.isOwnName(hostName(r.Host))
+}
+
+// isOwnName reports whether no stranger can have a page at name. Only a client that is not a browser
+// leaves the name out.
+func (s *Server) isOwnName(name string) bool {
+	if name == "" || name == "localhost" {
+		return true
+	}
+	if _, err := netip.ParseAddr(name); err == nil {
+		return true
+	}
+	return slices.ContainsFunc(s.config.Hosts, func(own string) bool { return hostName(own) == name })
+}
+
+// hostName returns the host of HOST[:PORT], in lower case and without a final dot.
+func hostName(address string) string {
+	name := (&url.URL{Host: address}).Hostname()
+	return strings.ToLower(strings.TrimSuffix(name, "."))
+}
+
+// foreignHost returns the answer to a request for which hasForeignHost holds.
+func foreignHost(r *http.Request) *Problem {
+	const why = "%.80q is not a name of this server, so a web page may have sent this; use localhost, an IP address, or the name in -listen or -advertise"
+	return NewProblem(http.StatusForbidden, CodeCrossOrigin, why, hostName(r.Host))
+}
