@@ -1,6 +1,8 @@
 package matrix
 
 import (
+	"slices"
+
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/rig/cases"
@@ -37,13 +39,13 @@ func bitRot() Scenario {
 	return Scenario{
 		Name: "bit-rot",
 		Asks: "Data was safely written, and then a bit flips or a file vanishes: does the store say so and touch nothing?",
-		Cells: append([]Cell{
+		Cells: slices.Concat([]Cell{
 			{
 				Column: "04", World: Real, Expect: Safe, Run: rottenFiles, Flags: []string{"-segment", "8192"},
 				Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Witness("refusal"), check.Durable, check.Versions},
 			},
 			journalCell("bit-rot", Safe, "refusal"),
-		}, lostEndCells()...),
+		}, lostEndCells(), restoredNodeCells()),
 	}
 }
 

@@ -13,7 +13,8 @@ import (
 // Memory is an in-memory disk that knows which of its bytes are synced.
 type Memory struct {
 	*simdisk.Disk
-	full bool
+	full   bool
+	isCopy bool
 }
 
 // ErrPower is the error of a disk that has lost its power.
@@ -36,6 +37,12 @@ func Torn(d *simdisk.Disk) *simdisk.Disk { return d.After(d.Draw(rand.New(rand.N
 
 // After returns the disk as the next process finds it after the fate f.
 func (m *Memory) After(f Fate) *Memory { return &Memory{Disk: f(m.Disk)} }
+
+// Copy returns a backup of the disk.
+func (m *Memory) Copy() *Memory { return &Memory{Disk: m.Clone(), isCopy: true} }
+
+// IsCopy reports whether the disk is a backup on which no process has ended yet.
+func (m *Memory) IsCopy() bool { return m.isCopy }
 
 // DieAt makes the n-th operation from now fail, and all later operations too.
 func (m *Memory) DieAt(n int) {

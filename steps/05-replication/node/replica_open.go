@@ -45,7 +45,7 @@ func Open(env Env, self ID, d disk.Disk, c Config) (*Replica, error) {
 	}
 
 	lastEpoch := r.Log.Last().Epoch
-	if lastEpoch > r.Epoch { // the epoch file was removed: see AfterDamage
+	if lastEpoch > r.Epoch { // the epoch file was removed: see DamageAdvice
 		r.Epoch = lastEpoch
 		r.Leads = false
 	}

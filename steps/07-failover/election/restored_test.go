@@ -1,0 +1,76 @@
+package election_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/script"
+)
+
+func (w *cluster) startOn(t *testing.T, m *script.Member, d *script.Memory) {
+	t.Helper()
+	if m.Node != nil {
+		w.Stop(m, script.Kept)
+	}
+	m.Disk = d
+	require.NoError(t, w.Start(m, false))
+}
+
+// n2 is copied in term 1.n1. The write that it forgets is of a later term, which n3's log has reached too.
+func TestARestoredNodeElectsNobodyWhoLacksAWrite(t *testing.T) {
+	w := started(t, 3)
+	n1, n2, n3 := w.Members[0], w.Members[1], w.Members[2]
+	backup := n2.Disk.Copy()
+	w.Stop(n1, script.Kept)
+	w.Stop(n2, script.Kept)
+	require.NoError(t, w.Start(n1, false))
+	w.let(5 * time.Second)
+	require.NoError(t, w.Start(n2, false))
+	w.let(time.Second)
+
+	leader, lagging := n1, n3
+	if n3.Leads {
+		leader, lagging = n3, n1
+	}
+	w.Stop(lagging, script.Kept)
+	w.Turn(leader, script.Fill(1, 1)...)
+	w.Settle()
+	write := leader.Log.Last()
+	require.Equal(t, write.Index, leader.Committed)
+
+	w.Stop(leader, script.Kept)
+	w.startOn(t, n2, backup)
+	require.NoError(t, w.Start(lagging, false))
+	w.let(10 * time.Second)
+	require.Nil(t, w.Leader())
+
+	require.NoError(t, w.Start(leader, false))
+	w.let(10 * time.Second)
+	require.True(t, w.Leader().Log.Has(write))
+	require.False(t, n2.Torn)
+}
+
+func TestARestoredClusterElectsALeader(t *testing.T) {
+	for name, third := range map[string]func(*script.Memory) *script.Memory{
+		"from three copies":                 (*script.Memory).Copy,
+		"from two copies and an empty disk": func(*script.Memory) *script.Memory { return script.NewMemory() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := started(t, 3)
+			n1, n2, n3 := w.Members[0], w.Members[1], w.Members[2]
+			saved := n1.Log.Last()
+			w.startOn(t, n1, n1.Disk.Copy())
+			w.startOn(t, n2, n2.Disk.Copy())
+			w.startOn(t, n3, third(n3.Disk))
+			w.let(10 * time.Second)
+
+			require.NotNil(t, w.Leader())
+			for _, m := range w.Members {
+				require.True(t, m.Log.Has(saved), m.ID)
+				require.False(t, m.Torn, m.ID)
+			}
+		})
+	}
+}
