@@ -32,6 +32,9 @@ func (h *Host) status() Status {
 	}
 	s["queued"], s["queued_bytes"] = h.Loop.Queued()
 	s["links"] = h.Transport.Status()
+	if alarm := h.Transport.Alarm(); alarm != "" {
+		s["alarm"] = alarm
+	}
 	return s
 }
 

@@ -5,7 +5,6 @@ package addressbook
 import (
 	"cmp"
 	"net/http"
-	"net/url"
 	"slices"
 
 	"zeyrho/steps/03-server/server"
@@ -13,11 +12,11 @@ import (
 
 // A copy of a store has the original's identity, and its log has addresses of the original. Only the
 // flag -cluster tells the two apart. So every request to a group names the cluster that it is meant
-// for, and a node refuses those that are meant for another. A request that names none, from curl or
-// from an older program, is served.
+// for, and a node refuses those that are meant for another. A request that names none, such as
+// curl's, is served.
 
 const (
-	// clusterHeader carries a cluster's name, escaped as in a query. An answer has it if its request did.
+	// clusterHeader carries a cluster's name: see stamped. An answer has it if its request did.
 	clusterHeader = "Cluster"
 	// anyCluster stands in for the name until a client knows it. No escaped name looks like it.
 	anyCluster = "?"
@@ -30,7 +29,7 @@ const (
 func (b *Book) Identify(cluster, self string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.cluster = url.QueryEscape(cluster)
+	b.cluster = stamped(cluster)
 	b.home, _ = Address(self) // "" in a client
 }
 
@@ -89,6 +88,7 @@ func (t clusterTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := t.inner.RoundTrip(r)
 	if err == nil {
 		t.book.hear(r.URL.Host, resp.Header)
+		t.book.explainOtherRelease(r, resp)
 	}
 	return resp, err
 }
@@ -108,9 +108,13 @@ func (b *Book) guardCluster(inner http.Handler) http.Handler {
 		}
 
 		w.Header().Set(clusterHeader, own)
+		if isOtherRelease(own, meant[0]) {
+			b.refuseOtherRelease(r.Host).ServeHTTP(w, r)
+			return
+		}
 		if meant[0] != own && meant[0] != anyCluster {
 			const why = "the node at %s belongs to cluster %q, not to %.80q; correct the map of partitions, or give all groups of one store the same -cluster"
-			server.NewProblem(http.StatusServiceUnavailable, codeOtherCluster, why, r.Host, own, meant[0]).ServeHTTP(w, r)
+			server.NewProblem(http.StatusServiceUnavailable, codeOtherCluster, why, r.Host, unstamped(own), unstamped(meant[0])).ServeHTTP(w, r)
 			return
 		}
 		inner.ServeHTTP(w, r)

@@ -109,5 +109,5 @@ func (b *Book) CheckUser(group string) error {
 
 func (b *Book) otherUserError(address, user string) error {
 	return fmt.Errorf("the node at %s belongs to another user (uid %.20s); choose other ports with -groups, or, to share a store, give all its groups and shells -cluster %s (make run-8 takes no flags: use go run ./steps/08-transactions)",
-		address, user, b.clusterName())
+		address, user, unstamped(b.clusterName()))
 }

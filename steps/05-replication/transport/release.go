@@ -1,0 +1,95 @@
+package transport
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+)
+
+// Two releases may read the same message differently, and a cluster that mixes them can lose a write.
+// So their nodes refuse each other.
+//
+// A field for the protocol's number would not do, because a node ignores the fields that it does not
+// know. But every release compares the cluster's name. So a post has the number in front of that name.
+// A refusal begins with it too, which tells the sender whose refusal it is.
+
+// Protocol is the number of the protocol between nodes, and between the groups of step 08. A release
+// raises it if a message or its meaning has changed. Your own edits need not.
+const Protocol = "2"
+
+// UpgradeAdvice says what to do about nodes whose protocols differ.
+const UpgradeAdvice = "stop all nodes and upgrade them to one release (see docs/upgrading.md)"
+
+// stamp goes in front of the cluster's name in a post, and in front of a refusal.
+const stamp = "protocol " + Protocol + ": "
+
+const (
+	alarmLasts = 10 * time.Second // how long Alarm reports a node that has not been heard again
+	warnEvery  = time.Minute
+)
+
+var errOtherRelease = errors.New("it runs another release: " + UpgradeAdvice)
+
+// mismatch is the latest meeting with a node of another release.
+type mismatch struct {
+	with        node.ID
+	met, logged time.Time
+}
+
+// stamped returns s as a post names it.
+func (s Sender) stamped() Sender {
+	s.Cluster = stamp + s.Cluster
+	return s
+}
+
+// unstamp removes the stamp from the cluster's name, and reports whether there was one.
+func (s *Sender) unstamp() (sameRelease bool) {
+	s.Cluster, sameRelease = strings.CutPrefix(s.Cluster, stamp)
+	return sameRelease
+}
+
+// refusalError returns the error that a peer's refusal stands for.
+func refusalError(refusal string) error {
+	reason, sameRelease := strings.CutPrefix(refusal, stamp)
+	if !sameRelease {
+		return errOtherRelease
+	}
+	return errors.New(reason)
+}
+
+// noteOtherRelease records that the node id runs another release, and returns that in words. Such a node
+// retries many times a second, so the log gets only one warning in warnEvery.
+func (t *Transport) noteOtherRelease(id node.ID) string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	t.mismatch.with = id
+	t.mismatch.met = time.Now()
+	text := t.describeMismatch()
+	if time.Since(t.mismatch.logged) >= warnEvery {
+		t.mismatch.logged = time.Now()
+		t.Log.Warn(text)
+	}
+	return text
+}
+
+// Alarm returns a warning for the operator if a node of another release has just been heard, or else "".
+func (t *Transport) Alarm() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	p := t.peers[t.mismatch.with]
+	upgraded := p != nil && p.LastHeard.After(t.mismatch.met)
+	if upgraded || time.Since(t.mismatch.met) >= alarmLasts {
+		return ""
+	}
+	return t.describeMismatch()
+}
+
+// describeMismatch must be called under the lock.
+func (t *Transport) describeMismatch() string {
+	return fmt.Sprintf("%v and %v run different releases: %s", t.Self, t.mismatch.with, UpgradeAdvice)
+}
