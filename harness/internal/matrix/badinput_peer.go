@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/steps/05-replication/transport"
 )
 
 // post sends one node a message in the name of another, claiming to belong to the given cluster. It
@@ -25,7 +26,7 @@ func post(c *rig.Cluster, cluster string, from, to int, flipped byte) (refusal s
 		Self, To int
 		URL      string
 		Messages []string
-	}{cluster, from, to, c.ClientProxies[from-1].URL(), []string{"no more"}})
+	}{transport.Stamp + cluster, from, to, c.ClientProxies[from-1].URL(), []string{"no more"}})
 	sum := crc32.ChecksumIEEE(text)
 	text[len(text)-1] ^= flipped
 	if err == nil {

@@ -23,8 +23,8 @@ const Protocol = "2"
 // UpgradeAdvice says what to do about nodes whose protocols differ.
 const UpgradeAdvice = "stop all nodes and upgrade them to one release (see docs/upgrading.md)"
 
-// stamp goes in front of the cluster's name in a post, and in front of a refusal.
-const stamp = "protocol " + Protocol + ": "
+// Stamp goes in front of the cluster's name in a post, and in front of a refusal.
+const Stamp = "protocol " + Protocol + ": "
 
 const (
 	alarmLasts = 10 * time.Second // how long Alarm reports a node that has not been heard again
@@ -41,19 +41,19 @@ type mismatch struct {
 
 // stamped returns s as a post names it.
 func (s Sender) stamped() Sender {
-	s.Cluster = stamp + s.Cluster
+	s.Cluster = Stamp + s.Cluster
 	return s
 }
 
 // unstamp removes the stamp from the cluster's name, and reports whether there was one.
 func (s *Sender) unstamp() (sameRelease bool) {
-	s.Cluster, sameRelease = strings.CutPrefix(s.Cluster, stamp)
+	s.Cluster, sameRelease = strings.CutPrefix(s.Cluster, Stamp)
 	return sameRelease
 }
 
 // refusalError returns the error that a peer's refusal stands for.
 func refusalError(refusal string) error {
-	reason, sameRelease := strings.CutPrefix(refusal, stamp)
+	reason, sameRelease := strings.CutPrefix(refusal, Stamp)
 	if !sameRelease {
 		return errOtherRelease
 	}
