@@ -29,7 +29,7 @@ in this shell's map, add its addresses.`
 
 const helpRejoin = `make GROUP take the layout that the other groups have
 It is for a group that has gone back in time, or comes from another store: "groups" says so.
-Keys that it has no right to are set aside, until their range and their store return. Keys
+Keys that it has no right to are set aside, where GET /layout/aside shows them. Keys
 that it has lost stay lost, so look for its latest directories first.`
 
 // reportTimeout is how long the shell waits for a group whose answer it can do without.

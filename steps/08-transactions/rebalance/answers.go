@@ -12,8 +12,7 @@ import (
 // save answers an entry that is carried out: it makes next the state, and carries out the commands
 // at the same version.
 func (m *Map) save(v kv.Version, next State, commands ...kv.Command) kv.Result {
-	takesKeys := next.Step == Take && !m.State.reached(next.Move.Number(), Take)
-	if takesKeys { // any that a rejoin once set aside return with their range: see restored_aside.go
+	if next.Move.bringsBack {
 		commands = append(commands, m.bringBack(&next)...)
 	}
 	return m.writeState(v, next, commands...)

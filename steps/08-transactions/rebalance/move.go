@@ -60,6 +60,8 @@ type Move struct {
 
 	Keys  int        `json:"keys,omitempty"`  // how many keys were frozen
 	Clock kv.Version `json:"clock,omitempty"` // the giver's version when it froze them
+
+	bringsBack bool // only in the replay of an old log: see restored_replay.go
 }
 
 // Number returns the number of the move. The first move is 1.

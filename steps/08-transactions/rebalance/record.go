@@ -22,7 +22,7 @@ var (
 func (j Join) Record() []byte { return record(joinPrefix, j) }
 
 // Record returns e in the form that it has in the log.
-func (e Entry) Record() []byte { return record(movePrefix, e) }
+func (e Entry) Record() []byte { return record(movePrefix, e.stored()) }
 
 // Record returns r in the form that it has in the log.
 func (r Rejoin) Record() []byte { return record(rejoinPrefix, r) }
@@ -65,7 +65,8 @@ func read[T any](change, prefix []byte) (T, error) {
 }
 
 func readEntry(change []byte) (Entry, error) {
-	e, err := read[Entry](change, movePrefix)
+	stored, err := read[storedEntry](change, movePrefix)
+	e := stored.entry()
 	if err == nil && e.Do.index() < 0 { // a later version wrote this entry
 		return e, fmt.Errorf("a move: %w: unknown step %+.20q", machine.ErrRecord, e.Do)
 	}

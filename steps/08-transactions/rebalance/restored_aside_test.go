@@ -66,32 +66,7 @@ func TestAGroupOfAnotherStoreDoesNotVoidAWarning(t *testing.T) {
 	require.ErrorContains(t, err, `group "b" may know of move 1, but runs on the directories of another store`)
 }
 
-// Both groups lose the move, one after the other, and both are told to rejoin. Group a then has the range
-// without its keys, except the one that a client writes.
-func TestAMoveBringsBackTheKeysThatWereSetAside(t *testing.T) {
-	s := newStore(t, "", "m")
-	version := s.put("nina", "kept")
-	s.put("mia", "outside the range")
-	s.put("otto", "old")
-	a, b := s.backUp("a"), s.backUp("b")
-	s.move("b", "p")
-	for _, group := range []string{"b", "a"} {
-		s.restore(group, map[string]backup{"a": a, "b": b}[group])
-		require.True(t, s.compare(group))
-		s.accept(group)
-	}
-	require.NoError(t, rebalance.Finish(s.maps["a"].State.Move, s.send))
-	s.put("otto", "new")
-
-	s.restart("b")
-	s.move("b", "n")
-	require.Equal(t, kv.Item{Key: "nina", Value: []byte("kept"), Version: version}, s.maps["b"].Get("nina"))
-	require.Equal(t, "new", string(s.maps["b"].Get("otto").Value))
-	require.Equal(t, []string{"mia", "otto"}, s.asideIn("b"))
-}
-
-// A delete leaves no trace, so a key that returns undoes it. This is the cure in docs/backup.md.
-func TestAKeyThatHasUndoneADeleteLeavesTheList(t *testing.T) {
+func TestAMoveBringsBackNoKeyThatWasSetAside(t *testing.T) {
 	s := newStore(t, "", "m")
 	s.put("nina", "old")
 	s.put("otto", "old")
@@ -101,20 +76,56 @@ func TestAKeyThatHasUndoneADeleteLeavesTheList(t *testing.T) {
 	require.True(t, s.compare("b"))
 	s.accept("b")
 	s.apply("a", kv.Delete("nina"))
+	s.put("otto", "new")
 
-	s.move("b", "m")
-	require.True(t, s.maps["b"].Get("nina").Exists())
-	require.Equal(t, []string{"otto"}, s.asideIn("b"))
-
-	s.apply("b", kv.Delete("nina"))
-	s.apply("b", kv.Delete("otto"))
-	s.move("b", "p")
 	s.move("b", "m")
 	require.False(t, s.maps["b"].Get("nina").Exists())
-	require.True(t, s.maps["b"].Get("otto").Exists(), "it existed at the first return, so its copy stayed listed")
+	require.Equal(t, "new", string(s.maps["b"].Get("otto").Value))
+	require.Equal(t, []string{"nina", "otto"}, s.asideIn("b"))
 }
 
-// The file is group b's log. It sets dora and harry aside in store ONE, and gets their range in store TWO
+func TestARejoinBringsBackNoKeyThatItsStoreMayHaveDeleted(t *testing.T) {
+	s := newStore(t, "", "m")
+	s.put("nina", "old")
+	b := s.backUp("b")
+	s.move("b", "p")
+	s.restore("b", b)
+	require.True(t, s.compare("b"))
+	s.accept("b")
+	s.apply("a", kv.Delete("nina"))
+
+	b = s.backUp("b")
+	s.move("b", "m")
+	s.restore("b", b)
+	require.True(t, s.compare("b"))
+	s.accept("b")
+	require.Equal(t, []string{"b"}, s.serversOf("nina"))
+	require.False(t, s.maps["b"].Get("nina").Exists())
+	require.Equal(t, []string{"nina"}, s.asideIn("b"))
+}
+
+// The file is group b's log. It sets dora aside in store ONE, and a move returns her range. Then it leaves
+// for store TWO, which sets harry aside, and comes back. Without the flag, the log is an older program's.
+func TestStoredEntriesLeaveKeysAsideOnlyIfTheySaySo(t *testing.T) {
+	log, err := os.ReadFile("testdata/leave-aside.txt")
+	require.NoError(t, err)
+	for flag, want := range map[string][]string{
+		`,"leave_aside":true`: {"", "", "dora", "dora", "dora harry", "dora"},
+		"":                    {"", "", "dora", "", "dora harry", ""},
+	} {
+		s := &store{t, map[string]*rebalance.Map{"b": rebalance.Over(tree.New())}, map[string]kv.Version{}}
+		var lists []string
+		for record := range strings.Lines(strings.ReplaceAll(string(log), `,"leave_aside":true`, flag)) {
+			require.Equal(t, kv.Done, s.change("b", []byte(record)).Status, record)
+			lists = append(lists, strings.Join(s.asideIn("b"), " "))
+		}
+		require.Equal(t, want, lists)
+		require.True(t, s.maps["b"].Get("harry").Exists())
+		require.Equal(t, flag == "", s.maps["b"].Get("dora").Exists())
+	}
+}
+
+// The file is an older program's log of group b. It sets dora and harry aside in store ONE, and gets their range in store TWO
 // by a move. Then it returns to ONE, where it gets harry's range at once and dora's by a second rejoin.
 func TestKeysThatWereSetAsideReturnOnlyInTheirOwnStore(t *testing.T) {
 	log, err := os.ReadFile("testdata/labels.txt")

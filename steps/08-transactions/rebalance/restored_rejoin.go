@@ -14,13 +14,21 @@ type Rejoin struct {
 	Missed   Progress `json:"missed,omitzero"`    // zero withdraws any note about another store
 	Withdraw bool     `json:"withdraw,omitempty"` // whether the note about Missed is void
 	Accept   bool     `json:"accept,omitempty"`   // whether a person has agreed to change the group's share
-	Return   bool     `json:"return,omitempty"`   // whether keys that were set aside without a label return with their range
 
 	// Older entries lack these, and keep their meaning.
 	Wait  bool `json:"wait,omitempty"`  // whether to wait for a person even if no key is disputed
 	Label bool `json:"label,omitempty"` // whether keys that are set aside are labelled with their store
 
 	OtherMove bool `json:"other_move,omitempty"` // whether it counts that the group knows another move by Missed's number
+
+	LeaveAside bool `json:"leave_aside,omitempty"` // whether keys stay aside unless the group returns to their store
+	Return     bool `json:"return,omitempty"`      // without LeaveAside, whether keys without a label return with their range
+}
+
+// accepting returns the entry with which a group, whose state is own, catches up with missed.
+func accepting(own State, missed Progress) Rejoin {
+	otherMove := !own.isForeign(missed) && own.knowsOtherMove(missed)
+	return Rejoin{Missed: missed, Accept: true, Label: true, LeaveAside: true, OtherMove: otherMove}
 }
 
 // CheckRejoin returns the entry that a group, whose state is own and has a warning, must log when a
@@ -36,7 +44,7 @@ func CheckRejoin(own State, ask Ask) (Rejoin, error) {
 	if err != nil || !own.isForeign(other.progress()) {
 		return Rejoin{}, err
 	}
-	return Rejoin{Missed: other.progress(), Accept: true, Return: true, Label: true}, nil
+	return accepting(own, other.progress()), nil
 }
 
 // checkMissed is CheckRejoin for a group that has gone back in time. The others may have been restored
@@ -59,7 +67,7 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 			missed = p
 		}
 		if missed.Group != "" && !own.prefers(own.Missed, missed) { // the note is confirmed
-			return Rejoin{Missed: missed, Accept: true, Label: true, OtherMove: own.knowsOtherMove(missed)}, nil
+			return accepting(own, missed), nil
 		}
 	}
 
@@ -69,7 +77,7 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 	case missed.Group == "":
 		return Rejoin{Missed: own.Missed, Withdraw: true}, nil
 	default:
-		return Rejoin{Missed: missed, Accept: true, Label: true, OtherMove: own.knowsOtherMove(missed)}, nil
+		return accepting(own, missed), nil
 	}
 }
 
@@ -146,21 +154,8 @@ func (m *Map) catchUp(v kv.Version, r Rejoin) kv.Result {
 		}
 	}
 	var unlisted []kv.Command
-	next.Aside, unlisted = m.sortAside(r.returning(m.State, next), strays)
+	next.Aside, unlisted = m.sortAside(r.asideRule(m.State, next), strays)
 	return m.writeState(now, next, append(deletes, unlisted...)...)
-}
-
-// returning returns a function that reports whether a key that was set aside comes back when r takes a
-// group from the state now to next.
-func (r Rejoin) returning(now, next State) func(key, label string) bool {
-	oldStore, newStore := now.Layout.label(), next.Layout.label()
-	return func(key, label string) bool {
-		had, has := now.served().Holds(key), next.served().Holds(key)
-		if label == "" {
-			return r.Return && has && !had
-		}
-		return has && label == newStore && (!had || label != oldStore)
-	}
 }
 
 // itemsOutside returns the items that are neither hidden nor in share.
