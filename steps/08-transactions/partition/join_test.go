@@ -57,6 +57,9 @@ func (s *served) start(group int, d disk.Disk) (stop func()) {
 	plain := &api.Store{Loop: loop, ClientURL: func(node.ID) string { return "" }}
 	s.latest = plain
 	o := partition.Serve(program.Opened{Store: plain, Wrap: plain.Wrap}, s.dial(client.Config{Timeout: time.Second}, ""), name)
+	if s.copy {
+		partition.MarkCopy(o, func() error { return nil })
+	}
 	book := newBook(s.groups)
 	book.Identify(s.cluster, s.groups[group].At)
 	o = book.Serve(o, n, name)

@@ -2,6 +2,7 @@ package partition_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -13,6 +14,7 @@ import (
 // backedUp is a running store, and a cold backup of its groups.
 type backedUp struct {
 	*served
+	disks  []*script.Memory
 	copies []*script.Memory
 	stops  []func()
 }
@@ -20,14 +22,13 @@ type backedUp struct {
 // backUp starts all groups of s, gives them keys and takes the backup.
 func backUp(s *served, keys ...string) *backedUp {
 	b := &backedUp{served: s}
-	var disks []*script.Memory
 	for i := range s.groups {
-		disks = append(disks, script.NewMemory())
-		b.stops = append(b.stops, s.start(i, disks[i]))
+		b.disks = append(b.disks, script.NewMemory())
+		b.stops = append(b.stops, s.start(i, b.disks[i]))
 	}
 	s.Client = s.dial(client.Config{}, "")
 	give(s.t, s, keys...)
-	for i, disk := range disks {
+	for i, disk := range b.disks {
 		s.soon(i, "GET /layout", 200)
 		b.stops[i]()
 		b.copies = append(b.copies, disk.After(script.Kept))
@@ -38,17 +39,18 @@ func backUp(s *served, keys ...string) *backedUp {
 
 func (b *backedUp) restore(group int) {
 	b.stops[group]()
-	b.stops[group] = b.start(group, b.copies[group])
+	b.stops[group] = b.startCopy(group, b.copies[group])
 }
 
 func TestARejoinDoesNotBringBackAMoveThatNoLogHas(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := backUp(unstarted(t, "", "m", "t"), "nina")
 		s.enter("move g1 p")
-		s.stops[2]()
 		s.restore(0)
 		s.soon(0, "GET /kv/nina", 500)
-		s.restore(1)
+		s.stops[2]()
+		s.stops[1]()
+		s.start(1, s.copies[1]) // unmarked, or it would wait for g2 and answer nothing
 
 		body := s.expect(0, "POST /rejoin", `{"group": "g0"}`, 400)
 		require.Contains(t, body, `group \"g2\" is not running`)
@@ -58,7 +60,8 @@ func TestARejoinDoesNotBringBackAMoveThatNoLogHas(t *testing.T) {
 	})
 }
 
-func TestAGroupThatIsNewerThanTheBackupIsWaitedForOnlyIfTheMapListsIt(t *testing.T) {
+// The newer group may be down only for a while. If g1 served its keys again, those writes would be lost.
+func TestAWarningOutlastsTheNewerGroupUntilThatIsEmptied(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		all := unstarted(t, "", "m", "t")
 		s := backUp(&served{t: t, groups: all.groups[:2]}, "zoe")
@@ -67,14 +70,19 @@ func TestAGroupThatIsNewerThanTheBackupIsWaitedForOnlyIfTheMapListsIt(t *testing
 
 		s.stops[1]()
 		s.restore(0)
-		stop := all.start(1, s.copies[1])
+		s.restore(1)
 		s.soon(1, "GET /kv/zoe", 500)
+		s.soon(0, "GET /layout", 200)
 		stopNewer()
+		time.Sleep(5 * time.Second) // on the bubble's clock
 		s.expect(1, "POST /rejoin", `{"group": "g1"}`, 400)
-		s.expect(1, "GET /kv/zoe", "", 500)
+		s.expect(1, "PUT /kv/zoe", "lost", 500)
 
-		stop()
-		s.restore(1) // with the backup's map
+		stopNewer = all.start(2, script.NewMemory())
+		all.enter("rejoin g0")
+		all.enter("rejoin g1")
+		stopNewer()
+		require.NotContains(t, s.enter("groups"), "warning")
 		require.Equal(t, "100", s.soon(1, "GET /kv/zoe", 200))
 	})
 }

@@ -73,6 +73,9 @@ func (c *Client) showGroups(ctx context.Context, args []shell.Word, out io.Write
 	}
 
 	for _, r := range c.reports(ctx) {
+		if r.Waiting {
+			fmt.Fprintf(out, "warning: group %q was restored, and serves no keys until it has heard from all other groups\n", r.Group)
+		}
 		if warning := r.Warning(); warning != "" {
 			fmt.Fprintln(out, "warning:", warning)
 			fmt.Fprintf(out, "  keys in %s: %d; \"rejoin %[1]s\" would set aside %[3]d\n", r.Group, r.Keys, r.Strays)

@@ -52,6 +52,8 @@ func (m *Map) Change(index kv.Version, what []byte) (kv.Result, error) {
 		return m.applyStep(v, entry), nil
 	case Rejoin: // the group has missed a move
 		return m.applyRejoin(v, entry), nil
+	case Restored: // the group is a copy
+		return m.applyRestored(v, entry), nil
 	default: // a transaction, or a part of one
 		return m.Map.Change(v, what)
 	}

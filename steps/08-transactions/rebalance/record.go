@@ -10,12 +10,13 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// In the log, a Join, an Entry or a Rejoin is a word followed by JSON. They are rare, so they may as well be
+// In the log, each entry of this package is a word followed by JSON. They are rare, so they may as well be
 // readable.
 var (
-	joinPrefix   = []byte("join ")
-	movePrefix   = []byte("move ")
-	rejoinPrefix = []byte("rejoin ")
+	joinPrefix     = []byte("join ")
+	movePrefix     = []byte("move ")
+	rejoinPrefix   = []byte("rejoin ")
+	restoredPrefix = []byte("restored ")
 )
 
 // Record returns j in the form that it has in the log.
@@ -26,6 +27,9 @@ func (e Entry) Record() []byte { return record(movePrefix, e.stored()) }
 
 // Record returns r in the form that it has in the log.
 func (r Rejoin) Record() []byte { return record(rejoinPrefix, r) }
+
+// Record returns r in the form that it has in the log.
+func (r Restored) Record() []byte { return record(restoredPrefix, r) }
 
 func record(prefix []byte, what any) []byte {
 	text, _ := json.Marshal(what) // strings and numbers always have a JSON form
@@ -41,7 +45,7 @@ func JoinedAs(change []byte) string {
 	return j.Group
 }
 
-// decode returns the Join, Entry or Rejoin in a change, or nil if it is none of them.
+// decode returns the Join, Entry, Rejoin or Restored in a change, or nil if it is none of them.
 func decode(change []byte) (any, error) {
 	switch {
 	case bytes.HasPrefix(change, joinPrefix):
@@ -50,6 +54,8 @@ func decode(change []byte) (any, error) {
 		return readEntry(change)
 	case bytes.HasPrefix(change, rejoinPrefix):
 		return read[Rejoin](change, rejoinPrefix)
+	case bytes.HasPrefix(change, restoredPrefix):
+		return read[Restored](change, restoredPrefix)
 	default:
 		return nil, nil
 	}

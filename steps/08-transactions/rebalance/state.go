@@ -33,6 +33,8 @@ type State struct {
 
 	Missed Progress `json:"missed,omitzero"` // what this log lacks, until a Rejoin has caught up
 	Aside  int      `json:"aside,omitempty"` // how many keys have been set aside
+
+	Waiting bool `json:"waiting,omitempty"` // whether the group is a copy that has yet to hear from the others
 }
 
 // Tree is a Map, or a Map as it once was.
@@ -67,7 +69,11 @@ func (s State) Owns(need mvcc.Txn) bool {
 func (s State) Waits(need mvcc.Txn) bool { return s.Frozen && s.Move.Span.Touches(need) }
 
 // Disputes reports whether need names a key that this group and another disagree about: see Warning.
+// While a copy is waiting, any key may be one.
 func (s State) Disputes(need mvcc.Txn) bool {
+	if s.Waiting {
+		return true
+	}
 	return s.Missed.Group != "" && slices.ContainsFunc(s.disputed(), func(span Span) bool { return span.Touches(need) })
 }
 

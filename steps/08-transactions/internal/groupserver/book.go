@@ -26,7 +26,13 @@ func ServeBook(o program.Opened, book *addressbook.Book, n *store.Node, group st
 		if leads || !s.compared.Load() {
 			_ = s.compare(ctx) // the next round tries again
 		}
-		warning := state(ctx).Warning()
+		waiting := s.tryToEndWait(ctx, leads)
+
+		own := state(ctx)
+		warning := own.Warning()
+		if warning == "" && own.Waiting && waiting != nil {
+			warning = waiting.Error()
+		}
 		if warning != "" && warning != logged {
 			warn(warning)
 			logged = warning

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"reflect"
-	"slices"
 	"time"
 
 	"zeyrho/steps/01-map/kv"
@@ -25,7 +24,8 @@ import (
 
 // compare asks the other groups how far the moves have got, and logs whatever this group has missed.
 // Every node does that before its first request, and a leader keeps doing it. Groups that do not
-// answer are not waited for, or no group could start while another is down.
+// answer are not waited for, or no group could start while another is down. Only a copy waits: see
+// restored_wait.go.
 func (s *Store) compare(ctx context.Context) error {
 	if s.book == nil {
 		return nil
@@ -43,9 +43,9 @@ func (s *Store) compare(ctx context.Context) error {
 	}
 
 	// Any node may have answered for its group, and followers may be behind. So may this node be.
-	suspected, mayBeDue := rebalance.Compare(own, s.withDisbanded(ctx, own, others))
+	suspected, mayBeDue := rebalance.Compare(own, others)
 	if suspected.Withdraw {
-		others = s.withDisbanded(ctx, own, s.latestStates(ctx, own, others))
+		others = s.latestStates(ctx, own, others)
 	}
 	if mayBeDue {
 		if own, err = s.state(ctx); err != nil {
@@ -91,35 +91,6 @@ func (s *Store) latestStates(ctx context.Context, own rebalance.State, others []
 	return latest
 }
 
-// withDisbanded returns others, and a state that knows of no move for each group that has been disbanded.
-//
-// A group that was added after a backup has no copy, and is deleted when all the others are restored. It
-// will never answer again. So a group counts as disbanded if only this group's note names it, neither a
-// layout nor the shard map's file does, and all its nodes refuse connections.
-func (s *Store) withDisbanded(ctx context.Context, own rebalance.State, others []rebalance.State) []rebalance.State {
-	noted := own.Missed.Move.Layout
-	if own.Missed.Group == "" || noted.Store != own.Layout.Store {
-		return others
-	}
-	named := noted.Groups
-	if _, hasShare := noted.Named(own.Missed.Group); !hasShare {
-		named = append(slices.Clone(named), rebalance.Group{Name: own.Missed.Group})
-	}
-
-	all := slices.Clone(others)
-	for _, g := range named {
-		knows := func(state rebalance.State) bool {
-			_, hasShare := state.Layout.Named(g.Name)
-			return hasShare || state.Group == g.Name
-		}
-		onlyInNote := !s.isConfigured(g.Name) && !knows(own) && !slices.ContainsFunc(others, knows)
-		if onlyInNote && s.hasStopped(ctx, g) {
-			all = append(all, rebalance.State{Group: g.Name, Layout: own.Layout})
-		}
-	}
-	return all
-}
-
 // hasStopped reports whether all nodes of g are known to refuse connections.
 func (s *Store) hasStopped(ctx context.Context, g rebalance.Group) bool {
 	if s.book == nil {
@@ -157,7 +128,10 @@ func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte
 		return 0, fmt.Errorf("%w %s", kv.ErrInvalid, form)
 	}
 
-	if err := s.join(ctx); err != nil {
+	if err := s.admit(ctx); err != nil {
+		return 0, err
+	}
+	if _, err := s.stateAfterWait(ctx); err != nil {
 		return 0, err
 	}
 	if err := s.compare(ctx); err != nil {

@@ -1,0 +1,116 @@
+package partition_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/memnet"
+	"zeyrho/harness/lab/script"
+)
+
+// startCopy is like start, but tells the node that d is a copy.
+func (s *served) startCopy(group int, d *script.Memory) (stop func()) {
+	s.copy = true
+	defer func() { s.copy = false }()
+	return s.start(group, d)
+}
+
+func TestACopyServesNothingUntilItHasHeardFromTheOthers(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s := backUp(unstarted(t, "", "m"), "nina", "zoe")
+		s.enter("move g1 p")
+		s.stops[0]()
+		s.restore(1)
+
+		for _, request := range []string{"GET /kv/nina", "PUT /kv/nina", "GET /kv/zoe", "GET /kv", "GET /layout"} {
+			require.Contains(t, s.expect(1, request, "", 503), `waits for group \"g0\", which is not running`, request)
+		}
+		s.expect(1, "POST /txn", `{"put": {"nora": "1"}}`, 503)
+		s.expect(1, "POST /move", `{"move": 1, "do": "freeze"}`, 503)
+
+		s.stops[1]()
+		s.start(1, s.copies[1]) // it is an original by now
+		s.expect(1, "GET /kv/nina", "", 503)
+
+		s.start(0, s.disks[0])
+		require.Equal(t, "100", s.expect(1, "GET /kv/zoe", "", 200))
+		require.Contains(t, s.expect(1, "GET /kv/nina", "", 500), "has gone back in time")
+	})
+}
+
+func TestACopySaysWhichGroupIsSilent(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s := backUp(unstarted(t, "", "m", "t"), "nina")
+		s.stops[2]()
+		s.listen(2)
+		s.restore(1)
+		require.Contains(t, s.expect(1, "GET /kv/nina", "", 503), `waits for group \"g2\", which does not answer`)
+		require.Contains(t, s.enter("groups"), `warning: group "g1" was restored`)
+	})
+}
+
+func TestAWholeStoreIsRestoredInAnyOrderAndWaitsOnlyOnce(t *testing.T) {
+	for _, order := range [][]int{{0, 1, 2}, {2, 1, 0}, {1, 0, 2}} {
+		memnet.Test(t, func(t *testing.T) {
+			s := backUp(unstarted(t, "", "m", "t"), "alice", "nina", "zoe")
+			s.enter("move g1 p")
+			for _, stop := range s.stops {
+				stop()
+			}
+			for _, group := range order {
+				s.restore(group)
+			}
+			for group, key := range []string{"alice", "nina", "zoe"} {
+				require.Equal(t, "100", s.expect(group, "GET /kv/"+key, "", 200))
+			}
+
+			for _, stop := range s.stops {
+				stop()
+			}
+			s.start(1, s.copies[1])
+			s.expect(1, "GET /kv/nina", "", 200)
+		})
+	}
+}
+
+// Neither the copy nor its map knows g2, but g0 does.
+func TestACopyWaitsForAGroupThatOnlyAnotherKnows(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		all := unstarted(t, "", "m", "t")
+		s := backUp(&served{t: t, groups: all.groups[:2]}, "nina")
+		stopNewer := all.start(2, script.NewMemory())
+		all.enter("move g2 t")
+		stopNewer()
+
+		s.restore(1)
+		require.Contains(t, s.expect(1, "GET /kv/nina", "", 503), `waits for group \"g2\"`)
+	})
+}
+
+// A group on empty disks takes its layout from the first group, so it must not take a copy's old one.
+func TestAGroupOnEmptyDisksEndsAWaitButTakesNoLayoutFromIt(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s := backUp(unstarted(t, "", "m", "t"), "alice")
+		s.stops[1]()
+		s.stops[2]()
+		s.restore(0)
+		s.start(1, script.NewMemory())
+		s.expect(1, "GET /kv/nina", "", 503)
+
+		s.start(2, script.NewMemory())
+		s.expect(0, "GET /kv/alice", "", 200)
+		s.expect(1, "GET /kv/nina", "", 404)
+	})
+}
+
+func TestAWaitEndsWithoutAClient(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s := backUp(unstarted(t, "", "m"), "nina")
+		s.restore(1)
+		time.Sleep(time.Second) // on the bubble's clock
+		s.stops[0]()
+		s.expect(1, "GET /kv/nina", "", 200)
+	})
+}
