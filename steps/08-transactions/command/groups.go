@@ -28,6 +28,9 @@ type groupFlags struct {
 	node  *failover.Node   // the node that this process serves; nil in a shell and in the control plane
 
 	serves bool // whether this process is a server, not a shell
+
+	forceCopy bool      // the flag -force-copy
+	restored  disk.Disk // the node's disk if it has the file restoredFile, and otherwise nil
 }
 
 func (g *groupFlags) define(fs *flag.FlagSet, f *host.Flags) {
@@ -35,6 +38,7 @@ func (g *groupFlags) define(fs *flag.FlagSet, f *host.Flags) {
 	g.level = fs.Lookup("read").Value
 	fs.StringVar(&g.self, "group", "", "the nodes form group `NAME`, one of several, and hold only its keys")
 	fs.StringVar(&g.file, "groups", "", "with -group: `FILE` says which keys each group has, and where it is (default: a and b, on this machine)")
+	fs.BoolVar(&g.forceCopy, "force-copy", false, forceCopyUsage)
 }
 
 // read reads the map of partitions and returns the group that these nodes belong to.

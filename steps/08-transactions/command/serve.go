@@ -1,6 +1,7 @@
 package command
 
 import (
+	"errors"
 	"flag"
 	"log/slog"
 	"time"
@@ -13,7 +14,7 @@ import (
 	"zeyrho/steps/08-transactions/partition"
 )
 
-// extendStep adds the flags -group and -groups, and the status of transactions, to step 07.
+// extendStep adds the flags of groups, and the status of transactions, to step 07.
 func extendStep(step *host05.Step, g *groupFlags) {
 	step07 := *step
 	step.Flags = func(fs *flag.FlagSet, f *host05.Flags) {
@@ -21,8 +22,14 @@ func extendStep(step *host05.Step, g *groupFlags) {
 		g.define(fs, f)
 	}
 	step.Open = func(h *host05.Host) error {
+		if err := g.checkCopy(h); err != nil {
+			return err
+		}
 		if err := step07.Open(h); err != nil {
 			return err
+		}
+		if err := g.noteCopy(h); err != nil {
+			return errors.Join(err, h.Node.Close())
 		}
 		h.AddStatus(host.MapStatus(h.Node))
 		return nil
@@ -45,6 +52,7 @@ func extendServer(p *program.Program, g *groupFlags) {
 		}
 		o = partition.Serve(o, all, g.self)
 		if g.all != nil && g.node != nil {
+			g.markCopy(o)
 			g.book.Log = log
 			g.book.Identify(g.host.Cluster, g.host.Advertise)
 			o = g.book.Serve(o, g.node, g.self)
