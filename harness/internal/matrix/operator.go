@@ -169,6 +169,7 @@ func operateGroups(r *rig.Run) {
 	o.replaceNode()
 	o.restartFirstGroup(older)
 	o.addGroup()
+	o.returnRange()
 	o.stop(o.a, o.b, o.c)
 }
 
@@ -243,9 +244,11 @@ func (o *operator) restoreCopy() {
 	o.start(o.b, shortElectionFlags...)
 	o.runShellScript("move b p; put nina 6", `ok, b begins at "p"; keys moved: 2`, "ok, version …")
 
-	o.stop(o.b)
+	o.stop(o.a, o.b)
 	o.b.Dir = older
 	o.start(o.b)
+	o.expectWaitForA("nina")
+	o.start(o.a, shortElectionFlags...)
 	o.eventually("shell", "group b, started on a copy from before move 4, logs that it has gone back in time", func() (string, bool) {
 		return "it has logged no such warning", strings.Contains(o.b.Process.Stderr(), "has gone back in time")
 	})
@@ -257,6 +260,22 @@ func (o *operator) restoreCopy() {
 	o.expectKeysSetAside("?skip=1", "nina")
 	o.runShellScript("groups", layout...)
 	o.runShellScript("get nina", `"6", version …`)
+}
+
+// expectWaitForA checks that group b refuses to read and write key, and says that it waits for group a.
+func (o *operator) expectWaitForA(key string) {
+	for _, method := range []string{http.MethodGet, http.MethodPut} {
+		a := o.r.Send(rig.OpTimeout, curl.Request{Method: method, Path: "/kv/" + key}, o.b.Addr)
+		o.r.Must(a.Err)
+		waits := !a.OK() && strings.Contains(a.Text, `waits for group \"a\"`)
+		o.r.Expect("refusal", waits, "group b is a copy, and must wait for group a, which is down; %s %s got %s", method, key, a)
+	}
+}
+
+// returnRange deletes nina, of whom group b has set a copy aside, and gives her range back to b.
+func (o *operator) returnRange() {
+	o.runShellScript("delete nina; move b m; get nina", "ok…", `ok, b begins at "m"; keys moved: 0`, "absent…")
+	o.expectKeysSetAside("", "bob nina")
 }
 
 // expectKeysSetAside checks which keys group b has set aside.
