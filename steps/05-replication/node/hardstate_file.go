@@ -21,7 +21,7 @@ import (
 //	24      1      Leads, 0 or 1
 //	25      1      Step
 //	26      1      Torn, 0 or 1
-//	27      1      zero
+//	27      1      New, 0 or 1
 //	28      2      Owner
 //	30      8      LostIn, only while the log is torn and LostIn differs from Epoch; all ones for a copy
 //	38      8      Promise in nanoseconds, only if it is not 0; then LostIn is always there
@@ -43,7 +43,7 @@ func (s HardState) bytes() []byte {
 	b := []byte(magic)
 	b = binary.LittleEndian.AppendUint64(b, s.Disk)
 	b = binary.LittleEndian.AppendUint64(b, uint64(s.Epoch))
-	b = append(b, flag(s.Leads), byte(s.Step), flag(s.Torn), 0)
+	b = append(b, flag(s.Leads), byte(s.Step), flag(s.Torn), flag(s.New))
 
 	needsLostIn := s.Promise != 0 || (s.Torn && s.lostIn != s.Epoch)
 	if s.Owner != 0 || needsLostIn {
@@ -89,6 +89,7 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 		Epoch: Epoch(binary.LittleEndian.Uint64(b[16:])),
 		Leads: b[24] == 1,
 		Step:  Step(b[25]),
+		New:   b[27] == 1,
 	}
 	if b[26] == 1 {
 		s.MarkTorn()

@@ -168,6 +168,7 @@ func (r *Replica) Sync() error {
 	if r.failed == nil {
 		r.failed = r.Log.sync()
 	}
+	r.New = r.New && r.Torn // a disk is new until its log is whole
 	r.writeDown(r.HardState)
 
 	if r.failed == nil && r.forgetSnapshot {

@@ -40,6 +40,7 @@ func Open(env Env, self ID, d disk.Disk, c Config) (*Replica, error) {
 	r.Owner = self
 	if r.Disk == 0 {
 		r.Disk = newDisk
+		r.New = true
 		r.Torn = true       // it may replace a disk that had more: see replica_torn.go
 		r.saved.Torn = true // even if the first turn catches up: see Sync
 	}
