@@ -23,5 +23,5 @@ func (r *Replication) Alarm() string {
 	case r.full:
 		return "there is hardly any space left on this disk, so this node writes nothing new: free some, and it goes on"
 	}
-	return ""
+	return r.witnessAlarm()
 }

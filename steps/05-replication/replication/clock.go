@@ -10,7 +10,8 @@ import "zeyrho/steps/05-replication/node"
 // believe for five minutes that n2 had just followed it, even after it has been replaced.
 //
 // So a time counts only in the term in which it was read. From step 07 on, a term ends with the
-// process of its leader. In steps 05 and 06 it goes on, but there no read depends on these times.
+// process of its leader. In steps 05 and 06 it goes on, but there only a new disk's witnesses depend on
+// these times (forgotten_fence.go).
 
 // mayPredateRestart reports whether the time in a may have been read before this process started.
 func (r *Replication) mayPredateRestart(a Ack) bool {

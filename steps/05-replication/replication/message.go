@@ -37,6 +37,7 @@ type Ack struct {
 	Full      bool          // whether the disk is full
 	Last      node.Position // the end of the follower's log
 	Differs   bool          // whether the leader has given one of its positions to a second record
+	Forgetful bool          `json:",omitempty"` // whether the follower may have forgotten a fence: see forgotten_fence.go
 	Lease     time.Duration `json:",omitempty"` // step 07: how long after Sent the leader may rely on this answer
 
 	process `json:"Process,omitzero"` // which of the follower's processes replies: see echo.go

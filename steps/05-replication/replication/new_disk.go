@@ -2,6 +2,7 @@ package replication
 
 // Raft assumes that a disk never forgets. But an operator may replace one, and the node comes back
 // empty under its old name. So every disk has a random number, which it puts into each Ack.
+// A new disk has lost its term as well as its entries: see forgotten_fence.go.
 
 // isFromOldDisk reports whether a is a late answer from a disk that f no longer has.
 func (f *Follower) isFromOldDisk(a Ack) bool {

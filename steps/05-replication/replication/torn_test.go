@@ -2,6 +2,7 @@ package replication_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -41,12 +42,14 @@ func TestALateHeartbeatDoesNotMakeATornLogWhole(t *testing.T) {
 			harm(t, w, n2, backup)
 			require.NoError(t, w.Start(n2, false))
 			require.True(t, n2.Torn)
+			w.Cuts = nil // a new disk needs n3 as a witness
 			n1.Replication.Batch = 1
 			w.Arrive(late)
 			for n2.Log.Last().Index < 5 {
 				require.True(t, n2.Torn, "it has %d of the 5 entries that it once acknowledged", n2.Log.Last().Index)
 				w.Arrive(late) // it may also come twice
 				answerAll(w)
+				require.Less(t, w.Now, time.Minute, "it does not catch up")
 				w.Arrive(nextHeartbeat(t, w))
 			}
 
@@ -56,14 +59,16 @@ func TestALateHeartbeatDoesNotMakeATornLogWhole(t *testing.T) {
 	}
 }
 
-// answerAll delivers what n2 has sent to n1.
+// answerAll delivers every message that is not for n2.
 func answerAll(w *script.World) {
-	for {
-		m, ok := w.Take(2, 1, false)
-		if !ok {
-			return
+	for _, link := range [][2]node.ID{{2, 1}, {1, 3}, {3, 1}} {
+		for {
+			m, ok := w.Take(link[0], link[1], false)
+			if !ok {
+				break
+			}
+			w.Arrive(m)
 		}
-		w.Arrive(m)
 	}
 }
 

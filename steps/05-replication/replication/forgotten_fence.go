@@ -1,0 +1,124 @@
+package replication
+
+import (
+	"fmt"
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+)
+
+// A fence is a term on a disk, so a new disk has forgotten it. Say n2 and n3 have fenced n1, and n2
+// is wiped. If n1 has not heard of its successor, n2 would follow it, and the two would be a quorum.
+//
+// A fence is on a majority. So a leader ignores a new disk until it has witnesses: half of the
+// voters, itself included, that remember their terms and have followed it since that disk appeared.
+// One of them would know of any fence. Until then the new disk counts for nothing. It gets no echo
+// either, so its log stays torn, and "promote longest" does not rely on it to know the latest term.
+
+// mayHaveForgottenFence reports whether this node may once have been in a later term than its disk says.
+func (r *Replication) mayHaveForgottenFence() bool { return r.Replica.New }
+
+// withForgetful returns body, with Forgetful filled in if it is an Ack.
+func (r *Replication) withForgetful(body any) any {
+	a, isAck := body.(Ack)
+	if !isAck {
+		return body
+	}
+	a.Forgetful = r.mayHaveForgottenFence()
+	return a
+}
+
+// newcomer is what a leader knows about a voter that may have forgotten a fence.
+type newcomer struct {
+	disk    uint64        // the number of its disk; 0 until it has answered
+	since   time.Duration // when that disk first answered
+	contact time.Duration // when the latest message that it answered was sent
+	first   bool          // whether it is the first disk of this voter that the cluster's founder has met
+}
+
+// expectFirstDisks is for the node that begins a cluster, in which every disk is new. The first
+// fence needs a majority of whole logs, and only this node can make them whole. So the first disk
+// that it meets of each voter has forgotten none of that fence, and can be a witness.
+func (r *Replication) expectFirstDisks() {
+	for _, f := range r.Followers {
+		r.newcomers[f.ID] = newcomer{first: true}
+	}
+}
+
+// awaitsWitnesses takes note of an answer, and reports whether it must be ignored for now.
+func (r *Replication) awaitsWitnesses(from node.ID, a Ack) bool {
+	n := r.newcomers[from]
+	if a.Disk != n.disk && a.Sent < n.contact && a.Epoch <= r.Epoch {
+		return true // a late answer, from the previous disk
+	}
+	f := r.voter(from)
+	if f == nil || !a.Forgetful || r.VotersAreDisks {
+		delete(r.newcomers, from)
+		return false
+	}
+	forThisReign := r.Leads && a.Epoch == r.Epoch
+	if !forThisReign {
+		return a.Epoch <= r.Epoch // a later term is news, whoever brings it
+	}
+
+	if a.Disk != n.disk {
+		n = newcomer{disk: a.Disk, since: r.Now, first: n.first && n.disk == 0}
+	}
+	n.contact = max(n.contact, a.Sent)
+	r.newcomers[from] = n
+	if r.hasWitnesses(from) {
+		return false
+	}
+
+	if a.Sent >= f.Contact() {
+		f.Match = 0 // whatever was on the previous disk is gone
+	}
+	return true
+}
+
+// hasWitnesses reports whether enough voters have followed this leader since the newcomer id appeared.
+//
+// If all have, that will do, even if most of their disks are new: no disk is left that knows of a later
+// leader, or has one of its writes.
+func (r *Replication) hasWitnesses(id node.ID) bool {
+	since := r.newcomers[id].since
+	voters, followed, witnesses := 1, 1, 1 // the leader
+	for _, f := range r.Followers {
+		if !r.Counts(f) {
+			continue
+		}
+		voters++
+		n := r.newcomers[f.ID]
+		asNewcomer := f.ID == id || n.contact >= since
+		switch {
+		case f.ID != id && f.Contact() >= since, asNewcomer && n.first:
+			followed++
+			witnesses++
+		case asNewcomer:
+			followed++
+		}
+	}
+	return 2*witnesses >= voters || followed == voters
+}
+
+// witnessAlarm returns the alarm about a newcomer that has been ignored for a second, or "".
+func (r *Replication) witnessAlarm() string {
+	for _, f := range r.Followers {
+		n := r.newcomers[f.ID]
+		if n.contact > n.since+time.Second && !r.hasWitnesses(f.ID) {
+			return fmt.Sprintf("%v may have forgotten that this leader was replaced, so it is ignored until more nodes answer: "+
+				"start them, with an empty directory if their disks are gone", f.ID)
+		}
+	}
+	return ""
+}
+
+// voter returns the follower with this ID if it is a voter, and otherwise nil.
+func (r *Replication) voter(id node.ID) *Follower {
+	for _, f := range r.Followers {
+		if f.ID == id && r.Counts(f) {
+			return f
+		}
+	}
+	return nil
+}
