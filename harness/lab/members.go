@@ -139,8 +139,8 @@ func (o *operator) add(ctx context.Context, args []shell.Word, out io.Writer) er
 
 // Settle waits until a newly started cluster can afford to lose a node: the leader knows the
 // current addresses of the nodes that were added earlier, and all the intended voters are voters.
-// In a new cluster, the nodes become voters one after another. Without elections, each only needs
-// the first entry, because a node with an empty disk cannot be promoted.
+// In a new cluster, the nodes become voters one after another. Without elections, each needs
+// a whole log, because "promote longest" counts no other.
 func (c *Cluster) Settle(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, patience, errors.New("not every node has joined yet"))
 	defer cancel()
@@ -149,8 +149,8 @@ func (c *Cluster) Settle(ctx context.Context) error {
 		return o.await(ctx, io.Discard)
 	}
 	if c.fresh {
-		isEmpty := func(v view) bool { return number(v.Synced) == 0 }
-		return until(ctx, func() (bool, error) { return !slices.ContainsFunc(o.look(ctx), isEmpty), nil })
+		isNew := func(v view) bool { return number(v.Synced) == 0 || v.Torn }
+		return until(ctx, func() (bool, error) { return !slices.ContainsFunc(o.look(ctx), isNew), nil })
 	}
 	for _, n := range c.nodes {
 		if c.added(n) {

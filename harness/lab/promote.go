@@ -56,20 +56,24 @@ func (o *operator) promoteLongest(ctx context.Context, out io.Writer) error {
 		}
 	}
 
-	choice, err := promotion.Longest(voters, func(n promotion.Node) (promotion.Node, error) {
-		fenced := view{name: n.Name}
-		err := call(ctx, http.MethodPost, urls[n.Name]+"/fence", "", &fenced.report)
-		return fenced.node(len(all)), err
+	request := func(method, path string) func(promotion.Node) (promotion.Node, error) {
+		return func(n promotion.Node) (promotion.Node, error) {
+			v := view{name: n.Name}
+			err := call(ctx, method, urls[n.Name]+path, "", &v.report)
+			return v.node(len(all)), err
+		}
+	}
+	choice, err := promotion.Longest(voters, promotion.Requests{
+		Fence: request(http.MethodPost, "/fence"),
+		Look:  request(http.MethodGet, "/status"),
 	})
 	switch {
 	case err != nil:
 		return err
 	case choice.Leads:
 		fmt.Fprintf(out, "%s already leads, and no log is more up to date than its own\n", choice.Name)
-		fmt.Fprint(out, wayOut(all, choice.Node, voters))
+		fmt.Fprint(out, wayOut(all, choice, voters))
 		return nil
-	case choice.Warning != "":
-		fmt.Fprintln(out, choice.Warning)
 	}
 	return askToLead(ctx, choice.Name, urls[choice.Name]+"/promote?epoch="+choice.Term.String(), out)
 }

@@ -112,15 +112,20 @@ func TestPromoteLongestFencesBeforeItCompares(t *testing.T) {
 	d := at(t, lab.Promotes, n2.url, node(t, 503, ""))
 	require.Contains(t, d.says("status"), "n1 leads, according to the others, but is not among the nodes that were asked")
 	n2.asked = nil
-	require.Equal(t, "only 1 of 2 nodes answered: anything that only the others have is lost\nn2 leads, in term 4.n2\n", d.says("promote longest"))
-	require.Equal(t, []string{"GET /status", "POST /fence", "POST /promote?epoch=3.n2"}, n2.asked)
+	require.Contains(t, d.says("promote longest"), "error: only 1 of 2 nodes answered, so nobody was promoted")
+	require.Equal(t, []string{"GET /status"}, n2.asked)
+
+	n2.asked = nil
+	n3 := newPromotable(t, 3, 2, `"last":8,"last_epoch":"2.n1"`)
+	require.Equal(t, "n2 leads, in term 4.n2\n", at(t, lab.Promotes, n2.url, n3.url).says("promote longest"))
+	require.Equal(t, []string{"GET /status", "POST /fence", "GET /status", "POST /promote?epoch=3.n2"}, n2.asked)
 }
 
 func TestPromoteLongestCountsEachVoterOnceAndNoOtherNode(t *testing.T) {
 	const status = `"voters":["n1","n2","n3"],"last":9,"last_epoch":"1.n1"`
 	n3, learner := newPromotable(t, 3, 1, status), newPromotable(t, 4, 1, status)
 	said := at(t, lab.Adds, n3.url, learner.url).says("promote longest")
-	require.Equal(t, "only 1 of 3 nodes answered: anything that only the others have is lost\nn3 leads, in term 3.n3\n", said)
+	require.Contains(t, said, `only 1 of 3 nodes answered, so nobody was promoted; bring back the other logs, or force it with "promote n3"`)
 
 	sameNode := newPromotable(t, 2, 1, status).url + "," + newPromotable(t, 2, 1, status).url
 	require.Contains(t, at(t, lab.Adds, sameNode).says("promote longest"), "only 1 of 3 nodes answered")

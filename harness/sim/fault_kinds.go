@@ -63,7 +63,7 @@ const (
 	Retire   Kind = "retire"    // Node is stopped in good order: if it leads, it hands over first
 
 	fenceNode      Kind = "fence"             // Node enters a term without a leader
-	promoteLongest Kind = "promote-longest"   // each request takes For, and none reaches Node; with a Size, even if too few nodes answer
+	promoteLongest Kind = "promote-longest"   // each request takes For, and none reaches Node; with a Size, a refusal is overruled
 	wipe           Kind = "wipe"              // like DiskGone, but nobody checks that the disk can be spared
 	addMember      Kind = "add-member"        // Node is started, and To is asked to make it a learner or, if Size is not 0, a voter
 	removeMember   Kind = "remove-member"     // To is asked to remove Node; if For is set, Node is ended then, unless it is a member

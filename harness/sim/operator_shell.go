@@ -15,8 +15,8 @@ import (
 )
 
 // The operator of operator.go knows more than any reader, and goes by the book. This one has only
-// the shell and the API, and types whatever they accept. A command may lose writes only if the shell
-// warns of that or the pages describe it: see excuse.
+// the shell and the API, and types whatever they accept. A command may lose writes only if it
+// forces a leader, or destroys the last disk that has them: see excuse.
 
 // adminTimeout is how long an operator's request may take, as on a real node.
 const adminTimeout = 5 * time.Second
@@ -24,6 +24,9 @@ const adminTimeout = 5 * time.Second
 // excused is the code of the event after which a run may lose acknowledged writes. A run counts it
 // under the same name.
 const excused = "excused"
+
+// refusedPromotion is the name under which a run counts the refusals of "promote longest".
+const refusedPromotion = "refused promotions"
 
 // fenceNode types "fence", which only the steps without elections have.
 func (w *world) fenceNode(h *host) {
@@ -47,9 +50,9 @@ func (h *host) fence() { h.process.Replication.ObserveEpoch(h.process.Epoch.Next
 
 // shell says how an operator types "promote longest".
 type shell struct {
-	hidden  *host         // a node that it cannot reach; it may be nil
-	delay   time.Duration // how long each of its requests is on its way
-	insists bool          // if not, nothing is typed when the status shows that too few nodes answer
+	hidden *host         // a node that it cannot reach; it may be nil
+	delay  time.Duration // how long each of its requests is on its way
+	forces bool          // whether a refusal is followed by the "promote N" that it names
 }
 
 // await has h run do in a turn, and returns what h says about itself then. Until that turn is synced,
@@ -94,13 +97,12 @@ func (w *world) promoteLongest(s shell) {
 			nodes = append(nodes, report)
 		}
 	}
-	tooFew := len(nodes) < max(w.needed(), w.plan.Nodes/2+1)
-	if w.over || tooFew && !s.insists {
+	if w.over {
 		return
 	}
 
 	fenced := map[string]promotion.Node{}
-	choice, err := promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
+	fence := func(n promotion.Node) (promotion.Node, error) {
 		h := w.pick(n.Name, 0)
 		report, err := w.await(s, h, h.fence)
 		if err == nil {
@@ -108,14 +110,21 @@ func (w *world) promoteLongest(s shell) {
 			w.does(h, "has fenced %v in term %v; its log ends at %v", h.id, report.Term, endOf(report))
 		}
 		return report, err
-	})
+	}
+	look := func(n promotion.Node) (promotion.Node, error) { return w.await(shell{}, w.pick(n.Name, 0), func() {}) }
+
+	choice, err := promotion.Longest(nodes, promotion.Requests{Fence: fence, Look: look})
+	if errors.Is(err, promotion.ErrTooFew) {
+		w.count(refusedPromotion, 1)
+		w.tell("the shell says: %v", err)
+		if s.forces {
+			w.promote(w.pick(slices.MaxFunc(nodes, promotion.Compare).Name, 0))
+		}
+	}
 	if err != nil || choice.Leads {
 		return
 	}
 	w.checkChoice(choice.Name, fenced)
-	if choice.Warning != "" {
-		w.excuse("the shell warns that " + choice.Warning)
-	}
 
 	h := w.pick(choice.Name, 0)
 	w.count(string(promoteLongest), 1)
@@ -127,8 +136,7 @@ func (w *world) promoteLongest(s shell) {
 	})
 }
 
-// checkChoice demands the most up-to-date of the logs that the fences have stopped. No excuse covers that:
-// a warning is about the nodes that did not answer.
+// checkChoice demands the most up-to-date of the logs that the fences have stopped. No excuse covers that.
 func (w *world) checkChoice(chosen string, fenced map[string]promotion.Node) {
 	for _, h := range w.hosts {
 		own, other := endOf(fenced[chosen]), endOf(fenced[h.id.String()])
@@ -154,11 +162,21 @@ func (w *world) wipe(h *host, f *Fault) {
 	if h.absent || !slices.ContainsFunc(w.hosts, hasLog) {
 		return
 	}
-	if !w.elects && !h.learns() && !w.spare(h) {
-		w.excuse("the others cannot do without the disk of " + h.name)
+	if !w.elects && !h.learns() && !w.othersHaveAllWrites(h) {
+		w.excuse("no other voter has all the writes on the disk of " + h.name)
 	}
 	w.count(string(wipe), 1)
 	w.crash(h, h.disk.Clone(), &Fault{Kind: DiskGone, For: f.For}, "")
+}
+
+// othersHaveAllWrites reports whether a voter other than h has the last committed entry on its disk.
+func (w *world) othersHaveAllWrites(h *host) bool {
+	g := w.invariants
+	committed := node.Position{Index: g.most, Epoch: g.slot(g.most).committed}
+	return slices.ContainsFunc(w.hosts, func(other *host) bool {
+		s := g.of(other)
+		return other != h && !other.learns() && !s.torn && !s.safe.Before(committed)
+	})
 }
 
 // askForChange asks the node f.To to add or remove h, whatever the state of the cluster.
@@ -208,12 +226,27 @@ func (w *world) request(h *host, c catchup.Change, deadline time.Duration, accep
 // attendAtShell is the round of this operator where nobody elects, once everything is healed. It names
 // every learner again, as the shell does when it starts: a promotion may have cut off that entry.
 func (w *world) attendAtShell() {
-	w.promoteLongest(shell{insists: true})
+	w.replaceDeadMachines()
+	w.promoteLongest(shell{forces: true})
 	l := w.leader()
 	for _, h := range w.hosts {
 		if l != nil && h.learns() && !h.absent && !w.invariants.who(l).has(h.id) {
 			l.askFor(catchup.Change{Member: snapshot.Member{ID: h.id, Peer: h.address}})
 		}
+	}
+}
+
+// replaceDeadMachines starts the nodes that were gone for good, with empty disks, if a voter's disk is
+// still new. The leader may be waiting for them: its alarm says so.
+func (w *world) replaceDeadMachines() {
+	isNew := func(h *host) bool { return !h.learns() && h.process.Replica.New }
+	if !slices.ContainsFunc(w.running(), isNew) {
+		return
+	}
+	for _, h := range w.hostsWhere(func(h *host) bool { return h.gone }) {
+		w.does(h, "starts %v on a new machine", h.id)
+		h.gone = false
+		w.restart(h)
 	}
 }
 

@@ -12,9 +12,9 @@ import (
 var operatorScenarios = []Scenario{
 	{
 		Name: "operator-promotes", columns: feature.Without(feature.Failover, Columns()),
-		Question: "An operator fences, promotes, kills and wipes nodes at any moment: is a write ever lost without a warning?",
+		Question: "An operator fences, promotes, kills and wipes nodes at any moment: is a write lost that nobody chose to give up?",
 		Judges:   standardExcept("linearizability", "session"), // a replaced leader serves stale reads: see split
-		Needs:    []string{string(promoteLongest), string(fenceNode), string(wipe), "kill", "pause", "new leaders"},
+		Needs:    []string{string(promoteLongest), refusedPromotion, string(fenceNode), string(wipe), "kill", "pause", "new leaders"},
 		Quick:    8, generate: (*generator).operatorPromotes,
 	},
 	{
@@ -203,7 +203,7 @@ func (g *generator) halfFilledWitness() {
 func (g *generator) asynchronousLeader() {
 	g.cluster(3, 1)
 	g.at(0, Fault{Kind: Split, Node: "n1", Size: 1, For: Span(2 * sec)})
-	g.at(sec, Fault{Kind: promoteLongest, Node: "n1", Size: 1})
+	g.at(sec, Fault{Kind: promoteLongest, Node: "n1"})
 }
 
 // unheardLeader promotes n3, and replaces it before any node has heard of its term. Then it is heard,
@@ -218,14 +218,14 @@ func (g *generator) unheardLeader() {
 }
 
 // twoOfFiveAnswer leaves the operator with n2 and n3, of which n2 has missed some writes. The shell
-// warns, and must still choose n3.
+// must refuse.
 func (g *generator) twoOfFiveAnswer() {
 	g.cluster(5, 0)
 	g.at(0, Fault{Kind: Kill, Node: "n2", For: Span(1100 * ms)})
 	for _, name := range []string{"n1", "n4", "n5"} {
 		g.at(sec, Fault{Kind: Kill, Node: name, For: Span(2 * sec)})
 	}
-	g.at(1300*ms, Fault{Kind: promoteLongest, Size: 1})
+	g.at(1300*ms, Fault{Kind: promoteLongest})
 }
 
 // longLogOfEarlierTerm cuts off n1, whose log grows with writes that it cannot commit. Its successor commits

@@ -31,33 +31,39 @@ type Node struct {
 	Acks   int // how many disks it waits for when it leads; 0 if unknown
 }
 
-// Choice is the node that should lead.
-type Choice struct {
-	Node
-	Warning string // why acknowledged writes may be lost if it does; "" if none can be
+// Requests are how Longest reaches a node. Each returns what the node then says about itself.
+type Requests struct {
+	Fence func(Node) (Node, error) // moves it to its next term, and waits until that term is on its disk
+	Look  func(Node) (Node, error) // changes nothing
 }
 
 // Longest chooses a leader among the voters that answer. If one of them leads and none has heard of
-// a later term, that leader stays, and Choice.Leads is set. Otherwise the caller must promote the choice.
+// a later term, it returns that leader, with Leads set. Otherwise the caller must promote the choice.
 //
-// fence moves a node to its next term, and returns what the node says once that term is on its disk.
-func Longest(nodes []Node, fence func(Node) (Node, error)) (Choice, error) {
+// If their logs may all lack an acknowledged write, it fences nobody and returns an error that wraps ErrTooFew.
+func Longest(nodes []Node, ask Requests) (Node, error) {
 	nodes = ofLargestCluster(nodes)
 	if len(nodes) == 0 {
-		return Choice{}, errors.New("no node that could lead is answering")
+		return Node{}, errors.New("no node that could lead is answering")
 	}
 
 	latest := slices.MaxFunc(nodes, func(a, b Node) int { return cmp.Compare(a.Term, b.Term) }).Term
 	for _, n := range nodes {
 		if n.Leads && n.Term == latest {
-			return Choice{Node: n}, nil
+			return n, nil
 		}
 	}
 
-	if err := fenceAll(nodes, fenceNumber(nodes, latest), fence); err != nil {
-		return Choice{}, err
+	if err := refusal(nodes); err != nil {
+		return Node{}, err
 	}
-	return Choice{Node: slices.MaxFunc(nodes, Compare), Warning: warning(nodes)}, nil
+	if err := fenceAll(nodes, fenceNumber(nodes, latest), ask.Fence); err != nil {
+		return Node{}, err
+	}
+	if err := confirmFences(nodes, ask.Look); err != nil {
+		return Node{}, err
+	}
+	return slices.MaxFunc(nodes, Compare), nil
 }
 
 // ofLargestCluster returns a copy of nodes without those whose disks belong to another cluster than most do.
@@ -101,12 +107,17 @@ func fenceAll(nodes []Node, goal uint64, fence func(Node) (Node, error)) error {
 			// If it has entered another term in the meantime, goal may be too low. A second shell may
 			// be about to promote a node.
 			if fenced.Term.number() != nodes[i].Term.number()+1 {
-				return fmt.Errorf("%s has gone from term %v to %v, so nobody was promoted; make sure that nobody else is promoting, and try again", n.Name, nodes[i].Term, fenced.Term)
+				return leftTerm(nodes[i], fenced)
 			}
 			nodes[i] = fenced
 		}
 	}
 	return nil
+}
+
+// leftTerm returns the error for a node whose term has changed without Longest asking for that.
+func leftTerm(before, now Node) error {
+	return fmt.Errorf("%s has gone from term %v to %v, so nobody was promoted; make sure that nobody else is promoting, and try again", before.Name, before.Term, now.Term)
 }
 
 // Compare puts the less up to date of two logs first. If they end at the same position, a log that
@@ -120,35 +131,4 @@ func Compare(a, b Node) int {
 		return -1
 	}
 	return 1
-}
-
-// warning says why the logs of these nodes may lack an acknowledged write. It returns "" if they cannot.
-func warning(nodes []Node) string {
-	voters, logs, whole := len(nodes), 0, 0
-	for _, n := range nodes {
-		voters = max(voters, n.Voters)
-		if n.Last > 0 {
-			logs++
-		}
-		if n.Last > 0 && !n.Torn {
-			whole++
-		}
-	}
-
-	// The logs must overlap with every quorum. If a write needs few disks, a majority does not.
-	needed := voters/2 + 1
-	for _, n := range nodes {
-		if n.Acks > 0 {
-			needed = max(needed, voters-n.Acks+1)
-		}
-	}
-
-	const harm = "anything that only the others have is lost"
-	switch {
-	case len(nodes) < needed:
-		return fmt.Sprintf("only %d of %d nodes answered: %s", len(nodes), voters, harm)
-	case whole < needed && logs < voters: // if every voter has shown a log, none can be better
-		return fmt.Sprintf("only %d of %d nodes answered with a whole log: %s", whole, voters, harm)
-	}
-	return ""
 }

@@ -21,15 +21,23 @@ func with(n promotion.Node, change func(*promotion.Node)) promotion.Node {
 	return n
 }
 
+// requests reaches nodes that do as they are told. It records the term of each node's last fence.
+func requests(fences map[string]string) promotion.Requests {
+	return promotion.Requests{
+		Fence: func(n promotion.Node) (promotion.Node, error) {
+			n.Term, n.Leads = term(uint64(n.Term>>16)+1, uint64(n.Name[1]-'0')), false
+			fences[n.Name] = n.Term.String()
+			return n, nil
+		},
+		Look: func(n promotion.Node) (promotion.Node, error) { return n, nil },
+	}
+}
+
 // choose calls Longest, and also returns the term of each node's last fence.
-func choose(t *testing.T, nodes ...promotion.Node) (promotion.Choice, map[string]string) {
+func choose(t *testing.T, nodes ...promotion.Node) (promotion.Node, map[string]string) {
 	t.Helper()
 	fences := map[string]string{}
-	choice, err := promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
-		n.Term, n.Leads = term(uint64(n.Term>>16)+1, uint64(n.Name[1]-'0')), false
-		fences[n.Name] = n.Term.String()
-		return n, nil
-	})
+	choice, err := promotion.Longest(nodes, requests(fences))
 	require.NoError(t, err)
 	return choice, fences
 }
@@ -58,14 +66,14 @@ func TestALeaderStaysUnlessANodeKnowsOfALaterTerm(t *testing.T) {
 	require.Equal(t, "n2", choice.Name)
 }
 
-func TestTheWarningComesWheneverTheLogsMayLackAWrite(t *testing.T) {
+func TestNobodyIsFencedIfTheLogsMayLackAWrite(t *testing.T) {
 	n1, n2, n3 := follower("n1", term(1, 1), 9), follower("n2", term(1, 1), 9), follower("n3", term(1, 1), 9)
 	wiped := promotion.Node{Name: "n3", Voters: 3, Acks: 2}
 	torn := func(n *promotion.Node) { n.Torn = true }
 	async := func(n *promotion.Node) { n.Acks = 1 }
 	foreign := with(follower("n3", term(7, 1), 99), func(n *promotion.Node) { n.Cluster = "B" })
 
-	const harm = ": anything that only the others have is lost"
+	const harm = `, so nobody was promoted; bring back the other logs, or force it with "promote n1" and lose what only they have`
 	for name, c := range map[string]struct {
 		nodes []promotion.Node
 		want  string
@@ -74,26 +82,46 @@ func TestTheWarningComesWheneverTheLogsMayLackAWrite(t *testing.T) {
 		"a minority":                {[]promotion.Node{n1}, "only 1 of 3 nodes answered" + harm},
 		"a wiped node":              {[]promotion.Node{n1, wiped}, "only 1 of 3 nodes answered with a whole log" + harm},
 		"a majority and a wiped":    {[]promotion.Node{n1, n2, wiped}, ""},
+		"all, two of them wiped":    {[]promotion.Node{n1, wiped, with(wiped, func(n *promotion.Node) { n.Name = "n2" })}, "only 1 of 3 nodes answered with a whole log" + harm},
+		"no log":                    {[]promotion.Node{wiped}, "only 0 of 3 nodes answered with a whole log, so nobody was promoted; bring back the other logs"},
 		"a torn log":                {[]promotion.Node{n1, with(n2, torn)}, "only 1 of 3 nodes answered with a whole log" + harm},
 		"all, after a power cut":    {[]promotion.Node{with(n1, torn), with(n2, torn), with(n3, torn)}, ""},
 		"a majority, asynchronous":  {[]promotion.Node{with(n1, async), n2}, "only 2 of 3 nodes answered" + harm},
 		"all, asynchronous":         {[]promotion.Node{with(n1, async), n2, n3}, ""},
 		"a disk of another cluster": {[]promotion.Node{n1, foreign}, "only 1 of 3 nodes answered" + harm},
 	} {
-		choice, _ := choose(t, c.nodes...)
-		require.Equal(t, c.want, choice.Warning, name)
-		require.Equal(t, "A", choice.Cluster, name)
+		fences := map[string]string{}
+		choice, err := promotion.Longest(c.nodes, requests(fences))
+		if c.want == "" {
+			require.NoError(t, err, name)
+			require.Equal(t, "A", choice.Cluster, name)
+			continue
+		}
+		require.ErrorIs(t, err, promotion.ErrTooFew, name)
+		require.EqualError(t, err, c.want, name)
+		require.Empty(t, fences, name)
 	}
 }
 
-func TestNobodyIsChosenIfAFenceFails(t *testing.T) {
-	nodes := []promotion.Node{follower("n1", term(1, 1), 9)}
-	_, err := promotion.Longest(nodes, func(promotion.Node) (promotion.Node, error) { return promotion.Node{}, errors.New("timeout") })
-	require.EqualError(t, err, "n1 could not be fenced, so nobody was promoted: timeout")
+func TestNobodyIsChosenUnlessEveryFenceHolds(t *testing.T) {
+	nodes := []promotion.Node{follower("n1", term(1, 1), 9), follower("n2", term(1, 1), 9)}
+	fails := func(promotion.Node) (promotion.Node, error) { return promotion.Node{}, errors.New("timeout") }
+	says := func(change func(*promotion.Node)) func(promotion.Node) (promotion.Node, error) {
+		return func(n promotion.Node) (promotion.Node, error) { return with(n, change), nil }
+	}
+	fence := requests(map[string]string{}).Fence
+	fencedTwice := says(func(n *promotion.Node) { n.Term = term(3, 1) }) // by a second shell, whose leader may have 3.n3
+	wiped := says(func(n *promotion.Node) { n.Term = term(1, 1) })
+	torn := says(func(n *promotion.Node) { n.Torn = true })
 
-	_, err = promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
-		n.Term = term(3, 1) // a second shell has fenced it first, and its leader may have 3.n3
-		return n, nil
-	})
-	require.ErrorContains(t, err, "n1 has gone from term 1.n1 to 3.n1, so nobody was promoted")
+	for want, ask := range map[string]promotion.Requests{
+		"n1 could not be fenced, so nobody was promoted: timeout":    {Fence: fails},
+		"n1 has gone from term 1.n1 to 3.n1, so nobody was promoted": {Fence: fencedTwice},
+		"n1 has stopped answering, so nobody was promoted: timeout":  {Fence: fence, Look: fails},
+		"n1 has gone from term 2.n1 to 1.n1, so nobody was promoted": {Fence: fence, Look: wiped},
+		"only 0 of 3 nodes answered with a whole log":                {Fence: fence, Look: torn},
+	} {
+		_, err := promotion.Longest(nodes, ask)
+		require.ErrorContains(t, err, want)
+	}
 }

@@ -11,9 +11,6 @@ import (
 
 // promote promotes m or, if that is nil, does as the shell's "promote longest".
 func (s Line) promote(m *Member) error {
-	if s.Value("ties") == "lowest" {
-		return s.promoteFirstOfLongest()
-	}
 	if m == nil {
 		return s.promoteLongest()
 	}
@@ -30,26 +27,29 @@ func (s Line) promote(m *Member) error {
 //
 // No message moves during a verb, so the logs hold still without a fence of their own. The nodes
 // enter the new leader's term instead, all at once, and that fences them. So a script skips no term.
-func (w *World) promoteLongest() error {
-	up := w.runningVoters()
+func (s Line) promoteLongest() error {
+	up := s.runningVoters()
 	var nodes []promotion.Node
 	for _, m := range up {
 		nodes = append(nodes, selfreport.Of(m.Replication))
 	}
 
-	choice, err := promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
-		term := node.Epoch(n.Term)
-		n.Term, n.Leads = promotion.Term(term.Next(term.Leader())), false
-		return n, nil
+	choice, err := promotion.Longest(nodes, promotion.Requests{
+		Fence: func(n promotion.Node) (promotion.Node, error) {
+			term := node.Epoch(n.Term)
+			n.Term, n.Leads = promotion.Term(term.Next(term.Leader())), false
+			return n, nil
+		},
+		Look: func(n promotion.Node) (promotion.Node, error) { return n, nil },
 	})
 	if err != nil {
 		return err
 	}
-	if choice.Warning != "" && w.Audience != nil { // a conversation shows only what the nodes do
-		w.Say("%s", choice.Warning)
-	}
 
-	w.promoteAmong(up, w.member(choice.Name))
+	if s.Value("ties") == "lowest" {
+		return s.promoteFirstOfLongest()
+	}
+	s.promoteAmong(up, s.member(choice.Name))
 	return nil
 }
 
