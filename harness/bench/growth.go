@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strconv"
 	"time"
 
@@ -152,6 +153,7 @@ func (g *grower) joined(ctx context.Context) take {
 	first, second := g.reserveAddress(ctx), g.reserveAddress(ctx)
 	way := got(g.world.Proxy(second))
 	g.after(way.Close)
+	must(os.RemoveAll(filepath.Join(g.dir, "voters"))) // the leader has run alone so far
 	_, address := g.start(ctx, 1, g.dir, "-acks", "async", "-peer-listen", first, "-peers", "2="+way.Addr())
 	last := awaitApplied(ctx, address, 1)
 	return func(ctx context.Context, _ time.Duration) Numbers {

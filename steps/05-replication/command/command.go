@@ -2,6 +2,7 @@
 package command
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 
@@ -54,6 +55,9 @@ func open(h *host.Host) error {
 	}, h.World, h.World.Disk)
 	if err != nil {
 		return err
+	}
+	if err := h.KeepVoters(n.Replica, false); err != nil {
+		return errors.Join(err, n.Close())
 	}
 	host.Serve(h, n)
 	return nil

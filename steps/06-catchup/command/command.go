@@ -64,6 +64,9 @@ func open(h *host05.Host, c catchup.Config) error {
 	if err != nil {
 		return err
 	}
+	if err := h.KeepVoters(n.Replica, c.Join); err != nil {
+		return errors.Join(err, n.Close())
+	}
 	host.Serve(h, n)
 	return nil
 }

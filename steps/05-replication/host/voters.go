@@ -1,0 +1,74 @@
+package host
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/05-replication/node"
+)
+
+// Until step 07, only -peers says what a majority is. A leader that restarted without that flag would be
+// a majority of one. So a node remembers whom the flag named, though not where they listen.
+
+// votersFile holds one line: the names of this node and its peers in numerical order, as in "n1 n2 n3".
+const votersFile = "voters"
+
+// KeepVoters returns an error if the flags name other voters than the log of r was written with. If there
+// is no log yet, or no record of its voters, it records them.
+//
+// A node that joins as a learner may name any peers, unless its disk says that it leads.
+func (h *Host) KeepVoters(r *node.Replica, joins bool) error {
+	named := h.Flags.voters()
+	stored, err := os.ReadFile(filepath.Join(h.Flags.Dir, votersFile))
+	recorded := strings.TrimSpace(string(stored))
+	hasLog := r.Log.Last().Index > 0 && !h.Flags.New
+	isLearner := joins && !r.Leads
+
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return saveVoters(h.World.Disk, named)
+	case err != nil:
+		return err
+	case recorded == named:
+		return nil
+	case !hasLog:
+		return saveVoters(h.World.Disk, named)
+	case isLearner:
+		return nil
+	}
+	return fmt.Errorf("its file %q names the nodes %.200q, but -id and -peers name %q. Another majority could lose writes, so name the same nodes; their addresses may change", votersFile, recorded, named)
+}
+
+// voters returns the line for the file, without its end.
+func (f *Flags) voters() string {
+	ids := append(f.Others(), f.ID)
+	slices.Sort(ids)
+	var names []string
+	for _, id := range ids {
+		names = append(names, id.String())
+	}
+	return strings.Join(names, " ")
+}
+
+// saveVoters replaces the file. Once it has returned, the new line survives a power failure.
+func saveVoters(d disk.Disk, line string) error {
+	const temporary = votersFile + ".new"
+	f, err := node.Create(d, temporary)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(f.Append([]byte(line+"\n")), f.Sync(), f.Close()); err != nil {
+		return err
+	}
+
+	if err := d.Rename(temporary, votersFile); err != nil {
+		return err
+	}
+	return d.SyncDir()
+}
