@@ -15,7 +15,7 @@ var operatorScenarios = []Scenario{
 		Question: "An operator fences, promotes, kills and wipes nodes at any moment: is a write lost that nobody chose to give up?",
 		Judges:   standardExcept("linearizability", "session"), // a replaced leader serves stale reads: see split
 		Needs:    []string{string(promoteLongest), refusedPromotion, string(fenceNode), string(wipe), "kill", "pause", "new leaders"},
-		Quick:    8, generate: (*generator).operatorPromotes,
+		Quick:    12, generate: (*generator).operatorPromotes,
 	},
 	{
 		Name: "operator-replaces", columns: feature.Failover.Columns(),
@@ -147,15 +147,18 @@ func (g *generator) operatorPromotes() {
 
 // openPromotions plans the opening of this seed, if it has one, and returns when the drawn commands may begin.
 func (g *generator) openPromotions() time.Duration {
-	openings := [16]func(){ // a quick run has the seeds 1 to 8
-		1: g.missedTerm,
-		2: g.wipedWitness,
-		3: g.asynchronousLeader,
-		4: g.twoOfFiveAnswer,
-		5: g.longLogOfEarlierTerm,
-		6: g.overtakenBeforeFence,
-		7: g.halfFilledWitness,
-		9: g.unheardLeader,
+	openings := [16]func(){ // a quick run has the seeds 1 to 12
+		1:  g.missedTerm,
+		2:  g.wipedWitness,
+		3:  g.asynchronousLeader,
+		4:  g.twoOfFiveAnswer,
+		5:  g.longLogOfEarlierTerm,
+		6:  g.overtakenBeforeFence,
+		7:  g.halfFilledWitness,
+		8:  g.forgottenFence,
+		9:  g.unheardLeader,
+		10: g.lateHeartbeat,
+		12: g.wipedBetweenFences,
 	}
 	switch n := g.Seed % 16; {
 	case openings[n] != nil:
@@ -197,6 +200,37 @@ func (g *generator) halfFilledWitness() {
 	g.at(sec, Fault{Kind: SlowLink, Node: "n1", To: "n2", Size: 100, For: Span(sec)})
 	g.at(1500*ms, Fault{Kind: Kill, Node: "n1", For: Span(2 * sec)})
 	g.at(1900*ms, Fault{Kind: promoteLongest})
+}
+
+// forgottenFence replaces n1 while it is cut off. Then n2, which has fenced it, is wiped and meets only n1.
+func (g *generator) forgottenFence() {
+	g.cluster(3, 0)
+	g.at(0, Fault{Kind: Split, Node: "n1", Size: 1, For: Span(sec)})
+	g.at(200*ms, Fault{Kind: promoteLongest, Node: "n1"})
+	g.at(900*ms, Fault{Kind: Split, Node: "n3", Size: 1, For: Span(2 * sec)})
+	g.at(900*ms, Fault{Kind: wipe, Node: "n2", For: Span(200 * ms)})
+}
+
+// wipedBetweenFences wipes n2 after its fence, while that of n3 is on its way. So n3 is a witness for the
+// new disk, and n1 has a quorum when n3 is about to be promoted.
+func (g *generator) wipedBetweenFences() {
+	g.cluster(3, 0)
+	g.at(0, Fault{Kind: promoteLongest, Node: "n1", For: Span(600 * ms)})
+	g.at(500*ms, Fault{Kind: Cut, Node: "n2", To: "n1", For: Span(300 * ms)})
+	g.at(750*ms, Fault{Kind: wipe, Node: "n2", For: Span(ms)})
+	g.at(1150*ms, Fault{Kind: Split, Node: "n3", Size: 1, For: Span(2 * sec)})
+}
+
+// lateHeartbeat wipes n2 while the leader is paused. The first message that the new disk gets is more than a
+// second old, and knows nothing of the writes that n2 has acknowledged since.
+func (g *generator) lateHeartbeat() {
+	g.cluster(3, 0)
+	g.Snapshot, g.Batch = 1<<20, 64 // so that a new disk fills slowly
+	for nth := 1; nth <= 2; nth++ { // one for each follower
+		g.at(0, Fault{Kind: Repeat, When: Trigger{Event: "sends Append", Nth: nth}, For: Span(1200 * ms)})
+	}
+	g.at(sec, Fault{Kind: Pause, Node: "n1", For: Span(400 * ms)})
+	g.at(1100*ms, Fault{Kind: wipe, Node: "n2", For: Span(ms)})
 }
 
 // asynchronousLeader cuts off a leader that acknowledges writes by itself. A majority answers, and lacks them.

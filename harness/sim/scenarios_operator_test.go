@@ -28,6 +28,7 @@ func TestMostRunsOfTheOperatorNeedNoExcuse(t *testing.T) {
 				strict++
 			}
 		}
+		t.Logf("%s: %d of %d runs are excused", name, seeds-strict, seeds)
 		require.Greater(t, strict, seeds/2, name)
 		require.Len(t, sizes, 5, "%s has clusters of one to five nodes", name)
 	}
