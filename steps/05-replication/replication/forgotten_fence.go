@@ -7,7 +7,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// A fence is a term on a disk, so a new disk has forgotten it. Say n2 and n3 have fenced n1, and n2
+// A fence is a term on a disk, so a new or restored disk has forgotten it. Say n2 and n3 have fenced n1, and n2
 // is wiped. If n1 has not heard of its successor, n2 would follow it, and the two would be a quorum.
 //
 // A fence is on a majority. So a leader ignores a new disk until it has witnesses: half of the
@@ -16,7 +16,11 @@ import (
 // either, so its log stays torn, and "promote longest" does not rely on it to know the latest term.
 
 // mayHaveForgottenFence reports whether this node may once have been in a later term than its disk says.
-func (r *Replication) mayHaveForgottenFence() bool { return r.Replica.New }
+// In step 07 a new disk does no harm: it is not a voter until a quorum has made it one.
+func (r *Replication) mayHaveForgottenFence() bool {
+	votersAreDisks := r.HasVotingDisk != nil
+	return r.Restored() || (r.Replica.New && !votersAreDisks)
+}
 
 // withForgetful returns body, with Forgetful filled in if it is an Ack.
 func (r *Replication) withForgetful(body any) any {
@@ -31,7 +35,8 @@ func (r *Replication) withForgetful(body any) any {
 // newcomer is what a leader knows about a voter that may have forgotten a fence.
 type newcomer struct {
 	disk    uint64        // the number of its disk; 0 until it has answered
-	since   time.Duration // when that disk first answered
+	process uint64        // its process, which may be all that tells a restored disk from the previous one
+	since   time.Duration // when that process first answered
 	contact time.Duration // when the latest message that it answered was sent
 	first   bool          // whether it is the first disk of this voter that the cluster's founder has met
 }
@@ -52,7 +57,7 @@ func (r *Replication) awaitsWitnesses(from node.ID, a Ack) bool {
 		return true // a late answer, from the previous disk
 	}
 	f := r.voter(from)
-	if f == nil || !a.Forgetful || r.VotersAreDisks {
+	if f == nil || !a.Forgetful {
 		delete(r.newcomers, from)
 		return false
 	}
@@ -61,8 +66,9 @@ func (r *Replication) awaitsWitnesses(from node.ID, a Ack) bool {
 		return a.Epoch <= r.Epoch // a later term is news, whoever brings it
 	}
 
-	if a.Disk != n.disk {
-		n = newcomer{disk: a.Disk, since: r.Now, first: n.first && n.disk == 0}
+	if a.process.Disk != n.process {
+		first := n.first && (n.disk == 0 || n.disk == a.Disk)
+		n = newcomer{disk: a.Disk, process: a.process.Disk, since: r.Now, first: first}
 	}
 	n.contact = max(n.contact, a.Sent)
 	r.newcomers[from] = n
@@ -84,17 +90,18 @@ func (r *Replication) hasWitnesses(id node.ID) bool {
 	since := r.newcomers[id].since
 	voters, followed, witnesses := 1, 1, 1 // the leader
 	for _, f := range r.Followers {
-		if !r.Counts(f) {
+		if r.voter(f.ID) == nil {
 			continue
 		}
 		voters++
 		n := r.newcomers[f.ID]
 		asNewcomer := f.ID == id || n.contact >= since
+		asUsual := f.ID != id && f.Contact() >= since
 		switch {
-		case f.ID != id && f.Contact() >= since, asNewcomer && n.first:
+		case asUsual && r.Counts(f), asNewcomer && n.first:
 			followed++
 			witnesses++
-		case asNewcomer:
+		case asUsual, asNewcomer:
 			followed++
 		}
 	}
@@ -113,10 +120,12 @@ func (r *Replication) witnessAlarm() string {
 	return ""
 }
 
-// voter returns the follower with this ID if it is a voter, and otherwise nil.
+// voter returns the follower with this ID if it is a voter, whichever disk it has now. Otherwise it
+// returns nil.
 func (r *Replication) voter(id node.ID) *Follower {
+	named := r.HasVotingDisk != nil && r.HasVotingDisk(id)
 	for _, f := range r.Followers {
-		if f.ID == id && r.Counts(f) {
+		if f.ID == id && (named || r.Counts(f)) {
 			return f
 		}
 	}

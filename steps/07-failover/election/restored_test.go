@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
+	"zeyrho/steps/05-replication/node"
 )
 
 func (w *cluster) startOn(t *testing.T, m *script.Member, d *script.Memory) {
@@ -73,4 +74,26 @@ func TestARestoredClusterElectsALeader(t *testing.T) {
 			}
 		})
 	}
+}
+
+// n1 does not notice that its time is up, as if it had been paused.
+func TestARestoredNodeDoesNotHelpAReplacedLeaderToCommit(t *testing.T) {
+	w := started(t, 3)
+	n1, n2 := w.Members[0], w.Members[1]
+	backup := n2.Disk.Copy()
+	require.NoError(t, w.Do(script.Line{Words: []string{"stop-clock", "n1"}}))
+	w.Cuts = [][2]node.ID{{1, 0}, {0, 1}}
+	w.let(5 * time.Second)
+	require.True(t, n1.Leads)
+	require.NotEqual(t, n1, w.Leader())
+
+	w.Stop(w.Members[2], script.Kept)
+	w.startOn(t, n2, backup)
+	w.Cuts = nil
+	w.InFlight = nil
+	committed := n1.Committed
+	w.Turn(n1, script.Fill(1, 1)...)
+	w.Settle()
+	require.Equal(t, n1.Log.Last(), n2.Log.Last(), "n2 follows n1")
+	require.Equal(t, committed, n1.Committed)
 }

@@ -73,7 +73,7 @@ func New(c *catchup.Catchup, first []node.ID) *Members {
 	c.Replication.Counts = func(f *replication.Follower) bool { return has(m.Enough(), f.ID, f.Disk) }
 	c.Stored.Changed = func() { m.refreshedAt = 0 }
 	c.Replication.Hold = m.intercept
-	c.Replication.VotersAreDisks = true
+	c.Replication.HasVotingDisk = m.hasVotingDisk
 	m.refresh()
 	return m
 }

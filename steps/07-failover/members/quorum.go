@@ -23,6 +23,11 @@ func (m *Members) Enough() []Voter { return commitVoters(m.All()) }
 // Counts reports whether node id, with the given disk, is a voter.
 func (m *Members) Counts(id node.ID, disk uint64) bool { return has(m.Voters(), id, disk) }
 
+// hasVotingDisk reports whether node id is a voter with some disk.
+func (m *Members) hasVotingDisk(id node.ID) bool {
+	return slices.ContainsFunc(m.Enough(), func(v Voter) bool { return v.ID == id })
+}
+
 // Majority reports whether some is a quorum: whether it includes more than half of the voters.
 func (m *Members) Majority(some []Voter) bool { return majority(m.Voters(), some) }
 
