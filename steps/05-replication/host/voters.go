@@ -58,17 +58,5 @@ func (f *Flags) voters() string {
 
 // saveVoters replaces the file. Once it has returned, the new line survives a power failure.
 func saveVoters(d disk.Disk, line string) error {
-	const temporary = votersFile + ".new"
-	f, err := node.Create(d, temporary)
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(f.Append([]byte(line+"\n")), f.Sync(), f.Close()); err != nil {
-		return err
-	}
-
-	if err := d.Rename(temporary, votersFile); err != nil {
-		return err
-	}
-	return d.SyncDir()
+	return node.Replace(d, votersFile, func(f disk.File) error { return f.Append([]byte(line + "\n")) })
 }

@@ -110,25 +110,7 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 	return s, nil
 }
 
-// Create creates a file, replacing any leftover file of that name.
-func Create(d disk.Disk, name string) (disk.File, error) {
-	d.Remove(name) // if that fails, the next line does, too
-	return d.Create(name)
-}
-
 // save replaces the file. Once save has returned, the new state survives a power failure.
 func (s HardState) save(d disk.Disk) error {
-	const temporary = epochFile + ".new"
-	f, err := Create(d, temporary)
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(f.Append(s.bytes()), f.Sync(), f.Close()); err != nil {
-		return err
-	}
-
-	if err := d.Rename(temporary, epochFile); err != nil {
-		return err
-	}
-	return d.SyncDir()
+	return Replace(d, epochFile, func(f disk.File) error { return f.Append(s.bytes()) })
 }

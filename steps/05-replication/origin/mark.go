@@ -46,20 +46,7 @@ func readMark(dir string) (m mark, err error) {
 
 // write replaces the mark in d with a new file. Once it has returned, that survives a power failure.
 func (m mark) write(d *disk.Dir) error {
-	const temporary = markFile + ".new"
-	f, err := node.Create(d, temporary)
-	if err != nil {
-		return err
-	}
-	err = m.fill(f, filepath.Join(d.String(), temporary))
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-
-	if err := d.Rename(temporary, markFile); err != nil {
-		return err
-	}
-	return d.SyncDir()
+	return node.Replace(d, markFile, func(f disk.File) error { return m.fill(f, markPath(d.String())+".new") })
 }
 
 // fill writes the mark into f, which is the empty file at path.
