@@ -69,7 +69,7 @@ func simulated(s sim.Scenario) []Cell {
 // seeds returns the maximum number of runs in a cell. The quick size stops as soon as it has seen
 // enough. There are at least two, because a single seed need not meet the scenario's Needs.
 func seeds(r *rig.Run, scenario string) int {
-	n := cmp.Or(map[string]int{"months-of-writes": 2, "late-joiner": 3, "overload": 2, "short-reigns": 16, "worst-moment": 40}[scenario], 8)
+	n := cmp.Or(map[string]int{"months-of-writes": 2, "late-joiner": 3, "overload": 2, "operator-promotes": 12, "short-reigns": 16, "worst-moment": 40}[scenario], 8)
 	if r.Size == rig.Full {
 		return min(mostSeeds/8*n, mostSeeds)
 	}
