@@ -34,11 +34,12 @@ func (r *Replication) withForgetful(body any) any {
 
 // newcomer is what a leader knows about a voter that may have forgotten a fence.
 type newcomer struct {
-	disk    uint64        // the number of its disk; 0 until it has answered
-	process uint64        // its process, which may be all that tells a restored disk from the previous one
-	since   time.Duration // when that process first answered
-	contact time.Duration // when the latest message that it answered was sent
-	first   bool          // whether it is the first disk of this voter that the cluster's founder has met
+	disk     uint64        // the number of its disk; 0 until it has answered
+	process  uint64        // its process, which may be all that tells a restored disk from the previous one
+	since    time.Duration // when that process first answered
+	contact  time.Duration // when the latest message that it answered was sent
+	first    bool          // whether it is the first disk of this voter that the cluster's founder has met
+	admitted bool          // whether the leader has stopped ignoring it
 }
 
 // expectFirstDisks is for the node that begins a cluster, in which every disk is new. The first
@@ -54,7 +55,7 @@ func (r *Replication) expectFirstDisks() {
 func (r *Replication) awaitsWitnesses(from node.ID, a Ack) bool {
 	n := r.newcomers[from]
 	if a.Disk != n.disk && a.Sent < n.contact && a.Epoch <= r.Epoch {
-		return true // a late answer, from the previous disk
+		return !n.admitted // a late answer, from the previous disk; once the new one is admitted, receiveAck can tell
 	}
 	f := r.voter(from)
 	if f == nil || !a.Forgetful {
@@ -73,13 +74,22 @@ func (r *Replication) awaitsWitnesses(from node.ID, a Ack) bool {
 	n.contact = max(n.contact, a.Sent)
 	r.newcomers[from] = n
 	if r.hasWitnesses(from) {
+		n.admitted = true
+		r.newcomers[from] = n
 		return false
 	}
 
-	if a.Sent >= f.Contact() {
+	if a.Sent >= r.followed[from] {
 		f.Match = 0 // whatever was on the previous disk is gone
 	}
 	return true
+}
+
+// noteFollowed records an answer that is not ignored, and so makes its sender a witness.
+func (r *Replication) noteFollowed(from node.ID, a Ack) {
+	if r.Leads && a.Epoch == r.Epoch {
+		r.followed[from] = max(r.followed[from], a.Sent)
+	}
 }
 
 // hasWitnesses reports whether enough voters have followed this leader since the newcomer id appeared.
@@ -96,7 +106,7 @@ func (r *Replication) hasWitnesses(id node.ID) bool {
 		voters++
 		n := r.newcomers[f.ID]
 		asNewcomer := f.ID == id || n.contact >= since
-		asUsual := f.ID != id && f.Contact() >= since
+		asUsual := f.ID != id && r.followed[f.ID] >= since
 		switch {
 		case asUsual && r.Counts(f), asNewcomer && n.first:
 			followed++

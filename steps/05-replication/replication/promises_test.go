@@ -105,8 +105,9 @@ func TestEntriesThatAFollowerHasLostDoNotCount(t *testing.T) {
 		old := slices.Clone(w.sent)
 		w.do(loss, "restart n2")
 		w.upTo(had)
-		w.run(4 * silence)
-		w.do("heal", "cut n2")
+		w.do("heal") // n1 listens to a new disk only once n3 has answered, too
+		w.run(8 * silence)
+		w.do("cut n2")
 		w.InFlight, w.network = nil, nil
 		if loss == "wipe n2" {
 			w.again(w.n2, w.n1, old)
