@@ -118,7 +118,7 @@ func (w *world) promoteLongest(s shell) {
 		w.count(refusedPromotion, 1)
 		w.tell("the shell says: %v", err)
 		if s.forces {
-			w.promote(w.pick(slices.MaxFunc(nodes, promotion.Compare).Name, 0))
+			w.force(nodes)
 		}
 	}
 	if err != nil || choice.Leads {
@@ -134,6 +134,21 @@ func (w *world) promoteLongest(s shell) {
 			_ = h.process.Promote()
 		}
 	})
+}
+
+// force types the "promote N" that a refusal names. Once everything is healed, the operator first brings
+// back every voter. Then no disk has a write that N lacks, and that needs no excuse, unless a write was
+// on a single disk.
+func (w *world) force(answered []promotion.Node) {
+	h := w.pick(slices.MaxFunc(answered, promotion.Compare).Name, 0)
+	switch {
+	case w.healed && len(answered) < w.plan.Nodes:
+		w.replaceDeadMachines()
+	case w.healed && w.plan.Acks > 1 && h.process != nil:
+		w.appoint(h)
+	default:
+		w.promote(h)
+	}
 }
 
 // checkChoice demands the most up-to-date of the logs that the fences have stopped. No excuse covers that.
@@ -226,7 +241,10 @@ func (w *world) request(h *host, c catchup.Change, deadline time.Duration, accep
 // attendAtShell is the round of this operator where nobody elects, once everything is healed. It names
 // every learner again, as the shell does when it starts: a promotion may have cut off that entry.
 func (w *world) attendAtShell() {
-	w.replaceDeadMachines()
+	isNew := func(h *host) bool { return !h.learns() && h.process.Replica.New }
+	if slices.ContainsFunc(w.running(), isNew) { // it may lack witnesses
+		w.replaceDeadMachines()
+	}
 	w.promoteLongest(shell{forces: true})
 	l := w.leader()
 	for _, h := range w.hosts {
@@ -236,13 +254,8 @@ func (w *world) attendAtShell() {
 	}
 }
 
-// replaceDeadMachines starts the nodes that were gone for good, with empty disks, if a voter's disk is
-// still new. The leader may be waiting for them: its alarm says so.
+// replaceDeadMachines starts the nodes that were gone for good, with empty disks.
 func (w *world) replaceDeadMachines() {
-	isNew := func(h *host) bool { return !h.learns() && h.process.Replica.New }
-	if !slices.ContainsFunc(w.running(), isNew) {
-		return
-	}
 	for _, h := range w.hostsWhere(func(h *host) bool { return h.gone }) {
 		w.does(h, "starts %v on a new machine", h.id)
 		h.gone = false

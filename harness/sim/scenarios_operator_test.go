@@ -7,11 +7,15 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/lab/slow"
 )
 
 // An excuse switches checks off, so it must stay the exception.
 func TestMostRunsOfTheOperatorNeedNoExcuse(t *testing.T) {
-	const seeds = 16
+	seeds := 16
+	if slow.Full() {
+		seeds = 400
+	}
 	for name, column := range map[string]string{"operator-promotes": "05", "operator-replaces": "07-election"} {
 		s, err := Find(name)
 		require.NoError(t, err)
