@@ -25,14 +25,17 @@ func processNumber(r *node.Replica) uint64 {
 	return (r.Disk + uint64(r.Now)) | 1<<63
 }
 
-// withEcho returns body, with its echo filled in if it is an Append.
+// withEcho returns body, with its echo filled in if it is an Append, or its process if it is an Ack.
 func (r *Replication) withEcho(to node.ID, body any) any {
-	m, isAppend := body.(Append)
-	if !isAppend {
-		return body
+	switch m := body.(type) {
+	case Append:
+		m.echo.Last = max(r.processes[to], noProcess)
+		return m
+	case Ack:
+		m.process.Disk = r.process
+		return m
 	}
-	m.echo.Last = max(r.processes[to], noProcess)
-	return m
+	return body
 }
 
 // mayPredateProcess reports whether m may have been sent before this process started. A leader of an
