@@ -75,8 +75,6 @@ n1 leads, in term 7.n1
 error: n1 is running; kill it first
 error: n2 is down; start it first
 n2 has an empty disk
-n2 has also forgotten its fence, and would acknowledge a replaced leader's writes
-if a replaced leader has not heard of its successor, let it hear before "start 2"
 n2 is running
 error: n2 is already running
 n2 is down
