@@ -20,9 +20,7 @@ func (s Step) openNode(h *Host, d *disk.Dir) (err error) {
 	if err := s.Open(h); err != nil {
 		return errors.Join(err, h.Origin.Close())
 	}
-	if err := h.Origin.MarkRunning(); err != nil {
-		return h.closeNode(err)
-	}
+	h.warnOfOldMark(h.Origin.MarkRunning())
 	return nil
 }
 
@@ -30,7 +28,15 @@ func (s Step) openNode(h *Host, d *disk.Dir) (err error) {
 func (h *Host) closeNode(failed error) error {
 	err := errors.Join(failed, h.Node.Close())
 	if err == nil {
-		err = h.Origin.MarkStopped()
+		h.warnOfOldMark(h.Origin.MarkStopped())
 	}
 	return errors.Join(err, h.Origin.Close())
+}
+
+// warnOfOldMark logs an error in renewing the mark. The node goes on, since a full disk can still be
+// read. With an old mark, an original may be taken for a copy, or a clean stop for a crash.
+func (h *Host) warnOfOldMark(err error) {
+	if err != nil {
+		h.Log.Warn("could not record that this node has started or stopped", "error", err)
+	}
 }
