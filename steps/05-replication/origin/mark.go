@@ -18,12 +18,13 @@ var errGarbled = errors.New("the mark is garbled")
 
 // mark is what the file "origin" holds, as JSON.
 type mark struct {
-	Identity identity         `json:"identity"`          // of that very file
-	Stopped  map[string]int64 `json:"stopped"`           // the sizes of the log's files at a clean stop; nil from a start until then
-	ID       string           `json:"id"`                // random, and the same in all copies
-	Node     string           `json:"node"`              // the node that ran here, and its cluster's name
-	Dir      string           `json:"dir"`               // where the directory was then
-	CopyOf   string           `json:"copy_of,omitempty"` // where it was copied from
+	Identity   identity         `json:"identity"`             // of that very file
+	Stopped    map[string]int64 `json:"stopped"`              // the sizes of the log's files at a clean stop; nil from a start until then
+	ID         string           `json:"id"`                   // random, and the same in all copies
+	Generation string           `json:"generation,omitempty"` // random, and drawn again whenever a copy takes over: see twins.go
+	Node       string           `json:"node"`                 // the node that ran here, and its cluster's name
+	Dir        string           `json:"dir"`                  // where the directory was then
+	CopyOf     string           `json:"copy_of,omitempty"`    // where it was copied from
 }
 
 // identity tells a file from its copies. The inode number alone would not: after rm and cp, a copy

@@ -29,7 +29,7 @@ type Kind int
 // The kinds of directory.
 const (
 	Original      Kind = iota // as its node left it; also if it has no mark yet
-	Copy                      // a copy of a directory that was stopped cleanly, or one whose log was changed since its stop
+	Copy                      // a copy of a directory that was stopped cleanly, or an original that is out of date
 	CopyOfRunning             // a copy of a directory whose node was running, or had crashed
 )
 
@@ -39,6 +39,7 @@ type Origin struct {
 
 	dir      *disk.Dir
 	mark     mark
+	replaces []string  // the places where another directory of this node may have run
 	original io.Closer // the lock on the directory that this one was copied from, or nil
 }
 
@@ -61,6 +62,10 @@ func Read(d *disk.Dir, node string) (*Origin, error) {
 		}
 	}
 
+	if o.Kind != Original && o.mark.Node == node {
+		o.mark.Generation = rand.Text()
+		o.replaces = slices.Compact([]string{o.mark.Dir, d.String()})
+	}
 	if o.Kind != Original && o.mark.Dir != d.String() {
 		o.mark.CopyOf = o.mark.Dir
 	}
@@ -83,7 +88,7 @@ func kindOf(d *disk.Dir, m mark) (Kind, error) {
 	changed := m.Stopped != nil && !maps.Equal(files, m.Stopped)
 
 	switch {
-	case !copied && !changed:
+	case !copied && !changed && !m.isSuperseded():
 		return Original, nil
 	case !copied:
 		return Copy, nil
@@ -110,34 +115,14 @@ func checkLeftovers(files, backup map[string]int64) error {
 	return fmt.Errorf("this is a backup mixed with other files (%.200s): move this directory away, and restore the backup in its place", strings.Join(leftovers, ", "))
 }
 
-// lockOriginal keeps a copy and its original from running at once under the same name. Each has the
-// addresses of the other's peers, who could not tell the two apart.
-func (o *Origin) lockOriginal() error {
-	path := o.mark.CopyOf
-	if path == "" || path == o.mark.Dir {
-		return nil
-	}
-	theirs, err := readMark(path)
-	isTwin := err == nil && theirs.ID == o.mark.ID && theirs.Node == o.mark.Node
-	if !isTwin {
-		return nil
-	}
-
-	d, err := disk.OpenDir(path)
-	if err == nil {
-		o.original, err = d.Lock()
-	}
-	if errors.Is(err, disk.ErrLocked) {
-		return fmt.Errorf("this is a copy of %s, which is in use. Stop that node or, to try a backup, start every node of the copy with another name, such as -cluster trial", path)
-	}
-	return nil // an original that cannot be locked cannot be started either
-}
-
 // MarkRunning makes the directory an original. The caller must hold its lock, and must have written
 // down whatever follows from Kind: the next start will not find out again.
-func (o *Origin) MarkRunning() error {
+func (o *Origin) MarkRunning() (err error) {
+	for _, dir := range o.replaces {
+		err = errors.Join(err, o.mark.supersede(dir))
+	}
 	o.mark.Stopped = nil
-	return o.mark.write(o.dir)
+	return errors.Join(err, o.mark.write(o.dir))
 }
 
 // MarkStopped records a clean stop. The node must have been closed.

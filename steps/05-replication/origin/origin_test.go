@@ -137,3 +137,34 @@ func TestAStoredMarkIsRead(t *testing.T) {
 	require.NoError(t, os.CopyFS(path, os.DirFS("testdata/stopped")))
 	require.Equal(t, origin.Copy, start(t, path).Kind)
 }
+
+func TestAnOriginalIsOutOfDateOnceItsCopyHasRun(t *testing.T) {
+	for name, c := range map[string]struct{ before, copy, after, original string }{
+		"in its place": {"mv n1 kept; cp -R kept n1", "n1", "rm -r n1; mv kept n1", "n1"},
+		"elsewhere":    {"mkdir far; cp -R n1 far/n1", "far/n1", "rm -r far", "n1"},
+		"moved away":   {"mkdir far; mv n1 far; cp -R far/n1 n1", "n1", "true", "far/n1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			above := t.TempDir()
+			start(t, filepath.Join(above, "n1"))
+			shell(t, above, c.before)
+			start(t, filepath.Join(above, c.copy))
+			shell(t, above, c.after)
+
+			original := filepath.Join(above, c.original)
+			require.Equal(t, origin.Copy, start(t, original).Kind)
+			require.Equal(t, origin.Original, start(t, original).Kind)
+		})
+	}
+}
+
+func TestATrialLeavesItsOriginalAlone(t *testing.T) {
+	above := t.TempDir()
+	start(t, filepath.Join(above, "n1"))
+	shell(t, above, "cp -R n1 copy")
+	trial, err := read(t, filepath.Join(above, "copy"), "n1 of trial")
+	require.NoError(t, err)
+	require.NoError(t, trial.MarkRunning())
+
+	require.Equal(t, origin.Original, start(t, filepath.Join(above, "n1")).Kind)
+}
