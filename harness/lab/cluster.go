@@ -186,7 +186,8 @@ func (c *Cluster) added(n *node) bool { return n.id > c.config.Nodes && c.config
 func (c *Cluster) args(n *node, first bool) []string {
 	var table []string
 	for _, other := range c.nodes {
-		if other == n || !c.added(other) {
+		isGone := c.config.Level == Elects && c.removed(other.id) // a restored node might wait for it
+		if other == n || !c.added(other) && !isGone {
 			table = append(table, fmt.Sprintf("%d=%s", other.id, other.peer()))
 		}
 	}

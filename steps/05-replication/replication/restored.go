@@ -24,59 +24,78 @@ type Progress struct {
 	Last      node.Position
 }
 
-// Resumption is the node.Module that lets a restored leader go on. Step 07 elects one instead.
-type Resumption struct {
-	r      *Replication
-	asked  time.Duration
-	agreed []node.ID // the nodes that have nothing that this one lacks
+// Survey is the part of a module that answers inquiries, and collects the answers to this node's own.
+type Survey struct {
+	r       *Replication
+	asked   time.Duration
+	answers map[node.ID]Progress
 }
 
-// NewResumption returns the module.
-func NewResumption(r *Replication) *Resumption { return &Resumption{r: r} }
+// NewSurvey returns a survey that has asked nobody.
+func NewSurvey(r *Replication) *Survey { return &Survey{r: r, answers: map[node.ID]Progress{}} }
 
-// Handle implements node.Module.
-func (s *Resumption) Handle(input any) {
+// Handle takes an Inquiry or its answer, and ignores any other input.
+func (s *Survey) Handle(input any) {
 	r := s.r
 	m, _ := input.(node.Message)
 	switch in := m.Body.(type) {
 	case Inquiry:
 		r.Send(m.From, Progress{Inquiry: in, Epoch: r.Epoch, ClusterID: r.Log.ClusterID, Last: r.Log.Last()})
 	case Progress:
-		foreign := in.ClusterID != "" && in.ClusterID != r.Log.ClusterID
-		ahead := in.Epoch > r.Epoch || r.Log.Last().Before(in.Last)
-		if in.Process == r.process && !foreign && !ahead {
-			s.agreed = append(s.agreed, m.From)
+		if in.Process == r.process {
+			s.answers[m.From] = in
 		}
 	}
 }
 
+// All reports whether all these nodes have given an answer that is good. It asks the rest again.
+func (s *Survey) All(ids []node.ID, good func(Progress) bool) bool {
+	awaited := slices.DeleteFunc(slices.Clone(ids), func(id node.ID) bool {
+		answer, ok := s.answers[id]
+		return ok && good(answer)
+	})
+
+	if s.r.Now >= s.asked+heartbeat {
+		s.asked = s.r.Now
+		for _, id := range awaited {
+			s.r.Send(id, Inquiry{Process: s.r.process})
+		}
+	}
+	return len(awaited) == 0
+}
+
+// IsForeign reports whether p comes from a disk of another cluster than r's.
+func (p Progress) IsForeign(r *node.Replica) bool {
+	return p.ClusterID != "" && p.ClusterID != r.Log.ClusterID
+}
+
+// IsAhead reports whether p knows of a term or an entry that r lacks.
+func (p Progress) IsAhead(r *node.Replica) bool {
+	return p.Epoch > r.Epoch || r.Log.Last().Before(p.Last)
+}
+
+// Resumption is the node.Module that lets a restored leader go on. Step 07 elects one instead.
+type Resumption struct{ *Survey }
+
+// NewResumption returns the module.
+func NewResumption(r *Replication) Resumption { return Resumption{NewSurvey(r)} }
+
 // Tick implements node.Module.
-func (s *Resumption) Tick() {
+func (s Resumption) Tick() {
 	r := s.r
 	led := r.Epoch.Leader() == r.Self && r.Log.Last().Epoch == r.Epoch
 	if !r.Restored() || !led {
 		return
 	}
 
-	awaited := s.awaited()
-	switch {
-	case len(awaited) == 0:
+	var voters []node.ID
+	for _, f := range r.Followers {
+		if r.Counts(f) {
+			voters = append(voters, f.ID)
+		}
+	}
+	hasNothingNew := func(p Progress) bool { return !p.IsForeign(r.Replica) && !p.IsAhead(r.Replica) }
+	if s.All(voters, hasNothingNew) {
 		r.BecomeLeader(r.Epoch, nil)
-	case r.Now >= s.asked+heartbeat:
-		s.asked = r.Now
-		for _, id := range awaited {
-			r.Send(id, Inquiry{Process: r.process})
-		}
 	}
-}
-
-// awaited returns the voters that have not agreed.
-func (s *Resumption) awaited() []node.ID {
-	var ids []node.ID
-	for _, f := range s.r.Followers {
-		if s.r.Counts(f) && !slices.Contains(s.agreed, f.ID) {
-			ids = append(ids, f.ID)
-		}
-	}
-	return ids
 }

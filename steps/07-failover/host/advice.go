@@ -16,7 +16,7 @@ func (w *watch) alarm() string {
 	case leaseWait:
 		alarm = w.leaseAdvice()
 	case restored:
-		alarm = "its directory is a copy, so it may lack acknowledged writes, and its vote makes no quorum. " + w.advice()
+		alarm = "its directory is a copy, so it may lack acknowledged writes, and its vote makes no quorum. Start every node that -peers names. " + w.advice()
 	case tornLog:
 		alarm = fmt.Sprintf("its log has lost its end, which may have been acknowledged, so its vote makes no quorum "+
 			"unless the candidate is sure to have everything from term %v. %s", m.LostIn(), w.advice())

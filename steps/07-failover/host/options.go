@@ -91,7 +91,13 @@ func (o *Options) OpenNode(f *host05.Flags, w host05.World) (*store.Node, error)
 	c.Catchup.Table = w.Table
 	c.Plane = o.planeConfig()
 	c.Peers = slices.DeleteFunc(f.Others(), func(id node.ID) bool { return id == o.Plane() })
-	return o.Recipe(c, w, w.Disk)
+
+	n, err := o.Recipe(c, w, w.Disk)
+	if err != nil {
+		return nil, err
+	}
+	n.AskPeersIfRestored(c.Peers)
+	return n, nil
 }
 
 // OpenPlane opens the node that is the control plane.
