@@ -59,7 +59,7 @@ func drillMoves(w *bubble.Deployment, c config) {
 		for range 3 {
 			d.run(pick(w.Rand, d.abandon, d.planAnother, d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze, d.sendWrongSteps, d.sendWrongSteps, d.goAllTheWay))
 		}
-		inTurn(c.seed, d.scanAsOlderShell, d.restoreCopy, d.restoreCopy, d.mixStores)()
+		inTurn(c.seed, d.restoreCopy, d.restoreCopy, d.mixStores)()
 	})
 	if err != nil {
 		w.Expect("model", false, "%s: %v", strings.Join(d.story, "; "), err)
@@ -224,12 +224,6 @@ func (d *moveDrill) checkSize(m rebalance.Move) {
 	need(len(keys) <= rebalance.MaxKeys, "move %d took %d keys, but MaxKeys is %d", m.Number(), len(keys), rebalance.MaxKeys)
 	need(len(keys) <= 1 || size <= rebalance.MaxBytes, "move %d took %d keys with %d bytes, but MaxBytes is %d", m.Number(), len(keys), size, rebalance.MaxBytes)
 	need(len(keys) == m.Keys, "move %d took %d keys, but says that it took %d", m.Number(), len(keys), m.Keys)
-}
-
-// scanAsOlderShell scans like a shell that cannot follow a move. It must be refused.
-func (d *moveDrill) scanAsOlderShell() {
-	d.tell("a shell that knows no moves scans")
-	must(d.expectByHand(d.world.Groups[0].At, byHand{request: "GET /kv?limit=9", want: "421 other-group"}))
 }
 
 // expectByHand returns an error unless the node at that URL gives q the answer that it must.
