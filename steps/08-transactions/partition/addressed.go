@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"strings"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/internal/envelope"
@@ -67,11 +66,7 @@ func (a *addressed) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 }
 
 func (a *addressed) Post(ctx context.Context, path string, what any) (kv.Version, error) {
-	v, err := send(ctx, a, func(ctx context.Context) (kv.Version, error) { return a.remote.Post(ctx, path, what) })
-	if err != nil && strings.Contains(err.Error(), "part: it must look like") { // no later program will say that of ours
-		return 0, fmt.Errorf("%w: group %q runs an older program than this client; upgrade the groups first", errors.ErrUnsupported, a.group.Name)
-	}
-	return v, err
+	return send(ctx, a, func(ctx context.Context) (kv.Version, error) { return a.remote.Post(ctx, path, what) })
 }
 
 func (a *addressed) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {

@@ -64,18 +64,3 @@ func TestAnyOneRequestOfACommitMayFail(t *testing.T) {
 		require.Equal(t, map[error]int{kv.ErrUnknown: 1}[m.err], inDoubt, "only silence about the commit point leaves doubt: %+v", m)
 	}
 }
-
-func TestAGroupThatIsTooOldIsNamedAndEndsTheTransaction(t *testing.T) {
-	s := open(t, "", "m")
-	left, grammar := 1, mishap{false, errors.New(`invalid part: it must look like {"id": "T7", "do": "promise"}`)}
-	x := txn.Begin(s.through(t, func(g *memory) partition.Remote { return unlucky{g, &left, grammar} }), txn.Serializable)
-	for _, key := range []string{"alice", "zoe"} {
-		_, err := x.Do(t.Context(), kv.Put(key, nil))
-		require.NoError(t, err)
-	}
-
-	_, err := x.Commit(t.Context())
-	require.ErrorContains(t, err, `group "g1" runs an older program`)
-	_, err = x.Commit(t.Context())
-	require.ErrorIs(t, err, txn.ErrEnded)
-}

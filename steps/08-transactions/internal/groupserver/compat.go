@@ -4,12 +4,9 @@ package groupserver
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/08-transactions/internal/strict"
@@ -18,8 +15,7 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// This file is not part of the lesson. It serves older clients, and groups that run an older
-// program.
+// This file is not part of the lesson. It serves older clients.
 
 // withOlderParts returns a write that logs p as its JSON, body, where the older rules must apply: to
 // a cancel, and to the retry of a part that was logged before an upgrade.
@@ -59,17 +55,4 @@ func (s *Store) serveQuiet(ctx context.Context, _ session.Identity, body []byte)
 	var v kv.Version
 	err := s.Look(ctx, func(m *machine.Machine) { v = m.Map.(wire.Map).Keep() })
 	return v, err
-}
-
-// knowsNoLayouts reports whether err is the answer of a program from before there were layouts.
-func knowsNoLayouts(err error) bool {
-	p, answered := errors.AsType[*server.Problem](err)
-	return answered && p.Status == http.StatusNotFound
-}
-
-// hasData reports whether this group is known to have any keys or prepared transactions.
-func (s *Store) hasData(ctx context.Context) bool {
-	has := false
-	err := s.Look(ctx, func(m *machine.Machine) { has = m.Len() > 0 || len(twophase.Of(m.Map).Open) > 0 })
-	return err == nil && has
 }
