@@ -86,7 +86,6 @@ func (a *Agent) report() {
 	r.ClusterID = a.Log.ClusterID
 	r.Voters = a.Enough()
 	r.Heard = a.planeClock
-	r.ifLeaving.Leads = true
 
 	a.lastReport = r
 	a.reportedAt = a.Now

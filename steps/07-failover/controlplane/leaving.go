@@ -9,12 +9,9 @@ import (
 
 // electsLeaving reports whether s must lead, and would win, although its own log no longer names it
 // as a voter. The rule is in package leaving, and the plane applies it to the servers' reports.
-//
-// During an upgrade, s may run a version that lacks that rule. It would count its own disk
-// and go on leading, so it is never named. The cluster waits until another voter returns or s is upgraded.
 func (p *Plane) electsLeaving(s *server, mayVote func(*server) bool) bool {
 	self := members.Voter{ID: s.id, Disk: s.Disk}
-	if slices.Contains(s.Voters, self) || !s.ifLeaving.Leads {
+	if slices.Contains(s.Voters, self) {
 		return false
 	}
 

@@ -23,13 +23,6 @@ type Report struct {
 	ClusterID string
 	Voters    []members.Voter // the voters, according to its log
 	Heard     time.Duration   // the plane's clock, as of the last Order
-
-	ifLeaving `cbor:"IfLeaving"` // without the tag, its field would be hidden by Leads, and not be sent
-}
-
-// ifLeaving says what a server can do while it is being removed: see leaving.go.
-type ifLeaving struct {
-	Leads bool // whether it can lead without counting its own disk; an older version cannot
 }
 
 // Order tells a server to enter a term, or to lead a term it has already entered. An order

@@ -8,8 +8,6 @@ import (
 
 	"zeyrho/harness/lab/script"
 	"zeyrho/harness/lab/script/cluster07"
-	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/07-failover/controlplane"
 )
 
 // These tests are about the rule in internal/leaving.
@@ -117,30 +115,4 @@ func TestARemovedNodeStopsAskingForVotes(t *testing.T) {
 	play(t, w, "wait 10s")
 	require.Less(t, n4.Committed, n4.Log.Last().Index, "n4 has not heard of that")
 	require.NotContains(t, w.Text.String(), asks)
-}
-
-func TestThePlaneNamesALeavingNodeOnlyOnceItIsUpgraded(t *testing.T) {
-	w := begin(t, "cluster nodes=4 mode=leases")
-	n4, plane := halfRemove(t, w), w.Members[4]
-	for range 100 {
-		play(t, w, "pass 50ms")
-		for len(w.InFlight) > 0 {
-			if report, ok := w.InFlight[0].Body.(controlplane.Report); ok {
-				w.InFlight[0].Body = asOlderVersion(report)
-			}
-			play(t, w, "next")
-		}
-	}
-	require.Equal(t, node.ID(1), plane.Epoch.Leader(), "it has named a node")
-
-	play(t, w, "wait until n4 sends n2 Append")
-	require.True(t, n4.Leads)
-}
-
-// asOlderVersion returns only those fields of r that release 1293bc92 sends.
-func asOlderVersion(r controlplane.Report) controlplane.Report {
-	return controlplane.Report{
-		Epoch: r.Epoch, Leads: r.Leads, Followed: r.Followed, Over: r.Over, Last: r.Last, Torn: r.Torn,
-		LostIn: r.LostIn, Disk: r.Disk, ClusterID: r.ClusterID, Voters: r.Voters, Heard: r.Heard,
-	}
 }
