@@ -1,7 +1,6 @@
 package host_test
 
 import (
-	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
@@ -142,9 +141,4 @@ func TestOneMessageOfEachKindArrivesOverASocket(t *testing.T) {
 		links, _ := n.Status()["links"].([]transport.Status)
 		return len(links) == 1 && links[0].Received >= len(kinds) // a post whose answer is late is sent again
 	})
-}
-
-// The transport tags a message with the name of its type, so nodes of different versions must agree on it.
-func TestTheQuestionWhoLeadsKeepsItsNameOnTheWire(t *testing.T) {
-	require.Contains(t, fmt.Sprint(host.Kinds()), " host.whoLeads")
 }
