@@ -88,7 +88,7 @@ func wayOut(all []view, leader promotion.Node, answering []promotion.Node) strin
 			reached = append(reached, p.ID)
 		}
 	}
-	if len(reached) >= leader.Acks || len(v.Voters) == 0 { // an older node does not list the voters
+	if len(reached) >= leader.Acks {
 		return ""
 	}
 
