@@ -1,7 +1,5 @@
 package replication
 
-import "zeyrho/steps/05-replication/node"
-
 // An Ack repeats the time of its Append, and so tells a leader when it was still followed. But a
 // clock can be set back across a restart, and then the times of the previous process look new.
 //
@@ -15,13 +13,5 @@ import "zeyrho/steps/05-replication/node"
 
 // mayPredateRestart reports whether the time in a may have been read before this process started.
 func (r *Replication) mayPredateRestart(a Ack) bool {
-	fromTheFuture := a.Sent > r.Now
-	return fromTheFuture || fencesEarlierTerm(a)
-}
-
-// fencesEarlierTerm reports whether a refuses a message of an earlier term. Nodes of older releases
-// leave the time in such a refusal. Any other refusal names a position, unless the log is empty.
-func fencesEarlierTerm(a Ack) bool {
-	var nowhere node.Position
-	return !a.OK && a.At == nowhere && a.Last != nowhere
+	return a.Sent > r.Now
 }

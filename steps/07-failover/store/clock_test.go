@@ -112,17 +112,9 @@ func TestAFollowerIgnoresTheReadIndexOfItsPreviousProcess(t *testing.T) {
 func TestALeaderIgnoresTheAnswerToItsPreviousProcess(t *testing.T) {
 	const ahead = 10 * time.Second
 
-	for name, c := range map[string]struct {
-		lease   time.Duration
-		repeats bool // whether n2 repeats the heartbeat's time, as the nodes of older releases do
-	}{
-		"no lease":                  {0, false},
-		"lease":                     {400 * time.Millisecond, false},
-		"no lease, older follower":  {0, true},
-		"lease from older follower": {400 * time.Millisecond, true},
-	} {
+	for name, lease := range map[string]time.Duration{"no lease": 0, "lease": 400 * time.Millisecond} {
 		t.Run(name, func(t *testing.T) {
-			w := newSkewed(t, ahead, c.lease)
+			w := newSkewed(t, ahead, lease)
 			n1 := w.Members[0]
 			w.Pass(50 * time.Millisecond)
 			heartbeat := w.take(1, 2)
@@ -139,11 +131,7 @@ func TestALeaderIgnoresTheAnswerToItsPreviousProcess(t *testing.T) {
 			w.Arrive(heartbeat)
 			refusal := w.take(2, 1)
 			ack := refusal.Body.(replication.Ack)
-			require.Zero(t, ack.Sent, "a leader of an older release would take this for a fresh answer")
-			if c.repeats {
-				ack.Sent = sent
-				refusal.Body = ack
-			}
+			require.Zero(t, ack.Sent, "the leader would take this for a fresh answer")
 
 			w.run(sent - w.Now - 500*time.Millisecond)
 			w.Cuts = [][2]node.ID{{1, 0}, {0, 1}}
