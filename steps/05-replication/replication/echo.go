@@ -9,18 +9,8 @@ import "zeyrho/steps/05-replication/node"
 // So each Ack has the number of its process, and each Append repeats the number that the leader last
 // heard. A process that finds its own there knows that the message was sent after it had started.
 
-// These types carry the two numbers. A message embeds them, so that they are sent without being exported.
-type (
-	process struct{ Disk uint64 } // the number of the disk, plus the time at which the process started
-	echo    struct{ Last uint64 } // the last such number that the leader has heard
-)
-
-// noProcess is the echo to a node that has not named its process. It differs from 0, which comes
-// from a leader that repeats no numbers.
-const noProcess = 1
-
 // processNumber tells a process that starts now from the earlier ones of its node: they had another
-// disk, or started at another time. It is neither 0 nor noProcess.
+// disk, or started at another time. It is never 0, which a leader repeats until it has heard a number.
 func processNumber(r *node.Replica) uint64 {
 	return (r.Disk + uint64(r.Now)) | 1<<63
 }
@@ -29,17 +19,16 @@ func processNumber(r *node.Replica) uint64 {
 func (r *Replication) withEcho(to node.ID, body any) any {
 	switch m := body.(type) {
 	case Append:
-		m.echo.Last = max(r.processes[to], noProcess)
+		m.Echo = r.processes[to]
 		return m
 	case Ack:
-		m.process.Disk = r.process
+		m.Process = r.process
 		return m
 	}
 	return body
 }
 
-// mayPredateProcess reports whether m may have been sent before this process started. A leader of an
-// older release does not say, and must be believed: otherwise a torn log would never become whole.
+// mayPredateProcess reports whether m may have been sent before this process started.
 func (r *Replication) mayPredateProcess(m Append) bool {
-	return m.echo.Last != 0 && m.echo.Last != r.process
+	return m.Echo != r.process
 }

@@ -67,9 +67,9 @@ func (r *Replication) awaitsWitnesses(from node.ID, a Ack) bool {
 		return a.Epoch <= r.Epoch // a later term is news, whoever brings it
 	}
 
-	if a.process.Disk != n.process {
+	if a.Process != n.process {
 		first := n.first && (n.disk == 0 || n.disk == a.Disk)
-		n = newcomer{disk: a.Disk, process: a.process.Disk, since: r.Now, first: first}
+		n = newcomer{disk: a.Disk, process: a.Process, since: r.Now, first: first}
 	}
 	n.contact = max(n.contact, a.Sent)
 	r.newcomers[from] = n

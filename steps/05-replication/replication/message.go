@@ -23,7 +23,7 @@ type Append struct {
 	Sent      time.Duration // the time on the leader's clock; the Ack repeats it
 	Entries   []node.Entry
 
-	echo `json:"Echo,omitzero"` // which of the follower's processes the leader last heard: see echo.go
+	Echo uint64 `json:",omitempty"` // which of the follower's processes the leader last heard: see echo.go
 }
 
 // Ack is a follower's reply to an Append.
@@ -40,7 +40,7 @@ type Ack struct {
 	Forgetful bool          `json:",omitempty"` // whether the follower may have forgotten a fence: see forgotten_fence.go
 	Lease     time.Duration `json:",omitempty"` // step 07: how long after Sent the leader may rely on this answer
 
-	process `json:"Process,omitzero"` // which of the follower's processes replies: see echo.go
+	Process uint64 `json:",omitempty"` // which of the follower's processes replies: see echo.go
 }
 
 // Kinds lists this package's message types.

@@ -8,7 +8,6 @@ import (
 
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/05-replication/replication"
 )
 
 // A message may have been meant for an earlier process. The end of the log that it names says nothing
@@ -70,22 +69,4 @@ func answerAll(w *script.World) {
 			w.Arrive(m)
 		}
 	}
-}
-
-// A leader of an older release repeats no number. Its followers must become whole all the same.
-func TestATornLogBecomesWholeUnderALeaderWithoutEcho(t *testing.T) {
-	w := started(t, 2, 2)
-	n2 := w.Members[1]
-	backup := n2.Disk.After(script.Kept)
-	require.NoError(t, backup.Remove("epoch"))
-	w.Stop(n2, script.Kept)
-	n2.Disk = backup
-	require.NoError(t, w.Start(n2, false))
-	require.True(t, n2.Torn)
-
-	m := nextHeartbeat(t, w)
-	a := m.Body.(replication.Append)
-	m.Body = replication.Append{Epoch: a.Epoch, ClusterID: a.ClusterID, Prev: a.Prev, PrevSum: a.PrevSum, Committed: a.Committed, Last: a.Last, Sent: a.Sent}
-	w.Arrive(m)
-	require.False(t, n2.Torn)
 }
