@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -27,12 +28,10 @@ import (
 //	38      8      Promise in nanoseconds, only if it is not 0; then LostIn is always there
 //	last    4      CRC-32C of everything before it
 //
-// That makes 34 bytes, 42 with LostIn, or 50 with Promise. An Owner of 0 is left out unless LostIn
-// follows: see compat.go. A version that does not know of promises, and so would break one, takes
-// the 50 bytes for a damaged file and does not start.
+// That makes 34 bytes, 42 with LostIn, or 50 with Promise. A version that does not know of promises,
+// and so would break one, takes the 50 bytes for a damaged file and does not start.
 const (
 	epochFile     = "epoch"
-	epochFileSize = 34
 	tornFileSize  = 42
 	leaseFileSize = 50
 	magic         = "zeyrho05"
@@ -44,18 +43,18 @@ func (s HardState) bytes() []byte {
 	b = binary.LittleEndian.AppendUint64(b, s.Disk)
 	b = binary.LittleEndian.AppendUint64(b, uint64(s.Epoch))
 	b = append(b, flag(s.Leads), byte(s.Step), flag(s.Torn), flag(s.New))
+	b = binary.LittleEndian.AppendUint16(b, uint16(s.Owner))
 
-	needsLostIn := s.Promise != 0 || (s.Torn && s.lostIn != s.Epoch)
-	if s.Owner != 0 || needsLostIn {
-		b = binary.LittleEndian.AppendUint16(b, uint16(s.Owner))
-	}
-	if needsLostIn {
+	if needsLostIn := s.Promise != 0 || (s.Torn && s.lostIn != s.Epoch); needsLostIn {
 		b = binary.LittleEndian.AppendUint64(b, uint64(s.lostIn))
 	}
 	if s.Promise != 0 {
 		b = binary.LittleEndian.AppendUint64(b, uint64(s.Promise))
 	}
+	return withChecksum(b)
+}
 
+func withChecksum(b []byte) []byte {
 	sum := crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli))
 	return binary.LittleEndian.AppendUint32(b, sum)
 }
@@ -83,6 +82,7 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 	if err != nil && err != io.EOF {
 		return s, err
 	}
+	n = copy(b, widenOldFile(b[:n]))
 
 	s = HardState{
 		Disk:  binary.LittleEndian.Uint64(b[8:]),
@@ -90,12 +90,10 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 		Leads: b[24] == 1,
 		Step:  Step(b[25]),
 		New:   b[27] == 1,
+		Owner: ID(binary.LittleEndian.Uint16(b[28:])),
 	}
 	if b[26] == 1 {
 		s.MarkTorn()
-	}
-	if n >= epochFileSize {
-		s.Owner = ID(binary.LittleEndian.Uint16(b[28:]))
 	}
 	if n >= tornFileSize {
 		s.lostIn = Epoch(binary.LittleEndian.Uint64(b[30:]))
@@ -107,6 +105,7 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 	if !intact {
 		return s, fmt.Errorf("the file %q is damaged: a node that has forgotten its term and its vote must not go on. %s", epochFile, DamageAdvice)
 	}
+	s.Owner = cmp.Or(s.Owner, s.ownerOfOldFile())
 	return s, nil
 }
 
