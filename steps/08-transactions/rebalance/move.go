@@ -61,7 +61,7 @@ type Move struct {
 	Keys  int        `json:"keys,omitempty"`  // how many keys were frozen
 	Clock kv.Version `json:"clock,omitempty"` // the giver's version when it froze them
 
-	bringsBack bool // only in the replay of an old log: see restored_replay.go
+	bringsBack bool // only in the replay of an old log: see old_entries.go
 }
 
 // Number returns the number of the move. The first move is 1.

@@ -112,12 +112,6 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 	return m.catchUp(v, r)
 }
 
-// concerns is hasMissed for an entry of the log. Older programs did not compare moves, and a replay must do
-// what they did.
-func (r Rejoin) concerns(s State) bool {
-	return s.lacks(r.Missed) || r.OtherMove && s.knowsOtherMove(r.Missed)
-}
-
 // withdraws reports whether r is about the note that s has, and not about another.
 func (r Rejoin) withdraws(s State) bool {
 	if r.Missed.Group == "" {

@@ -2,6 +2,14 @@ package rebalance
 
 import "zeyrho/steps/01-map/kv"
 
+// This file is not part of the lesson. It replays the entries that older programs have logged.
+
+// concerns is hasMissed for an entry of the log. Older programs did not compare moves, and a replay must do
+// what they did.
+func (r Rejoin) concerns(s State) bool {
+	return s.lacks(r.Missed) || r.OtherMove && s.knowsOtherMove(r.Missed)
+}
+
 // A take or a rejoin that lacks the flag "leave_aside" brings back the keys that were set aside, if it
 // gives the group their range. No new entry lacks it. But clients may have seen those keys, so the replay
 // of an old log must decide as the first run did.
