@@ -159,7 +159,7 @@ func beforeFlags(args []string) []string {
 
 // defaultDir returns the path of the default directory of that name, and perhaps a note for its user.
 func defaultDir(name string) (path, note string) {
-	return place.Default(name, fmt.Sprintf("zeyrho-%s-%d", name, os.Getuid()))
+	return place.Default(name, "")
 }
 
 // command returns what to type for a verb, such as "run", on a step.

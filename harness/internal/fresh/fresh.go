@@ -81,9 +81,8 @@ func dataOf(step, group string) []string {
 	case group != "":
 		name += "-" + group
 	}
-	temporary := fmt.Sprintf("zeyrho-%s-%d%s", name, os.Getuid(), extension)
-	usual, _ := place.Default(name+extension, temporary)
-	paths := slices.Compact([]string{usual, filepath.Join(os.TempDir(), temporary)})
+	usual, _ := place.Default(name, extension)
+	paths := slices.Compact([]string{usual, place.Temporary(name, extension)})
 	return slices.DeleteFunc(paths, func(path string) bool {
 		_, err := os.Lstat(path)
 		return errors.Is(err, fs.ErrNotExist)

@@ -33,8 +33,7 @@ func Run(name string, args []string) int {
 		fmt.Fprintf(os.Stderr, usage, name)
 		flags.PrintDefaults()
 	}
-	// The old name includes the user ID, because all users shared its directory.
-	usual, note := place.Default("02.kv", fmt.Sprintf("zeyrho-02-%d.kv", os.Getuid()))
+	usual, note := place.Default("02", ".kv")
 	file := flags.String("file", usual, "the `path` of the file, which is created if it does not exist")
 	size := flags.Int64("size", mapped.DefaultSize, "the size of the file in `bytes`, if it has to be created")
 	_ = flags.Parse(args) // exits on an error

@@ -25,13 +25,13 @@ func TestAnotherUsersOldPlaceIsNotAdopted(t *testing.T) {
 	state, temporary := t.TempDir(), t.TempDir()
 	t.Setenv("XDG_STATE_HOME", state)
 	t.Setenv("TMPDIR", temporary)
-	giveAway(t, filepath.Join(temporary, "old"))
+	giveAway(t, place.Temporary("04", ""))
 
-	path, _ := place.Default("new", "old")
-	require.Equal(t, filepath.Join(state, "zeyrho", "new"), path)
+	path, _ := place.Default("04", "")
+	require.Equal(t, filepath.Join(state, "zeyrho", "04"), path)
 
 	t.Setenv("XDG_STATE_HOME", os.DevNull)
-	path, _ = place.Default("new", "old")
+	path, _ = place.Default("04", "")
 	require.ErrorContains(t, place.CheckOwner(path), "belongs to another user", "without a home")
 }
 

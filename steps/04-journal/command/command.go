@@ -45,7 +45,7 @@ func Run(name string, args []string) int {
 	}
 	var dir string
 	var config store.Config
-	usual, note := defaultDir()
+	usual, note := place.Default("04", "")
 	p := program.Program{
 		Name: "04-journal", Usage: fmt.Sprintf(usage, name), Listen: "127.0.0.1:7004", InFlight: 256,
 		Common: []string{"listen", "dir", "sync", "batch"},
@@ -161,7 +161,7 @@ func status(s *durable.Store) map[string]any {
 // show prints the journal in a directory.
 func show(args []string) int {
 	f := flag.NewFlagSet("04-journal dump", flag.ExitOnError)
-	usual, _ := defaultDir()
+	usual, _ := place.Default("04", "")
 	dir := f.String("dir", usual, "the directory `DIR` that holds the journal")
 	_ = f.Parse(args) // exits on an error
 	if f.NArg() > 0 {
@@ -181,8 +181,4 @@ func show(args []string) int {
 		return 1
 	}
 	return 0
-}
-
-func defaultDir() (dir, note string) {
-	return place.Default("04", fmt.Sprintf("zeyrho-04-%d", os.Getuid()))
 }

@@ -3,7 +3,6 @@ package host
 import (
 	"fmt"
 	"log/slog"
-	"os"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -16,9 +15,7 @@ import (
 func (s Step) directory(f *Flags, log *slog.Logger) (*disk.Dir, error) {
 	note := ""
 	if f.Dir == "" {
-		name := fmt.Sprintf("%s-%v", s.Name, f.ID)
-		temporary := fmt.Sprintf("zeyrho-%s-%d-%v", s.Name, os.Getuid(), f.ID)
-		f.Dir, note = place.Default(name, temporary)
+		f.Dir, note = place.Default(s.Name, "-"+f.ID.String())
 	}
 	d, err := disk.OpenDir(f.Dir)
 	if err != nil {
