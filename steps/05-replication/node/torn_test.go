@@ -107,6 +107,21 @@ func TestTheEpochFileOfATornLogOpensInEveryFormat(t *testing.T) {
 	}
 }
 
+func TestADamagedEpochFileOf32BytesIsRefused(t *testing.T) {
+	contents, err := hex.DecodeString("7a657972686f30350700000000000000030002000000000000000100becdabde")
+	require.NoError(t, err)
+	contents[17] ^= 1
+	d := script.NewMemory()
+	r, err := open(d)
+	require.NoError(t, err)
+	require.NoError(t, r.Sync())
+	require.NoError(t, r.Close())
+	d.Change("epoch", func([]byte) []byte { return contents })
+
+	_, err = open(d)
+	require.ErrorContains(t, err, "damaged")
+}
+
 func TestAnEpochFileKeepsItsPromise(t *testing.T) {
 	contents, err := hex.DecodeString("7a657972686f303507000000000000000300020000000000000000000100000000000000000000e40b54020000003f736d10")
 	require.NoError(t, err)
