@@ -5,7 +5,7 @@ site_description: A hands-on course in distributed systems. Run, break and read 
 site_url: !ENV [SITE_URL, ""] # where it is published: for the 404 page, the sitemap and shared links
 repo_url: !ENV [SITE_REPO, ""]
 edit_uri: ""
-docs_dir: !ENV [SITE_DOCS, docs] # for a builder that runs no hooks: see harness/pages.md
+docs_dir: !ENV [SITE_DOCS, docs] # for a builder that runs no hooks: see harness/site/README.md
 hooks: [harness/site/mkdocs_hook.py, harness/site/source_hook.py] # the first adds the steps' pages and the playground, and needs Go
 site_dir: site
 # Pages are files, so that links work when the site is opened from a disk.

@@ -8,14 +8,14 @@ updates:
       all:
         patterns: ['*']
   - package-ecosystem: gomod
-    directories: [/, /harness/linters, /exercises/real-systems]
+    directories: [/, /harness/selftest/linters, /exercises/real-systems]
     schedule:
       interval: monthly
     groups:
       all:
         patterns: ['*']
   - package-ecosystem: npm
-    directory: /harness/linters
+    directory: /harness/selftest/linters
     schedule:
       interval: monthly
     groups:

@@ -69,7 +69,7 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version: stable
-      - run: go test -v -timeout 170m -run TestTheDefaultSeedsFindTheMutants ./harness/simulate -mutants
+      - run: go test -v -timeout 170m -run TestTheDefaultSeedsFindTheMutants ./harness/judge/cmd/wasmsim -mutants
   mutation: # every harmful slip in stage 08 or in a part must be found by the judge
     strategy:
       fail-fast: false

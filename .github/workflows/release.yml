@@ -42,7 +42,7 @@ jobs:
         with:
           name: dist
           path: .build/dist
-      - run: SLOW=1 go test ./harness/zeyrho -dist "$PWD/.build/dist"
+      - run: SLOW=1 go test ./harness/cli/cmd/zeyrho -dist "$PWD/.build/dist"
   publish:
     needs: try
     if: github.event_name == 'push'

@@ -25,7 +25,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/bench/clients"
-	"zeyrho/harness/real"
+	"zeyrho/harness/rig/real"
 	"zeyrho/steps/01-map/kv"
 )
 

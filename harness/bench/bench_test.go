@@ -15,10 +15,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/testdir"
-	"zeyrho/harness/lab/slow"
-	"zeyrho/harness/real"
-	"zeyrho/harness/report"
+	"zeyrho/harness/matrix/report"
+	"zeyrho/harness/rig/real"
+	"zeyrho/harness/util/slow"
+	"zeyrho/harness/util/testdir"
 )
 
 // small returns a bench for trying things out, not for timing them.

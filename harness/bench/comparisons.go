@@ -18,7 +18,7 @@ var (
 	stores02  = suite{"steps/02-concurrency", []string{"-keys", "-value"}}
 	journal04 = suite{"steps/04-journal/store", []string{"-keys", "-value"}}
 	tree06    = suite{"steps/06-catchup/tree", []string{"-value"}}
-	worlds    = suite{"harness/sim", nil}
+	worlds    = suite{"harness/matrix/engines/clustersim", nil}
 )
 
 func comparisons() []comparison {

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"zeyrho/harness/bench/clients"
-	"zeyrho/harness/internal/sys/gocmd"
-	"zeyrho/harness/real"
+	"zeyrho/harness/rig/real"
+	"zeyrho/harness/util/gocmd"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"

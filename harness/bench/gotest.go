@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/internal/sys/gocmd"
-	"zeyrho/harness/real"
+	"zeyrho/harness/rig/real"
+	"zeyrho/harness/util/gocmd"
 )
 
 // suite is a package that has Go benchmarks.

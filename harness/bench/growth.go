@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"zeyrho/harness/real"
+	"zeyrho/harness/rig/real"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/durable"

@@ -3,7 +3,7 @@ package bench
 import (
 	"testing"
 
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/slow"
 )
 
 func TestMain(m *testing.M) { slow.Run(m) }

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/util/testdir"
 )
 
 func TestRefreshUpdatesTheQuotedRatios(t *testing.T) {

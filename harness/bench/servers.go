@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"zeyrho/harness/bench/clients"
-	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/harness/lab"
-	"zeyrho/harness/real"
+	"zeyrho/harness/rig/real"
+	"zeyrho/harness/util/ports"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"

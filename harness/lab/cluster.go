@@ -20,7 +20,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"zeyrho/harness/internal/sys/ports"
+	"zeyrho/harness/util/ports"
 	"zeyrho/steps/04-journal/disk"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"syscall"
 
-	"zeyrho/harness/internal/promotion"
+	"zeyrho/harness/lab/promotion"
 )
 
 // forceNew makes a node the only member of a new cluster. The other members are removed, so that

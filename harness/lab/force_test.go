@@ -13,9 +13,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/lab"
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/slow"
+	"zeyrho/harness/util/testdir"
 )
 
 // build builds a step's program and returns its path.

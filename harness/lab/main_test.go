@@ -22,7 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab"
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/slow"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/program"

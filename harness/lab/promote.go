@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/promotion"
+	"zeyrho/harness/lab/promotion"
 	"zeyrho/steps/01-map/shell"
 )
 

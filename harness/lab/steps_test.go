@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/slow"
 )
 
 // What people type into the steps' programs, in one sitting per step, and the answers they get.

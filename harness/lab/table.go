@@ -9,7 +9,7 @@ import (
 
 	"github.com/fatih/color"
 
-	"zeyrho/harness/internal/text/plain"
+	"zeyrho/harness/util/plain"
 )
 
 // The columns of the status table apart from the note, and those that remain on a terminal that is too narrow for them all.

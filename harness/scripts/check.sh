@@ -15,7 +15,7 @@ unset PARTS # our own tests type make too
 export SLOW=1
 
 # This package's tests run the judge, whose verdicts need a machine that is not busy. So they run alone.
-judge=zeyrho/harness/internal/judge
+judge=zeyrho/harness/judge
 
 # The job race runs these slow tests, so the job judge skips them unless FULL is set.
 left_to_race='^TestThePartsAndChallengesFail|^TestEveryChallengeCanBeMet|^TestAClassOfTwenty'
@@ -24,7 +24,7 @@ left_to_race="$left_to_race|^TestOurAnswerPassesEveryScript/(two-phase-commit|co
 lint() {
 	formatted .
 	check vet '' both go vet ./...
-	check 'vet driver' '' sh -c 'go vet -tags early ./harness/driver ./harness/internal/matrix/steptest/step && go vet -tags simulated ./harness/driver'
+	check 'vet driver' '' sh -c 'go vet -tags early ./harness/matrix/cmd/driver ./harness/matrix/cmd/step && go vet -tags simulated ./harness/matrix/cmd/driver'
 	check modules 'Run go mod tidy, here and in exercises/real-systems.' both cached env GOFLAGS=-mod=mod go mod tidy -diff
 	check staticcheck '' both linter staticcheck ./...
 	check revive '' both linter revive -config "$scripts/revive.toml" -set_exit_status ./...
@@ -33,7 +33,7 @@ lint() {
 
 # The puzzles' board compiles only together with stage 07, of which it leaves some functions unused.
 lint_board() (
-	go run ./harness/internal/docs/puzzle/page -sources "$TMPDIR/board" && cd "$TMPDIR/board" || exit
+	go run ./harness/site/cmd/puzzles -sources "$TMPDIR/board" && cd "$TMPDIR/board" || exit
 	GOOS=js GOARCH=wasm go vet . && go vet . &&
 		linter staticcheck -checks inherit,-U1000 . &&
 		linter revive -config "$scripts/revive.toml" -set_exit_status .
@@ -62,17 +62,17 @@ run_job() {
 	lint) lint ;;
 	house)
 		run '' "$packages"
-		check stale 'To see this list again: make stale' go run ./harness/listings -quotes
+		check stale 'To see this list again: make stale' go run ./harness/site/cmd/listings -quotes
 		;;
 	judge) judge "$packages" ;;
-	readme) run -skip=^TestTheRoute './harness/internal/docs/readme -type' ;;
-	route) run -run=^TestTheRoute './harness/internal/docs/readme -type' ;;
+	readme) run -skip=^TestTheRoute './harness/selftest/readme -type' ;;
+	route) run -run=^TestTheRoute './harness/selftest/readme -type' ;;
 	race)
 		find_race
 		packages=$(tested .)
 		run_with_one_alone "$race" "$(with_race "$packages")" $judge
 		;;
-	pages) run_with_one_alone '' "$packages" zeyrho/harness/listings ;; # its blocks run the judge too
+	pages) run_with_one_alone '' "$packages" zeyrho/harness/site/cmd/listings ;; # its blocks run the judge too
 	exercises)
 		run '' "$packages"
 		run '-C exercises/real-systems' .

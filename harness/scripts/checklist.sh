@@ -31,7 +31,7 @@ check() { # NAME, ADVICE, COMMAND...: quiet unless it fails
 # The first proxy is the local module cache, so only the first run needs the network.
 cached() { GOPROXY="file://$(go env GOMODCACHE)/cache/download,$(go env GOPROXY)" "$@"; }
 
-# linter runs one of the tools that harness/linters/go.mod names.
+# linter runs one of the tools that harness/selftest/linters/go.mod names.
 linter() { cached go tool -modfile "$scripts/../linters/go.mod" "$@"; }
 
 # both runs a command in the main module, and then in the module of the experiments on real databases.

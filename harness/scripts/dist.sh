@@ -26,13 +26,13 @@ mkdir -p "$out" "$work/bundle" "$work/archives"
 
 # The pages and the Python stages, which are the same in every archive.
 go run -buildvcs=false ./harness site -o "$work/site"
-go run -buildvcs=false ./harness/internal/docs/offline "$work/site" "$work/docs"
+go run -buildvcs=false ./harness/site/cmd/offline "$work/site" "$work/docs"
 for stage in 01 02 03 04 05 06 07 08 members shards; do
 	FROM=$stage MINE=$work/small-store/$stage sh harness/scripts/scratch.sh python >/dev/null
 done
 
 # The files that the program hands out. An overlay shows them to the compiler as if they were in
-# harness/zeyrho/bundle, so that nothing is written among the sources.
+# harness/cli/cmd/zeyrho/bundle, so that nothing is written among the sources.
 echo "${VERSION:-$(git describe --tags --always --dirty 2>/dev/null || echo unknown)}" >"$work/bundle/version"
 cp exercises/your-own-store/[Ss]tore.* exercises/your-own-store/start-*.sh exercises/your-own-store/Cargo.toml "$work/bundle"
 cp "$work/docs/protocol.md" "$work/docs/protocol-parts.md" "$work/docs/your-own-store.md" "$work/bundle"
@@ -40,11 +40,11 @@ cp "$work/docs/play.html" "$work/bundle/playground.html"
 touch "$work/bundle/stage-08" # the challenges measure it; each archive builds its own
 entries=
 for file in "$work"/bundle/*; do
-	entries="$entries${entries:+,} \"harness/zeyrho/bundle/${file##*/}\": \"$file\""
+	entries="$entries${entries:+,} \"harness/cli/cmd/zeyrho/bundle/${file##*/}\": \"$file\""
 done
 for file in exercises/your-own-store/python/*.py solutions/from-scratch/*/python/*.py solutions/from-scratch/python/*.py \
-	solutions/from-scratch/python/start.sh; do # these keep their paths; see harness/internal/judge/pythonstage
-	entries="$entries, \"harness/zeyrho/bundle/$file\": \"$file\""
+	solutions/from-scratch/python/start.sh; do # these keep their paths; see harness/judge/course/pythonstage
+	entries="$entries, \"harness/cli/cmd/zeyrho/bundle/$file\": \"$file\""
 done
 printf '{"Replace": {%s}}\n' "$entries" >"$work/overlay.json"
 
@@ -58,7 +58,7 @@ licence() { # TITLE, FOLDER: prints the licence in that folder, and fails if the
 licences() { # prints the licences of everything that is linked in
 	# Some installations of Go leave out its licence. That of x/sys is the same text.
 	licence Go "$(go list -m -f '{{.Dir}}' golang.org/x/sys)"
-	go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Dir}}{{end}}{{end}}' ./harness/zeyrho >"$work/modules"
+	go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Dir}}{{end}}{{end}}' ./harness/cli/cmd/zeyrho >"$work/modules"
 	sort -u -o "$work/modules" "$work/modules"
 	while read -r module folder; do
 		[ -z "$module" ] || licence "$module" "$folder"
@@ -76,8 +76,8 @@ archive() ( # TARGET: builds and packs it
 	mkdir -p "$work/$name"
 	rm "$work/bundle/stage-08"
 	go build $portable -buildvcs=false -ldflags '-s -w' -o "$work/bundle/stage-08" ./solutions/from-scratch/08
-	go build $portable -buildvcs=false -ldflags '-s -w' -overlay "$work/overlay.json" -o "$work/$name/zeyrho" ./harness/zeyrho
-	cp LICENSE harness/zeyrho/archive/README.txt "$work/$name"
+	go build $portable -buildvcs=false -ldflags '-s -w' -overlay "$work/overlay.json" -o "$work/$name/zeyrho" ./harness/cli/cmd/zeyrho
+	cp LICENSE harness/cli/cmd/zeyrho/archive/README.txt "$work/$name"
 	cp -R "$work/docs" "$work/small-store" "$work/$name"
 	licences >"$work/$name/LICENSES-THIRD-PARTY"
 	COPYFILE_DISABLE=1 tar -czf "$work/archives/$name.tar.gz" -C "$work" "$name" # macOS would add ._ files

@@ -59,8 +59,8 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 130' HUP INT TERM
 
 # The answers, and the stores and tests that quote them or do not compile without them.
-set -- ':!solutions/challenges' ':!harness/internal/mistakes' ':!harness/internal/judge/*_test.go' \
-	':!harness/simulate/*_test.go' ':!harness/exercise/slips*_test.go' ':!harness/house/handout_test.go'
+set -- ':!solutions/challenges' ':!harness/judge/mistakes' ':!harness/judge/*_test.go' \
+	':!harness/judge/cmd/wasmsim/*_test.go' ':!harness/lab/exercise/slips*_test.go' ':!harness/selftest/layout/handout_test.go'
 # What runs on a schedule or on macOS, at the class's expense, and the tests that read it.
 set -- "$@" ':!.github/dependabot.yml' ':!.github/workflows/full.yml' ':!.github/workflows/test.yml' ':!.github/workflows/release.yml'
 tests=$(may_find_nothing git -C "$root" grep --no-color -l -F .github/workflows/ HEAD -- '*_test.go')
@@ -77,7 +77,7 @@ mkdir "$work/copy"
 	git init --quiet --template=
 	git symbolic-ref HEAD refs/heads/main
 	# A link to something that is left out becomes plain text, because a broken link would stop make docs.
-	for gone in solutions/challenges internal/mistakes exercise/slips workflows/full.yml workflows/test.yml workflows/release.yml; do
+	for gone in solutions/challenges mistakes/ exercise/slips workflows/full.yml workflows/test.yml workflows/release.yml; do
 		may_find_nothing git grep --no-index --no-color --basic-regexp -l "](.*$gone" -- '*.md' >../pages
 		while read -r page; do
 			sed "s|\[\([^]]*\)]([^):]*${gone}[^)]*)|\1|g" "$page" >../page

@@ -4,7 +4,7 @@
 # refuses, and judges it as stage 08. The parts on top of stage 08 are linted and judged too, and so are
 # the earlier stages in Python. Each of those must also fail the test that opens the next stage; 0 is the starter.
 # lint also checks the hook of mkdocs, and the scripts of the projector, the plays and the puzzles.
-# The linters come from npm, in the versions of harness/linters/package-lock.json, and go into .build/linters.
+# The linters come from npm, in the versions of harness/selftest/linters/package-lock.json, and go into .build/linters.
 set -eu
 
 here=$(dirname "$0")
@@ -17,7 +17,7 @@ parts='members:1-6 shards:1-10'
 openers='hello contention lost-reply kill disk-gone months-of-writes leader-dies half-a-transfer'
 
 stores=solutions/from-scratch
-settings=harness/linters
+settings=harness/selftest/linters
 tools=.build/linters
 bin=$tools/node_modules/.bin
 biome="$bin/biome check --error-on-warnings --indent-style=space --line-width=100"
@@ -45,7 +45,7 @@ lint() {
 	need npm npm --version
 	check npm 'The linters could not be installed, so they did not run. npm needs the network the first time.' install_linters
 	[ $failed -eq 0 ] || return 0
-	javascript="$settings/ruff.cjs $stores/javascript $stores/*/javascript docs/assets/projector.js docs/assets/play.js harness/internal/docs/puzzle/assets/*.js docs/assets/search.js"
+	javascript="$settings/ruff.cjs $stores/javascript $stores/*/javascript docs/assets/projector.js docs/assets/play.js harness/site/puzzle/assets/*.js docs/assets/search.js"
 	check biome "To format: $biome --write $javascript" sh -c "$biome $javascript"
 	check tsc '' $bin/tsc --project $settings # all the stores at once
 	check 'tsc, browser' '' $bin/tsc --project $settings/tsconfig.browser.json

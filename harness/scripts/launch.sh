@@ -1,6 +1,6 @@
 #!/bin/sh
 # usage: [MINE=FOLDER | RUN=COMMAND] launch.sh PART [PORT]
-# Builds the judge and runs its verb run-PART. harness/internal/judge/targets says what that means.
+# Builds the judge and runs its verb run-PART. harness/judge/targets says what that means.
 set -eu
 
 here=$(dirname "$0")

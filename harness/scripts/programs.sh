@@ -69,7 +69,7 @@ build_program() { # TITLE, PACKAGE, NAME, FLAGS...: builds $programs/NAME, or en
 # build_judge builds $programs/judge, or ends the script. If the exercise began before the judge was a
 # program of its own, that commit's version of this script takes over.
 build_judge() { # the script's ARGUMENTS
-	if [ -n "$base" ] && { [ -d "$sources" ] || copy_base; } && [ ! -d "$sources/harness/judge" ]; then
+	if [ -n "$base" ] && { [ -d "$sources" ] || copy_base; } && [ ! -d "$sources/harness/judge/cmd/judge" ]; then
 		exec sh "$sources/harness/scripts/${0##*/}" "$@"
 	fi
 
@@ -80,9 +80,9 @@ build_judge() { # the script's ARGUMENTS
 	for packages in zeyrho/... github.com/... golang.org/x/...; do
 		set -- "$@" -gcflags "$packages=-dwarf=false -l"
 	done
-	for packages in github.com/anishathalye/porcupine zeyrho/harness/check zeyrho/harness/history \
-		zeyrho/harness/internal/judge/raft/raftwatch zeyrho/harness/internal/power; do
+	for packages in github.com/anishathalye/porcupine zeyrho/harness/rig/check zeyrho/harness/rig/history \
+		zeyrho/harness/judge/raft/raftwatch zeyrho/harness/rig/power; do
 		set -- "$@" -gcflags "$packages=-dwarf=false"
 	done
-	build_program 'The judge' harness/judge judge "$@"
+	build_program 'The judge' harness/judge/cmd/judge judge "$@"
 }

@@ -7,7 +7,7 @@ scripts=$(dirname "$0")
 dir=$(sh "$scripts/step.sh" "$1")
 step=${1#0}
 case $step in
-4 | 5 | 6 | 7) exec sh "$scripts/run.sh" ./harness/internal/stories/trace -sandbox "$dir" ;;
+4 | 5 | 6 | 7) exec sh "$scripts/run.sh" ./harness/lab/cmd/trace -sandbox "$dir" ;;
 1) instead='Type your commands at the store itself: make run-1' ;;
 *) instead="To be two clients at once, type make run-$step in two terminals." ;;
 esac

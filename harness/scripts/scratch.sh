@@ -86,14 +86,14 @@ GO
 		;;
 	members | shards) cp solutions/from-scratch/"$from"/*.go "$mine" ;;
 	[1-8]) cp solutions/from-scratch/0"$from"/*.go "$mine" ;;
-	*) sh "$(dirname "$0")/run.sh" ./harness/internal/mistakes/sources "$mine" "$from" ;;
+	*) sh "$(dirname "$0")/run.sh" ./harness/judge/mistakes/cmd/sources "$mine" "$from" ;;
 	esac
 	chmod u+w "$mine"/*.go # the clone may be read-only
 	version=$(grep '^go ' go.mod)
 	printf 'module store\n\n%s\n' "$version" >"$mine/go.mod"
 }
 
-# A test compares the result with harness/internal/judge/pythonstage, from which the download takes its files.
+# A test compares the result with harness/judge/course/pythonstage, from which the download takes its files.
 write_python() {
 	finished=solutions/from-scratch/python
 	case $from in

@@ -39,5 +39,5 @@ if [ -n "${RUN-}" ] || [ ! -e "$1" ]; then
 		"  In another language:   skip the simulator, and type make judge-$stage$where"
 fi
 
-build_program 'The simulator' harness/simulate simulate
+build_program 'The simulator' harness/judge/cmd/wasmsim simulate
 exec "$programs/simulate" "$kind" "$stage" -out "$build/sim" ${SEED:+-seed "$SEED"} ${SEEDS:+-seeds "$SEEDS"} ${DISK:+-disk} "$mine"

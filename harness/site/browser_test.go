@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/browsertest"
-	"zeyrho/harness/internal/sys/testdir"
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/browsertest"
+	"zeyrho/harness/util/slow"
+	"zeyrho/harness/util/testdir"
 )
 
 const repo = "https://git.example.org/store"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/browsertest"
+	"zeyrho/harness/util/browsertest"
 )
 
 // host serves the site with a habit of its own, and returns the site's address there.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/site"
+	"zeyrho/harness/util/testdir"
 )
 
 func TestLeftoversChangeNoPage(t *testing.T) {

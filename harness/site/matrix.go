@@ -7,8 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/report"
-	"zeyrho/harness/scenario"
+	"zeyrho/harness/matrix"
+	"zeyrho/harness/matrix/report"
+	"zeyrho/harness/rig/feature"
 )
 
 // matrixFile is the picture that shows the matrix in the repository. The site shows tables instead.
@@ -26,7 +27,7 @@ var plot = []string{
 func (s *Site) matrix() string {
 	shown := make([]string, len(plot))
 	var rest []string
-	for _, sc := range scenario.All() {
+	for _, sc := range matrix.All() {
 		row := s.row(sc.Once())
 		if i := slices.Index(plot, sc.Name); i >= 0 {
 			shown[i] = row
@@ -45,8 +46,8 @@ func (s *Site) table(rows []string) string {
 	// Steps 04 and 06 get their names on the path. Column 02 is not the store that the reader builds.
 	renamed := map[string]string{"02": "shared memory", "04": "write-ahead log", "06": "snapshots"}
 	head := `<th scope="col">What goes wrong</th>`
-	for _, column := range scenario.Columns() {
-		step, name, _ := strings.Cut(scenario.Heading(column), "-")
+	for _, column := range feature.Columns() {
+		step, name, _ := strings.Cut(matrix.Heading(column), "-")
 		name = cmp.Or(renamed[step], name)
 		head += fmt.Sprintf(`<th scope="col"><a href="%s">%s <small>%s</small></a></th>`, s.chapterOfStep(step), step, name)
 	}
@@ -54,14 +55,14 @@ func (s *Site) table(rows []string) string {
 }
 
 // row returns the row of a scenario, or "" if it applies to no step.
-func (s *Site) row(sc scenario.Scenario) string {
-	first := slices.IndexFunc(sc.Cells, func(c scenario.Cell) bool { return c.Expect != scenario.NA })
+func (s *Site) row(sc matrix.Scenario) string {
+	first := slices.IndexFunc(sc.Cells, func(c matrix.Cell) bool { return c.Expect != matrix.NA })
 	if first < 0 {
 		return ""
 	}
-	row := fmt.Sprintf(`<tr><th scope="row">%s <code>%s</code></th>`, html.EscapeString(sc.Cells[first].Question), sc.Name)
-	cells := report.Plan([]scenario.Scenario{sc}).Cells
-	for _, column := range scenario.Columns() {
+	row := fmt.Sprintf(`<tr><th scope="row">%s <code>%s</code></th>`, html.EscapeString(sc.Cells[first].Asks), sc.Name)
+	cells := report.Plan([]matrix.Scenario{sc}).Cells
+	for _, column := range feature.Columns() {
 		var cell report.Cell
 		for _, c := range cells {
 			if c.Column == column && c.Look() > cell.Look() {
@@ -80,7 +81,7 @@ func (s *Site) cell(c report.Cell) string {
 	case report.Good:
 		attributes, text = `class="good"`, "✓<span> "+c.Expected+"</span>"
 	case report.Planned:
-		why := html.EscapeString(scenario.Planned(c.Column, c.Why, c.FixedBy))
+		why := html.EscapeString(matrix.Planned(c.Column, c.Why, c.FixedBy))
 		attributes, text = `class="planned" title="`+why+`"`, "✗<span> fails</span>→"+c.FixedBy
 		if c.Weaker() {
 			text += "*"
@@ -97,7 +98,7 @@ func (s *Site) cell(c report.Cell) string {
 // runOfCell returns the page of a cell's recorded run (the last, if it has several), or "".
 func (s *Site) runOfCell(name, column string) string {
 	for _, r := range slices.Backward(s.recordings) {
-		if r.scenario == name && (r.column == column || r.column == scenario.StepOf(column)) {
+		if r.scenario == name && (r.column == column || r.column == feature.Step(column)) {
 			return "runs/" + r.page
 		}
 	}

@@ -9,9 +9,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/testdir"
-	"zeyrho/harness/report"
-	"zeyrho/harness/scenario"
+	"zeyrho/harness/matrix"
+	"zeyrho/harness/matrix/report"
+	"zeyrho/harness/rig/feature"
+	"zeyrho/harness/util/testdir"
 )
 
 func TestTheMatrixShowsTenQuestionsAndFoldsTheRest(t *testing.T) {
@@ -21,7 +22,7 @@ func TestTheMatrixShowsTenQuestionsAndFoldsTheRest(t *testing.T) {
 	assert.Equal(t, 10, strings.Count(shown, `<th scope="row">`))
 	assert.Regexp(t, `acknowledged write still there\? <code>kill-restart</code></th><td class="planned"[^>]*>✗<span> fails</span>→04</td><td class="good">`, shown)
 	assert.Regexp(t, `<code>write-skew</code></th>(<td>–</td>){8}<td[^>]*>✗<span> fails</span>→08\*</td></tr>`, folded, "a weaker variant is marked")
-	for _, sc := range scenario.All() {
+	for _, sc := range matrix.All() {
 		assert.Equal(t, 1, strings.Count(page, "? <code>"+sc.Name+"</code>"), "%s has one row, with its question", sc.Name)
 	}
 }
@@ -30,19 +31,19 @@ func TestEachStepOnTheLastPageIsTheFirstToPassItsTest(t *testing.T) {
 	page := testdir.Text(t, "../../docs/last-page.md")
 	rows := regexp.MustCompile("(?m)^\\| (0\\d) \\|.*\\| `(.+)` \\|$").FindAllStringSubmatch(page, -1)
 	require.Len(t, rows, 8)
-	all := scenario.All()
+	all := matrix.All()
 	for _, row := range rows {
 		step, name := row[1], row[2]
-		i := slices.IndexFunc(all, func(sc scenario.Scenario) bool { return sc.Name == name })
+		i := slices.IndexFunc(all, func(sc matrix.Scenario) bool { return sc.Name == name })
 		require.NotEqual(t, -1, i, "there is no scenario %s", name)
 		passes := map[string]bool{}
 		for _, cell := range report.Plan(all[i : i+1]).Cells {
-			if slices.Contains(scenario.Columns(), cell.Column) && cell.Look() == report.Good {
-				passes[scenario.StepOf(cell.Column)] = true
+			if slices.Contains(feature.Columns(), cell.Column) && cell.Look() == report.Good {
+				passes[feature.Step(cell.Column)] = true
 			}
 		}
-		for _, column := range scenario.Columns() {
-			other := scenario.StepOf(column)
+		for _, column := range feature.Columns() {
+			other := feature.Step(column)
 			assert.Equal(t, other >= step, passes[other], "%s in step %s", name, other)
 		}
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/testdir"
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/slow"
+	"zeyrho/harness/util/testdir"
 )
 
 // harnessThatCopies stands in for the verb site.

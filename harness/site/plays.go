@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"zeyrho/harness/internal/docs/play"
+	"zeyrho/harness/site/play"
 )
 
 // These match a play in its still form, and its parts; see package play.

@@ -7,7 +7,7 @@ import (
 	"html"
 	"strings"
 
-	"zeyrho/harness/internal/docs/play"
+	"zeyrho/harness/site/play"
 )
 
 // litListing is the listing of a play's frame.

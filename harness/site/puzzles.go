@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"regexp"
 
-	"zeyrho/harness/internal/docs/puzzle"
+	"zeyrho/harness/site/puzzle"
 )
 
 // stillPuzzle matches a puzzle's name, and then its picture and its goal. The fold with the answer follows.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/sys/textfile"
+	"zeyrho/harness/util/textfile"
 )
 
 var (

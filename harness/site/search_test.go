@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/site"
+	"zeyrho/harness/util/testdir"
 )
 
 func TestTheSearchFindsExercisesAndGivesNothingAway(t *testing.T) {

@@ -28,7 +28,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"zeyrho/harness/internal/sys/textfile"
+	"zeyrho/harness/util/textfile"
 )
 
 // Site is what a copy is made of.

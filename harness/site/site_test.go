@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/site"
+	"zeyrho/harness/util/testdir"
 )
 
 var link = regexp.MustCompile(`(?:\]\(|href="|src=")([^)"#]+)`)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/lab/story/storyrun"
 )
 
 // convertStory returns the site's page for a transcript, as package storyrun words it.

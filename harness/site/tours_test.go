@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/util/testdir"
 )
 
 func TestAnyPageCanEmbedATourAndKeepsItsParagraph(t *testing.T) {
@@ -24,7 +24,7 @@ func TestAnyPageCanEmbedATourAndKeepsItsParagraph(t *testing.T) {
 
 // The playground answers an unknown name with its first tour, so a typing error would go unnoticed.
 func TestEveryEmbeddedTourExists(t *testing.T) {
-	tours := testdir.Text(t, "../playground/world/tours.json")
+	tours := testdir.Text(t, "playground/world/tours.json")
 	pages, err := filepath.Glob("../../docs/*.md")
 	require.NoError(t, err)
 	embedded := regexp.MustCompile(`(?m)^<!-- playground: tour=([^& ]+)`)

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/testdir"
-	"zeyrho/harness/scenario"
+	"zeyrho/harness/matrix"
+	"zeyrho/harness/util/testdir"
 	"zeyrho/harness/zoo"
 )
 
@@ -86,7 +86,7 @@ func tables(all []zoo.Bug) string {
 	var s strings.Builder
 	for i, b := range all {
 		if step := b.ID[:2]; i == 0 || all[i-1].ID[:2] != step {
-			fmt.Fprintf(&s, "\n### Step %s\n\n", strings.Replace(scenario.StepName(step), "-", ": ", 1))
+			fmt.Fprintf(&s, "\n### Step %s\n\n", strings.Replace(matrix.StepName(step), "-", ": ", 1))
 			s.WriteString("| bug | what it is | caught by | in the wild |\n|---|---|---|---|\n")
 		}
 		var cells []string

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"zeyrho/harness/internal/sys/overlay"
+	"zeyrho/harness/util/overlay"
 	"zeyrho/steps/01-map/saved"
 )
 

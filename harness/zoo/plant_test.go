@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/real"
+	"zeyrho/harness/rig/real"
 	"zeyrho/harness/zoo"
 )
 

@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/exercise"
-	"zeyrho/harness/scenario"
-	"zeyrho/harness/search"
+	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/matrix"
+	"zeyrho/harness/matrix/engines/search"
 	"zeyrho/harness/zoo"
 )
 
@@ -53,12 +53,12 @@ func TestEveryCellWouldBeGreenWithoutItsBug(t *testing.T) {
 				require.NoError(t, err, b.ID)
 				continue
 			}
-			sc, err := scenario.Find(c.Scenario)
-			require.NoError(t, err, b.ID)
+			sc := matrix.Find(c.Scenario)
+			require.NotEmpty(t, sc.Cells, b.ID)
 			cell, ok := sc.Cell(c.Column, c.World)
 			require.True(t, ok, "%s: %s has no cell %s %s", b.ID, c.Scenario, c.Column, c.World)
-			require.NotEqual(t, scenario.NA, cell.Expect, b.ID)
-			require.False(t, cell.Expect == scenario.Fails && cell.Checker == c.Checker, "%s: the cell fails without the bug", b.ID)
+			require.NotEqual(t, matrix.NA, cell.Expect, b.ID)
+			require.False(t, cell.Expect == matrix.Fails && cell.Checker == c.Checker, "%s: the cell fails without the bug", b.ID)
 		}
 	}
 }
@@ -71,8 +71,8 @@ func TestEveryScenarioThatMustPassCatchesABug(t *testing.T) {
 			caught[c.Scenario] = true
 		}
 	}
-	for _, sc := range scenario.All() {
-		if slices.ContainsFunc(sc.Cells, func(c scenario.Cell) bool { return c.Expect == scenario.Pass }) {
+	for _, sc := range matrix.All() {
+		if slices.ContainsFunc(sc.Cells, func(c matrix.Cell) bool { return c.Expect == matrix.Pass }) {
 			assert.True(t, caught[sc.Name], "no bug shows that %s sees anything", sc.Name)
 		}
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/slow"
 )
 
 // These tests check that our stores lose nothing, in any stage or language.

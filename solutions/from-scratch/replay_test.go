@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/slow"
 )
 
 // recording is a directory that the store of an earlier commit wrote, and what that store answered next.
@@ -104,7 +104,7 @@ func TestAReplayDecidesAsTheFirstRunDid(t *testing.T) {
 	eachAnswer(t, "04", repeatsItsRecordings)
 	t.Run("go/coordinator", func(t *testing.T) {
 		binary := filepath.Join(t.TempDir(), "store")
-		said, err := exec.CommandContext(t.Context(), "go", "run", "-C", "../..", "./harness/internal/mistakes/plant", binary, "coordinator").CombinedOutput()
+		said, err := exec.CommandContext(t.Context(), "go", "run", "-C", "../..", "./harness/judge/mistakes/cmd/plant", binary, "coordinator").CombinedOutput()
 		require.NoError(t, err, "%s", said)
 		repeatsItsRecordings(t, answer{shardsProgram{[]string{binary}, "go"}, "coordinator"})
 	})

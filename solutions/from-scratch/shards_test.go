@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/labtest"
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/slow"
 )
 
 // These tests make an operator's slips with our answer to shards, in each language.

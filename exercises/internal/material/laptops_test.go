@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/slow"
 )
 
 const (

@@ -3,7 +3,7 @@ package material
 import (
 	"testing"
 
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/slow"
 )
 
 func TestMain(m *testing.M) { slow.Run(m) }

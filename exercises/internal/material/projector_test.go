@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/browsertest"
+	"zeyrho/harness/util/browsertest"
 )
 
 // choose clicks on the nth plan, counting from 1.

@@ -94,7 +94,7 @@ func TestAPairCanJoinAtEveryPhase(t *testing.T) {
 	}
 }
 
-// harness/internal/docs/readme types the notes' experiments into terminals, and compares the answers.
+// harness/selftest/readme types the notes' experiments into terminals, and compares the answers.
 func TestTheSlidesHaveTheExperimentsOfTheNotes(t *testing.T) {
 	for _, p := range plansWithoutCode(t) {
 		if p.Name == planOfPuzzles {
@@ -139,7 +139,7 @@ func TestTheProjectorHasTheWholeGame(t *testing.T) {
 	assert.Equal(t, rounds(t), shownRounds)
 }
 
-// harness/listings replays the pages' transcripts, and laptops_test.go those of three-laptops.md.
+// harness/site/cmd/listings replays the pages' transcripts, and laptops_test.go those of three-laptops.md.
 func TestEveryOutputIsFromATranscript(t *testing.T) {
 	for _, p := range plans(t) {
 		for _, phase := range p.Phases {

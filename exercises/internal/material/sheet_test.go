@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/browsertest"
+	"zeyrho/harness/util/browsertest"
 )
 
 const rulesPage = repository + "/docs/election-rules.html"
@@ -98,7 +98,7 @@ func TestASheetExplainsTheCommandsOfItsPlan(t *testing.T) {
 func TestEveryCommandOnASheetExists(t *testing.T) {
 	verbs := matches(t, `(?m)(?:\A|\n\n)(\S+)`, contents(t, repository+"/harness/lab/help.txt"))
 	verbs = append(verbs, "put", "get", "delete", "scan", "begin", "prepare", "commit", "abort", "help")
-	verbs = append(verbs, matches(t, `\{"04", "([^" ]+)`, contents(t, repository+"/harness/internal/stories/trace/help.go"))...)
+	verbs = append(verbs, matches(t, `\{"04", "([^" ]+)`, contents(t, repository+"/harness/lab/cmd/trace/help.go"))...)
 	targets := strings.Fields(strings.Join(matches(t, `(?m)^([a-z][a-z %-]*):`, contents(t, repository+"/Makefile")), " "))
 	number := regexp.MustCompile(`[\d.]+$`)
 	for _, sheet := range sheets {

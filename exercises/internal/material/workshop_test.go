@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/exercise"
-	"zeyrho/harness/scenario"
+	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/matrix"
 )
 
 const projector = repository + "/docs/projector.html"
@@ -176,7 +176,7 @@ func TestEverythingThatTheWorkshopNamesExists(t *testing.T) {
 		id = strings.ToLower(strings.ReplaceAll(id, " ", "-"))
 		assert.True(t, exists[id], "there is no exercise %s", id)
 	}
-	tours := matches(t, `"name": "(.*?)"`, contents(t, repository+"/harness/playground/world/tours.json"))
+	tours := matches(t, `"name": "(.*?)"`, contents(t, repository+"/harness/site/playground/world/tours.json"))
 	assert.Subset(t, tours, matches(t, `(?:"tour": "|playground\.md#)([\w-]+)`, both))
 }
 
@@ -193,16 +193,16 @@ func TestTheProjectorHasTheDrawingWithoutItsAnswers(t *testing.T) {
 func TestTheProjectorsCornerOfTheMatrixIsTrue(t *testing.T) {
 	for _, row := range matches(t, `<th scope="row">(.*)`, contents(t, projector)) {
 		name, _, _ := strings.Cut(row, "<")
-		s, err := scenario.Find(name)
-		require.NoError(t, err)
+		s := matrix.Find(name)
+		require.NotEmpty(t, s.Cells)
 		want := []string{"–", "–", "–", "–", "–"}
 		for _, c := range s.Cells {
 			step := slices.Index([]string{"01", "02", "03", "04", "05"}, c.Column)
 			switch {
 			case step < 0:
-			case c.Expect == scenario.Fails:
+			case c.Expect == matrix.Fails:
 				want[step] = "✗"
-			case c.Expect == scenario.Pass && want[step] != "✗":
+			case c.Expect == matrix.Pass && want[step] != "✗":
 				want[step] = "✓"
 			}
 		}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/exercise"
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/util/slow"
 )
 
 func TestGradeSaysWhomItIsJudgingAndWhoHasNoGit(t *testing.T) {

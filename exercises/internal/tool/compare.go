@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 	"zeyrho/steps/01-map/saved"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 // Branches hold all the state, so git push takes it along. An exercise's branch begins with a

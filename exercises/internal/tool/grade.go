@@ -19,7 +19,7 @@ import (
 	"syscall"
 	"time"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 const risk = `This runs code that others wrote, and it can do whatever you can do here. Use a machine that

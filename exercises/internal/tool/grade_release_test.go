@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/exercise"
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/util/slow"
 	"zeyrho/harness/zoo"
 )
 
@@ -26,7 +26,7 @@ func TestTheRightAnswersOfTheLastReleasePassTodaysTests(t *testing.T) {
 	if !slow.Full() {
 		t.Skip("builds and tests every exercise's package: FULL=1")
 	}
-	lastRelease := regexp.MustCompile(`lastRelease = "(\w+)"`).FindStringSubmatch(contents(t, repository+"/harness/house/api_test.go"))
+	lastRelease := regexp.MustCompile(`lastRelease = "(\w+)"`).FindStringSubmatch(contents(t, repository+"/harness/selftest/layout/api_test.go"))
 	require.NotNil(t, lastRelease)
 	commit := cmp.Or(*release, lastRelease[1])
 	if _, missing := sh(`git cat-file -e "$1"`, commit); missing != nil {

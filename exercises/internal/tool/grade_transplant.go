@@ -14,7 +14,7 @@ import (
 
 	goimports "golang.org/x/tools/imports"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 	"zeyrho/harness/zoo"
 )
 

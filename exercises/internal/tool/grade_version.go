@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 // A teacher may update the course in mid-term. An exercise may then be in another package, and new tests may need

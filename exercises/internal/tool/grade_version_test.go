@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 	"zeyrho/harness/zoo"
 )
 

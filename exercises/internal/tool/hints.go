@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 // hint prints the mistakes that are known to fail the most recent failing test. If there are none,

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 	"zeyrho/harness/zoo"
 )
 

@@ -33,8 +33,8 @@ func newJudgesDesk(t *testing.T) desk {
 	require.NoError(t, os.Remove(cloneScript)) // CopyFS replaces no file
 	require.NoError(t, os.CopyFS("harness/scripts", os.DirFS(scripts)))
 	d.write("Makefile", makefile)
-	d.write("harness/judge/main.go", greeter)
-	d.write("harness/simulate/main.go", greeter)
+	d.write("harness/judge/cmd/judge/main.go", greeter)
+	d.write("harness/judge/cmd/wasmsim/main.go", greeter)
 	d.write("mine/main.go", "package main\n\nfunc main() {}\n")
 	d.run("git", "init", "-q", "-b", "trunk")
 	d.commit()
@@ -64,7 +64,7 @@ func TestAnExerciseFromBeforeTheJudgeUsesItsOwnScript(t *testing.T) {
 	d := newJudgesDesk(t)
 	const script = "harness/scripts/judge.sh"
 	present := contents(t, script)
-	require.NoError(t, os.RemoveAll("harness/judge"))
+	require.NoError(t, os.RemoveAll("harness/judge/cmd/judge"))
 	d.write(script, `echo "the old script judges $1"`)
 	d.commit()
 	d.do("1.1")
@@ -75,8 +75,8 @@ func TestAnExerciseFromBeforeTheJudgeUsesItsOwnScript(t *testing.T) {
 
 func TestJudgesThatCannotBeBuiltSaySo(t *testing.T) {
 	d := newJudgesDesk(t)
-	d.write("harness/judge/main.go", "a slip of the pen")
-	d.write("harness/simulate/main.go", "a slip of the pen")
+	d.write("harness/judge/cmd/judge/main.go", "a slip of the pen")
+	d.write("harness/judge/cmd/wasmsim/main.go", "a slip of the pen")
 	d.cannotBuild("judge-1", "The judge cannot be built from this clone")
 	d.cannotBuild("sim-4", "The simulator cannot be built from this clone")
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 // climb builds the package's tests and runs the milestones' tests, easiest first, up to the first

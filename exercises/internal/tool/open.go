@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 // This file finds out which exercise is open. Another terminal or an editor can change that, and the code, at any time.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"os"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 // rescue commits the work so far and replaces it with a starter that leaves less to write. That

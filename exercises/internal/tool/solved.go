@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 // An update of the course may bring a test that finds a mistake in an answer that was solved before. That answer

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 // A stray is an edit that is not where the exercise is: a lab's edit that was never undone, or an answer in the wrong file.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 // How much processor time one test may take before it counts as an endless loop. Time that it spends waiting for a

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"syscall"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 const usage = `usage: go run ./exercises [list | 4.2 | hunt-1.15 | try | watch | hint | rescue | solution | leave]

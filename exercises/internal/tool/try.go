@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 	"zeyrho/harness/zoo"
 )
 

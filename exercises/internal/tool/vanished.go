@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 // A reader who forgets make leave goes on to the next lab, whose git restore steps erases her unfinished answer.

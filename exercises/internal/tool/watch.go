@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
 )
 
 // watch judges the work by its tests whenever a Go file has changed. If another terminal opens another

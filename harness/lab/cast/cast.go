@@ -12,9 +12,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"zeyrho/harness/internal/sys/settle"
-	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/lab/story"
+	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/settle"
 	"zeyrho/steps/01-map/kv"
 )
 

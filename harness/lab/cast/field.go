@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"sync"
 
-	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/lab/story/storyrun"
 )
 
 // Field returns the field of type T in the struct that owner points to, even if it is not exported.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/ports"
+	"zeyrho/harness/util/ports"
 	"zeyrho/steps/03-server/program"
 )
 

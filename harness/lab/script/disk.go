@@ -7,12 +7,12 @@ import (
 	"strings"
 	"syscall"
 
-	"zeyrho/harness/simdisk"
+	"zeyrho/harness/rig/memdisk"
 )
 
 // Memory is an in-memory disk that knows which of its bytes are synced.
 type Memory struct {
-	*simdisk.Disk
+	*memdisk.Disk
 	full bool
 }
 
@@ -20,26 +20,26 @@ type Memory struct {
 const ErrPower = syscall.EIO
 
 // NewMemory returns an empty disk.
-func NewMemory() *Memory { return &Memory{Disk: simdisk.New()} }
+func NewMemory() *Memory { return &Memory{Disk: memdisk.New()} }
 
 // A Fate decides what is left on a disk when its process ends.
-type Fate func(*simdisk.Disk) *simdisk.Disk
+type Fate func(*memdisk.Disk) *memdisk.Disk
 
 // Lost is the fate in which the power fails and everything unsynced is lost.
-func Lost(d *simdisk.Disk) *simdisk.Disk { return d.After(nil) }
+func Lost(d *memdisk.Disk) *memdisk.Disk { return d.After(nil) }
 
 // Kept is the fate in which everything survives: only the process has ended.
-func Kept(d *simdisk.Disk) *simdisk.Disk { return d.Clone() }
+func Kept(d *memdisk.Disk) *memdisk.Disk { return d.Clone() }
 
 // Torn is the fate in which the power fails and part of the unsynced data survives.
-func Torn(d *simdisk.Disk) *simdisk.Disk { return d.After(d.Draw(rand.New(rand.NewPCG(5, 5)))) }
+func Torn(d *memdisk.Disk) *memdisk.Disk { return d.After(d.Draw(rand.New(rand.NewPCG(5, 5)))) }
 
 // After returns the disk as the next process finds it after the fate f.
 func (m *Memory) After(f Fate) *Memory { return &Memory{Disk: f(m.Disk)} }
 
 // DieAt makes the n-th operation from now fail, and all later operations too.
 func (m *Memory) DieAt(n int) {
-	m.Faults = []simdisk.Fault{{At: m.Ops() + n, Times: 1 << 30, Kind: simdisk.EIO}}
+	m.Faults = []memdisk.Fault{{At: m.Ops() + n, Times: 1 << 30, Kind: memdisk.EIO}}
 }
 
 // damageEnd does to the end of the journal what a verb says.

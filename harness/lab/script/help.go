@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/text/plain"
+	"zeyrho/harness/util/plain"
 )
 
 // Verbs returns every verb of this world in alphabetical order, and those of them that a client may use.

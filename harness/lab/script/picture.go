@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"zeyrho/harness/internal/stories/diagram"
+	"zeyrho/harness/lab/story/diagram"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"

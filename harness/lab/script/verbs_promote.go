@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"zeyrho/harness/internal/promotion"
-	"zeyrho/harness/internal/promotion/selfreport"
+	"zeyrho/harness/lab/promotion"
+	"zeyrho/harness/lab/promotion/selfreport"
 	"zeyrho/steps/05-replication/node"
 )
 

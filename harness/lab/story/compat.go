@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/lab/story/storyrun"
 )
 
 // inPassingMeaning returns the lines of a script as they should be played. In release 1293bc92, "promote longest"

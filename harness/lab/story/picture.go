@@ -4,9 +4,9 @@ import (
 	"os"
 	"slices"
 
-	"zeyrho/harness/internal/matrix/unexported"
-	"zeyrho/harness/internal/stories/diagram"
-	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/lab/story/diagram"
+	"zeyrho/harness/lab/story/storyrun"
+	"zeyrho/harness/util/unexported"
 )
 
 // Picture is what a page or a trace shows of a store at one moment: lanes of boxes, and messages between their owners.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"zeyrho/harness/internal/stories/storyrun"
-	"zeyrho/harness/internal/sys/stacktrace"
+	"zeyrho/harness/lab/story/storyrun"
+	"zeyrho/harness/util/stacktrace"
 )
 
 // A Player makes one move of a script. If client is not "", it must pass the answer to Story.Answer.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/stories/storyrun"
+	"zeyrho/harness/lab/story/storyrun"
 )
 
 // verdicts plays a script in which "echo" answers with its words, and returns all that was judged.

@@ -23,9 +23,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"zeyrho/harness/internal/stories/storyrun"
-	"zeyrho/harness/internal/sys/settle"
-	"zeyrho/harness/internal/sys/stacktrace"
+	"zeyrho/harness/lab/story/storyrun"
+	"zeyrho/harness/util/settle"
+	"zeyrho/harness/util/stacktrace"
 )
 
 // About says what a story teaches. Paths begin at the root of the repository.

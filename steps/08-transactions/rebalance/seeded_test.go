@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/slow"
+	"zeyrho/harness/util/slow"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/rebalance"

@@ -6,34 +6,34 @@ import (
 	"slices"
 
 	"zeyrho/harness/lab/cast"
-	"zeyrho/harness/simdisk"
+	"zeyrho/harness/rig/memdisk"
 )
 
 // Disk is a simulated disk whose syncs can be held up.
 type Disk struct {
-	*simdisk.Disk
+	*memdisk.Disk
 	Syncing *cast.Pause // reached when a sync has begun and has made nothing safe yet
 
 	cast *cast.Cast
 }
 
 // New returns an empty disk.
-func New(c *cast.Cast) *Disk { return wrap(c, simdisk.New()) }
+func New(c *cast.Cast) *Disk { return wrap(c, memdisk.New()) }
 
-func wrap(c *cast.Cast, d *simdisk.Disk) *Disk { return &Disk{d, c.NewPause(), c} }
+func wrap(c *cast.Cast, d *memdisk.Disk) *Disk { return &Disk{d, c.NewPause(), c} }
 
 // Watch shows every later write and sync in the story.
 func (d *Disk) Watch() {
-	d.Before = func(op simdisk.Op) {
+	d.Before = func(op memdisk.Op) {
 		if d.cast.T.Context().Err() != nil {
 			return // the story is over, and its store is closing
 		}
 		switch op.Kind {
-		case simdisk.Append:
+		case memdisk.Append:
 			d.cast.Show("disk: write %d bytes at offset %d", op.Size, op.Off)
-		case simdisk.Truncate:
+		case memdisk.Truncate:
 			d.cast.Show("disk: cut the file to %d bytes", op.Off)
-		case simdisk.Sync:
+		case memdisk.Sync:
 			d.cast.Show("disk: sync")
 			d.Syncing.Here()
 		}
@@ -42,12 +42,12 @@ func (d *Disk) Watch() {
 
 // FailNextWrite makes the next write run out of space after 20 bytes.
 func (d *Disk) FailNextWrite() {
-	d.Faults = []simdisk.Fault{{At: d.Ops() + 1, Kind: simdisk.NoSpace, Keep: 20}}
+	d.Faults = []memdisk.Fault{{At: d.Ops() + 1, Kind: memdisk.NoSpace, Keep: 20}}
 }
 
 // FailNextSync makes the sync of the next write fail as on Linux: a second sync succeeds, and writes nothing.
 func (d *Disk) FailNextSync() {
-	d.Faults = []simdisk.Fault{{At: d.Ops() + 2, Kind: simdisk.FailedSync}}
+	d.Faults = []memdisk.Fault{{At: d.Ops() + 2, Kind: memdisk.FailedSync}}
 }
 
 // Killed returns the disk as the next process finds it after kill -9.
@@ -79,11 +79,11 @@ func (d *Disk) Garbled(text string) *Disk {
 // FailAfterReading makes one operation fail: the next after the first read whose bytes hold text.
 func (d *Disk) FailAfterReading(text string) {
 	files := d.Clone()
-	d.Before = func(op simdisk.Op) {
+	d.Before = func(op memdisk.Op) {
 		at := int64(bytes.Index(files.Bytes(op.Name), []byte(text)))
-		readsText := op.Kind == simdisk.Read && op.Off <= at && at < op.Off+int64(op.Size)
+		readsText := op.Kind == memdisk.Read && op.Off <= at && at < op.Off+int64(op.Size)
 		if readsText && d.Faults == nil {
-			d.Faults = []simdisk.Fault{{At: op.N + 1, Kind: simdisk.EIO}}
+			d.Faults = []memdisk.Fault{{At: op.N + 1, Kind: memdisk.EIO}}
 		}
 	}
 }

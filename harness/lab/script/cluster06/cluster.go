@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/stories/sandbox"
+	"zeyrho/harness/lab/sandbox"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"

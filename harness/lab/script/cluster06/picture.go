@@ -3,10 +3,10 @@ package cluster06
 import (
 	"fmt"
 
-	"zeyrho/harness/internal/matrix/unexported"
-	"zeyrho/harness/internal/stories/diagram"
-	"zeyrho/harness/internal/stories/sandbox"
+	"zeyrho/harness/lab/sandbox"
 	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/story/diagram"
+	"zeyrho/harness/util/unexported"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/06-catchup/snapshot"
 	"zeyrho/steps/06-catchup/tree"

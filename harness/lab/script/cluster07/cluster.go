@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/stories/sandbox"
+	"zeyrho/harness/lab/sandbox"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"

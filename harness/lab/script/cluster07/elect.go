@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"zeyrho/harness/internal/stories/diagram"
-	"zeyrho/harness/internal/stories/sandbox"
+	"zeyrho/harness/lab/sandbox"
 	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/story/diagram"
 	"zeyrho/steps/07-failover/election"
 )
 

@@ -3,10 +3,10 @@ package cluster07
 import (
 	"slices"
 
-	"zeyrho/harness/internal/matrix/unexported"
-	"zeyrho/harness/internal/stories/diagram"
-	"zeyrho/harness/internal/stories/sandbox"
+	"zeyrho/harness/lab/sandbox"
 	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/story/diagram"
+	"zeyrho/harness/util/unexported"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/members"

@@ -13,11 +13,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/tools/txtar"
 
-	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/lab/script"
 	"zeyrho/harness/lab/script/cluster05"
 	"zeyrho/harness/lab/script/cluster06"
 	"zeyrho/harness/lab/script/cluster07"
+	"zeyrho/harness/util/testdir"
 )
 
 var clusters = map[string]func(script.Line) *script.World{

@@ -16,8 +16,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/stacktrace"
 	"zeyrho/harness/lab/script"
+	"zeyrho/harness/util/stacktrace"
 	"zeyrho/steps/01-map/saved"
 )
 

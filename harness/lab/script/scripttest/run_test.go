@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/lab/script"
 	"zeyrho/harness/lab/script/cluster05"
+	"zeyrho/harness/util/testdir"
 	"zeyrho/steps/05-replication/node"
 )
 

@@ -1,0 +1,39 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/judge/stages"
+	"zeyrho/harness/matrix"
+)
+
+// withJudgeTests adds the judge's tests to the scenarios, as cells that can be listed and judged but not run.
+func withJudgeTests(all []matrix.Scenario) []matrix.Scenario {
+	for _, t := range stages.All() {
+		cell := matrix.Cell{Column: t.Column(), World: matrix.Real, Expect: matrix.Pass, Asks: t.Asks, Checkers: t.AllCheckers()}
+		i := slices.IndexFunc(all, func(s matrix.Scenario) bool { return s.Name == t.Name })
+		if i < 0 {
+			all = append(all, matrix.Scenario{Name: t.Name, Asks: t.Asks, Cells: []matrix.Cell{cell}})
+		} else if _, has := all[i].Cell(cell.Column, cell.World); !has {
+			all[i].Cells = append(all[i].Cells, cell)
+		}
+	}
+	return all
+}
+
+// findScenario returns the named scenario of the matrix or test of the judge.
+func findScenario(name string) (matrix.Scenario, error) {
+	var names []string
+	for _, s := range withJudgeTests(matrix.All()) {
+		if s.Name == name {
+			return s, nil
+		}
+		names = append(names, s.Name)
+	}
+	if s, ok := matrix.FindOutsideMatrix(name); ok {
+		return s, nil
+	}
+	return matrix.Scenario{}, fmt.Errorf("no scenario %q; there are %s", name, strings.Join(names, ", "))
+}

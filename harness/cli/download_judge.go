@@ -1,0 +1,54 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"flag"
+	"fmt"
+	"strings"
+
+	"zeyrho/harness/judge"
+	"zeyrho/harness/judge/course"
+	"zeyrho/harness/judge/targets"
+	"zeyrho/harness/rig/cmdline"
+)
+
+const judgeHelp = `usage: %[1]s %[2]s [ONLY=TEST] [SEED=N] [SEEDS=N] [MINE=FOLDER] [RUN=COMMAND] [DATA=FOLDER] [MAP=SETTINGS]
+
+judge-N judges your store as stage N, from 1 to 8. It starts the store with sh start.sh,
+a script that %[1]s new writes. In place of N, you may name what comes after stage 08:
+  a part       %[3]s
+  a challenge  %[4]s
+judge-raft judges a Raft that you already have: see docs/your-own-raft.md.
+
+  ONLY=kill               run one test
+  ONLY=07.2               judge the rules up to that piece of a stage
+  ONLY=3, ONLY=1-6        run the tests of these pieces of a part
+  SEED=2                  draw other requests and faults; the default is 1
+  SEEDS=20                try 20 seeds, beginning with SEED, and stop at the first red one
+  MINE=../other           the folder that holds start.sh, or in which RUN runs; the default is this one
+  RUN='python3 main.py'   start the store with this command; it may use $PORT and $DIR
+  DATA=/volume            put the store's DIR below this folder
+  MAP=Success=OK          read the nodes' messages with these settings, which judge-raft proposes
+
+You can export any of these but DATA.
+For JSON and more: %[1]s try -h
+`
+
+// judgeStage returns the verb judge-N for a stage, a part or a challenge.
+func (d Download) judgeStage(which string) func(context.Context, []string) (int, error) {
+	return func(ctx context.Context, args []string) (int, error) {
+		if cmdline.AsksForHelp(args) {
+			name := cmp.Or(strings.Trim(which, "0123456789"), "N")
+			fmt.Printf(judgeHelp, cmdline.Harness(), "judge-"+name, course.ListParts(), course.ListChallenges())
+			return cmdline.ExitOK, flag.ErrHelp
+		}
+		return d.targets().Judge(ctx, which, args)
+	}
+}
+
+func (d Download) host() judge.Host { return judge.Host{Stage08: d.writeStage08} }
+
+func (d Download) targets() targets.Runner {
+	return targets.Runner{Command: cmdline.Harness(), Host: d.host()}
+}

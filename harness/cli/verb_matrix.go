@@ -1,0 +1,52 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"zeyrho/harness/matrix/report"
+	"zeyrho/harness/matrix/result"
+	"zeyrho/harness/rig"
+	"zeyrho/harness/rig/cmdline"
+)
+
+func runMatrix(ctx context.Context, args []string) (int, error) {
+	fs := cmdline.Flags("matrix", "Runs every scenario that applies against every step and prints the matrix.\nSome cells must fail: the harness has to see the violation, and the step that\nfixes it is named.")
+	var sel selection
+	sel.register(fs)
+	svg := fs.String("svg", "", "also draw the matrix to this `file`")
+	if err := cmdline.Parse(fs, args); err != nil {
+		return cmdline.ExitUsage, err
+	}
+	sel.size = rig.Quick
+	m, took, err := sel.run(ctx)
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	if *svg != "" {
+		if err := cmdline.WriteTo(*svg, func(w io.Writer) error { m.WriteSVG(w); return nil }); err != nil {
+			return cmdline.ExitUsage, err
+		}
+	}
+	if sel.json != "-" {
+		m.WriteGrid(os.Stdout)
+		fmt.Println()
+		m.WriteLegend(os.Stdout)
+		m.WriteReasons(os.Stdout)
+		fmt.Printf("\n%s\n", verdictLine(m, sel.Seeds, took))
+	}
+	return result.Status(m.Cells), nil
+}
+
+func verdictLine(m *report.Matrix, seeds int, took time.Duration) string {
+	n := m.Counts()
+	ran := len(m.Cells) - n[report.Blank]
+	text := fmt.Sprintf("%d runs (%d per cell) in %.0f s: ", ran, seeds, took.Seconds())
+	if m.OK {
+		return text + "every cell came out as expected."
+	}
+	return text + fmt.Sprintf("%d not as expected.", n[report.Unexpected]+n[report.LostTeeth]+n[report.Inconclusive])
+}

@@ -1,9 +1,0 @@
-package cli
-
-import (
-	"testing"
-
-	"zeyrho/harness/lab/slow"
-)
-
-func TestMain(m *testing.M) { slow.Run(m) }

@@ -1,0 +1,54 @@
+package judge
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"zeyrho/harness/judge/mistakes"
+	"zeyrho/harness/judge/program/syncprobe"
+	"zeyrho/harness/rig/cmdline"
+)
+
+func TestTeethFindEachMistakeAboutTheDiskAtItsCrashPoint(t *testing.T) {
+	skipUnlessFull(t, "seconds for each mistake")
+	for _, c := range redCases(t, mistakes.CrashPoints) {
+		t.Run(c.store.Name, func(t *testing.T) {
+			c.skipIfBlind(t)
+			found, said := c.isFound(t, 1)
+			assert.True(t, found, "want a ✗ that says %q:\n%s", c.Hint, said)
+		})
+	}
+}
+
+func TestTeethSpareOtherDesignsAtTheirCrashPoints(t *testing.T) {
+	skipUnlessFull(t, "seconds")
+	needSyncMethod(t, syncprobe.Power)
+	for _, store := range []string{"other-ways-to-the-disk", "entries-before-term"} {
+		requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, store))
+	}
+}
+
+func TestTeethSpareAStoreWhoseRealDiskStalls(t *testing.T) {
+	skipUnlessFull(t, "seconds")
+	needSyncMethod(t, syncprobe.Power)
+	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, "the-real-disk-stalls"))
+}
+
+func TestARaftSurvivesTheCrashPointsOfAnEarlierStage(t *testing.T) {
+	skipUnlessFull(t, "seconds")
+	needSyncMethod(t, syncprobe.Power)
+	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "5", "-scenario", "crash-points", "--", stageProgram(t, 8))
+}
+
+func TestCrashPointsAreNotCheckedWhereThePowerCannotBeCut(t *testing.T) {
+	t.Parallel()
+	said := requireStatusWithSyncMethod(t, syncprobe.Blind, cmdline.ExitOK, "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, "vote-before-term"))
+	assert.Contains(t, unwrapped(said), "– crash-points: not checked, because the power cannot be cut here The reason: "+syncprobe.Variable)
+}
+
+func TestADiskThatIsReallyFullIsNotTheStoresFault(t *testing.T) {
+	t.Parallel()
+	const fails = `echo "write wal: no space left on device" >&2; exit 2`
+	requireVerdict(t, cmdline.ExitInconclusive, "is full. Free some space", "-scenario", "kill", "--", "sh", "-c", fails)
+}

@@ -1,0 +1,9 @@
+package mutant
+
+import (
+	"testing"
+
+	"zeyrho/harness/util/slow"
+)
+
+func TestMain(m *testing.M) { slow.Run(m) }

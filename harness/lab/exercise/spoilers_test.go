@@ -1,0 +1,160 @@
+package exercise_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/util/testdir"
+	"zeyrho/harness/zoo"
+)
+
+// answer is a function of ours that the starter of a short exercise replaces.
+type answer struct {
+	zoo.Function
+	id   string // the exercise's number
+	path string // the function's file, from the root of the repository
+}
+
+func answers(t *testing.T) (all []answer) {
+	root, err := filepath.Abs("../../..")
+	require.NoError(t, err)
+	bugs, err := exercise.Bugs(root)
+	require.NoError(t, err)
+	for _, b := range bugs {
+		if !strings.HasPrefix(b.File, "exercises/") {
+			continue
+		}
+		for _, edit := range b.Edits[1:] { // the first holds what is added to the package
+			f, err := zoo.Find(root, edit.In)
+			require.NoError(t, err)
+			path, err := filepath.Rel(root, f.File)
+			require.NoError(t, err)
+			all = append(all, answer{f, b.ID, filepath.ToSlash(path)})
+		}
+	}
+	require.NotEmpty(t, all)
+	return all
+}
+
+// pages returns the texts of the pages that match any pattern, by their paths from the root.
+func pages(t *testing.T, patterns ...string) map[string]string {
+	texts := map[string]string{}
+	for _, pattern := range patterns {
+		files, err := filepath.Glob("../../../" + pattern)
+		require.NoError(t, err)
+		require.NotEmpty(t, files)
+		for _, file := range files {
+			texts[strings.TrimPrefix(file, "../../../")] = testdir.Text(t, file)
+		}
+	}
+	return texts
+}
+
+func TestNoTwoShortExercisesShareAFile(t *testing.T) {
+	owner := map[string]string{}
+	for _, a := range answers(t) {
+		if other, taken := owner[a.path]; taken && other != a.id {
+			t.Errorf("whoever opens %s for exercise %s sees the answer to %s: move %s to another file", a.path, other, a.id, zoo.NameOf(a.Decl))
+			continue
+		}
+		owner[a.path] = a.id
+	}
+}
+
+var listing = regexp.MustCompile("(?s)<!-- code: (\\S+)(.*?)-->\\s*```\\w*\n(.*?)```")
+
+// shownBy reports whether a listing of a's file shows a. The words follow the path in the
+// listing's comment. If they name no declaration, the code is compared.
+func (a answer) shownBy(words []string, code string) bool {
+	if len(words) > 0 && words[0] != "lines" {
+		return slices.Contains(words, zoo.NameOf(a.Decl))
+	}
+	return slices.ContainsFunc(strings.Split(code, "\n"), func(line string) bool {
+		line = strings.TrimSpace(line)
+		return len(line) > 20 && strings.Contains(a.Body, line) // short lines occur everywhere
+	})
+}
+
+// spoiler is a listing that shows an answer.
+type spoiler struct {
+	id, place   string // the exercise's number, and the listing's page and line
+	page, above string // the page's text: all of it, and up to the listing
+}
+
+// spoilers returns the answers that the pages show.
+func spoilers(t *testing.T, patterns ...string) (found []spoiler) {
+	all := answers(t)
+	for name, text := range pages(t, patterns...) {
+		for _, at := range listing.FindAllStringSubmatchIndex(text, -1) {
+			above, path, words, code := text[:at[0]], text[at[2]:at[3]], text[at[4]:at[5]], text[at[6]:at[7]]
+			for _, a := range all {
+				if a.path == path && a.shownBy(strings.Fields(words), code) {
+					found = append(found, spoiler{a.id, fmt.Sprintf("%s:%d", name, strings.Count(above, "\n")+1), text, above})
+				}
+			}
+		}
+	}
+	return found
+}
+
+func TestAPageShowsAnAnswerOnlyAfterOfferingItsExerciseOrInAFold(t *testing.T) {
+	const warning = `<details markdown="1"><summary>Solution: write yours first</summary>`
+	found := spoilers(t, "docs/*.md", "docs/inside/*.md")
+	require.NotEmpty(t, found, "no listing was recognised")
+	for _, s := range found {
+		folded := strings.LastIndex(s.above, warning) > strings.LastIndex(s.above, "</details>")
+		offered := regexp.MustCompile(`(?i)exercise[-\s]` + regexp.QuoteMeta(s.id) + `\b`).MatchString(s.above)
+		assert.True(t, offered || folded, "%s shows the answer to exercise %s: offer that first, or put it after %s", s.place, s.id, warning)
+	}
+}
+
+func TestAnInsidePageSaysAtItsTopWhichExercisesItAnswers(t *testing.T) {
+	notice := regexp.MustCompile(`\*\*It gives away the answers? to .*\*\*`)
+	found := spoilers(t, "docs/inside/*.md", "docs/control-plane.md")
+	require.NotEmpty(t, found, "no listing was recognised")
+	for _, s := range found {
+		top, _, _ := strings.Cut(s.page, "\n## ")
+		assert.Contains(t, notice.FindString(top), "["+s.id+"](", "%s shows the answer to exercise %s: say so at the top", s.place, s.id)
+	}
+}
+
+// A lab's listings are cut, and may be diffs, so they are recognised by their first line.
+func TestALabShowsNoAnswerToTheExerciseThatItOffers(t *testing.T) {
+	all := answers(t)
+	for name, text := range pages(t, "steps/*/*.md") {
+		offered := regexp.MustCompile(`make\s+exercise-(\d+\.\d+)`).FindAllStringSubmatch(text, -1)
+		require.Len(t, offered, 1, "%s must offer one exercise", name)
+		isOffered := func(a answer) bool { return a.id == offered[0][1] }
+		require.True(t, slices.ContainsFunc(all, isOffered), name)
+		for _, a := range all {
+			firstLine, _, _ := strings.Cut(a.Source(a.Decl), "\n")
+			assert.False(t, isOffered(a) && strings.Contains(text, firstLine),
+				"%s shows the answer to exercise %s, which the lab offers: show another function, or offer another exercise", name, a.id)
+		}
+	}
+}
+
+func TestEveryExerciseWithAPageIsOfferedByAChapter(t *testing.T) {
+	all, err := exercise.All("../../..")
+	require.NoError(t, err)
+	chapters := pages(t, "docs/0*.md", "docs/last-page.md", "docs/members.md", "docs/control-plane.md", "docs/inside/0*.md", "steps/*/*.md")
+	for _, e := range all {
+		if e.Dir == "" {
+			continue
+		}
+		command := regexp.MustCompile(`make\s+exercise-` + regexp.QuoteMeta(e.ID) + `\b`)
+		offered := false
+		for _, text := range chapters {
+			offered = offered || command.MatchString(text) && strings.Contains(text, "../exercises/"+e.Dir+"/README.md)")
+		}
+		assert.True(t, offered, "no chapter has both make exercise-%s and a link to exercises/%s/README.md", e.ID, e.Dir)
+	}
+}

@@ -1,0 +1,98 @@
+package problems
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"zeyrho/harness/rig/cmdline"
+)
+
+// Print is the verb that prints a sheet.
+func Print(_ context.Context, args []string) (int, error) { return printSheet(os.Stdout, args) }
+
+// Mark is the verb that marks sheets.
+func Mark(_ context.Context, args []string) (int, error) { return markSheets(os.Stdout, args) }
+
+func printSheet(out io.Writer, args []string) (int, error) {
+	set := cmdline.Flags("problems CHAPTER", `Prints a sheet with the three problems of a chapter: 1 to 8, members, sharding
+or two-phase-commit. Each seed draws other numbers. Save the sheet, write your
+answers into it, and have it marked:
+
+  go run ./harness problems -seed alice 7 > sheet.txt
+  go run ./harness mark sheet.txt`)
+	seedFlag := set.String("seed", "1", "a `name` or number; upper and lower case count as the same")
+	names, err := cmdline.ParseOperands(set, args)
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	if len(names) != 1 {
+		return cmdline.ExitUsage, errors.New("name one chapter: 1 to 8, members, sharding or two-phase-commit")
+	}
+	c, err := findChapter(names[0])
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	seed, err := cleanSeed(*seedFlag)
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	_, err = io.WriteString(out, sheetText(c, seed))
+	return cmdline.ExitOK, err
+}
+
+func markSheets(out io.Writer, args []string) (int, error) {
+	set := cmdline.Flags("mark SHEET…", `Marks sheets of problems. A SHEET is a file, or a folder of them. The marker
+says which answers are right, and never what the right answer is. The exit
+status is 0 if all are right, 1 if some aren't, and 3 if a file could not be
+marked. To get a sheet: go run ./harness problems -h`)
+	csvFile := set.String("csv", "", "also write a row for each sheet to this `file`, whose name must end in .csv")
+	withBOM := set.Bool("bom", false, "begin the CSV with a byte order mark, so that Excel reads it as UTF-8")
+	files, err := cmdline.ParseOperands(set, args)
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	if len(files) == 0 {
+		return cmdline.ExitUsage, errors.New("which sheet? Name its file, or a folder of sheets; see -h")
+	}
+	if *csvFile != "" && !strings.HasSuffix(strings.ToLower(*csvFile), ".csv") { // as in -csv class/*, which would replace a sheet
+		return cmdline.ExitUsage, fmt.Errorf("-csv %q: the name must end in .csv", *csvFile)
+	}
+	var sheets []markedSheet
+	for _, file := range files {
+		found := markPath(file, *csvFile)
+		if len(found) == 0 {
+			return cmdline.ExitUsage, fmt.Errorf("the folder %q has no sheets", file)
+		}
+		sheets = append(sheets, found...)
+	}
+	status := cmdline.ExitOK
+	firstWith := map[string]string{} // the first file for each chapter and seed
+	for i := range sheets {
+		m := &sheets[i]
+		id := m.chapter.name + "/" + strings.ToLower(m.seed)
+		switch {
+		case m.answers == nil:
+			status = cmdline.ExitUsage
+		case firstWith[id] != "":
+			m.note = "it has the same problems as " + firstWith[id]
+		default:
+			firstWith[id] = m.file
+		}
+		if m.points() < len(m.answers) {
+			status = max(status, cmdline.ExitViolation)
+		}
+		m.print(out)
+	}
+	if *csvFile == "" {
+		return status, nil
+	}
+	text := csvText(sheets)
+	if *withBOM {
+		text = "\ufeff" + text
+	}
+	return status, cmdline.WriteAndAnnounce(*csvFile, cmdline.Text(text))
+}

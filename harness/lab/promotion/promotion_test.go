@@ -1,0 +1,99 @@
+package promotion_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/promotion"
+)
+
+func term(number, leader uint64) promotion.Term { return promotion.Term(number<<16 | leader) }
+
+// follower returns one of three voters, whose log ends in the term that it is in.
+func follower(name string, t promotion.Term, last uint64) promotion.Node {
+	return promotion.Node{Name: name, Cluster: "A", Term: t, LastTerm: t, Last: last, Voters: 3, Acks: 2}
+}
+
+func with(n promotion.Node, change func(*promotion.Node)) promotion.Node {
+	change(&n)
+	return n
+}
+
+// choose calls Longest, and also returns the term of each node's last fence.
+func choose(t *testing.T, nodes ...promotion.Node) (promotion.Choice, map[string]string) {
+	t.Helper()
+	fences := map[string]string{}
+	choice, err := promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
+		n.Term, n.Leads = term(uint64(n.Term>>16)+1, uint64(n.Name[1]-'0')), false
+		fences[n.Name] = n.Term.String()
+		return n, nil
+	})
+	require.NoError(t, err)
+	return choice, fences
+}
+
+func TestTheFenceStopsEveryLeaderThatAnyNodeKnowsOf(t *testing.T) {
+	choice, fences := choose(t, follower("n1", term(4, 3), 9), follower("n2", term(1, 1), 5))
+	require.Equal(t, map[string]string{"n1": "5.n1", "n2": "5.n2"}, fences)
+	require.Equal(t, "n1", choice.Name)
+	require.Equal(t, term(5, 1), choice.Term)
+}
+
+func TestTheFenceStopsALeaderThatAnEarlierFenceLetBegin(t *testing.T) {
+	fenced := with(follower("n1", term(1, 1), 9), func(n *promotion.Node) { n.Term = term(2, 1) })
+	_, fences := choose(t, fenced, follower("n2", term(1, 1), 9))
+	require.Equal(t, map[string]string{"n1": "4.n1", "n2": "4.n2"}, fences, "n3 may be leading 3.n3")
+}
+
+func TestALeaderStaysUnlessANodeKnowsOfALaterTerm(t *testing.T) {
+	leader := with(follower("n1", term(2, 1), 8), func(n *promotion.Node) { n.Leads = true })
+	choice, fences := choose(t, leader, follower("n2", term(2, 1), 8))
+	require.True(t, choice.Leads)
+	require.Empty(t, fences)
+
+	choice, _ = choose(t, leader, follower("n2", term(3, 3), 7))
+	require.False(t, choice.Leads)
+	require.Equal(t, "n2", choice.Name)
+}
+
+func TestTheWarningComesWheneverTheLogsMayLackAWrite(t *testing.T) {
+	n1, n2, n3 := follower("n1", term(1, 1), 9), follower("n2", term(1, 1), 9), follower("n3", term(1, 1), 9)
+	wiped := promotion.Node{Name: "n3", Voters: 3, Acks: 2}
+	torn := func(n *promotion.Node) { n.Torn = true }
+	async := func(n *promotion.Node) { n.Acks = 1 }
+	foreign := with(follower("n3", term(7, 1), 99), func(n *promotion.Node) { n.Cluster = "B" })
+
+	const harm = ": anything that only the others have is lost"
+	for name, c := range map[string]struct {
+		nodes []promotion.Node
+		want  string
+	}{
+		"a majority":                {[]promotion.Node{n1, n2}, ""},
+		"a minority":                {[]promotion.Node{n1}, "only 1 of 3 nodes answered" + harm},
+		"a wiped node":              {[]promotion.Node{n1, wiped}, "only 1 of 3 nodes answered with a whole log" + harm},
+		"a majority and a wiped":    {[]promotion.Node{n1, n2, wiped}, ""},
+		"a torn log":                {[]promotion.Node{n1, with(n2, torn)}, "only 1 of 3 nodes answered with a whole log" + harm},
+		"all, after a power cut":    {[]promotion.Node{with(n1, torn), with(n2, torn), with(n3, torn)}, ""},
+		"a majority, asynchronous":  {[]promotion.Node{with(n1, async), n2}, "only 2 of 3 nodes answered" + harm},
+		"all, asynchronous":         {[]promotion.Node{with(n1, async), n2, n3}, ""},
+		"a disk of another cluster": {[]promotion.Node{n1, foreign}, "only 1 of 3 nodes answered" + harm},
+	} {
+		choice, _ := choose(t, c.nodes...)
+		require.Equal(t, c.want, choice.Warning, name)
+		require.Equal(t, "A", choice.Cluster, name)
+	}
+}
+
+func TestNobodyIsChosenIfAFenceFails(t *testing.T) {
+	nodes := []promotion.Node{follower("n1", term(1, 1), 9)}
+	_, err := promotion.Longest(nodes, func(promotion.Node) (promotion.Node, error) { return promotion.Node{}, errors.New("timeout") })
+	require.EqualError(t, err, "n1 could not be fenced, so nobody was promoted: timeout")
+
+	_, err = promotion.Longest(nodes, func(n promotion.Node) (promotion.Node, error) {
+		n.Term = term(3, 1) // a second shell has fenced it first, and its leader may have 3.n3
+		return n, nil
+	})
+	require.ErrorContains(t, err, "n1 has gone from term 1.n1 to 3.n1, so nobody was promoted")
+}

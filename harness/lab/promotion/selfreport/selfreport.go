@@ -1,0 +1,36 @@
+// Package selfreport tells package promotion about a node that runs in this process. The shell reads
+// the same facts from GET /status, and must not import step 05.
+package selfreport
+
+import (
+	"zeyrho/harness/lab/promotion"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+)
+
+// Of returns what a voter says about itself.
+func Of(r *replication.Replication) promotion.Node {
+	voters := len(Voters(r))
+	return promotion.Node{
+		Name:     r.Self.String(),
+		Cluster:  r.Log.ClusterID,
+		Term:     promotion.Term(r.Epoch),
+		Leads:    r.Leads,
+		LastTerm: promotion.Term(r.Log.Last().Epoch),
+		Last:     r.Log.Last().Index,
+		Torn:     r.Torn,
+		Voters:   voters,
+		Acks:     r.Quorum(voters),
+	}
+}
+
+// Voters returns a voter and its voting followers.
+func Voters(r *replication.Replication) []node.ID {
+	voters := []node.ID{r.Self}
+	for _, f := range r.Followers {
+		if r.Counts(f) {
+			voters = append(voters, f.ID)
+		}
+	}
+	return voters
+}

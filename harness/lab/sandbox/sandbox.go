@@ -1,0 +1,213 @@
+// Package sandbox tells what happens in a script.World in few and plain words, for make sandbox-N. It also
+// says when a client has been hurt; see harm.go. A script asks for all this with the line "sandbox".
+//
+// A reader may have deleted any rule, so every sentence rests on what a node holds or has sent.
+package sandbox
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/lab/sandbox/ledger"
+	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/story/diagram"
+	"zeyrho/harness/util/plain"
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/03-server/session"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+)
+
+// width is the length of the longest line, without its margin.
+const width = 78
+
+// Story is where a narrator's lines go.
+type Story interface {
+	script.Audience
+	Heard(client string) string
+}
+
+// Narrator is the script.Audience of a sandbox, once it follows a world.
+type Narrator struct {
+	Story
+	StepWords func(body any) string // describes a later step's message, or returns ""
+
+	world  *script.World
+	client string          // who makes the current move, or ""
+	verb   string          // the verb of the current move
+	said   map[string]bool // the messages that this move has shown
+
+	terms    map[node.ID]node.Epoch // each node's term after its last turn
+	clusters map[node.ID]string     // the same for the ID of its cluster
+	named    map[string][]string    // the terms that nodes have entered, and their rivals, by their number
+	lastLead node.Epoch             // the latest term that has had a leader
+
+	logs      map[node.ID]diagram.Log           // each node's log, as it was last drawn
+	positions map[node.ID][]node.Position       // the same from entry 1 on, even if a snapshot has replaced that
+	pictured  map[node.ID][]node.Position       // positions, when this move began
+	commands  map[node.Position]machine.Request // the writes that any log has held
+	results   map[place]kv.Status               // what a node has answered for an entry
+
+	ledger *ledger.Ledger
+	asked  map[string]*script.Node // by client, the process that has her latest request
+	writes map[session.Identity]*ledger.Request
+}
+
+// place is an entry of one node's log.
+type place struct {
+	node.ID
+	node.Position
+}
+
+// Follow forgets any earlier world, and tells story of w.
+func (n *Narrator) Follow(w *script.World, story Story) {
+	*n = Narrator{
+		Story: story, world: w, terms: map[node.ID]node.Epoch{}, clusters: map[node.ID]string{}, named: map[string][]string{},
+		logs: map[node.ID]diagram.Log{}, positions: map[node.ID][]node.Position{}, commands: map[node.Position]machine.Request{},
+		ledger: ledger.New(n.hurt, story.Show), asked: map[string]*script.Node{}, writes: map[session.Identity]*ledger.Request{},
+		results: map[place]kv.Status{}, StepWords: func(any) string { return "" },
+	}
+	w.Audience = n
+}
+
+// Is reports whether w is a sandbox.
+func Is(w *script.World) bool {
+	_, is := w.Audience.(*Narrator)
+	return is
+}
+
+// Begin announces a move. client is "" unless a client makes it.
+func (n *Narrator) Begin(client, verb string) {
+	n.client, n.verb, n.said = client, verb, map[string]bool{}
+	n.pictured = maps.Clone(n.positions)
+	delete(n.asked, client) // only her latest request is followed
+}
+
+// Show implements script.Audience.
+func (n *Narrator) Show(format string, args ...any) {
+	switch text := fmt.Sprintf(format, args...); n.verb {
+	case "cluster": // the picture shows the result
+	case "status", "log", "help": // these are for a reader who wants the details
+		n.Story.Show("%s", text)
+	default:
+		n.Story.Show("%s", strings.Join(plain.Wrap(n.Plain(text), width), "\n"))
+	}
+}
+
+var (
+	position = regexp.MustCompile(`\b(\d+)@(\d+\.n\d+)\b`)
+	termName = regexp.MustCompile(`\b\d+\.n\d+\b`)
+)
+
+// Plain writes 7@2.n3 as "entry 7 of term 2.n3", and then 2.n3 as "2" unless two terms have that number.
+func (n *Narrator) Plain(text string) string {
+	text = position.ReplaceAllString(text, "entry $1 of term $2")
+	return termName.ReplaceAllStringFunc(text, func(name string) string {
+		if number, _, _ := strings.Cut(name, "."); len(n.named[number]) < 2 {
+			return number
+		}
+		return name
+	})
+}
+
+// noteTerm notes a term that a node is in, or asks for. It explains a number that a second term comes to share.
+func (n *Narrator) noteTerm(term string) {
+	number, _, _ := strings.Cut(term, ".")
+	if slices.Contains(n.named[number], term) {
+		return
+	}
+	n.named[number] = append(n.named[number], term)
+	if both := n.named[number]; len(both) == 2 {
+		n.Show("(Two terms have the number %s, so each shows its leader's name. %v counts as later than %v, "+
+			"so a node may enter both, but only in that order.)", number, slices.Max(both), slices.Min(both))
+	}
+}
+
+// Changed says what a node has done in a turn, unless the picture shows it well enough. led and last are from before the turn.
+func (n *Narrator) Changed(m *script.Member, led bool, last node.Position) {
+	n.noteTerm(m.Epoch.String())
+	switch {
+	case m.Leads && (!led || n.terms[m.ID] != m.Epoch):
+		n.lastLead = max(n.lastLead, m.Epoch)
+		n.Show("%v leads in term %v", m.ID, m.Epoch)
+	case led && !m.Leads:
+		n.Show("%v steps down", m.ID)
+	}
+	n.terms[m.ID], n.clusters[m.ID] = m.Epoch, m.Log.ClusterID
+	if last.Index >= m.Log.First() && !m.Log.Has(last) {
+		n.sayErased(m)
+	}
+	if last != m.Log.Last() {
+		n.Paint(new(diagram.State)) // so that n.logs has what a later turn of this move may erase
+	}
+}
+
+// Sent shows a message, once in a move. It leaves out the many that go to a node that is down, or that a cut link
+// swallows while time passes. But a reply always shows, because it says that a dead node's message has arrived.
+func (n *Narrator) Sent(m node.Message, isLost bool) {
+	line := fmt.Sprintf("%v → %v: %s", m.From, m.To, n.Describe(m))
+	_, isReply := m.Body.(replication.Ack)
+	isNews := isReply || int(m.To) <= len(n.world.Members) && n.world.Members[m.To-1].Node != nil
+	if isLost {
+		line += " (lost)"
+		isNews = n.verb != "wait" && n.verb != "elect"
+	}
+	if !isNews || n.said[line] {
+		return
+	}
+	n.said[line] = true
+	for _, term := range termName.FindAllString(line, -1) {
+		if number, _, _ := strings.Cut(term, "."); n.named[number] != nil { // a pre-vote names a term that nobody is in
+			n.noteTerm(term)
+		}
+	}
+	n.Show("%s", line)
+}
+
+// Describe puts a message into words.
+func (n *Narrator) Describe(m node.Message) string {
+	switch body := m.Body.(type) {
+	case replication.Append:
+		return describeAppend(body)
+	case replication.Ack:
+		return describeAck(body, n.terms[m.To], n.clusters[m.To])
+	}
+	return cmp.Or(n.StepWords(m.Body), script.Message(m.Body))
+}
+
+func describeAppend(m replication.Append) string {
+	first, last := m.Prev.Index+1, m.Prev.Index+uint64(len(m.Entries))
+	switch len(m.Entries) {
+	case 0:
+		return fmt.Sprintf("heartbeat (I lead term %v)", m.Epoch)
+	case 1:
+		return fmt.Sprintf("take entry %d (I lead term %v)", first, m.Epoch)
+	}
+	return fmt.Sprintf("take entries %d to %d (I lead term %v)", first, last, m.Epoch)
+}
+
+// describeAck describes an answer to a node that is in the given term and cluster.
+func describeAck(m replication.Ack, term node.Epoch, cluster string) string {
+	switch {
+	case m.Differs, m.Full:
+		return script.Message(m)
+	case m.OK && m.Epoch > term:
+		return fmt.Sprintf("I have entry %d, and it is term %v now", m.At.Index, m.Epoch)
+	case m.OK:
+		return fmt.Sprintf("I have entry %d", m.At.Index)
+	case m.Last.Index == 0:
+		return "no, my log is empty"
+	case m.ClusterID != cluster:
+		return "no, my log belongs to another cluster"
+	case m.At.Index == 0:
+		return fmt.Sprintf("no, it is term %v now", m.Epoch)
+	case m.At == m.Last:
+		return fmt.Sprintf("no, there is a gap: my log ends with entry %d", m.At.Index)
+	}
+	return fmt.Sprintf("no, my log differs from yours: try after entry %d", m.At.Index)
+}

@@ -1,0 +1,80 @@
+package audit
+
+import (
+	"slices"
+
+	"zeyrho/harness/util/unexported"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/members"
+)
+
+// voters checks what follows from the members at a leader. Package sim compares the members
+// themselves with the log.
+func voters(m *members.Members) func() error {
+	committed := false // whether the leader's whole log was committed at the last check
+	return func() error {
+		if !m.Leads {
+			committed = false
+			return nil
+		}
+
+		all, voters, isVoter := m.All(), 0, false
+		for _, member := range all {
+			if member.Disk != 0 {
+				voters++
+			}
+			if member.ID == m.Self {
+				isVoter = member.Disk == m.Disk
+				continue
+			}
+			if !slices.ContainsFunc(m.Followers, func(f *replication.Follower) bool { return f.ID == member.ID }) {
+				return breach("every member gets the log", "leads, but does not send its log to the member %v", member.ID)
+			}
+		}
+
+		quorum := m.Quorum(voters)
+		if !isVoter {
+			quorum-- // replication counts the leader's own disk
+		}
+
+		// A leaving node may lead until the turn after it has committed its no-op entry, and write nothing else.
+		last := m.Log.Last()
+		onlyLeaves := !committed && m.Log.At(last.Index-1).Epoch != last.Epoch
+		committed = m.Committed == last.Index
+		switch {
+		case len(all) == 0:
+		case !isVoter && !onlyLeaves:
+			return breach("a leader is a voter", "leads term %v, but its own log does not name its disk as a voter", m.Epoch)
+		case 2*quorum <= voters:
+			return breach("a quorum is a majority", "has %d voters, but commits what %d of them have", voters, quorum)
+		}
+		return nil
+	}
+}
+
+// candidate checks the invariants of election.Election, and its table of roles.
+func candidate(e *election.Election) func() error {
+	request := unexported.Optional[election.VoteRequest](e, "request") // exercise 7.9 replaces both
+	votes := unexported.Optional[[]members.Voter](e, "votes")
+	if request == nil || votes == nil {
+		return nothing
+	}
+
+	return func() error {
+		switch {
+		case request.Epoch == 0:
+			return nil
+		case e.Leads:
+			return breach("one role at a time", "leads term %v, but is still a candidate for term %v", e.Epoch, request.Epoch)
+		case !request.PreVote && request.Epoch > e.Epoch:
+			return breach("enter a term before you vote in it", "asks for votes in term %v, but is still in term %v itself", request.Epoch, e.Epoch)
+		}
+		for i, v := range *votes {
+			if slices.Contains((*votes)[:i], v) {
+				return breach("one vote a voter", "counts the vote of %v for term %v twice", v.ID, request.Epoch)
+			}
+		}
+		return nil
+	}
+}

@@ -1,0 +1,303 @@
+package matrix
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"zeyrho/harness/rig"
+	"zeyrho/harness/rig/check"
+	"zeyrho/harness/rig/curl"
+	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/rig/feature"
+	"zeyrho/harness/rig/history"
+	"zeyrho/harness/rig/real"
+	"zeyrho/harness/rig/workload"
+)
+
+func badInput() Scenario {
+	checkers := []check.Checker{workload.AnsweredWithoutFaults, check.Model, check.Witness("refusal"), check.Coverage(check.Need{OK: 40})}
+	return Scenario{
+		Name: "bad-input",
+		Asks: "Somebody sends nonsense of every kind: is the answer always a clear error, with nothing lost?",
+		Cells: append([]Cell{
+			withParts(Cell{Column: "01", World: Real, Expect: Pass, Run: sendBadInput(), Checkers: workload.With(checkers, check.Witness("page"))}, "map"),
+			withParts(Cell{Column: "02", World: Real, Expect: Pass, Run: sendBadInput(badFiles), Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: checkers}, "codec", "file"),
+			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: sendBadInput(badRequests, serverFlags), Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags"))}, "wire", "http"),
+			{
+				Column: "04", World: Real, Expect: Pass, Run: sendBadInput(badRequests, badJournals, serverFlags, journalFlags),
+				Flags: []string{"-segment", "65536"}, Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags"), check.Witness("acknowledged")),
+			},
+		}, withSlowElections(forColumns(clustered, Cell{
+			World: Real, Expect: Pass, Run: sendBadInput(badRequests, badNodes), Flags: []string{"-segment", "65536"}, Lazy: true,
+			Checkers: workload.With(checkers, append(convergenceCheckers, check.Witness("bounds"))...),
+		}))...),
+	}
+}
+
+// sendBadInput writes good data, sends bad lines and bad flags, and reads the data back. The functions
+// in more send nonsense that is particular to one step.
+func sendBadInput(more ...func(*rig.Run)) func(*rig.Run) {
+	return func(r *rig.Run) {
+		odd := []string{"a/b", "a//b", "..", ".", "%2F", "a?b#c", "ä ö", "line\nbreak", `quo"te`, strings.Repeat("k", 1024)}
+		r.Load("warm-up", 1, func(w *rig.Worker) {
+			for _, k := range odd {
+				w.Put(k, w.Value(), nil)
+			}
+			w.Put("empty", "", nil)
+			w.Put("big", strings.Repeat("x", 1<<20), nil)
+			r.Rec.Phase("faults")
+			badLines(r, w)
+			refusesToStart(r, 2, "-frobnicate", "-frobnicate")
+			refusesToStart(r, 2, "stray", "stray")
+			for _, f := range more {
+				f(r)
+			}
+			r.Rec.Phase(check.Quiet)
+			for _, k := range append(odd, "empty", "big", "never-written") {
+				w.Get(k)
+			}
+			for i := range 20 {
+				w.Put(odd[i%len(odd)], w.Value(), nil)
+			}
+			w.Scan("", "", 0)
+			if feature.Map.NewIn(column(r)) {
+				checkPaging(r, w)
+			}
+			client := w.Current() // nil if the scan got no answer, which the history shows
+			if feature.Cluster.In(column(r)) && client != nil {
+				stopsWhenAsked(r, "refusal", client.Process)
+				w.Close()
+			}
+		})
+		adapterOf(r).ScanReplicas()
+		if c, ok := r.OnlyCluster(); ok {
+			for _, n := range c.Nodes {
+				stopsWhenAsked(r, "refusal", n.Process)
+			}
+		}
+	}
+}
+
+// checkPaging asks for more than a page may hold, first in bytes and then in keys. The maps of later
+// steps have tests that compare them with step 01's.
+func checkPaging(r *rig.Run, w *rig.Worker) {
+	for i := range 5 {
+		w.Put(fmt.Sprintf("large%d", i), strings.Repeat("x", 1<<20), nil)
+	}
+	one := w.Scan("large", "", 0)
+	rest := w.Scan("large", "large3", 0)
+	r.Expect("page", len(one.Items) == 4 && one.More && len(rest.Items) == 1 && !rest.More,
+		"of five values of 1 MiB, the first page shows %d, and the page after the fourth value shows %d; a page must end after 4 MiB", len(one.Items), len(rest.Items))
+	for i := range 1001 {
+		w.Put(fmt.Sprintf("many%04d", i), "", nil)
+	}
+	most := w.Scan("many", "", 5000)
+	rest = w.Scan("many", "many0999", 0)
+	r.Expect("page", len(most.Items) == 1000 && most.More && len(rest.Items) == 1 && !rest.More,
+		"of 1001 keys, the first page shows %d and the second %d; a page ends after 1000 keys", len(most.Items), len(rest.Items))
+}
+
+// badLines sends the shell lines that it must refuse. For each, it expects one line that says why.
+func badLines(r *rig.Run, w *rig.Worker) {
+	lines := map[string]string{ // each line, and a word that its answer must contain
+		`frobnicate x`:     "help",
+		`put`:              "usage",
+		`put onlykey`:      "usage",
+		`put k v w`:        "usage",
+		`put k v if`:       "version",
+		`put k v if seven`: "seven",
+		`put k v if -1`:    "-1",
+		`get "unclosed`:    "closed",
+		`put "" v`:         "empty",
+		`get ""`:           "empty",
+		`put "\xff\xfe" v`: "UTF-8",
+		`get "\xff"`:       "UTF-8",
+		`put ` + strings.Repeat("k", 1025) + ` v`:      "1024",
+		`put toolarge ` + strings.Repeat("v", 1<<20+1): "1048576",
+		`scan k limit -1`:   "limit",
+		`scan k limit many`: "many",
+		`scan k after`:      "after",
+		`delete k if`:       "version",
+		"put k\u2060 v":     "invisible",
+	}
+	if feature.Map.NewIn(column(r)) { // later steps have the same shell
+		lines[`put toolong `+strings.Repeat("v", 5<<20)] = "longer"
+	}
+	for line, word := range lines {
+		expectRefusal(w, line, word)
+	}
+	if feature.Transactions.In(column(r)) {
+		expectRefusal(w, `commit`, "begin")
+		expectRefusal(w, `abort`, "begin")
+		expectRefusal(w, `begin sometimes`, "level")
+		expectRefusal(w, `put half 1`, "aborted") // it was meant to be part of that transaction
+		expectRefusal(w, `commit`, "nothing has happened")
+	}
+}
+
+// expectRefusal sends a line that the shell must refuse, with a message that mentions word.
+func expectRefusal(w *rig.Worker, line, word string) {
+	ctx, cancel := context.WithTimeout(w.R.Ctx, rig.OpTimeout)
+	defer cancel()
+	op, err := w.Client().Ask(ctx, line)
+	w.R.Must(err)
+	ok := op.Outcome == history.Fail && strings.Contains(op.Error, word)
+	verdict := "must be refused"
+	if ok {
+		verdict = "is rightly refused"
+	}
+	w.R.ExpectResult("refusal", errors.New(op.Error), ok, "the line %s %s with a message that mentions %q: %s %s", describe.QuotedExcerpt(line), verdict, word, op.Outcome, describe.QuotedExcerpt(op.Error))
+}
+
+// refusesToStart starts the step's program and expects it to exit at once, with the given status
+// and a message that contains word.
+func refusesToStart(r *rig.Run, status int, word string, args ...string) {
+	expectStartRefused(r, "refusal", status, word, args...)
+}
+
+// expectStartRefused is like refusesToStart, but records the result under any checker.
+func expectStartRefused(r *rig.Run, checker string, status int, word string, args ...string) {
+	p := adapterOf(r).run.Launch(real.Spec{Name: "bad start", Path: stepProgram(r), Args: args})
+	exit, err := r.AwaitExit(p)
+	if err != nil && status != 0 && strings.Contains(p.Stdout(), "listening on") { // no busy machine explains that
+		err = errors.New("it has begun to serve")
+	}
+	said := p.Stderr()
+	ok := err == nil && exit.Code == status && strings.Contains(said, word) && !strings.Contains(said, "goroutine ")
+	first, _, _ := strings.Cut(said, "\n")
+	r.ExpectResult(checker, errors.Join(err, errors.New(first)), ok, "started with %q, it %v; its message must mention %q: %s%s", args, exit, word, describe.QuotedExcerpt(first), describe.ErrorSuffix(err))
+	p.Kill()
+}
+
+// badFiles starts step 02 on files that it must refuse.
+func badFiles(r *rig.Run) {
+	good, err := os.ReadFile(sharedFile(r))
+	r.Must(err)
+	scribbled := bytes.Clone(good)
+	scribbled[4096+8+binary.LittleEndian.Uint32(good[4096:])-1] ^= 1 // the last byte of the first value: only a checksum can tell
+	otherVersion := bytes.Clone(good)
+	otherVersion[8] ^= 0xff
+	for name, f := range map[string]struct {
+		content []byte
+		word    string
+	}{
+		"text":      {[]byte("dear diary\n"), "not"},
+		"nothing":   {nil, "not"},
+		"other":     {otherVersion, "version"},
+		"cut-short": {good[:len(good)/2], "short"},
+		"scribbled": {scribbled, "damaged"},
+	} {
+		path := filepath.Join(r.Dir, name)
+		r.Must(os.WriteFile(path, f.content, 0o644))
+		refusesToStart(r, 1, f.word, "-file", path)
+		if after, err := os.ReadFile(path); err != nil || !bytes.Equal(after, f.content) {
+			r.Expect("refusal", false, "the file %s was changed by a program that refused it", name)
+		}
+	}
+	refusesToStart(r, 1, "no such", "-file", filepath.Join(r.Dir, "no", "such", "directory", "f"))
+	refusesToStart(r, 1, "size", "-file", filepath.Join(r.Dir, "tiny"), "-size", "10")
+	refusesToStart(r, 1, "directory", "-file", r.Dir)
+}
+
+// badRequests sends the server requests that make no sense. It expects a status in the 400s for
+// each, and a server that is still alive afterwards.
+func badRequests(r *rig.Run) {
+	if c, ok := r.OnlyCluster(); ok {
+		c.AwaitLeader() // a busy machine may have caused an election
+	}
+	addr := r.TheServer().Addr
+	refusesRequests(r, []badRequest{
+		{"GET /nowhere HTTP/1.1\r\nHost: h\r\n\r\n", 404},
+		{"PATCH /kv/k HTTP/1.1\r\nHost: h\r\n\r\n", 405},
+		{"GET /kv/ HTTP/1.1\r\nHost: h\r\n\r\n", 400},
+		{"GET /kv/%ff%fe HTTP/1.1\r\nHost: h\r\n\r\n", 400},
+		{"GET /kv/" + strings.Repeat("k", 1025) + " HTTP/1.1\r\nHost: h\r\n\r\n", 400},
+		{"GET /kv?limit=-1 HTTP/1.1\r\nHost: h\r\n\r\n", 400},
+		{"GET /kv?limit=many HTTP/1.1\r\nHost: h\r\n\r\n", 400},
+		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nIf-Match: seven\r\nContent-Length: 1\r\n\r\nv", 400},
+		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nIdempotency-Key: nonsense\r\nContent-Length: 1\r\n\r\nv", 400},
+		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nIdempotency-Key: nobody/1\r\nContent-Length: 1\r\n\r\nv", 410},
+		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nIf-Match: \"1\"\r\nContent-Length: 1\r\n\r\nv", 412},
+		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nOrigin: http://h\r\nContent-Length: 1\r\n\r\nv", 403},
+		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nContent-Length: 1048577\r\n\r\n", 413},
+		{"GET /kv/k HTTP/1.1\r\nHost: h\r\nX: " + strings.Repeat("x", 64<<10) + "\r\n\r\n", 431},
+		{"GET /kv/k HTTP/1.1\r\n\r\n", 400},
+		{"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03 this is no HTTP\r\n\r\n", 400},
+		{"PUT /kv/k HTTP/1.1\r\nHost: h\r\nContent-Length: -5\r\n\r\n", 400},
+	}, addr)
+	reusedNumber(r, addr)
+	endlessBody(r, addr)
+	if feature.Transactions.In(column(r)) {
+		badTransactions(r)
+		badScripts(r)
+	}
+	checkMemory(r, r.TheServer().Process, 192<<20)
+	refusesToStart(r, 1, "in use", "-serve", "-listen", addr)
+}
+
+// badRequest is the raw text of a request and the status that its answer must have.
+type badRequest struct {
+	text   string
+	status int
+}
+
+func refusesRequests(r *rig.Run, all []badRequest, addr string) {
+	for _, q := range all {
+		status, err := curl.Raw(r.Ctx, addr, q.text)
+		r.ExpectResult("refusal", err, err == nil && status == q.status, "%s got status %d; expected %d%s", describe.QuotedExcerpt(q.text), status, q.status, describe.ErrorSuffix(err))
+	}
+}
+
+// endlessBody sends a chunked body of 256 MiB. The server must stop reading long before the end.
+func endlessBody(r *rig.Run, addr string) {
+	c, err := curl.Dial(r.Ctx, addr)
+	r.Must(err)
+	defer c.Close()
+	io.WriteString(c, "PUT /kv/endless HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n")
+	chunk := fmt.Sprintf("%x\r\n%s\r\n", 64<<10, strings.Repeat("e", 64<<10))
+	sent := 0
+	for range 4096 {
+		if _, err := io.WriteString(c, chunk); err != nil {
+			break
+		}
+		sent += 64 << 10
+	}
+	status := 0
+	if resp, err := http.ReadResponse(bufio.NewReader(c), nil); err == nil {
+		status = resp.StatusCode
+		resp.Body.Close()
+	}
+	// The answer itself may be lost with the connection: that is how TCP works.
+	r.Expect("refusal", sent < 64<<20 && (status == 413 || status == 0), "an endless body is cut off after %d MiB (status %d)", sent>>20, status)
+}
+
+// reusedNumber sends different requests under the number of a request that has been answered. Only
+// the original request may be sent again.
+func reusedNumber(r *rig.Run, addr string) {
+	var opened struct{ Session string }
+	a := r.Send(rig.OpTimeout, curl.Request{Method: "POST", Path: "/sessions"}, addr)
+	r.Must(a.Err)
+	r.Must(json.Unmarshal([]byte(a.Text), &opened))
+	request := func(method, key, condition, value string) string {
+		return fmt.Sprintf("%s /kv/%s HTTP/1.1\r\nHost: h\r\nIdempotency-Key: %s/1\r\n%sContent-Length: %d\r\n\r\n%s", method, key, opened.Session, condition, len(value), value)
+	}
+	const never = "If-Match: \"1\"\r\n" // so nothing is written
+	refusesRequests(r, []badRequest{
+		{request("PUT", "k", never, "v"), 412},
+		{request("PUT", "k", never, "w"), 422},
+		{request("PUT", "l", never, "v"), 422},
+		{request("PUT", "k", "", "v"), 422},
+		{request("DELETE", "k", never, ""), 422},
+		{request("PUT", "k", never, "v"), 412},
+	}, addr)
+}

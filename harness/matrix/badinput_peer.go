@@ -1,0 +1,38 @@
+//go:build !early
+
+package matrix
+
+import (
+	"hash/crc32"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"zeyrho/harness/rig"
+	"zeyrho/harness/rig/curl"
+)
+
+// post sends one node a message in the name of another, claiming to belong to the given cluster. It
+// returns the reason for the refusal, if any. The bits in flipped are changed after the checksum
+// has been computed.
+func post(c *rig.Cluster, cluster string, from, to int, flipped byte) (refusal string, err error) {
+	conn, err := curl.Dial(c.R.Ctx, c.Node(to).PeerAddr)
+	if err != nil {
+		return "", err
+	}
+	defer conn.Close()
+	text, err := cbor.Marshal(struct {
+		Cluster  string
+		Self, To int
+		URL      string
+		Messages []string
+	}{cluster, from, to, c.ClientProxies[from-1].URL(), []string{"no more"}})
+	sum := crc32.ChecksumIEEE(text)
+	text[len(text)-1] ^= flipped
+	if err == nil {
+		err = cbor.NewEncoder(conn).Encode(map[string]any{"Sum": sum, "Post": text})
+	}
+	if err == nil {
+		err = cbor.NewDecoder(conn).Decode(&refusal)
+	}
+	return refusal, err
+}

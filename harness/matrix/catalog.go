@@ -1,0 +1,85 @@
+package matrix
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/rig/cases"
+	"zeyrho/harness/rig/feature"
+)
+
+// rowOf returns the row for a case that the judge runs too.
+func rowOf(c cases.Case, cells []Cell) Scenario {
+	return Scenario{Name: c.Name, Asks: c.Asks, Cells: cells, IsCase: true}
+}
+
+// forColumns returns a copy of c for each column. From the step that fixes it on, the cell must pass.
+func forColumns(columns []string, c Cell) []Cell {
+	var cells []Cell
+	for _, column := range columns {
+		one := c
+		one.Column = column
+		fixed := slices.Contains(feature.Since(c.FixedBy), column)
+		mustServe := c.Expect == Safe && feature.Failover.In(column)
+		if fixed || mustServe {
+			one.Expect, one.FixedBy, one.Checker, one.Why = Pass, "", "", ""
+		}
+		cells = append(cells, one)
+	}
+	return cells
+}
+
+// rowOrder lists the rows of the matrix, from top to bottom.
+var rowOrder = strings.Fields(`baseline bad-input contention many-processes
+	holder-killed client-paused slow-clients blind-retry lost-reply lost-reply-and-kill
+	kill-restart power-loss disk-gone hasty-promotion wrong-promotion operator-promotes disk-errors bit-rot torn-log
+	rolling-restart overload gray-node months-of-writes many-keys
+	bad-network bad-gateway follower-reads late-joiner broken-transfer
+	leader-dies leader-paused shared-messages split one-way-split bad-link clock-jumps clock-set-back membership-change operator-replaces young-cluster forced-by-mistake figure-8 reigns short-reigns worst-moment everything
+	any-successor fenced-leader plane-dies multi-key on-call write-skew list-append one-leader two-leaders two-banks coordinator-dies promise-and-kill gateway-lists gateway-bank mover-dies moving-keys moving-lists moving-bank operators-day odd-transactions blocking-commit long-reader`)
+
+// All returns the scenarios in the order of the matrix. Where a scenario has no cell for a column,
+// it gets an NA cell.
+func All() []Scenario {
+	all := []Scenario{
+		baseline(), badInput(), contention(), manyProcesses(), holderKilled(),
+		clientPaused(), slowClients(), blindRetry(), lostReply(), lostReplyAndKill(),
+		killRestart(), powerLoss(), diskGone(), diskErrors(), bitRot(), rollingRestart(), overload(),
+		monthsOfWrites(), manyKeys(), hastyPromotion(), badNetwork(), followerReads(), sharedMessages(), longReader(), listAppend(), multiKey(), prepareAndKill(),
+		badGateway(), gatewayLists(), gatewayBank(), moverDies(), movingKeys(), movingLists(), movingBank(), operatorsDay(),
+	}
+	all = withSimulated(all)
+	slices.SortStableFunc(all, func(a, b Scenario) int {
+		return cmp.Compare(slices.Index(rowOrder, a.Name), slices.Index(rowOrder, b.Name))
+	})
+	for i := range all {
+		fill(&all[i])
+		slices.SortStableFunc(all[i].Cells, func(a, b Cell) int { return cmp.Compare(a.Column, b.Column) })
+	}
+	return all
+}
+
+// Find returns the named scenario, which need not be in the matrix. If there is none, the result has no cells.
+func Find(name string) Scenario {
+	for _, s := range All() {
+		if s.Name == name {
+			return s
+		}
+	}
+	s, _ := FindOutsideMatrix(name)
+	return s
+}
+
+// fill adds the cells that do not apply and gives the scenario's question to every cell that has
+// none of its own.
+func fill(s *Scenario) {
+	for _, col := range feature.Columns() {
+		if !slices.ContainsFunc(s.Cells, func(c Cell) bool { return c.Column == col }) {
+			s.Cells = append(s.Cells, Cell{Column: col, World: s.Cells[0].World, Expect: NA})
+		}
+	}
+	for i, c := range s.Cells {
+		s.Cells[i].Asks = cmp.Or(c.Asks, s.Asks)
+	}
+}

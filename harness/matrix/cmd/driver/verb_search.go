@@ -1,0 +1,35 @@
+//go:build !early && !simulated
+
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+
+	"zeyrho/harness/matrix/engines/search"
+	"zeyrho/harness/rig/check"
+	"zeyrho/harness/util/gctune"
+)
+
+// runSearch tries everything that can happen to a small cluster of step 07.
+func runSearch(c config, out io.Writer) error {
+	gctune.CollectLess(400) // most allocations stay alive
+	w, err := search.Find(c.what)
+	if err != nil {
+		return fmt.Errorf("driver: %w", err)
+	}
+	r, err := search.Run(w)
+	if err != nil {
+		return fmt.Errorf("driver: %w", err)
+	}
+	if c.story {
+		fmt.Fprintf(out, "%s%s\n", r.Story, r.Summary())
+	} else {
+		err = json.NewEncoder(out).Encode(r)
+	}
+	if r.Verdict == check.Violation {
+		return violated("%s: %s", r.Promise, r.Reason)
+	}
+	return err
+}

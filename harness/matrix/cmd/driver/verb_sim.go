@@ -1,0 +1,116 @@
+//go:build !early
+
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/matrix/driverout"
+	"zeyrho/harness/matrix/engines/clustersim"
+	"zeyrho/harness/rig/check"
+	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/gctune"
+)
+
+var simVerbs = map[string]verb{
+	"sim":     {"let a cluster of steps 05 to 08 live in a simulated world (-scenario)", runSim},
+	"gateway": {"put the real clients and servers of steps 05 to 08 behind a bad gateway (-what)", runGateway},
+}
+
+// runSim runs a cluster in a simulated world. The history goes to -out, and a report to standard
+// output.
+func runSim(c config, out io.Writer) error {
+	gctune.CollectLess(400)
+	runtime.GOMAXPROCS(1) // the world has one thread, and a collector that runs beside it costs more
+	r, err := simulate(c)
+	if err != nil {
+		return fmt.Errorf("driver: %w", err)
+	}
+	if c.out != "" {
+		if err := writeSimHistory(out, c, r); err != nil {
+			return err
+		}
+	}
+	if c.json {
+		err = json.NewEncoder(os.Stdout).Encode(r)
+	} else {
+		writeSim(os.Stdout, r)
+	}
+	if err == nil && r.Verdict == check.Violation {
+		return violated("%s: %s", r.Checker, r.Reason)
+	}
+	return err
+}
+
+// writeSimHistory writes as much of a run's history as the flags ask for.
+func writeSimHistory(out io.Writer, c config, r *clustersim.Report) error {
+	h := *r.History
+	switch {
+	case c.brief && asExpected(r):
+		return nil
+	case c.cited && asExpected(r):
+		h = history.History{Header: h.Header, Ops: driverout.Cited(h, r.Findings)}
+	}
+	return history.Write(out, h)
+}
+
+// asExpected reports whether a run has broken the promise that its scenario must break, if any, and no
+// other.
+func asExpected(r *clustersim.Report) bool {
+	s, _ := clustersim.Find(r.Scenario) // a plan need not belong to a scenario
+	var broken []string
+	for _, f := range r.Findings {
+		if f.Verdict != check.Pass {
+			broken = append(broken, f.Checker)
+		}
+	}
+	return r.Verdict != check.Inconclusive && strings.Join(broken, " ") == s.Broken[r.Column]
+}
+
+func simulate(c config) (r *clustersim.Report, err error) {
+	if file := c.plan; file != "" {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		p, err := clustersim.ReadPlan(text)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+		return clustersim.Run(p, c.events)
+	}
+	seeds := clustersim.Seeds
+	if c.keepGoing {
+		seeds = clustersim.SeedsPastInvariants
+	}
+	r, err = seeds(c.scenario, c.column, c.seed, c.seeds, c.quick, c.events)
+	if err != nil || !c.shrink {
+		return r, err
+	}
+	if r = clustersim.Shrink(r); c.events {
+		return clustersim.Run(*r.Plan, true)
+	}
+	return r, nil
+}
+
+// writeSim prints a report for people to read.
+func writeSim(out io.Writer, r *clustersim.Report) {
+	if r.Verdict != check.Pass {
+		fmt.Fprint(out, r.Story)
+	}
+	fmt.Fprintf(out, "%s: %s × %s, seed %d: %.1f simulated seconds, %s\n", r.Verdict, r.Scenario, r.Column, r.Seed, r.Seconds, r.Hash)
+	for _, name := range slices.Sorted(maps.Keys(r.Coverage)) {
+		fmt.Fprintf(out, "%7d  %s\n", r.Coverage[name], name)
+	}
+	if r.Verdict != check.Pass {
+		fmt.Fprintf(out, "%s: %s\n", r.Checker, r.Reason)
+		fmt.Fprintf(out, "Again: go run ./harness/matrix/cmd/driver sim -column %s -scenario %s -seed %d\n", r.Column, r.Scenario, r.Seed)
+	}
+}

@@ -1,0 +1,50 @@
+// Package driverout defines the JSON that the driver prints for package matrix.
+//
+// Explore, Fill, Held, Moment and Pages are the JSON of the driver's verbs with those names. The
+// verbs sim, crash and search print the Report of their own package. The others write a history.
+package driverout
+
+import (
+	"time"
+
+	"zeyrho/harness/rig/check"
+)
+
+// Explore sums up all schedules of a store's programs.
+type Explore struct {
+	What      string        `json:"what"`
+	Verdict   check.Verdict `json:"verdict"` // pass or violation
+	Schedules int           `json:"schedules"`
+	Failed    int           `json:"failed"`
+	Reason    string        `json:"reason,omitempty"`   // what is wrong with the simplest schedule that fails
+	Schedule  string        `json:"schedule,omitempty"` // the same schedule, in the form that -schedule takes
+	Story     string        `json:"story,omitempty"`    // what happens in it
+}
+
+// Fill describes a store after many writes to the same keys.
+type Fill struct {
+	Writes  int    `json:"writes"`
+	Keys    int    `json:"keys"`
+	Live    int64  `json:"live"`    // bytes of keys and values in the store at the end
+	Entries uint64 `json:"entries"` // entries read when the store was reopened
+}
+
+// Held lists the results of the tests that ran while a disk hung.
+type Held []Finding
+
+// Finding is the result of one such test.
+type Finding struct {
+	Checker string `json:"checker"`
+	OK      bool   `json:"ok"`
+	Text    string `json:"text"`
+}
+
+// Moment counts how a slow reader's lists ended.
+type Moment struct {
+	Whole int // lists that showed one read snapshot
+	Gone  int // lists that had to begin again
+}
+
+// Pages holds the time it takes to list one page: first of a small map, then of a map with ten
+// times as many keys.
+type Pages [2]time.Duration

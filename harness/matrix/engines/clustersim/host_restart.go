@@ -1,0 +1,94 @@
+package clustersim
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"zeyrho/harness/rig/history"
+	"zeyrho/harness/rig/memdisk"
+	"zeyrho/steps/04-journal/journal"
+	"zeyrho/steps/06-catchup/snapshot"
+)
+
+// restart starts a process on h, unless one is running.
+func (w *world) restart(h *host) {
+	switch {
+	case h.process != nil || h.gone:
+	case h.withheld:
+		w.after(50*time.Millisecond, func() { w.restart(h) })
+	default:
+		w.count("restarts", 1)
+		h.start(false)
+	}
+}
+
+// opened is called when a process has read its disk.
+func (w *world) opened(h *host) {
+	if h.process.Log.Found.Torn != nil {
+		w.count("torn tails", 1)
+	}
+	e, leads := h.process.Epoch, h.process.Leads
+	as := "follows"
+	if leads {
+		as = "leads"
+	}
+	text := fmt.Sprintf("it knows of term %v, %s, and its log ends at %v", e, as, h.process.Log.Last())
+	if w.now > 0 {
+		w.tell("%v is started again: %s", h.id, text)
+	}
+	if h.downEvent > 0 {
+		w.events[h.downEvent].Until = int64(w.now)
+		h.downEvent = 0
+	}
+	w.event(history.Event{Kind: history.Start, Node: h.id.String(), Text: text})
+	if h.rotten {
+		w.fail("refusal", "%v started on a damaged disk without noticing", h.id)
+	}
+	w.invariants.opened(h)
+	w.place(h)
+}
+
+// refused is called when a process could not start on its disk.
+func (w *world) refused(h *host, err error) {
+	hit := h.disk.Hits() > 0
+	h.die(w.afterTrouble(h))
+	switch {
+	case hit:
+		w.count("starts that the disk spoiled", 1)
+		w.after(200*time.Millisecond, func() { w.restart(h) })
+	case h.rotten && (errors.Is(err, journal.ErrDamaged) || errors.Is(err, snapshot.ErrDamaged)):
+		w.count("damage refused", 1)
+		text, _, _ := strings.Cut(err.Error(), ". ")
+		w.tell("%v refuses to start: %s; it gets an empty disk", h.id, text)
+		h.disk = w.blank(h)
+		w.after(500*time.Millisecond, func() { w.restart(h) })
+	default:
+		w.fail("recovery", "%v cannot start from its disk: %v", h.id, err)
+	}
+}
+
+// ended is called when a process ends because its disk has failed.
+func (w *world) ended(h *host, err error) {
+	if h.disk.Hits() == 0 {
+		w.fail("recovery", "%v has ended, although its disk is fine: %v", h.id, err)
+		return
+	}
+	w.count("ended by the disk", 1)
+	w.tell("%v ends: %v", h.id, err)
+	w.event(history.Event{Kind: history.Exit, Node: h.id.String(), Text: err.Error()})
+	h.die(w.afterTrouble(h))
+	w.after(100*time.Millisecond+time.Duration(h.rng.Int64N(int64(time.Second))), func() { w.restart(h) })
+}
+
+// afterTrouble returns the disk that the next process finds after one has ended with an error. If a
+// sync of the directory failed, the machine is restarted too: see memdisk.Disk.GaveUpNames.
+func (w *world) afterTrouble(h *host) *memdisk.Disk {
+	if !h.disk.GaveUpNames() {
+		return h.disk.Clone()
+	}
+	fate := h.disk.Draw(h.rng)
+	w.tell("the machine of %v is started again%s", h.id, told(h.disk.Describe(fate)))
+	return h.disk.After(fate)
+}

@@ -1,0 +1,52 @@
+package components
+
+import (
+	"sync/atomic"
+	"testing/synctest"
+
+	"zeyrho/harness/rig/memdisk"
+	"zeyrho/steps/04-journal/disk"
+)
+
+// gatedDisk is a disk on which every frame waits at a gate before it is appended.
+type gatedDisk struct {
+	*memdisk.Disk
+	shut    atomic.Bool // false lets every frame through
+	waiting atomic.Bool // a frame is at the gate
+	gate    chan error  // nil lets the frame through; an error fails the append halfway
+}
+
+// Open implements disk.Disk. A journal appends frames only to files that it has opened.
+func (d *gatedDisk) Open(name string) (disk.File, error) {
+	f, err := d.Disk.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	return gatedFile{f, d}, nil
+}
+
+// let decides about the frame at the gate, and returns when everything has come to rest.
+func (d *gatedDisk) let(r *round, err error) {
+	r.need(d.waiting.Load(), "requests are waiting, but the store does not write them")
+	d.gate <- err
+	synctest.Wait()
+}
+
+type gatedFile struct {
+	disk.File
+	d *gatedDisk
+}
+
+func (f gatedFile) Append(b []byte) error {
+	if !f.d.shut.Load() {
+		return f.File.Append(b)
+	}
+	f.d.waiting.Store(true)
+	err := <-f.d.gate
+	f.d.waiting.Store(false)
+	if err != nil {
+		_ = f.File.Append(b[:len(b)/2]) // the append has failed either way
+		return err
+	}
+	return f.File.Append(b)
+}

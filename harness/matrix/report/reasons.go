@@ -1,0 +1,102 @@
+package report
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/matrix"
+)
+
+// The indentation of a paragraph's heading and of its text.
+const (
+	headIndent = "  "
+	textIndent = "      "
+)
+
+// WriteReasons explains every cell that is not plainly good: first the planned failures, then the
+// surprises.
+func (m *Matrix) WriteReasons(w io.Writer) {
+	m.writePlanned(w)
+	m.writeSurprises(w)
+	m.writeSecondTries(w)
+}
+
+// writePlanned prints each reason for a planned failure once, below all the cells that it explains.
+func (m *Matrix) writePlanned(w io.Writer) {
+	var reasons []string
+	explained := map[string][]Cell{}
+	for _, c := range m.Cells {
+		if c.Look() != Planned {
+			continue
+		}
+		reason := matrix.Planned(c.Column, c.Why, c.FixedBy)
+		if explained[reason] == nil {
+			reasons = append(reasons, reason)
+		}
+		explained[reason] = append(explained[reason], c)
+	}
+	if len(reasons) > 0 {
+		fmt.Fprint(w, "\nRed as planned, and what each means:\n")
+	}
+	for _, reason := range reasons {
+		writeParagraph(w, Planned, names(explained[reason]), reason)
+	}
+}
+
+// names lists cells by scenario, each column once: "leader-paused × 05, 06; split × 05, 06".
+func names(cells []Cell) string {
+	t := (&Matrix{Cells: cells}).table()
+	var rows []string
+	for _, s := range t.scenarios {
+		absent := func(column string) bool { return t.cells[place{s, column}].Look() == Blank }
+		columns := slices.DeleteFunc(slices.Clone(t.columns), absent)
+		rows = append(rows, s+" × "+strings.Join(columns, ", "))
+	}
+	return strings.Join(rows, "; ")
+}
+
+// writeSurprises prints what went wrong in each run that did not come out as expected, and how to
+// run it again.
+func (m *Matrix) writeSurprises(w io.Writer) {
+	title := "\nNot as expected:\n"
+	for _, c := range m.Cells {
+		if !slices.Contains([]Look{Unexpected, LostTeeth, Inconclusive}, c.Look()) {
+			continue
+		}
+		fmt.Fprint(w, title)
+		title = ""
+		reason := c.Checker + ": " + c.Reason
+		if c.Look() == LostTeeth {
+			reason = "should have broken but did not: the checkers found nothing wrong."
+		}
+		writeParagraph(w, c.Look(), c.Scenario+" × "+c.Column, reason)
+		again := textIndent + "again: " + c.Replay()
+		if len(again) > terminalWidth { // continued as a shell would, so that it can still be pasted
+			again = strings.Replace(again, " -world", " \\\n"+textIndent+"       -world", 1)
+		}
+		fmt.Fprintf(w, "%s\n%sread:  docs/%s.md\n", again, textIndent, matrix.StepName(c.Column))
+	}
+}
+
+func (m *Matrix) writeSecondTries(w io.Writer) {
+	title := "\nTried twice, because the first try was inconclusive:\n"
+	for _, c := range m.Cells {
+		if c.Undecided == "" {
+			continue
+		}
+		fmt.Fprint(w, title)
+		title = ""
+		writeParagraph(w, Inconclusive, c.Scenario+" × "+c.Column, c.Undecided)
+	}
+}
+
+func writeParagraph(w io.Writer, l Look, heading, text string) {
+	for _, line := range Wrap(heading, terminalWidth-len(headIndent)) {
+		fmt.Fprintln(w, headIndent+Paint(l, line))
+	}
+	for _, line := range Wrap(text, terminalWidth-len(textIndent)) {
+		fmt.Fprintln(w, textIndent+line)
+	}
+}

@@ -1,0 +1,136 @@
+package steptest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"go/build"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"zeyrho/harness/lab/player/gotest"
+	"zeyrho/harness/matrix/result"
+	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/rig/feature"
+	"zeyrho/harness/util/gocmd"
+	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/stall"
+)
+
+// raceStep is the step whose tests also run under the race detector: races are its lesson.
+const raceStep = "02"
+
+// raceSlowdown is how many times longer a test may compute under the race detector.
+const raceSlowdown = 10
+
+// goTests is one run of go test.
+type goTests struct {
+	gotest.Outcome
+	how string // "", or words that begin with a space
+}
+
+func (t *tester) logFile() string { return cmdline.Output("step-" + t.step + ".log") }
+
+// runGoTests runs the step's Go tests. Their output goes to a file.
+func (t *tester) runGoTests(ctx context.Context, bar *progress.Bar) error {
+	packages, err := t.testedPackages()
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(t.logFile()), 0o755); err != nil {
+		return err
+	}
+	log, err := os.Create(t.logFile())
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+
+	limits, timeout := stall.ForTests(), "-timeout=10m"
+	if t.flags.Full {
+		limits, timeout = stall.Limits{Sleep: 5 * time.Minute}, "-timeout=4h"
+	}
+	test := func(how string, flags ...string) error {
+		bar.Show(len(t.runs), "the Go tests"+how)
+		keep := keepingPrograms(t.step+strings.Join(flags, ""), packages)
+		o, err := gotest.RunWithin(ctx, log, limits, slices.Concat(flags, keep, []string{timeout}, packages)...)
+		t.addGoTests(o, how)
+		return err
+	}
+	if err := test(""); err != nil || t.stopped || t.step != raceStep {
+		return err
+	}
+
+	bar.Show(len(t.runs), "building the race detector")
+	// Only trying shows whether it works here. Go's cache keeps the result.
+	if _, t.noRace = gocmd.In(t.root).Run(ctx, "build", "-race", "-o", os.DevNull, "./steps/01-map"); t.noRace != nil {
+		return ctx.Err()
+	}
+	limits.CPU *= raceSlowdown
+	return test(" under the race detector", "-race")
+}
+
+// testedPackages returns the step's folders that have tests.
+func (t *tester) testedPackages() (dirs []string, err error) {
+	step := filepath.Join(t.root, "steps", feature.Dir(t.step))
+	err = filepath.WalkDir(step, func(file string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		name, dir := entry.Name(), filepath.Dir(file)
+		goIgnores := name == "testdata" || strings.ContainsAny(name[:1], "._")
+		played := !t.withStories && file == filepath.Join(step, "stories")
+		if entry.IsDir() && (goIgnores || played) {
+			return fs.SkipDir
+		}
+		if strings.HasSuffix(name, "_test.go") && !slices.Contains(dirs, dir) {
+			if applies, err := build.Default.MatchFile(dir, name); applies || err != nil { // go test explains an error
+				dirs = append(dirs, dir)
+			}
+		}
+		return nil
+	})
+	return dirs, err
+}
+
+// keepingPrograms returns the flags with which go test keeps its programs in a folder of that name, and links only
+// those again that have changed. It cannot if two packages have the same name.
+func keepingPrograms(name string, packages []string) []string {
+	if len(groupBy(packages, filepath.Base)) < len(packages) {
+		return nil
+	}
+	return []string{"-ldflags=-s -w", "-o", filepath.Join(cmdline.Output("tests"), name) + "/"}
+}
+
+func (t *tester) addGoTests(o gotest.Outcome, how string) {
+	t.goTests = append(t.goTests, goTests{o, how})
+	t.failures = slices.Concat(o.Failures, t.failures) // a race explains what has failed without the detector
+	t.stopped = o.Hung
+}
+
+// writeGoTests sums up each run of go test.
+func (t *tester) writeGoTests() {
+	for _, o := range t.goTests {
+		if len(o.Failures) == 0 {
+			t.marked(result.Good, "%s passed%s. Go's output: %s", describe.Plural(o.Passed, "Go test"), o.how, t.logFile())
+			continue
+		}
+		t.marked(result.Unexpected, "%s failed%s. Go's output: %s", describe.Plural(len(o.Failures), "Go test"), o.how, t.logFile())
+		var lines []string
+		for _, f := range o.Failures {
+			lines = append(lines, path.Base(f.Dir)+": "+cmp.Or(f.Name(), "the whole package"))
+		}
+		t.list(lines, 4)
+	}
+	if t.noRace != nil {
+		fmt.Fprintln(t.out, "  The race detector does not work here, so the tests ran only WITHOUT it:")
+		t.field("    ", t.noRace.Error(), 3)
+		fmt.Fprintln(t.out, "  It needs a C compiler; make doctor says how to get one.")
+	}
+}

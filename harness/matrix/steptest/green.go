@@ -1,0 +1,110 @@
+package steptest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/matrix/batch"
+	"zeyrho/harness/matrix/result"
+	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/rig/feature"
+	"zeyrho/harness/zoo"
+)
+
+// This file prints what came out as planned. A surprise gets no explanation here: see findings.go.
+
+// writeLessons prints the step's lessons, whose cells must have run.
+func (t *tester) writeLessons() {
+	first := lessons[t.step][0].without
+	if first == (place{}) {
+		fmt.Fprintf(t.out, "What step %s can do:\n\n", t.step)
+	} else {
+		fmt.Fprintf(t.out, "What step %s fixed:\n\n", t.step)
+	}
+	for _, l := range lessons[t.step] {
+		t.writeLesson(l)
+		fmt.Fprintln(t.out)
+	}
+	if first != (place{}) && !slices.ContainsFunc(t.runs, isSurprise) {
+		verb := "run"
+		if feature.Cluster.In(first.column) {
+			verb = "shrink" // a simulated cluster draws many faults, of which one matters
+		}
+		fmt.Fprintf(t.out, "Watch a “before”: go run ./harness %s -scenario %s -steps %s\n\n", verb, first.scenario, strings.TrimPrefix(first.column, "0"))
+	}
+}
+
+func (t *tester) writeLesson(l lesson) {
+	runs := where(t.runs, func(r batch.Run) bool { return l.shows(t.step, placeOf(r)) })
+	if worst := result.Worst(batch.Cells(runs)); !worst.OK {
+		t.marked(worst.Look(), "%s: see below", l.scenario)
+		return
+	}
+
+	if l.before != "" && l.without.scenario != l.scenario {
+		t.marked(result.Good, "%s (before: %s, a weaker variant of this step)", l.scenario, l.without.scenario)
+	} else {
+		t.marked(result.Good, "%s", l.scenario)
+	}
+	own := where(runs, func(r batch.Run) bool { return placeOf(r) != l.without })
+	t.field("    ", own[0].Job.Cell.Asks, 3)
+	t.field("    before: ", l.before, 3)
+	if before := where(runs, func(r batch.Run) bool { return placeOf(r) == l.without }); len(before) > 0 {
+		t.field("    seen:   ", plannedEvidence(before[0]), 4)
+	}
+	t.field("    now:    ", l.now, 3)
+	fmt.Fprintln(t.out, "    code:  ", t.locate(l.function))
+}
+
+// locate returns a function's name and where it stands. If a reader has renamed it, there is only the name.
+func (t *tester) locate(function string) string {
+	f, err := zoo.Find(t.root, function)
+	if err != nil {
+		return function
+	}
+	return f.Decl.Name.Name + ", " + f.Location(t.root)
+}
+
+// writeOthers prints a line for each scenario that broke as planned, and one for all that passed.
+func (t *tester) writeOthers() {
+	others := inCatalogOrder(where(t.runs, func(r batch.Run) bool { return !t.isLesson(placeOf(r)) }))
+	var later, weaker []string
+	passed := 0
+	for _, runs := range groupBy(others, scenarioOf) {
+		planned := where(runs, func(r batch.Run) bool { return r.Look() == result.Planned })
+		name := runs[0].Scenario
+		switch {
+		case slices.ContainsFunc(runs, isSurprise):
+		case len(planned) == 0:
+			passed++
+		case planned[0].Weaker():
+			weaker = append(weaker, fmt.Sprintf("%-21s%s", name, plannedFailures[name]))
+		default:
+			later = append(later, fmt.Sprintf("%-21s%-43suntil %s", name, plannedFailures[name], planned[0].FixedBy))
+		}
+	}
+
+	t.writeSection("What still breaks, as planned:", later)
+	t.writeSection("Weaker variants of this step, which break on purpose:", weaker)
+	if t.step == fmt.Sprintf("%02d", feature.LastStep()) {
+		fmt.Fprint(t.out, "No scenario waits for a later step. What real systems add: docs/real-systems.md\n\n")
+	}
+	if passed > 0 {
+		t.marked(result.Good, "%s passed. To list them: go run ./harness list -steps %s", describe.Plural(passed, "other scenario"), strings.TrimPrefix(t.step, "0"))
+	}
+	if t.flags.Seeds > 1 {
+		fmt.Fprintf(t.out, "  Each scenario ran with %d seeds.\n", t.flags.Seeds)
+	}
+	if repeated := where(t.runs, func(r batch.Run) bool { return r.Undecided != "" }); len(repeated) > 0 {
+		fmt.Fprintln(t.out, "  Undecided at first, and tried again:", scenariosOf(repeated))
+	}
+}
+
+func (t *tester) writeSection(heading string, lines []string) {
+	if len(lines) > 0 {
+		fmt.Fprintln(t.out, heading)
+		t.list(lines, len(lines))
+		fmt.Fprintln(t.out)
+	}
+}

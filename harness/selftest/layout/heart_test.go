@@ -1,0 +1,190 @@
+package layout_test
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/player/counterparts"
+	"zeyrho/harness/util/testdir"
+	"zeyrho/harness/zoo"
+)
+
+const maxHeart = 250 // lines, with comments
+
+// furtherLessons names the pages in docs/inside that are not called after a step's folder.
+var furtherLessons = map[string]string{"shards": "08-partitions", "two-phase-commit": "08-two-phase-commit"}
+
+// heartFunction is a row of counterparts, and the function that it names.
+type heartFunction struct {
+	page, small, file, name string
+
+	line       int
+	code, text string // without its comment, and with it
+}
+
+func stepFolder(t *testing.T, n int) string {
+	found, err := fs.Glob(os.DirFS(root), fmt.Sprintf("steps/%02d-*", n))
+	require.NoError(t, err)
+	require.Len(t, found, 1)
+	return found[0]
+}
+
+func heartOf(t *testing.T, n int) (heart []heartFunction) {
+	step := stepFolder(t, n)
+	rows, err := counterparts.Read(root)
+	require.NoError(t, err)
+	for _, row := range rows {
+		if row.Step != fmt.Sprintf("%02d", n) {
+			continue
+		}
+		page := cmp.Or(furtherLessons[row.Lesson], path.Base(step))
+		f := heartFunction{page: "docs/inside/" + page + ".md", small: row.Small, file: row.Path, name: row.Name}
+		f.read(t)
+		heart = append(heart, f)
+	}
+	require.NotEmpty(t, heart, step)
+	return heart
+}
+
+func (f *heartFunction) read(t *testing.T) {
+	source := testdir.Text(t, filepath.Join(root, f.file))
+	files := token.NewFileSet()
+	parsed, err := parser.ParseFile(files, f.file, source, parser.ParseComments)
+	require.NoError(t, err)
+	for _, d := range parsed.Decls {
+		if d, ok := d.(*ast.FuncDecl); ok && zoo.NameOf(d) == f.name {
+			f.line = files.Position(d.Pos()).Line
+			f.code = source[d.Pos()-1 : d.End()-1]
+			f.text = f.code
+			if d.Doc != nil {
+				f.text = source[d.Doc.Pos()-1 : d.End()-1]
+			}
+			return
+		}
+	}
+	t.Fatalf("%s names %s, which is not in %s", counterparts.File, f.name, f.file)
+}
+
+var cutListing = regexp.MustCompile("(?s)<!-- code: (\\S+) [^\n]* keep \\[[^\n]* -->\n```go\n.*?```")
+
+// quotedAt returns where a page quotes f, or -1. The fullest frame of a play counts if f has no listing of its own.
+func (f *heartFunction) quotedAt(page string) int {
+	if at := f.listedAt(page); at >= 0 {
+		return at
+	}
+	signature, _, _ := strings.Cut(f.code, "\n")
+	frame := regexp.MustCompile("```go\n" + regexp.QuoteMeta(signature) + "\n(?:\t.*\n|\n)*}\n```\n\n<sup>" + regexp.QuoteMeta("["+f.file+"]"))
+	at, longest := -1, 0
+	for _, m := range frame.FindAllStringIndex(page, -1) {
+		if m[1]-m[0] > longest {
+			at, longest = m[0], m[1]-m[0]
+		}
+	}
+	return at
+}
+
+// listedAt returns where a page first lists f, or -1. Package listings checks the cuts.
+func (f *heartFunction) listedAt(page string) int {
+	whole := strings.Index(page, f.code)
+	signature, _, _ := strings.Cut(f.code, "\n")
+	for _, m := range cutListing.FindAllStringSubmatchIndex(page, -1) {
+		at := strings.Index(page[m[0]:m[1]], signature)
+		if page[m[2]:m[3]] == f.file && at >= 0 && (whole < 0 || m[0] < whole) {
+			return m[0] + at
+		}
+	}
+	return whole
+}
+
+func TestAHeartIsShortAndItsPageQuotesItInOrder(t *testing.T) {
+	for n := 1; n <= 8; n++ {
+		lines := map[string]int{}    // by page: step 08 has three chapters, and a heart for each
+		previous := map[string]int{} // where each page quotes the previous function
+		for _, f := range heartOf(t, n) {
+			lines[f.page] += strings.Count(f.text, "\n") + 1
+			at := f.quotedAt(testdir.Text(t, filepath.Join(root, f.page)))
+			assert.Greater(t, at, previous[f.page], "%s must quote %s, whole or with marked cuts, in the order of %s", f.page, f.name, counterparts.File)
+			previous[f.page] = at
+		}
+		for page, length := range lines {
+			t.Logf("%s: %d lines", page, length)
+			assert.LessOrEqual(t, length, maxHeart, "the heart on %s is too long: put a complication one named call away", page)
+		}
+	}
+}
+
+// listedFile matches a row of the table in the comment of a main.go.
+var listedFile = regexp.MustCompile(`(?m)^//\t(\S+\.go) `)
+
+func TestAMainGoNamesTheFilesOfItsHeart(t *testing.T) {
+	for n := 1; n <= 8; n++ {
+		var want, named []string
+		for _, f := range heartOf(t, n) { // which reads each file, so they all exist
+			if !slices.Contains(want, f.file) {
+				want = append(want, f.file)
+			}
+		}
+		step := stepFolder(t, n)
+		for _, row := range listedFile.FindAllStringSubmatch(testdir.Text(t, filepath.Join(root, step, "main.go")), -1) {
+			named = append(named, path.Join(step, row[1]))
+		}
+		assert.ElementsMatch(t, want, named, "the comment of %s/main.go must list the files that %s has for it", step, counterparts.File)
+	}
+}
+
+var (
+	rowWithSize = regexp.MustCompile(`(?m)^\| ([^|]*) \| ([\d,]+) \|`)
+	linkTarget  = regexp.MustCompile(`\]\(([^)]+)\)`)
+)
+
+func TestAStepsInsidePageGivesTheSizeOfEveryPackage(t *testing.T) {
+	for n := 1; n <= 8; n++ {
+		step := stepFolder(t, n)
+		page := "docs/inside/" + path.Base(step) + ".md"
+		_, section, _ := strings.Cut(testdir.Text(t, filepath.Join(root, page)), "## What else is in the folder")
+
+		listed := map[string]bool{step: true} // main.go needs no row
+		for _, row := range rowWithSize.FindAllStringSubmatch(section, -1) {
+			lines := 0
+			for _, link := range linkTarget.FindAllStringSubmatch(row[1], -1) {
+				for file, length := range linesOfGo(t, path.Join(path.Dir(page), link[1])) {
+					listed[path.Dir(file)] = true
+					lines += length
+				}
+			}
+			said, err := strconv.Atoi(strings.ReplaceAll(row[2], ",", ""))
+			require.NoError(t, err)
+			assert.InDelta(t, lines, said, float64(max(5, lines/10)), "%s: the lines of %s", page, row[1])
+		}
+		for file := range linesOfGo(t, step) {
+			assert.True(t, listed[path.Dir(file)], "%s has no row for the package of %s", page, file)
+		}
+	}
+}
+
+// linesOfGo returns the length of each Go file at or below a path, apart from tests.
+func linesOfGo(t *testing.T, below string) map[string]int {
+	lines := map[string]int{}
+	require.NoError(t, fs.WalkDir(os.DirFS(root), below, func(file string, _ fs.DirEntry, err error) error {
+		if err == nil && strings.HasSuffix(file, ".go") && !strings.HasSuffix(file, "_test.go") && !strings.Contains(file, "/testdata/") {
+			lines[file] = strings.Count(testdir.Text(t, filepath.Join(root, file)), "\n")
+		}
+		return err
+	}))
+	return lines
+}

@@ -1,0 +1,56 @@
+package layout
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Staircase is the rule that a step, including its tests, reaches no later step, even through other
+// packages. It imports only steps; its program (main.go and package command) and its tests may also use
+// the lab. The part of the lab that starts nodes reaches nothing after step 04, so it knows nothing of
+// replication.
+func Staircase(t *Tree) (found []string) {
+	var steps []string
+	for _, f := range t.Go {
+		if step := stepOf(f.Path); step != "" {
+			steps = append(steps, step)
+			found = append(found, foreignImports(f)...)
+		}
+	}
+	slices.Sort(steps)
+
+	for _, step := range slices.Compact(steps) {
+		inStep := func(dir string) bool { return stepOf(dir) == step }
+		found = append(found, laterSteps(t, "step "+step, inStep, step)...)
+	}
+	isLab := func(dir string) bool { return dir == "harness/lab" }
+	return append(found, laterSteps(t, "the lab", isLab, "04")...)
+}
+
+// laterSteps reports the imports by which subject reaches a step after last.
+func laterSteps(t *Tree, subject string, belongs func(dir string) bool, last string) []string {
+	return importRule{
+		consequence: subject + " needs a later step",
+		belongs:     belongs,
+		forbidden:   func(dir string) bool { return stepOf(dir) > last },
+		followTests: true,
+	}.check(t)
+}
+
+// foreignImports reports the imports of a step's file that are not a step's packages.
+func foreignImports(f *File) (found []string) {
+	for _, imp := range f.Imports() {
+		dir, isOwn := strings.CutPrefix(imp, "zeyrho/")
+		switch {
+		case !isOwn:
+		case strings.HasPrefix(dir, "harness/lab") && (f.program() || f.Test()):
+		case dir == "harness/util/slow" && f.Test():
+		case isCommand(dir) && !f.Main() && !f.Test():
+			found = append(found, fmt.Sprintf("%s: imports %s, a program; only a main.go may", f.Path, imp))
+		case stepOf(dir) == "":
+			found = append(found, fmt.Sprintf("%s: imports %s; a step imports steps only", f.Path, imp))
+		}
+	}
+	return found
+}

@@ -1,0 +1,243 @@
+package layout_test
+
+import (
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/util/testdir"
+)
+
+// goWithoutRace runs the real go, but turns -race into a variable, which needs no C compiler.
+const goWithoutRace = `#!/bin/sh
+for arg; do
+	shift
+	if [ "$arg" = -race ]; then export RACE=1; else set -- "$@" "$arg"; fi
+done
+exec "$REAL_GO" "$@"
+`
+
+// testThatFailsWith returns the source of a test that fails if a variable is set.
+func testThatFailsWith(variable string) string {
+	return `package p
+
+import (
+	"os"
+	"testing"
+)
+
+func Test(t *testing.T) {
+	if os.Getenv("` + variable + `") != "" {
+		t.Fail()
+	}
+}
+`
+}
+
+// harnessThatPrints stands in for the harness. If the file "surprise" exists, it fails.
+const harnessThatPrints = `package main
+
+import "os"
+
+func main() {
+	print("the scenarios")
+	for _, arg := range os.Args[3:] {
+		print(" ", arg)
+	}
+	println()
+	if _, err := os.Stat("surprise"); err == nil {
+		println("the story")
+		os.Exit(1)
+	}
+}
+`
+
+// storiesThatPrint stands in for the program that plays the stories. If the file "harm" or "doubt" exists, it fails.
+const storiesThatPrint = `package main
+
+import "os"
+
+func main() {
+	println("the stories")
+	if _, err := os.Stat("harm"); err == nil {
+		os.Exit(1)
+	}
+	if _, err := os.Stat("doubt"); err == nil {
+		os.Exit(5)
+	}
+}
+`
+
+const storiesProgram = "harness/lab/cmd/first/main.go"
+
+const stepProgram = "harness/matrix/cmd/step/main.go"
+
+// tinyCourse writes a module with two steps, a harness that only prints, and some changed files.
+func tinyCourse(t *testing.T, changed map[string]string) (dir string) {
+	t.Helper()
+	files := map[string]string{
+		"bin/go":                     goWithoutRace,
+		"go.mod":                     "module zeyrho\n\ngo 1.26\n",
+		storiesProgram:               storiesThatPrint,
+		stepProgram:                  harnessThatPrints,
+		"steps/01-map/main.go":       "package main\n\nfunc main() {}\n",
+		"steps/01-map/p/p.go":        "package p\n",
+		"steps/01-map/p/p_test.go":   testThatFailsWith("GOGC"), // which is meant for the compiler alone
+		"steps/02-locks/p/p.go":      "package p\n",
+		"steps/02-locks/p/p_test.go": testThatFailsWith("GOMEMLIMIT"), // so is this
+	}
+	maps.Copy(files, changed)
+	dir = t.TempDir()
+	require.NoError(t, os.CopyFS(filepath.Join(dir, "harness/scripts"), os.DirFS("../../scripts")))
+	files["Makefile"] = testdir.Text(t, filepath.Join(root, "Makefile"))
+	for name, text := range files {
+		file := filepath.Join(dir, name)
+		require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o755))
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o755))
+	}
+	return dir
+}
+
+// typeInCourse types a line in a tiny course.
+func typeInCourse(t *testing.T, dir, line string) (said string, status int) {
+	t.Helper()
+	realGo, err := exec.LookPath("go")
+	require.NoError(t, err)
+	path := filepath.Join(dir, "bin") + ":" + os.Getenv("PATH")
+	const newcomer = "unset GOGC GOMEMLIMIT SLOW FULL STRICT MAKEFLAGS MAKELEVEL; "
+	return runIn(t, dir, "env", "REAL_GO="+realGo, "PATH="+path, "sh", "-c", newcomer+line)
+}
+
+func TestAStepSaysWhatItBuilds(t *testing.T) {
+	dir := tinyCourse(t, nil)
+	said, status := typeInCourse(t, dir, "make step-1")
+	assert.Zero(t, status, said)
+	assert.Regexp(t, `(?s)^the stories\n\nbuilding \d+ packages? for the harness.*\nthe scenarios 1\n$`, said)
+
+	said, status = typeInCourse(t, dir, "make step-1")
+	assert.Zero(t, status, said)
+	assert.NotContains(t, said, "for the harness", "everything is in the cache now")
+}
+
+func TestARedStepEndsWithItsReason(t *testing.T) {
+	for want, changed := range map[string]map[string]string{
+		`\nthe story\n$`:  {"surprise": ""},
+		`^the stories\n$`: {"harm": "", stepProgram: "is never compiled"},
+		`undefined: oops\n\nThat does not compile.*\n.*make doctor.*\n$`: {stepProgram: "package main\n\nfunc main() { oops }\n"},
+	} {
+		said, status := typeInCourse(t, tinyCourse(t, changed), "sh harness/scripts/test.sh 1")
+		assert.Equal(t, 1, status, said)
+		assert.Regexp(t, want, said)
+	}
+}
+
+func TestAStoryThatShowsNoHarmIsHandedToTheScenarios(t *testing.T) {
+	said, _ := typeInCourse(t, tinyCourse(t, map[string]string{"doubt": ""}), "sh harness/scripts/test.sh 1")
+	assert.Regexp(t, `(?s)^Not every story has ended well.*\nthe scenarios 1 -failed-story \S+\n$`, said)
+}
+
+// flaws are what only a linter or the race detector finds.
+var flaws = map[string]string{
+	"steps/01-map/p/p.go":        "package  p\n\nfunc f(x int) { x = x }\n",
+	"steps/01-map/p/p_test.go":   testThatFailsWith("RACE"),
+	"steps/02-locks/p/p_test.go": testThatFailsWith("RACE"),
+}
+
+func TestTheJobsOfCIFindWhatAStepLeavesOut(t *testing.T) {
+	said, status := typeInCourse(t, tinyCourse(t, flaws), "make check PARTS='lint race'")
+	assert.NotZero(t, status, said)
+	_, named, _ := strings.Cut(said, "the details are above:")
+	assert.Subset(t, strings.Split(named, "\n"), []string{"  gofmt", "  vet", "  Test in steps/01-map/p, under the race detector"}, said)
+}
+
+func TestOnlyAStrictRunFailsForASkip(t *testing.T) {
+	const skips = `package p
+
+import "testing"
+
+func TestListed(t *testing.T) { t.Skip("needs strace") }
+func TestBusy(t *testing.T)   { t.Skip("the machine is busy") }
+`
+	dir := tinyCourse(t, map[string]string{"steps/01-map/p/skip_test.go": skips})
+	said, status := typeInCourse(t, dir, "make test")
+	assert.Zero(t, status, said)
+	assert.NotContains(t, said, "skip")
+
+	require.NoError(t, os.CopyFS(filepath.Join(dir, "harness/selftest/cmd/skips"), os.DirFS("../cmd/skips")))
+	said, status = typeInCourse(t, dir, "rm harness/selftest/cmd/skips/*_test.go; make test STRICT=1")
+	assert.NotZero(t, status, said)
+	assert.Contains(t, said, "    skipped TestListed: needs strace\n")
+	assert.Contains(t, said, "above:\n  TestBusy in steps/01-map/p\n")
+}
+
+func TestNoResultIsCached(t *testing.T) {
+	const startsAProgram = `package p
+
+import (
+	"os/exec"
+	"testing"
+)
+
+func Test(t *testing.T) {
+	if exec.Command("sh", "../../../program.sh").Run() != nil {
+		t.Fail()
+	}
+}
+`
+	dir := tinyCourse(t, map[string]string{"steps/01-map/p/p_test.go": startsAProgram, "program.sh": "exit 0"})
+	said, status := typeInCourse(t, dir, "make test")
+	assert.Zero(t, status, said)
+
+	said, status = typeInCourse(t, dir, "echo exit 1 >program.sh; make test")
+	assert.NotZero(t, status, said)
+	assert.Contains(t, said, "above:\n  Test in steps/01-map/p\n")
+}
+
+func TestAStepIgnoresNoSettingInSilence(t *testing.T) {
+	dir := tinyCourse(t, nil)
+	for line, want := range map[string]string{
+		"make step-1 SEEDS=20 SEED=3": "the scenarios 1 -seed 3 -seeds 20\n",
+		"SEED=alice make step-1":      "SEED=alice is ignored, because it is not a number.\nthe scenarios 1\n",
+		"make step-1 ONLY=kill":       "make step-1 does not use ONLY",
+	} {
+		said, status := typeInCourse(t, dir, line)
+		assert.Zero(t, status, said)
+		assert.Contains(t, said, want)
+	}
+}
+
+func TestACacheFolderThatCannotBeMadeNamesTheVariableThatMovesIt(t *testing.T) {
+	if runtime.GOOS == "darwin" {
+		t.Skip("needs Linux: on macOS, no variable moves the folder")
+	}
+	// Not even root can make a folder below a file.
+	said, status := typeInCourse(t, tinyCourse(t, nil), "XDG_CACHE_HOME=$PWD/go.mod/cache sh harness/scripts/test.sh 1")
+	assert.Equal(t, 1, status, said)
+	assert.Regexp(t, `^The harness .*go.mod/cache.*\nName another folder: XDG_CACHE_HOME=\S+ make step-1\n`, said)
+}
+
+func TestALongBuildShowsProgressInAPipe(t *testing.T) {
+	// The command stands for a build. It ends once the clock has said something.
+	const script = `. harness/scripts/clock.sh; narrate_after=1; mkfifo heard
+		clock_parts=7 clock_log=begun; echo fmt >begun
+		clock building: cat heard 2>&1 | { head -n 1; : >heard; cat >/dev/null; }`
+	said, status := typeInCourse(t, tinyCourse(t, nil), script)
+	assert.Zero(t, status, said)
+	assert.Equal(t, "… building: 1 s, 1 of 7: fmt\n", said)
+}
+
+func TestTheClockStopsAfterACommandThatEndsAtOnce(t *testing.T) {
+	// A clock that has missed its signal speaks after 30 s, and that ends the script.
+	const script = `. harness/scripts/clock.sh; narrate_after=30; latest_part() { kill -KILL $$; }
+		trap 'exit 143' TERM
+		for i in $(seq 100); do clock building: true; done`
+	said, status := runIn(t, root, "sh", "-c", script)
+	assert.Zero(t, status, said)
+}

@@ -1,0 +1,83 @@
+package main
+
+import (
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/lab/change"
+	"zeyrho/steps/01-map/saved"
+)
+
+var (
+	inlineCode = regexp.MustCompile("`+[^`]+`+")
+	link       = regexp.MustCompile(`\]\(\s*<?([^)\s>]+)|^\s{0,3}\[[^\]^]+\]:\s*(\S+)|(?:src|srcset|href)="([^"]+)"`)
+	heading    = regexp.MustCompile(`(?m)^#{1,6} +(.*?) *#*$`)
+	scheme     = regexp.MustCompile(`^[a-z][a-z0-9+.-]*:`)
+	// plainAnchor matches the anchors that are the same on the site and on the repository's own pages.
+	// For any other heading, the two follow different rules.
+	plainAnchor = regexp.MustCompile(`^[a-z0-9_]+(-[a-z0-9_]+)*$`)
+)
+
+// prose returns a page without its blocks, line by line.
+func (p *page) prose() []string {
+	lines := append([]string(nil), p.lines...)
+	for _, b := range p.blocks {
+		clear(lines[b.from-1 : b.to+1])
+	}
+	return lines
+}
+
+// links returns the targets of the links in a line.
+func links(line string) (found []string) {
+	for _, m := range link.FindAllStringSubmatch(inlineCode.ReplaceAllString(line, ""), -1) {
+		found = append(found, m[1]+m[2]+m[3])
+	}
+	return found
+}
+
+// hasAnchor reports whether a page has an anchor, and a plain one. Where no heading can be, as in a table, it is in HTML.
+func (p *page) hasAnchor(name string) bool {
+	prose := strings.Join(p.prose(), "\n")
+	isNamed := func(m []string) bool { return change.Anchor(m[1]) == name }
+	isThere := slices.ContainsFunc(heading.FindAllStringSubmatch(prose, -1), isNamed) || strings.Contains(prose, `<a id="`+name+`"></a>`)
+	return isThere && plainAnchor.MatchString(name)
+}
+
+// checkLinks checks that the links of a page lead somewhere in the repository,
+// and that the site's navigation leads to it.
+func (c *checker) checkLinks(p *page) {
+	for i, line := range p.prose() {
+		for _, target := range links(line) {
+			if !scheme.MatchString(target) {
+				c.checkLink(p, i+1, target)
+			}
+		}
+	}
+	config, _ := saved.ReadFile(filepath.Join(c.root, "mkdocs.yml"))
+	if name, ok := strings.CutPrefix(p.path, "docs/"); ok && !strings.Contains(string(config), " "+name+"\n") {
+		c.report(p, 1, "the navigation in mkdocs.yml does not lead here")
+	}
+}
+
+func (c *checker) checkLink(p *page, line int, target string) {
+	file, anchor, _ := strings.Cut(target, "#")
+	dest := p.path
+	if file != "" {
+		dest = path.Join(path.Dir(p.path), file)
+	}
+	text, err := saved.ReadFile(filepath.Join(c.root, filepath.FromSlash(dest)))
+	switch {
+	case strings.HasPrefix(dest, "../") || path.IsAbs(file):
+		c.report(p, line, "the link to %s leads out of the repository", target)
+	case os.IsNotExist(err):
+		c.report(p, line, "dead link: there is no %s", dest)
+	case anchor != "" && path.Ext(dest) == ".md":
+		if other, err := parsePage(dest, string(text)); err == nil && !other.hasAnchor(anchor) {
+			c.report(p, line, "dead link: %s has no heading #%s, or one that not every reader knows by that name: letters, digits and single blanks do", dest, anchor)
+		}
+	}
+}

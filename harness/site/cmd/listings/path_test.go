@@ -1,0 +1,303 @@
+package main
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/util/testdir"
+)
+
+// readPage reads a page by its path from the root of the repository.
+func readPage(t *testing.T, name string) *page {
+	t.Helper()
+	text := testdir.Text(t, filepath.Join("../../../..", name))
+	p, err := parsePage(name, text)
+	require.NoError(t, err)
+	return p
+}
+
+// nextLine matches the last line of a page. It may offer a builder a second link.
+var nextLine = regexp.MustCompile(`(?m)^\*\*Next:\*\* \[([^\]]+)\]\(([^)#]+)[^)]*\)(?: · (?:Building your own store|Built this into a store of your own)\? \[([^\]]+)\]\(([^)#]+)\))?$`)
+
+// onward is a link on a page's last line.
+type onward struct{ text, page string }
+
+// onwardsFrom returns a page's Next, and its offer to a builder, which may be empty.
+func onwardsFrom(t *testing.T, name string) (next, build onward) {
+	t.Helper()
+	text := strings.TrimSpace(strings.Join(readPage(t, name).prose(), "\n"))
+	found := nextLine.FindAllStringSubmatch(text, -1)
+	require.Len(t, found, 1, "%s must have one line **Next:** [where to](page.md)", name)
+	m := found[0]
+	require.True(t, strings.HasSuffix(text, m[0]), "%s must end with its Next", name)
+	if m[3] != "" {
+		build = onward{m[3], path.Join(path.Dir(name), m[4])}
+	}
+	return onward{m[1], path.Join(path.Dir(name), m[2])}, build
+}
+
+// nextOf returns the page to which a page's last line leads.
+func nextOf(t *testing.T, name string) string {
+	t.Helper()
+	next, _ := onwardsFrom(t, name)
+	return next.page
+}
+
+// linkTo returns a link that calls a page by its title.
+func linkTo(t *testing.T, name string) onward {
+	t.Helper()
+	for _, line := range readPage(t, name).lines {
+		if title, ok := strings.CutPrefix(line, "# "); ok {
+			return onward{title, name}
+		}
+	}
+	require.Fail(t, "the page has no title", name)
+	return onward{}
+}
+
+// listedUnder returns the pages that mkdocs.yml lists under a key of its second level, such as a tab of the menu.
+func listedUnder(t *testing.T, key string) (names []string) {
+	t.Helper()
+	list := regexp.MustCompile(`(?m)^` + key + `:\n((?:    .*\n)+)`).FindStringSubmatch(testdir.Text(t, "../../../../mkdocs.yml"))
+	require.NotNil(t, list, "mkdocs.yml has no %q", key)
+	for _, name := range regexp.MustCompile(`\S+\.md`).FindAllString(list[1], -1) {
+		names = append(names, fileOf(name))
+	}
+	return names
+}
+
+// fileOf returns the file that an entry of the menu shows.
+func fileOf(entry string) string {
+	if source, ok := strings.CutPrefix(entry, "source/"); ok { // a page from outside docs
+		return strings.TrimSuffix(strings.Replace(source, "_github/", ".github/", 1), ".md")
+	}
+	return "docs/" + entry
+}
+
+// thePath returns the pages in the first tab of the site's menu.
+func thePath(t *testing.T) []string {
+	names := listedUnder(t, `nav:\n  - .*`)
+	require.Greater(t, len(names), 24, "three pages at each number, and more")
+	return names
+}
+
+// lastPage ends the route, so it has no Next.
+const lastPage = "docs/last-page.md"
+
+// theRoute returns the pages that Next leads a reader through, from the playground on.
+func theRoute(t *testing.T) []string {
+	return slices.DeleteFunc(thePath(t), func(name string) bool {
+		return isBuildPage(name) || name == "docs/index.md"
+	})
+}
+
+func isBuildPage(name string) bool { return strings.HasPrefix(name, "docs/from-scratch/") }
+
+// numbered returns the chapter, the step's page and the Build page of a number, which the menu must list in that order.
+func numbered(t *testing.T, n int) (chapter, step, build string) {
+	names := thePath(t)
+	i := slices.IndexFunc(names, func(name string) bool { return strings.HasPrefix(name, fmt.Sprintf("docs/%02d-", n)) })
+	require.Positive(t, i)
+	require.Regexp(t, fmt.Sprintf(`^steps/%02d-.*/README.md$`, n), names[i+1])
+	require.Regexp(t, fmt.Sprintf(`^docs/from-scratch/%02d-`, n), names[i+2])
+	return names[i], names[i+1], names[i+2]
+}
+
+func TestTheMenuCallsEveryPageByItsTitle(t *testing.T) {
+	entries := regexp.MustCompile(`(?m)^ +- "?(.+?)"?: (\S+\.md)$`).FindAllStringSubmatch(testdir.Text(t, "../../../../mkdocs.yml"), -1)
+	require.Greater(t, len(entries), 80)
+	for _, entry := range entries {
+		if name := fileOf(entry[2]); name != "docs/index.md" {
+			assert.Equal(t, entry[1], linkTo(t, name).text, name)
+		}
+	}
+}
+
+func TestEveryTourIsInTheMenu(t *testing.T) {
+	inside, err := filesOf("../../../../docs/inside", ".md")
+	require.NoError(t, err)
+	require.NotEmpty(t, inside)
+	for _, name := range inside {
+		assert.Contains(t, listedUnder(t, "  - Go deeper"), "docs/inside/"+name)
+	}
+}
+
+func TestAChapterBeginsWithItsIdeaInTheSmallStore(t *testing.T) {
+	chapters := []string{"docs/members.md", "docs/08-partitions.md", "docs/08-two-phase-commit.md"}
+	for n := 1; n <= 8; n++ {
+		chapter, _, _ := numbered(t, n)
+		chapters = append(chapters, chapter)
+	}
+	for _, chapter := range chapters {
+		text := strings.Join(readPage(t, chapter).lines, "\n")
+		first := strings.Split(text, "\n## ")[1]
+		assert.Regexp(t, `^The idea in its simplest form\n\n> \*\*Built `, first, chapter)
+		assert.Contains(t, first, "\n![", chapter)
+		assert.Contains(t, first, "<!-- code: solutions/from-scratch/", chapter)
+
+		beforeNext := nextLine.ReplaceAllString(text, "")
+		assert.NotRegexp(t, `(?i)your\s+(store|stage)|\]\(from-scratch/`, beforeNext, "%s must not assume a builder", chapter)
+	}
+}
+
+func TestALabLeadsToItsInsidePageAndThatToEveryExercise(t *testing.T) {
+	for n := 1; n <= 8; n++ {
+		_, step, _ := numbered(t, n)
+		inside := "docs/inside/" + path.Base(path.Dir(step)) + ".md"
+		lab := strings.Join(readPage(t, step).lines, "\n")
+		assert.Contains(t, lab, fmt.Sprintf("make step-%d", n), step)
+		assert.Contains(t, lab, inside, step)
+
+		text := strings.Join(readPage(t, inside).lines, "\n")
+		assert.Contains(t, text, fmt.Sprintf("make exercise-%d.1", n), inside)
+		exercises, err := fs.Glob(os.DirFS("../../../.."), fmt.Sprintf("exercises/%02d-*/*/README.md", n))
+		require.NoError(t, err)
+		require.NotEmpty(t, exercises)
+		for _, exercise := range exercises {
+			assert.Contains(t, text, exercise, inside)
+		}
+	}
+}
+
+func TestNextLeadsAReaderAlongTheMenuPastEveryBuildPage(t *testing.T) {
+	names := theRoute(t)
+	assert.Equal(t, names[0], nextOf(t, "README.md"))
+	assert.Equal(t, names[0], nextOf(t, "docs/index.md"))
+	for i, name := range names[:len(names)-1] {
+		next, _ := onwardsFrom(t, name)
+		assert.Equal(t, linkTo(t, names[i+1]), next, "after %s", name)
+	}
+	assert.Equal(t, lastPage, names[len(names)-1])
+}
+
+func TestEveryPageOfTheRouteSaysWhereItStands(t *testing.T) {
+	names := theRoute(t)
+	takes := regexp.MustCompile(`about (\d+) minutes`)
+	minutesLeft := 0
+	for i, name := range slices.Backward(names) {
+		line := readPage(t, name).lines[2]
+		m := takes.FindStringSubmatch(line)
+		require.NotNil(t, m, "%s must say below its title how many minutes it takes", name)
+		minutes, err := strconv.Atoi(m[1])
+		require.NoError(t, err)
+		minutesLeft += minutes
+
+		want := fmt.Sprintf("Page %d of %d · %s", i+1, len(names), m[0])
+		if name != lastPage {
+			want += " · " + inHours(minutesLeft) + " to go"
+		}
+		assert.Equal(t, "*"+want+", by our estimate*", line, name)
+	}
+	for _, front := range []string{"README.md", "docs/index.md"} {
+		assert.Contains(t, strings.Join(readPage(t, front).lines, "\n"), "about "+inHours(minutesLeft), front)
+	}
+}
+
+// inHours rounds minutes to the nearest hour.
+func inHours(minutes int) string {
+	hours := (minutes + 30) / 60
+	if hours == 1 {
+		return "1 hour"
+	}
+	return fmt.Sprintf("%d hours", hours)
+}
+
+func TestTheLastPageOffersEveryElectiveAndNextLeadsBack(t *testing.T) {
+	_, offered, _ := strings.Cut(strings.Join(readPage(t, lastPage).lines, "\n"), "## If you want more")
+	names := slices.DeleteFunc(listedUnder(t, "  - Electives"), isBuildPage)
+	for i, name := range names {
+		if chapter, ok := strings.CutPrefix(name, "docs/"); ok {
+			assert.Contains(t, offered, "]("+chapter+")")
+		}
+		if next := nextOf(t, name); next != lastPage {
+			assert.Contains(t, names[i+1:], next, "after %s", name)
+		}
+	}
+}
+
+func TestAnExerciseLeadsBackToItsLab(t *testing.T) {
+	names, err := fs.Glob(os.DirFS("../../../.."), "exercises/[0-9]*/*/README.md")
+	require.NoError(t, err)
+	require.NotEmpty(t, names)
+	for _, name := range names {
+		step := strings.Split(name, "/")[1]
+		text := strings.TrimSpace(strings.Join(readPage(t, name).lines, "\n"))
+		lastLine := text[strings.LastIndex(text, "\n")+1:]
+		back := "/steps/" + step + "/"
+		if strings.Contains(text, " · after [the last page](") { // it comes after all the labs
+			back = "/docs/last-page.md"
+		}
+		assert.Regexp(t, `^\*\*Next:\*\* .*`+back, lastLine, name)
+	}
+}
+
+func TestNextOffersABuilderEachStageBeforeItsChapter(t *testing.T) {
+	leadsTo := func(from, to string) {
+		next, _ := onwardsFrom(t, from)
+		assert.Equal(t, linkTo(t, to), next, "after %s", from)
+	}
+	offers := func(from, to string) {
+		_, build := onwardsFrom(t, from)
+		assert.Equal(t, linkTo(t, to), build, "after %s", from)
+	}
+	offers("docs/playground.md", "docs/from-scratch/index.md")
+	leadsTo("docs/from-scratch/index.md", "docs/from-scratch/01-map.md")
+	for n := 1; n <= 8; n++ {
+		chapter, step, build := numbered(t, n)
+		leadsTo(build, chapter)
+		if n < 8 {
+			_, _, nextBuild := numbered(t, n+1)
+			offers(chapter, nextBuild)
+			offers(step, nextBuild)
+		}
+	}
+	leadsTo("docs/from-scratch/members.md", "docs/members.md")
+	leadsTo("docs/from-scratch/shards.md", "docs/08-partitions.md")
+}
+
+func TestNextLeadsAlongTheTeachersTab(t *testing.T) {
+	names := listedUnder(t, "  - Teach it")
+	for i, name := range names[:len(names)-1] {
+		assert.Equal(t, names[i+1], nextOf(t, name), "after %s", name)
+	}
+}
+
+func TestEveryPageEndsWithOneNextUnlessItIsLookedUp(t *testing.T) {
+	names, err := filesOf("../../../../docs", ".md")
+	require.NoError(t, err)
+	require.NotEmpty(t, names)
+	withoutNext := slices.Concat(listedUnder(t, "  - Reference"), listedUnder(t, "      - Testing and running the steps"),
+		[]string{lastPage, "docs/your-own-store.md", "docs/protocol.md", "docs/protocol-parts.md", "docs/grading.md"})
+	for _, name := range names {
+		name = "docs/" + name
+		if slices.Contains(withoutNext, name) {
+			assert.NotContains(t, strings.Join(readPage(t, name).prose(), "\n"), "**Next:**", name)
+		} else {
+			assert.NotEqual(t, name, nextOf(t, name))
+		}
+	}
+}
+
+// Other sites link to our pages. Each line of the file is a page and the anchors that it must keep.
+// If a released program prints an anchor, keep it: leave <a id="old-name"></a> where a reader can find the way.
+func TestPublishedAddressesLeadSomewhere(t *testing.T) {
+	text := testdir.Text(t, "testdata/addresses.txt")
+	for line := range strings.Lines(text) {
+		words := strings.Fields(line)
+		p := readPage(t, words[0])
+		for _, anchor := range words[1:] {
+			assert.True(t, p.hasAnchor(anchor), "%s#%s", words[0], anchor)
+		}
+	}
+}

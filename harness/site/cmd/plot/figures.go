@@ -1,0 +1,39 @@
+package main
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+
+	"zeyrho/harness/rig/real"
+)
+
+// figures holds the pictures that no story tells, by name.
+var figures = map[string]func(w io.Writer) error{
+	"05-unnoticed":        illustration("05-unnoticed.svg"),
+	"05-unnoticed-wide":   illustration("05-unnoticed-wide.svg"),
+	"05-no-terms":         illustration("05-no-terms.svg"),
+	"08-ring":             drawRing,
+	"02-points":           barsWithPoints().draw,
+	"02-history-1":        overlappingReads().draw,
+	"02-history-1-solved": overlappingReadsSolved().draw,
+	"02-history-2":        newThenOld().draw,
+	"02-history-3":        unansweredWrite().draw,
+	"05-write":            illustration("05-write.svg"),
+	"06-transfer":         illustration("06-transfer.svg"),
+}
+
+// illustration prints a picture that is drawn by hand, and claims no run.
+func illustration(name string) func(io.Writer) error {
+	return func(w io.Writer) error {
+		root, err := real.Root(".")
+		if err != nil {
+			return err
+		}
+		picture, err := os.ReadFile(filepath.Join(root, "docs", "assets", name))
+		if err == nil {
+			_, err = w.Write(picture)
+		}
+		return err
+	}
+}

@@ -1,0 +1,76 @@
+// Plot draws the pages' charts and their pictures of runs.
+//
+//	go run ./harness/site/cmd/plot group-commit docs/assets/04-group-commit.json
+//	go run ./harness/site/cmd/plot acks docs/assets/05-acks.json
+//	go run ./harness/site/cmd/plot growth docs/assets/06-growth.json
+//	go run ./harness/site/cmd/plot failover docs/assets/07-failover.json
+//	go run ./harness/site/cmd/plot goodput docs/assets/04-goodput.json
+//	go run ./harness/site/cmd/plot 05-sold-twice
+//
+// Each command prints an SVG picture in the colours of the documents, readable on both light and
+// dark pages. The first three draw the results of go run ./harness bench -curve, failover draws the
+// results of -failover, and goodput a simulation's results.
+//
+// The name of a story's picture, such as 05-sold-twice, gives the nodes' logs at a few moments:
+// story.go has it played, and package strip draws it.
+// 05-sold-twice-wide is the same for a slide or a wide window.
+// figures.go lists the other pictures.
+//
+// The same data gives the same picture, to the letter, so the documents can be checked.
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"zeyrho/steps/01-map/saved"
+)
+
+func main() {
+	if err := run(os.Args[1:], os.Stdout); err != nil {
+		fmt.Fprintln(os.Stderr, "plot:", err)
+		os.Exit(1)
+	}
+}
+
+// measured holds the pictures that are drawn from a data file, by name.
+var measured = map[string]func(text []byte) (picture, error){
+	"group-commit": drawn(groupCommit), "acks": drawn(acks), "growth": drawn(growth), "failover": drawn(failover), "goodput": drawn(goodput),
+}
+
+// drawn adapts draw so that it takes its data as JSON.
+func drawn[T any](draw func(T) (picture, error)) func([]byte) (picture, error) {
+	return func(text []byte) (picture, error) {
+		var data T
+		if err := json.Unmarshal(text, &data); err != nil {
+			return picture{}, err
+		}
+		return draw(data)
+	}
+}
+
+func run(args []string, w io.Writer) error {
+	if len(args) == 2 && measured[args[0]] != nil {
+		text, err := saved.ReadFile(args[1])
+		if err != nil {
+			return err
+		}
+		p, err := measured[args[0]](text)
+		if err != nil {
+			return fmt.Errorf("%s: %w", args[1], err)
+		}
+		return p.draw(w)
+	}
+	if len(args) == 1 {
+		if draw, ok := figures[args[0]]; ok {
+			return draw(w)
+		}
+		if err := drawStory(args[0], w); !errors.Is(err, errNoStory) {
+			return err
+		}
+	}
+	return errors.New("usage: go run ./harness/site/cmd/plot group-commit FILE, acks FILE, growth FILE, failover FILE, goodput FILE, or the name of a story or a figure")
+}

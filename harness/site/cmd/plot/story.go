@@ -1,0 +1,171 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"zeyrho/harness/lab/story/storyrun"
+	"zeyrho/harness/rig/real"
+	"zeyrho/harness/site/puzzle"
+	"zeyrho/harness/site/strip"
+)
+
+// story says what happens to some nodes. The nodes decide the rest: who gets a vote, what is committed,
+// and what is replaced. It is one of a step's own stories, or a script in docs/runs if no step tells it.
+// These lines say how it is drawn:
+//
+//	picture name 05-refused            its name, which begins with its step
+//	picture title TEXT                 the alternative text; without it, the story's title
+//	picture from 3                     earlier entries are not drawn
+//	picture arrow n2 n1 /refused/ no   just before "show": the message with that word is drawn as “no”
+//	picture show TEXT                  the logs are drawn, with this caption
+//	picture ✓ TEXT                     why nobody is hurt, or with ✗, who is. The run must agree
+//
+// If the moves begin with "nodes", the small store plays them: see puzzle.Frames. Otherwise see playStep.
+type story struct {
+	strip.Strip // has no frames until the story is played
+
+	file, name string
+	lines      []storyrun.Event // the moves, and the directions "arrow" and "show"
+	captions   []string
+	hurts      bool // whether the verdict is ✗
+}
+
+var errNoStory = errors.New("there is no such story")
+
+// drawStory draws the story with that name. A name that ends in -wide asks for a slide's layout.
+func drawStory(name string, w io.Writer) error {
+	name, wide := strings.CutSuffix(name, "-wide")
+	s, err := playStory(name)
+	if err != nil {
+		return fmt.Errorf("playing %s: %w", name, err)
+	}
+	if wide {
+		return s.DrawWide(w)
+	}
+	return s.DrawTall(w)
+}
+
+func playStory(name string) (strip.Strip, error) {
+	root, err := real.Root(".")
+	if err != nil {
+		return strip.Strip{}, err
+	}
+	file, err := findStory(root, name)
+	if err != nil {
+		return strip.Strip{}, err
+	}
+	return playFile(root, file)
+}
+
+// findStory returns the file of the story that has a picture with that name.
+func findStory(root, name string) (string, error) {
+	ofSteps, _ := fs.Glob(os.DirFS(root), "steps/*/stories/[^.]*.txt") // both patterns are valid
+	others, _ := fs.Glob(os.DirFS(root), "docs/runs/[^.]*.story.txt")
+	for _, file := range slices.Concat(ofSteps, others) {
+		file = filepath.Join(root, file)
+		_, lines, _ := storyrun.ReadScript(file) // one that cannot be read has no picture
+		if slices.Contains(lines, storyrun.Event{Kind: storyrun.Direction, Text: "name " + name}) {
+			return file, nil
+		}
+	}
+	return "", errNoStory
+}
+
+func playFile(root, file string) (strip.Strip, error) {
+	s, err := readDirections(file)
+	if err != nil {
+		return strip.Strip{}, err
+	}
+	if strings.HasPrefix(s.lines[0].Text, "nodes ") {
+		var moves []string
+		for _, line := range s.lines {
+			moves = append(moves, cmp.Or(verbOf(line), line.Text))
+		}
+		s.Frames, err = puzzle.Frames(root, moves)
+	} else {
+		s.Frames, err = playStep(root, s)
+	}
+	if err != nil {
+		return strip.Strip{}, err
+	}
+	if s.Harmful() != s.hurts {
+		return strip.Strip{}, fmt.Errorf("the run contradicts the verdict %q", s.Verdict)
+	}
+	for i := range s.Frames {
+		s.Frames[i].Caption = s.captions[i]
+	}
+	return s.Strip, nil
+}
+
+// readDirections returns a story with everything that its lines about the picture say.
+func readDirections(file string) (story, error) {
+	about, lines, err := storyrun.ReadScript(file)
+	if err != nil {
+		return story{}, err
+	}
+	s := story{file: file, Strip: strip.Strip{Title: about.Title, From: 1, IsQuestion: true}}
+	for _, line := range storyrun.Only(lines, storyrun.Move, storyrun.Direction) {
+		if line.Kind == storyrun.Move {
+			s.lines = append(s.lines, line)
+		} else if err := s.direct(line); err != nil {
+			return story{}, fmt.Errorf("%q: %w", "picture "+line.Text, err)
+		}
+	}
+	if len(s.captions) == 0 {
+		return story{}, errors.New(`it needs a line "picture show TEXT"`)
+	}
+	return s, checkArrows(s.lines)
+}
+
+// verbOf returns the first word of a direction, or "" for any other event.
+func verbOf(e storyrun.Event) string {
+	if e.Kind != storyrun.Direction {
+		return ""
+	}
+	verb, _, _ := strings.Cut(e.Text, " ")
+	return verb
+}
+
+// checkArrows refuses an arrow that no frame would show.
+func checkArrows(lines []storyrun.Event) error {
+	next := ""
+	for _, line := range slices.Backward(lines) {
+		if verbOf(line) == "arrow" && next != "arrow" && next != "show" {
+			return fmt.Errorf(`%q must come just before "picture show"`, line.Text)
+		}
+		next = verbOf(line)
+	}
+	return nil
+}
+
+// direct takes in what follows the word "picture" on a line.
+func (s *story) direct(direction storyrun.Event) (err error) {
+	switch verb, rest, _ := strings.Cut(direction.Text, " "); verb {
+	case "name":
+		s.name = rest
+	case "title":
+		s.Title = rest
+	case "from":
+		s.From, err = strconv.Atoi(rest)
+	case "arrow":
+		s.lines = append(s.lines, direction)
+	case "show":
+		s.captions = append(s.captions, rest)
+		s.lines = append(s.lines, direction)
+	case "✓", "✗":
+		s.Verdict, s.IsQuestion = rest, false
+		s.hurts = verb == "✗"
+	default:
+		return errors.New("a picture has name, title, from, arrow, show, ✓ and ✗")
+	}
+	return err
+}

@@ -1,0 +1,465 @@
+package playground_test
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/site/playground"
+	"zeyrho/harness/util/browsertest"
+	"zeyrho/harness/util/poll"
+	"zeyrho/harness/util/slow"
+)
+
+var written = sync.OnceValues(func() ([]byte, error) {
+	var text bytes.Buffer
+	err := playground.Write(&text)
+	return text.Bytes(), err
+})
+
+// reader is somebody with the playground on a projector.
+type reader struct {
+	*browsertest.Tab
+	page string
+}
+
+func open(t *testing.T, address string) reader {
+	b := browsertest.Start(t, 1280, 720)
+	text, err := written()
+	require.NoError(t, err)
+	file := filepath.Join(t.TempDir(), "playground.html")
+	require.NoError(t, os.WriteFile(file, text, 0o644))
+	r := reader{b, "file://" + file}
+	r.visit(r.page + "#" + address)
+	return r
+}
+
+func (r reader) visit(link string) {
+	r.Open(link)
+	r.Await(`document.documentElement.dataset.ready`)
+	r.Value(`document.querySelector("#speed").value = "1"`)
+}
+
+// address asks the browser where it is. The page can't be asked while it is being left.
+func (r reader) address() string {
+	return r.Call("Target.getTargetInfo", browsertest.Params{})["targetInfo"].(map[string]any)["url"].(string)
+}
+
+// do clicks and waits until the clock has stopped.
+func (r reader) do(selectors ...string) {
+	for _, s := range selectors {
+		r.Click(s)
+		r.Await(`!playing`)
+	}
+}
+
+const left, right = ".edition:first-child ", ".edition:last-child "
+
+func TestThePageIsQuickToLoad(t *testing.T) {
+	if !slow.Full() {
+		t.Skip("compiles the nodes for the browser, and needs FULL=1")
+	}
+	text, err := written()
+	require.NoError(t, err)
+	assert.Less(t, len(text), 2<<20, "one import can double it")
+}
+
+func TestOneClickHitsBothStores(t *testing.T) {
+	r := open(t, "")
+	r.do("#go", "#go")
+	assert.Regexp(t, `Nobody can write.*\n.*Nobody can write`, r.Text(".verdict"))
+	r.do("#go")
+	assert.Regexp(t, `^x=1 is lost.*\n.*nothing is lost`, r.Text(".verdict"))
+
+	assert.Contains(t, r.Text(right+".story"), "n2 refuses to vote for n3, whose log lacks x=1.")
+
+	r.do("#go", left+"[data-node='3']", "[data-do='crash leader']")
+	assert.Contains(t, r.Text(left+".story"), "You kill n3.")
+	assert.Contains(t, r.Text(right+".story"), "You kill n2.", "each store has its own leader")
+	r.do(left+"[data-node='3']", "[data-do='restart n3']")
+	assert.Regexp(t, `^[^\n]*\n.*Nothing happens here: n3 is already running`, r.Text(".verdict"))
+	r.do(left + "[data-kind='one-disk']")
+	assert.Equal(t, "Asynchronous\nElections", r.Text("[data-kind][aria-pressed='true']"))
+}
+
+const byItself = "tour=one-click-two-fates&embed&play"
+
+func TestATourPlaysByItselfToItsLastPicture(t *testing.T) {
+	r := open(t, byItself)
+	assert.Equal(t, "Pause", r.Text(".main"), "the one main button")
+	r.Await(`!autoplay`)
+	assert.Regexp(t, `^x=1 is lost.*\n.*nothing is lost`, r.Text(".verdict"))
+	assert.Equal(t, "false", r.Value(`playing`))
+	assert.Equal(t, "Now break it yourself", r.Text(".main"))
+	assert.Contains(t, r.Text(left+".story"), "We kill n1.", "the reader has clicked nothing")
+}
+
+func TestATourBeforeTheCourseLeadsOnlyToChapter01(t *testing.T) {
+	r := open(t, "tour=lose-a-write&embed&start")
+	r.do("#go", "#go", "#go", "#go", "#go")
+	assert.Equal(t, "Begin the course with chapter 01 (docs/01-map.md)", r.Text("#build"))
+	assert.Empty(t, r.Text("#onward span"))
+}
+
+func TestWhateverTheReaderDoesEndsAutoplay(t *testing.T) {
+	r := open(t, byItself)
+	for name, do := range map[string]func(){
+		"the main button": func() { r.Click("#go") },
+		"the pause sign":  func() { r.Click("#play") },
+		"a click":         func() { r.Click("#card p") },
+		"the time bar":    func() { r.Drag("#track input", 0.1, 0.2) },
+		"the space bar":   func() { r.Press("Space") },
+		"Tab":             func() { r.Press("Tab") },
+	} {
+		r.visit(r.page + "#" + byItself)
+		do()
+		assert.Equal(t, "false false", r.Value("`${autoplay} ${playing}`"), name)
+		assert.NotEqual(t, "Pause", r.Text("#go"), name)
+	}
+
+	r.Prefer("prefers-reduced-motion", "reduce")
+	r.visit(r.page + "#" + byItself)
+	assert.Equal(t, "false 0", r.Value("`${autoplay} ${now}`"), "with reduced motion it never begins")
+}
+
+func TestTheFirstTourEndsWithAComparison(t *testing.T) {
+	r := open(t, "tour=lose-a-write")
+	r.do("#go", "#go", "#go", "#go", "#go")
+	assert.Regexp(t, `^x=2 is lost`, r.Text(".verdict"))
+	r.do("[data-compare]")
+	assert.Regexp(t, `^x=2 is lost.*\n.*nothing is lost`, r.Text(".verdict"))
+}
+
+func TestTheTimeBarFollowsAClickADragAndTheArrowKeys(t *testing.T) {
+	r := open(t, "")
+	r.do("#go", "#go", "#go")
+	share := func() float64 {
+		f, err := strconv.ParseFloat(r.Value(`editions[1].state.now / end`), 64)
+		require.NoError(t, err)
+		return f
+	}
+	r.Drag("#track input", 0.1, 0.1)
+	assert.InDelta(t, 0.1, share(), 0.02)
+	assert.NotContains(t, r.Text(".verdict"), "x=1 is lost")
+	r.Drag("#track input", 0.1, 0.8)
+	assert.InDelta(t, 0.8, share(), 0.02)
+	before := share()
+	r.Press("ArrowLeft")
+	assert.Less(t, share(), before)
+	r.Press("ArrowRight")
+	assert.Equal(t, before, share())
+}
+
+func TestNothingHappensThatYouDidNotDo(t *testing.T) {
+	for name, clicks := range map[string][]string{
+		"another step":                  {"[data-kind='elections']"},
+		"leaving, and then another":     {"#leave", "[data-kind='elections']"},
+		"leaving, and letting it play":  {"#leave", "#play"},
+		"the step that is chosen again": {"[data-kind='one-disk']"},
+		"five nodes":                    {"[data-nodes='5']"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := open(t, "tour=lose-a-write")
+			r.do("#go")
+			r.do(clicks...)
+			assert.Contains(t, r.Text(".story"), "x=1 is written", "what has happened is kept")
+			assert.NotContains(t, r.Text(".story"), "You ")
+		})
+	}
+}
+
+func TestAChangeDuringAReplayLosesNothing(t *testing.T) {
+	r := open(t, "step=5&do=1+write+n1+x=1,300+crash+n2&end=400&at=400")
+	r.Value(`document.querySelector("#speed").append(new Option("slow", 1e6, true, true))`)
+	r.Click("[data-kind='elections']")
+	r.Click("[data-nodes='5']")
+	r.Click("#notice button")
+	assert.Contains(t, r.Text(".story"), "You kill n2.")
+}
+
+func TestARunThatCannotBeRepeatedIsNotThrownAway(t *testing.T) {
+	r := open(t, "step=5")
+	r.do("[data-ask='write x']", "[data-kind='two-groups']")
+	assert.Contains(t, r.Text("#notice"), "a new run begins")
+	r.do("#notice button")
+	assert.Contains(t, r.Text(".story"), "x=1 is written")
+}
+
+func TestATourCanBeSkippedAheadAndNeedNotMove(t *testing.T) {
+	r := open(t, "")
+	r.Value(`document.querySelector("#speed").append(new Option("slow", 1e6, true, true))`)
+	r.Click("#go")
+	r.Click("#skip")
+	assert.Equal(t, "Kill the leader", r.Text("#go"))
+	r.Prefer("prefers-reduced-motion", "reduce")
+	r.Press("Enter")
+	assert.Equal(t, "Promote n3", r.Text("#go"))
+}
+
+func TestIdeasAreExplainedWhenTheyFirstMatter(t *testing.T) {
+	r := open(t, "")
+	assert.Equal(t, "0", r.Value(`document.querySelectorAll(".entry").length`), "no entries yet")
+	for _, idea := range []string{"double ring", "row of boxes", "election timeout", "A term is"} {
+		assert.Contains(t, r.Text("#note"), idea)
+		r.do("#go")
+	}
+	assert.Contains(t, r.Text(".role"), "2.n3")
+}
+
+func TestATermIsExplainedWithOneOnTheScreen(t *testing.T) {
+	r := open(t, "")
+	r.do("#go", "#go", "#go")
+	example := regexp.MustCompile(`(\d+\.n\d) is term`).FindStringSubmatch(r.Text("#note"))
+	require.NotNil(t, example, r.Text("#note"))
+	assert.Contains(t, r.Text(".role"), example[1])
+}
+
+func TestTheLegendIsMadeOfSentences(t *testing.T) {
+	r := open(t, "")
+	r.Click("#legend summary")
+	legend := r.Text("#legend li")
+	assert.Contains(t, legend, "1.n1 is term 1, led by n1, and t1 in a box")
+	assert.Contains(t, legend, "A solid box is committed")
+	for _, line := range strings.Split(legend, "\n") {
+		assert.Regexp(t, `^[A-Z][^{}=$]+\.$`, line)
+	}
+}
+
+func TestAnElectionGoesByOneCardAtATime(t *testing.T) {
+	r := open(t, "tour=nobody-promotes")
+	r.do("#go", "#go")
+	for _, card := range []struct{ says, n2, n3, dashed string }{
+		{"n2's timer fires", "pre-candidate 1.n1", "waits in 1.n1", ""},
+		{"So it says yes", "pre-candidate 1.n1", "waits in 1.n1", ""},
+		{"It enters term 2", "candidate 2.n2", "waits in 1.n1", ""},
+		{"gives its vote", "candidate 2.n2", "waits in 2.n2", ""},
+		{"so n2 leads", "leads 2.n2", "follows 2.n2", "no-op t2"},
+		{"its box is solid", "leads 2.n2", "follows 2.n2", ""},
+	} {
+		r.do("#go")
+		assert.Contains(t, r.Text("#card p"), card.says)
+		assert.Equal(t, "down\n"+card.n2+"\n"+card.n3, r.Text(".role"), card.says)
+		assert.Equal(t, card.dashed, r.Value(`[...document.querySelectorAll(".entry")]
+			.filter(e => getComputedStyle(e).borderStyle === "dashed").map(e => e.textContent).join()`), card.says)
+	}
+	assert.Equal(t, "true", r.Value(`[...document.querySelectorAll(".entry")]
+		.every(e => e.title.startsWith("entry " + $(".indexes").cells[e.cellIndex].textContent + ","))`), "each box is under its index")
+}
+
+func TestLogsAndNodesFitALaptopsScreen(t *testing.T) {
+	const covered = `[...document.querySelectorAll(".logs, .node")]
+		.filter(e => e.getBoundingClientRect().bottom > $("#time").getBoundingClientRect().top).length`
+	r := open(t, "")
+	for _, address := range []string{"tour=one-click-two-fates", "tour=the-coordinator-dies", "step=7&nodes=5", "step=5&nodes=5&against=elections"} {
+		r.visit(r.page + "#" + address)
+		assert.Equal(t, "0", r.Value(covered), address)
+	}
+}
+
+func TestEmptyLogsHaveNoScrollbars(t *testing.T) {
+	r := open(t, "tour=one-click-two-fates&embed")
+	assert.Equal(t, "0", r.Value(`[...document.querySelectorAll(".logbook")].filter(e => e.scrollWidth > e.clientWidth || e.scrollHeight > e.clientHeight).length`))
+}
+
+func TestAProjectorShowsNoTextBelow14Pixels(t *testing.T) {
+	const small = `[...document.querySelectorAll("body *")].filter(e => e.checkVisibility() && [...e.childNodes].some(n => n.nodeType === 3 && n.data.trim()))
+		.filter(e => parseFloat(getComputedStyle(e).fontSize) * (e.getScreenCTM?.().a ?? 1) < 14).map(e => e.outerHTML).join()`
+	for _, address := range []string{"", "tour=the-coordinator-dies"} {
+		r := open(t, address)
+		r.do("#go", "#go", "#go")
+		assert.Empty(t, r.Value(small), address)
+	}
+	assert.Empty(t, open(t, "step=7").Value(small), "without a tour, the client's buttons show")
+}
+
+func TestTheKeyboardGoesWhereTheEyeGoes(t *testing.T) {
+	r := open(t, "")
+	var order []string
+	for len(order) == 0 || order[len(order)-1] != "time" {
+		r.Press("Tab")
+		part := r.Value(`{ const e = document.activeElement.closest("header, #card, .edition, #time"); e.id || e.ariaLabel || "header" }`)
+		if len(order) == 0 || order[len(order)-1] != part {
+			order = append(order, part)
+		}
+	}
+	assert.Equal(t, []string{"header", "card", "Synchronous", "Elections", "time"}, order)
+	r.Value(`document.querySelector("[data-node='2']").focus()`)
+	r.Press("Enter")
+	r.Press("ArrowDown")
+	r.Press("Enter")
+	assert.Regexp(t, `n2 loses power.*\n.*n2 loses power`, r.Text(".story"))
+}
+
+func TestALinkHoldsARun(t *testing.T) {
+	r := open(t, "step=7")
+	r.do("[data-ask='write x']", "[data-node='1']", "[data-do='crash n1']")
+	story := r.Text(".story")
+	assert.Contains(t, story, "You kill n1.")
+	r.Click("#share")
+	r.Await(`document.querySelector("#notice input")`)
+	r.visit(r.Value(`document.querySelector("#notice input").value`))
+	r.Await(`!playing`)
+	assert.Equal(t, story, r.Text(".story"))
+	assert.Empty(t, r.Text("#notice"))
+}
+
+func TestTheClientDiesBetweenTwoGroups(t *testing.T) {
+	r := open(t, "step=8&groups=2")
+	r.do("[data-do='pay commit']")
+	assert.Contains(t, r.Text(".story"), "The client dies")
+	assert.Contains(t, r.Text(".groups"), "prepared: zoe=110")
+	assert.Equal(t, "dead", r.Text(".person.dead .fate"))
+	r.do("[data-do='read zoe']")
+	assert.Contains(t, r.Text(".verdict"), "The client read zoe=110.")
+	assert.NotContains(t, r.Text(".groups"), "prepared")
+	assert.Empty(t, r.Text(".fate"), "another client has come")
+}
+
+func TestAnAddressIsText(t *testing.T) {
+	r := open(t, "step=5&against=constructor&do=1+write+n1+x=<i>a</i>,2+crash+<b>n9</b>,x&end=300&at=300")
+	assert.Contains(t, r.Text(".story"), "x=<i>a</i> is written")
+	assert.Contains(t, r.Text(".story"), `there is no node "<b>n9</b>"`)
+}
+
+func TestTheAddressOfAPuzzleLeadsToThePuzzles(t *testing.T) {
+	r := open(t, "challenge-1")
+	assert.Contains(t, r.Text("#notice"), "make puzzles", "no page is next to this file")
+
+	text, err := written()
+	require.NoError(t, err)
+	site := t.TempDir()
+	require.NoError(t, os.WriteFile(site+"/play.html", text, 0o644))
+	require.NoError(t, os.WriteFile(site+"/puzzles.html", []byte("<title>Puzzles</title>"), 0o644))
+	page, err := os.ReadFile("../../../docs/puzzles.md")
+	require.NoError(t, err)
+	for address, puzzle := range map[string]string{
+		"challenge-1":      "wrong-heir",
+		"tour=challenge-1": "wrong-heir",
+		"tour=challenge-2": "old-leader",
+		"challenge":        "whole-raft",
+	} {
+		assert.Contains(t, string(page), `<a id="`+puzzle+`">`)
+		r.visit("file://" + site + "/play.html")
+		r.Value(`location.hash = "` + address + `"`)
+		arrived := func() bool { return r.address() == "file://"+site+"/puzzles.html#"+puzzle }
+		require.True(t, poll.Until(t.Context(), 30*time.Second, arrived), "%s leads to %s", address, r.address())
+	}
+
+	r.visit("file://" + site + "/play.html#" + savedAttempt + "&at=2500")
+	assert.Contains(t, r.Text(".story"), "You kill n1.", "a saved attempt is a run like any other")
+}
+
+func TestMissingMoneyIsNotGreen(t *testing.T) {
+	r := open(t, "tour=half-a-transfer")
+	r.do("#go", "#go")
+	assert.Contains(t, r.Text("[data-verdict='unbalanced'] .verdict"), "30 are missing: alice 70 + bob 0 = 70.")
+	r.do("#go")
+	assert.Contains(t, r.Text("[data-verdict='holds'] .verdict"), "alice 70 + bob 30 = 100.")
+}
+
+func TestAPresenterNeedsNoMouseAndFillsTheScreen(t *testing.T) {
+	r := open(t, "")
+	r.do("#go") // the button keeps the focus
+	before := r.Value(`now`)
+	r.Press("ArrowRight")
+	assert.NotEqual(t, before, r.Value(`now`))
+	turn := func(key string) string {
+		r.Call("Input.dispatchKeyEvent", browsertest.Params{"type": "keyDown", "key": key})
+		r.Await(`!playing`)
+		return r.Text("#card h2")
+	}
+	assert.Contains(t, turn("PageDown"), "3 of 4")
+	assert.Contains(t, turn("PageUp"), "2 of 4")
+
+	r.Call("Emulation.setDeviceMetricsOverride", browsertest.Params{"width": 1920, "height": 1080, "deviceScaleFactor": 1, "mobile": false})
+	r.Await(`innerWidth === 1920`)
+	assert.Equal(t, "true", r.Value(`parseFloat(getComputedStyle(document.querySelector("#card p")).fontSize) >= 24`))
+	assert.Equal(t, "true", r.Value(`document.body.offsetHeight > 0.9 * innerHeight`))
+}
+
+// This link was saved before the story explained promotions.
+const savedAttempt = "challenge&step=7&nodes=3&acks=2&groups=1&seed=7&do=1+write+leader+x=1,200+crash+n1,220+promote+n3,900+wipe+n2,910+restart+n2,920+promote+n2&end=2500&sum=1hlth89"
+
+func TestASavedAttemptTakesTheSameCourseAndSaysWhyItIsStuck(t *testing.T) {
+	r := open(t, savedAttempt+"&at=2500")
+	assert.Empty(t, r.Text("#notice"))
+	assert.Contains(t, r.Text(".verdict"), "n2 has a new disk")
+	assert.Contains(t, r.Text(".verdict"), "n2 is not a voter")
+	assert.Regexp(t, `^down\nnew\npre-candidate \d\.n\d$`, r.Text(".role"))
+	assert.Equal(t, "1 3", r.Value(`[".votes .yes", ".votes circle"].map(s => document.querySelectorAll(s).length).join(" ")`))
+}
+
+func TestATimerCanBeFiredAndItsMessageDropped(t *testing.T) {
+	r := open(t, "step=7&do=1+crash+n1&end=330&at=330")
+	r.Value(`document.querySelector("#speed").append(new Option("slow", 1e6, true, true))`)
+	r.Click("[data-node='2']")
+	assert.Contains(t, r.Text("[data-do='promote n2']"), "fire its timer")
+	r.Click("[data-do='promote n2']")
+	r.Click("[data-node='3']")
+	assert.Equal(t, "Drop “pre-vote?” from n2", r.Text("[data-do='drop n2 n3']"))
+	r.Click("[data-do='drop n2 n3']")
+	assert.Contains(t, r.Text(".story"), "You drop a message from n2 to n3.")
+}
+
+func TestATourEndsWithItsChapterAndItsStage(t *testing.T) {
+	r := open(t, "")
+	assert.Equal(t, "Zeyrho Playground", r.Text("h1"))
+	assert.Empty(t, r.Text("#build"))
+
+	text, err := written()
+	require.NoError(t, err)
+	docs, err := filepath.Abs("../../../docs")
+	require.NoError(t, err)
+	site, clone, download := t.TempDir(), t.TempDir(), t.TempDir()
+	require.NoError(t, os.Symlink(docs, filepath.Join(clone, "docs")))
+	for file, link := range map[string]string{
+		site + "/play.html":                  "file://" + site + "/07-failover.html",
+		clone + "/.build/playground.html":    "file://" + clone + "/docs/07-failover.md",
+		download + "/.build/playground.html": "",
+	} {
+		require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o755))
+		require.NoError(t, os.WriteFile(file, text, 0o644))
+		r.visit("file://" + file)
+		r.do("#go", "#go", "#go")
+		assert.Regexp(t, "Read Zeyrho's chapter on this.*, or build it: stage 07", r.Text("#build"))
+		assert.Equal(t, link, r.Value(`document.querySelector("#build a")?.href ?? ""`))
+	}
+}
+
+func TestACaptionStaysLongEnoughToBeRead(t *testing.T) {
+	r := open(t, "")
+	assert.Equal(t, "6250 2500", r.Value(`[Array(25).fill("word").join(" "), "Look."].map(readingTime).join(" ")`))
+}
+
+// WCAG 2.1, success criterion 1.4.11, asks for 3:1.
+func TestControlsStandOutFromTheirBackground(t *testing.T) {
+	const leastContrast = `{
+		const pen = document.createElement("canvas").getContext("2d"), style = s => getComputedStyle(document.querySelector(s));
+		const light = colour => {
+			pen.fillStyle = colour;
+			pen.fillRect(0, 0, 1, 1);
+			const [r, g, b] = [...pen.getImageData(0, 0, 1, 1).data].map(v => v <= 10 ? v / 3295 : ((v / 255 + 0.055) / 1.055) ** 2.4);
+			return 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05;
+		};
+		const controls = [style(".link:not(.cut) .seen").stroke, style("#share").borderTopColor].map(light);
+		const grounds = ["html", "#card", ".edition:first-child", ".edition:last-child"].map(s => light(style(s).backgroundColor));
+		Math.min(...controls.flatMap(c => grounds.map(g => Math.max(c / g, g / c))));
+	}`
+	r := open(t, "")
+	r.do("#go", "#go", "#go") // one store is red, the other green
+	for _, scheme := range []string{"light", "dark"} {
+		r.Prefer("prefers-color-scheme", scheme)
+		contrast, err := strconv.ParseFloat(r.Value(leastContrast), 64)
+		require.NoError(t, err)
+		assert.GreaterOrEqual(t, contrast, 3.0, scheme)
+	}
+}

@@ -1,0 +1,200 @@
+package world
+
+import (
+	"time"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/harness/matrix/recipe"
+	"zeyrho/harness/rig/feature"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/07-failover/election"
+)
+
+// server is a node, with whatever it is waiting for.
+type server struct {
+	*script.Member
+	w        *World
+	catchup  *catchup.Catchup   // used from step 06 on
+	election *election.Election // used from step 07 on
+	ballot   ballot
+	paused   bool
+	inbox    []any         // inputs since its last turn
+	next     time.Duration // when it next looks at its clock
+	synced   time.Duration // when its sync will end; 0 if none is under way
+	works    time.Duration // when its background work will end; 0 if it has none
+	shown    shown
+	refused  map[node.ID]refusal // keyed by candidate
+	was      Node                // its state when it was last seen
+}
+
+// shown is what the story last said about a node.
+type shown struct {
+	epoch           node.Epoch
+	leads           bool
+	last, committed uint64
+	written         int
+	fetched         int
+}
+
+// open opens a node of the step.
+func (w *World) open(m *script.Member, first bool) (*script.Node, error) {
+	c := recipe.Config{Self: m.ID, Peers: w.peers(m.ID), Acks: w.Acks, Timeout: timeout}
+	if first {
+		c.New = &machine.Settings{Sessions: 10}
+	}
+	if feature.Snapshots.NewIn(w.column()) { // where they are the subject, snapshots come often
+		c.SegmentSize = 64
+		c.Catchup.Every = 100 // bytes of log
+	}
+	n, err := recipe.Open(w.column(), c, m, m.Disk)
+	if err != nil {
+		return nil, err
+	}
+	s := w.servers[m.ID-1]
+	s.catchup = n.Catchup
+	if n.Failover != nil {
+		s.election = n.Failover.Election
+	}
+	return &script.Node{Node: n.Node, Replication: n.Replication, Promote: s.explained(n.Promote)}, nil
+}
+
+// explained wraps promote, so that the story says why the node neither leads nor becomes a candidate.
+func (s *server) explained(promote func() error) func() error {
+	return func() error {
+		err := promote()
+		if err != nil {
+			s.w.tell("declined", "Nothing happens: %v.", err)
+		} else if s.election != nil && !s.Leads && s.election.Standing() == 0 {
+			s.w.tell("handover", "%v has heard from %v lately, so it asks for a handover.", s.ID, s.election.Leader())
+		}
+		return err
+	}
+}
+
+func (s *server) start(first bool) {
+	var err error
+	if s.Node, err = s.w.open(s.Member, first); err != nil {
+		s.w.tell("bad", "%v does not start: %v", s.ID, err)
+		return
+	}
+	s.Hold, s.paused, s.inbox, s.Work, s.synced, s.works = true, false, nil, nil, 0, 0
+	s.shown, s.refused = shown{epoch: s.Epoch}, map[node.ID]refusal{}
+	s.turn()
+}
+
+// stop ends the process. The fate decides what is left on the disk.
+func (s *server) stop(f script.Fate) {
+	s.state()
+	s.was.keep(s.was.Synced)
+	s.w.Stop(s.Member, f)
+	s.catchup, s.election, s.ballot, s.paused = nil, nil, ballot{}, false
+}
+
+// losePower stops the node, and tears the sync that is under way, if there is one.
+func (s *server) losePower() {
+	safe := s.Log.Synced() // a sync that fails moves this mark all the same
+	if s.synced > 0 {
+		s.Disk.DieAt(2)
+		s.Sync() // the sync fails halfway; nobody hears of it
+	}
+	s.stop(script.Torn)
+	s.was.keep(safe)
+}
+
+// keep drops the entries after index.
+func (n *Node) keep(index uint64) {
+	n.Log = n.Log[:min(uint64(len(n.Log)), index+1-n.First)]
+}
+
+// due returns when the node does something next, and what.
+func (s *server) due() (time.Duration, func()) {
+	switch {
+	case s.synced > 0 && (s.works == 0 || s.synced <= s.works):
+		return s.synced, s.finish
+	case s.works > 0 && (s.synced > 0 || s.works <= s.next):
+		return s.works, s.finishWork
+	}
+	return s.next, s.turn
+}
+
+// tell gives the node an input. A busy node takes it in its next turn.
+func (s *server) tell(in any) {
+	if s.Node == nil {
+		return
+	}
+	s.inbox = append(s.inbox, in)
+	if s.synced == 0 && !s.paused {
+		s.turn()
+	}
+}
+
+// turn is the first half of a turn: the node changes its memory. The sync takes a while.
+func (s *server) turn() {
+	in, epoch := s.inbox, s.Epoch
+	s.inbox, s.next = nil, s.w.Now+tick
+	s.w.Handle(s.Member, in...)
+	s.countVotes(in)
+	if s.Log.Synced() < s.Log.Last().Index || s.Epoch != epoch {
+		s.synced = s.w.Now + sync
+		return
+	}
+	s.finish()
+}
+
+// finish is the second half: now others may hear of it.
+func (s *server) finish() {
+	s.synced = 0
+	s.w.Sync(s.Member)
+	if s.Node == nil {
+		s.w.tell("bad", "%v has stopped: %v", s.ID, s.Failed)
+		return
+	}
+	for _, m := range s.w.InFlight {
+		s.w.send(&parcel{from: m.From, to: m.To, label: describe(m), arrive: func() { s.w.servers[m.To-1].tell(m) }})
+		s.openBallot(m)
+		s.reportRefusal(m)
+	}
+	s.w.InFlight = nil
+	s.report()
+	if len(s.Work) > 0 && s.works == 0 {
+		s.works = s.w.Now + work
+	}
+	if len(s.inbox) > 0 {
+		s.turn()
+	}
+}
+
+func (s *server) finishWork() {
+	w := s.Work[0]
+	s.Work, s.works = s.Work[1:], 0
+	w.Do()
+	s.tell(w.Done)
+}
+
+// report adds to the story whatever has changed about the node.
+func (s *server) report() {
+	had, now := s.shown, shown{epoch: s.Epoch, leads: s.Leads, last: s.Log.Last().Index, committed: s.Committed}
+	if s.catchup != nil {
+		now.written, now.fetched = s.catchup.Status.Written, s.catchup.Status.Fetched
+	}
+	s.shown = now
+	switch {
+	case now.leads && (now.epoch != had.epoch || !had.leads):
+		s.w.tell("leads", "%v leads term %v.", s.ID, now.epoch)
+	case had.leads && !now.leads:
+		s.w.tell("steps", "%v no longer leads.", s.ID)
+	}
+	if now.written > had.written {
+		at, _ := s.catchup.Saved()
+		s.w.tell("snapshot", "%v has made a snapshot of its first %d entries.", s.ID, at.Index)
+	}
+	if now.fetched > had.fetched {
+		at, _ := s.catchup.Saved()
+		s.w.tell("snapshot", "%v goes on from a snapshot of the first %d entries.", s.ID, at.Index)
+	}
+	if now.last != had.last || now.committed != had.committed || now.epoch != had.epoch {
+		s.w.news = s.w.Now
+	}
+}

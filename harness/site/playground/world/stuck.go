@@ -1,0 +1,118 @@
+package world
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/rig/feature"
+	"zeyrho/steps/07-failover/members"
+)
+
+// stuck returns why nobody can write to a group, or "" if some leader reaches a quorum.
+func (w *World) stuck(group int) string {
+	servers := w.servers[group*w.Nodes : (group+1)*w.Nodes]
+	if slices.ContainsFunc(servers, func(s *server) bool { return s.runs() && s.Leads && s.reachesQuorum() }) {
+		return ""
+	}
+	where := ""
+	if w.Groups > 1 {
+		where = " in group " + groups[group].Name
+	}
+	switch l := w.leader(group); {
+	case l == nil:
+		return strings.TrimSpace(fmt.Sprintf("Nobody can write%s: there is no leader. %s", where, w.whyNoLeader(servers)))
+	case l.paused:
+		return fmt.Sprintf("Nobody can write%s: the leader is paused.", where)
+	}
+	return fmt.Sprintf("Nobody can write%s: the leader cannot reach a quorum.", where)
+}
+
+// runs reports whether the node is neither down nor paused.
+func (s *server) runs() bool { return s.Node != nil && !s.paused }
+
+// reaches reports whether o would get a message from s, and answer it.
+func (s *server) reaches(o *server) bool { return o.runs() && !s.w.cuts[link(s.ID, o.ID)] }
+
+// reachesQuorum reports whether a leader could get a write to a quorum right now.
+func (s *server) reachesQuorum() bool {
+	disks, reached := 1, 1
+	for _, f := range s.Replication.Followers {
+		if f.Disk != 0 && !s.Replication.Counts(f) { // a new leader has yet to learn its followers' disks
+			continue
+		}
+		disks++
+		if o := s.w.servers[f.ID-1]; s.reaches(o) && o.Epoch <= s.Epoch {
+			reached++
+		}
+	}
+	return reached >= s.Replication.Quorum(disks)
+}
+
+// whyNoLeader returns why waiting will bring a group no leader, or "" if it may.
+func (w *World) whyNoLeader(group []*server) string {
+	if !feature.Failover.In(w.column()) {
+		return "This store waits for a person to promote a node."
+	}
+	for _, s := range group {
+		if s.runs() && s.election.Majority(s.votes()) { // only a torn write makes a quorum too few
+			return fmt.Sprintf("A quorum has said yes to %v, but it needs more: a voter may have lost entries.", s.ID)
+		}
+	}
+	if slices.ContainsFunc(group, func(s *server) bool { return s.reachesVoters(group) }) {
+		return ""
+	}
+	return "No quorum can elect one: " + strings.Join(obstacles(group), "; ") + "."
+}
+
+// reachesVoters reports whether the node could become a candidate and ask a quorum for votes.
+func (s *server) reachesVoters(group []*server) bool {
+	if !s.runs() || !s.election.Counts(s.ID, s.Node.Disk) {
+		return false
+	}
+	var reached []members.Voter
+	for _, o := range group {
+		if s.reaches(o) {
+			reached = append(reached, members.Voter{ID: o.ID, Disk: o.Node.Disk})
+		}
+	}
+	return s.election.Majority(reached)
+}
+
+// obstacles lists whatever keeps a group's nodes out of an election.
+func obstacles(group []*server) (all []string) {
+	var newest *server // its log has the latest list of voters
+	for _, s := range group {
+		if s.Node != nil && (newest == nil || newest.Log.Last().Before(s.Log.Last())) {
+			newest = s
+		}
+	}
+	var down, paused, learners, apart []string
+	for _, s := range group {
+		switch name := s.ID.String(); {
+		case s.Node == nil:
+			down = append(down, name)
+		case !newest.election.Counts(s.ID, s.Node.Disk):
+			learners = append(learners, name)
+		case s.paused:
+			paused = append(paused, name)
+		case slices.ContainsFunc(group, func(o *server) bool { return o.runs() && !s.reaches(o) }):
+			apart = append(apart, name)
+		}
+	}
+	say := func(names []string, one, several string) {
+		if last := len(names) - 1; last == 0 {
+			all = append(all, names[0]+" "+one)
+		} else if last > 0 {
+			all = append(all, strings.Join(names[:last], ", ")+" and "+names[last]+" "+several)
+		}
+	}
+	say(learners, "has a new disk, so its vote does not count", "have new disks, so their votes do not count")
+	say(down, "is down", "are down")
+	say(paused, "is paused", "are paused")
+	say(apart, "has a cut link", "have cut links")
+	if len(all) == 0 {
+		return []string{"the nodes disagree on who may vote"}
+	}
+	return all
+}

@@ -1,0 +1,35 @@
+package strip
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/story/diagram"
+)
+
+// frameOf returns a frame with one committed log, which has an entry for each letter.
+func frameOf(compacted int, letters string) Frame {
+	log := diagram.Log{Name: "n1", Compacted: compacted, Commit: compacted + len(letters)}
+	for i, letter := range letters {
+		log.Entries = append(log.Entries, diagram.Entry{Index: compacted + i + 1, Term: 1, Content: string(letter)})
+	}
+	return Frame{State: diagram.State{Logs: []diagram.Log{log}}}
+}
+
+func TestEntriesShareABoxOnlyIfNoFrameTellsThemApart(t *testing.T) {
+	frames := []Frame{frameOf(0, "axxxx"), frameOf(3, "xxb")}
+	labels, from := Condense(frames, 0)
+	assert.Equal(t, []string{"1", "2–3", "4–5", "6"}, labels)
+	assert.Equal(t, 1, from)
+	assert.Equal(t, []Frame{frameOf(0, "axx"), frameOf(2, "xb")}, frames)
+}
+
+func TestACompactedEntryIsNotStruckOut(t *testing.T) {
+	var b strings.Builder
+	require.NoError(t, Strip{From: 1, Frames: []Frame{frameOf(0, "ab"), frameOf(1, "b")}}.DrawTall(&b))
+	assert.Contains(t, b.String(), ">dropped<")
+	assert.NotContains(t, b.String(), "Struck out")
+}

@@ -1,0 +1,163 @@
+// Package browsertest lets a test drive a page in a browser.
+//
+// It starts Chromium without a window and talks to it over the DevTools protocol. Clicks and keys
+// go through the browser, as a reader's do.
+package browsertest
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/util/slow"
+)
+
+// Tab is the one tab of a browser that ends with the test.
+type Tab struct {
+	t       *testing.T
+	in      *os.File
+	out     *bufio.Reader
+	calls   int
+	session string
+}
+
+// Params are the parameters of a DevTools method.
+type Params = map[string]any
+
+// Start starts a browser with a window of this size. It skips the test in the short tier, or if
+// no browser is installed.
+func Start(t *testing.T, width, height int) *Tab {
+	path := ""
+	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
+		if found, err := exec.LookPath(name); err == nil {
+			path = found
+		}
+	}
+	if !slow.Full() {
+		t.Skip("starts a browser: FULL=1")
+	}
+	if path == "" {
+		t.Skip("needs Chromium or Chrome")
+	}
+	toBrowser, in, err := os.Pipe()
+	require.NoError(t, err)
+	out, fromBrowser, err := os.Pipe()
+	require.NoError(t, err)
+	cmd := exec.Command(path, "--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
+		"--disable-component-update", "--disable-sync", "--user-data-dir="+t.TempDir(), "--remote-debugging-pipe")
+	if os.Geteuid() == 0 {
+		cmd.Args = append(cmd.Args, "--no-sandbox") // as root, it does not start otherwise
+	}
+	cmd.ExtraFiles = []*os.File{toBrowser, fromBrowser} // 3 and 4, as it expects
+	require.NoError(t, cmd.Start())
+	toBrowser.Close()
+	fromBrowser.Close()
+	late := time.AfterFunc(2*time.Minute, func() { cmd.Process.Kill() })
+	b := &Tab{t: t, in: in, out: bufio.NewReader(out)}
+	t.Cleanup(func() {
+		fmt.Fprint(in, `{"id":0,"method":"Browser.close"}`, "\x00")
+		cmd.Wait()
+		late.Stop()
+	})
+	target := b.Call("Target.createTarget", Params{"url": "about:blank"})["targetId"]
+	b.session = b.Call("Target.attachToTarget", Params{"targetId": target, "flatten": true})["sessionId"].(string)
+	b.Call("Emulation.setDeviceMetricsOverride", Params{"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false})
+	return b
+}
+
+// Call calls a DevTools method. Messages are JSON, each followed by a zero byte.
+func (b *Tab) Call(method string, params Params) map[string]any {
+	b.t.Helper()
+	b.calls++
+	m := Params{"id": b.calls, "method": method, "params": params}
+	if b.session != "" {
+		m["sessionId"] = b.session
+	}
+	text, err := json.Marshal(m)
+	require.NoError(b.t, err)
+	_, err = b.in.Write(append(text, 0))
+	require.NoError(b.t, err)
+	for { // events come in between
+		text, err := b.out.ReadBytes(0)
+		require.NoError(b.t, err, "%s %v: the browser has gone", method, params)
+		var answer struct {
+			ID     int
+			Result map[string]any
+			Error  any
+		}
+		require.NoError(b.t, json.Unmarshal(text[:len(text)-1], &answer))
+		if answer.ID == b.calls {
+			require.Nil(b.t, answer.Error, method)
+			require.Nil(b.t, answer.Result["exceptionDetails"], params)
+			return answer.Result
+		}
+	}
+}
+
+// Open loads an address afresh.
+func (b *Tab) Open(url string) {
+	b.t.Helper()
+	for _, url := range []string{"about:blank", url} {
+		b.Call("Page.navigate", Params{"url": url})
+		b.Await(`document.readyState === "complete"`)
+	}
+}
+
+// Prefer sets a media feature, such as prefers-color-scheme.
+func (b *Tab) Prefer(feature, value string) {
+	b.Call("Emulation.setEmulatedMedia", Params{"features": []Params{{"name": feature, "value": value}}})
+}
+
+// Value returns the value of an expression in the page. It waits for a promise.
+func (b *Tab) Value(expression string) string {
+	b.t.Helper()
+	r := b.Call("Runtime.evaluate", Params{"expression": expression, "awaitPromise": true, "returnByValue": true})
+	return fmt.Sprint(r["result"].(map[string]any)["value"])
+}
+
+// Await waits until an expression is true in the page.
+func (b *Tab) Await(expression string) {
+	b.t.Helper()
+	b.Value(`new Promise(done => { const look = () => (` + expression + `) ? done(true) : setTimeout(look, 20); look(); })`)
+}
+
+// Text returns the visible text of the elements that match a selector, one line for each.
+func (b *Tab) Text(selector string) string {
+	b.t.Helper()
+	return b.Value(fmt.Sprintf(`[...document.querySelectorAll(%q)].filter(e => e.checkVisibility()).map(e => e.textContent).join("\n")`, selector))
+}
+
+// Click clicks on the middle of an element.
+func (b *Tab) Click(selector string) { b.t.Helper(); b.Drag(selector, 0.5, 0.5) }
+
+// Drag presses the mouse at one fraction of an element's width and releases it at another.
+func (b *Tab) Drag(selector string, from, to float64) {
+	b.t.Helper()
+	var left, width, y float64
+	box := b.Value(fmt.Sprintf(`{ const e = document.querySelector(%q); e.scrollIntoView({block: "center", behavior: "instant"});
+		const r = e.getBoundingClientRect(); [r.left, r.width, r.top + r.height / 2].join(" ") }`, selector))
+	fmt.Sscan(box, &left, &width, &y)
+	require.NotZero(b.t, width, "%s is not visible", selector)
+	for i, kind := range []string{"mousePressed", "mouseMoved", "mouseReleased"} {
+		x := left + width*[]float64{from, to, to}[i]
+		b.Call("Input.dispatchMouseEvent", Params{"type": kind, "x": x, "y": y, "button": "left", "clickCount": 1})
+	}
+}
+
+// Press presses a key: Tab, Enter, Space, Home, ArrowLeft, ArrowRight or ArrowDown.
+func (b *Tab) Press(name string) {
+	b.t.Helper()
+	code := map[string]int{"Tab": 9, "Enter": 13, "Space": 32, "Home": 36, "ArrowLeft": 37, "ArrowRight": 39, "ArrowDown": 40}[name]
+	key, text := name, map[string]string{"Enter": "\r", "Space": " "}[name]
+	if name == "Space" {
+		key = " "
+	}
+	b.Call("Input.dispatchKeyEvent", Params{"type": "keyDown", "key": key, "code": name, "windowsVirtualKeyCode": code, "text": text})
+	b.Call("Input.dispatchKeyEvent", Params{"type": "keyUp", "key": key, "code": name, "windowsVirtualKeyCode": code})
+}

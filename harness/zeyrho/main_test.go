@@ -1,9 +1,0 @@
-package main_test
-
-import (
-	"testing"
-
-	"zeyrho/harness/lab/slow"
-)
-
-func TestMain(m *testing.M) { slow.Run(m) }
