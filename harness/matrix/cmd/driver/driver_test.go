@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/matrix/driverout"
+	"zeyrho/harness/matrix/inproc"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/slow"
@@ -42,7 +43,7 @@ func drive(t *testing.T, args ...string) (history.History, error) {
 }
 
 func shared() []check.Checker {
-	return []check.Checker{check.Linearizable(10 * time.Second), check.Versions, check.Scans, check.Counter(counter)}
+	return []check.Checker{check.Linearizable(10 * time.Second), check.Versions, check.Scans, check.Counter(inproc.Counter)}
 }
 
 func TestStep01IsAMapForOneGoroutine(t *testing.T) {
@@ -139,35 +140,35 @@ func TestAnswersThatNoOrderExplainsAreFound(t *testing.T) {
 	page := func(items ...history.Item) history.Op {
 		return history.Op{Kind: history.Scan, Items: items}
 	}
-	unknown := put("a", "1")
+	unknown := inproc.Put("a", "1")
 	unknown.Call, unknown.Outcome = 1, history.Unknown
-	refused := get("a")
+	refused := inproc.Get("a")
 	refused.Outcome, refused.Error = history.Fail, "no"
-	a1, b1 := at(1, 2, put("a", "1"), history.Done, 1), at(3, 4, put("b", "1"), history.Done, 2)
+	a1, b1 := at(1, 2, inproc.Put("a", "1"), history.Done, 1), at(3, 4, inproc.Put("b", "1"), history.Done, 2)
 	itemA, itemB := history.Item{Key: "a", Value: "1", Version: 1}, history.Item{Key: "b", Value: "1", Version: 2}
 	cases := map[string]struct {
 		ops []history.Op
 		ok  bool
 	}{
 		"a read of what was put":                 {[]history.Op{a1, at(3, 4, read("1"), history.Done, 1)}, true},
-		"a stale read":                           {[]history.Op{a1, at(3, 4, get("a"), history.Absent, 0)}, false},
-		"the same while the put runs":            {[]history.Op{at(1, 9, put("a", "1"), history.Done, 1), at(3, 4, get("a"), history.Absent, 0)}, true},
+		"a stale read":                           {[]history.Op{a1, at(3, 4, inproc.Get("a"), history.Absent, 0)}, false},
+		"the same while the put runs":            {[]history.Op{at(1, 9, inproc.Put("a", "1"), history.Done, 1), at(3, 4, inproc.Get("a"), history.Absent, 0)}, true},
 		"another version":                        {[]history.Op{a1, at(3, 4, read("1"), history.Done, 7)}, false},
-		"two winners":                            {[]history.Op{at(1, 9, when(put("a", "1"), 0), history.Done, 1), at(2, 8, when(put("a", "2"), 0), history.Done, 2)}, false},
-		"a conflict with nobody":                 {[]history.Op{at(1, 2, when(put("a", "1"), 0), history.Conflict, 3)}, false},
-		"an honest conflict":                     {[]history.Op{a1, at(3, 4, when(put("a", "2"), 0), history.Conflict, 1)}, true},
+		"two winners":                            {[]history.Op{at(1, 9, inproc.When(inproc.Put("a", "1"), 0), history.Done, 1), at(2, 8, inproc.When(inproc.Put("a", "2"), 0), history.Done, 2)}, false},
+		"a conflict with nobody":                 {[]history.Op{at(1, 2, inproc.When(inproc.Put("a", "1"), 0), history.Conflict, 3)}, false},
+		"an honest conflict":                     {[]history.Op{a1, at(3, 4, inproc.When(inproc.Put("a", "2"), 0), history.Conflict, 1)}, true},
 		"a scan of both":                         {[]history.Op{a1, b1, at(5, 6, page(itemA, itemB), history.Done, 0)}, true},
 		"a scan that misses the older":           {[]history.Op{a1, b1, at(0, 9, page(itemB), history.Done, 0)}, false},
 		"a scan in between":                      {[]history.Op{a1, b1, at(0, 9, page(itemA), history.Done, 0)}, true},
 		"a put without an answer that is read":   {[]history.Op{unknown, at(3, 4, read("1"), history.Done, 5)}, true},
-		"and one that never happened":            {[]history.Op{unknown, at(3, 4, get("a"), history.Absent, 0)}, true},
-		"and one that goes away again":           {[]history.Op{unknown, at(3, 4, read("1"), history.Done, 5), at(5, 6, get("a"), history.Absent, 0)}, false},
+		"and one that never happened":            {[]history.Op{unknown, at(3, 4, inproc.Get("a"), history.Absent, 0)}, true},
+		"and one that goes away again":           {[]history.Op{unknown, at(3, 4, read("1"), history.Done, 5), at(5, 6, inproc.Get("a"), history.Absent, 0)}, false},
 		"and one that is read with two versions": {[]history.Op{unknown, at(3, 4, read("1"), history.Done, 5), at(5, 6, read("1"), history.Done, 6)}, false},
-		"a version twice":                        {[]history.Op{a1, at(3, 4, put("b", "1"), history.Done, 1)}, false},
-		"a version that goes back":               {[]history.Op{at(1, 2, put("a", "1"), history.Done, 5), at(3, 4, put("b", "1"), history.Done, 4)}, false},
+		"a version twice":                        {[]history.Op{a1, at(3, 4, inproc.Put("b", "1"), history.Done, 1)}, false},
+		"a version that goes back":               {[]history.Op{at(1, 2, inproc.Put("a", "1"), history.Done, 5), at(3, 4, inproc.Put("b", "1"), history.Done, 4)}, false},
 		"a refusal without a reason":             {[]history.Op{refused}, false},
-		"a delete of what is there":              {[]history.Op{a1, at(3, 4, remove("a"), history.Done, 2), at(5, 6, get("a"), history.Absent, 0)}, true},
-		"a delete that says that it was not":     {[]history.Op{a1, at(3, 4, remove("a"), history.Absent, 0)}, false},
+		"a delete of what is there":              {[]history.Op{a1, at(3, 4, inproc.Remove("a"), history.Done, 2), at(5, 6, inproc.Get("a"), history.Absent, 0)}, true},
+		"a delete that says that it was not":     {[]history.Op{a1, at(3, 4, inproc.Remove("a"), history.Absent, 0)}, false},
 	}
 	for name, c := range cases {
 		for i := range c.ops {
@@ -206,7 +207,7 @@ func TestALongRunIsNotStuckAndASilentOneIs(t *testing.T) {
 		go func() {
 			for range 10 {
 				time.Sleep(patience * 3 / 4) // synctest's fake time, so this is instant
-				rec.Client().Begin(get("a"))
+				rec.Client().Begin(inproc.Get("a"))
 			}
 		}()
 		require.True(t, idle(t.Context(), f))

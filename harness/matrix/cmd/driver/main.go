@@ -45,7 +45,7 @@ func (v violation) Unwrap() error { return v.error }
 
 func violated(format string, args ...any) error { return violation{fmt.Errorf(format, args...)} }
 
-// need ends a held test or a drill with a violation unless ok is true.
+// need ends a test with a violation unless ok is true.
 func need(ok bool, format string, args ...any) {
 	if !ok {
 		panic(violated(format, args...))

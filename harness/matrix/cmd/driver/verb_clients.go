@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"zeyrho/harness/matrix/inproc"
 	"zeyrho/harness/rig/history"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
@@ -42,16 +43,16 @@ func runClients(c config, out io.Writer) error {
 		if err != nil {
 			return fmt.Errorf("driver clients: -connect: %w", err)
 		}
-		ask, rnd := record(local(s, 0), rec.Client()), rand.New(rand.NewPCG(c.seed, uint64(n)))
+		ask, rnd := inproc.Record(inproc.Local(s, 0), rec.Client()), rand.New(rand.NewPCG(c.seed, uint64(n)))
 		users.Go(func() {
 			for i := 0; goesOn(); i++ {
-				op := get(fmt.Sprint("k", rnd.IntN(c.clients)))
+				op := inproc.Get(fmt.Sprint("k", rnd.IntN(c.clients)))
 				if rnd.IntN(2) == 0 {
 					op.Kind, op.Value = history.Put, fmt.Sprintf("%d-%d", n, i)
 				}
 				answered := ask(context.Background(), op).Outcome == history.OK
 				for !answered && op.Kind == history.Put && goesOn() { // find out whether it happened, before another put hides that
-					answered = ask(context.Background(), get(op.Key)).Outcome == history.OK
+					answered = ask(context.Background(), inproc.Get(op.Key)).Outcome == history.OK
 				}
 				time.Sleep(time.Duration(rnd.IntN(100)) * time.Millisecond) // a few requests are enough, if they wait for a leader together
 			}
@@ -66,9 +67,9 @@ func runClients(c config, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	ask := record(local(last, 0), rec.Client())
+	ask := inproc.Record(inproc.Local(last, 0), rec.Client())
 	for i := range c.clients {
-		ask(context.Background(), get(fmt.Sprint("k", i)))
+		ask(context.Background(), inproc.Get(fmt.Sprint("k", i)))
 	}
 	return history.Write(out, rec.History())
 }

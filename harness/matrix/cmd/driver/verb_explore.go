@@ -13,6 +13,7 @@ import (
 
 	"zeyrho/harness/matrix/driverout"
 	"zeyrho/harness/matrix/engines/explore"
+	"zeyrho/harness/matrix/inproc"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
@@ -24,7 +25,7 @@ import (
 type program struct {
 	name   string
 	before []history.Op // operations done before the tasks begin
-	tasks  []func(recorded)
+	tasks  []func(inproc.Recorded)
 	bounds explore.Bounds
 	count  string // the value that the counter n must have in the end; "" if there is no counter
 }
@@ -164,8 +165,8 @@ type ledger struct {
 
 // record returns a function that asks s and records the operation, in t's story too if t is not
 // nil. It also checks that t takes a lock for each operation.
-func (l *ledger) record(t *explore.Task, s kv.Store) recorded {
-	do := record(local(s, 0), l.Client())
+func (l *ledger) record(t *explore.Task, s kv.Store) inproc.Recorded {
+	do := inproc.Record(inproc.Local(s, 0), l.Client())
 	if t == nil {
 		return do
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"zeyrho/harness/matrix/engines/explore"
+	"zeyrho/harness/matrix/inproc"
 	"zeyrho/harness/rig/history"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/02-concurrency/codec"
@@ -101,8 +102,8 @@ func (p *process) replay() (last kv.Result, err error) {
 }
 
 // script returns a task that does ops in order.
-func script(ops ...history.Op) func(recorded) {
-	return func(do recorded) {
+func script(ops ...history.Op) func(inproc.Recorded) {
+	return func(do inproc.Recorded) {
 		for _, op := range ops {
 			do(context.Background(), op)
 		}
@@ -110,8 +111,8 @@ func script(ops ...history.Op) func(recorded) {
 }
 
 // addOne is a task that adds one to the counter n.
-func addOne(do recorded) {
-	_ = increment(do, "n") // the ledger records any error
+func addOne(do inproc.Recorded) {
+	_ = inproc.Increment(do, "n") // the ledger records any error
 }
 
 func within(preemptions, deaths int) explore.Bounds {
@@ -122,18 +123,18 @@ func within(preemptions, deaths int) explore.Bounds {
 // except the last, which has too many: there, the number of interruptions is limited.
 func goroutines() []program {
 	return []program{
-		{name: "increments", tasks: []func(recorded){addOne, addOne}, count: "2"},
-		{name: "put-get", tasks: []func(recorded){script(put("a", "1"), put("a", "2")), script(get("a"), get("a"))}},
-		{name: "first-wins", tasks: []func(recorded){script(when(put("a", "1"), 0)), script(when(put("a", "2"), 0), get("a"))}},
+		{name: "increments", tasks: []func(inproc.Recorded){addOne, addOne}, count: "2"},
+		{name: "put-get", tasks: []func(inproc.Recorded){script(inproc.Put("a", "1"), inproc.Put("a", "2")), script(inproc.Get("a"), inproc.Get("a"))}},
+		{name: "first-wins", tasks: []func(inproc.Recorded){script(inproc.When(inproc.Put("a", "1"), 0)), script(inproc.When(inproc.Put("a", "2"), 0), inproc.Get("a"))}},
 		{
 			name:   "delete-cas",
-			before: []history.Op{put("a", "0")},
-			tasks:  []func(recorded){script(remove("a"), put("a", "1")), script(when(put("a", "2"), 1), get("a"))},
+			before: []history.Op{inproc.Put("a", "0")},
+			tasks:  []func(inproc.Recorded){script(inproc.Remove("a"), inproc.Put("a", "1")), script(inproc.When(inproc.Put("a", "2"), 1), inproc.Get("a"))},
 		},
-		{name: "scan", tasks: []func(recorded){script(put("a", "1"), put("b", "1")), script(scan(""))}},
-		{name: "scan-back", tasks: []func(recorded){script(put("b", "1"), put("a", "1")), script(scan(""))}},
-		{name: "two-shards", tasks: []func(recorded){script(put("a", "1"), put("b", "1")), script(put("b", "2"), put("a", "2"))}},
-		{name: "scans", tasks: []func(recorded){script(put("a", "1")), script(put("b", "1")), script(scan("a")), script(scan("b"))}, bounds: within(2, 0)},
+		{name: "scan", tasks: []func(inproc.Recorded){script(inproc.Put("a", "1"), inproc.Put("b", "1")), script(inproc.Scan(""))}},
+		{name: "scan-back", tasks: []func(inproc.Recorded){script(inproc.Put("b", "1"), inproc.Put("a", "1")), script(inproc.Scan(""))}},
+		{name: "two-shards", tasks: []func(inproc.Recorded){script(inproc.Put("a", "1"), inproc.Put("b", "1")), script(inproc.Put("b", "2"), inproc.Put("a", "2"))}},
+		{name: "scans", tasks: []func(inproc.Recorded){script(inproc.Put("a", "1")), script(inproc.Put("b", "1")), script(inproc.Scan("a")), script(inproc.Scan("b"))}, bounds: within(2, 0)},
 	}
 }
 
@@ -141,16 +142,16 @@ func goroutines() []program {
 // every order, so the number of interruptions is limited. At most one process is killed, at any
 // step.
 func killablePrograms() []program {
-	writersAndReader := []func(recorded){script(put("a", "1")), script(put("a", "2")), script(scan(""))}
+	writersAndReader := []func(inproc.Recorded){script(inproc.Put("a", "1")), script(inproc.Put("a", "2")), script(inproc.Scan(""))}
 	return []program{
-		{name: "write-read", tasks: []func(recorded){script(put("a", "a value of three words")), script(get("a"))}, bounds: within(3, 1)},
+		{name: "write-read", tasks: []func(inproc.Recorded){script(inproc.Put("a", "a value of three words")), script(inproc.Get("a"))}, bounds: within(3, 1)},
 		{name: "two-writers", tasks: writersAndReader, bounds: within(2, 0)},
 		{name: "two-writers-one-dies", tasks: writersAndReader, bounds: within(1, 1)},
-		{name: "increments", tasks: []func(recorded){addOne, addOne}, bounds: within(2, 1)},
+		{name: "increments", tasks: []func(inproc.Recorded){addOne, addOne}, bounds: within(2, 1)},
 		{
 			name:   "delete-cas",
-			before: []history.Op{put("a", "0")},
-			tasks:  []func(recorded){script(remove("a")), script(when(put("a", "2"), 1)), script(get("a"))}, bounds: within(1, 1),
+			before: []history.Op{inproc.Put("a", "0")},
+			tasks:  []func(inproc.Recorded){script(inproc.Remove("a")), script(inproc.When(inproc.Put("a", "2"), 1)), script(inproc.Get("a"))}, bounds: within(1, 1),
 		},
 	}
 }
@@ -159,9 +160,9 @@ func killablePrograms() []program {
 // value and writing it. The store does nothing wrong, so only the count shows it. (A condition on
 // the put does cure it.)
 func lostUpdate() program {
-	careless := func(do recorded) {
-		old := do(context.Background(), get("n"))
-		do(context.Background(), put("n", oneMore(old.Value)))
+	careless := func(do inproc.Recorded) {
+		old := do(context.Background(), inproc.Get("n"))
+		do(context.Background(), inproc.Put("n", inproc.OneMore(old.Value)))
 	}
-	return program{name: "careless", tasks: []func(recorded){careless, careless}, count: "2"}
+	return program{name: "careless", tasks: []func(inproc.Recorded){careless, careless}, count: "2"}
 }

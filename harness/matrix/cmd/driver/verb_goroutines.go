@@ -4,10 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"path/filepath"
 
 	"golang.org/x/sync/errgroup"
 
+	"zeyrho/harness/matrix/inproc"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/store"
 	"zeyrho/steps/02-concurrency/locked"
@@ -59,21 +61,28 @@ func inGoroutines(c config, out io.Writer) error {
 	var users errgroup.Group
 	start := make(chan struct{})
 	for n := range c.clients {
-		u := newWorker(c, n, record(local(s, pad), rec.Client()))
+		u := newWorker(c, n, inproc.Record(inproc.Local(s, pad), rec.Client()))
 		users.Go(func() error {
 			<-start
-			return u.run(c.ops / c.clients)
+			return u.Run(c.ops / c.clients)
 		})
 	}
 	close(start)
 	err = users.Wait()
 	rec.Phase("quiet")
-	last := newWorker(c, c.clients, record(local(s, pad), rec.Client()))
-	err = errors.Join(refusal(err), refusal(last.look()))
+	last := newWorker(c, c.clients, inproc.Record(inproc.Local(s, pad), rec.Client()))
+	err = errors.Join(refusal(err), refusal(last.Look()))
 	if c, ok := s.(io.Closer); ok {
 		err = errors.Join(err, c.Close())
 	}
 	return err
+}
+
+// userKeys are few, so that keys come back after a delete. Some of them are odd on purpose.
+var userKeys = []string{"a", "ab", "abc", "b", "b/../a", "b b", "ü", "\x00", "z\nz"}
+
+func newWorker(c config, n int, s inproc.Recorded) *inproc.Worker {
+	return inproc.NewWorker(rand.New(rand.NewPCG(c.seed, uint64(n))), n, userKeys, s)
 }
 
 // refusal turns an error into a violation: the store had no reason to return one.

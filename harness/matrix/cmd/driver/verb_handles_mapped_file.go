@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"zeyrho/harness/matrix/inproc"
 	"zeyrho/harness/rig/history"
 	"zeyrho/steps/02-concurrency/mapped"
 )
@@ -42,14 +43,18 @@ func inHandles(c config, out io.Writer) error {
 		return err
 	}
 	var users errgroup.Group
-	users.Go(func() error { return newWorker(c, 0, record(local(first, pad), rec.Client())).run(c.ops / 5) })
-	users.Go(func() error { return newWorker(c, 1, record(local(first, pad), rec.Client())).run(c.ops / 5) })
-	users.Go(func() error { return newWorker(c, 2, record(other.ask, rec.Client())).run(c.ops / 5) })
+	users.Go(func() error {
+		return newWorker(c, 0, inproc.Record(inproc.Local(first, pad), rec.Client())).Run(c.ops / 5)
+	})
+	users.Go(func() error {
+		return newWorker(c, 1, inproc.Record(inproc.Local(first, pad), rec.Client())).Run(c.ops / 5)
+	})
+	users.Go(func() error { return newWorker(c, 2, inproc.Record(other.ask, rec.Client())).Run(c.ops / 5) })
 	users.Go(func() error { return reopen(c, rec) })
 	err = refusal(users.Wait())
 	rec.Phase("quiet")
-	here := refusal(newWorker(c, 5, record(local(first, pad), rec.Client())).look())
-	there := refusal(newWorker(c, 6, record(other.ask, rec.Client())).look())
+	here := refusal(newWorker(c, 5, inproc.Record(inproc.Local(first, pad), rec.Client())).Look())
+	there := refusal(newWorker(c, 6, inproc.Record(other.ask, rec.Client())).Look())
 	return errors.Join(err, here, there, other.end(), first.(io.Closer).Close())
 }
 
@@ -63,10 +68,10 @@ func reopen(c config, rec *history.Recorder) error {
 		if err != nil {
 			return err
 		}
-		a.store, b.store = record(local(s, pad), first), record(local(s, pad), second)
+		a.Store, b.Store = inproc.Record(inproc.Local(s, pad), first), inproc.Record(inproc.Local(s, pad), second)
 		var late errgroup.Group
-		late.Go(func() error { return b.run(c.ops / 5 / rounds) })
-		err = errors.Join(a.run(c.ops/5/rounds), s.Close())
+		late.Go(func() error { return b.Run(c.ops / 5 / rounds) })
+		err = errors.Join(a.Run(c.ops/5/rounds), s.Close())
 		if closed := late.Wait(); closed != nil && !strings.Contains(closed.Error(), mapped.ErrClosed.Error()) {
 			err = errors.Join(err, closed)
 		}
@@ -127,7 +132,7 @@ func runPeer(c config, out io.Writer) error {
 		if err := in.Decode(&op); err != nil {
 			return s.Close() // whoever asked has gone
 		}
-		if err := to.Encode(ask(context.Background(), s, op, pad)); err != nil {
+		if err := to.Encode(inproc.Ask(context.Background(), s, op, pad)); err != nil {
 			return fmt.Errorf("driver: %w", err)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"zeyrho/harness/matrix/inproc/txns"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/08-transactions/partition"
@@ -23,7 +24,7 @@ type groups struct {
 }
 
 // dialGroups returns a client of the groups in a map of shards.
-func dialGroups(file string, patience time.Duration, rng *rand.Rand, mortal bool) (transactional, error) {
+func dialGroups(file string, patience time.Duration, rng *rand.Rand, mortal bool) (txns.Store, error) {
 	all, err := partition.ReadGroups(file)
 	if err != nil {
 		return nil, err

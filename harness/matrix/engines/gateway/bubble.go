@@ -1,6 +1,6 @@
 // Package gateway runs whole servers of steps 05 to 08 in virtual time, in a bubble of testing/synctest.
 //
-// Package sim runs nodes, but has its own loop, network and clients. Here everything is the steps'
+// Package clustersim runs nodes, but has its own loop, network and clients. Here everything is the steps'
 // own: node.Loop, the transport, the HTTP server, the clients. They run in one process, on
 // simulated disks, joined by pipes. The clock comes from testing/synctest: it jumps ahead whenever
 // every goroutine waits, so a timeout costs nothing, and a busy machine changes nothing.

@@ -1,6 +1,6 @@
 // Package enter lets a program that is not a test enter a bubble of testing/synctest.
 //
-// It stands apart from package bubble, which links in steps 05 to 08. A reader of the early steps
+// It stands apart from package gateway, which links in steps 05 to 08. A reader of the early steps
 // should not have to wait for those.
 package enter
 

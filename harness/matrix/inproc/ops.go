@@ -1,4 +1,6 @@
-package main
+// Package inproc calls a store that is linked into this process, and records the calls in a history.
+// The driver's verbs and the gateway's workloads share it.
+package inproc
 
 import (
 	"bytes"
@@ -10,40 +12,40 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// ask has a store carry out op and returns the answer. Values get pad extra bytes on their way to
+// Ask has a store carry out op and returns the answer. Values get pad extra bytes on their way to
 // the store.
 //
-// Like a caller that reuses its buffers, ask scribbles over every slice that it hands over or gets
+// Like a caller that reuses its buffers, Ask scribbles over every slice that it hands over or gets
 // back. A store that holds on to one of them will be found out later.
-func ask(ctx context.Context, s kv.Store, op history.Op, pad int) history.Answer {
+func Ask(ctx context.Context, s kv.Store, op history.Op, pad int) history.Answer {
 	a := history.Answer{Outcome: history.OK, Status: history.Done}
 	switch op.Kind {
 	case history.Get:
 		it, err := s.Get(ctx, op.Key)
 		if err != nil {
-			return answerError(err)
+			return AnswerError(err)
 		}
 		if !it.Exists() {
 			a.Status = history.Absent
 		}
 		a.Value, a.Version = stripped(it.Value, pad), uint64(it.Version)
-		scribble(it.Value)
+		Scribble(it.Value)
 	case history.Scan:
 		p, err := s.Scan(ctx, kv.Range{Prefix: op.Key, After: op.After, Limit: op.Limit})
 		if err != nil {
-			return answerError(err)
+			return AnswerError(err)
 		}
 		a.More = p.More
 		for i, it := range p.Items {
 			a.Items = append(a.Items, history.Item{Key: it.Key, Value: stripped(it.Value, pad), Version: uint64(it.Version)})
-			scribble(it.Value)
+			Scribble(it.Value)
 			p.Items[i] = kv.Item{Key: "?"}
 		}
 	default:
 		c := command(op, pad)
 		r, err := s.Do(ctx, c)
-		scribble(c.Value)
-		return answerResult(r, err)
+		Scribble(c.Value)
+		return AnswerResult(r, err)
 	}
 	return a
 }
@@ -80,41 +82,43 @@ func command(op history.Op, pad int) kv.Command {
 	return c
 }
 
-func answerError(err error) history.Answer {
+// AnswerError returns the answer of an operation that has ended with err.
+func AnswerError(err error) history.Answer {
 	if errors.Is(err, kv.ErrUnknown) {
 		return history.Answer{Outcome: history.Unknown, Error: err.Error()}
 	}
 	return history.Answer{Outcome: history.Fail, Error: err.Error()}
 }
 
-func answerResult(r kv.Result, err error) history.Answer {
+// AnswerResult returns the answer of a write.
+func AnswerResult(r kv.Result, err error) history.Answer {
 	if err != nil {
-		return answerError(err)
+		return AnswerError(err)
 	}
 	status := map[kv.Status]history.Status{kv.Done: history.Done, kv.Conflict: history.Conflict, kv.NotFound: history.Absent}
 	return history.Answer{Outcome: history.OK, Status: status[r.Status], Version: uint64(r.Version)}
 }
 
-// scribble overwrites b, all the way to its capacity.
-func scribble(b []byte) {
+// Scribble overwrites b, all the way to its capacity.
+func Scribble(b []byte) {
 	b = b[:cap(b)]
 	copy(b, bytes.Repeat([]byte("?"), len(b)))
 }
 
-// asker is a way to get an operation done: in this process or in another.
-type asker func(context.Context, history.Op) history.Answer
+// Asker is a way to get an operation done: in this process or in another.
+type Asker func(context.Context, history.Op) history.Answer
 
-// local returns an asker for a store in this process. For pad, see ask.
-func local(s kv.Store, pad int) asker {
-	return func(ctx context.Context, op history.Op) history.Answer { return ask(ctx, s, op, pad) }
+// Local returns an Asker for a store in this process. For pad, see Ask.
+func Local(s kv.Store, pad int) Asker {
+	return func(ctx context.Context, op history.Op) history.Answer { return Ask(ctx, s, op, pad) }
 }
 
-// recorded does an operation and writes it down.
-type recorded func(context.Context, history.Op) history.Op
+// Recorded does an operation and writes it down.
+type Recorded func(context.Context, history.Op) history.Op
 
-// record wraps ask so that client records every operation. The result is not safe for concurrent
+// Record wraps ask so that client records every operation. The result is not safe for concurrent
 // use.
-func record(ask asker, client *history.Client) recorded {
+func Record(ask Asker, client *history.Client) Recorded {
 	return func(ctx context.Context, op history.Op) history.Op {
 		call := client.Begin(op)
 		return call.End(ask(ctx, op))
@@ -129,36 +133,41 @@ func failure(op history.Op) error {
 	return errors.New(op.Error)
 }
 
-// increment adds one to the number in key, as kv.Update would: it retries until no other write gets
+// Increment adds one to the number in key, as kv.Update would: it retries until no other write gets
 // in between.
-func increment(do recorded, key string) error {
+func Increment(do Recorded, key string) error {
 	for {
-		old := do(context.Background(), get(key))
+		old := do(context.Background(), Get(key))
 		if old.Outcome != history.OK {
 			return failure(old)
 		}
-		op := do(context.Background(), when(put(key, oneMore(old.Value)), old.Version))
+		op := do(context.Background(), When(Put(key, OneMore(old.Value)), old.Version))
 		if op.Outcome != history.OK || op.Status != history.Conflict {
 			return failure(op)
 		}
 	}
 }
 
-// oneMore adds one to a decimal number. An empty value counts as 0.
-func oneMore(value string) string {
+// OneMore adds one to a decimal number. An empty value counts as 0.
+func OneMore(value string) string {
 	n, _ := strconv.Atoi(value)
 	return strconv.Itoa(n + 1)
 }
 
-func get(key string) history.Op { return history.Op{Kind: history.Get, Key: key} }
+// Get returns the operation that reads key.
+func Get(key string) history.Op { return history.Op{Kind: history.Get, Key: key} }
 
-func put(key, value string) history.Op { return history.Op{Kind: history.Put, Key: key, Value: value} }
+// Put returns the operation that writes value to key.
+func Put(key, value string) history.Op { return history.Op{Kind: history.Put, Key: key, Value: value} }
 
-func remove(key string) history.Op { return history.Op{Kind: history.Delete, Key: key} }
+// Remove returns the operation that deletes key.
+func Remove(key string) history.Op { return history.Op{Kind: history.Delete, Key: key} }
 
-func scan(prefix string) history.Op { return history.Op{Kind: history.Scan, Key: prefix} }
+// Scan returns the operation that lists the keys with prefix.
+func Scan(prefix string) history.Op { return history.Op{Kind: history.Scan, Key: prefix} }
 
-func when(op history.Op, version uint64) history.Op {
+// When returns op with the condition that its key is at version.
+func When(op history.Op, version uint64) history.Op {
 	op.If = &version
 	return op
 }

@@ -1,6 +1,4 @@
-//go:build !early
-
-package main
+package workloads
 
 import (
 	"errors"

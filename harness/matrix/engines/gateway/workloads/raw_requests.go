@@ -1,6 +1,4 @@
-//go:build !early
-
-package main
+package workloads
 
 import (
 	"cmp"
@@ -209,7 +207,7 @@ var groupsByHand = []byHand{
 
 // askByHand sends requests as a person does with curl, and records under the checker "answers"
 // whether each got the answer that it must.
-func askByHand(w *gateway.Deployment, c config) {
+func askByHand(w *gateway.Deployment, c Config) {
 	leader := lastLeader(w)
 	opened, _ := byHand{request: "POST /sessions"}.send(w, leader)
 	var answer struct{ Session string }
@@ -235,14 +233,14 @@ func askByHand(w *gateway.Deployment, c config) {
 }
 
 // chooseByHand returns the requests for a run, which has opened the session id.
-func chooseByHand(w *gateway.Deployment, c config, id session.ID) []byHand {
+func chooseByHand(w *gateway.Deployment, c Config, id session.ID) []byHand {
 	all := numberedByHand(id)
 	if !c.triesFixedCases() {
 		return all
 	}
 
 	all = append(all, readsByHand...)
-	if feature.Transactions.In(c.column) {
+	if feature.Transactions.In(c.Column) {
 		all = slices.Concat(all, txnsByHand, olderByHand(id))
 	}
 	if len(w.Groups) > 1 {

@@ -1,6 +1,4 @@
-//go:build !early
-
-package main
+package workloads
 
 import (
 	"context"
@@ -40,7 +38,7 @@ type moveDrill struct {
 
 // drillMoves runs a few drills on a new store. Seeds take the first and the last in turn, and draw the
 // others. The last may give a group another past.
-func drillMoves(w *gateway.Deployment, c config) {
+func drillMoves(w *gateway.Deployment, c Config) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	keys := listKeys[:5]
@@ -55,11 +53,11 @@ func drillMoves(w *gateway.Deployment, c config) {
 
 	err := firstViolation(func() {
 		must(d.rewrite(keys...))
-		d.run(inTurn(c.seed, planned...))
+		d.run(inTurn(c.Seed, planned...))
 		for range 3 {
 			d.run(pick(w.Rand, d.abandon, d.planAnother, d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze, d.sendWrongSteps, d.sendWrongSteps, d.goAllTheWay))
 		}
-		inTurn(c.seed, d.scanAsOlderShell, d.restoreCopy, d.restoreCopy, d.mixStores)()
+		inTurn(c.Seed, d.scanAsOlderShell, d.restoreCopy, d.restoreCopy, d.mixStores)()
 	})
 	if err != nil {
 		w.Expect("model", false, "%s: %v", strings.Join(d.story, "; "), err)

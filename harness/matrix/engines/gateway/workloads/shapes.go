@@ -1,6 +1,4 @@
-//go:build !early
-
-package main
+package workloads
 
 import (
 	"cmp"
@@ -15,6 +13,8 @@ import (
 	"time"
 
 	"zeyrho/harness/matrix/engines/gateway"
+	"zeyrho/harness/matrix/inproc"
+	"zeyrho/harness/matrix/inproc/txns"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/txn"
@@ -27,7 +27,7 @@ var oddValues = []string{"", "", "v", "\xff\x00", `"\n\`, "<ü>\u2028", "\x01\x0
 // only one right answer to each request, and a plain map knows it.
 type shapes struct {
 	ctx   context.Context
-	store transactional
+	store txns.Store
 	rng   *rand.Rand
 	keys  []string
 	truth map[string]string // what the store holds
@@ -49,7 +49,7 @@ func deleteAll(ctx context.Context, store kv.Store, keys []string) error {
 }
 
 // tryShapes deletes keys and then uses them at random, until an answer is wrong.
-func tryShapes(w *gateway.Deployment, c config, store transactional, keys []string) {
+func tryShapes(w *gateway.Deployment, c Config, store txns.Store, keys []string) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	s := &shapes{ctx: ctx, store: store, rng: w.Rand, keys: keys, truth: map[string]string{}}
@@ -240,7 +240,7 @@ func (s *shapes) get(store kv.Store, want map[string]string, key string) error {
 	if value, exists := want[key]; err == nil && (it.Exists() != exists || string(it.Value) != value) {
 		return fmt.Errorf("got %q (exists: %v), expected %q (exists: %v)", it.Value, it.Exists(), value, exists)
 	}
-	scribble(it.Value)
+	inproc.Scribble(it.Value)
 	return err
 }
 
@@ -274,7 +274,7 @@ func (s *shapes) remove(store kv.Store, want map[string]string, key string) erro
 
 func (s *shapes) do(store kv.Store, c kv.Command, want kv.Status) error {
 	r, err := store.Do(s.ctx, c)
-	scribble(c.Value)
+	inproc.Scribble(c.Value)
 	if err == nil && r.Status != want {
 		return fmt.Errorf("got the status %v, expected %v", r.Status, want)
 	}
@@ -301,7 +301,7 @@ func (s *shapes) scan(store kv.Store, want map[string]string, r kv.Range) error 
 		for _, it := range p.Items {
 			got = append(got, it.Key+"="+string(it.Value))
 			r.After = it.Key
-			scribble(it.Value)
+			inproc.Scribble(it.Value)
 		}
 		more = p.More
 	}

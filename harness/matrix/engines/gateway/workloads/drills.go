@@ -1,6 +1,4 @@
-//go:build !early
-
-package main
+package workloads
 
 import (
 	"context"
@@ -12,6 +10,7 @@ import (
 	"time"
 
 	"zeyrho/harness/matrix/engines/gateway"
+	"zeyrho/harness/matrix/inproc/txns"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
@@ -131,7 +130,7 @@ func (d deleting) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) {
 // mishap at every send. The second then commits undisturbed, among whatever the first has left.
 type commitDrill struct {
 	world         *gateway.Deployment
-	hasty, calm   transactional // the clients of the first and of the second
+	hasty, calm   txns.Store // the clients of the first and of the second
 	keys          []string
 	first, second txnSpec
 	reset         txnSpec // puts every key beforehand, which ends every transaction that holds one
@@ -141,7 +140,7 @@ type commitDrill struct {
 }
 
 // drillCommits runs drills on a key of each group. It leaves no transaction prepared.
-func drillCommits(w *gateway.Deployment, hasty, calm transactional, drills int) error {
+func drillCommits(w *gateway.Deployment, hasty, calm txns.Store, drills int) error {
 	keys := []string{"!"}
 	for _, g := range w.Groups[1:] {
 		keys = append(keys, g.From)

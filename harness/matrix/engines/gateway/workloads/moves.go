@@ -1,6 +1,4 @@
-//go:build !early
-
-package main
+package workloads
 
 import (
 	"context"
@@ -10,6 +8,8 @@ import (
 	"time"
 
 	"zeyrho/harness/matrix/engines/gateway"
+	"zeyrho/harness/matrix/inproc"
+	"zeyrho/harness/matrix/inproc/txns"
 	"zeyrho/harness/rig/history"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
@@ -23,12 +23,12 @@ const longestWait = time.Second
 
 // moveKeys moves borders while clients read, write and scan without transactions. Their conditions
 // name versions from before a move.
-func moveKeys(w *gateway.Deployment, c config) {
+func moveKeys(w *gateway.Deployment, c Config) {
 	newUser := func(u *txnWorker, n int) func(context.Context) {
-		plain := &worker{rnd: w.Rand, n: n, keys: listKeys[1:6], store: record(local(u, 0), u.recorder), seen: map[string][]uint64{}}
+		plain := inproc.NewWorker(w.Rand, n, listKeys[1:6], inproc.Record(inproc.Local(u, 0), u.Recorder))
 		return func(ctx context.Context) {
-			if op := plain.next(); op.Kind != history.Scan {
-				plain.note(plain.store(ctx, op))
+			if op := plain.Next(); op.Kind != history.Scan {
+				plain.Note(plain.Store(ctx, op))
 			} else {
 				u.scanLists(ctx)
 			}
@@ -39,7 +39,7 @@ func moveKeys(w *gateway.Deployment, c config) {
 }
 
 // moveLists moves borders while clients append to lists and read them.
-func moveLists(w *gateway.Deployment, c config) {
+func moveLists(w *gateway.Deployment, c Config) {
 	look := func(u *txnWorker, ctx context.Context) {
 		u.appendAlone(ctx, pick(w.Rand, listKeys...)) // the faults may have let no other append through
 		u.scanLists(ctx)
@@ -49,12 +49,12 @@ func moveLists(w *gateway.Deployment, c config) {
 }
 
 // moveAccounts moves borders while clients move money and add it up.
-func moveAccounts(w *gateway.Deployment, c config) {
+func moveAccounts(w *gateway.Deployment, c Config) {
 	openMovable(w, accountKeys, drawNodes(w))
-	if c.seed%10 == 1 { // the other runs leave it to chance
+	if c.Seed%10 == 1 { // the other runs leave it to chance
 		expectNil(w, "shares", firstViolation(func() { scanFrozenAccounts(w) }), "accounts were scanned while some were frozen")
 	}
-	moveBorders(w, c, accountKeys, func(u *txnWorker, _ int) func(context.Context) { return u.touchAccounts }, (*txnWorker).scanAccounts)
+	moveBorders(w, c, accountKeys, func(u *txnWorker, _ int) func(context.Context) { return u.touchAccounts }, (*txnWorker).ScanAccounts)
 }
 
 // scanFrozenAccounts lets a mover die right after its freeze, and then adds up the accounts. One is overdrawn
@@ -65,11 +65,11 @@ func scanFrozenAccounts(w *gateway.Deployment) {
 	defer cancel()
 	d := &moveDrill{ctx: ctx, world: w, keys: accountKeys}
 	d.dial()
-	u := &txnWorker{transactional: d.client, recorder: w.Recorder.Client(), rng: w.Rand}
-	opened := u.transact(ctx, func(tx *recordedTx) {
-		tx.setBalance(accountKeys[0], 1-len(accountKeys))
+	u := newTxnWorker(w, d.client)
+	opened := u.Transact(ctx, func(tx *txns.Tx) {
+		setBalance(tx, accountKeys[0], 1-len(accountKeys))
 		for _, key := range accountKeys[1:] {
-			tx.setBalance(key, 1)
+			setBalance(tx, key, 1)
 		}
 	})
 	need(opened.Status == history.Done, "nothing was broken, but the accounts could not be opened: %s", opened.Error)
@@ -80,7 +80,7 @@ func scanFrozenAccounts(w *gateway.Deployment) {
 	goal.From = d.keysWhere(func(key string) bool { return key != goal.From })[1]
 	must(d.plan(s.Layout, goal))
 	must(d.send(rebalance.Freeze))
-	u.scanAccounts(ctx)
+	u.ScanAccounts(ctx)
 }
 
 // drawNodes draws the size of the groups. Most have one node, which costs the least.
@@ -88,15 +88,15 @@ func drawNodes(w *gateway.Deployment) int { return pick(w.Rand, 1, 1, 1, 1, 1, 1
 
 // moveBorders lets two movers shift the borders of open groups among keys, while users work on those keys. Every
 // client begins with the first layout, and so does the client that looks at everything in the end.
-func moveBorders(w *gateway.Deployment, c config, keys []string, newUser func(*txnWorker, int) func(context.Context), look func(*txnWorker, context.Context)) {
+func moveBorders(w *gateway.Deployment, c Config, keys []string, newUser func(*txnWorker, int) func(context.Context), look func(*txnWorker, context.Context)) {
 	dial := func(patience client.Config) *txnWorker {
-		return &txnWorker{transactional: w.GroupsClient(patience), recorder: w.Recorder.Client(), rng: w.Rand}
+		return newTxnWorker(w, w.GroupsClient(patience))
 	}
 	var moved, awaitsSpare atomic.Bool
-	awaitsSpare.Store(c.seed%10 == 1) // the other runs leave it to chance
-	w.Disturb(c.clients+2, func(n int) {
-		if n < c.clients {
-			keepAsking(w.Rand, c.ops/c.clients, newUser(dial(drawPatience(w.Rand)), n))
+	awaitsSpare.Store(c.Seed%10 == 1) // the other runs leave it to chance
+	w.Disturb(c.Clients+2, func(n int) {
+		if n < c.Clients {
+			keepAsking(w.Rand, c.Ops/c.Clients, newUser(dial(drawPatience(w.Rand)), n))
 		} else {
 			keepMoving(&mover{world: w, keys: keys, moved: &moved, awaitsSpare: &awaitsSpare})
 		}

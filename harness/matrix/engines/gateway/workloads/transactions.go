@@ -1,16 +1,15 @@
-//go:build !early
-
-package main
+package workloads
 
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"zeyrho/harness/matrix/engines/gateway"
+	"zeyrho/harness/matrix/inproc"
+	"zeyrho/harness/matrix/inproc/txns"
 	"zeyrho/harness/rig/history"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
@@ -30,35 +29,42 @@ var listRanges = []kv.Range{
 	{Prefix: "a", After: "ab"}, {Prefix: "b", After: "ab"}, {Prefix: "b", After: "b0"},
 }
 
+// txnWorker is a client with the transactions of these workloads.
+type txnWorker struct{ txns.Client }
+
+func newTxnWorker(w *gateway.Deployment, store txns.Store) *txnWorker {
+	return &txnWorker{txns.Client{Store: store, Recorder: w.Recorder.Client(), Rand: w.Rand}}
+}
+
 // useLists has clients append to lists and read them, with and without transactions.
-func useLists(w *gateway.Deployment, c config) {
+func useLists(w *gateway.Deployment, c Config) {
 	look := func(u *txnWorker, ctx context.Context) {
 		u.appendAlone(ctx, pick(w.Rand, listKeys...)) // the faults may have let no other append through
-		u.transact(ctx, func(tx *recordedTx) { tx.readRange(kv.Range{}, listKeys) })
+		u.Transact(ctx, func(tx *txns.Tx) { tx.ReadRange(kv.Range{}, listKeys) })
 	}
 	useGroups(w, c, listKeys, (*txnWorker).touchLists, look)
 }
 
 // useAccounts has clients move money and add it up.
-func useAccounts(w *gateway.Deployment, c config) {
+func useAccounts(w *gateway.Deployment, c Config) {
 	useGroups(w, c, accountKeys, (*txnWorker).touchAccounts, (*txnWorker).audit)
 }
 
 // useGroups has clients work on keys that lie in up to three groups. When the faults are over, one
 // client looks at everything, and then tries transactions of every shape, and commits with mishaps.
-func useGroups(w *gateway.Deployment, c config, keys []string, work, look func(*txnWorker, context.Context)) {
+func useGroups(w *gateway.Deployment, c Config, keys []string, work, look func(*txnWorker, context.Context)) {
 	settings := drawGroups(w.Rand, keys)
 	w.Open(settings)
 	dial := func(patience client.Config) *txnWorker {
-		u := &txnWorker{transactional: w.GroupsClient(patience), recorder: w.Recorder.Client(), rng: w.Rand}
+		u := newTxnWorker(w, w.GroupsClient(patience))
 		if len(w.Groups) == 1 {
-			u.transactional = w.LeaderClient(w.Groups[0].At, patience)
+			u.Store = w.LeaderClient(w.Groups[0].At, patience)
 		}
 		return u
 	}
-	w.Disturb(c.clients, func(int) {
+	w.Disturb(c.Clients, func(int) {
 		u := dial(drawPatience(w.Rand))
-		keepAsking(w.Rand, c.ops/c.clients, func(ctx context.Context) { work(u, ctx) })
+		keepAsking(w.Rand, c.Ops/c.Clients, func(ctx context.Context) { work(u, ctx) })
 	})
 
 	w.CalmDown()
@@ -85,30 +91,30 @@ func useGroups(w *gateway.Deployment, c config, keys []string, work, look func(*
 
 // touchLists does one thing to the lists.
 func (u *txnWorker) touchLists(ctx context.Context) {
-	key := pick(u.rng, listKeys...)
-	switch u.rng.IntN(8) {
+	key := pick(u.Rand, listKeys...)
+	switch u.Rand.IntN(8) {
 	case 0, 1:
-		record(local(u, 0), u.recorder)(ctx, get(key))
+		inproc.Record(inproc.Local(u, 0), u.Recorder)(ctx, inproc.Get(key))
 	case 2:
 		u.appendAlone(ctx, key)
 	case 3:
 		u.scanLists(ctx)
 	case 4, 5: // a key that the scan does not find is a list that is still empty
-		r := pick(u.rng, listRanges...)
-		r.Limit = u.rng.IntN(4)
-		appends := u.rng.IntN(3) > 0
-		u.transact(ctx, func(tx *recordedTx) {
-			tx.readRange(r, listKeys)
+		r := pick(u.Rand, listRanges...)
+		r.Limit = u.Rand.IntN(4)
+		appends := u.Rand.IntN(3) > 0
+		u.Transact(ctx, func(tx *txns.Tx) {
+			tx.ReadRange(r, listKeys)
 			if appends {
-				tx.write(key, u.longer(tx.read(key)))
+				tx.Write(key, u.longer(tx.Read(key)))
 			}
 		})
 	default:
-		some := u.rng.Perm(len(listKeys))[:2+u.rng.IntN(3)]
-		u.transact(ctx, func(tx *recordedTx) {
+		some := u.Rand.Perm(len(listKeys))[:2+u.Rand.IntN(3)]
+		u.Transact(ctx, func(tx *txns.Tx) {
 			for _, i := range some {
-				if old := tx.read(listKeys[i]); u.rng.IntN(3) > 0 {
-					tx.write(listKeys[i], u.longer(old))
+				if old := tx.Read(listKeys[i]); u.Rand.IntN(3) > 0 {
+					tx.Write(listKeys[i], u.longer(old))
 				}
 			}
 		})
@@ -117,91 +123,59 @@ func (u *txnWorker) touchLists(ctx context.Context) {
 
 // longer returns list with one more number, which nobody else appends.
 func (u *txnWorker) longer(list string) string {
-	return strings.TrimSpace(fmt.Sprint(list, " ", u.rng.Uint32()))
+	return strings.TrimSpace(fmt.Sprint(list, " ", u.Rand.Uint32()))
 }
 
 // appendAlone appends with a get and a conditional put. Together they are a transaction on one key.
 func (u *txnWorker) appendAlone(ctx context.Context, key string) {
-	call := u.recorder.Begin(history.Op{Kind: history.Txn})
+	call := u.Recorder.Begin(history.Op{Kind: history.Txn})
 	old, err := u.Get(ctx, key)
 	if err != nil {
-		call.End(answerError(err))
+		call.End(inproc.AnswerError(err))
 		return
 	}
 	list := u.longer(string(old.Value))
-	a := answerResult(u.Do(ctx, kv.Put(key, []byte(list)).IfVersion(old.Version)))
+	a := inproc.AnswerResult(u.Do(ctx, kv.Put(key, []byte(list)).IfVersion(old.Version)))
 	a.Items = []history.Item{{Key: key, Value: string(old.Value), Version: uint64(old.Version)}}
 	a.Writes = []history.Item{{Key: key, Value: list}}
 	call.End(a)
 }
 
-// scanLists scans everything outside a transaction. It records the page as a transaction that reads
-// every list, because a page must show one state of the store.
-func (u *txnWorker) scanLists(ctx context.Context) {
-	call := u.recorder.Begin(history.Op{Kind: history.Txn})
-	plain := &recordedTx{ctx: ctx, Store: u}
-	plain.readRange(kv.Range{}, listKeys)
-	a := answerResult(kv.Result{Status: kv.Done}, plain.err)
-	a.Items = plain.reads
-	call.End(a)
-}
-
-// itemIn returns what a page says about key.
-func itemIn(p kv.Page, key string) kv.Item {
-	if i := slices.IndexFunc(p.Items, func(it kv.Item) bool { return it.Key == key }); i >= 0 {
-		return p.Items[i]
-	}
-	return kv.Item{Key: key}
-}
-
-// readRange scans one page. It notes a read of each of keys that the page covers, found or not.
-func (tx *recordedTx) readRange(r kv.Range, keys []string) {
-	var p kv.Page
-	if p, tx.err = tx.Scan(tx.ctx, r); tx.err != nil {
-		return
-	}
-	for _, key := range keys {
-		onLaterPage := p.More && key > p.Items[len(p.Items)-1].Key
-		if strings.HasPrefix(key, r.Prefix) && key > r.After && !onLaterPage {
-			it := itemIn(p, key)
-			tx.reads = append(tx.reads, history.Item{Key: key, Value: string(it.Value), Version: uint64(it.Version)})
-		}
-	}
-}
+func (u *txnWorker) scanLists(ctx context.Context) { u.ScanAlone(ctx, listKeys) }
 
 // touchAccounts moves money or adds it up. An account that holds nothing is deleted, so keys come
 // and go, and a group's part of a transaction is often a delete alone.
 func (u *txnWorker) touchAccounts(ctx context.Context) {
-	if u.rng.IntN(3) == 0 {
-		pick(u.rng, u.audit, u.scanAccounts)(ctx)
+	if u.Rand.IntN(3) == 0 {
+		pick(u.Rand, u.audit, u.ScanAccounts)(ctx)
 		return
 	}
-	order := u.rng.Perm(len(accountKeys))
+	order := u.Rand.Perm(len(accountKeys))
 	from, to := accountKeys[order[0]], accountKeys[order[1]]
-	u.transact(ctx, func(tx *recordedTx) {
-		had, _ := strconv.Atoi(tx.read(from)) // an absent account holds 0
-		other, _ := strconv.Atoi(tx.read(to))
-		amount := pick(u.rng, had, 1+u.rng.IntN(100))
-		tx.setBalance(from, had-amount)
-		tx.setBalance(to, other+amount)
+	u.Transact(ctx, func(tx *txns.Tx) {
+		had, _ := strconv.Atoi(tx.Read(from)) // an absent account holds 0
+		other, _ := strconv.Atoi(tx.Read(to))
+		amount := pick(u.Rand, had, 1+u.Rand.IntN(100))
+		setBalance(tx, from, had-amount)
+		setBalance(tx, to, other+amount)
 	})
 }
 
-func (tx *recordedTx) setBalance(key string, balance int) {
+func setBalance(tx *txns.Tx, key string, balance int) {
 	if balance == 0 {
-		tx.remove(key)
+		tx.Remove(key)
 	} else {
-		tx.write(key, strconv.Itoa(balance))
+		tx.Write(key, strconv.Itoa(balance))
 	}
 }
 
 // audit reads all accounts in one transaction, page by page, and records that as one scan.
 func (u *txnWorker) audit(ctx context.Context) {
-	call := u.recorder.Begin(scan("acct-"))
+	call := u.Recorder.Begin(inproc.Scan("acct-"))
 	a := history.Answer{Outcome: history.OK, Status: history.Done}
-	_, err := txn.Run(ctx, u, pick(u.rng, txn.Serializable, txn.Snapshot), func(tx kv.Store) error {
+	_, err := txn.Run(ctx, u, pick(u.Rand, txn.Serializable, txn.Snapshot), func(tx kv.Store) error {
 		a.Items = nil
-		for r := (kv.Range{Prefix: "acct-", Limit: u.rng.IntN(4)}); ; {
+		for r := (kv.Range{Prefix: "acct-", Limit: u.Rand.IntN(4)}); ; {
 			p, err := tx.Scan(ctx, r)
 			for _, it := range p.Items {
 				a.Items = append(a.Items, history.Item{Key: it.Key, Value: string(it.Value), Version: uint64(it.Version)})
@@ -213,7 +187,7 @@ func (u *txnWorker) audit(ctx context.Context) {
 		}
 	})
 	if err != nil {
-		a = answerError(err)
+		a = inproc.AnswerError(err)
 	}
 	call.End(a)
 }
