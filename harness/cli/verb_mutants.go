@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -16,13 +17,16 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"zeyrho/harness/lab/player/gotest"
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/report"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/rig/real"
 	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/stall"
 	"zeyrho/harness/zoo"
 )
 
@@ -57,7 +61,7 @@ type mutants struct {
 }
 
 func runMutants(ctx context.Context, args []string) (int, error) {
-	fs := cmdline.Flags("mutants", "Plants known bugs in the steps (in a copy: the sources do not change), and runs\nthe scenario that ought to catch each, until it does. A bug is caught if the\nchecker that is named for it sees a violation.")
+	fs := cmdline.Flags("mutants", "Plants known bugs in the steps (in a copy: the sources do not change), and runs\nthe scenario that ought to catch each, until it does. A bug is caught if the\nchecker that is named for it sees a violation, or its Go test fails.")
 	h := &mutantRun{out: os.Stdout}
 	fs.StringVar(&h.steps, "steps", "", "bugs of these steps, such as 2 or 1-3 (default all)")
 	bug := fs.String("bug", "", "only the bug with this `id` or name")
@@ -100,9 +104,9 @@ type mutantRun struct {
 // run hunts as many bugs at a time as there are processors. A bug that escapes from runs that were
 // inconclusive is hunted again, alone.
 func (h *mutantRun) run(ctx context.Context) (*mutants, error) {
-	columns := []string{} // a search needs only the driver
+	columns := []string{} // a search needs only the driver, and a test builds its own program
 	for _, t := range h.targets {
-		if t.World != zoo.Search {
+		if t.World != zoo.Search && t.World != zoo.GoTest {
 			columns = append(columns, t.Column)
 		}
 	}
@@ -149,6 +153,8 @@ func (h *mutantRun) chase(ctx context.Context, t target, isFirst bool) mutant {
 	case err != nil:
 	case t.World == zoo.Search:
 		err = m.seek(ctx, planted(h.runner, t.ID))
+	case t.World == zoo.GoTest:
+		err = m.test(ctx, t.Bug)
 	default:
 		err = m.provoke(ctx, planted(h.runner, t.ID), t, h)
 	}
@@ -244,6 +250,9 @@ func trouble(findings []check.Finding) (words []string) {
 }
 
 func (t target) caughtBy() string {
+	if t.World == zoo.GoTest {
+		return "go test " + t.Scenario
+	}
 	return fmt.Sprintf("%s × %s (%s)", t.Scenario, t.Column, t.Checker)
 }
 
@@ -264,6 +273,10 @@ func (m *mutants) write(w io.Writer) {
 			caught++
 			continue
 		}
+		if b.World == zoo.GoTest {
+			fmt.Fprintf(w, "\n%s should be caught by go test %s -run %s, but %s\n", b.ID, b.Scenario, b.Checker, b.Reason)
+			continue
+		}
 		fmt.Fprintf(w, "\n%s should be caught by %s × %s (%s world), checker %s, within its seeds. The last of them: %s\n",
 			b.ID, b.Scenario, b.Column, b.World, b.Checker, b.Reason)
 	}
@@ -280,4 +293,44 @@ func (m *mutant) seek(ctx context.Context, runner *matrix.Runner) error {
 	m.Caught = err == nil && r.Verdict == check.Violation && r.Promise == m.Checker
 	m.Reason = fmt.Sprintf("%s. %s", r.Reason, r.Summary())
 	return err
+}
+
+// test is the counterpart of provoke for a bug that a Go test finds.
+func (m *mutant) test(ctx context.Context, bug zoo.Bug) error {
+	root, err := real.Root(".")
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp("", "zeyrho-mutant-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	overlay, stale, err := zoo.Plant(root, dir, []zoo.Bug{bug})
+	if err := cmp.Or(err, stale[bug.ID]); err != nil {
+		return err
+	}
+	outcome, err := gotest.RunWithin(ctx, io.Discard, testLimits, "-overlay", overlay, "-exec", "env "+zoo.Variable+"="+bug.ID,
+		"-run", gotest.Pattern(m.Checker), filepath.Join(root, m.Scenario))
+	m.Seeds = 1
+	m.judgeTest(outcome)
+	return err
+}
+
+// testLimits end a test that has stalled. One of the named tests waits ten seconds for a lock.
+var testLimits = stall.Limits{Sleep: 30 * time.Second, CPU: time.Minute}
+
+// judgeTest checks whether the test that is named for the bug has failed. A package that does not
+// compile, or a test that never ends, has not caught it.
+func (m *mutant) judgeTest(o gotest.Outcome) {
+	switch {
+	case len(o.Failures) == 0 && o.Passed == 0:
+		m.Reason = "that test has not run"
+	case len(o.Failures) == 0:
+		m.Reason = "that test passes"
+	case o.Hung || o.Failures[0].Test != m.Checker:
+		m.Reason = "that test gives no verdict: " + o.Failures[0].Message
+	default:
+		m.Caught, m.Reason = true, m.Checker+" fails: "+o.Failures[0].Message
+	}
 }

@@ -30,9 +30,9 @@ func badInput() Scenario {
 		Name: "bad-input",
 		Asks: "Somebody sends nonsense of every kind: is the answer always a clear error, with nothing lost?",
 		Cells: append([]Cell{
-			withParts(Cell{Column: "01", World: Real, Expect: Pass, Run: sendBadInput(), Checkers: workload.With(checkers, check.Witness("page"))}, "map"),
-			withParts(Cell{Column: "02", World: Real, Expect: Pass, Run: sendBadInput(badFiles), Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: checkers}, "codec", "file"),
-			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: sendBadInput(badRequests, serverFlags), Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags"))}, "wire", "http"),
+			{Column: "01", World: Real, Expect: Pass, Run: sendBadInput(), Checkers: workload.With(checkers, check.Witness("page"))},
+			{Column: "02", World: Real, Expect: Pass, Run: sendBadInput(badFiles), Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: checkers},
+			{Column: "03", World: Real, Expect: Pass, Run: sendBadInput(badRequests, serverFlags), Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags"))},
 			{
 				Column: "04", World: Real, Expect: Pass, Run: sendBadInput(badRequests, badJournals, serverFlags, journalFlags),
 				Flags: []string{"-segment", "65536"}, Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags"), check.Witness("acknowledged")),

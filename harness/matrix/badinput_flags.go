@@ -16,7 +16,7 @@ import (
 )
 
 // The functions in this file check that good flags of steps 03 and 04 have an effect. The effect
-// itself is examined by package components; here it is enough to see that the value arrives.
+// itself is examined by the steps' own tests; here it is enough to see that the value arrives.
 
 // startWithFlags starts another server with flags.
 func startWithFlags(r *rig.Run, name string, flags ...string) *rig.Server {

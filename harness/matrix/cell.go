@@ -59,8 +59,6 @@ type Cell struct {
 	StartsNothing bool // Run starts the store's programs itself
 	Irreplaceable bool // make step-N runs it although the other world has a cheaper cell
 
-	Parts []string // the checkers that compare a part of the step with its model, whatever the cell asks
-
 	hasGoroutines bool // it is simulated, but Go schedules its goroutines
 }
 

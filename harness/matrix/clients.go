@@ -28,7 +28,7 @@ func baseline() Scenario {
 			r.ExpectResult("api", errors.New(said), ok, "%d calls of the library, every buffer scribbled over after use: %s", len(ops), said)
 			run(r)
 		}},
-		withParts(Cell{Column: "02", World: Real, Expect: Pass, Checkers: checkers, Run: run}, "stripes"),
+		{Column: "02", World: Real, Expect: Pass, Checkers: checkers, Run: run},
 		{Column: "03", World: Real, Expect: Pass, Checkers: checkers, Run: run},
 		{Column: "04", World: Real, Expect: Pass, Checkers: checkers, Run: run},
 	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Checkers: workload.With(checkers, convergenceCheckers...), Run: func(r *rig.Run) {
@@ -55,13 +55,13 @@ func contention() Scenario {
 			Run: func(r *rig.Run) { runInterleavings(r, "locked", "sharded", "mapped") },
 		},
 		{Column: "03", World: Real, Expect: Pass, Run: shared.Run, Checkers: shared.Checkers},
-		withParts(Cell{
+		{
 			Column: "04", World: Real, Expect: Pass, Checkers: workload.With(workload.AtomicCheckers(), check.Counter("counter"), check.Witness("shared"), check.Witness("closed")),
 			Run: func(r *rig.Run) {
 				runHeld(r, "sharing")
 				cases.Contended(r)
 			},
-		}, "commits"),
+		},
 	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: cases.Contended, Checkers: workload.With(workload.AtomicCheckers(), append(convergenceCheckers, check.Counter("counter"))...)})...))
 }
 
@@ -104,7 +104,7 @@ func manyProcesses() Scenario {
 				Why:      "Every process has a map of its own: what one writes, the others never see.",
 			},
 			{Column: "02", World: Real, Expect: Pass, Run: manyProcesses02, Checkers: workload.With(checkers, check.Witness("handles"))},
-			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: manyProcesses03, Checkers: workload.With(checkers, check.Witness("one-owner"))}, "sessions", "outcomes"),
+			{Column: "03", World: Real, Expect: Pass, Run: manyProcesses03, Checkers: workload.With(checkers, check.Witness("one-owner"))},
 			{Column: "04", World: Real, Expect: Pass, Run: manyProcesses04, Checkers: workload.With(checkers, check.Witness("one-owner"))},
 		}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: manyProcesses04, Checkers: workload.With(checkers, append(convergenceCheckers, check.Witness("one-owner"))...)})...),
 	}

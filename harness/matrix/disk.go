@@ -12,7 +12,7 @@ func diskErrors() Scenario {
 		Name: "disk-errors",
 		Asks: "The disk fails or fills up: is a write ever acknowledged that did not reach it?",
 		Cells: []Cell{
-			withParts(Cell{
+			{
 				Column: "04", World: Real, Expect: Safe,
 				Run: func(r *rig.Run) {
 					runHeld(r, "errors")
@@ -22,7 +22,7 @@ func diskErrors() Scenario {
 					workload.AnsweredWithoutFaults, check.Witness("acknowledged"), check.Witness("told"), check.Witness("full"), check.Durable, workload.Linearizable, check.Versions, check.Once, workload.Liveness(3),
 					check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),
 				},
-			}, "journal", "directory"),
+			},
 			journalCell("disk-errors", Safe, "errors"),
 			{ // a node's real loop, which no simulation runs
 				Column: "05", World: Real, Expect: Safe, Checkers: []check.Checker{check.Witness("acknowledged")},

@@ -28,7 +28,7 @@ func guarantees(t *testing.T) (root string, sections []string) {
 	t.Helper()
 	root, err := real.Root(".")
 	require.NoError(t, err)
-	text := testdir.Text(t, filepath.Join(root, "harness", "guarantees.md"))
+	text := testdir.Text(t, filepath.Join(root, "harness", "matrix", "guarantees.md"))
 	sections = strings.Split(text, "\n## ")[1:]
 	require.Len(t, sections, 8)
 	return root, sections

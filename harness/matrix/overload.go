@@ -20,11 +20,11 @@ func overload() Scenario {
 		Name: "overload",
 		Asks: "Far more clients arrive than the server can serve: does it stay within its limits, and does it recover?",
 		Cells: append([]Cell{
-			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: flood, Checkers: checkers}, "places"),
-			withParts(Cell{
+			{Column: "03", World: Real, Expect: Pass, Run: flood, Checkers: checkers},
+			{
 				Column: "04", World: Real, Expect: Pass, Run: floodQueue, Flags: []string{"-batch", "1", "-queue-bytes", "4096", "-inflight", "400"},
 				Checkers: workload.With(checkers, check.Witness("abandoned"), check.Witness("late")),
-			}, "queue"),
+			},
 		}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: floodCluster, Checkers: workload.With(checkers, convergenceCheckers...)})...),
 	}
 }

@@ -74,7 +74,7 @@ func TestEveryCheckerThatThePageNamesIsDefined(t *testing.T) {
 	}
 	for _, b := range all {
 		for _, c := range b.Cells {
-			if c.World != zoo.Search { // a search names its promises in whole sentences
+			if c.World != zoo.Search && c.World != zoo.GoTest { // their names are whole sentences
 				assert.True(t, defined[c.Checker], "%s: define %q under “The other checkers” in harness/zoo/README.md", b.ID, c.Checker)
 			}
 		}
@@ -91,7 +91,11 @@ func tables(all []zoo.Bug) string {
 		}
 		var cells []string
 		for _, c := range b.Cells {
-			cells = append(cells, fmt.Sprintf("%s × %s, *%s*", c.Scenario, c.Column, c.Checker))
+			where := c.Scenario + " × " + c.Column
+			if c.World == zoo.GoTest {
+				where = "go test " + c.Scenario
+			}
+			cells = append(cells, fmt.Sprintf("%s, *%s*", where, c.Checker))
 		}
 		fmt.Fprintf(&s, "| [%s %s](bugs/%s) | %s | %s | %s |\n", b.ID, b.Name, filepath.Base(b.File), b.Title, strings.Join(cells, "; "), b.Wild)
 	}

@@ -19,6 +19,10 @@ import (
 // package search, and the checker is the promise that is broken.
 const Search = "search"
 
+// GoTest is the world of the bugs that a step's own test finds. In their cells, the scenario is the
+// test's package, as in ./steps/01-map/kv, and the checker is the test.
+const GoTest = "test"
+
 // Bug is a mistake that somebody could make in a step, along with the cells that catch it. Each bug
 // is a file in the directory bugs, named by its ID and its Name: 02x6-small-read-buffer.diff. The
 // file reads like a diff, with function names instead of line numbers:
@@ -31,6 +35,10 @@ const Search = "search"
 //	@@ mapped.Reader.read @@
 //	-	r.buf = slices.Grow(r.buf[:0], n)[:n]
 //	+	r.buf = make([]byte, 64)[:n]
+//
+// If no scenario reaches the mistake, a Go test takes the cell's place:
+//
+//	Caught by: go test ./steps/02-concurrency/codec -run TestNonsenseIsRefused
 //
 // A bug may have several cells and change several functions. The lines that go or stay must occur
 // exactly once in the function, ignoring white space. Anything else that a bug needs, such as an
@@ -65,7 +73,7 @@ func (b Bug) Called(name string) bool {
 type Cell struct {
 	Scenario string
 	Column   string
-	World    string // scenario.Real, scenario.Sim or Search
+	World    string // matrix.Real, matrix.Sim, Search or GoTest
 	Checker  string
 	Seeds    int
 }
@@ -113,11 +121,17 @@ func Read(file string) (Bug, error) {
 	return b, nil
 }
 
-var caught = regexp.MustCompile(`^(\S+) × (.+) \((real|sim|search)\): (.+), (\d+) seeds?$`)
+var (
+	caught       = regexp.MustCompile(`^(\S+) × (.+) \((real|sim|search)\): (.+), (\d+) seeds?$`)
+	caughtByTest = regexp.MustCompile(`^go test (\./steps/(\d\d)-\S+) -run (Test\w+)$`)
+)
 
 // ParseCells parses the cells that follow “Caught by: ”. It returns nil if the text has another
 // form.
 func ParseCells(text string) (cells []Cell) {
+	if m := caughtByTest.FindStringSubmatch(text); m != nil {
+		return []Cell{{Scenario: m[1], Column: m[2], World: GoTest, Checker: m[3], Seeds: 1}}
+	}
 	m := caught.FindStringSubmatch(text)
 	if m == nil {
 		return nil
@@ -147,7 +161,7 @@ func parse(base, text string) (Bug, error) {
 		case key == "Caught by" && cells != nil:
 			b.Cells = append(b.Cells, cells...)
 		case key != "":
-			return b, fmt.Errorf("%q is neither a title, nor a cell such as “Caught by: baseline × 01 (real): model, 1 seed”", strings.TrimSpace(line))
+			return b, fmt.Errorf("%q is neither a title, nor a cell such as “Caught by: baseline × 01 (real): model, 1 seed”, nor a test such as “Caught by: go test ./steps/01-map/kv -run TestOne”", strings.TrimSpace(line))
 		}
 	}
 	for change := range strings.SplitSeq(changes, "\n@@ ") {

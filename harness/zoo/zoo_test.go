@@ -1,6 +1,7 @@
 package zoo_test
 
 import (
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"zeyrho/harness/lab/exercise"
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/engines/search"
+	"zeyrho/harness/util/testdir"
 	"zeyrho/harness/zoo"
 )
 
@@ -51,6 +53,12 @@ func TestEveryCellWouldBeGreenWithoutItsBug(t *testing.T) {
 			if c.World == zoo.Search {
 				_, err := search.Find(c.Scenario) // whose worlds must all pass
 				require.NoError(t, err, b.ID)
+				continue
+			}
+			if c.World == zoo.GoTest {
+				sources := slices.Collect(maps.Values(testdir.Files(t, filepath.Join(root, c.Scenario))))
+				declares := func(text string) bool { return strings.Contains(text, "\nfunc "+c.Checker+"(") }
+				require.True(t, slices.ContainsFunc(sources, declares), "%s: %s has no test %s", b.ID, c.Scenario, c.Checker)
 				continue
 			}
 			sc := matrix.Find(c.Scenario)

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/zoo"
 )
 
 const risk = `This runs code that others wrote, and it can do whatever you can do here. Use a machine that
@@ -274,6 +275,9 @@ func runTests(ctx context.Context, limit time.Duration, e exercise.Exercise, clo
 		}
 	}
 	c := e.Cell
+	if c.World == zoo.GoTest { // the step's tests include it
+		c = zoo.Cell{}
+	}
 	choose, pattern := e.Judges()
 	out, tooLong, err := output(ctx, limit, `cd .build/grade; trap : TERM; {
 		go test -v -vet=off "$1" "$2" "$3" && shift 3 && { [ -z "$2" ] || ../harness run "$@"; } && echo solved

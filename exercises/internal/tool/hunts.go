@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/lab/player/gotest"
 	"zeyrho/harness/zoo"
 )
 
@@ -92,7 +93,7 @@ func hunts() (ranges string) {
 	return ranges
 }
 
-// tryHunt judges a repair by the hunt's run, and by the tests of the packages that differ from base.
+// tryHunt judges a repair by the hunt's scenario or test, and then by the tests of the packages that differ from base.
 func tryHunt(e exercise.Exercise, base string) error {
 	theirs, err := unlike(base, workFolder(e))
 	if err != nil {
@@ -109,17 +110,45 @@ func tryHunt(e exercise.Exercise, base string) error {
 	if _, err := sh(`go build -o /dev/null "$@"`, theirs...); err != nil {
 		return buildFailure(err)
 	}
+	seek := seekByScenario
+	if e.Cell.World == zoo.GoTest {
+		seek = seekByTest
+	}
+	if err := seek(e); err != nil {
+		return err
+	}
+	fmt.Print("The bug no longer shows. Running the tests of the code that you have changed.\n")
+	return testRepair(e, theirs)
+}
+
+// seekByScenario runs a hunt's scenario. If that fails, it shows the harm and returns an error.
+func seekByScenario(e exercise.Exercise) error {
 	var run strings.Builder
-	err = play(&run, e.Cell)
+	err := play(&run, e.Cell)
 	if _, harmed := errors.AsType[*exec.ExitError](err); harmed {
-		return tellHarm(e, run.String())
+		err := errors.Join(tellHarm(e, shortRun(run.String())), os.WriteFile(runFile, []byte(run.String()), 0o644))
+		return errors.Join(err, fmt.Errorf("\nnot yet: the scenario %s still fails. Its whole run is in %s", e.Cell.Scenario, runFile))
 	}
 	if err != nil {
 		fmt.Print(run.String())
+	}
+	return err
+}
+
+// seekByTest is the counterpart of seekByScenario for a bug that a Go test finds. It shows the test's
+// rule and its complaint, but not its package, which is a hint.
+func seekByTest(e exercise.Exercise) error {
+	e.Package = path.Clean(e.Cell.Scenario)
+	if _, err := climb(".", e, 0); err != nil { // a hunt has no milestones, so this only builds
 		return err
 	}
-	fmt.Print("The scenario passes. Running the tests of the code that you have changed.\n")
-	return testRepair(e, theirs)
+	wrong := runTest(".", e, restLimit, exercise.Pattern(e.Cell.Checker), "").wrong
+	if wrong == nil {
+		return nil
+	}
+	rule := gotest.Failure{Test: e.Cell.Checker}.Sentence()
+	err := tellHarm(e, fmt.Sprintf("A test finds that this rule is broken: %s\n\n%s", rule, wrong.output))
+	return errors.Join(err, errors.New("\nnot yet: a test still finds the bug"))
 }
 
 // What the latest try of a hunt has shown, as its note "story" records it.
@@ -133,7 +162,7 @@ const earlierGuess = "Is an earlier guess still in your code? git diff shows wha
 
 // testRepair returns the first test of the packages that fails. A repair that breaks something else is not a repair.
 func testRepair(e exercise.Exercise, packages []string) error {
-	const standing = "The scenario no longer finds the bug. But this test passes on our code, and fails on yours.\n" + earlierGuess + "\n"
+	const standing = "The bug no longer shows. But this test passes on our code, and fails on yours.\n" + earlierGuess + "\n"
 	for _, pkg := range packages {
 		e.Package = path.Clean(pkg)
 		if _, err := climb(".", e, 0); err != nil { // a hunt has no milestones, so this only builds
@@ -150,12 +179,12 @@ func testRepair(e exercise.Exercise, packages []string) error {
 // runFile keeps all that the harness has printed about the latest try of a hunt.
 const runFile = ".build/hunt.txt"
 
-// tellHarm shows why the harness has refused a hunt: a story if one fails, and otherwise the end of the harness's run.
-func tellHarm(e exercise.Exercise, run string) error {
+// tellHarm shows why a hunt is not solved: a story if one fails, and otherwise the symptom.
+func tellHarm(e exercise.Exercise, symptom string) error {
 	story, err := e.Harm(context.Background(), ".")
 	shown := aStory
 	if story == "" {
-		shown, story = aRun, shortRun(run)
+		shown, story = aRun, symptom
 	}
 	if shown == aRun && recall(e, "story") == aStory {
 		story = "The story now ends well, but the harness still finds harm. Your change may only hide the bug.\n\n" + story
@@ -163,8 +192,7 @@ func tellHarm(e exercise.Exercise, run string) error {
 	remember(e, "story", shown)
 
 	fmt.Printf("\n%s\n", strings.TrimRight(story, "\n"))
-	err = errors.Join(err, os.WriteFile(runFile, []byte(run), 0o644))
-	return errors.Join(err, fmt.Errorf("\nnot yet: the scenario %s still fails. Its whole run is in %s", e.Cell.Scenario, runFile))
+	return err
 }
 
 // Parts of what the harness prints about a run.

@@ -1,12 +1,15 @@
 package tool
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/zoo"
 )
 
 func TestTheListOffersAFewHuntsFromEveryStep(t *testing.T) {
@@ -77,7 +80,7 @@ func TestARepairThatBreaksATestIsExplainedLikeAnExercise(t *testing.T) {
 	_, word := newCountingDesk(t)
 	repaired := func() error { return testRepair(exercise.Exercise{}, []string{"./steps/01-a/greet"}) }
 	word("return ``")
-	require.ErrorContains(t, repaired(), "Word is silent.\nSay something.\n\nThe scenario no longer finds the bug.")
+	require.ErrorContains(t, repaired(), "Word is silent.\nSay something.\n\nThe bug no longer shows.")
 	word("return hello")
 	require.ErrorIs(t, repaired(), errBuild)
 	word("return `hello`")
@@ -95,4 +98,28 @@ func TestTheLessonOfAHuntNamesItsFunctionAndWhatTheZooKnows(t *testing.T) {
 			require.Contains(t, lesson(e), e.Bug.Wild)
 		}
 	}
+}
+
+func TestAHuntThatATestFindsShowsTheSymptomButNotThePlace(t *testing.T) {
+	_, word := newCountingDesk(t)
+	e := exercise.Exercise{ID: "1.1", Cell: zoo.Cell{World: zoo.GoTest, Scenario: "./steps/01-a/greet", Checker: "TestIsPolite"}}
+	seek := func() (said string, err error) {
+		out, createErr := os.Create(filepath.Join(t.TempDir(), "out"))
+		require.NoError(t, createErr)
+		defer out.Close()
+		defer func(stdout *os.File) { os.Stdout = stdout }(os.Stdout)
+		os.Stdout = out
+		err = seekByTest(e)
+		return contents(t, out.Name()), err
+	}
+
+	word("return ``")
+	said, err := seek()
+	require.ErrorContains(t, err, "not yet: a test still finds the bug")
+	require.Contains(t, said, "Word is silent.")
+	require.NotContains(t, said+err.Error(), "greet")
+
+	word("return `hello`")
+	_, err = seek()
+	require.NoError(t, err)
 }

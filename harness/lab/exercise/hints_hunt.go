@@ -13,11 +13,21 @@ import (
 func (e Exercise) huntHints() []string {
 	pkg, name, _ := strings.Cut(path.Base(e.Bug.Edits[0].In), ".")
 	return []string{
-		"In the output of make try, read the lines under each “violation”.\n" + leadFor(e.Cell.Checker),
+		firstHint(e.Cell),
 		"Search in the package " + pkg + ".",
 		"Read " + name + ". " + kindOf(e.Bug.Edits[0]),
 	}
 }
+
+// firstHint says how to read what make try shows of a cell.
+func firstHint(c zoo.Cell) string {
+	if c.World == zoo.GoTest {
+		return "In the output of make try, read the rule that is broken, and what was found.\n" + whatDiffers
+	}
+	return "In the output of make try, read the lines under each “violation”.\n" + leadFor(c.Checker)
+}
+
+const whatDiffers = "What should have happened, and what happened instead?\nWhat sets this case apart from the ordinary ones, and which code handles that difference?"
 
 // kindOf says what to look for in the function that an edit has changed.
 func kindOf(edit zoo.Edit) string {
@@ -52,8 +62,8 @@ func leadFor(checker string) string {
 		return "What was on the disk when the store stopped, and what did the restart make of it?\nDecide which half is at fault: the code that writes, or the code that recovers."
 	case "acknowledged", "errors", "told":
 		return "What was a client told, and what had the disk done by then?\nWhat did the store take for granted at that point, and what could it really know?"
-	case "answers", "codec", "commits", "directory", "file", "flags", "full", "http", "journal", "map", "model", "shell", "stripes", "wire":
-		return "What should have happened, and what happened instead?\nWhat sets this case apart from the ordinary ones, and which code handles that difference?"
+	case "answers", "flags", "full", "model", "shell":
+		return whatDiffers
 	case "refusal":
 		return "The store was given bad or unusual input, in a request or in a file.\nWhat should it have said? Follow that input to the first code that could have known."
 	case "api", "bytes":
@@ -66,13 +76,13 @@ func leadFor(checker string) string {
 		return "They show an answer that was out of date, or that no order of the requests explains.\nWhich code gives such an answer, and what must it know before it may?"
 	case "bank", "isolation", "moment", "on-call":
 		return "A transaction must see one moment of the store, and take effect whole and at most once.\nIts commit must notice a conflict. Which of these rules, if broken, would explain the finding?"
-	case "counter", "outcomes", "retried", "sessions", "versions":
+	case "counter", "retried", "sessions", "versions":
 		return "Follow one request from the client to the map and back, with any retries.\nHow does the store tell it from other requests, and what can the client know about its outcome?"
-	case "addresses", "answered", "closed", "drain", "gap", "liveness", "queue", "second-act", "shared":
+	case "addresses", "answered", "closed", "drain", "gap", "liveness", "second-act", "shared":
 		return "Work that should have been done was late, or was not done at all.\nWhat did it need in order to go on, and who should have provided that?"
 	case "abandoned", "late", "patience":
 		return "A wait has to end when it is no longer of use.\nWho is waiting for whom here, what should end the wait, and what should happen then?"
-	case "bounds", "page", "places", "rest":
+	case "bounds", "page", "rest":
 		return "Which resource is this about, and what is its limit?\nFind where it is used and counted, and what should happen at the limit or after use."
 	case "capacity", "cost", "goodput", "pages", "resent":
 		return "This is about cost, so look at the figures.\nWhich work is repeated, put off or done in one place, although it need not be?"

@@ -17,6 +17,9 @@ func TestEveryHuntsFirstHintAsksAboutItsKindOfFailure(t *testing.T) {
 			continue
 		}
 		lead := leadFor(e.Cell.Checker)
+		if e.Cell.World == zoo.GoTest {
+			lead = whatDiffers
+		}
 		assert.NotEmpty(t, lead, "%s: add the checker %q to leadFor, in hints_hunt.go", e.ID, e.Cell.Checker)
 		hints, err := e.Hints("../../..")
 		require.NoError(t, err)

@@ -51,7 +51,7 @@ var checkers = []Guarantee{
 		sections: []string{locks},
 	},
 	{
-		Kind: WrongAnswer, names: []string{"model", "map", "stripes", "wire", "protocol", "empty"},
+		Kind: WrongAnswer, names: []string{"model", "protocol", "empty"},
 		Rule:     "The store answers every request as a plain map with versions would.",
 		Harm:     "A client gets a wrong answer to an ordinary request.",
 		sections: []string{theMap},
@@ -75,7 +75,7 @@ var checkers = []Guarantee{
 		sections: []string{cursors},
 	},
 	{
-		Kind: WrongAnswer, names: []string{"torn", "bytes", "codec"},
+		Kind: WrongAnswer, names: []string{"torn", "bytes"},
 		Rule:     "A value is read exactly as it was written.",
 		Harm:     "A client gets bytes that nobody wrote.",
 		sections: []string{sharedFile},
@@ -87,7 +87,7 @@ var checkers = []Guarantee{
 		sections: []string{fileLock},
 	},
 	{
-		Kind: WrongAnswer, names: []string{"outcomes", "answers", "retried", "told"},
+		Kind: WrongAnswer, names: []string{"answers", "retried", "told"},
 		Rule:     "A client is told the truth about its request: it happened, it did not, or it may have.",
 		Harm:     "A client is misled about its write, or cannot find out whether it happened.",
 		sections: []string{outcomes},
@@ -123,7 +123,7 @@ var checkers = []Guarantee{
 		sections: []string{theOrder},
 	},
 	{
-		Kind: Misbehaviour, names: []string{"errors", "commits", "journal", "directory"},
+		Kind: Misbehaviour, names: []string{"errors"},
 		Rule:     "The log keeps what was acknowledged, even when its disk fails, and the store answers accordingly.",
 		Harm:     "After a disk error or a restart, writes are missing, refused ones appear, or the store does not open.",
 		sections: []string{theOrder},
@@ -134,16 +134,10 @@ var checkers = []Guarantee{
 		Harm: "The store accepts nonsense or serves damaged data in silence, or turns away what is valid.",
 	},
 	{
-		Kind: Misbehaviour, names: []string{"file", "full"},
-		Rule:     "A store whose file is full or was tampered with says so, and keeps what it has.",
+		Kind: Misbehaviour, names: []string{"full"},
+		Rule:     "A store whose file is full says so, and keeps what it has.",
 		Harm:     "Writes fail for no clear reason, or damage the data that is there.",
 		sections: []string{sharedFile, theOrder},
-	},
-	{
-		Kind: Misbehaviour, names: []string{"http"},
-		Rule:     "Every HTTP request gets the documented status, code and ETag.",
-		Harm:     "A program misreads what has happened to its request.",
-		sections: []string{outcomes},
 	},
 	{
 		Kind: Misbehaviour, names: []string{"flags", "shell"},
@@ -151,13 +145,13 @@ var checkers = []Guarantee{
 		Harm: "An operator asks for one thing and gets another.",
 	},
 	{
-		Kind: Misbehaviour, IsLimit: true, names: []string{"bounds", "places", "patience"},
+		Kind: Misbehaviour, IsLimit: true, names: []string{"bounds", "patience"},
 		Rule:     "Memory, disk space, connections and time per request stay within their limits.",
 		Harm:     "Slow or numerous clients exhaust the server, and the others are not served.",
 		sections: []string{backpressure},
 	},
 	{
-		Kind: Misbehaviour, names: []string{"queue", "shed", "abandoned", "late"},
+		Kind: Misbehaviour, names: []string{"shed", "abandoned", "late"},
 		Rule:     "A busy store refuses in good time, and never carries out a write that it has refused.",
 		Harm:     "Under load, clients wait without end, or a write happens although it was said to have failed.",
 		sections: []string{backpressure},

@@ -132,14 +132,10 @@ func (t *tester) tellFinding(f finding) {
 		t.part("guarantee", f.Rule, 2)
 		t.part("without it", f.Harm, 2)
 	}
-	isPart, asks := slices.Contains(f.run.Job.Cell.Parts, f.Name), f.run.Job.Cell.Asks
-	if isPart {
-		asks = fmt.Sprintf("Before any client comes, it compares a part of the step with a model: “%s”.", f.Name)
-	}
-	t.part("scenario", f.run.Scenario+". "+asks, 3)
+	t.part("scenario", f.run.Scenario+". "+f.run.Job.Cell.Asks, 3)
 	isSequel := false
 	switch {
-	case isHarm(f) && !isPart:
+	case isHarm(f):
 		t.part("client saw", f.Incident, 6)
 	case f.Kind == guarantee.Invariant:
 		t.part("invariant", f.Name+": "+f.Incident, 4)

@@ -185,16 +185,6 @@ func TestACheckerIsExcusedOnlyForALimitThatItCopies(t *testing.T) {
 	}
 }
 
-func TestAPartThatDiffersFromItsModelIsNotToldAsWhatAClientSaw(t *testing.T) {
-	said := finish(pretend("03", func(j batch.Job) []check.Finding {
-		if slices.Contains(j.Cell.Parts, "sessions") {
-			return []check.Finding{violation("sessions", "slot 1 differs")}
-		}
-		return nil
-	}))
-	assert.Regexp(t, `(?s)is broken.*Before any client comes.*happened: +slot 1 differs`, said)
-}
-
 func TestAStoreThatIsOnlySlowIsNotCalledBroken(t *testing.T) {
 	run := pretend("06", in(map[string]check.Finding{"power-loss 06": violation("liveness", "client 4 completed 0")}))
 	run.change = changedSnapshots(t, "return")

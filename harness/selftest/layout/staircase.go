@@ -46,6 +46,7 @@ func foreignImports(f *File) (found []string) {
 		case !isOwn:
 		case strings.HasPrefix(dir, "harness/lab") && (f.program() || f.Test()):
 		case dir == "harness/util/slow" && f.Test():
+		case f.Dir() == "steps/04-journal/models" && f.Test(): // they need the simulated disk and its audit
 		case isCommand(dir) && !f.Main() && !f.Test():
 			found = append(found, fmt.Sprintf("%s: imports %s, a program; only a main.go may", f.Path, imp))
 		case stepOf(dir) == "":

@@ -83,7 +83,7 @@ func TestCreateRefusesAFileThatExists(t *testing.T) {
 	d := openDir(t)
 	write(t, d, "x", "the first")
 	_, err := d.Create("x")
-	require.ErrorIs(t, err, fs.ErrExist)
+	require.ErrorIs(t, err, fs.ErrExist, "a file is created under a name that is taken")
 	require.Equal(t, "the first", read(t, d, "x"))
 }
 

@@ -253,7 +253,7 @@ func TestALazyStoreSyncsInTime(t *testing.T) {
 			require.Less(t, s.Stats().Synced, s.Stats().Last)
 			time.Sleep(time.Nanosecond)
 			synctest.Wait()
-			require.Equal(t, before+round+1, d.count("sync"))
+			require.Equal(t, before+round+1, d.count("sync"), "the number of syncs, once the oldest unsynced write has waited for SyncEvery")
 			require.Equal(t, s.Stats().Last, s.Stats().Synced)
 			time.Sleep(time.Hour)
 			synctest.Wait()

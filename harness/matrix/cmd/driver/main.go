@@ -1,5 +1,5 @@
-// Driver is the child process in which the matrix runs our steps as libraries: in the simulation, the exhaustive
-// searches and the tests of single components.
+// Driver is the child process in which the matrix runs our steps as libraries: in the simulation and the
+// exhaustive searches.
 //
 // The rest of the harness talks to processes through pipes and sockets. That is too slow for two
 // goroutines to meet inside a map, and it cannot reveal who holds on to somebody else's slice. So
@@ -110,7 +110,6 @@ func verbs() map[string]verb {
 		"explore":    {"run the code of step 02 (-what) in every order", runExplore},
 		"crash":      {"cut the power of step 04 at every moment, or let its disk fail (-what)", runCrash},
 		"held":       {"look at a store of step 04, or a node of step 05, while its disk hangs (-what)", runHeld},
-		"parts":      {"compare parts of steps 01 to 04 with naive models, at small limits (-what, -seeds)", runParts},
 		"pages":      {"list one page of a small store and of a large one (-column)", runPages},
 		"fill":       {"write to the same keys of step 04 over and over, and open it again", runFill},
 

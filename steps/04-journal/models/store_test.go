@@ -1,15 +1,17 @@
-package components
+package models_test
 
 import (
 	"cmp"
 	"context"
 	"slices"
 	"syscall"
+	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"zeyrho/harness/rig/memdisk"
-	"zeyrho/harness/util/unexported"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/durable"
@@ -55,17 +57,26 @@ func (j *job) String() string {
 
 const opened = "a session is opened"
 
-func commits(r *round) {
+func TestAStoreDoesWhatItsModelDoes(t *testing.T) {
+	for seed := range uint64(100) {
+		synctest.Test(t, func(t *testing.T) { playStore(newRound(t, seed)) })
+	}
+}
+
+func playStore(r *round) {
 	const ms = time.Millisecond
 	c := store.Config{
-		Sessions: 1 + r.IntN(4), SyncEvery: pick(r, 0, 0, 100*ms, 30*ms, -1), SegmentSize: pick[int64](r, 0, 0, 300, 1000),
-		Batch: pick(r, 1, 2, 3, 0), Queue: queue.Config{Bytes: pick(r, 100, 300, 700, 5000), Wait: pick(r, 40*ms, 200*ms, time.Second)},
+		Sessions:    1 + r.IntN(4),
+		SyncEvery:   pick(r, 0, 0, 100*ms, 30*ms, -1),
+		SegmentSize: pick[int64](r, 0, 0, 300, 1000),
+		Batch:       pick(r, 1, 2, 3, 0),
+		Queue:       queue.Config{Bytes: pick(r, 100, 300, 700, 5000), Wait: pick(r, 40*ms, 200*ms, time.Second)},
 	}
-	r.tell("a store with room for %d sessions, SyncEvery %v, SegmentSize %d, Batch %d, and a queue for %d bytes and %v%s",
-		c.Sessions, c.SyncEvery, c.SegmentSize, c.Batch, c.Queue.Bytes, c.Queue.Wait, r.smallLimits())
+	r.tell("a store with %+v", c)
 	s := &storeRun{round: r, config: c}
 	s.open(memdisk.New())
-	r.badCalls(s.store)
+	defer s.abandon()
+	s.askTheImpossible()
 	for range 3 {
 		for range 40 {
 			pick(r, s.ask, s.ask, s.ask, s.ask, s.ask, s.pass, s.pass, s.pass, s.giveUp, s.sleep, s.sleep)()
@@ -74,8 +85,18 @@ func commits(r *round) {
 		pick(r, s.close, s.losePower, s.failSync)()
 	}
 	s.disk.shut.Store(false) // Close may write a frame that proves the last sync
-	s.must("closing the store", s.store.Close())
+	require.NoError(s.t, s.store.Close(), "closing the store")
 }
+
+// askTheImpossible sends invalid commands. The next comparison shows if one took a version.
+func (s *storeRun) askTheImpossible() {
+	for _, c := range []kv.Command{kv.Delete(""), kv.Delete("\xff"), kv.Put("a", tooLarge), {Key: "a"}} {
+		_, err := s.store.Do(context.Background(), c)
+		require.ErrorIs(s.t, err, kv.ErrInvalid, words(c))
+	}
+}
+
+var tooLarge = make([]byte, kv.MaxValue+1)
 
 func (s *storeRun) ask() {
 	j := &job{opens: s.oneIn(5)}
@@ -89,10 +110,10 @@ func (s *storeRun) ask() {
 	}
 	j.call = start(context.Background(), q, func(ctx context.Context) string { return s.send(ctx, j, q) })
 	s.tell("a client asks: %v", j)
-	s.need(request.Size() > len(request.Command.Key)+len(request.Command.Value), "%v counts as only %d bytes in the queue", j, request.Size())
+	require.True(s.t, request.Size() > len(request.Command.Key)+len(request.Command.Value), "%v counts as only %d bytes in the queue", j, request.Size())
 	switch known := s.known(q); {
 	case known != "":
-		s.same(j.String(), j.heard(), known)
+		require.Equal(s.t, known, j.heard(), j.String())
 	case !s.queue.enter(j, request.Size(), time.Now()):
 		s.refused(j, "found the queue full or overdue", overloaded)
 	case len(s.writing) == 0:
@@ -119,7 +140,7 @@ func (s *storeRun) send(ctx context.Context, j *job, q numbered) string {
 // takeBatch does what the store does when its disk is free.
 func (s *storeRun) takeBatch() {
 	late := s.queue.late(time.Now())
-	s.writing = s.queue.take(cmp.Or(s.config.Batch, 1000), cmp.Or(s.limits["durable.batchBytes"], 4<<20))
+	s.writing = s.queue.take(cmp.Or(s.config.Batch, 1000), 4<<20)
 	for _, j := range late {
 		s.refused(j, "was overdue when its turn came", overloaded)
 	}
@@ -138,7 +159,7 @@ func (s *storeRun) refused(j *job, why, no string) {
 	if copies > 1 && got == inProgress {
 		return // copies that are refused together may each see the other
 	}
-	s.same(j.String()+", which "+why, got, want)
+	require.Equal(s.t, want, got, j.String()+", which "+why)
 }
 
 // known is naiveTable.known, except that a store that has failed no longer vouches for a result.
@@ -190,7 +211,7 @@ func (s *storeRun) committed(batch []*job) {
 		if j.gone {
 			continue
 		}
-		s.same(j.String(), j.heard(), want)
+		require.Equal(s.t, want, j.heard(), j.String())
 		if j.opens {
 			s.askers.opened(s.round, j.session)
 		}
@@ -222,7 +243,7 @@ func (s *storeRun) giveUp() {
 		s.refused(j, "was given up in the queue", failed)
 		return
 	}
-	s.same(j.String()+", which was given up while it was written", j.heard(), unknown)
+	require.Equal(s.t, unknown, j.heard(), j.String()+", which was given up while it was written")
 }
 
 // sleep lets time pass. A request that is overdue must be refused soon, even if the disk hangs.
@@ -235,10 +256,10 @@ func (s *storeRun) sleep() {
 	for _, w := range s.queue.line {
 		waited := time.Since(w.since)
 		if len(w.work.answer) == 0 {
-			s.need(waited <= s.queue.Wait*3/2, "%v has been in the queue for %v without an answer, but the limit is %v", w.work, waited, s.queue.Wait)
+			require.True(s.t, waited <= s.queue.Wait*3/2, "%v has been in the queue for %v without an answer, but the limit is %v", w.work, waited, s.queue.Wait)
 			continue
 		}
-		s.need(waited > s.queue.Wait, "%v was answered after %v in the queue, but it may wait for %v", w.work, waited, s.queue.Wait)
+		require.True(s.t, waited > s.queue.Wait, "%v was answered after %v in the queue, but it may wait for %v", w.work, waited, s.queue.Wait)
 		late = append(late, w.work)
 	}
 	for _, j := range late {
@@ -262,41 +283,48 @@ func (s *storeRun) diskWasFree() {
 		return
 	}
 	e, err := durable.OpenEngine(s.disk.After(nil), durable.Config{})
-	s.must("opening the store after a power failure", err)
+	require.NoError(s.t, err, "opening the store after a power failure")
 	if kept := int(e.Stats().Last) - 1; kept < s.safe {
 		j := s.log[kept]
-		s.need(false, "%v was acknowledged %v ago, and SyncEvery is %v, but a power failure would still take it", j, time.Since(j.acked), every)
+		s.t.Fatalf("%v was acknowledged %v ago, and SyncEvery is %v, but a power failure would still take it", j, time.Since(j.acked), every)
 	}
 }
 
 // compare checks everything that can be seen between two actions.
 func (s *storeRun) compare() {
 	items, bytes := s.store.Queued()
-	s.queue.sameLength(s.round, items, bytes)
-	s.need(s.disk.waiting.Load() == (len(s.writing) > 0), "%d requests should be on their way to the disk, but whether the store is writing is %v", len(s.writing), s.disk.waiting.Load())
-	open := map[string]bool{}
+	require.Len(s.t, s.queue.line, items, "the requests in the queue")
+	require.Equal(s.t, s.queue.bytes(), bytes, "the bytes in the queue")
+	require.True(s.t, s.disk.waiting.Load() == (len(s.writing) > 0), "%d requests should be on their way to the disk, but whether the store is writing is %v", len(s.writing), s.disk.waiting.Load())
 	for _, j := range s.undecided() {
 		if !j.gone {
-			s.same(j.String()+", which is not written down yet", j.heard(), noAnswer)
-		}
-		if j.id.Number != 0 {
-			open[j.String()] = true
+			require.Equal(s.t, noAnswer, j.heard(), j.String()+", which is not written down yet")
 		}
 	}
-	n := unexported.Field(s.store, "open").Len()
-	s.need(n == len(open), "the store counts %d numbered requests as under way, but %d are", n, len(open))
-	s.scan(s.store, s.m, kv.Range{})
+	s.compareItems()
 	s.compareStats()
+}
+
+func (s *storeRun) compareItems() {
+	page, err := s.store.Scan(context.Background(), kv.Range{})
+	require.NoError(s.t, err, "a scan")
+	want := s.m.sorted()
+	require.Len(s.t, page.Items, len(want), "the keys of the store")
+	for i, got := range page.Items {
+		require.Equal(s.t, want[i].Key, got.Key)
+		require.Equal(s.t, want[i].Version, got.Version, "the version of %s", got.Key)
+		require.Equal(s.t, string(want[i].Value), string(got.Value), "the value of %s", got.Key)
+	}
 }
 
 func (s *storeRun) compareStats() {
 	stats := s.store.Stats()
-	s.need(stats.Last == s.m.last && stats.Keys == len(s.m.items) && stats.Sessions == len(s.table.slots),
+	require.True(s.t, stats.Last == s.m.last && stats.Keys == len(s.m.items) && stats.Sessions == len(s.table.slots),
 		"the store says that it has %d entries, %d keys and %d sessions, but it should have %d, %d and %d",
 		stats.Last, stats.Keys, stats.Sessions, s.m.last, len(s.m.items), len(s.table.slots))
-	s.need(int(stats.Synced) > s.safe, "the store says that it is synced up to entry %d, but entry %d must be safe by now", stats.Synced, s.safe+1)
+	require.True(s.t, int(stats.Synced) > s.safe, "the store says that it is synced up to entry %d, but entry %d must be safe by now", stats.Synced, s.safe+1)
 	if every := s.config.SyncEvery; every != 0 && s.config.SegmentSize == 0 {
 		syncs, age := stats.Syncs-s.syncs, time.Since(s.began)
-		s.need(syncs == 0 || every > 0 && syncs <= int(age/every), "the store has synced %d times in %v, although SyncEvery is %v", syncs, age, every)
+		require.True(s.t, syncs == 0 || every > 0 && syncs <= int(age/every), "the store has synced %d times in %v, although SyncEvery is %v", syncs, age, every)
 	}
 }

@@ -1,8 +1,9 @@
-package components
+package models_test
 
 import (
-	"errors"
 	"iter"
+
+	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/04-journal/journal"
 )
@@ -40,14 +41,14 @@ func (s *journalRun) cutFront() {
 		return err
 	})
 	first := s.journal.First()
-	s.need(first == may.front || !done && first < may.front, "the journal should now begin with the file of entry %d, but begins with entry %d", may.front, first)
+	require.True(s.t, first == may.front || !done && first < may.front, "the journal should now begin with the file of entry %d, but begins with entry %d", may.front, first)
 	s.log.first, s.log.entries = first, s.log.entries[first-s.log.first:]
 	s.replay(s.disk.After(nil), s.asItIs(), "after CutFront and a power failure")
 	if first == 1 {
 		return
 	}
 	for e, err := range s.journal.Read(first - 1) {
-		s.need(err != nil, "a read from entry %d, which is gone, gives entry %d instead of an error", first-1, e.Index)
+		require.True(s.t, err != nil, "a read from entry %d, which is gone, gives entry %d instead of an error", first-1, e.Index)
 	}
 }
 
@@ -67,6 +68,6 @@ func (s *journalRun) restart() {
 // wasCut checks a read that was begun before a cut.
 func (s *journalRun) wasCut(reading iter.Seq2[journal.Entry, error]) {
 	for _, err := range reading {
-		s.need(errors.Is(err, journal.ErrCut), "a read that was begun before the cut must end with ErrCut, but its error is: %v", err)
+		require.ErrorIs(s.t, err, journal.ErrCut, "a read that was begun before the cut must end with ErrCut")
 	}
 }

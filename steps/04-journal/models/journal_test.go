@@ -1,4 +1,4 @@
-package components
+package models_test
 
 import (
 	"bytes"
@@ -6,6 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/matrix/audit/storage"
 	"zeyrho/harness/rig/memdisk"
@@ -41,9 +45,16 @@ type journalRun struct {
 	log     naiveLog
 }
 
-func journalling(r *round) {
-	s := &journalRun{round: r, config: journal.Config{SegmentSize: pick[int64](r, 150, 600, 2000, 1<<20), ID: 4}, log: naiveLog{first: 1}}
-	r.tell("a journal with files of %d bytes%s", s.config.SegmentSize, r.smallLimits())
+func TestAJournalDoesWhatItsModelDoes(t *testing.T) {
+	for seed := range uint64(120) {
+		synctest.Test(t, func(t *testing.T) { playJournal(newRound(t, seed)) })
+	}
+}
+
+func playJournal(r *round) {
+	c := journal.Config{SegmentSize: pick[int64](r, 150, 600, 2000, 1<<20), ID: 4}
+	r.tell("a journal with files of %d bytes", c.SegmentSize)
+	s := &journalRun{round: r, config: c, log: naiveLog{first: 1}}
 	s.open(memdisk.New(), s.asItIs())
 	for range 50 {
 		pick(r, s.append, s.append, s.append, s.append, s.append, s.append, s.sync, s.sync, s.read, s.read, s.cut, s.crash)()
@@ -61,18 +72,18 @@ func (s *journalRun) replay(d *memdisk.Disk, may leeway, when string) (*journal.
 		got.entries = append(got.entries, bytes.Clone(e.Data))
 		return nil
 	})
-	s.must("opening the journal "+when, err)
+	require.NoError(s.t, err, "opening the journal "+when)
 	got.first, got.safe = j.First(), j.Last()
-	s.need(got.last() == j.Last(), "%s, the journal has entries %d to %d, but replays %d entries", when, j.First(), j.Last(), len(got.entries))
+	require.True(s.t, got.last() == j.Last(), "%s, the journal has entries %d to %d, but replays %d entries", when, j.First(), j.Last(), len(got.entries))
 	if may.restart != 0 && len(got.entries) == 0 && (got.first == may.restart || got.first == 1) {
 		return j, got
 	}
-	s.need(may.first <= got.first && got.first <= may.front, "%s, the journal begins with entry %d, but must begin between %d and %d", when, got.first, may.first, may.front)
-	s.need(may.safe <= got.last() && got.last() <= may.last(), "%s, the journal ends with entry %d, but must end between %d and %d", when, got.last(), may.safe, may.last())
+	require.True(s.t, may.first <= got.first && got.first <= may.front, "%s, the journal begins with entry %d, but must begin between %d and %d", when, got.first, may.first, may.front)
+	require.True(s.t, may.safe <= got.last() && got.last() <= may.last(), "%s, the journal ends with entry %d, but must end between %d and %d", when, got.last(), may.safe, may.last())
 	for i, data := range got.entries {
 		index := got.first + uint64(i)
 		want := may.entries[index-may.first]
-		s.need(bytes.Equal(data, want), "%s, entry %d is %.12q, but %.12q was appended", when, index, data, want)
+		require.True(s.t, bytes.Equal(data, want), "%s, entry %d is %.12q, but %.12q was appended", when, index, data, want)
 	}
 	return j, got
 }
@@ -117,7 +128,7 @@ func (s *journalRun) try(may leeway, operation func() error) bool {
 	}
 	err := operation()
 	d.Faults, d.Before = nil, nil
-	s.need(err == nil || d.Hits() > hits, "the journal fails, though nothing is wrong with its disk: %v", err)
+	require.True(s.t, err == nil || d.Hits() > hits, "the journal fails, though nothing is wrong with its disk: %v", err)
 	if errors.Is(err, journal.ErrFailed) {
 		s.hasFailed()
 		s.losePower(may)
@@ -129,7 +140,7 @@ func (s *journalRun) try(may leeway, operation func() error) bool {
 func (s *journalRun) hasFailed() {
 	j, ops := s.journal, s.disk.Ops()
 	refuses := func(what string, err error) {
-		s.need(errors.Is(err, journal.ErrFailed) && s.disk.Ops() == ops,
+		require.True(s.t, errors.Is(err, journal.ErrFailed) && s.disk.Ops() == ops,
 			"the journal has failed for good, so %s must fail at once. It asked the disk for %d operations, and its error is: %v", what, s.disk.Ops()-ops, err)
 	}
 	refuses("Append", j.Append([]byte("more")))
@@ -154,14 +165,14 @@ func (s *journalRun) append() {
 	}
 	s.log.entries = may.entries
 	file, frame, _ := storage.Find(s.files(), s.log.last())
-	s.need(frame.Next-frame.First == uint64(len(entries)), "%d entries were appended together, but the last frame holds %d", len(entries), frame.Next-frame.First)
-	s.need(frame.Synced == s.journal.Synced(), "the new frame says “synced up to %d”, but the journal was synced up to %d", frame.Synced, s.journal.Synced())
-	s.need(len(file.Frames) == 1 || file.Size <= s.config.SegmentSize, "%s has grown to %d bytes, but a new file should have been begun", file.Name, file.Size)
+	require.True(s.t, frame.Next-frame.First == uint64(len(entries)), "%d entries were appended together, but the last frame holds %d", len(entries), frame.Next-frame.First)
+	require.True(s.t, frame.Synced == s.journal.Synced(), "the new frame says “synced up to %d”, but the journal was synced up to %d", frame.Synced, s.journal.Synced())
+	require.True(s.t, len(file.Frames) == 1 || file.Size <= s.config.SegmentSize, "%s has grown to %d bytes, but a new file should have been begun", file.Name, file.Size)
 }
 
 func (s *journalRun) files() []storage.File {
 	files, err := storage.ReadFiles(s.disk)
-	s.need(err == nil, "%v", err)
+	require.NoError(s.t, err)
 	return files
 }
 
@@ -181,25 +192,24 @@ func (s *journalRun) read() {
 	s.tell("the journal is read from entry %d", from)
 	next := from
 	for e, err := range s.journal.Read(from) {
-		s.must("reading", err)
-		s.need(e.Index == next && next <= s.log.last(), "a read of entries %d to %d gives entry %d as its number %d", from, s.log.last(), e.Index, next-from+1)
+		require.NoError(s.t, err, "reading")
+		require.True(s.t, e.Index == next && next <= s.log.last(), "a read of entries %d to %d gives entry %d as its number %d", from, s.log.last(), e.Index, next-from+1)
 		want := s.log.entries[next-s.log.first]
-		s.need(bytes.Equal(e.Data, want), "entry %d is read as %.12q, but %.12q was appended", next, e.Data, want)
+		require.True(s.t, bytes.Equal(e.Data, want), "entry %d is read as %.12q, but %.12q was appended", next, e.Data, want)
 		if next == stop {
 			return
 		}
 		next++
 	}
-	s.need(next == s.log.last()+1, "a read from entry %d ends before entry %d, but the journal goes on to %d", from, next, s.log.last())
+	require.True(s.t, next == s.log.last()+1, "a read from entry %d ends before entry %d, but the journal goes on to %d", from, next, s.log.last())
 }
 
 // compare checks the journal's figures and invariants. What it calls synced must be safe from now on.
 func (s *journalRun) compare() {
 	j := s.journal
-	s.need(j.First() == s.log.first && j.Last() == s.log.last(), "the journal says that it has entries %d to %d, but it should have %d to %d", j.First(), j.Last(), s.log.first, s.log.last())
-	s.need(j.Synced() >= s.log.safe, "the journal says that it is synced up to entry %d, but entry %d was made safe", j.Synced(), s.log.safe)
-	err := storage.Journal(j, s.disk)
-	s.need(err == nil, "%v", err)
+	require.True(s.t, j.First() == s.log.first && j.Last() == s.log.last(), "the journal says that it has entries %d to %d, but it should have %d to %d", j.First(), j.Last(), s.log.first, s.log.last())
+	require.True(s.t, j.Synced() >= s.log.safe, "the journal says that it is synced up to entry %d, but entry %d was made safe", j.Synced(), s.log.safe)
+	require.NoError(s.t, storage.Journal(j, s.disk))
 	s.log.safe = j.Synced()
 }
 
@@ -216,7 +226,7 @@ func (s *journalRun) rot() {
 		d.Flip(file.Name, at, s.IntN(8))
 		_, _, err := journal.Open(d, s.config, nil)
 		damage, ok := errors.AsType[*journal.Damage](err)
-		s.need(ok && damage.File == file.Name && damage.At == frame.At && damage.Entry == frame.First,
+		require.True(s.t, ok && damage.File == file.Name && damage.At == frame.At && damage.Entry == frame.First,
 			"a bit flips in the frame of entry %d, at offset %d of %s, and a later frame proves that it was synced. Open must name that place, but its error is: %v", frame.First, frame.At, file.Name, err)
 	}
 }

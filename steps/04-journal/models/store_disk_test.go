@@ -1,8 +1,10 @@
-package components
+package models_test
 
 import (
 	"sync/atomic"
 	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/rig/memdisk"
 	"zeyrho/steps/04-journal/disk"
@@ -27,7 +29,7 @@ func (d *gatedDisk) Open(name string) (disk.File, error) {
 
 // let decides about the frame at the gate, and returns when everything has come to rest.
 func (d *gatedDisk) let(r *round, err error) {
-	r.need(d.waiting.Load(), "requests are waiting, but the store does not write them")
+	require.True(r.t, d.waiting.Load(), "requests are waiting, but the store does not write them")
 	d.gate <- err
 	synctest.Wait()
 }

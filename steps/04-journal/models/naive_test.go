@@ -1,4 +1,4 @@
-package components
+package models_test
 
 import (
 	"errors"
@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
@@ -89,20 +91,12 @@ func (m *naiveMap) do(c kv.Command) kv.Result {
 	return kv.Result{Status: kv.Done, Version: m.last}
 }
 
-func (m *naiveMap) scan(r kv.Range) (p kv.Page) {
-	size := 0
+// sorted returns the items in the order of their keys.
+func (m *naiveMap) sorted() (items []kv.Item) {
 	for _, key := range slices.Sorted(maps.Keys(m.items)) {
-		if !strings.HasPrefix(key, r.Prefix) || key <= r.After {
-			continue
-		}
-		if n := len(p.Items); n == kv.MaxScan || n > 0 && n == r.Limit || size >= kv.MaxPage {
-			p.More = true
-			break
-		}
-		p.Items = append(p.Items, m.items[key])
-		size += len(m.items[key].Value)
+		items = append(items, m.items[key])
 	}
-	return p
+	return items
 }
 
 // command draws a command for one of the keys. Its condition, if it has one, holds half of the time.
@@ -199,7 +193,7 @@ type askers struct {
 
 // opened notes a new session.
 func (a *askers) opened(r *round, id session.ID) {
-	r.need(id != "" && !slices.Contains(a.ids, id), "a new session is called %q, but it needs a name that no session has had", id)
+	require.True(r.t, id != "" && !slices.Contains(a.ids, id), "a new session is called %q, but it needs a name that no session has had", id)
 	a.ids = append(a.ids, id)
 }
 

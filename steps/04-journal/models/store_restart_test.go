@@ -1,4 +1,4 @@
-package components
+package models_test
 
 import (
 	"cmp"
@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing/synctest"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/rig/memdisk"
 	"zeyrho/steps/01-map/kv"
@@ -18,13 +20,13 @@ func (s *storeRun) open(d *memdisk.Disk) {
 	var err error
 	s.disk = &gatedDisk{Disk: d, gate: make(chan error)}
 	s.store, err = store.Open(s.disk, s.config)
-	s.must("opening the store", err)
+	require.NoError(s.t, err, "opening the store")
 	s.disk.shut.Store(true)
 	s.ended = false
 	s.began, s.syncs = time.Now(), s.store.Stats().Syncs
 
 	kept := int(s.store.Stats().Last) - 1
-	s.need(s.safe <= kept && kept <= len(s.log), "the store opens with %d requests, but %d were written down and %d of them were safe", kept, len(s.log), s.safe)
+	require.True(s.t, s.safe <= kept && kept <= len(s.log), "the store opens with %d requests, but %d were written down and %d of them were safe", kept, len(s.log), s.safe)
 	s.log, s.safe = s.log[:kept], kept
 	s.queue, s.writing = naiveQueue[*job]{Config: s.config.Queue}, nil
 	s.m, s.table = newNaiveMap(), naiveTable{room: s.config.Sessions}
@@ -47,7 +49,7 @@ func (s *storeRun) close() {
 		s.tell("the disk takes the frame that proves the last sync")
 		s.disk.let(s.round, nil)
 	}
-	s.same("Close", closing.heard(), failure(nil))
+	require.Equal(s.t, failure(nil), closing.heard(), "Close")
 	s.isRefused("is closed")
 	s.safe = len(s.log)
 	s.tell("the store is opened again")
@@ -58,18 +60,24 @@ func failure(err error) string { return cmp.Or(err, errors.New("no error")).Erro
 
 func (s *storeRun) isRefused(state string) {
 	c := start(context.Background(), numbered{}, func(ctx context.Context) string { return outcome(s.store.Do(ctx, kv.Delete("a"))) })
-	s.same("a write to a store that "+state, c.heard(), failed)
+	require.Equal(s.t, failed, c.heard(), "a write to a store that "+state)
 }
 
 func (s *storeRun) losePower() {
 	fate := s.disk.Draw(s.Rand)
 	s.tell("the power fails, and the store is opened again. %s", strings.Join(s.disk.Describe(fate), "; "))
 	left := s.disk.After(fate)
-	s.disk.shut.Store(false) // the old process ends where nobody is watching
-	close(s.disk.gate)
-	s.store.Close()
-	synctest.Wait()
+	s.abandon()
 	s.open(left)
+}
+
+// abandon ends the store's goroutines, whatever they are waiting for.
+func (s *storeRun) abandon() {
+	if s.disk.shut.Swap(false) {
+		close(s.disk.gate)
+		s.store.Close()
+		synctest.Wait()
+	}
 }
 
 // failSync fails the sync of the next batch, or the sync that is due later. That must end the store.
@@ -98,7 +106,7 @@ func (s *storeRun) inDoubt() {
 	s.log = append(s.log, s.writing...)
 	for _, j := range s.writing {
 		if !j.gone {
-			s.same(j.String()+", whose sync failed", j.heard(), unknown)
+			require.Equal(s.t, unknown, j.heard(), j.String()+", whose sync failed")
 		}
 	}
 	waiting := s.queue.line
@@ -116,17 +124,17 @@ func (s *storeRun) hasEnded() {
 	select {
 	case <-s.store.Ended():
 	default:
-		s.need(false, "a sync has failed, but the store does not say that it has ended")
+		s.t.Fatal("a sync has failed, but the store does not say that it has ended")
 	}
 	s.isRefused("has failed")
 	ctx := context.Background()
 	_, get := s.store.Get(ctx, "a")
 	_, scan := s.store.Scan(ctx, kv.Range{})
-	s.need(get != nil && scan != nil, "a sync has failed, so reads must fail too. The error of a get is %v, and of a scan %v", get, scan)
+	require.True(s.t, get != nil && scan != nil, "a sync has failed, so reads must fail too. The error of a get is %v, and of a scan %v", get, scan)
 	for _, q := range s.askers.sent {
 		if known := s.known(q); known != "" {
-			s.same(q.String()+", sent again after a sync has failed", outcome(s.store.DoOnce(ctx, q.id, q.command)), known)
+			require.Equal(s.t, known, outcome(s.store.DoOnce(ctx, q.id, q.command)), q.String()+", sent again after a sync has failed")
 		}
 	}
-	s.need(s.store.Err() != nil, "a sync has failed, but the store's Err is nil")
+	require.True(s.t, s.store.Err() != nil, "a sync has failed, but the store's Err is nil")
 }
