@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,15 +13,9 @@ import (
 	"strings"
 
 	"zeyrho/harness/judge/course"
-	"zeyrho/harness/judge/course/pythonstage"
-	"zeyrho/harness/judge/targets"
+	"zeyrho/harness/judge/course/starter"
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/describe"
-)
-
-const (
-	python         = "python"
-	startsTheStore = "tells the judge how to start it"
 )
 
 const newHelp = `Writes an empty store to the current folder, and start.sh, which starts it and
@@ -33,39 +26,8 @@ The languages: %s.
   FROM=4         in Python, begin with our stage 04; also a part: %s
   MINE=../other  write to that folder`
 
-// starterFile is a file that the verb new writes.
-type starterFile struct {
-	name    string
-	purpose string // "" for a source of the store
-	bundled string // its name in exercises/your-own-store; starterFiles reads its text from there
-	text    string
-}
-
-// starters returns the files of each language's starter, apart from Python's. The store's source comes first.
-func starters() map[string][]starterFile {
-	source := func(name string) starterFile { return starterFile{name: name, bundled: name} }
-	script := func(bundled string) starterFile {
-		return starterFile{name: targets.StartScript, purpose: startsTheStore, bundled: bundled}
-	}
-	command := func(line string) starterFile {
-		return starterFile{name: targets.StartScript, purpose: startsTheStore, text: "# Starts the store. The judge runs this in the store's folder.\nexec " + line + "\n"}
-	}
-	module := starterFile{name: "go.mod", purpose: "makes the folder a module", text: "module store\n\ngo 1.26\n"}
-	project := starterFile{name: "Cargo.toml", purpose: "makes the folder a Cargo project", bundled: "Cargo.toml"}
-	return map[string][]starterFile{
-		"go":         {source("store.go"), module, command("go run .")}, // Go keeps the program until a source changes
-		"java":       {source("Store.java"), script("start-java.sh")},
-		"javascript": {source("store.js"), command("node store.js")},
-		"rust":       {source("store.rs"), project, script("start-rust.sh")},
-	}
-}
-
 // starterLanguages returns the languages that the verb new knows, as a list for people.
-func starterLanguages() string {
-	names := append(slices.Collect(maps.Keys(starters())), python)
-	slices.Sort(names)
-	return strings.Join(names, ", ")
-}
+func starterLanguages() string { return strings.Join(starter.Languages(), ", ") }
 
 // newStore is what the verb new was asked for.
 type newStore struct {
@@ -87,7 +49,7 @@ func (d Download) runNew(_ context.Context, args []string) (int, error) {
 	if err := s.checkFolder(files); err != nil {
 		return cmdline.ExitUsage, err
 	}
-	report, err := writeStarter(s.folder, files)
+	report, err := starter.Write(s.folder, files)
 	if err != nil {
 		return cmdline.ExitUsage, err
 	}
@@ -117,62 +79,37 @@ func parseNew(args []string) (newStore, error) {
 	return s, nil
 }
 
-// starterFiles returns the files to write. The store's sources come first.
-func (d Download) starterFiles(s newStore) ([]starterFile, error) {
-	if s.language == python {
-		return d.pythonFiles(s.from)
-	}
-	files, known := starters()[s.language]
-	if !known {
+// starterFiles returns the files to write.
+func (d Download) starterFiles(s newStore) ([]starter.File, error) {
+	if !slices.Contains(starter.Languages(), s.language) {
 		return nil, fmt.Errorf("there is no starter for %q, only for %s.\nAny language with an HTTP server will do: see %s protocol", s.language, starterLanguages(), cmdline.Harness())
 	}
-	if s.from != "0" {
+	if s.from != "0" && s.language != starter.Python {
 		return nil, fmt.Errorf(`only a store in Python can begin with FROM here.
   In Python:             %[1]s new python FROM=%[2]s
   In Go, with a clone:   make scratch FROM=%[2]s
   From nothing:          %[1]s new %[3]s`, cmdline.Harness(), describe.Word(s.from), s.language)
 	}
-	for i, f := range files {
-		if f.bundled != "" {
-			text, err := d.file(f.bundled)
-			if err != nil {
-				return nil, err
-			}
-			files[i].text = string(text)
-		}
-	}
-	return files, nil
-}
-
-func (d Download) pythonFiles(from string) (files []starterFile, err error) {
 	bundle, err := fs.Sub(d.Files, "bundle")
 	if err != nil {
 		return nil, err
 	}
-	texts, err := pythonstage.Files(bundle, from)
+	files, err := starter.Files(bundle, s.language, s.from)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("this program was built without the Python stages (%w): build it with make dist", err)
+		return nil, fmt.Errorf("this program was built without its starters (%w): build it with make dist", err)
 	}
-	if err != nil {
-		return nil, err
-	}
-	script := starterFile{name: targets.StartScript, purpose: startsTheStore, text: texts[targets.StartScript]}
-	delete(texts, script.name)
-	for _, name := range slices.Sorted(maps.Keys(texts)) {
-		files = append(files, starterFile{name: name, text: texts[name]})
-	}
-	return append(files, script), nil
+	return files, err
 }
 
 // checkFolder refuses a folder that already has one of the store's sources.
-func (s newStore) checkFolder(files []starterFile) error {
+func (s newStore) checkFolder(files []starter.File) error {
 	var sources []string
 	for _, f := range files {
-		if f.purpose == "" {
-			sources = append(sources, f.name)
+		if f.Purpose == "" {
+			sources = append(sources, f.Name)
 		}
 	}
-	if s.language == python {
+	if s.language == starter.Python {
 		sources = append(sources, "store.py") // the starter of earlier releases was only this file
 	}
 	for _, name := range sources {
@@ -202,52 +139,10 @@ func (s newStore) nextSteps() string {
 	if stage == 0 {
 		about = "The store is empty."
 	}
-	if stage == 0 && s.language == python {
+	if stage == 0 && s.language == starter.Python {
 		about = "The store refuses every request. Begin in start.py; server.py handles HTTP for you."
 	}
 	next := stage + 1
 	return about + "\nHave it judged, write what is asked for, and repeat:" + judge(next) +
 		fmt.Sprintf("\nTo read what stage %02d needs: %s protocol %[1]d\n", next, cmdline.Harness())
-}
-
-// writeStarter writes the files that are not there yet, and returns what it did with each.
-// After an error it leaves none of its files, which would be in the way of the next attempt.
-func writeStarter(folder string, files []starterFile) (report string, err error) {
-	if err := os.MkdirAll(cmp.Or(folder, "."), 0o755); err != nil {
-		return "", fmt.Errorf("%w. Name another folder with MINE", err)
-	}
-	var written []string
-	for _, f := range files {
-		name := filepath.Join(folder, f.name)
-		switch err := writeNew(name, f.text); {
-		case err == nil:
-			written = append(written, name)
-			if f.purpose != "" {
-				name += ", which " + f.purpose
-			}
-			report += "Written: " + name + "\n"
-		case errors.Is(err, fs.ErrExist) && f.purpose != "":
-			report += fmt.Sprintf("Kept:    %s, which was already here. For this store, it needs:\n\n%s\n", name, f.text)
-		default:
-			for _, name := range written {
-				err = errors.Join(err, os.Remove(name))
-			}
-			return "", err
-		}
-	}
-	return report, nil
-}
-
-// writeNew creates a file that must not exist yet.
-func writeNew(name, text string) error {
-	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteString(text)
-	err = errors.Join(err, f.Close())
-	if err != nil {
-		os.Remove(name) // half a starter would be in the way of the next attempt
-	}
-	return err
 }

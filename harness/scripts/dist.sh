@@ -34,7 +34,6 @@ done
 # The files that the program hands out. An overlay shows them to the compiler as if they were in
 # harness/cli/cmd/zeyrho/bundle, so that nothing is written among the sources.
 echo "${VERSION:-$(git describe --tags --always --dirty 2>/dev/null || echo unknown)}" >"$work/bundle/version"
-cp exercises/your-own-store/[Ss]tore.* exercises/your-own-store/start-*.sh exercises/your-own-store/Cargo.toml "$work/bundle"
 cp "$work/docs/protocol.md" "$work/docs/protocol-parts.md" "$work/docs/your-own-store.md" "$work/bundle"
 cp "$work/docs/play.html" "$work/bundle/playground.html"
 touch "$work/bundle/stage-08" # the challenges measure it; each archive builds its own
@@ -42,8 +41,9 @@ entries=
 for file in "$work"/bundle/*; do
 	entries="$entries${entries:+,} \"harness/cli/cmd/zeyrho/bundle/${file##*/}\": \"$file\""
 done
-for file in exercises/your-own-store/python/*.py solutions/from-scratch/*/python/*.py solutions/from-scratch/python/*.py \
-	solutions/from-scratch/python/start.sh; do # these keep their paths; see harness/judge/course/pythonstage
+for file in exercises/your-own-store/[Ss]tore.* exercises/your-own-store/start-*.sh exercises/your-own-store/Cargo.toml \
+	exercises/your-own-store/python/*.py solutions/from-scratch/*/python/*.py solutions/from-scratch/python/*.py \
+	solutions/from-scratch/python/start.sh; do # these keep their paths; see harness/judge/course/starter
 	entries="$entries, \"harness/cli/cmd/zeyrho/bundle/$file\": \"$file\""
 done
 printf '{"Replace": {%s}}\n' "$entries" >"$work/overlay.json"

@@ -18,7 +18,3 @@ case $mine in
 *[!A-Za-z0-9_./-]*) where=" MINE='$mine'" ;;
 *) where=" MINE=$mine" ;;
 esac
-
-page() { # N: prints the page of stage N
-	echo docs/from-scratch/0"$1"-*.md
-}

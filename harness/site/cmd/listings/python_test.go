@@ -100,7 +100,6 @@ func TestAPythonBlockIsCheckedAndRefreshed(t *testing.T) {
 	}
 }
 
-// The download takes its files from package pythonstage, so this also shows that both give the same.
 func TestScratchGivesEachPythonStage(t *testing.T) {
 	for _, from := range append(strings.Fields("0 1 2 3 04 5 6 7 8"), course.Parts()...) {
 		mine := filepath.Join(t.TempDir(), "my store")

@@ -5,10 +5,13 @@
 //
 // The store "everything" has all parts and meets all challenges. Further names add their changes to the
 // first store, which may also be a stage or a part: shards sessions-per-shard an-install-merges.
+//
+// With -sources, the first argument is a folder, which gets the store's sources instead of a program.
 package main
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -18,15 +21,17 @@ import (
 )
 
 func main() {
-	if err := build(os.Args[1:]); err != nil {
+	onlySources := flag.Bool("sources", false, "write the sources to a folder, and build nothing")
+	flag.Parse()
+	if err := build(flag.Args(), *onlySources); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func build(args []string) error {
+func build(args []string, onlySources bool) error {
 	if len(args) < 2 {
-		return errors.New("usage: plant PROGRAM STORE [DIFF]…, with names from " + mistakes.Home)
+		return errors.New("usage: plant [-sources] PROGRAM STORE [DIFF]…, with names from " + mistakes.Home)
 	}
 	program, err := filepath.Abs(args[0])
 	if err != nil {
@@ -42,6 +47,9 @@ func build(args []string) error {
 	}
 	if err := source.Add(args[2:]...); err != nil {
 		return err
+	}
+	if onlySources {
+		return source.Write(args[0])
 	}
 	dir, err := os.MkdirTemp("", "zeyrho-plant-")
 	if err != nil {
