@@ -138,18 +138,19 @@ func TestEveryReaderForgivesWhatEditorsAdd(t *testing.T) {
 	}
 }
 
-func TestEveryReaderButTheShellSaysThatUTF16IsNotRead(t *testing.T) {
+func TestEveryReaderReadsUTF16OnlyWithAMark(t *testing.T) {
 	for name, r := range readers {
-		if name == "a script" { // it reads UTF-16, as its own tests show
-			continue
-		}
+		want, err := r.read(t, r.text)
+		require.NoError(t, err, name)
 		for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
-			for _, mark := range []unicode.BOMPolicy{unicode.UseBOM, unicode.IgnoreBOM} {
-				wide, err := unicode.UTF16(order, mark).NewEncoder().String(r.text)
-				require.NoError(t, err)
-				_, err = r.read(t, wide)
-				assert.ErrorIs(t, err, saved.ErrUTF16, name)
-			}
+			wide, err := unicode.UTF16(order, unicode.UseBOM).NewEncoder().String(r.text)
+			require.NoError(t, err)
+			got, err := r.read(t, wide)
+			assert.NoError(t, err, name)
+			assert.Equal(t, want, got, name)
+
+			_, err = r.read(t, wide[2:])
+			assert.ErrorContains(t, err, saved.ErrNoMark.Error(), name)
 		}
 	}
 }
@@ -166,10 +167,10 @@ func TestEveryReaderOfJSONNamesTheMistake(t *testing.T) {
 		whole := strings.TrimSpace(r.text)
 
 		for text, want := range map[string]string{
-			before + `"x` + field + `":` + after:                   `unknown field "x` + field + `"`,
-			before + r.field + ": 7" + after[value.InputOffset():]: `: (` + field + `: it|"(/0)?/` + field + `") must be`,
-			whole + " x":         "something follows|'x' after top-level value",
-			whole[:len(whole)-1]: "it ends too early",
+			before + `"x` + field + `":` + after:                   `unknown (field|object member name) "x` + field + `"`,
+			before + r.field + ": 7" + after[value.InputOffset():]: `JSON number into .*/` + field + `"|number into .*\.` + field,
+			whole + " x":         "'x' after top-level value",
+			whole[:len(whole)-1]: "unexpected (EOF|end)",
 		} {
 			_, err := r.read(t, text)
 			if assert.Error(t, err, "%s: %s", name, text) {

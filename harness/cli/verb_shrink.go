@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/go-json-experiment/json"
+
 	"zeyrho/harness/judge/runpage"
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/engines/clustersim"
@@ -20,7 +22,7 @@ import (
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/history"
-	"zeyrho/steps/03-server/strictjson"
+	"zeyrho/steps/01-map/saved"
 )
 
 // shrinking holds the flags of shrink.
@@ -106,12 +108,12 @@ func (s *shrinking) columns(steps string) ([]string, error) {
 
 // columnOfPlan checks the plan in a file and returns the column that it is for.
 func columnOfPlan(file string) (string, error) {
-	text, err := os.ReadFile(file)
+	text, err := saved.ReadFile(file)
 	if err != nil {
 		return "", err
 	}
 	var fields map[string]any
-	if err := strictjson.Unmarshal(text, &fields); err != nil {
+	if err := json.Unmarshal(text, &fields); err != nil {
 		return "", fmt.Errorf("%s: %w", file, err)
 	}
 

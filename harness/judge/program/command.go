@@ -13,6 +13,7 @@ import (
 
 	"zeyrho/harness/judge/course"
 	"zeyrho/harness/rig/describe"
+	"zeyrho/steps/01-map/saved"
 )
 
 // Command is what a reader has given to start their store. It is often sh start.sh. People save that script with any
@@ -86,20 +87,21 @@ func (c Command) Prepare() ([]string, error) {
 		return c.InFolder(c.Words), nil
 	}
 	name := c.Words[1]
-	if strings.HasPrefix(text, "\xff\xfe") || strings.HasPrefix(text, "\xfe\xff") {
-		return nil, fmt.Errorf("%s is saved as UTF-16, which no shell can read: save it as UTF-8, without a byte order mark", name)
+	decoded, err := saved.Decode([]byte(text))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	if strings.Contains(text, watchesOneFile) {
+	plain := strings.ReplaceAll(string(decoded), "\r\n", "\n")
+	if strings.Contains(plain, watchesOneFile) {
 		if err := c.forceRecompile(name); err != nil {
 			return nil, err
 		}
 	}
 
-	plain := strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\r\n", "\n")
 	shell := shellOf(name, plain)
 	if plain != text {
 		fmt.Fprintf(os.Stderr, "%s has Windows line ends (CRLF) or a byte order mark, which the judge leaves out.\n"+
-			"To run it by hand, save it with LF and without the mark.\n", name)
+			"To run it by hand, save it as UTF-8, with LF and without the mark.\n", name)
 		shell = append(shell, "-c", plain)
 	}
 	return c.InFolder(append(shell, name)), nil

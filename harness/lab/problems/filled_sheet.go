@@ -14,6 +14,9 @@ var (
 	// boundary matches a line that is no part of an answer or a reason, and ends it.
 	boundary    = regexp.MustCompile("(?i)^([-=_*`]{3,}|[*# ]*(problem [1-3]|answers)[.:* ]*|keep the three lines above.*)$")
 	headingLine = regexp.MustCompile(`(?i)^[*# ]*problem [1-3]\. `)
+
+	// decisiveLine matches the beginning of a line that decides the mark, even if a character in it is lost.
+	decisiveLine = regexp.MustCompile(`(?i)^\W*((chapter|seed|fingerprint)\W*:|answer\W*[1-3])`)
 )
 
 // filledSheet holds what follows each occurrence of a field, by the field's name in lower case.
@@ -48,12 +51,20 @@ func readSheet(file string) (filledSheet, error) {
 	}
 	fields := filledSheet{}
 	for i, line := range lines {
+		if decisiveLine.MatchString(line) && strings.Contains(line, lost) {
+			return nil, lostIn(fmt.Sprintf("the line %.40q", line))
+		}
 		if match := headerLine.FindStringSubmatch(line); match != nil {
 			name := strings.ToLower(match[1])
 			fields[name] = append(fields[name], match[2])
 		} else if match := answerLine.FindStringSubmatch(line); match != nil {
 			name := strings.ToLower(match[1]) + " " + match[2]
 			fields[name] = append(fields[name], match[3]+"\n"+furtherLines(lines[i+1:]))
+		}
+	}
+	for _, name := range []string{"answer 1", "answer 2", "answer 3"} {
+		if strings.Contains(fields.field(name), lost) {
+			return nil, lostIn(name)
 		}
 	}
 	for _, name := range []string{"Chapter", "Seed", "Fingerprint"} {
@@ -65,6 +76,11 @@ func readSheet(file string) (filledSheet, error) {
 		}
 	}
 	return fields, nil
+}
+
+// lostIn returns the error for a sheet that cannot be marked without guessing a character.
+func lostIn(place string) error {
+	return fmt.Errorf("%s has a character in another encoding, such as Windows-1252; save it as UTF-8", place)
 }
 
 // furtherLines returns the lines up to the next field or heading.

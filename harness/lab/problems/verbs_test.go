@@ -88,9 +88,7 @@ func TestASheetSurvivesEditors(t *testing.T) {
 		"non-breaking spaces":      strings.ReplaceAll(text, " ", "\u00a0"),
 		"UTF-16":                   encode(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), text),
 		"UTF-16, big end first":    encode(t, unicode.UTF16(unicode.BigEndian, unicode.UseBOM), text),
-		"UTF-16, no mark":          encode(t, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), text),
-		"UTF-16, big, no mark":     encode(t, unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), text),
-		"Windows-1252":             encode(t, charmap.Windows1252, text),
+		"Windows-1252":             encode(t, charmap.Windows1252, strings.Replace(solvedSheet(t, "alice"), "Why 1:", "Why 1: it’s “older”", 1)),
 		"two encodings":            text + "\x93older\x94",
 		"quoted in a mail":         strings.ReplaceAll(header+"\n"+answers, "\n", "\n> "),
 		"answers below":            blank + answers,
@@ -124,16 +122,20 @@ func TestAWrongAnswerIsToldWhatIsWrongAndWhereToRead(t *testing.T) {
 func TestAFileThatIsNoSheetGetsNoMark(t *testing.T) {
 	text := solvedSheet(t, "alice")
 	for want, file := range map[string]string{
-		`no line "Chapter: …"`:    save(t, ""),
-		"fingerprint doesn't fit": save(t, strings.Replace(text, "alice", "bob", 1)),
-		"there is no chapter":     save(t, strings.Replace(text, "Chapter: 7", "Chapter: 9", 1)),
-		"two lines begin":         save(t, text+solvedSheet(t, "bob")),
-		"isn't plain text":        save(t, "\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR"),
-		".docx":                   save(t, "PK\x03\x04"+strings.Repeat("x", maxSheetBytes)),
-		"a PDF":                   save(t, "%PDF-1.4\n"+text),
-		"rich text":               save(t, `{\rtf1 `+text),
-		"larger than 1 MiB":       save(t, text+strings.Repeat("x", maxSheetBytes)),
-		"no such file":            "missing.txt",
+		`no line "Chapter: …"`:      save(t, ""),
+		"fingerprint doesn't fit":   save(t, strings.Replace(text, "alice", "bob", 1)),
+		"there is no chapter":       save(t, strings.Replace(text, "Chapter: 7", "Chapter: 9", 1)),
+		"two lines begin":           save(t, text+solvedSheet(t, "bob")),
+		"isn't plain text":          save(t, "\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR"),
+		".docx":                     save(t, "PK\x03\x04"+strings.Repeat("x", maxSheetBytes)),
+		"a PDF":                     save(t, "%PDF-1.4\n"+text),
+		"rich text":                 save(t, `{\rtf1 `+text),
+		"larger than 1 MiB":         save(t, text+strings.Repeat("x", maxSheetBytes)),
+		"without a byte order mark": save(t, encode(t, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), text)),
+		"\"Seed: Zo\ufffd\" has a character in another encoding": save(t, encode(t, charmap.Windows1252, solvedSheet(t, "Zoë"))),
+		"the line \"Answer\ufffd2":                               save(t, strings.Replace(text, "Answer 2", "Answer\xa02", 1)),
+		"answer 2 has a character":                               save(t, strings.Replace(text, "Answer 2:", "Answer 2:\n1\x963", 1)),
+		"no such file":                                           "missing.txt",
 	} {
 		status, out := runMark(t, file, save(t, text))
 		assert.Equal(t, cmdline.ExitUsage, status, want)
@@ -156,7 +158,7 @@ func TestAClassBecomesATableOfText(t *testing.T) {
 func TestTheTableEndsWithWhatWasTyped(t *testing.T) {
 	head, _, _ := strings.Cut(solvedSheet(t, "alice"), "Keep")
 	table := filepath.Join(t.TempDir(), "marks.csv")
-	runMark(t, "-csv", table, save(t, head+"Answer 1: 1-3\nAnswer 2: =7, \x938\x94\n1 7\nAnswer 3: B 1\nAnswer 3: C 1\n"), save(t, head+"Answer 2: 7 8 1 7"))
+	runMark(t, "-csv", table, save(t, head+"Answer 1: 1-3\nAnswer 2: =7, “8”\n1 7\nAnswer 3: B 1\nAnswer 3: C 1\n"), save(t, head+"Answer 2: 7 8 1 7"))
 	rows := readTable(t, table)
 	assert.Equal(t, []string{"note", "answer 1", "answer 2", "answer 3"}, rows[0][10:])
 	assert.Equal(t, []string{"'1-3", "'=7, “8” 1 7", "B 1 | C 1"}, rows[1][11:])

@@ -123,15 +123,12 @@ func (s *Story) makeMove(line string, p Player) error {
 	return nil
 }
 
-var (
-	shellRequest = regexp.MustCompile(`^(put|get|delete)\s`)
-	shellWord    = regexp.MustCompile(storyrun.Quoted + `\S*|\S+`)
-)
+var shellRequest = regexp.MustCompile(`^(put|get|delete)\s`)
 
 // wordsOf splits a move. In a request that is written as in the shell, a quoted word keeps its spaces and its quotes.
 func wordsOf(move string) []string {
 	if shellRequest.MatchString(move) {
-		return shellWord.FindAllString(move, -1)
+		return storyrun.Words(move)
 	}
 	return strings.Fields(move)
 }

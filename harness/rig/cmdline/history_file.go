@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/rig/history"
+	"zeyrho/steps/01-map/saved"
 )
 
 // largestHistory is the limit on a history file, in bytes. It is more than a million operations.
@@ -30,7 +31,7 @@ func ReadHistory(file string) (history.History, error) { return readFile(file, h
 func ReadHeader(file string) (history.Header, error) {
 	const maxHeader = 1 << 20
 	h, err := readFile(file, func(in io.Reader) (history.History, error) {
-		line, err := bufio.NewReaderSize(in, maxHeader).ReadSlice('\n')
+		line, err := bufio.NewReaderSize(saved.NewReader(in), maxHeader).ReadSlice('\n')
 		if errors.Is(err, bufio.ErrBufferFull) {
 			err = fmt.Errorf("its first line is no header: it has more than %d bytes", maxHeader)
 		}

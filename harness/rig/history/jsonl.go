@@ -12,7 +12,6 @@ import (
 	"unicode/utf8"
 
 	"zeyrho/steps/01-map/saved"
-	"zeyrho/steps/03-server/strictjson"
 )
 
 // Every line on disk is a JSON object with a "type": header, op or event.
@@ -130,7 +129,7 @@ func (h *History) readLine(n int, b []byte) error {
 		Type string `json:"type"`
 	}
 	if err := json.Unmarshal(b, &t); err != nil {
-		return cmp.Or(strictjson.Check(b, new(map[string]any)), errors.New("type: it must be header, op or event"))
+		return err
 	}
 	if (n == 1) != (t.Type == "header") {
 		return fmt.Errorf("type %q: the header, and nothing else, is the first line", t.Type)
@@ -164,13 +163,9 @@ func (it *Item) UnmarshalJSON(b []byte) error {
 	return err
 }
 
-// strict decodes b, which is known to be one JSON value. Histories are long, so the slow search
-// for the place of a mistake begins only when there is one.
+// strict decodes b, which is known to be one JSON value, and refuses an unknown field.
 func strict(b []byte, v any) error {
 	dec := json.NewDecoder(bytes.NewReader(b))
 	dec.DisallowUnknownFields()
-	if err := dec.Decode(v); err != nil {
-		return cmp.Or(strictjson.Check(b, v), err)
-	}
-	return nil
+	return dec.Decode(v)
 }

@@ -1,8 +1,8 @@
 // Package saved answers: what does an editor add to the text that you type?
 //
-// Some put a byte order mark in front. Some end each line with "\r\n", leave the last line without
-// an end, or add blank lines after it. You see none of that, so none of it may matter: whatever
-// reads a script, a file, a JSON body or a list goes through this package.
+// Some put a byte order mark in front, and may then write UTF-16. Some end each line with "\r\n", leave
+// the last line without an end, or add blank lines after it. You see none of that, so none of it may
+// matter: whatever reads a script, a file, a JSON body or a list goes through this package.
 //
 // Keys and values never do. They are bytes, and every byte counts.
 package saved
@@ -11,37 +11,40 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"os"
+	"slices"
 	"strings"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Mark is the byte order mark, in UTF-8.
 const Mark = "\ufeff"
 
-// ErrUTF16 is the error for text that was saved as UTF-16.
-var ErrUTF16 = errors.New("it is in UTF-16, which is not read; save it as UTF-8 (in PowerShell, with Set-Content -Encoding utf8)")
+// ErrNoMark is the error for text that begins as UTF-16 without a byte order mark does.
+var ErrNoMark = errors.New("it has zero bytes, like UTF-16 without a byte order mark; save it as UTF-8")
 
-// Unmarked returns text without its byte order mark, or ErrUTF16. That is enough for JSON, to which
-// line endings are white space.
-func Unmarked(text []byte) ([]byte, error) {
-	if isUTF16(text) {
-		return nil, ErrUTF16
-	}
-	return bytes.TrimPrefix(text, []byte(Mark)), nil
+// NewReader returns what r holds, without its byte order mark. If that is the mark of UTF-16, the
+// text becomes UTF-8. Otherwise every byte stays as it is.
+func NewReader(r io.Reader) io.Reader {
+	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
 
-// isUTF16 reports whether text begins with a byte order mark of UTF-16, or with two ASCII
-// characters that take two bytes each.
-func isUTF16(text []byte) bool {
-	if bytes.HasPrefix(text, []byte("\xff\xfe")) || bytes.HasPrefix(text, []byte("\xfe\xff")) {
-		return true
+// Decode returns text as NewReader reads it, or ErrNoMark. That is enough for JSON, to which line
+// endings are white space.
+func Decode(text []byte) ([]byte, error) {
+	text, _ = io.ReadAll(NewReader(bytes.NewReader(text))) // reading memory cannot fail
+	return text, Check(text)
+}
+
+// Check returns ErrNoMark if one of the first two bytes of a text or a line is zero.
+func Check(text []byte) error {
+	if slices.Contains(text[:min(2, len(text))], 0) {
+		return ErrNoMark
 	}
-	if len(text) < 4 {
-		return false
-	}
-	littleEndian := text[0] != 0 && text[1] == 0 && text[2] != 0 && text[3] == 0
-	bigEndian := text[0] == 0 && text[1] != 0 && text[2] == 0 && text[3] != 0
-	return littleEndian || bigEndian
+	return nil
 }
 
 // Line returns a line without its ending, if it has one.
@@ -49,10 +52,10 @@ func Line(line []byte) []byte {
 	return bytes.TrimRight(bytes.TrimSuffix(line, []byte("\n")), "\r")
 }
 
-// Text returns text without a byte order mark and without blank lines at the end. Every line ends
-// with "\n" and keeps its number. The only error is ErrUTF16.
+// Text is like Decode, but also removes blank lines at the end. Every line ends with "\n" and keeps
+// its number.
 func Text(text []byte) ([]byte, error) {
-	text, err := Unmarked(text)
+	text, err := Decode(text)
 	if err != nil {
 		return nil, err
 	}

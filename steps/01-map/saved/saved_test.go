@@ -15,6 +15,9 @@ func TestOnlyWhatAnEditorAddsIsRemoved(t *testing.T) {
 		"a":                   "a\n",
 		"\ufeffa\r\nb\r\n":    "a\nb\n",
 		"\na\n\nb\n \n\n":     "\na\n\nb\n", // every line keeps its number
+		"\xff\xfe\xe4\x00":    "ä\n",
+		"\xfe\xff\x00\xe4":    "ä\n",
+		"\xe4 \x00":           "\xe4 \x00\n",
 		"a \n":                "a \n",
 		"a\rb\n":              "a\rb\n",
 		"\ufeff\ufeffa\ufeff": "\ufeffa\ufeff\n",
@@ -25,8 +28,8 @@ func TestOnlyWhatAnEditorAddsIsRemoved(t *testing.T) {
 	}
 }
 
-func TestUTF16IsRefusedWithAdvice(t *testing.T) {
-	for _, text := range []string{"\xff\xfe", "\xfe\xff\x00a", "a\x00b\x00", "\x00a\x00b"} {
+func TestUTF16WithoutAMarkIsRefusedWithAdvice(t *testing.T) {
+	for _, text := range []string{"a\x00b\x00", "\x00a\x00b"} {
 		_, err := saved.Text([]byte(text))
 		assert.ErrorContains(t, err, "save it as UTF-8", "%q", text)
 	}

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 )
 
@@ -41,11 +40,11 @@ func (in *Input) Next(ctx context.Context, prompt string) (string, error) {
 	line, err := nextLine(ctx, in.src)
 	in.ended = err != nil && !errors.Is(err, errLongLine) && !errors.Is(err, errLost)
 
-	switch i := invalidUTF8(line); {
-	case ctx.Err() != nil:
+	if ctx.Err() != nil {
 		return "", io.EOF
-	case i >= 0:
-		return "", fmt.Errorf("column %d: not UTF-8", column(line, i))
+	}
+	if err := checkEncoding(line); err != nil {
+		return "", err
 	}
 	return line, err
 }

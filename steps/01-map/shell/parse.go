@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/01-map/saved"
 )
 
 // A Word is one word of a line.
@@ -29,14 +30,23 @@ func misuse(format string, args ...any) error {
 	return UsageError(fmt.Sprintf(format, args...))
 }
 
-const blanks = " \t"
+// isBlank reports whether r separates words: it is a tab, or a space of any kind.
+func isBlank(r rune) bool { return r == '\t' || unicode.Is(unicode.Zs, r) }
+
+// checkEncoding returns an error unless line is text in UTF-8.
+func checkEncoding(line string) error {
+	if !utf8.ValidString(line) {
+		return errors.New(`not UTF-8; save the script as UTF-8, or write such a byte like "\xff", in quotes`)
+	}
+	return saved.Check([]byte(line))
+}
 
 // words splits a line into words. A word is either bare (no spaces, tabs or quotes) or a Go
 // string in double quotes, which can express any sequence of bytes.
 func words(line string) ([]Word, error) {
 	var found []Word
 	for at := 0; ; {
-		at += len(line[at:]) - len(strings.TrimLeft(line[at:], blanks))
+		at += len(line[at:]) - len(strings.TrimLeftFunc(line[at:], isBlank))
 		if at == len(line) {
 			return found, nil
 		}
@@ -57,7 +67,7 @@ func words(line string) ([]Word, error) {
 // bareWord returns the word that begins at line[at], and where it ends.
 func bareWord(line string, at int) (Word, int, error) {
 	end := len(line)
-	if i := strings.IndexAny(line[at:], blanks+`"`); i >= 0 {
+	if i := strings.IndexFunc(line[at:], func(r rune) bool { return isBlank(r) || r == '"' }); i >= 0 {
 		end = at + i
 	}
 	if end < len(line) && line[end] == '"' {
@@ -73,8 +83,8 @@ func bareWord(line string, at int) (Word, int, error) {
 	return Word{Text: line[at:end]}, end, nil
 }
 
-// unseen reports whether r looks like a space, or like nothing at all: a no-break space
-// (U+00A0), a soft hyphen (U+00AD), a byte order mark (U+FEFF). Joiners do not count,
+// unseen reports whether r looks like white space, or like nothing at all: a line separator
+// (U+2028), a soft hyphen (U+00AD), a byte order mark (U+FEFF). Joiners do not count,
 // because they are part of words and emoji. Nor do the few visible format characters, such
 // as the Arabic number sign.
 func unseen(r rune) bool {
@@ -86,43 +96,23 @@ var errOpenQuote = errors.New("this quote is never closed")
 
 // quotedWord is bareWord for a word that begins with a quote.
 func quotedWord(line string, at int) (Word, int, error) {
-	var text []byte
-	rest := line[at+1:]
-	for rest != "" && rest[0] != '"' {
-		char, multibyte, tail, err := strconv.UnquoteChar(rest, '"')
-		if err != nil {
-			return Word{}, at, fmt.Errorf(`column %d: not a Go escape sequence (\\ is a backslash, \n a newline, \xff a byte)`,
-				column(line, len(line)-len(rest)))
+	quoted, err := strconv.QuotedPrefix(line[at:])
+	if err != nil {
+		if _, err := strconv.Unquote(line[at:] + `"`); err == nil {
+			return Word{}, at, fmt.Errorf("column %d: %w", column(line, at), errOpenQuote)
 		}
-		if multibyte {
-			text = utf8.AppendRune(text, char)
-		} else {
-			text = append(text, byte(char))
-		}
-		rest = tail
+		return Word{}, at, fmt.Errorf(`column %d: this word has an escape sequence that Go lacks (\\ is a backslash, \n a newline, \xff a byte)`, column(line, at))
 	}
-	if rest == "" {
-		return Word{}, at, fmt.Errorf("column %d: %w", column(line, at), errOpenQuote)
-	}
-	end := len(line) - len(rest) + 1
-	if end < len(line) && !strings.ContainsRune(blanks, rune(line[end])) {
+	text, _ := strconv.Unquote(quoted) // QuotedPrefix has checked it
+	end := at + len(quoted)
+	if next, _ := utf8.DecodeRuneInString(line[end:]); end < len(line) && !isBlank(next) {
 		return Word{}, end, fmt.Errorf("column %d: put a space after the closing quote", column(line, end))
 	}
-	return Word{Text: string(text), Quoted: true}, end, nil
+	return Word{Text: text, Quoted: true}, end, nil
 }
 
 // column returns the position of line[at] as a person counts it: in characters, from 1.
 func column(line string, at int) int { return utf8.RuneCountInString(line[:at]) + 1 }
-
-// invalidUTF8 returns the index of the first byte that is not valid UTF-8, or -1.
-func invalidUTF8(line string) int {
-	for i, r := range line {
-		if r == utf8.RuneError && !strings.HasPrefix(line[i:], string(utf8.RuneError)) {
-			return i
-		}
-	}
-	return -1
-}
 
 // parseGet reads KEY.
 func parseGet(args []Word) (string, error) {

@@ -23,8 +23,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/fatih/color"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/saved"
@@ -188,7 +186,7 @@ func (s *session) answer(ctx context.Context, line string) error {
 		fmt.Fprintln(s.out, s.prompt()+line)
 		s.out.Flush() // the answer may take a while; loop reports an error
 	}
-	if text := strings.TrimLeft(line, blanks); text == "" || text[0] == '#' && !strings.Contains(text, "\r") {
+	if text := strings.TrimLeftFunc(line, isBlank); text == "" || text[0] == '#' && !strings.Contains(text, "\r") {
 		return nil
 	}
 	err := s.request(ctx, line)
@@ -201,8 +199,8 @@ func (s *session) answer(ctx context.Context, line string) error {
 
 // request carries out a line that is neither blank nor a comment.
 func (s *session) request(ctx context.Context, line string) error {
-	if i := invalidUTF8(line); i >= 0 {
-		return fmt.Errorf(`line %d, column %d: not UTF-8; write such a byte as "\x%02x", in quotes`, s.lines, column(line, i), line[i])
+	if err := checkEncoding(line); err != nil {
+		return fmt.Errorf("line %d: %w", s.lines, err)
 	}
 	found, err := words(line)
 	if err != nil {
@@ -253,22 +251,16 @@ type pipe struct {
 	wide  bool // the input is UTF-16
 }
 
-// begin looks for a byte order mark at the start of a script: some editors write one, and
-// some even write UTF-16. It peeks at a single byte first, so that a short first line is
-// answered at once.
+// begin decodes a script that may have a byte order mark. The decoder waits for three bytes, so other
+// input does not go through it: a shorter first line must be answered at once.
 func (p *pipe) begin() {
 	p.begun = true
 	first, err := p.r.Peek(1)
-	switch {
-	case err != nil || first[0] < 0xef:
-	case first[0] >= 0xfe:
-		p.wide = true
-		p.r = bufio.NewReader(transform.NewReader(p.r, unicode.BOMOverride(transform.Nop)))
-	default:
-		if mark, _ := p.r.Peek(3); string(mark) == saved.Mark {
-			_, _ = p.r.Discard(len(mark))
-		}
+	if err != nil || first[0] < saved.Mark[0] { // the marks of UTF-16 begin with higher bytes
+		return
 	}
+	p.wide = first[0] >= 0xfe
+	p.r = bufio.NewReader(saved.NewReader(p.r))
 }
 
 func (p *pipe) next() (string, error) {

@@ -84,10 +84,7 @@ func isForTerminal(name string) bool {
 
 // explainQuoting returns err, unless the line is for the terminal, where its quotes may well be right.
 func (s *session) explainQuoting(line string, err error) error {
-	name := strings.TrimLeft(line, blanks)
-	if end := strings.IndexAny(name, blanks); end >= 0 {
-		name = name[:end]
-	}
+	name := strings.FieldsFunc(line, isBlank)[0]
 	if _, unknown := s.verb(name); unknown != nil && isForTerminal(name) {
 		return unknown
 	}

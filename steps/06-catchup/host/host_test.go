@@ -39,17 +39,17 @@ func serve(t *testing.T, args string) (h *host05.Host, n *store.Node, o program.
 func TestAMistakeInANewMemberIsNamed(t *testing.T) {
 	_, _, o := serve(t, "-new")
 	for body, want := range map[string]string{
-		`{"id": 4, "Peer": "a:1"}`:                    `unknown field "Peer"`,
-		`{"id": 4, "id": 5}`:                          `it names "id" twice`,
-		`{"id": 4, "voter": "yes"}`:                   "voter: it must be true or false",
-		`{"id": 4} {"id": 5}`:                         "something follows",
+		`{"id": 4, "Peer": "a:1"}`:                    `unknown object member name "Peer"`,
+		`{"id": 4, "id": 5}`:                          `duplicate object member name "id"`,
+		`{"id": 4, "voter": "yes"}`:                   `bool within "/voter"`,
+		`{"id": 4} {"id": 5}`:                         "after top-level value",
 		`{"id": 4}` + strings.Repeat(" ", 2000) + "x": "it is longer than",
-		"\xff\xfe{\x00}\x00":                          "save it as UTF-8",
-		``:                                            "it is empty",
-		`{"id": 4`:                                    "it ends too early",
-		`[4]`:                                         "it must be an object",
-		`{"id": 70000}`:                               "id: it must be a whole number",
-		`{"id": 4, "peer": {"port": 1}}`:              "peer: it must be a string",
+		"{\x00}\x00":                                  "save it as UTF-8",
+		``:                                            "unexpected EOF",
+		`{"id": 4`:                                    "unexpected EOF",
+		`[4]`:                                         "JSON array into",
+		`{"id": 70000}`:                               `within "/id"`,
+		`{"id": 4, "peer": {"port": 1}}`:              `string within "/peer"`,
 		// What an editor adds is forgiven, so this gets as far as the address.
 		"\ufeff{\"id\": 4,\r\n\"peer\": \"nowhere\"}\r\n\r\n": `peer "nowhere"`,
 	} {

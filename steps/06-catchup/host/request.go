@@ -5,8 +5,10 @@ import (
 	"io"
 	"net/http"
 
+	"github.com/go-json-experiment/json"
+
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/03-server/strictjson"
+	"zeyrho/steps/01-map/saved"
 	host05 "zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
@@ -44,7 +46,11 @@ func (m *MemberRequest) read(body io.Reader) error {
 	if len(text) > maxBody {
 		return fmt.Errorf("it is longer than %d bytes", maxBody)
 	}
-	return strictjson.Unmarshal(text, m)
+	text, err = saved.Decode(text)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, m, json.RejectUnknownMembers(true))
 }
 
 // checkAddressIsFree returns an error if another node listens at m.Peer. It must be called in a turn.

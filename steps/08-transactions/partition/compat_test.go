@@ -47,7 +47,7 @@ func TestTheRetryOfAPartThatWasLoggedAsJSONGetsItsFirstAnswer(t *testing.T) {
 		first, err := s.latest.Write(t.Context(), machine.Request{Identity: id, Change: twophase.Record([]byte(part))})
 		require.NoError(t, err)
 
-		retry, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.groups[0].At+"/part", strings.NewReader(part))
+		retry, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.groups[0].At+"/part", strings.NewReader("\ufeff"+part))
 		require.NoError(t, err)
 		retry.Header.Set("Idempotency-Key", id.String())
 		resp, err := memnet.Client().Transport.RoundTrip(retry)

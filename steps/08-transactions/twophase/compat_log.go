@@ -1,6 +1,7 @@
 package twophase
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 
@@ -14,8 +15,10 @@ import (
 // jsonPrefix precedes a part that is in the log as JSON.
 var jsonPrefix = []byte("part ")
 
-// Record returns the entry of the log for a part in JSON.
-func Record(text []byte) []byte { return slices.Concat(jsonPrefix, text) }
+// Record returns the entry of the log for a part in JSON. A byte order mark was never logged.
+func Record(text []byte) []byte {
+	return slices.Concat(jsonPrefix, bytes.TrimPrefix(text, []byte("\ufeff")))
+}
 
 // applyJSON carries out the part whose JSON is text.
 func (m *Map) applyJSON(v kv.Version, text []byte) (kv.Result, error) {

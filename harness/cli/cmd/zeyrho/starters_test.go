@@ -134,7 +134,10 @@ func savedScriptsStartTheStore(u user) {
 
 	u.write("start.sh", windows(start))
 	assert.Contains(u, u.types("./zeyrho grade -step 1 . -- sh start.sh", 0), "2 of 2 points")
-	u.write("start.sh", "\xff\xfee\x00x\x00")
+	wide := strings.Join(strings.Split(start, ""), "\x00") + "\x00" // UTF-16
+	u.write("start.sh", "\xff\xfe"+wide)
+	assert.Contains(u, u.types(hello, 0), "✓ hello")
+	u.write("start.sh", wide)
 	assert.Contains(u, u.types(hello, 3), "save it as UTF-8")
 	assert.Contains(u, u.types("./zeyrho grade -step 1 . -- sh start.sh", 0), "save it as UTF-8")
 }

@@ -89,14 +89,11 @@ func (s *session) ask(ctx context.Context, prompt string) (line string, ok bool)
 	}
 }
 
-var (
-	word        = regexp.MustCompile(storyrun.Quoted + `[^\s\pZ]*|[^\s\pZ]+`)
-	namesClient = regexp.MustCompile(`^\S+ ?:|^\S+ hears `)
-)
+var namesClient = regexp.MustCompile(`^\S+ ?:|^\S+ hears `)
 
 // tidy drops a prompt that was pasted from a page, extra spaces outside quotes, and the capitals of a verb.
 func tidy(line string) string {
-	words := word.FindAllString(strings.TrimLeft(line, ">» \t"), -1)
+	words := storyrun.Words(strings.TrimLeft(line, ">» \t"))
 	if len(words) > 0 && !namesClient.MatchString(strings.Join(words, " ")) {
 		words[0] = strings.ToLower(words[0])
 	}

@@ -1,15 +1,12 @@
 package storyrun
 
 import (
-	"encoding/binary"
-	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf16"
+	"unicode"
 	"unicode/utf8"
 
 	"zeyrho/steps/01-map/saved"
@@ -31,6 +28,7 @@ var (
 	typedRequest = regexp.MustCompile(`^(\pL[\pL\pN_-]*)\s*:\s*(\S.*)`)
 	expectation  = regexp.MustCompile(`^(\pL[\pL\pN_-]*)\s+hears\s+(.+)`)
 	nodeName     = regexp.MustCompile(`^[nN]\d+$`)
+	quotedWord   = regexp.MustCompile(`^(` + Quoted + `|“[^”]*”)`)
 	quotedOrOr   = regexp.MustCompile(Quoted + `|“[^”]*”| or `)
 )
 
@@ -38,9 +36,6 @@ var (
 func ReadScript(file string) (about About, lines []Event, err error) {
 	about.Title = file
 	text, err := saved.ReadFile(file)
-	if errors.Is(err, saved.ErrUTF16) {
-		text, err = readUTF16(file)
-	}
 	if err != nil {
 		return about, nil, err
 	}
@@ -67,21 +62,19 @@ func ReadScript(file string) (about About, lines []Event, err error) {
 	return about, lines, nil
 }
 
-// readUTF16 reads a script as PowerShell saves it. That begins with a byte order mark or with a letter of ASCII.
-func readUTF16(file string) ([]byte, error) {
-	data, err := os.ReadFile(file)
-	if err != nil || len(data) < 2 {
-		return nil, err
+// Words splits a line at white space of any kind. A word in quotes keeps its spaces and its quotes.
+func Words(line string) (words []string) {
+	for line = strings.TrimSpace(line); line != ""; {
+		end := len(quotedWord.FindString(line))
+		if rest := strings.IndexFunc(line[end:], unicode.IsSpace); rest >= 0 {
+			end += rest
+		} else {
+			end = len(line)
+		}
+		words = append(words, line[:end])
+		line = strings.TrimSpace(line[end:])
 	}
-	var order binary.ByteOrder = binary.LittleEndian
-	if data[0] == 0 || data[0] == 0xfe {
-		order = binary.BigEndian
-	}
-	units := make([]uint16, len(data)/2)
-	for i := range units {
-		units[i] = order.Uint16(data[2*i:])
-	}
-	return saved.Text([]byte(string(utf16.Decode(units))))
+	return words
 }
 
 // Answers splits what follows "hears" at each "or" that is not part of a value.
@@ -115,8 +108,8 @@ func ParseScript(lines []string) (events []Event) {
 	continues := false // whether the previous line was narration
 	clients := map[string]bool{}
 	for _, line := range lines {
-		line = Tidy(strings.TrimSpace(line))
-		narration, narrates := strings.CutPrefix(line, "#")
+		narration, narrates := strings.CutPrefix(strings.TrimSpace(line), "#")
+		line = Tidy(line)
 		direction, directs := strings.CutPrefix(line, "picture ")
 		expects := expectation.FindStringSubmatch(line)
 		switch {
@@ -138,8 +131,9 @@ func ParseScript(lines []string) (events []Event) {
 	return events
 }
 
-// Tidy turns "bob:Get seat" into "Bob: get seat".
+// Tidy turns "bob:Get seat" into "Bob: get seat", and leaves one plain space between the Words.
 func Tidy(line string) string {
+	line = strings.Join(Words(line), " ")
 	m := typedRequest.FindStringSubmatch(line)
 	if m == nil || nodeName.MatchString(m[1]) {
 		return line

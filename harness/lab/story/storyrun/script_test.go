@@ -26,6 +26,18 @@ func TestAClientIsReadAsPeopleTypeIt(t *testing.T) {
 	}, storyrun.ParseScript(lines))
 }
 
+func TestAnySpaceSeparatesWords(t *testing.T) {
+	const script = "Alice: PUT Seat \"A\u00a0_B\"|Bob hears \"A\u00a0_B\" or absent|picture n1|nobody may be hurt"
+	parse := func(space string) []storyrun.Event {
+		return storyrun.ParseScript(strings.Split(strings.ReplaceAll(script, " ", space), "|"))
+	}
+	want := parse(" ")
+	require.Equal(t, "Alice: put Seat \"A\u00a0_B\"", want[0].Text)
+	for _, space := range []string{"\t", "\u00a0", " \t ", "\u3000"} {
+		assert.Equal(t, want, parse(space), "%q", space)
+	}
+}
+
 func read(t *testing.T, script string) (storyrun.About, error) {
 	file := filepath.Join(t.TempDir(), "story.txt")
 	require.NoError(t, os.WriteFile(file, []byte(script), 0o644))
@@ -48,15 +60,16 @@ func TestAScriptWithoutMovesIsRefused(t *testing.T) {
 
 func TestAScriptMayBeInUTF16(t *testing.T) {
 	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
-		for _, mark := range []string{"", "\ufeff"} {
-			var script []byte
-			for _, unit := range utf16.Encode([]rune(mark + "Title: Zoë 🎭\r\n\r\ncluster\r\n")) {
-				script = order.AppendUint16(script, unit)
-			}
-			about, err := read(t, string(script))
-			require.NoError(t, err)
-			assert.Equal(t, "Zoë 🎭", about.Title)
+		var script []byte
+		for _, unit := range utf16.Encode([]rune("\ufeffTitle: Zoë 🎭\r\n\r\ncluster\r\n")) {
+			script = order.AppendUint16(script, unit)
 		}
+		about, err := read(t, string(script))
+		require.NoError(t, err)
+		assert.Equal(t, "Zoë 🎭", about.Title)
+
+		_, err = read(t, string(script[2:]))
+		assert.ErrorContains(t, err, "UTF-16 without a byte order mark")
 	}
 }
 

@@ -6,18 +6,24 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/go-json-experiment/json"
+
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/limits"
-	"zeyrho/steps/03-server/strictjson"
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/reads"
 )
 
-// ReadPlan reads the JSON of a plan. An error names the line or the field of the mistake.
+// ReadPlan reads the JSON of a plan. An error names the offset or the field of the mistake.
 func ReadPlan(text []byte) (p Plan, err error) {
-	if err := strictjson.Unmarshal(text, &p); err != nil {
+	text, err = saved.Decode(text)
+	if err == nil {
+		err = json.Unmarshal(text, &p, json.RejectUnknownMembers(true))
+	}
+	if err != nil {
 		return p, fmt.Errorf("sim: read the plan: %w", err)
 	}
 	return p, p.check()

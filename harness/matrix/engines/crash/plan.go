@@ -8,9 +8,11 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/go-json-experiment/json"
+
 	"zeyrho/harness/rig/limits"
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/03-server/strictjson"
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/04-journal/machine"
 )
 
@@ -52,10 +54,14 @@ const (
 	oneFile = 1 << 20 // a segment big enough for any workload
 )
 
-// ReadPlan reads the JSON of a plan. An error names the line or the field of the mistake.
+// ReadPlan reads the JSON of a plan. An error names the offset or the field of the mistake.
 func ReadPlan(text []byte) (Plan, error) {
 	var p Plan
-	if err := strictjson.Unmarshal(text, &p); err != nil {
+	text, err := saved.Decode(text)
+	if err == nil {
+		err = json.Unmarshal(text, &p, json.RejectUnknownMembers(true))
+	}
+	if err != nil {
 		return p, fmt.Errorf("crash: read the plan: %w", err)
 	}
 	return p, p.check()

@@ -1,11 +1,11 @@
 package world
 
 import (
+	"bytes"
 	_ "embed"
+	"encoding/json"
 	"math"
 	"time"
-
-	"zeyrho/steps/03-server/strictjson"
 )
 
 // Tour is a run with captions. Its moments are tied to events, not to a clock, so it stays true
@@ -48,7 +48,9 @@ var tours []byte
 
 // Tours returns all tours.
 func Tours() (all []Tour) {
-	if err := strictjson.Unmarshal(tours, &all); err != nil {
+	in := json.NewDecoder(bytes.NewReader(tours))
+	in.DisallowUnknownFields()
+	if err := in.Decode(&all); err != nil {
 		panic("tours.json: " + err.Error()) // a test reads them
 	}
 	return all

@@ -31,28 +31,30 @@ func TestARequestIsReadAsItWasSent(t *testing.T) {
 
 func TestNothingIsGuessed(t *testing.T) {
 	for text, why := range map[string]string{
-		``:                                    "it ends too early",
-		`{"name": "a`:                         "it ends too early",
-		`{"name" "a"}`:                        "it is not JSON from byte 9 on",
-		`{} {}`:                               "it is not JSON from byte 4 on",
-		`{"name": "\ud83d and the rest"}`:     "it is not JSON from byte 11 on",
-		"{\"name\": \"\xff\"}":                "it is not JSON from byte 11 on",
-		`{"Name": "a"}`:                       `unknown field "Name"`,
-		`{"name": "a", "name": "b"}`:          `it names "name" twice`,
-		`{"versions": {"k": 1, "\u006b": 2}}`: `it names "k" twice`,
+		``:                                    "unexpected EOF",
+		`{"name": "a`:                         "unexpected EOF",
+		`{"name" "a"}`:                        "after offset 8",
+		`{} {}`:                               "after top-level value",
+		`{"name": "\ud83d and the rest"}`:     "invalid surrogate pair",
+		"{\"name\": \"\xff\"}":                "invalid UTF-8",
+		"\xff\xfe\"\x00\x3d\xd8\"\x00":        "a character was lost",
+		"{\x00}\x00":                          "UTF-16 without a byte order mark",
+		`{"Name": "a"}`:                       `unknown object member name "Name"`,
+		`{"name": "a", "name": "b"}`:          `duplicate object member name "name"`,
+		`{"versions": {"k": 1, "\u006b": 2}}`: `duplicate object member name "k"`,
 		`null`:                                "it says null",
 		`{"inner": {"counts": [null]}}`:       "it says null",
-		`[]`:                                  "it must be an object",
-		`{"inner": 7}`:                        `"/inner" must be an object`,
-		`{"name": 7}`:                         `"/name" must be a string`,
-		`{"urgent": "yes"}`:                   `"/urgent" must be true or false`,
-		`{"counts": 7}`:                       `"/counts" must be an array`,
-		`{"counts": [1, 1.5]}`:                `"/counts/1" must be a whole number`,
-		`{"versions": {"k": -1}}`:             `"/versions/k" must be a whole number that is not negative`,
+		`[]`:                                  "JSON array into",
+		`{"inner": 7}`:                        `within "/inner"`,
+		`{"name": 7}`:                         `string within "/name"`,
+		`{"urgent": "yes"}`:                   `bool within "/urgent"`,
+		`{"counts": 7}`:                       `[]int within "/counts"`,
+		`{"counts": [1, 1.5]}`:                `int within "/counts/1"`,
+		`{"versions": {"k": -1}}`:             `within "/versions/k"`,
 	} {
 		err := read(text)
 		require.ErrorIs(t, err, kv.ErrInvalid, text)
-		require.ErrorContains(t, err, "request: "+why, text)
+		require.ErrorContains(t, err, why, text)
 	}
 }
 
@@ -61,7 +63,7 @@ func TestARefusalIsShortHoweverLongTheRequestIs(t *testing.T) {
 	for _, text := range []string{`{"LONG": 1}`, `{"counts": [LONG]}`, `{"versions": {"LONG": ""}}`, `{"versions": {"LONG": 1, "LONG": 1}}`, `{"versions": {"LONG" 1}}`} {
 		err := read(strings.ReplaceAll(text, "LONG", long))
 		require.ErrorIs(t, err, kv.ErrInvalid, text)
-		require.Less(t, len(err.Error()), 200, text)
+		require.Less(t, len(err.Error()), len("invalid request: ")+201, text)
 	}
 }
 
