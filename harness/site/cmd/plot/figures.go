@@ -13,6 +13,7 @@ var figures = map[string]func(w io.Writer) error{
 	"05-unnoticed":        illustration("05-unnoticed.svg"),
 	"05-unnoticed-wide":   illustration("05-unnoticed-wide.svg"),
 	"05-no-terms":         illustration("05-no-terms.svg"),
+	"store":               drawFinishedStore,
 	"08-ring":             drawRing,
 	"02-points":           barsWithPoints().draw,
 	"02-history-1":        overlappingReads().draw,
@@ -21,6 +22,11 @@ var figures = map[string]func(w io.Writer) error{
 	"02-history-3":        unansweredWrite().draw,
 	"05-write":            illustration("05-write.svg"),
 	"06-transfer":         illustration("06-transfer.svg"),
+}
+
+func drawFinishedStore(w io.Writer) error {
+	_, err := io.WriteString(w, drawStore(finished))
+	return err
 }
 
 // illustration prints a picture that is drawn by hand, and claims no run.

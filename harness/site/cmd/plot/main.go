@@ -6,6 +6,7 @@
 //	go run ./harness/site/cmd/plot failover docs/assets/07-failover.json
 //	go run ./harness/site/cmd/plot goodput docs/assets/04-goodput.json
 //	go run ./harness/site/cmd/plot 05-sold-twice
+//	go run ./harness/site/cmd/plot store 04
 //
 // Each command prints an SVG picture in the colours of the documents, readable on both light and
 // dark pages. The first three draw the results of go run ./harness bench -curve, failover draws the
@@ -14,6 +15,7 @@
 // The name of a story's picture, such as 05-sold-twice, gives the nodes' logs at a few moments:
 // story.go has it played, and package strip draws it.
 // 05-sold-twice-wide is the same for a slide or a wide window.
+// store draws the reader's finished store, and store 04 lights the part that a stage or a part adds.
 // figures.go lists the other pictures.
 //
 // The same data gives the same picture, to the letter, so the documents can be checked.
@@ -25,6 +27,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"zeyrho/steps/01-map/saved"
 )
@@ -64,6 +67,10 @@ func run(args []string, w io.Writer) error {
 		}
 		return p.draw(w)
 	}
+	if len(args) == 2 && args[0] == "store" && slices.Contains(pages, args[1]) {
+		_, err := io.WriteString(w, drawStore(args[1]))
+		return err
+	}
 	if len(args) == 1 {
 		if draw, ok := figures[args[0]]; ok {
 			return draw(w)
@@ -72,5 +79,5 @@ func run(args []string, w io.Writer) error {
 			return err
 		}
 	}
-	return errors.New("usage: go run ./harness/site/cmd/plot group-commit FILE, acks FILE, growth FILE, failover FILE, goodput FILE, or the name of a story or a figure")
+	return errors.New("usage: go run ./harness/site/cmd/plot group-commit FILE, acks FILE, growth FILE, failover FILE, goodput FILE, store STAGE, or the name of a story or a figure")
 }

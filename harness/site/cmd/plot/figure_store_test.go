@@ -26,8 +26,8 @@ func TestAPageShowsWhatItsReaderHas(t *testing.T) {
 
 func TestEveryPageLightsSomething(t *testing.T) {
 	for _, page := range pages {
-		assert.Contains(t, draw(page), ">new</text>", page)
+		assert.Contains(t, drawStore(page), ">new</text>", page)
 	}
-	assert.NotContains(t, draw(finished), `<g class="lit">`)
-	assert.NotContains(t, draw(finished), `<g class="later">`)
+	assert.NotContains(t, drawStore(finished), `<g class="lit">`)
+	assert.NotContains(t, drawStore(finished), `<g class="later">`)
 }

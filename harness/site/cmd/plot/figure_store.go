@@ -1,17 +1,11 @@
 package main
 
-const height = 580
+import "zeyrho/harness/site/svg"
 
-// draw returns the picture for a page. Every part has the same place on every page.
-func draw(page string) string {
+// drawStore returns the store that the reader builds in docs/from-scratch, with the part that a page adds lit.
+// Every part has the same place on every page.
+func drawStore(page string) string {
 	c := &canvas{page: page}
-	c.printf(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 360 %d" width="405" height="%d" role="img">`, height, height*405/360)
-	c.printf("<title>%s</title>", title(page))
-	c.printf("<style>\n%s", style)
-	if page == finished {
-		c.printf("%s", finishedStyle)
-	}
-	c.printf("</style>")
 	c.clientAndNode()
 	c.builtIn("02", c.lock)
 	c.builtIn("01", c.http)
@@ -25,11 +19,14 @@ func draw(page string) string {
 	c.builtIn("members", c.members)
 	c.builtIn("shards", c.shards)
 	c.legend()
-	c.printf("</svg>")
-	return c.svg.String()
+	style := storeStyle
+	if page == finished {
+		style += finishedStyle
+	}
+	return svg.File(360, 580, storeTitle(page), style, c.body.String())
 }
 
-func title(page string) string {
+func storeTitle(page string) string {
 	switch {
 	case page == finished:
 		return "The finished store, and the stage that builds each part"
@@ -45,9 +42,9 @@ func (c *canvas) clientAndNode() {
 	if c.has("05") {
 		name = "n1, the leader"
 	}
-	c.text("head", 6, 55, name)
+	c.text("head", 6, 55, "start", name)
 	c.rect("box", box{172, 4, 100, 24})
-	c.text("head mid", 222, 21, "Client")
+	c.text("head", 222, 21, "middle", "Client")
 	c.arrow(204, 29, 204, 46)
 	c.arrow(240, 47, 240, 30)
 }
@@ -55,32 +52,32 @@ func (c *canvas) clientAndNode() {
 func (c *canvas) http() {
 	b := box{114, 49, 216, 26}
 	c.rect("box part", b)
-	c.text("head", 172, 67, "HTTP")
-	c.code("code", 220, 67, "http.go", "http.go serve")
+	c.text("head", 172, 67, "start", "HTTP")
+	c.code(220, 67, "start", "http.go", "http.go serve")
 	c.badge(b)
-	x := 216 // without a log, a command goes straight to the state machine
+	x := 216.0 // without a log, a command goes straight to the state machine
 	if c.has("04") {
 		x = 123
 	}
 	c.arrow(x, 77, x, 133)
-	c.code("code", x+8, 96, "Command", "http.go Command")
+	c.code(x+8, 96, "start", "Command", "http.go Command")
 	c.arrow(298, 135, 298, 78)
-	c.code("code", 306, 96, "Result", "http.go Result")
+	c.code(306, 96, "start", "Result", "http.go Result")
 }
 
 func (c *canvas) lock() {
 	c.rect("frame", box{11, 112, 338, 275})
 	b := box{11, 97, 104, 28}
 	c.rect("box part", b)
-	c.text("head", 17, 117, "Lock")
-	c.code("code", 57, 117, "node.go", "node.go Node")
+	c.text("head", 17, 117, "start", "Lock")
+	c.code(57, 117, "start", "node.go", "node.go Node")
 	c.badge(b)
 }
 
 func (c *canvas) stateMachine() {
 	c.rect("frame", box{192, 136, 150, 190})
-	c.text("note", 199, 153, "state machine")
-	c.code("code end", 335, 153, "Store", "store.go Store")
+	c.text("note", 199, 153, "start", "state machine")
+	c.code(335, 153, "end", "Store", "store.go Store")
 	c.part(box{199, 223, 136, 40}, "Map", "store.go", "Store.Apply")
 }
 
@@ -98,26 +95,26 @@ func (c *canvas) transactions() {
 func (c *canvas) log() {
 	c.part(box{19, 136, 148, 130}, "Log, on disk", "wal.go", "Log")
 	for i, entry := range []string{"put seats 40", "put seats 39"} {
-		y := 221 + 20*i
+		y := float64(221 + 20*i)
 		c.rect("box small", box{26, y, 134, 17})
-		c.text("code", 34, y+13, entry)
+		c.text("code", 34, y+13, "start", entry)
 	}
 	c.arrow(169, 187, 196, 187)
 }
 
 func (c *canvas) snapshot() {
 	c.part(box{26, 177, 134, 40}, "Snapshot", "snapshot.go", "Node.compact")
-	c.code("code", 48, 425, "InstallSnapshot", "snapshot.go Node.InstallSnapshot")
+	c.code(48, 425, "start", "InstallSnapshot", "snapshot.go Node.InstallSnapshot")
 }
 
 func (c *canvas) replication() {
 	c.part(box{19, 286, 148, 40}, "Replication", "replication.go", "Node.replicate")
 	c.exchange(93, 269, 93, 283)
 	c.exchange(39, 329, 39, 431)
-	c.code("code", 48, 410, "AppendEntries", "replication.go Node.AppendEntries")
+	c.code(48, 410, "start", "AppendEntries", "replication.go Node.AppendEntries")
 	c.rect("node", box{4, 434, 352, 44})
-	c.text("head", 12, 452, "Followers")
-	c.text("note", 12, 468, "same program, own disks")
+	c.text("head", 12, 452, "start", "Followers")
+	c.text("note", 12, 468, "start", "same program, own disks")
 	c.chip(box{192, 444, 44, 24}, "n2")
 	c.chip(box{245, 444, 44, 24}, "n3")
 }
@@ -125,7 +122,7 @@ func (c *canvas) replication() {
 func (c *canvas) election() {
 	c.part(box{206, 340, 136, 40}, "Election", "election.go", "Node.becomeCandidate")
 	c.exchange(322, 383, 322, 431)
-	c.code("code end", 313, 417, "RequestVote", "election.go Node.RequestVote")
+	c.code(313, 417, "end", "RequestVote", "election.go Node.RequestVote")
 }
 
 // members stands between replication and election, because it says who counts in both quorums.
@@ -134,33 +131,31 @@ func (c *canvas) members() {
 	c.arrow(93, 338, 93, 329)
 	c.arrow(186, 360, 203, 360)
 	c.rect("box", box{298, 444, 44, 24})
-	c.text("mid", 320, 460, "n4")
+	c.text("", 320, 460, "middle", "n4")
 }
 
 func (c *canvas) shards() {
 	c.part(box{4, 494, 350, 54}, "Shards", "shard.go", "Store.serves")
-	c.code("code", 12, 541, "mover.go", "mover.go Node.Move")
+	c.code(12, 541, "start", "mover.go", "mover.go Node.Move")
 	c.chip(box{104, 503, 80, 24}, "group a")
-	c.text("note mid", 144, 541, "all of the above")
+	c.text("note", 144, 541, "middle", "all of the above")
 	c.exchange(188, 518, 238, 518)
-	c.code("code mid", 213, 511, "Move", "mover.go Node.Move")
+	c.code(213, 511, "middle", "Move", "mover.go Node.Move")
 	c.chip(box{242, 503, 80, 24}, "group b")
-	c.text("note mid", 282, 541, "the same again")
+	c.text("note", 282, 541, "middle", "the same again")
 }
 
 func (c *canvas) legend() {
 	if c.page == finished {
-		c.text("note mid", 180, 570, "01 to 08 are the stages. + comes after them.")
+		c.text("note", 180, 570, "middle", "01 to 08 are the stages. + comes after them.")
 		return
 	}
 	for i, key := range []struct {
 		look look
 		word string
 	}{{lit, "new here"}, {built, "built"}, {later, "not yet"}} {
-		x := 50 + 100*i
-		c.printf(`<g class="%s">`, key.look)
-		c.rect("box", box{x, 559, 22, 14})
-		c.printf("</g>")
-		c.text("note", x+29, 570, key.word)
+		x := float64(50 + 100*i)
+		c.group(key.look, func() { c.rect("box", box{x, 559, 22, 14}) })
+		c.text("note", x+29, 570, "start", key.word)
 	}
 }
