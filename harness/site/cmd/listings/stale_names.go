@@ -12,15 +12,17 @@ import (
 // otherNamesFile lists the words in the text that look like names of our code, and are not.
 const otherNamesFile = "harness/site/cmd/listings/other_names.txt"
 
-// Only names that begin in lower case are checked. An exported name is released, so it never goes away.
 var (
-	lowerName = regexp.MustCompile(`\b[a-z]\w*`)
-	camelName = regexp.MustCompile(`\b[a-z]{2,}[A-Z][a-z]\w*`)
+	// plainName matches any name but one in capitals, such as GET or KEY.
+	plainName = regexp.MustCompile(`\b[A-Z]?[a-z]\w*`)
+	camelName = regexp.MustCompile(`\b[A-Za-z][a-z]+[A-Z][a-z]\w*`)
 	// loneName matches inline code that is just a name, as in `save`, `Catchup.save()` and `why save`.
 	loneName = regexp.MustCompile("^`(why )?(\\w+\\.)?[a-zA-Z]+(\\(\\))?`$")
 	fileName = regexp.MustCompile("\\.(go|log|md|txt)`$")
+	// testPattern matches a line whose inline code chooses tests by parts of their names.
+	testPattern = regexp.MustCompile(`^- (Tests|Advice): |-run |Test\w+…`)
 	// breakpoint matches a line for Delve, and captures the function.
-	breakpoint = regexp.MustCompile(`^break ([a-z]\w*)(?: if |$)`)
+	breakpoint = regexp.MustCompile(`^break ([A-Za-z]\w*)(?: if |$)`)
 	// aboutSteps matches the files whose text is about the code of a step, and not about the small store's.
 	aboutSteps = regexp.MustCompile(`^(steps/|docs/inside/|docs/plays/|(exercises|solutions)/0)`)
 )
@@ -91,7 +93,7 @@ func (v vocabulary) learn(file, text string) (mentions []mention) {
 		case kind == token.IDENT || kind.IsKeyword():
 			v.add(word, inSteps)
 		case kind == token.STRING: // it may hold a verb of the shell or a field of JSON, but it declares no name
-			for _, plain := range lowerName.FindAllString(camelName.ReplaceAllString(word, ""), -1) {
+			for _, plain := range plainName.FindAllString(camelName.ReplaceAllString(word, ""), -1) {
 				v.add(plain, inSteps)
 			}
 		case kind == token.COMMENT && inSteps:
@@ -106,10 +108,13 @@ func (v vocabulary) learn(file, text string) (mentions []mention) {
 // mentions returns the names in the inline code and the breakpoints of a page. A single plain word counts only on a page about a step.
 func (p *page) mentions() (found []mention) {
 	for i, line := range p.prose() {
+		if testPattern.MatchString(line) {
+			continue
+		}
 		for _, span := range inlineCode.FindAllString(line, -1) {
 			form := camelName
 			if aboutSteps.MatchString(p.path) && loneName.MatchString(span) && !fileName.MatchString(span) {
-				form = lowerName
+				form = plainName
 			}
 			for _, name := range form.FindAllString(strings.TrimPrefix(span, "`why "), -1) {
 				found = append(found, mention{p.path, i + 1, name})

@@ -51,6 +51,19 @@ func TestARenameAndARewrittenLineAreFoundEverywhere(t *testing.T) {
 	assert.Empty(t, stale, "these were not reported")
 }
 
+func TestAnExportedNameThatIsGoneIsReported(t *testing.T) {
+	const page = "steps/01-map/README.md"
+	clone := changetest.Clone(t, map[string]string{
+		"steps/01-map/tally/tally.go": "package tally\n\nfunc Count() {}\n",
+		page:                          "`tally.Count` answers `GET`.\n`tally.Dump` is gone.\nSo is `err == ErrBad`.\n- Tests: `AVote|NoVote`\n",
+	})
+	c := &checker{root: clone.Dir}
+	require.NoError(t, c.checkNames(t.Context()))
+	require.Len(t, c.findings, 2)
+	assert.Contains(t, c.findings[0], page+":2: Dump is not a name")
+	assert.Contains(t, c.findings[1], page+":3: ErrBad is not a name")
+}
+
 func TestAnOldNameThatOtherCodeHasTooIsListedButFailsNothing(t *testing.T) {
 	const source = "steps/01-map/tally/tally.go"
 	const text = "package tally\n\nfunc (t *Tally) take() {}\n\nfunc (q *Queue) take() {}\n\nfunc save() {}\n"
