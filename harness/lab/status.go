@@ -36,7 +36,7 @@ type report struct {
 	Leader, Leaderless           string // the leader's name; what it takes to get a leader, unless the operator picks one
 
 	Acks, Last, Synced, Committed, Applied, Lag, Keys json.Number
-	Promises                                          int // number of prepared transactions, from step 08 on
+	Prepared                                          int // number of prepared transactions, from step 08 on
 
 	Cluster     string  // the ID of the cluster whose data it has
 	LastEpoch   string  `json:"last_epoch"`

@@ -30,7 +30,7 @@ func TestStatusShowsHowFarEveryNodeIs(t *testing.T) {
 	gone.Close()
 	d := at(t, lab.Promotes,
 		node(t, 200, `{"id":"n1","role":"leader","epoch":"1.n1","last":90,"last_epoch":"1.n1","synced":90,"committed":90,"applied":90,"keys":17}`),
-		node(t, 200, `{"id":"n2","role":"leader","epoch":"2.n2","acks":2,"last":12345,"last_epoch":"2.n2","synced":12344,"committed":12340,"applied":12339,"keys":17,"promises":2}`),
+		node(t, 200, `{"id":"n2","role":"leader","epoch":"2.n2","acks":2,"last":12345,"last_epoch":"2.n2","synced":12344,"committed":12340,"applied":12339,"keys":17,"prepared":2}`),
 		node(t, 200, `{"id":"n3","role":"follower","epoch":"2.n2","last":12345,"synced":12340,"committed":12340,"applied":12340,"lag":3,"keys":17}`),
 		node(t, 200, `{"id":"n4","role":"follower","epoch":"2.n2","last":12000,"synced":12000,"committed":12000,"applied":12000,"lag":0,"lag_seconds":61.7,"keys":9,"alarm":"the disk\nmakes a noise"}`),
 		node(t, 200, `{"id":"n5","role":"learner","epoch":"2.n2","last":0,"snapshot":{"receiving":{"bytes":202,"size":500}}}`),

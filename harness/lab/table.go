@@ -95,8 +95,8 @@ func (v *view) note(leader *view) string {
 		return fmt.Sprintf("behind, receiving a snapshot: %.0f %%", 100*v.Snapshot.Receiving.Bytes/v.Snapshot.Receiving.Size)
 	case v.LagSeconds >= 1:
 		return fmt.Sprintf("has not heard from its leader for %.0f s", v.LagSeconds)
-	case v.Promises > 0:
-		return fmt.Sprintf("prepared: %d", v.Promises)
+	case v.Prepared > 0:
+		return fmt.Sprintf("prepared: %d", v.Prepared)
 	}
 	return v.Note
 }

@@ -9,7 +9,7 @@ var NodePackages = []Package{
 	{Dir: "steps/03-server/session", Not: []string{"store.go", "flight.go"}, May: []string{
 		"crypto/rand", // NewIncarnation, which node code must not call
 	}},
-	{Dir: "steps/04-journal/journal", Not: []string{"compat.go"}, May: []string{
+	{Dir: "steps/04-journal/journal", May: []string{
 		"crypto/rand", // draws an identity if Config has none
 		"sync/atomic", // a Read that runs elsewhere must see that the journal was cut
 	}},
@@ -47,7 +47,6 @@ var NodePackages = []Package{
 		"zeyrho/steps/01-map/saved",                   // likewise
 	}},
 	{Dir: "steps/08-transactions/internal/unasked"},
-	{Dir: "steps/08-transactions/promise"},
 	{Dir: "steps/08-transactions/twophase"},
 	{Dir: "steps/08-transactions/rebalance"},
 	{Dir: "steps/08-transactions/store"},

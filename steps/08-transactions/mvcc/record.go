@@ -85,21 +85,19 @@ func sortedKeys[V any](m map[string]V) []string {
 	return keys
 }
 
-// Decode decodes an entry of the log into t. If t is a *Txn, the entry may be a record, and then the
-// values in t share memory with b. Anything else is JSON, as transactions are in older logs.
+// Decode decodes an entry of the log into t. The values in t may share memory with b.
 //
 // An unknown clause or field is an error: it may come from a later version of the program and be
 // vital, so the node must not go on. Decode does not check the limits, which may have been
 // different when the transaction was logged.
-func Decode(b []byte, t any) error {
-	txn, isTxn := t.(*Txn)
+func Decode(b []byte, t *Txn) error {
 	clauses, isRecord := bytes.CutPrefix(b, []byte(recordPrefix))
-	if !isTxn || !isRecord {
-		return decodeJSON(b, t)
+	if !isRecord {
+		return decodeOldEntry(b, t)
 	}
 
 	r := recordReader{rest: clauses}
-	*txn = r.txn()
+	*t = r.txn()
 	if r.bad || len(r.rest) > 0 {
 		return fmt.Errorf("the record cannot be read from byte %d on: %+.20q", len(b)-len(r.rest)+1, r.rest)
 	}

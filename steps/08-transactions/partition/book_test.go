@@ -74,7 +74,7 @@ func TestAHostMayBeSpeltInSeveralWays(t *testing.T) {
 	s := httptest.NewServer(http.NotFoundHandler())
 	defer s.Close()
 	all := partition.Groups{{Name: "a", At: strings.Replace(s.URL, "127.0.0.1", "LocalHost", 1)}}
-	conn, err := all.Dial(t.Context(), "tcp", s.Listener.Addr().String())
+	conn, err := partition.NewBook(all).Dial(t.Context(), "tcp", s.Listener.Addr().String())
 	require.NoError(t, err)
 	require.NoError(t, conn.Close())
 }

@@ -58,7 +58,7 @@ func decode(change []byte) (any, error) {
 // read decodes a record that begins with prefix.
 func read[T any](change, prefix []byte) (T, error) {
 	var what T
-	if err := mvcc.Decode(change[len(prefix):], &what); err != nil {
+	if err := mvcc.DecodeJSON(change[len(prefix):], &what); err != nil {
 		return what, fmt.Errorf("a %s: %w: %w", bytes.TrimSpace(prefix), machine.ErrRecord, err)
 	}
 	return what, nil

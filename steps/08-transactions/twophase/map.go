@@ -80,7 +80,7 @@ func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
 	if record, isUnasked := unasked.Cut(what); isUnasked {
 		return m.applyUnasked(v, record)
 	}
-	if text, isJSON := bytes.CutPrefix(what, jsonPrefix); isJSON { // see compat_log.go
+	if text, isJSON := bytes.CutPrefix(what, jsonPrefix); isJSON { // see old_logs.go
 		return m.applyJSON(v, text)
 	}
 
@@ -136,8 +136,7 @@ func unreadable(err error) error {
 	return fmt.Errorf("a transaction: %w: %w", machine.ErrRecord, err)
 }
 
-// Status returns what GET /status says about the prepared transactions. "promises" is the older
-// name.
+// Status returns what GET /status says about the prepared transactions.
 func (m *Map) Status() map[string]any {
-	return map[string]any{"prepared": len(m.Open), "promises": len(m.Open)}
+	return map[string]any{"prepared": len(m.Open)}
 }

@@ -21,7 +21,6 @@ type log struct {
 	*twophase.Map
 	t        *testing.T
 	numbered bool // whether parts come with numbers
-	older    bool // whether parts are logged as JSON, as they once were
 }
 
 func newLog(t *testing.T) log { return log{Map: twophase.Over(tree.New()), t: t} }
@@ -33,11 +32,7 @@ func (l log) add(what string) kv.Result {
 		p, err := twophase.Parse([]byte(what))
 		require.NoError(l.t, err)
 		p.Numbered = l.numbered
-		if l.older {
-			what = string(twophase.Record([]byte(what)))
-		} else {
-			what = string(p.Record())
-		}
+		what = string(p.Record())
 	}
 	r, err := l.Change(l.Applied()+1, []byte(what))
 	require.NoError(l.t, err)
@@ -92,13 +87,14 @@ func (l log) restored() log {
 // In each state, what does an entry of an older log answer, and what happens to its key?
 func TestOlderEntriesKeepTheirMeaning(t *testing.T) {
 	const txn = `,"txn":{"put":{"k":"1"}}`
-	more := map[twophase.Do]string{twophase.Promise: `,"home":"h"` + txn, twophase.Decide: txn}
-	do := func(l log, do twophase.Do) kv.Result {
-		l.older = true
-		return l.add(fmt.Sprintf(`{"id":"T","do":%q%s}`, do, more[do]))
+	more := map[string]string{"promise": `,"home":"h"` + txn, "decide": txn}
+	do := func(l log, do string) kv.Result {
+		r, err := l.Change(l.Applied()+1, twophase.Record(fmt.Appendf(nil, `{"id":"T","do":%q%s}`, do, more[do])))
+		require.NoError(t, err)
+		return r
 	}
-	written := map[twophase.Do]bool{twophase.Decide: true}
-	all := []twophase.Do{twophase.Promise, twophase.Decide, twophase.Cancel}
+	written := map[string]bool{"decide": true}
+	all := []string{"promise", "decide", "cancel"}
 	for _, first := range all {
 		for _, second := range all {
 			l := newLog(t)
@@ -111,14 +107,14 @@ func TestOlderEntriesKeepTheirMeaning(t *testing.T) {
 			}
 			require.Equal(t, written[first], l.Get("k").Exists(), "%s, then %s", first, second)
 		}
-		for end, writes := range map[twophase.Do]bool{twophase.Keep: first == twophase.Promise || written[first], twophase.Forget: written[first]} {
+		for end, writes := range map[string]bool{"keep": first == "promise" || written[first], "forget": written[first]} {
 			l := newLog(t)
 			do(l, first)
 			for range 2 {
 				require.Equal(t, kv.Done.String(), do(l, end).Status.String(), "%s, then %s", first, end)
 				require.Equal(t, writes, l.Get("k").Exists(), "%s, then %s", first, end)
 				require.Empty(t, l.Open)
-				noteStays := end == twophase.Keep && first != twophase.Promise
+				noteStays := end == "keep" && first != "promise"
 				require.Equal(t, noteStays, l.Get("\xffT").Exists(), "%s, then %s", first, end)
 			}
 		}
@@ -134,7 +130,7 @@ func TestAPrepareOutlivesASnapshot(t *testing.T) {
 	for _, l := range []log{before, after} {
 		require.Zero(t, l.put("k", "x").Status)
 		require.Equal(t, 1, l.Len())
-		require.Equal(t, map[string]any{"prepared": 1, "promises": 1}, l.Status())
+		require.Equal(t, map[string]any{"prepared": 1}, l.Status())
 		require.Equal(t, kv.Conflict.String(), l.add(`{"id":"U","do":"commit","txn":{}}`).Status.String())
 		require.Equal(t, kv.Done.String(), l.add(`{"id":"T","do":"commit"}`).Status.String())
 		require.Equal(t, "new", string(l.Get("k").Value))
@@ -180,7 +176,7 @@ func TestARequestThatIsPutOffKeepsItsNumber(t *testing.T) {
 }
 
 func TestWhatIsNoPartIsRefused(t *testing.T) {
-	good := map[string]string{"id": `"T"`, "do": `"promise"`, "home": `"a"`, "txn": `{"put":{"k":"1"}}`}
+	good := map[string]string{"id": `"T"`, "do": `"prepare"`, "primary": `"a"`, "txn": `{"put":{"k":"1"}}`}
 	text := func(change ...string) []byte {
 		all := maps.Clone(good)
 		for i := 0; i < len(change); i += 2 {
@@ -194,18 +190,19 @@ func TestWhatIsNoPartIsRefused(t *testing.T) {
 		}
 		return []byte("{" + strings.Join(members, ",") + "}")
 	}
-	p, err := twophase.Read(text())
+	p, err := twophase.Parse(text())
 	require.NoError(t, err)
-	require.Equal(t, twophase.Part{ID: "T", Do: twophase.Promise, Home: "a", Txn: &mvcc.Txn{Put: map[string]mvcc.Value{"k": mvcc.Value("1")}}}, p)
+	require.Equal(t, twophase.Part{ID: "T", Do: twophase.Prepare, Primary: "a", Txn: &mvcc.Txn{Put: map[string]mvcc.Value{"k": mvcc.Value("1")}}}, p)
 	for _, change := range [][]string{
-		{"id", ""}, {"id", `""`}, {"id", "7"}, {"id", `"` + strings.Repeat("x", kv.MaxKey) + `"`}, {"do", ""}, {"do", `"Promise"`}, {"do", `"break"`},
-		{"home", ""}, {"txn", ""}, {"txn", "null"}, {"Txn", `{}`}, {"at", "1"}, {"txn", `{"puts":{}}`}, {"txn", `{"put":{"":"1"}}`},
-		{"do", `"keep"`}, {"do", `"keep"`, "home", ""}, {"do", `"keep"`, "txn", ""}, {"do", `"decide"`}, {"do", `"decide"`, "home", "", "txn", ""},
+		{"id", ""}, {"id", `""`}, {"id", "7"}, {"id", `"` + strings.Repeat("x", kv.MaxKey) + `"`}, {"do", ""}, {"do", `"Prepare"`}, {"do", `"break"`},
+		{"primary", ""}, {"txn", ""}, {"txn", "null"}, {"Txn", `{}`}, {"at", "1"}, {"txn", `{"puts":{}}`}, {"txn", `{"put":{"":"1"}}`},
+		{"do", `"commit"`}, {"do", `"abort"`, "primary", ""}, {"do", `"abort"`, "txn", ""},
+		{"do", `"promise"`}, {"home", `"a"`}, {"do", `"cancel"`, "primary", "", "txn", ""}, // only older logs have these words
 	} {
-		_, err := twophase.Read(text(change...))
+		_, err := twophase.Parse(text(change...))
 		require.ErrorIs(t, err, kv.ErrInvalid, "%.100q", change)
 	}
-	_, err = twophase.Read(text("txn", fmt.Sprintf(`{"at": 1, "ranges": [{"count": %d}]}`, mvcc.MaxScanned+1)))
+	_, err = twophase.Parse(text("txn", fmt.Sprintf(`{"at": 1, "ranges": [{"count": %d}]}`, mvcc.MaxScanned+1)))
 	require.ErrorIs(t, err, mvcc.ErrTooLarge)
 }
 

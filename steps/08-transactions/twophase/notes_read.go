@@ -18,12 +18,14 @@ import (
 func parseNote(it kv.Item) note {
 	word, sum, _ := bytes.Cut(it.Value, space)
 	switch {
-	case string(word) == string(committed), isOlderCommit(word):
+	case string(word) == string(committed):
 		return note{state: committed, version: it.Version, sum: sum}
-	case string(word) == string(aborted), isOlderAbort(word):
+	case string(word) == string(aborted):
 		return note{state: aborted, version: it.Version, sum: sum}
-	default:
+	case bytes.HasPrefix(it.Value, recordPrefix):
 		return note{state: prepared, version: it.Version}
+	default:
+		return parseOlderNote(it)
 	}
 }
 
@@ -31,9 +33,9 @@ func parseNote(it kv.Item) note {
 func decodePrepared(value []byte) Part {
 	p, err := Decode(value)
 	if err != nil {
-		p = decodeOlderPrepared(value)
+		return decodeOlderPrepared(value)
 	}
-	return p.withHome()
+	return p
 }
 
 // isAbout reports whether n was written for a request with the same contents as p.

@@ -9,14 +9,8 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// Parse parses a part that a client has sent, and translates older words. Its errors wrap
-// kv.ErrInvalid or mvcc.ErrTooLarge.
+// Parse parses a part that a client has sent. Its errors wrap kv.ErrInvalid or mvcc.ErrTooLarge.
 func Parse(b []byte) (Part, error) {
-	p, err := parseAsSent(b)
-	return p.translated(), err
-}
-
-func parseAsSent(b []byte) (Part, error) {
 	const form = `part: it must look like {"id": "T7", "do": "prepare", "primary": "a", "txn": {"put": {"KEY": "VALUE"}}}, {"id": "T7", "do": "commit", "txn": {...}}, or {"id": "T7", "do": "commit"}, or "abort" or "forget"`
 
 	var p Part
@@ -28,7 +22,7 @@ func parseAsSent(b []byte) (Part, error) {
 		return p, err
 	}
 	validID := p.ID != "" && len(noteKey(p.ID)) <= kv.MaxKey
-	if !validID || !p.fitsOlderWords() || !p.translated().hasRightFields() {
+	if !validID || !p.hasRightFields() {
 		return p, fmt.Errorf("%w %s", kv.ErrInvalid, form)
 	}
 

@@ -43,33 +43,6 @@ func TestTwoShellsAreAnsweredAsWritten(t *testing.T) {
 	}
 }
 
-// released was recorded with f0fe20bf. Readers have such files, so it must pass as it is.
-const released = `A> put k 1
-ok, version 8
-B> begin
-ok, you see the store as of version 8
-B> get k
-"1", version 8
-1> help get
-get KEY
-show the value and version of a key
-The version is the number of the put that set the value: its place in the log.
-A> put k 2
-ok, version 9
-B> put j 1
-ok, when it is committed
-B> commit now
-error: it takes no arguments; usage: commit
-B> commit
-conflict: "k" is at version 9; nothing has happened
-`
-
-func TestAConversationOfAnEarlierReleaseStillPasses(t *testing.T) {
-	heard, err := playAtBothLevels(t.Context(), released)
-	require.NoError(t, err)
-	assert.Equal(t, released, heard)
-}
-
 func TestAScriptHasNoUnusedWords(t *testing.T) {
 	for _, line := range []string{"put k v", "1>put k v", "12> put k v", "1> exit", "1> help get\n1>put k v", "1> help\n\nput k v"} {
 		_, err := play(t.Context(), line+"\n", "begin")

@@ -355,6 +355,6 @@ func (w *World) pay(dies twophase.Do) {
 
 // partNamed returns the request with that name. Saved runs may have the older words.
 func partNamed(name string) twophase.Do {
-	older := map[twophase.Do]twophase.Do{twophase.Promise: twophase.Prepare, twophase.Decide: twophase.Commit}
-	return cmp.Or(older[twophase.Do(name)], twophase.Do(name))
+	older := map[string]twophase.Do{"promise": twophase.Prepare, "decide": twophase.Commit}
+	return cmp.Or(older[name], twophase.Do(name))
 }

@@ -140,15 +140,10 @@ func (b *Book) Dial(ctx context.Context, network, address string) (net.Conn, err
 			urls = append(urls, "http://"+at)
 		}
 	}
-	return DialOnly(ctx, b.connect, urls, network, address)
-}
-
-// DialOnly connects to address, which is HOST:PORT, provided that one of urls names it.
-func DialOnly(ctx context.Context, connect Dialer, urls []string, network, address string) (net.Conn, error) {
 	if !HasNode(urls, "http://"+address) {
 		return nil, fmt.Errorf("%s is in none of the groups, so it was not asked", address)
 	}
-	return connect(ctx, network, address)
+	return b.connect(ctx, network, address)
 }
 
 // Stopped reports whether every node of the group refuses connections. A node that is slow, paused

@@ -60,15 +60,14 @@ func numberedByHand(id session.ID) []byHand {
 	}
 }
 
-// olderByHand returns the requests of older clients, and the entries of older leaders, for the last
+// olderByHand returns the entries of older logs, and the requests that meet them, for the last
 // group. It goes on with the session of numberedByHand.
 func olderByHand(id session.ID) []byHand {
 	as := func(number uint64) string { return session.Identity{Session: id, Number: number}.String() }
 	return []byHand{
-		{"POST /quiet", `{"id": "S1", "prefix": "ÿ"}`, "200"},
-		{"POST /quiet", `{"prefix": "ÿ"}`, "400 invalid"},
-		{"POST /quiet", `{"id": 1}`, "400 invalid"},
-		{"POST /part", `{"id": "O", "do": "promise", "home": "a", "primary": "b", "txn": {}}`, "400 invalid"},
+		// Only a log may have the older words.
+		{"POST /part", `{"id": "O", "do": "cancel"}`, "400 invalid"},
+		{"POST /part", `{"id": "O", "do": "prepare", "home": "a", "txn": {}}`, "400 invalid"},
 
 		// Of a decide and a cancel, the first wins. A copy of it changes nothing.
 		{"LOG /part", `{"id": "O1", "do": "decide", "txn": {"put": {"ÿ": "decided"}}}`, "done"},
@@ -76,17 +75,18 @@ func olderByHand(id session.ID) []byHand {
 		{"PUT /kv/ÿ", "later", "204"},
 		{"LOG /part", `{"id": "O1", "do": "decide", "txn": {"put": {"ÿ": "decided"}}}`, "done"},
 		{"POST /part", `{"id": "O1", "do": "commit", "txn": {"put": {"ÿ": "decided"}}}`, "200"},
-		{"POST /part", `{"id": "O1", "do": "cancel"}`, "412 conflict"},
+		{"LOG /part", `{"id": "O1", "do": "cancel"}`, "conflict"},
+		{"POST /part", `{"id": "O1", "do": "abort"}`, "412 conflict"},
 		{"LOG /part", `{"id": "O1", "do": "forget"}`, "done"},
-		{"POST /part", `{"id": "O2", "do": "cancel"}`, "200"},
-		{"POST /part", `{"id": "O2", "do": "decide", "txn": {"put": {"ÿ": "cancelled"}}}`, "412 conflict"},
+		{"LOG /part", `{"id": "O2", "do": "cancel"}`, "done"},
+		{"POST /part", `{"id": "O2", "do": "commit", "txn": {"put": {"ÿ": "cancelled"}}}`, "412 conflict"},
 		{"LOG /part", `{"id": "O2", "do": "commit", "txn": {"put": {"ÿ": "cancelled"}}}`, "conflict"},
 		{"GET /kv/ÿ", "", "200 later"},
 
 		// A promise holds its key, and no cancel ends it.
 		{"LOG /part", `{"id": "O3", "do": "promise", "home": "a", "txn": {"put": {"ÿ": "kept"}}}`, "done"},
 		{"LOG /part", `{"id": "O4", "do": "decide", "txn": {"delete": ["ÿ"]}}`, "put off"},
-		{"POST /part", `{"id": "O3", "do": "cancel"}`, "412 conflict"},
+		{"LOG /part", `{"id": "O3", "do": "cancel"}`, "conflict"},
 		{"LOG /part", `{"id": "O3", "do": "keep"}`, "done"},
 		{"GET /kv/ÿ", "", "200 kept"},
 
@@ -127,7 +127,6 @@ var txnsByHand = []byHand{
 	{"GET /kv/ÿ?at=999999", "", "410 moment-gone"},
 	{"POST /part", `{"id": "T", "do": "sleep"}`, "400 invalid"},
 	{"POST /part", `{"id": "", "do": "commit"}`, "400 invalid"},
-	{"POST /part", `{"id": "T", "do": "keep", "txn": {}}`, "400 invalid"},
 	{"POST /part", `{"id": "T", "do": "abort", "txn": {}}`, "400 invalid"},
 	{"POST /part", `{"id": "T", "do": "prepare", "primary": "nowhere", "txn": {}}`, "400 invalid"},
 	{"POST /txn", "\xff\xfe{", "400 invalid"},
@@ -182,10 +181,10 @@ var groupsByHand = []byHand{
 	{"POST /part", `{"id": "T4", "do": "prepare", "primary": "a", "txn": {"delete": ["ÿ"]}}`, "200"},
 	{"GET /kv/ÿ", "", "200"}, // the primary has not committed, so the server aborts it
 
-	// A whole transaction comes again, late and in the older words.
+	// A whole transaction comes again, late.
 	{"PUT /kv/ÿ", "later", "204"},
-	{"POST /part", `{"id": "T3", "do": "promise", "home": "a", "txn": {"put": {"ÿ": ""}}}`, "200"},
-	{"POST /part", `{"id": "T3", "do": "keep"}`, "200"},
+	{"POST /part", `{"id": "T3", "do": "prepare", "primary": "a", "txn": {"put": {"ÿ": ""}}}`, "200"},
+	{"POST /part", `{"id": "T3", "do": "commit"}`, "200"},
 	{"POST /part", `{"id": "T3", "do": "prepare", "primary": "a", "txn": {"put": {"ÿ": "other"}}}`, "412 conflict"},
 	{"GET /kv/ÿ", "", "200 later"},
 

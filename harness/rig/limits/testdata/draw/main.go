@@ -8,7 +8,6 @@ import (
 	_ "zeyrho/steps/04-journal/durable"
 	_ "zeyrho/steps/05-replication/transport"
 	_ "zeyrho/steps/08-transactions/partition"
-	_ "zeyrho/steps/08-transactions/promise"
 	_ "zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/08-transactions/twophase"
 )

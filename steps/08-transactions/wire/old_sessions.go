@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// This file is not part of the lesson. It serves older logs and older programs.
+// This file is not part of the lesson. It serves the sessions that older logs and snapshots hold.
 
 // OrAs returns a Write that also recognises the retry of a request that was logged as old, before an
 // upgrade. A session remembers a checksum of the logged bytes, so in today's form the retry looks
@@ -27,14 +27,4 @@ func (write Write) OrAs(old []byte) Write {
 		q.Change = bytes.TrimPrefix(old, []byte(saved.Mark)) // a mark was never logged
 		return write(ctx, q, t)
 	}
-}
-
-// Commit is Refusal if bad is not nil, and Submit otherwise.
-//
-// Deprecated: Call Refusal or Submit.
-func (s *Store) Commit(ctx context.Context, q machine.Request, t *mvcc.Txn, bad error, write Write) (kv.Version, error) {
-	if bad != nil {
-		return 0, Refusal(bad)
-	}
-	return s.Submit(ctx, q, *t, write)
 }
