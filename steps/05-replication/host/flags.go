@@ -31,10 +31,10 @@ type Flags struct {
 	Peers      map[node.ID]string // where each node listens for its peers, as HOST:PORT
 	Acks       int                // see replication.Config
 	New        bool
-	Sessions   int
+	sessions   int
 	Segment    int64
-	QueueBytes int
-	QueueWait  time.Duration
+	queueBytes int
+	queueWait  time.Duration
 	WithParent bool
 }
 
@@ -48,10 +48,10 @@ func (f *Flags) register(fs *flag.FlagSet, step string, segment int64) {
 	fs.StringVar(&f.Advertise, "advertise", "", "tell others that clients reach this node at `URL`; by default the address in -listen")
 	fs.Var(&funcFlag{"", f.setPeers}, "peers", "where the nodes listen for each other, `1=HOST:PORT,2=HOST:PORT,...`; this node passes its own entry on to the others")
 	fs.BoolVar(&f.New, "new", false, "create a new cluster and lead it; only for the first start of the first node")
-	program.Positive(fs, &f.Sessions, "sessions", 10_000, "with -new: remember `N` sessions")
+	program.Positive(fs, &f.sessions, "sessions", 10_000, "with -new: remember `N` sessions")
 	program.Positive(fs, &f.Segment, "segment", segment, "begin a new journal file after this many `BYTES`")
-	program.Positive(fs, &f.QueueBytes, "queue-bytes", 8<<20, "refuse writes when `N` bytes of them are waiting for the disk")
-	program.Positive(fs, &f.QueueWait, "queue-wait", time.Second, "refuse writes that have waited this much `TIME` for the disk")
+	program.Positive(fs, &f.queueBytes, "queue-bytes", 8<<20, "refuse writes when `N` bytes of them are waiting for the disk")
+	program.Positive(fs, &f.queueWait, "queue-wait", time.Second, "refuse writes that have waited this much `TIME` for the disk")
 	fs.BoolVar(&f.WithParent, "with-parent", false, "exit when standard input closes, that is, with the process that holds its other end")
 }
 
@@ -79,7 +79,7 @@ func (f *Flags) Settings() *machine.Settings {
 	if !f.New {
 		return nil
 	}
-	return &machine.Settings{Sessions: f.Sessions}
+	return &machine.Settings{Sessions: f.sessions}
 }
 
 // complete fills in the values that follow from other flags. listen is the address for clients.

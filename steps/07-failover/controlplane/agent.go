@@ -29,7 +29,7 @@ type Agent struct {
 
 // NewAgent makes the module.
 func NewAgent(m *members.Members, c Config) *Agent {
-	a := &Agent{Members: m, config: c.WithDefaults(), spentEpoch: m.Epoch, boundUntil: m.Now + m.Promise}
+	a := &Agent{Members: m, config: c.withDefaults(), spentEpoch: m.Epoch, boundUntil: m.Now + m.Promise}
 
 	if a.config.Stage == Leases { // otherwise a leader believes forever that it leads, as in step 05
 		m.Lease = 0

@@ -31,8 +31,8 @@ type Config struct {
 	Timeout time.Duration // how long a leader may be silent; default 500 ms
 }
 
-// WithDefaults returns c with its zero fields set to the defaults.
-func (c Config) WithDefaults() Config {
+// withDefaults returns c with its zero fields set to the defaults.
+func (c Config) withDefaults() Config {
 	c.Stage = cmp.Or(c.Stage, Leases)
 	c.Timeout = cmp.Or(c.Timeout, 500*time.Millisecond)
 	return c

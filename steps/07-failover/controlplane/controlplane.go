@@ -50,7 +50,7 @@ type server struct {
 // NewPlane makes the module of the plane.
 func NewPlane(r *node.Replica, out *node.Outbox, c Config) *Plane {
 	r.Torn = false // a new disk is torn until it has caught up, and the plane has no log to catch up with
-	return &Plane{Replica: r, out: out, config: c.WithDefaults()}
+	return &Plane{Replica: r, out: out, config: c.withDefaults()}
 }
 
 // Tick implements node.Module. It does nothing: the servers' reports wake the plane.

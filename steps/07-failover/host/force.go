@@ -59,8 +59,8 @@ func (f *force) Set(text string) error {
 	return nil
 }
 
-// LogForce logs what -force-new-cluster has done, if it was given.
-func (o *Options) LogForce(log *slog.Logger, n *store.Node) {
+// logForce logs what -force-new-cluster has done, if it was given.
+func (o *Options) logForce(log *slog.Logger, n *store.Node) {
 	f := o.force
 	switch {
 	case f.survivor == 0:

@@ -70,8 +70,6 @@ func TestTheFlagsOfFailoverReachTheStore(t *testing.T) {
 	require.Equal(t, store.ByControlPlane, c.Failover)
 	require.Equal(t, controlplane.Config{Stage: controlplane.Longest, ID: 7, Timeout: 2 * time.Second}, c.Plane)
 	require.Equal(t, []node.ID{2}, c.Peers, "the control plane holds no data")
-
-	require.Equal(t, controlplane.Any, configFor(t, "-stage any").Plane.Stage, "the former name of -mode")
 }
 
 func TestOnlyTheNamedNodeIsForced(t *testing.T) {

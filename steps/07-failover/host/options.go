@@ -44,9 +44,7 @@ func (o *Options) Step(name, usage string, port int) host05.Step {
 func (o *Options) register(fs *flag.FlagSet, _ *host05.Flags) {
 	c := &o.config
 	fs.Var(host05.Choice(&c.Failover, store.ByElection, store.ByControlPlane), "failover", "`WHO` chooses the next leader: election (the nodes themselves) or controlplane (a separate process)")
-	mode := host05.Choice(&c.Plane.Stage, controlplane.Any, controlplane.Longest, controlplane.Leases)
-	fs.Var(mode, "mode", "`HOW` the control plane chooses: any, longest or leases; the first two are wrong")
-	fs.Var(mode, "stage", "the former name of -mode `HOW`")
+	fs.Var(host05.Choice(&c.Plane.Stage, controlplane.Any, controlplane.Longest, controlplane.Leases), "mode", "`HOW` the control plane chooses: any, longest or leases; the first two are wrong")
 	fs.Var(host05.IDFlag(&c.Plane.ID), "plane", "node `N` is the control plane, which holds no data")
 	program.Positive(fs, &c.Timeout, "election-timeout", 500*time.Millisecond, "look for another leader when ours has been silent for this much `TIME`, or up to twice that. Heartbeats wait behind large values, so raise it on a slow link: 2s at 1 MiB/s")
 	fs.DurationVar(&c.Lease, "read-lease", 0, "once an elected leader has confirmed that it leads, it answers reads for this much `TIME` without asking again, or for less if a quorum was given less: set it on every node. That is safe if, in that time, two machines' clocks drift apart by less than -election-timeout minus this lease, and by less than the lease itself (default 0: it always asks)")
@@ -64,25 +62,25 @@ func (o *Options) Plane() node.ID {
 
 func (o *Options) open(h *host05.Host) error {
 	if h.Flags.ID == o.Plane() {
-		plane, err := o.OpenPlane(h.World)
+		plane, err := o.openPlane(h.World)
 		if err != nil {
 			return err
 		}
-		ServePlane(h, plane)
+		servePlane(h, plane)
 		return nil
 	}
 
-	n, err := o.OpenNode(h.Flags, h.World)
+	n, err := o.openNode(h.Flags, h.World)
 	if err != nil {
 		return err
 	}
-	o.LogForce(h.Log, n)
-	Serve(h, n)
+	o.logForce(h.Log, n)
+	serve(h, n)
 	return nil
 }
 
-// OpenNode opens a node that holds data.
-func (o *Options) OpenNode(f *host05.Flags, w host05.World) (*store.Node, error) {
+// openNode opens a node that holds data.
+func (o *Options) openNode(f *host05.Flags, w host05.World) (*store.Node, error) {
 	c := o.config
 	c.Self = f.ID
 	c.SegmentSize = f.Segment
@@ -94,8 +92,8 @@ func (o *Options) OpenNode(f *host05.Flags, w host05.World) (*store.Node, error)
 	return o.Recipe(c, w, w.Disk)
 }
 
-// OpenPlane opens the node that is the control plane.
-func (o *Options) OpenPlane(w host05.World) (*node.Node, error) {
+// openPlane opens the node that is the control plane.
+func (o *Options) openPlane(w host05.World) (*node.Node, error) {
 	if o.force.clusterFor(o.Plane()) != "" {
 		return nil, errors.New("-force-new-cluster is for a node with data, and this is the control plane")
 	}

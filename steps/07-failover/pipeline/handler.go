@@ -131,8 +131,8 @@ func unreadable(err error) *server.Problem {
 	return invalid("%v", err)
 }
 
-// Takes reports whether a request can share a message.
-func Takes(r *http.Request) bool {
+// canShare reports whether a request can share a message.
+func canShare(r *http.Request) bool {
 	if path := r.URL.EscapedPath(); !strings.HasPrefix(path, "/kv/") {
 		return path == "/txn" && r.Method == http.MethodPost
 	}
@@ -161,7 +161,7 @@ func unpack(r *http.Request, message []byte) (requests []*http.Request, err erro
 			return requests, fmt.Errorf("a message has at most %d", maxRequests)
 		case q.ContentLength < 0 || q.ContentLength > maxBody:
 			return requests, fmt.Errorf("its Content-Length is %d", q.ContentLength)
-		case !Takes(q):
+		case !canShare(q):
 			return requests, fmt.Errorf("%s %.80q has to travel by itself: a message takes only GET, PUT and DELETE of /kv/{key}, and POST /txn", q.Method, q.URL.EscapedPath())
 		}
 		body := make([]byte, q.ContentLength)

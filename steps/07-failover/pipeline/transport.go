@@ -121,7 +121,7 @@ func (p *Pipeline) RoundTrip(r *http.Request) (*http.Response, error) {
 func shares(r *http.Request) bool {
 	unknownLength := r.ContentLength <= 0 && r.Body != nil && r.Body != http.NoBody
 	isSmall := int64(len(r.URL.RequestURI()))+r.ContentLength <= small && headerSize(r.Header) <= smallHeader
-	return r.URL.Scheme == "http" && Takes(r) && !unknownLength && isSmall
+	return r.URL.Scheme == "http" && canShare(r) && !unknownLength && isSmall
 }
 
 // headerSize returns how many bytes h takes on the wire.

@@ -106,8 +106,8 @@ func (s Span) without(other Span) []Span {
 	return rest
 }
 
-// Meets reports whether r starts in s or reaches into it.
-func (s Span) Meets(r mvcc.Range) bool {
+// meets reports whether r starts in s or reaches into it.
+func (s Span) meets(r mvcc.Range) bool {
 	start := max(r.Prefix, r.After)
 	reachesIn := start < s.From && s.From < s.End() && strings.HasPrefix(s.From, r.Prefix) && (r.To == "" || s.From <= r.To)
 	return s.Holds(start) || reachesIn
@@ -115,7 +115,7 @@ func (s Span) Meets(r mvcc.Range) bool {
 
 // Touches reports whether t reads or writes anything in s.
 func (s Span) Touches(t mvcc.Txn) bool {
-	return slices.ContainsFunc(keysOf(t), s.Holds) || slices.ContainsFunc(t.Ranges, s.Meets)
+	return slices.ContainsFunc(keysOf(t), s.Holds) || slices.ContainsFunc(t.Ranges, s.meets)
 }
 
 // Outside returns a key of t that is not in s and reports whether there is one. A range that does
@@ -123,7 +123,7 @@ func (s Span) Touches(t mvcc.Txn) bool {
 func (s Span) Outside(t mvcc.Txn) (string, bool) {
 	outside := slices.DeleteFunc(keysOf(t), s.Holds)
 	for _, r := range t.Ranges {
-		if !s.Meets(r) {
+		if !s.meets(r) {
 			outside = append(outside, max(r.Prefix, r.After))
 		}
 	}

@@ -153,5 +153,5 @@ func Again(ctx context.Context) error {
 
 // gone returns the answer to a request whose read snapshot at v is not kept.
 func gone(v kv.Version) error {
-	return server.NewProblem(http.StatusGone, CodeGone, "version %d: %v", v, txn.ErrGone)
+	return server.NewProblem(http.StatusGone, codeGone, "version %d: %v", v, txn.ErrGone)
 }
