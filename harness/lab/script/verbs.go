@@ -12,7 +12,6 @@ var errNoLeader = errors.New("no node leads")
 
 // Do carries out a line, if it passes Check.
 func (w *World) Do(s Line) error {
-	w.reworded = nil
 	s, err := w.parse(s)
 	if err != nil {
 		return err
@@ -143,9 +142,6 @@ func (s Line) showLog(m *Member) error {
 	entries, err := m.Log.From(m.Log.First(), 1<<20)
 	for _, e := range entries {
 		s.Say("%-8v %s", e.Position, Describe(e))
-		if len(e.Record) > 0 && e.Record[0] == memberRecord {
-			s.noteRewording(fmt.Sprintf("%-8v %s\n", e.Position, e.Record[1:]))
-		}
 	}
 	return err
 }

@@ -11,9 +11,6 @@ import (
 
 // promote promotes m or, if that is nil, does as the shell's "promote longest".
 func (s Line) promote(m *Member) error {
-	if s.Value("ties") == "lowest" {
-		return s.promoteFirstOfLongest()
-	}
 	if m == nil {
 		return s.promoteLongest()
 	}

@@ -51,7 +51,7 @@ func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 			about, body, err := storyrun.ReadScript(file)
 			s := begin(t, storyrun.Run{Name: name, Script: file, About: about})
 			if err == nil {
-				err = s.play(s.inPassingMeaning(body, newPlayer), newPlayer(s))
+				err = s.play(body, newPlayer(s))
 			}
 			if err != nil {
 				s.add(storyrun.Event{Kind: storyrun.Misread, Text: err.Error()})

@@ -28,14 +28,8 @@ import (
 	"zeyrho/harness/util/stacktrace"
 )
 
-// About says what a story teaches. Paths begin at the root of the repository.
-type About struct {
-	Title    string
-	Rule     string // one sentence
-	Function string // the function that keeps the rule, such as session.Table.Answer
-	Read     string // the page and section that teach the rule
-	Without  string // a file with the edit that removes the rule, in the form of a bug of the zoo
-}
+// About says what a story teaches: see [storyrun.About] for its fields.
+type About = storyrun.About
 
 // Story is a story that is being played. Several goroutines may use it.
 type Story struct {
@@ -55,7 +49,7 @@ var wordBreak = regexp.MustCompile(`([a-z0-9])([A-Z])`)
 func Begin(t *testing.T, about About) *Story {
 	t.Helper()
 	name := wordBreak.ReplaceAllString(strings.TrimPrefix(path.Base(t.Name()), "Test"), "$1-$2")
-	return begin(t, storyrun.Run{Name: strings.ToLower(name), About: storyrun.About(about)})
+	return begin(t, storyrun.Run{Name: strings.ToLower(name), About: about})
 }
 
 func begin(t *testing.T, head storyrun.Run) *Story {

@@ -20,8 +20,8 @@ import (
 
 // Usage gives the verbs that this step adds to script.Line's.
 const Usage = `
-cluster [nodes=NODES] [lease=TIME] [cold]
-    start again with new nodes, of which n1 leads
+cluster [nodes=NODES] [lease=TIME] [batch=NUMBER] [cold]
+    start again with new nodes, of which n1 leads; batch limits the bytes of entries in a message
 cluster [nodes=NODES] [mode=any|longest|leases] [cold]
     the same, and one more node is their control plane
 timeout NODE
@@ -38,11 +38,6 @@ join [ID]
     one more node starts, which nobody knows yet
 add|learn|remove NODE ID [unsynced]
     an operator asks NODE to make ID a voter or a learner, or to remove it
-`
-
-// batchUsage stands apart, because the value of Usage is released.
-const batchUsage = `cluster [nodes=NODES] [lease=TIME] [batch=NUMBER] [cold]
-    new nodes whose messages have at most that many bytes of entries
 `
 
 // Begin returns the world that the verb "cluster" asks for.
@@ -75,7 +70,7 @@ func New(n int, c store.Config) *Cluster {
 	w.voters = map[node.ID]*voter{}
 	change := changeMembers(w.Nodes)
 	w.World = script.New(n, script.Recipe{
-		Usage: Usage + batchUsage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who, Lanes: w.lanes,
+		Usage: Usage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who, Lanes: w.lanes,
 		Verbs: map[string]func(script.Line, *script.Member) error{
 			"join": script.Join, "add": change, "learn": change, "remove": change, "retire": w.retire,
 			"elect": w.elect, "timeout": w.timeout, "stop-clock": w.stopClock,

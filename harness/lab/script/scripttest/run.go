@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -26,9 +25,6 @@ import (
 // rewrite the answers with this command and read the diff:
 //
 //	go test ./steps/NN-name/package -run Conversations -rewrite
-//
-// That also ends the script with the line "# format 2". A script without it may be an older
-// recording, so it passes if it matches the first format, which leaves some answers out.
 func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
 	datadriven.Walk(t, dir, func(t *testing.T, path string) {
 		text, plain := plainCopy(t, path)
@@ -37,12 +33,10 @@ func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
 			return Play(string(text), at, d.Expected, came, err)
 		}
 
-		p, isRewritten := newPlayer(string(text), begin), false
-		p.olderTies = needsOlderTies(t, string(text), begin)
+		p := &player{begin: begin}
 		var differs *datadriven.TestData // the first command whose answer does
 		var instead string
 		datadriven.RunTest(t, plain, func(t *testing.T, d *datadriven.TestData) string {
-			isRewritten = d.Rewrite
 			came, err := p.answer(d)
 			if differs == nil && (err != nil || came != d.Expected && !d.Rewrite) {
 				first := *d
@@ -59,63 +53,25 @@ func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
 		if differs != nil {
 			t.Fatal(retell(differs, instead, nil))
 		}
-		if isRewritten {
-			markFormat(t, plain)
-		}
-		if p.needsFirstFormat && !t.Failed() {
-			fmt.Printf("note: %s matches only an older format, which hides some answers. Run it with -rewrite, and read the diff.\n", path)
-		}
 	})
-}
-
-// formatMark is the line by which a script says that it was recorded in today's format.
-const formatMark = "# format 2"
-
-func isMarked(text string) bool { return slices.Contains(strings.Split(text, "\n"), formatMark) }
-
-// markFormat ends the script in a file with formatMark, unless it has that line.
-func markFormat(t *testing.T, path string) {
-	text, err := os.ReadFile(path)
-	require.NoError(t, err)
-	if !isMarked(string(text)) {
-		marked := strings.TrimRight(string(text), "\n") + "\n\n" + formatMark + "\n"
-		require.NoError(t, os.WriteFile(path, []byte(marked), 0o644))
-	}
 }
 
 // player runs the commands of one script.
 type player struct {
-	begin            func(script.Line) *script.World
-	world            *script.World
-	inFirstFormat    bool // the script may have been recorded in the first format
-	needsFirstFormat bool // some output so far differs between the formats
-	olderTies        bool // see needsOlderTies
+	begin func(script.Line) *script.World
+	world *script.World
 }
 
-func newPlayer(text string, begin func(script.Line) *script.World) *player {
-	return &player{begin: begin, inFirstFormat: !isMarked(text) && script.InFirstFormat(text)}
-}
-
-// answer runs the next command. The output is in the format that the script was recorded in or, if
-// it is being rewritten, in today's.
+// answer runs the next command and returns its output.
 func (p *player) answer(d *datadriven.TestData) (string, error) {
 	line := script.Line{Words: []string{d.Cmd}, Input: d.Input}
 	for _, arg := range d.CmdArgs {
 		line.Words = append(line.Words, arg.String())
 	}
-	if p.olderTies && slices.Equal(line.Words, []string{"promote", "longest"}) {
-		line.Words = append(line.Words, "ties=lowest")
-	}
 	if d.Cmd == "cluster" {
 		p.world = p.begin(line)
 	}
-	came, err := do(p.world, line)
-	if err != nil || !p.inFirstFormat || d.Rewrite {
-		return came, err
-	}
-	older := cmp.Or(p.world.FirstFormat(), "(nothing)\n")
-	p.needsFirstFormat = p.needsFirstFormat || older != came
-	return older, nil
+	return do(p.world, line)
 }
 
 // plainCopy returns the text of a script without what its editor has added, and a file that holds
@@ -165,7 +121,7 @@ func Play(text, at, want, came string, err error) string {
 		switch {
 		case line == "" || line == "----":
 			answer = line != ""
-		case answer, line == formatMark:
+		case answer:
 		case says:
 			if !said {
 				fmt.Fprintln(&b)

@@ -103,20 +103,19 @@ func TestAScriptThatDiffersSaysWhetherItGetsToItsEnd(t *testing.T) {
 	}
 }
 
-func TestRewritingMarksTheFormatOnce(t *testing.T) {
+func TestRewritingRepairsARecording(t *testing.T) {
 	was := flag.Lookup("rewrite").Value.String()
 	require.NoError(t, flag.Set("rewrite", "true"))
 	defer func() { require.NoError(t, flag.Set("rewrite", was)) }()
 
 	dir := t.TempDir()
 	path := filepath.Join(dir, "mine.txt")
-	require.NoError(t, os.WriteFile(path, []byte("cluster\n----\n"), 0o644))
-	for range 2 {
-		Run(t, dir, cluster05.Begin)
-		text := testdir.Text(t, path)
-		assert.True(t, strings.HasSuffix(text, "\n\n# format 2\n"), text)
-		assert.Equal(t, 1, strings.Count(text, formatMark))
-	}
+	require.NoError(t, os.WriteFile(path, []byte("cluster\n----\nwrong\n"), 0o644))
+	Run(t, dir, cluster05.Begin)
+	assert.NotContains(t, testdir.Text(t, path), "wrong")
+
+	require.NoError(t, flag.Set("rewrite", "false"))
+	Run(t, dir, cluster05.Begin)
 }
 
 func TestNodesThatTalkForEverAreAPanicAndAPanicEndsAScript(t *testing.T) {

@@ -35,8 +35,14 @@ type Run struct {
 	Events []Event
 }
 
-// About has the fields of story.About. That type is released, so it cannot become an alias of this one.
-type About struct{ Title, Rule, Function, Read, Without string }
+// About says what a story teaches. Paths begin at the root of the repository.
+type About struct {
+	Title    string
+	Rule     string // one sentence
+	Function string // the function that keeps the rule, such as session.Table.Answer
+	Read     string // the page and section that teach the rule
+	Without  string // a file with the edit that removes the rule, in the form of a bug of the zoo
+}
 
 // Event is something that happened in a story.
 type Event struct {
