@@ -103,17 +103,11 @@ func (d Download) starterFiles(s newStore) ([]starter.File, error) {
 
 // checkFolder refuses a folder that already has one of the store's sources.
 func (s newStore) checkFolder(files []starter.File) error {
-	var sources []string
 	for _, f := range files {
-		if f.Purpose == "" {
-			sources = append(sources, f.Name)
+		if f.Purpose != "" {
+			continue
 		}
-	}
-	if s.language == starter.Python {
-		sources = append(sources, "store.py") // the starter of earlier releases was only this file
-	}
-	for _, name := range sources {
-		file := filepath.Join(s.folder, name)
+		file := filepath.Join(s.folder, f.Name)
 		if _, err := os.Lstat(file); err == nil {
 			return fmt.Errorf("there is already a %s here, and it is left as it is.\nTo begin in another folder, add MINE=../another to this command and to later ones.\nTo have the store that is here judged: %s judge-1%s", file, cmdline.Harness(), s.where)
 		}

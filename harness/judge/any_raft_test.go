@@ -126,7 +126,7 @@ func TestARaftThatNoMapFitsIsJudgedByItsAnswers(t *testing.T) {
 
 func TestFlagsThatDoNotGoWithAnyRaftAreRefused(t *testing.T) {
 	t.Parallel()
-	requireVerdict(t, cmdline.ExitUsage, "-raft chooses the tests by itself", "-raft", "-step", "7", "--", "true")
+	requireVerdict(t, cmdline.ExitUsage, "-raft chooses the tests by itself", "-raft", "-stage", "7", "--", "true")
 	requireVerdict(t, cmdline.ExitUsage, `nothing called "OK"`, "-raft", "-map", "OK=Success", "--", "true")
 	requireVerdict(t, cmdline.ExitUsage, "choose from messages, rules, hello", "-raft", "-scenario", "kill", "--", "true")
 }

@@ -68,7 +68,7 @@ func TestAMachineThatCannotCountSyncsSaysSo(t *testing.T) {
 
 func TestAChallengeIsRefusedWithFlagsThatContradictIt(t *testing.T) {
 	requireVerdict(t, cmdline.ExitUsage, "choose from pre-vote, reads, group-commit, two-phase-commit, coordinator", "-challenge", "paxos", "--", "true")
-	requireVerdict(t, cmdline.ExitUsage, "leave out -stage", "-challenge", "reads", "-step", "5", "--", "true")
+	requireVerdict(t, cmdline.ExitUsage, "leave out -stage", "-challenge", "reads", "-stage", "5", "--", "true")
 }
 
 func TestEveryTestOfAChallengeHasAHint(t *testing.T) {

@@ -30,7 +30,7 @@ import (
 // paused. With -keep, it is the store's subreaper instead; see real.Keep.
 func Client(ctx context.Context, args []string) (int, error) {
 	fs := cmdline.Flags("client", "A shell for a store of your own; try starts it.")
-	connect := fs.String("connect", "", "the nodes, `URL[,URL...]` (default "+defaultStoreURL+")")
+	connect := fs.String("connect", "http://127.0.0.1:7070", "the nodes, `URL[,URL...]`")
 	timeout := fs.Duration("timeout", 2*time.Second, "time allowed for a request, with all its tries")
 	plain := fs.Bool("plain", false, "use no sessions and never send a write twice")
 	budget := fs.Int64("budget", 0, "for try: refuse answers once they add up to this many `bytes`; 0 means no limit")
@@ -43,9 +43,6 @@ func Client(ctx context.Context, args []string) (int, error) {
 	}
 	if fs.NArg() > 0 {
 		return cmdline.ExitUsage, fmt.Errorf("unexpected argument %q; see -h", fs.Arg(0))
-	}
-	if *connect == "" {
-		*connect = findStore(defaultStoreURL, oldDefaultStoreURL)
 	}
 	nodes := saved.List(*connect)
 	adapter := &protocolAdapter{nodes: nodes, sessionless: *plain, byteBudget: *budget}
@@ -63,23 +60,6 @@ func Client(ctx context.Context, args []string) (int, error) {
 	defer s.Close()
 	shell.Shell{Store: adaptedStore{s, adapter}}.Run(ctx)
 	return cmdline.ExitOK, nil
-}
-
-// Where a store runs if -connect does not say. On macOS, the former port belongs to AirPlay.
-const (
-	defaultStoreURL    = "http://127.0.0.1:7070"
-	oldDefaultStoreURL = "http://127.0.0.1:7000"
-)
-
-// findStore returns the first of urls at which a store answers, or the very first if none does.
-func findStore(urls ...string) string {
-	for _, url := range urls {
-		a := curl.OneShot().WithoutRedirects().SendWithin(context.Background(), time.Second, curl.Ping(), addrOf(url))
-		if a.Err == nil && a.StatusCode != http.StatusForbidden { // AirPlay's answer, and never a store's
-			return url
-		}
-	}
-	return urls[0]
 }
 
 func addrOf(url string) string { return strings.TrimPrefix(url, "http://") }

@@ -88,14 +88,6 @@ func TestAClientAcceptsNoMoreThanItsBudget(t *testing.T) {
 	assert.ErrorContains(t, err, "add up to more than 2500 bytes")
 }
 
-func TestTheClientFindsAStoreAtItsFormerPortButNotAirPlay(t *testing.T) {
-	const nobody = "http://" // no host, so nothing is dialled
-	store, other, airPlay := serverAnswering(t, http.StatusOK, ""), serverAnswering(t, http.StatusNotFound, ""), serverAnswering(t, http.StatusForbidden, "")
-	assert.Equal(t, store, findStore(store, other))
-	assert.Equal(t, other, findStore(nobody, other))
-	assert.Equal(t, nobody, findStore(nobody, airPlay))
-}
-
 func TestARefusalIsNotGivenWordsThatTheStoreDidNotSend(t *testing.T) {
 	for status, want := range map[int]string{
 		http.StatusConflict:            "409 Conflict. The request had Idempotency-Key: s/3, and the session's last request to get a normal answer had s/1.",

@@ -25,25 +25,25 @@ func TestTeethSpareOtherDesignsAtTheirCrashPoints(t *testing.T) {
 	skipUnlessFull(t, "seconds")
 	needSyncMethod(t, syncprobe.Power)
 	for _, store := range []string{"other-ways-to-the-disk", "entries-before-term"} {
-		requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, store))
+		requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-stage", "8", "-scenario", "crash-points", "--", storeProgram(t, store))
 	}
 }
 
 func TestTeethSpareAStoreWhoseRealDiskStalls(t *testing.T) {
 	skipUnlessFull(t, "seconds")
 	needSyncMethod(t, syncprobe.Power)
-	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, "the-real-disk-stalls"))
+	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-stage", "8", "-scenario", "crash-points", "--", storeProgram(t, "the-real-disk-stalls"))
 }
 
 func TestARaftSurvivesTheCrashPointsOfAnEarlierStage(t *testing.T) {
 	skipUnlessFull(t, "seconds")
 	needSyncMethod(t, syncprobe.Power)
-	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "5", "-scenario", "crash-points", "--", stageProgram(t, 8))
+	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-stage", "5", "-scenario", "crash-points", "--", stageProgram(t, 8))
 }
 
 func TestCrashPointsAreNotCheckedWhereThePowerCannotBeCut(t *testing.T) {
 	t.Parallel()
-	said := requireStatusWithSyncMethod(t, syncprobe.Blind, cmdline.ExitOK, "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, "vote-before-term"))
+	said := requireStatusWithSyncMethod(t, syncprobe.Blind, cmdline.ExitOK, "-stage", "8", "-scenario", "crash-points", "--", storeProgram(t, "vote-before-term"))
 	assert.Contains(t, unwrapped(said), "– crash-points: not checked, because the power cannot be cut here The reason: "+syncprobe.Variable)
 }
 

@@ -14,7 +14,7 @@ func TestTeethSpareRaftsOfOtherDesigns(t *testing.T) {
 	skipUnlessFull(t, "a minute for each design")
 	for _, d := range diffsIn(t, mistakes.Designs) {
 		t.Run(d.Name, func(t *testing.T) {
-			requireStatus(t, cmdline.ExitOK, append([]string{"-step", "8", "--"}, storeCommand(t, d.Name)...)...)
+			requireStatus(t, cmdline.ExitOK, append([]string{"-stage", "8", "--"}, storeCommand(t, d.Name)...)...)
 		})
 	}
 }
@@ -26,19 +26,19 @@ func TestTeethAdmitThatChunksWereNotRead(t *testing.T) {
 		"has-its-own-messages":       "the judge cannot read your nodes' messages",
 	} {
 		t.Run(store, func(t *testing.T) {
-			requireVerdict(t, cmdline.ExitOK, "Tested only in part: "+untested, "-step", "8", "-scenario", "long-gone", "--", storeProgram(t, store))
+			requireVerdict(t, cmdline.ExitOK, "Tested only in part: "+untested, "-stage", "8", "-scenario", "long-gone", "--", storeProgram(t, store))
 		})
 	}
 }
 
 func TestTeethSpareAStoreThatRefusesAfterDamage(t *testing.T) {
 	skipUnlessFull(t, "half a minute")
-	requireVerdict(t, cmdline.ExitOK, "✓ stray-zero", "-step", "4", "-scenario", "stray-zero", "--", storeProgram(t, "refuses-after-damage"))
+	requireVerdict(t, cmdline.ExitOK, "✓ stray-zero", "-stage", "4", "-scenario", "stray-zero", "--", storeProgram(t, "refuses-after-damage"))
 }
 
 func TestTeethSpareASnapshotThatHoldsTheMembers(t *testing.T) {
 	skipUnlessFull(t, "half a minute")
-	said := requireStatus(t, cmdline.ExitOK, "-step", "8", "-scenario", "rules", "--", storeProgram(t, "a-snapshot-holds-the-first-list"))
+	said := requireStatus(t, cmdline.ExitOK, "-stage", "8", "-scenario", "rules", "--", storeProgram(t, "a-snapshot-holds-the-first-list"))
 	assert.Contains(t, unwrapped(said), "✓ rules")
 }
 
@@ -69,7 +69,7 @@ func TestTeethSpareStoresOfOtherShapes(t *testing.T) {
 	skipUnlessFull(t, "a minute for each shape")
 	for _, shape := range mistakes.Shapes {
 		t.Run(shape, func(t *testing.T) {
-			requireStatus(t, cmdline.ExitOK, "-step", "8", "--", buildShape(t, shape))
+			requireStatus(t, cmdline.ExitOK, "-stage", "8", "--", buildShape(t, shape))
 		})
 	}
 }

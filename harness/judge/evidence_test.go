@@ -82,8 +82,8 @@ func TestAVoteThatCannotBeStagedIsCalledUntested(t *testing.T) {
 	if !slow.Full() {
 		t.Skip("takes ten seconds: FULL=1")
 	}
-	requireVerdict(t, cmdline.ExitOK, "skipped the term of the first", "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "every-start-skips-terms"))
-	requireVerdict(t, cmdline.ExitOK, "begins a new term as soon as it starts", "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "every-restart-begins-an-election"))
+	requireVerdict(t, cmdline.ExitOK, "skipped the term of the first", "-stage", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "every-start-skips-terms"))
+	requireVerdict(t, cmdline.ExitOK, "begins a new term as soon as it starts", "-stage", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "every-restart-begins-an-election"))
 }
 
 func TestAReplyThatNobodyAwaitsIsTestedOnlyInPart(t *testing.T) {
@@ -96,7 +96,7 @@ func TestAReplyThatNobodyAwaitsIsTestedOnlyInPart(t *testing.T) {
 func TestTeethAdmitThatAMomentNeverCame(t *testing.T) {
 	skipUnlessFull(t, "seconds for each test")
 	for _, c := range []struct{ store, level, test, untested string }{
-		{"a-no-op-hides-figure-8", "-step=7", "figure-8", "the entry of an earlier term was never overwritten"},
+		{"a-no-op-hides-figure-8", "-stage=7", "figure-8", "the entry of an earlier term was never overwritten"},
 		{"a-no-op-hides-any-change", "-part=members", "two-at-once", "your leader did not refuse the change"},
 		{"a-no-op-hides-any-change", "-part=members", "one-at-a-time", "your leader did not take one change and refuse the next"},
 		{"cuts-its-log-late", "-part=members", "undone-after-snapshot", "snapshot during the change"},
@@ -111,5 +111,5 @@ func TestTeethAdmitThatAMomentNeverCame(t *testing.T) {
 // Seed 2 draws no restart, which would also empty the leader's memory.
 func TestTeethFindALeaderThatKeepsItsLogInMemory(t *testing.T) {
 	skipUnlessFull(t, "half a minute")
-	requireVerdict(t, cmdline.ExitViolation, "for a quorum", "-step", "8", "-scenario", "long-gone", "-seed", "2", "--", storeProgram(t, "keeps-its-log-in-memory"))
+	requireVerdict(t, cmdline.ExitViolation, "for a quorum", "-stage", "8", "-scenario", "long-gone", "-seed", "2", "--", storeProgram(t, "keeps-its-log-in-memory"))
 }

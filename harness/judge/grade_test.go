@@ -95,7 +95,7 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 		{`O'Neil "Zoë" $x`, startScript(t, "02"), noSessions, "✗ lost-reply"},
 		{"@says-a-formula", "echo =1+1 >&2; exit 1", unjudged, "=1+1"},
 	}
-	args := []string{"-step", "3", "-start", "10s", "-csv", "marks.csv"}
+	args := []string{"-stage", "3", "-start", "10s", "-csv", "marks.csv"}
 	for _, s := range class {
 		args = append(args, s.name)
 		if s.script != "" {
@@ -133,7 +133,7 @@ func TestAFailureDoesNotEndTheTestsAndAMachineThatSeesNoSyncsCostsNoPoint(t *tes
 	dir := t.TempDir()
 	script := startScript(t, "a-retry-is-applied-again-with-a-log")
 	writeSubmission(t, dir, "ada", script)
-	said := requireStatusWithSyncMethod(t, syncprobe.Blind, cmdline.ExitViolation, "-json", "-step", "4", "-in", filepath.Join(dir, "ada"), "--", "sh", "start.sh")
+	said := requireStatusWithSyncMethod(t, syncprobe.Blind, cmdline.ExitViolation, "-json", "-stage", "4", "-in", filepath.Join(dir, "ada"), "--", "sh", "start.sh")
 	var s grade.Sheet
 	require.NoError(t, json.Unmarshal([]byte(said), &s), said)
 	assert.Equal(t, "stage 2, 8 of 10", fmt.Sprintf("%s, %d of %d", s.Verdict, s.Points, s.Possible), s.Why)
@@ -145,7 +145,7 @@ func TestATeacherLearnsWhatAFolderLacksInATableThatExcelReads(t *testing.T) {
 	dir := t.TempDir()
 	writeSubmission(t, dir, "Zoë/kv", "exit 1")
 	writeSubmission(t, dir, "bob", "exit 1")
-	sheets := runGrade(t, dir, "-step", "08", "-csv", "marks.csv", "-bom", "Zoë", "bob")
+	sheets := runGrade(t, dir, "-stage", "08", "-csv", "marks.csv", "-bom", "Zoë", "bob")
 	assert.Regexp(t, `^The command names start.sh, .* "kv/start.sh": move`, sheets[0].Why)
 	assert.NotContains(t, sheets[1].Why, "The command names")
 	assert.Regexp(t, "^\uFEFFstudent,.*\r\n\"Zoë\",", testdir.Text(t, filepath.Join(dir, "marks.csv")))
@@ -165,7 +165,7 @@ func TestAStoreThatReachesTheLimitIsStoppedWithAllItsProcesses(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	writeSubmission(t, dir, "ada", neverListens)
-	s := runGrade(t, dir, "-step", "1", "-limit", "3s", "ada")[0]
+	s := runGrade(t, dir, "-stage", "1", "-limit", "3s", "ada")[0]
 	assert.Equal(t, grade.TooSlow, s.Verdict)
 	assert.Equal(t, []int{0, 2}, []int{s.Points, s.Possible})
 	requireGone(t, filepath.Join(dir, "ada/pids"))
@@ -178,7 +178,7 @@ func TestEverySeedIsAsked(t *testing.T) {
 	right := startScript(t, "01")
 	wrong := startScript(t, "the-first-map-deletes-nothing")
 	writeSubmission(t, dir, "ada", fmt.Sprintf("echo >>starts; [ $(wc -l <starts) -le 2 ] || %s; %s", wrong, right))
-	s := runGrade(t, dir, "-step", "1", "-seeds", "2", "ada")[0]
+	s := runGrade(t, dir, "-stage", "1", "-seeds", "2", "ada")[0]
 	assert.Equal(t, "stage 0", s.Verdict)
 	assert.Equal(t, "./judge try -stage 1 -in ada -scenario hello -seed 2 -- sh start.sh", s.Again)
 }
@@ -187,7 +187,7 @@ func TestAStoreDoesNotEscapeTheLaterSeedsByBeingSlow(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	writeSubmission(t, dir, "ada", neverListens)
-	s := runGrade(t, dir, "-step", "1", "-seeds", "2", "-limit", "3s", "ada")[0]
+	s := runGrade(t, dir, "-stage", "1", "-seeds", "2", "-limit", "3s", "ada")[0]
 	assert.Equal(t, grade.TooSlow, s.Verdict)
 	pids := testdir.Text(t, filepath.Join(dir, "ada/pids"))
 	assert.Len(t, strings.Fields(pids), 2, "a start for each seed")
@@ -227,17 +227,17 @@ func TestAnInterruptedRunGoesOnWhereItStopped(t *testing.T) {
 
 func TestGradeRefusesWhatMakesNoSense(t *testing.T) {
 	for args, want := range map[string]string{
-		".":                               "how do they start",
-		"-- true":                         "which stores",
-		"nobody -- true":                  `no folder "nobody"`,
-		". -step 9 -- true":               "the stages are 1 to 8",
-		". -seeds 0 -- true":              "at least one",
-		". -bom -- true":                  "name one",
-		". -step 09 -- true":              "1 to 8",
-		". -limit 0 -- true":              "-limit",
-		". -start 0 -- true":              "-start",
-		". -challenge paxos -- true":      "choose from",
-		". -challenge reads -step 4 -- x": "leave out -stage",
+		".":                                "how do they start",
+		"-- true":                          "which stores",
+		"nobody -- true":                   `no folder "nobody"`,
+		". -stage 9 -- true":               "the stages are 1 to 8",
+		". -seeds 0 -- true":               "at least one",
+		". -bom -- true":                   "name one",
+		". -stage 09 -- true":              "1 to 8",
+		". -limit 0 -- true":               "-limit",
+		". -start 0 -- true":               "-start",
+		". -challenge paxos -- true":       "choose from",
+		". -challenge reads -stage 4 -- x": "leave out -stage",
 	} {
 		_, err := Grade(t.Context(), strings.Fields(args))
 		assert.ErrorContains(t, err, want, args)

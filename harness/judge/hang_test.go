@@ -38,7 +38,7 @@ func TestTeethAStalledStartIsShownWithItsFrames(t *testing.T) {
 		"crash-point": {"wal.go", `data = data\[:whole\]`, "for whole < len(data) { <-make(chan int) }", `hangs before it listens.* the power failed .* in OpenLog`},
 	} {
 		t.Run(test, func(t *testing.T) {
-			said := requireStatus(t, cmdline.ExitViolation, "-step", "7", "-scenario", test, "--", buildWithSlip(t, c.file, c.pattern, c.replacement))
+			said := requireStatus(t, cmdline.ExitViolation, "-stage", "7", "-scenario", test, "--", buildWithSlip(t, c.file, c.pattern, c.replacement))
 			assert.Regexp(t, c.want, unwrapped(said))
 		})
 	}
@@ -53,7 +53,7 @@ func TestTeethADeadlockIsShownInEveryKindOfTest(t *testing.T) {
 			if test == "crash-points" {
 				needSyncMethod(t, syncprobe.Power)
 			}
-			said := requireStatus(t, cmdline.ExitViolation, "-step", "7", "-scenario", test, "--", store)
+			said := requireStatus(t, cmdline.ExitViolation, "-stage", "7", "-scenario", test, "--", store)
 			assert.Regexp(t, `hangs\. .* in \(\*Node\)\.commit: n\.mu\.Lock\(\) .* deadlock`, unwrapped(said))
 		})
 	}

@@ -193,7 +193,7 @@ func TestAPartIsRefusedWithFlagsThatContradictIt(t *testing.T) {
 	const pieces = "the pieces of shards are 1 to 10"
 	for flags, want := range map[string]string{
 		"-part paxos":                      "there is no part \"paxos\": choose from " + course.ListParts(),
-		"-part shards -step 7":             "leave out -stage",
+		"-part shards -stage 7":            "leave out -stage",
 		"-part shards -level 1":            "leave out -stage",
 		"-part shards -cluster":            "leave out -stage",
 		"-part shards -raft":               "-raft",
@@ -206,8 +206,8 @@ func TestAPartIsRefusedWithFlagsThatContradictIt(t *testing.T) {
 		"-part shards -scenario 1-2-3":     "choose from hello",
 		"-part shards -scenario locks":     "choose from hello",
 		"-part shards -scenario 1-3 -json": "name a test, and not a piece",
-		"-step 8 -scenario 1-3":            "choose from hello",
-		"-step 8 -scenario one-move":       "choose from hello",
+		"-stage 8 -scenario 1-3":           "choose from hello",
+		"-stage 8 -scenario one-move":      "choose from hello",
 	} {
 		t.Run(flags, func(t *testing.T) {
 			requireVerdict(t, cmdline.ExitUsage, want, strings.Fields(flags+" -- true")...)

@@ -32,7 +32,7 @@ func (c diskCase) run(t *testing.T, way syncprobe.Method) {
 		skipUnlessFull(t, "seconds")
 	}
 	t.Parallel()
-	said := requireStatusWithSyncMethod(t, way, c.status, "-lang", "python", "-step", stageOf(t, c.store), "-scenario", c.test, "--", storeProgram(t, c.store))
+	said := requireStatusWithSyncMethod(t, way, c.status, "-lang", "python", "-stage", stageOf(t, c.store), "-scenario", c.test, "--", storeProgram(t, c.store))
 	assert.Contains(t, unwrapped(said), c.words)
 }
 
@@ -76,8 +76,8 @@ func TestLMDBIsBlamedOnlyIfItDoesNotSync(t *testing.T) {
 	}
 	store := lmdbStore(t)
 
-	requireVerdict(t, cmdline.ExitOK, "✓ on-the-disk", "-step", "4", "-scenario", "on-the-disk", "--", store)
-	requireVerdict(t, cmdline.ExitViolation, "data.mdb", "-step", "4", "-scenario", "on-the-disk", "--", "env", "NOSYNC=1", store)
+	requireVerdict(t, cmdline.ExitOK, "✓ on-the-disk", "-stage", "4", "-scenario", "on-the-disk", "--", store)
+	requireVerdict(t, cmdline.ExitViolation, "data.mdb", "-stage", "4", "-scenario", "on-the-disk", "--", "env", "NOSYNC=1", store)
 }
 
 // lmdbStore returns stage 04 with its log in LMDB.
@@ -114,7 +114,7 @@ func TestAMachineThatCannotSeeSyncsSaysSoOnceAndFinishes(t *testing.T) {
 			if step == 5 {
 				skipUnlessFull(t, "half a minute")
 			}
-			said := requireStatusWithSyncMethod(t, syncprobe.Blind, cmdline.ExitOK, "-step", fmt.Sprint(step), "--", stageProgram(t, step))
+			said := requireStatusWithSyncMethod(t, syncprobe.Blind, cmdline.ExitOK, "-stage", fmt.Sprint(step), "--", stageProgram(t, step))
 			assert.Equal(t, 1, strings.Count(said, "– on-the-disk"), "%s", said)
 			assert.Contains(t, said, "   – on-the-disk: not checked")
 			assert.Contains(t, unwrapped(said), "Untested: a power failure of your real program, in on-the-disk")
@@ -149,7 +149,7 @@ func TestTheSimulatorCutsThePowerIfTheJudgeCannot(t *testing.T) {
 			require.NoError(t, os.WriteFile(script, fmt.Appendf(nil, `echo "sim-$1 DISK=$DISK"; exit %d`, c.simulator), 0o644))
 			store := stageProgram(t, c.stage)
 
-			said := requireStatusWithSyncMethod(t, c.way, c.status, "-simulator", script, "-step", fmt.Sprint(c.stage), "-scenario", c.only, "--", store)
+			said := requireStatusWithSyncMethod(t, c.way, c.status, "-simulator", script, "-stage", fmt.Sprint(c.stage), "-scenario", c.only, "--", store)
 			assert.Equal(t, c.simulated, strings.Contains(said, fmt.Sprintf("sim-%d DISK=1", c.stage)), "%s", said)
 			assert.Equal(t, c.simulated && c.status == cmdline.ExitOK, strings.Contains(said, "Untested:"), "%s", said)
 			assert.Contains(t, unwrapped(said), c.words)

@@ -16,7 +16,7 @@ func TestNodesThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
 	// that the judge then makes side by side, to see whether that is the cause.
 	const compiles = `if [ "$ID" = 2 ] && mkdir collided; then exit 1; fi; case $DIR in */crowd/*) exit 1; esac; exec "$0"`
 	program := stageProgram(t, 5)
-	requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone", "-step", "5", "-scenario", "one-map", "-in", t.TempDir(), "--", "sh", "-c", compiles, program)
+	requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone", "-stage", "5", "-scenario", "one-map", "-in", t.TempDir(), "--", "sh", "-c", compiles, program)
 }
 
 func TestConversationsThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
@@ -25,7 +25,7 @@ func TestConversationsThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
 	for test, stage := range map[string]int{"crash-point": 4, "rules": 5} {
 		t.Run(test, func(t *testing.T) {
 			requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone",
-				"-step", strconv.Itoa(stage), "-scenario", test, "-in", t.TempDir(), "--", "sh", "-c", compiles, stageProgram(t, stage))
+				"-stage", strconv.Itoa(stage), "-scenario", test, "-in", t.TempDir(), "--", "sh", "-c", compiles, stageProgram(t, stage))
 		})
 	}
 }
@@ -47,5 +47,5 @@ func TestARareFailureToRestartStaysRed(t *testing.T) {
 	t.Parallel()
 	const once = `[ -s "$DIR/wal" ] && mkdir happened && touch "$DIR/spoilt"; [ ! -e "$DIR/spoilt" ] && exec "$0"`
 	program := stageProgram(t, 5)
-	requireVerdict(t, cmdline.ExitViolation, "did not start again", "-step", "5", "-scenario", "all-die", "-in", t.TempDir(), "--", "sh", "-c", once, program)
+	requireVerdict(t, cmdline.ExitViolation, "did not start again", "-stage", "5", "-scenario", "all-die", "-in", t.TempDir(), "--", "sh", "-c", once, program)
 }

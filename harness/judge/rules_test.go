@@ -13,7 +13,7 @@ import (
 // runRules runs the test rules on a store, and requires an exit status.
 func runRules(t *testing.T, status, step int, store string) (said string) {
 	skipUnlessFull(t, "seconds")
-	return requireStatus(t, status, "-step", fmt.Sprint(step), "-scenario", "rules", "--", storeProgram(t, store))
+	return requireStatus(t, status, "-stage", fmt.Sprint(step), "-scenario", "rules", "--", storeProgram(t, store))
 }
 
 // unscriptedMistakes are found by no written conversation. Each store has the rule that it breaks.
@@ -103,7 +103,7 @@ func TestARaftKeepsTheRulesOfAnEarlierStage(t *testing.T) {
 
 func TestAStoreWithItsOwnMessagesSkipsTheRules(t *testing.T) {
 	t.Parallel()
-	requireVerdict(t, cmdline.ExitOK, "– rules: skipped", "-step", "5", "-scenario", "rules", "--", storeProgram(t, "has-its-own-messages"))
+	requireVerdict(t, cmdline.ExitOK, "– rules: skipped", "-stage", "5", "-scenario", "rules", "--", storeProgram(t, "has-its-own-messages"))
 }
 
 func TestASnapshotArrivesWhileEntriesWaitToBeApplied(t *testing.T) {

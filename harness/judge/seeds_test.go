@@ -36,7 +36,7 @@ func TestSeedsStopAtTheFirstRedAndAnOpenOneIsNoPass(t *testing.T) {
 
 func TestTheLineThatRepeatsATestNamesAChosenSeed(t *testing.T) {
 	requireVerdict(t, cmdline.ExitViolation, "Again: make judge-1 ONLY=hello SEED=7",
-		"-step", "1", "-typed", "make judge-1", "-seed", "7", "-seeds", "2", "--", "false")
+		"-stage", "1", "-typed", "make judge-1", "-seed", "7", "-seeds", "2", "--", "false")
 }
 
 func TestSeedsThatCannotBeRunAreRefused(t *testing.T) {

@@ -22,7 +22,7 @@ func TestEveryStageKeepsItsGuaranteesAndShowsTheNextFailure(t *testing.T) {
 			}
 			program := stageProgram(t, step)
 			dir := t.TempDir()
-			status, said := tryInto(t, dir, "-step", fmt.Sprint(step), "--", program)
+			status, said := tryInto(t, dir, "-stage", fmt.Sprint(step), "--", program)
 			require.Equal(t, cmdline.ExitOK, status, "%s", said)
 			guarantees, breaks, _ := strings.Cut(said, "What still breaks\n")
 			assert.NotContains(t, guarantees, "✗")
@@ -43,7 +43,7 @@ func TestEveryStageKeepsItsGuaranteesAndShowsTheNextFailure(t *testing.T) {
 func TestAStageDoesNotKeepTheNextStagesGuarantees(t *testing.T) {
 	t.Parallel()
 	program := stageProgram(t, 2)
-	said := requireStatus(t, cmdline.ExitViolation, "-step", "3", "--", program)
+	said := requireStatus(t, cmdline.ExitViolation, "-stage", "3", "--", program)
 	assert.Contains(t, said, "✗ lost-reply:")
 	assert.Contains(t, said, "try -stage 3 -scenario lost-reply -seed 1 -- ")
 	assert.NotContains(t, said, "2. concurrency", "nothing is said after the first broken guarantee")
@@ -56,14 +56,14 @@ func TestTeethSpareTheVariantsOfTheStages(t *testing.T) {
 			continue // parts_test.go has those of the parts
 		}
 		t.Run(v.Name, func(t *testing.T) {
-			requireStatus(t, cmdline.ExitOK, "-step", fmt.Sprint(v.Stage()), "--", storeProgram(t, v.Name))
+			requireStatus(t, cmdline.ExitOK, "-stage", fmt.Sprint(v.Stage()), "--", storeProgram(t, v.Name))
 		})
 	}
 }
 
 // isFound reports whether try finds c's mistake, with the hint that fits.
 func (c redCase) isFound(t testing.TB, seed int) (found bool, said string) {
-	status, said := try(t, "-step", fmt.Sprint(c.store.Stage()), "-scenario", c.Test, "-seed", fmt.Sprint(seed), "--", storeProgram(t, c.store.Name))
+	status, said := try(t, "-stage", fmt.Sprint(c.store.Stage()), "-scenario", c.Test, "-seed", fmt.Sprint(seed), "--", storeProgram(t, c.store.Name))
 	return status == cmdline.ExitViolation && strings.Contains(unwrapped(said), c.Hint), said
 }
 

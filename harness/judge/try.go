@@ -225,7 +225,7 @@ func (t *options) checkTests() error {
 	known := t.onlyScenario == ""
 	for _, test := range t.allTests(0) {
 		names = append(names, test.Name)
-		known = known || test.IsCalled(t.onlyScenario)
+		known = known || test.Name == t.onlyScenario
 	}
 	if !known {
 		return fmt.Errorf("-scenario %q: choose from %s", t.onlyScenario, strings.Join(names, ", "))
@@ -354,8 +354,7 @@ func (t *options) tests() []placedTest {
 		return t.allTests(t.level)
 	}
 	for _, test := range t.allTests(0) {
-		if test.IsCalled(t.onlyScenario) {
-			test.Name = t.onlyScenario
+		if test.Name == t.onlyScenario {
 			return t.withFirstTest(placedTest{Test: t.upToPiece(test.Test), level: test.level, exclusive: true})
 		}
 	}

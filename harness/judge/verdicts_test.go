@@ -88,9 +88,9 @@ func TestSmallFilesDoNotEscapeTheFullDisk(t *testing.T) {
 func TestHintsFollowTheEvidence(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ store, test, hint string }{
-		{"nothing-is-replayed", "ghost", "must be in a file under DIR"},
-		{"deletes-are-not-logged", "ghost", "A delete is a write"},
-		{"values-are-taken-for-text", "ghost", "Values are bytes"},
+		{"nothing-is-replayed", "kill", "must be in a file under DIR"},
+		{"deletes-are-not-logged", "kill", "A delete is a write"},
+		{"values-are-taken-for-text", "kill", "Values are bytes"},
 		{"a-lock-file-is-in-the-way", "disk-full", "even a lock file"},
 	} {
 		t.Run(c.store, func(t *testing.T) {
@@ -147,7 +147,7 @@ func TestFollowersThatForwardDoNotHideTheLeader(t *testing.T) {
 				skipUnlessFull(t, "up to half a minute")
 			}
 			step := map[string]string{"leader-burns": "5", "leader-dies": "7"}[c.scenario]
-			requireVerdict(t, c.status, c.words, "-step", step, "-scenario", c.scenario, "--", self, "forwarding-node", c.forwards)
+			requireVerdict(t, c.status, c.words, "-stage", step, "-scenario", c.scenario, "--", self, "forwarding-node", c.forwards)
 		})
 	}
 }
@@ -193,12 +193,12 @@ func TestAPanicIsShownOnceBelowAGreenLine(t *testing.T) {
 
 func TestARedLineShowsTheRuleItsMessagesAndAPage(t *testing.T) {
 	t.Parallel()
-	said := requireStatus(t, cmdline.ExitViolation, "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "forgets-its-vote"))
+	said := requireStatus(t, cmdline.ExitViolation, "-stage", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "forgets-its-vote"))
 	assert.Regexp(t, `(?s)\n +a rule of Raft: n\d votes for.*\n +✗ +[\d.]+ s  n\d → n\d  vote for me`, said)
 	assert.FileExists(t, regexp.MustCompile(`Page: +(\S+)`).FindStringSubmatch(said)[1])
 }
 
 func TestAWriteThatIsSentOnlyOnceMayMeetAnElection(t *testing.T) {
 	t.Parallel()
-	requireVerdict(t, cmdline.ExitOK, "✓ long-gone", "-step", "7", "-scenario", "long-gone", "--", storeProgram(t, "deposed-for-one-write"))
+	requireVerdict(t, cmdline.ExitOK, "✓ long-gone", "-stage", "7", "-scenario", "long-gone", "--", storeProgram(t, "deposed-for-one-write"))
 }

@@ -127,8 +127,6 @@ The second starts a store in each folder and gives a point for each question of 
 const storeFlags = `The second form is go run ./harness grade, whose -h lists further flags, such as:
   -stage N
     	ask what stages 1 to N promise
-  -step N
-    	the older name of -stage N
   -challenge name
     	ask what all stages promise, and this challenge
   -seeds N

@@ -138,7 +138,7 @@ func TestASheetIsUsedAgainOnlyIfNothingHasChanged(t *testing.T) {
 		"a new source, meanwhile":    {write("ada/more.py", "2"), nothing, false},
 		"the script outside":         {nothing, write("start.sh", "2"), false},
 		"the program":                {nothing, write("program", "2"), false},
-		"the flags":                  {nothing, func() { settings = []string{"-step", "2"} }, false},
+		"the flags":                  {nothing, func() { settings = []string{"-stage", "2"} }, false},
 		"the run was complete":       {nothing, func() { open().Forget([]string{"ada"}) }, false},
 		"the sheet was half written": {nothing, func() { write(open().fileOf("ada"), `{"Files":`)() }, false},
 	} {

@@ -3,13 +3,11 @@ package program
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"zeyrho/harness/judge/course"
 	"zeyrho/harness/rig/describe"
@@ -92,11 +90,6 @@ func (c Command) Prepare() ([]string, error) {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	plain := strings.ReplaceAll(string(decoded), "\r\n", "\n")
-	if strings.Contains(plain, watchesOneFile) {
-		if err := c.forceRecompile(name); err != nil {
-			return nil, err
-		}
-	}
 
 	shell := shellOf(name, plain)
 	if plain != text {
@@ -130,24 +123,4 @@ func shellOf(name, text string) []string {
 	fmt.Fprintf(os.Stderr, "The first line of %s names %q, which is not a shell on this machine, so sh runs the script.\n"+
 		"If that fails, write the script for sh.\n", name, words[0])
 	return []string{"sh"}
-}
-
-// watchesOneFile is in the start.sh that earlier releases of zeyrho new wrote for Rust. That script
-// compiles only after a change to store.rs, whatever has happened to the other files.
-const watchesOneFile = "if [ ! store -nt store.rs ]; then"
-
-// forceRecompile makes a script with watchesOneFile compile at its next start. It gives the program
-// the date of store.rs.
-func (c Command) forceRecompile(script string) error {
-	program := filepath.Join(c.Dir, "store")
-	source, err := os.Stat(program + ".rs")
-	if err == nil {
-		err = os.Chtimes(program, time.Time{}, source.ModTime())
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s may start a program that is older than your sources; delete %s and try again: %w", script, program, err)
-	}
-	fmt.Fprintf(os.Stderr, "%s notices a change only in store.rs, so the judge has it compile now. By hand, it may start an old program.\n"+
-		"For a script that notices every file, type zeyrho new rust in an empty folder, and copy start.sh and Cargo.toml from there.\n", script)
-	return nil
 }

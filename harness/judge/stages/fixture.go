@@ -39,7 +39,7 @@ func (a *adapter) runInFixture(store fixture.Store, afterWrites func(), story fu
 		return
 	}
 	features := fixture.Features{Sessions: !a.test.Plain, Txns: a.test.mayHaveTxns, Large: !a.AnyRaft, Sharded: a.test.sharded}
-	a.fixture = fixture.New(a.run.Run, store, features, currentName(a.test.Name))
+	a.fixture = fixture.New(a.run.Run, store, features, a.test.Name)
 	prepare := func() {
 		if a.test.BeginsEmpty {
 			return

@@ -8,12 +8,10 @@ import (
 )
 
 func TestAStageMayBeNumberedAsOnThePages(t *testing.T) {
-	for _, name := range []string{"-stage", "-step"} {
-		var stage int
-		fs := Flags("try", "")
-		StageVar(fs, &stage, "")
-		require.NoError(t, Parse(fs, []string{name, "08"}))
-		assert.Equal(t, 8, stage, name)
-		assert.ErrorContains(t, Parse(fs, []string{name, "last"}), "a stage is a number")
-	}
+	var stage int
+	fs := Flags("try", "")
+	StageVar(fs, &stage, "")
+	require.NoError(t, Parse(fs, []string{"-stage", "08"}))
+	assert.Equal(t, 8, stage)
+	assert.ErrorContains(t, Parse(fs, []string{"-stage", "last"}), "a stage is a number")
 }

@@ -136,7 +136,6 @@ func TestTheArchiveWorksWithoutGo(t *testing.T) {
 		"judge-N takes make's variables":           judgeTakesVariables,
 		"variables are read as by make":            variablesAreReadAsByMake,
 		"start.sh may come from any editor":        savedScriptsStartTheStore,
-		"a released Rust script judges new code":   releasedRustScriptJudgesNewCode,
 		"fresh-N deletes one step's data":          freshDeletesData,
 		"new overwrites nothing":                   newOverwritesNothing,
 		"play writes the nodes into a page":        playWritesTheNodes,

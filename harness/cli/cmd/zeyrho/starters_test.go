@@ -65,9 +65,9 @@ func (u user) save(g growth, status string) {
 	require.NoError(u, os.Chtimes(filepath.Join(u.dir, g.second), time.Time{}, time.Unix(1e9, 0)))
 }
 
-// followsTheSecondFile changes only the second file, and returns what the judge said last.
+// followsTheSecondFile changes only the second file.
 // The statuses differ in length, because Python knows a file by its date and size.
-func (u user) followsTheSecondFile(g growth) string {
+func (u user) followsTheSecondFile(g growth) {
 	u.save(g, "501")
 	assert.Regexp(u, `answered: +501`, u.types(hello, 1))
 
@@ -77,9 +77,7 @@ func (u user) followsTheSecondFile(g growth) string {
 	assert.NotContains(u, said, "answered:", "the program from before the mistake was judged")
 
 	u.save(g, "500 + 2")
-	said = u.types(hello, 1)
-	assert.Regexp(u, `answered: +502`, said)
-	return said
+	assert.Regexp(u, `answered: +502`, u.types(hello, 1))
 }
 
 func startersTakeASecondFile(t *testing.T, unpacked string) {
@@ -94,20 +92,6 @@ func startersTakeASecondFile(t *testing.T, unpacked string) {
 			}
 		})
 	}
-}
-
-func releasedRustScriptJudgesNewCode(u user) {
-	u = u.withTools("rustc --version")
-	g := growths["rust"]
-	u.types("./zeyrho new rust && rm Cargo.toml", 0)
-	u.write(g.first, strings.Replace(read(u.T, u.dir, g.first), "(501,", "(wal::STATUS as u16,", 1)+"mod wal;\n")
-	u.write("start.sh", `# Starts the store. The judge runs this in the store's folder.
-if [ ! store -nt store.rs ]; then
-	rustc -O -o "store-$$" store.rs && mv "store-$$" store || exit
-fi
-exec ./store
-`)
-	assert.Contains(u, u.followsTheSecondFile(g), "start.sh notices a change only in store.rs")
 }
 
 func savedScriptsStartTheStore(u user) {
@@ -133,13 +117,13 @@ func savedScriptsStartTheStore(u user) {
 	}
 
 	u.write("start.sh", windows(start))
-	assert.Contains(u, u.types("./zeyrho grade -step 1 . -- sh start.sh", 0), "2 of 2 points")
+	assert.Contains(u, u.types("./zeyrho grade -stage 1 . -- sh start.sh", 0), "2 of 2 points")
 	wide := strings.Join(strings.Split(start, ""), "\x00") + "\x00" // UTF-16
 	u.write("start.sh", "\xff\xfe"+wide)
 	assert.Contains(u, u.types(hello, 0), "✓ hello")
 	u.write("start.sh", wide)
 	assert.Contains(u, u.types(hello, 3), "save it as UTF-8")
-	assert.Contains(u, u.types("./zeyrho grade -step 1 . -- sh start.sh", 0), "save it as UTF-8")
+	assert.Contains(u, u.types("./zeyrho grade -stage 1 . -- sh start.sh", 0), "save it as UTF-8")
 }
 
 func variablesAreReadAsByMake(u user) {

@@ -81,5 +81,5 @@ func TestWhatMakesNoSenseIsRefused(t *testing.T) {
 	var earlier crash.Plan
 	require.NoError(t, json.Unmarshal([]byte(`{"what": "power", "sync": "batch", "batches": [{"requests": []}]}`), &earlier))
 	_, err := crash.Replay(earlier)
-	require.ErrorContains(t, err, "earlier version")
+	require.ErrorContains(t, err, "asks for nothing")
 }

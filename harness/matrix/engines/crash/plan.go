@@ -76,7 +76,7 @@ func (p Plan) check() error {
 	case p.What == "rot" && p.Sync != Batchwise:
 		return errors.New("crash: only synced data can rot, so the policy must be batch")
 	case len(p.Requests) == 0:
-		return errors.New("crash: the plan asks for nothing; if it comes from an earlier version, make a new one with shrink")
+		return errors.New("crash: the plan asks for nothing")
 	case p.Segment < 0:
 		return fmt.Errorf("crash: segment: %d is negative", p.Segment)
 	case p.Sessions < 0:
