@@ -43,7 +43,7 @@ func hint(e exercise.Exercise) error {
 	if e.Dir == "" && recall(e, "story") == aStory {
 		hints[0] = storyHint
 	}
-	seen := seenHints(e, len(hints))
+	seen := seenHints(e)
 	n := nextHint(seen, hintsBefore(namedInHints(".", e), test), len(hints))
 	seen = append(seen, strconv.Itoa(n))
 	remember(e, "hints", strings.Join(seen, " "))
@@ -59,25 +59,12 @@ func hint(e exercise.Exercise) error {
 	return nil
 }
 
-// seenHints returns the numbers of the hints that have been shown, after a 0. Earlier releases kept counts instead:
-// a single number under "hints", and under "hints-after-N" the count for the part that follows hint N.
-func seenHints(e exercise.Exercise, total int) []string {
-	seen := strings.Fields(recall(e, "hints"))
-	if len(seen) > 1 {
-		return seen
+// seenHints returns the numbers of the hints that have been shown, after a 0. A note without that 0 is ignored.
+func seenHints(e exercise.Exercise) []string {
+	if note := recall(e, "hints"); strings.HasPrefix(note, "0 ") {
+		return strings.Fields(note)
 	}
-	seen = []string{"0"}
-	for skipped := range total {
-		note := "hints"
-		if skipped > 0 {
-			note = fmt.Sprint("hints-after-", skipped)
-		}
-		count, _ := strconv.Atoi(recall(e, note))
-		for i := range count {
-			seen = append(seen, strconv.Itoa(skipped+i+1))
-		}
-	}
-	return seen
+	return []string{"0"}
 }
 
 // nextHint returns the number of the first unseen hint after the skipped ones, which are about other parts. Those
