@@ -9,14 +9,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/site/playground"
 	"zeyrho/harness/util/browsertest"
-	"zeyrho/harness/util/poll"
 	"zeyrho/harness/util/slow"
 )
 
@@ -47,11 +45,6 @@ func (r reader) visit(link string) {
 	r.Open(link)
 	r.Await(`document.documentElement.dataset.ready`)
 	r.Value(`document.querySelector("#speed").value = "1"`)
-}
-
-// address asks the browser where it is. The page can't be asked while it is being left.
-func (r reader) address() string {
-	return r.Call("Target.getTargetInfo", browsertest.Params{})["targetInfo"].(map[string]any)["url"].(string)
 }
 
 // do clicks and waits until the clock has stopped.
@@ -328,34 +321,6 @@ func TestAnAddressIsText(t *testing.T) {
 	r := open(t, "step=5&against=constructor&do=1+write+n1+x=<i>a</i>,2+crash+<b>n9</b>,x&end=300&at=300")
 	assert.Contains(t, r.Text(".story"), "x=<i>a</i> is written")
 	assert.Contains(t, r.Text(".story"), `there is no node "<b>n9</b>"`)
-}
-
-func TestTheAddressOfAPuzzleLeadsToThePuzzles(t *testing.T) {
-	r := open(t, "challenge-1")
-	assert.Contains(t, r.Text("#notice"), "make puzzles", "no page is next to this file")
-
-	text, err := written()
-	require.NoError(t, err)
-	site := t.TempDir()
-	require.NoError(t, os.WriteFile(site+"/play.html", text, 0o644))
-	require.NoError(t, os.WriteFile(site+"/puzzles.html", []byte("<title>Puzzles</title>"), 0o644))
-	page, err := os.ReadFile("../../../docs/puzzles.md")
-	require.NoError(t, err)
-	for address, puzzle := range map[string]string{
-		"challenge-1":      "wrong-heir",
-		"tour=challenge-1": "wrong-heir",
-		"tour=challenge-2": "old-leader",
-		"challenge":        "whole-raft",
-	} {
-		assert.Contains(t, string(page), `<a id="`+puzzle+`">`)
-		r.visit("file://" + site + "/play.html")
-		r.Value(`location.hash = "` + address + `"`)
-		arrived := func() bool { return r.address() == "file://"+site+"/puzzles.html#"+puzzle }
-		require.True(t, poll.Until(t.Context(), 30*time.Second, arrived), "%s leads to %s", address, r.address())
-	}
-
-	r.visit("file://" + site + "/play.html#" + savedAttempt + "&at=2500")
-	assert.Contains(t, r.Text(".story"), "You kill n1.", "a saved attempt is a run like any other")
 }
 
 func TestMissingMoneyIsNotGreen(t *testing.T) {

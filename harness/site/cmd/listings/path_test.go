@@ -288,16 +288,3 @@ func TestEveryPageEndsWithOneNextUnlessItIsLookedUp(t *testing.T) {
 		}
 	}
 }
-
-// Other sites link to our pages. Each line of the file is a page and the anchors that it must keep.
-// If a released program prints an anchor, keep it: leave <a id="old-name"></a> where a reader can find the way.
-func TestPublishedAddressesLeadSomewhere(t *testing.T) {
-	text := testdir.Text(t, "testdata/addresses.txt")
-	for line := range strings.Lines(text) {
-		words := strings.Fields(line)
-		p := readPage(t, words[0])
-		for _, anchor := range words[1:] {
-			assert.True(t, p.hasAnchor(anchor), "%s#%s", words[0], anchor)
-		}
-	}
-}

@@ -88,15 +88,6 @@ function address() {
   return text;
 }
 
-// Links with these names are in use. Each stands for a board on the page of puzzles.
-const puzzles = { "challenge-1": "wrong-heir", "challenge-2": "old-leader", challenge: "whole-raft" };
-
-/** @param {string} name a board's anchor on that page */
-function leadToPuzzle(name) {
-  if (onSite) location.replace(`puzzles.html#${name}`);
-  else notice("The puzzles have a page of their own. In a clone, type “make puzzles”. In the download, open docs/puzzles.html.");
-}
-
 function follow(text) {
   const q = new URLSearchParams(text);
   const n = (key, least, most, otherwise) => q.has(key) && q.get(key) >= least && q.get(key) <= most ? Math.floor(q.get(key)) : otherwise;
@@ -104,8 +95,6 @@ function follow(text) {
   notice("");
   stopAutoplay();
   if (!q.has("step")) {
-    const link = Object.keys(puzzles).find(name => q.has(name) || q.get("tour") === name);
-    if (link) leadToPuzzle(puzzles[link]);
     startTour(Math.max(0, tours.findIndex(t => t.name === q.get("tour"))));
     guide.startsCourse = q.has("start");
     if (q.has("play")) startAutoplay();
