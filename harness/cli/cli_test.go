@@ -79,18 +79,18 @@ func TestACellIsRunAndJudgedAgain(t *testing.T) {
 }
 
 func TestTheExitStatusIsThatOfTheWorstCell(t *testing.T) {
-	pass := report.Cell{Expected: string(matrix.Pass), Verdict: "pass", OK: true}
-	broken := report.Cell{Expected: string(matrix.Pass), Verdict: "violation"}
-	blind := report.Cell{Expected: string(matrix.Fails), Verdict: "pass"}
-	inconclusive := report.Cell{Expected: string(matrix.Pass), Verdict: "inconclusive"}
+	pass := result.Cell{Expected: string(matrix.Pass), Verdict: "pass", OK: true}
+	broken := result.Cell{Expected: string(matrix.Pass), Verdict: "violation"}
+	blind := result.Cell{Expected: string(matrix.Fails), Verdict: "pass"}
+	inconclusive := result.Cell{Expected: string(matrix.Pass), Verdict: "inconclusive"}
 	for _, x := range []struct {
-		cells []report.Cell
+		cells []result.Cell
 		want  int
 	}{
-		{[]report.Cell{pass}, cmdline.ExitOK},
-		{[]report.Cell{inconclusive, pass}, cmdline.ExitInconclusive},
-		{[]report.Cell{broken, inconclusive}, cmdline.ExitViolation},
-		{[]report.Cell{pass, blind}, cmdline.ExitViolation},
+		{[]result.Cell{pass}, cmdline.ExitOK},
+		{[]result.Cell{inconclusive, pass}, cmdline.ExitInconclusive},
+		{[]result.Cell{broken, inconclusive}, cmdline.ExitViolation},
+		{[]result.Cell{pass, blind}, cmdline.ExitViolation},
 	} {
 		assert.Equal(t, x.want, result.Status(x.cells))
 	}

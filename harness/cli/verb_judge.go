@@ -65,7 +65,7 @@ func judgeFile(file string, d drawing) (int, error) {
 	report.WriteStory(os.Stdout, h)
 	report.WriteFindings(os.Stdout, cell, findings)
 	conclude(os.Stdout, c, "")
-	return result.Status([]report.Cell{c}), nil
+	return result.Status([]result.Cell{c}), nil
 }
 
 // draw writes the page, if one was asked for.

@@ -43,10 +43,10 @@ func runMatrix(ctx context.Context, args []string) (int, error) {
 
 func verdictLine(m *report.Matrix, seeds int, took time.Duration) string {
 	n := m.Counts()
-	ran := len(m.Cells) - n[report.Blank]
+	ran := len(m.Cells) - n[result.Blank]
 	text := fmt.Sprintf("%d runs (%d per cell) in %.0f s: ", ran, seeds, took.Seconds())
 	if m.OK {
 		return text + "every cell came out as expected."
 	}
-	return text + fmt.Sprintf("%d not as expected.", n[report.Unexpected]+n[report.LostTeeth]+n[report.Inconclusive])
+	return text + fmt.Sprintf("%d not as expected.", n[result.Unexpected]+n[result.LostTeeth]+n[result.Inconclusive])
 }

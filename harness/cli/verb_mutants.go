@@ -19,12 +19,12 @@ import (
 
 	"zeyrho/harness/lab/player/gotest"
 	"zeyrho/harness/matrix"
-	"zeyrho/harness/matrix/report"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/real"
+	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/progress"
 	"zeyrho/harness/util/stall"
 	"zeyrho/harness/zoo"
@@ -281,7 +281,7 @@ func (m *mutants) write(w io.Writer) {
 			b.ID, b.Scenario, b.Column, b.World, b.Checker, b.Reason)
 	}
 	if len(m.Bugs) == 1 && m.OK {
-		fmt.Fprintf(w, "\n%s\n", strings.Join(report.Wrap(m.Bugs[0].Reason, 78), "\n"))
+		fmt.Fprintf(w, "\n%s\n", strings.Join(plain.Wrap(m.Bugs[0].Reason, 78), "\n"))
 	}
 	fmt.Fprintf(w, "\n%d of %d bugs were caught.\n", caught, len(m.Bugs))
 }

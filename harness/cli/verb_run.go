@@ -18,6 +18,7 @@ import (
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/limits"
+	"zeyrho/harness/util/plain"
 )
 
 func runRun(ctx context.Context, args []string) (int, error) {
@@ -61,10 +62,10 @@ func runCells(ctx context.Context, args []string, fs *flag.FlagSet, sel selectio
 	}
 	told := m.Cells
 	if sel.Seeds > 1 {
-		told = []report.Cell{result.Worst(told)} // one story is enough
+		told = []result.Cell{result.Worst(told)} // one story is enough
 	}
 	for _, c := range told {
-		if c.Look() == report.Blank {
+		if c.Look() == result.Blank {
 			if sel.steps != "" {
 				fmt.Printf("%s × %s: the question makes no sense for this step\n", c.Scenario, c.Column)
 			}
@@ -94,9 +95,9 @@ func (s *selection) replayFlags() (flags string) {
 }
 
 // briefly returns the one line for a cell that came out as expected.
-func briefly(c report.Cell) string {
-	line := fmt.Sprintf("%s: %s × %s", report.Paint(c.Look(), c.Mark()), c.Scenario, c.Column)
-	if c.Look() == report.Planned { // its ✗ would pass for a verdict
+func briefly(c result.Cell) string {
+	line := fmt.Sprintf("%s: %s × %s", result.Paint(c.Look(), c.Mark()), c.Scenario, c.Column)
+	if c.Look() == result.Planned { // its ✗ would pass for a verdict
 		line = fmt.Sprintf("As expected: %s × %s shows only the weakness that step %s fixes", c.Scenario, c.Column, c.FixedBy)
 	}
 	if c.Weaker() {
@@ -106,7 +107,7 @@ func briefly(c report.Cell) string {
 }
 
 // story tells what happened in the run whose history c names. Repeating that run takes flags.
-func story(w io.Writer, c report.Cell, flags string, brief bool) error {
+func story(w io.Writer, c result.Cell, flags string, brief bool) error {
 	h, _, cell, err := loadHistory(c.History)
 	if err != nil {
 		return err
@@ -119,7 +120,7 @@ func story(w io.Writer, c report.Cell, flags string, brief bool) error {
 	report.WriteStory(w, told)
 	report.WriteFindings(w, cell, findings)
 	conclude(w, c, fmt.Sprintf(" in %.1f s. The history: %s", c.Seconds, c.History))
-	if c.Look() == report.Unexpected {
+	if c.Look() == result.Unexpected {
 		fmt.Fprintf(w, "The guarantee “%s” is broken. ", guaranteeOf(h, c.Checker))
 	}
 	fmt.Fprintf(w, "Again: %s%s\n", c.Replay(), flags)
@@ -150,12 +151,12 @@ func guaranteeOf(h history.History, checker string) string {
 }
 
 // conclude prints the cell's verdict and, if it is red as planned, the reason.
-func conclude(w io.Writer, c report.Cell, more string) {
-	fmt.Fprintf(w, "\n%s%s\n", report.Paint(c.Look(), c.Mark()), more)
-	if c.Look() != report.Planned {
+func conclude(w io.Writer, c result.Cell, more string) {
+	fmt.Fprintf(w, "\n%s%s\n", result.Paint(c.Look(), c.Mark()), more)
+	if c.Look() != result.Planned {
 		return
 	}
-	for _, line := range report.Wrap("Red as planned: "+matrix.Planned(c.Column, c.Why, c.FixedBy), 78) {
+	for _, line := range plain.Wrap("Red as planned: "+matrix.Planned(c.Column, c.Why, c.FixedBy), 78) {
 		fmt.Fprintln(w, line)
 	}
 }

@@ -57,17 +57,17 @@ func TestAListOfKeysEnds(t *testing.T) {
 }
 
 func TestOfSeveralSeedsABrokenGuaranteeIsToldBeforeAnInconclusiveRun(t *testing.T) {
-	good := report.Cell{Seed: 1, Expected: "pass", Verdict: "pass", OK: true}
-	inconclusive := report.Cell{Seed: 2, Expected: "pass", Verdict: "inconclusive"}
-	broken := report.Cell{Seed: 3, Expected: "pass", Verdict: "violation"}
-	require.Equal(t, broken, result.Worst([]report.Cell{good, inconclusive, broken}))
-	require.Equal(t, inconclusive, result.Worst([]report.Cell{good, inconclusive}))
+	good := result.Cell{Seed: 1, Expected: "pass", Verdict: "pass", OK: true}
+	inconclusive := result.Cell{Seed: 2, Expected: "pass", Verdict: "inconclusive"}
+	broken := result.Cell{Seed: 3, Expected: "pass", Verdict: "violation"}
+	require.Equal(t, broken, result.Worst([]result.Cell{good, inconclusive, broken}))
+	require.Equal(t, inconclusive, result.Worst([]result.Cell{good, inconclusive}))
 }
 
 func TestOfSeveralSeedsACellThatHasRunIsTold(t *testing.T) {
-	notApplicable := report.Cell{Column: "01", Expected: string(matrix.NA)}
-	good := report.Cell{Column: "05", Expected: "pass", Verdict: "pass", OK: true}
-	require.Equal(t, good, result.Worst([]report.Cell{notApplicable, good}))
+	notApplicable := result.Cell{Column: "01", Expected: string(matrix.NA)}
+	good := result.Cell{Column: "05", Expected: "pass", Verdict: "pass", OK: true}
+	require.Equal(t, good, result.Worst([]result.Cell{notApplicable, good}))
 }
 
 func TestARunAndItsPageSayThatARedCellIsAWeakerVariant(t *testing.T) {

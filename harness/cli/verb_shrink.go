@@ -17,7 +17,7 @@ import (
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/engines/clustersim"
 	"zeyrho/harness/matrix/engines/crash"
-	"zeyrho/harness/matrix/report"
+	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/feature"
@@ -188,7 +188,7 @@ func (s *shrinking) tell(w io.Writer, got clustersim.Report) int {
 		}
 		return cmdline.ExitInconclusive
 	default:
-		fmt.Fprintf(w, "%s\n\n%s\n", report.Paint(report.Unexpected, what+": "+got.Checker), got.Story)
+		fmt.Fprintf(w, "%s\n\n%s\n", result.Paint(result.Unexpected, what+": "+got.Checker), got.Story)
 		code = cmdline.ExitViolation
 	}
 	if s.plan != "" {

@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/report"
+	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig/feature"
 )
 
@@ -63,7 +64,7 @@ func (s *Site) row(sc matrix.Scenario) string {
 	row := fmt.Sprintf(`<tr><th scope="row">%s <code>%s</code></th>`, html.EscapeString(sc.Cells[first].Asks), sc.Name)
 	cells := report.Plan([]matrix.Scenario{sc}).Cells
 	for _, column := range feature.Columns() {
-		var cell report.Cell
+		var cell result.Cell
 		for _, c := range cells {
 			if c.Column == column && c.Look() > cell.Look() {
 				cell = c
@@ -75,12 +76,12 @@ func (s *Site) row(sc matrix.Scenario) string {
 }
 
 // cell returns a cell of the table. Its word is in a span, which narrow screens do not show.
-func (s *Site) cell(c report.Cell) string {
+func (s *Site) cell(c result.Cell) string {
 	var attributes, text string
 	switch c.Look() {
-	case report.Good:
+	case result.Good:
 		attributes, text = `class="good"`, "✓<span> "+c.Expected+"</span>"
-	case report.Planned:
+	case result.Planned:
 		why := html.EscapeString(matrix.Planned(c.Column, c.Why, c.FixedBy))
 		attributes, text = `class="planned" title="`+why+`"`, "✗<span> fails</span>→"+c.FixedBy
 		if c.Weaker() {

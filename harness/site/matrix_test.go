@@ -11,6 +11,7 @@ import (
 
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/report"
+	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/util/testdir"
 )
@@ -38,7 +39,7 @@ func TestEachStepOnTheLastPageIsTheFirstToPassItsTest(t *testing.T) {
 		require.NotEqual(t, -1, i, "there is no scenario %s", name)
 		passes := map[string]bool{}
 		for _, cell := range report.Plan(all[i : i+1]).Cells {
-			if slices.Contains(feature.Columns(), cell.Column) && cell.Look() == report.Good {
+			if slices.Contains(feature.Columns(), cell.Column) && cell.Look() == result.Good {
 				passes[feature.Step(cell.Column)] = true
 			}
 		}

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"zeyrho/harness/matrix"
+	"zeyrho/harness/matrix/result"
+	"zeyrho/harness/util/plain"
 )
 
 // The indentation of a paragraph's heading and of its text.
@@ -26,9 +28,9 @@ func (m *Matrix) WriteReasons(w io.Writer) {
 // writePlanned prints each reason for a planned failure once, below all the cells that it explains.
 func (m *Matrix) writePlanned(w io.Writer) {
 	var reasons []string
-	explained := map[string][]Cell{}
+	explained := map[string][]result.Cell{}
 	for _, c := range m.Cells {
-		if c.Look() != Planned {
+		if c.Look() != result.Planned {
 			continue
 		}
 		reason := matrix.Planned(c.Column, c.Why, c.FixedBy)
@@ -41,16 +43,16 @@ func (m *Matrix) writePlanned(w io.Writer) {
 		fmt.Fprint(w, "\nRed as planned, and what each means:\n")
 	}
 	for _, reason := range reasons {
-		writeParagraph(w, Planned, names(explained[reason]), reason)
+		writeParagraph(w, result.Planned, names(explained[reason]), reason)
 	}
 }
 
 // names lists cells by scenario, each column once: "leader-paused × 05, 06; split × 05, 06".
-func names(cells []Cell) string {
+func names(cells []result.Cell) string {
 	t := (&Matrix{Cells: cells}).table()
 	var rows []string
 	for _, s := range t.scenarios {
-		absent := func(column string) bool { return t.cells[place{s, column}].Look() == Blank }
+		absent := func(column string) bool { return t.cells[place{s, column}].Look() == result.Blank }
 		columns := slices.DeleteFunc(slices.Clone(t.columns), absent)
 		rows = append(rows, s+" × "+strings.Join(columns, ", "))
 	}
@@ -62,13 +64,13 @@ func names(cells []Cell) string {
 func (m *Matrix) writeSurprises(w io.Writer) {
 	title := "\nNot as expected:\n"
 	for _, c := range m.Cells {
-		if !slices.Contains([]Look{Unexpected, LostTeeth, Inconclusive}, c.Look()) {
+		if !slices.Contains([]result.Look{result.Unexpected, result.LostTeeth, result.Inconclusive}, c.Look()) {
 			continue
 		}
 		fmt.Fprint(w, title)
 		title = ""
 		reason := c.Checker + ": " + c.Reason
-		if c.Look() == LostTeeth {
+		if c.Look() == result.LostTeeth {
 			reason = "should have broken but did not: the checkers found nothing wrong."
 		}
 		writeParagraph(w, c.Look(), c.Scenario+" × "+c.Column, reason)
@@ -88,15 +90,15 @@ func (m *Matrix) writeSecondTries(w io.Writer) {
 		}
 		fmt.Fprint(w, title)
 		title = ""
-		writeParagraph(w, Inconclusive, c.Scenario+" × "+c.Column, c.Undecided)
+		writeParagraph(w, result.Inconclusive, c.Scenario+" × "+c.Column, c.Undecided)
 	}
 }
 
-func writeParagraph(w io.Writer, l Look, heading, text string) {
-	for _, line := range Wrap(heading, terminalWidth-len(headIndent)) {
-		fmt.Fprintln(w, headIndent+Paint(l, line))
+func writeParagraph(w io.Writer, l result.Look, heading, text string) {
+	for _, line := range plain.Wrap(heading, terminalWidth-len(headIndent)) {
+		fmt.Fprintln(w, headIndent+result.Paint(l, line))
 	}
-	for _, line := range Wrap(text, terminalWidth-len(textIndent)) {
+	for _, line := range plain.Wrap(text, terminalWidth-len(textIndent)) {
 		fmt.Fprintln(w, textIndent+line)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/report"
+	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/util/testdir"
 )
@@ -24,7 +25,7 @@ var durability = matrix.Cell{
 }
 
 // cells returns one cell for every look that a cell can have.
-func cells() []report.Cell {
+func cells() []result.Cell {
 	found := func(checker string, v check.Verdict, reason string) []check.Finding {
 		return []check.Finding{{Checker: checker, Verdict: v, Reason: reason}}
 	}
@@ -34,7 +35,7 @@ func cells() []report.Cell {
 	sim := matrix.Cell{Column: "02", World: matrix.Sim, Expect: matrix.Pass}
 	blind := durability
 	blind.Column = "02"
-	return []report.Cell{
+	return []result.Cell{
 		report.NewCell(base, pass, 1, found("model", check.Pass, "")),
 		report.NewCell(base, sim, 1, found("model", check.Inconclusive, "too little happened")),
 		report.NewCell(base, matrix.Cell{Column: "03", World: matrix.Real, Expect: matrix.Pass}, 7, found("model", check.Violation, "client 1 read 2")),

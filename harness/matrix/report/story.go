@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"zeyrho/harness/matrix"
+	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/describe"
@@ -70,17 +71,17 @@ func WriteFindings(w io.Writer, c matrix.Cell, findings []check.Finding) {
 		if saidElsewhere(findings, i) || broken && f.Reason == check.Unseen {
 			continue
 		}
-		look := Good
+		look := result.Good
 		switch {
 		case f.Verdict == check.Inconclusive:
-			look = Inconclusive
+			look = result.Inconclusive
 		case f.Verdict == check.Violation && c.Expect == matrix.Fails && f.Checker == c.Checker:
-			look = Planned
+			look = result.Planned
 		case f.Verdict == check.Violation:
-			look = Unexpected
+			look = result.Unexpected
 		}
-		fmt.Fprintf(w, "  %s\n", Paint(look, f.Checker+": "+string(f.Verdict)))
-		for _, line := range Wrap(f.Reason, 74) {
+		fmt.Fprintf(w, "  %s\n", result.Paint(look, f.Checker+": "+string(f.Verdict)))
+		for _, line := range plain.Wrap(f.Reason, 74) {
 			fmt.Fprintf(w, "    %s\n", line)
 		}
 	}
@@ -97,6 +98,3 @@ func saidElsewhere(findings []check.Finding, i int) bool {
 	}
 	return false
 }
-
-// Wrap breaks text at spaces into lines of at most width characters.
-func Wrap(text string, width int) []string { return plain.Wrap(text, width) }

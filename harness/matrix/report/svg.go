@@ -31,7 +31,7 @@ func (m *Matrix) WriteSVG(w io.Writer) {
 		left = max(left, letterW*len(s)+12)
 	}
 	width, height := left+len(t.columns)*cellW+8, top+len(t.scenarios)*cellH+8
-	footnote := slices.ContainsFunc(m.Cells, Cell.Weaker)
+	footnote := slices.ContainsFunc(m.Cells, result.Cell.Weaker)
 	if footnote {
 		width, height = max(width, letterW*len(weakerMeaning)+24), height+cellH
 	}
@@ -47,7 +47,7 @@ func (m *Matrix) WriteSVG(w io.Writer) {
 			c := t.cells[place{s, col}]
 			x := left + j*cellW
 			tile, text := result.Looks[c.Look()].Tile, ""
-			if c.Look() == Blank {
+			if c.Look() == result.Blank {
 				text = "faint"
 			}
 			fmt.Fprintf(w, `<g class="%s"><rect class="%s" x="%d" y="%d" width="%d" height="%d" rx="3"/><text class="%s" x="%d" y="%d" text-anchor="middle">%s</text></g>`+"\n",

@@ -23,12 +23,12 @@ type place struct{ scenario, column string }
 // table is a matrix laid out in rows and columns.
 type table struct {
 	scenarios, columns []string
-	cells              map[place]Cell // the zero Cell where a question was not asked
+	cells              map[place]result.Cell // the zero cell where a question was not asked
 }
 
 // table lays the matrix out. Where a place has several results, it shows the worst.
 func (m *Matrix) table() table {
-	t := table{cells: map[place]Cell{}}
+	t := table{cells: map[place]result.Cell{}}
 	for _, c := range m.Cells {
 		if !slices.Contains(t.scenarios, c.Scenario) {
 			t.scenarios = append(t.scenarios, c.Scenario)
@@ -38,7 +38,7 @@ func (m *Matrix) table() table {
 		}
 		at := place{c.Scenario, c.Column}
 		old, ok := t.cells[at]
-		if ok && c.World != old.World && c.Look() != Blank && old.Look() != Blank {
+		if ok && c.World != old.World && c.Look() != result.Blank && old.Look() != result.Blank {
 			c.World, old.World = both, both
 		}
 		if !ok || c.Look() > old.Look() {
@@ -57,7 +57,7 @@ const both = "both"
 func (t table) only(columns []string) table {
 	part := table{columns: columns, cells: t.cells}
 	for _, s := range t.scenarios {
-		if slices.ContainsFunc(columns, func(column string) bool { return t.cells[place{s, column}].Look() != Blank }) {
+		if slices.ContainsFunc(columns, func(column string) bool { return t.cells[place{s, column}].Look() != result.Blank }) {
 			part.scenarios = append(part.scenarios, s)
 		}
 	}
@@ -96,20 +96,16 @@ const (
 
 // label returns the text of a cell: its mark, the sign of a weaker variant and, unless only real
 // processes were used, its world.
-func label(c Cell) string {
+func label(c result.Cell) string {
 	text := c.Mark()
 	if c.Weaker() {
 		text += weakerSign
 	}
-	if (c.Look() == Good || c.Look() == Planned) && c.World != matrix.Real {
+	if (c.Look() == result.Good || c.Look() == result.Planned) && c.World != matrix.Real {
 		text += " " + c.World
 	}
 	return text
 }
-
-// Paint gives s the colour of look l. If the output is not a terminal, color.NoColor is set and s
-// stays plain.
-func Paint(l Look, s string) string { return result.Paint(l, s) }
 
 // pad fills s with spaces to a width in characters.
 func pad(s string, width int) string { return fmt.Sprintf("%-*s", max(0, width), s) }
@@ -139,7 +135,7 @@ func (t table) write(w io.Writer, nameWidth int) {
 		line := pad(s, nameWidth)
 		for _, column := range t.columns {
 			c := t.cells[place{s, column}]
-			line += " " + Paint(c.Look(), label(c)) + pad("", cellWidth-utf8.RuneCountInString(label(c)))
+			line += " " + result.Paint(c.Look(), label(c)) + pad("", cellWidth-utf8.RuneCountInString(label(c)))
 		}
 		fmt.Fprintln(w, strings.TrimRight(line, " "))
 	}
@@ -148,7 +144,7 @@ func (t table) write(w io.Writer, nameWidth int) {
 // WriteLegend prints the marks that WriteGrid shows, each with its meaning and its count. Each cell
 // counts under one mark.
 func (m *Matrix) WriteLegend(w io.Writer) {
-	n, weaker := map[Look]int{}, 0
+	n, weaker := map[result.Look]int{}, 0
 	for _, part := range m.table().parts() {
 		for _, s := range part.scenarios {
 			for _, column := range part.columns {
@@ -161,15 +157,15 @@ func (m *Matrix) WriteLegend(w io.Writer) {
 			}
 		}
 	}
-	for _, l := range []Look{Good, Planned, Unexpected, LostTeeth, Inconclusive, Blank} {
+	for _, l := range []result.Look{result.Good, result.Planned, result.Unexpected, result.LostTeeth, result.Inconclusive, result.Blank} {
 		if n[l] > 0 {
-			fmt.Fprintf(w, "  %s  %s (%d)\n", Paint(l, pad(result.Looks[l].Mark, 12)), result.Looks[l].Meaning, n[l])
+			fmt.Fprintf(w, "  %s  %s (%d)\n", result.Paint(l, pad(result.Looks[l].Mark, 12)), result.Looks[l].Meaning, n[l])
 		}
-		if l == Planned && weaker > 0 {
-			fmt.Fprintf(w, "  %s  %s (%d)\n", Paint(l, pad(result.Looks[l].Mark+weakerSign, 12)), weakerMeaning, weaker)
+		if l == result.Planned && weaker > 0 {
+			fmt.Fprintf(w, "  %s  %s (%d)\n", result.Paint(l, pad(result.Looks[l].Mark+weakerSign, 12)), weakerMeaning, weaker)
 		}
 	}
-	if slices.ContainsFunc(m.Cells, func(c Cell) bool { return c.World == matrix.Sim && c.Look() != Blank }) {
+	if slices.ContainsFunc(m.Cells, func(c result.Cell) bool { return c.World == matrix.Sim && c.Look() != result.Blank }) {
 		fmt.Fprintf(w, "  %s  in a simulated world; the others with real processes\n", pad("sim", 12))
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/report"
+	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig/check"
 )
 
@@ -63,7 +64,7 @@ func TestAMatrixInPartsShowsEveryCellBelowItsStep(t *testing.T) {
 	parts := strings.Split(out.String(), "\n\n")
 	require.Len(t, parts, 2)
 	for _, c := range m.Cells {
-		if c.Look() == report.Blank {
+		if c.Look() == result.Blank {
 			continue
 		}
 		heading := " " + matrix.Heading(c.Column)
@@ -99,7 +100,7 @@ func TestAPlannedFailureIsExplainedOnce(t *testing.T) {
 	text := strings.Join(strings.Fields(printed(m)), " ")
 	reasons := map[string][]string{}
 	for _, c := range m.Cells {
-		if c.Look() == report.Planned && !slices.Contains(reasons[c.Scenario], c.Why) {
+		if c.Look() == result.Planned && !slices.Contains(reasons[c.Scenario], c.Why) {
 			reasons[c.Scenario] = append(reasons[c.Scenario], c.Why)
 			assert.Equal(t, 1, strings.Count(text, c.Why), c.Why)
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"zeyrho/harness/matrix/report"
+	"zeyrho/harness/util/plain"
 )
 
 // The terminal is as narrow as a phone. Sizes are in pixels, and times in seconds.
@@ -66,7 +66,7 @@ func (t *terminal) line(class string, indent int, text string) {
 // print shows a paragraph, wrapped. All lines but its first are indented by two columns.
 func (t *terminal) print(class string, indent int, paragraph string) {
 	t.appear(func() {
-		for _, text := range report.Wrap(paragraph, columns-2) {
+		for _, text := range plain.Wrap(paragraph, columns-2) {
 			t.line(class, indent, text)
 			indent = 2
 		}

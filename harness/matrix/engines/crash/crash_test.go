@@ -78,8 +78,8 @@ func TestWhatMakesNoSenseIsRefused(t *testing.T) {
 		_, err := crash.Run(o)
 		require.ErrorContains(t, err, why)
 	}
-	var earlier crash.Plan
-	require.NoError(t, json.Unmarshal([]byte(`{"what": "power", "sync": "batch", "batches": [{"requests": []}]}`), &earlier))
-	_, err := crash.Replay(earlier)
+	var empty crash.Plan
+	require.NoError(t, json.Unmarshal([]byte(`{"what": "power", "sync": "batch", "batches": [{"requests": []}]}`), &empty))
+	_, err := crash.Replay(empty)
 	require.ErrorContains(t, err, "asks for nothing")
 }
