@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"slices"
-	"strings"
 	"time"
 
 	"zeyrho/harness/judge/program"
@@ -36,7 +34,6 @@ type Runner struct {
 	Store
 	program  *program.Program
 	dialect  *wiretap.Dialect
-	env      []string // added to the harness's own environment for each program
 	disabled []string // the instruments that are turned off; see Without
 }
 
@@ -49,13 +46,6 @@ func (s Store) NewRunner() *Runner {
 	return &Runner{Store: s, program: program.New(config), dialect: &wiretap.Dialect{Map: s.Map}}
 }
 
-// With returns a runner that starts the same programs with env added to their environment.
-func (rn *Runner) With(env ...string) *Runner {
-	more := *rn
-	more.env = slices.Concat(rn.env, env)
-	return &more
-}
-
 // Execute runs a test once and judges it.
 func (rn *Runner) Execute(ctx context.Context, t Test, seed uint64) rig.Outcome {
 	if t.NeedsReadableMessages() && rn.dialect.IsForeign() {
@@ -63,8 +53,8 @@ func (rn *Runner) Execute(ctx context.Context, t Test, seed uint64) rig.Outcome 
 	}
 	header := history.Header{Scenario: t.Name, Column: t.Column(), World: rig.Real, Seed: seed}
 	return rig.Execute(ctx, rig.Job{
-		Header: header, Env: rn.env, Size: rig.Thorough, Timeout: rn.timeout(t), Patience: t.Patience, Bare: !kinds[t.Kind].emptyCheck,
-		Dir:     filepath.Join(rn.Dir, strings.Join(rn.env, " "), fmt.Sprintf("%s-%s-%s-%d", t.Name, header.Column, header.World, seed)),
+		Header: header, Size: rig.Thorough, Timeout: rn.timeout(t), Patience: t.Patience, Bare: !kinds[t.Kind].emptyCheck,
+		Dir:     filepath.Join(rn.Dir, fmt.Sprintf("%s-%s-%s-%d", t.Name, header.Column, header.World, seed)),
 		Adapter: func(c *rig.Control) rig.Adapter { return &adapter{Runner: rn, run: c, test: t} },
 		Run:     runTest, Judge: t.Judge, RecordsRequests: true,
 	})

@@ -14,10 +14,6 @@ type Change struct {
 	Err   error // why Dirty is not known
 }
 
-// OnDisk reports whether the file holds something, and all of it is known to be on the disk. An
-// empty file has no page that could be dirty, so it proves no sync.
-func (c Change) OnDisk() bool { return c.Err == nil && c.Size > 0 && c.Dirty == 0 }
-
 // Changes returns the files under dir that have changed since the given time.
 func Changes(dir string, since time.Time) (all []Change) {
 	filepath.WalkDir(dir, func(name string, d os.DirEntry, err error) error {
@@ -33,19 +29,6 @@ func Changes(dir string, since time.Time) (all []Change) {
 		return nil
 	})
 	return all
-}
-
-// Changed returns the names of the Changes, in two lists: the files that are not known to be on the
-// disk, and those that are on it completely.
-func Changed(dir string, since time.Time) (inMemory, onDisk []string) {
-	for _, c := range Changes(dir, since) {
-		if c.OnDisk() {
-			onDisk = append(onDisk, c.Name)
-		} else {
-			inMemory = append(inMemory, c.Name)
-		}
-	}
-	return inMemory, onDisk
 }
 
 // TellsDirty reports whether Changes can tell which files in dir are on the disk.

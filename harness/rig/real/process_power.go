@@ -243,17 +243,8 @@ func (p *Power) Syncs() (count int, complete bool) {
 // Stalled reports whether the process is waiting for a sync that will never end.
 func (p *Power) Stalled() bool { return p.stalled.Load() }
 
-// Losses waits for the process to end and returns a sentence for each file that lost something. If it
-// returns an error, the files were left as they were.
-func (p *Power) Losses() (sentences []string, err error) {
-	<-p.ended
-	for _, loss := range p.losses {
-		sentences = append(sentences, loss.Text)
-	}
-	return sentences, p.blind
-}
-
-// Notes is like Losses, but returns a note for the history of the named node in place of each sentence.
+// Notes waits for the process to end, and returns a note for the named node's history about each file that
+// lost something. If it returns an error, the files were left as they were.
 func (p *Power) Notes(node string) (notes []history.Event, err error) {
 	<-p.ended
 	for _, loss := range p.losses {
