@@ -6,6 +6,7 @@ set -eu
 scripts=$(dirname "$0")
 dir=$(sh "$scripts/step.sh" "$1")
 step=${1#0}
+[ "$step" != 4 ] || sh "$scripts/move-stories.sh"
 case $step in
 4 | 5 | 6 | 7) exec sh "$scripts/run.sh" ./harness/lab/cmd/trace -sandbox "$dir" ;;
 1) instead='Type your commands at the store itself: make run-1' ;;

@@ -44,20 +44,13 @@ func (e BuildError) Error() string {
 	return fmt.Sprintf("step %s cannot be built (%v):\n%s\ngit diff shows what you have changed.", e.step, e.exit, strings.TrimSpace(e.Output))
 }
 
-// Sandbox04 takes the place of a step, for Build. A step's tests may import nothing below harness/internal, so
-// the stories that make sandbox-4 plays are not among step 04's.
-const Sandbox04 = "04's sandbox"
-
 // Build compiles the stories of a step, such as "05", to the file path. The flags are for go test.
 func Build(ctx context.Context, root, step, path string, flags ...string) (Program, error) {
 	path, err := filepath.Abs(path)
 	if err != nil {
 		return Program{}, err
 	}
-	dir := "harness/lab/sandbox/sandbox04"
-	if step != Sandbox04 {
-		dir = filepath.Join("steps", feature.Dir(step), "stories")
-	}
+	dir := filepath.Join("steps", feature.Dir(step), "stories")
 	args := slices.Concat([]string{"test", "-c", "-vet=off", "-ldflags=-s -w", "-o", path}, flags, []string{"./" + dir})
 	if out, err := gocmd.In(root).Run(ctx, args...); err != nil {
 		return Program{}, cmp.Or[error](ctx.Err(), BuildError{step, out, errors.Unwrap(err)})

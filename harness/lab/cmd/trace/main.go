@@ -22,10 +22,10 @@ import (
 )
 
 const usage = `usage: make trace-N [STORY=NAME]
-   or: go run ./harness/lab/cmd/trace steps/05-replication [NAME]
+   or: make sandbox-N
 
-It lists the step's stories and plays one, a move for each Enter. With -sandbox
-before the step, as in make sandbox-N, you make all the moves yourself.`
+The first lists the step's stories and plays one, a move for each Enter. In the
+second, you make all the moves yourself.`
 
 func main() {
 	args := os.Args[1:]
@@ -83,14 +83,6 @@ func newScratch() (string, error) {
 	return os.MkdirTemp(parent, "")
 }
 
-// player returns what player.Build must compile.
-func (s *session) player() string {
-	if s.isSandbox && s.step == "04" {
-		return player.Sandbox04
-	}
-	return s.step
-}
-
 // build compiles the step's stories, and finds what the reader has changed.
 func (s *session) build(ctx context.Context) (err error) {
 	ctx, stop := interruptible(ctx)
@@ -98,7 +90,7 @@ func (s *session) build(ctx context.Context) (err error) {
 	bar := progress.New(1)
 	bar.Show(0, "building step "+s.step+" from your working copy")
 	defer bar.Clear()
-	s.program, err = player.Build(ctx, s.root, s.player(), filepath.Join(s.scratch, "stories"))
+	s.program, err = player.Build(ctx, s.root, s.step, filepath.Join(s.scratch, "stories"))
 	s.change = change.Find(ctx, s.root, s.step)
 	if len(s.change.WithCommits().Packages()) > 0 || s.change.IsHunt {
 		s.program.Env = []string{storyrun.ChangedVariable + "=1"}

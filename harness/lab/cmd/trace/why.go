@@ -41,7 +41,7 @@ func (s *session) why(ctx context.Context, name string) error {
 	if name != "" && labels[0] == nil {
 		return fmt.Errorf("why knows no function %s; why alone names those that have run", describe.QuotedExcerpt(name))
 	}
-	if err := s.heart.build(ctx, s.root, s.player(), filepath.Join(s.scratch, "probed")); err != nil {
+	if err := s.heart.build(ctx, s.root, s.step, filepath.Join(s.scratch, "probed")); err != nil {
 		return err
 	}
 	moves, err := s.probeMoves(ctx)
