@@ -66,12 +66,17 @@ build_program() { # TITLE, PACKAGE, NAME, FLAGS...: builds $programs/NAME, or en
 	exit 3 # as when the judge itself cannot work; 1 would mean a broken guarantee
 }
 
-# build_judge builds $programs/judge, or ends the script. If the exercise began before the judge was a
-# program of its own, that commit's version of this script takes over.
-build_judge() { # the script's ARGUMENTS
-	if [ -n "$base" ] && { [ -d "$sources" ] || copy_base; } && [ ! -d "$sources/harness/judge/cmd/judge" ]; then
+# hand_over_if_older lets the exercise's own version of the running script take over, if the programs had other
+# folders when the exercise began.
+hand_over_if_older() { # the script's ARGUMENTS
+	if [ -n "$base" ] && { [ -d "$sources" ] || copy_base; } && [ ! -d "$sources/harness/judge/cmd" ]; then
 		exec sh "$sources/harness/scripts/${0##*/}" "$@"
 	fi
+}
+
+# build_judge builds $programs/judge, or ends the script.
+build_judge() { # the script's ARGUMENTS
+	hand_over_if_older "$@"
 
 	# A new reader waits for this build; first-verdict.sh measures how long. Most of the judge only waits for a
 	# store, so it does without inlining, which is slow to compile. The checkers and the watch on system calls keep it.

@@ -8,6 +8,8 @@ here=$(dirname "$0")
 . "$here/mine.sh"
 . "$here/programs.sh"
 
+hand_over_if_older "$@"
+
 stage=${1-}
 case $stage in
 [4-8] | 0[4-8]) stage=${stage#0} kind=-stage ;;
