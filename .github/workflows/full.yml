@@ -33,7 +33,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # the job house compares the API with that of the last release
+          fetch-depth: 0 # some tests build earlier releases
       - uses: actions/setup-go@v7
         with:
           go-version: ${{ matrix.go }}

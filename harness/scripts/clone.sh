@@ -2,7 +2,7 @@
 # Says what the reader has changed in the clone in the current folder, and saves her work on an open exercise.
 #
 # The Makefile, the exercises' tool and package change (for make step-N, the trace and the sandbox) all ask this
-# script. Go lets exercises/ import nothing below harness/internal, so it cannot be a package.
+# script. It must work before Go is known to, so it cannot be a package.
 #
 #   exercise              prints the number of the open exercise, such as 4.2 or hunt-5.27, if there is one
 #   published             prints the last commit that the remote's main branch has too, and then its name in words

@@ -1,12 +1,10 @@
 package tool
 
 import (
-	"cmp"
 	"flag"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,16 +17,16 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-var release = flag.String("release", "", "the `commit` whose answers are graded; the default is the last release")
+const lastRelease = "03a04f97"
+
+var release = flag.String("release", lastRelease, "the `commit` whose answers are graded")
 
 // The work is what a student of the last release would hand in. It is judged by what is committed, and by the tests alone.
 func TestTheRightAnswersOfTheLastReleasePassTodaysTests(t *testing.T) {
 	if !slow.Full() {
 		t.Skip("builds and tests every exercise's package: FULL=1")
 	}
-	lastRelease := regexp.MustCompile(`lastRelease = "(\w+)"`).FindStringSubmatch(contents(t, repository+"/harness/selftest/layout/api_test.go"))
-	require.NotNil(t, lastRelease)
-	commit := cmp.Or(*release, lastRelease[1])
+	commit := *release
 	if _, missing := sh(`git cat-file -e "$1"`, commit); missing != nil {
 		t.Skipf("needs the commit of the last release, %.8s. In a shallow clone: git fetch --unshallow", commit)
 	}

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -36,7 +35,7 @@ var rules = map[string]layout.Rule{
 	"every step has its parts and a recipe":      layout.Recipes,
 	"the tests of steps look from outside":       layout.OutsideTests,
 	"nothing runs unseen, and no test sleeps":    layout.NoMagic,
-	"a folder serves one kind of user":           layout.Wings,
+	"imports between wings only go down":         layout.Wings,
 	"slow tests run only when asked for":         layout.SlowTests,
 }
 
@@ -100,17 +99,11 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 		"a step without README":             {layout.Recipes, "steps/02-concurrency/README.md", "", "02-concurrency/README.md: every step has one"},
 		"a test from within":                {layout.OutsideTests, "steps/01-map/kv/a_test.go", "package kv", "make it kv_test"},
 		"a test that sleeps":                {layout.NoMagic, "harness/a_test.go", "package a\nimport \"time\"\nfunc f() { time.Sleep(1) }", "a_test.go:3:12: time.Sleep"},
-		"the judge imports the matrix":      {layout.Wings, "harness/judge/a.go", `package judge; import _ "zeyrho/harness/matrix/audit"`, "so the judge depends on it"},
-		"a shared package takes a side":     {layout.Wings, "harness/rig/describe/a.go", `package describe; import _ "zeyrho/harness/judge/raft/rafttrace"`, "so a package that all of them use depends on it"},
-		"a shared package plays stories":    {layout.Wings, "harness/util/poll/a.go", `package poll; import _ "zeyrho/harness/lab/player"`, "so a package that all of them use depends on it"},
-		"a shared package draws a page":     {layout.Wings, "harness/rig/a.go", `package rig; import _ "zeyrho/harness/site/svg"`, "so a package that all of them use depends on it"},
-		"a new folder at the top":           {layout.Wings, "harness/misc/a.go", `package util`, "whom does it serve?"},
-		"a checker takes a side":            {layout.Wings, "harness/rig/check/a.go", `package check; import _ "zeyrho/harness/matrix/engines/clustersim"`, "so a package that all of them use depends on it"},
-		"the simulator draws a run's page":  {layout.Wings, "harness/matrix/engines/clustersim/a.go", `package sim; import _ "zeyrho/harness/judge/runpage"`, "so a test of our steps depends on it"},
-		"a chart imports the judge":         {layout.Wings, "harness/site/cmd/plot/a.go", `package main; import _ "zeyrho/harness/judge"`, "so a package for the pages depends on it"},
-		"a folder serves nobody":            {layout.Wings, "harness/internal/util/a.go", `package util`, "whom does it serve?"},
-		"the judge uses our Raft":           {layout.Wings, "harness/judge/a.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
-		"a test of the judge uses our Raft": {layout.Wings, "harness/judge/a_test.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
+		"the judge imports the matrix":      {layout.Wings, "harness/judge/a.go", `package judge; import _ "zeyrho/harness/matrix/audit"`, "the wing judge may import only [rig util]"},
+		"a new folder at the top":           {layout.Wings, "harness/misc/a.go", `package misc`, "is in no wing"},
+		"a small tool imports a step":       {layout.Wings, "harness/util/poll/a.go", `package poll; import _ "zeyrho/steps/01-map/kv"`, "util needs a step"},
+		"the judge uses our Raft":           {layout.Wings, "harness/judge/a.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "the judge needs a step after 04"},
+		"a test of the judge uses our Raft": {layout.Wings, "harness/judge/a_test.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "the judge needs a step after 04"},
 		"a test that is slow by default":    {layout.SlowTests, "harness/a_test.go", "package a\nvar long = !testing.Short()", "a_test.go:2:13: testing.Short"},
 		"an init function":                  {layout.NoMagic, "harness/a.go", "package a\nfunc init() {}", "a.go:2:1: init"},
 	} {
@@ -137,38 +130,6 @@ func TestAStepReachesNoLaterStepThroughTheLab(t *testing.T) {
 		require.Len(t, found, 1, file)
 		assert.Contains(t, found[0], "step 05 needs a later step")
 		assert.Contains(t, found[0], "harness/lab/a → harness/b → steps/07-failover/election")
-	}
-}
-
-func TestImportsAreFollowedThroughOtherPackages(t *testing.T) {
-	const (
-		judge, simulator, matrix, rig = "harness/judge/cmd/judge", "harness/judge/cmd/wasmsim", "harness/matrix", "harness/rig"
-		early, late                   = "steps/04-journal/disk", "steps/05-replication/node"
-	)
-	targets := []string{"harness/judge/stages", "harness/matrix/audit", "harness/cli", early, late, "harness/a"}
-	allowed := map[string][]string{
-		judge:     {"harness/judge/stages", early, "harness/a"},
-		simulator: {"harness/judge/stages", early, "harness/a"},
-		matrix:    {"harness/matrix/audit", early, late, "harness/a"},
-		rig:       {early, late, "harness/a"},
-	}
-	for start := range allowed {
-		for _, target := range targets {
-			for file, compiled := range map[string]bool{start + "/b.go": true, "harness/b/b.go": true, "harness/b/b_test.go": false, "harness/unused/b.go": false} {
-				found := layout.Wings(read(t, map[string]string{
-					start + "/a.go":  `package a; import _ "zeyrho/harness/a"`,
-					"harness/a/a.go": `package a; import _ "zeyrho/harness/b"`,
-					file:             `package b; import _ "zeyrho/` + target + `"`,
-				}))
-				found = slices.DeleteFunc(found, func(f string) bool { return strings.Contains(f, "whom does it serve?") }) // a and b
-				if slices.Contains(allowed[start], target) || !compiled {
-					assert.Empty(t, found, "%s reaches %s through %s", start, target, file)
-				} else if assert.Len(t, found, 1, "%s reaches %s through %s", start, target, file) {
-					assert.Contains(t, found[0], file+": imports zeyrho/"+target)
-					assert.Regexp(t, `\(`+start+` → (harness/a → harness/b → )?`+target, found[0])
-				}
-			}
-		}
 	}
 }
 

@@ -66,8 +66,8 @@ func TestAnExportedSettingReachesOnlyTheStepsThatUseIt(t *testing.T) {
 	for step, flags := range map[string]string{"1": "", "4": "", "05": "<-acks><async>", "6": "<-acks><async>", "7": "", "8": "<-group><b>"} {
 		assert.Equal(t, "<./step>"+flags+"\n", typeAtMakefile(t, "ACKS=async GROUP=b make run-"+step))
 	}
-	assert.Contains(t, typeAtMakefile(t, "ACKS=async GROUP=b make fresh-7"), "remove><step><><>\n<./step>\n")
-	assert.Contains(t, typeAtMakefile(t, "make fresh-7 ACKS=async"), "remove><step><><async>\n", "what is typed is checked")
+	assert.Contains(t, typeAtMakefile(t, "ACKS=async GROUP=b make fresh-7"), "fresh><step><><>\n<./step>\n")
+	assert.Contains(t, typeAtMakefile(t, "make fresh-7 ACKS=async"), "fresh><step><><async>\n", "what is typed is checked")
 }
 
 func TestTheJudgeCanTellATypedSeedFromAnExportedOne(t *testing.T) {

@@ -8,8 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// Two released packages may share a name, because neither can be renamed.
-func TestAnInternalPackageHasANameOfItsOwn(t *testing.T) {
+func TestAPackageOfTheHarnessHasANameOfItsOwn(t *testing.T) {
 	folders := map[string][]string{}
 	for _, f := range repository(t).Go {
 		name := f.AST.Name.Name
@@ -17,10 +16,7 @@ func TestAnInternalPackageHasANameOfItsOwn(t *testing.T) {
 			folders[name] = append(folders[name], f.Dir())
 		}
 	}
-	isInternal := func(dir string) bool { return strings.HasPrefix(dir, "harness/") }
 	for name, dirs := range folders {
-		if slices.ContainsFunc(dirs, isInternal) {
-			assert.Len(t, dirs, 1, "more than one package is called %s", name)
-		}
+		assert.Len(t, dirs, 1, "more than one package is called %s", name)
 	}
 }

@@ -2,83 +2,74 @@ package layout
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 )
 
-// A wing is the folders that serve one kind of user.
-type wing int
-
-const (
-	nowhere wing = iota
-	forSteps
-	forReader
-	forPages
-	forAll
-	frontEnds // may reach all of those, and none of those may reach them
-	forRules  // its tests look at all the others
-)
-
-// folders lists each wing's folders below harness. What lies below one goes with it, unless it is listed itself.
-var folders = map[wing]string{
-	forSteps:  "matrix lab zoo bench",
-	forReader: "judge",
-	forPages:  "site/cmd/plot site/edit site/play site/playground site/puzzle site/strip site/svg site/wasm",
-	forAll:    "rig util lab/labtest",
-	frontEnds: "cli site lab/exercise",
-	forRules:  "selftest",
+// mayImport lists the wings of the harness, and the other wings that each may import.
+var mayImport = map[string][]string{
+	"selftest": {"cli", "site", "matrix", "bench", "judge", "lab", "zoo", "rig", "util"},
+	"cli":      {"site", "matrix", "bench", "judge", "lab", "zoo", "rig", "util"},
+	"site":     {"matrix", "bench", "judge", "lab", "zoo", "rig", "util"},
+	"matrix":   {"lab", "zoo", "rig", "util"},
+	"bench":    {"lab", "rig", "util"},
+	"judge":    {"rig", "util"},
+	"lab":      {"zoo", "rig", "util"},
+	"zoo":      {"util"},
+	"rig":      {"util"},
+	"util":     {},
 }
 
-// wingOf returns the wing of a folder, whose path begins at the root.
-func wingOf(dir string) wing {
-	for ; strings.HasPrefix(dir, "harness/"); dir = path.Dir(dir) {
-		for w, list := range folders {
-			if slices.Contains(strings.Fields(list), strings.TrimPrefix(dir, "harness/")) {
-				return w
-			}
-		}
+// wingOf returns the folder below harness that dir lies in, or "".
+func wingOf(dir string) string {
+	rest, ok := strings.CutPrefix(dir, "harness/")
+	if !ok {
+		return ""
 	}
-	return nowhere
+	wing, _, _ := strings.Cut(rest, "/")
+	return wing
 }
 
-// Wings is the rule that a folder serves one kind of user, and imports no folder that serves another, even through
-// other packages. So a reader whose store is judged compiles neither the matrix nor a step after 04, and our Raft
-// does not judge theirs. What all of them use imports none of them. Only the pages may use our steps' tests, to
-// show them.
-func Wings(t *Tree) []string {
-	return slices.Concat(
-		unplaced(t),
-		forbidImports(t, "the judge", in(forReader), isOurs),
-		forbidImports(t, "a test of our steps", in(forSteps), in(forReader, forPages, frontEnds)),
-		forbidImports(t, "a package for the pages", in(forPages), in(forReader, frontEnds)),
-		forbidImports(t, "a package that all of them use", in(forAll), in(forSteps, forReader, forPages, frontEnds)),
-	)
-}
-
-// unplaced reports the folders of the harness that are in no wing.
-func unplaced(t *Tree) (found []string) {
+// Wings is the rule that every package of the harness is in a wing, and that imports between wings only go down.
+// Tests may import any wing. The judge reaches no step after 04, even in its tests or through other packages, so
+// our Raft does not judge a reader's. The wing util reaches no step at all.
+func Wings(t *Tree) (found []string) {
 	for _, f := range t.Go {
-		if dir := f.Dir(); strings.HasPrefix(dir, "harness/") && wingOf(dir) == nowhere {
-			found = append(found, dir+": whom does it serve? Move it into one of the folders that harness/README.md lists")
+		wing := wingOf(f.Dir())
+		_, isKnown := mayImport[wing]
+		switch {
+		case wing == "":
+		case !isKnown:
+			found = append(found, f.Path+": is in no wing; move it into one of the folders that harness/README.md lists")
+		case !f.Test():
+			found = append(found, upwardImports(f, wing)...)
 		}
 	}
-	return slices.Compact(found)
+	in := func(wing string) func(string) bool {
+		return func(dir string) bool { return wingOf(dir) == wing }
+	}
+	judge := importRule{
+		consequence: "the judge needs a step after 04",
+		belongs:     in("judge"),
+		forbidden:   func(dir string) bool { return stepOf(dir) > "04" },
+	}
+	util := importRule{
+		consequence: "util needs a step",
+		belongs:     in("util"),
+		forbidden:   func(dir string) bool { return stepOf(dir) != "" },
+	}
+	return slices.Concat(found, judge.check(t), util.check(t))
 }
 
-// isOurs reports whether dir holds a step after 04, or something that tests or shows our steps.
-func isOurs(dir string) bool { return in(forSteps, forPages, frontEnds)(dir) || stepOf(dir) > "04" }
-
-// in returns a function that reports whether a folder is in one of the wings.
-func in(wings ...wing) func(dir string) bool {
-	return func(dir string) bool { return slices.Contains(wings, wingOf(dir)) }
-}
-
-// forbidImports follows every import of the packages that belong to subject, and reports those that are forbidden.
-// It also checks the imports of their own tests, but does not follow those, since no reader compiles them. A test
-// may import the front ends.
-func forbidImports(t *Tree, subject string, belongs, forbidden func(dir string) bool) []string {
-	return importRule{consequence: subject + " depends on it", belongs: belongs, forbidden: forbidden}.check(t)
+// upwardImports reports the imports of f, a file of wing, that mayImport forbids.
+func upwardImports(f *File, wing string) (found []string) {
+	for _, imp := range f.Imports() {
+		other := wingOf(strings.TrimPrefix(imp, "zeyrho/"))
+		if other != "" && other != wing && !slices.Contains(mayImport[wing], other) {
+			found = append(found, fmt.Sprintf("%s: imports %s, but the wing %s may import only %v; move what they share into a lower wing", f.Path, imp, wing, mayImport[wing]))
+		}
+	}
+	return found
 }
 
 // importRule says which packages some others must not reach.
@@ -108,7 +99,7 @@ func (r importRule) check(t *Tree) (found []string) {
 				dir, isOwn := strings.CutPrefix(imp, "zeyrho/")
 				chain := chains[f.Dir()] + " → " + dir
 				switch {
-				case !isOwn || f.Test() && wingOf(dir) == frontEnds:
+				case !isOwn:
 				case r.forbidden(dir):
 					found = append(found, fmt.Sprintf("%s: imports %s, so %s (%s); move the code that needs it out of that chain", f.Path, imp, r.consequence, chain))
 				case (!f.Test() || r.followTests) && chains[dir] == "":

@@ -1,5 +1,5 @@
 // The linters, in a module of their own so that the stores do not depend on them.
-// See harness/scripts/check.sh, audit.sh and harness/selftest/layout/api_test.go.
+// See harness/scripts/check.sh and audit.sh.
 module zeyrho/harness/selftest/linters
 
 go 1.26.0
@@ -7,7 +7,6 @@ go 1.26.0
 tool (
 	github.com/mgechev/revive
 	github.com/rhysd/actionlint/cmd/actionlint
-	golang.org/x/exp/cmd/apidiff
 	golang.org/x/vuln/cmd/govulncheck
 	honnef.co/go/tools/cmd/staticcheck
 )
@@ -30,7 +29,6 @@ require (
 	github.com/robfig/cron/v3 v3.0.1 // indirect
 	github.com/spf13/afero v1.15.0 // indirect
 	go.yaml.in/yaml/v4 v4.0.0-rc.3 // indirect
-	golang.org/x/exp v0.0.0-20261211212107-2c960c75c82f // indirect
 	golang.org/x/exp/typeparams v0.0.0-20231108232855-2478ac86f678 // indirect
 	golang.org/x/mod v0.44.0 // indirect
 	golang.org/x/sync v0.25.0 // indirect
