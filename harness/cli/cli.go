@@ -34,6 +34,8 @@ func verbs() []verb {
 		{"replay", "run a cell again by its seed", runReplay},
 		{"shrink", "cut a run that fails down to what is needed to fail", runShrink},
 		{"search", "try everything that can happen to a small cluster", runSearch},
+		{"explore", "run concurrent programs on step 02 in every order", runExplore},
+		{"crash", "cut the power of step 04 at every moment, or let its disk fail", runCrash},
 		{"judge", "judge a recorded history again", runJudge},
 		{"view", "turn a recorded history into a web page", runView},
 		{"mutants", "plant known bugs and see that each is caught", runMutants},

@@ -3,6 +3,7 @@ package cli
 import (
 	"encoding/json"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -52,6 +53,8 @@ func TestACommandLineThatMakesNoSenseIsRefused(t *testing.T) {
 		{"step", "1", "-seeds", "0"},
 		{"run"},
 		{"replay", "-scenario", "baseline"},
+		{"explore", "stray"},
+		{"crash", "-states", "many"},
 		{"judge"},
 		{"judge", "no-such-file"},
 	} {
@@ -76,6 +79,18 @@ func TestACellIsRunAndJudgedAgain(t *testing.T) {
 	assert.Equal(t, "durability", c.Checker)
 	assert.EqualValues(t, 7, c.Seed)
 	assert.Equal(t, cmdline.ExitOK, Run(t.Context(), []string{"judge", c.History}))
+}
+
+func TestExploreAndCrashEndAsTheDriverDoes(t *testing.T) {
+	for line, want := range map[string]int{
+		"explore -what lost-update -story":      cmdline.ExitOK,
+		"explore -what lost-update":             cmdline.ExitViolation,
+		"explore -what nothing":                 cmdline.ExitUsage,
+		"crash -states 50 -story":               cmdline.ExitOK,
+		"crash -what lying-sync -shrink -story": cmdline.ExitViolation,
+	} {
+		assert.Equal(t, want, Run(t.Context(), strings.Fields(line)), line)
+	}
 }
 
 func TestTheExitStatusIsThatOfTheWorstCell(t *testing.T) {

@@ -45,11 +45,11 @@ medians too.
                              a restart from the disk, and a new node joining
 
 With -failover nothing is compared: leaders of step 07 are killed, one after
-the other, and each way of finding the next is measured. go run ./harness/site/cmd/plot draws
-what -json has written.
+the other, and each way of finding the next is measured.
 
 With -curve the steps are measured with more and more clients, or after
-more and more writes. go run ./harness/site/cmd/plot draws it.
+more and more writes. make refresh redraws the pages' charts from what -curve,
+or -failover with -json, has written to docs/assets.
 
 A missed aim gives exit status 1. That is not a test: a busy machine can
 cause it. Run it again before you believe it.`

@@ -24,7 +24,7 @@ import (
 // driver wrote and, if the driver ended badly, the first line of its message.
 func drive(r *rig.Run, verb string, args ...string) (h history.History, exit string) {
 	out := filepath.Join(r.Dir, verb+".jsonl")
-	_, exit, err := adapterOf(r).runDriver(r.Ctx, append([]string{verb, "-seed", fmt.Sprint(r.Seed), "-out", out}, args...)...)
+	_, exit, err := adapterOf(r).RunDriver(r.Ctx, append([]string{verb, "-seed", fmt.Sprint(r.Seed), "-out", out}, args...)...)
 	r.Must(err)
 	h, err = cmdline.ReadHistory(out)
 	r.Must(err)
@@ -42,7 +42,7 @@ func driverJSON(r *rig.Run, into any, args ...string) (broken string) {
 
 // askDriver runs a verb of the driver that prints JSON. See driverJSON.
 func (rn *Runner) askDriver(ctx context.Context, into any, args ...string) (broken string, err error) {
-	out, broken, err := rn.runDriver(ctx, args...)
+	out, broken, err := rn.RunDriver(ctx, args...)
 	if err == nil && (broken == "" || len(out) > 0) {
 		err = json.Unmarshal(out, into)
 	}
@@ -52,9 +52,9 @@ func (rn *Runner) askDriver(ctx context.Context, into any, args ...string) (brok
 	return broken, nil
 }
 
-// runDriver runs the driver to completion and returns its output. If the driver saw a broken guarantee,
-// or crashed because of one, runDriver returns its message, too.
-func (rn *Runner) runDriver(ctx context.Context, args ...string) (out []byte, broken string, err error) {
+// RunDriver runs the driver to completion and returns its output. If the driver saw a broken guarantee,
+// or crashed because of one, RunDriver returns its message, too.
+func (rn *Runner) RunDriver(ctx context.Context, args ...string) (out []byte, broken string, err error) {
 	cmd := exec.CommandContext(ctx, rn.programs["driver"], args...)
 	cmd.Env = append(os.Environ(), rn.env...)
 	var stdout, stderr bytes.Buffer

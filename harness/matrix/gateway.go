@@ -89,7 +89,7 @@ func tryGateway(r *rig.Run, l gatewayLoad, seeds int, passes func(*history.Histo
 	missing := slices.Clone(l.needs)
 	for done := 0; done < seeds; done += l.batch {
 		first := 1 + (r.Seed-1)*mostSeeds + uint64(done)
-		files, _, err := adapterOf(r).runDriver(r.Ctx, "gateway", "-what", l.what, "-column", column(r), "-dir", r.Dir,
+		files, _, err := adapterOf(r).RunDriver(r.Ctx, "gateway", "-what", l.what, "-column", column(r), "-dir", r.Dir,
 			"-clients", fmt.Sprint(max(1, l.clients)), "-ops", fmt.Sprint(max(1, l.ops)), "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(min(l.batch, seeds-done)))
 		r.Must(err)
 		for file := range strings.Lines(string(files)) {

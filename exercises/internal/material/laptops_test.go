@@ -42,7 +42,6 @@ func TestAWriteSurvivesThePulledCableAndTheOldLeaderRejoins(t *testing.T) {
 	for _, m := range direction.FindAllStringSubmatch(contents(t, laptopsPage), -1) {
 		laptop, what, block := m[1], m[2], m[3]
 		switch what {
-		case "build": // done outside, where Go's caches are at hand
 		case "addresses":
 			r.addresses = block
 		case "shell":
@@ -66,7 +65,7 @@ func TestAWriteSurvivesThePulledCableAndTheOldLeaderRejoins(t *testing.T) {
 	require.Equal(t, []string{"out", "in"}, cable)
 }
 
-// runInOwnNamespaces builds the program as the page says, and runs the test again where it sees no
+// runInOwnNamespaces builds the download's program, and runs the test again where it sees no
 // network but the one that it makes. When that run ends, the kernel removes the network and the nodes.
 func runInOwnNamespaces(t *testing.T) {
 	unshare := func(command ...string) *exec.Cmd {
@@ -79,8 +78,7 @@ func runInOwnNamespaces(t *testing.T) {
 	}
 
 	dir := t.TempDir()
-	line := matches(t, "laptops: build -->[^<]*?```sh\n(.*)", contents(t, laptopsPage))[0]
-	build := exec.Command("sh", "-c", strings.Replace(line, ".build/", `"$0"/`, 1), dir)
+	build := exec.Command("go", "build", "-o", dir, "./harness/cli/cmd/zeyrho")
 	build.Dir = repository
 	out, err = build.CombinedOutput()
 	require.NoError(t, err, "%s", out)

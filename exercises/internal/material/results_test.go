@@ -13,10 +13,10 @@ import (
 
 var (
 	// The judge and the exercises run the students' code, so nobody knows what they will print.
-	runsOurStore = regexp.MustCompile(`^(\d|> |\$ go run \./(harness|steps))`)
+	runsOurStore = regexp.MustCompile(`^(\d|> |\$ make powercut|\$ go run \./(harness|steps))`)
 	prompt       = regexp.MustCompile(`^(\d?)[$>] `)
 	// startsAfresh matches a command that needs nothing from before it. Steps 01 and 03 keep no data.
-	startsAfresh = regexp.MustCompile(`^1?\$ (make (fresh-|sandbox-|run-[13])|go run \./(harness|steps/03))`)
+	startsAfresh = regexp.MustCompile(`^1?\$ (make (fresh-|sandbox-|powercut|run-[13])|go run \./(harness|steps/03))`)
 )
 
 // commands returns what the slide has a class with Go type, with the prompts.

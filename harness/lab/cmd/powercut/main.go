@@ -17,7 +17,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-const usage = `usage: go run ./harness/lab/cmd/powercut
+const usage = `usage: make powercut
 Shows what your journal makes of an acknowledged write and a torn one. It takes no arguments.`
 
 func main() {

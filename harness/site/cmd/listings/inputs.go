@@ -15,6 +15,7 @@ var (
 	namedPath    = regexp.MustCompile(`(\./)?\b((?:steps|harness|docs|exercises|solutions)\b[\w./*-]*)`)
 	numberInPath = regexp.MustCompile(`(?:^|/)(0\d)-`)
 	plotOfARun   = regexp.MustCompile(`\./harness/site/cmd/plot (0\d-[a-z0-9-]+?)(?:-wide)?$`)
+	driversVerb  = regexp.MustCompile(`\./harness (explore|crash) `)
 	makeCommand  = regexp.MustCompile(`\bmake [a-z]`)
 	makeForAMine = regexp.MustCompile(`\bmake (scratch|judge-|sim-)`)
 )
@@ -117,6 +118,7 @@ func (ch *changeSet) commandInputs(p *page, commands string) (inputs []string) {
 	if m := plotOfARun.FindStringSubmatch(commands); m != nil {
 		return ch.plotInputs(m[1])
 	}
+	commands = driversVerb.ReplaceAllString(commands, "./harness/matrix/cmd/driver ")
 	for _, m := range namedPath.FindAllStringSubmatch(commands, -1) {
 		isProgram, name := m[1] != "", path.Clean(m[2])
 		switch {
