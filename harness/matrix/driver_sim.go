@@ -45,7 +45,7 @@ func FindOutsideMatrix(name string) (Scenario, bool) {
 	return one, true
 }
 
-// simulated returns a scenario's cells that run a cluster in a simulated world. Package sim
+// simulated returns a scenario's cells that run a cluster in a simulated world. Package clustersim
 // provides that world and says what the result must be. The driver runs these cells, because it is
 // rebuilt with every planted bug.
 func simulated(s clustersim.Scenario) []Cell {

@@ -16,7 +16,7 @@ import (
 )
 
 // The scenarios in this file run the steps' own clients, servers and loops in one process, behind a
-// gateway that mistreats requests. See package bubble, and the driver's verb gateway.
+// gateway that mistreats requests. See package gateway, and the driver's verb of that name.
 
 func badGateway() Scenario {
 	return Scenario{
@@ -44,7 +44,7 @@ func gatewayBank() Scenario {
 	}
 }
 
-// gatewayFaults are the faults that make a gateway bad, as package bubble records them.
+// gatewayFaults are the faults that make a gateway bad, as package gateway records them.
 var gatewayFaults = []string{
 	"the request is lost", "the reply is lost", "the request is late", "the reply is late",
 	"the request comes again later", "the request is refused", nodeDies,

@@ -1,5 +1,5 @@
 // Package wasmsim is the deterministic simulator for a reader's own store in Go, behind make sim-N. Our steps
-// have another one, package sim.
+// have another one, package clustersim.
 //
 // It compiles the reader's folder to WebAssembly and is that program's operating system. A program in
 // WebAssembly has one thread, and learns about the world only through a few dozen calls. So whoever

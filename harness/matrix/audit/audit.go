@@ -4,7 +4,7 @@
 // time, and the harm that it does in the end points elsewhere. So the simulated worlds check them
 // after every turn.
 //
-// This package looks at one node alone. Package sim compares nodes with each other, and with what
+// This package looks at one node alone. Package clustersim compares nodes with each other, and with what
 // they have been told.
 package audit
 

@@ -9,7 +9,7 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// voters checks what follows from the members at a leader. Package sim compares the members
+// voters checks what follows from the members at a leader. Package clustersim compares the members
 // themselves with the log.
 func voters(m *members.Members) func() error {
 	committed := false // whether the leader's whole log was committed at the last check

@@ -40,5 +40,5 @@ const (
 const (
 	RaftChecker      = "figure 2"   // the first broken rule of Raft, in a reader's cluster
 	RestChecker      = "rest"       // the counters of our nodes, which must be zero once all requests have ended
-	SecondActChecker = "second-act" // the second act of a run of our cluster; package sim says what that is for
+	SecondActChecker = "second-act" // the second act of a run of our cluster; package clustersim says what that is for
 )

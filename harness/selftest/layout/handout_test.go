@@ -69,6 +69,9 @@ func TestTheHandoutLacksTheAnswersAndNeedsNothingThatItLacks(t *testing.T) {
 	said, status := handout(t, dir)
 	require.Zero(t, status, said)
 
+	said, _ = runIn(t, dir, "sh", "-c", "git rev-list --all --count; git status --short --branch --ignored")
+	assert.Equal(t, "1\n## main\n", said, "exercises need a branch, and a longer history would hold the answers")
+
 	assert.NoDirExists(t, filepath.Join(dir, answersDir))
 	for _, name := range course.Challenges() {
 		found, status := runIn(t, dir, "git", "grep", "-F", "-e", strings.Join(telltaleLines(t, name), "\n"))
@@ -84,9 +87,6 @@ func TestTheHandoutLacksTheAnswersAndNeedsNothingThatItLacks(t *testing.T) {
 	assert.Equal(t, 1, status, "a page links to something that is left out:\n%s", found)
 	found, status = runIn(t, dir, "git", "grep", "-E", "schedule:|macos-", "--", ".github/*.yml")
 	assert.Equal(t, 1, status, "the class would pay for our workflows:\n%s", found)
-
-	said, _ = runIn(t, dir, "sh", "-c", "git rev-list --all --count; git status --short --branch --ignored")
-	assert.Equal(t, "1\n## main\n", said, "exercises need a branch, and a longer history would hold the answers")
 
 	said, status = runIn(t, dir, "go", "list", "-buildvcs=false", "-deps", "-test", "-f", "", "./...")
 	assert.Zero(t, status, said)

@@ -101,7 +101,7 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 		"a test that sleeps":                {layout.NoMagic, "harness/a_test.go", "package a\nimport \"time\"\nfunc f() { time.Sleep(1) }", "a_test.go:3:12: time.Sleep"},
 		"the judge imports the matrix":      {layout.Wings, "harness/judge/a.go", `package judge; import _ "zeyrho/harness/matrix/audit"`, "the wing judge may import only [rig util]"},
 		"a new folder at the top":           {layout.Wings, "harness/misc/a.go", `package misc`, "is in no wing"},
-		"a small tool imports a step":       {layout.Wings, "harness/util/poll/a.go", `package poll; import _ "zeyrho/steps/01-map/kv"`, "util needs a step"},
+		"a small tool imports a step":       {layout.Wings, "harness/util/poll/a.go", `package poll; import _ "zeyrho/steps/01-map/kv"`, "util may import no step"},
 		"the judge uses our Raft":           {layout.Wings, "harness/judge/a.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "the judge needs a step after 04"},
 		"a test of the judge uses our Raft": {layout.Wings, "harness/judge/a_test.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "the judge needs a step after 04"},
 		"a test that is slow by default":    {layout.SlowTests, "harness/a_test.go", "package a\nvar long = !testing.Short()", "a_test.go:2:13: testing.Short"},

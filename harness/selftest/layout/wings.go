@@ -32,7 +32,7 @@ func wingOf(dir string) string {
 
 // Wings is the rule that every package of the harness is in a wing, and that imports between wings only go down.
 // Tests may import any wing. The judge reaches no step after 04, even in its tests or through other packages, so
-// our Raft does not judge a reader's. The wing util reaches no step at all.
+// our Raft does not judge a reader's. The wing util imports no step at all.
 func Wings(t *Tree) (found []string) {
 	for _, f := range t.Go {
 		wing := wingOf(f.Dir())
@@ -45,26 +45,22 @@ func Wings(t *Tree) (found []string) {
 			found = append(found, upwardImports(f, wing)...)
 		}
 	}
-	in := func(wing string) func(string) bool {
-		return func(dir string) bool { return wingOf(dir) == wing }
-	}
 	judge := importRule{
 		consequence: "the judge needs a step after 04",
-		belongs:     in("judge"),
+		belongs:     func(dir string) bool { return wingOf(dir) == "judge" },
 		forbidden:   func(dir string) bool { return stepOf(dir) > "04" },
 	}
-	util := importRule{
-		consequence: "util needs a step",
-		belongs:     in("util"),
-		forbidden:   func(dir string) bool { return stepOf(dir) != "" },
-	}
-	return slices.Concat(found, judge.check(t), util.check(t))
+	return append(found, judge.check(t)...)
 }
 
-// upwardImports reports the imports of f, a file of wing, that mayImport forbids.
+// upwardImports reports the imports of f, a file of wing, that it may not have.
 func upwardImports(f *File, wing string) (found []string) {
 	for _, imp := range f.Imports() {
-		other := wingOf(strings.TrimPrefix(imp, "zeyrho/"))
+		dir := strings.TrimPrefix(imp, "zeyrho/")
+		if wing == "util" && stepOf(dir) != "" {
+			found = append(found, fmt.Sprintf("%s: imports %s, but util may import no step; move it into rig", f.Path, imp))
+		}
+		other := wingOf(dir)
 		if other != "" && other != wing && !slices.Contains(mayImport[wing], other) {
 			found = append(found, fmt.Sprintf("%s: imports %s, but the wing %s may import only %v; move what they share into a lower wing", f.Path, imp, wing, mayImport[wing]))
 		}

@@ -5,7 +5,7 @@
 // gives read-your-writes and monotonic reads. Token is a list only because one position may not be
 // enough after a change of leader.
 //
-// Real clients (package route) and simulated clients (package sim) keep the same Token, so the
+// Real clients (package route) and simulated clients (package clustersim) keep the same Token, so the
 // simulation tests the code that real clients use.
 package seen
 

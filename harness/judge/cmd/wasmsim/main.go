@@ -1,4 +1,4 @@
-// Command simulate runs a reader's own store in the simulator: make sim-N.
+// Wasmsim runs a reader's own store in the simulator: make sim-N.
 //
 // It is a program of its own, so that nobody else has to compile a WebAssembly runtime.
 package main

@@ -1,4 +1,4 @@
-// Remove deletes a step's data for make fresh-N.
+// Fresh deletes a step's data for make fresh-N.
 //
 // usage: remove STEP GROUP ACKS, where STEP is the step's folder and the others may be empty.
 package main

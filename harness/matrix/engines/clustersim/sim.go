@@ -1,5 +1,5 @@
 // Package clustersim is the deterministic simulator for our steps 05 to 08, which runs the matrix's simulated cells. It
-// is not behind make sim-N, which tests a reader's store; see internal/judge/wasmsim.
+// is not behind make sim-N, which tests a reader's store; see judge/wasmsim.
 //
 // It is a world in one thread. The nodes are the steps' own, opened by the same function that their
 // programs call. The world supplies the rest: the network, the disks, the clients, the operator,

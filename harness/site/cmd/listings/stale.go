@@ -68,7 +68,7 @@ func fields(root, name string, patterns ...string) (found []mention) {
 }
 
 func (c *checker) checkCounterparts() {
-	rows, _ := counterparts.Read(c.root) // the tests of package house report a missing file
+	rows, _ := counterparts.Read(c.root) // the tests of package layout report a missing file
 	for _, row := range rows {
 		if _, err := code(c.root, row.Path+" "+row.Name); err != nil {
 			c.reportAt(counterparts.File, row.Line, "%v", err)

@@ -1,4 +1,4 @@
-// Page writes all puzzles as one HTML file, for make puzzles. Run it in the root of the repository.
+// Puzzles writes all puzzles as one HTML file, for make puzzles. Run it in the root of the repository.
 package main
 
 import (
