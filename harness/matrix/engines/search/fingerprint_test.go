@@ -69,7 +69,7 @@ func TestASearchFailsIfATimeIsRenamed(t *testing.T) {
 		require.NoError(t, err)
 		renamed := filepath.Join(dir, filepath.Base(file))
 		require.NoError(t, os.WriteFile(renamed, regexp.MustCompile(`\bcontact\b`).ReplaceAll(text, []byte("lastContact")), 0o644))
-		replace[filepath.Join(root, "harness", "search", file)] = renamed
+		replace[filepath.Join(root, "harness/matrix/engines/search", file)] = renamed
 	}
 	text, err := json.Marshal(map[string]any{"Replace": replace})
 	require.NoError(t, err)

@@ -74,7 +74,7 @@ func TestAStageIsPlayedInACloneBehindALink(t *testing.T) {
 	require.NoError(t, err)
 	link := filepath.Join(t.TempDir(), "link")
 	require.NoError(t, os.Symlink(root, link))
-	t.Chdir(filepath.Join(link, "harness", "plot"))
+	t.Chdir(filepath.Join(link, "harness/site/cmd/plot"))
 	_, err = playStory("07-figure-8")
 	require.NoError(t, err)
 }
