@@ -3,12 +3,12 @@ package cli
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/judge/course"
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/util/markdown"
 )
 
 // referencePages are the pages that the verb protocol prints, in order. They come with the download's commands.
@@ -60,20 +60,31 @@ With the name of a part, it prints what that part adds: `+course.ListParts()+"."
 // printSections prints the sections of page whose headings are wanted, or all of them if wanted is nil.
 // It leaves out the introduction, which only links to them.
 func printSections(page string, wanted []string) {
-	page = forBrowsers.ReplaceAllString(page, "")
-	printing := false
-	for line := range strings.Lines(unfold.Replace(page)) {
-		if strings.HasPrefix(line, "##") {
-			printing = wanted == nil || slices.Contains(wanted, strings.Trim(line, "# \n"))
+	page = markdown.Replace(unfold.Replace(page), forTerminal)
+	begins := map[int]bool{} // whether the section that begins at a line is wanted
+	for _, h := range markdown.Scan(page) {
+		if h.Kind == markdown.Heading && strings.HasPrefix(h.Before, "##") {
+			begins[h.Line] = wanted == nil || slices.Contains(wanted, h.Text)
 		}
-		if printing {
+	}
+	printing := false
+	for i, line := range strings.SplitAfter(page, "\n") {
+		if isWanted, ok := begins[i+1]; ok {
+			printing = isWanted
+		}
+		if printing && !strings.HasPrefix(line, "<a id=") {
 			fmt.Print(strings.ReplaceAll(line, "./zeyrho ", cmdline.Harness()+" "))
 		}
 	}
 }
 
-// forBrowsers matches the lines of a page that mean nothing in a terminal: comments and anchors.
-var forBrowsers = regexp.MustCompile(`(?m)^(<!--(?s:.*?)-->|<a id=.*)\n`)
+// forTerminal leaves out comments, which only a browser would hide.
+func forTerminal(p markdown.Part) string {
+	if p.Kind == markdown.Comment {
+		return ""
+	}
+	return p.Source()
+}
 
 // unfold turns a page's folded parts into sections, since a terminal would show their tags.
 var unfold = strings.NewReplacer(`<details markdown="1"><summary>`, "### ", "</summary>", "", "\n</details>\n", "")

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/util/markdown"
 )
 
 var linked = regexp.MustCompile(`\]\(([^)\s#]*)(#[^)\s]*)?\)`) // the text before it may begin on another line
@@ -31,8 +33,8 @@ var standing = regexp.MustCompile(`(?m)^\*(Page (\d+) of (\d+) · .*)\*$`)
 var forBuilders = regexp.MustCompile(`(?m)^> \*\*Built .*(\n>.*)*`)
 
 // division gives some Markdown a class for docs/assets/extra.css.
-func division(class, markdown string) string {
-	return `<div class="` + class + `" markdown="1">` + "\n\n" + markdown + "\n\n</div>\n"
+func division(class, text string) string {
+	return `<div class="` + class + `" markdown="1">` + "\n\n" + text + "\n\n</div>\n"
 }
 
 // text converts a page. Its name is the one it has on the site.
@@ -67,23 +69,30 @@ var directiveLine = regexp.MustCompile(`^<!-- (code|judge|story): (\S+)(.*)`)
 
 // lines converts a page's blocks, links and pictures.
 func (s *Site) lines(name, text string) string {
-	var out, block []string
+	fenced := map[int]markdown.Part{} // by the index of the first line
+	for _, part := range markdown.Scan(text) {
+		if part.Kind == markdown.Code && part.After != "" && strings.HasPrefix(part.Before, "`") { // an indented block stays as it is
+			fenced[part.Line-1] = part
+		}
+	}
+
+	var out []string
 	var above directive
-	fence, captioned := "", "" // captioned is the file of the last listing, until other text follows it
-	for _, line := range strings.Split(text, "\n") {
-		ticks := line[:len(line)-len(strings.TrimLeft(line, "`"))]
-		switch {
-		case fence == "" && len(ticks) >= 3:
-			fence, block, captioned = ticks, []string{line}, ""
-		case fence != "" && line == fence:
+	captioned := "" // the file of the last listing, until other text follows it
+	lines := strings.Split(text, "\n")
+	for i := 0; i < len(lines); i++ {
+		line := lines[i]
+		switch code, isCode := fenced[i]; {
+		case isCode:
+			block := strings.Split(strings.TrimSuffix(code.Source(), "\n"), "\n")
+			captioned = ""
 			if above.verb == "code" {
 				captioned = above.arg
-				out = append(out, s.caption(name, captioned, block[1:])...)
+				out = append(out, s.caption(name, captioned, block[1:len(block)-1])...)
 			}
-			out = append(out, s.block(name, append(block, line), above)...)
-			above, fence = directive{}, ""
-		case fence != "":
-			block = append(block, line)
+			out = append(out, s.block(name, block, above)...)
+			above = directive{}
+			i += len(block) - 1
 		case repeatsCaption(name, line, captioned):
 		default:
 			if line != "" {

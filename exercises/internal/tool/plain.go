@@ -1,29 +1,22 @@
 package tool
 
 import (
-	"regexp"
 	"strings"
-)
 
-var (
-	fence    = regexp.MustCompile("(?m)^ *```.*\n?")
-	zooLink  = regexp.MustCompile(`\[[^\]]*\]\([^)]*zoo[^)]*\)`)
-	anyLink  = regexp.MustCompile(`\[([^\]]*)\]\([^) ]*(?:\.md|\.go|\.txt|/)[^) ]*\)`)
-	emphasis = regexp.MustCompile("(?s)(`[^`]*`)|\\B\\*\\*?((?:[^*`\\s]|`[^`]*`)(?:[^*`]|`[^`]*`)*)\\*\\*?\\B")
+	"zeyrho/harness/util/markdown"
 )
 
 // plain turns a hint's Markdown into text for a terminal. Code keeps its backticks. A bug of the zoo
 // loses its name, because the zoo holds the answers to the hunts.
-func plain(markdown string) string {
-	var text strings.Builder
-	for i, part := range fence.Split(markdown, -1) {
-		isCode := i%2 == 1
-		if !isCode {
-			part = zooLink.ReplaceAllString(part, "a known bug")
-			part = anyLink.ReplaceAllString(part, "$1")
-			part = emphasis.ReplaceAllString(part, "$1$2")
+func plain(hint string) string {
+	text := markdown.Replace(hint, func(p markdown.Part) string {
+		switch {
+		case p.Kind == markdown.Link && strings.Contains(p.Target, "zoo"):
+			return "a known bug"
+		case p.Kind == markdown.Link, p.Kind == markdown.Code, p.Kind == markdown.Emphasis && p.Before[0] == '*':
+			return p.Text
 		}
-		text.WriteString(part)
-	}
-	return strings.TrimRight(text.String(), "\n")
+		return p.Source()
+	})
+	return strings.TrimRight(text, "\n")
 }

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/util/markdown"
 )
 
 // listing is a declaration that a page quotes.
@@ -18,9 +20,7 @@ type listing struct {
 
 var (
 	directive = regexp.MustCompile(`^<!-- code: (\S+) ([\w. ]+)`)
-	playFile  = regexp.MustCompile(`^<sup>\[(steps/\S+)\]`) // below a play's listing, which has no directive
 	signature = regexp.MustCompile(`^func (?:\(\w+ \*?(\w+).*?\) )?(\w+)`)
-	heading   = regexp.MustCompile(`^#+ +(.*)`)
 	unnamed   = regexp.MustCompile(`\]\([^)]*\)|[^\pL\pN _-]`)
 	pageStep  = regexp.MustCompile(`\d\d`)
 )
@@ -103,34 +103,29 @@ func (c Change) listings() (all []listing) {
 
 // listingsIn returns a page's listings. Those of its plays come last.
 func listingsIn(page, text string) (all []listing) {
-	section, isCode := page, false
-	var open []listing // those whose block has not ended
+	section, block := page, "" // the latest
+	var open []listing         // those whose block is still to come
 	var played []listing
-	block := "" // the latest
-	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		title, quoted := heading.FindStringSubmatch(line), directive.FindStringSubmatch(line)
-		switch {
-		case strings.HasPrefix(line, "```") && isCode:
+	var previous markdown.Part
+	for _, part := range markdown.Scan(text) {
+		switch quoted := directive.FindStringSubmatch(part.Text); {
+		case part.Kind == markdown.Heading:
+			section = page + "#" + Anchor(part.Text)
+		case part.Kind == markdown.Code:
+			block = part.Text
 			for _, l := range open {
 				l.text = block
 				all = append(all, l)
 			}
-			open, isCode = nil, false
-		case strings.HasPrefix(line, "```"):
-			block, isCode = "", true
-		case isCode:
-			block += line + "\n"
-		case playFile.MatchString(line):
-			file := playFile.FindStringSubmatch(line)[1]
-			played = append(played, listing{file: file, name: functionIn(block), section: section, text: block})
-		case title != nil:
-			section = page + "#" + Anchor(title[1])
+			open = nil
+		case previous.Text == "<sup>" && strings.HasPrefix(part.Text, "steps/"): // below a play's listing, which has no directive
+			played = append(played, listing{file: part.Text, name: functionIn(block), section: section, text: block})
 		case quoted != nil:
 			for name := range strings.FieldsSeq(quoted[2]) { // an option such as nodoc matches no declaration
 				open = append(open, listing{file: quoted[1], name: name, section: section})
 			}
 		}
+		previous = part
 	}
 	return append(all, played...)
 }
@@ -142,7 +137,7 @@ func Anchor(title string) string {
 
 // functionIn returns the name of the function with which a block begins, as a directive would give it, or "".
 func functionIn(block string) string {
-	m := signature.FindStringSubmatch(block)
+	m := signature.FindStringSubmatch(strings.TrimSpace(block))
 	if m == nil {
 		return ""
 	}

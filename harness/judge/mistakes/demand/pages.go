@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"zeyrho/harness/util/markdown"
 )
 
 // Passage is a sentence, a row of a table, or a numbered piece of a page.
@@ -31,9 +33,7 @@ type section struct{ heading, body string }
 const untestedHeading = "What the judge doesn't test"
 
 var (
-	unread      = regexp.MustCompile("(?ms)^```.*?^```$|<!--.*?-->|^<a id=.*?$")
-	link        = regexp.MustCompile(`\[([^\]]*)\]\([^)]*\)`)
-	heading     = regexp.MustCompile(`(?m)^##+ (.*)$`)
+	unread      = regexp.MustCompile(`^<(!--|a id=|/a>)`)
 	confession  = regexp.MustCompile(`doesn't test|No test can`)
 	sentenceEnd = regexp.MustCompile("([.?!]\\)?) ([A-Z0-9`(])")
 )
@@ -44,13 +44,27 @@ func readSections(root, page string) (all []section, err error) {
 	if err != nil {
 		return nil, err
 	}
-	text := unread.ReplaceAllString(string(data), "")
-	text = strings.ReplaceAll(link.ReplaceAllString(text, "$1"), "**", "")
-	bodies := heading.Split(text, -1)[1:]
-	for i, match := range heading.FindAllStringSubmatch(text, -1) {
-		all = append(all, section{match[1], bodies[i]})
+	lines := strings.SplitAfter(markdown.Replace(string(data), prose), "\n")
+	for _, h := range slices.Backward(markdown.Scan(strings.Join(lines, ""))) {
+		if h.Kind == markdown.Heading && strings.HasPrefix(h.Before, "##") {
+			all = slices.Insert(all, 0, section{h.Text, strings.Join(lines[h.Line:], "")})
+			lines = lines[:h.Line-1]
+		}
 	}
 	return all, nil
+}
+
+// prose returns what a part adds to the text of its section.
+func prose(p markdown.Part) string {
+	switch {
+	case p.Kind == markdown.Code, p.Kind == markdown.Comment:
+		return "\n"
+	case p.Kind == markdown.Tag && unread.MatchString(p.Text):
+		return ""
+	case p.Kind == markdown.Link, p.Before == "**":
+		return p.Text
+	}
+	return p.Source()
 }
 
 // Pieces returns the numbered pieces of a page below docs. root is the root of the repository.

@@ -9,13 +9,13 @@ import (
 	"strings"
 
 	"zeyrho/harness/lab/change"
+	"zeyrho/harness/util/markdown"
 	"zeyrho/steps/01-map/saved"
 )
 
 var (
 	inlineCode = regexp.MustCompile("`+[^`]+`+")
-	link       = regexp.MustCompile(`\]\(\s*<?([^)\s>]+)|^\s{0,3}\[[^\]^]+\]:\s*(\S+)|(?:src|srcset|href)="([^"]+)"`)
-	heading    = regexp.MustCompile(`(?m)^#{1,6} +(.*?) *#*$`)
+	tagTarget  = regexp.MustCompile(`(?:src|srcset|href)="([^"]+)"`)
 	scheme     = regexp.MustCompile(`^[a-z][a-z0-9+.-]*:`)
 	// plainAnchor matches the anchors that are the same on the site and on the repository's own pages.
 	// For any other heading, the two follow different rules.
@@ -31,30 +31,41 @@ func (p *page) prose() []string {
 	return lines
 }
 
-// links returns the targets of the links in a line.
-func links(line string) (found []string) {
-	for _, m := range link.FindAllStringSubmatch(inlineCode.ReplaceAllString(line, ""), -1) {
-		found = append(found, m[1]+m[2]+m[3])
+// A link is a link or a picture, in Markdown or in HTML.
+type link struct {
+	line   int
+	target string
+}
+
+// links returns the links of a page.
+func (p *page) links() (found []link) {
+	for _, part := range p.parts {
+		switch part.Kind {
+		case markdown.Link:
+			found = append(found, link{part.Line, part.Target})
+		case markdown.Tag:
+			for _, m := range tagTarget.FindAllStringSubmatch(part.Text, -1) {
+				found = append(found, link{part.Line, m[1]})
+			}
+		}
 	}
 	return found
 }
 
 // hasAnchor reports whether a page has an anchor, and a plain one. Where no heading can be, as in a table, it is in HTML.
 func (p *page) hasAnchor(name string) bool {
-	prose := strings.Join(p.prose(), "\n")
-	isNamed := func(m []string) bool { return change.Anchor(m[1]) == name }
-	isThere := slices.ContainsFunc(heading.FindAllStringSubmatch(prose, -1), isNamed) || strings.Contains(prose, `<a id="`+name+`"></a>`)
-	return isThere && plainAnchor.MatchString(name)
+	return plainAnchor.MatchString(name) && slices.ContainsFunc(p.parts, func(part markdown.Part) bool {
+		isHeading := part.Kind == markdown.Heading && change.Anchor(part.Text) == name
+		return isHeading || part.Text == `<a id="`+name+`">`
+	})
 }
 
 // checkLinks checks that the links of a page lead somewhere in the repository,
 // and that the site's navigation leads to it.
 func (c *checker) checkLinks(p *page) {
-	for i, line := range p.prose() {
-		for _, target := range links(line) {
-			if !scheme.MatchString(target) {
-				c.checkLink(p, i+1, target)
-			}
+	for _, l := range p.links() {
+		if !scheme.MatchString(l.target) {
+			c.checkLink(p, l.line, l.target)
 		}
 	}
 	config, _ := saved.ReadFile(filepath.Join(c.root, "mkdocs.yml"))

@@ -1,11 +1,14 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/util/markdown"
 )
 
 // A directive is an HTML comment on the line before a fenced block: invisible
@@ -45,10 +48,10 @@ type page struct {
 	path   string // path from the root, with slashes
 	lines  []string
 	blocks []block
+	parts  []markdown.Part // those outside its blocks
 }
 
 var (
-	fence  = regexp.MustCompile("^([ \t]*)(`{3,}|~{3,})[ \t]*([^` ]*)[^`]*$")
 	option = regexp.MustCompile(`^([a-z]+)(?::\s*(.*))?$`)
 
 	stillBegins = regexp.MustCompile(`^<!-- (play|puzzle): (\S+) -->$`)
@@ -60,46 +63,52 @@ var verbs, options = []string{"code", "edit", "python", "story", "run", "shell",
 // parsePage finds the blocks of a page and their directives.
 func parsePage(path, text string) (*page, error) {
 	p := &page{path: path, lines: strings.Split(text, "\n")}
-	for i := 0; i < len(p.lines); i++ {
-		if m := stillBegins.FindStringSubmatch(p.lines[i]); m != nil {
-			end := "<!-- /" + m[1] + " -->"
-			length := slices.Index(p.lines[i+1:], end)
-			if length < 0 {
-				return nil, fmt.Errorf("%s:%d: the %s lacks its %s", path, i+1, m[1], end)
-			}
-			b := block{line: i + 1, from: i + 1, to: i + 1 + length, directive: &directive{verb: m[1], arg: m[2]}}
-			b.body = p.lines[b.from:b.to]
-			p.blocks = append(p.blocks, b)
-			i = b.to
-			continue
-		}
-		m := fence.FindStringSubmatch(p.lines[i])
-		if m == nil {
-			continue
-		}
-		b := block{line: i + 1, info: m[3], indent: m[1], from: i + 1}
-		b.to = b.from
-		for b.to < len(p.lines) && !closes(p.lines[b.to], m[2]) {
-			b.body = append(b.body, strings.TrimPrefix(p.lines[b.to], b.indent))
-			b.to++
-		}
-		if b.to == len(p.lines) {
-			return nil, fmt.Errorf("%s:%d: the block is never closed", path, b.line)
-		}
+	end := 0 // the last line of the latest block
+	for _, part := range markdown.Scan(text) {
+		var b block
 		var err error
-		if b.directive, err = p.directiveAbove(i); err != nil {
-			return nil, fmt.Errorf("%s:%d: %w", path, b.line, err)
+		switch still := stillBegins.FindStringSubmatch(p.lines[part.Line-1]); {
+		case part.Line <= end:
+			continue
+		case still != nil:
+			b, err = p.still(part.Line, directive{verb: still[1], arg: still[2]})
+		case part.Kind == markdown.Code:
+			b, err = p.fenced(part)
+		default:
+			p.parts = append(p.parts, part)
+			continue
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s:%d: %w", path, part.Line, err)
 		}
 		p.blocks = append(p.blocks, b)
-		i = b.to
+		end = b.to + 1
 	}
 	return p, nil
 }
 
-// closes reports whether line ends the block that the fence opening began.
-func closes(line, opening string) bool {
-	line = strings.TrimSpace(line)
-	return len(line) >= len(opening) && strings.Trim(line, opening[:1]) == ""
+// still returns the block of the play or puzzle that begins at a line.
+func (p *page) still(line int, d directive) (block, error) {
+	end := "<!-- /" + d.verb + " -->"
+	length := slices.Index(p.lines[line:], end)
+	if length < 0 {
+		return block{}, fmt.Errorf("the %s lacks its %s", d.verb, end)
+	}
+	return block{line: line, from: line, to: line + length, body: p.lines[line : line+length], directive: &d}, nil
+}
+
+// fenced returns the block for some code.
+func (p *page) fenced(code markdown.Part) (b block, err error) {
+	if code.After == "" {
+		return b, errors.New("the block is never closed")
+	}
+	b = block{line: code.Line, info: code.Language, from: code.Line, to: code.Line + strings.Count(code.Text, "\n")}
+	b.indent = code.Before[:strings.IndexAny(code.Before, "`~")]
+	for _, line := range p.lines[b.from:b.to] {
+		b.body = append(b.body, strings.TrimPrefix(line, b.indent))
+	}
+	b.directive, err = p.directiveAbove(code.Line - 1)
+	return b, err
 }
 
 // directiveAbove parses the comment that ends before line i, with only white space in between. It

@@ -51,14 +51,15 @@ var drawn = regexp.MustCompile(`^<!--\s*drawn:\s*(.*?)\s*-->$`)
 // drawings returns a block for each picture that a program draws. A line "<!-- drawn: command -->"
 // precedes the picture's line. The block's body is the picture's path from the root, if there is one.
 func (p *page) drawings() (blocks []block) {
+	links := p.links()
 	for i, line := range p.lines {
 		m := drawn.FindStringSubmatch(line)
 		if m == nil {
 			continue
 		}
 		b := block{line: i + 1, directive: &directive{verb: "drawn", arg: m[1]}}
-		if pictures := links(p.lines[min(i+1, len(p.lines)-1)]); len(pictures) > 0 {
-			b.body = []string{path.Join(path.Dir(p.path), pictures[0])}
+		if at := slices.IndexFunc(links, func(l link) bool { return l.line == b.line+1 }); at >= 0 {
+			b.body = []string{path.Join(path.Dir(p.path), links[at].target)}
 		}
 		blocks = append(blocks, b)
 	}
