@@ -103,11 +103,17 @@ func (d Download) starterFiles(s newStore) ([]starter.File, error) {
 
 // checkFolder refuses a folder that already has one of the store's sources.
 func (s newStore) checkFolder(files []starter.File) error {
+	var sources []string
 	for _, f := range files {
-		if f.Purpose != "" {
-			continue
+		if f.Purpose == "" {
+			sources = append(sources, f.Name)
 		}
-		file := filepath.Join(s.folder, f.Name)
+	}
+	if s.language == starter.Python {
+		sources = append(sources, "store.py") // the bare server, from which a reader may begin instead
+	}
+	for _, name := range sources {
+		file := filepath.Join(s.folder, name)
 		if _, err := os.Lstat(file); err == nil {
 			return fmt.Errorf("there is already a %s here, and it is left as it is.\nTo begin in another folder, add MINE=../another to this command and to later ones.\nTo have the store that is here judged: %s judge-1%s", file, cmdline.Harness(), s.where)
 		}

@@ -130,7 +130,7 @@ func TestTheArchiveWorksWithoutGo(t *testing.T) {
 		"doctor says what is missing":              doctorSaysWhatIsMissing,
 		"a starter is judged wrong":                starterIsJudgedWrong,
 		"Python begins at any stage":               pythonBeginsAtAnyStage,
-		"a released Python starter is judged":      releasedPythonStarterIsJudged,
+		"the bare Python server is judged":         barePythonServerIsJudged,
 		"a right store is judged right":            rightStoreIsJudgedRight,
 		"a class is graded":                        classIsGraded,
 		"judge-N takes make's variables":           judgeTakesVariables,
@@ -205,8 +205,7 @@ func pythonBeginsAtAnyStage(u user) {
 	assert.Contains(u, u.types(hello+" MINE=4", 0), "✓ hello")
 }
 
-// Earlier releases wrote these two files.
-func releasedPythonStarterIsJudged(u user) {
+func barePythonServerIsJudged(u user) {
 	u.installPython()
 	u.write("store.py", read(u.T, root, "exercises/your-own-store/store.py"))
 	u.write("start.sh", "exec python3 store.py\n")
