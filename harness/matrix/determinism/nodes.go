@@ -36,7 +36,6 @@ var NodePackages = []Package{
 	{Dir: "steps/08-transactions/mvcc", But: []string{
 		"Conflict",   // collects its result in another map
 		"Check",      // runs before the entry is in the log
-		"Disturbs",   // any key will do
 		"Record",     // adds up sizes
 		"sortedKeys", // sorts them
 	}},

@@ -2,8 +2,10 @@ package twophase_test
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -111,6 +113,18 @@ func drawTxn(r *rand.Rand) mvcc.Txn {
 	}[r.IntN(3)]
 }
 
+// disturbs reports whether t writes a key that other has seen or writes. It uses no index.
+func disturbs(t, other mvcc.Txn) bool {
+	writes := func(t mvcc.Txn) []string { return slices.Concat(slices.Collect(maps.Keys(t.Put)), t.Delete) }
+	return slices.ContainsFunc(writes(t), func(key string) bool {
+		_, seen := other.If[key]
+		scanned := slices.ContainsFunc(other.Ranges, func(r mvcc.Range) bool {
+			return strings.HasPrefix(key, r.Prefix) && key > r.After && (r.To == "" || key <= r.To)
+		})
+		return seen || scanned || slices.Contains(writes(other), key)
+	})
+}
+
 func TestTheIndexSaysWhatTheNotesSay(t *testing.T) {
 	r := rand.New(rand.NewPCG(8, 3))
 	l := newLog(t)
@@ -128,7 +142,7 @@ func TestTheIndexSaysWhatTheNotesSay(t *testing.T) {
 
 	for _, v := range timestamps {
 		need, then := drawTxn(r), l.At(v)
-		want := slices.ContainsFunc(twophase.In(then), func(p twophase.Part) bool { return need.Disturbs(*p.Txn) || p.Txn.Disturbs(need) })
+		want := slices.ContainsFunc(twophase.In(then), func(p twophase.Part) bool { return disturbs(need, *p.Txn) || disturbs(*p.Txn, need) })
 		require.Equal(t, want, twophase.LocksIn(l.ViewOf(then)).Block(need), "%+v at %d", need, v)
 		require.Equal(t, want, twophase.LocksIn(then).Block(need), "%+v at %d", need, v)
 	}
