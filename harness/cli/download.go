@@ -83,10 +83,10 @@ func (d Download) verbs() []verb {
 		{"doctor", "check your tools, and whether the judge can cut the power here", runDoctor},
 		{"scratch", "", refuse("make scratch needs the sources and Go. To begin a store without them: %s new python\nAdd FROM=4 to begin with our stage 04.", cmdline.Harness())},
 	}...)
-	for _, name := range []string{"matrix", "replay", "shrink", "search", "mutants", "bench", "site"} {
+	for _, name := range []string{"matrix", "replay", "shrink", "search", "explore", "crash", "mutants", "bench", "site"} {
 		all = append(all, verb{name, "", needsSources("go run ./harness " + name)})
 	}
-	for _, name := range []string{"exercises", "hint", "solution", "leave", "break", "test", "docs"} {
+	for _, name := range []string{"exercises", "hint", "solution", "leave", "break", "powercut", "test", "docs"} {
 		all = append(all, verb{name, "", needsSources("make " + name)})
 	}
 	for _, v := range verbs() {
