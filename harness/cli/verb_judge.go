@@ -62,7 +62,7 @@ func judgeFile(file string, d drawing) (int, error) {
 	findings := cell.Judge(&h)
 	c := report.NewCell(sc, cell, h.Header.Seed, findings)
 	fmt.Printf("%s × %s: %s\n", sc.Name, cell.Column, strings.TrimSpace(cell.Asks))
-	report.WriteStory(os.Stdout, h)
+	report.WriteNarrative(os.Stdout, h)
 	report.WriteFindings(os.Stdout, cell, findings)
 	conclude(os.Stdout, c, "")
 	return result.Status([]result.Cell{c}), nil

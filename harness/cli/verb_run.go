@@ -34,7 +34,7 @@ failure may take several tries. The history of the first run is still there:
 judge looks at that history again.`), selection{again: "-again"})
 }
 
-// runCells runs the selected cells and tells the story of each.
+// runCells runs the selected cells and tells the narrative of each.
 func runCells(ctx context.Context, args []string, fs *flag.FlagSet, sel selection) (int, error) {
 	sel.register(fs)
 	fs.StringVar(&sel.bug, "bug", "", "plant the bug with this `id` or name first (see mutants)")
@@ -62,7 +62,7 @@ func runCells(ctx context.Context, args []string, fs *flag.FlagSet, sel selectio
 	}
 	told := m.Cells
 	if sel.Seeds > 1 {
-		told = []result.Cell{result.Worst(told)} // one story is enough
+		told = []result.Cell{result.Worst(told)} // one narrative is enough
 	}
 	for _, c := range told {
 		if c.Look() == result.Blank {
@@ -75,7 +75,7 @@ func runCells(ctx context.Context, args []string, fs *flag.FlagSet, sel selectio
 			fmt.Println(briefly(c))
 			continue
 		}
-		if err := story(os.Stdout, c, sel.replayFlags(), *brief); err != nil {
+		if err := narrative(os.Stdout, c, sel.replayFlags(), *brief); err != nil {
 			return cmdline.ExitUsage, err
 		}
 		fmt.Println()
@@ -106,8 +106,8 @@ func briefly(c result.Cell) string {
 	return line
 }
 
-// story tells what happened in the run whose history c names. Repeating that run takes flags.
-func story(w io.Writer, c result.Cell, flags string, brief bool) error {
+// narrative tells what happened in the run whose history c names. Repeating that run takes flags.
+func narrative(w io.Writer, c result.Cell, flags string, brief bool) error {
 	h, _, cell, err := loadHistory(c.History)
 	if err != nil {
 		return err
@@ -117,7 +117,7 @@ func story(w io.Writer, c result.Cell, flags string, brief bool) error {
 	if brief {
 		told, findings = essentials(h, findings)
 	}
-	report.WriteStory(w, told)
+	report.WriteNarrative(w, told)
 	report.WriteFindings(w, cell, findings)
 	conclude(w, c, fmt.Sprintf(" in %.1f s. The history: %s", c.Seconds, c.History))
 	if c.Look() == result.Unexpected {

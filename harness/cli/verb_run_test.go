@@ -78,15 +78,15 @@ func TestARunAndItsPageSayThatARedCellIsAWeakerVariant(t *testing.T) {
 		findings := []check.Finding{{Checker: red.Checker, Verdict: check.Violation}}
 		result := report.NewCell(s, red, 1, findings)
 		assert.NotContains(t, briefly(result), "✗", "make try prints this line just before “Solved”")
-		var story strings.Builder
-		conclude(&story, result, "")
-		for _, text := range []string{story.String(), briefly(result), about(red, findings).Expected} {
+		var narrative strings.Builder
+		conclude(&narrative, result, "")
+		for _, text := range []string{narrative.String(), briefly(result), about(red, findings).Expected} {
 			assert.Equal(t, weaker, strings.Contains(text, "deliberately weaker variant"), "%s: %s", name, text)
 		}
 	}
 }
 
-func TestABriefStoryTellsOnlyWhatBroke(t *testing.T) {
+func TestABriefNarrativeTellsOnlyWhatBroke(t *testing.T) {
 	fault := history.Event{Kind: history.Note, Text: "n1 is killed"}
 	passed := history.Event{Kind: history.Seen, Text: "a key may have 1 KiB"}
 	h := history.History{Events: []history.Event{limits.Values{"journal.spacing": 1024}.Event(), passed, fault}}

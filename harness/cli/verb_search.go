@@ -57,7 +57,7 @@ There should be none. To see one, plant a bug:
 			status = cmdline.ExitViolation
 		}
 		if *file != "-" {
-			bar.Above(os.Stdout, fmt.Sprintf("%s\n%s%s\n", w.Question, r.Story, r.Summary()))
+			bar.Above(os.Stdout, fmt.Sprintf("%s\n%s%s\n", w.Question, r.Narrative, r.Summary()))
 		}
 	}
 	return status, writeJSON(*file, all)

@@ -139,7 +139,7 @@ func (s *shrinking) journal(ctx context.Context, runner *matrix.Runner) (cluster
 	} else if got, err = runner.Shrink(ctx, s.scenario, s.seed); err == nil && got.Verdict == check.Violation {
 		err = s.keepPlan(got.Plan)
 	}
-	return clustersim.Report{Verdict: got.Verdict, Checker: got.Checker, Reason: got.Reason, Story: got.Story}, err
+	return clustersim.Report{Verdict: got.Verdict, Checker: got.Checker, Reason: got.Reason, Narrative: got.Narrative}, err
 }
 
 // cluster shrinks or replays a run of a step from 05 on.
@@ -188,7 +188,7 @@ func (s *shrinking) tell(w io.Writer, got clustersim.Report) int {
 		}
 		return cmdline.ExitInconclusive
 	default:
-		fmt.Fprintf(w, "%s\n\n%s\n", result.Paint(result.Unexpected, what+": "+got.Checker), got.Story)
+		fmt.Fprintf(w, "%s\n\n%s\n", result.Paint(result.Unexpected, what+": "+got.Checker), got.Narrative)
 		code = cmdline.ExitViolation
 	}
 	if s.plan != "" {

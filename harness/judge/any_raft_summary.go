@@ -15,9 +15,9 @@ import (
 
 // This file sums up a run with -raft: how many bugs there are, or what was shown. The last lines make sense on their own.
 
-// bugStories returns the story of each bug that the test rules has found, or "".
-func (v verdict) bugStories() (text string) {
-	for i, e := range eventsOf(v.History, cause.BugStory) {
+// bugNarratives returns the narrative of each bug that the test rules has found, or "".
+func (v verdict) bugNarratives() (text string) {
+	for i, e := range eventsOf(v.History, cause.BugNarrative) {
 		var paragraphs [][]string
 		for paragraph := range strings.SplitSeq(e.Text, "\n\n") {
 			paragraphs = append(paragraphs, wrapUnlessQuoted(paragraph))

@@ -107,7 +107,7 @@ func TestABugInAnyRaftIsNamed(t *testing.T) {
 	}
 }
 
-func TestTwoBugsInAnyRaftGetAStoryEach(t *testing.T) {
+func TestTwoBugsInAnyRaftGetANarrativeEach(t *testing.T) {
 	skipUnlessFull(t, "twenty seconds")
 	program := weekendRaft(t, "n.cfg.Persist(state, n.snapshot)", "_ = state", " && n.termAt(onQuorum) == n.Term", "")
 	said := requireStatus(t, cmdline.ExitViolation, "-raft", "-map", weekendMap, "-scenario", "rules", "--", program)

@@ -97,9 +97,9 @@ func (t *options) explainVerdict(test placedTest, f check.Finding, out rig.Outco
 	switch {
 	case f.Verdict != check.Violation:
 	case test.Kind == stages.Script && brokeRule(f):
-		parts = append(slices.Insert(parts, 0, storyLines(out.History)), lastMessages(f, out.History))
+		parts = append(slices.Insert(parts, 0, narrativeLines(out.History)), lastMessages(f, out.History))
 	case test.Kind == stages.Script:
-		parts = slices.Insert(parts, 0, storyLines(out.History))
+		parts = slices.Insert(parts, 0, narrativeLines(out.History))
 	case !failedInCommand(f, out.History):
 		parts = append(parts, tallyMessages(f, out.History), lastMessages(f, out.History))
 	}
@@ -117,7 +117,7 @@ func failedInCommand(f check.Finding, h history.History) bool {
 	return found && tb.ServesClient && !needsMessages
 }
 
-const inTheEnding = "This came after the test's own story. At its end, the test restarts the running nodes from their disks and checks everything again."
+const inTheEnding = "This came after the test's own requests and faults. At its end, the test restarts the running nodes from their disks and checks everything again."
 
 // describeViolation returns the paragraphs about what a checker saw, and its usual cause. Some may be empty.
 func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Outcome) [][]string {
@@ -128,7 +128,7 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	}
 	_, whySequel := test.SequelThatShows(f, out.History)
 	parts = append(parts, plain.Wrap(heldwrites.CaseOf(f, out.History), wrapWidth), plain.Wrap(whySequel, wrapWidth))
-	if fixture.ReachedEnding(out.History) && test.Kind != stages.Script && f.Verdict == check.Violation { // a script's story says so
+	if fixture.ReachedEnding(out.History) && test.Kind != stages.Script && f.Verdict == check.Violation { // a script's narrative says so
 		parts = append(parts, plain.Wrap(inTheEnding, wrapWidth))
 	}
 	if tb, found := nodeoutput.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {

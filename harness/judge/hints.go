@@ -159,8 +159,8 @@ func (e evidence) fromNamedCause() (hint string, decides bool) {
 	if byCause, named := causeHints[f.Cause]; named {
 		return byCause, true
 	}
-	failedInStory := f.Checker == guide.ScriptChecker || !fixture.ReachedEnding(h)
-	if e.test.Kind == stages.Script && failedInStory {
+	failedInPlot := f.Checker == guide.ScriptChecker || !fixture.ReachedEnding(h)
+	if e.test.Kind == stages.Script && failedInPlot {
 		return scriptHint(h), true
 	}
 	tb, hasTraceback := nodeoutput.FirstTraceback(h)

@@ -39,7 +39,7 @@ func hintForStallAtFault(s stages.Test, f check.Finding, h history.History) stri
 }
 
 // firstToWait returns the checker that first met the stall that f reports. A busy machine can excuse the
-// story's own wait, and then the fixture's next request runs into the same stall.
+// plot's own wait, and then the fixture's next request runs into the same stall.
 func firstToWait(f check.Finding, h history.History) string {
 	if broken := eventsOf(h, history.Broken); f.Checker == fixture.Checker && broken != nil && broken[0].Late {
 		return broken[0].Node

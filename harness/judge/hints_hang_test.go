@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/rig/history"
 )
 
-func TestAStallThatOutlastsItsStoryGetsTheStorysHint(t *testing.T) {
+func TestAStallThatOutlastsItsPlotGetsThePlotsHint(t *testing.T) {
 	test, _ := findTest(t, "follower-returns")
 	hintAfter := func(waiters ...string) string {
 		h := history.History{Events: []history.Event{{Kind: history.Fault}}}

@@ -22,7 +22,7 @@ var (
 )
 
 // assertPageAgrees checks the page of a ✗: it leads with what the terminal has said, it has a lane for
-// whoever takes part in h, and an arrow for each request of a story. It returns the words that the page leads with.
+// whoever takes part in h, and an arrow for each request of a narrative. It returns the words that the page leads with.
 func assertPageAgrees(t *testing.T, said string, h history.History) (lead string) {
 	t.Helper()
 	named := pageLine.FindStringSubmatch(said)
@@ -44,7 +44,7 @@ func assertPageAgrees(t *testing.T, said string, h history.History) (lead string
 	}
 	requests := 0
 	for _, e := range eventsOf(h, history.Message) {
-		if e.Code == cause.Story {
+		if e.Code == cause.Narrative {
 			requests++
 		}
 	}

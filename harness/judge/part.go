@@ -104,16 +104,16 @@ func (j *judgeRun) partSummary(all verdictList) string {
 	return fmt.Sprintf("Your store has %s, and keeps the guarantees of all stages%s.", j.part, all.caveat())
 }
 
-// shortStory returns the end of a script's story, and the earlier lines that the failure may rest on. A line of
+// shortNarrative returns the end of a script's narrative, and the earlier lines that the failure may rest on. A line of
 // dots stands for those in between.
-func shortStory(h history.History) (kept []history.Event) {
-	story := slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { return e.Code != cause.Story })
+func shortNarrative(h history.History) (kept []history.Event) {
+	narrative := slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { return e.Code != cause.Narrative })
 	marks := slices.Concat(eventsOf(h, cause.FailedLine), eventsOf(h, cause.RelatedLine))
 	gap := history.Event{Text: "…"}
-	for i, e := range story {
+	for i, e := range narrative {
 		isMarked := slices.ContainsFunc(marks, func(mark history.Event) bool { return mark.At == e.At && mark.Text == e.Text })
 		switch {
-		case isMarked || i >= len(story)-testbed.ShortStory:
+		case isMarked || i >= len(narrative)-testbed.ShortNarrative:
 			kept = append(kept, e)
 		case kept == nil || kept[len(kept)-1] != gap:
 			kept = append(kept, gap)
@@ -122,9 +122,9 @@ func shortStory(h history.History) (kept []history.Event) {
 	return kept
 }
 
-// storyLines returns a script's story for the terminal, or nil if it has none.
-func storyLines(h history.History) []string {
-	events := shortStory(h)
+// narrativeLines returns a script's narrative for the terminal, or nil if it has none.
+func narrativeLines(h history.History) []string {
+	events := shortNarrative(h)
 	if events == nil {
 		return nil
 	}

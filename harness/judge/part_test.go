@@ -11,12 +11,12 @@ import (
 	"zeyrho/harness/rig/history"
 )
 
-func TestALongStoryKeepsItsRelatedLines(t *testing.T) {
+func TestALongNarrativeKeepsItsRelatedLines(t *testing.T) {
 	h := history.History{Events: []history.Event{{Kind: cause.RelatedLine, At: 3, Text: "put"}}}
-	for at := range int64(2 * testbed.ShortStory) {
-		h.Events = append(h.Events, history.Event{Code: cause.Story, At: at, Text: "put"})
+	for at := range int64(2 * testbed.ShortNarrative) {
+		h.Events = append(h.Events, history.Event{Code: cause.Narrative, At: at, Text: "put"})
 	}
-	story := shortStory(h)
-	require.Len(t, story, 3+testbed.ShortStory)
-	assert.Equal(t, []history.Event{{Text: "…"}, {Code: cause.Story, At: 3, Text: "put"}, {Text: "…"}}, story[:3])
+	narrative := shortNarrative(h)
+	require.Len(t, narrative, 3+testbed.ShortNarrative)
+	assert.Equal(t, []history.Event{{Text: "…"}, {Code: cause.Narrative, At: 3, Text: "put"}, {Text: "…"}}, narrative[:3])
 }

@@ -140,8 +140,8 @@ func (c redCase) requireScriptObjects(t *testing.T) {
 	lead := assertPageAgrees(t, said, h)
 	assert.Contains(t, lead, unwrapped(saw))
 	assert.Contains(t, lead, unwrapped(hint))
-	if check := storyChecks[s.Name]; check != nil {
-		check(t, slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Code != cause.Story }), said)
+	if check := narrativeChecks[s.Name]; check != nil {
+		check(t, slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Code != cause.Narrative }), said)
 	}
 }
 
@@ -155,10 +155,10 @@ func scriptFailure(h history.History) history.Event {
 	return history.Event{}
 }
 
-// storyChecks holds what the story of a test's ✗ must be like.
-var storyChecks = map[string]func(t *testing.T, story []history.Event, said string){
-	"random-moves": func(t *testing.T, story []history.Event, said string) {
-		assert.LessOrEqual(t, len(story), 8, "the story is not shrunk:\n%s", said)
+// narrativeChecks holds what the narrative of a test's ✗ must be like.
+var narrativeChecks = map[string]func(t *testing.T, narrative []history.Event, said string){
+	"random-moves": func(t *testing.T, narrative []history.Event, said string) {
+		assert.LessOrEqual(t, len(narrative), 8, "the narrative is not shrunk:\n%s", said)
 	},
 }
 

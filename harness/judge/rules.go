@@ -15,7 +15,7 @@ import (
 )
 
 // ruleLines returns what follows the verdict on the conversations: the rules that matter, and then
-// the conversation of the first that was broken or, for any Raft, the story of each bug.
+// the conversation of the first that was broken or, for any Raft, the narrative of each bug.
 func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	var text string
 	for _, line := range j.listRules(v) {
@@ -29,8 +29,8 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	}
 
 	steps := j.nextSteps(test, v.finding, v.Outcome, file)
-	if stories := v.bugStories(); stories != "" {
-		return text + "\n" + stories + indent(steps)
+	if narratives := v.bugNarratives(); narratives != "" {
+		return text + "\n" + narratives + indent(steps)
 	}
 	saw, rule, _ := strings.Cut(v.finding.Reason, "\n")
 	rule, last, said := strings.Cut(rule, "\n")

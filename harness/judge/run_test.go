@@ -104,12 +104,12 @@ func TestAFailureCallsOffTheLaterTestsOnly(t *testing.T) {
 	assert.Regexp(t, `^✓ a: Well\? ✗ b: [^✓✗]*$`, unwrapped(out.String()))
 }
 
-// onceClosed returns a story that waits for gate, and then goes on as story does.
-func onceClosed(gate <-chan struct{}, story func(*rig.Run)) func(*rig.Run) {
+// onceClosed returns a plot that waits for gate, and then goes on as plot does.
+func onceClosed(gate <-chan struct{}, plot func(*rig.Run)) func(*rig.Run) {
 	return func(r *rig.Run) {
 		select {
 		case <-gate:
-			story(r)
+			plot(r)
 		case <-r.Ctx.Done():
 		}
 	}

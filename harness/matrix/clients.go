@@ -85,8 +85,8 @@ func runInterleavings(r *rig.Run, stores ...string) {
 		driverJSON(r, &got, "explore", "-what", store)
 		said := "all as guaranteed"
 		if got.Verdict != check.Pass {
-			story, _, _ := strings.Cut(got.Story, describe.Conclusion) // the rest repeats the reason
-			said = strings.TrimRight(got.Reason+"\n"+story, "\n")
+			narrative, _, _ := strings.Cut(got.Narrative, describe.Conclusion) // the rest repeats the reason
+			said = strings.TrimRight(got.Reason+"\n"+narrative, "\n")
 		}
 		r.Expect("interleavings", got.Verdict == check.Pass, "%s, %d schedules: %s", store, got.Schedules, said)
 	}

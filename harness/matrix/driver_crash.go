@@ -93,8 +93,8 @@ func checkCrashStates(r *rig.Run, t crashRun, checker string) (ok bool) {
 	case check.Inconclusive:
 		r.Must(fmt.Errorf("crash states with -sync %s: %s", t.flag(), got.Reason))
 	case check.Violation:
-		story, _, _ := strings.Cut(got.Story, describe.Conclusion) // the rest repeats the reason
-		for line := range strings.Lines(story) {
+		narrative, _, _ := strings.Cut(got.Narrative, describe.Conclusion) // the rest repeats the reason
+		for line := range strings.Lines(narrative) {
 			r.Note("", "%s", strings.TrimRight(line, "\n"))
 		}
 		r.Expect(checker, false, "with -sync %s (%s): %s", t.flag(), got.Checker, got.Reason)

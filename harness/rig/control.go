@@ -65,9 +65,9 @@ type Control struct{ *Run }
 
 func (r *Run) control() *Control { return &Control{r} }
 
-// StoryFailed reports whether the test's story has broken a guarantee. The story must be over: only the first
+// PlotFailed reports whether the test's plot has broken a guarantee. The plot must be over: only the first
 // call runs the checkers.
-func (c *Control) StoryFailed() bool { return c.storyFailed() }
+func (c *Control) PlotFailed() bool { return c.plotFailed() }
 
 // AddServer sets up the store's only server. It does not start it.
 func (c *Control) AddServer() *Server {

@@ -75,7 +75,7 @@ func Execute(ctx context.Context, job Job) Outcome {
 		Ctx: ctx, Seed: seed, Rand: rand.New(rand.NewPCG(seed, 1)), Rec: history.NewRecorder(job.Header), Dir: job.Dir, Size: job.Size,
 		job: job, world: real.NewWorld(ctx), client: curl.New(), giveUp: giveUp,
 	}
-	r.storyFailed = sync.OnceValue(r.HasViolation)
+	r.plotFailed = sync.OnceValue(r.HasViolation)
 	r.once = curl.NewLog(r.Rec)
 	r.asides = history.NewRecorderBy(history.Header{}, r.Rec.Now)
 	r.asides.Phase(cause.AsidePhase)

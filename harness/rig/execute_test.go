@@ -136,11 +136,11 @@ func TestARunThatHangsIsInconclusiveAndSaysWhere(t *testing.T) {
 	})
 }
 
-func TestAStoryIsJudgedOnceAndThenTheWholeRun(t *testing.T) {
+func TestAPlotIsJudgedOnceAndThenTheWholeRun(t *testing.T) {
 	job := unstartedJob(t, nil, func(r *Run) {
-		assert.False(t, (&Control{r}).StoryFailed())
+		assert.False(t, (&Control{r}).PlotFailed())
 		r.Expect("ending", false, "a key is lost")
-		assert.False(t, (&Control{r}).StoryFailed())
+		assert.False(t, (&Control{r}).PlotFailed())
 	})
 	job.Judge = func(h *history.History) []check.Finding { return check.Judge(h, check.Witness("ending")) }
 	assert.Equal(t, check.Violation, check.All(Execute(t.Context(), job).Findings).Verdict)

@@ -42,7 +42,7 @@ type Run struct {
 	setbacks      atomic.Int64 // see maxSetbacks
 	lastLook      atomic.Int64 // the time up to which hold-ups have been recorded
 	giveUp        context.CancelCauseFunc
-	storyFailed   func() bool // see Control.StoryFailed
+	plotFailed    func() bool // see Control.PlotFailed
 
 	mu         sync.Mutex
 	harnessErr error           // the first thing that the harness itself could not do

@@ -37,5 +37,5 @@ func (r *Run) failedAfterSilence() bool {
 	}
 	ending := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Code == cause.Ending })
 	waitedInEnding := func(op history.Op) bool { return ending >= 0 && op.Call >= h.Events[ending].At && WaitedInVain(op) }
-	return r.harnessErr != nil || r.storyFailed() || slices.ContainsFunc(h.Ops, waitedInEnding) && r.HasViolation()
+	return r.harnessErr != nil || r.plotFailed() || slices.ContainsFunc(h.Ops, waitedInEnding) && r.HasViolation()
 }

@@ -88,8 +88,8 @@ func TestWhatTheHarnessSaysIsShownAndNotRun(t *testing.T) {
 		`<span class="good">  answered: pass</span>&#10;&#10;<span class="bad">✗ fails→04</span>&#10;</code></pre>`+"\n", read("a.md"))
 }
 
-func TestTheSimulatorsStoryIsColouredAndInColumns(t *testing.T) {
+func TestTheSimulatorsNarrativeIsColouredAndInColumns(t *testing.T) {
 	page := convert(t, map[string]string{"docs/a.md": "```console\n$ sed x\n$ make sim-7\n     0.110 s  n2       ⚡ kill -9\n  ✗  1.028 s  n1 → n3  vote for me\n```\n"})("a.md")
-	assert.Contains(t, page, `<span class="odd"><span class="story"><span>     0.110 s  </span><span>n2       </span><span>⚡ kill -9</span></span></span>`)
-	assert.Contains(t, page, `<span class="bad"><span class="story"><span>  ✗  1.028 s  </span><span>n1 → n3  </span><span>vote for me</span></span></span>`)
+	assert.Contains(t, page, `<span class="odd"><span class="narrative"><span>     0.110 s  </span><span>n2       </span><span>⚡ kill -9</span></span></span>`)
+	assert.Contains(t, page, `<span class="bad"><span class="narrative"><span>  ✗  1.028 s  </span><span>n1 → n3  </span><span>vote for me</span></span></span>`)
 }

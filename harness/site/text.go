@@ -17,8 +17,8 @@ var linked = regexp.MustCompile(`\]\(([^)\s#]*)(#[^)\s]*)?\)`) // the text befor
 // harnessCommand matches a typed line whose output is the harness's.
 var harnessCommand = regexp.MustCompile(`^\$ (go run \./harness |make (judge|sim)-)`)
 
-// storyLine matches a line of a story: its time, which a part's story lacks, its nodes, and what happened.
-var storyLine = regexp.MustCompile(`^( +(?:✗ +)?\d+\.\d+ s  | {8,})(n\d+(?: → n\d+)? +|\w+ → \w+  |(?:members|network)  )(.*)$`)
+// narrativeLine matches a line of a run's narrative: its time, which a part's lacks, its nodes, and what happened.
+var narrativeLine = regexp.MustCompile(`^( +(?:✗ +)?\d+\.\d+ s  | {8,})(n\d+(?: → n\d+)? +|\w+ → \w+  |(?:members|network)  )(.*)$`)
 
 // numbered matches the number in the title of an exercise.
 var numbered = regexp.MustCompile(`^# (\d+\.\d+) `)
@@ -175,8 +175,8 @@ func (s *Site) block(page string, lines []string, above directive) []string {
 	said := `<pre class="harness"><code>`
 	for i, line := range body {
 		text := html.EscapeString(line)
-		if m := storyLine.FindStringSubmatch(text); m != nil { // in columns, so that each wraps by itself
-			text = `<span class="story"><span>` + m[1] + `</span><span>` + m[2] + `</span><span>` + m[3] + `</span></span>`
+		if m := narrativeLine.FindStringSubmatch(text); m != nil { // in columns, so that each wraps by itself
+			text = `<span class="narrative"><span>` + m[1] + `</span><span>` + m[2] + `</span><span>` + m[3] + `</span></span>`
 		}
 		if kind := kindOf(line, i == 0); kind != "" {
 			text = `<span class="` + kind + `">` + text + `</span>`

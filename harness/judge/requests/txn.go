@@ -14,7 +14,7 @@ func (t Txn) Keys() []string {
 	return slices.Concat(slices.Sorted(maps.Keys(t.If)), slices.Sorted(maps.Keys(t.Put)), t.Delete)
 }
 
-// String returns t as a story shows it.
+// String returns t as a narrative shows it.
 func (t Txn) String() string {
 	var parts []string
 	for _, key := range slices.Sorted(maps.Keys(t.If)) {

@@ -62,7 +62,7 @@ func TestWhatWasNotMeasuredIsAQuestionMark(t *testing.T) {
 	assert.Contains(t, b.Value(`drawn.join(" ")`), "n1 written ? synced ? committed ? applied ? n2 written ?")
 	assert.Contains(t, b.Value(`drawn.join(" ")`), "? not measured")
 	assert.Contains(t, b.Text("#legend"), "? not measured")
-	assert.Equal(t, 1, strings.Count(b.Text("#story li"), "n1 leader in term"), "measuring again is not a change of role")
+	assert.Equal(t, 1, strings.Count(b.Text("#narrative li"), "n1 leader in term"), "measuring again is not a change of role")
 	b.Click("button.op")
 	b.Await(`document.querySelector("#detail table")`)
 	assert.Contains(t, b.Text("#detail tr"), "n1????\nn2????\nn3????")

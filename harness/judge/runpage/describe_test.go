@@ -24,7 +24,7 @@ func TestTimesAreAsShortAsTheyCanBe(t *testing.T) {
 		h := &history.History{Events: []history.Event{{Kind: "note", Text: long}}}
 		findings := []check.Finding{{Checker: "c", Verdict: check.Violation, Reason: long}}
 		text := strings.ReplaceAll(html.UnescapeString(withoutScripts(written(t, h, findings))), "\u00a0", " ")
-		assert.Equal(t, 2, strings.Count(text, short), "the finding and the story should say %q", short)
+		assert.Equal(t, 2, strings.Count(text, short), "the finding and the narrative should say %q", short)
 		assert.Equal(t, long, findings[0].Reason, "the terminal gets the finding as it was")
 		assert.Equal(t, long, h.Events[0].Text)
 	}
@@ -62,7 +62,7 @@ func TestPaddingIsLeftOutUnlessItTellsValuesApart(t *testing.T) {
 	put := history.Op{Phase: "faults", Kind: history.Put, Key: "k", Value: "0-164" + dots + dots, Call: 1, Return: 2, Outcome: history.OK, Status: history.Done, Version: 1}
 	text := written(t, &history.History{Ops: []history.Op{put}}, []check.Finding{{Checker: "c", Verdict: check.Violation, Ops: []int{0}}})
 	assert.Contains(t, text, "0-164…")
-	assert.NotContains(t, text, "0-164.", "neither in the story nor in the diagram")
+	assert.NotContains(t, text, "0-164.", "neither in the narrative nor in the diagram")
 }
 
 func TestFaultsAreToldInPlainWords(t *testing.T) {
@@ -76,7 +76,7 @@ func TestFaultsAreToldInPlainWords(t *testing.T) {
 	} {
 		h := &history.History{Events: []history.Event{{Kind: history.Fault, Node: "n1", At: 1e9, Until: 2e9, Text: recorded}}}
 		text := written(t, h, nil)
-		assert.Contains(t, withoutScripts(text), told+", until 2.0\u00a0s", "the story")
+		assert.Contains(t, withoutScripts(text), told+", until 2.0\u00a0s", "the narrative")
 		assert.Contains(t, text, `"text":"`+told+`"`, "the diagram")
 	}
 }

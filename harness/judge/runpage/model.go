@@ -34,7 +34,7 @@ type model struct {
 	blamed  []history.Op
 	bands   []band
 	end     int64 // the last instant
-	places  int   // decimals of the instants in the findings and the story
+	places  int   // decimals of the instants in the findings and the narrative
 }
 
 // band is something that lasts: on a node or on the link from Node to To.
@@ -71,7 +71,7 @@ func newModel(h *history.History, findings []check.Finding) *model {
 	}
 	if m.yours() {
 		m.steps = m.pickSteps()
-		m.found = slices.DeleteFunc(slices.Clone(m.found), m.predatesStory)
+		m.found = slices.DeleteFunc(slices.Clone(m.found), m.predatesNarrative)
 	}
 	for i, e := range m.events {
 		m.events[i] = m.shown(e)
@@ -82,12 +82,12 @@ func newModel(h *history.History, findings []check.Finding) *model {
 	return m
 }
 
-// shown returns e as the timeline and its story show it.
+// shown returns e as the timeline and its narrative show it.
 func (m *model) shown(e history.Event) history.Event {
 	switch {
 	case m.hasFailed(e):
 		e = history.Event{At: e.At, Kind: history.Broken, Node: describe.Who(e), Text: e.Text, Code: e.Code}
-	case isStory(e): // a script's request is not a message between nodes
+	case isNarrative(e): // a script's request is not a message between nodes
 		e = history.Event{At: e.At, Kind: history.Note, Node: describe.Who(e), Text: e.Text, Code: e.Code}
 	case m.yours() && e.Kind == history.Fault && e.To != "" && e.Until == 0: // the link was never repaired
 		e.Until = m.end
@@ -99,7 +99,7 @@ func (m *model) shown(e history.Event) history.Event {
 }
 
 // precision returns enough decimals to tell the blamed operations apart, and the other lines of
-// the story down to a millisecond. Below that, the order of the lines is enough.
+// the narrative down to a millisecond. Below that, the order of the lines is enough.
 func (m *model) precision() int {
 	var events, blamed []int64
 	for _, e := range m.events {

@@ -114,7 +114,7 @@ func (m *model) data() *data {
 		}
 	}
 	for _, e := range m.events {
-		if !isStory(e) { // the sequence shows it, and here its words would not fit
+		if !isNarrative(e) { // the sequence shows it, and here its words would not fit
 			p.event(e)
 		}
 	}

@@ -53,8 +53,8 @@ type view struct {
 	Consequences []finding // the violations that the verdict or a broken rule explains; they are folded
 	Passed       []string  // the checkers that had nothing to say
 	Sequence     *sequence // nil unless the run has steps
-	Story        []line
-	More         int // number of story lines left out
+	Narrative    []line
+	More         int // number of narrative lines left out
 	Counts       string
 	Yours        bool                  // the run is of a reader's own store
 	Printed      *nodeoutput.Traceback // its first traceback, if it printed one
@@ -116,7 +116,7 @@ func newView(h *history.History, findings []check.Finding, o Options) (*view, er
 			v.Findings = append(v.Findings, f)
 		}
 	}
-	v.Story, v.More = m.story()
+	v.Narrative, v.More = m.narrative()
 	v.Yours = m.yours()
 	if tb, found := nodeoutput.FirstTraceback(*h); found {
 		v.Printed = &tb

@@ -32,7 +32,7 @@ func written(t *testing.T, h *history.History, findings []check.Finding) string 
 // lostWrite is a run in which a promotion loses a write, and what Durable says.
 func lostWrite(t *testing.T) (*history.History, []check.Finding) {
 	t.Helper()
-	h := run(story, 1)
+	h := run(brief, 1)
 	findings := check.Judge(h, check.Durable, check.Torn("nothing"))
 	require.Equal(t, check.Violation, findings[0].Verdict, findings[0].Reason)
 	return h, findings
@@ -79,7 +79,7 @@ func dataOf(t *testing.T, text string) embedded {
 }
 
 func TestThePageLoadsNothing(t *testing.T) {
-	text := written(t, run(story, 1), nil)
+	text := written(t, run(brief, 1), nil)
 	for _, bad := range []string{"http:", "https:", " src=", "<link", "@import", "url(", "<iframe", "fetch(", "XMLHttpRequest", "import("} {
 		assert.NotContains(t, text, bad)
 	}
@@ -101,7 +101,7 @@ func TestThePageSaysWhatWentWrongEvenWithoutItsProgram(t *testing.T) {
 	assert.Regexp(t, `(?s)Red as planned:</b> Step 07 fixes it\..*class="finding `, text, "the explanation comes before the evidence")
 }
 
-func TestThePageTellsTheStory(t *testing.T) {
+func TestThePageTellsTheNarrative(t *testing.T) {
 	h, findings := lostWrite(t)
 	text := withoutScripts(written(t, h, findings))
 	for _, line := range []string{
@@ -113,7 +113,7 @@ func TestThePageTellsTheStory(t *testing.T) {
 		"<b>n1</b> cuts its log back from 52 to 46",
 		"<b>client 8</b> get k2 → c6.89",
 	} {
-		assert.True(t, strings.Contains(text, line), "the story lacks %q", line)
+		assert.True(t, strings.Contains(text, line), "the narrative lacks %q", line)
 	}
 	assert.NotContains(t, text, "append 1..", "messages are for the picture")
 }

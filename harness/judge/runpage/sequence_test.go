@@ -32,7 +32,7 @@ func started(node string) history.Event {
 }
 
 func request(from, to, text string) history.Event {
-	return history.Event{Kind: history.Message, Node: from, To: to, Text: text, Code: cause.Story}
+	return history.Event{Kind: history.Message, Node: from, To: to, Text: text, Code: cause.Narrative}
 }
 
 func judged(checker, text string) history.Event {
@@ -59,7 +59,7 @@ func failedMove(words string) *history.History {
 	)
 }
 
-func TestAStoryHasALaneForEverybody(t *testing.T) {
+func TestANarrativeHasALaneForEverybody(t *testing.T) {
 	text := written(t, failedMove("freeze t, move 1 ⇒ 200"), nil)
 	assert.Equal(t, []string{"operator", "mover", "client", "a", "map.n1", "map.n2"}, matches(`class="lane">([^<]*)`, text))
 	assert.Equal(t, []string{"--left: 0; --length: 5", "--left: 1; --length: 2", "--left: 2; --length: 2"}, matches(`class="arrow" style="([^"]*)`, text))

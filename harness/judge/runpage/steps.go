@@ -20,7 +20,7 @@ const fewOps = 20
 // pickSteps returns the steps of a reader's run, in order. It returns nil for a run under load.
 func (m *model) pickSteps() []history.Event {
 	switch events := m.events; {
-	case slices.ContainsFunc(events, isStory):
+	case slices.ContainsFunc(events, isNarrative):
 		return scriptSteps(events)
 	case has(events, history.Message) && !has(events, history.Start): // the judge has played the other nodes
 		return conversationSteps(events)
@@ -30,20 +30,20 @@ func (m *model) pickSteps() []history.Event {
 	return nil
 }
 
-// predatesStory reports whether f has not decided, and blames an operation from before a script's story. A script
-// that looks for a shorter story starts again and again, so f is then about another attempt.
-func (m *model) predatesStory(f check.Finding) bool {
-	if m.verdict == nil || m.verdict.restsOn(f) || len(m.steps) == 0 || !isStory(m.steps[0]) {
+// predatesNarrative reports whether f has not decided, and blames an operation from before a script's narrative. A script
+// that looks for a shorter narrative starts again and again, so f is then about another attempt.
+func (m *model) predatesNarrative(f check.Finding) bool {
+	if m.verdict == nil || m.verdict.restsOn(f) || len(m.steps) == 0 || !isNarrative(m.steps[0]) {
 		return false
 	}
 	return slices.ContainsFunc(m.ops, func(op history.Op) bool { return op.Call < m.steps[0].At && slices.Contains(f.Ops, op.ID) })
 }
 
-func isStory(e history.Event) bool { return e.Code == cause.Story }
+func isNarrative(e history.Event) bool { return e.Code == cause.Narrative }
 
 // hasFailed reports whether a step is the request that a script has failed on.
 func (m *model) hasFailed(step history.Event) bool {
-	return m.failed != nil && isStory(step) && step.At == m.failed.At && step.Text == m.failed.Text
+	return m.failed != nil && isNarrative(step) && step.At == m.failed.At && step.Text == m.failed.Text
 }
 
 // failedLine returns the event that points to the request that a script has failed on, or nil.
@@ -58,12 +58,12 @@ func has(events []history.Event, kind string) bool {
 	return slices.ContainsFunc(events, func(e history.Event) bool { return e.Kind == kind })
 }
 
-// scriptSteps returns a script's story, and the elections in between.
+// scriptSteps returns a script's narrative, and the elections in between.
 func scriptSteps(events []history.Event) (steps []history.Event) {
-	length := 0 // up to the story's last line
+	length := 0 // up to the narrative's last line
 	for _, e := range events {
 		switch {
-		case isStory(e):
+		case isNarrative(e):
 			steps = append(steps, e)
 			length = len(steps)
 		case e.Kind == history.Position && e.Role == "leader" && length > 0:

@@ -36,9 +36,9 @@ type plan struct {
 	loss                            float64
 }
 
-// story is short enough to read, and busy is as long as a real one.
+// brief is short enough to read, and busy is as long as a real one.
 var (
-	story = plan{warm: 30 * time.Millisecond, cut: 60 * time.Millisecond, promote: 85 * time.Millisecond, heal: 120 * time.Millisecond,
+	brief = plan{warm: 30 * time.Millisecond, cut: 60 * time.Millisecond, promote: 85 * time.Millisecond, heal: 120 * time.Millisecond,
 		quiet: 150 * time.Millisecond, clients: 4, keys: 8, think: 3 * time.Millisecond, beat: 8 * time.Millisecond, loss: 0.02}
 	busy = plan{warm: 2 * time.Second, cut: 20 * time.Second, promote: 24 * time.Second, heal: 30 * time.Second,
 		quiet: 50 * time.Second, clients: 12, keys: 3000, think: 26 * time.Millisecond, beat: 3 * time.Millisecond, loss: 0.005}

@@ -37,8 +37,8 @@ func TestAReadersPageOpensAtTheBrokenRule(t *testing.T) {
 	assert.Regexp(t, `(?s)n2 votes for n3.*a write was lost`, b.Text("#findings"))
 	assert.Regexp(t, `(?s)n2 → n3 vote granted, term 4.*broke the rule`, b.Text("#detail"))
 	assert.Contains(t, b.Text("#prints"), markup)
-	assert.Contains(t, b.Text("#story"), "follower in term 4")
-	assert.NotRegexp(t, `epoch|synced|measured|a program`, b.Value(`drawn.join()`)+b.Text("#legend")+b.Text("#story"))
+	assert.Contains(t, b.Text("#narrative"), "follower in term 4")
+	assert.NotRegexp(t, `epoch|synced|measured|a program`, b.Value(`drawn.join()`)+b.Text("#legend")+b.Text("#narrative"))
 }
 
 func TestASecondVoteIsShownWithTheFirstAndTheKill(t *testing.T) {
@@ -76,5 +76,5 @@ func TestASecondVoteIsShownWithTheFirstAndTheKill(t *testing.T) {
 	assert.Equal(t, "true", b.Value(`drawn.filter(s => s.startsWith("heartbeat")).length === drawn.filter(s => s.startsWith("earlier")).length`),
 		"the lost heartbeats share one label")
 	assert.Equal(t, "✗ a rule of Raft: violation", b.Text("#findings h2"))
-	assert.NotContains(t, drawn+b.Text("#findings, #story"), raftwatch.Checker)
+	assert.NotContains(t, drawn+b.Text("#findings, #narrative"), raftwatch.Checker)
 }

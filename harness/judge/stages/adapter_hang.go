@@ -132,7 +132,7 @@ func (a *adapter) probesFor(s startedServer, hasQuorum bool, h history.History, 
 	for _, q := range append(slices.Clip(further), curl.Ping(), noOpWrite("x")) {
 		probes = append(probes, hang.NewProbe(q, s.Addr, s.Cluster != nil))
 	}
-	wasRead := func(e history.Event) bool { return e.Kind == history.Message && e.Code != cause.Story }
+	wasRead := func(e history.Event) bool { return e.Kind == history.Message && e.Code != cause.Narrative }
 	peerAddr := cmp.Or(s.PeerAddr, s.Addr)
 	speaksLikePages := !a.AnyRaft && !a.dialect.IsForeign() && (peerAddr == s.Addr && hasQuorum || slices.ContainsFunc(h.Events, wasRead))
 	if s.Cluster != nil && speaksLikePages {

@@ -19,7 +19,7 @@ import (
 )
 
 // A store may have the design of a challenge without being judged for it, and that design has its own ways to
-// break a stage's guarantees. So the challenge's test of each becomes the sequel to a story of the stage.
+// break a stage's guarantees. So the challenge's test of each becomes the sequel to a plot of the stage.
 // The store gets no further line, and all stores have the same points to earn.
 //
 // Group commit needs no sequel, because on-the-disks stalls the disks of every store as sync-first does. The
@@ -40,16 +40,16 @@ var (
 // sequelBegins is the code of the event that says why a sequel is run.
 const sequelBegins = "sequel"
 
-// adds returns t, whose story is followed by that of sequel if the store shows d. The story of t must leave all
+// adds returns t, whose plot is followed by that of sequel if the store shows d. The plot of t must leave all
 // nodes running and connected.
 func (d design) adds(sequel, t Test) Test {
-	story := t.Run
+	plot := t.Run
 	t.sequel = &sequel
 	t.Checkers = workload.With([]check.Checker{check.Witness(cause.ChallengeChecker)}, t.Checkers...)
 	t.Run = func(r *rig.Run) {
-		story(r)
+		plot(r)
 		r.Rec.Phase("design")
-		if c := r.Cluster(); currentTerm(c) > 0 && d.isShown(c) && !r.HasViolation() { // the story's own would be simpler to explain
+		if c := r.Cluster(); currentTerm(c) > 0 && d.isShown(c) && !r.HasViolation() { // the plot's own would be simpler to explain
 			r.Rec.Event(history.Event{Kind: history.Note, Code: sequelBegins, Text: fmt.Sprintf(
 				"Your store %s, so this test went on with %s, from the challenge %s. %s", d.does, sequel.Name, d.challenge, sequel.Asks)})
 			sequel.Run(r)

@@ -106,17 +106,17 @@ func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
 		r.Rec.Event(history.Event{Kind: history.Note, Node: recoveryChecker, Code: node.failure, Text: "it has exited at its start"})
 	}
 	r.Must(recordPowerFailures(r, result.Failures))
-	story := describePowerFailures(result.Failures)
-	r.RecordObservation(history.Event{Node: recoveryChecker, Code: cause.CrashPoint}, false, "%s %s was restarted on what was left, and %s.", story, subject, result.Observed)
+	narrative := describePowerFailures(result.Failures)
+	r.RecordObservation(history.Event{Node: recoveryChecker, Code: cause.CrashPoint}, false, "%s %s was restarted on what was left, and %s.", narrative, subject, result.Observed)
 }
 
 // describePowerFailures returns a sentence for each failure. The first begins in lower case.
 func describePowerFailures(all []raftrules.PowerFailure) string {
-	story := fmt.Sprintf("the power failed %s: %s.", all[0].Operation, all[0].When)
+	narrative := fmt.Sprintf("the power failed %s: %s.", all[0].Operation, all[0].When)
 	for _, f := range all[1:] {
-		story += fmt.Sprintf(" After a restart, it failed again %s: %s.", f.Operation, f.When)
+		narrative += fmt.Sprintf(" After a restart, it failed again %s: %s.", f.Operation, f.When)
 	}
-	return story
+	return narrative
 }
 
 // recordPowerFailures notes what each failure has lost, and keeps the files that it has left.

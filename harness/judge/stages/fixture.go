@@ -12,7 +12,7 @@ import (
 	"zeyrho/harness/rig/history"
 )
 
-// This file puts the fixture around the story of a test.
+// This file puts the fixture around the plot of a test.
 
 // hasFixture reports whether t has draws and an ending.
 func (t Test) hasFixture() bool { return kinds[t.Kind].fixture && t.Ending != NoEnding }
@@ -31,11 +31,11 @@ func runTest(r *rig.Run) {
 	})
 }
 
-// runInFixture runs a story between its draws and its ending, if it has them. The story must call prepare once its
+// runInFixture runs a plot between its draws and its ending, if it has them. The plot must call prepare once its
 // store is up, and report whether it has come to its end. afterWrites is called after each part of the preparation.
-func (a *adapter) runInFixture(store fixture.Store, afterWrites func(), story func(prepare func()) bool) {
+func (a *adapter) runInFixture(store fixture.Store, afterWrites func(), plot func(prepare func()) bool) {
 	if !a.test.hasFixture() {
-		story(func() {})
+		plot(func() {})
 		return
 	}
 	features := fixture.Features{Sessions: !a.test.Plain, Txns: a.test.mayHaveTxns, Large: !a.AnyRaft, Sharded: a.test.sharded}
@@ -51,15 +51,15 @@ func (a *adapter) runInFixture(store fixture.Store, afterWrites func(), story fu
 			afterWrites()
 		}
 	}
-	if story(prepare) && a.storyWentWell() {
+	if plot(prepare) && a.plotWentWell() {
 		a.fixture.End()
 	}
 }
 
-// writeOddData repeats the fixture's first writes, at a moment that a story cares about.
+// writeOddData repeats the fixture's first writes, at a moment that a plot cares about.
 func writeOddData(r *rig.Run) { inFixture(r, (*fixture.Fixture).WriteOddData) }
 
-// draw does what the seed has drawn. A story that needs little data may call it once that need is over.
+// draw does what the seed has drawn. A plot that needs little data may call it once that need is over.
 func draw(r *rig.Run) { inFixture(r, (*fixture.Fixture).Draw) }
 
 func inFixture(r *rig.Run, do func(*fixture.Fixture)) {
@@ -77,12 +77,12 @@ func settle(r *rig.Run) {
 	}
 }
 
-// storyWentWell reports whether the run may go on to its ending. After a violation, that would overwrite
+// plotWentWell reports whether the run may go on to its ending. After a violation, that would overwrite
 // the files that show the cause.
-func (a *adapter) storyWentWell() bool {
+func (a *adapter) plotWentWell() bool {
 	h := a.run.History()
 	wasCutShort := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == Absent || e.Kind == history.Trouble })
-	return !wasCutShort && a.run.Ctx.Err() == nil && !a.run.StoryFailed()
+	return !wasCutShort && a.run.Ctx.Err() == nil && !a.run.PlotFailed()
 }
 
 // runningStore is a fixture.Store for the server or the cluster of a run.

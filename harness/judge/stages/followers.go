@@ -91,11 +91,11 @@ func (a absence) missWrites(comeBack followerReturn, write func()) bool {
 	return hasQuorum(c, cause.CatchUpChecker, "%s is back%s and %s is down, so the leader needs %[1]s for a quorum", late, how, other)
 }
 
-// catchUp has a follower miss writes, as story says, and catch up. In the end, that follower takes over.
-func catchUp(r *rig.Run, replace leaderReplacement, story func(absence) (caughtUp bool)) {
+// catchUp has a follower miss writes, as plot says, and catch up. In the end, that follower takes over.
+func catchUp(r *rig.Run, replace leaderReplacement, plot func(absence) (caughtUp bool)) {
 	c := r.Cluster()
 	leader, late, other := findRoles(c)
-	if !story(absence{c, late, other}) {
+	if !plot(absence{c, late, other}) {
 		return
 	}
 	r.Load("warm-up", 4, workload.MixedOps(30, []string{"more"})) // it may take a snapshot of what it has made of all this

@@ -5,9 +5,9 @@ type Kind int
 
 // The kinds of test.
 const (
-	Story      Kind = iota // clients and faults on a running store; most tests are stories
+	Plot       Kind = iota // clients and faults on a running store; most tests are plots
 	Protocol               // single requests to a store that may not be able to list its keys yet
-	Script                 // it starts its own groups, tells its own story and chooses its own hint; see package testbed
+	Script                 // it starts its own groups, tells its own narrative and chooses its own hint; see package testbed
 	Standalone             // it starts a node for each conversation or image of a disk, and judges each by itself
 	Rules                  // the same, and its history has a verdict on each rule, which is shown below its own
 )
@@ -19,7 +19,7 @@ var kinds = map[Kind]struct {
 	fixture      bool // draws and an ending, unless the test has NoEnding; see fixture.go
 	checkers     bool // the common checkers; see checkers.go
 }{
-	Story:      {startedStore: true, emptyCheck: true, fixture: true, checkers: true},
+	Plot:       {startedStore: true, emptyCheck: true, fixture: true, checkers: true},
 	Protocol:   {startedStore: true, fixture: true, checkers: true},
 	Script:     {fixture: true, checkers: true},
 	Standalone: {},

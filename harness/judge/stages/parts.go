@@ -26,7 +26,7 @@ func Parts() []Level {
 func sharded(tests []Test) []Test {
 	for i, t := range tests {
 		tests[i].sharded = true
-		tests[i].BeginsEmpty = true // these stories draw through their model
+		tests[i].BeginsEmpty = true // these plots draw through their model
 		tests[i].versionsMayRepeat = 0 < t.Traits.Piece && t.Traits.Piece < sharding.CounterPiece
 	}
 	return tests
@@ -46,13 +46,13 @@ func scripted(scripts []testbed.Test) (all []Test) {
 	return onCluster(all...)
 }
 
-// runScript runs a script, and records its story and its end.
+// runScript runs a script, and records its narrative and its end.
 func runScript(r *rig.Run, q testbed.Test) {
 	lab := &scriptLab{r: r}
 
 	s := testbed.New(r.Ctx, lab, r.Seed)
 	defer s.Close()
-	defer func() { recordStory(r, s.Story()) }() // a node that does not start ends this goroutine
+	defer func() { recordNarrative(r, s.Narrative()) }() // a node that does not start ends this goroutine
 	a := adapterOf(r)
 	endIfFailed := func() {
 		if a.fixture.Failed() {
@@ -60,7 +60,7 @@ func runScript(r *rig.Run, q testbed.Test) {
 		}
 	}
 	a.runInFixture(testbed.Store{Script: s}, endIfFailed, func(prepare func()) bool {
-		s.BeforeStory(prepare)
+		s.BeforePlot(prepare)
 		q.Run(s)
 		return !s.Over()
 	})
@@ -83,7 +83,7 @@ func runScript(r *rig.Run, q testbed.Test) {
 // exitDelay is how long a node that has just broken a connection gets to be seen dead. Its crash says more.
 const exitDelay = 100 * time.Millisecond
 
-func recordStory(r *rig.Run, lines []testbed.Line) {
+func recordNarrative(r *rig.Run, lines []testbed.Line) {
 	const most = 200
 	var events []history.Event
 	for i, l := range lines {
@@ -95,7 +95,7 @@ func recordStory(r *rig.Run, lines []testbed.Line) {
 		case i < len(lines)-most:
 			continue
 		}
-		e := history.Event{Kind: history.Message, Node: l.From, To: l.To, Text: l.Text, At: l.At, Until: l.Until, Code: cause.Story}
+		e := history.Event{Kind: history.Message, Node: l.From, To: l.To, Text: l.Text, At: l.At, Until: l.Until, Code: cause.Narrative}
 		if l.From == "" {
 			e.Kind, e.Node, e.To = history.Note, l.To, ""
 		}

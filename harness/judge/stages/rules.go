@@ -81,7 +81,7 @@ func runConversations(r *rig.Run, stage, piece int) {
 	}
 	for _, c := range causes {
 		r.Rec.Event(history.Event{Kind: cause.BugSummary, Text: c.Summary()})
-		r.Rec.Event(history.Event{Kind: cause.BugStory, Text: c.Story()})
+		r.Rec.Event(history.Event{Kind: cause.BugNarrative, Text: c.Narrative()})
 	}
 	if red < 0 && !open {
 		r.Expect(raftrules.Name, true, "no rule was broken")

@@ -26,7 +26,7 @@ func UpTo(n int) (levels []Level, next []Test) {
 	default:
 		next = slices.Clone(all[n].Tests[:1])
 	}
-	for i := range next { // the failure is easiest to see in a plain story
+	for i := range next { // the failure is easiest to see in a plain plot
 		next[i].BeginsEmpty = true
 	}
 	if n == Last {

@@ -27,12 +27,12 @@ type Test struct {
 	Power bool // every kill is a power failure, if this machine can do that
 	Plain bool // clients do not use sessions
 
-	// These fields say which parts of its fixture the story cannot bear; see package fixture.
+	// These fields say which parts of its fixture the plot cannot bear; see package fixture.
 	Ending          Ending
-	BeginsEmpty     bool // nothing is written before the story
+	BeginsEmpty     bool // nothing is written before the plot
 	NeedsLittleData bool // nothing is drawn before it that takes space
 
-	sequel *Test // a challenge's test that follows the story, if the store has that design; see challenge_designs.go
+	sequel *Test // a challenge's test that follows the plot, if the store has that design; see challenge_designs.go
 
 	mayHaveTxns       bool // the store has come as far as stage 08
 	sharded           bool // its groups number their versions separately
@@ -41,14 +41,14 @@ type Test struct {
 	startsSeveralServers bool // at once, although each is a store of its own
 }
 
-// Ending is how the nodes are restarted after a test's story.
+// Ending is how the nodes are restarted after a test's plot.
 type Ending int
 
 // The endings. A test demands no more than the pages have taught by the time that it turns green.
 const (
 	PowerFailure Ending = iota // kill -9 where this machine cannot cut the power
 	Kill
-	NoEnding // and no draws: the store need not keep anything yet, or its story leaves it unable to start
+	NoEnding // and no draws: the store need not keep anything yet, or its plot leaves it unable to start
 )
 
 // Level is a list of tests under one heading: a stage, a part, a challenge, or a level of try.
@@ -71,12 +71,12 @@ func (t Test) NeedsReadableMessages() bool {
 	return t.Topology != nil && t.Topology.Nodes > clusterSize
 }
 
-// onlyIf returns t, which calls first and goes on to its story only if that reports true.
+// onlyIf returns t, which calls first and goes on to its plot only if that reports true.
 func (t Test) onlyIf(first func(*rig.Run) bool) Test {
-	story := t.Run
+	plot := t.Run
 	t.Run = func(r *rig.Run) {
 		if first(r) {
-			story(r)
+			plot(r)
 		}
 	}
 	return t

@@ -63,7 +63,7 @@ func (a *challengeRun) recordMeasurement(format string, value float64) {
 	a.measurements = append(a.measurements, Measurement{format, value})
 }
 
-// recordFaultf puts a line into the story.
+// recordFaultf puts a line into the narrative.
 func (a *challengeRun) recordFaultf(n *node, format string, args ...any) {
 	if !a.ended {
 		n.recordFault(fmt.Sprintf(format, args...))

@@ -60,7 +60,7 @@ func (w *simulation) split(side ...int) {
 			switch l := w.link(from, to); {
 			case slices.Contains(side, from.id) != slices.Contains(side, to.id):
 				w.sever(from, to)
-			case l.repair != nil && !w.ended: // a story ends with the links as they were
+			case l.repair != nil && !w.ended: // a narrative ends with the links as they were
 				l.repair()
 				l.repair = nil
 			}

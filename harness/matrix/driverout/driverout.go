@@ -18,7 +18,7 @@ type Explore struct {
 	Failed    int           `json:"failed"`
 	Reason    string        `json:"reason,omitempty"`   // what is wrong with the simplest schedule that fails
 	Schedule  string        `json:"schedule,omitempty"` // the same schedule, in the form that -schedule takes
-	Story     string        `json:"story,omitempty"`    // what happens in it
+	Narrative string        `json:"story,omitempty"`    // what happens in it
 }
 
 // Fill describes a store after many writes to the same keys.

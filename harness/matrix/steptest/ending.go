@@ -13,7 +13,7 @@ import (
 	"zeyrho/harness/rig/feature"
 )
 
-// writeEnding prints the verdict. In a red run, that is the reader's change and the story of one failure.
+// writeEnding prints the verdict. In a red run, that is the reader's change and the narrative of one failure.
 func (t *tester) writeEnding() {
 	t.writeFindings()
 	findings := t.findings()
@@ -223,7 +223,7 @@ func (t *tester) replay(c result.Cell) string {
 	return c.Replay()
 }
 
-// part prints a part of a story.
+// part prints a part of a narrative.
 func (t *tester) part(name, text string, maxLines int) { t.field(label(name), text, maxLines) }
 
 // verbatim prints a part that stays on one line, so that it can be pasted.

@@ -150,7 +150,7 @@ func TestHoweverMuchIsBrokenTheOutputIsShort(t *testing.T) {
 	}
 }
 
-func TestTheStoryPrefersAnInvariantAndThenAClientsHarm(t *testing.T) {
+func TestTheNarrativePrefersAnInvariantAndThenAClientsHarm(t *testing.T) {
 	lost := violation("durability", "x was lost")
 	cells := map[string]check.Finding{"split 07-election": violation("gap", "slow"), "reigns 07-election": lost, "everything 07-election": lost}
 	said := finish(pretend("07", in(cells)))

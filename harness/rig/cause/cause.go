@@ -66,8 +66,8 @@ const Hint = "hint"
 
 // The kinds of event that describe a group of broken rules that look like one bug. Each group has one of each.
 const (
-	BugSummary = "bug"       // its text needs no context
-	BugStory   = "bug-story" // its text is paragraphs; a line that begins with a space is quoted
+	BugSummary   = "bug"       // its text needs no context
+	BugNarrative = "bug-story" // its text is paragraphs; a line that begins with a space is quoted
 )
 
 // Drawn marks a note that names something the seed has drawn for a test, and Ending the note with which a test's ending begins.
@@ -79,13 +79,13 @@ const (
 // AsidePhase is the phase of the requests that are not part of a load, such as those that look for a leader.
 const AsidePhase = "aside"
 
-// Story marks an event as a line of a script's story.
-const Story = "story"
+// Narrative marks an event as a line of a script's narrative. Its value is stored in histories.
+const Narrative = "story"
 
-// The kinds of event that point to a line of a story. They have its At and its Text.
+// The kinds of event that point to a line of a narrative. They have its At and its Text.
 const (
 	FailedLine  = "failed-line"  // the request whose answer was wrong, or did not come
-	RelatedLine = "related-line" // an earlier request that must be shown, however long the story is
+	RelatedLine = "related-line" // an earlier request that must be shown, however long the narrative is
 )
 
 // Verdict is the kind of event whose text is a paragraph of what the judge has said about a ✗. Its Node is the checker

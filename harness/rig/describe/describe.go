@@ -1,6 +1,6 @@
 // Package describe puts operations into words.
 //
-// The pages, the simulator's stories and the explorer's stories all use these words. Checkers give
+// The pages, the simulator's narratives and the explorer's narratives all use these words. Checkers give
 // their reasons in whole sentences, which are in package check.
 package describe
 

@@ -71,5 +71,5 @@ func Plural(n int, thing string) string {
 	return fmt.Sprintf("%d %ss", n, thing)
 }
 
-// Conclusion begins the last line of a story, which says what went wrong.
+// Conclusion begins the last line of a narrative, which says what went wrong.
 const Conclusion = "=> "

@@ -96,7 +96,7 @@ const (
 	Start  = "start"  // Node was started
 	Exit   = "exit"   // Node ended
 	Leads  = "leads"  // Node became the leader
-	Note   = "note"   // a remark for whoever reads the story
+	Note   = "note"   // a remark for whoever reads the narrative
 	Sample = "sample" // Value is a measurement, and Text its name
 )
 

@@ -73,11 +73,11 @@ func TestOneClickHitsBothStores(t *testing.T) {
 	r.do("#go")
 	assert.Regexp(t, `^x=1 is lost.*\n.*nothing is lost`, r.Text(".verdict"))
 
-	assert.Contains(t, r.Text(right+".story"), "n2 refuses to vote for n3, whose log lacks x=1.")
+	assert.Contains(t, r.Text(right+".narrative"), "n2 refuses to vote for n3, whose log lacks x=1.")
 
 	r.do("#go", left+"[data-node='3']", "[data-do='crash leader']")
-	assert.Contains(t, r.Text(left+".story"), "You kill n3.")
-	assert.Contains(t, r.Text(right+".story"), "You kill n2.", "each store has its own leader")
+	assert.Contains(t, r.Text(left+".narrative"), "You kill n3.")
+	assert.Contains(t, r.Text(right+".narrative"), "You kill n2.", "each store has its own leader")
 	r.do(left+"[data-node='3']", "[data-do='restart n3']")
 	assert.Regexp(t, `^[^\n]*\n.*Nothing happens here: n3 is already running`, r.Text(".verdict"))
 	r.do(left + "[data-kind='one-disk']")
@@ -93,7 +93,7 @@ func TestATourPlaysByItselfToItsLastPicture(t *testing.T) {
 	assert.Regexp(t, `^x=1 is lost.*\n.*nothing is lost`, r.Text(".verdict"))
 	assert.Equal(t, "false", r.Value(`playing`))
 	assert.Equal(t, "Now break it yourself", r.Text(".main"))
-	assert.Contains(t, r.Text(left+".story"), "We kill n1.", "the reader has clicked nothing")
+	assert.Contains(t, r.Text(left+".narrative"), "We kill n1.", "the reader has clicked nothing")
 }
 
 func TestATourBeforeTheCourseLeadsOnlyToChapter01(t *testing.T) {
@@ -164,8 +164,8 @@ func TestNothingHappensThatYouDidNotDo(t *testing.T) {
 			r := open(t, "tour=lose-a-write")
 			r.do("#go")
 			r.do(clicks...)
-			assert.Contains(t, r.Text(".story"), "x=1 is written", "what has happened is kept")
-			assert.NotContains(t, r.Text(".story"), "You ")
+			assert.Contains(t, r.Text(".narrative"), "x=1 is written", "what has happened is kept")
+			assert.NotContains(t, r.Text(".narrative"), "You ")
 		})
 	}
 }
@@ -176,7 +176,7 @@ func TestAChangeDuringAReplayLosesNothing(t *testing.T) {
 	r.Click("[data-kind='elections']")
 	r.Click("[data-nodes='5']")
 	r.Click("#notice button")
-	assert.Contains(t, r.Text(".story"), "You kill n2.")
+	assert.Contains(t, r.Text(".narrative"), "You kill n2.")
 }
 
 func TestARunThatCannotBeRepeatedIsNotThrownAway(t *testing.T) {
@@ -184,7 +184,7 @@ func TestARunThatCannotBeRepeatedIsNotThrownAway(t *testing.T) {
 	r.do("[data-ask='write x']", "[data-kind='two-groups']")
 	assert.Contains(t, r.Text("#notice"), "a new run begins")
 	r.do("#notice button")
-	assert.Contains(t, r.Text(".story"), "x=1 is written")
+	assert.Contains(t, r.Text(".narrative"), "x=1 is written")
 }
 
 func TestATourCanBeSkippedAheadAndNeedNotMove(t *testing.T) {
@@ -289,26 +289,26 @@ func TestTheKeyboardGoesWhereTheEyeGoes(t *testing.T) {
 	r.Press("Enter")
 	r.Press("ArrowDown")
 	r.Press("Enter")
-	assert.Regexp(t, `n2 loses power.*\n.*n2 loses power`, r.Text(".story"))
+	assert.Regexp(t, `n2 loses power.*\n.*n2 loses power`, r.Text(".narrative"))
 }
 
 func TestALinkHoldsARun(t *testing.T) {
 	r := open(t, "step=7")
 	r.do("[data-ask='write x']", "[data-node='1']", "[data-do='crash n1']")
-	story := r.Text(".story")
-	assert.Contains(t, story, "You kill n1.")
+	narrative := r.Text(".narrative")
+	assert.Contains(t, narrative, "You kill n1.")
 	r.Click("#share")
 	r.Await(`document.querySelector("#notice input")`)
 	r.visit(r.Value(`document.querySelector("#notice input").value`))
 	r.Await(`!playing`)
-	assert.Equal(t, story, r.Text(".story"))
+	assert.Equal(t, narrative, r.Text(".narrative"))
 	assert.Empty(t, r.Text("#notice"))
 }
 
 func TestTheClientDiesBetweenTwoGroups(t *testing.T) {
 	r := open(t, "step=8&groups=2")
 	r.do("[data-do='pay commit']")
-	assert.Contains(t, r.Text(".story"), "The client dies")
+	assert.Contains(t, r.Text(".narrative"), "The client dies")
 	assert.Contains(t, r.Text(".groups"), "prepared: zoe=110")
 	assert.Equal(t, "dead", r.Text(".person.dead .fate"))
 	r.do("[data-do='read zoe']")
@@ -319,8 +319,8 @@ func TestTheClientDiesBetweenTwoGroups(t *testing.T) {
 
 func TestAnAddressIsText(t *testing.T) {
 	r := open(t, "step=5&against=constructor&do=1+write+n1+x=<i>a</i>,2+crash+<b>n9</b>,x&end=300&at=300")
-	assert.Contains(t, r.Text(".story"), "x=<i>a</i> is written")
-	assert.Contains(t, r.Text(".story"), `there is no node "<b>n9</b>"`)
+	assert.Contains(t, r.Text(".narrative"), "x=<i>a</i> is written")
+	assert.Contains(t, r.Text(".narrative"), `there is no node "<b>n9</b>"`)
 }
 
 func TestMissingMoneyIsNotGreen(t *testing.T) {
@@ -351,7 +351,7 @@ func TestAPresenterNeedsNoMouseAndFillsTheScreen(t *testing.T) {
 	assert.Equal(t, "true", r.Value(`document.body.offsetHeight > 0.9 * innerHeight`))
 }
 
-// This link was saved before the story explained promotions.
+// This link was saved before the narrative explained promotions.
 const savedAttempt = "challenge&step=7&nodes=3&acks=2&groups=1&seed=7&do=1+write+leader+x=1,200+crash+n1,220+promote+n3,900+wipe+n2,910+restart+n2,920+promote+n2&end=2500&sum=1hlth89"
 
 func TestASavedAttemptTakesTheSameCourseAndSaysWhyItIsStuck(t *testing.T) {
@@ -372,7 +372,7 @@ func TestATimerCanBeFiredAndItsMessageDropped(t *testing.T) {
 	r.Click("[data-node='3']")
 	assert.Equal(t, "Drop “pre-vote?” from n2", r.Text("[data-do='drop n2 n3']"))
 	r.Click("[data-do='drop n2 n3']")
-	assert.Contains(t, r.Text(".story"), "You drop a message from n2 to n3.")
+	assert.Contains(t, r.Text(".narrative"), "You drop a message from n2 to n3.")
 }
 
 func TestATourEndsWithItsChapterAndItsStage(t *testing.T) {

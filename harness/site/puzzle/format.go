@@ -46,16 +46,16 @@ type Condition struct {
 
 // View is what the board shows after some moves.
 type View struct {
-	Error   string // why the moves are refused; if set, nothing else is
-	Rows    []Row
-	Clients []Client
-	Deliver []Button // "Deliver all", if the puzzle has it
-	Story   []Step
-	Tickets []string // the clients who have heard “ok” for the seat, in that order
-	Harms   []string
-	Said    []Message // only in a story
-	IsWon   bool
-	DeadEnd string // why the puzzle can no longer be won, or ""
+	Error     string // why the moves are refused; if set, nothing else is
+	Rows      []Row
+	Clients   []Client
+	Deliver   []Button // "Deliver all", if the puzzle has it
+	Narrative []Step
+	Tickets   []string // the clients who have heard “ok” for the seat, in that order
+	Harms     []string
+	Said      []Message // only in a story
+	IsWon     bool
+	DeadEnd   string // why the puzzle can no longer be won, or ""
 }
 
 // Message is a message in a picture.

@@ -73,7 +73,7 @@ func TestThePlaygroundsPictures(t *testing.T) {
 			b.Await(`!playing`)
 		}
 		require.Regexp(t, p.verdict, b.Text(".verdict"), "the pages describe %s like this", p.name)
-		words := b.Text(".which button, .which > span, .verdict, .net text, .story li")
+		words := b.Text(".which button, .which > span, .verdict, .net text, .narrative li")
 		if *retake {
 			save(t, p.name, screenshot(t, b, "#editions"), words)
 		}
@@ -137,12 +137,12 @@ func TestThePageOfAFailedRun(t *testing.T) {
 		b.Call("Page.enable", browsertest.Params{})
 		b.Call("Page.addScriptToEvaluateOnNewDocument", browsertest.Params{"source": spy})
 		b.Open("file://" + page)
-		b.Await(`document.querySelector("#story .seen-now")`)
+		b.Await(`document.querySelector("#narrative .seen-now")`)
 		votes := b.Value(`[...votes].join("\n")`) + "\n"
 		if *retake {
-			save(t, name, screenshot(t, b, "body"), votes+b.Text(labels+", #story .seen-now"))
+			save(t, name, screenshot(t, b, "body"), votes+b.Text(labels+", #narrative .seen-now"))
 		}
-		said += votes + b.Text(labels+", #story li") + "\n"
+		said += votes + b.Text(labels+", #narrative li") + "\n"
 		if len(stale(testdir.Text(t, wordsPath(name)), said)) == 0 {
 			return
 		}

@@ -75,7 +75,7 @@ func lateCopies(r wasmsim.Result) []string {
 }
 
 // lastRequests returns the operator's last requests before a violation. A search shows only the end of the
-// story, and they may have come long before that.
+// narrative, and they may have come long before that.
 func lastRequests(r wasmsim.Result) []string {
 	return lastEvents(r, wasmsim.RequestCode, "The operator's last requests, each ⇒ its status:")
 }

@@ -105,7 +105,7 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	cmdline.StageVar(flags, &o.stage, "the `stage` whose guarantees the store must keep, from 4 to 8")
 	flags.StringVar(&o.challenge, "challenge", "", "the `name` of a challenge on top of stage 08: "+strings.Join(course.ChallengesOfOneGroup(), ", "))
 	flags.StringVar(&o.part, "part", "", "the `name` of a part on top of stage 08: "+course.Members)
-	flags.Func("seed", "run only this `seed`, and tell its whole story", func(text string) (err error) {
+	flags.Func("seed", "run only this `seed`, and tell all that happens", func(text string) (err error) {
 		if o.seed, err = strconv.ParseUint(text, 10, 64); err != nil || o.seed == 0 {
 			return errors.New("seeds begin with 1, and are whole numbers")
 		}

@@ -15,7 +15,7 @@ func TestTeethFindMistakesInsideAnOperation(t *testing.T) {
 		t.Skip("it takes a minute: FULL=1")
 	}
 	t.Parallel()
-	for name, story := range map[string]string{
+	for name, narrative := range map[string]string{
 		"sim-term-and-vote-in-two-files":                 `has already voted.*the power fails after the [a-z ]+ (vote|term|directory)`,
 		"sim-no-sync-of-the-directory-after-a-snapshot":  `the power fails after the rename to wal and its reply`,
 		"sim-the-leader-counts-its-copy-before-its-sync": `its disk finishes no sync for.*the power fails`,
@@ -26,7 +26,7 @@ func TestTeethFindMistakesInsideAnOperation(t *testing.T) {
 			s := sharedStore(t, name)
 			for seed := 2; seed <= 40; seed += 4 { // the default seeds that aim at an operation; another may be lucky
 				if status, output := simulate(t, 8, s, "-seed", strconv.Itoa(seed)); status == cmdline.ExitViolation {
-					assert.Regexp(t, story, oneLine(output))
+					assert.Regexp(t, narrative, oneLine(output))
 					t.Log(output)
 					return
 				}

@@ -151,7 +151,7 @@ func (s invocation) searchSeeds(ctx context.Context) (int, error) {
 	return cmdline.ExitOK, nil
 }
 
-// runSeed runs one seed and tells its story whatever the verdict.
+// runSeed runs one seed and tells its narrative whatever the verdict.
 func (s invocation) runSeed(ctx context.Context) (int, error) {
 	s.progressBar.Show(0, fmt.Sprint("seed ", s.seed))
 	job := s.job(s.seed)
@@ -165,7 +165,7 @@ func (s invocation) runSeed(ctx context.Context) (int, error) {
 	}
 
 	s.printLine("%s", headline(r))
-	if err := s.printStory(ctx, r, r); err != nil {
+	if err := s.printNarrative(ctx, r, r); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	if r.DidTooLittle() {
@@ -174,7 +174,7 @@ func (s invocation) runSeed(ctx context.Context) (int, error) {
 	return cmdline.ExitOK, nil
 }
 
-// explainFailure tells the story of a run that has not passed and returns the exit status.
+// explainFailure tells the narrative of a run that has not passed and returns the exit status.
 func (s invocation) explainFailure(ctx context.Context, first wasmsim.Result) (int, error) {
 	if s.NetworkUse != "" && first.Nodes > 1 && first.Messages == 0 {
 		return cmdline.ExitInconclusive, wasmsim.UnsupportedError{What: "no node has called rpc, and " + s.NetworkUse + ". " + wasmsim.OnlyRPCReason}
@@ -187,10 +187,10 @@ func (s invocation) explainFailure(ctx context.Context, first wasmsim.Result) (i
 	}
 	short, err := shrink(ctx, first)
 	if err == nil {
-		err = s.printStory(ctx, first, short)
+		err = s.printNarrative(ctx, first, short)
 	}
 	if ctx.Err() != nil { // the verdict stands
-		s.printLine("\n  Interrupted before its story was told. Again:  %s", s.replayCommand(first.Job.Seed))
+		s.printLine("\n  Interrupted before it could tell what happened. Again:  %s", s.replayCommand(first.Job.Seed))
 		return status, nil
 	}
 	return status, err
@@ -218,7 +218,7 @@ func (s invocation) shrink(ctx context.Context, first wasmsim.Result) (wasmsim.R
 
 	first.Job.WithHistory = false
 	progress := func(left int) {
-		s.progressBar.Show(0, fmt.Sprintf("looking for a shorter story: %d faults left", left))
+		s.progressBar.Show(0, fmt.Sprintf("looking for a shorter run: %d faults left", left))
 	}
 	progress(len(first.Faults))
 	short, err := s.pool.Shrink(ctx, first, progress)

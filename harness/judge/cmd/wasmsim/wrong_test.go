@@ -145,8 +145,8 @@ func TestAForwardedWriteIsNeitherRepeatedNorCalledRefused(t *testing.T) {
 		lines = append(lines, rafttrace.Lines(*r.History, rafttrace.Options{})...)
 		return true
 	}))
-	story := strings.Join(lines, "\n")
-	assert.True(t, strings.Contains(story, "\nForward\n") && strings.Contains(story, "(a late copy)"), "these seeds must forward, and repeat")
-	assert.False(t, strings.Contains(story, "Forward (a late copy)"))
-	assert.False(t, strings.Contains(story, "Forward  ⇒ refuse"))
+	narrative := strings.Join(lines, "\n")
+	assert.True(t, strings.Contains(narrative, "\nForward\n") && strings.Contains(narrative, "(a late copy)"), "these seeds must forward, and repeat")
+	assert.False(t, strings.Contains(narrative, "Forward (a late copy)"))
+	assert.False(t, strings.Contains(narrative, "Forward  ⇒ refuse"))
 }

@@ -28,7 +28,7 @@ func (c *changingGroup) everyRequest() (all []requests.Request) {
 	return all
 }
 
-// setUp sends a request that must succeed, and keeps it out of the story.
+// setUp sends a request that must succeed, and keeps it out of the narrative.
 func (c *changingGroup) setUp(q testbed.Request) testbed.Answer {
 	a := c.Expect(c.g, q, http.StatusOK)
 	c.Omit(a.Line)
@@ -59,5 +59,5 @@ func (c *changingGroup) answersNone(all []requests.Request, cutOff, majority []i
 			})
 		}
 	}
-	c.NewStory()
+	c.NewNarrative()
 }

@@ -41,10 +41,10 @@ func (c *changingGroup) tryTwoChanges(leader int, companions []int, hint string,
 	}
 }
 
-// nextAct settles the cluster, and begins a new story.
+// nextAct settles the cluster, and begins a new narrative.
 func (c *changingGroup) nextAct() (leader int, followers []int) {
 	leader, followers = c.settle()
-	c.NewStory()
+	c.NewNarrative()
 	c.Note("members", "are %s, and %s leads", listText(c.members), c.names(leader))
 	return leader, followers
 }

@@ -12,7 +12,7 @@ func spareDisks(s *testbed.Script) {
 	c.Split(c.g, spares, followers)
 	c.sellOnBothSides(spares, followers, "The leader has counted the disks of spare machines. Only members count towards a commit.")
 
-	c.NewStory()
+	c.NewNarrative()
 	c.answersNone(all, spares, followers)
 }
 

@@ -54,7 +54,7 @@ func badSteps(m *model) {
 
 // moveLargeShard freezes a shard of more than a megabyte. A group may refuse that, if it goes on serving the shard.
 func (m *model) moveLargeShard(from, to *testbed.Group) {
-	m.NewStory()
+	m.NewNarrative()
 	for _, key := range []string{"lars", "lena", "liam"} {
 		m.send(from, putOf(key, strings.Repeat(key, 70_000)))
 	}

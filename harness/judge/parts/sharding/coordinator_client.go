@@ -54,7 +54,7 @@ func (t *trial) newTxn(forms map[int]requests.Form) *clientTxn {
 	return txn
 }
 
-// setSession makes t a write of a session. The story calls the session by its alias.
+// setSession makes t a write of a session. The narrative calls the session by its alias.
 func (t *clientTxn) setSession(session, alias string, number int) {
 	t.request = t.request.Numbered(session, alias, number)
 	t.name, t.hasSession = fmt.Sprint(alias, "/", number), true

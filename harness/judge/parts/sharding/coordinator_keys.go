@@ -33,7 +33,7 @@ func (t *trial) peek() bool {
 	return len(slices.DeleteFunc(t.rng.Perm(keysPerTrial), t.isReadable)) == 0
 }
 
-// isReadable reads a key once. The story leaves out a refusal.
+// isReadable reads a key once. The narrative leaves out a refusal.
 func (t *trial) isReadable(key int) bool {
 	_, a := t.askGroup(plainGet, key)
 	if isTurnedAway(a) {
@@ -44,7 +44,7 @@ func (t *trial) isReadable(key int) bool {
 
 func isTurnedAway(a testbed.Answer) bool { return a.Status == locked || a.Status == wrongGroup }
 
-// insistAtGroup sends requests of a form until one is served. The story shows only the last.
+// insistAtGroup sends requests of a form until one is served. The narrative shows only the last.
 func (t *trial) insistAtGroup(form requests.Form, key int) {
 	var q testbed.Request
 	var last testbed.Answer

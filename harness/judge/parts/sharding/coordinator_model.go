@@ -37,7 +37,7 @@ type clientTxn struct {
 	expects map[int]string // for each key with a condition, the value that it had at that version
 	writes  map[int]string // for each key, its new value or absent
 
-	name       string // what the story calls it
+	name       string // what the narrative calls it
 	request    testbed.Request
 	hasSession bool
 	later      []*clientTxn // the transactions that follow it in its session

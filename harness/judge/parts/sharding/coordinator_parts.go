@@ -17,7 +17,7 @@ import (
 )
 
 // This file reads what a reader's coordinator and groups send each other. It passes on any request. Those that are
-// parts of a trial can be trapped, are told in its story, and choose its hint.
+// parts of a trial can be trapped, are told in its narrative, and choose its hint.
 
 // partPassage is a POST /rpc/Part that has reached its group.
 type partPassage struct {
@@ -69,11 +69,11 @@ type partLog struct {
 	byID   map[string]*partsOfTrial
 	reused string // an ID that has come with the keys of two trials; "" if none has
 
-	hasOthers atomic.Bool // a request has been neither a part nor a step, so the parts tell only some of the story
+	hasOthers atomic.Bool // a request has been neither a part nor a step, so the parts show only some of what happened
 }
 
 type partsOfTrial struct {
-	topic               string // of its lines in the story, and of its traps
+	topic               string // of its lines in the narrative, and of its traps
 	messages, questions int    // how many the coordinator has sent, and the groups
 	passages            []partPassage
 	isCutOff            atomic.Bool // the coordinator's messages are lost

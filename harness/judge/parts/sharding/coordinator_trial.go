@@ -178,7 +178,7 @@ func (t *trial) poll(limit time.Duration, succeeds func() bool) bool {
 	})
 }
 
-// fail ends the script with this trial's story.
+// fail ends the script with this trial's narrative.
 func (t *trial) fail(f testbed.Failure) {
 	if t.Over() {
 		return

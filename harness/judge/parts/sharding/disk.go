@@ -17,7 +17,7 @@ func (m *model) checkDropsFreeTheDisk(g *testbed.Group) {
 			live += sh.size()
 		}
 	}
-	m.NewStory()
+	m.NewNarrative()
 	first := m.diskUseAfterDrops(g, shards)
 	if first <= int64(slack+timesLive*live) {
 		return

@@ -17,7 +17,7 @@ import (
 // largestShard is the size of a shard that every store must move. The protocol's limit is half a megabyte.
 const largestShard = 450_000
 
-// oddKeyEnds returns what may follow a key's shard. A story shows keys as they are, so none has a control character.
+// oddKeyEnds returns what may follow a key's shard. A narrative shows keys as they are, so none has a control character.
 func oddKeyEnds() []string {
 	breaksLine := func(key string) bool { return strings.ContainsFunc(key, unicode.IsControl) }
 	return append(slices.DeleteFunc(edgecase.Keys(), breaksLine), "")

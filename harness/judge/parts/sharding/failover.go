@@ -54,7 +54,7 @@ func shardsFailover(m *model) {
 // deposeWithPhases has the leader of g, a group of three, deposed with a freeze and an install in its log. It may
 // leave their outcomes unknown, but a mover believes a 200. Nothing would show whether a drop was carried out.
 func (m *model) deposeWithPhases(g, other *testbed.Group) {
-	m.NewStory()
+	m.NewNarrative()
 	leaving, coming := m.shardOf("x"), m.shardOf("y")
 	m.put("xia")
 	m.put("yan")
@@ -120,7 +120,7 @@ func (m *model) askDeposedLeader(g *testbed.Group, requests ...testbed.Request) 
 // readFirst takes shard t from a group of three and restarts it. A read is the first request that its new leader
 // gets, so the freeze is in that leader's log, and has not been applied yet.
 func (m *model) readFirst(from, to *testbed.Group) {
-	m.NewStory()
+	m.NewNarrative()
 	m.handOver("t", to)
 	m.put("tom")
 	m.Kill(from, from.Running()...)

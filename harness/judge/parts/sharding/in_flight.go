@@ -17,7 +17,7 @@ const commitDelay = 90 * time.Millisecond
 func inFlight(m *model) {
 	m.start(3, 1)
 	for _, name := range []string{"t", "u", "v", "w", "x", "y"} {
-		m.NewStory()
+		m.NewNarrative()
 		if m.writeAroundFreeze(name) {
 			return
 		}

@@ -28,7 +28,7 @@ type model struct {
 	lastValue    int
 
 	taken   map[string]bool // the names that unusedShard and unusedID have handed out
-	earlier []testbed.Line  // the lines that NewStory has set aside
+	earlier []testbed.Line  // the lines that NewNarrative has set aside
 }
 
 // shard is what the model knows about one shard.
@@ -58,7 +58,7 @@ func newModel(s *testbed.Script, piece int) *model {
 	return &model{Script: s, piece: piece, shards: map[string]*shard{}, lastValue: 90, taken: map[string]bool{}}
 }
 
-// anySize stands for a group's number of nodes if the story does not need a certain one.
+// anySize stands for a group's number of nodes if the plot does not need a certain one.
 const anySize = 0
 
 // start starts the groups a, b and so on, with the given numbers of nodes.
@@ -81,10 +81,10 @@ func (m *model) startBesideUngrouped(nodesOfB int) *testbed.Group {
 	return all[2]
 }
 
-// NewStory sets the lines so far aside. The ending needs them again.
-func (m *model) NewStory() {
-	m.earlier = append(m.earlier, m.Story()...)
-	m.Script.NewStory()
+// NewNarrative sets the lines so far aside. The ending needs them again.
+func (m *model) NewNarrative() {
+	m.earlier = append(m.earlier, m.Narrative()...)
+	m.Script.NewNarrative()
 }
 
 func firstCharacter(key string) string {
@@ -161,7 +161,7 @@ func (m *model) fillerKey(g *testbed.Group) string {
 	return name + "filler"
 }
 
-// quietly keeps what do sends out of the story, unless it fails.
+// quietly keeps what do sends out of the narrative, unless it fails.
 func (m *model) quietly(do func()) {
 	outer := m.Script
 	failure := outer.Try(func(s *testbed.Script) {

@@ -164,7 +164,7 @@ func (m *model) askForVote(t *transaction, q testbed.Request) bool {
 		want = append(want, otherFirst)
 	}
 	a := m.Expect(t.group, q, want...)
-	if a.OK() || m.Over() && mayAgree { // after a failure, the rest of the story must still make sense to the model
+	if a.OK() || m.Over() && mayAgree { // after a failure, the rest of the plot must still make sense to the model
 		return true
 	}
 	t.refusals = reasons

@@ -116,7 +116,7 @@ func (m *model) check(keys ...string) {
 }
 
 // look asks every group for a key of a shard, and its owner for some more, deleted ones too, and for its list.
-// The story of a failure leaves out the other keys.
+// The narrative of a failure leaves out the other keys.
 func (m *model) look(sh *shard) {
 	const most = 4
 	defer m.Focus("")

@@ -67,7 +67,7 @@ func (m *model) openSession(g *testbed.Group) *session {
 	return s
 }
 
-// openSessionAnywhere opens a session at some group, and keeps that out of the story.
+// openSessionAnywhere opens a session at some group, and keeps that out of the narrative.
 func (m *model) openSessionAnywhere() *session {
 	s := m.openSession(pick(m.Rand, m.groups))
 	m.Omit(s.opening)

@@ -47,7 +47,7 @@ func (m *moverModel) enumerate(search moveSearch) {
 	const mostMisses = 3
 	var reached []moveCase
 	for left := search.cover(m.Rand); len(left) > 0 && !m.Over(); {
-		m.NewStory()
+		m.NewNarrative()
 		batch := m.beginMoves(left[:min(search.atOnce, len(left))])
 		left = left[len(batch):]
 		held := m.awaitTraps(batch)

@@ -7,7 +7,7 @@ import (
 	"zeyrho/harness/judge/parts/testbed"
 )
 
-// This file holds the stories about the reader's own mover.
+// This file holds the plots about the reader's own mover.
 
 func moves(base *model) {
 	m := startMover(base, 1)
@@ -25,7 +25,7 @@ func moves(base *model) {
 	}
 	m.moveTo(m.shardOf("über"), c, "")
 
-	m.NewStory()
+	m.NewNarrative()
 	m.Suspect("A move only goes forwards, so one that can never end must be refused before it begins.", func() {
 		m.ExpectRefusals(m.shardMap, "operator", "Move",
 			`{"Shard":"t","To":"d"}`, `{"Shard":"t","To":""}`, `{"Shard":"t"}`, `{"Shard":"t","To":["a"]}`,
@@ -92,7 +92,7 @@ func (m *moverModel) overtake(held []*heldMove) {
 func (m *moverModel) overtakeAtAnotherLeader() bool {
 	const hint = "The slow mover wrote to the shard map after another node's mover had. A lock does not reach that far. Write a plan only if its version is still the one that you read."
 	const patience = 2 * time.Second
-	m.NewStory()
+	m.NewNarrative()
 	sh := m.newShards(1)[0]
 	first := m.FindLeader(m.shardMap)
 	second := pick(m.Rand, m.shardMap.Except(first))
@@ -138,7 +138,7 @@ func twoMovers(base *model) {
 	m := startMover(base, 3)
 	b, c := m.groups[1], m.groups[2]
 	for round := range rounds {
-		m.NewStory()
+		m.NewNarrative()
 		shards, leader := m.newShards(shardsAtOnce), m.AwaitLeader(m.shardMap)
 		m.shardMap.DelayReplies(slowness)
 		var ops []*operation

@@ -18,7 +18,7 @@ func (m *moverModel) newShards(n int) (shards []*shard) {
 // each step. It leaves some moves unfinished.
 func (m *moverModel) wander(rounds int) {
 	const shardsAtOnce = 3
-	m.NewStory()
+	m.NewNarrative()
 	shards := m.newShards(shardsAtOnce)
 	deathRound := m.Rand.IntN(2 * rounds)
 	for round := 0; round < rounds && !m.Over(); round++ {

@@ -67,7 +67,7 @@ func (m *model) converseIn(drawn style, actions []action) {
 		m.shards = c.shards
 		m.sessions = append(m.sessions, c.sessions...)
 		m.transactions = append(m.transactions, c.transactions...)
-		m.earlier = append(m.earlier, c.Story()...)
+		m.earlier = append(m.earlier, c.Narrative()...)
 	}
 }
 
@@ -78,7 +78,7 @@ func (m *model) newConversation(drawn style) *conversation {
 	return c
 }
 
-// attempt plays actions in c, with a story of their own. It returns their failure, or nil.
+// attempt plays actions in c, with a narrative of their own. It returns their failure, or nil.
 func (m *model) attempt(c *conversation, actions []action) *testbed.Failure {
 	return m.Try(func(s *testbed.Script) {
 		c.Script = s
@@ -86,7 +86,7 @@ func (m *model) attempt(c *conversation, actions []action) *testbed.Failure {
 	})
 }
 
-// shorten returns a failure like the one that actions have had in c, with as short a story as it can find.
+// shorten returns a failure like the one that actions have had in c, with as short a narrative as it can find.
 func (m *model) shorten(c *conversation, actions []action, failure *testbed.Failure) *testbed.Failure {
 	if !isWrongAnswer(failure) {
 		return failure

@@ -49,7 +49,7 @@ type message struct {
 	isLost      bool   // its sender is cut off
 
 	name   func() string           // what a trap calls it; the leader's address asks once
-	arrive func(text string) reply // gives it to its group, and tells the story
+	arrive func(text string) reply // gives it to its group, and tells the narrative
 }
 
 // reply is a group's answer to a message. The zero value means that there is none.

@@ -6,14 +6,14 @@ import (
 	"zeyrho/harness/judge/parts/testbed"
 )
 
-// playSequel follows every story. The seed draws what the story did not need, as far as the test's piece allows,
+// playSequel follows every plot. The seed draws what the plot did not need, as far as the test's piece allows,
 // and the state in which the ending finds the groups.
 func (m *model) playSequel() {
 	const actions, moverRounds, manyMoves = 40, 3, 11 // as text, move 10 comes before move 9
 	if m.Over() {
 		return
 	}
-	m.NewStory()
+	m.NewNarrative()
 	if m.oneIn(2) {
 		sh := m.unusedShard(m.oneIn(2))
 		m.fill(sh)
@@ -105,7 +105,7 @@ const longWait = 6 * time.Second
 
 // outwait leaves a shard frozen, and a transaction prepared, for longWait. It calls meanwhile, which must restart no node.
 func (m *model) outwait(meanwhile func()) {
-	m.NewStory()
+	m.NewNarrative()
 	frozen := m.unusedShard(false)
 	m.put(frozen.name + "1")
 	m.freeze(frozen.name)

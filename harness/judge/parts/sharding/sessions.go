@@ -24,7 +24,7 @@ func retryFollows(m *model) {
 	m.Suspect("The sessions in a parcel are part of the state. Take them in when the install is applied, on every node and in every replay.", func() { m.send(b, w) })
 	m.check("tom")
 
-	m.NewStory()
+	m.NewNarrative()
 	client := m.openSession(a)
 	m.send(b, client.next(putOf("tim", m.newValue())))
 	client = m.openSession(b)
@@ -38,7 +38,7 @@ func retryFollows(m *model) {
 	})
 	m.check("tim", "uma")
 
-	m.NewStory()
+	m.NewNarrative()
 	client = m.openSession(a)
 	m.send(b, client.next(putOf("tim", m.newValue())))
 	later = client.next(txnOf(testbed.Txn{If: map[string]int{"vic": 0}, Put: map[string]string{"vic": m.newValue()}}))
@@ -57,7 +57,7 @@ func retryFollows(m *model) {
 func (m *model) writeWithoutName(g *testbed.Group) {
 	const hint = "The group has opened a session with an empty name, and took the second client's write for a retry of the first's. " +
 		"All clients without a name would share this session, so don't open it. Answer 410 for it. See piece 6."
-	m.NewStory()
+	m.NewNarrative()
 	m.Unrecorded(func() {
 		for _, key := range []string{"abe", "ada"} {
 			if m.Ask(g, testbed.Put(key, "100").Numbered("", "", 1)).OK() {
@@ -70,7 +70,7 @@ func (m *model) writeWithoutName(g *testbed.Group) {
 
 // becomeGroupA restarts a store without GROUP as group a. Its log must mean what it meant before.
 func (m *model) becomeGroupA(store *testbed.Group, unknown *session) {
-	m.NewStory()
+	m.NewNarrative()
 	m.Expect(store, testbed.Put("ann", "100"), http.StatusOK)
 	m.Expect(store, testbed.Put("amy", "110").Numbered(unknown.name, unknown.alias, 1), http.StatusGone)
 	m.Note(store.Name, "gets GROUP=a for its next start")
@@ -86,13 +86,13 @@ func (m *model) becomeGroupA(store *testbed.Group, unknown *session) {
 func retryAfterRefusals(m *model) {
 	a, b := m.groups[0], m.groups[1]
 	const notFinal = "A 421 means that the write did not happen, and its client will ask again. It must not be kept in the session."
-	m.NewStory()
+	m.NewNarrative()
 	early := m.openSession(b).next(putOf("wes", m.newValue()))
 	m.send(b, early)
 	m.move("w", b)
 	m.Suspect(notFinal, func() { m.send(b, early) })
 
-	m.NewStory()
+	m.NewNarrative()
 	frozenOut := m.openSession(a).next(putOf("xia", m.newValue()))
 	m.freeze("x")
 	m.send(a, frozenOut)
@@ -100,7 +100,7 @@ func retryAfterRefusals(m *model) {
 	m.install("x", b)
 	m.Suspect(notFinal, func() { m.send(b, frozenOut) })
 
-	m.NewStory()
+	m.NewNarrative()
 	m.put("zoe")
 	refused := m.openSession(a).next(putIf("zoe", m.newValue(), 0))
 	m.send(a, refused)
@@ -115,7 +115,7 @@ func retryAfterRefusals(m *model) {
 func (m *model) retryJustBeforeInstall(from, to *testbed.Group) {
 	const tries = 5
 	for range tries {
-		m.NewStory()
+		m.NewNarrative()
 		w := m.openSession(from).next(putOf("yan", m.newValue()))
 		m.send(from, w)
 		m.freeze("y")

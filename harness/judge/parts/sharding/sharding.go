@@ -5,9 +5,9 @@
 // groups (relay.go). It does the same for the coordinator's tests, whose model and search are in coordinator*.go.
 // No test reads a message of Raft.
 //
-// Every other test has three acts. Its story is fixed, so that a failure has a short trace and a hint. The seed draws
+// Every other test has three acts. Its plot is fixed, so that a failure has a short trace and a hint. The seed draws
 // a sequel, from all that the test's piece may demand (sequel.go). In the ending, all nodes restart, and the
-// model looks again at everything that it knows (ending.go). Where the cases are few, the story enumerates them: a move
+// model looks again at everything that it knows (ending.go). Where the cases are few, the plot enumerates them: a move
 // that is held up (move_*.go), and a key that is locked (two_phase_locks.go).
 package sharding
 
@@ -32,13 +32,13 @@ const (
 	pieceTwoPhase = 100 // the challenge, which comes after all pieces
 )
 
-// modelled returns test, whose story is told through a model. A test without a piece belongs to the challenge.
-func modelled(story func(*model), test testbed.Test) testbed.Test {
+// modelled returns test, whose plot is told through a model. A test without a piece belongs to the challenge.
+func modelled(plot func(*model), test testbed.Test) testbed.Test {
 	test.Run = func(s *testbed.Script) {
 		seedFor(s, test.Name)
 		m := newModel(s, cmp.Or(test.Piece, pieceTwoPhase))
 		s.AtEnd(m.lookAgain)
-		story(m)
+		plot(m)
 		m.playSequel()
 	}
 	return test

@@ -30,13 +30,13 @@ func TestShrinkingKeepsOnlyTheActionsThatMatter(t *testing.T) {
 		}
 		switch len(taken) {
 		case 3:
-			return &testbed.Failure{Story: make([]testbed.Line, len(actions))}
+			return &testbed.Failure{Narrative: make([]testbed.Line, len(actions))}
 		case 2: // not the failure that is being shrunk
 			return &testbed.Failure{Waited: time.Second}
 		}
 		return nil
 	}
-	assert.Len(t, shrink(actions, play(actions), time.Minute, play).Story, 3)
+	assert.Len(t, shrink(actions, play(actions), time.Minute, play).Narrative, 3)
 }
 
 func TestAFewMovesHaveEveryPair(t *testing.T) {

@@ -44,7 +44,7 @@ func oneMove(m *model) {
 		m.check("tom", "ann")
 	})
 
-	m.NewStory()
+	m.NewNarrative()
 	m.move("e", b) // an empty shard
 	m.put("eve")
 	m.put("ben")
@@ -57,7 +57,7 @@ func oneMove(m *model) {
 // moveOddKeys moves keys and values that are easy to mangle on the way.
 func moveOddKeys(m *model) {
 	a, b := m.groups[0], m.groups[1]
-	m.NewStory()
+	m.NewNarrative()
 	m.Suspect("A value is any bytes, and may be empty or large. The parcel must carry it unchanged.", func() {
 		keys := []string{"v"}
 		m.send(a, putOf("v", strings.Repeat("0123456789", edgecase.AboveBuffer/10)))
@@ -73,13 +73,13 @@ func moveOddKeys(m *model) {
 		m.list(b, "v")
 	})
 
-	m.NewStory()
+	m.NewNarrative()
 	m.putMany(m.shardOf("m"), 300)
 	m.move("m", b)
 	m.look(m.shardOf("m"))
 
 	for _, pair := range [][2]string{{"über", "öl"}, {"🦊s", "🦉s"}, {"Kim", "kim"}} {
-		m.NewStory()
+		m.NewNarrative()
 		m.Suspect("A shard is a key's first character: a whole Unicode code point, as it is. It is not a byte, or half of a UTF-16 pair.", func() {
 			m.put(pair[0])
 			m.put(pair[1])
@@ -131,7 +131,7 @@ func moverRepeats(m *model) {
 	m.drop("t", 1)
 	m.check("tom")
 
-	m.NewStory()
+	m.NewNarrative()
 	m.move("e", m.groups[1])
 	m.put("eve")
 	m.Suspect("A shard may arrive empty. Whether an install is repeated depends on its number, and not on the keys.", func() {
@@ -139,7 +139,7 @@ func moverRepeats(m *model) {
 		m.check("eve")
 	})
 
-	m.NewStory()
+	m.NewNarrative()
 	m.put("uma")
 	m.put("vic")
 	m.freeze("u")
@@ -185,7 +185,7 @@ func lateMover(m *model) {
 		m.check("tom")
 	})
 
-	m.NewStory()
+	m.NewNarrative()
 	m.put("uma")
 	m.Suspect("Each shard counts its own moves, and a group sees only some of them. Move 1 of one shard may follow move 3 of another.", func() {
 		m.move("u", b)
@@ -200,7 +200,7 @@ func lateMover(m *model) {
 // sendUndueSteps sends steps to the wrong group, or too early.
 func sendUndueSteps(m *model) {
 	a, b := m.groups[0], m.groups[1]
-	m.NewStory()
+	m.NewNarrative()
 	m.put("vic")
 	m.sendUndue(b, step{freeze, "v", 1}, nil, "b does not serve that shard")
 	m.sendUndue(a, step{drop, "v", 1}, nil, "that shard is not frozen")
@@ -235,7 +235,7 @@ func thereAndBack(m *model) {
 	m.drop("t", 1)
 	m.check("tim")
 
-	m.NewStory()
+	m.NewNarrative()
 	m.put("uma")
 	m.check("uma")
 	m.handOver("u", b)
@@ -243,7 +243,7 @@ func thereAndBack(m *model) {
 	m.handOver("u", a)
 	m.Suspect(hint+" That goes for an empty shard too.", func() { m.check("uma", "tim") })
 
-	m.NewStory()
+	m.NewNarrative()
 	m.put("vic")
 	m.move("v", b)
 	m.move("v", a)
@@ -261,14 +261,14 @@ func versionsGrow(m *model) {
 	m.check("tom")
 	m.Suspect("The source's version counter must travel with the shard, and the destination's must jump to it.", func() { m.put("tom") })
 
-	m.NewStory()
+	m.NewNarrative()
 	m.advanceCounter(a, 20)
 	m.put("uma")
 	m.send(a, deleteOf("uma"))
 	m.move("u", b)
 	m.Suspect("A deleted key has had versions too. Carry the counter itself, and not the highest version among the keys.", func() { m.put("uma") })
 
-	m.NewStory()
+	m.NewNarrative()
 	m.advanceCounter(b, 20)
 	m.put("tom")
 	m.move("v", b)

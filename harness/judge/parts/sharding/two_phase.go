@@ -35,7 +35,7 @@ func (m *model) startAccounts(nodes int) (a, b *testbed.Group) {
 		m.send(m.groups[0], putOf(key, "100"))
 	}
 	m.move("z", m.groups[1])
-	m.NewStory()
+	m.NewNarrative()
 	return m.groups[0], m.groups[1]
 }
 
@@ -52,14 +52,14 @@ func locks(m *model) {
 	m.sendPart(b, commit, "T1", nil)
 	m.check("zak", "zed")
 
-	m.NewStory()
+	m.NewNarrative()
 	m.sendPart(b, prepare, "T4", &testbed.Txn{If: map[string]int{"zoe": written}, Put: map[string]string{"zed": "1"}})
 	m.sendPart(a, prepare, "T5", writing("zoe", "1"))
 	m.sendPart(a, commit, "T6", &testbed.Txn{If: map[string]int{"ann": 0}, Put: map[string]string{"ann": "1"}})
 
 	m.tryEveryLock()
 
-	m.NewStory()
+	m.NewNarrative()
 	m.sendPart(b, prepare, "T7", writing("zed", "1"))
 	m.sendPart(b, prepare, "T8", writing("zoe", "1"))
 	m.sendPart(b, abort, "T7", nil)
@@ -126,13 +126,13 @@ func lateCopies(m *model) {
 	m.sendPart(b, commit, "T1", nil)
 	m.get(b, "zoe")
 
-	m.NewStory()
+	m.NewNarrative()
 	m.sendPart(a, commit, "T2", writing("ann", "90"))
 	m.send(a, putOf("ann", "80"))
 	m.sendPart(a, commit, "T2", writing("ann", "90"))
 	m.get(a, "ann")
 
-	m.NewStory()
+	m.NewNarrative()
 	m.sendPart(a, prepare, "T3", writing("ann", "1"))
 	m.sendPart(a, commit, "T4", writing("ann", "70"))
 	m.sendPart(a, prepare, "T5", writing("ann", "60"))

@@ -75,7 +75,7 @@ type coordinator struct {
 	rng  *rand.Rand
 }
 
-// paymentPart is part, for a line that a story about another key leaves out.
+// paymentPart is part, for a line that a narrative about another key leaves out.
 func paymentPart(do, id string, txn *testbed.Txn) testbed.Request {
 	return part(do, id, txn).About("ann")
 }

@@ -108,7 +108,7 @@ func (m *model) tryEveryLock() {
 
 // lockNewKey prepares a transaction of one key, in a shard of its own that may have moved.
 func (m *model) lockNewKey(role lockRole) (key string, holder *transaction) {
-	m.NewStory()
+	m.NewNarrative()
 	sh := m.unusedShard(false)
 	key = sh.name + "1"
 	if role.keyExists {

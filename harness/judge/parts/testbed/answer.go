@@ -22,9 +22,9 @@ type Answer struct {
 	Value   json.RawMessage // for a call, the Value in its body
 	Session string          // for OpenSession
 
-	Line *Line // its line in the story; nil if it has none
+	Line *Line // its line in the narrative; nil if it has none
 
-	text    string // what the story calls it
+	text    string // what the narrative calls it
 	garbled bool   // the node has answered, but not in a form that the protocol has
 }
 
@@ -44,7 +44,7 @@ func (a Answer) IsDefinite() bool { return a.garbled || a.Status >= 200 && a.Sta
 // String describes a in a few words.
 func (a Answer) String() string { return a.text }
 
-// WithoutVersion returns a success whose version means nothing, and so is left out of the story.
+// WithoutVersion returns a success whose version means nothing, and so is left out of the narrative.
 func (a Answer) WithoutVersion() Answer {
 	a.Version, a.text = 0, fmt.Sprint(a.Status)
 	return a
@@ -116,7 +116,7 @@ func (a *Answer) readObject() error {
 	return nil
 }
 
-// DescribeItems returns a list as a story shows it.
+// DescribeItems returns a list as a narrative shows it.
 func DescribeItems(items []Item) string {
 	const most = 4
 	var parts []string
@@ -129,5 +129,5 @@ func DescribeItems(items []Item) string {
 	return "[" + strings.Join(parts, ", ") + "]"
 }
 
-// Shown returns a value as a story shows it: in quotes, so that it is not taken for a status, and cut short.
+// Shown returns a value as a narrative shows it: in quotes, so that it is not taken for a status, and cut short.
 func Shown(value string) string { return describe.ValueExcerpt(value) }

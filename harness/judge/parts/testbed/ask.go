@@ -21,13 +21,13 @@ const (
 	leastPatience = 100 * time.Millisecond
 )
 
-// notAsked is the answer once the script is over. It has no line, so a story ends with the request that went wrong.
+// notAsked is the answer once the script is over. It has no line, so a narrative ends with the request that went wrong.
 var notAsked = noAnswer(errors.New("the test has ended"))
 
 // Limit returns how long a group may take to do something that needs a leader.
 func (s *Script) Limit() time.Duration { return electionLimit + s.lab.Slack() }
 
-// Ask sends q to one node of g after another, until one gives a definite answer, and tells the story. If none
+// Ask sends q to one node of g after another, until one gives a definite answer, and tells the narrative. If none
 // does in time, the script fails.
 func (s *Script) Ask(g *Group, q Request) Answer {
 	if s.Over() {
@@ -58,7 +58,7 @@ func (s *Script) Ask(g *Group, q Request) Answer {
 }
 
 // AskAmong sends q to some nodes of g in turn, until one gives a definite answer or limit has passed, and tells
-// the story. It may send q more than once, and the script goes on whatever the answer is.
+// the narrative. It may send q more than once, and the script goes on whatever the answer is.
 func (s *Script) AskAmong(g *Group, nodes []int, q Request, limit time.Duration) Answer {
 	if s.Over() {
 		return notAsked
@@ -105,7 +105,7 @@ func BeginningWith[T comparable](first T, all []T) []T {
 	return slices.Concat(all[i:], all[:i])
 }
 
-// Send sends q to one node, once, and waits no longer than limit. It leaves the story alone.
+// Send sends q to one node, once, and waits no longer than limit. It leaves the narrative alone.
 func (s *Script) Send(g *Group, node int, q Request, limit time.Duration) (a Answer) {
 	addr := g.Addr(node)
 	if addr == "" {
@@ -128,7 +128,7 @@ func (s *Script) Forward(g *Group, q curl.Request) curl.Reply {
 	return s.client.Recording(nil).SendWithin(s.ctx, s.Limit(), q, g.Addr(g.Leader()))
 }
 
-// AskNode is Send, and tells the story. The script goes on whatever the answer is.
+// AskNode is Send, and tells the narrative. The script goes on whatever the answer is.
 func (s *Script) AskNode(g *Group, node int, q Request, limit time.Duration) Answer {
 	if s.Over() {
 		return notAsked
@@ -139,7 +139,7 @@ func (s *Script) AskNode(g *Group, node int, q Request, limit time.Duration) Ans
 	return a
 }
 
-// shorten makes the error of a request fit into a line of the story.
+// shorten makes the error of a request fit into a line of the narrative.
 func shorten(err error) error {
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):

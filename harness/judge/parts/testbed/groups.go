@@ -90,15 +90,15 @@ func (s *Script) Start(specs ...Spec) (groups []*Group) {
 	for _, g := range groups {
 		s.AwaitLeader(g)
 	}
-	if do := s.beforeStory; do != nil {
-		s.beforeStory = nil
+	if do := s.beforePlot; do != nil {
+		s.beforePlot = nil
 		do()
 	}
 	return groups
 }
 
-// BeforeStory makes the first Start call do, once its groups have leaders.
-func (s *Script) BeforeStory(do func()) { s.beforeStory = do }
+// BeforePlot makes the first Start call do, once its groups have leaders.
+func (s *Script) BeforePlot(do func()) { s.beforePlot = do }
 
 // AwaitLeader waits until a node of g can commit, and returns that node. It may be a follower that forwards,
 // so aim a fault with FindLeader.
@@ -139,7 +139,7 @@ func (g *Group) hasVariable(name string) bool {
 	return slices.ContainsFunc(g.Env, func(variable string) bool { return strings.HasPrefix(variable, name+"=") })
 }
 
-// NameOf returns what the story calls some of the group's nodes.
+// NameOf returns what the narrative calls some of the group's nodes.
 func (g *Group) NameOf(nodes ...int) string {
 	if g.Name != "" && len(nodes) == g.Nodes {
 		return g.Name

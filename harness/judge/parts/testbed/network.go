@@ -9,7 +9,7 @@ import (
 	"zeyrho/harness/judge/raft/wiretap"
 )
 
-// network is what the story calls the links between the nodes.
+// network is what the narrative calls the links between the nodes.
 const network = "network"
 
 // Split lets nodes reach each other only if they are on the same side. A node on no side reaches nobody.

@@ -12,8 +12,8 @@ import (
 
 // Request is something to ask a group.
 type Request struct {
-	Sender string // who sends it, in the story
-	Text   string // what the story calls it
+	Sender string // who sends it, in the narrative
+	Text   string // what the narrative calls it
 	Topic  string // see Line
 
 	sent       curl.Request
@@ -25,7 +25,7 @@ type Txn = requests.Txn
 
 const client = "client"
 
-// From returns a client's request, with its key as the topic. The story calls its session by its name. For an
+// From returns a client's request, with its key as the topic. The narrative calls its session by its name. For an
 // alias, leave the session out and call Numbered.
 func From(r requests.Request) Request {
 	if r.InSession {
@@ -94,7 +94,7 @@ func Transact(t Txn) Request {
 	return q
 }
 
-// RawTransact is Transact with a body that may be anything. The story shows that body.
+// RawTransact is Transact with a body that may be anything. The narrative shows that body.
 func RawTransact(body string) Request {
 	return Request{Sender: client, Text: "txn " + body, sent: post("/txn", body)}
 }
@@ -106,7 +106,7 @@ func Call(sender, name, text string, args any) Request {
 	return q
 }
 
-// RawCall is Call with a body that may be anything. The story shows that body.
+// RawCall is Call with a body that may be anything. The narrative shows that body.
 func RawCall(sender, name, body string) Request {
 	return Request{Sender: sender, Text: name + " " + body, sent: post(rpcPath+name, body), repeatable: true}
 }
@@ -123,7 +123,7 @@ func encode(v any) string {
 	return strings.TrimSpace(text.String())
 }
 
-// Numbered returns q as a write of a session. The story calls the session by its alias.
+// Numbered returns q as a write of a session. The narrative calls the session by its alias.
 func (q Request) Numbered(session, alias string, number int) Request {
 	q.sent.Header = strings.TrimSpace(fmt.Sprintf("%s\nIdempotency-Key: %s/%d", q.sent.Header, session, number))
 	q.Text += fmt.Sprintf(" as %s/%d", alias, number)

@@ -1,7 +1,7 @@
 // Package testbed starts a reader's nodes for the tests of members and shards, sends them requests, and records
 // each step.
 //
-// A script starts groups of nodes in a Lab, sends them requests, and keeps a line of story for each. The
+// A script starts groups of nodes in a Lab, sends them requests, and keeps a line of narrative for each. The
 // first failure sticks: after it, nothing is sent and nothing else fails, so a script need not check for it.
 package testbed
 
@@ -42,16 +42,16 @@ type Script struct {
 	groups []*Group // all that have been started
 	looks  []func() // see AtEnd
 
-	beforeStory func() // nil once it has been called
+	beforePlot func() // nil once it has been called
 
-	mu      sync.Mutex
-	story   []*Line
-	hint    func(Failure) string // nil unless a probe is under way; see Suspect
-	focus   string               // see Focus
-	failure *Failure
+	mu        sync.Mutex
+	narrative []*Line
+	hint      func(Failure) string // nil unless a probe is under way; see Suspect
+	focus     string               // see Focus
+	failure   *Failure
 }
 
-// Line is a line of a story: a request with its answer, or a fault.
+// Line is a line of a narrative: a request with its answer, or a fault.
 type Line struct {
 	From, To  string // From is "" for a fault
 	Text      string
@@ -60,7 +60,7 @@ type Line struct {
 	Lost      bool   // the request has not arrived
 
 	Failed  bool // the failure is about this request
-	Related bool // it may have led to the failure, so it must be shown however long the story is
+	Related bool // it may have led to the failure, so it must be shown however long the narrative is
 
 	isRead  bool
 	status  int  // see Answer
@@ -70,9 +70,9 @@ type Line struct {
 
 // Failure says why a script has ended early.
 type Failure struct {
-	Saw   string // a sentence
-	Hint  string // the likely cause; "" if the run does not show one
-	Story []Line
+	Saw       string // a sentence
+	Hint      string // the likely cause; "" if the run does not show one
+	Narrative []Line
 
 	Waited   time.Duration // how long an answer was awaited in vain; 0 if an answer was wrong
 	At       time.Time     // when the script ended
@@ -109,7 +109,7 @@ func (s *Script) Failure() *Failure {
 // Fail ends the script because the store has answered wrongly.
 func (s *Script) Fail(format string, args ...any) { s.FailAbout("", format, args...) }
 
-// FailAbout is Fail with a story that leaves out the lines about other keys than key, and other shards.
+// FailAbout is Fail with a narrative that leaves out the lines about other keys than key, and other shards.
 func (s *Script) FailAbout(key, format string, args ...any) {
 	s.FailWith(key, Failure{Saw: fmt.Sprintf(format, args...)})
 }
@@ -134,11 +134,11 @@ func (s *Script) RecordUntested(what string) {
 // RecordPairs records the results of pairwise.Table.Count.
 func (s *Script) RecordPairs(possible int, missed []string) { s.lab.RecordPairs(possible, missed) }
 
-// FailWith ends the script with f, and the story about key, or the whole story for "".
+// FailWith ends the script with f, and the narrative about key, or the whole narrative for "".
 func (s *Script) FailWith(key string, f Failure) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	f.Story = s.storyOf(f.Saw, cmp.Or(key, s.focus))
+	f.Narrative = s.narrativeOf(f.Saw, cmp.Or(key, s.focus))
 	if s.hint != nil {
 		f.Hint = s.hint(f)
 	}
@@ -185,7 +185,7 @@ func (s *Script) Focus(key string) {
 	s.focus = key
 }
 
-// Try runs attempt with a story of its own, and returns its failure or nil. That failure does not end s.
+// Try runs attempt with a narrative of its own, and returns its failure or nil. That failure does not end s.
 func (s *Script) Try(attempt func(*Script)) *Failure {
 	if s.Over() {
 		return nil
@@ -194,10 +194,10 @@ func (s *Script) Try(attempt func(*Script)) *Failure {
 	trial.ctx, trial.cancel = context.WithCancel(s.ctx)
 	defer trial.cancel()
 	attempt(trial)
-	if s.Over() { // a node has died, and the story says of what
+	if s.Over() { // a node has died, and the narrative says of what
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.story = trial.story
+		s.narrative = trial.narrative
 	}
 	return trial.Failure()
 }
@@ -229,7 +229,7 @@ func (s *Script) Within(limit time.Duration, holds func() bool) bool {
 	return false
 }
 
-// Tell adds a line to the story, and returns it. Unless the line has times, it happens now.
+// Tell adds a line to the narrative, and returns it. Unless the line has times, it happens now.
 func (s *Script) Tell(l Line) *Line {
 	if l.At == 0 {
 		l.At = s.lab.Now()
@@ -240,7 +240,7 @@ func (s *Script) Tell(l Line) *Line {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.failure == nil {
-		s.story = append(s.story, &l)
+		s.narrative = append(s.narrative, &l)
 	}
 	return &l
 }
@@ -252,7 +252,7 @@ func (s *Script) Note(to, format string, args ...any) {
 	}
 }
 
-// Omit takes a line out of the story, because its request was answered rightly and should have changed nothing.
+// Omit takes a line out of the narrative, because its request was answered rightly and should have changed nothing.
 // It comes back if what follows casts doubt on that: see markSuspects.
 func (s *Script) Omit(l *Line) {
 	s.mu.Lock()
@@ -268,28 +268,28 @@ func (s *Script) OmitRefusals(do func()) {
 	do()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, l := range s.story {
+	for _, l := range s.narrative {
 		if l.At >= began && l.isRefusedWrite() && !s.Over() {
 			l.omitted = true
 		}
 	}
 }
 
-// NewStory forgets the lines so far, which have nothing to do with what follows.
-func (s *Script) NewStory() {
+// NewNarrative forgets the lines so far, which have nothing to do with what follows.
+func (s *Script) NewNarrative() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.Over() {
-		s.story = nil
+		s.narrative = nil
 	}
 }
 
-// Story returns the failure's story or, if there is none, the lines so far.
-func (s *Script) Story() []Line {
+// Narrative returns the failure's narrative or, if there is none, the lines so far.
+func (s *Script) Narrative() []Line {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.failure != nil {
-		return s.failure.Story
+		return s.failure.Narrative
 	}
-	return s.storyOf("", "")
+	return s.narrativeOf("", "")
 }

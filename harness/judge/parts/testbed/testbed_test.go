@@ -76,8 +76,8 @@ func answering(status int, body string) http.HandlerFunc {
 	}
 }
 
-func texts(story []Line) (all []string) {
-	for _, l := range story {
+func texts(narrative []Line) (all []string) {
+	for _, l := range narrative {
 		all = append(all, l.Text)
 	}
 	return all
@@ -107,7 +107,7 @@ func TestAnswersAreRead(t *testing.T) {
 		a := s.Ask(g, c.request)
 		assert.Equal(t, c.want, a.String())
 		assert.Equal(t, c.ok, a.OK(), c.want)
-		assert.Equal(t, []string{c.request.Text + " ⇒ " + c.want}, texts(s.Story()))
+		assert.Equal(t, []string{c.request.Text + " ⇒ " + c.want}, texts(s.Narrative()))
 		assert.Nil(t, s.Failure(), "a script decides what is wrong")
 	}
 }
@@ -135,7 +135,7 @@ func TestAskFindsTheLeaderAndRemembersIt(t *testing.T) {
 	assert.True(t, s.Ask(g, Put("k", "2")).OK())
 	assert.Equal(t, 3, g.Leader())
 	assert.EqualValues(t, 4, lab.processes.requests.Load())
-	assert.Len(t, s.Story(), 2)
+	assert.Len(t, s.Narrative(), 2)
 }
 
 func TestOnlyAHarmlessRequestIsRepeatedAfterAnUnknownOutcome(t *testing.T) {
@@ -171,10 +171,10 @@ func TestTheFirstFailureSticks(t *testing.T) {
 	s.Expect(g, Get("later"), 200)
 	s.Restart(g)
 	s.Fail("later")
-	s.NewStory()
+	s.NewNarrative()
 
 	assert.Equal(t, "a answered “get k” with 404. The answer must be 200 or 421.", s.Failure().Saw)
-	assert.Equal(t, []string{"get k ⇒ 404", "get k ⇒ 404"}, texts(s.Story()))
+	assert.Equal(t, []string{"get k ⇒ 404", "get k ⇒ 404"}, texts(s.Narrative()))
 	assert.EqualValues(t, 2, lab.processes.requests.Load())
 	assert.Empty(t, lab.processes.acts)
 	assert.False(t, s.Within(time.Hour, func() bool { return true }))
@@ -195,10 +195,10 @@ func TestAHintBelongsToItsProbe(t *testing.T) {
 	assert.Regexp(t, "^The run does not show the cause.* hint$", s.Failure().Hint)
 }
 
-func TestAStoryHoldsOnlyWhatMatters(t *testing.T) {
+func TestANarrativeHoldsOnlyWhatMatters(t *testing.T) {
 	s, g, _ := startFake(t, answering(404, ""))
 	s.Ask(g, Get("told before"))
-	s.NewStory()
+	s.NewNarrative()
 	s.Omit(s.Ask(g, Get("tom")).Line)
 	s.Ask(g, Delete("tom"))
 	s.Ask(g, Get("ann"))
@@ -206,7 +206,7 @@ func TestAStoryHoldsOnlyWhatMatters(t *testing.T) {
 	s.Note("a", "a fault")
 	s.Tell(Line{Text: "began first", At: 1})
 	s.FailAbout("tom", "wrong")
-	assert.Equal(t, []string{"began first", "delete tom ⇒ 404", "get x ⇒ 404", "a fault"}, texts(s.Story()))
+	assert.Equal(t, []string{"began first", "delete tom ⇒ 404", "get x ⇒ 404", "a fault"}, texts(s.Narrative()))
 }
 
 func TestATrialFailsByItself(t *testing.T) {
@@ -215,11 +215,11 @@ func TestATrialFailsByItself(t *testing.T) {
 	failure := s.Try(func(s *Script) { s.Expect(g, Get("wrong"), 200) })
 	require.NotNil(t, failure)
 	assert.False(t, s.Over())
-	assert.Empty(t, s.Story())
+	assert.Empty(t, s.Narrative())
 
 	s.Adopt(failure)
 	assert.True(t, s.Over())
-	assert.Equal(t, []string{"get wrong ⇒ 404"}, texts(s.Story()))
+	assert.Equal(t, []string{"get wrong ⇒ 404"}, texts(s.Narrative()))
 }
 
 func TestKillsAndStartsAreTold(t *testing.T) {
@@ -232,26 +232,26 @@ func TestKillsAndStartsAreTold(t *testing.T) {
 	s.Restart(g)
 
 	assert.Equal(t, []string{"kill 2", "start [2]", "kill 1", "kill 2", "start [1 2]"}, lab.processes.acts)
-	assert.Equal(t, []string{"kill -9", "started", "the power fails", "started"}, texts(s.Story()))
-	assert.Equal(t, "a.n2", s.Story()[0].To)
-	assert.True(t, slices.ContainsFunc(s.Story(), func(l Line) bool { return l.To == "a" }))
+	assert.Equal(t, []string{"kill -9", "started", "the power fails", "started"}, texts(s.Narrative()))
+	assert.Equal(t, "a.n2", s.Narrative()[0].To)
+	assert.True(t, slices.ContainsFunc(s.Narrative(), func(l Line) bool { return l.To == "a" }))
 }
 
 func TestASnapshotIsForcedUntilTheFilesShrink(t *testing.T) {
 	s, g, lab := startFake(t, answering(204, ""))
 	lab.processes.diskUse = func() int64 { return lab.processes.requests.Load() % 20 }
 	s.ForceSnapshot(g, "k")
-	assert.Equal(t, []string{"takes a snapshot, after 24 writes of another key"}, texts(s.Story()))
+	assert.Equal(t, []string{"takes a snapshot, after 24 writes of another key"}, texts(s.Narrative()))
 }
 
 func TestLinesThatKeepRepeatingAreFolded(t *testing.T) {
-	for story, want := range map[string]string{
+	for narrative, want := range map[string]string{
 		"abba":       "a|b|b|a",
 		"xaaaaay":    "x|a|a, and so on for 3 more lines|y",
 		"ababababay": "a|b|a|b, and so on for 5 more lines|y",
 	} {
 		var lines []Line
-		for _, letter := range story {
+		for _, letter := range narrative {
 			lines = append(lines, Line{Text: string(letter)})
 		}
 		assert.Equal(t, want, strings.Join(texts(foldRepeats(lines)), "|"))

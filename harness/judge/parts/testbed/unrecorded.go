@@ -15,7 +15,7 @@ func (s *Script) Unrecorded(do func()) {
 }
 
 // OnEmptyDisks restarts groups without their files, and then calls do, unrecorded. Whatever the history has seen
-// is gone after that, so it is only for a script that has found its failure and is looking for a shorter story.
+// is gone after that, so it is only for a script that has found its failure and is looking for a shorter narrative.
 func (s *Script) OnEmptyDisks(groups []*Group, do func()) {
 	for _, g := range groups {
 		s.Kill(g, g.All()...)
@@ -31,7 +31,7 @@ func (s *Script) OnEmptyDisks(groups []*Group, do func()) {
 		for _, g := range groups {
 			s.AwaitLeader(g)
 		}
-		s.NewStory()
+		s.NewNarrative()
 		do()
 	})
 }

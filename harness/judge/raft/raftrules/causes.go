@@ -137,9 +137,9 @@ func (c Cause) Summary() string {
 	return text + "."
 }
 
-// Story returns the paragraphs that show c: why its lines are together, one conversation, what went wrong there, and
+// Narrative returns the paragraphs that show c: why its lines are together, one conversation, what went wrong there, and
 // the rule. Blank lines separate them. A line that begins with a space is quoted, and must not be wrapped.
-func (c Cause) Story() string {
+func (c Cause) Narrative() string {
 	r := c.example
 	paragraphs := []string{
 		c.commonGround(),

@@ -28,7 +28,7 @@ func TestANodeThatSavesNothingHasOneBug(t *testing.T) {
 	causes, names := causesOf(t, savesNothing, "keeps what", "restart", "own vote", "replaces the log", "are replaced", "first read")
 	require.Len(t, names, 1)
 	assert.Contains(t, causes[0].Summary(), "does not have it after a restart. Seen in “a follower keeps what it acknowledges” and 7 more rules, each time after a restart.")
-	assert.Contains(t, causes[0].Story(), "kill -9")
+	assert.Contains(t, causes[0].Narrative(), "kill -9")
 }
 
 func TestUnrelatedBugsStayApart(t *testing.T) {
@@ -38,8 +38,8 @@ func TestUnrelatedBugsStayApart(t *testing.T) {
 	}
 	causes, names := causesOf(t, both(savesNothing, countsOldEntries), "restart", "by counting")
 	require.Equal(t, [][]string{{"the term survives a restart", "the vote survives a restart"}, {"an earlier term is not committed by counting"}}, names)
-	assert.Contains(t, causes[1].Story(), "The conversation of “an earlier term is not committed by counting”")
-	assert.NotContains(t, causes[1].Story(), "restart")
+	assert.Contains(t, causes[1].Narrative(), "The conversation of “an earlier term is not committed by counting”")
+	assert.NotContains(t, causes[1].Narrative(), "restart")
 }
 
 func TestARestartIsNotBlamedForWhatHappensWithoutOne(t *testing.T) {
@@ -47,7 +47,7 @@ func TestARestartIsNotBlamedForWhatHappensWithoutOne(t *testing.T) {
 	votesTwice := afterVoteRequest(func(n *raft, _ raft) { n.votedFor, n.disk.votedFor = 0, 0 })
 	causes, names := causesOf(t, votesTwice, "one vote", "vote survives")
 	require.Equal(t, [][]string{{"one vote per term", "the vote survives a restart"}}, names)
-	assert.NotContains(t, causes[0].Summary()+causes[0].Story(), "restart")
+	assert.NotContains(t, causes[0].Summary()+causes[0].Narrative(), "restart")
 }
 
 func TestRulesInWhichANodeFailsAlikeAreOneBug(t *testing.T) {
@@ -65,7 +65,7 @@ func TestRulesInWhichANodeFailsAlikeAreOneBug(t *testing.T) {
 		t.Run(c.ground, func(t *testing.T) {
 			causes, names := causesOf(t, c.change, c.rules...)
 			require.Len(t, names, 1)
-			assert.Contains(t, causes[0].Story(), c.ground)
+			assert.Contains(t, causes[0].Narrative(), c.ground)
 		})
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"zeyrho/harness/rig/edgecase"
 )
 
-// circumstances is what the seed decides about a conversation, because its story does not care. Zero is the plainest case.
+// circumstances is what the seed decides about a conversation, because its plot does not care. Zero is the plainest case.
 type circumstances struct {
 	nodeOffset     int  // where there are elections: the node's number, less one and modulo the size of the cluster
 	firstValueSize int  // of the first write

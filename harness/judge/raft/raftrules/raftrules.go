@@ -10,7 +10,7 @@
 // held a second time, with a node whose log is only a snapshot, and a few with other numbers (rules_variants.go).
 // In the random ones (random*.go), a seed
 // chooses. In all of them, package raftwatch judges what the node says to nodes, and writes.go what it says to
-// clients. They share one ending (ending.go), and the seed draws what their stories leave open (draws.go).
+// clients. They share one ending (ending.go), and the seed draws what their plots leave open (draws.go).
 //
 // A rule is broken in one of two ways. Either the node says something that no right Raft could say,
 // which is wrong on any machine. Or it does not act although it is prompted again and again, which

@@ -15,7 +15,7 @@ function draw() {
     layout.scale = null;
     paint(sized($("scene"), layout.width, layout.height));
     placeWindow();
-    markStory();
+    markNarrative();
   }
   const c = sized($("over"), layout.width, layout.height);
   c.clearRect(0, 0, layout.width, layout.height);
@@ -278,7 +278,7 @@ function onWheel(e) {
   else zoom(Math.exp(Math.max(-1, Math.min(1, e.deltaY * lines / 320))), timeAt(Math.max(x, gutter)));
 }
 
-let storyLines = [];
+let narrativeLines = [];
 const keys = {
   ArrowLeft: () => pan(-0.15), ArrowRight: () => pan(0.15),
   ArrowUp: () => zoom(1 / 1.4, middle()), ArrowDown: () => zoom(1.4, middle()),
@@ -286,7 +286,7 @@ const keys = {
   0: whole, f: failure,
   Home: () => look(0, view.until - view.from), End: () => look(end - (view.until - view.from), end),
   "/": () => $("search").focus(), t: () => toggleTheme(), "?": () => $("keys-help").showModal(),
-  "[": () => stepStory(-1), "]": () => stepStory(1),
+  "[": () => stepNarrative(-1), "]": () => stepNarrative(1),
   Escape: () => { state.kept = null; remember(); redraw(2); },
 };
 const middle = () => (view.from + view.until) / 2;
@@ -301,16 +301,16 @@ function onKey(e) {
   action();
 }
 
-// ---- The story, which follows the view. ----
+// ---- The narrative, which follows the view. ----
 
-function stepStory(by) {
-  const at = storyLines.findIndex(l => l.classList.contains("here"));
-  const next = storyLines[at < 0 ? (by > 0 ? storyLines.findIndex(l => l.dataset.at >= state.cursor) : storyLines.length - 1) : at + by];
-  if (next) toStory(next);
+function stepNarrative(by) {
+  const at = narrativeLines.findIndex(l => l.classList.contains("here"));
+  const next = narrativeLines[at < 0 ? (by > 0 ? narrativeLines.findIndex(l => l.dataset.at >= state.cursor) : narrativeLines.length - 1) : at + by];
+  if (next) toNarrative(next);
 }
 
-function toStory(li) {
-  for (const l of storyLines) l.classList.toggle("here", l === li);
+function toNarrative(li) {
+  for (const l of narrativeLines) l.classList.toggle("here", l === li);
   li.scrollIntoView({ block: "nearest" });
   if (li.dataset.number) return goTo({ type: "op", i: blamed[li.dataset.number - 1] });
   const from = +li.dataset.at, until = +(li.dataset.until || from), width = view.until - view.from;
@@ -325,15 +325,15 @@ function toStory(li) {
   look(from - width * 0.35, from + width * 0.65);
 }
 
-// markStory marks the lines that are visible in the picture and keeps them in sight.
-function markStory() {
+// markNarrative marks the lines that are visible in the picture and keeps them in sight.
+function markNarrative() {
   let first = null;
-  for (const l of storyLines) {
+  for (const l of narrativeLines) {
     const from = +l.dataset.at, until = +(l.dataset.until || from);
     l.classList.toggle("seen-now", until >= view.from && from <= view.until && !l.classList.contains("phase"));
     if (!first && from >= view.from) first = l;
   }
-  const here = storyLines.find(l => l.classList.contains("here")) || first;
+  const here = narrativeLines.find(l => l.classList.contains("here")) || first;
   if (here) here.parentElement.parentElement.scrollTop = here.offsetTop - here.parentElement.parentElement.offsetTop - 60;
 }
 
@@ -501,8 +501,8 @@ function listen() {
   $("key").oninput = () => { filter.key = $("key").value.trim(); refilter(); };
   $("search").oninput = () => { filter.search = $("search").value.trim(); state.hit = undefined; refilter(); };
   $("search").addEventListener("keydown", onSearchKey);
-  storyLines = [...document.querySelectorAll("#story li")];
-  for (const li of storyLines) li.firstElementChild.onclick = () => toStory(li);
+  narrativeLines = [...document.querySelectorAll("#narrative li")];
+  for (const li of narrativeLines) li.firstElementChild.onclick = () => toNarrative(li);
   for (const b of document.querySelectorAll("button.op")) b.onclick = () => goTo({ type: "op", i: ops.byID.get(+b.dataset.op) });
 }
 

@@ -25,7 +25,7 @@ type testCase struct {
 
 	first, second *call   // the write and its rival
 	writes        []write // those of them that the model orders
-	story         []string
+	narrative     []string
 }
 
 // prepare gives the key of c its earlier state.
@@ -136,16 +136,16 @@ func (t *test) compare(c *testCase, items []history.Item) {
 }
 
 func (c *testCase) tell(label string, what fmt.Stringer) {
-	c.story = append(c.story, fmt.Sprintf("%-13s%s", label+":", what))
+	c.narrative = append(c.narrative, fmt.Sprintf("%-13s%s", label+":", what))
 }
 
 func (t *test) failCase(c *testCase, code, saw string) {
 	t.fail(history.Event{Code: code}, c.describe(saw))
 }
 
-// describe returns saw, followed by the story of c.
+// describe returns saw, followed by the narrative of c.
 func (c *testCase) describe(saw string) string {
-	return fmt.Sprintf("%s %s\n%s", saw, c.choice, strings.Join(c.story, "\n"))
+	return fmt.Sprintf("%s %s\n%s", saw, c.choice, strings.Join(c.narrative, "\n"))
 }
 
 func (s state) String() string {
@@ -171,7 +171,7 @@ func CaseOf(f check.Finding, h history.History) string {
 		}
 		for _, e := range h.Events {
 			if e.Kind == caseEvent && strings.HasPrefix(key, e.Code) {
-				return fmt.Sprintf("The story of %s: %s", e.Code, e.Text)
+				return fmt.Sprintf("What happened to %s: %s", e.Code, e.Text)
 			}
 		}
 	}

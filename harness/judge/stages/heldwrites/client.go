@@ -87,7 +87,7 @@ func (all calls) areSent() bool {
 	return !slices.ContainsFunc(all, func(c *call) bool { return !c.isSent.Load() && !c.hasEnded.Load() })
 }
 
-// askAgain is ask for the retry of a write of c. It adds the answer to the story of c.
+// askAgain is ask for the retry of a write of c. It adds the answer to the narrative of c.
 func (t *test) askAgain(c *testCase, name string, q requests.Request) (a curl.Reply, ok bool) {
 	if t.failed.Load() {
 		return a, false

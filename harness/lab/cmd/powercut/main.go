@@ -56,7 +56,7 @@ func crash(w io.Writer) (*memdisk.Disk, error) {
 	}
 	fmt.Fprintln(w, "    the store says ok")
 
-	// This write runs to its end unobserved. The story takes the disk with half of its frame.
+	// This write runs to its end unobserved. The restart gets the disk with half of its frame.
 	var frame memdisk.Op
 	d.Before = func(op memdisk.Op) {
 		if op.Kind == memdisk.Append {

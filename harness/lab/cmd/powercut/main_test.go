@@ -8,10 +8,10 @@ import (
 )
 
 func TestTheAcknowledgedWriteSurvivesAndTheTornOneDoesNot(t *testing.T) {
-	var story strings.Builder
-	left, err := crash(&story)
+	var narrative strings.Builder
+	left, err := crash(&narrative)
 	require.NoError(t, err)
-	restart(&story, left)
+	restart(&narrative, left)
 	require.Regexp(t, `^Alice: put seats 40
     the store appends a frame of \d+ bytes
     the store syncs
@@ -22,14 +22,14 @@ The power fails. \d+ of those bytes are on the disk.
 The store starts again.
 Alice: get seats
     the store says "40"
-$`, story.String())
+$`, narrative.String())
 }
 
-func TestAJournalThatIsRefusedEndsTheStoryInOneLine(t *testing.T) {
-	var story strings.Builder
-	left, err := crash(&story)
+func TestAJournalThatIsRefusedEndsTheNarrativeInOneLine(t *testing.T) {
+	var narrative strings.Builder
+	left, err := crash(&narrative)
 	require.NoError(t, err)
 	left.Flip(left.Names()[0], 40, 0) // damage the first frame, whose sync Alice's frame proves
-	restart(&story, left)
-	require.Regexp(t, "again.\n    it does not open: the journal is damaged\n$", story.String())
+	restart(&narrative, left)
+	require.Regexp(t, "again.\n    it does not open: the journal is damaged\n$", narrative.String())
 }

@@ -109,21 +109,21 @@ func TestStep02IsSafeInEveryOrder(t *testing.T) {
 				t.Skip("it is slow: FULL=1")
 			}
 			r, err := explored(t, "-what", what)
-			require.NoError(t, err, r.Story)
+			require.NoError(t, err, r.Narrative)
 			require.Equal(t, check.Pass, r.Verdict)
 			require.Greater(t, r.Schedules, 3000)
 		})
 	}
 }
 
-func TestACarelessIncrementIsLostAndTheStoryCanBeToldAgain(t *testing.T) {
+func TestACarelessIncrementIsLostAndTheNarrativeCanBeToldAgain(t *testing.T) {
 	r, err := explored(t, "-what", "lost-update")
 	require.ErrorAs(t, err, &violation{})
 	require.Equal(t, check.Violation, r.Verdict)
 	require.Equal(t, 252, r.Schedules)
 	again, err := explored(t, "-what", "lost-update", "-schedule", r.Schedule)
 	require.ErrorAs(t, err, &violation{})
-	require.Equal(t, r.Story, again.Story)
+	require.Equal(t, r.Narrative, again.Narrative)
 	good, err := explored(t, "-what", "lost-update", "-schedule", "careless:AAAAABBBBB")
 	require.NoError(t, err)
 	require.Equal(t, check.Pass, good.Verdict)

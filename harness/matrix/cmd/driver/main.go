@@ -66,12 +66,12 @@ func recoverViolation(err *error) {
 
 // config holds the flags; see parse.
 type config struct {
-	seed    uint64
-	ops     int
-	clients int
-	out     string
-	what    string
-	story   bool
+	seed      uint64
+	ops       int
+	clients   int
+	out       string
+	what      string
+	narrative bool
 
 	store, dir      string        // goroutines, handles, servant
 	connect, groups string        // clients, txns, moment
@@ -179,7 +179,7 @@ func parse(name string, args []string) (config, error) {
 	what := cmp.Or(map[string]string{"crash": "power", "held": "errors", "search": "write", "txns": "transfers", "gateway": "keys"}[name], "locked")
 	fs.StringVar(&c.what, "what", what, "explore: locked, sharded, mapped or lost-update; crash: power, errors, rot or lying-sync; held: errors, loop, overload or sharing; search: a world of package search; pages: tree, which means -column 06; txns: transfers, lists or both; gateway: keys, lists or transfers, one of those after moving-, or movers")
 	fs.StringVar(&c.schedule, "schedule", "", "explore: run only this schedule, given as PROGRAM:SCHEDULE by an earlier report")
-	fs.BoolVar(&c.story, "story", false, "explore, crash, search: print what goes wrong as text instead of JSON")
+	fs.BoolVar(&c.narrative, "story", false, "explore, crash, search: print what goes wrong as text instead of JSON")
 
 	fs.StringVar(&c.sync, "sync", crash.Batchwise, "crash: when the store syncs: batch, interval or never")
 	fs.IntVar(&c.states, "states", 2000, "crash: roughly how many crash states to try")

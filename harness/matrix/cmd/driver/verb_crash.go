@@ -18,8 +18,8 @@ func runCrash(c config, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("driver: %w", err)
 	}
-	if c.story {
-		fmt.Fprintf(out, "%s%s: %s\n", r.Story, r.Verdict, r.Tally())
+	if c.narrative {
+		fmt.Fprintf(out, "%s%s: %s\n", r.Narrative, r.Verdict, r.Tally())
 	} else {
 		err = json.NewEncoder(out).Encode(r)
 	}

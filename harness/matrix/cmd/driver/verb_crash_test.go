@@ -27,5 +27,5 @@ func TestAPlanThatFailsIsReplayedFromItsFile(t *testing.T) {
 	assert.ErrorAs(t, runCrash(c, &out), &violation{})
 	require.NoError(t, json.Unmarshal(out.Bytes(), &again))
 	assert.Equal(t, first.Reason, again.Reason)
-	assert.Equal(t, first.Story, again.Story)
+	assert.Equal(t, first.Narrative, again.Narrative)
 }

@@ -77,8 +77,8 @@ func runExplore(c config, out io.Writer) error {
 		}
 		r.Schedules += got[i].Schedules
 		r.Failed += got[i].Failed
-		if run := got[i].First; run != nil && r.Verdict == check.Pass { // only the first failure gets its story told
-			r.Story = run.Story()
+		if run := got[i].First; run != nil && r.Verdict == check.Pass { // only the first failure gets its narrative told
+			r.Narrative = run.Narrative()
 			if run.Err != nil {
 				r.Verdict, r.Reason, r.Schedule = check.Violation, run.Err.Error(), fmt.Sprintf("%s:%s", p.name, run.Schedule)
 			}
@@ -87,10 +87,10 @@ func runExplore(c config, out io.Writer) error {
 	return writeExplored(r, c, out)
 }
 
-// writeExplored prints the report as JSON for the harness, or as a story for people.
+// writeExplored prints the report as JSON for the harness, or as a narrative for people.
 func writeExplored(r driverout.Explore, c config, out io.Writer) error {
-	if c.story {
-		fmt.Fprintf(out, "%s%d of %d schedules go wrong", r.Story, r.Failed, r.Schedules)
+	if c.narrative {
+		fmt.Fprintf(out, "%s%d of %d schedules go wrong", r.Narrative, r.Failed, r.Schedules)
 		if r.Schedule != "" {
 			fmt.Fprintf(out, "; this is %s", r.Schedule)
 		}
@@ -163,7 +163,7 @@ type ledger struct {
 	careless error // the first operation that did not take the lock it needs
 }
 
-// record returns a function that asks s and records the operation, in t's story too if t is not
+// record returns a function that asks s and records the operation, in t's narrative too if t is not
 // nil. It also checks that t takes a lock for each operation.
 func (l *ledger) record(t *explore.Task, s kv.Store) inproc.Recorded {
 	do := inproc.Record(inproc.Local(s, 0), l.Client())

@@ -23,8 +23,8 @@ func runSearch(c config, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("driver: %w", err)
 	}
-	if c.story {
-		fmt.Fprintf(out, "%s%s\n", r.Story, r.Summary())
+	if c.narrative {
+		fmt.Fprintf(out, "%s%s\n", r.Narrative, r.Summary())
 	} else {
 		err = json.NewEncoder(out).Encode(r)
 	}

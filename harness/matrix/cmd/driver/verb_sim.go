@@ -103,7 +103,7 @@ func simulate(c config) (r *clustersim.Report, err error) {
 // writeSim prints a report for people to read.
 func writeSim(out io.Writer, r *clustersim.Report) {
 	if r.Verdict != check.Pass {
-		fmt.Fprint(out, r.Story)
+		fmt.Fprint(out, r.Narrative)
 	}
 	fmt.Fprintf(out, "%s: %s × %s, seed %d: %.1f simulated seconds, %s\n", r.Verdict, r.Scenario, r.Column, r.Seed, r.Seconds, r.Hash)
 	for _, name := range slices.Sorted(maps.Keys(r.Coverage)) {

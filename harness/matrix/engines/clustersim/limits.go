@@ -10,7 +10,7 @@ import (
 )
 
 // hasSmallLimits reports whether the runs of a cell draw their limits. A cell that is red as planned
-// tells its story with the real ones. And what something costs is promised only for the real ones.
+// tells its narrative with the real ones. And what something costs is promised only for the real ones.
 func (s Scenario) hasSmallLimits(column string) bool {
 	aboutCost := func(checker string) bool { return checker == "cost" || checker == "goodput" || checker == "capacity" }
 	return s.Broken[column] == "" && !slices.ContainsFunc(s.Judges, aboutCost)

@@ -75,7 +75,7 @@ func (w *world) askNode(h *host, f *Fault) {
 // does records an action of the operator.
 func (w *world) does(h *host, format string, args ...any) {
 	w.tell("the operator: "+format, args...)
-	w.event(history.Event{Kind: history.Note, Node: h.id.String(), Text: w.story[len(w.story)-1].text})
+	w.event(history.Event{Kind: history.Note, Node: h.id.String(), Text: w.narrative[len(w.narrative)-1].text})
 }
 
 // best returns the running host that is most fit to lead. If except is not nil, only hosts that it

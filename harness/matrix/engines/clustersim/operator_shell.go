@@ -38,7 +38,7 @@ func (w *world) fenceNode(h *host) {
 func (w *world) excuse(why string) {
 	w.count(excused, 1)
 	w.tell("writes may be lost from here on: %s", why)
-	w.event(history.Event{Kind: history.Note, Code: excused, Text: w.story[len(w.story)-1].text})
+	w.event(history.Event{Kind: history.Note, Code: excused, Text: w.narrative[len(w.narrative)-1].text})
 	w.careless = !w.elects // a forced cluster must keep every rule from its start
 }
 

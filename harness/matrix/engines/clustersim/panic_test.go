@@ -49,7 +49,7 @@ func TestANodeThatPanicsHasBrokenAPromise(t *testing.T) {
 	require.Equal(t, check.Violation, r.Verdict)
 	require.Equal(t, "panic", r.Checker)
 	require.Regexp(t, `^n\d panics in node\.\(\*Replica\)\.Full, replica\.go:\d+: .*nil pointer`, r.Reason)
-	require.Regexp(t, `    node\.\(\*Replica\)\.Full, replica\.go:\d+`, r.Story)
+	require.Regexp(t, `    node\.\(\*Replica\)\.Full, replica\.go:\d+`, r.Narrative)
 }
 
 func TestAPanicOfTheWorldIsNotForgiven(t *testing.T) {

@@ -22,7 +22,7 @@ func TestMostRunsOfTheOperatorNeedNoExcuse(t *testing.T) {
 			p.Limits = nil
 			r, err := Run(p, false)
 			require.NoError(t, err)
-			require.Equal(t, check.Pass, r.Verdict, r.Story)
+			require.Equal(t, check.Pass, r.Verdict, r.Narrative)
 			sizes[p.Nodes] = true
 			if r.Coverage[excused] == 0 {
 				strict++
@@ -46,8 +46,8 @@ func TestTheOperatorForcesANewClusterOnlyWithoutAQuorum(t *testing.T) {
 
 		r, err := Run(g.done(), false)
 		require.NoError(t, err)
-		require.Equal(t, check.Pass, r.Verdict, r.Story)
-		require.Equal(t, forced, r.Coverage[string(forceNew)], r.Story)
+		require.Equal(t, check.Pass, r.Verdict, r.Narrative)
+		require.Equal(t, forced, r.Coverage[string(forceNew)], r.Narrative)
 		require.Equal(t, forced, r.Coverage[excused])
 	}
 }

@@ -47,10 +47,10 @@ type probe struct {
 	done  bool
 }
 
-// playSecondAct runs the events of the second act. If every promise is kept, the run's story and its
+// playSecondAct runs the events of the second act. If every promise is kept, the run's narrative and its
 // counts stay those of the first act: a scenario must meet its Needs by itself.
 func (w *world) playSecondAct() {
-	story, events, coverage := len(w.story), len(w.events), maps.Clone(w.coverage)
+	narrative, events, coverage := len(w.narrative), len(w.events), maps.Clone(w.coverage)
 	playing := len(w.groups)
 	w.tell("the second act begins: nobody writes")
 	w.event(history.Event{Kind: history.Phase, Text: secondAct})
@@ -63,7 +63,7 @@ func (w *world) playSecondAct() {
 
 	w.runUntil(func() bool { return playing == 0 })
 	if w.failure == nil {
-		w.story, w.events = w.story[:story], w.events[:events]
+		w.narrative, w.events = w.narrative[:narrative], w.events[:events]
 	}
 	w.coverage = coverage
 }

@@ -28,18 +28,18 @@ import (
 
 // Report is the result of a run.
 type Report struct {
-	Scenario string          `json:"scenario"`
-	Column   string          `json:"column"`
-	Seed     uint64          `json:"seed"`
-	Verdict  check.Verdict   `json:"verdict"`
-	Checker  string          `json:"checker,omitempty"` // the promise that is broken
-	Reason   string          `json:"reason,omitempty"`  // how, in a sentence
-	Findings []check.Finding `json:"findings"`
-	Story    string          `json:"story,omitempty"`
-	Hash     string          `json:"hash"`     // a hash of everything that happened
-	Seconds  float64         `json:"seconds"`  // simulated time
-	Coverage map[string]int  `json:"coverage"` // how often each kind of event occurred
-	Plan     *Plan           `json:"plan,omitempty"`
+	Scenario  string          `json:"scenario"`
+	Column    string          `json:"column"`
+	Seed      uint64          `json:"seed"`
+	Verdict   check.Verdict   `json:"verdict"`
+	Checker   string          `json:"checker,omitempty"` // the promise that is broken
+	Reason    string          `json:"reason,omitempty"`  // how, in a sentence
+	Findings  []check.Finding `json:"findings"`
+	Narrative string          `json:"story,omitempty"`
+	Hash      string          `json:"hash"`     // a hash of everything that happened
+	Seconds   float64         `json:"seconds"`  // simulated time
+	Coverage  map[string]int  `json:"coverage"` // how often each kind of event occurred
+	Plan      *Plan           `json:"plan,omitempty"`
 
 	History *history.History `json:"-"`
 
@@ -95,7 +95,7 @@ func (w *world) finish(r *Report) {
 	h.Events = append(phases, w.events...)
 	decisive := check.All(r.Findings)
 	r.Verdict, r.Checker, r.Reason = decisive.Verdict, decisive.Checker, decisive.Reason
-	r.Story = w.formatStory(&h, decisive)
+	r.Narrative = w.formatNarrative(&h, decisive)
 	r.begun = w.begun
 	if w.failure != nil {
 		r.shown = w.now

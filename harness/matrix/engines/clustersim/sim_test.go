@@ -136,7 +136,7 @@ func TestScenariosBesideTheMatrixComeOutAsTheySay(t *testing.T) {
 		}
 		r, err := clustersim.Seeds(s.Name, column, 1, 5, false, false)
 		require.NoError(t, err)
-		require.NotEqual(t, check.Violation, r.Verdict, "seed %d: %s: %s\n%s", r.Seed, r.Checker, r.Reason, r.Story)
+		require.NotEqual(t, check.Violation, r.Verdict, "seed %d: %s: %s\n%s", r.Seed, r.Checker, r.Reason, r.Narrative)
 	})
 }
 
@@ -162,7 +162,7 @@ func TestAPlanIsCutDownToWhatMatters(t *testing.T) {
 			ops += len(script)
 		}
 		require.LessOrEqual(t, ops, most)
-		require.LessOrEqual(t, strings.Count(small.Story, "\n"), 20)
+		require.LessOrEqual(t, strings.Count(small.Narrative, "\n"), 20)
 		again := run(t, *small.Plan)
 		require.Equal(t, said(small), said(again))
 	}

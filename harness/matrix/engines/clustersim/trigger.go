@@ -92,17 +92,17 @@ func (w *world) fire(f Fault, o occurrence) {
 func (w *world) strike(f *Fault, o occurrence, inject func()) {
 	victim := w.pick(f.Node, f.Draw)
 	wasDoomed := victim != nil && victim.pendingCrash != nil
-	lines := len(w.story)
+	lines := len(w.narrative)
 	inject()
 	doomed := victim != nil && victim.pendingCrash != nil
-	if len(w.story) == lines && doomed == wasDoomed {
+	if len(w.narrative) == lines && doomed == wasDoomed {
 		return
 	}
 
 	text := o.words(f.When.Delay)
 	w.count(triggers, 1)
 	w.count(atTrigger(f.Kind), 1)
-	w.story = slices.Insert(w.story, lines, line{w.now, w.name + o.self.name + " " + text})
+	w.narrative = slices.Insert(w.narrative, lines, line{w.now, w.name + o.self.name + " " + text})
 	w.event(history.Event{Kind: history.Note, Node: o.self.name, Text: text})
 }
 
@@ -124,7 +124,7 @@ func (o occurrence) resolve(name string) string {
 	return h.name
 }
 
-// words describes o, without its subject, as the cause of the next line of a story.
+// words describes o, without its subject, as the cause of the next line of a narrative.
 func (o occurrence) words(delay Span) string {
 	text := o.event
 	switch {

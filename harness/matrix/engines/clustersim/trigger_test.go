@@ -35,7 +35,7 @@ func carryOut(t *testing.T, p Plan) *Report {
 }
 
 func TestAFaultStrikesAtItsEvent(t *testing.T) {
-	for story, f := range map[string]Fault{
+	for narrative, f := range map[string]Fault{
 		`n1 sends TimeoutNow to n\d, and at that moment:\n.* n1: deaf`: {
 			Kind: Deaf, Node: self, For: Span(sec), When: Trigger{Event: "sends TimeoutNow"},
 		},
@@ -55,8 +55,8 @@ func TestAFaultStrikesAtItsEvent(t *testing.T) {
 		p := threeNodes(f, Fault{At: Span(sec), Kind: HandOver, Node: leader})
 		r := carryOut(t, p)
 		require.Equal(t, check.Pass, r.Verdict, r.Reason)
-		require.Equal(t, 1, r.Coverage[triggers], story)
-		require.Regexp(t, story, r.Story)
+		require.Equal(t, 1, r.Coverage[triggers], narrative)
+		require.Regexp(t, narrative, r.Narrative)
 
 		text, err := json.Marshal(p)
 		require.NoError(t, err)

@@ -70,15 +70,15 @@ type timeline struct {
 	served        bool            // whether the clients were served after the healing
 	restless      string          // what was left over at the end of the run, or ""
 
-	rec      *history.Recorder
-	events   []history.Event
-	detailed bool // record messages and positions too, which come by the thousand
-	trace    hash
-	coverage map[string]int
-	story    []line
-	failure  *check.Finding  // a broken promise that was caught as it happened
-	breached bool            // an invariant is broken, but the plan keeps going
-	findings []check.Finding // the results of the world's own checks
+	rec       *history.Recorder
+	events    []history.Event
+	detailed  bool // record messages and positions too, which come by the thousand
+	trace     hash
+	coverage  map[string]int
+	narrative []line
+	failure   *check.Finding  // a broken promise that was caught as it happened
+	breached  bool            // an invariant is broken, but the plan keeps going
+	findings  []check.Finding // the results of the world's own checks
 }
 
 // line is something worth telling.
@@ -191,7 +191,7 @@ func (w *world) fail(checker, format string, args ...any) {
 }
 
 func (w *world) tell(format string, args ...any) {
-	w.story = append(w.story, line{w.now, w.name + fmt.Sprintf(format, args...)})
+	w.narrative = append(w.narrative, line{w.now, w.name + fmt.Sprintf(format, args...)})
 }
 
 // hostsWhere returns the hosts for which like is true.

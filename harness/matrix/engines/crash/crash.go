@@ -44,10 +44,10 @@ type Report struct {
 	Seen    map[string]int `json:"seen"`   // how often other things happened
 	Hash    uint64         `json:"hash"`   // a hash of every operation on every disk
 
-	Checker string `json:"checker,omitempty"` // the promise that was broken
-	Reason  string `json:"reason,omitempty"`  // how, in a sentence
-	Story   string `json:"story,omitempty"`   // what led to it
-	Plan    *Plan  `json:"plan,omitempty"`    // a plan that reproduces it
+	Checker   string `json:"checker,omitempty"` // the promise that was broken
+	Reason    string `json:"reason,omitempty"`  // how, in a sentence
+	Narrative string `json:"story,omitempty"`   // what led to it
+	Plan      *Plan  `json:"plan,omitempty"`    // a plan that reproduces it
 }
 
 // Tally sums up a run in which nothing went wrong.
@@ -102,7 +102,7 @@ func Run(o Options) (*Report, error) {
 		r.try(p)
 	}
 	if r.Checker == "recovery" && o.What == "power" {
-		// A store that cannot recover usually fails before its first client has come, and that story does
+		// A store that cannot recover usually fails before its first client has come, and that narrative does
 		// not show what is at stake. So look for the same failure in a single crash after an acknowledged write.
 		r = vary(r, func(p *Plan) { p.Late, p.Once = true, true })
 	}
@@ -132,7 +132,7 @@ func newReport(seed uint64) *Report {
 }
 
 // broken is what a process panics with when a promise is broken, in the middle of whatever the
-// store was doing. That way nobody has to pass an error up, and the story is still intact.
+// store was doing. That way nobody has to pass an error up, and the narrative is still intact.
 type broken struct{ checker, reason string }
 
 // zeros matches the padding in file names.
@@ -155,15 +155,15 @@ func (r *Report) try(p Plan) {
 	p.Limits.Set()
 	experiments[p.What].try(t)
 	if t.breach != nil {
-		r.violate(p, broken{"inside", t.breach.reason}, t.breach.story)
+		r.violate(p, broken{"inside", t.breach.reason}, t.breach.narrative)
 	}
 }
 
 // violate records that plan p has broken a promise.
-func (r *Report) violate(p Plan, b broken, story []string) {
+func (r *Report) violate(p Plan, b broken, narrative []string) {
 	r.Verdict, r.Checker, r.Reason, r.Plan = check.Violation, b.checker, b.reason, &p
-	lines := slices.Concat(p.small(), story, []string{describe.Conclusion + b.reason, ""})
-	r.Story = zeros.ReplaceAllString(strings.Join(lines, "\n"), "…$1")
+	lines := slices.Concat(p.small(), narrative, []string{describe.Conclusion + b.reason, ""})
+	r.Narrative = zeros.ReplaceAllString(strings.Join(lines, "\n"), "…$1")
 }
 
 // vary replays a changed copy of r's plan. It returns r itself unless that breaks the same promise.

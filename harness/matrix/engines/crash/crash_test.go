@@ -24,7 +24,7 @@ func TestAStoreKeepsWhatItsPolicyPromises(t *testing.T) {
 	} {
 		o.Seed = 5
 		r := run(t, o)
-		require.Equal(t, check.Pass, r.Verdict, "%+v: %s: %s\n%s", o, r.Checker, r.Reason, r.Story)
+		require.Equal(t, check.Pass, r.Verdict, "%+v: %s: %s\n%s", o, r.Checker, r.Reason, r.Narrative)
 		require.Greater(t, r.States, 1000, "%+v", o)
 	}
 }
@@ -44,9 +44,9 @@ func TestALyingSyncLosesWhatWasAcknowledged(t *testing.T) {
 	require.Equal(t, check.Violation, r.Verdict)
 	require.Equal(t, "durability", r.Checker)
 	require.Len(t, r.Plan.Requests, 1, "one write is enough to show it")
-	require.Contains(t, r.Story, "says it is done, but does nothing")
-	require.Contains(t, r.Story, "=> "+r.Reason)
-	require.Less(t, strings.Count(r.Story, "\n"), 20)
+	require.Contains(t, r.Narrative, "says it is done, but does nothing")
+	require.Contains(t, r.Narrative, "=> "+r.Reason)
+	require.Less(t, strings.Count(r.Narrative, "\n"), 20)
 
 	text, err := json.Marshal(r.Plan)
 	require.NoError(t, err)
@@ -54,7 +54,7 @@ func TestALyingSyncLosesWhatWasAcknowledged(t *testing.T) {
 	require.NoError(t, json.Unmarshal(text, &p))
 	again, err := crash.Replay(p)
 	require.NoError(t, err)
-	require.Equal(t, r.Story, again.Story)
+	require.Equal(t, r.Narrative, again.Narrative)
 }
 
 func TestALatePlanCrashesOnlyAfterAnAcknowledgedWrite(t *testing.T) {

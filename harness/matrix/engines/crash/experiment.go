@@ -16,10 +16,10 @@ type experiment struct {
 }
 
 // breach is an invariant that was broken inside the store. It is reported only if no client comes to
-// harm, because that makes the better story.
+// harm, because that makes the better narrative.
 type breach struct {
-	reason string
-	story  []string
+	reason    string
+	narrative []string
 }
 
 // run has a new store carry out the plan.

@@ -22,7 +22,7 @@ type Plan struct {
 	Sync     string    `json:"sync"`           // batch, interval or never
 	Seed     uint64    `json:"seed"`           // seeds the choice of fates
 	Segment  int64     `json:"segment"`        // bytes per journal file
-	Once     bool      `json:"once,omitempty"` // only crash once and look, for the shortest story
+	Once     bool      `json:"once,omitempty"` // only crash once and look, for the shortest narrative
 	Late     bool      `json:"late,omitempty"` // the power fails only while an acknowledged write is at stake
 	Requests []Request `json:"requests"`
 
@@ -153,7 +153,7 @@ func (p Plan) settings() machine.Settings {
 	return machine.Settings{Sessions: cmp.Or(p.Sessions, clients+2), Incarnation: "sim"}
 }
 
-// small returns the lines with which a story says what the plan has made small.
+// small returns the lines with which a narrative says what the plan has made small.
 func (p Plan) small() (lines []string) {
 	if len(p.Limits) > 0 {
 		lines = append(lines, p.Limits.Note())

@@ -17,14 +17,14 @@ import (
 // process is one process of the store, from its start on a disk to its end.
 type process struct {
 	*experiment
-	before *process // the process that left this disk; nil if the disk is new
-	disk   *memdisk.Disk
-	oracle oracle
-	engine *durable.Engine // nil until it has opened
-	over   bool            // the store has said that it cannot carry on
-	hit    bool            // an operation on its disk has failed
-	ops    []operation
-	story  []func() string // each line is put into words only if somebody asks
+	before    *process // the process that left this disk; nil if the disk is new
+	disk      *memdisk.Disk
+	oracle    oracle
+	engine    *durable.Engine // nil until it has opened
+	over      bool            // the store has said that it cannot carry on
+	hit       bool            // an operation on its disk has failed
+	ops       []operation
+	narrative []func() string // each line is put into words only if somebody asks
 }
 
 // operation is a disk operation, with the number of requests acknowledged by then.
@@ -79,13 +79,13 @@ func (l *process) open() (err error) {
 	})
 	if err != nil {
 		l.engine = nil
-		if l.hit { // otherwise it is a broken promise, which ends the story with this error
+		if l.hit { // otherwise it is a broken promise, which ends the narrative with this error
 			l.tell("the store does not open: %v", err)
 		}
 		return err
 	}
 	if l.before == nil && !l.hit {
-		l.story = nil // creating a new store is the same every time
+		l.narrative = nil // creating a new store is the same every time
 	}
 	l.tell("the store is open: %v", l.engine.Found())
 	if l.engine.Found().Torn != nil {
@@ -244,8 +244,8 @@ func when(next memdisk.Op) string {
 // clients resend their last requests and write something new, and the power fails once more.
 func (l *process) again(d *memdisk.Disk, must int, why func() string, visit visitor, faults []memdisk.Fault) *process {
 	l.States++
-	told := len(l.story)
-	l.story = append(l.story, why)
+	told := len(l.narrative)
+	l.narrative = append(l.narrative, why)
 	next := &process{before: l, disk: d, oracle: l.oracle}
 	l.live(next, visit, faults, func() {
 		n := next.read(must)
@@ -265,22 +265,22 @@ func (l *process) again(d *memdisk.Disk, must int, why func() string, visit visi
 	if !l.plan.Once && l.before == nil && !next.disk.GaveUpNames() {
 		next.lose(memdisk.Op{}, nil, nil)
 	}
-	l.story = l.story[:told]
+	l.narrative = l.narrative[:told]
 	return next
 }
 
 // still returns a copy of the process as it is now, so that it can be ended later.
 func (l *process) still() *process {
 	c := *l
-	c.disk, c.story = l.disk.Clone(), slices.Clone(l.story)
+	c.disk, c.narrative = l.disk.Clone(), slices.Clone(l.narrative)
 	return &c
 }
 
 func (l *process) tell(format string, args ...any) {
-	l.story = append(l.story, func() string { return fmt.Sprintf(format, args...) })
+	l.narrative = append(l.narrative, func() string { return fmt.Sprintf(format, args...) })
 }
 
-// retell returns the story of a process and of those that had the disk before it.
+// retell returns the narrative of a process and of those that had the disk before it.
 func (l *process) retell() (lines []string) {
 	if l == nil {
 		return nil
@@ -288,7 +288,7 @@ func (l *process) retell() (lines []string) {
 	if l.before != nil {
 		lines = append(l.before.retell(), "restart")
 	}
-	for _, line := range l.story {
+	for _, line := range l.narrative {
 		lines = append(lines, line())
 	}
 	return lines

@@ -60,7 +60,7 @@ func TestALockedUpdateIsNeverLost(t *testing.T) {
 	require.Equal(t, 30, r.Schedules, "lock, load, store and unlock, end; the second comes early in 2 ways and waits, or late: 2 (2·5 + 5)")
 }
 
-func TestTheStoryOfAFailureReadsFromTopToBottom(t *testing.T) {
+func TestTheNarrativeOfAFailureReadsFromTopToBottom(t *testing.T) {
 	r := exhaustive(t, increments(2, false), explore.Bounds{})
 	require.Equal(t, `A                 | B
 ------------------+------------------
@@ -69,7 +69,7 @@ load counter = 0  |
                   | store counter = 1
 store counter = 1 |
 => it is 1 and should be 2
-`, r.First.Story())
+`, r.First.Narrative())
 }
 
 // withdraw checks the balance and then withdraws from it, taking the lock either once or twice.

@@ -59,7 +59,7 @@ func (m *Memory) Store(off int, v uint64) {
 	m.Write(off, binary.LittleEndian.AppendUint64(nil, v))
 }
 
-// log adds a line to the story. It shows the bytes as text if they are printable and as a number
+// log adds a line to the narrative. It shows the bytes as text if they are printable and as a number
 // otherwise. A memory of one word needs no offset.
 func (m *Memory) log(what string, off int, p []byte) {
 	if !m.w.telling {

@@ -30,7 +30,7 @@ type World struct {
 	err     error // the first panic in a task
 }
 
-// Event is one line of the story: what a task did.
+// Event is one line of the narrative: what a task did.
 type Event struct {
 	Task int
 	Text string
@@ -83,7 +83,7 @@ func (t *Task) Locks() (writing, reading int) { return t.locks, t.rlocks }
 // Yield lets other tasks take their turns.
 func (t *Task) Yield() { t.w.step() }
 
-// Logf adds a line to the task's column of the story.
+// Logf adds a line to the task's column of the narrative.
 func (t *Task) Logf(format string, args ...any) {
 	if t.w.telling && t != t.w.outside && !t.dead {
 		t.w.trace = append(t.w.trace, Event{t.id, fmt.Sprintf(format, args...)})

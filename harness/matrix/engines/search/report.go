@@ -14,18 +14,18 @@ import (
 
 // Report is the result of a search. Its JSON form is stable.
 type Report struct {
-	World    string        `json:"world"`
-	Verdict  check.Verdict `json:"verdict"`
-	Promise  string        `json:"promise,omitempty"` // the promise that was broken
-	Reason   string        `json:"reason,omitempty"`
-	Steps    int           `json:"steps,omitempty"` // length of the shortest way to break it
-	Story    string        `json:"story,omitempty"`
-	Depth    int           `json:"depth"`            // every sequence of this many steps was tried
-	States   int           `json:"states"`           // states of the cluster
-	Nodes    int           `json:"nodes"`            // states of single nodes, which make up those states
-	Messages int           `json:"messages"`         // distinct messages sent
-	Turns    int           `json:"turns"`            // turns that the nodes took
-	Orders   int           `json:"orders,omitempty"` // orders of requests tried, in a world without nodes
+	World     string        `json:"world"`
+	Verdict   check.Verdict `json:"verdict"`
+	Promise   string        `json:"promise,omitempty"` // the promise that was broken
+	Reason    string        `json:"reason,omitempty"`
+	Steps     int           `json:"steps,omitempty"` // length of the shortest way to break it
+	Narrative string        `json:"story,omitempty"`
+	Depth     int           `json:"depth"`            // every sequence of this many steps was tried
+	States    int           `json:"states"`           // states of the cluster
+	Nodes     int           `json:"nodes"`            // states of single nodes, which make up those states
+	Messages  int           `json:"messages"`         // distinct messages sent
+	Turns     int           `json:"turns"`            // turns that the nodes took
+	Orders    int           `json:"orders,omitempty"` // orders of requests tried, in a world without nodes
 }
 
 // Run searches a world.
@@ -51,7 +51,7 @@ func Run(w World) (*Report, error) {
 		return r, nil
 	}
 	r.Verdict, r.Promise, r.Reason, r.Steps = check.Violation, b.Promise, b.Reason, len(trace)
-	r.Story, err = x.tellStory(begin, trace, b)
+	r.Narrative, err = x.tellNarrative(begin, trace, b)
 	return r, err
 }
 
@@ -72,10 +72,10 @@ func (r *Report) Summary() string {
 	return fmt.Sprintf("%s: %d steps are enough, and fewer are not (%s).", r.World, r.Steps, covered)
 }
 
-// tellStory replays the steps that break a promise and writes down what the nodes say. It uses
+// tellNarrative replays the steps that break a promise and writes down what the nodes say. It uses
 // nodes that have lived through nothing else. The search pieced the steps together from what nodes
 // did at other times, so a result that they do not repeat was never real.
-func (x *stateSpace) tellStory(s state, trace []step, b *Broken) (string, error) {
+func (x *stateSpace) tellNarrative(s state, trace []step, b *Broken) (string, error) {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s\n", x.status(&s))
 	alive := make([]*actor, x.nodes)

@@ -16,7 +16,7 @@ func TestNothingGoesWrong(t *testing.T) {
 			w.Depth--
 			r, err := search.Run(w)
 			require.NoError(t, err)
-			require.Equal(t, check.Pass, r.Verdict, "%s", r.Story)
+			require.Equal(t, check.Pass, r.Verdict, "%s", r.Narrative)
 			if w.Nodes > 0 {
 				require.Equal(t, w.Depth, r.Depth, "all of it was searched")
 			}

@@ -11,8 +11,8 @@ import (
 // twoPhaseCase is two transactions across two groups, a and b. Each group holds one key, named after the
 // group. Both transactions read both keys before either writes, so at most one of them may happen.
 type twoPhaseCase struct {
-	who     string    // what the story calls each transaction
-	before  string    // the opening of the story
+	who     string    // what the narrative calls each transaction
+	before  string    // the opening of the narrative
 	has     int       // the initial value of each key
 	adds    [2][2]int // what each transaction adds to a and to b
 	promise string    // broken unless the keys end up unchanged or as one transaction leaves them
@@ -65,7 +65,7 @@ func tryOrders(w World) *Report {
 			p := o.take()
 			if b := p.judge(); b != nil {
 				r.Verdict, r.Promise, r.Reason, r.Steps = check.Violation, b.Promise, b.Reason, len(o.turns)
-				r.Story = fmt.Sprintf("%s\n%s=> %v\n", o.before, &p.story, b)
+				r.Narrative = fmt.Sprintf("%s\n%s=> %v\n", o.before, &p.narrative, b)
 				return r
 			}
 			if p.next == [3]int{-1, -1, -1} {

@@ -22,13 +22,13 @@ import (
 // step 08.
 type twoPhaseRun struct {
 	*twoPhaseCase
-	groups [2]*twophase.Map
-	next   [3]int            // the group that each client asks next, or -1
-	told   [2]string         // the outcome of each transaction, as its client heard it
-	names  map[string]string // names of transactions, by ID
-	dead   bool              // whether the clients have died
-	story  strings.Builder
-	lines  int
+	groups    [2]*twophase.Map
+	next      [3]int            // the group that each client asks next, or -1
+	told      [2]string         // the outcome of each transaction, as its client heard it
+	names     map[string]string // names of transactions, by ID
+	dead      bool              // whether the clients have died
+	narrative strings.Builder
+	lines     int
 }
 
 var borders = partition.Groups{{Name: "a"}, {Name: "b", From: "b"}}
@@ -68,7 +68,7 @@ func (o *order) take() *twoPhaseRun {
 	}
 	p.dead = true
 	if len(p.groups[1].Open) > 0 {
-		p.story.WriteString("Then both clients die, and somebody else needs b:\n")
+		p.narrative.WriteString("Then both clients die, and somebody else needs b:\n")
 	}
 	for _, left := range slices.Clone(p.groups[1].Open) {
 		p.settle(left.ID, func(int) bool { return true })
@@ -142,14 +142,14 @@ func (p *twoPhaseRun) name(who int) string {
 	return [...]string{"the first ", "the second "}[who] + p.who
 }
 
-// tell adds a sentence to the story.
+// tell adds a sentence to the narrative.
 func (p *twoPhaseRun) tell(text string) {
 	number := "  "
 	if !p.dead {
 		p.lines++
 		number = fmt.Sprintf("%d.", p.lines)
 	}
-	fmt.Fprintf(&p.story, "%s %s%s\n", number, strings.ToUpper(text[:1]), text[1:])
+	fmt.Fprintf(&p.narrative, "%s %s%s\n", number, strings.ToUpper(text[:1]), text[1:])
 }
 
 // way is how a client reaches a group.

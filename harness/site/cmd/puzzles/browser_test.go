@@ -166,11 +166,11 @@ func TestALinkCarriesMovesButSolvesNothing(t *testing.T) {
 	r := open(t, 1280)
 	r.goTo("commit-beyond")
 	r.press("show", "show", "link")
-	link, story := r.Value(`location.href`), r.text(".story")
+	link, narrative := r.Value(`location.href`), r.text(".narrative")
 
 	r.Open(link)
 	r.Await(r.find(".step"))
-	assert.Equal(t, story, r.text(".story"))
+	assert.Equal(t, narrative, r.text(".narrative"))
 	assert.NotContains(t, r.Text("ol"), "✓")
 	r.press("rule", "restart", "rule")
 	assert.Contains(t, r.text(".status"), "These moves win.", "a detour through the rule doesn't make them hers")
@@ -211,7 +211,7 @@ func TestADamagedOrHugeLinkIsRefusedAsText(t *testing.T) {
 		assert.Contains(t, r.text(".status"), refusal)
 		assert.Equal(t, "true", r.Value(r.find("img, .step")+` === null`))
 		r.move("deliver n1 n2 AppendEntries")
-		assert.Contains(t, r.text(".story"), "take entry 1", "the board still works")
+		assert.Contains(t, r.text(".narrative"), "take entry 1", "the board still works")
 	}
 }
 

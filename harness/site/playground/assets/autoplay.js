@@ -20,7 +20,7 @@ function startAutoplay() {
   draw();
 }
 
-// narrated words a line of the story. In a tour that began by itself, the reader has killed nobody.
+// narrated words a line of the narrative. In a tour that began by itself, the reader has killed nobody.
 const narrated = line => guide?.playsByItself ? line.replace(/^You /, "We ") : line;
 
 // waitAtCard leaves time to read, and then goes on. At the last card, autoplay ends.

@@ -1,5 +1,5 @@
 
-// An edition is one store on the page: its verdict, its picture, its logs and its story.
+// An edition is one store on the page: its verdict, its picture, its logs and its narrative.
 class Edition {
   constructor(world, kind) {
     this.world = world;
@@ -57,7 +57,7 @@ class Edition {
     set($(".groups", this.svg), (this.state.groups ?? []).map(groupLabel).join(""));
     this.drawVerdict();
     this.drawLogs();
-    set($(".story", this.root), this.state.story.slice(-100).reverse().map(e => `<li class="${e.kind}" data-at="${e.at}"><time>${Math.round(e.at)} ms</time><span>${safe(narrated(e.text))}</span></li>`).join(""));
+    set($(".narrative", this.root), this.state.narrative.slice(-100).reverse().map(e => `<li class="${e.kind}" data-at="${e.at}"><time>${Math.round(e.at)} ms</time><span>${safe(narrated(e.text))}</span></li>`).join(""));
   }
 
   drawNode(n) {
@@ -101,11 +101,11 @@ class Edition {
   }
 
   drawVerdict() {
-    const { requests, stuck, story, money } = this.state, broken = this.state.broken.at(-1);
+    const { requests, stuck, narrative, money } = this.state, broken = this.state.broken.at(-1);
     const writes = kind => requests.filter(r => !r.read && r.kind === kind);
     const some = list => list.length > 1 ? `${list.length} ${this.kind.groups ? "payments" : "writes"}` : this.kind.groups ? "One payment" : safe(list[0].text);
     const kept = writes("ok"), unknown = writes("unknown"), latest = requests.at(-1);
-    const deed = story.findLast(e => e.at >= (run.script[done - 1]?.at ?? 0) && ["refused", "declined"].includes(e.kind));
+    const deed = narrative.findLast(e => e.at >= (run.script[done - 1]?.at ?? 0) && ["refused", "declined"].includes(e.kind));
     const said = broken ? [`${safe(broken.text)} <button data-at="${broken.at}" title="Show that moment">${Math.round(broken.at)} ms</button>`] : [
       money.sum && (money.missing ? `<span>${Math.abs(money.missing)} ${money.missing > 0 ? "are missing" : "too many"}: ${safe(money.sum)}.</span>` : `${safe(money.sum)}.`),
       kept.length && `${some(kept)} ${kept.length === 1 ? "is" : "are"} acknowledged, and ${money.missing ? "the store has broken no promise" : "nothing is lost"}.`,

@@ -148,7 +148,7 @@ function listen() {
     if (menuOf || e.altKey || e.ctrlKey || e.metaKey) return;
     const turn = { PageDown: forward, PageUp: back }[e.key];
     if (turn && guide && !document.documentElement.matches(".embedded")) { e.preventDefault(); return turn(); }
-    if (e.target.matches("input, select, .logbook, .story")) return; // they have their own use for these keys
+    if (e.target.matches("input, select, .logbook, .narrative")) return; // they have their own use for these keys
     const key = { " ": clicks.play, ArrowRight: nextMessage, ArrowLeft: () => jump(Math.max(0, now - 10)), Home: clicks.again }[e.key];
     if (key) { e.preventDefault(); key(); }
   });

@@ -71,10 +71,10 @@ function act(action) {
 
 const longest = 60000, mostActions = 500; // limits of a run in an address; longest is in milliseconds
 
-// sum is a digest of the story. A later version of the nodes may make a different run of the same script.
+// sum is a digest of the narrative. A later version of the nodes may make a different run of the same script.
 // Some lines only explain a run, and links are in use whose digest does not have them.
 const explanations = ["vote", "declined", "handover"];
-const sum = () => [...editions.flatMap(e => e.state.story.filter(s => !explanations.includes(s.kind)).map(s => `${s.at} ${s.kind}`)).join()].reduce((n, c) => (n * 31 + c.charCodeAt(0)) >>> 0, 7).toString(36);
+const sum = () => [...editions.flatMap(e => e.state.narrative.filter(s => !explanations.includes(s.kind)).map(s => `${s.at} ${s.kind}`)).join()].reduce((n, c) => (n * 31 + c.charCodeAt(0)) >>> 0, 7).toString(36);
 
 function address() {
   if (guide) return `tour=${guide.name}`;
@@ -149,7 +149,7 @@ const idle = ({ state }) => state.flying.every(p => p.kind === "alive" || p.kind
 function frame(time) {
   if (!playing) return;
   const to = now + Math.max(0, Math.min(time - last, 100)) / $("#speed").value * (editions.every(idle) ? 4 : 1);
-  const news = Math.max(0, ...editions.map(e => e.state.story.at(-1)?.at ?? 0), run.script.at(-1)?.at ?? 0, guide?.cards.at(-1) ?? 0);
+  const news = Math.max(0, ...editions.map(e => e.state.narrative.at(-1)?.at ?? 0), run.script.at(-1)?.at ?? 0, guide?.cards.at(-1) ?? 0);
   if (to >= nextStop() || to > Math.max(end, news + 2000)) {
     jump(Math.min(to, nextStop()));
     return waitAtCard();

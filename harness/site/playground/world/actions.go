@@ -79,7 +79,7 @@ func (w *World) Do(action string) error {
 }
 
 // Try is Do for a script that was written for other nodes: if an action makes no sense here, the
-// story says so.
+// narrative says so.
 func (w *World) Try(action string) {
 	if err := w.Do(action); err != nil {
 		w.tell("refused", "Nothing happens here: %v.", err)

@@ -29,7 +29,7 @@ type server struct {
 	was      Node                // its state when it was last seen
 }
 
-// shown is what the story last said about a node.
+// shown is what the narrative last said about a node.
 type shown struct {
 	epoch           node.Epoch
 	leads           bool
@@ -60,7 +60,7 @@ func (w *World) open(m *script.Member, first bool) (*script.Node, error) {
 	return &script.Node{Node: n.Node, Replication: n.Replication, Promote: s.explained(n.Promote)}, nil
 }
 
-// explained wraps promote, so that the story says why the node neither leads nor becomes a candidate.
+// explained wraps promote, so that the narrative says why the node neither leads nor becomes a candidate.
 func (s *server) explained(promote func() error) func() error {
 	return func() error {
 		err := promote()
@@ -173,7 +173,7 @@ func (s *server) finishWork() {
 	s.tell(w.Done)
 }
 
-// report adds to the story whatever has changed about the node.
+// report adds to the narrative whatever has changed about the node.
 func (s *server) report() {
 	had, now := s.shown, shown{epoch: s.Epoch, leads: s.Leads, last: s.Log.Last().Index, committed: s.Committed}
 	if s.catchup != nil {

@@ -20,18 +20,18 @@ import (
 
 // State is everything that the page shows. Times are in milliseconds.
 type State struct {
-	Now      float64   `json:"now"`
-	Leader   int       `json:"leader"` // the node that Do calls "leader"; 0 if nobody leads
-	Stuck    string    `json:"stuck"`  // why nobody can write; empty if somebody can
-	Nodes    []Node    `json:"nodes"`
-	Groups   []Group   `json:"groups"` // nil unless there are two
-	Flying   []Parcel  `json:"flying"`
-	Requests []Request `json:"requests"`
-	Cuts     [][2]int  `json:"cuts"`
-	Broken   []Event   `json:"broken"` // the lines of the story in which a promise breaks
-	Story    []Event   `json:"story"`
-	Money    Money     `json:"money"`
-	Dead     bool      `json:"dead"` // the client has died, and no other has asked anything since
+	Now       float64   `json:"now"`
+	Leader    int       `json:"leader"` // the node that Do calls "leader"; 0 if nobody leads
+	Stuck     string    `json:"stuck"`  // why nobody can write; empty if somebody can
+	Nodes     []Node    `json:"nodes"`
+	Groups    []Group   `json:"groups"` // nil unless there are two
+	Flying    []Parcel  `json:"flying"`
+	Requests  []Request `json:"requests"`
+	Cuts      [][2]int  `json:"cuts"`
+	Broken    []Event   `json:"broken"` // the lines of the narrative in which a promise breaks
+	Narrative []Event   `json:"narrative"`
+	Money     Money     `json:"money"`
+	Dead      bool      `json:"dead"` // the client has died, and no other has asked anything since
 }
 
 // Group is one of two groups.
@@ -89,9 +89,9 @@ type Request struct {
 func (w *World) State() string {
 	s := State{ // empty lists, not null
 		Now: milliseconds(w.At()), Flying: []Parcel{}, Requests: []Request{}, Cuts: [][2]int{},
-		Story: append([]Event{}, w.story...),
+		Narrative: append([]Event{}, w.narrative...),
 	}
-	s.Broken = slices.DeleteFunc(slices.Clone(s.Story), func(e Event) bool { return e.Kind != "broken" })
+	s.Broken = slices.DeleteFunc(slices.Clone(s.Narrative), func(e Event) bool { return e.Kind != "broken" })
 	s.Money = w.money()
 	s.Dead = len(w.asked) > 0 && w.asked[len(w.asked)-1].dead
 	if l := w.leader(0); l != nil {

@@ -55,7 +55,7 @@ func (s *server) votes() []members.Voter {
 // inPreVote reports whether a candidate has yet to enter the term that it asks for.
 func (s *server) inPreVote() bool { return s.election.Standing() > s.Epoch }
 
-// reportRefusal adds to the story why the node refuses its vote, if m is such a refusal. A candidate
+// reportRefusal adds to the narrative why the node refuses its vote, if m is such a refusal. A candidate
 // asks again and again, so the same reason is given once per epoch.
 func (s *server) reportRefusal(m node.Message) {
 	vote, isVote := m.Body.(election.Vote)
@@ -69,7 +69,7 @@ func (s *server) reportRefusal(m node.Message) {
 	}
 }
 
-// refusal is what the story last said about a node's answers to one candidate.
+// refusal is what the narrative last said about a node's answers to one candidate.
 type refusal struct {
 	epoch node.Epoch
 	text  string

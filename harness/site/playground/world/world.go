@@ -51,18 +51,18 @@ const (
 type World struct {
 	*script.World
 	Settings
-	rand    *rand.Rand
-	servers []*server
-	flying  []*parcel
-	cuts    map[[2]node.ID]bool
-	asked   []*request
-	tasks   []*task
-	story   []Event
-	began   time.Duration // time 0 on the page: all is quiet, and somebody leads
-	news    time.Duration // when something last happened that a reader would wait for
+	rand      *rand.Rand
+	servers   []*server
+	flying    []*parcel
+	cuts      map[[2]node.ID]bool
+	asked     []*request
+	tasks     []*task
+	narrative []Event
+	began     time.Duration // time 0 on the page: all is quiet, and somebody leads
+	news      time.Duration // when something last happened that a reader would wait for
 }
 
-// Event is a line of the story.
+// Event is a line of the narrative.
 type Event struct {
 	At   float64 `json:"at"` // milliseconds
 	Kind string  `json:"kind"`
@@ -88,7 +88,7 @@ func New(s Settings) *World {
 	if w.Groups > 1 {
 		w.fill()
 	}
-	w.began, w.story = w.Now, nil
+	w.began, w.narrative = w.Now, nil
 	return w
 }
 
@@ -98,7 +98,7 @@ func (w *World) At() time.Duration { return w.Now - w.began }
 func milliseconds(d time.Duration) float64 { return float64(d/(10*time.Microsecond)) / 100 }
 
 func (w *World) tell(kind, format string, args ...any) {
-	w.story = append(w.story, Event{milliseconds(w.At()), kind, fmt.Sprintf(format, args...)})
+	w.narrative = append(w.narrative, Event{milliseconds(w.At()), kind, fmt.Sprintf(format, args...)})
 	w.news = w.Now
 }
 
@@ -215,5 +215,5 @@ func (w *World) cut(l [2]node.ID, is bool) {
 	}
 }
 
-// Story returns what has happened.
-func (w *World) Story() []Event { return w.story }
+// Narrative returns what has happened.
+func (w *World) Narrative() []Event { return w.narrative }

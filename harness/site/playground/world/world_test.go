@@ -63,7 +63,7 @@ func TestAPaymentHappensAsAWholeOrNotAtAll(t *testing.T) {
 			require.NoError(t, w.Do("crash "+leader))
 			require.NoError(t, w.Until("quiet"))
 			alice, zoe := answers(t, w)
-			assert.Equal(t, []int{90, 110}, []int{alice, zoe}, "%s died after %v: %v", leader, at, w.Story())
+			assert.Equal(t, []int{90, 110}, []int{alice, zoe}, "%s died after %v: %v", leader, at, w.Narrative())
 		}
 	}
 }
@@ -76,7 +76,7 @@ func TestEveryTourEndsAsItSays(t *testing.T) {
 			run, w, err := tour.Play()
 			require.NoError(t, err)
 			broken := ""
-			for _, e := range w.Story() {
+			for _, e := range w.Narrative() {
 				t.Logf("%7.2f %-8s %s", e.At, e.Kind, e.Text)
 				if e.Kind == "broken" {
 					broken += e.Text
@@ -106,13 +106,13 @@ func TestWhatNobodyUnderstandsIsRefused(t *testing.T) {
 		assert.Error(t, w.Do(action), "%q", action)
 	}
 	assert.Error(t, w.Until("tomorrow"))
-	assert.Empty(t, w.Story())
+	assert.Empty(t, w.Narrative())
 
 	w = world.New(world.Settings{Step: 8, Nodes: 3, Groups: 2})
 	for _, action := range []string{"pay keep", "read", "write n1 x=1", "cut n1 n4", "crash n7"} {
 		assert.Error(t, w.Do(action), "%q", action)
 	}
-	assert.Empty(t, w.Story())
+	assert.Empty(t, w.Narrative())
 }
 
 // after carries out actions, each until the client has its answer, and returns the state.
@@ -141,9 +141,9 @@ func TestTheStateSaysWhenNobodyCanWrite(t *testing.T) {
 	assert.Contains(t, after(t, world.Settings{Step: 8, Nodes: 3, Groups: 2}, "crash n4").Stuck, "in group b")
 }
 
-func TestAnActionThatMakesNoSenseHereIsPartOfTheStory(t *testing.T) {
-	story := after(t, world.Settings{Step: 5, Nodes: 3, Acks: 1}, "crash leader", "crash leader").Story
-	assert.Equal(t, "Nothing happens here: nobody leads.", story[len(story)-1].Text)
+func TestAnActionThatMakesNoSenseHereIsPartOfTheNarrative(t *testing.T) {
+	narrative := after(t, world.Settings{Step: 5, Nodes: 3, Acks: 1}, "crash leader", "crash leader").Narrative
+	assert.Equal(t, "Nothing happens here: nobody leads.", narrative[len(narrative)-1].Text)
 }
 
 func TestAWriteIsLostWithItsLastDisk(t *testing.T) {
@@ -164,8 +164,8 @@ func TestAnEntryThatThePowerToreIsNotOnTheDisk(t *testing.T) {
 }
 
 func TestADeadNodeIsNotPaused(t *testing.T) {
-	story := after(t, world.Settings{Step: 7, Nodes: 3}, "pause n1", "crash n1", "resume n1").Story
-	assert.Equal(t, "Nothing happens here: n1 is down.", story[2].Text)
+	narrative := after(t, world.Settings{Step: 7, Nodes: 3}, "pause n1", "crash n1", "resume n1").Narrative
+	assert.Equal(t, "Nothing happens here: n1 is down.", narrative[2].Text)
 }
 
 // toured plays the first cards of a tour and returns the state at the next one.
@@ -180,9 +180,9 @@ func toured(t *testing.T, name string, step, cards int) (state world.State) {
 	return state
 }
 
-// refusals returns what a story says about refused votes.
-func refusals(story []world.Event) (all []string) {
-	for _, e := range story {
+// refusals returns what a narrative says about refused votes.
+func refusals(narrative []world.Event) (all []string) {
+	for _, e := range narrative {
 		if e.Kind == "vote" {
 			all = append(all, e.Text)
 		}
@@ -190,12 +190,12 @@ func refusals(story []world.Event) (all []string) {
 	return all
 }
 
-func TestTheStorySaysWhyAVoteWasRefused(t *testing.T) {
-	assert.Equal(t, []string{"n2 refuses to vote for n3, whose log lacks x=1."}, refusals(toured(t, "one-click-two-fates", 7, 3).Story))
+func TestTheNarrativeSaysWhyAVoteWasRefused(t *testing.T) {
+	assert.Equal(t, []string{"n2 refuses to vote for n3, whose log lacks x=1."}, refusals(toured(t, "one-click-two-fates", 7, 3).Narrative))
 
 	w := world.New(world.Settings{Step: 7, Nodes: 3})
 	require.NoError(t, errors.Join(w.Do("cut n1 n3"), w.Until("3s")))
-	assert.Equal(t, []string{"n2 refuses to vote for n3: it has heard from a leader too recently."}, refusals(w.Story()), "once, however often n3 asks")
+	assert.Equal(t, []string{"n2 refuses to vote for n3: it has heard from a leader too recently."}, refusals(w.Narrative()), "once, however often n3 asks")
 }
 
 func TestTheTotalShowsThatMoneyIsMissing(t *testing.T) {
@@ -249,10 +249,10 @@ func TestTheStateSaysWhyNoLeaderWillCome(t *testing.T) {
 	assert.Contains(t, after(t, world.Settings{Step: 5, Nodes: 3, Acks: 2}, "crash n1").Stuck, "waits for a person")
 }
 
-func TestTheStorySaysWhyAPromotionMakesNoLeader(t *testing.T) {
+func TestTheNarrativeSaysWhyAPromotionMakesNoLeader(t *testing.T) {
 	last := func(actions ...string) string {
-		story := after(t, world.Settings{Step: 7, Nodes: 3}, actions...).Story
-		return story[len(story)-1].Text
+		narrative := after(t, world.Settings{Step: 7, Nodes: 3}, actions...).Narrative
+		return narrative[len(narrative)-1].Text
 	}
 	assert.Equal(t, "Nothing happens: n2 is not a voter, so it cannot lead.", last("crash n1", "wipe n2", "restart n2", "promote n2"))
 	assert.Equal(t, "n2 has heard from n1 lately, so it asks for a handover.", last("crash n1", "promote n2"))

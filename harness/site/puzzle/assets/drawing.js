@@ -251,15 +251,15 @@ export function drawBoard(game, isSolved, share) {
     element("p", element("span.badge", badge), element("b", puzzle.Goal)),
   );
   const indexes = Array.from({ length: logLength }, (_, i) => element("span", `entry ${i + 1}`));
-  const story = element(
-    "div.story",
-    (view.Story ?? []).map(drawStep),
-    !view.Story && "What each move does is told here.",
+  const narrative = element(
+    "div.narrative",
+    (view.Narrative ?? []).map(drawStep),
+    !view.Narrative && "What each move does is told here.",
   );
-  story.tabIndex = 0;
-  story.dataset.key = "story";
-  story.setAttribute("role", "group");
-  story.setAttribute("aria-label", "What has happened");
+  narrative.tabIndex = 0;
+  narrative.dataset.key = "narrative";
+  narrative.setAttribute("role", "group");
+  narrative.setAttribute("aria-label", "What has happened");
   return [
     head,
     element(
@@ -272,7 +272,7 @@ export function drawBoard(game, isSolved, share) {
       (view.Clients ?? []).map((client) => drawClient(game, client)),
       drawBar(game, share),
     ),
-    element("div.side", drawStatus(game), story),
+    element("div.side", drawStatus(game), narrative),
   ];
 }
 

@@ -9,7 +9,7 @@
  * @typedef {{Name: string, Verb: string, Request: string, Heard: string, Buttons: Button[]}} Client
  * @typedef {{Text: string, IsHarm: boolean, Differs: boolean, Instead: string}} Line
  * @typedef {{Move: string, Lines: Line[] | null}} Step
- * @typedef {{Error: string, Rows: Row[], Clients: Client[] | null, Deliver: Button[] | null, Story: Step[] | null,
+ * @typedef {{Error: string, Rows: Row[], Clients: Client[] | null, Deliver: Button[] | null, Narrative: Step[] | null,
  *   Harms: string[] | null, IsWon: boolean, DeadEnd: string}} View
  * @typedef {{Name: string, Title: string, Setting: string, Goal: string, Buttons: string[] | null, Hints: string[],
  *   Answer: {Do: string, Why: string}[] | null, Won: {Says: string}, Function: string, Without: string,

@@ -122,9 +122,9 @@ class Board {
       (find(`[data-key="${focused}"]`) ?? find('[data-key="undo"]'))?.focus({
         preventScroll: true,
       });
-    const story = /** @type {HTMLElement} */ (find(".story"));
+    const narrative = /** @type {HTMLElement} */ (find(".narrative"));
     const mark = game.isReplay && find(".differs");
-    story.scrollTop = mark ? mark.offsetTop - story.clientHeight / 3 : story.scrollHeight;
+    narrative.scrollTop = mark ? mark.offsetTop - narrative.clientHeight / 3 : narrative.scrollHeight;
     const news = board.querySelectorAll(".step:last-child > div, .status p:not(.quiet)");
     announcer.textContent = [...news].map((line) => line.textContent).join(". ");
   }

@@ -47,10 +47,10 @@ type board struct {
 	ticket           *request // the first booking that was acknowledged
 	seated, seatedBy string   // the first client to whom a map gave the seat, and that map's node
 
-	lines []Line // of the move that is being made
-	story []Step
-	harms []string
-	isWon bool
+	lines     []Line // of the move that is being made
+	narrative []Step
+	harms     []string
+	isWon     bool
 }
 
 // newBoard sets up a puzzle's position. The caller must close the board.
@@ -74,7 +74,7 @@ func newBoard(p Puzzle, hasRule bool) *board {
 			panic(fmt.Sprintf("%s: the position's move %q is not possible", p.Name, move))
 		}
 	}
-	b.isSetUp, b.story = true, nil
+	b.isSetUp, b.narrative = true, nil
 	return b
 }
 
@@ -91,7 +91,7 @@ func (b *board) play(move string) bool {
 		do()
 		b.settle()
 	}
-	b.story = append(b.story, Step{move, b.lines})
+	b.narrative = append(b.narrative, Step{move, b.lines})
 	b.isWon = b.isWon || b.isSetUp && b.meets(b.Won)
 	return do != nil
 }

@@ -39,7 +39,7 @@ func offered(v View) (moves []string) {
 
 func told(v View) string {
 	var text strings.Builder
-	for _, step := range v.Story {
+	for _, step := range v.Narrative {
 		text.WriteString("> " + step.Move + "\n")
 		for _, line := range step.Lines {
 			text.WriteString("  " + line.Text + "\n")
@@ -91,7 +91,7 @@ func TestWithItsRuleBackEachAnswerHurtsNobodyAndOneLineIsMarked(t *testing.T) {
 			t.Errorf("%s: the answer hurts nobody", p.Name)
 		}
 		v, marked := show(p, answerOf(p), true), 0
-		for _, step := range v.Story {
+		for _, step := range v.Narrative {
 			for _, line := range step.Lines {
 				if line.Differs {
 					marked++

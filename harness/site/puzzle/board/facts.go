@@ -56,7 +56,7 @@ func (b *board) holds(fact string) bool {
 		return slices.ContainsFunc(b.machines, func(m *machine) bool { return m.has(content) && b.canWin(m) })
 	}
 	if moves, ok := strings.CutSuffix(fact, " moves were made"); ok {
-		return moves == fmt.Sprint(len(b.story))
+		return moves == fmt.Sprint(len(b.narrative))
 	}
 	if fact == "an old leader is left" {
 		return slices.ContainsFunc(b.machines, b.isOld)

@@ -17,7 +17,7 @@ func show(p Puzzle, moves []string, hasRule bool) View {
 	if hasRule {
 		without, possibleWithout := view, possible
 		view, possible = run(p, moves, true)
-		markDifference(view.Story, without.Story, p.NoTerms)
+		markDifference(view.Narrative, without.Narrative, p.NoTerms)
 		for i := range possible { // the replay may have moves that the rule prevents
 			possible[i] = possible[i] || possibleWithout[i]
 		}
@@ -37,8 +37,8 @@ func run(p Puzzle, moves []string, hasRule bool) (view View, possible []bool) {
 	return b.view(), possible
 }
 
-// markDifference marks the first place where story parts from other. A harm only follows from such a place.
-func markDifference(story, other []Step, ignoresTerms bool) {
+// markDifference marks the first place where narrative parts from other. A harm only follows from such a place.
+func markDifference(narrative, other []Step, ignoresTerms bool) {
 	events := func(step Step) (texts []string) {
 		for _, line := range step.Lines {
 			if ignoresTerms {
@@ -50,8 +50,8 @@ func markDifference(story, other []Step, ignoresTerms bool) {
 		}
 		return append(texts, "") // the end of the move
 	}
-	for i := range story {
-		now, before := events(story[i]), events(other[i])
+	for i := range narrative {
+		now, before := events(narrative[i]), events(other[i])
 		if slices.Equal(now, before) {
 			continue
 		}
@@ -60,15 +60,15 @@ func markDifference(story, other []Step, ignoresTerms bool) {
 			at++
 		}
 		if slices.Contains(before[at:], now[at]) { // the rule has only left something out
-			story[i].Lines = slices.Insert(story[i].Lines, at, Line{})
+			narrative[i].Lines = slices.Insert(narrative[i].Lines, at, Line{})
 		}
-		story[i].Lines[at].Differs, story[i].Lines[at].Instead = true, before[at]
+		narrative[i].Lines[at].Differs, narrative[i].Lines[at].Instead = true, before[at]
 		return
 	}
 }
 
 func (b *board) view() View {
-	v := View{Story: b.story, Tickets: b.tickets, Harms: b.harms, IsWon: b.isWon, DeadEnd: b.deadEnd()}
+	v := View{Narrative: b.narrative, Tickets: b.tickets, Harms: b.harms, IsWon: b.isWon, DeadEnd: b.deadEnd()}
 	for _, m := range b.machines {
 		v.Rows = append(v.Rows, m.row())
 	}

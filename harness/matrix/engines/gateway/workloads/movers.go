@@ -33,7 +33,7 @@ type moveDrill struct {
 	keys         []string
 	truth        map[string]kv.Item
 	move         rebalance.Move // the latest move; its first key is move.Span.From
-	story        []string
+	narrative    []string
 }
 
 // drillMoves runs a few drills on a new store. Seeds take the first and the last in turn, and draw the
@@ -60,7 +60,7 @@ func drillMoves(w *gateway.Deployment, c Config) {
 		inTurn(c.Seed, d.scanAsOlderShell, d.restoreCopy, d.restoreCopy, d.mixStores)()
 	})
 	if err != nil {
-		w.Expect("model", false, "%s: %v", strings.Join(d.story, "; "), err)
+		w.Expect("model", false, "%s: %v", strings.Join(d.narrative, "; "), err)
 		return
 	}
 	w.Expect("model", true, "every key has kept its value and its version")
@@ -79,13 +79,13 @@ func (d *moveDrill) dial() {
 
 func (d *moveDrill) tell(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	d.story = append(d.story, text)
+	d.narrative = append(d.narrative, text)
 	d.world.Recorder.Event(history.Event{Kind: history.Note, Node: "mover", Text: text})
 }
 
 // run plans a move, sees a second plan refused, calls drill, finishes the move and checks the keys.
 func (d *moveDrill) run(drill func()) {
-	d.story = nil
+	d.narrative = nil
 	must(d.planAny())
 	d.planTooSoon()
 	drill()

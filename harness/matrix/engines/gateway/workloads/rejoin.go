@@ -125,7 +125,7 @@ func (d *moveDrill) listAside(g rebalance.Group) (all []rebalance.Item) {
 func (d *moveDrill) mixStores() {
 	w := d.world
 	a, b := rebalance.Group(w.Groups[0]), rebalance.Group(w.Groups[1])
-	d.story = nil
+	d.narrative = nil
 	d.tell("%s has %v, and its disk is copied", b.Name, d.move.Layout.Share(b.Name))
 	restore, old, had := w.Backup(b.Name), d.truth, d.move.Layout.Share(b.Name).Holds
 

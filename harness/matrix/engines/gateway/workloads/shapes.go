@@ -26,12 +26,12 @@ var oddValues = []string{"", "", "v", "\xff\x00", `"\n\`, "<ü>\u2028", "\x01\x0
 // shapes is one client that tries transactions of every shape, alone and undisturbed. So there is
 // only one right answer to each request, and a plain map knows it.
 type shapes struct {
-	ctx   context.Context
-	store txns.Store
-	rng   *rand.Rand
-	keys  []string
-	truth map[string]string // what the store holds
-	story []string          // what has been done since the store was last compared with truth
+	ctx       context.Context
+	store     txns.Store
+	rng       *rand.Rand
+	keys      []string
+	truth     map[string]string // what the store holds
+	narrative []string          // what has been done since the store was last compared with truth
 }
 
 // deleteAll deletes keys, which are all that the store holds. That ends every transaction that is
@@ -58,9 +58,9 @@ func tryShapes(w *gateway.Deployment, c Config, store txns.Store, keys []string)
 		must(errors.Join(firstViolation(s.tryLimits), firstViolation(s.tryPhantom), firstViolation(s.tryRefusal)))
 	}
 	for range 12 {
-		s.story = []string{"the store holds " + listValues(s.truth)}
+		s.narrative = []string{"the store holds " + listValues(s.truth)}
 		err := firstViolation(s.transact)
-		need(err == nil, "%s: %w", strings.Join(s.story, "; "), err)
+		need(err == nil, "%s: %w", strings.Join(s.narrative, "; "), err)
 	}
 }
 
@@ -113,7 +113,7 @@ func (s *shapes) tryRefusal() {
 }
 
 func (s *shapes) tell(format string, args ...any) {
-	s.story = append(s.story, fmt.Sprintf(format, args...))
+	s.narrative = append(s.narrative, fmt.Sprintf(format, args...))
 }
 
 // transact runs one transaction and checks what it leaves. Sometimes another client changes a key

@@ -23,13 +23,13 @@ import (
 )
 
 const (
-	wrapWidth     = 76 // where text is wrapped
-	maxStoryLines = 16 // how many lines of its story a search shows
+	wrapWidth         = 76 // where text is wrapped
+	maxNarrativeLines = 16 // how many lines of its narrative a search shows
 )
 
-// printStory prints the story of the run r below its headline, and writes its page. r is the run first, cut
+// printNarrative prints the narrative of the run r below its headline, and writes its page. r is the run first, cut
 // down to fewer faults.
-func (s invocation) printStory(ctx context.Context, first, r wasmsim.Result) error {
+func (s invocation) printNarrative(ctx context.Context, first, r wasmsim.Result) error {
 	file, err := s.writePage(r)
 	if err != nil {
 		return err
@@ -44,7 +44,7 @@ func (s invocation) printStory(ctx context.Context, first, r wasmsim.Result) err
 	if s.seed == 0 {
 		next[0] += "  (from the start, with all that your store prints)"
 	}
-	for _, lines := range [][]string{wrapReason(r.DecidingFinding()), s.untestedEdits(), s.runtimeWarning(r.UnknownRuntime), formatMeasurements(r), quoteTraceback(*r.History), conflictingOps(r), lateCopies(r), lastRequests(r), hint, s.story(first, r), next} {
+	for _, lines := range [][]string{wrapReason(r.DecidingFinding()), s.untestedEdits(), s.runtimeWarning(r.UnknownRuntime), formatMeasurements(r), quoteTraceback(*r.History), conflictingOps(r), lateCopies(r), lastRequests(r), hint, s.narrative(first, r), next} {
 		if len(lines) > 0 {
 			s.printLine("\n  %s", strings.Join(lines, "\n  "))
 		}
@@ -115,16 +115,16 @@ func quoteTraceback(h history.History) []string {
 	return tb.Quote()
 }
 
-// story returns the faults, the elections and the last messages of r, up to the violation.
-func (s invocation) story(first, r wasmsim.Result) []string {
+// narrative returns the faults, the elections and the last messages of r, up to the violation.
+func (s invocation) narrative(first, r wasmsim.Result) []string {
 	until := rafttrace.EndOf(*r.History, r.DecidingFinding().Ops)
 	lines := rafttrace.Lines(*r.History, rafttrace.Options{Until: until, ShowPrints: s.seed != 0, ShowAllLandmarks: true})
 
-	if earlier := len(lines) - maxStoryLines; s.seed == 0 && earlier > 1 {
+	if earlier := len(lines) - maxNarrativeLines; s.seed == 0 && earlier > 1 {
 		lines = append([]string{fmt.Sprintf("  … %d earlier lines", earlier)}, lines[earlier:]...)
 	}
 
-	heading := "The story"
+	heading := "What happened"
 	if taken := len(first.Faults) - len(r.Faults); taken > 0 {
 		heading += fmt.Sprintf(", without %s that the failure does not need", describe.Plural(taken, "fault"))
 	}

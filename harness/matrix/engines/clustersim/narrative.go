@@ -13,12 +13,12 @@ import (
 	"zeyrho/harness/rig/limits"
 )
 
-// most is the greatest number of lines in a story.
+// most is the greatest number of lines in a narrative.
 const most = 24
 
-// formatStory tells the story of a run: what the world did, and the operations that show what went wrong.
-func (w *world) formatStory(h *history.History, f check.Finding) string {
-	lines := slices.Clone(w.story)
+// formatNarrative tells the narrative of a run: what the world did, and the operations that show what went wrong.
+func (w *world) formatNarrative(h *history.History, f check.Finding) string {
+	lines := slices.Clone(w.narrative)
 	for _, op := range h.Ops {
 		if slices.Contains(f.Ops, op.ID) {
 			lines = append(lines, line{time.Duration(op.Call), operation(op)})

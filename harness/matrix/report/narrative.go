@@ -15,8 +15,8 @@ import (
 	"zeyrho/harness/util/plain"
 )
 
-// WriteStory prints the events of a run and, for each phase, a tally of the operations' outcomes.
-func WriteStory(w io.Writer, h history.History) {
+// WriteNarrative prints the events of a run and, for each phase, a tally of the operations' outcomes.
+func WriteNarrative(w io.Writer, h history.History) {
 	tally := map[string]map[history.Outcome]int{}
 	for _, op := range h.Ops {
 		if tally[op.Phase] == nil {

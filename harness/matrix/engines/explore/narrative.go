@@ -8,9 +8,9 @@ import (
 	"zeyrho/harness/rig/describe"
 )
 
-// Story describes a run, with one column per task and one line per event, in the order in which the
+// Narrative describes a run, with one column per task and one line per event, in the order in which the
 // events happened.
-func (r *Run) Story() string {
+func (r *Run) Narrative() string {
 	widths := make([]int, len(r.Tasks))
 	for i, name := range r.Tasks {
 		widths[i] = utf8.RuneCountInString(name)

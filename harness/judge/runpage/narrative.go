@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/rig/history"
 )
 
-// line is one line of the story.
+// line is one line of the narrative.
 type line struct {
 	NS    int64  // when it happened, for the script
 	At    string // the same, for people
@@ -22,12 +22,12 @@ type line struct {
 	Op    int // the number of a blamed operation, from 1
 }
 
-// mostLines bounds the story.
+// mostLines bounds the narrative.
 const mostLines = 400
 
-// story tells the run: phases, faults, changes of role, logs that were cut, and
+// narrative tells the run: phases, faults, changes of role, logs that were cut, and
 // the operations that show what is wrong. It also returns how many lines it left out.
-func (m *model) story() (lines []line, more int) {
+func (m *model) narrative() (lines []line, more int) {
 	reigns := map[string]history.Event{}
 	for i, e := range m.events {
 		switch e.Kind {

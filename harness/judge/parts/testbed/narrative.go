@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// This file chooses the lines that a story shows.
+// This file chooses the lines that a narrative shows.
 
-// ShortStory is how many lines a story may have before it is shortened.
-const ShortStory = 20
+// ShortNarrative is how many lines a narrative may have before it is shortened.
+const ShortNarrative = 20
 
 const arrow = " ⇒ "
 
@@ -40,10 +40,10 @@ func (l Line) names(key string) bool {
 	return slices.Contains(strings.FieldsFunc(l.request(), isSeparator), key)
 }
 
-// storyOf returns the lines about a key or its shard, or all lines for "", in the order of their requests.
+// narrativeOf returns the lines about a key or its shard, or all lines for "", in the order of their requests.
 // saw is the sentence about the failure, if there is one. The caller holds s.mu.
-func (s *Script) storyOf(saw, key string) (lines []Line) {
-	for _, l := range s.story {
+func (s *Script) narrativeOf(saw, key string) (lines []Line) {
+	for _, l := range s.narrative {
 		lines = append(lines, *l)
 	}
 	slices.SortStableFunc(lines, func(a, b Line) int { return cmp.Compare(a.At, b.At) })
@@ -109,11 +109,11 @@ func markWrites(earlier []Line, failed Line, isHidden func(Line) bool) {
 	}
 }
 
-// withoutIdleReads shortens the long story of a failed request. Of the reads, it keeps those that ask the same, and the
+// withoutIdleReads shortens the long narrative of a failed request. Of the reads, it keeps those that ask the same, and the
 // last few that were served, which may have seen the other half of a transaction.
 func withoutIdleReads(lines []Line) (kept []Line) {
 	failed := slices.IndexFunc(lines, func(l Line) bool { return l.Failed })
-	if failed < 0 || len(lines) <= ShortStory {
+	if failed < 0 || len(lines) <= ShortNarrative {
 		return lines
 	}
 	left := 3

@@ -70,7 +70,7 @@ func TestAPrintChangesNeitherASelectNorTheOrderOfAMap(t *testing.T) {
 	assert.Equal(t, quiet, digests(t, writeShape(t, mistakes.EventLoop, append(loopPrints, sendsInMapOrder)...), 2, 4))
 }
 
-func TestTheStorySaysWhereAGoroutineWasHeldUp(t *testing.T) {
+func TestTheNarrativeSaysWhereAGoroutineWasHeldUp(t *testing.T) {
 	t.Parallel()
 	output := requireStatus(t, cmdline.ExitViolation, 7, sharedStore(t, "sim-check-unlock-act"))
 	assert.Regexp(t, `held up for \S+ at replication.go:\d+, (before Lock|the start of sendHeartbeat)`, output)
