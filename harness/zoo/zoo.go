@@ -6,12 +6,15 @@ package zoo
 
 import (
 	"embed"
+	"errors"
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
+	"zeyrho/harness/util/hunk"
 	"zeyrho/steps/01-map/saved"
 )
 
@@ -147,8 +150,11 @@ func ParseCells(text string) (cells []Cell) {
 func parse(base, text string) (Bug, error) {
 	id, name, _ := strings.Cut(base, "-")
 	b := Bug{ID: id, Name: name, File: "harness/zoo/bugs/" + base + ".diff"}
-	head, changes, _ := strings.Cut(text, "\n@@ ")
-	for line := range strings.Lines(head) {
+	header, hunks, err := hunk.Parse(text)
+	if err != nil {
+		return b, fmt.Errorf("line %w", err)
+	}
+	for _, line := range header {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		cells := ParseCells(value)
 		switch {
@@ -164,24 +170,11 @@ func parse(base, text string) (Bug, error) {
 			return b, fmt.Errorf("%q is neither a title, nor a cell such as “Caught by: baseline × 01 (real): model, 1 seed”, nor a test such as “Caught by: go test ./steps/01-map/kv -run TestOne”", strings.TrimSpace(line))
 		}
 	}
-	for change := range strings.SplitSeq(changes, "\n@@ ") {
-		in, lines, ok := strings.Cut(change, " @@\n")
-		if !ok {
-			return b, fmt.Errorf("a change begins with a line such as “@@ kv.Map.Get @@”, and not with %.40q", change)
-		}
-		e := Edit{In: in}
-		for line := range strings.Lines(lines) {
-			if !strings.Contains("+- \t\n", line[:1]) {
-				return b, fmt.Errorf("%q begins with neither +, - nor a space", line)
-			}
-			if line[0] != '+' {
-				e.Old += line[1:]
-			}
-			if line[0] != '-' {
-				e.New += line[1:]
-			}
-		}
-		b.Edits = append(b.Edits, e)
+	if hunks == nil || slices.ContainsFunc(hunks, func(h hunk.Hunk) bool { return h.Place == "" }) {
+		return b, errors.New("a change begins with a line such as “@@ kv.Map.Get @@”")
+	}
+	for _, h := range hunks {
+		b.Edits = append(b.Edits, Edit{In: h.Place, Old: h.Old(), New: h.New()})
 	}
 	return b, nil
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/util/hunk"
 	"zeyrho/harness/util/textfile"
 )
 
@@ -81,30 +82,30 @@ func (d Diff) apply(s Source) error {
 		s[name] = text
 	}
 	for _, h := range d.hunks {
-		lines := slices.Collect(strings.Lines(s[h.file]))
-		start, err := h.find(lines)
+		lines := slices.Collect(strings.Lines(s[h.Place]))
+		start, err := find(h, lines)
 		if err != nil {
 			return fmt.Errorf("%s:%w", d.File(), err)
 		}
-		s[h.file] = strings.Join(slices.Concat(lines[:start], h.change(lines[start:])), "")
+		s[h.Place] = strings.Join(slices.Concat(lines[:start], change(h, lines[start:])), "")
 	}
 	return nil
 }
 
 // change returns what h makes of rest, the lines from its place on.
 // A comment in h stands for the whole comment that the file has there, whatever its words and its length.
-func (h hunk) change(rest []string) (changed []string) {
-	for _, line := range h.trimmed() {
+func change(h hunk.Hunk, rest []string) (changed []string) {
+	for _, line := range h.Lines {
 		sign, text := line[0], line[1:]
 		if sign == '+' {
 			changed = append(changed, text+"\n")
 			continue
 		}
-		end := leadingComments(h.file, rest)
-		if !isComment(h.file, text) {
+		end := leadingComments(h.Place, rest)
+		if !isComment(h.Place, text) {
 			end++ // a line takes the comment above it along
 		}
-		if sign == ' ' {
+		if sign != '-' {
 			changed = append(changed, rest[:end]...)
 		}
 		rest = rest[end:]
@@ -112,55 +113,46 @@ func (h hunk) change(rest []string) (changed []string) {
 	return append(changed, rest...)
 }
 
-// trimmed returns the lines of h without the empty ones that part it from the next hunk.
-func (h hunk) trimmed() []string {
-	lines := h.lines
-	for len(lines) > 0 && lines[len(lines)-1] == " " {
-		lines = lines[:len(lines)-1]
-	}
-	return lines
-}
-
 // find returns the index of the line at which h applies. Its error begins with the number of a line in the diff.
-func (h hunk) find(lines []string) (int, error) {
+func find(h hunk.Hunk, lines []string) (int, error) {
 	var numbers []int // the indexes of the lines that are not comments
 	var code []string // those lines, as they are compared
 	var starts []int  // where in code the lines that go or stay have matched so far
 	for i, line := range lines {
-		if !isComment(h.file, line) {
+		if !isComment(h.Place, line) {
 			starts = append(starts, len(code))
 			numbers = append(numbers, i)
-			code = append(code, codeOf(h.file, line))
+			code = append(code, codeOf(h.Place, line))
 		}
 	}
 	matched, beginsWithComment := 0, false
-	for i, line := range h.trimmed() {
+	for i, line := range h.Lines {
 		if line[0] == '+' {
 			continue
 		}
-		if isComment(h.file, line[1:]) {
+		if isComment(h.Place, line[1:]) {
 			beginsWithComment = beginsWithComment || matched == 0
 			continue
 		}
-		want := codeOf(h.file, line[1:])
+		want := codeOf(h.Place, line[1:])
 		starts = slices.DeleteFunc(starts, func(start int) bool {
 			return start+matched >= len(code) || code[start+matched] != want
 		})
 		if len(starts) == 0 {
-			return 0, fmt.Errorf("%d: %s does not have this line at this place: %s", h.at+1+i, h.file, strings.TrimSpace(line[1:]))
+			return 0, fmt.Errorf("%d: %s does not have this line at this place: %s", h.Line+1+i, h.Place, strings.TrimSpace(line[1:]))
 		}
 		matched++
 	}
 	switch {
 	case matched == 0 && beginsWithComment:
-		return 0, fmt.Errorf("%d: a comment does not say where this hunk belongs: add a line of code that stays", h.at)
+		return 0, fmt.Errorf("%d: a comment does not say where this hunk belongs: add a line of code that stays", h.Line)
 	case matched == 0:
 		return len(lines), nil
 	case len(starts) > 1:
-		return 0, fmt.Errorf("%d: this hunk fits %s at line %d and at line %d: add a line that stays", h.at, h.file, numbers[starts[0]]+1, numbers[starts[1]]+1)
+		return 0, fmt.Errorf("%d: this hunk fits %s at line %d and at line %d: add a line that stays", h.Line, h.Place, numbers[starts[0]]+1, numbers[starts[1]]+1)
 	}
 	start := numbers[starts[0]]
-	for beginsWithComment && start > 0 && isComment(h.file, lines[start-1]) {
+	for beginsWithComment && start > 0 && isComment(h.Place, lines[start-1]) {
 		start--
 	}
 	return start, nil

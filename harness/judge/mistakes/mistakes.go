@@ -31,6 +31,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"zeyrho/harness/util/hunk"
 )
 
 // Home is the path of the folders in the repository.
@@ -65,7 +67,7 @@ type Diff struct {
 	Red   []Red
 
 	adds  Source // whole files, which only an answer has
-	hunks []hunk
+	hunks []hunk.Hunk
 }
 
 // Red is a test that must fail a store. Its lines in the header follow the line "Red: TEST".

@@ -5,33 +5,31 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
-)
 
-// hunk is a change to one place in a file.
-type hunk struct {
-	file  string
-	at    int      // the number of its @@ line in the diff
-	lines []string // each begins with a space, a minus or a plus
-}
+	"zeyrho/harness/util/hunk"
+)
 
 // parse reads the text of a diff.
 func parse(folder, name, text string) (Diff, error) {
 	d := Diff{Folder: folder, Name: name}
-	text = strings.TrimRight(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
-	for i, line := range strings.Split(text, "\n") {
-		var err error
-		switch {
-		case strings.HasPrefix(line, "@@"):
-			err = d.beginHunk(line, i+1)
-		case d.hunks != nil:
-			err = d.hunks[len(d.hunks)-1].add(line)
-		case line != "":
-			err = d.readHeader(line)
+	header, hunks, err := hunk.Parse(text)
+	if err != nil {
+		return Diff{}, fmt.Errorf("%s:%w", d.File(), err)
+	}
+	for i, line := range header {
+		if line == "" {
+			continue
 		}
-		if err != nil {
+		if err := d.readHeader(line); err != nil {
 			return Diff{}, fmt.Errorf("%s:%d: %w", d.File(), i+1, err)
 		}
 	}
+	for _, h := range hunks {
+		if !filepath.IsLocal(h.Place) {
+			return Diff{}, fmt.Errorf(`%s:%d: a hunk begins with the name of a file in the store, as in "@@ wal.go @@"`, d.File(), h.Line)
+		}
+	}
+	d.hunks = hunks
 	if d.Title == "" || d.On == "" {
 		return Diff{}, fmt.Errorf(`%s:1: the header needs a line "Title: A sentence." and a line such as "On: 08"`, d.File())
 	}
@@ -77,25 +75,5 @@ func (r *Red) read(key, value string) error {
 		}
 		r.NeedsPower = true
 	}
-	return nil
-}
-
-func (d *Diff) beginHunk(line string, at int) error {
-	words := strings.Fields(line)
-	if len(words) != 3 || words[2] != "@@" || !filepath.IsLocal(words[1]) {
-		return errors.New(`a hunk begins with the name of a file in the store, as in "@@ wal.go @@"`)
-	}
-	d.hunks = append(d.hunks, hunk{file: words[1], at: at})
-	return nil
-}
-
-func (h *hunk) add(line string) error {
-	if line == "" { // editors drop the space
-		line = " "
-	}
-	if !strings.ContainsAny(line[:1], " -+") {
-		return errors.New("a line of a hunk begins with a space, a minus or a plus")
-	}
-	h.lines = append(h.lines, line)
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"zeyrho/harness/judge/course"
 	"zeyrho/harness/judge/program"
 	"zeyrho/harness/rig/real"
+	"zeyrho/harness/util/hunk"
 )
 
 const (
@@ -122,31 +123,28 @@ func startOf(name string, lines []string) (int, error) {
 // patch applies a diff without line numbers. A line that begins with @@ starts a new hunk.
 // A reader must be able to find each hunk, so it must fit in exactly one place.
 func patch(lines, diff []string) ([]string, error) {
-	var before, after []string
-	for _, line := range append(slices.Clone(diff), "@@") {
-		switch {
-		case strings.HasPrefix(line, "@@"):
-			if len(before)+len(after) == 0 {
-				continue
-			}
-			places := placesOf(before, lines)
-			if len(places) != 1 {
-				return nil, fmt.Errorf("these lines must be in one place, and are in %d:\n%s", len(places), strings.Join(before, "\n"))
-			}
-			lines = slices.Concat(lines[:places[0]], after, lines[places[0]+len(before):])
-			before, after = nil, nil
-		case strings.HasPrefix(line, "-"):
-			before = append(before, line[1:])
-		case strings.HasPrefix(line, "+"):
-			after = append(after, line[1:])
-		case strings.HasPrefix(line, " "), line == "":
-			before = append(before, strings.TrimPrefix(line, " "))
-			after = append(after, strings.TrimPrefix(line, " "))
-		default:
-			return nil, fmt.Errorf("%q: a line of a diff begins with a blank, -, + or @@", line)
+	_, hunks, err := hunk.Parse("@@\n" + strings.Join(diff, "\n"))
+	if err != nil {
+		return nil, fmt.Errorf("counting the fence, line %w", err)
+	}
+	for _, h := range hunks {
+		if h.Lines == nil {
+			continue
 		}
+		before, after := splitLines(h.Old()), splitLines(h.New())
+		places := placesOf(before, lines)
+		if len(places) != 1 {
+			return nil, fmt.Errorf("these lines must be in one place, and are in %d:\n%s", len(places), h.Old())
+		}
+		lines = slices.Concat(lines[:places[0]], after, lines[places[0]+len(before):])
 	}
 	return lines, nil
+}
+
+// splitLines splits a text in which every line has its ending.
+func splitLines(text string) []string {
+	lines := strings.Split(text, "\n")
+	return lines[:len(lines)-1]
 }
 
 func placesOf(part, lines []string) (places []int) {
