@@ -27,7 +27,6 @@ func Run(name string, args []string) int {
 	var config store.Config
 	p := program.Program{
 		Name: "03-server", Usage: fmt.Sprintf(usage, name), Listen: "127.0.0.1:7003",
-		Common: []string{"listen", "verbose"},
 		Flags: func(f *flag.FlagSet) {
 			program.Positive(f, &config.Sessions, "sessions", 10_000, "remember `N` sessions")
 		},

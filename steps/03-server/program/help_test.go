@@ -12,14 +12,14 @@ import (
 	"zeyrho/steps/03-server/program"
 )
 
-func TestHelpListsEveryFlagOnceAndTheCommonOnesFirst(t *testing.T) {
+func TestHelpListsEveryFlagOnce(t *testing.T) {
 	file, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
 	require.NoError(t, err)
 	defer file.Close()
 	defer func(stderr *os.File) { os.Stderr = stderr }(os.Stderr)
 	os.Stderr = file
 
-	p := program.Program{Common: []string{"sync", "dir"}, Flags: func(flags *flag.FlagSet) {
+	p := program.Program{Flags: func(flags *flag.FlagSet) {
 		for _, name := range []string{"batch", "dir", "sync"} {
 			flags.String(name, "usual", "")
 		}
@@ -29,10 +29,10 @@ func TestHelpListsEveryFlagOnceAndTheCommonOnesFirst(t *testing.T) {
 	said, err := os.ReadFile(file.Name())
 	require.NoError(t, err)
 	var listed []string
-	for _, m := range regexp.MustCompile(`(?m)^ *(-\w+|less common)`).FindAllStringSubmatch(string(said), -1) {
+	for _, m := range regexp.MustCompile(`(?m)^ *(-\w+)`).FindAllStringSubmatch(string(said), -1) {
 		listed = append(listed, m[1])
 	}
-	want := []string{"-serve", "-connect", "-sync", "-dir", "less common", "-batch", "-connections", "-inflight", "-listen", "-timeout", "-verbose"}
+	want := []string{"-batch", "-connect", "-connections", "-dir", "-inflight", "-listen", "-serve", "-sync", "-timeout", "-verbose"}
 	require.Equal(t, want, listed)
 	require.NotContains(t, string(said), "mine", "a value that was given is not the default")
 }

@@ -48,7 +48,6 @@ func Run(name string, args []string) int {
 	usual, note := defaultDir()
 	p := program.Program{
 		Name: "04-journal", Usage: fmt.Sprintf(usage, name), Listen: "127.0.0.1:7004", InFlight: 256,
-		Common: []string{"listen", "dir", "sync", "batch"},
 		Flags: func(f *flag.FlagSet) {
 			f.StringVar(&dir, "dir", usual, "keep the data in the directory `DIR`, creating it if necessary")
 			addFlags(f, &config)

@@ -39,7 +39,6 @@ func Run(name string, args []string) int {
 		Open:    open,
 	}
 	p := step.Program()
-	p.Common = []string{"dir", "read", "acks"}
 	lab.Step{Config: lab.Config{Port: step.Port}}.Shell(&p) // without -serve, the lab starts a cluster
 	return p.Run(args)
 }

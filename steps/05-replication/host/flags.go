@@ -175,7 +175,8 @@ func (f *Flags) setPeers(text string) error {
 	return nil
 }
 
-// funcFlag is a flag whose text is parsed by a function.
+// funcFlag is a flag whose text is parsed by a function. Unlike one of flag.Func, it keeps the text,
+// which a shell passes on to the nodes that it starts.
 type funcFlag struct {
 	text string
 	set  func(text string) error

@@ -33,7 +33,6 @@ func Run(name string, args []string) int {
 	}
 
 	p := step.Program()
-	p.Common = []string{"dir", "read", "failover", "election-timeout"}
 	cluster.Shell(&p) // without -serve, the lab starts a cluster
 	return p.Run(args)
 }
