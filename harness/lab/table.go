@@ -33,7 +33,7 @@ func render(all []view, width int) string {
 	}
 	for i := range all {
 		v := &all[i]
-		row, note := lines[i+1], oneLine(v.note(leader))
+		row, note := lines[i+1], plain.OneLine(v.note(leader))
 		switch {
 		case note == "":
 		case notesBelow:
@@ -70,7 +70,7 @@ func (v *view) cells(leader *view) map[string]string {
 	if last != "" && v.LastEpoch != "" { // the epoch, more than the index, says how up to date a log is
 		last += json.Number("@" + v.LastEpoch)
 	}
-	cells := map[string]string{"note": oneLine(v.note(leader))}
+	cells := map[string]string{"note": plain.OneLine(v.note(leader))}
 	for column, value := range map[string]any{
 		"node": v.name, "url": v.url, "role": v.Role, "term": v.Epoch, "last": last,
 		"synced": v.Synced, "committed": v.Committed, "applied": v.Applied, "lag": lag, "keys": v.Keys,
@@ -114,14 +114,12 @@ func remarks(all []view, width int) (lines []string) {
 	}
 	for _, v := range all {
 		if v.Alarm != "" {
-			text := wrap(fmt.Sprintf("alarm: %s: %s", v.name, oneLine(v.Alarm)), width)
+			text := wrap(fmt.Sprintf("alarm: %s: %s", v.name, plain.OneLine(v.Alarm)), width)
 			lines = append(lines, strings.Replace(text, "alarm", color.RedString("alarm"), 1))
 		}
 	}
 	return lines
 }
-
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // wrap breaks text at spaces, unless width is 0.
 func wrap(text string, width int) string {

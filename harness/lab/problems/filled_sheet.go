@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/util/plain"
 )
 
 var (
@@ -27,7 +29,7 @@ type filledSheet map[string][]string
 func (s filledSheet) texts(name string) (texts []string) {
 	seen := map[string]bool{"": true}
 	for _, text := range s[name] {
-		if id := strings.ToLower(oneLine(text)); !seen[id] {
+		if id := strings.ToLower(plain.OneLine(text)); !seen[id] {
 			seen[id] = true
 			texts = append(texts, text)
 		}
@@ -36,9 +38,9 @@ func (s filledSheet) texts(name string) (texts []string) {
 }
 
 // field returns all texts of a field, on one line.
-func (s filledSheet) field(name string) string { return oneLine(strings.Join(s.texts(name), " | ")) }
-
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+func (s filledSheet) field(name string) string {
+	return plain.OneLine(strings.Join(s.texts(name), " | "))
+}
 
 // readSheet returns the fields of a sheet. An answer or a reason may go on in later lines.
 func readSheet(file string) (filledSheet, error) {
@@ -47,7 +49,7 @@ func readSheet(file string) (filledSheet, error) {
 		return nil, err
 	}
 	for i, line := range lines {
-		lines[i] = strings.TrimLeft(oneLine(line), "> ") // a mail quotes with >
+		lines[i] = strings.TrimLeft(plain.OneLine(line), "> ") // a mail quotes with >
 	}
 	fields := filledSheet{}
 	for i, line := range lines {

@@ -87,13 +87,13 @@ func (m *markedSheet) mark() error {
 
 // markAnswer marks the answer to the chapter's problem i. texts are the different answers that the sheet has for it.
 func (c chapter) markAnswer(i int, t task, texts []string) markedAnswer {
-	texts = slices.DeleteFunc(texts, func(text string) bool { return noAnswer.MatchString(oneLine(text)) })
+	texts = slices.DeleteFunc(texts, func(text string) bool { return noAnswer.MatchString(plain.OneLine(text)) })
 	switch {
 	case len(texts) == 0:
 		return markedAnswer{verdict: unanswered, advice: fmt.Sprintf("write it on a line that begins with \"Answer %d:\"", i+1)}
 	case len(texts) > 1:
 		return markedAnswer{verdict: unreadable, advice: fmt.Sprintf("two lines begin with \"Answer %d:\", and they differ: keep one", i+1)}
-	case utf8.RuneCountInString(oneLine(texts[0])) > maxAnswerLength:
+	case utf8.RuneCountInString(plain.OneLine(texts[0])) > maxAnswerLength:
 		return markedAnswer{verdict: unreadable, advice: fmt.Sprintf("it is longer than %d characters: put your reasoning after \"Why %d:\"", maxAnswerLength, i+1)}
 	}
 	misses, err := t.key.mark(texts[0])

@@ -16,7 +16,7 @@ const (
 
 // cleanSeed returns a seed without the spaces that an editor may change.
 func cleanSeed(seed string) (string, error) {
-	seed = oneLine(seed)
+	seed = plain.OneLine(seed)
 	if seed == "" || utf8.RuneCountInString(seed) > maxSeedLength || !utf8.ValidString(seed) || strings.ContainsFunc(seed, unicode.IsControl) {
 		return "", fmt.Errorf("a seed is a name or a number of 1 to %d printable characters, such as alice", maxSeedLength)
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"strings"
 
@@ -59,27 +60,14 @@ func readFile(file string, read func(io.Reader) (history.History, error)) (h his
 	case strings.HasSuffix(file, ".gz"): // a long history, kept for a chapter
 		in, err = gzip.NewReader(f)
 	}
-	if err == nil {
-		h, err = read(&limited{in, largestHistory})
+	if err == nil { // the size of a pipe or a packed file is not known in advance
+		h, err = read(http.MaxBytesReader(nil, io.NopCloser(in), largestHistory))
+	}
+	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
+		err = errHistoryTooLarge
 	}
 	if err != nil {
 		return h, fmt.Errorf("%s: %w", file, err)
 	}
 	return h, nil
-}
-
-// limited is a reader that fails with errHistoryTooLarge once more than left bytes have been read.
-// The size of a pipe or a packed file is not known in advance.
-type limited struct {
-	from io.Reader
-	left int
-}
-
-func (l *limited) Read(p []byte) (int, error) {
-	n, err := l.from.Read(p)
-	l.left -= n
-	if l.left < 0 {
-		return n, errHistoryTooLarge
-	}
-	return n, err
 }

@@ -4,10 +4,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/rig/history"
 )
 
 func TestAHistoryPastTheLimitIsRefusedUnread(t *testing.T) {
@@ -19,8 +20,11 @@ func TestAHistoryPastTheLimitIsRefusedUnread(t *testing.T) {
 }
 
 func TestAStreamIsReadOnlyUpToTheLimit(t *testing.T) {
-	_, err := io.ReadAll(&limited{strings.NewReader("12345"), 5})
-	require.NoError(t, err)
-	_, err = io.ReadAll(&limited{strings.NewReader("123456"), 5})
+	var read int64
+	_, err := readFile("/dev/zero", func(in io.Reader) (_ history.History, err error) {
+		read, err = io.Copy(io.Discard, in)
+		return history.History{}, err
+	})
 	require.ErrorIs(t, err, errHistoryTooLarge)
+	require.EqualValues(t, largestHistory, read)
 }

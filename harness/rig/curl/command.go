@@ -49,7 +49,7 @@ func (q Request) String() string {
 	if q.Method != http.MethodGet {
 		command += " -X " + q.Method
 	}
-	command += " " + quote("http://127.0.0.1:7070"+q.Path)
+	command += " " + describe.Quoted("http://127.0.0.1:7070"+q.Path)
 	for line := range strings.Lines(q.Header) {
 		command += " -H " + describe.Word(strings.TrimSpace(line))
 	}
@@ -112,12 +112,10 @@ func printfOf(text string) string {
 			format.WriteByte(b)
 		}
 	}
-	return "printf " + quote(format.String())
+	return "printf " + describe.Quoted(format.String())
 }
 
 // isVisible reports whether text survives being copied from one line of a terminal.
 func isVisible(text string) bool {
 	return plain.Printable(text) == text && !strings.ContainsAny(text, "\n\t")
 }
-
-func quote(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }

@@ -19,8 +19,11 @@ func Word(word string) string {
 	if word != "" && strings.Trim(word, plainly) == "" {
 		return word
 	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	return Quoted(word)
 }
+
+// Quoted puts word in a shell's single quotes.
+func Quoted(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
 
 // plainly holds the characters that have no special meaning in a shell.
 const plainly = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:=,+@%"

@@ -72,11 +72,11 @@ func compare(original, edited string, first int) (lines []codeLine) {
 	var before, after []codeLine
 	var a, b []string // what is compared: gofmt aligns comments and fields with their neighbours
 	for text := range strings.SplitSeq(original, "\n") {
-		before, a = append(before, codeLine{text: text}), append(a, plain.Indent(text)+oneLine(text))
+		before, a = append(before, codeLine{text: text}), append(a, plain.Indent(text)+plain.OneLine(text))
 	}
 	for i, text := range strings.Split(edited, "\n") {
 		if text != "" {
-			after, b = append(after, codeLine{text: text, change: '+', number: first + i}), append(b, plain.Indent(text)+oneLine(text))
+			after, b = append(after, codeLine{text: text, change: '+', number: first + i}), append(b, plain.Indent(text)+plain.OneLine(text))
 		}
 	}
 

@@ -12,6 +12,7 @@ import (
 
 	"zeyrho/harness/lab/story/storyrun"
 	"zeyrho/harness/site/strip"
+	"zeyrho/harness/util/plain"
 )
 
 // The lines by which package site finds its way in the still form.
@@ -162,10 +163,8 @@ func (w *writer) write(p Play, acts []act) error {
 
 func (w *writer) writeCaption(headline, caption string) {
 	w.frames++
-	w.paragraph(strings.TrimSpace(fmt.Sprintf("**%d. %s** %s", w.frames, headline, oneLine(caption))))
+	w.paragraph(strings.TrimSpace(fmt.Sprintf("**%d. %s** %s", w.frames, headline, plain.OneLine(caption))))
 }
-
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 func (w *writer) writeFrame(s shot) {
 	w.writeCaption(s.Headline, s.Caption)
@@ -179,7 +178,7 @@ func (w *writer) writeFrame(s shot) {
 		w.paragraph(fmt.Sprintf("<sup>[%s](%s)</sup>", file, w.linkTo(file)))
 	}
 	if s.Ask != "" {
-		w.paragraph(QuestionMark + oneLine(s.Ask))
+		w.paragraph(QuestionMark + plain.OneLine(s.Ask))
 	}
 }
 

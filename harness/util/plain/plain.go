@@ -31,6 +31,9 @@ func Printable(text string) string {
 // Indent returns the tabs at the start of line.
 func Indent(line string) string { return line[:len(line)-len(strings.TrimLeft(line, "\t"))] }
 
+// OneLine returns the words of text with one space between them.
+func OneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
 // List joins one or more things as in "a, b and c".
 func List(things []string) string {
 	last := len(things) - 1

@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/judge/mistakes"
 	"zeyrho/harness/judge/wasmsim"
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/slow"
 )
 
@@ -21,7 +22,7 @@ var challenges = map[string]struct{ measurement, failure string }{
 
 func simulateChallenge(t *testing.T, status int, challenge string, s store, flags ...string) string {
 	output := requireStatus(t, status, wasmsim.LastStage, s, append(flags, "-challenge", challenge)...)
-	return oneLine(output)
+	return plain.OneLine(output)
 }
 
 func TestOurAnswersMeetTheChallenges(t *testing.T) {

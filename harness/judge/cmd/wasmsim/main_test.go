@@ -103,9 +103,6 @@ func requireStatus(t testing.TB, want, stage int, s store, flags ...string) stri
 	return output
 }
 
-// oneLine undoes the wrapping of text.
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
-
 func TestOurStagesSurviveAFewSeeds(t *testing.T) {
 	t.Parallel()
 	for stage := wasmsim.FirstStage; stage <= wasmsim.LastStage; stage++ {

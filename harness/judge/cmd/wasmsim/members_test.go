@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/judge/mistakes"
 	"zeyrho/harness/judge/wasmsim"
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/slow"
 )
 
@@ -18,7 +19,7 @@ const bugOf2015 = "sim-no-commit-in-its-own-term"
 func simulateMembers(t *testing.T, status int, s store, flags ...string) string {
 	output := requireStatus(t, status, wasmsim.LastStage, s, append(flags, "-part", course.Members)...)
 	t.Log(output)
-	return oneLine(output)
+	return plain.OneLine(output)
 }
 
 func requireMembersPass(t *testing.T, s store, seeds string) {

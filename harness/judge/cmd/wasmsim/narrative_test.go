@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/judge/mistakes"
 	"zeyrho/harness/judge/wasmsim"
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/progress"
 	"zeyrho/harness/util/slow"
 	"zeyrho/harness/util/testdir"
@@ -74,7 +75,7 @@ func TestTheNarrativeSaysWhereAGoroutineWasHeldUp(t *testing.T) {
 	t.Parallel()
 	output := requireStatus(t, cmdline.ExitViolation, 7, sharedStore(t, "sim-check-unlock-act"))
 	assert.Regexp(t, `held up for \S+ at replication.go:\d+, (before Lock|the start of sendHeartbeat)`, output)
-	assert.Contains(t, oneLine(output), "passes if no goroutine is held up")
+	assert.Contains(t, plain.OneLine(output), "passes if no goroutine is held up")
 }
 
 // stopOnWrite keeps the output, and calls stop as soon as there is any.
@@ -118,7 +119,7 @@ func TestALostUpdateIsAnnouncedAtOnceAndThenShownWithItsOperations(t *testing.T)
 func TestAMissingSyncGetsItsHint(t *testing.T) {
 	t.Parallel()
 	output := requireStatus(t, cmdline.ExitViolation, 4, sharedStore(t, "sim-no-sync-of-the-directory"), "-disk")
-	assert.Contains(t, oneLine(output), "passes if power failures lose nothing")
+	assert.Contains(t, plain.OneLine(output), "passes if power failures lose nothing")
 }
 
 func TestAFailureNamesTheDrawsThatItNeeds(t *testing.T) {
@@ -127,14 +128,14 @@ func TestAFailureNamesTheDrawsThatItNeeds(t *testing.T) {
 	}
 	t.Parallel()
 	output := requireStatus(t, cmdline.ExitViolation, 4, sharedStore(t, "sim-the-log-is-read-with-a-scanner"))
-	assert.Contains(t, oneLine(output), "This failure needs what the seed draws: a few values of 5 to 70 kB.")
+	assert.Contains(t, plain.OneLine(output), "This failure needs what the seed draws: a few values of 5 to 70 kB.")
 }
 
 func TestAFailureIsToldAndItsSeedShowsThePrints(t *testing.T) {
 	t.Parallel()
 	s := sharedStore(t, "sim-prints-and-forgets-its-vote")
 	output := requireStatus(t, cmdline.ExitViolation, 7, s)
-	assert.Contains(t, oneLine(output), "has already voted for")
+	assert.Contains(t, plain.OneLine(output), "has already voted for")
 	assert.Regexp(t, `without \d+ faults`, output)
 	assert.NotContains(t, output, "prints: ")
 

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/slow"
 )
 
@@ -26,7 +27,7 @@ func TestTeethFindMistakesInsideAnOperation(t *testing.T) {
 			s := sharedStore(t, name)
 			for seed := 2; seed <= 40; seed += 4 { // the default seeds that aim at an operation; another may be lucky
 				if status, output := simulate(t, 8, s, "-seed", strconv.Itoa(seed)); status == cmdline.ExitViolation {
-					assert.Regexp(t, narrative, oneLine(output))
+					assert.Regexp(t, narrative, plain.OneLine(output))
 					t.Log(output)
 					return
 				}

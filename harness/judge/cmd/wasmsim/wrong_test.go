@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/judge/wasmsim"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/util/plain"
 )
 
 // inMain runs code whenever stage 04 starts.
@@ -39,7 +40,7 @@ func TestItIsSafeToBeWrong(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			output := requireStatus(t, c.status, 4, sharedStore(t, name), "-seeds", "1")
-			assert.Regexp(t, c.says, oneLine(output))
+			assert.Regexp(t, c.says, plain.OneLine(output))
 		})
 	}
 }
@@ -47,16 +48,16 @@ func TestItIsSafeToBeWrong(t *testing.T) {
 func TestEndlessSplitVotesPointToTheTimeout(t *testing.T) {
 	t.Parallel()
 	output := requireStatus(t, cmdline.ExitViolation, 7, writeStore(t, "the-timeout-is-not-random"))
-	assert.Contains(t, oneLine(output), "Is the election timeout random")
+	assert.Contains(t, plain.OneLine(output), "Is the election timeout random")
 }
 
 func TestACompileErrorNamesTheReadersFile(t *testing.T) {
 	t.Parallel()
 	output := requireStatus(t, cmdline.ExitUsage, 4, copyStage(t, 4, inMain("nonsense()")))
-	assert.Regexp(t, `does not compile.*main.go:\d+:\d+: undefined: nonsense`, oneLine(output))
+	assert.Regexp(t, `does not compile.*main.go:\d+:\d+: undefined: nonsense`, plain.OneLine(output))
 
 	output = requireStatus(t, cmdline.ExitInconclusive, 4, copyStage(t, 4, edit{"lock.go", "", "package main\n\nimport \"syscall\"\n\nvar _ = syscall.Mmap\n"}))
-	assert.Regexp(t, `not for WebAssembly.* lock.go:5:\d+: undefined`, oneLine(output))
+	assert.Regexp(t, `not for WebAssembly.* lock.go:5:\d+: undefined`, plain.OneLine(output))
 }
 
 func TestTheRaceDetectorInGOFLAGSIsLeftOut(t *testing.T) {
@@ -84,7 +85,7 @@ func violationOfStage08(t *testing.T, s store) string {
 	r, err := s.pool(t, 1).Run(t.Context(), wasmsim.Job{Stage: 8, Seed: 1})
 	require.NoError(t, err)
 	require.Equal(t, check.Violation, r.DecidingFinding().Verdict)
-	return oneLine(r.DecidingFinding().Reason)
+	return plain.OneLine(r.DecidingFinding().Reason)
 }
 
 func TestAStoreWithOtherMessagesIsJudgedByItsAnswers(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/util/markdown"
+	"zeyrho/harness/util/plain"
 )
 
 // Passage is a sentence, a row of a table, or a numbered piece of a page.
@@ -94,7 +95,7 @@ func Sentences(root, page, from, until string) (all []Passage, err error) {
 	}
 	var shared string
 	if i := find(untestedHeading); i >= 0 {
-		shared = oneLine(sections[i].body)
+		shared = plain.OneLine(sections[i].body)
 	}
 	for _, s := range sections[first:end] {
 		if s.heading == untestedHeading {
@@ -126,7 +127,7 @@ func split(block string) (all []string) {
 		return strings.Split(block, "\n")[2:]
 	}
 	for item := range strings.SplitSeq(strings.TrimPrefix(block, "- "), "\n- ") {
-		all = append(all, strings.Split(sentenceEnd.ReplaceAllString(oneLine(item), "$1\n$2"), "\n")...)
+		all = append(all, strings.Split(sentenceEnd.ReplaceAllString(plain.OneLine(item), "$1\n$2"), "\n")...)
 	}
 	return all
 }
@@ -136,7 +137,7 @@ func confessions(text string) string {
 	var all []string
 	announced := false
 	for _, block := range blocks(text) {
-		block = oneLine(block)
+		block = plain.OneLine(block)
 		confesses := confession.MatchString(block)
 		if confesses || announced {
 			all = append(all, block)
@@ -145,5 +146,3 @@ func confessions(text string) string {
 	}
 	return strings.Join(all, "\n")
 }
-
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }

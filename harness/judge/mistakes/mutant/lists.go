@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"path"
 	"strings"
+
+	"zeyrho/harness/util/plain"
 )
 
 //go:embed harmless*.txt
@@ -46,7 +48,7 @@ func ParseList(text string) (map[string]string, error) {
 			case reasons[name] != "":
 				return nil, fmt.Errorf("in a list of mutants, %q is there twice", name)
 			}
-			reasons[name] = oneLine(reason)
+			reasons[name] = plain.OneLine(reason)
 		}
 	}
 	return reasons, nil

@@ -5,6 +5,8 @@ import (
 	"go/ast"
 	"go/token"
 	"strings"
+
+	"zeyrho/harness/util/plain"
 )
 
 // mutation is a file with one edit in it.
@@ -52,7 +54,7 @@ func mutationsIn(fset *token.FileSet, file *ast.File, text string, more func(ast
 		}
 		for node := range ast.Preorder(function) {
 			for _, e := range append(ed.editsAt(node), more(node)...) {
-				name := oneLine(fmt.Sprintf("%s: %s -> %s", function.Name, ed.textOf(e.Node), e.Description))
+				name := plain.OneLine(fmt.Sprintf("%s: %s -> %s", function.Name, ed.textOf(e.Node), e.Description))
 				if seen[name]++; seen[name] > 1 {
 					name += fmt.Sprintf(" (%d)", seen[name])
 				}
@@ -62,8 +64,6 @@ func mutationsIn(fset *token.FileSet, file *ast.File, text string, more func(ast
 	}
 	return all
 }
-
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // textOf returns the text of a node.
 func (ed editor) textOf(n ast.Node) string {
