@@ -1,18 +1,18 @@
 // Package browsertest lets a test drive a page in a browser.
 //
-// It starts Chromium without a window and talks to it over the DevTools protocol. Clicks and keys
-// go through the browser, as a reader's do.
+// It starts Chromium without a window, through chromedp. Clicks and keys go through the browser, as
+// a reader's do. Only tests may import this package, because chromedp takes long to compile.
 package browsertest
 
 import (
-	"bufio"
-	"encoding/json"
+	"context"
 	"fmt"
-	"os"
 	"os/exec"
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/util/slow"
@@ -20,11 +20,8 @@ import (
 
 // Tab is the one tab of a browser that ends with the test.
 type Tab struct {
-	t       *testing.T
-	in      *os.File
-	out     *bufio.Reader
-	calls   int
-	session string
+	t   *testing.T
+	ctx context.Context
 }
 
 // Params are the parameters of a DevTools method.
@@ -45,59 +42,31 @@ func Start(t *testing.T, width, height int) *Tab {
 	if path == "" {
 		t.Skip("needs Chromium or Chrome")
 	}
-	toBrowser, in, err := os.Pipe()
-	require.NoError(t, err)
-	out, fromBrowser, err := os.Pipe()
-	require.NoError(t, err)
-	cmd := exec.Command(path, "--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
-		"--disable-component-update", "--disable-sync", "--user-data-dir="+t.TempDir(), "--remote-debugging-pipe")
-	if os.Geteuid() == 0 {
-		cmd.Args = append(cmd.Args, "--no-sandbox") // as root, it does not start otherwise
+
+	options := []chromedp.ExecAllocatorOption{
+		chromedp.ExecPath(path), chromedp.UserDataDir(t.TempDir()), chromedp.NoFirstRun, chromedp.DisableGPU,
 	}
-	cmd.ExtraFiles = []*os.File{toBrowser, fromBrowser} // 3 and 4, as it expects
-	require.NoError(t, cmd.Start())
-	toBrowser.Close()
-	fromBrowser.Close()
-	late := time.AfterFunc(2*time.Minute, func() { cmd.Process.Kill() })
-	b := &Tab{t: t, in: in, out: bufio.NewReader(out)}
-	t.Cleanup(func() {
-		fmt.Fprint(in, `{"id":0,"method":"Browser.close"}`, "\x00")
-		cmd.Wait()
-		late.Stop()
-	})
-	target := b.Call("Target.createTarget", Params{"url": "about:blank"})["targetId"]
-	b.session = b.Call("Target.attachToTarget", Params{"targetId": target, "flatten": true})["sessionId"].(string)
-	b.Call("Emulation.setDeviceMetricsOverride", Params{"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false})
-	return b
+	for _, name := range []string{"headless", "disable-quic", "disable-background-networking", "disable-component-update", "disable-sync"} {
+		options = append(options, chromedp.Flag(name, true))
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+	t.Cleanup(cancel)
+	ctx, kill := chromedp.NewExecAllocator(ctx, options...)
+	t.Cleanup(kill)
+	ctx, _ = chromedp.NewContext(ctx)
+	t.Cleanup(func() { chromedp.Cancel(ctx) })
+
+	require.NoError(t, chromedp.Do(ctx, chromedp.EmulateViewport(int64(width), int64(height))))
+	return &Tab{t: t, ctx: ctx}
 }
 
-// Call calls a DevTools method. Messages are JSON, each followed by a zero byte.
+// Call calls a DevTools method.
 func (b *Tab) Call(method string, params Params) map[string]any {
 	b.t.Helper()
-	b.calls++
-	m := Params{"id": b.calls, "method": method, "params": params}
-	if b.session != "" {
-		m["sessionId"] = b.session
-	}
-	text, err := json.Marshal(m)
-	require.NoError(b.t, err)
-	_, err = b.in.Write(append(text, 0))
-	require.NoError(b.t, err)
-	for { // events come in between
-		text, err := b.out.ReadBytes(0)
-		require.NoError(b.t, err, "%s %v: the browser has gone", method, params)
-		var answer struct {
-			ID     int
-			Result map[string]any
-			Error  any
-		}
-		require.NoError(b.t, json.Unmarshal(text[:len(text)-1], &answer))
-		if answer.ID == b.calls {
-			require.Nil(b.t, answer.Error, method)
-			require.Nil(b.t, answer.Result["exceptionDetails"], params)
-			return answer.Result
-		}
-	}
+	result, err := chromedp.Call(b.ctx, cdp.Command[Params, map[string]any]{Method: method}, params)
+	require.NoError(b.t, err, "%s %v", method, params)
+	require.Nil(b.t, result["exceptionDetails"], params)
+	return result
 }
 
 // Open loads an address afresh.
