@@ -163,7 +163,7 @@ func namesIn(levels ...stages.Level) (names []string) {
 
 // protocolSentences gives a section the tests of the stages that need it, and those of its part.
 func protocolSentences(t *testing.T) (all []demanding) {
-	passages, err := demand.Sentences(repository(t), "protocol.md", "Keys and values", "After stage 08")
+	passages, err := demand.Sentences(repository(t), "protocol.md", "Keys and values", "")
 	require.NoError(t, err)
 	ofParts, err := demand.Sentences(repository(t), "protocol-parts.md", "Members", "Challenges")
 	require.NoError(t, err)

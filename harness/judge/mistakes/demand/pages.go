@@ -81,6 +81,7 @@ func Pieces(root, page string) (all []Passage, err error) {
 }
 
 // Sentences returns the sentences and rows of a page, from the heading from up to the heading until.
+// An empty until means the end of the page.
 func Sentences(root, page, from, until string) (all []Passage, err error) {
 	sections, err := readSections(root, page)
 	if err != nil {
@@ -90,6 +91,9 @@ func Sentences(root, page, from, until string) (all []Passage, err error) {
 		return slices.IndexFunc(sections, func(s section) bool { return s.heading == heading })
 	}
 	first, end := find(from), find(until)
+	if until == "" {
+		end = len(sections)
+	}
 	if first < 0 || end < first {
 		return nil, fmt.Errorf("docs/%s must have the heading %q, and later %q", page, from, until)
 	}
