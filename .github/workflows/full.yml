@@ -33,7 +33,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # the job house compares the API with that of the last release
+          fetch-depth: 0 # some tests build earlier releases
       - uses: actions/setup-go@v7
         with:
           go-version: ${{ matrix.go }}
@@ -69,7 +69,7 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version: stable
-      - run: go test -v -timeout 170m -run TestTheDefaultSeedsFindTheMutants ./harness/simulate -mutants
+      - run: go test -v -timeout 170m -run TestTheDefaultSeedsFindTheMutants ./harness/judge/cmd/wasmsim -mutants
   mutation: # every harmful slip in stage 08 or in a part must be found by the judge
     strategy:
       fail-fast: false

@@ -8,6 +8,8 @@ here=$(dirname "$0")
 . "$here/mine.sh"
 . "$here/programs.sh"
 
+hand_over_if_older "$@"
+
 stage=${1-}
 case $stage in
 [4-8] | 0[4-8]) stage=${stage#0} kind=-stage ;;
@@ -39,5 +41,5 @@ if [ -n "${RUN-}" ] || [ ! -e "$1" ]; then
 		"  In another language:   skip the simulator, and type make judge-$stage$where"
 fi
 
-build_program 'The simulator' harness/simulate simulate
+build_program 'The simulator' harness/judge/cmd/wasmsim simulate
 exec "$programs/simulate" "$kind" "$stage" -out "$build/sim" ${SEED:+-seed "$SEED"} ${SEEDS:+-seeds "$SEEDS"} ${DISK:+-disk} "$mine"

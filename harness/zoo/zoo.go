@@ -6,18 +6,25 @@ package zoo
 
 import (
 	"embed"
+	"errors"
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
+	"zeyrho/harness/util/hunk"
 	"zeyrho/steps/01-map/saved"
 )
 
 // Search is the world of the bugs that a search finds. In their cells, the scenario is a world of
 // package search, and the checker is the promise that is broken.
 const Search = "search"
+
+// GoTest is the world of the bugs that a step's own test finds. In their cells, the scenario is the
+// test's package, as in ./steps/01-map/kv, and the checker is the test.
+const GoTest = "test"
 
 // Bug is a mistake that somebody could make in a step, along with the cells that catch it. Each bug
 // is a file in the directory bugs, named by its ID and its Name: 02x6-small-read-buffer.diff. The
@@ -31,6 +38,10 @@ const Search = "search"
 //	@@ mapped.Reader.read @@
 //	-	r.buf = slices.Grow(r.buf[:0], n)[:n]
 //	+	r.buf = make([]byte, 64)[:n]
+//
+// If no scenario reaches the mistake, a Go test takes the cell's place:
+//
+//	Caught by: go test ./steps/02-concurrency/codec -run TestNonsenseIsRefused
 //
 // A bug may have several cells and change several functions. The lines that go or stay must occur
 // exactly once in the function, ignoring white space. Anything else that a bug needs, such as an
@@ -65,7 +76,7 @@ func (b Bug) Called(name string) bool {
 type Cell struct {
 	Scenario string
 	Column   string
-	World    string // scenario.Real, scenario.Sim or Search
+	World    string // matrix.Real, matrix.Sim, Search or GoTest
 	Checker  string
 	Seeds    int
 }
@@ -113,11 +124,17 @@ func Read(file string) (Bug, error) {
 	return b, nil
 }
 
-var caught = regexp.MustCompile(`^(\S+) × (.+) \((real|sim|search)\): (.+), (\d+) seeds?$`)
+var (
+	caught       = regexp.MustCompile(`^(\S+) × (.+) \((real|sim|search)\): (.+), (\d+) seeds?$`)
+	caughtByTest = regexp.MustCompile(`^go test (\./steps/(\d\d)-\S+) -run (Test\w+)$`)
+)
 
 // ParseCells parses the cells that follow “Caught by: ”. It returns nil if the text has another
 // form.
 func ParseCells(text string) (cells []Cell) {
+	if m := caughtByTest.FindStringSubmatch(text); m != nil {
+		return []Cell{{Scenario: m[1], Column: m[2], World: GoTest, Checker: m[3], Seeds: 1}}
+	}
 	m := caught.FindStringSubmatch(text)
 	if m == nil {
 		return nil
@@ -133,8 +150,11 @@ func ParseCells(text string) (cells []Cell) {
 func parse(base, text string) (Bug, error) {
 	id, name, _ := strings.Cut(base, "-")
 	b := Bug{ID: id, Name: name, File: "harness/zoo/bugs/" + base + ".diff"}
-	head, changes, _ := strings.Cut(text, "\n@@ ")
-	for line := range strings.Lines(head) {
+	header, hunks, err := hunk.Parse(text)
+	if err != nil {
+		return b, fmt.Errorf("line %w", err)
+	}
+	for _, line := range header {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		cells := ParseCells(value)
 		switch {
@@ -147,27 +167,14 @@ func parse(base, text string) (Bug, error) {
 		case key == "Caught by" && cells != nil:
 			b.Cells = append(b.Cells, cells...)
 		case key != "":
-			return b, fmt.Errorf("%q is neither a title, nor a cell such as “Caught by: baseline × 01 (real): model, 1 seed”", strings.TrimSpace(line))
+			return b, fmt.Errorf("%q is neither a title, nor a cell such as “Caught by: baseline × 01 (real): model, 1 seed”, nor a test such as “Caught by: go test ./steps/01-map/kv -run TestOne”", strings.TrimSpace(line))
 		}
 	}
-	for change := range strings.SplitSeq(changes, "\n@@ ") {
-		in, lines, ok := strings.Cut(change, " @@\n")
-		if !ok {
-			return b, fmt.Errorf("a change begins with a line such as “@@ kv.Map.Get @@”, and not with %.40q", change)
-		}
-		e := Edit{In: in}
-		for line := range strings.Lines(lines) {
-			if !strings.Contains("+- \t\n", line[:1]) {
-				return b, fmt.Errorf("%q begins with neither +, - nor a space", line)
-			}
-			if line[0] != '+' {
-				e.Old += line[1:]
-			}
-			if line[0] != '-' {
-				e.New += line[1:]
-			}
-		}
-		b.Edits = append(b.Edits, e)
+	if hunks == nil || slices.ContainsFunc(hunks, func(h hunk.Hunk) bool { return h.Place == "" }) {
+		return b, errors.New("a change begins with a line such as “@@ kv.Map.Get @@”")
+	}
+	for _, h := range hunks {
+		b.Edits = append(b.Edits, Edit{In: h.Place, Old: h.Old(), New: h.New()})
 	}
 	return b, nil
 }

@@ -13,10 +13,10 @@ import (
 
 var (
 	// The judge and the exercises run the students' code, so nobody knows what they will print.
-	runsOurStore = regexp.MustCompile(`^(\d|> |\$ go run \./(harness|steps))`)
+	runsOurStore = regexp.MustCompile(`^(\d|> |\$ make powercut|\$ go run \./(harness|steps))`)
 	prompt       = regexp.MustCompile(`^(\d?)[$>] `)
 	// startsAfresh matches a command that needs nothing from before it. Steps 01 and 03 keep no data.
-	startsAfresh = regexp.MustCompile(`^1?\$ (make (fresh-|sandbox-|run-[13])|go run \./(harness|steps/03))`)
+	startsAfresh = regexp.MustCompile(`^1?\$ (make (fresh-|sandbox-|powercut|run-[13])|go run \./(harness|steps/03))`)
 )
 
 // commands returns what the slide has a class with Go type, with the prompts.
@@ -94,7 +94,7 @@ func TestAPairCanJoinAtEveryPhase(t *testing.T) {
 	}
 }
 
-// harness/internal/docs/readme types the notes' experiments into terminals, and compares the answers.
+// harness/selftest/readme types the notes' experiments into terminals, and compares the answers.
 func TestTheSlidesHaveTheExperimentsOfTheNotes(t *testing.T) {
 	for _, p := range plansWithoutCode(t) {
 		if p.Name == planOfPuzzles {
@@ -139,7 +139,7 @@ func TestTheProjectorHasTheWholeGame(t *testing.T) {
 	assert.Equal(t, rounds(t), shownRounds)
 }
 
-// harness/listings replays the pages' transcripts, and laptops_test.go those of three-laptops.md.
+// harness/site/cmd/listings replays the pages' transcripts, and laptops_test.go those of three-laptops.md.
 func TestEveryOutputIsFromATranscript(t *testing.T) {
 	for _, p := range plans(t) {
 		for _, phase := range p.Phases {

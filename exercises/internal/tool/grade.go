@@ -19,7 +19,8 @@ import (
 	"syscall"
 	"time"
 
-	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/zoo"
 )
 
 const risk = `This runs code that others wrote, and it can do whatever you can do here. Use a machine that
@@ -126,8 +127,6 @@ The second starts a store in each folder and gives a point for each question of 
 const storeFlags = `The second form is go run ./harness grade, whose -h lists further flags, such as:
   -stage N
     	ask what stages 1 to N promise
-  -step N
-    	the older name of -stage N
   -challenge name
     	ask what all stages promise, and this challenge
   -seeds N
@@ -274,6 +273,9 @@ func runTests(ctx context.Context, limit time.Duration, e exercise.Exercise, clo
 		}
 	}
 	c := e.Cell
+	if c.World == zoo.GoTest { // the step's tests include it
+		c = zoo.Cell{}
+	}
 	choose, pattern := e.Judges()
 	out, tooLong, err := output(ctx, limit, `cd .build/grade; trap : TERM; {
 		go test -v -vet=off "$1" "$2" "$3" && shift 3 && { [ -z "$2" ] || ../harness run "$@"; } && echo solved

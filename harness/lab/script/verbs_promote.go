@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"zeyrho/harness/internal/promotion"
-	"zeyrho/harness/internal/promotion/selfreport"
+	"zeyrho/harness/lab/promotion"
+	"zeyrho/harness/lab/promotion/selfreport"
 	"zeyrho/steps/05-replication/node"
 )
 
@@ -27,8 +27,8 @@ func (s Line) promote(m *Member) error {
 //
 // No message moves during a verb, so the logs hold still without a fence of their own. The nodes
 // enter the new leader's term instead, all at once, and that fences them. So a script skips no term.
-func (s Line) promoteLongest() error {
-	up := s.runningVoters()
+func (w *World) promoteLongest() error {
+	up := w.runningVoters()
 	var nodes []promotion.Node
 	for _, m := range up {
 		nodes = append(nodes, selfreport.Of(m.Replication))
@@ -46,10 +46,7 @@ func (s Line) promoteLongest() error {
 		return err
 	}
 
-	if s.Value("ties") == "lowest" {
-		return s.promoteFirstOfLongest()
-	}
-	s.promoteAmong(up, s.member(choice.Name))
+	w.promoteAmong(up, w.member(choice.Name))
 	return nil
 }
 

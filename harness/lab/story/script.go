@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"zeyrho/harness/internal/stories/storyrun"
-	"zeyrho/harness/internal/sys/stacktrace"
+	"zeyrho/harness/lab/story/storyrun"
+	"zeyrho/harness/util/stacktrace"
 )
 
 // A Player makes one move of a script. If client is not "", it must pass the answer to Story.Answer.
@@ -51,7 +51,7 @@ func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 			about, body, err := storyrun.ReadScript(file)
 			s := begin(t, storyrun.Run{Name: name, Script: file, About: about})
 			if err == nil {
-				err = s.play(s.inPassingMeaning(body, newPlayer), newPlayer(s))
+				err = s.play(body, newPlayer(s))
 			}
 			if err != nil {
 				s.add(storyrun.Event{Kind: storyrun.Misread, Text: err.Error()})
@@ -123,15 +123,12 @@ func (s *Story) makeMove(line string, p Player) error {
 	return nil
 }
 
-var (
-	shellRequest = regexp.MustCompile(`^(put|get|delete)\s`)
-	shellWord    = regexp.MustCompile(storyrun.Quoted + `\S*|\S+`)
-)
+var shellRequest = regexp.MustCompile(`^(put|get|delete)\s`)
 
 // wordsOf splits a move. In a request that is written as in the shell, a quoted word keeps its spaces and its quotes.
 func wordsOf(move string) []string {
 	if shellRequest.MatchString(move) {
-		return shellWord.FindAllString(move, -1)
+		return storyrun.Words(move)
 	}
 	return strings.Fields(move)
 }
