@@ -32,7 +32,7 @@ check() { # NAME, ADVICE, COMMAND...: quiet unless it fails
 cached() { GOPROXY="file://$(go env GOMODCACHE)/cache/download,$(go env GOPROXY)" "$@"; }
 
 # linter runs one of the tools that harness/selftest/linters/go.mod names.
-linter() { cached go tool -modfile "$scripts/../linters/go.mod" "$@"; }
+linter() { cached go tool -modfile "$scripts/../selftest/linters/go.mod" "$@"; }
 
 # both runs a command in the main module, and then in the module of the experiments on real databases.
 both() { "$@" && (cd exercises/real-systems && "$@"); }

@@ -15,7 +15,7 @@ import (
 // giveAway creates a directory that belongs to another user.
 func giveAway(t *testing.T, path string) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can give a directory away")
+		t.Skip("needs a second user, and only root can give a directory away")
 	}
 	require.NoError(t, os.Mkdir(path, 0o777))
 	require.NoError(t, os.Chown(path, 65534, 65534))

@@ -36,7 +36,7 @@ func TestOnlyTheUserCanReadWhatADirCreates(t *testing.T) {
 
 func TestADirRefusesWhatAnotherUserPutIntoTmp(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can give a file away")
+		t.Skip("needs a second user, and only root can give a file away")
 	}
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.Chmod(".", os.ModeSticky|0o777))

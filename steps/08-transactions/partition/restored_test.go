@@ -2,6 +2,7 @@ package partition_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -75,6 +76,7 @@ func TestAWarningOutlastsTheNewerGroupUntilThatIsEmptied(t *testing.T) {
 		s.soon(0, "GET /layout", 200)
 		stopNewer()
 		time.Sleep(5 * time.Second) // on the bubble's clock
+		synctest.Wait()
 		s.expect(1, "POST /rejoin", `{"group": "g1"}`, 400)
 		s.expect(1, "PUT /kv/zoe", "lost", 500)
 

@@ -2,6 +2,7 @@ package partition_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -110,6 +111,7 @@ func TestAWaitEndsWithoutAClient(t *testing.T) {
 		s := backUp(unstarted(t, "", "m"), "nina")
 		s.restore(1)
 		time.Sleep(time.Second) // on the bubble's clock
+		synctest.Wait()
 		s.stops[0]()
 		s.expect(1, "GET /kv/nina", "", 200)
 	})

@@ -1,4 +1,4 @@
-package program
+package server
 
 import (
 	"net"
@@ -6,18 +6,18 @@ import (
 	"os"
 )
 
-// ownHosts returns the names of a server that listens at listen and advertises a URL, which may be "":
-// see server.Config.Hosts.
+// OwnHosts returns the names of a server that listens at listen and advertises a URL, which may be "":
+// see Config.Hosts.
 //
 // A server that listens on every address also has the machine's name, which many systems resolve to a
 // loopback address.
-func ownHosts(listen, advertised string) []string {
+func OwnHosts(listen, advertised string) []string {
 	hosts := []string{listen}
 	if u, err := url.Parse(advertised); err == nil && u.Host != "" {
 		hosts = append(hosts, u.Host)
 	}
 
-	host, _, _ := net.SplitHostPort(listen) // server.Listen has checked it
+	host, _, _ := net.SplitHostPort(listen) // Listen has checked it
 	everywhere := host == "" || net.ParseIP(host).IsUnspecified()
 	if machine, err := os.Hostname(); err == nil && everywhere {
 		hosts = append(hosts, machine)
