@@ -50,7 +50,7 @@ type Test struct {
 // Sheet is the verdict on one store. Its JSON form is stable.
 type Sheet struct {
 	Folder    string `json:"clone"`
-	Exercise  string `json:"exercise"` // always OwnStore
+	Exercise  string `json:"exercise"` // always ownStore
 	Verdict   string `json:"verdict"`  // NotJudged, TooSlow, or what the Scale calls the level reached
 	Why       string `json:"why,omitempty"`
 	Points    int    `json:"points"`
@@ -60,8 +60,8 @@ type Sheet struct {
 	Tests     []Test `json:"questions"`
 }
 
-// OwnStore takes the place of an exercise's number in the verdict on a store.
-const OwnStore = "your own store"
+// ownStore takes the place of an exercise's number in the verdict on a store.
+const ownStore = "your own store"
 
 // The verdicts on a store that could not be judged to the end.
 const (
@@ -74,7 +74,7 @@ type Scale func(level int) string
 
 // Score adds up the results of a store's tests, which are in the order of their levels.
 func Score(folder string, tests []Test, scale Scale) Sheet {
-	s := Sheet{Folder: folder, Exercise: OwnStore, Tests: tests}
+	s := Sheet{Folder: folder, Exercise: ownStore, Tests: tests}
 	for _, test := range tests {
 		if test.Result == Pass {
 			s.Points++
@@ -113,7 +113,7 @@ func (s Sheet) Stopped(why string) Sheet {
 
 // Unjudged returns the sheet of a store about which nothing is known, such as one that does not start.
 func Unjudged(folder string, tests []Test, why, again string) Sheet {
-	s := Sheet{Folder: folder, Exercise: OwnStore, Verdict: NotJudged, Why: why, Again: again}
+	s := Sheet{Folder: folder, Exercise: ownStore, Verdict: NotJudged, Why: why, Again: again}
 	for _, test := range tests {
 		s.Tests = append(s.Tests, Test{Name: test.Name, Level: test.Level, Asks: test.Asks, Result: NotAsked})
 	}

@@ -94,7 +94,7 @@ func WriteJUnit(w io.Writer, sheets []Sheet) error {
 		Tests    int        `xml:"tests,attr"`
 		Failures int        `xml:"failures,attr"`
 		Cases    []testCase `xml:"testcase"`
-	}{Name: OwnStore, Tests: len(sheets)}
+	}{Name: ownStore, Tests: len(sheets)}
 	for _, s := range sheets {
 		suite.Cases = append(suite.Cases, testCase{s.Folder, s.Exercise, s.Verdict, s.Why})
 		if s.Why != "" {

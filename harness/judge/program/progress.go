@@ -12,8 +12,8 @@ import (
 	"zeyrho/harness/util/poll"
 )
 
-// Unheard begins the warning that a store is not listening.
-const Unheard = "Nobody is listening at 127.0.0.1:"
+// unheard begins the warning that a store is not listening.
+const unheard = "Nobody is listening at 127.0.0.1:"
 
 // The ends of that warning.
 const (
@@ -123,5 +123,5 @@ func (p *Program) warnUnheard(port int, isAtWork bool, seen effort) {
 	if seen.elsewhere != "" {
 		why += " Your command listens at " + seen.elsewhere + "."
 	}
-	p.Tell(Notice{fmt.Sprint(Unheard, port, " yet. ", why), Warning})
+	p.Tell(Notice{fmt.Sprint(unheard, port, " yet. ", why), Warning})
 }

@@ -23,7 +23,7 @@ func TestThePortIsDoubtedOnceAndOnlyIfTheCommandIsIdle(t *testing.T) {
 
 		waitAMinute(p, builds)
 		waitAMinute(p.Hurried(), builds)
-		assert.Equal(t, []string{Unheard + "7 yet. " + stillAtWork}, said)
+		assert.Equal(t, []string{unheard + "7 yet. " + stillAtWork}, said)
 
 		said, p.startTime = nil, time.Second
 		waitAMinute(p, idles)
@@ -31,7 +31,7 @@ func TestThePortIsDoubtedOnceAndOnlyIfTheCommandIsIdle(t *testing.T) {
 
 		p.startTime = 0
 		waitAMinute(p, idles)
-		assert.Equal(t, []string{Unheard + "7 yet. " + wrongPort}, said)
+		assert.Equal(t, []string{unheard + "7 yet. " + wrongPort}, said)
 	})
 }
 

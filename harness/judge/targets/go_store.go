@@ -44,7 +44,7 @@ func (s goStore) files(suffix string) (paths []string) {
 
 // hasOnlyScript reports whether the folder holds a store in another language: a start.sh, and no Go.
 func (s goStore) hasOnlyScript() bool {
-	_, err := os.Stat(s.folder + "/" + StartScript)
+	_, err := os.Stat(s.folder + "/" + startScript)
 	return err == nil && s.files(".go") == nil
 }
 

@@ -14,8 +14,8 @@ import (
 	"zeyrho/harness/rig/describe"
 )
 
-// StartScript is the script that starts a store, unless make builds it.
-const StartScript = "start.sh"
+// startScript is the script that starts a store, unless make builds it.
+const startScript = "start.sh"
 
 // buildsStore reports whether the store is a Go program that we build.
 func (r Runner) buildsStore(vars variables) bool {
@@ -36,14 +36,14 @@ func (r Runner) storeFlags(ctx context.Context, verb string, g goal, vars variab
 	if run := vars["RUN"]; run != "" {
 		return slices.Concat(flags, commandOf(ctx, run, mine)), nil
 	}
-	script := filepath.Join(mine, StartScript)
+	script := filepath.Join(mine, startScript)
 	if _, err := os.Stat(script); err != nil {
 		return nil, fmt.Errorf(`there is no %s to start your store.
   To begin a store:     %[2]s new python
   If you have one:      echo 'exec python3 main.py' >%[4]s
   If it is elsewhere:   %[2]s %[3]s MINE=../other`, script, r.Command, verb, describe.Word(script))
 	}
-	return append(flags, "sh", StartScript), nil
+	return append(flags, "sh", startScript), nil
 }
 
 // needsShell matches a command that is more than a program and its arguments. It has a variable, an operator

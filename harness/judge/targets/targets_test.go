@@ -64,7 +64,7 @@ func TestRunGetsAShellOnlyIfItNeedsOne(t *testing.T) {
 
 func TestTheDownloadStartsTheScriptOrRun(t *testing.T) {
 	t.Chdir(t.TempDir())
-	require.NoError(t, os.WriteFile(StartScript, nil, 0o644))
+	require.NoError(t, os.WriteFile(startScript, nil, 0o644))
 	for want, vars := range map[string]variables{
 		"-- sh start.sh":       {},
 		"-in . -- sh start.sh": {"MINE": "."},
@@ -81,7 +81,7 @@ func TestMakeStartsTheScriptOfAFolderWithoutGo(t *testing.T) {
 	t.Chdir(above)
 	require.NoError(t, os.Mkdir("clone", 0o755))
 	require.NoError(t, os.Mkdir("mine", 0o755))
-	require.NoError(t, os.WriteFile("mine/"+StartScript, nil, 0o644))
+	require.NoError(t, os.WriteFile("mine/"+startScript, nil, 0o644))
 	t.Chdir("clone")
 	inClone := Runner{InClone: true}
 	for want, vars := range map[string]variables{

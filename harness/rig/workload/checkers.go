@@ -32,8 +32,8 @@ func DurableCheckers(workers int) []check.Checker {
 	return []check.Checker{AnsweredWithoutFaults, check.Durable, Linearizable, check.Versions, check.Scans, check.Once, check.Counter("counter"), Liveness(workers)}
 }
 
-// RecoveryOps is the number of operations that each user must complete once the faults are over.
-const RecoveryOps = 15
+// recoveryOps is the number of operations that each user must complete once the faults are over.
+const recoveryOps = 15
 
 // Liveness judges whether n users are served again after the faults; see CheckLiveness.
-func Liveness(n int) check.Checker { return check.Live(n, RecoveryOps, rig.OpTimeout) }
+func Liveness(n int) check.Checker { return check.Live(n, recoveryOps, rig.OpTimeout) }

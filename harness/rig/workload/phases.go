@@ -13,7 +13,7 @@ func liveKeys() []string { return []string{"live0", "live1", "live2"} }
 // CheckLiveness follows the faults: everything has been repaired, and n users must be served again.
 // Liveness judges that.
 func CheckLiveness(r *rig.Run, n int) {
-	r.Load(check.Liveness, n, MixedOps(RecoveryOps, liveKeys()))
+	r.Load(check.Liveness, n, MixedOps(recoveryOps, liveKeys()))
 	h := r.Rec.History()
 	if Liveness(n)(&h).Verdict == check.Violation {
 		r.NoteNodes(check.Liveness)

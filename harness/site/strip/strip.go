@@ -68,8 +68,8 @@ const (
 	captionLine = 17
 )
 
-// LogStyle is the notation. Pictures of logs that are drawn by hand have a copy of it.
-const LogStyle = `
+// logStyle is the notation. Pictures of logs that are drawn by hand have a copy of it.
+const logStyle = `
   svg { --hue: var(--note); --t1: #2f6fd0; --t2: #8745c9; --t3: #1f8a5b; --t4: #b83f8f; --t5: #a8690f; }
   @media (prefers-color-scheme: dark) { svg { --t1: #6ea6f2; --t2: #bd96ee; --t3: #3fb27f; --t4: #e07cc0; --t5: #d9a441; } }
   .t1 { --hue: var(--t1); } .t2 { --hue: var(--t2); } .t3 { --hue: var(--t3); } .t4 { --hue: var(--t4); } .t5 { --hue: var(--t5); }
@@ -77,7 +77,7 @@ const LogStyle = `
   rect.committed { stroke-dasharray: none; }
 `
 
-const stripStyle = LogStyle + `  text { fill: var(--ink); }
+const stripStyle = logStyle + `  text { fill: var(--ink); }
   .name, .content, .news, .verdict, .badge { font-weight: bold; }
   .name, .content, .term, .note, .says, .badge { font-size: 12px; }
   .note { fill: var(--note); }

@@ -19,14 +19,14 @@ func TestEveryPictureOfALogHasTheSameStyle(t *testing.T) {
 	require.NotEmpty(t, paths)
 	for _, path := range paths {
 		if picture := testdir.Text(t, path); strings.Contains(picture, `<rect class="entry `) {
-			assert.True(t, strings.Contains(picture, LogStyle), "%s lacks a copy of LogStyle", path)
+			assert.True(t, strings.Contains(picture, logStyle), "%s lacks a copy of logStyle", path)
 		}
 	}
 }
 
 func TestTermsHaveThePlaygroundsColours(t *testing.T) {
 	playground := testdir.Text(t, "../playground/assets/style.css")
-	for _, colour := range regexp.MustCompile(`#\w{6}`).FindAllString(LogStyle, -1) {
+	for _, colour := range regexp.MustCompile(`#\w{6}`).FindAllString(logStyle, -1) {
 		assert.True(t, strings.Contains(playground, colour), "the playground has no colour %s", colour)
 	}
 }

@@ -24,8 +24,8 @@ const (
 	maxBox     = 60 // the same for a lane's box
 )
 
-// Legend explains the boxes of a log.
-const Legend = "[t1 Alice] is an entry of term 1, (round) until its node knows it is committed."
+// legend explains the boxes of a log.
+const legend = "[t1 Alice] is an entry of term 1, (round) until its node knows it is committed."
 
 // SandboxLegend does the same for a sandbox, whose boxes have keys.
 const SandboxLegend = `[t1 seat=Alice] is an entry of term 1, (round) until its node knows it is
@@ -56,7 +56,7 @@ func ShowChanges(out io.Writer, earlier, ofMove []diagram.State) {
 	if !reflect.DeepEqual(before.Logs, now.Logs) && hasLogs(now) {
 		fmt.Fprint(out, Logs(slices.Concat(earlier, ofMove)))
 		if !hasLogs(before) {
-			color.New(color.Faint).Fprintln(out, Legend)
+			color.New(color.Faint).Fprintln(out, legend)
 		}
 	}
 	for _, lane := range now.Lanes {

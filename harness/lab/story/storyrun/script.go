@@ -15,8 +15,8 @@ import (
 // HarmMark begins a Detail in which a sandbox says that a client has been hurt.
 const HarmMark = "✗ "
 
-// Quoted is the pattern of a key or a value in quotes.
-const Quoted = `"(?:[^"\\]|\\.)*"`
+// quoted is the pattern of a key or a value in quotes.
+const quoted = `"(?:[^"\\]|\\.)*"`
 
 // NobodyHurt is a line of a script. After it, whatever has a HarmMark fails the story.
 const NobodyHurt = "nobody may be hurt"
@@ -28,8 +28,8 @@ var (
 	typedRequest = regexp.MustCompile(`^(\pL[\pL\pN_-]*)\s*:\s*(\S.*)`)
 	expectation  = regexp.MustCompile(`^(\pL[\pL\pN_-]*)\s+hears\s+(.+)`)
 	nodeName     = regexp.MustCompile(`^[nN]\d+$`)
-	quotedWord   = regexp.MustCompile(`^(` + Quoted + `|“[^”]*”)`)
-	quotedOrOr   = regexp.MustCompile(Quoted + `|“[^”]*”| or `)
+	quotedWord   = regexp.MustCompile(`^(` + quoted + `|“[^”]*”)`)
+	quotedOrOr   = regexp.MustCompile(quoted + `|“[^”]*”| or `)
 )
 
 // ReadScript reads a story's file; see story.Scripts. If it fails, the title is still set.
@@ -109,7 +109,7 @@ func ParseScript(lines []string) (events []Event) {
 	clients := map[string]bool{}
 	for _, line := range lines {
 		narration, narrates := strings.CutPrefix(strings.TrimSpace(line), "#")
-		line = Tidy(line)
+		line = tidy(line)
 		direction, directs := strings.CutPrefix(line, "picture ")
 		expects := expectation.FindStringSubmatch(line)
 		switch {
@@ -131,8 +131,8 @@ func ParseScript(lines []string) (events []Event) {
 	return events
 }
 
-// Tidy turns "bob:Get seat" into "Bob: get seat", and leaves one plain space between the Words.
-func Tidy(line string) string {
+// tidy turns "bob:Get seat" into "Bob: get seat", and leaves one plain space between the Words.
+func tidy(line string) string {
 	line = strings.Join(Words(line), " ")
 	m := typedRequest.FindStringSubmatch(line)
 	if m == nil || nodeName.MatchString(m[1]) {
