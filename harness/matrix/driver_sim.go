@@ -114,7 +114,7 @@ func lastEventAt(h history.History) (at int64) {
 
 // runSim runs the driver's verb sim.
 func (rn *Runner) runSim(ctx context.Context, args ...string) (got clustersim.Report, err error) {
-	_, err = rn.askDriver(ctx, &got, append([]string{"sim", "-json"}, args...)...)
+	_, err = rn.askDriver(ctx, &got, append([]string{"sim"}, args...)...)
 	return got, err
 }
 

@@ -60,7 +60,7 @@ trap 'exit 130' HUP INT TERM
 
 # The answers, and the stores and tests that quote them or do not compile without them.
 set -- ':!solutions/challenges' ':!harness/judge/mistakes' ':!harness/judge/*_test.go' \
-	':!harness/judge/cmd/wasmsim/*_test.go' ':!harness/lab/exercise/slips*_test.go' ':!harness/selftest/layout/handout_test.go'
+	':!harness/lab/exercise/slips*_test.go' ':!harness/selftest/layout/handout_test.go'
 # What runs on a schedule or on macOS, at the class's expense, and the tests that read it.
 set -- "$@" ':!.github/dependabot.yml' ':!.github/workflows/full.yml' ':!.github/workflows/test.yml' ':!.github/workflows/release.yml'
 tests=$(may_find_nothing git -C "$root" grep --no-color -l -F .github/workflows/ HEAD -- '*_test.go')

@@ -20,7 +20,7 @@ import (
 )
 
 // Package is a package that runs within the turns of a node.
-type Package = struct {
+type Package struct {
 	Dir string   // path from the root, with slashes
 	Not []string // files that are exempt: they drive nodes or serve other steps
 	May []string // imports that only this package may have, each with its reason
@@ -38,13 +38,13 @@ func (b Breach) Varies() bool {
 }
 
 // Find returns the breaches in the wanted ones of the nodes' packages, in the module at root.
-func Find[P ~Package](root string, all []P, isWanted func(dir string) bool) (found []Breach, err error) {
+func Find(root string, all []Package, isWanted func(dir string) bool) (found []Breach, err error) {
 	var nodes, packages []Package
 	args := []string{"-e"} // a package that does not compile is left for the type checker to complain about
 	for _, p := range all {
-		nodes = append(nodes, Package(p))
-		if dir := Package(p).Dir; isWanted(dir) {
-			packages = append(packages, Package(p))
+		nodes = append(nodes, p)
+		if dir := p.Dir; isWanted(dir) {
+			packages = append(packages, p)
 			args = append(args, "./"+dir)
 		}
 	}

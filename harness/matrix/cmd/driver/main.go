@@ -83,11 +83,11 @@ type config struct {
 	shrink          bool          // crash, sim
 	plan            string        // crash, sim
 
-	column, scenario    string // sim, gateway
-	seeds               int
-	quick, json, events bool
-	brief, cited        bool
-	keepGoing           bool
+	column, scenario string // sim, gateway
+	seeds            int
+	quick, events    bool
+	cited            bool
+	keepGoing        bool
 }
 
 // faultsPending reports whether the scenario that started the driver has faults still to come.
@@ -190,10 +190,8 @@ func parse(name string, args []string) (config, error) {
 	fs.StringVar(&c.scenario, "scenario", "baseline", "sim: what goes wrong")
 	fs.IntVar(&c.seeds, "seeds", 1, "sim, gateway: how many seeds to try, beginning with -seed; sim stops at one that breaks a promise")
 	fs.BoolVar(&c.quick, "quick", false, "sim: as few seeds as will show the expected result, and none of them twice")
-	fs.BoolVar(&c.brief, "brief", false, "sim: leave -out empty if the result is as the scenario expects")
 	fs.BoolVar(&c.cited, "cited", false, "sim: if the result is as the scenario expects, write only the operations that show it to -out")
 	fs.BoolVar(&c.keepGoing, "keep-going", false, "sim: run on after an invariant has broken, and judge only what clients see")
-	fs.BoolVar(&c.json, "json", false, "sim: print a report as JSON")
 	fs.BoolVar(&c.events, "events", false, "sim: also record every message and every step of each node")
 	if err := fs.Parse(args); err != nil {
 		return c, err

@@ -6,10 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"runtime"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/matrix/driverout"
@@ -24,7 +22,7 @@ var simVerbs = map[string]verb{
 	"gateway": {"put the real clients and servers of steps 05 to 08 behind a bad gateway (-what)", runGateway},
 }
 
-// runSim runs a cluster in a simulated world. The history goes to -out, and a report to standard
+// runSim runs a cluster in a simulated world. The history goes to -out, and a report as JSON to standard
 // output.
 func runSim(c config, out io.Writer) error {
 	gctune.CollectLess(400)
@@ -38,11 +36,7 @@ func runSim(c config, out io.Writer) error {
 			return err
 		}
 	}
-	if c.json {
-		err = json.NewEncoder(os.Stdout).Encode(r)
-	} else {
-		writeSim(os.Stdout, r)
-	}
+	err = json.NewEncoder(os.Stdout).Encode(r)
 	if err == nil && r.Verdict == check.Violation {
 		return violated("%s: %s", r.Checker, r.Reason)
 	}
@@ -52,10 +46,7 @@ func runSim(c config, out io.Writer) error {
 // writeSimHistory writes as much of a run's history as the flags ask for.
 func writeSimHistory(out io.Writer, c config, r *clustersim.Report) error {
 	h := *r.History
-	switch {
-	case c.brief && asExpected(r):
-		return nil
-	case c.cited && asExpected(r):
+	if c.cited && asExpected(r) {
 		h = history.History{Header: h.Header, Ops: driverout.Cited(h, r.Findings)}
 	}
 	return history.Write(out, h)
@@ -98,19 +89,4 @@ func simulate(c config) (r *clustersim.Report, err error) {
 		return clustersim.Run(*r.Plan, true)
 	}
 	return r, nil
-}
-
-// writeSim prints a report for people to read.
-func writeSim(out io.Writer, r *clustersim.Report) {
-	if r.Verdict != check.Pass {
-		fmt.Fprint(out, r.Narrative)
-	}
-	fmt.Fprintf(out, "%s: %s × %s, seed %d: %.1f simulated seconds, %s\n", r.Verdict, r.Scenario, r.Column, r.Seed, r.Seconds, r.Hash)
-	for _, name := range slices.Sorted(maps.Keys(r.Coverage)) {
-		fmt.Fprintf(out, "%7d  %s\n", r.Coverage[name], name)
-	}
-	if r.Verdict != check.Pass {
-		fmt.Fprintf(out, "%s: %s\n", r.Checker, r.Reason)
-		fmt.Fprintf(out, "Again: go run ./harness/matrix/cmd/driver sim -column %s -scenario %s -seed %d\n", r.Column, r.Scenario, r.Seed)
-	}
 }

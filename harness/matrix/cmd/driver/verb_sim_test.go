@@ -13,13 +13,12 @@ import (
 	"zeyrho/harness/util/testdir"
 )
 
-func TestAnExpectedRunWritesNothingIfBriefAndLittleIfCited(t *testing.T) {
+func TestAnExpectedRunWritesLittleIfCited(t *testing.T) {
 	linesWritten := func(flags ...string) int {
 		file := filepath.Join(t.TempDir(), "history.jsonl")
 		require.Equal(t, exitDone, run(append([]string{"sim", "-column", "05", "-out", file}, flags...)))
 		return strings.Count(testdir.Text(t, file), "\n")
 	}
-	assert.Zero(t, linesWritten("-brief"))
 	assert.Equal(t, 1, linesWritten("-cited"), "no finding cites an operation, so there is only the header")
 	assert.Greater(t, linesWritten(), 1)
 }
