@@ -28,7 +28,7 @@ var (
 	typedRequest = regexp.MustCompile(`^(\pL[\pL\pN_-]*)\s*:\s*(\S.*)`)
 	expectation  = regexp.MustCompile(`^(\pL[\pL\pN_-]*)\s+hears\s+(.+)`)
 	nodeName     = regexp.MustCompile(`^[nN]\d+$`)
-	quotedWord   = regexp.MustCompile(`^(` + quoted + `|“[^”]*”)`)
+	quotedWord   = regexp.MustCompile(`^([^\s\pZ"]+=)?(` + quoted + `|“[^”]*”)`) // "a b", or a scan's k="a b"
 	quotedOrOr   = regexp.MustCompile(quoted + `|“[^”]*”| or `)
 )
 

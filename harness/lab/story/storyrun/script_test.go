@@ -80,3 +80,7 @@ func TestAHugeLineIsNotEchoed(t *testing.T) {
 	assert.Less(t, len(err.Error()), 1000)
 	assert.Less(t, len(storyrun.Event{Kind: storyrun.Move, Text: huge}.String()), 1000)
 }
+
+func TestAValueInAScansAnswerKeepsItsSpaces(t *testing.T) {
+	assert.Equal(t, []string{"Bob", "hears", `k="a  b"`}, storyrun.Words(`Bob  hears k="a  b"`))
+}
