@@ -226,3 +226,14 @@ func askAt(t *testing.T, port int, method, path, text string) string {
 	require.NoError(t, err)
 	return resp.Status + " " + string(body)
 }
+
+func TestABackupThatWasCopiedIntoTheDirectoryIsNotHiddenByANewCluster(t *testing.T) {
+	dir := t.TempDir()
+	node := filepath.Join(dir, "backup", "n1")
+	require.NoError(t, os.MkdirAll(node, 0o700))
+	require.NoError(t, os.WriteFile(filepath.Join(node, "00000000000000000001.journal"), nil, 0o600))
+
+	_, err := lab.Start(t.Context(), lab.Config{Program: build(t, "05-replication"), Dir: dir})
+	require.ErrorContains(t, err, "its folder backup holds a cluster's data")
+	require.NoDirExists(t, filepath.Join(dir, "n1"))
+}
