@@ -17,7 +17,7 @@ how each schedule ends. It prints a report as JSON. To see a lost update:
 
   go run ./harness explore -what lost-update -story`)
 	fs.String("what", "locked", "the `store`: locked, sharded or mapped; or lost-update, a careless program")
-	fs.String("schedule", "", "run only this schedule, given as `PROGRAM:SCHEDULE` by an earlier report")
+	fs.String("schedule", "", "run only this schedule, given as `PROGRAM:SCHEDULE` by an earlier report with the same -what")
 	fs.Bool("story", false, "print the first schedule that goes wrong as text, and exit with status 0")
 	return runInDriver(ctx, fs, args)
 }
