@@ -38,14 +38,13 @@ func (b Breach) Varies() bool {
 }
 
 // Find returns the breaches in the wanted ones of the nodes' packages, in the module at root.
-func Find(root string, all []Package, isWanted func(dir string) bool) (found []Breach, err error) {
-	var nodes, packages []Package
+func Find(root string, nodes []Package, isWanted func(dir string) bool) (found []Breach, err error) {
+	var packages []Package
 	args := []string{"-e"} // a package that does not compile is left for the type checker to complain about
-	for _, p := range all {
-		nodes = append(nodes, p)
-		if dir := p.Dir; isWanted(dir) {
+	for _, p := range nodes {
+		if isWanted(p.Dir) {
 			packages = append(packages, p)
-			args = append(args, "./"+dir)
+			args = append(args, "./"+p.Dir)
 		}
 	}
 	if len(packages) == 0 {
