@@ -62,7 +62,7 @@ var opaque = map[reflect.Type]bool{
 var passed = map[string][]string{
 	"node.Replica":            {"config", "saved", "Bytes", "Rebuilt"},
 	"node.Log":                {"bytes"},
-	"replication.Replication": {"lost", "process", "processes"},
+	"replication.Replication": {"lost", "process", "processes", "newcomers", "followed"},
 	"replication.following":   {"leaderHas"},
 	"replication.reading":     {"ageSince"},
 	"catchup.Catchup":         {"Status", "since", "attempt"},
