@@ -60,17 +60,20 @@ func TestAnExerciseCannotBreakTheJudges(t *testing.T) {
 	require.Contains(t, d.run("make", "run-members"), "word=hello\n")
 }
 
-func TestAnExerciseFromBeforeTheJudgeUsesItsOwnScript(t *testing.T) {
+func TestAnExerciseFromBeforeTheWingsUsesItsOwnScripts(t *testing.T) {
 	d := newJudgesDesk(t)
-	const script = "harness/scripts/judge.sh"
-	present := contents(t, script)
-	require.NoError(t, os.RemoveAll("harness/judge/cmd/judge"))
-	d.write(script, `echo "the old script judges $1"`)
+	const judge, sim = "harness/scripts/judge.sh", "harness/scripts/sim.sh"
+	presentJudge, presentSim := contents(t, judge), contents(t, sim)
+	require.NoError(t, os.RemoveAll("harness/judge/cmd"))
+	d.write(judge, `echo "the old script judges $1"`)
+	d.write(sim, `echo "the old script simulates $1"`)
 	d.commit()
 	d.do("1.1")
 
-	d.write(script, present) // the reader has merged a newer commit
+	d.write(judge, presentJudge) // the reader has merged a newer commit
+	d.write(sim, presentSim)
 	require.Contains(t, d.run("make", "judge-3"), "the old script judges 3")
+	require.Contains(t, d.run("make", "sim-4"), "the old script simulates 4")
 }
 
 func TestJudgesThatCannotBeBuiltSaySo(t *testing.T) {
