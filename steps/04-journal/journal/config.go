@@ -40,11 +40,13 @@ type Config struct {
 
 // Guard is called before Open cuts off a torn end. It can prevent the cut by returning an
 // error.
-type Guard interface {
-	BeforeCut() error
+type Guard interface{ BeforeCut() error }
 
-	// BeforeUnfinishedCut is called instead of BeforeCut if the file ends in the middle of the
-	// bad frame. Rot changes bytes but does not shorten a file, so such a frame was never synced.
+// UnfinishedGuard is a Guard that has less to do if the file ends in the middle of the bad
+// frame. Open then calls BeforeUnfinishedCut instead of BeforeCut. Rot changes bytes but does
+// not shorten a file, so such a frame was never synced.
+type UnfinishedGuard interface {
+	Guard
 	BeforeUnfinishedCut() error
 }
 

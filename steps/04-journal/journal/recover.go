@@ -171,8 +171,8 @@ func (j *Journal) askGuard(f disk.File, at int64) error {
 	if err != nil {
 		return err
 	}
-	if unfinished {
-		return j.config.Guard.BeforeUnfinishedCut()
+	if guard, ok := j.config.Guard.(UnfinishedGuard); ok && unfinished {
+		return guard.BeforeUnfinishedCut()
 	}
 	return j.config.Guard.BeforeCut()
 }

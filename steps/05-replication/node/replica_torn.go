@@ -27,7 +27,7 @@ func (r *Replica) BeforeCut() error {
 	return r.save(r.disk)
 }
 
-// BeforeUnfinishedCut implements journal.Guard. Nothing leaves a node before its turn is
+// BeforeUnfinishedCut implements journal.UnfinishedGuard. Nothing leaves a node before its turn is
 // synced, so no other node has heard of an unfinished write, and LostIn stays as it is. The node
 // stops leading all the same, in case somebody has shortened the file.
 func (r *Replica) BeforeUnfinishedCut() error {
