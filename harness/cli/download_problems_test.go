@@ -17,6 +17,6 @@ func TestTheDownloadTakesASeedFromTheEnvironment(t *testing.T) {
 
 func TestTheDownloadMarksAFolderIntoATable(t *testing.T) {
 	table := filepath.Join(t.TempDir(), "marks.csv")
-	assert.Contains(t, printed(t, cli.Download{}, "mark", "SHEET=../docs/problems/testdata", "CSV="+table), "chapter sharding")
+	assert.Contains(t, printed(t, cli.Download{}, "mark", "SHEET=../lab/problems/testdata", "CSV="+table), "chapter sharding")
 	assert.FileExists(t, table)
 }

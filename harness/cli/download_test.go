@@ -69,5 +69,5 @@ func TestTheProtocolIsPrintedWithoutHTML(t *testing.T) {
 func TestProblemsTakeTheVariablesOfMake(t *testing.T) {
 	sheet := printed(t, cli.Download{}, "problems-two-phase-commit", "SEED=alice")
 	assert.Regexp(t, "^Chapter: two-phase-commit\nSeed: alice\n", sheet)
-	assert.Contains(t, printed(t, cli.Download{}, "mark", "SHEET=../docs/problems/testdata/7.txt"), "3 of 3 right")
+	assert.Contains(t, printed(t, cli.Download{}, "mark", "SHEET=../lab/problems/testdata/7.txt"), "3 of 3 right")
 }

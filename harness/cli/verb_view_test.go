@@ -90,14 +90,14 @@ func TestAFileThatIsNoRunIsRefused(t *testing.T) {
 	}
 	const header = `{"type":"header","scenario":"baseline","column":"01","world":"real","seed":1}` + "\n"
 	for want, args := range map[string][]string{
-		"which history":         {},
-		"no such file":          {filepath.Join(dir, "nowhere.jsonl")},
-		"it is empty":           {file("empty.jsonl", "")},
-		"invalid character":     {file("text.jsonl", "hello\n")},
-		"line 2: it ends too":   {file("cut.jsonl", header+`{"type":"op"`)},
-		"malformed history":     {file("strange.jsonl", header+`{"type":"op","id":0,"kind":"dance"}`+"\n")},
-		"unexpected argument":   {file("two.jsonl", header), "more"},
-		"flag provided but not": {file("flag.jsonl", header), "-dance"},
+		"which history":          {},
+		"no such file":           {filepath.Join(dir, "nowhere.jsonl")},
+		"it is empty":            {file("empty.jsonl", "")},
+		"invalid character":      {file("text.jsonl", "hello\n")},
+		"line 2: unexpected end": {file("cut.jsonl", header+`{"type":"op"`)},
+		"malformed history":      {file("strange.jsonl", header+`{"type":"op","id":0,"kind":"dance"}`+"\n")},
+		"unexpected argument":    {file("two.jsonl", header), "more"},
+		"flag provided but not":  {file("flag.jsonl", header), "-dance"},
 	} {
 		status, err := runView(t.Context(), args)
 		assert.Equal(t, cmdline.ExitUsage, status, want)
