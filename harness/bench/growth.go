@@ -126,6 +126,9 @@ func grown(step growing, n int, measure measure) source {
 
 // start starts a process for the node id on dir.
 func (g *grower) start(ctx context.Context, id int, dir string, more ...string) (*real.Process, string) {
+	if id == 1 { // it runs now alone and now with a peer, which a node refuses if it remembers its voters
+		must(os.RemoveAll(filepath.Join(dir, "voters")))
+	}
 	return g.serve(ctx, real.Spec{Name: fmt.Sprintf("%s, n%d", g.name, id), Path: g.program, Args: append([]string{
 		"-serve", "-id", strconv.Itoa(id), "-dir", dir, "-listen", "127.0.0.1:0",
 		"-advertise", "http://127.0.0.1:1", // nobody will be sent there
@@ -153,7 +156,6 @@ func (g *grower) joined(ctx context.Context) take {
 	first, second := g.reserveAddress(ctx), g.reserveAddress(ctx)
 	way := got(g.world.Proxy(second))
 	g.after(way.Close)
-	must(os.RemoveAll(filepath.Join(g.dir, "voters"))) // the leader has run alone so far
 	_, address := g.start(ctx, 1, g.dir, "-acks", "async", "-peer-listen", first, "-peers", "2="+way.Addr())
 	last := awaitApplied(ctx, address, 1)
 	return func(ctx context.Context, _ time.Duration) Numbers {
