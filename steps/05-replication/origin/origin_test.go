@@ -1,6 +1,8 @@
 package origin_test
 
 import (
+	"bytes"
+	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -167,4 +169,20 @@ func TestATrialLeavesItsOriginalAlone(t *testing.T) {
 	require.NoError(t, trial.MarkRunning())
 
 	require.Equal(t, origin.Original, start(t, filepath.Join(above, "n1")).Kind)
+}
+
+func TestAStoredSuccessionIsRead(t *testing.T) {
+	above := t.TempDir()
+	path := filepath.Join(above, "n1")
+	start(t, path)
+	var mark struct{ ID string }
+	b, err := os.ReadFile(filepath.Join(path, "origin"))
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(b, &mark))
+
+	stored, err := os.ReadFile("testdata/successor")
+	require.NoError(t, err)
+	stored = bytes.Replace(stored, []byte("ID"), []byte(mark.ID), 1)
+	require.NoError(t, os.WriteFile(filepath.Join(above, ".n1.successor"), stored, 0o600))
+	require.Equal(t, origin.Copy, start(t, path).Kind)
 }
