@@ -1,6 +1,7 @@
 package models_test
 
 import (
+	"sync"
 	"sync/atomic"
 	"testing/synctest"
 
@@ -16,6 +17,14 @@ type gatedDisk struct {
 	shut    atomic.Bool // false lets every frame through
 	waiting atomic.Bool // a frame is at the gate
 	gate    chan error  // nil lets the frame through; an error fails the append halfway
+	syncing sync.Mutex  // a timer may start a sync, and the passing of time orders no accesses
+}
+
+// After returns what a power failure would leave.
+func (d *gatedDisk) After(fate memdisk.Fate) *memdisk.Disk {
+	d.syncing.Lock()
+	defer d.syncing.Unlock()
+	return d.Disk.After(fate)
 }
 
 // Open implements disk.Disk. A journal appends frames only to files that it has opened.
@@ -51,4 +60,10 @@ func (f gatedFile) Append(b []byte) error {
 		return err
 	}
 	return f.File.Append(b)
+}
+
+func (f gatedFile) Sync() error {
+	f.d.syncing.Lock()
+	defer f.d.syncing.Unlock()
+	return f.File.Sync()
 }
