@@ -50,7 +50,7 @@ func chapters() []chapter {
 		{"1", "01-map.md", [3]problem{
 			{"Replay a log", "Conditions", replayLog},
 			{"Lose the right updates", "What breaks", loseUpdates},
-			{"Page through a changing list", "01-more.md#Pages and cursors", pageThroughList},
+			{"Page through a changing list", "flags-and-routes.md#Pages and cursors", pageThroughList},
 		}},
 		{"2", "02-concurrency.md", [3]problem{
 			{"Place the dots", "Linearizability", placeDots},

@@ -5,7 +5,7 @@
 //	go test -count 1 -timeout 30m ./harness/selftest/readme -type
 //
 // One of them, the job route, follows the links called Next, to the last page and through its
-// electives. It also types each chapter's More page, each lab (see harness/site/README.md), and the section
+// electives. It also types each lab (see harness/site/README.md) and the section
 // "Run it" of the electives' steps. Then it does all that again, on the data that the first round has
 // left. To type a single page twice, add -run Twice/./docs-07 or -run Twice/./steps-05.
 //

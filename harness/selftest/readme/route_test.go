@@ -1,8 +1,6 @@
 package readme_test
 
 import (
-	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -25,22 +23,14 @@ const (
 
 var (
 	nextLink = regexp.MustCompile(`(?m)^\*\*Next:\*\* \[[^\]]+\]\(([^)#]+)`)
-	// moreLink matches the line with which a chapter offers its More page.
-	moreLink = regexp.MustCompile(`(?m)^\[An optional page\]\(([^)#]+)\)`)
 	// electiveRow matches a row of the last page's table of electives.
 	electiveRow = regexp.MustCompile(`(?m)^\| \[[^\]]+\]\(([^)#]+)\)`)
 )
 
 // route returns the pages that a reader meets by following Next: from the first chapter to the last
-// page, and then through each elective that it offers. A chapter's More page comes right after the chapter.
+// page, and then through each elective that it offers.
 func route(t *testing.T, root string) []string {
-	var pages []string
-	for _, name := range append(untilLastPage(t, root, firstChapter), lastPage) {
-		pages = append(pages, name)
-		if m := moreLink.FindStringSubmatch(testdir.Text(t, filepath.Join(root, name))); m != nil {
-			pages = append(pages, path.Join(path.Dir(name), m[1]))
-		}
-	}
+	pages := append(untilLastPage(t, root, firstChapter), lastPage)
 	electives := electiveRow.FindAllStringSubmatch(testdir.Text(t, filepath.Join(root, lastPage)), -1)
 	for _, m := range electives {
 		if first := path.Join("docs", m[1]); first != realSystems && !slices.Contains(pages, first) {
@@ -88,20 +78,12 @@ func experimentsOf(t *testing.T, root, name string) string {
 func TestEveryChapterSaysWhatItAssumes(t *testing.T) {
 	const root = "../../.."
 	names := chapters(t, root)
-	require.Len(t, names, 21)
+	require.Len(t, names, 13)
 	assumes := regexp.MustCompile(`(?m)^(This chapter assumes|- \*\*It assumes\*\*) .*\(glossary\.md\)`)
 	for _, name := range names {
 		page := testdir.Text(t, filepath.Join(root, name))
 		assert.True(t, assumes.MatchString(page), "%s needs a line that says what it assumes, with a link to the glossary", name)
 	}
-}
-
-func TestEveryMorePageIsTyped(t *testing.T) {
-	const root = "../../.."
-	more, err := fs.Glob(os.DirFS(root), "docs/*-more.md")
-	require.NoError(t, err)
-	require.NotEmpty(t, more)
-	assert.Subset(t, chapters(t, root), more)
 }
 
 func TestTheRouteGoesOnThroughTheElectives(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"zeyrho/harness/util/testdir"
 )
 
-// The indexes and terms are those that the chapters and their More pages name.
+// The indexes and terms are those that the chapters name.
 func TestTheStoriesEndAsTheExperimentsDo(t *testing.T) {
 	aliceOK, bobOK, bobRefused := strip.Answer{Customer: "Alice", Word: "ok"}, strip.Answer{Customer: "Bob", Word: "ok"}, strip.Answer{Customer: "Bob", Word: "conflict"}
 	for _, c := range []struct {
