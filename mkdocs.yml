@@ -136,11 +136,8 @@ nav:
           - "Inside 08: Sharding": inside/08-partitions.md
           - "Inside 08: Two-phase commit": inside/08-two-phase-commit.md
       - Testing and running the steps:
-          - The fault matrix: matrix.md
-          - How faults are injected: harness.md
-          - Planted bugs that the tests catch: zoo.md
+          - How the stores are tested: harness.md
           - Benchmarks: bench.md
-          - Backups: backup.md
   - For builders:
       - How your own store is tested: your-own-store.md
       - The HTTP protocol: protocol.md
@@ -172,7 +169,6 @@ nav:
       - Cheat sheet on one machine: workshop-sheet-one-machine.html
       - Cheat sheet on transactions: workshop-sheet-transactions.html
       - Act out an election: election-game.md
-      - A cluster on three laptops: three-laptops.md
       - A semester plan: semester.md
       - Problem sheets: problems.md
       - Grading: grading.md
@@ -184,4 +180,3 @@ nav:
       - Our store as a Go library: library.md
       - Upgrading: upgrading.md
       - Further reading: further-reading.md
-      - How to contribute: source/_github/CONTRIBUTING.md.md

@@ -3,7 +3,6 @@ package bench
 import (
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -304,28 +303,4 @@ func (r *Report) Summary() string {
 	}
 	return fmt.Sprintf("%d of %d aims missed. A busy machine can cause that: everything else that runs\n"+
 		"here shares the CPUs. Run it again, with -full for more and longer rounds, before\nyou believe it.", missed, aims)
-}
-
-// Refresh puts piece's text into the Markdown page at path, between the two marks with the given
-// name, and updates the ratios that the page quotes from it. If piece is nil, it only checks that the
-// marks are there.
-func Refresh(path, name string, piece func() string) error {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-	begin, end := "<!-- "+name+": begin -->\n", "<!-- "+name+": end -->"
-	before, rest, ok := strings.Cut(string(text), begin)
-	_, after, ok2 := strings.Cut(rest, end)
-	if !ok || !ok2 {
-		return fmt.Errorf("%s: the table needs a place: the lines %q and %q", path, strings.TrimSpace(begin), end)
-	}
-	if piece == nil {
-		return nil
-	}
-	page, err := quoteRatios(before + begin + "\n" + piece() + "\n" + end + after)
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	return os.WriteFile(path, []byte(page), 0o644)
 }

@@ -17,7 +17,7 @@ import (
 	"zeyrho/harness/lab"
 )
 
-// These tests follow docs/backup.md. The page's own commands cover step 04.
+// These tests follow docs/running.md.
 
 func TestABackupIsTriedAndRestored(t *testing.T) {
 	for _, c := range []struct {

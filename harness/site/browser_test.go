@@ -127,7 +127,7 @@ func (p published) frontPage(t *testing.T) {
 	assert.Equal(t, "true", b.Value(inner+`.querySelector("#editions").getBoundingClientRect().bottom < innerHeight`), "the caption and both stores fit one screen")
 	assert.Contains(t, b.Value(`document.title`), "distributed systems")
 
-	b.Open(p.url + "matrix.html")
+	b.Open(p.url + "harness.html")
 	assert.Equal(t, "true", b.Value(`document.querySelector(".matrix").checkVisibility() && `+fitsScreen), "nor does the matrix")
 }
 

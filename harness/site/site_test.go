@@ -37,7 +37,7 @@ func TestEveryLinkOfTheSiteLeadsSomewhere(t *testing.T) {
 	index := read("index.md")
 	assert.Contains(t, index, "[Clone the repository](https://git.example.org/store)")
 	assert.Contains(t, read("from-scratch/index.md"), "(https://git.example.org/store/releases)")
-	matrix := read("matrix.md")
+	matrix := read("harness.md")
 	assert.Regexp(t, `<a href="runs/03-kill-restart.html">✗[^/]*/span>→04 <b[^>]*>▶`, matrix)
 	assert.Contains(t, matrix, `<a href="08-transactions.html">08 <small>`)
 	assert.LessOrEqual(t, strings.Count(matrix, "<a href="), 50, "the matrix links only where there is something to see")

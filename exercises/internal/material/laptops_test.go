@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	laptopsPage = repository + "/docs/three-laptops.md"
+	laptopsPage = repository + "/docs/running.md"
 
 	// roomVariable is set once the test runs in its own namespaces. It names the laptops' directory.
 	roomVariable = "ZEYRHO_TEST_ROOM"
@@ -74,7 +74,7 @@ func runInOwnNamespaces(t *testing.T) {
 	}
 	out, err := unshare("sh", "-ec", "curl --version >/dev/null"+makeSwitch+makeLaptop, "sh", "1").CombinedOutput()
 	if err != nil {
-		t.Skipf("needs a user namespace with a network of its own, ip and curl, so docs/three-laptops.md is NOT tested: %v: %s", err, out)
+		t.Skipf("needs a user namespace with a network of its own, ip and curl, so docs/running.md is NOT tested: %v: %s", err, out)
 	}
 
 	dir := t.TempDir()

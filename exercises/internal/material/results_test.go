@@ -139,7 +139,7 @@ func TestTheProjectorHasTheWholeGame(t *testing.T) {
 	assert.Equal(t, rounds(t), shownRounds)
 }
 
-// harness/site/cmd/listings replays the pages' transcripts, and laptops_test.go those of three-laptops.md.
+// harness/site/cmd/listings replays the pages' transcripts, and laptops_test.go those of running.md.
 func TestEveryOutputIsFromATranscript(t *testing.T) {
 	for _, p := range plans(t) {
 		for _, phase := range p.Phases {

@@ -28,7 +28,7 @@
 // the user who runs the nodes that it names.
 //
 // You need not change the file when you replace nodes. The groups tell each other where they are, and
-// keep that in their logs. For lost disks and restored copies, see docs/backup.md; for upgrades, docs/upgrading.md.
+// keep that in their logs. For lost disks and restored copies, see docs/running.md; for upgrades, docs/upgrading.md.
 //
 // "dump -dir DIR" prints the log of a node that is not running.
 package command
