@@ -21,7 +21,7 @@ frames:
     caption: >-
       n1 has also appended its no-op, entry 8. But a message has a limited size, and in this story it holds only one entry, so entry 7 travels alone.
       It keeps its old term, 1. It's now on two disks of three, so `reached` returns 7.
-    ask: A majority has the entry. Suppose n1 commits it, without `ownEpoch`. Could any node still win an election and erase it?
+    ask: A majority has the entry. Suppose n1 commits it, without `ownTerm`. Could any node still win an election and erase it?
 without:
   - move: "Alice: get"
     function: replication.Replication.advanceCommitIndex

@@ -7,7 +7,7 @@ frames:
       n3 begins with a pre-vote, so it stays in term 1. It has one yes so far: its own. If nobody answers, its timer will make it ask again.
   - move: "deliver n2 n3 #1"
     function: election.Election.becomeCandidate
-    line: ObserveEpoch
+    line: ObserveTerm
     picture: move
     keep: [".. e.resetElectionTimer", "e.Next .. request.Last", "if !request.PreVote .. e.countVote"]
     arrived: ["n2 to n3"]
@@ -17,7 +17,7 @@ frames:
   - move: "deliver n3 n2 #2"
     headline: n2 votes, by entering n3's term.
     caption: >-
-      It calls step 05's `ObserveEpoch` too. n2 can enter `2.n3` only once, and from then on it refuses n1.
+      It calls step 05's `ObserveTerm` too. n2 can enter `2.n3` only once, and from then on it refuses n1.
       Its vote leaves after the turn's sync, so a restart can't undo it.
   - move: "deliver n2 n3 #2"
     function: election.Election.countVote

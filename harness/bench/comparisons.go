@@ -42,8 +42,8 @@ func ofMaps() []comparison {
 			list = append(list, comparison{
 				name: fmt.Sprintf("sharded-%s-%d", w.name, cpus), cpus: cpus, unit: operations,
 				what: fmt.Sprintf("8 goroutines, %s writes, GOMAXPROCS %d", w.writes, cpus),
-				ours: stores02.side("locked.Sharded (16)", "Sharded/"+w.name+"/ours"),
-				bare: stores02.side("locked.Map", "Sharded/"+w.name+"/bare"),
+				ours: stores02.side("locked.Striped (16)", "Striped/"+w.name+"/ours"),
+				bare: stores02.side("locked.Map", "Striped/"+w.name+"/bare"),
 			})
 		}
 	}

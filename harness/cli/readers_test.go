@@ -19,14 +19,14 @@ import (
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/zoo"
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/saved"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/01-map/store"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/wire"
+	"zeyrho/steps/support/saved"
+	"zeyrho/steps/support/shell"
 )
 
 // editors holds the ways in which a text gets saved. None of them may change what is read.

@@ -12,7 +12,7 @@ import (
 	"zeyrho/harness/matrix/batch"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/feature"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // selection is what the flags of matrix and run have in common: which cells,

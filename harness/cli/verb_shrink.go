@@ -22,7 +22,7 @@ import (
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/history"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // shrinking holds the flags of shrink.

@@ -19,10 +19,10 @@ import (
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/real"
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/saved"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/support/saved"
+	"zeyrho/steps/support/shell"
 )
 
 // Client runs a shell for a store that somebody else has written, like step 03's shell

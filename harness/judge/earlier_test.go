@@ -23,7 +23,7 @@ func TestAnEarlierTestNamesOnlyWhatTheRunHasUsed(t *testing.T) {
 	lateSnapshot := history.Event{Kind: cause.SnapshotAtStart, Node: "n2", Text: "wal", At: 11}
 	sent := history.Event{Kind: history.Message, Node: "n1", To: "n3", Code: string(raftwatch.InstallSnapshot)}
 	leads := func(node, term string) history.Event {
-		return history.Event{Kind: history.Leads, Node: node, Epoch: term}
+		return history.Event{Kind: history.Leads, Node: node, Term: term}
 	}
 	for name, c := range map[string]struct {
 		level, step int

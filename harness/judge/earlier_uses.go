@@ -95,7 +95,7 @@ func nodeInWords(name string) string {
 func describeLeaders(h history.History) string {
 	all := eventsOf(h, history.Leads)
 	before, now := all[len(all)-2], all[len(all)-1]
-	return fmt.Sprintf("after %s had led, %s won the election of term %s.", before.Node, now.Node, cmp.Or(now.Epoch, "0"))
+	return fmt.Sprintf("after %s had led, %s won the election of term %s.", before.Node, now.Node, cmp.Or(now.Term, "0"))
 }
 
 // sentMessage returns the last request of a kind, or nil.

@@ -40,7 +40,7 @@ func TestTheHintForALoneNodeFollowsTheFiles(t *testing.T) {
 
 func TestAStalledClusterGetsATally(t *testing.T) {
 	request := func(to, term string) history.Event {
-		return history.Event{Kind: history.Message, Node: "n1", To: to, Code: string(raftwatch.RequestVote), Epoch: term}
+		return history.Event{Kind: history.Message, Node: "n1", To: to, Code: string(raftwatch.RequestVote), Term: term}
 	}
 	refusal := history.Event{Kind: history.Message, Node: "n2", To: "n1", Code: raftwatch.Denied}
 	notFound := history.Event{Kind: history.Message, Node: "n3", To: "n1", Code: raftwatch.Failed, Text: "HTTP 404"}

@@ -23,12 +23,12 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/steps/01-map/saved"
-	"zeyrho/steps/01-map/shell"
-	"zeyrho/steps/02-concurrency/place"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/support/place"
+	"zeyrho/steps/support/program"
+	"zeyrho/steps/support/saved"
+	"zeyrho/steps/support/shell"
 )
 
 // Level is the division of labour between the operator and the nodes.

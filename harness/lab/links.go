@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/support/shell"
 )
 
 // links returns a phrase that names the nodes n is cut off from, or "" if there are none.

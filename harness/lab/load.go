@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/support/shell"
 )
 
 // Writer is one of the clients of "load".

@@ -23,9 +23,9 @@ import (
 
 	"zeyrho/harness/lab"
 	"zeyrho/harness/util/slow"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/03-server/program"
+	"zeyrho/steps/support/program"
+	"zeyrho/steps/support/shell"
 )
 
 // In most tests the nodes are this test binary, started again. They know nothing of replication:

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/support/shell"
 )
 
 // tell tells the leader about a node, including its address if we started it. more holds further

@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/support/shell"
 )
 
 const (

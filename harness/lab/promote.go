@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/lab/promotion"
-	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/support/shell"
 )
 
 // promoteAny promotes the node that is named or, for "longest", the most up-to-date node.
@@ -36,11 +36,13 @@ func (o *operator) promote(ctx context.Context, id int, _ []int, out io.Writer) 
 
 // askToLead sends a request for a promotion, and prints the new term.
 func askToLead(ctx context.Context, name, url string, out io.Writer) error {
-	var now struct{ Epoch string }
+	var now struct {
+		Term string `json:"epoch"`
+	}
 	if err := call(ctx, http.MethodPost, url, "", &now); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%s leads, in term %s\n", name, now.Epoch)
+	fmt.Fprintf(out, "%s leads, in term %s\n", name, now.Term)
 	return nil
 }
 
@@ -114,9 +116,9 @@ func (v view) node(known int) promotion.Node {
 	return promotion.Node{
 		Name:     v.name,
 		Cluster:  v.Cluster,
-		Term:     promotion.Term(epoch(v.Epoch)),
+		Term:     promotion.Term(parseTerm(v.Term)),
 		Leads:    v.Role == "leader",
-		LastTerm: promotion.Term(epoch(v.LastEpoch)),
+		LastTerm: promotion.Term(parseTerm(v.LastTerm)),
 		Last:     uint64(number(v.Last)),
 		Torn:     v.Torn,
 		Voters:   cmp.Or(len(v.Voters), known),

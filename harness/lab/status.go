@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/term"
 
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/support/shell"
 )
 
 // view is what we can see of a node: where it is, the state of its process and, if it answers, what
@@ -31,15 +31,16 @@ type view struct {
 
 // report holds the fields of GET /status that we use. A field that the node omits stays zero.
 type report struct {
-	ID, Role, Epoch, Note, Alarm string
-	Torn                         bool
-	Leader, Leaderless           string // the leader's name; what it takes to get a leader, unless the operator picks one
+	ID, Role, Note, Alarm string
+	Term                  string `json:"epoch"`
+	Torn                  bool
+	Leader, Leaderless    string // the leader's name; what it takes to get a leader, unless the operator picks one
 
 	Acks, Last, Synced, Committed, Applied, Lag, Keys json.Number
 	Prepared                                          int // number of prepared transactions, from step 08 on
 
 	Cluster     string  // the ID of the cluster whose data it has
-	LastEpoch   string  `json:"last_epoch"`
+	LastTerm    string  `json:"last_epoch"`
 	LeaderHeard *int64  `json:"leader_heard_ms"` // time since a follower last heard from its leader
 	LagSeconds  float64 `json:"lag_seconds"`
 	Snapshot    struct {
@@ -65,9 +66,9 @@ func number(n json.Number) int64 {
 	return i
 }
 
-// epoch returns a number that is greater for later epochs. An epoch is written like 2.n3: the
+// parseTerm returns a number that is greater for later epochs. An epoch is written like 2.n3: the
 // second epoch, led by n3.
-func epoch(text string) (e uint64) {
+func parseTerm(text string) (e uint64) {
 	var leader uint64
 	fmt.Sscanf(text, "%d.n%d", &e, &leader) // 0 if text is not an epoch
 	return e<<16 | leader
@@ -151,7 +152,7 @@ func call(ctx context.Context, method, url, in string, out any) error {
 // leaderOf returns the leader, or nil. If several nodes think they lead, the latest epoch wins.
 func leaderOf(all []view) (leader *view) {
 	for i := range all {
-		if v := &all[i]; v.Role == "leader" && (leader == nil || epoch(leader.Epoch) < epoch(v.Epoch)) {
+		if v := &all[i]; v.Role == "leader" && (leader == nil || parseTerm(leader.Term) < parseTerm(v.Term)) {
 			leader = v
 		}
 	}
@@ -163,7 +164,7 @@ func leads(all []view) string {
 	if l := leaderOf(all); l != nil {
 		return l.name
 	}
-	return slices.MaxFunc(append(all, view{}), func(a, b view) int { return cmp.Compare(epoch(a.Epoch), epoch(b.Epoch)) }).Leader
+	return slices.MaxFunc(append(all, view{}), func(a, b view) int { return cmp.Compare(parseTerm(a.Term), parseTerm(b.Term)) }).Leader
 }
 
 // silence is how many milliseconds a leader may be silent before it counts as gone. That is ten

@@ -67,12 +67,12 @@ func (v *view) cells(leader *view) map[string]string {
 	if leader != nil && leader.Last != "" && last != "" {
 		lag = json.Number(fmt.Sprint(max(0, number(leader.Last)-number(last))))
 	}
-	if last != "" && v.LastEpoch != "" { // the epoch, more than the index, says how up to date a log is
-		last += json.Number("@" + v.LastEpoch)
+	if last != "" && v.LastTerm != "" { // the epoch, more than the index, says how up to date a log is
+		last += json.Number("@" + v.LastTerm)
 	}
 	cells := map[string]string{"note": plain.OneLine(v.note(leader))}
 	for column, value := range map[string]any{
-		"node": v.name, "url": v.url, "role": v.Role, "term": v.Epoch, "last": last,
+		"node": v.name, "url": v.url, "role": v.Role, "term": v.Term, "last": last,
 		"synced": v.Synced, "committed": v.Committed, "applied": v.Applied, "lag": lag, "keys": v.Keys,
 	} {
 		cells[column] = cmp.Or(fmt.Sprint(value), "-")

@@ -7,12 +7,12 @@ import (
 )
 
 func TestTheStatusFitsANarrowTerminal(t *testing.T) {
-	old := report{Role: "leader", Epoch: "1.n1", Last: "90", LastEpoch: "1.n1", Committed: "90", Applied: "90", Keys: "17"}
+	old := report{Role: "leader", Term: "1.n1", Last: "90", LastTerm: "1.n1", Committed: "90", Applied: "90", Keys: "17"}
 	old.Alarm = "entries 80 to 90 were committed, and n2, which leads, does not have them: they are lost"
 	all := []view{
 		{name: "n1", url: "http://127.0.0.1:7001", report: old},
 		{name: "n2", url: "http://127.0.0.1:7002", report: report{
-			Role: "leader", Epoch: "12.n2", Acks: "2", Last: "12345678", LastEpoch: "12.n2", Committed: "12345678", Applied: "12345678", Keys: "1000000",
+			Role: "leader", Term: "12.n2", Acks: "2", Last: "12345678", LastTerm: "12.n2", Committed: "12345678", Applied: "12345678", Keys: "1000000",
 		}},
 		{url: "http://127.0.0.1:7003", trouble: "unreachable"},
 	}

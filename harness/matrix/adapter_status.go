@@ -56,7 +56,7 @@ func noteLeader(c *rig.Cluster, but ...int) bool {
 // termAsLeader returns the number of the term that node i leads, or 0 if it does not lead.
 func termAsLeader(c *rig.Cluster, i int) (number int) {
 	if s, err := status(c, i); err == nil && s.Role == "leader" {
-		fmt.Sscan(s.Epoch, &number)
+		fmt.Sscan(s.Term, &number)
 	}
 	return number
 }
@@ -110,11 +110,11 @@ func converged(c *rig.Cluster, noted map[int]history.Event) bool {
 			continue
 		}
 		e := s.event(n.Name)
-		if old := noted[n.ID]; old.Positions == nil || *e.Positions != *old.Positions || e.Epoch != old.Epoch || e.Role != old.Role {
+		if old := noted[n.ID]; old.Positions == nil || *e.Positions != *old.Positions || e.Term != old.Term || e.Role != old.Role {
 			c.R.Rec.Event(e)
 			noted[n.ID] = e
 		}
-		all[nodeStatus{Last: s.Last, Epoch: s.Epoch}] = true
+		all[nodeStatus{Last: s.Last, Term: s.Term}] = true
 		if s.Last != s.Synced || s.Last != s.Committed || s.Last != s.Applied || s.Role == "starting" {
 			all[nodeStatus{}] = true
 		}
@@ -124,7 +124,8 @@ func converged(c *rig.Cluster, noted map[int]history.Event) bool {
 
 // nodeStatus is a node's own report of its status.
 type nodeStatus struct {
-	Role, Epoch                      string
+	Role                             string
+	Term                             string `json:"epoch"`
 	Last, Synced, Committed, Applied uint64
 }
 
@@ -132,7 +133,7 @@ func status(c *rig.Cluster, i int) (s nodeStatus, err error) { return s, getJSON
 
 func (s nodeStatus) event(node string) history.Event {
 	return history.Event{
-		Kind: history.Position, Node: node, Role: s.Role, Epoch: s.Epoch,
+		Kind: history.Position, Node: node, Role: s.Role, Term: s.Term,
 		Positions: &history.Positions{Written: s.Last, Synced: s.Synced, Committed: s.Committed, Applied: s.Applied},
 	}
 }

@@ -16,7 +16,7 @@ case ${1-} in
 esac
 {
 	echo "There is no step '${1-}'. The steps are:"
-	for dir in steps/*/; do
+	for dir in steps/0*/; do
 		name=${dir#steps/}
 		number=${name%%-*}
 		echo "  ${number#0}  ${name%/}"

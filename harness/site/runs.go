@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // Link leads from the page of a recorded run to another page. The zero Link leads nowhere.

@@ -10,7 +10,7 @@ import (
 	"regexp"
 	"strings"
 
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // Function is a function as it stands in the sources.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/util/overlay"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // Variable is the environment variable that says which bug a program has.

@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/util/hunk"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // Search is the world of the bugs that a search finds. In their cells, the scenario is a world of

@@ -30,11 +30,11 @@ func BenchmarkMappedGet(b *testing.B) {
 	sideBySide(b, requests(file, 1, 0), requests(locked.NewMap(), 1, 0))
 }
 
-// BenchmarkSharded compares 16 maps, each with its own lock, with a single map.
-func BenchmarkSharded(b *testing.B) {
+// BenchmarkStriped compares 16 maps, each with its own lock, with a single map.
+func BenchmarkStriped(b *testing.B) {
 	compare := func(writes int) func(*testing.B) {
 		return func(b *testing.B) {
-			sideBySide(b, requests(locked.NewSharded(16), 8, writes), requests(locked.NewMap(), 8, writes))
+			sideBySide(b, requests(locked.NewStriped(16), 8, writes), requests(locked.NewMap(), 8, writes))
 		}
 	}
 	b.Run("reads", compare(5))

@@ -27,7 +27,7 @@ func Example() {
 			fmt.Println("nobody leads")
 			return
 		}
-		fmt.Printf("%v leads in term %v, and the seat is %s's\n", leader.ID, leader.Epoch, leader.Machine.Get("seat").Value)
+		fmt.Printf("%v leads in term %v, and the seat is %s's\n", leader.ID, leader.Term, leader.Machine.Get("seat").Value)
 	}
 
 	play("cluster", "put seat Alice", "settle")

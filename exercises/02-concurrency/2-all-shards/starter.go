@@ -13,7 +13,7 @@ import (
 // Scan implements kv.Store.
 //
 // EXERCISE 2.2: the starter looks at one stripe after another, while writers carry on.
-func (s *Sharded) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
+func (s *Striped) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 	if err := r.Check(); err != nil {
 		return kv.Page{}, err
 	}
@@ -30,7 +30,7 @@ func (s *Sharded) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 }
 
 // rlockAll takes every lock for reading.
-func (s *Sharded) rlockAll() {}
+func (s *Striped) rlockAll() {}
 
 // runlockAll releases them.
-func (s *Sharded) runlockAll() {}
+func (s *Striped) runlockAll() {}

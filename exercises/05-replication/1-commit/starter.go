@@ -8,7 +8,7 @@ import "cmp"
 //
 // EXERCISE 5.1: this version believes that whatever a quorum has is safe.
 func (r *Replication) advanceCommitIndex() {
-	r.Commit(reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.Match }))
+	r.Commit(reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.MatchIndex }))
 }
 
 // reached returns the furthest point that a quorum has reached, counting the leader.

@@ -17,11 +17,11 @@ func (r *Replication) appendEntries(m Append) (ok bool, at node.Position) {
 		r.DiscardAfter(m.Prev.Index)
 	}
 	for _, e := range m.Entries {
-		r.Log.Append(e.Epoch, e.Record)
+		r.Log.Append(e.Term, e.Record)
 	}
 	at = r.Log.Last()
 	// ---- up to here
 
-	r.Commit(min(m.Committed, at.Index))
+	r.Commit(min(m.CommitIndex, at.Index))
 	return true, at
 }

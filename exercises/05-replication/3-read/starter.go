@@ -9,7 +9,7 @@ func (r *Replication) mayRead(q Read) error {
 	switch {
 	case q.Level == Leader && !r.Leads:
 		return NotLeader(r.Leader())
-	case r.Applied == 0:
+	case r.LastApplied == 0:
 		return ErrNotYet // there is nothing here yet
 	}
 	return nil

@@ -20,7 +20,7 @@ func (r *Replication) receiveAppend(m Append) Ack {
 
 // Ack builds a reply to a leader. The parameters are the fields of the same names.
 func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
-	return Ack{Epoch: r.Epoch, Disk: r.Disk, ClusterID: r.Log.ClusterID, Sent: sent, OK: ok, At: at, Full: r.full}
+	return Ack{Term: r.Term, Disk: r.Disk, ClusterID: r.Log.ClusterID, Sent: sent, OK: ok, At: at, Full: r.full}
 }
 
 // DiscardAfter removes the entries after last. If any of them were committed, r.lost must say so.

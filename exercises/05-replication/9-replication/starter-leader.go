@@ -12,14 +12,14 @@ import (
 
 // Follower is what a leader knows about another node. Add whatever you have to remember.
 type Follower struct {
-	ID      node.ID
-	Match   uint64 // its disk has the leader's log up to this index
-	Disk    uint64 // the number of that disk; 0 until it has answered
-	Full    bool   // whether that disk is full
-	Foreign bool   // whether that disk holds the log of another cluster
+	ID         node.ID
+	MatchIndex uint64 // its disk has the leader's log up to this index
+	Disk       uint64 // the number of that disk; 0 until it has answered
+	Full       bool   // whether that disk is full
+	Foreign    bool   // whether that disk holds the log of another cluster
 }
 
-// leading is what a node remembers about its own reign.
+// leading is what a node remembers about its own term.
 type leading struct{}
 
 const heartbeat = 50 * time.Millisecond // the longest silence of a leader
@@ -39,11 +39,11 @@ func (r *Replication) SetFollowers(ids []node.ID) {
 
 // BecomeLeader makes this node the leader of e, which must be one of its own terms. A new leader
 // knows nothing about its followers yet. It begins with an entry, even if first is empty.
-func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
-	r.ObserveEpoch(e)
+func (r *Replication) BecomeLeader(e node.Term, first []byte) {
+	r.ObserveTerm(e)
 	r.Leads = true
 	r.Torn = false
-	r.Log.Append(r.Epoch, first)
+	r.Log.Append(r.Term, first)
 }
 
 // sendEntries sends every follower the entries it lacks, or a heartbeat. It is called in every turn of a

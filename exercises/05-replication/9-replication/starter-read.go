@@ -18,14 +18,14 @@ func (r *Replication) answerReads() {
 		case r.Machine == nil:
 			err = ErrNotYet
 		default:
-			q.Look(r.Machine)
+			q.View(r.Machine)
 		}
-		r.Out.Replies = append(r.Out.Replies, func() { q.Reply(r.Shown(err)) })
+		r.Out.Replies = append(r.Out.Replies, func() { q.Reply(r.ReadResult(err)) })
 	}
 	r.reads = nil
 }
 
-// Shown describes the state that this node would answer a read from now.
-func (r *Replication) Shown(err error) Shown {
-	return Shown{At: r.Log.At(r.Applied), Err: err}
+// ReadResult describes the state that this node would answer a read from now.
+func (r *Replication) ReadResult(err error) ReadResult {
+	return ReadResult{At: r.Log.At(r.LastApplied), Err: err}
 }

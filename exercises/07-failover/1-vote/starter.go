@@ -6,5 +6,5 @@ package election
 //
 // EXERCISE 7.1: this version is polite. It says yes to everybody and thinks no more of it.
 func (e *Election) requestVote(request VoteRequest) Vote {
-	return Vote{VoteRequest: request, Yes: true, Disk: e.Replica.Disk, Known: e.Replica.Epoch}
+	return Vote{VoteRequest: request, Yes: true, Disk: e.Replica.Disk, Known: e.Replica.Term}
 }

@@ -22,10 +22,10 @@ func (r *Reads) Handle(input any) {
 	case node.Message:
 		if _, isQuestion := in.Body.(ReadIndex); isQuestion {
 			r.Replication.Handle(replication.Read{
-				Level: replication.Leader,
-				Until: r.Env.Now() + confirmTimeout,
-				Look:  func(*machine.Machine) {},  // called if the read succeeds; must not be nil
-				Reply: func(replication.Shown) {}, // called when it ends in any way; must not be nil
+				Level:    replication.Leader,
+				Deadline: r.Env.Now() + confirmTimeout,
+				View:     func(*machine.Machine) {},       // called if the read succeeds; must not be nil
+				Reply:    func(replication.ReadResult) {}, // called when it ends in any way; must not be nil
 			})
 		}
 	}

@@ -57,17 +57,17 @@ func (e *Election) Handle(input any) {
 
 // Next returns the term for which this node will be a candidate, and when, unless a leader speaks
 // up first.
-func (e *Election) Next() (node.Epoch, time.Duration) { return e.Replica.Epoch.Next(e.Replica.Self), 0 }
+func (e *Election) Next() (node.Term, time.Duration) { return e.Replica.Term.Next(e.Replica.Self), 0 }
 
 // Standing returns the term for which this node is a candidate, or 0 if it is not one.
-func (e *Election) Standing() node.Epoch { return 0 }
+func (e *Election) Standing() node.Term { return 0 }
 
 // Promote is for an operator who wants this node to lead. If there is a leader, this node asks it to
 // hand over. Otherwise it becomes a candidate at once. It does not wait for the result.
 func (e *Election) Promote() error {
 	switch {
 	case e.Replica.Leads:
-		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Epoch)
+		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Term)
 	case !e.Members.Counts(e.Replica.Self, e.Replica.Disk):
 		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Replica.Self)
 	}

@@ -27,7 +27,7 @@ var (
 			fmt.Sscan(string(c.Value), &amount)
 			m.items[c.Key] = item{fmt.Append(nil, old+amount), e.Version}
 		case OpDelete:`},
-		{"steps/01-map/shell/verbs.go", `{"delete",`, `{Name: "increment", Run: func(ctx context.Context, args []Word, out io.Writer) error {
+		{"steps/support/shell/verbs.go", `{"delete",`, `{Name: "increment", Run: func(ctx context.Context, args []Word, out io.Writer) error {
 				c, err := parsePut(args)
 				if err != nil {
 					return err

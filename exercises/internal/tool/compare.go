@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/lab/exercise"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // origin is what the first commit of an exercise says.

@@ -11,7 +11,7 @@ import (
 
 	"zeyrho/harness/judge/course"
 	"zeyrho/harness/rig/describe"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // Command is what a reader has given to start their store. It is often sh start.sh. People save that script with any

@@ -104,10 +104,10 @@ func joined(lines, more []line) []line {
 
 // changes describes what is new about a node's role, epoch and log.
 func (m *model) changes(before, e history.Event) (lines []line) {
-	if e.Role != before.Role || e.Epoch != before.Epoch {
+	if e.Role != before.Role || e.Term != before.Term {
 		text := e.Role
-		if e.Epoch != "" {
-			text = strings.TrimSpace(e.Role + " in term " + e.Epoch)
+		if e.Term != "" {
+			text = strings.TrimSpace(e.Role + " in term " + e.Term)
 		}
 		if text != "" {
 			lines = append(lines, line{NS: e.At, Look: "role", Mark: "◆", Who: e.Node, Text: text})

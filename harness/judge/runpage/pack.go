@@ -78,7 +78,7 @@ type posColumns struct {
 	Committed []int64 `json:"committed"`
 	Applied   []int64 `json:"applied"`
 	Role      []int   `json:"role"`
-	Epoch     []int   `json:"epoch"`
+	Term      []int   `json:"epoch"`
 }
 
 type smpColumns struct {
@@ -162,7 +162,7 @@ func (m *model) around(i int) []int64 {
 func (m *model) earlierVote(i int) int {
 	second := m.events[i]
 	return slices.IndexFunc(m.events[:i], func(e history.Event) bool {
-		return e.Node == second.Node && e.Epoch == second.Epoch &&
+		return e.Node == second.Node && e.Term == second.Term &&
 			votedFor(e) != "" && votedFor(second) != "" && votedFor(e) != votedFor(second)
 	})
 }
@@ -296,7 +296,7 @@ func (p *packer) position(e history.Event) {
 	c.Synced = append(c.Synced, int64(e.Positions.Synced-last.Synced))
 	c.Committed = append(c.Committed, int64(e.Positions.Committed-last.Committed))
 	c.Applied = append(c.Applied, int64(e.Positions.Applied-last.Applied))
-	c.Role, c.Epoch = append(c.Role, p.text(e.Role)), append(c.Epoch, p.text(e.Epoch))
+	c.Role, c.Term = append(c.Role, p.text(e.Role)), append(c.Term, p.text(e.Term))
 	p.last[e.Node] = *e.Positions
 }
 

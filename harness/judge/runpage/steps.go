@@ -67,7 +67,7 @@ func scriptSteps(events []history.Event) (steps []history.Event) {
 			steps = append(steps, e)
 			length = len(steps)
 		case e.Kind == history.Position && e.Role == "leader" && length > 0:
-			steps = append(steps, history.Event{At: e.At, Kind: history.Note, Node: e.Node, Text: "leads term " + e.Epoch})
+			steps = append(steps, history.Event{At: e.At, Kind: history.Note, Node: e.Node, Text: "leads term " + e.Term})
 		}
 	}
 	return steps[:length]

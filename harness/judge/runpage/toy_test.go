@@ -48,7 +48,7 @@ type toyNode struct {
 	id                         int
 	log                        []toyEntry
 	synced, committed, applied int
-	epoch                      [2]int // number, leader
+	term                       [2]int // number, leader
 	role                       string
 	known                      [4]int // the leader's view of how much each node has on its disk
 	sent                       [4]int
@@ -57,7 +57,7 @@ type toyNode struct {
 
 type toyEntry struct {
 	key, value string
-	epoch      [2]int
+	term       [2]int
 }
 
 type task struct {
@@ -87,7 +87,7 @@ func run(p plan, seed uint64) *history.History {
 	t := &toy{plan: p, rng: rand.New(rand.NewPCG(seed, 5)), cut: map[[2]int]bool{}, leader: 1}
 	t.h.Header = history.Header{Scenario: "wrong-promotion", Column: "05", World: "sim", Seed: seed}
 	for id := 1; id <= 3; id++ {
-		t.nodes[id] = &toyNode{id: id, role: "follower", epoch: [2]int{1, 1}}
+		t.nodes[id] = &toyNode{id: id, role: "follower", term: [2]int{1, 1}}
 		t.event(history.Event{Kind: "start", Node: name(id), Text: "started"})
 		t.at(p.beat*time.Duration(id)/3, func() { t.beat(t.nodes[id]) })
 	}
@@ -169,7 +169,7 @@ func (t *toy) kill(id int, down bool) {
 }
 
 func (t *toy) position(n *toyNode) {
-	t.event(history.Event{Kind: history.Position, Node: name(n.id), Role: n.role, Epoch: fmt.Sprintf("%d.n%d", n.epoch[0], n.epoch[1]),
+	t.event(history.Event{Kind: history.Position, Node: name(n.id), Role: n.role, Term: fmt.Sprintf("%d.n%d", n.term[0], n.term[1]),
 		Positions: &history.Positions{Written: uint64(len(n.log)), Synced: uint64(n.synced), Committed: uint64(n.committed), Applied: uint64(n.applied)}})
 }
 
@@ -210,32 +210,32 @@ func (t *toy) ship(n *toyNode, to int, always bool) {
 	}
 	entries := append([]toyEntry(nil), n.log[first:n.synced]...)
 	n.sent[to] = n.synced
-	epoch, commit, before := n.epoch, n.committed, [2]int{}
+	term, commit, before := n.term, n.committed, [2]int{}
 	if first > 0 {
-		before = n.log[first-1].epoch
+		before = n.log[first-1].term
 	}
 	text := fmt.Sprintf("append nothing after %d@%d.n%d, commit %d", first, before[0], before[1], commit)
 	if len(entries) > 0 {
 		text = fmt.Sprintf("append %d..%d after %d@%d.n%d, commit %d", first+1, first+len(entries), first, before[0], before[1], commit)
 	}
-	t.send(n.id, to, text, func(f *toyNode) { t.follow(f, n.id, epoch, first, before, entries, commit) })
+	t.send(n.id, to, text, func(f *toyNode) { t.follow(f, n.id, term, first, before, entries, commit) })
 }
 
 // follow is how a follower takes entries.
-func (t *toy) follow(f *toyNode, from int, epoch [2]int, first int, before [2]int, entries []toyEntry, commit int) {
-	if epoch[0] < f.epoch[0] {
-		t.send(f.id, from, fmt.Sprintf("refuse: term %d.n%d is over", epoch[0], epoch[1]), func(n *toyNode) { t.stepDown(n, f.epoch) })
+func (t *toy) follow(f *toyNode, from int, term [2]int, first int, before [2]int, entries []toyEntry, commit int) {
+	if term[0] < f.term[0] {
+		t.send(f.id, from, fmt.Sprintf("refuse: term %d.n%d is over", term[0], term[1]), func(n *toyNode) { t.stepDown(n, f.term) })
 		return
 	}
-	t.stepDown(f, epoch)
-	if first > len(f.log) || first > 0 && f.log[first-1].epoch != before {
+	t.stepDown(f, term)
+	if first > len(f.log) || first > 0 && f.log[first-1].term != before {
 		have := min(first-1, f.synced, f.committed)
 		t.send(f.id, from, fmt.Sprintf("nack: have %d", have), func(n *toyNode) { n.sent[f.id] = have; t.ship(n, f.id, false) })
 		return
 	}
 	for i, e := range entries {
 		at := first + i
-		if at < len(f.log) && f.log[at].epoch != e.epoch {
+		if at < len(f.log) && f.log[at].term != e.term {
 			f.log = f.log[:at]
 			f.synced, f.applied = min(f.synced, at), min(f.applied, at)
 		}
@@ -253,16 +253,16 @@ func (t *toy) follow(f *toyNode, from int, epoch [2]int, first int, before [2]in
 	})
 }
 
-func (t *toy) stepDown(n *toyNode, epoch [2]int) {
-	if epoch[0] <= n.epoch[0] {
+func (t *toy) stepDown(n *toyNode, term [2]int) {
+	if term[0] <= n.term[0] {
 		return
 	}
-	n.role, n.epoch = "follower", epoch
+	n.role, n.term = "follower", term
 	t.position(n)
 }
 
-func (t *toy) lead(n *toyNode, epoch [2]int) {
-	n.role, n.epoch = "leader", epoch
+func (t *toy) lead(n *toyNode, term [2]int) {
+	n.role, n.term = "leader", term
 	n.known, n.sent = [4]int{}, [4]int{}
 	for id := range n.known {
 		n.known[id], n.sent[id] = n.committed, n.committed
@@ -287,7 +287,7 @@ func (t *toy) sync(n *toyNode, then func()) {
 
 // write is how a leader takes a command.
 func (t *toy) write(n *toyNode, e toyEntry, done func(version int)) {
-	e.epoch = n.epoch
+	e.term = n.term
 	n.log = append(n.log, e)
 	index := len(n.log)
 	t.position(n)

@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/zoo"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // declaration is a function, type, variable or constant at the top level of a file.

@@ -66,7 +66,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/zoo"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // Exercise is a part of a step that a learner writes or fixes.

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // Hints returns an exercise's hints, smallest first. They come from the folds on its page or,

@@ -17,7 +17,7 @@ import (
 	goimports "golang.org/x/tools/imports"
 
 	"zeyrho/harness/zoo"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // Write writes an exercise's starting code into the sources, as if it had always been there.

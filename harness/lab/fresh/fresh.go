@@ -15,8 +15,8 @@ import (
 	"strconv"
 	"syscall"
 
-	"zeyrho/steps/02-concurrency/place"
 	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/support/place"
 )
 
 // CheckGroup returns an error unless run-N can start this group of a step, such as "08".

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/util/ports"
-	"zeyrho/steps/03-server/program"
+	"zeyrho/steps/support/program"
 )
 
 // Open opens the node that p would serve with these flags, in a new directory unless they name one. The

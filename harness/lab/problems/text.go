@@ -8,7 +8,7 @@ import (
 	"os"
 	"strings"
 
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 const maxSheetBytes = 1 << 20

@@ -49,16 +49,16 @@ func (n *Narrator) watchWrite(in replication.Write, at node.ID) replication.Writ
 }
 
 func (n *Narrator) watchRead(in replication.Read, key string) replication.Read {
-	r, look, reply := n.ledger.Read(n.client, key), in.Look, in.Reply
+	r, look, reply := n.ledger.Read(n.client, key), in.View, in.Reply
 	if in.Level == replication.Stale || in.Level == replication.Session {
 		r.AllowStale()
 	}
 	var it kv.Item
-	in.Look = func(m *machine.Machine) {
+	in.View = func(m *machine.Machine) {
 		look(m)
 		it = m.Get(key)
 	}
-	in.Reply = func(s replication.Shown) {
+	in.Reply = func(s replication.ReadResult) {
 		reply(s)
 		n.ledger.Found(r, it, s.Err)
 		if s.Err == nil && in.Level == replication.Session && s.At.Index < in.Seen.Index {
@@ -87,7 +87,7 @@ func (n *Narrator) End() {
 	// Once the latest leader has applied its whole log, its map must explain all answers so far. Until
 	// then a loss is not told, even if every copy of the write is gone.
 	m := n.world.Leader()
-	if m != nil && m.Epoch >= n.lastLead && m.Machine != nil && m.Applied >= m.Log.Last().Index {
+	if m != nil && m.Term >= n.lastLead && m.Machine != nil && m.LastApplied >= m.Log.Last().Index {
 		n.ledger.Audit(m.Machine.Get, fmt.Sprintf("%v leads, and its map lacks that write", m.ID))
 	}
 }

@@ -90,9 +90,9 @@ func TestASessionReadFromBeforeWhatItsClientHasSeenIsHarm(t *testing.T) {
 		var harm harms
 		n.Follow(w, &harm)
 		n.Begin("Alice", "read")
-		read := replication.Read{Level: replication.Session, Seen: node.Position{Index: 2}, Reply: func(replication.Shown) {}}
+		read := replication.Read{Level: replication.Session, Seen: node.Position{Index: 2}, Reply: func(replication.ReadResult) {}}
 		watched := n.Watch(script.Line{Words: []string{"read", "n2", "seat"}}, w.Members[1], read).(replication.Read)
-		watched.Reply(replication.Shown{At: node.Position{Index: answeredFrom}})
+		watched.Reply(replication.ReadResult{At: node.Position{Index: answeredFrom}})
 		assert.Len(t, harm, want)
 	}
 }

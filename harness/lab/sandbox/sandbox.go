@@ -42,10 +42,10 @@ type Narrator struct {
 	verb   string          // the verb of the current move
 	said   map[string]bool // the messages that this move has shown
 
-	terms    map[node.ID]node.Epoch // each node's term after its last turn
-	clusters map[node.ID]string     // the same for the ID of its cluster
-	named    map[string][]string    // the terms that nodes have entered, and their rivals, by their number
-	lastLead node.Epoch             // the latest term that has had a leader
+	terms    map[node.ID]node.Term // each node's term after its last turn
+	clusters map[node.ID]string    // the same for the ID of its cluster
+	named    map[string][]string   // the terms that nodes have entered, and their rivals, by their number
+	lastLead node.Term             // the latest term that has had a leader
 
 	logs      map[node.ID]diagram.Log           // each node's log, as it was last drawn
 	positions map[node.ID][]node.Position       // the same from entry 1 on, even if a snapshot has replaced that
@@ -67,7 +67,7 @@ type place struct {
 // Follow forgets any earlier world, and tells story of w.
 func (n *Narrator) Follow(w *script.World, story Story) {
 	*n = Narrator{
-		Story: story, world: w, terms: map[node.ID]node.Epoch{}, clusters: map[node.ID]string{}, named: map[string][]string{},
+		Story: story, world: w, terms: map[node.ID]node.Term{}, clusters: map[node.ID]string{}, named: map[string][]string{},
 		logs: map[node.ID]diagram.Log{}, positions: map[node.ID][]node.Position{}, commands: map[node.Position]machine.Request{},
 		ledger: ledger.New(n.hurt, story.Show), asked: map[string]*script.Node{}, writes: map[session.Identity]*ledger.Request{},
 		results: map[place]kv.Status{}, StepWords: func(any) string { return "" },
@@ -130,15 +130,15 @@ func (n *Narrator) noteTerm(term string) {
 
 // Changed says what a node has done in a turn, unless the picture shows it well enough. led and last are from before the turn.
 func (n *Narrator) Changed(m *script.Member, led bool, last node.Position) {
-	n.noteTerm(m.Epoch.String())
+	n.noteTerm(m.Term.String())
 	switch {
-	case m.Leads && (!led || n.terms[m.ID] != m.Epoch):
-		n.lastLead = max(n.lastLead, m.Epoch)
-		n.Show("%v leads in term %v", m.ID, m.Epoch)
+	case m.Leads && (!led || n.terms[m.ID] != m.Term):
+		n.lastLead = max(n.lastLead, m.Term)
+		n.Show("%v leads in term %v", m.ID, m.Term)
 	case led && !m.Leads:
 		n.Show("%v steps down", m.ID)
 	}
-	n.terms[m.ID], n.clusters[m.ID] = m.Epoch, m.Log.ClusterID
+	n.terms[m.ID], n.clusters[m.ID] = m.Term, m.Log.ClusterID
 	if last.Index >= m.Log.First() && !m.Log.Has(last) {
 		n.sayErased(m)
 	}
@@ -184,20 +184,20 @@ func describeAppend(m replication.Append) string {
 	first, last := m.Prev.Index+1, m.Prev.Index+uint64(len(m.Entries))
 	switch len(m.Entries) {
 	case 0:
-		return fmt.Sprintf("heartbeat (I lead term %v)", m.Epoch)
+		return fmt.Sprintf("heartbeat (I lead term %v)", m.Term)
 	case 1:
-		return fmt.Sprintf("take entry %d (I lead term %v)", first, m.Epoch)
+		return fmt.Sprintf("take entry %d (I lead term %v)", first, m.Term)
 	}
-	return fmt.Sprintf("take entries %d to %d (I lead term %v)", first, last, m.Epoch)
+	return fmt.Sprintf("take entries %d to %d (I lead term %v)", first, last, m.Term)
 }
 
 // describeAck describes an answer to a node that is in the given term and cluster.
-func describeAck(m replication.Ack, term node.Epoch, cluster string) string {
+func describeAck(m replication.Ack, term node.Term, cluster string) string {
 	switch {
 	case m.Differs, m.Full:
 		return script.Message(m)
-	case m.OK && m.Epoch > term:
-		return fmt.Sprintf("I have entry %d, and it is term %v now", m.At.Index, m.Epoch)
+	case m.OK && m.Term > term:
+		return fmt.Sprintf("I have entry %d, and it is term %v now", m.At.Index, m.Term)
 	case m.OK:
 		return fmt.Sprintf("I have entry %d", m.At.Index)
 	case m.Last.Index == 0:
@@ -205,7 +205,7 @@ func describeAck(m replication.Ack, term node.Epoch, cluster string) string {
 	case m.ClusterID != cluster:
 		return "no, my log belongs to another cluster"
 	case m.At.Index == 0:
-		return fmt.Sprintf("no, it is term %v now", m.Epoch)
+		return fmt.Sprintf("no, it is term %v now", m.Term)
 	case m.At == m.Last:
 		return fmt.Sprintf("no, there is a gap: my log ends with entry %d", m.At.Index)
 	}

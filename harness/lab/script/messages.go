@@ -27,14 +27,14 @@ func entries(m replication.Append) string {
 	case n > 1:
 		what = fmt.Sprintf("entries %d to %v", m.Prev.Index+1, m.Entries[n-1].Position)
 	}
-	return fmt.Sprintf("append in term %v: %s after %v, committed %d", m.Epoch, what, m.Prev, m.Committed)
+	return fmt.Sprintf("append in term %v: %s after %v, committed %d", m.Term, what, m.Prev, m.CommitIndex)
 }
 
 func answer(m replication.Ack) string {
-	text := fmt.Sprintf("refused in term %v", m.Epoch)
+	text := fmt.Sprintf("refused in term %v", m.Term)
 	switch {
 	case m.OK:
-		text = fmt.Sprintf("ack in term %v: I have %d", m.Epoch, m.At.Index)
+		text = fmt.Sprintf("ack in term %v: I have %d", m.Term, m.At.Index)
 	case m.Differs:
 		text += ": you sent me another record for that position"
 	case m.At.Index > 0:

@@ -71,11 +71,11 @@ func (m *Member) paintLog() diagram.Log {
 	m.painted = diagram.Log{
 		Name:      m.ID.String(),
 		Role:      m.paintedRole(),
-		Term:      termOf(m.Epoch),
-		TermName:  m.Epoch.String(),
+		Term:      termOf(m.Term),
+		TermName:  m.Term.String(),
 		Compacted: int(m.Log.First()) - 1,
 		Unsynced:  max(0, int(m.Log.Last().Index)-int(m.Log.Synced())),
-		Commit:    int(m.Committed),
+		Commit:    int(m.CommitIndex),
 		CutOff:    slices.Contains(m.World.Cuts, [2]node.ID{m.ID}),
 	}
 	for _, cut := range m.World.Cuts {
@@ -88,7 +88,7 @@ func (m *Member) paintLog() diagram.Log {
 		panic(fmt.Sprintf("drawing the log of %v: %v", m.ID, err))
 	}
 	for _, e := range entries {
-		m.painted.Entries = append(m.painted.Entries, diagram.Entry{Index: int(e.Index), Term: termOf(e.Epoch), TermName: e.Epoch.String(), Content: contentOf(e)})
+		m.painted.Entries = append(m.painted.Entries, diagram.Entry{Index: int(e.Index), Term: termOf(e.Term), TermName: e.Term.String(), Content: contentOf(e)})
 	}
 	return m.painted
 }
@@ -113,7 +113,7 @@ func (m *Member) paintedRole() string {
 }
 
 // termOf returns the 2 of 2.n3.
-func termOf(e node.Epoch) (term int) {
+func termOf(e node.Term) (term int) {
 	fmt.Sscanf(e.String(), "%d", &term) // an epoch always begins with a number
 	return term
 }
@@ -151,11 +151,11 @@ func gist(body any) string {
 func gistOfAppend(m replication.Append) string {
 	switch n := uint64(len(m.Entries)); n {
 	case 0:
-		return fmt.Sprintf("%v: heartbeat", m.Epoch)
+		return fmt.Sprintf("%v: heartbeat", m.Term)
 	case 1:
-		return fmt.Sprintf("%v: take entry %d, if you have %v", m.Epoch, m.Prev.Index+1, m.Prev)
+		return fmt.Sprintf("%v: take entry %d, if you have %v", m.Term, m.Prev.Index+1, m.Prev)
 	default:
-		return fmt.Sprintf("%v: take entries %d to %d, if you have %v", m.Epoch, m.Prev.Index+1, m.Prev.Index+n, m.Prev)
+		return fmt.Sprintf("%v: take entries %d to %d, if you have %v", m.Term, m.Prev.Index+1, m.Prev.Index+n, m.Prev)
 	}
 }
 
@@ -166,5 +166,5 @@ func gistOfAck(m replication.Ack) string {
 	case m.At.Index > 0:
 		return fmt.Sprintf("no; try after %v", m.At)
 	}
-	return fmt.Sprintf("%v: no", m.Epoch)
+	return fmt.Sprintf("%v: no", m.Term)
 }

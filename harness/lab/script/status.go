@@ -16,7 +16,7 @@ func (w *World) status() {
 			w.Say("%-5v down", m.ID)
 			continue
 		case m.Replication != nil:
-			w.Say("%-5v %-*s %-6v %-8v %-7d %-10d %d", m.ID, width, m.role(), m.Epoch, m.Log.Last(), m.Log.Synced(), m.Committed, m.Applied)
+			w.Say("%-5v %-*s %-6v %-8v %-7d %-10d %d", m.ID, width, m.role(), m.Term, m.Log.Last(), m.Log.Synced(), m.CommitIndex, m.LastApplied)
 			if alarm := m.Replication.Alarm(); alarm != "" {
 				w.Say("      ALARM: %s", alarm)
 			}
@@ -40,7 +40,7 @@ func (m *Member) role() string {
 		return "starting"
 	case !isStory || standing == 0:
 		return "follower"
-	case standing == m.Epoch:
+	case standing == m.Term:
 		return "candidate"
 	}
 	return "pre-candidate"

@@ -36,7 +36,7 @@ func (w *World) promoteLongest() error {
 
 	choice, err := promotion.Longest(nodes, promotion.Requests{
 		Fence: func(n promotion.Node) (promotion.Node, error) {
-			term := node.Epoch(n.Term)
+			term := node.Term(n.Term)
 			n.Term, n.Leads = promotion.Term(term.Next(term.Leader())), false
 			return n, nil
 		},
@@ -52,15 +52,15 @@ func (w *World) promoteLongest() error {
 
 // promoteAmong promotes best in a term that none of the nodes up has reached, and has them enter it.
 func (w *World) promoteAmong(up []*Member, best *Member) {
-	var latest node.Epoch
+	var latest node.Term
 	for _, m := range up {
-		latest = max(latest, m.Epoch)
+		latest = max(latest, m.Term)
 	}
 
-	w.Turn(best, func() { best.Replication.ObserveEpoch(latest) }, w.Promote(best))
+	w.Turn(best, func() { best.Replication.ObserveTerm(latest) }, w.Promote(best))
 	for _, m := range up {
 		if m != best && best.Node != nil {
-			w.Turn(m, func() { m.Replication.ObserveEpoch(best.Epoch) })
+			w.Turn(m, func() { m.Replication.ObserveTerm(best.Term) })
 		}
 	}
 }

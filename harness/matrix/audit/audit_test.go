@@ -52,17 +52,17 @@ func TestASpoiltNodeIsNoticed(t *testing.T) {
 	require.NoError(t, New(alone(t)).Check())
 
 	for want, spoil := range map[string]func(*recipe.Node){
-		"committed is in the log": func(n *recipe.Node) { n.Committed++ },
+		"committed is in the log": func(n *recipe.Node) { n.CommitIndex++ },
 		"a log knows its terms": func(n *recipe.Node) {
-			epochs := unexported.Pointer[[]node.Position](n.Log, "epochs")
-			*epochs = append(*epochs, (*epochs)[0])
+			terms := unexported.Pointer[[]node.Position](n.Log, "terms")
+			*terms = append(*terms, (*terms)[0])
 		},
 		"memory is counted: counts a backlog": func(n *recipe.Node) { *unexported.Pointer[int](n.Replication, "backlog") = 5 },
 		"memory is counted: counts 1 bytes":   func(n *recipe.Node) { *unexported.Pointer[int](n.Log, "bytes") = 1 },
 		"a new leader starts afresh":          func(n *recipe.Node) { *unexported.Pointer[uint64](n.Replication, "leaderCommit") = 9 },
 		"a leader is a voter":                 func(n *recipe.Node) { n.Disk += 2 },
 		"one role at a time": func(n *recipe.Node) {
-			unexported.Pointer[election.VoteRequest](n.Failover.Election, "request").Epoch = n.Epoch
+			unexported.Pointer[election.VoteRequest](n.Failover.Election, "request").Term = n.Term
 		},
 		"read snapshots are bounded": func(n *recipe.Node) {
 			m := mapOf(n).Map.Map

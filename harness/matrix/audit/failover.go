@@ -40,12 +40,12 @@ func voters(m *members.Members) func() error {
 
 		// A leaving node may lead until the turn after it has committed its no-op entry, and write nothing else.
 		last := m.Log.Last()
-		onlyLeaves := !committed && m.Log.At(last.Index-1).Epoch != last.Epoch
-		committed = m.Committed == last.Index
+		onlyLeaves := !committed && m.Log.At(last.Index-1).Term != last.Term
+		committed = m.CommitIndex == last.Index
 		switch {
 		case len(all) == 0:
 		case !isVoter && !onlyLeaves:
-			return breach("a leader is a voter", "leads term %v, but its own log does not name its disk as a voter", m.Epoch)
+			return breach("a leader is a voter", "leads term %v, but its own log does not name its disk as a voter", m.Term)
 		case 2*quorum <= voters:
 			return breach("a quorum is a majority", "has %d voters, but commits what %d of them have", voters, quorum)
 		}
@@ -63,16 +63,16 @@ func candidate(e *election.Election) func() error {
 
 	return func() error {
 		switch {
-		case request.Epoch == 0:
+		case request.Term == 0:
 			return nil
 		case e.Leads:
-			return breach("one role at a time", "leads term %v, but is still a candidate for term %v", e.Epoch, request.Epoch)
-		case !request.PreVote && request.Epoch > e.Epoch:
-			return breach("enter a term before you vote in it", "asks for votes in term %v, but is still in term %v itself", request.Epoch, e.Epoch)
+			return breach("one role at a time", "leads term %v, but is still a candidate for term %v", e.Term, request.Term)
+		case !request.PreVote && request.Term > e.Term:
+			return breach("enter a term before you vote in it", "asks for votes in term %v, but is still in term %v itself", request.Term, e.Term)
 		}
 		for i, v := range *votes {
 			if slices.Contains((*votes)[:i], v) {
-				return breach("one vote a voter", "counts the vote of %v for term %v twice", v.ID, request.Epoch)
+				return breach("one vote a voter", "counts the vote of %v for term %v twice", v.ID, request.Term)
 			}
 		}
 		return nil

@@ -10,18 +10,18 @@ func replica(r *node.Replica) func() error {
 	return func() error {
 		last := r.Log.Last()
 		switch {
-		case r.Applied > r.Committed:
-			return breach("applied is committed and safe", "has applied %d, but its log is committed up to %d", r.Applied, r.Committed)
-		case r.Committed > last.Index:
-			return breach("committed is in the log", "has committed %d, but its log ends at %v", r.Committed, last)
-		case r.Applied+1 < r.Log.First():
-			return breach("the log has what is not applied", "has applied %d, but its log begins only with %d", r.Applied, r.Log.First())
-		case last.Epoch > r.Epoch:
-			return breach("term", "has the entry %v, but the latest term that it knows of is %v", last, r.Epoch)
-		case r.Leads && last.Epoch != r.Epoch:
-			return breach("a reign begins with an entry", "leads term %v, but its log ends at %v", r.Epoch, last)
+		case r.LastApplied > r.CommitIndex:
+			return breach("applied is committed and safe", "has applied %d, but its log is committed up to %d", r.LastApplied, r.CommitIndex)
+		case r.CommitIndex > last.Index:
+			return breach("committed is in the log", "has committed %d, but its log ends at %v", r.CommitIndex, last)
+		case r.LastApplied+1 < r.Log.First():
+			return breach("the log has what is not applied", "has applied %d, but its log begins only with %d", r.LastApplied, r.Log.First())
+		case last.Term > r.Term:
+			return breach("term", "has the entry %v, but the latest term that it knows of is %v", last, r.Term)
+		case r.Leads && last.Term != r.Term:
+			return breach("a reign begins with an entry", "leads term %v, but its log ends at %v", r.Term, last)
 		case r.Leads && r.Torn:
-			return breach("a leader's log is whole", "leads term %v, but says that its log is torn", r.Epoch)
+			return breach("a leader's log is whole", "leads term %v, but says that its log is torn", r.Term)
 		}
 		return nil
 	}
@@ -33,12 +33,12 @@ func applying(r *node.Replica) func() error {
 	var applied uint64
 	var stuck int // for how many turns it has stood at applied
 	return func() error {
-		if r.Applied == r.Committed || r.Applied != applied {
-			applied, stuck = r.Applied, 0
+		if r.LastApplied == r.CommitIndex || r.LastApplied != applied {
+			applied, stuck = r.LastApplied, 0
 			return nil
 		}
 		if stuck++; stuck > 1 {
-			return breach("committed entries get applied", "has committed %d, but turn after turn it does not apply entry %d", r.Committed, r.Applied+1)
+			return breach("committed entries get applied", "has committed %d, but turn after turn it does not apply entry %d", r.CommitIndex, r.LastApplied+1)
 		}
 		return nil
 	}
@@ -46,7 +46,7 @@ func applying(r *node.Replica) func() error {
 
 // log checks the invariants of node.Log.
 func log(l *node.Log) func() error {
-	epochs := unexported.Pointer[[]node.Position](l, "epochs")
+	terms := unexported.Pointer[[]node.Position](l, "terms")
 	recent := unexported.Pointer[[]node.Entry](l, "recent")
 	bytes := unexported.Pointer[int](l, "bytes")
 
@@ -59,7 +59,7 @@ func log(l *node.Log) func() error {
 		grown := l.Has(checked) && l.Last().Index > checked.Index
 		checked, size = l.Last(), *bytes
 
-		if err := ascending(*epochs, l.Last()); err != nil {
+		if err := ascending(*terms, l.Last()); err != nil {
 			return err
 		}
 		if err := latest(l, *recent); err != nil {
@@ -77,14 +77,14 @@ func log(l *node.Log) func() error {
 const shortLog = 32
 
 // ascending checks the first positions of a log's epochs.
-func ascending(epochs []node.Position, last node.Position) error {
+func ascending(terms []node.Position, last node.Position) error {
 	const invariant = "a log knows its terms"
 	var before node.Position
-	for _, p := range epochs {
+	for _, p := range terms {
 		switch {
 		case before.Index == 0 && p.Index != 1:
 			return breach(invariant, "does not know in which terms the entries before %v were written", p)
-		case p.Index <= before.Index || p.Epoch <= before.Epoch:
+		case p.Index <= before.Index || p.Term <= before.Term:
 			return breach(invariant, "has a term that begins at %v, after one that begins at %v", p, before)
 		case p.Index > last.Index:
 			return breach(invariant, "still remembers a term that begins at %v, but its log ends at %v", p, last)

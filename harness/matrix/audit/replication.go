@@ -16,7 +16,7 @@ func pending(r *replication.Replication) func() error {
 		for i := range *writes {
 			size += (*writes)[i].Request.Size()
 		}
-		switch unapplied := r.Log.Last().Index - r.Applied; {
+		switch unapplied := r.Log.Last().Index - r.LastApplied; {
 		case n > 0 && !r.Leads:
 			return breach(invariant, "no longer leads, but still lets %d writes wait", n)
 		case uint64(n) > unapplied:
@@ -37,8 +37,8 @@ func leader(r *replication.Replication) func() error {
 		}
 		last := r.Log.Last()
 		for i, f := range r.Followers {
-			if f.Match > last.Index {
-				return breach(invariant, "believes that %v has its log up to %d, but that log ends at %v", f.ID, f.Match, last)
+			if f.MatchIndex > last.Index {
+				return breach(invariant, "believes that %v has its log up to %d, but that log ends at %v", f.ID, f.MatchIndex, last)
 			}
 			twice := f.ID == r.Self
 			for _, earlier := range r.Followers[:i] {
@@ -62,17 +62,17 @@ func follower(r *replication.Replication) func() error {
 		return nothing
 	}
 
-	epoch := r.Epoch
+	term := r.Term
 	var heard bool // whether it has heard from the leader of epoch
 	return func() error {
-		heard = r.Heard() > 0 || heard && r.Epoch == epoch
-		epoch = r.Epoch
+		heard = r.Heard() > 0 || heard && r.Term == term
+		term = r.Term
 		switch {
 		case heard:
 		case *matched > 0:
-			return breach(invariant, "has heard from no leader of term %v, but believes that its log matches that leader's up to %d", epoch, *matched)
+			return breach(invariant, "has heard from no leader of term %v, but believes that its log matches that leader's up to %d", term, *matched)
 		case *has > 0 || *commit > 0:
-			return breach(invariant, "has heard from no leader of term %v, but believes that this leader has %d entries and has committed %d", epoch, *has, *commit)
+			return breach(invariant, "has heard from no leader of term %v, but believes that this leader has %d entries and has committed %d", term, *has, *commit)
 		}
 		return nil
 	}

@@ -43,7 +43,7 @@ var NodePackages = []Package{
 	{Dir: "steps/08-transactions/internal/strict", May: []string{
 		"github.com/go-json-experiment/json",          // reads requests, never the log
 		"github.com/go-json-experiment/json/jsontext", // likewise
-		"zeyrho/steps/01-map/saved",                   // likewise
+		"zeyrho/steps/support/saved",                  // likewise
 	}},
 	{Dir: "steps/08-transactions/internal/unasked"},
 	{Dir: "steps/08-transactions/twophase"},

@@ -196,7 +196,7 @@ func TestAStoreThatIsOnlySlowIsNotCalledBroken(t *testing.T) {
 }
 
 func TestATranscriptThatDiffersIsNotCalledBroken(t *testing.T) {
-	const dir = "steps/01-map/shell"
+	const dir = "steps/support/shell"
 	files := slices.Sorted(maps.Keys(testdir.Files(t, root+"/"+dir+"/testdata")))
 	name := path.Base(files[0])
 	transcript := gotest.Failure{Dir: dir, Test: "TestTheShellAnswersAsWritten", Subtest: name, Message: "expected: a"}

@@ -248,7 +248,7 @@ func TestTheProgramThatPlaysTheStoriesImportsNoHeart(t *testing.T) {
 	imports, err := exec.Command("go", "list", "-deps", "zeyrho/harness/lab/cmd/first").Output()
 	require.NoError(t, err)
 	ofSteps := regexp.MustCompile(`steps/.*`).FindAllString(string(imports), -1)
-	assert.Subset(t, []string{"steps/01-map/saved"}, ofSteps)
+	assert.Subset(t, []string{"steps/support/saved"}, ofSteps)
 }
 
 func TestEvidenceIsToldInOrderWithShortValues(t *testing.T) {

@@ -113,7 +113,7 @@ func atSamePosition(latest map[string]history.Event) bool {
 			first = &e
 		}
 		n := e.Positions.Written
-		if *e.Positions != (history.Positions{Written: n, Synced: n, Committed: n, Applied: n}) || n != first.Positions.Written || e.Epoch != first.Epoch {
+		if *e.Positions != (history.Positions{Written: n, Synced: n, Committed: n, Applied: n}) || n != first.Positions.Written || e.Term != first.Term {
 			return false
 		}
 	}
@@ -125,7 +125,7 @@ func describeLag(latest map[string]history.Event) string {
 	all := slices.Collect(maps.Values(latest))
 	p := *all[0].Positions
 	switch {
-	case slices.ContainsFunc(all, func(e history.Event) bool { return *e.Positions != p || e.Epoch != all[0].Epoch }):
+	case slices.ContainsFunc(all, func(e history.Event) bool { return *e.Positions != p || e.Term != all[0].Term }):
 		return "the nodes never held the same entries"
 	case p.Synced < p.Written:
 		return fmt.Sprintf("no node ever synced the entries after %d", p.Synced)
@@ -141,7 +141,7 @@ func describePositions(latest map[string]history.Event) string {
 	for _, name := range slices.Sorted(maps.Keys(latest)) {
 		e := latest[name]
 		lines = append(lines, fmt.Sprintf("%s had written up to %d, synced %d, committed %d and applied %d, in term %s",
-			name, e.Positions.Written, e.Positions.Synced, e.Positions.Committed, e.Positions.Applied, e.Epoch))
+			name, e.Positions.Written, e.Positions.Synced, e.Positions.Committed, e.Positions.Applied, e.Term))
 	}
 	return strings.Join(lines, "; ")
 }

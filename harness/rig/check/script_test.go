@@ -71,7 +71,7 @@ func event(t *testing.T, at int64, words []string) history.Event {
 		e.Text, e.Value = words[2], v
 	}
 	if e.Kind == history.Position {
-		e.Text, e.Epoch, e.Positions = "", words[3], &history.Positions{
+		e.Text, e.Term, e.Positions = "", words[3], &history.Positions{
 			Written: number(t, words[5]), Synced: number(t, words[7]), Committed: number(t, words[9]), Applied: number(t, words[11]),
 		}
 	}
@@ -120,8 +120,8 @@ func parse(t *testing.T, op *history.Op, words []string) {
 		case "limit":
 			op.Limit = int(number(t, words[1]))
 		case "at":
-			index, epoch, _ := strings.Cut(words[1], ":")
-			op.At = history.Place{Index: number(t, index), Epoch: number(t, epoch)}
+			index, term, _ := strings.Cut(words[1], ":")
+			op.At = history.Place{Index: number(t, index), Term: number(t, term)}
 		case "session", "stale":
 			op.Level, op.Node = words[0], words[1]
 		default:

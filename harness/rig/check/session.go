@@ -56,8 +56,8 @@ type sessionState struct {
 
 // noteReply records what a reply says about the log and about single keys.
 func (s *sessionState) noteReply(op *history.Op, gets []*history.Op) {
-	if op.At.Index > cmp.Or(s.places[op.At.Epoch], noClaim.Op).At.Index {
-		s.places[op.At.Epoch] = op
+	if op.At.Index > cmp.Or(s.places[op.At.Term], noClaim.Op).At.Index {
+		s.places[op.At.Term] = op
 	}
 	if op.Kind != history.Scan && op.Version > s.latest.Version {
 		s.latest = op
@@ -75,11 +75,11 @@ func (s *sessionState) checkLogPosition(op *history.Op) Finding {
 	if op.Level != "session" || op.At.Index == 0 {
 		return sessionChecker.pass()
 	}
-	for _, epoch := range slices.Sorted(maps.Keys(s.places)) {
-		seen := s.places[epoch]
-		if op.At.Epoch < seen.At.Epoch || op.At.Index < seen.At.Index {
+	for _, term := range slices.Sorted(maps.Keys(s.places)) {
+		seen := s.places[term]
+		if op.At.Term < seen.At.Term || op.At.Index < seen.At.Index {
 			return sessionChecker.violation([]int{seen.ID, op.ID}, "%s, and shows the log up to %d of term %d, but the same client had been told of %d of term %d (%s): it went back in time",
-				describeReply(op), op.At.Index, op.At.Epoch, seen.At.Index, seen.At.Epoch, describeReply(seen))
+				describeReply(op), op.At.Index, op.At.Term, seen.At.Index, seen.At.Term, describeReply(seen))
 		}
 	}
 	return sessionChecker.pass()

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/rig/history"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // largestHistory is the limit on a history file, in bytes. It is more than a million operations.

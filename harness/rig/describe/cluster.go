@@ -9,7 +9,7 @@ import (
 type Node struct {
 	Name   string `json:"id"`
 	Role   string `json:"role"` // "" if it is down
-	Epoch  string `json:"epoch"`
+	Term   string `json:"epoch"`
 	Leader string `json:"leader"` // "" if it knows of none
 	Alarm  string `json:"alarm"`
 
@@ -25,7 +25,7 @@ func Cluster(nodes []Node) string {
 	var leaders, waits []string
 	for _, n := range nodes {
 		if n.Role == "leader" {
-			leaders = append(leaders, fmt.Sprintf("%s leads term %s", n.Name, n.Epoch))
+			leaders = append(leaders, fmt.Sprintf("%s leads term %s", n.Name, n.Term))
 		}
 		wait := n.Name + " " + n.waits()
 		if n.Alarm != "" {
@@ -45,7 +45,7 @@ func (n Node) waits() string {
 	case n.Role == "":
 		return "is down"
 	case strings.HasSuffix(n.Role, "plane"):
-		return "is the control plane, and has announced term " + n.Epoch
+		return "is the control plane, and has announced term " + n.Term
 	case n.Role == "candidate":
 		return fmt.Sprintf("waits for votes, with a log of %d entries", n.Last)
 	case n.Role == "leader" && n.Committed < n.Last:
@@ -55,7 +55,7 @@ func (n Node) waits() string {
 	case n.Role == "leader":
 		return fmt.Sprintf("has committed all its %d entries", n.Last)
 	case n.Leader == "":
-		return fmt.Sprintf("waits to hear from a leader, in term %s", n.Epoch)
+		return fmt.Sprintf("waits to hear from a leader, in term %s", n.Term)
 	case n.Behind > 0 && n.Applied == n.Last:
 		return fmt.Sprintf("waits for %s to send entry %d", n.Leader, n.Last+1)
 	case n.Committed < n.Last:

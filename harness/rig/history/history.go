@@ -52,7 +52,7 @@ type Item struct {
 // when a leader is replaced by a node that lacked part of it.
 type Place struct {
 	Index uint64 `json:"index"`
-	Epoch uint64 `json:"epoch"` // later epochs are greater
+	Term  uint64 `json:"epoch"` // later epochs are greater
 }
 
 // Op is one operation of one client.
@@ -150,9 +150,9 @@ type Event struct {
 	// records the event declares its codes. Most events have none.
 	Code string `json:"code,omitempty"`
 
-	Positions *Positions `json:"positions,omitempty"` // this and the next two are for a Position; other events may have an Epoch
+	Positions *Positions `json:"positions,omitempty"` // this and the next two are for a Position; other events may have an Term
 	Role      string     `json:"role,omitempty"`      // leader, follower, learner, …
-	Epoch     string     `json:"epoch,omitempty"`     // number and leader, such as 2.n3
+	Term      string     `json:"epoch,omitempty"`     // number and leader, such as 2.n3
 }
 
 // Positions records how far a node has got. For each stage in an entry's life, it holds the index of

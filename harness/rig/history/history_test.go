@@ -35,7 +35,7 @@ func TestAHistorySurvivesTheDisk(t *testing.T) {
 			{At: 11, Kind: "fault", Node: "n1", Text: "kill"},
 			{At: 12, Kind: "sample", Node: "n1", Text: "rss", Value: 1 << 20},
 			{At: 13, Kind: history.Message, Node: "n1", To: "n2", Until: 20, Text: "append 1..2"},
-			{At: 14, Kind: history.Position, Node: "n2", Positions: &history.Positions{Written: 2, Synced: 1}, Role: "follower", Epoch: "1.n1"},
+			{At: 14, Kind: history.Position, Node: "n2", Positions: &history.Positions{Written: 2, Synced: 1}, Role: "follower", Term: "1.n1"},
 			{At: 15, Kind: "fault", Node: "n1", To: "n2", Until: 30, Text: "cut"},
 		},
 	}

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // Every line on disk is a JSON object with a "type": header, op or event.

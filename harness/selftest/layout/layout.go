@@ -114,10 +114,13 @@ func TopLevel(t *Tree) (found []string) {
 	return slices.Compact(found)
 }
 
+// isSupport reports whether a path lies in the plumbing that the steps share.
+func isSupport(p string) bool { return strings.HasPrefix(p, "steps/support/") }
+
 // stepOf returns the number of the step that a path lies in, or "".
 func stepOf(p string) string {
 	rest, ok := strings.CutPrefix(p, "steps/")
-	if !ok {
+	if !ok || isSupport(p) {
 		return ""
 	}
 	number, _, _ := strings.Cut(rest, "-")
@@ -128,7 +131,7 @@ func stepOf(p string) string {
 func Recipes(t *Tree) (found []string) {
 	var steps []string
 	for _, name := range t.Names {
-		if parts := strings.Split(name, "/"); parts[0] == "steps" && len(parts) > 2 && !slices.Contains(steps, parts[1]) {
+		if parts := strings.Split(name, "/"); stepOf(name) != "" && len(parts) > 2 && !slices.Contains(steps, parts[1]) {
 			steps = append(steps, parts[1])
 		}
 	}

@@ -43,11 +43,11 @@ func TestEveryRecordingHasItsCommand(t *testing.T) {
 func TestAStaleSentenceIsNoticed(t *testing.T) {
 	const said = `"it leads from now on, in term %v" "epoch"`
 	for event, stale := range map[history.Event]bool{
-		{Kind: "leads", Text: "it leads from now on, in term 2.n2", Epoch: "2.n2"}: false,
-		{Kind: "leads", Text: "it leads from now on, in epoch 2.n2"}:               true,
-		{Kind: "leads", Text: "it reigns from now on, in term 2.n2"}:               true,
-		{Kind: history.Broken, Text: "two leaders in term 2"}:                      false,
-		{Kind: history.Broken, Text: "two leaders in epoch 2"}:                     true,
+		{Kind: "leads", Text: "it leads from now on, in term 2.n2", Term: "2.n2"}: false,
+		{Kind: "leads", Text: "it leads from now on, in epoch 2.n2"}:              true,
+		{Kind: "leads", Text: "it reigns from now on, in term 2.n2"}:              true,
+		{Kind: history.Broken, Text: "two leaders in term 2"}:                     false,
+		{Kind: history.Broken, Text: "two leaders in epoch 2"}:                    true,
 	} {
 		found := staleSentences(history.History{Events: []history.Event{event}}, said)
 		assert.Equal(t, stale, len(found) > 0, event.Text)

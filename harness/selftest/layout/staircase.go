@@ -7,7 +7,7 @@ import (
 )
 
 // Staircase is the rule that a step, including its tests, reaches no later step, even through other
-// packages. It imports only steps; its program (main.go and package command) and its tests may also use
+// packages. It imports only steps and steps/support; its program (main.go and package command) and its tests may also use
 // the lab. The part of the lab that starts nodes reaches nothing after step 04, so it knows nothing of
 // replication.
 func Staircase(t *Tree) (found []string) {
@@ -15,6 +15,8 @@ func Staircase(t *Tree) (found []string) {
 	for _, f := range t.Go {
 		if step := stepOf(f.Path); step != "" {
 			steps = append(steps, step)
+		}
+		if strings.HasPrefix(f.Path, "steps/") {
 			found = append(found, foreignImports(f)...)
 		}
 	}
@@ -49,7 +51,7 @@ func foreignImports(f *File) (found []string) {
 		case f.Dir() == "steps/04-journal/models" && f.Test(): // they need the simulated disk and its audit
 		case isCommand(dir) && !f.Main() && !f.Test():
 			found = append(found, fmt.Sprintf("%s: imports %s, a program; only a main.go may", f.Path, imp))
-		case stepOf(dir) == "":
+		case !strings.HasPrefix(dir, "steps/"):
 			found = append(found, fmt.Sprintf("%s: imports %s; a step imports steps only", f.Path, imp))
 		}
 	}

@@ -40,7 +40,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // maxFrames counts the two endings as one frame.

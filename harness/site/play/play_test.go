@@ -68,7 +68,7 @@ func TestAFunctionIsListedOnceAndThenOnlyAroundItsMark(t *testing.T) {
 	require.NoError(t, err)
 	text := strings.Join(s.Markdown, "\n")
 	assert.Equal(t, 3, strings.Count(text, "func (r *Replication) receiveAppend("), "every frame says where it is")
-	assert.Equal(t, 3, strings.Count(text, "r.ObserveEpoch(m.Epoch)"), "the line above the mark")
+	assert.Equal(t, 3, strings.Count(text, "r.ObserveTerm(m.Term)"), "the line above the mark")
 	assert.Equal(t, 1, strings.Count(text, "r.appendEntries("), "a line far from the mark")
 }
 

@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-func (s *Sharded) Scan(_ context.Context, r kv.Range) (all kv.Page, err error) {
+func (s *Striped) Scan(_ context.Context, r kv.Range) (all kv.Page, err error) {
 	if err = r.Check(); err != nil {
 		return all, err
 	}
@@ -24,13 +24,13 @@ func (s *Sharded) Scan(_ context.Context, r kv.Range) (all kv.Page, err error) {
 	return cut(all, r), nil
 }
 
-func (s *Sharded) rlockAll() {
+func (s *Striped) rlockAll() {
 	for i := range s.stripes {
 		s.stripes[i].lock.RLock()
 	}
 }
 
-func (s *Sharded) runlockAll() {
+func (s *Striped) runlockAll() {
 	for i := len(s.stripes) - 1; i >= 0; i-- {
 		s.stripes[i].lock.RUnlock()
 	}

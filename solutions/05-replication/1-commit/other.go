@@ -7,7 +7,7 @@ func (r *Replication) advanceCommitIndex() {
 	var disks []uint64
 	for _, f := range r.Followers {
 		if r.Counts(f) {
-			disks = append(disks, f.Match)
+			disks = append(disks, f.MatchIndex)
 		}
 	}
 	disks = append(disks, r.Log.Last().Index)
@@ -18,7 +18,7 @@ func (r *Replication) advanceCommitIndex() {
 				have++
 			}
 		}
-		if have >= r.Quorum(len(disks)) && r.Log.At(index).Epoch == r.Epoch {
+		if have >= r.Quorum(len(disks)) && r.Log.At(index).Term == r.Term {
 			r.Commit(index)
 		}
 	}

@@ -6,7 +6,7 @@ import "zeyrho/steps/05-replication/node"
 
 func (r *Replication) appendEntries(m Append) (ok bool, at node.Position) {
 	if !r.Log.Has(m.Prev) {
-		return false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Epoch: m.Prev.Epoch})
+		return false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Term: m.Prev.Term})
 	}
 
 	fresh := m.Entries
@@ -20,10 +20,10 @@ func (r *Replication) appendEntries(m Append) (ok bool, at node.Position) {
 		if last := r.Log.Last(); last.Index+1 != e.Index {
 			return false, last
 		}
-		r.Log.Append(e.Epoch, e.Record)
+		r.Log.Append(e.Term, e.Record)
 	}
 
 	at = r.Log.At(m.Prev.Index + uint64(len(m.Entries)))
-	r.Commit(min(m.Committed, at.Index))
+	r.Commit(min(m.CommitIndex, at.Index))
 	return true, at
 }

@@ -11,15 +11,15 @@ func (r *Replication) mayRead(q Read) error {
 		if !r.Leads {
 			return NotLeader(r.Leader())
 		}
-		ready = r.current() && r.ledAt(q.Came)
+		ready = r.current() && r.ledAt(q.Arrived)
 	case Stale:
-		ready = r.caughtUp && r.Applied == r.Committed
+		ready = r.caughtUp && r.LastApplied == r.CommitIndex
 	case Session:
 		has := r.Log.Has(q.Seen)
-		if last := r.Log.Last(); r.current() && !has && last.Epoch > q.Seen.Epoch {
+		if last := r.Log.Last(); r.current() && !has && last.Term > q.Seen.Term {
 			return fmt.Errorf("%w: %v was seen, and the log ends at %v", ErrVanished, q.Seen, last)
 		}
-		ready = r.current() && has && r.Applied >= q.Seen.Index
+		ready = r.current() && has && r.LastApplied >= q.Seen.Index
 	}
 	if !ready {
 		return ErrNotYet

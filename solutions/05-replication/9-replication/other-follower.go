@@ -12,23 +12,23 @@ import (
 
 // following is what a node remembers about the leader of its term.
 type following struct {
-	said  Append // the highest Last and Committed that the leader has sent
+	said  Append // the highest Last and CommitIndex that the leader has sent
 	began uint64 // the leader's last index when it met this process, or 0
 	same  uint64 // the two logs agree up to this index
 }
 
 func (r *Replication) receiveAppend(m Append) Ack {
-	r.ObserveEpoch(m.Epoch)
-	if r.Leads || m.Epoch < r.Epoch {
+	r.ObserveTerm(m.Term)
+	if r.Leads || m.Term < r.Term {
 		return r.Ack(m.Sent, false, node.Position{})
 	}
 	if r.began == 0 && !r.mayPredateProcess(m) {
 		r.began = m.Last
 	}
 	r.heard, r.foreign = r.Env.Now(), 0
-	r.said.Last, r.said.Committed = max(r.said.Last, m.Last), max(r.said.Committed, m.Committed)
+	r.said.Last, r.said.CommitIndex = max(r.said.Last, m.Last), max(r.said.CommitIndex, m.CommitIndex)
 	if !r.Log.Has(m.Prev) {
-		return r.Ack(m.Sent, false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Epoch: m.Prev.Epoch}))
+		return r.Ack(m.Sent, false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Term: m.Prev.Term}))
 	}
 	at := m.Prev
 	if n := len(m.Entries); n > 0 && !r.full {
@@ -38,7 +38,7 @@ func (r *Replication) receiveAppend(m Append) Ack {
 	}
 	r.same = max(r.same, at.Index)
 	r.Torn = r.Torn && (r.began == 0 || r.same < r.began)
-	r.Commit(min(m.Committed, at.Index))
+	r.Commit(min(m.CommitIndex, at.Index))
 	return r.Ack(m.Sent, true, at)
 }
 
@@ -58,23 +58,23 @@ func (r *Replication) take(entries []node.Entry) bool {
 		return false
 	}
 	for _, e := range entries[fresh:] {
-		r.Log.Append(e.Epoch, e.Record)
+		r.Log.Append(e.Term, e.Record)
 	}
 	return true
 }
 
 // Ack builds a reply to a leader. The parameters are the fields of the same names.
 func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
-	return Ack{Epoch: r.Epoch, Disk: r.Disk, ClusterID: r.Log.ClusterID, Sent: sent, OK: ok, At: at, Full: r.full}
+	return Ack{Term: r.Term, Disk: r.Disk, ClusterID: r.Log.ClusterID, Sent: sent, OK: ok, At: at, Full: r.full}
 }
 
 // DiscardAfter removes the entries after last. If any of them were committed, acknowledged writes
 // are lost.
 func (r *Replication) DiscardAfter(last uint64) {
-	if last < r.Committed {
-		r.lost = fmt.Sprintf("entries %d to %d were committed, and %v, which leads, does not have them: they are lost", last+1, r.Committed, r.Epoch.Leader())
+	if last < r.CommitIndex {
+		r.lost = fmt.Sprintf("entries %d to %d were committed, and %v, which leads, does not have them: they are lost", last+1, r.CommitIndex, r.Term.Leader())
 	}
-	if last < r.Applied {
+	if last < r.LastApplied {
 		r.whole = false
 	}
 	r.Rewind(last)

@@ -12,11 +12,11 @@ import (
 // Follower is what a leader knows about another node. flight lists the messages that the node has
 // not acknowledged yet, oldest first.
 type Follower struct {
-	ID      node.ID
-	Match   uint64 // its disk has the leader's log up to this index
-	Disk    uint64 // the number of that disk; 0 until it has answered
-	Full    bool   // whether that disk is full
-	Foreign bool   // whether that disk holds the log of another cluster
+	ID         node.ID
+	MatchIndex uint64 // its disk has the leader's log up to this index
+	Disk       uint64 // the number of that disk; 0 until it has answered
+	Full       bool   // whether that disk is full
+	Foreign    bool   // whether that disk holds the log of another cluster
 
 	known   uint64 // how far its log went when it last answered, or so we assume
 	flight  []sent
@@ -76,12 +76,12 @@ func (r *Replication) SetFollowers(ids []node.ID) {
 }
 
 // BecomeLeader makes this node lead a term.
-func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
-	r.ObserveEpoch(e)
+func (r *Replication) BecomeLeader(e node.Term, first []byte) {
+	r.ObserveTerm(e)
 	for _, f := range r.Followers {
 		*f = Follower{ID: f.ID, known: r.Log.Last().Index}
 	}
-	r.Leads, r.Torn, r.noop = true, false, r.Log.Append(r.Epoch, first).Index
+	r.Leads, r.Torn, r.noop = true, false, r.Log.Append(r.Term, first).Index
 }
 
 func (r *Replication) sendEntries() {
@@ -101,8 +101,8 @@ func (r *Replication) sendEntries() {
 		}
 		f.spoke = r.Now
 		r.Send(f.ID, Append{
-			Epoch: r.Epoch, ClusterID: r.Log.ClusterID, Sent: r.Now,
-			Prev: r.Log.At(after), Entries: entries, Last: r.Log.Last().Index, Committed: r.Committed,
+			Term: r.Term, ClusterID: r.Log.ClusterID, Sent: r.Now,
+			Prev: r.Log.At(after), Entries: entries, Last: r.Log.Last().Index, CommitIndex: r.CommitIndex,
 		})
 	}
 }
@@ -110,13 +110,13 @@ func (r *Replication) sendEntries() {
 // asks reports whether a read waits for the follower to say that it still follows, and no answer is on
 // its way.
 func (r *Replication) asks(f *Follower) bool {
-	return f.contact >= f.spoke && r.FollowedAt()+r.Lease < r.Now && slices.ContainsFunc(r.reads, func(q Read) bool { return q.Came > f.spoke })
+	return f.contact >= f.spoke && r.FollowedAt()+r.Lease < r.Now && slices.ContainsFunc(r.reads, func(q Read) bool { return q.Arrived > f.spoke })
 }
 
 func (r *Replication) receiveAck(from node.ID, a Ack) {
-	r.ObserveEpoch(a.Epoch)
+	r.ObserveTerm(a.Term)
 	for _, f := range r.Followers {
-		if f.ID == from && r.Leads && a.Epoch == r.Epoch && (a.Disk == f.Disk || a.Sent >= f.contact) {
+		if f.ID == from && r.Leads && a.Term == r.Term && (a.Disk == f.Disk || a.Sent >= f.contact) {
 			r.learn(f, a)
 		}
 	}
@@ -125,18 +125,18 @@ func (r *Replication) receiveAck(from node.ID, a Ack) {
 // learn takes in what a follower says about its log.
 func (r *Replication) learn(f *Follower, a Ack) {
 	if a.Disk != f.Disk {
-		f.Disk, f.Match = a.Disk, 0
+		f.Disk, f.MatchIndex = a.Disk, 0
 	}
 	f.Full, f.contact = a.Full, max(f.contact, a.Sent)
 	if a.OK {
-		f.Match = max(f.Match, a.At.Index)
-		f.known = max(f.known, f.Match)
-		for len(f.flight) > 0 && f.flight[0].last <= f.Match {
+		f.MatchIndex = max(f.MatchIndex, a.At.Index)
+		f.known = max(f.known, f.MatchIndex)
+		for len(f.flight) > 0 && f.flight[0].last <= f.MatchIndex {
 			f.flight = f.flight[1:]
 		}
 	} else if a.Sent >= f.rewound {
 		f.known, f.flight, f.rewound = r.Log.UpTo(a.At).Index, nil, r.Now
-		f.Match = min(f.Match, a.At.Index)
+		f.MatchIndex = min(f.MatchIndex, a.At.Index)
 	}
 	if !f.Full && f.upTo()+1 < r.Log.First() {
 		r.Behind(f)
@@ -145,8 +145,8 @@ func (r *Replication) learn(f *Follower, a Ack) {
 
 // advanceCommitIndex tries the entries of this term, newest first.
 func (r *Replication) advanceCommitIndex() {
-	for index := r.Log.Last().Index; index > r.Committed && r.Log.At(index).Epoch == r.Epoch; index-- {
-		if r.enough(func(f *Follower) bool { return f.Match >= index }) {
+	for index := r.Log.Last().Index; index > r.CommitIndex && r.Log.At(index).Term == r.Term; index-- {
+		if r.enough(func(f *Follower) bool { return f.MatchIndex >= index }) {
 			r.Commit(index)
 			return
 		}

@@ -17,19 +17,19 @@ type reading struct {
 // settled reports whether this node has applied every entry that it knows to be committed.
 func (r *Replication) settled() bool {
 	if r.Leads {
-		return r.Applied >= r.noop
+		return r.LastApplied >= r.noop
 	}
-	return r.heard > 0 && r.Applied >= r.said.Committed
+	return r.heard > 0 && r.LastApplied >= r.said.CommitIndex
 }
 
 // complete reports whether the state machine has every committed entry, as far as this node can
 // know, and the log has nothing that the leader's lacks.
 func (r *Replication) complete() bool {
-	return r.whole && r.Applied == r.Committed && (r.Leads && r.settled() || r.heard > 0 && r.same >= r.Log.Last().Index)
+	return r.whole && r.LastApplied == r.CommitIndex && (r.Leads && r.settled() || r.heard > 0 && r.same >= r.Log.Last().Index)
 }
 
 func (r *Replication) answerReads() {
-	r.whole = r.whole || r.Applied > 0 && r.settled()
+	r.whole = r.whole || r.LastApplied > 0 && r.settled()
 	switch {
 	case r.fresh == 0:
 		r.fresh = r.Now
@@ -42,15 +42,15 @@ func (r *Replication) answerReads() {
 	r.reads = slices.DeleteFunc(r.reads, func(q Read) bool {
 		ready, err := r.ready(q)
 		if !ready && err == nil {
-			if r.Now < q.Until {
+			if r.Now < q.Deadline {
 				return false
 			}
 			err = ErrNotYet
 		}
 		if err == nil {
-			q.Look(r.Machine)
+			q.View(r.Machine)
 		}
-		r.Out.Replies = append(r.Out.Replies, func() { q.Reply(r.Shown(err)) })
+		r.Out.Replies = append(r.Out.Replies, func() { q.Reply(r.ReadResult(err)) })
 		return true
 	})
 }
@@ -59,29 +59,29 @@ func (r *Replication) answerReads() {
 func (r *Replication) ready(q Read) (bool, error) {
 	switch q.Level {
 	case Stale:
-		return r.whole && r.Applied == r.Committed, nil
+		return r.whole && r.LastApplied == r.CommitIndex, nil
 	case Leader:
 		if !r.Leads {
 			return false, NotLeader(r.Leader())
 		}
-		return r.complete() && r.FollowedAt()+r.Lease >= q.Came, nil
+		return r.complete() && r.FollowedAt()+r.Lease >= q.Arrived, nil
 	}
 	switch {
 	case !r.complete():
 		return false, nil
 	case r.Log.Has(q.Seen):
-		return r.Applied >= q.Seen.Index, nil
-	case q.Seen.Epoch < r.Log.Last().Epoch:
+		return r.LastApplied >= q.Seen.Index, nil
+	case q.Seen.Term < r.Log.Last().Term:
 		return false, fmt.Errorf("%w: %v was seen, and the log ends at %v", ErrVanished, q.Seen, r.Log.Last())
 	}
 	return false, nil
 }
 
-// Shown describes the state that this node would answer a read from now.
-func (r *Replication) Shown(err error) Shown {
-	s := Shown{At: r.Log.At(r.Applied), Age: max(0, r.Env.Now()-r.fresh), Err: err}
-	if r.said.Last > r.Applied {
-		s.Behind = r.said.Last - r.Applied
+// ReadResult describes the state that this node would answer a read from now.
+func (r *Replication) ReadResult(err error) ReadResult {
+	s := ReadResult{At: r.Log.At(r.LastApplied), Age: max(0, r.Env.Now()-r.fresh), Err: err}
+	if r.said.Last > r.LastApplied {
+		s.Behind = r.said.Last - r.LastApplied
 	}
 	return s
 }

@@ -33,7 +33,7 @@ func (c *Catchup) save() {
 func (c *Catchup) photograph() (s snapshot.State) {
 	s.Map = c.Replica.Machine.Map.(Map).Freeze()
 	s.Sessions = c.Replica.Machine.Export()
-	s.Base = c.Replica.Log.BaseAt(c.Replica.Applied)
+	s.Base = c.Replica.Log.BaseAt(c.Replica.LastApplied)
 	s.Members = c.Stored.Members
 	return s
 }

@@ -3,10 +3,10 @@
 package election
 
 func (e *Election) requestVote(request VoteRequest) Vote {
-	answer := Vote{VoteRequest: request, Yes: e.wouldVote(request), Disk: e.Replica.Disk, Known: e.Replica.Epoch}
+	answer := Vote{VoteRequest: request, Yes: e.wouldVote(request), Disk: e.Replica.Disk, Known: e.Replica.Term}
 	if answer.Yes && !request.PreVote {
 		e.resetElectionTimer()
-		e.Replication.ObserveEpoch(request.Epoch) // the new term is on the disk before the answer leaves
+		e.Replication.ObserveTerm(request.Term) // the new term is on the disk before the answer leaves
 	}
 	return answer
 }
@@ -16,7 +16,7 @@ func (e *Election) wouldVote(request VoteRequest) bool {
 	if !e.sameCluster(request) {
 		return false // the candidate belongs to another cluster
 	}
-	if request.Epoch <= e.Replica.Epoch {
+	if request.Term <= e.Replica.Term {
 		return false // this node has already entered that term or a later one
 	}
 	if request.Last.Before(e.Replica.Log.Last()) {

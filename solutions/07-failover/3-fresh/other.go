@@ -10,7 +10,7 @@ import (
 
 func (r *Reads) Handle(input any) {
 	if in, ok := input.(replication.Read); ok && in.Level == Linearizable {
-		in.Came = r.Now
+		in.Arrived = r.Now
 		r.waiting = append(r.waiting, in)
 		return
 	}
@@ -20,15 +20,15 @@ func (r *Reads) Handle(input any) {
 	}
 	if a, ok := m.Body.(At); ok {
 		r.asked = 0
-		r.pass(func(in replication.Read) bool { return in.Came <= a.Sent }, replication.Session, a.At)
+		r.pass(func(in replication.Read) bool { return in.Arrived <= a.Sent }, replication.Session, a.At)
 	}
 }
 
 // answer tells another node how far this node has got, once this node is sure that it leads.
 func (r *Reads) answer(to node.ID, q ReadIndex) {
 	r.Replication.Handle(replication.Read{
-		Level: replication.Leader, Until: r.Env.Now() + confirmTimeout,
-		Look:  func(*machine.Machine) { r.Send(to, At{q.Sent, r.Log.At(r.Applied)}) },
-		Reply: func(replication.Shown) {},
+		Level: replication.Leader, Deadline: r.Env.Now() + confirmTimeout,
+		View:  func(*machine.Machine) { r.Send(to, At{q.Sent, r.Log.At(r.LastApplied)}) },
+		Reply: func(replication.ReadResult) {},
 	})
 }

@@ -10,7 +10,7 @@ import (
 
 func (r *Reads) Handle(input any) {
 	if in, ok := input.(replication.Read); ok && in.Level == Linearizable {
-		in.Came = r.Now
+		in.Arrived = r.Now
 		r.waiting = append(r.waiting, in)
 		return
 	}
@@ -18,10 +18,10 @@ func (r *Reads) Handle(input any) {
 	switch body := m.Body.(type) {
 	case ReadIndex:
 		r.Replication.Handle(replication.Read{
-			Level: replication.Leader,
-			Until: r.Env.Now() + confirmTimeout,
-			Look:  func(*machine.Machine) {},
-			Reply: func(shown replication.Shown) {
+			Level:    replication.Leader,
+			Deadline: r.Env.Now() + confirmTimeout,
+			View:     func(*machine.Machine) {},
+			Reply: func(shown replication.ReadResult) {
 				if shown.Err == nil {
 					r.Send(m.From, At{Sent: body.Sent, At: shown.At})
 				}
@@ -29,6 +29,6 @@ func (r *Reads) Handle(input any) {
 		})
 	case At:
 		r.asked = 0
-		r.pass(func(in replication.Read) bool { return in.Came <= body.Sent }, replication.Session, body.At)
+		r.pass(func(in replication.Read) bool { return in.Arrived <= body.Sent }, replication.Session, body.At)
 	}
 }

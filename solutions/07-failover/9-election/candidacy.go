@@ -27,7 +27,7 @@ type Election struct {
 
 	since    time.Duration // when this node began to wait for a leader
 	patience time.Duration // how long it will wait
-	latest   node.Epoch    // the latest term reported by any voter
+	latest   node.Term     // the latest term reported by any voter
 	run      *candidacy    // nil if this node is not a candidate
 }
 
@@ -52,12 +52,12 @@ func (e *Election) resetElectionTimer() {
 }
 
 // Next returns the term for which this node will be a candidate, and when.
-func (e *Election) Next() (node.Epoch, time.Duration) {
+func (e *Election) Next() (node.Term, time.Duration) {
 	at := max(e.since, e.Replication.Heard()) + e.patience
 	if e.Replica.Full(0) {
 		at += 2 * e.timeout
 	}
-	return max(e.Replica.Epoch, e.latest).Next(e.Replica.Self), at
+	return max(e.Replica.Term, e.latest).Next(e.Replica.Self), at
 }
 
 // content reports whether this node wants no election.
@@ -92,12 +92,12 @@ func (e *Election) begin(q VoteRequest) {
 	if e.retired || !e.Members.Counts(e.Replica.Self, e.Replica.Disk) {
 		return
 	}
-	q.Epoch, _ = e.Next()
+	q.Term, _ = e.Next()
 	q.Disk = e.Replica.Disk
 	q.Last = e.Replica.Log.Last()
 	q.ClusterID = e.Replica.Log.ClusterID
 	if !q.PreVote {
-		e.Replication.ObserveEpoch(q.Epoch)
+		e.Replication.ObserveTerm(q.Term)
 	}
 	e.run = &candidacy{question: q, yes: map[node.ID]members.Voter{}}
 	for _, v := range e.Members.Voters() {
@@ -108,7 +108,7 @@ func (e *Election) begin(q VoteRequest) {
 	e.agree(members.Voter{ID: e.Replica.Self, Disk: e.Replica.Disk}, e.Replica.Torn)
 }
 
-// agree counts a yes. With a quorum, a pre-vote becomes a vote, and a vote a reign.
+// agree counts a yes. With a quorum, a pre-vote becomes a vote, and a vote a term.
 func (e *Election) agree(v members.Voter, torn bool) {
 	e.run.yes[v.ID] = v
 	if torn {
@@ -125,7 +125,7 @@ func (e *Election) agree(v members.Voter, torn bool) {
 	default:
 		e.run = nil
 		e.leaderSeen = e.Replica.Now // nobody can have followed it yet
-		e.Replication.BecomeLeader(q.Epoch, nil)
+		e.Replication.BecomeLeader(q.Term, nil)
 	}
 }
 
@@ -134,9 +134,9 @@ func (e *Election) Handle(input any) {
 	m, _ := input.(node.Message)
 	switch in := m.Body.(type) {
 	case VoteRequest:
-		answer := Vote{VoteRequest: in, Disk: e.Replica.Disk, Known: e.Replica.Epoch, Torn: e.Replica.Torn, Yes: e.objection(in) == nil}
+		answer := Vote{VoteRequest: in, Disk: e.Replica.Disk, Known: e.Replica.Term, Torn: e.Replica.Torn, Yes: e.objection(in) == nil}
 		if answer.Yes && !in.PreVote {
-			e.Replication.ObserveEpoch(in.Epoch)
+			e.Replication.ObserveTerm(in.Term)
 			e.resetElectionTimer()
 		}
 		e.Replication.Send(m.From, answer)
@@ -146,12 +146,12 @@ func (e *Election) Handle(input any) {
 			e.agree(members.Voter{ID: m.From, Disk: in.Disk}, in.Torn)
 		}
 	case Wish:
-		if e.Replica.Leads && in.Epoch == e.Replica.Epoch {
+		if e.Replica.Leads && in.Term == e.Replica.Term {
 			_ = e.Transfer(m.From) // if that is impossible, the other node will notice
 		}
 	case TimeoutNow:
-		if !e.Replica.Leads && in.Epoch == e.Replica.Epoch && in.Epoch.Leader() == m.From && !e.Replica.Full(0) {
-			e.begin(VoteRequest{Transfer: in.Epoch})
+		if !e.Replica.Leads && in.Term == e.Replica.Term && in.Term.Leader() == m.From && !e.Replica.Full(0) {
+			e.begin(VoteRequest{Transfer: in.Term})
 		}
 	case Pace:
 		e.pace.record(m.From, in)
@@ -163,7 +163,7 @@ func (e *Election) stillWants(q VoteRequest) bool {
 	if q.PreVote {
 		return !e.content()
 	}
-	return q.Epoch == e.Replica.Epoch
+	return q.Term == e.Replica.Term
 }
 
 // objection returns the reason to refuse q, or nil if there is none.
@@ -171,11 +171,11 @@ func (e *Election) objection(q VoteRequest) error {
 	switch {
 	case e.Replica.Log.ClusterID != "" && q.ClusterID != e.Replica.Log.ClusterID:
 		return errors.New("it belongs to another cluster")
-	case q.Epoch <= e.Replica.Epoch:
+	case q.Term <= e.Replica.Term:
 		return errors.New("it has already entered that term, or a later one")
 	case q.Last.Before(e.Replica.Log.Last()):
 		return errors.New("it may lack an acknowledged entry")
-	case q.Transfer != 0 && q.Transfer >= e.Replica.Epoch:
+	case q.Transfer != 0 && q.Transfer >= e.Replica.Term:
 		return nil // the leader is handing over
 	case e.content():
 		return errors.New("there is no need for an election")
@@ -184,18 +184,18 @@ func (e *Election) objection(q VoteRequest) error {
 }
 
 // Standing returns the term for which this node is a candidate, or 0 if it is not one.
-func (e *Election) Standing() node.Epoch {
+func (e *Election) Standing() node.Term {
 	if e.run == nil {
 		return 0
 	}
-	return e.run.question.Epoch
+	return e.run.question.Term
 }
 
 // Promote is for an operator who wants this node to lead.
 func (e *Election) Promote() error {
 	switch {
 	case e.Replica.Leads:
-		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Epoch)
+		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Term)
 	case !e.Members.Counts(e.Replica.Self, e.Replica.Disk):
 		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Replica.Self)
 	case !e.content():
@@ -204,6 +204,6 @@ func (e *Election) Promote() error {
 	case e.Replication.Leader() == 0:
 		return fmt.Errorf("%w: there may still be a leader", members.ErrTooEarly)
 	}
-	e.Replication.Send(e.Replication.Leader(), Wish{e.Replica.Epoch})
+	e.Replication.Send(e.Replication.Leader(), Wish{e.Replica.Term})
 	return nil
 }

@@ -26,7 +26,7 @@ type Election struct {
 	pace       pace
 
 	deadline time.Duration          // when this node will become a candidate
-	asked    node.Epoch             // the term that it last asked for
+	asked    node.Term              // the term that it last asked for
 	votes    map[members.Voter]bool // the voters that have said yes to that term
 }
 
@@ -56,11 +56,11 @@ func (e *Election) Tick() {
 
 func (e *Election) becomeCandidate() {
 	e.resetElectionTimer()
-	e.asked = e.Replica.Epoch.Next(e.Replica.Self)
-	e.Replication.ObserveEpoch(e.asked)
+	e.asked = e.Replica.Term.Next(e.Replica.Self)
+	e.Replication.ObserveTerm(e.asked)
 	for _, v := range e.Members.Voters() {
 		if v.ID != e.Replica.Self {
-			e.Replication.Send(v.ID, VoteRequest{Epoch: e.asked, Disk: e.Replica.Disk, Last: e.Replica.Log.Last(), ClusterID: e.Replica.Log.ClusterID})
+			e.Replication.Send(v.ID, VoteRequest{Term: e.asked, Disk: e.Replica.Disk, Last: e.Replica.Log.Last(), ClusterID: e.Replica.Log.ClusterID})
 		}
 	}
 	e.votes = map[members.Voter]bool{}
@@ -80,15 +80,15 @@ func (e *Election) Handle(input any) {
 	m, _ := input.(node.Message)
 	switch in := m.Body.(type) {
 	case VoteRequest:
-		e.Replication.ObserveEpoch(in.Epoch)
-		yes := in.Epoch == e.Replica.Epoch && !in.Last.Before(e.Replica.Log.Last())
+		e.Replication.ObserveTerm(in.Term)
+		yes := in.Term == e.Replica.Term && !in.Last.Before(e.Replica.Log.Last())
 		if yes {
 			e.resetElectionTimer()
 		}
-		e.Replication.Send(m.From, Vote{VoteRequest: in, Yes: yes, Disk: e.Replica.Disk, Known: e.Replica.Epoch})
+		e.Replication.Send(m.From, Vote{VoteRequest: in, Yes: yes, Disk: e.Replica.Disk, Known: e.Replica.Term})
 	case Vote:
-		e.Replication.ObserveEpoch(in.Known)
-		if in.Yes && in.Epoch == e.Standing() {
+		e.Replication.ObserveTerm(in.Known)
+		if in.Yes && in.Term == e.Standing() {
 			e.count(members.Voter{ID: m.From, Disk: in.Disk})
 		}
 	case Pace:
@@ -97,13 +97,13 @@ func (e *Election) Handle(input any) {
 }
 
 // Next returns the term for which this node will be a candidate, and when.
-func (e *Election) Next() (node.Epoch, time.Duration) {
-	return e.Replica.Epoch.Next(e.Replica.Self), e.deadline
+func (e *Election) Next() (node.Term, time.Duration) {
+	return e.Replica.Term.Next(e.Replica.Self), e.deadline
 }
 
 // Standing returns the term for which this node is a candidate, or 0 if it is not one.
-func (e *Election) Standing() node.Epoch {
-	if e.asked != e.Replica.Epoch {
+func (e *Election) Standing() node.Term {
+	if e.asked != e.Replica.Term {
 		return 0
 	}
 	return e.asked

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"os"
 
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/01-map/store"
+	"zeyrho/steps/support/shell"
 )
 
 const usage = `usage: %[1]s

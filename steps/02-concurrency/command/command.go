@@ -9,10 +9,10 @@ import (
 	"os"
 	"strings"
 
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/02-concurrency/mapped"
-	"zeyrho/steps/02-concurrency/place"
 	"zeyrho/steps/02-concurrency/store"
+	"zeyrho/steps/support/place"
+	"zeyrho/steps/support/shell"
 )
 
 const usage = `usage: %[1]s [-file PATH] [-size BYTES]

@@ -33,7 +33,7 @@ func BenchmarkMapAndStripes(b *testing.B) {
 		{"scans", 90, 1000, 64, true},
 	} {
 		b.Run(w.name+"/map", func(b *testing.B) { w.run(b, locked.NewMap()) })
-		b.Run(w.name+"/stripes", func(b *testing.B) { w.run(b, locked.NewSharded(16)) })
+		b.Run(w.name+"/stripes", func(b *testing.B) { w.run(b, locked.NewStriped(16)) })
 	}
 }
 

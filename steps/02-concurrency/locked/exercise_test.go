@@ -16,7 +16,7 @@ import (
 func Example_allStripes() {
 	var notes []string
 	locks := 0
-	s := locked.NewShardedWith(2, func() locked.RWLocker {
+	s := locked.NewStripedWith(2, func() locked.RWLocker {
 		locks++
 		return &noted{number: locks, notes: &notes}
 	})

@@ -19,7 +19,7 @@ import (
 // not.
 func each(t *testing.T, test func(*testing.T, kv.Store)) {
 	t.Run("Map", func(t *testing.T) { test(t, locked.NewMap()) })
-	t.Run("Sharded", func(t *testing.T) { test(t, locked.NewSharded(2)) })
+	t.Run("Striped", func(t *testing.T) { test(t, locked.NewStriped(2)) })
 }
 
 // increment is a change for kv.Update.
@@ -161,7 +161,7 @@ func TestTwoPagesAreTwoInstants(t *testing.T) {
 
 func TestStripesTogetherAnswerLikeOneMap(t *testing.T) {
 	for _, stripes := range []int{1, 2, 7} {
-		t.Run(fmt.Sprint(stripes), func(t *testing.T) { compare(t, locked.NewMap(), locked.NewSharded(stripes)) })
+		t.Run(fmt.Sprint(stripes), func(t *testing.T) { compare(t, locked.NewMap(), locked.NewStriped(stripes)) })
 	}
 }
 
@@ -190,7 +190,7 @@ func compare(t *testing.T, one, many kv.Store) {
 }
 
 func TestStripesTogetherKeepTheLimitsOfAPage(t *testing.T) {
-	one, many := locked.NewMap(), locked.NewSharded(3)
+	one, many := locked.NewMap(), locked.NewStriped(3)
 	for i := range kv.MaxScan + 10 {
 		c := kv.Put(fmt.Sprintf("small %04d", i), nil)
 		do(t, one, c)
@@ -245,8 +245,8 @@ func (l *overtaken) Lock() {
 func TestWhoIsOvertakenOnTheWayToTheLockGetsTheLaterVersion(t *testing.T) {
 	for name, open := range map[string]func(locked.RWLocker) kv.Store{
 		"Map": func(l locked.RWLocker) kv.Store { return locked.NewMapWith(l) },
-		"Sharded": func(l locked.RWLocker) kv.Store {
-			return locked.NewShardedWith(1, func() locked.RWLocker { return l })
+		"Striped": func(l locked.RWLocker) kv.Store {
+			return locked.NewStripedWith(1, func() locked.RWLocker { return l })
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -272,7 +272,7 @@ func (l *noted) RUnlock() { *l.notes = append(*l.notes, "free") }
 func TestAScanTakesTheLocksInOneOrder(t *testing.T) {
 	var notes []string
 	n := 0
-	s := locked.NewShardedWith(3, func() locked.RWLocker {
+	s := locked.NewStripedWith(3, func() locked.RWLocker {
 		n++
 		return &noted{number: n, notes: &notes}
 	})
@@ -301,7 +301,7 @@ func (l *besieged) RUnlock() {
 
 func TestAScanReadsOnlyWhileItHoldsTheLocks(t *testing.T) {
 	lock := new(besieged)
-	s := locked.NewShardedWith(1, func() locked.RWLocker { return lock })
+	s := locked.NewStripedWith(1, func() locked.RWLocker { return lock })
 	lock.write = func(value string) { put(t, s, "a", value) }
 	lock.write("before you took its lock")
 
@@ -371,7 +371,7 @@ func TestStripesHaveMoreIfAnyOfThemHas(t *testing.T) {
 	keys := []string{"a", "b", "c", "d"} // each of the two stripes gets two
 	for i, first := range keys {
 		for _, second := range keys[i+1:] {
-			s := locked.NewSharded(2)
+			s := locked.NewStriped(2)
 			put(t, s, first, "")
 			put(t, s, second, "")
 			require.True(t, scan(t, s, kv.Range{Limit: 1}).More, "the page ends with %q, and %q follows, so More must be set", first, second)

@@ -5,7 +5,7 @@
 // so that another goroutine's write in between is lost: a lost update. That is what a conditional
 // command is for: it checks and writes without releasing the lock (see kv.Update).
 //
-// Map has one lock. Sharded has many (lock striping), for many writers at a time.
+// Map has one lock. Striped has many (lock striping), for many writers at a time.
 package locked
 
 import (

@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"unsafe"
 
-	"zeyrho/steps/02-concurrency/place"
+	"zeyrho/steps/support/place"
 )
 
 // The file begins with a header. Apart from one word, the published length, it is written

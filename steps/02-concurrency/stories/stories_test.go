@@ -81,12 +81,12 @@ func TestAllStripes(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "A booking moves during a scan",
 		Rule:     "A page shows all stripes at one instant.",
-		Function: "locked.Sharded.Scan",
+		Function: "locked.Striped.Scan",
 		Read:     "docs/inside/02-concurrency.md#many-locks-instead-of-one",
 		Without:  "steps/02-concurrency/stories/without/all-stripes.diff",
 	}, func(c *cast.Cast) {
 		slow := newSlowLocks(c)
-		s := locked.NewShardedWith(2, slow.newLock)
+		s := locked.NewStripedWith(2, slow.newLock)
 		c.Ask("Alice", cast.Write(s.Do, cast.Book("A1", "Alice")))
 		c.Say("Bob's goroutine will be paused as soon as it releases a lock.")
 		slow.released.Arm()

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"log/slog"
 
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/03-server/store"
+	"zeyrho/steps/support/program"
 )
 
 const usage = `usage: %[1]s [flags]

@@ -12,14 +12,14 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/steps/01-map/shell"
-	"zeyrho/steps/02-concurrency/place"
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/04-journal/disk"
-	"zeyrho/steps/04-journal/dump"
 	"zeyrho/steps/04-journal/durable"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/04-journal/store"
+	"zeyrho/steps/support/dump"
+	"zeyrho/steps/support/place"
+	"zeyrho/steps/support/program"
+	"zeyrho/steps/support/shell"
 )
 
 const usage = `usage: %[1]s [flags]

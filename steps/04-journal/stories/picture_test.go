@@ -8,8 +8,8 @@ import (
 	"zeyrho/harness/lab/story"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/disk"
-	"zeyrho/steps/04-journal/dump"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/support/dump"
 )
 
 // paint draws the queue and the map, and the log's frames before and after the end of the synced part.

@@ -10,11 +10,11 @@ import (
 	"zeyrho/harness/lab/cast/slowdisk"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
-	"zeyrho/steps/04-journal/dump"
 	"zeyrho/steps/04-journal/durable"
 	"zeyrho/steps/04-journal/journal"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/04-journal/queue"
+	"zeyrho/steps/support/dump"
 )
 
 // server is step 04's store on a simulated disk, through all its restarts.

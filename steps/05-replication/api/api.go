@@ -56,18 +56,18 @@ type Store struct {
 // readTimeout is how long a read waits for the node to catch up. After that, its client may retry.
 const readTimeout = 2 * time.Second
 
-// Look answers a read with whatever look finds in the state machine. By the time Look returns, look
+// View answers a read with whatever look finds in the state machine. By the time View returns, look
 // has either finished or will never be called: a client may leave before its turn comes.
-func (s *Store) Look(ctx context.Context, look func(*machine.Machine)) error {
+func (s *Store) View(ctx context.Context, look func(*machine.Machine)) error {
 	x := exchangeOf(ctx)
 	var once sync.Once
-	shown, err := node.Ask(ctx, s.Loop, func(reply func(replication.Shown)) any {
+	shown, err := node.Ask(ctx, s.Loop, func(reply func(replication.ReadResult)) any {
 		return replication.Read{
-			Level: x.level,
-			Seen:  x.seen,
-			Until: s.Loop.Now() + readTimeout,
-			Look:  func(m *machine.Machine) { once.Do(func() { look(m) }) },
-			Reply: reply,
+			Level:    x.level,
+			Seen:     x.seen,
+			Deadline: s.Loop.Now() + readTimeout,
+			View:     func(m *machine.Machine) { once.Do(func() { look(m) }) },
+			Reply:    reply,
 		}
 	})
 	once.Do(func() {}) // waits for look if it is running, and keeps it from starting later
@@ -87,7 +87,7 @@ func (s *Store) Get(ctx context.Context, key string) (it kv.Item, err error) {
 	if err := kv.CheckKey(key); err != nil {
 		return it, err
 	}
-	err = s.Look(ctx, func(m *machine.Machine) { it = m.Get(key) })
+	err = s.View(ctx, func(m *machine.Machine) { it = m.Get(key) })
 	return it, err
 }
 
@@ -96,7 +96,7 @@ func (s *Store) Scan(ctx context.Context, r kv.Range) (p kv.Page, err error) {
 	if err := r.Check(); err != nil {
 		return p, err
 	}
-	err = s.Look(ctx, func(m *machine.Machine) { p = m.Scan(r) })
+	err = s.View(ctx, func(m *machine.Machine) { p = m.Scan(r) })
 	return p, err
 }
 
@@ -107,7 +107,7 @@ func (s *Store) Write(ctx context.Context, q machine.Request) (machine.Answer, e
 	})
 	err = errors.Join(err, r.Err)
 	if err == nil {
-		exchangeOf(ctx).tell(replication.Shown{At: r.At})
+		exchangeOf(ctx).tell(replication.ReadResult{At: r.At})
 	}
 
 	repeatable := q.OpenSession || q.Identity.Number > 0

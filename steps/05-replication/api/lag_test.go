@@ -32,10 +32,10 @@ func TestTheHeaderLagSaysHowFarBehindAStaleReadIs(t *testing.T) {
 		require.InDelta(t, 3, seconds, 0.25)
 
 		// One heartbeat gets through, and says that the leader's log has five more entries.
-		first := node.Epoch(0).Next(1)
+		first := node.Term(0).Next(1)
 		heartbeat := replication.Append{
-			Epoch: first, ClusterID: p.nodes[0].Log.ClusterID,
-			Prev: node.Position{Index: 2, Epoch: first}, Committed: 2, Last: 7,
+			Term: first, ClusterID: p.nodes[0].Log.ClusterID,
+			Prev: node.Position{Index: 2, Term: first}, CommitIndex: 2, Last: 7,
 		}
 		require.True(t, p.stores[1].Loop.Tell(node.Message{From: 1, To: 2, Body: heartbeat}, 0))
 		entries, _ := lag()

@@ -32,7 +32,7 @@ func exchangeOf(ctx context.Context) exchange {
 }
 
 // tell records in the response's header which state the answer came from.
-func (x exchange) tell(s replication.Shown) {
+func (x exchange) tell(s replication.ReadResult) {
 	x.header["Position"] = []string{s.At.String()}
 	if x.level == replication.Stale {
 		x.header["Lag"] = []string{fmt.Sprintf("entries=%d; seconds=%.3f", s.Behind, s.Age.Seconds())}
@@ -50,7 +50,7 @@ func (s *Store) Wrap(inner http.Handler) http.Handler {
 		if reads && r.URL.RawQuery != "" {
 			r, err = s.parse(r, &x)
 		} else if r.Header.Get("Expect") != "" { // the client holds back its body; a node that cannot read cannot write either
-			err = s.Look(r.Context(), func(*machine.Machine) {})
+			err = s.View(r.Context(), func(*machine.Machine) {})
 		}
 		if err != nil {
 			p, ok := errors.AsType[*server.Problem](err)

@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"zeyrho/steps/02-concurrency/place"
 	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/support/place"
 )
 
 // directory opens a node's directory and logs any warnings about it.

@@ -13,12 +13,12 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/support/program"
+	"zeyrho/steps/support/saved"
 )
 
 // Flags say who a node is and where the others are.

@@ -11,11 +11,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"zeyrho/harness/lab/labtest"
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/05-replication/store"
+	"zeyrho/steps/support/program"
 )
 
 // serve opens a node of this step with these flags.

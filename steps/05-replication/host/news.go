@@ -28,11 +28,11 @@ func (l newsLogger) Tick() {
 
 // RoleNews reports each new term, and when the node begins or ceases to lead.
 func RoleNews(r *node.Replica) News {
-	var epoch node.Epoch
+	var term node.Term
 	var leads bool
 	return func() string {
-		text := r.DescribeRole(epoch, leads)
-		epoch, leads = r.Epoch, r.Leads
+		text := r.DescribeRole(term, leads)
+		term, leads = r.Term, r.Leads
 		return text
 	}
 }

@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/05-replication/route"
+	"zeyrho/steps/support/program"
+	"zeyrho/steps/support/shell"
 )
 
 // Step describes a step whose nodes this package runs.

@@ -18,11 +18,11 @@ func Promote(h *Host, promote func() error) Handler {
 		answer := map[string]string{}
 		err := h.Do(r.Context(), func() error {
 			fenced := r.URL.Query().Get("epoch")
-			if fenced != "" && fenced != h.Node.Epoch.String() {
-				return fmt.Errorf("%v is in term %v, not in %.40q: compare the logs again", h.Node.Self, h.Node.Epoch, fenced)
+			if fenced != "" && fenced != h.Node.Term.String() {
+				return fmt.Errorf("%v is in term %v, not in %.40q: compare the logs again", h.Node.Self, h.Node.Term, fenced)
 			}
 			err := promote()
-			answer["epoch"] = h.Node.Epoch.String()
+			answer["epoch"] = h.Node.Term.String()
 			return err
 		})
 		return answer, err
@@ -35,7 +35,7 @@ func Fence(h *Host, module *replication.Replication) Handler {
 	return func(r *http.Request) (any, error) {
 		answer := Status{}
 		err := h.Do(r.Context(), func() error {
-			module.ObserveEpoch(h.Node.Epoch.Next(h.Node.Self))
+			module.ObserveTerm(h.Node.Term.Next(h.Node.Self))
 			maps.Copy(answer, h.nodeStatus())
 			return nil
 		})

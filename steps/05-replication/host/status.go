@@ -40,7 +40,7 @@ func (h *Host) status() Status {
 
 // nodeStatus describes the node. It must be called in a turn.
 func (h *Host) nodeStatus() Status {
-	s := Status{"id": h.Node.Self.String(), "epoch": h.Node.Epoch.String()}
+	s := Status{"id": h.Node.Self.String(), "epoch": h.Node.Term.String()}
 	for _, report := range h.reporters {
 		report(s)
 	}
@@ -68,10 +68,10 @@ func addLog(s Status, r *replication.Replication) {
 		"cluster":    r.Log.ClusterID,
 		"first":      r.Log.First(),
 		"last":       last.Index,
-		"last_epoch": last.Epoch.String(),
+		"last_epoch": last.Term.String(),
 		"synced":     r.Log.Synced(),
-		"committed":  r.Committed,
-		"applied":    r.Applied,
+		"committed":  r.CommitIndex,
+		"applied":    r.LastApplied,
 		"syncs":      r.Log.Syncs(),
 		"rebuilt":    r.Rebuilt,
 	})
@@ -112,7 +112,7 @@ func addRole(s Status, r *replication.Replication) {
 		s["role"] = "leader"
 		s["peers"] = followers(r)
 	case r.Heard() > 0:
-		shown := r.Shown(nil)
+		shown := r.ReadResult(nil)
 		s["role"] = "follower"
 		s["leader_heard_ms"] = (r.Env.Now() - r.Heard()).Milliseconds()
 		s["lag"] = shown.Behind
@@ -127,8 +127,8 @@ func followers(r *replication.Replication) []Status {
 	last := r.Log.Last().Index
 	all := []Status{} // so that JSON shows [] rather than null
 	for _, f := range r.Followers {
-		behind := last - min(f.Match, last)
-		one := Status{"id": f.ID.String(), "match": f.Match, "behind": behind, "foreign": f.Foreign}
+		behind := last - min(f.MatchIndex, last)
+		one := Status{"id": f.ID.String(), "match": f.MatchIndex, "behind": behind, "foreign": f.Foreign}
 		if f.Contact() > 0 {
 			one["last_heard_ms"] = (r.Env.Now() - f.Contact()).Milliseconds()
 		}

@@ -12,7 +12,7 @@ import (
 // Base is the starting point of a log that no longer has its first entries.
 type Base struct {
 	Position
-	Epochs    []Position // the first entry of every term up to Position
+	Terms     []Position // the first entry of every term up to Position
 	ClusterID string
 }
 
@@ -24,11 +24,11 @@ type Snapshot interface {
 
 // BaseAt returns the base for a log that has only the entries after index.
 func (l *Log) BaseAt(index uint64) Base {
-	n := len(l.epochs)
-	for n > 0 && l.epochs[n-1].Index > index {
+	n := len(l.terms)
+	for n > 0 && l.terms[n-1].Index > index {
 		n--
 	}
-	return Base{Position: l.At(index), Epochs: slices.Clone(l.epochs[:n]), ClusterID: l.ClusterID}
+	return Base{Position: l.At(index), Terms: slices.Clone(l.terms[:n]), ClusterID: l.ClusterID}
 }
 
 // CutFront makes the log begin after index. A snapshot must cover the entries up to there.
@@ -37,7 +37,7 @@ func (l *Log) CutFront(index uint64) { l.base = max(l.base, index) }
 // restartAt empties the log and makes it continue from b.
 func (l *Log) restartAt(b Base) {
 	l.ClusterID = b.ClusterID
-	l.epochs = slices.Clone(b.Epochs)
+	l.terms = slices.Clone(b.Terms)
 	l.base = b.Index
 	l.last = b.Index
 
@@ -53,9 +53,9 @@ func (l *Log) restartAt(b Base) {
 // was restarted.
 func (b Base) contradicts(p Position) bool {
 	if p.Index == b.Index {
-		return p.Epoch != b.Epoch
+		return p.Term != b.Term
 	}
-	return p.Index > b.Index && p.Epoch < b.Epoch // within one log, terms never decrease
+	return p.Index > b.Index && p.Term < b.Term // within one log, terms never decrease
 }
 
 // Install drops everything this node had and makes it continue from b, with the state machine m.
@@ -63,7 +63,7 @@ func (b Base) contradicts(p Position) bool {
 func (r *Replica) Install(b Base, m *machine.Machine) {
 	r.Log.restartAt(b)
 	r.Machine = m
-	r.Applied = b.Index
-	r.Committed = b.Index
+	r.LastApplied = b.Index
+	r.CommitIndex = b.Index
 	r.forgetSnapshot = false
 }

@@ -18,17 +18,17 @@ import (
 //	offset  bytes  what
 //	0       8      "zeyrho05"
 //	8       8      Disk
-//	16      8      Epoch
+//	16      8      Term
 //	24      1      Leads, 0 or 1
 //	25      1      Step
 //	26      1      Torn, 0 or 1
 //	27      1      New, 0 or 1
 //	28      2      Owner
-//	30      8      LostIn, only while the log is torn and LostIn differs from Epoch; all ones for a copy
-//	38      8      Promise in nanoseconds, only if it is not 0; then LostIn is always there
+//	30      8      LostIn, only while the log is torn and LostIn differs from Term; all ones for a copy
+//	38      8      LeaseBound in nanoseconds, only if it is not 0; then LostIn is always there
 //	last    4      CRC-32C of everything before it
 //
-// That makes 34 bytes, 42 with LostIn, or 50 with Promise. A version that does not know of promises,
+// That makes 34 bytes, 42 with LostIn, or 50 with LeaseBound. A version that does not know of promises,
 // and so would break one, takes the 50 bytes for a damaged file and does not start.
 const (
 	epochFile     = "epoch"
@@ -41,15 +41,15 @@ const (
 func (s HardState) bytes() []byte {
 	b := []byte(magic)
 	b = binary.LittleEndian.AppendUint64(b, s.Disk)
-	b = binary.LittleEndian.AppendUint64(b, uint64(s.Epoch))
+	b = binary.LittleEndian.AppendUint64(b, uint64(s.Term))
 	b = append(b, flag(s.Leads), byte(s.Step), flag(s.Torn), flag(s.New))
 	b = binary.LittleEndian.AppendUint16(b, uint16(s.Owner))
 
-	if needsLostIn := s.Promise != 0 || (s.Torn && s.lostIn != s.Epoch); needsLostIn {
+	if needsLostIn := s.LeaseBound != 0 || (s.Torn && s.lostIn != s.Term); needsLostIn {
 		b = binary.LittleEndian.AppendUint64(b, uint64(s.lostIn))
 	}
-	if s.Promise != 0 {
-		b = binary.LittleEndian.AppendUint64(b, uint64(s.Promise))
+	if s.LeaseBound != 0 {
+		b = binary.LittleEndian.AppendUint64(b, uint64(s.LeaseBound))
 	}
 	return withChecksum(b)
 }
@@ -86,7 +86,7 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 
 	s = HardState{
 		Disk:  binary.LittleEndian.Uint64(b[8:]),
-		Epoch: Epoch(binary.LittleEndian.Uint64(b[16:])),
+		Term:  Term(binary.LittleEndian.Uint64(b[16:])),
 		Leads: b[24] == 1,
 		Step:  Step(b[25]),
 		New:   b[27] == 1,
@@ -96,10 +96,10 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 		s.MarkTorn()
 	}
 	if n >= tornFileSize {
-		s.lostIn = Epoch(binary.LittleEndian.Uint64(b[30:]))
+		s.lostIn = Term(binary.LittleEndian.Uint64(b[30:]))
 	}
 	if n == leaseFileSize {
-		s.Promise = time.Duration(binary.LittleEndian.Uint64(b[38:]))
+		s.LeaseBound = time.Duration(binary.LittleEndian.Uint64(b[38:]))
 	}
 	intact := string(b[:n]) == string(s.bytes()) // this compares the magic and the checksum, too
 	if !intact {

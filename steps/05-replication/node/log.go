@@ -28,7 +28,7 @@ type Log struct {
 	journal *journal.Journal
 	last    uint64
 	written uint64 // the journal matches the log up to this index
-	epochs  []Position
+	terms   []Position
 	recent  []Entry
 	bytes   int // approximate size of recent, in bytes
 
@@ -60,9 +60,9 @@ func (l *Log) Syncs() int { return l.journal.Syncs() }
 // At returns the position at index, even before First. Past the end of the log, it returns the zero
 // Position.
 func (l *Log) At(index uint64) Position {
-	for _, e := range slices.Backward(l.epochs) {
+	for _, e := range slices.Backward(l.terms) {
 		if e.Index <= index && index <= l.last {
-			return Position{index, e.Epoch}
+			return Position{index, e.Term}
 		}
 	}
 	return Position{}
@@ -75,9 +75,9 @@ func (l *Log) Has(p Position) bool { return l.At(p.Index) == p }
 // this log cannot match a log that ends at p.
 func (l *Log) UpTo(p Position) Position {
 	next := l.last + 1 // where the term after e begins
-	for _, e := range slices.Backward(l.epochs) {
-		if e.Index <= p.Index && e.Epoch <= p.Epoch {
-			return Position{min(p.Index, next-1), e.Epoch}
+	for _, e := range slices.Backward(l.terms) {
+		if e.Index <= p.Index && e.Term <= p.Term {
+			return Position{min(p.Index, next-1), e.Term}
 		}
 		next = e.Index
 	}
@@ -103,16 +103,16 @@ func (l *Log) From(index uint64, limit int) ([]Entry, error) {
 }
 
 // Append adds an entry.
-func (l *Log) Append(e Epoch, record []byte) Position {
-	at := Position{Index: l.last + 1, Epoch: e}
+func (l *Log) Append(e Term, record []byte) Position {
+	at := Position{Index: l.last + 1, Term: e}
 	l.add(Entry{at, record})
 	return l.Last()
 }
 
 func (l *Log) add(e Entry) {
-	beginsEpoch := len(l.epochs) == 0 || l.epochs[len(l.epochs)-1].Epoch != e.Epoch
-	if beginsEpoch {
-		l.epochs = append(l.epochs, e.Position)
+	beginsTerm := len(l.terms) == 0 || l.terms[len(l.terms)-1].Term != e.Term
+	if beginsTerm {
+		l.terms = append(l.terms, e.Position)
 	}
 	if e.Index == 1 {
 		s, _ := machine.ReadSettings(e.Record) // if these are not settings, applying the entry will fail
@@ -145,5 +145,5 @@ func (l *Log) cutBack(last uint64) {
 
 	l.last = last
 	l.written = min(l.written, last)
-	l.epochs = slices.DeleteFunc(slices.Clone(l.epochs), func(p Position) bool { return p.Index > last })
+	l.terms = slices.DeleteFunc(slices.Clone(l.terms), func(p Position) bool { return p.Index > last })
 }

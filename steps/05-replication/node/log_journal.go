@@ -13,7 +13,7 @@ import (
 
 // In the journal, an entry is its term followed by its record.
 const (
-	epochBytes = 8
+	termBytes  = 8
 	frameBytes = 4 << 20 // how much of the log is written in one frame
 )
 
@@ -32,7 +32,7 @@ func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 			contradicted = true
 		}
 		if at.Index > b.Index && !contradicted {
-			l.add(Entry{at, slices.Clone(e.Data[epochBytes:])})
+			l.add(Entry{at, slices.Clone(e.Data[termBytes:])})
 			l.written = at.Index
 		}
 		return nil
@@ -55,7 +55,7 @@ func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 
 // positionOf returns the position of an entry of the journal, or an error if no node wrote it.
 func positionOf(e journal.Entry) (Position, error) {
-	if len(e.Data) < epochBytes {
+	if len(e.Data) < termBytes {
 		return Position{}, fmt.Errorf("entry %d: %d bytes are too few to hold a term", e.Index, len(e.Data))
 	}
 	if e.Index == 1 {
@@ -63,7 +63,7 @@ func positionOf(e journal.Entry) (Position, error) {
 			return Position{}, WrongStep(4)
 		}
 	}
-	return Position{Index: e.Index, Epoch: Epoch(binary.LittleEndian.Uint64(e.Data))}, nil
+	return Position{Index: e.Index, Term: Term(binary.LittleEndian.Uint64(e.Data))}, nil
 }
 
 // readJournal is From for entries that are no longer in memory.
@@ -78,7 +78,7 @@ func (l *Log) readJournal(index uint64, limit int) ([]Entry, error) {
 			break
 		}
 
-		record := slices.Clone(e.Data[epochBytes:])
+		record := slices.Clone(e.Data[termBytes:])
 		entries = append(entries, Entry{l.At(e.Index), record})
 		limit -= len(record) + messageOverhead
 	}
@@ -125,8 +125,8 @@ func (l *Log) unwritten() (frame [][]byte) {
 			break
 		}
 
-		data := make([]byte, 0, epochBytes+len(e.Record))
-		data = binary.LittleEndian.AppendUint64(data, uint64(e.Epoch))
+		data := make([]byte, 0, termBytes+len(e.Record))
+		data = binary.LittleEndian.AppendUint64(data, uint64(e.Term))
 		data = append(data, e.Record...)
 		frame = append(frame, data)
 	}
@@ -139,5 +139,5 @@ func ReadEntry(e journal.Entry) (Entry, error) {
 	if err != nil {
 		return Entry{}, err
 	}
-	return Entry{at, e.Data[epochBytes:]}, nil
+	return Entry{at, e.Data[termBytes:]}, nil
 }

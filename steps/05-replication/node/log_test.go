@@ -32,15 +32,15 @@ func TestTheLogIsASlice(t *testing.T) {
 				require.NoError(t, r.Sync())
 			default:
 				record := make([]byte, 1+rng.IntN(4)*unit)
-				model = append(model, node.Entry{Position: r.Log.Append(r.Epoch, record), Record: record})
+				model = append(model, node.Entry{Position: r.Log.Append(r.Term, record), Record: record})
 			}
 			last := len(model) - 1
 			require.Equal(t, model[last].Position, r.Log.Last(), "seed %d", seed)
 
 			i := rng.IntN(len(model))
-			p := node.Position{Index: uint64(i), Epoch: model[rng.IntN(len(model))].Epoch}
+			p := node.Position{Index: uint64(i), Term: model[rng.IntN(len(model))].Term}
 			require.Equal(t, model[i].Position, r.Log.At(p.Index), "seed %d", seed)
-			for model[i].Epoch > p.Epoch {
+			for model[i].Term > p.Term {
 				i--
 			}
 			require.Equal(t, model[i].Position, r.Log.UpTo(p), "seed %d: up to %v", seed, p)

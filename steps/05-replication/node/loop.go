@@ -132,7 +132,7 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 			send(m)
 		}
 
-		moreToApply := n.Applied < n.Committed
+		moreToApply := n.LastApplied < n.CommitIndex
 		batch = gathering{urgent: moreToApply}
 		firstTurn = false
 	}

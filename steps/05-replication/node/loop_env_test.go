@@ -22,7 +22,7 @@ func TestAnOperatorHearsOnlyOfWhatIsSynced(t *testing.T) {
 		answer := make(chan error, 1)
 		go func() {
 			answer <- host.Do(t.Context(), r.Loop, &r.node.Node, func() error {
-				r.node.Replication.ObserveEpoch(r.node.Epoch.Next(1)) // as POST /fence does
+				r.node.Replication.ObserveTerm(r.node.Term.Next(1)) // as POST /fence does
 				return nil
 			})
 		}()
@@ -67,7 +67,7 @@ func TestWhatOneTurnCannotApplyDoesNotWaitForATick(t *testing.T) {
 			return nil
 		}))
 		synctest.Wait()
-		require.Equal(t, uint64(13), r.node.Applied)
+		require.Equal(t, uint64(13), r.node.LastApplied)
 	})
 }
 

@@ -26,5 +26,5 @@ func (s HardState) ownerOfOldFile() ID {
 	if !s.Leads {
 		return 0
 	}
-	return s.Epoch.Leader()
+	return s.Term.Leader()
 }

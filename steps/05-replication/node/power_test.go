@@ -25,7 +25,7 @@ func open(d disk.Disk) (*node.Replica, error) {
 // state is what a node must not forget.
 type state struct {
 	disk  uint64
-	epoch node.Epoch
+	term  node.Term
 	leads bool
 	torn  bool // whether its log is torn
 	log   []node.Entry
@@ -35,7 +35,7 @@ func stateOf(t *testing.T, r *node.Replica) state {
 	log, err := r.Log.From(1, 1<<30)
 	require.NoError(t, err)
 	require.Len(t, log, int(r.Log.Last().Index))
-	return state{r.Disk, r.Epoch, r.Leads, r.Torn, slices.Clone(log)}
+	return state{r.Disk, r.Term, r.Leads, r.Torn, slices.Clone(log)}
 }
 
 // life is what a node does in its turns: it leads, is replaced, cuts off the entries that the new
@@ -49,11 +49,11 @@ var life = []func(r *node.Replica){
 	func(r *node.Replica) { lead(r, 3); r.Rewind(2); write(r, 2) },
 }
 
-func lead(r *node.Replica, id node.ID) { r.Epoch, r.Leads = r.Epoch.Next(id), id == r.Self }
+func lead(r *node.Replica, id node.ID) { r.Term, r.Leads = r.Term.Next(id), id == r.Self }
 
 func write(r *node.Replica, n int) {
 	for range n {
-		r.Log.Append(r.Epoch, fmt.Appendf(nil, "entry %d of %v, and some more to fill a file", r.Log.Last().Index+1, r.Epoch))
+		r.Log.Append(r.Term, fmt.Appendf(nil, "entry %d of %v, and some more to fill a file", r.Log.Last().Index+1, r.Term))
 	}
 }
 
@@ -101,16 +101,16 @@ func requireBetween(t *testing.T, safe, next, found state, what string) {
 		require.Equal(t, safe.disk, found.disk, what)
 	}
 	promise := next
-	if found.epoch == safe.epoch {
+	if found.term == safe.term {
 		promise = safe
 	}
-	require.Equal(t, promise.epoch, found.epoch, what)
-	if found.epoch == safe.epoch {
+	require.Equal(t, promise.term, found.term, what)
+	if found.term == safe.term {
 		require.Equal(t, safe.leads && !found.torn, found.leads, what)
 	}
-	if found.leads { // a reign begins when its first entry is safe
+	if found.leads { // a term begins when its first entry is safe
 		require.True(t, promise.leads, what)
-		require.Equal(t, found.epoch, found.log[len(found.log)-1].Epoch, what)
+		require.Equal(t, found.term, found.log[len(found.log)-1].Term, what)
 	}
 	shared := 0
 	for shared < min(len(safe.log), len(next.log)) && safe.log[shared].Position == next.log[shared].Position {
@@ -127,7 +127,7 @@ func requireBetween(t *testing.T, safe, next, found state, what string) {
 	}
 }
 
-func TestANodeThatDoesNotKnowItsEpochDoesNotStart(t *testing.T) {
+func TestANodeThatDoesNotKnowItsTermDoesNotStart(t *testing.T) {
 	for name, change := range map[string]func([]byte) []byte{
 		"a bit":    func(b []byte) []byte { b[17] ^= 1; return b },
 		"too long": func(b []byte) []byte { return append(b, 0) },
@@ -148,7 +148,7 @@ func TestANodeThatDoesNotKnowItsEpochDoesNotStart(t *testing.T) {
 		r, err = open(d)
 		require.NoError(t, err, name)
 		require.False(t, r.Leads)
-		require.Equal(t, r.Log.Last().Epoch, r.Epoch, "it has heard of that")
+		require.Equal(t, r.Log.Last().Term, r.Term, "it has heard of that")
 	}
 }
 

@@ -14,19 +14,19 @@ import (
 // it adds up to. A replica decides nothing; the modules that share it do.
 //
 // Invariants:
-//   - Applied ≤ Committed ≤ Log.Last.
-//   - Machine has applied the entries up to Applied, in order, and no others.
+//   - LastApplied ≤ CommitIndex ≤ Log.Last.
+//   - Machine has applied the entries up to LastApplied, in order, and no others.
 type Replica struct {
 	HardState
-	Env       Env
-	Now       time.Duration // the time of this turn; every turn's is later, even if the clock has not moved
-	Self      ID
-	Log       *Log
-	Machine   *machine.Machine // nil before the first entry
-	Committed uint64
-	Applied   uint64
-	Bytes     int64 // approximate size of all the entries applied since Open
-	Rebuilt   int   // how many times the state machine had to be rebuilt
+	Env         Env
+	Now         time.Duration // the time of this turn; every turn's is later, even if the clock has not moved
+	Self        ID
+	Log         *Log
+	Machine     *machine.Machine // nil before the first entry
+	CommitIndex uint64
+	LastApplied uint64
+	Bytes       int64 // approximate size of all the entries applied since Open
+	Rebuilt     int   // how many times the state machine had to be rebuilt
 
 	config         Config
 	disk           disk.Disk
@@ -43,7 +43,7 @@ func (r *Replica) resetMachine() (b Base, err error) {
 	if r.config.Snapshot != nil {
 		b, r.Machine, err = r.config.Snapshot.Load()
 	}
-	r.Applied = b.Index
+	r.LastApplied = b.Index
 	return b, err
 }
 
@@ -51,8 +51,8 @@ func (r *Replica) resetMachine() (b Base, err error) {
 // applied, it is rebuilt. If any of them are in the snapshot, the replica is left empty.
 func (r *Replica) Rewind(last uint64) {
 	r.Log.cutBack(last)
-	r.Committed = min(r.Committed, last)
-	if r.Applied <= last {
+	r.CommitIndex = min(r.CommitIndex, last)
+	if r.LastApplied <= last {
 		return
 	}
 
@@ -78,7 +78,7 @@ func (r *Replica) From(index uint64, limit int) []Entry {
 
 // Commit marks the entries up to index as committed.
 func (r *Replica) Commit(index uint64) {
-	r.Committed = max(r.Committed, min(index, r.Log.last))
+	r.CommitIndex = max(r.CommitIndex, min(index, r.Log.last))
 }
 
 // applyBytes limits how much is applied in one turn, so that a node does not go deaf while it
@@ -90,12 +90,12 @@ const diskOverhead = 24
 
 // Apply applies committed entries, about applyBytes at most, and calls each with every answer.
 func (r *Replica) Apply(each func(Position, machine.Answer)) {
-	if r.Applied == r.Committed {
+	if r.LastApplied == r.CommitIndex {
 		return
 	}
 
-	for _, e := range r.From(r.Applied+1, applyBytes) {
-		if e.Index > r.Committed {
+	for _, e := range r.From(r.LastApplied+1, applyBytes) {
+		if e.Index > r.CommitIndex {
 			return
 		}
 		a, err := r.apply(e)
@@ -104,7 +104,7 @@ func (r *Replica) Apply(each func(Position, machine.Answer)) {
 			return
 		}
 
-		r.Applied = e.Index
+		r.LastApplied = e.Index
 		r.Bytes += int64(len(e.Record)) + diskOverhead
 		each(e.Position, a)
 	}
@@ -120,8 +120,8 @@ func (r *Replica) apply(e Entry) (a machine.Answer, err error) {
 	if len(e.Record) == 0 {
 		return a, nil // a no-op entry
 	}
-	if r.config.Other != nil {
-		handled := r.config.Other(e)
+	if r.config.ApplyMemberChange != nil {
+		handled := r.config.ApplyMemberChange(e)
 		if handled {
 			return a, nil
 		}
@@ -161,8 +161,8 @@ func (r *Replica) Full(more int64) bool {
 func (r *Replica) Sync() error {
 	first := r.HardState
 	first.Torn = r.Torn || r.saved.Torn // a log is torn until the entries that repair it are safe
-	ledBefore := r.saved.Leads && r.saved.Epoch == r.Epoch
-	first.Leads = r.Leads && ledBefore // a reign begins when its first entry is safe
+	ledBefore := r.saved.Leads && r.saved.Term == r.Term
+	first.Leads = r.Leads && ledBefore // a term begins when its first entry is safe
 	r.writeDown(first)
 
 	if r.failed == nil {
@@ -184,7 +184,7 @@ func (r *Replica) writeDown(s HardState) {
 		return
 	}
 	if err := s.save(r.disk); err != nil {
-		r.failed = fmt.Errorf("write down term %v: %w", s.Epoch, err)
+		r.failed = fmt.Errorf("write down term %v: %w", s.Term, err)
 	}
 	r.saved = s
 }

@@ -10,15 +10,15 @@ import (
 
 // Config configures a replica.
 type Config struct {
-	Journal journal.Config
-	NewMap  func() machine.Map
-	Step    Step // the step this node belongs to
-	From    Step // the earliest step whose directories it can open
+	Journal    journal.Config
+	NewMap     func() machine.Map
+	Step       Step // the step this node belongs to
+	OldestStep Step // the earliest step whose directories it can open
 	// Snapshot is what the log continues from if it no longer has its first entries (step 06).
 	// Other is called with an entry before package machine sees it, and reports whether it has
 	// dealt with the entry itself. Both may be nil.
-	Snapshot Snapshot
-	Other    func(Entry) bool
+	Snapshot          Snapshot
+	ApplyMemberChange func(Entry) bool
 }
 
 // Open opens the replica on d, or creates an empty one.
@@ -45,9 +45,9 @@ func Open(env Env, self ID, d disk.Disk, c Config) (*Replica, error) {
 		r.saved.Torn = true // even if the first turn catches up: see Sync
 	}
 
-	lastEpoch := r.Log.Last().Epoch
-	if lastEpoch > r.Epoch { // the epoch file was removed: see DamageAdvice
-		r.Epoch = lastEpoch
+	lastTerm := r.Log.Last().Term
+	if lastTerm > r.Term { // the epoch file was removed: see DamageAdvice
+		r.Term = lastTerm
 		r.Leads = false
 	}
 	return r, nil
@@ -59,7 +59,7 @@ func (r *Replica) load() (err error) {
 	if err != nil {
 		return err
 	}
-	canOpen := r.config.From <= r.Step && r.Step <= r.config.Step
+	canOpen := r.config.OldestStep <= r.Step && r.Step <= r.config.Step
 	if r.Step != 0 && !canOpen {
 		return WrongStep(r.Step)
 	}
@@ -74,7 +74,7 @@ func (r *Replica) load() (err error) {
 	if err != nil {
 		return err
 	}
-	r.Committed = b.Index
+	r.CommitIndex = b.Index
 
 	led := r.Leads // openLog clears it if it cuts a torn end: see replica_torn.go
 	r.config.Journal.Guard = r

@@ -5,7 +5,7 @@ package node
 // neither. So a copy is torn, and may have lost entries of any term.
 
 // AnyTerm is what LostIn returns for a copy: no term is later.
-const AnyTerm = ^Epoch(0)
+const AnyTerm = ^Term(0)
 
 // Restored reports whether the disk is a copy, and the node has not caught up since.
 func (s HardState) Restored() bool { return s.LostIn() == AnyTerm }

@@ -15,8 +15,8 @@ package node
 // after the journal is created, and it says Leads only once the term's first entry is safe.
 func (r *Replica) lostEntries(led bool) bool {
 	journalGone := r.Disk != 0 && r.Log.Found.Created
-	reignGone := led && r.Log.Last().Epoch < r.Epoch
-	return journalGone || reignGone
+	termGone := led && r.Log.Last().Term < r.Term
+	return journalGone || termGone
 }
 
 // BeforeCut implements journal.Guard. A garbled end looks like a write that was never completed,

@@ -15,7 +15,7 @@ func restored(t *testing.T) (*node.Replica, *script.Memory) {
 	r, err := open(d)
 	require.NoError(t, err)
 	life[0](r)
-	r.Promise = 1 // then the epoch file always holds LostIn
+	r.LeaseBound = 1 // then the epoch file always holds LostIn
 	require.NoError(t, r.Sync())
 
 	d = d.Copy()

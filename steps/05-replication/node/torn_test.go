@@ -15,7 +15,7 @@ const journalFile = "00000000000000000001.journal"
 
 // twoFrames returns the disk of a node that has written two frames in the term which it returns,
 // and the offset of the second frame.
-func twoFrames(t *testing.T, leader node.ID) (d *script.Memory, epoch node.Epoch, second int) {
+func twoFrames(t *testing.T, leader node.ID) (d *script.Memory, term node.Term, second int) {
 	d = script.NewMemory()
 	r, err := open(d)
 	require.NoError(t, err)
@@ -26,7 +26,7 @@ func twoFrames(t *testing.T, leader node.ID) (d *script.Memory, epoch node.Epoch
 		require.NoError(t, r.Sync())
 	}
 	require.NoError(t, r.Close())
-	return d, r.Epoch, second
+	return d, r.Term, second
 }
 
 // restart opens d, lets the node run one turn, and returns the hard state that the next start finds.
@@ -50,11 +50,11 @@ func breakOff(d *script.Memory, size int) {
 }
 
 func TestOnlyAFrameThatEndsEarlyIsKnownToBeUnacknowledged(t *testing.T) {
-	whole, epoch, second := twoFrames(t, 2)
+	whole, term, second := twoFrames(t, 2)
 	for at := second; at < len(whole.Bytes(journalFile)); at++ {
 		rotten := whole.After(script.Kept)
 		rotten.Flip(journalFile, int64(at), 7)
-		require.Equal(t, epoch, restart(t, rotten, idle).LostIn(), "byte %d has rotted", at)
+		require.Equal(t, term, restart(t, rotten, idle).LostIn(), "byte %d has rotted", at)
 
 		unfinished := whole.After(script.Kept)
 		breakOff(unfinished, at)
@@ -62,20 +62,20 @@ func TestOnlyAFrameThatEndsEarlyIsKnownToBeUnacknowledged(t *testing.T) {
 	}
 }
 
-func TestALossKeepsItsEpochUntilTheLogIsRepaired(t *testing.T) {
-	d, epoch, second := twoFrames(t, 2)
+func TestALossKeepsItsTermUntilTheLogIsRepaired(t *testing.T) {
+	d, term, second := twoFrames(t, 2)
 	d.Flip(journalFile, int64(second), 0)
 
 	s := restart(t, d, func(r *node.Replica) { lead(r, 3); write(r, 1) })
-	require.Equal(t, epoch, s.LostIn(), "a later term")
+	require.Equal(t, term, s.LostIn(), "a later term")
 
 	breakOff(d, second+1)
 	s = restart(t, d, func(r *node.Replica) { write(r, 1) })
-	require.Equal(t, epoch, s.LostIn(), "an unfinished write")
+	require.Equal(t, term, s.LostIn(), "an unfinished write")
 
 	d.Flip(journalFile, int64(second), 0)
 	s = restart(t, d, idle)
-	require.Equal(t, epoch.Next(3), s.LostIn(), "another loss")
+	require.Equal(t, term.Next(3), s.LostIn(), "another loss")
 
 	s = restart(t, d, func(r *node.Replica) { r.Torn = false })
 	require.Zero(t, s.LostIn(), "a repair")
@@ -87,7 +87,7 @@ func TestALeaderWhoseFirstEntryEndsEarlyKnowsThatItWasSynced(t *testing.T) {
 	led := restart(t, d, func(r *node.Replica) { lead(r, 1); write(r, 1) })
 
 	breakOff(d, size+1)
-	require.Equal(t, led.Epoch, restart(t, d, idle).LostIn())
+	require.Equal(t, led.Term, restart(t, d, idle).LostIn())
 }
 
 func TestTheEpochFileOfATornLogOpensInEveryFormat(t *testing.T) {
@@ -102,7 +102,7 @@ func TestTheEpochFileOfATornLogOpensInEveryFormat(t *testing.T) {
 		d.Change("epoch", func([]byte) []byte { return contents })
 
 		s := restart(t, d, idle)
-		require.Equal(t, "2.n3", s.Epoch.String())
+		require.Equal(t, "2.n3", s.Term.String())
 		require.Equal(t, lostIn, s.LostIn().String(), "%d bytes", len(contents))
 	}
 }
@@ -129,6 +129,6 @@ func TestAnEpochFileKeepsItsPromise(t *testing.T) {
 	d.Change("epoch", func([]byte) []byte { return contents })
 
 	s := restart(t, d, idle)
-	require.Equal(t, "2.n3", s.Epoch.String())
-	require.Equal(t, 10*time.Second, s.Promise)
+	require.Equal(t, "2.n3", s.Term.String())
+	require.Equal(t, 10*time.Second, s.LeaseBound)
 }

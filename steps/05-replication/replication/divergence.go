@@ -21,7 +21,7 @@ const compareBytes = 64 << 10
 // firstDifference returns the first position that holds one record in m and another in this log.
 // A message from a leader that has been replaced is not compared.
 func (r *Replication) firstDifference(m Append) (at node.Position, differs bool) {
-	fromLeader := m.ClusterID == r.Log.ClusterID && m.Epoch >= r.Epoch
+	fromLeader := m.ClusterID == r.Log.ClusterID && m.Term >= r.Term
 	if !fromLeader || !r.Log.Has(m.Prev) {
 		return at, false
 	}
@@ -79,7 +79,7 @@ func (r *Replication) checksum(index uint64) uint32 {
 // provesOwnLogTorn reports whether a shows that this node, which leads, has lost entries: the
 // follower has more of this term's entries than it does, or different ones.
 func (r *Replication) provesOwnLogTorn(a Ack) bool {
-	forThisReign := r.Leads && a.Epoch == r.Epoch && a.ClusterID == r.Log.ClusterID
+	forThisTerm := r.Leads && a.Term == r.Term && a.ClusterID == r.Log.ClusterID
 	hasMore := r.Log.Last().Before(a.Last)
-	return forThisReign && (hasMore || a.Differs)
+	return forThisTerm && (hasMore || a.Differs)
 }

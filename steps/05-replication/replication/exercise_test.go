@@ -31,12 +31,12 @@ func atRest(acks int) *script.World {
 // committedAt lets n1 know how far n2 and n3 have got, and says what it commits.
 func committedAt(world *script.World, n2, n3 uint64) string {
 	n1 := world.Members[0]
-	n1.Replication.Followers[0].Match, n1.Replication.Followers[1].Match = n2, n3
+	n1.Replication.Followers[0].MatchIndex, n1.Replication.Followers[1].MatchIndex = n2, n3
 	world.Turn(n1)
-	if n1.Committed <= 1 {
+	if n1.CommitIndex <= 1 {
 		return "nothing"
 	}
-	return fmt.Sprint("up to ", n1.Committed)
+	return fmt.Sprint("up to ", n1.CommitIndex)
 }
 
 // standing is how far n2 and n3 have got when the leader has 9 entries.
@@ -86,7 +86,7 @@ func Example_advanceCommitIndex() {
 		world.Turn(n1, script.Fill(4, 1)...)
 		world.Turn(n1, n1.Replication.StepDown)
 		world.Turn(n1, world.Promote(n1))
-		fmt.Fprintf(w, "%v\tentry %d, of term %v\t%s\n", n1.Epoch, match, n1.Log.At(match).Epoch, committedAt(world, match, 1))
+		fmt.Fprintf(w, "%v\tentry %d, of term %v\t%s\n", n1.Term, match, n1.Log.At(match).Term, committedAt(world, match, 1))
 	}
 	// Output:
 	// the leader's term   a quorum has got to     the leader commits
@@ -95,20 +95,20 @@ func Example_advanceCommitIndex() {
 }
 
 // terms holds the terms 1.n1 and 2.n3, each at its number.
-var terms = []node.Epoch{1: node.Epoch(0).Next(1), 2: node.Epoch(0).Next(1).Next(3)}
+var terms = []node.Term{1: node.Term(0).Next(1), 2: node.Term(0).Next(1).Next(3)}
 
 // appendTo sends n2 entries of the given terms, from the leader of the last, and returns its answer.
 func appendTo(world *script.World, prev node.Position, entries ...int) replication.Ack {
 	m := replication.Append{ClusterID: world.Members[1].Log.ClusterID, Prev: prev}
 	for i, term := range entries {
-		m.Epoch = terms[term]
-		at := node.Position{Index: prev.Index + uint64(i) + 1, Epoch: m.Epoch}
+		m.Term = terms[term]
+		at := node.Position{Index: prev.Index + uint64(i) + 1, Term: m.Term}
 		m.Entries = append(m.Entries, node.Entry{Position: at, Record: machine.AppendRequest(nil, machine.Request{Command: kv.Put("k", nil)})})
 	}
 	m.Last = prev.Index + uint64(len(entries))
 	world.InFlight = nil
-	world.Arrive(node.Message{From: m.Epoch.Leader(), To: 2, Body: m})
-	answer, _ := world.Take(2, m.Epoch.Leader(), false)
+	world.Arrive(node.Message{From: m.Term.Leader(), To: 2, Body: m})
+	answer, _ := world.Take(2, m.Term.Leader(), false)
 	ack, _ := answer.Body.(replication.Ack)
 	return ack
 }
@@ -116,7 +116,7 @@ func appendTo(world *script.World, prev node.Position, entries ...int) replicati
 // termsOf returns the term of each entry in a log.
 func termsOf(log *node.Log) (numbers []int) {
 	for index := range log.Last().Index {
-		numbers = append(numbers, slices.Index(terms, log.At(index+1).Epoch))
+		numbers = append(numbers, slices.Index(terms, log.At(index+1).Term))
 	}
 	return numbers
 }
@@ -135,7 +135,7 @@ func Example_appendEntries() {
 		world := atRest(2)
 		log := world.Members[1].Log
 		appendTo(world, log.Last(), 1, 1, 1)
-		prev := node.Position{Index: row.index, Epoch: terms[row.term]}
+		prev := node.Position{Index: row.index, Term: terms[row.term]}
 		ack := appendTo(world, prev, row.entries...)
 		fmt.Fprintf(w, "%v\t%v\t%t, %v\t%v\n", prev, row.entries, ack.OK, ack.At, termsOf(log))
 	}
@@ -167,14 +167,14 @@ func Example_mayRead() {
 		{"has just restarted", replication.Stale, 0},
 	} {
 		world, m := prepared(row.node)
-		q := replication.Read{Level: row.level, Until: world.Now + time.Second, Look: func(*machine.Machine) {}}
+		q := replication.Read{Level: row.level, Deadline: world.Now + time.Second, View: func(*machine.Machine) {}}
 		seen := "-"
 		if row.seen > 0 {
-			q.Seen = node.Position{Index: row.seen, Epoch: terms[1]}
+			q.Seen = node.Position{Index: row.seen, Term: terms[1]}
 			seen = q.Seen.String()
 		}
 		returns := "ErrNotYet"
-		q.Reply = func(s replication.Shown) { returns = nameOf(s.Err) }
+		q.Reply = func(s replication.ReadResult) { returns = nameOf(s.Err) }
 		world.Turn(m, q)
 		fmt.Fprintf(w, "%s\t%v\t%s\t%s\t%s\n", row.node, m.Log.Last(), row.level, seen, returns)
 	}

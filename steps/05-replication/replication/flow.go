@@ -16,15 +16,15 @@ const (
 	fewWriters      = 8                     // with no more pending writes than this, letting writes gather would waste time
 )
 
-// takeBatch returns the entries to send to f now, from f.next on, and counts them as in flight.
+// takeBatch returns the entries to send to f now, from f.nextIndex on, and counts them as in flight.
 func (r *Replication) takeBatch(f *Follower) []node.Entry {
-	nextInLog := r.Log.First() <= f.next && f.next <= r.Log.Last().Index
+	nextInLog := r.Log.First() <= f.nextIndex && f.nextIndex <= r.Log.Last().Index
 	takesEntries := !f.Full && !f.Foreign
 	if !nextInLog || !takesEntries || !r.ready(f) {
 		return nil
 	}
 
-	entries := r.From(f.next, r.Batch-f.inFlight)
+	entries := r.From(f.nextIndex, r.Batch-f.inFlight)
 	for _, e := range entries {
 		f.inFlight += len(e.Record) + messageOverhead
 	}
@@ -58,7 +58,7 @@ func (r *Replication) gatherWritesIfBusy() {
 // reportIfBehind calls Behind if f needs entries from before the log begins. That happens only from
 // step 06 on, which cuts the front of the log.
 func (r *Replication) reportIfBehind(f *Follower) {
-	if f.next < r.Log.First() && !f.Full {
+	if f.nextIndex < r.Log.First() && !f.Full {
 		r.Behind(f)
 	}
 }

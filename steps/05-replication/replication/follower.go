@@ -17,8 +17,8 @@ type following struct {
 
 // receiveAppend answers a leader. It fences an earlier one, and follows any other.
 func (r *Replication) receiveAppend(m Append) Ack {
-	r.ObserveEpoch(m.Epoch)
-	fromLeader := m.Epoch == r.Epoch && !r.Leads
+	r.ObserveTerm(m.Term)
+	fromLeader := m.Term == r.Term && !r.Leads
 	if !fromLeader { // the sender has been replaced, and our reply tells it so
 		return r.Ack(m.Sent, false, node.Position{})
 	}
@@ -40,7 +40,7 @@ func (r *Replication) receiveAppend(m Append) Ack {
 // brings 4 and 5. Cutting after 5 would erase entries that the leader has counted.
 func (r *Replication) appendEntries(m Append) (ok bool, at node.Position) {
 	if !r.Log.Has(m.Prev) {
-		return false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Epoch: m.Prev.Epoch})
+		return false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Term: m.Prev.Term})
 	}
 
 	for _, e := range m.Entries {
@@ -53,18 +53,18 @@ func (r *Replication) appendEntries(m Append) (ok bool, at node.Position) {
 		if last := r.Log.Last(); last.Index+1 != e.Index {
 			return false, last // a log has no gaps
 		}
-		r.Log.Append(e.Epoch, e.Record)
+		r.Log.Append(e.Term, e.Record)
 	}
 
 	at = r.Log.At(m.Prev.Index + uint64(len(m.Entries)))
-	r.Commit(min(m.Committed, at.Index)) // entries beyond at may not be the leader's
+	r.Commit(min(m.CommitIndex, at.Index)) // entries beyond at may not be the leader's
 	return true, at
 }
 
 // Ack builds a reply to a leader. The parameters are the fields of the same names.
 func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
 	return Ack{
-		Epoch:     r.Epoch,
+		Term:      r.Term,
 		Disk:      r.Disk,
 		ClusterID: r.Log.ClusterID,
 		Sent:      sent,
@@ -81,7 +81,7 @@ func (r *Replication) noteLeader(m Append) {
 	r.heard = r.Env.Now()
 	r.foreign = 0
 	r.leaderHas = max(r.leaderHas, m.Last)
-	r.leaderCommit = max(r.leaderCommit, m.Committed)
+	r.leaderCommit = max(r.leaderCommit, m.CommitIndex)
 }
 
 // noteMatch records that this log is known to match the leader's up to at.
@@ -93,10 +93,10 @@ func (r *Replication) noteMatch(at node.Position) {
 // DiscardAfter removes the entries after last. If any of them were committed, acknowledged writes
 // are lost, and Alarm says so. If any are in a snapshot (step 06), the whole log goes.
 func (r *Replication) DiscardAfter(last uint64) {
-	if r.Committed > last {
-		r.lost = describeLoss(last+1, r.Committed, r.Epoch.Leader())
+	if r.CommitIndex > last {
+		r.lost = describeLoss(last+1, r.CommitIndex, r.Term.Leader())
 	}
-	if r.Applied > last {
+	if r.LastApplied > last {
 		r.caughtUp = false // the state machine will be rebuilt
 	}
 	r.Rewind(last)

@@ -54,7 +54,7 @@ func (r *Replication) expectFirstDisks() {
 // awaitsWitnesses takes note of an answer, and reports whether it must be ignored for now.
 func (r *Replication) awaitsWitnesses(from node.ID, a Ack) bool {
 	n := r.newcomers[from]
-	if a.Disk != n.disk && a.Sent < n.contact && a.Epoch <= r.Epoch {
+	if a.Disk != n.disk && a.Sent < n.contact && a.Term <= r.Term {
 		return !n.admitted // a late answer, from the previous disk; once the new one is admitted, receiveAck can tell
 	}
 	f := r.voter(from)
@@ -62,9 +62,9 @@ func (r *Replication) awaitsWitnesses(from node.ID, a Ack) bool {
 		delete(r.newcomers, from)
 		return false
 	}
-	forThisReign := r.Leads && a.Epoch == r.Epoch
-	if !forThisReign {
-		return a.Epoch <= r.Epoch // a later term is news, whoever brings it
+	forThisTerm := r.Leads && a.Term == r.Term
+	if !forThisTerm {
+		return a.Term <= r.Term // a later term is news, whoever brings it
 	}
 
 	if a.Process != n.process {
@@ -80,14 +80,14 @@ func (r *Replication) awaitsWitnesses(from node.ID, a Ack) bool {
 	}
 
 	if a.Sent >= r.followed[from] {
-		f.Match = 0 // whatever was on the previous disk is gone
+		f.MatchIndex = 0 // whatever was on the previous disk is gone
 	}
 	return true
 }
 
 // noteFollowed records an answer that is not ignored, and so makes its sender a witness.
 func (r *Replication) noteFollowed(from node.ID, a Ack) {
-	if r.Leads && a.Epoch == r.Epoch {
+	if r.Leads && a.Term == r.Term {
 		r.followed[from] = max(r.followed[from], a.Sent)
 	}
 }

@@ -28,7 +28,7 @@ func TestAWipedNodeDoesNotHelpAReplacedLeader(t *testing.T) {
 		typeAll(t, w, moves+", restart n1, write n1 put seat Bob, pass 2s")
 		n1, wiped := w.Members[0], w.Members[nodes-2]
 		require.True(t, n1.Leads, "it has not heard of its successor")
-		require.Zero(t, n1.Committed)
+		require.Zero(t, n1.CommitIndex)
 		require.Zero(t, n1.Replication.FollowedAt())
 		require.True(t, wiped.Torn)
 		require.Contains(t, n1.Replication.Alarm(), "may have forgotten that this leader was replaced")

@@ -12,15 +12,15 @@ import (
 // While an answer is outstanding, new entries gather for a moment and go together; see
 // Replication.Gather. If a message is lost, the follower refuses the next and says where to resume.
 type Follower struct {
-	ID      node.ID
-	Match   uint64 // its disk has the leader's log up to this index (Raft's matchIndex)
-	Disk    uint64 // the number of that disk; 0 until it has answered
-	Full    bool   // whether that disk is full
-	Foreign bool   // whether that disk holds the log of another cluster
+	ID         node.ID
+	MatchIndex uint64 // its disk has the leader's log up to this index (Raft's matchIndex)
+	Disk       uint64 // the number of that disk; 0 until it has answered
+	Full       bool   // whether that disk is full
+	Foreign    bool   // whether that disk holds the log of another cluster
 
-	next      uint64        // the index of the next entry to send (Raft's nextIndex)
+	nextIndex uint64        // the index of the next entry to send (Raft's nextIndex)
 	inFlight  int           // bytes sent since it last acknowledged everything; 0 if nothing is outstanding
-	rewoundAt time.Duration // when next was last reset because it refused a message
+	rewoundAt time.Duration // when nextIndex was last reset because it refused a message
 	sent      time.Duration // when it was last sent anything
 	contact   time.Duration // when the latest message that it answered was sent
 }
@@ -36,7 +36,7 @@ func (r *Replication) SetFollowers(ids []node.ID) {
 	for _, id := range ids {
 		f := r.follower(id)
 		if f == nil {
-			f = &Follower{ID: id, next: r.Log.Last().Index + 1}
+			f = &Follower{ID: id, nextIndex: r.Log.Last().Index + 1}
 		}
 		followers = append(followers, f)
 	}
@@ -53,11 +53,11 @@ func (r *Replication) follower(id node.ID) *Follower {
 	return nil
 }
 
-// leading is what a node remembers about its own reign.
+// leading is what a node remembers about its own term.
 type leading struct {
-	// epochStart is the index of the reign's first entry. Once that entry is applied, so is every
+	// termStart is the index of the term's first entry. Once that entry is applied, so is every
 	// write that was ever acknowledged and not lost.
-	epochStart uint64
+	termStart uint64
 }
 
 // BecomeLeader makes this node the leader of e, which must be one of its own terms. It appends the
@@ -66,16 +66,16 @@ type leading struct {
 // Why an entry that does nothing? Say n2 is promoted with 7 entries, and n3 has 9 from the previous
 // leader. A follower cuts its log only at a conflict, so n3 would keep entries 8 and 9 until a
 // client writes. The no-op, n2's entry 8, is that conflict.
-func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
-	r.ObserveEpoch(e)
+func (r *Replication) BecomeLeader(e node.Term, first []byte) {
+	r.ObserveTerm(e)
 	r.Leads = true
 	r.trustOwnLog()
 
 	for _, f := range r.Followers {
-		*f = Follower{ID: f.ID, next: r.Log.Last().Index + 1}
+		*f = Follower{ID: f.ID, nextIndex: r.Log.Last().Index + 1}
 	}
 
-	r.epochStart = r.Log.Append(r.Epoch, first).Index
+	r.termStart = r.Log.Append(r.Term, first).Index
 }
 
 // sendEntries sends every follower the entries it lacks, or a heartbeat.
@@ -87,31 +87,31 @@ func (r *Replication) sendEntries() {
 		}
 
 		m := Append{
-			Epoch:     r.Epoch,
-			ClusterID: r.Log.ClusterID,
-			Prev:      r.Log.At(f.next - 1),
-			Entries:   entries,
-			Committed: r.Committed,
-			Last:      r.Log.Last().Index,
-			Sent:      r.Now,
+			Term:        r.Term,
+			ClusterID:   r.Log.ClusterID,
+			Prev:        r.Log.At(f.nextIndex - 1),
+			Entries:     entries,
+			CommitIndex: r.CommitIndex,
+			Last:        r.Log.Last().Index,
+			Sent:        r.Now,
 		}
 		m.PrevSum = r.prevSum(m)
 		r.Send(f.ID, m)
 		f.sent = r.Now
-		f.next += uint64(len(entries))
+		f.nextIndex += uint64(len(entries))
 	}
 	r.gatherWritesIfBusy()
 }
 
 // receiveAck learns from an answer what a follower has.
 func (r *Replication) receiveAck(from node.ID, a Ack) {
-	r.ObserveEpoch(a.Epoch)
-	forThisReign := r.Leads && a.Epoch == r.Epoch
+	r.ObserveTerm(a.Term)
+	forThisTerm := r.Leads && a.Term == r.Term
 	f := r.follower(from)
-	if !forThisReign || f == nil || f.isFromOldDisk(a) {
+	if !forThisTerm || f == nil || f.isFromOldDisk(a) {
 		return
 	}
-	f.noteDisk(a) // on a new disk, Match starts again at 0
+	f.noteDisk(a) // on a new disk, MatchIndex starts again at 0
 	f.contact = max(f.contact, a.Sent)
 
 	switch {
@@ -125,11 +125,11 @@ func (r *Replication) receiveAck(from node.ID, a Ack) {
 
 // advance records that f has the leader's log up to index.
 func (f *Follower) advance(index uint64) {
-	f.Match = max(f.Match, index)
+	f.MatchIndex = max(f.MatchIndex, index)
 
-	allAnswered := f.next <= f.Match+1
+	allAnswered := f.nextIndex <= f.MatchIndex+1
 	if allAnswered {
-		f.next = f.Match + 1
+		f.nextIndex = f.MatchIndex + 1
 		f.inFlight = 0
 	}
 }
@@ -140,10 +140,10 @@ func (f *Follower) advance(index uint64) {
 // leader 6 to 9 from 3.n3. f refuses with at = 8@2.n2. The leader's entries from 6 on are of a
 // later term, so none can match. It resumes at 6, without trying 8 and 7 first.
 func (r *Replication) resume(f *Follower, at node.Position) {
-	f.next = r.Log.UpTo(at).Index + 1
+	f.nextIndex = r.Log.UpTo(at).Index + 1
 	f.inFlight = 0
 	f.rewoundAt = r.Now
-	f.Match = min(f.Match, at.Index) // Match goes back if the end of its log has rotted
+	f.MatchIndex = min(f.MatchIndex, at.Index) // MatchIndex goes back if the end of its log has rotted
 }
 
 // advanceCommitIndex commits the entries that a quorum has. The leader's own disk counts: it will
@@ -154,9 +154,9 @@ func (r *Replication) resume(f *Follower, at node.Position) {
 // copies its entry 5 to n2. That makes two disks of three. But if n1 dies, n3's log ends in a later
 // term than n2's, so n3 is promoted and replaces the entry. Once n2 has 6@3.n1, its log wins.
 func (r *Replication) advanceCommitIndex() {
-	index := reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.Match })
-	ownEpoch := r.Log.At(index).Epoch == r.Epoch
-	if ownEpoch {
+	index := reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.MatchIndex })
+	ownTerm := r.Log.At(index).Term == r.Term
+	if ownTerm {
 		r.Commit(index)
 	}
 }

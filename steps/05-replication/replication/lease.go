@@ -23,7 +23,7 @@ func (r *Replication) readNeedsProof(since time.Duration) bool {
 		return false
 	}
 	newest := r.reads[len(r.reads)-1]
-	if newest.Came <= since {
+	if newest.Arrived <= since {
 		return false
 	}
 	leaseEnd := r.FollowedAt() + r.Lease

@@ -14,21 +14,21 @@ import (
 // Append is what a leader sends to a follower: Raft's AppendEntries. Without entries it is a
 // heartbeat.
 type Append struct {
-	Epoch     node.Epoch
-	ClusterID string
-	Prev      node.Position // the position just before Entries
-	PrevSum   uint32        // a checksum of the record at Prev; 0 means none
-	Committed uint64
-	Last      uint64        // the leader's last index
-	Sent      time.Duration // the time on the leader's clock; the Ack repeats it
-	Entries   []node.Entry
+	Term        node.Term
+	ClusterID   string
+	Prev        node.Position // the position just before Entries
+	PrevSum     uint32        // a checksum of the record at Prev; 0 means none
+	CommitIndex uint64
+	Last        uint64        // the leader's last index
+	Sent        time.Duration // the time on the leader's clock; the Ack repeats it
+	Entries     []node.Entry
 
 	Echo uint64 `json:",omitempty"` // which of the follower's processes the leader last heard: see echo.go
 }
 
 // Ack is a follower's reply to an Append.
 type Ack struct {
-	Epoch     node.Epoch    // the latest term the follower knows
+	Term      node.Term     // the latest term the follower knows
 	Disk      uint64        // the number of its disk
 	ClusterID string        // the cluster whose log is on that disk; "" if the disk is empty
 	Sent      time.Duration // copied from the Append; 0 if that was of another term (see clock.go)
@@ -74,16 +74,16 @@ var Levels = []Level{Leader, Session, Stale}
 
 // Read is a client's request to read.
 type Read struct {
-	Level Level
-	Seen  node.Position          // Session only: the latest position the client has seen
-	Until time.Duration          // the deadline, by Env.Now
-	Look  func(*machine.Machine) // called before Reply, unless there is an error
-	Reply func(Shown)
-	Came  time.Duration // when the node took it
+	Level    Level
+	Seen     node.Position          // Session only: the latest position the client has seen
+	Deadline time.Duration          // the deadline, by Env.Now
+	View     func(*machine.Machine) // called before Reply, unless there is an error
+	Reply    func(ReadResult)
+	Arrived  time.Duration // when the node took it
 }
 
-// Shown describes the state that a read was answered from, or says why it failed.
-type Shown struct {
+// ReadResult describes the state that a read was answered from, or says why it failed.
+type ReadResult struct {
 	At     node.Position // the last entry applied
 	Behind uint64        // how many more entries the leader has, as far as this node knows
 	Age    time.Duration // the time since this state was last known to be up to date

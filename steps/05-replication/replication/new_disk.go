@@ -13,7 +13,7 @@ func (f *Follower) isFromOldDisk(a Ack) bool {
 func (f *Follower) noteDisk(a Ack) {
 	if a.Disk != f.Disk {
 		f.Disk = a.Disk
-		f.Match = 0 // whatever was on the previous disk is gone
+		f.MatchIndex = 0 // whatever was on the previous disk is gone
 	}
 	f.Full = a.Full
 }

@@ -20,7 +20,7 @@ func TestFollowersGetTheLog(t *testing.T) {
 	w := newTrial(t, 1)
 	w.Turn(w.n1, script.Fill(3, 10)...)
 	w.agree(w.n1, "sendEntries sends the entries in an Append, and receiveAppend adds them to the log.")
-	w.must(w.n2.Replication.Leader() == 1, "n2 has n1's log but does not know that n1 leads.\nPass the term to ObserveEpoch, then set r.heard.")
+	w.must(w.n2.Replication.Leader() == 1, "n2 has n1's log but does not know that n1 leads.\nPass the term to ObserveTerm, then set r.heard.")
 }
 
 func TestALeaderIsNeverSilent(t *testing.T) {
@@ -58,11 +58,11 @@ func TestFollowersApplyWhatIsCommittedAndNoMore(t *testing.T) {
 	w := newTrial(t, 3)
 	write := w.write(w.n1)
 	w.run(3 * silence)
-	w.must(write.ok() && w.n2.Applied == write.At.Index, "Every disk has the write, and n2 has not applied it.\nA heartbeat, too, says how far the log is committed.")
+	w.must(write.ok() && w.n2.LastApplied == write.At.Index, "Every disk has the write, and n2 has not applied it.\nA heartbeat, too, says how far the log is committed.")
 	w.do("crash n3")
 	w.write(w.n1)
 	w.run(3 * silence)
-	w.must(w.n2.Applied == write.At.Index, "n2 has applied an entry that n1 has not committed.\nCommit no further than Append.Committed.")
+	w.must(w.n2.LastApplied == write.At.Index, "n2 has applied an entry that n1 has not committed.\nCommit no further than Append.CommitIndex.")
 }
 
 func TestLostMessagesAreMadeUpFor(t *testing.T) {
@@ -113,7 +113,7 @@ func TestEntriesThatAFollowerHasLostDoNotCount(t *testing.T) {
 			w.again(w.n2, w.n1, old)
 		}
 		w.run(aWhile)
-		w.must(!write.ok(), "After “%s”, n2 told n1 that it lacks the write. n1 counted it all the same.\nA refusal or a new Ack.Disk takes Match back, and a late answer from the previous disk means nothing.", loss)
+		w.must(!write.ok(), "After “%s”, n2 told n1 that it lacks the write. n1 counted it all the same.\nA refusal or a new Ack.Disk takes MatchIndex back, and a late answer from the previous disk means nothing.", loss)
 		w.do("heal")
 		w.agree(w.n1, "n2 must get again what it has lost.")
 		w.must(write.ok(), "All three disks have the write again, and its client is still waiting.")
@@ -150,15 +150,15 @@ func diverged(t *testing.T) (w *trial, write *outcome) {
 	return w, write
 }
 
-func TestALaterEpochFencesTheOldLeader(t *testing.T) {
+func TestALaterTermFencesTheOldLeader(t *testing.T) {
 	w, write := diverged(t)
 	last := w.n3.Log.Last()
 	w.do("heal", "cut n1 n2")
-	own := replication.Append{Epoch: w.n1.Epoch, ClusterID: w.n1.Log.ClusterID, Prev: w.n1.Log.At(1), Entries: w.n1.From(2, 1<<20), Last: w.n1.Log.Last().Index, Sent: w.Now}
+	own := replication.Append{Term: w.n1.Term, ClusterID: w.n1.Log.ClusterID, Prev: w.n1.Log.At(1), Entries: w.n1.From(2, 1<<20), Last: w.n1.Log.Last().Index, Sent: w.Now}
 	w.arrive(node.Message{From: 1, To: 3, Body: own})
 	w.must(w.n3.Log.Last() == last, "n3 follows n2 and has taken entries from n1, which was replaced.\nRefuse an Append from an earlier term.")
 	w.run(aWhile)
-	w.must(!w.n1.Leads && !write.ok(), "n3 has told n1 of a later term, and n1 still leads.\nPass the term of every Ack to ObserveEpoch.")
+	w.must(!w.n1.Leads && !write.ok(), "n3 has told n1 of a later term, and n1 still leads.\nPass the term of every Ack to ObserveTerm.")
 }
 
 func TestAnEndThatTheLeaderLacksIsCutOff(t *testing.T) {
@@ -171,15 +171,15 @@ func TestAnEndThatTheLeaderLacksIsCutOff(t *testing.T) {
 func TestAFollowerCommitsOnlyWhatItHasCompared(t *testing.T) {
 	w, _ := diverged(t)
 	shared := w.n1.Log.At(1)
-	heartbeat := replication.Append{Epoch: w.n2.Epoch, ClusterID: w.n2.Log.ClusterID, Prev: shared, Committed: w.n2.Committed, Last: w.n2.Log.Last().Index, Sent: w.Now}
+	heartbeat := replication.Append{Term: w.n2.Term, ClusterID: w.n2.Log.ClusterID, Prev: shared, CommitIndex: w.n2.CommitIndex, Last: w.n2.Log.Last().Index, Sent: w.Now}
 	w.do("heal")
 	w.arrive(node.Message{From: 2, To: 1, Body: heartbeat})
-	w.must(w.n1.Committed <= shared.Index, "A heartbeat showed that the logs agree up to %v, and n1 has committed entries of its own beyond that.\nCommit no further than the message goes.", shared)
+	w.must(w.n1.CommitIndex <= shared.Index, "A heartbeat showed that the logs agree up to %v, and n1 has committed entries of its own beyond that.\nCommit no further than the message goes.", shared)
 }
 
-// n2 has entries from n1's first reign. n1 has to cut them off, leads again, and writes at the same
+// n2 has entries from n1's first term. n1 has to cut them off, leads again, and writes at the same
 // indexes.
-func TestWhatALeaderKnewInAnEarlierReignDoesNotCount(t *testing.T) {
+func TestWhatALeaderKnewInAnEarlierTermDoesNotCount(t *testing.T) {
 	w := newTrial(t, 2)
 	w.do("cut n3")
 	w.Turn(w.n1, script.Fill(5, 10)...)
@@ -190,26 +190,26 @@ func TestWhatALeaderKnewInAnEarlierReignDoesNotCount(t *testing.T) {
 	w.do("cut n3", "promote n1")
 	write := w.write(w.n1)
 	w.run(silence)
-	w.must(!write.ok(), "Only n1 has the write, and it was acknowledged.\nA new leader knows nothing about its followers: forget Match in BecomeLeader.")
+	w.must(!write.ok(), "Only n1 has the write, and it was acknowledged.\nA new leader knows nothing about its followers: forget MatchIndex in BecomeLeader.")
 	w.again(w.n2, w.n1, old)
 	w.must(!write.ok(), "Only n1 has the write, and it was acknowledged.\nAn Ack from an earlier term is about other entries: ignore it.")
 }
 
 // This is figure 8 of the Raft paper.
-func TestAnEntryOfAnEarlierEpochIsNotCommittedByCounting(t *testing.T) {
+func TestAnEntryOfAnEarlierTermIsNotCommittedByCounting(t *testing.T) {
 	w := newTrial(t, 2)
 	w.do("cut n1", "cut n2")
 	w.write(w.n1)
 	old := w.n1.Log.Last()
 	w.do("promote n2", "crash n2", "heal")
-	w.Turn(w.n1, func() { w.n1.Replication.ObserveEpoch(old.Epoch.Next(2)) })
+	w.Turn(w.n1, func() { w.n1.Replication.ObserveTerm(old.Term.Next(2)) })
 	w.do("promote n1")
 	w.upTo(old.Index)
 	w.run(aWhile)
-	w.must(w.n1.Committed < old.Index, "n1 has committed %v because two disks have it. But n2 has a later entry at that index: if n2 leads, it cuts the other off.\nCommit by counting only an entry of the leader's own term.", old)
+	w.must(w.n1.CommitIndex < old.Index, "n1 has committed %v because two disks have it. But n2 has a later entry at that index: if n2 leads, it cuts the other off.\nCommit by counting only an entry of the leader's own term.", old)
 	w.network = nil
 	w.run(aWhile)
-	w.must(w.n1.Committed > old.Index, "Two disks have the first entry of n1's term, and it is not committed.")
+	w.must(w.n1.CommitIndex > old.Index, "Two disks have the first entry of n1's term, and it is not committed.")
 }
 
 func TestANewLeaderShowsEveryAcknowledgedWrite(t *testing.T) {
@@ -217,7 +217,7 @@ func TestANewLeaderShowsEveryAcknowledgedWrite(t *testing.T) {
 		w := newTrial(t, 2)
 		w.network = func(m *node.Message) bool { // the followers do not hear of the commit
 			a, _ := m.Body.(replication.Append)
-			return a.Committed < 2
+			return a.CommitIndex < 2
 		}
 		write := w.write(w.n1)
 		w.run(2 * tick)
@@ -228,10 +228,10 @@ func TestANewLeaderShowsEveryAcknowledgedWrite(t *testing.T) {
 		leader := w.Members[i]
 		read := w.read(leader, replication.Leader, node.Position{})
 		w.run(aWhile)
-		w.must(read.ok() && read.At.Index >= write.At.Index, "The write at %v was acknowledged, and a read at the new leader got %+v.\nA read waits until the entry with which the leader began is applied.", write.At, read.Shown)
+		w.must(read.ok() && read.At.Index >= write.At.Index, "The write at %v was acknowledged, and a read at the new leader got %+v.\nA read waits until the entry with which the leader began is applied.", write.At, read.ReadResult)
 
 		read = w.read(w.n3, replication.Leader, node.Position{})
-		w.must(errors.Is(read.Err, replication.NotLeader(leader.ID)), "n3 does not lead, so a read at level leader must get NotLeader with the node that does. It got %+v.", read.Shown)
+		w.must(errors.Is(read.Err, replication.NotLeader(leader.ID)), "n3 does not lead, so a read at level leader must get NotLeader with the node that does. It got %+v.", read.ReadResult)
 	}
 }
 
@@ -241,7 +241,7 @@ func TestASessionNeverSeesTimeRunBackwards(t *testing.T) {
 	write := w.write(w.n1)
 	w.run(2 * silence)
 	read := w.read(w.n3, replication.Session, write.At)
-	w.must(!read.answered, "n3 is behind a client that has seen %v, and it answered %+v.\nThe client must wait.", write.At, read.Shown)
+	w.must(!read.answered, "n3 is behind a client that has seen %v, and it answered %+v.\nThe client must wait.", write.At, read.ReadResult)
 	w.run(3 * aWhile)
 	w.must(errors.Is(read.Err, replication.ErrNotYet), "The read's deadline is over, and its client has not got ErrNotYet.")
 
@@ -249,16 +249,16 @@ func TestASessionNeverSeesTimeRunBackwards(t *testing.T) {
 	w.do("heal")
 	w.network = func(m *node.Message) bool {
 		if a, ok := m.Body.(replication.Append); ok {
-			a.Committed = min(a.Committed, write.At.Index-1)
+			a.CommitIndex = min(a.CommitIndex, write.At.Index-1)
 			m.Body = a
 		}
 		return true
 	}
 	w.run(aWhile / 2)
-	w.must(!read.answered, "n3 has %v in its log but has not applied it, and it answered %+v.\nThe client must wait.", write.At, read.Shown)
+	w.must(!read.answered, "n3 has %v in its log but has not applied it, and it answered %+v.\nThe client must wait.", write.At, read.ReadResult)
 	w.network = nil
 	w.run(aWhile / 2)
-	w.must(read.ok() && read.At == write.At, "n3 has applied what the client has seen, and the client got %+v.", read.Shown)
+	w.must(read.ok() && read.At == write.At, "n3 has applied what the client has seen, and the client got %+v.", read.ReadResult)
 }
 
 func TestAClientIsToldIfWhatItSawHasVanished(t *testing.T) {
@@ -269,13 +269,13 @@ func TestAClientIsToldIfWhatItSawHasVanished(t *testing.T) {
 	kept := w.write(w.n2)
 	w.run(aWhile)
 	read := w.read(w.n2, replication.Session, lost.At)
-	w.must(errors.Is(read.Err, replication.ErrVanished), "A client has seen %v, and n2 has a different entry there, from a later term. The client must get ErrVanished; it got %+v.", lost.At, read.Shown)
+	w.must(errors.Is(read.Err, replication.ErrVanished), "A client has seen %v, and n2 has a different entry there, from a later term. The client must get ErrVanished; it got %+v.", lost.At, read.ReadResult)
 
 	read = w.read(w.n1, replication.Session, kept.At)
-	w.must(!read.answered, "A client has seen %v. It is n1 that is behind, and it answered %+v.\nThe client must wait.", kept.At, read.Shown)
+	w.must(!read.answered, "A client has seen %v. It is n1 that is behind, and it answered %+v.\nThe client must wait.", kept.At, read.ReadResult)
 	w.do("heal")
 	w.run(aWhile)
-	w.must(read.ok() && read.At == kept.At, "n1 has caught up, and the client got %+v.", read.Shown)
+	w.must(read.ok() && read.At == kept.At, "n1 has caught up, and the client got %+v.", read.ReadResult)
 	w.must(w.n1.Replication.Alarm() != "", "n1 has cut off an entry that was committed, and it raises no alarm.\nSet r.lost in DiscardAfter.")
 }
 
@@ -291,17 +291,17 @@ func TestAFollowerThatRestartsShowsNothingOlder(t *testing.T) {
 	w.do("restart n2", "cut n2")
 	read := w.read(w.n2, replication.Stale, node.Position{})
 	last := w.n1.Log.Last()
-	w.arrive(node.Message{From: 1, To: 2, Body: replication.Append{Epoch: last.Epoch, ClusterID: w.n1.Log.ClusterID, Prev: last, Committed: last.Index, Last: last.Index, Sent: w.Now}})
+	w.arrive(node.Message{From: 1, To: 2, Body: replication.Append{Term: last.Term, ClusterID: w.n1.Log.ClusterID, Prev: last, CommitIndex: last.Index, Last: last.Index, Sent: w.Now}})
 	w.again(w.n1, w.n2, old)
 	w.do("heal")
 	w.run(aWhile)
-	w.must(read.ok() && read.At.Index >= write.At.Index, "n2 had applied %v before it restarted, and then a read got %+v.\nWait until everything is applied that the leader has called committed, even in a message that was refused.", write.At, read.Shown)
+	w.must(read.ok() && read.At.Index >= write.At.Index, "n2 had applied %v before it restarted, and then a read got %+v.\nWait until everything is applied that the leader has called committed, even in a message that was refused.", write.At, read.ReadResult)
 }
 
 func TestAStaleReadSaysHowOldItIs(t *testing.T) {
 	w := newTrial(t, 3)
 	read := w.read(w.n2, replication.Stale, node.Position{})
-	w.must(read.ok() && read.Behind == 0 && read.Age <= 2*silence, "n2 is up to date, and a read got %+v.", read.Shown)
+	w.must(read.ok() && read.Behind == 0 && read.Age <= 2*silence, "n2 is up to date, and a read got %+v.", read.ReadResult)
 
 	old := slices.Clone(w.sent)
 	w.do("crash n3")
@@ -309,12 +309,12 @@ func TestAStaleReadSaysHowOldItIs(t *testing.T) {
 	w.run(2 * silence)
 	w.again(w.n1, w.n2, old)
 	read = w.read(w.n2, replication.Stale, node.Position{})
-	w.must(read.ok() && read.Behind == 2, "n2 has heard of two entries that it has not applied, and a read got %+v.\nBehind counts up to the highest Append.Last so far.", read.Shown)
+	w.must(read.ok() && read.Behind == 2, "n2 has heard of two entries that it has not applied, and a read got %+v.\nBehind counts up to the highest Append.Last so far.", read.ReadResult)
 
 	w.do("cut n2")
 	w.run(aWhile)
 	read = w.read(w.n2, replication.Stale, node.Position{})
-	w.must(read.ok() && read.Age >= aWhile-tick && read.Age < 2*time.Second, "n2 has heard nothing for a second, and a read got %+v.\nAge is the time since the node last knew that it was up to date.", read.Shown)
+	w.must(read.ok() && read.Age >= aWhile-tick && read.Age < 2*time.Second, "n2 has heard nothing for a second, and a read got %+v.\nAge is the time since the node last knew that it was up to date.", read.ReadResult)
 }
 
 func TestAFullDiskTakesNoEntries(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 // reading is what a node must know about itself so that reads never see time run backwards.
 type reading struct {
 	caughtUp bool          // false from a start, or a cut that rebuilds the state machine, until the log is reapplied
-	ageSince time.Duration // the moment from which Shown.Age counts
+	ageSince time.Duration // the moment from which ReadResult.Age counts
 }
 
 // answerReads answers the reads that can be answered now. The others wait.
@@ -26,15 +26,15 @@ func (r *Replication) answerReads() {
 	var waiting []Read
 	for _, q := range r.reads {
 		err := r.mayRead(q)
-		if err == ErrNotYet && r.Now < q.Until {
+		if err == ErrNotYet && r.Now < q.Deadline {
 			waiting = append(waiting, q)
 			continue
 		}
 
 		if err == nil {
-			q.Look(r.Machine)
+			q.View(r.Machine)
 		}
-		r.Out.Replies = append(r.Out.Replies, func() { q.Reply(r.Shown(err)) })
+		r.Out.Replies = append(r.Out.Replies, func() { q.Reply(r.ReadResult(err)) })
 	}
 	r.reads = waiting
 }
@@ -44,22 +44,22 @@ func (r *Replication) answerReads() {
 func (r *Replication) noteCaughtUp() {
 	goal := r.leaderCommit
 	if r.Leads {
-		goal = r.epochStart
+		goal = r.termStart
 	}
-	if r.Leader() != 0 && r.Applied > 0 && r.Applied >= goal {
+	if r.Leader() != 0 && r.LastApplied > 0 && r.LastApplied >= goal {
 		r.caughtUp = true
 	}
 }
 
 // current reports whether this node has applied all that it should have. A leader must have applied
-// everything that was acknowledged before its reign; a follower's whole log must be known to match
+// everything that was acknowledged before its term; a follower's whole log must be known to match
 // its leader's.
 func (r *Replication) current() bool {
-	if !r.caughtUp || r.Applied < r.Committed {
+	if !r.caughtUp || r.LastApplied < r.CommitIndex {
 		return false
 	}
 	if r.Leads {
-		return r.Applied >= r.epochStart
+		return r.LastApplied >= r.termStart
 	}
 	return r.heard > 0 && r.matched >= r.Log.Last().Index
 }
@@ -71,7 +71,7 @@ func (r *Replication) noteAge() {
 		r.ageSince = r.Now // the node has only now started
 	}
 
-	if !r.current() || r.Applied < r.leaderCommit {
+	if !r.current() || r.LastApplied < r.leaderCommit {
 		return
 	}
 	if r.Leads {
@@ -81,11 +81,11 @@ func (r *Replication) noteAge() {
 	}
 }
 
-// Shown describes the state that this node would answer a read from now.
-func (r *Replication) Shown(err error) Shown {
-	return Shown{
-		At:     r.Log.At(r.Applied),
-		Behind: max(r.leaderHas, r.Applied) - r.Applied,
+// ReadResult describes the state that this node would answer a read from now.
+func (r *Replication) ReadResult(err error) ReadResult {
+	return ReadResult{
+		At:     r.Log.At(r.LastApplied),
+		Behind: max(r.leaderHas, r.LastApplied) - r.LastApplied,
 		Age:    max(0, r.Env.Now()-r.ageSince),
 		Err:    err,
 	}
@@ -102,7 +102,7 @@ func (r *Replication) mayRead(q Read) error {
 		if !r.Leads {
 			return NotLeader(r.Leader())
 		}
-		stillLeads := r.ledAt(q.Came) // otherwise another node may lead
+		stillLeads := r.ledAt(q.Arrived) // otherwise another node may lead
 		if r.current() && stillLeads {
 			return nil
 		}
@@ -112,16 +112,16 @@ func (r *Replication) mayRead(q Read) error {
 			return ErrNotYet
 		}
 		inLog := r.Log.Has(q.Seen)
-		vanished := !inLog && q.Seen.Epoch < r.Log.Last().Epoch
+		vanished := !inLog && q.Seen.Term < r.Log.Last().Term
 		if vanished {
 			return fmt.Errorf("%w: %v was seen, and the log ends at %v", ErrVanished, q.Seen, r.Log.Last())
 		}
-		if inLog && r.Applied >= q.Seen.Index {
+		if inLog && r.LastApplied >= q.Seen.Index {
 			return nil
 		}
 
 	case Stale:
-		reapplied := r.caughtUp && r.Applied == r.Committed // otherwise time could run backwards
+		reapplied := r.caughtUp && r.LastApplied == r.CommitIndex // otherwise time could run backwards
 		if reapplied {
 			return nil
 		}

@@ -19,7 +19,7 @@ type Inquiry struct {
 // Progress is the answer to an Inquiry.
 type Progress struct {
 	Inquiry
-	Epoch     node.Epoch
+	Term      node.Term
 	ClusterID string
 	Last      node.Position
 }
@@ -40,7 +40,7 @@ func (s *Survey) Handle(input any) {
 	m, _ := input.(node.Message)
 	switch in := m.Body.(type) {
 	case Inquiry:
-		r.Send(m.From, Progress{Inquiry: in, Epoch: r.Epoch, ClusterID: r.Log.ClusterID, Last: r.Log.Last()})
+		r.Send(m.From, Progress{Inquiry: in, Term: r.Term, ClusterID: r.Log.ClusterID, Last: r.Log.Last()})
 	case Progress:
 		if in.Process == r.process {
 			s.answers[m.From] = in
@@ -71,7 +71,7 @@ func (p Progress) IsForeign(r *node.Replica) bool {
 
 // IsAhead reports whether p knows of a term or an entry that r lacks.
 func (p Progress) IsAhead(r *node.Replica) bool {
-	return p.Epoch > r.Epoch || r.Log.Last().Before(p.Last)
+	return p.Term > r.Term || r.Log.Last().Before(p.Last)
 }
 
 // Resumption is the node.Module that lets a restored leader go on. Step 07 elects one instead.
@@ -83,7 +83,7 @@ func NewResumption(r *Replication) Resumption { return Resumption{NewSurvey(r)} 
 // Tick implements node.Module.
 func (s Resumption) Tick() {
 	r := s.r
-	led := r.Epoch.Leader() == r.Self && r.Log.Last().Epoch == r.Epoch
+	led := r.Term.Leader() == r.Self && r.Log.Last().Term == r.Term
 	if !r.Restored() || !led {
 		return
 	}
@@ -96,6 +96,6 @@ func (s Resumption) Tick() {
 	}
 	hasNothingNew := func(p Progress) bool { return !p.IsForeign(r.Replica) && !p.IsAhead(r.Replica) }
 	if s.All(voters, hasNothingNew) {
-		r.BecomeLeader(r.Epoch, nil)
+		r.BecomeLeader(r.Term, nil)
 	}
 }

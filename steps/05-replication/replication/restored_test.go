@@ -57,7 +57,7 @@ func TestARestoredClusterGoesOnOnceAllNodesRun(t *testing.T) {
 	let(w)
 	require.Equal(t, n1, w.Leader())
 	require.Equal(t, "3@1.n1", n1.Log.Last().String())
-	require.EqualValues(t, 3, n1.Committed)
+	require.EqualValues(t, 3, n1.CommitIndex)
 	for _, m := range w.Members {
 		require.False(t, m.Torn, m.ID)
 	}
@@ -73,7 +73,7 @@ func TestARestoredLeaderDoesNotGoOnIfAVoterIsAhead(t *testing.T) {
 		},
 		"it has been fenced": func(w *script.World) {
 			n2 := w.Members[1]
-			w.Turn(n2, func() { n2.Replication.ObserveEpoch(n2.Epoch.Next(2)) })
+			w.Turn(n2, func() { n2.Replication.ObserveTerm(n2.Term.Next(2)) })
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -122,10 +122,10 @@ func TestARestoredNodeDoesNotHelpAReplacedLeaderToCommit(t *testing.T) {
 	w.Stop(n3, script.Kept)
 	startOn(t, w, n2, backup)
 	w.Cuts = nil
-	committed := n1.Committed
+	committed := n1.CommitIndex
 	w.Turn(n1, script.Fill(1, 1)...)
 	let(w)
 	require.Equal(t, n1.Log.Last(), n2.Log.Last(), "n2 follows n1")
-	require.Equal(t, committed, n1.Committed)
+	require.Equal(t, committed, n1.CommitIndex)
 	require.True(t, n2.Restored())
 }

@@ -36,7 +36,7 @@ func TestALateHeartbeatDoesNotMakeATornLogWhole(t *testing.T) {
 			w.Cuts = [][2]node.ID{{1, 3}}
 			w.Turn(n1, script.Fill(3, 1)...)
 			w.Settle()
-			require.EqualValues(t, 5, n1.Committed)
+			require.EqualValues(t, 5, n1.CommitIndex)
 
 			harm(t, w, n2, backup)
 			require.NoError(t, w.Start(n2, false))

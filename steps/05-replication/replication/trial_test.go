@@ -79,7 +79,7 @@ func (w *trial) arrive(m node.Message) {
 	from, to := w.Members[m.From-1], w.Members[m.To-1]
 	for _, answer := range w.InFlight[before:] {
 		a, _ := answer.Body.(replication.Ack)
-		if a.OK && from.Node != nil && from.Leads && from.Epoch == a.Epoch {
+		if a.OK && from.Node != nil && from.Leads && from.Term == a.Term {
 			w.must(to.Log.Has(a.At) && from.Log.Has(a.At), "%v says that it has the leader's log up to %v, but the two logs do not share that position.\nCheck Prev, replace an entry of another term, and acknowledge only as far as the message goes.", to.ID, a.At)
 		}
 	}
@@ -135,7 +135,7 @@ func (w *trial) agree(leader *script.Member, advice string) {
 // outcome is what a client has been told so far.
 type outcome struct {
 	answered bool
-	replication.Shown
+	replication.ReadResult
 }
 
 func (o *outcome) ok() bool { return o.answered && o.Err == nil }
@@ -155,12 +155,12 @@ func (w *trial) read(m *script.Member, level replication.Level, seen node.Positi
 	looked := false
 	w.Say("(a client reads at %v: level %s, seen %v)", m.ID, level, seen)
 	w.Turn(m, replication.Read{
-		Level: level, Seen: seen, Until: w.Now + 2*aWhile,
-		Look: func(*machine.Machine) { looked = true },
-		Reply: func(s replication.Shown) {
+		Level: level, Seen: seen, Deadline: w.Now + 2*aWhile,
+		View: func(*machine.Machine) { looked = true },
+		Reply: func(s replication.ReadResult) {
 			w.must(!o.answered, "%v has answered a read twice. Remove it from r.reads.", m.ID)
 			w.must(looked || s.Err != nil, "%v has answered a read without calling Look.", m.ID)
-			o.answered, o.Shown = true, s
+			o.answered, o.ReadResult = true, s
 		},
 	})
 	return o

@@ -35,13 +35,13 @@ import (
 	"time"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/05-replication/api"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/05-replication/seen"
+	"zeyrho/steps/support/saved"
 )
 
 // Dial returns a client for the servers at address, URL[,URL...]. It reads at the given level.

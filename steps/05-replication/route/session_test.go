@@ -71,7 +71,7 @@ func TestAReadAsksForWhatTheClientHasReadAndWritten(t *testing.T) {
 	)
 }
 
-func TestAReadThatWasCheckedAgainstThePastGoesOnInTheNextEpoch(t *testing.T) {
+func TestAReadThatWasCheckedAgainstThePastGoesOnInTheNextTerm(t *testing.T) {
 	play(t,
 		turn{"get", "5@1.n1", []string{read("")}, ""},
 		turn{"get", "7@2.n2", []string{read("5%401.n1")}, ""},
@@ -89,7 +89,7 @@ func TestAnAnswerThatShowsLessThanItMustIsNotTaken(t *testing.T) {
 
 // A write carries no position, so nobody has checked whether its history still
 // holds what the client saw before.
-func TestAfterAWriteInAnotherEpochAReadAsksForTheOldestFirst(t *testing.T) {
+func TestAfterAWriteInAnotherTermAReadAsksForTheOldestFirst(t *testing.T) {
 	play(t,
 		turn{"put", "5@1.n1", []string{put7}, ""},
 		turn{"put", "9@2.n2", []string{put7}, ""},
@@ -142,7 +142,7 @@ func TestWhoHasSeenWhatIsGoneIsToldOnceAndGoesOn(t *testing.T) {
 }
 
 // An old leader that does not know of its successor says yes to a write.
-func TestAWriteInAnEpochThatIsOverIsAskedForToo(t *testing.T) {
+func TestAWriteInATermThatIsOverIsAskedForToo(t *testing.T) {
 	play(t,
 		turn{"get", "40@2.n2", []string{read("")}, ""},
 		turn{"put", "41@1.n1", []string{put7}, ""},

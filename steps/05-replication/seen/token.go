@@ -37,7 +37,7 @@ type Token []node.Position
 
 // Add records a position without assuming that it includes positions from other epochs.
 func (t *Token) Add(p node.Position) {
-	i, there := slices.BinarySearchFunc(*t, p, func(a, b node.Position) int { return cmp.Compare(a.Epoch, b.Epoch) })
+	i, there := slices.BinarySearchFunc(*t, p, func(a, b node.Position) int { return cmp.Compare(a.Term, b.Term) })
 	switch {
 	case !there:
 		*t = slices.Insert(*t, i, p)
@@ -61,5 +61,5 @@ func (t *Token) Shown(need []node.Position, p node.Position) (all bool) {
 		need = need[1:]
 	}
 	t.Add(p)
-	return !slices.ContainsFunc(need, func(q node.Position) bool { return q.Epoch != p.Epoch || q.Index > p.Index })
+	return !slices.ContainsFunc(need, func(q node.Position) bool { return q.Term != p.Term || q.Index > p.Index })
 }

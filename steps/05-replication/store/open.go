@@ -29,10 +29,10 @@ type Node struct {
 // Open opens the node whose disk is d, in the world of env.
 func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 	replica, err := node.Open(env, c.Self, d, node.Config{
-		Journal: journal.Config{SegmentSize: c.SegmentSize},
-		NewMap:  func() machine.Map { return kv.NewMap() },
-		Step:    5, // the directory is marked as this step's,
-		From:    5, // and a directory of any other step is refused
+		Journal:    journal.Config{SegmentSize: c.SegmentSize},
+		NewMap:     func() machine.Map { return kv.NewMap() },
+		Step:       5, // the directory is marked as this step's,
+		OldestStep: 5, // and a directory of any other step is refused
 	})
 	if err != nil {
 		return nil, err

@@ -36,7 +36,7 @@ func TestWhatTheFirstReleaseStoredOpensWhole(t *testing.T) {
 		require.NoError(t, err)
 		turn(t, n)
 		require.True(t, n.Leads, "it led when it was stopped")
-		require.Equal(t, "2.n2", n.Epoch.String())
+		require.Equal(t, "2.n2", n.Term.String())
 		require.Equal(t, "12@2.n2", n.Log.At(12).String())
 		require.Equal(t, "9@1.n1", n.Log.At(9).String())
 

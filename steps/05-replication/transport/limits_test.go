@@ -56,7 +56,7 @@ func TestAMessageWithAsManyEntriesAsPossibleArrives(t *testing.T) {
 
 		entries := make([]node.Entry, 1<<20/16+1)
 		for i := range entries {
-			entries[i].Position = node.Position{Index: 1<<63 + uint64(i), Epoch: 1 << 63}
+			entries[i].Position = node.Position{Index: 1<<63 + uint64(i), Term: 1 << 63}
 		}
 		a.Send(appendOf(entries...))
 		require.Equal(t, appendOf(entries...), b.next(t))

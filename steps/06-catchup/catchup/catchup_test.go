@@ -39,7 +39,7 @@ func TestALossOfPowerLeavesTheLogOrTheSnapshot(t *testing.T) {
 			require.NoError(t, w.Start(n1, false))
 			require.True(t, n1.Log.Last() == after || !done && n1.Log.Has(before), "call %d: the log ends with %v", n, n1.Log.Last())
 			w.Settle()
-			require.Equal(t, after, n1.Log.At(n1.Applied), "call %d", n)
+			require.Equal(t, after, n1.Log.At(n1.LastApplied), "call %d", n)
 			require.Equal(t, n2.Machine.Scan(kv.Range{}), n1.Machine.Scan(kv.Range{}))
 		}
 	}
@@ -54,7 +54,7 @@ func TestASnapshotThatIsSentIsCheckedOnceAtATime(t *testing.T) {
 	n1 := w.Members[0]
 	w.Turn(n1, script.Fill(12, 100)...)
 	at, size := w.Catchup(1).Saved()
-	want := node.Message{From: 2, To: 1, Body: catchup.Want{Offer: catchup.Offer{Epoch: n1.Epoch, At: at, Size: size}}}
+	want := node.Message{From: 2, To: 1, Body: catchup.Want{Offer: catchup.Offer{Term: n1.Term, At: at, Size: size}}}
 	n1.Hold = true
 	w.Turn(n1, want, want)
 	require.Len(t, w.InFlight, 2)

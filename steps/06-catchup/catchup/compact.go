@@ -15,7 +15,7 @@ func (c *Catchup) compact(previous uint64) {
 
 	for _, f := range c.Replication.Followers {
 		if c.alive(f) {
-			dispensable := max(f.Match, previous)
+			dispensable := max(f.MatchIndex, previous)
 			cut = min(cut, dispensable)
 		}
 	}

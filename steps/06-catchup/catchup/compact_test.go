@@ -70,7 +70,7 @@ func TestWhereTheLogIsCutForSeveralFollowers(t *testing.T) {
 
 		acknowledge := func() {
 			for i, f := range n1.Replication.Followers {
-				f.Match = c.matches[i]
+				f.MatchIndex = c.matches[i]
 			}
 		}
 		world.Turn(n1, append(script.Fill(70, 100), acknowledge)...)

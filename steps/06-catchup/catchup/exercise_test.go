@@ -38,13 +38,13 @@ func Example_save() {
 	fmt.Fprintln(w, "when\tthe log ends at\tapplied\tsessions")
 
 	world.Turn(n1, script.Fill(19, 100)...)
-	n1.Replication.Followers[0].Match = 20
+	n1.Replication.Followers[0].MatchIndex = 20
 	world.Turn(n1, script.Fill(2, 1)...)
-	fmt.Fprintf(w, "save is called\t%d\t%d\t%d\n", n1.Log.Last().Index, n1.Applied, n1.Machine.Sessions())
+	fmt.Fprintf(w, "save is called\t%d\t%d\t%d\n", n1.Log.Last().Index, n1.LastApplied, n1.Machine.Sessions())
 
 	world.Turn(n1, append(script.Fill(2, 1), world.Write(n1, machine.Request{OpenSession: true, Tag: 1}))...)
 	world.Settle()
-	fmt.Fprintf(w, "the file is written\t%d\t%d\t%d\n", n1.Log.Last().Index, n1.Applied, n1.Machine.Sessions())
+	fmt.Fprintf(w, "the file is written\t%d\t%d\t%d\n", n1.Log.Last().Index, n1.LastApplied, n1.Machine.Sessions())
 	n1.Work[0].Do()
 	s, _, err := snapshot.Read(n1.Disk, snapshot.Written)
 	if err != nil {
@@ -62,7 +62,7 @@ func Example_save() {
 func Example_compact() {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	defer w.Flush()
-	fmt.Fprintln(w, "snapshot\tprevious\tKeep\tfollower\tits Match\tcut up to")
+	fmt.Fprintln(w, "snapshot\tprevious\tKeep\tfollower\tits match\tcut up to")
 	for _, row := range []struct {
 		keep     uint64
 		follower string
@@ -80,13 +80,13 @@ func Example_compact() {
 		world.Settle()
 		previous := n1.Applied
 
-		acknowledge := func() { n1.Replication.Followers[0].Match = row.match }
+		acknowledge := func() { n1.Replication.Followers[0].MatchIndex = row.match }
 		world.Turn(n1, append(script.Fill(70, 100), acknowledge)...)
 		world.Settle()
-		fmt.Fprintf(w, "%d\t%d\t%d\t%s\t%d\t%d\n", n1.Applied, previous, row.keep, row.follower, row.match, n1.Log.First()-1)
+		fmt.Fprintf(w, "%d\t%d\t%d\t%s\t%d\t%d\n", n1.LastApplied, previous, row.keep, row.follower, row.match, n1.Log.First()-1)
 	}
 	// Output:
-	// snapshot   previous   Keep   follower   its Match   cut up to
+	// snapshot   previous   Keep   follower   its match   cut up to
 	// 100        30         10     alive      95          90
 	// 100        30         10     alive      60          60
 	// 100        30         10     alive      1           30
@@ -97,7 +97,7 @@ func Example_compact() {
 func Example_take() {
 	world := atRest(2, 1, 0)
 	n1, n2 := world.Members[0], world.Catchup(2)
-	offer := catchup.Offer{Epoch: n1.Epoch, At: node.Position{Index: 50, Epoch: n1.Epoch}, Size: 1000}
+	offer := catchup.Offer{Term: n1.Term, At: node.Position{Index: 50, Term: n1.Term}, Size: 1000}
 	other := offer
 	other.At.Index++
 	world.Arrive(node.Message{From: 1, To: 2, Body: offer})

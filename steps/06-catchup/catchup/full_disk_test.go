@@ -128,7 +128,7 @@ func (s lone) write(writes ...any) {
 	last := s.Log.Last().Index + uint64(len(writes))
 	s.turn(writes...)
 	require.Equal(s.t, last, s.Log.Last().Index, "a write was refused")
-	for s.Applied < last {
+	for s.LastApplied < last {
 		s.turn()
 	}
 }

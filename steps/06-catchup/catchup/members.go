@@ -96,6 +96,6 @@ func (c *Catchup) Add(m snapshot.Member) error {
 		return errors.New("a node needs a number and a peer address")
 	}
 
-	c.Replica.Log.Append(c.Replica.Epoch, Change{Member: m}.Record())
+	c.Replica.Log.Append(c.Replica.Term, Change{Member: m}.Record())
 	return nil
 }

@@ -22,7 +22,7 @@ func (c *Catchup) chunkSize(o Offer) int64 {
 	switch {
 	case a.offer.At != o.At:
 		a.chunk = pieceBytes
-	case a.offer.Epoch != o.Epoch && a.chunk > smallestChunk:
+	case a.offer.Term != o.Term && a.chunk > smallestChunk:
 		a.chunk /= 2
 	}
 

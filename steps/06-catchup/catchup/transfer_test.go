@@ -95,13 +95,13 @@ func TestANodeLeadsALearnerThatItKnowsOnlyFromASnapshot(t *testing.T) {
 func TestASnapshotWithRightChecksumsAndImpossibleSessionsEndsTheNode(t *testing.T) {
 	w, n2 := offered(t)
 	n1 := w.Members[0]
-	s, _, err := snapshot.Read(n1.Disk, snapshot.Name(n1.Applied))
+	s, _, err := snapshot.Read(n1.Disk, snapshot.Name(n1.LastApplied))
 	require.NoError(t, err)
 	s.Sessions.Slots = []session.Slot{{ID: "of another cluster"}}
 	size, err := snapshot.Write(n1.Disk, snapshot.Written, s)
 	require.NoError(t, err)
 
-	offer := catchup.Offer{Epoch: n1.Epoch, At: s.Position, Size: size}
+	offer := catchup.Offer{Term: n1.Term, At: s.Position, Size: size}
 	piece := catchup.Piece{Want: catchup.Want{Offer: offer}, Data: n1.Disk.Bytes(snapshot.Written)}
 	w.Arrive(node.Message{From: 1, To: 2, Body: offer}, node.Message{From: 1, To: 2, Body: piece})
 	require.ErrorContains(t, n2.Failed, "of another cluster")

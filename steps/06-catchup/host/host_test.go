@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/labtest"
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/03-server/server"
 	host05 "zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
@@ -18,6 +17,7 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/06-catchup/host"
 	"zeyrho/steps/06-catchup/store"
+	"zeyrho/steps/support/program"
 )
 
 // serve opens a node of this step with these flags.
@@ -72,15 +72,15 @@ func TestATransferEndsWithItsLeader(t *testing.T) {
 		})
 	}
 
-	first := node.Epoch(0).Next(2)
+	first := node.Term(0).Next(2)
 	inTurn(func() {
-		n.Catchup.ObserveEpoch(first)
-		n.Catchup.Send(2, catchup.Want{Offer: catchup.Offer{Epoch: first, At: node.Position{Index: 9, Epoch: first}, Size: 600}})
+		n.Catchup.ObserveTerm(first)
+		n.Catchup.Send(2, catchup.Want{Offer: catchup.Offer{Term: first, At: node.Position{Index: 9, Term: first}, Size: 600}})
 	})
 	require.Contains(t, labtest.Status(t, o)["snapshot"], "receiving")
 
 	inTurn(func() {
-		n.Catchup.ObserveEpoch(first.Next(3))
+		n.Catchup.ObserveTerm(first.Next(3))
 	})
 	require.NotContains(t, labtest.Status(t, o)["snapshot"], "receiving")
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/saved"
 	host05 "zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/support/saved"
 )
 
 // MemberRequest is the body of POST /members.

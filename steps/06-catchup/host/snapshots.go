@@ -4,10 +4,10 @@ import (
 	"flag"
 	"time"
 
-	"zeyrho/steps/03-server/program"
 	host05 "zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/support/program"
 )
 
 // SnapshotFlags adds the flags that say when snapshots are made.
@@ -28,7 +28,7 @@ func describeSnapshots(c *catchup.Catchup, all transfers) host05.Status {
 	at, size := c.Saved()
 	s := host05.Status{
 		"index":     at.Index,
-		"epoch":     at.Epoch.String(),
+		"epoch":     at.Term.String(),
 		"bytes":     size,
 		"written":   c.Status.Written,
 		"fetched":   c.Status.Fetched,
@@ -41,7 +41,7 @@ func describeSnapshots(c *catchup.Catchup, all transfers) host05.Status {
 	}
 
 	in := all[0]
-	sameLeader := in.Epoch == c.Epoch // a new leader starts the snapshot transfer over
+	sameLeader := in.Term == c.Term // a new leader starts the snapshot transfer over
 	if sameLeader && !c.Log.Has(in.At) {
 		s["receiving"] = in.progress(c.Now)
 		s["percent"] = 100 * float64(in.Offset) / float64(in.Size)

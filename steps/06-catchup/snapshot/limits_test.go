@@ -54,7 +54,7 @@ func TestWhateverIsWrittenCanBeRead(t *testing.T) {
 		},
 		"epochs": func(s *snapshot.State) {
 			for i := range uint64(100_000) {
-				s.Epochs = append(s.Epochs, node.Position{Index: 1<<60 + i, Epoch: node.Epoch(1<<60 + i)})
+				s.Terms = append(s.Terms, node.Position{Index: 1<<60 + i, Term: node.Term(1<<60 + i)})
 			}
 		},
 		"members": func(s *snapshot.State) {

@@ -168,7 +168,7 @@ func (r *reader) label(s *State) (applied kv.Version) {
 	s.Sessions.Limit = settings.Sessions
 
 	for n := r.number(); n > 0 && r.err == nil; n-- {
-		s.Epochs = append(s.Epochs, r.position())
+		s.Terms = append(s.Terms, r.position())
 	}
 	for n := r.number(); n > 0 && r.err == nil; n-- {
 		s.Members = append(s.Members, r.member())
@@ -178,7 +178,7 @@ func (r *reader) label(s *State) (applied kv.Version) {
 
 func (r *reader) position() (p node.Position) {
 	p.Index = r.number()
-	p.Epoch = node.Epoch(r.number())
+	p.Term = node.Term(r.number())
 	return p
 }
 

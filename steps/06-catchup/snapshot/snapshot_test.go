@@ -19,7 +19,7 @@ import (
 	"zeyrho/steps/06-catchup/tree"
 )
 
-var epoch = node.Epoch(0).Next(1)
+var term = node.Term(0).Next(1)
 
 // world is a state machine and the state that its snapshots record.
 type world struct {
@@ -46,7 +46,7 @@ func (w *world) goOn(n, size int) *world {
 
 func (w *world) state() snapshot.State {
 	return snapshot.State{
-		Base:     node.Base{Position: node.Position{Index: w.index, Epoch: epoch}, Epochs: []node.Position{{Index: 1, Epoch: epoch}}, ClusterID: "inc"},
+		Base:     node.Base{Position: node.Position{Index: w.index, Term: term}, Terms: []node.Position{{Index: 1, Term: term}}, ClusterID: "inc"},
 		Members:  []snapshot.Member{{ID: 3, Peer: "h:1", Voter: true, Disk: 9}},
 		Sessions: w.Export(), Map: w.Map.(*tree.Map).Freeze(),
 	}
@@ -97,7 +97,7 @@ func TestTheFormat(t *testing.T) {
 
 	var f file
 	f.sum([]byte(head))
-	f.block(1, 4, int(epoch), 3, settings, 1, 1, int(epoch), 1, 3, 1, 9, "h:1")
+	f.block(1, 4, int(term), 3, settings, 1, 1, int(term), 1, 3, 1, 9, "h:1")
 	f.block(2, string(id.Session), 1, int(kv.Done), 3, int(id.Of(command).Sum))
 	f.block(3, "k", 3, "v")
 	f.block(4, 1, 1)
@@ -110,7 +110,7 @@ func TestTheFormat(t *testing.T) {
 func TestASnapshotOfTheFormatBeforeIsRead(t *testing.T) {
 	var f file
 	f.sum([]byte("zeyrho06\x02\x00\x00\x00"))
-	f.block(1, 4, int(epoch), 3, settings, 0, 0)
+	f.block(1, 4, int(term), 3, settings, 0, 0)
 	f.block(2, "inc-7", 1, int(kv.Done), 3, "inc-8", 0, 0, 0)
 	f.block(3, "k", 3, "v")
 	f.block(4, 2, 1)

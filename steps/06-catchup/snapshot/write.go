@@ -151,8 +151,8 @@ func (w *writer) label(s State) {
 	settings := machine.Settings{Sessions: s.Sessions.Limit, Incarnation: s.Sessions.Incarnation}
 	w.bytes(machine.AppendSettings(nil, settings))
 
-	w.number(uint64(len(s.Epochs)))
-	for _, p := range s.Epochs {
+	w.number(uint64(len(s.Terms)))
+	for _, p := range s.Terms {
 		w.position(p)
 	}
 
@@ -164,7 +164,7 @@ func (w *writer) label(s State) {
 
 func (w *writer) position(p node.Position) {
 	w.number(p.Index)
-	w.number(uint64(p.Epoch))
+	w.number(uint64(p.Term))
 }
 
 func (w *writer) member(m Member) {

@@ -26,7 +26,7 @@ func TestWhatAnEarlierVersionHasStoredOpensWhole(t *testing.T) {
 	defer n.Close()
 
 	const name = "W6GFYG56UJHN"
-	require.Equal(t, []any{"2.n2", true, name}, []any{n.Epoch.String(), n.Leads, n.Log.ClusterID})
+	require.Equal(t, []any{"2.n2", true, name}, []any{n.Term.String(), n.Leads, n.Log.ClusterID})
 	saved, _ := n.Catchup.Saved()
 	require.Equal(t, "48@2.n2", saved.String())
 

@@ -20,7 +20,7 @@ type Agent struct {
 	planeClock time.Duration // the plane's clock, as of the last Order
 
 	leadsSince time.Duration // when this server began to lead
-	spentEpoch node.Epoch    // the term found at start-up or last led; only a later term may be begun
+	spentTerm  node.Term     // the term found at start-up or last led; only a later term may be begun
 	boundUntil time.Duration // when any lease that it granted to an elected leader has run out
 
 	handoverDeadline time.Duration // 0 if no handover is under way
@@ -29,7 +29,7 @@ type Agent struct {
 
 // NewAgent makes the module.
 func NewAgent(m *members.Members, c Config) *Agent {
-	a := &Agent{Members: m, config: c.withDefaults(), spentEpoch: m.Epoch, boundUntil: m.Now + m.Promise}
+	a := &Agent{Members: m, config: c.withDefaults(), spentTerm: m.Term, boundUntil: m.Now + m.LeaseBound}
 
 	if a.config.Stage == Leases { // otherwise a leader believes forever that it leads, as in step 05
 		m.Lease = 0
@@ -65,12 +65,12 @@ func (a *Agent) hasQuorum() bool { return a.Now-a.FollowedAt() < a.config.Timeou
 
 // report sends a report to the plane, if one is due.
 func (a *Agent) report() {
-	ownEpoch := a.Epoch.Leader() == a.Self
+	ownTerm := a.Term.Leader() == a.Self
 	r := Report{
-		Epoch:    a.Epoch,
+		Term:     a.Term,
 		Leads:    a.Leads,
 		Followed: a.Leads && a.hasQuorum(),
-		Over:     ownEpoch && !a.Leads && a.Epoch <= a.spentEpoch,
+		Over:     ownTerm && !a.Leads && a.Term <= a.spentTerm,
 	}
 
 	news := r.differsInRole(a.lastReport)
@@ -101,14 +101,14 @@ func (a *Agent) Handle(input any) {
 	}
 
 	a.planeClock = order.Now
-	a.ObserveEpoch(order.Epoch)
+	a.ObserveTerm(order.Term)
 
-	toldToLead := order.Lead && order.Epoch == a.Epoch
-	freshEpoch := a.Epoch > a.spentEpoch
-	if toldToLead && freshEpoch && !a.Leads {
-		a.spentEpoch = a.Epoch
+	toldToLead := order.Lead && order.Term == a.Term
+	freshTerm := a.Term > a.spentTerm
+	if toldToLead && freshTerm && !a.Leads {
+		a.spentTerm = a.Term
 		a.leadsSince = a.Now
-		a.BecomeLeader(a.Epoch, nil)
+		a.BecomeLeader(a.Term, nil)
 	}
 }
 
@@ -144,7 +144,7 @@ func (a *Agent) handingOver() bool { return a.handoverDeadline > 0 }
 // advanceHandover takes the next step of a handover.
 func (a *Agent) advanceHandover() {
 	if a.handingOver() {
-		allAnswered := a.Applied == a.Log.Last().Index
+		allAnswered := a.LastApplied == a.Log.Last().Index
 		if a.Leads && allAnswered {
 			a.StepDown()
 		}

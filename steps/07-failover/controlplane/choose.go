@@ -34,7 +34,7 @@ func (p *Plane) choose(c *cluster) *server {
 	return slices.MinFunc(candidates, func(a, b *server) int {
 		return cmp.Or(
 			cmp.Compare(a.named, b.named),
-			cmp.Compare(b.Last.Epoch, a.Last.Epoch),
+			cmp.Compare(b.Last.Term, a.Last.Term),
 			cmp.Compare(b.Last.Index, a.Last.Index),
 		)
 	})

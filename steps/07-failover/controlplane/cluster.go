@@ -11,8 +11,8 @@ import (
 // there is one. But an operator may force a new cluster while the old one is alive after all. The
 // plane cannot know which is wanted, so it finds a leader for each, as elections would.
 type cluster struct {
-	id    string
-	epoch node.Epoch // the node named in this term leads, or is about to
+	id   string
+	term node.Term // the node named in this term leads, or is about to
 
 	// replaceAt is when the plane will name a new leader. It is put off for as long as the leader is
 	// well, or no server could take over.
@@ -37,7 +37,7 @@ func (p *Plane) looksMistaken(c *cluster) bool {
 // has no ID and belongs to no cluster.
 func (p *Plane) noteCluster(id, parent string) {
 	if id != "" && p.findCluster(id) == nil {
-		p.clusters = append(p.clusters, &cluster{id: id, parent: parent, epoch: p.Epoch, replaceAt: p.Env.Now() + p.config.Timeout})
+		p.clusters = append(p.clusters, &cluster{id: id, parent: parent, term: p.Term, replaceAt: p.Env.Now() + p.config.Timeout})
 	}
 }
 
@@ -50,17 +50,17 @@ func (p *Plane) findCluster(id string) *cluster {
 	return p.clusters[i]
 }
 
-// epochFor returns the term that s must enter: its cluster's or, if it has none yet, the latest.
-func (p *Plane) epochFor(s *server) node.Epoch {
+// termFor returns the term that s must enter: its cluster's or, if it has none yet, the latest.
+func (p *Plane) termFor(s *server) node.Term {
 	if c := p.findCluster(s.ClusterID); c != nil {
-		return c.epoch
+		return c.term
 	}
-	return p.Epoch
+	return p.Term
 }
 
 // leaderOf returns the server named in c's term, or nil if c has no such server.
 func (p *Plane) leaderOf(c *cluster) *server {
-	s := p.find(c.epoch.Leader())
+	s := p.find(c.term.Leader())
 	if s == nil || s.ClusterID != c.id {
 		return nil
 	}

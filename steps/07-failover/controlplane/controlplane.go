@@ -44,7 +44,7 @@ type Plane struct {
 type server struct {
 	id node.ID
 	Report
-	named node.Epoch // the last term for which it was named leader
+	named node.Term // the last term for which it was named leader
 }
 
 // NewPlane makes the module of the plane.
@@ -67,7 +67,7 @@ func (p *Plane) Handle(input any) {
 		p.out.Replies = append(p.out.Replies, refuse)
 
 	case replication.Read:
-		refuse := func() { in.Reply(replication.Shown{Err: err}) }
+		refuse := func() { in.Reply(replication.ReadResult{Err: err}) }
 		p.out.Replies = append(p.out.Replies, refuse)
 
 	case node.Message:
@@ -96,11 +96,11 @@ func (p *Plane) answer(id node.ID, report Report) Order {
 		p.watchLeader(c)
 	}
 
-	order := Order{Disk: s.Disk, Epoch: p.epochFor(s), Now: p.Env.Now()}
-	named := order.Epoch.Leader() == id
-	readyToBegin := p.inCurrentEpoch(s) && !s.Leads && !s.Over
+	order := Order{Disk: s.Disk, Term: p.termFor(s), Now: p.Env.Now()}
+	named := order.Term.Leader() == id
+	readyToBegin := p.inCurrentTerm(s) && !s.Leads && !s.Over
 	if named && readyToBegin {
-		fenced := func(other *server) bool { return other.Epoch == order.Epoch }
+		fenced := func(other *server) bool { return other.Term == order.Term }
 		order.Lead = p.mayLead(s, fenced)
 	}
 	return order
@@ -110,10 +110,10 @@ func (p *Plane) answer(id node.ID, report Report) Order {
 // cluster, or when the plane has lost its disk. A quorum must report that it knows of no later
 // term: then no node can be leading a later one.
 func (p *Plane) recognise(s *server) {
-	leadsLaterEpoch := s.Leads && s.Epoch > p.epochFor(s)
-	confirms := func(other *server) bool { return p.hears(other) && other.Epoch == s.Epoch }
-	if leadsLaterEpoch && p.elects(s, confirms) {
-		p.announce(s, s.Epoch)
+	leadsLaterTerm := s.Leads && s.Term > p.termFor(s)
+	confirms := func(other *server) bool { return p.hears(other) && other.Term == s.Term }
+	if leadsLaterTerm && p.elects(s, confirms) {
+		p.announce(s, s.Term)
 	}
 }
 
@@ -135,7 +135,7 @@ func (p *Plane) watchLeader(c *cluster) {
 		return
 	}
 
-	steppedDown := leader != nil && leader.Over && p.inCurrentEpoch(leader)
+	steppedDown := leader != nil && leader.Over && p.inCurrentTerm(leader)
 	if steppedDown || now >= c.replaceAt {
 		p.name(successor)
 		timeToBegin := p.config.Timeout / 2
@@ -145,18 +145,18 @@ func (p *Plane) watchLeader(c *cluster) {
 
 // name begins a new term, for successor to lead.
 func (p *Plane) name(successor *server) {
-	latest := p.Epoch
+	latest := p.Term
 	for _, s := range p.servers { // the plane may have lost its disk
-		latest = max(latest, s.Epoch)
+		latest = max(latest, s.Term)
 	}
 	p.announce(successor, latest.Next(successor.id))
 }
 
 // announce makes e the term of leader's cluster.
-func (p *Plane) announce(leader *server, e node.Epoch) {
+func (p *Plane) announce(leader *server, e node.Term) {
 	leader.named = e
-	p.findCluster(leader.ClusterID).epoch = e
-	p.Epoch = max(p.Epoch, e) // this reaches the disk before the answer leaves: see node.Node
+	p.findCluster(leader.ClusterID).term = e
+	p.Term = max(p.Term, e) // this reaches the disk before the answer leaves: see node.Node
 }
 
 // leaderID returns the server that leads, as far as the plane knows. It returns 0 if there is none,
@@ -176,11 +176,11 @@ func (p *Plane) leaderID() node.ID {
 
 // leads reports whether s is a working leader of the current term.
 func (p *Plane) leads(s *server) bool {
-	return p.inCurrentEpoch(s) && s.Leads && s.Followed && p.hears(s)
+	return p.inCurrentTerm(s) && s.Leads && s.Followed && p.hears(s)
 }
 
-// inCurrentEpoch reports whether s has entered its cluster's term, and so has fenced earlier leaders.
-func (p *Plane) inCurrentEpoch(s *server) bool { return s.Epoch == p.epochFor(s) }
+// inCurrentTerm reports whether s has entered its cluster's term, and so has fenced earlier leaders.
+func (p *Plane) inCurrentTerm(s *server) bool { return s.Term == p.termFor(s) }
 
 // hears reports whether the plane has a recent report from s, and s had heard from the plane
 // shortly before sending it. A link that works in only one direction does not work.

@@ -17,13 +17,13 @@ func (m Report) Describe() string {
 	if m.Torn {
 		remark = fmt.Sprintf(", but my log was torn in term %v", m.LostIn)
 	}
-	return fmt.Sprintf("I %s term %v; my log ends with %v%s", what, m.Epoch, m.Last, remark)
+	return fmt.Sprintf("I %s term %v; my log ends with %v%s", what, m.Term, m.Last, remark)
 }
 
 // Describe returns the message in words, for a conversation.
 func (m Order) Describe() string {
 	if m.Lead {
-		return fmt.Sprintf("lead in term %v", m.Epoch)
+		return fmt.Sprintf("lead in term %v", m.Term)
 	}
-	return fmt.Sprintf("it is term %v", m.Epoch)
+	return fmt.Sprintf("it is term %v", m.Term)
 }

@@ -25,7 +25,7 @@ func isElectedAmong(n node.ID, mode controlplane.Stage, logs map[node.ID]uint64,
 	env.World.Now = time.Second
 	plane := controlplane.NewPlane(&node.Replica{Env: env}, &node.Outbox{}, controlplane.Config{Stage: mode})
 
-	old := node.Epoch(0).Next(1)
+	old := node.Term(0).Next(1)
 	var voters []members.Voter
 	for id := node.ID(1); id <= n; id++ {
 		voters = append(voters, members.Voter{ID: id, Disk: uint64(id)})
@@ -33,12 +33,12 @@ func isElectedAmong(n node.ID, mode controlplane.Stage, logs map[node.ID]uint64,
 	for _, voter := range slices.Concat(voters[2:], []members.Voter{{ID: 2, Disk: diskOfN2}}) {
 		if last, reports := logs[voter.ID]; reports {
 			plane.Handle(node.Message{From: voter.ID, Body: controlplane.Report{
-				Epoch: old.Next(2), Leads: voter.ID == 2, Last: node.Position{Index: last, Epoch: old},
+				Term: old.Next(2), Leads: voter.ID == 2, Last: node.Position{Index: last, Term: old},
 				Disk: voter.Disk, ClusterID: "ours", Voters: voters, Heard: env.Now(),
 			}})
 		}
 	}
-	return plane.Epoch == old.Next(2)
+	return plane.Term == old.Next(2)
 }
 
 func Example_elects() {

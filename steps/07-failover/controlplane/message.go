@@ -12,13 +12,13 @@ import (
 // accepts nothing more from earlier ones. Last is where its log ended when it entered that term,
 // or later.
 type Report struct {
-	Epoch     node.Epoch // the latest term that the server has entered
-	Leads     bool       // whether the server leads Epoch
-	Followed  bool       // whether it leads and a quorum has answered it lately
-	Over      bool       // Epoch is the server's own, but it may no longer lead it
+	Term      node.Term // the latest term that the server has entered
+	Leads     bool      // whether the server leads Term
+	Followed  bool      // whether it leads and a quorum has answered it lately
+	Over      bool      // Term is the server's own, but it may no longer lead it
 	Last      node.Position
-	Torn      bool       // whether its log may have lost acknowledged entries
-	LostIn    node.Epoch `json:",omitempty"` // if so, see node.HardState.LostIn; 0 if the server has not said when
+	Torn      bool      // whether its log may have lost acknowledged entries
+	LostIn    node.Term `json:",omitempty"` // if so, see node.HardState.LostIn; 0 if the server has not said when
 	Disk      uint64
 	ClusterID string
 	Voters    []members.Voter // the voters, according to its log
@@ -28,10 +28,10 @@ type Report struct {
 // Order tells a server to enter a term, or to lead a term it has already entered. An order
 // is addressed to one disk: a server with a new disk is a different server.
 type Order struct {
-	Disk  uint64
-	Epoch node.Epoch
-	Lead  bool
-	Now   time.Duration // the plane's clock
+	Disk uint64
+	Term node.Term
+	Lead bool
+	Now  time.Duration // the plane's clock
 }
 
 // Kinds lists the types of these messages.
@@ -39,7 +39,7 @@ var Kinds = []reflect.Type{reflect.TypeFor[Report](), reflect.TypeFor[Order]()}
 
 // differsInRole reports whether r and other differ in something that the plane must hear at once.
 func (r Report) differsInRole(other Report) bool {
-	return r.Epoch != other.Epoch ||
+	return r.Term != other.Term ||
 		r.Leads != other.Leads ||
 		r.Followed != other.Followed ||
 		r.Over != other.Over

@@ -43,7 +43,7 @@ func (p *Plane) distrusted(s *server, ahead []*server) []node.ID {
 	// in term 1.n1, so n1 had entry 9 too. If n1 votes for s all the same, it has lost that entry,
 	// perhaps without noticing.
 	for _, other := range ahead {
-		author := other.Last.Epoch.Leader()
+		author := other.Last.Term.Leader()
 		torn = append(torn, author)
 	}
 

@@ -16,7 +16,7 @@ import (
 type ballot struct {
 	*cluster
 	t       *testing.T
-	old     node.Epoch           // n1's term
+	old     node.Term            // n1's term
 	request election.VoteRequest // at first a pre-vote that deserves a yes
 }
 
@@ -25,14 +25,14 @@ func newBallot(t *testing.T) *ballot {
 	w.Stop(w.Members[0], script.Kept)
 	w.Now += 2 * time.Second
 	n2 := w.Nodes[2]
-	request := election.VoteRequest{Epoch: n2.Epoch.Next(2), PreVote: true, Disk: n2.HardState.Disk, Last: w.Nodes[3].Log.Last(), ClusterID: n2.Log.ClusterID}
-	return &ballot{cluster: w, t: t, old: n2.Epoch, request: request}
+	request := election.VoteRequest{Term: n2.Term.Next(2), PreVote: true, Disk: n2.HardState.Disk, Last: w.Nodes[3].Log.Last(), ClusterID: n2.Log.ClusterID}
+	return &ballot{cluster: w, t: t, old: n2.Term, request: request}
 }
 
 // hear lets n3 hear from the leader of a term.
-func (b *ballot) hear(e node.Epoch) {
+func (b *ballot) hear(e node.Term) {
 	log := b.Nodes[3].Log
-	b.Arrive(node.Message{From: e.Leader(), To: 3, Body: replication.Append{Epoch: e, ClusterID: log.ClusterID, Prev: log.Last()}})
+	b.Arrive(node.Message{From: e.Leader(), To: 3, Body: replication.Append{Term: e, ClusterID: log.ClusterID, Prev: log.Last()}})
 }
 
 // ask sends the request to n3, and reports whether it says yes.
@@ -63,9 +63,9 @@ func (b *ballot) refuses(although string) {
 	}
 }
 
-func (b *ballot) isIn(want node.Epoch, rule string) {
+func (b *ballot) isIn(want node.Term, rule string) {
 	b.t.Helper()
-	if got := b.Nodes[3].Epoch; got != want {
+	if got := b.Nodes[3].Term; got != want {
 		b.t.Fatalf("After its answer to n2, n3 is in term %v, and should be in %v: %s.", got, want, rule)
 	}
 }
@@ -74,7 +74,7 @@ func (b *ballot) isIn(want node.Epoch, rule string) {
 func TestReasonsToRefuseAVote(t *testing.T) {
 	t.Run("term", func(t *testing.T) {
 		b := newBallot(t)
-		b.request.Epoch = b.old
+		b.request.Term = b.old
 		b.refuses("it had already entered that term. To enter a term is to vote in it, so only a strictly later term can get a vote")
 	})
 
@@ -86,7 +86,7 @@ func TestReasonsToRefuseAVote(t *testing.T) {
 
 		b.request.PreVote = false
 		b.grants("the term is later, the log is longer, and no leader has been heard for two seconds")
-		b.isIn(b.request.Epoch, "a voter must enter the term, or it goes on following the old leader")
+		b.isIn(b.request.Term, "a voter must enter the term, or it goes on following the old leader")
 		b.Now += 2 * time.Second
 		b.refuses("it has already given its vote in that term")
 
@@ -126,12 +126,12 @@ func TestReasonsToRefuseAVote(t *testing.T) {
 
 	t.Run("handover", func(t *testing.T) {
 		b := newBallot(t)
-		next := b.request.Epoch
+		next := b.request.Term
 		b.hear(b.old)
 		b.request.Transfer = b.old
 		b.grants("the leader that it hears is handing over to n2")
 
-		b.request.Epoch, b.request.Transfer = next.Next(2), next
+		b.request.Term, b.request.Transfer = next.Next(2), next
 		b.grants("a later leader, of which n3 has not heard yet, is handing over to n2")
 
 		b.request.Last.Index--

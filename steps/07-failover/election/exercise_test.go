@@ -15,7 +15,7 @@ import (
 // The page of exercise 7.1 shows the output of this file's examples.
 
 // voteOn lets n2 ask n3 for its vote, two seconds after their leader has died. It returns n3's answer and its term.
-func voteOn(change func(*ballot)) (yes bool, term node.Epoch) {
+func voteOn(change func(*ballot)) (yes bool, term node.Term) {
 	world := newCluster(3, store.Config{})
 	if err := world.StartAll(); err != nil {
 		panic(err)
@@ -27,8 +27,8 @@ func voteOn(change func(*ballot)) (yes bool, term node.Epoch) {
 	world.Now += 2 * time.Second
 
 	n2 := world.Nodes[2]
-	b := &ballot{cluster: world, old: n2.Epoch}
-	b.request = election.VoteRequest{Epoch: n2.Epoch.Next(2), Disk: n2.HardState.Disk, Last: n2.Log.Last(), ClusterID: n2.Log.ClusterID}
+	b := &ballot{cluster: world, old: n2.Term}
+	b.request = election.VoteRequest{Term: n2.Term.Next(2), Disk: n2.HardState.Disk, Last: n2.Log.Last(), ClusterID: n2.Log.ClusterID}
 	change(b)
 	world.InFlight = nil
 	world.Arrive(node.Message{From: 2, To: 3, Body: b.request})
@@ -37,7 +37,7 @@ func voteOn(change func(*ballot)) (yes bool, term node.Epoch) {
 			yes = v.Yes
 		}
 	}
-	return yes, world.Nodes[3].Epoch
+	return yes, world.Nodes[3].Term
 }
 
 func Example_requestVote() {
@@ -50,7 +50,7 @@ func Example_requestVote() {
 	}{
 		{"nothing", func(*ballot) {}},
 		{"it is a pre-vote", func(b *ballot) { b.request.PreVote = true }},
-		{"n2 asks for term 1.n1", func(b *ballot) { b.request.Epoch = b.old }},
+		{"n2 asks for term 1.n1", func(b *ballot) { b.request.Term = b.old }},
 		{"n2's log lacks the last entry", func(b *ballot) { b.request.Last.Index-- }},
 		{"n2 is from another cluster", func(b *ballot) { b.request.ClusterID = "another" }},
 		{"n3 has just heard from n1", func(b *ballot) { b.hear(b.old) }},

@@ -55,7 +55,7 @@ func (e *Election) chooseHeir(among []node.ID) *replication.Follower {
 		if !e.couldLead(f) || !wanted {
 			continue
 		}
-		if best == nil || f.Match > best.Match {
+		if best == nil || f.MatchIndex > best.MatchIndex {
 			best = f
 		}
 	}
@@ -84,7 +84,7 @@ func (e *Election) advanceHandover() {
 	if e.Replica.Leads && e.heirIsReady() {
 		e.Replication.StepDown()
 		e.resetElectionTimer()
-		e.Replication.Send(h.heir, TimeoutNow{e.Replica.Epoch})
+		e.Replication.Send(h.heir, TimeoutNow{e.Replica.Term})
 		h.deadline = e.Replica.Now + e.timeout
 		return
 	}
@@ -110,7 +110,7 @@ func (e *Election) heirIsReady() bool {
 	last := e.Replica.Log.Last().Index
 	for _, f := range e.Replication.Followers {
 		if f.ID == e.handover.heir {
-			return f.Match == last && e.Replica.Applied == last
+			return f.MatchIndex == last && e.Replica.LastApplied == last
 		}
 	}
 	return false

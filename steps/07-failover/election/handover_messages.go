@@ -20,7 +20,7 @@ func (e *Election) Promote() error {
 
 	switch {
 	case e.Replica.Leads:
-		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Epoch)
+		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Term)
 	case !e.Members.Counts(e.Replica.Self, e.Replica.Disk):
 		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Replica.Self)
 	case !e.refusesVotes():
@@ -28,28 +28,28 @@ func (e *Election) Promote() error {
 	case e.Replication.Leader() == 0:
 		return fmt.Errorf("%w: there was a leader a moment ago, and there may soon be one again", members.ErrTooEarly)
 	default:
-		e.Replication.Send(e.Replication.Leader(), Wish{e.Replica.Epoch})
+		e.Replication.Send(e.Replication.Leader(), Wish{e.Replica.Term})
 	}
 	return nil
 }
 
 // receiveWish begins a handover to the sender, unless its wish is for another term.
 func (e *Election) receiveWish(from node.ID, wish Wish) {
-	if e.Replica.Leads && wish.Epoch == e.Replica.Epoch {
+	if e.Replica.Leads && wish.Term == e.Replica.Term {
 		e.Transfer(from) // if this fails, the sender will notice
 	}
 }
 
 // receiveTimeoutNow makes the heir a candidate at once, without a pre-vote.
 func (e *Election) receiveTimeoutNow(from node.ID, m TimeoutNow) {
-	fromOurLeader := m.Epoch == e.Replica.Epoch && from == e.Replica.Epoch.Leader()
+	fromOurLeader := m.Term == e.Replica.Term && from == e.Replica.Term.Leader()
 	if fromOurLeader && !e.Replica.Leads && !e.Replica.Full(0) {
-		e.becomeCandidate(VoteRequest{Transfer: e.Replica.Epoch})
+		e.becomeCandidate(VoteRequest{Transfer: e.Replica.Term})
 	}
 }
 
 // isHandover reports whether the leader has stepped down in the candidate's favour. A handover from
 // an earlier term is void: another node has led since.
 func (e *Election) isHandover(request VoteRequest) bool {
-	return request.Transfer != 0 && request.Transfer >= e.Replica.Epoch
+	return request.Transfer != 0 && request.Transfer >= e.Replica.Term
 }

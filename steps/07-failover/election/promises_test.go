@@ -25,7 +25,7 @@ const manyRounds = 200
 func TestANodeThatHearsNoLeaderAsksForVotes(t *testing.T) {
 	trials(t, 3, func(w *trial) {
 		n2 := w.Members[1]
-		epoch := n2.Epoch
+		term := n2.Term
 		w.stop(1, 3)
 		for _, what := range []string{"has not asked", "got no answer and has not asked again"} {
 			w.asked = nil
@@ -41,9 +41,9 @@ func TestANodeThatHearsNoLeaderAsksForVotes(t *testing.T) {
 		}
 		for _, m := range w.asked {
 			q := m.Body.(election.VoteRequest)
-			ownEpoch := q.Epoch > epoch && q.Epoch.Leader() == 2
+			ownTerm := q.Term > term && q.Term.Leader() == 2
 			ownLog := q.Last == n2.Log.Last() && q.ClusterID == n2.Log.ClusterID && q.Disk == n2.HardState.Disk
-			if !ownEpoch || !ownLog {
+			if !ownTerm || !ownLog {
 				w.fail("n2 asks with %+v.\nA request names a later term that the candidate may lead, its disk, the end of its log and its cluster.", q)
 			}
 		}
@@ -63,13 +63,13 @@ func TestTheSurvivorsElectALeaderInTime(t *testing.T) {
 	for _, dead := range [][]node.ID{{1}, {1, 4}} {
 		trials(t, 2*len(dead)+1, func(w *trial) {
 			w.stop(dead...)
-			w.serves(10, "A voter answers with a Vote that repeats the request, and a quorum is enough: the dead never answer.\nObserveEpoch drops the messages that wait, so call it before Send.")
+			w.serves(10, "A voter answers with a Vote that repeats the request, and a quorum is enough: the dead never answer.\nObserveTerm drops the messages that wait, so call it before Send.")
 			w.run(2 * timeout)
 			leader := w.serves(10, "There was a leader, but it did not last.")
-			epoch := leader.Epoch
+			term := leader.Term
 			w.run(4 * timeout)
-			if !leader.Leads || leader.Epoch != epoch {
-				w.fail("%v was elected for term %v. Nothing has failed since, and yet its reign is over.\nA leader neither becomes a candidate nor steps down while a quorum follows it.", leader.ID, epoch)
+			if !leader.Leads || leader.Term != term {
+				w.fail("%v was elected for term %v. Nothing has failed since, and yet its term is over.\nA leader neither becomes a candidate nor steps down while a quorum follows it.", leader.ID, term)
 			}
 		})
 	}
@@ -125,17 +125,17 @@ func TestAVoteHoldsThroughAPowerFailure(t *testing.T) {
 	w := newTrial(t, 3, 1)
 	w.stop(1, 2)
 	w.run(3 * timeout)
-	epoch := later(w.Members[2].Epoch, 100, 2)
-	if !w.ask(3, w.request(epoch, 3)) {
+	term := later(w.Members[2].Term, 100, 2)
+	if !w.ask(3, w.request(term, 3)) {
 		w.fail("n3 hears no leader, and n2 asks for a later term with the same log. n3 has no reason to say no.")
 	}
 	w.stop(3)
 	w.start(3)
-	if w.Members[2].Epoch < epoch {
-		w.fail("n3 voted for term %v, lost power and is back in term %v.\nA vote must be on the disk before it is sent.", epoch, w.Members[2].Epoch)
+	if w.Members[2].Term < term {
+		w.fail("n3 voted for term %v, lost power and is back in term %v.\nA vote must be on the disk before it is sent.", term, w.Members[2].Term)
 	}
 	w.run(3 * timeout)
-	w.ask(3, w.request(epoch-1, 3)) // the same number, led by n1
+	w.ask(3, w.request(term-1, 3)) // the same number, led by n1
 }
 
 func TestAnAnswerThatComesTwiceCountsOnce(t *testing.T) {
@@ -192,26 +192,26 @@ func TestAVoteForAnEarlierRequestDoesNotCount(t *testing.T) {
 	})
 }
 
-func TestAVoteIsVoidOnceALaterEpochHasBegun(t *testing.T) {
+func TestAVoteIsVoidOnceALaterTermHasBegun(t *testing.T) {
 	trials(t, 3, func(w *trial) {
 		held := w.withholdVotes()
 		w.awaitVotes(held, 1)
 		n2 := w.Members[1]
 		vote, _ := realYes((*held)[0])
-		w.Turn(n2, func() { n2.Replication.ObserveEpoch(vote.Epoch.Next(3)) })
+		w.Turn(n2, func() { n2.Replication.ObserveTerm(vote.Term.Next(3)) })
 		w.Say("(the vote arrives)")
 		w.arrive((*held)[0])
 	})
 }
 
 // Only n2 has the log to win, and n3 is a thousand terms ahead.
-func TestACandidateLearnsOfLaterEpochs(t *testing.T) {
+func TestACandidateLearnsOfLaterTerms(t *testing.T) {
 	trials(t, 3, func(w *trial) {
 		w.isolate(3)
 		w.serves(1, "n1 should still lead.")
 		w.stop(1)
 		n3 := w.Members[2]
-		w.Turn(n3, func() { n3.Replication.ObserveEpoch(later(n3.Epoch, 1000, 1)) })
+		w.Turn(n3, func() { n3.Replication.ObserveTerm(later(n3.Term, 1000, 1)) })
 		w.heal()
 		w.serves(manyRounds, "n3 refuses every term that n2 asks for. Vote.Known says how far it has got: ask for a term after that.\nWithout a pre-vote, also learn from the requests that you refuse.")
 	})
@@ -269,14 +269,14 @@ func TestWhateverHappensNoWriteIsLost(t *testing.T) {
 func TestABadLinkUnseatsNobody(t *testing.T) {
 	trials(t, 3, func(w *trial) {
 		n1 := w.Members[0]
-		epoch := n1.Epoch
+		term := n1.Term
 		w.Say("(n1 and n3 cannot hear each other)")
 		w.lose(func(m node.Message) bool { return m.From != 2 && m.To != 2 })
 		w.run(6 * timeout)
 		w.heal()
 		w.run(timeout)
-		if !n1.Leads || n1.Epoch != epoch {
-			w.fail("n1 and n2 were a healthy quorum, and n3 has ended n1's reign.\nAsk for a pre-vote before you enter a term, and say no while you hear a leader.")
+		if !n1.Leads || n1.Term != term {
+			w.fail("n1 and n2 were a healthy quorum, and n3 has ended n1's term.\nAsk for a pre-vote before you enter a term, and say no while you hear a leader.")
 		}
 	})
 }
@@ -294,7 +294,7 @@ func TestANodeThatHasJustStartedDoesNotVote(t *testing.T) {
 	w := newTrial(t, 3, 1)
 	w.stop(3)
 	w.start(3)
-	if w.ask(3, w.request(w.Members[2].Epoch.Next(2), 3)) {
+	if w.ask(3, w.request(w.Members[2].Term.Next(2), 3)) {
 		w.fail("n3 followed n1 a moment ago, restarted and voted at once. n1 may still answer reads under its lease.\nFor its first timeout, a node behaves as if it had a leader.")
 	}
 }
@@ -303,7 +303,7 @@ func TestAnotherClusterGetsNoVote(t *testing.T) {
 	w := newTrial(t, 3, 1)
 	w.stop(1, 2)
 	w.run(3 * timeout)
-	q := w.request(w.Members[2].Epoch.Next(2), 3)
+	q := w.request(w.Members[2].Term.Next(2), 3)
 	q.ClusterID = "another"
 	if w.ask(3, q) {
 		w.fail("n3 voted for a node of another cluster, whose positions mean nothing here.\nCompare ClusterID first.")

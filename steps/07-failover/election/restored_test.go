@@ -39,7 +39,7 @@ func TestARestoredNodeElectsNobodyWhoLacksAWrite(t *testing.T) {
 	w.Turn(leader, script.Fill(1, 1)...)
 	w.Settle()
 	write := leader.Log.Last()
-	require.Equal(t, write.Index, leader.Committed)
+	require.Equal(t, write.Index, leader.CommitIndex)
 
 	w.Stop(leader, script.Kept)
 	w.startOn(t, n2, backup)
@@ -91,11 +91,11 @@ func TestARestoredNodeDoesNotHelpAReplacedLeaderToCommit(t *testing.T) {
 	w.startOn(t, n2, backup)
 	w.Cuts = nil
 	w.InFlight = nil
-	committed := n1.Committed
+	committed := n1.CommitIndex
 	w.Turn(n1, script.Fill(1, 1)...)
 	w.Settle()
 	require.Equal(t, n1.Log.Last(), n2.Log.Last(), "n2 follows n1")
-	require.Equal(t, committed, n1.Committed)
+	require.Equal(t, committed, n1.CommitIndex)
 }
 
 func TestANodeThatWasCopiedWhileAloneAsksItsPeersBeforeItLeads(t *testing.T) {

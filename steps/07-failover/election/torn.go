@@ -30,7 +30,7 @@ func (e *Election) noticeOwnTornLog() {
 // node all the same, it has lost that entry.
 func (e *Election) noticeTorn(from node.ID, answer Vote) {
 	if e.Replica.Log.Last().Before(answer.End) {
-		e.distrust(answer.End.Epoch.Leader())
+		e.distrust(answer.End.Term.Leader())
 	}
 	if answer.Torn && !e.covers(answer.LostIn) {
 		e.distrust(from)
@@ -38,7 +38,7 @@ func (e *Election) noticeTorn(from node.ID, answer Vote) {
 }
 
 // covers reports whether this node has every committed entry that a log can have lost in lostIn.
-func (e *Election) covers(lostIn node.Epoch) bool {
+func (e *Election) covers(lostIn node.Term) bool {
 	whole := e.Replica.LostIn() == 0 && !slices.Contains(e.torn, e.Replica.Self)
 	return members.Covers(e.Replica.Self, e.Replica.Log.Last(), whole, lostIn)
 }

@@ -36,15 +36,15 @@ type trial struct {
 	nodes   map[node.ID]*store.Node
 	network func(node.Message) int // how many copies of a message arrive; nil means one
 
-	asked []node.Message           // every VoteRequest so far
-	votes map[node.Epoch][]node.ID // the voters whose real yes has reached the candidate
-	acked []node.Position          // every acknowledged write
-	leads map[node.ID]node.Epoch   // the term that each node led in its latest turn, or 0
+	asked []node.Message          // every VoteRequest so far
+	votes map[node.Term][]node.ID // the voters whose real yes has reached the candidate
+	acked []node.Position         // every acknowledged write
+	leads map[node.ID]node.Term   // the term that each node led in its latest turn, or 0
 }
 
 // newTrial returns n voters. n1 has begun the cluster, so it leads without an election.
 func newTrial(t *testing.T, n int, seed uint64) *trial {
-	w := &trial{t: t, nodes: map[node.ID]*store.Node{}, votes: map[node.Epoch][]node.ID{}, leads: map[node.ID]node.Epoch{}}
+	w := &trial{t: t, nodes: map[node.ID]*store.Node{}, votes: map[node.Term][]node.ID{}, leads: map[node.ID]node.Term{}}
 	w.World = script.New(n, script.Recipe{Open: w.open, Hide: isRoutine, Changed: w.checkLeader})
 	for _, m := range w.Members {
 		m.Random = rand.New(rand.NewPCG(seed, uint64(m.ID)))
@@ -101,35 +101,35 @@ func (w *trial) checkLeader(m *script.Member) {
 		w.leads[m.ID] = 0
 		return
 	}
-	founder := m.Epoch == node.Epoch(0).Next(1) && m.ID == 1
-	if founder || w.leads[m.ID] == m.Epoch {
+	founder := m.Term == node.Term(0).Next(1) && m.ID == 1
+	if founder || w.leads[m.ID] == m.Term {
 		return
 	}
-	w.leads[m.ID] = m.Epoch
+	w.leads[m.ID] = m.Term
 
-	if m.Epoch.Leader() != m.ID {
-		w.fail("%v leads term %v, which belongs to %v: that term can now have two leaders.\nOnce a candidate has entered a later term, the votes it asked for are void.", m.ID, m.Epoch, m.Epoch.Leader())
+	if m.Term.Leader() != m.ID {
+		w.fail("%v leads term %v, which belongs to %v: that term can now have two leaders.\nOnce a candidate has entered a later term, the votes it asked for are void.", m.ID, m.Term, m.Term.Leader())
 	}
-	voters := append([]node.ID{m.ID}, w.votes[m.Epoch]...)
+	voters := append([]node.ID{m.ID}, w.votes[m.Term]...)
 	if 2*len(voters) <= len(w.Members) {
-		w.fail("%v leads term %v with the votes of %v, out of %d nodes. That is not a quorum, so the previous leader is not fenced.\nCount each voter once, and only its yes to the open request: not a no, a pre-vote, or a vote for another term.", m.ID, m.Epoch, voters, len(w.Members))
+		w.fail("%v leads term %v with the votes of %v, out of %d nodes. That is not a quorum, so the previous leader is not fenced.\nCount each voter once, and only its yes to the open request: not a no, a pre-vote, or a vote for another term.", m.ID, m.Term, voters, len(w.Members))
 	}
 	for _, p := range w.acked {
-		if p.Epoch < m.Epoch && !m.Log.Has(p) {
-			w.fail("%v leads term %v without the write at %v, which was acknowledged and is now lost.", m.ID, m.Epoch, p)
+		if p.Term < m.Term && !m.Log.Has(p) {
+			w.fail("%v leads term %v without the write at %v, which was acknowledged and is now lost.", m.ID, m.Term, p)
 		}
 	}
 }
 
 // checkVote checks a real yes that voter has just sent.
 func (w *trial) checkVote(voter *script.Member, v election.Vote) {
-	candidate := v.Epoch.Leader()
+	candidate := v.Term.Leader()
 	switch {
-	case voter.Epoch < v.Epoch:
-		w.fail("%v voted for term %v and is still in term %v, so it would go on acknowledging the previous leader's writes.\nA vote must fence that leader: enter the term, then answer.", voter.ID, v.Epoch, voter.Epoch)
-	case voter.Epoch > v.Epoch:
-		w.fail("%v voted for term %v after it had entered term %v.\nA voter accepts nothing from an earlier term, not even a request for its vote.", voter.ID, v.Epoch, voter.Epoch)
-	case v.Last.Before(voter.Log.Last()) && voter.Log.Last().Epoch < v.Epoch:
+	case voter.Term < v.Term:
+		w.fail("%v voted for term %v and is still in term %v, so it would go on acknowledging the previous leader's writes.\nA vote must fence that leader: enter the term, then answer.", voter.ID, v.Term, voter.Term)
+	case voter.Term > v.Term:
+		w.fail("%v voted for term %v after it had entered term %v.\nA voter accepts nothing from an earlier term, not even a request for its vote.", voter.ID, v.Term, voter.Term)
+	case v.Last.Before(voter.Log.Last()) && voter.Log.Last().Term < v.Term:
 		w.fail("%v, whose log ends at %v, voted for %v, whose log ends at %v and may lack an acknowledged write.\nVote only for a log that is at least as up to date: compare the last terms first, then the lengths.", voter.ID, voter.Log.Last(), candidate, v.Last)
 	}
 }
@@ -137,8 +137,8 @@ func (w *trial) checkVote(voter *script.Member, v election.Vote) {
 // arrive delivers a message and reports whether it was answered with a real yes.
 func (w *trial) arrive(m node.Message) (voted bool) {
 	to := w.Members[m.To-1]
-	if v, ok := realYes(m); ok && to.Node != nil && !slices.Contains(w.votes[v.Epoch], m.From) {
-		w.votes[v.Epoch] = append(w.votes[v.Epoch], m.From)
+	if v, ok := realYes(m); ok && to.Node != nil && !slices.Contains(w.votes[v.Term], m.From) {
+		w.votes[v.Term] = append(w.votes[v.Term], m.From)
 	}
 	before := len(w.InFlight)
 	w.Arrive(m)
@@ -261,19 +261,19 @@ func (w *trial) serves(n int, advice string) *script.Member {
 }
 
 // request returns a real request from a candidate whose log is as up to date as the voter's.
-func (w *trial) request(epoch node.Epoch, voter node.ID) election.VoteRequest {
+func (w *trial) request(term node.Term, voter node.ID) election.VoteRequest {
 	log := w.nodes[voter].Log
-	return election.VoteRequest{Epoch: epoch, Disk: w.nodes[epoch.Leader()].HardState.Disk, Last: log.Last(), ClusterID: log.ClusterID}
+	return election.VoteRequest{Term: term, Disk: w.nodes[term.Leader()].HardState.Disk, Last: log.Last(), ClusterID: log.ClusterID}
 }
 
 // ask hands q to a voter and reports whether it votes.
 func (w *trial) ask(voter node.ID, q election.VoteRequest) bool {
-	w.Say("%v → %v: %s", q.Epoch.Leader(), voter, script.Message(q))
-	return w.arrive(node.Message{From: q.Epoch.Leader(), To: voter, Body: q})
+	w.Say("%v → %v: %s", q.Term.Leader(), voter, script.Message(q))
+	return w.arrive(node.Message{From: q.Term.Leader(), To: voter, Body: q})
 }
 
 // later returns the term of leader that is n elections after e.
-func later(e node.Epoch, n int, leader node.ID) node.Epoch {
+func later(e node.Term, n int, leader node.ID) node.Term {
 	for range n {
 		e = e.Next(leader)
 	}

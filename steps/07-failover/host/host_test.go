@@ -14,7 +14,6 @@ import (
 
 	"zeyrho/harness/lab"
 	"zeyrho/harness/lab/labtest"
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
@@ -26,6 +25,7 @@ import (
 	"zeyrho/steps/07-failover/host"
 	"zeyrho/steps/07-failover/reads"
 	"zeyrho/steps/07-failover/store"
+	"zeyrho/steps/support/program"
 )
 
 // serve opens a node of this step with these flags.

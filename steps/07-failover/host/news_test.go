@@ -12,13 +12,13 @@ import (
 
 	"zeyrho/harness/lab/labtest"
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/03-server/program"
 	host05 "zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/host"
 	"zeyrho/steps/07-failover/store"
+	"zeyrho/steps/support/program"
 )
 
 // loggedNode is a running n1 whose clock stands still. It is the slog.Handler of its own log.
@@ -108,7 +108,7 @@ func (n *loggedNode) yes() election.Vote {
 func (n *loggedNode) ack() (a replication.Ack) {
 	require.NoError(n.t, n.host.Do(n.t.Context(), func() error {
 		r := n.host.Node
-		a = replication.Ack{Epoch: r.Epoch, OK: true, At: r.Log.Last(), Disk: diskOfN2, ClusterID: r.Log.ClusterID, Sent: r.Now}
+		a = replication.Ack{Term: r.Term, OK: true, At: r.Log.Last(), Disk: diskOfN2, ClusterID: r.Log.ClusterID, Sent: r.Now}
 		return nil
 	}))
 	return a
@@ -129,7 +129,7 @@ func TestANodeLogsEachChangeOfRoleTermAndMembersOnce(t *testing.T) {
 	require.Equal(t, "n1: leads in term 2.n1", n.hears(n.yes()))
 
 	later := n.ack()
-	later.Epoch = later.Epoch.Next(2)
+	later.Term = later.Term.Next(2)
 	require.Equal(t, "n1: follows in term 3.n2", n.hears(later))
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/04-journal/disk"
 	host05 "zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
@@ -15,6 +14,7 @@ import (
 	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/reads"
 	"zeyrho/steps/07-failover/store"
+	"zeyrho/steps/support/program"
 )
 
 // Options holds the flags that are new in this step, and opens the node that they describe.

@@ -14,7 +14,7 @@ import (
 
 // promote makes this node the leader and answers once it leads.
 func (a admin) promote(r *http.Request) (any, error) {
-	var epoch string
+	var term string
 	var asked time.Time
 	err := a.retry(r.Context(), func() error {
 		unanswered := !a.node.Leads && time.Since(asked) > host05.AdminTimeout/5 // the request may have been lost
@@ -24,7 +24,7 @@ func (a admin) promote(r *http.Request) (any, error) {
 			}
 			asked = time.Now()
 		}
-		epoch = a.node.Epoch.String()
+		term = a.node.Term.String()
 		if a.node.Leads {
 			return nil
 		}
@@ -33,7 +33,7 @@ func (a admin) promote(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, tryLater(a.withAdvice(r.Context(), err))
 	}
-	return map[string]string{"epoch": epoch}, nil
+	return map[string]string{"epoch": term}, nil
 }
 
 // withAdvice adds to err what it takes to get a leader, if this node has long had none.

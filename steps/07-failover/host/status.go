@@ -32,7 +32,7 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 		delete(s, "voters") // the members say more
 		s["alarm"] = w.alarm()
 
-		var candidacy node.Epoch
+		var candidacy node.Term
 		s["leaderless"] = withPlane
 		if n.Election != nil {
 			s["leaderless"] = withVotes

@@ -47,7 +47,7 @@ func (w *watch) Handle(input any) {
 	switch in := m.Body.(type) {
 	case whoLeads:
 		if r.Leads && in.ClusterID != r.Log.ClusterID {
-			r.Send(m.From, replication.Append{Epoch: r.Epoch, ClusterID: r.Log.ClusterID})
+			r.Send(m.From, replication.Append{Term: r.Term, ClusterID: r.Log.ClusterID})
 		}
 	case replication.Append:
 		if r.Log.ClusterID != "" && in.ClusterID != r.Log.ClusterID {

@@ -39,8 +39,8 @@ func (m *Members) Tick() {
 		return
 	}
 
-	if m.Replica.Now-m.goalSet > lately || !m.inOwnEpoch(m.goal) {
-		m.goal = m.Replica.Committed
+	if m.Replica.Now-m.goalSet > lately || !m.inOwnTerm(m.goal) {
+		m.goal = m.Replica.CommitIndex
 		m.goalSet = m.Replica.Now
 	}
 
@@ -83,12 +83,12 @@ func (m *Members) updateOneVoter() {
 // written 901 to 910. (Ongaro's thesis, section 4.2.1.) The goal must be an entry of this leader's
 // own term, because until one is committed, the leader does not know how far earlier leaders got.
 func (m *Members) caughtUp(f *replication.Follower) bool {
-	return f.Match >= m.goal && m.inOwnEpoch(m.goal)
+	return f.MatchIndex >= m.goal && m.inOwnTerm(m.goal)
 }
 
-// inOwnEpoch reports whether this leader wrote the entry at index.
-func (m *Members) inOwnEpoch(index uint64) bool {
-	return m.Replica.Log.At(index).Epoch == m.Replica.Epoch
+// inOwnTerm reports whether this leader wrote the entry at index.
+func (m *Members) inOwnTerm(index uint64) bool {
+	return m.Replica.Log.At(index).Term == m.Replica.Term
 }
 
 func (m *Members) heardWithin(f *replication.Follower, d time.Duration) bool {
@@ -104,7 +104,7 @@ func (m *Members) writeFirst() {
 	}
 }
 
-func (m *Members) write(c catchup.Change) { m.Replica.Log.Append(m.Replica.Epoch, c.Record()) }
+func (m *Members) write(c catchup.Change) { m.Replica.Log.Append(m.Replica.Term, c.Record()) }
 
 // Ready returns nil if a change may begin now, and otherwise the reason why not.
 func (m *Members) Ready() error {
@@ -117,7 +117,7 @@ func (m *Members) Ready() error {
 		return leaving.ErrLeaving
 	case len(m.unapplied) > 0:
 		return fmt.Errorf("%w: another change of the members is under way, at %d", ErrTooEarly, m.unapplied[0].index)
-	case !m.inOwnEpoch(m.Replica.Applied):
+	case !m.inOwnTerm(m.Replica.LastApplied):
 		return fmt.Errorf("%w: this leader has not committed anything yet", ErrTooEarly)
 	}
 	return nil

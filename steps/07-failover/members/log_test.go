@@ -20,7 +20,7 @@ func TestTheMembersAreWhatTheLogAddsUpTo(t *testing.T) {
 
 	var tail [][]byte // the records after committed
 	for round := range 200 {
-		m.ObserveEpoch(m.Epoch.Next(2))
+		m.ObserveTerm(m.Term.Next(2))
 		tail = tail[:rng.IntN(len(tail)+1)]
 		m.DiscardAfter(committed + uint64(len(tail)))
 		for range rng.IntN(4) {
@@ -29,7 +29,7 @@ func TestTheMembersAreWhatTheLogAddsUpTo(t *testing.T) {
 				learner := snapshot.Member{ID: node.ID(4 + rng.IntN(3)), Peer: "h:1"}
 				record = catchup.Change{Member: learner, Gone: rng.IntN(3) == 0}.Record()
 			}
-			m.Log.Append(m.Epoch, record)
+			m.Log.Append(m.Term, record)
 			tail = append(tail, record)
 		}
 

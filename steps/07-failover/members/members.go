@@ -47,9 +47,9 @@ type Members struct {
 	first []node.ID // the other nodes that a new cluster begins with: its "first members"
 
 	current     []snapshot.Member
-	unapplied   []loggedChange // the changes after Applied, up to scanned
+	unapplied   []loggedChange // the changes after LastApplied, up to scanned
 	scanned     node.Position  // how far the log has been searched for changes
-	refreshedAt uint64         // the value of Applied when current was worked out; 0 forces a refresh
+	refreshedAt uint64         // the value of LastApplied when current was worked out; 0 forces a refresh
 
 	goal    uint64        // a future voter has caught up once it has the log up to this index
 	goalSet time.Duration // when goal was set
@@ -104,7 +104,7 @@ func (m *Members) All() []snapshot.Member {
 // from n1–n3 again and finds no change.
 func (m *Members) refresh() {
 	sameLog := m.scanned == m.Replica.Log.Last()
-	sameApplied := m.refreshedAt > 0 && m.refreshedAt == m.Replica.Applied
+	sameApplied := m.refreshedAt > 0 && m.refreshedAt == m.Replica.LastApplied
 	if sameLog && sameApplied {
 		return
 	}
@@ -113,7 +113,7 @@ func (m *Members) refresh() {
 	// A node gets entries until its removal is applied, so it usually learns that it is out. Only
 	// its last change matters: it may have been added again, and its disk must not count twice.
 	var removed []node.ID
-	next := m.Stored.Members // as of Applied
+	next := m.Stored.Members // as of LastApplied
 	for _, change := range m.unapplied {
 		next = change.Of(next)
 		removed = slices.DeleteFunc(removed, func(id node.ID) bool { return id == change.ID })
@@ -124,18 +124,18 @@ func (m *Members) refresh() {
 
 	m.announce(next, removed)
 	m.current = next
-	m.refreshedAt = m.Replica.Applied
+	m.refreshedAt = m.Replica.LastApplied
 }
 
 // scanLog brings unapplied up to date, reading only the entries after scanned.
 func (m *Members) scanLog() {
 	cutOff := !m.Replica.Log.Has(m.scanned)
-	overtaken := m.scanned.Index < m.Replica.Applied
+	overtaken := m.scanned.Index < m.Replica.LastApplied
 	if cutOff || overtaken {
-		m.scanned = m.Replica.Log.At(m.Replica.Applied)
+		m.scanned = m.Replica.Log.At(m.Replica.LastApplied)
 		m.unapplied = nil
 	}
-	m.unapplied = slices.DeleteFunc(m.unapplied, func(c loggedChange) bool { return c.index <= m.Replica.Applied })
+	m.unapplied = slices.DeleteFunc(m.unapplied, func(c loggedChange) bool { return c.index <= m.Replica.LastApplied })
 
 	for m.scanned.Index < m.Replica.Log.Last().Index {
 		entries := m.Replica.From(m.scanned.Index+1, scanBytes)

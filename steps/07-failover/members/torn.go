@@ -27,13 +27,13 @@ import (
 // only that term's leader can be sure: it synced every entry before it sent it, so no node ever had
 // more. Any other node may have missed the very entries that are lost. In the example, n2's vote
 // is good for n1 but not for n3.
-func Covers(candidate node.ID, last node.Position, whole bool, lostIn node.Epoch) bool {
+func Covers(candidate node.ID, last node.Position, whole bool, lostIn node.Term) bool {
 	if lostIn == 0 {
 		return false
 	}
-	laterEpoch := last.Epoch > lostIn
-	wroteThem := last.Epoch == lostIn && lostIn.Leader() == candidate
-	return laterEpoch || (wroteThem && whole)
+	laterTerm := last.Term > lostIn
+	wroteThem := last.Term == lostIn && lostIn.Leader() == candidate
+	return laterTerm || (wroteThem && whole)
 }
 
 // Conclusive reports whether a candidate may lead with the votes of a quorum, although the nodes in

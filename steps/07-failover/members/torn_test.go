@@ -10,14 +10,14 @@ import (
 )
 
 func TestOnlyALaterLogOrTheWholeLeaderCoversALoss(t *testing.T) {
-	earlier := node.Epoch(0).Next(1)
+	earlier := node.Term(0).Next(1)
 	lostIn := earlier.Next(2)
 	later := lostIn.Next(3)
 
 	for _, c := range []struct {
 		name      string
 		candidate node.ID
-		endsIn    node.Epoch
+		endsIn    node.Term
 		whole     bool
 		want      bool
 	}{
@@ -29,7 +29,7 @@ func TestOnlyALaterLogOrTheWholeLeaderCoversALoss(t *testing.T) {
 		{"a follower of a later term", 1, later, true, true},
 		{"that follower, with a loss of its own", 1, later, false, true},
 	} {
-		last := node.Position{Index: 9, Epoch: c.endsIn}
+		last := node.Position{Index: 9, Term: c.endsIn}
 		assert.Equal(t, c.want, members.Covers(c.candidate, last, c.whole, lostIn), c.name)
 		assert.False(t, members.Covers(c.candidate, last, c.whole, 0), "%s, if the torn node names no term", c.name)
 	}

@@ -66,7 +66,7 @@ func (m *Members) tooYoung() bool {
 // waited too long.
 func (m *Members) release() {
 	y := &m.young
-	if y.since != 0 && !m.inOwnEpoch(m.Replica.Committed) {
+	if y.since != 0 && !m.inOwnTerm(m.Replica.CommitIndex) {
 		y.since = m.Replica.Now // without a quorum there is nothing to go on with
 	}
 

@@ -100,10 +100,10 @@ func (r *read) isStale() bool { return r.replies > 0 && r.err == nil && !r.isTak
 func (c *cluster) read(at node.ID, level replication.Level) *read {
 	r := &read{}
 	c.Turn(c.Members[at-1], replication.Read{
-		Level: level,
-		Until: c.Now + 5*time.Second,
-		Look:  func(m *machine.Machine) { r.isTaken = m.Map.Get("seat").Version != 0 },
-		Reply: func(s replication.Shown) {
+		Level:    level,
+		Deadline: c.Now + 5*time.Second,
+		View:     func(m *machine.Machine) { r.isTaken = m.Map.Get("seat").Version != 0 },
+		Reply: func(s replication.ReadResult) {
 			r.replies++
 			r.err = s.Err
 		},

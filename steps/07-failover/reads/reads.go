@@ -60,7 +60,7 @@ func (r *Reads) Handle(input any) {
 	switch in := input.(type) {
 	case replication.Read:
 		if in.Level == Linearizable {
-			in.Came = r.Now
+			in.Arrived = r.Now
 			r.waiting = append(r.waiting, in)
 		}
 
@@ -68,13 +68,13 @@ func (r *Reads) Handle(input any) {
 		switch m := in.Body.(type) {
 		case ReadIndex:
 			answer := func(*machine.Machine) {
-				r.Send(in.From, At{Sent: m.Sent, At: r.Log.At(r.Applied)})
+				r.Send(in.From, At{Sent: m.Sent, At: r.Log.At(r.LastApplied)})
 			}
 			r.Replication.Handle(replication.Read{
-				Level: replication.Leader,
-				Until: r.Env.Now() + confirmTimeout,
-				Look:  answer,
-				Reply: func(replication.Shown) {},
+				Level:    replication.Leader,
+				Deadline: r.Env.Now() + confirmTimeout,
+				View:     answer,
+				Reply:    func(replication.ReadResult) {},
 			})
 
 		case At:
@@ -82,7 +82,7 @@ func (r *Reads) Handle(input any) {
 			if !r.open.answeredBy(m) {
 				return // it may be meant for an earlier process
 			}
-			cameBeforeQuestion := func(q replication.Read) bool { return q.Came <= m.Sent }
+			cameBeforeQuestion := func(q replication.Read) bool { return q.Arrived <= m.Sent }
 			r.pass(cameBeforeQuestion, replication.Session, m.At)
 		}
 	}
@@ -91,7 +91,7 @@ func (r *Reads) Handle(input any) {
 // Tick implements node.Module.
 func (r *Reads) Tick() {
 	// A leader has nobody to ask, and a read that is past its deadline only needs its error.
-	needsNoAnswer := func(q replication.Read) bool { return r.Leads || r.Now > q.Until }
+	needsNoAnswer := func(q replication.Read) bool { return r.Leads || r.Now > q.Deadline }
 	r.pass(needsNoAnswer, replication.Leader, node.Position{})
 
 	if len(r.waiting) == 0 || r.Leader() == 0 {
@@ -100,7 +100,7 @@ func (r *Reads) Tick() {
 	expectsAnswer := r.asked != 0 && r.Now < r.asked+retryAfter
 	if !expectsAnswer {
 		r.asked = r.Now
-		r.open.add(r.Now, r.waiting[0].Came)
+		r.open.add(r.Now, r.waiting[0].Arrived)
 		r.Send(r.Leader(), ReadIndex{Sent: r.Now})
 	}
 }

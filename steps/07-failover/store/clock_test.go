@@ -74,10 +74,10 @@ func (w *skewed) take(from, to node.ID) node.Message {
 // read begins a linearizable read of "seat". Its answer is added to heard.
 func (w *skewed) read(m *script.Member, heard *[]string) {
 	w.Turn(m, replication.Read{
-		Level: reads.Linearizable,
-		Until: m.Env.Now() + time.Second,
-		Look:  func(m *machine.Machine) { *heard = append(*heard, string(m.Get("seat").Value)) },
-		Reply: func(replication.Shown) {},
+		Level:    reads.Linearizable,
+		Deadline: m.Env.Now() + time.Second,
+		View:     func(m *machine.Machine) { *heard = append(*heard, string(m.Get("seat").Value)) },
+		Reply:    func(replication.ReadResult) {},
 	})
 }
 

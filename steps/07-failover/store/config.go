@@ -61,11 +61,11 @@ func (c Config) checkLease() error {
 // replica returns the configuration of a replica whose snapshot is stored.
 func (c Config) replica(stored *catchup.Stored) node.Config {
 	return node.Config{
-		Journal:  journal.Config{SegmentSize: c.SegmentSize},
-		NewMap:   stored.NewMap,
-		Snapshot: stored,
-		Other:    stored.Other,
-		Step:     c.Step,
-		From:     7,
+		Journal:           journal.Config{SegmentSize: c.SegmentSize},
+		NewMap:            stored.NewMap,
+		Snapshot:          stored,
+		ApplyMemberChange: stored.Other,
+		Step:              c.Step,
+		OldestStep:        7,
 	}
 }

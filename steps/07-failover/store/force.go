@@ -47,7 +47,7 @@ func (n *Node) breakAway(d disk.Disk) error {
 
 	sessions := n.Machine.Export()
 	s := snapshot.State{
-		Base:     n.Log.BaseAt(n.Applied),
+		Base:     n.Log.BaseAt(n.LastApplied),
 		Members:  []snapshot.Member{{ID: n.Self, Voter: true, Disk: n.Disk}},
 		Sessions: session.State{Incarnation: newClusterID(n.Env), Limit: sessions.Limit},
 		Map:      n.Machine.Map.(catchup.Map).Freeze(),
@@ -64,7 +64,7 @@ func (n *Node) applyWholeLog() error {
 	n.Commit(n.Log.Last().Index)
 	for {
 		n.Apply(func(node.Position, machine.Answer) {})
-		if err := n.Sync(); err != nil || n.Applied == n.Committed {
+		if err := n.Sync(); err != nil || n.LastApplied == n.CommitIndex {
 			return err
 		}
 	}

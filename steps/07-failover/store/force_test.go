@@ -164,12 +164,12 @@ func TestOldMembersNeitherJoinNorDisturbAForcedCluster(t *testing.T) {
 	eitherWay(t, func(t *testing.T, c *cluster) {
 		c.do("crash n1", "crash n2", "crash n3")
 		c.forceOn(2)
-		epoch := c.nodes[2].Epoch
+		term := c.nodes[2].Term
 
 		c.do("restart n1", "restart n3")
 		c.add(2, 1)
 		c.requireServes("a", 2)
-		require.Equal(t, epoch, c.nodes[2].Epoch)
+		require.Equal(t, term, c.nodes[2].Term)
 		require.Len(t, c.nodes[2].Members.Voters(), 1)
 		require.Contains(t, c.nodes[2].Members.Alarm(), "the log on the disk of n1 has another cluster ID")
 		require.Equal(t, c.old, c.nodes[1].Log.ClusterID)

@@ -44,7 +44,7 @@ func TestALeavingLeaderCommitsItsRemovalAndMakesWay(t *testing.T) {
 		n4 := leadWhileLeaving(t, w)
 		noop := n4.Log.Last()
 		play(t, w, "stabilize", "pass 1ms")
-		require.Equal(t, noop.Index, n4.Committed)
+		require.Equal(t, noop.Index, n4.CommitIndex)
 		require.False(t, n4.Leads)
 
 		play(t, w, "wait 3s", "settle")
@@ -56,10 +56,10 @@ func TestALeavingLeaderCommitsItsRemovalAndMakesWay(t *testing.T) {
 func TestALeavingLeaderDoesNotCountItsOwnDisk(t *testing.T) {
 	forBothFailovers(t, func(t *testing.T, w *script.World) {
 		n4 := leadWhileLeaving(t, w)
-		committed := n4.Committed
+		committed := n4.CommitIndex
 		play(t, w, "drop n4 n2 all", "cut n4 n2", "settle")
 		require.Equal(t, n4.Log.Last(), w.Members[2].Log.Last())
-		require.Equal(t, committed, n4.Committed, "n3 is one voter of three")
+		require.Equal(t, committed, n4.CommitIndex, "n3 is one voter of three")
 	})
 }
 
@@ -77,7 +77,7 @@ func TestALeavingNodeDoesNotCountItsOwnVote(t *testing.T) {
 	forBothFailovers(t, func(t *testing.T, w *script.World) {
 		n4 := halfRemove(t, w)
 		play(t, w, "kill n2", "wait 5s")
-		require.Equal(t, "1.n1", n4.Epoch.String(), "n3 is one voter of three")
+		require.Equal(t, "1.n1", n4.Term.String(), "n3 is one voter of three")
 
 		play(t, w, "start n2", "wait until n4 sends n2 Append")
 		require.True(t, n4.Leads)
@@ -108,11 +108,11 @@ func TestARemovedNodeStopsAskingForVotes(t *testing.T) {
 	play(t, w, "drop n4 n2 all", "drop n4 n3 all", "cut n4 n1", "cut n4 n2", "cut n4 n3", "start n1", "wait 5s", "settle")
 	leader := w.Leader()
 	require.NotNil(t, leader)
-	require.Greater(t, leader.Committed, n4.Log.Last().Index, "the removal is committed")
+	require.Greater(t, leader.CommitIndex, n4.Log.Last().Index, "the removal is committed")
 
 	play(t, w, "heal", "wait 10s")
 	w.Text.Reset()
 	play(t, w, "wait 10s")
-	require.Less(t, n4.Committed, n4.Log.Last().Index, "n4 has not heard of that")
+	require.Less(t, n4.CommitIndex, n4.Log.Last().Index, "n4 has not heard of that")
 	require.NotContains(t, w.Text.String(), asks)
 }

@@ -34,7 +34,7 @@ type Succession interface {
 
 // OpenPlane opens the control plane whose disk is d. The term is all it has to remember.
 func OpenPlane(c controlplane.Config, env node.Env, d disk.Disk) (*node.Node, error) {
-	replica, err := node.Open(env, c.ID, d, node.Config{Step: 7, From: 7})
+	replica, err := node.Open(env, c.ID, d, node.Config{Step: 7, OldestStep: 7})
 	if err != nil {
 		return nil, err
 	}

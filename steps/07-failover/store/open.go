@@ -54,7 +54,7 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 		n.Election = election.New(n.Members, c.Timeout)
 		n.Succession = n.Election
 	}
-	n.BoundUntil = replica.Now + replica.Promise
+	n.BoundUntil = replica.Now + replica.LeaseBound
 	leases := lease.New(r, c.Lease, c.Timeout)
 
 	// The modules tick in this order, so r ships in the same turn what those before it have appended.

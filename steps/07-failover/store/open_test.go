@@ -37,14 +37,14 @@ func TestWhatAnEarlierVersionHasStoredOpensWhole(t *testing.T) {
 	} {
 		n, err := store.Open(store.Config{Self: c.self, Failover: c.by}, node.NewLoop(), stored(t, string(c.by)))
 		require.NoError(t, err)
-		require.Equal(t, []any{"2.n2", false, c.name, "72@2.n2"}, []any{n.Epoch.String(), n.Leads, n.Log.ClusterID, n.Log.Last().String()})
+		require.Equal(t, []any{"2.n2", false, c.name, "72@2.n2"}, []any{n.Term.String(), n.Leads, n.Log.ClusterID, n.Log.Last().String()})
 		require.Len(t, n.Members.Voters(), 3)
 		require.True(t, n.Members.Counts(c.self, n.Disk), "it must still be a voter")
 
 		n.Commit(72) // as its leader will say
 		n.Handle(nil)
 		require.NoError(t, n.Sync())
-		require.Equal(t, uint64(72), n.Applied)
+		require.Equal(t, uint64(72), n.LastApplied)
 		for _, again := range []struct {
 			id session.ID
 			kv.Item
@@ -64,9 +64,9 @@ func TestWhatAnEarlierVersionHasStoredOpensWhole(t *testing.T) {
 	}
 }
 
-func TestThePlaneOfAnEarlierVersionKnowsItsEpoch(t *testing.T) {
+func TestThePlaneOfAnEarlierVersionKnowsItsTerm(t *testing.T) {
 	n, err := store.OpenPlane(controlplane.Config{ID: 4}, node.NewLoop(), stored(t, "plane"))
 	require.NoError(t, err)
-	require.Equal(t, "2.n2", n.Epoch.String())
+	require.Equal(t, "2.n2", n.Term.String())
 	require.NoError(t, n.Close())
 }

@@ -92,7 +92,7 @@ func TestAVoterBehindASlowLinkGetsItsSnapshot(t *testing.T) {
 			}
 			leader := w.Leader()
 			require.NotNil(t, leader)
-			require.Equal(t, leader.Log.Last().Index, slow.Applied, "in term %v", leader.Epoch)
+			require.Equal(t, leader.Log.Last().Index, slow.LastApplied, "in term %v", leader.Term)
 		})
 	}
 }

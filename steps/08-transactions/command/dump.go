@@ -7,11 +7,11 @@ import (
 	"os"
 
 	"zeyrho/steps/04-journal/disk"
-	"zeyrho/steps/04-journal/dump"
 	"zeyrho/steps/04-journal/journal"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/support/dump"
 )
 
 // runDump carries out the command dump and returns its exit status.
@@ -56,5 +56,5 @@ func describe(index uint64, data []byte) string {
 	} else if _, members := catchup.ReadChange(e.Record); members {
 		what = fmt.Sprintf("member %s", e.Record[1:]) // the rest of the record is JSON
 	}
-	return fmt.Sprintf("term %v: %s", e.Epoch, what)
+	return fmt.Sprintf("term %v: %s", e.Term, what)
 }

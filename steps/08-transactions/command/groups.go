@@ -7,13 +7,13 @@ import (
 	"net/netip"
 
 	"zeyrho/harness/lab"
-	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	failover "zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/store"
+	"zeyrho/steps/support/saved"
 )
 
 // groupFlags holds the flags -group and -groups. Without them there is only one group.

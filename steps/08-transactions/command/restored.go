@@ -6,12 +6,12 @@ import (
 	"io/fs"
 	"slices"
 
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/origin"
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/store"
+	"zeyrho/steps/support/program"
 )
 
 // restoredFile is an empty file in a node's directory. Package origin notices a copy only at its first

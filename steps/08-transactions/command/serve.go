@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/03-server/program"
 	host05 "zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/host"
 	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/support/program"
 )
 
 // extendStep adds the flags of groups, and the status of transactions, to step 07.

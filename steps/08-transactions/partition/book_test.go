@@ -111,7 +111,7 @@ func TestNewAddressesSurviveARestartButNotACopy(t *testing.T) {
 func (s *served) awaitListed(text string) {
 	s.t.Helper()
 	require.Eventually(s.t, func() (listed bool) {
-		err := s.latest.Look(s.t.Context(), func(m *machine.Machine) {
+		err := s.latest.View(s.t.Context(), func(m *machine.Machine) {
 			listed = strings.Contains(string(m.Get("\xff\xffaddresses").Value), text)
 		})
 		return err == nil && listed

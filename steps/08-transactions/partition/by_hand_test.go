@@ -14,11 +14,11 @@ import (
 
 	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/08-transactions/internal/byhand"
 	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"
+	"zeyrho/steps/support/shell"
 )
 
 // coordinate types lines into a new shell. Each is followed by " → " and a part of its answer.
@@ -138,7 +138,7 @@ func TestAnEndByHandThatMeetsItsPrepareCannotSplitATransaction(t *testing.T) {
 				give(t, s, "alice", "zoe")
 				resumed := make(chan struct{})
 				resume := func() { resumed <- struct{}{} }
-				pause := func() { s.latest.Look(t.Context(), func(*machine.Machine) { <-resumed }) }
+				pause := func() { s.latest.View(t.Context(), func(*machine.Machine) { <-resumed }) }
 				end := func() { s.part(1, fmt.Sprintf(`{"id": "T", "do": %q}`, do)) }
 				prepare := func() { s.part(1, `{"id": "T", "do": "prepare", "primary": "g0", "txn": {"put": {"zoe": "110"}}}`) }
 				var all sync.WaitGroup

@@ -16,7 +16,6 @@ import (
 	"zeyrho/harness/lab/memnet"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/machine"
@@ -26,6 +25,7 @@ import (
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/rebalance"
 	"zeyrho/steps/08-transactions/store"
+	"zeyrho/steps/support/program"
 )
 
 // unstarted returns groups that begin at these keys, and whose addresses refuse connections.

@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/saved"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/08-transactions/internal/envelope"
 	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/support/saved"
+	"zeyrho/steps/support/shell"
 )
 
 const helpMove = `make GROUP begin at KEY, while clients go on writing

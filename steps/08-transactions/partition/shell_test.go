@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/memnet"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/support/shell"
 )
 
 // typed runs a line with one of the verbs for groups and returns what it prints.

@@ -7,8 +7,8 @@ import (
 
 	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/support/program"
 )
 
 func TestAProgramWithoutGroupNeverShowsAShareAsAllKeys(t *testing.T) {

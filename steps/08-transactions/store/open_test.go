@@ -34,7 +34,7 @@ func openCopy(t *testing.T, stored string, self node.ID) *failover.Node {
 //	{"if": {"k0": 0}, "put": {"alice": "90", "bob": "110"}, "delete": ["k1"]}
 func TestATransactionThatAnEarlierVersionHasStoredIsApplied(t *testing.T) {
 	n := openCopy(t, "testdata/3aa567e", 3)
-	require.Equal(t, []any{"2.n2", "73@2.n2"}, []any{n.Epoch.String(), n.Log.Last().String()})
+	require.Equal(t, []any{"2.n2", "73@2.n2"}, []any{n.Term.String(), n.Log.Last().String()})
 	require.Len(t, n.Members.Voters(), 3)
 
 	n.Commit(73) // what its leader would tell it

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/txn"
+	"zeyrho/steps/support/shell"
 )
 
 var shellVerbs = []string{"get", "put", "delete", "scan", "begin", "commit", "abort"}

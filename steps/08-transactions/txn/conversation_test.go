@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/saved"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/txn"
+	"zeyrho/steps/support/saved"
+	"zeyrho/steps/support/shell"
 )
 
 var update = flag.Bool("update", false, "write the shells' answers to testdata")

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/support/shell"
 )
 
 var _ shell.Transactional = (*Desk)(nil)

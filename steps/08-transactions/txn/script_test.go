@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/txn"
+	"zeyrho/steps/support/shell"
 )
 
 // outcome is what a script leaves behind.

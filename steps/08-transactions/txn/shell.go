@@ -9,8 +9,8 @@ import (
 	"io"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/support/shell"
 )
 
 // Desk receives the commands of a shell and passes them to a store or, between begin and commit, to

@@ -6,10 +6,10 @@ import (
 	"errors"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/support/saved"
 )
 
 // This file is not part of the lesson. It serves the sessions that older logs and snapshots hold.

@@ -91,12 +91,12 @@ func (s *Store) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 func (s *Store) See(ctx context.Context, read func(View)) error {
 	want, ok := requestedTimestamp(ctx)
 	if !ok {
-		return s.Look(ctx, func(m *machine.Machine) { read(m.Map.(Map)) })
+		return s.View(ctx, func(m *machine.Machine) { read(m.Map.(Map)) })
 	}
 
 	at := want.at
 	var then View
-	err := s.Look(ctx, func(m *machine.Machine) {
+	err := s.View(ctx, func(m *machine.Machine) {
 		now := m.Map.(Map)
 		if at == 0 {
 			at = now.Keep()

@@ -105,7 +105,7 @@ var validName = lazyregexp.New(`^[\w./-]{1,80}$`)
 //
 //	RequestVote=Vote           the message is POST /rpc/Vote
 //	RequestVote=/raft/vote     the message is POST /raft/vote
-//	Term=Epoch                 the field has that name in every message, reply and entry
+//	Term=Term                 the field has that name in every message, reply and entry
 //	RequestVoteReply.Term=Now  the field has that name in one of them
 //	nodes-from=0, indexes-from=0, empty-term=-1
 func Parse(text string) (Map, error) {

@@ -78,7 +78,7 @@ func messageLines(events []history.Event, until int64, nodeAtFault string) (line
 		case kind == raftwatch.RequestVote, kind == raftwatch.PreVote: // one election after another
 			l.foldKey = l.who + q.Code + cmp.Or(x.reply.Code, answer)
 		default:
-			l.foldKey = l.who + q.Code + q.Epoch + answer
+			l.foldKey = l.who + q.Code + q.Term + answer
 		}
 		lines = append(lines, l)
 	}
@@ -107,10 +107,10 @@ func (x exchange) replyInShort() string {
 	if x.reply.Code == raftwatch.Failed {
 		return x.reply.Text
 	}
-	if x.reply.Epoch == x.request.Epoch || x.reply.Epoch == "" {
+	if x.reply.Term == x.request.Term || x.reply.Term == "" {
 		return replyWords[x.reply.Code]
 	}
-	return replyWords[x.reply.Code] + ", term " + x.reply.Epoch
+	return replyWords[x.reply.Code] + ", term " + x.reply.Term
 }
 
 var replyWords = map[string]string{

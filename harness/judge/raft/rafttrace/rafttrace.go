@@ -94,8 +94,8 @@ func otherLines(events []history.Event, until int64, prints bool) (lines []line)
 		switch {
 		case e.Kind == history.Leads:
 			text := "leads"
-			if e.Epoch != "" {
-				text += " term " + e.Epoch
+			if e.Term != "" {
+				text += " term " + e.Term
 			}
 			lines = append(lines, line{at: e.At, who: e.Node, text: text, isLandmark: true})
 		case e.Kind == history.Fault && e.To == "":

@@ -53,8 +53,8 @@ func SplitVotes(h history.History) (split, all int) {
 	events, _ := lastStretch(h.Events)
 	candidates := map[string][]string{} // for each term
 	for _, e := range events {
-		if e.Code == string(raftwatch.RequestVote) && !slices.Contains(candidates[e.Epoch], e.Node) {
-			candidates[e.Epoch] = append(candidates[e.Epoch], e.Node)
+		if e.Code == string(raftwatch.RequestVote) && !slices.Contains(candidates[e.Term], e.Node) {
+			candidates[e.Term] = append(candidates[e.Term], e.Node)
 		}
 	}
 	for _, nodes := range candidates {
@@ -123,7 +123,7 @@ func countFlows(messages []history.Event) map[flow]flowCount {
 			if e.Code == raftwatch.Heartbeat {
 				c.heartbeats++
 			}
-			if term, err := strconv.Atoi(e.Epoch); err == nil {
+			if term, err := strconv.Atoi(e.Term); err == nil {
 				c.terms = append(c.terms, term)
 			}
 		case c.yes+c.no == c.sent: // its request was sent earlier

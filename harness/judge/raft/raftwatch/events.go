@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/rig/history"
 )
 
-// In the event for a request or a reply, Epoch is its term. The Code of a request is its Kind, or
+// In the event for a request or a reply, Term is its term. The Code of a request is its Kind, or
 // Heartbeat. The Code of a reply is one of the others.
 const (
 	Heartbeat = "heartbeat" // an AppendEntries without entries
@@ -31,7 +31,7 @@ func IsReply(e history.Event) bool {
 }
 
 func (c *Call) requestEvent() history.Event {
-	e := history.Event{Kind: history.Message, Node: NodeName(c.From), To: NodeName(c.To), Text: c.String(), Code: string(c.Kind), Epoch: epoch(c.Term)}
+	e := history.Event{Kind: history.Message, Node: NodeName(c.From), To: NodeName(c.To), Text: c.String(), Code: string(c.Kind), Term: termText(c.Term)}
 	if c.Kind == AppendEntries && len(c.Entries) == 0 {
 		e.Code = Heartbeat
 	}
@@ -40,7 +40,7 @@ func (c *Call) requestEvent() history.Event {
 
 func (c *Call) replyEvent() history.Event {
 	text, code := c.reply.classify(c.Message)
-	return history.Event{Kind: history.Message, Node: NodeName(c.To), To: NodeName(c.From), Text: text, Code: code, Epoch: epoch(c.reply.Term)}
+	return history.Event{Kind: history.Message, Node: NodeName(c.To), To: NodeName(c.From), Text: text, Code: code, Term: termText(c.reply.Term)}
 }
 
 // DescribeHTTPError returns the status with which a node has refused a message, and the reason in its body.
@@ -58,8 +58,8 @@ func DescribeHTTPError(status int, body []byte) string {
 // errorPage matches the reason in the page of Python's send_error.
 var errorPage = regexp.MustCompile(`<p>Message: (.*)</p>`)
 
-// epoch returns a term as history.Event has it. Before stage 07 there are none.
-func epoch(term int) string {
+// termText returns a term as history.Event has it. Before stage 07 there are none.
+func termText(term int) string {
 	if term == 0 {
 		return ""
 	}

@@ -89,7 +89,7 @@ func (w *Watch) RecordSent(from, to int, m Message) *Call {
 	switch {
 	case m.FromLeader():
 		if w.rules.leaders[m.Term] == 0 {
-			w.rec.Event(history.Event{Kind: history.Leads, Node: NodeName(from), Text: fmt.Sprint("term ", m.Term), Epoch: epoch(m.Term)})
+			w.rec.Event(history.Event{Kind: history.Leads, Node: NodeName(from), Text: fmt.Sprint("term ", m.Term), Term: termText(m.Term)})
 		}
 		w.recordRole(from, roleInTerm{"leader", m.Term})
 	case m.Kind == RequestVote && m.Term > w.roles[from].term:
@@ -275,7 +275,7 @@ func (w *Watch) recordRole(node int, now roleInTerm) {
 	}
 	w.roles[node] = now
 
-	w.rec.Event(history.Event{Kind: history.Position, Node: NodeName(node), Role: now.role, Epoch: epoch(now.term), Positions: new(history.Positions)})
+	w.rec.Event(history.Event{Kind: history.Position, Node: NodeName(node), Role: now.role, Term: termText(now.term), Positions: new(history.Positions)})
 }
 
 // recordBreach records the first breach of a rule.

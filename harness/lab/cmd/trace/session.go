@@ -13,7 +13,7 @@ import (
 	"zeyrho/harness/lab/story/boxes"
 	"zeyrho/harness/lab/story/storyrun"
 	"zeyrho/harness/rig/describe"
-	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/support/shell"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"syscall"
 
 	"zeyrho/harness/rig/cmdline"
-	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/support/shell"
 )
 
 // untilEnded returns a context that is cancelled by the signals that end a shell. A person's ctrl-C is

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/rig/feature"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // File is the path of the list, from the root. Its first lines explain the columns.

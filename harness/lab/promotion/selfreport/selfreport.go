@@ -14,9 +14,9 @@ func Of(r *replication.Replication) promotion.Node {
 	return promotion.Node{
 		Name:     r.Self.String(),
 		Cluster:  r.Log.ClusterID,
-		Term:     promotion.Term(r.Epoch),
+		Term:     promotion.Term(r.Term),
 		Leads:    r.Leads,
-		LastTerm: promotion.Term(r.Log.Last().Epoch),
+		LastTerm: promotion.Term(r.Log.Last().Term),
 		Last:     r.Log.Last().Index,
 		Torn:     r.Torn,
 		Voters:   voters,

@@ -9,8 +9,8 @@ import (
 	"zeyrho/harness/util/unexported"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/disk"
-	"zeyrho/steps/04-journal/dump"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/support/dump"
 )
 
 // entryLine matches an entry in what package dump prints.

@@ -24,7 +24,7 @@ func fence(s script.Line, m *script.Member) error {
 	if m == nil || len(s.Words) != 2 {
 		return errors.New("fence takes one node, as in: fence n2")
 	}
-	return s.Begin(m, func() { m.Replication.ObserveEpoch(m.Epoch.Next(m.ID)) })
+	return s.Begin(m, func() { m.Replication.ObserveTerm(m.Term.Next(m.ID)) })
 }
 
 // Begin returns the world that the verb "cluster" asks for.

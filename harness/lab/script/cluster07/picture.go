@@ -40,7 +40,7 @@ func tally(m *script.Member, e *election.Election) diagram.Lane {
 // timeline puts a read and the latest heartbeat that a quorum has answered in the order of the leader's clock.
 func timeline(m *script.Member, read replication.Read) diagram.Lane {
 	boxes := []diagram.Box{{Text: "heartbeat sent", Note: "and answered", Hue: 1}, {Text: "read arrives", Style: diagram.Pending}}
-	if read.Came < m.Replication.FollowedAt() {
+	if read.Arrived < m.Replication.FollowedAt() {
 		slices.Reverse(boxes)
 	}
 	return diagram.Lane{Owner: m.ID.String(), Name: "what came first", Boxes: boxes}

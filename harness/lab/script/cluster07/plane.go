@@ -74,7 +74,7 @@ func (w *planeCluster) open(m *script.Member, first bool) (*script.Node, error) 
 
 func (w *planeCluster) status(m *script.Member) string {
 	if m == w.plane {
-		return fmt.Sprintf("%v is the control plane, in term %v", m.ID, m.Epoch)
+		return fmt.Sprintf("%v is the control plane, in term %v", m.ID, m.Term)
 	}
 	var voters []string
 	for _, v := range w.nodes[m.ID].Members.Voters() {
@@ -98,7 +98,7 @@ func (w *planeCluster) awaitOrder() error {
 	if w.plane.Node == nil {
 		return errors.New("the plane is down")
 	}
-	before, began := w.plane.Epoch, w.Now
+	before, began := w.plane.Term, w.Now
 	for range 100 {
 		w.Pass(50 * time.Millisecond)
 		for len(w.InFlight) > 0 {
@@ -107,7 +107,7 @@ func (w *planeCluster) awaitOrder() error {
 			w.Text.Reset()
 			w.Say("(%v pass)", (w.Now - began).Round(time.Millisecond))
 			w.Arrive(m)
-			if w.plane.Epoch != before {
+			if w.plane.Term != before {
 				return nil
 			}
 		}

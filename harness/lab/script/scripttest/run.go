@@ -17,7 +17,7 @@ import (
 
 	"zeyrho/harness/lab/script"
 	"zeyrho/harness/util/stacktrace"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // Run runs the scripts in dir. begin creates the world that a script's "cluster" verb asks for. A

@@ -36,7 +36,7 @@ func lockedMap(w *explore.World) func() kv.Store {
 // sharded has two stripes; the keys a and b are in different ones.
 func sharded(w *explore.World) func() kv.Store {
 	n := 0
-	s := locked.NewShardedWith(2, func() locked.RWLocker {
+	s := locked.NewStripedWith(2, func() locked.RWLocker {
 		n++
 		return w.NewRWMutex(fmt.Sprintf("lock %d", n))
 	})

@@ -24,7 +24,7 @@ func (c config) open() (kv.Store, error) {
 	case "locked":
 		return locked.NewMap(), nil
 	case "sharded":
-		return locked.NewSharded(4), nil
+		return locked.NewStriped(4), nil
 	case "mapped":
 		return mapped.Open(c.mappedFile(), c.mappedSize())
 	}

@@ -35,7 +35,7 @@ func openNodeState(column string) (listableStore, error) {
 	}
 	n.Commit(n.Log.Last().Index)
 	n.Apply(func(node.Position, machine.Answer) {})
-	return &nodeState{machine: n.Machine, index: n.Applied}, nil
+	return &nodeState{machine: n.Machine, index: n.LastApplied}, nil
 }
 
 func (s *nodeState) Do(_ context.Context, c kv.Command) (kv.Result, error) {

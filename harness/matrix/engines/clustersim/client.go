@@ -306,7 +306,7 @@ func (c *client) done(r *request, reply reply) {
 	c.w.trace.add(uint64(c.w.now))
 	c.reply = reply
 	a := history.Answer{Outcome: history.OK, Status: history.Done, Node: r.host.name}
-	a.At = history.Place{Index: reply.At.Index, Epoch: uint64(reply.At.Epoch)}
+	a.At = history.Place{Index: reply.At.Index, Term: uint64(reply.At.Term)}
 	switch q := r.asks.(type) {
 	case machine.Request:
 		a.Status, a.Version = statuses[reply.Result.Status], uint64(reply.Result.Version)

@@ -90,9 +90,9 @@ func last(h *host) node.Position { return h.process.Log.Last() }
 // leader returns the host with the latest epoch among those that believe they lead, or nil if none
 // does.
 func (w *world) leader() (found *host) {
-	var latest node.Epoch
+	var latest node.Term
 	for _, h := range w.running() {
-		if e := h.process.Epoch; h.process.Leads && e > latest {
+		if e := h.process.Term; h.process.Leads && e > latest {
 			latest, found = e, h
 		}
 	}

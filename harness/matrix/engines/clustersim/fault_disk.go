@@ -130,7 +130,7 @@ func (w *world) foreign(f *Fault, owner node.ID) *memdisk.Disk {
 		p.Owner = owner
 		p.Replication.StepDown()
 		if f.Draw%2 == 0 {
-			p.Replication.ObserveEpoch(1000<<16 | 2)
+			p.Replication.ObserveTerm(1000<<16 | 2)
 		}
 	})
 	return d.Clone()

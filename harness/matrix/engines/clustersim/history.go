@@ -33,7 +33,7 @@ func (w *world) place(h *host) {
 	if !w.detailed {
 		return
 	}
-	if e := h.position(); h.placed.Positions == nil || *e.Positions != *h.placed.Positions || e.Role != h.placed.Role || e.Epoch != h.placed.Epoch {
+	if e := h.position(); h.placed.Positions == nil || *e.Positions != *h.placed.Positions || e.Role != h.placed.Role || e.Term != h.placed.Term {
 		h.placed = e
 		w.event(e)
 	}
@@ -43,7 +43,7 @@ func (w *world) place(h *host) {
 func (h *host) position() history.Event {
 	p := h.process
 	return history.Event{
-		Kind: history.Position, Node: h.id.String(), Role: p.role(), Epoch: p.Epoch.String(),
-		Positions: &history.Positions{Written: p.Log.Last().Index, Synced: p.Log.Synced(), Committed: min(p.Committed, p.Log.Synced()), Applied: p.applied().Index},
+		Kind: history.Position, Node: h.id.String(), Role: p.role(), Term: p.Term.String(),
+		Positions: &history.Positions{Written: p.Log.Last().Index, Synced: p.Log.Synced(), Committed: min(p.CommitIndex, p.Log.Synced()), Applied: p.applied().Index},
 	}
 }

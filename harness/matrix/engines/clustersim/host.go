@@ -42,8 +42,8 @@ type host struct {
 
 	gone          bool          // it has lost its disk and will not get another
 	wipedUpTo     uint64        // the last committed entry that its previous disk had
-	led           node.Epoch    // the latest term that it has led
-	ledUntilWiped node.Epoch    // the latest term that it led on a previous disk
+	led           node.Term     // the latest term that it has led
+	ledUntilWiped node.Term     // the latest term that it led on a previous disk
 	amnesiac      bool          // its disk is new and still lacks committed entries
 	rotten        bool          // its disk was damaged
 	leads         bool          // its disk says that it leads

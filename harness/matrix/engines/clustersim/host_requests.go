@@ -25,7 +25,7 @@ type reply struct {
 	Opened session.ID
 	Item   kv.Item
 	Page   kv.Page
-	replication.Shown
+	replication.ReadResult
 	Err error
 }
 
@@ -55,13 +55,13 @@ func (h *host) input(r *request) any {
 			asks.Tag = h.env.Uint64()
 		}
 		return replication.Write{Request: asks, Reply: func(a replication.Result) {
-			answer(reply{Result: a.Result, Opened: a.Session, Shown: replication.Shown{At: a.At}, Err: a.Err})
+			answer(reply{Result: a.Result, Opened: a.Session, ReadResult: replication.ReadResult{At: a.At}, Err: a.Err})
 		}}
 	case query:
 		var a reply
 		return replication.Read{
-			Level: asks.Level, Seen: asks.Seen, Until: h.clock.at(h.w.now) + 2*time.Second,
-			Look: func(m *machine.Machine) {
+			Level: asks.Level, Seen: asks.Seen, Deadline: h.clock.at(h.w.now) + 2*time.Second,
+			View: func(m *machine.Machine) {
 				switch {
 				case r.past != nil:
 					r.past.look(m, asks, &a)
@@ -71,8 +71,8 @@ func (h *host) input(r *request) any {
 					a.Item = m.Get(asks.Key)
 				}
 			},
-			Reply: func(s replication.Shown) {
-				if a.Shown = s; s.Err != nil {
+			Reply: func(s replication.ReadResult) {
+				if a.ReadResult = s; s.Err != nil {
 					a.Err = s.Err
 				}
 				answer(a)

@@ -29,7 +29,7 @@ func (w *world) opened(h *host) {
 	if h.process.Log.Found.Torn != nil {
 		w.count("torn tails", 1)
 	}
-	e, leads := h.process.Epoch, h.process.Leads
+	e, leads := h.process.Term, h.process.Leads
 	as := "follows"
 	if leads {
 		as = "leads"

@@ -23,12 +23,12 @@ type invariants struct {
 	log     []slot                   // one slot per index; 0 is unused
 	seen    []nodeState              // one per node
 	most    uint64                   // the highest index ever committed
-	latest  node.Epoch               // the latest epoch that any node has entered
-	begins  map[node.Epoch]uint64    // the index at which each epoch begins
-	reigns  map[node.Epoch]bool      // the epochs that have had a leader; only if the nodes elect
+	latest  node.Term                // the latest epoch that any node has entered
+	begins  map[node.Term]uint64     // the index at which each epoch begins
+	reigns  map[node.Term]bool       // the epochs that have had a leader; only if the nodes elect
 	disks   map[uint64]int           // each disk's bit in entry.disks, by the disk's number
-	entered map[int]node.Epoch       // the latest epoch that each disk knows of, by its bit
-	changed map[node.Epoch]uint64    // the index of each epoch's latest change of members
+	entered map[int]node.Term        // the latest epoch that each disk knows of, by its bit
+	changed map[node.Term]uint64     // the index of each epoch's latest change of members
 	frozen  map[node.Position]frozen // what each state machine held when it began a snapshot, by position
 }
 
@@ -40,15 +40,15 @@ type frozen struct {
 
 // slot is what the invariants know about an index.
 type slot struct {
-	entries   []entry    // several, if another leader had something else there
-	committed node.Epoch // the epoch of the entry last committed here
-	reign     node.Epoch // the epoch of the leader that committed it
+	entries   []entry   // several, if another leader had something else there
+	committed node.Term // the epoch of the entry last committed here
+	reign     node.Term // the epoch of the leader that committed it
 }
 
 // entry is an entry that is, or was, safe on some disk.
 type entry struct {
-	epoch  node.Epoch
-	before node.Epoch // the epoch of the previous entry
+	term   node.Term
+	before node.Term // the epoch of the previous entry
 	record []byte
 	disks  uint64  // one bit for each disk that has it, or had it: see host.bit
 	who    members // the members, according to the log up to here
@@ -56,35 +56,35 @@ type entry struct {
 
 // nodeState is what the invariants have seen of a node.
 type nodeState struct {
-	epoch     node.Epoch    // the latest epoch it has told anybody about
-	known     node.Epoch    // the latest epoch on its disk
+	term      node.Term     // the latest epoch it has told anybody about
+	known     node.Term     // the latest epoch on its disk
 	safe      node.Position // its disk has the log up to here
 	committed uint64
 	applied   uint64
-	heard     node.Epoch    // the latest epoch whose leader this process has heard from
+	heard     node.Term     // the latest epoch whose leader this process has heard from
 	owes      uint64        // the committed index when it first did
 	paid      bool          // it has applied the log up to owes
 	told      uint64        // the furthest end of that leader's log it has heard of
 	first     time.Duration // when it first heard from that leader, by its own clock
 	lately    time.Duration // when it last did
 	floor     uint64        // applied must not fall below this during the reign
-	reign     node.Epoch
-	entered   uint64     // the committed index when the reign began
-	changed   bool       // the reign began in this turn
-	leads     node.Epoch // the epoch it leads; 0 if none
-	cutting   bool       // the process ended during a turn in which it cut its log
-	back      uint64     // the index to which it cut
-	torn      bool       // the end of its log has rotted
+	reign     node.Term
+	entered   uint64    // the committed index when the reign began
+	changed   bool      // the reign began in this turn
+	leads     node.Term // the epoch it leads; 0 if none
+	cutting   bool      // the process ended during a turn in which it cut its log
+	back      uint64    // the index to which it cut
+	torn      bool      // the end of its log has rotted
 
-	traced  node.Epoch                // the last epoch of its log when that was last traced back to its start
+	traced  node.Term                 // the last epoch of its log when that was last traced back to its start
 	refused map[node.ID]time.Duration // when each follower's latest refusal arrived, by its own clock
 }
 
 func newInvariants(w *world) *invariants {
 	return &invariants{
 		w: w, log: make([]slot, 1), seen: make([]nodeState, w.plan.Nodes+w.plan.Learners+1),
-		begins: map[node.Epoch]uint64{}, reigns: map[node.Epoch]bool{}, changed: map[node.Epoch]uint64{},
-		disks: map[uint64]int{}, entered: map[int]node.Epoch{}, frozen: map[node.Position]frozen{},
+		begins: map[node.Term]uint64{}, reigns: map[node.Term]bool{}, changed: map[node.Term]uint64{},
+		disks: map[uint64]int{}, entered: map[int]node.Term{}, frozen: map[node.Position]frozen{},
 	}
 }
 
@@ -99,9 +99,9 @@ func (g *invariants) slot(index uint64) *slot {
 }
 
 // find returns the entry of an epoch, or nil.
-func (s *slot) find(e node.Epoch) *entry {
+func (s *slot) find(e node.Term) *entry {
 	for i := range s.entries {
-		if s.entries[i].epoch == e {
+		if s.entries[i].term == e {
 			return &s.entries[i]
 		}
 	}
@@ -115,9 +115,9 @@ func (g *invariants) opened(h *host) {
 	}
 	defer g.keepUp(h)
 	s, r := g.of(h), h.process
-	e, leads := r.Epoch, r.Leads
-	if e < s.epoch {
-		g.fail("term", "%v was started again, and its latest term is %v, but it had already told others of %v", h.id, e, s.epoch)
+	e, leads := r.Term, r.Leads
+	if e < s.term {
+		g.fail("term", "%v was started again, and its latest term is %v, but it had already told others of %v", h.id, e, s.term)
 		return
 	}
 	switch last := r.Log.Last(); {
@@ -133,14 +133,14 @@ func (g *invariants) opened(h *host) {
 		g.fail("persistence", "%v was started again, and its log ends at %v, but %v had been safe on its disk", h.id, last, s.safe)
 		return
 	}
-	if r.Applied > 0 {
+	if r.LastApplied > 0 {
 		g.restored(h, "was started again from")
 	}
 	if s.leads > e { // a lone voter elects itself within one turn, and that turn never reached its disk
 		delete(g.reigns, s.leads)
 	}
 	h.leads = leads
-	*s = nodeState{epoch: s.epoch, reign: e, entered: r.Committed, changed: true}
+	*s = nodeState{term: s.term, reign: e, entered: r.CommitIndex, changed: true}
 	if leads {
 		s.leads = e
 	}
@@ -152,10 +152,10 @@ func (g *invariants) opened(h *host) {
 // works is called when a node begins a long job, such as writing a snapshot.
 func (g *invariants) works(h *host) {
 	r := h.process
-	if r.Applied == 0 || g.hasForeignDisk(h) {
+	if r.LastApplied == 0 || g.hasForeignDisk(h) {
 		return
 	}
-	at, have := r.Log.At(r.Applied), contentsOf(r.Machine)
+	at, have := r.Log.At(r.LastApplied), contentsOf(r.Machine)
 	if want, known := g.frozen[at]; known && want.safe {
 		if differ := have.against(want.contents); differ != "" {
 			g.fail("agreement", "%v has applied the log up to %v, as another node had, but %s", h.id, at, differ)
@@ -187,7 +187,7 @@ func (g *invariants) common(h *host) node.Position {
 	log := h.process.Log
 	for index := min(g.of(h).safe.Index, log.Synced()); ; index-- {
 		at := log.At(index)
-		if index == 0 || g.slot(index).find(at.Epoch) != nil {
+		if index == 0 || g.slot(index).find(at.Term) != nil {
 			return at
 		}
 	}
@@ -199,13 +199,13 @@ func (g *invariants) handled(h *host) {
 		return
 	}
 	s := g.of(h)
-	switch e, leads := h.process.Epoch, h.process.Leads; {
+	switch e, leads := h.process.Term, h.process.Leads; {
 	case e < s.reign:
 		g.fail("term", "%v went back from term %v to %v", h.id, s.reign, e)
 	case leads && e.Leader() != h.id:
 		g.fail("one leader per term", "%v believes that it leads term %v", h.id, e)
 	case e != s.reign:
-		s.reign, s.floor, s.entered, s.changed = e, 0, max(s.committed, h.process.Committed), true
+		s.reign, s.floor, s.entered, s.changed = e, 0, max(s.committed, h.process.CommitIndex), true
 		g.latest = max(g.latest, e)
 	}
 	g.cut(h)
@@ -222,7 +222,7 @@ func (g *invariants) cut(h *host) {
 	from := s.safe
 	s.safe = g.common(h)
 	g.w.count("tails cut", 1)
-	if first := g.slot(s.safe.Index + 1).find(from.Epoch); first != nil && 2*bits.OnesCount64(first.disks) > g.w.plan.Nodes {
+	if first := g.slot(s.safe.Index + 1).find(from.Term); first != nil && 2*bits.OnesCount64(first.disks) > g.w.plan.Nodes {
 		g.w.count(majorityOverruled, 1)
 	}
 	if s.applied > s.safe.Index {
@@ -234,8 +234,8 @@ func (g *invariants) cut(h *host) {
 		g.fail("applied never falls", "%v had applied %d in term %v, but cuts its log back to %v in the same term", h.id, s.floor, s.reign, s.safe)
 	}
 	for i := s.safe.Index + 1; g.w.strict() && i <= from.Index; i++ {
-		if g.slot(i).committed == from.Epoch {
-			g.fail("committed entries stay", "%v cuts its log back to %v, although entry %d@%v was committed", h.id, s.safe, i, from.Epoch)
+		if g.slot(i).committed == from.Term {
+			g.fail("committed entries stay", "%v cuts its log back to %v, although entry %d@%v was committed", h.id, s.safe, i, from.Term)
 			return
 		}
 	}
@@ -266,7 +266,7 @@ func (g *invariants) synced(h *host, out node.Outbox) {
 	if f := h.process.Failover; f != nil && last(h) == s.safe && len(g.who(h)) > 0 && !slices.Equal(f.Members.All(), g.who(h)) {
 		g.fail("members are in the log", "according to the log of %v up to %v, %s", h.id, s.safe, g.who(h).against(f.Members.All(), h.id))
 	}
-	s.known, h.leads = h.process.Epoch, h.process.Leads
+	s.known, h.leads = h.process.Term, h.process.Leads
 	g.entered[h.bit] = s.known
 	g.justified(h, out)
 	g.progress(h)
@@ -305,7 +305,7 @@ func (g *invariants) safe(h *host) {
 	from := s.safe.Index + 1
 	for ; from < log.First(); from++ { // a snapshot covers these
 		s.safe = log.At(from)
-		g.keeps(h, g.slot(from).find(s.safe.Epoch))
+		g.keeps(h, g.slot(from).find(s.safe.Term))
 	}
 	entries, err := log.From(from, 1<<30)
 	if err != nil {
@@ -323,31 +323,31 @@ func (g *invariants) safe(h *host) {
 
 func (g *invariants) entry(h *host, s *nodeState, e *node.Entry) bool {
 	slot := g.slot(e.Index)
-	known := slot.find(e.Epoch)
-	who := g.whoAt(node.Position{Index: e.Index - 1, Epoch: s.safe.Epoch})
+	known := slot.find(e.Term)
+	who := g.whoAt(node.Position{Index: e.Index - 1, Term: s.safe.Term})
 	switch {
-	case known == nil && e.Epoch.Leader() != h.id:
-		g.fail("log matching", "%v has entry %v on its disk, but %v, which leads that term, never had it", h.id, e.Position, e.Epoch.Leader())
+	case known == nil && e.Term.Leader() != h.id:
+		g.fail("log matching", "%v has entry %v on its disk, but %v, which leads that term, never had it", h.id, e.Position, e.Term.Leader())
 		return false
 	case known == nil:
-		slot.entries = append(slot.entries, entry{epoch: e.Epoch, before: s.safe.Epoch, record: e.Record, who: who.after(e)})
-		known = slot.find(e.Epoch)
-		if g.begins[e.Epoch] == 0 {
-			g.begins[e.Epoch] = e.Index
+		slot.entries = append(slot.entries, entry{term: e.Term, before: s.safe.Term, record: e.Record, who: who.after(e)})
+		known = slot.find(e.Term)
+		if g.begins[e.Term] == 0 {
+			g.begins[e.Term] = e.Index
 		}
 		g.logged(h, e)
 	case !bytes.Equal(known.record, e.Record):
 		theirs := node.Entry{Position: e.Position, Record: known.record}
 		g.fail("log matching", "entry %v is “%.80s” in the log of %v, but “%.80s” on other nodes", e.Position, script.Describe(*e), h.id, script.Describe(theirs))
 		return false
-	case known.before != s.safe.Epoch:
-		theirs := node.Position{Index: e.Index - 1, Epoch: known.before}
+	case known.before != s.safe.Term:
+		theirs := node.Position{Index: e.Index - 1, Term: known.before}
 		g.fail("log matching", "entry %v follows %v in the log of %v, but %v on other nodes", e.Position, s.safe, h.id, theirs)
 		return false
-	case e.Epoch < s.known && g.begins[s.known] > 0 && e.Index >= g.begins[s.known]:
+	case e.Term < s.known && g.begins[s.known] > 0 && e.Index >= g.begins[s.known]:
 		g.fail("a replaced leader is not followed", "%v knew of term %v, which begins at %d, and then took %v", h.id, s.known, g.begins[s.known], e.Position)
 		return false
-	case e.Epoch < s.safe.Epoch:
+	case e.Term < s.safe.Term:
 		g.fail("log matching", "in the log of %v, %v comes after %v", h.id, e.Position, s.safe)
 		return false
 	}
@@ -366,12 +366,12 @@ func (g *invariants) keeps(h *host, known *entry) {
 // progress checks a node's committed and applied indexes.
 func (g *invariants) progress(h *host) {
 	s, r := g.of(h), h.process
-	reign, leads := r.Epoch, r.Leads
+	reign, leads := r.Term, r.Leads
 	if s.changed && !leads { // it may have learnt its committed index in an earlier reign
 		reign = 0
 	}
 	s.changed = false
-	committed, applied := r.Committed, r.Applied
+	committed, applied := r.CommitIndex, r.LastApplied
 	switch {
 	case applied < s.applied:
 		g.fail("applied never falls", "%v had applied %d, but is now back at %d", h.id, s.applied, applied)
@@ -389,7 +389,7 @@ func (g *invariants) progress(h *host) {
 		s.floor = applied
 	}
 	s.applied = applied
-	s.paid = s.paid || s.heard > 0 && applied >= s.owes || leads && r.applied().Epoch == reign // a leader that has committed something has everything
+	s.paid = s.paid || s.heard > 0 && applied >= s.owes || leads && r.applied().Term == reign // a leader that has committed something has everything
 	g.most = max(g.most, committed)
 	h.amnesiac = h.amnesiac && s.safe.Index < g.most
 	h.joining = h.joining && applied < h.goal
@@ -410,7 +410,7 @@ func (g *invariants) snapshots(h *host) {
 	if fetched > h.fetched {
 		g.w.count("snapshots fetched", fetched-h.fetched)
 		g.w.tell("%v goes on from a snapshot, at %v", h.id, h.process.applied())
-		if at, _ := c.Saved(); at.Index == h.process.Applied {
+		if at, _ := c.Saved(); at.Index == h.process.LastApplied {
 			g.restored(h, "has been sent")
 		}
 	}
@@ -418,10 +418,10 @@ func (g *invariants) snapshots(h *host) {
 }
 
 // commit checks an entry that a node says is committed. At a leader, it must be on a quorum of disks.
-func (g *invariants) commit(h *host, index uint64, reign node.Epoch, leads bool) bool {
-	p, slot := node.Position{Index: index, Epoch: h.process.Log.At(index).Epoch}, g.slot(index)
+func (g *invariants) commit(h *host, index uint64, reign node.Term, leads bool) bool {
+	p, slot := node.Position{Index: index, Term: h.process.Log.At(index).Term}, g.slot(index)
 	switch {
-	case slot.committed != 0 && slot.committed != p.Epoch && (slot.reign == reign && reign != 0 || g.w.strict()):
+	case slot.committed != 0 && slot.committed != p.Term && (slot.reign == reign && reign != 0 || g.w.strict()):
 		g.fail("committed entries stay", "%v says that %v is committed, but entry %d of term %v was committed in term %v", h.id, p, index, slot.committed, slot.reign)
 		return false
 	case !leads && slot.committed == 0:
@@ -432,7 +432,7 @@ func (g *invariants) commit(h *host, index uint64, reign node.Epoch, leads bool)
 	}
 
 	n, need := 0, g.w.plan.Acks
-	if known := slot.find(p.Epoch); known != nil && g.w.elects {
+	if known := slot.find(p.Term); known != nil && g.w.elects {
 		n, need = g.votes(h, known.disks)
 	} else if known != nil {
 		n = bits.OnesCount64(known.disks)
@@ -441,6 +441,6 @@ func (g *invariants) commit(h *host, index uint64, reign node.Epoch, leads bool)
 		g.fail("acknowledged means safe", "%v commits %v, which is on %d disks; the quorum is %d", h.id, p, n, need)
 		return false
 	}
-	slot.committed, slot.reign = p.Epoch, reign
+	slot.committed, slot.reign = p.Term, reign
 	return true
 }

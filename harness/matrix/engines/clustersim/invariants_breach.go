@@ -26,7 +26,7 @@ func (g *invariants) keepUp(h *host) {
 		return
 	}
 	s := g.of(h)
-	s.known, s.reign = h.process.Epoch, h.process.Epoch
+	s.known, s.reign = h.process.Term, h.process.Term
 	h.leads = h.process.Leads
-	g.most = max(g.most, h.process.Committed)
+	g.most = max(g.most, h.process.CommitIndex)
 }

@@ -31,12 +31,12 @@ func (g *invariants) summaries(h *host) {
 		}
 	}
 
-	if s.traced == s.safe.Epoch {
+	if s.traced == s.safe.Term {
 		return
 	}
-	s.traced = s.safe.Epoch
+	s.traced = s.safe.Term
 	for p := s.safe; p.Index > 0; {
-		known := g.slot(p.Index).find(p.Epoch)
+		known := g.slot(p.Index).find(p.Term)
 		if known == nil {
 			return
 		}
@@ -44,7 +44,7 @@ func (g *invariants) summaries(h *host) {
 			g.fail("log matching", "the log of %v leads to %v by way of %v, but says that it has %v there", h.id, s.safe, p, log.At(p.Index))
 			return
 		}
-		p = node.Position{Index: p.Index - 1, Epoch: known.before}
+		p = node.Position{Index: p.Index - 1, Term: known.before}
 	}
 }
 
@@ -84,13 +84,13 @@ func (g *invariants) believes(h *host, refused []refusal) {
 	for _, r := range refused {
 		news := r.Sent > s.refused[r.from]
 		s.refused[r.from] = p.Now
-		if !news || !p.Leads || r.Epoch != p.Epoch || r.ClusterID != p.Log.ClusterID {
+		if !news || !p.Leads || r.Term != p.Term || r.ClusterID != p.Log.ClusterID {
 			continue
 		}
 		for _, f := range p.Replication.Followers {
 			latest := f.ID == r.from && f.Disk == r.Disk && r.Sent >= f.Contact()
-			if latest && f.Match > max(r.At.Index, r.Last.Index) {
-				g.fail("count only what a follower has", "%v believes that %v has the log up to %d, but has just been told that it ends at %v", h.id, f.ID, f.Match, r.Last)
+			if latest && f.MatchIndex > max(r.At.Index, r.Last.Index) {
+				g.fail("count only what a follower has", "%v believes that %v has the log up to %d, but has just been told that it ends at %v", h.id, f.ID, f.MatchIndex, r.Last)
 			}
 		}
 	}

@@ -36,13 +36,13 @@ type receivedEvidence struct {
 
 	answers  map[answerer]answers
 	votes    map[election.VoteRequest]uint64 // the disks that have said yes
-	summoned node.Epoch                      // the latest epoch whose leader has handed over to it
+	summoned node.Term                       // the latest epoch whose leader has handed over to it
 }
 
 // answerer is a disk that has answered the leader of an epoch.
 type answerer struct {
-	epoch node.Epoch
-	bit   int
+	term node.Term
+	bit  int
 }
 
 // answers sums up the acks of an answerer.
@@ -79,7 +79,7 @@ func (g *invariants) file(h *host, batch []any) {
 		m, _ := in.(node.Message)
 		switch b := m.Body.(type) {
 		case replication.Ack:
-			who := answerer{b.Epoch, g.disks[b.Disk]}
+			who := answerer{b.Term, g.disks[b.Disk]}
 			a := d.answers[who]
 			a.sent = max(a.sent, b.Sent)
 			if b.OK {
@@ -91,7 +91,7 @@ func (g *invariants) file(h *host, batch []any) {
 				d.votes[b.VoteRequest] |= 1 << g.disks[b.Disk]
 			}
 		case election.TimeoutNow:
-			d.summoned = max(d.summoned, b.Epoch)
+			d.summoned = max(d.summoned, b.Term)
 		}
 	}
 }
@@ -114,7 +114,7 @@ func (g *invariants) justified(h *host, out node.Outbox) {
 		case election.Vote:
 			g.justifiedVote(h, b)
 		case election.TimeoutNow:
-			if p.Leads && p.Epoch == b.Epoch {
+			if p.Leads && p.Term == b.Term {
 				g.fail("step down before you hand over", "%v says “%v” but still leads", h.id, script.Message(b))
 			}
 		}
@@ -130,7 +130,7 @@ func (g *invariants) quorum(h *host, disks uint64) bool {
 // answered returns the disks whose answers to this leader satisfy ok.
 func (h *host) answered(ok func(answers) bool) (disks uint64) {
 	for who, a := range h.evidence.answers {
-		if who.epoch == h.process.Epoch && ok(a) {
+		if who.term == h.process.Term && ok(a) {
 			disks |= 1 << who.bit
 		}
 	}
@@ -156,9 +156,9 @@ func (g *invariants) justifiedLeader(h *host) {
 		return
 	}
 
-	advanced := p.Committed > g.of(h).committed && p.Log.At(p.Committed).Epoch == p.Epoch
-	if advanced && !g.quorum(h, h.answered(func(a answers) bool { return a.index >= p.Committed })) {
-		g.fail("commit on acks", "%v commits %v, but no quorum has told it so", h.id, p.Log.At(p.Committed))
+	advanced := p.CommitIndex > g.of(h).committed && p.Log.At(p.CommitIndex).Term == p.Term
+	if advanced && !g.quorum(h, h.answered(func(a answers) bool { return a.index >= p.CommitIndex })) {
+		g.fail("commit on acks", "%v commits %v, but no quorum has told it so", h.id, p.Log.At(p.CommitIndex))
 	}
 
 	since := d.turn - h.timeout()*3/2
@@ -168,8 +168,8 @@ func (g *invariants) justifiedLeader(h *host) {
 }
 
 // checkElected checks that a node which begins to lead has received the votes of a quorum.
-func (g *invariants) checkElected(h *host, e node.Epoch) {
-	binding := func(r election.VoteRequest) bool { return r.Epoch == e && !r.PreVote }
+func (g *invariants) checkElected(h *host, e node.Term) {
+	binding := func(r election.VoteRequest) bool { return r.Term == e && !r.PreVote }
 	if h.evidence != nil && g.w.plane == nil && g.who(h) != nil && !g.elected(h, binding) {
 		g.fail("lead on votes", "%v leads term %v, but has not received the votes of a quorum", h.id, e)
 	}
@@ -229,13 +229,13 @@ func (g *invariants) justifiedRead(h *host, q query, came arrival, r reply) {
 // justifiedChange checks that a leader changes the members only when it has committed an entry of
 // its own, and every earlier change. The first members of a cluster are exempt.
 func (g *invariants) justifiedChange(h *host, e *node.Entry) {
-	previous := g.changed[e.Epoch]
-	g.changed[e.Epoch] = e.Index
+	previous := g.changed[e.Term]
+	g.changed[e.Term] = e.Index
 	restarted := !h.process.Leads // if so, it has forgotten what it had committed
 	if h.evidence == nil || !g.w.elects || g.most == 0 || restarted {
 		return
 	}
-	if needed := max(previous, g.begins[e.Epoch]); h.process.Committed < needed {
+	if needed := max(previous, g.begins[e.Term]); h.process.CommitIndex < needed {
 		g.fail("one change at a time", "%v changes the members at %v, before entry %d is committed", h.id, e.Position, needed)
 	}
 }

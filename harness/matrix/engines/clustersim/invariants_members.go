@@ -65,7 +65,7 @@ func (g *invariants) who(h *host) members { return g.whoAt(g.of(h).safe) }
 
 // whoAt returns the members as of the entry at p, or nil if there is none.
 func (g *invariants) whoAt(p node.Position) members {
-	if e := g.slot(p.Index).find(p.Epoch); e != nil {
+	if e := g.slot(p.Index).find(p.Term); e != nil {
 		return e.who
 	}
 	return nil
@@ -108,7 +108,7 @@ func (g *invariants) spares(h *host) bool {
 // was ever committed.
 func (g *invariants) leads(h *host) {
 	s := g.of(h)
-	e, leads := h.process.Epoch, h.process.Leads
+	e, leads := h.process.Term, h.process.Leads
 	switch {
 	case !leads:
 		s.leads = 0
@@ -140,13 +140,13 @@ func (g *invariants) leads(h *host) {
 		g.fail("fence before you lead", "%v leads term %v, but only %d voters have fenced the leaders of earlier terms; the quorum is %d", h.id, e, n, need)
 	}
 	g.checkElected(h, e)
-	if p := (node.Position{Index: g.most, Epoch: g.slot(g.most).committed}); g.w.strict() && g.slot(g.most).reign <= e && !g.holds(h, p) {
+	if p := (node.Position{Index: g.most, Term: g.slot(g.most).committed}); g.w.strict() && g.slot(g.most).reign <= e && !g.holds(h, p) {
 		g.fail("leaders have everything", "%v leads term %v, but its log ends at %v and lacks %v, which was committed", h.id, e, last(h), p)
 	}
 }
 
 // checkTermIsUnused checks that "promote longest" does not give a wiped node a term that it has led before.
-func (g *invariants) checkTermIsUnused(h *host, e node.Epoch) {
+func (g *invariants) checkTermIsUnused(h *host, e node.Term) {
 	if g.w.plan.Operator == atShell && g.w.strict() && e <= h.ledUntilWiped {
 		g.fail("one leader per term", "%v begins to lead term %v, although it led term %v before it was wiped", h.id, e, h.ledUntilWiped)
 	}
@@ -161,7 +161,7 @@ func (g *invariants) isVoter(h, l *host) bool {
 
 // fences counts the voters of its leader's log that have entered epoch e, and returns the quorum
 // too. A voter is counted even if its disk has since been lost.
-func (g *invariants) fences(h *host, e node.Epoch) (n, need int) {
+func (g *invariants) fences(h *host, e node.Term) (n, need int) {
 	if g.who(h) == nil {
 		return 0, 0 // it begins the log
 	}
@@ -196,7 +196,7 @@ func (g *invariants) counted(e *node.Entry, c catchup.Change) {
 
 // committedMembers returns the members as of the last committed entry, or nil if there is none.
 func (g *invariants) committedMembers() members {
-	return g.whoAt(node.Position{Index: g.most, Epoch: g.slot(g.most).committed})
+	return g.whoAt(node.Position{Index: g.most, Term: g.slot(g.most).committed})
 }
 
 // agreed reports whether a change has been made and committed.

@@ -10,28 +10,28 @@ import (
 
 // told checks an outgoing message.
 func (g *invariants) told(h *host, s *nodeState, m node.Message) {
-	votesIn := func(e node.Epoch) { // the sender fences the leaders of earlier epochs
+	votesIn := func(e node.Term) { // the sender fences the leaders of earlier epochs
 		if e > s.known {
 			g.fail("enter a term before you vote in it", "%v says “%v” but has not entered term %v: the latest on its disk is %v", h.id, script.Message(m.Body), e, s.known)
 		}
-		s.epoch = max(s.epoch, e)
+		s.term = max(s.term, e)
 	}
 	switch b := m.Body.(type) {
 	case replication.Append:
-		s.epoch = max(s.epoch, b.Epoch)
+		s.term = max(s.term, b.Term)
 	case replication.Ack:
-		s.epoch = max(s.epoch, b.Epoch)
+		s.term = max(s.term, b.Term)
 		if b.OK && b.At.Index > s.safe.Index {
 			g.fail("persist before you speak", "%v says it has entry %d on its disk, but the disk only has up to %v", h.id, b.At.Index, s.safe)
 		}
 	case election.Vote:
 		if b.Yes && !b.PreVote {
-			votesIn(b.Epoch)
+			votesIn(b.Term)
 		}
 	case controlplane.Report:
-		votesIn(b.Epoch)
+		votesIn(b.Term)
 	case controlplane.Order:
-		votesIn(b.Epoch)
+		votesIn(b.Term)
 	}
 }
 
@@ -42,11 +42,11 @@ func (g *invariants) hears(h *host, batch []any) {
 	for _, in := range batch {
 		m, _ := in.(node.Message)
 		a, ok := m.Body.(replication.Append)
-		if !ok || a.Epoch < s.heard {
+		if !ok || a.Term < s.heard {
 			continue
 		}
-		if a.Epoch > s.heard {
-			s.heard, s.owes, s.told, s.first = a.Epoch, a.Committed, 0, h.clock.at(g.w.now)
+		if a.Term > s.heard {
+			s.heard, s.owes, s.told, s.first = a.Term, a.CommitIndex, 0, h.clock.at(g.w.now)
 		}
 		s.told, s.lately = max(s.told, a.Last), h.clock.at(g.w.now)
 	}
@@ -67,7 +67,7 @@ func (g *invariants) states(h *host, r reply) {
 		g.fail("stated lag", "%v says it heard from its leader %v ago, but it was %v ago", h.id, r.Age, since)
 	}
 	at := g.slot(r.At.Index)
-	if since := h.clock.at(g.w.now) - s.first; r.Age < since && at.reign == s.heard && at.committed != r.At.Epoch {
+	if since := h.clock.at(g.w.now) - s.first; r.Age < since && at.reign == s.heard && at.committed != r.At.Term {
 		g.fail("stated lag", "%v shows the log up to %v, which its leader does not have, and says this was current %v ago, but it has known of that leader for %v", h.id, r.At, r.Age, since)
 	}
 }
@@ -91,11 +91,11 @@ func (g *invariants) includes(p, q node.Position) bool {
 		return false
 	}
 	for ; p.Index > q.Index; p.Index-- {
-		e := g.slot(p.Index).find(p.Epoch)
+		e := g.slot(p.Index).find(p.Term)
 		if e == nil {
 			return true // there is no way to tell
 		}
-		p.Epoch = e.before
+		p.Term = e.before
 	}
 	return p == q
 }

@@ -79,7 +79,7 @@ func items(m *machine.Machine) iter.Seq[kv.Item] {
 // the snapshot held at that position.
 func (g *invariants) restored(h *host, how string) {
 	p := h.process
-	at := p.Log.At(p.Applied)
+	at := p.Log.At(p.LastApplied)
 	want, known := g.frozen[at]
 	if !known {
 		g.fail("a snapshot is of one position", "%v %s a snapshot of %v, but no node has begun one at that position", h.id, how, at)
@@ -96,7 +96,7 @@ func (g *invariants) hasForeignDisk(h *host) bool {
 	if h.foreignLogEnd.Index == 0 {
 		return false
 	}
-	if now := last(h); h.foreignLogEnd.Epoch == 0 {
+	if now := last(h); h.foreignLogEnd.Term == 0 {
 		h.foreignLogEnd = now
 	} else if now != h.foreignLogEnd {
 		g.fail("clusters stay apart", "%v has another cluster's disk, whose log ended at %v, but it has accepted entries from this cluster: its log now ends at %v", h.id, h.foreignLogEnd, now)

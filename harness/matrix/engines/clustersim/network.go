@@ -100,7 +100,7 @@ func payloadChecksum(m node.Message) (sum hash) {
 	case replication.Append:
 		for _, e := range b.Entries {
 			sum.add(e.Index)
-			sum.add(uint64(e.Epoch))
+			sum.add(uint64(e.Term))
 			sum.bytes(e.Record)
 		}
 	case catchup.Piece:

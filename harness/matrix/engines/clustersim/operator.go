@@ -218,8 +218,8 @@ func (w *world) startWithheldNode() {
 
 // fence waits until the nodes that do not know of the new leader are too few to acknowledge
 // anything by themselves. A node knows only what is on its disk.
-func (w *world) fence(epoch node.Epoch, until time.Duration) {
-	ignorant := w.countHosts(func(h *host) bool { return !h.gone && !h.learns() && w.invariants.of(h).known < epoch })
+func (w *world) fence(term node.Term, until time.Duration) {
+	ignorant := w.countHosts(func(h *host) bool { return !h.gone && !h.learns() && w.invariants.of(h).known < term })
 	switch {
 	case ignorant < w.plan.Acks:
 		w.taking = false
@@ -230,7 +230,7 @@ func (w *world) fence(epoch node.Epoch, until time.Duration) {
 		w.taking = false
 		w.takeover()
 	default:
-		w.after(50*time.Millisecond, func() { w.fence(epoch, until) })
+		w.after(50*time.Millisecond, func() { w.fence(term, until) })
 	}
 }
 

@@ -75,13 +75,13 @@ func (g *invariants) beginAgain(n *recipe.Node) {
 	g.slot(base.Index)
 	g.log, g.most = g.log[:base.Index+1], base.Index
 	for index := uint64(1); index <= base.Index; index++ {
-		epoch := n.Log.At(index).Epoch
-		kept := entry{epoch: epoch, before: n.Log.At(index - 1).Epoch, who: n.Failover.Members.All()}
-		g.log[index] = slot{entries: []entry{kept}, committed: epoch}
+		term := n.Log.At(index).Term
+		kept := entry{term: term, before: n.Log.At(index - 1).Term, who: n.Failover.Members.All()}
+		g.log[index] = slot{entries: []entry{kept}, committed: term}
 	}
 
 	g.frozen = map[node.Position]frozen{base: {contentsOf(n.Machine), true}}
-	maps.DeleteFunc(g.begins, func(e node.Epoch, _ uint64) bool { return e > base.Epoch })
+	maps.DeleteFunc(g.begins, func(e node.Term, _ uint64) bool { return e > base.Term })
 	clear(g.reigns)
 	clear(g.changed)
 }

@@ -46,7 +46,7 @@ func (w *world) excuse(why string) {
 }
 
 // fence does what POST /fence does. It must be called in a turn.
-func (h *host) fence() { h.process.Replication.ObserveEpoch(h.process.Epoch.Next(h.id)) }
+func (h *host) fence() { h.process.Replication.ObserveTerm(h.process.Term.Next(h.id)) }
 
 // shell says how an operator types "promote longest".
 type shell struct {
@@ -130,7 +130,7 @@ func (w *world) promoteLongest(s shell) {
 	w.count(string(promoteLongest), 1)
 	w.does(h, "promotes %v, whose log is the most up to date", h.id)
 	_, _ = w.await(s, h, func() { // if it fails, the operator will notice
-		if h.process.Epoch == node.Epoch(choice.Term) { // the condition of POST /promote?epoch=
+		if h.process.Term == node.Term(choice.Term) { // the condition of POST /promote?epoch=
 			_ = h.process.Promote()
 		}
 	})
@@ -164,7 +164,7 @@ func (w *world) checkChoice(chosen string, fenced map[string]promotion.Node) {
 
 // endOf returns the position at which the log of n ends.
 func endOf(n promotion.Node) node.Position {
-	return node.Position{Index: n.Last, Epoch: node.Epoch(n.LastTerm)}
+	return node.Position{Index: n.Last, Term: node.Term(n.LastTerm)}
 }
 
 // wipe ends a node and empties its disk, whether or not the others can do without it. It spares only
@@ -187,7 +187,7 @@ func (w *world) wipe(h *host, f *Fault) {
 // othersHaveAllWrites reports whether a voter other than h has the last committed entry on its disk.
 func (w *world) othersHaveAllWrites(h *host) bool {
 	g := w.invariants
-	committed := node.Position{Index: g.most, Epoch: g.slot(g.most).committed}
+	committed := node.Position{Index: g.most, Term: g.slot(g.most).committed}
 	return slices.ContainsFunc(w.hosts, func(other *host) bool {
 		s := g.of(other)
 		return other != h && !other.learns() && !s.torn && !s.safe.Before(committed)

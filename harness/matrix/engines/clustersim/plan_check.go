@@ -10,11 +10,11 @@ import (
 
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/limits"
-	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/reads"
+	"zeyrho/steps/support/saved"
 )
 
 // ReadPlan reads the JSON of a plan. An error names the offset or the field of the mistake.

@@ -65,7 +65,7 @@ func (w *world) loseAfterFirstWrite(f *Fault) {
 // hasAcknowledged reports whether h has applied a write in a turn that has ended.
 func (w *world) hasAcknowledged(h *host) bool {
 	p := h.process
-	return p.Machine != nil && p.Machine.Len() > 0 && w.invariants.of(h).applied == p.Applied
+	return p.Machine != nil && p.Machine.Len() > 0 && w.invariants.of(h).applied == p.LastApplied
 }
 
 // forcedByMistake restarts the leader while a follower is the only member of a new cluster.
@@ -88,7 +88,7 @@ func (w *world) forced(f *Fault, h *host) *memdisk.Disk {
 		return d
 	}
 	old.Commit(old.Log.Last().Index)
-	for range old.Committed - old.Applied { // each call applies at least one entry
+	for range old.CommitIndex - old.LastApplied { // each call applies at least one entry
 		old.Apply(func(node.Position, machine.Answer) {})
 	}
 

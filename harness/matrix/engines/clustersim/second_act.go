@@ -168,7 +168,7 @@ func (a *act) ask(p *probe) {
 	p.asked = true
 	var differ string
 	look := func(m *machine.Machine) { differ = contentsOf(m).against(a.want) }
-	reply := func(s replication.Shown) {
+	reply := func(s replication.ReadResult) {
 		p.asked, p.err = false, s.Err
 		l := a.w.leader()
 		switch {
@@ -183,7 +183,7 @@ func (a *act) ask(p *probe) {
 		}
 	}
 	until := h.clock.at(a.w.now) + time.Second
-	h.hand(replication.Read{Level: p.level, Seen: a.seen, Until: until, Look: look, Reply: reply})
+	h.hand(replication.Read{Level: p.level, Seen: a.seen, Deadline: until, View: look, Reply: reply})
 }
 
 // scene says where in the act the world is.

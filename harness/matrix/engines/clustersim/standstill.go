@@ -54,19 +54,19 @@ func (h *host) describe() describe.Node {
 	if p == nil {
 		return n
 	}
-	n.Role, n.Epoch = p.role(), p.Epoch.String()
+	n.Role, n.Term = p.role(), p.Term.String()
 	r := p.Replication
 	if r == nil {
 		return n
 	}
 
-	n.Last, n.Committed, n.Applied = p.Log.Last().Index, p.Committed, p.Applied
+	n.Last, n.Committed, n.Applied = p.Log.Last().Index, p.CommitIndex, p.LastApplied
 	n.Pending, n.Alarm = r.Pending(), r.Alarm()
 	if r.Leader() != 0 {
-		n.Leader, n.Behind = h.w.name+r.Leader().String(), r.Shown(nil).Behind
+		n.Leader, n.Behind = h.w.name+r.Leader().String(), r.ReadResult(nil).Behind
 	}
 	if f := p.Failover; f != nil && f.Election != nil && f.Election.Standing() != 0 {
-		n.Role, n.Epoch = "candidate", f.Election.Standing().String()
+		n.Role, n.Term = "candidate", f.Election.Standing().String()
 	}
 	if p.Leads && r.Refuse != nil {
 		n.Alarm = fmt.Sprint("it refuses all writes: ", r.Refuse)

@@ -42,7 +42,7 @@ func (p *process) sync() error {
 
 // wake returns when the next turn begins, if nothing arrives.
 func (p *process) wake() time.Duration {
-	if p.Applied < p.Committed {
+	if p.LastApplied < p.CommitIndex {
 		return p.began
 	}
 	return p.began + 10*time.Millisecond
@@ -50,7 +50,7 @@ func (p *process) wake() time.Duration {
 
 // applied returns the node's applied position, leaving out the work of an unfinished turn: nobody
 // has heard of that yet.
-func (p *process) applied() node.Position { return p.Log.At(min(p.Applied, p.Log.Synced())) }
+func (p *process) applied() node.Position { return p.Log.At(min(p.LastApplied, p.Log.Synced())) }
 
 func (p *process) role() string {
 	switch {

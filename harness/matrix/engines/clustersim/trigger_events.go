@@ -15,13 +15,13 @@ import (
 // The events that concern a node's role.
 const (
 	starts         = "starts"
-	entersEpoch    = "enters an epoch"
+	entersTerm     = "enters an epoch"
 	beginsToLead   = "begins to lead"
 	ceasesToLead   = "ceases to lead"
 	changesMembers = "changes the members"
 )
 
-var roleEvents = []string{starts, entersEpoch, beginsToLead, ceasesToLead, changesMembers}
+var roleEvents = []string{starts, entersTerm, beginsToLead, ceasesToLead, changesMembers}
 
 // The other events begin with one of these, which is followed by a message or a disk operation.
 const (
@@ -78,8 +78,8 @@ func setFields(v reflect.Value, set []string) []string {
 // observeRole compares a node's role with the one it had when its turn began.
 func (h *host) observeRole(before node.HardState) {
 	now := h.process.HardState
-	if now.Epoch != before.Epoch {
-		h.w.observe(occurrence{event: entersEpoch, self: h})
+	if now.Term != before.Term {
+		h.w.observe(occurrence{event: entersTerm, self: h})
 	}
 	switch {
 	case now.Leads && !before.Leads:

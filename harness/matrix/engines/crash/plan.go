@@ -12,8 +12,8 @@ import (
 
 	"zeyrho/harness/rig/limits"
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/support/saved"
 )
 
 // Plan is a workload. It is data: whoever tries it sees the same result.

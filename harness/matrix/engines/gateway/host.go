@@ -18,7 +18,6 @@ import (
 	"zeyrho/harness/rig/memdisk"
 	"zeyrho/harness/util/stacktrace"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/api"
@@ -31,6 +30,7 @@ import (
 	"zeyrho/steps/07-failover/reads"
 	"zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/support/program"
 )
 
 const (

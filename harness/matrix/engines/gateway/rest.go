@@ -68,7 +68,7 @@ func (p *process) counters() (counters map[string]int, end node.Position, err er
 		return func() {
 			n := p.node
 			counters["pending writes"] = n.Replication.Pending()
-			counters["entries to apply"] = int(n.Log.Last().Index - n.Applied)
+			counters["entries to apply"] = int(n.Log.Last().Index - n.LastApplied)
 			if n.Machine != nil {
 				if m, ok := n.Machine.Map.(interface{ Status() map[string]any }); ok {
 					counters["prepared"], _ = m.Status()["prepared"].(int)

@@ -166,8 +166,8 @@ func (c contents) border(g partition.Group) (string, bool) {
 func (p *process) contents() (contents, error) {
 	var c contents
 	look := func(m *machine.Machine) { c = contents{m.Scan(kv.Range{}).Items, rebalance.In(m.Map)} }
-	shown, err := node.Ask(context.Background(), p.loop, func(reply func(replication.Shown)) any {
-		return replication.Read{Level: replication.Stale, Until: p.loop.Now() + backToWork, Look: look, Reply: reply}
+	shown, err := node.Ask(context.Background(), p.loop, func(reply func(replication.ReadResult)) any {
+		return replication.Read{Level: replication.Stale, Deadline: p.loop.Now() + backToWork, View: look, Reply: reply}
 	})
 	return c, errors.Join(err, shown.Err)
 }

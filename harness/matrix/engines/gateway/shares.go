@@ -96,7 +96,7 @@ func (w *Deployment) lookAt(group string, look func(*rebalance.Map)) bool {
 	defer cancel()
 	for _, h := range w.nodesOf(group) {
 		leader := h.current().store.(*partition.Store)
-		if leader.Look(ctx, func(m *machine.Machine) { look(m.Map.(*rebalance.Map)) }) == nil {
+		if leader.View(ctx, func(m *machine.Machine) { look(m.Map.(*rebalance.Map)) }) == nil {
 			return true
 		}
 	}

@@ -82,7 +82,7 @@ var (
 const (
 	contactTime = "contact"
 	sentTime    = "sent"
-	cameTime    = "Came"
+	cameTime    = "Arrived"
 	askedTime   = "asked"
 )
 

@@ -42,7 +42,7 @@ type invariants struct {
 // slot is a committed entry and the epoch in which it was first declared committed.
 type slot struct {
 	entry
-	reign node.Epoch
+	reign node.Term
 }
 
 func (w invariants) key() string {
@@ -60,21 +60,21 @@ func (w invariants) see(id node.ID, v *view) (invariants, error) {
 	for i := range min(v.committed, uint64(len(v.log))) {
 		e := v.log[i]
 		if i == uint64(len(w.committed)) {
-			w.committed = append(w.committed[:i:i], slot{e, v.epoch})
+			w.committed = append(w.committed[:i:i], slot{e, v.term})
 		}
 		if was := w.committed[i]; was.sum != e.sum {
-			return w, broken(stays, "%v says that %d@%v is committed; that was %d@%v, as said in term %v", id, i+1, e.epoch, i+1, was.epoch, was.reign)
+			return w, broken(stays, "%v says that %d@%v is committed; that was %d@%v, as said in term %v", id, i+1, e.term, i+1, was.term, was.reign)
 		}
 	}
 	if !v.leads {
 		return w, nil
 	}
-	if v.epoch.Leader() != id {
-		return w, broken(oneLeader, "%v leads term %v", id, v.epoch)
+	if v.term.Leader() != id {
+		return w, broken(oneLeader, "%v leads term %v", id, v.term)
 	}
 	for i, s := range w.committed {
-		if s.reign < v.epoch && (i >= len(v.log) || v.log[i].sum != s.sum) {
-			return w, broken(completeness, "%v leads term %v but does not have %d@%v, which was committed in term %v", id, v.epoch, i+1, s.epoch, s.reign)
+		if s.reign < v.term && (i >= len(v.log) || v.log[i].sum != s.sum) {
+			return w, broken(completeness, "%v leads term %v but does not have %d@%v, which was committed in term %v", id, v.term, i+1, s.term, s.reign)
 		}
 	}
 	return w, nil
@@ -86,7 +86,7 @@ func (w invariants) hear(id node.ID, a answer) (invariants, error) {
 	switch {
 	case a.read > 0 && i < w.floor:
 		return w, broken(fresh, "%v answers with what was there at %v; before the client asked, entry %d had been acknowledged", id, a.at, w.floor)
-	case i == 0 || i > uint64(len(w.committed)) || w.committed[i-1].epoch != a.at.Epoch:
+	case i == 0 || i > uint64(len(w.committed)) || w.committed[i-1].term != a.at.Term:
 		return w, broken(acknowledged, "%v answers with %v, which is not committed", id, a.at)
 	case a.read == 0:
 		w.acked = max(w.acked, i)
@@ -98,7 +98,7 @@ func (w invariants) hear(id node.ID, a answer) (invariants, error) {
 // that entry's index.
 func match(a, b *view) (at int, ok bool) {
 	for i := min(len(a.log), len(b.log)) - 1; i >= 0; i-- {
-		if a.log[i].epoch == b.log[i].epoch {
+		if a.log[i].term == b.log[i].term {
 			return i + 1, a.log[i].sum == b.log[i].sum
 		}
 	}

@@ -213,8 +213,8 @@ func (a *actor) take(in input, m node.Message) error {
 	case asks:
 		a.asked = append(a.asked, w.Now)
 		w.Turn(a.Member, replication.Read{
-			Level: reads.Linearizable, Until: w.Now + 1000*silence, Look: func(*machine.Machine) {},
-			Reply: func(s replication.Shown) {
+			Level: reads.Linearizable, Deadline: w.Now + 1000*silence, View: func(*machine.Machine) {},
+			Reply: func(s replication.ReadResult) {
 				w.Say("%v: a read is answered as of %v", a.ID, s.At)
 				a.hear(int(in.arg), s.At, s.Err)
 			},
@@ -257,7 +257,7 @@ type answer struct {
 
 // view is what an onlooker sees of a node.
 type view struct {
-	epoch     node.Epoch
+	term      node.Term
 	leads     bool
 	votes     bool // whether it is a voter and may become a candidate
 	committed uint64
@@ -266,18 +266,18 @@ type view struct {
 
 // entry is a log entry's epoch, with a checksum of the log up to that entry.
 type entry struct {
-	epoch node.Epoch
-	sum   uint64
+	term node.Term
+	sum  uint64
 }
 
 func (a *actor) view() view {
-	v := view{epoch: a.Epoch, leads: a.Leads, votes: a.parts.Members.Counts(a.Self, a.parts.Disk), committed: a.Committed}
+	v := view{term: a.Term, leads: a.Leads, votes: a.parts.Members.Counts(a.Self, a.parts.Disk), committed: a.CommitIndex}
 	var h maphash.Hash
 	h.SetSeed(seed)
 	for _, e := range a.From(1, math.MaxInt) {
-		maphash.WriteComparable(&h, e.Epoch)
+		maphash.WriteComparable(&h, e.Term)
 		maphash.WriteComparable(&h, string(e.Record))
-		v.log = append(v.log, entry{e.Epoch, h.Sum64()})
+		v.log = append(v.log, entry{e.Term, h.Sum64()})
 	}
 	return v
 }

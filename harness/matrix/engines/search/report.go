@@ -113,8 +113,8 @@ func (x *stateSpace) status(s *state) string {
 		if v.leads {
 			role = "leads"
 		}
-		last := node.Position{Index: uint64(len(v.log)), Epoch: v.log[len(v.log)-1].epoch}
-		all = append(all, fmt.Sprintf("n%d %s %v, log to %v, committed %d", i+1, role, v.epoch, last, v.committed))
+		last := node.Position{Index: uint64(len(v.log)), Term: v.log[len(v.log)-1].term}
+		all = append(all, fmt.Sprintf("n%d %s %v, log to %v, committed %d", i+1, role, v.term, last, v.committed))
 	}
 	return strings.Join(all, "\n")
 }

@@ -108,8 +108,8 @@ func (x *stateSpace) tell(s *state, i int, in input) (sent []int32, err error) {
 		x.told(i, in, o)
 	}
 	if o.to != s.nodes[i] {
-		if was, is := &x.locals[s.nodes[i]].view, &x.locals[o.to].view; is.leads && is.epoch < was.epoch {
-			return nil, broken(onward, "n%d has entered term %v but leads %v", i+1, was.epoch, is.epoch)
+		if was, is := &x.locals[s.nodes[i]].view, &x.locals[o.to].view; is.leads && is.term < was.term {
+			return nil, broken(onward, "n%d has entered term %v but leads %v", i+1, was.term, is.term)
 		}
 		s.nodes[i] = o.to
 		err = x.look(s, i)
@@ -135,7 +135,7 @@ func (x *stateSpace) look(s *state, i int) error {
 				first++
 			}
 			return broken(matching, "n%d and n%d both have %d@%v, but their logs differ at entry %d: one has an entry of term %v there, and the other another of term %v",
-				i+1, j+1, at, a.log[at-1].epoch, first+1, a.log[first].epoch, b.log[first].epoch)
+				i+1, j+1, at, a.log[at-1].term, first+1, a.log[first].term, b.log[first].term)
 		}
 	}
 	before := s.watch

@@ -13,7 +13,7 @@ import (
 
 	"zeyrho/harness/site/play"
 	"zeyrho/harness/zoo"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // source is the argument of a code directive:

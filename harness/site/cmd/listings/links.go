@@ -10,7 +10,7 @@ import (
 
 	"zeyrho/harness/lab/change"
 	"zeyrho/harness/util/markdown"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 var (

@@ -13,7 +13,7 @@ import (
 	"zeyrho/harness/lab/player/counterparts"
 	"zeyrho/harness/site/play"
 	"zeyrho/harness/zoo"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 const (

@@ -29,7 +29,7 @@ import (
 	"os"
 	"slices"
 
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 func main() {

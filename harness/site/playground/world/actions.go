@@ -148,7 +148,7 @@ func (w *World) operate(s *server, verb string) error {
 	case verb == "wipe":
 		w.tell("you", "%v gets an empty disk.", s.ID)
 		s.stop(script.Lost)
-		s.Disk, s.was = script.NewMemory(), Node{Epoch: "0", Log: []Entry{}}
+		s.Disk, s.was = script.NewMemory(), Node{Term: "0", Log: []Entry{}}
 	case verb == "restart" && !up:
 		w.tell("you", "You start %v.", s.ID)
 		s.start(false)
@@ -193,11 +193,11 @@ func (w *World) Until(what string) error {
 	case "told":
 		is = func() bool { return !w.waits() }
 	case "leader":
-		var epoch node.Epoch
+		var term node.Term
 		if old := w.leader(0); old != nil {
-			epoch = old.Epoch
+			term = old.Term
 		}
-		is = func() bool { return w.leader(0) != nil && w.leader(0).Epoch > epoch }
+		is = func() bool { return w.leader(0) != nil && w.leader(0).Term > term }
 	case "prepare", "commit", "promise", "decide":
 		is = func() bool {
 			return slices.ContainsFunc(w.flying, func(p *parcel) bool { return p.kind == "ok" && strings.HasPrefix(p.text, string(partNamed(name))) })

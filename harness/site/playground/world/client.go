@@ -53,7 +53,7 @@ func (w *World) ask(q *request, s *server, in func(answer func(error, func())) a
 		if err != nil {
 			kind = "no"
 		}
-		w.send(&parcel{from: s.ID, label: label{kind, q.text, q.entry.Epoch}, arrive: func() {
+		w.send(&parcel{from: s.ID, label: label{kind, q.text, q.entry.Term}, arrive: func() {
 			if w.Now <= q.until {
 				q.told, q.err = w.Now, err
 				w.tell(kind, "The client hears from %v: %s.", s.ID, q)
@@ -101,12 +101,12 @@ func (w *World) read(s *server, key string) {
 	w.ask(q, s, func(answer func(error, func())) any {
 		stale := false
 		return replication.Read{
-			Level: replication.Leader, Until: w.Now + patience,
-			Look: func(m *machine.Machine) {
+			Level: replication.Leader, Deadline: w.Now + patience,
+			View: func(m *machine.Machine) {
 				q.text = key + "=" + string(m.Get(key).Value)
-				stale = q.expects != nil && (s.Applied < q.expects.entry.Index || !s.Log.Has(q.expects.entry))
+				stale = q.expects != nil && (s.LastApplied < q.expects.entry.Index || !s.Log.Has(q.expects.entry))
 			},
-			Reply: func(shown replication.Shown) {
+			Reply: func(shown replication.ReadResult) {
 				answer(shown.Err, func() {
 					if stale && shown.Err == nil && !q.expects.lost {
 						q.lost = true
@@ -125,8 +125,8 @@ func (w *World) guard() {
 		if q.read || q.lost || q.told == 0 || q.err != nil || q.entry.Index == 0 {
 			continue
 		}
-		switch l := w.leader(w.group(q.entry.Epoch.Leader())); {
-		case l != nil && q.entry.Epoch <= l.Epoch && !l.Log.Has(q.entry):
+		switch l := w.leader(w.group(q.entry.Term.Leader())); {
+		case l != nil && q.entry.Term <= l.Term && !l.Log.Has(q.entry):
 			q.lost = true
 			w.tell("broken", "%s is lost. %v acknowledged it, but %v leads now and does not have it.", q.text, q.via, l.ID)
 		case !w.survives(q.entry):
@@ -147,7 +147,7 @@ func (w *World) survives(entry node.Position) bool {
 				})
 			}
 			i := int(entry.Index) - int(s.was.First)
-			return i < 0 || i < len(s.was.Log) && s.was.Log[i].Epoch == entry.Epoch.String()
+			return i < 0 || i < len(s.was.Log) && s.was.Log[i].Term == entry.Term.String()
 		})
 }
 

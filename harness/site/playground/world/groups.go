@@ -208,7 +208,7 @@ func (s *server) prepared() twophase.Prepared {
 func (w *World) prepared(group int) []string {
 	var best *server
 	for _, s := range w.servers {
-		if w.group(s.ID) == group && s.Node != nil && (best == nil || s.Applied > best.Applied) {
+		if w.group(s.ID) == group && s.Node != nil && (best == nil || s.LastApplied > best.LastApplied) {
 			best = s
 		}
 	}
@@ -254,7 +254,7 @@ func (g *way) Post(_ context.Context, _ string, what any) (v kv.Version, err err
 		}}
 	}})
 	if g.q != nil && part.Do == twophase.Commit && part.Txn != nil {
-		g.q.entry, g.q.via = at, at.Epoch.Leader()
+		g.q.entry, g.q.via = at, at.Term.Leader()
 	}
 	if g.q != nil && part.Do == g.q.dies {
 		g.q.dead = true
@@ -273,15 +273,15 @@ func (g *way) Get(_ context.Context, key string) (it kv.Item, err error) {
 	o.in = func(reply func(bool, error)) any {
 		free := false
 		return replication.Read{
-			Level: replication.Leader, Until: g.w.Now + patience,
-			Look: func(m *machine.Machine) {
+			Level: replication.Leader, Deadline: g.w.Now + patience,
+			View: func(m *machine.Machine) {
 				free = twophase.Of(m.Map).Open.InTheWay(o.need) == nil
 				if free {
 					it = m.Get(key)
 					o.text = key + "=" + string(it.Value)
 				}
 			},
-			Reply: func(s replication.Shown) { reply(free, s.Err) },
+			Reply: func(s replication.ReadResult) { reply(free, s.Err) },
 		}
 	}
 	return it, g.ask(o)

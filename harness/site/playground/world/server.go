@@ -31,7 +31,7 @@ type server struct {
 
 // shown is what the narrative last said about a node.
 type shown struct {
-	epoch           node.Epoch
+	term            node.Term
 	leads           bool
 	last, committed uint64
 	written         int
@@ -80,7 +80,7 @@ func (s *server) start(first bool) {
 		return
 	}
 	s.Hold, s.paused, s.inbox, s.Work, s.synced, s.works = true, false, nil, nil, 0, 0
-	s.shown, s.refused = shown{epoch: s.Epoch}, map[node.ID]refusal{}
+	s.shown, s.refused = shown{term: s.Term}, map[node.ID]refusal{}
 	s.turn()
 }
 
@@ -132,11 +132,11 @@ func (s *server) tell(in any) {
 
 // turn is the first half of a turn: the node changes its memory. The sync takes a while.
 func (s *server) turn() {
-	in, epoch := s.inbox, s.Epoch
+	in, term := s.inbox, s.Term
 	s.inbox, s.next = nil, s.w.Now+tick
 	s.w.Handle(s.Member, in...)
 	s.countVotes(in)
-	if s.Log.Synced() < s.Log.Last().Index || s.Epoch != epoch {
+	if s.Log.Synced() < s.Log.Last().Index || s.Term != term {
 		s.synced = s.w.Now + sync
 		return
 	}
@@ -175,14 +175,14 @@ func (s *server) finishWork() {
 
 // report adds to the narrative whatever has changed about the node.
 func (s *server) report() {
-	had, now := s.shown, shown{epoch: s.Epoch, leads: s.Leads, last: s.Log.Last().Index, committed: s.Committed}
+	had, now := s.shown, shown{term: s.Term, leads: s.Leads, last: s.Log.Last().Index, committed: s.CommitIndex}
 	if s.catchup != nil {
 		now.written, now.fetched = s.catchup.Status.Written, s.catchup.Status.Fetched
 	}
 	s.shown = now
 	switch {
-	case now.leads && (now.epoch != had.epoch || !had.leads):
-		s.w.tell("leads", "%v leads term %v.", s.ID, now.epoch)
+	case now.leads && (now.term != had.term || !had.leads):
+		s.w.tell("leads", "%v leads term %v.", s.ID, now.term)
 	case had.leads && !now.leads:
 		s.w.tell("steps", "%v no longer leads.", s.ID)
 	}
@@ -194,7 +194,7 @@ func (s *server) report() {
 		at, _ := s.catchup.Saved()
 		s.w.tell("snapshot", "%v goes on from a snapshot of the first %d entries.", s.ID, at.Index)
 	}
-	if now.last != had.last || now.committed != had.committed || now.epoch != had.epoch {
+	if now.last != had.last || now.committed != had.committed || now.term != had.term {
 		s.w.news = s.w.Now
 	}
 }

@@ -46,7 +46,7 @@ type Node struct {
 	Up        bool    `json:"up"`
 	Paused    bool    `json:"paused"`
 	Leads     bool    `json:"leads"`
-	Epoch     string  `json:"epoch"`
+	Term      string  `json:"epoch"`
 	Writes    bool    `json:"writes"`  // it waits for its disk
 	Works     bool    `json:"works"`   // it makes a snapshot
 	Silence   float64 `json:"silence"` // time without hearing a leader, as a share of the election timeout
@@ -60,21 +60,21 @@ type Node struct {
 
 // Entry is one entry of a log.
 type Entry struct {
-	Epoch string `json:"epoch"`
-	Text  string `json:"text"` // such as x=1; empty if the entry is not a write
-	What  string `json:"what"`
+	Term string `json:"epoch"`
+	Text string `json:"text"` // such as x=1; empty if the entry is not a write
+	What string `json:"what"`
 }
 
 // Parcel is something under way. Node 0 is the client.
 type Parcel struct {
-	From  int     `json:"from"`
-	To    int     `json:"to"`
-	Sent  float64 `json:"sent"`
-	Due   float64 `json:"due"`
-	Lost  bool    `json:"lost"`
-	Kind  string  `json:"kind"`
-	Text  string  `json:"text"`
-	Epoch string  `json:"epoch"`
+	From int     `json:"from"`
+	To   int     `json:"to"`
+	Sent float64 `json:"sent"`
+	Due  float64 `json:"due"`
+	Lost bool    `json:"lost"`
+	Kind string  `json:"kind"`
+	Text string  `json:"text"`
+	Term string  `json:"epoch"`
 }
 
 // Request is something that the client has asked for.
@@ -108,7 +108,7 @@ func (w *World) State() string {
 	}
 	for _, p := range w.flying {
 		s.Flying = append(s.Flying, Parcel{
-			int(p.from), int(p.to), milliseconds(p.sent - w.began), milliseconds(p.due - w.began), p.lost, p.kind, p.text, p.epoch.String(),
+			int(p.from), int(p.to), milliseconds(p.sent - w.began), milliseconds(p.due - w.began), p.lost, p.kind, p.text, p.term.String(),
 		})
 	}
 	for _, q := range w.asked {
@@ -135,8 +135,8 @@ func (s *server) state() Node {
 		return s.was
 	}
 	n := Node{
-		ID: int(s.ID), Up: true, Paused: s.paused, Leads: s.Leads, Epoch: s.Epoch.String(), Writes: s.synced > 0, Works: s.works > 0,
-		Synced: s.Log.Synced(), Committed: s.Committed, First: s.Log.First(), Log: []Entry{},
+		ID: int(s.ID), Up: true, Paused: s.paused, Leads: s.Leads, Term: s.Term.String(), Writes: s.synced > 0, Works: s.works > 0,
+		Synced: s.Log.Synced(), Committed: s.CommitIndex, First: s.Log.First(), Log: []Entry{},
 	}
 	if !s.Leads && feature.Failover.In(s.w.column()) {
 		n.Silence = min(1, float64(s.w.Now-s.Replication.Heard())/float64(timeout))
@@ -153,13 +153,13 @@ func (s *server) state() Node {
 
 // show describes an entry.
 func show(e node.Entry) Entry {
-	in := Entry{Epoch: e.Epoch.String()}
+	in := Entry{Term: e.Term.String()}
 	_, members := catchup.ReadChange(e.Record)
 	switch {
 	case e.Index == 1:
 		in.What = "the store's settings"
 	case len(e.Record) == 0:
-		in.What = "the no-op entry with which term " + in.Epoch + " begins"
+		in.What = "the no-op entry with which term " + in.Term + " begins"
 	case members:
 		in.What = "a change of membership"
 	default:
@@ -209,7 +209,7 @@ func writes(t mvcc.Txn) string {
 // label describes a message in a word or two.
 type label struct {
 	kind, text string
-	epoch      node.Epoch
+	term       node.Term
 }
 
 func (l label) carriesData() bool { return l.kind == "append" || l.kind == "snapshot" }
@@ -218,14 +218,14 @@ func describe(m node.Message) label {
 	switch b := m.Body.(type) {
 	case replication.Append:
 		if len(b.Entries) == 0 {
-			return label{"alive", "", b.Epoch}
+			return label{"alive", "", b.Term}
 		}
-		return label{"append", strings.Join(writesIn(b.Entries), " "), b.Entries[len(b.Entries)-1].Epoch}
+		return label{"append", strings.Join(writesIn(b.Entries), " "), b.Entries[len(b.Entries)-1].Term}
 	case replication.Ack:
 		if b.OK {
-			return label{"ack", "", b.Epoch}
+			return label{"ack", "", b.Term}
 		}
-		return label{"refusal", "no", b.Epoch}
+		return label{"refusal", "no", b.Term}
 	case catchup.Offer:
 		return label{"snapshot", "snapshot?", 0}
 	case catchup.Want:
@@ -234,14 +234,14 @@ func describe(m node.Message) label {
 		return label{"snapshot", "snapshot", 0}
 	case election.VoteRequest:
 		if b.PreVote {
-			return label{"vote", "pre-vote?", b.Epoch}
+			return label{"vote", "pre-vote?", b.Term}
 		}
-		return label{"vote", "vote for me", b.Epoch}
+		return label{"vote", "vote for me", b.Term}
 	case election.Vote:
 		if b.Yes {
-			return label{"vote", "yes", b.Epoch}
+			return label{"vote", "yes", b.Term}
 		}
-		return label{"refusal", "no", b.Epoch}
+		return label{"refusal", "no", b.Term}
 	case reads.ReadIndex:
 		return label{"vote", "read index?", 0}
 	}

@@ -42,7 +42,7 @@ func (s *server) reachesQuorum() bool {
 			continue
 		}
 		disks++
-		if o := s.w.servers[f.ID-1]; s.reaches(o) && o.Epoch <= s.Epoch {
+		if o := s.w.servers[f.ID-1]; s.reaches(o) && o.Term <= s.Term {
 			reached++
 		}
 	}

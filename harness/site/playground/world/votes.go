@@ -42,18 +42,18 @@ func (s *server) countVotes(inputs []any) {
 // votes returns the voters that have said yes to a running node, itself included. It returns nil if
 // the node is not a candidate, or has entered a later term than the one it asked for.
 func (s *server) votes() []members.Voter {
-	if s.election == nil || s.election.Standing() == 0 || s.election.Standing() < s.Epoch {
+	if s.election == nil || s.election.Standing() == 0 || s.election.Standing() < s.Term {
 		return nil
 	}
 	own := []members.Voter{{ID: s.ID, Disk: s.Node.Disk}}
-	if asked := s.ballot.request; asked.Epoch != s.election.Standing() || asked.PreVote != s.inPreVote() {
+	if asked := s.ballot.request; asked.Term != s.election.Standing() || asked.PreVote != s.inPreVote() {
 		return own // its new request is still waiting for the sync
 	}
 	return append(own, s.ballot.yes...)
 }
 
 // inPreVote reports whether a candidate has yet to enter the term that it asks for.
-func (s *server) inPreVote() bool { return s.election.Standing() > s.Epoch }
+func (s *server) inPreVote() bool { return s.election.Standing() > s.Term }
 
 // reportRefusal adds to the narrative why the node refuses its vote, if m is such a refusal. A candidate
 // asks again and again, so the same reason is given once per epoch.
@@ -71,8 +71,8 @@ func (s *server) reportRefusal(m node.Message) {
 
 // refusal is what the narrative last said about a node's answers to one candidate.
 type refusal struct {
-	epoch node.Epoch
-	text  string
+	term node.Term
+	text string
 }
 
 // objection returns the end of a sentence that says why a vote was refused. A vote carries no
@@ -84,7 +84,7 @@ func (s *server) objection(vote election.Vote) string {
 			return ", whose log lacks " + missing
 		}
 		return ", whose log is less up to date"
-	case vote.Epoch <= vote.Known:
+	case vote.Term <= vote.Known:
 		return fmt.Sprintf(": it is already in term %v", vote.Known)
 	case s.Leads:
 		return ": it leads itself"

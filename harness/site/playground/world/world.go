@@ -161,7 +161,7 @@ func (w *World) peers(id node.ID) (ids []node.ID) {
 // leader returns a group's leader with the latest epoch, or nil if it has none.
 func (w *World) leader(group int) (best *server) {
 	for _, s := range w.servers {
-		if w.group(s.ID) == group && s.Node != nil && s.shown.leads && (best == nil || best.shown.epoch < s.shown.epoch) {
+		if w.group(s.ID) == group && s.Node != nil && s.shown.leads && (best == nil || best.shown.term < s.shown.term) {
 			best = s
 		}
 	}

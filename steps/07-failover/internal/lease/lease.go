@@ -8,7 +8,7 @@
 //     its own election timeout. A node without a lease grants none.
 //  2. A leader relies only on what a quorum has granted, and never on more than its own lease.
 //  3. A grant survives a restart. Before a node grants anything, it writes down its lease plus an
-//     allowance for drift: see node.HardState.Promise. After a restart it helps no new leader for
+//     allowance for drift: see node.HardState.LeaseBound. After a restart it helps no new leader for
 //     that long, whatever its flags say now.
 package lease
 
@@ -27,10 +27,10 @@ type Lease struct {
 	replication *replication.Replication
 	length      time.Duration // this node's lease; 0 means none
 
-	promise    time.Duration // the HardState.Promise that this run of the node needs
+	promise    time.Duration // the HardState.LeaseBound that this run of the node needs
 	earlierEnd time.Duration // when the promises of earlier runs have run out
 
-	granted map[members.Voter]time.Duration // when each follower's grant to this reign ends
+	granted map[members.Voter]time.Duration // when each follower's grant to this term ends
 }
 
 // New makes the module. Unless length is 0, it must be shorter than the election timeout.
@@ -39,11 +39,11 @@ func New(r *replication.Replication, length, timeout time.Duration) *Lease {
 		replication: r,
 		length:      length,
 		promise:     length + allowedDrift(length, timeout),
-		earlierEnd:  r.Now + r.Promise,
+		earlierEnd:  r.Now + r.LeaseBound,
 		granted:     map[members.Voter]time.Duration{},
 	}
 
-	r.Promise = max(r.Promise, l.promise) // the first turn syncs it before any Ack leaves
+	r.LeaseBound = max(r.LeaseBound, l.promise) // the first turn syncs it before any Ack leaves
 	r.Grant = length
 	return l
 }
@@ -61,7 +61,7 @@ func allowedDrift(length, timeout time.Duration) time.Duration {
 func (l *Lease) Handle(input any) {
 	m, _ := input.(node.Message)
 	ack, isAck := m.Body.(replication.Ack)
-	if !isAck || !ack.OK || ack.Lease == 0 || ack.Epoch != l.replication.Epoch {
+	if !isAck || !ack.OK || ack.Lease == 0 || ack.Term != l.replication.Term {
 		return
 	}
 
@@ -74,7 +74,7 @@ func (l *Lease) Handle(input any) {
 func (l *Lease) Tick() {
 	r := l.replication
 	if r.Now >= l.earlierEnd {
-		r.Promise = l.promise
+		r.LeaseBound = l.promise
 	}
 
 	switch {

@@ -77,8 +77,8 @@ func (w *cluster) do(words ...string) {
 func (w *cluster) readsAlone() (answered bool) {
 	w.Turn(w.Members[0], replication.Read{
 		Level: replication.Leader,
-		Look:  func(*machine.Machine) { answered = true },
-		Reply: func(replication.Shown) {},
+		View:  func(*machine.Machine) { answered = true },
+		Reply: func(replication.ReadResult) {},
 	})
 	return answered
 }
@@ -172,22 +172,22 @@ func TestAGrantBindsANodeThatIsRestartedUnderAControlPlane(t *testing.T) {
 	w := newCluster(t, long, long, long)
 	w.restart(store.Config{Failover: store.ByControlPlane, Plane: controlplane.Config{ID: plane}}, 2)
 	n2 := w.Members[1]
-	order := controlplane.Order{Epoch: n2.Epoch.Next(2), Lead: true, Disk: n2.HardState.Disk}
+	order := controlplane.Order{Term: n2.Term.Next(2), Lead: true, Disk: n2.HardState.Disk}
 
 	w.Turn(n2, node.Message{From: plane, To: 2, Body: order})
-	require.Less(t, n2.Epoch, order.Epoch)
+	require.Less(t, n2.Term, order.Term)
 
 	w.Now += long.Timeout + tick
 	w.Turn(n2, node.Message{From: plane, To: 2, Body: order})
-	require.Equal(t, order.Epoch, n2.Epoch)
+	require.Equal(t, order.Term, n2.Term)
 }
 
-func TestAGrantIsForOneReign(t *testing.T) {
+func TestAGrantIsForOneTerm(t *testing.T) {
 	w := newCluster(t, long, none, none)
 	n1, n2 := w.Members[0], w.Members[1]
 	ack := n2.Replication.Ack(w.Now, true, n2.Log.Last())
 	ack.Lease = long.Lease
-	ack.Epoch = 0
+	ack.Term = 0
 
 	w.Turn(n1, node.Message{From: 2, To: 1, Body: ack})
 	require.Zero(t, w.cutLeader())

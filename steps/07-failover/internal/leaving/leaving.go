@@ -45,7 +45,7 @@ type Need struct {
 func (n *Need) Notice(r *node.Replica, members []snapshot.Member, clusterID string, last node.Position) {
 	// A node with a new disk is not leaving. Its vote counts for no candidate, so it blocks none.
 	stays := slices.ContainsFunc(members, func(m snapshot.Member) bool { return m.ID == r.Self && m.Voter })
-	unsettled := r.Committed < r.Log.Last().Index && !r.Leads // a leader is about to settle it
+	unsettled := r.CommitIndex < r.Log.Last().Index && !r.Leads // a leader is about to settle it
 
 	if !stays && unsettled && clusterID == r.Log.ClusterID && Blocks(r.Log.Last(), last) {
 		n.shownAt = r.Now
@@ -84,10 +84,10 @@ func Acks(r *node.Replica, members []snapshot.Member, voters int) int {
 // client tries the other nodes.
 const ErrLeaving = replication.NotLeader(0)
 
-// StepDownOnceRemoved ends a leaving node's reign when its no-op entry is committed, and with it the
+// StepDownOnceRemoved ends a leaving node's term when its no-op entry is committed, and with it the
 // removal. A quorum of the remaining voters then has the whole log, and can elect one of its own.
 func StepDownOnceRemoved(r *replication.Replication) {
-	if r.Log.At(r.Committed).Epoch == r.Epoch {
+	if r.Log.At(r.CommitIndex).Term == r.Term {
 		r.StepDown()
 	}
 }

@@ -25,12 +25,12 @@ const addressesKey = "\xff\xffaddresses"
 // recall enters the addresses in this node's log in the book, and returns the item that holds them.
 func (k *keeper) recall(ctx context.Context) (kv.Item, error) {
 	var it kv.Item
-	shown, err := node.Ask(ctx, k.Store.Loop, func(reply func(replication.Shown)) any {
+	shown, err := node.Ask(ctx, k.Store.Loop, func(reply func(replication.ReadResult)) any {
 		return replication.Read{
-			Level: replication.Stale,
-			Until: k.Store.Loop.Now() + reportTimeout,
-			Look:  func(m *machine.Machine) { it = m.Get(addressesKey) },
-			Reply: reply,
+			Level:    replication.Stale,
+			Deadline: k.Store.Loop.Now() + reportTimeout,
+			View:     func(m *machine.Machine) { it = m.Get(addressesKey) },
+			Reply:    reply,
 		}
 	})
 	if err != nil {

@@ -8,9 +8,9 @@ import (
 	"net/http"
 	"net/url"
 
-	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/support/saved"
 )
 
 // All users of a machine have the same default ports and the same default -cluster. If one starts

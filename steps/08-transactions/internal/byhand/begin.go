@@ -11,8 +11,8 @@ import (
 	"maps"
 	"slices"
 
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/txn"
+	"zeyrho/steps/support/shell"
 )
 
 // A transaction by hand is never part of the one between begin and commit. Somebody who thinks so may

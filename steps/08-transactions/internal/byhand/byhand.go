@@ -20,9 +20,9 @@ import (
 	"slices"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"
+	"zeyrho/steps/support/shell"
 )
 
 // Groups sends a part to the group with that name, as a partition.Client does.

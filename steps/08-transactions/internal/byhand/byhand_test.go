@@ -14,11 +14,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/internal/byhand"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"
+	"zeyrho/steps/support/shell"
 )
 
 // groups notes what it is sent. It says yes, unless answers has an error for the request.

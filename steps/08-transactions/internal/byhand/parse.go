@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/support/shell"
 )
 
 // request is the arguments of a verb: NAME at GROUP [put KEY VALUE [if VERSION]] [primary GROUP].

@@ -10,10 +10,10 @@ import (
 	"io"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/internal/unsent"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/twophase"
+	"zeyrho/steps/support/shell"
 )
 
 // state is what the coordinator knows about a transaction's outcome. A transaction may move from

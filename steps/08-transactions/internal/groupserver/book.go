@@ -5,10 +5,10 @@ package groupserver
 import (
 	"context"
 
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/internal/addressbook"
 	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/support/program"
 )
 
 // ServeBook makes book the book of node n, which belongs to group; o must come from Serve. From then on, the

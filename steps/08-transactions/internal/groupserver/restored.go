@@ -139,7 +139,7 @@ func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte
 	}
 	var own rebalance.State
 	var now kv.Version
-	err := s.Look(ctx, func(m *machine.Machine) { own, now = rebalance.In(m.Map), m.Map.(wire.Map).Keep() })
+	err := s.View(ctx, func(m *machine.Machine) { own, now = rebalance.In(m.Map), m.Map.(wire.Map).Keep() })
 	if err != nil || own.Warning() == "" {
 		return now, err
 	}

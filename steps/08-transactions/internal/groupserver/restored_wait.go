@@ -6,9 +6,9 @@ import (
 	"context"
 	"time"
 
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/08-transactions/internal/envelope"
 	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/support/program"
 )
 
 // A node knows whether its directory is a copy. Its group is a copy only if such a node comes to lead

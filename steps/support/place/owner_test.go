@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/steps/02-concurrency/place"
+	"zeyrho/steps/support/place"
 )
 
 // giveAway creates a directory that belongs to another user.

@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Sharded is a kv.Store in memory that uses lock striping: it is made of several maps, the
+// Striped is a kv.Store in memory that uses lock striping: it is made of several maps, the
 // stripes, with a lock each. Each key belongs to one stripe, and writers to different
 // stripes do not wait for each other. It pays off when many cores write many keys, and only
 // then: the benchmarks of this package show where.
@@ -30,7 +30,7 @@ import (
 // visible a moment before version 4 in another. The two commands run at the same time, and
 // each key on its own is in the right order. The store promises no more than that: two Gets
 // in a row are no substitute for a Scan.
-type Sharded struct {
+type Striped struct {
 	last    atomic.Uint64 // the last version handed out
 	stripes []stripe
 }
@@ -40,18 +40,18 @@ type stripe struct {
 	m    *kv.Map
 }
 
-// NewSharded returns an empty store of n stripes. It panics if n is less than 1.
-func NewSharded(n int) *Sharded {
-	return NewShardedWith(n, func() RWLocker { return new(sync.RWMutex) })
+// NewStriped returns an empty store of n stripes. It panics if n is less than 1.
+func NewStriped(n int) *Striped {
+	return NewStripedWith(n, func() RWLocker { return new(sync.RWMutex) })
 }
 
-// NewShardedWith returns an empty store of n stripes, each guarded by a lock of
+// NewStripedWith returns an empty store of n stripes, each guarded by a lock of
 // its own from newLock.
-func NewShardedWith(n int, newLock func() RWLocker) *Sharded {
+func NewStripedWith(n int, newLock func() RWLocker) *Striped {
 	if n < 1 {
 		panic("locked: a store needs at least one stripe")
 	}
-	s := &Sharded{stripes: make([]stripe, n)}
+	s := &Striped{stripes: make([]stripe, n)}
 	for i := range s.stripes {
 		s.stripes[i] = stripe{newLock(), kv.NewMap()}
 	}
@@ -61,7 +61,7 @@ func NewShardedWith(n int, newLock func() RWLocker) *Sharded {
 // stripe returns the stripe that holds key, chosen by its FNV-1a hash. A client that chooses
 // its keys well can put them all in one stripe. Where that matters, use hash/maphash with a
 // random seed. Here the same keys always share a lock, so that a run can be repeated.
-func (s *Sharded) stripe(key string) *stripe {
+func (s *Striped) stripe(key string) *stripe {
 	h := uint32(2166136261)
 	for i := range len(key) {
 		h = (h ^ uint32(key[i])) * 16777619
@@ -70,7 +70,7 @@ func (s *Sharded) stripe(key string) *stripe {
 }
 
 // Get implements kv.Store.
-func (s *Sharded) Get(_ context.Context, key string) (kv.Item, error) {
+func (s *Striped) Get(_ context.Context, key string) (kv.Item, error) {
 	if err := kv.CheckKey(key); err != nil {
 		return kv.Item{}, err
 	}
@@ -81,7 +81,7 @@ func (s *Sharded) Get(_ context.Context, key string) (kv.Item, error) {
 }
 
 // Do implements kv.Store: the command becomes the next entry of the log.
-func (s *Sharded) Do(_ context.Context, c kv.Command) (kv.Result, error) {
+func (s *Striped) Do(_ context.Context, c kv.Command) (kv.Result, error) {
 	if err := c.Check(); err != nil {
 		return kv.Result{}, err
 	}
@@ -94,7 +94,7 @@ func (s *Sharded) Do(_ context.Context, c kv.Command) (kv.Result, error) {
 // Scan implements kv.Store. A page is one instant of the whole store, and the price is that
 // all writers wait for it. A store that keeps old versions can read the past while the
 // present moves on (step 08).
-func (s *Sharded) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
+func (s *Striped) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 	if err := r.Check(); err != nil {
 		return kv.Page{}, err
 	}
@@ -114,13 +114,13 @@ func (s *Sharded) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 // orders could block each other forever, even though both only read. A waiting writer
 // keeps new readers out, so each scan would wait for a writer that waits for the other
 // scan.
-func (s *Sharded) rlockAll() {
+func (s *Striped) rlockAll() {
 	for _, st := range s.stripes {
 		st.lock.RLock()
 	}
 }
 
-func (s *Sharded) runlockAll() {
+func (s *Striped) runlockAll() {
 	for _, st := range s.stripes {
 		st.lock.RUnlock()
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/support/program"
 )
 
 // stuck is a store whose reads last until it has ended.

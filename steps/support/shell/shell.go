@@ -25,7 +25,7 @@ import (
 	"github.com/fatih/color"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // MaxLine is the maximum length of a line from a pipe, in bytes: enough for the largest put

@@ -18,8 +18,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/01-map/store"
+	"zeyrho/steps/support/shell"
 )
 
 // ask gives lines to a shell on a new store and returns its answers.

@@ -17,8 +17,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/01-map/store"
+	"zeyrho/steps/support/shell"
 )
 
 // pseudoTerminal returns the person's end of a new terminal, and the program's.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/steps/02-concurrency/place"
+	"zeyrho/steps/support/place"
 )
 
 func TestDataLieWhereTheSystemLeavesThemAlone(t *testing.T) {

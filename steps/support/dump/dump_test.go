@@ -11,9 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/04-journal/disk"
-	"zeyrho/steps/04-journal/dump"
+	"zeyrho/steps/support/dump"
+	"zeyrho/steps/support/saved"
 )
 
 var update = flag.Bool("update", false, "write what the tests get into testdata")
@@ -22,7 +22,7 @@ var update = flag.Bool("update", false, "write what the tests get into testdata"
 func written(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("../journal/testdata/written")))
+	require.NoError(t, os.CopyFS(dir, os.DirFS("../../04-journal/journal/testdata/written")))
 	return dir
 }
 

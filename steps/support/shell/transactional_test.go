@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/support/shell"
 )
 
 // noting is a Transactional store that notes which lines fail.

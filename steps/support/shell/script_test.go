@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/steps/01-map/saved"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/01-map/store"
+	"zeyrho/steps/support/saved"
+	"zeyrho/steps/support/shell"
 )
 
 var update = flag.Bool("update", false, "write what the shell answers to testdata")

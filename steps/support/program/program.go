@@ -27,9 +27,9 @@ import (
 	"time"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/support/shell"
 )
 
 // Program is what a step adds.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/steps/03-server/program"
+	"zeyrho/steps/support/program"
 )
 
 // connected types lines into a shell on the server at url and returns the output.

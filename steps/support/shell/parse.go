@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/support/saved"
 )
 
 // A Word is one word of a line.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/steps/03-server/program"
+	"zeyrho/steps/support/program"
 )
 
 func TestHelpListsEveryFlagOnce(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/steps/01-map/saved"
-	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/support/saved"
+	"zeyrho/steps/support/shell"
 )
 
 func TestAnInputGoesOnAfterABadLineAndEndsAfterAFailedRead(t *testing.T) {
