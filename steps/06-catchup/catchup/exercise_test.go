@@ -78,7 +78,7 @@ func Example_compact() {
 		n1 := world.Members[0]
 		world.Turn(n1, script.Fill(29, 100)...)
 		world.Settle()
-		previous := n1.Applied
+		previous := n1.LastApplied
 
 		acknowledge := func() { n1.Replication.Followers[0].MatchIndex = row.match }
 		world.Turn(n1, append(script.Fill(70, 100), acknowledge)...)
