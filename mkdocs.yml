@@ -121,6 +121,7 @@ nav:
   - Go deeper:
       - Exercises: source/exercises/README.md.md
       - Raft puzzles: puzzles.md
+      - Problem sheets: problems.md
       - The theory: theory.md
       - The code in detail:
           - The eight steps: source/steps/README.md.md
@@ -155,22 +156,11 @@ nav:
           - "Challenge: a transaction coordinator": challenges/coordinator.md
       - Bring your own Raft: your-own-raft.md
   - Teach it:
-      - Workshops: workshop.md
-      - "Workshop: failover": workshop-failover.md
+      - Teaching: workshop.md
+      - "Workshop: Raft": workshop-raft.md
       - "Workshop: one machine": workshop-one-machine.md
       - "Workshop: transactions": workshop-transactions.md
-      - "Workshop: a store of your own": workshop-own-store.md
-      - "Workshop: an acknowledged write": workshop-acknowledged-write.md
-      - "Workshop: the whole game": workshop-whole-game.md
-      - "Workshop: half a day": workshop-half-a-day.md
-      - "Workshop: two days": workshop-two-days.md
-      - The slides: projector.html
-      - Cheat sheet on failover: workshop-sheet.html
-      - Cheat sheet on one machine: workshop-sheet-one-machine.html
-      - Cheat sheet on transactions: workshop-sheet-transactions.html
       - Act out an election: election-game.md
-      - A semester plan: semester.md
-      - Problem sheets: problems.md
       - Grading: grading.md
   - Reference:
       - Troubleshooting: stuck.md

@@ -3,23 +3,18 @@
 
 /**
  * @typedef {object} Slide
- * @property {string} [use] stands for the shared slides of this name
  * @property {string} [say] what the class should know or do
  * @property {string[]} [type] commands, each after its prompt: "$ ", "> ", or "2$ " in terminal 2;
  *   "or: " marks the download's spelling of the one before
  * @property {string} [note] small print, such as a warning that a command takes a while
- * @property {string} [predict] a chapter and the number of its question
+ * @property {string} [predict] a question for a show of hands
  * @property {string} [puzzle] the anchor of a puzzle in puzzles.md
  * @property {string} [rules] some of the election game's rules, such as "1 to 3"
  * @property {number} [round] a round of that game
  * @property {string} [result] what happened in the experiment before, or the question's answer
- * @property {string[]} [output] an excerpt from a page's transcript, with "…" for what may differ
- * @property {string} [from] that page and its heading; by default, the experiment in the plan's notes
+ * @property {string[]} [output] an excerpt from the transcript in the plan's notes, with "…" for what may differ
  * @property {Record<string, string>} [words] words and their meanings
  * @property {string} [picture] a file in assets, without .svg
- * @property {string} [tour] a tour in the playground
- * @property {boolean} [drawing] shows the three torn files
- * @property {boolean} [matrix] shows a corner of the matrix
  *
  * @typedef {object} Story in the units of its SVG
  * @property {number} width
@@ -29,12 +24,10 @@
  * @typedef {object} Phase
  * @property {string} title
  * @property {number} minutes
- * @property {string} [exercise] what the minutes are spent on
  * @property {Slide[]} slides
  *
  * @typedef {object} Plan
  * @property {string} name
- * @property {number} [start] in minutes after midnight
  * @property {Phase[]} phases
  *
  * @typedef {object} Place how far the class is in a plan
@@ -53,7 +46,8 @@ const inClone = location.protocol === "file:" && location.pathname.endsWith("/do
 const columnWidth = 28; // the characters that fit into half a slide
 const longCommand = 48; // and into a whole one, beside the turns, before the type must shrink
 const menu = /** @type {HTMLDialogElement} */ ($("#menu"));
-const plans = readPlans();
+/** @type {Plan[]} */
+const plans = JSON.parse($("#data").innerHTML).plans;
 const state = savedState() ?? { plan: 0, places: [] };
 
 /**
@@ -62,16 +56,6 @@ const state = savedState() ?? { plan: 0, places: [] };
  */
 function $(selector, within = document) {
   return /** @type {HTMLElement} */ (within.querySelector(selector));
-}
-
-/** @returns {Plan[]} */
-function readPlans() {
-  /** @type {{plans: Plan[], shared: Record<string, Slide[]>}} */
-  const data = JSON.parse($("#data").innerHTML);
-  for (const phase of data.plans.flatMap((p) => p.phases)) {
-    phase.slides = phase.slides.flatMap((slide) => (slide.use ? data.shared[slide.use] : slide));
-  }
-  return data.plans;
 }
 
 /** @returns {State | undefined} */
@@ -158,15 +142,11 @@ function slug(title) {
   return title.toLowerCase().match(/\w+/g)?.join("-");
 }
 
-/** phaseSlugs numbers a title that comes again: break, break-2. */
 function phaseSlugs() {
-  return plan().phases.map(({ title }, i, phases) => {
-    const earlier = phases.slice(0, i).filter((p) => p.title === title).length;
-    return slug(earlier ? `${title} ${earlier + 1}` : title);
-  });
+  return plan().phases.map(({ title }) => slug(title));
 }
 
-/** address returns the fragment for the slide that is shown, such as #failover/no-operator/3. */
+/** address returns the fragment for the slide that is shown, such as #raft/no-operator/3. */
 function address() {
   return `#${slug(plan().name)}/${phaseSlugs()[place().phase]}/${place().slide + 1}`;
 }
@@ -234,7 +214,7 @@ function quote(kind, name) {
 }
 
 /**
- * pictureName allows for a question or a puzzle that has a picture of its own.
+ * pictureName allows for a puzzle, which has a picture of its own.
  * @param {Slide} slide
  */
 function pictureName(slide) {
@@ -306,14 +286,11 @@ function numberTurns(lines) {
 }
 
 /**
- * aim points a link at a place in its page, and removes a link that has none.
+ * pageOf returns the page that a link leads to, which is in another place in a clone.
  * @param {HTMLElement} link
- * @param {string | undefined} fragment
  */
-function aim(link, fragment) {
-  const page = inClone ? link.dataset.inClone : link.getAttribute("href");
-  if (fragment) link.setAttribute("href", `${page}#${fragment}`);
-  else link.remove();
+function pageOf(link) {
+  return (inClone ? link.dataset.inClone : link.getAttribute("href")) ?? "";
 }
 
 /** @param {Slide} slide */
@@ -321,19 +298,14 @@ function label(slide) {
   if (slide.result) return slide.output ? "What happened" : "The answer";
   if (takesTurns(slide)) return "Take turns: wait until the line above yours has its answer";
   if (slide.rules) return `Rules ${slide.rules}`;
-  if (slide.puzzle) return "Puzzle";
-  if (!slide.predict) return undefined;
-  const [page, number] = slide.predict.split(" ");
-  if (page === "08-two-phase-commit") return `Predict: two-phase commit, question ${number}`;
-  return `Predict: chapter ${page.slice(0, 2)}, question ${number}`;
+  return slide.predict && "Predict";
 }
 
 /** @param {Slide} slide */
 function questionName(slide) {
   if (slide.round) return `round ${slide.round}`;
   if (slide.rules) return `rules ${slide.rules}`;
-  if (slide.puzzle) return `puzzle ${slide.puzzle}`;
-  return slide.predict;
+  return slide.puzzle && `puzzle ${slide.puzzle}`;
 }
 
 /** @param {Slide} slide */
@@ -342,12 +314,10 @@ function render(slide) {
   const view = $(".slide", document.importNode(parts.content, true));
   /** @param {string} name */
   const part = (name) => $(`.${name}`, view);
-  const { words = {}, type = [], output = [], drawing, matrix, tour, puzzle } = slide;
+  const { words = {}, type = [], output = [], puzzle } = slide;
 
-  aim(part("tour"), tour && `tour=${tour}`);
-  aim(part("puzzle"), puzzle);
-  if (!drawing) part("drawing").remove();
-  if (!matrix) part("matrix").remove();
+  if (puzzle) part("link").setAttribute("href", `${pageOf(part("link"))}#${puzzle}`);
+  else part("link").remove();
 
   const lines = [...type, ...output];
   const fitsColumns = lines.every((line) => line.length <= columnWidth);
@@ -359,7 +329,7 @@ function render(slide) {
   fill(part("terminal"), ...shown);
   fill(part("source"), label(slide));
   fill(part("say"), slide.say ?? slide.result);
-  fill(part("question"), quote("question", questionName(slide)));
+  fill(part("question"), slide.predict ?? quote("question", questionName(slide)));
   fill(
     part("words"),
     ...Object.keys(words).flatMap((w) => [element("dt", w), element("dd", words[w])]),
@@ -407,9 +377,8 @@ function two(n) {
 
 /** @param {number} phase */
 function plannedFor(phase) {
-  const { phases, start } = plan();
-  const at = phases.slice(0, phase).reduce((sum, p) => sum + p.minutes, start ?? 0);
-  return start ? `${two(Math.floor(at / 60))}:${two(at % 60)}` : `minute ${at}`;
+  const before = plan().phases.slice(0, phase);
+  return `minute ${before.reduce((sum, p) => sum + p.minutes, 0)}`;
 }
 
 /**
@@ -443,13 +412,13 @@ function printedPages({ title, minutes, slides }) {
 /** @type {Plan | undefined} */
 let shownPlan;
 
-/** drawPlan fills the menu and the handout, whose pictures must load before anybody prints. */
+/** drawPlan fills the menu and the printed pages, whose pictures must load before anybody prints. */
 function drawPlan() {
   if (plan() === shownPlan) return;
   shownPlan = plan();
   document.title = `Zeyrho: ${plan().name}`;
   $("#phases").replaceChildren(...plan().phases.map(menuEntry));
-  $("#handout").replaceChildren(...plan().phases.flatMap(printedPages));
+  $("#printed").replaceChildren(...plan().phases.flatMap(printedPages));
 }
 
 /**
@@ -518,6 +487,7 @@ for (const [i, { name }] of plans.entries()) {
   $("#plans").append(button);
 }
 $("#print").onclick = () => print();
+$("#site").setAttribute("href", pageOf($("#site")));
 
 // After a click with the mouse, Space should work the clock rather than press that button again.
 function dropFocus() {

@@ -167,7 +167,7 @@ func (p published) chapters(t *testing.T) {
 	require.NotEqual(t, "0", b.Value(logs+".length"))
 	assert.Equal(t, "true", b.Value(logs+`.every(e => getComputedStyle(e).whiteSpace === "pre")`), "a row of a log stays whole")
 
-	b.Open(p.url + "workshop-acknowledged-write.html")
+	b.Open(p.url + "workshop-raft.html")
 	assert.Equal(t, "true", b.Value(`document.querySelector("td[data-label=minute]").offsetWidth > 300`), "the plan's cells are stacked, each as wide as the screen")
 
 	b.Open(p.url + "from-scratch/01-map.html")

@@ -46,7 +46,7 @@ func TestEveryLinkOfTheSiteLeadsSomewhere(t *testing.T) {
 
 	ready := []string{ // HTML already
 		"play.html", "projector.html", "election-rules.html",
-		"workshop-sheet.html", "workshop-sheet-one-machine.html", "workshop-sheet-transactions.html",
+		"workshop-sheet-raft.html", "workshop-sheet-raft-test.html", "workshop-sheet-one-machine.html", "workshop-sheet-transactions.html",
 	}
 	pages, err := filepath.Glob(filepath.Join(out, "*.md"))
 	require.NoError(t, err)

@@ -21,18 +21,16 @@ import (
 var refresh = flag.Bool("refresh", false, "renew what the projector, the sheet and the rules quote")
 
 var (
-	answerFold     = regexp.MustCompile(`(?s)<details.*?</details>`)
-	comment        = regexp.MustCompile(`(?s)<!--.*?-->`)
-	questionNumber = regexp.MustCompile(`\*\*\d\.\*\*`)
-	pictureLine    = regexp.MustCompile(`(?m)^!\[.*\]\(assets/(.*)\.svg\)$`)
+	pictureLine = regexp.MustCompile(`(?m)^!\[.*\]\(assets/(.*)\.svg\)$`)
 )
 
 const game = repository + "/docs/election-game.md"
 
 func TestTheMaterialQuotesTheChapters(t *testing.T) {
 	checkQuotes(t, projector, strings.Join(quotes(t), ""))
+	checkQuotes(t, closingTest, strings.Repeat(puzzleCalled(t, testedPuzzle).asTest(t), 2))
 	checkQuotes(t, rulesPage, toHTML(t, section(t, game, "The rules")))
-	for _, p := range plansWithoutCode(t) {
+	for _, p := range workshops(t) {
 		checkQuotes(t, sheets[p.Name], p.backOfTheSheet(t))
 	}
 }
@@ -98,14 +96,8 @@ func quotes(t *testing.T) (templates []string) {
 				addQuestion(fmt.Sprint("round ", s.Round), rounds(t)[s.Round-1])
 			case s.Puzzle != "":
 				quoted := puzzleCalled(t, s.Puzzle)
-				addQuestion("puzzle "+s.Puzzle, "## "+quoted.title+"\n"+quoted.task)
+				addQuestion("puzzle "+s.Puzzle, "## "+quoted.heading()+"\n"+quoted.task)
 				addPicture("puzzle "+s.Puzzle, quoted.position)
-			case s.Predict != "":
-				text := question(t, s.Predict)
-				addQuestion(s.Predict, pictureLine.ReplaceAllString(text, ""))
-				if picture := pictureLine.FindString(text); picture != "" {
-					addPicture(s.Predict, picture)
-				}
 			}
 		}
 	}
@@ -173,29 +165,15 @@ func rounds(t *testing.T) []string {
 	return matches(t, `(?s)\n#(## Round .*?)<details`, contents(t, game))
 }
 
-// chapterPictures returns the line of Markdown that shows each picture of the chapters, the puzzles and the game, by its name.
+// chapterPictures returns the line of Markdown that shows each picture, by its name. If several pages show one, the first counts.
 func chapterPictures(t *testing.T) map[string]string {
-	chapters, err := filepath.Glob(repository + "/docs/0*.md")
+	pages, err := filepath.Glob(repository + "/docs/*.md")
 	require.NoError(t, err)
 	pictures := map[string]string{}
-	for _, chapter := range append(chapters, puzzlesPage, game) {
-		for _, m := range pictureLine.FindAllStringSubmatch(contents(t, chapter), -1) {
+	for _, page := range slices.Backward(pages) {
+		for _, m := range pictureLine.FindAllStringSubmatch(contents(t, page), -1) {
 			pictures[m[1]] = m[0]
 		}
 	}
 	return pictures
-}
-
-// question returns the Markdown of a Predict question such as "05-replication 2", without its number
-// and its answer.
-func question(t *testing.T, name string) string {
-	chapter, number, _ := strings.Cut(name, " ")
-	n, err := strconv.Atoi(number)
-	require.NoError(t, err, name)
-	section := matches(t, `(?s)\n## Predict\n(.*?)\n## `, contents(t, repository+"/docs/"+chapter+".md"))[0]
-	questions := answerFold.Split(comment.ReplaceAllString(section, ""), -1)
-	questions = questions[:len(questions)-1] // what follows the last answer is not a question
-	require.True(t, 1 <= n && n <= len(questions), "%s has no question %d", chapter, n)
-	parts := questionNumber.Split(questions[n-1], 2) // an introduction may come before the number
-	return strings.TrimSpace(parts[len(parts)-1])
 }

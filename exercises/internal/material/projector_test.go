@@ -33,49 +33,41 @@ func TestTheProjectorCountsDownAndWaits(t *testing.T) {
 	b, address := project(t, projector, 1280, 720)
 	shown := func() string { return b.Text("h1, #clock") + "\n" + b.Text("#status") }
 	pass := func(minutes int) { b.Value(fmt.Sprintf(`place().since -= %d * minute; act(() => {})`, minutes)) }
-	assert.Contains(t, b.Text("#where"), "Failover")
-	choose(b, 5)
+	assert.Contains(t, b.Text("#where"), "Raft")
+	choose(b, 2)
 	b.Press("ArrowLeft")
-	assert.Equal(t, "Kill a store\n10:00\n", shown())
-	for range 4 {
+	assert.Equal(t, "Forty seats\n8:00\n", shown())
+	for range 3 {
 		b.Click("#next")
 	}
 	b.Click("#more")
 	b.Call("Input.dispatchKeyEvent", browsertest.Params{"type": "keyDown", "key": "+"})
-	assert.Equal(t, "5:00", b.Text("#clock"))
-	assert.Equal(t, "Next: Three words (2 min)", b.Text("#then"))
+	assert.Equal(t, "21:00", b.Text("#clock"))
+	assert.Equal(t, "Next: Silence (12 min)", b.Text("#then"))
 
 	b.Press("Space") // it starts the clock and does not press the last button again
-	b.Await(`$("#clock").textContent < "5:00"`)
+	b.Await(`$("#clock").textContent < "21:00"`)
 	pass(2)
 	b.Open(address)
-	assert.Regexp(t, `^Find the red cell\n2:\d\d\n$`, shown(), "it runs on through a reload")
+	assert.Regexp(t, `^Two ticket offices\n18:\d\d\n$`, shown(), "it runs on through a reload")
 	b.Click("#start")
 	paused := shown()
 	assert.Contains(t, paused, "Paused")
-	choose(b, 8)
+	choose(b, 4)
 	b.Open(address)
-	choose(b, 5)
+	choose(b, 2)
 	assert.Equal(t, paused, shown(), "a look at another plan costs nothing")
 
 	b.Press("Space")
 	pass(30)
-	assert.Equal(t, "Find the red cell\n0:00\nTime is up. Finish your thought.", shown())
+	assert.Equal(t, "Two ticket offices\n0:00\nTime is up. Finish your thought.", shown())
 	b.Click("#more")
 	assert.Regexp(t, `^\n(1:00|0:\d\d)$`, b.Text("#clock, #status"))
 	b.Press("ArrowRight")
 	assert.Equal(t, "running", b.Value(`document.documentElement.dataset.clock`))
-	assert.Empty(t, b.Text("main .drawing"))
-	for range 7 {
-		b.Press("ArrowRight")
-	}
-	assert.Contains(t, b.Text("main .drawing"), "synced 2")
-	for range 3 {
-		b.Click("#back")
-	}
-	assert.Equal(t, "Write it down", b.Text("h1"))
-	choose(b, 8)
-	assert.Equal(t, strings.Replace(address, "docs/projector.html", ".build/playground.html#tour=lose-a-write", 1), b.Value(`$("main .link").href`))
+	b.Click("#back")
+	assert.Equal(t, "slide 1 of 8", b.Text("#slide"))
+	assert.Equal(t, strings.Replace(address, "projector.html", "workshop.md", 1), b.Value(`$("#site").href`))
 }
 
 func TestTheSlidesOfAPhaseShareItsClock(t *testing.T) {
@@ -108,15 +100,13 @@ func TestASlideSaysWhereToTypeEachCommand(t *testing.T) {
 
 func TestAStoryComesOneFrameAtATime(t *testing.T) {
 	b, address := project(t, projector, 1280, 720)
-	b.Open(address + "#day-2/step-05/4")
-	assert.Equal(t, "Predict: chapter 05, question 1", b.Text("main .source"))
-	b.Press("ArrowRight")
+	b.Open(address + "#raft/counting-copies/6")
 	drawn := func() string {
 		b.Await(`$("main img").complete`)
 		belowTheHeader := browsertest.Params{"x": 0, "y": 100, "width": 1280, "height": 550, "scale": 1}
 		return b.Call("Page.captureScreenshot", browsertest.Params{"clip": belowTheHeader})["data"].(string)
 	}
-	frames := len(storyOf(t, "05-sold-twice").Ends)
+	frames := len(storyOf(t, "07-figure-8").Ends)
 	require.Greater(t, frames, 1)
 	seen := map[string]bool{}
 	for i := range frames {
@@ -125,9 +115,9 @@ func TestAStoryComesOneFrameAtATime(t *testing.T) {
 		b.Press("ArrowRight")
 	}
 	assert.Equal(t, frames, len(seen), "each key changes the picture")
-	assert.Equal(t, "Stage 05, first half", b.Text("h1"))
+	assert.Equal(t, "All the rules", b.Text("h1"))
 	b.Press("ArrowLeft")
-	assert.Equal(t, fmt.Sprintf("slide 5 of 5, frame %d of %d", frames, frames), b.Text("#slide"))
+	assert.Equal(t, fmt.Sprintf("slide 6 of 6, frame %d of %d", frames, frames), b.Text("#slide"))
 }
 
 func TestEverySlideHasAnAddress(t *testing.T) {
@@ -137,20 +127,19 @@ func TestEverySlideHasAnAddress(t *testing.T) {
 		"#transactions/two-doctors/99": "#transactions/two-doctors/1",
 		"#transactions/nonsense/2":     "#transactions/a-transfer/1",
 		"#one-machine":                 "#one-machine/forty-seats/1",
-		"#day-1/break-2":               "#day-1/break-2/1",
 	} {
 		b.Open(address + typed)
 		assert.Equal(t, reached, b.Value("location.hash"))
 	}
-	for _, link := range matches(t, `projector\.html(#.*?)\)`, allNotes(t)+contents(t, game)) {
+	for _, link := range matches(t, `projector\.html(#.*?)\)`, allNotes(t)) {
 		b.Open(address + link)
 		assert.Contains(t, b.Value("location.hash"), link)
 	}
-	b.Value(`location.hash = "#failover/no-operator"`)
+	b.Value(`location.hash = "#raft/no-operator"`)
 	b.Await(`$("h1").textContent === "No operator"`)
 	b.Press("ArrowRight")
 	b.Open(address + "#nonsense")
-	assert.Equal(t, "#failover/no-operator/2", b.Value("location.hash"), "a wrong address loses nothing")
+	assert.Equal(t, "#raft/no-operator/2", b.Value("location.hash"), "a wrong address loses nothing")
 }
 
 func TestTheMenuJumpsToAPhaseByKeyboard(t *testing.T) {
@@ -171,7 +160,7 @@ func TestTheMenuJumpsToAPhaseByKeyboard(t *testing.T) {
 
 func TestPrintingGivesTheWholePlan(t *testing.T) {
 	b, _ := project(t, projector, 1280, 720)
-	for i, p := range plansWithoutCode(t) {
+	for i, p := range workshops(t) {
 		choose(b, i+1)
 		printsOn(t, b, len(p.slides()))
 	}
@@ -198,7 +187,7 @@ func TestARemoteControlAndAnyKeyboardWork(t *testing.T) {
 	press("ArrowUp", "ArrowUp")
 	assert.Equal(t, "slide 1 of 4", b.Text("#slide"))
 	press("ь", "KeyM")
-	assert.Contains(t, b.Text("#menu"), "Failover")
+	assert.Contains(t, b.Text("#menu"), "Raft")
 }
 
 func TestASlideNumbersThePairsTurns(t *testing.T) {
@@ -242,9 +231,8 @@ func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
 				}
 			}
 		}
-		b.Open(address + "#day-2")
-		assert.Equal(t, "play.html#tour=lose-a-write", b.Value(`$("main .link").getAttribute("href")`))
-		b.Open(address + "#failover/counting-copies")
+		assert.Equal(t, "workshop.html", b.Value(`$("#site").getAttribute("href")`))
+		b.Open(address + "#raft/counting-copies")
 		assert.Equal(t, "puzzles.html#figure-8", b.Value(`$("main .link").getAttribute("href")`))
 		b.Prefer("prefers-color-scheme", "dark")
 		assert.Equal(t, "rgb(46, 48, 62)", b.Value(`getComputedStyle(document.documentElement).backgroundColor`))

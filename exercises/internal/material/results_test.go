@@ -12,11 +12,9 @@ import (
 )
 
 var (
-	// The judge and the exercises run the students' code, so nobody knows what they will print.
-	runsOurStore = regexp.MustCompile(`^(\d|> |\$ make powercut|\$ go run \./(harness|steps))`)
-	prompt       = regexp.MustCompile(`^(\d?)[$>] `)
+	prompt = regexp.MustCompile(`^(\d?)[$>] `)
 	// startsAfresh matches a command that needs nothing from before it. Steps 01 and 03 keep no data.
-	startsAfresh = regexp.MustCompile(`^1?\$ (make (fresh-|sandbox-|powercut|run-[13])|go run \./(harness|steps/03))`)
+	startsAfresh = regexp.MustCompile(`^1?\$ (make (fresh-|sandbox-|run-[13])|go run \./(harness|steps/03))`)
 )
 
 // commands returns what the slide has a class with Go type, with the prompts.
@@ -25,7 +23,7 @@ func (s slide) commands() []string {
 }
 
 func (s slide) isExperiment() bool {
-	return slices.ContainsFunc(s.Type, runsOurStore.MatchString)
+	return s.Type != nil
 }
 
 // experiment is some slides with commands, and the result that ends them.
@@ -58,7 +56,7 @@ func (p plan) experiments() (all []experiment) {
 
 // asks reports whether the slide has the class predict something.
 func (s slide) asks() bool {
-	return s.Result == "" && (s.Predict != "" || s.Round > 0 || s.Drawing || s.Matrix || s.Tour != "" || s.Puzzle != "")
+	return s.Result == "" && (s.Predict != "" || s.Round > 0 || s.Puzzle != "")
 }
 
 // An experiment may take several slides, and may itself settle a question.
@@ -83,7 +81,7 @@ func TestAResultFollowsEveryExperimentAndEveryQuestion(t *testing.T) {
 }
 
 func TestAPairCanJoinAtEveryPhase(t *testing.T) {
-	for _, p := range plansWithoutCode(t) {
+	for _, p := range workshops(t) {
 		begun := map[string]bool{}
 		for _, e := range p.experiments() {
 			if !begun[e.phase] {
@@ -96,7 +94,7 @@ func TestAPairCanJoinAtEveryPhase(t *testing.T) {
 
 // harness/selftest/readme types the notes' experiments into terminals, and compares the answers.
 func TestTheSlidesHaveTheExperimentsOfTheNotes(t *testing.T) {
-	for _, p := range plansWithoutCode(t) {
+	for _, p := range workshops(t) {
 		if p.Name == planOfPuzzles {
 			continue
 		}
@@ -126,7 +124,7 @@ func TestNoTitleNamesAnOutcome(t *testing.T) {
 func TestTheProjectorHasTheWholeGame(t *testing.T) {
 	var shownRules string
 	var shownRounds []string
-	for _, s := range planCalled(t, "The whole game").slides() {
+	for _, s := range planCalled(t, "Election game").slides() {
 		if s.Rules != "" {
 			shownRules += rules(t, s.Rules)
 		}
@@ -137,23 +135,6 @@ func TestTheProjectorHasTheWholeGame(t *testing.T) {
 	}
 	assert.Equal(t, strings.Join(allRules(t), ""), shownRules)
 	assert.Equal(t, rounds(t), shownRounds)
-}
-
-// harness/site/cmd/listings replays the pages' transcripts, and laptops_test.go those of running.md.
-func TestEveryOutputIsFromATranscript(t *testing.T) {
-	for _, p := range plans(t) {
-		for _, phase := range p.Phases {
-			for _, s := range phase.Slides {
-				if s.Output == nil || sheets[p.Name] != "" { // those have their transcripts in the notes
-					continue
-				}
-				page, heading, _ := strings.Cut(s.From, ": ")
-				blocks := matches(t, "(?s)```(?:console|text)\n(.*?)```", section(t, repository+"/docs/"+page, heading))
-				transcript := strings.Split(strings.Join(blocks, ""), "\n")
-				assert.True(t, isExcerpt(s.Output, transcript), "%s, %s does not have:\n%s", page, heading, strings.Join(s.Output, "\n"))
-			}
-		}
-	}
 }
 
 func TestAnExcerptKeepsEachReplyWithItsCommand(t *testing.T) {

@@ -16,16 +16,19 @@ import (
 	"zeyrho/harness/util/browsertest"
 )
 
-const rulesPage = repository + "/docs/election-rules.html"
+const (
+	rulesPage   = repository + "/docs/election-rules.html"
+	closingTest = repository + "/docs/workshop-sheet-raft-test.html"
+)
 
-// sheets has the sheet of each plan in which nobody writes code.
+// sheets has the sheet of each workshop.
 var sheets = map[string]string{
-	"Failover":     repository + "/docs/workshop-sheet.html",
+	"Raft":         repository + "/docs/workshop-sheet-raft.html",
 	"One machine":  repository + "/docs/workshop-sheet-one-machine.html",
 	"Transactions": repository + "/docs/workshop-sheet-transactions.html",
 }
 
-func plansWithoutCode(t *testing.T) []plan {
+func workshops(t *testing.T) []plan {
 	found := slices.DeleteFunc(plans(t), func(p plan) bool { return sheets[p.Name] == "" })
 	require.Len(t, found, len(sheets))
 	return found
@@ -35,7 +38,7 @@ func plansWithoutCode(t *testing.T) []plan {
 func (p plan) backOfTheSheet(t *testing.T) string {
 	var back strings.Builder
 	for _, s := range p.slides() {
-		if s.Puzzle != "" {
+		if s.Puzzle != "" && s.Puzzle != testedPuzzle {
 			back.WriteString(puzzleCalled(t, s.Puzzle).onPaper(t))
 		}
 	}
@@ -76,7 +79,10 @@ func onTheSheet(t *testing.T, sheet, section string) (terms []string) {
 func verbOf(command string) string { return strings.Fields(command)[0] }
 
 func TestASheetExplainsTheCommandsOfItsPlan(t *testing.T) {
-	for _, p := range plansWithoutCode(t) {
+	for _, p := range workshops(t) {
+		if p.Name == planOfPuzzles {
+			continue
+		}
 		var verbs []string
 		for _, command := range onTheSheet(t, sheets[p.Name], "shell") {
 			verbs = append(verbs, verbOf(command))
@@ -101,11 +107,14 @@ func TestEveryCommandOnASheetExists(t *testing.T) {
 	verbs = append(verbs, matches(t, `\{"04", "([^" ]+)`, contents(t, repository+"/harness/lab/cmd/trace/help.go"))...)
 	targets := strings.Fields(strings.Join(matches(t, `(?m)^([a-z][a-z %-]*):`, contents(t, repository+"/Makefile")), " "))
 	number := regexp.MustCompile(`[\d.]+$`)
-	for _, sheet := range sheets {
+	for name, sheet := range sheets {
+		if name == planOfPuzzles {
+			continue
+		}
 		for _, command := range onTheSheet(t, sheet, "shell") {
 			assert.Contains(t, verbs, verbOf(command))
 		}
-		for _, command := range onTheSheet(t, sheet, "make|code") {
+		for _, command := range onTheSheet(t, sheet, "make") {
 			assert.Contains(t, targets, number.ReplaceAllString(strings.Fields(command)[1], "%"))
 		}
 	}
@@ -138,9 +147,11 @@ func TestNoCommandWrapsOnAPrintedSheet(t *testing.T) {
 	}
 }
 
-func TestTheRulesPrintOnOnePage(t *testing.T) {
-	b, _ := project(t, rulesPage, 1280, 720)
-	printsOn(t, b, 1)
+func TestTheRulesAndTheClosingTestPrintOnOnePageEach(t *testing.T) {
+	for _, page := range []string{rulesPage, closingTest} {
+		b, _ := project(t, page, 1280, 720)
+		printsOn(t, b, 1)
+	}
 }
 
 func printsOn(t *testing.T, b *browsertest.Tab, pages int) {

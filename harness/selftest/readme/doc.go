@@ -9,7 +9,7 @@
 // "Run it" of the electives' steps. Then it does all that again, on the data that the first round has
 // left. To type a single page twice, add -run Twice/./docs-07 or -run Twice/./steps-05.
 //
-// That job also types the workshop's plans without code, twice: -run EachWorkshop. It takes the blocks
+// That job also types the workshops' experiments, twice: -run EachWorkshop. It takes the blocks
 // marked Experiment in docs/workshop*.md, and compares every line of their answers.
 //
 // In a chapter, every line of an sh block is typed, and every line of another block that begins with

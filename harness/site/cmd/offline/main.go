@@ -76,8 +76,8 @@ func (c course) writeSiteFile(name, text string) error {
 		return nil
 	case path.Ext(name) == ".md":
 		return c.writePage(name, text)
-	case name == "projector.html": // in a folder called docs, it expects the playground and the puzzles where make puts them
-		text = strings.NewReplacer("../.build/playground.html", "play.html", "../.build/puzzles.html", "puzzles.html").Replace(text)
+	case name == "projector.html": // in a folder called docs, it links to the files of a clone
+		text = strings.NewReplacer(`"workshop.md"`, `"workshop.html"`, "../.build/puzzles.html", "puzzles.html").Replace(text)
 	}
 	return c.put(name, respell(name, text))
 }
