@@ -10,9 +10,6 @@ import (
 
 // figures holds the pictures that no story tells, by name.
 var figures = map[string]func(w io.Writer) error{
-	"05-unnoticed":        illustration("05-unnoticed.svg"),
-	"05-unnoticed-wide":   illustration("05-unnoticed-wide.svg"),
-	"05-no-terms":         illustration("05-no-terms.svg"),
 	"store":               drawFinishedStore,
 	"08-ring":             drawRing,
 	"02-points":           barsWithPoints().draw,

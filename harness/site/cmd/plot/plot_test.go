@@ -26,10 +26,7 @@ func TestThePicturesOfTheDocumentsAreUpToDate(t *testing.T) {
 		"04-group-commit.svg": {"group-commit", assets("04-group-commit.json")},
 		"04-goodput.svg":      {"goodput", assets("04-goodput.json")},
 		"05-write.svg":        {"05-write"},
-		"05-deposed.svg":      {"05-deposed"},
-		"05-tail.svg":         {"05-tail"},
 		"06-transfer.svg":     {"06-transfer"},
-		"07-election.svg":     {"07-election"},
 	} {
 		want := testdir.Text(t, assets(picture))
 		var got bytes.Buffer

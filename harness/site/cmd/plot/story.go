@@ -19,10 +19,10 @@ import (
 )
 
 // story says what happens to some nodes. The nodes decide the rest: who gets a vote, what is committed,
-// and what is replaced. It is one of a step's own stories, or a script in docs/runs if no step tells it.
+// and what is replaced. It is a script in docs/runs.
 // These lines say how it is drawn:
 //
-//	picture name 05-refused            its name, which begins with its step
+//	picture name 05-sold-twice         its name, which begins with its step
 //	picture title TEXT                 the alternative text; without it, the story's title
 //	picture from 3                     earlier entries are not drawn
 //	picture arrow n2 n1 /refused/ no   just before "show": the message with that word is drawn as “no”
@@ -68,9 +68,8 @@ func playStory(name string) (strip.Strip, error) {
 
 // findStory returns the file of the story that has a picture with that name.
 func findStory(root, name string) (string, error) {
-	ofSteps, _ := fs.Glob(os.DirFS(root), "steps/*/stories/[^.]*.txt") // both patterns are valid
-	others, _ := fs.Glob(os.DirFS(root), "docs/runs/[^.]*.story.txt")
-	for _, file := range slices.Concat(ofSteps, others) {
+	files, _ := fs.Glob(os.DirFS(root), "docs/runs/[^.]*.story.txt") // the pattern is valid
+	for _, file := range files {
 		file = filepath.Join(root, file)
 		_, lines, _ := storyrun.ReadScript(file) // one that cannot be read has no picture
 		if slices.Contains(lines, storyrun.Event{Kind: storyrun.Direction, Text: "name " + name}) {

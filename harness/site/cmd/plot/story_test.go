@@ -27,10 +27,6 @@ func TestTheStoriesEndAsTheExperimentsDo(t *testing.T) {
 	}{
 		{"05-sold-twice", 2, diagram.Leader, 2, diagram.Entry{Index: 5, Term: 2, TermName: "2.n2", Content: "Bob"}, []strip.Answer{aliceOK, bobOK}},
 		{"05-right-node", 2, diagram.Leader, 3, diagram.Entry{Index: 4, Term: 1, TermName: "1.n1", Content: "Alice"}, []strip.Answer{aliceOK, bobRefused}},
-		{"05-split-brain", 1, diagram.Leader, 1, diagram.Entry{Index: 5, Term: 1, TermName: "1.n1", Content: "Bob"}, []strip.Answer{aliceOK, bobOK}},
-		{"05-fencing", 1, "", 2, diagram.Entry{Index: 5, Term: 2, TermName: "2.n2", Content: "Alice"}, []strip.Answer{aliceOK, bobOK}},
-		{"05-refused", 3, diagram.Leader, 2, diagram.Entry{Index: 3, Term: 2, TermName: "2.n3", Content: "Bob"}, []strip.Answer{bobOK, {Customer: "Alice", Word: "unknown"}}},
-		{"07-election-keeps-seat", 2, diagram.Leader, 2, diagram.Entry{Index: 7, Term: 1, TermName: "1.n1", Content: "Alice"}, []strip.Answer{aliceOK, bobRefused}},
 	} {
 		t.Run(c.story, func(t *testing.T) {
 			s, err := playStory(c.story)
