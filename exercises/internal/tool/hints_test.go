@@ -23,7 +23,8 @@ func TestEveryTestThatAHintNamesExists(t *testing.T) {
 			found++
 			if number, ok := strings.CutPrefix(name, "TestConversations/"); ok {
 				files, _ := filepath.Glob(filepath.Join(dir, "testdata", number+"*"))
-				assert.NotEmpty(t, files, "%s: there is no %s", e.ID, name)
+				sorted, _ := filepath.Glob(filepath.Join(dir, "testdata", "*", number+"*"))
+				assert.NotEmpty(t, append(files, sorted...), "%s: there is no %s", e.ID, name)
 				continue
 			}
 			_, err := sh(`grep -q "^func $2" "$1"/*_test.go`, dir, name)

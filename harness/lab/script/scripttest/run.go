@@ -20,40 +20,53 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// Run runs the scripts in dir. begin creates the world that a script's "cluster" verb asks for. A
-// script is retold as a play up to the first answer that differs. After a change,
-// rewrite the answers with this command and read the diff:
+// Run runs the scripts in dir and in its folders, lesson and faults. A subtest has the name of its
+// file alone, so the numbers of the faults go on from those of the lesson. begin creates the world that
+// a script's "cluster" verb asks for. After a change, rewrite the answers with this command and read the diff:
 //
 //	go test ./steps/NN-name/package -run Conversations -rewrite
 func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
-	datadriven.Walk(t, dir, func(t *testing.T, path string) {
-		text, plain := plainCopy(t, path)
-		retell := func(d *datadriven.TestData, came string, err error) string {
-			at, _ := filepath.Abs(path + strings.TrimPrefix(d.Pos, plain))
-			return Play(string(text), at, d.Expected, came, err)
-		}
+	var paths []string
+	for _, folder := range []string{".", "lesson", "faults"} {
+		found, err := filepath.Glob(filepath.Join(dir, folder, "[^.]*.txt"))
+		require.NoError(t, err)
+		paths = append(paths, found...)
+	}
+	require.NotEmpty(t, paths, "there is no script in %s", dir)
 
-		p := &player{begin: begin}
-		var differs *datadriven.TestData // the first command whose answer does
-		var instead string
-		datadriven.RunTest(t, plain, func(t *testing.T, d *datadriven.TestData) string {
-			came, err := p.answer(d)
-			if differs == nil && (err != nil || came != d.Expected && !d.Rewrite) {
-				first := *d
-				differs, instead = &first, came
-			}
-			if err != nil {
-				t.Fatal(retell(differs, instead, fmt.Errorf("%s: %w", d.Cmd, err)))
-			}
-			if d.Rewrite {
-				return came
-			}
-			return d.Expected // play on, to see whether -rewrite would get to the end
-		})
-		if differs != nil {
-			t.Fatal(retell(differs, instead, nil))
+	for _, path := range paths {
+		t.Run(filepath.Base(path), func(t *testing.T) { runScript(t, path, begin) })
+	}
+}
+
+// runScript runs one script. If an answer differs, it retells the script as a play up to there.
+func runScript(t *testing.T, path string, begin func(script.Line) *script.World) {
+	text, plain := plainCopy(t, path)
+	retell := func(d *datadriven.TestData, came string, err error) string {
+		at, _ := filepath.Abs(path + strings.TrimPrefix(d.Pos, plain))
+		return Play(string(text), at, d.Expected, came, err)
+	}
+
+	p := &player{begin: begin}
+	var differs *datadriven.TestData // the first command whose answer does
+	var instead string
+	datadriven.RunTest(t, plain, func(t *testing.T, d *datadriven.TestData) string {
+		came, err := p.answer(d)
+		if differs == nil && (err != nil || came != d.Expected && !d.Rewrite) {
+			first := *d
+			differs, instead = &first, came
 		}
+		if err != nil {
+			t.Fatal(retell(differs, instead, fmt.Errorf("%s: %w", d.Cmd, err)))
+		}
+		if d.Rewrite {
+			return came
+		}
+		return d.Expected // play on, to see whether -rewrite would get to the end
 	})
+	if differs != nil {
+		t.Fatal(retell(differs, instead, nil))
+	}
 }
 
 // player runs the commands of one script.
