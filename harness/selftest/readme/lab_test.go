@@ -130,6 +130,7 @@ func (r *reader) readInLab(c cue) {
 		r.save(c.body)
 	case c.language == "diff":
 		r.notes.edits[how.name] = c
+		r.checkInstructions(c)
 		r.edit(c)
 	case how.looksBack, block == nil:
 		r.lookBack(c.body)
@@ -155,6 +156,17 @@ func (r *reader) edit(c cue) {
 	edited, err := edit.Apply(testdir.Text(r.t, file), c.body)
 	require.NoError(r.t, err)
 	require.NoError(r.t, os.WriteFile(file, []byte(edited), 0o644))
+}
+
+// checkInstructions requires that an edit's line numbers still hold after the edits that the reader has made so far.
+func (r *reader) checkInstructions(c cue) {
+	if c.instructions == "" {
+		return
+	}
+	want, err := edit.Instructions(c.file, testdir.Text(r.t, filepath.Join(r.dir, c.file)), c.body)
+	require.NoError(r.t, err)
+	_, afterLink, _ := strings.Cut(want, "),")
+	require.Contains(r.t, c.instructions, afterLink, "undo the earlier edit first, or type make refresh")
 }
 
 // reversed returns the edit that undoes c.

@@ -15,6 +15,7 @@ type cue struct {
 
 	language, body string
 	file           string // the file that a diff changes
+	instructions   string // what the page says in place of a diff that is inside its comment
 }
 
 // command is a line to type.
@@ -24,8 +25,10 @@ type command struct {
 	answer   string // the lines that the page shows after it
 }
 
+const hiddenDiff = `^<!-- edit: (\S+)\n(.*?)^-->\n(.*?)^<!-- /edit -->$`
+
 var (
-	blockOrComment = regexp.MustCompile("(?ms)^(?:<!-- edit: (\\S+) -->\n)?```(\\w*)\n(.*?)^```$|^<!-- Reader: ([^\n]*) -->$")
+	blockOrComment = regexp.MustCompile("(?ms)^(?:<!-- edit: (\\S+) -->\n)?```(\\w*)\n(.*?)^```$|^<!-- Reader: ([^\n]*) -->$|" + hiddenDiff)
 	prompted       = regexp.MustCompile(`^(\d?|[A-Z][a-z]+)[$>] (.*)$`)
 )
 
@@ -35,11 +38,14 @@ func scriptOf(page string) (script []cue) {
 		line := 1 + strings.Count(page[:at[0]], "\n")
 		m := blockOrComment.FindStringSubmatch(page[at[0]:at[1]])
 		file, language, body, actions := m[1], m[2], m[3], m[4]
-		if actions != "" {
+		switch {
+		case actions != "":
 			for action := range strings.SplitSeq(actions, "; ") {
 				script = append(script, cue{line: line, action: action})
 			}
-		} else {
+		case m[5] != "":
+			script = append(script, cue{line: line, language: "diff", file: m[5], body: m[6], instructions: m[7]})
+		default:
 			script = append(script, cue{line: line, language: language, body: body, file: file})
 		}
 	}
@@ -71,6 +77,9 @@ func TestAPageIsReadAsAScript(t *testing.T) {
 		{line: 7, action: "sees a;b"},
 		{line: 9, language: "diff", body: "-x\n", file: "a.go"},
 	}, scriptOf(page))
+
+	page = "<!-- edit: a.go\n-x\n-->\nDelete:\n```go\nx\n```\n<!-- /edit -->\n"
+	assert.Equal(t, []cue{{line: 1, language: "diff", body: "-x\n", file: "a.go", instructions: "Delete:\n```go\nx\n```\n"}}, scriptOf(page))
 }
 
 func TestPromptsSayWhatIsTypedWhere(t *testing.T) {

@@ -1,4 +1,4 @@
-// Package edit makes the change that a lab asks its reader to make by hand.
+// Package edit describes the change that a lab asks its reader to make by hand, and makes it.
 package edit
 
 import (
@@ -14,29 +14,54 @@ var gap = regexp.MustCompile(`(?m)^ \s*// …\n`)
 // Apply returns source as changed by diff. Indentation may differ, and "…" in a line stands for any text.
 // The lines before the first gap must fit in exactly one place. Those after a gap go to the next place that fits.
 func Apply(source, diff string) (string, error) {
-	var done strings.Builder
-	rest := source
+	changes, err := locate(source, diff)
+	if err != nil {
+		return "", err
+	}
+	lines := slices.Collect(strings.Lines(source))
+	for _, c := range slices.Backward(changes) {
+		lines = slices.Replace(lines, c.from, c.to, c.added...)
+	}
+	return strings.Join(lines, ""), nil
+}
+
+// A change replaces the source's lines[from:to].
+type change struct {
+	from, to int
+	added    []string
+}
+
+// locate returns a change for each run of lines that the diff removes or adds, in order.
+func locate(source, diff string) ([]change, error) {
+	var changes []change
+	at, rest := 0, source // rest begins with line at, counted from 0
 	for i, part := range gap.Split(diff, -1) {
 		lines := slices.Collect(strings.Lines(part))
 		places := placeOf(lines).FindAllStringIndex(rest, -1)
 		if len(places) == 0 || i == 0 && len(places) > 1 {
-			return "", fmt.Errorf("these lines fit in %d places, not in one:\n%s", len(places), part)
+			return nil, fmt.Errorf("these lines fit in %d places, not in one:\n%s", len(places), part)
 		}
-		done.WriteString(rest[:places[0][0]])
-		rest = rest[places[0][0]:]
+		at += strings.Count(rest[:places[0][0]], "\n")
+		rest = rest[places[0][1]:]
+
 		for _, line := range lines {
-			if added, ok := strings.CutPrefix(line, "+"); ok {
-				done.WriteString(added)
+			if line[0] != '+' && line[0] != '-' {
+				at++
 				continue
 			}
-			old, after, _ := strings.Cut(rest, "\n")
-			rest = after
-			if !strings.HasPrefix(line, "-") {
-				done.WriteString(old + "\n")
+			if len(changes) == 0 || changes[len(changes)-1].to != at {
+				changes = append(changes, change{from: at, to: at})
+			}
+			c := &changes[len(changes)-1]
+			if line[0] == '+' {
+				c.added = append(c.added, line[1:])
+			} else {
+				at++
+				c.to = at
 			}
 		}
 	}
-	return done.String() + rest, nil
+	return changes, nil
 }
 
 // placeOf returns a pattern for the code that some lines of a diff expect to find.

@@ -30,3 +30,27 @@ func TestADiffMustFitInOnePlace(t *testing.T) {
 		assert.ErrorContains(t, err, "not in one", name)
 	}
 }
+
+func TestInstructionsNameTheLineAndCanBePasted(t *testing.T) {
+	for diff, want := range map[string]string{
+		"-write()\n-sync()\n":               "delete **lines 6 to 7**:\n\n```go\n\twrite()\n\tsync()\n```\n",
+		" func b(…) {\n // …\n-sync()\n":    "delete **line 7**:\n\n```go\n\tsync()\n```\n",
+		"+\tlock()\n apply()\n":             "find **line 9**:\n\n```go\n\tapply()\n```\n\nPaste this above it:\n\n```go\n\tlock()\n```\n",
+		"-apply()\n+\tx()\n+\tgo apply()\n": "find **line 9**:\n\n```go\n\tapply()\n```\n\nReplace that with:\n\n```go\n\tx()\n\tgo apply()\n```\n",
+	} {
+		got, err := edit.Instructions("b/b.go", source, diff)
+		require.NoError(t, err)
+		assert.Equal(t, "In [b/b.go](b/b.go), "+want, got)
+	}
+}
+
+func TestInstructionsAreForOnePlaceThatHasALine(t *testing.T) {
+	for diff, want := range map[string]string{
+		" write()\n":                   "changes 0 places",
+		"-write()\n // …\n-apply()\n":  "changes 2 places",
+		" apply()\n }\n+func c() {}\n": "no line to name",
+	} {
+		_, err := edit.Instructions("b.go", source, diff)
+		assert.ErrorContains(t, err, want)
+	}
+}

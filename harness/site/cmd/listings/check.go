@@ -16,7 +16,6 @@ import (
 	"strings"
 
 	"zeyrho/harness/lab/player/ablation"
-	"zeyrho/harness/site/edit"
 	"zeyrho/harness/site/puzzle"
 	"zeyrho/harness/util/textfile"
 )
@@ -245,8 +244,7 @@ func (c *checker) truth(ctx context.Context, s *stage, p *page, b block) ([]stri
 	case "code":
 		return code(c.root, d.arg)
 	case "edit":
-		_, err := edit.Apply(strings.Join(linesOf(c.root, d.arg), "\n"), strings.Join(b.body, "\n")+"\n")
-		return b.body, err
+		return c.edit(p, b)
 	case "story":
 		return c.story(ctx, d.arg)
 	case "play":

@@ -8,6 +8,7 @@
 //	<!-- code: FILE Map.Apply lines "if err" .. "}" -->    a part of it, or of a file
 //	<!-- code: FILE Map.Apply keep ["a .. b", "c"] -->     only these lines of its body, as in a play; see play.Cut
 //	<!-- edit: steps/01-map/kv/kv.go -->                   a diff that must fit that file; see package edit
+//	<!-- edit: FILE, a diff, -->                           on lines of their own: how to make it, up to <!-- /edit -->
 //	<!-- story: 05 fencing 4..6 -->                        those moves of a step's story, or all
 //	<!-- story: 05 fencing 4..6 without -->                what clients hear without the story's rule
 //	<!-- story: 05 fencing edit -->                        the diff that removes that rule

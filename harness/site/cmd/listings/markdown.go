@@ -18,11 +18,12 @@ type directive struct {
 	verb    string
 	arg     string
 	options map[string]string
+	diff    string // of an edit that has its diff inside the comment
 }
 
 func (d directive) String() string { return strings.TrimSuffix(d.verb+": "+d.arg, ": ") }
 
-// A block is a fenced block of a page, or all that stands between the two comments of a play or a puzzle.
+// A block is a fenced block of a page, or all that stands between the two comments of a play, a puzzle or an edit.
 type block struct {
 	line      int    // line number of its opening fence, from 1
 	info      string // the word after the fence: its language
@@ -55,6 +56,7 @@ var (
 	option = regexp.MustCompile(`^([a-z]+)(?::\s*(.*))?$`)
 
 	stillBegins = regexp.MustCompile(`^<!-- (play|puzzle): (\S+) -->$`)
+	editBegins  = regexp.MustCompile(`(?s)^<!-- edit: (\S+)\n(.*\n)-->`)
 )
 
 // verbs lists the directives, and options lists what may follow a directive's first line.
@@ -72,6 +74,9 @@ func parsePage(path, text string) (*page, error) {
 			continue
 		case still != nil:
 			b, err = p.still(part.Line, directive{verb: still[1], arg: still[2]})
+		case editBegins.MatchString(part.Source()):
+			m := editBegins.FindStringSubmatch(part.Source())
+			b, err = p.still(part.Line+strings.Count(m[0], "\n"), directive{verb: "edit", arg: m[1], diff: m[2]})
 		case part.Kind == markdown.Code:
 			b, err = p.fenced(part)
 		default:
@@ -87,7 +92,7 @@ func parsePage(path, text string) (*page, error) {
 	return p, nil
 }
 
-// still returns the block of the play or puzzle that begins at a line.
+// still returns the block of the play, puzzle or edit whose opening comment ends at a line.
 func (p *page) still(line int, d directive) (block, error) {
 	end := "<!-- /" + d.verb + " -->"
 	length := slices.Index(p.lines[line:], end)

@@ -1,0 +1,39 @@
+package edit
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Instructions returns Markdown that tells a reader how to make the change: at which line, and what to paste.
+// link is the path from the page to the source. The diff must change only one run of lines.
+func Instructions(link, source, diff string) (string, error) {
+	changes, err := locate(source, diff)
+	if err != nil {
+		return "", err
+	}
+	if len(changes) != 1 {
+		return "", fmt.Errorf("the diff changes %d places, not one", len(changes))
+	}
+	c, lines := changes[0], slices.Collect(strings.Lines(source))
+	if c.from == len(lines) {
+		return "", fmt.Errorf("the diff adds lines at the end of %s, where there is no line to name", link)
+	}
+
+	where := fmt.Sprintf("line %d", c.from+1)
+	if c.to-c.from > 1 {
+		where = fmt.Sprintf("lines %d to %d", c.from+1, c.to)
+	}
+	in := fmt.Sprintf("In [%s](%s),", link, link)
+	switch removed := lines[c.from:c.to]; {
+	case len(c.added) == 0:
+		return fmt.Sprintf("%s delete **%s**:\n\n%s", in, where, fence(removed)), nil
+	case len(removed) == 0:
+		return fmt.Sprintf("%s find **%s**:\n\n%s\nPaste this above it:\n\n%s", in, where, fence(lines[c.from:c.from+1]), fence(c.added)), nil
+	default:
+		return fmt.Sprintf("%s find **%s**:\n\n%s\nReplace that with:\n\n%s", in, where, fence(removed), fence(c.added)), nil
+	}
+}
+
+func fence(lines []string) string { return "```go\n" + strings.Join(lines, "") + "```\n" }
