@@ -14,7 +14,7 @@ import (
 // Change records that a node is a member from now on or, if Gone is set, that it no longer is.
 type Change struct {
 	snapshot.Member
-	Gone bool `json:",omitempty"`
+	Gone bool `json:"Gone,omitempty"`
 }
 
 // The record of a change is this byte, followed by JSON: changes are rare, and JSON is easy to

@@ -29,12 +29,12 @@ type State struct {
 	Map      *tree.Frozen
 }
 
-// Member is a node of the cluster.
+// Member is a node of the cluster. The log stores it as JSON, so the tags must never change.
 type Member struct {
-	ID    node.ID
-	Peer  string // where it listens for other nodes; "" means the address in the flags
-	Voter bool   // whether it is meant to be a voter; false for a learner
-	Disk  uint64 // the number of the disk that it votes with; 0 until the node has caught up
+	ID    node.ID `json:"ID"`
+	Peer  string  `json:"Peer"`  // where it listens for other nodes; "" means the address in the flags
+	Voter bool    `json:"Voter"` // whether it is meant to be a voter; false for a learner
+	Disk  uint64  `json:"Disk"`  // the number of the disk that it votes with; 0 until the node has caught up
 }
 
 // ErrDamaged is wrapped by the error for a snapshot that has changed since it was written.
