@@ -140,20 +140,12 @@ nav:
           - How the stores are tested: harness.md
           - Benchmarks: bench.md
   - For builders:
-      - How your own store is tested: your-own-store.md
+      - The judge: your-own-store.md
       - The HTTP protocol: protocol.md
-      - The protocol of members and shards: protocol-parts.md
-      - Working without Go: download.md
       - "Build: Members": from-scratch/members.md
       - "Build: Shards": from-scratch/shards.md
-      - Protecting shards from operator errors: from-scratch/operator-slips.md
       - Deterministic simulation: from-scratch/simulator.md
-      - Challenges:
-          - "Challenge: pre-vote": challenges/pre-vote.md
-          - "Challenge: reads without the log": challenges/reads.md
-          - "Challenge: group commit": challenges/group-commit.md
-          - "Challenge: two-phase commit": challenges/two-phase-commit.md
-          - "Challenge: a transaction coordinator": challenges/coordinator.md
+      - Challenges: challenges.md
       - Bring your own Raft: your-own-raft.md
   - Teach it:
       - Teaching: workshop.md

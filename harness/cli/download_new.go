@@ -126,7 +126,7 @@ func (s newStore) nextSteps() string {
 	judge := func(which any) string { return fmt.Sprintf("\n\n  %s judge-%v%s\n", cmdline.Harness(), which, s.where) }
 	stage, err := strconv.Atoi(s.from)
 	if s.from == course.Shards {
-		return "This is our store with shards, and with the two pieces of docs/from-scratch/operator-slips.md.\nTo have it judged:" + judge(s.from)
+		return "This is our store with shards, and with the two optional tasks that docs/from-scratch/shards.md ends with.\nTo have it judged:" + judge(s.from)
 	}
 	if err != nil {
 		return "This is our store with " + s.from + ". To have it judged:" + judge(s.from)

@@ -12,7 +12,7 @@ import (
 )
 
 // referencePages are the pages that the verb protocol prints, in order. They come with the download's commands.
-var referencePages = []string{"protocol.md", "protocol-parts.md", "your-own-store.md"}
+var referencePages = []string{"protocol.md", "your-own-store.md"}
 
 // sectionsOf lists the headings of the sections that each stage needs.
 var sectionsOf = map[string][]string{

@@ -18,7 +18,7 @@ import (
 // protocol returns what the verb protocol prints.
 func protocol(t *testing.T, args ...string) string {
 	files := fstest.MapFS{}
-	for _, name := range []string{"protocol.md", "protocol-parts.md", "your-own-store.md"} {
+	for _, name := range []string{"protocol.md", "your-own-store.md"} {
 		page := testdir.Text(t, "../../docs/"+name)
 		files["bundle/"+name] = &fstest.MapFile{Data: []byte(page)}
 	}

@@ -163,11 +163,8 @@ func namesIn(levels ...stages.Level) (names []string) {
 
 // protocolSentences gives a section the tests of the stages that need it, and those of its part.
 func protocolSentences(t *testing.T) (all []demanding) {
-	passages, err := demand.Sentences(repository(t), "protocol.md", "Keys and values", "")
+	passages, err := demand.Sentences(repository(t), "protocol.md", "Keys and values", "Challenges")
 	require.NoError(t, err)
-	ofParts, err := demand.Sentences(repository(t), "protocol-parts.md", "Members", "Challenges")
-	require.NoError(t, err)
-	passages = append(passages, ofParts...)
 	levels, _ := stages.UpTo(stages.Last)
 	for _, p := range passages {
 		_, heading, _ := strings.Cut(p.Place, ": ")
@@ -192,8 +189,11 @@ func scriptsOf(name string) []string {
 
 // challengeSentences returns the protocol of each challenge that has its own.
 func challengeSentences(t *testing.T) (all []demanding) {
-	for name, nextHeading := range map[string]string{course.TwoPhaseCommit: "Where to read", course.Coordinator: "Try it by hand"} {
-		passages, err := demand.Sentences(repository(t), "challenges/"+name+".md", "The protocol", nextHeading)
+	for name, headings := range map[string]struct{ from, until string }{
+		course.TwoPhaseCommit: {"The participants' protocol", "Hints for the participants"},
+		course.Coordinator:    {"The coordinator's protocol", "Hints for the coordinator"},
+	} {
+		passages, err := demand.Sentences(repository(t), "challenges.md", headings.from, headings.until)
 		require.NoError(t, err)
 		for _, p := range passages {
 			all = append(all, demanding{Passage: p, tests: scriptsOf(name)})
@@ -221,9 +221,6 @@ func stagePieces(t *testing.T) (all []demanding) {
 func partPieces(t *testing.T) (all []demanding) {
 	for _, name := range course.Parts() {
 		pieces := piecesOf(t, name+".md")
-		if name == "shards" {
-			pieces = append(pieces, piecesOf(t, "operator-slips.md")...)
-		}
 		confessed := confessionsAbout(t, name)
 		for _, p := range pieces {
 			p.Confessions += "\n" + confessed
@@ -242,8 +239,8 @@ func partPieces(t *testing.T) (all []demanding) {
 // confessionsAbout returns what the protocol's section on a part says that the judge doesn't test.
 func confessionsAbout(t *testing.T, name string) string {
 	passages := protocolSentences(t)
-	i := slices.IndexFunc(passages, func(p demanding) bool { return strings.EqualFold(p.Place, "protocol-parts.md: "+name) })
-	require.GreaterOrEqual(t, i, 0, "protocol-parts.md has no section on %s", name)
+	i := slices.IndexFunc(passages, func(p demanding) bool { return strings.EqualFold(p.Place, "protocol.md: "+name) })
+	require.GreaterOrEqual(t, i, 0, "protocol.md has no section on %s", name)
 	return passages[i].Confessions
 }
 

@@ -34,7 +34,7 @@ done
 # The files that the program hands out. An overlay shows them to the compiler as if they were in
 # harness/cli/cmd/zeyrho/bundle, so that nothing is written among the sources.
 echo "${VERSION:-$(git describe --tags --always --dirty 2>/dev/null || echo unknown)}" >"$work/bundle/version"
-cp "$work/docs/protocol.md" "$work/docs/protocol-parts.md" "$work/docs/your-own-store.md" "$work/bundle"
+cp "$work/docs/protocol.md" "$work/docs/your-own-store.md" "$work/bundle"
 cp "$work/docs/play.html" "$work/bundle/playground.html"
 touch "$work/bundle/stage-08" # the challenges measure it; each archive builds its own
 entries=

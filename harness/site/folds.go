@@ -22,7 +22,7 @@ func markFolds(page, text string) string {
 		switch {
 		case strings.HasPrefix(summary, "In another language"):
 			class = "translation"
-		case givesAway.MatchString(summary), strings.HasPrefix(page, "challenges/"): // a challenge's folds are its hints
+		case givesAway.MatchString(summary), page == "challenges.md": // a challenge's folds are its hints
 			class = "spoiler"
 		}
 		return `<details class="` + class + `" markdown="1">` + "\n<summary>" + summary + "</summary>"

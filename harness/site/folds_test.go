@@ -10,8 +10,8 @@ func TestAFoldThatGivesSomethingAwayIsMarked(t *testing.T) {
 	for _, c := range []struct{ page, summary, class string }{
 		{"a.md", "Solution: write yours first", "spoiler"},
 		{"a.md", "Answer", "spoiler"},
-		{"challenges/a.md", "Which replies count?", "spoiler"},
-		{"challenges/a.md", "In another language", "translation"},
+		{"challenges.md", "Which replies count?", "spoiler"},
+		{"challenges.md", "In another language", "translation"},
 		{"a.md", "Deeper: why Answer is late", "aside"},
 	} {
 		summary := "<summary>" + c.summary + "</summary>"

@@ -37,7 +37,7 @@ func holdsEveryPage(t *testing.T, unpacked string) {
 		if !isPage {
 			continue
 		}
-		assert.Contains(t, read(t, unpacked, "docs/"+page+".html"), "download.html#what-to-type")
+		assert.Contains(t, read(t, unpacked, "docs/"+page+".html"), "from-scratch/index.html#what-to-type")
 
 		text = unitTests.ReplaceAllString(builds.ReplaceAllString(text, ""), "*(This run of Go's unit tests needs a clone, so it is left out.)*")
 		want, got := lines(aboutAClone.ReplaceAllString(text, "$1")), lines(held)

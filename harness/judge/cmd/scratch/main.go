@@ -102,7 +102,7 @@ func (q request) check() error {
 	switch {
 	case !slices.Contains(starter.Languages(), q.language):
 		return refuse("There is no starter in '%s'. IN takes go, python, javascript, java or rust; leave it out for Go.\n"+
-			"For any other language, see docs/from-scratch/index.md.", q.language)
+			"For any other language, see docs/protocol.md.", q.language)
 	case q.from != nothing && q.language != "go" && q.language != starter.Python:
 		return refuse("FROM=%s does not exist in %s. Type IN=go or IN=python, or begin before stage 01: %s%s", q.from, q.language, q.command(nothing), q.where)
 	case stage.MatchString(q.from) || slices.Contains(course.Parts(), q.from):
@@ -114,7 +114,7 @@ func (q request) check() error {
 		return refuse("FROM=%s exists only in Go.\nFor a store in Python to build on: %s%s", q.from, q.command(q.base()), q.where)
 	case q.isChallenge() && missing != nil:
 		return refuse("This copy of the course was made for a class, and lacks our answers to the challenges.\n"+
-			"docs/challenges/%s.md has hints. For a store to build on: %s%s", q.from, q.command(q.base()), q.where)
+			"docs/challenges.md has hints. For a store to build on: %s%s", q.command(q.base()), q.where)
 	}
 	return nil
 }
@@ -162,7 +162,7 @@ func (q request) describe(files []starter.File) string {
 	case q.from == course.Members:
 		return "as a copy of our store with members"
 	case q.from == course.Shards:
-		return "as a copy of our store with shards, and with the two pieces of docs/from-scratch/operator-slips.md"
+		return "as a copy of our store with shards, and with the two pieces of solutions/from-scratch/shards/operator-errors.md"
 	case q.isChallenge():
 		return "as a copy of our answer to the challenge " + q.from
 	}

@@ -14,7 +14,7 @@ import (
 // (coordinator_cases.go), and run them side by side, each as a trial with keys of its own (coordinator_trial.go).
 // No case says what to expect: one model judges them all (coordinator_model.go).
 
-// CoordinatorTests returns the tests of docs/challenges/coordinator.md.
+// CoordinatorTests returns the tests of the coordinator in docs/challenges.md.
 func CoordinatorTests() []testbed.Test {
 	deployed := func(nodesOfMap int, run func(*deployment), test testbed.Test) testbed.Test {
 		test.PowerFails = true

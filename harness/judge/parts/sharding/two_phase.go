@@ -10,7 +10,7 @@ import (
 // This file holds the challenge of two-phase commit. The judge is the coordinator. Shard z is at b, and the
 // others are at a, whose commit decides a transaction.
 
-// TwoPhaseTests returns the tests of docs/challenges/two-phase-commit.md.
+// TwoPhaseTests returns the tests of two-phase commit in docs/challenges.md.
 func TwoPhaseTests() []testbed.Test {
 	return []testbed.Test{
 		modelled(locks, testbed.Test{Name: "locks", Enumerates: true,

@@ -278,7 +278,7 @@ func TestEveryPageEndsWithOneNextUnlessItIsLookedUp(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, names)
 	withoutNext := slices.Concat(listedUnder(t, "  - Reference"), listedUnder(t, "      - Testing and running the steps"),
-		[]string{lastPage, "docs/your-own-store.md", "docs/protocol.md", "docs/protocol-parts.md", "docs/grading.md"})
+		[]string{lastPage, "docs/your-own-store.md", "docs/protocol.md", "docs/grading.md"})
 	for _, name := range names {
 		name = "docs/" + name
 		if slices.Contains(withoutNext, name) {

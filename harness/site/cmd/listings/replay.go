@@ -32,7 +32,7 @@ var (
 )
 
 // shardsPages share one program: the page of the part, and the optional sequels that have its last pieces.
-var shardsPages = []string{"docs/from-scratch/shards.md", "docs/from-scratch/operator-slips.md", "solutions/from-scratch/shards/upgrade.md"}
+var shardsPages = []string{"docs/from-scratch/shards.md", "solutions/from-scratch/shards/operator-errors.md", "solutions/from-scratch/shards/upgrade.md"}
 
 // replayedWith returns the pages that share a reader's program with the page at path, in their order.
 func replayedWith(path string) []string {

@@ -53,7 +53,7 @@ func TestAPageThatMisleadsIsReported(t *testing.T) {
 }
 
 func TestAPageAndItsSequelAreReplayedTogether(t *testing.T) {
-	all := []string{"docs/from-scratch/shards.md", "docs/from-scratch/operator-slips.md", "solutions/from-scratch/shards/upgrade.md"}
+	all := []string{"docs/from-scratch/shards.md", "solutions/from-scratch/shards/operator-errors.md", "solutions/from-scratch/shards/upgrade.md"}
 	for _, path := range all {
 		assert.Equal(t, all, replayedWith(path))
 	}
