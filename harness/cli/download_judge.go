@@ -22,8 +22,8 @@ a script that %[1]s new writes. In place of N, you may name what comes after sta
 judge-raft judges a Raft that you already have: see docs/your-own-raft.md.
 
   ONLY=kill               run one test
-  ONLY=07.2               judge the rules up to that piece of a stage
-  ONLY=3, ONLY=1-6        run the tests of these pieces of a part
+  ONLY=07.2               judge the rules up to that task of a stage
+  ONLY=3, ONLY=1-6        run the tests of these tasks of a part
   SEED=2                  draw other requests and faults; the default is 1
   SEEDS=20                try 20 seeds, beginning with SEED, and stop at the first red one
   MINE=../other           the folder that holds start.sh, or in which RUN runs; the default is this one

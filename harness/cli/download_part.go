@@ -24,7 +24,7 @@ The nodes begin empty. Ctrl-D ends them and deletes their data.
 func (d Download) partVerbs() (all []verb) {
 	for _, name := range course.Parts() {
 		all = append(all,
-			verb{"judge-" + name, "judge your store with " + name + "; ONLY=1-3 tests three pieces", d.judgeStage(name)},
+			verb{"judge-" + name, "judge your store with " + name + "; ONLY=1-3 tests three tasks", d.judgeStage(name)},
 			verb{"run-" + name, "start nodes of your store, to try " + name + " by hand", d.runPart(name)})
 	}
 	return all

@@ -23,7 +23,7 @@ func TestTheVerbsOfAPartSayWhatToTypeInstead(t *testing.T) {
 	}
 	for _, name := range course.Parts() {
 		advice["judge-"+name] = "judge-" + name + " MINE=../other"
-		advice["judge-"+name+" RUN=true ONLY=99"] = "the pieces of " + name
+		advice["judge-"+name+" RUN=true ONLY=99"] = "the tasks of " + name
 		advice["run-"+name] = "run-" + name + " MINE=../other"
 		advice["run-"+name+" ONLY=1"] = "PORT=…"
 		advice["run-"+name+" RUN=true PORT=80"] = "from 1024"

@@ -88,7 +88,7 @@ func commonCheckersOf(o options, q placedTest) string {
 		return ""
 	case slices.Contains([]string{"hello", "baseline", "contention", "lost-reply", "stray-zero", "second-start"}, q.Name):
 		return inMemoryCheckers
-	case ofShards && 0 < q.Traits.Piece && q.Traits.Piece < sharding.CounterPiece:
+	case ofShards && 0 < q.Traits.Task && q.Traits.Task < sharding.CounterTask:
 		return shardsCheckers
 	case o.step >= 6 && slices.Contains([]string{"leader-dies", "split", "stale-log"}, q.Name): // for their sequels
 		return commonCheckers + " challenge"

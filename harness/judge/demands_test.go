@@ -24,7 +24,7 @@ import (
 type demanding struct {
 	demand.Passage
 	tests []string
-	stage int // of a piece; 0 in a part
+	stage int // of a task; 0 in a part
 }
 
 // firstStageOf holds the stage that a section of the protocol begins with, unless that is the first.
@@ -36,7 +36,7 @@ var foldersThatMustBeRed = []string{mistakes.Wrong, mistakes.Classic, mistakes.S
 func TestEveryDemandOfThePagesIsTestedOrConfessed(t *testing.T) {
 	rows, err := demand.ReadList(repository(t))
 	require.NoError(t, err)
-	passages := slices.Concat(protocolSentences(t), challengeSentences(t), stagePieces(t), partPieces(t))
+	passages := slices.Concat(protocolSentences(t), challengeSentences(t), stageTasks(t), partTasks(t))
 
 	for _, p := range passages {
 		if !slices.ContainsFunc(rows, p.isIn) {
@@ -61,14 +61,14 @@ func TestEveryDemandOfThePagesIsTestedOrConfessed(t *testing.T) {
 }
 
 func TestFalseEvidenceForADemandIsRefused(t *testing.T) {
-	p := demanding{demand.Passage{Piece: 2, Confessions: "The judge doesn't test clocks."}, []string{"hello", raftrules.Name}, 5}
+	p := demanding{demand.Passage{Task: 2, Confessions: "The judge doesn't test clocks."}, []string{"hello", raftrules.Name}, 5}
 	for _, c := range []struct{ kind, words, want string }{
 		{"wrong", "no-such-store", "there is no"},
 		{"wrong", "ignores-after", "none of this passage's tests"},
 		{"wrong", "accepts-a-gap", "name its rule"},
 		{"wrong", "quick-start", "no test requires"},
 		{"rule", "no such rule", "has no rule"},
-		{"rule", "a log has no gaps", "piece 05.3"},
+		{"rule", "a log has no gaps", "task 05.3"},
 		{"spoilt", "hello GET /nowhere", "has no such row"},
 		{"spoilt", "multi-key POST /txn", "none of this passage's tests"},
 		{"untested", "disks", "the page must say"},
@@ -93,11 +93,11 @@ func (p demanding) accept(e demand.Evidence) error {
 		return p.acceptRule(e.Words)
 	case "untested":
 		if e.Words == "" || !strings.Contains(p.Confessions, e.Words) {
-			return fmt.Errorf(`the page must say %q, in a paragraph of this piece or section that says "doesn't test", or in "What the judge doesn't test"`, e.Words)
+			return fmt.Errorf(`the page must say %q, in a paragraph of this task or section that says "doesn't test", or in "What the judge doesn't test"`, e.Words)
 		}
 	case "no demand":
-		if p.Piece > 0 && e.Words == "" {
-			return errors.New("a piece usually has a lesson: say why this one has none, after a colon")
+		if p.Task > 0 && e.Words == "" {
+			return errors.New("a task usually has a lesson: say why this one has none, after a colon")
 		}
 	default:
 		return fmt.Errorf("%q is none of wrong, spoilt, rule, untested and no demand", e.Kind)
@@ -117,8 +117,8 @@ func (p demanding) acceptWrongStore(name string) error {
 	for _, red := range d.Red {
 		tests = append(tests, red.Test)
 	}
-	if p.Piece > 0 && slices.Equal(tests, []string{raftrules.Name}) {
-		return fmt.Errorf(`the test rules covers many pieces, so in place of %s, name its rule: "rule: NAME"`, name)
+	if p.Task > 0 && slices.Equal(tests, []string{raftrules.Name}) {
+		return fmt.Errorf(`the test rules covers many tasks, so in place of %s, name its rule: "rule: NAME"`, name)
 	}
 	return p.acceptTests(tests...)
 }
@@ -132,14 +132,14 @@ func (p demanding) acceptSpoiltAnswer(words string) error {
 }
 
 func (p demanding) acceptRule(name string) error {
-	stage, piece := raftrules.PieceOf(name)
+	stage, task := raftrules.TaskOf(name)
 	switch {
 	case stage == 0:
 		return fmt.Errorf("package raftrules has no rule %q", name)
-	case p.Piece == 0:
+	case p.Task == 0:
 		return p.acceptTests(raftrules.Name)
-	case stage != p.stage || piece != p.Piece:
-		return fmt.Errorf("that rule belongs to piece %02d.%d: choose one of this piece", stage, piece)
+	case stage != p.stage || task != p.Task:
+		return fmt.Errorf("that rule belongs to task %02d.%d: choose one of this task", stage, task)
 	}
 	return nil
 }
@@ -202,14 +202,14 @@ func challengeSentences(t *testing.T) (all []demanding) {
 	return all
 }
 
-// stagePieces gives a piece the tests that its stage adds, and any other that its text names.
-func stagePieces(t *testing.T) (all []demanding) {
+// stageTasks gives a task the tests that its stage adds, and any other that its text names.
+func stageTasks(t *testing.T) (all []demanding) {
 	levels, _ := stages.UpTo(stages.Last)
 	for i, level := range levels {
 		pages, err := filepath.Glob(filepath.Join(repository(t), "docs", "from-scratch", fmt.Sprintf("%02d-*.md", i+1)))
 		require.NoError(t, err)
 		require.Len(t, pages, 1)
-		for _, p := range piecesOf(t, filepath.Base(pages[0])) {
+		for _, p := range tasksOf(t, filepath.Base(pages[0])) {
 			named := slices.DeleteFunc(namesIn(levels...), func(test string) bool { return !strings.Contains(p.Body, "`"+test+"`") })
 			all = append(all, demanding{p, append(namesIn(level), named...), i + 1})
 		}
@@ -217,16 +217,16 @@ func stagePieces(t *testing.T) (all []demanding) {
 	return all
 }
 
-// partPieces gives a piece the tests that ONLY= chooses with its number, and the protocol's confessions about its part.
-func partPieces(t *testing.T) (all []demanding) {
+// partTasks gives a task the tests that ONLY= chooses with its number, and the protocol's confessions about its part.
+func partTasks(t *testing.T) (all []demanding) {
 	for _, name := range course.Parts() {
-		pieces := piecesOf(t, name+".md")
+		tasks := tasksOf(t, name+".md")
 		confessed := confessionsAbout(t, name)
-		for _, p := range pieces {
+		for _, p := range tasks {
 			p.Confessions += "\n" + confessed
 			var tests []string
 			for _, q := range (&options{step: stages.Last, part: name}).tests() {
-				if q.Traits.Piece == p.Piece {
+				if q.Traits.Task == p.Task {
 					tests = append(tests, q.Name)
 				}
 			}
@@ -244,9 +244,9 @@ func confessionsAbout(t *testing.T, name string) string {
 	return passages[i].Confessions
 }
 
-func piecesOf(t *testing.T, page string) []demand.Passage {
-	pieces, err := demand.Pieces(repository(t), "from-scratch/"+page)
+func tasksOf(t *testing.T, page string) []demand.Passage {
+	tasks, err := demand.Tasks(repository(t), "from-scratch/"+page)
 	require.NoError(t, err)
-	require.NotEmpty(t, pieces, "%s has no numbered headings", page)
-	return pieces
+	require.NotEmpty(t, tasks, "%s has no numbered headings", page)
+	return tasks
 }

@@ -96,9 +96,9 @@ func (t *options) greenAt(test placedTest) int {
 	return stage
 }
 
-// rememberGreen notes that the store has passed a test of a stage. The rules up to a piece are only a part of their test.
+// rememberGreen notes that the store has passed a test of a stage. The rules up to a task are only a part of their test.
 func (t *options) rememberGreen(test placedTest) error {
-	if t.step == 0 || test.level > t.step || t.lastRules != (stagePiece{}) {
+	if t.step == 0 || test.level > t.step || t.lastRules != (stageTask{}) {
 		return nil
 	}
 	if err := os.MkdirAll(t.outputPath("green"), 0o755); err != nil {

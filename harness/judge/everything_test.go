@@ -17,8 +17,8 @@ func TestOneStoreCanHaveAllPartsAndMeetAllChallenges(t *testing.T) {
 	for _, level := range stages.Parts() {
 		t.Run(level.Name, func(t *testing.T) {
 			last := level.Tests[len(level.Tests)-1]
-			pieces := fmt.Sprint("1-", last.Traits.Piece)
-			requireVerdict(t, cmdline.ExitOK, "✓ "+placedTest{Test: last}.title(), "-part", level.Name, "-scenario", pieces, "--", store)
+			tasks := fmt.Sprint("1-", last.Traits.Task)
+			requireVerdict(t, cmdline.ExitOK, "✓ "+placedTest{Test: last}.title(), "-part", level.Name, "-scenario", tasks, "--", store)
 		})
 	}
 	for _, level := range stages.Challenges() {

@@ -227,13 +227,13 @@ func indent(paragraphs ...[]string) string {
 	return text.String()
 }
 
-// commandFor returns the command that repeats a test or some pieces with this run's seed. "" means all tests.
+// commandFor returns the command that repeats a test or some tasks with this run's seed. "" means all tests.
 func (t *options) commandFor(only string) string {
 	typed, flags := t.typedCommand, t.testFlags()
 	if settings := t.messageMap.String(); settings != "" {
 		typed += " MAP=" + settings
 	}
-	if t.lastRules != (stagePiece{}) {
+	if t.lastRules != (stageTask{}) {
 		only = t.lastRules.String()
 	}
 	if only != "" {

@@ -56,7 +56,7 @@ var causeHints = map[string]string{
 	cause.NoQuorumSynced: "A node must call SYNC before it counts its own copy of an entry or tells the leader that it has one.",
 	cause.NothingWritten: hintUnwritten + " Then call SYNC.",
 	cause.CrashPoint:     "Apart from temporary files, everything that had been written was on the disk, so no sync is missing. The files must make sense after every single call: change what belongs together in one rename, or in an order from which a start can recover. A start must also expect a leftover temporary file.",
-	cause.LostLock:       "Your store has lost its lock. A lock ends when its file is closed, and the garbage collector closes a file that nothing refers to, such as an os.File in Go or a FileChannel in Java. Keep the file in a global variable, or use a plain descriptor. See piece 5 of Build 04.",
+	cause.LostLock:       "Your store has lost its lock. A lock ends when its file is closed, and the garbage collector closes a file that nothing refers to, such as an os.File in Go or a FileChannel in Java. Keep the file in a global variable, or use a plain descriptor. See task 5 of Build 04.",
 	cause.Unserved:       "",
 	cause.NotEmpty:       "Each test starts your store with a new, empty DIR. Keep all of its state there and nowhere else.",
 }

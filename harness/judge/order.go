@@ -28,7 +28,7 @@ const (
 // byUrgency returns the tests of a run by stages in the order of their verdicts, with the headings for that order.
 // A sheet needs every verdict, so none of its tests is more urgent than another.
 func (t *options) byUrgency(tests []placedTest) []placedTest {
-	if t.step == 0 || t.printJSON || t.onlyScenario != "" || t.pieces != (pieceRange{}) {
+	if t.step == 0 || t.printJSON || t.onlyScenario != "" || t.tasks != (taskRange{}) {
 		return tests
 	}
 	var top placedTest // one of the newest level

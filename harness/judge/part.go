@@ -41,19 +41,19 @@ func (t *options) checkPart() error {
 		return fmt.Errorf("a part comes on top of stage %02d: leave out -stage, -level and -cluster", stages.Last)
 	}
 	t.step = stages.Last
-	return t.checkPieces()
+	return t.checkTasks()
 }
 
-// pieceRange selects the tests of some pieces of a part's page. The zero value selects nothing.
-type pieceRange struct{ first, last int }
+// taskRange selects the tests of some tasks of a part's page. The zero value selects nothing.
+type taskRange struct{ first, last int }
 
-func (p pieceRange) has(piece int) bool { return piece > 0 && p.first <= piece && piece <= p.last }
+func (p taskRange) has(task int) bool { return task > 0 && p.first <= task && task <= p.last }
 
-var piecesSyntax = regexp.MustCompile(`^(\d{1,3})(?:-(\d{1,3}))?$`)
+var tasksSyntax = regexp.MustCompile(`^(\d{1,3})(?:-(\d{1,3}))?$`)
 
-// checkPieces takes a -scenario such as 3 or 1-6 for a range of pieces.
-func (t *options) checkPieces() error {
-	m := piecesSyntax.FindStringSubmatch(t.onlyScenario)
+// checkTasks takes a -scenario such as 3 or 1-6 for a range of tasks.
+func (t *options) checkTasks() error {
+	m := tasksSyntax.FindStringSubmatch(t.onlyScenario)
 	if m == nil {
 		return nil
 	}
@@ -62,25 +62,25 @@ func (t *options) checkPieces() error {
 	if err != nil {
 		last = first
 	}
-	if first < 1 || first > last || last > t.lastPiece() {
-		return fmt.Errorf("-scenario %s: the pieces of %s are 1 to %d. Name one, or a range such as 1-3", t.onlyScenario, t.part, t.lastPiece())
+	if first < 1 || first > last || last > t.lastTask() {
+		return fmt.Errorf("-scenario %s: the tasks of %s are 1 to %d. Name one, or a range such as 1-3", t.onlyScenario, t.part, t.lastTask())
 	}
 	if t.printJSON {
-		return errors.New("-json gives the verdict on everything, or on one test: name a test, and not a piece")
+		return errors.New("-json gives the verdict on everything, or on one test: name a test, and not a task")
 	}
-	t.pieces, t.onlyScenario = pieceRange{first, last}, ""
+	t.tasks, t.onlyScenario = taskRange{first, last}, ""
 	return nil
 }
 
-func (t *options) lastPiece() int {
+func (t *options) lastTask() int {
 	tests := t.laterLevels()[0].Tests
-	return tests[len(tests)-1].Traits.Piece
+	return tests[len(tests)-1].Traits.Task
 }
 
-// testsOfPieces returns the tests of the pieces that the flags select.
-func (t *options) testsOfPieces() (chosen []placedTest) {
+// testsOfTasks returns the tests of the tasks that the flags select.
+func (t *options) testsOfTasks() (chosen []placedTest) {
 	for _, test := range t.allTests(0) {
-		if t.pieces.has(test.Traits.Piece) {
+		if t.tasks.has(test.Traits.Task) {
 			test.heading = ""
 			chosen = append(chosen, test)
 		}
@@ -90,10 +90,10 @@ func (t *options) testsOfPieces() (chosen []placedTest) {
 
 // title returns what the test's line begins with.
 func (test placedTest) title() string {
-	if test.Traits.Piece == 0 {
+	if test.Traits.Task == 0 {
 		return test.Name
 	}
-	return fmt.Sprint(test.Traits.Piece, " ", test.Name)
+	return fmt.Sprint(test.Traits.Task, " ", test.Name)
 }
 
 // partSummary is the last line of a part in which no guarantee was broken.

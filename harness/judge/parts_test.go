@@ -162,13 +162,13 @@ var narrativeChecks = map[string]func(t *testing.T, narrative []history.Event, s
 	},
 }
 
-func TestPiecesChooseTheirTests(t *testing.T) {
-	for pieces, want := range map[string]string{
+func TestTasksChooseTheirTests(t *testing.T) {
+	for tasks, want := range map[string]string{
 		"1":    "wrong-group",
 		"3-4":  "mover-repeats late-mover there-and-back",
 		"9-10": "mover-dies mover-overtaken two-movers",
 	} {
-		o := options{part: course.Shards, onlyScenario: pieces, startTimeout: 1}
+		o := options{part: course.Shards, onlyScenario: tasks, startTimeout: 1}
 		require.NoError(t, o.checkTests())
 		var names []string
 		for _, q := range o.tests() {
@@ -178,19 +178,19 @@ func TestPiecesChooseTheirTests(t *testing.T) {
 	}
 }
 
-func TestThePiecesOfAPartAreInOrder(t *testing.T) {
+func TestTheTasksOfAPartAreInOrder(t *testing.T) {
 	for _, level := range stages.Parts() {
 		last := 1
 		for _, s := range level.Tests {
-			assert.GreaterOrEqual(t, s.Traits.Piece, last, s.Name)
-			last = s.Traits.Piece
+			assert.GreaterOrEqual(t, s.Traits.Task, last, s.Name)
+			last = s.Traits.Task
 		}
 		assert.DirExists(t, filepath.Join(repository(t), "solutions", "from-scratch", level.Name))
 	}
 }
 
 func TestAPartIsRefusedWithFlagsThatContradictIt(t *testing.T) {
-	const pieces = "the pieces of shards are 1 to 10"
+	const tasks = "the tasks of shards are 1 to 10"
 	for flags, want := range map[string]string{
 		"-part paxos":                      "there is no part \"paxos\": choose from " + course.ListParts(),
 		"-part shards -stage 7":            "leave out -stage",
@@ -198,14 +198,14 @@ func TestAPartIsRefusedWithFlagsThatContradictIt(t *testing.T) {
 		"-part shards -cluster":            "leave out -stage",
 		"-part shards -raft":               "-raft",
 		"-part shards -challenge reads":    "leave out -part",
-		"-part shards -scenario 0":         pieces,
-		"-part shards -scenario 11":        pieces,
-		"-part shards -scenario 3-1":       pieces,
-		"-part shards -scenario 1-11":      pieces,
+		"-part shards -scenario 0":         tasks,
+		"-part shards -scenario 11":        tasks,
+		"-part shards -scenario 3-1":       tasks,
+		"-part shards -scenario 1-11":      tasks,
 		"-part shards -scenario 1-":        "choose from hello",
 		"-part shards -scenario 1-2-3":     "choose from hello",
 		"-part shards -scenario locks":     "choose from hello",
-		"-part shards -scenario 1-3 -json": "name a test, and not a piece",
+		"-part shards -scenario 1-3 -json": "name a test, and not a task",
 		"-stage 8 -scenario 1-3":           "choose from hello",
 		"-stage 8 -scenario one-move":      "choose from hello",
 	} {

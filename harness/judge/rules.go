@@ -25,7 +25,7 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	case v.finding.Verdict != check.Pass && v.finding.Checker != raftrules.Name: // the run itself went wrong
 		return text + "\n" + j.explainVerdict(test, v.finding, v.Outcome, file)
 	case v.finding.Verdict != check.Violation:
-		return text + adviseOnGuesses(v.History) + j.newTraceback(v.History) + j.pieceSummary(v)
+		return text + adviseOnGuesses(v.History) + j.newTraceback(v.History) + j.taskSummary(v)
 	}
 
 	steps := j.nextSteps(test, v.finding, v.Outcome, file)
@@ -87,7 +87,7 @@ func (t *options) listsRule(mark raftrules.Verdict, line string, isRed bool) boo
 		return true
 	case isRed:
 		return false
-	case t.lastRules != (stagePiece{}):
+	case t.lastRules != (stageTask{}):
 		return strings.HasPrefix(line, fmt.Sprintf("%s %v ", mark, t.lastRules))
 	}
 	return t.onlyScenario != ""

@@ -67,18 +67,18 @@ func TestARuleIsGreenOnlyWithEvidence(t *testing.T) {
 	}
 }
 
-func TestAStageThatLacksItsLastPieceShowsTheOthersInGreen(t *testing.T) {
+func TestAStageThatLacksItsLastTaskShowsTheOthersInGreen(t *testing.T) {
 	said := runRules(t, cmdline.ExitViolation, 7, "an-earlier-term-is-committed-by-counting")
 	assert.NotRegexp(t, `[✗?–] 0([56]\.\d|7\.[1-7]) `, said)
 	assert.NotRegexp(t, `✓ 0\d`, said, "beside a ✗, the green rules are only counted")
 	assert.Regexp(t, `✓ \d\d other rules kept`, said)
 }
 
-func TestAFinishedPieceEndsInGreen(t *testing.T) {
+func TestAFinishedTaskEndsInGreen(t *testing.T) {
 	skipUnlessFull(t, "seconds")
-	lacksPiece8 := storeProgram(t, "an-earlier-term-is-committed-by-counting")
-	said := requireStatus(t, cmdline.ExitOK, "-stage", "7", "-scenario", "07.7", "--", lacksPiece8)
-	assert.Regexp(t, `^✓ rules: [^✓]* ✓ 07\.7 only a log [^✓]* ✓ \d\d other rules kept Your node keeps the rules up to piece 07\.7\.$`, unwrapped(said))
+	lacksTask8 := storeProgram(t, "an-earlier-term-is-committed-by-counting")
+	said := requireStatus(t, cmdline.ExitOK, "-stage", "7", "-scenario", "07.7", "--", lacksTask8)
+	assert.Regexp(t, `^✓ rules: [^✓]* ✓ 07\.7 only a log [^✓]* ✓ \d\d other rules kept Your node keeps the rules up to task 07\.7\.$`, unwrapped(said))
 
 	said = requireStatus(t, cmdline.ExitOK, "-stage", "6", "-scenario", "06.2", "--", storeProgram(t, "no-snapshot-is-sent"))
 	assert.Contains(t, said, "✓ 06.2 the log is cut", "that shows only in the conversation of a later rule")
@@ -89,11 +89,11 @@ func TestAFinishedPieceEndsInGreen(t *testing.T) {
 	assert.Contains(t, said, "-stage 7 -scenario 07.2 ")
 }
 
-func TestAPieceWithoutRulesIsRefused(t *testing.T) {
-	for piece, advice := range map[string]string{
-		"04.1": "only the pieces of stages 05 to 07", "05.2": "from 05.3 to 05.5", "06.4": "from 06.1 to 06.3", "07.2": "use judge-7",
+func TestATaskWithoutRulesIsRefused(t *testing.T) {
+	for task, advice := range map[string]string{
+		"04.1": "only the tasks of stages 05 to 07", "05.2": "from 05.3 to 05.5", "06.4": "from 06.1 to 06.3", "07.2": "use judge-7",
 	} {
-		requireVerdict(t, cmdline.ExitUsage, advice, "-stage", "6", "-scenario", piece, "--", "true")
+		requireVerdict(t, cmdline.ExitUsage, advice, "-stage", "6", "-scenario", task, "--", "true")
 	}
 }
 

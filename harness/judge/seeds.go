@@ -60,8 +60,8 @@ func (t *options) runSeeds(ctx context.Context, run func(*options, context.Conte
 
 // seedCommand returns the command that runs the same tests with t.seed alone.
 func (t *options) seedCommand() string {
-	if t.pieces != (pieceRange{}) {
-		return t.commandFor(fmt.Sprintf("%d-%d", t.pieces.first, t.pieces.last))
+	if t.tasks != (taskRange{}) {
+		return t.commandFor(fmt.Sprintf("%d-%d", t.tasks.first, t.tasks.last))
 	}
 	return t.commandFor(t.onlyScenario)
 }

@@ -90,7 +90,7 @@ func (j *judgeRun) simulatePowerFailures(ctx context.Context) (int, error) {
 
 // printSummary prints the summary, unless only some of a stage's tests were chosen.
 func (j *judgeRun) printSummary(all verdictList) {
-	if j.anyRaft || j.step > 0 && j.onlyScenario == "" && j.pieces == (pieceRange{}) {
+	if j.anyRaft || j.step > 0 && j.onlyScenario == "" && j.tasks == (taskRange{}) {
 		j.progressBar.Above(j.out, j.summary(all))
 	}
 }

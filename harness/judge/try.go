@@ -51,10 +51,10 @@ type options struct {
 	printJSON    bool          // go on after a failure, and print a grade.Sheet instead of a line for each test
 	failFast     bool          // end the test rules with the first rule that it finds broken
 
-	part   string     // tested after the last stage; "" means none
-	pieces pieceRange // the only pieces of the part to test; zero means everything
+	part  string    // tested after the last stage; "" means none
+	tasks taskRange // the only tasks of the part to test; zero means everything
 
-	lastRules stagePiece // the test rules ends with this piece; zero means with the stage
+	lastRules stageTask // the test rules ends with this task; zero means with the stage
 
 	challenge     string // tested after the last stage; "" means none
 	referencePath string // the program that a challenge compares the store with; "" means that the host makes it
@@ -123,7 +123,7 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 	fs.IntVar(&t.level, "level", 0, "climb no further than this `level`")
 	cmdline.StageVar(fs, &t.step, "test stages 1 to `N`, then show what still breaks")
 	fs.BoolVar(&t.cluster, "cluster", false, "start three nodes, which find each other through ID and PEERS")
-	fs.StringVar(&t.onlyScenario, "scenario", "", "run only this test, or the rules up to a piece such as 07.2; with -part, also a piece such as 3, or pieces such as 1-6")
+	fs.StringVar(&t.onlyScenario, "scenario", "", "run only this test, or the rules up to a task such as 07.2; with -part, also a task such as 3, or tasks such as 1-6")
 	fs.Uint64Var(&t.seed, "seed", 1, "the seed that decides workloads and faults")
 	fs.Uint64Var(&t.seedCount, "seeds", 1, "try `N` seeds, beginning with -seed, and stop at the first that breaks a guarantee")
 	fs.StringVar(&t.dataDir, "dir", "", "put DIR below this `folder`, such as a volume of a container; the default is the current folder")
@@ -212,7 +212,7 @@ func (t *options) checkTests() error {
 	if t.startTimeout <= 0 {
 		return fmt.Errorf("-start %v: a store needs some time to start", t.startTimeout)
 	}
-	if err := cmp.Or(t.checkAnyRaft(), t.checkChallenge(), t.checkPart(), t.checkStagePiece()); err != nil {
+	if err := cmp.Or(t.checkAnyRaft(), t.checkChallenge(), t.checkPart(), t.checkStageTask()); err != nil {
 		return err
 	}
 	if t.step > 0 && (t.cluster || t.level != 0) {
@@ -347,15 +347,15 @@ func (t *options) runsAlone(test stages.Test, level int) bool {
 
 // tests returns the tests that the flags select.
 func (t *options) tests() []placedTest {
-	if t.pieces != (pieceRange{}) {
-		return t.testsOfPieces()
+	if t.tasks != (taskRange{}) {
+		return t.testsOfTasks()
 	}
 	if t.onlyScenario == "" {
 		return t.allTests(t.level)
 	}
 	for _, test := range t.allTests(0) {
 		if test.Name == t.onlyScenario {
-			return t.withFirstTest(placedTest{Test: t.upToPiece(test.Test), level: test.level, exclusive: true})
+			return t.withFirstTest(placedTest{Test: t.upToTask(test.Test), level: test.level, exclusive: true})
 		}
 	}
 	return nil

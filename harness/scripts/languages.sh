@@ -10,7 +10,7 @@ set -eu
 here=$(dirname "$0")
 . "$here/gotest.sh"
 
-# Each part is NAME:PIECES. Its stores are in $stores/NAME/python and $stores/NAME/javascript.
+# Each part is NAME:TASKS. Its stores are in $stores/NAME/python and $stores/NAME/javascript.
 parts='members:1-6 shards:1-10'
 
 # The test that opens each stage, from 01 to 08.
@@ -87,7 +87,7 @@ judge() {
 	done
 }
 
-judge_stores() { # NAME, FOLDER, PIECES
+judge_stores() { # NAME, FOLDER, TASKS
 	echo "$1:"
 	check python '' judge_python "$1" "$2/python" "$3"
 	check javascript '' env ONLY="$3" RUN="node $2/javascript/main.js" sh "$here/judge.sh" "$1"

@@ -52,7 +52,7 @@ type Traits struct {
 	Enumerates   bool // its cases come from a pairwise.Table, and it records how many pairs it has reached
 	TakesLong    bool // it takes longer than most tests of its kind, and so it starts before them
 
-	Piece int // the piece of a part's page that turns it green; 0 if it belongs to no part
+	Task int // the task of a part's page that turns it green; 0 if it belongs to no part
 }
 
 // ScriptChecker is the checker of every test that is a script.

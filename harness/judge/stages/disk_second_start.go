@@ -27,7 +27,7 @@ func secondStartTest() Test {
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				copyChecker: "The copy can't tell a write that is under way from a torn tail, so it mustn't open the log at all. Lock DIR first and keep that file open, or listen on PORT first, and exit if that fails. " +
-					"Otherwise, starting a node twice by mistake can erase acknowledged writes. See piece 5 of Build 04.",
+					"Otherwise, starting a node twice by mistake can erase acknowledged writes. See task 5 of Build 04.",
 			},
 		},
 	}

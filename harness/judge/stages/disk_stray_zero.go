@@ -30,7 +30,7 @@ func strayZeroTest() Test {
 			ByChecker: map[string]string{
 				damageChecker: "Only the end of a log can be torn. A sector that was never written is zeros up to its end, so a single zero is damage. Stop at a line that you cannot read: it may be an acknowledged write, and so may all the later ones.",
 				holeChecker: "Your store did not cut at a zero elsewhere in a sector, so it seems to check only where a hole ends. One damaged byte in 512 then erases the rest of the log. " +
-					"Check where the zeros begin, too: a hole begins at the start of a sector or of a line, and has nothing but zeros up to the sector's end. See piece 4 of Build 04.",
+					"Check where the zeros begin, too: a hole begins at the start of a sector or of a line, and has nothing but zeros up to the sector's end. See task 4 of Build 04.",
 			},
 		},
 	}

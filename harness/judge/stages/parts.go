@@ -27,7 +27,7 @@ func sharded(tests []Test) []Test {
 	for i, t := range tests {
 		tests[i].sharded = true
 		tests[i].BeginsEmpty = true // these plots draw through their model
-		tests[i].versionsMayRepeat = 0 < t.Traits.Piece && t.Traits.Piece < sharding.CounterPiece
+		tests[i].versionsMayRepeat = 0 < t.Traits.Task && t.Traits.Task < sharding.CounterTask
 	}
 	return tests
 }
@@ -39,7 +39,7 @@ func scripted(scripts []testbed.Test) (all []Test) {
 			Name: q.Name, Asks: q.Asks,
 			Run:      func(r *rig.Run) { runScript(r, q) },
 			Checkers: []check.Checker{check.Witness(guide.ScriptChecker)},
-			Traits:   guide.Traits{Piece: q.Piece, TakesLong: q.TakesLong, Enumerates: q.Enumerates},
+			Traits:   guide.Traits{Task: q.Task, TakesLong: q.TakesLong, Enumerates: q.Enumerates},
 			Kind:     Script, Power: q.PowerFails,
 		})
 	}

@@ -18,21 +18,21 @@ import (
 // red, and it has the machine to itself.
 func conversationsTest(stage int) Test { return RulesUpTo(stage, 0) }
 
-// RulesUpTo returns the test rules for a store that has come as far as a piece of a stage's page. 0 means the whole stage.
-func RulesUpTo(stage, piece int) Test {
+// RulesUpTo returns the test rules for a store that has come as far as a task of a stage's page. 0 means the whole stage.
+func RulesUpTo(stage, task int) Test {
 	return Test{
 		Name:     raftrules.Name,
 		Asks:     "The judge plays the other nodes, and talks to yours: does it follow each rule?",
 		Kind:     Rules,
-		Run:      func(r *rig.Run) { runConversations(r, stage, piece) },
+		Run:      func(r *rig.Run) { runConversations(r, stage, task) },
 		Checkers: []check.Checker{check.Witness(raftrules.Name)},
 		Traits:   guide.Traits{RunsAlone: stage < Last, StartsMany: true},
 	}
 }
 
-func runConversations(r *rig.Run, stage, piece int) {
+func runConversations(r *rig.Run, stage, task int) {
 	judge := newRulesJudge(r, stage)
-	judge.Piece = piece
+	judge.Task = task
 	results, err := judge.Ask(r.Ctx)
 	if hasHung(r) {
 		return
@@ -45,7 +45,7 @@ func runConversations(r *rig.Run, stage, piece int) {
 
 	red := slices.IndexFunc(results, func(one raftrules.Result) bool { return one.Verdict == raftrules.Broken })
 	var causes []raftrules.Cause
-	if judge.AnyRaft && red >= 0 { // along the pages, most red lines are pieces that are yet to be built
+	if judge.AnyRaft && red >= 0 { // along the pages, most red lines are tasks that are yet to be built
 		causes = raftrules.Causes(results)
 		red = causes[0].Shown
 	}
@@ -60,7 +60,7 @@ func runConversations(r *rig.Run, stage, piece int) {
 	}
 	open := false
 	for i, one := range results {
-		line := fmt.Sprintf("%s %s %s", one.Verdict, one.Piece, one.Name)
+		line := fmt.Sprintf("%s %s %s", one.Verdict, one.Task, one.Name)
 		if one.Verdict == raftrules.Skipped || one.Verdict == raftrules.Unknown {
 			line += " (" + one.Observed + ")"
 		}

@@ -75,7 +75,7 @@ func (o *operator) callSetMembers(n *node, list []int, answered func(status int)
 		_ = json.Unmarshal(text, &r) // anything else has the status 0
 		switch {
 		case len(text) == 0:
-			o.reportViolation(MembersChecker, "%s does not handle SetMembers with the body %s. Piece 2 of docs/from-scratch/members.md adds that request", n.name, body)
+			o.reportViolation(MembersChecker, "%s does not handle SetMembers with the body %s. Task 2 of docs/from-scratch/members.md adds that request", n.name, body)
 		case !slices.Contains([]int{http.StatusOK, http.StatusBadRequest, http.StatusInternalServerError, http.StatusServiceUnavailable}, r.Status):
 			o.reportViolation(MembersChecker, "at %.3f s, %s answered SetMembers with the status %d, which does not fit that request", o.now.Seconds(), n.name, r.Status)
 		default:

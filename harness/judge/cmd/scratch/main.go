@@ -162,7 +162,7 @@ func (q request) describe(files []starter.File) string {
 	case q.from == course.Members:
 		return "as a copy of our store with members"
 	case q.from == course.Shards:
-		return "as a copy of our store with shards, and with the two pieces of solutions/from-scratch/shards/operator-errors.md"
+		return "as a copy of our store with shards, and with the two tasks of solutions/from-scratch/shards/operator-errors.md"
 	case q.isChallenge():
 		return "as a copy of our answer to the challenge " + q.from
 	}

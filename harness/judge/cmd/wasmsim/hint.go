@@ -32,13 +32,13 @@ func (s invocation) hint(ctx context.Context, r wasmsim.Result) ([]string, error
 	case strings.Contains(tb.Error, "out of memory"):
 		text = "A process has 128 MiB here. Look for a slice or a map that grows in a loop."
 	case keepsSplittingVotes(r):
-		text = "Term after term, several nodes become candidates together and split the vote. Is the election timeout random, drawn again at each reset, and in the right unit (piece 07.4)?"
+		text = "Term after term, several nodes become candidates together and split the vote. Is the election timeout random, drawn again at each reset, and in the right unit (task 07.4)?"
 	case needsHold && wasRequestHeldUp(r):
 		text = "This run passes if no goroutine is held up, and one was just as SetMembers arrived. Other changes may have overtaken it. Check a list under the same lock as its append."
 	case needsHold && wasJustHeldUp(r):
 		text = "This run passes if no goroutine is held up, so look at the line where one last was. Is what it had checked before that line still true after it?"
 	case needsLoss && strings.Contains(tb.Error, `'\x00'`):
-		text = "A power failure can keep the end of a write and lose its beginning, which then reads as zeros. If that is the log's last write, cut it off like any torn tail (piece 04.4). Any other file must be synced before it is renamed."
+		text = "A power failure can keep the end of a write and lose its beginning, which then reads as zeros. If that is the log's last write, cut it off like any torn tail (task 04.4). Any other file must be synced before it is renamed."
 	case needsLoss:
 		text = "This run passes if power failures lose nothing, so look at what they took. A store must start without it, and must not have told anybody that it was safe."
 	}

@@ -17,13 +17,13 @@ import (
 	"zeyrho/harness/util/plain"
 )
 
-// Passage is a sentence, a row of a table, or a numbered piece of a page.
+// Passage is a sentence, a row of a table, or a numbered task of a page.
 type Passage struct {
-	Place string // the page and, unless this is a piece, a colon and the heading of the section
-	Text  string // without links and bold type; for a piece, its heading
+	Place string // the page and, unless this is a task, a colon and the heading of the section
+	Text  string // without links and bold type; for a task, its heading
 
-	Piece       int    // its number, or 0 if this is not a piece
-	Body        string // the text of a piece
+	Task        int    // its number, or 0 if this is not a task
+	Body        string // the text of a task
 	Confessions string // what the page says that the judge doesn't test here
 }
 
@@ -68,13 +68,13 @@ func prose(p markdown.Part) string {
 	return p.Source()
 }
 
-// Pieces returns the numbered pieces of a page below docs. root is the root of the repository.
-func Pieces(root, page string) (all []Passage, err error) {
+// Tasks returns the numbered tasks of a page below docs. root is the root of the repository.
+func Tasks(root, page string) (all []Passage, err error) {
 	sections, err := readSections(root, page)
 	for _, s := range sections {
 		before, _, _ := strings.Cut(s.heading, ". ")
 		if number, err := strconv.Atoi(before); err == nil {
-			all = append(all, Passage{Place: page, Text: s.heading, Piece: number, Body: s.body, Confessions: confessions(s.body)})
+			all = append(all, Passage{Place: page, Text: s.heading, Task: number, Body: s.body, Confessions: confessions(s.body)})
 		}
 	}
 	return all, err

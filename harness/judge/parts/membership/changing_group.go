@@ -144,7 +144,7 @@ func (c *changingGroup) setMembers(list []int) testbed.Request {
 }
 
 // change asks for a change that must succeed. Unless it is given some nodes to ask, it asks all. It writes first,
-// because before piece 6 a new leader commits nothing until a client comes.
+// because before task 6 a new leader commits nothing until a client comes.
 func (c *changingGroup) change(list []int, nodes ...int) {
 	if nodes == nil {
 		nodes = c.g.All()

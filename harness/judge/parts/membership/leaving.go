@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/judge/raft/wiretap"
 )
 
-// This file holds the tests of piece 5, about nodes that leave, and the replacement of all of them.
+// This file holds the tests of task 5, about nodes that leave, and the replacement of all of them.
 
 func leaderLeaves(s *testbed.Script) {
 	c := start(s, 4, 4)

@@ -6,7 +6,7 @@ import (
 	"zeyrho/harness/judge/parts/testbed"
 )
 
-// This file holds the tests of piece 2: which list does a node use? They remove only followers. To make a
+// This file holds the tests of task 2: which list does a node use? They remove only followers. To make a
 // node the leader, they leave it in a quorum in which only it has the last entry.
 
 func replaceOne(s *testbed.Script) {

@@ -8,7 +8,7 @@ import (
 	"zeyrho/harness/judge/raft/wiretap"
 )
 
-// This file holds the tests of pieces 3 and 6, which try to bring about two quorums without a node in
+// This file holds the tests of tasks 3 and 6, which try to bring about two quorums without a node in
 // common. A store may refuse the changes, or make them safely.
 
 // cutOffAndChange cuts the leader off with some other nodes, asks it for changes, and sells a seat on both sides.

@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/judge/raft/wiretap"
 )
 
-// This file holds the tests of piece 4: an operator asks for a change that would leave too few nodes. The
+// This file holds the tests of task 4: an operator asks for a change that would leave too few nodes. The
 // store may refuse it, or put it off.
 
 // noticeTime is how long a leader gets to notice that a node is dead.

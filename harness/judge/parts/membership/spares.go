@@ -2,7 +2,7 @@ package membership
 
 import "zeyrho/harness/judge/parts/testbed"
 
-// This file holds the tests of piece 1. The members never change, and n4 and n5 are spare machines.
+// This file holds the tests of task 1. The members never change, and n4 and n5 are spare machines.
 
 func spareDisks(s *testbed.Script) {
 	c := start(s, 5, 3)

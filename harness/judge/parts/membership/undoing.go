@@ -9,7 +9,7 @@ import (
 	"zeyrho/harness/judge/raft/wiretap"
 )
 
-// This file holds the tests of piece 2 in which a change is never committed. The leader that began it is
+// This file holds the tests of task 2 in which a change is never committed. The leader that began it is
 // deposed, and must then work with the follower that it had meant to drop.
 
 // manyWrites is how many entries make the store of the pages take a snapshot, and some more.

@@ -33,7 +33,7 @@ type lane struct {
 }
 
 func startDeployment(s *testbed.Script, nodesOfMap int) *deployment {
-	d := &deployment{relay: newRelay(s), names: newModel(s, pieceTwoPhase)}
+	d := &deployment{relay: newRelay(s), names: newModel(s, taskTwoPhase)}
 	d.parts.byKey, d.parts.byID = map[string]*partsOfTrial{}, map[string]*partsOfTrial{}
 	d.readOther = d.readPart
 	d.groups, d.shardMap = d.start(nodesOfMap, func(group string) []string { return []string{"PRIMARIES=" + d.listen(group)} })

@@ -69,7 +69,7 @@ func (m *model) lookAtShards() {
 
 // repeatLastSteps sends each group its last step for each shard. A frozen shard goes on with the new parcel.
 func (m *model) repeatLastSteps() {
-	if m.piece < pieceNumbers {
+	if m.task < taskNumbers {
 		return
 	}
 	defer m.Focus("")

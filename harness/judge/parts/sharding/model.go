@@ -18,7 +18,7 @@ const wrongGroup = http.StatusMisdirectedRequest
 // request, compares the answer, and notes what has changed.
 type model struct {
 	*testbed.Script
-	piece  int              // nothing may be demanded that a later piece teaches
+	task   int              // nothing may be demanded that a later task teaches
 	groups []*testbed.Group // the first is a, where every shard begins
 	mover  *moverModel      // nil if the judge is the mover
 
@@ -54,8 +54,8 @@ func groupSpec(name string, nodes int) testbed.Spec {
 	return testbed.Spec{Name: name, Nodes: nodes, Env: []string{"GROUP=" + name}}
 }
 
-func newModel(s *testbed.Script, piece int) *model {
-	return &model{Script: s, piece: piece, shards: map[string]*shard{}, lastValue: 90, taken: map[string]bool{}}
+func newModel(s *testbed.Script, task int) *model {
+	return &model{Script: s, task: task, shards: map[string]*shard{}, lastValue: 90, taken: map[string]bool{}}
 }
 
 // anySize stands for a group's number of nodes if the plot does not need a certain one.

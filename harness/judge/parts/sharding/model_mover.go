@@ -113,7 +113,7 @@ func (m *moverModel) await(ops []*operation, hint string) {
 // another group in mind by then.
 func (m *moverModel) settle(sh *shard, hint string) {
 	to := m.unsettled[sh]
-	if m.piece >= piecePlan {
+	if m.task >= taskPlan {
 		to = m.otherThan(to)
 	}
 	m.settleAt(sh, to, hint)

@@ -63,7 +63,7 @@ func (m *model) installElsewhere(sh *shard, which int) {
 	}
 	from := slices.Index(m.groups, sh.source())
 	to := m.groups[(from+1+which%(len(m.groups)-1))%len(m.groups)]
-	if old := sh.last[to]; old.Do == freeze && m.piece < pieceReplace {
+	if old := sh.last[to]; old.Do == freeze && m.task < taskReplace {
 		m.drop(sh.name, old.Move)
 	}
 	m.install(sh.name, to)
@@ -104,7 +104,7 @@ func (m *model) repeat(do, name string, number int) {
 
 // tryFollower sends a step to a node that does not lead, as a mover may. It must not judge the step by its own state.
 func (m *model) tryFollower(g *testbed.Group, q testbed.Request, want []int) {
-	if g.Nodes == 1 || m.piece < pieceNumbers { // it may pass the step on, which then arrives twice
+	if g.Nodes == 1 || m.task < taskNumbers { // it may pass the step on, which then arrives twice
 		return
 	}
 	follower := g.Leader()%g.Nodes + 1

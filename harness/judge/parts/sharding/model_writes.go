@@ -153,7 +153,7 @@ func (m *model) noteWritten(g *testbed.Group, effect testbed.Txn, version int) {
 	effect.If = nil
 	for _, key := range effect.Keys() {
 		sh := m.shardOf(key)
-		if version <= sh.highest[key] && m.piece >= CounterPiece {
+		if version <= sh.highest[key] && m.task >= CounterTask {
 			m.Fail("%s gave %s version %d, but that key has already had version %d. A key's versions must only grow, or an old If-Match may hold again.", g.Name, key, version, sh.highest[key])
 		}
 		sh.highest[key] = version

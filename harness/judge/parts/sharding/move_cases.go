@@ -82,7 +82,7 @@ func (f moveFault) String() string {
 	return text
 }
 
-// moveValues holds the values that one test gives to the dimensions. It is limited by what its piece may demand.
+// moveValues holds the values that one test gives to the dimensions. It is limited by what its task may demand.
 type moveValues struct {
 	moments []moment
 	fates   []relayFate

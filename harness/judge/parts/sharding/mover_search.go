@@ -28,7 +28,7 @@ func (m *moverModel) wander(rounds int) {
 			m.drawFates(sh)
 			ops = append(ops, m.drawOperations(sh, leader)...)
 		}
-		if m.piece >= piecePlan && round == deathRound {
+		if m.task >= taskPlan && round == deathRound {
 			m.Sleep(time.Duration(m.Rand.Int64N(int64(30 * time.Millisecond))))
 			m.restartLeader(m.shardMap, leader)
 		}
@@ -54,14 +54,14 @@ func (m *moverModel) drawFates(sh *shard) {
 	}
 }
 
-// drawOperations has as many operators ask for a shard as the test's piece allows.
+// drawOperations has as many operators ask for a shard as the test's task allows.
 func (m *moverModel) drawOperations(sh *shard, leader int) (ops []*operation) {
 	to := m.unsettled[sh]
-	if to == nil || m.piece >= piecePlan {
+	if to == nil || m.task >= taskPlan {
 		to = pick(m.Rand, m.groups)
 	}
 	ops = append(ops, m.begin(leader, sh, to))
-	for m.piece >= pieceRivals && len(ops) < 3 && m.oneIn(2) {
+	for m.task >= taskRivals && len(ops) < 3 && m.oneIn(2) {
 		node := pick(m.Rand, append(m.shardMap.All(), leader, leader))
 		ops = append(ops, m.begin(node, sh, pick(m.Rand, m.groups)))
 	}

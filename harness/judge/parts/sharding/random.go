@@ -73,7 +73,7 @@ func (m *model) converseIn(drawn style, actions []action) {
 
 // newConversation returns a conversation that knows what m knows about the shards. It has no script yet.
 func (m *model) newConversation(drawn style) *conversation {
-	c := &conversation{model: newModel(nil, m.piece), style: drawn, names: map[int]string{}, clients: map[int]*session{}, parts: map[int]*transaction{}}
+	c := &conversation{model: newModel(nil, m.task), style: drawn, names: map[int]string{}, clients: map[int]*session{}, parts: map[int]*transaction{}}
 	c.groups, c.shards, c.taken = m.groups, maps.Clone(m.shards), m.taken
 	return c
 }

@@ -9,7 +9,7 @@ import (
 	"zeyrho/harness/judge/requests"
 )
 
-// drawActions returns a random conversation about two shards of three keys each. It keeps to the test's piece.
+// drawActions returns a random conversation about two shards of three keys each. It keeps to the test's task.
 func (m *model) drawActions(length int) (actions []action) {
 	for len(actions) < length {
 		shard := m.Rand.IntN(2)
@@ -18,12 +18,12 @@ func (m *model) drawActions(length int) (actions []action) {
 			actions = append(actions, drawRead(m.Rand, shard))
 		case roll < 57:
 			actions = append(actions, m.drawWrite(shard))
-		case roll < 97 && m.piece >= pieceSteps:
+		case roll < 97 && m.task >= taskSteps:
 			actions = append(actions, m.drawStep(shard))
-		case roll < 100 && m.piece >= CounterPiece:
+		case roll < 100 && m.task >= CounterTask:
 			g := pick(m.Rand, m.groups)
 			actions = append(actions, func(c *conversation) { c.advanceCounter(g, 5) })
-		case m.piece >= pieceTwoPhase:
+		case m.task >= taskTwoPhase:
 			actions = append(actions, drawPart(m.Rand, shard))
 		}
 	}
@@ -58,7 +58,7 @@ func (m *model) drawStep(shard int) action {
 		switch {
 		case isDue:
 			c.drop(sh.name, number)
-		case c.piece >= pieceNumbers:
+		case c.task >= taskNumbers:
 			c.repeat(do, sh.name, number)
 		}
 	}
@@ -79,7 +79,7 @@ func (m *model) drawWrite(shard int) action {
 	rng := m.Rand
 	target, client, opener := drawTarget(rng), rng.IntN(4), rng.IntN(len(m.groups))
 	isCopy, writesAgo := rng.IntN(3) == 0, rng.IntN(2)*rng.IntN(3)
-	hasSession := client > 0 && m.piece >= pieceSessions
+	hasSession := client > 0 && m.task >= taskSessions
 	otherShard := shard
 	if !hasSession { // a session's write stays in one shard, because a store may keep sessions for each shard
 		otherShard = rng.IntN(2)

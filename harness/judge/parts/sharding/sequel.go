@@ -6,7 +6,7 @@ import (
 	"zeyrho/harness/judge/parts/testbed"
 )
 
-// playSequel follows every plot. The seed draws what the plot did not need, as far as the test's piece allows,
+// playSequel follows every plot. The seed draws what the plot did not need, as far as the test's task allows,
 // and the state in which the ending finds the groups.
 func (m *model) playSequel() {
 	const actions, moverRounds, manyMoves = 40, 3, 11 // as text, move 10 comes before move 9
@@ -56,12 +56,12 @@ func (m *model) moveOn(sh *shard) {
 
 func (m *model) mayMove(sh *shard) bool {
 	const keys = 1000 // bytes
-	return m.piece >= pieceSteps && sh.owner != nil && sh.size() <= largestShard+keys && len(m.lockedKeys(sh.name)) == 0
+	return m.task >= taskSteps && sh.owner != nil && sh.size() <= largestShard+keys && len(m.lockedKeys(sh.name)) == 0
 }
 
 // fillableGroups returns the groups that can be given a fillerKey.
 func (m *model) fillableGroups() []*testbed.Group {
-	if m.piece < pieceSteps {
+	if m.task < taskSteps {
 		return m.groups[:1]
 	}
 	return m.groups
@@ -85,7 +85,7 @@ func (m *model) leaveUnfinished() {
 			m.installElsewhere(sh, m.Rand.IntN(2))
 		case roll < 3:
 			m.freeze(sh.name)
-		case roll < 5 && m.piece >= pieceTwoPhase:
+		case roll < 5 && m.task >= taskTwoPhase:
 			m.prepareIn(sh)
 		}
 	}
@@ -110,7 +110,7 @@ func (m *model) outwait(meanwhile func()) {
 	m.put(frozen.name + "1")
 	m.freeze(frozen.name)
 	var inDoubt *transaction
-	if m.piece >= pieceTwoPhase {
+	if m.task >= taskTwoPhase {
 		inDoubt = m.prepareIn(m.unusedShard(false))
 	}
 	began := time.Now()

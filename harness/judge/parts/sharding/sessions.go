@@ -8,7 +8,7 @@ import (
 	"zeyrho/harness/judge/parts/testbed"
 )
 
-// This file holds the test of piece 6.
+// This file holds the test of task 6.
 
 func retryFollows(m *model) {
 	ungrouped := m.startBesideUngrouped(3)
@@ -56,7 +56,7 @@ func retryFollows(m *model) {
 // carry them out. They are not recorded, because the checkers would take them for one client's.
 func (m *model) writeWithoutName(g *testbed.Group) {
 	const hint = "The group has opened a session with an empty name, and took the second client's write for a retry of the first's. " +
-		"All clients without a name would share this session, so don't open it. Answer 410 for it. See piece 6."
+		"All clients without a name would share this session, so don't open it. Answer 410 for it. See task 6."
 	m.NewNarrative()
 	m.Unrecorded(func() {
 		for _, key := range []string{"abe", "ada"} {

@@ -8,8 +8,8 @@ import (
 	"zeyrho/harness/rig/edgecase"
 )
 
-// This file holds the tests of pieces 1 to 5, each about single steps. A test may only need the
-// pieces up to its own.
+// This file holds the tests of tasks 1 to 5, each about single steps. A test may only need the
+// tasks up to its own.
 
 func wrongGroupRefuses(m *model) {
 	m.start(1, 1)

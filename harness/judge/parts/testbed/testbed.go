@@ -20,10 +20,10 @@ import (
 
 // Test is a script, and what the judge says about it.
 type Test struct {
-	Piece int // the piece of the page that turns it green; 0 if the page has no pieces
-	Name  string
-	Asks  string // one sentence
-	Run   func(*Script)
+	Task int // the task of the page that turns it green; 0 if the page has no tasks
+	Name string
+	Asks string // one sentence
+	Run  func(*Script)
 
 	PowerFails bool // every kill is a power failure, if this machine can do that
 	TakesLong  bool // see guide.Traits

@@ -121,7 +121,7 @@ func (c *conversation) result(r rule) Result {
 		sentence = hintMissingRoute
 	}
 	return Result{
-		Piece: fmt.Sprintf("%02d.%d", r.stage, r.piece), Name: r.name, Rule: sentence, sentence: r.sentence,
+		Task: fmt.Sprintf("%02d.%d", r.stage, r.task), Name: r.name, Rule: sentence, sentence: r.sentence,
 		Verdict: c.verdict, Observed: c.observed, Events: c.rec.History().Events, Node: c.node, symptom: c.symptom, nodeActivity: c.nodeActivity,
 		RestsOnClock: c.restsOnClock && c.verdict == Broken, failureUnrelated: c.failureUnrelated, lacksPrerequisite: c.lacksPrerequisite,
 	}

@@ -79,7 +79,7 @@ func (d *dialect) sample(kind sampleKind) jsonObject {
 
 func (d *dialect) hasSample(kind sampleKind) bool { return d.sample(kind) != nil }
 
-// entriesHaveTerms reports whether the store has come as far as piece 07.5.
+// entriesHaveTerms reports whether the store has come as far as task 07.5.
 func (d *dialect) entriesHaveTerms() bool { return d.sample(entrySample).get("term") != nil }
 
 // copySample returns a copy of a sample. Some stores leave out fields that are zero, so the copy gains

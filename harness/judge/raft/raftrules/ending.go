@@ -150,7 +150,7 @@ func (c *conversation) probeAcknowledged() {
 }
 
 // holdEnding returns the outcome of review and finish, for a written conversation whose own rule r was kept. It has a line
-// of its own, so that a mistake in a later piece turns no line of an earlier piece red.
+// of its own, so that a mistake in a later task turns no line of an earlier task red.
 func (c *conversation) holdEnding(r rule) *Result {
 	c.run(func(c *conversation) {
 		c.finish(!r.hasNoEnding)
@@ -160,9 +160,9 @@ func (c *conversation) holdEnding(r rule) *Result {
 	})
 
 	e := new(c.result(rule{}))
-	e.Piece, e.Name = c.allPieces(), "a node starts again, and goes on"
+	e.Task, e.Name = c.allTasks(), "a node starts again, and goes on"
 	if c.breach != nil {
-		e.Piece, e.Name, e.Events = c.breach.Piece, c.breach.Name, c.eventsUpToBreach
+		e.Task, e.Name, e.Events = c.breach.Task, c.breach.Name, c.eventsUpToBreach
 	}
 	e.Name += fmt.Sprintf(" (in the conversation “%s”)", r.name)
 	return e
@@ -208,5 +208,5 @@ func (s *suite) summariseEndings(asked []rule, all round) Result {
 }
 
 func (s *suite) endingsResult(v Verdict, observed string) Result {
-	return Result{Piece: s.allPieces(), Name: "a node keeps its word to nodes and clients, also after a restart", Verdict: v, Observed: observed}
+	return Result{Task: s.allTasks(), Name: "a node keeps its word to nodes and clients, also after a restart", Verdict: v, Observed: observed}
 }

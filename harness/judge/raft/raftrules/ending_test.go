@@ -27,8 +27,8 @@ func TestTheEndingFindsWhatARuleIsNotAbout(t *testing.T) {
 	t.Parallel()
 	const withWrites = "two disks of three are enough"
 	for _, c := range []struct {
-		name, rule, piece, observed string
-		change                      func(*raft)
+		name, rule, task, observed string
+		change                     func(*raft)
 	}{
 		{"a long entry ends the log", "a follower that lags gets every entry, large or small", "05.3", "says that its log ends at", atRestart(func(n *raft) {
 			if i := slices.IndexFunc(n.log, func(e entry) bool { return len(e.Value) > 64*kibibyte }); i >= 0 {
@@ -48,7 +48,7 @@ func TestTheEndingFindsWhatARuleIsNotAbout(t *testing.T) {
 			result := askOne(t, c.rule, c.change)
 			require.Equal(t, Kept, result.Verdict, result.Observed)
 			assert.Equal(t, Broken, result.ending.Verdict)
-			assert.Equal(t, c.piece, result.ending.Piece)
+			assert.Equal(t, c.task, result.ending.Task)
 			assert.Contains(t, result.ending.Observed, c.observed)
 		})
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // startRule is the rule that every other builds on. It gets a line only if it is broken.
-var startRule = rule{stage: 5, piece: 2, name: "a node of three starts", sentence: "A node listens on its PORT, whether or not the others are there."}
+var startRule = rule{stage: 5, task: 2, name: "a node of three starts", sentence: "A node listens on its PORT, whether or not the others are there."}
 
 // learnDialect finds out the store's dialect from two nodes. One gets to lead and is given a write. The
 // other is sent what the first sends, to see how the store replies. If a node does not start, learn

@@ -31,7 +31,7 @@ func (p *peer) entryAt(index int) raftwatch.Position { return entryAt(index, p.l
 
 func (p *peer) lastEntry() raftwatch.Position { return p.entryAt(len(p.log) - 1) }
 
-// hasEntry goes by the index alone if a term is missing, as it is until a store has come to piece 07.5.
+// hasEntry goes by the index alone if a term is missing, as it is until a store has come to task 07.5.
 func (p *peer) hasEntry(entry raftwatch.Position) bool {
 	return entry.Index < len(p.log) && (p.log[entry.Index] == entry.Term || p.log[entry.Index] == 0 || entry.Term == 0)
 }

@@ -6,7 +6,7 @@
 // What a store's further fields mean, it learns from the store's own nodes (fields*.go).
 //
 // The played nodes are right Rafts (peer.go), so a conversation only chooses whose timer runs out, and which
-// messages are late or lost. The written conversations (rules*.go) follow the pages, piece by piece. Most are
+// messages are late or lost. The written conversations (rules*.go) follow the pages, task by task. Most are
 // held a second time, with a node whose log is only a snapshot, and a few with other numbers (rules_variants.go).
 // In the random ones (random*.go), a seed
 // chooses. In all of them, package raftwatch judges what the node says to nodes, and writes.go what it says to
@@ -90,7 +90,7 @@ type Node interface {
 // Judge holds what conversations need from outside.
 type Judge struct {
 	Stage   int          // the stage whose rules are asked, from 5 on
-	Piece   int          // the last piece of that stage's page whose rules are asked; 0 means all
+	Task    int          // the last task of that stage's page whose rules are asked; 0 means all
 	Seed    uint64       // decides the moves of the random conversations
 	NewNode func() Node  // returns a node with an empty directory
 	Now     func() int64 // the clock of the run's history
@@ -120,7 +120,7 @@ const (
 
 // Result is the outcome of the conversation about one rule.
 type Result struct {
-	Piece        string // the page and the piece that teach the rule, such as "07.4"
+	Task         string // the page and the task that teach the rule, such as "07.4"
 	Name         string // the rule in a few words
 	Rule         string // the rule in a sentence, with its reason
 	Verdict      Verdict

@@ -89,7 +89,7 @@ func (k *randomConversation) startRandomNode(one script, id int) {
 // randomResult returns the line for all random conversations.
 func (s *suite) randomResult(v Verdict, observed string) Result {
 	name := fmt.Sprintf("%d random conversations, in clusters of two to five", randomScriptCount)
-	return Result{Piece: s.allPieces(), Name: name, Verdict: v, Observed: observed}
+	return Result{Task: s.allTasks(), Name: name, Verdict: v, Observed: observed}
 }
 
 // certainFailures returns the trials whose failures do not rest on the clock.
@@ -102,7 +102,7 @@ func (s *suite) summariseTrialsBriefly(tried []trial) Result {
 	if certain := certainFailures(tried); len(certain) > 0 {
 		t := shortestTrial(certain)
 		line := s.failureResult(t)
-		line.Piece, line.Brief = s.allPieces(), t.Observed // the lines of the pieces that are done stay green
+		line.Task, line.Brief = s.allTasks(), t.Observed // the lines of the tasks that are done stay green
 		if t.breach != nil {
 			line.Brief, _, _ = strings.Cut(t.breach.Text, ". ")
 		}
@@ -173,7 +173,7 @@ func (s *suite) failureResult(t trial) Result {
 	line.symptom = t.symptom
 	line.Name = "a node keeps running and replying"
 	if t.breach != nil {
-		line.Piece, line.Name = t.breach.Piece, t.breach.Name
+		line.Task, line.Name = t.breach.Task, t.breach.Name
 	}
 	line.Name += fmt.Sprintf(" (in a random conversation of seed %d)", s.Seed)
 	return line

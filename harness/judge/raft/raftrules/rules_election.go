@@ -337,7 +337,7 @@ func askSlowReplyStopsNoHeartbeat(c *conversation) {
 		return false
 	})
 	if time.Since(held) > 3*initialWatchTime && !slow.isAwaited() {
-		c.end(Skipped, "advice: a follower that hears nothing while its reply is late deposes a healthy leader. Send heartbeats from a loop of their own (piece 05.4)")
+		c.end(Skipped, "advice: a follower that hears nothing while its reply is late deposes a healthy leader. Send heartbeats from a loop of their own (task 05.4)")
 	}
 }
 

@@ -104,7 +104,7 @@ func askSome(t *testing.T, j Judge, change func(*raft), parts ...string) (result
 func notKept(results []Result) (lines []string) {
 	for _, r := range results {
 		if r.Verdict != Kept {
-			lines = append(lines, string(r.Verdict)+" "+r.Piece+" "+r.Name+": "+r.Observed)
+			lines = append(lines, string(r.Verdict)+" "+r.Task+" "+r.Name+": "+r.Observed)
 		}
 	}
 	return lines

@@ -45,7 +45,7 @@ func atTheSameMoment(scripts ...func(*conversation)) (variants []variant) {
 // as returns the rule that v asks.
 func (r rule) as(v variant) rule {
 	return rule{
-		stage: r.stage, piece: r.piece, name: r.name + v.suffix, sentence: v.advice,
+		stage: r.stage, task: r.task, name: r.name + v.suffix, sentence: v.advice,
 		script: v.script, clusterSize: cmp.Or(v.clusterSize, r.clusterSize), hasNoEnding: true,
 	}
 }

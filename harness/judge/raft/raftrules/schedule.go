@@ -111,7 +111,7 @@ func (s *suite) askRules(asked []rule, scripts []script) []Result {
 			}
 		}
 		if result.Verdict == Broken && s.isAdvice(r, *result) {
-			*result = Result{Piece: result.Piece, Name: r.name, Verdict: Skipped, Observed: "advice: your node " + result.Observed + ". " + r.sentence}
+			*result = Result{Task: result.Task, Name: r.name, Verdict: Skipped, Observed: "advice: your node " + result.Observed + ". " + r.sentence}
 		}
 		if result.Verdict == Broken && s.AnyRaft { // its author has no page that says which line to look at next
 			result.Brief = "your node " + result.Observed
@@ -230,8 +230,8 @@ func (r rule) onSnapshot() rule {
 // needsRulesAbove is why a line that stands for many conversations says nothing.
 const needsRulesAbove = "needs the rules above"
 
-// allPieces is the number of such a line.
-func (s *suite) allPieces() string { return fmt.Sprintf("%02d.*", min(s.Stage, 7)) }
+// allTasks is the number of such a line.
+func (s *suite) allTasks() string { return fmt.Sprintf("%02d.*", min(s.Stage, 7)) }
 
 // onlyOnSnapshot is the advice for a rule that is broken only on a log that is a snapshot.
 const onlyOnSnapshot = "Your node keeps this rule until it has a snapshot, so look at the code that cuts or replaces its log: " +
@@ -239,7 +239,7 @@ const onlyOnSnapshot = "Your node keeps this rule until it has a snapshot, so lo
 
 // summariseOnSnapshot returns one line for all rules on a log that is only a snapshot.
 func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
-	line := Result{Piece: s.allPieces(), Name: "the same rules, on a log that is only a snapshot", Verdict: Skipped}
+	line := Result{Task: s.allTasks(), Name: "the same rules, on a log that is only a snapshot", Verdict: Skipped}
 	if slices.ContainsFunc(all.written, isBroken) {
 		line.Observed = needsRulesAbove
 		return line

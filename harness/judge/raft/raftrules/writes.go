@@ -16,10 +16,10 @@ import (
 
 // The rules about answers.
 var (
-	ruleAcknowledged   = raftwatch.Rule{Piece: "05.5", Name: "a write that was acknowledged is there"}
-	ruleReadsCommitted = raftwatch.Rule{Piece: "05.5", Name: "a read shows only what is committed"}
-	ruleRefused        = raftwatch.Rule{Piece: "07.6", Name: "a write that gets 503 never happens"}
-	ruleReadsValue     = raftwatch.Rule{Piece: "07.6", Name: "a client gets the result of its own request"}
+	ruleAcknowledged   = raftwatch.Rule{Task: "05.5", Name: "a write that was acknowledged is there"}
+	ruleReadsCommitted = raftwatch.Rule{Task: "05.5", Name: "a read shows only what is committed"}
+	ruleRefused        = raftwatch.Rule{Task: "07.6", Name: "a write that gets 503 never happens"}
+	ruleReadsValue     = raftwatch.Rule{Task: "07.6", Name: "a client gets the result of its own request"}
 )
 
 const (

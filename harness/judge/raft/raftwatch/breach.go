@@ -2,8 +2,8 @@ package raftwatch
 
 import "fmt"
 
-// Rule names a rule of figure 2, and the page and piece from scratch that teach it.
-type Rule struct{ Piece, Name string }
+// Rule names a rule of figure 2, and the page and task from scratch that teach it.
+type Rule struct{ Task, Name string }
 
 // The rules that a Watch checks.
 var (

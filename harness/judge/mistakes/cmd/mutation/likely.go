@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/judge/stages"
 )
 
-// allTests in place of a test's name asks for a full run: the whole stage, or all pieces of a part.
+// allTests in place of a test's name asks for a full run: the whole stage, or all tasks of a part.
 const allTests = ""
 
 // likelyTests lists the stage's tests that are most likely to find a mutant of each file, cheapest first.
@@ -28,7 +28,7 @@ var likelyTests = map[string][]string{
 	"snapshot.go":    {raftrules.Name, "months-of-writes", "long-gone"},
 }
 
-// partTests returns the tests that a part adds, in the order of its pieces. The stage adds none.
+// partTests returns the tests that a part adds, in the order of its tasks. The stage adds none.
 func partTests(subject mutant.Subject) []stages.Test {
 	for _, level := range slices.Concat(stages.Parts(), stages.Challenges()) {
 		if level.Name == subject.Part {
@@ -63,11 +63,11 @@ func testFlags(subject mutant.Subject, test string) []string {
 	if subject.IsChallenge() {
 		return []string{"-challenge", subject.Part, "-scenario", test}
 	}
-	allPieces := fmt.Sprint("1-", own[len(own)-1].Traits.Piece)
-	return []string{"-part", subject.Part, "-scenario", cmp.Or(test, allPieces)}
+	allTasks := fmt.Sprint("1-", own[len(own)-1].Traits.Task)
+	return []string{"-part", subject.Part, "-scenario", cmp.Or(test, allTasks)}
 }
 
-// fullRun returns the tests that a mutant must pass to count as green. A challenge has no pieces by which
+// fullRun returns the tests that a mutant must pass to count as green. A challenge has no tasks by which
 // to ask for all of its own.
 func fullRun(subject mutant.Subject) []string {
 	if !subject.IsChallenge() {
@@ -97,7 +97,7 @@ func singleTests(subject mutant.Subject, m mutant.Mutant, finders map[string]str
 
 // byNeighbours orders a part's tests, so that no part needs a table such as likelyTests. First come
 // those that have found the most mutants in m's function, and then in its file. The others follow in the
-// order of the page, beginning at the likeliest, since the next piece often refines the same code.
+// order of the page, beginning at the likeliest, since the next task often refines the same code.
 func byNeighbours(all []stages.Test, m mutant.Mutant, finders map[string]string) (names []string) {
 	function, _, _ := strings.Cut(m.Name, ":")
 	inFunction, inFile := map[string]int{}, map[string]int{}

@@ -23,7 +23,7 @@ func TestTheLikelyTestsExist(t *testing.T) {
 	}
 }
 
-func TestAFullRunOfAPartAsksAllItsPieces(t *testing.T) {
+func TestAFullRunOfAPartAsksAllItsTasks(t *testing.T) {
 	for _, subject := range mutant.Parts() {
 		require.NotEmpty(t, partTests(subject), subject)
 	}

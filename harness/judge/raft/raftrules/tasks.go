@@ -2,43 +2,43 @@ package raftrules
 
 import "slices"
 
-// PieceOf returns the stage and the piece that teach the rule with that name. Both are 0 if there is no such rule.
-func PieceOf(name string) (stage, piece int) {
+// TaskOf returns the stage and the task that teach the rule with that name. Both are 0 if there is no such rule.
+func TaskOf(name string) (stage, task int) {
 	for _, r := range rules {
 		if r.name == name {
-			return r.stage, r.piece
+			return r.stage, r.task
 		}
 	}
 	return 0, 0
 }
 
-// PiecesOf returns the first piece of a stage's page by which there are rules to ask, and the last that adds one.
+// TasksOf returns the first task of a stage's page by which there are rules to ask, and the last that adds one.
 // Both are 0 if the stage adds no rule.
-func PiecesOf(stage int) (first, last int) {
+func TasksOf(stage int) (first, last int) {
 	for _, r := range rules {
 		if r.stage == stage {
-			last = max(last, r.piece)
+			last = max(last, r.task)
 		}
 	}
 	switch {
 	case last == 0:
 		return 0, 0
 	case stage == rules[0].stage:
-		return rules[0].piece, last
+		return rules[0].task, last
 	}
 	return 1, last
 }
 
-// isTaught reports whether the pages have taught r by the piece that the store has reached.
+// isTaught reports whether the pages have taught r by the task that the store has reached.
 func (j Judge) isTaught(r rule) bool {
-	return r.stage < j.Stage || r.stage == j.Stage && (j.Piece == 0 || r.piece <= j.Piece)
+	return r.stage < j.Stage || r.stage == j.Stage && (j.Task == 0 || r.task <= j.Task)
 }
 
 // isMidStage reports whether some rules of the stage are yet to be taught. Only the written conversations
 // can be held then, because any other may need any rule.
 func (j Judge) isMidStage() bool {
-	_, last := PiecesOf(j.Stage)
-	return 0 < j.Piece && j.Piece < last
+	_, last := TasksOf(j.Stage)
+	return 0 < j.Task && j.Task < last
 }
 
 // sampleSnapshotUnjudged holds the conversation that shows whether the log is cut, if the asked rules need that but
