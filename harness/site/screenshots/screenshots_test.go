@@ -59,8 +59,6 @@ func TestThePlaygroundsPictures(t *testing.T) {
 	}{
 		{"split.png", "one-click-two-fates", 3, `^x=1 is lost.*\n.*nothing is lost`},
 		{"playground.png", "lose-a-write", 4, `^x=2 is lost`},
-		{"tour-write-it-down.png", "write-it-down", 1, `waiting for an answer`},
-		{"tour-nobody-promotes.png", "nobody-promotes", 8, `nothing is lost`},
 		{"tour-half-a-transfer.png", "half-a-transfer", 2, `^30 are missing`},
 		{"tour-the-coordinator-dies.png", "the-coordinator-dies", 4, `may have happened`},
 	} {

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-
-	"zeyrho/harness/judge/course"
 )
 
 // launcher is the name of the shell that make run-PART opens.
@@ -30,12 +28,4 @@ func (s *stage) launch(ctx context.Context, part string) error {
 	}
 	_, err = sh.ask("status") // it answers once the nodes are up
 	return err
-}
-
-// launchAnswer is launch with our answer to a challenge, for the part that it needs.
-func (s *stage) launchAnswer(ctx context.Context, name string) error {
-	if err := s.succeed(ctx, s.real("go run ./harness/judge/mistakes/cmd/plant $TMP/store "+name)); err != nil {
-		return err
-	}
-	return s.launch(ctx, course.PartNeededBy(name))
 }

@@ -44,7 +44,6 @@
 //	store: DIR=FOLDER       an option of try: the program runs alongside, as 127.0.0.1:7070
 //	launch: shards          an option of try or shell: make run-shards is typed afresh, and stays
 //	                        open as the shell "harness as launched"
-//	launch: coordinator     the same with our answer to that challenge, on any page
 //	unfinished              an option of try: a later piece changes this output
 //
 // The page of a part is replayed in the same way, from stage 08, and together with its sequel if it has one.

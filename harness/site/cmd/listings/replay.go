@@ -161,8 +161,6 @@ func (s *stage) follow(ctx context.Context, b block) error {
 	switch {
 	case !b.is("piece") && !b.is("try") && b.directive.options["launch"] == "":
 		return nil
-	case course.PartNeededBy(b.directive.options["launch"]) != "":
-		return s.launchAnswer(ctx, b.directive.options["launch"])
 	case s.replay == nil:
 		return fmt.Errorf("%s: only the page of a stage, docs/from-scratch/NN-name.md, has a program to work on", b.directive)
 	case b.is("piece"):
