@@ -37,10 +37,10 @@ func (r *Replication) SetFollowers(ids []node.ID) {
 	}
 }
 
-// BecomeLeader makes this node the leader of e, which must be one of its own terms. A new leader
+// BecomeLeader makes this node the leader of a term, which must be one of its own. A new leader
 // knows nothing about its followers yet. It begins with an entry, even if first is empty.
-func (r *Replication) BecomeLeader(e node.Term, first []byte) {
-	r.ObserveTerm(e)
+func (r *Replication) BecomeLeader(term node.Term, first []byte) {
+	r.ObserveTerm(term)
 	r.Leads = true
 	r.Torn = false
 	r.Log.Append(r.Term, first)

@@ -5,7 +5,6 @@ package replication
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"zeyrho/steps/05-replication/node"
 )
@@ -20,7 +19,7 @@ type following struct {
 func (r *Replication) receiveAppend(m Append) Ack {
 	r.ObserveTerm(m.Term)
 	if r.Leads || m.Term < r.Term {
-		return r.Ack(m.Sent, false, node.Position{})
+		return r.refuse(m)
 	}
 	if r.began == 0 && !r.mayPredateProcess(m) {
 		r.began = m.Last
@@ -61,11 +60,6 @@ func (r *Replication) take(entries []node.Entry) bool {
 		r.Log.Append(e.Term, e.Record)
 	}
 	return true
-}
-
-// Ack builds a reply to a leader. The parameters are the fields of the same names.
-func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
-	return Ack{Term: r.Term, Disk: r.Disk, ClusterID: r.Log.ClusterID, Sent: sent, OK: ok, At: at, Full: r.full}
 }
 
 // DiscardAfter removes the entries after last. If any of them were committed, acknowledged writes

@@ -100,10 +100,10 @@ func (r *Replication) sendEntries() {
 			continue
 		}
 		f.spoke = r.Now
-		r.Send(f.ID, Append{
-			Term: r.Term, ClusterID: r.Log.ClusterID, Sent: r.Now,
+		r.Send(f.ID, r.withFaultChecks(f, Append{
+			Term: r.Term, Sent: r.Now,
 			Prev: r.Log.At(after), Entries: entries, Last: r.Log.Last().Index, CommitIndex: r.CommitIndex,
-		})
+		}))
 	}
 }
 

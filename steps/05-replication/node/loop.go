@@ -3,14 +3,11 @@ package node
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"zeyrho/steps/01-map/kv"
 )
 
 // Loop drives a node in the real world. It has the goroutine, the clock and the queue that the node
@@ -88,39 +85,15 @@ func (l *Loop) Start(work, done func()) {
 // Run drives n until ctx ends or the disk fails. Before it returns, it waits for the jobs that may
 // still be using the disk.
 //
-// Each round waits for an input or a tick, takes whatever else is queued, runs a turn, syncs, and
-// lets the replies and messages out. The conditions on urgent and Busy only save syncs: while the
-// leader could not send new writes on anyway, they gather for one larger turn.
+// Each round is a turn: handle the inputs, sync, and only then let the replies and messages out.
 func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 	defer l.jobs.Wait()
 	defer close(l.ended)
-
-	var out Outbox
-	batch := gathering{urgent: true}
-	firstTurn := true
 	ticks := time.NewTicker(tick)
 
+	var inputs []any // none in the first turn, in which the modules set themselves up
 	for ctx.Err() == nil {
-		if !batch.urgent {
-			select {
-			case a := <-l.inbox:
-				l.take(a, &batch)
-			case <-ticks.C:
-				batch.urgent = true
-			case <-ctx.Done():
-			}
-		}
-		runtime.Gosched() // let requests that are about to arrive share this sync
-
-		// In its first turn, a node only sets itself up: in step 07, the members precede any write.
-		for !firstTurn && len(l.inbox) > 0 && batch.size < turnBytes {
-			l.take(<-l.inbox, &batch)
-		}
-		if out.Busy && !batch.urgent && batch.size < turnBytes {
-			continue // gather writes until a follower answers or the next tick comes
-		}
-
-		out = n.Handle(batch.inputs)
+		out := n.Handle(inputs)
 		if l.err = n.Sync(); l.err != nil {
 			return l.err // no reply and no message may leave now
 		}
@@ -133,12 +106,37 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 		}
 
 		moreToApply := n.LastApplied < n.CommitIndex
-		batch = gathering{urgent: moreToApply}
-		firstTurn = false
+		inputs = l.gather(ctx, ticks.C, moreToApply, out.Busy)
 	}
 
 	l.err = errors.New("the node is closed")
 	return nil
+}
+
+// gather returns the inputs of the next turn. Unless that turn is urgent, it waits for an input or a
+// tick. While the leader is busy, writes alone begin no turn: it could not send them on anyway.
+func (l *Loop) gather(ctx context.Context, ticks <-chan time.Time, urgent, busy bool) []any {
+	batch := gathering{urgent: urgent}
+	for {
+		if !batch.urgent {
+			select {
+			case a := <-l.inbox:
+				l.take(a, &batch)
+			case <-ticks:
+				batch.urgent = true
+			case <-ctx.Done():
+				return batch.inputs
+			}
+		}
+		runtime.Gosched() // let requests that are about to arrive share this sync
+
+		for len(l.inbox) > 0 && batch.size < turnBytes {
+			l.take(<-l.inbox, &batch)
+		}
+		if !busy || batch.urgent || batch.size >= turnBytes {
+			return batch.inputs
+		}
+	}
 }
 
 // take adds a, which has left the queue, to the batch, unless its client has withdrawn it.
@@ -154,88 +152,5 @@ func (l *Loop) take(a *arrival, batch *gathering) {
 	batch.size += a.size
 	if a.urgent {
 		batch.urgent = true
-	}
-}
-
-// Tell queues a message of size bytes for the next turn. It reports whether there was room.
-func (l *Loop) Tell(m Message, size int) bool {
-	return l.enter(&arrival{input: m, size: size, urgent: true})
-}
-
-func (l *Loop) enter(a *arrival) bool {
-	select {
-	case l.inbox <- a:
-		return true
-	default:
-		return false
-	}
-}
-
-// admit queues a request. It reports whether there was room.
-func (l *Loop) admit(a *arrival) bool {
-	room := int64(max(l.Room, a.size)) // a write that is alone may exceed Room
-	queued := l.queued.Add(int64(a.size))
-	if queued <= room && l.enter(a) {
-		return true
-	}
-	l.queued.Add(-int64(a.size))
-	return false
-}
-
-// Queued returns the number of waiting inputs and the total size of the requests among them.
-func (l *Loop) Queued() (inputs int, bytes int64) { return len(l.inbox), l.queued.Load() }
-
-// Ask gives the node an input and waits for the answer. The function input builds the input around
-// the reply function that delivers the answer.
-//
-// An error that wraps kv.ErrUnknown means that the outcome is unknown. After any other error, the
-// node has never heard of the input.
-func Ask[T any](ctx context.Context, l *Loop, input func(reply func(T)) any) (T, error) {
-	return await(ctx, l, &arrival{request: true, urgent: true}, input)
-}
-
-// Submit is Ask for a write of size bytes, which may wait for other writes to share its sync.
-func Submit[T any](ctx context.Context, l *Loop, size int, input func(reply func(T)) any) (T, error) {
-	return await(ctx, l, &arrival{request: true, size: size}, input)
-}
-
-// await queues a request and waits for its answer. A client that gives up races with the node to
-// claim the request. If the client wins, the node will skip it, so it did not happen. If the node
-// has won, it may have happened.
-func await[T any](ctx context.Context, l *Loop, a *arrival, input func(reply func(T)) any) (answer T, err error) {
-	answers := make(chan T, 1)
-	a.input = input(func(t T) { answers <- t })
-	if !l.admit(a) {
-		return answer, fmt.Errorf("the queue is full: %w", kv.ErrOverloaded)
-	}
-
-	late := time.NewTimer(l.Wait)
-	defer late.Stop()
-	for {
-		select {
-		case answer = <-answers:
-			return answer, nil
-		case <-late.C:
-			if a.claim() {
-				return answer, fmt.Errorf("it has waited for %v in the queue: %w", l.Wait, kv.ErrOverloaded)
-			}
-			continue // too late to withdraw it: the node has taken it
-		case <-ctx.Done():
-			err = context.Cause(ctx)
-		case <-l.ended:
-			err = l.err
-		}
-
-		// The client has left or the node has ended. The outcome is known only if the node never
-		// took the input, or has answered.
-		if a.claim() {
-			return answer, fmt.Errorf("while it waited in the queue: %w", err)
-		}
-		select {
-		case answer = <-answers: // it arrived at the last moment
-			return answer, nil
-		default:
-			return answer, fmt.Errorf("%w: %w", kv.ErrUnknown, err)
-		}
 	}
 }

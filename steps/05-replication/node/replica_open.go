@@ -41,7 +41,7 @@ func Open(env Env, self ID, d disk.Disk, c Config) (*Replica, error) {
 	if r.Disk == 0 {
 		r.Disk = newDisk
 		r.New = true
-		r.Torn = true       // it may replace a disk that had more: see replica_torn.go
+		r.Torn = true       // it may replace a disk that had more: see fault_torn.go
 		r.saved.Torn = true // even if the first turn catches up: see Sync
 	}
 
@@ -76,7 +76,7 @@ func (r *Replica) load() (err error) {
 	}
 	r.CommitIndex = b.Index
 
-	led := r.Leads // openLog clears it if it cuts a torn end: see replica_torn.go
+	led := r.Leads // openLog clears it if it cuts a torn end: see fault_torn.go
 	r.config.Journal.Guard = r
 	r.Log, err = openLog(r.disk, r.config.Journal, b)
 	if err != nil {

@@ -7,7 +7,7 @@
 //
 // No program can see a file system that is rolled back in place, with its inodes.
 //
-// This package is no part of the lesson. What a node does with a copy is in node/replica_restored.go.
+// This package is no part of the lesson. What a node does with a copy is in node/fault_restored.go.
 package origin
 
 import (

@@ -2,7 +2,6 @@ package replication
 
 import (
 	"fmt"
-	"time"
 
 	"zeyrho/steps/05-replication/node"
 )
@@ -11,7 +10,7 @@ import (
 type following struct {
 	matched       uint64 // this log is known to match the leader's up to this index
 	leaderHas     uint64 // the leader's last index
-	catchUpTarget uint64 // the leader's last index when the two met, or 0: see torn.go
+	catchUpTarget uint64 // the leader's last index when the two met, or 0: see fault_torn.go
 	leaderCommit  uint64 // the highest index that the leader has reported as committed
 }
 
@@ -20,7 +19,7 @@ func (r *Replication) receiveAppend(m Append) Ack {
 	r.ObserveTerm(m.Term)
 	fromLeader := m.Term == r.Term && !r.Leads
 	if !fromLeader { // the sender has been replaced, and our reply tells it so
-		return r.Ack(m.Sent, false, node.Position{})
+		return r.refuse(m)
 	}
 
 	r.noteLeader(m)
@@ -59,20 +58,6 @@ func (r *Replication) appendEntries(m Append) (ok bool, at node.Position) {
 	at = r.Log.At(m.Prev.Index + uint64(len(m.Entries)))
 	r.Commit(min(m.CommitIndex, at.Index)) // entries beyond at may not be the leader's
 	return true, at
-}
-
-// Ack builds a reply to a leader. The parameters are the fields of the same names.
-func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
-	return Ack{
-		Term:      r.Term,
-		Disk:      r.Disk,
-		ClusterID: r.Log.ClusterID,
-		Sent:      sent,
-		OK:        ok,
-		At:        at,
-		Full:      r.full,
-		Last:      r.Log.Last(),
-	}
 }
 
 // noteLeader records that the leader has been heard from, and how far it has got.

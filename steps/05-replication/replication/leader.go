@@ -13,12 +13,12 @@ import (
 // Replication.Gather. If a message is lost, the follower refuses the next and says where to resume.
 type Follower struct {
 	ID         node.ID
-	MatchIndex uint64 // its disk has the leader's log up to this index (Raft's matchIndex)
+	MatchIndex uint64 // its disk has the leader's log up to this index
 	Disk       uint64 // the number of that disk; 0 until it has answered
 	Full       bool   // whether that disk is full
 	Foreign    bool   // whether that disk holds the log of another cluster
 
-	nextIndex uint64        // the index of the next entry to send (Raft's nextIndex)
+	nextIndex uint64        // the index of the next entry to send
 	inFlight  int           // bytes sent since it last acknowledged everything; 0 if nothing is outstanding
 	rewoundAt time.Duration // when nextIndex was last reset because it refused a message
 	sent      time.Duration // when it was last sent anything
@@ -60,14 +60,14 @@ type leading struct {
 	termStart uint64
 }
 
-// BecomeLeader makes this node the leader of e, which must be one of its own terms. It appends the
+// BecomeLeader makes this node the leader of a term, which must be one of its own. It appends the
 // record first, or a no-op entry if first is empty.
 //
 // Why an entry that does nothing? Say n2 is promoted with 7 entries, and n3 has 9 from the previous
 // leader. A follower cuts its log only at a conflict, so n3 would keep entries 8 and 9 until a
 // client writes. The no-op, n2's entry 8, is that conflict.
-func (r *Replication) BecomeLeader(e node.Term, first []byte) {
-	r.ObserveTerm(e)
+func (r *Replication) BecomeLeader(term node.Term, first []byte) {
+	r.ObserveTerm(term)
 	r.Leads = true
 	r.trustOwnLog()
 
@@ -88,15 +88,13 @@ func (r *Replication) sendEntries() {
 
 		m := Append{
 			Term:        r.Term,
-			ClusterID:   r.Log.ClusterID,
 			Prev:        r.Log.At(f.nextIndex - 1),
 			Entries:     entries,
 			CommitIndex: r.CommitIndex,
 			Last:        r.Log.Last().Index,
 			Sent:        r.Now,
 		}
-		m.PrevSum = r.prevSum(m)
-		r.Send(f.ID, m)
+		r.Send(f.ID, r.withFaultChecks(f, m))
 		f.sent = r.Now
 		f.nextIndex += uint64(len(entries))
 	}

@@ -15,32 +15,60 @@ import (
 // heartbeat.
 type Append struct {
 	Term        node.Term
-	ClusterID   string
 	Prev        node.Position // the position just before Entries
-	PrevSum     uint32        // a checksum of the record at Prev; 0 means none
+	Entries     []node.Entry
 	CommitIndex uint64
 	Last        uint64        // the leader's last index
 	Sent        time.Duration // the time on the leader's clock; the Ack repeats it
-	Entries     []node.Entry
 
-	Echo uint64 `json:",omitempty"` // which of the follower's processes the leader last heard: see echo.go
+	// Against faults that Raft does not expect: see fault.go.
+	ClusterID string
+	PrevSum   uint32 // a checksum of the record at Prev; 0 means none
+	Echo      uint64 `json:",omitempty"` // the Process of the follower's latest Ack
 }
 
 // Ack is a follower's reply to an Append.
 type Ack struct {
-	Term      node.Term     // the latest term the follower knows
-	Disk      uint64        // the number of its disk
-	ClusterID string        // the cluster whose log is on that disk; "" if the disk is empty
-	Sent      time.Duration // copied from the Append; 0 if that was of another term (see clock.go)
-	OK        bool          // whether the disk has the leader's log up to At
-	At        node.Position // if not OK, the last position at which the two logs might agree
-	Full      bool          // whether the disk is full
+	Term  node.Term     // the latest term the follower knows
+	OK    bool          // whether the disk has the leader's log up to At
+	At    node.Position // if not OK, the last position at which the two logs might agree
+	Sent  time.Duration // copied from the Append; 0 if that was of an earlier term
+	Lease time.Duration `json:",omitempty"` // step 07: how long after Sent the leader may rely on this answer
+
+	// Against faults that Raft does not expect: see fault.go.
+	ClusterID string        // the cluster whose log is on the follower's disk; "" if the disk is empty
+	Disk      uint64        // the number of that disk
+	Full      bool          // whether it is full
 	Last      node.Position // the end of the follower's log
 	Differs   bool          // whether the leader has given one of its positions to a second record
-	Forgetful bool          `json:",omitempty"` // whether the follower may have forgotten a fence: see forgotten_fence.go
-	Lease     time.Duration `json:",omitempty"` // step 07: how long after Sent the leader may rely on this answer
+	Forgetful bool          `json:",omitempty"` // whether the follower may have forgotten a fence
+	Process   uint64        `json:",omitempty"` // changes whenever the follower restarts
+}
 
-	Process uint64 `json:",omitempty"` // which of the follower's processes replies: see echo.go
+// Ack builds a reply to a leader. The parameters are the fields of the same names.
+func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
+	return Ack{
+		Term:  r.Term,
+		OK:    ok,
+		At:    at,
+		Sent:  sent,
+		Lease: r.Grant,
+
+		ClusterID: r.Log.ClusterID,
+		Disk:      r.Disk,
+		Full:      r.full,
+		Last:      r.Log.Last(),
+		Forgetful: r.mayHaveForgottenFence(),
+		Process:   r.process,
+	}
+}
+
+// refuse builds the reply to an Append that this node will not look at.
+func (r *Replication) refuse(m Append) Ack {
+	if m.Term < r.Term {
+		m.Sent = 0 // a time counts only in the term in which it was read: see fault_restart.go
+	}
+	return r.Ack(m.Sent, false, node.Position{})
 }
 
 // Kinds lists this package's message types.

@@ -2,12 +2,15 @@ package replication
 
 import "time"
 
-// How does a leader know that it has not been replaced? In step 05 it does not: its Lease never
-// ends, so it may serve stale reads. Step 07 sets Lease to 0, or to what a quorum has granted.
+// How does a leader know that it has not been replaced? In step 05 it does not, so it may serve stale
+// reads: its Lease never ends. Step 07 takes that lease away, and then a quorum must confirm each read.
 
 // ledAt reports whether this leader may assume that no later leader existed at the time t.
 func (r *Replication) ledAt(t time.Duration) bool {
-	return r.FollowedAt()+r.Lease >= t
+	followed := r.FollowedAt()
+	confirmed := followed >= t // a quorum has answered a message that left at t or later
+	leased := followed+r.Lease >= t
+	return confirmed || leased
 }
 
 // FollowedAt returns the latest moment at which a quorum still followed this leader. If the quorum

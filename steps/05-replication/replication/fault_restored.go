@@ -13,7 +13,7 @@ import (
 
 // Inquiry asks a node how far it has got.
 type Inquiry struct {
-	Process uint64 // the process that asks: see echo.go
+	Process uint64 // the process that asks: see fault_restart.go
 }
 
 // Progress is the answer to an Inquiry.
@@ -66,7 +66,7 @@ func (s *Survey) All(ids []node.ID, good func(Progress) bool) bool {
 
 // IsForeign reports whether p comes from a disk of another cluster than r's.
 func (p Progress) IsForeign(r *node.Replica) bool {
-	return p.ClusterID != "" && p.ClusterID != r.Log.ClusterID
+	return isForeign(p.ClusterID, r)
 }
 
 // IsAhead reports whether p knows of a term or an entry that r lacks.

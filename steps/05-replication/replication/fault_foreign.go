@@ -11,9 +11,9 @@ func (r *Replication) isFromForeignLeader(m Append) bool {
 	return r.Log.ClusterID != "" && r.Log.ClusterID != m.ClusterID
 }
 
-// isFromForeignDisk reports whether a comes from a disk of another cluster.
-func (r *Replication) isFromForeignDisk(a Ack) bool {
-	return a.ClusterID != "" && a.ClusterID != r.Log.ClusterID
+// isForeign reports whether a disk with this cluster ID belongs to another cluster than r's.
+func isForeign(clusterID string, r *node.Replica) bool {
+	return clusterID != "" && clusterID != r.Log.ClusterID
 }
 
 // setForeignFlag records whether the follower with this ID has a disk of another cluster.

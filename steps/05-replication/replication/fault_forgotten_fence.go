@@ -22,16 +22,6 @@ func (r *Replication) mayHaveForgottenFence() bool {
 	return r.Restored() || (r.Replica.New && !votersAreDisks)
 }
 
-// withForgetful returns body, with Forgetful filled in if it is an Ack.
-func (r *Replication) withForgetful(body any) any {
-	a, isAck := body.(Ack)
-	if !isAck {
-		return body
-	}
-	a.Forgetful = r.mayHaveForgottenFence()
-	return a
-}
-
 // newcomer is what a leader knows about a voter that may have forgotten a fence.
 type newcomer struct {
 	disk     uint64        // the number of its disk; 0 until it has answered

@@ -1,0 +1,94 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"zeyrho/steps/01-map/kv"
+)
+
+// How other goroutines get an input into the loop, and wait for its answer.
+
+// Tell queues a message of size bytes for the next turn. It reports whether there was room.
+func (l *Loop) Tell(m Message, size int) bool {
+	return l.enter(&arrival{input: m, size: size, urgent: true})
+}
+
+func (l *Loop) enter(a *arrival) bool {
+	select {
+	case l.inbox <- a:
+		return true
+	default:
+		return false
+	}
+}
+
+// admit queues a request. It reports whether there was room.
+func (l *Loop) admit(a *arrival) bool {
+	room := int64(max(l.Room, a.size)) // a write that is alone may exceed Room
+	queued := l.queued.Add(int64(a.size))
+	if queued <= room && l.enter(a) {
+		return true
+	}
+	l.queued.Add(-int64(a.size))
+	return false
+}
+
+// Queued returns the number of waiting inputs and the total size of the requests among them.
+func (l *Loop) Queued() (inputs int, bytes int64) { return len(l.inbox), l.queued.Load() }
+
+// Ask gives the node an input and waits for the answer. The function input builds the input around
+// the reply function that delivers the answer.
+//
+// An error that wraps kv.ErrUnknown means that the outcome is unknown. After any other error, the
+// node has never heard of the input.
+func Ask[T any](ctx context.Context, l *Loop, input func(reply func(T)) any) (T, error) {
+	return await(ctx, l, &arrival{request: true, urgent: true}, input)
+}
+
+// Submit is Ask for a write of size bytes, which may wait for other writes to share its sync.
+func Submit[T any](ctx context.Context, l *Loop, size int, input func(reply func(T)) any) (T, error) {
+	return await(ctx, l, &arrival{request: true, size: size}, input)
+}
+
+// await queues a request and waits for its answer. A client that gives up races with the node to
+// claim the request. If the client wins, the node will skip it, so it did not happen. If the node
+// has won, it may have happened.
+func await[T any](ctx context.Context, l *Loop, a *arrival, input func(reply func(T)) any) (answer T, err error) {
+	answers := make(chan T, 1)
+	a.input = input(func(t T) { answers <- t })
+	if !l.admit(a) {
+		return answer, fmt.Errorf("the queue is full: %w", kv.ErrOverloaded)
+	}
+
+	late := time.NewTimer(l.Wait)
+	defer late.Stop()
+	for {
+		select {
+		case answer = <-answers:
+			return answer, nil
+		case <-late.C:
+			if a.claim() {
+				return answer, fmt.Errorf("it has waited for %v in the queue: %w", l.Wait, kv.ErrOverloaded)
+			}
+			continue // too late to withdraw it: the node has taken it
+		case <-ctx.Done():
+			err = context.Cause(ctx)
+		case <-l.ended:
+			err = l.err
+		}
+
+		// The client has left or the node has ended. The outcome is known only if the node never
+		// took the input, or has answered.
+		if a.claim() {
+			return answer, fmt.Errorf("while it waited in the queue: %w", err)
+		}
+		select {
+		case answer = <-answers: // it arrived at the last moment
+			return answer, nil
+		default:
+			return answer, fmt.Errorf("%w: %w", kv.ErrUnknown, err)
+		}
+	}
+}
