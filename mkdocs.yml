@@ -111,10 +111,10 @@ nav:
       - Membership changes: members.md
       - Sharding:
           - Sharding: 08-partitions.md
-          - "Lab: Shards": source/steps/08-transactions/shards.md.md
+          - "Lab: Shards": source/steps/08-transactions/shards/README.md.md
       - Two-phase commit:
           - Two-phase commit: 08-two-phase-commit.md
-          - "Lab: Two-phase commit": source/steps/08-transactions/two-phase-commit.md.md
+          - "Lab: Two-phase commit": source/steps/08-transactions/twophase/README.md.md
       - The control plane: control-plane.md
       - Without a leader: without-a-leader.md
       - What real systems do: real-systems.md

@@ -23,7 +23,7 @@ import (
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/08-transactions/wire"
 	"zeyrho/steps/support/saved"
 	"zeyrho/steps/support/shell"

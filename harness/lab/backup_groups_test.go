@@ -12,7 +12,7 @@ import (
 	"zeyrho/harness/lab"
 )
 
-// These tests follow steps/08-transactions/rebalance/restore.md, with three nodes in each group.
+// These tests follow steps/08-transactions/shards/restore.md, with three nodes in each group.
 
 const waitsForA = `waits for group \"a\"`
 

@@ -224,7 +224,7 @@ func (p published) ranking(t *testing.T) {
 		"quorum": "05-replication", "fsync": "04-journal", "leader election": "07-failover", "raft": "07-failover",
 		"what is a term": "glossary", "write skew": "glossary", "cheat sheet": "workshop",
 		"undo my changes": "stuck", "follower write redirect": "flags-and-routes", "rerun one check": "harness",
-		"make run-5": "source/steps/05-replication/README.md", "lab shards": "source/steps/08-transactions/shards.md",
+		"make run-5": "source/steps/05-replication/README.md", "lab shards": "source/steps/08-transactions/shards/README.md",
 	} {
 		assert.Contains(t, firstThree(words), p.url+page+".html", words)
 	}
@@ -368,7 +368,7 @@ func (p published) keptFrame(t *testing.T) {
 var pagesWithPlays = []string{
 	"inside/01-map.html", "inside/02-concurrency.html", "inside/03-server.html", "inside/04-journal.html",
 	"inside/05-replication.html", "inside/06-catchup.html", "inside/07-failover.html", "inside/08-transactions.html",
-	"source/steps/08-transactions/shards.md.html", "source/steps/08-transactions/two-phase-commit.md.html",
+	"source/steps/08-transactions/shards/README.md.html", "source/steps/08-transactions/twophase/README.md.html",
 }
 
 func (p published) litLines(t *testing.T) {

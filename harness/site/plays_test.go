@@ -19,7 +19,7 @@ func TestEveryFrameOfEveryPlayGetsItsPictureAndItsLitLine(t *testing.T) {
 	for _, file := range append(inside, "../../docs/inside/08-transactions.md") {
 		pages[file] = "inside/" + filepath.Base(file)
 	}
-	for _, lab := range []string{"steps/08-transactions/shards.md", "steps/08-transactions/two-phase-commit.md"} {
+	for _, lab := range []string{"steps/08-transactions/shards/README.md", "steps/08-transactions/twophase/README.md"} {
 		pages["../../"+lab] = sourcePage(lab)
 	}
 

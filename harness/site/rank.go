@@ -9,7 +9,7 @@ import (
 // The pages of the course's two routes.
 var (
 	chapterPage = regexp.MustCompile(`^((01|0[3-8])-[^/]+|02-concurrency|members|real-systems|without-a-leader|last-page)\.html$`)
-	stepPage    = regexp.MustCompile(`^source/steps/(\d\d-[^/]+/)?[^/]+\.md\.html$`)
+	stepPage    = regexp.MustCompile(`^source/steps/(\d\d-[^/]+/)?([^/]+/README|[^/]+)\.md\.html$`)
 	buildPage   = regexp.MustCompile(`^from-scratch/(index|members|shards|\d\d-[^/]+)\.html$`)
 
 	// stepNumber matches the README of a step, with its number as make spells it.

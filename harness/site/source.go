@@ -16,7 +16,7 @@ var languages = map[string]string{".go": "go", ".py": "python", ".sh": "sh", ".d
 
 var (
 	// storeFolder matches the folder of a store that is there to be read. Its README explains it.
-	storeFolder = regexp.MustCompile(`^(steps/\d\d-[^/]+|solutions/from-scratch)`)
+	storeFolder = regexp.MustCompile(`^(steps/\d\d-[^/]+(/shards|/twophase)?|solutions/from-scratch)`)
 	// titleLine matches the title of a page.
 	titleLine = regexp.MustCompile(`(?m)^# (.+)$`)
 	// declaration matches the first line of a Go type or function, with the receiver's type and the name.

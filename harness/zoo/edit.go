@@ -68,7 +68,7 @@ func load(root, name string, loaded map[string]*build.Package) (pkg *build.Packa
 	}
 	dirs := []string{filepath.Join(root, parent, base)}
 	if parent == "" {
-		dirs, _ = filepath.Glob(filepath.Join(root, "steps", "*", base))
+		dirs = PackagesNamed(root, base)
 	}
 	if len(dirs) != 1 {
 		return nil, "", fmt.Errorf("%d packages of the steps are called %s; if there are several, give the path of one, as in steps/04-journal/store.Open", len(dirs), base)
@@ -77,6 +77,15 @@ func load(root, name string, loaded map[string]*build.Package) (pkg *build.Packa
 		loaded[parent+base] = pkg
 	}
 	return pkg, own, err
+}
+
+// PackagesNamed returns the folders of that name directly below a step or, if there are none, one level deeper.
+func PackagesNamed(root, name string) []string {
+	dirs, _ := filepath.Glob(filepath.Join(root, "steps", "*", name)) // a bad pattern matches nothing
+	if len(dirs) == 0 {
+		dirs, _ = filepath.Glob(filepath.Join(root, "steps", "*", "*", name))
+	}
+	return dirs
 }
 
 // NameOf returns the name of a function, with its type if it is a method: Queue.Take.

@@ -232,11 +232,11 @@ func stepOf(b *zoo.Bug) string {
 		return folders[0] + "/" + step
 	}
 	pkg, _, _ := strings.Cut(name, ".")
-	found, _ := filepath.Glob("steps/*/" + pkg) // the pattern is valid
+	found := zoo.PackagesNamed(".", pkg)
 	if len(found) != 1 {
 		return "steps"
 	}
-	return path.Dir(found[0])
+	return path.Join(strings.Split(found[0], "/")[:2]...)
 }
 
 // storyHint is the first hint of a hunt that has told a story.

@@ -89,8 +89,9 @@ func (c Change) listings() (all []listing) {
 	files := os.DirFS(c.root)
 	walks, _ := fs.Glob(files, "docs/inside/*.md") // the patterns are valid
 	labs, _ := fs.Glob(files, "steps/*/*.md")
+	optionalLabs, _ := fs.Glob(files, "steps/0*/*/README.md")
 	var later []listing
-	for _, page := range slices.Concat(walks, labs) {
+	for _, page := range slices.Concat(walks, labs, optionalLabs) {
 		text, _ := fs.ReadFile(files, page) // a link is no reason to fail
 		if pageStep.FindString(page) > c.step {
 			later = append(later, listingsIn(page, string(text))...)

@@ -92,9 +92,9 @@ func declarations(t *testing.T) map[string]bool {
 	}
 	files, err := filepath.Glob("../../../steps/*/*/*.go")
 	require.NoError(t, err)
-	internal, err := filepath.Glob("../../../steps/*/internal/*/*.go")
+	nested, err := filepath.Glob("../../../steps/*/*/*/*.go")
 	require.NoError(t, err)
-	files = append(files, internal...)
+	files = append(files, nested...)
 	for _, name := range slices.DeleteFunc(files, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 		require.NoError(t, err)

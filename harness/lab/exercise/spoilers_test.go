@@ -129,7 +129,7 @@ func TestAnInsidePageSaysAtItsTopWhichExercisesItAnswers(t *testing.T) {
 // A lab's listings are cut, and may be diffs, so they are recognised by their first line.
 func TestALabShowsNoAnswerToTheExerciseThatItOffers(t *testing.T) {
 	all := answers(t)
-	for name, text := range pages(t, "steps/*/*.md") {
+	for name, text := range pages(t, "steps/*/*.md", "steps/08-*/*/README.md") {
 		offered := regexp.MustCompile(`make\s+exercise-(\d+\.\d+)`).FindAllStringSubmatch(text, -1)
 		require.Len(t, offered, 1, "%s must offer one exercise", name)
 		isOffered := func(a answer) bool { return a.id == offered[0][1] }
@@ -145,7 +145,7 @@ func TestALabShowsNoAnswerToTheExerciseThatItOffers(t *testing.T) {
 func TestEveryExerciseWithAPageIsOfferedByAChapter(t *testing.T) {
 	all, err := exercise.All("../../..")
 	require.NoError(t, err)
-	chapters := pages(t, "docs/0*.md", "docs/last-page.md", "docs/members.md", "docs/control-plane.md", "docs/inside/0*.md", "steps/*/*.md")
+	chapters := pages(t, "docs/0*.md", "docs/last-page.md", "docs/members.md", "docs/control-plane.md", "docs/inside/0*.md", "steps/*/*.md", "steps/08-*/*/README.md")
 	for _, e := range all {
 		if e.Dir == "" {
 			continue

@@ -57,17 +57,14 @@ func distinct(bugs []zoo.Bug) []zoo.Bug {
 	return slices.Collect(maps.Values(byID))
 }
 
-// isLab reports whether the job route makes a page's edits.
-func isLab(page string) bool { return filepath.Base(page) == "README.md" }
-
+// The job route makes the edits of each step's own lab. This tests the optional labs, which are in folders.
 func TestAfterEachChangeUnderBreakItTheQuotedStoryIsToldFirst(t *testing.T) {
 	programs := t.TempDir()
 	for step := 1; step <= feature.LastStep(); step++ {
 		dir := feature.Dir(fmt.Sprintf("%02d", step))
 		t.Run(dir, func(t *testing.T) {
-			pages, err := filepath.Glob(filepath.Join(root, "steps", dir, "*.md"))
+			pages, err := filepath.Glob(filepath.Join(root, "steps", dir, "*", "README.md"))
 			require.NoError(t, err)
-			pages = slices.DeleteFunc(pages, isLab)
 			var quotes [][]string
 			var sections []string // the one that each quote stands in
 			for _, page := range pages {

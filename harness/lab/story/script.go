@@ -24,8 +24,8 @@ var ErrMisread = errors.New("cannot read that")
 
 var number = regexp.MustCompile(`^\d+-`)
 
-// Scripts plays the files NN-NAME.txt in the test's folder. The first paragraph of a script has the
-// fields of About, of which only the title is required:
+// Scripts plays the files NN-NAME.txt in the test's folder and in the other folders, in the order of
+// their names. The first paragraph of a script has the fields of About, of which only the title is required:
 //
 //	Title: A follower knows what the leader has committed
 //
@@ -37,8 +37,8 @@ var number = regexp.MustCompile(`^\d+-`)
 //
 // A line that begins with "picture" is left to the program that draws the story. After the line
 // "nobody may be hurt", a story that was saved in a sandbox fails wherever that would show a ✗.
-func Scripts(t *testing.T, newPlayer func(*Story) Player) {
-	files, _ := filepath.Glob("[^.]*.[tT][xX][tT]") // the pattern is valid
+func Scripts(t *testing.T, newPlayer func(*Story) Player, otherFolders ...string) {
+	files := scriptsIn(append([]string{"."}, otherFolders...))
 	if file := os.Getenv(storyrun.ScriptVariable); file != "" {
 		files = []string{file}
 	}
@@ -58,6 +58,16 @@ func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 			}
 		})
 	}
+}
+
+// scriptsIn returns the scripts in the folders, sorted by their names.
+func scriptsIn(folders []string) (files []string) {
+	for _, folder := range folders {
+		found, _ := filepath.Glob(filepath.Join(folder, "[^.]*.[tT][xX][tT]")) // the pattern is valid
+		files = append(files, found...)
+	}
+	slices.SortStableFunc(files, func(a, b string) int { return strings.Compare(filepath.Base(a), filepath.Base(b)) })
+	return files
 }
 
 // nameOf returns the name of a script's story. It keeps its number if a later script has the same name,

@@ -15,7 +15,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 	"zeyrho/steps/08-transactions/twophase"
 )
 

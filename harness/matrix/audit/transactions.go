@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/tree"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 	"zeyrho/steps/08-transactions/twophase"
 )
 

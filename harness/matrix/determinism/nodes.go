@@ -47,6 +47,6 @@ var NodePackages = []Package{
 	}},
 	{Dir: "steps/08-transactions/internal/unasked"},
 	{Dir: "steps/08-transactions/twophase"},
-	{Dir: "steps/08-transactions/rebalance"},
+	{Dir: "steps/08-transactions/shards/rebalance"},
 	{Dir: "steps/08-transactions/store"},
 }

@@ -19,6 +19,8 @@ func TestEveryCopiedLimitNamesACheckerAndAConstant(t *testing.T) {
 			pkg, name, _ := strings.Cut(limit, ".")
 			declaration := regexp.MustCompile(`(?m)^(const |\t)` + name + ` += `)
 			files, _ := filepath.Glob("../../../steps/*/" + pkg + "/*.go") // the pattern is valid
+			nested, _ := filepath.Glob("../../../steps/*/*/" + pkg + "/*.go")
+			files = append(files, nested...)
 			isDeclared := slices.ContainsFunc(files, func(file string) bool {
 				text, err := os.ReadFile(file)
 				require.NoError(t, err)

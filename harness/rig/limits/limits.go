@@ -53,9 +53,9 @@ var all = []limit{
 	{"06-catchup/snapshot", "syncBytes", "int", 512},
 	{"07-failover/members", "scanBytes", "int", 512},
 	{"08-transactions/mvcc", "maxWritten", "int", 1 << 20},
-	{"08-transactions/partition", "maxWaiters", "int", 4},
-	{"08-transactions/rebalance", "MaxBytes", "int", 64},
-	{"08-transactions/rebalance", "MaxKeys", "int", 4},
+	{"08-transactions/shards/partition", "maxWaiters", "int", 4},
+	{"08-transactions/shards/rebalance", "MaxBytes", "int", 64},
+	{"08-transactions/shards/rebalance", "MaxKeys", "int", 4},
 	{"08-transactions/twophase", "Most", "int", 4},
 	{"08-transactions/twophase", "maxPast", "int", 16},
 }

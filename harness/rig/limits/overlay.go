@@ -50,9 +50,10 @@ func Overlay(root, dir, base string) (string, error) {
 
 // rewrite returns the files that must change or be added, by path.
 func rewrite(root string, replace map[string]string) (map[string][]byte, error) {
-	sources, err := fs.Glob(os.DirFS(root), "steps/*/*/*.go")
-	if err != nil {
-		return nil, err
+	var sources []string
+	for _, pattern := range []string{"steps/*/*/*.go", "steps/*/*/*/*.go"} {
+		found, _ := fs.Glob(os.DirFS(root), pattern) // the patterns are valid
+		sources = append(sources, found...)
 	}
 
 	files := map[string][]byte{}

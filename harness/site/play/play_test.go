@@ -148,6 +148,8 @@ func TestAPartMayBeOpenEndedAndAGapMayHaveWords(t *testing.T) {
 func TestEveryPlayAndEveryPictureOfOneIsOnAPage(t *testing.T) {
 	var shown string
 	pages, _ := filepath.Glob("../../../steps/*/*.md")
+	optionalLabs, _ := filepath.Glob("../../../steps/*/*/README.md")
+	pages = append(pages, optionalLabs...)
 	inside, _ := filepath.Glob("../../../docs/inside/*.md")
 	for _, page := range append(pages, inside...) {
 		text, err := os.ReadFile(page)

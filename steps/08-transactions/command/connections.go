@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/05-replication/route"
-	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/08-transactions/wire"
 )
 

@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	failover "zeyrho/steps/07-failover/store"
-	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/support/saved"
 )

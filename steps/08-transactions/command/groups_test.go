@@ -10,7 +10,7 @@ import (
 
 	"zeyrho/harness/lab"
 	"zeyrho/steps/05-replication/host"
-	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/shards/partition"
 )
 
 func TestByDefaultTwoGroupsShareThisMachineAndPartAtM(t *testing.T) {

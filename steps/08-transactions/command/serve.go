@@ -9,8 +9,7 @@ import (
 	"zeyrho/steps/03-server/client"
 	host05 "zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/replication"
-	"zeyrho/steps/08-transactions/host"
-	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/support/program"
 )
 
@@ -31,7 +30,7 @@ func extendStep(step *host05.Step, g *groupFlags) {
 		if err := g.noteCopy(h); err != nil {
 			return errors.Join(err, h.Node.Close())
 		}
-		h.AddStatus(host.MapStatus(h.Node))
+		h.AddStatus(mapStatus(h.Node))
 		return nil
 	}
 }

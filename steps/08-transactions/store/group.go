@@ -3,7 +3,7 @@ package store
 import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/07-failover/store"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
 // GroupOf returns the name of the group whose data n has, or "" if it has not joined any. It must

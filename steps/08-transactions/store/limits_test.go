@@ -22,7 +22,7 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 	failover "zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 	"zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/08-transactions/twophase"
 )

@@ -7,7 +7,7 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 	"zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/08-transactions/twophase"
 )

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/06-catchup/tree"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
 // Package catchup asks the map whether a snapshot fits on the disk, so no layer may hide the answer.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/08-transactions/txn"
 	"zeyrho/steps/support/shell"
 )

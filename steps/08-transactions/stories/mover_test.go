@@ -6,7 +6,7 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 	"zeyrho/steps/08-transactions/twophase"
 )
 

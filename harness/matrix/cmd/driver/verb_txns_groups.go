@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/matrix/inproc/txns"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/08-transactions/txn"
 	"zeyrho/steps/08-transactions/wire"
 )

@@ -9,8 +9,8 @@ import (
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/08-transactions/partition"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/partition"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
 // This file gives the groups of step 08 another past: restored disks, empty disks, and entries that

@@ -19,7 +19,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/05-replication/route"
-	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/08-transactions/wire"
 )
 

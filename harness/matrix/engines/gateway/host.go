@@ -29,7 +29,7 @@ import (
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/reads"
 	"zeyrho/steps/07-failover/store"
-	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/support/program"
 )
 

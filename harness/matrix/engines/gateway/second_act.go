@@ -19,8 +19,8 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/05-replication/route"
-	"zeyrho/steps/08-transactions/partition"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/partition"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
 // backToWork is how long a group may take to accept writes again, as step 07 promises.

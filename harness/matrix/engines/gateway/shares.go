@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"zeyrho/steps/04-journal/machine"
-	"zeyrho/steps/08-transactions/partition"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/partition"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 	"zeyrho/steps/08-transactions/twophase"
 )
 

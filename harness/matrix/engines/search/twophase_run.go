@@ -11,10 +11,10 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/06-catchup/tree"
-	"zeyrho/steps/08-transactions/coordinator"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/08-transactions/twophase"
+	"zeyrho/steps/08-transactions/twophase/coordinator"
 	"zeyrho/steps/08-transactions/txn"
 )
 

@@ -82,8 +82,10 @@ func (ch *changeSet) storyInputs(story string) []string {
 	inputs = slices.DeleteFunc(inputs, func(pattern string) bool {
 		return slices.Contains(neverRun[step], stepOf(pattern))
 	})
+	nested := path.Join(path.Dir(dir), "*", "stories")
 	inputs = append(inputs, dir)
-	for _, edit := range fields(ch.root, "Without", dir+"/*.*") {
+	inputs = append(inputs, glob(ch.root, nested)...)
+	for _, edit := range fields(ch.root, "Without", dir+"/*.*", nested+"/*.*") {
 		inputs = append(inputs, edit.name)
 	}
 	return inputs

@@ -17,14 +17,15 @@ import (
 )
 
 const (
-	storyFiles  = "steps/*/stories/*.*"
-	playFiles   = "docs/plays/*.yml"
-	lessonsFile = "harness/matrix/steptest/lessons.go"
+	storyFiles       = "steps/*/stories/*.*"
+	nestedStoryFiles = "steps/*/*/stories/*.txt" // those of a step's optional lessons
+	playFiles        = "docs/plays/*.yml"
+	lessonsFile      = "harness/matrix/steptest/lessons.go"
 )
 
 // checkReferences checks everything outside the pages' blocks that names a part of the steps' code.
 func (c *checker) checkReferences(ctx context.Context) error {
-	for _, f := range fields(c.root, "[Ff]unction", storyFiles, playFiles, lessonsFile) {
+	for _, f := range fields(c.root, "[Ff]unction", storyFiles, nestedStoryFiles, playFiles, lessonsFile) {
 		if _, err := zoo.Find(c.root, f.name); err != nil {
 			c.reportAt(f.file, f.line, "%v", err)
 		}

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -22,8 +20,7 @@ var (
 
 // When a story ends in harm, make step-N sends the reader to that address.
 func TestEveryStoryNamesAHeadingToRead(t *testing.T) {
-	files, err := fs.Glob(os.DirFS("../../../.."), "steps/*/stories/*.*")
-	require.NoError(t, err)
+	files := glob("../../../..", storyFiles, nestedStoryFiles)
 	checked := 0
 	for _, file := range files {
 		text := testdir.Text(t, filepath.Join("../../../..", file))

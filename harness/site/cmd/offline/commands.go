@@ -10,7 +10,7 @@ import (
 const smallStore = "small-store"
 
 // stepPage matches the name of a step's lab: its README, or a further lesson next to it. Labs are pages of the course.
-var stepPage = regexp.MustCompile(`^source/steps/[^/]+/[^/]+\.md\.md$`)
+var stepPage = regexp.MustCompile(`^source/steps/[^/]+/([^/]+/README|[^/]+)\.md\.md$`)
 
 // isForReaders reports whether a file is a page of the course. Source files and recorded runs are not.
 func isForReaders(name string) bool {

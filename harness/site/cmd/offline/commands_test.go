@@ -33,7 +33,7 @@ func TestAPageGetsTheDownloadsCommands(t *testing.T) {
 func TestWhatTheDownloadCannotDoStaysAsItIs(t *testing.T) {
 	for _, command := range []string{
 		"make sim-4", "make step-4", "make scratch FROM=4", "make players wait",
-		"go run ./harness matrix", "go run ./steps/08-transactions/hashing\n",
+		"go run ./harness matrix", "go run ./steps/08-transactions/shards/hashing\n",
 	} {
 		assert.Equal(t, command, respell("a.md", command))
 	}

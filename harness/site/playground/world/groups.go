@@ -14,10 +14,10 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
-	"zeyrho/steps/08-transactions/coordinator"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/08-transactions/twophase"
+	"zeyrho/steps/08-transactions/twophase/coordinator"
 	"zeyrho/steps/08-transactions/txn"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/04-journal/machine"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
 // overtakeCopy lets a copy reach the log after its move has ended. A node runs one copy at a time, so holding

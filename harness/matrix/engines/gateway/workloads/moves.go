@@ -13,8 +13,8 @@ import (
 	"zeyrho/harness/rig/history"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/08-transactions/partition"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/partition"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 	"zeyrho/steps/08-transactions/wire"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
 // In the drills of this file, a group has another past than the rest of the store. It must stop

@@ -6,7 +6,7 @@ import (
 
 	"zeyrho/harness/matrix/engines/gateway"
 	"zeyrho/steps/03-server/client"
-	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
 // wrongStep is a request of a mover who is wrong: any step, to any group, perhaps with another move's

@@ -1,0 +1,82 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/05-replication/host"
+	"zeyrho/steps/05-replication/origin"
+	"zeyrho/steps/08-transactions/shards/partition"
+	"zeyrho/steps/08-transactions/store"
+	"zeyrho/steps/support/program"
+)
+
+// restoredFile is an empty file in a node's directory. Package origin notices a copy only at its first
+// start, so this file remembers it until the group's log does, or a leader shows that there is no need.
+const restoredFile = "restored"
+
+const forceCopyUsage = "with -group: start although -dir was copied while its node was running, or after a crash.\n" +
+	"The groups may then hold half a transaction"
+
+// checkCopy refuses a copy of a group that was not stopped cleanly. Suppose group a is copied, then alice
+// in a pays zoe in b, and then b is copied. Each log is valid, and in the backup both have the money.
+func (g *groupFlags) checkCopy(h *host.Host) error {
+	if g.self == "" || g.forceCopy || h.Origin.Kind != origin.CopyOfRunning {
+		return nil
+	}
+	return errors.New("it is a copy of a node that was not stopped cleanly, so the groups may hold half a transaction. " +
+		"Restore a backup that was taken while all groups were stopped or, if the rest of this group is healthy, " +
+		"start this node on an empty directory. If you have nothing better, add -force-copy")
+}
+
+// noteCopy finds out whether the node's group may have forgotten a move, and writes that down. A cluster
+// that was forced to carry on with one node's log has gone back in time, just as a copy has.
+func (g *groupFlags) noteCopy(h *host.Host) error {
+	if g.node == nil { // the control plane has no keys
+		return nil
+	}
+	d := h.World.Disk
+	files, err := d.List()
+	if err != nil {
+		return err
+	}
+	noted := slices.Contains(files, restoredFile)
+	if !noted && h.Origin.Kind == origin.Original && !g.node.Forced {
+		return nil
+	}
+
+	group, err := store.GroupOf(g.node)
+	if err != nil || group == "" {
+		return err
+	}
+	if err := createEmpty(d, restoredFile); err != nil {
+		return err
+	}
+	if g.self == "" {
+		return fmt.Errorf("it has restored data of group %q, which must hear from the other groups: start it with -group %[1]s", group)
+	}
+	g.restored = d
+	return nil
+}
+
+// createEmpty makes sure that a file of that name survives a power failure.
+func createEmpty(d disk.Disk, name string) error {
+	f, err := d.Create(name)
+	if err == nil {
+		err = f.Close()
+	}
+	if err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return d.SyncDir()
+}
+
+// markCopy tells the server of o what noteCopy has found.
+func (g *groupFlags) markCopy(o program.Opened) {
+	if d := g.restored; d != nil {
+		partition.MarkCopy(o, func() error { return errors.Join(d.Remove(restoredFile), d.SyncDir()) })
+	}
+}

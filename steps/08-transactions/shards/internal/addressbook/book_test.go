@@ -1,0 +1,38 @@
+//go:build !js
+
+package addressbook_test
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/memnet"
+	"zeyrho/steps/08-transactions/shards/internal/addressbook"
+)
+
+// Group a has rejoined the store "kept", but one follower has not heard of that. Group b has no leader.
+func TestALeaderHasTheLastWordOnTheStateOfItsGroup(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		b := addressbook.New()
+		b.UseDialer(memnet.Dial)
+		enter := func(group, store string, leads bool) {
+			node := memnet.Server(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				const report = `{"group": %q, "leads": %t, "state": {"group": %[1]q, "layout": {"store": %[3]q, "groups": [{"name": "a"}]}}}`
+				fmt.Fprintf(w, report, group, leads, store)
+			}))
+			b.Enter(group, node.URL)
+		}
+		enter("a", "given up", false)
+		enter("a", "kept", true)
+		enter("b", "kept", false)
+
+		var said []string
+		for _, s := range b.States(t.Context()) {
+			said = append(said, s.Group+" "+s.Layout.Store)
+		}
+		require.ElementsMatch(t, []string{"a kept", "b kept"}, said)
+	})
+}

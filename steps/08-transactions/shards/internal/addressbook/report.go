@@ -1,0 +1,87 @@
+//go:build !js
+
+package addressbook
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+
+	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/08-transactions/shards/rebalance"
+)
+
+// report is a node's answer to GET /addresses: {"group": "a", "leads": true, "at": {"a": ["HOST:PORT", ...], "b": [...]}}
+type report struct {
+	Group  string    `json:"group"` // the node's own group
+	Leads  bool      `json:"leads"`
+	At     addresses `json:"at"`
+	Layout int       `json:"layout,omitempty"` // the number of the node's layout
+
+	State rebalance.State `json:"state,omitzero"` // the state of its group, as far as the node knows
+
+	from string // the node that was asked
+}
+
+// members returns where the node says that the members of its own group are.
+func (r report) members() []string { return r.At[r.Group] }
+
+// serveReport answers GET /addresses and leaves the rest to inner.
+func (k *keeper) serveReport(inner http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodGet || r.URL.Path != "/addresses" {
+			inner.ServeHTTP(w, r)
+			return
+		}
+
+		ctx, cancel := context.WithTimeout(r.Context(), reportTimeout)
+		defer cancel()
+		k.book.meet(r.Header.Get(askerHeader))
+		answer, err := k.report(ctx)
+		if err != nil {
+			server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "%v", err).ServeHTTP(w, r)
+			return
+		}
+		w.Header().Set("Content-Type", "application/json")
+		json.NewEncoder(w).Encode(answer)
+	})
+}
+
+// report returns where the other members of this group are, and what the book says of other groups.
+func (k *keeper) report(ctx context.Context) (report, error) {
+	own, err := k.membership(ctx)
+	if err != nil {
+		return report{}, err
+	}
+
+	at := k.book.known()
+	at[k.Group] = []string{} // the node knows its own group better than the book does
+	for _, id := range own.members {
+		if address, err := Address(k.Store.ClientURL(id)); err == nil { // no URL until the member has been heard
+			at.add(k.Group, address)
+		}
+	}
+
+	state := k.State(ctx)
+	return report{Group: k.Group, Leads: own.leads, At: at, Layout: state.Layout.Number, State: state}, nil
+}
+
+// membership is what a node knows about its own group.
+type membership struct {
+	members []node.ID
+	leads   bool // whether this node leads them
+}
+
+// membership looks at the node in one of its turns. Like any reply, the answer leaves when the turn ends.
+func (k *keeper) membership(ctx context.Context) (membership, error) {
+	return node.Ask(ctx, k.Store.Loop, func(reply func(membership)) any {
+		return func() {
+			own := membership{leads: k.Node.Leads}
+			for _, m := range k.Node.Members.All() {
+				own.members = append(own.members, m.ID)
+			}
+			k.Node.Out.Replies = append(k.Node.Out.Replies, func() { reply(own) })
+		}
+	})
+}

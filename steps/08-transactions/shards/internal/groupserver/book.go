@@ -1,0 +1,42 @@
+//go:build !js
+
+package groupserver
+
+import (
+	"context"
+
+	"zeyrho/steps/07-failover/store"
+	"zeyrho/steps/08-transactions/shards/internal/addressbook"
+	"zeyrho/steps/08-transactions/shards/rebalance"
+	"zeyrho/steps/support/program"
+)
+
+// ServeBook makes book the book of node n, which belongs to group; o must come from Serve. From then on, the
+// node compares its log with the other groups, and calls warn with each new warning.
+func ServeBook(o program.Opened, book *addressbook.Book, n *store.Node, group string, warn func(string)) program.Opened {
+	s := o.Store.(*Store)
+	s.book = book
+
+	state := func(ctx context.Context) rebalance.State {
+		state, _ := s.localState(ctx) // a node without a map has no layout
+		return state
+	}
+	logged := ""
+	compare := func(ctx context.Context, leads bool) {
+		if leads || !s.compared.Load() {
+			_ = s.compare(ctx) // the next round tries again
+		}
+		waiting := s.tryToEndWait(ctx, leads)
+
+		own := state(ctx)
+		warning := own.Warning()
+		if warning == "" && own.Waiting && waiting != nil {
+			warning = waiting.Error()
+		}
+		if warning != "" && warning != logged {
+			warn(warning)
+			logged = warning
+		}
+	}
+	return book.Serve(o, addressbook.Host{Group: group, Node: n, Store: s.Store.Store, State: state, Compare: compare})
+}

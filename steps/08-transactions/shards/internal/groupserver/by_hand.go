@@ -1,0 +1,106 @@
+//go:build !js
+
+package groupserver
+
+import (
+	"context"
+	"net/http"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/08-transactions/internal/unasked"
+	"zeyrho/steps/08-transactions/twophase"
+	"zeyrho/steps/08-transactions/twophase/coordinator"
+)
+
+// endsByHand reports whether p would end a prepared transaction and comes without a number, as
+// from curl.
+func endsByHand(p twophase.Part) bool {
+	return !p.Numbered && p.Txn == nil && p.Do != twophase.Release
+}
+
+// endByHand logs q, the request for p, unless it would end a prepared transaction differently from
+// its primary.
+//
+// A participant believes a coordinator that numbers its requests, as in the textbook, because asking
+// would cost another entry. But a person who pastes requests may not have read the primary's answer.
+func (s *Store) endByHand(ctx context.Context, q machine.Request, p twophase.Part) (kv.Result, error) {
+	if err := s.admit(ctx); err != nil {
+		return kv.Result{}, err
+	}
+
+	for {
+		var prepared twophase.Part
+		err := s.View(ctx, func(m *machine.Machine) { prepared, _ = m.Map.(participant).Find(p.ID) })
+		if err != nil {
+			return kv.Result{}, err
+		}
+		if prepared.Do == twophase.Prepare {
+			if err := s.checkOutcome(ctx, p, prepared); err != nil {
+				return kv.Result{}, err
+			}
+			answer, err := s.Write(ctx, q)
+			return answer.Result, err
+		}
+
+		// There is no primary to ask, unless a prepare gets into the log first.
+		answer, err := s.Write(ctx, machine.Request{Change: unasked.Mark(q.Change)})
+		if err != nil || !twophase.WasPutOff(answer.Result) {
+			return answer.Result, err
+		}
+	}
+}
+
+// checkOutcome returns an error if p would end the prepared transaction differently from its primary.
+func (s *Store) checkOutcome(ctx context.Context, p, prepared twophase.Part) error {
+	primary, err := s.posterOf(ctx, prepared.Primary)
+	var told outcome
+	if err == nil {
+		err = coordinator.Settle(ctx, primary, &told, p.ID)
+	}
+	if err != nil {
+		return unavailable("only group %q knows the outcome of %.80q: %v", prepared.Primary, p.ID, err)
+	}
+
+	if told.committed == (p.Do == twophase.Commit) {
+		return nil
+	}
+	_ = s.settle(ctx, prepared) // if this fails, whoever needs a locked key tries again
+	if told.committed {
+		return tooLate("%.80q has committed at its primary, group %q", p.ID, prepared.Primary)
+	}
+	return tooLate("%.80q has not committed at its primary, group %q, and now never will", p.ID, prepared.Primary)
+}
+
+// outcome is a Poster that only notes what Settle tells a participant.
+type outcome struct{ committed bool }
+
+func (o *outcome) Post(_ context.Context, _ string, what any) (kv.Version, error) {
+	o.committed = what.(twophase.Part).Do == twophase.Commit
+	return 0, nil
+}
+
+// explainRefusal returns the answer to p if it contradicts an earlier request with its ID. If the
+// node cannot look, only the wording suffers.
+func (s *Store) explainRefusal(ctx context.Context, p twophase.Part) error {
+	switch {
+	case p.Do == twophase.Release:
+		return tooLate("%.80q has no hold here, so its keys may have changed", p.ID)
+	case p.Do == twophase.Abort:
+		if pending, _ := s.stillPrepared(ctx, []string{p.ID}); len(pending) > 0 {
+			return tooLate("%.80q is prepared; abort it at its primary", p.ID)
+		}
+		return tooLate("%.80q has committed", p.ID)
+	case p.Txn != nil:
+		if taken, _ := readLocally(ctx, s, func(m participant) bool { return m.MayCommit(p.ID) }); taken {
+			const why = "%.80q is the ID of a transaction with other contents; choose a new ID"
+			return server.NewProblem(http.StatusPreconditionFailed, server.CodeConflict, why, p.ID)
+		}
+	}
+	return tooLate("%.80q was aborted", p.ID)
+}
+
+func tooLate(format string, args ...any) error {
+	return server.NewProblem(http.StatusPreconditionFailed, server.CodeConflict, "too late: "+format, args...)
+}

@@ -1,0 +1,148 @@
+//go:build !js
+
+package groupserver
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"net/http"
+
+	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/08-transactions/internal/envelope"
+	"zeyrho/steps/08-transactions/shards/rebalance"
+)
+
+// join returns nil once this group's log holds its name and a layout. Until then it serves nothing.
+func (s *Store) join(ctx context.Context) error {
+	if s.name == "" || s.joined.Load() {
+		return nil
+	}
+
+	state, err := s.state(ctx)
+	if err == nil && !state.Joined() {
+		state, err = s.logLayout(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	if state.Group != s.name {
+		return misconfigured("this node was started as group %q, but its log belongs to group %q; start it with -group %[2]s", s.name, state.Group)
+	}
+
+	if err := s.peers.Adopt(state.Layout); err != nil {
+		return err
+	}
+	if s.book != nil {
+		s.book.IdentifyStore(state) // before this node compares its log with the other groups
+	}
+	s.joined.Store(true)
+	return nil
+}
+
+// logLayout finds this group's first layout, logs it and returns the resulting state.
+func (s *Store) logLayout(ctx context.Context) (rebalance.State, error) {
+	layout, err := s.findLayout(ctx)
+	if err != nil {
+		return rebalance.State{}, err
+	}
+	j := rebalance.Join{Group: s.name, Layout: layout}
+	if err := s.checkStrays(ctx, j); err != nil {
+		return rebalance.State{}, err
+	}
+
+	if _, err := s.Write(ctx, machine.Request{Change: j.Record()}); err != nil {
+		return rebalance.State{}, retryable(err)
+	}
+	state, err := s.state(ctx)
+	if err == nil && !state.Joined() {
+		err = unavailable("group %q has no layout yet", s.name)
+	}
+	return state, err
+}
+
+// findLayout returns the layout for a group that has none.
+//
+// The shard map's file may be older or newer than the store. If it gave this group keys that another
+// group's log claims, both would serve them. So only the first group logs the file's layout, which
+// founds the store, and the others take theirs from it. Silence decides nothing: the request fails,
+// and the next one asks again.
+func (s *Store) findLayout(ctx context.Context) (rebalance.Layout, error) {
+	file := s.peers.File()
+	if file.Groups[0].Name == s.name {
+		file.Store = rand.Text()
+		return s.latestOfOthers(ctx, file)
+	}
+
+	first, err := s.fetchOwn(ctx, file.Groups[0], envelope.PathLayout)
+	if err == nil && first.Joined() {
+		return first.Layout, nil
+	}
+	if s.book != nil {
+		if err := s.book.CheckUser(file.Groups[0].Name); err != nil {
+			return file, misconfigured("group %q has no layout yet: %v", s.name, err)
+		}
+	}
+	return file, unavailable("group %q has no layout yet; start group %q, with -group: %v", s.name, file.Groups[0].Name, err)
+}
+
+// latestOfOthers returns the latest layout that the other groups have, or file if none has any. They
+// may have one if the first group has lost its disks.
+//
+// A group that is not running counts as having none, or the first group could not start alone. So
+// starting it on empty disks while the others are stopped founds another store, which compare notices.
+func (s *Store) latestOfOthers(ctx context.Context, file rebalance.Layout) (rebalance.Layout, error) {
+	latest, found := file, false
+	for _, g := range file.Groups[1:] {
+		if s.book != nil && s.book.Stopped(ctx, g.Name) {
+			continue
+		}
+		report, err := s.fetchOwn(ctx, g, envelope.PathStored)
+		if err != nil {
+			return file, unavailable("group %q has no layout yet, and group %q may have one: %v", s.name, g.Name, err)
+		}
+		if report.Joined() && (!found || report.Layout.Number > latest.Number) {
+			latest, found = report.Layout, true
+		}
+	}
+	return latest, nil
+}
+
+// fetchOwn asks g for the report at path, unless another user's nodes are running at its addresses. Fetch
+// would keep trying those until this node's client had stopped waiting for the reason.
+func (s *Store) fetchOwn(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error) {
+	if s.book != nil {
+		if err := s.book.CheckUser(g.Name); err != nil && !s.book.Stopped(ctx, g.Name) {
+			return rebalance.Report{}, err
+		}
+	}
+	return s.peers.Fetch(ctx, g, path)
+}
+
+// checkStrays returns an error if j would put a key of this group out of reach.
+func (s *Store) checkStrays(ctx context.Context, j rebalance.Join) error {
+	var key string
+	var found bool
+	err := s.View(ctx, func(m *machine.Machine) {
+		if !rebalance.In(m.Map).Joined() { // another request may have been faster
+			key, found = m.Map.(*rebalance.Map).Stray(j)
+		}
+	})
+	if err != nil || !found {
+		return err
+	}
+	return misconfigured("group %q has the key %.80q, which the layout gives to group %q. Start all groups with the map that they had, and use \"move\"; or start these nodes without -group, copy such keys and delete them here",
+		s.name, key, j.Layout.Owner(key).Name)
+}
+
+// misconfigured returns the answer of a node that cannot serve until somebody starts it differently.
+func misconfigured(format string, args ...any) error {
+	return server.NewProblem(http.StatusInternalServerError, server.CodeFailed, format, args...)
+}
+
+// unavailable returns an answer that makes the client retry. Pass another group's error with %v:
+// its answer to us is not an answer to our client.
+func unavailable(format string, args ...any) error {
+	return server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "%s", fmt.Sprintf(format, args...))
+}

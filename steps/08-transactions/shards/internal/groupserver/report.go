@@ -1,0 +1,101 @@
+//go:build !js
+
+package groupserver
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/08-transactions/internal/envelope"
+	"zeyrho/steps/08-transactions/shards/rebalance"
+)
+
+// serveReport answers a request for one of the paths below /layout.
+func (s *Store) serveReport(w http.ResponseWriter, r *http.Request) {
+	if r.Method != http.MethodGet && r.Method != http.MethodHead {
+		server.WrongMethod(r, "GET, HEAD").ServeHTTP(w, r)
+		return
+	}
+
+	report, err := s.reportAt(r.Context(), r.URL)
+	if err != nil {
+		p, ok := errors.AsType[*server.Problem](err)
+		if !ok {
+			p = server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "%v", err)
+		}
+		p.ServeHTTP(w, r)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(report) // if this fails, the client has gone
+}
+
+// reportAt returns the report that belongs at u.
+func (s *Store) reportAt(ctx context.Context, u *url.URL) (rebalance.Report, error) {
+	if u.Path == envelope.PathStored {
+		if err := s.logCopy(ctx); err != nil {
+			return rebalance.Report{}, err
+		}
+		return s.reportWith(ctx, countKeys)
+	}
+	if err := s.admit(ctx); err != nil {
+		return rebalance.Report{}, err
+	}
+	if u.Path != envelope.PathAside {
+		if _, err := s.stateAfterWait(ctx); err != nil { // no move and no new group may rely on a copy's word
+			return rebalance.Report{}, err
+		}
+		return s.report(ctx, u.Path == envelope.PathTransit)
+	}
+
+	skip, err := strconv.ParseUint(cmp.Or(u.Query().Get("skip"), "0"), 10, 30)
+	if err != nil {
+		return rebalance.Report{}, server.NewProblem(http.StatusBadRequest, server.CodeInvalid, "skip must be the number of keys to leave out")
+	}
+	return s.reportWith(ctx, func(r *rebalance.Report, m *rebalance.Map) { r.Items = m.SetAside(int(skip)) })
+}
+
+// countKeys adds what a person must know before a rejoin.
+func countKeys(r *rebalance.Report, m *rebalance.Map) {
+	if r.Warning() != "" {
+		r.Keys, r.Strays = m.Len(), m.Strays()
+	}
+}
+
+// report returns this group's state, and perhaps its keys in transit.
+func (s *Store) report(ctx context.Context, withItems bool) (rebalance.Report, error) {
+	return s.reportWith(ctx, func(r *rebalance.Report, m *rebalance.Map) {
+		if withItems {
+			r.Items = m.InTransit() // a value is never changed in place
+		}
+	})
+}
+
+// reportWith returns this group's state. If it has joined, add is called with the map of the same version.
+func (s *Store) reportWith(ctx context.Context, add func(*rebalance.Report, *rebalance.Map)) (report rebalance.Report, err error) {
+	err = s.View(ctx, func(m *machine.Machine) {
+		report.State = rebalance.In(m.Map)
+		if report.Joined() {
+			add(&report, m.Map.(*rebalance.Map))
+		}
+	})
+	return report, err
+}
+
+// state returns this group's state.
+func (s *Store) state(ctx context.Context) (rebalance.State, error) {
+	report, err := s.report(ctx, false)
+	return report.State, err
+}
+
+// localState returns this group's state as far as this node knows. It asks no other node.
+func (s *Store) localState(ctx context.Context) (rebalance.State, error) {
+	return readLocally(ctx, s, func(m participant) rebalance.State { return rebalance.In(m) })
+}

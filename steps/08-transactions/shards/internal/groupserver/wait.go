@@ -1,0 +1,193 @@
+//go:build !js
+
+package groupserver
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/shards/rebalance"
+	"zeyrho/steps/08-transactions/twophase"
+	"zeyrho/steps/08-transactions/twophase/coordinator"
+)
+
+// settleAfter is how long a request waits for a prepared transaction before its server settles it.
+const settleAfter = 500 * time.Millisecond
+
+// awaitLocks waits until the prepared transactions in the way of need have ended.
+func (s *Store) awaitLocks(ctx context.Context, need mvcc.Txn) error {
+	return s.asWaiter(ctx, func(ctx context.Context) error {
+		locks, err := readLocally(ctx, s, func(m participant) twophase.Locks { return twophase.LocksIn(m) })
+		if err != nil {
+			return err
+		}
+
+		holders := map[string]bool{}
+		var ids []string
+		for id := range locks.Holders(need) {
+			if !holders[id] {
+				holders[id] = true
+				ids = append(ids, id)
+			}
+		}
+		return s.waitOrSettle(ctx, ids)
+	})
+}
+
+// limitPrepared returns nil if there is room for the prepare p. If too many transactions are prepared, it
+// first ends one of them: dead coordinators may have left locks on keys that nobody will ask for.
+func (s *Store) limitPrepared(ctx context.Context, p twophase.Part) error {
+	budget := s.prepareBudget.Add(-1)
+	if budget >= 0 {
+		return nil
+	}
+
+	victim, err := readLocally(ctx, s, func(m participant) string {
+		open := m.Prepared()
+		if _, isCopy := m.Find(p.ID); len(open) < twophase.Most || isCopy {
+			s.prepareBudget.Store(int64(twophase.Most - len(open) - 1))
+			return ""
+		}
+		return open[rand.N(len(open))].ID
+	})
+	if err != nil || victim == "" {
+		return err
+	}
+	return s.asWaiter(ctx, func(ctx context.Context) error { return s.waitOrSettle(ctx, []string{victim}) })
+}
+
+// waitOrSettle waits until the transactions with these IDs have ended. If that takes too long, it
+// settles them.
+func (s *Store) waitOrSettle(ctx context.Context, ids []string) error {
+	if len(ids) == 0 {
+		return nil
+	}
+
+	ctx, cancel := ignoringHangUp(ctx)
+	defer cancel()
+
+	began := time.Now()
+	var pending twophase.Prepared
+	for pause := time.Millisecond; time.Since(began) < settleAfter; pause *= 2 {
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return fmt.Errorf("the prepared transaction %.80q holds a key: %w", ids[0], ctx.Err())
+		}
+
+		var err error
+		pending, err = s.stillPrepared(ctx, ids)
+		if err != nil || len(pending) == 0 {
+			return err
+		}
+	}
+
+	for _, p := range pending {
+		why := s.describeLock(p)
+		exchangeOf(ctx).sayWaiting(why)
+		if err := s.settle(ctx, p); err != nil {
+			return unavailable("%s: %v", why, err)
+		}
+	}
+	return nil
+}
+
+// describeLock tells a client why it waits for p.
+func (s *Store) describeLock(p twophase.Part) string {
+	return fmt.Sprintf("the prepared transaction %.80q holds a key, and only group %.80q knows its outcome", p.ID, cmp.Or(p.Primary, s.name))
+}
+
+// ignoringHangUp returns a context that has the deadline of ctx, but goes on if the client hangs up.
+// Otherwise clients with less patience than their server would leave a key locked forever.
+func ignoringHangUp(ctx context.Context) (context.Context, context.CancelFunc) {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return context.WithCancel(ctx)
+	}
+	return context.WithDeadline(context.WithoutCancel(ctx), deadline)
+}
+
+// stillPrepared returns the transactions among ids that have not ended.
+func (s *Store) stillPrepared(ctx context.Context, ids []string) (twophase.Prepared, error) {
+	return readLocally(ctx, s, func(m participant) (pending twophase.Prepared) {
+		for _, id := range ids {
+			if p, ok := m.Find(id); ok {
+				pending = append(pending, p)
+			}
+		}
+		return pending
+	})
+}
+
+// settle ends the transaction that has prepared p here, in the way that its primary says. A hold has
+// no primary and is aborted without asking.
+func (s *Store) settle(ctx context.Context, p twophase.Part) error {
+	if p.Do == twophase.Hold {
+		abort := twophase.Part{ID: p.ID, Do: twophase.Abort}
+		_, err := s.Write(ctx, machine.Request{Change: abort.Record()})
+		return err
+	}
+
+	primary, err := s.posterOf(ctx, p.Primary)
+	if err != nil {
+		return err
+	}
+	self, err := s.posterOf(ctx, s.name)
+	if err != nil {
+		return err
+	}
+	return coordinator.Settle(ctx, primary, self, p.ID)
+}
+
+// asWaiter calls wait, during which the request counts among the waiters and holds none of the
+// server's places. If there are too many waiters, it returns an error.
+func (s *Store) asWaiter(ctx context.Context, wait func(context.Context) error) error {
+	select {
+	case s.waiters <- struct{}{}:
+	default:
+		return unavailable("too many requests are already waiting for locked keys")
+	}
+	defer s.removeWaiter()
+	return server.Aside(ctx, wait)
+}
+
+func (s *Store) removeWaiter() { <-s.waiters }
+
+// participant is a *twophase.Map, or a wrapper around one.
+type participant interface {
+	twophase.Tree
+	rebalance.Tree
+	Prepared() twophase.Prepared
+	Find(id string) (twophase.Part, bool)
+	MayCommit(id string) bool
+}
+
+// readLocally calls look in a turn of this node, with its map as far as it has got.
+func readLocally[T any](ctx context.Context, s *Store, look func(participant) T) (T, error) {
+	var found T
+	shown, err := node.Ask(ctx, s.Loop, func(reply func(replication.ReadResult)) any {
+		return replication.Read{
+			Level:    replication.Stale,
+			Deadline: s.Loop.Now() + time.Second,
+			View:     func(m *machine.Machine) { found = look(m.Map.(participant)) },
+			Reply:    reply,
+		}
+	})
+	if err == nil {
+		err = shown.Err
+	}
+	if err != nil {
+		// %v, because a failed read leaves no outcome in doubt.
+		return *new(T), fmt.Errorf("%w: %v", kv.ErrOverloaded, err)
+	}
+	return found, nil
+}

@@ -1,0 +1,116 @@
+package partition
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/internal/envelope"
+	"zeyrho/steps/08-transactions/internal/spans"
+	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/shards/rebalance"
+	"zeyrho/steps/08-transactions/txn"
+)
+
+// errMoved is the error of a request that was sent by an old layout. Nothing has happened, and the
+// client has a newer layout by now. A transaction must begin again, so it wraps txn.ErrGone.
+var errMoved = fmt.Errorf("a border between groups has moved: %w", txn.ErrGone)
+
+// addressed is a Remote whose requests say which group they mean. If an answer shows that its view
+// is out of date, it fetches the layout.
+type addressed struct {
+	remote Remote
+	client *Client
+	view   *view
+	group  rebalance.Group
+	share  rebalance.Span // the group's share, according to view
+}
+
+// send calls request with a context that names the group.
+func send[T any](ctx context.Context, a *addressed, request func(context.Context) (T, error)) (T, error) {
+	named, e := envelope.With(ctx, a.group.Name)
+	answer, err := request(named)
+
+	// If the outcome is unknown, an earlier try may have got there before the keys left.
+	if err != nil && e.Misdirected && !errors.Is(err, kv.ErrUnknown) {
+		err = a.refresh(ctx, err)
+	}
+	return answer, withWaiting(ctx, err, e.Waiting)
+}
+
+// refresh fetches the layout from the group, which is always right about its own borders. It returns
+// errMoved if the client then has a newer layout, and otherwise why.
+func (a *addressed) refresh(ctx context.Context, why error) error {
+	report, err := a.client.fetch(ctx, a.group, envelope.PathLayout)
+	if err != nil {
+		return err
+	}
+	if err := a.client.adopt(report.Layout); err != nil {
+		return err
+	}
+
+	if a.client.view() == a.view {
+		return why
+	}
+	return errMoved
+}
+
+func (a *addressed) Get(ctx context.Context, key string) (kv.Item, error) {
+	return send(ctx, a, func(ctx context.Context) (kv.Item, error) { return a.remote.Get(ctx, key) })
+}
+
+func (a *addressed) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
+	return send(ctx, a, func(ctx context.Context) (kv.Result, error) { return a.remote.Do(ctx, c) })
+}
+
+func (a *addressed) Post(ctx context.Context, path string, what any) (kv.Version, error) {
+	return send(ctx, a, func(ctx context.Context) (kv.Version, error) { return a.remote.Post(ctx, path, what) })
+}
+
+func (a *addressed) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
+	return a.scan(ctx, r, a.remote.Scan)
+}
+
+// scan gets a page from ask and checks that it is about the share that the view expects. If every
+// group's page passes, their shares fit together without a gap or an overlap.
+func (a *addressed) scan(ctx context.Context, r kv.Range, ask func(context.Context, kv.Range) (kv.Page, error)) (kv.Page, error) {
+	var header string
+	page, err := send(ctx, a, func(ctx context.Context) (kv.Page, error) {
+		page, err := ask(ctx, r)
+		header = envelope.Of(ctx).Share
+		return page, err
+	})
+	if err != nil || header == "" { // a server without a layout names no share
+		return page, err
+	}
+
+	fields, _ := url.ParseQuery(header) // a garbled share differs from ours
+	share := rebalance.Span{From: fields.Get("from"), To: fields.Get("to")}
+	keys := spans.OfPage(r, page) // a border outside these keys does not matter
+	if keys.Clip(share.From, share.To) != keys.Clip(a.share.From, a.share.To) {
+		return kv.Page{}, a.refresh(ctx, fmt.Errorf("group %q has %v, although the layout gives it %v", a.group.Name, share, a.share))
+	}
+	return page, nil
+}
+
+func (a *addressed) Moment() txn.Moment { return addressedReadSnapshot{a.remote.Moment(), a} }
+
+// addressedReadSnapshot is a read snapshot of an addressed group.
+type addressedReadSnapshot struct {
+	txn.Moment
+	group *addressed
+}
+
+func (m addressedReadSnapshot) Get(ctx context.Context, key string) (kv.Item, error) {
+	return send(ctx, m.group, func(ctx context.Context) (kv.Item, error) { return m.Moment.Get(ctx, key) })
+}
+
+func (m addressedReadSnapshot) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
+	return m.group.scan(ctx, r, m.Moment.Scan)
+}
+
+func (m addressedReadSnapshot) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) {
+	return send(ctx, m.group, func(ctx context.Context) (kv.Version, error) { return m.Moment.Commit(ctx, t) })
+}

@@ -1,0 +1,72 @@
+package partition
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/twophase/coordinator"
+	"zeyrho/steps/08-transactions/txn"
+)
+
+// Remote is a group as a client sees it. A wire.Client is a Remote.
+type Remote interface {
+	kv.Store
+	txn.Store
+	coordinator.Poster
+}
+
+// Client presents all groups as one store, which also accepts transactions. As with a
+// client.Client, each write waits for the previous one, and the waiting write may be the very one
+// that would release a lock. So goroutines that write at the same time should each have their own
+// Client.
+//
+// A Client starts with the layout in the map's file, and follows the borders when they move.
+type Client struct {
+	file   Groups
+	dial   func(Group) (Remote, error)
+	latest atomic.Pointer[view]
+
+	mu      sync.Mutex       // guards dialled, and orders changes of latest
+	dialled map[Group]Remote // keyed by the group's name and addresses
+}
+
+// NewClient returns a client of all groups. It calls dial to reach each of them, and later for any
+// other group that it hears of.
+func NewClient(all Groups, dial func(Group) (Remote, error)) (*Client, error) {
+	c := &Client{file: all, dial: dial, dialled: map[Group]Remote{}}
+	if err := c.adopt(all.layout(fromFile)); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// following calls request with the client's view, which is its copy of the shard map. If a key has
+// moved, its former group refuses the request. The client then fetches a newer view (see
+// addressed.go), and following calls request again.
+func following[T any](c *Client, request func(*view) (T, error)) (T, error) {
+	for {
+		answer, err := request(c.view())
+		if !errors.Is(err, errMoved) {
+			return answer, err
+		}
+	}
+}
+
+// Get implements kv.Store.
+func (c *Client) Get(ctx context.Context, key string) (kv.Item, error) {
+	return following(c, func(v *view) (kv.Item, error) {
+		owner := v.remotes[v.groups.of(key)]
+		return owner.Get(ctx, key)
+	})
+}
+
+// Do implements kv.Store.
+func (c *Client) Do(ctx context.Context, cmd kv.Command) (kv.Result, error) {
+	return following(c, func(v *view) (kv.Result, error) {
+		owner := v.remotes[v.groups.of(cmd.Key)]
+		return owner.Do(ctx, cmd)
+	})
+}

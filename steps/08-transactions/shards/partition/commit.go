@@ -1,0 +1,100 @@
+package partition
+
+import (
+	"context"
+	"slices"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/twophase"
+	"zeyrho/steps/08-transactions/twophase/coordinator"
+)
+
+// Commit implements txn.Moment. It takes only the writes from t: each group's conditions are what
+// was read there, which m has recorded (see snapshot.go). Only a transaction that writes, and
+// involves several groups, needs two-phase commit.
+func (m *readSnapshot) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) {
+	parts, involved := m.split(t)
+	first := involved[0]
+	alone := len(involved) == 1
+	readOnly := len(t.Put) == 0 && len(t.Delete) == 0
+
+	switch {
+	case alone && readOnly:
+		return m.reads[first].Commit(ctx) // its reads all come from one read snapshot
+	case alone:
+		return m.remotes[first].Moment().Commit(ctx, parts[first])
+	case readOnly:
+		return explained(ctx, func(ctx context.Context) (kv.Version, error) { return m.confirm(ctx, parts, involved) })
+	default:
+		all := m.participants(parts, involved)
+		return explained(ctx, func(ctx context.Context) (kv.Version, error) { return coordinator.Commit(ctx, all[0], all[1:]) })
+	}
+}
+
+// PostPart sends one request of two-phase commit to the group with that name. Its errors are those of
+// a coordinator.Poster.
+func (c *Client) PostPart(ctx context.Context, group string, p twophase.Part) (kv.Version, error) {
+	return following(c, func(v *view) (kv.Version, error) {
+		if _, err := v.groups.Named(group); err != nil {
+			return 0, err
+		}
+		return v.remotes[v.groups.named(group)].Post(ctx, "/part", p)
+	})
+}
+
+// split returns each group's part of t, and the indexes of the groups that have one, in order.
+func (m *readSnapshot) split(t mvcc.Txn) (parts []mvcc.Txn, involved []int) {
+	for key := range t.Put {
+		m.involve(m.groups.of(key))
+	}
+	for _, key := range t.Delete {
+		m.involve(m.groups.of(key))
+	}
+
+	parts = make([]mvcc.Txn, len(m.groups))
+	for i, reads := range m.reads {
+		if reads != nil {
+			involved = append(involved, i)
+			parts[i] = reads.Conditions()
+		}
+	}
+
+	for key, value := range t.Put {
+		i := m.groups.of(key)
+		parts[i].Put[key] = value
+	}
+	for _, key := range t.Delete {
+		i := m.groups.of(key)
+		parts[i].Delete = append(parts[i].Delete, key)
+	}
+	return parts, involved
+}
+
+// participants returns the groups with these indexes, each with its part.
+func (v *view) participants(parts []mvcc.Txn, indexes []int) []coordinator.Participant {
+	var all []coordinator.Participant
+	for _, i := range indexes {
+		all = append(all, coordinator.Participant{Poster: v.remotes[i], Name: v.groups[i].Name, Txn: parts[i]})
+	}
+	return all
+}
+
+// confirm commits a transaction that has read in several groups and writes nothing. It checks that
+// everything it read was true at one instant.
+func (v *view) confirm(ctx context.Context, parts []mvcc.Txn, involved []int) (kv.Version, error) {
+	var version kv.Version
+	err := coordinator.WhileHeld(ctx, v.participants(parts, involved[1:]), func() (err error) {
+		for _, i := range slices.Backward(involved) {
+			version, err = v.remotes[i].Moment().Commit(ctx, parts[i])
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return 0, err
+	}
+	return version, nil
+}

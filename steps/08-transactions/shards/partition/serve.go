@@ -1,0 +1,66 @@
+//go:build !js
+
+package partition
+
+import (
+	"context"
+
+	"zeyrho/steps/08-transactions/shards/internal/groupserver"
+	"zeyrho/steps/08-transactions/shards/rebalance"
+	"zeyrho/steps/support/program"
+)
+
+// Store is what a node of a group serves. A request that needs a locked key waits, so its client
+// need not know what a transaction is.
+type Store = groupserver.Store
+
+// maxWaiters is how many requests may wait for keys; any more are refused. That bounds their
+// memory, however long a primary stays silent.
+const maxWaiters = 128
+
+// Serve lets a node take part in transactions with other groups. Its map must be a *rebalance.Map.
+// The name of its own group is self, or "" if there is only one group.
+func Serve(o program.Opened, all *Client, self string) program.Opened {
+	return groupserver.Serve(o, peers{all}, self, maxWaiters)
+}
+
+// MarkCopy tells the node of o, which must come from Serve, that its directory is a copy. If it comes to
+// lead, its group waits until it has heard from the others. The caller must call MarkCopy at every start,
+// before Book.Serve, until the node has called unmark.
+func MarkCopy(o program.Opened, unmark func() error) { groupserver.MarkCopy(o, unmark) }
+
+// peers implements groupserver.Peers: a node reaches the groups as any client does.
+type peers struct{ client *Client }
+
+func (p peers) File() rebalance.Layout { return p.client.file.layout(0) }
+
+func (peers) CheckAsFile(l rebalance.Layout) error {
+	var all Groups
+	for _, g := range l.Groups {
+		all = append(all, Group(g))
+	}
+	return all.checkFields()
+}
+
+func (p peers) AddressesOf(g rebalance.Group) rebalance.Group {
+	return rebalance.Group(p.client.addressesOf(g))
+}
+
+func (p peers) View() groupserver.View {
+	v := p.client.view()
+	all := make(groupserver.View, len(v.groups))
+	for i, g := range v.groups {
+		all[i] = groupserver.Peer{Group: rebalance.Group(g), Poster: v.remotes[i]}
+	}
+	return all
+}
+
+func (p peers) Adopt(l rebalance.Layout) error { return p.client.adopt(l) }
+
+func (p peers) Fetch(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error) {
+	return p.client.fetch(ctx, g, path)
+}
+
+func (p peers) SendStep(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
+	return p.client.sendStep(ctx, g, r)
+}

@@ -1,0 +1,112 @@
+package partition
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"zeyrho/steps/08-transactions/shards/rebalance"
+)
+
+// view is the layout as a client believes it to be. It may be out of date, but that does no harm: a
+// group refuses keys that are not its own. A view never changes.
+type view struct {
+	number  int    // the layout's number; fromFile until a group has been asked
+	store   string // the layout's store
+	groups  Groups
+	remotes []Remote // one for each group
+}
+
+// fromFile is the number of the layout that a client starts with. Any group knows better.
+const fromFile = -1
+
+// layout returns all as a layout with that number.
+func (all Groups) layout(number int) rebalance.Layout {
+	l := rebalance.Layout{Number: number}
+	for _, g := range all {
+		l.Groups = append(l.Groups, rebalance.Group(g))
+	}
+	return l
+}
+
+// view returns the latest layout that c has heard of.
+func (c *Client) view() *view { return c.latest.Load() }
+
+// adopt makes l the layout of c, unless c has heard of it or of a later one in the same store.
+func (c *Client) adopt(l rebalance.Layout) error {
+	v := &view{number: l.Number, store: l.Store}
+	for _, g := range l.Groups {
+		remote, err := c.remote(g)
+		if err != nil {
+			return err
+		}
+		share := l.Share(g.Name)
+		v.groups = append(v.groups, Group(g))
+		v.remotes = append(v.remotes, &addressed{remote, c, v, g, share})
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if old := c.view(); old == nil || old.number < v.number || old.store != v.store {
+		c.latest.Store(v)
+	}
+	return nil
+}
+
+// addressesOf returns g with its addresses from the map's file, if it is there. Those in a layout
+// may be older.
+func (c *Client) addressesOf(g rebalance.Group) Group {
+	if i := c.file.named(g.Name); i >= 0 {
+		g.At = c.file[i].At
+	}
+	return Group(g)
+}
+
+// remote returns the connection to g. It dials again if a name comes with other addresses: a plan
+// that was refused may have had the wrong ones.
+func (c *Client) remote(g rebalance.Group) (Remote, error) {
+	to := c.addressesOf(g)
+	place := Group{Name: to.Name, At: to.At}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if remote, ok := c.dialled[place]; ok {
+		return remote, nil
+	}
+
+	remote, err := c.dial(to)
+	if err != nil {
+		return nil, fmt.Errorf("group %s: %w", g.Name, err)
+	}
+	c.dialled[place] = remote
+	return remote, nil
+}
+
+// maxFetch bounds a report as JSON, in which a byte of a key may take six.
+const maxFetch = 8 * rebalance.MaxBytes
+
+// fetcher is a Remote that can be asked for its layout, as a wire.Client can.
+type fetcher interface {
+	Fetch(ctx context.Context, path string, limit int64, what any) error
+}
+
+// fetch asks g for the report at path.
+func (c *Client) fetch(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error) {
+	var report rebalance.Report
+	remote, err := c.remote(g)
+	if err != nil {
+		return report, err
+	}
+	f, ok := remote.(fetcher)
+	if !ok {
+		return report, fmt.Errorf("group %s: its Remote has no method Fetch: %w", g.Name, errors.ErrUnsupported)
+	}
+
+	if err := f.Fetch(ctx, path, maxFetch, &report); err != nil {
+		return report, fmt.Errorf("ask group %q for its layout: %w", g.Name, err)
+	}
+	if report.Joined() && report.Group != g.Name {
+		return report, fmt.Errorf("group %q answers at the addresses of group %q; correct the map of partitions", report.Group, g.Name)
+	}
+	return report, nil
+}
