@@ -24,7 +24,7 @@ type Journal struct {
 // an error, Open stops and returns that error, wrapped.
 //
 // When Open returns, everything it found is on the disk; until then, it may exist only in
-// the memory of the operating system. Open cuts off a torn end, but asks config.Guard
+// the memory of the operating system. Open cuts off a torn end, but asks config.BeforeCut
 // first. If something that was safe is damaged, Open changes nothing and returns a *Damage.
 func Open(d disk.Disk, config Config, replay func(Entry) error) (*Journal, Recovery, error) {
 	return &Journal{first: 1}, Recovery{Created: true}, nil

@@ -173,8 +173,8 @@ func (j *Journal) wasSynced(s *segment, at int64) (bool, error) {
 }
 
 func (j *Journal) cutOff(at int64) error {
-	if j.config.Guard != nil {
-		if err := j.config.Guard.BeforeCut(); err != nil {
+	if j.config.BeforeCut != nil {
+		if err := j.config.BeforeCut(false); err != nil {
 			return err
 		}
 	}

@@ -35,19 +35,11 @@ const MaxFrame = 16 << 20
 type Config struct {
 	SegmentSize int64  // bytes per file; default 64 MiB
 	ID          uint64 // identity of a new journal; random by default
-	Guard       Guard  // may be nil
-}
 
-// Guard is called before Open cuts off a torn end. It can prevent the cut by returning an
-// error.
-type Guard interface{ BeforeCut() error }
-
-// UnfinishedGuard is a Guard that has less to do if the file ends in the middle of the bad
-// frame. Open then calls BeforeUnfinishedCut instead of BeforeCut. Rot changes bytes but does
-// not shorten a file, so such a frame was never synced.
-type UnfinishedGuard interface {
-	Guard
-	BeforeUnfinishedCut() error
+	// BeforeCut, unless it is nil, is called before Open cuts off a torn end, and can prevent that by
+	// returning an error. Only step 05 needs it. unfinished says that the file ends in the middle of the
+	// bad frame. Rot changes bytes but does not shorten a file, so such a frame was never synced.
+	BeforeCut func(unfinished bool) error
 }
 
 func (c Config) withDefaults() Config {

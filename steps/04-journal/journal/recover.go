@@ -154,47 +154,12 @@ func (j *Journal) torn(f disk.File, sc *scanner, why error, last bool, r *Recove
 	return j.cutTorn(f, sc.at)
 }
 
-// cutTorn cuts off a torn end, unless the Guard objects.
+// cutTorn cuts off a torn end.
 func (j *Journal) cutTorn(f disk.File, at int64) error {
-	if err := j.askGuard(f, at); err != nil {
+	if err := j.announceCut(f, at); err != nil {
 		return err
 	}
 	return f.Truncate(at)
-}
-
-// askGuard tells the Guard, if there is one, that f is about to be cut at the given offset.
-func (j *Journal) askGuard(f disk.File, at int64) error {
-	if j.config.Guard == nil {
-		return nil
-	}
-	unfinished, err := endsInFrame(f, j.last().seed(), at)
-	if err != nil {
-		return err
-	}
-	if guard, ok := j.config.Guard.(UnfinishedGuard); ok && unfinished {
-		return guard.BeforeUnfinishedCut()
-	}
-	return j.config.Guard.BeforeCut()
-}
-
-// endsInFrame reports whether f is known to end before the frame at the given offset does.
-func endsInFrame(f disk.File, s seed, at int64) (bool, error) {
-	size, err := f.Size()
-	if err != nil {
-		return false, err
-	}
-	payload := size - at - frameHeader
-	if payload < 0 {
-		return true, nil
-	}
-
-	b := make([]byte, frameHeader)
-	if _, err := f.ReadAt(b, at); err != nil && !errors.Is(err, io.EOF) {
-		return false, err
-	}
-	h, err := readHeader(b, s)
-	trusted := err == nil // otherwise the length may be the very thing that has rotted
-	return trusted && payload < int64(h.length), nil
 }
 
 // searchBytes is how much of a segment findProof reads at a time.

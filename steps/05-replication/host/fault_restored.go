@@ -20,6 +20,9 @@ func (s Step) openNode(h *Host, d *disk.Dir) (err error) {
 	if err := s.Open(h); err != nil {
 		return errors.Join(err, h.Origin.Close())
 	}
+	if err := h.Origin.TakeOver(); err != nil {
+		return h.closeNode(err)
+	}
 	h.warnOfOldMark(h.Origin.MarkRunning())
 	return nil
 }

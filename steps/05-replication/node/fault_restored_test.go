@@ -31,8 +31,8 @@ func TestACopyIsTornBeforeItsFirstTurnAndWhateverElseItLoses(t *testing.T) {
 	require.False(t, r.Leads)
 	require.True(t, r.Restored())
 
-	require.NoError(t, r.BeforeCut())
-	require.NoError(t, r.BeforeUnfinishedCut())
+	require.NoError(t, r.BeforeCut(false))
+	require.NoError(t, r.BeforeCut(true))
 	require.Equal(t, node.AnyTerm, r.LostIn())
 }
 
@@ -43,6 +43,6 @@ func TestACopyThatHasCaughtUpIsNoCopyAfterACrash(t *testing.T) {
 
 	r, err := open(d.After(script.Kept))
 	require.NoError(t, err)
-	require.NoError(t, r.BeforeUnfinishedCut())
+	require.NoError(t, r.BeforeCut(true))
 	require.False(t, r.Restored())
 }

@@ -19,20 +19,18 @@ func (r *Replica) lostEntries(led bool) bool {
 	return journalGone || termGone
 }
 
-// BeforeCut implements journal.Guard. A garbled end looks like a write that was never completed,
-// but it may have been acknowledged and have rotted since.
-func (r *Replica) BeforeCut() error {
+// BeforeCut is called before the journal cuts off a torn end. A garbled end looks like a write that
+// was never completed, but it may have been acknowledged and have rotted since.
+//
+// If the write is known to be unfinished, no other node has heard of it: nothing leaves a node before
+// its turn is synced. The node stops leading all the same, in case somebody has shortened the file.
+func (r *Replica) BeforeCut(unfinished bool) error {
 	r.Leads = false
-	r.MarkTorn()
-	return r.save(r.disk)
-}
-
-// BeforeUnfinishedCut implements journal.UnfinishedGuard. Nothing leaves a node before its turn is
-// synced, so no other node has heard of an unfinished write, and LostIn stays as it is. The node
-// stops leading all the same, in case somebody has shortened the file.
-func (r *Replica) BeforeUnfinishedCut() error {
-	r.lostIn = r.LostIn() // a whole log forgets what it once lost
-	r.Leads = false
-	r.Torn = true
+	if unfinished {
+		r.lostIn = r.LostIn() // as before; a whole log forgets what it once lost
+		r.Torn = true
+	} else {
+		r.MarkTorn()
+	}
 	return r.save(r.disk)
 }

@@ -77,13 +77,13 @@ func (r *Replica) load() (err error) {
 	r.CommitIndex = b.Index
 
 	led := r.Leads // openLog clears it if it cuts a torn end: see fault_torn.go
-	r.config.Journal.Guard = r
+	r.config.Journal.BeforeCut = r.BeforeCut
 	r.Log, err = openLog(r.disk, r.config.Journal, b)
 	if err != nil {
 		return err
 	}
 	if r.lostEntries(led) {
-		err = r.BeforeCut()
+		err = r.BeforeCut(false)
 	}
 	r.saved = r.HardState // only now, because BeforeCut saves it
 	return err

@@ -17,6 +17,7 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -115,14 +116,23 @@ func checkLeftovers(files, backup map[string]int64) error {
 	return fmt.Errorf("this is a backup mixed with other files (%.200s): move this directory away, and restore the backup in its place", strings.Join(leftovers, ", "))
 }
 
-// MarkRunning makes the directory an original. The caller must hold its lock, and must have written
-// down whatever follows from Kind: the next start will not find out again.
-func (o *Origin) MarkRunning() (err error) {
+// TakeOver records that a copy replaces its original. If it fails, the copy must not run: the original
+// would be trusted if it were put back, and it lacks whatever the copy goes on to acknowledge.
+func (o *Origin) TakeOver() error {
 	for _, dir := range o.replaces {
-		err = errors.Join(err, o.mark.supersede(dir))
+		if err := o.mark.supersede(dir); err != nil {
+			return fmt.Errorf("this is a copy, and cannot record that it takes over from %s: %w. "+
+				"Let it write in %s, for this one start", dir, err, filepath.Dir(dir))
+		}
 	}
+	return nil
+}
+
+// MarkRunning makes the directory an original. The caller must hold its lock, must have called TakeOver,
+// and must have written down whatever follows from Kind: the next start will not find out again.
+func (o *Origin) MarkRunning() error {
 	o.mark.Stopped = nil
-	return errors.Join(err, o.mark.write(o.dir))
+	return o.mark.write(o.dir)
 }
 
 // MarkStopped records a clean stop. The node must have been closed.

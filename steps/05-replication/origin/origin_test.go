@@ -28,6 +28,7 @@ func start(t *testing.T, path string) *origin.Origin {
 	t.Helper()
 	o, err := read(t, path, "n1")
 	require.NoError(t, err)
+	require.NoError(t, o.TakeOver())
 	require.NoError(t, o.MarkRunning())
 	require.NoError(t, o.Close())
 	shell(t, path, "echo entry >> "+journal)
@@ -166,6 +167,7 @@ func TestATrialLeavesItsOriginalAlone(t *testing.T) {
 	shell(t, above, "cp -R n1 copy")
 	trial, err := read(t, filepath.Join(above, "copy"), "n1 of trial")
 	require.NoError(t, err)
+	require.NoError(t, trial.TakeOver())
 	require.NoError(t, trial.MarkRunning())
 
 	require.Equal(t, origin.Original, start(t, filepath.Join(above, "n1")).Kind)

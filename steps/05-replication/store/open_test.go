@@ -24,11 +24,10 @@ func turn(t *testing.T, n *store.Node, in ...any) {
 	}
 }
 
-// testdata/deb6f12 is the disk of node 2 of three, as written by commit deb6f12. n1 led, and then
-// n2 was promoted.
+// The fixture is the disk of node 2 of three. n1 led, and then n2 was promoted.
 func TestWhatTheFirstReleaseStoredOpensWhole(t *testing.T) {
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/deb6f12")))
+	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/released/deb6f12")))
 	for range 2 { // the second time, it includes this edition's writes
 		d, err := disk.OpenDir(dir)
 		require.NoError(t, err)

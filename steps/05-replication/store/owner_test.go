@@ -18,7 +18,7 @@ func TestACopyOfAnotherNodesDirectoryIsRefusedUntilItsEpochFileIsRemoved(t *test
 	for _, fixture := range []string{"deb6f12", "owner"} {
 		t.Run(fixture, func(t *testing.T) {
 			dir := t.TempDir()
-			require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", fixture))))
+			require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata/released", fixture))))
 			open := func(self node.ID) (*store.Node, error) {
 				d, err := disk.OpenDir(dir)
 				require.NoError(t, err)

@@ -14,7 +14,7 @@ import (
 // The fixture is a leader's backup. It was started once, and stopped before it had heard from the others.
 func TestAStoredNodeRemembersThatItWasRestored(t *testing.T) {
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/restored")))
+	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/released/restored")))
 	d, err := disk.OpenDir(dir)
 	require.NoError(t, err)
 

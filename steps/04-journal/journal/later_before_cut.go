@@ -1,0 +1,40 @@
+package journal
+
+import (
+	"errors"
+	"io"
+
+	"zeyrho/steps/04-journal/disk"
+)
+
+// announceCut tells Config.BeforeCut, if there is one, that f is about to be cut at the given offset.
+func (j *Journal) announceCut(f disk.File, at int64) error {
+	if j.config.BeforeCut == nil {
+		return nil
+	}
+	unfinished, err := endsInFrame(f, j.last().seed(), at)
+	if err != nil {
+		return err
+	}
+	return j.config.BeforeCut(unfinished)
+}
+
+// endsInFrame reports whether f is known to end before the frame at the given offset does.
+func endsInFrame(f disk.File, s seed, at int64) (bool, error) {
+	size, err := f.Size()
+	if err != nil {
+		return false, err
+	}
+	payload := size - at - frameHeader
+	if payload < 0 {
+		return true, nil
+	}
+
+	b := make([]byte, frameHeader)
+	if _, err := f.ReadAt(b, at); err != nil && !errors.Is(err, io.EOF) {
+		return false, err
+	}
+	h, err := readHeader(b, s)
+	trusted := err == nil // otherwise the length may be the very thing that has rotted
+	return trusted && payload < int64(h.length), nil
+}
