@@ -3,6 +3,8 @@
 // A puzzle is a file in the folder puzzles, whose number gives its place in the order of difficulty; [Puzzle] is its
 // format. The program in the folder board plays it on stage 07 of the small store. It is compiled twice: for the
 // browser, where assets/board.js draws what it returns, and for this machine, to draw the pages' still pictures.
+//
+// In a [RuleBox], the reader writes a rule herself. The files whose names begin with "rule" judge it on the same board.
 package puzzle
 
 import (
@@ -31,7 +33,7 @@ import (
 // Stage is the folder of the code that the boards run.
 const Stage = "solutions/from-scratch/07"
 
-//go:embed assets board puzzles format.go
+//go:embed assets board puzzles format.go rule_format.go
 var files embed.FS
 
 // wholeFiles are the files of the stage that a board runs as they are.
@@ -89,7 +91,9 @@ func Assemble(root, dir string) error {
 	}
 	list, _ := json.Marshal(all) // it has only strings, numbers and booleans
 	sources["puzzles.json"] = string(list)
-	sources["format.go"] = strings.Replace(embedded("format.go"), "package puzzle", "package main", 1)
+	for _, name := range []string{"format.go", "rule_format.go"} {
+		sources[name] = strings.Replace(embedded(name), "package puzzle", "package main", 1)
+	}
 	sources["go.mod"] = "module board\n\ngo 1.26\n"
 
 	if err := os.MkdirAll(dir, 0o755); err != nil {
@@ -99,6 +103,9 @@ func Assemble(root, dir string) error {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
 			return err
 		}
+	}
+	for _, box := range RuleBoxes {
+		all = append(all, Puzzle{Name: box.Name, Function: box.Function, Without: box.Without})
 	}
 	return plant(dir, all)
 }

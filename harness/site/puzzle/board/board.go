@@ -7,6 +7,7 @@
 package main
 
 import (
+	"cmp"
 	_ "embed" // for the puzzles
 	"encoding/json"
 	"fmt"
@@ -63,7 +64,7 @@ func newBoard(p Puzzle, hasRule bool) *board {
 		Puzzle: p, hasTerms: hasRule || !p.NoTerms,
 		asked: map[string]string{}, heard: map[string]string{}, happened: map[string]bool{}, votes: map[ballot]int{},
 	}
-	for i := range max(p.Nodes, 3) {
+	for i := range cmp.Or(p.Nodes, 3) {
 		b.machines = append(b.machines, &machine{board: b, name: fmt.Sprint("n", i+1)})
 	}
 	for _, m := range b.machines {
