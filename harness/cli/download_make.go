@@ -75,7 +75,7 @@ func printProblems(chapter string) func(context.Context, []string) (int, error) 
 	}
 }
 
-// markSheets is the verb mark, which also takes make's SHEET=… and CSV=….
+// markSheets is the verb mark, which also takes make's SHEET=…, CSV=… and KEY=1.
 func markSheets(ctx context.Context, args []string) (int, error) {
 	var plain []string
 	for _, arg := range args {
@@ -84,6 +84,9 @@ func markSheets(ctx context.Context, args []string) (int, error) {
 		}
 		if file, ok := strings.CutPrefix(arg, "CSV="); ok {
 			arg = "-csv=" + cmdline.ExpandHome(file)
+		}
+		if value, ok := strings.CutPrefix(arg, "KEY="); ok {
+			arg = "-key=" + value
 		}
 		plain = append(plain, arg)
 	}

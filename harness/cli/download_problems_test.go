@@ -20,3 +20,7 @@ func TestTheDownloadMarksAFolderIntoATable(t *testing.T) {
 	assert.Contains(t, printed(t, cli.Download{}, "mark", "SHEET=../lab/problems/testdata", "CSV="+table), "chapter sharding")
 	assert.FileExists(t, table)
 }
+
+func TestTheDownloadPrintsTheAnswerKey(t *testing.T) {
+	assert.Contains(t, printed(t, cli.Download{}, "mark", "SHEET=../lab/problems/testdata/7.txt", "KEY=1"), "Key: n")
+}

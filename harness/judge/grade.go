@@ -18,6 +18,7 @@ import (
 	"zeyrho/harness/judge/course"
 	"zeyrho/harness/judge/grade"
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/util/progress"
 )
 
@@ -157,7 +158,7 @@ func (g *gradeOptions) writeReports(sheets []grade.Sheet) (err error) {
 	}
 	csv := grade.CSV(sheets)
 	if g.byteOrderMark {
-		csv = "\uFEFF" + csv
+		csv = describe.ByteOrderMark + csv
 	}
 	report(g.csvFile, cmdline.Text(csv))
 	report(g.markdownFile, cmdline.Text(grade.Markdown(sheets)))

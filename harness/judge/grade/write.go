@@ -44,11 +44,11 @@ func (s Sheet) WriteJSON(w io.Writer) error { return json.NewEncoder(w).Encode(s
 // CSV returns a row for each store and a column for each test. A test's cell is 1 or 0,
 // or empty if the test does not count. There must be a sheet, and all must have the same tests.
 func CSV(sheets []Sheet) string {
-	table := strings.Join(sheets[0].header(), ",") + "\r\n"
+	rows := [][]string{sheets[0].header()}
 	for _, s := range sheets {
-		table += strings.Join(s.row(), ",") + "\r\n"
+		rows = append(rows, s.row())
 	}
-	return table
+	return describe.CSV(rows)
 }
 
 func (s Sheet) header() []string {

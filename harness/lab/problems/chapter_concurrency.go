@@ -42,6 +42,24 @@ func (h history) explainedBy(order []int) bool {
 	return true
 }
 
+// flawOf names the first operation that an order does not explain.
+func (h history) flawOf(order []int) string {
+	value := 0
+	for at, i := range order {
+		for _, later := range order[at+1:] {
+			if h[later].precedes(h[i]) {
+				return fmt.Sprintf("your order has %s before %s, but %[2]s had ended before %[1]s began", letter(i), letter(later))
+			}
+		}
+		if h[i].isPut {
+			value = h[i].value
+		} else if h[i].value != value {
+			return fmt.Sprintf("in your order %s returns %d, but its client was told %d", letter(i), value, h[i].value)
+		}
+	}
+	return ""
+}
+
 func (h history) isLinearizable() bool { return ordersThat(len(h), h.explainedBy) != nil }
 
 // answersOf returns the values that get i could return, if it were the only get.
@@ -115,7 +133,7 @@ func placeDots(rng *rand.Rand) (task, bool) {
 	byEnd := slices.SortedFunc(slices.Values(byStart), func(i, j int) int { return cmp.Compare(h[i].end, h[j].end) })
 	return task{
 		text: []string{aboutBars, h.bars(letters(len(h))), "This history is linearizable. Write the seven letters in an order that shows it."},
-		key:  key{ordering(letters(len(h)), orders[0], h.explainedBy)},
+		key:  key{ordering(letters(len(h)), orders[0], h.explainedBy, h.flawOf)},
 	}, len(orders) <= 3 && !h.explainedBy(byStart) && !h.explainedBy(byEnd)
 }
 

@@ -127,13 +127,20 @@ func loseUpdates(rng *rand.Rand) (task, bool) {
 		count, possible := finalCount(start, amounts, order)
 		return possible && count == target
 	}
+	flaw := func(order []int) string {
+		count, possible := finalCount(start, amounts, order)
+		if !possible {
+			return "in your order a client's put comes before its get"
+		}
+		return fmt.Sprintf("after your order, sold holds %d, not %d", count, target)
+	}
 	return task{
 		text: []string{
 			fmt.Sprintf("The key sold holds %d. Five clients each add to it, with a get and then a put that has no condition.", start),
 			clients.String(),
 			fmt.Sprintf("Afterwards, sold holds %d. Write all ten steps in an order that explains that.", target),
 		},
-		key: key{ordering(names, solution, works)},
+		key: key{ordering(names, solution, works, flaw)},
 	}, !slices.Contains(amounts, target-start)
 }
 

@@ -35,10 +35,16 @@ func chooseSplitPoints(rng *rand.Rand) (task, bool) {
 	least := busiestGroup(loads, best[0], best[1])
 	splits := sequence(pick(keys, best), keys...).labelled([]string{"second", "third"}, []string{"2nd", "3rd"}, []string{"2", "3"}).about("range", "key")
 	splits.anyOrder = true
-	splits.hasAlternatives = true
 	splits.accepts = func(got []string) bool {
 		i, j := slices.Index(keys, got[0]), slices.Index(keys, got[1])
 		return i <= j && busiestGroup(loads, i, j) == least
+	}
+	splits.flaw = func(got []string) string {
+		i, j := slices.Index(keys, got[0]), slices.Index(keys, got[1])
+		if i > j {
+			return "your third range begins before your second"
+		}
+		return fmt.Sprintf("your busiest group gets %d requests a second, and other ranges do better", busiestGroup(loads, i, j))
 	}
 	return task{
 		text: []string{

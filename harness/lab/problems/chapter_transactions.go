@@ -97,6 +97,11 @@ func findSerialOrder(rng *rand.Rand) (task, bool) {
 	works := func(order []int) bool {
 		return slices.Equal(pick(valuesRead(txns, values, order), order), pick(seen, order))
 	}
+	flaw := func(order []int) string {
+		reads := valuesRead(txns, values, order)
+		first := order[slices.IndexFunc(order, func(i int) bool { return reads[i] != seen[i] })]
+		return fmt.Sprintf("in your order %s reads %s, but on the sheet it read %s", letter(first), reads[first], seen[first])
+	}
 	var rows table
 	for i, t := range txns {
 		writes := each(t.writes, func(key string) string { return fmt.Sprintf("%s=%d", key, values[i]) })
@@ -108,7 +113,7 @@ func findSerialOrder(rng *rand.Rand) (task, bool) {
 			rows.String(),
 			"They are serializable. Write the six letters in an order that shows it.",
 		},
-		key: key{ordering(letters(len(txns)), solution, works)},
+		key: key{ordering(letters(len(txns)), solution, works, flaw)},
 	}, len(ordersThat(len(txns), works)) <= 3
 }
 

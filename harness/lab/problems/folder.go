@@ -9,15 +9,21 @@ import (
 	"zeyrho/harness/rig/cmdline"
 )
 
-// markPath marks a file, or the files in a folder and its subfolders, in the order of their names.
+// submission is a file that was handed in.
+type submission struct {
+	file string
+	err  error // why it must not be opened, if anything
+}
+
+// submissionsAt returns a file, or the files in a folder and its subfolders, in the order of their names.
 // In a folder it passes over hidden files, editors' backups, and the table that is about to be written.
-func markPath(path, table string) (sheets []markedSheet) {
+func submissionsAt(path, table string) (found []submission) {
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
-		return []markedSheet{markFile(path)}
+		return []submission{{file: path}}
 	}
 	entries, err := os.ReadDir(path)
 	if err != nil {
-		return []markedSheet{notMarked(path, err)}
+		return []submission{{path, err}}
 	}
 	for _, e := range entries {
 		file := filepath.Join(path, e.Name())
@@ -25,10 +31,10 @@ func markPath(path, table string) (sheets []markedSheet) {
 		switch {
 		case strings.HasPrefix(e.Name(), ".") || strings.HasSuffix(e.Name(), "~") || cmdline.SameFile(file, table):
 		case err == nil && !e.IsDir() && !info.Mode().IsRegular(): // a pipe would block, and a link to a folder may loop
-			sheets = append(sheets, notMarked(file, errors.New("it isn't an ordinary file")))
+			found = append(found, submission{file, errors.New("it isn't an ordinary file")})
 		default:
-			sheets = append(sheets, markPath(file, table)...)
+			found = append(found, submissionsAt(file, table)...)
 		}
 	}
-	return sheets
+	return found
 }

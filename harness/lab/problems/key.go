@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,7 +14,7 @@ import (
 // to the parts, and read_set.go and read_list.go say what they mean there.
 type key []part
 
-// part is a set or a list of values. Its fields, apart from accepts and solution, describe how people write it.
+// part is a set or a list of values. Its fields, apart from the last three, describe how people write it.
 type part struct {
 	values  []string // the words that it may hold, in the sheet's order
 	numbers numberKind
@@ -21,10 +22,9 @@ type part struct {
 	names   []string          // what people call the part, as in "refused: B C"
 	nouns   []string          // words that add nothing to a value or a label, as in "step C" or "12 ms"
 
-	isSet           bool
-	hasAlternatives bool // solution is not the only right answer
-	hasTicks        bool // a tick can only mean "is in the set"; false if it could also mean "is fine"
-	noRanges        bool // the values have no order
+	isSet    bool
+	hasTicks bool // a tick can only mean "is in the set"; false if it could also mean "is fine"
+	noRanges bool // the values have no order
 
 	length   int        // how many values a list has; 0 if the task doesn't say
 	labels   [][]string // ways to name the places of a list, apart from counting them
@@ -32,6 +32,9 @@ type part struct {
 
 	accepts  func(values []string) bool // the values are in lower case, and a set's are sorted
 	solution []string                   // one right answer
+
+	// flaw says what comes of values that are not accepted. It is nil if solution is the only right answer.
+	flaw func(values []string) string
 }
 
 // numberKind says which numbers are values.
@@ -64,13 +67,22 @@ func subset(solution, choices []string) part {
 	}
 }
 
-// ordering returns a list of all the names. It accepts every order that works. An order is a list of indexes into names.
-func ordering(names []string, solution []int, works func(order []int) bool) part {
+// ordering returns a list of all the names. It accepts every order that works, and flaw says why another doesn't.
+// An order is a list of indexes into names.
+func ordering(names []string, solution []int, works func(order []int) bool, flaw func(order []int) string) part {
+	orderOf := func(got []string) []int {
+		return each(got, func(name string) int { return slices.Index(lower(names), name) })
+	}
 	return part{
-		values: names, names: []string{"order"}, hasAlternatives: true, length: len(names), solution: pick(names, solution),
-		accepts: func(got []string) bool {
-			order := each(got, func(name string) int { return slices.Index(lower(names), name) })
-			return len(asSet(got)) == len(names) && works(order)
+		values: names, names: []string{"order"}, length: len(names), solution: pick(names, solution),
+		accepts: func(got []string) bool { return len(asSet(got)) == len(names) && works(orderOf(got)) },
+		flaw: func(got []string) string {
+			for _, name := range names {
+				if !slices.Contains(got, strings.ToLower(name)) {
+					return "your order leaves out " + name
+				}
+			}
+			return flaw(orderOf(got))
 		},
 	}
 }
@@ -156,12 +168,25 @@ func (k key) mark(answer string) (misses []string, err error) {
 	return misses, nil
 }
 
+// answer returns one right answer, as a student could write it.
+func (k key) answer() string {
+	var parts []string
+	for _, p := range k {
+		text := cmp.Or(strings.Join(p.solution, " "), "none")
+		if len(k) > 1 {
+			text = p.names[0] + ": " + text
+		}
+		parts = append(parts, text)
+	}
+	return strings.Join(parts, ", ")
+}
+
 // describeMiss says where values that p does not accept go wrong, but not what would be right.
 func (p part) describeMiss(values []string) string {
 	solution := lower(p.solution)
 	switch {
-	case p.hasAlternatives:
-		return "that does not work"
+	case p.flaw != nil:
+		return p.flaw(values)
 	case p.isSet && slices.ContainsFunc(values, func(value string) bool { return !slices.Contains(solution, value) }):
 		return "something that you name does not belong"
 	case p.isSet:

@@ -12,6 +12,7 @@ import (
 
 	"zeyrho/harness/util/colour"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/progress"
 )
 
 // The verdicts on an answer. They are also the words in the CSV.
@@ -39,17 +40,34 @@ type markedSheet struct {
 }
 
 type markedAnswer struct {
+	task    task
 	verdict string
 	advice  string // for the student; it never gives the answer away
 	typed   string // the answer, on one line
 	why     string // the student's reasoning
 }
 
-// markFile marks the sheet in a file. If it can't, the result's note says why.
-func markFile(file string) markedSheet {
-	m := markedSheet{file: file}
+// markAll marks a class, and shows its progress on standard error.
+func markAll(class []submission) (sheets []markedSheet) {
+	bar := progress.New(len(class))
+	defer bar.Clear()
+	stop := bar.NarrateSparsely(os.Stderr)
+	defer stop()
+	for done, s := range class {
+		bar.Show(done, "marking "+plain.Printable(s.file))
+		sheets = append(sheets, s.marked())
+	}
+	return sheets
+}
+
+// marked marks a sheet. If it can't, the result's note says why.
+func (s submission) marked() markedSheet {
+	if s.err != nil {
+		return notMarked(s.file, s.err)
+	}
+	m := markedSheet{file: s.file}
 	if err := m.mark(); err != nil {
-		m.note = notMarked(file, err).note
+		m.note = notMarked(s.file, err).note
 	}
 	return m
 }
@@ -78,6 +96,7 @@ func (m *markedSheet) mark() error {
 	}
 	for i, t := range tasks {
 		a := m.chapter.markAnswer(i, t, sheet.texts(fmt.Sprint("answer ", i+1)))
+		a.task = t
 		a.typed = sheet.field(fmt.Sprint("answer ", i+1))
 		a.why = sheet.field(fmt.Sprint("why ", i+1))
 		m.answers = append(m.answers, a)
@@ -116,7 +135,7 @@ func (m markedSheet) points() (points int) {
 	return points
 }
 
-func (m markedSheet) print(w io.Writer) {
+func (m markedSheet) print(w io.Writer, withKey bool) {
 	if m.answers == nil {
 		fmt.Fprintln(w, plain.Printable(m.file+": "+m.note))
 		return
@@ -128,8 +147,25 @@ func (m markedSheet) print(w io.Writer) {
 		if a.advice != "" {
 			fmt.Fprintln(w, "        "+strings.Join(plain.Wrap(a.verdict+": "+a.advice, sheetWidth-8), "\n        "))
 		}
+		if withKey {
+			a.printKey(w)
+		}
 	}
 	if m.note != "" {
 		fmt.Fprintln(w, "   "+plain.Printable(m.note))
+	}
+}
+
+// printKey prints the problem, a right answer, and what the student wrote.
+func (a markedAnswer) printKey(w io.Writer) {
+	text := a.task.wording() + "\n\nKey: " + a.task.key.answer()
+	if a.typed != "" {
+		text += "\nAnswer: " + plain.Printable(a.typed)
+	}
+	if a.why != "" {
+		text += "\n" + wrap("Why: "+plain.Printable(a.why))
+	}
+	for line := range strings.SplitSeq("\n"+text+"\n", "\n") {
+		fmt.Fprintln(w, strings.TrimRight("        "+line, " "))
 	}
 }

@@ -61,6 +61,7 @@ func TestEachStudentHasSolvableProblemsOfTheirOwn(t *testing.T) {
 				copiesThatWork := 0
 				for student, tasks := range class {
 					require.True(t, marks(t, tasks[i].key, solutionOf(tasks[i].key)), "%s, seed %d", p.title, student)
+					require.True(t, marks(t, tasks[i].key, tasks[i].key.answer()), "the answer key of %s, seed %d", p.title, student)
 					for _, neighbour := range slices.Concat(class[:student], class[student+1:]) {
 						if acceptsSolutionOf(tasks[i].key, neighbour[i].key) {
 							copiesThatWork++
@@ -124,9 +125,46 @@ func TestPorcupineAgreesOnHistories(t *testing.T) {
 
 func TestEveryRightOrderIsAccepted(t *testing.T) {
 	h := history{{start: 0, end: 3, isPut: true, value: 1}, {start: 1, end: 4, value: 1}, {start: 2, end: 5, value: 1}, {start: 6, end: 7, value: 1}}
-	k := key{ordering(letters(4), []int{0, 1, 2, 3}, h.explainedBy)}
-	for answer, want := range map[string]bool{"A B C D": true, "a, c, b and d.": true, "B A C D": false, "A D B C": false, "A B B D": false} {
-		assert.Equal(t, want, marks(t, k, answer), answer)
+	k := key{ordering(letters(4), []int{0, 1, 2, 3}, h.explainedBy, h.flawOf)}
+	for answer, want := range map[string][]string{
+		"A B C D":        nil,
+		"a, c, b and d.": nil,
+		"B A C D":        {"in your order B returns 0, but its client was told 1"},
+		"A D B C":        {"your order has D before B, but B had ended before D began"},
+		"A B B D":        {"your order leaves out C"},
+	} {
+		misses, err := k.mark(answer)
+		require.NoError(t, err)
+		assert.Equal(t, want, misses, answer)
+	}
+}
+
+func TestAWrongOrderOrSplitIsToldWhatComesOfIt(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	for name, c := range map[string]struct {
+		draw func(*rand.Rand) (task, bool)
+		want string
+	}{
+		"updates":      {loseUpdates, `^(after your order, sold holds \d+, not \d+|in your order a client's put comes before its get)$`},
+		"history":      {placeDots, `^(in your order . returns \d, but|your order has . before .)`},
+		"transactions": {findSerialOrder, `^in your order . reads \w=\d.*, but on the sheet it read \w=\d`},
+		"split points": {chooseSplitPoints, `^your busiest group gets \d+ requests`},
+	} {
+		wrongAnswers := 0
+		for range 100 {
+			drawn, worthSetting := c.draw(rng)
+			if !worthSetting {
+				continue
+			}
+			p := drawn.key[0]
+			misses, err := drawn.key.mark(strings.Join(shuffled(rng, p.values...)[:p.length], " "))
+			require.NoError(t, err, name)
+			for _, miss := range misses {
+				assert.Regexp(t, c.want, miss, name)
+				wrongAnswers++
+			}
+		}
+		assert.Positive(t, wrongAnswers, name)
 	}
 }
 

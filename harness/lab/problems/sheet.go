@@ -34,15 +34,21 @@ func sheetText(c chapter, seed string) string {
 	for i, t := range tasks {
 		heading := fmt.Sprintf("Problem %d. %s", i+1, c.problems[i].title)
 		parts = append(parts, "\n"+heading+"\n"+strings.Repeat("-", len(heading)))
-		for _, part := range t.text {
-			if !strings.HasPrefix(part, tableIndent) {
-				part = wrap(part)
-			}
-			parts = append(parts, part)
-		}
-		parts = append(parts, fmt.Sprintf("Answer %d:\nWhy %[1]d:", i+1))
+		parts = append(parts, t.wording(), fmt.Sprintf("Answer %d:\nWhy %[1]d:", i+1))
 	}
 	return strings.Join(parts, "\n\n") + "\n"
+}
+
+// wording returns a task as a sheet prints it.
+func (t task) wording() string {
+	var parts []string
+	for _, part := range t.text {
+		if !strings.HasPrefix(part, tableIndent) {
+			part = wrap(part)
+		}
+		parts = append(parts, part)
+	}
+	return strings.Join(parts, "\n\n")
 }
 
 func wrap(paragraph string) string { return strings.Join(plain.Wrap(paragraph, sheetWidth), "\n") }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/rig/describe"
 )
 
 // Print is the verb that prints a sheet.
@@ -46,11 +47,12 @@ answers into it, and have it marked:
 
 func markSheets(out io.Writer, args []string) (int, error) {
 	set := cmdline.Flags("mark SHEET…", `Marks sheets of problems. A SHEET is a file, or a folder of them. The marker
-says which answers are right, and never what the right answer is. The exit
-status is 0 if all are right, 1 if some aren't, and 3 if a file could not be
-marked. To get a sheet: go run ./harness problems -h`)
+says which answers are right. Only with -key does it give the right answers.
+The exit status is 0 if all are right, 1 if some aren't, and 3 if a file could
+not be marked. To get a sheet: go run ./harness problems -h`)
 	csvFile := set.String("csv", "", "also write a row for each sheet to this `file`, whose name must end in .csv")
 	withBOM := set.Bool("bom", false, "begin the CSV with a byte order mark, so that Excel reads it as UTF-8")
+	withKey := set.Bool("key", false, "for a teacher: add each problem and a right answer to the report and the CSV")
 	files, err := cmdline.ParseOperands(set, args)
 	if err != nil {
 		return cmdline.ExitUsage, err
@@ -61,14 +63,15 @@ marked. To get a sheet: go run ./harness problems -h`)
 	if *csvFile != "" && !strings.HasSuffix(strings.ToLower(*csvFile), ".csv") { // as in -csv class/*, which would replace a sheet
 		return cmdline.ExitUsage, fmt.Errorf("-csv %q: the name must end in .csv", *csvFile)
 	}
-	var sheets []markedSheet
+	var class []submission
 	for _, file := range files {
-		found := markPath(file, *csvFile)
+		found := submissionsAt(file, *csvFile)
 		if len(found) == 0 {
 			return cmdline.ExitUsage, fmt.Errorf("the folder %q has no sheets", file)
 		}
-		sheets = append(sheets, found...)
+		class = append(class, found...)
 	}
+	sheets := markAll(class)
 	status := cmdline.ExitOK
 	firstWith := map[string]string{} // the first file for each chapter and seed
 	for i := range sheets {
@@ -85,14 +88,14 @@ marked. To get a sheet: go run ./harness problems -h`)
 		if m.points() < len(m.answers) {
 			status = max(status, cmdline.ExitViolation)
 		}
-		m.print(out)
+		m.print(out, *withKey)
 	}
 	if *csvFile == "" {
 		return status, nil
 	}
-	text := csvText(sheets)
+	text := csvText(sheets, *withKey)
 	if *withBOM {
-		text = "\ufeff" + text
+		text = describe.ByteOrderMark + text
 	}
 	return status, cmdline.WriteAndAnnounce(*csvFile, cmdline.Text(text))
 }

@@ -2,9 +2,11 @@ package problems
 
 import (
 	"encoding/csv"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -163,6 +165,42 @@ func TestTheTableEndsWithWhatWasTyped(t *testing.T) {
 	assert.Equal(t, []string{"note", "answer 1", "answer 2", "answer 3"}, rows[0][10:])
 	assert.Equal(t, []string{"'1-3", "'=7, “8” 1 7", "B 1 | C 1"}, rows[1][11:])
 	assert.Equal(t, []string{"", "7 8 1 7", ""}, rows[2][11:])
+}
+
+func TestTheKeyHasEachProblemAndAnAnswerThatIsMarkedRight(t *testing.T) {
+	for _, c := range chapters() {
+		blank := sheetText(c, "alice")
+		table := filepath.Join(t.TempDir(), "marks.csv")
+		_, out := runMark(t, "-key", "-csv", table, save(t, blank), save(t, "no sheet"))
+		rows := readTable(t, table)
+		assert.Equal(t, []string{"problem 1", "key 1", "problem 2", "key 2", "problem 3", "key 3"}, rows[0][14:])
+		assert.Equal(t, make([]string, 6), rows[2][14:])
+
+		filled := blank
+		for i := range 3 {
+			problem, answer := rows[1][14+2*i], strings.TrimPrefix(rows[1][15+2*i], "'")
+			assert.Contains(t, blank, "---\n\n"+problem+"\n\nAnswer")
+			assert.Contains(t, out, strings.Join(strings.Fields(problem), " ")+" Key: "+answer)
+			filled += fmt.Sprintf("Answer %d: %s\n", i+1, answer)
+		}
+		status, out := runMark(t, save(t, filled))
+		assert.Equal(t, cmdline.ExitOK, status, out)
+		assert.NotContains(t, out, "Key:", "only -key shows it")
+	}
+}
+
+func TestAWrongOrderIsToldWhatItEndsWith(t *testing.T) {
+	c, err := findChapter("1")
+	require.NoError(t, err)
+	sheet := sheetText(c, "alice")
+	total := 0 // if the clients take turns, no update is lost
+	for _, m := range regexp.MustCompile(`(?:The key sold holds|read \+) (\d+)`).FindAllStringSubmatch(sheet, -1) {
+		n, err := strconv.Atoi(m[1])
+		require.NoError(t, err)
+		total += n
+	}
+	_, out := runMark(t, save(t, sheet+"Answer 2: A1 A2 B1 B2 C1 C2 D1 D2 E1 E2\n"))
+	assert.Contains(t, out, fmt.Sprintf("wrong: after your order, sold holds %d, not", total))
 }
 
 func TestTwoDifferentAnswersCostOnlyTheirProblem(t *testing.T) {

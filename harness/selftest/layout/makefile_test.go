@@ -40,6 +40,11 @@ func typeAtMakefile(t *testing.T, line string) string {
 	return string(said)
 }
 
+func TestOnlyTheCommandLineAsksForTheAnswerKey(t *testing.T) {
+	assert.Contains(t, typeAtMakefile(t, "make mark SHEET=class KEY=1"), "<mark><-key=1><class>")
+	assert.Contains(t, typeAtMakefile(t, "KEY=1 make mark SHEET=class"), "<mark><class>")
+}
+
 func TestAnExportedSettingCountsLikeOneOnTheCommandLine(t *testing.T) {
 	for _, c := range []struct{ setting, verb, want string }{
 		{"SEED=alice", "problems-7", "<-seed><alice><7>"},
