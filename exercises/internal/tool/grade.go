@@ -3,8 +3,6 @@ package tool
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"encoding/xml"
 	"errors"
 	"flag"
 	"fmt"
@@ -45,23 +43,6 @@ type result struct {
 // passes reports whether the tests have found nothing.
 func (r result) passes() bool { return r.Verdict == "solved" || r.Verdict == "same as ours" }
 
-// junitSuite is a JUnit report, with a test case for each clone.
-type junitSuite struct {
-	XMLName  struct{} `xml:"testsuite"`
-	Name     string   `xml:"name,attr"`
-	Tests    int      `xml:"tests,attr"`
-	Failures int      `xml:"failures,attr"`
-	Results  []result `xml:"testcase"`
-}
-
-func (s *junitSuite) add(r result) {
-	s.Name, s.Results = "exercise "+r.Exercise, append(s.Results, r)
-	s.Tests++
-	if r.Why != "" {
-		s.Failures++
-	}
-}
-
 // grade judges the work in clones, one after another: an exercise, or stores that a
 // command starts.
 func grade(args []string) error {
@@ -69,8 +50,11 @@ func grade(args []string) error {
 		return gradeStores(args)
 	}
 	fs := flag.NewFlagSet("grade", flag.ExitOnError)
-	asJSON := fs.Bool("json", false, "print a line of JSON for each clone")
-	junit := fs.String("junit", "", "also write a JUnit report to this `file`")
+	var to reports
+	fs.BoolVar(&to.asJSON, "json", false, "print a line of JSON for each clone")
+	fs.StringVar(&to.junitFile, "junit", "", "also write a JUnit report to this `file`")
+	fs.StringVar(&to.csvFile, "csv", "", "also write a table for a spreadsheet to this `file`, whose name must end in .csv")
+	fs.BoolVar(&to.byteOrderMark, "bom", false, "begin that table with a byte order mark, which Excel needs for a name like Zoë")
 	limit := fs.Duration("limit", 5*time.Minute, "how long judging one clone may take")
 	latest := fs.Bool("latest", false, "use only the tests of your last commit for earlier work too, wherever they can judge it")
 	fs.Usage = func() {
@@ -81,6 +65,9 @@ func grade(args []string) error {
 	var names []string
 	for _ = fs.Parse(args); fs.NArg() > 0; _ = fs.Parse(fs.Args()[1:]) {
 		names = append(names, fs.Arg(0))
+	}
+	if err := to.check(); err != nil {
+		return err
 	}
 	if withoutGit(".") {
 		return errors.New("this folder is not a git repository: run grade at the top of your own clone of the course")
@@ -116,7 +103,7 @@ func grade(args []string) error {
 		return fmt.Errorf("on this machine our own answer is judged “%s”, so nobody else's can pass:\n%s", r.Verdict, r.Why)
 	}
 	judged := func(clone string) result { return judge(ctx, *limit, e, clone, *latest) }
-	return report(ctx, clones, judged, *asJSON, *junit)
+	return to.report(ctx, clones, judged)
 }
 
 const gradeUsage = `usage: go run ./exercises grade 4.2 ../class/* [flags]
@@ -130,11 +117,7 @@ const storeFlags = `The second form is go run ./harness grade, whose -h lists fu
   -challenge name
     	ask what all stages promise, and this challenge
   -seeds N
-    	ask each question with N seeds
-  -csv file
-    	also write a table for a spreadsheet
-  -bom
-    	begin that file with a byte order mark, for Excel`
+    	ask each question with N seeds`
 
 const buildHarness = "go build -o .build/harness ./harness"
 
@@ -148,34 +131,6 @@ func gradeStores(args []string) error {
 	// Unless args say otherwise, compiling may take as long as -limit allows.
 	command := append([]string{".build/harness", "grade", "-start", "10m"}, args...)
 	return syscall.Exec(command[0], command, os.Environ())
-}
-
-// report judges each clone and prints its verdict. If junit names a file, it also writes a
-// JUnit report there.
-func report(ctx context.Context, clones []string, judged func(clone string) result, asJSON bool, junit string) error {
-	var suite junitSuite
-	for i, clone := range clones {
-		fmt.Fprintf(os.Stderr, "Judging %s (%d of %d) …\n", clone, i+1, len(clones))
-		r := judged(clone)
-		var err error
-		switch {
-		case ctx.Err() != nil:
-			return errors.New("interrupted")
-		case asJSON:
-			err = json.NewEncoder(os.Stdout).Encode(r)
-		default:
-			line := strings.TrimSpace(fmt.Sprintf("%-14s  %s\n%s", r.Verdict, clone, strings.TrimSpace(r.Note+"\n"+r.Why)))
-			fmt.Println(strings.ReplaceAll(line, "\n", "\n    "))
-		}
-		suite.add(r)
-		if text, _ := xml.MarshalIndent(suite, "", "  "); junit != "" {
-			err = cmp.Or(err, os.WriteFile(junit, text, 0o644))
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // late is the verdict on work that ran into the time limit.
@@ -224,6 +179,10 @@ func fetch(e exercise.Exercise, clone string) (r result, fetched bool) {
 		return notJudged(e, clone, "This folder is not a git repository: ask for a clone or a bundle with the branch %s.", branch), false
 	}
 	path, _ := filepath.Abs(clone)
+	if lacksItsStart(path) {
+		return notJudged(e, clone, "This bundle builds on a commit that your repository lacks. Grade in the repository that the class cloned, after git pull.\n"+
+			"If you are there, ask for the whole branch: git bundle create ../NAME.bundle %s", branch), false
+	}
 	found, err := fetchBranch(path, branch)
 	if err != nil {
 		return notJudged(e, clone, "Git cannot fetch this work: %v", err), false
@@ -232,6 +191,12 @@ func fetch(e exercise.Exercise, clone string) (r result, fetched bool) {
 		return result{Clone: clone, Exercise: e.ID, Verdict: "not yet", Why: fmt.Sprintf("There is no branch %s to judge.", branch)}, false
 	}
 	return result{}, true
+}
+
+// lacksItsStart reports whether path is a bundle that leaves out commits which we don't have.
+func lacksItsStart(path string) bool {
+	_, err := sh(`test -f "$1"; git bundle list-heads "$1"; if git bundle verify "$1"; then exit 1; fi`, path)
+	return err == nil
 }
 
 // workOf returns the folder in which a student's code counts. A hunt may end in any package.

@@ -1,8 +1,11 @@
 package tool
 
 import (
+	"context"
+	"encoding/csv"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,8 +15,38 @@ func TestTheJUnitSuiteHasANameAndCounts(t *testing.T) {
 	why := map[string]string{"bob": "--- FAIL: TestReplay"}
 	judged := func(clone string) result { return result{Clone: clone, Exercise: "4.2", Why: why[clone]} }
 	file := filepath.Join(t.TempDir(), "marks.xml")
-	require.NoError(t, report(t.Context(), []string{"ada", "bob"}, judged, false, file))
+	require.NoError(t, reports{junitFile: file}.report(t.Context(), []string{"ada", "bob"}, judged))
 	text, err := os.ReadFile(file)
 	require.NoError(t, err)
 	require.Contains(t, string(text), `<testsuite name="exercise 4.2" tests="2" failures="1">`)
+}
+
+func readTable(t *testing.T, text string) [][]string {
+	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
+	require.NoError(t, err)
+	return rows
+}
+
+func TestTheTableKeepsWhatAStudentWroteAsTextAndSurvivesAnInterruption(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	why := map[string]string{"=ada": "@SUM(1), \"so\"\n\xff", "Zoë": strings.Repeat("é", 2*longestCell)}
+	judged := func(clone string) result {
+		if clone == "carol" {
+			interrupt()
+		}
+		return result{Clone: clone, Exercise: "4.2", Verdict: "not yet", Why: why[clone]}
+	}
+	file := filepath.Join(t.TempDir(), "marks.csv")
+	require.EqualError(t, reports{csvFile: file}.report(ctx, []string{"=ada", "Zoë", "carol"}, judged), "interrupted")
+	require.Equal(t, [][]string{
+		{"student", "exercise", "verdict", "why", "commit", "latest", "note"},
+		{"'=ada", "exercise 4.2", "not yet", "'@SUM(1), \"so\"\n\ufffd", "", "", ""},
+		{"Zoë", "exercise 4.2", "not yet", strings.Repeat("é", longestCell), "", "", ""},
+	}, readTable(t, contents(t, file)))
+}
+
+func TestTheTableNeverReplacesABundle(t *testing.T) {
+	require.ErrorContains(t, grade([]string{"1.1", "-csv", "ada.bundle", "bob.bundle"}), "must end in .csv")
+	require.ErrorContains(t, grade([]string{"1.1", "-bom", "ada.bundle"}), "-csv marks.csv")
 }
