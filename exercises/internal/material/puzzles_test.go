@@ -37,11 +37,12 @@ func (p puzzle) heading() string { return "Puzzle " + p.number + ": " + p.title 
 
 // onPaper returns the puzzle as HTML for a sheet, with its starting logs.
 func (p puzzle) onPaper(t *testing.T) string {
-	const article = `<article class="puzzle"><figure class="logs">%s</figure>
+	const article = `<article class="puzzle"><figure class="logs" style="--end: %d">%s</figure>
 <section><h3>%s</h3>
 %s<p class="prediction">Moves:</p></section></article>
 `
-	return fmt.Sprintf(article, pictureHTML(t, p.position), html.EscapeString(p.heading()), toHTML(t, p.task))
+	end := storyOf(t, pictureLine.FindStringSubmatch(p.position)[1]).Ends[0]
+	return fmt.Sprintf(article, end, pictureHTML(t, p.position), html.EscapeString(p.heading()), toHTML(t, p.task))
 }
 
 // asTest returns the puzzle as HTML for one student to hand in.
@@ -55,12 +56,11 @@ Number your moves. Below them, write a rule that would stop them.</p></section>
 
 // assets/sheet.css crops each picture to its logs.
 func TestASheetCutsOffNoLog(t *testing.T) {
-	const width, bottom = 230, 155
+	const width = 230.0
 	for _, picture := range matches(t, `src="assets/(.*?)\.svg"`, contents(t, sheets[planOfPuzzles])+contents(t, closingTest)) {
-		assert.Equal(t, []int{bottom}, storyOf(t, picture).Ends, picture)
 		svg := contents(t, repository+"/docs/assets/"+picture+".svg")
-		for _, m := range regexp.MustCompile(`<rect [^>]*x="(\d+)"[^>]* width="(\d+)"`).FindAllStringSubmatch(svg, -1) {
-			var left, size int
+		for _, m := range regexp.MustCompile(`<rect [^>]*x="([\d.]+)"[^>]* width="([\d.]+)"`).FindAllStringSubmatch(svg, -1) {
+			var left, size float64
 			_, err := fmt.Sscan(m[1]+" "+m[2], &left, &size)
 			require.NoError(t, err)
 			assert.Less(t, left+size, width, picture)
