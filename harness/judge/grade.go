@@ -18,8 +18,8 @@ import (
 	"zeyrho/harness/judge/course"
 	"zeyrho/harness/judge/grade"
 	"zeyrho/harness/rig/cmdline"
-	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/spreadsheet"
 )
 
 const securityWarning = `This runs code that others wrote, and it can do whatever you can do here. Use a virtual machine or
@@ -158,7 +158,7 @@ func (g *gradeOptions) writeReports(sheets []grade.Sheet) (err error) {
 	}
 	csv := grade.CSV(sheets)
 	if g.byteOrderMark {
-		csv = describe.ByteOrderMark + csv
+		csv = spreadsheet.ByteOrderMark + csv
 	}
 	report(g.csvFile, cmdline.Text(csv))
 	report(g.markdownFile, cmdline.Text(grade.Markdown(sheets)))

@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/util/spreadsheet"
 )
 
 // reports says in which forms the verdicts are wanted.
@@ -67,13 +67,13 @@ func (to reports) writeCSV(results []result) error {
 		var cells []string
 		exercise := "exercise " + r.Exercise // a spreadsheet may take 7.1 for a date
 		for _, text := range []string{r.Clone, exercise, r.Verdict, r.Why, r.Commit, r.Latest, r.Note} {
-			cells = append(cells, describe.TextCell(fmt.Sprintf("%.*s", longestCell, text)))
+			cells = append(cells, spreadsheet.TextCell(fmt.Sprintf("%.*s", longestCell, text)))
 		}
 		rows = append(rows, cells)
 	}
-	table := describe.CSV(rows)
+	table := spreadsheet.CSV(rows)
 	if to.byteOrderMark {
-		table = describe.ByteOrderMark + table
+		table = spreadsheet.ByteOrderMark + table
 	}
 	return os.WriteFile(to.csvFile, []byte(table), 0o644)
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/util/spreadsheet"
 )
 
 // Text returns the sheet as it is printed in a terminal.
@@ -48,7 +49,7 @@ func CSV(sheets []Sheet) string {
 	for _, s := range sheets {
 		rows = append(rows, s.row())
 	}
-	return describe.CSV(rows)
+	return spreadsheet.CSV(rows)
 }
 
 func (s Sheet) header() []string {
@@ -64,7 +65,7 @@ func (s Sheet) row() []string {
 	if s.Verdict == NotJudged { // a zero would be a mark
 		number = func(int) string { return "" }
 	}
-	cells := []string{describe.TextCell(s.Folder), describe.TextCell(s.Verdict), number(s.Points), number(s.Possible)}
+	cells := []string{spreadsheet.TextCell(s.Folder), spreadsheet.TextCell(s.Verdict), number(s.Points), number(s.Possible)}
 	var figures []string
 	for _, test := range s.Tests {
 		switch {
@@ -77,7 +78,7 @@ func (s Sheet) row() []string {
 		}
 		figures = append(figures, test.Figures...)
 	}
-	return append(cells, describe.TextCell(strings.Join(figures, "\n")), describe.TextCell(s.Why), describe.TextCell(s.Again), number(s.Undecided))
+	return append(cells, spreadsheet.TextCell(strings.Join(figures, "\n")), spreadsheet.TextCell(s.Why), spreadsheet.TextCell(s.Again), number(s.Undecided))
 }
 
 // WriteJUnit writes a test case for each store.

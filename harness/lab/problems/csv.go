@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/util/spreadsheet"
 )
 
 // csvText returns a header, and a row for each sheet.
@@ -22,7 +22,7 @@ func csvText(sheets []markedSheet, withKey bool) string {
 		}
 		rows = append(rows, row)
 	}
-	return describe.CSV(rows)
+	return spreadsheet.CSV(rows)
 }
 
 func (m markedSheet) cells() []string {
@@ -31,17 +31,17 @@ func (m markedSheet) cells() []string {
 		points = strconv.Itoa(m.points())
 	}
 	for i, a := range m.answers {
-		verdicts[i], whys[i], typed[i] = a.verdict, describe.TextCell(a.why), answerCell(a.typed)
+		verdicts[i], whys[i], typed[i] = a.verdict, spreadsheet.TextCell(a.why), answerCell(a.typed)
 	}
-	sheet := []string{describe.TextCell(m.file), m.chapter.name, describe.TextCell(m.seed), points}
-	return slices.Concat(sheet, verdicts, whys, []string{describe.TextCell(m.note)}, typed)
+	sheet := []string{spreadsheet.TextCell(m.file), m.chapter.name, spreadsheet.TextCell(m.seed), points}
+	return slices.Concat(sheet, verdicts, whys, []string{spreadsheet.TextCell(m.note)}, typed)
 }
 
 // keyCells returns each problem with a right answer.
 func (m markedSheet) keyCells() []string {
 	cells := make([]string, 6)
 	for i, a := range m.answers {
-		cells[2*i], cells[2*i+1] = describe.TextCell(a.task.wording()), answerCell(a.task.key.answer())
+		cells[2*i], cells[2*i+1] = spreadsheet.TextCell(a.task.wording()), answerCell(a.task.key.answer())
 	}
 	return cells
 }
@@ -54,5 +54,5 @@ func answerCell(typed string) string {
 	if convertible.MatchString(typed) {
 		typed = "'" + typed
 	}
-	return describe.TextCell(typed)
+	return spreadsheet.TextCell(typed)
 }

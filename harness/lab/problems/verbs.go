@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/rig/cmdline"
-	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/util/spreadsheet"
 )
 
 // Print is the verb that prints a sheet.
@@ -95,7 +95,7 @@ not be marked. To get a sheet: go run ./harness problems -h`)
 	}
 	text := csvText(sheets, *withKey)
 	if *withBOM {
-		text = describe.ByteOrderMark + text
+		text = spreadsheet.ByteOrderMark + text
 	}
 	return status, cmdline.WriteAndAnnounce(*csvFile, cmdline.Text(text))
 }
