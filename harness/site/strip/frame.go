@@ -117,6 +117,21 @@ func (c placedFrame) drawRole(b *strings.Builder, n, was diagram.Log, y float64)
 }
 
 func (c placedFrame) drawLog(b *strings.Builder, n, was diagram.Log, y float64) {
+	c.drawCircle(b, n, y)
+	for _, e := range n.Entries {
+		if e.Index < c.strip.From {
+			continue
+		}
+		c.drawEntry(b, e, e.Index > n.Last()-n.Unsynced, y)
+		if !slices.Contains(was.Entries, e) {
+			drawBadge(b, c.left(e.Index)+boxWidth, y)
+		}
+	}
+	c.drawCompacted(b, n, y)
+}
+
+// drawCircle draws a node's name in a circle, which is pale if the node is down. Its entries never are: they are still on its disk.
+func (c placedFrame) drawCircle(b *strings.Builder, n diagram.Log, y float64) {
 	if n.Role == diagram.Down {
 		b.WriteString(`<g class="down">` + "\n")
 		defer b.WriteString("</g>\n")
@@ -128,17 +143,6 @@ func (c placedFrame) drawLog(b *strings.Builder, n, was diagram.Log, y float64) 
 		svg.Circle(b, hue+" ring", x, middle, nodeRadius)
 	}
 	svg.Text(b, "name", x, middle+4, "middle", n.Name)
-
-	for _, e := range n.Entries {
-		if e.Index < c.strip.From {
-			continue
-		}
-		c.drawEntry(b, e, e.Index > n.Last()-n.Unsynced, y)
-		if !slices.Contains(was.Entries, e) {
-			drawBadge(b, c.left(e.Index)+boxWidth, y)
-		}
-	}
-	c.drawCompacted(b, n, y)
 }
 
 // drawBadge marks the box with that upper right corner as new.
