@@ -48,19 +48,21 @@ func (e *Election) Handle(input any) {
 	switch in := m.Body.(type) {
 	case VoteRequest: // another node asks for a vote
 	case Vote: // another node answers
-	case Wish: // another node wants to take over from this leader
+	case TransferRequest: // another node wants to take over from this leader
 	case TimeoutNow: // the leader has stepped down and wants this node to be a candidate at once
 	case Pace:
 		e.pace.record(m.From, in)
 	}
 }
 
-// Next returns the term for which this node will be a candidate, and when, unless a leader speaks
+// NextCandidacy returns the term for which this node will be a candidate, and when, unless a leader speaks
 // up first.
-func (e *Election) Next() (node.Term, time.Duration) { return e.Replica.Term.Next(e.Replica.Self), 0 }
+func (e *Election) NextCandidacy() (node.Term, time.Duration) {
+	return e.Replica.Term.Next(e.Replica.Self), 0
+}
 
-// Standing returns the term for which this node is a candidate, or 0 if it is not one.
-func (e *Election) Standing() node.Term { return 0 }
+// CandidateTerm returns the term for which this node is a candidate, or 0 if it is not one.
+func (e *Election) CandidateTerm() node.Term { return 0 }
 
 // Promote is for an operator who wants this node to lead. If there is a leader, this node asks it to
 // hand over. Otherwise it becomes a candidate at once. It does not wait for the result.
@@ -68,7 +70,7 @@ func (e *Election) Promote() error {
 	switch {
 	case e.Replica.Leads:
 		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Term)
-	case !e.Members.Counts(e.Replica.Self, e.Replica.Disk):
+	case !e.Members.IsVoter(e.Replica.Self, e.Replica.Disk):
 		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Replica.Self)
 	}
 	return errors.New("nobody has written that yet")

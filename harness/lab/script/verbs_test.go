@@ -84,7 +84,7 @@ func TestUntilStopsAtANewMessageAndLeavesItInFlight(t *testing.T) {
 func TestUntilGivesUpOnAMessageThatNeverComes(t *testing.T) {
 	w := play(t, "heal")
 	assert.ErrorContains(t, w.Do(line("wait until n1 sends n2 Apend")), `"Apend" is not one of Append, Ack`)
-	assert.ErrorContains(t, w.Do(line("wait until n1 sends n2 Offer")), "no new Offer is on its way from n1 to n2")
+	assert.ErrorContains(t, w.Do(line("wait until n1 sends n2 SnapshotOffer")), "no new SnapshotOffer is on its way from n1 to n2")
 	assert.Empty(t, w.Text.String(), "heartbeats are hidden")
 	assert.ErrorContains(t, w.Do(line("pass until n2 sends n1 Ack")), "10s have passed")
 	assert.ErrorContains(t, play(t, "kill n1").Do(line("wait until leader sends n2 Append")), "no node leads")

@@ -42,7 +42,7 @@ func (s Line) Wait() (err error) {
 	return nil
 }
 
-// until carries out "wait until n1 sends n2 Offer", or the same with "pass". A script that waits for
+// until carries out "wait until n1 sends n2 SnapshotOffer", or the same with "pass". A script that waits for
 // its message need not know a timer's length, or how many other messages come first.
 func (s Line) until() error {
 	from, to, kind := s.Member(2), s.Member(4), s.Word(5)
@@ -75,7 +75,7 @@ func (w *World) advance(mayDeliver bool) (older int) {
 }
 
 // messageKinds names the types of message that a script can wait for.
-var messageKinds = []string{"Append", "Ack", "Offer", "Want", "Piece", "VoteRequest", "Vote", "ReadIndex"}
+var messageKinds = []string{"Append", "Ack", "SnapshotOffer", "ChunkRequest", "Chunk", "VoteRequest", "Vote", "ReadIndex"}
 
 // kindOf returns the name of a message's type, such as "Append".
 func kindOf(body any) string {

@@ -68,18 +68,18 @@ func TestASpoiltNodeIsNoticed(t *testing.T) {
 			m := mapOf(n).Map.Map
 			m.Keep()
 			*unexported.Pointer[int](m, "written") = 1
-			m.Map.Change(m.Applied() + 1)
+			m.Map.Write(m.Applied() + 1)
 			m.Keep()
 		},
 		"cannot find it among its prepared": func(n *recipe.Node) { clear(*unexported.Pointer[map[string]int](mapOf(n).Map, "places")) },
 		"still has exclusive locks": func(n *recipe.Node) {
 			m := mapOf(n)
-			m.Map.Map.Map.Change(m.Applied()+1, kv.Delete(hidden+"T"))
+			m.Map.Map.Map.Write(m.Applied()+1, kv.Delete(hidden+"T"))
 			m.Open = nil
 		},
 		"prepared keys do not change": func(n *recipe.Node) {
 			m := mapOf(n)
-			m.Map.Map.Map.Change(m.Applied()+1, kv.Put("k", nil))
+			m.Map.Map.Map.Write(m.Applied()+1, kv.Put("k", nil))
 		},
 		`"group" is "a" in memory, but not set in the map`: func(n *recipe.Node) { mapOf(n).State.Group = "a" },
 	} {

@@ -18,7 +18,7 @@ func (r *Reads) Handle(input any) {
 	if q, ok := m.Body.(ReadIndex); ok {
 		r.answer(m.From, q)
 	}
-	if a, ok := m.Body.(At); ok {
+	if a, ok := m.Body.(ReadIndexReply); ok {
 		r.asked = 0
 		r.pass(func(in replication.Read) bool { return in.Arrived <= a.Sent }, replication.Session, a.At)
 	}
@@ -28,7 +28,7 @@ func (r *Reads) Handle(input any) {
 func (r *Reads) answer(to node.ID, q ReadIndex) {
 	r.Replication.Handle(replication.Read{
 		Level: replication.Leader, Deadline: r.Env.Now() + confirmTimeout,
-		View:  func(*machine.Machine) { r.Send(to, At{q.Sent, r.Log.At(r.LastApplied)}) },
+		View:  func(*machine.Machine) { r.Send(to, ReadIndexReply{q.Sent, r.Log.At(r.LastApplied)}) },
 		Reply: func(replication.ReadResult) {},
 	})
 }

@@ -23,11 +23,11 @@ func (r *Reads) Handle(input any) {
 			View:     func(*machine.Machine) {},
 			Reply: func(shown replication.ReadResult) {
 				if shown.Err == nil {
-					r.Send(m.From, At{Sent: body.Sent, At: shown.At})
+					r.Send(m.From, ReadIndexReply{Sent: body.Sent, At: shown.At})
 				}
 			},
 		})
-	case At:
+	case ReadIndexReply:
 		r.asked = 0
 		r.pass(func(in replication.Read) bool { return in.Arrived <= body.Sent }, replication.Session, body.At)
 	}

@@ -16,5 +16,5 @@ func (p *Plane) elects(s *server, mayVote func(*server) bool) bool {
 		other := p.find(voter.ID)
 		return other != nil && mayVote(other) && agrees(other, voter, s)
 	})
-	return p.config.Stage == Any || 2*len(against) < len(s.Voters)
+	return p.config.Mode == Any || 2*len(against) < len(s.Voters)
 }

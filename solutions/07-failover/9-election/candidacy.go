@@ -51,8 +51,8 @@ func (e *Election) resetElectionTimer() {
 	e.patience = e.timeout + time.Duration(e.Replica.Env.Rand()%uint64(e.timeout))
 }
 
-// Next returns the term for which this node will be a candidate, and when.
-func (e *Election) Next() (node.Term, time.Duration) {
+// NextCandidacy returns the term for which this node will be a candidate, and when.
+func (e *Election) NextCandidacy() (node.Term, time.Duration) {
 	at := max(e.since, e.Replication.Heard()) + e.patience
 	if e.Replica.Full(0) {
 		at += 2 * e.timeout
@@ -70,7 +70,7 @@ func (e *Election) Tick() {
 	e.watchDisk()
 	if e.Replica.Leads {
 		e.doubt()
-	} else if _, at := e.Next(); e.Replica.Now >= at && !e.content() {
+	} else if _, at := e.NextCandidacy(); e.Replica.Now >= at && !e.content() {
 		e.begin(VoteRequest{PreVote: true})
 	}
 	e.advanceHandover()
@@ -89,10 +89,10 @@ func (e *Election) doubt() {
 // begin begins a candidacy with a question to all voters.
 func (e *Election) begin(q VoteRequest) {
 	e.resetElectionTimer()
-	if e.retired || !e.Members.Counts(e.Replica.Self, e.Replica.Disk) {
+	if e.retired || !e.Members.IsVoter(e.Replica.Self, e.Replica.Disk) {
 		return
 	}
-	q.Term, _ = e.Next()
+	q.Term, _ = e.NextCandidacy()
 	q.Disk = e.Replica.Disk
 	q.Last = e.Replica.Log.Last()
 	q.ClusterID = e.Replica.Log.ClusterID
@@ -145,7 +145,7 @@ func (e *Election) Handle(input any) {
 		if in.Yes && e.run != nil && e.run.question == in.VoteRequest && e.stillWants(in.VoteRequest) {
 			e.agree(members.Voter{ID: m.From, Disk: in.Disk}, in.Torn)
 		}
-	case Wish:
+	case TransferRequest:
 		if e.Replica.Leads && in.Term == e.Replica.Term {
 			_ = e.Transfer(m.From) // if that is impossible, the other node will notice
 		}
@@ -183,8 +183,8 @@ func (e *Election) objection(q VoteRequest) error {
 	return nil
 }
 
-// Standing returns the term for which this node is a candidate, or 0 if it is not one.
-func (e *Election) Standing() node.Term {
+// CandidateTerm returns the term for which this node is a candidate, or 0 if it is not one.
+func (e *Election) CandidateTerm() node.Term {
 	if e.run == nil {
 		return 0
 	}
@@ -196,7 +196,7 @@ func (e *Election) Promote() error {
 	switch {
 	case e.Replica.Leads:
 		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Term)
-	case !e.Members.Counts(e.Replica.Self, e.Replica.Disk):
+	case !e.Members.IsVoter(e.Replica.Self, e.Replica.Disk):
 		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Replica.Self)
 	case !e.content():
 		e.begin(VoteRequest{PreVote: true})
@@ -204,6 +204,6 @@ func (e *Election) Promote() error {
 	case e.Replication.Leader() == 0:
 		return fmt.Errorf("%w: there may still be a leader", members.ErrTooEarly)
 	}
-	e.Replication.Send(e.Replication.Leader(), Wish{e.Replica.Term})
+	e.Replication.Send(e.Replication.Leader(), TransferRequest{e.Replica.Term})
 	return nil
 }

@@ -48,7 +48,7 @@ func (e *Election) Tick() {
 		e.leaderSeen = max(e.leaderSeen, e.Replication.Heard())
 		e.resetElectionTimer()
 	}
-	if e.Replica.Now >= e.deadline && e.Members.Counts(e.Replica.Self, e.Replica.Disk) {
+	if e.Replica.Now >= e.deadline && e.Members.IsVoter(e.Replica.Self, e.Replica.Disk) {
 		e.becomeCandidate()
 	}
 	e.advanceHandover()
@@ -88,7 +88,7 @@ func (e *Election) Handle(input any) {
 		e.Replication.Send(m.From, Vote{VoteRequest: in, Yes: yes, Disk: e.Replica.Disk, Known: e.Replica.Term})
 	case Vote:
 		e.Replication.ObserveTerm(in.Known)
-		if in.Yes && in.Term == e.Standing() {
+		if in.Yes && in.Term == e.CandidateTerm() {
 			e.count(members.Voter{ID: m.From, Disk: in.Disk})
 		}
 	case Pace:
@@ -96,13 +96,13 @@ func (e *Election) Handle(input any) {
 	}
 }
 
-// Next returns the term for which this node will be a candidate, and when.
-func (e *Election) Next() (node.Term, time.Duration) {
+// NextCandidacy returns the term for which this node will be a candidate, and when.
+func (e *Election) NextCandidacy() (node.Term, time.Duration) {
 	return e.Replica.Term.Next(e.Replica.Self), e.deadline
 }
 
-// Standing returns the term for which this node is a candidate, or 0 if it is not one.
-func (e *Election) Standing() node.Term {
+// CandidateTerm returns the term for which this node is a candidate, or 0 if it is not one.
+func (e *Election) CandidateTerm() node.Term {
 	if e.asked != e.Replica.Term {
 		return 0
 	}

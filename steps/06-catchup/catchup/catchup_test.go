@@ -54,7 +54,7 @@ func TestASnapshotThatIsSentIsCheckedOnceAtATime(t *testing.T) {
 	n1 := w.Members[0]
 	w.Turn(n1, script.Fill(12, 100)...)
 	at, size := w.Catchup(1).Saved()
-	want := node.Message{From: 2, To: 1, Body: catchup.Want{Offer: catchup.Offer{Term: n1.Term, At: at, Size: size}}}
+	want := node.Message{From: 2, To: 1, Body: catchup.ChunkRequest{SnapshotOffer: catchup.SnapshotOffer{Term: n1.Term, At: at, Size: size}}}
 	n1.Hold = true
 	w.Turn(n1, want, want)
 	require.Len(t, w.InFlight, 2)

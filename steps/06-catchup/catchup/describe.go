@@ -11,17 +11,17 @@ import (
 // Recorded conversations have the words of this file, so they must stay.
 
 // Describe returns the message in words, for a conversation.
-func (m Offer) Describe() string {
+func (m SnapshotOffer) Describe() string {
 	return fmt.Sprintf("in term %v: there is a snapshot of %v, of %d bytes", m.Term, m.At, m.Size)
 }
 
 // Describe returns the message in words, for a conversation.
-func (m Want) Describe() string {
+func (m ChunkRequest) Describe() string {
 	return fmt.Sprintf("in term %v: I want the snapshot of %v from byte %d on", m.Term, m.At, m.Offset)
 }
 
 // Describe returns the message in words, for a conversation.
-func (m Piece) Describe() string {
+func (m Chunk) Describe() string {
 	return fmt.Sprintf("in term %v: %d bytes of the snapshot of %v, from %d on", m.Term, len(m.Data), m.At, m.Offset)
 }
 

@@ -97,7 +97,7 @@ func Example_compact() {
 func Example_take() {
 	world := atRest(2, 1, 0)
 	n1, n2 := world.Members[0], world.Catchup(2)
-	offer := catchup.Offer{Term: n1.Term, At: node.Position{Index: 50, Term: n1.Term}, Size: 1000}
+	offer := catchup.SnapshotOffer{Term: n1.Term, At: node.Position{Index: 50, Term: n1.Term}, Size: 1000}
 	other := offer
 	other.At.Index++
 	world.Arrive(node.Message{From: 1, To: 2, Body: offer})
@@ -107,15 +107,15 @@ func Example_take() {
 	fmt.Fprintln(w, "a chunk of 100 bytes arrives\tfor the offset\tc.Coming.Offset afterwards")
 	for _, row := range []struct {
 		what string
-		want catchup.Want
+		want catchup.ChunkRequest
 	}{
-		{"the first", catchup.Want{Offer: offer}},
-		{"the first again", catchup.Want{Offer: offer}},
-		{"the third", catchup.Want{Offer: offer, Offset: 200}},
-		{"the second of another snapshot", catchup.Want{Offer: other, Offset: 100}},
-		{"the second", catchup.Want{Offer: offer, Offset: 100}},
+		{"the first", catchup.ChunkRequest{SnapshotOffer: offer}},
+		{"the first again", catchup.ChunkRequest{SnapshotOffer: offer}},
+		{"the third", catchup.ChunkRequest{SnapshotOffer: offer, Offset: 200}},
+		{"the second of another snapshot", catchup.ChunkRequest{SnapshotOffer: other, Offset: 100}},
+		{"the second", catchup.ChunkRequest{SnapshotOffer: offer, Offset: 100}},
 	} {
-		world.Arrive(node.Message{From: 1, To: 2, Body: catchup.Piece{Want: row.want, Data: make([]byte, 100)}})
+		world.Arrive(node.Message{From: 1, To: 2, Body: catchup.Chunk{ChunkRequest: row.want, Data: make([]byte, 100)}})
 		fmt.Fprintf(w, "%s\t%d\t%d\n", row.what, row.want.Offset, n2.Coming.Offset)
 	}
 	// Output:

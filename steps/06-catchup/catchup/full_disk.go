@@ -71,9 +71,9 @@ func (c *Catchup) compactIfShortOfSpace() {
 }
 
 // hasSpaceToFetch reports whether the rest of the offered snapshot fits on the disk.
-func (c *Catchup) hasSpaceToFetch(o Offer) bool { return c.fits(o.Size - c.Coming.Offset) }
+func (c *Catchup) hasSpaceToFetch(o SnapshotOffer) bool { return c.fits(o.Size - c.Coming.Offset) }
 
 // reportNoSpace tells the operator why this node does not fetch the offered snapshot.
-func (c *Catchup) reportNoSpace(from node.ID, o Offer) {
+func (c *Catchup) reportNoSpace(from node.ID, o SnapshotOffer) {
 	c.Status.Failed = fmt.Errorf("there is no room on the disk for the %d bytes of the one that %v has", o.Size, from)
 }

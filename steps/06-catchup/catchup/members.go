@@ -48,8 +48,8 @@ func (c Change) Of(members []snapshot.Member) []snapshot.Member {
 	return append(others, c.Member)
 }
 
-// Other applies the entries of this package: see node.Config.
-func (s *Stored) Other(e node.Entry) bool {
+// ApplyMemberChange applies the entries of this package: see node.Config.
+func (s *Stored) ApplyMemberChange(e node.Entry) bool {
 	c, ok := ReadChange(e.Record)
 	if ok {
 		s.Members = c.Of(s.Members)
@@ -75,7 +75,7 @@ func (c *Catchup) introduce() {
 		if m.ID != c.Replica.Self && !slices.Contains(ids, m.ID) {
 			ids = append(ids, m.ID)
 		}
-		c.Config.Table(m.ID, m.Peer)
+		c.Config.SetPeerAddress(m.ID, m.Peer)
 	}
 
 	c.Replication.SetFollowers(ids)

@@ -12,12 +12,12 @@ const smallestChunk = 16 << 10
 
 // attempt is this node's latest attempt to send a snapshot, to however many followers.
 type attempt struct {
-	offer Offer
+	offer SnapshotOffer
 	chunk int64 // the size of its chunks, in bytes
 }
 
 // chunkSize returns how many bytes of the snapshot o to send at a time.
-func (c *Catchup) chunkSize(o Offer) int64 {
+func (c *Catchup) chunkSize(o SnapshotOffer) int64 {
 	a := &c.attempt
 	switch {
 	case a.offer.At != o.At:

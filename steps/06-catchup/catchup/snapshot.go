@@ -32,8 +32,8 @@ func NewStored(d disk.Disk, c Config) *Stored {
 	if c.Map == nil {
 		c.Map = func(t *tree.Map) Map { return t }
 	}
-	if c.Table == nil {
-		c.Table = func(node.ID, string) {}
+	if c.SetPeerAddress == nil {
+		c.SetPeerAddress = func(node.ID, string) {}
 	}
 	return &Stored{Config: c, disk: d}
 }

@@ -25,7 +25,7 @@ func play(t *testing.T, w *cluster06.Cluster, moves ...string) {
 func offered(t *testing.T) (w *cluster06.Cluster, n2 *script.Member) {
 	w = atRest(3, 1, 0)
 	play(t, w, "fill n1 5 size=100", "settle", "cut n1", "pass 1h", "fill n1 10 size=100")
-	play(t, w, "heal n1 n2", "wait until n1 sends n2 Offer")
+	play(t, w, "heal n1 n2", "wait until n1 sends n2 SnapshotOffer")
 	return w, w.Members[1]
 }
 
@@ -75,7 +75,7 @@ func TestAChunkThatCannotBeReadIsNotSent(t *testing.T) {
 func TestAChunkIsIgnoredIfNoneIsExpected(t *testing.T) {
 	w, n2 := offered(t)
 	play(t, w, "hold n2", "stabilize")
-	w.Arrive(node.Message{From: 1, To: 2, Body: catchup.Piece{Want: w.Catchup(2).Coming}})
+	w.Arrive(node.Message{From: 1, To: 2, Body: catchup.Chunk{ChunkRequest: w.Catchup(2).Coming}})
 	require.Len(t, n2.Work, 1)
 }
 
@@ -101,8 +101,8 @@ func TestASnapshotWithRightChecksumsAndImpossibleSessionsEndsTheNode(t *testing.
 	size, err := snapshot.Write(n1.Disk, snapshot.Written, s)
 	require.NoError(t, err)
 
-	offer := catchup.Offer{Term: n1.Term, At: s.Position, Size: size}
-	piece := catchup.Piece{Want: catchup.Want{Offer: offer}, Data: n1.Disk.Bytes(snapshot.Written)}
+	offer := catchup.SnapshotOffer{Term: n1.Term, At: s.Position, Size: size}
+	piece := catchup.Chunk{ChunkRequest: catchup.ChunkRequest{SnapshotOffer: offer}, Data: n1.Disk.Bytes(snapshot.Written)}
 	w.Arrive(node.Message{From: 1, To: 2, Body: offer}, node.Message{From: 1, To: 2, Body: piece})
 	require.ErrorContains(t, n2.Failed, "of another cluster")
 }

@@ -8,9 +8,9 @@ import (
 
 // verifyOnFirstChunk checks this node's snapshot when a follower begins to fetch it. Otherwise a
 // damaged snapshot would be sent, refused and sent again for ever.
-func (c *Catchup) verifyOnFirstChunk(w Want) {
-	if w.Offset == 0 && !c.checking { // the Want may be repeated while the check runs
-		c.verify(snapshot.Name(w.At.Index))
+func (c *Catchup) verifyOnFirstChunk(request ChunkRequest) {
+	if request.Offset == 0 && !c.checking { // the ChunkRequest may be repeated while the check runs
+		c.verify(snapshot.Name(request.At.Index))
 	}
 }
 

@@ -53,7 +53,7 @@ func open(h *host05.Host, c catchup.Config) error {
 		return errors.New("-new and -join: a node either begins a cluster or joins one")
 	}
 
-	c.Table = h.World.Table
+	c.SetPeerAddress = h.World.Table
 	n, err := store.Open(store.Config{
 		Self:        f.ID,
 		SegmentSize: f.Segment,

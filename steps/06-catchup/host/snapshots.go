@@ -64,7 +64,7 @@ func describeSnapshots(c *catchup.Catchup, all transfers) host05.Status {
 // transfer is a snapshot on its way. It is pieced together from the node's messages, because the
 // node itself keeps no record of it.
 type transfer struct {
-	catchup.Want
+	catchup.ChunkRequest
 	began time.Duration
 }
 
@@ -79,13 +79,13 @@ type transfers map[node.ID]transfer
 // record notes what an outgoing message reveals about a snapshot transfer.
 func (all transfers) record(m node.Message, now time.Duration) {
 	var receiver node.ID
-	var w catchup.Want
+	var w catchup.ChunkRequest
 	switch body := m.Body.(type) {
-	case catchup.Want:
+	case catchup.ChunkRequest:
 		w = body
-	case catchup.Piece:
+	case catchup.Chunk:
 		receiver = m.To
-		w = body.Want
+		w = body.ChunkRequest
 		w.Offset += int64(len(body.Data))
 	}
 	if w.Size <= 0 {
@@ -96,6 +96,6 @@ func (all transfers) record(m node.Message, now time.Duration) {
 	if t.At != w.At || w.Offset < t.Offset { // it begins, or begins again
 		t.began = now
 	}
-	t.Want = w
+	t.ChunkRequest = w
 	all[receiver] = t
 }

@@ -52,7 +52,7 @@ func TestWhateverIsWrittenCanBeRead(t *testing.T) {
 			m.Insert(kv.Item{Key: strings.Repeat("k", 2*kv.MaxKey), Value: make([]byte, 2*kv.MaxValue), Version: math.MaxUint64})
 			s.Map = m.Freeze()
 		},
-		"epochs": func(s *snapshot.State) {
+		"terms": func(s *snapshot.State) {
 			for i := range uint64(100_000) {
 				s.Terms = append(s.Terms, node.Position{Index: 1<<60 + i, Term: node.Term(1<<60 + i)})
 			}

@@ -167,7 +167,7 @@ func (f *file) block(kind byte, payload ...any) {
 // The checksums are right, but the contents are not.
 func TestCountsThatAreTooLargeAreRefusedAtOnce(t *testing.T) {
 	for name, write := range map[string]func(*file){
-		"epochs":  func(f *file) { f.block(1, 4, 1, 3, settings, uint64(1<<62)) },
+		"terms":   func(f *file) { f.block(1, 4, 1, 3, settings, uint64(1<<62)) },
 		"members": func(f *file) { f.block(1, 4, 1, 3, settings, 0, uint64(1<<62)) },
 		"a value": func(f *file) {
 			f.block(1, 4, 1, 3, settings, 0, 0)

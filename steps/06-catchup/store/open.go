@@ -34,9 +34,9 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 		Journal:           journal.Config{SegmentSize: cmp.Or(c.SegmentSize, 4<<20)},
 		NewMap:            stored.NewMap,
 		Snapshot:          stored,
-		ApplyMemberChange: stored.Other, // applies the entries that are not for the map: those that add a member
-		Step:              6,            // the directory is marked as this step's,
-		OldestStep:        5,            // and a directory of step 05 is taken over
+		ApplyMemberChange: stored.ApplyMemberChange, // applies the entries that are not for the map: those that add a member
+		Step:              6,                        // the directory is marked as this step's,
+		OldestStep:        5,                        // and a directory of step 05 is taken over
 	})
 	if err != nil {
 		return nil, err

@@ -74,15 +74,15 @@ func (m *Map) Apply(e kv.Entry) kv.Result {
 	old, _ := m.items.Get(e.Command.Key)
 	r := e.Decide(old.version)
 	if r.Status == kv.Done {
-		m.Change(e.Version, e.Command)
+		m.Write(e.Version, e.Command)
 	} else {
-		m.Change(e.Version)
+		m.Write(e.Version)
 	}
 	return r
 }
 
-// Change carries out all the commands of one entry, ignoring their conditions.
-func (m *Map) Change(v kv.Version, all ...kv.Command) {
+// Write carries out all the commands of one entry, ignoring their conditions.
+func (m *Map) Write(v kv.Version, all ...kv.Command) {
 	if v <= m.applied {
 		panic(fmt.Sprintf("tree: entry %d applied after entry %d", v, m.applied))
 	}

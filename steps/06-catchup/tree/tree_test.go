@@ -233,7 +233,7 @@ func TestBytesDependsOnlyOnWhatTheMapHolds(t *testing.T) {
 	require.Positive(t, m.Bytes())
 
 	for it := range m.Freeze().All() {
-		m.Change(m.Applied()+1, kv.Delete(it.Key))
+		m.Write(m.Applied()+1, kv.Delete(it.Key))
 	}
 	require.Zero(t, m.Bytes())
 }

@@ -31,7 +31,7 @@ type Agent struct {
 func NewAgent(m *members.Members, c Config) *Agent {
 	a := &Agent{Members: m, config: c.withDefaults(), spentTerm: m.Term, boundUntil: m.Now + m.LeaseBound}
 
-	if a.config.Stage == Leases { // otherwise a leader believes forever that it leads, as in step 05
+	if a.config.Mode == Confirmed { // otherwise a leader believes forever that it leads, as in step 05
 		m.Lease = 0
 	}
 	return a
@@ -51,9 +51,9 @@ func (a *Agent) Tick() {
 }
 
 // mayBeReplaced reports whether this server has gone a whole timeout without a quorum following it.
-// Only in mode Leases does it care.
+// Only in mode Confirmed does it care.
 func (a *Agent) mayBeReplaced() bool {
-	if a.config.Stage != Leases || a.Alone() {
+	if a.config.Mode != Confirmed || a.Alone() {
 		return false
 	}
 	followed := max(a.FollowedAt(), a.leadsSince) // nobody has followed a new leader yet
@@ -84,7 +84,7 @@ func (a *Agent) report() {
 	r.Torn = r.LostIn != 0
 	r.Disk = a.Disk
 	r.ClusterID = a.Log.ClusterID
-	r.Voters = a.Enough()
+	r.Voters = a.CommitVoters()
 	r.Heard = a.planeClock
 
 	a.lastReport = r

@@ -27,7 +27,7 @@ func (p *Plane) choose(c *cluster) *server {
 	if len(candidates) == 0 {
 		return nil
 	}
-	if p.config.Stage == Any {
+	if p.config.Mode == Any {
 		return candidates[p.Env.Rand()%uint64(len(candidates))]
 	}
 
@@ -62,7 +62,7 @@ func (p *Plane) elects(s *server, mayVote func(*server) bool) bool {
 	}
 	hasQuorum := 2*votes > len(s.Voters)
 
-	return isVoter && (hasQuorum || p.config.Stage == Any)
+	return isVoter && (hasQuorum || p.config.Mode == Any)
 }
 
 // agrees reports whether other would vote for s; voter is other's entry in s.Voters. The vote must

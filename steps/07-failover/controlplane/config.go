@@ -7,33 +7,33 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Stage is the plane's mode: how it chooses a leader and how sure a leader must be that it still leads.
-type Stage string
+// Mode says how the plane chooses a leader, and how sure a leader must be that it still leads.
+type Mode string
 
 // The modes. Each fixes a flaw of the previous mode.
 const (
 	// Any picks any server that answers. Entries missing from its log are lost.
-	Any Stage = "any"
+	Any Mode = "any"
 	// Longest fences the old leader and picks a log that is at least as up to date as a quorum's,
 	// and so holds every acknowledged write. But the old leader goes on answering reads until it
 	// hears that it was replaced.
-	Longest Stage = "longest"
-	// Leases lets a leader answer a read only if a quorum has followed it since the read arrived.
-	// (The name comes from another way to solve the problem: the plane lets a leader lead for a
-	// fixed time and names no other before that time is up. But that relies on the clocks.)
-	Leases Stage = "leases"
+	Longest Mode = "longest"
+	// Confirmed lets a leader answer a read only if a quorum has followed it since the read arrived.
+	// (Its name in the flag comes from another way to solve the problem: the plane lets a leader lead
+	// for a fixed time and names no other before that time is up. But that relies on the clocks.)
+	Confirmed Mode = "leases"
 )
 
 // Config is the same for the plane and all agents. A zero field means the default.
 type Config struct {
 	ID      node.ID       // the plane's ID, which no server may have
-	Stage   Stage         // the mode; default Leases
+	Mode    Mode          // default Confirmed
 	Timeout time.Duration // how long a leader may be silent; default 500 ms
 }
 
 // withDefaults returns c with its zero fields set to the defaults.
 func (c Config) withDefaults() Config {
-	c.Stage = cmp.Or(c.Stage, Leases)
+	c.Mode = cmp.Or(c.Mode, Confirmed)
 	c.Timeout = cmp.Or(c.Timeout, 500*time.Millisecond)
 	return c
 }

@@ -3,7 +3,7 @@
 //
 // The plane is a process of its own. An agent on every server reports to it many times a second,
 // and the plane replies. It never speaks first. If the leader stays silent for a while, the replies
-// name a new leader. There are three ways to choose, and the first two are wrong: see Stage.
+// name a new leader. There are three ways to choose, and the first two are wrong: see Mode.
 //
 // Safety comes from the servers, not from the plane's cleverness. A new leader gets a new term.
 // Before it may lead, a quorum (more than half of the voters) must enter that term, and so accept

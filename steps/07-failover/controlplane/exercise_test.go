@@ -16,14 +16,14 @@ import (
 // The page of exercise 7.4 shows the output of this file's examples.
 
 // isElected reports whether a new plane accepts that n2 leads three voters. logs holds the last index of each server that reports.
-func isElected(mode controlplane.Stage, logs map[node.ID]uint64, diskOfN2 uint64) bool {
+func isElected(mode controlplane.Mode, logs map[node.ID]uint64, diskOfN2 uint64) bool {
 	return isElectedAmong(3, mode, logs, diskOfN2)
 }
 
-func isElectedAmong(n node.ID, mode controlplane.Stage, logs map[node.ID]uint64, diskOfN2 uint64) bool {
+func isElectedAmong(n node.ID, mode controlplane.Mode, logs map[node.ID]uint64, diskOfN2 uint64) bool {
 	env := script.New(1, script.Recipe{}).Members[0]
 	env.World.Now = time.Second
-	plane := controlplane.NewPlane(&node.Replica{Env: env}, &node.Outbox{}, controlplane.Config{Stage: mode})
+	plane := controlplane.NewPlane(&node.Replica{Env: env}, &node.Outbox{}, controlplane.Config{Mode: mode})
 
 	old := node.Term(0).Next(1)
 	var voters []members.Voter
@@ -46,7 +46,7 @@ func Example_elects() {
 	defer w.Flush()
 	fmt.Fprintln(w, "mode\tn2's log ends at\tn3's log ends at\tn2's disk\treturns")
 	for _, row := range []struct {
-		mode controlplane.Stage
+		mode controlplane.Mode
 		logs map[node.ID]uint64
 		disk string
 	}{

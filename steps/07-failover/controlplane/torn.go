@@ -11,7 +11,7 @@ import (
 // servers that have lost entries. Read members/torn.go first: it has the rule, and this file only
 // finds out to which servers it applies.
 func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
-	if p.config.Stage == Any {
+	if p.config.Mode == Any {
 		return true
 	}
 	votes, ahead := p.poll(s, mayVote)

@@ -29,7 +29,7 @@ func (m Vote) Describe() string {
 }
 
 // Describe returns the message in words, for a conversation.
-func (m Wish) Describe() string {
+func (m TransferRequest) Describe() string {
 	return fmt.Sprintf("let me lead after you, who lead term %v", m.Term)
 }
 

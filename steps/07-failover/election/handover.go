@@ -64,7 +64,7 @@ func (e *Election) chooseHeir(among []node.ID) *replication.Follower {
 
 // couldLead reports whether f could do a leader's job.
 func (e *Election) couldLead(f *replication.Follower) bool {
-	isVoter := e.Members.Counts(f.ID, f.Disk)
+	isVoter := e.Members.IsVoter(f.ID, f.Disk)
 	alive := e.Replica.Now-f.Contact() < e.timeout
 	return isVoter && alive && !f.Full
 }

@@ -9,9 +9,9 @@ import (
 
 // The messages of a handover, when an operator wants n2 to take over from n1:
 //
-//	n2 → n1  Wish         let me lead                   receiveWish, and then handover.go
-//	n1 → n2  TimeoutNow   I have stepped down           receiveTimeoutNow
-//	n2 → n3  VoteRequest  vote for me, as n1 wants it   isHandover
+//	n2 → n1  TransferRequest  let me lead                   receiveTransferRequest, and then handover.go
+//	n1 → n2  TimeoutNow       I have stepped down           receiveTimeoutNow
+//	n2 → n3  VoteRequest      vote for me, as n1 wants it   isHandover
 
 // Promote tries to make this node the leader: with the present leader's consent or, if there is
 // none, by an election. It must be called in a turn and does not wait for the outcome.
@@ -21,21 +21,21 @@ func (e *Election) Promote() error {
 	switch {
 	case e.Replica.Leads:
 		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Term)
-	case !e.Members.Counts(e.Replica.Self, e.Replica.Disk):
+	case !e.Members.IsVoter(e.Replica.Self, e.Replica.Disk):
 		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Replica.Self)
 	case !e.refusesVotes():
 		e.becomeCandidate(VoteRequest{PreVote: true})
 	case e.Replication.Leader() == 0:
 		return fmt.Errorf("%w: there was a leader a moment ago, and there may soon be one again", members.ErrTooEarly)
 	default:
-		e.Replication.Send(e.Replication.Leader(), Wish{e.Replica.Term})
+		e.Replication.Send(e.Replication.Leader(), TransferRequest{e.Replica.Term})
 	}
 	return nil
 }
 
-// receiveWish begins a handover to the sender, unless its wish is for another term.
-func (e *Election) receiveWish(from node.ID, wish Wish) {
-	if e.Replica.Leads && wish.Term == e.Replica.Term {
+// receiveTransferRequest begins a handover to the sender, unless its request is for another term.
+func (e *Election) receiveTransferRequest(from node.ID, request TransferRequest) {
+	if e.Replica.Leads && request.Term == e.Replica.Term {
 		e.Transfer(from) // if this fails, the sender will notice
 	}
 }

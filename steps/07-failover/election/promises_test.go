@@ -328,7 +328,7 @@ func TestAnOperatorCanAskForAHandover(t *testing.T) {
 		n2 := w.Members[1]
 		w.Turn(n2, w.Promote(n2))
 		if !w.until(timeout/2, func() bool { return n2.Leads }) {
-			w.fail("An operator promoted n2, and half a timeout later it does not lead.\nPromote sends a Wish, the leader calls Transfer, and TimeoutNow starts an election in which nobody waits for the old leader.")
+			w.fail("An operator promoted n2, and half a timeout later it does not lead.\nPromote sends a TransferRequest, the leader calls Transfer, and TimeoutNow starts an election in which nobody waits for the old leader.")
 		}
 	})
 }

@@ -52,7 +52,7 @@ func configFor(t *testing.T, args string) (told store.Config) {
 func TestTheFlagsOfFailoverReachTheStore(t *testing.T) {
 	c := configFor(t, "")
 	require.Equal(t, store.ByElection, c.Failover)
-	require.Equal(t, controlplane.Config{Stage: controlplane.Leases, ID: 4, Timeout: 500 * time.Millisecond}, c.Plane)
+	require.Equal(t, controlplane.Config{Mode: controlplane.Confirmed, ID: 4, Timeout: 500 * time.Millisecond}, c.Plane)
 	require.Zero(t, c.Lease, "by default a leader always asks")
 	require.Nil(t, c.New)
 
@@ -67,7 +67,7 @@ func TestTheFlagsOfFailoverReachTheStore(t *testing.T) {
 
 	c = configFor(t, "-failover controlplane -mode longest -plane 7 -election-timeout 2s -peers 2=127.0.0.1:7102,7=127.0.0.1:7107")
 	require.Equal(t, store.ByControlPlane, c.Failover)
-	require.Equal(t, controlplane.Config{Stage: controlplane.Longest, ID: 7, Timeout: 2 * time.Second}, c.Plane)
+	require.Equal(t, controlplane.Config{Mode: controlplane.Longest, ID: 7, Timeout: 2 * time.Second}, c.Plane)
 	require.Equal(t, []node.ID{2}, c.Peers, "the control plane holds no data")
 }
 

@@ -59,7 +59,7 @@ func (a admin) change(r *http.Request, what func() catchup.Change) (any, error) 
 	if err := a.retry(r.Context(), propose); err != nil {
 		return nil, tryLater(err)
 	}
-	if err := a.retry(r.Context(), a.node.Members.Ready); err != nil {
+	if err := a.retry(r.Context(), a.node.Members.MayChange); err != nil {
 		return nil, fmt.Errorf("%w: the change is in this node's log but may not be committed: %v", kv.ErrUnknown, err)
 	}
 	return a.listMembers(r)

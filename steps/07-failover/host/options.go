@@ -28,7 +28,7 @@ type Options struct {
 
 // Step returns a step whose nodes find their leader by themselves. It resets the flags to their defaults.
 func (o *Options) Step(name, usage string, port int) host05.Step {
-	o.config = store.Config{Failover: store.ByElection, Plane: controlplane.Config{Stage: controlplane.Leases, ID: 4}}
+	o.config = store.Config{Failover: store.ByElection, Plane: controlplane.Config{Mode: controlplane.Confirmed, ID: 4}}
 	return host05.Step{
 		Name:    name,
 		Usage:   usage,
@@ -44,7 +44,7 @@ func (o *Options) Step(name, usage string, port int) host05.Step {
 func (o *Options) register(fs *flag.FlagSet, _ *host05.Flags) {
 	c := &o.config
 	fs.Var(host05.Choice(&c.Failover, store.ByElection, store.ByControlPlane), "failover", "`WHO` chooses the next leader: election (the nodes themselves) or controlplane (a separate process)")
-	fs.Var(host05.Choice(&c.Plane.Stage, controlplane.Any, controlplane.Longest, controlplane.Leases), "mode", "`HOW` the control plane chooses: any, longest or leases; the first two are wrong")
+	fs.Var(host05.Choice(&c.Plane.Mode, controlplane.Any, controlplane.Longest, controlplane.Confirmed), "mode", "`HOW` the control plane chooses: any, longest or leases; the first two are wrong")
 	fs.Var(host05.IDFlag(&c.Plane.ID), "plane", "node `N` is the control plane, which holds no data")
 	program.Positive(fs, &c.Timeout, "election-timeout", 500*time.Millisecond, "look for another leader when ours has been silent for this much `TIME`, or up to twice that. Heartbeats wait behind large values, so raise it on a slow link: 2s at 1 MiB/s")
 	fs.DurationVar(&c.Lease, "read-lease", 0, "once an elected leader has confirmed that it leads, it answers reads for this much `TIME` without asking again, or for less if a quorum was given less: set it on every node. That is safe if, in that time, two machines' clocks drift apart by less than -election-timeout minus this lease, and by less than the lease itself (default 0: it always asks)")
@@ -86,7 +86,7 @@ func (o *Options) openNode(f *host05.Flags, w host05.World) (*store.Node, error)
 	c.SegmentSize = f.Segment
 	c.New = f.Settings()
 	c.ForceNew = o.force.clusterFor(f.ID)
-	c.Catchup.Table = w.Table
+	c.Catchup.SetPeerAddress = w.Table
 	c.Plane = o.planeConfig()
 	c.Peers = slices.DeleteFunc(f.Others(), func(id node.ID) bool { return id == o.Plane() })
 

@@ -36,14 +36,14 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 		s["leaderless"] = withPlane
 		if n.Election != nil {
 			s["leaderless"] = withVotes
-			candidacy = n.Election.Standing()
+			candidacy = n.Election.CandidateTerm()
 		}
 		if w.waitsForLease() {
 			left := (n.BoundUntil - n.Now).Round(100 * time.Millisecond)
 			s["leaderless"] = fmt.Sprintf("%s (%v to go)", w.leaseAdvice(), left)
 		}
 
-		votes := n.Members.Counts(n.Self, n.Disk)
+		votes := n.Members.IsVoter(n.Self, n.Disk)
 		switch {
 		case n.Leads, len(known) == 0, votes && candidacy == 0: // the role is already right
 		case votes:

@@ -44,7 +44,7 @@ func (m *Members) Tick() {
 		m.goalSet = m.Replica.Now
 	}
 
-	if m.Ready() == nil {
+	if m.MayChange() == nil {
 		m.updateOneVoter()
 	}
 }
@@ -106,8 +106,8 @@ func (m *Members) writeFirst() {
 
 func (m *Members) write(c catchup.Change) { m.Replica.Log.Append(m.Replica.Term, c.Record()) }
 
-// Ready returns nil if a change may begin now, and otherwise the reason why not.
-func (m *Members) Ready() error {
+// MayChange returns nil if a change may begin now, and otherwise the reason why not.
+func (m *Members) MayChange() error {
 	m.refresh()
 
 	switch {
@@ -127,7 +127,7 @@ func (m *Members) Ready() error {
 // has caught up; without it, the member is a learner. With Gone set, it is removed. The caller's
 // Disk is ignored. Change must be called in a turn, on the leader.
 func (m *Members) Change(c catchup.Change) error {
-	if err := m.Ready(); err != nil {
+	if err := m.MayChange(); err != nil {
 		return err
 	}
 

@@ -70,7 +70,7 @@ const scanBytes = 1 << 20
 // with.
 func New(c *catchup.Catchup, first []node.ID) *Members {
 	m := &Members{Catchup: c, first: first}
-	c.Replication.Counts = func(f *replication.Follower) bool { return has(m.Enough(), f.ID, f.Disk) }
+	c.Replication.Counts = func(f *replication.Follower) bool { return has(m.CommitVoters(), f.ID, f.Disk) }
 	c.Stored.Changed = func() { m.refreshedAt = 0 }
 	c.Replication.Hold = m.intercept
 	c.Replication.HasVotingDisk = m.hasVotingDisk
@@ -166,7 +166,7 @@ func (m *Members) announce(next []snapshot.Member, removed []node.ID) {
 		// An unchanged address is not repeated: the flags or the node may have given a newer one.
 		previous, _ := m.find(member.ID)
 		if member.Peer != "" && member.Peer != previous.Peer {
-			m.Config.Table(member.ID, member.Peer)
+			m.Config.SetPeerAddress(member.ID, member.Peer)
 		}
 	}
 

@@ -17,15 +17,15 @@ type Voter struct {
 // Voters returns the voters. There are none until the log names them.
 func (m *Members) Voters() []Voter { return votersOf(m.All()) }
 
-// Enough returns the voters that decide a commit: more than half of them must have the entry.
-func (m *Members) Enough() []Voter { return commitVoters(m.All()) }
+// CommitVoters returns the voters that decide a commit: more than half of them must have the entry.
+func (m *Members) CommitVoters() []Voter { return commitVoters(m.All()) }
 
-// Counts reports whether node id, with the given disk, is a voter.
-func (m *Members) Counts(id node.ID, disk uint64) bool { return has(m.Voters(), id, disk) }
+// IsVoter reports whether node id, with the given disk, is a voter.
+func (m *Members) IsVoter(id node.ID, disk uint64) bool { return has(m.Voters(), id, disk) }
 
 // hasVotingDisk reports whether node id is a voter with some disk.
 func (m *Members) hasVotingDisk(id node.ID) bool {
-	return slices.ContainsFunc(m.Enough(), func(v Voter) bool { return v.ID == id })
+	return slices.ContainsFunc(m.CommitVoters(), func(v Voter) bool { return v.ID == id })
 }
 
 // Majority reports whether some is a quorum: whether it includes more than half of the voters.

@@ -21,4 +21,4 @@ func (all *questions) add(now, oldestRead time.Duration) {
 }
 
 // answeredBy reports whether a answers one of the questions.
-func (all *questions) answeredBy(a At) bool { return slices.Contains(*all, a.Sent) }
+func (all *questions) answeredBy(a ReadIndexReply) bool { return slices.Contains(*all, a.Sent) }

@@ -8,6 +8,6 @@ func (ReadIndex) Describe() string {
 }
 
 // Describe returns the message in words, for a conversation.
-func (m At) Describe() string {
+func (m ReadIndexReply) Describe() string {
 	return fmt.Sprintf("I lead, and am at %v", m.At)
 }

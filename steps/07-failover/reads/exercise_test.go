@@ -69,7 +69,7 @@ func (c *cluster) onReceiversClock(m node.Message) node.Message {
 	case reads.ReadIndex:
 		body.Sent -= c.behind
 		m.Body = body
-	case reads.At:
+	case reads.ReadIndexReply:
 		body.Sent += c.behind
 		m.Body = body
 	}
@@ -84,7 +84,7 @@ func entriesForN3(m node.Message) bool {
 }
 
 func answersAndEntriesForN3(m node.Message) bool {
-	_, is := m.Body.(reads.At)
+	_, is := m.Body.(reads.ReadIndexReply)
 	return is || entriesForN3(m)
 }
 
@@ -244,7 +244,7 @@ func TestReadsAtOtherLevelsAreLeftAlone(t *testing.T) {
 // This test is advice. See the type questions for how such an answer comes about.
 func TestAnAnswerForAnEarlierProcessIsIgnored(t *testing.T) {
 	c := newCluster(t, "3")
-	old := reads.At{Sent: c.Now + time.Hour, At: c.Members[0].Log.Last()}
+	old := reads.ReadIndexReply{Sent: c.Now + time.Hour, At: c.Members[0].Log.Last()}
 	c.do("write n1 put seat Alice")
 	c.run(10*time.Millisecond, entriesForN3)
 

@@ -22,14 +22,14 @@ const Linearizable replication.Level = "linearizable"
 // ReadIndex asks the leader how far it has got.
 type ReadIndex struct{ Sent time.Duration } // Sent is read from the sender's clock
 
-// At answers a ReadIndex.
-type At struct {
+// ReadIndexReply answers a ReadIndex.
+type ReadIndexReply struct {
 	Sent time.Duration // copied from the question
 	At   node.Position
 }
 
 // Kinds lists the types of these messages.
-var Kinds = []reflect.Type{reflect.TypeFor[ReadIndex](), reflect.TypeFor[At]()}
+var Kinds = []reflect.Type{reflect.TypeFor[ReadIndex](), reflect.TypeFor[ReadIndexReply]()}
 
 // Reads is the module.
 type Reads struct {
@@ -51,7 +51,7 @@ func New(r *replication.Replication) *Reads { return &Reads{Replication: r} }
 //
 //  1. The Read arrives at 100 ms and waits. Tick sends the leader ReadIndex{Sent: 100 ms}.
 //  2. The leader makes sure that it still leads, and answers that it has applied entry 9.
-//  3. n2 gets that At. What remains is a session read by a client that has seen entry 9, and step
+//  3. n2 gets that reply. What remains is a session read by a client that has seen entry 9, and step
 //     05 knows how to hold such a read until the entry is applied.
 //
 // A read that arrived at 103 ms must wait for the next question. The leader may have answered at
@@ -68,7 +68,7 @@ func (r *Reads) Handle(input any) {
 		switch m := in.Body.(type) {
 		case ReadIndex:
 			answer := func(*machine.Machine) {
-				r.Send(in.From, At{Sent: m.Sent, At: r.Log.At(r.LastApplied)})
+				r.Send(in.From, ReadIndexReply{Sent: m.Sent, At: r.Log.At(r.LastApplied)})
 			}
 			r.Replication.Handle(replication.Read{
 				Level:    replication.Leader,
@@ -77,7 +77,7 @@ func (r *Reads) Handle(input any) {
 				Reply:    func(replication.ReadResult) {},
 			})
 
-		case At:
+		case ReadIndexReply:
 			r.asked = 0
 			if !r.open.answeredBy(m) {
 				return // it may be meant for an earlier process

@@ -88,7 +88,7 @@ func TestAFollowerIgnoresTheReadIndexOfItsPreviousProcess(t *testing.T) {
 		w.read(n3, new([]string))
 		w.Arrive(w.take(3, 1))
 		late := w.take(1, 3)
-		require.IsType(t, reads.At{}, late.Body)
+		require.IsType(t, reads.ReadIndexReply{}, late.Body)
 
 		w.restart(n3)
 		w.run(50 * time.Millisecond)

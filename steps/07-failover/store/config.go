@@ -64,7 +64,7 @@ func (c Config) replica(stored *catchup.Stored) node.Config {
 		Journal:           journal.Config{SegmentSize: c.SegmentSize},
 		NewMap:            stored.NewMap,
 		Snapshot:          stored,
-		ApplyMemberChange: stored.Other,
+		ApplyMemberChange: stored.ApplyMemberChange,
 		Step:              c.Step,
 		OldestStep:        7,
 	}

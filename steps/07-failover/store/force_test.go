@@ -197,7 +197,7 @@ func TestAForcedNodeIsNoVoterOfTheOldCluster(t *testing.T) {
 		c.do("wipe n1", "crash n2", "crash n3")
 		c.forceOn(2)
 		c.do("restart n3")
-		require.False(t, c.nodes[3].Members.Counts(2, c.nodes[2].Disk))
+		require.False(t, c.nodes[3].Members.IsVoter(2, c.nodes[2].Disk))
 		require.False(t, c.nodes[3].Leads)
 	})
 }

@@ -39,7 +39,7 @@ func TestWhatAnEarlierVersionHasStoredOpensWhole(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, []any{"2.n2", false, c.name, "72@2.n2"}, []any{n.Term.String(), n.Leads, n.Log.ClusterID, n.Log.Last().String()})
 		require.Len(t, n.Members.Voters(), 3)
-		require.True(t, n.Members.Counts(c.self, n.Disk), "it must still be a voter")
+		require.True(t, n.Members.IsVoter(c.self, n.Disk), "it must still be a voter")
 
 		n.Commit(72) // as its leader will say
 		n.Handle(nil)

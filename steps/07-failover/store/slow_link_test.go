@@ -25,7 +25,7 @@ type slowLink struct {
 // payload returns how many bytes of a snapshot or of the log m carries.
 func payload(m node.Message) (size int) {
 	switch body := m.Body.(type) {
-	case catchup.Piece:
+	case catchup.Chunk:
 		size = len(body.Data)
 	case replication.Append:
 		for _, e := range body.Entries {

@@ -66,7 +66,7 @@ func (m *Map) refuse(v kv.Version, n note) kv.Result {
 // skip uses up version v and changes nothing.
 func (m *Map) skip(v kv.Version) {
 	keys := m.Map.Map // the tree under the mvcc.Map
-	keys.Change(v)
+	keys.Write(v)
 }
 
 // conditionsOf returns the share of p without its writes.

@@ -86,7 +86,7 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 		c.Replication.New = &machine.Settings{Sessions: 10}
 	}
 	c.Catchup.Join = int(m.ID) > w.voters
-	c.Catchup.Table = func(id node.ID, peer string) { p.table[id] = peer }
+	c.Catchup.SetPeerAddress = func(id node.ID, peer string) { p.table[id] = peer }
 	if c.Catchup.Map == nil {
 		c.Catchup.Map = func(keys *tree.Map) catchup.Map { return drawnMap{keys, p} }
 	}
@@ -143,11 +143,11 @@ func (w *Cluster) changed(m *script.Member) {
 // describePlainly returns a sandbox's words for a message of this step.
 func describePlainly(body any) string {
 	switch m := body.(type) {
-	case catchup.Offer:
+	case catchup.SnapshotOffer:
 		return fmt.Sprintf("I have a snapshot up to entry %d", m.At.Index)
-	case catchup.Want:
+	case catchup.ChunkRequest:
 		return fmt.Sprintf("send it, from byte %d", m.Offset)
-	case catchup.Piece:
+	case catchup.Chunk:
 		return fmt.Sprintf("a chunk of %d bytes", len(m.Data))
 	}
 	return ""

@@ -40,7 +40,7 @@ type planeCluster struct {
 func BeginWithPlane(d script.Line) *script.World {
 	servers := d.Nodes()
 	w := &planeCluster{
-		config: controlplane.Config{ID: node.ID(servers + 1), Stage: controlplane.Stage(d.Value("mode"))},
+		config: controlplane.Config{ID: node.ID(servers + 1), Mode: controlplane.Mode(d.Value("mode"))},
 		nodes:  map[node.ID]*store.Node{},
 	}
 	w.World = script.New(servers+1, script.Recipe{

@@ -103,7 +103,7 @@ func payloadChecksum(m node.Message) (sum hash) {
 			sum.add(uint64(e.Term))
 			sum.bytes(e.Record)
 		}
-	case catchup.Piece:
+	case catchup.Chunk:
 		sum.bytes(b.Data)
 	}
 	return sum

@@ -31,7 +31,7 @@ type Plan struct {
 	Batch    int                `json:"batch,omitempty"`    // bytes of entries per message; 0 means the real limit
 	Limits   map[string]int     `json:"limits,omitempty"`   // constants of the steps that are smaller in this run, such as "catchup.pieceBytes"
 	Operator Operator           `json:"operator,omitempty"`
-	Stage    controlplane.Stage `json:"stage,omitempty"`    // the control plane's mode, if there is one; by default the last
+	Stage    controlplane.Mode `json:"stage,omitempty"`    // the control plane's mode, if there is one; by default the last
 	Blocking bool               `json:"blocking,omitempty"` // a client that waits for a locked key never asks the primary
 	Lease    Span               `json:"lease,omitempty"`    // how long an elected leader answers reads without asking the others
 	Timeout  Span               `json:"timeout,omitempty"`  // the election timeout; 0 means 500 ms

@@ -63,7 +63,7 @@ func (p Plan) checkSettings() error {
 	}
 	return cmp.Or(
 		oneOf("operator", p.Operator, Soon, AtLast, atShell),
-		oneOf("stage", p.Stage, "", controlplane.Any, controlplane.Longest, controlplane.Leases),
+		oneOf("stage", p.Stage, "", controlplane.Any, controlplane.Longest, controlplane.Confirmed),
 		between("groups", p.Groups, 0, 'z'-'a'+1),
 		notNegative("segment", p.Segment),
 		notNegative("snapshot", p.Snapshot),

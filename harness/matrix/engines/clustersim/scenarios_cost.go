@@ -143,7 +143,7 @@ func (g *generator) interruptTransfer() {
 	}
 	for i, which := range g.rng.Perm(len(interruptions)) {
 		f := interruptions[which]
-		f.When, f.For = Trigger{Event: sends + "Want", Nth: i + 1}, Span(g.between(20*ms, 300*ms))
+		f.When, f.For = Trigger{Event: sends + "ChunkRequest", Nth: i + 1}, Span(g.between(20*ms, 300*ms))
 		g.at(3*sec, f)
 	}
 }

@@ -112,12 +112,12 @@ func (p *Plan) config(id node.ID, fresh bool, env node.Env) recipe.Config {
 	if !feature.Failover.In(p.Column) {
 		c.Catchup.Join = int(id) > p.Nodes
 	} else if e, ok := env.(interface{ Table(node.ID, string) }); ok {
-		c.Catchup.Table = e.Table
+		c.Catchup.SetPeerAddress = e.Table
 	}
 	return c
 }
 
 // control returns what the plane and its agents have in common.
 func (p *Plan) control() controlplane.Config {
-	return controlplane.Config{ID: node.ID(p.Nodes + p.Learners + 1), Stage: p.Stage}
+	return controlplane.Config{ID: node.ID(p.Nodes + p.Learners + 1), Mode: p.Stage}
 }

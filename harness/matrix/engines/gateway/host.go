@@ -122,7 +122,7 @@ func (h *host) open(p *process, first bool) (err error) {
 	c := recipe.Config{
 		Self: h.id, SegmentSize: 16 << 10, Timeout: electionTimeout,
 		Catchup: catchup.Config{Every: 4 << 10, Keep: 10},
-		Plane:   controlplane.Config{Stage: controlplane.Leases, ID: plane, Timeout: electionTimeout},
+		Plane:   controlplane.Config{Mode: controlplane.Confirmed, ID: plane, Timeout: electionTimeout},
 	}
 	if h.id == plane {
 		p.node = new(recipe.Node)

@@ -31,7 +31,7 @@ func (a *actor) fingerprint() uint64 {
 	for _, rank := range slices.Sorted(maps.Keys(a.sent)) {
 		p.number(uint64(rank))
 	}
-	next, _ := a.parts.Election.Next()
+	next, _ := a.parts.Election.NextCandidacy()
 	p.number(uint64(next))
 	p.value(reflect.ValueOf(a.parts))
 	return p.Sum64()
@@ -106,7 +106,7 @@ func (p *printer) passes(v reflect.Value, field string) bool {
 	case v.Type() == reflect.TypeFor[replication.Replication]():
 		return !p.Leads && slices.Contains(leaderFields, field)
 	case v.Type() == reflect.TypeFor[election.Election]():
-		return p.parts.Election.Standing() == 0 && slices.Contains(candidateFields, field)
+		return p.parts.Election.CandidateTerm() == 0 && slices.Contains(candidateFields, field)
 	}
 	return false
 }

@@ -125,7 +125,7 @@ func (a *actor) reaches(m node.Message) node.Message {
 	case replication.Ack:
 		b.Sent = a.when(b.Sent)
 		m.Body = b
-	case reads.At:
+	case reads.ReadIndexReply:
 		b.Sent = a.sent[b.Sent] // it counts only if it repeats the time of a question
 		m.Body = b
 	}
@@ -167,7 +167,7 @@ func (v *view) can(k kind) bool {
 
 // due returns the time at which the node will become a candidate.
 func (a *actor) due() time.Duration {
-	_, due := a.parts.Election.Next()
+	_, due := a.parts.Election.NextCandidacy()
 	return due
 }
 
@@ -271,7 +271,7 @@ type entry struct {
 }
 
 func (a *actor) view() view {
-	v := view{term: a.Term, leads: a.Leads, votes: a.parts.Members.Counts(a.Self, a.parts.Disk), committed: a.CommitIndex}
+	v := view{term: a.Term, leads: a.Leads, votes: a.parts.Members.IsVoter(a.Self, a.parts.Disk), committed: a.CommitIndex}
 	var h maphash.Hash
 	h.SetSeed(seed)
 	for _, e := range a.From(1, math.MaxInt) {

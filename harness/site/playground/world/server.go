@@ -66,7 +66,7 @@ func (s *server) explained(promote func() error) func() error {
 		err := promote()
 		if err != nil {
 			s.w.tell("declined", "Nothing happens: %v.", err)
-		} else if s.election != nil && !s.Leads && s.election.Standing() == 0 {
+		} else if s.election != nil && !s.Leads && s.election.CandidateTerm() == 0 {
 			s.w.tell("handover", "%v has heard from %v lately, so it asks for a handover.", s.ID, s.election.Leader())
 		}
 		return err

@@ -226,11 +226,11 @@ func describe(m node.Message) label {
 			return label{"ack", "", b.Term}
 		}
 		return label{"refusal", "no", b.Term}
-	case catchup.Offer:
+	case catchup.SnapshotOffer:
 		return label{"snapshot", "snapshot?", 0}
-	case catchup.Want:
+	case catchup.ChunkRequest:
 		return label{"snapshot", "yes", 0}
-	case catchup.Piece:
+	case catchup.Chunk:
 		return label{"snapshot", "snapshot", 0}
 	case election.VoteRequest:
 		if b.PreVote {

@@ -67,7 +67,7 @@ func (w *World) whyNoLeader(group []*server) string {
 
 // reachesVoters reports whether the node could become a candidate and ask a quorum for votes.
 func (s *server) reachesVoters(group []*server) bool {
-	if !s.runs() || !s.election.Counts(s.ID, s.Node.Disk) {
+	if !s.runs() || !s.election.IsVoter(s.ID, s.Node.Disk) {
 		return false
 	}
 	var reached []members.Voter
@@ -92,7 +92,7 @@ func obstacles(group []*server) (all []string) {
 		switch name := s.ID.String(); {
 		case s.Node == nil:
 			down = append(down, name)
-		case !newest.election.Counts(s.ID, s.Node.Disk):
+		case !newest.election.IsVoter(s.ID, s.Node.Disk):
 			learners = append(learners, name)
 		case s.paused:
 			paused = append(paused, name)

@@ -33,7 +33,7 @@ func (s *server) countVotes(inputs []any) {
 			continue
 		}
 		voter := members.Voter{ID: m.From, Disk: vote.Disk}
-		if s.election.Counts(voter.ID, voter.Disk) && !slices.Contains(s.ballot.yes, voter) {
+		if s.election.IsVoter(voter.ID, voter.Disk) && !slices.Contains(s.ballot.yes, voter) {
 			s.ballot.yes = append(s.ballot.yes, voter)
 		}
 	}
@@ -42,18 +42,18 @@ func (s *server) countVotes(inputs []any) {
 // votes returns the voters that have said yes to a running node, itself included. It returns nil if
 // the node is not a candidate, or has entered a later term than the one it asked for.
 func (s *server) votes() []members.Voter {
-	if s.election == nil || s.election.Standing() == 0 || s.election.Standing() < s.Term {
+	if s.election == nil || s.election.CandidateTerm() == 0 || s.election.CandidateTerm() < s.Term {
 		return nil
 	}
 	own := []members.Voter{{ID: s.ID, Disk: s.Node.Disk}}
-	if asked := s.ballot.request; asked.Term != s.election.Standing() || asked.PreVote != s.inPreVote() {
+	if asked := s.ballot.request; asked.Term != s.election.CandidateTerm() || asked.PreVote != s.inPreVote() {
 		return own // its new request is still waiting for the sync
 	}
 	return append(own, s.ballot.yes...)
 }
 
 // inPreVote reports whether a candidate has yet to enter the term that it asks for.
-func (s *server) inPreVote() bool { return s.election.Standing() > s.Term }
+func (s *server) inPreVote() bool { return s.election.CandidateTerm() > s.Term }
 
 // reportRefusal adds to the narrative why the node refuses its vote, if m is such a refusal. A candidate
 // asks again and again, so the same reason is given once per epoch.

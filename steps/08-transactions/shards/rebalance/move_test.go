@@ -122,7 +122,7 @@ func TestStoredRecordsKeepTheirMeaning(t *testing.T) {
 	state, err := os.ReadFile("testdata/state.json")
 	require.NoError(t, err)
 	snapshot := tree.New()
-	snapshot.Change(8, kv.Put("\xff", state))
+	snapshot.Write(8, kv.Put("\xff", state))
 	require.Equal(t, s.maps["a"].State, rebalance.Over(snapshot).State)
 }
 
