@@ -18,7 +18,7 @@ type Entry struct {
 //
 // Invariants:
 //   - There is an entry for every index from First to Last, and their terms never decrease.
-//   - epochs holds the first position of every term, even of terms that end before First. So Has
+//   - terms holds the first position of every term, even of terms that end before First. So Has
 //     can answer for any position.
 //   - recent holds the latest entries, including all that are not yet in the journal.
 type Log struct {

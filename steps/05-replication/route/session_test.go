@@ -106,7 +106,7 @@ func TestAfterAWriteInAnotherTermAReadAsksForTheOldestFirst(t *testing.T) {
 		}, "8@2.n2"}, // this server never will
 		turn{"get", "9@2.n2", []string{read("9%402.n2")}, ""},
 	)
-	// A server that has not heard of the second epoch: both remain to be shown.
+	// A server that has not heard of the second term: both remain to be shown.
 	six := read("6%401.n1")
 	play(t,
 		turn{"put", "5@1.n1", []string{put7}, ""},

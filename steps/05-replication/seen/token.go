@@ -19,23 +19,23 @@ import (
 // Token records how much of the log a client has seen, by reading or by writing. A later read
 // must not show less.
 //
-// Within an epoch, one node writes the log, so the greatest position includes the others.
-// Between epochs that is not so: the next leader may lack entries that the previous leader
-// acknowledged, and reuse their indexes. A log with entry 110 of epoch 2 may or may not include
-// entry 100 of epoch 1. The two positions alone do not tell.
+// Within a term, one node writes the log, so the greatest position includes the others.
+// Between terms that is not so: the next leader may lack entries that the previous leader
+// acknowledged, and reuse their indexes. A log with entry 110 of term 2 may or may not include
+// entry 100 of term 1. The two positions alone do not tell.
 //
 // A read can find out, because it carries a position, and a server that lacks the position says so.
 // Most clients only ever have one position to carry. They get a second when a write, which carries
-// none, is answered from another epoch. Reads then carry the older position until a server shows
+// none, is answered from another term. Reads then carry the older position until a server shows
 // that its log includes both.
 //
 // Invariants:
-//   - The positions belong to different epochs, oldest first.
+//   - The positions belong to different terms, oldest first.
 //   - A position is dropped only if another position here is known to include it,
 //     or if the client has been told that it has vanished.
 type Token []node.Position
 
-// Add records a position without assuming that it includes positions from other epochs.
+// Add records a position without assuming that it includes positions from other terms.
 func (t *Token) Add(p node.Position) {
 	i, there := slices.BinarySearchFunc(*t, p, func(a, b node.Position) int { return cmp.Compare(a.Term, b.Term) })
 	switch {
