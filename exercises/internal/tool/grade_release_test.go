@@ -22,7 +22,8 @@ const lastRelease = "03a04f97"
 var release = flag.String("release", lastRelease, "the `commit` whose answers are graded")
 
 // The work is what a student of the last release would hand in. It is judged by what is committed, and by the tests alone.
-func TestTheRightAnswersOfTheLastReleasePassTodaysTests(t *testing.T) {
+// If names have changed since, it does not compile with today's code, and then its own release must judge it.
+func TestTheRightAnswersOfTheLastReleaseAreStillGradedAsRight(t *testing.T) {
 	if !slow.Full() {
 		t.Skip("builds and tests every exercise's package: FULL=1")
 	}
@@ -53,7 +54,6 @@ func TestTheRightAnswersOfTheLastReleasePassTodaysTests(t *testing.T) {
 			t.Run(then.ID+"/"+answer, func(t *testing.T) {
 				handInAt(t, student, commit, then, answer)
 				r := judge(t.Context(), noLimit, now, student, true)
-				assert.Empty(t, r.Note, "Today's tests must judge a plain answer. Keep the names that it uses.")
 				assert.True(t, r.passes(), "%s:\n%s", r.Verdict, r.Why)
 			})
 		}

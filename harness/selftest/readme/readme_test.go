@@ -21,10 +21,6 @@ var typeThem = flag.Bool("type", false, "type the commands of the README and the
 var (
 	shBlock   = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
 	textBlock = regexp.MustCompile("(?ms)^```text\n(.*?)^```$")
-	// deletedLine matches a line that a diff removes.
-	deletedLine = regexp.MustCompile(`(?m)^-(\t.*\n)`)
-	// typedLine matches a line of a transcript that the reader types.
-	typedLine = regexp.MustCompile(`(?m)^> .*\n`)
 	// setting matches the variables that would change what make does. A newcomer has none of them.
 	setting = regexp.MustCompile(`^(MAKE\w+|MINE|FROM|RUN|ONLY|MAP|SEEDS?|GROUP|SLOW|FULL)=`)
 	// asTyped fills in the repository's address. It leaves out make test, which is the first job of .ci/run.
@@ -54,10 +50,10 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 	home := emptyHome(t, root)
 	readme := succeed(t, root, "git show HEAD:README.md")
 	outputs := textBlock.FindAllStringSubmatch(readme, -1)
-	require.Len(t, outputs, 2, "the README quotes make step-4, and the sandbox after it breaks the step")
+	require.Len(t, outputs, 1, "the README quotes the first answer of step 01")
 	clone := filepath.Join(home, "zeyrho")
 	blocks := []block{
-		{"step 04 answers and turns a cell green", home, 0, `ok, version 3` + quotedLines(outputs[0][1])},
+		{"step 01 answers and passes its tests", home, 0, quotedLines(outputs[0][1]) + `(?s:.*)✓`},
 		{"a new store is red", clone, 2, `✗ hello`},
 	}
 
@@ -72,27 +68,6 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 			assert.Regexp(t, b.verdict, said)
 		})
 	}
-
-	t.Run("step 04 sells a seat twice without its sync", func(t *testing.T) {
-		deleteLines(t, filepath.Join(clone, "steps/04-journal/durable/engine.go"), readme)
-		moves := strings.Join(typedLine.FindAllString(outputs[1][1], -1), "")
-		said, status := typeIn(t, clone, "make sandbox-4 <<END\n"+moves+"END\n", newcomer(t))
-		assert.Zero(t, status, said)
-		assert.Regexp(t, quotedLines(outputs[1][1]), said)
-		assert.Empty(t, succeed(t, clone, "git restore steps && git status --short"))
-	})
-}
-
-// deleteLines removes from a file the lines that the README's diff marks with a minus.
-func deleteLines(t *testing.T, file, readme string) {
-	var lines strings.Builder
-	for _, m := range deletedLine.FindAllStringSubmatch(readme, -1) {
-		lines.WriteString(m[1])
-	}
-	code, err := os.ReadFile(file)
-	require.NoError(t, err)
-	require.Equal(t, 1, strings.Count(string(code), lines.String()), "the lines to delete:\n%s", lines.String())
-	require.NoError(t, os.WriteFile(file, []byte(strings.Replace(string(code), lines.String(), "", 1)), 0o644))
 }
 
 // quotedLines returns a regular expression for an output that has the lines which the README quotes,
