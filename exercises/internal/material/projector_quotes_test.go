@@ -169,9 +169,12 @@ func rounds(t *testing.T) []string {
 func chapterPictures(t *testing.T) map[string]string {
 	pages, err := filepath.Glob(repository + "/docs/*.md")
 	require.NoError(t, err)
+	labs, err := filepath.Glob(repository + "/steps/*/README.md")
+	require.NoError(t, err)
 	pictures := map[string]string{}
-	for _, page := range slices.Backward(pages) {
-		for _, m := range pictureLine.FindAllStringSubmatch(contents(t, page), -1) {
+	for _, page := range slices.Backward(append(pages, labs...)) {
+		text := strings.ReplaceAll(contents(t, page), "](../../docs/", "](")
+		for _, m := range pictureLine.FindAllStringSubmatch(text, -1) {
 			pictures[m[1]] = m[0]
 		}
 	}

@@ -73,7 +73,7 @@ func chapters() []chapter {
 			{"Judge reads at followers", "Read-your-writes", judgeFollowerReads},
 		}},
 		{"6", "06-catchup.md", [3]problem{
-			{"Crash a compaction", "The idea in its simplest form", crashCompaction},
+			{"Crash a compaction", "Log compaction", crashCompaction},
 			{"Count the copies", "Copy-on-write", countCopies},
 			{"Cut the log", "Log compaction", cutLog},
 		}},

@@ -84,12 +84,11 @@ func TestASheetFitsOnPaperAndIsPlainASCII(t *testing.T) {
 	}
 }
 
-func TestEachChapterNamesItsProblemsAndTeachesThem(t *testing.T) {
+func TestEachChapterOffersItsProblemsAndTeachesThem(t *testing.T) {
 	for _, c := range chapters() {
 		page := testdir.Text(t, "../../../docs/"+c.page)
 		assert.True(t, strings.Contains(page, "make problems-"+c.name+" "), "%s lacks the command", c.page)
 		for _, p := range c.problems {
-			assert.True(t, strings.Contains(page, "**"+p.title+".**"), "%s lacks %q", c.page, p.title)
 			lesson, heading := c.lessonOf(p)
 			assert.True(t, strings.Contains(testdir.Text(t, "../../../docs/"+lesson), "# "+heading+"\n"), "%s has no heading %q", lesson, heading)
 		}

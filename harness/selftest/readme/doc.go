@@ -34,4 +34,7 @@
 //	slowly               type the next block with a second between its lines
 //	must fail            the next block or command ends in an error
 //	only reads           the next block repeats an earlier one, and is not typed
+//	as in a lab          follow the whole chapter by the rules for labs, which compare every line that it shows;
+//	                     it comes before the first block
+//	needs a clone        in the download, skip everything up to "needs no clone"
 package readme

@@ -2,6 +2,8 @@ package readme_test
 
 import (
 	"cmp"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -27,7 +29,8 @@ type reader struct {
 	said      string            // everything that the last block or command has printed
 	noted     map[string]string // what the groups of "sees" have matched
 
-	next manner
+	next     manner
+	skipping bool // in the download, during a passage that needs a clone
 
 	isLab bool
 	notes labNotes
@@ -53,6 +56,8 @@ func (r *reader) follow() {
 	for _, c := range scriptOf(r.page) {
 		r.t.Logf("line %d, in terminal %d: %s", c.line, r.current, c.action)
 		switch block := commandsOf(c.language, c.body); {
+		case r.skipping:
+			r.skipping = c.action != "needs no clone"
 		case c.action != "":
 			r.act(c.action)
 		case r.isLab:
@@ -102,6 +107,12 @@ func (r *reader) act(action string) {
 		r.next.mustFail = true
 	case action == "only reads":
 		r.next.onlyReads = true
+	case action == "as in a lab":
+		r.isLab = true
+	case action == "needs a clone":
+		_, err := os.Stat(filepath.Join(r.dir, "Makefile"))
+		r.skipping = err != nil
+	case action == "needs no clone":
 	case r.isLab:
 		r.actInLab(action)
 	default:

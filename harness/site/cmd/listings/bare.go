@@ -12,19 +12,24 @@ import (
 const bareRules = "say where it comes from (code, run, shell, judge), or mark it as a sketch; only blocks of text and sh may go without"
 
 var (
-	lab        = regexp.MustCompile(`^steps/[^/]+/README\.md$`) // the job route compares all its transcripts
+	lab        = regexp.MustCompile(`^steps/[^/]+/README\.md$`)
 	remark     = regexp.MustCompile(`(^|\s)#(\s|$)`)
 	makeVerb   = regexp.MustCompile(`(?m)^\s*(?:\$ )?make ([a-z]+)`)
 	goRunPath  = regexp.MustCompile(`go (?:run|test) (?:-\S+ )*\./([\w./-]+)`)
 	makeTarget = regexp.MustCompile(`(?m)^([a-z][a-z %-]*):`)
 )
 
+// isTypedAsALab reports whether the job route compares all the page's transcripts.
+func (p *page) isTypedAsALab() bool {
+	return lab.MatchString(p.path) || strings.Contains(strings.Join(p.lines, "\n"), "\n<!-- Reader: as in a lab")
+}
+
 // checkBare checks a block that has no directive.
 func (c *checker) checkBare(p *page, b block) {
 	switch b.info {
 	case "text":
 	case "console":
-		if !lab.MatchString(p.path) {
+		if !p.isTypedAsALab() {
 			c.report(p, b.line, "a block of console without a directive: %s", bareRules)
 		}
 	case "sh":

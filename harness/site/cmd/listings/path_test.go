@@ -133,7 +133,7 @@ func TestEveryTourIsInTheMenu(t *testing.T) {
 	}
 }
 
-func TestAChapterBeginsWithItsIdeaInTheSmallStore(t *testing.T) {
+func TestAChapterShowsItsIdeaInTheSmallStore(t *testing.T) {
 	chapters := []string{"docs/members.md", "docs/08-partitions.md", "docs/08-two-phase-commit.md"}
 	for n := 1; n <= 8; n++ {
 		chapter, _, _ := numbered(t, n)
@@ -141,10 +141,8 @@ func TestAChapterBeginsWithItsIdeaInTheSmallStore(t *testing.T) {
 	}
 	for _, chapter := range chapters {
 		text := strings.Join(readPage(t, chapter).lines, "\n")
-		first := strings.Split(text, "\n## ")[1]
-		assert.Regexp(t, `^The idea in its simplest form\n\n> \*\*Built `, first, chapter)
-		assert.Contains(t, first, "\n![", chapter)
-		assert.Contains(t, first, "<!-- code: solutions/from-scratch/", chapter)
+		assert.Contains(t, text, "\n![", chapter)
+		assert.Contains(t, text, "<!-- code: solutions/from-scratch/", chapter)
 
 		beforeNext := nextLine.ReplaceAllString(text, "")
 		assert.NotRegexp(t, `(?i)your\s+(store|stage)|\]\(from-scratch/`, beforeNext, "%s must not assume a builder", chapter)

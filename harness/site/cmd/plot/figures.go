@@ -18,7 +18,6 @@ var figures = map[string]func(w io.Writer) error{
 	"02-history-2":        newThenOld().draw,
 	"02-history-3":        unansweredWrite().draw,
 	"05-write":            illustration("05-write.svg"),
-	"06-transfer":         illustration("06-transfer.svg"),
 }
 
 func drawFinishedStore(w io.Writer) error {

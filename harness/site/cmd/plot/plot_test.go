@@ -26,7 +26,6 @@ func TestThePicturesOfTheDocumentsAreUpToDate(t *testing.T) {
 		"04-group-commit.svg": {"group-commit", assets("04-group-commit.json")},
 		"04-goodput.svg":      {"goodput", assets("04-goodput.json")},
 		"05-write.svg":        {"05-write"},
-		"06-transfer.svg":     {"06-transfer"},
 	} {
 		want := testdir.Text(t, assets(picture))
 		var got bytes.Buffer
