@@ -114,7 +114,7 @@ func (p published) frontPage(t *testing.T) {
 	assert.Equal(t, "true", b.Value(`document.querySelector(".hero").getBoundingClientRect().bottom < innerHeight`), "the button is on the first screen")
 	b.Await(`!` + firstBoard + `.inert`)
 	assert.Equal(t, "true", b.Value(firstBoard+`.getBoundingClientRect().top < innerHeight`), "so is a puzzle")
-	assert.Equal(t, "rgb(230, 237, 243)", b.Value(`getComputedStyle(`+firstBoard+`).color`), "which is dark too")
+	assert.Equal(t, "100%", b.Value(`getComputedStyle(`+firstBoard+`).getPropertyValue("--dark")`), "which is dark too")
 	b.Value(`document.querySelector(".tour").scrollIntoView()`)
 	b.Await(`document.querySelector(".tour.live")`)
 	assert.Equal(t, "false", b.Value(`document.querySelector(".tour img").checkVisibility()`), "the tour replaces its still")

@@ -11,12 +11,25 @@ import (
 // stillPuzzle matches a puzzle's name, and then its picture and its goal. The fold with the answer follows.
 var stillPuzzle = regexp.MustCompile(`(?m)^<!-- puzzle: (\S+) -->\n(.+\n\n.+\n)`)
 
+// firstPuzzle is the element of the home page's puzzle. Its board suggests a first move, and shows these links after a win.
+const firstPuzzle = `<div class="puzzle" data-puzzle="$1" data-guided="" markdown="1">
+
+$2
+<p slot="onward" markdown="1">[Start the course with chapter 01](01-map.md), or [play the next puzzle](puzzles.md#two-leaders).</p>
+
+</div>
+`
+
 // embedPuzzles wraps each puzzle's picture and goal in an element, in whose place board.js draws a board.
 func embedPuzzles(page, text string) string {
 	if !stillPuzzle.MatchString(text) {
 		return text
 	}
-	text = stillPuzzle.ReplaceAllString(text, "<div class=\"puzzle\" data-puzzle=\"$1\" markdown=\"1\">\n\n$2\n</div>\n")
+	element := "<div class=\"puzzle\" data-puzzle=\"$1\" markdown=\"1\">\n\n$2\n</div>\n"
+	if page == "index.md" {
+		element = firstPuzzle
+	}
+	text = stillPuzzle.ReplaceAllString(text, element)
 	return fmt.Sprintf("%s\n<script src=%q></script>\n", text, relative(page, "assets/board.js"))
 }
 

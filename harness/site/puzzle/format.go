@@ -12,13 +12,15 @@ type Puzzle struct {
 	Clients         []string // Alice and Bob book the seat, and Carol orders a meal
 	Reader          string   // a client who reads the seat instead, straight from a leader's map
 	ByHand          bool     `yaml:"by hand"`          // if set, there is no "Deliver all"
+	LinksOnly       []string `yaml:"links only"`       // "deliver", or verbs as in Buttons: no button offers them, but saved links have them
 	TimersAreRight  bool     `yaml:"timers are right"` // if set, a timer runs out only while its node is cut off
 	ShowsMatchIndex bool     `yaml:"shows matchIndex"`
 
-	// The missing rule is either a diff of a function of stage 07, or the new term of a promotion, or nothing.
+	// The missing rule is either a diff of a function of stage 07, or one that the board adds, or nothing.
 	Function string
 	Without  string
-	NoTerms  bool `yaml:"no terms"`
+	Lacks    string // what the board adds: "terms", "a safe failover" or "reads through the log"
+	NoTerms  bool   `yaml:"no terms"`
 
 	Position string // the moves that lead to the start, one on each line
 	Setting  string // that position in words, and what the nodes do without the rule
@@ -32,7 +34,7 @@ type Puzzle struct {
 	Rule    string // the missing rule, shown after a win; "" if the puzzle has no replay
 	Saved   string // what the rule has changed in the replay
 	Unsaved string // why the goal can be reached with the rule, too
-	Further string // what to try next
+	Further string // what to try after the replay or, if there is none, after the win
 }
 
 // Move is a move of an answer.
@@ -105,7 +107,7 @@ type Step struct {
 type Line struct {
 	Text    string
 	IsHarm  bool
-	Differs bool   // set on the first line of a replay that the rule has changed; it may have no text
+	Differs bool   // set on the line of a replay at which the rule first prevents something; it may have no text
 	Instead string // what happened there without the rule, if anything
 }
 

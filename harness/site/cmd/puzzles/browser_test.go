@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"compress/gzip"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -58,15 +60,30 @@ func (r *reader) find(selector string) string {
 func (r *reader) text(selector string) string { return r.Value(r.find(selector) + `.innerText`) }
 
 // click clicks with the mouse, so whatever covers the button gets the click instead.
-func (r *reader) click(selector string) {
+func (r *reader) click(selector string) { r.t.Helper(); r.clickTimes(selector, 1) }
+
+// clickTimes makes a single or a double click.
+func (r *reader) clickTimes(selector string, times int) {
 	r.t.Helper()
 	var x, y float64
 	_, err := fmt.Sscan(r.Value(fmt.Sprintf(`{ const e = %s; e.scrollIntoView({block: "nearest"});
 		const r = e.getBoundingClientRect(); [r.x + r.width / 2, r.y + r.height / 2].join(" ") }`, r.find(selector))), &x, &y)
 	require.NoError(r.t, err)
-	for _, kind := range []string{"mousePressed", "mouseReleased"} {
-		r.Call("Input.dispatchMouseEvent", browsertest.Params{"type": kind, "x": x, "y": y, "button": "left", "clickCount": 1})
+	for i := range times {
+		for _, kind := range []string{"mousePressed", "mouseReleased"} {
+			r.Call("Input.dispatchMouseEvent", browsertest.Params{"type": kind, "x": x, "y": y, "button": "left", "clickCount": i + 1})
+		}
 	}
+}
+
+// moves returns the moves that the board shows.
+func (r *reader) moves() string {
+	return r.Value(`[...` + r.board + `.querySelectorAll(".step > b")].map(b => b.textContent.slice(2)).join("; ")`)
+}
+
+// isInSight reports whether the beginning of an element is on the screen, with nothing on top of it.
+func (r *reader) isInSight(selector string) bool {
+	return r.Value(`{ const e = `+r.find(selector)+`, {x, y} = e.getBoundingClientRect(); e.contains(`+r.board+`.elementFromPoint(x + 12, y + 12)) }`) == "true"
 }
 
 func (r *reader) move(moves ...string) {
@@ -108,6 +125,9 @@ func TestEveryPuzzleCanBeClickedThrough(t *testing.T) {
 					r.move(move.Do)
 					assert.Equal(t, places, r.places(), "%s: a button has moved after %s", p.Name, move.Do)
 					assert.Empty(t, r.cutOff(), "%s, after %s", p.Name, move.Do)
+					if width == 390 {
+						assert.True(t, r.isInSight(".goal") && r.isInSight(".status"), "%s, after %s", p.Name, move.Do)
+					}
 				}
 				require.Contains(t, r.text(".status"), "Solved! "+p.Won.Says, p.Name)
 				if p.Rule == "" {
@@ -116,6 +136,7 @@ func TestEveryPuzzleCanBeClickedThrough(t *testing.T) {
 				assert.Contains(t, r.text(".status"), p.Rule)
 				r.press("rule")
 				assert.Contains(t, r.text(".status"), p.Saved)
+				assert.Equal(t, "The rule is back. "+p.Rule, strings.TrimSpace(r.text(".setting")))
 				assert.NotEmpty(t, r.text(".differs"), p.Name)
 				assert.Equal(t, places, r.places(), "%s: a button has moved with the rule", p.Name)
 				assert.Empty(t, r.cutOff(), "%s, with the rule", p.Name)
@@ -127,15 +148,111 @@ func TestEveryPuzzleCanBeClickedThrough(t *testing.T) {
 	}
 }
 
-func TestAPuzzleThatWasShownIsNotSolved(t *testing.T) {
+func TestAWinCountsIfSheMadeTheWinningMove(t *testing.T) {
 	r := open(t, 1280)
 	r.goTo("carry")
 	r.press("show")
 	assert.Contains(t, r.text(".status"), "Move 1 of 2. Let the entry reach n2.")
-	r.press("show", "restart")
-	r.move("deliver n1 n2 AppendEntries", "deliver n2 n1 reply to AppendEntries")
-	assert.Contains(t, r.text(".status"), "doesn't count as solved")
+	r.press("show")
+	r.move("deliver n1 n3 AppendEntries")
+	assert.Contains(t, r.text(".status"), "That is the answer.")
 	assert.NotContains(t, r.Text("ol"), "✓")
+
+	r.press("restart")
+	r.move("deliver n1 n3 AppendEntries")
+	r.press("show")
+	assert.Contains(t, r.text(".status"), "Undo brings your game back.")
+	r.press("undo")
+	r.move("deliver n3 n1 reply to AppendEntries")
+	assert.Contains(t, r.Text("ol"), "Carry one write ✓")
+}
+
+func TestHerGameOutlastsAReloadAndALink(t *testing.T) {
+	r := open(t, 1280)
+	visit := func(address string) {
+		r.Open(address)
+		r.goTo("wrong-heir")
+	}
+	visit(r.page)
+	r.move("kill n3", "kill n1")
+	visit(r.page + "#puzzle=wrong-heir&moves=kill+n2")
+	assert.Equal(t, "kill n2", r.moves())
+	visit(r.page)
+	assert.Equal(t, "kill n3; kill n1", r.moves(), "she has only looked at the link")
+	r.press("undo")
+	assert.Equal(t, "kill n3", r.moves())
+
+	visit(r.page + "#puzzle=wrong-heir&moves=kill+n2")
+	r.move("start n2")
+	visit(r.Value(`location.href`))
+	assert.Equal(t, "kill n2; start n2", r.moves())
+}
+
+// Readers' browsers keep games in this format.
+func TestAStoredGameOpens(t *testing.T) {
+	r := open(t, 1280)
+	for name, game := range map[string]string{
+		"commit-beyond": `{"moves":["heal n1","deliver n3 n1 heartbeat"],"hasRule":true,"mover":"reader"}`,
+		"carry":         `{"moves":["kill n9"],"hasRule":false,"mover":"reader"}`,
+		"election":      `{"moves`,
+	} {
+		r.Value(fmt.Sprintf(`localStorage.setItem("zeyrho-game-%s", %q)`, name, game))
+	}
+	r.Open(r.page)
+	for name, says := range map[string]string{"commit-beyond": "the same moves hurt nobody", "carry": "doesn't fit", "election": "wait for your move"} {
+		r.goTo(name)
+		assert.Contains(t, r.text(".status"), says)
+	}
+}
+
+func TestADoubleClickIsOneMove(t *testing.T) {
+	r := open(t, 1280)
+	r.goTo("commit-beyond")
+	r.clickTimes(`[data-move="heal n1"]`, 2)
+	r.clickTimes(`[data-move="deliver n3 n1 heartbeat"]`, 2)
+	assert.Equal(t, "heal n1; deliver n3 n1 heartbeat", r.moves())
+	r.clickTimes(`[data-key="rule"]`, 2)
+	assert.Equal(t, "with the rule", r.text(".badge"))
+}
+
+func TestWithTheRuleBackTheBoardSaysOnlyWhatHasHappened(t *testing.T) {
+	alice := []string{"Alice: put seat Alice if absent at n1", "deliver n1 n2 AppendEntries", "deliver n2 n1 reply to AppendEntries"}
+	bob := []string{"Bob: put seat Bob if absent at n3", "deliver n3 n2 AppendEntries", "deliver n2 n3 reply to AppendEntries"}
+	r := open(t, 1280)
+	r.goTo("two-leaders")
+	r.move(append(bob, alice...)...)
+	r.press("rule", "restart")
+	assert.Contains(t, r.text(".status"), "in the other order")
+	r.move(alice...)
+	assert.Contains(t, r.text(".status"), "n3 leads without the booking")
+	assert.NotRegexp(t, "both clients|other order", r.text(".status"))
+	r.move(bob...)
+	assert.Contains(t, r.text(".status"), "both clients still hear “ok”")
+}
+
+func TestPaperIsLightInTheDarkTheme(t *testing.T) {
+	r := open(t, 1280)
+	r.goTo("carry")
+	ink := func(media, scheme string) string {
+		r.Call("Emulation.setEmulatedMedia", browsertest.Params{"media": media, "features": []browsertest.Params{{"name": "prefers-color-scheme", "value": scheme}}})
+		return r.Value(`getComputedStyle(` + r.find(".board") + `).color`)
+	}
+	assert.NotEqual(t, ink("screen", "light"), ink("screen", "dark"))
+	assert.Equal(t, ink("screen", "light"), ink("print", "dark"))
+}
+
+func TestAHostThatForbidsScriptsGetsAnExplanation(t *testing.T) {
+	r := open(t, 1280)
+	assert.NotContains(t, r.Text("[data-puzzle] p"), "Save this file")
+	page, err := written()
+	require.NoError(t, err)
+	host := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Security-Policy", "default-src 'self'")
+		w.Write(page)
+	}))
+	defer host.Close()
+	r.Open(host.URL)
+	assert.Contains(t, r.Text("[data-puzzle] p"), "Save this file")
 }
 
 func TestADeadEndOffersUndoAndAnotherHarmIsNamed(t *testing.T) {
@@ -147,14 +264,20 @@ func TestADeadEndOffersUndoAndAnotherHarmIsNamed(t *testing.T) {
 	assert.NotContains(t, r.text(".status"), "can't win")
 
 	r.goTo("log-matching")
-	r.move("timeout n2", "deliver")
+	r.move("timeout n2", "deliver n2 n1 RequestVote", "deliver n1 n2 reply to RequestVote", "deliver n2 n1 AppendEntries")
 	assert.Regexp(t, "You caused this: n3 gave the seat to Alice, and n1 has given it to Bob.*go on", r.text(".status"))
 }
 
 func TestTheKeyboardIsEnough(t *testing.T) {
 	r := open(t, 1280)
-	r.goTo("carry")
-	r.Value(`[...document.querySelectorAll("ol a")].at(-1).focus()`)
+	r.Call("Emulation.setDeviceMetricsOverride", browsertest.Params{"width": 390, "height": 400, "deviceScaleFactor": 1, "mobile": false})
+	r.Open(r.page)
+	r.board = `document.querySelector('[data-puzzle="carry"]').shadowRoot`
+	require.Equal(t, "The nodes are loading…", r.text(".loading"), "no board has been in view")
+	r.Value(`[...document.querySelectorAll("ol a")].at(-1).focus({preventScroll: true})`)
+	r.Press("Tab")
+	require.Equal(t, "carry", r.Value(`document.activeElement.dataset.puzzle`))
+	r.Await(`!` + r.find(".loading"))
 	for _, key := range []string{"Tab", "Enter", "Space"} { // a reply takes the place of its message, and keeps the focus
 		r.Press(key)
 	}
@@ -166,19 +289,25 @@ func TestALinkCarriesMovesButSolvesNothing(t *testing.T) {
 	r := open(t, 1280)
 	r.goTo("commit-beyond")
 	r.press("show", "show", "link")
-	link, narrative := r.Value(`location.href`), r.text(".narrative")
+	assert.Equal(t, r.page, r.Value(`location.href`), "an address with moves would go stale")
+	link, narrative := r.Value(r.find(".status input")+`.value`), r.text(".narrative")
+	require.Regexp(t, "^#puzzle=", link, "the path of a file is of no use to others")
+	link = r.page + link
+	r.Value(`localStorage.clear()`)
 
 	r.Open(link)
 	r.Await(r.find(".step"))
 	assert.Equal(t, narrative, r.text(".narrative"))
+	assert.Equal(t, "commit-beyond", r.Value(`document.activeElement.dataset.puzzle`))
 	assert.NotContains(t, r.Text("ol"), "✓")
 	r.press("rule", "restart", "rule")
 	assert.Contains(t, r.text(".status"), "These moves win.", "a detour through the rule doesn't make them hers")
 	r.press("undo", "undo", "undo", "undo")
 	assert.Equal(t, "1", r.Value(r.board+`.querySelectorAll(".step").length`), "Undo goes back through a link's moves")
 
-	r.Open(link + "&rule=back")
+	r.Open(strings.ReplaceAll(link+"&rule=back", "&", "&amp;"))
 	r.Await(r.find(".differs"))
+	assert.Contains(t, r.text(".status"), "With the rule, the same moves hurt nobody.")
 }
 
 // Readers keep their links, and their browsers keep their marks.
@@ -201,10 +330,12 @@ func TestADamagedOrHugeLinkIsRefusedAsText(t *testing.T) {
 		"carry&moves=" + url.QueryEscape(markup):                  "Move 1, “" + markup + "”, is not possible",
 		url.QueryEscape(markup):                                   "no puzzle “" + markup,
 		"carry&moves=deliver+n1+n2+Append":                        "This link is damaged",
+		"carry&mov":                                               "It has no moves",
 		"carry&moves=%E0%A4%A":                                    "This link is damaged",
 		"carry&moves=" + strings.Repeat("x,", 200):                "at most 100 moves",
 		"carry&moves=" + strings.Repeat("kill+n1,start+n1,", 5e4): "This link is too long",
 	} {
+		r.Value(`localStorage.clear()`)
 		r.Open(r.page + "#puzzle=" + address)
 		r.goTo("carry")
 		r.Await(`!` + r.find(".quiet"))

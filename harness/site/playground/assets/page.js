@@ -172,6 +172,7 @@ if (parent !== window) {
   addEventListener("message", ({ source, data }) => {
     if (source !== parent || !data?.scheme) return;
     document.documentElement.style.colorScheme = data.scheme;
+    document.documentElement.style.setProperty("--dark", data.scheme === "dark" ? "100%" : "0%");
     document.documentElement.style.setProperty("--ground", data.ground);
   });
   const tellHeight = () => parent.postMessage({ height: document.body.offsetHeight + 1 }, "*");

@@ -30,7 +30,11 @@ function element(tag, ...children) {
   return made;
 }
 
+/** The keys of the buttons that a reader may press several times in quick succession. */
+const repeatable = ["undo", "show"];
+
 /**
+ * The second click of a double click does nothing, because it would hit whatever the first has put there.
  * A button that is off can keep the focus, so the keyboard stays where it was.
  * @param {string} tag
  * @param {string} key says which button this is, from one drawing to the next
@@ -42,7 +46,9 @@ function button(tag, key, label, press) {
   made.dataset.key = key;
   made.setAttribute("aria-disabled", String(!press));
   made.tabIndex = press ? 0 : -1;
-  if (press) made.addEventListener("click", press);
+  made.addEventListener("click", ({ detail: clicks }) => {
+    if (press && (clicks <= 1 || repeatable.includes(key))) press();
+  });
   return made;
 }
 
@@ -50,12 +56,13 @@ function button(tag, key, label, press) {
 function moveButton(game, tag, key, { Label, Move, IsOn }) {
   const made = button(tag, key, Label, IsOn && !game.isReplaying && (() => game.play(Move)));
   made.dataset.move = Move;
+  made.classList.toggle("suggested", Move === game.suggestion?.Do);
   return made;
 }
 
 /** @type {(game: Game, row: import("./game.js").Row) => HTMLElement} */
 function drawRow(game, row) {
-  const hasTerms = game.state.hasRule || !game.puzzle.NoTerms;
+  const hasTerms = !game.puzzle.NoTerms || (game.state.hasRule && game.puzzle.Lacks === "terms");
   const hue = (/** @type {number} */ term) => `t${term && ((term - 1) % 5) + 1}`;
   const boxes = (row.Entries ?? []).map(({ Index, Term, Content }) =>
     element(
@@ -90,7 +97,7 @@ function drawRow(game, row) {
     made.setAttribute("aria-label", offer.Move);
     return made;
   });
-  const places = game.puzzle.NoTerms && !game.puzzle.Rule ? 2 : 3; // a single leader needs only two
+  const places = game.puzzle.NoTerms && game.puzzle.Lacks !== "terms" ? 2 : 3; // a single leader needs only two
   const letters = Array.from({ length: Math.max(places, row.Inbox?.length ?? 0) }, (_, i) => {
     const offer = row.Inbox?.[i] ?? { Label: "", Move: "", IsOn: false };
     const look = !offer.Move ? "free" : offer.Move.includes("reply") ? "reply" : "request";
@@ -159,47 +166,76 @@ function drawRule({ Rule, Function: name, Without }) {
 /** @type {(title: string, text: string) => HTMLElement} */
 const paragraph = (title, text) => element("p", element("b", title), ` ${text}`);
 
+/** Returns the place for the page's own links to what comes next, if it has any. */
+const onward = () => Object.assign(document.createElement("slot"), { name: "onward" });
+
 /**
- * What the board says once the rule is back.
+ * What the board says once the rule is back. The advice on what to try next goes when she begins to try it.
  * @type {(game: Game) => Child[]}
  */
 function sayWithRule(game) {
-  const { Saved, Unsaved, Further, Rule } = game.puzzle;
-  if (game.isReplaying) return [paragraph("Your moves again, with the rule.", Rule)];
-  const further = element("p", Further);
-  if (game.view.Harms)
-    return [paragraph("In this order, the rule comes too late.", Unsaved), further];
+  const { Saved, Unsaved, Further } = game.puzzle;
+  const harm = game.view.Harms?.at(-1);
+  if (game.isReplaying) return [paragraph("Your moves again, with the rule.", "")];
+  const hasGoneOn = !game.isReplay && game.state.moves.length > 0;
+  const next = [!hasGoneOn && element("p", Further), onward()];
+  if (game.view.IsWon)
+    return [paragraph("In this order, the rule comes too late.", Unsaved), ...next];
+  if (harm) return [paragraph("The rule doesn't prevent this.", harm), ...next];
   if (game.isReplay)
-    return [paragraph("With the rule, the same moves hurt nobody.", Saved), further];
-  return [paragraph("The rule is in place.", Rule), further];
+    return [paragraph("With the rule, the same moves hurt nobody.", Saved), ...next];
+  return [paragraph("The rule is in place, and nobody is hurt.", ""), ...next];
 }
 
 /** @type {(game: Game, more: string) => Child} */
 function sayHarm(game, more) {
   const harm = game.view.Harms?.at(-1);
-  const label = game.state.isBorrowed || game.wasShown ? "The harm: " : "You caused this: ";
+  const label = game.state.mover === "reader" ? "You caused this: " : "The harm: ";
   return harm && element("p", element("b.harm", label), harm, more);
 }
 
 /** @type {(game: Game) => Child[]} */
 function sayWon(game) {
   const { puzzle } = game;
-  const title = game.isSolved
-    ? "Solved!"
-    : game.wasShown
-      ? "That is the answer. It doesn't count as solved."
-      : "These moves win.";
+  const title = {
+    reader: "Solved!",
+    answer: "That is the answer. Restart, and win by yourself to earn a ✓.",
+    link: "These moves win.",
+  }[game.state.mover];
   return [
     paragraph(title, puzzle.Won.Says),
     sayHarm(game, ""),
     puzzle.Rule ? element("div", drawRule(puzzle)) : element("p", puzzle.Further),
+    onward(),
   ];
+}
+
+/** @type {(notice: NonNullable<Game["notice"]>) => HTMLElement} */
+function drawNotice({ title, text, link }) {
+  const told = paragraph(title, text);
+  if (link) {
+    const box = Object.assign(document.createElement("input"), { value: link, readOnly: true });
+    box.setAttribute("aria-label", "The link");
+    box.addEventListener("focus", () => box.select());
+    told.append(box);
+  }
+  return told;
+}
+
+/** @type {(game: Game) => HTMLElement} */
+function drawAdvice({ suggestion, view }) {
+  if (suggestion) return paragraph("Try the marked button first.", suggestion.Why);
+  const hasMessages = view.Rows.some((row) => row.Inbox);
+  return element(
+    "p.quiet",
+    hasMessages ? "Click a yellow message to deliver it." : "The nodes wait for your move.",
+  );
 }
 
 /** @type {(game: Game) => HTMLElement} */
 function drawStatus(game) {
   const { state, view, puzzle, notice } = game;
-  const told = notice && paragraph(notice.title, notice.text);
+  const told = notice && drawNotice(notice);
   if (state.hasRule) {
     const remove = button("button", "rule", "Remove the rule", () => game.removeRule());
     return element("div.status.ruled", remove, told, sayWithRule(game));
@@ -215,11 +251,7 @@ function drawStatus(game) {
     return element("div.status.lost", undo, told, why, sayHarm(game, ""));
   }
   const caused = sayHarm(game, " That isn't the whole goal yet, so go on.");
-  const hasMessages = view.Rows.some((row) => row.Inbox);
-  const advice = hasMessages
-    ? "Click a yellow message to deliver it."
-    : "Nothing happens until you click a button.";
-  return element("div.status", told, caused, !told && !caused && element("p.quiet", advice));
+  return element("div.status", told, caused, !told && !caused && drawAdvice(game));
 }
 
 /** @type {(step: import("./game.js").Step) => HTMLElement} */
@@ -247,21 +279,24 @@ export function drawBoard(game, isSolved, share) {
   }[look];
   const head = element(
     `div.head.${look}`,
-    element("p", puzzle.Setting),
-    element("p", element("span.badge", badge), element("b", puzzle.Goal)),
+    element(
+      "div.setting", // it has both texts, so that its height stays the same
+      element(state.hasRule ? "p.absent" : "p", puzzle.Setting),
+      element(state.hasRule ? "p" : "p.absent", puzzle.Rule && `The rule is back. ${puzzle.Rule}`),
+    ),
+    element("p.goal", element("span.badge", badge), element("b", puzzle.Goal)),
   );
   const indexes = Array.from({ length: logLength }, (_, i) => element("span", `entry ${i + 1}`));
   const narrative = element(
-    "div.narrative",
+    view.Narrative ? "div.narrative" : "div.narrative.blank",
     (view.Narrative ?? []).map(drawStep),
-    !view.Narrative && "What each move does is told here.",
+    !view.Narrative && "Each move is explained here.",
   );
   narrative.tabIndex = 0;
   narrative.dataset.key = "narrative";
   narrative.setAttribute("role", "group");
   narrative.setAttribute("aria-label", "What has happened");
-  return [
-    head,
+  const parts = [
     element(
       "div.rows",
       element("div.ruler", element("div.log", indexes)),
@@ -274,13 +309,20 @@ export function drawBoard(game, isSolved, share) {
     ),
     element("div.side", drawStatus(game), narrative),
   ];
+  return [head, element("div.field", parts)];
 }
 
-/** Returns an empty board, the legend, and the place where a screen reader hears what has happened. */
+/**
+ * Returns an empty board, the legend, and the place where a screen reader hears what has happened. It also returns the
+ * note that lies on the board until its nodes run, and takes the keyboard's focus in its place.
+ */
 export function drawFrame() {
   const announcer = element("div.unseen");
   announcer.setAttribute("role", "status");
+  const loading = element("p.loading", "The nodes are loading…");
+  loading.tabIndex = 0;
   return {
+    loading,
     board: element("div.board"),
     fold: element("details", element("summary", "How to read the board"), legend),
     announcer,

@@ -13,7 +13,7 @@
  *   Harms: string[] | null, IsWon: boolean, DeadEnd: string}} View
  * @typedef {{Name: string, Title: string, Setting: string, Goal: string, Buttons: string[] | null, Hints: string[],
  *   Answer: {Do: string, Why: string}[] | null, Won: {Says: string}, Function: string, Without: string,
- *   NoTerms: boolean, Rule: string, Saved: string, Unsaved: string, Further: string, Start: View}} Puzzle
+ *   NoTerms: boolean, Lacks: string, Rule: string, Saved: string, Unsaved: string, Further: string, Start: View}} Puzzle
  */
 
 /**
@@ -21,7 +21,7 @@
  * @property {string[]} moves
  * @property {boolean} hasRule
  * @property {State | null} won the state in which the rule was put back
- * @property {boolean} isBorrowed whether the first moves came from a link
+ * @property {"reader" | "answer" | "link"} mover who made the last move or, once the game is won, the winning one
  * @typedef {(game: {Name: string, Moves: string[], HasRule: boolean}) => View} Engine
  */
 
@@ -32,17 +32,18 @@ const replayPause = 600;
 const beginsWith = (moves, start) => start.every((move, i) => move === moves[i]);
 
 /** @type {State} */
-const opening = { moves: [], hasRule: false, won: null, isBorrowed: false };
+const opening = { moves: [], hasRule: false, won: null, mover: "reader" };
 
 export class Game {
   /** @type {State} */
   state = opening;
   /** @type {State[]} what Undo returns to */
   earlier = [];
-  /** @type {{title: string, text: string} | null} a hint, a reason or a refusal; the next move removes it */
+  /** @type {{title: string, text: string, link?: string} | null} a hint, a reason or a refusal; the next move removes it */
   notice = null;
   hintsTaken = 0;
-  wasShown = false;
+  /** Whether the board suggests a first move. */
+  isGuided = false;
   isReplaying = false;
   replayTimer = 0;
 
@@ -58,9 +59,15 @@ export class Game {
     this.view = puzzle.Start;
   }
 
-  /** Whether she has won by herself. */
+  /** Whether she has made the winning move. */
   get isSolved() {
-    return this.view.IsWon && !this.state.hasRule && !this.state.isBorrowed && !this.wasShown;
+    return this.view.IsWon && !this.state.hasRule && this.state.mover === "reader";
+  }
+
+  /** The move that the board suggests, if any. */
+  get suggestion() {
+    const isAtStart = this.state.moves.length === 0 && !this.state.hasRule;
+    return this.isGuided && isAtStart ? this.puzzle.Answer?.[0] : undefined;
   }
 
   /** Whether the board shows her winning moves with the rule, and no others. */
@@ -102,17 +109,21 @@ export class Game {
 
   /** @param {string} move */
   play(move) {
-    this.change({ moves: [...this.state.moves, move] });
+    const mover = this.view.IsWon ? this.state.mover : "reader";
+    this.change({ moves: [...this.state.moves, move], mover });
   }
 
   /**
-   * Takes over the moves of a link, so that Undo goes back through them.
-   * @param {string[]} moves
-   * @param {boolean} hasRule
+   * Takes over a game from a link or an earlier visit, so that Undo goes back through its moves.
+   * @param {Omit<State, "won">} game
+   * @param {string} refused the title of a refusal
    */
-  borrow(moves, hasRule) {
-    const state = { moves, hasRule, won: null, isBorrowed: moves.length > 0 };
-    if (!this.change(state, "This link is damaged. Ask for it again.")) return;
+  resume({ moves, hasRule, mover }, refused) {
+    const without = { moves, hasRule: false, won: null, mover };
+    const isReplay =
+      hasRule && this.engine({ Name: this.puzzle.Name, Moves: moves, HasRule: false }).IsWon;
+    const state = { ...without, hasRule, won: isReplay ? without : null };
+    if (!this.change(state, refused)) return;
     for (let count = 1; count < moves.length; count++) {
       this.earlier.push({ ...state, moves: moves.slice(0, count) });
     }
@@ -125,15 +136,16 @@ export class Game {
   }
 
   restart() {
-    this.change({ moves: [], isBorrowed: false });
+    this.change({ moves: [], mover: "reader" });
   }
 
   /**
    * @param {string} title
    * @param {string} text
+   * @param {string} [link] an address for her to copy
    */
-  tell(title, text) {
-    this.notice = { title, text };
+  tell(title, text, link) {
+    this.notice = { title, text, link };
     this.changed();
   }
 
@@ -149,9 +161,12 @@ export class Game {
     const all = answer.map((move) => move.Do);
     const { moves, hasRule } = this.state;
     const done = !hasRule && moves.length < all.length && beginsWith(all, moves) ? moves.length : 0;
-    this.wasShown = true;
-    this.change({ moves: all.slice(0, done + 1), hasRule: false });
-    this.tell(`Move ${done + 1} of ${all.length}.`, answer[done].Why);
+    this.change({ moves: all.slice(0, done + 1), hasRule: false, mover: "answer" });
+    const restart =
+      done < moves.length
+        ? "The answer starts from the beginning. Undo brings your game back. "
+        : "";
+    this.tell(`${restart}Move ${done + 1} of ${all.length}.`, answer[done].Why);
   }
 
   /** Puts the rule back, and plays her moves again, one by one. */

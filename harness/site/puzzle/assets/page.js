@@ -1,4 +1,4 @@
-// Puts the boards on a page, starts their engine, and keeps what outlasts the page: links, and what she has solved.
+// Puts the boards on a page, starts their engine, and keeps what outlasts the page: links, her games, and what she has solved.
 
 import { drawBoard, drawFrame } from "./drawing.js";
 import { Game } from "./game.js";
@@ -67,8 +67,43 @@ function markSolved(name) {
   }
 }
 
+/**
+ * A game is stored as JSON, under the key zeyrho-game-NAME.
+ * @typedef {Omit<import("./game.js").State, "won">} SavedGame
+ */
+
+/** @type {(name: string, game: SavedGame) => void} */
+function saveGame(name, { moves, hasRule, mover }) {
+  try {
+    localStorage.setItem(`zeyrho-game-${name}`, JSON.stringify({ moves, hasRule, mover }));
+  } catch {
+    // Storage is switched off or full, so the game lasts until she leaves.
+  }
+}
+
+/** @type {(name: string) => SavedGame | null} */
+function loadGame(name) {
+  try {
+    const game = JSON.parse(localStorage.getItem(`zeyrho-game-${name}`) ?? "");
+    return game.moves.length > 0 || game.hasRule ? game : null;
+  } catch {
+    return null; // there is none, or storage is switched off
+  }
+}
+
+const damaged = "This link is damaged. Ask for it again.";
+
+/** Returns the link in the page's address. Some mail programs and forums write &amp; for &. */
+const readLink = () =>
+  new URLSearchParams(location.hash.slice(1, longestLink).replaceAll("&amp;", "&"));
+
 /** A board on the page. Its element holds a still picture, which shows again if the nodes do not start. */
 class Board {
+  /** @type {Promise<boolean> | undefined} */
+  waking;
+  /** @type {import("./game.js").State | null} the state that needs no saving; null while a game is being taken over */
+  known = null;
+
   /**
    * @param {HTMLElement} place
    * @param {import("./game.js").Puzzle} puzzle
@@ -77,42 +112,80 @@ class Board {
   constructor(place, puzzle, style) {
     this.place = place;
     this.game = new Game(puzzle, engine, () => this.draw());
+    this.game.isGuided = place.dataset.guided !== undefined;
     this.frame = drawFrame();
     this.root = place.attachShadow({ mode: "open" }); // which keeps the page's style out
-    const { board, fold, announcer } = this.frame;
+    const { loading, board, fold, announcer } = this.frame;
     this.root.append(
       Object.assign(document.createElement("style"), { textContent: style }),
+      loading,
       board,
       fold,
       announcer,
     );
     board.inert = true;
+    board.tabIndex = -1;
     place.setAttribute("role", "group");
     place.setAttribute("aria-label", `Puzzle: ${puzzle.Title}`);
     if (isSolved(puzzle.Name)) markSolved(puzzle.Name);
     this.draw();
   }
 
-  /** Starts the engine, if no other board has. It reports whether the nodes run. */
-  async wake() {
+  /** Reports whether the nodes run. */
+  wake() {
+    this.waking ??= this.startNodes();
+    return this.waking;
+  }
+
+  /** Starts the engine, if no other board has, and brings back her game. */
+  async startNodes() {
     engineStart ??= startEngine();
     try {
       await engineStart;
     } catch (error) {
       this.root.replaceChildren(
         document.createElement("slot"),
-        `This is only a picture, because the nodes do not start here (${error}).`,
+        `This is only a picture, because the nodes do not start here (${error}). ` +
+          "They need Chrome 112, Firefox 121, Safari 16.5 or later.",
       );
       return false;
     }
-    this.frame.board.inert = false;
+    const saved = loadGame(this.game.puzzle.Name);
+    if (saved) this.resume(saved, "Your saved game doesn't fit this puzzle.");
+    this.known = this.game.state;
+    const { loading, board } = this.frame;
+    board.inert = false;
+    if (this.root.activeElement === loading) board.focus({ preventScroll: true });
+    loading.remove();
     return true;
+  }
+
+  /**
+   * Shows a game without saving it, so a link replaces her own game only once she plays on.
+   * @param {SavedGame} game
+   * @param {string} refused
+   */
+  resume(game, refused) {
+    this.known = null;
+    this.game.resume(game, refused);
+    this.known = this.game.state;
+  }
+
+  /** Saves her latest change. A link to this board in the page's address is then out of date, and goes. */
+  save() {
+    const { puzzle, state } = this.game;
+    if (this.known === null || this.known === state) return;
+    this.known = state;
+    saveGame(puzzle.Name, state);
+    if (readLink().get("puzzle") === puzzle.Name)
+      history.replaceState(null, "", location.pathname + location.search);
   }
 
   draw() {
     const { game } = this;
     const { board, announcer } = this.frame;
     if (game.isSolved) markSolved(game.puzzle.Name);
+    this.save();
     const focused = /** @type {HTMLElement | null} */ (this.root.activeElement)?.dataset.key;
     board.replaceChildren(...drawBoard(game, isSolved(game.puzzle.Name), () => this.share()));
 
@@ -135,11 +208,15 @@ class Board {
     const { puzzle, state } = this.game;
     const link = new URLSearchParams({ puzzle: puzzle.Name, moves: state.moves.join(",") });
     if (state.hasRule) link.set("rule", "back");
-    history.replaceState(null, "", `#${link}`);
-    this.game.tell("Your moves are in this page's address.", "Copy it from the address bar.");
+    const isFile = location.protocol === "file:"; // its path means nothing on another computer
+    const address = `${isFile ? "" : location.href.split("#")[0]}#${link}`;
+    const use = isFile
+      ? "Put it after “.html” in the address of any copy of this file, to see your moves."
+      : "It opens this board with your moves.";
+    this.game.tell("Copy this link.", use, address);
     try {
-      await navigator.clipboard.writeText(location.href);
-      this.game.tell("The link is copied.", "It opens this board with your moves.");
+      await navigator.clipboard.writeText(address);
+      this.game.tell("The link is copied.", use, address);
     } catch {
       // The browser keeps the clipboard to itself, so the first notice stays.
     }
@@ -147,34 +224,38 @@ class Board {
 
   /** @param {URLSearchParams} link */
   async follow(link) {
+    this.place.scrollIntoView({ block: "center" });
     if (!(await this.wake())) return;
+    this.frame.board.focus({ preventScroll: true });
+    const fault = this.faultOf(link);
+    if (fault) return this.game.tell(...fault);
     const moves = link.get("moves") ? `${link.get("moves")}`.split(",") : [];
     const hasRule = link.has("rule") && this.game.puzzle.Rule !== "";
-    this.game.borrow(moves, hasRule);
+    this.resume({ moves, hasRule, mover: "link" }, damaged);
+  }
+
+  /**
+   * @param {URLSearchParams} link
+   * @returns {[string, string] | null} the title and the text of a refusal
+   */
+  faultOf(link) {
+    const name = link.get("puzzle") ?? "";
+    if (location.hash.length > longestLink) {
+      const limits = `A link has at most ${longestLink} characters, and a game at most 100 moves.`;
+      return ["This link is too long.", limits];
+    }
+    if (name !== this.game.puzzle.Name)
+      return [damaged, `This page has no puzzle “${name.slice(0, 60)}”.`];
+    return link.has("moves") ? null : [damaged, "It has no moves."];
   }
 }
 
 /** @param {Board[]} boards */
 function followLink(boards) {
   if (!location.hash.startsWith("#puzzle=")) return;
-  const link = new URLSearchParams(location.hash.slice(1, longestLink));
-  const name = link.get("puzzle") ?? "";
-  const board = boards.find(({ game }) => game.puzzle.Name === name);
-  const shown = board ?? boards[0];
-  shown.place.scrollIntoView({ block: "center" });
-  if (location.hash.length > longestLink) {
-    shown.game.tell(
-      "This link is too long.",
-      `A link has at most ${longestLink} characters, and a game at most 100 moves.`,
-    );
-  } else if (!board) {
-    shown.game.tell(
-      "This link is damaged. Ask for it again.",
-      `This page has no puzzle “${name.slice(0, 60)}”.`,
-    );
-  } else {
-    board.follow(link);
-  }
+  const link = readLink();
+  const board = boards.find(({ game }) => game.puzzle.Name === link.get("puzzle"));
+  (board ?? boards[0]).follow(link);
 }
 
 /**

@@ -23,6 +23,13 @@ const (
 	maxDeliveries = 60 // in one "deliver"
 )
 
+// The rules that the board adds to the stage, as a puzzle's Lacks names them.
+const (
+	ruleOfTerms    = "terms"
+	ruleOfFailover = "a safe failover"
+	ruleOfReads    = "reads through the log"
+)
+
 //go:embed puzzles.json
 var puzzlesJSON []byte
 
@@ -34,8 +41,9 @@ func puzzles() (all []Puzzle) {
 // board is one game. Only one may be played at a time, because the missing rule is global.
 type board struct {
 	Puzzle
-	hasTerms bool
-	isSetUp  bool // whether the moves of the position have been made
+	added    string // the rule that the board adds, or ""
+	hasTerms bool   // whether it shows terms
+	isSetUp  bool   // whether the moves of the position have been made
 
 	machines []*machine
 	calls    []*call // the oldest first
@@ -57,11 +65,12 @@ type board struct {
 // newBoard sets up a puzzle's position. The caller must close the board.
 func newBoard(p Puzzle, hasRule bool) *board {
 	planted = p.Name
+	added := ""
 	if hasRule {
-		planted = ""
+		planted, added = "", p.Lacks
 	}
 	b := &board{
-		Puzzle: p, hasTerms: hasRule || !p.NoTerms,
+		Puzzle: p, added: added, hasTerms: !p.NoTerms || added == ruleOfTerms,
 		asked: map[string]string{}, heard: map[string]string{}, happened: map[string]bool{}, votes: map[ballot]int{},
 	}
 	for i := range cmp.Or(p.Nodes, 3) {

@@ -184,6 +184,89 @@ func TestTermsDoNotSaveASeatIfTheOldLeaderComesFirst(t *testing.T) {
 	v := play(t, "two-leaders", "Alice: put seat Alice if absent at n1; deliver n1 n2 AppendEntries; deliver n2 n1 reply to AppendEntries; "+
 		"Bob: put seat Bob if absent at n3; deliver n3 n2 AppendEntries; deliver n2 n3 reply to AppendEntries", true)
 	want(t, told(v), "n2 erases entry 1 (Alice)", "Alice and Bob have both heard “ok”")
+	if mark := markOf(v); mark.Differs {
+		t.Errorf("the rule has saved nobody, but is praised for %q", mark.Text)
+	}
+}
+
+func markOf(v View) Line {
+	for _, step := range v.Narrative {
+		if i := slices.IndexFunc(step.Lines, func(l Line) bool { return l.Differs }); i >= 0 {
+			return step.Lines[i]
+		}
+	}
+	return Line{}
+}
+
+func TestTheReplayMarksTheDecisionThatTheRulePrevents(t *testing.T) {
+	prevented := map[string]string{
+		"wrong-heir": "n3 now leads", "two-leaders": "yes, I have entry 1", "old-leader": "Bob hears “free”",
+		"one-vote": "you have my vote", "no-quorum": "n3 now leads", "up-to-date": "you have my vote",
+		"longer-log": "you have my vote", "saved-vote": "n2 starts from its disk", "commit-beyond": "gives the seat to Bob",
+		"log-matching": "gives the seat to Bob", "figure-8": "gives the seat to Alice", "figure-8-five": "gives the seat to Alice",
+		"old-match-index": "gives the seat to Alice",
+	}
+	for _, p := range puzzles() {
+		if p.Rule == "" {
+			continue
+		}
+		if mark := markOf(show(p, answerOf(p), true)); prevented[p.Name] == "" || !strings.Contains(mark.Instead, prevented[p.Name]) {
+			t.Errorf("%s marks %q instead of %q", p.Name, mark.Text, mark.Instead)
+		}
+	}
+}
+
+func TestWithASafeFailoverNoPromotionDoesHarm(t *testing.T) {
+	refusals, hurtWithout := 0, 0
+	for seed := range uint64(200) {
+		v := playAtRandom(named(t, "wrong-heir"), true, seed, 60)
+		if len(v.Harms) > 0 || strings.Contains(told(v), "term") {
+			t.Fatalf("seed %d:\n%s", seed, told(v))
+		}
+		refusals += strings.Count(told(v), "its log is behind")
+		hurtWithout += len(playAtRandom(named(t, "wrong-heir"), false, seed, 60).Harms)
+	}
+	if refusals == 0 || hurtWithout == 0 {
+		t.Errorf("the games prove nothing: %d refusals, and %d harms without the rule", refusals, hurtWithout)
+	}
+}
+
+func TestOnlyTheNewLeaderAnswersAReadThroughTheLog(t *testing.T) {
+	v := play(t, "old-leader", spell("p2 A2 E23")+"; Bob: get seat at n1; "+spell("E13")+"; Bob: get seat at n2; "+spell("E23"), true)
+	want(t, told(v), "n1 steps down", "Bob hears “unknown”", "Bob hears “taken”")
+}
+
+// winsBlindly reports whether some moves win if every message is delivered as soon as it appears.
+func winsBlindly(p Puzzle, moves []string, more int) bool {
+	v := show(p, moves, false)
+	if v.IsWon || v.DeadEnd != "" {
+		return v.IsWon
+	}
+	offers := offered(v)
+	if i := slices.IndexFunc(offers, func(move string) bool { return strings.HasPrefix(move, "deliver n") }); i >= 0 {
+		return winsBlindly(p, append(slices.Clone(moves), offers[i]), more)
+	}
+	return more > 0 && slices.ContainsFunc(offers, func(move string) bool { return winsBlindly(p, append(slices.Clone(moves), move), more-1) })
+}
+
+func TestAPuzzleAboutMessagesIsNotWonWithoutReadingThem(t *testing.T) {
+	for name, isWon := range map[string]bool{"old-leader": false, "longer-log": false, "log-matching": false, "no-quorum": true} {
+		if winsBlindly(named(t, name), nil, 3) != isWon {
+			t.Errorf("%s is won by delivering everything: %v", name, !isWon)
+		}
+	}
+}
+
+func TestSavedLinksWinWithMovesThatNoButtonOffers(t *testing.T) {
+	for name, moves := range map[string]string{
+		"old-leader":   "cut n1; " + spell("p2 A2 d") + "; Bob: get seat at n1",
+		"longer-log":   "cut n3; heal n3; " + spell("k3 s1 t1 d B1 d"),
+		"log-matching": spell("t2 d") + "; Carol: put meal fish at n2; " + spell("d t1 d"),
+	} {
+		if !play(t, name, moves, false).IsWon || play(t, name, moves, true).IsWon {
+			t.Errorf("%s no longer ends as it did", name)
+		}
+	}
 }
 
 func TestAnEntryOfTheLeadersTermProtectsTheOneBeforeIt(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// request is a write whose client waits.
+// request is a command in a log, whose client waits.
 type request struct {
 	client    string
 	isBooking bool
@@ -30,7 +30,8 @@ func (b *board) requestOf(client string) (text, verb string) {
 // mayAsk reports whether a client's button for m is on.
 func (b *board) mayAsk(client string, m *machine) bool {
 	waits := slices.ContainsFunc(b.requests, func(r request) bool { return r.client == client })
-	hasRoom := client == b.Reader || !m.leads() || m.log.Last().Index < maxEntries
+	skipsLog := client == b.Reader && b.added != ruleOfReads
+	hasRoom := skipsLog || !m.leads() || m.log.Last().Index < maxEntries
 	return hasRoom && !waits && !b.happened[client+" has a ticket"]
 }
 
@@ -38,12 +39,15 @@ func (b *board) mayAsk(client string, m *machine) bool {
 func (b *board) ask(client, text string, m *machine) {
 	b.asked[client] = text + " at " + m.name
 	words := strings.Fields(text)
-	if words[0] == "get" {
+	if words[0] == "get" && b.added != ruleOfReads {
 		b.readQuickly(client, m)
 		return
 	}
-	r := request{client: client, isBooking: words[1] == "seat", at: m, term: m.node.currentTerm}
-	command := Command{Op: "put", Key: words[1], Value: []byte(words[2])}
+	command := Command{Op: words[0], Key: words[1]}
+	if command.Op == "put" {
+		command.Value = []byte(words[2])
+	}
+	r := request{client: client, isBooking: command.Op == "put" && command.Key == "seat", at: m, term: m.node.currentTerm}
 	if r.isBooking {
 		command.IfVersion = new(0)
 	}
@@ -57,15 +61,23 @@ func (b *board) ask(client, text string, m *machine) {
 
 // readQuickly is chapter 05's shortcut: a leader answers from its map, and skips the log.
 func (b *board) readQuickly(client string, m *machine) {
-	switch {
-	case !m.leads():
+	if !m.leads() {
 		b.hear(client, answers[NotLeader])
-	case m.seat() != "":
-		b.hear(client, "“taken”")
-	default:
-		b.hear(client, "“free”")
+		return
+	}
+	b.hearOfSeat(client, m.seat())
+	if m.seat() == "" {
 		b.checkFreeSeat(client, m)
 	}
+}
+
+// hearOfSeat answers a read.
+func (b *board) hearOfSeat(client, owner string) {
+	if owner == "" {
+		b.hear(client, "“free”")
+		return
+	}
+	b.hear(client, "“taken”")
 }
 
 var answers = map[int]string{OK: "“ok”", Conflict: "“taken”", NotLeader: "“I don't lead”", Unknown: "“unknown”"}
@@ -75,11 +87,7 @@ func (b *board) answerClients() {
 	for _, r := range b.requests {
 		switch {
 		case len(r.done) > 0:
-			result := <-r.done
-			b.hear(r.client, answers[result.Status])
-			if r.isBooking && result.Status == OK {
-				b.noteTicket(r)
-			}
+			b.answer(r, <-r.done)
 		case r.at.isDown:
 			b.hear(r.client, "nothing")
 		default:
@@ -87,6 +95,18 @@ func (b *board) answerClients() {
 		}
 	}
 	b.requests = waiting
+}
+
+func (b *board) answer(r request, result Result) {
+	wasApplied := result.Status != NotLeader && result.Status != Unknown
+	if r.client == b.Reader && wasApplied {
+		b.hearOfSeat(r.client, string(result.Value))
+		return
+	}
+	b.hear(r.client, answers[result.Status])
+	if r.isBooking && result.Status == OK {
+		b.noteTicket(r)
+	}
 }
 
 func (b *board) hear(client, answer string) {

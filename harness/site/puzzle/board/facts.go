@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -39,6 +40,7 @@ func (b *board) meets(c Condition) bool {
 //	a log with Alice can win        it is at least as up to date as the logs of a quorum
 //	an old leader is left
 //	2 moves were made
+//	8 messages were delivered       at least that many moves have delivered something
 //
 // Any other fact is something that has happened: a kind of harm in harms.go, "Alice has a ticket",
 // "somebody has a ticket", "a map gave the seat to Alice", "n1 was killed" or "a disk was wiped".
@@ -57,6 +59,12 @@ func (b *board) holds(fact string) bool {
 	}
 	if moves, ok := strings.CutSuffix(fact, " moves were made"); ok {
 		return moves == fmt.Sprint(len(b.narrative))
+	}
+	if count, ok := strings.CutSuffix(fact, " messages were delivered"); ok {
+		least, err := strconv.Atoi(count)
+		must(err)
+		isOther := func(s Step) bool { return !strings.HasPrefix(s.Move, "deliver") }
+		return len(slices.DeleteFunc(slices.Clone(b.narrative), isOther)) >= least
 	}
 	if fact == "an old leader is left" {
 		return slices.ContainsFunc(b.machines, b.isOld)

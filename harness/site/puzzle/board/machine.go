@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -73,7 +74,7 @@ func (m *machine) seat() string { return string(m.node.store.Items["seat"].Value
 
 func (m *machine) boxes() (boxes []Box) {
 	for _, e := range m.log.entries[1:] {
-		boxes = append(boxes, Box{e.Index, e.Term, string(e.Command.Value)})
+		boxes = append(boxes, Box{e.Index, e.Term, cmp.Or(string(e.Command.Value), e.Command.Op)})
 	}
 	return boxes
 }

@@ -8,12 +8,13 @@ import (
 )
 
 // parse returns the function that makes a move, or nil if the move is not possible now. The words are a sandbox's.
-// A puzzle's position may use any move. The reader has only those that her buttons offer.
+// A puzzle's position may use any move. The reader has only those that her buttons offer, and those of saved links.
 func (b *board) parse(move string) func() {
 	if i := slices.IndexFunc(b.calls, func(c *call) bool { return c.move() == move }); i >= 0 {
 		return func() { b.deliver(b.calls[i]) }
 	}
-	if move == "deliver" && (!b.isSetUp || len(b.calls) > 0 && !b.ByHand) {
+	mayDeliverAll := !b.ByHand || slices.Contains(b.LinksOnly, "deliver")
+	if move == "deliver" && (!b.isSetUp || len(b.calls) > 0 && mayDeliverAll) {
 		return b.deliverAll
 	}
 	if client, rest, ok := strings.Cut(move, ": "); ok {
@@ -24,7 +25,7 @@ func (b *board) parse(move string) func() {
 		return func() { b.machine(one).cutFrom = b.machine(other) }
 	}
 	m := b.machine(name)
-	if m == nil || b.isSetUp && !(slices.Contains(b.verbsOf(m), verb) && b.allows(verb, m)) {
+	if m == nil || b.isSetUp && !(slices.Contains(m.verbs(slices.Concat(b.Buttons, b.LinksOnly)), verb) && b.allows(verb, m)) {
 		return nil
 	}
 	return map[string]func(){
@@ -45,9 +46,9 @@ func (b *board) parseRequest(client, rest string) func() {
 	return func() { b.ask(client, text, m) }
 }
 
-// verbsOf returns the verbs on a node's buttons. Two of them turn into their opposites.
-func (b *board) verbsOf(m *machine) (verbs []string) {
-	for _, button := range b.Buttons {
+// verbs returns the verbs that these buttons have at this node. Two of them turn into their opposites.
+func (m *machine) verbs(buttons []string) (verbs []string) {
+	for _, button := range buttons {
 		switch verb, only, _ := strings.Cut(button, " "); {
 		case only != "" && only != m.name:
 		case verb == "cut" && m.isCut:
@@ -111,13 +112,37 @@ func (m *machine) timeOut() {
 
 // promote is chapter 05's operator, who knows the latest term.
 func (m *machine) promote() {
-	m.board.happened["a node was promoted"] = true
+	b := m.board
+	isSafe := b.added == ruleOfFailover
+	if why := m.whyNotPromote(); isSafe && why != "" {
+		b.say("%s is not promoted, because %s", m.name, why)
+		return
+	}
+	b.happened["a node was promoted"] = true
 	m.turn(func(n *Node) {
-		if m.board.hasTerms {
-			n.persist(m.board.latestTerm()+1, myID)
+		if b.hasTerms || isSafe { // logs are compared by their terms
+			n.persist(b.latestTerm()+1, myID)
 		}
 		n.becomeLeader()
 	})
+}
+
+// whyNotPromote returns why the node may lack a committed entry, or "".
+func (m *machine) whyNotPromote() string {
+	last, compared := m.log.Last(), 0
+	for _, other := range m.board.machines {
+		if !m.reaches(other) {
+			continue
+		}
+		if !other.node.upToDate(RequestVoteArgs{LastLogIndex: last.Index, LastLogTerm: last.Term}) {
+			return "its log is behind " + other.name + "'s"
+		}
+		compared++
+	}
+	if compared < m.node.quorum() {
+		return "too few nodes are up to compare their logs"
+	}
+	return ""
 }
 
 func (b *board) latestTerm() (term int) {

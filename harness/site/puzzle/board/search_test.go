@@ -167,7 +167,7 @@ func TestSearchForShortWinsAndFalseDeadEnds(t *testing.T) {
 				ideas[idea] = true
 				fmt.Fprintf(&report, "  %d: %s\n", len(moves), strings.Join(moves, "; "))
 			}
-			if p.Function != "" && show(p, moves, true).IsWon {
+			if p.Rule != "" && p.Unsaved == "" && show(p, moves, true).IsWon {
 				t.Errorf("%s is won with its rule, too: %s", p.Name, strings.Join(moves, "; "))
 			}
 		}

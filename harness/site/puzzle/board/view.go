@@ -17,7 +17,9 @@ func show(p Puzzle, moves []string, hasRule bool) View {
 	if hasRule {
 		without, possibleWithout := view, possible
 		view, possible = run(p, moves, true)
-		markDifference(view.Narrative, without.Narrative, p.NoTerms)
+		if len(view.Harms) == 0 { // otherwise the rule has no merit to show
+			markDifference(view.Narrative, without.Narrative[:countLeading(possibleWithout)])
+		}
 		for i := range possible { // the replay may have moves that the rule prevents
 			possible[i] = possible[i] || possibleWithout[i]
 		}
@@ -37,34 +39,41 @@ func run(p Puzzle, moves []string, hasRule bool) (view View, possible []bool) {
 	return b.view(), possible
 }
 
-// markDifference marks the first place where narrative parts from other. A harm only follows from such a place.
-func markDifference(narrative, other []Step, ignoresTerms bool) {
-	events := func(step Step) (texts []string) {
-		for _, line := range step.Lines {
-			if ignoresTerms {
-				line.Text = terms.ReplaceAllString(line.Text, "")
-			}
-			if !line.IsHarm {
-				texts = append(texts, line.Text)
-			}
-		}
-		return append(texts, "") // the end of the move
+// countLeading returns how many moves come before the first impossible one.
+func countLeading(possible []bool) int {
+	if i := slices.Index(possible, false); i >= 0 {
+		return i
 	}
-	for i := range narrative {
-		now, before := events(narrative[i]), events(other[i])
-		if slices.Equal(now, before) {
-			continue
+	return len(possible)
+}
+
+// markDifference marks the place of the first event that happens only without the rule. An event that happens only
+// with the rule, such as one more message, has prevented nothing.
+func markDifference(narrative, without []Step) {
+	for i, step := range without {
+		lines, at := narrative[i].Lines, 0
+		for _, event := range step.Lines {
+			if event.IsHarm { // it only follows from such an event
+				continue
+			}
+			if found := slices.IndexFunc(lines[at:], event.isLike); found >= 0 {
+				at += found + 1
+				continue
+			}
+			isLeftOut := at == len(lines) || slices.ContainsFunc(step.Lines, lines[at].isLike)
+			if isLeftOut {
+				lines = slices.Insert(lines, at, Line{})
+			}
+			lines[at].Differs, lines[at].Instead = true, event.Text
+			narrative[i].Lines = lines
+			return
 		}
-		at := 0
-		for now[at] == before[at] {
-			at++
-		}
-		if slices.Contains(before[at:], now[at]) { // the rule has only left something out
-			narrative[i].Lines = slices.Insert(narrative[i].Lines, at, Line{})
-		}
-		narrative[i].Lines[at].Differs, narrative[i].Lines[at].Instead = true, before[at]
-		return
 	}
+}
+
+// isLike reports whether two lines tell the same event. One of them may be from a board without terms.
+func (l Line) isLike(other Line) bool {
+	return l.Text == other.Text || terms.ReplaceAllString(l.Text, "") == other.Text || l.Text == terms.ReplaceAllString(other.Text, "")
 }
 
 func (b *board) view() View {
@@ -100,7 +109,7 @@ func (m *machine) row() Row {
 	if m.cutFrom != nil {
 		row.CutFrom = m.cutFrom.name
 	}
-	for _, verb := range b.verbsOf(m) {
+	for _, verb := range m.verbs(b.Buttons) {
 		row.Buttons = append(row.Buttons, b.button(verb, verb+" "+m.name))
 	}
 	for _, c := range b.calls {

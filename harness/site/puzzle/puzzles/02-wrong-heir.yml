@@ -1,5 +1,6 @@
 title: Sell one seat twice
 no terms: true
+lacks: a safe failover
 buttons: [kill, promote]
 clients: [Alice, Bob]
 position: |
@@ -21,3 +22,6 @@ answer:
 won:
   if: [the seat was sold twice]
   says: One client heard “ok”, and then you promoted a node that lacked the booking.
+rule: Before a promotion, compare the nodes' logs, and refuse a node that is behind.
+saved: A node that may lack a booking is no longer allowed to lead.
+further: Now promote the node that has the booking, and let the other client try there.

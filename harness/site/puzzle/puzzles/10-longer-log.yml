@@ -1,5 +1,7 @@
 title: The longer log
-buttons: [cut, kill, timeout]
+buttons: [kill n1, timeout]
+by hand: true
+links only: [cut, kill, deliver]
 clients: [Alice, Bob]
 function: Node.upToDate
 without: |
@@ -24,14 +26,17 @@ position: |
 setting: n1 took two orders for meals in term 1, and crashed. Then n3 won term 2, and committed Alice's booking. Voters compare only the lengths of logs.
 goal: Make Bob hear “ok” too.
 hints:
-  - Which log is the longest? Keep n3 from repairing it.
+  - Which log is the longest? Read n3's messages to that node before you deliver one.
 answer:
-  - {do: kill n3, why: "Kill n3, so that it can't repair n1's log."}
-  - {do: start n1, why: "Start n1, which has the longest log."}
-  - {do: timeout n1, why: "Let its timer run out."}
-  - {do: deliver, why: "n2 votes for the longer log, and erases Alice's booking."}
+  - {do: start n1, why: "Start n1, which has the longest log. Hold back n3's messages, which would repair it."}
+  - {do: timeout n1, why: "Let n1's timer run out."}
+  - {do: deliver n1 n2 RequestVote, why: "n2 votes for the longer log."}
+  - {do: deliver n2 n1 reply to RequestVote, why: "With that vote, n1 leads."}
   - {do: "Bob: put seat Bob if absent at n1", why: "Let Bob book at n1, where the seat looks free."}
-  - {do: deliver, why: "n2 takes his booking, and he hears “ok”."}
+  - {do: deliver n1 n2 AppendEntries, why: "n1 asks whether n2 has its entry 2."}
+  - {do: deliver n2 n1 reply to AppendEntries, why: "n2 says no, so n1 sends its whole log."}
+  - {do: deliver n1 n2 AppendEntries, why: "n2 takes it, and erases Alice's booking."}
+  - {do: deliver n2 n1 reply to AppendEntries, why: "Bob hears “ok”."}
 won:
   if: [the seat was sold twice]
   says: The longest log had only entries that were never committed.
