@@ -14,7 +14,7 @@ import (
 const (
 	puzzlesPage   = repository + "/docs/puzzles.md"
 	planOfPuzzles = "Raft"
-	testedPuzzle  = "saved-vote" // the closing test. The sheet has its answer among the rules
+	testedPuzzle  = "saved-vote" // the closing test, which has a page of its own
 )
 
 // puzzle is what the page of puzzles shows before the answer, in Markdown.

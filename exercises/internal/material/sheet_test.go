@@ -129,11 +129,16 @@ func TestTheSheetsUseTheWordsOfTheGlossary(t *testing.T) {
 	}
 }
 
+// The workshop on Raft has a third page, whose rules are handed out last.
 func TestEachSheetPrintsOnTwoSides(t *testing.T) {
 	for name, sheet := range sheets {
 		t.Run(name, func(t *testing.T) {
 			b, _ := project(t, sheet, 1280, 720)
-			printsOn(t, b, 2)
+			pages := 2
+			if name == planOfPuzzles {
+				pages = 3
+			}
+			printsOn(t, b, pages)
 		})
 	}
 }
