@@ -8,6 +8,9 @@ import (
 	"zeyrho/harness/site/puzzle"
 )
 
+// stillBox matches the name of a box for a rule, and then all that stands in for it.
+var stillBox = regexp.MustCompile(`(?ms)^<!-- puzzle: (\S+-rule) -->\n(.*?)^<!-- /puzzle -->$`)
+
 // stillPuzzle matches a puzzle's name, and then its picture and its goal. The fold with the answer follows.
 var stillPuzzle = regexp.MustCompile(`(?m)^<!-- puzzle: (\S+) -->\n(.+\n\n.+\n)`)
 
@@ -25,6 +28,7 @@ func embedPuzzles(page, text string) string {
 	if !stillPuzzle.MatchString(text) {
 		return text
 	}
+	text = stillBox.ReplaceAllString(text, "<div data-rule=\"$1\" markdown=\"1\">\n\n$2\n</div>\n")
 	element := "<div class=\"puzzle\" data-puzzle=\"$1\" markdown=\"1\">\n\n$2\n</div>\n"
 	if page == "index.md" {
 		element = firstPuzzle

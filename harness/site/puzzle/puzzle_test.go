@@ -43,6 +43,9 @@ func TestThePageHasEveryPuzzleInOrder(t *testing.T) {
 	for _, p := range all {
 		want = append(want, p.Title+" "+p.Name)
 	}
+	for _, box := range RuleBoxes {
+		want = append(want, box.Title+" "+box.Name)
+	}
 	page := testdir.Text(t, root+"/docs/puzzles.md")
 	for _, pattern := range []string{`(?m)^\d+\. \[(.+)\]\(#(.+)\)$`, `(?m)^## (.+)\n\n<!-- puzzle: (\S+) -->$`} {
 		var got []string

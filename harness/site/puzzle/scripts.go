@@ -15,8 +15,9 @@ import (
 var moduleSyntax = regexp.MustCompile(`(?m)^import .*;$|^export `)
 
 // Scripts returns the two scripts that a page needs, as board.js and board-engine.js in one folder. The first is
-// small, and draws a board in every element that has a data-puzzle. It loads the second when a board comes into view.
-// Both are classic scripts, because a page from a disk may load nothing else.
+// small, and draws a board in every element that has a data-puzzle, and a box in every one that has a data-rule.
+// It loads the second when one of those comes into view. Both are classic scripts, because a page from a disk may
+// load nothing else.
 func Scripts(root string) (board, engine string, err error) {
 	played, err := Play(root)
 	if err != nil {
@@ -27,8 +28,11 @@ func Scripts(root string) (board, engine string, err error) {
 	}
 	puzzles, _ := json.Marshal(played) // these have a JSON form, which escapes <
 	style, _ := json.Marshal(embedded("assets/board.css"))
-	modules := embedded("assets/game.js") + embedded("assets/drawing.js") + embedded("assets/page.js")
-	board = fmt.Sprintf("(() => {\n\"use strict\";\n%s\nstart(%s, %s);\n})();\n", moduleSyntax.ReplaceAllString(modules, ""), puzzles, style)
+	boxes, _ := json.Marshal(RuleBoxes)
+	boxStyle, _ := json.Marshal(embedded("assets/rule.css"))
+	modules := embedded("assets/game.js") + embedded("assets/drawing.js") + embedded("assets/page.js") + embedded("assets/rule.js")
+	starts := fmt.Sprintf("const style = %s;\nstartRules(%s, style + %s, %d);\nstart(%s, style);", style, boxes, boxStyle, LongestRule, puzzles)
+	board = fmt.Sprintf("(() => {\n\"use strict\";\n%s\n%s\n})();\n", moduleSyntax.ReplaceAllString(modules, ""), starts)
 
 	err = withBoard(root, func(dir string) error {
 		program, glue, err := wasm.Build(dir, "", ".")
@@ -49,5 +53,5 @@ func WritePage(w io.Writer, root string) error {
 		return err
 	}
 	page := template.Must(template.New("").Parse(embedded("assets/page.html")))
-	return page.Execute(w, map[string]any{"Puzzles": all, "Board": template.JS(board), "Engine": template.JS(engine)})
+	return page.Execute(w, map[string]any{"Puzzles": all, "Boxes": RuleBoxes, "Board": template.JS(board), "Engine": template.JS(engine)})
 }

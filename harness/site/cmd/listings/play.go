@@ -32,6 +32,13 @@ func (c *checker) still(ctx context.Context, p *page, b block) ([]string, error)
 
 // puzzle returns what a puzzle directive names, and checks its pictures.
 func (c *checker) puzzle(p *page, b block) (markdown []string, err error) {
+	for _, box := range puzzle.RuleBoxes {
+		if box.Name == b.directive.arg {
+			markdown, pictures, err := box.Still(c.root)
+			c.checkPictures(p, b.line, pictures)
+			return markdown, err
+		}
+	}
 	if c.puzzles == nil {
 		if c.puzzles, err = puzzle.Play(c.root); err != nil {
 			return nil, err

@@ -20,7 +20,7 @@ const legend =
  * @param {string} tag with its classes, as in CSS
  * @param {...(Child | Child[])} children
  */
-function element(tag, ...children) {
+export function element(tag, ...children) {
   const [name, ...classes] = tag.split(".");
   const made = document.createElement(name);
   made.className = classes.join(" ");

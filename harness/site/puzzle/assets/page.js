@@ -38,6 +38,12 @@ async function startEngine() {
   runtime.run((await WebAssembly.instantiate(program, runtime.importObject)).instance);
 }
 
+/** Starts the engine, unless that has been done. */
+export function wakeEngine() {
+  engineStart ??= startEngine();
+  return engineStart;
+}
+
 /** @type {import("./game.js").Engine} */
 const engine = (game) => JSON.parse(host.zeyrhoBoard(JSON.stringify(game)));
 
@@ -54,7 +60,7 @@ function isSolved(name) {
 }
 
 /** @param {string} name */
-function markSolved(name) {
+export function markSolved(name) {
   solvedHere.add(name);
   for (const link of document.querySelectorAll(`ol a[href$="#${name}"]:not(.solved)`)) {
     link.classList.add("solved");
@@ -139,9 +145,8 @@ class Board {
 
   /** Starts the engine, if no other board has, and brings back her game. */
   async startNodes() {
-    engineStart ??= startEngine();
     try {
-      await engineStart;
+      await wakeEngine();
     } catch (error) {
       this.root.replaceChildren(
         document.createElement("slot"),

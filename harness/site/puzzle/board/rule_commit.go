@@ -121,7 +121,7 @@ func (g *game) strandBooking(rival *machine, isFigure8 bool) {
 	if isFigure8 {
 		g.campaign(rival, term+1)
 		g.order(1, rival)
-		text += fmt.Sprintf(" %s leads term %d, and has an entry that it has not sent yet.", rival.name, term+1)
+		text += fmt.Sprintf(" %s leads term %d, and has not yet sent an order for a meal.", rival.name, term+1)
 	}
 	g.position("%s", text)
 }
@@ -135,7 +135,7 @@ func (g *game) askOldLeader(n1, rival *machine) {
 	g.scene("n1 wins term %d.", n1.node.currentTerm)
 
 	var done <-chan Result
-	n1.turn(func(n *Node) { done = n.propose(Command{Op: "get", Key: "seat", Value: []byte("read")}) }) // the value labels its box
+	n1.turn(func(n *Node) { done = n.propose(Command{Op: "get", Key: "seat"}) })
 	g.settle()
 	g.send(n1, g.machines...)
 	if len(done) > 0 && string((<-done).Value) == "Alice" {

@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 )
 
@@ -75,7 +76,18 @@ func (g *game) blame(hint string) {
 // do makes a move, and adds what follows from it to the scene.
 func (g *game) do(move string) {
 	g.play(move)
-	g.current.Lines = append(g.current.Lines, g.lines...)
+	g.report(g.lines)
+}
+
+// newsworthy matches the events that a scene tells: those about the seat, and who leads.
+var newsworthy = regexp.MustCompile(`Alice|Bob|leads`)
+
+func (g *game) report(lines []Line) {
+	for _, line := range lines {
+		if newsworthy.MatchString(line.Text) {
+			g.current.Lines = append(g.current.Lines, line)
+		}
+	}
 }
 
 // exchange delivers the calls that match, and their replies, until none is left.
@@ -86,7 +98,7 @@ func (g *game) exchange(matches func(*call) bool) {
 			return
 		}
 		g.play(g.calls[i].move())
-		g.current.Lines = append(g.current.Lines, g.lines[1:]...) // the first line is the message itself
+		g.report(g.lines)
 	}
 }
 

@@ -1,0 +1,122 @@
+package main
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/site/puzzle"
+	"zeyrho/harness/util/browsertest"
+)
+
+func (r *reader) goToBox(name string) {
+	r.board = fmt.Sprintf(`document.querySelector('[data-rule=%q]').shadowRoot`, name)
+	r.Value(r.board + `.host.scrollIntoView()`)
+}
+
+// write types a rule over the one in the box, presses Enter, and returns the verdict.
+func (r *reader) write(rule string) string {
+	r.Value(`{ const e = ` + r.find("textarea") + `; e.focus(); e.select() }`)
+	r.Call("Input.insertText", browsertest.Params{"text": rule})
+	r.Press("Enter")
+	r.Await(r.find(".said b"))
+	return r.text(".said")
+}
+
+// overflow returns the text of whatever sticks out of the box, or out of its place in it.
+func (r *reader) overflow() string {
+	return r.Value(`[...` + r.board + `.querySelectorAll(".rule, .rule > *, button, .who, .entry, .decision")]
+		.filter(e => e.scrollWidth > e.clientWidth + 1).map(e => e.innerText).join("\n")`)
+}
+
+func TestEachBoxLeadsFromWrongRulesToRafts(t *testing.T) {
+	for _, width := range []int{1280, 390} {
+		t.Run(fmt.Sprint(width), func(t *testing.T) {
+			r := open(t, width)
+			for _, box := range puzzle.RuleBoxes {
+				r.goToBox(box.Name)
+				r.click(".answer")
+				assert.NotContains(t, r.text(".help"), box.Rafts, "she has not tried yet")
+				for _, rule := range box.Wrong {
+					require.Contains(t, r.write(rule), "✗ Refuted.", rule)
+					for _, name := range box.Names {
+						assert.Regexp(t, name.Name+` = \d`, r.text(".shown .guilty"), rule)
+					}
+					r.click(".hint")
+					assert.Contains(t, r.text(".help"), "?")
+					for r.Value(r.find(".next")+`.ariaDisabled`) == "false" {
+						r.click(".next")
+						assert.Empty(t, r.overflow(), rule)
+					}
+				}
+				r.click(".answer")
+				assert.Contains(t, r.text(".help"), box.Rafts)
+				assert.NotContains(t, r.Text("ol"), box.Title+" ✓")
+				assert.Regexp(t, "^✓ .*"+box.Reason, r.write(box.Rafts))
+
+				r.Open(r.page)
+				r.goToBox(box.Name)
+				r.Await(r.find(".said.rafts"))
+				assert.Contains(t, r.Text("ol"), box.Title+" ✓")
+				assert.Equal(t, len(box.Wrong), strings.Count(r.text(".history"), "✗"), "the browser remembers")
+				r.click(".history button")
+				r.Await(r.find(".guilty"))
+			}
+			assert.Equal(t, "true", r.Value(`document.documentElement.scrollWidth <= innerWidth`))
+		})
+	}
+}
+
+func TestTheKeyboardIsEnoughForABox(t *testing.T) {
+	r := open(t, 390)
+	r.goToBox("vote-rule")
+	r.write("theirLength ≥ myLength and true")
+	press := func(keys ...string) {
+		for _, key := range keys {
+			r.Press(key)
+		}
+	}
+	press("Tab", "Tab", "Enter")
+	assert.Contains(t, r.text(".shown"), "n1 crashes")
+	press("Tab", "Space", "Space", "Space") // one too many
+	assert.Contains(t, r.text(".shown"), "Alice and Bob have both heard “ok”")
+	press("Tab", "Enter")
+	assert.Contains(t, r.text(".help"), "Hint:")
+}
+
+func TestOnlyRaftsRuleGetsAMarkAndATypoIsNoAttempt(t *testing.T) {
+	r := open(t, 390)
+	r.goToBox("commit-rule")
+	assert.Contains(t, r.write(`copies > <img src=x>`), "There is no name “img”")
+	assert.Contains(t, r.write(strings.Repeat("(", 100_000)), "The limit is 300 characters")
+	assert.Equal(t, "true", r.Value(r.find("img, .history li, .guilty")+` === null`))
+	assert.Contains(t, r.write("copies > nodes/2 && entryTerm >= currentTerm - 1"), "Different, and we found no way to break it")
+	assert.NotContains(t, r.Text("ol"), "✓")
+}
+
+func TestLongLogsFitAPhone(t *testing.T) {
+	r := open(t, 390)
+	r.goToBox("vote-rule")
+	require.Contains(t, r.write(puzzle.RuleBoxes[0].Rafts+" || theirLength > myLength + 40 && myLength > 5"), "Refuted")
+	assert.Contains(t, r.text(".ruler"), "47")
+	assert.Empty(t, r.overflow())
+}
+
+// The slowest rules have many comparisons that never change their minds, or need the longest game.
+func TestAVerdictTakesAtMostASecond(t *testing.T) {
+	r := open(t, 1280)
+	r.goToBox("vote-rule")
+	r.write("true")
+	rafts := puzzle.RuleBoxes[0].Rafts
+	for _, rule := range []string{rafts + strings.Repeat("||myLength+1<0", 15), rafts + "||myLength==60&&theirLength==60&&myLastTerm==60"} {
+		milliseconds, err := strconv.Atoi(r.Value(fmt.Sprintf(
+			`{ const began = Date.now(); zeyrhoRule("vote-rule", %q); Date.now() - began }`, rule)))
+		require.NoError(t, err)
+		t.Log(milliseconds, "ms:", rule)
+		assert.Less(t, milliseconds, 1000, rule)
+	}
+}
