@@ -75,10 +75,10 @@ var RuleBoxes = []RuleBox{{
 
 // The kinds of Verdict.
 const (
-	Unreadable = "unreadable" // a typing mistake, which says nothing about the rule
-	Refuted    = "refuted"
-	Different  = "different" // from Raft's rule, and not refuted
-	Rafts      = "rafts"
+	Unjudged  = "unjudged" // a typing mistake, or a rule that is too intricate for a proof
+	Refuted   = "refuted"
+	Different = "different" // from Raft's rule, and not refuted
+	Rafts     = "rafts"
 )
 
 // Verdict is what a box says about a rule.

@@ -106,13 +106,18 @@ func TestLongLogsFitAPhone(t *testing.T) {
 	assert.Empty(t, r.overflow())
 }
 
-// The slowest rules have many comparisons that never change their minds, or need the longest game.
+// The slowest rules have many comparisons that never change their minds, or need the longest game, or the longest proof.
 func TestAVerdictTakesAtMostASecond(t *testing.T) {
 	r := open(t, 1280)
 	r.goToBox("vote-rule")
 	r.write("true")
 	rafts := puzzle.RuleBoxes[0].Rafts
-	for _, rule := range []string{rafts + strings.Repeat("||myLength+1<0", 15), rafts + "||myLength==60&&theirLength==60&&myLastTerm==60"} {
+	for _, rule := range []string{
+		rafts + strings.Repeat("||myLength+1<0", 15),
+		rafts + "||myLength==60&&theirLength==60&&myLastTerm==60",
+		rafts + "||(((myLength/3!=theirLength/5)==(myLastTerm/7<myLength/2))==((theirLastTerm/2!=myLength/9)==" +
+			"(theirLength/4!=myLastTerm/3)))==((myLength/11<theirLength)==(myLastTerm/5!=theirLastTerm/6))&&false",
+	} {
 		milliseconds, err := strconv.Atoi(r.Value(fmt.Sprintf(
 			`{ const began = Date.now(); zeyrhoRule("vote-rule", %q); Date.now() - began }`, rule)))
 		require.NoError(t, err)

@@ -20,7 +20,7 @@ import { markSolved, wakeEngine } from "./page.js";
  */
 
 const verdictTitles = {
-  unreadable: "This can't be read yet.",
+  unjudged: "No verdict.",
   refuted: "✗ Refuted.",
   different: "? Different, and we found no way to break it.",
   rafts: "✓ This is Raft's rule.",
@@ -228,7 +228,7 @@ class Rule {
     if (!(await this.wake())) return;
     const rule = this.input.value.trim();
     const verdict = this.judge(rule);
-    if (verdict.Kind !== "unreadable") {
+    if (verdict.Kind !== "unjudged") {
       const others = this.attempts.filter((attempt) => attempt.rule !== rule);
       this.attempts = [...others, { rule, kind: verdict.Kind }].slice(-keptAttempts);
       saveAttempts(this.box.Name, this.attempts);
@@ -245,7 +245,7 @@ class Rule {
         ? element("p", element("b", verdictTitles[verdict.Kind]), ` ${verdict.Says}`)
         : element("p.quiet", "The nodes will obey your rule, and the network will attack it."),
     );
-    this.input.ariaInvalid = String(verdict?.Kind === "unreadable");
+    this.input.ariaInvalid = String(verdict?.Kind === "unjudged");
     this.game.hidden = !verdict?.Game;
     this.hint.ariaDisabled = String(!verdict?.Hint);
     this.help.replaceChildren();

@@ -31,7 +31,7 @@ func main() {
 	js.Global().Set("zeyrhoRule", js.FuncOf(func(_ js.Value, args []js.Value) (verdict any) {
 		defer func() {
 			if cause := recover(); cause != nil {
-				verdict = string(toJSON(Verdict{Kind: Unreadable, Says: fmt.Sprint("The board has a bug: ", cause)}))
+				verdict = string(toJSON(Verdict{Kind: Unjudged, Says: fmt.Sprint("The board has a bug: ", cause)}))
 			}
 		}()
 		return string(toJSON(judge(boxCalled(args[0].String()), args[1].String())))

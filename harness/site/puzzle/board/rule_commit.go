@@ -7,6 +7,7 @@ import "fmt"
 // Some rules for a commit differ from Raft's and are safe. An entry cannot be lost if every node has it, or if every
 // quorum has a copy and no term lies between the entry's and the leader's.
 var commitAttacker = attacker{
+	possible: "1 <= copies && copies <= nodes && 1 <= entryTerm && entryTerm <= currentTerm",
 	small:    situation{9, 9, 6, 6},
 	playable: situation{9, 9, 60, 60},
 
@@ -17,7 +18,7 @@ var commitAttacker = attacker{
 	size: func(s situation) int {
 		nodes := s[1]
 		if nodes < 3 || nodes%2 == 0 { // the reader knows clusters of three and five
-			nodes += 5
+			nodes += 9
 		}
 		return s[0] + 4*nodes + s[2] + s[3]
 	},

@@ -21,8 +21,8 @@ type formula struct {
 // holds reports whether a condition is true.
 func (f *formula) holds(s situation) bool { return f.value(s) == 1 }
 
-// value returns a whole number, or 1 for true and 0 for false. After a division by zero it returns NaN.
-// The type is float64 so that a large product does not wrap around.
+// value returns a whole number, or 1 for true and 0 for false. After a division by zero it returns NaN, and after
+// a number that is too large to be exact, an infinity.
 func (f *formula) value(s situation) float64 {
 	switch f.op {
 	case "constant":
@@ -33,20 +33,23 @@ func (f *formula) value(s situation) float64 {
 		return 1 - f.right.value(s)
 	}
 	x := f.left.value(s)
-	if math.IsNaN(x) || f.op == "&&" && x == 0 || f.op == "||" && x == 1 {
+	if !isNumber(x) || f.op == "&&" && x == 0 || f.op == "||" && x == 1 {
 		return x
 	}
 	y := f.right.value(s)
-	if math.IsNaN(y) || f.op == "/" && y == 0 {
+	if !isNumber(y) {
+		return y
+	}
+	if f.op == "/" && y == 0 {
 		return math.NaN()
 	}
 	switch f.op {
 	case "+":
-		return x + y
+		return exact(x + y)
 	case "-":
-		return x - y
+		return exact(x - y)
 	case "*":
-		return x * y
+		return exact(x * y)
 	case "/":
 		return math.Trunc(x / y)
 	case "==":
@@ -63,6 +66,15 @@ func (f *formula) value(s situation) float64 {
 		return truth(x >= y)
 	}
 	return y // && and ||, whose left side has not decided
+}
+
+func isNumber(x float64) bool { return !math.IsNaN(x) && !math.IsInf(x, 0) }
+
+func exact(x float64) float64 {
+	if math.Abs(x) >= 1<<53 {
+		return math.Inf(1)
+	}
+	return x
 }
 
 func truth(b bool) float64 {

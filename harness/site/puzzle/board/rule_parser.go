@@ -16,7 +16,6 @@ import (
 // A rule is a condition as in Go, over whole numbers. It has a parser of its own, so that the download stays small
 // and each message can quote what the reader typed.
 
-// largestConstant keeps a rule's arithmetic exact.
 const largestConstant = 999_999_999
 
 var (

@@ -30,7 +30,7 @@ func randomRule(random *rand.Rand, box RuleBox) string {
 	case 0:
 		return comparison() + join() + comparison()
 	case 1: // one comparison of Raft's rule is replaced
-		rafts, _ := parseRule(box, box.Rafts)
+		rafts := box.formula(box.Rafts)
 		comparisons := slices.DeleteFunc(rafts.parts(), func(f *formula) bool { return precedence[f.op] != comparing })
 		return strings.Replace(box.Rafts, oneOf(random, comparisons...).text, comparison(), 1)
 	case 2:
@@ -103,7 +103,7 @@ func playReigns(g *game, seed uint64) bool {
 
 // findLoss returns the first random game that a rule loses, or "".
 func findLoss(box RuleBox, rule string, games uint64) (lost string) {
-	hers, _ := parseRule(box, rule)
+	hers := box.formula(rule)
 	for seed := uint64(0); seed < games && lost == ""; seed++ {
 		nodes := []int{3, 3, 3, 5, 5, 4, 7, 2}[seed%8]
 		playAgainst(box, hers, hers, nodes, func(g *game) {
@@ -131,6 +131,9 @@ func TestWhateverRandomGamesRefuteTheBoxRefutes(t *testing.T) {
 			v := judge(box, rule)
 			kinds[v.Kind]++
 			checkGame(t, box, rule, v)
+			if isProved := provesSame(box.formula(rule), box.formula(box.Rafts), box.formula(attackers[box.Name].possible)); isProved != (v.Kind == Rafts) {
+				t.Errorf("%s: the verdict is %q, but provesSame returns %v", rule, v.Kind, isProved)
+			}
 			if v.Kind != Rafts && v.Kind != Different {
 				continue
 			}
@@ -138,7 +141,7 @@ func TestWhateverRandomGamesRefuteTheBoxRefutes(t *testing.T) {
 				t.Errorf("%s: the verdict is %q, but it loses %s", rule, v.Kind, lost)
 			}
 		}
-		if t.Log(box.Name, kinds); kinds[Refuted] < 100 || kinds[Rafts] < 10 || kinds[Unreadable] > 0 {
+		if t.Log(box.Name, kinds); kinds[Refuted] < 100 || kinds[Rafts] < 10 || kinds[Unjudged] > 0 {
 			t.Errorf("%s: the generated rules are not a fair mix: %v", box.Name, kinds)
 		}
 	}
@@ -158,7 +161,7 @@ func TestRandomGamesRefuteTheWellKnownRules(t *testing.T) {
 // A box compares with its own text of Raft's rule, so that text must be what the small store does.
 func TestTheAnswersDecideAsTheStageDoes(t *testing.T) {
 	for _, box := range RuleBoxes {
-		rafts, _ := parseRule(box, box.Rafts)
+		rafts := box.formula(box.Rafts)
 		for seed := range uint64(100) {
 			var runs []string
 			for _, name := range []string{box.Name, ""} {

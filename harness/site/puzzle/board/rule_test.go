@@ -30,8 +30,8 @@ func checkGame(t *testing.T, box RuleBox, rule string, v Verdict) {
 	if v.Kind != Refuted {
 		return
 	}
-	hers, _ := parseRule(box, rule)
-	rafts, _ := parseRule(box, box.Rafts)
+	hers := box.formula(rule)
+	rafts := box.formula(box.Rafts)
 	d := v.Game[v.Guilty].Decision
 	if d.IsYes != hers.holds(d.Values) || d.IsYes == rafts.holds(d.Values) {
 		t.Errorf("%s: the decision %+v is not guilty", rule, d)
@@ -102,7 +102,9 @@ func TestRaftsRuleIsRecognisedHoweverItIsWritten(t *testing.T) {
 		"not (myLastTerm > theirLastTerm or myLastTerm === theirLastTerm and myLength > theirLength)",
 		"not theirLastTerm < myLastTerm and (theirLastTerm ≠ myLastTerm or myLength ≤ theirLength)",
 		"theirLastTerm >= myLastTerm + 1 || theirLastTerm - myLastTerm == 0 && -theirLength <= -myLength",
-		"theirLastTerm > myLastTerm || theirLastTerm == myLastTerm && (myLength == 0 || theirLength/myLength >= 1)",
+		"R || theirLastTerm > myLastTerm + 5 || theirLength >= 2*myLength && theirLastTerm >= myLastTerm",
+		"copies >= (nodes + 2)/2 && currentTerm - entryTerm < 1",
+		"copies > (nodes - 1)/2 + 1 - (nodes - nodes/2*2) && entryTerm == currentTerm",
 		"2*copies > nodes && entryTerm >= currentTerm",
 		"copies >= nodes/2 + 1 && currentTerm == entryTerm",
 		"\tcopies > nodes - copies\u00a0&& !(entryTerm < currentTerm) ",
@@ -134,44 +136,70 @@ func TestOtherRulesAreOnlyDifferent(t *testing.T) {
 	}
 }
 
+func TestAFlawThatNoTrialFindsGetsNoMark(t *testing.T) {
+	for _, rule := range []string{
+		"R || myLastTerm + myLength == 1000 && myLastTerm - myLength == 400",
+		"R || theirLength * myLength == 10403 && theirLength > 1 && myLength > 1",
+		"R || myLength > 999999999 * 2000000",
+		"C || copies + nodes == 1000 && nodes - copies == 400",
+	} {
+		if v := verdictOn(t, rule); v.Kind == Rafts {
+			t.Errorf("%s: %s", rule, v.Says)
+		}
+	}
+}
+
+// A proof covers the situations that are possible, and the trials those that fit.
+func TestThePossibleSituationsAreThoseThatFit(t *testing.T) {
+	for _, box := range RuleBoxes {
+		a := attackers[box.Name]
+		for i := range 4 * 4 * 4 * 4 {
+			if s := (situation{i % 4, i / 4 % 4, i / 16 % 4, i / 64}); box.formula(a.possible).holds(s) != (a.fit(s) == s) {
+				t.Errorf("%s: %v", box.Name, s)
+			}
+		}
+	}
+}
+
 func TestATypingMistakeIsNamed(t *testing.T) {
 	for rule, says := range map[string]string{
-		" ":                                 "The box is empty",
-		"TheirLength >= myLength":           "no name “TheirLength”. Write “theirLength”",
-		"their_length >= myLength":          "Write “theirLength”",
-		"copies >= quorum":                  "no name “quorum”. The names are copies, nodes, entryTerm and currentTerm",
-		"myLength > inf":                    "no name “inf”",
-		"true & true":                       "no “&”. Write “&&”",
-		"theirLength = myLength":            "Write “==”",
-		"theirLength => myLength":           "Write “>=”",
-		"copies > nodes//2":                 "no “//”. Write “/”",
-		"copies > nodes%2":                  "no “%”",
-		"copies > 0.5*nodes":                "“0.5” is not a whole number",
-		"copies > 1/2*nodes":                "“1/2” is 0",
-		"copies > 12345678901234567890":     "too large",
-		"copies > 2nodes":                   "missing between “2” and “nodes”",
-		"copies > = 2":                      "no “=”",
-		"copies > > 2":                      "missing before “> 2”",
-		"copies > 1 and":                    "missing after the last “and”",
-		"(copies > 1":                       "never closed",
-		"copies > 1)":                       "closes no bracket",
-		"()":                                "missing before “)”",
-		"1":                                 "“1” is a number",
-		"theirLength && myLength > 1":       "“theirLength” is a number",
-		"!myLength":                         "“myLength” is a number",
-		"(copies > 1) + 1 > 1":              "“copies > 1” is true or false",
-		"copies == true":                    "“true” is true or false",
-		"1 <= copies <= nodes":              "chain of comparisons",
-		"myLength >= myLength":              "with itself",
-		"if copies > 1":                     "Leave out “if”",
-		"theirLength/myLength >= 1":         "divides by zero when",
-		"R && 1/(myLength - 500) < 2":       "myLength is 500",
+		" ":                             "The box is empty",
+		"TheirLength >= myLength":       "no name “TheirLength”. Write “theirLength”",
+		"their_length >= myLength":      "Write “theirLength”",
+		"copies >= quorum":              "no name “quorum”. The names are copies, nodes, entryTerm and currentTerm",
+		"myLength > inf":                "no name “inf”",
+		"true & true":                   "no “&”. Write “&&”",
+		"theirLength = myLength":        "Write “==”",
+		"theirLength => myLength":       "Write “>=”",
+		"copies > nodes//2":             "no “//”. Write “/”",
+		"copies > nodes%2":              "no “%”",
+		"copies > 0.5*nodes":            "“0.5” is not a whole number",
+		"copies > 1/2*nodes":            "“1/2” is 0",
+		"copies > 12345678901234567890": "too large",
+		"copies > 2nodes":               "missing between “2” and “nodes”",
+		"copies > = 2":                  "no “=”",
+		"copies > > 2":                  "missing before “> 2”",
+		"copies > 1 and":                "missing after the last “and”",
+		"(copies > 1":                   "never closed",
+		"copies > 1)":                   "closes no bracket",
+		"()":                            "missing before “)”",
+		"1":                             "“1” is a number",
+		"theirLength && myLength > 1":   "“theirLength” is a number",
+		"!myLength":                     "“myLength” is a number",
+		"(copies > 1) + 1 > 1":          "“copies > 1” is true or false",
+		"copies == true":                "“true” is true or false",
+		"1 <= copies <= nodes":          "chain of comparisons",
+		"myLength >= myLength":          "with itself",
+		"if copies > 1":                 "Leave out “if”",
+		"theirLength/myLength >= 1":     "divides by zero when",
+		"R && 1/(myLength - 500) < 2":   "myLength is 500",
+		"copies * 999999999 * 999999999 + 1 > nodes": "numbers get too large",
 		"copies > 1/0":                      "divides by zero",
 		strings.Repeat("(", 100_000):        "The limit is 300 characters",
 		strings.Repeat("(", LongestRule):    "missing after",
 		`<img src=x onerror="alert(true)">`: "no name “img”",
 	} {
-		if v := verdictOn(t, rule); v.Kind != Unreadable || !strings.Contains(v.Says, says) {
+		if v := verdictOn(t, rule); v.Kind != Unjudged || !strings.Contains(v.Says, says) {
 			t.Errorf("%.50s: %s: %s", rule, v.Kind, v.Says)
 		}
 	}

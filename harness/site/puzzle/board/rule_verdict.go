@@ -15,6 +15,7 @@ const maxGames = 12
 
 // attacker knows where the rule of one box can go wrong.
 type attacker struct {
+	possible string    // a condition that holds in the situations that can arise
 	small    situation // the largest values up to which every situation is compared
 	playable situation // the largest values for which a game is played
 
@@ -36,19 +37,20 @@ func boxCalled(name string) RuleBox {
 func judge(box RuleBox, text string) Verdict {
 	hers, mistake := parseRule(box, text)
 	if mistake != "" {
-		return Verdict{Kind: Unreadable, Says: string(mistake)}
+		return Verdict{Kind: Unjudged, Says: string(mistake)}
 	}
-	rafts, _ := parseRule(box, box.Rafts) // a test reads it
-	a := attackers[box.Name]
+	a, rafts := attackers[box.Name], box.formula(box.Rafts)
 
 	var harmless, tooLarge []situation
 	for _, situations := range []func() []situation{a.smallSituations, func() []situation { return a.largeSituations(hers, rafts) }} {
 		var differences []situation
 		for _, s := range situations() {
-			if math.IsNaN(hers.value(s)) {
-				return Verdict{Kind: Unreadable, Says: fmt.Sprintf("This rule divides by zero when %s.", box.spell(s))}
-			}
-			if hers.holds(s) != rafts.holds(s) {
+			switch value := hers.value(s); {
+			case math.IsNaN(value):
+				return Verdict{Kind: Unjudged, Says: fmt.Sprintf("This rule divides by zero when %s.", box.spell(s))}
+			case !isNumber(value) && s.isWithin(a.playable):
+				return Verdict{Kind: Unjudged, Says: fmt.Sprintf("This rule's numbers get too large when %s.", box.spell(s))}
+			case isNumber(value) && value != rafts.value(s):
 				differences = append(differences, s)
 			}
 		}
@@ -81,8 +83,11 @@ func judge(box RuleBox, text string) Verdict {
 		return differs(tooLarge[0], "That looks dangerous, but the numbers are too large for our board.")
 	case len(harmless) > 0:
 		return differs(harmless[0], "We have not proved that this is safe.")
+	case !provesSame(hers, rafts, box.formula(a.possible)):
+		return Verdict{Kind: Unjudged, Says: "We found no situation in which this differs from Raft's rule, but we can't prove that there is none. " +
+			"Write it more simply: leave out what it doesn't need, and multiply or divide only by a fixed number."}
 	}
-	return Verdict{Kind: Rafts, Says: "It decides as Raft does in every small situation, and in thousands with large numbers. " + box.Reason}
+	return Verdict{Kind: Rafts, Says: "It decides as Raft does, however large the numbers. " + box.Reason}
 }
 
 // compare puts the situation first that is easier to learn from.
@@ -92,6 +97,15 @@ func (a attacker) compare(s, t situation) int {
 
 func (s situation) isWithin(limits situation) bool {
 	return s[0] <= limits[0] && s[1] <= limits[1] && s[2] <= limits[2] && s[3] <= limits[3]
+}
+
+// formula parses a rule of our own.
+func (box RuleBox) formula(text string) *formula {
+	f, mistake := parseRule(box, text)
+	if mistake != "" {
+		panic(mistake)
+	}
+	return f
 }
 
 func (box RuleBox) spell(s situation) string {
