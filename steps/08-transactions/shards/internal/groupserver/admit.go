@@ -67,8 +67,8 @@ func (s *Store) route(inner http.Handler) http.Handler {
 	})
 }
 
-// admit returns nil if the request is meant for this group, and this group has a layout.
-func (s *Store) admit(ctx context.Context) error {
+// Admit implements wire.Group. It returns nil if the request is meant for this group, and this group has a layout.
+func (s *Store) Admit(ctx context.Context) error {
 	if meant := exchangeOf(ctx).group; meant != "" && s.name != "" && meant != s.name {
 		return misdirected("this is group %q, not group %.80q; correct the map of partitions", s.name, meant)
 	}

@@ -26,7 +26,7 @@ func endsByHand(p twophase.Part) bool {
 // A participant believes a coordinator that numbers its requests, as in the textbook, because asking
 // would cost another entry. But a person who pastes requests may not have read the primary's answer.
 func (s *Store) endByHand(ctx context.Context, q machine.Request, p twophase.Part) (kv.Result, error) {
-	if err := s.admit(ctx); err != nil {
+	if err := s.Admit(ctx); err != nil {
 		return kv.Result{}, err
 	}
 

@@ -128,7 +128,7 @@ func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte
 		return 0, fmt.Errorf("%w %s", kv.ErrInvalid, form)
 	}
 
-	if err := s.admit(ctx); err != nil {
+	if err := s.Admit(ctx); err != nil {
 		return 0, err
 	}
 	if _, err := s.stateAfterWait(ctx); err != nil {

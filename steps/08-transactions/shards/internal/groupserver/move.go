@@ -37,7 +37,7 @@ func (s *Store) serveMove(ctx context.Context, _ session.Identity, body []byte) 
 	if s.name == "" {
 		return 0, fmt.Errorf("%w move: this node was started without -group", kv.ErrInvalid)
 	}
-	if err := s.admit(ctx); err != nil {
+	if err := s.Admit(ctx); err != nil {
 		return 0, err
 	}
 

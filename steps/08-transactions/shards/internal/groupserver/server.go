@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/08-transactions/mvcc"
@@ -21,6 +20,9 @@ import (
 
 // Store is what a node of a group serves. A request that needs a locked key waits, so its client
 // need not know what a transaction is.
+//
+// Get, Scan, Do and DoOnce hide the methods of the wire.Store, in order to add that waiting. POST /txn is the
+// wire.Store's own, and calls Admit and RetryIfPutOff.
 type Store struct {
 	*wire.Store
 	book  *addressbook.Book // knows which nodes are alive; nil until ServeBook
@@ -43,22 +45,19 @@ type Store struct {
 // The name of its own group is self, or "" if there is only one group. At most maxWaiters requests
 // may wait for keys.
 func Serve(o program.Opened, peers Peers, self string, maxWaiters int) program.Opened {
-	o = wire.Serve(o)
 	s := &Store{
-		Store:   o.Store.(*wire.Store),
 		peers:   peers,
 		name:    self,
 		waiters: make(chan struct{}, maxWaiters),
 		queue:   new(queue),
 	}
+	o = wire.Serve(o, s) // POST /txn stays as that package has it
+	s.Store = o.Store.(*wire.Store)
 
 	o.Store = s
-	o.Changes = map[string]server.Change{
-		"/txn":    s.Txn(s.writeWhenFree),
-		"/part":   s.servePart,
-		"/move":   s.serveMove,
-		"/rejoin": s.serveRejoin,
-	}
+	o.Changes["/part"] = s.servePart
+	o.Changes["/move"] = s.serveMove
+	o.Changes["/rejoin"] = s.serveRejoin
 	if self != "" {
 		wrap := o.Wrap
 		o.Wrap = func(inner http.Handler) http.Handler { return wrap(s.route(inner)) }
@@ -97,7 +96,7 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 	if err := c.Check(); err != nil {
 		return kv.Result{}, err
 	}
-	return s.writeWhenFree(ctx, machine.Request{Identity: id, Command: c}, twophase.Write(c.Key))
+	return s.Append(ctx, machine.Request{Identity: id, Command: c}, twophase.Write(c.Key))
 }
 
 // readWhenFree calls read until neither a move nor a prepared transaction is in its way. read must
@@ -106,7 +105,7 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 //
 // Here and below, an mvcc.Txn only names keys. Its versions and values do not matter.
 func (s *Store) readWhenFree(ctx context.Context, read func(v wire.View, free func(mvcc.Txn) bool)) error {
-	if err := s.admit(ctx); err != nil {
+	if err := s.Admit(ctx); err != nil {
 		return err
 	}
 
@@ -143,34 +142,32 @@ func (s *Store) readWhenFree(ctx context.Context, read func(v wire.View, free fu
 	}
 }
 
-// writeWhenFree logs q, which needs the keys in need. It is a wire.Write. If a key is locked, frozen or
-// another group's when the entry is applied, the entry is put off: it changes nothing. Then awaitKeys
-// waits, and q is logged again, or it returns the error that sends the client to the other group.
+// RetryIfPutOff implements wire.Group. If a key in need is locked, frozen or another group's when the entry
+// of q is applied, the entry is put off: it changes nothing. Then awaitKeys waits, and q is logged again, or
+// it returns the error that sends the client to the other group.
 //
 // Why log a write of another group's key at all? Suppose a put of nina succeeds here, its reply is
 // lost, and nina moves. Only this group's session table knows that the retry is a retry. The other
 // group would carry it out a second time.
-func (s *Store) writeWhenFree(ctx context.Context, q machine.Request, need mvcc.Txn) (kv.Result, error) {
-	if err := s.admit(ctx); err != nil {
-		return kv.Result{}, err
+func (s *Store) RetryIfPutOff(ctx context.Context, q machine.Request, need mvcc.Txn, r kv.Result) (kv.Result, error) {
+	if !twophase.WasPutOff(r) {
+		return r, nil
 	}
 
-	for try := 0; ; try++ {
-		answer, err := s.Write(ctx, q)
-		if err != nil || !twophase.WasPutOff(answer.Result) {
-			return answer.Result, err
-		}
-
-		if try == 0 {
-			leave := s.queue.join(need)
-			defer leave()
-		}
+	leave := s.queue.join(need)
+	defer leave()
+	for {
 		state, err := s.localState(ctx)
 		if err != nil {
 			return kv.Result{}, err
 		}
 		if err := s.awaitKeys(ctx, state, need); err != nil {
 			return kv.Result{}, err
+		}
+
+		answer, err := s.Write(ctx, q)
+		if err != nil || !twophase.WasPutOff(answer.Result) {
+			return answer.Result, err
 		}
 	}
 }

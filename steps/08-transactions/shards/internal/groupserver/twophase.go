@@ -36,7 +36,7 @@ func (s *Store) servePart(ctx context.Context, id session.Identity, body []byte)
 		}
 	}
 
-	logPart := s.writeWhenFree
+	logPart := s.Append
 	if endsByHand(p) {
 		logPart = func(ctx context.Context, q machine.Request, _ mvcc.Txn) (kv.Result, error) {
 			return s.endByHand(ctx, q, p)
