@@ -3,7 +3,7 @@ hide: [wants to write, "store: log", "Bob's client", as of 4, "Bob asks: put bob
 server: the store
 frames:
   - move: "Alice: begin"
-    function: mvcc.Map.Keep
+    function: mvcc.Map.KeepSnapshot
     line: m.readSnapshots = append
     novalues: true
     picture: move

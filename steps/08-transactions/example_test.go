@@ -20,8 +20,8 @@ func Example() {
 			Put: map[string]mvcc.Value{"alice": mvcc.Value("0"), to: mvcc.Value("100")},
 		}
 	}
-	fmt.Println("pay bob:", m.Try(2, pay("bob")).Status)
-	fmt.Println("pay zoe:", m.Try(3, pay("zoe")).Status)
+	fmt.Println("pay bob:", m.ApplyTxn(2, pay("bob")).Status)
+	fmt.Println("pay zoe:", m.ApplyTxn(3, pay("zoe")).Status)
 
 	for _, it := range m.Scan(kv.Range{}).Items {
 		fmt.Printf("%s = %s, version %d\n", it.Key, it.Value, it.Version)

@@ -7,10 +7,10 @@ import (
 	"zeyrho/steps/06-catchup/tree"
 )
 
-// Keep keeps the current map for a while and returns the version to pass to At.
+// KeepSnapshot keeps the current map for a while and returns the version to pass to At.
 //
 // EXERCISE 8.1: this version keeps only the last read snapshot that anybody asked for.
-func (m *Map) Keep() kv.Version {
+func (m *Map) KeepSnapshot() kv.Version {
 	m.readSnapshots = []readSnapshot{{m.Freeze(), m.written}}
 	return version(m.Applied())
 }

@@ -22,7 +22,7 @@ func (m *Map) Conflict(t Txn) *Conflict {
 	}
 
 	for _, r := range t.Ranges {
-		if !m.same(r, t.At) && !slices.Contains(c.Ranges, r.Prefix) {
+		if !m.rangeUnchanged(r, t.At) && !slices.Contains(c.Ranges, r.Prefix) {
 			c.Ranges = append(c.Ranges, r.Prefix)
 		}
 	}
@@ -33,10 +33,10 @@ func (m *Map) Conflict(t Txn) *Conflict {
 	return &c
 }
 
-// same reports whether a range is unchanged since at.
+// rangeUnchanged reports whether a range is unchanged since at.
 //
 // EXERCISE 8.2: this version is content if there are as many keys as before.
-func (m *Map) same(r Range, at kv.Version) bool {
+func (m *Map) rangeUnchanged(r Range, at kv.Version) bool {
 	n := 0
 	for it := range m.From(r.Prefix) {
 		if r.holds(it.Key) {

@@ -12,26 +12,26 @@ import (
 //
 // EXERCISE 8.5: this version writes at once and remembers nothing.
 func (m *Map) prepare(v kv.Version, p Part, n note) kv.Result {
-	return m.Try(v, *p.Txn)
+	return m.ApplyTxn(v, *p.Txn)
 }
 
 // commitPrimary is the commit point.
 //
 // EXERCISE 8.5: this version writes and remembers nothing, so no request is ever too late.
 func (m *Map) commitPrimary(v kv.Version, p Part, n note) kv.Result {
-	return m.Try(v, *p.Txn)
+	return m.ApplyTxn(v, *p.Txn)
 }
 
 // commitPrepared writes what was prepared.
 //
 // EXERCISE 8.5: this version has nothing left to write.
 func (m *Map) commitPrepared(v kv.Version, n note) kv.Result {
-	return m.Try(v, mvcc.Txn{})
+	return m.ApplyTxn(v, mvcc.Txn{})
 }
 
 // abort makes sure that the transaction never commits in this group, unless it already has.
 //
 // EXERCISE 8.5: this version says yes and does nothing.
 func (m *Map) abort(v kv.Version, p Part, n note) kv.Result {
-	return m.Try(v, mvcc.Txn{})
+	return m.ApplyTxn(v, mvcc.Txn{})
 }

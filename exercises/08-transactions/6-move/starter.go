@@ -4,13 +4,13 @@ package rebalance
 
 import "zeyrho/steps/01-map/kv"
 
-// applyStep carries out e, unless it is too late or has been carried out before. Any amount of time
+// applyPhase carries out e, unless it is too late or has been carried out before. Any amount of time
 // may have passed since Check made it.
 //
 // EXERCISE 8.6: this version carries out whatever arrives.
-func (m *Map) applyStep(v kv.Version, e Entry) kv.Result {
+func (m *Map) applyPhase(v kv.Version, e Entry) kv.Result {
 	next := m.State
-	next.Move, next.Step = e.Move, e.Do
+	next.Move, next.Phase = e.Move, e.Do
 	switch e.Do {
 	case Plan:
 		return m.save(v, next)
@@ -36,7 +36,7 @@ func (m *Map) applyTake(v kv.Version, next State) kv.Result {
 	for _, it := range m.InTransit() {
 		m.insert(it.Key, it)
 	}
-	next.Layout = next.Move.Layout
+	next.ShardMap = next.Move.ShardMap
 	next.Changed = v
 	return m.save(v, next, m.clearTransit()...)
 }

@@ -66,10 +66,10 @@ func TestASpoiltNodeIsNoticed(t *testing.T) {
 		},
 		"read snapshots are bounded": func(n *recipe.Node) {
 			m := mapOf(n).Map.Map
-			m.Keep()
+			m.KeepSnapshot()
 			*unexported.Pointer[int](m, "written") = 1
 			m.Map.Write(m.Applied() + 1)
-			m.Keep()
+			m.KeepSnapshot()
 		},
 		"cannot find it among its prepared": func(n *recipe.Node) { clear(*unexported.Pointer[map[string]int](mapOf(n).Map, "places")) },
 		"still has exclusive locks": func(n *recipe.Node) {

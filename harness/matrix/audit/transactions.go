@@ -78,7 +78,7 @@ func readSnapshots(m *mvcc.Map, before *int) error {
 // index checks that the list of prepared transactions and their locks follow from the notes.
 func index(m *twophase.Map) error {
 	const invariant = "locks follow from the notes"
-	noted := twophase.In(m.Map.Map) // the bare tree has no index, so this reads the notes
+	noted := twophase.PreparedIn(m.Map.Map) // the bare tree has no index, so this reads the notes
 	for _, p := range noted {
 		if found, ok := m.Find(p.ID); !ok || found.ID != p.ID {
 			return breach(invariant, "has noted that %s is prepared, but cannot find it among its prepared transactions", p.ID)
@@ -155,7 +155,7 @@ func otherField(inMemory, stored []byte) string {
 
 // ownKeys checks that every visible key belongs to the group, and is older than the next entry.
 func ownKeys(keys *tree.Map, s rebalance.State) error {
-	own := s.Layout.Share(s.Group)
+	own := s.ShardMap.Share(s.Group)
 	for it := range keys.From("") {
 		switch {
 		case it.Key >= hidden:

@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/06-catchup/tree"
 )
 
-func (m *Map) Keep() kv.Version {
+func (m *Map) KeepSnapshot() kv.Version {
 	now := version(m.Applied())
 	if m.At(now) == nil {
 		m.readSnapshots = append(m.readSnapshots, readSnapshot{Frozen: m.Freeze(), written: m.written})

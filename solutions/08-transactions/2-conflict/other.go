@@ -19,7 +19,7 @@ func (m *Map) Conflict(t Txn) *Conflict {
 
 	var ranges []string
 	for _, r := range t.Ranges {
-		if !m.same(r, t.At) {
+		if !m.rangeUnchanged(r, t.At) {
 			ranges = append(ranges, r.Prefix)
 		}
 	}
@@ -33,7 +33,7 @@ func (m *Map) Conflict(t Txn) *Conflict {
 
 // same counts the keys that were already there. If all of them are left and there are no others,
 // nothing has changed.
-func (m *Map) same(r Range, at kv.Version) bool {
+func (m *Map) rangeUnchanged(r Range, at kv.Version) bool {
 	old, all := 0, 0
 	for it := range m.From(max(r.Prefix, r.After)) {
 		if it.Key == r.After {

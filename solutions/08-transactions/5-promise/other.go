@@ -28,17 +28,17 @@ func (m *Map) beFirst(v kv.Version, p Part, n note, t mvcc.Txn, yes kv.Command) 
 
 func (m *Map) commitPrepared(v kv.Version, n note) kv.Result {
 	if n.state == prepared {
-		return m.Try(v, writesOf(n.part), noteEnd(n.part, committed))
+		return m.ApplyTxn(v, writesOf(n.part), noteEnd(n.part, committed))
 	}
 	return m.confirm(v, n, aborted)
 }
 
 func (m *Map) abort(v kv.Version, p Part, n note) kv.Result {
 	if n.state == prepared {
-		return m.Try(v, mvcc.Txn{}, noteEnd(n.part, aborted))
+		return m.ApplyTxn(v, mvcc.Txn{}, noteEnd(n.part, aborted))
 	}
 	if n.state == unknown {
-		return m.Try(v, mvcc.Txn{}, noteOutcome(p, aborted))
+		return m.ApplyTxn(v, mvcc.Txn{}, noteOutcome(p, aborted))
 	}
 	return m.confirm(v, n, committed)
 }

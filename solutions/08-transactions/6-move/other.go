@@ -4,7 +4,7 @@ package rebalance
 
 import "zeyrho/steps/01-map/kv"
 
-func (m *Map) applyStep(v kv.Version, e Entry) kv.Result {
+func (m *Map) applyPhase(v kv.Version, e Entry) kv.Result {
 	latest := m.State.Move
 	switch n := e.Move.Number(); {
 	case n < latest.Number():
@@ -30,7 +30,7 @@ func (m *Map) applyTake(v kv.Version, next State) kv.Result {
 	for _, it := range m.InTransit() {
 		m.insert(it.Key, it)
 	}
-	next.Layout = next.Move.Layout
+	next.ShardMap = next.Move.ShardMap
 	next.Changed = v
 	return m.save(v, next, m.clearTransit()...)
 }
@@ -38,7 +38,7 @@ func (m *Map) applyTake(v kv.Version, next State) kv.Result {
 // carryOut carries out a phase that is new to this group.
 func (m *Map) carryOut(v kv.Version, e Entry) kv.Result {
 	next := m.State
-	next.Move, next.Step = e.Move, e.Do
+	next.Move, next.Phase = e.Move, e.Do
 	switch e.Do {
 	case Plan:
 		return m.save(v, next)

@@ -3,6 +3,8 @@
 // You get the nodes and the shell of step 07, with the verbs begin, commit and abort. With -group,
 // the nodes hold one shard of the keys, and the shell talks to all groups.
 //
+// Read command.go and serve.go first. The other files serve groups, the status and "dump"; skip fault_restored.go.
+//
 // # Scripts
 //
 // At a terminal you can correct a typo and carry on. A script on a pipe cannot, so there a line that
@@ -12,7 +14,7 @@
 //
 // # Groups
 //
-// The file that -groups names gives only the first layout; after that, the logs decide. The first group
+// The file that -groups names gives only the first shard map; after that, the logs decide. The first group
 // logs it once every other group has answered or is not running. The others need the first group to be up
 // when they get their first request.
 //

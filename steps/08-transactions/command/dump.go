@@ -31,7 +31,7 @@ func runDump(name string, args []string) int {
 	return 0
 }
 
-// dumpLog prints the journal of the node whose directory is dir.
+// dumpLog prints the log of the node whose directory is dir.
 func dumpLog(w io.Writer, dir string) error {
 	if _, err := os.Stat(dir); err != nil { // OpenDir would create it
 		return err
@@ -43,7 +43,7 @@ func dumpLog(w io.Writer, dir string) error {
 	return dump.Journal(w, d, describe)
 }
 
-// describe puts an entry of a node's journal into words.
+// describe puts an entry of a node's log into words.
 func describe(index uint64, data []byte) string {
 	e, err := node.ReadEntry(journal.Entry{Index: index, Data: data})
 	if err != nil {

@@ -23,7 +23,7 @@ func TestADumpShowsTransactionsInBothForms(t *testing.T) {
 	require.NoDirExists(t, missing)
 }
 
-func TestADumpShowsLayoutsMovesAndParts(t *testing.T) {
+func TestADumpShowsShardMapsMovesAndParts(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS("../store/testdata/mid-move")))
 	var text strings.Builder

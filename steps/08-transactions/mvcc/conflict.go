@@ -20,7 +20,7 @@ func (m *Map) Conflict(t Txn) *Conflict {
 	}
 
 	for _, r := range t.Ranges {
-		changed := !m.same(r, t.At)
+		changed := !m.rangeUnchanged(r, t.At)
 		if changed && !slices.Contains(c.Ranges, r.Prefix) {
 			c.Ranges = append(c.Ranges, r.Prefix)
 		}
@@ -32,9 +32,9 @@ func (m *Map) Conflict(t Txn) *Conflict {
 	return &c
 }
 
-// same reports whether a range is unchanged since at. If it has as many keys as then, and none is
-// newer, then every key was there before and none is missing.
-func (m *Map) same(r Range, at kv.Version) bool {
+// rangeUnchanged reports whether a range is unchanged since at. If it has as many keys as then,
+// and none is newer, then every key was there before and none is missing.
+func (m *Map) rangeUnchanged(r Range, at kv.Version) bool {
 	count := 0
 	for it := range m.From(max(r.Prefix, r.After)) {
 		if it.Key == r.After {

@@ -23,7 +23,7 @@ func Example_readSnapshots() {
 	for _, value := range []string{"10", "20", "30"} {
 		fmt.Fprintf(w, "put alice %s\tversion %d\n", value, l.do(kv.Put("alice", []byte(value))))
 		if value != "20" {
-			fmt.Fprintf(w, "Keep()\t%d\n", l.Keep())
+			fmt.Fprintf(w, "KeepSnapshot()\t%d\n", l.KeepSnapshot())
 		}
 	}
 	for _, v := range []kv.Version{2, 3, 4} {
@@ -34,15 +34,15 @@ func Example_readSnapshots() {
 		fmt.Fprintf(w, "At(%d)\t%s\n", v, gives)
 	}
 	// Output:
-	// the call       gives
-	// put alice 10   version 2
-	// Keep()         2
-	// put alice 20   version 3
-	// put alice 30   version 4
-	// Keep()         4
-	// At(2)          a map in which alice is 10
-	// At(3)          nil
-	// At(4)          a map in which alice is 30
+	// the call         gives
+	// put alice 10     version 2
+	// KeepSnapshot()   2
+	// put alice 20     version 3
+	// put alice 30     version 4
+	// KeepSnapshot()   4
+	// At(2)            a map in which alice is 10
+	// At(3)            nil
+	// At(4)            a map in which alice is 30
 }
 
 // doctors returns a map with doctor/alice at version 2 and doctor/bob at 3, after some further commands.
@@ -81,7 +81,7 @@ func Example_conflict() {
 	// delete doctor/bob   map[doctor/bob:0]
 }
 
-func Example_same() {
+func Example_rangeUnchanged() {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	defer w.Flush()
 	fmt.Fprintln(w, "since then\treturns")

@@ -33,14 +33,14 @@ func TestAReadSnapshotStaysAsItIs(t *testing.T) {
 	if l.At(0) != nil {
 		t.Fatal("Nothing has been kept yet, so At(0) must return nil, but it returns a map.")
 	}
-	first := l.Keep()
+	first := l.KeepSnapshot()
 	if first == 0 {
 		t.Fatal("Keep returns 0 for an empty map, but 0 is not a version. See the function version.")
 	}
 
 	l.do(kv.Put("a", []byte("1")))
-	second := l.Keep()
-	if again := l.Keep(); again != second {
+	second := l.KeepSnapshot()
+	if again := l.KeepSnapshot(); again != second {
 		t.Fatalf("Keep returns %d and then %d, although nothing was written in between.", second, again)
 	}
 
@@ -51,10 +51,10 @@ func TestAReadSnapshotStaysAsItIs(t *testing.T) {
 
 func TestNoReadSnapshotStandsInForAnother(t *testing.T) {
 	l := newLog()
-	l.Keep()
+	l.KeepSnapshot()
 	between := l.do(kv.Put("a", []byte("1")))
 	l.do(kv.Put("a", []byte("2")))
-	l.Keep()
+	l.KeepSnapshot()
 	latest := l.do(kv.Put("a", []byte("3")))
 
 	for _, v := range []kv.Version{between, latest} {
@@ -69,7 +69,7 @@ func TestNoReadSnapshotStandsInForAnother(t *testing.T) {
 func TestReadersOfOneReadSnapshotShareIt(t *testing.T) {
 	l := newLog()
 	l.do(kv.Put("a", nil))
-	first := l.Keep()
+	first := l.KeepSnapshot()
 	memory := func() int {
 		runtime.GC()
 		var now runtime.MemStats
@@ -78,7 +78,7 @@ func TestReadersOfOneReadSnapshotShareIt(t *testing.T) {
 	}
 	before := memory()
 	for range 100_000 {
-		l.Keep()
+		l.KeepSnapshot()
 	}
 	if grown := memory() - before; grown >= 1<<20 {
 		t.Fatalf("100,000 readers called Keep while nobody wrote, and that took %d KiB. They could share one read snapshot.", grown>>10)
@@ -94,15 +94,15 @@ func TestReadSnapshotsAreDroppedWhenMuchWasWritten(t *testing.T) {
 	} {
 		t.Run(what, func(t *testing.T) {
 			l := newLog()
-			first, n := l.Keep(), 0
+			first, n := l.KeepSnapshot(), 0
 			for ; l.At(first) != nil && n <= 8193; n++ {
 				write(l)
-				l.Keep()
+				l.KeepSnapshot()
 			}
 			require.Greater(t, n, 30, "the first read snapshot is gone after only %d writes; leave dropping it to charge", n)
 			require.LessOrEqual(t, n, 8193, "the first read snapshot is never dropped; charge expects the oldest first in m.readSnapshots")
 
-			latest := l.Keep()
+			latest := l.KeepSnapshot()
 			write(l)
 			if l.At(latest) == nil {
 				t.Fatal("Much had been written before a read snapshot was kept, and the next write dropped it. It must note m.written, so that only later writes count.")
@@ -125,7 +125,7 @@ func TestAReadSnapshotKeepsAtMost64MiBAlive(t *testing.T) {
 		for i := range most + 1 {
 			l.do(kv.Put(fmt.Sprint(i), large))
 		}
-		then := l.Keep()
+		then := l.KeepSnapshot()
 		for i := range most + 1 {
 			drop(l, fmt.Sprint(i))
 			if i < most*3/4 {

@@ -8,7 +8,7 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// The directory is group b's, restored from a copy that still had "nina". Its log holds a layout with
+// The directory is group b's, restored from a copy that still had "nina". Its log holds a shard map with
 // a store's identity, both kinds of rejoin, the hold R1 with its release, and the hold R2.
 func TestADirectoryThatHasRejoinedOpensWhole(t *testing.T) {
 	n := openCopy(t, "testdata/rejoined", 1)
@@ -17,9 +17,9 @@ func TestADirectoryThatHasRejoinedOpensWhole(t *testing.T) {
 	require.NoError(t, n.Sync())
 
 	m := n.Machine.Map.(*rebalance.Map)
-	require.NotEmpty(t, m.State.Layout.Store)
+	require.NotEmpty(t, m.State.ShardMap.Store)
 	require.Empty(t, m.State.Warning())
-	require.Equal(t, rebalance.Span{From: "p"}, m.State.Layout.Share("b"))
+	require.Equal(t, rebalance.Span{From: "p"}, m.State.ShardMap.Share("b"))
 	require.Equal(t, []any{1, "1"}, []any{m.Len(), string(m.Get("zoe").Value)})
 	aside := m.SetAside(0)
 	require.Equal(t, []any{1, "nina", "100"}, []any{len(aside), aside[0].Key, string(aside[0].Value)})

@@ -52,16 +52,16 @@ func TestASnapshotWithALargePrepareOpens(t *testing.T) {
 
 // Each case ends with the largest record of its kind and leaves the largest hidden keys.
 func TestTheLargestRecordsAreReadBack(t *testing.T) {
-	layout := rebalance.Layout{Groups: []rebalance.Group{
+	shardMap := rebalance.ShardMap{Groups: []rebalance.Group{
 		{Name: "a", At: "http://a"},
 		{Name: "b", From: longKey("x", 0), At: "http://b"},
 	}}
-	move, err := layout.Shift(rebalance.Group{Name: "b", From: longKey("m", 0)})
+	move, err := shardMap.Shift(rebalance.Group{Name: "b", From: longKey("m", 0)})
 	require.NoError(t, err)
 	join := func(group string) machine.Request {
-		return machine.Request{Change: rebalance.Join{Group: group, Layout: layout}.Record()}
+		return machine.Request{Change: rebalance.Join{Group: group, ShardMap: shardMap}.Record()}
 	}
-	step := func(do rebalance.Step, items ...rebalance.Item) machine.Request {
+	step := func(do rebalance.Phase, items ...rebalance.Item) machine.Request {
 		return machine.Request{Change: rebalance.Entry{Do: do, Move: move, Items: items}.Record()}
 	}
 

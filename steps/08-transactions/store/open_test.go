@@ -64,7 +64,7 @@ func TestAPrepareThatAnEarlierVersionStoredStillCommits(t *testing.T) {
 	n.Commit(49)
 	n.Handle(nil)
 	require.NoError(t, n.Sync())
-	m := twophase.Of(n.Machine.Map)
+	m := twophase.MapOf(n.Machine.Map)
 	require.Equal(t, []any{2, 43, "1"}, []any{len(m.Open), m.Len(), string(m.Get("x").Value)})
 	require.True(t, m.Open.Has("T1") && m.Open.Has("T3"))
 

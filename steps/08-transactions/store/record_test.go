@@ -36,7 +36,7 @@ func TestAStoredUnaskedAbortSparesOnlyAPreparedTransaction(t *testing.T) {
 	n.Handle(nil)
 	require.NoError(t, n.Sync())
 
-	m := twophase.Of(n.Machine.Map)
+	m := twophase.MapOf(n.Machine.Map)
 	do := func(part string) kv.Status {
 		a := n.Machine.Apply(uint64(m.Applied())+1, machine.Request{Change: twophase.Record([]byte(part))})
 		require.NoError(t, a.Err)

@@ -47,7 +47,7 @@ func (w *world) connect() (*client, error) {
 	}
 
 	var all partition.Groups
-	for _, g := range w.layout().Groups {
+	for _, g := range w.shardMap().Groups {
 		all = append(all, partition.Group(g))
 	}
 	c, err := partition.NewClient(all, func(g partition.Group) (partition.Remote, error) { return w.groups[g.Name], nil })

@@ -133,7 +133,7 @@ func (g *group) Post(ctx context.Context, _ string, what any) (kv.Version, error
 
 // Fetch gives a client the group's shard map.
 func (g *group) Fetch(_ context.Context, _ string, _ int64, report any) error {
-	g.show("my shard map gives me %v", g.m.State.Layout.Share(g.name))
+	g.show("my shard map gives me %v", g.m.State.ShardMap.Share(g.name))
 	report.(*rebalance.Report).State = g.m.State
 	return nil
 }
@@ -154,10 +154,10 @@ func (g *group) Get(ctx context.Context, key string) (kv.Item, error) {
 }
 
 func (g *group) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	return g.Moment().Scan(ctx, r)
+	return g.ReadSnapshot().Scan(ctx, r)
 }
 
-func (g *group) Moment() txn.Moment { return &readSnapshot{group: g} }
+func (g *group) ReadSnapshot() txn.ReadSnapshot { return &readSnapshot{group: g} }
 
 // readSnapshot is a group as it was at the first read.
 type readSnapshot struct {
@@ -172,7 +172,7 @@ func (s *readSnapshot) find(ctx context.Context, need mvcc.Txn) (*tree.Frozen, e
 		if err := s.group.awaitRead(ctx, need); err != nil {
 			return nil, err
 		}
-		s.at = s.group.m.Keep()
+		s.at = s.group.m.KeepSnapshot()
 	}
 	then := s.group.m.At(s.at)
 	if then == nil {

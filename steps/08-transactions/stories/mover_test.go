@@ -10,11 +10,11 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-func (w *world) layout() rebalance.Layout { return w.groups["a"].m.State.Layout }
+func (w *world) shardMap() rebalance.ShardMap { return w.groups["a"].m.State.ShardMap }
 
 // move plans a move and sends all its phases. If a client has asked for it, it hears whether it has ended.
 func (w *world) move(client, group, from string) error {
-	before := w.layout().Number
+	before := w.shardMap().Number
 	if err := w.plan(group, from); err != nil {
 		return err
 	}
@@ -22,7 +22,7 @@ func (w *world) move(client, group, from string) error {
 		return err
 	}
 
-	hasEnded := w.layout().Number > before && !w.groups["a"].m.State.Moving()
+	hasEnded := w.shardMap().Number > before && !w.groups["a"].m.State.Moving()
 	if hasEnded {
 		w.story.Answer(client, "ok")
 	} else {
@@ -33,11 +33,11 @@ func (w *world) move(client, group, from string) error {
 
 // plan sends the plan of a move after which a group begins at from.
 func (w *world) plan(group, from string) error {
-	l := w.layout()
-	if _, known := l.Named(group); !known {
+	sm := w.shardMap()
+	if _, known := sm.Named(group); !known {
 		return misread("the shard map has no such group")
 	}
-	_ = w.sendPhase(l.Groups[0], rebalance.Request{Move: l.Number + 1, Do: rebalance.Plan, Group: group, From: from}) // it shows any refusal
+	_ = w.sendPhase(sm.Groups[0], rebalance.Request{Move: sm.Number + 1, Do: rebalance.Plan, Group: group, From: from}) // it shows any refusal
 	return nil
 }
 
@@ -53,7 +53,7 @@ func (w *world) carryOn(verb string) error {
 		}
 		return nil
 	}
-	phase := rebalance.Step(verb)
+	phase := rebalance.Phase(verb)
 	_ = w.sendPhase(m.Where(phase), rebalance.Request{Move: m.Number(), Do: phase}) // it shows any refusal
 	return nil
 }

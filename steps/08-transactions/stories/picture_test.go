@@ -164,7 +164,7 @@ func (g *group) owner() string { return "group " + g.name }
 func (g *group) lanes() []story.Lane {
 	var share []story.Box
 	if state := g.m.State; state.Joined() {
-		share = []story.Box{{Text: state.Layout.Share(g.name).String()}}
+		share = []story.Box{{Text: state.ShardMap.Share(g.name).String()}}
 	}
 	return []story.Lane{
 		{Owner: g.owner(), Name: "owns", Boxes: share},
@@ -213,7 +213,7 @@ func (g *group) keys() (boxes []story.Box) {
 	}
 	for _, it := range g.m.InTransit() {
 		box := story.Box{Text: pair(it.Key, it.Value), Note: "hidden copy", Style: story.Pending, Hue: keyHue}
-		if g.m.State.Step == rebalance.Freeze {
+		if g.m.State.Phase == rebalance.Freeze {
 			box.Note, box.Style = "frozen", story.Held
 		}
 		boxes = append(boxes, box)

@@ -13,10 +13,10 @@ import (
 // numbered, the session table stops that copy. Otherwise a note has to.
 func (m *Map) vote(v kv.Version, p Part, t mvcc.Txn, yes kv.Command) kv.Result {
 	if !p.Numbered && m.Conflict(t) != nil {
-		m.Try(v, mvcc.Txn{}, noteOutcome(p, aborted))
+		m.ApplyTxn(v, mvcc.Txn{}, noteOutcome(p, aborted))
 		return kv.Result{Status: kv.Conflict}
 	}
-	return m.Try(v, t, yes)
+	return m.ApplyTxn(v, t, yes)
 }
 
 // repeat answers a request with a share whose ID the group knows already. It says yes only to a
@@ -54,7 +54,7 @@ func WasPutOff(r kv.Result) bool { return r.Status == 0 }
 
 // alreadyDone answers a request that has been carried out before.
 func (m *Map) alreadyDone(v kv.Version) kv.Result {
-	return m.Try(v, mvcc.Txn{})
+	return m.ApplyTxn(v, mvcc.Txn{})
 }
 
 // refuse answers a request that contradicts the note n.

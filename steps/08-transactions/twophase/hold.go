@@ -23,7 +23,7 @@ func (m *Map) hold(v kv.Version, p Part, n note) kv.Result {
 	if r, stopped := m.stop(v, need); stopped {
 		return r
 	}
-	return m.Try(v, mvcc.Txn{}, notePrepared(p))
+	return m.ApplyTxn(v, mvcc.Txn{}, notePrepared(p))
 }
 
 // release ends a hold. It says yes only if the keys have been locked all along.
@@ -32,7 +32,7 @@ func (m *Map) release(v kv.Version, n note) kv.Result {
 	wasReleased := n.state == committed
 	switch {
 	case isStillHeld:
-		return m.Try(v, mvcc.Txn{}, noteEnd(n.part, committed))
+		return m.ApplyTxn(v, mvcc.Txn{}, noteEnd(n.part, committed))
 	case wasReleased:
 		return m.alreadyDone(v)
 	default: // the hold was aborted, or there never was one

@@ -13,9 +13,9 @@ const Most = 1000
 // Prepared lists transactions that a group has prepared and not yet ended.
 type Prepared []Part
 
-// In returns the transactions that are prepared in a tree. Unless t is a *Map, it reads every note.
-func In(t Tree) Prepared {
-	if m := Of(t); m != nil {
+// PreparedIn returns the transactions that are prepared in a tree. Unless t is a *Map, it reads every note.
+func PreparedIn(t Tree) Prepared {
+	if m := MapOf(t); m != nil {
 		return m.Open
 	}
 

@@ -125,5 +125,5 @@ func LocksIn(t Tree) Locks {
 	if indexed, ok := t.(interface{ indexedLocks() Locks }); ok {
 		return indexed.indexedLocks()
 	}
-	return LocksOf(In(t)...)
+	return LocksOf(PreparedIn(t)...)
 }

@@ -14,6 +14,9 @@
 // table sees to that, so a transaction that ends in good order leaves nothing behind. Any other
 // transaction leaves a note forever: its ID and at most 42 bytes. While a note exists, the same ID
 // with other contents is refused.
+//
+// Read part.go and prepare_commit.go first, and then notes.go, locks.go and this file. The others parse,
+// encode and index what those decide. Skip old_logs.go.
 package twophase
 
 import (
@@ -52,7 +55,7 @@ func Over(t *tree.Map) *Map {
 	for range notesIn(t) {
 		m.notes++
 	}
-	for _, p := range In(t) {
+	for _, p := range PreparedIn(t) {
 		m.lock(p)
 	}
 	m.rememberLocks()
@@ -91,7 +94,7 @@ func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
 	if r, stopped := m.stop(v, t); stopped {
 		return r, nil
 	}
-	return m.Try(v, t), nil
+	return m.ApplyTxn(v, t), nil
 }
 
 // applyPart hands p to the function for its request, along with the note about its transaction.

@@ -211,16 +211,16 @@ func TestWhatIsNoPartIsRefused(t *testing.T) {
 func TestNotesOfTheDeadAreNotRead(t *testing.T) {
 	l := newLog(t)
 	then := l.Freeze()
-	none := testing.AllocsPerRun(10, func() { twophase.In(then) })
+	none := testing.AllocsPerRun(10, func() { twophase.PreparedIn(then) })
 	for i := range 100 {
 		l.add(fmt.Sprintf(`{"id":"T%d","do":"abort"}`, i))
 		l.add(fmt.Sprintf(`{"id":"D%d","do":"commit","txn":{}}`, i))
 	}
 	then = l.Freeze()
-	require.Equal(t, none, testing.AllocsPerRun(10, func() { twophase.In(then) }), "nothing is decoded")
+	require.Equal(t, none, testing.AllocsPerRun(10, func() { twophase.PreparedIn(then) }), "nothing is decoded")
 
 	l.add(`{"id":"T","do":"prepare","primary":"h","txn":{"put":{"k":"v"}}}`)
-	require.Len(t, twophase.In(l.Freeze()), 1)
+	require.Len(t, twophase.PreparedIn(l.Freeze()), 1)
 }
 
 func TestARecordWithAnUnknownActionIsNotApplied(t *testing.T) {

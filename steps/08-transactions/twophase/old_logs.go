@@ -71,24 +71,24 @@ func (m *Map) applyOlder(v kv.Version, p Part, n note, text []byte) kv.Result {
 	key := noteKey(p.ID)
 	switch {
 	case p.Do == Forget:
-		return m.Try(v, mvcc.Txn{}, kv.Delete(key))
+		return m.ApplyTxn(v, mvcc.Txn{}, kv.Delete(key))
 	case p.Do == oldKeep && n.state == prepared:
-		return m.Try(v, writesOf(n.part), kv.Delete(key))
+		return m.ApplyTxn(v, writesOf(n.part), kv.Delete(key))
 	case p.Do == oldKeep, p.Do == oldPromise && n.state == prepared, p.Do == oldDecide && n.state == committed, p.Do == oldCancel && n.state == aborted:
 		return m.alreadyDone(v)
 	case n.state != unknown:
 		return m.refuse(v, n)
 	case p.Do == oldCancel:
-		return m.Try(v, mvcc.Txn{}, kv.Put(key, []byte(p.Do)))
+		return m.ApplyTxn(v, mvcc.Txn{}, kv.Put(key, []byte(p.Do)))
 	}
 
 	if r, stopped := m.stop(v, *p.Txn); stopped {
 		return r
 	}
 	if p.Do == oldPromise {
-		return m.Try(v, conditionsOf(p), kv.Put(key, text))
+		return m.ApplyTxn(v, conditionsOf(p), kv.Put(key, text))
 	}
-	return m.Try(v, *p.Txn, kv.Put(key, []byte(p.Do)))
+	return m.ApplyTxn(v, *p.Txn, kv.Put(key, []byte(p.Do)))
 }
 
 // applyOlder writes notes of its own kind, which older snapshots hold too: a prepare as JSON, or the

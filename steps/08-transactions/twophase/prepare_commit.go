@@ -40,7 +40,7 @@ func (m *Map) commitPrimary(v kv.Version, p Part, n note) kv.Result {
 func (m *Map) commitPrepared(v kv.Version, n note) kv.Result {
 	switch n.state {
 	case prepared:
-		return m.Try(v, writesOf(n.part), noteEnd(n.part, committed))
+		return m.ApplyTxn(v, writesOf(n.part), noteEnd(n.part, committed))
 	case aborted:
 		return m.refuse(v, n)
 	default:
@@ -55,9 +55,9 @@ func (m *Map) commitPrepared(v kv.Version, n note) kv.Result {
 func (m *Map) abort(v kv.Version, p Part, n note) kv.Result {
 	switch n.state {
 	case unknown:
-		return m.Try(v, mvcc.Txn{}, noteOutcome(p, aborted))
+		return m.ApplyTxn(v, mvcc.Txn{}, noteOutcome(p, aborted))
 	case prepared:
-		return m.Try(v, mvcc.Txn{}, noteEnd(n.part, aborted))
+		return m.ApplyTxn(v, mvcc.Txn{}, noteEnd(n.part, aborted))
 	case committed:
 		return m.refuse(v, n)
 	default:
@@ -70,7 +70,7 @@ func (m *Map) abort(v kv.Version, p Part, n note) kv.Result {
 func (m *Map) forget(v kv.Version, p Part, n note) kv.Result {
 	switch {
 	case p.Numbered && n.state != prepared:
-		return m.Try(v, mvcc.Txn{}, kv.Delete(noteKey(p.ID)))
+		return m.ApplyTxn(v, mvcc.Txn{}, kv.Delete(noteKey(p.ID)))
 	case n.state == committed:
 		return m.alreadyDone(v)
 	default:

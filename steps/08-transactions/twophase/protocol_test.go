@@ -135,14 +135,14 @@ func TestTheIndexSaysWhatTheNotesSay(t *testing.T) {
 			p = twophase.Part{ID: l.Open[i].ID, Do: twophase.Abort}
 		}
 		l.add(string(p.Record()))
-		require.ElementsMatch(t, twophase.In(l.Freeze()), l.Open)
+		require.ElementsMatch(t, twophase.PreparedIn(l.Freeze()), l.Open)
 		require.Zero(t, l.Len())
-		timestamps = append(timestamps, l.Keep())
+		timestamps = append(timestamps, l.KeepSnapshot())
 	}
 
 	for _, v := range timestamps {
 		need, then := drawTxn(r), l.At(v)
-		want := slices.ContainsFunc(twophase.In(then), func(p twophase.Part) bool { return disturbs(need, *p.Txn) || disturbs(*p.Txn, need) })
+		want := slices.ContainsFunc(twophase.PreparedIn(then), func(p twophase.Part) bool { return disturbs(need, *p.Txn) || disturbs(*p.Txn, need) })
 		require.Equal(t, want, twophase.LocksIn(l.ViewOf(then)).Block(need), "%+v at %d", need, v)
 		require.Equal(t, want, twophase.LocksIn(then).Block(need), "%+v at %d", need, v)
 	}

@@ -1,7 +1,7 @@
 package twophase
 
-// Of returns the Map that m is or embeds, or nil if there is none.
-func Of(m any) *Map {
+// MapOf returns the Map that m is or embeds, or nil if there is none.
+func MapOf(m any) *Map {
 	if outer, ok := m.(interface{ embedded() *Map }); ok {
 		return outer.embedded()
 	}

@@ -115,11 +115,11 @@ func play(ctx context.Context, text, begin string) (heard []string, err error) {
 type plain struct{ *memory }
 
 func (s plain) Get(ctx context.Context, key string) (kv.Item, error) {
-	return s.Moment().Get(ctx, key)
+	return s.ReadSnapshot().Get(ctx, key)
 }
 
 func (s plain) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	return s.Moment().Scan(ctx, r)
+	return s.ReadSnapshot().Scan(ctx, r)
 }
 
 func (s plain) Do(_ context.Context, c kv.Command) (kv.Result, error) {

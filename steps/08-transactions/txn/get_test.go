@@ -25,7 +25,7 @@ func TestChangingAValueThatWasReadChangesNoWrite(t *testing.T) {
 // overloaded is a store that refuses every get.
 type overloaded struct{ *past }
 
-func (s overloaded) Moment() txn.Moment { return s }
+func (s overloaded) ReadSnapshot() txn.ReadSnapshot { return s }
 
 func (overloaded) Get(context.Context, string) (kv.Item, error) { return kv.Item{}, kv.ErrOverloaded }
 

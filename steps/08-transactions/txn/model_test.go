@@ -82,7 +82,7 @@ type answering struct {
 	commits int
 }
 
-func (s *answering) Moment() txn.Moment { return s }
+func (s *answering) ReadSnapshot() txn.ReadSnapshot { return s }
 
 func (s *answering) Commit(context.Context, mvcc.Txn) (kv.Version, error) {
 	s.commits++

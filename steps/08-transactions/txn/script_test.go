@@ -58,10 +58,12 @@ type busy struct {
 	refusals *int
 }
 
-func (b busy) Moment() txn.Moment { return busyReadSnapshot{b.Store.Moment(), b.refusals} }
+func (b busy) ReadSnapshot() txn.ReadSnapshot {
+	return busyReadSnapshot{b.Store.ReadSnapshot(), b.refusals}
+}
 
 type busyReadSnapshot struct {
-	txn.Moment
+	txn.ReadSnapshot
 	refusals *int
 }
 
@@ -70,7 +72,7 @@ func (m busyReadSnapshot) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, e
 		*m.refusals--
 		return 0, errors.New("busy")
 	}
-	return m.Moment.Commit(ctx, t)
+	return m.ReadSnapshot.Commit(ctx, t)
 }
 
 func TestAScriptWithAMistakeWritesNothingOfThatTransaction(t *testing.T) {

@@ -27,7 +27,7 @@ type memory struct {
 
 func newMemory() *memory { return &memory{m: mvcc.Over(tree.New()), last: 1} }
 
-func (s *memory) Moment() txn.Moment { return &past{s, 0} }
+func (s *memory) ReadSnapshot() txn.ReadSnapshot { return &past{s, 0} }
 
 // past is a read snapshot of a memory, fixed at its first read.
 type past struct {
@@ -41,7 +41,7 @@ func (p *past) then() (*tree.Frozen, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.at == 0 {
-		p.at = p.m.Keep()
+		p.at = p.m.KeepSnapshot()
 	}
 	then := p.m.At(p.at)
 	if then == nil {

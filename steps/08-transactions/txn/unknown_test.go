@@ -12,7 +12,7 @@ import (
 // unreadStore is a store for a transaction that must not get as far as reading.
 type unreadStore struct{}
 
-func (unreadStore) Moment() txn.Moment { return nil }
+func (unreadStore) ReadSnapshot() txn.ReadSnapshot { return nil }
 
 func TestAnUnknownOperationIsNotTakenForADelete(t *testing.T) {
 	x := txn.Begin(unreadStore{}, txn.Serializable)

@@ -20,7 +20,7 @@ func TestTheLargestConflictReachesTheClient(t *testing.T) {
 			stale.If[fmt.Sprintf("%04d", i)+strings.Repeat("k", kv.MaxKey-4)] = 1
 		}
 
-		_, err := dial(t, url).Moment().Commit(t.Context(), stale)
+		_, err := dial(t, url).ReadSnapshot().Commit(t.Context(), stale)
 		var conflict *mvcc.Conflict
 		require.ErrorAs(t, err, &conflict)
 		require.Equal(t, mvcc.MaxKeys, len(conflict.Keys))

@@ -65,7 +65,8 @@ func parseAt(values []string) (at kv.Version, ok bool) {
 	return kv.Version(n), err == nil && n != 0
 }
 
-// Get implements kv.Store.
+// Get implements kv.Store. In the step's program, the group's server has its own Get and Scan, which also
+// wait for locked keys. They too read through See.
 func (s *Store) Get(ctx context.Context, key string) (kv.Item, error) {
 	if err := kv.CheckKey(key); err != nil {
 		return kv.Item{}, err
@@ -99,7 +100,7 @@ func (s *Store) See(ctx context.Context, read func(View)) error {
 	err := s.View(ctx, func(m *machine.Machine) {
 		now := m.Map.(Map)
 		if at == 0 {
-			at = now.Keep()
+			at = now.KeepSnapshot()
 		}
 		then = viewAt(now, at)
 	})
@@ -128,9 +129,8 @@ func viewAt(m Map, v kv.Version) View {
 	return then
 }
 
-// HasMoment reports whether the request of ctx asks for a read snapshot: it has ?at=, with a number
-// or with "now".
-func HasMoment(ctx context.Context) bool {
+// HasReadTimestamp reports whether the request of ctx has ?at=, with a number or with "now".
+func HasReadTimestamp(ctx context.Context) bool {
 	_, ok := requestedTimestamp(ctx)
 	return ok
 }

@@ -35,7 +35,7 @@ func runMoment(c config, out io.Writer) error {
 			copy(value, fmt.Sprintf("%08d", written))
 			_, err = s.Do(ctx, kv.Put(fmt.Sprint("k", written%keys), value))
 			written++
-			_, err2 := s.Moment().Get(ctx, "-") // somebody begins a transaction and is never heard from again
+			_, err2 := s.ReadSnapshot().Get(ctx, "-") // somebody begins a transaction and is never heard from again
 			err = errors.Join(err, err2)
 		}
 		return err

@@ -40,10 +40,10 @@ func dialGroups(file string, patience time.Duration, rng *rand.Rand, mortal bool
 	return user, err
 }
 
-// Moment implements txn.Store. Here a transaction begins, and with it a new countdown.
-func (g *groups) Moment() txn.Moment {
+// ReadSnapshot implements txn.Store. Here a transaction begins, and with it a new countdown.
+func (g *groups) ReadSnapshot() txn.ReadSnapshot {
 	g.left = g.lifespan()
-	return g.Client.Moment()
+	return g.Client.ReadSnapshot()
 }
 
 // Scan implements kv.Store. It shows all groups as they were at one time.

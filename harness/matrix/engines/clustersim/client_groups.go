@@ -187,13 +187,13 @@ func (g *groupClient) Post(ctx context.Context, path string, what any) (kv.Versi
 // Get implements kv.Store.
 func (g *groupClient) Get(ctx context.Context, key string) (it kv.Item, err error) {
 	for err = txn.ErrGone; errors.Is(err, txn.ErrGone); {
-		it, err = g.Moment().Get(ctx, key)
+		it, err = g.ReadSnapshot().Get(ctx, key)
 	}
 	return it, err
 }
 
-// Moment implements txn.Store.
-func (g *groupClient) Moment() txn.Moment { return &groupSnapshot{g, 0} }
+// ReadSnapshot implements txn.Store.
+func (g *groupClient) ReadSnapshot() txn.ReadSnapshot { return &groupSnapshot{g, 0} }
 
 // groupSnapshot is a read snapshot of one group.
 type groupSnapshot struct {
@@ -229,12 +229,12 @@ func (m *groupSnapshot) Commit(_ context.Context, t mvcc.Txn) (kv.Version, error
 
 // crossGroupSnapshot is a read snapshot of all groups. It records what a transaction was told.
 type crossGroupSnapshot struct {
-	txn.Moment
+	txn.ReadSnapshot
 	x *Tx
 }
 
 func (m crossGroupSnapshot) Get(ctx context.Context, key string) (kv.Item, error) {
-	it, err := m.Moment.Get(ctx, key)
+	it, err := m.ReadSnapshot.Get(ctx, key)
 	if m.x.heard(err); err == nil {
 		m.x.said.Items = append(m.x.said.Items, history.Item{Key: key, Value: string(it.Value), Version: uint64(it.Version)})
 	}
@@ -242,14 +242,14 @@ func (m crossGroupSnapshot) Get(ctx context.Context, key string) (kv.Item, error
 }
 
 func (m crossGroupSnapshot) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	p, err := m.Moment.Scan(ctx, r)
+	p, err := m.ReadSnapshot.Scan(ctx, r)
 	m.x.heard(err)
 	return p, err
 }
 
 func (m crossGroupSnapshot) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) {
 	m.x.writes(t)
-	v, err := m.Moment.Commit(ctx, t)
+	v, err := m.ReadSnapshot.Commit(ctx, t)
 	m.x.heard(err)
 	return v, err
 }

@@ -108,13 +108,13 @@ func (x *Tx) Delete(key string) {
 	x.wrote[key] = ""
 }
 
-// past is a Tx as a txn.Moment.
+// past is a Tx as a txn.ReadSnapshot.
 type past struct{ *Tx }
 
-// Moment implements txn.Store.
-func (x *Tx) Moment() txn.Moment {
+// ReadSnapshot implements txn.Store.
+func (x *Tx) ReadSnapshot() txn.ReadSnapshot {
 	if len(x.client.client.w.groups) > 1 {
-		return crossGroupSnapshot{x.client.across().Moment(), x}
+		return crossGroupSnapshot{x.client.across().ReadSnapshot(), x}
 	}
 	return past{x}
 }
@@ -197,9 +197,9 @@ func (h held) Unwrap() error { return txn.ErrGone }
 
 // look reads the state machine as it was at the read timestamp, as wire.Store does.
 func (m *pastRead) look(all *machine.Machine, q query, r *reply) {
-	now := twophase.Of(all.Map)
+	now := twophase.MapOf(all.Map)
 	if m.at == 0 {
-		m.at = now.Keep()
+		m.at = now.KeepSnapshot()
 	}
 	then := now.At(m.at)
 	if then == nil {
@@ -212,7 +212,7 @@ func (m *pastRead) look(all *machine.Machine, q query, r *reply) {
 	}
 	switch {
 	case twophase.LocksIn(view).Block(m.need):
-		r.Err = held{twophase.In(view).InTheWay(m.need)}
+		r.Err = held{twophase.PreparedIn(view).InTheWay(m.need)}
 	case q.Range != nil:
 		r.Page = twophase.Scan(then, *q.Range)
 	default:

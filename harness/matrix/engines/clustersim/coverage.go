@@ -24,7 +24,7 @@ func (w *world) countLoss(h *host) {
 		return
 	}
 	w.count("leaders lost in group "+cmp.Or(strings.TrimSuffix(w.name, "."), "a"), 1)
-	if m := h.process.Machine; m != nil && len(twophase.Of(m.Map).Open) > 0 {
+	if m := h.process.Machine; m != nil && len(twophase.MapOf(m.Map).Open) > 0 {
 		w.count("leaders lost with a prepared transaction", 1)
 	}
 }

@@ -100,7 +100,7 @@ func (w *world) prepared() twophase.Prepared {
 	if l == nil || l.process.Machine == nil {
 		return nil
 	}
-	if m := twophase.Of(l.process.Machine.Map); m != nil {
+	if m := twophase.MapOf(l.process.Machine.Map); m != nil {
 		return m.Open
 	}
 	return nil

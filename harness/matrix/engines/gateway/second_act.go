@@ -158,7 +158,7 @@ func (c contents) border(g partition.Group) (string, bool) {
 	if !c.state.Joined() {
 		return "", g.From == "" // only a store's only group serves keys without a layout
 	}
-	own, hasShare := c.state.Layout.Named(g.Name)
+	own, hasShare := c.state.ShardMap.Named(g.Name)
 	return own.From, hasShare
 }
 

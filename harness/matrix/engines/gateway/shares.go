@@ -51,12 +51,12 @@ func (w *Deployment) states() []rebalance.State {
 // ExpectSettled records under the checker "shares" whether all moves have ended and left nothing
 // behind. No client or mover may be working.
 func (w *Deployment) ExpectSettled() {
-	var layout rebalance.Layout // the first group's, which is the latest
+	var layout rebalance.ShardMap // the first group's, which is the latest
 	for i, g := range w.all {
 		problem := "has no leader that answers"
 		w.lookAt(g.Name, func(m *rebalance.Map) {
 			if i == 0 {
-				layout = m.State.Layout
+				layout = m.State.ShardMap
 			}
 			problem = unsettled(m, g.Name, layout)
 		})
@@ -69,15 +69,15 @@ func (w *Deployment) ExpectSettled() {
 }
 
 // unsettled describes what a move has left behind in the map of a group, or returns "".
-func unsettled(m *rebalance.Map, group string, layout rebalance.Layout) string {
+func unsettled(m *rebalance.Map, group string, layout rebalance.ShardMap) string {
 	s, share := m.State, layout.Share(group)
 	switch {
 	case !s.Joined():
-		share = rebalance.Layout{}.Share(group) // no keys
+		share = rebalance.ShardMap{}.Share(group) // no keys
 	case s.Frozen || s.Moving() && group == layout.Groups[0].Name:
-		return fmt.Sprintf("is still in move %d, after its %s", s.Move.Number(), s.Step)
-	case s.Layout.Share(group) != share:
-		return fmt.Sprintf("claims %v, although the layout gives it %v", s.Layout.Share(group), share)
+		return fmt.Sprintf("is still in move %d, after its %s", s.Move.Number(), s.Phase)
+	case s.ShardMap.Share(group) != share:
+		return fmt.Sprintf("claims %v, although the layout gives it %v", s.ShardMap.Share(group), share)
 	case len(m.InTransit()) > 0:
 		return fmt.Sprintf("still has %q in transit", m.InTransit()[0].Key)
 	}

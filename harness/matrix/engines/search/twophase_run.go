@@ -207,13 +207,13 @@ func (w way) tell(part twophase.Part, answer kv.Status) {
 	w.p.tell(text + map[kv.Status]string{0: ": “not now”.", kv.Done: ": “yes”.", kv.Conflict: ": “too late”."}[answer])
 }
 
-// Moment implements txn.Store.
-func (w way) Moment() txn.Moment { return readSnapshot{m: w.p.groups[w.group]} }
+// ReadSnapshot implements txn.Store.
+func (w way) ReadSnapshot() txn.ReadSnapshot { return readSnapshot{m: w.p.groups[w.group]} }
 
 // readSnapshot is a group as it is now. That is enough, because all reads come before any write.
 type readSnapshot struct {
-	txn.Moment // also nil
-	m          *twophase.Map
+	txn.ReadSnapshot // also nil
+	m                *twophase.Map
 }
 
 func (now readSnapshot) Get(_ context.Context, key string) (kv.Item, error) {

@@ -201,7 +201,7 @@ func (s *server) prepared() twophase.Prepared {
 	if s.Node == nil || s.Machine == nil {
 		return nil
 	}
-	return twophase.Of(s.Machine.Map).Open
+	return twophase.MapOf(s.Machine.Map).Open
 }
 
 // prepared returns what a group has prepared, according to its most advanced node.
@@ -275,7 +275,7 @@ func (g *way) Get(_ context.Context, key string) (it kv.Item, err error) {
 		return replication.Read{
 			Level: replication.Leader, Deadline: g.w.Now + patience,
 			View: func(m *machine.Machine) {
-				free = twophase.Of(m.Map).Open.InTheWay(o.need) == nil
+				free = twophase.MapOf(m.Map).Open.InTheWay(o.need) == nil
 				if free {
 					it = m.Get(key)
 					o.text = key + "=" + string(it.Value)
@@ -287,13 +287,13 @@ func (g *way) Get(_ context.Context, key string) (it kv.Item, err error) {
 	return it, g.ask(o)
 }
 
-// Moment implements txn.Store.
-func (g *way) Moment() txn.Moment { return now{way: g} }
+// ReadSnapshot implements txn.Store.
+func (g *way) ReadSnapshot() txn.ReadSnapshot { return now{way: g} }
 
 // now is a group as it is. That is enough for a transaction that reads one key of it.
 type now struct {
-	txn.Moment // left nil, because its other methods are never called
-	way        *way
+	txn.ReadSnapshot // left nil, because its other methods are never called
+	way              *way
 }
 
 func (n now) Get(ctx context.Context, key string) (kv.Item, error) { return n.way.Get(ctx, key) }

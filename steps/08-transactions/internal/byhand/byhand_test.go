@@ -57,11 +57,11 @@ func newShell(t *testing.T, g *groups) func(line string) error {
 }
 
 // unread is a store for transactions that never read. It says yes to every commit.
-type unread struct{ moment }
+type unread struct{ readSnapshot }
 
-type moment = txn.Moment
+type readSnapshot = txn.ReadSnapshot
 
-func (unread) Moment() txn.Moment                                   { return unread{} }
+func (unread) ReadSnapshot() txn.ReadSnapshot                       { return unread{} }
 func (unread) Version() kv.Version                                  { return 0 }
 func (unread) Commit(context.Context, mvcc.Txn) (kv.Version, error) { return 1, nil }
 

@@ -17,7 +17,7 @@ func TestAPageSpeaksOnlyForTheKeysUpToItsLastIfThereAreMore(t *testing.T) {
 	assert.Equal(t, spans.Span{"ab\x00", "a\xff"}, spans.OfPage(r, kv.Page{Items: items}))
 }
 
-func TestAShareClipsAPageOnlyWhereItsBordersFallInside(t *testing.T) {
+func TestAShareClipsAPageOnlyWhereItsSplitPointsFallInside(t *testing.T) {
 	keys := spans.Span{"c", "m"}
 	assert.Equal(t, keys, keys.Clip("a", "z"))
 	assert.Equal(t, keys, keys.Clip("c", "m"))

@@ -14,12 +14,12 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// errMoved is the error of a request that was sent by an old layout. Nothing has happened, and the
-// client has a newer layout by now. A transaction must begin again, so it wraps txn.ErrGone.
+// errMoved is the error of a request that was sent by an old shard map. Nothing has happened, and the
+// client has a newer shard map by now. A transaction must begin again, so it wraps txn.ErrGone.
 var errMoved = fmt.Errorf("a border between groups has moved: %w", txn.ErrGone)
 
 // addressed is a Remote whose requests say which group they mean. If an answer shows that its view
-// is out of date, it fetches the layout.
+// is out of date, it fetches the shard map.
 type addressed struct {
 	remote Remote
 	client *Client
@@ -40,14 +40,14 @@ func send[T any](ctx context.Context, a *addressed, request func(context.Context
 	return answer, withWaiting(ctx, err, e.Waiting)
 }
 
-// refresh fetches the layout from the group, which is always right about its own borders. It returns
-// errMoved if the client then has a newer layout, and otherwise why.
+// refresh fetches the shard map from the group, which is always right about its own split points. It returns
+// errMoved if the client then has a newer shard map, and otherwise why.
 func (a *addressed) refresh(ctx context.Context, why error) error {
 	report, err := a.client.fetch(ctx, a.group, envelope.PathLayout)
 	if err != nil {
 		return err
 	}
-	if err := a.client.adopt(report.Layout); err != nil {
+	if err := a.client.adopt(report.ShardMap); err != nil {
 		return err
 	}
 
@@ -82,35 +82,37 @@ func (a *addressed) scan(ctx context.Context, r kv.Range, ask func(context.Conte
 		header = envelope.Of(ctx).Share
 		return page, err
 	})
-	if err != nil || header == "" { // a server without a layout names no share
+	if err != nil || header == "" { // a server without a shard map names no share
 		return page, err
 	}
 
 	fields, _ := url.ParseQuery(header) // a garbled share differs from ours
 	share := rebalance.Span{From: fields.Get("from"), To: fields.Get("to")}
-	keys := spans.OfPage(r, page) // a border outside these keys does not matter
+	keys := spans.OfPage(r, page) // a split point outside these keys does not matter
 	if keys.Clip(share.From, share.To) != keys.Clip(a.share.From, a.share.To) {
 		return kv.Page{}, a.refresh(ctx, fmt.Errorf("group %q has %v, although the layout gives it %v", a.group.Name, share, a.share))
 	}
 	return page, nil
 }
 
-func (a *addressed) Moment() txn.Moment { return addressedReadSnapshot{a.remote.Moment(), a} }
+func (a *addressed) ReadSnapshot() txn.ReadSnapshot {
+	return addressedReadSnapshot{a.remote.ReadSnapshot(), a}
+}
 
 // addressedReadSnapshot is a read snapshot of an addressed group.
 type addressedReadSnapshot struct {
-	txn.Moment
+	txn.ReadSnapshot
 	group *addressed
 }
 
 func (m addressedReadSnapshot) Get(ctx context.Context, key string) (kv.Item, error) {
-	return send(ctx, m.group, func(ctx context.Context) (kv.Item, error) { return m.Moment.Get(ctx, key) })
+	return send(ctx, m.group, func(ctx context.Context) (kv.Item, error) { return m.ReadSnapshot.Get(ctx, key) })
 }
 
 func (m addressedReadSnapshot) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	return m.group.scan(ctx, r, m.Moment.Scan)
+	return m.group.scan(ctx, r, m.ReadSnapshot.Scan)
 }
 
 func (m addressedReadSnapshot) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) {
-	return send(ctx, m.group, func(ctx context.Context) (kv.Version, error) { return m.Moment.Commit(ctx, t) })
+	return send(ctx, m.group, func(ctx context.Context) (kv.Version, error) { return m.ReadSnapshot.Commit(ctx, t) })
 }

@@ -23,7 +23,7 @@ type Remote interface {
 // that would release a lock. So goroutines that write at the same time should each have their own
 // Client.
 //
-// A Client starts with the layout in the map's file, and follows the borders when they move.
+// A Client starts with the shard map in its file, and follows the split points when they move.
 type Client struct {
 	file   Groups
 	dial   func(Group) (Remote, error)
@@ -37,7 +37,7 @@ type Client struct {
 // other group that it hears of.
 func NewClient(all Groups, dial func(Group) (Remote, error)) (*Client, error) {
 	c := &Client{file: all, dial: dial, dialled: map[Group]Remote{}}
-	if err := c.adopt(all.layout(fromFile)); err != nil {
+	if err := c.adopt(all.shardMap(fromFile)); err != nil {
 		return nil, err
 	}
 	return c, nil

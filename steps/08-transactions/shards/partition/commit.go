@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/08-transactions/twophase/coordinator"
 )
 
-// Commit implements txn.Moment. It takes only the writes from t: each group's conditions are what
+// Commit implements txn.ReadSnapshot. It takes only the writes from t: each group's conditions are what
 // was read there, which m has recorded (see snapshot.go). Only a transaction that writes, and
 // involves several groups, needs two-phase commit.
 func (m *readSnapshot) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) {
@@ -23,7 +23,7 @@ func (m *readSnapshot) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, erro
 	case alone && readOnly:
 		return m.reads[first].Commit(ctx) // its reads all come from one read snapshot
 	case alone:
-		return m.remotes[first].Moment().Commit(ctx, parts[first])
+		return m.remotes[first].ReadSnapshot().Commit(ctx, parts[first])
 	case readOnly:
 		return explained(ctx, func(ctx context.Context) (kv.Version, error) { return m.confirm(ctx, parts, involved) })
 	default:
@@ -86,7 +86,7 @@ func (v *view) confirm(ctx context.Context, parts []mvcc.Txn, involved []int) (k
 	var version kv.Version
 	err := coordinator.WhileHeld(ctx, v.participants(parts, involved[1:]), func() (err error) {
 		for _, i := range slices.Backward(involved) {
-			version, err = v.remotes[i].Moment().Commit(ctx, parts[i])
+			version, err = v.remotes[i].ReadSnapshot().Commit(ctx, parts[i])
 			if err != nil {
 				return err
 			}

@@ -2,25 +2,25 @@
 // handle?
 //
 // Then there are several groups. Each is a whole cluster of step 07 and holds the keys from its
-// border up to the next. A key is written where it belongs, and the groups know nothing of each
+// split point up to the next. A key is written where it belongs, and the groups know nothing of each
 // other until a transaction has keys in two of them: see package coordinator.
 //
 // This package is their client, which sends each key to its group. Begin with groups.go and client.go.
 // Serve and Book set up a node of a group; the code behind them is below internal/.
 //
-// Each group has the borders in its log, and they can move: see package rebalance.
+// Each group has the split points in its log, and they can move: see package rebalance.
 //
-//	GET  /layout   this group's rebalance.State; only the first group's layout is sure to be the latest
+//	GET  /layout   this group's rebalance.State; only the first group's shard map is sure to be the latest
 //	POST /move     {"move": 1, "do": "plan", "group": "b", "from": "p"}   to a, the first group
-//	               {"move": 1, "do": "freeze"}                            to b, the giver
-//	               {"move": 1, "do": "copy"}, then "take"                 to a, the taker
+//	               {"move": 1, "do": "freeze"}                            to b, the source
+//	               {"move": 1, "do": "copy"}, then "take"                 to a, the destination
 //	               {"move": 1, "do": "drop"}                              to b
 //	               {"move": 1, "do": "done"}                              to a
 //
 // A group that was restored answers 503 until it has heard from the others. If it has gone back in time,
 // or comes from another store, it answers 500 for the keys that are disputed, and has a "warning" in its /status:
 //
-//	POST /rejoin               {"group": "b"}   to b: ask the others again, and take their layout
+//	POST /rejoin               {"group": "b"}   to b: ask the others again, and take their shard map
 //	GET  /layout/aside?skip=0  the keys that b has set aside then, at most 1,000 or 1 MiB at a time
 //
 // The groups also ask each other for /layout/stored and /layout/transit. A request may say which
@@ -33,9 +33,9 @@
 // These answers are new to clients:
 //
 //	307 other-group   another group has that key; Location says where
-//	421 other-group   the same for a request that names its group, or is not for one key; fetch the layout
-//	409 too-early     the previous step of the move has not happened
-//	412 conflict      the step is too late: another move has begun
+//	421 other-group   the same for a request that names its group, or is not for one key; fetch the shard map
+//	409 too-early     the previous phase of the move has not happened
+//	412 conflict      the phase is too late: another move has begun
 //	503 other-cluster the node belongs to another cluster or user than the request names
 //
 // GET /addresses says where a node knows the other nodes to be: see Book.

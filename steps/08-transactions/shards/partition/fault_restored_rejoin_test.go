@@ -35,7 +35,7 @@ func restoreAfter(t *testing.T, line string, victim int) *served {
 	return s
 }
 
-func TestAGiverThatHasGoneBackInTimeServesNoKeyThatItGaveAway(t *testing.T) {
+func TestASourceThatHasGoneBackInTimeServesNoKeyThatItGaveAway(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := restoreAfter(t, "move g1 p", 1)
 		body := s.expect(1, "PUT /kv/nina", "twice", 500) // its very first request
@@ -56,9 +56,9 @@ func TestAGiverThatHasGoneBackInTimeServesNoKeyThatItGaveAway(t *testing.T) {
 	})
 }
 
-// The keys are lost with the taker's log. Nobody may be told that they are absent before a person has
+// The keys are lost with the destination's log. Nobody may be told that they are absent before a person has
 // agreed to that.
-func TestATakerThatHasGoneBackInTimeSaysSo(t *testing.T) {
+func TestADestinationThatHasGoneBackInTimeSaysSo(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := restoreAfter(t, "move g1 p", 0)
 		require.Contains(t, s.soon(0, "GET /kv/nina", 500), `the keys from \"m\" up to \"p\"`)
@@ -126,8 +126,8 @@ func TestAMoveEndsAlthoughItsPlanIsLost(t *testing.T) {
 		stop := s.start(0, script.NewMemory())
 		s.start(1, script.NewMemory())
 		give(t, s, "nina")
-		for _, step := range byHand[:2] {
-			s.expect(step.group, "POST /move", step.body, 200)
+		for _, phase := range byHand[:2] {
+			s.expect(phase.group, "POST /move", phase.body, 200)
 		}
 		stop()
 		s.start(0, script.NewMemory())

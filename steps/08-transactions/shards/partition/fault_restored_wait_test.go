@@ -90,8 +90,8 @@ func TestACopyWaitsForAGroupThatOnlyAnotherKnows(t *testing.T) {
 	})
 }
 
-// A group on empty disks takes its layout from the first group, so it must not take a copy's old one.
-func TestAGroupOnEmptyDisksEndsAWaitButTakesNoLayoutFromIt(t *testing.T) {
+// A group on empty disks takes its shard map from the first group, so it must not take a copy's old one.
+func TestAGroupOnEmptyDisksEndsAWaitButTakesNoShardMapFromIt(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := backUp(unstarted(t, "", "m", "t"), "alice")
 		s.stops[1]()

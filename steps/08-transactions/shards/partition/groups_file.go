@@ -79,7 +79,7 @@ func (all Groups) checkName(i int) error {
 	return nil
 }
 
-// checkFrom checks the border of the i-th group.
+// checkFrom checks the split point of the i-th group.
 func (all Groups) checkFrom(i int) error {
 	from := all[i].From
 	switch {

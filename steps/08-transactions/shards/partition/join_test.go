@@ -29,9 +29,9 @@ import (
 )
 
 // unstarted returns groups that begin at these keys, and whose addresses refuse connections.
-func unstarted(t *testing.T, borders ...string) *served {
+func unstarted(t *testing.T, splitPoints ...string) *served {
 	s := &served{t: t}
-	for i, from := range borders {
+	for i, from := range splitPoints {
 		s.groups = append(s.groups, partition.Group{Name: fmt.Sprint("g", i), From: from, At: "http://" + memnet.Address()})
 	}
 	s.Client = s.dial(client.Config{}, "")
@@ -136,7 +136,7 @@ func TestAGroupThatHasJoinedLaterTakesPartInTransactions(t *testing.T) {
 		require.ErrorContains(t, impatient.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: mistyped}, nil), "must be running at")
 		require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: all[2].At}, func(rebalance.Move) {}))
 
-		// g2 lies between the others. Neither it nor g1 has looked at the layout since it got its share.
+		// g2 lies between the others. Neither it nor g1 has looked at the shard map since it got its share.
 		require.Equal(t, 200, s.part(2, `{"id": "T", "do": "prepare", "primary": "g0", "txn": {"put": {"gina": "0"}}}`))
 		require.Equal(t, 200, s.part(2, `{"id": "T", "do": "abort"}`))
 		require.Equal(t, 200, s.part(1, `{"id": "U", "do": "prepare", "primary": "g2", "txn": {"put": {"zoe": "110"}}}`))

@@ -94,12 +94,12 @@ func (g *memory) Post(ctx context.Context, _ string, what any) (v kv.Version, er
 
 func (g *memory) Scan(ctx context.Context, r kv.Range) (page kv.Page, err error) {
 	for err = txn.ErrGone; errors.Is(err, txn.ErrGone) && ctx.Err() == nil; {
-		page, err = g.Moment().Scan(ctx, r)
+		page, err = g.ReadSnapshot().Scan(ctx, r)
 	}
 	return page, err
 }
 
-func (g *memory) Moment() txn.Moment { return &past{g, 0} }
+func (g *memory) ReadSnapshot() txn.ReadSnapshot { return &past{g, 0} }
 
 // past is a read snapshot of a group, fixed at its first read.
 type past struct {
@@ -112,14 +112,14 @@ func (p *past) Version() kv.Version { return p.at }
 func (p *past) see(ctx context.Context, need mvcc.Txn, look func(*tree.Frozen)) error {
 	p.mu.Lock()
 	if p.at == 0 {
-		p.at = p.m.Keep()
+		p.at = p.m.KeepSnapshot()
 	}
 	then := p.m.At(p.at)
 	p.mu.Unlock()
 	if then == nil {
 		return txn.ErrGone
 	}
-	held := twophase.In(then).InTheWay(need)
+	held := twophase.PreparedIn(then).InTheWay(need)
 	if held == nil {
 		look(then)
 		return nil
@@ -158,9 +158,9 @@ type all struct {
 }
 
 // open returns a client of groups that begin at these keys.
-func open(t *testing.T, borders ...string) *all {
+func open(t *testing.T, splitPoints ...string) *all {
 	s, groups := new(all), map[string]*memory{}
-	for i, from := range borders {
+	for i, from := range splitPoints {
 		name, g := fmt.Sprint("g", i), &memory{m: twophase.Over(tree.New()), groups: groups}
 		s.groups, s.each, groups[name] = append(s.groups, partition.Group{Name: name, From: from}), append(s.each, g), g
 	}

@@ -11,8 +11,8 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// Layout returns the state of the first group, which knows the layout and any unfinished move.
-func (c *Client) Layout(ctx context.Context) (rebalance.State, error) {
+// ShardMap returns the state of the first group, which knows the shard map and any unfinished move.
+func (c *Client) ShardMap(ctx context.Context) (rebalance.State, error) {
 	first := c.view().groups[0]
 	report, err := c.fetch(ctx, rebalance.Group(first), envelope.PathLayout)
 	if err != nil {
@@ -22,19 +22,19 @@ func (c *Client) Layout(ctx context.Context) (rebalance.State, error) {
 		return rebalance.State{}, fmt.Errorf("the nodes of group %q were started without -group", first.Name)
 	}
 
-	if really := report.Layout.Groups[0]; really.Name != first.Name { // the map's file was wrong
+	if really := report.ShardMap.Groups[0]; really.Name != first.Name { // the map's file was wrong
 		if report, err = c.fetch(ctx, really, envelope.PathLayout); err != nil {
 			return rebalance.State{}, err
 		}
 	}
-	return report.State, c.adopt(report.Layout)
+	return report.State, c.adopt(report.ShardMap)
 }
 
 // Move makes the group goal.Name begin at goal.From, in as many small moves as that takes. It calls
 // progress after each of them. goal.At is needed only for a new group that is not in the client's
 // map.
 //
-// Move may be stopped at any point, by ctx or by the death of its process. The border then stays
+// Move may be stopped at any point, by ctx or by the death of its process. The split point then stays
 // where it has got to, and whoever needs a frozen key finishes the last small move.
 func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.Move)) error {
 	if i := c.file.named(goal.Name); i >= 0 && goal.At == "" {
@@ -54,19 +54,19 @@ func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.M
 			}
 			progress(s.Move)
 		}
-		if g, ok := s.Layout.Named(goal.Name); ok && g.From == goal.From {
+		if g, ok := s.ShardMap.Named(goal.Name); ok && g.From == goal.From {
 			return nil
 		}
 
-		if err := c.checkRunning(ctx, s.Layout, goal); err != nil {
+		if err := c.checkRunning(ctx, s.ShardMap, goal); err != nil {
 			return err
 		}
 
-		plan := rebalance.Request{Move: s.Layout.Number + 1, Do: rebalance.Plan, Group: goal.Name, From: goal.From, At: goal.At}
+		plan := rebalance.Request{Move: s.ShardMap.Number + 1, Do: rebalance.Plan, Group: goal.Name, From: goal.From, At: goal.At}
 		if plan.Move == refused {
 			return fmt.Errorf("move %d cannot be planned: %w", refused, errForgotten)
 		}
-		switch err := c.sendStep(ctx, s.Layout.Groups[0], plan); {
+		switch err := c.sendPhase(ctx, s.ShardMap.Groups[0], plan); {
 		case err == nil:
 			planned = plan.Move
 		case errors.Is(err, rebalance.ErrTooLate): // another mover has got the number
@@ -79,8 +79,8 @@ func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.M
 
 // checkRunning returns an error if goal is a new group that does not answer. The first group would
 // refuse the plan, too, but only after the client has stopped waiting for the reason.
-func (c *Client) checkRunning(ctx context.Context, l rebalance.Layout, goal Group) error {
-	if _, known := l.Named(goal.Name); known || goal.At == "" {
+func (c *Client) checkRunning(ctx context.Context, sm rebalance.ShardMap, goal Group) error {
+	if _, known := sm.Named(goal.Name); known || goal.At == "" {
 		return nil
 	}
 	if _, err := c.fetch(ctx, rebalance.Group(goal), envelope.PathStored); err != nil {
@@ -92,9 +92,9 @@ func (c *Client) checkRunning(ctx context.Context, l rebalance.Layout, goal Grou
 // finishMoves finishes any move that is under way, whoever began it, and returns the first group's
 // state after that.
 func (c *Client) finishMoves(ctx context.Context) (rebalance.State, error) {
-	finished := 0 // the number of the last move that this call has sent all steps of
+	finished := 0 // the number of the last move that this call has sent all phases of
 	for {
-		s, err := c.Layout(ctx)
+		s, err := c.ShardMap(ctx)
 		if err != nil || !s.Moving() {
 			return s, err
 		}
@@ -102,7 +102,7 @@ func (c *Client) finishMoves(ctx context.Context) (rebalance.State, error) {
 			return s, fmt.Errorf("move %d cannot be finished: %w", finished, errForgotten)
 		}
 
-		err = rebalance.Finish(s.Move, func(g rebalance.Group, r rebalance.Request) error { return c.awaitStep(ctx, g, r) })
+		err = rebalance.Finish(s.Move, func(g rebalance.Group, r rebalance.Request) error { return c.awaitPhase(ctx, g, r) })
 		if err != nil {
 			return s, err
 		}
@@ -110,22 +110,22 @@ func (c *Client) finishMoves(ctx context.Context) (rebalance.State, error) {
 	}
 }
 
-// errForgotten is the reason why a step is too late although the first group knows of no later move.
+// errForgotten is the reason why a phase is too late although the first group knows of no later move.
 var errForgotten = errors.New(`a group has heard of a move that the first group has not; "groups" shows which of them has gone back in time`)
 
-// awaitStep is sendStep, but waits twice as long for a copy. On a slow link the largest takes a little
+// awaitPhase is sendPhase, but waits twice as long for a copy. On a slow link the largest takes a little
 // longer than the shell's timeout, and goes on while the mover asks again.
-func (c *Client) awaitStep(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
-	err := c.sendStep(ctx, g, r)
+func (c *Client) awaitPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
+	err := c.sendPhase(ctx, g, r)
 	if r.Do == rebalance.Copy && errors.Is(err, kv.ErrUnknown) && ctx.Err() == nil {
-		return c.sendStep(ctx, g, r)
+		return c.sendPhase(ctx, g, r)
 	}
 	return err
 }
 
-// sendStep asks g to carry out a step. The request needs no envelope: Check refuses a step that is
+// sendPhase asks g to carry out a phase. The request needs no envelope: Check refuses a phase that is
 // meant for another group.
-func (c *Client) sendStep(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
+func (c *Client) sendPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
 	remote, err := c.remote(g)
 	if err != nil {
 		return err

@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// byHand lists the steps that make g1 begin at "p", each with the group that it goes to.
+// byHand lists the phases that make g1 begin at "p", each with the group that it goes to.
 var byHand = []struct {
 	group int
 	body  string
@@ -27,7 +27,7 @@ var byHand = []struct {
 	{0, `{"move": 1, "do": "done"}`},
 }
 
-func TestAMoverMayWalkAwayAfterAnyStep(t *testing.T) {
+func TestAMoverMayWalkAwayAfterAnyPhase(t *testing.T) {
 	for last := range byHand {
 		t.Run(fmt.Sprint(last+1, " steps"), func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {
@@ -36,12 +36,12 @@ func TestAMoverMayWalkAwayAfterAnyStep(t *testing.T) {
 				before, err := s.Scan(t.Context(), kv.Range{})
 				require.NoError(t, err)
 
-				for i, step := range byHand[:last+1] {
+				for i, phase := range byHand[:last+1] {
 					for _, later := range byHand[i+1:] {
 						s.expect(later.group, "POST /move", later.body, 409)
 					}
 					for range 2 {
-						s.expect(step.group, "POST /move", step.body, 200)
+						s.expect(phase.group, "POST /move", phase.body, 200)
 					}
 				}
 
@@ -66,8 +66,8 @@ func TestAMoverMayWalkAwayAfterAnyStep(t *testing.T) {
 func TestAnImpatientClientGetsAKeyThatTheDeadHold(t *testing.T) {
 	for name, hold := range map[string]func(*served){
 		"a move": func(s *served) {
-			for _, step := range byHand[:2] {
-				s.expect(step.group, "POST /move", step.body, 200)
+			for _, phase := range byHand[:2] {
+				s.expect(phase.group, "POST /move", phase.body, 200)
 			}
 		},
 		"a transaction": func(s *served) {

@@ -177,15 +177,15 @@ func TestWhatIsWrittenBlindlyArrives(t *testing.T) {
 	require.Zero(t, len(s.each[1].m.Open)+s.each[0].m.Map.Len()-s.each[0].m.Len(), "nothing is left behind")
 }
 
-// A scan returns the same pages as one large map would, wherever the borders are.
-func TestScansCrossBorders(t *testing.T) {
-	for _, borders := range [][]string{{""}, {"", "b"}, {"", "a", "b", "b1", "b2", "c"}, {"", "b11"}} {
-		s, one := open(t, borders...), open(t, "")
+// A scan returns the same pages as one large map would, wherever the split points are.
+func TestScansCrossSplitPoints(t *testing.T) {
+	for _, splitPoints := range [][]string{{""}, {"", "b"}, {"", "a", "b", "b1", "b2", "c"}, {"", "b11"}} {
+		s, one := open(t, splitPoints...), open(t, "")
 		keys := []string{"a1", "a2", "b", "b1", "b11", "b2", "c1"}
 		give(t, s, keys...)
 		give(t, one, keys...)
 		scan := func(s txn.Store, r kv.Range) (said string) {
-			p, err := s.Moment().Scan(t.Context(), r)
+			p, err := s.ReadSnapshot().Scan(t.Context(), r)
 			require.NoError(t, err)
 			for _, it := range p.Items {
 				said += it.Key + " "
@@ -196,7 +196,7 @@ func TestScansCrossBorders(t *testing.T) {
 			for _, after := range append(keys, "", "0", "b3", "z") {
 				for limit := range 9 {
 					r := kv.Range{Prefix: prefix, After: after, Limit: limit}
-					require.Equal(t, scan(one, r), scan(s, r), "%q: %+v", borders, r)
+					require.Equal(t, scan(one, r), scan(s, r), "%q: %+v", splitPoints, r)
 				}
 			}
 		}

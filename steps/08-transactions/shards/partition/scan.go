@@ -12,11 +12,11 @@ import (
 	"zeyrho/steps/08-transactions/twophase/coordinator"
 )
 
-// scanTries is how often a scan across a border tries to hold its keys before it gives up.
+// scanTries is how often a scan across a split point tries to hold its keys before it gives up.
 const scanTries = 20
 
 // Scan implements kv.Store. A page shows one state of the store. The groups share no read
-// timestamp, so a page across a border is read while the groups hold its keys and is never stale.
+// timestamp, so a page across a split point is read while the groups hold its keys and is never stale.
 // Several pages show one state only if the caller reads them in a transaction.
 func (c *Client) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 	return following(c, func(v *view) (kv.Page, error) {

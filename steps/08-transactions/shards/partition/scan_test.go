@@ -33,9 +33,9 @@ type meddled struct {
 	happen func()
 }
 
-func (o meddled) Moment() txn.Moment {
+func (o meddled) ReadSnapshot() txn.ReadSnapshot {
 	o.happen()
-	return o.memory.Moment()
+	return o.memory.ReadSnapshot()
 }
 
 // overtakenClient returns a client that is overtaken the given number of times by a transfer from alice to
@@ -79,7 +79,7 @@ func scanner(t *testing.T, s *all, happen func(n int)) *partition.Client {
 }
 
 // The first transfer overtakes the scan's first look. The others abort its holds.
-func TestAScanAcrossABorderShowsOneState(t *testing.T) {
+func TestAScanAcrossASplitPointShowsOneState(t *testing.T) {
 	for transfers := range 4 {
 		s := open(t, "", "m")
 		give(t, s, "alice", "zoe")
@@ -114,7 +114,7 @@ func TestAPageThatOutgrowsItsHoldIsReadAgain(t *testing.T) {
 				return
 			}
 			held = append(held, p.Txn.Ranges[0].To)
-			_, err := g.Moment().Commit(t.Context(), mvcc.Txn{Delete: []string{"nina"}})
+			_, err := g.ReadSnapshot().Commit(t.Context(), mvcc.Txn{Delete: []string{"nina"}})
 			require.NoError(t, err)
 		}}
 	})
@@ -166,7 +166,7 @@ func TestOnlyARefusalThatRestsOnOneStateIsPassedOn(t *testing.T) {
 }
 
 // A plain scan may have any bytes in its range, and its page is as large as in one group.
-func TestAScanAcrossABorderIsLikeAnyOther(t *testing.T) {
+func TestAScanAcrossASplitPointIsLikeAnyOther(t *testing.T) {
 	s, one := open(t, "", "é"), kv.NewMap()
 	put := func(key string, size int) {
 		c := kv.Put(key, make([]byte, size))
@@ -265,7 +265,7 @@ func (l lagging) CloseIdleConnections() {
 	(&http.Client{Transport: l.RoundTripper}).CloseIdleConnections()
 }
 
-func TestAScanAcrossABorderShowsOneStateAtEveryLevel(t *testing.T) {
+func TestAScanAcrossASplitPointShowsOneStateAtEveryLevel(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		for _, level := range []replication.Level{replication.Stale, replication.Session} {
 			s := serve(t, "", "m")

@@ -32,11 +32,11 @@ func MarkCopy(o program.Opened, unmark func() error) { groupserver.MarkCopy(o, u
 // peers implements groupserver.Peers: a node reaches the groups as any client does.
 type peers struct{ client *Client }
 
-func (p peers) File() rebalance.Layout { return p.client.file.layout(0) }
+func (p peers) File() rebalance.ShardMap { return p.client.file.shardMap(0) }
 
-func (peers) CheckAsFile(l rebalance.Layout) error {
+func (peers) CheckAsFile(sm rebalance.ShardMap) error {
 	var all Groups
-	for _, g := range l.Groups {
+	for _, g := range sm.Groups {
 		all = append(all, Group(g))
 	}
 	return all.checkFields()
@@ -55,12 +55,12 @@ func (p peers) View() groupserver.View {
 	return all
 }
 
-func (p peers) Adopt(l rebalance.Layout) error { return p.client.adopt(l) }
+func (p peers) Adopt(sm rebalance.ShardMap) error { return p.client.adopt(sm) }
 
 func (p peers) Fetch(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error) {
 	return p.client.fetch(ctx, g, path)
 }
 
-func (p peers) SendStep(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
-	return p.client.sendStep(ctx, g, r)
+func (p peers) SendPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
+	return p.client.sendPhase(ctx, g, r)
 }

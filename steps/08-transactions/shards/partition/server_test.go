@@ -50,18 +50,18 @@ type served struct {
 }
 
 // serve serves groups that begin at these keys: g0, g1 and so on.
-func serve(t *testing.T, borders ...string) *served { return serveBut(t, "", borders...) }
+func serve(t *testing.T, splitPoints ...string) *served { return serveBut(t, "", splitPoints...) }
 
-// serveBut is like serve, but the group named silent tells the other groups nothing but its layout.
-func serveBut(t *testing.T, silent string, borders ...string) *served {
-	return serveOn(&served{t: t}, silent, borders...)
+// serveBut is like serve, but the group named silent tells the other groups nothing but its shard map.
+func serveBut(t *testing.T, silent string, splitPoints ...string) *served {
+	return serveOn(&served{t: t}, silent, splitPoints...)
 }
 
 // serveOn is like serveBut, with the settings in s.
-func serveOn(s *served, silent string, borders ...string) *served {
+func serveOn(s *served, silent string, splitPoints ...string) *served {
 	t := s.t
 	var listeners []net.Listener
-	for i, from := range borders {
+	for i, from := range splitPoints {
 		l := memnet.Listen(t, memnet.Address())
 		listeners = append(listeners, l)
 		s.groups = append(s.groups, partition.Group{Name: fmt.Sprint("g", i), From: from, At: "http://" + l.Addr().String()})

@@ -39,7 +39,7 @@ const reportTimeout = 2 * time.Second
 func (c *Client) Verbs() []shell.Verb {
 	return []shell.Verb{
 		{Name: "groups", Help: "show which keys each group has", Run: c.showGroups},
-		{Name: "move", Usage: "GROUP KEY [URL,...]", Help: helpMove, Run: c.moveBorder},
+		{Name: "move", Usage: "GROUP KEY [URL,...]", Help: helpMove, Run: c.moveSplitPoint},
 		{Name: "rejoin", Usage: "GROUP", Help: helpRejoin, Run: c.rejoinGroup},
 	}
 }
@@ -48,19 +48,19 @@ func (c *Client) showGroups(ctx context.Context, args []shell.Word, out io.Write
 	if len(args) > 0 {
 		return shell.UsageError("it takes no arguments")
 	}
-	s, err := c.Layout(ctx)
+	s, err := c.ShardMap(ctx)
 	if err != nil {
 		return err
 	}
 
-	fmt.Fprintf(out, "layout %d\n", s.Layout.Number)
+	fmt.Fprintf(out, "layout %d\n", s.ShardMap.Number)
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	for _, g := range s.Layout.Groups {
-		share := s.Layout.Share(g.Name)
+	for _, g := range s.ShardMap.Groups {
+		share := s.ShardMap.Share(g.Name)
 		fmt.Fprintf(table, "%s\t%v\n", g.Name, share)
 	}
 	for _, g := range c.file {
-		if _, hasShare := s.Layout.Named(g.Name); !hasShare {
+		if _, hasShare := s.ShardMap.Named(g.Name); !hasShare {
 			fmt.Fprintf(table, "%s\tno keys yet; \"move %s %s\" gives it some\n", g.Name, g.Name, g.From)
 		}
 	}
@@ -84,7 +84,7 @@ func (c *Client) showGroups(ctx context.Context, args []shell.Word, out io.Write
 	return nil
 }
 
-// known returns the groups in the layout, and then the others in the map's file.
+// known returns the groups in the shard map, and then the others in the map's file.
 func (c *Client) known() Groups {
 	all := slices.Clone(c.view().groups)
 	for _, g := range c.file {
@@ -111,7 +111,7 @@ func (c *Client) reports(ctx context.Context) []rebalance.Report {
 }
 
 // awaitNoticed waits until no group has a warning about g, but no longer than reportTimeout. They find
-// out that it has rejoined at their next comparison, and refuse every step of a move until then.
+// out that it has rejoined at their next comparison, and refuse every phase of a move until then.
 func (c *Client) awaitNoticed(ctx context.Context, g Group) {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
@@ -130,7 +130,7 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 	if len(args) != 1 {
 		return shell.UsageError("it takes the name of a group")
 	}
-	if _, err := c.Layout(ctx); err != nil { // the group may be newer than this shell's map
+	if _, err := c.ShardMap(ctx); err != nil { // the group may be newer than this shell's map
 		return err
 	}
 	g, err := c.known().Named(args[0].Text)
@@ -152,7 +152,7 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 		return err
 	}
 
-	fmt.Fprintf(out, "ok, %s has %v\n", g.Name, s.Layout.Share(g.Name))
+	fmt.Fprintf(out, "ok, %s has %v\n", g.Name, s.ShardMap.Share(g.Name))
 	if s.Aside > 0 {
 		at := strings.TrimRight(saved.List(c.addressesOf(rebalance.Group(g)).At)[0], "/")
 		fmt.Fprintf(out, "keys set aside: %d; to see them, type curl -L %s%s in a terminal\n", s.Aside, at, envelope.PathAside)
@@ -160,20 +160,20 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 	return unfinished
 }
 
-// describe reports which keys a planned move takes where. It asks the giver, which may have frozen fewer
+// describe reports which keys a planned move takes where. It asks the source, which may have frozen fewer
 // keys than the plan names.
 func (c *Client) describe(ctx context.Context, m rebalance.Move) string {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 
-	giver, err := c.fetch(ctx, m.Where(rebalance.Freeze), envelope.PathLayout)
+	source, err := c.fetch(ctx, m.Where(rebalance.Freeze), envelope.PathLayout)
 	if err != nil {
-		return fmt.Sprintf("at most %v, from %s to %s; %s does not answer", m.Span, m.Giver, m.Taker, m.Giver)
+		return fmt.Sprintf("at most %v, from %s to %s; %s does not answer", m.Span, m.Source, m.Destination, m.Source)
 	}
-	if giver.Move.Number() == m.Number() {
-		m = giver.Move
+	if source.Move.Number() == m.Number() {
+		m = source.Move
 	}
-	return fmt.Sprintf("%v, from %s to %s", m.Span, m.Giver, m.Taker)
+	return fmt.Sprintf("%v, from %s to %s", m.Span, m.Source, m.Destination)
 }
 
 // parseGoal returns the goal that the arguments of "move" name.
@@ -191,17 +191,17 @@ func parseGoal(args []shell.Word) (Group, error) {
 	return goal, kv.CheckKey(goal.From)
 }
 
-func (c *Client) moveBorder(ctx context.Context, args []shell.Word, out io.Writer) error {
+func (c *Client) moveSplitPoint(ctx context.Context, args []shell.Word, out io.Writer) error {
 	goal, err := parseGoal(args)
 	if err != nil {
 		return err
 	}
 
-	s, err := c.Layout(ctx)
+	s, err := c.ShardMap(ctx)
 	if err != nil {
 		return err
 	}
-	if g, known := s.Layout.Named(goal.Name); known && goal.At != "" && goal.At != g.At {
+	if g, known := s.ShardMap.Named(goal.Name); known && goal.At != "" && goal.At != g.At {
 		return fmt.Errorf("group %q is not new, and a move does not change its addresses; leave them out", g.Name)
 	}
 
@@ -215,7 +215,7 @@ func (c *Client) moveBorder(ctx context.Context, args []shell.Word, out io.Write
 	}
 	err = c.Move(ctx, goal, func(m rebalance.Move) {
 		moved += m.Keys
-		reached, _ := m.Layout.Named(goal.Name)
+		reached, _ := m.ShardMap.Named(goal.Name)
 		if reached.From != goal.From && time.Since(shown) >= time.Second {
 			fmt.Fprintf(out, "%d keys so far; %s begins at %.80q\n", moved, goal.Name, reached.From)
 			shown = time.Now()

@@ -61,11 +61,11 @@ func TestTheShellShowsAndFinishesALargeMoveThatWasAbandoned(t *testing.T) {
 			for i := range perCommit {
 				puts[fmt.Sprintf("n%05d", first+i)] = mvcc.Value("v")
 			}
-			_, err := s.Moment().Commit(t.Context(), mvcc.Txn{Put: puts})
+			_, err := s.ReadSnapshot().Commit(t.Context(), mvcc.Txn{Put: puts})
 			require.NoError(t, err)
 		}
-		for _, step := range byHand[:2] {
-			s.expect(step.group, "POST /move", step.body, 200)
+		for _, phase := range byHand[:2] {
+			s.expect(phase.group, "POST /move", phase.body, 200)
 		}
 
 		out := s.enter("groups")

@@ -8,10 +8,10 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// Moment implements txn.Store.
-func (c *Client) Moment() txn.Moment { return &lateReadSnapshot{client: c} }
+// ReadSnapshot implements txn.Store.
+func (c *Client) ReadSnapshot() txn.ReadSnapshot { return &lateReadSnapshot{client: c} }
 
-// lateReadSnapshot chooses its view at its first successful read, not before. So an old layout ends
+// lateReadSnapshot chooses its view at its first successful read, not before. So an old shard map ends
 // a transaction only if that has already seen something by it.
 type lateReadSnapshot struct {
 	client *Client

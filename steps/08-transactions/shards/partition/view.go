@@ -8,39 +8,39 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// view is the layout as a client believes it to be. It may be out of date, but that does no harm: a
+// view is the shard map as a client believes it to be. It may be out of date, but that does no harm: a
 // group refuses keys that are not its own. A view never changes.
 type view struct {
-	number  int    // the layout's number; fromFile until a group has been asked
-	store   string // the layout's store
+	number  int    // the shard map's number; fromFile until a group has been asked
+	store   string // the shard map's store
 	groups  Groups
 	remotes []Remote // one for each group
 }
 
-// fromFile is the number of the layout that a client starts with. Any group knows better.
+// fromFile is the number of the shard map that a client starts with. Any group knows better.
 const fromFile = -1
 
-// layout returns all as a layout with that number.
-func (all Groups) layout(number int) rebalance.Layout {
-	l := rebalance.Layout{Number: number}
+// shardMap returns all as a shard map with that number.
+func (all Groups) shardMap(number int) rebalance.ShardMap {
+	sm := rebalance.ShardMap{Number: number}
 	for _, g := range all {
-		l.Groups = append(l.Groups, rebalance.Group(g))
+		sm.Groups = append(sm.Groups, rebalance.Group(g))
 	}
-	return l
+	return sm
 }
 
-// view returns the latest layout that c has heard of.
+// view returns the latest shard map that c has heard of.
 func (c *Client) view() *view { return c.latest.Load() }
 
-// adopt makes l the layout of c, unless c has heard of it or of a later one in the same store.
-func (c *Client) adopt(l rebalance.Layout) error {
-	v := &view{number: l.Number, store: l.Store}
-	for _, g := range l.Groups {
+// adopt makes sm the shard map of c, unless c has heard of it or of a later one in the same store.
+func (c *Client) adopt(sm rebalance.ShardMap) error {
+	v := &view{number: sm.Number, store: sm.Store}
+	for _, g := range sm.Groups {
 		remote, err := c.remote(g)
 		if err != nil {
 			return err
 		}
-		share := l.Share(g.Name)
+		share := sm.Share(g.Name)
 		v.groups = append(v.groups, Group(g))
 		v.remotes = append(v.remotes, &addressed{remote, c, v, g, share})
 	}
@@ -53,7 +53,7 @@ func (c *Client) adopt(l rebalance.Layout) error {
 	return nil
 }
 
-// addressesOf returns g with its addresses from the map's file, if it is there. Those in a layout
+// addressesOf returns g with its addresses from the map's file, if it is there. Those in a shard map
 // may be older.
 func (c *Client) addressesOf(g rebalance.Group) Group {
 	if i := c.file.named(g.Name); i >= 0 {
@@ -85,7 +85,7 @@ func (c *Client) remote(g rebalance.Group) (Remote, error) {
 // maxFetch bounds a report as JSON, in which a byte of a key may take six.
 const maxFetch = 8 * rebalance.MaxBytes
 
-// fetcher is a Remote that can be asked for its layout, as a wire.Client can.
+// fetcher is a Remote that can be asked for its shard map, as a wire.Client can.
 type fetcher interface {
 	Fetch(ctx context.Context, path string, limit int64, what any) error
 }

@@ -22,14 +22,14 @@ func (m *Map) save(v kv.Version, next State, commands ...kv.Command) kv.Result {
 func (m *Map) writeState(v kv.Version, next State, commands ...kv.Command) kv.Result {
 	m.State = next
 	text, _ := json.Marshal(next) // strings and numbers always have a JSON form
-	return m.Try(v, mvcc.Txn{}, append(commands, kv.Put(stateKey, text))...)
+	return m.ApplyTxn(v, mvcc.Txn{}, append(commands, kv.Put(stateKey, text))...)
 }
 
 // repeat answers an entry that has been carried out before.
-func (m *Map) repeat(v kv.Version) kv.Result { return m.Try(v, mvcc.Txn{}) }
+func (m *Map) repeat(v kv.Version) kv.Result { return m.ApplyTxn(v, mvcc.Txn{}) }
 
 // refuse answers an entry that must not be carried out.
 func (m *Map) refuse(v kv.Version) kv.Result {
-	m.Try(v, mvcc.Txn{}) // the version is used up
+	m.ApplyTxn(v, mvcc.Txn{}) // the version is used up
 	return kv.Result{Status: kv.Conflict}
 }

@@ -6,7 +6,7 @@ import (
 )
 
 var (
-	// ErrTooEarly is wrapped when the previous step has not happened.
+	// ErrTooEarly is wrapped when the previous phase has not happened.
 	ErrTooEarly = errors.New("too early")
 	// ErrTooLate is wrapped when a later move has begun, or another plan has got the number.
 	ErrTooLate = errors.New("too late")
@@ -26,10 +26,10 @@ type Report struct {
 type Ask func(g Group, withItems bool) (Report, error)
 
 // Check returns the entry that a group, whose state is own, must log for r. It takes nothing on
-// trust from the mover: it asks the group of the previous step whether that has happened. Told to
-// drop, for example, the giver first asks the taker whether it has taken the keys.
+// trust from the mover: it asks the group of the previous phase whether that has happened. Told to
+// drop, for example, the source first asks the destination whether it has taken the keys.
 //
-// A step that has happened stays so. The answer is therefore still true when the entry is applied,
+// A phase that has happened stays so. The answer is therefore still true when the entry is applied,
 // however late that is.
 func Check(own State, r Request, ask Ask) (Entry, error) {
 	if warning := own.Warning(); warning != "" {
@@ -54,7 +54,7 @@ func Check(own State, r Request, ask Ask) (Entry, error) {
 	if own.reached(r.Move, r.Do) {
 		return Entry{Do: r.Do, Move: m}, nil // applying it changes nothing
 	}
-	if r.Do == Freeze { // a move cannot be undone, so keys that were frozen for a silent taker would stay frozen
+	if r.Do == Freeze { // a move cannot be undone, so keys that were frozen for a silent destination would stay frozen
 		if _, err := ask(m.Where(Take), false); err != nil {
 			return Entry{}, err
 		}
@@ -64,8 +64,8 @@ func Check(own State, r Request, ask Ask) (Entry, error) {
 
 // checkPlan returns the entry that begins a move. There is one move at a time in the whole store.
 func checkPlan(own State, r Request, ask Ask) (Entry, error) {
-	next := own.Layout.Number + 1
-	switch first := own.Layout.Groups[0].Name; {
+	next := own.ShardMap.Number + 1
+	switch first := own.ShardMap.Groups[0].Name; {
 	case own.Group != first:
 		return Entry{}, invalid("send the plan to the first group, %q; this is group %q", first, own.Group)
 	case own.Move.Number() == r.Move && own.Move.Goal == r.goal():
@@ -78,7 +78,7 @@ func checkPlan(own State, r Request, ask Ask) (Entry, error) {
 		return Entry{}, fmt.Errorf("%w: the next move is %d", ErrTooEarly, next)
 	}
 
-	m, err := own.Layout.Shift(r.goal())
+	m, err := own.ShardMap.Shift(r.goal())
 	if err != nil {
 		return Entry{}, err
 	}
@@ -86,7 +86,7 @@ func checkPlan(own State, r Request, ask Ask) (Entry, error) {
 	if size := len(plan.Record()); size > maxPlan {
 		return Entry{}, invalid("with its layout, the plan has %d bytes as JSON, and the limit is %d; shorten the addresses or the borders", size, maxPlan)
 	}
-	return plan, checkShares(own.Layout, m, ask)
+	return plan, checkShares(own.ShardMap, m, ask)
 }
 
 // maxPlan bounds the record of a plan. A copy carries the plan as well as the keys, and if it were
@@ -99,30 +99,30 @@ func findMove(own State, n int, ask Ask) (Move, error) {
 		return own.Move, nil
 	}
 
-	first, err := ask(own.Layout.Groups[0], false)
+	first, err := ask(own.ShardMap.Groups[0], false)
 	if err != nil {
 		return Move{}, err
 	}
 	return first.Move, first.expect(n, Plan)
 }
 
-// checkPrevious returns the entry for a step of m, if the previous step has happened.
-func checkPrevious(m Move, step Step, ask Ask) (Entry, error) {
-	previous := steps[step.index()-1]
-	report, err := ask(m.Where(previous), step == Copy)
+// checkPrevious returns the entry for a phase of m, if the previous phase has happened.
+func checkPrevious(m Move, phase Phase, ask Ask) (Entry, error) {
+	previous := phases[phase.index()-1]
+	report, err := ask(m.Where(previous), phase == Copy)
 	if err != nil {
 		return Entry{}, err
 	}
-	return Entry{Do: step, Move: report.Move, Items: report.Items}, report.expect(m.Number(), previous)
+	return Entry{Do: phase, Move: report.Move, Items: report.Items}, report.expect(m.Number(), previous)
 }
 
-// expect returns an error unless move n is this group's latest and has got as far as step.
-func (s State) expect(n int, step Step) error {
+// expect returns an error unless move n is this group's latest and has got as far as phase.
+func (s State) expect(n int, phase Phase) error {
 	switch {
 	case s.fences(n):
 		return tooLate(s, n)
-	case !s.reached(n, step):
-		return fmt.Errorf("%w: first send %s of move %d to group %q", ErrTooEarly, step, n, s.Group)
+	case !s.reached(n, phase):
+		return fmt.Errorf("%w: first send %s of move %d to group %q", ErrTooEarly, phase, n, s.Group)
 	default:
 		return nil
 	}

@@ -23,8 +23,8 @@ import (
 //	get nina                    a client asks every group for a key
 //	put b nina 100              it writes at group b; if=7: if that is the key's version; times=50
 //	plan a 1 group=b from=p     a mover sends group a the plan of move 1: b will begin at p
-//	freeze b 1                  it sends group b a step of move 1; so are copy, take, drop and done
-//	drop b 1 delay=slow         the step passes the check, but its entry does not reach the log yet
+//	freeze b 1                  it sends group b a phase of move 1; so are copy, take, drop and done
+//	drop b 1 delay=slow         the phase passes the check, but its entry does not reach the log yet
 //	arrive slow                 the entry reaches the log
 //	finish                      somebody finishes the first group's latest move
 //	prepare b T1 nina 110       group b prepares T1, which will write that key
@@ -83,7 +83,7 @@ func (c *conversation) do(d command) string {
 	case "put":
 		return c.write(d)
 	case "plan", "freeze", "copy", "take", "drop", "done":
-		return c.step(d)
+		return c.phase(d)
 	case "arrive":
 		require.Contains(d.t, c.delayed, d.word(0), d.Pos)
 		late := c.delayed[d.word(0)]
@@ -105,13 +105,13 @@ func (c *conversation) do(d command) string {
 }
 
 func (c *conversation) begin(d command) (output string) {
-	borders := []string{""}
+	splitPoints := []string{""}
 	for _, arg := range d.CmdArgs {
-		borders = append(borders, arg.Key)
+		splitPoints = append(splitPoints, arg.Key)
 	}
 
-	c.store = newStore(d.t, borders...)
-	c.groups = names[:len(borders)]
+	c.store = newStore(d.t, splitPoints...)
+	c.groups = names[:len(splitPoints)]
 	for _, group := range c.groups {
 		output += fmt.Sprintf("%s: %s\n", group, share(c.maps[group].State))
 	}
@@ -131,7 +131,7 @@ func read(m *rebalance.Map, key string) string {
 	it := m.Get(key)
 	switch {
 	case !m.State.Owns(need):
-		return "ask " + m.State.Layout.Owner(key).Name
+		return "ask " + m.State.ShardMap.Owner(key).Name
 	case m.State.Waits(need):
 		return "wait, it is frozen"
 	case twophase.LocksIn(m).Block(need):
@@ -159,12 +159,12 @@ func (c *conversation) write(d command) string {
 	return c.log(group, t.Record())
 }
 
-// step does what a server does with a mover's request: it checks the step, and then logs it.
-func (c *conversation) step(d command) string {
+// phase does what a server does with a mover's request: it checks the phase, and then logs it.
+func (c *conversation) phase(d command) string {
 	group := d.word(0)
 	number, err := strconv.Atoi(d.word(1))
 	require.NoError(d.t, err, d.Pos)
-	r := rebalance.Request{Move: number, Do: rebalance.Step(d.Cmd)}
+	r := rebalance.Request{Move: number, Do: rebalance.Phase(d.Cmd)}
 	d.MaybeScanArgs(d.t, "group", &r.Group)
 	d.MaybeScanArgs(d.t, "from", &r.From)
 
@@ -244,14 +244,14 @@ func item(key string, value []byte, v kv.Version) string {
 
 // progress describes what a group knows about its latest move, or returns "" if it has heard of none.
 func progress(s rebalance.State) string {
-	if s.Step == "" {
+	if s.Phase == "" {
 		return ""
 	}
-	return fmt.Sprintf("%d, from %s to %s, has reached %s", s.Move.Number(), s.Move.Giver, s.Move.Taker, s.Step)
+	return fmt.Sprintf("%d, from %s to %s, has reached %s", s.Move.Number(), s.Move.Source, s.Move.Destination, s.Phase)
 }
 
 func share(s rebalance.State) string {
-	own := s.Layout.Share(s.Group)
+	own := s.ShardMap.Share(s.Group)
 	if s.Frozen {
 		return fmt.Sprintf("%v; frozen: %v", own, s.Move.Span)
 	}

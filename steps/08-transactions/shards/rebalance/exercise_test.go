@@ -15,10 +15,10 @@ import (
 // moveTo returns the move with this number that makes group b begin at a key.
 func moveTo(number int, from string) rebalance.Move {
 	b := rebalance.Group{Name: "b", From: from}
-	return rebalance.Move{Goal: b, Giver: "b", Taker: "a", Layout: rebalance.Layout{Number: number, Groups: []rebalance.Group{{Name: "a"}, b}}}
+	return rebalance.Move{Goal: b, Source: "b", Destination: "a", ShardMap: rebalance.ShardMap{Number: number, Groups: []rebalance.Group{{Name: "a"}, b}}}
 }
 
-func Example_applyStep() {
+func Example_applyPhase() {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	defer w.Flush()
 	fmt.Fprintln(w, "the phase\tof move\twith the goal\tthe group")
@@ -31,7 +31,7 @@ func Example_applyStep() {
 		{Do: rebalance.Plan, Move: moveTo(3, "t")},
 	} {
 		m := rebalance.Over(tree.New())
-		m.State = rebalance.State{Group: "a", Move: moveTo(2, "p"), Step: rebalance.Copy}
+		m.State = rebalance.State{Group: "a", Move: moveTo(2, "p"), Phase: rebalance.Copy}
 		r, err := m.Change(1, e.Record())
 		if err != nil {
 			panic(err)
@@ -39,7 +39,7 @@ func Example_applyStep() {
 		does := "carries it out"
 		if r.Status == kv.Conflict {
 			does = "refuses"
-		} else if m.State.Step == rebalance.Copy && m.State.Move.Number() == 2 {
+		} else if m.State.Phase == rebalance.Copy && m.State.Move.Number() == 2 {
 			does = "says yes, and changes nothing"
 		}
 		fmt.Fprintf(w, "%s\t%d\t%s\t%s\n", e.Do, e.Move.Number(), e.Move.Goal.From, does)
@@ -61,7 +61,7 @@ func Example_applyTake() {
 	for _, row := range []struct{ index, ahead, clock kv.Version }{{40, 0, 30}, {40, 0, 90}, {40, 51, 30}, {40, 51, 100}} {
 		m, move := rebalance.Over(tree.New()), moveTo(2, "p")
 		move.Clock = row.clock
-		m.State = rebalance.State{Group: "a", Move: move, Step: rebalance.Copy, Ahead: row.ahead}
+		m.State = rebalance.State{Group: "a", Move: move, Phase: rebalance.Copy, Ahead: row.ahead}
 		if _, err := m.Change(row.index, rebalance.Entry{Do: rebalance.Take, Move: move}.Record()); err != nil {
 			panic(err)
 		}

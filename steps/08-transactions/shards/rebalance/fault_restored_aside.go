@@ -19,8 +19,8 @@ import (
 func asideKey(n int) string { return fmt.Sprintf("%s%010d", aside, n) }
 
 // label returns the suffix of the keys that are set aside in the store of l. It begins with a byte that no
-// key has, and is equal for two layouts if sameStore holds.
-func (l Layout) label() string { return hidden + l.Store + "/" + l.Groups[0].Name }
+// key has, and is equal for two shard maps if sameStore holds.
+func (sm ShardMap) label() string { return hidden + sm.Store + "/" + sm.Groups[0].Name }
 
 // splitAside returns the name and the label in the stored key of an item that was set aside.
 func splitAside(stored string) (key, label string) {
@@ -38,10 +38,10 @@ func (r Rejoin) asideRule(now, next State) asideRule {
 		return r.olderAsideRule(now, next)
 	}
 	return func(key, label string) (bool, string) {
-		if label == now.Layout.label() { // its store has served the range since, and may have deleted it
+		if label == now.ShardMap.label() { // its store has served the range since, and may have deleted it
 			return false, ""
 		}
-		return label == next.Layout.label() && next.served().Holds(key), label
+		return label == next.ShardMap.label() && next.served().Holds(key), label
 	}
 }
 

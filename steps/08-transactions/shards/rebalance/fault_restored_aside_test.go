@@ -59,8 +59,8 @@ func TestAGroupOfAnotherStoreDoesNotVoidAWarning(t *testing.T) {
 	s.move("b", "p")
 	s.restore("a", a)
 	require.True(t, s.compare("a"))
-	s.maps["b"].State.Layout.Store = "another"
-	s.maps["b"].State.Move.Layout.Store = "another"
+	s.maps["b"].State.ShardMap.Store = "another"
+	s.maps["b"].State.Move.ShardMap.Store = "another"
 
 	_, err := rebalance.CheckRejoin(s.maps["a"].State, s.ask)
 	require.ErrorContains(t, err, `group "b" may know of move 1, but runs on the directories of another store`)

@@ -48,25 +48,25 @@ func list(spans []Span) string {
 	return cmp.Or(strings.Join(names, " and "), "nothing")
 }
 
-// checkShares returns an error unless every group of m has the share that the layout l gives it. It
+// checkShares returns an error unless every group of m has the share that the shard map sm gives it. It
 // asks even those that take no part: any of them may know of a move that this log has forgotten.
-func checkShares(l Layout, m Move, ask Ask) error {
-	for _, g := range m.Layout.Groups[1:] {
+func checkShares(sm ShardMap, m Move, ask Ask) error {
+	for _, g := range m.ShardMap.Groups[1:] {
 		report, err := ask(g, false)
 		if err != nil {
 			return err
 		}
 
 		overtaken := report.Move.Number() >= m.Number() // if another mover was faster, the entry will change nothing
-		if has := report.served(); !overtaken && has != l.Share(g.Name) {
-			return invalid("group %q has other keys than layout %d gives it, so its directories are from another store or another time; start it on the right ones, or on empty ones if it is new", g.Name, l.Number)
+		if has := report.served(); !overtaken && has != sm.Share(g.Name) {
+			return invalid("group %q has other keys than layout %d gives it, so its directories are from another store or another time; start it on the right ones, or on empty ones if it is new", g.Name, sm.Number)
 		}
 	}
 	return nil
 }
 
 // comparing returns an Ask that fails unless the group that answers has the same past as this group.
-// If either had forgotten a step, the next step could overwrite or drop keys that clients have written.
+// If either had forgotten a phase, the next phase could overwrite or drop keys that clients have written.
 func comparing(own State, ask Ask) Ask {
 	return func(g Group, withItems bool) (Report, error) {
 		report, err := ask(g, withItems)

@@ -5,54 +5,54 @@ import (
 	"slices"
 )
 
-// A move relies on every group remembering its steps. A group that is restored from a copy, or
+// A move relies on every group remembering its phases. A group that is restored from a copy, or
 // forced to carry on without its majority, may not. It would serve keys it has given away.
 //
-// The group cannot tell from its own log. But there is one move at a time, and its steps have one
-// order. So if another group knows that move 7 has got as far as take, then the giver's freeze has
-// happened, and so has every step of moves 1 to 6. This file makes that comparison.
+// The group cannot tell from its own log. But there is one move at a time, and its phases have one
+// order. So if another group knows that move 7 has got as far as take, then the source's freeze has
+// happened, and so has every phase of moves 1 to 6. This file makes that comparison.
 
 // Progress is how far the moves of a store have got, as one group knows.
 type Progress struct {
 	Group string `json:"group"`          // the group that says so
-	Move  Move   `json:"move"`           // the latest move; only its Layout if the group has heard of no step
-	Step  Step   `json:"step,omitempty"` // the latest step of that move
+	Move  Move   `json:"move"`           // the latest move; only its ShardMap if the group has heard of no phase
+	Phase Phase  `json:"step,omitempty"` // the latest phase of that move
 }
 
 // progress returns what this group knows about the store's moves.
 func (s State) progress() Progress {
-	if s.Step == "" || s.Move.Number() < s.Layout.Number {
-		return Progress{Group: s.Group, Move: Move{Layout: s.Layout}}
+	if s.Phase == "" || s.Move.Number() < s.ShardMap.Number {
+		return Progress{Group: s.Group, Move: Move{ShardMap: s.ShardMap}}
 	}
-	return Progress{Group: s.Group, Move: s.Move, Step: s.Step}
+	return Progress{Group: s.Group, Move: s.Move, Phase: s.Phase}
 }
 
-// lastStepOf returns the last step up to p.Step that a group carries out, or "" if there is none.
-func (p Progress) lastStepOf(group string) Step {
-	for _, step := range slices.Backward(steps[:p.Step.index()+1]) {
-		if p.Move.Where(step).Name == group {
-			return step
+// lastPhaseOf returns the last phase up to p.Phase that a group carries out, or "" if there is none.
+func (p Progress) lastPhaseOf(group string) Phase {
+	for _, phase := range slices.Backward(phases[:p.Phase.index()+1]) {
+		if p.Move.Where(phase).Name == group {
+			return phase
 		}
 	}
 	return ""
 }
 
-// stateOf returns the state of a group that has carried out all its steps up to p.
+// stateOf returns the state of a group that has carried out all its phases up to p.
 func (p Progress) stateOf(group string) State {
-	if p.Step == "" {
-		return State{Group: group, Layout: p.Move.Layout}
+	if p.Phase == "" {
+		return State{Group: group, ShardMap: p.Move.ShardMap}
 	}
 
-	s := State{Group: group, Layout: p.Move.before(), Move: p.Move, Step: cmp.Or(p.lastStepOf(group), Plan)}
-	s.Frozen = s.Step == Freeze
-	if s.Step.index() >= Take.index() || p.Step == Done {
-		s.Layout = p.Move.Layout
+	s := State{Group: group, ShardMap: p.Move.before(), Move: p.Move, Phase: cmp.Or(p.lastPhaseOf(group), Plan)}
+	s.Frozen = s.Phase == Freeze
+	if s.Phase.index() >= Take.index() || p.Phase == Done {
+		s.ShardMap = p.Move.ShardMap
 	}
 	return s
 }
 
 // isForeign reports whether p is about another store than this group's.
-func (s State) isForeign(p Progress) bool { return !s.Layout.sameStore(p.Move.Layout) }
+func (s State) isForeign(p Progress) bool { return !s.ShardMap.sameStore(p.Move.ShardMap) }
 
 // hasMissed reports whether this group's log lacks something that p proves, or belongs to another
 // store. The state s must not be older than p.
@@ -60,7 +60,7 @@ func (s State) hasMissed(p Progress) bool { return s.lacks(p) || s.knowsOtherMov
 
 // lacks is hasMissed as far as the store's name and the moves' numbers tell.
 func (s State) lacks(p Progress) bool {
-	return s.isForeign(p) || s.lacksStepOf(p) || s.lacksMoveBefore(p)
+	return s.isForeign(p) || s.lacksPhaseOf(p) || s.lacksMoveBefore(p)
 }
 
 // knowsOtherMove reports whether this group and p mean different moves by one number. A first group that
@@ -68,15 +68,15 @@ func (s State) lacks(p Progress) bool {
 // the other's move. Spans are not compared, because a freeze may narrow them.
 func (s State) knowsOtherMove(p Progress) bool {
 	own := s.progress()
-	if own.Step == "" || p.Step == "" || own.Move.Number() != p.Move.Number() {
+	if own.Phase == "" || p.Phase == "" || own.Move.Number() != p.Move.Number() {
 		return false
 	}
-	return own.Move.Goal != p.Move.Goal || own.Move.Giver != p.Move.Giver || own.Move.Taker != p.Move.Taker
+	return own.Move.Goal != p.Move.Goal || own.Move.Source != p.Move.Source || own.Move.Destination != p.Move.Destination
 }
 
-// lacksStepOf reports whether p proves a step of this group that its log does not have.
-func (s State) lacksStepOf(p Progress) bool {
-	n, due := p.Move.Number(), p.lastStepOf(s.Group)
+// lacksPhaseOf reports whether p proves a phase of this group that its log does not have.
+func (s State) lacksPhaseOf(p Progress) bool {
+	n, due := p.Move.Number(), p.lastPhaseOf(s.Group)
 	knowsLaterMove := s.progress().Move.Number() > n
 	return due != "" && !s.reached(n, due) && !knowsLaterMove
 }
@@ -85,8 +85,8 @@ func (s State) lacksStepOf(p Progress) bool {
 // of p are over. A group need not have heard of moves in which it had no part.
 func (s State) lacksMoveBefore(p Progress) bool {
 	hasHeard := s.progress().Move.Number() >= p.Move.Number()
-	plansEveryMove := s.Group == s.Layout.Groups[0].Name
-	inEarlierMove := s.Frozen || s.Step == Copy
+	plansEveryMove := s.Group == s.ShardMap.Groups[0].Name
+	inEarlierMove := s.Frozen || s.Phase == Copy
 	hasOtherKeys := s.served() != p.stateOf(s.Group).served()
 	return !hasHeard && (plansEveryMove || inEarlierMove || hasOtherKeys)
 }
@@ -100,7 +100,7 @@ func (s State) prefers(p, q Progress) bool {
 	if s.isForeign(p) != s.isForeign(q) {
 		return s.isForeign(q)
 	}
-	return cmp.Or(p.Move.Number()-q.Move.Number(), p.Step.index()-q.Step.index()) > 0
+	return cmp.Or(p.Move.Number()-q.Move.Number(), p.Phase.index()-q.Phase.index()) > 0
 }
 
 // Compare returns the entry that a group, whose state is own, must log after it has seen the states
@@ -115,8 +115,8 @@ func Compare(own State, others []State) (Rejoin, bool) {
 		}
 		p := other.progress()
 		said[p.Group] = p
-		_, inLayout := own.Layout.Named(p.Group)
-		isStranger := own.isForeign(p) && !inLayout // it claims nothing here
+		_, inShardMap := own.ShardMap.Named(p.Group)
+		isStranger := own.isForeign(p) && !inShardMap // it claims nothing here
 		if !isStranger && own.hasMissed(p) && own.prefers(p, missed) {
 			missed, due = p, true
 		}
@@ -144,11 +144,11 @@ func (s State) noteIsVoid(said map[string]Progress) bool {
 // mayRemember returns the other groups that may know of the move in this group's note. The group that gave
 // rise to the note comes first.
 func (s State) mayRemember() []Group {
-	source, _ := s.Missed.Move.Layout.Named(s.Missed.Group)
+	source, _ := s.Missed.Move.ShardMap.Named(s.Missed.Group)
 	source.Name = s.Missed.Group // it may have no share
 
 	all := []Group{source}
-	for _, g := range slices.Concat(s.Layout.Groups, s.Missed.Move.Layout.Groups) {
+	for _, g := range slices.Concat(s.ShardMap.Groups, s.Missed.Move.ShardMap.Groups) {
 		if g.Name != s.Group && !slices.ContainsFunc(all, func(listed Group) bool { return listed.Name == g.Name }) {
 			all = append(all, g)
 		}

@@ -39,7 +39,7 @@ func CheckRejoin(own State, ask Ask) (Rejoin, error) {
 	}
 
 	// The other group may have come over to this store, and the two must not change places.
-	g, _ := own.Layout.Named(own.Missed.Group)
+	g, _ := own.ShardMap.Named(own.Missed.Group)
 	other, err := ask(g, false)
 	if err != nil || !own.isForeign(other.progress()) {
 		return Rejoin{}, err
@@ -144,7 +144,7 @@ func (m *Map) catchUp(v kv.Version, r Rejoin) kv.Result {
 
 	if r.Label {
 		for i := range strays {
-			strays[i].Key += m.State.Layout.label()
+			strays[i].Key += m.State.ShardMap.label()
 		}
 	}
 	var unlisted []kv.Command

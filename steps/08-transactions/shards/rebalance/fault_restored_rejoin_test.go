@@ -58,11 +58,11 @@ func (s *store) valuesOf(group string) map[string]bool {
 }
 
 var (
-	someKeys = []string{"b", "e", "h", "k", "n", "q", "t", "w"}
-	sixSteps = []rebalance.Step{rebalance.Plan, rebalance.Freeze, rebalance.Copy, rebalance.Take, rebalance.Drop, rebalance.Done}
+	someKeys  = []string{"b", "e", "h", "k", "n", "q", "t", "w"}
+	sixPhases = []rebalance.Phase{rebalance.Plan, rebalance.Freeze, rebalance.Copy, rebalance.Take, rebalance.Drop, rebalance.Done}
 )
 
-// wander writes keys and carries out up to n steps of random moves. It calls after after each step.
+// wander writes keys and carries out up to n phases of random moves. It calls after after each phase.
 func (s *store) wander(dice *rand.Rand, n int, after func()) {
 	next := 0
 	for i := range n {
@@ -72,9 +72,9 @@ func (s *store) wander(dice *rand.Rand, n int, after func()) {
 		}
 
 		first := s.maps["a"].State
-		g, r := first.Layout.Groups[0], rebalance.Request{Move: first.Move.Number(), Do: sixSteps[next]}
+		g, r := first.ShardMap.Groups[0], rebalance.Request{Move: first.Move.Number(), Do: sixPhases[next]}
 		if next == 0 {
-			r.Move, r.Group, r.From, r.At = first.Layout.Number+1, names[1+dice.IntN(len(names)-1)], key, "here"
+			r.Move, r.Group, r.From, r.At = first.ShardMap.Number+1, names[1+dice.IntN(len(names)-1)], key, "here"
 		} else {
 			g = first.Move.Where(r.Do)
 		}
@@ -82,7 +82,7 @@ func (s *store) wander(dice *rand.Rand, n int, after func()) {
 			require.Zero(s.t, next, "only a plan may make no sense: %v", err)
 			continue
 		}
-		next = (next + 1) % len(sixSteps)
+		next = (next + 1) % len(sixPhases)
 		after()
 	}
 }
@@ -111,13 +111,13 @@ func TestAnyGroupMayGoBackToAnyPoint(t *testing.T) {
 		backups := []backup{s.backUp(victim)}
 		s.wander(dice, 1+dice.IntN(40), func() { backups = append(backups, s.backUp(victim)) })
 		s.restore(victim, backups[dice.IntN(len(backups))])
-		had, layout := s.valuesOf(victim), s.maps[victim].State.Layout
+		had, shardMap := s.valuesOf(victim), s.maps[victim].State.ShardMap
 
 		for _, name := range names {
 			require.False(t, s.compare(name) && name != victim, "seed %d: %s has forgotten nothing", seed, name)
 		}
 		require.False(t, s.compare(victim), "seed %d: once is enough", seed)
-		require.Equal(t, layout, s.maps[victim].State.Layout, "seed %d: nobody has typed rejoin", seed)
+		require.Equal(t, shardMap, s.maps[victim].State.ShardMap, "seed %d: nobody has typed rejoin", seed)
 		for _, key := range someKeys {
 			require.LessOrEqual(t, len(s.serversOf(key)), 1, "seed %d, key %s", seed, key)
 		}
@@ -134,15 +134,15 @@ func TestAnyGroupMayGoBackToAnyPoint(t *testing.T) {
 			require.NoError(t, rebalance.Finish(first.Move, s.send), "seed %d", seed)
 		}
 		for _, key := range someKeys {
-			require.Equal(t, []string{s.maps["a"].State.Layout.Owner(key).Name}, s.serversOf(key), "seed %d, key %s", seed, key)
+			require.Equal(t, []string{s.maps["a"].State.ShardMap.Owner(key).Name}, s.serversOf(key), "seed %d, key %s", seed, key)
 		}
 		s.wander(dice, 12, func() {})
 	}
 	require.Greater(t, warned, 100)
 }
 
-// The taker has its copy. If the giver froze again, that older copy would be taken.
-func TestAGiverThatHasForgottenItsFreezeDoesNotFreezeAgain(t *testing.T) {
+// The destination has its copy. If the source froze again, that older copy would be taken.
+func TestASourceThatHasForgottenItsFreezeDoesNotFreezeAgain(t *testing.T) {
 	s := newStore(t, "", "m")
 	s.put("nina", "copied")
 	before := s.backUp("b")
@@ -163,7 +163,7 @@ func TestNoMoveBeginsWhileAGroupHasForgottenAnother(t *testing.T) {
 		s.move("c", "k")
 		s.restore(victim, before)
 
-		first := s.maps["a"].State.Layout
+		first := s.maps["a"].State.ShardMap
 		err := s.send(first.Groups[0], rebalance.Request{Move: first.Number + 1, Do: rebalance.Plan, Group: "d", From: "w"})
 		require.ErrorContains(t, err, fmt.Sprintf("group %q has gone back in time", victim))
 	}

@@ -15,7 +15,7 @@ type Restored struct {
 	Waiting bool `json:"waiting"`
 }
 
-// applyRestored carries out r. A group without a layout has no keys that could be in doubt.
+// applyRestored carries out r. A group without a shard map has no keys that could be in doubt.
 func (m *Map) applyRestored(v kv.Version, r Restored) kv.Result {
 	if !m.State.Joined() {
 		return m.repeat(v)
@@ -26,9 +26,9 @@ func (m *Map) applyRestored(v kv.Version, r Restored) kv.Result {
 }
 
 // HearAll asks every other group that may know of a move that a copy, whose state is own, has forgotten.
-// Those are the groups in the shard map's file, in the copy's layouts, and in the layouts of the groups
+// Those are the groups in file, in the copy's shard maps, and in the shard maps of the groups
 // that answer. It returns their states, or the error for the first that does not answer.
-func HearAll(own State, file Layout, ask Ask) ([]State, error) {
+func HearAll(own State, file ShardMap, ask Ask) ([]State, error) {
 	var states []State
 	asked := map[string]bool{own.Group: true}
 	queue := slices.Concat(file.Groups, own.groups())
@@ -51,5 +51,5 @@ func HearAll(own State, file Layout, ask Ask) ([]State, error) {
 	return states, nil
 }
 
-// groups returns the groups in the layout and in the latest move, which may bring a new one.
-func (s State) groups() []Group { return slices.Concat(s.Layout.Groups, s.Move.Layout.Groups) }
+// groups returns the groups in the shard map and in the latest move, which may bring a new one.
+func (s State) groups() []Group { return slices.Concat(s.ShardMap.Groups, s.Move.ShardMap.Groups) }

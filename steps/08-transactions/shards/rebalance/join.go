@@ -2,10 +2,10 @@ package rebalance
 
 import "zeyrho/steps/01-map/kv"
 
-// Join is the entry that gives a group its name and its first layout.
+// Join is the entry that gives a group its name and its first shard map.
 type Join struct {
-	Group  string `json:"group"`
-	Layout Layout `json:"layout"`
+	Group    string   `json:"group"`
+	ShardMap ShardMap `json:"layout"`
 }
 
 // applyJoin carries out the first Join of a log, unless it would put a key out of reach.
@@ -16,13 +16,13 @@ func (m *Map) applyJoin(v kv.Version, j Join) kv.Result {
 	if _, found := m.Stray(j); found {
 		return m.refuse(v)
 	}
-	return m.save(v, State{Group: j.Group, Layout: j.Layout})
+	return m.save(v, State{Group: j.Group, ShardMap: j.ShardMap})
 }
 
 // Stray returns a key that m stores, or holds for a prepared transaction, although j gives it to
 // another group. It reports whether there is one.
 func (m *Map) Stray(j Join) (string, bool) {
-	share := j.Layout.Share(j.Group)
+	share := j.ShardMap.Share(j.Group)
 	for _, key := range []string{m.firstFrom(""), m.firstFrom(share.End())} {
 		if key < hidden && !share.Holds(key) {
 			return key, true

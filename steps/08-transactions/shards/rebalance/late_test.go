@@ -12,7 +12,7 @@ import (
 // Two movers plan at the same time, and both pass the check before either plan is logged.
 func TestALatePlanWithTheSameNumberIsRefused(t *testing.T) {
 	s := newStore(t, "", "m")
-	other, err := s.maps["a"].State.Layout.Shift(rebalance.Group{Name: "b", From: "c"})
+	other, err := s.maps["a"].State.ShardMap.Shift(rebalance.Group{Name: "b", From: "c"})
 	require.NoError(t, err)
 	s.plan("b", "p")
 
@@ -50,7 +50,7 @@ func TestALateDropIsFencedOff(t *testing.T) {
 	require.True(t, s.maps["b"].Get("nina").Exists(), "the late drop was refused, but it has deleted nina")
 }
 
-func TestVersionsRiseAlthoughTheTakersLogIsShorter(t *testing.T) {
+func TestVersionsRiseAlthoughTheDestinationsLogIsShorter(t *testing.T) {
 	s := newStore(t, "", "m")
 	var last kv.Version
 	for range 50 {
@@ -67,7 +67,7 @@ func TestVersionsRiseAlthoughTheTakersLogIsShorter(t *testing.T) {
 	}
 }
 
-// The second take finds a group that is already ahead of its log, and ahead of the giver.
+// The second take finds a group that is already ahead of its log, and ahead of the source.
 func TestVersionsRiseThroughASecondTake(t *testing.T) {
 	s := newStore(t, "", "m")
 	for range 50 {

@@ -14,12 +14,12 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// The taker reads no more than 8 times MaxBytes of the giver's report. If that were longer, the
+// The destination reads no more than 8 times MaxBytes of the source's report. If that were longer, the
 // keys would stay frozen forever.
 func TestTheLargestPlanLeavesRoomForTheLargestCopy(t *testing.T) {
-	own := rebalance.State{Group: "a", Layout: rebalance.Layout{Groups: []rebalance.Group{{Name: "a", At: "http://a"}}}}
+	own := rebalance.State{Group: "a", ShardMap: rebalance.ShardMap{Groups: []rebalance.Group{{Name: "a", At: "http://a"}}}}
 	ask := func(g rebalance.Group, _ bool) (rebalance.Report, error) {
-		return rebalance.Report{State: rebalance.State{Group: g.Name, Layout: own.Layout}}, nil
+		return rebalance.Report{State: rebalance.State{Group: g.Name, ShardMap: own.ShardMap}}, nil
 	}
 	plan := func(length int) (rebalance.Entry, error) {
 		at := strings.Repeat("<", length) // in JSON, each takes six bytes
@@ -32,7 +32,7 @@ func TestTheLargestPlanLeavesRoomForTheLargestCopy(t *testing.T) {
 	entry, err := plan(longest)
 	require.NoError(t, err)
 
-	report := rebalance.Report{State: rebalance.State{Group: "a", Layout: entry.Move.Layout, Move: entry.Move}}
+	report := rebalance.Report{State: rebalance.State{Group: "a", ShardMap: entry.Move.ShardMap, Move: entry.Move}}
 	const itemBytes = rebalance.MaxBytes / rebalance.MaxKeys
 	for i := range rebalance.MaxKeys {
 		key := fmt.Sprintf("%03d", i)

@@ -48,8 +48,8 @@ func (m *Map) Change(index kv.Version, what []byte) (kv.Result, error) {
 	switch entry := entry.(type) {
 	case Join: // the group gets its first share
 		return m.applyJoin(v, entry), nil
-	case Entry: // a step of a move
-		return m.applyStep(v, entry), nil
+	case Entry: // a phase of a move
+		return m.applyPhase(v, entry), nil
 	case Rejoin: // the group has missed a move
 		return m.applyRejoin(v, entry), nil
 	case Restored: // the group is a copy
@@ -71,7 +71,7 @@ func (m *Map) veto(need mvcc.Txn) (r kv.Result, vetoed bool) {
 		return kv.Result{}, false
 	case !m.State.Serves(need):
 		return kv.Result{}, true // put off; the server waits, or sends the client elsewhere
-	case m.bordersMovedSince(need):
+	case m.splitPointsMovedSince(need):
 		return kv.Result{Status: kv.Conflict}, true
 	default:
 		return kv.Result{}, false

@@ -1,29 +1,36 @@
 // Package rebalance answers: how do keys move to another group while clients write them?
 //
-// The layout is the shard map, and a border is one of its split points. Suppose group b begins at "m",
-// and that border moves to "p". Then "nina" passes from b, the giver, to a, the taker.
+// The shard map says at which key each group begins: its split point. Suppose group b begins at "m", and
+// that split point moves to "p". Then "nina" passes from b, the source, to a, the destination.
 //
-// Every group has the layout in its log, so it knows which keys are its own. At no time may two
+// Every group has the shard map in its log, so it knows which keys are its own. At no time may two
 // groups serve the same key. So the group that gives keys away stops first, and the group that
-// takes them starts last. In between, nobody serves them. A move has six steps:
+// takes them starts last. In between, nobody serves them. A move has six phases:
 //
-//	plan     the first group   move 7 shifts this border; whoever comes along may finish it
-//	freeze   the giver         I no longer serve these keys
-//	copy     the taker         here they are, with their versions
-//	take     the taker         they are mine now, and my versions go on above the giver's
-//	drop     the giver         I delete my copies
+//	plan     the first group   move 7 shifts this split point; whoever comes along may finish it
+//	freeze   the source        I no longer serve these keys
+//	copy     the destination   here they are, with their versions
+//	take     the destination   they are mine now, and my versions go on above the source's
+//	drop     the source        I delete my copies
 //	done     the first group   the next move may begin
 //
-// Each step is an entry in one group's log. The mover, usually a shell, only says which step is due.
-// The group finds out for itself that the previous step has happened (see Check), so a mover can be
+// Each phase is an entry in one group's log. The mover, usually a shell, only says which phase is due.
+// The group finds out for itself that the previous phase has happened (see Check), so a mover can be
 // slow, wrong or dead, and no key is lost. The move's number is a fencing token: a group refuses every
-// step of a move that is older than the latest it has heard of.
+// phase of a move that is older than the latest it has heard of.
 //
-// A move is small, so that its keys are not frozen for long. If there are too many, the border
+// A move is small, so that its keys are not frozen for long. If there are too many, the split point
 // stops short of its goal, and it takes further moves to get there.
 //
-// A group that is restored from a backup may have forgotten its steps. The files named restored_*.go
-// deal with that, and can wait. Begin those with restored_missed.go.
+// Read the files in the order in which a phase passes them:
+//
+//	request.go  the mover sends the phases
+//	check.go    a group checks that the previous phase has happened
+//	phases.go   it applies the phase
+//	map.go      it writes only the keys that it serves
+//
+// Skip the files named fault_*.go, which serve a group that was restored from a backup and may have
+// forgotten its phases; those begin with fault_restored_missed.go. Skip old_entries.go too.
 package rebalance
 
 import (
@@ -32,50 +39,50 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Step is one of the six steps of a move.
-type Step string
+// Phase is one of the six phases of a move.
+type Phase string
 
-// The steps. The package comment says what each of them means.
+// The phases. The package comment says what each of them means.
 const (
-	Plan   Step = "plan"
-	Freeze Step = "freeze"
-	Copy   Step = "copy"
-	Take   Step = "take"
-	Drop   Step = "drop"
-	Done   Step = "done"
+	Plan   Phase = "plan"
+	Freeze Phase = "freeze"
+	Copy   Phase = "copy"
+	Take   Phase = "take"
+	Drop   Phase = "drop"
+	Done   Phase = "done"
 )
 
-// steps lists the steps in their order.
-var steps = []Step{Plan, Freeze, Copy, Take, Drop, Done}
+// phases lists the phases in their order.
+var phases = []Phase{Plan, Freeze, Copy, Take, Drop, Done}
 
-func (s Step) index() int { return slices.Index(steps, s) }
+func (s Phase) index() int { return slices.Index(phases, s) }
 
-// Move shifts one border, so that a span of keys passes from a group to its neighbour.
+// Move shifts one split point, so that a span of keys passes from a group to its neighbour.
 type Move struct {
-	Goal   Group  `json:"goal"` // where the mover wants a group to begin
-	Giver  string `json:"giver"`
-	Taker  string `json:"taker"`
-	Span   Span   `json:"span"`   // the keys that move; freeze may narrow it
-	Layout Layout `json:"layout"` // the layout after the move
+	Goal        Group    `json:"goal"` // where the mover wants a group to begin
+	Source      string   `json:"giver"`
+	Destination string   `json:"taker"`
+	Span        Span     `json:"span"`   // the keys that move; freeze may narrow it
+	ShardMap    ShardMap `json:"layout"` // the shard map after the move
 
 	Keys  int        `json:"keys,omitempty"`  // how many keys were frozen
-	Clock kv.Version `json:"clock,omitempty"` // the giver's version when it froze them
+	Clock kv.Version `json:"clock,omitempty"` // the source's version when it froze them
 
 	bringsBack bool // only in the replay of an old log: see old_entries.go
 }
 
 // Number returns the number of the move. The first move is 1.
-func (m Move) Number() int { return m.Layout.Number }
+func (m Move) Number() int { return m.ShardMap.Number }
 
-// Where returns the group that carries out a step of m.
-func (m Move) Where(step Step) Group {
-	name := m.Layout.Groups[0].Name
-	switch step {
+// Where returns the group that carries out a phase of m.
+func (m Move) Where(phase Phase) Group {
+	name := m.ShardMap.Groups[0].Name
+	switch phase {
 	case Freeze, Drop:
-		name = m.Giver
+		name = m.Source
 	case Copy, Take:
-		name = m.Taker
+		name = m.Destination
 	}
-	g, _ := m.Layout.Named(name)
+	g, _ := m.ShardMap.Named(name)
 	return g
 }

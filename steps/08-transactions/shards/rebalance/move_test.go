@@ -40,13 +40,13 @@ func TestAMoveIsSmallWhateverArrivesAfterItsPlan(t *testing.T) {
 
 		require.NoError(t, rebalance.Finish(first, s.send))
 		moves := []int{s.maps["a"].State.Move.Keys}
-		for s.maps["a"].State.Layout.Share(c.group).From != c.goal {
+		for s.maps["a"].State.ShardMap.Share(c.group).From != c.goal {
 			moves = append(moves, s.move(c.group, c.goal).Keys)
 		}
 		require.Equal(t, c.moves, moves)
-		require.Zero(t, s.maps[first.Giver].Len())
+		require.Zero(t, s.maps[first.Source].Len())
 		for key, v := range versions {
-			require.Equal(t, v, s.maps[first.Taker].Get(key).Version)
+			require.Equal(t, v, s.maps[first.Destination].Get(key).Version)
 		}
 	}
 }
@@ -54,7 +54,7 @@ func TestAMoveIsSmallWhateverArrivesAfterItsPlan(t *testing.T) {
 func TestKeysInTransitAreHidden(t *testing.T) {
 	s := newStore(t, "", "m")
 	s.put("nina", "1")
-	before := s.maps["b"].Keep()
+	before := s.maps["b"].KeepSnapshot()
 	s.plan("b", "p", rebalance.Freeze, rebalance.Copy)
 
 	require.Empty(t, s.serversOf("nina"))
@@ -83,7 +83,7 @@ func TestARangeDoesNotSurviveAMove(t *testing.T) {
 }
 
 func TestOlderDataJoinsOnlyIfItsKeysFit(t *testing.T) {
-	j := rebalance.Join{Group: "b", Layout: newStore(t, "", "m", "t").maps["b"].State.Layout}
+	j := rebalance.Join{Group: "b", ShardMap: newStore(t, "", "m", "t").maps["b"].State.ShardMap}
 	for key, fits := range map[string]bool{"alice": false, "m": true, "szz": true, "t": false, "zoe": false} {
 		for _, prepared := range []bool{false, true} {
 			s := newStore(t, "")
@@ -133,7 +133,7 @@ func TestARecordFromALaterVersionStopsTheNode(t *testing.T) {
 	}
 }
 
-// BenchmarkMove moves a thousand keys to and fro. The goal lies beyond all the other keys, so a step
+// BenchmarkMove moves a thousand keys to and fro. The goal lies beyond all the other keys, so a phase
 // that looked at them would show in the ratio of the two times.
 func BenchmarkMove(b *testing.B) {
 	for _, keys := range []int{1000, 1_000_000} {

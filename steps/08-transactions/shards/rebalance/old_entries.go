@@ -32,7 +32,7 @@ func (s storedEntry) entry() Entry {
 func (m *Map) bringBack(next *State) (deletes []kv.Command) {
 	next.Move.bringsBack = false
 	rule := func(key, label string) (bool, string) {
-		return label == next.Layout.label() && next.Move.Span.Holds(key), label
+		return label == next.ShardMap.label() && next.Move.Span.Holds(key), label
 	}
 	next.Aside, deletes = m.sortAside(rule, nil)
 	return deletes
@@ -40,7 +40,7 @@ func (m *Map) bringBack(next *State) (deletes []kv.Command) {
 
 // olderAsideRule is asideRule for an entry without LeaveAside.
 func (r Rejoin) olderAsideRule(now, next State) asideRule {
-	oldStore, newStore := now.Layout.label(), next.Layout.label()
+	oldStore, newStore := now.ShardMap.label(), next.ShardMap.label()
 	return func(key, label string) (bool, string) {
 		had, has := now.served().Holds(key), next.served().Holds(key)
 		if label == "" {

@@ -9,9 +9,9 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// Entry is a step of a move as it is logged. Check makes it.
+// Entry is a phase of a move as it is logged. Check makes it.
 type Entry struct {
-	Do    Step   `json:"do"`
+	Do    Phase  `json:"do"`
 	Move  Move   `json:"move"`
 	Items []Item `json:"items,omitempty"` // the frozen keys; only in a copy
 }
@@ -23,9 +23,9 @@ type Item struct {
 	Version kv.Version `json:"version"`
 }
 
-// applyStep carries out e, unless it is too late or has been carried out before. Any amount of time
+// applyPhase carries out e, unless it is too late or has been carried out before. Any amount of time
 // may have passed since Check made it.
-func (m *Map) applyStep(v kv.Version, e Entry) kv.Result {
+func (m *Map) applyPhase(v kv.Version, e Entry) kv.Result {
 	n := e.Move.Number()
 	otherPlan := m.State.Move.Number() == n && m.State.Move.Goal != e.Move.Goal
 	if m.State.fences(n) || otherPlan {
@@ -36,7 +36,7 @@ func (m *Map) applyStep(v kv.Version, e Entry) kv.Result {
 	}
 
 	next := m.State
-	next.Move, next.Step = e.Move, e.Do
+	next.Move, next.Phase = e.Move, e.Do
 	switch e.Do {
 	case Plan:
 		return m.save(v, next)
@@ -51,7 +51,7 @@ func (m *Map) applyStep(v kv.Version, e Entry) kv.Result {
 	case Done:
 		return m.applyDone(v, next)
 	default: // a refusal would be an outcome, and the corrected program would replay it differently
-		panic("applyStep has no case for " + string(e.Do))
+		panic("applyPhase has no case for " + string(e.Do))
 	}
 }
 
@@ -63,7 +63,7 @@ func (m *Map) applyFreeze(v kv.Version, next State) kv.Result {
 	next.Move = m.narrow(next.Move)
 	next.Frozen = true
 	if slices.ContainsFunc(m.Open, func(p twophase.Part) bool { return next.Move.Span.Touches(*p.Txn) }) {
-		next.Step = Plan // the keys are closed, but the freeze has not happened yet
+		next.Phase = Plan // the keys are closed, but the freeze has not happened yet
 		m.save(v, next)
 		return kv.Result{} // put off: see twophase.WasPutOff
 	}
@@ -91,7 +91,7 @@ func (m *Map) applyCopy(v kv.Version, next State, items []Item) kv.Result {
 //
 // Suppose nina arrives with version 90, and this group is at version 40. Fifty entries later, a put
 // could give her version 90 again, and an old If-Match would hold for a value that its client has never
-// seen. So this group's versions jump past the giver's: a Lamport clock.
+// seen. So this group's versions jump past the source's: a Lamport clock.
 func (m *Map) applyTake(v kv.Version, next State) kv.Result {
 	now := max(v, next.Move.Clock+1)
 	next.Ahead += now - v
@@ -99,21 +99,21 @@ func (m *Map) applyTake(v kv.Version, next State) kv.Result {
 	for _, it := range m.InTransit() {
 		m.insert(it.Key, it)
 	}
-	next.Layout = next.Move.Layout
+	next.ShardMap = next.Move.ShardMap
 	next.Changed = now
 	return m.save(now, next, m.clearTransit()...)
 }
 
-// applyDrop deletes the frozen keys. From now on the giver sends clients to the taker.
+// applyDrop deletes the frozen keys. From now on the source sends clients to the destination.
 func (m *Map) applyDrop(v kv.Version, next State) kv.Result {
-	next.Layout = next.Move.Layout
+	next.ShardMap = next.Move.ShardMap
 	next.Frozen = false
 	return m.save(v, next, m.clearTransit()...)
 }
 
-// applyDone ends the move. The next move starts from its layout.
+// applyDone ends the move. The next move starts from its shard map.
 func (m *Map) applyDone(v kv.Version, next State) kv.Result {
-	next.Layout = next.Move.Layout
+	next.ShardMap = next.Move.ShardMap
 	return m.save(v, next)
 }
 
@@ -123,7 +123,7 @@ const (
 	MaxBytes = 1 << 20 // keys and values together
 )
 
-// narrow returns move with no more keys than the limits allow. It walks from the old border towards
+// narrow returns move with no more keys than the limits allow. It walks from the old split point towards
 // the goal and stops when the move is full, however many keys lie beyond.
 func (m *Map) narrow(move Move) Move {
 	walk := m.Before(move.Span.End())
@@ -139,7 +139,7 @@ func (m *Map) narrow(move Move) Move {
 		keys++
 		size += len(it.Key) + len(it.Value)
 		if full := keys > MaxKeys || keys > 1 && size > MaxBytes; full {
-			return move.stopAt(max(last, it.Key)) // a border is the first key of the upper group
+			return move.stopAt(max(last, it.Key)) // a split point is the first key of the upper group
 		}
 		last = it.Key
 	}

@@ -9,13 +9,15 @@ import (
 // A read snapshot shows the share that its group had then. This file keeps a transaction that began
 // before a move from relying on that share afterwards.
 
-// bordersMovedSince reports whether keys have come or gone since t read its ranges. They keep their
+// splitPointsMovedSince reports whether keys have come or gone since t read its ranges. They keep their
 // versions, so a range could look unchanged although it holds other keys.
-func (m *Map) bordersMovedSince(t mvcc.Txn) bool { return len(t.Ranges) > 0 && t.At < m.State.Changed }
+func (m *Map) splitPointsMovedSince(t mvcc.Txn) bool {
+	return len(t.Ranges) > 0 && t.At < m.State.Changed
+}
 
 // Conflict returns what has changed since t saw it, or nil if nothing has.
 func (m *Map) Conflict(t mvcc.Txn) *mvcc.Conflict {
-	if m.bordersMovedSince(t) {
+	if m.splitPointsMovedSince(t) {
 		t.At = 0 // every key in its ranges counts as new
 	}
 	return m.Map.Conflict(t)

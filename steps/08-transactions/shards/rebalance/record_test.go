@@ -15,9 +15,9 @@ import (
 // Every field is set here, because an empty one may be left out.
 func TestEveryStoredFieldKeepsItsName(t *testing.T) {
 	group := rebalance.Group{Name: "b", From: "p", At: "URL"}
-	shards := rebalance.Layout{Number: 1, Groups: []rebalance.Group{group}, Store: "ONE"}
-	move := rebalance.Move{Goal: group, Giver: "b", Taker: "a", Span: rebalance.Span{From: "m", To: "p"}, Layout: shards, Keys: 2, Clock: 3}
-	missed := rebalance.Progress{Group: "a", Move: move, Step: rebalance.Take}
+	shards := rebalance.ShardMap{Number: 1, Groups: []rebalance.Group{group}, Store: "ONE"}
+	move := rebalance.Move{Goal: group, Source: "b", Destination: "a", Span: rebalance.Span{From: "m", To: "p"}, ShardMap: shards, Keys: 2, Clock: 3}
+	missed := rebalance.Progress{Group: "a", Move: move, Phase: rebalance.Take}
 	const (
 		groupJSON  = `{"name":"b","from":"p","at":"URL"}`
 		shardsJSON = `{"number":1,"groups":[` + groupJSON + `],"store":"ONE"}`
@@ -25,7 +25,7 @@ func TestEveryStoredFieldKeepsItsName(t *testing.T) {
 		missedJSON = `{"group":"a","move":` + moveJSON + `,"step":"take"}`
 	)
 
-	join := rebalance.Join{Group: "b", Layout: shards}
+	join := rebalance.Join{Group: "b", ShardMap: shards}
 	assert.Equal(t, `join {"group":"b","layout":`+shardsJSON+`}`, string(join.Record()))
 
 	copied := rebalance.Entry{Do: rebalance.Copy, Move: move, Items: []rebalance.Item{{Key: "nina", Value: mvcc.Value("100"), Version: 4}}}
@@ -41,7 +41,7 @@ func TestEveryStoredFieldKeepsItsName(t *testing.T) {
 	assert.Equal(t, `restored {"waiting":true}`, string(rebalance.Restored{Waiting: true}.Record()))
 
 	state, err := json.Marshal(rebalance.State{
-		Group: "b", Layout: shards, Move: move, Step: rebalance.Freeze, Frozen: true, Changed: 5, Ahead: 6, Missed: missed, Aside: 7, Waiting: true,
+		Group: "b", ShardMap: shards, Move: move, Phase: rebalance.Freeze, Frozen: true, Changed: 5, Ahead: 6, Missed: missed, Aside: 7, Waiting: true,
 	})
 	require.NoError(t, err)
 	assert.Equal(t, `{"group":"b","layout":`+shardsJSON+`,"move":`+moveJSON+`,"step":"freeze","frozen":true,"changed":5,"ahead":6,"missed":`+missedJSON+`,"aside":7,"waiting":true}`,

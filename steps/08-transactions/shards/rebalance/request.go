@@ -8,13 +8,13 @@ import (
 	"zeyrho/steps/08-transactions/internal/strict"
 )
 
-// Request is what a mover sends: which step of which move is due.
+// Request is what a mover sends: which phase of which move is due.
 type Request struct {
-	Move int  `json:"move"`
-	Do   Step `json:"do"`
+	Move int   `json:"move"`
+	Do   Phase `json:"do"`
 
 	// Only a plan has the rest.
-	Group string `json:"group,omitempty"` // the group whose border moves
+	Group string `json:"group,omitempty"` // the group whose split point moves
 	From  string `json:"from,omitempty"`  // where that group will begin
 	At    string `json:"at,omitempty"`    // its addresses; needed only if it is new
 }
@@ -36,7 +36,7 @@ func Read(b []byte) (Request, error) {
 	return r, nil
 }
 
-// hasRightFields reports whether r has the fields that its step needs, and no others.
+// hasRightFields reports whether r has the fields that its phase needs, and no others.
 func (r Request) hasRightFields() bool {
 	if r.Do == Plan {
 		return r.Group != "" && r.From != ""
@@ -46,17 +46,17 @@ func (r Request) hasRightFields() bool {
 
 func (r Request) goal() Group { return Group{r.Group, r.From, r.At} }
 
-// Finish sends the steps of m that follow its plan, each to its group. Anybody may call it, at any
-// time and any number of times, and may stop anywhere. If a step is too late, the error of send
+// Finish sends the phases of m that follow its plan, each to its group. Anybody may call it, at any
+// time and any number of times, and may stop anywhere. If a phase is too late, the error of send
 // must wrap ErrTooLate.
 func Finish(m Move, send func(Group, Request) error) error {
-	for _, step := range steps[1:] {
-		err := send(m.Where(step), Request{Move: m.Number(), Do: step})
+	for _, phase := range phases[1:] {
+		err := send(m.Where(phase), Request{Move: m.Number(), Do: phase})
 		if errors.Is(err, ErrTooLate) {
 			return nil // a later move has begun, so somebody else has finished this move
 		}
 		if err != nil {
-			return fmt.Errorf("move %d, %s: %w", m.Number(), step, err)
+			return fmt.Errorf("move %d, %s: %w", m.Number(), phase, err)
 		}
 	}
 	return nil

@@ -18,7 +18,7 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// letters are the accounts of the bank, and the borders that movers choose.
+// letters are the accounts of the bank, and the split points that movers choose.
 const letters = "abcdefgh"
 
 // world is a store and what its clients have been told. Actors take turns in it, and may die or be
@@ -64,7 +64,7 @@ func (a actor) settle(group string) {
 	}
 }
 
-// send does what a server does with a step.
+// send does what a server does with a phase.
 func (a actor) send(g rebalance.Group, r rebalance.Request) error {
 	a.pause()
 	e, err := rebalance.Check(a.maps[g.Name].State, r, func(g rebalance.Group, withItems bool) (rebalance.Report, error) {
@@ -90,22 +90,22 @@ func (a actor) finish() {
 	}
 }
 
-// mover moves a border, or brings in the group d.
+// mover moves a split point, or brings in the group d.
 func (a actor) mover() {
 	for a.maps["a"].State.Moving() {
 		a.finish()
 	}
-	l := a.maps["a"].State.Layout
-	plan := rebalance.Request{Move: l.Number + 1, Do: rebalance.Plan, Group: names[1+a.rng.IntN(3)], From: a.letter(), At: "here"}
-	if err := a.send(l.Groups[0], plan); !errors.Is(err, kv.ErrInvalid) && !errors.Is(err, rebalance.ErrTooLate) {
+	sm := a.maps["a"].State.ShardMap
+	plan := rebalance.Request{Move: sm.Number + 1, Do: rebalance.Plan, Group: names[1+a.rng.IntN(3)], From: a.letter(), At: "here"}
+	if err := a.send(sm.Groups[0], plan); !errors.Is(err, kv.ErrInvalid) && !errors.Is(err, rebalance.ErrTooLate) {
 		require.NoError(a.t, err)
 	}
 	a.finish()
 }
 
-// meddler sends any step to any group. Most are refused, and none may do harm.
+// meddler sends any phase to any group. Most are refused, and none may do harm.
 func (a actor) meddler() {
-	do := []rebalance.Step{rebalance.Freeze, rebalance.Copy, rebalance.Take, rebalance.Drop, rebalance.Done}[a.rng.IntN(5)]
+	do := []rebalance.Phase{rebalance.Freeze, rebalance.Copy, rebalance.Take, rebalance.Drop, rebalance.Done}[a.rng.IntN(5)]
 	r := rebalance.Request{Move: max(1, a.maps["a"].State.Move.Number()-1+a.rng.IntN(3)), Do: do}
 	_ = a.send(rebalance.Group{Name: names[a.rng.IntN(len(names))]}, r)
 }
@@ -250,10 +250,10 @@ func play(t *testing.T, seed uint64) int {
 
 	turns := 0
 	actor{w, func(struct{}) bool { turns++; require.Less(t, turns, 5000, "it never ends"); return true }}.audit()
-	return w.maps["a"].State.Layout.Number
+	return w.maps["a"].State.ShardMap.Number
 }
 
-func TestBordersMoveWhileActorsDie(t *testing.T) {
+func TestSplitPointsMoveWhileActorsDie(t *testing.T) {
 	seeds := 300
 	if !slow.Full() {
 		seeds = 40

@@ -9,10 +9,10 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// Layout records which groups exist and where their borders lie. A layout is never modified: a
+// ShardMap records which groups exist and where their split points lie. A shard map is never modified: a
 // move makes a new one.
-type Layout struct {
-	Number int     `json:"number"` // the move that made it; 0 for the first layout
+type ShardMap struct {
+	Number int     `json:"number"` // the move that made it; 0 for the first shard map
 	Groups []Group `json:"groups"` // sorted by their keys; no move changes the order
 
 	// Store is drawn at random when a store is founded, so that a directory from another store gives
@@ -20,35 +20,35 @@ type Layout struct {
 	Store string `json:"store,omitempty"`
 }
 
-// Group is a group's place in a layout. Its share of the keys ends where the next group's begins.
+// Group is a group's place in a shard map. Its share of the keys ends where the next group's begins.
 type Group struct {
 	Name string `json:"name"`
-	From string `json:"from"` // its border; "" for the first group
+	From string `json:"from"` // its split point; "" for the first group
 	At   string `json:"at"`   // the addresses to start from: URL[,URL...]
 }
 
-// sameStore reports whether l and other can be layouts of one store.
-func (l Layout) sameStore(other Layout) bool {
-	return l.Store == other.Store && l.Groups[0].Name == other.Groups[0].Name
+// sameStore reports whether sm and other can be shard maps of one store.
+func (sm ShardMap) sameStore(other ShardMap) bool {
+	return sm.Store == other.Store && sm.Groups[0].Name == other.Groups[0].Name
 }
 
 // index returns the index of the group with that name, or -1.
-func (l Layout) index(name string) int {
-	return slices.IndexFunc(l.Groups, func(g Group) bool { return g.Name == name })
+func (sm ShardMap) index(name string) int {
+	return slices.IndexFunc(sm.Groups, func(g Group) bool { return g.Name == name })
 }
 
 // Named returns the group with that name and reports whether there is one.
-func (l Layout) Named(name string) (Group, bool) {
-	if i := l.index(name); i >= 0 {
-		return l.Groups[i], true
+func (sm ShardMap) Named(name string) (Group, bool) {
+	if i := sm.index(name); i >= 0 {
+		return sm.Groups[i], true
 	}
 	return Group{}, false
 }
 
 // Owner returns the group whose share holds key.
-func (l Layout) Owner(key string) Group {
-	owner := l.Groups[0]
-	for _, g := range l.Groups {
+func (sm ShardMap) Owner(key string) Group {
+	owner := sm.Groups[0]
+	for _, g := range sm.Groups {
 		if g.From <= key {
 			owner = g
 		}
@@ -56,25 +56,25 @@ func (l Layout) Owner(key string) Group {
 	return owner
 }
 
-// Share returns the keys of the group with that name. A group that l lacks has none.
-func (l Layout) Share(name string) Span {
-	i := l.index(name)
+// Share returns the keys of the group with that name. A group that sm lacks has none.
+func (sm ShardMap) Share(name string) Span {
+	i := sm.index(name)
 	if i < 0 {
 		return Span{hidden, hidden}
 	}
 
-	share := Span{From: l.Groups[i].From}
-	if i+1 < len(l.Groups) {
-		share.To = l.Groups[i+1].From
+	share := Span{From: sm.Groups[i].From}
+	if i+1 < len(sm.Groups) {
+		share.To = sm.Groups[i+1].From
 	}
 	return share
 }
 
-// withBorder returns a copy of l in which the group with that name begins at from.
-func (l Layout) withBorder(name, from string) Layout {
-	l.Groups = slices.Clone(l.Groups)
-	l.Groups[l.index(name)].From = from
-	return l
+// withSplitPoint returns a copy of sm in which the group with that name begins at from.
+func (sm ShardMap) withSplitPoint(name, from string) ShardMap {
+	sm.Groups = slices.Clone(sm.Groups)
+	sm.Groups[sm.index(name)].From = from
+	return sm
 }
 
 // Span is the keys from From up to, but not including, To.

@@ -8,26 +8,26 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// This file works out the keys and the layouts of a move from where its border should go.
+// This file works out the keys and the shard maps of a move from where its split point should go.
 
 // Shift returns the move after which the group goal.Name begins at goal.From. Its errors wrap
 // kv.ErrInvalid.
-func (l Layout) Shift(goal Group) (Move, error) {
-	l.Number++
-	switch i := l.index(goal.Name); {
+func (sm ShardMap) Shift(goal Group) (Move, error) {
+	sm.Number++
+	switch i := sm.index(goal.Name); {
 	case i < 0:
-		return l.insert(goal)
+		return sm.insert(goal)
 	case i == 0:
 		return Move{}, invalid(`group %q is the first and always begins at ""; move the border of the next group`, goal.Name)
 	default:
-		return l.shift(i, goal)
+		return sm.shift(i, goal)
 	}
 }
 
-// shift returns the move of the border between the i-th group and the previous group.
-func (l Layout) shift(i int, goal Group) (Move, error) {
-	previous, old := l.Groups[i-1], l.Groups[i]
-	share := l.Share(old.Name)
+// shift returns the move of the split point between the i-th group and the previous group.
+func (sm ShardMap) shift(i int, goal Group) (Move, error) {
+	previous, old := sm.Groups[i-1], sm.Groups[i]
+	share := sm.Share(old.Name)
 	switch {
 	case goal.From == old.From:
 		return Move{}, invalid("group %q already begins at %.80q", old.Name, old.From)
@@ -37,62 +37,62 @@ func (l Layout) shift(i int, goal Group) (Move, error) {
 		return Move{}, invalid("that would leave group %q no keys; choose a border before %.80q", old.Name, share.To)
 	}
 
-	m := Move{Goal: goal, Layout: l.withBorder(goal.Name, goal.From)}
+	m := Move{Goal: goal, ShardMap: sm.withSplitPoint(goal.Name, goal.From)}
 	if goal.From > old.From {
-		m.Giver, m.Taker = old.Name, previous.Name
+		m.Source, m.Destination = old.Name, previous.Name
 		m.Span = Span{old.From, goal.From}
 	} else {
-		m.Giver, m.Taker = previous.Name, old.Name
+		m.Source, m.Destination = previous.Name, old.Name
 		m.Span = Span{goal.From, old.From}
 	}
 	return m, nil
 }
 
 // insert returns the move that gives a new group the end of another group's share.
-func (l Layout) insert(goal Group) (Move, error) {
-	giver := l.Owner(goal.From)
+func (sm ShardMap) insert(goal Group) (Move, error) {
+	source := sm.Owner(goal.From)
 	switch {
 	case goal.At == "":
 		return Move{}, invalid("there is no group %.80q; if it is new, say where it is: URL[,URL...]", goal.Name)
-	case goal.From == giver.From:
-		return Move{}, invalid("that would leave group %q no keys; choose a border after %.80q", giver.Name, giver.From)
+	case goal.From == source.From:
+		return Move{}, invalid("that would leave group %q no keys; choose a border after %.80q", source.Name, source.From)
 	}
 
-	share := l.Share(giver.Name)
-	l.Groups = append(slices.Clone(l.Groups), goal)
-	slices.SortFunc(l.Groups, func(a, b Group) int { return strings.Compare(a.From, b.From) })
-	return Move{Goal: goal, Giver: giver.Name, Taker: goal.Name, Span: Span{goal.From, share.To}, Layout: l}, nil
+	share := sm.Share(source.Name)
+	sm.Groups = append(slices.Clone(sm.Groups), goal)
+	slices.SortFunc(sm.Groups, func(a, b Group) int { return strings.Compare(a.From, b.From) })
+	return Move{Goal: goal, Source: source.Name, Destination: goal.Name, Span: Span{goal.From, share.To}, ShardMap: sm}, nil
 }
 
 func invalid(format string, args ...any) error {
 	return fmt.Errorf("%w move: %s", kv.ErrInvalid, fmt.Sprintf(format, args...))
 }
 
-// upwards reports whether the border moves towards greater keys: the giver loses its first keys.
-func (m Move) upwards() bool { return m.Layout.index(m.Taker) < m.Layout.index(m.Giver) }
+// upwards reports whether the split point moves towards greater keys: the source loses its first keys.
+func (m Move) upwards() bool { return m.ShardMap.index(m.Destination) < m.ShardMap.index(m.Source) }
 
-// before returns the layout that m starts from.
-func (m Move) before() Layout {
-	l := m.Layout
-	l.Number--
-	switch takerIsNew := l.Share(m.Taker) == m.Span; {
-	case takerIsNew:
-		l.Groups = slices.DeleteFunc(slices.Clone(l.Groups), func(g Group) bool { return g.Name == m.Taker })
-		return l
+// before returns the shard map that m starts from.
+func (m Move) before() ShardMap {
+	sm := m.ShardMap
+	sm.Number--
+	switch destinationIsNew := sm.Share(m.Destination) == m.Span; {
+	case destinationIsNew:
+		sm.Groups = slices.DeleteFunc(slices.Clone(sm.Groups), func(g Group) bool { return g.Name == m.Destination })
+		return sm
 	case m.upwards():
-		return l.withBorder(m.Giver, m.Span.From)
+		return sm.withSplitPoint(m.Source, m.Span.From)
 	default:
-		return l.withBorder(m.Taker, m.Span.To)
+		return sm.withSplitPoint(m.Destination, m.Span.To)
 	}
 }
 
-// stopAt returns m with its border at key, short of the goal.
+// stopAt returns m with its split point at key, short of the goal.
 func (m Move) stopAt(key string) Move {
 	if m.upwards() {
 		m.Span.To = key
 	} else {
 		m.Span.From = key
 	}
-	m.Layout = m.Layout.withBorder(m.Goal.Name, key)
+	m.ShardMap = m.ShardMap.withSplitPoint(m.Goal.Name, key)
 	return m
 }

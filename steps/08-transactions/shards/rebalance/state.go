@@ -16,17 +16,17 @@ const (
 	aside    = "\xff\xff\xfe" // the prefix of keys that a Rejoin has set aside
 )
 
-// State is what a group knows about borders. The zero State belongs to a store that is not divided
-// into groups, or to a group that has no layout yet. It serves every key.
+// State is what a group knows about split points. The zero State belongs to a store that is not divided
+// into groups, or to a group that has no shard map yet. It serves every key.
 type State struct {
 	Group string `json:"group"` // this group's name
-	// Layout is right about this group's own borders and may be out of date about others. It lacks
+	// ShardMap is right about this group's own split points and may be out of date about others. It lacks
 	// this group until a move has given it a share.
-	Layout Layout `json:"layout"`
+	ShardMap ShardMap `json:"layout"`
 
-	Move   Move `json:"move,omitzero"`    // the latest move that this group has heard of
-	Step   Step `json:"step,omitempty"`   // the latest step of that move that it knows to have happened
-	Frozen bool `json:"frozen,omitempty"` // whether it has stopped serving Move.Span, which Layout still gives it
+	Move   Move  `json:"move,omitzero"`    // the latest move that this group has heard of
+	Phase  Phase `json:"step,omitempty"`   // the latest phase of that move that it knows to have happened
+	Frozen bool  `json:"frozen,omitempty"` // whether it has stopped serving Move.Span, which ShardMap still gives it
 
 	Changed kv.Version `json:"changed,omitempty"` // the version at which keys last came or went
 	Ahead   kv.Version `json:"ahead,omitempty"`   // how far versions are ahead of indexes in the log
@@ -53,7 +53,7 @@ func In(t Tree) State {
 	return s
 }
 
-// Joined reports whether the group has a name and a layout.
+// Joined reports whether the group has a name and a shard map.
 func (s State) Joined() bool { return s.Group != "" }
 
 // Owns reports whether everything that need names is in this group's share.
@@ -61,7 +61,7 @@ func (s State) Owns(need mvcc.Txn) bool {
 	if !s.Joined() {
 		return true
 	}
-	_, outside := s.Layout.Share(s.Group).Outside(need)
+	_, outside := s.ShardMap.Share(s.Group).Outside(need)
 	return !outside
 }
 
@@ -83,17 +83,17 @@ func (s State) Serves(need mvcc.Txn) bool { return s.Owns(need) && !s.Waits(need
 // served returns the keys that this group serves: its share without the frozen keys.
 func (s State) served() Span {
 	if s.Frozen {
-		return s.Move.Layout.Share(s.Group)
+		return s.Move.ShardMap.Share(s.Group)
 	}
-	return s.Layout.Share(s.Group)
+	return s.ShardMap.Share(s.Group)
 }
 
 // Moving reports whether the latest move is unfinished. Only the first group knows.
-func (s State) Moving() bool { return s.Step != "" && s.Step != Done }
+func (s State) Moving() bool { return s.Phase != "" && s.Phase != Done }
 
-// reached reports whether this group knows that a step of move n has happened.
-func (s State) reached(n int, step Step) bool {
-	return s.Move.Number() == n && s.Step.index() >= step.index()
+// reached reports whether this group knows that a phase of move n has happened.
+func (s State) reached(n int, phase Phase) bool {
+	return s.Move.Number() == n && s.Phase.index() >= phase.index()
 }
 
 // fences reports whether this group has heard of a move after move n.

@@ -23,16 +23,16 @@ type store struct {
 }
 
 // newStore returns groups that begin at these keys. The remaining groups have no share.
-func newStore(t testing.TB, borders ...string) *store {
-	var l rebalance.Layout
-	for i, from := range borders {
-		l.Groups = append(l.Groups, rebalance.Group{Name: names[i], From: from})
+func newStore(t testing.TB, splitPoints ...string) *store {
+	var sm rebalance.ShardMap
+	for i, from := range splitPoints {
+		sm.Groups = append(sm.Groups, rebalance.Group{Name: names[i], From: from})
 	}
 
 	s := &store{t, map[string]*rebalance.Map{}, map[string]kv.Version{}}
 	for _, name := range names {
 		s.maps[name] = rebalance.Over(tree.New())
-		require.Equal(t, kv.Done, s.change(name, rebalance.Join{Group: name, Layout: l}.Record()).Status)
+		require.Equal(t, kv.Done, s.change(name, rebalance.Join{Group: name, ShardMap: sm}.Record()).Status)
 	}
 	return s
 }
@@ -91,7 +91,7 @@ func (s *store) ask(g rebalance.Group, withItems bool) (rebalance.Report, error)
 	return report, nil
 }
 
-// send checks a step and logs it.
+// send checks a phase and logs it.
 func (s *store) send(g rebalance.Group, r rebalance.Request) error {
 	e, err := rebalance.Check(s.maps[g.Name].State, r, s.ask)
 	if err == nil {
@@ -100,14 +100,14 @@ func (s *store) send(g rebalance.Group, r rebalance.Request) error {
 	return err
 }
 
-// plan plans the next move, carries out some of its steps and returns it.
-func (s *store) plan(group, from string, steps ...rebalance.Step) rebalance.Move {
-	l := s.maps["a"].State.Layout
-	require.NoError(s.t, s.send(l.Groups[0], rebalance.Request{Move: l.Number + 1, Do: rebalance.Plan, Group: group, From: from, At: "here"}))
+// plan plans the next move, carries out some of its phases and returns it.
+func (s *store) plan(group, from string, phases ...rebalance.Phase) rebalance.Move {
+	sm := s.maps["a"].State.ShardMap
+	require.NoError(s.t, s.send(sm.Groups[0], rebalance.Request{Move: sm.Number + 1, Do: rebalance.Plan, Group: group, From: from, At: "here"}))
 
 	m := s.maps["a"].State.Move
-	for _, step := range steps {
-		require.NoError(s.t, s.send(m.Where(step), rebalance.Request{Move: m.Number(), Do: step}))
+	for _, phase := range phases {
+		require.NoError(s.t, s.send(m.Where(phase), rebalance.Request{Move: m.Number(), Do: phase}))
 	}
 	return m
 }

@@ -15,6 +15,8 @@
 //
 //	POST /part  {"id": "R1", "do": "hold", "txn": {"ranges": [{"prefix": "z", "count": 0}]}}   to b; then read a and b
 //	            {"id": "R1", "do": "release"}                                                  to b: 412 if it was aborted
+//
+// Read commit.go first, and then settle.go.
 package coordinator
 
 import (

@@ -83,7 +83,7 @@ func drawTxnSpec(w *gateway.Deployment, value string, keys []string, percent int
 
 // begin does everything but commit.
 func (s txnSpec) begin(ctx context.Context, store txn.Store) *txn.Tx {
-	tx := txn.Begin(deleting{store.Moment(), s.deletes}, txn.Serializable)
+	tx := txn.Begin(deleting{store.ReadSnapshot(), s.deletes}, txn.Serializable)
 	for _, key := range s.reads {
 		_, err := tx.Get(ctx, key)
 		must(err)
@@ -110,8 +110,8 @@ func (s txnSpec) applyTo(values map[string]string) {
 	}
 }
 
-// readSnapshot names the embedded field of deleting, which has a method Moment.
-type readSnapshot = txn.Moment
+// readSnapshot names the embedded field of deleting, which has a method ReadSnapshot.
+type readSnapshot = txn.ReadSnapshot
 
 // deleting is a store for one transaction, to whose commit it adds deletions.
 type deleting struct {
@@ -119,7 +119,7 @@ type deleting struct {
 	keys []string
 }
 
-func (d deleting) Moment() txn.Moment { return d }
+func (d deleting) ReadSnapshot() txn.ReadSnapshot { return d }
 
 func (d deleting) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) {
 	t.Delete = append(t.Delete, d.keys...)

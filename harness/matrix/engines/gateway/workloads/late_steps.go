@@ -45,13 +45,13 @@ func (d *moveDrill) overtakeDrop() {
 	d.overtake(rebalance.Drop, "/layout")
 }
 
-func (d *moveDrill) sendStepsBefore(step rebalance.Step) {
+func (d *moveDrill) sendStepsBefore(step rebalance.Phase) {
 	must(d.send(moveSteps[:slices.Index(moveSteps, step)]...))
 }
 
 // overtake holds up a step after its group has asked at path whether it is due. Meanwhile another
 // mover finishes the move, a key changes, and the next move may take place.
-func (d *moveDrill) overtake(step rebalance.Step, path string) {
+func (d *moveDrill) overtake(step rebalance.Phase, path string) {
 	var err error
 	late := d.world.LeaderClient(d.move.Where(step).At, client.Config{})
 	request := rebalance.Request{Move: d.move.Number(), Do: step}

@@ -21,7 +21,7 @@ import (
 )
 
 // moveSteps are the steps that follow a plan, in order.
-var moveSteps = []rebalance.Step{rebalance.Freeze, rebalance.Copy, rebalance.Take, rebalance.Drop, rebalance.Done}
+var moveSteps = []rebalance.Phase{rebalance.Freeze, rebalance.Copy, rebalance.Take, rebalance.Drop, rebalance.Done}
 
 // moveDrill sends the steps of a move by hand and lets something happen between two of them.
 // Nothing else goes wrong, so a map knows the value and the version that each key must have.
@@ -102,20 +102,20 @@ func (d *moveDrill) useKeys() {
 
 // planAny plans a move at random.
 func (d *moveDrill) planAny() error {
-	s, err := d.client.Layout(d.ctx)
+	s, err := d.client.ShardMap(d.ctx)
 	if err != nil {
 		return err
 	}
-	return d.plan(s.Layout, drawGoal(d.world, s.Layout, d.keys))
+	return d.plan(s.ShardMap, drawGoal(d.world, s.ShardMap, d.keys))
 }
 
 // plan plans the move that leads from l to goal.
-func (d *moveDrill) plan(l rebalance.Layout, goal rebalance.Group) error {
+func (d *moveDrill) plan(l rebalance.ShardMap, goal rebalance.Group) error {
 	m, err := l.Shift(goal)
 	if err != nil {
 		return err
 	}
-	d.tell("plan move %d: %v, from %s to %s", m.Number(), m.Span, m.Giver, m.Taker)
+	d.tell("plan move %d: %v, from %s to %s", m.Number(), m.Span, m.Source, m.Destination)
 	plan := rebalance.Request{Move: m.Number(), Do: rebalance.Plan, Group: goal.Name, From: goal.From, At: goal.At}
 	if _, err := d.groupClients[l.Groups[0].Name].Post(d.ctx, "/move", plan); err != nil {
 		return err
@@ -125,7 +125,7 @@ func (d *moveDrill) plan(l rebalance.Layout, goal rebalance.Group) error {
 }
 
 // send sends steps of the latest move.
-func (d *moveDrill) send(steps ...rebalance.Step) error {
+func (d *moveDrill) send(steps ...rebalance.Phase) error {
 	for _, step := range steps {
 		d.tell("%s", step)
 		if _, err := d.groupClients[d.move.Where(step).Name].Post(d.ctx, "/move", rebalance.Request{Move: d.move.Number(), Do: step}); err != nil {
@@ -149,7 +149,7 @@ func (d *moveDrill) finish() error {
 
 // askForMove learns the latest move from the first group. It may be smaller than its plan.
 func (d *moveDrill) askForMove() error {
-	s, err := d.client.Layout(d.ctx)
+	s, err := d.client.ShardMap(d.ctx)
 	if err == nil {
 		d.move = s.Move
 	}
@@ -208,7 +208,7 @@ func (d *moveDrill) goAllTheWay() {
 		d.checkSize(m)
 	}
 	d.move = moves[len(moves)-1]
-	reached, _ := d.move.Layout.Named(goal.Name)
+	reached, _ := d.move.ShardMap.Named(goal.Name)
 	need(reached.From == goal.From, "the mover has ended without an error, but its last move let %s begin at %q", goal.Name, reached.From)
 }
 
@@ -240,11 +240,11 @@ func (d *moveDrill) planAnother() {
 
 // planTooSoon plans the next move while the latest is open.
 func (d *moveDrill) planTooSoon() {
-	d.planInVain(d.move.Layout, fmt.Sprintf("move %d is not done", d.move.Number()))
+	d.planInVain(d.move.ShardMap, fmt.Sprintf("move %d is not done", d.move.Number()))
 }
 
 // planInVain plans a move from l, which must be refused for the given reason.
-func (d *moveDrill) planInVain(l rebalance.Layout, reason string) {
+func (d *moveDrill) planInVain(l rebalance.ShardMap, reason string) {
 	err := d.plan(l, drawGoal(d.world, l, d.keys))
 	need(err != nil, "that plan was accepted, although %s", reason)
 }
@@ -268,9 +268,9 @@ func (d *moveDrill) leavePrepared() {
 		return gateway.Served
 	}
 	hasty := d.world.GroupsClient(client.Config{Attempts: 1})
-	_, err := hasty.Layout(d.ctx)
+	_, err := hasty.ShardMap(d.ctx)
 	must(err)
-	d.world.Follow(script, func() { _, err = hasty.Moment().Commit(d.ctx, t) })
+	d.world.Follow(script, func() { _, err = hasty.ReadSnapshot().Commit(d.ctx, t) })
 	must(err)
 }
 

@@ -74,11 +74,11 @@ func scanFrozenAccounts(w *gateway.Deployment) {
 	})
 	need(opened.Status == history.Done, "nothing was broken, but the accounts could not be opened: %s", opened.Error)
 
-	s, err := d.client.Layout(ctx)
+	s, err := d.client.ShardMap(ctx)
 	must(err)
 	goal := rebalance.Group(w.Groups[1])
 	goal.From = d.keysWhere(func(key string) bool { return key != goal.From })[1]
-	must(d.plan(s.Layout, goal))
+	must(d.plan(s.ShardMap, goal))
 	must(d.send(rebalance.Freeze))
 	u.ScanAccounts(ctx)
 }
@@ -150,7 +150,7 @@ func settleBorders(ctx context.Context, w *gateway.Deployment, keys []string) {
 
 // drawGoal draws a border that can be moved in l, and a key to move it to. The spare group joins
 // that way.
-func drawGoal(w *gateway.Deployment, l rebalance.Layout, keys []string) rebalance.Group {
+func drawGoal(w *gateway.Deployment, l rebalance.ShardMap, keys []string) rebalance.Group {
 	for {
 		goal := rebalance.Group(pick(w.Rand, w.Groups[1], w.Groups[1], w.Spare))
 		goal.From = pick(w.Rand, keys...)
@@ -173,8 +173,8 @@ func keepMoving(m *mover) {
 		time.Sleep(time.Duration(w.Rand.Int64N(int64(400 * time.Millisecond))))
 		ctx, cancel := context.WithTimeout(context.Background(), stormLasts)
 		m.die = cancel
-		if s, err := kvClient.Layout(ctx); err == nil {
-			_ = kvClient.Move(ctx, partition.Group(drawGoal(w, s.Layout, m.keys)), func(rebalance.Move) {}) // a mover may fail anywhere
+		if s, err := kvClient.ShardMap(ctx); err == nil {
+			_ = kvClient.Move(ctx, partition.Group(drawGoal(w, s.ShardMap, m.keys)), func(rebalance.Move) {}) // a mover may fail anywhere
 		}
 		cancel()
 	}
@@ -227,7 +227,7 @@ func (c moverClient) Post(ctx context.Context, path string, what any) (kv.Versio
 	}
 
 	v, err := c.Client.Post(ctx, path, what)
-	if slices.Contains([]rebalance.Step{rebalance.Take, rebalance.Drop}, r.Do) && err == nil {
+	if slices.Contains([]rebalance.Phase{rebalance.Take, rebalance.Drop}, r.Do) && err == nil {
 		m.moved.Store(true)
 		w.ExpectOneServer(m.keys)
 	}

@@ -29,9 +29,9 @@ func (d *moveDrill) forgetMove() {
 	must(d.finish())
 	must(errors.Join(d.rewrite(d.move.Span.From), d.goBack(g, restore)))
 
-	d.planInVain(d.move.Layout, fmt.Sprintf("%s has forgotten move %d", g.Name, d.move.Number()))
-	frozen := g.Name == d.move.Giver && len(early) > 0
-	if frozen && g.Name == d.move.Layout.Groups[0].Name {
+	d.planInVain(d.move.ShardMap, fmt.Sprintf("%s has forgotten move %d", g.Name, d.move.Number()))
+	frozen := g.Name == d.move.Source && len(early) > 0
+	if frozen && g.Name == d.move.ShardMap.Groups[0].Name {
 		d.dispute(g, nil) // no other group knows of its later steps, so it needs no help
 		return
 	}
@@ -40,7 +40,7 @@ func (d *moveDrill) forgetMove() {
 	}
 	moved := d.keysWhere(d.move.Span.Holds)
 	strays := moved
-	if g.Name == d.move.Taker {
+	if g.Name == d.move.Destination {
 		strays = nil
 		maps.DeleteFunc(d.truth, func(key string, _ kv.Item) bool { return d.move.Span.Holds(key) }) // lost with the disk
 	}
@@ -126,15 +126,15 @@ func (d *moveDrill) mixStores() {
 	w := d.world
 	a, b := rebalance.Group(w.Groups[0]), rebalance.Group(w.Groups[1])
 	d.narrative = nil
-	d.tell("%s has %v, and its disk is copied", b.Name, d.move.Layout.Share(b.Name))
-	restore, old, had := w.Backup(b.Name), d.truth, d.move.Layout.Share(b.Name).Holds
+	d.tell("%s has %v, and its disk is copied", b.Name, d.move.ShardMap.Share(b.Name))
+	restore, old, had := w.Backup(b.Name), d.truth, d.move.ShardMap.Share(b.Name).Holds
 
 	d.tell("all groups start on empty disks")
 	w.Refound()
 	d.truth = map[string]kv.Item{}
 	d.dial()
 	must(errors.Join(d.rewrite(d.keys...), d.goBack(b, restore)))
-	d.planInVain(rebalance.Layout{Groups: []rebalance.Group{a, b}}, b.Name+" belongs to another store")
+	d.planInVain(rebalance.ShardMap{Groups: []rebalance.Group{a, b}}, b.Name+" belongs to another store")
 
 	due := rebalance.Span{From: b.From}.Holds
 	disputed := d.keysWhere(func(key string) bool { return had(key) != due(key) })

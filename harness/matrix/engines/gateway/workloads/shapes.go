@@ -96,7 +96,7 @@ func (s *shapes) tryPhantom() {
 func (s *shapes) tryRefusal() {
 	first, last := s.keys[0], s.keys[len(s.keys)-1]
 	both := mvcc.Txn{Put: map[string]mvcc.Value{first: {}, last: {}}}
-	change := sync.OnceValues(func() (kv.Version, error) { return s.store.Moment().Commit(s.ctx, both) })
+	change := sync.OnceValues(func() (kv.Version, error) { return s.store.ReadSnapshot().Commit(s.ctx, both) })
 	whole, half := errors.New("it saw all or nothing of the change"), errors.New("it saw half of the change")
 
 	_, err := txn.Run(s.ctx, s.store, txn.Serializable, func(tx kv.Store) error {
@@ -121,7 +121,7 @@ func (s *shapes) tell(format string, args ...any) {
 func (s *shapes) transact() {
 	level := pick(s.rng, txn.Serializable, txn.Snapshot)
 	s.tell("begin %s", map[txn.Level]string{txn.Serializable: "serializable", txn.Snapshot: "snapshot"}[level])
-	store := watched{s.store.Moment(), map[string]kv.Version{}}
+	store := watched{s.store.ReadSnapshot(), map[string]kv.Version{}}
 	tx := txn.Begin(store, level)
 	view := maps.Clone(s.truth)
 	for range s.rng.IntN(7) {
@@ -168,7 +168,7 @@ type watched struct {
 	read map[string]kv.Version
 }
 
-func (w watched) Moment() txn.Moment { return w }
+func (w watched) ReadSnapshot() txn.ReadSnapshot { return w }
 
 func (w watched) Get(ctx context.Context, key string) (kv.Item, error) {
 	it, err := w.readSnapshot.Get(ctx, key)

@@ -134,7 +134,7 @@ func (b *Book) learn(reports []report) {
 	b.states = nil
 	for _, r := range reports {
 		_, leaderAnswered := fromLeaders[r.Group]
-		if (r.Leads || !leaderAnswered) && len(r.State.Layout.Groups) > 0 {
+		if (r.Leads || !leaderAnswered) && len(r.State.ShardMap.Groups) > 0 {
 			b.states = append(b.states, r.State)
 		}
 	}

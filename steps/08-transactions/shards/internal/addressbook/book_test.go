@@ -31,7 +31,7 @@ func TestALeaderHasTheLastWordOnTheStateOfItsGroup(t *testing.T) {
 
 		var said []string
 		for _, s := range b.States(t.Context()) {
-			said = append(said, s.Group+" "+s.Layout.Store)
+			said = append(said, s.Group+" "+s.ShardMap.Store)
 		}
 		require.ElementsMatch(t, []string{"a kept", "b kept"}, said)
 	})

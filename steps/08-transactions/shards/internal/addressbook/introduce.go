@@ -22,7 +22,7 @@ func (b *Book) introduceAs(own report) {
 
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.self = url.Values{"store": {own.State.Layout.Store}, "group": {own.State.Group}, "at": at[own.Group]}
+	b.self = url.Values{"store": {own.State.ShardMap.Store}, "group": {own.State.Group}, "at": at[own.Group]}
 }
 
 // introduction returns the value of askerHeader.

@@ -14,10 +14,10 @@ import (
 
 // report is a node's answer to GET /addresses: {"group": "a", "leads": true, "at": {"a": ["HOST:PORT", ...], "b": [...]}}
 type report struct {
-	Group  string    `json:"group"` // the node's own group
-	Leads  bool      `json:"leads"`
-	At     addresses `json:"at"`
-	Layout int       `json:"layout,omitempty"` // the number of the node's layout
+	Group    string    `json:"group"` // the node's own group
+	Leads    bool      `json:"leads"`
+	At       addresses `json:"at"`
+	ShardMap int       `json:"layout,omitempty"` // the number of the node's shard map
 
 	State rebalance.State `json:"state,omitzero"` // the state of its group, as far as the node knows
 
@@ -64,7 +64,7 @@ func (k *keeper) report(ctx context.Context) (report, error) {
 	}
 
 	state := k.State(ctx)
-	return report{Group: k.Group, Leads: own.leads, At: at, Layout: state.Layout.Number, State: state}, nil
+	return report{Group: k.Group, Leads: own.leads, At: at, ShardMap: state.ShardMap.Number, State: state}, nil
 }
 
 // membership is what a node knows about its own group.

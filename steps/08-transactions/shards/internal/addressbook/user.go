@@ -24,7 +24,7 @@ import (
 // has it only if the node belongs to another user, and has refused.
 const userHeader = "User"
 
-// storeHeader carries the identity of the sender's store, as id=ID. The ID may be empty: see rebalance.Layout.
+// storeHeader carries the identity of the sender's store, as id=ID. The ID may be empty: see rebalance.ShardMap.
 const storeHeader = "Store"
 
 // IdentifyUser sets the user who runs this program. If onlyOwn is true, requests are meant only for that
@@ -54,7 +54,7 @@ func (b *Book) IdentifyStore(state rebalance.State) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if state.Joined() {
-		b.store = "id=" + url.QueryEscape(state.Layout.Store)
+		b.store = "id=" + url.QueryEscape(state.ShardMap.Store)
 	}
 }
 

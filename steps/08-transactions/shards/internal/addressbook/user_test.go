@@ -53,7 +53,7 @@ func TestANodeRefusesOnlyRequestsForAnotherUser(t *testing.T) {
 
 func TestAShellReachesAnotherUsersGroupOnlyInItsOwnStore(t *testing.T) {
 	in := func(store string) rebalance.State {
-		return rebalance.State{Group: "a", Layout: rebalance.Layout{Store: store, Groups: []rebalance.Group{{Name: "a"}}}}
+		return rebalance.State{Group: "a", ShardMap: rebalance.ShardMap{Store: store, Groups: []rebalance.Group{{Name: "a"}}}}
 	}
 	for name, c := range map[string]struct {
 		own, other rebalance.State

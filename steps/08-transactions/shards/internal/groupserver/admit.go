@@ -54,7 +54,7 @@ func (s *Store) route(inner http.Handler) http.Handler {
 			return
 		}
 
-		forOneKey := strings.HasPrefix(r.URL.Path, "/kv/") && !wire.HasMoment(r.Context())
+		forOneKey := strings.HasPrefix(r.URL.Path, "/kv/") && !wire.HasReadTimestamp(r.Context())
 		x := exchange{group, forOneKey, expectsAllKeys(r), w.Header(), interimAnswer(w, r)}
 		r = r.WithContext(context.WithValue(r.Context(), exchangeKey{}, x))
 
@@ -67,7 +67,8 @@ func (s *Store) route(inner http.Handler) http.Handler {
 	})
 }
 
-// Admit implements wire.Group. It returns nil if the request is meant for this group, and this group has a layout.
+// Admit implements wire.Group. It returns nil if the request is meant for this group, and this
+// group has a shard map.
 func (s *Store) Admit(ctx context.Context) error {
 	if meant := exchangeOf(ctx).group; meant != "" && s.name != "" && meant != s.name {
 		return misdirected("this is group %q, not group %.80q; correct the map of partitions", s.name, meant)
@@ -107,11 +108,11 @@ func tellShare(ctx context.Context, state rebalance.State) {
 		return
 	}
 
-	share := state.Layout.Share(state.Group)
+	share := state.ShardMap.Share(state.Group)
 	fields := url.Values{"from": {share.From}}
 	if share.To != "" {
 		fields.Set("to", share.To)
-		fields.Set("next", state.Layout.Owner(share.To).Name)
+		fields.Set("next", state.ShardMap.Owner(share.To).Name)
 	}
 	exchangeOf(ctx).replyHeader.Set(envelope.ShareHeader, fields.Encode())
 }

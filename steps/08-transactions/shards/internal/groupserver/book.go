@@ -18,7 +18,7 @@ func ServeBook(o program.Opened, book *addressbook.Book, n *store.Node, group st
 	s.book = book
 
 	state := func(ctx context.Context) rebalance.State {
-		state, _ := s.localState(ctx) // a node without a map has no layout
+		state, _ := s.localState(ctx) // a node without data has no shard map
 		return state
 	}
 	logged := ""

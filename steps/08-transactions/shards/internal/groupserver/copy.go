@@ -12,10 +12,10 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// maxCopy is the longest time that the step copy may take. The largest needs 11 s at 128 KiB/s.
+// maxCopy is the longest time that the phase copy may take. The largest needs 11 s at 128 KiB/s.
 const maxCopy = time.Minute
 
-// copier carries out the step copy, which fetches up to 1.4 MB from the giver. On a slow link that
+// copier carries out the phase copy, which fetches up to 1.4 MB from the source. On a slow link that
 // takes longer than the mover waits for an answer. If the copy ended with its request, every retry
 // would start from zero, and the keys would stay frozen. So the copy goes on by itself, and a retry
 // waits for the copy that is under way.

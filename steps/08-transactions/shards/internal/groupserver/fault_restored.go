@@ -57,12 +57,12 @@ func (s *Store) compare(ctx context.Context) error {
 	}
 
 	s.compared.Store(true)
-	return s.peers.Adopt(own.Layout)
+	return s.peers.Adopt(own.ShardMap)
 }
 
 // logIfConfirmed compares again, with this group's latest state, and logs the entry that is due, if any.
 //
-// An old state of another group is enough to write a note, because a step that has happened stays so.
+// An old state of another group is enough to write a note, because a phase that has happened stays so.
 // It is not enough to withdraw one: that group may have heard of the move since. And others holds the
 // latest states only if the suspected entry was that very withdrawal.
 func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, own rebalance.State, others []rebalance.State) error {
@@ -71,7 +71,7 @@ func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, 
 	if !due || withdrawsOnOldStates {
 		return nil
 	}
-	_, err := s.logStep(ctx, entry.Record())
+	_, err := s.logPhase(ctx, entry.Record())
 	return err
 }
 
@@ -79,9 +79,9 @@ func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, 
 // do not answer.
 func (s *Store) latestStates(ctx context.Context, own rebalance.State, others []rebalance.State) (latest []rebalance.State) {
 	for _, other := range others {
-		g, hasShare := other.Layout.Named(other.Group)
+		g, hasShare := other.ShardMap.Named(other.Group)
 		if !hasShare { // it may have lost it by a rejoin, and then only the note has its address
-			g, _ = own.Missed.Move.Layout.Named(other.Group)
+			g, _ = own.Missed.Move.ShardMap.Named(other.Group)
 		}
 		g.Name = other.Group // it may have no share
 		if report, err := s.peers.Fetch(ctx, g, envelope.PathStored); err == nil {
@@ -139,7 +139,7 @@ func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte
 	}
 	var own rebalance.State
 	var now kv.Version
-	err := s.View(ctx, func(m *machine.Machine) { own, now = rebalance.In(m.Map), m.Map.(wire.Map).Keep() })
+	err := s.View(ctx, func(m *machine.Machine) { own, now = rebalance.In(m.Map), m.Map.(wire.Map).KeepSnapshot() })
 	if err != nil || own.Warning() == "" {
 		return now, err
 	}
@@ -148,7 +148,7 @@ func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte
 	if err != nil {
 		return 0, err
 	}
-	r, err := s.logStep(ctx, entry.Record())
+	r, err := s.logPhase(ctx, entry.Record())
 	if err == nil && entry.Withdraw { // the note may have hidden another, about a group of another store
 		err = s.compare(ctx)
 	}

@@ -29,7 +29,7 @@ func (s *Store) logCopy(ctx context.Context) error {
 	if s.unmarkCopy.Load() == nil {
 		return nil
 	}
-	if _, err := s.logStep(ctx, rebalance.Restored{Waiting: true}.Record()); err != nil {
+	if _, err := s.logPhase(ctx, rebalance.Restored{Waiting: true}.Record()); err != nil {
 		return err
 	}
 	return s.forgetCopy()
@@ -109,15 +109,15 @@ func (s *Store) hear(ctx, asking context.Context) error {
 		return err
 	}
 	if entry, due := rebalance.Compare(own, others); due && !entry.Withdraw {
-		if _, err := s.logStep(ctx, entry.Record()); err != nil {
+		if _, err := s.logPhase(ctx, entry.Record()); err != nil {
 			return err
 		}
 	}
-	_, err = s.logStep(ctx, rebalance.Restored{Waiting: false}.Record())
+	_, err = s.logPhase(ctx, rebalance.Restored{Waiting: false}.Record())
 	return err
 }
 
-// askingStored returns an Ask that any running group can answer, even if it waits too or has no layout.
+// askingStored returns an Ask that any running group can answer, even if it waits too or has no shard map.
 func (s *Store) askingStored(ctx context.Context) rebalance.Ask {
 	const waits = "group %q was restored, and may have given keys away since. It waits for group %q, which %s; start that group, on empty directories if its own are lost"
 	return func(g rebalance.Group, _ bool) (rebalance.Report, error) {

@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// join returns nil once this group's log holds its name and a layout. Until then it serves nothing.
+// join returns nil once this group's log holds its name and a shard map. Until then it serves nothing.
 func (s *Store) join(ctx context.Context) error {
 	if s.name == "" || s.joined.Load() {
 		return nil
@@ -22,7 +22,7 @@ func (s *Store) join(ctx context.Context) error {
 
 	state, err := s.state(ctx)
 	if err == nil && !state.Joined() {
-		state, err = s.logLayout(ctx)
+		state, err = s.logShardMap(ctx)
 	}
 	if err != nil {
 		return err
@@ -31,7 +31,7 @@ func (s *Store) join(ctx context.Context) error {
 		return misconfigured("this node was started as group %q, but its log belongs to group %q; start it with -group %[2]s", s.name, state.Group)
 	}
 
-	if err := s.peers.Adopt(state.Layout); err != nil {
+	if err := s.peers.Adopt(state.ShardMap); err != nil {
 		return err
 	}
 	if s.book != nil {
@@ -41,13 +41,13 @@ func (s *Store) join(ctx context.Context) error {
 	return nil
 }
 
-// logLayout finds this group's first layout, logs it and returns the resulting state.
-func (s *Store) logLayout(ctx context.Context) (rebalance.State, error) {
-	layout, err := s.findLayout(ctx)
+// logShardMap finds this group's first shard map, logs it and returns the resulting state.
+func (s *Store) logShardMap(ctx context.Context) (rebalance.State, error) {
+	shardMap, err := s.findShardMap(ctx)
 	if err != nil {
 		return rebalance.State{}, err
 	}
-	j := rebalance.Join{Group: s.name, Layout: layout}
+	j := rebalance.Join{Group: s.name, ShardMap: shardMap}
 	if err := s.checkStrays(ctx, j); err != nil {
 		return rebalance.State{}, err
 	}
@@ -62,13 +62,13 @@ func (s *Store) logLayout(ctx context.Context) (rebalance.State, error) {
 	return state, err
 }
 
-// findLayout returns the layout for a group that has none.
+// findShardMap returns the shard map for a group that has none.
 //
 // The shard map's file may be older or newer than the store. If it gave this group keys that another
-// group's log claims, both would serve them. So only the first group logs the file's layout, which
+// group's log claims, both would serve them. So only the first group logs the file's shard map, which
 // founds the store, and the others take theirs from it. Silence decides nothing: the request fails,
 // and the next one asks again.
-func (s *Store) findLayout(ctx context.Context) (rebalance.Layout, error) {
+func (s *Store) findShardMap(ctx context.Context) (rebalance.ShardMap, error) {
 	file := s.peers.File()
 	if file.Groups[0].Name == s.name {
 		file.Store = rand.Text()
@@ -77,7 +77,7 @@ func (s *Store) findLayout(ctx context.Context) (rebalance.Layout, error) {
 
 	first, err := s.fetchOwn(ctx, file.Groups[0], envelope.PathLayout)
 	if err == nil && first.Joined() {
-		return first.Layout, nil
+		return first.ShardMap, nil
 	}
 	if s.book != nil {
 		if err := s.book.CheckUser(file.Groups[0].Name); err != nil {
@@ -87,12 +87,12 @@ func (s *Store) findLayout(ctx context.Context) (rebalance.Layout, error) {
 	return file, unavailable("group %q has no layout yet; start group %q, with -group: %v", s.name, file.Groups[0].Name, err)
 }
 
-// latestOfOthers returns the latest layout that the other groups have, or file if none has any. They
+// latestOfOthers returns the latest shard map that the other groups have, or file if none has any. They
 // may have one if the first group has lost its disks.
 //
 // A group that is not running counts as having none, or the first group could not start alone. So
 // starting it on empty disks while the others are stopped founds another store, which compare notices.
-func (s *Store) latestOfOthers(ctx context.Context, file rebalance.Layout) (rebalance.Layout, error) {
+func (s *Store) latestOfOthers(ctx context.Context, file rebalance.ShardMap) (rebalance.ShardMap, error) {
 	latest, found := file, false
 	for _, g := range file.Groups[1:] {
 		if s.book != nil && s.book.Stopped(ctx, g.Name) {
@@ -102,8 +102,8 @@ func (s *Store) latestOfOthers(ctx context.Context, file rebalance.Layout) (reba
 		if err != nil {
 			return file, unavailable("group %q has no layout yet, and group %q may have one: %v", s.name, g.Name, err)
 		}
-		if report.Joined() && (!found || report.Layout.Number > latest.Number) {
-			latest, found = report.Layout, true
+		if report.Joined() && (!found || report.ShardMap.Number > latest.Number) {
+			latest, found = report.ShardMap, true
 		}
 	}
 	return latest, nil
@@ -133,7 +133,7 @@ func (s *Store) checkStrays(ctx context.Context, j rebalance.Join) error {
 		return err
 	}
 	return misconfigured("group %q has the key %.80q, which the layout gives to group %q. Start all groups with the map that they had, and use \"move\"; or start these nodes without -group, copy such keys and delete them here",
-		s.name, key, j.Layout.Owner(key).Name)
+		s.name, key, j.ShardMap.Owner(key).Name)
 }
 
 // misconfigured returns the answer of a node that cannot serve until somebody starts it differently.

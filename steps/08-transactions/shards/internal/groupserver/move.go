@@ -20,15 +20,15 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// CodeTooEarly is the code for a step of a move whose previous step has not happened.
+// CodeTooEarly is the code for a phase of a move whose previous phase has not happened.
 const CodeTooEarly server.Code = "too-early"
 
 // finishAfter is how long a request waits for a frozen key before its server finishes the move.
 // Together with settleAfter, which the freeze itself may need, it stays below a second.
 const finishAfter = 250 * time.Millisecond
 
-// serveMove carries out a step of a move. It is a server.Change. It needs no session, because
-// repeating a step changes nothing.
+// serveMove carries out a phase of a move. It is a server.Change. It needs no session, because
+// repeating a phase changes nothing.
 func (s *Store) serveMove(ctx context.Context, _ session.Identity, body []byte) (kv.Version, error) {
 	r, err := rebalance.Read(body)
 	if err != nil {
@@ -41,7 +41,7 @@ func (s *Store) serveMove(ctx context.Context, _ session.Identity, body []byte) 
 		return 0, err
 	}
 
-	v, err := s.step(ctx, r)
+	v, err := s.phase(ctx, r)
 	switch {
 	case errors.Is(err, rebalance.ErrTooEarly):
 		return 0, server.NewProblem(http.StatusConflict, CodeTooEarly, "%v", err)
@@ -52,13 +52,13 @@ func (s *Store) serveMove(ctx context.Context, _ session.Identity, body []byte) 
 	}
 }
 
-// step carries out r.
-func (s *Store) step(ctx context.Context, r rebalance.Request) (kv.Version, error) {
+// phase carries out r.
+func (s *Store) phase(ctx context.Context, r rebalance.Request) (kv.Version, error) {
 	own, err := s.stateAfterWait(ctx)
 	if err != nil {
 		return 0, err
 	}
-	if err := s.checkNewGroup(own.Layout, r); err != nil {
+	if err := s.checkNewGroup(own.ShardMap, r); err != nil {
 		return 0, err
 	}
 
@@ -76,15 +76,15 @@ func (s *Store) checkAndLog(ctx context.Context, own rebalance.State, r rebalanc
 		return 0, err
 	}
 
-	result, err := s.logStep(ctx, entry.Record())
+	result, err := s.logPhase(ctx, entry.Record())
 	if err == nil && result.Status == kv.Conflict {
 		return 0, fmt.Errorf("%w: another move has overtaken move %d", rebalance.ErrTooLate, r.Move)
 	}
 	return result.Version, err
 }
 
-// logStep logs a change of this group's share, again and again while prepared transactions put it off.
-func (s *Store) logStep(ctx context.Context, change []byte) (kv.Result, error) {
+// logPhase logs a change of this group's share, again and again while prepared transactions put it off.
+func (s *Store) logPhase(ctx context.Context, change []byte) (kv.Result, error) {
 	for {
 		answer, err := s.Write(ctx, machine.Request{Change: change})
 		if err != nil || !twophase.WasPutOff(answer.Result) {
@@ -97,16 +97,16 @@ func (s *Store) logStep(ctx context.Context, change []byte) (kv.Result, error) {
 }
 
 // checkNewGroup returns an error if r plans a new group that the shard map's file could not hold.
-func (s *Store) checkNewGroup(l rebalance.Layout, r rebalance.Request) error {
-	if _, known := l.Named(r.Group); known || r.Do != rebalance.Plan {
+func (s *Store) checkNewGroup(sm rebalance.ShardMap, r rebalance.Request) error {
+	if _, known := sm.Named(r.Group); known || r.Do != rebalance.Plan {
 		return nil
 	}
-	m, err := l.Shift(rebalance.Group{Name: r.Group, From: r.From, At: r.At})
+	m, err := sm.Shift(rebalance.Group{Name: r.Group, From: r.From, At: r.At})
 	if err != nil {
 		return err
 	}
 
-	if err := s.peers.CheckAsFile(m.Layout); err != nil {
+	if err := s.peers.CheckAsFile(m.ShardMap); err != nil {
 		return fmt.Errorf("%w move: %v", kv.ErrInvalid, err)
 	}
 	return nil
@@ -186,23 +186,23 @@ func (s *Store) awaitMove(ctx context.Context, m rebalance.Move) error {
 	}
 }
 
-// finish carries out the remaining steps of m, of which this group is the giver.
+// finish carries out the remaining phases of m, of which this group is the source.
 func (s *Store) finish(ctx context.Context, m rebalance.Move) error {
 	ctx, cancel := withoutValues(ctx)
 	defer cancel()
 
 	err := rebalance.Finish(m, func(g rebalance.Group, r rebalance.Request) error {
-		// The leader must not send itself a step. Its client sends one change at a time, and a freeze
+		// The leader must not send itself a phase. Its client sends one change at a time, and a freeze
 		// may need that client to settle a transaction.
 		if g.Name == s.name {
-			if _, err := s.step(ctx, r); !isRedirect(err) {
+			if _, err := s.phase(ctx, r); !isRedirect(err) {
 				return err
 			}
 		}
-		return s.peers.SendStep(ctx, g, r)
+		return s.peers.SendPhase(ctx, g, r)
 	})
 	if err != nil {
-		return unavailable("a key is frozen on its way from group %q to group %q: %v", m.Giver, m.Taker, err)
+		return unavailable("a key is frozen on its way from group %q to group %q: %v", m.Source, m.Destination, err)
 	}
 	return nil
 }

@@ -13,25 +13,25 @@ import (
 
 // Peers is how a node reaches all groups, including its own.
 //
-// A layout is a version of the shard map: it says which group has which keys, and every move makes a
-// new one. The first is in the file that the node was started with.
+// The shard map says which group has which keys, and every move makes a new one. The first is in the
+// file that the node was started with.
 type Peers interface {
-	// File returns the layout in that file, as layout 0.
-	File() rebalance.Layout
-	// CheckAsFile returns an error if such a file could not hold l.
-	CheckAsFile(l rebalance.Layout) error
+	// File returns the shard map in that file, with the number 0.
+	File() rebalance.ShardMap
+	// CheckAsFile returns an error if such a file could not hold sm.
+	CheckAsFile(sm rebalance.ShardMap) error
 	// AddressesOf returns g with the addresses that the file gives it, if the file names it.
 	AddressesOf(g rebalance.Group) rebalance.Group
 
-	// View returns the groups of the latest layout that the node has heard of.
+	// View returns the groups of the latest shard map that the node has heard of.
 	View() View
-	// Adopt tells the node of the layout l. It is ignored if the node has heard of a later one.
-	Adopt(l rebalance.Layout) error
+	// Adopt tells the node of the shard map sm. It is ignored if the node has heard of a later one.
+	Adopt(sm rebalance.ShardMap) error
 
 	// Fetch asks g for the report at path.
 	Fetch(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error)
-	// SendStep asks g to carry out a step of a move.
-	SendStep(ctx context.Context, g rebalance.Group, r rebalance.Request) error
+	// SendPhase asks g to carry out a phase of a move.
+	SendPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error
 }
 
 // Peer is a group, and the way to send it a part of a transaction.
@@ -40,7 +40,7 @@ type Peer struct {
 	Poster coordinator.Poster
 }
 
-// View lists the groups of a layout, in the order of their keys.
+// View lists the groups of a shard map, in the order of their keys.
 type View []Peer
 
 // indexOf returns the index of the group with that name, or -1.
@@ -48,8 +48,8 @@ func (v View) indexOf(name string) int {
 	return slices.IndexFunc(v, func(p Peer) bool { return p.Group.Name == name })
 }
 
-// viewWith returns a layout that has this group and the group with that name, if there is such a
-// layout. A move may have given either group its first keys since this node last heard of a layout. It
+// viewWith returns a shard map that has this group and the group with that name, if there is one.
+// A move may have given either group its first keys since this node last heard of a shard map. It
 // then asks the first group, which plans every move and so knows the latest.
 func (s *Store) viewWith(ctx context.Context, name string) (View, error) {
 	if err := s.join(ctx); err != nil {
@@ -66,7 +66,7 @@ func (s *Store) viewWith(ctx context.Context, name string) (View, error) {
 		return nil, err
 	}
 	if latest := report.Move; latest.Number() > 0 { // its groups and their order hold, even if it is unfinished
-		err = s.peers.Adopt(latest.Layout)
+		err = s.peers.Adopt(latest.ShardMap)
 	}
 	return s.peers.View(), err
 }

@@ -23,16 +23,16 @@ const CodeOther server.Code = "other-group"
 // refuse returns the answer to a request that needs keys of another group.
 //
 // Only a request for one key is redirected: a read timestamp means something else in another
-// group. A request that names its group is not redirected either. Its client has a layout, and must
+// group. A request that names its group is not redirected either. Its client has a shard map, and must
 // learn that it is out of date.
 func (s *Store) refuse(ctx context.Context, state rebalance.State, need mvcc.Txn) error {
 	x := exchangeOf(ctx)
 	x.replyHeader.Del("Position") // it would mean nothing to the other group
 	x.replyHeader.Del("At")
 
-	share := state.Layout.Share(state.Group)
+	share := state.ShardMap.Share(state.Group)
 	key, _ := share.Outside(need)
-	owner := state.Layout.Owner(key)
+	owner := state.ShardMap.Owner(key)
 
 	byHand := x.group == ""
 	switch {

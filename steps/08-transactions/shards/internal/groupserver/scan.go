@@ -54,7 +54,7 @@ func (s *Store) checkComplete(ctx context.Context, state rebalance.State, r kv.R
 		return nil
 	}
 
-	share := state.Layout.Share(state.Group)
+	share := state.ShardMap.Share(state.Group)
 	keys := spans.OfPage(r, page)
 	hasAllKeys := keys.Clip(share.From, share.To) == keys
 	switch {

@@ -29,7 +29,7 @@ type Store struct {
 	peers Peers             // reaches every group
 	name  string            // the name of this node's group; "" if it is the only group
 
-	joined    atomic.Bool // whether this node has seen the layout in its log
+	joined    atomic.Bool // whether this node has seen the shard map in its log
 	compared  atomic.Bool // whether this node has compared its log with the other groups
 	finishing atomic.Bool // whether a request is finishing a move
 	copier    copier
