@@ -11,7 +11,7 @@ import (
 // The directory is group b's, restored from a copy that still had "nina". Its log holds a shard map with
 // a store's identity, both kinds of rejoin, the hold R1 with its release, and the hold R2.
 func TestADirectoryThatHasRejoinedOpensWhole(t *testing.T) {
-	n := openCopy(t, "testdata/rejoined", 1)
+	n := openCopy(t, "testdata/released/rejoined", 1)
 	n.Commit(n.Log.Last().Index)
 	n.Handle(nil)
 	require.NoError(t, n.Sync())

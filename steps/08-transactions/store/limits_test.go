@@ -30,7 +30,7 @@ import (
 // The program at commit 87ade7d wrote this directory and could not open it. One block of its
 // snapshot holds a value of 65,000 bytes and the prepare of T1, which is larger than any value.
 func TestASnapshotWithALargePrepareOpens(t *testing.T) {
-	files, err := zip.OpenReader("testdata/87ade7d-large-prepare.zip")
+	files, err := zip.OpenReader("testdata/released/87ade7d-large-prepare.zip")
 	require.NoError(t, err)
 	defer files.Close()
 	dir := t.TempDir()

@@ -16,7 +16,7 @@ import (
 // The snapshot, at 28, holds every kind of hidden key: the state, the keys in transit, the addresses,
 // the prepare of T1 and a note that T2 was aborted. The log after it commits T3 and prepares T4.
 func TestADirectoryInTheMiddleOfAMoveOpensWhole(t *testing.T) {
-	n := openCopy(t, "testdata/mid-move", 1)
+	n := openCopy(t, "testdata/released/mid-move", 1)
 	name, err := store.GroupOf(n)
 	require.NoError(t, err)
 	require.Equal(t, "b", name)

@@ -33,7 +33,7 @@ func openCopy(t *testing.T, stored string, self node.ID) *failover.Node {
 //
 //	{"if": {"k0": 0}, "put": {"alice": "90", "bob": "110"}, "delete": ["k1"]}
 func TestATransactionThatAnEarlierVersionHasStoredIsApplied(t *testing.T) {
-	n := openCopy(t, "testdata/3aa567e", 3)
+	n := openCopy(t, "testdata/released/3aa567e", 3)
 	require.Equal(t, []any{"2.n2", "73@2.n2"}, []any{n.Term.String(), n.Log.Last().String()})
 	require.Len(t, n.Members.Voters(), 3)
 
@@ -60,7 +60,7 @@ func TestATransactionThatAnEarlierVersionHasStoredIsApplied(t *testing.T) {
 //
 //	part {"id": "T3", "do": "promise", "home": "a", "txn": {"delete": ["yan"]}}
 func TestAPrepareThatAnEarlierVersionStoredStillCommits(t *testing.T) {
-	n := openCopy(t, "testdata/90cdcb1", 1)
+	n := openCopy(t, "testdata/released/90cdcb1", 1)
 	n.Commit(49)
 	n.Handle(nil)
 	require.NoError(t, n.Sync())

@@ -16,7 +16,7 @@ import (
 //	{"put": {"a": "1", "d": "1"}}
 //	txn if 1:a 3 if 1:c 0 at 3 range 1:a 1:a 2:az 0 put 1:a 3:x\ny put 1:b 1:\xff delete 1:d
 func TestALogWithTransactionsInBothFormsIsApplied(t *testing.T) {
-	n := openCopy(t, "testdata/cc3a1b1", 1)
+	n := openCopy(t, "testdata/released/cc3a1b1", 1)
 
 	n.Commit(5)
 	n.Handle(nil)
@@ -31,7 +31,7 @@ func TestALogWithTransactionsInBothFormsIsApplied(t *testing.T) {
 //	unasked 2pc abort 2:T1 0:
 //	unasked 2pc abort 2:T2 0:
 func TestAStoredUnaskedAbortSparesOnlyAPreparedTransaction(t *testing.T) {
-	n := openCopy(t, "testdata/685c02d0", 1)
+	n := openCopy(t, "testdata/released/685c02d0", 1)
 	n.Commit(5)
 	n.Handle(nil)
 	require.NoError(t, n.Sync())
