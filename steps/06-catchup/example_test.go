@@ -24,11 +24,11 @@ func Example() {
 	cluster.Turn(cluster.Members[0], script.Fill(keys, bytesEach)...)
 	cluster.Settle() // messages arrive, and a few heartbeats pass
 	at, _ := n1.Saved()
-	fmt.Printf("n1 has a snapshot up to entry %d, and its log begins at %d\n", at.Index, n1.Log.First())
+	fmt.Printf("n1 has a snapshot up to entry %d, and its log begins at %d\n", at.Index, n1.Replica.Log.First())
 
 	cluster.Cuts = nil
 	cluster.Settle()
-	fmt.Printf("n3 has fetched %d snapshot, and k1 is %q there\n", n3.Status.Fetched, n3.Machine.Get("k1").Value)
+	fmt.Printf("n3 has fetched %d snapshot, and k1 is %q there\n", n3.Status.Fetched, n3.Replica.Machine.Get("k1").Value)
 	// Output:
 	// n1 has a snapshot up to entry 51, and its log begins at 52
 	// n3 has fetched 1 snapshot, and k1 is "xxx" there

@@ -11,12 +11,16 @@ import (
 	"time"
 
 	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/members"
 )
 
 // Election is the module. Add whatever a node has to remember.
 type Election struct {
-	*members.Members
+	Replica     *node.Replica            // this node's term and log
+	Replication *replication.Replication // step 05's protocol
+	Members     *members.Members         // the voters
+
 	timeout time.Duration // how long a leader may be silent
 
 	// handover.go and pace.go use these, too.
@@ -28,7 +32,7 @@ type Election struct {
 
 // New makes the module.
 func New(m *members.Members, timeout time.Duration) *Election {
-	return &Election{Members: m, timeout: timeout}
+	return &Election{Replica: m.Replica, Replication: m.Replication, Members: m, timeout: timeout}
 }
 
 // resetElectionTimer puts off this node's next candidacy by a random time, so that the nodes do not all

@@ -13,12 +13,16 @@ import (
 	"time"
 
 	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/members"
 )
 
 // Election is the module.
 type Election struct {
-	*members.Members
+	Replica     *node.Replica            // this node's term and log
+	Replication *replication.Replication // step 05's protocol
+	Members     *members.Members         // the voters
+
 	timeout    time.Duration
 	leaderSeen time.Duration // when this node last knew of a leader, apart from Heard
 	retired    bool
@@ -40,7 +44,7 @@ type candidacy struct {
 
 // New makes the module.
 func New(m *members.Members, timeout time.Duration) *Election {
-	e := &Election{Members: m, timeout: timeout, leaderSeen: m.Now}
+	e := &Election{Replica: m.Replica, Replication: m.Replication, Members: m, timeout: timeout, leaderSeen: m.Replica.Now}
 	e.resetElectionTimer()
 	return e
 }

@@ -85,7 +85,7 @@ func TestAFullDiskIsFreedByASmallSnapshot(t *testing.T) {
 		s.write(script.Fill(1, 100<<10)...)
 	}
 
-	s.Catchup.Every = 1 << 20
+	s.Catchup.Config.Every = 1 << 20
 	s.turn()
 	require.False(t, s.Replica.Full(0))
 	s.turn() // the node notices

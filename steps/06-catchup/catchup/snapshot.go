@@ -16,10 +16,10 @@ import (
 // Stored is the snapshot on a node's disk, if there is one, and the members that the log has
 // announced. It is a node.Snapshot.
 type Stored struct {
-	Config
 	Members []snapshot.Member // the members, as of the last applied entry
 	Changed func()            // called when they change
 
+	config   Config
 	disk     disk.Disk
 	searched bool          // whether the disk has been searched for a snapshot
 	at       node.Position // the snapshot's last entry; zero if there is no snapshot
@@ -35,13 +35,13 @@ func NewStored(d disk.Disk, c Config) *Stored {
 	if c.SetPeerAddress == nil {
 		c.SetPeerAddress = func(node.ID, string) {}
 	}
-	return &Stored{Config: c, disk: d}
+	return &Stored{config: c, disk: d}
 }
 
 // NewMap returns an empty map, for a log that is applied from its first entry.
 func (s *Stored) NewMap() machine.Map {
 	s.Members = nil
-	return s.Map(tree.New())
+	return s.config.Map(tree.New())
 }
 
 // Load implements node.Snapshot.
@@ -83,7 +83,7 @@ func (s *Stored) restore(state snapshot.State) (*machine.Machine, error) {
 	if err != nil {
 		return nil, err
 	}
-	keys := s.Map(state.Map.Thaw())
+	keys := s.config.Map(state.Map.Thaw())
 	return machine.Restore(sessions, keys), nil
 }
 

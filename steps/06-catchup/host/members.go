@@ -23,14 +23,14 @@ func addLearner(h *host05.Host, c *catchup.Catchup) host05.Handler {
 // learnerStatus reports the nodes that have joined, which are all learners.
 func learnerStatus(c *catchup.Catchup) func(host05.Status) {
 	return func(s host05.Status) {
-		s["learners"] = DescribeMembers(c.Members, c.Members)
-		hasJoined := slices.ContainsFunc(c.Members, func(m snapshot.Member) bool { return m.ID == c.Self })
+		s["learners"] = DescribeMembers(c.Stored.Members, c.Stored.Members)
+		hasJoined := slices.ContainsFunc(c.Stored.Members, func(m snapshot.Member) bool { return m.ID == c.Replica.Self })
 		if hasJoined && s["role"] == "follower" {
 			s["role"] = "learner"
 		}
-		if hasJoined || c.Join {
+		if hasJoined || c.Config.Join {
 			voters, _ := s["voters"].([]string)
-			s["voters"] = slices.DeleteFunc(voters, func(name string) bool { return name == c.Self.String() })
+			s["voters"] = slices.DeleteFunc(voters, func(name string) bool { return name == c.Replica.Self.String() })
 		}
 	}
 }

@@ -55,8 +55,8 @@ func (m *MemberRequest) read(body io.Reader) error {
 
 // checkAddressIsFree returns an error if another node listens at m.Peer. It must be called in a turn.
 func (m *MemberRequest) checkAddressIsFree(h *host05.Host, c *catchup.Catchup) error {
-	taken := map[string]node.ID{h.Flags.Peers[c.Self]: c.Self, h.Flags.PeerListen: c.Self}
-	for _, f := range c.Followers {
+	taken := map[string]node.ID{h.Flags.Peers[c.Replica.Self]: c.Replica.Self, h.Flags.PeerListen: c.Replica.Self}
+	for _, f := range c.Replication.Followers {
 		taken[h.Transport.Peer(f.ID).Address] = f.ID
 	}
 	if other := taken[m.Peer]; other != 0 && other != m.ID {

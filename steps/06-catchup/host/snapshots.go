@@ -20,7 +20,7 @@ func SnapshotFlags(fs *flag.FlagSet, c *catchup.Config) {
 // watches the messages that h sends.
 func SnapshotStatus(h *host05.Host, c *catchup.Catchup) func(host05.Status) {
 	all := transfers{}
-	h.OnSend(func(m node.Message) { all.record(m, c.Now) })
+	h.OnSend(func(m node.Message) { all.record(m, c.Replica.Now) })
 	return func(s host05.Status) { s["snapshot"] = describeSnapshots(c, all) }
 }
 
@@ -41,18 +41,18 @@ func describeSnapshots(c *catchup.Catchup, all transfers) host05.Status {
 	}
 
 	in := all[0]
-	sameLeader := in.Term == c.Term // a new leader starts the snapshot transfer over
-	if sameLeader && !c.Log.Has(in.At) {
-		s["receiving"] = in.progress(c.Now)
+	sameLeader := in.Term == c.Replica.Term // a new leader starts the snapshot transfer over
+	if sameLeader && !c.Replica.Log.Has(in.At) {
+		s["receiving"] = in.progress(c.Replica.Now)
 		s["percent"] = 100 * float64(in.Offset) / float64(in.Size)
 	}
 
 	sending := []host05.Status{}
-	for _, f := range c.Followers {
+	for _, f := range c.Replication.Followers {
 		out := all[f.ID]
-		answers := c.Now-f.Contact() < 10*time.Second
+		answers := c.Replica.Now-f.Contact() < 10*time.Second
 		if out.Offset < out.Size && answers {
-			one := out.progress(c.Now)
+			one := out.progress(c.Replica.Now)
 			one["to"] = f.ID.String()
 			sending = append(sending, one)
 		}

@@ -12,7 +12,10 @@ import (
 // Agent is the module that reports a server's state to the plane and carries out the plane's
 // orders.
 type Agent struct {
-	*members.Members
+	Replica     *node.Replica            // this node's term and log
+	Replication *replication.Replication // step 05's protocol
+	Members     *members.Members         // the voters
+
 	config Config
 
 	lastReport Report
@@ -29,10 +32,17 @@ type Agent struct {
 
 // NewAgent makes the module.
 func NewAgent(m *members.Members, c Config) *Agent {
-	a := &Agent{Members: m, config: c.withDefaults(), spentTerm: m.Term, boundUntil: m.Now + m.LeaseBound}
+	a := &Agent{
+		Replica:     m.Replica,
+		Replication: m.Replication,
+		Members:     m,
+		config:      c.withDefaults(),
+		spentTerm:   m.Replica.Term,
+		boundUntil:  m.Replica.Now + m.Replica.LeaseBound,
+	}
 
 	if a.config.Mode == Confirmed { // otherwise a leader believes forever that it leads, as in step 05
-		m.Lease = 0
+		m.Replication.Lease = 0
 	}
 	return a
 }
@@ -42,9 +52,9 @@ func NewAgent(m *members.Members, c Config) *Agent {
 func (a *Agent) Tick() {
 	a.advanceHandover()
 
-	a.Refuse = nil
+	a.Replication.Refuse = nil
 	if a.handingOver() || a.mayBeReplaced() {
-		a.Refuse = replication.NotLeader(0) // clients had better ask the others
+		a.Replication.Refuse = replication.NotLeader(0) // clients had better ask the others
 	}
 
 	a.report()
@@ -53,62 +63,62 @@ func (a *Agent) Tick() {
 // mayBeReplaced reports whether this server has gone a whole timeout without a quorum following it.
 // Only in mode Confirmed does it care.
 func (a *Agent) mayBeReplaced() bool {
-	if a.config.Mode != Confirmed || a.Alone() {
+	if a.config.Mode != Confirmed || a.Members.Alone() {
 		return false
 	}
-	followed := max(a.FollowedAt(), a.leadsSince) // nobody has followed a new leader yet
-	return a.Now-followed > a.config.Timeout
+	followed := max(a.Replication.FollowedAt(), a.leadsSince) // nobody has followed a new leader yet
+	return a.Replica.Now-followed > a.config.Timeout
 }
 
 // hasQuorum reports whether a quorum has followed this leader lately.
-func (a *Agent) hasQuorum() bool { return a.Now-a.FollowedAt() < a.config.Timeout }
+func (a *Agent) hasQuorum() bool { return a.Replica.Now-a.Replication.FollowedAt() < a.config.Timeout }
 
 // report sends a report to the plane, if one is due.
 func (a *Agent) report() {
-	ownTerm := a.Term.Leader() == a.Self
+	ownTerm := a.Replica.Term.Leader() == a.Replica.Self
 	r := Report{
-		Term:     a.Term,
-		Leads:    a.Leads,
-		Followed: a.Leads && a.hasQuorum(),
-		Over:     ownTerm && !a.Leads && a.Term <= a.spentTerm,
+		Term:     a.Replica.Term,
+		Leads:    a.Replica.Leads,
+		Followed: a.Replica.Leads && a.hasQuorum(),
+		Over:     ownTerm && !a.Replica.Leads && a.Replica.Term <= a.spentTerm,
 	}
 
 	news := r.differsInRole(a.lastReport)
-	due := a.Now >= a.reportedAt+a.config.Timeout/10
+	due := a.Replica.Now >= a.reportedAt+a.config.Timeout/10
 	if !news && !due {
 		return
 	}
 
-	r.Last = a.Log.Last()
-	r.LostIn = a.LostIn()
+	r.Last = a.Replica.Log.Last()
+	r.LostIn = a.Replica.LostIn()
 	r.Torn = r.LostIn != 0
-	r.Disk = a.Disk
-	r.ClusterID = a.Log.ClusterID
-	r.Voters = a.CommitVoters()
+	r.Disk = a.Replica.Disk
+	r.ClusterID = a.Replica.Log.ClusterID
+	r.Voters = a.Members.CommitVoters()
 	r.Heard = a.planeClock
 
 	a.lastReport = r
-	a.reportedAt = a.Now
-	a.Send(a.config.ID, r)
+	a.reportedAt = a.Replica.Now
+	a.Replication.Send(a.config.ID, r)
 }
 
 // Handle implements node.Module.
 func (a *Agent) Handle(input any) {
 	m, _ := input.(node.Message)
 	order, ok := m.Body.(Order)
-	if !ok || order.Disk != a.Disk || a.Now < a.boundUntil {
+	if !ok || order.Disk != a.Replica.Disk || a.Replica.Now < a.boundUntil {
 		return
 	}
 
 	a.planeClock = order.Now
-	a.ObserveTerm(order.Term)
+	a.Replication.ObserveTerm(order.Term)
 
-	toldToLead := order.Lead && order.Term == a.Term
-	freshTerm := a.Term > a.spentTerm
-	if toldToLead && freshTerm && !a.Leads {
-		a.spentTerm = a.Term
-		a.leadsSince = a.Now
-		a.BecomeLeader(a.Term, nil)
+	toldToLead := order.Lead && order.Term == a.Replica.Term
+	freshTerm := a.Replica.Term > a.spentTerm
+	if toldToLead && freshTerm && !a.Replica.Leads {
+		a.spentTerm = a.Replica.Term
+		a.leadsSince = a.Replica.Now
+		a.Replication.BecomeLeader(a.Replica.Term, nil)
 	}
 }
 
@@ -120,15 +130,15 @@ func (a *Agent) Promote() error { return errors.New("the control plane decides w
 // not wait for the outcome.
 func (a *Agent) Transfer(to ...node.ID) error {
 	switch {
-	case !a.Leads:
-		return replication.NotLeader(a.Leader())
+	case !a.Replica.Leads:
+		return replication.NotLeader(a.Replication.Leader())
 	case len(to) > 0:
 		return a.Promote()
-	case a.Alone() || !a.hasQuorum():
+	case a.Members.Alone() || !a.hasQuorum():
 		return errors.New("no other node could take over")
 	}
 
-	a.handoverDeadline = a.Now + 2*a.config.Timeout
+	a.handoverDeadline = a.Replica.Now + 2*a.config.Timeout
 	return nil
 }
 
@@ -144,13 +154,13 @@ func (a *Agent) handingOver() bool { return a.handoverDeadline > 0 }
 // advanceHandover takes the next step of a handover.
 func (a *Agent) advanceHandover() {
 	if a.handingOver() {
-		allAnswered := a.LastApplied == a.Log.Last().Index
-		if a.Leads && allAnswered {
-			a.StepDown()
+		allAnswered := a.Replica.LastApplied == a.Replica.Log.Last().Index
+		if a.Replica.Leads && allAnswered {
+			a.Replication.StepDown()
 		}
 
-		anotherLeads := !a.Leads && a.Leader() != 0
-		if !anotherLeads && a.Now < a.handoverDeadline {
+		anotherLeads := !a.Replica.Leads && a.Replication.Leader() != 0
+		if !anotherLeads && a.Replica.Now < a.handoverDeadline {
 			return // it is still under way
 		}
 	}

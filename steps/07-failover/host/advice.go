@@ -19,7 +19,7 @@ func (w *watch) alarm() string {
 		alarm = "its directory is a copy, so it may lack acknowledged writes, and its vote makes no quorum. Start every node that -peers names. " + w.advice()
 	case tornLog:
 		alarm = fmt.Sprintf("its log has lost its end, which may have been acknowledged, so its vote makes no quorum "+
-			"unless the candidate is sure to have everything from term %v. %s", m.LostIn(), w.advice())
+			"unless the candidate is sure to have everything from term %v. %s", m.Replica.LostIn(), w.advice())
 	case notYetVoter:
 		alarm = "it had not become a voter when the leader went, and only a leader can make it one. " + w.advice()
 	default:

@@ -118,11 +118,11 @@ func (w *watch) diagnose() trouble {
 		return noData
 	case w.waitsForLease():
 		return leaseWait
-	case m.Restored():
+	case m.Replica.Restored():
 		return restored
-	case m.LostIn() != 0:
+	case m.Replica.LostIn() != 0:
 		return tornLog
-	case slices.Contains(m.Missing(), m.Self):
+	case slices.Contains(m.Missing(), m.Replica.Self):
 		return notYetVoter
 	}
 	return noQuorum

@@ -14,22 +14,22 @@ import (
 // Leader after leader replaces the uncommitted end of a log, with fewer entries, as many, or more.
 func TestTheMembersAreWhatTheLogAddsUpTo(t *testing.T) {
 	m := begin(t, 3, 0)
-	m.StepDown()
-	first, committed := m.All(), m.Log.Last().Index
+	m.Replication.StepDown()
+	first, committed := m.All(), m.Replica.Log.Last().Index
 	rng := rand.New(rand.NewPCG(1, 1))
 
 	var tail [][]byte // the records after committed
 	for round := range 200 {
-		m.ObserveTerm(m.Term.Next(2))
+		m.Replication.ObserveTerm(m.Replica.Term.Next(2))
 		tail = tail[:rng.IntN(len(tail)+1)]
-		m.DiscardAfter(committed + uint64(len(tail)))
+		m.Replication.DiscardAfter(committed + uint64(len(tail)))
 		for range rng.IntN(4) {
 			var record []byte
 			if rng.IntN(2) == 0 {
 				learner := snapshot.Member{ID: node.ID(4 + rng.IntN(3)), Peer: "h:1"}
 				record = catchup.Change{Member: learner, Gone: rng.IntN(3) == 0}.Record()
 			}
-			m.Log.Append(m.Term, record)
+			m.Replica.Log.Append(m.Replica.Term, record)
 			tail = append(tail, record)
 		}
 

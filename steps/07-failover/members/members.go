@@ -34,8 +34,7 @@ import (
 	"zeyrho/steps/07-failover/internal/leaving"
 )
 
-// Members is the module. The code names the layer whenever it uses one: Replica is this node's term
-// and log, Replication is step 05's protocol, and Stored has the members as of the last applied entry.
+// Members is the module.
 //
 // Invariants:
 //   - current is the result of the applied entries and of the changes in unapplied.
@@ -43,7 +42,10 @@ import (
 //   - A leader is a voter, unless it leads only to commit its own removal: see package leaving.
 //   - No node is among the followers twice.
 type Members struct {
-	*catchup.Catchup
+	Replica     *node.Replica            // this node's term and log
+	Replication *replication.Replication // step 05's protocol
+	Catchup     *catchup.Catchup         // step 06, which has the members as of the last applied entry
+
 	first []node.ID // the other nodes that a new cluster begins with: its "first members"
 
 	current     []snapshot.Member
@@ -69,7 +71,7 @@ const scanBytes = 1 << 20
 // New makes the module. If this node begins a cluster, first lists the other members it begins
 // with.
 func New(c *catchup.Catchup, first []node.ID) *Members {
-	m := &Members{Catchup: c, first: first}
+	m := &Members{Replica: c.Replica, Replication: c.Replication, Catchup: c, first: first}
 	c.Replication.Counts = func(f *replication.Follower) bool { return has(m.CommitVoters(), f.ID, f.Disk) }
 	c.Stored.Changed = func() { m.refreshedAt = 0 }
 	c.Replication.Hold = m.intercept
@@ -113,7 +115,7 @@ func (m *Members) refresh() {
 	// A node gets entries until its removal is applied, so it usually learns that it is out. Only
 	// its last change matters: it may have been added again, and its disk must not count twice.
 	var removed []node.ID
-	next := m.Stored.Members // as of LastApplied
+	next := m.Catchup.Stored.Members // as of LastApplied
 	for _, change := range m.unapplied {
 		next = change.Of(next)
 		removed = slices.DeleteFunc(removed, func(id node.ID) bool { return id == change.ID })
@@ -166,7 +168,7 @@ func (m *Members) announce(next []snapshot.Member, removed []node.ID) {
 		// An unchanged address is not repeated: the flags or the node may have given a newer one.
 		previous, _ := m.find(member.ID)
 		if member.Peer != "" && member.Peer != previous.Peer {
-			m.Config.SetPeerAddress(member.ID, member.Peer)
+			m.Catchup.Config.SetPeerAddress(member.ID, member.Peer)
 		}
 	}
 

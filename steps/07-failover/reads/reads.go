@@ -33,7 +33,9 @@ var Kinds = []reflect.Type{reflect.TypeFor[ReadIndex](), reflect.TypeFor[ReadInd
 
 // Reads is the module.
 type Reads struct {
-	*replication.Replication
+	Replica     *node.Replica            // this node's term and log
+	Replication *replication.Replication // step 05's protocol
+
 	waiting []replication.Read // oldest first
 	asked   time.Duration      // when the leader was last asked; 0 once it has answered
 	open    questions          // see clock.go
@@ -45,7 +47,7 @@ const (
 )
 
 // New makes the module.
-func New(r *replication.Replication) *Reads { return &Reads{Replication: r} }
+func New(r *replication.Replication) *Reads { return &Reads{Replica: r.Replica, Replication: r} }
 
 // Handle implements node.Module. A read at the follower n2 passes through all three cases:
 //
@@ -60,7 +62,7 @@ func (r *Reads) Handle(input any) {
 	switch in := input.(type) {
 	case replication.Read:
 		if in.Level == Linearizable {
-			in.Arrived = r.Now
+			in.Arrived = r.Replica.Now
 			r.waiting = append(r.waiting, in)
 		}
 
@@ -68,11 +70,11 @@ func (r *Reads) Handle(input any) {
 		switch m := in.Body.(type) {
 		case ReadIndex:
 			answer := func(*machine.Machine) {
-				r.Send(in.From, ReadIndexReply{Sent: m.Sent, At: r.Log.At(r.LastApplied)})
+				r.Replication.Send(in.From, ReadIndexReply{Sent: m.Sent, At: r.Replica.Log.At(r.Replica.LastApplied)})
 			}
 			r.Replication.Handle(replication.Read{
 				Level:    replication.Leader,
-				Deadline: r.Env.Now() + confirmTimeout,
+				Deadline: r.Replica.Env.Now() + confirmTimeout,
 				View:     answer,
 				Reply:    func(replication.ReadResult) {},
 			})
@@ -91,17 +93,17 @@ func (r *Reads) Handle(input any) {
 // Tick implements node.Module.
 func (r *Reads) Tick() {
 	// A leader has nobody to ask, and a read that is past its deadline only needs its error.
-	needsNoAnswer := func(q replication.Read) bool { return r.Leads || r.Now > q.Deadline }
+	needsNoAnswer := func(q replication.Read) bool { return r.Replica.Leads || r.Replica.Now > q.Deadline }
 	r.pass(needsNoAnswer, replication.Leader, node.Position{})
 
-	if len(r.waiting) == 0 || r.Leader() == 0 {
+	if len(r.waiting) == 0 || r.Replication.Leader() == 0 {
 		return
 	}
-	expectsAnswer := r.asked != 0 && r.Now < r.asked+retryAfter
+	expectsAnswer := r.asked != 0 && r.Replica.Now < r.asked+retryAfter
 	if !expectsAnswer {
-		r.asked = r.Now
-		r.open.add(r.Now, r.waiting[0].Arrived)
-		r.Send(r.Leader(), ReadIndex{Sent: r.Now})
+		r.asked = r.Replica.Now
+		r.open.add(r.Replica.Now, r.waiting[0].Arrived)
+		r.Replication.Send(r.Replication.Leader(), ReadIndex{Sent: r.Replica.Now})
 	}
 }
 

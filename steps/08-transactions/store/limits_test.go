@@ -181,7 +181,7 @@ func (g *group) write(r machine.Request) {
 // snapshot makes a node replace its whole log with a snapshot.
 func (g *group) snapshot(m *script.Member) {
 	n := g.nodes[m.ID]
-	n.Catchup.Every = 1
+	n.Catchup.Config.Every = 1
 	g.Settle()
 	at, _ := n.Catchup.Saved()
 	require.Equal(g.t, n.Log.Last(), at)

@@ -180,7 +180,7 @@ func (w *Cluster) status(m *script.Member) string {
 	if in := p.Coming; in.Size > 0 {
 		text = append(text, fmt.Sprintf("has %d of %d bytes of the snapshot of %v", in.Offset, in.Size, in.At))
 	}
-	for _, member := range p.Members {
+	for _, member := range p.Stored.Members {
 		text = append(text, fmt.Sprintf("knows the learner %v", member.ID))
 	}
 	return strings.Join(text, ", ")

@@ -67,7 +67,7 @@ func (s *server) explained(promote func() error) func() error {
 		if err != nil {
 			s.w.tell("declined", "Nothing happens: %v.", err)
 		} else if s.election != nil && !s.Leads && s.election.CandidateTerm() == 0 {
-			s.w.tell("handover", "%v has heard from %v lately, so it asks for a handover.", s.ID, s.election.Leader())
+			s.w.tell("handover", "%v has heard from %v lately, so it asks for a handover.", s.ID, s.election.Replication.Leader())
 		}
 		return err
 	}

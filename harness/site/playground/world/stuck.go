@@ -55,7 +55,7 @@ func (w *World) whyNoLeader(group []*server) string {
 		return "This store waits for a person to promote a node."
 	}
 	for _, s := range group {
-		if s.runs() && s.election.Majority(s.votes()) { // only a torn write makes a quorum too few
+		if s.runs() && s.election.Members.Majority(s.votes()) { // only a torn write makes a quorum too few
 			return fmt.Sprintf("A quorum has said yes to %v, but it needs more: a voter may have lost entries.", s.ID)
 		}
 	}
@@ -67,7 +67,7 @@ func (w *World) whyNoLeader(group []*server) string {
 
 // reachesVoters reports whether the node could become a candidate and ask a quorum for votes.
 func (s *server) reachesVoters(group []*server) bool {
-	if !s.runs() || !s.election.IsVoter(s.ID, s.Node.Disk) {
+	if !s.runs() || !s.election.Members.IsVoter(s.ID, s.Node.Disk) {
 		return false
 	}
 	var reached []members.Voter
@@ -76,7 +76,7 @@ func (s *server) reachesVoters(group []*server) bool {
 			reached = append(reached, members.Voter{ID: o.ID, Disk: o.Node.Disk})
 		}
 	}
-	return s.election.Majority(reached)
+	return s.election.Members.Majority(reached)
 }
 
 // obstacles lists whatever keeps a group's nodes out of an election.
@@ -92,7 +92,7 @@ func obstacles(group []*server) (all []string) {
 		switch name := s.ID.String(); {
 		case s.Node == nil:
 			down = append(down, name)
-		case !newest.election.IsVoter(s.ID, s.Node.Disk):
+		case !newest.election.Members.IsVoter(s.ID, s.Node.Disk):
 			learners = append(learners, name)
 		case s.paused:
 			paused = append(paused, name)

@@ -33,7 +33,7 @@ func (s *server) countVotes(inputs []any) {
 			continue
 		}
 		voter := members.Voter{ID: m.From, Disk: vote.Disk}
-		if s.election.IsVoter(voter.ID, voter.Disk) && !slices.Contains(s.ballot.yes, voter) {
+		if s.election.Members.IsVoter(voter.ID, voter.Disk) && !slices.Contains(s.ballot.yes, voter) {
 			s.ballot.yes = append(s.ballot.yes, voter)
 		}
 	}
