@@ -9,11 +9,10 @@ frames:
     function: election.Election.becomeCandidate
     line: ObserveTerm
     picture: move
-    keep: [".. e.resetElectionTimer", "e.Next .. request.Last", "if !request.PreVote .. e.countVote"]
     arrived: ["n2 to n3"]
     headline: n2 would vote for it, so n3 enters term 2.
     caption: >-
-      `Next` gives `2.n3`, which is later than any term that n3 has heard of. Entering it is n3's vote for itself. The tally begins again, with real votes.
+      `newRequest` asks for `2.n3`, which is later than any term that n3 has heard of. Entering it is n3's vote for itself. The tally begins again, with real votes.
   - move: "deliver n3 n2 #2"
     headline: n2 votes, by entering n3's term.
     caption: >-

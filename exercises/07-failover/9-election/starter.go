@@ -12,27 +12,26 @@ import (
 
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
-	"zeyrho/steps/07-failover/members"
 )
 
 // Election is the module. Add whatever a node has to remember.
 type Election struct {
 	Replica     *node.Replica            // this node's term and log
 	Replication *replication.Replication // step 05's protocol
-	Members     *members.Members         // the voters
+	Members     Members                  // the voters
 
 	timeout time.Duration // how long a leader may be silent
 
-	// handover.go and pace.go use these, too.
+	// handover.go and fault_slow_disk.go use these, too.
 	leaderSeen time.Duration // when this node last knew of a leader
 	retired    bool          // this node is about to be stopped and must not become a candidate
 	handover   handover
-	pace       pace
 }
 
-// New makes the module.
-func New(m *members.Members, timeout time.Duration) *Election {
-	return &Election{Replica: m.Replica, Replication: m.Replication, Members: m, timeout: timeout}
+// New makes the module. No milestone needs notBefore, which is for read leases: until that time, this
+// node must help no new leader.
+func New(r *replication.Replication, m Members, timeout, notBefore time.Duration) *Election {
+	return &Election{Replica: r.Replica, Replication: r, Members: m, timeout: timeout}
 }
 
 // resetElectionTimer puts off this node's next candidacy by a random time, so that the nodes do not all
@@ -42,20 +41,17 @@ func (e *Election) resetElectionTimer() {}
 
 // Tick is called once in every turn, after all messages.
 func (e *Election) Tick() {
-	e.watchDisk() // keep this call first and advanceHandover last; see pace.go and handover.go
-	e.advanceHandover()
+	e.advanceHandover() // keep this call last; see handover.go
 }
 
 // Handle is called with every message for this node.
 func (e *Election) Handle(input any) {
 	m, _ := input.(node.Message)
-	switch in := m.Body.(type) {
+	switch m.Body.(type) { // to get at the message, write: switch body := m.Body.(type)
 	case VoteRequest: // another node asks for a vote
 	case Vote: // another node answers
 	case TransferRequest: // another node wants to take over from this leader
 	case TimeoutNow: // the leader has stepped down and wants this node to be a candidate at once
-	case Pace:
-		e.pace.record(m.From, in)
 	}
 }
 

@@ -40,8 +40,8 @@ func New(n *recipe.Node) *Auditor {
 	a.checks = append(a.checks, pending(n.Replication), leader(n.Replication), follower(n.Replication))
 	if f := n.Failover; f != nil {
 		a.checks = append(a.checks, voters(f.Members), transactions(n.Replica))
-		if f.Election != nil {
-			a.checks = append(a.checks, candidate(f.Election))
+		if f.Election() != nil {
+			a.checks = append(a.checks, candidate(f.Election()))
 		}
 	}
 	return a

@@ -86,8 +86,7 @@ func openWithFailover(column string, c Config, env node.Env, d disk.Disk) (*Node
 		Catchup: c.Catchup, Timeout: c.Timeout, Lease: c.Lease, ForceNew: c.ForceNew,
 	}
 	if feature.ControlPlane.In(column) {
-		config.Failover = seven.ByControlPlane
-		config.Plane = c.Plane
+		config.NewSuccession = controlplane.Agents(c.Plane)
 	}
 	open := seven.Open
 	if feature.Transactions.In(column) {
@@ -98,8 +97,8 @@ func openWithFailover(column string, c Config, env node.Env, d disk.Disk) (*Node
 		return nil, err
 	}
 	opened := &Node{Node: &n.Node, Replication: n.Catchup.Replication, Catchup: n.Catchup, Failover: n}
-	if n.Election != nil {
-		opened.Promote = n.Election.Promote
+	if n.Election() != nil {
+		opened.Promote = n.Election().Promote
 	}
 	return opened, nil
 }

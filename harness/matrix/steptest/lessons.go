@@ -158,7 +158,7 @@ var lessons = map[string][]lesson{
 			scenario: "follower-reads", without: place{"follower-reads", "06"},
 			before:   "A follower answered from its own copy, however old.",
 			now:      "It asks the leader how far the log is committed, and waits.",
-			function: "reads.Reads.Handle",
+			function: "reads.Reads.receiveReadIndex",
 			bug:      "07x10",
 		},
 		{

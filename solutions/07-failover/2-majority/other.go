@@ -2,7 +2,7 @@
 
 package members
 
-func majority(voters, some []Voter) bool {
+func Majority(voters, some []Voter) bool {
 	missing := len(voters)/2 + 1
 	for _, v := range some {
 		if has(voters, v.ID, v.Disk) {

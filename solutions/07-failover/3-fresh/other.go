@@ -8,27 +8,35 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-func (r *Reads) Handle(input any) {
-	if in, ok := input.(replication.Read); ok && in.Level == Linearizable {
-		in.Arrived = r.Now
-		r.waiting = append(r.waiting, in)
-		return
-	}
-	m, _ := input.(node.Message)
-	if q, ok := m.Body.(ReadIndex); ok {
-		r.answer(m.From, q)
-	}
-	if a, ok := m.Body.(ReadIndexReply); ok {
-		r.asked = 0
-		r.pass(func(in replication.Read) bool { return in.Arrived <= a.Sent }, replication.Session, a.At)
+func (r *Reads) queue(q replication.Read) {
+	q.Arrived = r.Replica.Now
+	r.waiting = append(r.waiting, q)
+}
+
+func (r *Reads) answerReadIndex(from node.ID, question ReadIndex) {
+	r.Replication.Handle(replication.Read{
+		Level:    replication.Leader,
+		Deadline: r.Replica.Env.Now() + confirmTimeout,
+		View: func(*machine.Machine) {
+			r.Replication.Send(from, ReadIndexReply{question.Sent, r.Replica.Log.At(r.Replica.LastApplied)})
+		},
+		Reply: func(replication.ReadResult) {},
+	})
+}
+
+func (r *Reads) receiveReadIndex(answer ReadIndexReply) {
+	r.asked = 0
+	for range r.arrivedBy(answer) {
+		r.passOldest(replication.Session, answer.At)
 	}
 }
 
-// answer tells another node how far this node has got, once this node is sure that it leads.
-func (r *Reads) answer(to node.ID, q ReadIndex) {
-	r.Replication.Handle(replication.Read{
-		Level: replication.Leader, Deadline: r.Env.Now() + confirmTimeout,
-		View:  func(*machine.Machine) { r.Send(to, ReadIndexReply{q.Sent, r.Log.At(r.LastApplied)}) },
-		Reply: func(replication.ReadResult) {},
-	})
+// arrivedBy returns how many of the waiting reads had arrived when the question was sent.
+func (r *Reads) arrivedBy(answer ReadIndexReply) int {
+	for i, q := range r.waiting {
+		if q.Arrived > answer.Sent {
+			return i
+		}
+	}
+	return len(r.waiting)
 }

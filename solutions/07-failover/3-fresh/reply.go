@@ -8,27 +8,27 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-func (r *Reads) Handle(input any) {
-	if in, ok := input.(replication.Read); ok && in.Level == Linearizable {
-		in.Arrived = r.Now
-		r.waiting = append(r.waiting, in)
-		return
-	}
-	m, _ := input.(node.Message)
-	switch body := m.Body.(type) {
-	case ReadIndex:
-		r.Replication.Handle(replication.Read{
-			Level:    replication.Leader,
-			Deadline: r.Env.Now() + confirmTimeout,
-			View:     func(*machine.Machine) {},
-			Reply: func(shown replication.ReadResult) {
-				if shown.Err == nil {
-					r.Send(m.From, ReadIndexReply{Sent: body.Sent, At: shown.At})
-				}
-			},
-		})
-	case ReadIndexReply:
-		r.asked = 0
-		r.pass(func(in replication.Read) bool { return in.Arrived <= body.Sent }, replication.Session, body.At)
+func (r *Reads) queue(q replication.Read) {
+	q.Arrived = r.Replica.Now
+	r.waiting = append(r.waiting, q)
+}
+
+func (r *Reads) answerReadIndex(from node.ID, question ReadIndex) {
+	r.Replication.Handle(replication.Read{
+		Level:    replication.Leader,
+		Deadline: r.Replica.Env.Now() + confirmTimeout,
+		View:     func(*machine.Machine) {},
+		Reply: func(result replication.ReadResult) {
+			if result.Err == nil {
+				r.Replication.Send(from, ReadIndexReply{Sent: question.Sent, At: result.At})
+			}
+		},
+	})
+}
+
+func (r *Reads) receiveReadIndex(answer ReadIndexReply) {
+	r.asked = 0
+	for len(r.waiting) > 0 && r.waiting[0].Arrived <= answer.Sent {
+		r.passOldest(replication.Session, answer.At)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/07-failover/internal/torn"
 	"zeyrho/steps/07-failover/members"
 )
 
@@ -21,13 +22,12 @@ import (
 type Election struct {
 	Replica     *node.Replica            // this node's term and log
 	Replication *replication.Replication // step 05's protocol
-	Members     *members.Members         // the voters
+	Members     Members                  // the voters
 
 	timeout    time.Duration
 	leaderSeen time.Duration // when this node last knew of a leader, apart from Heard
 	retired    bool
 	handover   handover
-	pace       pace
 
 	since    time.Duration // when this node began to wait for a leader
 	patience time.Duration // how long it will wait
@@ -43,8 +43,8 @@ type candidacy struct {
 }
 
 // New makes the module.
-func New(m *members.Members, timeout time.Duration) *Election {
-	e := &Election{Replica: m.Replica, Replication: m.Replication, Members: m, timeout: timeout, leaderSeen: m.Replica.Now}
+func New(r *replication.Replication, m Members, timeout, notBefore time.Duration) *Election {
+	e := &Election{Replica: r.Replica, Replication: r, Members: m, timeout: timeout, leaderSeen: r.Now}
 	e.resetElectionTimer()
 	return e
 }
@@ -71,7 +71,6 @@ func (e *Election) content() bool {
 
 // Tick implements node.Module.
 func (e *Election) Tick() {
-	e.watchDisk()
 	if e.Replica.Leads {
 		e.doubt()
 	} else if _, at := e.NextCandidacy(); e.Replica.Now >= at && !e.content() {
@@ -113,9 +112,9 @@ func (e *Election) begin(q VoteRequest) {
 }
 
 // agree counts a yes. With a quorum, a pre-vote becomes a vote, and a vote a term.
-func (e *Election) agree(v members.Voter, torn bool) {
+func (e *Election) agree(v members.Voter, isTorn bool) {
 	e.run.yes[v.ID] = v
-	if torn {
+	if isTorn {
 		e.run.torn = append(e.run.torn, v.ID)
 	}
 	var all []members.Voter
@@ -123,7 +122,7 @@ func (e *Election) agree(v members.Voter, torn bool) {
 		all = append(all, v)
 	}
 	switch q := e.run.question; {
-	case !e.Members.Majority(all) || !members.Conclusive(e.Members.Voters(), all, e.run.torn):
+	case !e.Members.Majority(all) || !torn.Conclusive(e.Members.Voters(), all, e.run.torn):
 	case q.PreVote:
 		e.begin(VoteRequest{})
 	default:
@@ -157,8 +156,6 @@ func (e *Election) Handle(input any) {
 		if !e.Replica.Leads && in.Term == e.Replica.Term && in.Term.Leader() == m.From && !e.Replica.Full(0) {
 			e.begin(VoteRequest{Transfer: in.Term})
 		}
-	case Pace:
-		e.pace.record(m.From, in)
 	}
 }
 

@@ -21,13 +21,12 @@ import (
 type Election struct {
 	Replica     *node.Replica            // this node's term and log
 	Replication *replication.Replication // step 05's protocol
-	Members     *members.Members         // the voters
+	Members     Members                  // the voters
 
 	timeout    time.Duration
 	leaderSeen time.Duration
 	retired    bool
 	handover   handover
-	pace       pace
 
 	deadline time.Duration          // when this node will become a candidate
 	asked    node.Term              // the term that it last asked for
@@ -35,8 +34,8 @@ type Election struct {
 }
 
 // New makes the module.
-func New(m *members.Members, timeout time.Duration) *Election {
-	e := &Election{Replica: m.Replica, Replication: m.Replication, Members: m, timeout: timeout}
+func New(r *replication.Replication, m Members, timeout, notBefore time.Duration) *Election {
+	e := &Election{Replica: r.Replica, Replication: r, Members: m, timeout: timeout}
 	e.resetElectionTimer()
 	return e
 }
@@ -47,7 +46,6 @@ func (e *Election) resetElectionTimer() {
 
 // Tick implements node.Module.
 func (e *Election) Tick() {
-	e.watchDisk()
 	if e.Replica.Leads || e.Replication.Heard() > e.leaderSeen {
 		e.leaderSeen = max(e.leaderSeen, e.Replication.Heard())
 		e.resetElectionTimer()
@@ -95,8 +93,6 @@ func (e *Election) Handle(input any) {
 		if in.Yes && in.Term == e.CandidateTerm() {
 			e.count(members.Voter{ID: m.From, Disk: in.Disk})
 		}
-	case Pace:
-		e.pace.record(m.From, in)
 	}
 }
 

@@ -7,6 +7,8 @@
 //
 // A snapshot comes from a frozen map (see package tree), so it shows one moment even though it
 // takes seconds to write. Its file is there as a whole or not at all.
+//
+// Read State and Publish here, then write.go and read.go. old_snapshots.go is only for old data.
 package snapshot
 
 import (

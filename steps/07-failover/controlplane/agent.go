@@ -24,21 +24,21 @@ type Agent struct {
 
 	leadsSince time.Duration // when this server began to lead
 	spentTerm  node.Term     // the term found at start-up or last led; only a later term may be begun
-	boundUntil time.Duration // when any lease that it granted to an elected leader has run out
+	notBefore  time.Duration // until then it helps no new leader: see package lease
 
 	handoverDeadline time.Duration // 0 if no handover is under way
 	whenDone         []func()      // the callbacks of Retire
 }
 
-// NewAgent makes the module.
-func NewAgent(m *members.Members, c Config) *Agent {
+// NewAgent makes the module. It obeys no order until notBefore.
+func NewAgent(m *members.Members, c Config, notBefore time.Duration) *Agent {
 	a := &Agent{
 		Replica:     m.Replica,
 		Replication: m.Replication,
 		Members:     m,
 		config:      c.withDefaults(),
 		spentTerm:   m.Replica.Term,
-		boundUntil:  m.Replica.Now + m.Replica.LeaseBound,
+		notBefore:   notBefore,
 	}
 
 	if a.config.Mode == Confirmed { // otherwise a leader believes forever that it leads, as in step 05
@@ -106,7 +106,7 @@ func (a *Agent) report() {
 func (a *Agent) Handle(input any) {
 	m, _ := input.(node.Message)
 	order, ok := m.Body.(Order)
-	if !ok || order.Disk != a.Replica.Disk || a.Replica.Now < a.boundUntil {
+	if !ok || order.Disk != a.Replica.Disk || a.Replica.Now < a.notBefore {
 		return
 	}
 

@@ -41,7 +41,7 @@ func (p *Plane) choose(c *cluster) *server {
 }
 
 // mayLead reports whether s has the votes to lead. On a first reading, look only at elects. The other
-// two matter only while a voter is being removed (leaving.go), or if a disk has lost entries (torn.go).
+// two matter only while a voter is being removed (leaving.go), or if a disk has lost entries (fault_torn.go).
 func (p *Plane) mayLead(s *server, mayVote func(*server) bool) bool {
 	wins := p.elects(s, mayVote) || p.electsLeaving(s, mayVote)
 	return wins && p.conclusive(s, mayVote)

@@ -18,6 +18,8 @@
 // The plane's weak spot is the plane: while it is down, nobody replaces a leader. You could run
 // several planes and let them agree on which of them decides. But then the servers might as well
 // agree among themselves: see package election.
+//
+// Read answer and watchLeader here, then choose.go and agent.go. The other files can wait.
 package controlplane
 
 import (

@@ -37,8 +37,3 @@ func (m TransferRequest) Describe() string {
 func (m TimeoutNow) Describe() string {
 	return fmt.Sprintf("become a candidate at once; I lead term %v no longer", m.Term)
 }
-
-// Describe returns the message in words, for a conversation.
-func (m Pace) Describe() string {
-	return fmt.Sprintf("my disk takes %v", m.Sync)
-}

@@ -62,6 +62,17 @@ func (e *Election) chooseHeir(among []node.ID) *replication.Follower {
 	return best
 }
 
+// PossibleHeirs returns the followers that could take over from this leader.
+func (e *Election) PossibleHeirs() []members.Voter {
+	var heirs []members.Voter
+	for _, f := range e.Replication.Followers {
+		if e.couldLead(f) {
+			heirs = append(heirs, members.Voter{ID: f.ID, Disk: f.Disk})
+		}
+	}
+	return heirs
+}
+
 // couldLead reports whether f could do a leader's job.
 func (e *Election) couldLead(f *replication.Follower) bool {
 	isVoter := e.Members.IsVoter(f.ID, f.Disk)

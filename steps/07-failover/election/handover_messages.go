@@ -24,7 +24,7 @@ func (e *Election) Promote() error {
 	case !e.Members.IsVoter(e.Replica.Self, e.Replica.Disk):
 		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Replica.Self)
 	case !e.refusesVotes():
-		e.becomeCandidate(VoteRequest{PreVote: true})
+		e.becomePreCandidate()
 	case e.Replication.Leader() == 0:
 		return fmt.Errorf("%w: there was a leader a moment ago, and there may soon be one again", members.ErrTooEarly)
 	default:
@@ -44,12 +44,12 @@ func (e *Election) receiveTransferRequest(from node.ID, request TransferRequest)
 func (e *Election) receiveTimeoutNow(from node.ID, m TimeoutNow) {
 	fromOurLeader := m.Term == e.Replica.Term && from == e.Replica.Term.Leader()
 	if fromOurLeader && !e.Replica.Leads && !e.Replica.Full(0) {
-		e.becomeCandidate(VoteRequest{Transfer: e.Replica.Term})
+		e.becomeCandidate(e.Replica.Term)
 	}
 }
 
 // isHandover reports whether the leader has stepped down in the candidate's favour. A handover from
 // an earlier term is void: another node has led since.
 func (e *Election) isHandover(request VoteRequest) bool {
-	return request.Transfer != 0 && request.Transfer >= e.Replica.Term
+	return request.Transfer != noTransfer && request.Transfer >= e.Replica.Term
 }

@@ -335,7 +335,7 @@ func TestAnOperatorCanAskForAHandover(t *testing.T) {
 
 func TestANodeThatRetiresDoesNotAsk(t *testing.T) {
 	w := newTrial(t, 3, 1)
-	w.Turn(w.Members[1], func() { w.nodes[2].Election.Retire(func() {}) })
+	w.Turn(w.Members[1], func() { w.nodes[2].Election().Retire(func() {}) })
 	w.stop(1, 3)
 	w.run(6 * timeout)
 	if len(w.asked) > 0 {
@@ -361,7 +361,7 @@ func TestATornLogMakesNoQuorum(t *testing.T) {
 	w.stop(1)
 	w.do("rot n3", "restart n3")
 	if w.until(30*timeout, func() bool { return w.Leader() != nil }) {
-		w.fail("n3 has lost the end of its log, and its vote made a quorum. It cannot tell who lacks a write that it acknowledged.\nPut Torn into your answers, and ask members.Conclusive before you lead.")
+		w.fail("n3 has lost the end of its log, and its vote made a quorum. It cannot tell who lacks a write that it acknowledged.\nPut Torn into your answers, and ask torn.Conclusive before you lead.")
 	}
 	w.do("restart n1")
 	w.serves(manyRounds, "All three are up, and two of them have whole logs.")

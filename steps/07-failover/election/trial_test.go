@@ -16,6 +16,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/pace"
 	"zeyrho/steps/07-failover/store"
 )
 
@@ -75,12 +76,12 @@ func (w *trial) open(m *script.Member, first bool) (*script.Node, error) {
 		return nil, err
 	}
 	w.nodes[m.ID] = n
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election().Promote}, nil
 }
 
 func isRoutine(m node.Message) bool {
 	switch m.Body.(type) {
-	case replication.Append, replication.Ack, election.Pace:
+	case replication.Append, replication.Ack, pace.Pace:
 		return true
 	}
 	return false

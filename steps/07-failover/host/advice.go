@@ -57,7 +57,7 @@ func rejoinAdvice(leader, outsider node.ID) string {
 // leaseAdvice stays the same as time passes, so that it is logged once.
 func (w *watch) leaseAdvice() string {
 	return fmt.Sprintf("%v may have granted a read lease before it was restarted, so it helps to choose no leader until %v after its start. "+
-		"Leave it running: a restart begins the wait again", w.node.Self, w.node.BoundUntil-w.startedAt)
+		"Leave it running: a restart begins the wait again", w.node.Self, w.node.Lease.BoundUntil()-w.startedAt)
 }
 
 func (w *watch) quorumAdvice() string {
@@ -66,7 +66,7 @@ func (w *watch) quorumAdvice() string {
 		voters = append(voters, v.ID.String())
 	}
 	needed := fmt.Sprintf("%d of the voters (%s) with whole logs, or else all of them", len(voters)/2+1, strings.Join(voters, ", "))
-	if w.node.Agent != nil {
+	if w.node.Election() == nil {
 		needed = "the control plane and " + needed
 	}
 	return fmt.Sprintf(`%v hears from no leader, and a new one needs %s. Start or reconnect those that are missing. `+

@@ -14,6 +14,8 @@ import (
 
 	"zeyrho/harness/lab"
 	"zeyrho/harness/lab/labtest"
+	"zeyrho/harness/lab/script"
+	"zeyrho/harness/util/unexported"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
@@ -23,6 +25,7 @@ import (
 	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/host"
+	"zeyrho/steps/07-failover/pace"
 	"zeyrho/steps/07-failover/reads"
 	"zeyrho/steps/07-failover/store"
 	"zeyrho/steps/support/program"
@@ -49,10 +52,18 @@ func configFor(t *testing.T, args string) (told store.Config) {
 	return told
 }
 
+// planeOf returns what the agent of a node with the configuration c knows about its control plane.
+func planeOf(t *testing.T, c store.Config) controlplane.Config {
+	t.Helper()
+	m := script.New(1, script.Recipe{}).Members[0]
+	n, err := store.Open(c, m, m.Disk)
+	require.NoError(t, err)
+	return unexported.Value[controlplane.Config](n.Succession, "config")
+}
+
 func TestTheFlagsOfFailoverReachTheStore(t *testing.T) {
 	c := configFor(t, "")
-	require.Equal(t, store.ByElection, c.Failover)
-	require.Equal(t, controlplane.Config{Mode: controlplane.Confirmed, ID: 4, Timeout: 500 * time.Millisecond}, c.Plane)
+	require.Nil(t, c.NewSuccession, "by default the nodes elect their leader")
 	require.Zero(t, c.Lease, "by default a leader always asks")
 	require.Nil(t, c.New)
 
@@ -65,9 +76,11 @@ func TestTheFlagsOfFailoverReachTheStore(t *testing.T) {
 	require.EqualValues(t, 800, c.Catchup.Every)
 	require.EqualValues(t, 6, c.Catchup.Keep)
 
+	c = configFor(t, "-failover controlplane")
+	require.Equal(t, controlplane.Config{Mode: controlplane.Confirmed, ID: 4, Timeout: 500 * time.Millisecond}, planeOf(t, c))
+
 	c = configFor(t, "-failover controlplane -mode longest -plane 7 -election-timeout 2s -peers 2=127.0.0.1:7102,7=127.0.0.1:7107")
-	require.Equal(t, store.ByControlPlane, c.Failover)
-	require.Equal(t, controlplane.Config{Mode: controlplane.Longest, ID: 7, Timeout: 2 * time.Second}, c.Plane)
+	require.Equal(t, controlplane.Config{Mode: controlplane.Longest, ID: 7, Timeout: 2 * time.Second}, planeOf(t, c))
 	require.Equal(t, []node.ID{2}, c.Peers, "the control plane holds no data")
 }
 
@@ -119,7 +132,7 @@ func TestAMemberIsNamedByItsNumberAlone(t *testing.T) {
 // If the program forgot to register a kind, it would never arrive. The other tests use no sockets
 // and would not notice.
 func TestOneMessageOfEachKindArrivesOverASocket(t *testing.T) {
-	kinds := slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, reads.Kinds, controlplane.Kinds)
+	kinds := slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, pace.Kinds, reads.Kinds, controlplane.Kinds)
 	address := labtest.FreeAddress(t)
 	n := serve(t, "-peer-listen "+address)
 

@@ -22,13 +22,25 @@ type Options struct {
 	// Recipe opens a node with data: store.Open, or a function that builds on it.
 	Recipe func(store.Config, node.Env, disk.Disk) (*store.Node, error)
 
-	config store.Config // the settings that all nodes share
-	force  force
+	config   store.Config // the settings that all nodes share
+	failover failover
+	plane    controlplane.Config // used only with byControlPlane
+	force    force
 }
+
+// failover says who chooses the leader.
+type failover string
+
+const (
+	byElection     failover = "election"
+	byControlPlane failover = "controlplane"
+)
 
 // Step returns a step whose nodes find their leader by themselves. It resets the flags to their defaults.
 func (o *Options) Step(name, usage string, port int) host05.Step {
-	o.config = store.Config{Failover: store.ByElection, Plane: controlplane.Config{Mode: controlplane.Confirmed, ID: 4}}
+	o.config = store.Config{}
+	o.failover = byElection
+	o.plane = controlplane.Config{Mode: controlplane.Confirmed, ID: 4}
 	return host05.Step{
 		Name:    name,
 		Usage:   usage,
@@ -43,9 +55,9 @@ func (o *Options) Step(name, usage string, port int) host05.Step {
 
 func (o *Options) register(fs *flag.FlagSet, _ *host05.Flags) {
 	c := &o.config
-	fs.Var(host05.Choice(&c.Failover, store.ByElection, store.ByControlPlane), "failover", "`WHO` chooses the next leader: election (the nodes themselves) or controlplane (a separate process)")
-	fs.Var(host05.Choice(&c.Plane.Mode, controlplane.Any, controlplane.Longest, controlplane.Confirmed), "mode", "`HOW` the control plane chooses: any, longest or leases; the first two are wrong")
-	fs.Var(host05.IDFlag(&c.Plane.ID), "plane", "node `N` is the control plane, which holds no data")
+	fs.Var(host05.Choice(&o.failover, byElection, byControlPlane), "failover", "`WHO` chooses the next leader: election (the nodes themselves) or controlplane (a separate process)")
+	fs.Var(host05.Choice(&o.plane.Mode, controlplane.Any, controlplane.Longest, controlplane.Confirmed), "mode", "`HOW` the control plane chooses: any, longest or leases; the first two are wrong")
+	fs.Var(host05.IDFlag(&o.plane.ID), "plane", "node `N` is the control plane, which holds no data")
 	program.Positive(fs, &c.Timeout, "election-timeout", 500*time.Millisecond, "look for another leader when ours has been silent for this much `TIME`, or up to twice that. Heartbeats wait behind large values, so raise it on a slow link: 2s at 1 MiB/s")
 	fs.DurationVar(&c.Lease, "read-lease", 0, "once an elected leader has confirmed that it leads, it answers reads for this much `TIME` without asking again, or for less if a quorum was given less: set it on every node. That is safe if, in that time, two machines' clocks drift apart by less than -election-timeout minus this lease, and by less than the lease itself (default 0: it always asks)")
 	fs.Var(&o.force, "force-new-cluster", forceUsage)
@@ -54,10 +66,10 @@ func (o *Options) register(fs *flag.FlagSet, _ *host05.Flags) {
 
 // Plane returns the node that is the control plane, or 0 if the nodes elect their leader.
 func (o *Options) Plane() node.ID {
-	if o.config.Failover != store.ByControlPlane {
+	if o.failover != byControlPlane {
 		return 0
 	}
-	return o.config.Plane.ID
+	return o.plane.ID
 }
 
 func (o *Options) open(h *host05.Host) error {
@@ -87,8 +99,10 @@ func (o *Options) openNode(f *host05.Flags, w host05.World) (*store.Node, error)
 	c.New = f.Settings()
 	c.ForceNew = o.force.clusterFor(f.ID)
 	c.Catchup.SetPeerAddress = w.Table
-	c.Plane = o.planeConfig()
 	c.Peers = slices.DeleteFunc(f.Others(), func(id node.ID) bool { return id == o.Plane() })
+	if o.failover == byControlPlane {
+		c.NewSuccession = controlplane.Agents(o.planeConfig())
+	}
 
 	n, err := o.Recipe(c, w, w.Disk)
 	if err != nil {
@@ -103,11 +117,11 @@ func (o *Options) openPlane(w host05.World) (*node.Node, error) {
 	if o.force.clusterFor(o.Plane()) != "" {
 		return nil, errors.New("-force-new-cluster is for a node with data, and this is the control plane")
 	}
-	return store.OpenPlane(o.planeConfig(), w, w.Disk)
+	return controlplane.Open(o.planeConfig(), w, w.Disk)
 }
 
 func (o *Options) planeConfig() controlplane.Config {
-	c := o.config.Plane
+	c := o.plane
 	c.Timeout = o.config.Timeout
 	return c
 }

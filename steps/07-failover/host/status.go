@@ -34,12 +34,12 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 
 		var candidacy node.Term
 		s["leaderless"] = withPlane
-		if n.Election != nil {
+		if n.Election() != nil {
 			s["leaderless"] = withVotes
-			candidacy = n.Election.CandidateTerm()
+			candidacy = n.Election().CandidateTerm()
 		}
 		if w.waitsForLease() {
-			left := (n.BoundUntil - n.Now).Round(100 * time.Millisecond)
+			left := (n.Lease.BoundUntil() - n.Now).Round(100 * time.Millisecond)
 			s["leaderless"] = fmt.Sprintf("%s (%v to go)", w.leaseAdvice(), left)
 		}
 

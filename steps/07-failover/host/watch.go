@@ -142,7 +142,7 @@ func (w *watch) twoClusters() (leader, outsider node.ID, met bool) {
 func (w *watch) metStranger() bool { return w.stranger != 0 && w.node.Now-w.strangerAt < longSilence }
 
 // waitsForLease reports whether this node may not yet help to choose a leader.
-func (w *watch) waitsForLease() bool { return w.node.Now < w.node.BoundUntil }
+func (w *watch) waitsForLease() bool { return w.node.Now < w.node.Lease.BoundUntil() }
 
 // electionIsOverdue reports whether an election has been possible for a long time.
-func (w *watch) electionIsOverdue() bool { return w.node.Now >= w.node.BoundUntil+longSilence }
+func (w *watch) electionIsOverdue() bool { return w.node.Now >= w.node.Lease.BoundUntil()+longSilence }

@@ -160,7 +160,7 @@ func (m *Members) Change(c catchup.Change) error {
 	// The voters must commit this change, and until they do, nothing else can be changed.
 	alive := m.surelyAlive()
 	voters := commitVoters(c.Of(m.current))
-	if !majority(voters, alive) {
+	if !Majority(voters, alive) {
 		return fmt.Errorf("%w: after this change, too few voters would be alive for a majority", ErrTooEarly)
 	}
 

@@ -13,7 +13,7 @@ import (
 
 // The page of exercise 7.2 shows the output of this file's examples.
 
-func Example_majority() {
+func ExampleMajority() {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	defer w.Flush()
 	fmt.Fprintln(w, "voters\tthese say yes\treturns")

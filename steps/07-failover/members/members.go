@@ -21,6 +21,9 @@
 // acknowledgements and its votes. The leader notices and takes its vote away until it has caught up
 // again. A new cluster begins in the same way: with one voter, and the others are added as they
 // catch up. Its first write waits for them: see young.go.
+//
+// An election needs only quorum.go, which counts the voters. For membership changes, read change.go
+// and then refresh in this file.
 package members
 
 import (

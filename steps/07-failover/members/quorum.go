@@ -23,13 +23,18 @@ func (m *Members) CommitVoters() []Voter { return commitVoters(m.All()) }
 // IsVoter reports whether node id, with the given disk, is a voter.
 func (m *Members) IsVoter(id node.ID, disk uint64) bool { return has(m.Voters(), id, disk) }
 
+// MeantToVote reports whether node id is a voter, or will be one when it has caught up.
+func (m *Members) MeantToVote(id node.ID) bool {
+	return slices.ContainsFunc(m.All(), func(member snapshot.Member) bool { return member.ID == id && member.Voter })
+}
+
 // hasVotingDisk reports whether node id is a voter with some disk.
 func (m *Members) hasVotingDisk(id node.ID) bool {
 	return slices.ContainsFunc(m.CommitVoters(), func(v Voter) bool { return v.ID == id })
 }
 
-// Majority reports whether some is a quorum: whether it includes more than half of the voters.
-func (m *Members) Majority(some []Voter) bool { return majority(m.Voters(), some) }
+// Majority reports whether some is a quorum of the present voters.
+func (m *Members) Majority(some []Voter) bool { return Majority(m.Voters(), some) }
 
 // Alone reports whether there is at most one voter.
 func (m *Members) Alone() bool { return len(m.Voters()) <= 1 }
@@ -83,7 +88,8 @@ func has(voters []Voter, id node.ID, disk uint64) bool {
 	})
 }
 
-func majority(voters, some []Voter) bool {
+// Majority reports whether some is a quorum: whether it includes more than half of the voters.
+func Majority(voters, some []Voter) bool {
 	votes := 0
 	for _, s := range some {
 		if has(voters, s.ID, s.Disk) {

@@ -4,6 +4,8 @@
 // far itself. The leader treats the question like a client's read: it answers once it knows that no
 // other node leads. It need not write anything for that. It is enough that a quorum has followed
 // it since the question arrived. (Raft, section 8; “ReadIndex” in Ongaro's thesis, section 6.4.)
+//
+// Read this file from Handle on. fault_clock.go is about a clock that was set back, and can wait.
 package reads
 
 import (
@@ -25,7 +27,7 @@ type ReadIndex struct{ Sent time.Duration } // Sent is read from the sender's cl
 // ReadIndexReply answers a ReadIndex.
 type ReadIndexReply struct {
 	Sent time.Duration // copied from the question
-	At   node.Position
+	At   node.Position // the last entry that the leader had applied
 }
 
 // Kinds lists the types of these messages.
@@ -38,7 +40,7 @@ type Reads struct {
 
 	waiting []replication.Read // oldest first
 	asked   time.Duration      // when the leader was last asked; 0 once it has answered
-	open    questions          // see clock.go
+	open    questions          // see fault_clock.go
 }
 
 const (
@@ -49,7 +51,7 @@ const (
 // New makes the module.
 func New(r *replication.Replication) *Reads { return &Reads{Replica: r.Replica, Replication: r} }
 
-// Handle implements node.Module. A read at the follower n2 passes through all three cases:
+// Handle implements node.Module. A read at the follower n2 passes through it three times:
 //
 //  1. The Read arrives at 100 ms and waits. Tick sends the leader ReadIndex{Sent: 100 ms}.
 //  2. The leader makes sure that it still leads, and answers that it has applied entry 9.
@@ -59,42 +61,59 @@ func New(r *replication.Replication) *Reads { return &Reads{Replica: r.Replica, 
 // A read that arrived at 103 ms must wait for the next question. The leader may have answered at
 // 101 ms and acknowledged entry 10 at 102 ms.
 func (r *Reads) Handle(input any) {
-	switch in := input.(type) {
-	case replication.Read:
-		if in.Level == Linearizable {
-			in.Arrived = r.Replica.Now
-			r.waiting = append(r.waiting, in)
-		}
+	if q, isRead := input.(replication.Read); isRead && q.Level == Linearizable {
+		r.queue(q)
+	}
 
-	case node.Message:
-		switch m := in.Body.(type) {
-		case ReadIndex:
-			answer := func(*machine.Machine) {
-				r.Replication.Send(in.From, ReadIndexReply{Sent: m.Sent, At: r.Replica.Log.At(r.Replica.LastApplied)})
-			}
-			r.Replication.Handle(replication.Read{
-				Level:    replication.Leader,
-				Deadline: r.Replica.Env.Now() + confirmTimeout,
-				View:     answer,
-				Reply:    func(replication.ReadResult) {},
-			})
+	m, _ := input.(node.Message)
+	switch body := m.Body.(type) {
+	case ReadIndex:
+		r.answerReadIndex(m.From, body)
+	case ReadIndexReply:
+		r.receiveReadIndex(body)
+	}
+}
 
-		case ReadIndexReply:
-			r.asked = 0
-			if !r.open.answeredBy(m) {
-				return // it may be meant for an earlier process
-			}
-			cameBeforeQuestion := func(q replication.Read) bool { return q.Arrived <= m.Sent }
-			r.pass(cameBeforeQuestion, replication.Session, m.At)
-		}
+// queue runs at the node that the client has asked. It lets q wait, and Tick asks the leader.
+func (r *Reads) queue(q replication.Read) {
+	q.Arrived = r.Replica.Now
+	r.waiting = append(r.waiting, q)
+}
+
+// answerReadIndex runs at the leader. It treats the question as a read of its own, so the answer
+// leaves only once a quorum has confirmed that this node still leads.
+func (r *Reads) answerReadIndex(from node.ID, question ReadIndex) {
+	answer := func(*machine.Machine) {
+		applied := r.Replica.Log.At(r.Replica.LastApplied)
+		r.Replication.Send(from, ReadIndexReply{Sent: question.Sent, At: applied})
+	}
+	r.Replication.Handle(replication.Read{
+		Level:    replication.Leader,
+		Deadline: r.Replica.Env.Now() + confirmTimeout,
+		View:     answer,
+		Reply:    func(replication.ReadResult) {}, // after a failure the follower asks again
+	})
+}
+
+// receiveReadIndex runs at the follower. Each read that arrived before the question now only has to
+// wait until this node has applied as much as the leader had.
+func (r *Reads) receiveReadIndex(answer ReadIndexReply) {
+	r.asked = 0
+	if !r.open.answeredBy(answer) {
+		return // it may be meant for an earlier process: see fault_clock.go
+	}
+
+	for len(r.waiting) > 0 && r.waiting[0].Arrived <= answer.Sent {
+		r.passOldest(replication.Session, answer.At)
 	}
 }
 
 // Tick implements node.Module.
 func (r *Reads) Tick() {
 	// A leader has nobody to ask, and a read that is past its deadline only needs its error.
-	needsNoAnswer := func(q replication.Read) bool { return r.Replica.Leads || r.Replica.Now > q.Deadline }
-	r.pass(needsNoAnswer, replication.Leader, node.Position{})
+	for len(r.waiting) > 0 && (r.Replica.Leads || r.Replica.Now > r.waiting[0].Deadline) {
+		r.passOldest(replication.Leader, node.Position{})
+	}
 
 	if len(r.waiting) == 0 || r.Replication.Leader() == 0 {
 		return
@@ -107,14 +126,12 @@ func (r *Reads) Tick() {
 	}
 }
 
-// pass takes reads from the front of the queue while ready holds, and passes them on at level.
-func (r *Reads) pass(ready func(replication.Read) bool, level replication.Level, seen node.Position) {
-	for len(r.waiting) > 0 && ready(r.waiting[0]) {
-		q := r.waiting[0]
-		r.waiting = r.waiting[1:]
+// passOldest hands the oldest waiting read to step 05, at the given level.
+func (r *Reads) passOldest(level replication.Level, seen node.Position) {
+	q := r.waiting[0]
+	r.waiting = r.waiting[1:]
 
-		q.Level = level
-		q.Seen = seen
-		r.Replication.Handle(q)
-	}
+	q.Level = level
+	q.Seen = seen
+	r.Replication.Handle(q)
 }

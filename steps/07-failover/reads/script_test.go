@@ -7,7 +7,7 @@ import (
 	"zeyrho/harness/lab/script/scripttest"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/pace"
 	"zeyrho/steps/07-failover/store"
 )
 
@@ -27,10 +27,10 @@ func open(m *script.Member, first bool) (*script.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election().Promote}, nil
 }
 
 func isPace(m node.Message) bool {
-	_, is := m.Body.(election.Pace)
+	_, is := m.Body.(pace.Pace)
 	return is
 }

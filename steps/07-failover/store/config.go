@@ -9,16 +9,6 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
-	"zeyrho/steps/07-failover/controlplane"
-)
-
-// Failover determines who chooses the leader.
-type Failover string
-
-// The two designs.
-const (
-	ByElection     Failover = "election"
-	ByControlPlane Failover = "controlplane"
 )
 
 // Config specifies how a node stores its data and what part it plays. A zero field means the default.
@@ -29,10 +19,12 @@ type Config struct {
 	New         *machine.Settings // if not nil, this node begins a cluster with these settings
 	Peers       []node.ID         // the other first members of a new cluster
 	Catchup     catchup.Config
-	Failover    Failover            // default ByElection
-	Timeout     time.Duration       // how long a leader may be silent; default 500 ms
-	Lease       time.Duration       // the longest read lease that this node grants to an elected leader, or holds as one
-	Plane       controlplane.Config // used only with ByControlPlane
+	Timeout     time.Duration // how long a leader may be silent; default 500 ms
+	Lease       time.Duration // the longest read lease that this node grants to an elected leader, or holds as one
+
+	// NewSuccession makes the module that takes the election's place, such as a control plane's agent.
+	// nil means that the nodes elect their leader.
+	NewSuccession func(*Node) Succession
 
 	// ForceNew is the ID of a cluster that has lost its quorum for good. If the disk belongs to
 	// that cluster, this node leaves it and becomes the only member of a new one. Writes that it
@@ -51,7 +43,7 @@ func (c Config) withDefaults() Config {
 // checkLease returns an error if a read lease could outlast the leader that holds it.
 func (c Config) checkLease() error {
 	endsInTime := 0 <= c.Lease && c.Lease < c.Timeout
-	lacksElections := c.Lease > 0 && c.Failover == ByControlPlane
+	lacksElections := c.Lease > 0 && c.NewSuccession != nil
 	if !endsInTime || lacksElections {
 		return fmt.Errorf("cannot use a read lease of %v: a lease needs elections, and must be shorter than the election timeout of %v by more than the clocks may drift apart", c.Lease, c.Timeout)
 	}

@@ -7,18 +7,31 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
+	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/store"
 )
 
+// succession is the type of Config.NewSuccession.
+type succession = func(*store.Node) store.Succession
+
+// plane is the control plane of these tests.
+var (
+	plane          = controlplane.Config{ID: 4}
+	byControlPlane = controlplane.Agents(plane)
+)
+
+// successions has both kinds, by their names in -failover.
+var successions = map[string]succession{"election": nil, "controlplane": byControlPlane}
+
 func TestAReadLeaseThatCouldOutlastItsLeaderIsRefused(t *testing.T) {
-	open := func(by store.Failover, lease time.Duration) error {
+	open := func(by succession, lease time.Duration) error {
 		m := script.New(1, script.Recipe{}).Members[0]
-		_, err := store.Open(store.Config{Self: m.ID, Failover: by, Timeout: time.Second, Lease: lease}, m, m.Disk)
+		_, err := store.Open(store.Config{Self: m.ID, NewSuccession: by, Timeout: time.Second, Lease: lease}, m, m.Disk)
 		return err
 	}
 
-	require.NoError(t, open(store.ByElection, time.Second-1))
-	require.ErrorContains(t, open(store.ByElection, time.Second), "shorter than the election timeout")
-	require.ErrorContains(t, open(store.ByElection, -1), "cannot use a read lease")
-	require.ErrorContains(t, open(store.ByControlPlane, 1), "a lease needs elections")
+	require.NoError(t, open(nil, time.Second-1))
+	require.ErrorContains(t, open(nil, time.Second), "shorter than the election timeout")
+	require.ErrorContains(t, open(nil, -1), "cannot use a read lease")
+	require.ErrorContains(t, open(byControlPlane, 1), "a lease needs elections")
 }

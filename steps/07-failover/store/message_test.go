@@ -14,6 +14,7 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/pace"
 	"zeyrho/steps/07-failover/reads"
 )
 
@@ -21,7 +22,7 @@ import (
 // other, and no error says so.
 func TestMessagesAreTheSameWhenTheyArrive(t *testing.T) {
 	r := rand.New(rand.NewSource(7))
-	for _, kind := range slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, reads.Kinds, controlplane.Kinds) {
+	for _, kind := range slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, pace.Kinds, reads.Kinds, controlplane.Kinds) {
 		for range 20 {
 			sent := reflect.New(kind).Elem()
 			drawFields(sent, r)

@@ -1,13 +1,10 @@
 package store
 
 import (
-	"time"
-
-	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
-	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/internal/lease"
 	"zeyrho/steps/07-failover/members"
 )
 
@@ -16,11 +13,9 @@ type Node struct {
 	node.Node
 	Catchup    *catchup.Catchup
 	Members    *members.Members
-	Election   *election.Election  // nil if the control plane decides
-	Agent      *controlplane.Agent // nil if the nodes decide
-	Succession Succession          // whichever of the two is not nil
-	Forced     bool                // whether Config.ForceNew took effect at this start
-	BoundUntil time.Duration       // when any read lease that it granted before this start has run out
+	Succession Succession // the election, unless Config.NewSuccession has made another
+	Lease      *lease.Lease
+	Forced     bool // whether Config.ForceNew took effect at this start
 }
 
 // Succession is the module that makes sure there is a leader. Its methods must be called in a turn,
@@ -32,14 +27,8 @@ type Succession interface {
 	Retire(done func())           // hands over if need be, and calls done once this node may be stopped
 }
 
-// OpenPlane opens the control plane whose disk is d. The term is all it has to remember.
-func OpenPlane(c controlplane.Config, env node.Env, d disk.Disk) (*node.Node, error) {
-	replica, err := node.Open(env, c.ID, d, node.Config{Step: 7, OldestStep: 7})
-	if err != nil {
-		return nil, err
-	}
-
-	out := new(node.Outbox)
-	plane := controlplane.NewPlane(replica, out, c)
-	return &node.Node{Replica: replica, Out: out, Modules: []node.Module{plane}}, nil
+// Election returns the node's election, or nil if its Succession is of another kind.
+func (n *Node) Election() *election.Election {
+	e, _ := n.Succession.(*election.Election)
+	return e
 }

@@ -1,5 +1,7 @@
-// Package store is the recipe of step 07. It takes the nodes of step 06 and makes them agree on who
-// the members are. They either elect their leader or let a control plane name it.
+// Package store wires up a node of step 07. It takes the node of step 06 and adds a list of voters,
+// an election, and reads that are fresh at every node.
+//
+// Read Open. The files fault_*.go deal with faults that Raft ignores, and old_*.go with old data.
 package store
 
 import (
@@ -9,7 +11,6 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/06-catchup/catchup"
-	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/internal/lease"
 	"zeyrho/steps/07-failover/members"
@@ -23,6 +24,36 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 		return nil, err
 	}
 
+	n, err := openAsFollower(c, env, d)
+	if err != nil {
+		return nil, err
+	}
+	r := n.Catchup.Replication
+	n.Members = members.New(n.Catchup, c.Peers)
+
+	if c.New == nil && n.hasLogOfEarlierStep() { // old_directories.go
+		return nil, errors.Join(node.WrongStep(6), n.Close())
+	}
+	if c.ForceNew != "" && c.ForceNew == r.Log.ClusterID { // fault_lost_quorum.go
+		return forceNew(n, c, env, d)
+	}
+
+	n.Lease = lease.New(r, c.Lease, c.Timeout)
+	if c.NewSuccession == nil {
+		r.Lease = 0 // a quorum must confirm each read, unless the followers grant a lease
+		n.Succession = election.New(r, n.Members, c.Timeout, n.Lease.BoundUntil())
+	} else {
+		n.Succession = c.NewSuccession(n)
+	}
+
+	// The modules tick in this order, so r ships in the same turn what those before it have appended.
+	n.Modules = []node.Module{n.Members, n.Succession, reads.New(r), n.Lease, r, n.Catchup}
+	n.watchDisks(c.Timeout) // fault_slow_disk.go
+	return n, nil
+}
+
+// openAsFollower opens the layers of step 06. Unlike there, a leader that restarts does not go on leading.
+func openAsFollower(c Config, env node.Env, d disk.Disk) (*Node, error) {
 	stored := catchup.NewStored(d, c.Catchup)
 	replica, err := node.Open(env, c.Self, d, c.replica(stored))
 	if err != nil {
@@ -36,28 +67,5 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 		return nil, errors.Join(err, replica.Close())
 	}
 	n.Catchup = catchup.New(r, stored)
-	n.Members = members.New(n.Catchup, c.Peers)
-
-	if c.New == nil && n.hasLogOfEarlierStep() {
-		return nil, errors.Join(node.WrongStep(6), replica.Close())
-	}
-
-	if c.ForceNew != "" && c.ForceNew == r.Log.ClusterID {
-		return forceNew(n, c, env, d)
-	}
-
-	if c.Failover == ByControlPlane {
-		n.Agent = controlplane.NewAgent(n.Members, c.Plane)
-		n.Succession = n.Agent
-	} else {
-		r.Lease = 0 // until the followers grant one
-		n.Election = election.New(n.Members, c.Timeout)
-		n.Succession = n.Election
-	}
-	n.BoundUntil = replica.Now + replica.LeaseBound
-	leases := lease.New(r, c.Lease, c.Timeout)
-
-	// The modules tick in this order, so r ships in the same turn what those before it have appended.
-	n.Modules = []node.Module{n.Members, n.Succession, reads.New(r), leases, r, n.Catchup}
 	return n, nil
 }

@@ -26,16 +26,16 @@ func stored(t *testing.T, what string) disk.Disk {
 
 func TestWhatAnEarlierVersionHasStoredOpensWhole(t *testing.T) {
 	for _, c := range []struct {
-		by            store.Failover
+		by            string
 		self          node.ID
 		name          string
 		first, second session.ID
 		numbered      kv.Version
 	}{
-		{store.ByElection, 2, "P6AMMAHIEH42", "-14pqoj5ibabdg", "-b6tud3zj8h9z", 6},
-		{store.ByControlPlane, 1, "VG55CMZYT556", "-3oy4y9pik5usy", "-3rxtkdg6qjohu", 8},
+		{"election", 2, "P6AMMAHIEH42", "-14pqoj5ibabdg", "-b6tud3zj8h9z", 6},
+		{"controlplane", 1, "VG55CMZYT556", "-3oy4y9pik5usy", "-3rxtkdg6qjohu", 8},
 	} {
-		n, err := store.Open(store.Config{Self: c.self, Failover: c.by}, node.NewLoop(), stored(t, string(c.by)))
+		n, err := store.Open(store.Config{Self: c.self, NewSuccession: successions[c.by]}, node.NewLoop(), stored(t, c.by))
 		require.NoError(t, err)
 		require.Equal(t, []any{"2.n2", false, c.name, "72@2.n2"}, []any{n.Term.String(), n.Leads, n.Log.ClusterID, n.Log.Last().String()})
 		require.Len(t, n.Members.Voters(), 3)
@@ -65,7 +65,7 @@ func TestWhatAnEarlierVersionHasStoredOpensWhole(t *testing.T) {
 }
 
 func TestThePlaneOfAnEarlierVersionKnowsItsTerm(t *testing.T) {
-	n, err := store.OpenPlane(controlplane.Config{ID: 4}, node.NewLoop(), stored(t, "plane"))
+	n, err := controlplane.Open(plane, node.NewLoop(), stored(t, "plane"))
 	require.NoError(t, err)
 	require.Equal(t, "2.n2", n.Term.String())
 	require.NoError(t, n.Close())

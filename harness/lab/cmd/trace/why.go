@@ -93,8 +93,8 @@ var kindsOfMove = []struct {
 	{"05 06", "get read", [][]string{{"Replication.mayRead"}}},
 	{"07", "get read", [][]string{{"Replication.mayRead", "Replication.ledAt"}}},
 	{"05 06", "promote", [][]string{{"Replication.BecomeLeader"}}},
-	{"07", "promote timeout", [][]string{{"Election.becomeCandidate"}}},
-	{"07", "elect", [][]string{{"Election.requestVote"}, {"Election.becomeCandidate"}}},
+	{"07", "promote timeout", [][]string{{"Election.askVoters"}}},
+	{"07", "elect", [][]string{{"Election.requestVote"}, {"Election.askVoters"}}},
 	{"05 06 07", "deliver next stabilize settle wait pass resume", [][]string{
 		{"Election.requestVote"},
 		{"Election.checkQuorum"},

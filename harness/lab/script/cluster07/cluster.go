@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/06-catchup/snapshot"
-	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/pace"
 	"zeyrho/steps/07-failover/store"
 )
 
@@ -80,7 +80,7 @@ func New(n int, c store.Config) *Cluster {
 }
 
 func isPace(m node.Message) bool {
-	_, is := m.Body.(election.Pace)
+	_, is := m.Body.(pace.Pace)
 	return is
 }
 
@@ -112,7 +112,7 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	w.voters[m.ID] = newVoter(w, n, c.Timeout)
 	n.Modules = append(n.Modules, outgoing{w, n.Out, w.voters[m.ID]})
 	w.Nodes[m.ID], w.said[m.ID] = n, ""
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election().Promote}, nil
 }
 
 // changed prints the members, if they are news to m.
@@ -149,5 +149,5 @@ func changeMembers(nodes map[node.ID]*store.Node) func(script.Line, *script.Memb
 }
 
 func (w *Cluster) retire(s script.Line, m *script.Member) error {
-	return s.Begin(m, func() { w.Nodes[m.ID].Election.Retire(func() { w.Say("%v: may be stopped", m.ID) }) })
+	return s.Begin(m, func() { w.Nodes[m.ID].Election().Retire(func() { w.Say("%v: may be stopped", m.ID) }) })
 }

@@ -74,7 +74,7 @@ func (w *Cluster) isHeard(m *script.Member) bool {
 // holdElection makes m ask for votes, and delivers its requests and their answers. Those of other
 // candidates are lost, except in a sandbox, where they wait for the reader.
 func (w *Cluster) holdElection(m *script.Member) {
-	w.Turn(m, func() { w.Nodes[m.ID].Election.Promote() })
+	w.Turn(m, func() { w.Nodes[m.ID].Election().Promote() })
 	for i := 0; i < len(w.InFlight); {
 		msg := w.InFlight[i]
 		_, asks := msg.Body.(election.VoteRequest)

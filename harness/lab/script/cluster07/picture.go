@@ -17,7 +17,7 @@ func (w *Cluster) lanes(m *script.Member) (lanes []diagram.Lane) {
 	if m.Node == nil || m.Replication == nil || sandbox.Is(w.World) {
 		return nil
 	}
-	if e := w.Nodes[m.ID].Election; e != nil && e.CandidateTerm() != 0 {
+	if e := w.Nodes[m.ID].Election(); e != nil && e.CandidateTerm() != 0 {
 		lanes = append(lanes, tally(m, e))
 	}
 	if reads := unexported.Value[[]replication.Read](m.Replication, "reads"); m.Leads && len(reads) > 0 {

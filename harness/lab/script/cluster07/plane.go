@@ -57,10 +57,10 @@ func (w *planeCluster) hides(m node.Message) bool {
 
 func (w *planeCluster) open(m *script.Member, first bool) (*script.Node, error) {
 	if m == w.plane {
-		p, err := store.OpenPlane(w.config, m, m.Disk)
+		p, err := controlplane.Open(w.config, m, m.Disk)
 		return &script.Node{Node: p}, err
 	}
-	c := store.Config{Self: m.ID, Peers: m.Others(), Failover: store.ByControlPlane, Plane: w.config}
+	c := store.Config{Self: m.ID, Peers: m.Others(), NewSuccession: controlplane.Agents(w.config)}
 	if c.Peers = c.Peers[:len(c.Peers)-1]; first {
 		c.New = &machine.Settings{Sessions: 10}
 	}
@@ -69,7 +69,7 @@ func (w *planeCluster) open(m *script.Member, first bool) (*script.Node, error) 
 		return nil, err
 	}
 	w.nodes[m.ID] = n
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: func() error { return n.Agent.Transfer() }}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: func() error { return n.Succession.Transfer() }}, nil
 }
 
 func (w *planeCluster) status(m *script.Member) string {

@@ -65,8 +65,8 @@ func (h *host) describe() describe.Node {
 	if r.Leader() != 0 {
 		n.Leader, n.Behind = h.w.name+r.Leader().String(), r.ReadResult(nil).Behind
 	}
-	if f := p.Failover; f != nil && f.Election != nil && f.Election.CandidateTerm() != 0 {
-		n.Role, n.Term = "candidate", f.Election.CandidateTerm().String()
+	if f := p.Failover; f != nil && f.Election() != nil && f.Election().CandidateTerm() != 0 {
+		n.Role, n.Term = "candidate", f.Election().CandidateTerm().String()
 	}
 	if p.Leads && r.Refuse != nil {
 		n.Alarm = fmt.Sprint("it refuses all writes: ", r.Refuse)

@@ -12,7 +12,6 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/07-failover/controlplane"
-	failover "zeyrho/steps/07-failover/store"
 )
 
 // process is a running node. The control plane has none of a recipe's modules.
@@ -71,7 +70,7 @@ func Columns() []string { return feature.Cluster.Columns() }
 // new cluster.
 func openProcess(id node.ID, p *Plan, fresh bool, env node.Env, d disk.Disk) (*process, error) {
 	if feature.ControlPlane.In(p.Column) && id == p.control().ID {
-		n, err := failover.OpenPlane(p.control(), env, d)
+		n, err := controlplane.Open(p.control(), env, d)
 		return &process{Node: &recipe.Node{Node: n}, auditor: new(audit.Auditor)}, err
 	}
 	n, err := recipe.Open(p.Column, p.config(id, fresh, env), env, d)

@@ -15,6 +15,7 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/pace"
 	"zeyrho/steps/07-failover/reads"
 )
 
@@ -101,7 +102,7 @@ func TestRehearsalsFindEveryKindOfMessage(t *testing.T) {
 	for _, column := range []string{"07-election", "07-controlplane"} {
 		events = append(events, discoverEvents("worst-moment", column, (*generator).restless)...)
 	}
-	for _, kind := range slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, reads.Kinds, controlplane.Kinds) {
+	for _, kind := range slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, pace.Kinds, reads.Kinds, controlplane.Kinds) {
 		found := slices.ContainsFunc(events, func(e string) bool { return strings.HasPrefix(e+" ", sends+kind.Name()+" ") })
 		require.True(t, found, "no node sends %v: give restless a reason for it", kind)
 	}

@@ -27,8 +27,8 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/pace"
 	"zeyrho/steps/07-failover/reads"
-	"zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/support/program"
 )
@@ -126,7 +126,7 @@ func (h *host) open(p *process, first bool) (err error) {
 	}
 	if h.id == plane {
 		p.node = new(recipe.Node)
-		p.node.Node, err = store.OpenPlane(c.Plane, around, h.disk)
+		p.node.Node, err = controlplane.Open(c.Plane, around, h.disk)
 		return err
 	}
 
@@ -173,7 +173,7 @@ func (h *host) connect(alive context.Context, loop *node.Loop) *transport.Transp
 	}
 	t := transport.New(alive, transport.Config{
 		Sender:  transport.Sender{Cluster: h.group, Self: h.id, URL: h.url(), Address: h.peerAddress()},
-		Kinds:   slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, reads.Kinds, controlplane.Kinds),
+		Kinds:   slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, pace.Kinds, reads.Kinds, controlplane.Kinds),
 		Receive: loop.Tell,
 		Log:     slog.New(slog.DiscardHandler),
 		Dial: func(kind, address string, _ time.Duration) (net.Conn, error) {

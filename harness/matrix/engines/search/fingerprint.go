@@ -15,6 +15,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/pace"
 	"zeyrho/steps/07-failover/reads"
 )
 
@@ -31,7 +32,7 @@ func (a *actor) fingerprint() uint64 {
 	for _, rank := range slices.Sorted(maps.Keys(a.sent)) {
 		p.number(uint64(rank))
 	}
-	next, _ := a.parts.Election.NextCandidacy()
+	next, _ := a.parts.Election().NextCandidacy()
 	p.number(uint64(next))
 	p.value(reflect.ValueOf(a.parts))
 	return p.Sum64()
@@ -52,6 +53,7 @@ var opaque = map[reflect.Type]bool{
 	reflect.TypeFor[journal.Journal]():  true,
 	reflect.TypeFor[journal.Recovery](): true,
 	reflect.TypeFor[machine.Machine]():  true,
+	reflect.TypeFor[pace.Watcher]():     true,
 }
 
 // passed lists the fields that the fingerprint skips: counters, configuration, anything that
@@ -67,7 +69,7 @@ var passed = map[string][]string{
 	"replication.reading":   {"ageSince"},
 	"catchup.Catchup":       {"Status", "since", "attempt"},
 	"members.Members":       {"first", "current", "unapplied", "scanned", "refreshedAt", "goal", "goalSet", "young"},
-	"election.Election":     {"leaderSeen", "latest", "pace"},
+	"election.Election":     {"leaderSeen", "latest"},
 	"reads.Reads":           {"open"}, // actor.sent has their ranks
 }
 
@@ -106,7 +108,7 @@ func (p *printer) passes(v reflect.Value, field string) bool {
 	case v.Type() == reflect.TypeFor[replication.Replication]():
 		return !p.Leads && slices.Contains(leaderFields, field)
 	case v.Type() == reflect.TypeFor[election.Election]():
-		return p.parts.Election.CandidateTerm() == 0 && slices.Contains(candidateFields, field)
+		return p.parts.Election().CandidateTerm() == 0 && slices.Contains(candidateFields, field)
 	}
 	return false
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/util/slow"
+	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/reads"
 )
 
@@ -35,7 +36,8 @@ func TestTheFingerprintSkipsOnlyFieldsThatExist(t *testing.T) {
 		}
 	}
 	visit(reflect.TypeOf(actor{}.parts))
-	visit(reflect.TypeFor[reads.Reads]()) // only the list of modules has it
+	visit(reflect.TypeFor[reads.Reads]()) // only interfaces lead to these two
+	visit(reflect.TypeFor[election.Election]())
 
 	exist := func(name string, fields []string) {
 		if !assert.Contains(t, structs, name) {

@@ -19,6 +19,7 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/06-catchup/snapshot"
 	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/pace"
 	"zeyrho/steps/07-failover/reads"
 	"zeyrho/steps/07-failover/store"
 )
@@ -167,7 +168,7 @@ func (v *view) can(k kind) bool {
 
 // due returns the time at which the node will become a candidate.
 func (a *actor) due() time.Duration {
-	_, due := a.parts.Election.NextCandidacy()
+	_, due := a.parts.Election().NextCandidacy()
 	return due
 }
 
@@ -239,7 +240,7 @@ func (a *actor) hear(read int, at node.Position, err error) {
 // disk speed plays no part here.
 func (a *actor) said() (messages []node.Message, answers []answer) {
 	for _, m := range a.World.InFlight {
-		if _, pace := m.Body.(election.Pace); !pace {
+		if _, isPace := m.Body.(pace.Pace); !isPace {
 			messages = append(messages, a.leaves(m))
 		}
 	}

@@ -55,7 +55,7 @@ func (w *World) open(m *script.Member, first bool) (*script.Node, error) {
 	s := w.servers[m.ID-1]
 	s.catchup = n.Catchup
 	if n.Failover != nil {
-		s.election = n.Failover.Election
+		s.election = n.Failover.Election()
 	}
 	return &script.Node{Node: n.Node, Replication: n.Replication, Promote: s.explained(n.Promote)}, nil
 }

@@ -10,6 +10,10 @@
 //  3. A grant survives a restart. Before a node grants anything, it writes down its lease plus an
 //     allowance for drift: see node.HardState.LeaseBound. After a restart it helps no new leader for
 //     that long, whatever its flags say now.
+//
+// Leases are off by default, and all their rules are here. The other packages only carry numbers for
+// this one: step 05 sends the grant in an Ack and answers reads while the lease lasts, and an election
+// or a control plane's agent waits until BoundUntil.
 package lease
 
 import (
@@ -28,7 +32,7 @@ type Lease struct {
 	length      time.Duration // this node's lease; 0 means none
 
 	promise    time.Duration // the HardState.LeaseBound that this run of the node needs
-	earlierEnd time.Duration // when the promises of earlier runs have run out
+	boundUntil time.Duration // when the promises of earlier runs have run out
 
 	granted map[members.Voter]time.Duration // when each follower's grant to this term ends
 }
@@ -39,7 +43,7 @@ func New(r *replication.Replication, length, timeout time.Duration) *Lease {
 		replication: r,
 		length:      length,
 		promise:     length + allowedDrift(length, timeout),
-		earlierEnd:  r.Now + r.LeaseBound,
+		boundUntil:  r.Now + r.LeaseBound,
 		granted:     map[members.Voter]time.Duration{},
 	}
 
@@ -47,6 +51,10 @@ func New(r *replication.Replication, length, timeout time.Duration) *Lease {
 	r.Grant = length
 	return l
 }
+
+// BoundUntil returns when any lease that this node granted before its start has run out. Until then it
+// must help no new leader, even if its election timeout is shorter now.
+func (l *Lease) BoundUntil() time.Duration { return l.boundUntil }
 
 // allowedDrift returns by how much two clocks may drift apart during one lease. That is the rest of
 // the election timeout, but no more than the lease itself: one clock would be running at half the
@@ -73,7 +81,7 @@ func (l *Lease) Handle(input any) {
 // Tick implements node.Module.
 func (l *Lease) Tick() {
 	r := l.replication
-	if r.Now >= l.earlierEnd {
+	if r.Now >= l.boundUntil {
 		r.LeaseBound = l.promise
 	}
 

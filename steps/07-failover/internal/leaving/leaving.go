@@ -41,13 +41,12 @@ type Need struct {
 }
 
 // Notice takes a request for this node's vote, from a candidate whose log belongs to the given cluster
-// and ends at last.
-func (n *Need) Notice(r *node.Replica, members []snapshot.Member, clusterID string, last node.Position) {
-	// A node with a new disk is not leaving. Its vote counts for no candidate, so it blocks none.
-	stays := slices.ContainsFunc(members, func(m snapshot.Member) bool { return m.ID == r.Self && m.Voter })
+// and ends at last. The caller must know that this node is not meant to vote. A node with a new disk still
+// is: its vote counts for no candidate, so it blocks none.
+func (n *Need) Notice(r *node.Replica, clusterID string, last node.Position) {
 	unsettled := r.CommitIndex < r.Log.Last().Index && !r.Leads // a leader is about to settle it
 
-	if !stays && unsettled && clusterID == r.Log.ClusterID && Blocks(r.Log.Last(), last) {
+	if unsettled && clusterID == r.Log.ClusterID && Blocks(r.Log.Last(), last) {
 		n.shownAt = r.Now
 	}
 }

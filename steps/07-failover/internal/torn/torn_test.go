@@ -1,4 +1,4 @@
-package members_test
+package torn_test
 
 import (
 	"testing"
@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/07-failover/members"
+	"zeyrho/steps/07-failover/internal/torn"
 )
 
 func TestOnlyALaterLogOrTheWholeLeaderCoversALoss(t *testing.T) {
@@ -30,7 +30,7 @@ func TestOnlyALaterLogOrTheWholeLeaderCoversALoss(t *testing.T) {
 		{"that follower, with a loss of its own", 1, later, false, true},
 	} {
 		last := node.Position{Index: 9, Term: c.endsIn}
-		assert.Equal(t, c.want, members.Covers(c.candidate, last, c.whole, lostIn), c.name)
-		assert.False(t, members.Covers(c.candidate, last, c.whole, 0), "%s, if the torn node names no term", c.name)
+		assert.Equal(t, c.want, torn.Covers(c.candidate, last, c.whole, lostIn), c.name)
+		assert.False(t, torn.Covers(c.candidate, last, c.whole, 0), "%s, if the torn node names no term", c.name)
 	}
 }

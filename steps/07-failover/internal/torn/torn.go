@@ -1,11 +1,5 @@
-package members
-
-import (
-	"slices"
-
-	"zeyrho/steps/05-replication/node"
-)
-
+// Package torn answers: what is a vote worth, if the voter may have lost the end of its log?
+//
 // An election trusts that a voter still has every entry it acknowledged. A torn node, whose log has
 // lost its end, may not. Say n1 leads term 1.n1 and commits entry 9 with n2, while n3 lags behind.
 // Then n2 restarts, finds the frame of entry 9 garbled, and cuts it off:
@@ -17,6 +11,16 @@ import (
 // n2 would now vote for n3, and the two would overwrite entry 9. But a power failure garbles frames
 // too, so ignoring every torn node would stop the store after ordinary crashes. Covers says for
 // which candidates a torn node's vote is still good, and Conclusive what the other candidates need.
+//
+// Raft assumes that this never happens. The election and the control plane both use these rules.
+package torn
+
+import (
+	"slices"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/members"
+)
 
 // Covers reports whether a candidate is sure to have every committed entry that a torn node has lost.
 // If so, that node's vote is as good as any. The node acknowledged those entries no later than in the
@@ -46,16 +50,16 @@ func Covers(candidate node.ID, last node.Position, whole bool, lostIn node.Term)
 //
 // In the example, n3 has two votes but only one from a whole log, so it must wait for n1. If n1 has
 // entry 9, it says no. If its disk has died, it says yes, and the entry is gone whoever leads.
-func Conclusive(voters, votes []Voter, torn []node.ID) bool {
-	whole := slices.DeleteFunc(slices.Clone(votes), func(v Voter) bool { return slices.Contains(torn, v.ID) })
+func Conclusive(voters, votes []members.Voter, torn []node.ID) bool {
+	whole := slices.DeleteFunc(slices.Clone(votes), func(v members.Voter) bool { return slices.Contains(torn, v.ID) })
 	noneTorn := len(whole) == len(votes)
-	return noneTorn || majority(voters, whole) || unanimous(voters, votes)
+	return noneTorn || members.Majority(voters, whole) || unanimous(voters, votes)
 }
 
 // unanimous reports whether every voter has said yes, from whichever disk it has now.
-func unanimous(voters, votes []Voter) bool {
+func unanimous(voters, votes []members.Voter) bool {
 	for _, voter := range voters {
-		saidYes := slices.ContainsFunc(votes, func(v Voter) bool { return v.ID == voter.ID })
+		saidYes := slices.ContainsFunc(votes, func(v members.Voter) bool { return v.ID == voter.ID })
 		if !saidYes {
 			return false
 		}

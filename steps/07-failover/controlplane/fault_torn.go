@@ -4,18 +4,19 @@ import (
 	"slices"
 
 	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/internal/torn"
 	"zeyrho/steps/07-failover/members"
 )
 
 // conclusive reports whether s, which has a quorum's votes, may lead even if some of them come from
-// servers that have lost entries. Read members/torn.go first: it has the rule, and this file only
+// servers that have lost entries. Read package torn first: it has the rule, and this file only
 // finds out to which servers it applies.
 func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
 	if p.config.Mode == Any {
 		return true
 	}
 	votes, ahead := p.poll(s, mayVote)
-	return members.Conclusive(s.Voters, votes, p.distrusted(s, ahead))
+	return torn.Conclusive(s.Voters, votes, p.distrusted(s, ahead))
 }
 
 // poll divides the servers that may vote into those that would vote for s, and those that would
@@ -37,22 +38,22 @@ func (p *Plane) poll(s *server, mayVote func(*server) bool) (votes []members.Vot
 // distrusted returns the servers whose votes for s prove nothing, because they may have lost
 // entries that s lacks. The plane learns of such a loss in two ways.
 func (p *Plane) distrusted(s *server, ahead []*server) []node.ID {
-	var torn []node.ID
+	var doubtful []node.ID
 
 	// Another log gives it away. Say s ends at 8@1.n1, and n3 is ahead with 9@1.n1. Only n1 writes
 	// in term 1.n1, so n1 had entry 9 too. If n1 votes for s all the same, it has lost that entry,
 	// perhaps without noticing.
 	for _, other := range ahead {
 		author := other.Last.Term.Leader()
-		torn = append(torn, author)
+		doubtful = append(doubtful, author)
 	}
 
 	// Or the server reports it. That does no harm if s is sure to have whatever was lost.
-	candidateIsWhole := !s.Torn && !slices.Contains(torn, s.id)
+	candidateIsWhole := !s.Torn && !slices.Contains(doubtful, s.id)
 	for _, other := range p.servers {
-		if other.Torn && !members.Covers(s.id, s.Last, candidateIsWhole, other.LostIn) {
-			torn = append(torn, other.id)
+		if other.Torn && !torn.Covers(s.id, s.Last, candidateIsWhole, other.LostIn) {
+			doubtful = append(doubtful, other.id)
 		}
 	}
-	return torn
+	return doubtful
 }

@@ -4,16 +4,27 @@ import (
 	"slices"
 
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/07-failover/members"
+	"zeyrho/steps/07-failover/internal/torn"
 )
 
 // A vote says: "You lack nothing that I have acknowledged." A node whose log has lost its end cannot
-// be sure of that. A candidate keeps a list of such nodes, and members/torn.go has the rules for
+// be sure of that. A candidate keeps a list of such nodes, and package torn has the rules for
 // their votes.
+
+// reportLoss adds to answer how this node's log ends and whether it has lost entries, so that the
+// candidate knows how far to trust the vote.
+func (e *Election) reportLoss(answer *Vote) {
+	if e.isForeign(answer.VoteRequest) {
+		return
+	}
+	answer.End = e.Replica.Log.Last()
+	answer.LostIn = e.Replica.LostIn()
+	answer.Torn = answer.LostIn != 0
+}
 
 // reliesOnTornLog reports whether the quorum needs a vote that proves nothing.
 func (e *Election) reliesOnTornLog() bool {
-	return !members.Conclusive(e.Members.Voters(), e.votes, e.torn)
+	return !torn.Conclusive(e.Members.Voters(), e.votes, e.torn)
 }
 
 // noticeOwnTornLog puts a candidate on its own list, if it may have lost entries.
@@ -40,7 +51,7 @@ func (e *Election) noticeTorn(from node.ID, answer Vote) {
 // covers reports whether this node has every committed entry that a log can have lost in lostIn.
 func (e *Election) covers(lostIn node.Term) bool {
 	whole := e.Replica.LostIn() == 0 && !slices.Contains(e.torn, e.Replica.Self)
-	return members.Covers(e.Replica.Self, e.Replica.Log.Last(), whole, lostIn)
+	return torn.Covers(e.Replica.Self, e.Replica.Log.Last(), whole, lostIn)
 }
 
 func (e *Election) distrust(id node.ID) {

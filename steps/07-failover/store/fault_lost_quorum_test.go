@@ -20,7 +20,7 @@ import (
 type cluster struct {
 	*script.World
 	t     *testing.T
-	by    store.Failover
+	by    string             // a key of successions
 	old   string             // the cluster's first ID
 	force map[node.ID]string // each node's Config.ForceNew
 	nodes map[node.ID]*store.Node
@@ -28,8 +28,8 @@ type cluster struct {
 
 // eitherWay runs test with both kinds of failover, on a cluster that has acknowledged k = v.
 func eitherWay(t *testing.T, test func(*testing.T, *cluster)) {
-	for by, size := range map[store.Failover]int{store.ByElection: 3, store.ByControlPlane: 4} {
-		t.Run(string(by), func(t *testing.T) {
+	for by, size := range map[string]int{"election": 3, "controlplane": 4} {
+		t.Run(by, func(t *testing.T) {
 			c := &cluster{t: t, by: by, force: map[node.ID]string{}, nodes: map[node.ID]*store.Node{}}
 			c.World = script.New(size, script.Recipe{Open: c.open})
 			c.do("cluster", "write n1 put k v")
@@ -40,13 +40,12 @@ func eitherWay(t *testing.T, test func(*testing.T, *cluster)) {
 }
 
 func (c *cluster) open(m *script.Member, first bool) (*script.Node, error) {
-	plane := controlplane.Config{ID: 4}
 	if m.ID == plane.ID {
-		n, err := store.OpenPlane(plane, m, m.Disk)
+		n, err := controlplane.Open(plane, m, m.Disk)
 		return &script.Node{Node: n}, err
 	}
 
-	config := store.Config{Self: m.ID, Peers: m.Others()[:2], Failover: c.by, Plane: plane, ForceNew: c.force[m.ID]}
+	config := store.Config{Self: m.ID, Peers: m.Others()[:2], NewSuccession: successions[c.by], ForceNew: c.force[m.ID]}
 	if first {
 		config.New = &machine.Settings{Sessions: 10}
 	}
@@ -212,7 +211,7 @@ func TestAnOldMajorityLeadsAgainHoweverLongItWasAway(t *testing.T) {
 		c.requireServes("old", 1, 3)
 		c.requireServes("newer", 2)
 
-		if c.by == store.ByControlPlane {
+		if c.by == "controlplane" {
 			c.do("crash n4", "restart n4")
 			c.requireServes("older", 1, 3)
 			c.requireServes("newest", 2)

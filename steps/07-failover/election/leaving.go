@@ -1,0 +1,14 @@
+package election
+
+// A node that is being removed is no longer a voter. But it may be the only node that can be elected,
+// and then it must be a candidate once more: see package leaving.
+
+// noticeIfNeeded checks whether this node is leaving, and keeps the candidate from being elected.
+func (e *Election) noticeIfNeeded(request VoteRequest) {
+	if !e.Members.MeantToVote(e.Replica.Self) {
+		e.need.Notice(e.Replica, request.ClusterID, request.Last)
+	}
+}
+
+// stillNeeded reports whether an election waits for this node, although it is not a voter.
+func (e *Election) stillNeeded() bool { return e.need.Lasts(e.Replica.Now, e.leaderSeen, e.timeout) }

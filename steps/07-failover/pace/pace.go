@@ -1,0 +1,144 @@
+// Package pace answers: should a leader go on leading when its disk has become slow or full?
+//
+// Every write waits for the leader's disk. So the followers tell the leader how fast their disks are,
+// and it hands over to a node that would do much better. That is an operator's policy, not a part of
+// Raft: an election is safe without it, and you can skip this package on a first reading.
+package pace
+
+import (
+	"fmt"
+	"reflect"
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/07-failover/election"
+)
+
+// Pace reports how long a node's disk takes to sync a turn.
+type Pace struct{ Sync time.Duration }
+
+// Describe returns the message in words, for a conversation.
+func (m Pace) Describe() string { return fmt.Sprintf("my disk takes %v", m.Sync) }
+
+// Kinds lists the types of this package's messages.
+var Kinds = []reflect.Type{reflect.TypeFor[Pace]()}
+
+// Watcher is the module. It must tick just before the election. It times a sync from the start of its
+// turn to the start of the next.
+type Watcher struct {
+	replica     *node.Replica
+	replication *replication.Replication
+	election    *election.Election
+	timeout     time.Duration // the election timeout
+
+	turnBegan  time.Duration // when the last turn began; 0 if it wrote nothing
+	roundBegan time.Duration // when quickest was last reported or compared
+	quickest   time.Duration // this node's quickest sync in this round; 0 if it had none
+
+	reported   map[node.ID]time.Duration // the latest report of each follower
+	slowRounds int                       // how many rounds in a row found this disk slow or full
+}
+
+// A disk is slow if a sync takes more than timesSlower times as long as on another disk, and more
+// than timeout/noticeable. A leader puts up with that for fewer than maxSlowRounds rounds.
+const (
+	timesSlower   = 4
+	noticeable    = 25
+	maxSlowRounds = 4
+)
+
+// New makes the module, for an election with the given timeout.
+func New(e *election.Election, timeout time.Duration) *Watcher {
+	return &Watcher{
+		replica:     e.Replica,
+		replication: e.Replication,
+		election:    e,
+		timeout:     timeout,
+		reported:    map[node.ID]time.Duration{},
+	}
+}
+
+// Handle implements node.Module. It keeps a follower's report.
+func (w *Watcher) Handle(input any) {
+	m, _ := input.(node.Message)
+	if report, ok := m.Body.(Pace); ok {
+		w.reported[m.From] = report.Sync
+	}
+}
+
+// Tick implements node.Module. It times this node's syncs, in rounds of half a timeout. At the end of
+// a round it acts on the best time: a follower reports it, and a leader compares it with the reports.
+func (w *Watcher) Tick() {
+	w.election.ExcuseLongSync(w.timeSync())
+
+	if w.replica.Now-w.roundBegan < w.timeout/2 {
+		return
+	}
+	quickest := w.quickest
+	w.quickest = 0
+	w.roundBegan = w.replica.Now
+
+	switch {
+	case w.replica.Leads:
+		w.yieldIfUnfit(quickest)
+	case w.replication.Leader() != 0 && quickest > 0:
+		w.replication.Send(w.replication.Leader(), Pace{quickest})
+	}
+}
+
+// timeSync returns how long the previous turn's sync took, or 0 if it had none. It keeps the best
+// time.
+func (w *Watcher) timeSync() time.Duration {
+	var took time.Duration
+	if w.turnBegan > 0 {
+		took = w.replica.Now - w.turnBegan
+		if w.quickest == 0 || took < w.quickest {
+			w.quickest = took
+		}
+	}
+
+	w.turnBegan = 0
+	willSync := w.replica.Log.Synced() < w.replica.Log.Last().Index
+	if willSync {
+		w.turnBegan = w.replica.Now
+	}
+	return took
+}
+
+// yieldIfUnfit hands over if this leader's disk is full, or has been much slower than another for
+// a while.
+func (w *Watcher) yieldIfUnfit(ownSync time.Duration) {
+	w.slowRounds++
+
+	heirs := w.election.PossibleHeirs()
+	faster := w.fasterFollowers(ownSync)
+	switch {
+	case w.replica.Full(0):
+		// Without a quorum that has space, the next leader could not commit its no-op entry, or
+		// even answer reads.
+		if w.election.Members.Majority(heirs) {
+			w.election.Transfer()
+		}
+	case len(faster) == 0:
+		w.slowRounds = 0
+	case w.slowRounds >= maxSlowRounds:
+		w.election.Transfer(faster...)
+	}
+}
+
+// fasterFollowers returns the followers whose disks make a sync that takes ownSync look slow.
+func (w *Watcher) fasterFollowers(ownSync time.Duration) []node.ID {
+	if ownSync <= w.timeout/noticeable {
+		return nil
+	}
+
+	var faster []node.ID
+	for _, f := range w.replication.Followers {
+		theirSync := w.reported[f.ID]
+		if theirSync > 0 && ownSync > timesSlower*theirSync {
+			faster = append(faster, f.ID)
+		}
+	}
+	return faster
+}
