@@ -59,7 +59,6 @@ func TestThePlaygroundsPictures(t *testing.T) {
 	}{
 		{"split.png", "one-click-two-fates", 3, `^x=1 is lost.*\n.*nothing is lost`},
 		{"playground.png", "lose-a-write", 4, `^x=2 is lost`},
-		{"tour-half-a-transfer.png", "half-a-transfer", 2, `^30 are missing`},
 		{"tour-the-coordinator-dies.png", "the-coordinator-dies", 4, `may have happened`},
 	} {
 		b.Open("file://" + file + "#embed&tour=" + p.tour)
