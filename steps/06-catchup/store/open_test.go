@@ -18,7 +18,7 @@ import (
 // The directory was written by the program as it was at commit deb6f12, when this node led.
 func TestWhatAnEarlierVersionHasStoredOpensWhole(t *testing.T) {
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/deb6f12")))
+	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/released/deb6f12")))
 	d, err := disk.OpenDir(dir)
 	require.NoError(t, err)
 	n, err := store.Open(store.Config{Self: 2}, node.NewLoop(), d)

@@ -10,7 +10,7 @@ import (
 
 // The scripts in testdata are conversations between nodes: an action above the line, its effects
 // below. No time passes and no message arrives unless the script says so. See script.Line and
-// cluster07.Usage for the verbs.
+// cluster07.Usage for the verbs. Begin with testdata/lesson; testdata/faults has the rare cases.
 func TestConversations(t *testing.T) { scripttest.Run(t, "testdata", cluster07.Begin) }
 
 // cluster lets these tests add methods of their own.

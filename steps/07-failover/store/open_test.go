@@ -18,7 +18,7 @@ import (
 // stored returns a disk with files written by the program at commit deb6f12.
 func stored(t *testing.T, what string) disk.Disk {
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/deb6f12-"+what)))
+	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/released/deb6f12-"+what)))
 	d, err := disk.OpenDir(dir)
 	require.NoError(t, err)
 	return d
