@@ -24,7 +24,7 @@ const (
   .committed rect { stroke-dasharray: none; }
   .new rect { stroke-width: 3; }
   .yes, .no { font-weight: bold; }
-  .dead { opacity: .45; }
+  .dead .name { text-decoration: line-through; }
   .yes { color: var(--right); }
   .no, .erased { color: var(--wrong); }
   .erased { text-decoration: line-through; }
