@@ -154,8 +154,8 @@ func TestTheIndexHasARowForEachChapterWithTheLabsExerciseFirst(t *testing.T) {
 		row := regexp.MustCompile(`(?m)^\| ` + e.Dir[:2] + ` .*`).FindString(index)
 		require.NotEmpty(t, row, e.ID)
 		column := 3
-		for _, lab := range pages(t, "steps/"+filepath.Dir(e.Dir)+"/*.md") {
-			if strings.Contains(lab, "make exercise-"+e.ID) {
+		for name, lab := range pages(t, "steps/*/*.md", "steps/08-*/*/README.md") {
+			if strings.HasPrefix(name, "steps/"+filepath.Dir(e.Dir)) && strings.Contains(lab, "make exercise-"+e.ID) {
 				column = 2
 			}
 		}
