@@ -45,10 +45,12 @@ extra:
 extra_css:
   - assets/extra.css
   - assets/play.css
+  - assets/dots.css
 
 extra_javascript:
   - assets/extra.js
   - assets/play.js
+  - assets/dots.js
 
 plugins:
   - search:

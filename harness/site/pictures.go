@@ -2,6 +2,7 @@ package site
 
 import (
 	"fmt"
+	"html"
 	"os"
 	"path"
 	"path/filepath"
@@ -23,4 +24,23 @@ func (s *Site) offerWide(page, line string) string {
 		return line
 	}
 	return fmt.Sprintf(`<picture><source media="(min-width: 45em)" srcset="%s">%s</picture>`, wide, line)
+}
+
+// historyInPicture matches the description that cmd/plot puts into the picture of a history without dots.
+var historyInPicture = regexp.MustCompile(`<metadata>(\{"bars":.*)</metadata>`)
+
+// offerDots hands the picture of a history to docs/assets/dots.js, with which the reader places its
+// dots. It returns any other line as it is.
+func (s *Site) offerDots(page, line string) string {
+	m := drawing.FindStringSubmatch(line)
+	if m == nil {
+		return line
+	}
+	picture, err := os.ReadFile(filepath.Join(s.Root, "docs", path.Dir(page), m[1]+".svg"))
+	described := historyInPicture.FindSubmatch(picture)
+	if err != nil || described == nil { // mkdocs reports a picture that is missing
+		return line
+	}
+	const area = "\n" + `<div class="dots" data-history="%s" markdown="1">` + "\n\n%s\n\n</div>"
+	return fmt.Sprintf(area, html.EscapeString(string(described[1])), line)
 }

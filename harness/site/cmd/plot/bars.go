@@ -129,20 +129,30 @@ func (b bars) draw(w io.Writer) error {
 	for i, op := range b.ops {
 		op.draw(&s, 52+46*i)
 	}
+	if b.ops[0].point == 0 { // the points are the reader's to place
+		described, err := b.forDots()
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(&s, "<metadata>%s</metadata>\n", described)
+	}
 	_, err := io.WriteString(w, svg.File(360, 200, b.title, barsStyle, s.String()))
 	return err
 }
 
-func (b bar) draw(s *strings.Builder, y int) {
-	label := "get: " + b.value
+func (b bar) label() string {
 	switch {
 	case b.unknown:
-		label = "put " + b.value + ": no answer, gives up"
+		return "put " + b.value + ": no answer, gives up"
 	case b.kind == history.Put:
-		label = "put " + b.value + ": ok"
+		return "put " + b.value + ": ok"
 	}
+	return "get: " + b.value
+}
+
+func (b bar) draw(s *strings.Builder, y int) {
 	fmt.Fprintf(s, `<text x="10" y="%d">%s</text>`+"\n", y+12, b.who)
-	fmt.Fprintf(s, `<text x="%d" y="%d">%s</text>`+"\n", b.from, y-6, label)
+	fmt.Fprintf(s, `<text x="%d" y="%d">%s</text>`+"\n", b.from, y-6, b.label())
 	fmt.Fprintf(s, `<rect class="%s" x="%d" y="%d" width="%d" height="14" rx="2"/>`+"\n", b.kind, b.from, y, b.to-b.from)
 	if b.point != 0 {
 		fmt.Fprintf(s, `<path d="M%d %dV174" stroke-dasharray="2 3"/>`+"\n", b.point, y+7)
