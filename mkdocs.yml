@@ -101,14 +101,14 @@ nav:
           - "Lab 06: Snapshots": source/steps/06-catchup/README.md.md
           - "Build 06: Snapshots": from-scratch/06-snapshots.md
       - "07 Failover: Raft":
-          - "Chapter 07: Failover": 07-failover.md
-          - "Lab 07: Failover": source/steps/07-failover/README.md.md
+          - "Chapter 07: Raft": 07-failover.md
+          - "Lab 07: Raft": source/steps/07-failover/README.md.md
           - "Build 07: An election": from-scratch/07-election.md
       - 08 Transactions:
           - "Chapter 08: Transactions": 08-transactions.md
           - "Lab 08: Transactions": source/steps/08-transactions/README.md.md
           - "Build 08: Transactions": from-scratch/08-transactions.md
-      - "The last page: a distributed lock": last-page.md
+      - "A distributed lock": last-page.md
   - Electives:
       - Membership changes: members.md
       - Sharding:

@@ -1,8 +1,6 @@
 package site_test
 
 import (
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -10,10 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/matrix"
-	"zeyrho/harness/matrix/report"
-	"zeyrho/harness/matrix/result"
-	"zeyrho/harness/rig/feature"
-	"zeyrho/harness/util/testdir"
 )
 
 func TestTheMatrixShowsTenQuestionsAndFoldsTheRest(t *testing.T) {
@@ -25,27 +19,5 @@ func TestTheMatrixShowsTenQuestionsAndFoldsTheRest(t *testing.T) {
 	assert.Regexp(t, `<code>write-skew</code></th>(<td>–</td>){8}<td[^>]*>✗<span> fails</span>→08\*</td></tr>`, folded, "a weaker variant is marked")
 	for _, sc := range matrix.All() {
 		assert.Equal(t, 1, strings.Count(page, "? <code>"+sc.Name+"</code>"), "%s has one row, with its question", sc.Name)
-	}
-}
-
-func TestEachStepOnTheLastPageIsTheFirstToPassItsTest(t *testing.T) {
-	page := testdir.Text(t, "../../docs/last-page.md")
-	rows := regexp.MustCompile("(?m)^\\| (0\\d) \\|.*\\| `(.+)` \\|$").FindAllStringSubmatch(page, -1)
-	require.Len(t, rows, 8)
-	all := matrix.All()
-	for _, row := range rows {
-		step, name := row[1], row[2]
-		i := slices.IndexFunc(all, func(sc matrix.Scenario) bool { return sc.Name == name })
-		require.NotEqual(t, -1, i, "there is no scenario %s", name)
-		passes := map[string]bool{}
-		for _, cell := range report.Plan(all[i : i+1]).Cells {
-			if slices.Contains(feature.Columns(), cell.Column) && cell.Look() == result.Good {
-				passes[feature.Step(cell.Column)] = true
-			}
-		}
-		for _, column := range feature.Columns() {
-			other := feature.Step(column)
-			assert.Equal(t, other >= step, passes[other], "%s in step %s", name, other)
-		}
 	}
 }

@@ -17,7 +17,7 @@ var (
 	// spoiler matches the folds that end an exercise, a section of a lab or an Inside page, or a round of the election game.
 	spoiler = regexp.MustCompile(`(?s)(Hint 1|Hint for milestone|The answers|Solution: write yours first).*`)
 	// standingText matches what is left of the line with which a page of the route says where it stands.
-	standingText = regexp.MustCompile(`Page \d+ of \d+ · about \d+ minutes( · \d+ hours? to go)?, by our estimate\s*`)
+	standingText = regexp.MustCompile(`Page \d+ of \d+ · about \d+ minutes\s*`)
 	// othersWithAnswers lists the other pages that have such a fold.
 	othersWithAnswers = []string{"control-plane.html", "election-game.html"}
 )

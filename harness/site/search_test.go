@@ -18,7 +18,7 @@ func TestTheSearchFindsExercisesAndGivesNothingAway(t *testing.T) {
 		require.NoError(t, os.WriteFile(file, []byte(`{"config": {"lang": ["en"]}, "`+key+`": [
 			{"location": "04-journal.html#torn", "text": "a torn write"},
 			{"location": "from-scratch/04-log.html", "text": "a log"},
-			{"location": "members.html", "text": "Page 14 of 18 · about 30 minutes · 3 hours to go, by our estimate joint consensus"},
+			{"location": "members.html", "text": "Page 14 of 18 · about 30 minutes joint consensus"},
 			{"location": "glossary.html#pre-vote", "title": "Pre-vote"},
 			{"location": "source/steps/04-journal/README.md.html", "text": "Rules. Solution: write yours first secret"},
 			{"location": "source/steps/04-journal/main.go.html", "text": "secret"},

@@ -48,7 +48,7 @@ func (s *Site) text(name, text string) string {
 		page = "---\ntitle: Learn distributed systems with a key-value store in eight steps\nhide: [navigation, toc]\n---\n" + page
 	case "glossary.md":
 		page = headEntries(page)
-	case "harness.md", "last-page.md", "playground.md", "puzzles.md": // they need the room
+	case "harness.md", "playground.md", "puzzles.md": // they need the room
 		page = "---\nhide: [toc]\n---\n" + page
 	}
 	if exercisePage.MatchString(name) {

@@ -49,7 +49,7 @@ func chapters() []chapter {
 	return []chapter{
 		{"1", "01-map.md", [3]problem{
 			{"Replay a log", "Conditions", replayLog},
-			{"Lose the right updates", "What breaks", loseUpdates},
+			{"Lose the right updates", "A lost update", loseUpdates},
 			{"Page through a changing list", "flags-and-routes.md#Pages and cursors", pageThroughList},
 		}},
 		{"2", "02-concurrency.md", [3]problem{
@@ -60,7 +60,7 @@ func chapters() []chapter {
 		{"3", "03-server.md", [3]problem{
 			{"Name the outcome", "Three outcomes", nameOutcomes},
 			{"Be the session table", "A name and a number", beSessionTable},
-			{"Deliver the duplicates", "See it with curl", deliverDuplicates},
+			{"Deliver the duplicates", "A retry that does harm", deliverDuplicates},
 		}},
 		{"4", "04-journal.md", [3]problem{
 			{"Place the power failure", "The order", placePowerFailure},

@@ -76,7 +76,7 @@ func OfRace() Guarantee { return find("goroutines") }
 func OfReplay() Guarantee { return find("replay") }
 
 // Section returns the place to read about g, if it broke in that scenario and column: the scenario's own section,
-// or g's section in the latest chapter that the reader has reached.
+// or g's section in the latest chapter that the reader has reached. If there is none, it is her step's chapter.
 func (g Guarantee) Section(scenario, column string) string {
 	candidates := g.sections
 	if own, ok := sectionOfScenario[scenario]; ok {
@@ -88,5 +88,5 @@ func (g Guarantee) Section(scenario, column string) string {
 			return "docs/" + section
 		}
 	}
-	return "docs/" + feature.Dir(feature.Step(column)) + ".md#the-idea-in-full"
+	return "docs/" + feature.Dir(feature.Step(column)) + ".md"
 }

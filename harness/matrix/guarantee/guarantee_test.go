@@ -57,12 +57,13 @@ func TestEverySectionExists(t *testing.T) {
 	for section := range sections {
 		file, anchor, _ := strings.Cut(section, "#")
 		headings := regexp.MustCompile(`(?m)^#+ (.*)`).FindAllStringSubmatch(testdir.Text(t, "../../../"+file), -1)
-		assert.True(t, slices.ContainsFunc(headings, func(m []string) bool { return change.Anchor(m[1]) == anchor }), section)
+		isHeading := slices.ContainsFunc(headings, func(m []string) bool { return change.Anchor(m[1]) == anchor })
+		assert.True(t, anchor == "" || isHeading, section)
 	}
 }
 
 func TestNobodyIsSentToALaterChapter(t *testing.T) {
 	assert.Equal(t, "docs/"+theOrder, find("durability").Section("months-of-writes", "04"))
 	assert.Equal(t, "docs/"+quorums, find("durability").Section("split", "06"))
-	assert.Equal(t, "docs/03-server.md#the-idea-in-full", find("bounds").Section("overload", "03"))
+	assert.Equal(t, "docs/03-server.md", find("bounds").Section("overload", "03"))
 }

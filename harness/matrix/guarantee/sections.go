@@ -2,7 +2,7 @@ package guarantee
 
 // The sections of the chapters, below docs/.
 const (
-	theMap          = "01-map.md#the-idea-in-full"
+	theMap          = "01-map.md#conditions"
 	versions        = "01-map.md#why-a-version-never-comes-back"
 	sameLog         = "01-map.md#the-same-log-the-same-map"
 	cursors         = "flags-and-routes.md#pages-and-cursors"
@@ -17,7 +17,7 @@ const (
 	damage          = "04-journal.md#frames"
 	groupCommit     = "04-journal.md#group-commit"
 	backpressure    = "04-journal.md#backpressure"
-	oneLeader       = "05-replication.md#single-leader-replication"
+	oneLeader       = "05-replication.md#three-copies"
 	quorums         = "05-replication.md#synchronous-and-asynchronous-replication"
 	fencing         = "05-replication.md#fencing"
 	staleReads      = "05-replication.md#the-limits-of-fencing-stale-reads"

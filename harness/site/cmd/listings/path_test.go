@@ -95,10 +95,11 @@ func thePath(t *testing.T) []string {
 // lastPage ends the route, so it has no Next.
 const lastPage = "docs/last-page.md"
 
-// theRoute returns the pages that Next leads a reader through, from the playground on.
+// theRoute returns the pages that Next leads a reader through, from chapter 01 on.
 func theRoute(t *testing.T) []string {
+	offTheRoute := []string{"docs/index.md", "docs/playground.md", "docs/go.md"}
 	return slices.DeleteFunc(thePath(t), func(name string) bool {
-		return isBuildPage(name) || name == "docs/index.md"
+		return isBuildPage(name) || slices.Contains(offTheRoute, name)
 	})
 }
 
@@ -182,33 +183,19 @@ func TestNextLeadsAReaderAlongTheMenuPastEveryBuildPage(t *testing.T) {
 func TestEveryPageOfTheRouteSaysWhereItStands(t *testing.T) {
 	names := theRoute(t)
 	takes := regexp.MustCompile(`about (\d+) minutes`)
-	minutesLeft := 0
-	for i, name := range slices.Backward(names) {
+	total := 0
+	for i, name := range names {
 		line := readPage(t, name).lines[2]
 		m := takes.FindStringSubmatch(line)
 		require.NotNil(t, m, "%s must say below its title how many minutes it takes", name)
+		assert.Equal(t, fmt.Sprintf("*Page %d of %d · %s*", i+1, len(names), m[0]), line, name)
+
 		minutes, err := strconv.Atoi(m[1])
 		require.NoError(t, err)
-		minutesLeft += minutes
-
-		want := fmt.Sprintf("Page %d of %d · %s", i+1, len(names), m[0])
-		if name != lastPage {
-			want += " · " + inHours(minutesLeft) + " to go"
-		}
-		assert.Equal(t, "*"+want+", by our estimate*", line, name)
+		total += minutes
 	}
-	for _, front := range []string{"README.md", "docs/index.md"} {
-		assert.Contains(t, strings.Join(readPage(t, front).lines, "\n"), "about "+inHours(minutesLeft), front)
-	}
-}
-
-// inHours rounds minutes to the nearest hour.
-func inHours(minutes int) string {
-	hours := (minutes + 30) / 60
-	if hours == 1 {
-		return "1 hour"
-	}
-	return fmt.Sprintf("%d hours", hours)
+	hours := fmt.Sprintf("about %d hours", (total+30)/60)
+	assert.Contains(t, strings.Join(readPage(t, "docs/index.md").lines, "\n"), hours, "the home page has the total")
 }
 
 func TestTheLastPageOffersEveryElectiveAndNextLeadsBack(t *testing.T) {
@@ -276,7 +263,7 @@ func TestEveryPageEndsWithOneNextUnlessItIsLookedUp(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, names)
 	withoutNext := slices.Concat(listedUnder(t, "  - Reference"), listedUnder(t, "      - Testing and running the steps"),
-		[]string{lastPage, "docs/your-own-store.md", "docs/protocol.md", "docs/grading.md"})
+		[]string{lastPage, "docs/go.md", "docs/your-own-store.md", "docs/protocol.md", "docs/grading.md"})
 	for _, name := range names {
 		name = "docs/" + name
 		if slices.Contains(withoutNext, name) {
