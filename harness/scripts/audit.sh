@@ -11,7 +11,7 @@ scripts() {
 		echo 'shellcheck is missing. Debian, Ubuntu: sudo apt-get install shellcheck. macOS: brew install shellcheck.'
 		return 1
 	fi
-	shellcheck --external-sources --source-path=SCRIPTDIR .ci/run "$here"/*.sh exercises/real-systems/*.sh exercises/your-own-store/*.sh
+	shellcheck --external-sources --source-path=SCRIPTDIR .ci/run "$here"/*.sh exercises/real-systems/*.sh exercises/your-own-store/*.sh steps/03-server/alice.sh
 }
 
 check shellcheck '' scripts

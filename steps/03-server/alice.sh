@@ -6,7 +6,7 @@ server=http://127.0.0.1:7003
 
 # hello opens a session. The server answers {"session":"NAME"}.
 hello() {
-	session=$(curl -s -X POST $server/sessions | cut -d '"' -f 4)
+	session=$(curl -s -X POST "$server/sessions" | cut -d '"' -f 4)
 	if [ -n "$session" ]; then
 		echo 'Alice has a new session'
 	else
@@ -22,14 +22,18 @@ cancel() { request "$1" -X DELETE; }
 
 # request N OPTION... sends request N with curl, and puts the answer's HTTP status into words.
 request() {
+	if [ -z "$session" ] || [ -z "$1" ]; then
+		echo 'Say hello first, and give each request a number, as in: book 1'
+		return
+	fi
 	number=$1
 	shift
-	answer=$(curl -s -w '%{http_code}' -H "Idempotency-Key: $session/$number" "$@" $server/kv/seat)
+	answer=$(curl -s -w '%{http_code}' -H "Idempotency-Key: $session/$number" "$@" "$server/kv/seat")
 	case $answer in
 	*204) echo 'Alice hears ok' ;;
 	*404) echo 'Alice hears not found' ;;
 	*412) echo 'Alice hears conflict' ;;
 	000) echo 'Nobody answers. Is make run-3 running?' ;;
-	*) printf 'Alice hears: %s\n' "$(printf '%s\n' "$answer" | sed -n 's/.*"detail":"\([^"]*\)".*/\1/p')" ;;
+	*) printf 'Alice hears: %s\n' "$(printf '%s\n' "$answer" | sed -n 's/.*"detail":"\(.*\)".*/\1/p')" ;;
 	esac
 }
