@@ -14,7 +14,7 @@ frames:
       She is stored under a prefix, `transit`, that no client can name. She's still a key of the map, so she survives a crash like any other.
   - move: move b p
     function: rebalance.checkPrevious
-    line: "return Entry{Do: step"
+    line: "return Entry{Do: phase"
     time: 2
     novalues: true
     headline: Group a fetches a copy from b.

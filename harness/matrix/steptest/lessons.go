@@ -173,7 +173,7 @@ var lessons = map[string][]lesson{
 			scenario: "multi-key", without: place{"multi-key", "07-election"},
 			before:   "A transfer took two commands, and others looked in between.",
 			now:      "A transaction writes all its keys at one version, or none.",
-			function: "mvcc.Map.Try",
+			function: "mvcc.Map.ApplyTxn",
 			bug:      "08x15",
 		},
 		{
