@@ -38,6 +38,12 @@ jobs:
         with:
           go-version: ${{ matrix.go }}
       - run: sudo apt-get update && sudo apt-get install --yes strace shellcheck gcc liblmdb-dev mkdocs mkdocs-material # the runner has Chrome
+      - if: matrix.go == 'stable' # the browser tests get the theme that site.yml publishes; the other Go keeps the system's
+        run: |
+          python3 -m venv "$RUNNER_TEMP/theme"
+          "$RUNNER_TEMP/theme/bin/pip" install -r harness/scripts/requirements.txt
+          sudo ln -s "$RUNNER_TEMP/theme/bin/mkdocs" /usr/local/bin/mkdocs
+          mkdocs --version | grep -F "$RUNNER_TEMP/theme"
       - run: ${{ matrix.run }}
       - if: failure()
         uses: actions/upload-artifact@v7

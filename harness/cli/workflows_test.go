@@ -94,3 +94,9 @@ func TestTheWorkflowFollowsTheAdviceForTheContainerOnArm64(t *testing.T) {
 		assert.Contains(t, strings.ReplaceAll(job, " --yes", ""), m[1]+"\n")
 	}
 }
+
+func TestTheWeeklyRunTestsTheThemeThatIsPublished(t *testing.T) {
+	for _, workflow := range []string{"site.yml", "full.yml"} {
+		assert.Contains(t, readFromRoot(t, ".github/workflows/"+workflow), "install -r harness/scripts/requirements.txt", workflow)
+	}
+}
