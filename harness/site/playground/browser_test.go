@@ -428,3 +428,35 @@ func TestControlsStandOutFromTheirBackground(t *testing.T) {
 		assert.GreaterOrEqual(t, contrast, 3.0, scheme)
 	}
 }
+
+// lostTwice cuts n1 off, lets it acknowledge two writes, and promotes n2.
+const lostTwice = "step=5&acks=1&do=1+cut+n1,2+write+n1+x=1,100+write+n1+x=2,200+crash+n1,300+promote+n2"
+
+func TestTheVerdictAgreesWithThePictureAfterALoss(t *testing.T) {
+	r := open(t, lostTwice+",600+crash+n2&end=700&at=700")
+	assert.Regexp(t, `^x=2 is lost.*there is no leader`, r.Text(".verdict"))
+	assert.NotContains(t, r.Text(".verdict"), "leads")
+
+	r.visit(r.page + "#" + lostTwice + ",600+write+n2+x=3&end=900&at=900")
+	assert.Regexp(t, `^x=2 is lost.*x=3 was acknowledged`, r.Text(".verdict"))
+	assert.Equal(t, "x=1\nx=2", r.Text(".told .lost"))
+	assert.Equal(t, "x=3", r.Text(".told .ok"))
+	assert.Equal(t, "true", r.Value(`$(".told .ok").cellIndex === $(".told .lost + .lost").cellIndex`), "two writes have one index")
+
+	r.visit(r.page + "#" + lostTwice + ",600+crash+n2,610+restart+n1,700+promote+n1,800+heal+n1,1000+promote+n1&end=2000&at=2000")
+	assert.Contains(t, r.Text(".verdict"), "x=2 was lost for a while")
+	assert.Empty(t, r.Text(".told .lost"))
+}
+
+func TestARunHasABeginningOutlastsAReloadAndCanBeReplaced(t *testing.T) {
+	r := open(t, "step=5")
+	r.do("[data-node='1']", "[data-do='wipe n1']")
+	r.Reload()
+	r.Await(`document.documentElement.dataset.ready`)
+	assert.Contains(t, r.Text(".narrative"), "n1 gets an empty disk")
+
+	r.do("#again")
+	assert.NotContains(t, r.Text(".role"), "down")
+	r.do("#restart", "#next")
+	assert.NotContains(t, r.Text(".role"), "down", "the wipe is no longer to come")
+}

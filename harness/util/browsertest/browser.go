@@ -78,6 +78,12 @@ func (b *Tab) Open(url string) {
 	}
 }
 
+// Reload loads the page again, as the browser's button does.
+func (b *Tab) Reload() {
+	b.t.Helper()
+	require.NoError(b.t, chromedp.Do(b.ctx, chromedp.Reload()))
+}
+
 // Prefer sets a media feature, such as prefers-color-scheme.
 func (b *Tab) Prefer(feature, value string) {
 	b.Call("Emulation.setEmulatedMedia", Params{"features": []Params{{"name": feature, "value": value}}})

@@ -100,22 +100,38 @@ class Edition {
     return `<g class="parcel ${gone ? "no gone" : p.kind} ${hue(p.epoch)}" transform="translate(${x.toFixed(1)} ${y.toFixed(1)})">${shape}</g>`;
   }
 
+  // The verdict is the latest broken promise, if there is one, and then what holds at this moment.
   drawVerdict() {
     const { requests, stuck, narrative, money } = this.state, broken = this.state.broken.at(-1);
+    const deed = narrative.findLast(e => e.at >= (run.script[done - 1]?.at ?? 0) && ["refused", "declined"].includes(e.kind));
+    const holds = requests.some(r => !r.read && r.kind === "ok");
+    this.root.dataset.verdict = broken ? "broken" : money.missing ? "unbalanced" : stuck ? "stuck" : holds ? "holds" : "";
+    const said = broken ? this.sayBroken(broken) : this.sayUnbroken();
+    set($(".verdict", this.root), [...said, stuck && `<span>${safe(stuck)}</span>`, deed && `<span>${safe(deed.text)}</span>`].filter(Boolean).join(" "));
+  }
+
+  sayBroken(broken) {
+    const { requests, leader } = this.state, latest = requests.at(-1);
+    const back = requests.find(r => r.isBack && broken.text.startsWith(`${r.text} is lost`));
+    const text = back ? `${back.text} was lost for a while. It is back, because n${leader} had kept it.` : broken.text;
+    return [
+      `${safe(text)} <button data-at="${broken.at}" title="Show that moment">${Math.round(broken.at)} ms</button>`,
+      latest.at >= broken.at && `Since then: ${safe(latest.report)}`,
+    ];
+  }
+
+  sayUnbroken() {
+    const { requests, money } = this.state, latest = requests.at(-1);
     const writes = kind => requests.filter(r => !r.read && r.kind === kind);
     const some = list => list.length > 1 ? `${list.length} ${this.kind.groups ? "payments" : "writes"}` : this.kind.groups ? "One payment" : safe(list[0].text);
-    const kept = writes("ok"), unknown = writes("unknown"), latest = requests.at(-1);
-    const deed = narrative.findLast(e => e.at >= (run.script[done - 1]?.at ?? 0) && ["refused", "declined"].includes(e.kind));
-    const said = broken ? [`${safe(broken.text)} <button data-at="${broken.at}" title="Show that moment">${Math.round(broken.at)} ms</button>`] : [
+    const kept = writes("ok"), unknown = writes("unknown");
+    const isCounted = kept.includes(latest) || unknown.includes(latest);
+    return [
       money.sum && (money.missing ? `<span>${Math.abs(money.missing)} ${money.missing > 0 ? "are missing" : "too many"}: ${safe(money.sum)}.</span>` : `${safe(money.sum)}.`),
       kept.length && `${some(kept)} ${kept.length === 1 ? "is" : "are"} acknowledged, and ${money.missing ? "the store has broken no promise" : "nothing is lost"}.`,
       unknown.length && `${some(unknown)} got no answer and may have happened.`,
-      latest?.kind === "waiting" && "The client is waiting for an answer.",
-      latest?.read && latest.kind !== "waiting" && (latest.kind === "ok" ? `The client read ${safe(latest.text)}.` : "The read was not answered."),
-      !requests.some(r => !r.read && r.kind !== "no") && !latest?.read && "Nothing is written yet.",
+      !latest ? "Nothing is written yet." : !isCounted && safe(latest.report),
     ];
-    this.root.dataset.verdict = broken ? "broken" : money.missing ? "unbalanced" : stuck ? "stuck" : kept.length ? "holds" : "";
-    set($(".verdict", this.root), [...said, stuck && `<span>${safe(stuck)}</span>`, deed && `<span>${safe(deed.text)}</span>`].filter(Boolean).join(" "));
   }
 
   drawLogs() {

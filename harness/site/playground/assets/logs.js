@@ -2,17 +2,22 @@
 // Logs are drawn as in the chapters: a row of boxes for each node, under a row of indexes. A box has
 // its content and its term, and the term's colour. Its outline is dashed until it is committed.
 
-// logs returns the rows of one group's logs. Given requests, it adds a row of what the client was told.
+// logs returns the rows of one group's logs. Given requests, it adds what the client was told. That takes
+// several rows if several leaders have acknowledged a write at the same index.
 function logs(nodes, requests) {
-  const told = new Map(requests?.filter(r => !r.read && r.entry && (r.kind === "ok" || r.kind === "lost")).map(r => [r.entry, r]));
+  const told = new Map();
+  for (const r of requests ?? []) {
+    if (!r.read && r.entry && (r.kind === "ok" || r.kind === "lost")) told.set(r.entry, [...told.get(r.entry) ?? [], r]);
+  }
   const indexes = shownIndexes(nodes, told), terms = [...new Set(nodes.flatMap(n => n.log.map(e => e.epoch)))];
   const row = (kind, head, cell) => `<tr class="${kind}"><th scope="row">${head}</th>${indexes.map(cell).join("")}</tr>`;
-  const answer = i => told.has(i) ? `<td class="${told.get(i).kind}">${safe(told.get(i).text)}</td>` : "<td></td>";
+  const answer = r => r ? `<td class="${r.isBack ? "ok" : r.kind}">${safe(r.text)}</td>` : "<td></td>";
+  const depth = requests ? Math.max(1, ...[...told.values()].map(all => all.length)) : 0;
   return [
     "<tbody>",
     row("indexes", "index", i => `<th scope="col">${i}</th>`),
     ...nodes.map(n => row(n.up ? "log" : "log down", `n${n.id}`, i => box(n, i, terms))),
-    requests ? row("told", "client", answer) : "",
+    ...Array.from({ length: depth }, (_, k) => row("told", "client", i => answer(told.get(i)?.[k]))),
     "</tbody>",
   ].join("");
 }

@@ -49,6 +49,14 @@ function change(changes) {
   }
 }
 
+// restart begins an empty run with the same stores.
+function restart() {
+  const before = `${address()}&at=${now}`;
+  guide = null;
+  open({ ...run, script: [] });
+  notice("A new run begins.", `<button data-follow="${safe(before)}">Back to the last one</button>`);
+}
+
 function request([verb, ...keys]) {
   const n = 1 + run.script.slice(0, done).filter(a => a.do.startsWith("write ")).length;
   act([verb, $("#via").value, ...keys.map(k => verb === "write" ? `${k}=${n}` : k)].join(" "));
@@ -119,7 +127,7 @@ const clicks = {
   again: () => jump(0),
   next: nextMessage,
   leave: leaveGuide,
-  follow, go, share, skip,
+  restart, follow, go, share, skip,
 };
 
 function press(target) {
@@ -165,6 +173,7 @@ function listen() {
   });
   addEventListener("hashchange", () => follow(location.hash.slice(1)));
   addEventListener("resize", draw);
+  addEventListener("pagehide", keepRun);
 }
 
 // Within a page of the site, the playground takes that page's colours and tells it how tall to be.
@@ -202,10 +211,11 @@ function fromText(text) {
   tours = JSON.parse(zeyrho.tours());
   $("#tours").append(...tours.map((t, i) => new Option(t.title, i)));
   follow(location.hash.slice(1));
+  resumeRun();
   listen();
   findClone();
   document.documentElement.dataset.ready = "yes";
 })().catch(e => {
-  $("#card p").textContent = `The nodes do not start in this browser: ${e}`;
+  $("#card p").textContent = `The nodes do not start in this browser (${e}). They need Chrome 112, Firefox 121, Safari 16.5 or later.`;
   document.documentElement.dataset.ready = "no";
 });

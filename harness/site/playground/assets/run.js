@@ -22,12 +22,13 @@ let done = 0;      // how many actions of the script have happened
 let end = 0;       // how far the time bar reaches
 
 // seek shows the run at a moment. Going back means starting again, which takes a few milliseconds.
+// Moment 0 is before every action.
 function seek(t) {
   if (now < 0 || t < now) {
     for (const e of editions) zeyrho.begin(e.world, JSON.stringify({ ...e.kind, nodes: run.nodes, seed: run.seed }));
     done = 0;
   }
-  for (; done < run.script.length && run.script[done].at <= t; done++) {
+  for (; t > 0 && done < run.script.length && run.script[done].at <= t; done++) {
     for (const e of editions) {
       zeyrho.run(e.world, run.script[done].at);
       zeyrho.do(e.world, run.script[done].do);
@@ -59,7 +60,8 @@ function forgetFuture() {
 
 // act does something now, in every edition.
 function act(action) {
-  seek(Math.ceil(now));
+  if (now === 0) forgetFuture(); // or its first actions would happen on the way to 1
+  seek(Math.max(1, Math.ceil(now)));
   forgetFuture();
   guide = null; // the tour's captions would no longer be true
   run.script.push({ at: now, do: action });
@@ -112,6 +114,37 @@ function follow(text) {
   if (q.has("sum") && q.get("sum") !== sum()) notice("This run was recorded with another version of the nodes. It may take a different course.");
   seek(n("at", 0, longest, 0));
   if (!now && run.script.length) proceed();
+}
+
+// ---- A run that is not a tour outlasts a reload. ----
+
+const runKey = () => `zeyrho-run ${location.href}`;
+
+function keepRun() {
+  try {
+    if (guide) sessionStorage.removeItem(runKey());
+    else sessionStorage.setItem(runKey(), JSON.stringify({ run, now, end }));
+  } catch {
+    // Storage is switched off.
+  }
+}
+
+// keptRun returns what keepRun has stored, unless the reader has just followed a link to this page.
+function keptRun() {
+  try {
+    return top.performance.getEntriesByType("navigation")[0].type === "navigate" ? null : JSON.parse(sessionStorage.getItem(runKey()));
+  } catch {
+    return null; // storage is switched off, or the page around this one is out of reach
+  }
+}
+
+function resumeRun() {
+  const kept = keptRun();
+  if (!kept) return;
+  stopAutoplay();
+  guide = null;
+  open(kept.run, kept.end);
+  seek(kept.now);
 }
 
 // ---- Time. ----

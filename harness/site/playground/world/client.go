@@ -21,6 +21,8 @@ type request struct {
 	read    bool
 	text    string // x=1
 	via     node.ID
+	absent  bool // whether a read has found no value
+	asked   time.Duration
 	told    time.Duration // when the answer arrived; 0 until then
 	err     error
 	entry   node.Position // an acknowledged write's place in the log
@@ -40,7 +42,7 @@ func (w *World) waits() bool {
 
 // ask sends a request to a node, or to nobody if there is none.
 func (w *World) ask(q *request, s *server, in func(answer func(error, func())) any) {
-	q.until = w.Now + patience
+	q.asked, q.until = w.Now, w.Now+patience
 	w.asked = append(w.asked, q)
 	if s == nil {
 		q.told, q.err = w.Now, errors.New("nobody leads")
@@ -103,7 +105,7 @@ func (w *World) read(s *server, key string) {
 		return replication.Read{
 			Level: replication.Leader, Deadline: w.Now + patience,
 			View: func(m *machine.Machine) {
-				q.text = key + "=" + string(m.Get(key).Value)
+				q.found(key, m.Get(key))
 				stale = q.expects != nil && (s.LastApplied < q.expects.entry.Index || !s.Log.Has(q.expects.entry))
 			},
 			Reply: func(shown replication.ReadResult) {
@@ -118,6 +120,18 @@ func (w *World) read(s *server, key string) {
 	})
 }
 
+// found notes what a read has found.
+func (q *request) found(key string, it kv.Item) {
+	q.text, q.absent = itemText(key, it), it.Version == 0
+}
+
+func itemText(key string, it kv.Item) string {
+	if it.Version == 0 {
+		return key + " not found"
+	}
+	return key + "=" + string(it.Value)
+}
+
 // guard checks that every acknowledged write is still in the latest leader's log. Whoever leads,
 // some disk must have it.
 func (w *World) guard() {
@@ -128,10 +142,10 @@ func (w *World) guard() {
 		switch l := w.leader(w.group(q.entry.Term.Leader())); {
 		case l != nil && q.entry.Term <= l.Term && !l.Log.Has(q.entry):
 			q.lost = true
-			w.tell("broken", "%s is lost. %v acknowledged it, but %v leads now and does not have it.", q.text, q.via, l.ID)
+			w.tell("broken", "%s is lost. %v acknowledged it, but %v took over without it.", q.text, q.via, l.ID)
 		case !w.survives(q.entry):
 			q.lost = true
-			w.tell("broken", "%s is lost. No disk has it now.", q.text)
+			w.tell("broken", "%s is lost. Its last copy was destroyed.", q.text)
 		}
 	}
 }
@@ -168,6 +182,36 @@ func (w *World) outcome(q *request) string {
 		return "no"
 	}
 	return "unknown"
+}
+
+// isBack reports whether a lost write is in the leader's log again, because a node that had kept it leads.
+func (w *World) isBack(q *request) bool {
+	if q.read || !q.lost {
+		return false
+	}
+	l := w.leader(w.group(q.entry.Term.Leader()))
+	return l != nil && l.Log.Has(q.entry)
+}
+
+// report returns a sentence on what has become of a request.
+func (w *World) report(q *request) string {
+	what := "The write"
+	if q.read {
+		what = "The read"
+	}
+	switch outcome := w.outcome(q); {
+	case outcome == "waiting":
+		return "The client is waiting for an answer."
+	case outcome == "no" && q.err != nil:
+		return fmt.Sprintf("%s was refused: %v.", what, q.err)
+	case outcome == "no", outcome == "unknown":
+		return what + " got no answer."
+	case q.absent:
+		return "The client read, and found no value."
+	case q.read:
+		return "The client read " + q.text + "."
+	}
+	return q.text + " was acknowledged."
 }
 
 // String describes the answer to a request.

@@ -278,7 +278,7 @@ func (g *way) Get(_ context.Context, key string) (it kv.Item, err error) {
 				free = twophase.MapOf(m.Map).Open.InTheWay(o.need) == nil
 				if free {
 					it = m.Get(key)
-					o.text = key + "=" + string(it.Value)
+					o.text = itemText(key, it)
 				}
 			},
 			Reply: func(s replication.ReadResult) { reply(free, s.Err) },
@@ -300,7 +300,7 @@ func (n now) Get(ctx context.Context, key string) (kv.Item, error) { return n.wa
 
 // across lets the client ask both groups for something.
 func (w *World) across(q *request, do func(*partition.Client) error) {
-	q.until = 1 << 62
+	q.asked, q.until = w.Now, 1<<62
 	w.asked = append(w.asked, q)
 	q.id = "T" + strconv.Itoa(len(w.asked))
 	w.begin(func(wait func(func() bool)) {
@@ -327,7 +327,9 @@ func (w *World) look(key string) {
 	q := &request{read: true, text: key + "?"}
 	w.across(q, func(all *partition.Client) error {
 		it, err := all.Get(context.Background(), key)
-		q.text = key + "=" + string(it.Value)
+		if err == nil {
+			q.found(key, it)
+		}
 		return err
 	})
 }

@@ -79,10 +79,13 @@ type Parcel struct {
 
 // Request is something that the client has asked for.
 type Request struct {
-	Read  bool   `json:"read"`
-	Text  string `json:"text"`
-	Kind  string `json:"kind"` // waiting, ok, no, unknown or lost
-	Entry uint64 `json:"entry"`
+	Read   bool    `json:"read"`
+	Text   string  `json:"text"`
+	Kind   string  `json:"kind"` // waiting, ok, no, unknown or lost
+	Entry  uint64  `json:"entry"`
+	At     float64 `json:"at"`
+	Report string  `json:"report"` // what has become of it, as a sentence
+	IsBack bool    `json:"isBack"` // it was lost, but the present leader has it
 }
 
 // State returns the State, as JSON.
@@ -112,7 +115,7 @@ func (w *World) State() string {
 		})
 	}
 	for _, q := range w.asked {
-		s.Requests = append(s.Requests, Request{q.read, q.text, w.outcome(q), q.entry.Index})
+		s.Requests = append(s.Requests, Request{q.read, q.text, w.outcome(q), q.entry.Index, milliseconds(q.asked - w.began), w.report(q), w.isBack(q)})
 	}
 	for a := range w.servers {
 		for b := range a {

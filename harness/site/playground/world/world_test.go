@@ -151,8 +151,20 @@ func TestAWriteIsLostWithItsLastDisk(t *testing.T) {
 	assert.Empty(t, after(t, s, "cut n1 n3", "write n1 x=1", "crash n1", "wipe n2").Broken, "n1's disk still has it")
 	broken := after(t, s, "cut n1 n3", "write n1 x=1", "wipe n1", "wipe n2").Broken
 	require.Len(t, broken, 1)
-	assert.Contains(t, broken[0].Text, "No disk has it")
+	assert.Contains(t, broken[0].Text, "Its last copy was destroyed")
 	assert.Len(t, after(t, s, "write n1 x=1", "wipe n3", "wipe n2", "wipe n1").Broken, 1, "although no node is left to notice")
+}
+
+func TestAReadIsReportedAsItEnded(t *testing.T) {
+	for says, actions := range map[string][]string{
+		"The client read, and found no value.": {"read n1 x"},
+		"The client read x=1.":                 {"write n1 x=1", "read n1 x"},
+		"The read was refused: ":               {"read n2 x"},
+		"The write was refused: ":              {"write n2 x=1"},
+	} {
+		requests := after(t, world.Settings{Step: 5, Nodes: 3, Acks: 2}, actions...).Requests
+		assert.Contains(t, requests[len(requests)-1].Report, says)
+	}
 }
 
 func TestAnEntryThatThePowerToreIsNotOnTheDisk(t *testing.T) {
