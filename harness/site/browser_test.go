@@ -54,6 +54,10 @@ func TestThePublishedSite(t *testing.T) {
 	t.Run("shows its chapters on a phone", site.chapters)
 	t.Run("loads the puzzles' nodes once, when a board comes into view", site.puzzles)
 	t.Run("ranks the path first", site.ranking)
+	t.Run("finds what is pasted, even with cookies blocked", site.pasted)
+	t.Run("leads from its first puzzle to the course", site.firstPuzzle)
+	t.Run("opens each lab's edit at its line", site.edits)
+	t.Run("keeps titles and rows apart on a phone", site.labOnAPhone)
 	t.Run("shows its blocks and folds on a phone", site.blocks)
 	t.Run("plays a story by mouse, keyboard and touch", site.plays)
 	t.Run("keeps a story's frame", site.keptFrame)
@@ -228,6 +232,70 @@ func (p published) ranking(t *testing.T) {
 	} {
 		assert.Contains(t, firstThree(words), p.url+page+".html", words)
 	}
+}
+
+func (p published) pasted(t *testing.T) {
+	b := browsertest.Start(t, 1280, 800)
+	b.Call("Page.enable", browsertest.Params{})
+	b.Call("Page.addScriptToEvaluateOnNewDocument", browsertest.Params{"source": `for (const name of ["localStorage", "sessionStorage"])
+		Object.defineProperty(window, name, {get() { throw new DOMException("Access is denied", "SecurityError") }})`})
+	b.Open(p.url + "glossary.html")
+	b.Click(".md-search__input")
+	for _, c := range []struct{ words, page string }{
+		{"listen tcp 127.0.0.1:7003: bind: address already in use", "stuck"},
+		{"what is a quorum?", "05-replication"},
+		{`"port is taken"`, "stuck"},
+		{"fsync()", "04-journal"},
+		{"bind: address already in use", "stuck"},
+	} {
+		b.Value(`document.querySelector(".md-search-result__list").replaceChildren(); document.querySelector(".md-search__input").select()`)
+		b.Call("Input.insertText", browsertest.Params{"text": c.words}) // which presses no key
+		b.Await(`document.querySelector(".md-search-result__link")`)
+		firstThree := b.Value(`[...document.querySelectorAll(".md-search-result__item")].slice(0, 3).map(e => e.querySelector("a").href).join(" ")`)
+		assert.Contains(t, firstThree, p.url+c.page+".html", c.words)
+	}
+}
+
+func (p published) firstPuzzle(t *testing.T) {
+	b := browsertest.Start(t, 1280, 800)
+	b.Open(p.url)
+	b.Await(`!` + firstBoard + `.inert`)
+	assert.Equal(t, "kill n3", b.Value(firstBoard+`.querySelector(".suggested").dataset.move`))
+	assert.Empty(t, b.Text("[slot=onward] a"))
+	b.Value(`for (let i = 0; i < 8; i++) ` + firstBoard + `.querySelector('[data-key="show"]').click()`)
+	assert.Contains(t, b.Text("[slot=onward] a"), "chapter 01")
+	assert.Equal(t, "Put the rule back", b.Value(firstBoard+`.querySelector('[data-key="rule"]').textContent`))
+
+	b.Open(p.url + "05-replication.html")
+	assert.Equal(t, "0", b.Value(`document.querySelectorAll("[rel=next], [rel=prev]").length`), "the theme's keys n and p would leave a puzzle")
+}
+
+func (p published) edits(t *testing.T) {
+	labs, err := filepath.Glob("../../steps/*/README.md")
+	require.NoError(t, err)
+	require.Len(t, labs, 8)
+	b := browsertest.Start(t, 1280, 720)
+	for _, lab := range labs {
+		page := p.url + "source/" + strings.TrimPrefix(lab, "../../") + ".html"
+		b.Open(page)
+		links := strings.Fields(b.Value(`[...document.querySelectorAll('article p:not(.origin) a[href*=".go.html#L"]')].map(a => a.href).join(" ")`))
+		require.NotEmpty(t, links, lab)
+		b.Open(links[len(links)-1])
+		b.Await(`document.querySelector(".numbers :target")?.getBoundingClientRect().bottom < innerHeight`)
+		back := `document.querySelector('.trail').querySelectorAll('a[href*="#"]')`
+		assert.Equal(t, "true", b.Value(back+`[0].getBoundingClientRect().top > 0`), "the way back is in sight")
+		b.Open(b.Value(`[...` + back + `].findLast(a => a.href.startsWith("` + page + `")).href`))
+		assert.Equal(t, "H2", b.Value(`document.querySelector(":target")?.tagName`), lab)
+	}
+}
+
+func (p published) labOnAPhone(t *testing.T) {
+	b := browsertest.Start(t, 390, 664)
+	b.Open(p.url + "source/steps/04-journal/README.md.html")
+	const rows = `[...document.querySelectorAll("article pre > code")].filter(e => /page cache \|/.test(e.textContent))`
+	require.NotEqual(t, "0", b.Value(rows+".length"))
+	assert.Equal(t, "true", b.Value(rows+`.every(e => getComputedStyle(e).whiteSpace === "pre")`), "a row stays next to its label")
+	assert.Equal(t, "true", b.Value(`document.querySelector("h1").getBoundingClientRect().bottom <= document.querySelector("h1 + *").getBoundingClientRect().top`))
 }
 
 func (p published) code(t *testing.T) {

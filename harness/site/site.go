@@ -5,6 +5,7 @@
 //
 //   - every file that is linked to has a page, and every directory has a list of its files;
 //   - every listing names its file, once, and links to its line there;
+//   - a lab's edit links to its line, and the file's page links back to the edit's section;
 //   - every play has its frames next to their words;
 //   - every recorded run has its page, linked from the matrix and from the chapter that shows it;
 //   - the matrix is a table, with the question of each scenario;
@@ -19,6 +20,7 @@
 package site
 
 import (
+	"errors"
 	"io"
 	"io/fs"
 	"os"
@@ -43,11 +45,12 @@ type Site struct {
 	sources    []string // files and directories that are linked to
 	chapters   []chapter
 	recordings []recording
+	editedIn   map[string][]labSection // by the path of a file
 }
 
 // Write makes the copy. If only the text has changed, the playground, the boards and the pages of runs stay as they are.
 func (s *Site) Write(onlyText bool) error {
-	if err := s.survey(); err != nil {
+	if err := errors.Join(s.survey(), s.surveyEdits()); err != nil {
 		return err
 	}
 	if onlyText {

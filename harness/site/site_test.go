@@ -93,3 +93,15 @@ func TestTheSimulatorsNarrativeIsColouredAndInColumns(t *testing.T) {
 	assert.Contains(t, page, `<span class="odd"><span class="narrative"><span>     0.110 s  </span><span>n2       </span><span>⚡ kill -9</span></span></span>`)
 	assert.Contains(t, page, `<span class="bad"><span class="narrative"><span>  ✗  1.028 s  </span><span>n1 → n3  </span><span>vote for me</span></span></span>`)
 }
+
+// A browser that lacks this function drops the whole declaration, and with it an entry's box.
+func TestNoStyleOfTheSiteNeedsLightDark(t *testing.T) {
+	for _, pattern := range []string{"*/assets/*", "cmd/offline/*.css", "../../docs/assets/extra.css", "../../docs/assets/play.css"} {
+		files, err := filepath.Glob(pattern)
+		require.NoError(t, err)
+		require.NotEmpty(t, files, pattern)
+		for _, file := range files {
+			assert.False(t, strings.Contains(testdir.Text(t, file), "light-dark("), "%s: mix the two colours by --dark, as extra.css does", file)
+		}
+	}
+}

@@ -42,9 +42,9 @@ func sourcePage(file string) string {
 	return strings.ReplaceAll("source/"+file+".md", "/.", "/_")
 }
 
-// sourceLink returns a link, in HTML, from the page of one source file to the page of another.
-func (s *Site) sourceLink(from, to, text string) string {
-	page := strings.TrimSuffix(relative(sourcePage(from), s.pageOf(to)), ".md") + ".html"
+// sourceLink returns a link, in HTML, from the page of one source file to the page of another. anchor may be empty.
+func (s *Site) sourceLink(from, to, anchor, text string) string {
+	page := strings.TrimSuffix(relative(sourcePage(from), s.pageOf(to)), ".md") + ".html" + anchor
 	return `<a href="` + html.EscapeString(page) + `">` + html.EscapeString(text) + "</a>"
 }
 
@@ -133,7 +133,7 @@ func (s *Site) filePage(file, text string) string {
 		division("source", code) + "\n" + trail
 }
 
-// trail links a file of a store to the store's page, and to the files before and after it in its folder.
+// trail links a file of a store to the pages that lead to it, and to the files before and after it in its folder.
 // Other files have no trail: an exercise's neighbour may be its answer.
 func (s *Site) trail(file string) string {
 	home := storeFolder.FindString(file)
@@ -141,19 +141,18 @@ func (s *Site) trail(file string) string {
 		return ""
 	}
 	var links []string
-	readme, _ := s.read(home + "/README.md") // without one, there is no way back
-	if m := titleLine.FindStringSubmatch(readme); m != nil {
-		links = append(links, "Back to "+s.sourceLink(file, home+"/README.md", m[1]))
+	if back := s.waysBack(file, home+"/README.md"); len(back) > 0 {
+		links = append(links, "Back to "+strings.Join(back, " or "))
 	}
 
 	in, _ := s.list(path.Dir(file))
 	code := slices.DeleteFunc(in.files, func(f string) bool { return path.Ext(f) != ".go" })
 	i := slices.Index(code, file)
 	if i > 0 {
-		links = append(links, "Previous file: "+s.sourceLink(file, code[i-1], path.Base(code[i-1])))
+		links = append(links, "Previous file: "+s.sourceLink(file, code[i-1], "", path.Base(code[i-1])))
 	}
 	if i >= 0 && i+1 < len(code) {
-		links = append(links, "Next file: "+s.sourceLink(file, code[i+1], path.Base(code[i+1])))
+		links = append(links, "Next file: "+s.sourceLink(file, code[i+1], "", path.Base(code[i+1])))
 	}
 	return "<div class=\"trail\">\n<p>" + strings.Join(links, " · ") + "</p>\n</div>\n\n"
 }

@@ -39,7 +39,7 @@ func division(class, text string) string {
 
 // text converts a page. Its name is the one it has on the site.
 func (s *Site) text(name, text string) string {
-	text = embedPuzzles(name, text)
+	text = embedPuzzles(name, s.aimEdits(name, text))
 	page := next.ReplaceAllString(s.lines(name, embedTours(name, markFolds(name, s.layOutPlays(name, text)))), `<p class="next" markdown="1">$0</p>`)
 	page = forBuilders.ReplaceAllString(page, division("small-print", "$0"))
 	page = standing.ReplaceAllString(page, `<p class="standing">$1<progress value="$2" max="$3" aria-hidden="true"></progress></p>`)

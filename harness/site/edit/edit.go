@@ -2,6 +2,7 @@
 package edit
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -23,6 +24,18 @@ func Apply(source, diff string) (string, error) {
 		lines = slices.Replace(lines, c.from, c.to, c.added...)
 	}
 	return strings.Join(lines, ""), nil
+}
+
+// Line returns the number of the first line of source that diff changes.
+func Line(source, diff string) (int, error) {
+	changes, err := locate(source, diff)
+	if err != nil {
+		return 0, err
+	}
+	if len(changes) == 0 {
+		return 0, errors.New("the diff changes nothing")
+	}
+	return changes[0].from + 1, nil
 }
 
 // A change replaces the source's lines[from:to].
