@@ -159,7 +159,7 @@ func (p published) chapters(t *testing.T) {
 	assert.Contains(t, b.Text(".next"), "Build 06")
 	assert.Equal(t, "true", b.Value(fitsScreen))
 
-	b.Open(p.url + "06-catchup.html")
+	b.Open(p.url + "08-two-phase-commit.html")
 	assert.Equal(t, "0", b.Value(`document.querySelectorAll("iframe").length`), "a tour is not loaded before the reader comes near")
 	b.Value(`document.querySelector(".tour").scrollIntoView()`)
 	b.Await(`document.querySelector(".tour.live")`)
