@@ -39,9 +39,10 @@ var (
 	printedPrompt = regexp.MustCompile(`(\n|` + regexp.QuoteMeta(eraseLine) + `)> `)
 )
 
-// isLab reports whether a page is typed from top to bottom, by the rules for labs.
+// isLab reports whether a page is typed from top to bottom, by the rules for labs. A step's
+// optional labs, in folders of their own, are typed as chapters are.
 func isLab(name string) bool {
-	return strings.HasPrefix(name, "steps/") && path.Base(name) == "README.md"
+	return path.Dir(path.Dir(name)) == "steps" && path.Base(name) == "README.md"
 }
 
 func (r *reader) needsPorts() bool {
