@@ -53,7 +53,7 @@ func (g *game) makeLogs(ahead, behind logEnd) {
 	if behind.length > 0 && behind.term < ahead.term {
 		g.campaign(n3, behind.term)
 		g.order(behind.length, n3)
-		before = fmt.Sprintf("When n3 led term %d, it took orders for meals, but could not send them. ", behind.term)
+		before = fmt.Sprintf("When n3 led term %d, it took orders for meals, but could not send them. Now ", behind.term)
 	}
 	g.campaign(n1, ahead.term)
 	if behind.term == ahead.term && behind != ahead {
@@ -68,7 +68,7 @@ func (g *game) makeLogs(ahead, behind logEnd) {
 		g.position("n1 leads term %d. Alice has heard “ok”, and every node has her booking.", ahead.term)
 		return
 	}
-	g.position("%sNow n1 leads term %d. Alice has heard “ok”, but n3 lacks her booking.", before, ahead.term)
+	g.position("%sn1 leads term %d. Alice has heard “ok”, but n3 lacks her booking.", before, ahead.term)
 }
 
 func (g *game) crashLeader() {
