@@ -15,7 +15,7 @@ import (
 	"zeyrho/harness/lab"
 	"zeyrho/harness/lab/labtest"
 	"zeyrho/harness/lab/script"
-	"zeyrho/harness/util/unexported"
+	"zeyrho/harness/lab/story"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
@@ -58,7 +58,7 @@ func planeOf(t *testing.T, c store.Config) controlplane.Config {
 	m := script.New(1, script.Recipe{}).Members[0]
 	n, err := store.Open(c, m, m.Disk)
 	require.NoError(t, err)
-	return unexported.Value[controlplane.Config](n.Succession, "config")
+	return story.Peek[controlplane.Config](n.Succession, "config")
 }
 
 func TestTheFlagsOfFailoverReachTheStore(t *testing.T) {
