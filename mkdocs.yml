@@ -126,15 +126,15 @@ nav:
       - Problem sheets: problems.md
       - The theory: theory.md
       - The code in detail:
-          - The eight steps: source/steps/README.md.md
+          - Reading the code: source/steps/README.md.md
           - "Inside 01: A map": inside/01-map.md
           - "Inside 02: Concurrency": inside/02-concurrency.md
-          - "Inside 02: Shared memory": 02-processes.md
+          - Shared memory: shared-memory.md
           - "Inside 03: A server": inside/03-server.md
           - "Inside 04: A write-ahead log": inside/04-journal.md
           - "Inside 05: Replication": inside/05-replication.md
           - "Inside 06: Snapshots": inside/06-catchup.md
-          - "Inside 07: Failover": inside/07-failover.md
+          - "Inside 07: Raft": inside/07-failover.md
           - "Inside 08: Transactions": inside/08-transactions.md
           - "Inside 08: Sharding": inside/08-partitions.md
           - "Inside 08: Two-phase commit": inside/08-two-phase-commit.md

@@ -25,4 +25,4 @@ frames:
     picture: move
     headline: Two votes of three, and n3 leads.
     caption: >-
-      n2's vote and its own are a majority. `BecomeLeader` is what the operator's `promote` called. From here on it's step 05 again, beginning with a no-op entry.
+      n2's vote and its own are a majority. `becomeLeader` does what the operator's `promote` did. From here on it's step 05 again, beginning with a no-op entry.

@@ -1,7 +1,7 @@
 #!/bin/sh
 # usage: diff.sh N
 # Shows the idea of step N twice: first the lines that the small store gains at that number, and then
-# the heart of our step. On a terminal, the small store's lines are in colour.
+# the core of our step. On a terminal, the small store's lines are in colour.
 set -eu
 
 here=$(dirname "$0")
@@ -73,8 +73,8 @@ print_function() {
 	' "$1"
 }
 
-# heart prints the step's functions. They are looked up by name, so the output follows the sources.
-heart() {
+# core prints the step's functions. They are looked up by name, so the output follows the sources.
+core() {
 	while read -r lesson theirs file ours what; do
 		case $lesson in "$number"*) ;; *) continue ;; esac
 		case $file in
@@ -101,9 +101,9 @@ for name in $(sources); do
 	show "$name"
 done
 
-printf '\n%s\n' "══ 2. Step $number: its heart"
-heart
-printf '\n%s\n' "That was the heart of step $number. The small store's lines are above it."
+printf '\n%s\n' "══ 2. Step $number: its core"
+core
+printf '\n%s\n' "That was the core of step $number. The small store's lines are above it."
 echo "docs/inside/${dir#steps/}.md explains each function, and why the two differ."
 if [ "$number" != 01 ]; then
 	echo "To see how the step's recipe has changed:"

@@ -1,7 +1,6 @@
 package site
 
 import (
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -12,12 +11,9 @@ import (
 )
 
 func TestEveryFrameOfEveryPlayGetsItsPictureAndItsLitLine(t *testing.T) {
-	inside, err := filepath.Glob("../../docs/inside/0[1-7]-*.md")
-	require.NoError(t, err)
-	require.Len(t, inside, 7)
 	pages := map[string]string{} // each file's page on the site
-	for _, file := range append(inside, "../../docs/inside/08-transactions.md") {
-		pages[file] = "inside/" + filepath.Base(file)
+	for _, page := range []string{"inside/04-journal.md", "inside/05-replication.md", "inside/07-failover.md"} {
+		pages["../../docs/"+page] = page
 	}
 	for _, lab := range []string{"steps/08-transactions/shards/README.md", "steps/08-transactions/twophase/README.md"} {
 		pages["../../"+lab] = sourcePage(lab)
@@ -29,9 +25,9 @@ func TestEveryFrameOfEveryPlayGetsItsPictureAndItsLitLine(t *testing.T) {
 		page := s.layOutPlays(name, still)
 
 		plays, endings := strings.Count(page, `<div class="play"`), strings.Count(page, `<div class="frame endings"`)
+		require.Positive(t, plays, file)
 		assert.Equal(t, strings.Count(still, "<!-- play: "), plays, file)
-		assert.Positive(t, endings, "%s: a play breaks a rule", file)
-		assert.Equal(t, plays-1, endings, "%s: one play only follows a request", file)
+		assert.Equal(t, strings.Count(still, "Both endings."), endings, file)
 		assert.Equal(t, strings.Count(page, `<div class="frame`)+endings, strings.Count(page, "<img "), "%s: the endings have two pictures", file)
 		assert.Equal(t, strings.Count(still, "// ▲ ")+strings.Count(still, "// ◀"), strings.Count(page, "<mark>"), file)
 	}

@@ -1,4 +1,4 @@
-// Package store is the recipe of step 01: a map, and a counter that hands out versions.
+// Package store wires up step 01: a map, and a counter that hands out versions.
 // Every step has such a package; comparing two of them shows what a step adds.
 package store
 

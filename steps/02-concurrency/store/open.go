@@ -1,4 +1,4 @@
-// Package store is the recipe of step 02: one log in shared memory for several
+// Package store wires up step 02: one log in shared memory for several
 // processes, and in each of them a map behind a lock.
 //
 // Goroutines of a single process need no file: package locked is enough for them.

@@ -106,7 +106,7 @@ func TestSharedFile(t *testing.T) {
 		Title:    "Two maps share one log",
 		Rule:     "A process applies what is new in the log before it reads its own map.",
 		Function: "mapped.Store.read",
-		Read:     "docs/02-processes.md#a-log-in-a-file",
+		Read:     "docs/inside/02-concurrency.md#catch-up-and-then-read",
 		Without:  "harness/zoo/bugs/02w2-read-without-replay.diff",
 	}, func(c *cast.Cast) {
 		file := filepath.Join(c.T.TempDir(), "seats.kv")
@@ -125,7 +125,7 @@ func TestEarlyCheck(t *testing.T) {
 		Title:    "Two processes want the last seat",
 		Rule:     "A condition goes into the log with its command, and is checked when that is applied.",
 		Function: "mapped.Store.Do",
-		Read:     "docs/02-processes.md#a-log-in-a-file",
+		Read:     "docs/shared-memory.md#a-log-in-a-file",
 		Without:  "steps/02-concurrency/stories/without/early-check.diff",
 	}, func(c *cast.Cast) {
 		file := filepath.Join(c.T.TempDir(), "seats.kv")

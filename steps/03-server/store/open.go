@@ -1,4 +1,4 @@
-// Package store is the recipe of step 03: a table that remembers each client's last
+// Package store wires up step 03: a table that remembers each client's last
 // request, in front of the locked map from step 02. One process owns the store and serves
 // it with package server. The others use package client, which is a kv.Store too.
 package store

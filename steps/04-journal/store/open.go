@@ -1,4 +1,4 @@
-// Package store is the recipe of step 04. The map and the session table are built from a
+// Package store wires up step 04. The map and the session table are built from a
 // journal, and nothing is acknowledged until it is in that journal. The server and the
 // client come from step 03.
 package store

@@ -170,7 +170,7 @@ func TestTornWrite(t *testing.T) {
 		Title:    "The power fails during a write",
 		Rule:     "A bad frame whose sync nothing proves is cut off, and the store carries on.",
 		Function: "journal.Journal.torn",
-		Read:     "docs/inside/04-journal.md#the-torn-end",
+		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
 		Without:  "harness/zoo/bugs/04d-torn-end-refused.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -193,7 +193,7 @@ func TestCorruption(t *testing.T) {
 		Title:    "The disk garbles a synced frame",
 		Rule:     "Each frame notes how far the log was synced. A bad frame that such a note covers is corrupt, and is never cut off as a torn end.",
 		Function: "journal.Journal.torn",
-		Read:     "docs/inside/04-journal.md#corruption",
+		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
 		Without:  "harness/zoo/bugs/04f-damage-cut-as-torn-end.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -213,7 +213,7 @@ func TestUnreadableProof(t *testing.T) {
 		Title:    "The search for a proof fails",
 		Rule:     "Nothing is cut off merely because the disk cannot be read.",
 		Function: "journal.Journal.torn",
-		Read:     "docs/inside/04-journal.md#corruption",
+		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
 		Without:  "steps/04-journal/stories/without/unreadable-proof.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -305,7 +305,7 @@ func TestFullDisk(t *testing.T) {
 		Title:    "The disk is full",
 		Rule:     "A failed write is cut off the log, and the store carries on.",
 		Function: "journal.Journal.Append",
-		Read:     "docs/inside/04-journal.md#the-disk-is-full",
+		Read:     "docs/inside/04-journal.md#a-write-or-a-sync-fails",
 		Without:  "steps/04-journal/stories/without/full-disk.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -326,7 +326,7 @@ func TestFailedSync(t *testing.T) {
 		Title:    "A sync fails",
 		Rule:     "After a failed sync, the write may have happened, and the store acknowledges nothing more.",
 		Function: "journal.Journal.Sync",
-		Read:     "docs/inside/04-journal.md#a-sync-fails",
+		Read:     "docs/inside/04-journal.md#a-write-or-a-sync-fails",
 		Without:  "harness/zoo/bugs/04b-fsync-retried.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)

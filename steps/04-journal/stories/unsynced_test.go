@@ -15,7 +15,7 @@ func TestUnsyncedFrames(t *testing.T) {
 		Title:    "The power fails while two frames are unsynced",
 		Rule:     "A frame's note says how far the log was synced, and never more.",
 		Function: "journal.Journal.Append",
-		Read:     "docs/inside/04-journal.md#corruption",
+		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
 		Without:  "steps/04-journal/stories/without/unsynced-frames.diff",
 	}, func(c *cast.Cast) {
 		c.Say("This store runs with -sync never, so it may lose bookings. But it must open again.")

@@ -1,4 +1,4 @@
-// Package store is the recipe of step 05: several nodes, each with the journal and the state
+// Package store wires up step 05: several nodes, each with the journal and the state
 // machine of step 04. One of them leads, and the others copy its log.
 package store
 

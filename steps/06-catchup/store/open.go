@@ -1,4 +1,4 @@
-// Package store is the recipe of step 06: the nodes of step 05, with a tree that can be frozen as
+// Package store wires up step 06: the nodes of step 05, with a tree that can be frozen as
 // their map. They make snapshots and send them to each other.
 package store
 

@@ -128,13 +128,13 @@ func TestAPlayWaitsOnlyIfItListsNoCodeOfAChangedFile(t *testing.T) {
 	const inside = "docs/inside/07-failover.md"
 	p, err := parsePage(inside, strings.Join(linesOf(root, inside), "\n"))
 	require.NoError(t, err)
-	b := p.blocks[slices.IndexFunc(p.blocks, func(b block) bool { return b.is("play") && b.directive.arg == "07-figure-8" })]
+	b := p.blocks[slices.IndexFunc(p.blocks, func(b block) bool { return b.is("play") && b.directive.arg == "07-leader-dies" })]
 	for file, isDirect := range map[string]bool{
-		"steps/07-failover/election/election.go":     false,
-		"steps/05-replication/replication/leader.go": true,
-		"steps/07-failover/stories/19-figure-8.txt":  true,
-		"docs/plays/07-figure-8.yml":                 true,
-		"steps/07-failover/reads/reads.go":           false,
+		"steps/07-failover/election/election.go":       true,
+		"steps/05-replication/replication/leader.go":   false,
+		"steps/07-failover/stories/01-leader-dies.txt": true,
+		"docs/plays/07-leader-dies.yml":                true,
+		"steps/07-failover/reads/reads.go":             false,
 	} {
 		ch.files = []string{file}
 		assert.True(t, ch.affects(p, b), file)
@@ -156,7 +156,7 @@ func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
 			[]string{election, kv, "harness/zoo/bugs/07w1-leads-without-majority.diff", "steps/07-failover/stories/02-majority.txt", "docs/inside/07-failover.md", "go.mod", "harness/site/cmd/listings/story.go"},
 			[]string{"steps/08-transactions/mvcc/map.go", "steps/07-failover/election/election_test.go", "steps/07-failover/README.md", "harness/zoo/bugs/04a-no-fsync.diff"}},
 		{"docs/inside/06-catchup.md", "story: 06 any", []string{kv}, []string{election}},
-		{"docs/inside/08-transactions.md", "play: 08-lost-update", []string{kv, "docs/plays/08-lost-update.yml", "docs/assets/play-08-lost-update-1.svg"}, []string{election, "docs/plays/08-move.yml"}},
+		{"docs/inside/04-journal.md", "play: 04-early-read", []string{kv, "docs/plays/04-early-read.yml", "docs/assets/play-04-early-read-1.svg"}, []string{election, "docs/plays/05-booking.yml"}},
 		{"docs/members.md", "shell: steps/07-failover -dir x", []string{election, kv}, []string{"harness/matrix/engines/clustersim/scenario.go"}},
 		{"docs/05-replication.md", "drawn: go run ./harness/site/cmd/plot 05-right-node", []string{kv, "docs/runs/05-right-node.story.txt"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
 		{"docs/workshop-raft.md", "drawn: go run ./harness/site/cmd/plot 07-figure-8", []string{"solutions/from-scratch/07/election.go"}, []string{election}},

@@ -24,13 +24,13 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-const maxHeart = 250 // lines, with comments
+const maxCore = 250 // lines, with comments
 
 // furtherLessons names the pages in docs/inside that are not called after a step's folder.
 var furtherLessons = map[string]string{"shards": "08-partitions", "two-phase-commit": "08-two-phase-commit"}
 
-// heartFunction is a row of counterparts, and the function that it names.
-type heartFunction struct {
+// coreFunction is a row of counterparts, and the function that it names.
+type coreFunction struct {
 	page, small, file, name string
 
 	line       int
@@ -44,7 +44,7 @@ func stepFolder(t *testing.T, n int) string {
 	return found[0]
 }
 
-func heartOf(t *testing.T, n int) (heart []heartFunction) {
+func coreOf(t *testing.T, n int) (core []coreFunction) {
 	step := stepFolder(t, n)
 	rows, err := counterparts.Read(root)
 	require.NoError(t, err)
@@ -53,15 +53,15 @@ func heartOf(t *testing.T, n int) (heart []heartFunction) {
 			continue
 		}
 		page := cmp.Or(furtherLessons[row.Lesson], path.Base(step))
-		f := heartFunction{page: "docs/inside/" + page + ".md", small: row.Small, file: row.Path, name: row.Name}
+		f := coreFunction{page: "docs/inside/" + page + ".md", small: row.Small, file: row.Path, name: row.Name}
 		f.read(t)
-		heart = append(heart, f)
+		core = append(core, f)
 	}
-	require.NotEmpty(t, heart, step)
-	return heart
+	require.NotEmpty(t, core, step)
+	return core
 }
 
-func (f *heartFunction) read(t *testing.T) {
+func (f *coreFunction) read(t *testing.T) {
 	source := testdir.Text(t, filepath.Join(root, f.file))
 	files := token.NewFileSet()
 	parsed, err := parser.ParseFile(files, f.file, source, parser.ParseComments)
@@ -83,7 +83,7 @@ func (f *heartFunction) read(t *testing.T) {
 var cutListing = regexp.MustCompile("(?s)<!-- code: (\\S+) [^\n]* keep \\[[^\n]* -->\n```go\n.*?```")
 
 // quotedAt returns where a page quotes f, or -1. The fullest frame of a play counts if f has no listing of its own.
-func (f *heartFunction) quotedAt(page string) int {
+func (f *coreFunction) quotedAt(page string) int {
 	if at := f.listedAt(page); at >= 0 {
 		return at
 	}
@@ -99,7 +99,7 @@ func (f *heartFunction) quotedAt(page string) int {
 }
 
 // listedAt returns where a page first lists f, or -1. Package listings checks the cuts.
-func (f *heartFunction) listedAt(page string) int {
+func (f *coreFunction) listedAt(page string) int {
 	whole := strings.Index(page, f.code)
 	signature, _, _ := strings.Cut(f.code, "\n")
 	for _, m := range cutListing.FindAllStringSubmatchIndex(page, -1) {
@@ -111,11 +111,11 @@ func (f *heartFunction) listedAt(page string) int {
 	return whole
 }
 
-func TestAHeartIsShortAndItsPageQuotesItInOrder(t *testing.T) {
+func TestACoreIsShortAndItsPageQuotesItInOrder(t *testing.T) {
 	for n := 1; n <= 8; n++ {
-		lines := map[string]int{}    // by page: step 08 has three chapters, and a heart for each
+		lines := map[string]int{}    // by page: step 08 has three chapters, and a core for each
 		previous := map[string]int{} // where each page quotes the previous function
-		for _, f := range heartOf(t, n) {
+		for _, f := range coreOf(t, n) {
 			lines[f.page] += strings.Count(f.text, "\n") + 1
 			at := f.quotedAt(testdir.Text(t, filepath.Join(root, f.page)))
 			assert.Greater(t, at, previous[f.page], "%s must quote %s, whole or with marked cuts, in the order of %s", f.page, f.name, counterparts.File)
@@ -123,7 +123,7 @@ func TestAHeartIsShortAndItsPageQuotesItInOrder(t *testing.T) {
 		}
 		for page, length := range lines {
 			t.Logf("%s: %d lines", page, length)
-			assert.LessOrEqual(t, length, maxHeart, "the heart on %s is too long: put a complication one named call away", page)
+			assert.LessOrEqual(t, length, maxCore, "the core on %s is too long: put a complication one named call away", page)
 		}
 	}
 }
@@ -131,10 +131,10 @@ func TestAHeartIsShortAndItsPageQuotesItInOrder(t *testing.T) {
 // listedFile matches a row of the table in the comment of a main.go.
 var listedFile = regexp.MustCompile(`(?m)^//\t(\S+\.go) `)
 
-func TestAMainGoNamesTheFilesOfItsHeart(t *testing.T) {
+func TestAMainGoNamesTheFilesOfItsCore(t *testing.T) {
 	for n := 1; n <= 8; n++ {
 		var want, named []string
-		for _, f := range heartOf(t, n) { // which reads each file, so they all exist
+		for _, f := range coreOf(t, n) { // which reads each file, so they all exist
 			if !slices.Contains(want, f.file) {
 				want = append(want, f.file)
 			}
