@@ -383,25 +383,26 @@ func (p published) menu(t *testing.T) {
 func (p published) plays(t *testing.T) {
 	const play, next = `[...document.querySelectorAll(".play")].at(-1)`, ".play:has(.endings) .controls button:last-child"
 	b := browsertest.Start(t, 390, 664)
-	b.Open(p.url + "inside/05-replication.html")
+	b.Open(p.url + "inside/04-journal.html")
 	count := func() string { return b.Text(".play:has(.endings) .controls span") }
 	assert.Empty(t, b.Text(".play .without"), "the answer is out of sight")
 
-	b.Click(next)
 	assert.Equal(t, "Play it without the rule", b.Text(next))
 	assert.Contains(t, b.Text(".play .question"), "Predict")
+	b.Click(next)
+	assert.Contains(t, b.Text(".play del"), "Apply it")
 	b.Press("ArrowRight")
-	assert.Equal(t, "3 of 8", count())
-	assert.Contains(t, b.Text(".play del"), "r.Log.Has(m.Prev)")
+	assert.Equal(t, "3 of 7", count())
 	b.Press("ArrowLeft")
-	assert.Equal(t, "2 of 8", count())
+	b.Press("ArrowLeft")
+	assert.Equal(t, "1 of 7", count())
 
 	swipeLeft(b)
 	b.Await(play + `.querySelector(".current.without")`)
 	assert.Equal(t, "true", b.Value(`document.documentElement.scrollWidth <= innerWidth`))
 
 	b.Call("Emulation.setEmulatedMedia", browsertest.Params{"media": "print"})
-	assert.Equal(t, "8", b.Value(`[...`+play+`.querySelectorAll(".frame")].filter(e => e.checkVisibility()).length`), "paper has every frame")
+	assert.Equal(t, "7", b.Value(`[...`+play+`.querySelectorAll(".frame")].filter(e => e.checkVisibility()).length`), "paper has every frame")
 }
 
 func swipeLeft(b *browsertest.Tab) {
@@ -434,8 +435,7 @@ func (p published) keptFrame(t *testing.T) {
 }
 
 var pagesWithPlays = []string{
-	"inside/01-map.html", "inside/02-concurrency.html", "inside/03-server.html", "inside/04-journal.html",
-	"inside/05-replication.html", "inside/06-catchup.html", "inside/07-failover.html", "inside/08-transactions.html",
+	"inside/04-journal.html", "inside/05-replication.html", "inside/07-failover.html",
 	"source/steps/08-transactions/shards/README.md.html", "source/steps/08-transactions/twophase/README.md.html",
 }
 

@@ -38,9 +38,6 @@ func (r *recording) incidents(since span) (lanes []diagram.Lane) {
 		switch verb, node, _ := strings.Cut(e.Text, " "); {
 		case r.step < firstScripts:
 			add("", e.Text)
-		case (verb == "start" || verb == "restart") && r.isDownAfter(i, node):
-			add(node, "cannot start")
-		case verb == "promote" && r.isDownAfter(i, node):
 		case befalls[verb] != "":
 			add(node, befalls[verb])
 		case e.Text == "heal":
@@ -52,11 +49,6 @@ func (r *recording) incidents(since span) (lanes []diagram.Lane) {
 		}
 	}
 	return lanes
-}
-
-// isDownAfter reports whether a node is down at the end of the move that begins at that index.
-func (r *recording) isDownAfter(move int, node string) bool {
-	return slices.ContainsFunc(r.logsAfter(r.moveAt(move)), func(l diagram.Log) bool { return l.Name == node && l.Role == diagram.Down })
 }
 
 // logsAfter returns the logs in the last picture among some events.

@@ -73,17 +73,9 @@ func TestAFunctionIsListedOnceAndThenOnlyAroundItsMark(t *testing.T) {
 }
 
 func TestTheLastFrameWithoutTheRuleShowsTheHarm(t *testing.T) {
-	const root = "../../.."
-	for picture, signs := range map[string][]string{
-		"03-early-retry-3": {"✗ hears conflict"}, // the story objects only after its next move
-		"06-restart-4":     {"cannot start", "✗ hears error"},
-	} {
-		drawn, err := os.ReadFile(root + "/docs/assets/play-" + picture + ".svg")
-		require.NoError(t, err)
-		for _, sign := range signs {
-			assert.Contains(t, string(drawn), sign, picture)
-		}
-	}
+	drawn, err := os.ReadFile("../../../docs/assets/play-04-early-read-4.svg")
+	require.NoError(t, err)
+	assert.Contains(t, string(drawn), "✗ hears &#34;Alice&#34;") // Bob heard that in the previous frame
 }
 
 func TestAPlayThatTheRunDoesNotBearOutIsRefused(t *testing.T) {
