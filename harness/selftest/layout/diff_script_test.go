@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestADiffShowsTheSmallStoresLinesAndThenTheStepsHeart(t *testing.T) {
+func TestADiffShowsTheSmallStoresLinesAndThenTheStepsCore(t *testing.T) {
 	for n := 1; n <= 8; n++ {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			said, status := runIn(t, root, "sh", "harness/scripts/diff.sh", fmt.Sprint(n))
@@ -25,7 +25,7 @@ func TestADiffShowsTheSmallStoresLinesAndThenTheStepsHeart(t *testing.T) {
 			assert.Contains(t, opening, stepFolder(t, n))
 			assert.Contains(t, opening, "the answer to stage")
 
-			for _, f := range heartOf(t, n) {
+			for _, f := range coreOf(t, n) {
 				assert.Contains(t, step, fmt.Sprintf("%s:%d: %s\n\n%s\n\n", f.file, f.line, f.name, f.text))
 				if f.small != "-" {
 					assert.Regexp(t, `func .*\b`+f.small+`\(`, small, "%s names a function that is not shown", counterparts.File)
