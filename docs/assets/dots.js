@@ -108,7 +108,7 @@ function offerDots(area) {
   const history = JSON.parse(area.dataset.history ?? "");
   const rows = history.bars.map((bar) => dotsRow(history, bar));
   const verdict = dotsElement("output", "");
-  const impossible = dotsElement("button", "md-button", "It can't be done");
+  const impossible = dotsElement("button", "", "It can't be done");
   impossible.type = "button";
   impossible.addEventListener("click", () => {
     verdict.value = history.linearizable
