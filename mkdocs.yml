@@ -112,10 +112,10 @@ nav:
   - Electives:
       - Membership changes: members.md
       - Sharding:
-          - Sharding: 08-partitions.md
+          - Sharding: sharding.md
           - "Lab: Shards": source/steps/08-transactions/shards/README.md.md
       - Two-phase commit:
-          - Two-phase commit: 08-two-phase-commit.md
+          - Two-phase commit: two-phase-commit.md
           - "Lab: Two-phase commit": source/steps/08-transactions/twophase/README.md.md
       - The control plane: control-plane.md
       - Without a leader: without-a-leader.md

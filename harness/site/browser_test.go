@@ -159,7 +159,7 @@ func (p published) chapters(t *testing.T) {
 	assert.Contains(t, b.Text(".next"), "Build 06")
 	assert.Equal(t, "true", b.Value(fitsScreen))
 
-	b.Open(p.url + "08-two-phase-commit.html")
+	b.Open(p.url + "two-phase-commit.html")
 	assert.Equal(t, "0", b.Value(`document.querySelectorAll("iframe").length`), "a tour is not loaded before the reader comes near")
 	b.Value(`document.querySelector(".tour").scrollIntoView()`)
 	b.Await(`document.querySelector(".tour.live")`)
@@ -218,7 +218,7 @@ func (p published) ranking(t *testing.T) {
 	}
 	for word, page := range map[string]string{
 		"install": "from-scratch/index", "windows": "from-scratch/index", "WAL": "04-journal",
-		"idempotent": "03-server", "ReadIndex": "07-failover", "2PC": "08-two-phase-commit",
+		"idempotent": "03-server", "ReadIndex": "07-failover", "2PC": "two-phase-commit",
 		"figure 8": "07-failover", "linearisability": "02-concurrency",
 		"CRDT": "without-a-leader", "distributed lock": "last-page",
 	} {

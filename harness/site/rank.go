@@ -8,7 +8,7 @@ import (
 
 // The pages of the course's two routes.
 var (
-	chapterPage = regexp.MustCompile(`^((01|0[3-8])-[^/]+|02-concurrency|members|real-systems|without-a-leader|last-page)\.html$`)
+	chapterPage = regexp.MustCompile(`^((01|0[3-8])-[^/]+|02-concurrency|members|sharding|two-phase-commit|real-systems|without-a-leader|last-page)\.html$`)
 	stepPage    = regexp.MustCompile(`^source/steps/(\d\d-[^/]+/)?([^/]+/README|[^/]+)\.md\.html$`)
 	buildPage   = regexp.MustCompile(`^from-scratch/(index|members|shards|\d\d-[^/]+)\.html$`)
 
@@ -24,19 +24,19 @@ const (
 
 // keywords lists the words for which a page must come first, although others have them in a heading.
 var keywords = map[string][]string{
-	"from-scratch/index.html":  {"install", "setup", "Windows", "WSL2", "macOS"},
-	"02-concurrency.html":      {"linearisability", "linearisable"},
-	"08-transactions.html":     {"serialisability", "serialisable"},
-	"03-server.html":           {"idempotent", "idempotency"},
-	"04-journal.html":          {"WAL", "fsync"},
-	"05-replication.html":      {"quorum"},
-	"07-failover.html":         {"Raft", "election", "ReadIndex"},
-	"08-two-phase-commit.html": {"2PC", "distributed"},
-	"last-page.html":           {"distributed"},
-	"index.html":               {"distributed", "systems"},
-	"without-a-leader.html":    {"CRDT"},
-	"workshop.html":            {"slides", "cheat", "sheet"},
-	"grading.html":             {"grade", "marks"},
+	"from-scratch/index.html": {"install", "setup", "Windows", "WSL2", "macOS"},
+	"02-concurrency.html":     {"linearisability", "linearisable"},
+	"08-transactions.html":    {"serialisability", "serialisable"},
+	"03-server.html":          {"idempotent", "idempotency"},
+	"04-journal.html":         {"WAL", "fsync"},
+	"05-replication.html":     {"quorum"},
+	"07-failover.html":        {"Raft", "election", "ReadIndex"},
+	"two-phase-commit.html":   {"2PC", "distributed"},
+	"last-page.html":          {"distributed"},
+	"index.html":              {"distributed", "systems"},
+	"without-a-leader.html":   {"CRDT"},
+	"workshop.html":           {"slides", "cheat", "sheet"},
+	"grading.html":            {"grade", "marks"},
 
 	"stuck.html#an-experiment-goes-differently":              {"undo", "changes"},
 	"flags-and-routes.html#refusals":                         {"redirect", "307"},

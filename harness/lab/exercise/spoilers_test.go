@@ -145,7 +145,7 @@ func TestALabShowsNoAnswerToTheExerciseThatItOffers(t *testing.T) {
 func TestEveryExerciseWithAPageIsOfferedByAChapter(t *testing.T) {
 	all, err := exercise.All("../../..")
 	require.NoError(t, err)
-	chapters := pages(t, "docs/0*.md", "docs/last-page.md", "docs/members.md", "docs/control-plane.md", "docs/inside/0*.md", "steps/*/*.md", "steps/08-*/*/README.md")
+	chapters := pages(t, "docs/0*.md", "docs/last-page.md", "docs/members.md", "docs/sharding.md", "docs/two-phase-commit.md", "docs/control-plane.md", "docs/inside/0*.md", "steps/*/*.md", "steps/08-*/*/README.md")
 	for _, e := range all {
 		if e.Dir == "" {
 			continue

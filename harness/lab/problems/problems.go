@@ -92,12 +92,12 @@ func chapters() []chapter {
 			{"Elect with different lists", "The idea in its simplest form", electWithLists},
 			{"Count a joint quorum", "Joint consensus", countJointQuorum},
 		}},
-		{"sharding", "08-partitions.md", [3]problem{
+		{"sharding", "sharding.md", [3]problem{
 			{"Choose the split points", "Range partitioning", chooseSplitPoints},
 			{"Add a group to the ring", "Consistent hashing", growRing},
 			{"Follow the counter", "Lamport clocks", followCounter},
 		}},
-		{"two-phase-commit", "08-two-phase-commit.md", [3]problem{
+		{"two-phase-commit", "two-phase-commit.md", [3]problem{
 			{"Decide without the coordinator", "In doubt: why it blocks", decideInDoubt},
 			{"Crash the coordinator", "Two-phase commit", crashCoordinator},
 			{"Read the primary's log", "Late duplicates", readPrimaryLog},

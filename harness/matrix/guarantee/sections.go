@@ -40,10 +40,10 @@ const (
 	mvcc            = "08-transactions.md#mvcc"
 	writeSkew       = "08-transactions.md#write-skew"
 	serializability = "08-transactions.md#serializability"
-	sharding        = "08-partitions.md#range-partitioning"
-	rebalancing     = "08-partitions.md#rebalancing"
-	twoPhaseCommit  = "08-two-phase-commit.md#two-phase-commit"
-	recovery        = "08-two-phase-commit.md#recovery-without-the-coordinator"
+	sharding        = "sharding.md#range-partitioning"
+	rebalancing     = "sharding.md#rebalancing"
+	twoPhaseCommit  = "two-phase-commit.md#two-phase-commit"
+	recovery        = "two-phase-commit.md#recovery-without-the-coordinator"
 )
 
 // sectionOfScenario holds the scenarios that are about one section, whichever guarantee breaks in them.

@@ -90,8 +90,8 @@ func TestTheRouteGoesOnThroughTheElectives(t *testing.T) {
 	names := route(t, "../../..")
 	assert.Equal(t, []string{
 		"docs/members.md",
-		"docs/08-partitions.md", "steps/08-transactions/shards/README.md",
-		"docs/08-two-phase-commit.md", "steps/08-transactions/twophase/README.md",
+		"docs/sharding.md", "steps/08-transactions/shards/README.md",
+		"docs/two-phase-commit.md", "steps/08-transactions/twophase/README.md",
 		controlPlane, "docs/without-a-leader.md",
 	}, names[slices.Index(names, lastPage)+1:])
 }

@@ -15,7 +15,7 @@ func TestAChapterLinksTheFilesThatItQuotes(t *testing.T) {
 	chapters, err := fs.Glob(os.DirFS("../../../.."), "docs/0*.md")
 	require.NoError(t, err)
 	require.NotEmpty(t, chapters)
-	for _, chapter := range append(chapters, "docs/members.md") {
+	for _, chapter := range append(chapters, "docs/members.md", "docs/sharding.md", "docs/two-phase-commit.md") {
 		p := readPage(t, chapter)
 		prose := strings.Join(p.prose(), "\n")
 		for _, b := range p.blocks {

@@ -135,7 +135,7 @@ func TestEveryTourIsInTheMenu(t *testing.T) {
 }
 
 func TestAChapterShowsItsIdeaInTheSmallStore(t *testing.T) {
-	chapters := []string{"docs/members.md", "docs/08-partitions.md", "docs/08-two-phase-commit.md"}
+	chapters := []string{"docs/members.md", "docs/sharding.md", "docs/two-phase-commit.md"}
 	for n := 1; n <= 8; n++ {
 		chapter, _, _ := numbered(t, n)
 		chapters = append(chapters, chapter)
@@ -248,7 +248,7 @@ func TestNextOffersABuilderEachStageBeforeItsChapter(t *testing.T) {
 		}
 	}
 	leadsTo("docs/from-scratch/members.md", "docs/members.md")
-	leadsTo("docs/from-scratch/shards.md", "docs/08-partitions.md")
+	leadsTo("docs/from-scratch/shards.md", "docs/sharding.md")
 }
 
 func TestNextLeadsAlongTheTeachersTab(t *testing.T) {
