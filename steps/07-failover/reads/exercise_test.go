@@ -230,6 +230,21 @@ func TestAReadTakesOneQuestionAndNoPause(t *testing.T) {
 	}
 }
 
+func TestReadsThatWaitTogetherShareOneQuestion(t *testing.T) {
+	c := newCluster(t, "3")
+	c.read(3, reads.Linearizable) // the other two arrive while its question is open
+	c.read(3, reads.Linearizable)
+	last := c.read(3, reads.Linearizable)
+
+	c.run(time.Second, none)
+	if last.replies != 1 {
+		t.Fatalf("Three reads arrived at n3, and the last got %d replies.", last.replies)
+	}
+	if c.questions > 2 {
+		t.Fatal("Two reads waited at n3 when it asked, and each needed a question of its own. An answer releases all the reads that came before the question.")
+	}
+}
+
 func TestReadsAtOtherLevelsAreLeftAlone(t *testing.T) {
 	for _, level := range replication.Levels {
 		c := newCluster(t, "3")
