@@ -20,7 +20,6 @@ theme:
   icon:
     logo: material/layers-triple
   features:
-    - navigation.tabs
     - navigation.top
     - content.code.copy
   palette:
@@ -69,87 +68,79 @@ markdown_extensions:
   - pymdownx.inlinehilite
   - pymdownx.superfences
 
-# The first tab is the course, with three pages at each number. A test checks that "Next" leads along both of its routes.
+# One sidebar. The numbered sections are the route, and a test checks that "Next" leads along it.
 nav:
-  - The course:
-      - Home: index.md
-      - The playground: playground.md
-      - Reading Go: go.md
-      - "Build your own: set up": from-scratch/index.md
-      - 01 A map:
-          - "Chapter 01: A map": 01-map.md
-          - "Lab 01: A map": source/steps/01-map/README.md.md
-          - "Build 01: A map": from-scratch/01-map.md
-      - 02 Concurrency:
-          - "Chapter 02: Concurrency": 02-concurrency.md
-          - "Lab 02: Concurrency": source/steps/02-concurrency/README.md.md
-          - "Build 02: A lock": from-scratch/02-lock.md
-      - 03 A server:
-          - "Chapter 03: A server": 03-server.md
-          - "Lab 03: A server": source/steps/03-server/README.md.md
-          - "Build 03: Sessions": from-scratch/03-sessions.md
-      - 04 A write-ahead log:
-          - "Chapter 04: A write-ahead log": 04-journal.md
-          - "Lab 04: A write-ahead log": source/steps/04-journal/README.md.md
-          - "Build 04: A write-ahead log": from-scratch/04-log.md
-      - 05 Replication:
-          - "Chapter 05: Replication": 05-replication.md
-          - "Lab 05: Replication": source/steps/05-replication/README.md.md
-          - "Build 05: Replication": from-scratch/05-replication.md
-      - 06 Snapshots:
-          - "Chapter 06: Snapshots": 06-catchup.md
-          - "Lab 06: Snapshots": source/steps/06-catchup/README.md.md
-          - "Build 06: Snapshots": from-scratch/06-snapshots.md
-      - "07 Failover: Raft":
-          - "Chapter 07: Raft": 07-failover.md
-          - "Lab 07: Raft": source/steps/07-failover/README.md.md
-          - "Build 07: An election": from-scratch/07-election.md
-      - 08 Transactions:
-          - "Chapter 08: Transactions": 08-transactions.md
-          - "Lab 08: Transactions": source/steps/08-transactions/README.md.md
-          - "Build 08: Transactions": from-scratch/08-transactions.md
-      - "A distributed lock": last-page.md
-  - Electives:
-      - Membership changes: members.md
-      - Sharding:
-          - Sharding: sharding.md
-          - "Lab: Shards": source/steps/08-transactions/shards/README.md.md
-      - Two-phase commit:
-          - Two-phase commit: two-phase-commit.md
-          - "Lab: Two-phase commit": source/steps/08-transactions/twophase/README.md.md
-      - The control plane: control-plane.md
-      - Without a leader: without-a-leader.md
-      - What real systems do: real-systems.md
-  - Go deeper:
-      - Exercises: source/exercises/README.md.md
+  - Home: index.md
+  - 01 A map:
+      - "Chapter 01: A map": 01-map.md
+      - "Lab 01: A map": source/steps/01-map/README.md.md
+  - 02 Concurrency:
+      - "Chapter 02: Concurrency": 02-concurrency.md
+      - "Lab 02: Concurrency": source/steps/02-concurrency/README.md.md
+  - 03 A server:
+      - "Chapter 03: A server": 03-server.md
+      - "Lab 03: A server": source/steps/03-server/README.md.md
+  - 04 A write-ahead log:
+      - "Chapter 04: A write-ahead log": 04-journal.md
+      - "Lab 04: A write-ahead log": source/steps/04-journal/README.md.md
+  - 05 Replication:
+      - "Chapter 05: Replication": 05-replication.md
+      - "Lab 05: Replication": source/steps/05-replication/README.md.md
+  - 06 Snapshots:
+      - "Chapter 06: Snapshots": 06-catchup.md
+      - "Lab 06: Snapshots": source/steps/06-catchup/README.md.md
+  - 07 Raft:
+      - "Chapter 07: Raft": 07-failover.md
+      - "Lab 07: Raft": source/steps/07-failover/README.md.md
+  - 08 Transactions:
+      - "Chapter 08: Transactions": 08-transactions.md
+      - "Lab 08: Transactions": source/steps/08-transactions/README.md.md
+  - A distributed lock: last-page.md
+  - Practice:
       - Raft puzzles: puzzles.md
+      - The playground: playground.md
+      - Exercises: source/exercises/README.md.md
       - Problem sheets: problems.md
-      - The theory: theory.md
-      - The code in detail:
-          - Reading the code: source/steps/README.md.md
-          - "Inside 01: A map": inside/01-map.md
-          - "Inside 02: Concurrency": inside/02-concurrency.md
-          - Shared memory: shared-memory.md
-          - "Inside 03: A server": inside/03-server.md
-          - "Inside 04: A write-ahead log": inside/04-journal.md
-          - "Inside 05: Replication": inside/05-replication.md
-          - "Inside 06: Snapshots": inside/06-catchup.md
-          - "Inside 07: Raft": inside/07-failover.md
-          - "Inside 08: Transactions": inside/08-transactions.md
-          - "Inside 08: Sharding": inside/08-partitions.md
-          - "Inside 08: Two-phase commit": inside/08-two-phase-commit.md
-      - Testing and running the steps:
-          - How the stores are tested: harness.md
-          - Benchmarks: bench.md
-  - For builders:
-      - The judge: your-own-store.md
-      - The HTTP protocol: protocol.md
+  - Build your own:
+      - "Build your own: set up": from-scratch/index.md
+      - "Build 01: A map": from-scratch/01-map.md
+      - "Build 02: A lock": from-scratch/02-lock.md
+      - "Build 03: Sessions": from-scratch/03-sessions.md
+      - "Build 04: A write-ahead log": from-scratch/04-log.md
+      - "Build 05: Replication": from-scratch/05-replication.md
+      - "Build 06: Snapshots": from-scratch/06-snapshots.md
+      - "Build 07: An election": from-scratch/07-election.md
+      - "Build 08: Transactions": from-scratch/08-transactions.md
       - "Build: Members": from-scratch/members.md
       - "Build: Shards": from-scratch/shards.md
-      - Deterministic simulation: from-scratch/simulator.md
       - Challenges: challenges.md
+      - The judge: your-own-store.md
+      - The HTTP protocol: protocol.md
+      - Deterministic simulation: from-scratch/simulator.md
       - Bring your own Raft: your-own-raft.md
-  - Teach it:
+  - Further topics:
+      - The theory: theory.md
+      - Membership changes: members.md
+      - Sharding: sharding.md
+      - "Lab: Shards": source/steps/08-transactions/shards/README.md.md
+      - Two-phase commit: two-phase-commit.md
+      - "Lab: Two-phase commit": source/steps/08-transactions/twophase/README.md.md
+      - Without a leader: without-a-leader.md
+      - The control plane: control-plane.md
+      - Shared memory: shared-memory.md
+      - What real systems do: real-systems.md
+  - Reading the code:
+      - Reading the code: source/steps/README.md.md
+      - Reading Go: go.md
+      - "Inside 01: A map": inside/01-map.md
+      - "Inside 02: Concurrency": inside/02-concurrency.md
+      - "Inside 03: A server": inside/03-server.md
+      - "Inside 04: A write-ahead log": inside/04-journal.md
+      - "Inside 05: Replication": inside/05-replication.md
+      - "Inside 06: Snapshots": inside/06-catchup.md
+      - "Inside 07: Raft": inside/07-failover.md
+      - "Inside 08: Transactions": inside/08-transactions.md
+  - Teaching:
       - Teaching: workshop.md
       - "Workshop: Raft": workshop-raft.md
       - "Workshop: one machine": workshop-one-machine.md
@@ -161,6 +152,8 @@ nav:
       - Glossary: glossary.md
       - Flags and routes: flags-and-routes.md
       - Running a cluster: running.md
+      - How the stores are tested: harness.md
+      - Benchmarks: bench.md
       - Our store as a Go library: library.md
       - Upgrading: upgrading.md
       - Further reading: further-reading.md

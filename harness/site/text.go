@@ -45,7 +45,7 @@ func (s *Site) text(name, text string) string {
 	page = standing.ReplaceAllString(page, `<p class="standing">$1<progress value="$2" max="$3" aria-hidden="true"></progress></p>`)
 	switch name {
 	case "index.md":
-		page = "---\ntitle: Learn distributed systems with a key-value store in eight steps\nhide: [navigation, toc]\n---\n" + page
+		page = "---\ntitle: Learn distributed systems with a key-value store in eight steps\nhide: [toc]\n---\n" + page
 	case "glossary.md":
 		page = headEntries(page)
 	case "harness.md", "playground.md", "puzzles.md": // they need the room

@@ -66,10 +66,10 @@ func linkTo(t *testing.T, name string) onward {
 	return onward{}
 }
 
-// listedUnder returns the pages that mkdocs.yml lists under a key of its second level, such as a tab of the menu.
+// listedUnder returns the pages in the section of the menu whose title matches a regular expression.
 func listedUnder(t *testing.T, key string) (names []string) {
 	t.Helper()
-	list := regexp.MustCompile(`(?m)^` + key + `:\n((?:    .*\n)+)`).FindStringSubmatch(testdir.Text(t, "../../../../mkdocs.yml"))
+	list := regexp.MustCompile(`(?m)^  - ` + key + `:\n((?:    .*\n)+)`).FindStringSubmatch(testdir.Text(t, "../../../../mkdocs.yml"))
 	require.NotNil(t, list, "mkdocs.yml has no %q", key)
 	for _, name := range regexp.MustCompile(`\S+\.md`).FindAllString(list[1], -1) {
 		names = append(names, fileOf(name))
@@ -85,39 +85,34 @@ func fileOf(entry string) string {
 	return "docs/" + entry
 }
 
-// thePath returns the pages in the first tab of the site's menu.
-func thePath(t *testing.T) []string {
-	names := listedUnder(t, `nav:\n  - .*`)
-	require.Greater(t, len(names), 24, "three pages at each number, and more")
-	return names
-}
-
 // lastPage ends the route, so it has no Next.
 const lastPage = "docs/last-page.md"
 
 // theRoute returns the pages that Next leads a reader through, from chapter 01 on.
-func theRoute(t *testing.T) []string {
-	offTheRoute := []string{"docs/index.md", "docs/playground.md", "docs/go.md"}
-	return slices.DeleteFunc(thePath(t), func(name string) bool {
-		return isBuildPage(name) || slices.Contains(offTheRoute, name)
-	})
+func theRoute(t *testing.T) (names []string) {
+	for n := 1; n <= 8; n++ {
+		chapter, step, _ := numbered(t, n)
+		names = append(names, chapter, step)
+	}
+	return append(names, lastPage)
 }
 
-func isBuildPage(name string) bool { return strings.HasPrefix(name, "docs/from-scratch/") }
-
-// numbered returns the chapter, the step's page and the Build page of a number, which the menu must list in that order.
+// numbered returns the chapter, the lab and the Build page of a number, as the menu lists them.
 func numbered(t *testing.T, n int) (chapter, step, build string) {
-	names := thePath(t)
-	i := slices.IndexFunc(names, func(name string) bool { return strings.HasPrefix(name, fmt.Sprintf("docs/%02d-", n)) })
-	require.Positive(t, i)
-	require.Regexp(t, fmt.Sprintf(`^steps/%02d-.*/README.md$`, n), names[i+1])
-	require.Regexp(t, fmt.Sprintf(`^docs/from-scratch/%02d-`, n), names[i+2])
-	return names[i], names[i+1], names[i+2]
+	names := listedUnder(t, fmt.Sprintf("%02d .*", n))
+	require.Len(t, names, 2, "a number has a chapter and a lab")
+	require.Regexp(t, fmt.Sprintf(`^docs/%02d-`, n), names[0])
+	require.Regexp(t, fmt.Sprintf(`^steps/%02d-.*/README.md$`, n), names[1])
+
+	build = listedUnder(t, "Build your own")[n] // after the set-up
+	require.Regexp(t, fmt.Sprintf(`^docs/from-scratch/%02d-`, n), build)
+	return names[0], names[1], build
 }
 
 func TestTheMenuCallsEveryPageByItsTitle(t *testing.T) {
 	entries := regexp.MustCompile(`(?m)^ +- "?(.+?)"?: (\S+\.md)$`).FindAllStringSubmatch(testdir.Text(t, "../../../../mkdocs.yml"), -1)
-	require.Greater(t, len(entries), 80)
+	require.Greater(t, len(entries), len(theRoute(t)))
+	assert.LessOrEqual(t, len(entries), 75, "one topic has one page")
 	for _, entry := range entries {
 		if name := fileOf(entry[2]); name != "docs/index.md" {
 			assert.Equal(t, entry[1], linkTo(t, name).text, name)
@@ -125,12 +120,12 @@ func TestTheMenuCallsEveryPageByItsTitle(t *testing.T) {
 	}
 }
 
-func TestEveryTourIsInTheMenu(t *testing.T) {
+func TestEveryInsidePageIsInTheMenu(t *testing.T) {
 	inside, err := filesOf("../../../../docs/inside", ".md")
 	require.NoError(t, err)
 	require.NotEmpty(t, inside)
 	for _, name := range inside {
-		assert.Contains(t, listedUnder(t, "  - Go deeper"), "docs/inside/"+name)
+		assert.Contains(t, listedUnder(t, "Reading the code"), "docs/inside/"+name)
 	}
 }
 
@@ -169,7 +164,7 @@ func TestALabLeadsToItsInsidePageAndThatToEveryExercise(t *testing.T) {
 	}
 }
 
-func TestNextLeadsAReaderAlongTheMenuPastEveryBuildPage(t *testing.T) {
+func TestNextLeadsAReaderAlongTheMenu(t *testing.T) {
 	names := theRoute(t)
 	assert.Equal(t, names[0], nextOf(t, "README.md"))
 	assert.Equal(t, names[0], nextOf(t, "docs/index.md"))
@@ -200,7 +195,7 @@ func TestEveryPageOfTheRouteSaysWhereItStands(t *testing.T) {
 
 func TestTheLastPageOffersEveryElectiveAndNextLeadsBack(t *testing.T) {
 	_, offered, _ := strings.Cut(strings.Join(readPage(t, lastPage).lines, "\n"), "## If you want more")
-	names := slices.DeleteFunc(listedUnder(t, "  - Electives"), isBuildPage)
+	names := listedUnder(t, "Further topics")
 	for i, name := range names {
 		if chapter, ok := strings.CutPrefix(name, "docs/"); ok {
 			assert.Contains(t, offered, "]("+chapter+")")
@@ -251,8 +246,8 @@ func TestNextOffersABuilderEachStageBeforeItsChapter(t *testing.T) {
 	leadsTo("docs/from-scratch/shards.md", "docs/sharding.md")
 }
 
-func TestNextLeadsAlongTheTeachersTab(t *testing.T) {
-	names := listedUnder(t, "  - Teach it")
+func TestNextLeadsAlongTheTeachersPages(t *testing.T) {
+	names := listedUnder(t, "Teaching")
 	for i, name := range names[:len(names)-1] {
 		assert.Equal(t, names[i+1], nextOf(t, name), "after %s", name)
 	}
@@ -262,7 +257,7 @@ func TestEveryPageEndsWithOneNextUnlessItIsLookedUp(t *testing.T) {
 	names, err := filesOf("../../../../docs", ".md")
 	require.NoError(t, err)
 	require.NotEmpty(t, names)
-	withoutNext := slices.Concat(listedUnder(t, "  - Reference"), listedUnder(t, "      - Testing and running the steps"),
+	withoutNext := slices.Concat(listedUnder(t, "Reference"),
 		[]string{lastPage, "docs/go.md", "docs/your-own-store.md", "docs/protocol.md", "docs/grading.md"})
 	for _, name := range names {
 		name = "docs/" + name
