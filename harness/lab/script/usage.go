@@ -233,7 +233,7 @@ func (w *World) judge(word, pattern string) (fits bool, meaning string) {
 		_, err := node.ParsePosition(word)
 		return err == nil, "a position, such as 2@1.n1"
 	case "MESSAGE":
-		return slices.Contains(messageKinds, word), "one of " + strings.Join(messageKinds, ", ")
+		return slices.Contains(messageKinds, MessageType(word)), "one of " + strings.Join(messageKinds, ", ")
 	case "TIME":
 		d, err := time.ParseDuration(word)
 		return err == nil && d >= 0, "a time with its unit, such as 2s or 50ms"

@@ -45,7 +45,7 @@ func (s Line) Wait() (err error) {
 // until carries out "wait until n1 sends n2 SnapshotOffer", or the same with "pass". A script that waits for
 // its message need not know a timer's length, or how many other messages come first.
 func (s Line) until() error {
-	from, to, kind := s.Member(2), s.Member(4), s.Word(5)
+	from, to, kind := s.Member(2), s.Member(4), MessageType(s.Word(5))
 	if from == nil || to == nil {
 		return errNoLeader
 	}

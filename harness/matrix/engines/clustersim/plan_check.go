@@ -26,6 +26,9 @@ func ReadPlan(text []byte) (p Plan, err error) {
 	if err != nil {
 		return p, fmt.Errorf("sim: read the plan: %w", err)
 	}
+	for i := range p.Faults {
+		p.Faults[i].When.renameMessage()
+	}
 	return p, p.check()
 }
 

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 
+	"zeyrho/harness/lab/script"
 	"zeyrho/harness/rig/memdisk"
 	"zeyrho/steps/05-replication/node"
 )
@@ -33,6 +34,14 @@ const (
 // aboutMessage reports whether t waits for a message, and so for an event that has a peer.
 func (t Trigger) aboutMessage() bool {
 	return strings.HasPrefix(t.Event, sends) || strings.HasPrefix(t.Event, receives)
+}
+
+// renameMessage gives the message in a saved trigger, such as "sends Want", the name of its type.
+func (t *Trigger) renameMessage() {
+	if words := strings.SplitN(t.Event, " ", 3); t.aboutMessage() {
+		words[1] = script.MessageType(words[1])
+		t.Event = strings.Join(words, " ")
+	}
 }
 
 // observeSend reports whether a fault has taken m out of the network.
