@@ -106,7 +106,7 @@ func TestOnlyAStepWithTransactionsRunsSeveralGroups(t *testing.T) {
 }
 
 func TestAPlanThatWasSavedWithAnOldNameWaitsForTheSameMessage(t *testing.T) {
-	const saved = `{"scenario": "saved", "column": "06", "nodes": 3, "work": {"clients": 1, "keys": 1, "rate": 1}, "times": {"faults": "2s"},
+	const saved = `{"scenario": "saved", "column": "06", "nodes": 3, "acks": 2, "work": {"clients": 1, "keys": 1, "rate": 1}, "times": {"faults": "2s"},
 		"faults": [{"at": "0s", "kind": "kill", "node": "self", "when": {"event": "sends Piece (Data)", "nth": 1}}]}`
 	p, err := clustersim.ReadPlan([]byte(saved))
 	require.NoError(t, err)
