@@ -60,7 +60,7 @@ func TestReadWaits(t *testing.T) {
 		Rule:     "A read waits until no write is under way.",
 		Function: "locked.Map.Get",
 		Read:     "docs/inside/02-concurrency.md#reads-share-it",
-		Without:  "steps/02-concurrency/stories/without/read-waits.diff",
+		Without:  "harness/zoo/without/02/read-waits.diff",
 	}, func(c *cast.Cast) {
 		slow := newSlowLocks(c)
 		s := locked.NewMapWith(slow.newLock())
@@ -83,7 +83,7 @@ func TestAllStripes(t *testing.T) {
 		Rule:     "A page shows all stripes at one instant.",
 		Function: "locked.Striped.Scan",
 		Read:     "docs/inside/02-concurrency.md#many-locks-instead-of-one",
-		Without:  "steps/02-concurrency/stories/without/all-stripes.diff",
+		Without:  "harness/zoo/without/02/all-stripes.diff",
 	}, func(c *cast.Cast) {
 		slow := newSlowLocks(c)
 		s := locked.NewStripedWith(2, slow.newLock)
@@ -126,7 +126,7 @@ func TestEarlyCheck(t *testing.T) {
 		Rule:     "A condition goes into the log with its command, and is checked when that is applied.",
 		Function: "mapped.Store.Do",
 		Read:     "docs/shared-memory.md#a-log-in-a-file",
-		Without:  "steps/02-concurrency/stories/without/early-check.diff",
+		Without:  "harness/zoo/without/02/early-check.diff",
 	}, func(c *cast.Cast) {
 		file := filepath.Join(c.T.TempDir(), "seats.kv")
 		hers, his := openFile(c.T, file), openFile(c.T, file)

@@ -33,7 +33,7 @@ func TestEarlyRetry(t *testing.T) {
 		Rule:     "A retry waits while its first copy is under way.",
 		Function: "session.Store.lookUp",
 		Read:     "docs/inside/03-server.md#a-retry-comes-early",
-		Without:  "steps/03-server/stories/without/early-retry.diff",
+		Without:  "harness/zoo/without/03/early-retry.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
 		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
@@ -52,7 +52,7 @@ func TestHangUp(t *testing.T) {
 		Rule:     "A command that has begun is finished, even if its caller has gone.",
 		Function: "session.Store.DoOnce",
 		Read:     "docs/inside/03-server.md#a-retry-comes-early",
-		Without:  "steps/03-server/stories/without/hang-up.diff",
+		Without:  "harness/zoo/without/03/hang-up.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
 		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
@@ -75,7 +75,7 @@ func TestSharedTable(t *testing.T) {
 		Rule:     "Only one goroutine at a time uses the session table.",
 		Function: "session.Store.record",
 		Read:     "docs/inside/03-server.md#a-retry-comes-early",
-		Without:  "steps/03-server/stories/without/shared-table.diff",
+		Without:  "harness/zoo/without/03/shared-table.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
 		lock := cast.Locker(s.Store)
@@ -99,7 +99,7 @@ func TestLateCopy(t *testing.T) {
 		Rule:     "A request with a lower number than its slot's is neither applied nor denied.",
 		Function: "session.Table.Answer",
 		Read:     "docs/inside/03-server.md#the-slots",
-		Without:  "steps/03-server/stories/without/late-copy.diff",
+		Without:  "harness/zoo/without/03/late-copy.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
 		hers := s.openSession()
@@ -121,7 +121,7 @@ func TestLateRefusal(t *testing.T) {
 		Rule:     "A conflict is an answer too, so it is recorded and repeated.",
 		Function: "session.Table.Record",
 		Read:     "docs/inside/03-server.md#the-slots",
-		Without:  "steps/03-server/stories/without/late-refusal.diff",
+		Without:  "harness/zoo/without/03/late-refusal.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
 		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
@@ -161,7 +161,7 @@ func TestForgottenSession(t *testing.T) {
 		Rule:     "A request from an unknown session is neither applied nor denied.",
 		Function: "session.Table.Answer",
 		Read:     "docs/inside/03-server.md#the-table-is-full",
-		Without:  "steps/03-server/stories/without/forgotten-session.diff",
+		Without:  "harness/zoo/without/03/forgotten-session.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
 		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
@@ -219,7 +219,7 @@ func TestNewSession(t *testing.T) {
 		Rule:     "A write gets a new session only if no earlier copy can have been applied.",
 		Function: "client.write.try",
 		Read:     "docs/inside/03-server.md#a-new-session",
-		Without:  "steps/03-server/stories/without/new-session.diff",
+		Without:  "harness/zoo/without/03/new-session.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
 		n := newNetwork(s, 3)

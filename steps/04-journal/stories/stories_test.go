@@ -18,7 +18,7 @@ func TestOneSeat(t *testing.T) {
 		Rule:     "A command is written down, applied at its place in the log, and answered.",
 		Function: "durable.Engine.Commit",
 		Read:     "docs/inside/04-journal.md#commit",
-		Without:  "steps/04-journal/stories/without/one-seat.diff",
+		Without:  "harness/zoo/without/04/one-seat.diff",
 	}, func(c *cast.Cast) {
 		c.Say("A new store begins its log with its settings.")
 		s := start(c)
@@ -35,7 +35,7 @@ func TestRestart(t *testing.T) {
 		Rule:     "A restart applies every entry of the log again, at the same index.",
 		Function: "durable.Engine.replay",
 		Read:     "docs/inside/04-journal.md#replay",
-		Without:  "steps/04-journal/stories/without/restart.diff",
+		Without:  "harness/zoo/without/04/restart.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
 		s.book("Alice", "seat")
@@ -88,7 +88,7 @@ func TestHalfApplied(t *testing.T) {
 		Rule:     "Readers wait while a batch is being applied.",
 		Function: "durable.Engine.Commit",
 		Read:     "docs/inside/04-journal.md#what-a-reader-sees",
-		Without:  "steps/04-journal/stories/without/half-applied.diff",
+		Without:  "harness/zoo/without/04/half-applied.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
 		c.Say("The store's goroutine will be paused while it changes the map.")
@@ -108,7 +108,7 @@ func TestGroupCommit(t *testing.T) {
 		Rule:     "Writes that arrive during a sync wait for the next sync, and share it.",
 		Function: "durable.Store.commitNext",
 		Read:     "docs/inside/04-journal.md#take-a-batch",
-		Without:  "steps/04-journal/stories/without/group-commit.diff",
+		Without:  "harness/zoo/without/04/group-commit.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
 		s.slowSync()
@@ -214,7 +214,7 @@ func TestUnreadableProof(t *testing.T) {
 		Rule:     "Nothing is cut off merely because the disk cannot be read.",
 		Function: "journal.Journal.torn",
 		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
-		Without:  "steps/04-journal/stories/without/unreadable-proof.diff",
+		Without:  "harness/zoo/without/04/unreadable-proof.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
 		s.book("Alice", "A1")
@@ -235,7 +235,7 @@ func TestSharedQueue(t *testing.T) {
 		Rule:     "A goroutine takes the queue's lock before it enters, and releases it afterwards.",
 		Function: "queue.Queue.Enter",
 		Read:     "docs/inside/04-journal.md#wait-in-the-queue",
-		Without:  "steps/04-journal/stories/without/shared-queue.diff",
+		Without:  "harness/zoo/without/04/shared-queue.diff",
 	}, func(c *cast.Cast) {
 		q := queue.New[string](queue.Config{}.WithDefaults())
 		enter := cast.Request{Words: "enter the queue", Send: func(context.Context) (string, error) {
@@ -282,7 +282,7 @@ func TestLongWait(t *testing.T) {
 		Rule:     "Once a write has waited a second in the queue, it is refused, and so are newcomers.",
 		Function: "durable.Store.commitNext",
 		Read:     "docs/inside/04-journal.md#wait-in-the-queue",
-		Without:  "steps/04-journal/stories/without/long-wait.diff",
+		Without:  "harness/zoo/without/04/long-wait.diff",
 	}, func(c *cast.Cast) {
 		s := startWith(c, queue.Config{Wait: time.Second})
 		s.slowSync()
@@ -306,7 +306,7 @@ func TestFullDisk(t *testing.T) {
 		Rule:     "A failed write is cut off the log, and the store carries on.",
 		Function: "journal.Journal.Append",
 		Read:     "docs/inside/04-journal.md#a-write-or-a-sync-fails",
-		Without:  "steps/04-journal/stories/without/full-disk.diff",
+		Without:  "harness/zoo/without/04/full-disk.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
 		c.Then("the disk has only 20 bytes left", s.disk.FailNextWrite)

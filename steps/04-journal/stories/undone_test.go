@@ -14,7 +14,7 @@ func TestUndoneCancellation(t *testing.T) {
 		Rule:     "A delete is synced before it is acknowledged, like any other write.",
 		Function: "durable.Engine.Commit",
 		Read:     "docs/inside/04-journal.md#make-it-safe",
-		Without:  "steps/04-journal/stories/without/undone-cancellation.diff",
+		Without:  "harness/zoo/without/04/undone-cancellation.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
 		s.book("Alice", "seat")

@@ -16,7 +16,7 @@ func TestUnsyncedFrames(t *testing.T) {
 		Rule:     "A frame's note says how far the log was synced, and never more.",
 		Function: "journal.Journal.Append",
 		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
-		Without:  "steps/04-journal/stories/without/unsynced-frames.diff",
+		Without:  "harness/zoo/without/04/unsynced-frames.diff",
 	}, func(c *cast.Cast) {
 		c.Say("This store runs with -sync never, so it may lose bookings. But it must open again.")
 		s := &server{cast: c, disk: slowdisk.New(c)}

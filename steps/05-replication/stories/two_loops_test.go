@@ -25,7 +25,7 @@ func TestEarlyAck(t *testing.T) {
 			Rule:     "A follower says that it has an entry only after its sync.",
 			Function: "node.Loop.Run",
 			Read:     "docs/inside/05-replication.md#a-node-lives-in-turns",
-			Without:  "steps/05-replication/stories/without/early-ack.diff",
+			Without:  "harness/zoo/without/05/early-ack.diff",
 		})
 		const booking = 2 // the index of Alice's entry
 

@@ -17,7 +17,7 @@ import (
 )
 
 // editFiles match the edits of the steps that have the form of a bug of the zoo.
-var editFiles = []string{"harness/zoo/bugs/*.diff", "steps/*/stories/without/*.diff", "solutions/0*/*/*/*.diff"}
+var editFiles = []string{"harness/zoo/bugs/*.diff", "harness/zoo/without/*/*.diff", "solutions/0*/*/*/*.diff"}
 
 // checkPlanted checks that every edit of the steps still fits and compiles: the zoo's bugs, the removals
 // of the stories' rules, and the exercises' starters and their right and wrong answers.

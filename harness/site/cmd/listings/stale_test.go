@@ -19,7 +19,7 @@ func TestARenameAndARewrittenLineAreFoundEverywhere(t *testing.T) {
 	const frames = "story: 01 x\nframes:\n  - move: x\n    headline: x\n"
 	stale := map[string]string{
 		"harness/zoo/bugs/01a-name.diff":         "Title: x\n@@ tally.countVote @@\n-return b\n+return !b\n",
-		"steps/01-map/stories/without/line.diff": "Title: x\n@@ tally.first @@\n-return countVote(1 > 0)\n+return true\n",
+		"harness/zoo/without/01/line.diff": "Title: x\n@@ tally.first @@\n-return countVote(1 > 0)\n+return true\n",
 		"solutions/01-map/1-x/wrong/call.diff":   "Title: x\n@@ tally.first @@\n-return\n+return countVote(true) &&\n",
 		"steps/01-map/stories/01-x.txt":          "Function: tally.countVote\n",
 		"docs/plays/01-function.yml":             frames + "    function: tally.countVote\n",
