@@ -265,6 +265,8 @@ func (p published) firstPuzzle(t *testing.T) {
 	b.Value(`for (let i = 0; i < 8; i++) ` + firstBoard + `.querySelector('[data-key="show"]').click()`)
 	assert.Contains(t, b.Text("[slot=onward] a"), "chapter 01")
 	assert.Equal(t, "Put the rule back", b.Value(firstBoard+`.querySelector('[data-key="rule"]').textContent`))
+	b.Value(firstBoard + `.querySelector('[data-key="link"]').click()`)
+	assert.Contains(t, b.Value(firstBoard+`.querySelector("input").value`), p.url+"#puzzle=wrong-heir&moves=kill+n3")
 
 	b.Open(p.url + "05-replication.html")
 	assert.Equal(t, "0", b.Value(`document.querySelectorAll("[rel=next], [rel=prev]").length`), "the theme's keys n and p would leave a puzzle")
@@ -323,6 +325,12 @@ func (p published) logs(t *testing.T) {
 	b.Await(`document.querySelector(".tour.live")`)
 	bottom := bottomOf(".logs")
 	assert.Equal(t, "true", b.Value(bottom+` <= innerHeight`), "they end at %s", b.Value(bottom))
+
+	b.Prefer("prefers-reduced-motion", "reduce") // a click then jumps to its result
+	b.Value(`for (const button of ["#leave", "[data-ask='write y']"]) ` + inner + `.querySelector(button).click()`)
+	b.Reload()
+	b.Await(`document.querySelector(".tour.live")`)
+	assert.Contains(t, b.Value(inner+`.querySelector(".narrative").textContent`), "y=1 is written", "her run outlasts a reload")
 }
 
 func (p published) blocks(t *testing.T) {

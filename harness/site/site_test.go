@@ -96,7 +96,7 @@ func TestTheSimulatorsNarrativeIsColouredAndInColumns(t *testing.T) {
 
 // A browser that lacks this function drops the whole declaration, and with it an entry's box.
 func TestNoStyleOfTheSiteNeedsLightDark(t *testing.T) {
-	for _, pattern := range []string{"*/assets/*", "cmd/offline/*.css", "../../docs/assets/extra.css", "../../docs/assets/play.css"} {
+	for _, pattern := range []string{"*/assets/*", "cmd/offline/*.css", "../../docs/assets/extra.css", "../../docs/assets/play.css", "../../docs/assets/dots.css"} {
 		files, err := filepath.Glob(pattern)
 		require.NoError(t, err)
 		require.NotEmpty(t, files, pattern)

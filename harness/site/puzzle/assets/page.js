@@ -203,7 +203,7 @@ class Board {
     const narrative = /** @type {HTMLElement} */ (find(".narrative"));
     const mark = game.isReplay && find(".differs");
     narrative.scrollTop = mark
-      ? mark.offsetTop - narrative.clientHeight / 3
+      ? mark.offsetTop - (narrative.clientHeight - mark.offsetHeight) / 2
       : narrative.scrollHeight;
     const news = board.querySelectorAll(".step:last-child > div, .status p:not(.quiet)");
     announcer.textContent = [...news].map((line) => line.textContent).join(". ");
