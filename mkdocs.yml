@@ -20,7 +20,6 @@ theme:
   icon:
     logo: material/layers-triple
   features:
-    - navigation.top
     - content.code.copy
   palette:
     - media: "(prefers-color-scheme: light)"

@@ -32,19 +32,33 @@
 }
 
 // Readers paste error messages and ask questions. To the theme's search, a colon, a quote or a dash is an operator,
-// and a bracket is part of a word. So its worker gets only the words.
+// and a bracket is part of a word. So its worker gets only the words. It can't search for a phrase either, so each
+// message that Troubleshooting quotes has a tag, such as command_not_found: see harness/site/rank.go.
 {
-  const queryType = 2; // the theme's number for a message with a query
-  const word = /[\p{L}\p{N}]+(?:[._/'][\p{L}\p{N}]+)*/gu;
+  const setupType = 0; // the theme's numbers for the messages to its worker
+  const queryType = 2;
+  /** @type {string[]} */
+  let messageTags = [];
+
+  /** @param {string} query */
+  const rewrite = (query) => {
+    const words = query.match(/[\p{L}\p{N}]+(?:[._/'][\p{L}\p{N}]+)*/gu) ?? [];
+    const asTag = `_${query.toLowerCase().replace(/[^a-z]+/g, "_")}_`;
+    const quoted = messageTags.filter((tag) => asTag.includes(`_${tag}_`));
+    return [...quoted.map((tag) => `${tag}^100`), ...words].join(" "); // ^ outweighs other pages' tags
+  };
+
   window.Worker = class extends Worker {
     /**
      * @override
      * @param {any} message
      */
-    postMessage(message) {
-      const isQuery = message.type === queryType;
-      const data = isQuery ? (message.data.match(word) ?? []).join(" ") : message.data;
-      super.postMessage({ ...message, data });
+    postMessage({ type, data }) {
+      if (type === setupType) {
+        const tags = data.docs.flatMap((/** @type {{tags?: string[]}} */ doc) => doc.tags ?? []);
+        messageTags = [...new Set(tags)].filter((tag) => tag.includes("_"));
+      }
+      super.postMessage({ type, data: type === queryType ? rewrite(data) : data });
     }
   };
 

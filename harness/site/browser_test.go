@@ -1,11 +1,14 @@
 package site_test
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -171,8 +174,8 @@ func (p published) chapters(t *testing.T) {
 	require.NotEqual(t, "0", b.Value(logs+".length"))
 	assert.Equal(t, "true", b.Value(logs+`.every(e => getComputedStyle(e).whiteSpace === "pre")`), "a row of a log stays whole")
 
-	b.Open(p.url + "workshop-raft.html")
-	assert.Equal(t, "true", b.Value(`document.querySelector("td[data-label=minute]").offsetWidth > 300`), "the plan's cells are stacked, each as wide as the screen")
+	b.Open(p.url + "flags-and-routes.html")
+	assert.Equal(t, "true", b.Value(`document.querySelector("td[data-label]").offsetWidth > 300`), "a crowded table's cells are stacked, each as wide as the screen")
 
 	b.Open(p.url + "from-scratch/01-map.html")
 	const broken = `[...document.querySelectorAll("table:not([data-stacked]) td code")].filter(e => /^\w+$/.test(e.textContent) && e.getClientRects().length > 1)`
@@ -241,18 +244,23 @@ func (p published) pasted(t *testing.T) {
 		Object.defineProperty(window, name, {get() { throw new DOMException("Access is denied", "SecurityError") }})`})
 	b.Open(p.url + "glossary.html")
 	b.Click(".md-search__input")
-	for _, c := range []struct{ words, page string }{
-		{"listen tcp 127.0.0.1:7003: bind: address already in use", "stuck"},
-		{"what is a quorum?", "05-replication"},
-		{`"port is taken"`, "stuck"},
-		{"fsync()", "04-journal"},
-		{"bind: address already in use", "stuck"},
-	} {
+	firstPages := func(words string, count int) string {
 		b.Value(`document.querySelector(".md-search-result__list").replaceChildren(); document.querySelector(".md-search__input").select()`)
-		b.Call("Input.insertText", browsertest.Params{"text": c.words}) // which presses no key
+		b.Call("Input.insertText", browsertest.Params{"text": words}) // which presses no key
 		b.Await(`document.querySelector(".md-search-result__link")`)
-		firstThree := b.Value(`[...document.querySelectorAll(".md-search-result__item")].slice(0, 3).map(e => e.querySelector("a").href).join(" ")`)
-		assert.Contains(t, firstThree, p.url+c.page+".html", c.words)
+		return b.Value(fmt.Sprintf(`[...document.querySelectorAll(".md-search-result__item")].slice(0, %d).map(e => e.querySelector("a").href).join(" ")`, count))
+	}
+	for words, page := range map[string]string{"what is a quorum?": "05-replication", `"port is taken"`: "stuck", "fsync()": "04-journal"} {
+		assert.Contains(t, firstPages(words, 3), p.url+page+".html", words)
+	}
+
+	messages := []string{"listen tcp 127.0.0.1:7003: bind: address already in use", "bash: go: command not found", "make: *** No rule to make target 'run-5'.  Stop."}
+	for _, m := range regexp.MustCompile(`“([^”]+ [^”]+)”`).FindAllStringSubmatch(testdir.Text(t, "../../docs/stuck.md"), -1) {
+		messages = append(messages, "error: "+m[1])
+	}
+	slices.Sort(messages)
+	for _, message := range slices.Compact(messages) { // the theme ignores a query that is the same as the last
+		assert.Contains(t, firstPages(message, 1), p.url+"stuck.html", message)
 	}
 }
 

@@ -1,6 +1,7 @@
 package site
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -57,6 +58,8 @@ func rank(entry map[string]any, location string) {
 	case page == "glossary.html" && anchor != "":
 		title, _ := entry["title"].(string)
 		tags = glossaryTags(title)
+	case page == "stuck.html" && anchor != "":
+		tags = slices.Concat(tags, messageTags(fmt.Sprint(entry["title"], " ", entry["text"])))
 	}
 	if m := stepNumber.FindStringSubmatch(location); m != nil {
 		tags = []string{m[1]} // for "make run-5" and "step 5"
@@ -64,6 +67,22 @@ func rank(entry map[string]any, location string) {
 	if len(tags) > 0 {
 		entry["tags"] = tags
 	}
+}
+
+var (
+	quotation = regexp.MustCompile(`“[^”]+”`)
+	letters   = regexp.MustCompile(`[a-z]+`)
+)
+
+// messageTags returns a tag such as command_not_found for each message of several words that a text quotes. It leaves
+// out numbers, which vary. docs/assets/search.js adds the tag to a query that contains those words.
+func messageTags(text string) (tags []string) {
+	for _, message := range quotation.FindAllString(strings.ToLower(text), -1) {
+		if words := letters.FindAllString(message, -1); len(words) > 1 {
+			tags = append(tags, strings.Join(words, "_"))
+		}
+	}
+	return tags
 }
 
 // glossaryTags returns the words of an entry's heading, except a page's keywords and those that begin

@@ -438,7 +438,7 @@ func TestTheVerdictAgreesWithThePictureAfterALoss(t *testing.T) {
 	assert.NotContains(t, r.Text(".verdict"), "leads")
 
 	r.visit(r.page + "#" + lostTwice + ",600+write+n2+x=3&end=900&at=900")
-	assert.Regexp(t, `^x=2 is lost.*x=3 was acknowledged`, r.Text(".verdict"))
+	assert.Regexp(t, `^x=2 is lost.*x=1 is lost too. x=3 was acknowledged`, r.Text(".verdict"))
 	assert.Equal(t, "x=1\nx=2", r.Text(".told .lost"))
 	assert.Equal(t, "x=3", r.Text(".told .ok"))
 	assert.Equal(t, "true", r.Value(`$(".told .ok").cellIndex === $(".told .lost + .lost").cellIndex`), "two writes have one index")

@@ -24,7 +24,7 @@ func openDots(t *testing.T, tab *browsertest.Tab, b bars) {
 	assets, err := filepath.Abs("../../../../docs/assets")
 	require.NoError(t, err)
 	page := fmt.Sprintf(`<!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<link rel="stylesheet" href="file://%[1]s/dots.css">
+<style>:root { --dark: 0%% }</style><link rel="stylesheet" href="file://%[1]s/dots.css">
 <div class="dots" data-history="%[2]s"></div>
 <script src="file://%[1]s/dots.js"></script>`, assets, html.EscapeString(string(described)))
 	file := filepath.Join(t.TempDir(), "dots.html")

@@ -114,9 +114,11 @@ class Edition {
     const { requests, leader } = this.state, latest = requests.at(-1);
     const back = requests.find(r => r.isBack && broken.text.startsWith(`${r.text} is lost`));
     const text = back ? `${back.text} was lost for a while. It is back, because n${leader} had kept it.` : broken.text;
+    const others = requests.filter(r => !r.read && r.kind === "lost" && !r.isBack && !broken.text.startsWith(`${r.text} is lost`));
     return [
       `${safe(text)} <button data-at="${broken.at}" title="Show that moment">${Math.round(broken.at)} ms</button>`,
-      latest.at >= broken.at && `Since then: ${safe(latest.report)}`,
+      others.length && `${others.length > 1 ? `${others.length} other writes are` : `${safe(others[0].text)} is`} lost too.`,
+      latest.at >= broken.at && safe(latest.report),
     ];
   }
 

@@ -220,7 +220,7 @@ func (q *request) String() string {
 	case errors.Is(q.err, kv.ErrUnknown):
 		return q.text + " may have happened"
 	case q.err != nil:
-		return fmt.Sprintf("no %s (%v)", q.text, q.err)
+		return fmt.Sprintf("“%s” is refused (%v)", q.text, q.err)
 	case q.read:
 		return q.text
 	}
