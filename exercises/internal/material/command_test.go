@@ -88,7 +88,7 @@ func TestTheRecipeNamesEachTestThatAnAddedCommandBreaks(t *testing.T) {
 	const first = "\nfunc Test"
 	story := edit{"steps/01-map/stories/stories_test.go", first, "\n" + blockOf(t, "go") + first}
 	setOverlay(t, append(slices.Concat(inTheMap, onTheWire), story))
-	out := sh(t, `go test -overlay "$OVERLAY" -vet=off -v ./steps/01-map/... ./steps/02-concurrency/codec ./steps/03-server/server || true`)
+	out := sh(t, `go test -overlay "$OVERLAY" -vet=off -v ./steps/01-map/... ./steps/support/shell ./steps/02-concurrency/codec ./steps/03-server/server || true`)
 	require.Contains(t, out, "--- PASS: TestIncrement")
 
 	names := func(pattern, text string) (all []string) {
