@@ -121,7 +121,7 @@ nav:
       - The theory: theory.md
       - Membership changes: members.md
       - Sharding: sharding.md
-      - "Lab: Shards": source/steps/08-transactions/shards/README.md.md
+      - "Lab: Sharding": source/steps/08-transactions/shards/README.md.md
       - Two-phase commit: two-phase-commit.md
       - "Lab: Two-phase commit": source/steps/08-transactions/twophase/README.md.md
       - Without a leader: without-a-leader.md

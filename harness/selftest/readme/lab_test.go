@@ -39,10 +39,9 @@ var (
 	printedPrompt = regexp.MustCompile(`(\n|` + regexp.QuoteMeta(eraseLine) + `)> `)
 )
 
-// isLab reports whether a page is typed from top to bottom, by the rules for labs. A step's
-// optional labs, in folders of their own, are typed as chapters are.
+// isLab reports whether a page is typed from top to bottom, by the rules for labs.
 func isLab(name string) bool {
-	return path.Dir(path.Dir(name)) == "steps" && path.Base(name) == "README.md"
+	return strings.HasPrefix(name, "steps/") && path.Base(name) == "README.md"
 }
 
 func (r *reader) needsPorts() bool {
