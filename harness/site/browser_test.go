@@ -231,7 +231,7 @@ func (p published) ranking(t *testing.T) {
 		"quorum": "05-replication", "fsync": "04-journal", "leader election": "07-failover", "raft": "07-failover",
 		"what is a term": "glossary", "write skew": "glossary", "cheat sheet": "workshop",
 		"undo my changes": "stuck", "follower write redirect": "flags-and-routes", "rerun one check": "harness",
-		"make run-5": "source/steps/05-replication/README.md", "lab shards": "source/steps/08-transactions/shards/README.md",
+		"make run-5": "source/steps/05-replication/README.md", "lab sharding": "source/steps/08-transactions/shards/README.md",
 	} {
 		assert.Contains(t, firstThree(words), p.url+page+".html", words)
 	}

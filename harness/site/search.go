@@ -19,7 +19,7 @@ var (
 	// standingText matches what is left of the line with which a page of the route says where it stands.
 	standingText = regexp.MustCompile(`Page \d+ of \d+ · about \d+ minutes\s*`)
 	// othersWithAnswers lists the other pages that have such a fold.
-	othersWithAnswers = []string{"control-plane.html", "election-game.html", "last-page.html"}
+	othersWithAnswers = []string{"election-game.html", "last-page.html"}
 )
 
 // PruneIndex rewrites the search index of a built site, so that the search gives nothing away. It

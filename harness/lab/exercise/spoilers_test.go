@@ -118,7 +118,7 @@ func TestAPageShowsAnAnswerOnlyAfterOfferingItsExerciseOrInAFold(t *testing.T) {
 
 func TestAnInsidePageSaysAtItsTopWhichExercisesItAnswers(t *testing.T) {
 	notice := regexp.MustCompile(`\*\*It gives away the answers? to .*\*\*`)
-	found := spoilers(t, "docs/inside/*.md", "docs/control-plane.md")
+	found := spoilers(t, "docs/inside/*.md")
 	require.NotEmpty(t, found, "no listing was recognised")
 	for _, s := range found {
 		top, _, _ := strings.Cut(s.page, "\n## ")

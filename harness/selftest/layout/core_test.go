@@ -26,8 +26,11 @@ import (
 
 const maxCore = 250 // lines, with comments
 
-// furtherLessons names the pages in docs/inside that are not called after a step's folder.
-var furtherLessons = map[string]string{"shards": "08-partitions", "two-phase-commit": "08-two-phase-commit"}
+// furtherLabs names the labs of the optional lessons, which have no page in docs/inside.
+var furtherLabs = map[string]string{
+	"shards":           "steps/08-transactions/shards/README.md",
+	"two-phase-commit": "steps/08-transactions/twophase/README.md",
+}
 
 // coreFunction is a row of counterparts, and the function that it names.
 type coreFunction struct {
@@ -52,8 +55,8 @@ func coreOf(t *testing.T, n int) (core []coreFunction) {
 		if row.Step != fmt.Sprintf("%02d", n) {
 			continue
 		}
-		page := cmp.Or(furtherLessons[row.Lesson], path.Base(step))
-		f := coreFunction{page: "docs/inside/" + page + ".md", small: row.Small, file: row.Path, name: row.Name}
+		page := cmp.Or(furtherLabs[row.Lesson], "docs/inside/"+path.Base(step)+".md")
+		f := coreFunction{page: page, small: row.Small, file: row.Path, name: row.Name}
 		f.read(t)
 		core = append(core, f)
 	}
@@ -83,7 +86,15 @@ func (f *coreFunction) read(t *testing.T) {
 var cutListing = regexp.MustCompile("(?s)<!-- code: (\\S+) [^\n]* keep \\[[^\n]* -->\n```go\n.*?```")
 
 // quotedAt returns where a page quotes f, or -1. The fullest frame of a play counts if f has no listing of its own.
+// A lab only names f, in a link to its file.
 func (f *coreFunction) quotedAt(page string) int {
+	if file, inLab := strings.CutPrefix(f.file, path.Dir(f.page)+"/"); inLab {
+		link := regexp.MustCompile("`" + regexp.QuoteMeta(f.name) + "`[^]\n]*" + regexp.QuoteMeta("]("+file+")"))
+		if at := link.FindStringIndex(page); at != nil {
+			return at[0]
+		}
+		return -1
+	}
 	if at := f.listedAt(page); at >= 0 {
 		return at
 	}
