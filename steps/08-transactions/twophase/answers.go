@@ -43,6 +43,7 @@ func (m *Map) stop(v kv.Version, need mvcc.Txn) (r kv.Result, stopped bool) {
 }
 
 // putOff answers a request that has to wait for a prepared transaction: see machine.Changer.
+// The state machine cannot wait itself, because the entry that releases the lock comes later in its log.
 func (m *Map) putOff(v kv.Version) kv.Result {
 	m.skip(v)
 	return kv.Result{}

@@ -25,7 +25,8 @@ func (m *Map) writeState(v kv.Version, next State, commands ...kv.Command) kv.Re
 	return m.ApplyTxn(v, mvcc.Txn{}, append(commands, kv.Put(stateKey, text))...)
 }
 
-// repeat answers an entry that has been carried out before.
+// repeat answers an entry that has been carried out before. It must not refuse: whoever finishes a move
+// begins with the freeze, however far the move has got, and would stop at the first refusal.
 func (m *Map) repeat(v kv.Version) kv.Result { return m.ApplyTxn(v, mvcc.Txn{}) }
 
 // refuse answers an entry that must not be carried out.

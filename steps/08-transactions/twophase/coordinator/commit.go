@@ -48,6 +48,8 @@ type Participant struct {
 // Commit commits in all the groups, or in none, and returns the version of the primary's writes.
 // The groups must be in the order of their keys, the primary first. Every coordinator then locks
 // them in the same order, so no two can wait for each other.
+//
+// After the commit point it succeeds even if a participant does not answer: that group can ask the primary.
 func Commit(ctx context.Context, primary Participant, others []Participant) (kv.Version, error) {
 	id := rand.Text()
 
