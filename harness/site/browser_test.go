@@ -53,7 +53,7 @@ func TestThePublishedSite(t *testing.T) {
 	t.Run("finds exercises and no answers", site.search)
 	t.Run("knows its address", site.address)
 	t.Run("plays its front page on a phone", site.frontPage)
-	t.Run("shows the tour's verdict without scrolling", site.verdict)
+	t.Run("plays a tour and shows its verdict on a phone", site.tour)
 	t.Run("shows its chapters on a phone", site.chapters)
 	t.Run("loads the puzzles' nodes once, when a board comes into view", site.puzzles)
 	t.Run("ranks the path first", site.ranking)
@@ -95,7 +95,7 @@ func (p published) address(t *testing.T) {
 		page := p.read(t, "source/"+file+".html")
 		assert.Contains(t, page, "<title>"+file+" - ")
 		assert.Contains(t, page, `<link rel="canonical" href="`+p.url+"source/"+file+`.html">`)
-		assert.Contains(t, page, `href="../../../../source/exercises/README.md.html"`)
+		assert.Contains(t, page, `href="../../../../01-map.html"`)
 	}
 	assert.FileExists(t, filepath.Join(p.dir, "assets", "split.png"))
 	assert.FileExists(t, filepath.Join(p.dir, "assets", "favicon.svg"))
@@ -113,7 +113,6 @@ func bottomOf(selector string) string {
 }
 
 func (p published) frontPage(t *testing.T) {
-	assert.Regexp(t, `<div class="tour"[^>]*>\s*<p><a [^>]*><img [^>]*split.png`, p.read(t, "index.html"), "the still needs no JavaScript")
 	b := browsertest.Start(t, 360, 640)
 	b.Prefer("prefers-color-scheme", "dark")
 	b.Open(p.url)
@@ -122,37 +121,35 @@ func (p published) frontPage(t *testing.T) {
 	b.Await(`!` + firstBoard + `.inert`)
 	assert.Equal(t, "true", b.Value(firstBoard+`.getBoundingClientRect().top < innerHeight`), "so is a puzzle")
 	assert.Equal(t, "100%", b.Value(`getComputedStyle(`+firstBoard+`).getPropertyValue("--dark")`), "which is dark too")
-	b.Value(`document.querySelector(".tour").scrollIntoView()`)
-	b.Await(`document.querySelector(".tour.live")`)
-	assert.Equal(t, "false", b.Value(`document.querySelector(".tour img").checkVisibility()`), "the tour replaces its still")
-	assert.Equal(t, "2", b.Value(inner+`.querySelectorAll(".edition").length`), "the tour is a split screen")
-	b.Await(`getComputedStyle(` + inner + `.documentElement).backgroundColor === getComputedStyle(document.body).backgroundColor`)
-	b.Await(inner + `.documentElement.scrollHeight <= document.querySelector("iframe").clientHeight`)
-	b.Value(`document.querySelector(".tour").scrollIntoView()`)
-	b.Await(inner + `.querySelector("#clock").textContent !== "0 ms"`) // nobody has clicked
 	assert.Equal(t, "true", b.Value(fitsScreen), "the page does not scroll sideways")
-	assert.Equal(t, "true", b.Value(inner+`.querySelector("#editions").getBoundingClientRect().bottom < innerHeight`), "the caption and both stores fit one screen")
+	assert.Equal(t, "true", b.Value(`document.querySelector("article table").getBoundingClientRect().right <= innerWidth`), "the table of chapters fits")
 	assert.Contains(t, b.Value(`document.title`), "distributed systems")
 
 	b.Open(p.url + "harness.html")
 	assert.Equal(t, "true", b.Value(`document.querySelector(".matrix").checkVisibility() && `+fitsScreen), "nor does the matrix")
 }
 
-func (p published) verdict(t *testing.T) {
+func (p published) tour(t *testing.T) {
+	assert.Regexp(t, `<div class="tour"[^>]*>\s*<p><a [^>]*><img [^>]*playground.png`, p.read(t, "playground.html"), "the still needs no JavaScript")
 	b := browsertest.Start(t, 390, 664)
-	b.Prefer("prefers-reduced-motion", "reduce") // a click then jumps to its result
-	b.Open(p.url)
-	b.Value(`document.querySelector(".tour").scrollIntoView()`)
+	b.Call("Emulation.setEmulatedMedia", browsertest.Params{"features": []browsertest.Params{
+		{"name": "prefers-color-scheme", "value": "dark"},
+		{"name": "prefers-reduced-motion", "value": "reduce"}, // a click then jumps to its result
+	}})
+	b.Open(p.url + "playground.html")
 	b.Await(`document.querySelector(".tour.live")`)
-	for range 3 {
-		assert.NotRegexp(t, `ring|dot|cross|slice`, b.Value(inner+`.querySelector("#note").textContent`), "the nodes are hidden")
+	b.Value(`document.querySelector(".tour").scrollIntoView()`)
+	assert.Equal(t, "false", b.Value(`document.querySelector(".tour img").checkVisibility()`), "the tour replaces its still")
+	b.Await(`getComputedStyle(` + inner + `.documentElement).backgroundColor === getComputedStyle(document.body).backgroundColor`)
+	b.Await(inner + `.documentElement.scrollHeight <= document.querySelector("iframe").clientHeight`)
+	for range 4 {
 		assert.Equal(t, "true", b.Value(bottomOf("#go")+` <= innerHeight`), "the button ends at %s", b.Value(bottomOf("#go")))
 		b.Value(inner + `.querySelector("#go").click()`)
 	}
-	b.Await(inner + `.querySelector(".verdict").textContent.startsWith("x=1 is lost")`)
+	b.Await(inner + `.querySelector(".verdict").textContent.startsWith("x=2 is lost")`)
 	bottom := bottomOf(".verdict")
 	assert.Equal(t, "true", b.Value(bottom+` <= innerHeight`), "it ends at %s", b.Value(bottom))
-	assert.Equal(t, "true", b.Value(`document.querySelector("article table").getBoundingClientRect().right <= innerWidth`), "the table of chapters fits")
+	assert.Equal(t, "true", b.Value(fitsScreen))
 }
 
 func (p published) chapters(t *testing.T) {

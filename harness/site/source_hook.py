@@ -131,7 +131,7 @@ def on_env(templates: Any, files: Any, **_: object) -> None:
 
 
 def on_page_context(context: Context, page: Any, **_: object) -> None:
-    """Leaves a source page only the menu's tabs, and finishes it if it shows a file."""
+    """Leaves a source page only the menu's top level, and finishes it if it shows a file."""
     if is_source(page):
         menu = copy.copy(context["nav"])
         menu.items = [as_link(tab) for tab in menu.items]
