@@ -15,30 +15,30 @@ type Plan struct {
 	Column   string `json:"column"` // the column of the matrix: which step is run
 	Seed     uint64 `json:"seed"`   // seeds everything drawn during the run: delays, fates of disks, …
 
-	Groups   int                `json:"groups,omitempty"` // each group has Nodes nodes; 0 means one group
-	Nodes    int                `json:"nodes"`
-	Acks     int                `json:"acks"`               // the quorum: how many disks must have a write
-	Segment  int64              `json:"segment"`            // bytes per journal file
-	Learners int                `json:"learners,omitempty"` // extra nodes that join later, as learners
-	Late     int                `json:"late,omitempty"`     // how many of the nodes, the last ones, are absent at first
-	Snapshot int64              `json:"snapshot,omitempty"` // bytes of log that are worth a snapshot
-	Keep     int                `json:"keep,omitempty"`     // entries to keep even though a snapshot covers them
-	Sync     Span               `json:"sync,omitempty"`     // roughly how long a sync takes; 0 means 2 ms
-	Entry    Span               `json:"entry,omitempty"`    // the extra time a disk takes for each entry
-	Jobs     Span               `json:"jobs,omitempty"`     // how long a node's background job takes, plus about 10 ms
-	Queue    int                `json:"queue,omitempty"`    // bytes of writes that may wait in a node; 0 means the real limit
-	Thin     bool               `json:"thin,omitempty"`     // a link carries one message at a time, so none overtakes another
-	Batch    int                `json:"batch,omitempty"`    // bytes of entries per message; 0 means the real limit
-	Limits   map[string]int     `json:"limits,omitempty"`   // constants of the steps that are smaller in this run, such as "catchup.pieceBytes"
-	Operator Operator           `json:"operator,omitempty"`
+	Groups   int               `json:"groups,omitempty"` // each group has Nodes nodes; 0 means one group
+	Nodes    int               `json:"nodes"`
+	Acks     int               `json:"acks"`               // the quorum: how many disks must have a write
+	Segment  int64             `json:"segment"`            // bytes per journal file
+	Learners int               `json:"learners,omitempty"` // extra nodes that join later, as learners
+	Late     int               `json:"late,omitempty"`     // how many of the nodes, the last ones, are absent at first
+	Snapshot int64             `json:"snapshot,omitempty"` // bytes of log that are worth a snapshot
+	Keep     int               `json:"keep,omitempty"`     // entries to keep even though a snapshot covers them
+	Sync     Span              `json:"sync,omitempty"`     // roughly how long a sync takes; 0 means 2 ms
+	Entry    Span              `json:"entry,omitempty"`    // the extra time a disk takes for each entry
+	Jobs     Span              `json:"jobs,omitempty"`     // how long a node's background job takes, plus about 10 ms
+	Queue    int               `json:"queue,omitempty"`    // bytes of writes that may wait in a node; 0 means the real limit
+	Thin     bool              `json:"thin,omitempty"`     // a link carries one message at a time, so none overtakes another
+	Batch    int               `json:"batch,omitempty"`    // bytes of entries per message; 0 means the real limit
+	Limits   map[string]int    `json:"limits,omitempty"`   // constants of the steps that are smaller in this run, such as "catchup.pieceBytes"
+	Operator Operator          `json:"operator,omitempty"`
 	Stage    controlplane.Mode `json:"stage,omitempty"`    // the control plane's mode, if there is one; by default the last
-	Blocking bool               `json:"blocking,omitempty"` // a client that waits for a locked key never asks the primary
-	Lease    Span               `json:"lease,omitempty"`    // how long an elected leader answers reads without asking the others
-	Timeout  Span               `json:"timeout,omitempty"`  // the election timeout; 0 means 500 ms
-	Gap      Span               `json:"gap,omitempty"`      // the longest allowed time without answers during the faults, if judged; 0 means 2 s
-	Work     Workload           `json:"work"`
-	Times    Times              `json:"times"`
-	Faults   []Fault            `json:"faults,omitempty"`
+	Blocking bool              `json:"blocking,omitempty"` // a client that waits for a locked key never asks the primary
+	Lease    Span              `json:"lease,omitempty"`    // how long an elected leader answers reads without asking the others
+	Timeout  Span              `json:"timeout,omitempty"`  // the election timeout; 0 means 500 ms
+	Gap      Span              `json:"gap,omitempty"`      // the longest allowed time without answers during the faults, if judged; 0 means 2 s
+	Work     Workload          `json:"work"`
+	Times    Times             `json:"times"`
+	Faults   []Fault           `json:"faults,omitempty"`
 
 	KeepGoing bool `json:"keep_going,omitempty"` // see SeedsPastInvariants
 }

@@ -18,18 +18,18 @@ func TestARenameAndARewrittenLineAreFoundEverywhere(t *testing.T) {
 	const text = "package tally\n\n// First comes countVote.\nfunc first() bool {\n\treturn countVote(1 > 0)\n}\n\nfunc countVote(b bool) bool {\n\treturn b\n}\n\nfunc save() {}\n"
 	const frames = "story: 01 x\nframes:\n  - move: x\n    headline: x\n"
 	stale := map[string]string{
-		"harness/zoo/bugs/01a-name.diff":         "Title: x\n@@ tally.countVote @@\n-return b\n+return !b\n",
-		"harness/zoo/without/01/line.diff": "Title: x\n@@ tally.first @@\n-return countVote(1 > 0)\n+return true\n",
-		"solutions/01-map/1-x/wrong/call.diff":   "Title: x\n@@ tally.first @@\n-return\n+return countVote(true) &&\n",
-		"steps/01-map/stories/01-x.txt":          "Function: tally.countVote\n",
-		"docs/plays/01-function.yml":             frames + "    function: tally.countVote\n",
-		"docs/plays/01-line.yml":                 frames + "    function: tally.first\n    line: 1 > 0\n",
-		"docs/plays/01-caption.yml":              frames + "    caption: See `countVote`.\n",
-		counterparts.File:                        "01 - tally/tally.go countVote Count\n",
-		"steps/README.md":                        "Type `why countVote`.\n",
-		"steps/debugging.md":                     "```text\nbreak countVote if b\n```\n",
-		"steps/01-map/README.md":                 "Then `save` runs.\n",
-		source:                                   text,
+		"harness/zoo/bugs/01a-name.diff":       "Title: x\n@@ tally.countVote @@\n-return b\n+return !b\n",
+		"harness/zoo/without/01/line.diff":     "Title: x\n@@ tally.first @@\n-return countVote(1 > 0)\n+return true\n",
+		"solutions/01-map/1-x/wrong/call.diff": "Title: x\n@@ tally.first @@\n-return\n+return countVote(true) &&\n",
+		"steps/01-map/stories/01-x.txt":        "Function: tally.countVote\n",
+		"docs/plays/01-function.yml":           frames + "    function: tally.countVote\n",
+		"docs/plays/01-line.yml":               frames + "    function: tally.first\n    line: 1 > 0\n",
+		"docs/plays/01-caption.yml":            frames + "    caption: See `countVote`.\n",
+		counterparts.File:                      "01 - tally/tally.go countVote Count\n",
+		"steps/README.md":                      "Type `why countVote`.\n",
+		"steps/debugging.md":                   "```text\nbreak countVote if b\n```\n",
+		"steps/01-map/README.md":               "Then `save` runs.\n",
+		source:                                 text,
 	}
 	files := []string{"solutions/from-scratch/01/a.go", "package main\n\nfunc countVote() {}\n", "README.md", "The small store's `countVote`.\n"}
 	for name, text := range stale {
