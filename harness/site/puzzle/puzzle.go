@@ -48,6 +48,9 @@ var keptParts = map[string][]string{
 // goStatement matches what the board must schedule itself, so that moves replay exactly and a panic can be caught.
 var goStatement = regexp.MustCompile(`(?m)^(\t+)go (.+)$`)
 
+// noSnapshots keeps the long logs of a refutation whole, because a board draws only entries.
+var noSnapshots = strings.NewReplacer("const snapshotEvery = 100", "const snapshotEvery = 1 << 30")
+
 // boardTag removes the build tag that keeps the go command away from the board while it lacks the stage.
 var boardTag = strings.NewReplacer("//go:build board && ", "//go:build ", "//go:build board\n\n", "")
 
@@ -119,7 +122,7 @@ func stageSources(root string) (map[string]string, error) {
 			return nil, err
 		}
 		if keptParts[name] == nil {
-			sources[name] = goStatement.ReplaceAllString(string(text), "${1}spawn(func() { $2 })")
+			sources[name] = goStatement.ReplaceAllString(noSnapshots.Replace(string(text)), "${1}spawn(func() { $2 })")
 			continue
 		}
 		parsed, err := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution)

@@ -9,7 +9,7 @@ import "fmt"
 var commitAttacker = attacker{
 	possible: "1 <= copies && copies <= nodes && 1 <= entryTerm && entryTerm <= currentTerm",
 	small:    situation{9, 9, 6, 6},
-	playable: situation{9, 9, 60, 60},
+	playable: situation{21, 21, 120, 120},
 
 	fit: func(s situation) situation {
 		copies, entryTerm := max(s[0], 1), max(s[2], 1)

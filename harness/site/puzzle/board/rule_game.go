@@ -119,11 +119,17 @@ func (g *game) book(client string, at *machine) {
 	g.do(client + ": put seat " + client + " if absent at " + at.name)
 }
 
-// order lets Carol add entries to a leader's log.
+// order lets Carol add entries to a leader's log. They arrive in one turn, so that a thousand take no time.
 func (g *game) order(meals int, at *machine) {
-	for range meals {
-		g.do("Carol: put meal " + []string{"fish", "soup", "cake"}[at.log.Last().Index%3] + " at " + at.name)
-	}
+	g.lines = nil
+	at.turn(func(n *Node) {
+		for range meals {
+			meal := []string{"fish", "soup", "cake"}[n.log.Last().Index%3]
+			n.propose(Command{Op: "put", Key: "meal", Value: []byte(meal)})
+		}
+	})
+	g.settle()
+	g.report(g.lines)
 }
 
 // sellAgain lets Bob book at a leader that should know better.

@@ -60,6 +60,8 @@ func TestWrongRulesAreRefuted(t *testing.T) {
 		"theirLength > myLength || theirLength == myLength && theirLastTerm >= myLastTerm":                     twice,
 		"2*theirLastTerm + theirLength >= 2*myLastTerm + myLength":                                             twice,
 		"10*theirLastTerm + theirLength >= 10*myLastTerm + myLength":                                           twice,
+		"100*theirLastTerm + theirLength >= 100*myLastTerm + myLength":                                         twice,
+		"1000*theirLastTerm + theirLength >= 1000*myLastTerm + myLength":                                       twice,
 		"theirLastTerm * theirLength >= myLastTerm * myLength":                                                 twice,
 
 		"R || theirLength > myLength + 1":            twice,
@@ -67,6 +69,9 @@ func TestWrongRulesAreRefuted(t *testing.T) {
 		"R || theirLength*theirLength == 1369":       twice,
 		"R || (myLength - 17) * (myLength - 23) < 0": twice,
 		"R && theirLastTerm - myLastTerm < 20":       refuse,
+		"R || myLength == 777":                       twice,
+		"R || myLastTerm > theirLastTerm + 100":      twice,
+		"R && theirLength - myLength < 1000":         refuse,
 		"R && myLength != 33":                        refuse,
 
 		"R || theirLastTerm == 9 && theirLength == 17 && myLastTerm == 11 && myLength == 23": twice,
@@ -84,6 +89,8 @@ func TestWrongRulesAreRefuted(t *testing.T) {
 		"copies > nodes/2 && entryTerm >= currentTerm - 2": later,
 
 		"C || copies >= 3":                                     later,
+		"C || copies >= 10":                                    twice,
+		"C || 10*copies > 9*nodes":                             later,
 		"C || entryTerm < currentTerm":                         later,
 		"C || copies > nodes/2 && currentTerm > entryTerm + 9": later,
 		"C && copies >= 2":                                     waits, // on a single node
@@ -124,10 +131,10 @@ func TestOtherRulesAreOnlyDifferent(t *testing.T) {
 		"copies == nodes/2 + 1 && entryTerm == currentTerm":                    safe,
 		"copies == (nodes+1)/2 && entryTerm == currentTerm":                    safe,
 		"C || copies >= 50":                                                    large,
-		"R || myLength == 777":                                                 "myLength is 777, your rule says yes, and Raft's says no",
-		"R || 3*myLength == 2331":                                              large,
+		"R || myLength == 7777":                                                "myLength is 7777, your rule says yes, and Raft's says no",
+		"R || 3*myLength == 23331":                                             large,
 		"R && theirLength < 999999999 * 1000":                                  large,
-		"100*theirLastTerm+theirLength >= 100*myLastTerm+myLength":             large,
+		"10000*theirLastTerm+theirLength >= 10000*myLastTerm+myLength":         large,
 		"999999999*theirLastTerm+theirLength >= 999999999*myLastTerm+myLength": large,
 	} {
 		if v := verdictOn(t, rule); v.Kind != Different || !strings.Contains(v.Says, says) {

@@ -23,7 +23,7 @@ type attacker struct {
 	size func(situation) int       // a smaller situation is easier to learn from
 
 	// plan takes a situation in which hers differs from Raft's rule. It returns the size of a cluster, and a script that
-	// brings the situation about. The script is nil if the difference is harmless, or if another one shows the harm.
+	// brings the situation about. The script is nil if the difference is harmless, or if another situation shows the harm.
 	plan func(hers *formula, s situation) (nodes int, script func(*game))
 }
 
@@ -80,7 +80,7 @@ func judge(box RuleBox, text string) Verdict {
 	}
 	switch {
 	case len(tooLarge) > 0:
-		return differs(tooLarge[0], "That looks dangerous, but the numbers are too large for our board.")
+		return differs(tooLarge[0], "That looks dangerous, but the numbers are too large for our board. Try smaller ones in your rule.")
 	case len(harmless) > 0:
 		return differs(harmless[0], "We have not proved that this is safe.")
 	case !provesSame(hers, rafts, box.formula(a.possible)):

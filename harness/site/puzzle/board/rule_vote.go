@@ -10,7 +10,7 @@ var voteAttacker = attacker{
 	possible: "theirLastTerm >= 0 && theirLength >= 0 && myLastTerm >= 0 && myLength >= 0 && " +
 		"(theirLastTerm > 0) == (theirLength > 0) && (myLastTerm > 0) == (myLength > 0)",
 	small:    situation{6, 6, 6, 6},
-	playable: situation{60, 60, 60, 60}, // the board takes no snapshots
+	playable: situation{120, 1200, 120, 1200},
 
 	fit: func(s situation) situation {
 		for _, i := range []int{0, 2} {
@@ -33,10 +33,10 @@ var voteAttacker = attacker{
 		switch {
 		case hers.holds(s):
 			return 3, func(g *game) { g.electLogThatIsBehind(mine, theirs) }
-		case !hers.holds(situation{s[2], s[3], s[0], s[1]}):
-			return 3, func(g *game) { g.failElections(theirs, mine) }
+		case hers.holds(situation{s[2], s[3], s[0], s[1]}): // it refuses the log that is ahead, and accepts the other
+			return 3, func(g *game) { g.electLogThatIsBehind(theirs, mine) }
 		}
-		return 0, nil
+		return 3, func(g *game) { g.failElections(theirs, mine) }
 	},
 }
 
