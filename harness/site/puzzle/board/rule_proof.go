@@ -11,8 +11,11 @@ import "slices"
 const (
 	maxSteps        = 60_000 // of a whole proof, so that a verdict takes well under a second
 	maxInequalities = 100
-	maxCoefficient  = 1 << 30 // so a sum of two products cannot overflow
+	maxCoefficient  = 1 << 30 // so a sum of a few products cannot overflow
 )
+
+// nameCount is how many of the unknowns are a box's names. They come first.
+const nameCount = len(situation{})
 
 // linear is a constant, and then a coefficient for each unknown: the four names, and the quotients and products met so far.
 // As an inequality, it says that the sum is at least 0.
@@ -22,7 +25,9 @@ type linear [16]int
 type system struct {
 	inequalities []linear
 	unknowns     int
-	steps        *int // counts the cases and the inequalities of the whole proof
+	factors      [len(linear{})][2]int // of each unknown that is a product
+	hasGivenUp   bool                  // on a number that it cannot express
+	steps        *int                  // counts the cases and the inequalities of the whole proof
 }
 
 // goal is a condition, and the value that it should have.
@@ -31,10 +36,13 @@ type goal struct {
 	want bool
 }
 
-// provesSame reports whether two rules certainly agree wherever the condition possible holds.
+// provesSame reports whether two rules certainly agree wherever no name is negative and the condition possible holds.
 func provesSame(one, other, possible *formula) bool {
-	goals := []goal{{possible, true}, {&formula{op: "!=", left: other, right: one}, true}}
-	return !system{unknowns: len(situation{}), steps: new(0)}.mayMeet(goals)
+	s := system{unknowns: nameCount, steps: new(0)}
+	for name := 1; name <= nameCount; name++ {
+		s = s.with(unknown(name))
+	}
+	return !s.mayMeet([]goal{{possible, true}, {&formula{op: "!=", left: other, right: one}, true}})
 }
 
 // mayMeet returns false only if no whole numbers meet both the goals and s.
@@ -59,7 +67,7 @@ func (s system) mayMeet(goals []goal) bool {
 	}
 
 	difference := s.linear(&formula{op: "-", left: g.left, right: g.right})
-	if s.unknowns >= len(linear{}) {
+	if s.hasGivenUp {
 		return true
 	}
 	assume := func(more ...linear) bool { return s.with(more...).mayBeSolved() && s.with(more...).mayMeet(rest) }
@@ -90,45 +98,82 @@ func (s *system) linear(f *formula) (sum linear) {
 	case "constant":
 		return linear{int(f.constant)}
 	case "name":
-		sum[1+f.name] = 1
-		return sum
+		return unknown(1 + f.name)
 	}
 	x, y := s.linear(f.left), s.linear(f.right)
+	isAtLeast := func(l linear, n int) bool { return !s.with(l.atMost(n - 1)).mayBeSolved() }
 	switch {
 	case f.op == "+":
 		sum = combine(1, x, 1, y)
 	case f.op == "-":
 		sum = combine(1, x, -1, y)
-	case f.op == "*" && x.isConstant():
-		sum = combine(x[0], y, 0, y)
-	case f.op == "*" && y.isConstant():
-		sum = combine(y[0], x, 0, x)
-	case f.op == "/" && y.isConstant() && y[0] > 0 && !s.with(x.atMost(-1)).mayBeSolved():
-		sum = s.newUnknown()
-		remainder := combine(1, x, -y[0], sum)
-		*s = s.with(remainder.atLeast(0), remainder.atMost(y[0]-1))
+	case f.op == "*" && y.hasOnlyNames():
+		sum = s.times(x, y)
+	case f.op == "*" && x.hasOnlyNames():
+		sum = s.times(y, x)
+	case f.op == "/" && y.hasOnlyNames() && isAtLeast(x, 0) && isAtLeast(y, 1):
+		sum = s.newUnknown([2]int{})
+		remainder := combine(1, x, -1, s.times(sum, y))
+		*s = s.with(remainder.atLeast(0), combine(1, y, -1, remainder).atLeast(1))
 	default:
-		return s.newUnknown()
+		s.hasGivenUp = true
 	}
-	if sum.isTooLarge() {
-		return s.newUnknown()
+	s.hasGivenUp = s.hasGivenUp || sum.isTooLarge()
+	return sum
+}
+
+// times multiplies out x and y, which has only names. Each product of two unknowns is one more unknown.
+func (s *system) times(x, y linear) (sum linear) {
+	for i, a := range x {
+		for j, b := range y[:1+nameCount] {
+			switch {
+			case a*b == 0:
+			case i == 0 || j == 0: // one of the two is a constant
+				sum[i+j] += a * b
+			default:
+				sum = combine(1, sum, a*b, s.product(i, j))
+			}
+		}
 	}
 	return sum
 }
 
-// newUnknown counts on when the places run out, so that mayMeet gives up.
-func (s *system) newUnknown() (unknown linear) {
-	if s.unknowns++; s.unknowns < len(unknown) {
-		unknown[s.unknowns] = 1
+func (s *system) product(i, j int) linear {
+	factors := [2]int{min(i, j), max(i, j)}
+	if known := slices.Index(s.factors[:], factors); known >= 0 {
+		return unknown(known)
 	}
-	return unknown
+	return s.newUnknown(factors)
+}
+
+func (s *system) newUnknown(factors [2]int) linear {
+	if s.unknowns+1 == len(linear{}) {
+		s.hasGivenUp = true
+		return linear{}
+	}
+	s.unknowns++
+	s.factors[s.unknowns] = factors
+	return unknown(s.unknowns)
+}
+
+// multiples returns what is known about the products. No name is negative, so an inequality times a name still holds.
+func (s system) multiples() (more []linear) {
+	for _, l := range s.inequalities {
+		for name := 1; name <= nameCount; name++ {
+			trial := s
+			if multiple := trial.times(l, unknown(name)); trial.unknowns == s.unknowns && !trial.hasGivenUp {
+				more = append(more, multiple)
+			}
+		}
+	}
+	return more
 }
 
 // mayBeSolved removes one unknown after another, by adding each of its lower bounds to each of its upper bounds
 // (Fourier–Motzkin elimination). It returns false if that leaves a contradiction.
 func (s system) mayBeSolved() bool {
-	all := s.inequalities
-	for i := 1; i <= s.unknowns && i < len(linear{}); i++ {
+	all := slices.Concat(s.inequalities, s.multiples())
+	for i := 1; i <= s.unknowns; i++ {
 		if *s.steps > maxSteps {
 			return true
 		}
@@ -154,6 +199,12 @@ func (s system) mayBeSolved() bool {
 	return !slices.ContainsFunc(all, func(l linear) bool { return l.isConstant() && l[0] < 0 })
 }
 
+// unknown returns the sum that has only the unknown at place i.
+func unknown(i int) (sum linear) {
+	sum[i] = 1
+	return sum
+}
+
 // combine returns a*x + b*y.
 func combine(a int, x linear, b int, y linear) (sum linear) {
 	for i := range sum {
@@ -165,6 +216,10 @@ func combine(a int, x linear, b int, y linear) (sum linear) {
 func (l linear) atLeast(n int) linear { return combine(1, l, -1, linear{n}) }
 func (l linear) atMost(n int) linear  { return combine(-1, l, 1, linear{n}) }
 func (l linear) isConstant() bool     { return l == linear{l[0]} }
+
+func (l linear) hasOnlyNames() bool {
+	return !slices.ContainsFunc(l[1+nameCount:], func(n int) bool { return n != 0 })
+}
 
 func (l linear) isTooLarge() bool {
 	return slices.Max(l[:]) > maxCoefficient || slices.Min(l[:]) < -maxCoefficient

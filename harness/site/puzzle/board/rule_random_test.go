@@ -147,6 +147,33 @@ func TestWhateverRandomGamesRefuteTheBoxRefutes(t *testing.T) {
 	}
 }
 
+// Trials refute a wrong rule before the prover sees it, so only this test would notice a prover that says yes too often.
+func TestWhatIsProvedOfProductsAndQuotientsHolds(t *testing.T) {
+	box, random, proved := RuleBoxes[1], rand.New(rand.NewPCG(1, 4)), 0
+	a := attackers[box.Name]
+	situations := a.smallSituations()
+	name := func() string { return box.Names[random.IntN(4)].Name }
+	factor := func() string {
+		return oneOf(random, name(), name(), "2", "("+name()+oneOf(random, "-", "+")+oneOf(random, name(), "1")+")")
+	}
+	side := func() string {
+		return factor() + oneOf(random, "*", "*", "/") + name() + oneOf(random, "", "+1", "-"+name())
+	}
+	for range 1000 {
+		claim := box.formula(side() + oneOf(random, "<", "<=", "!=") + side())
+		if !provesSame(claim, box.formula("true"), box.formula(a.possible)) {
+			continue
+		}
+		proved++
+		if i := slices.IndexFunc(situations, func(s situation) bool { return !claim.holds(s) }); i >= 0 {
+			t.Errorf("%s is proved, but false when %s", claim.text, box.spell(situations[i]))
+		}
+	}
+	if t.Log(proved, "claims are proved"); proved < 20 {
+		t.Error("that is too few to tell")
+	}
+}
+
 func TestRandomGamesRefuteTheWellKnownRules(t *testing.T) {
 	for _, box := range RuleBoxes {
 		for _, rule := range box.Wrong {

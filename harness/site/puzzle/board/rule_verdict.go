@@ -84,8 +84,8 @@ func judge(box RuleBox, text string) Verdict {
 	case len(harmless) > 0:
 		return differs(harmless[0], "We have not proved that this is safe.")
 	case !provesSame(hers, rafts, box.formula(a.possible)):
-		return Verdict{Kind: Unjudged, Says: "We found no situation in which this differs from Raft's rule, but we can't prove that there is none. " +
-			"Write it more simply: leave out what it doesn't need, and multiply or divide only by a fixed number."}
+		return Verdict{Kind: Unjudged, Says: "This rule's arithmetic is more than we can check. It agrees with Raft's on all numbers that we tried, " +
+			"but that is no proof. Write it with fewer products and quotients."}
 	}
 	return Verdict{Kind: Rafts, Says: "It decides as Raft does, however large the numbers. " + box.Reason}
 }

@@ -7,8 +7,7 @@ import "fmt"
 // Every rule for the vote that differs from Raft's can be broken on three nodes. If it accepts a log that is behind,
 // that log can lack a booking. If it only refuses more than Raft does, two logs refuse each other.
 var voteAttacker = attacker{
-	possible: "theirLastTerm >= 0 && theirLength >= 0 && myLastTerm >= 0 && myLength >= 0 && " +
-		"(theirLastTerm > 0) == (theirLength > 0) && (myLastTerm > 0) == (myLength > 0)",
+	possible: "(theirLastTerm > 0) == (theirLength > 0) && (myLastTerm > 0) == (myLength > 0)",
 	small:    situation{6, 6, 6, 6},
 	playable: situation{120, 1200, 120, 1200},
 
