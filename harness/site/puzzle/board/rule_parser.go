@@ -19,12 +19,15 @@ import (
 const largestConstant = 999_999_999
 
 var (
-	token = regexp.MustCompile(`[\pL_][\pL\d_]*|\d*[.,]\d+|\d+|&&|\|\||//|\*\*|<<|>>|<>|=[<>]|[<>=!]=*|[^\s\pZ]`)
+	token = regexp.MustCompile(`[\pL_][\pL\d_]*|\d*(?:[.,_e]\d+)+|\d+|&&|\|\||//|\*\*|--|\+\+|<<|>>|<>|=[<>!]|[<>=!]=*|[^\s\pZ]`)
 	word  = regexp.MustCompile(`^[\pL_]`)
+
+	// separated matches a whole number that is written as 1,000 or 1_000 or 1e3.
+	separated = regexp.MustCompile(`^[1-9]\d*([,_]\d{3}|e\d+)+$`)
 
 	synonyms = map[string]string{
 		"and": "&&", "or": "||", "not": "!", "true": "true", "false": "false",
-		"≥": ">=", "≤": "<=", "≠": "!=", "===": "==", "!==": "!=", "−": "-", "×": "*",
+		"≥": ">=", "≤": "<=", "≠": "!=", "===": "==", "!==": "!=", "−": "-", "×": "*", "÷": "/",
 	}
 
 	// precedence says how tightly each operator binds. "!" binds like "&&", so "not a < b" means "not (a < b)".
@@ -34,7 +37,7 @@ var (
 	}
 
 	// meant has the operator for each of the usual misspellings.
-	meant = map[string]string{"&": "&&", "|": "||", "=": "==", "=>": ">=", "=<": "<=", "<>": "!=", "//": "/", "[": "(", "]": ")"}
+	meant = map[string]string{"&": "&&", "|": "||", "=": "==", "=>": ">=", "=<": "<=", "<>": "!=", "=!": "!=", "//": "/", "[": "(", "]": ")"}
 )
 
 const (
@@ -113,9 +116,11 @@ func (p *parser) checkSpelling(i int) {
 		complain("Leave out “%s”: a rule is only the condition. Join its cases with && and ||.", t)
 	case word.MatchString(t):
 		complain("There is no name “%s”. The names are %s.", t, listed(p.names))
+	case separated.MatchString(t):
+		complain("Write “%s” with nothing but digits.", t)
 	case err != nil:
 		complain("A rule has no “%s”. It may use == != < <= > >= && || ! + - * / and round brackets.", t)
-	case strings.ContainsAny(t, ".,"):
+	case strings.ContainsAny(t, ".,_e"):
 		complain("“%s” is not a whole number. For a half, divide by 2, or double the other side.", t)
 	case number > largestConstant:
 		complain("%s is too large. A number has at most nine digits.", t)
