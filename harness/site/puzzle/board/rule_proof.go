@@ -11,14 +11,14 @@ import "slices"
 const (
 	maxSteps        = 60_000 // of a whole proof, so that a verdict takes well under a second
 	maxInequalities = 100
-	maxCoefficient  = 1 << 30 // so a sum of a few products cannot overflow
+	maxCoefficient  = 1e9 // so a sum of a few products cannot overflow
 )
 
 // nameCount is how many of the unknowns are a box's names. They come first.
 const nameCount = len(situation{})
 
-// linear is a constant, and then a coefficient for each unknown: the four names, and the quotients and products met so far.
-// As an inequality, it says that the sum is at least 0.
+// linear is a constant, and then a coefficient for each unknown: the four names, and the quotients and products
+// met so far. As an inequality, it says that the sum is at least 0.
 type linear [16]int
 
 // system is what a case assumes.
@@ -173,7 +173,7 @@ func (s system) multiples() (more []linear) {
 // (Fourier–Motzkin elimination). It returns false if that leaves a contradiction.
 func (s system) mayBeSolved() bool {
 	all := slices.Concat(s.inequalities, s.multiples())
-	for i := 1; i <= s.unknowns; i++ {
+	for _, i := range s.order() {
 		if *s.steps > maxSteps {
 			return true
 		}
@@ -197,6 +197,20 @@ func (s system) mayBeSolved() bool {
 		all = left
 	}
 	return !slices.ContainsFunc(all, func(l linear) bool { return l.isConstant() && l[0] < 0 })
+}
+
+// order returns the unknowns as they are best removed. Products have few bounds, so they come first. Quotients come
+// last, because most contradictions need them to be whole numbers.
+func (s system) order() []int {
+	var products, others []int
+	for i := 1; i <= s.unknowns; i++ {
+		if s.factors[i] != [2]int{} {
+			products = append(products, i)
+		} else {
+			others = append(others, i)
+		}
+	}
+	return append(products, others...)
 }
 
 // unknown returns the sum that has only the unknown at place i.
