@@ -104,6 +104,46 @@ func TestLongLogsFitAPhone(t *testing.T) {
 	require.Contains(t, r.write(puzzle.RuleBoxes[0].Rafts+" || theirLength > myLength + 40 && myLength > 5"), "Refuted")
 	assert.Contains(t, r.text(".ruler"), "47")
 	assert.Empty(t, r.overflow())
+	require.Contains(t, r.write("1000*theirLastTerm + theirLength >= 1000*myLastTerm + myLength"), "Refuted")
+	assert.Contains(t, r.text(".ruler"), "1001")
+	assert.Empty(t, r.overflow())
+}
+
+// Browsers keep their readers' attempts, so this text must stay readable.
+const savedAttempts = `[{"rule":"copies ≥ 1","kind":"refuted"},` +
+	`{"rule":"copies > nodes/2 && entryTerm == currentTerm","kind":"rafts"},` +
+	`{"rule":"copies > nodes/2 && entryTerm >= currentTerm - 1","kind":"different"}]`
+
+func TestSavedAttemptsStillOpen(t *testing.T) {
+	r := open(t, 1280)
+	r.Value(fmt.Sprintf(`localStorage.setItem("zeyrho-attempts-commit-rule", %q)`, savedAttempts))
+	r.Value(`localStorage.setItem("zeyrho-attempts-vote-rule", "{damaged")`)
+	r.Open(r.page)
+	r.goToBox("commit-rule")
+	r.Await(r.find(".said.different"))
+	assert.Regexp(t, `✗\s+copies ≥ 1\s+✓\s+copies > .*\s+\?\s+copies > .* - 1$`, r.text(".history"))
+	assert.Contains(t, r.Value(r.find("textarea")+".value"), "currentTerm - 1")
+	assert.Contains(t, r.Text("ol"), "commit ✓")
+	r.goToBox("vote-rule")
+	assert.Contains(t, r.write("true"), "Refuted")
+}
+
+func TestAnAttemptKeepsThoseOfAnotherTab(t *testing.T) {
+	r := open(t, 1280)
+	r.goToBox("commit-rule")
+	r.Value(fmt.Sprintf(`localStorage.setItem("zeyrho-attempts-commit-rule", %q)`, savedAttempts))
+	r.write("false")
+	want := strings.TrimSuffix(savedAttempts, "]") + `,{"rule":"false","kind":"refuted"}]`
+	assert.JSONEq(t, want, r.Value(`localStorage.getItem("zeyrho-attempts-commit-rule")`))
+}
+
+func TestABoxSaysThatItIsBusyBeforeItJudges(t *testing.T) {
+	r := open(t, 1280)
+	r.goToBox("vote-rule")
+	r.write("true") // the engine now runs
+	r.Value(r.find(".main") + `.click(); requestAnimationFrame(() => globalThis.painted = ` + r.find(".said") + `.innerText)`)
+	r.Await(r.find(".said b"))
+	assert.Contains(t, r.Value("painted"), "attacking your rule")
 }
 
 // The slowest rules have many comparisons that never change their minds, or need the longest game, or the longest proof.
@@ -111,15 +151,19 @@ func TestAVerdictTakesAtMostASecond(t *testing.T) {
 	r := open(t, 1280)
 	r.goToBox("vote-rule")
 	r.write("true")
-	rafts := puzzle.RuleBoxes[0].Rafts
-	for _, rule := range []string{
-		rafts + strings.Repeat("||myLength+1<0", 15),
-		rafts + "||myLength==60&&theirLength==60&&myLastTerm==60",
-		rafts + "||(((myLength/3!=theirLength/5)==(myLastTerm/7<myLength/2))==((theirLastTerm/2!=myLength/9)==" +
-			"(theirLength/4!=myLastTerm/3)))==((myLength/11<theirLength)==(myLastTerm/5!=theirLastTerm/6))&&false",
+	vote, commit := puzzle.RuleBoxes[0].Rafts, puzzle.RuleBoxes[1].Rafts
+	for rule, box := range map[string]string{
+		vote + strings.Repeat("||myLength+1<0", 15):                                        "vote-rule",
+		vote + "||myLength>=1200&&theirLength>=1200&&myLastTerm>=120&&theirLastTerm>=119":  "vote-rule",
+		commit + "||nodes>=21&&copies>=20&&copies<nodes&&entryTerm>=118&&currentTerm>=120": "commit-rule",
+		commit + strings.Repeat("||nodes*nodes/7*copies<0", 10):                            "commit-rule",
+		commit + "||0>nodes" + strings.Repeat("/1", 123):                                   "commit-rule",
+		vote + "||(((myLength/3!=theirLength/5)==(myLastTerm/7<myLength/2))==((theirLastTerm/2!=myLength/9)==" +
+			"(theirLength/4!=myLastTerm/3)))==((myLength/11<theirLength)==(myLastTerm/5!=theirLastTerm/6))&&false": "vote-rule",
 	} {
+		require.LessOrEqual(t, len(rule), puzzle.LongestRule)
 		milliseconds, err := strconv.Atoi(r.Value(fmt.Sprintf(
-			`{ const began = Date.now(); zeyrhoRule("vote-rule", %q); Date.now() - began }`, rule)))
+			`{ const began = Date.now(); zeyrhoRule(%q, %q); Date.now() - began }`, box, rule)))
 		require.NoError(t, err)
 		t.Log(milliseconds, "ms:", rule)
 		assert.Less(t, milliseconds, 1000, rule)

@@ -38,7 +38,9 @@ function loadAttempts(name) {
   try {
     /** @type {Attempt[]} */
     const attempts = JSON.parse(localStorage.getItem(`zeyrho-attempts-${name}`) ?? "");
-    return attempts.filter(({ rule, kind }) => typeof rule === "string" && kind in verdictTitles);
+    return attempts.filter(
+      ({ rule, kind }) => typeof rule === "string" && Object.hasOwn(verdictTitles, kind),
+    );
   } catch {
     return []; // there are none, or storage is switched off
   }
@@ -117,6 +119,8 @@ function control(tag, label, press) {
   return made;
 }
 
+const afterPaint = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+
 /** A box on the page. Its element holds four wrong rules, which show again if the nodes do not start. */
 class Rule {
   /** @type {Verdict | null} */
@@ -161,12 +165,14 @@ class Rule {
     place.setAttribute("role", "group");
     place.setAttribute("aria-label", box.Title);
     this.show(null);
+    this.showAttempts();
 
-    const watcher = new IntersectionObserver(async (entries) => {
+    const watcher = new IntersectionObserver((entries) => {
       if (!entries.some((entry) => entry.isIntersecting)) return;
       watcher.disconnect();
       const latest = this.attempts.at(-1);
-      if ((await this.wake()) && latest && !this.verdict) this.show(this.judge(latest.rule));
+      if (latest) this.judge(latest.rule);
+      else this.wake();
     });
     watcher.observe(place);
   }
@@ -218,22 +224,32 @@ class Rule {
     }
   }
 
-  /** @type {(rule: string) => Verdict} */
-  judge(rule) {
-    return JSON.parse(/** @type {any} */ (globalThis).zeyrhoRule(this.box.Name, rule));
+  /**
+   * Shows the verdict on a rule. The engine runs on the page's thread, so the box first says that it is busy.
+   * @param {string} rule
+   * @returns {Promise<Verdict | null>} null if the nodes do not start
+   */
+  async judge(rule) {
+    this.said.className = "said";
+    this.said.replaceChildren(element("p.quiet", "The network is attacking your rule…"));
+    if (!(await this.wake())) return null;
+    await afterPaint();
+    const verdict = JSON.parse(/** @type {any} */ (globalThis).zeyrhoRule(this.box.Name, rule));
+    this.show(verdict);
+    return verdict;
   }
 
   async attack() {
-    this.said.replaceChildren(element("p.quiet", "The nodes are starting…"));
-    if (!(await this.wake())) return;
     const rule = this.input.value.trim();
-    const verdict = this.judge(rule);
-    if (verdict.Kind !== "unjudged") {
-      const others = this.attempts.filter((attempt) => attempt.rule !== rule);
-      this.attempts = [...others, { rule, kind: verdict.Kind }].slice(-keptAttempts);
-      saveAttempts(this.box.Name, this.attempts);
-    }
-    this.show(verdict);
+    const verdict = await this.judge(rule);
+    if (!verdict || verdict.Kind === "unjudged") return;
+    const all = [...loadAttempts(this.box.Name), ...this.attempts]; // another tab may have added some
+    const kinds = new Map(all.map((attempt) => [attempt.rule, attempt.kind]));
+    kinds.delete(rule);
+    kinds.set(rule, verdict.Kind);
+    this.attempts = Array.from(kinds, ([rule, kind]) => ({ rule, kind })).slice(-keptAttempts);
+    saveAttempts(this.box.Name, this.attempts);
+    this.showAttempts();
   }
 
   /** @param {Verdict | null} verdict */
@@ -250,7 +266,6 @@ class Rule {
     this.hint.ariaDisabled = String(!verdict?.Hint);
     this.help.replaceChildren();
     if (verdict?.Game) this.showScene(verdict.Guilty);
-    this.showAttempts();
   }
 
   /** @param {number} shown */
@@ -284,10 +299,10 @@ class Rule {
   showAttempts() {
     if (this.attempts.some(({ kind }) => kind === "rafts")) markSolved(this.box.Name);
     const items = this.attempts.map(({ rule, kind }) => {
-      const again = control("button", rule, async () => {
+      const again = control("button", rule, () => {
         this.input.value = rule;
         this.input.focus();
-        if (await this.wake()) this.show(this.judge(rule));
+        this.judge(rule);
       });
       return element(`li.${kind}`, element("b", verdictTitles[kind][0]), again);
     });
