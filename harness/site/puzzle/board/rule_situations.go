@@ -11,7 +11,7 @@ import (
 
 // The search among large numbers.
 const (
-	jumps        = 8000
+	effort       = 40_000  // a jump costs as much as its comparison has parts, so a long rule takes no longer
 	largestValue = 1 << 50 // a float64 still tells it from its neighbours
 )
 
@@ -38,7 +38,7 @@ func (a attacker) smallSituations() (all []situation) {
 func (a attacker) largeSituations(rules ...*formula) (all []situation) {
 	random := rand.New(rand.NewPCG(1, 1))
 	edges := edgesOf(rules)
-	for made := 0; made < jumps; {
+	for spent := 0; spent < effort; {
 		var s situation
 		scale := []int{3, 3, 40, 1_000_000}[random.IntN(4)]
 		for i := range s {
@@ -47,8 +47,8 @@ func (a attacker) largeSituations(rules ...*formula) (all []situation) {
 		s = a.fit(s)
 		all = append(all, s)
 		for _, i := range random.Perm(len(edges))[:1+random.IntN(len(edges))] {
-			made++
 			e := edges[i]
+			spent += e.size
 			name := e.names[random.IntN(len(e.names))]
 			turn, isFound := e.turningPoint(s, name)
 			if !isFound {
@@ -70,11 +70,12 @@ func (a attacker) largeSituations(rules ...*formula) (all []situation) {
 type edge struct {
 	*formula
 	names []int // those that it uses
+	size  int   // how many parts it has
 }
 
 func edgesOf(rules []*formula) (edges []edge) {
 	add := func(f *formula) {
-		e := edge{formula: f}
+		e := edge{formula: f, size: len(f.parts())}
 		for _, part := range f.parts() {
 			if part.op == "name" {
 				e.names = append(e.names, part.name)
