@@ -89,7 +89,7 @@ func TestWrongRulesAreRefuted(t *testing.T) {
 		"copies > nodes/2 && entryTerm >= currentTerm - 2": later,
 
 		"C || copies >= 3":                                     later,
-		"C || copies >= 10":                                    twice,
+		"C || copies >= 10":                                    later,
 		"C || 10*copies > 9*nodes":                             later,
 		"C || entryTerm < currentTerm":                         later,
 		"C || copies > nodes/2 && currentTerm > entryTerm + 9": later,
