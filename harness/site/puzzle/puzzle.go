@@ -11,6 +11,7 @@ import (
 	"context"
 	"embed"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -169,8 +170,8 @@ func plant(dir string, all []Puzzle) error {
 		bugs = append(bugs, zoo.Bug{ID: p.Name, File: "the puzzle's file", Edits: []zoo.Edit{edit}})
 	}
 	_, stale, err := zoo.Plant(filepath.Dir(dir), filepath.Dir(dir), bugs) // each copy replaces its original
-	for _, why := range stale {
-		return why
+	for _, id := range slices.Sorted(maps.Keys(stale)) {
+		err = errors.Join(err, stale[id])
 	}
 	return err
 }
