@@ -2,8 +2,8 @@ package node
 
 import "fmt"
 
-// DescribeRole says how r has changed since it was in epoch and led, or did not. It returns "" if neither has changed.
-// Recorded conversations have these words, so they must stay.
+// DescribeRole says how r has changed from the given term, and from whether it led. It returns "" if neither
+// has changed. Recorded conversations have these words, so they must stay.
 func (r *Replica) DescribeRole(term Term, led bool) string {
 	switch {
 	case r.Term == term && r.Leads == led:

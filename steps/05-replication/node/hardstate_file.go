@@ -28,7 +28,7 @@ import (
 //	38      8      LeaseBound in nanoseconds, only if it is not 0; then LostIn is always there
 //	last    4      CRC-32C of everything before it
 //
-// That makes 34 bytes, 42 with LostIn, or 50 with LeaseBound. A version that does not know of promises,
+// That makes 34 bytes, 42 with LostIn, or 50 with LeaseBound. A version that does not know of leases,
 // and so would break one, takes the 50 bytes for a damaged file and does not start.
 const (
 	epochFile     = "epoch"

@@ -103,8 +103,8 @@ func (l *Log) From(index uint64, limit int) ([]Entry, error) {
 }
 
 // Append adds an entry.
-func (l *Log) Append(e Term, record []byte) Position {
-	at := Position{Index: l.last + 1, Term: e}
+func (l *Log) Append(term Term, record []byte) Position {
+	at := Position{Index: l.last + 1, Term: term}
 	l.add(Entry{at, record})
 	return l.Last()
 }

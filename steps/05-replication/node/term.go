@@ -28,25 +28,25 @@ func ParseID(text string) (ID, error) {
 // leader out of its terms and lets a vote decide who gets one.)
 type Term uint64
 
-// leaderBits is how many of an Term's lowest bits hold its leader. The others hold its number.
+// leaderBits is how many of a Term's lowest bits hold its leader. The others hold its number.
 const leaderBits = 16
 
-func (e Term) number() uint64 { return uint64(e >> leaderBits) }
+func (t Term) number() uint64 { return uint64(t >> leaderBits) }
 
 func makeTerm(number uint64, leader ID) Term { return Term(number<<leaderBits) | Term(leader) }
 
 // Leader returns the node that leads the term.
-func (e Term) Leader() ID { return ID(e) }
+func (t Term) Leader() ID { return ID(t) }
 
-// Next returns the term after e that is led by leader.
-func (e Term) Next(leader ID) Term { return makeTerm(e.number()+1, leader) }
+// Next returns the term after t that is led by leader.
+func (t Term) Next(leader ID) Term { return makeTerm(t.number()+1, leader) }
 
 // String returns the number and the leader, such as 2.n3.
-func (e Term) String() string {
-	if e == 0 {
+func (t Term) String() string {
+	if t == 0 {
 		return "0"
 	}
-	return strconv.FormatUint(e.number(), 10) + "." + e.Leader().String()
+	return strconv.FormatUint(t.number(), 10) + "." + t.Leader().String()
 }
 
 // Position is a place in the log: an entry's index and the term in which it was written. Two logs

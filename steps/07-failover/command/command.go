@@ -25,7 +25,7 @@ flags:
 // Run runs the step with args and returns the exit status. The name is how the program was
 // started; it takes the place of %[1]s in the usage.
 func Run(name string, args []string) int {
-	options := &host.Options{Recipe: store.Open}
+	options := &host.Options{OpenStore: store.Open}
 	step := options.Step("07-failover", fmt.Sprintf(usage, name), 7007)
 	cluster := lab.Step{
 		Config: lab.Config{Port: step.Port, Level: lab.Elects},

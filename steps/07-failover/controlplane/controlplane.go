@@ -154,11 +154,11 @@ func (p *Plane) name(successor *server) {
 	p.announce(successor, latest.Next(successor.id))
 }
 
-// announce makes e the term of leader's cluster.
-func (p *Plane) announce(leader *server, e node.Term) {
-	leader.named = e
-	p.findCluster(leader.ClusterID).term = e
-	p.Term = max(p.Term, e) // this reaches the disk before the answer leaves: see node.Node
+// announce makes term the current term of leader's cluster.
+func (p *Plane) announce(leader *server, term node.Term) {
+	leader.named = term
+	p.findCluster(leader.ClusterID).term = term
+	p.Term = max(p.Term, term) // this reaches the disk before the answer leaves: see node.Node
 }
 
 // leaderID returns the server that leads, as far as the plane knows. It returns 0 if there is none,

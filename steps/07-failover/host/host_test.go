@@ -34,7 +34,7 @@ import (
 // serve opens a node of this step with these flags.
 func serve(t *testing.T, args string) program.Opened {
 	t.Helper()
-	options := &host.Options{Recipe: store.Open}
+	options := &host.Options{OpenStore: store.Open}
 	o, err := labtest.Open(t, options.Step("test", "", 0).Program(), args)
 	require.NoError(t, err)
 	return o
@@ -43,7 +43,7 @@ func serve(t *testing.T, args string) program.Opened {
 // configFor returns what the store is told by a node with these flags.
 func configFor(t *testing.T, args string) (told store.Config) {
 	t.Helper()
-	options := &host.Options{Recipe: func(c store.Config, _ node.Env, _ disk.Disk) (*store.Node, error) {
+	options := &host.Options{OpenStore: func(c store.Config, _ node.Env, _ disk.Disk) (*store.Node, error) {
 		told = c
 		return nil, net.ErrClosed
 	}}

@@ -36,7 +36,7 @@ type loggedNode struct {
 
 func startLogged(t *testing.T, args string) *loggedNode {
 	n := &loggedNode{Handler: slog.DiscardHandler, t: t}
-	step := (&host.Options{Recipe: store.Open}).Step("test", "", 0)
+	step := (&host.Options{OpenStore: store.Open}).Step("test", "", 0)
 	open := step.Open
 	step.Open = func(h *host05.Host) error {
 		n.host = h

@@ -19,8 +19,8 @@ import (
 
 // Options holds the flags that are new in this step, and opens the node that they describe.
 type Options struct {
-	// Recipe opens a node with data: store.Open, or a function that builds on it.
-	Recipe func(store.Config, node.Env, disk.Disk) (*store.Node, error)
+	// OpenStore opens a node with data: store.Open, or a function that builds on it.
+	OpenStore func(store.Config, node.Env, disk.Disk) (*store.Node, error)
 
 	config   store.Config // the settings that all nodes share
 	failover failover
@@ -104,7 +104,7 @@ func (o *Options) openNode(f *host05.Flags, w host05.World) (*store.Node, error)
 		c.NewSuccession = controlplane.Agents(o.planeConfig())
 	}
 
-	n, err := o.Recipe(c, w, w.Disk)
+	n, err := o.OpenStore(c, w, w.Disk)
 	if err != nil {
 		return nil, err
 	}

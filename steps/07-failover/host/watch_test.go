@@ -43,7 +43,7 @@ func TestANodeThatWaitsForALeaseSaysWhyAndForHowLong(t *testing.T) {
 	defer logFile.Close()
 
 	var clock handClock
-	step := (&host.Options{Recipe: store.Open}).Step("test", "", 0)
+	step := (&host.Options{OpenStore: store.Open}).Step("test", "", 0)
 	open := step.Open
 	step.Open = func(h *host05.Host) error {
 		clock.Env = h.World.Env

@@ -31,8 +31,8 @@ type Lease struct {
 	replication *replication.Replication
 	length      time.Duration // this node's lease; 0 means none
 
-	promise    time.Duration // the HardState.LeaseBound that this run of the node needs
-	boundUntil time.Duration // when the promises of earlier runs have run out
+	bound      time.Duration // the HardState.LeaseBound that this run of the node needs
+	boundUntil time.Duration // when the grants of earlier runs have run out
 
 	granted map[members.Voter]time.Duration // when each follower's grant to this term ends
 }
@@ -42,12 +42,12 @@ func New(r *replication.Replication, length, timeout time.Duration) *Lease {
 	l := &Lease{
 		replication: r,
 		length:      length,
-		promise:     length + allowedDrift(length, timeout),
+		bound:       length + allowedDrift(length, timeout),
 		boundUntil:  r.Now + r.LeaseBound,
 		granted:     map[members.Voter]time.Duration{},
 	}
 
-	r.LeaseBound = max(r.LeaseBound, l.promise) // the first turn syncs it before any Ack leaves
+	r.LeaseBound = max(r.LeaseBound, l.bound) // the first turn syncs it before any Ack leaves
 	r.Grant = length
 	return l
 }
@@ -82,7 +82,7 @@ func (l *Lease) Handle(input any) {
 func (l *Lease) Tick() {
 	r := l.replication
 	if r.Now >= l.boundUntil {
-		r.LeaseBound = l.promise
+		r.LeaseBound = l.bound
 	}
 
 	switch {

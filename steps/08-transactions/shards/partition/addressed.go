@@ -43,7 +43,7 @@ func send[T any](ctx context.Context, a *addressed, request func(context.Context
 // refresh fetches the shard map from the group, which is always right about its own split points. It returns
 // errMoved if the client then has a newer shard map, and otherwise why.
 func (a *addressed) refresh(ctx context.Context, why error) error {
-	report, err := a.client.fetch(ctx, a.group, envelope.PathLayout)
+	report, err := a.client.fetch(ctx, a.group, envelope.PathShardMap)
 	if err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 // ShardMap returns the state of the first group, which knows the shard map and any unfinished move.
 func (c *Client) ShardMap(ctx context.Context) (rebalance.State, error) {
 	first := c.view().groups[0]
-	report, err := c.fetch(ctx, rebalance.Group(first), envelope.PathLayout)
+	report, err := c.fetch(ctx, rebalance.Group(first), envelope.PathShardMap)
 	if err != nil {
 		return rebalance.State{}, err
 	}
@@ -23,7 +23,7 @@ func (c *Client) ShardMap(ctx context.Context) (rebalance.State, error) {
 	}
 
 	if really := report.ShardMap.Groups[0]; really.Name != first.Name { // the map's file was wrong
-		if report, err = c.fetch(ctx, really, envelope.PathLayout); err != nil {
+		if report, err = c.fetch(ctx, really, envelope.PathShardMap); err != nil {
 			return rebalance.State{}, err
 		}
 	}

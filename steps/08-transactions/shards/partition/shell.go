@@ -147,7 +147,7 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 	}
 	c.awaitNoticed(ctx, g)
 	_, unfinished := c.finishMoves(ctx) // the last move may change the group's share
-	s, err := c.fetch(ctx, rebalance.Group(g), envelope.PathLayout)
+	s, err := c.fetch(ctx, rebalance.Group(g), envelope.PathShardMap)
 	if err != nil {
 		return err
 	}
@@ -166,7 +166,7 @@ func (c *Client) describe(ctx context.Context, m rebalance.Move) string {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 
-	source, err := c.fetch(ctx, m.Where(rebalance.Freeze), envelope.PathLayout)
+	source, err := c.fetch(ctx, m.Where(rebalance.Freeze), envelope.PathShardMap)
 	if err != nil {
 		return fmt.Sprintf("at most %v, from %s to %s; %s does not answer", m.Span, m.Source, m.Destination, m.Source)
 	}

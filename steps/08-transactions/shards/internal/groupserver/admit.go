@@ -59,7 +59,7 @@ func (s *Store) route(inner http.Handler) http.Handler {
 		r = r.WithContext(context.WithValue(r.Context(), exchangeKey{}, x))
 
 		switch r.URL.Path {
-		case envelope.PathLayout, envelope.PathStored, envelope.PathTransit, envelope.PathAside:
+		case envelope.PathShardMap, envelope.PathStored, envelope.PathTransit, envelope.PathAside:
 			s.serveReport(w, r)
 		default:
 			inner.ServeHTTP(w, r)

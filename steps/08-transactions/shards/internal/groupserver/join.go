@@ -75,7 +75,7 @@ func (s *Store) findShardMap(ctx context.Context) (rebalance.ShardMap, error) {
 		return s.latestOfOthers(ctx, file)
 	}
 
-	first, err := s.fetchOwn(ctx, file.Groups[0], envelope.PathLayout)
+	first, err := s.fetchOwn(ctx, file.Groups[0], envelope.PathShardMap)
 	if err == nil && first.Joined() {
 		return first.ShardMap, nil
 	}

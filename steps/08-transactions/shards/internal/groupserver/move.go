@@ -123,7 +123,7 @@ func (s *Store) ask(ctx context.Context, g rebalance.Group, withItems bool) (reb
 		return s.report(ctx, withItems)
 	}
 
-	path := envelope.PathLayout
+	path := envelope.PathShardMap
 	if withItems {
 		path = envelope.PathTransit
 	}
