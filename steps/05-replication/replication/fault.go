@@ -8,7 +8,7 @@ import (
 
 // Raft assumes that a disk belongs to this cluster, has room, and forgets nothing. The files that
 // begin with fault are for the days on which that is false. Skip them at first: among healthy nodes
-// they stop no message. This one has the places where the protocol calls them.
+// they stop no message. This file has the checks that every message passes.
 
 // faults is what a node knows about those faults.
 type faults struct {
