@@ -62,7 +62,7 @@ func (r *Replication) appendEntries(m Append) (ok bool, at node.Position) {
 
 // noteLeader records that the leader has been heard from, and how far it has got.
 func (r *Replication) noteLeader(m Append) {
-	r.noteCatchUpTarget(m)
+	r.noteCatchUpTarget(m) // see fault_torn.go
 	r.heard = r.Env.Now()
 	r.foreign = 0
 	r.leaderHas = max(r.leaderHas, m.Last)
@@ -72,7 +72,7 @@ func (r *Replication) noteLeader(m Append) {
 // noteMatch records that this log is known to match the leader's up to at.
 func (r *Replication) noteMatch(at node.Position) {
 	r.matched = max(r.matched, at.Index)
-	r.noteRecovery()
+	r.noteRecovery() // see fault_torn.go
 }
 
 // DiscardAfter removes the entries after last. If any of them were committed, acknowledged writes

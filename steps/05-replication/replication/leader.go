@@ -69,7 +69,7 @@ type leading struct {
 func (r *Replication) BecomeLeader(term node.Term, first []byte) {
 	r.ObserveTerm(term)
 	r.Leads = true
-	r.trustOwnLog()
+	r.trustOwnLog() // see fault_torn.go
 
 	for _, f := range r.Followers {
 		*f = Follower{ID: f.ID, nextIndex: r.Log.Last().Index + 1}
