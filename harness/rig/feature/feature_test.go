@@ -14,7 +14,7 @@ func TestEveryStepHasAColumn(t *testing.T) {
 	entries, err := os.ReadDir("../../../steps")
 	require.NoError(t, err)
 	for _, e := range entries {
-		if e.IsDir() {
+		if e.IsDir() && e.Name() != "support" {
 			assert.Equal(t, e.Name(), feature.Dir(feature.Step(e.Name())))
 		}
 	}

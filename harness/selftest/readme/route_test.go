@@ -17,7 +17,6 @@ import (
 const (
 	firstChapter = "docs/01-map.md"
 	lastPage     = "docs/last-page.md"
-	realSystems  = "docs/real-systems.md" // not typed, because it needs real databases
 	controlPlane = "docs/control-plane.md"
 )
 
@@ -27,13 +26,16 @@ var (
 	electiveRow = regexp.MustCompile(`(?m)^\| \[[^\]]+\]\(([^)#]+)\)`)
 )
 
+// notTyped lists the electives that need real databases, have no commands, or whose commands the job pages runs.
+var notTyped = []string{"docs/real-systems.md", "docs/theory.md", "docs/shared-memory.md"}
+
 // route returns the pages that a reader meets by following Next: from the first chapter to the last
 // page, and then through each elective that it offers.
 func route(t *testing.T, root string) []string {
 	pages := append(untilLastPage(t, root, firstChapter), lastPage)
 	electives := electiveRow.FindAllStringSubmatch(testdir.Text(t, filepath.Join(root, lastPage)), -1)
 	for _, m := range electives {
-		if first := path.Join("docs", m[1]); first != realSystems && !slices.Contains(pages, first) {
+		if first := path.Join("docs", m[1]); !slices.Contains(notTyped, first) && !slices.Contains(pages, first) {
 			pages = append(pages, untilLastPage(t, root, first)...)
 		}
 	}
