@@ -38,11 +38,12 @@ func (a attacker) smallSituations() (all []situation) {
 func (a attacker) largeSituations(rules ...*formula) (all []situation) {
 	random := rand.New(rand.NewPCG(1, 1))
 	edges := edgesOf(rules)
+	starts := []situation{{3, 3, 3, 3}, {3, 3, 3, 3}, {40, 40, 40, 40}, a.playable, {1e6, 1e6, 1e6, 1e6}}
 	for spent := 0; spent < effort; {
 		var s situation
-		scale := []int{3, 3, 40, 1_000_000}[random.IntN(4)]
+		limits := starts[random.IntN(len(starts))]
 		for i := range s {
-			s[i] = random.IntN(scale)
+			s[i] = random.IntN(limits[i])
 		}
 		s = a.fit(s)
 		all = append(all, s)
