@@ -12,8 +12,9 @@
 #   notice [GAP]          saves it too, and reminds the reader that the exercise is open
 set -eu
 
+# With "command" in place of env, the sh of macOS, bash 3.2, would end the script whenever git fails, even in a condition.
 git() {
-	command git --no-optional-locks -c diff.autoRefreshIndex=true -c diff.orderFile=/dev/null \
+	env git --no-optional-locks -c diff.autoRefreshIndex=true -c diff.orderFile=/dev/null \
 		-c core.safecrlf=false -c core.hooksPath=/dev/null -c i18n.commitEncoding=UTF-8 "$@"
 }
 
@@ -38,9 +39,12 @@ published() { # COMMIT, and other commits that count as if the remote had them
 
 reached_by() { git rev-list -100 --walk-reflogs --extended-regexp --grep-reflog="$1" HEAD; }
 
-# pulled prints the commits that the reader has pulled, or has merged from a remote.
+# pulled prints the commits that the reader has pulled, or has merged from a remote or rebased on one.
 pulled() {
-	how='^(pull|merge (origin|upstream)/).*: '
+	# Git notes a bare merge with its branch's full name, and a merge of FETCH_HEAD with its commit's.
+	remote='((refs/)?remotes/|origin/|upstream/|FETCH_HEAD|@[{]u)'
+	how="^(pull|merge ($remote|[0-9a-f]{40})).*: "
+	reached_by "^rebase.*: checkout $remote"
 	reached_by "$how(Fast-forward|checkout )" # a rebase begins with that checkout
 	reached_by "${how}Merge made" | sed 's/$/^2/'
 }

@@ -22,8 +22,21 @@ type origin struct {
 	start string // where home stood then
 }
 
-func originOf(id string) (o origin, err error) {
-	first, err := sh(`git log -1 --format="%H %b" --grep="^begun: $1$"`, id)
+// originOf returns the origin of the open exercise. If its branch has lost the first commit, only its home is known.
+func originOf(id string) (origin, error) {
+	o, err := originAt(id, "HEAD")
+	if err != nil || o.begun != "" {
+		return o, err
+	}
+	if tip := tipBeforeReset(id); tip != "" {
+		o, err = originAt(id, tip)
+	}
+	return origin{home: o.home, start: o.home}, err
+}
+
+// originAt returns the origin of an exercise as the history of a commit has it.
+func originAt(id, commit string) (o origin, err error) {
+	first, err := sh(`git log -1 --format="%H %b" --grep="^begun: $1$" "$2" --`, id, commit)
 	if err != nil {
 		return origin{}, err
 	}

@@ -40,8 +40,9 @@ var settings = []string{
 	"user.useConfigOnly=false",
 }
 
-// withSettings begins every script. It makes git use the settings.
-var withSettings = `git() { command git -c ` + strings.Join(settings, " -c ") + ` "$@"; }
+// withSettings begins every script. It makes git use the settings. With the shell's own "command" in place of env,
+// the sh of macOS, bash 3.2, would end the script whenever git fails, even in a condition.
+var withSettings = `git() { env git -c ` + strings.Join(settings, " -c ") + ` "$@"; }
 `
 
 // withName begins a script that commits. It gives you a name if git knows none.
@@ -115,7 +116,7 @@ Or, without a network, make this folder one:  git init -b main && git add -A && 
 	}
 	branch, err := sh("git branch --show-current")
 	if err != nil {
-		return "", err
+		return "", fmt.Errorf("%w\nmake doctor says whether your git is too old", err)
 	}
 	if busy != "" || branch == "" {
 		status, _ := sh("git status --untracked-files=no")
@@ -180,7 +181,9 @@ func enter(e exercise.Exercise, from string) (err error) {
 	_, missing := sh(`git rev-parse --verify "refs/heads/$1"`, branch)
 	switch {
 	case missing == nil:
-		fmt.Println("You have begun this exercise before: here is your work.")
+		if o, _ := originAt(e.ID, "refs/heads/"+branch); o.begun != "" { // otherwise the code may be ours
+			fmt.Println("You have begun this exercise before: here is your work.")
+		}
 	case isOnlyPushed(branch):
 		author, _ := sh(`git log -1 --format="%an, %as" "refs/remotes/origin/$1"`, branch) // isOnlyPushed has found it
 		fmt.Printf("This exercise was begun elsewhere: here is the work from origin/%s (%s).\n", branch, author)
@@ -253,9 +256,6 @@ func goTo(branch string) error {
 	fmt.Printf("You are on the branch %s.\n", branch)
 	if from != branch {
 		fmt.Println("If a store or a sandbox is still running, start it again: it has the old code.")
-	}
-	if _, none := sh(`git stash list --format=%gs | grep -Ei "^(wip )?on $1: "`, branch); none == nil {
-		fmt.Println("You have put changes aside here: git stash pop brings them back.")
 	}
 	return nil
 }

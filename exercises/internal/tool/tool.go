@@ -5,6 +5,7 @@
 package tool
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -59,6 +60,7 @@ func run(args []string) error {
 	}
 	id, here := strings.CutPrefix(branch, branches)
 	do := map[string]func(exercise.Exercise) error{"try": try, "watch": watch, "hint": hint, "rescue": rescue, "solution": solution, "leave": leave}[args[0]]
+	needsStarter := do != nil && args[0] != "leave"
 	if do == nil {
 		id, here = args[0], true
 		do = func(e exercise.Exercise) error { return begin(e, branch) }
@@ -69,6 +71,11 @@ func run(args []string) error {
 	e, err := exercise.Find(".", id)
 	if err != nil {
 		return fmt.Errorf("%w%s", err, choices(id))
+	}
+	if needsStarter {
+		if err := refuseReset(e); err != nil {
+			return err
+		}
 	}
 	return do(e)
 }
@@ -118,6 +125,9 @@ func begin(e exercise.Exercise, from string) error {
 	if err := enter(e, from); err != nil {
 		return err
 	}
+	if err := refuseReset(e); err != nil {
+		return err
+	}
 	fmt.Printf("%s %s (%d minutes)\n\n", e.ID, title(e), minutes(e))
 	if e.Bug != nil {
 		fmt.Printf("  find   the bug in %s\n", stepOf(e.Bug))
@@ -140,7 +150,7 @@ func begin(e exercise.Exercise, from string) error {
 		verbs = "watch, " + verbs
 	}
 	fmt.Println("  type   make try, which shows what is wrong; see also make", verbs)
-	fmt.Print(vanished(e))
+	fmt.Print(cmp.Or(vanished(e), stashOn(branches+e.ID).advice()))
 	return nil
 }
 
@@ -178,13 +188,18 @@ func solution(e exercise.Exercise) error {
 }
 
 func leave(e exercise.Exercise) error {
-	isGone := vanished(e) != ""
+	isGone, hasOurs := vanished(e) != "", isReset(e)
 	home, err := putAside(e.ID)
 	if err != nil {
 		return err
 	}
 	if err := goTo(home); err != nil {
 		return err
+	}
+	fmt.Print(stashOn(home).advice())
+	if hasOurs {
+		fmt.Printf("No exercise is open now. Its branch had been reset to our code: %s says how to go on.\n", opener(e.ID))
+		return nil
 	}
 	fmt.Printf("No exercise is open now. %s takes you back to your work.\n", opener(e.ID))
 	if isGone {

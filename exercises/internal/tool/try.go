@@ -48,11 +48,12 @@ func try(e exercise.Exercise) error {
 		fmt.Print(lesson(e))
 	}
 	fmt.Println("\n✓ Solved. make solution shows ours, and make leave goes back.")
+	gone := vanished(e) // the next commit outdates the copies
 	if err := save("solved: "+e.ID, true); err != nil {
 		return err
 	}
 	extra(e)
-	fmt.Print(vanished(e))
+	fmt.Print(gone)
 	return nil
 }
 

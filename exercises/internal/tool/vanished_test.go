@@ -121,3 +121,52 @@ func TestACopyThatCannotBeKeptIsReportedAndStopsNothing(t *testing.T) {
 	d.intercept("git", "update-ref", "echo out of order >&2; exit 128")
 	assert.Regexp(t, "(?s)could not keep a copy.*out of order.*✓ Solved", d.do("try"))
 }
+
+func TestANewFileComesBackAfterGitClean(t *testing.T) {
+	const draft, helper, text = "steps/01-a/greet/draft.go", "steps/01-a/greet/half.go", "package greet\n\nconst half = `hel`\n"
+	d, answer := newLabDesk(t)
+	d.do("1.1")
+	d.write(greet, unfinished)
+	d.write(draft, text)
+	d.do("list")
+	require.NoError(t, os.Rename(draft, helper))
+	assert.NotContains(t, d.do("1.1"), getItBack, "she has only renamed it")
+
+	d.run("git", "clean", "-fd")
+	d.do("leave")
+	d.obey(d.do("1.1"), getItBack)
+	assert.Equal(t, text, contents(t, helper))
+	assert.Equal(t, unfinished, contents(t, greet))
+
+	require.NoError(t, os.Remove(helper))
+	d.write(greet, answer)
+	d.do("try")
+	assert.NotContains(t, d.do("1.1"), getItBack, "she has solved it without that file")
+}
+
+func TestAfterGitStashThereIsOneWayBack(t *testing.T) {
+	const pop = "git stash pop"
+	d, _ := newLabDesk(t)
+	d.write(rule, withoutRule)
+	d.run("env", "EMAIL=a@b", "git", "stash")
+	d.do("1.1")
+	d.write(greet, unfinished)
+	d.do("list")
+	d.run("env", "EMAIL=a@b", "git", "stash")
+	assert.NotContains(t, d.refuses("try", pop), getItBack)
+	assert.Contains(t, d.do("leave"), pop+" 'stash@{1}'", "the lab's edit, and not her answer")
+	said := d.do("1.1")
+	assert.NotContains(t, said, getItBack)
+	assert.Equal(t, 1, strings.Count(said, pop))
+	d.obey(said, pop)
+	require.Equal(t, unfinished, contents(t, greet))
+
+	d.run("env", "EMAIL=a@b", "GIT_COMMITTER_DATE=2020-01-01T00:00:00", "git", "stash")
+	d.write(greet, unfinished+"\n// A later draft.\n")
+	d.do("list")
+	d.run("git", "restore", "steps")
+	said = d.do("1.1")
+	assert.NotContains(t, said, pop, "the copy is newer")
+	d.obey(said, getItBack)
+	assert.Contains(t, contents(t, greet), "A later draft")
+}

@@ -42,6 +42,9 @@ func watch(e exercise.Exercise) error {
 			if err != nil {
 				return err
 			}
+			if err := refuseReset(e); err != nil {
+				return err
+			}
 			showResult(e, base, isFirst)
 		}
 	}

@@ -116,6 +116,24 @@ func TestWhatWasPulledThroughAForkIsNotTheReadersChange(t *testing.T) {
 	}
 }
 
+func TestWhatWasFetchedFromAForkAndMergedIsNotTheReadersChange(t *testing.T) {
+	for _, how := range []string{"merge", "merge FETCH_HEAD", "merge --no-ff --no-edit FETCH_HEAD", "merge @{u}", "rebase"} {
+		t.Run(how, func(t *testing.T) {
+			c := newClone(t)
+			c.Git("update-ref", "refs/remotes/upstream/main", "HEAD")
+			c.Git("switch", "--quiet", "--create", "fork")
+			c.edit("m.write()", "m.Get()")
+			c.Commit()
+			c.Git("switch", "--quiet", "-")
+			c.Git("remote", "add", "--fetch", "school", ".")
+			c.Git("branch", "--set-upstream-to", "school/fork")
+			c.Git("fetch", "school")
+			c.Git(strings.Fields("-c user.name=Pat -c user.email=pat@example.org " + how)...)
+			assert.True(t, c.find().IsEmpty(), c.find())
+		})
+	}
+}
+
 func TestTheAdviceUndoesAStagedEdit(t *testing.T) {
 	c := newClone(t)
 	assert.NotContains(t, c.edit("m.write()", "m.Get()").String(), "staged")

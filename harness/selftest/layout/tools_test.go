@@ -2,6 +2,7 @@ package layout_test
 
 import (
 	"os"
+	"os/exec"
 	"regexp"
 	"testing"
 
@@ -86,5 +87,19 @@ func TestOnlyABrokenCCompilerTurnsCgoOff(t *testing.T) {
 	for cc, want := range map[string]string{"true": "1\n", "false": "0\n"} {
 		said, _ := typeInCourse(t, dir, "CGO_ENABLED=1 CC="+cc+" make -f Makefile -f show.mk show")
 		assert.Equal(t, want, said, cc)
+	}
+}
+
+// The sh of macOS is bash 3.2. Under -e, it ends a script when a program run by the builtin "command" fails, even in a condition.
+func TestNoScriptRunsAProgramThroughTheBuiltinCommand(t *testing.T) {
+	const word = "command"
+	grep := exec.Command("git", "grep", "-nE",
+		"-e", `(^|[;&|({!]|[[:space:]](if|then|else|do|while|until))[[:space:]]*`+word+` +[a-z"$]`,
+		"--and", "--not", "-e", `^[[:space:]]*#`, "--", "*.sh", "*.mk", "Makefile", ".ci")
+	inGo := exec.Command("git", "grep", "-nE", `[;&|({!`+"`"+`][[:space:]]*`+word+` git `, "--", "*.go")
+	for _, cmd := range []*exec.Cmd{grep, inGo} {
+		cmd.Dir = root
+		found, _ := cmd.CombinedOutput() // it fails if it finds nothing
+		assert.Empty(t, string(found), "write env in its place")
 	}
 }

@@ -1,0 +1,71 @@
+package tool
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"zeyrho/harness/lab/exercise"
+)
+
+// git reset --hard main takes the starter and the reader's commits off an exercise's branch, and leaves our answer there.
+
+// refuseReset fails if the open exercise has our code in place of the starter, and says how to go on.
+func refuseReset(e exercise.Exercise) error {
+	if !isReset(e) {
+		return nil
+	}
+	text := fmt.Sprintf("The branch %s has lost its starter, as after git reset --hard. The answer in it is ours, so there is nothing to judge.\n", branches+e.ID)
+	if tip := tipBeforeReset(e.ID); tip != "" {
+		text += fmt.Sprintf("To get your work back:\n  git reset --keep %.12s", tip)
+		saved, _ := sh(`git log -1 --format=%h --grep="^seen on $2" "refs/saved/$1" --`, e.ID, tip) // there may be no copy
+		if saved != "" {
+			text += fmt.Sprintf(" && git restore --source=%s -- %s", saved, workFolder(e))
+		}
+		text += "\n"
+	}
+	text += fmt.Sprintf("To begin afresh:\n  make leave && git branch -m %s old-%s && %s", branches+e.ID, e.ID, opener(e.ID))
+	return errors.New(text)
+}
+
+// isReset reports whether the branch lacks the exercise's first commit and has our answer. A reader who has squashed her
+// commits lacks that commit too, but has her own answer. If git fails, the verb that asks will meet the error itself.
+func isReset(e exercise.Exercise) bool {
+	o, err := originOf(e.ID)
+	if err != nil || o.begun != "" {
+		return false
+	}
+	return hasCodeOf(e, o.home) || starterFits(e)
+}
+
+// hasCodeOf reports whether the exercise's code is unchanged since the last commit that it shares with the branch home.
+func hasCodeOf(e exercise.Exercise, home string) bool {
+	shared, err := sh(`git merge-base HEAD $(git for-each-ref --format="%(objectname)" "refs/heads/$1" "refs/remotes/*/$1")`, home)
+	if err != nil {
+		return false
+	}
+	edited, err := unlike(shared, cmp.Or(e.Package, workFolder(e)))
+	return err == nil && edited == nil
+}
+
+// starterFits reports whether all our lines that the starter had replaced are back, whatever else has changed.
+func starterFits(e exercise.Exercise) bool {
+	o, err := originAt(e.ID, cmp.Or(tipBeforeReset(e.ID), "HEAD"))
+	if err != nil || o.begun == "" {
+		return false
+	}
+	_, no := sh(`git diff-tree -p "$1" "$2" | git apply --check -C1`, o.start, o.begun)
+	return no == nil
+}
+
+// tipBeforeReset returns the latest commit of an exercise's branch that came after its starter, or "" if git knows none.
+func tipBeforeReset(id string) string {
+	tip, _ := sh(`{
+		git rev-list --walk-reflogs "refs/heads/$2" -- || true
+		git log --format=%s --grep="^seen on " "refs/saved/$1" -- | cut -d " " -f 3
+		echo "refs/remotes/origin/$2"
+	} | while read -r commit; do
+		if git log -1 --format=%H --grep="^begun: $1$" "$commit" -- | grep -q .; then git rev-parse "$commit"; break; fi
+	done`, id, branches+id)
+	return tip
+}

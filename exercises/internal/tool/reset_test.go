@@ -1,0 +1,74 @@
+package tool
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/zoo"
+)
+
+const (
+	lostItsStarter = "has lost its starter"
+	undoTheReset   = "git reset --keep"
+)
+
+func TestAfterAHardResetOurCodeIsNotHerWork(t *testing.T) {
+	d, _ := newLabDesk(t)
+	course, clone := d.moveToClone("")
+	d.do("1.1")
+	d.commitFile("notes", "committed")
+	d.write(greet, unfinished)
+	d.do("list")
+
+	d.Chdir(course)
+	d.commitFile(greet, strings.Replace(contents(t, greet), `"hello"`, `"hel" + "lo"`, 1))
+	d.Chdir(clone)
+	d.run("sh", "-ec", "git fetch -q; git reset -q --hard origin/trunk")
+	for _, verb := range []string{"try", "watch", "hint", "solution", "1.1"} {
+		assert.NotRegexp(t, "Solved|here is your work", d.refuses(verb, lostItsStarter), verb)
+	}
+	assert.NotContains(t, d.do("leave"), "your work")
+	require.Equal(t, "trunk\n", d.run("git", "branch", "--show-current"))
+
+	said, err := exec.Command(d.tool, "1.1").CombinedOutput()
+	require.Error(t, err)
+	assert.NotContains(t, string(said), "here is your work")
+	d.obey(string(said), undoTheReset)
+	assert.Equal(t, unfinished, contents(t, greet))
+	assert.Equal(t, "committed", contents(t, "notes"))
+	d.refuses("try", "not yet")
+}
+
+func TestAnEditAfterAResetDoesNotMakeOurAnswerHers(t *testing.T) {
+	d, _ := newLabDesk(t)
+	d.do("1.1")
+	d.run("git", "reset", "--hard", "trunk")
+	d.write(rule, withRule+"\nvar _ = allows\n")
+	d.refuses("try", lostItsStarter)
+}
+
+func TestAResetDoesNotSolveAHunt(t *testing.T) {
+	d, _ := newLabDesk(t)
+	hunt := exercise.Exercise{ID: "hunt-1.1", Bug: &zoo.Bug{Edits: []zoo.Edit{{In: "greet.Word", Old: "hello", New: "hi"}}}}
+	require.NoError(t, create(hunt, branches+hunt.ID, "trunk"))
+	d.run("git", "switch", "-q", branches+hunt.ID)
+	d.run("git", "reset", "--hard", "trunk")
+	err := refuseReset(hunt)
+	require.ErrorContains(t, err, lostItsStarter)
+	d.obey(err.Error(), undoTheReset)
+	assert.NoError(t, refuseReset(hunt))
+}
+
+func TestAnAnswerWhoseCommitsWereSquashedIsStillHers(t *testing.T) {
+	d, answer := newLabDesk(t)
+	d.do("1.1")
+	d.commitFile(greet, strings.Replace(answer, `"hello"`, `"hel" + "lo"`, 1))
+	d.run("git", "reset", "--soft", "trunk")
+	d.commit()
+	assert.Contains(t, d.do("try"), "Solved")
+}
