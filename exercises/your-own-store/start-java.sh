@@ -1,13 +1,21 @@
 #!/bin/sh
-# Starts the store. The judge does that very often, so this compiles only if a source has changed.
+# Starts the store. The judge does that very often, so this compiles only if a source, Java or a setting has changed.
 # The class Store has the method main. Libraries are .jar files in the folder lib.
 set -e
 CDPATH='' cd "$(dirname "$0")"
 
+java=$(javac -J-fullversion 2>&1) || true # unlike -version, it doesn't wait for a virtual machine
+case $java in *' version "1.'* | *' version "9'* | *' version "10'[.+]*)
+	echo "This store needs Java 11 or later, and you have $java." >&2
+	exit 1
+	;;
+esac
+settings=$(env | grep -E '^[A-Z_]*JAVA[A-Z_]*=' | sort) # such as JDK_JAVAC_OPTIONS
+
 sources=$(find -L . -name '.?*' -prune -o \
 	\( -name '*.java' -o -name '*.jar' -o -name '*.sh' \) -exec cksum {} + | sort)
 [ -n "$sources" ] # if find has failed, an old build must not pass for the current one
-sum=$(echo "$sources" | cksum)
+sum=$(printf '%s\n' "$sources" "$java" "$settings" | cksum)
 built=.build/classes/${sum%% *}
 
 if [ ! -d "$built" ]; then

@@ -15,7 +15,7 @@ fn answer(method: &str, path: &str, headers: &[(String, String)], value: &[u8]) 
 /// Reports whether two hexadecimal digits follow each percent sign, which they don't in /kv/100%.
 fn is_well_escaped(path: &str) -> bool {
     let is_byte = |digits: &str| digits.bytes().all(|digit| digit.is_ascii_hexdigit());
-    path.split('%').skip(1).all(|rest| rest.get(..2).is_some_and(is_byte))
+    path.split('%').skip(1).all(|rest| rest.get(..2).map_or(false, is_byte))
 }
 
 /// Reads one request and returns its answer, or None if it cannot be read.
@@ -25,7 +25,10 @@ fn read_and_answer(conn: &TcpStream) -> Option<Answer> {
     input.read_line(&mut first).ok()?;
     for line in input.by_ref().lines() {
         let line = line.ok()?;
-        let Some((name, text)) = line.split_once(':') else { break };
+        let (name, text) = match line.split_once(':') {
+            Some(header) => header,
+            None => break,
+        };
         let (name, text) = (name.to_lowercase(), text.trim().to_string());
         if name == "content-length" {
             length = text.parse().ok()?;

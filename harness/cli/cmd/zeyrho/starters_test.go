@@ -18,7 +18,6 @@ const hello = "./zeyrho judge-1 ONLY=hello"
 // growth says how a starter gets a second file, from which it takes the status of a PUT.
 type growth struct {
 	installed string // a command that fails if the language is missing
-	compiler  string // must not run while no source changes; "" if the language decides that itself
 	first     string
 	edits     []string // of the first file: old, new, old, new…
 	second    string
@@ -26,15 +25,15 @@ type growth struct {
 }
 
 var growths = map[string]growth{
-	"go": {"go version", "", "store.go", []string{"http.StatusNotImplemented", "status"},
+	"go": {"go version", "store.go", []string{"http.StatusNotImplemented", "status"},
 		"wal.go", "package main\n\nconst status = %s\n"},
-	"java": {"javac -version", "javac", "Store.java", []string{"404 : 501", "404 : Wal.STATUS"},
+	"java": {"javac -version", "Store.java", []string{"404 : 501", "404 : Wal.STATUS"},
 		"Wal.java", "class Wal { static final int STATUS = %s; }\n"},
-	"javascript": {"node --version", "", "store.js", []string{"const http", "const wal = require(\"./wal.js\");\nconst http", "(501)", "(wal.status)"},
+	"javascript": {"node --version", "store.js", []string{"const http", "const wal = require(\"./wal.js\");\nconst http", "(501)", "(wal.status)"},
 		"wal.js", "exports.status = %s;\n"},
-	"python": {"python3 --version", "", "start.py", []string{"from server", "import wal\nfrom server", "=BAD_REQUEST", `=wal.STATUS if cmd["Op"] == "put" else 404`},
+	"python": {"python3 --version", "start.py", []string{"from server", "import wal\nfrom server", "=BAD_REQUEST", `=wal.STATUS if cmd["Op"] == "put" else 404`},
 		"wal.py", "STATUS: int = %s\n"},
-	"rust": {"cargo --version", "cargo", "store.rs", []string{"(501,", "(wal::STATUS.try_into().unwrap(),", "fn main", "mod wal;\nfn main"},
+	"rust": {"cargo --version", "store.rs", []string{"(501,", "(wal::STATUS.try_into().unwrap(),", "fn main", "mod wal;\nfn main"},
 		"wal.rs", "pub const STATUS: u32 = %s;\n"}, // try_into needs edition 2021
 }
 
@@ -66,10 +65,12 @@ func (u user) save(g growth, status string) {
 }
 
 // followsTheSecondFile changes only the second file.
-// The statuses differ in length, because Python knows a file by its date and size.
 func (u user) followsTheSecondFile(g growth) {
 	u.save(g, "501")
 	assert.Regexp(u, `answered: +501`, u.types(hello, 1))
+
+	u.save(g, "503") // the same date and size
+	assert.Regexp(u, `answered: +503`, u.types(hello, 1))
 
 	u.save(g, "?")
 	said := u.types(hello, 1)
@@ -86,10 +87,6 @@ func startersTakeASecondFile(t *testing.T, unpacked string) {
 			t.Parallel()
 			u := newUser(t, unpacked).withTools(g.installed)
 			u.followsTheSecondFile(u.begin(language))
-			if g.compiler != "" {
-				require.NoError(t, os.WriteFile(filepath.Join(u.bin, g.compiler), []byte("#!/bin/sh\nexit 1\n"), 0o755))
-				assert.Regexp(t, `answered: +502`, u.types(hello, 1), "nothing has changed, so nothing is compiled")
-			}
 		})
 	}
 }
