@@ -130,17 +130,34 @@ settings() {
 
 tools() {
 	for tool in git make; do
-		if have $tool; then
-			good $tool "$($tool --version 2>/dev/null | head -n 1)"
-		else
+		got=$($tool --version 2>/dev/null | head -n 1)
+		if ! have $tool; then
 			bad $tool 'needed'
 			note 'Debian, Ubuntu: sudo apt-get install git make. macOS: xcode-select --install.'
+		elif [ $tool = git ] && ! at_least "${got#git version }" 2.28; then
+			bad git "$got is too old: the course needs 2.28 or later"
+			note 'Get a current one from https://git-scm.com/downloads.'
+		else
+			good $tool "$got"
 		fi
 	done
 	if have curl; then
 		good curl 'to talk to steps 03 and 04 by hand'
 	else
 		could curl 'would let you talk to steps 03 and 04 by hand'
+	fi
+}
+
+# compiler says whether a language's starter compiles here. Few readers need one, so a missing one gets no line.
+compiler() { # LANGUAGE, OLDEST VERSION, COMMAND THAT PRINTS THE VERSION...
+	language=$1 want=$2
+	shift 2
+	printed=$("$@" 2>&1) || return 0
+	got=$(echo "$printed" | awk -v name="$1" '$1 == name { print $2 }')
+	if at_least "$got" "$want"; then
+		good "$1" "$got, for a store in $language"
+	else
+		could "$1" "$got is too old for a store in $language, which needs $want or later"
 	fi
 }
 
@@ -257,6 +274,8 @@ echo
 system
 golang
 tools
+compiler Java 11 javac -version
+compiler Rust 1.58 rustc --version
 repository
 race
 syncs

@@ -84,3 +84,15 @@ func TestTheDoctorSaysThatExercisesNeedARepository(t *testing.T) {
 	require.Regexp(t, `ok +\.git`, said)
 	require.Contains(t, said, "Everything you need")
 }
+
+func TestTheDoctorNamesToolsThatAreTooOld(t *testing.T) {
+	t.Setenv("PATH", oldGo(t)+":"+os.Getenv("PATH"))
+	t.Setenv("GOTOOLCHAIN", "auto")
+	replaceProgram(t, "mkdocs", "true")
+	replaceProgram(t, "git", "echo git version 2.27.0")
+	replaceProgram(t, "javac", "echo javac 1.8.0_472 >&2")
+	replaceProgram(t, "rustc", "echo rustc 1.57.0")
+	said, err := exec.Command("sh", "../../scripts/doctor.sh").CombinedOutput()
+	require.Error(t, err)
+	require.Regexp(t, `(?s)MISSING +git .* 2.28 or later.*optional javac .* 11 or later.*optional rustc .* 1.58 or later`, string(said))
+}
