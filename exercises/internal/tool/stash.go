@@ -13,7 +13,8 @@ type stash struct {
 
 // stashOn returns the latest stash that was made on a branch. It is only for advice, so a git that fails has none.
 func stashOn(branch string) stash {
-	found, _ := sh(`name=$(git stash list --format="%gd %gs" | grep -Ei "^[^ ]* (wip )?on $1: " | sed "s/ .*//; q")
+	// An older git notes only the last part of the branch's name.
+	found, _ := sh(`name=$(git stash list --format="%gd %gs" | grep -Ei "^[^ ]* (wip )?on ($1|${1##*/}): " | sed "s/ .*//; q")
 		test -n "$name"
 		echo "$name"
 		git diff-tree -r --name-only "$name^" "$name"
