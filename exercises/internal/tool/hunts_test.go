@@ -34,7 +34,8 @@ func TestAHuntBeginsWithTheSymptomThatTheListGaveIt(t *testing.T) {
 	d.commit()
 	list := d.do("list")
 	for _, h := range offered {
-		d.run("git", "branch", branches+h.id) // the desk has no step in which to plant the bug
+		// The desk has no step in which to plant the bug.
+		d.run("sh", "-ec", `git branch "$0" "$(EMAIL=a@b git commit-tree -m "begun: $1" -m "from main at main" main^{tree})"`, branches+h.id, h.id)
 		require.Contains(t, list, h.id+" "+h.symptom)
 		said := d.do(h.id)
 		require.Contains(t, said, h.id+" "+h.symptom)
