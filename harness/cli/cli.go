@@ -86,7 +86,7 @@ func (p program) run(ctx context.Context, args []string) int {
 			return cmdline.Conclude(ctx, p.name, v.name, status, err)
 		}
 	}
-	fmt.Fprintf(os.Stderr, "%s: no verb %q\n\n", p.name, args[0])
+	fmt.Fprintf(os.Stderr, "%s: no command %q\n\n", p.name, args[0])
 	p.help(os.Stderr)
 	return cmdline.ExitUsage
 }
@@ -96,11 +96,11 @@ func (p program) help(w io.Writer) {
 		p.usage(w)
 		return
 	}
-	fmt.Fprintf(w, "%s\n\nusage: %s VERB [flags]\n\n%s", p.about, p.command, p.welcome)
+	fmt.Fprintf(w, "%s\n\nusage: %s COMMAND [flags]\n\n%s", p.about, p.command, p.welcome)
 }
 
 func (p program) usage(w io.Writer) {
-	fmt.Fprintf(w, "%s\n\nusage: %s VERB [flags]\n\n", p.about, p.command)
+	fmt.Fprintf(w, "%s\n\nusage: %s COMMAND [flags]\n\n", p.about, p.command)
 	listed := slices.DeleteFunc(slices.Clone(p.verbs), func(v verb) bool { return v.short == "" })
 	width := 8
 	for _, v := range listed {
@@ -110,7 +110,7 @@ func (p program) usage(w io.Writer) {
 		fmt.Fprintf(w, "  %-*s  %s\n", width, v.name, v.short)
 	}
 	fmt.Fprint(w, `
-Each verb explains its flags with -h. The exit status is 0 if everything came
+Each command lists its flags with -h. The exit status is 0 if everything came
 out as expected, 1 if a guarantee was broken (or a planned failure did not
 show), 2 if a run was inconclusive, 3 if the command line makes no sense or
 asks for nothing that could be run, and 130 if ctrl-C interrupted it.

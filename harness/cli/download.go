@@ -29,11 +29,11 @@ const welcome = `  new python  start a store in this folder; also javascript, ja
   judge-raft  judge a Raft that you already have
   play -open  open a page where you kill nodes and watch what breaks
   run-7       start our cluster and open its shell (ctrl-D leaves it)
-  help-all    list every verb
+  help-all    list every command
 
 New here? Type %[1]s new python, then %[1]s judge-1.
 The course came in the archive with this program: open docs/index.html.
-Where a page says make, type %[1]s. Each verb explains itself with -h.
+Where a page says make, type %[1]s. Each command explains itself with -h.
 `
 
 // Run runs the verb that args name and returns the exit status.

@@ -108,7 +108,7 @@ case ${1-} in
 published) published HEAD ;;
 exercise | ours | changed | save | notice) "$@" ;;
 *)
-	echo "$0 has no verb '${1-}'. Its first lines list them." >&2
+	echo "$0 has no command '${1-}'. Its first lines list them." >&2
 	exit 2
 	;;
 esac

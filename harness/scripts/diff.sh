@@ -106,6 +106,6 @@ core
 printf '\n%s\n' "That was the core of step $number. The small store's lines are above it."
 echo "docs/inside/${dir#steps/}.md explains each function, and why the two differ."
 if [ "$number" != 01 ]; then
-	echo "To see how the step's recipe has changed:"
+	echo "To see what has changed in store/open.go, which puts the step together:"
 	printf '  git diff --no-index %s \\\n    %s\n' "$(sh "$here/step.sh" "$before")/store/open.go" "$dir/store/open.go"
 fi

@@ -20,7 +20,7 @@ shards | two-phase-commit | coordinator)
 		"  To simulate your store as a group: make sim-8$where"
 	;;
 [a-z][a-z]*) kind=-challenge ;; # the simulator refuses a name that it does not know
-*) die "The verbs are make sim-4 to make sim-8. Before stage 04, there is no disk and no network to simulate." \
+*) die "The commands are make sim-4 to make sim-8. Before stage 04, there is no disk and no network to simulate." \
 	'make help-all also lists the challenges.' ;;
 esac
 

@@ -67,7 +67,7 @@ func editedStrays(ours, base string, own []string) string {
 	if len(files) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("\nYou have changed code that this exercise is not about: %s.\nIf that is a slip or a lab's edit, copy what you want to keep, and undo it:\n  git checkout %.12s -- %s\n",
+	return fmt.Sprintf("\nYou have changed code that this exercise is not about: %s.\nIf that is a mistake or a lab's edit, copy what you want to keep, and undo it:\n  git checkout %.12s -- %s\n",
 		strings.Join(few(files), ", "), base, strings.Join(files, " "))
 }
 

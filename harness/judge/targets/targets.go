@@ -149,7 +149,7 @@ func (r Runner) goalOf(which string) (goal, error) {
 		return g, nil
 	}
 
-	choice := fmt.Sprintf("The verbs are %[1]s judge-1 to %[1]s judge-8.\nIn place of the number, you may name %s, a part (%s) or a challenge (%s).",
+	choice := fmt.Sprintf("The commands are %[1]s judge-1 to %[1]s judge-8.\nIn place of the number, you may name %s, a part (%s) or a challenge (%s).",
 		r.Command, anyRaft, course.ListParts(), course.ListChallenges())
 	if regexp.MustCompile(`^[a-z]{2}`).MatchString(which) {
 		return goal{}, fmt.Errorf("there is no challenge or part %q. %s", which, choice)

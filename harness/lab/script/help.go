@@ -82,7 +82,7 @@ func unknownVerb(verb string) error {
 	if strings.HasSuffix(verb, ":") {
 		return fmt.Errorf("%.60q is not a client with a request. Write one as in “Bob: get seat”, or “Bob: get seat at n2”", verb)
 	}
-	return fmt.Errorf("%.60q is not a verb. Try %s, or help", verb, strings.Join(verbsOf(everyday()), ", "))
+	return fmt.Errorf("%.60q is not a command. Try %s, or help", verb, strings.Join(verbsOf(everyday()), ", "))
 }
 
 // misfit says how a line fails to fit a form.

@@ -110,7 +110,7 @@ func TestARefusedLineSaysWhichWordIsWrong(t *testing.T) {
 
 func TestAnUnknownCommandDoesNotRunAsAnother(t *testing.T) {
 	w := play(t, "put k v; settle")
-	assert.ErrorContains(t, w.Do(line("incr k")), `"incr" is not a verb`)
+	assert.ErrorContains(t, w.Do(line("incr k")), `"incr" is not a command`)
 	assert.ErrorContains(t, w.Do(line("write n1 incr k")), `"incr" does not fit`)
 	assert.ErrorContains(t, w.Do(line("write n1\nincr k")), `"incr" does not fit`)
 	assert.Empty(t, w.InFlight)

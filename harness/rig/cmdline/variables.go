@@ -13,7 +13,7 @@ func Variables(args []string, names ...string) (map[string]string, error) {
 	for _, arg := range args {
 		name, value, ok := strings.Cut(arg, "=")
 		if !ok || !slices.Contains(names, name) {
-			return nil, fmt.Errorf("unexpected argument %q: this verb takes only %s=…; see -h", arg, strings.Join(names, "=…, "))
+			return nil, fmt.Errorf("unexpected argument %q: this command takes only %s=…; see -h", arg, strings.Join(names, "=…, "))
 		}
 		values[name] = value
 	}

@@ -316,7 +316,7 @@ func commandsAreSpeltAsStarted(u user) {
 	u.install(program, "zeyrho")
 	require.NoError(u, os.Symlink(program, filepath.Join(u.dir, "my zeyrho")))
 	for _, self := range []string{"./zeyrho", "zeyrho", "'./my zeyrho'"} {
-		assert.Contains(u, u.types(self+" -h", 0), "usage: "+self+" VERB")
+		assert.Contains(u, u.types(self+" -h", 0), "usage: "+self+" COMMAND")
 		assert.Contains(u, u.types(self+" try -h", 0), "\n  "+self+" try -- python3 main.py")
 		assert.Contains(u, u.types(self+" run 3 -h", 0), "\n  "+self+" run 3 -serve")
 	}
@@ -359,7 +359,7 @@ func refusalsGiveAdvice(u user) {
 		"scratch FROM=4":         "./zeyrho new python",
 		"exercise-4.2":           "make exercise-4.2",
 		"protocol 9":             "from 1 to 8",
-		"dance":                  "usage: ./zeyrho VERB",
+		"dance":                  "usage: ./zeyrho COMMAND",
 	} {
 		assert.Contains(u, u.types("./zeyrho "+args, 3), advice)
 	}

@@ -20,7 +20,7 @@ import (
 
 const usage = `The judge tests a store of your own. Make builds it, and runs it in the root of the clone.
 
-usage: %s VERB [arguments]
+usage: %s COMMAND [arguments]
 
   judge-N   build your store and judge it as stage N; also a part, a challenge or raft
   run-PART  start nodes of your store, to try members or shards by hand
@@ -29,7 +29,7 @@ usage: %s VERB [arguments]
   client    open a shell for a store that is running
 
 The first two take the variables that make help-all lists, such as ONLY=kill.
-The others explain their flags with -h. For more verbs: go run ./harness
+The others explain their flags with -h. For more commands: go run ./harness
 `
 
 func main() {
@@ -64,7 +64,7 @@ func run(ctx context.Context, verb string, args []string) (int, error) {
 	runner := targets.Runner{Command: "make", InClone: true, Host: host}
 	switch kind, which, dashed := strings.Cut(verb, "-"); {
 	case !dashed || kind != "judge" && kind != "run":
-		return cmdline.ExitUsage, errors.New("there is no such verb; see -h")
+		return cmdline.ExitUsage, errors.New("there is no such command; see -h")
 	case cmdline.AsksForHelp(args):
 		fmt.Printf(usage, os.Args[0])
 		return cmdline.ExitOK, flag.ErrHelp

@@ -16,7 +16,7 @@ var ownVerbs = map[string]string{
 	"reset": "reset\n    in a sandbox, take back all moves",
 	"undo":  "undo\n    take back the last move",
 	"save":  "save NAME\n    keep the moves so far as a story, which expects the answers that you saw,\n    or fails at the ✗ if there was one",
-	"help":  "help [all|VERB]\n    list the usual moves, or all of them, or explain one",
+	"help":  "help [all|MOVE]\n    list the usual moves, or all of them, or explain one",
 	"quit":  "quit\n    leave, as ctrl-D does",
 	"exit":  "exit\n    leave, as ctrl-D does",
 

@@ -132,7 +132,7 @@ func run(args []string) int {
 	}
 	v, ok := verbs()[args[0]]
 	if !ok {
-		fmt.Fprintf(os.Stderr, "driver: no verb %q\n", args[0])
+		fmt.Fprintf(os.Stderr, "driver: no command %q\n", args[0])
 		usage(os.Stderr)
 		return exitTrouble
 	}
@@ -154,13 +154,13 @@ func run(args []string) int {
 }
 
 func usage(w io.Writer) {
-	fmt.Fprint(w, "usage: driver VERB [flags]\n\n")
+	fmt.Fprint(w, "usage: driver COMMAND [flags]\n\n")
 	for _, name := range slices.Sorted(maps.Keys(verbs())) {
 		if v := verbs()[name]; v.short != "" {
 			fmt.Fprintf(w, "  %-10s  %s\n", name, v.short)
 		}
 	}
-	fmt.Fprint(w, "\nEach verb lists its flags with -h.\n")
+	fmt.Fprint(w, "\nEach command lists its flags with -h.\n")
 }
 
 func parse(name string, args []string) (config, error) {

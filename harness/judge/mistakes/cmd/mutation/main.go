@@ -25,7 +25,7 @@ import (
 
 var usage = `usage: make mutation [FLAGS='flags']
 
-Makes every small slip in stage 08, and asks the judge about each: harness try -stage 8.
+Makes every small mistake in stage 08, and asks the judge about each: harness try -stage 8.
 A mutant must be found, or be listed with a reason in ` + mutant.Subject{}.ListFile() + `.
 
 With -part NAME, it mutates the lines of solutions/from-scratch/NAME that stage 08 does not have.
