@@ -215,7 +215,7 @@ func TestAnExerciseLeadsBackToItsLab(t *testing.T) {
 		text := strings.TrimSpace(strings.Join(readPage(t, name).lines, "\n"))
 		lastLine := text[strings.LastIndex(text, "\n")+1:]
 		back := "/steps/" + step + "/"
-		if strings.Contains(text, " · after [the last page](") { // it comes after all the labs
+		if strings.Contains(text, " · after [A distributed lock](") { // it comes after all the labs
 			back = "/docs/last-page.md"
 		}
 		assert.Regexp(t, `^\*\*Next:\*\* .*`+back, lastLine, name)
