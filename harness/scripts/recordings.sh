@@ -1,6 +1,6 @@
 #!/bin/sh
 # usage: [RUNS=FOLDER] recordings.sh [NAME...]
-# Records the runs of docs/runs again, such as 05-leader-paused, or puts them in the folder RUNS.
+# Records the runs of docs/runs again, such as 05-leader-dies, or puts them in the folder RUNS.
 # Without a name it takes all simulated runs, which come out the same until the code changes. Real
 # processes never do the same twice, so their runs are taken only by name.
 # Afterwards, run make refresh, and read the prose around each block that has changed.
@@ -14,7 +14,6 @@ runs=${RUNS:-docs/runs}
 # Each row stands for: harness run -scenario SCENARIO -steps STEPS -world WORLD -seed SEED
 # FILE                          SCENARIO             STEPS        WORLD  SEED
 table='
-01-contention.jsonl             contention           01           real   235
 01-many-processes.jsonl         many-processes       01           real   1
 02-client-paused.jsonl.gz       client-paused        02           real   2
 02-concurrent-writes.jsonl.gz   contention           01           real   6
@@ -25,14 +24,10 @@ table='
 03-lost-reply-and-kill.jsonl    lost-reply-and-kill  03           real   2
 03-lost-reply.jsonl.gz          lost-reply           03           real   4
 03-multi-key.jsonl              multi-key            03           real   3
-04-disk-gone.jsonl.gz           disk-gone            04           real   1
-04-lost-reply-and-kill.jsonl.gz lost-reply-and-kill  04           real   1
-04-months-of-writes.jsonl       months-of-writes     04           real   1
 05-disk-gone.jsonl.gz           disk-gone            05           sim    17
 05-follower-reads.jsonl.gz      follower-reads       05           real   1
 05-late-joiner.jsonl.gz         late-joiner          05           sim    1
 05-leader-dies.jsonl.gz         leader-dies          05           sim    6
-05-leader-paused.jsonl.gz       leader-paused        05           sim    21
 07-multi-key.jsonl.gz           multi-key            07-election  sim    2
 '
 

@@ -241,8 +241,9 @@ func TestALongRunFitsInAPage(t *testing.T) {
 }
 
 func TestARunOfAnyStepHasAPage(t *testing.T) {
-	for _, name := range []string{"01-contention", "01-many-processes", "03-kill-restart", "03-lost-reply-and-kill", "04-months-of-writes"} {
-		h, err := cmdline.ReadHistory("../../../docs/runs/" + name + ".jsonl")
+	const runs = "../../../docs/runs/"
+	for _, name := range []string{"testdata/01-contention", runs + "01-many-processes", runs + "03-kill-restart", runs + "03-lost-reply-and-kill", "testdata/04-months-of-writes"} {
+		h, err := cmdline.ReadHistory(name + ".jsonl")
 		require.NoError(t, err)
 		assert.Contains(t, written(t, &h, check.Judge(&h, check.Durable)), "<h1>"+h.Header.Scenario)
 	}

@@ -160,7 +160,7 @@ func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
 		{"docs/members.md", "shell: steps/07-failover -dir x", []string{election, kv}, []string{"harness/matrix/engines/clustersim/scenario.go"}},
 		{"docs/05-replication.md", "drawn: go run ./harness/site/cmd/plot 05-right-node", []string{kv, "docs/runs/05-right-node.story.txt"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
 		{"docs/workshop-raft.md", "drawn: go run ./harness/site/cmd/plot 07-figure-8", []string{"solutions/from-scratch/07/election.go"}, []string{election}},
-		{"docs/01-map.md", "judge: docs/runs/01-contention.jsonl", []string{"docs/runs/01-contention.jsonl", "harness/rig/check/check.go"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
+		{"docs/03-server.md", "judge: docs/runs/03-kill-restart.jsonl", []string{"docs/runs/03-kill-restart.jsonl", "harness/rig/check/check.go"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},
 		{"docs/from-scratch/02-lock.md", "piece: store.go", []string{"solutions/from-scratch/01/store.go", "harness/judge/verdict.go"}, []string{election, kv, counterparts.File}},
 		{"docs/harness.md", "run: make diff-7", []string{counterparts.File}, nil},
 	} {

@@ -91,7 +91,7 @@ func (ch *changeSet) storyInputs(story string) []string {
 	return inputs
 }
 
-// plotInputs returns the inputs of a picture such as 05-sold-twice, which begins with the number of its step.
+// plotInputs returns the inputs of a picture such as 05-right-node, which begins with the number of its step.
 func (ch *changeSet) plotInputs(name string) []string {
 	inputs := append(ch.imports("harness/site/cmd/plot"), "docs/runs")
 	beginsWithNodes := func(line string) bool { return strings.HasPrefix(line, "nodes ") }

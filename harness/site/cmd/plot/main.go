@@ -5,16 +5,16 @@
 //	go run ./harness/site/cmd/plot growth docs/assets/06-growth.json
 //	go run ./harness/site/cmd/plot failover docs/assets/07-failover.json
 //	go run ./harness/site/cmd/plot goodput docs/assets/04-goodput.json
-//	go run ./harness/site/cmd/plot 05-sold-twice
+//	go run ./harness/site/cmd/plot 05-right-node
 //	go run ./harness/site/cmd/plot store 04
 //
 // Each command prints an SVG picture in the colours of the documents, readable on both light and
 // dark pages. The first three draw the results of go run ./harness bench -curve, failover draws the
 // results of -failover, and goodput a simulation's results.
 //
-// The name of a story's picture, such as 05-sold-twice, gives the nodes' logs at a few moments:
+// The name of a story's picture, such as 05-right-node, gives the nodes' logs at a few moments:
 // story.go has it played, and package strip draws it.
-// 05-sold-twice-wide is the same for a slide or a wide window.
+// 05-right-node-wide is the same for a slide or a wide window.
 // store draws the reader's finished store, and store 04 lights the part that a stage or a part adds.
 // figures.go lists the other pictures.
 //

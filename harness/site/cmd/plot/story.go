@@ -22,7 +22,7 @@ import (
 // and what is replaced. It is a script in docs/runs.
 // These lines say how it is drawn:
 //
-//	picture name 05-sold-twice         its name, which begins with its step
+//	picture name 05-right-node         its name, which begins with its step
 //	picture title TEXT                 the alternative text; without it, the story's title
 //	picture from 3                     earlier entries are not drawn
 //	picture arrow n2 n1 /refused/ no   just before "show": the message with that word is drawn as “no”

@@ -14,7 +14,20 @@ import (
 	"zeyrho/harness/util/testdir"
 )
 
-// The indexes and terms are those that the chapters name.
+// The files of an accident and of its cure, from the repository's root.
+const (
+	soldTwice = "harness/site/cmd/plot/testdata/sold-twice.story.txt"
+	rightNode = "docs/runs/05-right-node.story.txt"
+)
+
+func played(t *testing.T, file string) strip.Strip {
+	root, err := filepath.Abs("../../../..")
+	require.NoError(t, err)
+	s, err := playFile(root, filepath.Join(root, file))
+	require.NoError(t, err)
+	return s
+}
+
 func TestTheStoriesEndAsTheExperimentsDo(t *testing.T) {
 	aliceOK, bobOK, bobRefused := strip.Answer{Customer: "Alice", Word: "ok"}, strip.Answer{Customer: "Bob", Word: "ok"}, strip.Answer{Customer: "Bob", Word: "conflict"}
 	for _, c := range []struct {
@@ -25,12 +38,11 @@ func TestTheStoriesEndAsTheExperimentsDo(t *testing.T) {
 		seat    diagram.Entry
 		answers []strip.Answer
 	}{
-		{"05-sold-twice", 2, diagram.Leader, 2, diagram.Entry{Index: 5, Term: 2, TermName: "2.n2", Content: "Bob"}, []strip.Answer{aliceOK, bobOK}},
-		{"05-right-node", 2, diagram.Leader, 3, diagram.Entry{Index: 4, Term: 1, TermName: "1.n1", Content: "Alice"}, []strip.Answer{aliceOK, bobRefused}},
+		{soldTwice, 2, diagram.Leader, 2, diagram.Entry{Index: 5, Term: 2, TermName: "2.n2", Content: "Bob"}, []strip.Answer{aliceOK, bobOK}},
+		{rightNode, 2, diagram.Leader, 3, diagram.Entry{Index: 4, Term: 1, TermName: "1.n1", Content: "Alice"}, []strip.Answer{aliceOK, bobRefused}},
 	} {
-		t.Run(c.story, func(t *testing.T) {
-			s, err := playStory(c.story)
-			require.NoError(t, err)
+		t.Run(filepath.Base(c.story), func(t *testing.T) {
+			s := played(t, c.story)
 			last := s.Frames[len(s.Frames)-1]
 			assert.Equal(t, c.answers, last.Answers)
 
@@ -100,11 +112,11 @@ func TestAnAccidentAndItsCureHaveDifferentSigns(t *testing.T) {
 	accident := []string{">✗<", `struck"`, ": lost<", "“ok” too<"}
 	cure := []string{">✓<", ">refused<"}
 	for name, c := range map[string]struct{ has, lacks []string }{
-		"05-sold-twice": {accident, cure},
-		"05-right-node": {cure, accident},
+		soldTwice: {accident, cure},
+		rightNode: {cure, accident},
 	} {
 		var b strings.Builder
-		require.NoError(t, drawStory(name, &b))
+		require.NoError(t, played(t, name).DrawTall(&b))
 		earlier, last, _ := strings.Cut(b.String(), `id="frames-3"`)
 		for _, sign := range c.has {
 			assert.Contains(t, last, sign, name)
