@@ -22,7 +22,6 @@ table='
 03-client-paused.jsonl.gz       client-paused        02           real   4
 03-kill-restart.jsonl           kill-restart         03           real   2
 03-lost-reply-and-kill.jsonl    lost-reply-and-kill  03           real   2
-03-lost-reply.jsonl.gz          lost-reply           03           real   4
 03-multi-key.jsonl              multi-key            03           real   3
 05-disk-gone.jsonl.gz           disk-gone            05           sim    17
 05-follower-reads.jsonl.gz      follower-reads       05           real   1
