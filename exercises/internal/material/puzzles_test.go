@@ -48,7 +48,7 @@ func (p puzzle) onPaper(t *testing.T) string {
 // asTest returns the puzzle as HTML for one student to hand in.
 func (p puzzle) asTest(t *testing.T) string {
 	const section = `<section><p class="name">Name:</p>
-%s<p>You can kill a node, start it, let its timer run out, deliver or lose a message, and let Alice or Bob book at a leader.
+%s<p>n3 is still in term 0. You can kill a node, start it, let its timer run out, deliver or lose a message, and let Alice or Bob book at a leader.
 Number your moves. Below them, write a rule that would stop them.</p></section>
 `
 	return fmt.Sprintf(section, p.onPaper(t))
