@@ -16,7 +16,7 @@ var NodePackages = []Package{
 	{Dir: "steps/04-journal/machine", But: []string{
 		"Complete", // draws an incarnation if there is none, and nodes have one
 	}},
-	{Dir: "steps/05-replication/node", Not: []string{"loop.go"}},
+	{Dir: "steps/05-replication/node", Not: []string{"loop.go", "loop_queue.go"}},
 	{Dir: "steps/05-replication/replication"},
 	{Dir: "steps/05-replication/seen"},
 	{Dir: "steps/05-replication/store"},
@@ -31,6 +31,8 @@ var NodePackages = []Package{
 	{Dir: "steps/07-failover/election"},
 	{Dir: "steps/07-failover/internal/lease"},
 	{Dir: "steps/07-failover/internal/leaving"},
+	{Dir: "steps/07-failover/internal/torn"},
+	{Dir: "steps/07-failover/pace"},
 	{Dir: "steps/07-failover/controlplane"},
 	{Dir: "steps/07-failover/store"},
 	{Dir: "steps/08-transactions/mvcc", But: []string{

@@ -41,7 +41,7 @@ func NodesAreKnown(t *Tree) (found []string) {
 		seen = append(seen, dir)
 		node := slices.ContainsFunc(determinism.NodePackages, func(p determinism.Package) bool { return p.Dir == dir })
 		if !node && !slices.Contains(DriverPackages, dir) {
-			found = append(found, dir+": does it run within the turns of a node? Name it in NodePackages or in DriverPackages, in harness/selftest/layout/determinism.go")
+			found = append(found, dir+": does it run within the turns of a node? Name it in harness/matrix/determinism if so, or else in DriverPackages, in harness/selftest/layout/determinism.go")
 		}
 	}
 	return found
