@@ -103,15 +103,15 @@ nav:
   - Build your own:
       - "Build your own: set up": from-scratch/index.md
       - "Build 01: A map": from-scratch/01-map.md
-      - "Build 02: A lock": from-scratch/02-lock.md
-      - "Build 03: Sessions": from-scratch/03-sessions.md
+      - "Build 02: Concurrency": from-scratch/02-lock.md
+      - "Build 03: A server": from-scratch/03-sessions.md
       - "Build 04: A write-ahead log": from-scratch/04-log.md
       - "Build 05: Replication": from-scratch/05-replication.md
       - "Build 06: Snapshots": from-scratch/06-snapshots.md
-      - "Build 07: An election": from-scratch/07-election.md
+      - "Build 07: Raft": from-scratch/07-election.md
       - "Build 08: Transactions": from-scratch/08-transactions.md
-      - "Build: Members": from-scratch/members.md
-      - "Build: Shards": from-scratch/shards.md
+      - "Build: Membership changes": from-scratch/members.md
+      - "Build: Sharding": from-scratch/shards.md
       - Challenges: challenges.md
       - The judge: your-own-store.md
       - The HTTP protocol: protocol.md

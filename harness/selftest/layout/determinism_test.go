@@ -249,6 +249,6 @@ func TestOfANewPackageSomebodyHasToSayWhatItIs(t *testing.T) {
 	files["steps/05-replication/main.go"] = "package main\n"
 	files["steps/09-later/what/a.go"] = "package what\n"
 	require.Equal(t, []string{
-		"steps/09-later/what: does it run within the turns of a node? Name it in NodePackages or in DriverPackages, in harness/selftest/layout/determinism.go",
+		"steps/09-later/what: does it run within the turns of a node? Name it in harness/matrix/determinism if so, or else in DriverPackages, in harness/selftest/layout/determinism.go",
 	}, layout.NodesAreKnown(read(t, files)))
 }
