@@ -2,7 +2,7 @@
 
 package election
 
-func (e *Election) requestVote(request VoteRequest) Vote {
+func (e *Election) answerVoteRequest(request VoteRequest) Vote {
 	answer := Vote{VoteRequest: request, Yes: e.wouldVote(request), Disk: e.Replica.Disk, Known: e.Replica.Term}
 	if answer.Yes && !request.PreVote {
 		e.resetElectionTimer()

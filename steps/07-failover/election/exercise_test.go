@@ -40,7 +40,7 @@ func voteOn(change func(*ballot)) (yes bool, term node.Term) {
 	return yes, world.Nodes[3].Term
 }
 
-func Example_requestVote() {
+func Example_answerVoteRequest() {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	defer w.Flush()
 	fmt.Fprintln(w, "what differs\tYes\tn3's term afterwards")

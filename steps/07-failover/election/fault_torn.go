@@ -11,15 +11,16 @@ import (
 // be sure of that. A candidate keeps a list of such nodes, and package torn has the rules for
 // their votes.
 
-// reportLoss adds to answer how this node's log ends and whether it has lost entries, so that the
+// withLoss adds to answer how this node's log ends and whether it has lost entries, so that the
 // candidate knows how far to trust the vote.
-func (e *Election) reportLoss(answer *Vote) {
+func (e *Election) withLoss(answer Vote) Vote {
 	if e.isForeign(answer.VoteRequest) {
-		return
+		return answer
 	}
 	answer.End = e.Replica.Log.Last()
 	answer.LostIn = e.Replica.LostIn()
 	answer.Torn = answer.LostIn != 0
+	return answer
 }
 
 // reliesOnTornLog reports whether the quorum needs a vote that proves nothing.

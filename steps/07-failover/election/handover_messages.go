@@ -33,6 +33,16 @@ func (e *Election) Promote() error {
 	return nil
 }
 
+// handleHandover takes the two messages that only a handover has, and ignores any other.
+func (e *Election) handleHandover(m node.Message) {
+	switch in := m.Body.(type) {
+	case TransferRequest:
+		e.receiveTransferRequest(m.From, in)
+	case TimeoutNow:
+		e.receiveTimeoutNow(m.From, in)
+	}
+}
+
 // receiveTransferRequest begins a handover to the sender, unless its request is for another term.
 func (e *Election) receiveTransferRequest(from node.ID, request TransferRequest) {
 	if e.Replica.Leads && request.Term == e.Replica.Term {

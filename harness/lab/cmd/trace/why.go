@@ -94,9 +94,9 @@ var kindsOfMove = []struct {
 	{"07", "get read", [][]string{{"Replication.mayRead", "Replication.ledAt"}}},
 	{"05 06", "promote", [][]string{{"Replication.BecomeLeader"}}},
 	{"07", "promote timeout", [][]string{{"Election.askVoters"}}},
-	{"07", "elect", [][]string{{"Election.requestVote"}, {"Election.askVoters"}}},
+	{"07", "elect", [][]string{{"Election.answerVoteRequest"}, {"Election.askVoters"}}},
 	{"05 06 07", "deliver next stabilize settle wait pass resume", [][]string{
-		{"Election.requestVote"},
+		{"Election.answerVoteRequest"},
 		{"Election.checkQuorum"},
 		{"Election.countVote"},
 		{"Catchup.install"},
