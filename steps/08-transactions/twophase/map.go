@@ -52,6 +52,7 @@ type Map struct {
 // Over returns a map whose keys are in t.
 func Over(t *tree.Map) *Map {
 	m := &Map{Map: mvcc.Over(t)}
+	m.Stop = m.stop
 	for range notesIn(t) {
 		m.notes++
 	}
@@ -70,8 +71,8 @@ func (m *Map) Apply(e kv.Entry) kv.Result {
 	return m.Map.Apply(e)
 }
 
-// Change implements machine.Changer. The entry is a Part, or an ordinary transaction, which must
-// respect the locks.
+// Change implements machine.Changer. The entry is a Part, or an ordinary transaction. That goes
+// to the mvcc.Map, which asks stop whether its keys are free.
 func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
 	if bytes.HasPrefix(what, recordPrefix) {
 		p, err := Decode(what)
@@ -86,15 +87,7 @@ func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
 	if text, isJSON := bytes.CutPrefix(what, jsonPrefix); isJSON { // see old_logs.go
 		return m.applyJSON(v, text)
 	}
-
-	var t mvcc.Txn
-	if err := mvcc.Decode(what, &t); err != nil {
-		return kv.Result{}, unreadable(err)
-	}
-	if r, stopped := m.stop(v, t); stopped {
-		return r, nil
-	}
-	return m.ApplyTxn(v, t), nil
+	return m.Map.Change(v, what)
 }
 
 // applyPart hands p to the function for its request, along with the note about its transaction.
