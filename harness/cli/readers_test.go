@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"os"
@@ -18,13 +17,9 @@ import (
 	"zeyrho/harness/matrix/engines/crash"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/zoo"
-	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/store"
-	"zeyrho/steps/03-server/session"
-	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/shards/partition"
-	"zeyrho/steps/08-transactions/wire"
 	"zeyrho/steps/support/saved"
 	"zeyrho/steps/support/shell"
 )
@@ -107,13 +102,12 @@ const journalPlan = `{
 
 // readTransaction returns what every node would find in its log after POST /txn.
 func readTransaction(t *testing.T, text string) (any, error) {
-	var logged mvcc.Txn
-	log := func(_ context.Context, q machine.Request, _ mvcc.Txn) (kv.Result, error) {
-		return kv.Result{Status: kv.Done}, mvcc.Decode(q.Change, &logged)
-	}
-	if _, err := new(wire.Store).Txn(log)(t.Context(), session.Identity{}, []byte(text)); err != nil {
+	sent, err := mvcc.Read([]byte(text))
+	if err != nil {
 		return nil, err
 	}
+	var logged mvcc.Txn
+	require.NoError(t, mvcc.Decode(sent.Record(), &logged))
 	assert.EqualValues(t, "\ufeffv\r\n", logged.Put["\ufeffk"], "keys and values are left alone")
 	return logged, nil
 }

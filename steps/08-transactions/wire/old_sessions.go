@@ -2,29 +2,19 @@ package wire
 
 import (
 	"bytes"
-	"context"
-	"errors"
 
-	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
-	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/support/saved"
 )
 
 // This file is not part of the lesson. It serves the sessions that older logs and snapshots hold.
 
-// OrAs returns a Write that also recognises the retry of a request that was logged as old, before an
-// upgrade. A session remembers a checksum of the logged bytes, so in today's form the retry looks
-// like another request under the same number. Asking again with old changes no key, because the
-// number is used up: it gets the first answer, or is refused as well.
-func (write Write) OrAs(old []byte) Write {
-	return func(ctx context.Context, q machine.Request, t mvcc.Txn) (kv.Result, error) {
-		r, err := write(ctx, q, t)
-		if !errors.Is(err, session.ErrReused) {
-			return r, err
-		}
-		q.Change = bytes.TrimPrefix(old, []byte(saved.Mark)) // a mark was never logged
-		return write(ctx, q, t)
-	}
+// InOldForm returns q as it would have been logged before an upgrade, when its record was old.
+//
+// A session remembers a checksum of the logged bytes. So in today's form, the retry of such a request
+// looks like another request under the same number, and gets session.ErrReused. Asking again in the old
+// form changes no key, because the number is used up: it gets the first answer, or is refused as well.
+func InOldForm(q machine.Request, old []byte) machine.Request {
+	q.Change = bytes.TrimPrefix(old, []byte(saved.Mark)) // a mark was never logged
+	return q
 }

@@ -4,6 +4,7 @@ package groupserver
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"zeyrho/steps/01-map/kv"
@@ -36,27 +37,33 @@ func (s *Store) servePart(ctx context.Context, id session.Identity, body []byte)
 		}
 	}
 
-	logPart := s.Append
-	if endsByHand(p) {
-		logPart = func(ctx context.Context, q machine.Request, _ mvcc.Txn) (kv.Result, error) {
-			return s.endByHand(ctx, q, p)
-		}
+	share := p.Share()
+	if err := s.CheckReached(ctx, share.At); err != nil {
+		return 0, err
 	}
-	write := func(ctx context.Context, q machine.Request, need mvcc.Txn) (kv.Result, error) {
-		r, err := logPart(ctx, q, need)
-		if err != nil {
-			return r, err
-		}
 
-		// A conflict of keys has no version. A conflict with a note has the note's.
-		lostToNote := r.Version > 0 || p.Do == twophase.Release
-		if r.Status == kv.Conflict && lostToNote {
-			return r, s.explainRefusal(ctx, p)
-		}
-		return r, nil
-	}
 	q := machine.Request{Identity: id, Change: p.Record()}
-	return s.Submit(ctx, q, p.Share(), wire.Write(write).OrAs(twophase.Record(body)))
+	r, err := s.logPart(ctx, q, p, share)
+	if errors.Is(err, session.ErrReused) {
+		r, err = s.logPart(ctx, wire.InOldForm(q, twophase.Record(body)), p, share)
+	}
+	if err != nil || r.Status != kv.Conflict {
+		return r.Version, err
+	}
+
+	// A conflict of keys has no version. A conflict with a note has the note's.
+	if lostToNote := r.Version > 0 || p.Do == twophase.Release; lostToNote {
+		return r.Version, s.explainRefusal(ctx, p)
+	}
+	return r.Version, s.ExplainConflict(ctx, share)
+}
+
+// logPart logs q, the request that carries p, and returns the result of applying it.
+func (s *Store) logPart(ctx context.Context, q machine.Request, p twophase.Part, share mvcc.Txn) (kv.Result, error) {
+	if endsByHand(p) {
+		return s.endByHand(ctx, q, p)
+	}
+	return s.Append(ctx, q, share)
 }
 
 // checkPrimary returns an error unless the primary of the prepare p comes before this group. If two
