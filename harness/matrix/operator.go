@@ -192,7 +192,7 @@ func (o *operator) startGroups() {
 func (o *operator) mistype() {
 	o.runShellScript("help groups", "groups…", "…show which keys each group has")
 	o.runShellScript("help move", "move GROUP KEY [URL,...]", "…make GROUP begin at KEY…", "…", "…", "…", "…add its addresses.")
-	o.runShellScript("help rejoin", "rejoin GROUP", "…make GROUP take the layout…", "…", "…", "…latest directories first.")
+	o.runShellScript("help rejoin", "rejoin GROUP", "…make GROUP take the shard map…", "…", "…", "…latest directories first.")
 	for _, typo := range []struct{ line, says string }{
 		{"groups a", "it takes no arguments; usage: groups"},
 		{"move b", "…usage: move GROUP KEY [URL,...]"},

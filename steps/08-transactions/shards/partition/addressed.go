@@ -16,7 +16,7 @@ import (
 
 // errMoved is the error of a request that was sent by an old shard map. Nothing has happened, and the
 // client has a newer shard map by now. A transaction must begin again, so it wraps txn.ErrGone.
-var errMoved = fmt.Errorf("a border between groups has moved: %w", txn.ErrGone)
+var errMoved = fmt.Errorf("a split point between groups has moved: %w", txn.ErrGone)
 
 // addressed is a Remote whose requests say which group they mean. If an answer shows that its view
 // is out of date, it fetches the shard map.
@@ -90,7 +90,7 @@ func (a *addressed) scan(ctx context.Context, r kv.Range, ask func(context.Conte
 	share := rebalance.Span{From: fields.Get("from"), To: fields.Get("to")}
 	keys := spans.OfPage(r, page) // a split point outside these keys does not matter
 	if keys.Clip(share.From, share.To) != keys.Clip(a.share.From, a.share.To) {
-		return kv.Page{}, a.refresh(ctx, fmt.Errorf("group %q has %v, although the layout gives it %v", a.group.Name, share, a.share))
+		return kv.Page{}, a.refresh(ctx, fmt.Errorf("group %q has %v, although the shard map gives it %v", a.group.Name, share, a.share))
 	}
 	return page, nil
 }

@@ -50,7 +50,7 @@ func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.M
 		}
 		if planned > 0 && s.Move.Goal.Name == goal.Name {
 			if s.Move.Goal.From != goal.From {
-				return fmt.Errorf("somebody else is moving the border of group %q, to %.80q", goal.Name, s.Move.Goal.From)
+				return fmt.Errorf("somebody else is moving the split point of group %q, to %.80q", goal.Name, s.Move.Goal.From)
 			}
 			progress(s.Move)
 		}

@@ -22,12 +22,12 @@ import (
 )
 
 const helpMove = `make GROUP begin at KEY, while clients go on writing
-The keys between the old border and the new pass to their new group, at most 1000 at a
-time. If you stop halfway, the border stays where it has got to, and nothing is lost.
-A new group gets the keys from KEY up to the next border. Start it first; if it is not
+The keys between the old split point and the new pass to their new group, at most 1000 at
+a time. If you stop halfway, the split point stays where it has got to, and nothing is lost.
+A new group gets the keys from KEY up to the next split point. Start it first; if it is not
 in this shell's map, add its addresses.`
 
-const helpRejoin = `make GROUP take the layout that the other groups have
+const helpRejoin = `make GROUP take the shard map that the other groups have
 It is for a group that has gone back in time, or comes from another store: "groups" says so.
 Keys that it has no right to are set aside, where GET /layout/aside shows them. Keys
 that it has lost stay lost, so look for its latest directories first.`

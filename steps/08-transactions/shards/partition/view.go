@@ -103,7 +103,7 @@ func (c *Client) fetch(ctx context.Context, g rebalance.Group, path string) (reb
 	}
 
 	if err := f.Fetch(ctx, path, maxFetch, &report); err != nil {
-		return report, fmt.Errorf("ask group %q for its layout: %w", g.Name, err)
+		return report, fmt.Errorf("ask group %q for its shard map: %w", g.Name, err)
 	}
 	if report.Joined() && report.Group != g.Name {
 		return report, fmt.Errorf("group %q answers at the addresses of group %q; correct the map of partitions", report.Group, g.Name)

@@ -84,7 +84,7 @@ func checkPlan(own State, r Request, ask Ask) (Entry, error) {
 	}
 	plan := Entry{Do: Plan, Move: m}
 	if size := len(plan.Record()); size > maxPlan {
-		return Entry{}, invalid("with its layout, the plan has %d bytes as JSON, and the limit is %d; shorten the addresses or the borders", size, maxPlan)
+		return Entry{}, invalid("with its shard map, the plan has %d bytes as JSON, and the limit is %d; shorten the addresses or the split points", size, maxPlan)
 	}
 	return plan, checkShares(own.ShardMap, m, ask)
 }

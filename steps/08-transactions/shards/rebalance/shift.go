@@ -18,7 +18,7 @@ func (sm ShardMap) Shift(goal Group) (Move, error) {
 	case i < 0:
 		return sm.insert(goal)
 	case i == 0:
-		return Move{}, invalid(`group %q is the first and always begins at ""; move the border of the next group`, goal.Name)
+		return Move{}, invalid(`group %q is the first and always begins at ""; move the split point of the next group`, goal.Name)
 	default:
 		return sm.shift(i, goal)
 	}
@@ -32,9 +32,9 @@ func (sm ShardMap) shift(i int, goal Group) (Move, error) {
 	case goal.From == old.From:
 		return Move{}, invalid("group %q already begins at %.80q", old.Name, old.From)
 	case goal.From <= previous.From:
-		return Move{}, invalid("that would leave group %q no keys; choose a border after %.80q", previous.Name, previous.From)
+		return Move{}, invalid("that would leave group %q no keys; choose a split point after %.80q", previous.Name, previous.From)
 	case goal.From >= share.End():
-		return Move{}, invalid("that would leave group %q no keys; choose a border before %.80q", old.Name, share.To)
+		return Move{}, invalid("that would leave group %q no keys; choose a split point before %.80q", old.Name, share.To)
 	}
 
 	m := Move{Goal: goal, ShardMap: sm.withSplitPoint(goal.Name, goal.From)}
@@ -55,7 +55,7 @@ func (sm ShardMap) insert(goal Group) (Move, error) {
 	case goal.At == "":
 		return Move{}, invalid("there is no group %.80q; if it is new, say where it is: URL[,URL...]", goal.Name)
 	case goal.From == source.From:
-		return Move{}, invalid("that would leave group %q no keys; choose a border after %.80q", source.Name, source.From)
+		return Move{}, invalid("that would leave group %q no keys; choose a split point after %.80q", source.Name, source.From)
 	}
 
 	share := sm.Share(source.Name)

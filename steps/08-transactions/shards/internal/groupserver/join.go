@@ -57,7 +57,7 @@ func (s *Store) logShardMap(ctx context.Context) (rebalance.State, error) {
 	}
 	state, err := s.state(ctx)
 	if err == nil && !state.Joined() {
-		err = unavailable("group %q has no layout yet", s.name)
+		err = unavailable("group %q has no shard map yet", s.name)
 	}
 	return state, err
 }
@@ -81,10 +81,10 @@ func (s *Store) findShardMap(ctx context.Context) (rebalance.ShardMap, error) {
 	}
 	if s.book != nil {
 		if err := s.book.CheckUser(file.Groups[0].Name); err != nil {
-			return file, misconfigured("group %q has no layout yet: %v", s.name, err)
+			return file, misconfigured("group %q has no shard map yet: %v", s.name, err)
 		}
 	}
-	return file, unavailable("group %q has no layout yet; start group %q, with -group: %v", s.name, file.Groups[0].Name, err)
+	return file, unavailable("group %q has no shard map yet; start group %q, with -group: %v", s.name, file.Groups[0].Name, err)
 }
 
 // latestOfOthers returns the latest shard map that the other groups have, or file if none has any. They
@@ -100,7 +100,7 @@ func (s *Store) latestOfOthers(ctx context.Context, file rebalance.ShardMap) (re
 		}
 		report, err := s.fetchOwn(ctx, g, envelope.PathStored)
 		if err != nil {
-			return file, unavailable("group %q has no layout yet, and group %q may have one: %v", s.name, g.Name, err)
+			return file, unavailable("group %q has no shard map yet, and group %q may have one: %v", s.name, g.Name, err)
 		}
 		if report.Joined() && (!found || report.ShardMap.Number > latest.Number) {
 			latest, found = report.ShardMap, true
@@ -132,7 +132,7 @@ func (s *Store) checkStrays(ctx context.Context, j rebalance.Join) error {
 	if err != nil || !found {
 		return err
 	}
-	return misconfigured("group %q has the key %.80q, which the layout gives to group %q. Start all groups with the map that they had, and use \"move\"; or start these nodes without -group, copy such keys and delete them here",
+	return misconfigured("group %q has the key %.80q, which the shard map gives to group %q. Start all groups with the map that they had, and use \"move\"; or start these nodes without -group, copy such keys and delete them here",
 		s.name, key, j.ShardMap.Owner(key).Name)
 }
 

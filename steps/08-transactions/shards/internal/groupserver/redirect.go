@@ -41,7 +41,7 @@ func (s *Store) refuse(ctx context.Context, state rebalance.State, need mvcc.Txn
 	case byHand && (share.Touches(need) || wire.Pinned(ctx)):
 		return fmt.Errorf("%w transaction: group %q has only some of its keys; each group takes its part at /part", kv.ErrInvalid, state.Group)
 	default:
-		return misdirected("group %q has %.80q, at %s; GET /layout shows the borders", owner.Name, key, s.peers.AddressesOf(owner).At)
+		return misdirected("group %q has %.80q, at %s; GET /layout shows the split points", owner.Name, key, s.peers.AddressesOf(owner).At)
 	}
 }
 
