@@ -35,7 +35,8 @@ func NewReader(r io.Reader) io.Reader {
 // Decode returns text as NewReader reads it, or ErrNoMark. That is enough for JSON, to which line
 // endings are white space.
 func Decode(text []byte) ([]byte, error) {
-	text, _ = io.ReadAll(NewReader(bytes.NewReader(text))) // reading memory cannot fail
+	// Every transaction comes this way, and a reader would cost it 8 KB of buffers.
+	text, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), text) // it replaces what it cannot decode
 	return text, Check(text)
 }
 
