@@ -8,6 +8,7 @@ import (
 	"strings"
 	"syscall"
 	"time"
+	"zeyrho/steps/support/place"
 )
 
 // usualGroups are the groups that need no map file. Only they can be named with GROUP.
@@ -39,7 +40,7 @@ func (s *Step) groupsWarning(ctx context.Context, step string) string {
 // groupIsUp reports whether a group without a map file is running in the default directory of that name.
 // It doesn't try the directory's lock, because a shell that was starting there would then find it taken.
 func groupIsUp(ctx context.Context, name string) bool {
-	dir, _ := defaultDir(name)
+	dir, _ := place.Default(name, "")
 	r := (&Config{Dir: dir}).running()
 	hasMapFile := slices.ContainsFunc(r.Args, func(arg string) bool { return strings.HasPrefix(arg, "-groups=") })
 	if r.PID <= 0 || hasMapFile || syscall.Kill(r.PID, 0) != nil {

@@ -119,7 +119,7 @@ func (s *Step) start(ctx context.Context, flags *flag.FlagSet, p *program.Progra
 		if warning := s.groupsWarning(ctx, p.Name); warning != "" {
 			fmt.Fprintln(os.Stderr, warning) // not in the greeting, which a script never sees
 		}
-		s.Dir, note = defaultDir(s.Dir)
+		s.Dir, note = place.Default(s.Dir, "")
 	}
 	flags.Visit(func(f *flag.Flag) {
 		onlyForShell := slices.Contains(p.Beside, f.Name) && !slices.Contains(s.Shared, f.Name)
@@ -155,11 +155,6 @@ func beforeFlags(args []string) []string {
 		return args[:i]
 	}
 	return args
-}
-
-// defaultDir returns the path of the default directory of that name, and perhaps a note for its user.
-func defaultDir(name string) (path, note string) {
-	return place.Default(name, "")
 }
 
 // command returns what to type for a verb, such as "run", on a step.

@@ -10,7 +10,6 @@
 //   - every recorded run has its page, linked from the matrix and from the chapter that shows it;
 //   - the matrix is a table, with the question of each scenario;
 //   - the harness's output is coloured, and its long lines wrap;
-//   - in a story's transcript each kind of line has a look of its own, and a run without its rule says so;
 //   - a link to a tour of the playground starts it, and a page can embed a tour;
 //   - every puzzle is a board.
 //

@@ -62,10 +62,10 @@ func (s *Site) text(name, text string) string {
 }
 
 // directive is the first line of the comment above a block; see package listings.
-type directive struct{ verb, arg, rest string }
+type directive struct{ verb, arg string }
 
 // directiveLine matches the directives that change how a block looks.
-var directiveLine = regexp.MustCompile(`^<!-- (code|judge|story): (\S+)(.*)`)
+var directiveLine = regexp.MustCompile(`^<!-- (code|judge): (\S+)`)
 
 // lines converts a page's blocks, links and pictures.
 func (s *Site) lines(name, text string) string {
@@ -99,7 +99,7 @@ func (s *Site) lines(name, text string) string {
 				captioned = ""
 			}
 			if m := directiveLine.FindStringSubmatch(line); m != nil {
-				above = directive{m[1], m[2], m[3]}
+				above = directive{m[1], m[2]}
 			}
 			if strings.HasPrefix(line, "![") && strings.HasSuffix(line, "("+matrixFile+")") {
 				line = s.matrix()
@@ -157,15 +157,9 @@ func relative(page, to string) string {
 	return filepath.ToSlash(rel)
 }
 
-// block converts a block of code or output: the harness's output gets colours, and so do stories and several shells.
+// block converts a block of code or output: the harness's output gets colours, and so do several shells.
 func (s *Site) block(page string, lines []string, above directive) []string {
 	body := lines[1 : len(lines)-1]
-	if above.verb == "story" && lines[0] == "```diff" {
-		return []string{readListing(lines).html()}
-	}
-	if above.verb == "story" {
-		return markStory(body, slices.Contains(strings.Fields(above.rest), "without"))
-	}
 	if hasSeveralShells(body) {
 		return []string{markShells(body)}
 	}

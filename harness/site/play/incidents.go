@@ -30,8 +30,7 @@ func (r *recording) incidents(since span) (lanes []diagram.Lane) {
 		lanes[i].Boxes = append(lanes[i].Boxes, diagram.Box{Text: text, Hue: 5, Style: diagram.Held})
 	}
 
-	for i := since.from; i < since.to; i++ {
-		e := r.Events[i]
+	for _, e := range r.Events[since.from:since.to] {
 		if e.Kind != storyrun.Move || e.Client != "" {
 			continue
 		}
@@ -40,23 +39,9 @@ func (r *recording) incidents(since span) (lanes []diagram.Lane) {
 			add("", e.Text)
 		case befalls[verb] != "":
 			add(node, befalls[verb])
-		case e.Text == "heal":
-			for _, l := range r.logsAfter(span{0, i}) {
-				if l.CutOff {
-					add(l.Name, "is reconnected")
-				}
-			}
 		}
 	}
 	return lanes
-}
-
-// logsAfter returns the logs in the last picture among some events.
-func (r *recording) logsAfter(events span) (logs []diagram.Log) {
-	for _, e := range storyrun.Only(r.Events[events.from:events.to], storyrun.Picture) {
-		logs = e.State.Logs
-	}
-	return logs
 }
 
 // firstScripts is the first step whose stories are scripts. The moves of earlier ones are sentences.

@@ -142,9 +142,6 @@ func (r *recording) findLine(f Frame, move span, file string, number int) (int, 
 	}
 
 	i := cmp.Or(f.Time, 1) - 1
-	if f.Time < 0 {
-		i = len(runs) + f.Time
-	}
 	if i < 0 || i >= len(runs) {
 		return 0, fmt.Errorf("the line %q ran %d times during the move %q", f.Line, len(runs), r.Events[move.from].Text)
 	}

@@ -50,7 +50,6 @@ const maxFrames = 8
 type Play struct {
 	Story string   // its step and its name
 	Hide  []string // no frame shows a lane, message or request that has one of these texts; see visible
-	From  int      // the first index of the logs that is drawn
 
 	Server string // the panel that clients ask, for their arrows; a request that names a node needs none
 
@@ -68,7 +67,7 @@ type Frame struct {
 	Function string   // the function to list, as package zoo names it; may be empty
 	Line     string   // a piece of the line to light, which must run during the move
 	Node     string   // if set, the line counts only in this node's turns
-	Time     int      // which of the line's runs is meant: 2 is the second, and -1 the last
+	Time     int      // which of the line's runs is meant: 2 is the second
 	Keep     []string // the parts of the body to list, as Cut takes them; only for a long function
 	NoValues bool     // if set, the lit line has no note, because its values would tell nothing
 

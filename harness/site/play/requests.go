@@ -21,10 +21,7 @@ func (r *recording) requestsAt(index, judged int) (all []strip.Request) {
 				at, all = len(all), append(all, strip.Request{})
 			}
 			_, text := storyrun.SplitRequest(e.Text)
-			if text = shortRequest(text); text == all[at].Text {
-				text = "again: " + text
-			}
-			all[at] = strip.Request{Client: e.Client, Text: text}
+			all[at] = strip.Request{Client: e.Client, Text: shortRequest(text)}
 		case e.Kind == storyrun.Answer && at >= 0 && e.Text != storyrun.NoAnswer:
 			all[at].Heard, all[at].IsWrong = shortAnswer(e.Text), r.isJudgedWrong(span{i, judged})
 		}
@@ -88,11 +85,7 @@ func (j judgement) String() string {
 	if j.Kind == storyrun.Wrong {
 		sign = "✗"
 	}
-	heard := "hears `" + shortAnswer(j.Heard) + "`"
-	if j.Heard == storyrun.NoAnswer {
-		heard = "waits"
-	}
-	return strings.ReplaceAll(fmt.Sprintf("%s %s asks `%s` and %s", sign, j.Client, j.request, heard), "|", `\|`)
+	return strings.ReplaceAll(fmt.Sprintf("%s %s asks `%s` and hears `%s`", sign, j.Client, j.request, shortAnswer(j.Heard)), "|", `\|`)
 }
 
 // endings returns a table's row for each wrong answer of the run without the rule, with the answer that the rule gives.

@@ -129,7 +129,7 @@ func (w *writer) linkTo(file string) string {
 }
 
 func (w *writer) write(p Play, acts []act) error {
-	strips, err := stripsOf(acts, p.From)
+	strips, err := stripsOf(acts)
 	if err != nil {
 		return err
 	}
@@ -190,21 +190,21 @@ func (w *writer) writeEndings(caption string) {
 }
 
 // stripsOf returns a strip for each act. All have the same columns.
-func stripsOf(acts []act, from int) ([]strip.Strip, error) {
+func stripsOf(acts []act) ([]strip.Strip, error) {
 	var frames []strip.Frame
 	for _, a := range acts {
 		for _, s := range a.shots {
 			frames = append(frames, s.drawn)
 		}
 	}
-	labels, first := strip.Condense(frames, from)
-	if columns := labels[min(first-1, len(labels)):]; len(columns) > strip.MaxColumns {
-		return nil, fmt.Errorf("a phone has room for %d entries, and not for %v: set from", strip.MaxColumns, columns)
+	labels := strip.Condense(frames)
+	if len(labels) > strip.MaxColumns {
+		return nil, fmt.Errorf("a phone has room for %d entries, and not for %v: choose a shorter story", strip.MaxColumns, labels)
 	}
 
 	var strips []strip.Strip
 	for _, a := range acts {
-		s := strip.Strip{From: first, Labels: labels, Frames: frames[:len(a.shots)]}
+		s := strip.Strip{From: 1, Labels: labels, Frames: frames[:len(a.shots)]}
 		frames = frames[len(a.shots):]
 		if a.mark != "" {
 			s.Before = &strips[0].Frames[len(strips[0].Frames)-1]

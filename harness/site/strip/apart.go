@@ -9,8 +9,6 @@ import (
 
 // apartStyle is for the signs that only a play has.
 const apartStyle = `  path.call { stroke: var(--one); stroke-width: 2.5; }
-  path.lost { stroke: var(--wrong); stroke-width: 2; }
-  .tight { letter-spacing: -1.2px; }
 `
 
 // DrawApart returns a picture for each frame of the strips, without its caption, and a legend for them all.

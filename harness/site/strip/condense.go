@@ -12,8 +12,7 @@ const MaxColumns = (tallWidth - 2*margin - logsLeft) / entryPitch
 
 // Condense makes long logs fit a phone. It joins neighbouring indexes that look alike in every log of
 // every frame, renumbers the logs in place, and returns the labels of the new indexes, such as "2–11".
-// It also returns the new index for from.
-func Condense(frames []Frame, from int) (labels []string, newFrom int) {
+func Condense(frames []Frame) (labels []string) {
 	longest := 0
 	for _, f := range frames {
 		for _, l := range f.Logs {
@@ -24,7 +23,7 @@ func Condense(frames []Frame, from int) (labels []string, newFrom int) {
 	columns := make([]int, longest+1) // the new index for each old one
 	first := 1
 	for index := 1; index <= longest; index++ {
-		if index > 1 && index != from && looksLikePrevious(frames, index) {
+		if index > 1 && looksLikePrevious(frames, index) {
 			labels[len(labels)-1] = fmt.Sprintf("%d–%d", first, index)
 		} else {
 			first = index
@@ -39,7 +38,7 @@ func Condense(frames []Frame, from int) (labels []string, newFrom int) {
 			frames[i].Logs[node] = renumber(l, columns)
 		}
 	}
-	return labels, max(1, columns[min(max(from, 0), longest)])
+	return labels
 }
 
 func looksLikePrevious(frames []Frame, index int) bool {

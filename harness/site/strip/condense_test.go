@@ -21,9 +21,8 @@ func frameOf(compacted int, letters string) Frame {
 
 func TestEntriesShareABoxOnlyIfNoFrameTellsThemApart(t *testing.T) {
 	frames := []Frame{frameOf(0, "axxxx"), frameOf(3, "xxb")}
-	labels, from := Condense(frames, 0)
+	labels := Condense(frames)
 	assert.Equal(t, []string{"1", "2–3", "4–5", "6"}, labels)
-	assert.Equal(t, 1, from)
 	assert.Equal(t, []Frame{frameOf(0, "axx"), frameOf(2, "xb")}, frames)
 }
 

@@ -103,9 +103,6 @@ func (c placedFrame) drawRole(b *strings.Builder, n, was diagram.Log, y float64)
 	if n.Role != was.Role || n.Term != was.Term {
 		class += " news"
 	}
-	if len(n.Role) > len(diagram.Leader) {
-		class += " tight"
-	}
 	lines := strings.Fields(n.Role)
 	if n.Term > 0 && n.Role != diagram.Down {
 		lines = append(lines, fmt.Sprintf("in t%d", n.Term))

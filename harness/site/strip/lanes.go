@@ -93,7 +93,7 @@ func (c placedFrame) isNew(l diagram.Lane, box diagram.Box) bool {
 		sameText := func(other diagram.Box) bool { return other.Text == box.Text }
 		return was.Owner == l.Owner && was.Name == l.Name && slices.ContainsFunc(was.Boxes, sameText)
 	}
-	return box.Style != diagram.Divider && !slices.ContainsFunc(c.previous().Lanes, had)
+	return !slices.ContainsFunc(c.previous().Lanes, had)
 }
 
 // shape is a box whose words are broken into lines.
@@ -121,11 +121,6 @@ func heightOf(lines int) float64 { return float64(max(lines, 1)*smallLine + 7) }
 func (s shape) height() float64 { return heightOf(len(s.text) + len(s.note)) }
 
 func (s shape) draw(b *strings.Builder, x, y float64) {
-	if s.Style == diagram.Divider {
-		svg.Stroke(b, "divider", "M%.0f %.0f v%.0f", x+1, y-3, s.height()+6)
-		writeLines(b, "note news", x+gap, y, "start", slices.Concat(s.text, s.note))
-		return
-	}
 	style := "box-" + string(s.Style)
 	svg.Rect(b, fmt.Sprintf("box t%d %s", s.Hue, style), x, y, s.width, s.height())
 	writeLines(b, "content "+style, x+s.width/2, y, "middle", s.text)

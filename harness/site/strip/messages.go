@@ -57,13 +57,12 @@ func (c placedFrame) drawSpeech(b *strings.Builder, class, words string, y float
 
 func travels(m diagram.Message) bool { return m.Fate == "" || m.Fate == Arrived }
 
-// drawArrows leads each message that travels through the gutter. A lost one ends in a cross, short of
-// its receiver, whose row begins at tops[name].
+// drawArrows leads each message that travels through the gutter. The row of its receiver begins at tops[name].
 func (c placedFrame) drawArrows(b *strings.Builder, tops map[string]float64) {
 	edge := c.x + gutter
 	for _, m := range c.Messages {
 		top, isDrawn := tops[m.To]
-		if !isDrawn {
+		if !isDrawn || !travels(m) {
 			continue
 		}
 		from, to := c.sent[m], top+boxHeight/2
@@ -71,10 +70,6 @@ func (c placedFrame) drawArrows(b *strings.Builder, tops map[string]float64) {
 		if to > from {
 			lane = c.x + 1
 		}
-		if travels(m) {
-			svg.Stroke(b, "message", "M%.0f %.0f H%.0f V%.0f H%.0f m-5 -4 l5 4 l-5 4", edge, from, lane, to, edge-1)
-		} else if m.Fate == "lost" {
-			svg.Stroke(b, "lost", "M%.0f %.0f H%.0f V%.0f m-4 -4 l8 8 m0 -8 l-8 8", edge, from, c.x+6, (from+to)/2)
-		}
+		svg.Stroke(b, "message", "M%.0f %.0f H%.0f V%.0f H%.0f m-5 -4 l5 4 l-5 4", edge, from, lane, to, edge-1)
 	}
 }

@@ -58,15 +58,6 @@ func Build(ctx context.Context, root, step, dir string) (*Step, error) {
 	return s, err
 }
 
-// Play plays the story of t again, without its rule.
-func (s *Step) Play(ctx context.Context, t storyrun.Run) (storyrun.Run, error) {
-	runs, err := s.Program(t).Play(ctx, t.Test)
-	if err != nil {
-		return storyrun.Run{}, err
-	}
-	return runs[0], nil
-}
-
 // Program returns the step's stories without the rule of t.
 func (s *Step) Program(t storyrun.Run) player.Program {
 	p := s.planted

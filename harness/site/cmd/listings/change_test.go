@@ -152,10 +152,10 @@ func TestAChangeAffectsTheOutputsThatDependOnIt(t *testing.T) {
 		page, directive    string
 		affects, leavesOut []string
 	}{
-		{"docs/inside/07-failover.md", "story: 07 majority",
-			[]string{election, kv, "harness/zoo/bugs/07w1-leads-without-majority.diff", "steps/07-failover/stories/02-majority.txt", "docs/inside/07-failover.md", "go.mod", "harness/site/cmd/listings/story.go"},
+		{"docs/inside/07-failover.md", "play: 07-leader-dies",
+			[]string{election, kv, "harness/zoo/bugs/07w1-leads-without-majority.diff", "steps/07-failover/stories/02-majority.txt", "docs/inside/07-failover.md", "go.mod", "harness/site/cmd/listings/play.go"},
 			[]string{"steps/08-transactions/mvcc/map.go", "steps/07-failover/election/election_test.go", "steps/07-failover/README.md", "harness/zoo/bugs/04a-no-fsync.diff"}},
-		{"docs/inside/06-catchup.md", "story: 06 any", []string{kv}, []string{election}},
+		{"docs/inside/05-replication.md", "play: 05-booking", []string{kv}, []string{election}},
 		{"docs/inside/04-journal.md", "play: 04-early-read", []string{kv, "docs/plays/04-early-read.yml", "docs/assets/play-04-early-read-1.svg"}, []string{election, "docs/plays/05-booking.yml"}},
 		{"docs/members.md", "shell: steps/07-failover -dir x", []string{election, kv}, []string{"harness/matrix/engines/clustersim/scenario.go"}},
 		{"docs/05-replication.md", "drawn: go run ./harness/site/cmd/plot 05-right-node", []string{kv, "docs/runs/05-right-node.story.txt"}, []string{election, "harness/zoo/bugs/07w1-leads-without-majority.diff"}},

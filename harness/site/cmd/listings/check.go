@@ -15,7 +15,6 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/lab/player/ablation"
 	"zeyrho/harness/site/puzzle"
 	"zeyrho/harness/util/textfile"
 )
@@ -36,9 +35,8 @@ type checker struct {
 
 	namesakes []string // mentions of a removed function whose name other code has too
 
-	verdicts map[[sha256.Size]byte][]string            // what make judge-N said, by command and program
-	stories  map[string]func() (*ablation.Step, error) // by step; each is built at most once
-	puzzles  []puzzle.Played                           // nil until a page needs one
+	verdicts map[[sha256.Size]byte][]string // what make judge-N said, by command and program
+	puzzles  []puzzle.Played                // nil until a page needs one
 }
 
 // check checks the named pages of the repository, or all.
@@ -52,7 +50,7 @@ func (c *checker) check(ctx context.Context, paths []string) (err error) {
 			return err
 		}
 	}
-	c.left, c.verdicts, c.stories = map[string]int{}, map[[sha256.Size]byte][]string{}, map[string]func() (*ablation.Step, error){}
+	c.left, c.verdicts = map[string]int{}, map[[sha256.Size]byte][]string{}
 
 	switch {
 	case c.depth == quotesDepth:
@@ -245,8 +243,6 @@ func (c *checker) truth(ctx context.Context, s *stage, p *page, b block) ([]stri
 		return code(c.root, d.arg)
 	case "edit":
 		return c.edit(p, b)
-	case "story":
-		return c.story(ctx, d.arg)
 	case "play":
 		return c.still(ctx, p, b)
 	case "puzzle":

@@ -39,8 +39,6 @@ func (ch *changeSet) reaches(p *page, inputs []string) bool {
 // inputs returns patterns for the files that a block depends on, apart from its page.
 func (ch *changeSet) inputs(p *page, b block) []string {
 	switch d := b.directive; d.verb {
-	case "story":
-		return ch.storyInputs(d.arg)
 	case "play":
 		written, err := play.Read(ch.root, d.arg)
 		if err != nil {

@@ -9,9 +9,6 @@
 //	<!-- code: FILE Map.Apply keep ["a .. b", "c"] -->     only these lines of its body, as in a play; see play.Cut
 //	<!-- edit: steps/01-map/kv/kv.go -->                   a diff that must fit that file; see package edit
 //	<!-- edit: FILE, a diff, -->                           on lines of their own: how to make it, up to <!-- /edit -->
-//	<!-- story: 05 fencing 4..6 -->                        those moves of a step's story, or all
-//	<!-- story: 05 fencing 4..6 without -->                what clients hear without the story's rule
-//	<!-- story: 05 fencing edit -->                        the diff that removes that rule
 //	<!-- play: 05-booking -->                              frames, up to <!-- /play -->; see package play
 //	<!-- puzzle: figure-8 -->                              a puzzle and its answer, up to <!-- /puzzle -->; see package puzzle
 //	<!-- python: 04 node.py -->                            what that stage changes in a Python file

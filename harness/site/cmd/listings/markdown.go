@@ -60,7 +60,7 @@ var (
 )
 
 // verbs lists the directives, and options lists what may follow a directive's first line.
-var verbs, options = []string{"code", "edit", "python", "story", "run", "shell", "judge", "sketch", "piece", "try"}, []string{"mask", "exit", "server", "only", "store", "above", "launch", "unfinished"}
+var verbs, options = []string{"code", "edit", "python", "run", "shell", "judge", "sketch", "piece", "try"}, []string{"mask", "exit", "server", "only", "store", "above", "launch", "unfinished"}
 
 // parsePage finds the blocks of a page and their directives.
 func parsePage(path, text string) (*page, error) {

@@ -51,8 +51,7 @@ func (a sentences) allows(line string) bool {
 }
 
 // Sketches and blocks of text are never run, and slow blocks only with -full. So this test reads
-// every line, whatever block it is in. The exception is a step's story, which is always played, does not come
-// from the judge, and may end in "✗ panic: …".
+// every line, whatever block it is in.
 func TestPagesShowOnlyTestsThatExist(t *testing.T) {
 	const root = "../../../.."
 	tests := sentencesOfTheJudge()
@@ -64,8 +63,7 @@ func TestPagesShowOnlyTestsThatExist(t *testing.T) {
 		require.NoError(t, err)
 		for i, line := range p.lines {
 			m := verdictLine.FindStringSubmatch(line)
-			isInStory := func(b block) bool { return b.is("story") && b.from <= i && i < b.to }
-			if m == nil || slices.ContainsFunc(p.blocks, isInStory) {
+			if m == nil {
 				continue
 			}
 			verdicts++

@@ -25,7 +25,6 @@ func TestThePicturesOfTheDocumentsAreUpToDate(t *testing.T) {
 	for picture, args := range map[string][]string{
 		"04-group-commit.svg": {"group-commit", assets("04-group-commit.json")},
 		"04-goodput.svg":      {"goodput", assets("04-goodput.json")},
-		"05-write.svg":        {"05-write"},
 	} {
 		want := testdir.Text(t, assets(picture))
 		var got bytes.Buffer

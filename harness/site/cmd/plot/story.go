@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,11 +18,9 @@ import (
 )
 
 // story says what happens to some nodes. The nodes decide the rest: who gets a vote, what is committed,
-// and what is replaced. It is a script in docs/runs.
-// These lines say how it is drawn:
+// and what is replaced. It is a script docs/runs/NAME.story.txt, whose name begins with its step.
+// Its title is the alternative text, and these lines say how it is drawn:
 //
-//	picture name 05-right-node         its name, which begins with its step
-//	picture title TEXT                 the alternative text; without it, the story's title
 //	picture from 3                     earlier entries are not drawn
 //	picture arrow n2 n1 /refused/ no   just before "show": the message with that word is drawn as “no”
 //	picture show TEXT                  the logs are drawn, with this caption
@@ -33,10 +30,10 @@ import (
 type story struct {
 	strip.Strip // has no frames until the story is played
 
-	file, name string
-	lines      []storyrun.Event // the moves, and the directions "arrow" and "show"
-	captions   []string
-	hurts      bool // whether the verdict is ✗
+	file     string
+	lines    []storyrun.Event // the moves, and the directions "arrow" and "show"
+	captions []string
+	hurts    bool // whether the verdict is ✗
 }
 
 var errNoStory = errors.New("there is no such story")
@@ -59,24 +56,11 @@ func playStory(name string) (strip.Strip, error) {
 	if err != nil {
 		return strip.Strip{}, err
 	}
-	file, err := findStory(root, name)
-	if err != nil {
-		return strip.Strip{}, err
+	file := filepath.Join(root, "docs", "runs", name+".story.txt")
+	if _, err := os.Stat(file); err != nil {
+		return strip.Strip{}, errNoStory
 	}
 	return playFile(root, file)
-}
-
-// findStory returns the file of the story that has a picture with that name.
-func findStory(root, name string) (string, error) {
-	files, _ := fs.Glob(os.DirFS(root), "docs/runs/[^.]*.story.txt") // the pattern is valid
-	for _, file := range files {
-		file = filepath.Join(root, file)
-		_, lines, _ := storyrun.ReadScript(file) // one that cannot be read has no picture
-		if slices.Contains(lines, storyrun.Event{Kind: storyrun.Direction, Text: "name " + name}) {
-			return file, nil
-		}
-	}
-	return "", errNoStory
 }
 
 func playFile(root, file string) (strip.Strip, error) {
@@ -149,10 +133,6 @@ func checkArrows(lines []storyrun.Event) error {
 // direct takes in what follows the word "picture" on a line.
 func (s *story) direct(direction storyrun.Event) (err error) {
 	switch verb, rest, _ := strings.Cut(direction.Text, " "); verb {
-	case "name":
-		s.name = rest
-	case "title":
-		s.Title = rest
 	case "from":
 		s.From, err = strconv.Atoi(rest)
 	case "arrow":
@@ -164,7 +144,7 @@ func (s *story) direct(direction storyrun.Event) (err error) {
 		s.Verdict, s.IsQuestion = rest, false
 		s.hurts = verb == "✗"
 	default:
-		return errors.New("a picture has name, title, from, arrow, show, ✓ and ✗")
+		return errors.New("a picture has from, arrow, show, ✓ and ✗")
 	}
 	return err
 }

@@ -28,7 +28,7 @@ func playStep(root string, s story) ([]strip.Frame, error) {
 	}
 	defer leave()
 
-	step, _, _ := strings.Cut(s.name, "-")
+	step, _, _ := strings.Cut(filepath.Base(s.file), "-")
 	program, err := player.Build(context.Background(), root, step, filepath.Join(dir, step))
 	if err != nil {
 		return nil, err

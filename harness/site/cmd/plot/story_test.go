@@ -16,7 +16,7 @@ import (
 
 // The files of an accident and of its cure, from the repository's root.
 const (
-	soldTwice = "harness/site/cmd/plot/testdata/sold-twice.story.txt"
+	soldTwice = "harness/site/cmd/plot/testdata/05-sold-twice.story.txt"
 	rightNode = "docs/runs/05-right-node.story.txt"
 )
 
@@ -90,7 +90,7 @@ func TestAStageIsPlayedInACloneBehindALink(t *testing.T) {
 func TestAMistakeInAStoryIsQuoted(t *testing.T) {
 	root, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
-	const booked = "Title: x\n\npicture name 05-x\ncluster\nAlice: write n1 put seat Alice\nstabilize\npicture show\n"
+	const booked = "Title: x\n\ncluster\nAlice: write n1 put seat Alice\nstabilize\npicture show\n"
 	for _, c := range []struct{ lines, want string }{
 		{"picture from x", `"picture from x"`},
 		{"picture shwo x", `"picture shwo x"`},
@@ -101,7 +101,7 @@ func TestAMistakeInAStoryIsQuoted(t *testing.T) {
 		{"picture ✗ Alice is hurt.", "contradicts the verdict"},
 		{"Bob: write n1 put seat Bob\nstabilize\npicture show\npicture ✓ All is well.", "contradicts the verdict"},
 	} {
-		file := filepath.Join(t.TempDir(), "x.txt")
+		file := filepath.Join(t.TempDir(), "05-x.story.txt")
 		require.NoError(t, os.WriteFile(file, []byte(booked+c.lines), 0o644))
 		_, err := playFile(root, file)
 		assert.ErrorContains(t, err, c.want)

@@ -41,7 +41,7 @@ func judge(box RuleBox, text string) Verdict {
 	}
 	a, rafts := attackers[box.Name], box.formula(box.Rafts)
 
-	var harmless, tooLarge []situation
+	var unrefuted, tooLarge []situation
 	for _, situations := range []func() []situation{a.smallSituations, func() []situation { return a.largeSituations(hers, rafts) }} {
 		var differences []situation
 		for _, s := range situations() {
@@ -61,14 +61,14 @@ func judge(box RuleBox, text string) Verdict {
 			nodes, script := a.plan(hers, s)
 			switch {
 			case script == nil:
-				harmless = append(harmless, s)
+				unrefuted = append(unrefuted, s)
 			case !s.isWithin(a.playable):
 				tooLarge = append(tooLarge, s)
 			case games < maxGames:
 				if verdict := playAgainst(box, hers, rafts, nodes, script); verdict.Kind == Refuted {
 					return verdict
 				}
-				harmless, games = append(harmless, s), games+1
+				unrefuted, games = append(unrefuted, s), games+1
 			}
 		}
 	}
@@ -81,8 +81,8 @@ func judge(box RuleBox, text string) Verdict {
 	switch {
 	case len(tooLarge) > 0:
 		return differs(tooLarge[0], "That looks dangerous, but the numbers are too large for our board. Try smaller ones in your rule.")
-	case len(harmless) > 0:
-		return differs(harmless[0], "We have not proved that this is safe.")
+	case len(unrefuted) > 0:
+		return differs(unrefuted[0], "We have not proved that this is safe.")
 	case !provesSame(hers, rafts, box.formula(a.possible)):
 		return Verdict{Kind: Unjudged, Says: "This rule's arithmetic is more than we can check. It agrees with Raft's on all numbers that we tried, " +
 			"but that is no proof. Write it with fewer products and quotients."}
