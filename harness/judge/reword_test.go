@@ -32,7 +32,7 @@ func printedPanic(at int64) history.Event {
 // sentenceFor returns what the judge says about h, in a test with one checker.
 func sentenceFor(checker check.Checker, h history.History) string {
 	findings := rig.Judge(&h, inReadersWords([]check.Checker{checker}), "")
-	return findingSentence(findings[0], rig.Outcome{History: h, Said: "BrokenPipeError"})
+	return findingSentence(findings[0], rig.Outcome{History: h})
 }
 
 func TestRewordingKeepsTheExcuseOfABusyMachine(t *testing.T) {

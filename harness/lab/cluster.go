@@ -22,6 +22,7 @@ import (
 
 	"zeyrho/harness/util/ports"
 	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/support/place"
 )
 
 // Config describes a cluster. A zero field means the default.
@@ -88,7 +89,7 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	if journals, _ := fs.Glob(os.DirFS(config.Dir), "*.journal"); journals != nil {
 		err = errors.New("a single store keeps its data here: open it with the step that wrote it, or choose another directory")
 	}
-	if inner := clusterBelow(config.Dir); inner != "" {
+	if inner := place.Below(config.Dir, "*", "n[0-9]*/*.journal"); inner != "" {
 		err = fmt.Errorf("its folder %s holds a cluster's data, and a new cluster here would hide that: add that folder to -dir, or choose another directory", inner)
 	}
 	if err == nil {
@@ -110,18 +111,6 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 		}
 	}
 	return nil, errors.Join(fmt.Errorf("cluster in %s: %w", config.Dir, err), c.lock.Close())
-}
-
-// clusterBelow returns a folder in dir that holds a cluster, as when a backup was copied into dir and not
-// in its place. It returns "" if there is none, or if dir has nodes of its own.
-func clusterBelow(dir string) string {
-	own, _ := fs.Glob(os.DirFS(dir), "n[0-9]*/*.journal")
-	below, _ := fs.Glob(os.DirFS(dir), "*/n[0-9]*/*.journal")
-	if len(own) > 0 || len(below) == 0 {
-		return ""
-	}
-	inner, _, _ := strings.Cut(below[0], "/")
-	return inner
 }
 
 // startAll starts all nodes that were not removed, or none.

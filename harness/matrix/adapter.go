@@ -160,7 +160,4 @@ func (a *adapter) Slack() time.Duration        { return 0 }
 func (a *adapter) AfterKill(*rig.Server, bool) {}
 func (a *adapter) AfterRun()                   {}
 
-func (a *adapter) CleanUp([]check.Finding) string {
-	os.RemoveAll(a.run.Dir)
-	return ""
-}
+func (a *adapter) CleanUp([]check.Finding) { os.RemoveAll(a.run.Dir) }

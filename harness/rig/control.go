@@ -43,9 +43,8 @@ type Adapter interface {
 	EventKind(err error) string
 	// AfterRun records what else explains the run, however it has ended. The programs are still running.
 	AfterRun()
-	// CleanUp cleans up once the run has been judged. It returns the store's last words, if they are
-	// worth hearing.
-	CleanUp([]check.Finding) string
+	// CleanUp cleans up once the run has been judged.
+	CleanUp([]check.Finding)
 }
 
 // AdapterOf returns the adapter of a run, for the tests of the package that defines it. It ends a run that

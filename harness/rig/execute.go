@@ -59,7 +59,6 @@ type Outcome struct {
 	History  history.History
 	CPU      time.Duration // processor time used by the run's programs, not counting the harness
 	Dir      string        // where a reader's own store left its files, if it broke a guarantee
-	Said     string        // that store's last words if it ended by itself, ready to append to a sentence
 }
 
 // Execute runs a job and judges it. If the harness itself could not do something, the outcome
@@ -96,7 +95,7 @@ func (r *Run) executeAndJudge() Outcome {
 	out := Outcome{History: r.History(), Dir: r.Dir, CPU: processorTime(r.processes)}
 	r.prints.AddTo(&out.History)
 	out.Findings = r.job.Judge(&out.History)
-	out.Said = r.adapter.CleanUp(out.Findings)
+	r.adapter.CleanUp(out.Findings)
 	return out
 }
 

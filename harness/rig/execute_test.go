@@ -31,10 +31,10 @@ func (a setUpOnly) Open() {
 	}
 }
 
-func (setUpOnly) ExamineSilence()                {}
-func (setUpOnly) AfterRun()                      {}
-func (setUpOnly) EventKind(error) string         { return history.Trouble }
-func (setUpOnly) CleanUp([]check.Finding) string { return "" }
+func (setUpOnly) ExamineSilence()         {}
+func (setUpOnly) AfterRun()               {}
+func (setUpOnly) EventKind(error) string  { return history.Trouble }
+func (setUpOnly) CleanUp([]check.Finding) {}
 
 // unstartedJob returns a job whose run has its clusters and their links, but no process.
 func unstartedJob(t *testing.T, groups []topology.Group, run func(*Run)) Job {

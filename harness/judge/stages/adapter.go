@@ -27,7 +27,6 @@ type adapter struct {
 	powerFails bool             // the ending has begun
 	files      fileWatch        // zero unless the test has a single server
 	hangs      hangWatch
-	lastWords  string // from the latest node that ended by itself
 }
 
 func adapterOf(r *rig.Run) *adapter { return rig.AdapterOf[*adapter](r) }
@@ -115,18 +114,13 @@ func (a *adapter) AfterRun() {
 	for _, s := range a.hangs.servers() {
 		a.noteSnapshot(cause.SnapshotAtEnd, s.Name, s.Dir)
 	}
-	for _, p := range a.run.Processes() {
-		if p.Ended() && !p.Asked() && !isClient(p) {
-			a.lastWords = lastWords(p)
-		}
-	}
 }
 
 // CleanUp keeps the store's files and its output, unless the run passed.
-func (a *adapter) CleanUp(findings []check.Finding) (said string) {
+func (a *adapter) CleanUp(findings []check.Finding) {
 	if check.All(findings).Verdict == check.Pass {
 		os.RemoveAll(a.run.Dir)
-		return ""
+		return
 	}
 	starts := map[string]int{}
 	for _, p := range a.run.Processes() {
@@ -136,5 +130,4 @@ func (a *adapter) CleanUp(findings []check.Finding) (said string) {
 			os.WriteFile(filepath.Join(a.run.Dir, name), []byte(p.Stdout()+p.Stderr()), 0o644)
 		}
 	}
-	return a.lastWords
 }

@@ -14,6 +14,8 @@ import (
 	"slices"
 
 	"golang.org/x/sys/unix"
+
+	"zeyrho/harness/util/textfile"
 )
 
 // Output returns where a file or folder that the harness makes belongs: in .build or, if the user
@@ -59,10 +61,7 @@ func WriteTo(name string, fill func(io.Writer) error) error {
 	if err := fill(&text); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-		return err
-	}
-	return os.WriteFile(name, text.Bytes(), 0o644)
+	return textfile.Write(name, text.String())
 }
 
 // Text returns the function that fills a file with text.

@@ -158,8 +158,8 @@ func TestWhatIsRecordedIsWellFormed(t *testing.T) {
 	r := history.NewRecorder(history.Header{Scenario: "s", Column: "01", World: "real"})
 	var mu sync.Mutex
 	begun, ended := map[int]bool{}, map[int]bool{}
-	r.OnBegin = func(c history.Counts, _ history.Op) { mu.Lock(); defer mu.Unlock(); begun[c.Begun] = true; r.Counts() }
-	r.OnEnd = func(c history.Counts, _ history.Op) { mu.Lock(); defer mu.Unlock(); ended[c.Ended] = true; r.Counts() }
+	r.OnBegin = func(op history.Op) { mu.Lock(); defer mu.Unlock(); begun[op.ID] = true; r.Counts() }
+	r.OnEnd = func(op history.Op) { mu.Lock(); defer mu.Unlock(); ended[op.ID] = true; r.Counts() }
 	r.Phase("warm-up")
 	var wg sync.WaitGroup
 	for n := range 4 {
@@ -180,9 +180,9 @@ func TestWhatIsRecordedIsWellFormed(t *testing.T) {
 	h := r.History()
 	require.NoError(t, history.Validate(h))
 	require.Len(t, h.Ops, 200)
-	require.Equal(t, history.Counts{Begun: 200, Ended: 200, OK: 180, Unknown: 20}, r.Counts())
-	require.Len(t, begun, 200, "every count is seen by a hook once")
-	require.Len(t, ended, 200, "every count is seen by a hook once")
+	require.Equal(t, history.Counts{Ended: 200, OK: 180, Unknown: 20}, r.Counts())
+	require.Len(t, begun, 200, "every operation is seen by a hook once")
+	require.Len(t, ended, 200, "every operation is seen by a hook once")
 	for i, op := range h.Ops {
 		require.Equal(t, i, op.ID)
 		require.Equal(t, "warm-up", op.Phase)

@@ -9,7 +9,6 @@ import (
 // Counts measures a run's progress. A fault plan is keyed to these numbers rather than the clock,
 // so that a slow machine gets the same faults as a fast one.
 type Counts struct {
-	Begun   int // operations called so far
 	Ended   int // operations answered or given up so far, including OK and Unknown
 	OK      int
 	Unknown int
@@ -43,11 +42,9 @@ type Recorder struct {
 
 	// OnBegin and OnEnd, if set before the first operation, are called after
 	// every begin and end by the goroutine of the client that caused it, with
-	// no lock held. Every value of Counts.Begun is seen by one OnBegin, and
-	// every value of Counts.Ended by one OnEnd; two clients may come in either
-	// order. An OnEnd that blocks holds up its own client only.
-	OnBegin func(Counts, Op)
-	OnEnd   func(Counts, Op)
+	// no lock held. An OnEnd that blocks holds up its own client only.
+	OnBegin func(Op)
+	OnEnd   func(Op)
 
 	mu      sync.Mutex
 	phase   string
@@ -144,7 +141,7 @@ func (r *Recorder) History() History {
 	return h
 }
 
-func (r *Recorder) begin(op *Op) Counts {
+func (r *Recorder) begin(op *Op) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if op.Client < 0 {
@@ -153,11 +150,9 @@ func (r *Recorder) begin(op *Op) Counts {
 	}
 	op.ID, op.Phase, op.Call = len(r.ops), r.phase, r.Now()
 	r.ops = append(r.ops, op)
-	r.counts.Begun++
-	return r.counts
 }
 
-func (r *Recorder) end(op *Op, at int64, a Answer) Counts {
+func (r *Recorder) end(op *Op, at int64, a Answer) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	op.Return, op.Outcome, op.Status, op.Version = at, a.Outcome, a.Status, a.Version
@@ -175,7 +170,6 @@ func (r *Recorder) end(op *Op, at int64, a Answer) Counts {
 	case Unknown:
 		r.counts.Unknown++
 	}
-	return r.counts
 }
 
 // Client is one caller of the store. It does one thing at a time and is for use by one goroutine.
@@ -194,10 +188,10 @@ func (c *Client) Begin(op Op) *Call {
 	}
 	c.busy = true
 	op.Client = c.number
-	counts := c.r.begin(&op)
+	c.r.begin(&op)
 	c.number = op.Client
 	if c.r.OnBegin != nil {
-		c.r.OnBegin(counts, op)
+		c.r.OnBegin(op)
 	}
 	return &Call{c, &op}
 }
@@ -216,13 +210,13 @@ func (c *Call) End(a Answer) Op {
 	if !c.c.busy {
 		panic("history: an operation ended twice")
 	}
-	counts := c.c.r.end(c.op, at, a)
+	c.c.r.end(c.op, at, a)
 	c.c.busy = false
 	if a.Outcome == Unknown {
 		c.c.number = -1
 	}
 	if c.c.r.OnEnd != nil {
-		c.c.r.OnEnd(counts, *c.op)
+		c.c.r.OnEnd(*c.op)
 	}
 	return *c.op
 }

@@ -1,7 +1,6 @@
 package puzzle
 
 import (
-	"bytes"
 	"fmt"
 	"strings"
 
@@ -30,9 +29,7 @@ func (box RuleBox) Still(root string) (markdown []string, pictures map[string][]
 		frame := frameOf(position.Board)
 		frame.Caption = position.Text
 		s := strip.Strip{Title: describe(position.Board), From: 1, Frames: []strip.Frame{frame}}
-		var picture bytes.Buffer
-		_ = s.DrawTall(&picture) // a buffer takes everything
-		pictures["docs/assets/"+name] = picture.Bytes()
+		pictures["docs/assets/"+name] = []byte(s.DrawTall())
 
 		markdown = append(markdown, "", fmt.Sprintf("`%s %s`", box.Prompt, box.Wrong[i]), "", fmt.Sprintf("![%s](assets/%s)", s.Title, name))
 		markdown = append(markdown, fold("What goes wrong?", v.story())...)

@@ -1,7 +1,6 @@
 package puzzle
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,9 +14,7 @@ import (
 func (p Played) Still() (markdown []string, pictures map[string][]byte, err error) {
 	pictures = map[string][]byte{}
 	draw := func(name string, s strip.Strip) string {
-		var picture bytes.Buffer
-		_ = s.DrawTall(&picture) // a buffer takes everything
-		pictures["docs/assets/"+name] = picture.Bytes()
+		pictures["docs/assets/"+name] = []byte(s.DrawTall())
 		return fmt.Sprintf("![%s](assets/%s)", s.Title, name)
 	}
 

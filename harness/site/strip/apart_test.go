@@ -27,6 +27,6 @@ func TestANodeAndAClientKeepTheirPlaces(t *testing.T) {
 		require.NotEmpty(t, place)
 		assert.Contains(t, pictures[1], place)
 	}
-	assert.Contains(t, pictures[1], `<path class="lost"`)
+	assert.Contains(t, pictures[1], "n1 to n2 (lost)")
 	assert.Contains(t, signs, "Thick arrow")
 }

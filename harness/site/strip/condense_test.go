@@ -1,11 +1,9 @@
 package strip
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/story/diagram"
 )
@@ -27,8 +25,7 @@ func TestEntriesShareABoxOnlyIfNoFrameTellsThemApart(t *testing.T) {
 }
 
 func TestACompactedEntryIsNotStruckOut(t *testing.T) {
-	var b strings.Builder
-	require.NoError(t, Strip{From: 1, Frames: []Frame{frameOf(0, "ab"), frameOf(1, "b")}}.DrawTall(&b))
-	assert.Contains(t, b.String(), ">dropped<")
-	assert.NotContains(t, b.String(), "Struck out")
+	picture := Strip{From: 1, Frames: []Frame{frameOf(0, "ab"), frameOf(1, "b")}}.DrawTall()
+	assert.Contains(t, picture, ">dropped<")
+	assert.NotContains(t, picture, "Struck out")
 }

@@ -7,7 +7,6 @@ package strip
 
 import (
 	"fmt"
-	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -112,22 +111,22 @@ const stripStyle = logStyle + `  text { fill: var(--ink); }
 `
 
 // DrawTall puts the frames below each other, for a phone.
-func (s Strip) DrawTall(w io.Writer) error { return s.draw(w, 1, tallWidth-2*margin) }
+func (s Strip) DrawTall() string { return s.draw(1, tallWidth-2*margin) }
 
 // DrawWide puts the frames side by side, for a slide or a wide window. More than three take two rows.
-func (s Strip) DrawWide(w io.Writer) error {
+func (s Strip) DrawWide() string {
 	perRow := len(s.Frames)
 	if perRow > 3 {
 		perRow = (perRow + 1) / 2
 	}
 	if perRow == 2 {
-		return s.draw(w, perRow, tallWidth-2*margin)
+		return s.draw(perRow, tallWidth-2*margin)
 	}
-	return s.draw(w, perRow, leastFrame)
+	return s.draw(perRow, leastFrame)
 }
 
-// draw writes the picture, with frames that are at least as wide as least.
-func (s Strip) draw(w io.Writer, perRow int, least float64) error {
+// draw returns the picture, with frames that are at least as wide as least.
+func (s Strip) draw(perRow int, least float64) string {
 	var body strings.Builder
 	var width, y float64
 	for first := 0; first < len(s.Frames); first += perRow {
@@ -148,8 +147,7 @@ func (s Strip) draw(w io.Writer, perRow int, least float64) error {
 	y = paragraph(&body, "note", margin, y, width-2*margin, words)
 	body.WriteString("</g>\n")
 
-	_, err := io.WriteString(w, svg.File(int(width), int(y)+margin, s.Title, stripStyle, body.String()))
-	return err
+	return svg.File(int(width), int(y)+margin, s.Title, stripStyle, body.String())
 }
 
 // drawRow draws frames side by side below top, with their captions. It returns where they end.

@@ -38,18 +38,15 @@ func TestAnEntryIsSolidOnceAnyNodeHasCommittedIt(t *testing.T) {
 		{Name: "n2", Entries: []diagram.Entry{y}, Commit: 1},
 		{Name: "n3", Entries: []diagram.Entry{y}},
 	}}}}}
-	var b strings.Builder
-	require.NoError(t, s.DrawTall(&b))
-	assert.Equal(t, 1, strings.Count(b.String(), `"entry t1 pending"`))
-	assert.Equal(t, 2, strings.Count(b.String(), `"entry t2 committed"`))
+	picture := s.DrawTall()
+	assert.Equal(t, 1, strings.Count(picture, `"entry t1 pending"`))
+	assert.Equal(t, 2, strings.Count(picture, `"entry t2 committed"`))
 }
 
 func TestAQuestionDoesNotShowWhatIsCommitted(t *testing.T) {
 	drawn := func(commit int) string {
 		log := diagram.Log{Name: "n1", Entries: []diagram.Entry{{Index: 1, Term: 1, Content: "x"}}, Commit: commit}
-		var b strings.Builder
-		require.NoError(t, Strip{From: 1, IsQuestion: true, Frames: []Frame{{State: diagram.State{Logs: []diagram.Log{log}}}}}.DrawTall(&b))
-		return b.String()
+		return Strip{From: 1, IsQuestion: true, Frames: []Frame{{State: diagram.State{Logs: []diagram.Log{log}}}}}.DrawTall()
 	}
 	assert.Equal(t, drawn(0), drawn(1))
 }

@@ -5,10 +5,8 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"os"
-	"path"
 	"strings"
 	"time"
 
@@ -106,20 +104,9 @@ func (p *syncPolicy) Set(text string) error {
 	return nil
 }
 
-// storeBelow returns a folder in dir, such as n1, in which a server keeps its journal. It returns ""
-// if there is none, or if dir has a journal of its own.
-func storeBelow(dir string) string {
-	own, _ := fs.Glob(os.DirFS(dir), "*.journal")
-	below, _ := fs.Glob(os.DirFS(dir), "n[0-9]*/*.journal")
-	if len(own) > 0 || len(below) == 0 {
-		return ""
-	}
-	return path.Dir(below[0])
-}
-
 // open opens the store and logs what it found in the journal.
 func open(dir, note string, config store.Config, log *slog.Logger) (program.Opened, error) {
-	if inner := storeBelow(dir); inner != "" {
+	if inner := place.Below(dir, "n[0-9]*", "*.journal"); inner != "" {
 		return program.Opened{}, fmt.Errorf("-dir %s: its folder %s holds a server's data, and a new store here would hide that. Open it with the step that wrote it, or choose another directory", dir, inner)
 	}
 	d, err := disk.OpenDir(dir)

@@ -6,9 +6,11 @@ package place
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 )
 
 // Default returns the path for the file or directory name+ending, such as "02" and ".kv". If this user
@@ -28,6 +30,18 @@ func Default(name, ending string) (path, note string) {
 		return path, ""
 	}
 	return old, fmt.Sprintf("It is in the temporary directory, where the system may remove it. To keep it, end this program and type: mkdir -p '%s' && mv '%s' '%s'", filepath.Dir(path), old, path)
+}
+
+// Below returns a folder in dir that holds data, as when a backup was copied into dir and not in its place.
+// It returns "" if there is none, or if dir has data of its own. Both folder and data are patterns.
+func Below(dir, folder, data string) string {
+	own, _ := fs.Glob(os.DirFS(dir), data)
+	below, _ := fs.Glob(os.DirFS(dir), folder+"/"+data)
+	if len(own) > 0 || len(below) == 0 {
+		return ""
+	}
+	inner, _, _ := strings.Cut(below[0], "/")
+	return inner
 }
 
 func exists(path string) bool {

@@ -153,11 +153,11 @@ func boxRecorder(box io.Writer) *history.Recorder {
 		}
 	}
 	rec := history.NewRecorder(history.Header{})
-	rec.OnBegin = func(_ history.Counts, op history.Op) {
+	rec.OnBegin = func(op history.Op) {
 		op.Outcome, op.Error = history.Unknown, "no answer: the process ended"
 		put(op)
 	}
-	rec.OnEnd = func(_ history.Counts, op history.Op) { put(op) }
+	rec.OnEnd = put
 	rec.Phase("warm-up")
 	return rec
 }

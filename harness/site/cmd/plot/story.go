@@ -45,10 +45,12 @@ func drawStory(name string, w io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("playing %s: %w", name, err)
 	}
+	draw := s.DrawTall
 	if wide {
-		return s.DrawWide(w)
+		draw = s.DrawWide
 	}
-	return s.DrawTall(w)
+	_, err = io.WriteString(w, draw())
+	return err
 }
 
 func playStory(name string) (strip.Strip, error) {

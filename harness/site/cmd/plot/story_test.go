@@ -115,9 +115,8 @@ func TestAnAccidentAndItsCureHaveDifferentSigns(t *testing.T) {
 		soldTwice: {accident, cure},
 		rightNode: {cure, accident},
 	} {
-		var b strings.Builder
-		require.NoError(t, played(t, name).DrawTall(&b))
-		earlier, last, _ := strings.Cut(b.String(), `id="frames-3"`)
+		picture := played(t, name).DrawTall()
+		earlier, last, _ := strings.Cut(picture, `id="frames-3"`)
 		for _, sign := range c.has {
 			assert.Contains(t, last, sign, name)
 			assert.NotContains(t, earlier, sign, name)
