@@ -7,7 +7,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"slices"
@@ -20,6 +19,7 @@ import (
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/util/progress"
 	"zeyrho/harness/util/spreadsheet"
+	"zeyrho/steps/support/saved"
 )
 
 const securityWarning = `This runs code that others wrote, and it can do whatever you can do here. Use a virtual machine or
@@ -75,7 +75,7 @@ func (g *gradeOptions) parse(fs *flag.FlagSet, args []string) (err error) {
 	if g.folders, err = cmdline.ParseOperands(fs, args); err != nil {
 		return err
 	}
-	return cmp.Or(checkStage(fs, g.tryOptions.step), g.check())
+	return cmp.Or(checkStage(fs, g.tryOptions.step), g.check(), spreadsheet.CheckBOM(g.csvFile, g.byteOrderMark))
 }
 
 // check refuses arguments that make no sense, before the first store is started.
@@ -85,8 +85,6 @@ func (g *gradeOptions) check() error {
 		return errors.New(cmdline.Respell("which stores, and how do they start? For instance: go run ./harness grade class/* -- sh start.sh"))
 	case g.seeds < 1:
 		return fmt.Errorf("-seeds %d: it takes at least one", g.seeds)
-	case g.byteOrderMark && g.csvFile == "":
-		return errors.New("-bom changes the file of -csv, so name one: -csv marks.csv")
 	case g.limit <= 0:
 		return fmt.Errorf("-limit %v: judging takes some time", g.limit)
 	}
@@ -144,25 +142,25 @@ func (g *gradeOptions) run(ctx context.Context) error {
 
 func (g *gradeOptions) print(s grade.Sheet) error {
 	if g.printJSON {
-		return s.WriteJSON(os.Stdout)
+		return json.NewEncoder(os.Stdout).Encode(s)
 	}
 	_, err := fmt.Println(s.Text())
 	return err
 }
 
 func (g *gradeOptions) writeReports(sheets []grade.Sheet) (err error) {
-	report := func(file string, fill func(io.Writer) error) {
+	report := func(file, text string) {
 		if file != "" {
-			err = errors.Join(err, cmdline.WriteTo(file, fill))
+			err = errors.Join(err, cmdline.WriteTo(file, cmdline.Text(text)))
 		}
 	}
 	csv := grade.CSV(sheets)
 	if g.byteOrderMark {
-		csv = spreadsheet.ByteOrderMark + csv
+		csv = saved.Mark + csv
 	}
-	report(g.csvFile, cmdline.Text(csv))
-	report(g.markdownFile, cmdline.Text(grade.Markdown(sheets)))
-	report(g.junitFile, func(w io.Writer) error { return grade.WriteJUnit(w, sheets) })
+	report(g.csvFile, csv)
+	report(g.markdownFile, grade.Markdown(sheets))
+	report(g.junitFile, grade.JUnit(sheets))
 	return err
 }
 

@@ -3,6 +3,7 @@ package judge
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -42,7 +43,7 @@ func (t *options) levelName(level int) string {
 func (j *judgeRun) printSheet(ctx context.Context, tests []placedTest) (status int, err error) {
 	all := j.collectVerdicts(ctx, tests)
 	j.progressBar.Clear()
-	return all.status(), j.scoreSheet(all).WriteJSON(j.out)
+	return all.status(), json.NewEncoder(j.out).Encode(j.scoreSheet(all))
 }
 
 // collectVerdicts returns the verdicts on those tests that were run to their end, in order.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/util/spreadsheet"
+	"zeyrho/steps/support/saved"
 )
 
 // bundle returns a file with some commits of a clone. The student first types setUp.
@@ -32,7 +32,7 @@ func TestASmallBundleIsGradedAlsoAfterAnUpdate(t *testing.T) {
 
 	table := filepath.Join(t.TempDir(), "marks.csv")
 	d.run(d.tool, "grade", "-csv", table, "-bom", "1.1", small, whole, pulled, merged, d.bundle(withNotes, "true", added), d.bundle(wrong, "true", added))
-	text, hasMark := strings.CutPrefix(contents(t, table), spreadsheet.ByteOrderMark)
+	text, hasMark := strings.CutPrefix(contents(t, table), saved.Mark)
 	require.True(t, hasMark)
 	var verdicts []string
 	for _, row := range readTable(t, text)[1:] {

@@ -1,6 +1,7 @@
 package tool
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"encoding/xml"
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/util/spreadsheet"
+	"zeyrho/steps/support/saved"
 )
 
 // reports says in which forms the verdicts are wanted.
@@ -20,13 +22,7 @@ type reports struct {
 }
 
 func (to reports) check() error {
-	switch {
-	case to.byteOrderMark && to.csvFile == "":
-		return errors.New("-bom changes the file of -csv, so name one: -csv marks.csv")
-	case to.csvFile != "" && !strings.HasSuffix(strings.ToLower(to.csvFile), ".csv"): // as in -csv class/*, which would replace a bundle
-		return fmt.Errorf("-csv %q: the name must end in .csv", to.csvFile)
-	}
-	return nil
+	return cmp.Or(spreadsheet.CheckBOM(to.csvFile, to.byteOrderMark), spreadsheet.CheckName(to.csvFile))
 }
 
 // report judges each clone and prints its verdict. It writes the files after each clone, so an interruption loses nothing.
@@ -73,7 +69,7 @@ func (to reports) writeCSV(results []result) error {
 	}
 	table := spreadsheet.CSV(rows)
 	if to.byteOrderMark {
-		table = spreadsheet.ByteOrderMark + table
+		table = saved.Mark + table
 	}
 	return os.WriteFile(to.csvFile, []byte(table), 0o644)
 }

@@ -103,14 +103,12 @@ func TestAStoreThatWasNotJudgedToTheEndGetsAnotherTurn(t *testing.T) {
 }
 
 func TestTheJUnitReportHasACaseForEachStore(t *testing.T) {
-	var text strings.Builder
-	require.NoError(t, WriteJUnit(&text, []Sheet{Score("ada", asked(Pass), levels), Score("b&b", asked(Fail), levels)}))
 	assert.Equal(t, `<testsuite name="your own store" tests="2" failures="1">
   <testcase name="ada" classname="your own store" status="level 1"></testcase>
   <testcase name="b&amp;b" classname="your own store" status="level 0">
     <failure>✗ q1: Does it?</failure>
   </testcase>
-</testsuite>`, text.String())
+</testsuite>`, JUnit([]Sheet{Score("ada", asked(Pass), levels), Score("b&b", asked(Fail), levels)}))
 }
 
 func TestASheetIsUsedAgainOnlyIfNothingHasChanged(t *testing.T) {

@@ -49,15 +49,15 @@ type Test struct {
 
 // Sheet is the verdict on one store. Its JSON form is stable.
 type Sheet struct {
-	Folder    string `json:"clone"`
-	Exercise  string `json:"exercise"` // always ownStore
-	Verdict   string `json:"verdict"`  // NotJudged, TooSlow, or what the Scale calls the level reached
-	Why       string `json:"why,omitempty"`
-	Points    int    `json:"points"`
-	Possible  int    `json:"possible"`
-	Undecided int    `json:"undecided"`       // how many tests are left out of Possible
-	Again     string `json:"again,omitempty"` // repeats the first failure, or else the first inconclusive run
-	Tests     []Test `json:"questions"`
+	Folder    string `json:"clone" xml:"name,attr"`
+	Exercise  string `json:"exercise" xml:"classname,attr"` // always ownStore
+	Verdict   string `json:"verdict" xml:"status,attr"`     // NotJudged, TooSlow, or what the Scale calls the level reached
+	Why       string `json:"why,omitempty" xml:"failure,omitempty"`
+	Points    int    `json:"points" xml:"-"`
+	Possible  int    `json:"possible" xml:"-"`
+	Undecided int    `json:"undecided" xml:"-"`       // how many tests are left out of Possible
+	Again     string `json:"again,omitempty" xml:"-"` // repeats the first failure, or else the first inconclusive run
+	Tests     []Test `json:"questions" xml:"-"`
 }
 
 // ownStore takes the place of an exercise's number in the verdict on a store.

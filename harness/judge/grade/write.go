@@ -1,10 +1,8 @@
 package grade
 
 import (
-	"encoding/json"
 	"encoding/xml"
 	"fmt"
-	"io"
 	"regexp"
 	"strconv"
 	"strings"
@@ -38,9 +36,6 @@ func (s Sheet) score() string {
 	}
 	return score
 }
-
-// WriteJSON writes the sheet as one line.
-func (s Sheet) WriteJSON(w io.Writer) error { return json.NewEncoder(w).Encode(s) }
 
 // CSV returns a row for each store and a column for each test. A test's cell is 1 or 0,
 // or empty if the test does not count. There must be a sheet, and all must have the same tests.
@@ -81,30 +76,22 @@ func (s Sheet) row() []string {
 	return append(cells, spreadsheet.TextCell(strings.Join(figures, "\n")), spreadsheet.TextCell(s.Why), spreadsheet.TextCell(s.Again), number(s.Undecided))
 }
 
-// WriteJUnit writes a test case for each store.
-func WriteJUnit(w io.Writer, sheets []Sheet) error {
-	type testCase struct {
-		Name   string `xml:"name,attr"`
-		Class  string `xml:"classname,attr"`
-		Status string `xml:"status,attr"`
-		Why    string `xml:"failure,omitempty"`
-	}
+// JUnit returns a report with a test case for each store.
+func JUnit(sheets []Sheet) string {
 	suite := struct {
-		XMLName  struct{}   `xml:"testsuite"`
-		Name     string     `xml:"name,attr"`
-		Tests    int        `xml:"tests,attr"`
-		Failures int        `xml:"failures,attr"`
-		Cases    []testCase `xml:"testcase"`
-	}{Name: ownStore, Tests: len(sheets)}
+		XMLName  struct{} `xml:"testsuite"`
+		Name     string   `xml:"name,attr"`
+		Tests    int      `xml:"tests,attr"`
+		Failures int      `xml:"failures,attr"`
+		Cases    []Sheet  `xml:"testcase"`
+	}{Name: ownStore, Tests: len(sheets), Cases: sheets}
 	for _, s := range sheets {
-		suite.Cases = append(suite.Cases, testCase{s.Folder, s.Exercise, s.Verdict, s.Why})
 		if s.Why != "" {
 			suite.Failures++
 		}
 	}
-	encoder := xml.NewEncoder(w)
-	encoder.Indent("", "  ")
-	return encoder.Encode(suite)
+	text, _ := xml.MarshalIndent(suite, "", "  ") // any string and number can be encoded
+	return string(text)
 }
 
 // Markdown returns a table of tests for each store.

@@ -10,6 +10,7 @@ import (
 
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/util/spreadsheet"
+	"zeyrho/steps/support/saved"
 )
 
 // Print is the verb that prints a sheet.
@@ -60,8 +61,8 @@ not be marked. To get a sheet: go run ./harness problems -h`)
 	if len(files) == 0 {
 		return cmdline.ExitUsage, errors.New("which sheet? Name its file, or a folder of sheets; see -h")
 	}
-	if *csvFile != "" && !strings.HasSuffix(strings.ToLower(*csvFile), ".csv") { // as in -csv class/*, which would replace a sheet
-		return cmdline.ExitUsage, fmt.Errorf("-csv %q: the name must end in .csv", *csvFile)
+	if err := spreadsheet.CheckName(*csvFile); err != nil {
+		return cmdline.ExitUsage, err
 	}
 	var class []submission
 	for _, file := range files {
@@ -95,7 +96,7 @@ not be marked. To get a sheet: go run ./harness problems -h`)
 	}
 	text := csvText(sheets, *withKey)
 	if *withBOM {
-		text = spreadsheet.ByteOrderMark + text
+		text = saved.Mark + text
 	}
 	return status, cmdline.WriteAndAnnounce(*csvFile, cmdline.Text(text))
 }

@@ -2,6 +2,8 @@
 package spreadsheet
 
 import (
+	"errors"
+	"fmt"
 	"regexp"
 	"strings"
 )
@@ -18,9 +20,6 @@ func TextCell(text string) string {
 	return `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
 }
 
-// ByteOrderMark makes Excel read a CSV file that begins with it as UTF-8. Many scripts then miss the first column.
-const ByteOrderMark = "\ufeff"
-
 // CSV returns a table in valid UTF-8. Each cell must be a number, a word of our own, or a TextCell.
 func CSV(rows [][]string) string {
 	var table strings.Builder
@@ -28,4 +27,20 @@ func CSV(rows [][]string) string {
 		table.WriteString(strings.Join(cells, ",") + "\r\n")
 	}
 	return strings.ToValidUTF8(table.String(), "\ufffd") // a file's name may be any bytes
+}
+
+// CheckName refuses a file for the flag -csv that may be a student's work, as in -csv class/*.
+func CheckName(csvFile string) error {
+	if csvFile != "" && !strings.HasSuffix(strings.ToLower(csvFile), ".csv") {
+		return fmt.Errorf("-csv %q: the name must end in .csv", csvFile)
+	}
+	return nil
+}
+
+// CheckBOM refuses the flag -bom without -csv.
+func CheckBOM(csvFile string, withBOM bool) error {
+	if withBOM && csvFile == "" {
+		return errors.New("-bom changes the file of -csv, so name one: -csv marks.csv")
+	}
+	return nil
 }
