@@ -98,6 +98,10 @@ func grade(args []string) error {
 		return err
 	}
 	defer func() { _, _ = sh("git worktree remove --force .build/grade") }()
+	if err := removeEarlierTree(); err != nil { // a run that was killed may have left it
+		return err
+	}
+	defer func() { _ = removeEarlierTree() }()
 	fmt.Fprintln(os.Stderr, "Judging our own answer first, which builds what the others need …")
 	if r := runTests(ctx, noLimit, e, ""); ctx.Err() == nil && r.Verdict != "solved" {
 		return fmt.Errorf("on this machine our own answer is judged “%s”, so nobody else's can pass:\n%s", r.Verdict, r.Why)

@@ -16,8 +16,14 @@ import (
 // code that a student's branch lacks. So work is judged by the version of the course that it was written for.
 // That version always comes from our own history, never from the student's.
 
-// earlierTree holds an earlier version while it judges.
+// earlierTree holds the earlier version that has judged last. It stays from one clone to the next, and so do the
+// programs that were built in it.
 const earlierTree = ".build/grade-earlier"
+
+func removeEarlierTree() error {
+	_, err := sh(`rm -rf "$1"; git worktree prune`, earlierTree)
+	return err
+}
 
 // judge judges a clone's work by today's tests, where they can: an update may have corrected one, or added one that
 // the teacher wants to hear about. Unless onlyLatest is set, it is enough to pass the tests of the work's own version.
@@ -217,8 +223,8 @@ func closest(files, changes string) (best string) {
 // judgeAt has the program of an earlier commit grade a clone. Only that program knows its exercises and hunts.
 func judgeAt(ctx context.Context, commit string, limit time.Duration, e exercise.Exercise, clone string) result {
 	fmt.Fprintf(os.Stderr, "  It was written for commit %.12s, so that commit's tests judge it …\n", commit)
-	defer func() { _, _ = sh(`rm -rf "$1"; git worktree prune`, earlierTree) }()
-	if _, err := sh(`rm -rf "$1"; git worktree add --quiet --force --detach "$1" "$2"`, earlierTree, commit); err != nil {
+	if _, err := sh(`test -f "$1/.git" || git worktree add --quiet --force --detach "$1" "$2"
+		git -C "$1" reset --quiet --hard "$2"`, earlierTree, commit); err != nil {
 		return notJudged(e, clone, "Git cannot check out commit %.12s: %v", commit, err)
 	}
 

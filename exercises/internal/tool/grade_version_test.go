@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -53,6 +54,24 @@ func TestAnUpdateOfTheCourseChangesNoVerdict(t *testing.T) {
 			require.Len(t, lines(d.run("git", "worktree", "list")), 1)
 		})
 	}
+}
+
+func TestAClassSharesTheProgramsThatJudgeIt(t *testing.T) {
+	d := newTeachersDesk(t)
+	strict := strings.Replace(contents(t, greetTest), `!= "HELLO"`, `!= "HELLO" || Word() != "hello"`, 1)
+	ada, bob := d.handIn("true", `"HELLO"`), d.handIn("true", `"Hello"`)
+	d.commitFile(greetTest, strict)
+	carol := d.handIn("true", `"HELLo"`)
+	d.commitFile("steps/01-a/greet/bye_test.go", "package greet\n")
+
+	goCommand, err := exec.LookPath("go")
+	require.NoError(t, err)
+	built := filepath.Join(t.TempDir(), "built")
+	d.intercept("go", "-o .build/harness", fmt.Sprintf(`test -e .build/harness || pwd >>%q; exec %q "$@"`, built, goCommand))
+	said := d.run(d.tool, "grade", "1.1", "-json", ada, carol, bob)
+	require.Regexp(t, `(?s)"verdict":"solved".*"verdict":"not yet".*"verdict":"solved"`, said, "each by its own version")
+	require.Len(t, lines(contents(t, built)), 2, "today's harness, and the earlier one")
+	require.NoDirExists(t, earlierTree)
 }
 
 func TestACorrectedTestCountsForEarlierWork(t *testing.T) {
