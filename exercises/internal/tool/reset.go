@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 
 	"zeyrho/harness/lab/exercise"
 )
@@ -16,16 +17,53 @@ func refuseReset(e exercise.Exercise) error {
 		return nil
 	}
 	text := fmt.Sprintf("The branch %s has lost its starter, as after git reset --hard. The answer in it is ours, so there is nothing to judge.\n", branches+e.ID)
-	if tip := tipBeforeReset(e.ID); tip != "" {
-		text += fmt.Sprintf("To get your work back:\n  git reset --keep %.12s", tip)
-		saved, _ := sh(`git log -1 --format=%h --grep="^seen on $2" "refs/saved/$1" --`, e.ID, tip) // there may be no copy
-		if saved != "" {
-			text += fmt.Sprintf(" && git restore --source=%s -- %s", saved, workFolder(e))
-		}
-		text += "\n"
-	}
+	text += resetAdvice(e)
 	text += fmt.Sprintf("To begin afresh:\n  make leave && git branch -m %s old-%s && %s", branches+e.ID, e.ID, opener(e.ID))
 	return errors.New(text)
+}
+
+// resetAdvice returns whole lines that say how to get the work from before a reset back, or "" if git knows none.
+func resetAdvice(e exercise.Exercise) string {
+	tip := tipBeforeReset(e.ID)
+	if tip == "" {
+		return ""
+	}
+	text := fmt.Sprintf("To get your work back:\n  git reset --keep %.12s", tip)
+	saved, _ := sh(`git log -1 --format=%h --grep="^seen on $2" "refs/saved/$1" --`, e.ID, tip) // there may be no copy
+	if saved != "" {
+		text += fmt.Sprintf(" && git restore --source=%s -- %s", saved, workFolder(e))
+	}
+	return text + "\n"
+}
+
+// maybeOurs returns a paragraph about a right answer that git may have put there, or "". Such an answer still counts,
+// because a reader who has typed the same text, or has squashed her commits, leaves the very same clone behind.
+// It is only advice, so a git that fails has none.
+func maybeOurs(e exercise.Exercise, base string) string {
+	o, err := originOf(e.ID)
+	if err != nil {
+		return ""
+	}
+	if o.begun == "" {
+		return "\nThis branch has lost its starter. If git reset --hard did that, this answer began as ours.\n" + resetAdvice(e)
+	}
+	if e.Bug != nil { // to arrive at our code is to solve a hunt
+		return ""
+	}
+
+	files := answerPaths(e, o)
+	if !areExactlyAsIn(base, files) && !areExactlyAsIn(o.home, files) {
+		return ""
+	}
+	copies, _ := sh(`git for-each-ref --format="%(refname:short)" "refs/saved/$1"`, e.ID)
+	return fmt.Sprintf("\nThis answer is ours, byte for byte. If a git command put it here, look for your own in:\n  git log -p %s -- %s\n",
+		strings.TrimSpace("HEAD "+copies), strings.Join(files, " "))
+}
+
+// areExactlyAsIn reports whether files have the same text as in a commit, comments included.
+func areExactlyAsIn(commit string, files []string) bool {
+	_, differ := sh(`git diff --no-ext-diff --quiet "$@"`, append([]string{commit, "--"}, files...)...)
+	return differ == nil
 }
 
 // isReset reports whether the branch lacks the exercise's first commit and has our answer. A reader who has squashed her

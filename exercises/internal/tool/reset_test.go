@@ -72,3 +72,35 @@ func TestAnAnswerWhoseCommitsWereSquashedIsStillHers(t *testing.T) {
 	d.commit()
 	assert.Contains(t, d.do("try"), "Solved")
 }
+
+func TestAnAnswerThatBeganAsOursAfterAResetSaysSoAndOffersHers(t *testing.T) {
+	d, answer := newLabDesk(t)
+	d.do("1.1")
+	d.write(greet, unfinished)
+	d.do("list")
+	d.run("git", "reset", "--hard", "trunk")
+	d.write(greet, strings.Replace(answer, `"hello"`, `"hel" + "lo"`, 1))
+	said := d.do("try")
+	require.Contains(t, said, "this answer began as ours")
+	d.obey(said, undoTheReset)
+	assert.Equal(t, unfinished, contents(t, greet))
+}
+
+func TestOurFileInPlaceOfHersIsCalledOurs(t *testing.T) {
+	for _, how := range []string{"checkout trunk -- steps", "restore --source trunk steps"} {
+		t.Run(how, func(t *testing.T) {
+			d, answer := newLabDesk(t)
+			d.do("1.1")
+			d.write(greet, answer+"// My own.\n")
+			require.NotContains(t, d.do("try"), "is ours")
+
+			d.write(greet, answer+"// A second thought.\n")
+			d.do("list")
+			d.run("git", strings.Fields(how)...)
+			said := d.do("try")
+			require.Contains(t, said, "This answer is ours, byte for byte")
+			_, command, _ := strings.Cut(said, "git log")
+			assert.Contains(t, d.run("sh", "-c", "git log"+command), "+// A second thought.")
+		})
+	}
+}

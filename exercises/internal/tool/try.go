@@ -53,7 +53,7 @@ func try(e exercise.Exercise) error {
 		return err
 	}
 	extra(e)
-	fmt.Print(gone)
+	fmt.Print(maybeOurs(e, base), gone)
 	return nil
 }
 
