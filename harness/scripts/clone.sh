@@ -49,10 +49,16 @@ pulled() {
 	reached_by "${how}Merge made" | sed 's/$/^2/'
 }
 
+# not_hers prints the commits that it reads, except those that were made in this clone. She may merge or pull these too.
+not_hers() {
+	hers=$(reached_by '^(commit|cherry-pick|revert)|\((pick|reword|squash|fixup|continue)\): |: Merge made by')
+	git rev-list --no-walk --stdin | grep -vxF "${hers:-none}" || true
+}
+
 # shellcheck disable=SC2086 # the list of commits is meant to be split
 ours() {
 	# What she has pulled through a fork or from a URL is ours, even if she has not fetched it from upstream.
-	also_ours=$(pulled)
+	also_ours=$(pulled | not_hers)
 	published "$1" $also_ours && return
 
 	# Without a remote, a commit that changes only the steps is taken for the reader's.

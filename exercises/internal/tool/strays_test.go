@@ -71,6 +71,25 @@ func TestWhatWasPulledThroughAForkIsNoStray(t *testing.T) {
 	assert.NotContains(t, d.refuses("try", "TestWord fails"), rule)
 }
 
+func TestHerOwnCommitStaysHersHoweverSheMergesIt(t *testing.T) {
+	const diverge = "git commit --allow-empty -m other; "
+	for name, merge := range map[string]string{
+		"by its hash":         "git merge $(git rev-parse lab)",
+		"with a merge commit": diverge + "git merge --no-edit $(git rev-parse lab)",
+		"by a pull":           "git pull --ff-only . lab",
+	} {
+		t.Run(name, func(t *testing.T) {
+			d, _ := newLabDesk(t)
+			d.moveToClone("")
+			d.run("git", "switch", "-qc", "lab")
+			d.commitFile(rule, withoutRule)
+			d.run("env", "EMAIL=a@b", "sh", "-ec", "git switch trunk; "+merge)
+			d.do("1.1")
+			d.refuses("try", "you committed a change to "+rule)
+		})
+	}
+}
+
 func TestAFailureNamesALabsEditFromDuringTheExercise(t *testing.T) {
 	d, answer := newLabDesk(t)
 	d.do("1.1")

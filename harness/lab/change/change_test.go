@@ -105,6 +105,7 @@ func TestWhatWasPulledThroughAForkIsNotTheReadersChange(t *testing.T) {
 				c.edit("m.write()", "m.Get()")
 				c.Commit()
 				c.Git("switch", "--quiet", "-")
+				c.Git("reflog", "expire", "--expire=all", "HEAD") // as if that commit came from elsewhere
 				if how != "--ff-only" {
 					c.Write("steps/01-map/notes.txt", "mine\n")
 					c.Commit()
@@ -125,6 +126,7 @@ func TestWhatWasFetchedFromAForkAndMergedIsNotTheReadersChange(t *testing.T) {
 			c.edit("m.write()", "m.Get()")
 			c.Commit()
 			c.Git("switch", "--quiet", "-")
+			c.Git("reflog", "expire", "--expire=all", "HEAD") // as if that commit came from elsewhere
 			c.Git("remote", "add", "--fetch", "school", ".")
 			c.Git("branch", "--set-upstream-to", "school/fork")
 			c.Git("fetch", "school")
