@@ -23,7 +23,15 @@ func TestGradeSaysWhomItIsJudgingAndWhoHasNoGit(t *testing.T) {
 	d.commit()
 	require.Equal(t, "not judged      class/zip\n    This folder is not a git repository: ask for a clone or a bundle with the branch exercise/1.1.\n",
 		d.run("sh", "-c", `"$0" grade 1.1 class/zip 2>.git/said`, d.tool))
-	require.Regexp(t, `Judging our own answer.*\nJudging class/zip \(1 of 1\)`, d.run("cat", ".git/said"))
+	require.Regexp(t, `Building the harness.*\nJudging our own answer.*\nJudging class/zip \(1 of 1\)`, d.run("cat", ".git/said"))
+}
+
+func TestGradeBuildsNoHarnessIfTheTestsAloneJudge(t *testing.T) {
+	d := newTeachersDesk(t)
+	d.commitFile(page, "# 1.1 A greeting\n\n- Tests: `Word`\n")
+	clone := d.handIn("true", `"hel" + "lo"`)
+	require.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"solved"`)
+	require.NoFileExists(t, ".build/harness")
 }
 
 func TestAStickWithoutGoHasItsReadmeAndNamesTheWayOut(t *testing.T) {

@@ -90,8 +90,11 @@ func grade(args []string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	fmt.Fprint(os.Stderr, risk)
-	if _, err := sh(buildHarness); err != nil {
-		return err
+	if harnessCell(e).Scenario != "" {
+		fmt.Fprintln(os.Stderr, "Building the harness, which takes a while the first time …")
+		if _, err := sh(buildHarness); err != nil {
+			return err
+		}
 	}
 	// The path never changes, so that Go can reuse what it has built.
 	if _, err := sh("rm -rf .build/grade; git worktree add --quiet --force --detach .build/grade"); err != nil {
@@ -218,6 +221,14 @@ func restore(version, dir string) error {
 	return err
 }
 
+// harnessCell returns the cell that the harness runs after the tests, or the zero Cell if the tests alone judge.
+func harnessCell(e exercise.Exercise) zoo.Cell {
+	if e.Cell.World == zoo.GoTest { // the step's tests include it
+		return zoo.Cell{}
+	}
+	return e.Cell
+}
+
 // runTests runs our tests and our harness on the code in .build/grade.
 func runTests(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
 	end, err := exercise.DivertPrints(".build/grade", "grade")
@@ -241,10 +252,7 @@ func runTests(ctx context.Context, limit time.Duration, e exercise.Exercise, clo
 			return r
 		}
 	}
-	c := e.Cell
-	if c.World == zoo.GoTest { // the step's tests include it
-		c = zoo.Cell{}
-	}
+	c := harnessCell(e)
 	choose, pattern := e.Judges()
 	out, tooLong, err := output(ctx, limit, `cd .build/grade; trap : TERM; {
 		go test -v -vet=off "$1" "$2" "$3" && shift 3 && { [ -z "$2" ] || ../harness run "$@"; } && echo solved
