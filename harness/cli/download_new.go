@@ -16,6 +16,7 @@ import (
 	"zeyrho/harness/judge/course/starter"
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/util/slicesx"
 )
 
 const newHelp = `Writes an empty store to the current folder, and start.sh, which starts it and
@@ -103,12 +104,8 @@ func (d Download) starterFiles(s newStore) ([]starter.File, error) {
 
 // checkFolder refuses a folder that already has one of the store's sources.
 func (s newStore) checkFolder(files []starter.File) error {
-	var sources []string
-	for _, f := range files {
-		if f.Purpose == "" {
-			sources = append(sources, f.Name)
-		}
-	}
+	own := slicesx.Filter(files, func(f starter.File) bool { return f.Purpose == "" })
+	sources := slicesx.Map(own, func(f starter.File) string { return f.Name })
 	if s.language == starter.Python {
 		sources = append(sources, "store.py") // the bare server, from which a reader may begin instead
 	}

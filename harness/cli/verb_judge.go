@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // drawing names the key whose operations judge draws, and the page to draw them on.
@@ -82,10 +83,7 @@ func (d drawing) draw(h history.History) error {
 // enumerate lists keys, which may be any text, but no more than anybody wants to read.
 func enumerate(keys []string) string {
 	const most = 30
-	var out []string
-	for _, k := range keys[:min(most, len(keys))] {
-		out = append(out, fmt.Sprintf("%.40q", k))
-	}
+	out := slicesx.Map(keys[:min(most, len(keys))], func(k string) string { return fmt.Sprintf("%.40q", k) })
 	if len(keys) > most {
 		out = append(out, fmt.Sprintf("and %d more", len(keys)-most))
 	}
@@ -94,12 +92,8 @@ func enumerate(keys []string) string {
 
 // keysOf lists the keys that were read or written one at a time.
 func keysOf(h history.History) []string {
-	var keys []string
-	for _, op := range h.Ops {
-		if op.Kind != history.Scan && op.Kind != history.Txn {
-			keys = append(keys, op.Key)
-		}
-	}
+	single := slicesx.Filter(h.Ops, func(op history.Op) bool { return op.Kind != history.Scan && op.Kind != history.Txn })
+	keys := slicesx.Map(single, func(op history.Op) string { return op.Key })
 	slices.Sort(keys)
 	return slices.Compact(keys)
 }

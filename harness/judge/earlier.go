@@ -14,6 +14,7 @@ import (
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/textfile"
 )
 
 // This file explains a ✗ in a test of an earlier stage. More often than not, that test has only tripped over new code.
@@ -101,8 +102,5 @@ func (t *options) rememberGreen(test placedTest) error {
 	if t.step == 0 || test.level > t.step || t.lastRules != (stageTask{}) {
 		return nil
 	}
-	if err := os.MkdirAll(t.outputPath("green"), 0o755); err != nil {
-		return err
-	}
-	return os.WriteFile(t.greenPath(test), fmt.Appendln(nil, t.step), 0o644)
+	return textfile.Write(t.greenPath(test), fmt.Sprintln(t.step))
 }

@@ -22,6 +22,7 @@ import (
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/nodeoutput"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // wrapWidth is where the text below a verdict is wrapped.
@@ -245,11 +246,8 @@ func (t *options) commandFor(only string) string {
 	if t.typedCommand != "" {
 		return typed + t.seedVariable()
 	}
-	words := []string{cmdline.Harness(), "try"}
-	for _, word := range slices.Concat(flags, []string{"-seed", fmt.Sprint(t.seed), "--"}, t.command) {
-		words = append(words, describe.Word(word))
-	}
-	return strings.Join(words, " ")
+	args := slices.Concat(flags, []string{"-seed", fmt.Sprint(t.seed), "--"}, t.command)
+	return cmdline.Harness() + " try " + strings.Join(slicesx.Map(args, describe.Word), " ")
 }
 
 // testFlags returns the flags that say which tests there are, and where the store and its files are.

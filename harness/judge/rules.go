@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/rig/nodeoutput"
 	"zeyrho/harness/util/colour"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // ruleLines returns what follows the verdict on the conversations: the rules that matter, and then
@@ -46,13 +47,9 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 }
 
 // rulesMarked returns the lines of the test rules that have that mark.
-func rulesMarked(h history.History, mark raftrules.Verdict) (lines []string) {
-	for _, e := range eventsOf(h, raftrules.Name) {
-		if raftrules.Verdict(e.Code) == mark {
-			lines = append(lines, e.Text)
-		}
-	}
-	return lines
+func rulesMarked(h history.History, mark raftrules.Verdict) []string {
+	marked := slicesx.Filter(eventsOf(h, raftrules.Name), func(e history.Event) bool { return raftrules.Verdict(e.Code) == mark })
+	return slicesx.Map(marked, textOf)
 }
 
 // listRules returns a line for each rule that the reader needs to see. The others are counted,

@@ -12,7 +12,9 @@ import (
 	"zeyrho/harness/judge/grade"
 	"zeyrho/harness/judge/raft/raftrules"
 	"zeyrho/harness/judge/stages"
+	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // blankSheet returns the tests that earn points, with none of them run.
@@ -124,12 +126,8 @@ func (j *judgeRun) describeFailure(test placedTest, v verdict) string {
 	if v.finding.Checker != raftrules.Name {
 		return strings.Join(slices.Concat(j.describeViolation(test, v.finding, v.Outcome)...), "\n")
 	}
-	var lines []string
-	for _, e := range eventsOf(v.History, raftrules.Name) {
-		if raftrules.Verdict(e.Code) != raftrules.Kept {
-			lines = append(lines, e.Text)
-		}
-	}
+	notKept := slicesx.Filter(eventsOf(v.History, raftrules.Name), func(e history.Event) bool { return raftrules.Verdict(e.Code) != raftrules.Kept })
+	lines := slicesx.Map(notKept, textOf)
 	if v.result != grade.Fail { // those lines say why
 		return strings.Join(lines, "\n")
 	}

@@ -19,6 +19,7 @@ import (
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file says what a run has shown, and what it could not test. The simulator makes up for a power
@@ -58,14 +59,12 @@ func (j *judgeRun) conclude(ctx context.Context, all verdictList) (int, error) {
 }
 
 // withoutPowerFailure returns the names of the tests that needed a power failure and had none.
-func (all verdictList) withoutPowerFailure() (names []string) {
+func (all verdictList) withoutPowerFailure() []string {
 	isMissing := func(e history.Event) bool { return e.Code == cause.NoPowerFailure }
-	for _, v := range all {
-		if v.result != grade.Skipped && slices.ContainsFunc(eventsOf(v.History, cause.Untested), isMissing) {
-			names = append(names, v.Name)
-		}
-	}
-	return names
+	untested := slicesx.Filter(all, func(v verdict) bool {
+		return v.result != grade.Skipped && slices.ContainsFunc(eventsOf(v.History, cause.Untested), isMissing)
+	})
+	return slicesx.Map(untested, func(v verdict) string { return v.Name })
 }
 
 // simulatePowerFailures runs the store in the simulator, with no faults but kills and power failures.
@@ -178,10 +177,7 @@ func (all verdictList) caveat() string {
 
 // remarks returns what a sheet must say about a green test, or "".
 func (v verdict) remarks() string {
-	var lines []string
-	for _, earlier := range v.setAside {
-		lines = append(lines, "It "+v.whyAgain(earlier))
-	}
+	lines := slicesx.Map(v.setAside, func(earlier verdict) string { return "It " + v.whyAgain(earlier) })
 	if text := v.conversationsSetAside(); text != "" {
 		lines = append(lines, text)
 	}

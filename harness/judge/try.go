@@ -29,6 +29,7 @@ import (
 	"zeyrho/harness/util/admission"
 	"zeyrho/harness/util/gctune"
 	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/util/timerslack"
 )
 
@@ -180,8 +181,7 @@ func isGiven(fs *flag.FlagSet, name string) (given bool) {
 
 // checkStage refuses a -stage that names no stage.
 func checkStage(fs *flag.FlagSet, stage int) error {
-	given := isGiven(fs, "stage") || isGiven(fs, "step")
-	if given && (stage < 1 || stage > stages.Last) {
+	if isGiven(fs, "stage") && (stage < 1 || stage > stages.Last) {
 		return fmt.Errorf("-stage %d: the stages are 1 to %d", stage, stages.Last)
 	}
 	return nil
@@ -221,13 +221,8 @@ func (t *options) checkTests() error {
 	if t.level < 0 || t.level > len(stages.Levels(t.cluster)) {
 		return fmt.Errorf("-level %d: there are %d levels", t.level, len(stages.Levels(t.cluster)))
 	}
-	var names []string
-	known := t.onlyScenario == ""
-	for _, test := range t.allTests(0) {
-		names = append(names, test.Name)
-		known = known || test.Name == t.onlyScenario
-	}
-	if !known {
+	names := slicesx.Map(t.allTests(0), func(test placedTest) string { return test.Name })
+	if t.onlyScenario != "" && !slices.Contains(names, t.onlyScenario) {
 		return fmt.Errorf("-scenario %q: choose from %s", t.onlyScenario, strings.Join(names, ", "))
 	}
 	return nil

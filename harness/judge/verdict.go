@@ -17,6 +17,7 @@ import (
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/nodeoutput"
+	"zeyrho/harness/util/slicesx"
 )
 
 // verdict is the outcome of a test.
@@ -151,24 +152,19 @@ func lackingEvidence(h history.History) string {
 }
 
 // eventsOf returns the events of one kind, or nil.
-func eventsOf(h history.History, kind string) (all []history.Event) {
-	for _, e := range h.Events {
-		if e.Kind == kind {
-			all = append(all, e)
-		}
-	}
-	return all
+func eventsOf(h history.History, kind string) []history.Event {
+	return slicesx.Filter(h.Events, func(e history.Event) bool { return e.Kind == kind })
 }
 
 // textsOf returns the texts of the events of some kinds, one kind after another, or nil.
 func textsOf(h history.History, kinds ...string) (texts []string) {
 	for _, kind := range kinds {
-		for _, e := range eventsOf(h, kind) {
-			texts = append(texts, e.Text)
-		}
+		texts = append(texts, slicesx.Map(eventsOf(h, kind), textOf)...)
 	}
 	return texts
 }
+
+func textOf(e history.Event) string { return e.Text }
 
 // decidingFinding returns the finding to report. A broken rule comes first and then a crash, because they
 // explain most others. A script that has failed says more than a rule, because it knows what it was staging.
@@ -206,7 +202,7 @@ func (all verdictList) has(r grade.Result) bool {
 
 // ofChallenge returns the verdicts on a challenge's own tests.
 func (all verdictList) ofChallenge() verdictList {
-	return slices.DeleteFunc(slices.Clone(all), func(v verdict) bool { return !v.isChallenge() })
+	return slicesx.Filter(all, verdict.isChallenge)
 }
 
 // status returns the exit status for the worst verdict. A challenge is open until all its tests

@@ -12,6 +12,8 @@ import (
 	"slices"
 
 	"golang.org/x/sync/errgroup"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // Dimension is one of the things that vary in a case of type C.
@@ -25,15 +27,12 @@ type Dimension[C any] struct {
 // Over returns the dimension in which a field of a case takes these values. To have every triple of three things
 // covered, make one dimension of two of them.
 func Over[C any, V comparable](name string, field func(*C) *V, values ...V) Dimension[C] {
-	d := Dimension[C]{
-		name: name,
-		set:  func(c *C, value int) { *field(c) = values[value] },
-		get:  func(c *C) int { return slices.Index(values, *field(c)) },
+	return Dimension[C]{
+		name:   name,
+		values: slicesx.Map(values, func(v V) string { return fmt.Sprint(v) }),
+		set:    func(c *C, value int) { *field(c) = values[value] },
+		get:    func(c *C) int { return slices.Index(values, *field(c)) },
 	}
-	for _, v := range values {
-		d.values = append(d.values, fmt.Sprint(v))
-	}
-	return d
 }
 
 // Table is the cases of a test. It has at least two dimensions. Its methods go through the whole product, so
@@ -44,11 +43,8 @@ type Table[C any] struct {
 }
 
 // All returns every possible case.
-func (t Table[C]) All() (cases []C) {
-	for _, r := range t.rows() {
-		cases = append(cases, t.caseOf(r))
-	}
-	return cases
+func (t Table[C]) All() []C {
+	return slicesx.Map(t.rows(), t.caseOf)
 }
 
 // Cover returns cases that have every possible pair.
@@ -174,11 +170,7 @@ func (s pairSet) add(r row) {
 
 func (s pairSet) countNew(r row) (n int) {
 	for i, a := range r {
-		for _, b := range r[i+1:] {
-			if !s[a][b] {
-				n++
-			}
-		}
+		n += slicesx.Count(r[i+1:], func(b int) bool { return !s[a][b] })
 	}
 	return n
 }

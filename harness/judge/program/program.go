@@ -20,6 +20,7 @@ import (
 
 	"zeyrho/harness/rig/real"
 	"zeyrho/harness/util/ports"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Config says how to start a store.
@@ -151,10 +152,7 @@ func (p *Program) Spec(ctx context.Context, n *Node) (spec real.Spec, err error)
 func (n *Node) Waited() time.Duration { return time.Since(n.began) }
 
 func (n *Node) peerList() string {
-	var list []string
-	for _, peer := range slices.Sorted(maps.Keys(n.Peers)) {
-		list = append(list, fmt.Sprintf("%d=%s", peer, n.Peers[peer]))
-	}
+	list := slicesx.Map(slices.Sorted(maps.Keys(n.Peers)), func(peer int) string { return fmt.Sprintf("%d=%s", peer, n.Peers[peer]) })
 	return strings.Join(list, ",")
 }
 

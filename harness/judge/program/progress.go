@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -10,6 +11,7 @@ import (
 
 	"zeyrho/harness/rig/real"
 	"zeyrho/harness/util/poll"
+	"zeyrho/harness/util/slicesx"
 )
 
 // unheard begins the warning that a store is not listening.
@@ -42,12 +44,8 @@ type effort struct {
 }
 
 func effortOf(n *Node, process *real.Process) effort {
-	var addrs []string
-	for _, addr := range process.ListensAt() {
-		if int(addr.Port()) != portOf(n.PeerAddr) {
-			addrs = append(addrs, addr.String())
-		}
-	}
+	others := slicesx.Filter(process.ListensAt(), func(addr netip.AddrPort) bool { return int(addr.Port()) != portOf(n.PeerAddr) })
+	addrs := slicesx.Map(others, netip.AddrPort.String)
 	peerPorts := []int{portOf(n.PeerAddr)}
 	for _, addr := range n.Peers {
 		peerPorts = append(peerPorts, portOf(addr))

@@ -14,6 +14,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // model is a history arranged for drawing.
@@ -101,15 +102,13 @@ func (m *model) shown(e history.Event) history.Event {
 // precision returns enough decimals to tell the blamed operations apart, and the other lines of
 // the narrative down to a millisecond. Below that, the order of the lines is enough.
 func (m *model) precision() int {
-	var events, blamed []int64
+	var events []int64
 	for _, e := range m.events {
 		if !e.Frequent() || e.Kind == history.Position {
 			events = append(events, e.At)
 		}
 	}
-	for _, op := range m.blamed {
-		blamed = append(blamed, told(op))
-	}
+	blamed := slicesx.Map(m.blamed, told)
 	return placesFor(blamed, placesFor(append(events, blamed...), 1, 3), 9)
 }
 
@@ -156,7 +155,7 @@ func (m *model) blamedOps() []history.Op {
 			named[id] = f.Verdict != check.Pass || named[id]
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(m.ops), func(op history.Op) bool { return !named[op.ID] })
+	return slicesx.Filter(m.ops, func(op history.Op) bool { return named[op.ID] })
 }
 
 // mostOps bounds how many operations of a finding are listed.

@@ -8,6 +8,7 @@ import (
 
 	"zeyrho/harness/judge/raft/rafttrace"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // line is one line of the narrative.
@@ -135,12 +136,8 @@ func (m *model) faultLine(i int) (line, bool) {
 		if slices.ContainsFunc(events[max(0, i-64):i], together) {
 			return l, false
 		}
-		var ways [][2]string
-		for _, o := range events[i:min(len(events), i+64)] {
-			if together(o) {
-				ways = append(ways, [2]string{o.Node, o.To})
-			}
-		}
+		links := slicesx.Filter(events[i:min(len(events), i+64)], together)
+		ways := slicesx.Map(links, func(o history.Event) [2]string { return [2]string{o.Node, o.To} })
 		l.Who = rafttrace.FormatLinks(ways)
 	}
 	neverRepaired := m.yours() && e.Until == m.end

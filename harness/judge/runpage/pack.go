@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/judge/raft/raftwatch"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // data is what the page's script gets: columns of numbers, which are
@@ -124,23 +125,15 @@ func (m *model) data() *data {
 	}
 	p.Focus, p.Yours, p.Breach, p.Vote = m.focus(), m.yours(), -1, -1
 	if message, _, broken := rafttrace.BreachIndexes(m.events); broken {
-		p.Breach = count(m.events[:message], history.Message)
+		isMessage := func(e history.Event) bool { return e.Kind == history.Message }
+		p.Breach = slicesx.Count(m.events[:message], isMessage)
 		p.Focus = m.around(message)
 		if vote := m.earlierVote(message); vote >= 0 {
-			p.Vote = count(m.events[:vote], history.Message)
+			p.Vote = slicesx.Count(m.events[:vote], isMessage)
 			p.Focus = m.widened(p.Focus, m.events[vote].At)
 		}
 	}
 	return p.data
-}
-
-func count(events []history.Event, kind string) (n int) {
-	for _, e := range events {
-		if e.Kind == kind {
-			n++
-		}
-	}
-	return n
 }
 
 // around returns the stretch to show first if the message in event i broke a rule. It holds few enough

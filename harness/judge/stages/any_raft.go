@@ -25,7 +25,7 @@ import (
 // AnyRaft returns the tests for any Raft. They need Store.AnyRaft. Every other test relies on the first.
 func AnyRaft() []Level {
 	const wholeRaft = 7 // the stage that completes it
-	rules := conversationsTest(wholeRaft)
+	rules := RulesUpTo(wholeRaft, 0)
 	return []Level{
 		{"one node", onCluster(messagesTest(), ifMessagesReadable(rules))},
 		{"replication", onCluster(

@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/workload"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file holds the common checkers: what was acknowledged is there, and what was refused never shows.
@@ -36,10 +37,7 @@ func (t Test) Judge(h *history.History) []check.Finding { return rig.Judge(h, t.
 
 // AllCheckers returns the test's own checkers and the common ones.
 func (t Test) AllCheckers() []check.Checker {
-	var own []string
-	for _, c := range t.Checkers {
-		own = append(own, nameOf(c))
-	}
+	own := slicesx.Map(t.Checkers, nameOf)
 	common := slices.DeleteFunc(t.commonCheckers(), func(c check.Checker) bool { return slices.Contains(own, nameOf(c)) })
 
 	at := len(own)

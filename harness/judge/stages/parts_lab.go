@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/rig/power"
 	"zeyrho/harness/rig/real"
 	"zeyrho/harness/rig/topology"
+	"zeyrho/harness/util/slicesx"
 )
 
 // scriptLab is a testbed.Lab whose groups are clusters of a run.
@@ -39,9 +40,7 @@ func (l *scriptLab) Start(specs ...testbed.Spec) (started []testbed.Processes) {
 	var nodes []*rig.Server
 	for _, spec := range specs {
 		c := l.newCluster(spec)
-		for _, id := range c.Group.Except(spec.Down...) {
-			nodes = append(nodes, c.Node(id))
-		}
+		nodes = append(nodes, slicesx.Map(c.Group.Except(spec.Down...), c.Node)...)
 		started = append(started, scriptProcesses{rewire(c)})
 	}
 	adapterOf(l.r).startTogether(nodes)
@@ -81,11 +80,7 @@ func (s scriptProcesses) Erase(node int) {
 }
 
 func (s scriptProcesses) Start(ids ...int) {
-	var nodes []*rig.Server
-	for _, id := range ids {
-		nodes = append(nodes, s.c.Node(id))
-	}
-	adapterOf(s.c.R).startTogether(nodes)
+	adapterOf(s.c.R).startTogether(slicesx.Map(ids, s.c.Node))
 }
 
 func (s scriptProcesses) DelayReplies(by time.Duration) {

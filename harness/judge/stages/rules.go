@@ -14,11 +14,8 @@ import (
 	"zeyrho/harness/rig/history"
 )
 
-// conversationsTest checks the rules of a stage. While those are new to the reader, it is the test that is most often
-// red, and it has the machine to itself.
-func conversationsTest(stage int) Test { return RulesUpTo(stage, 0) }
-
 // RulesUpTo returns the test rules for a store that has come as far as a task of a stage's page. 0 means the whole stage.
+// While the rules are new to the reader, it is the test that is most often red, and it has the machine to itself.
 func RulesUpTo(stage, task int) Test {
 	return Test{
 		Name:     raftrules.Name,

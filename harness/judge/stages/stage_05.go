@@ -11,13 +11,14 @@ import (
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/workload"
+	"zeyrho/harness/util/slicesx"
 )
 
 // stage05 returns the tests of stage 05, in the order of the verdict, for a store that has come as far as the stage reached.
 func stage05(reached int) Level {
 	replace := replacementAt(reached)
 	return Level{"replication", onCluster(
-		conversationsTest(reached), oneMapTest(), allDieTest(), leaderBurnsTest(replace), followerReturnsTest(replace),
+		RulesUpTo(reached, 0), oneMapTest(), allDieTest(), leaderBurnsTest(replace), followerReturnsTest(replace),
 		onTheDisksTest(replace, reached >= 6), crashPointsTest(reached),
 	)}
 }
@@ -97,13 +98,7 @@ func askLoneLeader(c *rig.Cluster) {
 }
 
 // nodeNames returns the names of the given nodes, separated by commas.
-func nodeNames(who []int) string {
-	var all []string
-	for _, n := range who {
-		all = append(all, rig.NodeName(n))
-	}
-	return strings.Join(all, ", ")
-}
+func nodeNames(who []int) string { return strings.Join(slicesx.Map(who, rig.NodeName), ", ") }
 
 func leaderBurnsTest(replace leaderReplacement) Test {
 	return Test{

@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/memdisk"
+	"zeyrho/harness/util/slicesx"
 )
 
 // simulation is one run. Nothing in it happens by itself: it takes the next timer from its queue, sets its
@@ -214,10 +215,7 @@ func (w *simulation) otherNodes(than *node) []*node {
 
 // clusterEnv returns the variables that tell a node who it is and where the others are.
 func (n *node) clusterEnv() []string {
-	var peers []string
-	for _, other := range n.simulation.otherNodes(n) {
-		peers = append(peers, fmt.Sprintf("%d=%s", other.id, other.name))
-	}
+	peers := slicesx.Map(n.simulation.otherNodes(n), func(other *node) string { return fmt.Sprintf("%d=%s", other.id, other.name) })
 	if peers == nil {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Result is the outcome of a run.
@@ -76,11 +77,7 @@ func (p *program) run(job Job, marker *resumeMarker) Result {
 	} else if w.network.messages > 0 && w.network.leader == nil {
 		r.WhyRulesUnchecked = "no node has sent an AppendEntries"
 	}
-	for _, op := range h.Ops {
-		if op.Outcome == history.OK && op.Return < int64(faultPhaseDuration) {
-			r.OpsServed++
-		}
-	}
+	r.OpsServed = slicesx.Count(h.Ops, func(op history.Op) bool { return op.Outcome == history.OK && op.Return < int64(faultPhaseDuration) })
 	r.Findings = w.collectFindings(&h)
 	if len(r.Findings) == 0 {
 		r.Measurements = w.measurements

@@ -17,6 +17,7 @@ import (
 
 	"zeyrho/harness/judge/course"
 	"zeyrho/harness/judge/course/starter"
+	"zeyrho/harness/util/slicesx"
 )
 
 // The values of FROM that name no stage, part or challenge.
@@ -152,10 +153,7 @@ func (q request) checkFolder(files []starter.File) error {
 func (q request) describe(files []starter.File) string {
 	switch {
 	case q.from == nothing:
-		var names []string
-		for _, f := range files {
-			names = append(names, f.Name)
-		}
+		names := slicesx.Map(files, func(f starter.File) string { return f.Name })
 		return "and refuses every request. Its files are " + strings.Join(names, ", ")
 	case q.from == raft:
 		return "with everything but a Raft. Connect yours in " + q.folder + "/connect.go"

@@ -14,6 +14,7 @@ import (
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/colour"
+	"zeyrho/harness/util/slicesx"
 )
 
 // contextOps is how many of the last operations on its key are shown with one that is blamed.
@@ -55,10 +56,8 @@ func sharesKey(op, other history.Op) bool {
 	})
 }
 
-func keysOf(op history.Op) (keys []string) {
-	for _, written := range op.Writes {
-		keys = append(keys, written.Key)
-	}
+func keysOf(op history.Op) []string {
+	keys := slicesx.Map(op.Writes, func(written history.Item) string { return written.Key })
 	if op.Kind != history.Txn && op.Kind != history.Scan {
 		keys = append(keys, op.Key)
 	}

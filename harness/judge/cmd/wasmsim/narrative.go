@@ -20,6 +20,7 @@ import (
 	"zeyrho/harness/rig/nodeoutput"
 	"zeyrho/harness/util/colour"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 const (
@@ -44,7 +45,8 @@ func (s invocation) printNarrative(ctx context.Context, first, r wasmsim.Result)
 	if s.seed == 0 {
 		next[0] += "  (from the start, with all that your store prints)"
 	}
-	for _, lines := range [][]string{wrapReason(r.DecidingFinding()), s.untestedEdits(), s.runtimeWarning(r.UnknownRuntime), formatMeasurements(r), quoteTraceback(*r.History), conflictingOps(r), lateCopies(r), lastRequests(r), hint, s.narrative(first, r), next} {
+	measurements := slicesx.Map(r.Measurements, wasmsim.Measurement.String)
+	for _, lines := range [][]string{wrapReason(r.DecidingFinding()), s.untestedEdits(), s.runtimeWarning(r.UnknownRuntime), measurements, quoteTraceback(*r.History), conflictingOps(r), lateCopies(r), lastRequests(r), hint, s.narrative(first, r), next} {
 		if len(lines) > 0 {
 			s.printLine("\n  %s", strings.Join(lines, "\n  "))
 		}
@@ -98,13 +100,6 @@ func wrapReason(f check.Finding) []string {
 		return nil
 	}
 	return describe.WrapFirst(raftwatch.Heading(f.Checker)+": "+describe.Unpadded(f.Reason), wrapWidth)
-}
-
-func formatMeasurements(r wasmsim.Result) (lines []string) {
-	for _, f := range r.Measurements {
-		lines = append(lines, f.String())
-	}
-	return lines
 }
 
 func quoteTraceback(h history.History) []string {

@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/judge/course"
 	"zeyrho/harness/judge/mistakes"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Subject is an answer of ours that gets mutated. The zero value is stage 08.
@@ -17,11 +18,8 @@ type Subject struct {
 }
 
 // Parts returns the subjects that come on top of the stage: the parts, and the challenge that ends them.
-func Parts() (all []Subject) {
-	for _, name := range append(course.Parts(), course.Coordinator) {
-		all = append(all, Subject{name})
-	}
-	return all
+func Parts() []Subject {
+	return slicesx.Map(append(course.Parts(), course.Coordinator), func(name string) Subject { return Subject{name} })
 }
 
 // IsChallenge reports whether the subject is the answer to a challenge, which is a diff on a part.

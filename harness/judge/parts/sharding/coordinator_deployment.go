@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/judge/pairwise"
 	"zeyrho/harness/judge/parts/testbed"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file runs many trials on one cluster.
@@ -77,13 +78,9 @@ func (d *deployment) cover(table txnTable, run func([]txnCase) []txnCase) {
 	}
 }
 
-func reachedCases(trials []*trial) (reached []txnCase) {
-	for _, t := range trials {
-		if t.isReached {
-			reached = append(reached, t.txnCase)
-		}
-	}
-	return reached
+func reachedCases(trials []*trial) []txnCase {
+	reached := slicesx.Filter(trials, func(t *trial) bool { return t.isReached })
+	return slicesx.Map(reached, func(t *trial) txnCase { return t.txnCase })
 }
 
 // newTrials returns a trial for each case, in new lanes whose shards have been brought to their groups.

@@ -10,6 +10,7 @@ import (
 
 	"zeyrho/harness/judge/parts/testbed"
 	"zeyrho/harness/rig/edgecase"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file holds the names, values and amounts that the seed chooses from.
@@ -51,11 +52,8 @@ func (m *model) oneIn(n int) bool { return m.Rand.IntN(n) == 0 }
 
 func pick[T any](rng *rand.Rand, from []T) T { return from[rng.IntN(len(from))] }
 
-func shuffled[T any](rng *rand.Rand, all []T) (mixed []T) {
-	for _, i := range rng.Perm(len(all)) {
-		mixed = append(mixed, all[i])
-	}
-	return mixed
+func shuffled[T any](rng *rand.Rand, all []T) []T {
+	return slicesx.Map(rng.Perm(len(all)), func(i int) T { return all[i] })
 }
 
 // unusedShard returns a shard that nobody has touched: an odd one while they last, or else the most readable.

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"zeyrho/harness/judge/parts/testbed"
+	"zeyrho/harness/util/slicesx"
 )
 
 // wrongGroup is the status for a key that a group does not serve.
@@ -104,13 +105,9 @@ func (m *model) shardOf(key string) *shard {
 }
 
 // checkedShards returns the shards that the model knows all about, by name.
-func (m *model) checkedShards() (all []*shard) {
-	for _, name := range slices.Sorted(maps.Keys(m.shards)) {
-		if !m.shards[name].unchecked {
-			all = append(all, m.shards[name])
-		}
-	}
-	return all
+func (m *model) checkedShards() []*shard {
+	all := slicesx.Map(slices.Sorted(maps.Keys(m.shards)), func(name string) *shard { return m.shards[name] })
+	return slicesx.Filter(all, func(sh *shard) bool { return !sh.unchecked })
 }
 
 // keys returns every key that the shard has ever had, in order. For a shard without any, it makes one up.

@@ -8,6 +8,7 @@ import (
 
 	"zeyrho/harness/judge/parts/testbed"
 	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/util/slicesx"
 )
 
 // elsewhere returns the first shard of these keys that g does not serve, or nil.
@@ -67,12 +68,8 @@ func (m *model) list(g *testbed.Group, prefix string) {
 	const mostKeys, mostBytes = 10, 100_000 // a larger shard may come in pages
 	q, sh := testbed.List(prefix), m.shardOf(prefix)
 	a := m.Ask(g, q)
-	var want []testbed.Item
-	for _, key := range slices.Sorted(maps.Keys(sh.items)) {
-		if strings.HasPrefix(key, prefix) {
-			want = append(want, sh.items[key])
-		}
-	}
+	keys := slicesx.Filter(slices.Sorted(maps.Keys(sh.items)), func(key string) bool { return strings.HasPrefix(key, prefix) })
+	want := slicesx.Map(keys, func(key string) testbed.Item { return sh.items[key] })
 	if len(want) > mostKeys || sh.size() > mostBytes {
 		want = want[:min(len(want), max(1, len(a.Items)))]
 	}

@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/judge/raft/wiretap"
 	"zeyrho/harness/rig/curl"
 	"zeyrho/harness/rig/topology"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Lab runs the reader's program. A method that starts a node ends the calling goroutine if it cannot.
@@ -144,10 +145,7 @@ func (g *Group) NameOf(nodes ...int) string {
 	if g.Name != "" && len(nodes) == g.Nodes {
 		return g.Name
 	}
-	var names []string
-	for _, node := range nodes {
-		names = append(names, strings.TrimPrefix(fmt.Sprintf("%s.n%d", g.Name, node), "."))
-	}
+	names := slicesx.Map(nodes, func(node int) string { return strings.TrimPrefix(fmt.Sprintf("%s.n%d", g.Name, node), ".") })
 	return strings.Join(names, ", ")
 }
 

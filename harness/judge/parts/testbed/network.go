@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/judge/raft/raftwatch"
 	"zeyrho/harness/judge/raft/wiretap"
+	"zeyrho/harness/util/slicesx"
 )
 
 // network is what the narrative calls the links between the nodes.
@@ -17,10 +18,7 @@ func (s *Script) Split(g *Group, sides ...[]int) {
 	g.processes.SetLinks(func(from, to int) bool {
 		return slices.ContainsFunc(sides, func(side []int) bool { return slices.Contains(side, from) && slices.Contains(side, to) })
 	})
-	var names []string
-	for _, side := range sides {
-		names = append(names, g.NameOf(slices.Sorted(slices.Values(side))...))
-	}
+	names := slicesx.Map(sides, func(side []int) string { return g.NameOf(slices.Sorted(slices.Values(side))...) })
 	for _, node := range g.Except(slices.Concat(sides...)...) {
 		if g.Addr(node) != "" {
 			names = append(names, g.NameOf(node))

@@ -22,6 +22,7 @@ import (
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/real"
+	"zeyrho/harness/util/slicesx"
 )
 
 const (
@@ -117,7 +118,7 @@ type Silent []*Report
 
 // FindSilent is the first half of Examine. It only sends the probes, so a test may still pass afterwards.
 func FindSilent(ctx context.Context, nodes ...Node) Silent {
-	found := sideBySide(nodes, func(n Node) *Report { return n.checkSilence(ctx) })
+	found := slicesx.MapConcurrently(nodes, func(n Node) *Report { return n.checkSilence(ctx) })
 	return slices.DeleteFunc(found, func(r *Report) bool { return r == nil })
 }
 
@@ -126,19 +127,8 @@ func (s Silent) Examine(ctx context.Context) *Report {
 	if len(s) == 0 {
 		return nil
 	}
-	reports := sideBySide(s, func(r *Report) *Report { return r.completed(ctx) })
+	reports := slicesx.MapConcurrently(s, func(r *Report) *Report { return r.completed(ctx) })
 	return slices.MaxFunc(reports, func(a, b *Report) int { return cmp.Compare(a.weight(), b.weight()) })
-}
-
-// sideBySide calls do for all items at once, and returns the results in their order.
-func sideBySide[T, R any](items []T, do func(T) R) []R {
-	results := make([]R, len(items))
-	var all sync.WaitGroup
-	for i, item := range items {
-		all.Go(func() { results[i] = do(item) })
-	}
-	all.Wait()
-	return results
 }
 
 func (r *Report) weight() int {
@@ -196,7 +186,7 @@ func (n Node) probe(ctx context.Context) (ignored attempt, found bool) {
 	go func() {
 		defer close(done)
 		began := time.Now()
-		attempts = sideBySide(probes, func(p Probe) attempt {
+		attempts = slicesx.MapConcurrently(probes, func(p Probe) attempt {
 			reply := p.Send(waiting)
 			return attempt{p, reply, time.Since(began)}
 		})

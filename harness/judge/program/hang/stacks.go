@@ -2,11 +2,11 @@ package hang
 
 import (
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 
 	"zeyrho/harness/util/lazyregexp"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file reads the stacks that Go, Java and Python print, and keeps the frames of the reader's own files.
@@ -106,9 +106,7 @@ func parseJava(stack string) (t thread) {
 	case !strings.Contains(stack, "State: RUNNABLE"), strings.Contains(stack, "Native Method"): // such as accept
 		t.state = elsewhere
 	}
-	for _, m := range javaFrame().FindAllStringSubmatch(stack, -1) {
-		t.frames = append(t.frames, newFrame(m[1], m[2], m[3]))
-	}
+	t.frames = slicesx.Map(javaFrame().FindAllStringSubmatch(stack, -1), func(m []string) frame { return newFrame(m[1], m[2], m[3]) })
 	return t
 }
 
@@ -126,18 +124,13 @@ func parsePython(stack string) (t thread) {
 	if !strings.Contains(stack, "(most recent call first)") {
 		return t
 	}
-	var all []frame
-	for _, m := range pythonFrame().FindAllStringSubmatch(stack, -1) {
-		all = append(all, newFrame(m[3], m[1], m[2]))
-	}
+	all := slicesx.Map(pythonFrame().FindAllStringSubmatch(stack, -1), func(m []string) frame { return newFrame(m[3], m[1], m[2]) })
 	t.state = elsewhere
 	if all != nil {
 		if code := all[0].source(); pythonLock().MatchString(code) && !strings.Contains(code, "waiter.acquire") { // that is Condition.wait
 			t.state = awaitsLock
 		}
 	}
-	if own := slices.DeleteFunc(all, func(f frame) bool { return pythonLibrary().MatchString(f.file) }); len(own) > 0 {
-		t.frames = own
-	}
+	t.frames = slicesx.Filter(all, func(f frame) bool { return !pythonLibrary().MatchString(f.file) })
 	return t
 }

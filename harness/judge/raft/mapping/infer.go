@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/judge/raft/raftwatch"
 	"zeyrho/harness/util/lazyregexp"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Inference is what samples say about a store's messages.
@@ -99,7 +100,7 @@ func (in *inferrer) inferPaths() {
 
 // only returns the one name that fits and that a Map can hold. It returns false if there are none, or several.
 func only(names []string, fits func(string) bool) (string, bool) {
-	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !validName().MatchString(name) || !fits(name) })
+	names = slicesx.Filter(names, func(name string) bool { return validName().MatchString(name) && fits(name) })
 	if len(names) != 1 {
 		return "", false
 	}
@@ -110,13 +111,9 @@ func only(names []string, fits func(string) bool) (string, bool) {
 const maxListed = 8
 
 // settingsFor returns a setting for each of the store's names that a Map can hold.
-func settingsFor(ours string, yours []string) (settings []string) {
-	for _, name := range yours[:min(len(yours), maxListed)] {
-		if validName().MatchString(name) {
-			settings = append(settings, ours+"="+name)
-		}
-	}
-	return settings
+func settingsFor(ours string, yours []string) []string {
+	valid := slicesx.Filter(yours[:min(len(yours), maxListed)], validName().MatchString)
+	return slicesx.Map(valid, func(name string) string { return ours + "=" + name })
 }
 
 // offer returns a sentence that offers settings, with a space before it, or "" if there are none.
@@ -129,10 +126,7 @@ func offer(settings []string) string {
 
 // quoteAll lists names that a store has chosen.
 func quoteAll(names []string) string {
-	var quoted []string
-	for _, name := range names[:min(len(names), maxListed)] {
-		quoted = append(quoted, fmt.Sprintf("%.40q", name))
-	}
+	quoted := slicesx.Map(names[:min(len(names), maxListed)], func(name string) string { return fmt.Sprintf("%.40q", name) })
 	return strings.Join(quoted, ", ")
 }
 
@@ -188,7 +182,7 @@ func (in *inferrer) inferNames(of object, samples []sample) {
 		delete(spelt, found)
 		return found != ""
 	}
-	missing := fieldsWhere(func(f field) bool { return f.of == of && !take(in.Map.name(f)) })
+	missing := slicesx.Filter(fields, func(f field) bool { return f.of == of && !take(in.Map.name(f)) })
 	unknown := func() []string { return slices.Sorted(maps.Keys(spelt)) }
 
 	var unguessed []field
@@ -227,7 +221,7 @@ func guessName(f field, names []string, samples []sample) (string, bool) {
 // If f could be none of them, it is zero, as on the pages. But some reply must say yes.
 func (in *inferrer) noteMissing(f field, unknown []string, samples []sample) {
 	begins := guesses[f.name].begins
-	candidates := slices.DeleteFunc(slices.Clone(unknown), func(name string) bool { return !hasType(samples, name, begins) })
+	candidates := slicesx.Filter(unknown, func(name string) bool { return hasType(samples, name, begins) })
 	settings := settingsFor(f.setting(), candidates)
 	switch {
 	case !isNeeded(f):

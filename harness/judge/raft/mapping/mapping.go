@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/harness/judge/raft/raftwatch"
 	"zeyrho/harness/util/lazyregexp"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Map says how a store's messages differ from those of the pages. The zero Map says that they do not.
@@ -61,23 +62,15 @@ var fields = slices.Concat(
 	fieldsNamed("InstallSnapshotReply", "Term", "Success"),
 )
 
-func fieldsNamed(of object, names ...string) (all []field) {
-	for _, name := range names {
-		all = append(all, field{of, name})
-	}
-	return all
-}
-
-// fieldsWhere returns the fields that pass a test.
-func fieldsWhere(test func(field) bool) []field {
-	return slices.DeleteFunc(slices.Clone(fields), func(f field) bool { return !test(f) })
+func fieldsNamed(of object, names ...string) []field {
+	return slicesx.Map(names, func(name string) field { return field{of, name} })
 }
 
 func (f field) String() string { return string(f.of) + "." + f.name }
 
 // setting returns the shortest name by which a setting can refer to f alone.
 func (f field) setting() string {
-	if len(fieldsWhere(func(other field) bool { return other.name == f.name })) > 1 {
+	if len(slicesx.Filter(fields, func(other field) bool { return other.name == f.name })) > 1 {
 		return f.String()
 	}
 	return f.name
@@ -151,7 +144,7 @@ func (m *Map) set(ours, yours string) error {
 		}
 	}
 
-	named := fieldsWhere(func(f field) bool { return sameName(ours, f.name) || sameName(ours, f.String()) })
+	named := slicesx.Filter(fields, func(f field) bool { return sameName(ours, f.name) || sameName(ours, f.String()) })
 	for _, f := range named {
 		m.setName(f, yours)
 	}
@@ -162,10 +155,8 @@ func (m *Map) set(ours, yours string) error {
 }
 
 // settingNames returns everything that may stand before an equals sign, apart from the fields of single objects.
-func settingNames() (all []string) {
-	for _, kind := range kinds {
-		all = append(all, string(kind))
-	}
+func settingNames() []string {
+	all := slicesx.Map(kinds, func(kind raftwatch.Kind) string { return string(kind) })
 	for _, f := range fields {
 		if !slices.Contains(all, f.name) {
 			all = append(all, f.name)

@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/judge/raft/raftwatch"
 	"zeyrho/harness/rig/curl"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // playedCluster is the played nodes of a conversation, and the network between them and the node. They
@@ -91,14 +92,7 @@ func (c *conversation) mostUpToDate() *peer {
 	return slices.MaxFunc(c.peers, func(p, q *peer) int { return p.lastEntry().Compare(q.lastEntry()) })
 }
 
-func (c *conversation) countPeers(counts func(*peer) bool) (n int) {
-	for _, p := range c.peers {
-		if counts(p) {
-			n++
-		}
-	}
-	return n
-}
+func (c *conversation) countPeers(counts func(*peer) bool) int { return slicesx.Count(c.peers, counts) }
 
 // The values for playedCluster.loses.
 func nothing(*call) bool      { return false }

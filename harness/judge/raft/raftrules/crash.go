@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/power"
+	"zeyrho/harness/util/slicesx"
 )
 
 // The files crash*.go ask what a power failure between two calls to the disk does to a node. A script takes a
@@ -53,13 +54,8 @@ type PowerFailure struct {
 }
 
 // tears returns how many writes f has torn.
-func (f PowerFailure) tears() (n int) {
-	for _, loss := range f.Losses {
-		if loss.Cause == cause.LostPart {
-			n++
-		}
-	}
-	return n
+func (f PowerFailure) tears() int {
+	return slicesx.Count(f.Losses, func(loss power.Loss) bool { return loss.Cause == cause.LostPart })
 }
 
 // crashTest is what differs between the tests about a node and about a single server.
@@ -108,7 +104,7 @@ func (j Judge) newCrashRun(ctx context.Context) *crashRun {
 // ask runs the scripts and tries their images, and the images of the conversations in earlier.
 func (r *crashRun) ask(q crashTest, earlier ...*recordedConversation) CrashResult {
 	fromEmpty := func(script func(*recordedConversation)) *recordedConversation { return r.converse(crashCase{}, script) }
-	held := mapSideBySide(slices.Concat(q.scripts, q.compactions), fromEmpty)
+	held := slicesx.MapConcurrently(slices.Concat(q.scripts, q.compactions), fromEmpty)
 	if slices.ContainsFunc(held, r.endsTest) {
 		return r.CrashResult
 	}
@@ -193,12 +189,8 @@ func (r *crashRun) chooseCases(conversations []*recordedConversation, allowed bu
 		return cmp.Or(cmp.Compare(max(1, rank[a]), max(1, rank[b])), cmp.Compare(len(x.Losses), len(y.Losses)), cmp.Compare(x.tears(), y.tears()), cmp.Compare(a, b))
 	})
 
-	chosen := make([]crashCase, len(order))
-	for i, at := range order {
-		chosen[i] = found[at]
-	}
 	r.Found += len(found)
-	return chosen
+	return slicesx.Map(order, func(at int) crashCase { return found[at] })
 }
 
 // tryCases holds a conversation for each case, up to the first that goes wrong. It reports whether none did.

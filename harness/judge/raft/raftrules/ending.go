@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/judge/raft/raftwatch"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file holds what every conversation checks, whatever it is about: review looks at each message and each answer,
@@ -171,10 +172,7 @@ func (c *conversation) holdEnding(r rule) *Result {
 // summariseEndings returns one line for the endings of all written conversations.
 func (s *suite) summariseEndings(asked []rule, all round) Result {
 	line := s.endingsResult(Kept, "")
-	var seen []activity
-	for _, t := range all.tried {
-		seen = append(seen, t.nodeActivity)
-	}
+	seen := slicesx.Map(all.tried, func(t trial) activity { return t.nodeActivity })
 	for r, result := range all.conversations(asked) {
 		e := result.ending
 		if e != nil && e.Verdict == Unknown { // see askRules

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"zeyrho/harness/judge/raft/raftwatch"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file collects the observations from which fields.go works out what further fields mean.
@@ -50,7 +51,7 @@ type probe struct {
 
 // learnReplies runs script on two new nodes with different numbers, and learns from their replies.
 func (s *suite) learnReplies(script func(*probe)) {
-	probes := mapSideBySide([]int{2, 3}, func(id int) *probe {
+	probes := slicesx.MapConcurrently([]int{2, 3}, func(id int) *probe {
 		p := &probe{s.newConversation(s.ctx), &peer{id: id, log: []int{0}}, 1, map[replyKind][]observation{}}
 		defer p.close()
 		p.skipsQueue = true

@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/judge/raft/raftwatch"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // randomScriptCount is the number of random conversations.
@@ -35,7 +36,7 @@ func (s *suite) drawScripts() (all []script) {
 
 // tryScripts holds a conversation for each script, side by side.
 func (s *suite) tryScripts(ctx context.Context, all []script) []trial {
-	return mapSideBySide(all, func(one script) trial { return s.tryScript(ctx, one) })
+	return slicesx.MapConcurrently(all, func(one script) trial { return s.tryScript(ctx, one) })
 }
 
 func (s *suite) tryScript(ctx context.Context, one script) trial {
@@ -92,14 +93,9 @@ func (s *suite) randomResult(v Verdict, observed string) Result {
 	return Result{Task: s.allTasks(), Name: name, Verdict: v, Observed: observed}
 }
 
-// certainFailures returns the trials whose failures do not rest on the clock.
-func certainFailures(tried []trial) []trial {
-	return slices.DeleteFunc(slices.Clone(tried), func(t trial) bool { return !t.IsCertain() })
-}
-
 // summariseTrialsBriefly is summariseTrials for a store that has broken a written rule. It holds no further conversation.
 func (s *suite) summariseTrialsBriefly(tried []trial) Result {
-	if certain := certainFailures(tried); len(certain) > 0 {
+	if certain := slicesx.Filter(tried, trial.IsCertain); len(certain) > 0 {
 		t := shortestTrial(certain)
 		line := s.failureResult(t)
 		line.Task, line.Brief = s.allTasks(), t.Observed // the lines of the tasks that are done stay green
@@ -136,7 +132,7 @@ func isBrokenTrial(t trial) bool { return isBroken(t.Result) }
 
 // summariseTrials returns the result of the random conversations. It cuts a failure down first.
 func (s *suite) summariseTrials(tried []trial) Result {
-	if certain := certainFailures(tried); len(certain) > 0 {
+	if certain := slicesx.Filter(tried, trial.IsCertain); len(certain) > 0 {
 		return s.failureResult(s.shrinkInTime(shortestTrial(certain)))
 	}
 

@@ -5,6 +5,7 @@ import (
 
 	"zeyrho/harness/judge/requests"
 	"zeyrho/harness/rig/edgecase"
+	"zeyrho/harness/util/slicesx"
 )
 
 // The moves in this file give the node clients, and decide what becomes of those that wait.
@@ -12,12 +13,7 @@ import (
 // drawForm returns a form that can take the place of a plain get or put. It must need no earlier answer, such as a session
 // or a version, because here a node seldom commits. Any Raft needs to know only the plain forms in this test.
 func (k *randomConversation) drawForm(rng *rand.Rand, plain requests.Form) requests.Form {
-	var fitting []requests.Form
-	for _, f := range k.Forms {
-		if f.IsRead() == plain.IsRead() && !f.InSession && !f.NeedsKey() {
-			fitting = append(fitting, f)
-		}
-	}
+	fitting := slicesx.Filter(k.Forms, func(f requests.Form) bool { return f.IsRead() == plain.IsRead() && !f.InSession && !f.NeedsKey() })
 	if k.AnyRaft || fitting == nil {
 		return plain
 	}

@@ -11,6 +11,7 @@ import (
 
 	"zeyrho/harness/util/admission"
 	"zeyrho/harness/util/poll"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file decides which conversations are held, and when: first all side by side, and then alone those that stayed open.
@@ -68,9 +69,7 @@ func (s *suite) findElectionStorm() (storm Result, found bool) {
 	return storm, storm.IsCertain()
 }
 
-func (s *suite) rulesOfStage() []rule {
-	return slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return !s.isTaught(r) })
-}
+func (s *suite) rulesOfStage() []rule { return slicesx.Filter(rules, s.isTaught) }
 
 // askUntilBroken is a short cut for a store that probably has a mistake. It holds only the written conversations, and
 // returns the first that ends with a broken rule.
@@ -166,17 +165,6 @@ func (s *suite) askSideBySide(asked []rule, scripts []script) round {
 	}
 	running.Wait()
 	return all
-}
-
-// mapSideBySide calls f for all inputs at once, and returns the results in their order.
-func mapSideBySide[In, Out any](inputs []In, f func(In) Out) []Out {
-	results := make([]Out, len(inputs))
-	var running sync.WaitGroup
-	for i, input := range inputs {
-		running.Go(func() { results[i] = f(input) })
-	}
-	running.Wait()
-	return results
 }
 
 // askRule holds the conversation about r, again if it could not be told. If every attempt meets the same obstacle,

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"time"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file and named_entries.go hold the checks. What they remember is in state.go.
@@ -24,13 +26,8 @@ func (r *rules) checkRequest(c *Call) *Breach {
 }
 
 // countMembers returns how many members are either self or among the others.
-func (r *rules) countMembers(self int, among func(member int) bool) (n int) {
-	for _, member := range r.group.Members {
-		if member == self || among(member) {
-			n++
-		}
-	}
-	return n
+func (r *rules) countMembers(self int, among func(member int) bool) int {
+	return slicesx.Count(r.group.Members, func(member int) bool { return member == self || among(member) })
 }
 
 // votesFor returns how many members' votes a candidate may have in a term, its own included.

@@ -19,6 +19,7 @@ import (
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/curl"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // call is a request that is sent during a fault, and so need not be answered.
@@ -33,10 +34,7 @@ var errGaveUp = errors.New("the client gave up")
 
 // start sends c in the background, to the first of the nodes. After a 503 it goes on to the next.
 func (t *test) start(c *call, nodes ...int) {
-	var addrs []string
-	for _, n := range nodes {
-		addrs = append(addrs, t.Node(n).Addr)
-	}
+	addrs := slicesx.Map(nodes, func(n int) string { return t.Node(n).Addr })
 	ctx, cancel := context.WithCancel(t.R.Ctx)
 	var sending sync.WaitGroup
 	c.giveUp = func() {
@@ -72,13 +70,8 @@ func isUnavailable(a curl.Reply) bool {
 type calls []*call
 
 // open returns how many of them wait for their answer.
-func (all calls) open() (n int) {
-	for _, c := range all {
-		if !c.hasEnded.Load() {
-			n++
-		}
-	}
-	return n
+func (all calls) open() int {
+	return slicesx.Count(all, func(c *call) bool { return !c.hasEnded.Load() })
 }
 
 func (all calls) haveEnded() bool { return all.open() == 0 }

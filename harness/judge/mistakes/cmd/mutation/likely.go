@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/judge/mistakes/mutant"
 	"zeyrho/harness/judge/raft/raftrules"
 	"zeyrho/harness/judge/stages"
+	"zeyrho/harness/util/slicesx"
 )
 
 // allTests in place of a test's name asks for a full run: the whole stage, or all tasks of a part.
@@ -47,11 +48,8 @@ func tests(subject mutant.Subject) (all []stages.Test) {
 	return append(all, partTests(subject)...)
 }
 
-func namesOf(all []stages.Test) (names []string) {
-	for _, q := range all {
-		names = append(names, q.Name)
-	}
-	return names
+func namesOf(all []stages.Test) []string {
+	return slicesx.Map(all, func(q stages.Test) string { return q.Name })
 }
 
 // testFlags returns the flags with which harness try runs one test of a subject, or allTests.
