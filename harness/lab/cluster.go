@@ -21,6 +21,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"zeyrho/harness/util/ports"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/support/place"
 )
@@ -209,11 +210,8 @@ func (c *Cluster) args(n *node, first bool) []string {
 }
 
 // URLs returns where clients reach the nodes.
-func (c *Cluster) URLs() (urls []string) {
-	for _, n := range c.nodes {
-		urls = append(urls, n.url())
-	}
-	return urls
+func (c *Cluster) URLs() []string {
+	return slicesx.Map(c.nodes, (*node).url)
 }
 
 // Close ends all nodes: with SIGTERM or, if that takes too long, with SIGKILL.

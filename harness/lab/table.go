@@ -10,6 +10,7 @@ import (
 	"github.com/fatih/color"
 
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // The columns of the status table apart from the note, and those that remain on a terminal that is too narrow for them all.
@@ -52,10 +53,7 @@ func table(all []view, columns []string) []string {
 	leader := leaderOf(all)
 	for i := range all {
 		cells := all[i].cells(leader)
-		var row []string
-		for _, column := range columns {
-			row = append(row, cells[column])
-		}
+		row := slicesx.Map(columns, func(column string) string { return cells[column] })
 		rows = append(rows, strings.Join(row, "\t"))
 	}
 	return plain.Align(rows)

@@ -8,6 +8,7 @@ import (
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/real"
 	"zeyrho/harness/rig/topology"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Cluster is a group of nodes. Every way from one node to another leads through a proxy of its own, so each can
@@ -85,10 +86,7 @@ func (c *Cluster) Restart() {
 
 // Addresses returns the URLs at which clients reach the given nodes, separated by commas.
 func (c *Cluster) Addresses(among ...int) string {
-	var urls []string
-	for _, i := range among {
-		urls = append(urls, c.ClientProxies[i-1].URL())
-	}
+	urls := slicesx.Map(among, func(i int) string { return c.ClientProxies[i-1].URL() })
 	return strings.Join(urls, ",")
 }
 
@@ -123,19 +121,13 @@ func (c *Cluster) BreakLinks(i int) {
 }
 
 // LinksFrom returns the links from node i to every other node.
-func (c *Cluster) LinksFrom(i int) (all []NodeLink) {
-	for _, other := range c.Group.Except(i) {
-		all = append(all, NodeLink{i, other})
-	}
-	return all
+func (c *Cluster) LinksFrom(i int) []NodeLink {
+	return slicesx.Map(c.Group.Except(i), func(other int) NodeLink { return NodeLink{i, other} })
 }
 
 // LinksTo returns the links to node i from every other node.
-func (c *Cluster) LinksTo(i int) (all []NodeLink) {
-	for _, w := range c.LinksFrom(i) {
-		all = append(all, NodeLink{w.To, w.From})
-	}
-	return all
+func (c *Cluster) LinksTo(i int) []NodeLink {
+	return slicesx.Map(c.LinksFrom(i), func(w NodeLink) NodeLink { return NodeLink{w.To, w.From} })
 }
 
 // LinksOf returns the links to and from node i.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Verbs returns every verb of this world in alphabetical order, and those of them that a client may use.
@@ -27,11 +28,8 @@ func verbsOf(usage string) (verbs []string) {
 }
 
 // commands returns the words that may follow "write NODE".
-func commands() (names []string) {
-	for _, form := range formsOf(usage, "write") {
-		names = append(names, strings.Fields(form)[2])
-	}
-	return names
+func commands() []string {
+	return slicesx.Map(formsOf(usage, "write"), func(form string) string { return strings.Fields(form)[2] })
 }
 
 // everyday returns the first paragraph of the usage, whose verbs are enough for most stories.

@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/lazyregexp"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Traceback is the short form of a traceback or a panic.
@@ -121,10 +122,7 @@ func tracebackAtStart(lines []history.Event) (n int, cause string) {
 
 // shortenTraceback keeps the error of a traceback, and its innermost frames.
 func shortenTraceback(events []history.Event) Traceback {
-	var lines []string
-	for _, e := range events {
-		lines = append(lines, e.Text)
-	}
+	lines := slicesx.Map(events, func(e history.Event) string { return e.Text })
 
 	t := Traceback{Node: events[0].Node, At: events[0].At, Error: lines[0]}
 	t.ServesClient = slices.ContainsFunc(lines, clientFrame().MatchString)

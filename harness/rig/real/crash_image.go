@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"math/rand/v2"
 	"os"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // pageSize is the unit in which the system writes mapped memory to the disk, in its own time and in
@@ -59,11 +61,6 @@ func (f *Film) Develop(rng *rand.Rand, path string) error {
 
 // Changed returns the number of pages that have had more than one state. These are the pages where
 // a power loss has a choice.
-func (f *Film) Changed() (n int) {
-	for _, states := range f.pages {
-		if len(states) > 1 {
-			n++
-		}
-	}
-	return n
+func (f *Film) Changed() int {
+	return slicesx.Count(f.pages, func(states [][]byte) bool { return len(states) > 1 })
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // member is a process as the system listed it at one moment. Its pid may be reused later, but not
@@ -79,14 +81,9 @@ func stopAll(list func() []member) error {
 
 // servers returns the members of tree that listen on port. It leaves out those whose parent listens
 // there too: they are its workers.
-func servers(tree []member, port int) (found []member) {
+func servers(tree []member, port int) []member {
 	listens, _ := listeners(tree, port)
-	for _, m := range tree {
-		if listens[m.pid] && !listens[m.parent] {
-			found = append(found, m)
-		}
-	}
-	return found
+	return slicesx.Filter(tree, func(m member) bool { return listens[m.pid] && !listens[m.parent] })
 }
 
 // ListensAt returns the TCP addresses at which the program's processes are seen to listen, in order. It connects

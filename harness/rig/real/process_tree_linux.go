@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"zeyrho/harness/util/procfs"
+	"zeyrho/harness/util/slicesx"
 )
 
 // subreaperAttributes is like attributes, but lets a subreaper outlive the harness: it has to clean up.
@@ -45,10 +46,7 @@ var listsChildren = sync.OnceValue(func() bool {
 // processesBelow lists the descendants of root, and perhaps other processes.
 func processesBelow(root int) (all []member) {
 	if !listsChildren() {
-		for _, s := range procfs.Processes() {
-			all = append(all, memberOf(s))
-		}
-		return all
+		return slicesx.Map(procfs.Processes(), memberOf)
 	}
 
 	for _, list := range procfs.ReadEachThread(root, "children") {

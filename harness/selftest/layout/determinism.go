@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"zeyrho/harness/matrix/determinism"
+	"zeyrho/harness/util/slicesx"
 )
 
 // DriverPackages are the packages from step 05 on that hold the clocks, goroutines and sockets that
@@ -49,10 +50,7 @@ func NodesAreKnown(t *Tree) (found []string) {
 
 // Determinism returns the breaches of the rules in packages of the module at
 // root.
-func Determinism(root string, packages []determinism.Package) (found []string, err error) {
+func Determinism(root string, packages []determinism.Package) ([]string, error) {
 	breaches, err := determinism.Find(root, packages, func(string) bool { return true })
-	for _, b := range breaches {
-		found = append(found, b.String())
-	}
-	return found, err
+	return slicesx.Map(breaches, determinism.Breach.String), err
 }

@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/lab/story/diagram"
 	"zeyrho/harness/site/strip"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Still returns the puzzle as it reads without a browser, for a page in docs: a picture, the goal, and a fold with
@@ -51,13 +52,10 @@ func (p Played) Still() (markdown []string, pictures map[string][]byte, err erro
 //	offer n1 n2      one message with entries reaches n2, which may refuse them; both messages are drawn
 //	cut n1           n1 reaches nobody, until "heal n1"
 //	crash n1         n1 is down, until "restart n1"
-func Frames(root string, story []string) (frames []strip.Frame, err error) {
+func Frames(root string, story []string) ([]strip.Frame, error) {
 	var views []View
-	err = runBoard(root, &views, story...)
-	for _, v := range views {
-		frames = append(frames, frameOf(v))
-	}
-	return frames, err
+	err := runBoard(root, &views, story...)
+	return slicesx.Map(views, frameOf), err
 }
 
 // frame returns a board of the puzzle, with the nodes' maps if its goal is about them.

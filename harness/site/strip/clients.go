@@ -5,16 +5,14 @@ import (
 	"strings"
 
 	"zeyrho/harness/site/svg"
+	"zeyrho/harness/util/slicesx"
 )
 
 // clientMiddle is the distance from the top of a client's row to the middle of its name.
 const clientMiddle = 2 + tagHeight/2
 
-func (c placedFrame) clients() (names []string) {
-	for _, r := range c.Requests {
-		names = append(names, r.Client)
-	}
-	return names
+func (c placedFrame) clients() []string {
+	return slicesx.Map(c.Requests, func(r Request) string { return r.Client })
 }
 
 // drawRequest draws a client's row, with its request on the left and what it has heard on the right.

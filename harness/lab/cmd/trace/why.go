@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/lab/story/storyrun"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // why plays the last move again. It shows the lines of the function called name or, if that is "",
@@ -34,10 +35,7 @@ func (s *session) why(ctx context.Context, name string) error {
 	if name == "" && s.own > 0 { // the story's function may have nothing to do with a reader's move
 		groups = s.deciders(last)
 	}
-	var labels [][]string
-	for _, group := range groups {
-		labels = append(labels, s.labelsOf(group))
-	}
+	labels := slicesx.Map(groups, s.labelsOf)
 	if name != "" && labels[0] == nil {
 		return fmt.Errorf("why knows no function %s; why alone names those that have run", describe.QuotedExcerpt(name))
 	}
