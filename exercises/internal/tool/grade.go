@@ -90,6 +90,11 @@ func grade(args []string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	fmt.Fprint(os.Stderr, risk)
+	return gradeExercise(ctx, e, clones, to, func(clone string) result { return judge(ctx, *limit, e, clone, *latest) })
+}
+
+// gradeExercise prepares what all clones share, checks that our own answer passes here, and reports each clone's verdict.
+func gradeExercise(ctx context.Context, e exercise.Exercise, clones []string, to reports, judged func(clone string) result) error {
 	if harnessCell(e).Scenario != "" {
 		fmt.Fprintln(os.Stderr, "Building the harness, which takes a while the first time …")
 		if _, err := sh(buildHarness); err != nil {
@@ -109,7 +114,6 @@ func grade(args []string) error {
 	if r := runTests(ctx, noLimit, e, ""); ctx.Err() == nil && r.Verdict != "solved" {
 		return fmt.Errorf("on this machine our own answer is judged “%s”, so nobody else's can pass:\n%s", r.Verdict, r.Why)
 	}
-	judged := func(clone string) result { return judge(ctx, *limit, e, clone, *latest) }
 	return to.report(ctx, clones, judged)
 }
 
