@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"strings"
 
@@ -60,10 +59,11 @@ func readFile(file string, read func(io.Reader) (history.History, error)) (h his
 	case strings.HasSuffix(file, ".gz"): // a long history, kept for a chapter
 		in, err = gzip.NewReader(f)
 	}
-	if err == nil { // the size of a pipe or a packed file is not known in advance
-		h, err = read(http.MaxBytesReader(nil, io.NopCloser(in), largestHistory))
+	limited := &io.LimitedReader{R: in, N: largestHistory + 1} // the size of a pipe or a packed file is not known in advance
+	if err == nil {
+		h, err = read(limited)
 	}
-	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
+	if limited.N == 0 {
 		err = errHistoryTooLarge
 	}
 	if err != nil {

@@ -26,5 +26,5 @@ func TestAStreamIsReadOnlyUpToTheLimit(t *testing.T) {
 		return history.History{}, err
 	})
 	require.ErrorIs(t, err, errHistoryTooLarge)
-	require.EqualValues(t, largestHistory, read)
+	require.EqualValues(t, largestHistory+1, read)
 }
