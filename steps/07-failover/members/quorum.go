@@ -18,7 +18,11 @@ type Voter struct {
 func (m *Members) Voters() []Voter { return votersOf(m.All()) }
 
 // CommitVoters returns the voters that decide a commit: more than half of them must have the entry.
-func (m *Members) CommitVoters() []Voter { return commitVoters(m.All()) }
+// The caller must not modify the slice.
+func (m *Members) CommitVoters() []Voter {
+	m.refresh()
+	return m.deciding
+}
 
 // IsVoter reports whether node id, with the given disk, is a voter.
 func (m *Members) IsVoter(id node.ID, disk uint64) bool { return has(m.Voters(), id, disk) }
