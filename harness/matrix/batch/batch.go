@@ -117,6 +117,14 @@ type Batch struct {
 	// other jobs may then have no run. If it is not nil, no undecided run is repeated after a violation.
 	Enough func(Run) bool
 
+	// Ended, if not nil, is called on the goroutine of job i with its first run, unless that is Enough.
+	Ended func(i int, r Run)
+
+	// Meanwhile, if not nil, is other work for the processors, and gives the batch two queues. The real jobs mostly
+	// wait, so they start at once. The simulated ones only compute, so they start when Meanwhile has returned.
+	// If it returns ErrEnough, that ends the batch.
+	Meanwhile func() error
+
 	done atomic.Int64
 }
 
@@ -161,30 +169,57 @@ func (b *Batch) Repeat(ctx context.Context, j Job) (Run, error) {
 func (b *Batch) sideBySide(ctx context.Context, jobs []Job) ([]Run, error) {
 	runs := make([]Run, len(jobs))
 	group, ctx := errgroup.WithContext(ctx)
-	gate := admission.NewTestGate(2 * runtime.NumCPU())
-	for i, j := range jobs {
-		gate.Enter(ctx)
-		group.Go(func() (err error) {
-			defer gate.Leave()
-			if j.applies() {
-				b.Progress.Show(int(b.done.Load()), fmt.Sprintf("%s × %s", j.Scenario, j.Cell.Column))
-				defer b.done.Add(1)
+	queue := func(perProcessor int, isWanted func(Job) bool) {
+		gate := admission.NewTestGate(perProcessor * runtime.NumCPU())
+		for i, j := range jobs {
+			if !isWanted(j) {
+				continue
 			}
-			runs[i], err = b.runJob(ctx, j, b.Suffix)
-			if err == nil && b.Enough != nil && b.Enough(runs[i]) {
-				return errEnough
-			}
-			return err
-		})
+			gate.Enter(ctx)
+			group.Go(func() (err error) {
+				defer gate.Leave()
+				runs[i], err = b.firstRun(ctx, j)
+				if err == nil && b.Ended != nil {
+					b.Ended(i, runs[i])
+				}
+				return err
+			})
+		}
 	}
-	if err := group.Wait(); !errors.Is(err, errEnough) {
+
+	if b.Meanwhile == nil {
+		queue(2, func(Job) bool { return true })
+	} else {
+		group.Go(func() error {
+			if err := b.Meanwhile(); err != nil {
+				return err
+			}
+			queue(1, func(j Job) bool { return j.Cell.World == matrix.Sim })
+			return nil
+		})
+		queue(3, func(j Job) bool { return j.Cell.World != matrix.Sim })
+	}
+	if err := group.Wait(); !errors.Is(err, ErrEnough) {
 		return runs, err
 	}
 	return slices.DeleteFunc(runs, func(r Run) bool { return r.Scenario == "" }), nil
 }
 
-// errEnough ends the other jobs of a batch.
-var errEnough = errors.New("one failure is enough")
+// ErrEnough ends the other jobs of a batch.
+var ErrEnough = errors.New("one failure is enough")
+
+// firstRun runs a job beside others. It returns ErrEnough too if its run ends the batch.
+func (b *Batch) firstRun(ctx context.Context, j Job) (Run, error) {
+	if j.applies() {
+		b.Progress.Show(int(b.done.Load()), fmt.Sprintf("%s × %s", j.Scenario, j.Cell.Column))
+		defer b.done.Add(1)
+	}
+	r, err := b.runJob(ctx, j, b.Suffix)
+	if err == nil && b.Enough != nil && b.Enough(r) {
+		return r, ErrEnough
+	}
+	return r, err
+}
 
 // runJob runs one cell with one seed and keeps its history if it is wanted.
 func (b *Batch) runJob(ctx context.Context, j Job, suffix string) (Run, error) {

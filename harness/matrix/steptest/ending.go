@@ -25,7 +25,6 @@ func (t *tester) writeEnding() {
 	if t.stopped {
 		t.writeLeftOut()
 	}
-	t.writeVarying()
 }
 
 func (t *tester) tellVerdict(findings []finding) {

@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -99,11 +101,19 @@ func TestASimulatedFailureThatItsSeedDoesNotRepeatBlamesNobody(t *testing.T) {
 func TestAClockInTheMapIsNamedButAPrintIsNot(t *testing.T) {
 	const file, code = "steps/01-map/kv/map.go", "package kv\n\nimport (\n\"fmt\"\n\"time\"\n)\n\nfunc Apply() { fmt.Println(%s) }\n"
 	clone := changetest.Clone(t, map[string]string{file: "package kv\n"})
+	ours, err := filepath.Abs(root)
+	require.NoError(t, err)
+	withHarness := t.TempDir()
+	for name, from := range map[string]string{"go.mod": ours, "go.sum": ours, "harness": ours, "steps": clone.Dir} {
+		require.NoError(t, os.Symlink(filepath.Join(from, name), filepath.Join(withHarness, name)))
+	}
 	for printed, isNamed := range map[string]bool{"time.Now()": true, "time.Second": false} {
 		clone.Write(file, fmt.Sprintf(code, printed))
 		run := pretend("01", asPlanned)
-		run.root, run.change = clone.Dir, change.Find(t.Context(), clone.Dir, "01")
-		said := finish(run)
+		run.root, run.change = withHarness, change.Find(t.Context(), clone.Dir, "01")
+		run.writeEnding()
+		require.NoError(t, run.writeVarying(t.Context()))
+		said := fmt.Sprint(run.out)
 		assert.Equal(t, isNamed, strings.Contains(said, file+":8: time.Now\n"), said)
 		assert.Equal(t, !isNamed, strings.HasSuffix(said, "as planned.\n"), said)
 	}

@@ -37,8 +37,11 @@ type goTests struct {
 
 func (t *tester) logFile() string { return cmdline.Output("step-" + t.step + ".log") }
 
-// runGoTests runs the step's Go tests. Their output goes to a file.
+// runGoTests runs the step's Go tests, if they are wanted. Their output goes to a file.
 func (t *tester) runGoTests(ctx context.Context, bar *progress.Bar) error {
+	if !t.withTests {
+		return nil
+	}
 	packages, err := t.testedPackages()
 	if err != nil {
 		return err
@@ -57,7 +60,7 @@ func (t *tester) runGoTests(ctx context.Context, bar *progress.Bar) error {
 		limits, timeout = stall.Limits{Sleep: 5 * time.Minute}, "-timeout=4h"
 	}
 	test := func(how string, flags ...string) error {
-		bar.Show(len(t.runs), "the Go tests"+how)
+		bar.Say("the Go tests" + how)
 		keep := keepingPrograms(t.step+strings.Join(flags, ""), packages)
 		o, err := gotest.RunWithin(ctx, log, limits, slices.Concat(flags, keep, []string{timeout}, packages)...)
 		t.addGoTests(o, how)
@@ -67,7 +70,7 @@ func (t *tester) runGoTests(ctx context.Context, bar *progress.Bar) error {
 		return err
 	}
 
-	bar.Show(len(t.runs), "building the race detector")
+	bar.Say("building the race detector")
 	// Only trying shows whether it works here. Go's cache keeps the result.
 	if _, t.noRace = gocmd.In(t.root).Run(ctx, "build", "-race", "-o", os.DevNull, "./steps/01-map"); t.noRace != nil {
 		return ctx.Err()

@@ -1,8 +1,8 @@
 // Package steptest runs one step's Go tests and scenarios, and reports what the step has fixed or who got hurt.
 //
 // It is the verb step, and all of make step-N that follows the stories. A green run shows the step's lessons (lessons.go,
-// green.go). After a change, the nearest scenarios run first (order.go), and the first harm ends the run. A red run lists
-// each finding once (findings.go) and ends with one failure in full (ending.go).
+// green.go). After a change, the nearest scenarios run first (order.go), and the first harm ends the run (schedule.go).
+// A red run lists each finding once (findings.go) and ends with one failure in full (ending.go).
 // However much is broken, the output has at most 120 lines, and the ending is within the last 25.
 package steptest
 
@@ -21,7 +21,6 @@ import (
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/batch"
 	"zeyrho/harness/matrix/result"
-	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/real"
@@ -114,79 +113,14 @@ func (t *tester) run(ctx context.Context) (err error) {
 	defer bar.Clear()
 	defer bar.NarrateSparsely(os.Stderr)()
 
-	// The Go tests show a hang soonest and with the fewest goroutines, but only a scenario can show harm.
-	parts := []func(context.Context, *progress.Bar) error{t.runGoTests, t.runScenarios}
-	switch {
-	case !t.withTests:
-		parts = parts[1:]
-	case t.seeksHarm():
-		slices.Reverse(parts)
-	}
-	for _, part := range parts {
-		if t.stopped {
-			break
-		}
-		if err := part(ctx, bar); err != nil {
-			return err
-		}
+	if err := t.runAll(ctx, bar); err != nil {
+		return err
 	}
 	bar.Clear()
 	t.writeGoTests()
 	fmt.Fprint(t.out, diverted.Note())
 	t.writeEnding()
-	return nil
-}
-
-// seeksHarm reports whether the reader has changed the step's code, and waits to hear if that hurts anybody.
-func (t *tester) seeksHarm() bool { return !t.wantsAll && len(t.change.Packages()) > 0 }
-
-// isEnough reports whether r ends the run.
-func (t *tester) isEnough(r batch.Run) bool {
-	return r.Hangs() || t.seeksHarm() && slices.ContainsFunc(findingsOf([]batch.Run{r}, false), t.isCertain)
-}
-
-// runScenarios runs the jobs and prints what came out as planned.
-func (t *tester) runScenarios(ctx context.Context, bar *progress.Bar) error {
-	bar.Show(0, "building the programs, once")
-	shown, rest := t.jobs()
-	columns := batch.Columns(slices.Concat(shown, rest))
-	runner, err := matrix.NewRunner(ctx, matrix.Options{Size: t.flags.Size(rig.Quick), Brief: true, Columns: columns})
-	if err != nil {
-		return err
-	}
-	defer runner.Close()
-
-	b := &batch.Batch{Runner: runner, Progress: bar, Enough: t.isEnough}
-	first, second := shown, rest // so the lessons can be read while the rest runs
-	if t.seeksHarm() {
-		first, second = t.nearestFirst(slices.Concat(shown, rest)), nil
-	}
-	if err := t.runBatch(ctx, b, first); err != nil {
-		return err
-	}
-	if !t.stopped {
-		t.writeLessons()
-		if err := t.runBatch(ctx, b, second); err != nil {
-			return err
-		}
-	}
-	if !t.stopped {
-		t.writeOthers()
-	}
-
-	if err := t.confirm(ctx, b.Repeat); err != nil {
-		return err
-	}
-	bar.Show(len(t.runs), "looking for the harm to a client")
-	t.seekHarm(ctx, runner.KeepGoing().Execute)
-	return ctx.Err()
-}
-
-func (t *tester) runBatch(ctx context.Context, b *batch.Batch, jobs []batch.Job) error {
-	runs, err := b.Run(ctx, jobs)
-	t.runs = append(t.runs, runs...)
-	t.stopped = slices.ContainsFunc(runs, t.isEnough)
-	return err
+	return t.writeVarying(ctx)
 }
 
 // jobs returns the jobs that the step's lessons show, and the rest of its columns.

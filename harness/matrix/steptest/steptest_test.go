@@ -228,7 +228,7 @@ esac`
 	} {
 		t.Setenv("BUILD", c.build)
 		run := pretend(c.step, asPlanned)
-		run.root = dir
+		run.root, run.withTests = dir, true
 		require.NoError(t, os.MkdirAll("steps/"+feature.Dir(c.step), 0o755))
 		require.NoError(t, run.runGoTests(t.Context(), progress.New(0)))
 		assert.Contains(t, finish(run), c.want)
@@ -236,7 +236,7 @@ esac`
 }
 
 func TestTheProgramImportsOnlyWhatItsStepsNeed(t *testing.T) {
-	const never = `harness/(judge|site)|x/tools`
+	const never = `harness/(judge|site)|x/tools|go/types`
 	for tags, unwanted := range map[string]string{"": never, "early": never + `|steps/0[5-8]|harness/matrix/engines/clustersim\n`} {
 		imports, err := exec.Command("go", "list", "-deps", "-tags", tags, "../cmd/step").Output()
 		require.NoError(t, err)
@@ -249,6 +249,7 @@ func TestTheProgramThatPlaysTheStoriesImportsNoHeart(t *testing.T) {
 	require.NoError(t, err)
 	ofSteps := regexp.MustCompile(`steps/.*`).FindAllString(string(imports), -1)
 	assert.Subset(t, []string{"steps/support/saved"}, ofSteps)
+	assert.NotContains(t, string(imports), "net/http")
 }
 
 func TestEvidenceIsToldInOrderWithShortValues(t *testing.T) {

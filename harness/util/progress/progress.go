@@ -116,6 +116,14 @@ func (p *Bar) Show(done int, what string) {
 	p.draw()
 }
 
+// Say displays what is going on, and leaves the count as it is.
+func (p *Bar) Say(what string) {
+	p.mu.Lock()
+	p.what = what
+	p.mu.Unlock()
+	p.draw()
+}
+
 func (p *Bar) draw() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
