@@ -8,8 +8,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/stretchr/testify/require"
-
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/02-concurrency/locked"
 	"zeyrho/steps/02-concurrency/mapped"
@@ -25,7 +23,9 @@ var (
 func BenchmarkMappedGet(b *testing.B) {
 	frames := int64(*keyCount) * int64(*valueSize+128) // more than they need
 	file, err := mapped.Open(filepath.Join(b.TempDir(), "log"), mapped.MinSize+frames)
-	require.NoError(b, err)
+	if err != nil {
+		b.Fatal(err)
+	}
 	defer file.Close()
 	sideBySide(b, requests(file, 1, 0), requests(locked.NewMap(), 1, 0))
 }
@@ -50,8 +50,9 @@ func requests(s kv.Store, goroutines, writes int) func(*testing.B) {
 		ctx := b.Context()
 		for i := len(keys); i < *keyCount; i++ {
 			keys = append(keys, fmt.Sprintf("key-%04d", i))
-			_, err := s.Do(ctx, kv.Put(keys[i], value))
-			require.NoError(b, err)
+			if _, err := s.Do(ctx, kv.Put(keys[i], value)); err != nil {
+				b.Fatalf("filling the store: %v", err)
+			}
 		}
 		ask := func(random *rand.Rand) (err error) {
 			key := keys[random.IntN(len(keys))]

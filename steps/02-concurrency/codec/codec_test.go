@@ -2,12 +2,11 @@ package codec_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
-
-	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/02-concurrency/codec"
@@ -26,49 +25,82 @@ func commands() []kv.Command {
 	}
 }
 
+// describe returns c for a failure's message, with only the beginning of its key and value.
+func describe(c kv.Command) string {
+	value := fmt.Sprintf("%.20q (%d bytes)", c.Value, len(c.Value))
+	if c.Value == nil {
+		value = "nil"
+	}
+	return fmt.Sprintf("{Op:%d Key:%.20q (%d bytes) Value:%s If:%+v}", c.Op, c.Key, len(c.Key), value, c.If)
+}
+
 func TestACommandSurvivesTheTrip(t *testing.T) {
 	for _, c := range commands() {
 		b := codec.Append(nil, c)
 		got, err := codec.Decode(b)
-		require.NoError(t, err)
-		assert.Equal(t, c, got)
-		assert.LessOrEqual(t, len(b), codec.MaxSize)
+		if err != nil {
+			t.Fatalf("decoding %s: %v", describe(c), err)
+		}
+		if !reflect.DeepEqual(got, c) {
+			t.Errorf("encoded and decoded, got %s, want %s", describe(got), describe(c))
+		}
+		if len(b) > codec.MaxSize {
+			t.Errorf("%s takes %d bytes, want at most MaxSize, %d", describe(c), len(b), codec.MaxSize)
+		}
 	}
 }
 
 // Such a command passes Check. If its bytes were refused, a log that holds it would never open again.
 func TestAFieldThatACommandDoesNotUseIsLeftOut(t *testing.T) {
 	c := kv.Command{Op: kv.OpDelete, Key: "k", Value: []byte("v"), If: kv.Condition{Version: 7}}
-	require.NoError(t, c.Check())
+	if err := c.Check(); err != nil {
+		t.Fatalf("Check refuses %s: %v", describe(c), err)
+	}
 	got, err := codec.Decode(codec.Append(nil, c))
-	require.NoError(t, err)
-	assert.Equal(t, kv.Delete("k"), got)
+	if err != nil {
+		t.Fatalf("encoding and decoding %s: %v", describe(c), err)
+	}
+	if want := kv.Delete("k"); !reflect.DeepEqual(got, want) {
+		t.Errorf("encoded and decoded, got %s, want %s", describe(got), describe(want))
+	}
 }
 
 func TestAppendKeepsWhatIsThere(t *testing.T) {
 	b := codec.Append([]byte("before"), kv.Delete("a"))
-	assert.Equal(t, "before", string(b[:6]))
+	if got := string(b[:6]); got != "before" {
+		t.Errorf("after Append, the slice begins with %q, want %q", got, "before")
+	}
 	c, err := codec.Decode(b[6:])
-	require.NoError(t, err)
-	assert.Equal(t, kv.Delete("a"), c)
+	if err != nil {
+		t.Fatalf("decoding the appended bytes: %v", err)
+	}
+	if want := kv.Delete("a"); !reflect.DeepEqual(c, want) {
+		t.Errorf("the appended bytes decode to %s, want %s", describe(c), describe(want))
+	}
 }
 
 func TestADecodedCommandSharesNoMemory(t *testing.T) {
 	b := codec.Append(nil, kv.Put("a", []byte("value")))
 	c, err := codec.Decode(b)
-	require.NoError(t, err)
+	if err != nil {
+		t.Fatalf("decoding a put: %v", err)
+	}
 	clear(b)
-	assert.Equal(t, kv.Put("a", []byte("value")), c)
+	if want := kv.Put("a", []byte("value")); !reflect.DeepEqual(c, want) {
+		t.Errorf("after its bytes were cleared, the decoded command is %s, want %s", describe(c), describe(want))
+	}
 }
 
 func TestEveryCutAndEveryExtraByteIsRefused(t *testing.T) {
 	b := codec.Append(nil, kv.Put("key", []byte("value")).IfVersion(7))
 	for n := range b {
-		_, err := codec.Decode(b[:n])
-		assert.ErrorIs(t, err, codec.ErrMalformed, "%d bytes of %d", n, len(b))
+		if _, err := codec.Decode(b[:n]); !errors.Is(err, codec.ErrMalformed) {
+			t.Errorf("decoding %d bytes of %d: got error %v, want ErrMalformed", n, len(b), err)
+		}
 	}
-	_, err := codec.Decode(append(b, 0))
-	assert.ErrorIs(t, err, codec.ErrMalformed)
+	if _, err := codec.Decode(append(b, 0)); !errors.Is(err, codec.ErrMalformed) {
+		t.Errorf("decoding a command and one more byte: got error %v, want ErrMalformed", err)
+	}
 }
 
 func TestNonsenseIsRefused(t *testing.T) {
@@ -91,15 +123,18 @@ func TestNonsenseIsRefused(t *testing.T) {
 	} {
 		b := bytes.Clone(good)
 		b[bad.at] = bad.value
-		_, err := codec.Decode(b)
-		assert.ErrorIs(t, err, codec.ErrMalformed, bad.what)
+		if _, err := codec.Decode(b); !errors.Is(err, codec.ErrMalformed) {
+			t.Errorf("decoding %s: got error %v, want ErrMalformed", bad.what, err)
+		}
 	}
 	withValue := codec.Append(nil, kv.Put("k", []byte("v")))
 	withValue[1] = byte(kv.OpDelete)
-	_, err := codec.Decode(withValue)
-	assert.ErrorIs(t, err, codec.ErrMalformed, "a delete with a value")
-	_, err = codec.Decode(codec.Append(nil, kv.Put("k", make([]byte, kv.MaxValue+1))))
-	assert.ErrorIs(t, err, codec.ErrMalformed, "a value beyond the limit")
+	if _, err := codec.Decode(withValue); !errors.Is(err, codec.ErrMalformed) {
+		t.Errorf("decoding a delete with a value: got error %v, want ErrMalformed", err)
+	}
+	if _, err := codec.Decode(codec.Append(nil, kv.Put("k", make([]byte, kv.MaxValue+1)))); !errors.Is(err, codec.ErrMalformed) {
+		t.Errorf("decoding a value beyond the limit: got error %v, want ErrMalformed", err)
+	}
 }
 
 func FuzzDecodeTakesOnlyWhatAppendWrites(f *testing.F) {
@@ -111,11 +146,17 @@ func FuzzDecodeTakesOnlyWhatAppendWrites(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		c, err := codec.Decode(b)
 		if err != nil {
-			require.ErrorIs(t, err, codec.ErrMalformed)
+			if !errors.Is(err, codec.ErrMalformed) {
+				t.Fatalf("decoding %x: got error %v, want ErrMalformed or none", b, err)
+			}
 			return
 		}
-		require.NoError(t, c.Check())
-		require.Equal(t, b, codec.Append(nil, c))
+		if err := c.Check(); err != nil {
+			t.Fatalf("%x decodes to %s, which Check refuses: %v", b, describe(c), err)
+		}
+		if got := codec.Append(nil, c); !bytes.Equal(got, b) {
+			t.Fatalf("decoded and encoded again, got %x, want %x", got, b)
+		}
 	})
 }
 
@@ -132,11 +173,17 @@ func FuzzEveryCommandSurvivesTheTrip(f *testing.F) {
 		}
 		got, err := codec.Decode(codec.Append(nil, c))
 		if c.Check() != nil {
-			require.ErrorIs(t, err, codec.ErrMalformed)
+			if !errors.Is(err, codec.ErrMalformed) {
+				t.Fatalf("decoding %s, which Check refuses: got error %v, want ErrMalformed", describe(c), err)
+			}
 			return
 		}
-		require.NoError(t, err)
-		require.Equal(t, c, got)
+		if err != nil {
+			t.Fatalf("decoding %s: %v", describe(c), err)
+		}
+		if !reflect.DeepEqual(got, c) {
+			t.Fatalf("encoded and decoded, got %s, want %s", describe(got), describe(c))
+		}
 	})
 }
 

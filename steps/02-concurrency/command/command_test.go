@@ -5,8 +5,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/stretchr/testify/require"
-
 	"zeyrho/steps/02-concurrency/command"
 )
 
@@ -14,12 +12,18 @@ func TestStatusSaysHowFullTheFileIs(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("XDG_STATE_HOME", dir)
 	script, answers := filepath.Join(dir, "script"), filepath.Join(dir, "answers")
-	require.NoError(t, os.WriteFile(script, []byte("put k v\nstatus\n"), 0o644))
+	if err := os.WriteFile(script, []byte("put k v\nstatus\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
 	in, err := os.Open(script)
-	require.NoError(t, err)
+	if err != nil {
+		t.Fatal(err)
+	}
 	defer in.Close()
 	out, err := os.Create(answers)
-	require.NoError(t, err)
+	if err != nil {
+		t.Fatal(err)
+	}
 	defer out.Close()
 
 	stdin, stdout := os.Stdin, os.Stdout
@@ -27,8 +31,14 @@ func TestStatusSaysHowFullTheFileIs(t *testing.T) {
 	status := command.Run("02", []string{"-file", filepath.Join(dir, "new.kv"), "-size", "10000"})
 	os.Stdin, os.Stdout = stdin, stdout
 
-	require.Zero(t, status)
+	if status != 0 {
+		t.Fatalf("the program ends with status %d, want 0", status)
+	}
 	got, err := os.ReadFile(answers)
-	require.NoError(t, err)
-	require.Equal(t, "ok, version 1\n32 of 5904 bytes are taken\n", string(got), "the header takes 4,096 bytes")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := "ok, version 1\n32 of 5904 bytes are taken\n"; string(got) != want {
+		t.Fatalf("put and status answer %q, want %q: the header takes 4,096 bytes", got, want)
+	}
 }

@@ -1,15 +1,16 @@
 package locked_test
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
-
-	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/02-concurrency/locked"
@@ -31,14 +32,18 @@ func increment(old []byte) ([]byte, error) {
 func put(t *testing.T, s kv.Store, key, value string) kv.Version {
 	t.Helper()
 	r := do(t, s, kv.Put(key, []byte(value)))
-	require.Equal(t, kv.Done, r.Status)
+	if r.Status != kv.Done {
+		t.Fatalf("a put of %q has the status %v, want %v", key, r.Status, kv.Done)
+	}
 	return r.Version
 }
 
 func get(t *testing.T, s kv.Store, key string) string {
 	t.Helper()
 	it, err := s.Get(t.Context(), key)
-	require.NoError(t, err)
+	if err != nil {
+		t.Fatalf("Get(%q): %v", key, err)
+	}
 	return string(it.Value)
 }
 
@@ -49,13 +54,16 @@ func TestNoUpdateIsLost(t *testing.T) {
 		for range goroutines {
 			group.Go(func() {
 				for range times {
-					_, err := kv.Update(t.Context(), s, "counter", increment)
-					assert.NoError(t, err)
+					if _, err := kv.Update(t.Context(), s, "counter", increment); err != nil {
+						t.Errorf("incrementing the counter: %v", err)
+					}
 				}
 			})
 		}
 		group.Wait()
-		assert.Equal(t, strconv.Itoa(goroutines*times), get(t, s, "counter"))
+		if got, want := get(t, s, "counter"), strconv.Itoa(goroutines*times); got != want {
+			t.Errorf("after all increments, the counter is %q, want %q", got, want)
+		}
 	})
 }
 
@@ -68,7 +76,9 @@ func TestAVersionIsNeverUsedTwice(t *testing.T) {
 			group.Go(func() {
 				for i := range times {
 					r, err := s.Do(t.Context(), kv.Put(fmt.Sprint("key ", i%5), nil))
-					assert.NoError(t, err)
+					if err != nil {
+						t.Errorf("put %d of goroutine %d: %v", i, g, err)
+					}
 					versions[g] = append(versions[g], r.Version)
 				}
 			})
@@ -76,14 +86,22 @@ func TestAVersionIsNeverUsedTwice(t *testing.T) {
 		group.Wait()
 		seen := map[kv.Version]bool{}
 		for _, mine := range versions {
-			assert.IsIncreasing(t, mine, "a client that has had its answer gets a greater version next time")
+			if i := firstOutOfOrder(mine); i >= 0 {
+				t.Errorf("a client got version %d after version %d: a client that has had its answer gets a greater version next time", mine[i], mine[i-1])
+			}
 			for _, v := range mine {
-				assert.False(t, seen[v], "version %d", v)
+				if seen[v] {
+					t.Errorf("two puts got version %d, want a new version for each", v)
+				}
 				seen[v] = true
 			}
 		}
-		assert.Len(t, seen, goroutines*times)
-		assert.True(t, seen[1] && seen[goroutines*times], "the log has no gaps")
+		if len(seen) != goroutines*times {
+			t.Errorf("the puts got %d different versions, want %d", len(seen), goroutines*times)
+		}
+		if last := kv.Version(goroutines * times); !seen[1] || !seen[last] {
+			t.Errorf("version 1 was used: %t, version %d was used: %t, want both: the log has no gaps", seen[1], last, seen[last])
+		}
 	})
 }
 
@@ -91,8 +109,12 @@ func TestAFailedConditionUsesUpAVersion(t *testing.T) {
 	each(t, func(t *testing.T, s kv.Store) {
 		first := put(t, s, "a", "1")
 		r := do(t, s, kv.Put("a", []byte("2")).IfAbsent())
-		assert.Equal(t, kv.Result{Status: kv.Conflict, Version: first}, r)
-		assert.Equal(t, first+2, put(t, s, "b", "3"))
+		if want := (kv.Result{Status: kv.Conflict, Version: first}); r != want {
+			t.Errorf("a put if absent of a key that exists returns %+v, want %+v", r, want)
+		}
+		if got := put(t, s, "b", "3"); got != first+2 {
+			t.Errorf("the put after a conflict gets version %d, want %d", got, first+2)
+		}
 	})
 }
 
@@ -109,7 +131,8 @@ func TestAPageOfAScanIsOneInstant(t *testing.T) {
 		group.Go(func() {
 			for round := 1; ; round++ {
 				for k := range keys {
-					if _, err := s.Do(t.Context(), kv.Put(fmt.Sprint(k), fmt.Append(nil, round))); !assert.NoError(t, err) {
+					if _, err := s.Do(t.Context(), kv.Put(fmt.Sprint(k), fmt.Append(nil, round))); err != nil {
+						t.Errorf("writing key %d in round %d: %v", k, round, err)
 						return
 					}
 				}
@@ -130,17 +153,27 @@ func TestAPageOfAScanIsOneInstant(t *testing.T) {
 
 func checkInstant(t *testing.T, s kv.Store, keys int) {
 	p := scan(t, s, kv.Range{})
-	require.Len(t, p.Items, keys, "a page must hold the keys of all stripes")
-	require.IsIncreasing(t, keysOf(p), "the keys of all stripes must be sorted together")
+	if len(p.Items) != keys {
+		t.Fatalf("Scan returns %d keys, want %d: a page must hold the keys of all stripes", len(p.Items), keys)
+	}
+	if firstOutOfOrder(keysOf(p)) >= 0 {
+		t.Fatalf("Scan returns the keys %q: the keys of all stripes must be sorted together", keysOf(p))
+	}
 	round := func(i int) int {
 		n, err := strconv.Atoi(string(p.Items[i].Value))
-		require.NoError(t, err)
+		if err != nil {
+			t.Fatalf("Scan returns the value %q for key %d, want the number of a round", p.Items[i].Value, i)
+		}
 		return n
 	}
 	for i := 1; i < keys; i++ {
-		require.LessOrEqual(t, round(i), round(i-1), "key %d is ahead of key %d, which is always written first: the page does not show one instant", i, i-1)
+		if round(i) > round(i-1) {
+			t.Fatalf("key %d (round %d) is ahead of key %d (round %d), which is always written first: the page does not show one instant", i, round(i), i-1, round(i-1))
+		}
 	}
-	require.LessOrEqual(t, round(0)-round(keys-1), 1, "the first key and the last")
+	if first, last := round(0), round(keys-1); first-last > 1 {
+		t.Fatalf("the first key and the last are from rounds %d and %d, want at most one round between them: the page does not show one instant", first, last)
+	}
 }
 
 func TestTwoPagesAreTwoInstants(t *testing.T) {
@@ -148,14 +181,20 @@ func TestTwoPagesAreTwoInstants(t *testing.T) {
 		put(t, s, "a", "old")
 		put(t, s, "b", "old")
 		first := scan(t, s, kv.Range{Limit: 1})
-		require.True(t, first.More)
+		if !first.More {
+			t.Fatal("a scan of two keys with a limit of 1 has More = false, want true")
+		}
 
 		put(t, s, "a", "new")
 		put(t, s, "b", "new")
 
 		second := scan(t, s, kv.Range{After: "a"})
-		assert.Equal(t, "old", string(first.Items[0].Value))
-		assert.Equal(t, "new", string(second.Items[0].Value), "b was never new while a was old")
+		if got := string(first.Items[0].Value); got != "old" {
+			t.Errorf("the first page shows a = %q, want %q", got, "old")
+		}
+		if got := string(second.Items[0].Value); got != "new" {
+			t.Errorf("the second page shows b = %q, want %q, although b was never new while a was old", got, "new")
+		}
 	})
 }
 
@@ -175,7 +214,9 @@ func compare(t *testing.T, one, many kv.Store) {
 		if random.IntN(3) == 0 {
 			c = c.IfAbsent()
 		}
-		assert.Equal(t, do(t, one, c), do(t, many, c))
+		if want, got := do(t, one, c), do(t, many, c); got != want {
+			t.Errorf("for %+v, the stripes answer %+v, and one map answers %+v", c, got, want)
+		}
 	}
 	for range 300 {
 		r := kv.Range{Prefix: fmt.Sprint("k", random.IntN(30)), Limit: random.IntN(20)}
@@ -183,9 +224,15 @@ func compare(t *testing.T, one, many kv.Store) {
 			r.After = fmt.Sprint("k", random.IntN(300))
 		}
 		want, got := scan(t, one, r), scan(t, many, r)
-		require.Equal(t, keysOf(want), keysOf(got), "for %+v, the stripes must list the same keys as one map", r)
-		require.Equal(t, want.More, got.More, "for %+v, More must say whether any keys follow", r)
-		require.Equal(t, want, got, "the values and versions for %+v", r)
+		if !slices.Equal(keysOf(got), keysOf(want)) {
+			t.Fatalf("for %+v, the stripes must list the same keys as one map:\ngot  %q\nwant %q", r, keysOf(got), keysOf(want))
+		}
+		if got.More != want.More {
+			t.Fatalf("for %+v, More must say whether any keys follow: got %t, want %t", r, got.More, want.More)
+		}
+		if !reflect.DeepEqual(got, want) {
+			t.Fatalf("the values and versions for %+v differ from one map's:\ngot  %+v\nwant %+v", r, got, want)
+		}
 	}
 }
 
@@ -203,20 +250,30 @@ func TestStripesTogetherKeepTheLimitsOfAPage(t *testing.T) {
 	}
 	for _, prefix := range []string{"small", "large", "small 000", ""} {
 		want, got := scan(t, one, kv.Range{Prefix: prefix}), scan(t, many, kv.Range{Prefix: prefix})
-		assert.Equal(t, want.More, got.More, prefix)
-		assert.Equal(t, keysOf(want), keysOf(got), prefix)
+		if got.More != want.More {
+			t.Errorf("a scan of the prefix %q has More = %t, want %t", prefix, got.More, want.More)
+		}
+		if got, want := keysOf(got), keysOf(want); !slices.Equal(got, want) {
+			t.Errorf("a scan of the prefix %q lists %s, want %s", prefix, outline(got), outline(want))
+		}
 	}
 }
 
 func do(t *testing.T, s kv.Store, c kv.Command) kv.Result {
+	t.Helper()
 	r, err := s.Do(t.Context(), c)
-	require.NoError(t, err)
+	if err != nil {
+		t.Fatalf("Do on the key %q: %v", c.Key, err)
+	}
 	return r
 }
 
 func scan(t *testing.T, s kv.Store, r kv.Range) kv.Page {
+	t.Helper()
 	p, err := s.Scan(t.Context(), r)
-	require.NoError(t, err)
+	if err != nil {
+		t.Fatalf("Scan(%+v): %v", r, err)
+	}
 	return p
 }
 
@@ -225,6 +282,24 @@ func keysOf(p kv.Page) (keys []string) {
 		keys = append(keys, it.Key)
 	}
 	return keys
+}
+
+// outline describes a list of keys that may be too long to print.
+func outline(keys []string) string {
+	if len(keys) <= 10 {
+		return fmt.Sprintf("%q", keys)
+	}
+	return fmt.Sprintf("%d keys from %q to %q", len(keys), keys[0], keys[len(keys)-1])
+}
+
+// firstOutOfOrder returns the index of the first element that is not greater than the previous one, or -1.
+func firstOutOfOrder[T cmp.Ordered](s []T) int {
+	for i := 1; i < len(s); i++ {
+		if s[i] <= s[i-1] {
+			return i
+		}
+	}
+	return -1
 }
 
 // overtaken is a lock that somebody else gets first: the first goroutine to ask for it has
@@ -252,9 +327,17 @@ func TestWhoIsOvertakenOnTheWayToTheLockGetsTheLaterVersion(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			lock := new(overtaken)
 			s := open(lock)
-			lock.other = func() { assert.Equal(t, kv.Version(1), put(t, s, "a", "fast")) }
-			assert.Equal(t, kv.Version(2), put(t, s, "a", "slow"))
-			assert.Equal(t, "slow", get(t, s, "a"))
+			lock.other = func() {
+				if got := put(t, s, "a", "fast"); got != 1 {
+					t.Errorf("the put that overtakes gets version %d, want 1", got)
+				}
+			}
+			if got := put(t, s, "a", "slow"); got != 2 {
+				t.Errorf("the put that is overtaken gets version %d, want 2", got)
+			}
+			if got := get(t, s, "a"); got != "slow" {
+				t.Errorf("after both puts, the key holds %q, want %q", got, "slow")
+			}
 		})
 	}
 }
@@ -279,7 +362,9 @@ func TestAScanTakesTheLocksInOneOrder(t *testing.T) {
 	for _, r := range []kv.Range{{}, {Prefix: "z"}, {After: "a", Limit: 1}} {
 		notes = nil
 		scan(t, s, r)
-		assert.Equal(t, []string{"take 1", "take 2", "take 3", "free", "free", "free"}, notes, "a scan must take all locks, from the first to the last, before it frees any")
+		if want := []string{"take 1", "take 2", "take 3", "free", "free", "free"}; !slices.Equal(notes, want) {
+			t.Errorf("a scan must take all locks, from the first to the last, before it frees any; for %+v:\ngot  %q\nwant %q", r, notes, want)
+		}
 	}
 }
 
@@ -306,7 +391,9 @@ func TestAScanReadsOnlyWhileItHoldsTheLocks(t *testing.T) {
 	lock.write("before you took its lock")
 
 	p := scan(t, s, kv.Range{})
-	require.Len(t, p.Items, 1)
+	if len(p.Items) != 1 {
+		t.Fatalf("Scan returns the keys %q, want the store's one key", keysOf(p))
+	}
 	if when := string(p.Items[0].Value); when != "locked" {
 		t.Fatalf("The page shows a stripe as it was %s. A writer can get in then, so read the stripes while you hold the locks.", when)
 	}
@@ -314,15 +401,21 @@ func TestAScanReadsOnlyWhileItHoldsTheLocks(t *testing.T) {
 
 func TestBadRequestsAreRefusedAndChangeNothing(t *testing.T) {
 	each(t, func(t *testing.T, s kv.Store) {
-		_, err := s.Get(t.Context(), "")
-		assert.ErrorIs(t, err, kv.ErrInvalid)
-		_, err = s.Do(t.Context(), kv.Put("a", make([]byte, kv.MaxValue+1)))
-		assert.ErrorIs(t, err, kv.ErrInvalid)
-		_, err = s.Do(t.Context(), kv.Command{Key: "a"})
-		assert.ErrorIs(t, err, kv.ErrInvalid)
-		_, err = s.Scan(t.Context(), kv.Range{Limit: -1})
-		assert.ErrorIs(t, err, kv.ErrInvalid, "Scan must check its range, and refuse a negative limit")
-		assert.Equal(t, kv.Version(1), put(t, s, "a", "1"))
+		if _, err := s.Get(t.Context(), ""); !errors.Is(err, kv.ErrInvalid) {
+			t.Errorf("a get of the empty key: got error %v, want ErrInvalid", err)
+		}
+		if _, err := s.Do(t.Context(), kv.Put("a", make([]byte, kv.MaxValue+1))); !errors.Is(err, kv.ErrInvalid) {
+			t.Errorf("a put of too large a value: got error %v, want ErrInvalid", err)
+		}
+		if _, err := s.Do(t.Context(), kv.Command{Key: "a"}); !errors.Is(err, kv.ErrInvalid) {
+			t.Errorf("a command without an operation: got error %v, want ErrInvalid", err)
+		}
+		if _, err := s.Scan(t.Context(), kv.Range{Limit: -1}); !errors.Is(err, kv.ErrInvalid) {
+			t.Errorf("Scan must check its range, and refuse a negative limit: got error %v, want ErrInvalid", err)
+		}
+		if got := put(t, s, "a", "1"); got != 1 {
+			t.Errorf("the first put after the refusals gets version %d, want 1", got)
+		}
 	})
 }
 
@@ -374,7 +467,9 @@ func TestStripesHaveMoreIfAnyOfThemHas(t *testing.T) {
 			s := locked.NewStriped(2)
 			put(t, s, first, "")
 			put(t, s, second, "")
-			require.True(t, scan(t, s, kv.Range{Limit: 1}).More, "the page ends with %q, and %q follows, so More must be set", first, second)
+			if !scan(t, s, kv.Range{Limit: 1}).More {
+				t.Fatalf("the page ends with %q, and %q follows, so More must be set, but it is false", first, second)
+			}
 		}
 	}
 }

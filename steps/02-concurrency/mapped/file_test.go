@@ -1,15 +1,15 @@
 package mapped_test
 
 import (
+	"bytes"
 	"encoding/binary"
+	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"syscall"
 	"testing"
-
-	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/02-concurrency/mapped"
@@ -21,17 +21,17 @@ func written(t *testing.T) string {
 	s := open(t, path, 1<<16)
 	do(t, s, kv.Put("a", []byte("1")))
 	do(t, s, kv.Put("b", []byte("2")))
-	require.NoError(t, s.Close())
+	must(t, s.Close())
 	return path
 }
 
 // change overwrites bytes of a file.
 func change(t *testing.T, path string, at int64, b ...byte) {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
-	require.NoError(t, err)
+	must(t, err)
 	defer f.Close()
 	_, err = f.WriteAt(b, at)
-	require.NoError(t, err)
+	must(t, err)
 }
 
 func TestASpoiltFileIsRefusedForWhatItIs(t *testing.T) {
@@ -43,10 +43,10 @@ func TestASpoiltFileIsRefusedForWhatItIs(t *testing.T) {
 	}{
 		{"empty", cutTo(0), mapped.ErrForeign, "another name"},
 		{"something else", func(t *testing.T, p string) {
-			require.NoError(t, os.WriteFile(p, make([]byte, 1<<16), 0o600))
+			must(t, os.WriteFile(p, make([]byte, 1<<16), 0o600))
 		}, mapped.ErrForeign, "another name"},
 		{"a text", func(t *testing.T, p string) {
-			require.NoError(t, os.WriteFile(p, []byte("dear diary"), 0o600))
+			must(t, os.WriteFile(p, []byte("dear diary"), 0o600))
 		}, mapped.ErrForeign, "another name"},
 		{"a later format", func(t *testing.T, p string) { change(t, p, 8, 2) }, mapped.ErrFormat, "has version 2"},
 		{"cut inside the header", cutTo(100), mapped.ErrCutShort, "100 bytes"},
@@ -65,22 +65,26 @@ func TestASpoiltFileIsRefusedForWhatItIs(t *testing.T) {
 			path := written(t)
 			spoilt.spoil(t, path)
 			before, err := os.ReadFile(path)
-			require.NoError(t, err)
+			must(t, err)
 
 			_, err = mapped.Open(path, 0)
-			assert.ErrorIs(t, err, spoilt.want)
-			assert.ErrorContains(t, err, spoilt.says)
-			assert.ErrorContains(t, err, path)
+			if !errors.Is(err, spoilt.want) {
+				t.Errorf("Open: got error %v, want %v", err, spoilt.want)
+			}
+			wantAdvice(t, "Open", err, spoilt.says)
+			wantAdvice(t, "Open", err, path)
 
 			after, err := os.ReadFile(path)
-			require.NoError(t, err)
-			assert.Equal(t, before, after, "a refused file is left as it was")
+			must(t, err)
+			if !bytes.Equal(after, before) {
+				t.Errorf("Open has changed the file, which had %d bytes and now has %d: a refused file is left as it was", len(before), len(after))
+			}
 		})
 	}
 }
 
 func cutTo(size int64) func(*testing.T, string) {
-	return func(t *testing.T, path string) { require.NoError(t, os.Truncate(path, size)) }
+	return func(t *testing.T, path string) { must(t, os.Truncate(path, size)) }
 }
 
 // Damage to a file that is in use is noticed, too, as long as the file keeps its
@@ -89,79 +93,107 @@ func TestDamageToAFileInUseIsFoundOut(t *testing.T) {
 	path := someFile(t)
 	mine, yours := open(t, path, 1<<16), open(t, path, 1<<16)
 	do(t, mine, kv.Put("a", []byte("1")))
-	assert.Equal(t, "1", string(get(t, yours, "a").Value))
+	wantValue(t, yours, "a", "1")
 	do(t, mine, kv.Put("a", []byte("2")))
 	used, _, err := mine.Used()
-	require.NoError(t, err)
+	must(t, err)
 	change(t, path, 4096+int64(used)/2+20, 0xee)
 
-	_, err = yours.Get(t.Context(), "a")
-	assert.ErrorIs(t, err, mapped.ErrDamaged)
-	_, err = yours.Scan(t.Context(), kv.Range{})
-	assert.ErrorIs(t, err, mapped.ErrDamaged)
+	if _, err := yours.Get(t.Context(), "a"); !errors.Is(err, mapped.ErrDamaged) {
+		t.Errorf("Get from a damaged file: got error %v, want ErrDamaged", err)
+	}
+	if _, err := yours.Scan(t.Context(), kv.Range{}); !errors.Is(err, mapped.ErrDamaged) {
+		t.Errorf("Scan of a damaged file: got error %v, want ErrDamaged", err)
+	}
 	_, err = yours.Do(t.Context(), kv.Put("a", []byte("3")))
-	assert.ErrorIs(t, err, mapped.ErrDamaged)
-	assert.NotErrorIs(t, err, kv.ErrUnknown)
+	if !errors.Is(err, mapped.ErrDamaged) {
+		t.Errorf("a put into a damaged file: got error %v, want ErrDamaged", err)
+	}
+	if errors.Is(err, kv.ErrUnknown) {
+		t.Errorf("a put into a damaged file: got error %v, which must not wrap ErrUnknown", err)
+	}
 }
 
 func TestAFileThatIsCutShortInUseIsAnErrorAndNoCrash(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "x.kv")
 	s, err := mapped.Open(path, 0)
-	require.NoError(t, err)
+	must(t, err)
 	defer s.Close()
-	_, err = s.Do(t.Context(), kv.Put("k", []byte("v")))
-	require.NoError(t, err)
-	require.NoError(t, os.Truncate(path, 0))
-	_, err = s.Get(t.Context(), "k")
-	require.ErrorIs(t, err, mapped.ErrCutShort)
-	_, err = s.Do(t.Context(), kv.Put("k", []byte("v")))
-	require.ErrorIs(t, err, mapped.ErrCutShort)
+	if _, err := s.Do(t.Context(), kv.Put("k", []byte("v"))); err != nil {
+		t.Fatalf("a put before the file is cut: %v", err)
+	}
+	must(t, os.Truncate(path, 0))
+	if _, err := s.Get(t.Context(), "k"); !errors.Is(err, mapped.ErrCutShort) {
+		t.Fatalf("Get from a file that was cut: got error %v, want ErrCutShort", err)
+	}
+	if _, err := s.Do(t.Context(), kv.Put("k", []byte("v"))); !errors.Is(err, mapped.ErrCutShort) {
+		t.Fatalf("a put into a file that was cut: got error %v, want ErrCutShort", err)
+	}
 }
 
 func TestAFileThatIsRemovedInUseTakesNoMoreWrites(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "x.kv")
 	s, err := mapped.Open(path, 0)
-	require.NoError(t, err)
+	must(t, err)
 	defer s.Close()
-	require.NoError(t, os.Remove(path))
-	_, err = s.Do(t.Context(), kv.Put("k", []byte("v")))
-	require.ErrorIs(t, err, mapped.ErrRemoved)
+	must(t, os.Remove(path))
+	if _, err := s.Do(t.Context(), kv.Put("k", []byte("v"))); !errors.Is(err, mapped.ErrRemoved) {
+		t.Fatalf("a put into a file that was removed: got error %v, want ErrRemoved", err)
+	}
 }
 
 func TestASizeOutOfRangeIsRefused(t *testing.T) {
 	path := someFile(t)
 	for _, size := range []int64{-1, 1, mapped.MinSize - 1, mapped.MaxSize + 1} {
 		_, err := mapped.Open(path, size)
-		assert.ErrorIs(t, err, mapped.ErrSize)
-		assert.ErrorContains(t, err, "choose 8192 to")
+		if !errors.Is(err, mapped.ErrSize) {
+			t.Errorf("Open with a size of %d: got error %v, want ErrSize", size, err)
+		}
+		wantAdvice(t, fmt.Sprint("Open with a size of ", size), err, "choose 8192 to")
 	}
-	assert.NoFileExists(t, path)
+	if _, err := os.Lstat(path); err == nil {
+		t.Errorf("Open has refused every size, but has created %s", path)
+	}
 }
 
 func TestADirectoryIsNotAFile(t *testing.T) {
 	_, err := mapped.Open(t.TempDir(), 0)
-	assert.ErrorIs(t, err, mapped.ErrForeign)
-	assert.ErrorContains(t, err, "directory")
+	if !errors.Is(err, mapped.ErrForeign) {
+		t.Errorf("Open of a directory: got error %v, want ErrForeign", err)
+	}
+	wantAdvice(t, "Open of a directory", err, "directory")
 }
 
 func TestADirectoryThatIsMissingIsNamed(t *testing.T) {
 	_, err := mapped.Open(filepath.Join(t.TempDir(), "no", "such.kv"), 0)
-	assert.ErrorIs(t, err, fs.ErrNotExist)
-	assert.ErrorContains(t, err, "directory must exist")
+	if !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("Open in a missing directory: got error %v, want fs.ErrNotExist", err)
+	}
+	wantAdvice(t, "Open in a missing directory", err, "directory must exist")
 }
 
 func TestANewFileIsWhole(t *testing.T) {
 	path := someFile(t)
 	open(t, path, 1<<20+1)
 	b, err := os.ReadFile(path)
-	require.NoError(t, err)
-	assert.Len(t, b, 1<<20+1)
-	assert.Equal(t, "zeyrho02", string(b[:8]))
-	assert.Equal(t, uint64(1<<20+1), binary.LittleEndian.Uint64(b[16:]))
-	assert.Equal(t, make([]byte, 1<<20+1-4096), b[4096:])
+	must(t, err)
+	if len(b) != 1<<20+1 {
+		t.Errorf("the new file has %d bytes, want %d", len(b), 1<<20+1)
+	}
+	if got := string(b[:8]); got != "zeyrho02" {
+		t.Errorf("the new file begins with %q, want %q", got, "zeyrho02")
+	}
+	if got := binary.LittleEndian.Uint64(b[16:]); got != 1<<20+1 {
+		t.Errorf("the header gives the size as %d, want %d", got, 1<<20+1)
+	}
+	if log, zeros := b[4096:], make([]byte, 1<<20+1-4096); !bytes.Equal(log, zeros) {
+		t.Errorf("after the header come %d bytes, %d of them zeros, want %d zeros", len(log), bytes.Count(log, []byte{0}), len(zeros))
+	}
 	left, err := os.ReadDir(filepath.Dir(path))
-	require.NoError(t, err)
-	assert.Len(t, left, 1, "and nothing else is left")
+	must(t, err)
+	if len(left) != 1 {
+		t.Errorf("the directory holds %v, want the new file and nothing else", left)
+	}
 }
 
 // A hole in the file would become a SIGBUS on a full disk. File systems count blocks
@@ -169,12 +201,14 @@ func TestANewFileIsWhole(t *testing.T) {
 func TestANewFileHasNoHoles(t *testing.T) {
 	path := someFile(t)
 	open(t, path, 1<<20)
-	require.NoError(t, os.WriteFile(path+".zeros", make([]byte, 1<<20), 0o600))
-	assert.GreaterOrEqual(t, blocks(t, path), blocks(t, path+".zeros"))
+	must(t, os.WriteFile(path+".zeros", make([]byte, 1<<20), 0o600))
+	if got, want := blocks(t, path), blocks(t, path+".zeros"); got < want {
+		t.Errorf("the new file takes %d blocks, want at least the %d of a file of written zeros", got, want)
+	}
 }
 
 func blocks(t *testing.T, path string) int64 {
 	var info syscall.Stat_t
-	require.NoError(t, syscall.Stat(path, &info))
+	must(t, syscall.Stat(path, &info))
 	return info.Blocks
 }

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"zeyrho/steps/01-map/kv"
@@ -22,14 +21,14 @@ func TestAFailedFlockGivesUpItsTurn(t *testing.T) {
 	const limit = 10 * time.Second
 	path := filepath.Join(t.TempDir(), "some.kv")
 	s, err := mapped.Open(path, mapped.MinSize)
-	require.NoError(t, err)
+	must(t, err)
 	defer s.Close()
 	descriptor := descriptorOf(t, path)
 
 	holder, err := os.Open(path)
-	require.NoError(t, err)
+	must(t, err)
 	defer holder.Close()
-	require.NoError(t, syscall.Flock(int(holder.Fd()), syscall.LOCK_EX))
+	must(t, syscall.Flock(int(holder.Fd()), syscall.LOCK_EX))
 
 	done := make(chan error, 1)
 	go func() {
@@ -37,34 +36,56 @@ func TestAFailedFlockGivesUpItsTurn(t *testing.T) {
 		done <- err
 	}()
 	hasArrived := func() bool { return isWaitingForTheLock() || len(done) > 0 }
-	require.Eventually(t, hasArrived, limit, time.Millisecond, "the write must wait for the lock")
-	require.Empty(t, done, "another process has the lock, and the write has not waited for it")
+	if !becomesTrue(hasArrived, limit) {
+		t.Fatalf("the write must wait for the lock in writerLock.wait, but after %v it has neither got there nor returned", limit)
+	}
+	if len(done) > 0 {
+		t.Fatalf("another process has the lock, and the write has not waited for it: it returned %v", <-done)
+	}
 
 	repair := breakFlock(t, descriptor, path)
 	hasReturned := func() bool {
 		interruptSystemCalls()
 		return len(done) > 0
 	}
-	require.Eventually(t, hasReturned, limit, time.Millisecond, "flock has failed, so the write must return its error")
-	require.Error(t, <-done, "flock has failed, so this process does not have the lock")
+	if !becomesTrue(hasReturned, limit) {
+		t.Fatalf("flock has failed, so the write must return its error, but it still waits after %v", limit)
+	}
+	if err := <-done; err == nil {
+		t.Fatal("flock has failed, so this process does not have the lock: the write returned nil, want an error")
+	}
 
 	repair()
-	require.NoError(t, holder.Close())
+	must(t, holder.Close())
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	defer cancel()
-	_, err = s.Do(ctx, kv.Put("k", nil))
-	require.NoError(t, err, "after a flock that has failed, the token must come out of l.turn, or this process can never write again")
+	if _, err := s.Do(ctx, kv.Put("k", nil)); err != nil {
+		t.Fatalf("after a flock that has failed, the token must come out of l.turn, or this process can never write again: got error %v", err)
+	}
+}
+
+// becomesTrue checks a condition every millisecond, and reports whether it held within limit.
+func becomesTrue(condition func() bool, limit time.Duration) bool {
+	timeout, tick := time.After(limit), time.Tick(time.Millisecond)
+	for !condition() {
+		select {
+		case <-timeout:
+			return false
+		case <-tick:
+		}
+	}
+	return true
 }
 
 // descriptorOf returns the descriptor on which this process has the file open.
 func descriptorOf(t *testing.T, path string) int {
 	file, err := os.Stat(path)
-	require.NoError(t, err)
+	must(t, err)
 	links, _ := filepath.Glob("/proc/self/fd/*") // the pattern is valid
 	for _, link := range links {
 		if open, err := os.Stat(link); err == nil && os.SameFile(file, open) {
 			descriptor, err := strconv.Atoi(filepath.Base(link))
-			require.NoError(t, err)
+			must(t, err)
 			return descriptor
 		}
 	}
@@ -81,14 +102,14 @@ func isWaitingForTheLock() bool {
 // breakFlock replaces a descriptor with one that only names the file, and that flock refuses.
 func breakFlock(t *testing.T, descriptor int, path string) (repair func()) {
 	saved, err := unix.Dup(descriptor)
-	require.NoError(t, err)
+	must(t, err)
 	t.Cleanup(func() { unix.Close(saved) })
 
 	useless, err := unix.Open(path, unix.O_PATH, 0)
-	require.NoError(t, err)
+	must(t, err)
 	defer unix.Close(useless)
-	require.NoError(t, unix.Dup3(useless, descriptor, unix.O_CLOEXEC))
-	return func() { require.NoError(t, unix.Dup3(saved, descriptor, unix.O_CLOEXEC)) }
+	must(t, unix.Dup3(useless, descriptor, unix.O_CLOEXEC))
+	return func() { must(t, unix.Dup3(saved, descriptor, unix.O_CLOEXEC)) }
 }
 
 // interruptSystemCalls makes a flock that waits begin again, and so look its descriptor up again. It

@@ -2,12 +2,11 @@ package mapped_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"testing"
-
-	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/02-concurrency/codec"
@@ -49,7 +48,9 @@ func (m *memory) Write(at uint64, b []byte) {
 func replay(t *testing.T, m mapped.Memory) []kv.Entry {
 	t.Helper()
 	entries, err := drain(mapped.NewReader(m))
-	require.NoError(t, err, "the published length must cover whole frames and nothing else")
+	if err != nil {
+		t.Fatalf("the published length must cover whole frames and nothing else: a new reader got error %v", err)
+	}
 	return entries
 }
 
@@ -67,7 +68,9 @@ func entry(v kv.Version, c kv.Command) kv.Entry { return kv.Entry{Version: v, Co
 
 func appendCommand(t *testing.T, m mapped.Memory, c kv.Command) {
 	t.Helper()
-	require.NoError(t, mapped.Append(m, codec.Append(nil, c)))
+	if err := mapped.Append(m, codec.Append(nil, c)); err != nil {
+		t.Fatalf("Append of a command that fits: got error %v, want none", err)
+	}
 }
 
 type death struct{}
@@ -117,13 +120,19 @@ func TestAWriterMayDieAfterAnyStore(t *testing.T) {
 					if m.published != length {
 						want = append(want[:2:2], entry(3, fatal))
 					}
-					require.Equal(t, want, replay(t, m), "after %d stores", deaths)
+					if got := replay(t, m); !reflect.DeepEqual(got, want) {
+						t.Fatalf("after %d stores, the log holds\n%+v, want\n%+v", deaths, got, want)
+					}
 
 					appendCommand(t, m, next)
 					want = append(want[:len(want):len(want)], entry(kv.Version(len(want)+1), next))
-					require.Equal(t, want, replay(t, m), "after %d stores and another writer", deaths)
+					if got := replay(t, m); !reflect.DeepEqual(got, want) {
+						t.Fatalf("after %d stores and another writer, the log holds\n%+v, want\n%+v", deaths, got, want)
+					}
 				}
-				assert.Greater(t, deaths, 8, "there were stores to die after")
+				if deaths <= 8 {
+					t.Errorf("the writer was tried %d times, want more than 8, to show that there were stores to die after", deaths)
+				}
 			})
 		}
 	}
@@ -136,7 +145,9 @@ func TestAReaderSeesWholeCommandsOnlyAfterAnyStore(t *testing.T) {
 	looks := 0
 	m.stored = func() {
 		entries, err := drain(reader)
-		require.NoError(t, err, "a reader looked during Append, and found a published frame that was not whole")
+		if err != nil {
+			t.Fatalf("a reader looked during Append, and found a published frame that was not whole: %v", err)
+		}
 		seen = append(seen, entries...)
 		looks++
 	}
@@ -145,9 +156,13 @@ func TestAReaderSeesWholeCommandsOnlyAfterAnyStore(t *testing.T) {
 		c := kv.Put("k", bytes.Repeat([]byte{byte(v)}, int(v)))
 		appendCommand(t, m, c)
 		want = append(want, entry(v+1, c))
-		require.Equal(t, want, seen, "what is published is seen at once")
+		if !reflect.DeepEqual(seen, want) {
+			t.Fatalf("what is published is seen at once, but after Append the reader has seen\n%+v, want\n%+v", seen, want)
+		}
 	}
-	assert.Greater(t, looks, 500)
+	if looks <= 500 {
+		t.Errorf("the reader looked after %d stores, want more than 500", looks)
+	}
 }
 
 func TestWhatIsNotPublishedDoesNotCount(t *testing.T) {
@@ -155,9 +170,13 @@ func TestWhatIsNotPublishedDoesNotCount(t *testing.T) {
 	for i := range m.bytes {
 		m.bytes[i] = byte(rand.Uint32())
 	}
-	assert.Empty(t, replay(t, m))
+	if got := replay(t, m); len(got) != 0 {
+		t.Errorf("nothing is published, but the log holds %+v", got)
+	}
 	appendCommand(t, m, kv.Put("a", []byte("1")))
-	assert.Equal(t, []kv.Entry{entry(1, kv.Put("a", []byte("1")))}, replay(t, m))
+	if got, want := replay(t, m), []kv.Entry{entry(1, kv.Put("a", []byte("1")))}; !reflect.DeepEqual(got, want) {
+		t.Errorf("after one Append, the log holds\n%+v, want\n%+v", got, want)
+	}
 }
 
 func TestAFullLogStaysAsItIs(t *testing.T) {
@@ -166,20 +185,32 @@ func TestAFullLogStaysAsItIs(t *testing.T) {
 	appendCommand(t, m, kv.Put("a", []byte("2")))
 	want, remains := replay(t, m), bytes.Clone(m.bytes)
 
-	assert.ErrorIs(t, mapped.Append(m, codec.Append(nil, kv.Put("a", []byte("a longer one")))), mapped.ErrFull, "the payload would fit, but its frame does not")
+	if err := mapped.Append(m, codec.Append(nil, kv.Put("a", []byte("a longer one")))); !errors.Is(err, mapped.ErrFull) {
+		t.Errorf("the payload would fit, but its frame does not: got error %v, want ErrFull", err)
+	}
 
-	assert.Equal(t, want, replay(t, m))
-	assert.Equal(t, remains, m.bytes, "a refused Append must write nothing")
+	if got := replay(t, m); !reflect.DeepEqual(got, want) {
+		t.Errorf("after a refused Append, the log holds\n%+v, want\n%+v", got, want)
+	}
+	if !bytes.Equal(m.bytes, remains) {
+		t.Errorf("a refused Append must write nothing:\ngot  %x\nwant %x", m.bytes, remains)
+	}
 }
 
 func TestALogCanBeFilledToItsLastByte(t *testing.T) {
 	payload := codec.Append(nil, kv.Put("a", make([]byte, 4))) // 24 bytes, plus a header of 8
 	m := newMemory(3*32, 8)
 	for range 3 {
-		require.NoError(t, mapped.Append(m, payload), "a frame that ends at the last byte still fits")
+		if err := mapped.Append(m, payload); err != nil {
+			t.Fatalf("a frame that ends at the last byte still fits, but Append refuses 32 bytes at byte %d of %d: %v", m.published, m.Size(), err)
+		}
 	}
-	assert.ErrorIs(t, mapped.Append(m, payload), mapped.ErrFull)
-	assert.Len(t, replay(t, m), 3)
+	if err := mapped.Append(m, payload); !errors.Is(err, mapped.ErrFull) {
+		t.Errorf("Append to a log that is full to its last byte: got error %v, want ErrFull", err)
+	}
+	if got := len(replay(t, m)); got != 3 {
+		t.Errorf("the full log holds %d entries, want 3", got)
+	}
 }
 
 // The reader notices a change to any byte of a published frame, except for the padding.
@@ -188,40 +219,67 @@ func TestADamagedFrameIsRefused(t *testing.T) {
 	appendCommand(t, m, kv.Put("a", []byte("1")))
 	first := m.published
 	payload := codec.Append(nil, kv.Put("b", []byte("some value")))
-	require.NoError(t, mapped.Append(m, payload))
+	if err := mapped.Append(m, payload); err != nil {
+		t.Fatalf("Append of a second command: got error %v, want none", err)
+	}
 	for i := range 8 + len(payload) {
 		for bit := range 8 {
 			at := int(first) + i
 			m.bytes[at] ^= 1 << bit
 			entries, err := drain(mapped.NewReader(m))
-			require.ErrorIs(t, err, mapped.ErrDamaged, "bit %d of byte %d", bit, i)
-			require.Len(t, entries, 1, "the earlier entry can still be read")
+			if !errors.Is(err, mapped.ErrDamaged) {
+				t.Fatalf("reading a frame with bit %d of byte %d flipped: got error %v, want ErrDamaged", bit, i, err)
+			}
+			if len(entries) != 1 {
+				t.Fatalf("with bit %d of byte %d flipped, the reader returns %d entries, want 1: the earlier entry can still be read", bit, i, len(entries))
+			}
 			m.bytes[at] ^= 1 << bit
 		}
 	}
-	assert.Len(t, replay(t, m), 2)
+	if got := len(replay(t, m)); got != 2 {
+		t.Errorf("the repaired log holds %d entries, want 2", got)
+	}
 }
 
 func TestAnImpossibleLengthIsRefused(t *testing.T) {
 	m := newMemory(512, 8)
 	appendCommand(t, m, kv.Put("a", []byte("1")))
 	reader := mapped.NewReader(m)
-	_, err := drain(reader)
-	require.NoError(t, err)
+	if _, err := drain(reader); err != nil {
+		t.Fatalf("reading a log of one entry: %v", err)
+	}
 	for _, length := range []uint64{0, 4, m.published - 8, m.published + 4, 520, 1 << 63, 1<<64 - 1} {
 		good := m.published
 		m.published = length
 		_, _, err := reader.Next()
-		assert.ErrorIs(t, err, mapped.ErrDamaged, "%d", length)
+		if !errors.Is(err, mapped.ErrDamaged) {
+			t.Errorf("Next with a published length of %d: got error %v, want ErrDamaged", length, err)
+		}
 		if length > m.Size() {
-			require.NotPanics(t, func() { err = mapped.Append(m, nil) }, "Append must check the published length, here %d in a file of %d bytes", length, m.Size())
-			assert.ErrorIs(t, err, mapped.ErrDamaged, "the published length %d lies beyond the file", length)
+			err = appendWithoutPanic(t, m)
+			if !errors.Is(err, mapped.ErrDamaged) {
+				t.Errorf("the published length %d lies beyond the file: Append got error %v, want ErrDamaged", length, err)
+			}
 		}
 		m.published = good
 	}
 	_, ok, err := reader.Next()
-	assert.NoError(t, err)
-	assert.False(t, ok)
+	if err != nil {
+		t.Errorf("Next with the right length again: got error %v, want none", err)
+	}
+	if ok {
+		t.Error("Next with the right length again returns an entry, want the end of the log")
+	}
+}
+
+// appendWithoutPanic appends an empty payload, and ends the test if that panics.
+func appendWithoutPanic(t *testing.T, m *memory) error {
+	defer func() {
+		if r := recover(); r != nil {
+			t.Fatalf("Append must check the published length, here %d in a file of %d bytes, but it panics: %v", m.published, m.Size(), r)
+		}
+	}()
+	return mapped.Append(m, nil)
 }
 
 func FuzzAReaderBelievesNothing(f *testing.F) {
@@ -233,12 +291,16 @@ func FuzzAReaderBelievesNothing(f *testing.F) {
 		m := newMemory(0, 8)
 		m.bytes, m.published = b, published
 		entries, err := drain(mapped.NewReader(m))
-		if err != nil {
-			require.ErrorIs(t, err, mapped.ErrDamaged)
+		if err != nil && !errors.Is(err, mapped.ErrDamaged) {
+			t.Fatalf("reading the log: got error %v, want ErrDamaged or none", err)
 		}
 		for i, e := range entries {
-			require.Equal(t, kv.Version(i+1), e.Version)
-			require.NoError(t, e.Command.Check())
+			if e.Version != kv.Version(i+1) {
+				t.Fatalf("an entry has version %d, want %d", e.Version, i+1)
+			}
+			if err := e.Command.Check(); err != nil {
+				t.Fatalf("the reader returns %+v, which Check refuses: %v", e, err)
+			}
 		}
 	})
 }

@@ -14,8 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-
 	"zeyrho/steps/02-concurrency/mapped"
 )
 
@@ -44,6 +42,14 @@ func endWithParent(parent int) {
 	}
 }
 
+// must ends the test if a call that it relies on has failed.
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 // child is a process that plays a role. It and the test talk in lines.
 type child struct {
 	t   *testing.T
@@ -58,10 +64,10 @@ func start(t *testing.T, role, path string, args ...string) *child {
 	cmd.Env = append(os.Environ(), roleVariable+"="+role, "GORACE=atexit_sleep_ms=0")
 	cmd.Stderr = os.Stderr
 	in, err := cmd.StdinPipe()
-	require.NoError(t, err)
+	must(t, err)
 	out, err := cmd.StdoutPipe()
-	require.NoError(t, err)
-	require.NoError(t, cmd.Start())
+	must(t, err)
+	must(t, cmd.Start())
 	t.Cleanup(func() {
 		cmd.Process.Kill()
 		cmd.Wait()
@@ -73,7 +79,9 @@ func start(t *testing.T, role, path string, args ...string) *child {
 func (c *child) line() string {
 	c.t.Helper()
 	line, err := c.out.ReadString('\n')
-	require.NoError(c.t, err, "the child said %q and no more", line)
+	if err != nil {
+		c.t.Fatalf("the child said %q and no more: %v", line, err)
+	}
 	return strings.TrimSuffix(line, "\n")
 }
 
@@ -82,14 +90,16 @@ func (c *child) end() {
 	c.t.Helper()
 	c.in.Close()
 	rest, err := io.ReadAll(c.out)
-	require.NoError(c.t, err)
-	require.NoError(c.t, c.cmd.Wait(), "%s", rest)
+	must(c.t, err)
+	if err := c.cmd.Wait(); err != nil {
+		c.t.Fatalf("the child ended with %v, want success; it said: %s", err, rest)
+	}
 }
 
 // kill ends the child at once, wherever it is.
 func (c *child) kill() {
 	c.t.Helper()
-	require.NoError(c.t, c.cmd.Process.Kill())
+	must(c.t, c.cmd.Process.Kill())
 	c.cmd.Wait()
 }
 
@@ -98,13 +108,15 @@ func (c *child) kill() {
 func (c *child) stop() {
 	c.t.Helper()
 	_, err := fmt.Fprintln(c.in)
-	require.NoError(c.t, err)
+	must(c.t, err)
 	var status syscall.WaitStatus
 	for {
 		_, err := syscall.Wait4(c.cmd.Process.Pid, &status, syscall.WUNTRACED, nil)
 		if err != syscall.EINTR {
-			require.NoError(c.t, err)
-			require.True(c.t, status.Stopped(), "%v", status)
+			must(c.t, err)
+			if !status.Stopped() {
+				c.t.Fatalf("the child has the wait status %#x, want it stopped", status)
+			}
 			return
 		}
 	}
@@ -112,7 +124,7 @@ func (c *child) stop() {
 
 func (c *child) resume() {
 	c.t.Helper()
-	require.NoError(c.t, c.cmd.Process.Signal(syscall.SIGCONT))
+	must(c.t, c.cmd.Process.Signal(syscall.SIGCONT))
 }
 
 // someFile returns the path of a file that does not exist yet.
@@ -121,7 +133,9 @@ func someFile(t *testing.T) string { return filepath.Join(t.TempDir(), "some.kv"
 func open(t *testing.T, path string, size int64) *mapped.Store {
 	t.Helper()
 	s, err := mapped.Open(path, size)
-	require.NoError(t, err)
+	if err != nil {
+		t.Fatalf("Open with a size of %d: %v", size, err)
+	}
 	t.Cleanup(func() { s.Close() })
 	return s
 }
@@ -131,13 +145,15 @@ func open(t *testing.T, path string, size int64) *mapped.Store {
 func otherLock(t *testing.T, path string) (free func()) {
 	t.Helper()
 	f, err := os.Open(path)
-	require.NoError(t, err)
+	must(t, err)
 	err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	if err == syscall.EWOULDBLOCK {
 		f.Close()
 		return nil
 	}
-	require.NoError(t, err)
+	if err != nil {
+		t.Fatalf("taking the lock as another process would: %v", err)
+	}
 	return func() { f.Close() }
 }
 
@@ -148,7 +164,9 @@ func otherLockSoon(t *testing.T, path string) (free func()) {
 		if free := otherLock(t, path); free != nil {
 			return free
 		}
-		require.Less(t, looks, 5000, "the lock was never given back")
+		if looks >= 5000 {
+			t.Fatalf("the lock was never given back: it is still taken after %d looks", looks)
+		}
 		<-time.After(time.Millisecond)
 	}
 }

@@ -9,9 +9,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
-
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/02-concurrency/store"
 )
@@ -19,21 +16,32 @@ import (
 // open opens step 02's store, as one more process would.
 func open(t *testing.T, file string) kv.Store {
 	s, err := store.Open(store.Config{File: file, Size: 1 << 20})
-	require.NoError(t, err)
-	t.Cleanup(func() { assert.NoError(t, s.Close()) })
+	if err != nil {
+		t.Fatalf("opening the store: %v", err)
+	}
+	t.Cleanup(func() {
+		if err := s.Close(); err != nil {
+			t.Errorf("closing the store: %v", err)
+		}
+	})
 	return s
 }
 
 func write(t *testing.T, s kv.Store, seats int) {
-	_, err := s.Do(t.Context(), kv.Put("seats", []byte(strconv.Itoa(seats))))
-	assert.NoError(t, err)
+	if _, err := s.Do(t.Context(), kv.Put("seats", []byte(strconv.Itoa(seats)))); err != nil {
+		t.Errorf("writing %d seats: %v", seats, err)
+	}
 }
 
 func read(t *testing.T, s kv.Store) int {
 	it, err := s.Get(t.Context(), "seats")
-	assert.NoError(t, err)
+	if err != nil {
+		t.Errorf("reading the seats: %v", err)
+	}
 	seats, err := strconv.Atoi(string(it.Value))
-	assert.NoError(t, err)
+	if err != nil {
+		t.Errorf("read %q seats, want a number: %v", it.Value, err)
+	}
 	return seats
 }
 
@@ -77,8 +85,12 @@ func TestACopyOfTheRealStoreThatLagsIsCaught(t *testing.T) {
 		write(t, alice, 40)
 		if carolReadsACopy {
 			data, err := os.ReadFile(file)
-			require.NoError(t, err)
-			require.NoError(t, os.WriteFile(file+".copy", data, 0o600))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := os.WriteFile(file+".copy", data, 0o600); err != nil {
+				t.Fatal(err)
+			}
 			carol = open(t, file+".copy")
 		}
 
