@@ -28,6 +28,17 @@ func UntilInterrupted() (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(context.Background(), ends...)
 }
 
+// Verb carries out a command and returns its exit status.
+type Verb func(ctx context.Context, args []string) (int, error)
+
+// Run runs a verb until it ends or is interrupted, and concludes it.
+func Run(program, name string, verb Verb, args []string) int {
+	ctx, stop := UntilInterrupted()
+	defer stop()
+	status, err := verb(ctx, args)
+	return Conclude(ctx, program, name, status, err)
+}
+
 // Conclude reports how a verb has ended, and returns the exit status.
 func Conclude(ctx context.Context, program, verb string, status int, err error) int {
 	switch {

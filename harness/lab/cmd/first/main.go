@@ -25,13 +25,7 @@ const (
 	exitUndecided = 5 // the output is the ending, unless a scenario finds harm
 )
 
-func main() {
-	ctx, stop := cmdline.UntilInterrupted()
-	status, err := run(ctx, os.Args[1:])
-	status = cmdline.Conclude(ctx, "harness", "stories", status, err)
-	stop()
-	os.Exit(status)
-}
+func main() { os.Exit(cmdline.Run("harness", "stories", run, os.Args[1:])) }
 
 func run(ctx context.Context, args []string) (status int, err error) {
 	var step int

@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/rig/cmdline"
 )
 
-var verbs = map[string]func(context.Context, []string) (int, error){
+var verbs = map[string]cmdline.Verb{
 	"problems": problems.Print,
 	"mark":     problems.Mark,
 }

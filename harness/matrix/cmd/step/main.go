@@ -9,10 +9,4 @@ import (
 	"zeyrho/harness/rig/cmdline"
 )
 
-func main() {
-	ctx, stop := cmdline.UntilInterrupted()
-	status, err := steptest.Run(ctx, os.Args[1:])
-	status = cmdline.Conclude(ctx, "harness", "step", status, err)
-	stop()
-	os.Exit(status)
-}
+func main() { os.Exit(cmdline.Run("harness", "step", steptest.Run, os.Args[1:])) }
