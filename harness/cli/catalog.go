@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/judge/stages"
 	"zeyrho/harness/matrix"
+	"zeyrho/harness/util/slicesx"
 )
 
 // withJudgeTests adds the judge's tests to the scenarios, as cells that can be listed and judged but not run.
@@ -25,12 +26,10 @@ func withJudgeTests(all []matrix.Scenario) []matrix.Scenario {
 
 // findScenario returns the named scenario of the matrix or test of the judge.
 func findScenario(name string) (matrix.Scenario, error) {
-	var names []string
-	for _, s := range withJudgeTests(matrix.All()) {
-		if s.Name == name {
-			return s, nil
-		}
-		names = append(names, s.Name)
+	all := withJudgeTests(matrix.All())
+	names := slicesx.Map(all, func(s matrix.Scenario) string { return s.Name })
+	if i := slices.Index(names, name); i >= 0 {
+		return all[i], nil
 	}
 	if s, ok := matrix.FindOutsideMatrix(name); ok {
 		return s, nil

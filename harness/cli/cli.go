@@ -1,24 +1,27 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"os"
-	"slices"
+	"strings"
 
 	"zeyrho/harness/judge"
 	"zeyrho/harness/judge/program/launch"
 	"zeyrho/harness/lab/problems"
 	"zeyrho/harness/matrix/steptest"
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // verb is one of the harness's commands.
 type verb struct {
 	name  string
 	short string // what it does, in a line
-	run   func(ctx context.Context, args []string) (int, error)
+	run   cmdline.Verb
 }
 
 func verbs() []verb {
@@ -72,12 +75,13 @@ type program struct {
 }
 
 func (p program) run(ctx context.Context, args []string) int {
+	introduction := cmp.Or(p.welcome, p.listing())
 	if len(args) == 0 || args[0] == "-h" || args[0] == "--help" || args[0] == "help" {
-		p.help(os.Stdout)
+		p.help(os.Stdout, introduction)
 		return cmdline.ExitOK
 	}
 	if args[0] == "help-all" {
-		p.usage(os.Stdout)
+		p.help(os.Stdout, p.listing())
 		return cmdline.ExitOK
 	}
 	for _, v := range p.verbs {
@@ -87,32 +91,23 @@ func (p program) run(ctx context.Context, args []string) int {
 		}
 	}
 	fmt.Fprintf(os.Stderr, "%s: no command %q\n\n", p.name, args[0])
-	p.help(os.Stderr)
+	p.help(os.Stderr, introduction)
 	return cmdline.ExitUsage
 }
 
-func (p program) help(w io.Writer) {
-	if p.welcome == "" {
-		p.usage(w)
-		return
-	}
-	fmt.Fprintf(w, "%s\n\nusage: %s COMMAND [flags]\n\n%s", p.about, p.command, p.welcome)
+func (p program) help(w io.Writer, text string) {
+	fmt.Fprintf(w, "%s\n\nusage: %s COMMAND [flags]\n\n%s", p.about, p.command, text)
 }
 
-func (p program) usage(w io.Writer) {
-	fmt.Fprintf(w, "%s\n\nusage: %s COMMAND [flags]\n\n", p.about, p.command)
-	listed := slices.DeleteFunc(slices.Clone(p.verbs), func(v verb) bool { return v.short == "" })
-	width := 8
-	for _, v := range listed {
-		width = max(width, len(v.name))
-	}
-	for _, v := range listed {
-		fmt.Fprintf(w, "  %-*s  %s\n", width, v.name, v.short)
-	}
-	fmt.Fprint(w, `
+// listing returns the whole help: the verbs, the exit statuses and the notes.
+func (p program) listing() string {
+	listed := slicesx.Filter(p.verbs, func(v verb) bool { return v.short != "" })
+	rows := slicesx.Map(listed, func(v verb) string { return "  " + v.name + "\t" + v.short })
+	return strings.Join(plain.Align(rows), "\n") + `
+
 Each command lists its flags with -h. The exit status is 0 if everything came
 out as expected, 1 if a guarantee was broken (or a planned failure did not
 show), 2 if a run was inconclusive, 3 if the command line makes no sense or
 asks for nothing that could be run, and 130 if ctrl-C interrupted it.
-`, p.notes)
+` + p.notes
 }

@@ -98,7 +98,7 @@ func (d Download) verbs() []verb {
 }
 
 // needsSources returns a verb that only says how to get to command.
-func needsSources(command string) func(context.Context, []string) (int, error) {
+func needsSources(command string) cmdline.Verb {
 	return refuse(`this needs the sources and Go.
 Install Go (https://go.dev/dl/), clone the repository that this program was
 released from, go into it, and type:

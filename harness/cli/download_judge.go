@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"flag"
 	"fmt"
 	"strings"
 
@@ -36,15 +35,10 @@ For JSON and more: %[1]s try -h
 `
 
 // judgeStage returns the verb judge-N for a stage, a part or a challenge.
-func (d Download) judgeStage(which string) func(context.Context, []string) (int, error) {
-	return func(ctx context.Context, args []string) (int, error) {
-		if cmdline.AsksForHelp(args) {
-			name := cmp.Or(strings.Trim(which, "0123456789"), "N")
-			fmt.Printf(judgeHelp, cmdline.Harness(), "judge-"+name, course.ListParts(), course.ListChallenges())
-			return cmdline.ExitOK, flag.ErrHelp
-		}
-		return d.targets().Judge(ctx, which, args)
-	}
+func (d Download) judgeStage(which string) cmdline.Verb {
+	name := "judge-" + cmp.Or(strings.Trim(which, "0123456789"), "N")
+	help := fmt.Sprintf(judgeHelp, cmdline.Harness(), name, course.ListParts(), course.ListChallenges())
+	return withHelp(help, func(ctx context.Context, args []string) (int, error) { return d.targets().Judge(ctx, which, args) })
 }
 
 func (d Download) host() judge.Host { return judge.Host{Stage08: d.writeStage08} }

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"regexp"
@@ -44,9 +45,20 @@ func (d Download) makeVerb(args []string) (verb, bool) {
 }
 
 // refuse returns a verb that only says what to do instead.
-func refuse(format string, args ...any) func(context.Context, []string) (int, error) {
+func refuse(format string, args ...any) cmdline.Verb {
 	return func(context.Context, []string) (int, error) {
 		return cmdline.ExitUsage, fmt.Errorf(format, args...)
+	}
+}
+
+// withHelp returns a verb that answers -h with help, and leaves everything else to run.
+func withHelp(help string, run cmdline.Verb) cmdline.Verb {
+	return func(ctx context.Context, args []string) (int, error) {
+		if cmdline.AsksForHelp(args) {
+			fmt.Print(help)
+			return cmdline.ExitOK, flag.ErrHelp
+		}
+		return run(ctx, args)
 	}
 }
 
@@ -61,7 +73,7 @@ func verbFirst(args []string) []string {
 }
 
 // printProblems returns the verb problems-N, which takes make's SEED=…, also from the environment.
-func printProblems(chapter string) func(context.Context, []string) (int, error) {
+func printProblems(chapter string) cmdline.Verb {
 	return func(ctx context.Context, args []string) (int, error) {
 		if cmdline.AsksForHelp(args) {
 			return problems.Print(ctx, []string{"-h"})

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"flag"
 	"fmt"
 
 	"zeyrho/harness/judge/course"
@@ -31,12 +30,7 @@ func (d Download) partVerbs() (all []verb) {
 }
 
 // runPart returns the verb run-PART.
-func (d Download) runPart(name string) func(context.Context, []string) (int, error) {
-	return func(ctx context.Context, args []string) (int, error) {
-		if cmdline.AsksForHelp(args) {
-			fmt.Printf(runPartHelp, cmdline.Harness(), name)
-			return cmdline.ExitOK, flag.ErrHelp
-		}
-		return d.targets().Launch(ctx, name, args)
-	}
+func (d Download) runPart(name string) cmdline.Verb {
+	help := fmt.Sprintf(runPartHelp, cmdline.Harness(), name)
+	return withHelp(help, func(ctx context.Context, args []string) (int, error) { return d.targets().Launch(ctx, name, args) })
 }

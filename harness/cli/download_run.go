@@ -64,12 +64,8 @@ func (d Download) runStep(args []string) (status int, ran bool) {
 }
 
 // refuseStep returns the verb for a run-N or a fresh-N that names no step or asks for help.
-func (d Download) refuseStep(kind, which string) func(context.Context, []string) (int, error) {
-	return func(_ context.Context, args []string) (int, error) {
-		if !cmdline.AsksForHelp(args) {
-			return cmdline.ExitUsage, fmt.Errorf("there is no step %q. Type %s-1 to %[2]s-8:\n%s\n\nFor your own store, name a part after run-: %s", which, kind, d.stepList(), course.ListParts())
-		}
-		fmt.Printf(`usage: %[1]s %[2]s-N [GROUP=a] [ACKS=async]
+func (d Download) refuseStep(kind, which string) cmdline.Verb {
+	help := fmt.Sprintf(`usage: %[1]s %[2]s-N [GROUP=a] [ACKS=async]
 
 run-N starts our step N and opens its shell. Type help there; ctrl-D leaves it.
 fresh-N first deletes the data that run-N has kept, for that group if you name one.
@@ -79,8 +75,7 @@ In step 8, GROUP=a and GROUP=b each start one of two groups of nodes.
 
 To give a step flags, leave out the dash: %[1]s run 7 -h
 `, cmdline.Harness(), kind, d.stepList())
-		return cmdline.ExitOK, flag.ErrHelp
-	}
+	return withHelp(help, refuse("there is no step %q. Type %s-1 to %[2]s-8:\n%s\n\nFor your own store, name a part after run-: %s", which, kind, d.stepList(), course.ListParts()))
 }
 
 func (d Download) stepList() string {

@@ -165,7 +165,7 @@ func publish(f benchResult, file, page, place string) (int, error) {
 	return cmdline.ExitOK, nil
 }
 
-// benchResult are what a measurement found.
+// benchResult is what a measurement found.
 type benchResult interface{ WriteTable(io.Writer) }
 
 // profiled runs the comparisons and writes one CPU profile of this process and of the Go

@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/matrix/report"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/util/slicesx"
 )
 
 func runList(_ context.Context, args []string) (int, error) {
@@ -45,10 +46,7 @@ func runList(_ context.Context, args []string) (int, error) {
 func listScenario(w io.Writer, s matrix.Scenario) {
 	var questions []string
 	lines := map[string]string{}
-	for _, c := range s.Cells {
-		if !applies(c) {
-			continue
-		}
+	for _, c := range slicesx.Filter(s.Cells, applies) {
 		if lines[c.Asks] == "" {
 			questions = append(questions, c.Asks)
 		}

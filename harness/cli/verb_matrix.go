@@ -15,13 +15,12 @@ import (
 
 func runMatrix(ctx context.Context, args []string) (int, error) {
 	fs := cmdline.Flags("matrix", "Runs every scenario that applies against every step and prints the matrix.\nSome cells must fail: the harness has to see the violation, and the step that\nfixes it is named.")
-	var sel selection
+	sel := selection{size: rig.Quick}
 	sel.register(fs)
 	svg := fs.String("svg", "", "also draw the matrix to this `file`")
 	if err := cmdline.Parse(fs, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
-	sel.size = rig.Quick
 	m, took, err := sel.run(ctx)
 	if err != nil {
 		return cmdline.ExitUsage, err

@@ -26,6 +26,7 @@ import (
 	"zeyrho/harness/rig/real"
 	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/util/stall"
 	"zeyrho/harness/zoo"
 )
@@ -267,12 +268,8 @@ func (h *mutantRun) line(id, by, seeds, seconds, title string) {
 
 // write prints the findings for the bugs that escaped, or for the bug if there was only one.
 func (m *mutants) write(w io.Writer) {
-	caught := 0
-	for _, b := range m.Bugs {
-		if b.Caught {
-			caught++
-			continue
-		}
+	escaped := slicesx.Filter(m.Bugs, func(b mutant) bool { return !b.Caught })
+	for _, b := range escaped {
 		if b.World == zoo.GoTest {
 			fmt.Fprintf(w, "\n%s should be caught by go test %s -run %s, but %s\n", b.ID, b.Scenario, b.Checker, b.Reason)
 			continue
@@ -283,7 +280,7 @@ func (m *mutants) write(w io.Writer) {
 	if len(m.Bugs) == 1 && m.OK {
 		fmt.Fprintf(w, "\n%s\n", strings.Join(plain.Wrap(m.Bugs[0].Reason, 78), "\n"))
 	}
-	fmt.Fprintf(w, "\n%d of %d bugs were caught.\n", caught, len(m.Bugs))
+	fmt.Fprintf(w, "\n%d of %d bugs were caught.\n", len(m.Bugs)-len(escaped), len(m.Bugs))
 }
 
 // seek is the counterpart of provoke for a bug that a search finds.

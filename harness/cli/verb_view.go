@@ -28,18 +28,16 @@ checkers say about it. The page needs no network:
   go run ./harness view .build/runs/yours-hello-1.jsonl -open`)
 	out := fs.String("o", "", "write the page to this `file` (default: next to the history)")
 	open := fs.Bool("open", false, "open the page in a browser")
-	if err := cmdline.ParseFlags(fs, args); err != nil {
+	files, err := cmdline.ParseOperands(fs, args)
+	switch {
+	case err != nil:
 		return cmdline.ExitUsage, err
-	}
-	file := fs.Arg(0)
-	if fs.NArg() > 1 { // flags may follow the file
-		if err := cmdline.Parse(fs, fs.Args()[1:]); err != nil {
-			return cmdline.ExitUsage, err
-		}
-	}
-	if file == "" {
+	case len(files) > 1:
+		return cmdline.ExitUsage, fmt.Errorf("unexpected argument %q; see -h", files[1])
+	case len(files) == 0 || files[0] == "":
 		return cmdline.ExitUsage, errors.New("which history? Name a file; run keeps them in .build/runs")
 	}
+	file := files[0]
 	if *out == "" {
 		*out = strings.TrimSuffix(strings.TrimSuffix(file, ".gz"), ".jsonl") + ".html"
 	}
