@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // Result is what came of one test.
@@ -75,16 +77,9 @@ type Scale func(level int) string
 // Score adds up the results of a store's tests, which are in the order of their levels.
 func Score(folder string, tests []Test, scale Scale) Sheet {
 	s := Sheet{Folder: folder, Exercise: ownStore, Tests: tests}
-	for _, test := range tests {
-		if test.Result == Pass {
-			s.Points++
-		}
-		if test.Result.counts() {
-			s.Possible++
-		} else {
-			s.Undecided++
-		}
-	}
+	s.Points = slicesx.Count(tests, func(test Test) bool { return test.Result == Pass })
+	s.Possible = slicesx.Count(tests, func(test Test) bool { return test.Result.counts() })
+	s.Undecided = len(tests) - s.Possible
 	for _, r := range []Result{Fail, Inconclusive} {
 		if i := indexOf(tests, r); i >= 0 && s.Again == "" {
 			s.Again = tests[i].Again

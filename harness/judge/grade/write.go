@@ -4,10 +4,13 @@ import (
 	"encoding/xml"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/util/spreadsheet"
 )
 
@@ -40,19 +43,12 @@ func (s Sheet) score() string {
 // CSV returns a row for each store and a column for each test. A test's cell is 1 or 0,
 // or empty if the test does not count. There must be a sheet, and all must have the same tests.
 func CSV(sheets []Sheet) string {
-	rows := [][]string{sheets[0].header()}
-	for _, s := range sheets {
-		rows = append(rows, s.row())
-	}
-	return spreadsheet.CSV(rows)
+	return spreadsheet.CSV(append([][]string{sheets[0].header()}, slicesx.Map(sheets, Sheet.row)...))
 }
 
 func (s Sheet) header() []string {
-	cells := []string{"student", "verdict", "points", "possible"}
-	for _, test := range s.Tests {
-		cells = append(cells, test.Name)
-	}
-	return append(cells, "figures", "why", "again", "undecided")
+	tests := slicesx.Map(s.Tests, func(test Test) string { return test.Name })
+	return slices.Concat([]string{"student", "verdict", "points", "possible"}, tests, []string{"figures", "why", "again", "undecided"})
 }
 
 func (s Sheet) row() []string {
@@ -85,11 +81,7 @@ func JUnit(sheets []Sheet) string {
 		Failures int      `xml:"failures,attr"`
 		Cases    []Sheet  `xml:"testcase"`
 	}{Name: ownStore, Tests: len(sheets), Cases: sheets}
-	for _, s := range sheets {
-		if s.Why != "" {
-			suite.Failures++
-		}
-	}
+	suite.Failures = slicesx.Count(sheets, func(s Sheet) bool { return s.Why != "" })
 	text, _ := xml.MarshalIndent(suite, "", "  ") // any string and number can be encoded
 	return string(text)
 }
@@ -119,5 +111,5 @@ var markup = regexp.MustCompile("[\\\\`*_\\[\\]<>|&~#$]")
 
 // literal returns Markdown that shows text as it is, on one line.
 func literal(text string) string {
-	return markup.ReplaceAllString(strings.Join(strings.Fields(text), " "), `\$0`)
+	return markup.ReplaceAllString(plain.OneLine(text), `\$0`)
 }

@@ -18,6 +18,7 @@ import (
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/util/gocmd"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Change is how the files that one step uses differ from ours. Its zero value means that nothing is known.
@@ -163,16 +164,10 @@ func (c Change) HasTest(dir, name string) bool {
 }
 
 // Packages returns the folders of the steps in which code has changed. Tests do not count.
-func (c Change) Packages() (dirs []string) {
-	for _, p := range c.parts {
-		dirs = append(dirs, p.dir())
-	}
-	if c.base == "" {
-		for _, file := range c.files {
-			if isSource(file) {
-				dirs = append(dirs, path.Dir(file))
-			}
-		}
+func (c Change) Packages() []string {
+	dirs := slicesx.Map(c.parts, part.dir)
+	if c.base == "" { // without git, only the files are known
+		dirs = slicesx.Map(slicesx.Filter(c.files, isSource), path.Dir)
 	}
 	slices.Sort(dirs)
 	return slices.Compact(dirs)

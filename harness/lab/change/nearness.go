@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/zoo"
 )
 
@@ -62,26 +64,22 @@ func nameIn(dir, function string) string {
 // Shares counts the names that occur both in the changed lines and in those that a bug adds or removes.
 // That tells two rules of one function apart.
 func (c Change) Shares(bug zoo.Bug) int {
-	var changed []string
+	var changed, edited []line
 	for _, p := range c.parts {
-		changed = append(changed, namesIn(p.differing)...)
+		changed = append(changed, p.differing...)
 	}
-	shared := map[string]bool{}
 	for _, e := range bug.Edits {
-		for _, name := range namesIn(differing(linesOf(e.Old, 1), linesOf(e.New, 1))) {
-			if slices.Contains(changed, name) {
-				shared[name] = true
-			}
-		}
+		edited = append(edited, differing(linesOf(e.Old, 1), linesOf(e.New, 1))...)
 	}
-	return len(shared)
+	ours := namesIn(edited)
+	return slicesx.Count(namesIn(changed), func(name string) bool { return slices.Contains(ours, name) })
 }
 
-// namesIn returns the names in lines, without the short ones that stand everywhere, such as receivers and err.
+// namesIn returns each name in lines once, without the short ones that stand everywhere, such as receivers and err.
 func namesIn(lines []line) (names []string) {
 	for _, l := range lines {
 		for _, t := range l.tokens {
-			if len(t) > len("err") && token.IsIdentifier(t) {
+			if len(t) > len("err") && token.IsIdentifier(t) && !slices.Contains(names, t) {
 				names = append(names, t)
 			}
 		}
@@ -97,9 +95,7 @@ func Disturbs(root string, bug zoo.Bug) bool {
 		if err != nil || e.Old == "" { // the edit names no lines
 			return false
 		}
-		body, old, fresh := words(f.Body), words(e.Old), words(e.New)
+		body, old, fresh := plain.OneLine(f.Body), plain.OneLine(e.Old), plain.OneLine(e.New)
 		return !strings.Contains(body, old) || strings.Contains(fresh, old) && strings.Contains(body, fresh)
 	})
 }
-
-func words(code string) string { return strings.Join(strings.Fields(code), " ") }

@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/lab/story/storyrun"
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/util/gocmd"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Opening is how the stories with which make step-N begins have ended.
@@ -93,10 +94,8 @@ func (o *Opening) add(step int, runs []storyrun.Run) {
 	} else {
 		o.earlier += len(runs)
 	}
-	for _, t := range runs {
-		if t.Failed() {
-			o.failures = append(o.failures, o.examine(step, t))
-		}
+	for _, t := range slicesx.Filter(runs, storyrun.Run.Failed) {
+		o.failures = append(o.failures, o.examine(step, t))
 	}
 	slices.SortStableFunc(o.failures, compareFailures)
 }

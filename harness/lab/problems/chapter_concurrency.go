@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // operation is a bar in a history of one key, which holds 0 at first.
@@ -64,7 +66,7 @@ func (h history) isLinearizable() bool { return ordersThat(len(h), h.explainedBy
 
 // answersOf returns the values that get i could return, if it were the only get.
 func (h history) answersOf(i int) (values []int) {
-	puts := slices.DeleteFunc(slices.Clone(h), func(op operation) bool { return !op.isPut })
+	puts := slicesx.Filter(h, func(op operation) bool { return op.isPut })
 	for _, source := range append(slices.Clone(puts), operation{start: -2, end: -1}) {
 		overwritten := slices.ContainsFunc(puts, func(put operation) bool { return source.precedes(put) && put.precedes(h[i]) })
 		if !overwritten && !h[i].precedes(source) {
@@ -157,13 +159,8 @@ func judgeHistories(rng *rand.Rand) (task, bool) {
 
 // hasTwoAnswers reports whether the gets of h don't all return the same value.
 func (h history) hasTwoAnswers() bool {
-	answers := map[int]bool{}
-	for _, op := range h {
-		if !op.isPut {
-			answers[op.value] = true
-		}
-	}
-	return len(answers) > 1
+	gets := slicesx.Filter(h, func(op operation) bool { return !op.isPut })
+	return slices.ContainsFunc(gets, func(op operation) bool { return op.value != gets[0].value })
 }
 
 func fillInRead(rng *rand.Rand) (task, bool) {

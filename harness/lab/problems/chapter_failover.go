@@ -81,11 +81,10 @@ func electLeader(rng *rand.Rand) (task, bool) {
 	logs, _ := runRaft(rng, 7)
 	down := rng.Perm(len(logs))[:1]
 	var rows table
-	var byLength []raftLog // what a voter sees who compares only lengths
 	for i, log := range logs {
 		rows.add("%s\t%s", node(i), strings.Join(numerals(log), " "))
-		byLength = append(byLength, ofOneTerm(len(log)))
 	}
+	byLength := each(logs, func(l raftLog) raftLog { return ofOneTerm(len(l)) }) // what a voter sees who compares only lengths
 	found := winners(logs, down)
 	return task{
 		text: []string{

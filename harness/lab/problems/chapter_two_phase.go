@@ -83,10 +83,8 @@ func splitAfter(trace []string, groups int) (unsafe []string) {
 
 func crashCoordinator(rng *rand.Rand) (task, bool) {
 	groups := []string{"a", "b", "c", "d", "e"}
-	messages := []string{tellClient}
-	for _, group := range groups {
-		messages = append(messages, "tells group "+group+" to commit, which it does")
-	}
+	tellGroup := func(group string) string { return "tells group " + group + " to commit, which it does" }
+	messages := append([]string{tellClient}, each(groups, tellGroup)...)
 	trace := interleave(rng, [][]string{{writeRecord, syncRecord, eraseRecord}, shuffled(rng, messages...)})
 	unsafe := splitAfter(trace, len(groups))
 	return task{

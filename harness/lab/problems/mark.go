@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/util/colour"
 	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/slicesx"
 )
 
 // The verdicts on an answer. They are also the words in the CSV.
@@ -62,21 +63,17 @@ func markAll(class []submission) (sheets []markedSheet) {
 
 // marked marks a sheet. If it can't, the result's note says why.
 func (s submission) marked() markedSheet {
-	if s.err != nil {
-		return notMarked(s.file, s.err)
+	m, err := markedSheet{file: s.file}, s.err
+	if err == nil {
+		err = m.mark()
 	}
-	m := markedSheet{file: s.file}
-	if err := m.mark(); err != nil {
-		m.note = notMarked(s.file, err).note
+	if pathErr, ok := errors.AsType[*os.PathError](err); ok {
+		err = pathErr.Err // the report names the file
+	}
+	if err != nil {
+		m.note = "not marked: " + err.Error()
 	}
 	return m
-}
-
-func notMarked(file string, why error) markedSheet {
-	if pathErr, ok := errors.AsType[*os.PathError](why); ok {
-		why = pathErr.Err // the report names the file
-	}
-	return markedSheet{file: file, note: "not marked: " + why.Error()}
 }
 
 func (m *markedSheet) mark() error {
@@ -126,13 +123,8 @@ func (c chapter) markAnswer(i int, t task, texts []string) markedAnswer {
 	return markedAnswer{verdict: right}
 }
 
-func (m markedSheet) points() (points int) {
-	for _, a := range m.answers {
-		if a.verdict == right {
-			points++
-		}
-	}
-	return points
+func (m markedSheet) points() int {
+	return slicesx.Count(m.answers, func(a markedAnswer) bool { return a.verdict == right })
 }
 
 func (m markedSheet) print(w io.Writer, withKey bool) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/util/stall"
 )
 
@@ -135,14 +136,11 @@ func (t *tally) suspect(pkg string) test {
 }
 
 // unfinished returns the running tests of a package, except those that wait for a subtest.
-func (t *tally) unfinished(pkg string) (tests []test) {
-	for _, r := range t.running {
-		isSubtest := func(other test) bool { return other.pkg == pkg && strings.HasPrefix(other.name, r.name+"/") }
-		if r.pkg == pkg && !slices.ContainsFunc(t.running, isSubtest) {
-			tests = append(tests, r)
-		}
-	}
-	return tests
+func (t *tally) unfinished(pkg string) []test {
+	running := slicesx.Filter(t.running, func(r test) bool { return r.pkg == pkg })
+	return slicesx.Filter(running, func(r test) bool {
+		return !slices.ContainsFunc(running, func(other test) bool { return strings.HasPrefix(other.name, r.name+"/") })
+	})
 }
 
 // addHang puts a test that has stalled before the other failures.

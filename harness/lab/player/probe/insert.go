@@ -77,11 +77,6 @@ func (in *inserter) statements(list []ast.Stmt) {
 }
 
 func (in *inserter) statement(s ast.Stmt) {
-	switch s.(type) {
-	case *ast.IfStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.RangeStmt:
-		in.site().IsTest = true
-	}
-
 	switch s := s.(type) {
 	case *ast.AssignStmt:
 		in.spellIfWorth(s.Rhs...)
@@ -96,7 +91,10 @@ func (in *inserter) statement(s ast.Stmt) {
 		in.outcome(withoutNot(s.Cond))
 		in.decides(s.Cond)
 	case *ast.SwitchStmt:
+		in.site().IsTest = true
 		in.outcome(s.Tag)
+	case *ast.TypeSwitchStmt, *ast.RangeStmt:
+		in.site().IsTest = true
 	case *ast.ReturnStmt:
 		in.returned(s.Results)
 	}
@@ -140,13 +138,13 @@ func (in *inserter) cases(s *ast.SwitchStmt) {
 
 func (in *inserter) condition(e ast.Expr) {
 	if in.beginAt(withoutNot(e)) {
-		in.site().IsTest = true
 		in.decides(e)
 	}
 }
 
 // decides notes that the site is a condition, and spells that.
 func (in *inserter) decides(condition ast.Expr) {
+	in.site().IsTest = true
 	in.site().takenIf = fmt.Sprint(withoutNot(condition) == condition)
 	in.spellIfWorth(withoutNot(condition))
 }

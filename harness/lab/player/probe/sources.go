@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/util/typecheck"
 	"zeyrho/harness/zoo"
 )
@@ -64,12 +65,8 @@ func (s sources) edit(root string, edits []zoo.Edit) error {
 
 // checkTypes fills in info for the packages of the functions. Their files are read unless parsed has them.
 func checkTypes(ctx context.Context, root string, set *token.FileSet, parsed map[string]*ast.File, functions []zoo.Function, info *types.Info) error {
-	var dirs []string
-	for _, f := range functions {
-		if dir := filepath.Dir(f.File); !slices.Contains(dirs, dir) {
-			dirs = append(dirs, dir)
-		}
-	}
+	dirs := slicesx.Map(functions, func(f zoo.Function) string { return filepath.Dir(f.File) })
+	dirs = slices.Compact(slices.Sorted(slices.Values(dirs)))
 	if len(dirs) == 0 {
 		return nil
 	}
