@@ -12,15 +12,20 @@ case $java in *' version "1.'* | *' version "9'* | *' version "10'[.+]*)
 esac
 settings=$(env | grep -E '^[A-Z_]*JAVA[A-Z_]*=' | sort) # such as JDK_JAVAC_OPTIONS
 
-sources=$(find -L . -name '.?*' -prune -o \
-	\( -name '*.java' -o -name '*.jar' -o -name '*.sh' \) -exec cksum {} + | sort)
-[ -n "$sources" ] # if find has failed, an old build must not pass for the current one
-sum=$(printf '%s\n' "$sources" "$java" "$settings" | cksum)
-built=.build/classes/${sum%% *}
+classes() { # prints the folder for the classes of the sources as they are now
+	sources=$(find -L . -name '.?*' -prune -o \
+		\( -name '*.java' -o -name '*.jar' -o -name '*.sh' \) -exec cksum {} + | sort)
+	[ -n "$sources" ] || return # if find has failed, an old build must not pass for the current one
+	sum=$(printf '%s\n' "$sources" "$java" "$settings" | cksum)
+	echo ".build/classes/${sum%% *}"
+}
 
-if [ ! -d "$built" ]; then
+built=$(classes)
+while [ ! -d "$built" ]; do
 	mkdir -p "$built-$$" # a folder of its own, since several stores may start at once
 	javac -encoding UTF-8 -cp 'lib/*' -sourcepath . -d "$built-$$" ./*.java
-	mv "$built-$$" "$built"
-fi
+	now=$(classes) # you may have saved a file in the meantime
+	if [ "$now" = "$built" ]; then mv "$built-$$" "$built"; else rm -r "$built-$$"; fi
+	built=$now
+done
 exec java -cp "$built:lib/*" Store

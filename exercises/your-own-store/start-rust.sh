@@ -29,7 +29,14 @@ settings() {
 sum=$(printf '%s\n' "$sources" "$rust" "$(settings)" | cksum)
 
 # Cargo lists every file that the last build has read: also included files, and your crates in other folders.
-inputs() { sed "s/^[^:]*://; s/['\"]/\\\\&/g" "$program.d" | xargs cksum; } 2>/dev/null
+listed() { sed "s/^[^:]*://; s/['\"]/\\\\&/g" "$program.d" | xargs cksum; }
+# It leaves out the manifests of those crates and of a workspace. They lie in the folders above the files.
+inputs() {
+	listed
+	listed | cut -d ' ' -f 3- | awk '{ while (sub("/[^/]*$", "") && !seen[$0]++) print }' | while read -r folder; do
+		cksum "$folder"/Cargo.* || true
+	done
+} 2>/dev/null
 
 last=$(cat "$built/last" 2>/dev/null) || true
 program=${last%%:*}

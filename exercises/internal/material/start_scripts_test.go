@@ -46,6 +46,9 @@ func TestTheRustStarterBuildsAgainAfterAnyChange(t *testing.T) {
 		echo 'wal = { path = "../wal" }' >>Cargo.toml; echo 'fn main() { print!("{}", wal::N) }' >store.rs`)
 	assert.Equal(t, "1", run(`echo 'pub const N: u8 = 1;' >../wal/src/lib.rs; sh start.sh`))
 	assert.Equal(t, "2", run(`echo 'pub const N: u8 = 2;' >../wal/src/lib.rs; touch -t 200101010000 ../wal/src/lib.rs; sh start.sh`))
+	assert.Equal(t, "1", run(`echo 'pub const N: u8 = 1 + cfg!(feature = "sync") as u8;' >../wal/src/lib.rs
+		printf '[features]\nsync = []\n' >>../wal/Cargo.toml; sh start.sh`))
+	assert.Equal(t, "2", run(`echo 'default = ["sync"]' >>../wal/Cargo.toml; sh start.sh`))
 
 	assert.Equal(t, "2", run(`fake cargo 'echo building >&2; exit 1'; PORT=1 DIR=a sh start.sh`), "nothing has changed")
 	assert.Equal(t, "building\n", run(`fake rustc 'echo rustc 1.100.0'; sh start.sh`))
@@ -62,5 +65,9 @@ func TestTheJavaStarterBuildsAgainAfterAnyChange(t *testing.T) {
 	assert.Equal(t, "running\n", run("PORT=1 sh start.sh"), "nothing has changed")
 	assert.Equal(t, "building\nrunning\n", run("JDK_JAVAC_OPTIONS=-g sh start.sh"))
 	assert.Equal(t, "building\nrunning\n", run(javac("11.0.30+7")+"sh start.sh"))
+
+	const savedMeanwhile = `fake javac 'case $1 in -J*) ;; *) echo building; echo edit >Store.java ;; esac'; `
+	assert.Equal(t, "building\nbuilding\nrunning\n", run(savedMeanwhile+"sh start.sh"))
+	assert.Equal(t, "building\nrunning\n", run(": >Store.java; sh start.sh"), "the classes of the edit are not taken for those before it")
 	assert.Contains(t, run(javac("1.8.0_472-b08")+"sh start.sh"), "needs Java 11 or later")
 }
