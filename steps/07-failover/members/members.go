@@ -51,11 +51,11 @@ type Members struct {
 
 	first []node.ID // the other nodes that a new cluster begins with: its "first members"
 
-	current     []snapshot.Member
-	deciding    []Voter        // commitVoters(current), which every turn asks for
-	unapplied   []loggedChange // the changes after LastApplied, up to scanned
-	scanned     node.Position  // how far the log has been searched for changes
-	refreshedAt uint64         // the value of LastApplied when current was worked out; 0 forces a refresh
+	current      []snapshot.Member
+	commitVoters []Voter        // of current; every turn asks for them
+	unapplied    []loggedChange // the changes after LastApplied, up to scanned
+	scanned      node.Position  // how far the log has been searched for changes
+	refreshedAt  uint64         // the value of LastApplied when current was worked out; 0 forces a refresh
 
 	goal    uint64        // a future voter has caught up once it has the log up to this index
 	goalSet time.Duration // when goal was set
@@ -130,7 +130,7 @@ func (m *Members) refresh() {
 
 	m.announce(next, removed)
 	m.current = next
-	m.deciding = commitVoters(next)
+	m.commitVoters = commitVoters(next)
 	m.refreshedAt = m.Replica.LastApplied
 }
 

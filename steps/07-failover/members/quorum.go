@@ -21,7 +21,7 @@ func (m *Members) Voters() []Voter { return votersOf(m.All()) }
 // The caller must not modify the slice.
 func (m *Members) CommitVoters() []Voter {
 	m.refresh()
-	return m.deciding
+	return m.commitVoters
 }
 
 // IsVoter reports whether node id, with the given disk, is a voter.
