@@ -52,7 +52,7 @@ func grade(args []string) error {
 	fs := flag.NewFlagSet("grade", flag.ExitOnError)
 	var to reports
 	fs.BoolVar(&to.asJSON, "json", false, "print a line of JSON for each clone")
-	fs.StringVar(&to.junitFile, "junit", "", "also write a JUnit report to this `file`")
+	fs.StringVar(&to.junitFile, "junit", "", "also write a JUnit report to this `file`, whose name must end in .xml")
 	fs.StringVar(&to.csvFile, "csv", "", "also write a table for a spreadsheet to this `file`, whose name must end in .csv")
 	fs.BoolVar(&to.byteOrderMark, "bom", false, "begin that table with a byte order mark, which Excel needs for a name like Zoë")
 	limit := fs.Duration("limit", 5*time.Minute, "how long judging one clone may take")

@@ -22,21 +22,25 @@ type reports struct {
 }
 
 func (to reports) check() error {
+	if to.junitFile != "" && !strings.HasSuffix(strings.ToLower(to.junitFile), ".xml") { // as in -junit class/*, which would replace a bundle
+		return fmt.Errorf("-junit %q: the name must end in .xml", to.junitFile)
+	}
 	return cmp.Or(spreadsheet.CheckBOM(to.csvFile, to.byteOrderMark), spreadsheet.CheckName(to.csvFile))
 }
 
-// report judges each clone and prints its verdict. It also adds the verdict to the files, which are complete after each
-// clone, so an interruption loses nothing.
-func (to reports) report(ctx context.Context, clones []string, judged func(clone string) result) error {
-	table := csvTable{file: to.csvFile, byteOrderMark: to.byteOrderMark}
-	suite := junitSuite{file: to.junitFile}
+// report judges each clone, prints its verdict and adds it to the table. The JUnit report begins with its counts, so
+// it is written at the end, also after an interruption.
+func (to reports) report(ctx context.Context, clones []string, judged func(clone string) result) (err error) {
+	var results []result
+	defer func() { err = errors.Join(err, to.writeJUnit(results)) }()
 	for i, clone := range clones {
 		fmt.Fprintf(os.Stderr, "Judging %s (%d of %d) …\n", clone, i+1, len(clones))
 		r := judged(clone)
 		if ctx.Err() != nil {
 			return errors.New("interrupted")
 		}
-		if err := errors.Join(to.print(r), table.add(r), suite.add(r)); err != nil {
+		results = append(results, r)
+		if err := errors.Join(to.print(r), to.addRow(r, i == 0)); err != nil {
 			return err
 		}
 	}
@@ -55,15 +59,9 @@ func (to reports) print(r result) error {
 // longestCell is how many characters of a cell are kept. A student's code can print more than a spreadsheet's cell holds.
 const longestCell = 10_000
 
-// csvTable is a table with a row for each clone. Its first row replaces the file.
-type csvTable struct {
-	file          string // "" means none
-	byteOrderMark bool
-	size          int
-}
-
-func (t *csvTable) add(r result) error {
-	if t.file == "" {
+// addRow adds a verdict to the table. The first replaces the file.
+func (to reports) addRow(r result, isFirst bool) error {
+	if to.csvFile == "" {
 		return nil
 	}
 	var cells []string
@@ -71,68 +69,49 @@ func (t *csvTable) add(r result) error {
 	for _, text := range []string{r.Clone, exercise, r.Verdict, r.Why, r.Commit, r.Latest, r.Note} {
 		cells = append(cells, spreadsheet.TextCell(fmt.Sprintf("%.*s", longestCell, text)))
 	}
-	text := spreadsheet.CSV([][]string{cells})
-	if t.size == 0 {
-		text = t.head() + text
+	row := spreadsheet.CSV([][]string{cells})
+	if isFirst {
+		return os.WriteFile(to.csvFile, []byte(to.tableHead()+row), 0o644)
 	}
-	err := writeAt(t.file, t.size, text, t.size == 0)
-	t.size += len(text)
-	return err
+
+	f, err := os.OpenFile(to.csvFile, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteString(row)
+	return errors.Join(err, f.Close())
 }
 
-func (t *csvTable) head() string {
+func (to reports) tableHead() string {
 	titles := spreadsheet.CSV([][]string{{"student", "exercise", "verdict", "why", "commit", "latest", "note"}})
-	if t.byteOrderMark {
+	if to.byteOrderMark {
 		return saved.Mark + titles
 	}
 	return titles
 }
 
-// junitSuite is a JUnit report, with a test case for each clone. Its first case replaces the file.
+// junitSuite is a JUnit report, with a test case for each clone.
 type junitSuite struct {
-	file            string // "" means none
-	tests, failures int
-	casesSize       int
+	XMLName  struct{} `xml:"testsuite"`
+	Name     string   `xml:"name,attr"`
+	Tests    int      `xml:"tests,attr"`
+	Failures int      `xml:"failures,attr"`
+	Results  []result `xml:"testcase"`
 }
 
-// junitHeadSize is the length of the report's first line. Spaces fill it up, so its counts can grow without moving the cases.
-const junitHeadSize = 80
-
-func (s *junitSuite) add(r result) error {
-	if s.file == "" {
+func (to reports) writeJUnit(results []result) error {
+	if to.junitFile == "" || len(results) == 0 {
 		return nil
 	}
-	var text strings.Builder
-	encoder := xml.NewEncoder(&text)
-	encoder.Indent("  ", "  ")
-	if err := encoder.EncodeElement(r, xml.StartElement{Name: xml.Name{Local: "testcase"}}); err != nil {
-		return err
+	suite := junitSuite{Name: "exercise " + results[0].Exercise, Tests: len(results), Results: results}
+	for _, r := range results {
+		if r.Why != "" {
+			suite.Failures++
+		}
 	}
-	testCase := "\n" + text.String()
-
-	s.tests++
-	if r.Why != "" {
-		s.failures++
-	}
-	head := fmt.Sprintf(`<testsuite name="exercise %s" tests="%d" failures="%d">`, r.Exercise, s.tests, s.failures)
-	if err := writeAt(s.file, 0, fmt.Sprintf("%-*s", junitHeadSize, head), s.tests == 1); err != nil {
-		return err
-	}
-	err := writeAt(s.file, junitHeadSize+s.casesSize, testCase+"\n</testsuite>", false)
-	s.casesSize += len(testCase)
-	return err
-}
-
-// writeAt writes text into a file at offset. If isNew is set, it first creates the file, or empties it.
-func writeAt(file string, offset int, text string, isNew bool) error {
-	flags := os.O_WRONLY
-	if isNew {
-		flags |= os.O_CREATE | os.O_TRUNC
-	}
-	f, err := os.OpenFile(file, flags, 0o644)
+	text, err := xml.MarshalIndent(suite, "", "  ")
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteAt([]byte(text), int64(offset))
-	return errors.Join(err, f.Close())
+	return os.WriteFile(to.junitFile, text, 0o644)
 }
