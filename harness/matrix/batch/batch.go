@@ -122,16 +122,20 @@ type Batch struct {
 
 	// Meanwhile, if not nil, is other work for the processors, and gives the batch two queues. The real jobs mostly
 	// wait, so they start at once. The simulated ones only compute, so they start when Meanwhile has returned.
-	// If it returns ErrEnough, that ends the batch.
-	Meanwhile func() error
+	// Until then, the progress bar's text is its own. If it returns true, that ends the batch. Nothing cuts it short.
+	Meanwhile func() (isEnough bool)
 
-	done atomic.Int64
+	done   atomic.Int64
+	isLent atomic.Bool // Meanwhile has the progress bar
 }
 
 // Run runs the jobs, and those that were inconclusive once more, alone.
 func (b *Batch) Run(ctx context.Context, jobs []Job) ([]Run, error) {
 	defer b.Progress.Clear()
 	runs, err := b.sideBySide(ctx, jobs)
+	if errors.Is(err, errEnough) {
+		return slices.DeleteFunc(runs, func(r Run) bool { return r.Scenario == "" }), nil
+	}
 	for i := 0; i < len(runs) && err == nil; i++ {
 		if b.Enough != nil && result.Status(Cells(runs)) == cmdline.ExitViolation {
 			break
@@ -161,7 +165,7 @@ func (b *Batch) repeatIfUndecided(ctx context.Context, first Run) (counts Run, e
 
 // Repeat runs a job once more, alone.
 func (b *Batch) Repeat(ctx context.Context, j Job) (Run, error) {
-	b.Progress.Show(int(b.done.Load()), fmt.Sprintf("%s × %s once more, alone", j.Scenario, j.Cell.Column))
+	b.Progress.Say(fmt.Sprintf("%s × %s once more, alone", j.Scenario, j.Cell.Column))
 	return b.runJob(ctx, j, b.Suffix+"-again")
 }
 
@@ -190,33 +194,35 @@ func (b *Batch) sideBySide(ctx context.Context, jobs []Job) ([]Run, error) {
 	if b.Meanwhile == nil {
 		queue(2, func(Job) bool { return true })
 	} else {
+		b.isLent.Store(true)
 		group.Go(func() error {
-			if err := b.Meanwhile(); err != nil {
-				return err
+			isEnough := b.Meanwhile()
+			b.isLent.Store(false)
+			if isEnough {
+				return errEnough
 			}
 			queue(1, func(j Job) bool { return j.Cell.World == matrix.Sim })
 			return nil
 		})
 		queue(3, func(j Job) bool { return j.Cell.World != matrix.Sim })
 	}
-	if err := group.Wait(); !errors.Is(err, ErrEnough) {
-		return runs, err
-	}
-	return slices.DeleteFunc(runs, func(r Run) bool { return r.Scenario == "" }), nil
+	return runs, group.Wait()
 }
 
-// ErrEnough ends the other jobs of a batch.
-var ErrEnough = errors.New("one failure is enough")
+// errEnough ends the other jobs of a batch.
+var errEnough = errors.New("one failure is enough")
 
-// firstRun runs a job beside others. It returns ErrEnough too if its run ends the batch.
+// firstRun runs a job beside others. It returns errEnough too if its run ends the batch.
 func (b *Batch) firstRun(ctx context.Context, j Job) (Run, error) {
 	if j.applies() {
-		b.Progress.Show(int(b.done.Load()), fmt.Sprintf("%s × %s", j.Scenario, j.Cell.Column))
-		defer b.done.Add(1)
+		defer func() { b.Progress.Count(int(b.done.Add(1))) }()
+		if !b.isLent.Load() {
+			b.Progress.Say(fmt.Sprintf("%s × %s", j.Scenario, j.Cell.Column))
+		}
 	}
 	r, err := b.runJob(ctx, j, b.Suffix)
 	if err == nil && b.Enough != nil && b.Enough(r) {
-		return r, ErrEnough
+		return r, errEnough
 	}
 	return r, err
 }

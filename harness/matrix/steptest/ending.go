@@ -22,7 +22,7 @@ func (t *tester) writeEnding() {
 	} else {
 		t.tellVerdict(findings)
 	}
-	if t.stopped {
+	if t.hasStopped() {
 		t.writeLeftOut()
 	}
 }
@@ -32,7 +32,7 @@ func (t *tester) tellVerdict(findings []finding) {
 	isProven := len(findings) > 0 && t.isProven(findings[0])
 	isBroken := isProven && !t.isOurLimit(findings[0])
 	hasRace := slices.ContainsFunc(t.failures, gotest.Failure.IsRace)
-	if t.failedStory != nil && !isBroken && !hasRace && !t.stopped {
+	if t.failedStory != nil && !isBroken && !hasRace && !t.hasStopped() {
 		fmt.Fprintf(t.out, "%s\n", t.failedStory)
 		t.writeNoHarm()
 		return
@@ -42,6 +42,8 @@ func (t *tester) tellVerdict(findings []finding) {
 		fmt.Fprint(t.out, t.change)
 	}
 	switch {
+	case t.goTestHangs():
+		t.tellGoTest(t.nearestFailure())
 	case isBroken, isProven && !hasRace:
 		t.tellFinding(findings[0])
 	case len(t.failures) > 0:

@@ -18,7 +18,7 @@ import (
 // nearestFailure returns the failure to tell. A hang or a race explains the others. A transcript comes
 // last, because accepting it would hide what another test has found.
 func (t *tester) nearestFailure() gotest.Failure {
-	if t.stopped {
+	if t.goTestHangs() {
 		return t.failures[0]
 	}
 	changed := t.change.Packages()
@@ -34,7 +34,7 @@ func (t *tester) nearestFailure() gotest.Failure {
 func (t *tester) tellGoTest(f gotest.Failure) {
 	section := ""
 	switch {
-	case t.stopped:
+	case t.goTestHangs():
 		t.marked(result.Unexpected, "A Go test hangs: %s", t.fileOf(f))
 	case f.IsRace():
 		t.marked(result.Unexpected, "Step %s is broken: a Go test has found a data race.", t.step)
@@ -53,7 +53,7 @@ func (t *tester) tellGoTest(f gotest.Failure) {
 	} else {
 		t.verbatim("again", f.Command())
 	}
-	if t.stopped || f.IsRace() {
+	if t.goTestHangs() || f.IsRace() {
 		return
 	}
 

@@ -53,7 +53,7 @@ func TestTheFirstHarmEndsTheRunOnlyAfterAChange(t *testing.T) {
 	assert.False(t, run.isEnough(run.runs[0]))
 
 	run.change, run.withTests = changedSnapshots(t, "return"), true
-	run.stopped = run.isEnough(run.runs[0])
+	assert.True(t, run.hasStopped())
 	assert.Regexp(t, `(?s)\nYou changed Catchup.save, in \S+:3.\n‼ Step 06 is broken.*read: +docs/inside/06-catchup.md#save-it\n`+
 		`.*Not run: \d+ of \d+ cells, and the Go tests.*matrix -steps 6; go test ./steps/06-catchup/...\n$`, finish(run))
 }
@@ -112,7 +112,7 @@ func TestAClockInTheMapIsNamedButAPrintIsNot(t *testing.T) {
 		run := pretend("01", asPlanned)
 		run.root, run.change = withHarness, change.Find(t.Context(), clone.Dir, "01")
 		run.writeEnding()
-		require.NoError(t, run.writeVarying(t.Context()))
+		run.writeVarying(run.findVarying(t.Context()))
 		said := fmt.Sprint(run.out)
 		assert.Equal(t, isNamed, strings.Contains(said, file+":8: time.Now\n"), said)
 		assert.Equal(t, !isNamed, strings.HasSuffix(said, "as planned.\n"), said)

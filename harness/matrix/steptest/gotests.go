@@ -63,10 +63,12 @@ func (t *tester) runGoTests(ctx context.Context, bar *progress.Bar) error {
 		bar.Say("the Go tests" + how)
 		keep := keepingPrograms(t.step+strings.Join(flags, ""), packages)
 		o, err := gotest.RunWithin(ctx, log, limits, slices.Concat(flags, keep, []string{timeout}, packages)...)
-		t.addGoTests(o, how)
+		if err == nil {
+			t.addGoTests(o, how)
+		}
 		return err
 	}
-	if err := test(""); err != nil || t.stopped || t.step != raceStep {
+	if err := test(""); err != nil || t.goTestHangs() || t.step != raceStep {
 		return err
 	}
 
@@ -114,7 +116,10 @@ func keepingPrograms(name string, packages []string) []string {
 func (t *tester) addGoTests(o gotest.Outcome, how string) {
 	t.goTests = append(t.goTests, goTests{o, how})
 	t.failures = slices.Concat(o.Failures, t.failures) // a race explains what has failed without the detector
-	t.stopped = o.Hung
+}
+
+func (t *tester) goTestHangs() bool {
+	return slices.ContainsFunc(t.goTests, func(o goTests) bool { return o.Hung })
 }
 
 // writeGoTests sums up each run of go test.

@@ -1,6 +1,7 @@
 package steptest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -23,6 +24,9 @@ func (t *tester) seeksHarm() bool { return !t.wantsAll && len(t.change.Packages(
 func (t *tester) isEnough(r batch.Run) bool {
 	return r.Hangs() || t.seeksHarm() && slices.ContainsFunc(findingsOf([]batch.Run{r}, false), t.isCertain)
 }
+
+// hasStopped reports whether a hang or harm has ended the run.
+func (t *tester) hasStopped() bool { return t.goTestHangs() || slices.ContainsFunc(t.runs, t.isEnough) }
 
 // runAll runs the jobs and the Go tests, and prints what came out as planned.
 func (t *tester) runAll(ctx context.Context, bar *progress.Bar) error {
@@ -55,8 +59,7 @@ func (t *tester) runAll(ctx context.Context, bar *progress.Bar) error {
 // cannot show harm.
 func (t *tester) runUntilHarm(ctx context.Context, b *batch.Batch) (err error) {
 	t.runs, err = b.Run(ctx, t.nearestFirst(slices.Concat(t.jobs())))
-	t.stopped = slices.ContainsFunc(t.runs, t.isEnough)
-	if err != nil || t.stopped {
+	if err != nil || t.hasStopped() {
 		return err
 	}
 	t.writeLessons()
@@ -64,8 +67,8 @@ func (t *tester) runUntilHarm(ctx context.Context, b *batch.Batch) (err error) {
 	return t.runGoTests(ctx, b.Progress)
 }
 
-// runAtOnce keeps the processors busy: the Go tests run while the real scenarios wait. If a Go test hangs, no
-// scenario counts, because the test shows the hang with the fewest goroutines.
+// runAtOnce keeps the processors busy: the Go tests run while the real scenarios wait. They go on even if a
+// scenario hangs, because a test shows a hang with the fewest goroutines.
 func (t *tester) runAtOnce(ctx context.Context, b *batch.Batch) error {
 	shown, rest := t.jobs()
 	lessons := lessonRuns{runs: make([]batch.Run, len(shown)), missing: len(shown)}
@@ -74,22 +77,17 @@ func (t *tester) runAtOnce(ctx context.Context, b *batch.Batch) error {
 			b.Progress.Above(t.out, t.lessonsIn(lessons.runs))
 		}
 	}
-	b.Meanwhile = func() error {
-		err := t.runGoTests(ctx, b.Progress)
-		if t.stopped {
-			return batch.ErrEnough
-		}
-		return err
+	var testsErr error
+	b.Meanwhile = func() bool {
+		testsErr = t.runGoTests(ctx, b.Progress)
+		return testsErr != nil || t.goTestHangs()
 	}
 	runs, err := b.Run(ctx, slices.Concat(shown, rest))
-	if err != nil || t.stopped {
+	t.runs = runs
+	if err := cmp.Or(testsErr, err); err != nil || t.hasStopped() {
 		return err
 	}
 
-	t.runs, t.stopped = runs, slices.ContainsFunc(runs, t.isEnough)
-	if t.stopped {
-		return nil
-	}
 	if lessons.missing > 0 {
 		fmt.Fprintln(t.out, t.lessonsIn(runs[:len(shown)]))
 	}

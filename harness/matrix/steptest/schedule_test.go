@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/player/gotest"
 	"zeyrho/harness/matrix/batch"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/check"
@@ -35,4 +36,10 @@ func TestALessonWaitsForTheRepeatOfAnUndecidedRun(t *testing.T) {
 	lessons := lessonRuns{runs: make([]batch.Run, 1), missing: 1}
 	assert.False(t, lessons.add(0, batch.Judged(shown[0], undecided)))
 	assert.Equal(t, 1, lessons.missing)
+}
+
+func TestAGoTestThatHangsIsToldBeforeWhatTheScenariosHaveFound(t *testing.T) {
+	run := pretend("06", in(map[string]check.Finding{"power-loss 06": badLeader}))
+	run.addGoTests(gotest.Outcome{Hung: true, Failures: []gotest.Failure{{Dir: "steps/kv", Test: "TestIt"}}}, "")
+	assert.Regexp(t, `(?s)“leaders have everything” broke in power-loss\n.*‼ A Go test hangs: steps/kv\n`, finish(run))
 }

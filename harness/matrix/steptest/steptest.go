@@ -96,7 +96,6 @@ type tester struct {
 	goTests  []goTests
 	failures []gotest.Failure
 	noRace   error // why the race detector does not work, if it was wanted
-	stopped  bool  // a hang or harm has ended the run
 }
 
 func (t *tester) run(ctx context.Context) (err error) {
@@ -116,11 +115,14 @@ func (t *tester) run(ctx context.Context) (err error) {
 	if err := t.runAll(ctx, bar); err != nil {
 		return err
 	}
+	bar.Say("looking for code that is not deterministic")
+	varying := t.findVarying(ctx)
 	bar.Clear()
 	t.writeGoTests()
 	fmt.Fprint(t.out, diverted.Note())
 	t.writeEnding()
-	return t.writeVarying(ctx)
+	t.writeVarying(varying)
+	return ctx.Err()
 }
 
 // jobs returns the jobs that the step's lessons show, and the rest of its columns.

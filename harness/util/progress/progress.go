@@ -124,6 +124,14 @@ func (p *Bar) Say(what string) {
 	p.draw()
 }
 
+// Count displays how many parts are done, and leaves the text as it is.
+func (p *Bar) Count(done int) {
+	p.mu.Lock()
+	p.done = max(p.done, done) // two parts may end at once
+	p.mu.Unlock()
+	p.draw()
+}
+
 func (p *Bar) draw() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
