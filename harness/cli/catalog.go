@@ -31,7 +31,7 @@ func findScenario(name string) (matrix.Scenario, error) {
 	if i := slices.Index(names, name); i >= 0 {
 		return all[i], nil
 	}
-	if s, ok := matrix.FindOutsideMatrix(name); ok {
+	if s := matrix.Find(name); s.Cells != nil { // one outside the matrix
 		return s, nil
 	}
 	return matrix.Scenario{}, fmt.Errorf("no scenario %q; there are %s", name, strings.Join(names, ", "))

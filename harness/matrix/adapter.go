@@ -141,7 +141,7 @@ func (a *adapter) ClientSpec(w *rig.Worker, address string) real.Spec {
 	var args []string
 	switch {
 	case address != "":
-		args = []string{"-connect", address, "-timeout", cmp.Or(a.cell.Patience, rig.ClientTimeout).String()}
+		args = []string{"-connect", address, "-timeout", rig.ClientTimeout.String()}
 		if w.Level != "" {
 			args = append(args, "-read", w.Level)
 		}

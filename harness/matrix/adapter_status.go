@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/rig/curl"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file asks our nodes about themselves: who leads, who votes, and whether they have come to rest.
@@ -72,17 +73,13 @@ func awaitAllVoters(c *rig.Cluster) {
 }
 
 // voters returns the number of voters according to node i's log, or 0 if the node does not answer.
-func voters(c *rig.Cluster, i int) (n int) {
-	var all []struct{ Counts bool }
+func voters(c *rig.Cluster, i int) int {
+	type member struct{ Counts bool }
+	var all []member
 	if getJSON(c, i, "/members", &all) != nil {
 		return 0
 	}
-	for _, m := range all {
-		if m.Counts {
-			n++
-		}
-	}
-	return n
+	return slicesx.Count(all, func(m member) bool { return m.Counts })
 }
 
 // awaitConvergence waits, for a limited time, until all running nodes have the same data. It records how far

@@ -7,27 +7,35 @@ import (
 
 	"zeyrho/harness/rig/cases"
 	"zeyrho/harness/rig/feature"
+	"zeyrho/harness/util/slicesx"
 )
 
-// rowOf returns the row for a case that the judge runs too.
-func rowOf(c cases.Case, cells []Cell) Scenario {
-	return Scenario{Name: c.Name, Asks: c.Asks, Cells: cells, IsCase: true}
+// rowOf returns the row for a case that the judge runs too. A cell has the case's Run and Checkers, unless it
+// has its own.
+func rowOf(shared cases.Case, cells []Cell) Scenario {
+	for i, c := range cells {
+		if c.Run == nil {
+			cells[i].Run = shared.Run
+		}
+		if c.Checkers == nil {
+			cells[i].Checkers = shared.Checkers
+		}
+	}
+	return Scenario{Name: shared.Name, Asks: shared.Asks, Cells: cells, IsCase: true}
 }
 
-// forColumns returns a copy of c for each column. From the step that fixes it on, the cell must pass.
-func forColumns(columns []string, c Cell) []Cell {
-	var cells []Cell
-	for _, column := range columns {
-		one := c
-		one.Column = column
+// forColumns returns a copy of cell for each column. From the step that fixes it on, the cell must pass.
+func forColumns(columns []string, cell Cell) []Cell {
+	return slicesx.Map(columns, func(column string) Cell {
+		c := cell
+		c.Column = column
 		fixed := slices.Contains(feature.Since(c.FixedBy), column)
 		mustServe := c.Expect == Safe && feature.Failover.In(column)
 		if fixed || mustServe {
-			one.Expect, one.FixedBy, one.Checker, one.Why = Pass, "", "", ""
+			c.Expect, c.FixedBy, c.Checker, c.Why = Pass, "", "", ""
 		}
-		cells = append(cells, one)
-	}
-	return cells
+		return c
+	})
 }
 
 // rowOrder lists the rows of the matrix, from top to bottom.
@@ -39,9 +47,14 @@ var rowOrder = strings.Fields(`baseline bad-input contention many-processes
 	leader-dies leader-paused shared-messages split one-way-split bad-link clock-jumps clock-set-back membership-change operator-replaces young-cluster forced-by-mistake figure-8 reigns short-reigns worst-moment everything
 	any-successor fenced-leader plane-dies multi-key on-call write-skew list-append one-leader two-leaders two-banks coordinator-dies promise-and-kill gateway-lists gateway-bank mover-dies moving-keys moving-lists moving-bank operators-day odd-transactions blocking-commit long-reader`)
 
-// All returns the scenarios in the order of the matrix. Where a scenario has no cell for a column,
+// All returns the scenarios of the matrix, in its order. Where a scenario has no cell for a column,
 // it gets an NA cell.
 func All() []Scenario {
+	return slices.DeleteFunc(withStress(), func(s Scenario) bool { return s.isStress })
+}
+
+// withStress is like All, but includes the scenarios outside the matrix.
+func withStress() []Scenario {
 	all := []Scenario{
 		baseline(), badInput(), contention(), manyProcesses(), holderKilled(),
 		clientPaused(), slowClients(), blindRetry(), lostReply(), lostReplyAndKill(),
@@ -62,13 +75,12 @@ func All() []Scenario {
 
 // Find returns the named scenario, which need not be in the matrix. If there is none, the result has no cells.
 func Find(name string) Scenario {
-	for _, s := range All() {
+	for _, s := range withStress() {
 		if s.Name == name {
 			return s
 		}
 	}
-	s, _ := FindOutsideMatrix(name)
-	return s
+	return Scenario{}
 }
 
 // fill adds the cells that do not apply and gives the scenario's question to every cell that has

@@ -3,7 +3,6 @@ package matrix
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/check"
@@ -42,13 +41,11 @@ type Cell struct {
 	Asks string
 
 	Flags []string // extra flags for the step's program
-	Syncs []string // sync policies; each restart of step 04 takes the next
 	// Lazy keeps the nodes' default settings, under which they take no snapshot in a run this
 	// short. Otherwise, from step 06 on, they take many.
-	Lazy     bool
-	Patience time.Duration // the client programs' timeout per request; 0 means 2 s
-	Groups   bool          // there are two clusters, and each has some of the keys
-	Bare     bool          // skip the initial check that the store is empty
+	Lazy   bool
+	Groups bool // there are two clusters, and each has some of the keys
+	Bare   bool // skip the initial check that the store is empty
 
 	// Run makes the history. The store has been started and is empty. If the harness cannot
 	// do its work, the verdict is inconclusive: see rig.Run.Must.
@@ -73,6 +70,8 @@ type Scenario struct {
 	Asks   string // what it asks, in one sentence, unless a cell has its own question
 	Cells  []Cell
 	IsCase bool // the judge has the same test, under the same name; see package cases
+
+	isStress bool // it is not part of the matrix, but is there for whoever has time
 }
 
 // Cell returns the cell of a column and world.
@@ -106,20 +105,20 @@ func (c Cell) AsExpected(findings []check.Finding) bool {
 	return c.Expect == NA || seen || (c.Expect != Fails && len(findings) > 0)
 }
 
-// IsCheaper reports whether a cell of the named scenario is the one to run, if its column has a cell in each world. The
+// HasCheaper reports whether s asks the question of c in another world too, where it costs less. The
 // baseline is always real: it shows for every step that the real program works.
-func (c Cell) IsCheaper(scenario string) bool {
-	return (c.World == Sim) == (feature.Cluster.In(c.Column) && scenario != "baseline")
+func (s Scenario) HasCheaper(c Cell) bool {
+	cheaper := Real
+	if feature.Cluster.In(c.Column) && s.Name != "baseline" {
+		cheaper = Sim
+	}
+	_, exists := s.Cell(c.Column, cheaper)
+	return exists && c.World != cheaper
 }
 
 // Once returns the scenario with only the cheaper cell for each column.
 func (s Scenario) Once() Scenario {
-	hasCheaper := func(column string) bool {
-		return slices.ContainsFunc(s.Cells, func(c Cell) bool { return c.Column == column && c.IsCheaper(s.Name) })
-	}
-	s.Cells = slices.DeleteFunc(slices.Clone(s.Cells), func(c Cell) bool {
-		return !c.IsCheaper(s.Name) && hasCheaper(c.Column)
-	})
+	s.Cells = slices.DeleteFunc(slices.Clone(s.Cells), s.HasCheaper)
 	return s
 }
 

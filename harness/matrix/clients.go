@@ -28,9 +28,9 @@ func baseline() Scenario {
 			r.ExpectResult("api", errors.New(said), ok, "%d calls of the library, every buffer scribbled over after use: %s", len(ops), said)
 			run(r)
 		}},
-		{Column: "02", World: Real, Expect: Pass, Checkers: checkers, Run: run},
-		{Column: "03", World: Real, Expect: Pass, Checkers: checkers, Run: run},
-		{Column: "04", World: Real, Expect: Pass, Checkers: checkers, Run: run},
+		{Column: "02", World: Real, Expect: Pass},
+		{Column: "03", World: Real, Expect: Pass},
+		{Column: "04", World: Real, Expect: Pass},
 	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Checkers: workload.With(checkers, convergenceCheckers...), Run: func(r *rig.Run) {
 		run(r)
 		r.ReadBack()
@@ -38,8 +38,7 @@ func baseline() Scenario {
 }
 
 func contention() Scenario {
-	shared := cases.Contention()
-	return rowOf(shared, append([]Cell{
+	return rowOf(cases.Contention(), append([]Cell{
 		{
 			Column: "01", World: Real, Expect: Fails, FixedBy: "02", Checker: "goroutines",
 			Why:      "A race condition: two goroutines changed one map at once, and updates were lost or the process crashed.",
@@ -54,7 +53,7 @@ func contention() Scenario {
 			Column: "02", World: Sim, Expect: Pass, Checkers: []check.Checker{check.Witness("interleavings")},
 			Run: func(r *rig.Run) { runInterleavings(r, "locked", "sharded", "mapped") },
 		},
-		{Column: "03", World: Real, Expect: Pass, Run: shared.Run, Checkers: shared.Checkers},
+		{Column: "03", World: Real, Expect: Pass},
 		{
 			Column: "04", World: Real, Expect: Pass, Checkers: workload.With(workload.AtomicCheckers(), check.Counter("counter"), check.Witness("shared"), check.Witness("closed")),
 			Run: func(r *rig.Run) {
@@ -81,8 +80,7 @@ func runGoroutines(r *rig.Run, stores ...string) {
 // runInterleavings has the driver run each store's code with its steps in every order.
 func runInterleavings(r *rig.Run, stores ...string) {
 	for _, store := range stores {
-		var got driverout.Explore
-		driverJSON(r, &got, "explore", "-what", store)
+		got, _ := driverJSON[driverout.Explore](r, "explore", "-what", store)
 		said := "all as guaranteed"
 		if got.Verdict != check.Pass {
 			narrative, _, _ := strings.Cut(got.Narrative, describe.Conclusion) // the rest repeats the reason

@@ -74,8 +74,7 @@ func writeForMonths(r *rig.Run) {
 		ops *= 100
 	}
 	dir := filepath.Join(r.Dir, "months")
-	var got driverout.Fill
-	broken := driverJSON(r, &got, "fill", "-dir", dir, "-ops", fmt.Sprint(ops), "-clients", "250")
+	got, broken := driverJSON[driverout.Fill](r, "fill", "-dir", dir, "-ops", fmt.Sprint(ops), "-clients", "250")
 	r.ExpectResult("kept", errors.New(broken), broken == "", "%d writes to %d keys, and each key has its last value when the store is reopened %s", got.Writes, got.Keys, broken)
 	if broken != "" {
 		return
@@ -99,10 +98,9 @@ func manyKeys() Scenario {
 // than anything else in the matrix.
 func measureListing(r *rig.Run) {
 	const keys = 2_000
-	var took driverout.Pages
 	r.Must(os.MkdirAll(r.Dir, 0o755))
 	began := time.Now()
-	broken := driverJSON(r, &took, "pages", "-column", column(r), "-dir", r.Dir, "-ops", fmt.Sprint(keys))
+	took, broken := driverJSON[driverout.Pages](r, "pages", "-column", column(r), "-dir", r.Dir, "-ops", fmt.Sprint(keys))
 	r.ExpectResult("crash", errors.New(broken), broken == "", "%s", cmp.Or(broken, "both stores were listed"))
 	if broken == "" {
 		r.ExpectInTime("pages", began, took[1] < 3*took[0], "a page of ten keys takes %v with %d keys in the store, and %v with %d",

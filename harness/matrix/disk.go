@@ -1,8 +1,6 @@
 package matrix
 
 import (
-	"slices"
-
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/cases"
 	"zeyrho/harness/rig/check"
@@ -39,13 +37,13 @@ func bitRot() Scenario {
 	return Scenario{
 		Name: "bit-rot",
 		Asks: "Data was safely written, and then a bit flips or a file vanishes: does the store say so and touch nothing?",
-		Cells: slices.Concat([]Cell{
+		Cells: append([]Cell{
 			{
 				Column: "04", World: Real, Expect: Safe, Run: rottenFiles, Flags: []string{"-segment", "8192"},
 				Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Witness("refusal"), check.Durable, check.Versions},
 			},
 			journalCell("bit-rot", Safe, "refusal"),
-		}, lostEndCells(), restoredNodeCells()),
+		}, restoredCells()...),
 	}
 }
 
@@ -63,10 +61,8 @@ func rottenFiles(r *rig.Run) {
 }
 
 func diskGone() Scenario {
-	shared := cases.DiskGone()
-	return rowOf(shared, []Cell{{
-		Column: "04", World: Real, Expect: Fails, FixedBy: "05", Checker: "durability", Run: shared.Run,
-		Checkers: shared.Checkers,
-		Why:      "There is one copy, on one disk. When the disk is gone, so is everything else.",
+	return rowOf(cases.DiskGone(), []Cell{{
+		Column: "04", World: Real, Expect: Fails, FixedBy: "05", Checker: "durability",
+		Why: "There is one copy, on one disk. When the disk is gone, so is everything else.",
 	}})
 }

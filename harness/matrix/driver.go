@@ -32,24 +32,30 @@ func drive(r *rig.Run, verb string, args ...string) (h history.History, exit str
 	return h, exit
 }
 
-// driverJSON runs a verb of the driver with the run's seed and decodes the JSON that it prints. If the
-// driver saw a broken guarantee, driverJSON returns its message, and there may be no JSON.
-func driverJSON(r *rig.Run, into any, args ...string) (broken string) {
-	broken, err := adapterOf(r).askDriver(r.Ctx, into, append(args, "-seed", fmt.Sprint(r.Seed))...)
+// driverJSON runs a verb of the driver with the run's seed; see askDriver.
+func driverJSON[T any](r *rig.Run, args ...string) (got T, broken string) {
+	got, broken, err := askDriver[T](r.Ctx, adapterOf(r).Runner, append(args, "-seed", fmt.Sprint(r.Seed))...)
 	r.Must(err)
-	return broken
+	return got, broken
 }
 
-// askDriver runs a verb of the driver that prints JSON. See driverJSON.
-func (rn *Runner) askDriver(ctx context.Context, into any, args ...string) (broken string, err error) {
+// driverReport is like askDriver, for a verb whose report says itself whether a guarantee broke.
+func driverReport[T any](ctx context.Context, rn *Runner, args ...string) (T, error) {
+	report, _, err := askDriver[T](ctx, rn, args...)
+	return report, err
+}
+
+// askDriver runs a verb of the driver and decodes the JSON that it prints. If the driver saw a broken
+// guarantee, askDriver returns its message, and there may be no JSON.
+func askDriver[T any](ctx context.Context, rn *Runner, args ...string) (got T, broken string, err error) {
 	out, broken, err := rn.RunDriver(ctx, args...)
 	if err == nil && (broken == "" || len(out) > 0) {
-		err = json.Unmarshal(out, into)
+		err = json.Unmarshal(out, &got)
 	}
 	if err != nil {
-		return broken, fmt.Errorf("driver %s: %w in %q", strings.Join(args, " "), err, out)
+		err = fmt.Errorf("driver %s: %w in %q", strings.Join(args, " "), err, out)
 	}
-	return broken, nil
+	return got, broken, err
 }
 
 // RunDriver runs the driver to completion and returns its output. If the driver saw a broken guarantee,
@@ -103,8 +109,7 @@ func runLibraryLoad(r *rig.Run, checkers []check.Checker, verb string, args ...s
 // runHeld has the driver examine the store while its disk is held up. It records each finding under
 // its checker's name.
 func runHeld(r *rig.Run, what string) {
-	var findings driverout.Held
-	driverJSON(r, &findings, "held", "-what", what)
+	findings, _ := driverJSON[driverout.Held](r, "held", "-what", what)
 	for _, f := range findings {
 		r.ExpectResult(f.Checker, errors.New(f.Text), f.OK, "%s", f.Text)
 	}

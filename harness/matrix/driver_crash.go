@@ -49,19 +49,13 @@ func journalCell(scenario string, e Expect, checker string) Cell {
 	}}
 }
 
-// runCrash runs the driver's verb crash.
-func (rn *Runner) runCrash(ctx context.Context, args ...string) (got crash.Report, err error) {
-	_, err = rn.askDriver(ctx, &got, append([]string{"crash"}, args...)...)
-	return got, err
-}
-
 // runCrashStates has the driver carry out t.
 func (rn *Runner) runCrashStates(ctx context.Context, t crashRun, seed uint64, more ...string) (crash.Report, error) {
 	states := t.states
 	if rn.size == rig.Full {
 		states *= 40
 	}
-	return rn.runCrash(ctx, append([]string{"-what", t.what, "-sync", t.sync, "-states", fmt.Sprint(states), "-seed", fmt.Sprint(seed)}, more...)...)
+	return driverReport[crash.Report](ctx, rn, append([]string{"crash", "-what", t.what, "-sync", t.sync, "-states", fmt.Sprint(states), "-seed", fmt.Sprint(seed)}, more...)...)
 }
 
 // Shrink looks for a crash state in which step 04 breaks a scenario's promise, and cuts the plan
@@ -82,7 +76,7 @@ func (rn *Runner) Shrink(ctx context.Context, scenario string, seed uint64) (got
 
 // ReplayPlan runs a plan from Shrink, stored in file, to the letter.
 func (rn *Runner) ReplayPlan(ctx context.Context, file string) (crash.Report, error) {
-	return rn.runCrash(ctx, "-plan", file)
+	return driverReport[crash.Report](ctx, rn, "crash", "-plan", file)
 }
 
 // checkCrashStates carries out t and records the result under checker. It reports whether all went well.

@@ -15,9 +15,6 @@ var errEarly = errors.New("this program was built with the tag early, which leav
 
 func withSimulated(all []Scenario) []Scenario { return all }
 
-// FindOutsideMatrix finds nothing: every stress scenario needs a cluster.
-func FindOutsideMatrix(string) (Scenario, bool) { return Scenario{}, false }
-
 func playSecondAct(c *rig.Cluster) { c.R.Must(errEarly) }
 
 func post(*rig.Cluster, string, int, int, byte) (string, error) { return "", errEarly }

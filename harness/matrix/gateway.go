@@ -116,14 +116,5 @@ func tryGateway(r *rig.Run, l gatewayLoad, seeds int, passes func(*history.Histo
 
 // freshOnly leaves out the reads that are promised less than the latest state.
 func freshOnly(c check.Checker) check.Checker {
-	return leavingOut(c, func(op history.Op) bool { return op.Level == "session" || op.Level == "stale" })
-}
-
-// leavingOut applies c to a history without the unwanted operations.
-func leavingOut(c check.Checker, isUnwanted func(history.Op) bool) check.Checker {
-	return func(h *history.History) check.Finding {
-		some := *h
-		some.Ops = slices.DeleteFunc(slices.Clone(h.Ops), isUnwanted)
-		return c(&some)
-	}
+	return check.Only(func(op history.Op) bool { return op.Level != "session" && op.Level != "stale" }, c)
 }

@@ -15,8 +15,8 @@ import (
 
 func killRestart() Scenario {
 	const why = "The map lived in the memory of one process: after kill -9, acknowledged writes are gone. Step 02's file would have kept them."
-	shared, once := cases.KillRestart(restartWithNextSync), cases.Kill()
-	return rowOf(shared, []Cell{
+	once := cases.Kill()
+	return rowOf(cases.KillRestart(restartWithNextSync), []Cell{
 		{
 			Column: "01", World: Real, Expect: Fails, FixedBy: "04", Checker: "durability",
 			Run: func(r *rig.Run) { cases.LoadWithKills(r, 1, 1, 100) }, Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Durable, workload.Liveness(1)},
@@ -31,10 +31,7 @@ func killRestart() Scenario {
 			Run: once.Run, Checkers: once.Checkers,
 			Asks: once.Asks, Why: why,
 		},
-		{
-			Column: "04", World: Real, Expect: Pass, Run: shared.Run, Flags: []string{"-segment", "8192"}, Syncs: []string{"never", "20ms", "batch"},
-			Checkers: shared.Checkers,
-		},
+		{Column: "04", World: Real, Expect: Pass, Flags: []string{"-segment", "8192"}},
 		{ // a node's real loop, which no simulation runs
 			Column: "05", World: Real, Expect: Pass, Run: killAllNodes, Irreplaceable: true,
 			Checkers: workload.With(once.Checkers, check.Coverage(check.Need{Faults: []string{allKilled}})),
@@ -55,16 +52,12 @@ func killAllNodes(r *rig.Run) {
 	}})
 }
 
-// restartWithNextSync restarts the server with the next of the cell's sync policies, if it has any.
+// restartWithNextSync restarts the server of step 04 with one sync policy after another.
 func restartWithNextSync(r *rig.Run, i int) rig.Fault {
-	f, cell := cases.PlainRestart(r, i), adapterOf(r).cell
-	if len(cell.Syncs) == 0 {
-		return f
-	}
-	policy := cell.Syncs[i%len(cell.Syncs)]
+	f, policy := cases.PlainRestart(r, i), []string{"never", "20ms", "batch"}[i%3]
 	f.Text += " with -sync " + policy
 	f.Do = func() {
-		commandOf(r.TheServer()).flags = append(slices.Clone(cell.Flags), "-sync", policy)
+		commandOf(r.TheServer()).flags = append(slices.Clone(adapterOf(r).cell.Flags), "-sync", policy)
 		r.KillAndRestart()
 	}
 	return f

@@ -53,25 +53,18 @@ func retryWithoutSession(r *rig.Run) {
 }
 
 func lostReply() Scenario {
-	shared := cases.LostReply()
-	return rowOf(shared, forColumns([]string{"03", "04"}, Cell{
-		World: Real, Expect: Pass, Run: shared.Run, Flags: []string{"-sessions", fmt.Sprint(cases.FewSessions)},
-		Checkers: shared.Checkers,
-	}))
+	fewSessions := []string{"-sessions", fmt.Sprint(cases.FewSessions)}
+	return rowOf(cases.LostReply(), forColumns([]string{"03", "04"}, Cell{World: Real, Expect: Pass, Flags: fewSessions}))
 }
 
 func lostReplyAndKill() Scenario {
-	shared := cases.LostReplyAndKill()
-	return rowOf(shared, []Cell{
+	return rowOf(cases.LostReplyAndKill(), []Cell{
 		{
 			Column: "03", World: Real, Expect: Fails, FixedBy: "04", Checker: "durability", Run: dropAndKill,
 			Checkers: []check.Checker{check.Durable, check.Coverage(check.Need{Unknown: 1, Faults: []string{"a reply is lost"}})},
 			Why:      "The restarted server knows neither the write nor who asked for it. It says so (‘it may have happened’), but the writes it acknowledged are gone.",
 		},
-		{
-			Column: "04", World: Real, Expect: Pass, Run: shared.Run,
-			Checkers: shared.Checkers,
-		},
+		{Column: "04", World: Real, Expect: Pass},
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 	"zeyrho/harness/rig/curl"
 	"zeyrho/harness/rig/real"
 	"zeyrho/harness/util/ports"
+	"zeyrho/harness/util/slicesx"
 )
 
 // operator runs groups of step 08 by hand, with the shell and with curl. Each group has one node, and
@@ -131,10 +132,7 @@ func (o *operator) awaitRedirect(n *rig.Server, key string, owner *rig.Server) {
 
 // awaitKnown waits until n reports that a group has exactly these nodes.
 func (o *operator) awaitKnown(n *rig.Server, group string, nodes ...*rig.Server) {
-	var want []string
-	for _, one := range nodes {
-		want = append(want, one.Addr)
-	}
+	want := slicesx.Map(nodes, func(one *rig.Server) string { return one.Addr })
 	slices.Sort(want)
 
 	o.eventually("addresses", fmt.Sprintf("%s learns that group %s is at %s", n.Name, group, strings.Join(want, " and ")), func() (string, bool) {
@@ -282,11 +280,7 @@ func (o *operator) returnRange() {
 func (o *operator) expectKeysSetAside(query, want string) {
 	var report layoutReport
 	o.getJSON(o.b, "/layout/aside"+query, &report)
-	var keys []string
-	for _, item := range report.Items {
-		keys = append(keys, item.Key)
-	}
-	got := strings.Join(keys, " ")
+	got := strings.Join(slicesx.Map(report.Items, func(item struct{ Key string }) string { return item.Key }), " ")
 	o.r.Expect("shell", got == want, "after the rejoin, GET /layout/aside%s lists the keys %q; expected %q", query, got, want)
 }
 

@@ -10,13 +10,12 @@ import (
 )
 
 func clientPaused() Scenario {
-	shared := cases.ClientPaused()
-	return rowOf(shared, append([]Cell{
+	return rowOf(cases.ClientPaused(), append([]Cell{
 		{
-			Column: "02", World: Real, Expect: Fails, FixedBy: "03", Checker: "gap", Run: pauseHolder, Flags: largeFileFlags, Checkers: shared.Checkers,
+			Column: "02", World: Real, Expect: Fails, FixedBy: "03", Checker: "gap", Run: pauseHolder, Flags: largeFileFlags,
 			Why: "A process that is paused, not killed, keeps the lock: nobody else can write until it resumes.",
 		},
-	}, forColumns([]string{"03", "04"}, Cell{World: Real, Expect: Pass, Run: shared.Run, Checkers: shared.Checkers})...))
+	}, forColumns([]string{"03", "04"}, Cell{World: Real, Expect: Pass})...))
 }
 
 // pauseHolder stops a process of step 02 while it holds the lock: once for a long time, and several

@@ -14,10 +14,9 @@ import (
 
 func rollingRestart() Scenario {
 	checkers := cases.DrainCheckers()
-	shared := cases.RollingRestart(ourDrain())
-	return rowOf(shared, append([]Cell{
-		{Column: "03", World: Real, Expect: Pass, Run: shared.Run, Checkers: checkers},
-		{Column: "04", World: Real, Expect: Pass, Run: shared.Run, Checkers: shared.Checkers},
+	return rowOf(cases.RollingRestart(ourDrain()), append([]Cell{
+		{Column: "03", World: Real, Expect: Pass, Checkers: checkers},
+		{Column: "04", World: Real, Expect: Pass},
 	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: rollNodes, Checkers: workload.With(checkers, append(convergenceCheckers, check.Durable, workload.Linearizable, check.Versions)...)})...))
 }
 

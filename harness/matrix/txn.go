@@ -30,9 +30,8 @@ func longReader() Scenario {
 
 func readSlowly(r *rig.Run) {
 	c := r.Cluster()
-	var got driverout.Moment
 	amount := map[rig.Size]int{rig.Quick: 40, rig.Thorough: 150, rig.Full: 250}[r.Size]
-	broken := driverJSON(r, &got, "moment", "-connect", allAddresses(c), "-ops", fmt.Sprint(amount))
+	got, broken := driverJSON[driverout.Moment](r, "moment", "-connect", allAddresses(c), "-ops", fmt.Sprint(amount))
 	c.AwaitLeader()
 	lists := fmt.Sprintf("%d lists showed one read snapshot each, and %d were told to begin again", got.Whole, got.Gone)
 	r.ExpectResult("moment", errors.New(broken), broken == "", "%s", cmp.Or(broken, lists))
@@ -81,8 +80,7 @@ func awaitEntries(c *rig.Cluster, n uint64) {
 
 func multiKey() Scenario {
 	const why = "Without a transaction, moving money from one key to another takes two commands, and anybody who looks in between sees the wrong total."
-	shared := cases.MultiKey()
-	return rowOf(shared, append(forColumns([]string{"02", "03", "04"},
-		Cell{World: Real, Expect: Fails, FixedBy: "08", Checker: "bank", Why: why, Run: shared.Run, Checkers: shared.Checkers}),
+	return rowOf(cases.MultiKey(), append(forColumns([]string{"02", "03", "04"},
+		Cell{World: Real, Expect: Fails, FixedBy: "08", Checker: "bank", Why: why}),
 		txnCell("transfers", check.Bank("acct-", 0, "faults", "quiet"))))
 }

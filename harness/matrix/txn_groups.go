@@ -31,7 +31,7 @@ func prepareAndKill() Scenario {
 
 // listsOnly leaves out the transactions that move money: they append to no list.
 func listsOnly(c check.Checker) check.Checker {
-	return leavingOut(c, func(op history.Op) bool { return len(op.Writes) > 0 && strings.HasPrefix(op.Writes[0].Key, "acct-") })
+	return check.Only(func(op history.Op) bool { return len(op.Writes) == 0 || !strings.HasPrefix(op.Writes[0].Key, "acct-") }, c)
 }
 
 // prepareAndDie kills a's leader after it has committed something, but before anybody has heard the

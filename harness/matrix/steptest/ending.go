@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/feature"
+	"zeyrho/harness/util/slicesx"
 )
 
 // writeEnding prints the verdict. In a red run, that is the reader's change and the narrative of one failure.
@@ -172,7 +173,7 @@ func (t *tester) tellUnrepeatable(f finding) {
 
 // crashBeside returns a crash in the cell of f, unless f explains itself.
 func (t *tester) crashBeside(f finding) (finding, bool) {
-	crashes := where(findingsOf([]batch.Run{f.run}, false), func(other finding) bool { return other.Kind == guarantee.Crash })
+	crashes := slicesx.Filter(findingsOf([]batch.Run{f.run}, false), func(other finding) bool { return other.Kind == guarantee.Crash })
 	if len(crashes) == 0 || f.Kind == guarantee.Crash || f.Kind == guarantee.Invariant {
 		return finding{}, false
 	}

@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/lab/player/gotest"
 	"zeyrho/harness/matrix/guarantee"
 	"zeyrho/harness/matrix/result"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file ends a run in which only Go tests have failed. Such a test may insist on more than a client needs.
@@ -65,11 +66,8 @@ func (t *tester) tellGoTest(f gotest.Failure) {
 	}
 	if f.Accept() != "" {
 		fmt.Fprintln(t.out, "If you meant the difference, accept it, and read git diff:")
-		var commands []string
-		for _, other := range t.failures {
-			commands = append(commands, "  "+other.Accept())
-		}
-		fmt.Fprintln(t.out, strings.Join(slices.Compact(commands), "\n"))
+		commands := slices.Compact(slicesx.Map(t.failures, gotest.Failure.Accept))
+		fmt.Fprintln(t.out, "  "+strings.Join(commands, "\n  "))
 	}
 }
 

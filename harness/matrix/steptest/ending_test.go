@@ -21,6 +21,7 @@ import (
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/util/testdir"
 )
 
@@ -49,7 +50,7 @@ func TestAfterAChangeTheNearestScenariosRunFirstAndNoneIsLeftOut(t *testing.T) {
 
 func TestTheFirstHarmEndsTheRunOnlyAfterAChange(t *testing.T) {
 	run := pretend("06", in(map[string]check.Finding{"power-loss 06": badLeader}))
-	run.runs = where(run.runs, isSurprise)[:1]
+	run.runs = slicesx.Filter(run.runs, isSurprise)[:1]
 	assert.False(t, run.isEnough(run.runs[0]))
 
 	run.change, run.withTests = changedSnapshots(t, "return"), true

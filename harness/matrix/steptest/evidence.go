@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file retells a finding. A checker argues from the wrong answer backwards, with times and whole
@@ -48,7 +49,7 @@ func evidence(r batch.Run, f check.Finding, reason string) string {
 }
 
 func citedBy(r batch.Run, f check.Finding) []history.Op {
-	return where(r.Cited, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
+	return slicesx.Filter(r.Cited, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
 }
 
 // tellOp returns a request and its answer.

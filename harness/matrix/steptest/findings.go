@@ -16,6 +16,7 @@ import (
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // finding is a violation that was not planned, and the run that showed it.
@@ -127,7 +128,7 @@ func (t *tester) seekHarm(ctx context.Context, execute func(context.Context, str
 // harmAfter returns the worst that a client saw in the run of f, or in its sequel. The harness's operator
 // may falter after a breach, so only wrong answers count.
 func (t *tester) harmAfter(f finding) (finding, bool) {
-	harms := where(slices.Concat(findingsOf([]batch.Run{f.run}, false), findingsOf(t.sequels, true)), isHarm)
+	harms := slicesx.Filter(slices.Concat(findingsOf([]batch.Run{f.run}, false), findingsOf(t.sequels, true)), isHarm)
 	if len(harms) == 0 {
 		return finding{}, false
 	}
@@ -136,16 +137,13 @@ func (t *tester) harmAfter(f finding) (finding, bool) {
 
 // writeFindings names each finding once, with the number of scenarios that showed it.
 func (t *tester) writeFindings() {
-	surprises := where(t.runs, isSurprise)
+	surprises := slicesx.Filter(t.runs, isSurprise)
 	if len(surprises) == 0 {
 		return
 	}
 	var lines []string
 	for _, same := range groupBy(t.findings(), func(f finding) string { return f.Name }) {
-		var runs []batch.Run
-		for _, f := range same {
-			runs = append(runs, f.run)
-		}
+		runs := slicesx.Map(same, func(f finding) batch.Run { return f.run })
 		lines = append(lines, fmt.Sprintf("“%s” broke in %s", same[0].Name, scenariosOf(runs)))
 	}
 	for _, runs := range groupBy(surprises, batch.Run.Look) {

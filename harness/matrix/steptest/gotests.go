@@ -20,6 +20,7 @@ import (
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/util/gocmd"
 	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/util/stall"
 )
 
@@ -130,10 +131,7 @@ func (t *tester) writeGoTests() {
 			continue
 		}
 		t.marked(result.Unexpected, "%s failed%s. Go's output: %s", describe.Plural(len(o.Failures), "Go test"), o.how, t.logFile())
-		var lines []string
-		for _, f := range o.Failures {
-			lines = append(lines, path.Base(f.Dir)+": "+cmp.Or(f.Name(), "the whole package"))
-		}
+		lines := slicesx.Map(o.Failures, func(f gotest.Failure) string { return path.Base(f.Dir) + ": " + cmp.Or(f.Name(), "the whole package") })
 		t.list(lines, 4)
 	}
 	if t.noRace != nil {

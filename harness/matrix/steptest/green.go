@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/feature"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/zoo"
 )
 
@@ -36,7 +37,7 @@ func (t *tester) writeLessons() {
 }
 
 func (t *tester) writeLesson(l lesson) {
-	runs := where(t.runs, func(r batch.Run) bool { return l.shows(t.step, placeOf(r)) })
+	runs := slicesx.Filter(t.runs, func(r batch.Run) bool { return l.shows(t.step, placeOf(r)) })
 	if worst := result.Worst(batch.Cells(runs)); !worst.OK {
 		t.marked(worst.Look(), "%s: see below", l.scenario)
 		return
@@ -47,10 +48,10 @@ func (t *tester) writeLesson(l lesson) {
 	} else {
 		t.marked(result.Good, "%s", l.scenario)
 	}
-	own := where(runs, func(r batch.Run) bool { return placeOf(r) != l.without })
+	own := slicesx.Filter(runs, func(r batch.Run) bool { return placeOf(r) != l.without })
 	t.field("    ", own[0].Job.Cell.Asks, 3)
 	t.field("    before: ", l.before, 3)
-	if before := where(runs, func(r batch.Run) bool { return placeOf(r) == l.without }); len(before) > 0 {
+	if before := slicesx.Filter(runs, func(r batch.Run) bool { return placeOf(r) == l.without }); len(before) > 0 {
 		t.field("    seen:   ", plannedEvidence(before[0]), 4)
 	}
 	t.field("    now:    ", l.now, 3)
@@ -68,11 +69,11 @@ func (t *tester) locate(function string) string {
 
 // writeOthers prints a line for each scenario that broke as planned, and one for all that passed.
 func (t *tester) writeOthers() {
-	others := inCatalogOrder(where(t.runs, func(r batch.Run) bool { return !t.isLesson(placeOf(r)) }))
+	others := inCatalogOrder(slicesx.Filter(t.runs, func(r batch.Run) bool { return !t.isLesson(placeOf(r)) }))
 	var later, weaker []string
 	passed := 0
 	for _, runs := range groupBy(others, scenarioOf) {
-		planned := where(runs, func(r batch.Run) bool { return r.Look() == result.Planned })
+		planned := slicesx.Filter(runs, func(r batch.Run) bool { return r.Look() == result.Planned })
 		name := runs[0].Scenario
 		switch {
 		case slices.ContainsFunc(runs, isSurprise):
@@ -96,7 +97,7 @@ func (t *tester) writeOthers() {
 	if t.flags.Seeds > 1 {
 		fmt.Fprintf(t.out, "  Each scenario ran with %d seeds.\n", t.flags.Seeds)
 	}
-	if repeated := where(t.runs, func(r batch.Run) bool { return r.Undecided != "" }); len(repeated) > 0 {
+	if repeated := slicesx.Filter(t.runs, func(r batch.Run) bool { return r.Undecided != "" }); len(repeated) > 0 {
 		fmt.Fprintln(t.out, "  Undecided at first, and tried again:", scenariosOf(repeated))
 	}
 }

@@ -15,11 +15,6 @@ func scenarioOf(r batch.Run) string { return r.Scenario }
 
 func isSurprise(r batch.Run) bool { return !r.OK }
 
-// where returns the wanted elements of all.
-func where[T any](all []T, wanted func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(all), func(one T) bool { return !wanted(one) })
-}
-
 // groupBy gathers the elements that have the same key, in the order in which the keys first occur.
 func groupBy[T any, K comparable](all []T, key func(T) K) (groups [][]T) {
 	for _, one := range all {

@@ -25,6 +25,7 @@ import (
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/real"
 	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/slicesx"
 )
 
 const help = `Give it the number of a step, as in: go run ./harness step 4
@@ -130,7 +131,7 @@ func (t *tester) jobs() (shown, rest []batch.Job) {
 	for _, s := range matrix.All() {
 		for _, c := range s.Cells {
 			switch {
-			case c.Expect == matrix.NA, !t.flags.Full && hasCheaper(s, c):
+			case c.Expect == matrix.NA, !t.flags.Full && !c.Irreplaceable && s.HasCheaper(c):
 			case t.isLesson(place{s.Name, c.Column}):
 				shown = append(shown, t.flags.Jobs(s.Name, c)...)
 			case feature.Step(c.Column) == t.step:
@@ -146,12 +147,6 @@ func (t *tester) isLesson(p place) bool {
 	return slices.ContainsFunc(lessons[t.step], func(l lesson) bool { return l.shows(t.step, p) })
 }
 
-// hasCheaper reports whether s asks the question of c in another world too, where it costs less.
-func hasCheaper(s matrix.Scenario, c matrix.Cell) bool {
-	isCheaper := func(other matrix.Cell) bool { return other.Column == c.Column && other.IsCheaper(s.Name) }
-	return !c.Irreplaceable && !isCheaper(c) && slices.ContainsFunc(s.Cells, isCheaper)
-}
-
 func (t *tester) status() int {
 	if len(t.failures) > 0 || t.failedStory != nil {
 		return cmdline.ExitViolation
@@ -161,7 +156,7 @@ func (t *tester) status() int {
 
 // nameSurprises prints a line for each cell that was not as expected, however many seeds showed it.
 func (t *tester) nameSurprises(w io.Writer) error {
-	for _, runs := range groupBy(where(t.runs, isSurprise), placeOf) {
+	for _, runs := range groupBy(slicesx.Filter(t.runs, isSurprise), placeOf) {
 		c := result.Worst(batch.Cells(runs))
 		fmt.Fprintf(w, "scenario %s on %s: %s\n", c.Scenario, matrix.Heading(c.Column), c.Mark())
 	}

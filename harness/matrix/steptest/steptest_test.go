@@ -24,6 +24,7 @@ import (
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/zoo"
 )
 
@@ -106,7 +107,7 @@ func TestEveryLessonNamesAFunctionAndAFailureThatExist(t *testing.T) {
 
 func TestEveryPlannedFailureHasWordsAndItsFixALesson(t *testing.T) {
 	for _, s := range matrix.All() {
-		for _, c := range where(s.Cells, func(c matrix.Cell) bool { return c.Expect == matrix.Fails }) {
+		for _, c := range slicesx.Filter(s.Cells, func(c matrix.Cell) bool { return c.Expect == matrix.Fails }) {
 			hasLesson := slices.ContainsFunc(lessons[c.FixedBy], func(l lesson) bool { return l.without.scenario == s.Name })
 			isVariant := feature.Step(c.Column) == c.FixedBy
 			assert.True(t, hasLesson || isVariant, "add %s to the lessons of step %s", s.Name, c.FixedBy)
@@ -121,7 +122,7 @@ func TestAStepRunsItsWholeColumnOnce(t *testing.T) {
 		for _, s := range matrix.All() {
 			for _, c := range s.Cells {
 				if feature.Step(c.Column) == step && c.Expect != matrix.NA {
-					here := where(runs, func(r batch.Run) bool {
+					here := slicesx.Filter(runs, func(r batch.Run) bool {
 						return placeOf(r) == place{s.Name, c.Column} && r.Job.Cell.Irreplaceable == c.Irreplaceable
 					})
 					assert.Equal(t, 2, len(here), "%s × %s, with two seeds", s.Name, c.Column)

@@ -45,6 +45,19 @@ type Finding struct {
 // Checker judges a history. It must not change it.
 type Checker func(h *history.History) Finding
 
+// Only shows a checker only the wanted operations.
+func Only(wanted func(history.Op) bool, c Checker) Checker {
+	unwanted := func(op history.Op) bool { return !wanted(op) }
+	return func(h *history.History) Finding {
+		if !slices.ContainsFunc(h.Ops, unwanted) {
+			return c(h)
+		}
+		some := *h
+		some.Ops = slices.DeleteFunc(slices.Clone(h.Ops), unwanted)
+		return c(&some)
+	}
+}
+
 // Judge runs every checker on h. A malformed history gets a single, inconclusive finding: the
 // harness is at fault, and nothing that follows from the history can be trusted. So does a history
 // whose scans, taken together, find more than ten million of its keys absent. An answer that

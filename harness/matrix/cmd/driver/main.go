@@ -177,9 +177,9 @@ func parse(name string, args []string) (config, error) {
 	fs.DurationVar(&c.lasts, "for", 4*time.Second, "clients, txns: how long they keep asking, at most")
 	fs.StringVar(&c.while, "while", "", "clients, txns: they keep asking for as long as this `file` exists, even after -ops")
 	what := cmp.Or(map[string]string{"crash": "power", "held": "errors", "search": "write", "txns": "transfers", "gateway": "keys"}[name], "locked")
-	fs.StringVar(&c.what, "what", what, "explore: locked, sharded, mapped or lost-update; crash: power, errors, rot or lying-sync; held: errors, loop, overload or sharing; search: a world of package search; pages: tree, which means -column 06; txns: transfers, lists or both; gateway: keys, lists or transfers, one of those after moving-, or movers")
+	fs.StringVar(&c.what, "what", what, "explore: locked, sharded, mapped or lost-update; crash: power, errors, rot or lying-sync; held: errors, loop, overload or sharing; search: a world of package search; txns: transfers, lists or both; gateway: keys, lists or transfers, one of those after moving-, or movers")
 	fs.StringVar(&c.schedule, "schedule", "", "explore: run only this schedule, given as PROGRAM:SCHEDULE by an earlier report")
-	fs.BoolVar(&c.narrative, "story", false, "explore, crash, search: print what goes wrong as text instead of JSON")
+	fs.BoolVar(&c.narrative, "story", false, "explore, crash: print what goes wrong as text instead of JSON")
 
 	fs.StringVar(&c.sync, "sync", crash.Batchwise, "crash: when the store syncs: batch, interval or never")
 	fs.IntVar(&c.states, "states", 2000, "crash: roughly how many crash states to try")

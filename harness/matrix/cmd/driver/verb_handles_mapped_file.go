@@ -42,18 +42,15 @@ func inHandles(c config, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	local := inproc.Local(first, pad)
 	var users errgroup.Group
-	users.Go(func() error {
-		return newWorker(c, 0, inproc.Record(inproc.Local(first, pad), rec.Client())).Run(c.ops / 5)
-	})
-	users.Go(func() error {
-		return newWorker(c, 1, inproc.Record(inproc.Local(first, pad), rec.Client())).Run(c.ops / 5)
-	})
-	users.Go(func() error { return newWorker(c, 2, inproc.Record(other.ask, rec.Client())).Run(c.ops / 5) })
+	for n, ask := range []inproc.Asker{local, local, other.ask} {
+		users.Go(func() error { return newWorker(c, n, inproc.Record(ask, rec.Client())).Run(c.ops / 5) })
+	}
 	users.Go(func() error { return reopen(c, rec) })
 	err = refusal(users.Wait())
 	rec.Phase("quiet")
-	here := refusal(newWorker(c, 5, inproc.Record(inproc.Local(first, pad), rec.Client())).Look())
+	here := refusal(newWorker(c, 5, inproc.Record(local, rec.Client())).Look())
 	there := refusal(newWorker(c, 6, inproc.Record(other.ask, rec.Client())).Look())
 	return errors.Join(err, here, there, other.end(), first.(io.Closer).Close())
 }

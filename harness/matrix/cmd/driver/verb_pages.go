@@ -35,13 +35,9 @@ func runPages(c config, out io.Writer) (err error) {
 	}
 	defer os.RemoveAll(dir)
 
-	column := c.column
-	if c.what == "tree" {
-		column = "06"
-	}
 	var stores [2]listableStore
 	for i, keys := range []int{c.ops, 10 * c.ops} {
-		if stores[i], err = openFilled(column, filepath.Join(dir, fmt.Sprint(i)), keys); err != nil {
+		if stores[i], err = openFilled(c.column, filepath.Join(dir, fmt.Sprint(i)), keys); err != nil {
 			return fmt.Errorf("driver pages: %w", err)
 		}
 	}

@@ -23,11 +23,7 @@ func runSearch(c config, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("driver: %w", err)
 	}
-	if c.narrative {
-		fmt.Fprintf(out, "%s%s\n", r.Narrative, r.Summary())
-	} else {
-		err = json.NewEncoder(out).Encode(r)
-	}
+	err = json.NewEncoder(out).Encode(r)
 	if r.Verdict == check.Violation {
 		return violated("%s: %s", r.Promise, r.Reason)
 	}

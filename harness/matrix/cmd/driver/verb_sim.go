@@ -32,7 +32,11 @@ func runSim(c config, out io.Writer) error {
 		return fmt.Errorf("driver: %w", err)
 	}
 	if c.out != "" {
-		if err := writeSimHistory(out, c, r); err != nil {
+		h := *r.History
+		if c.cited && asExpected(r) {
+			h = history.History{Header: h.Header, Ops: driverout.Cited(h, r.Findings)}
+		}
+		if err := history.Write(out, h); err != nil {
 			return err
 		}
 	}
@@ -41,15 +45,6 @@ func runSim(c config, out io.Writer) error {
 		return violated("%s: %s", r.Checker, r.Reason)
 	}
 	return err
-}
-
-// writeSimHistory writes as much of a run's history as the flags ask for.
-func writeSimHistory(out io.Writer, c config, r *clustersim.Report) error {
-	h := *r.History
-	if c.cited && asExpected(r) {
-		h = history.History{Header: h.Header, Ops: driverout.Cited(h, r.Findings)}
-	}
-	return history.Write(out, h)
 }
 
 // asExpected reports whether a run has broken the promise that its scenario must break, if any, and no
@@ -65,23 +60,24 @@ func asExpected(r *clustersim.Report) bool {
 	return r.Verdict != check.Inconclusive && strings.Join(broken, " ") == s.Broken[r.Column]
 }
 
-func simulate(c config) (r *clustersim.Report, err error) {
-	if file := c.plan; file != "" {
-		text, err := os.ReadFile(file)
+func simulate(c config) (*clustersim.Report, error) {
+	if c.plan != "" {
+		text, err := os.ReadFile(c.plan)
 		if err != nil {
 			return nil, err
 		}
 		p, err := clustersim.ReadPlan(text)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
+			return nil, fmt.Errorf("%s: %w", c.plan, err)
 		}
 		return clustersim.Run(p, c.events)
 	}
-	seeds := clustersim.Seeds
-	if c.keepGoing {
-		seeds = clustersim.SeedsPastInvariants
+	s, err := clustersim.Find(c.scenario)
+	if err != nil {
+		return nil, err
 	}
-	r, err = seeds(c.scenario, c.column, c.seed, c.seeds, c.quick, c.events)
+	s.KeepGoing = c.keepGoing
+	r, err := s.Seeds(c.column, c.seed, c.seeds, c.quick, c.events)
 	if err != nil || !c.shrink {
 		return r, err
 	}

@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/05-replication/replication"
 )
 
@@ -19,31 +20,31 @@ import (
 func historyCheckers() map[string]check.Checker {
 	return map[string]check.Checker{
 		"empty":                         check.StartedEmpty,
-		"linearizability":               unlessExcused(only(fresh, check.Linearizable(20*time.Second))),
-		"linearizability at every node": only(notStale, check.Linearizable(20*time.Second)),
-		"durability":                    unlessExcused(only(fresh, check.Durable)),
+		"linearizability":               unlessExcused(check.Only(fresh, check.Linearizable(20*time.Second))),
+		"linearizability at every node": check.Only(notStale, check.Linearizable(20*time.Second)),
+		"durability":                    unlessExcused(check.Only(fresh, check.Durable)),
 		seenWrites:                      seenWritesStay,
 		"versions":                      unlessExcused(check.Versions),
 		"once":                          unlessExcused(check.Once),
 		"session":                       unlessExcused(check.Session),
-		"scan":                          only(fresh, check.Scans),
-		"counter":                       only(fresh, check.Counter("counter")),
-		"on-call":                       only(fresh, check.OnCall),
-		"isolation":                     only(noMoney, check.Isolation),
+		"scan":                          check.Only(fresh, check.Scans),
+		"counter":                       check.Only(fresh, check.Counter("counter")),
+		"on-call":                       check.Only(fresh, check.OnCall),
+		"isolation":                     check.Only(noMoney, check.Isolation),
 		"bank in each transaction":      pages(check.Bank("acct-", 0, "warm-up", "faults", check.Liveness)),
-		"bank":                          only(fresh, check.Bank("acct-", 0, "warm-up", "faults", check.Liveness)),
+		"bank":                          check.Only(fresh, check.Bank("acct-", 0, "warm-up", "faults", check.Liveness)),
 	}
 }
 
 // checkers returns the checkers that can judge a run, by name.
 func (w *world) checkers() map[string]check.Checker {
 	all, p := historyCheckers(), w.plan
-	there := w.countHosts(func(h *host) bool { return !h.gone && !h.absent })
-	all["undisturbed"] = only(w.undisturbed, check.Answered("start", "warm-up", check.Quiet))
+	there := slicesx.Count(w.hosts, func(h *host) bool { return !h.gone && !h.absent })
+	all["undisturbed"] = check.Only(w.undisturbed, check.Answered("start", "warm-up", check.Quiet))
 	all["liveness"] = w.liveness
 	all["replicas"] = check.Agree(there)
 	all["convergence"] = check.Converge(there, agreement)
-	all["gap"] = only(fresh, check.Gap("faults", cmp.Or(p.Gap.time(), 2*time.Second)))
+	all["gap"] = check.Only(fresh, check.Gap("faults", cmp.Or(p.Gap.time(), 2*time.Second)))
 	all["enough"] = check.Coverage(check.Need{OK: p.Work.Rate})
 	return all
 }
@@ -139,19 +140,6 @@ func (w *world) lastWord(findings []check.Finding) []check.Finding {
 		return append(findings, check.Finding{Checker: "coverage", Verdict: check.Inconclusive, Reason: why})
 	}
 	return findings
-}
-
-// only shows a checker only the wanted operations.
-func only(wanted func(history.Op) bool, c check.Checker) check.Checker {
-	unwanted := func(op history.Op) bool { return !wanted(op) }
-	return func(h *history.History) check.Finding {
-		if !slices.ContainsFunc(h.Ops, unwanted) {
-			return c(h)
-		}
-		some := *h
-		some.Ops = slices.DeleteFunc(slices.Clone(h.Ops), unwanted)
-		return c(&some)
-	}
 }
 
 // unlessExcused is for a checker that a lost write can set off. Once the operator has knowingly risked

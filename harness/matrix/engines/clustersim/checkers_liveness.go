@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // checkJoinersCatchUp checks, while clients are still writing, that each node that joined has reached the
@@ -21,9 +23,8 @@ func (w *world) checkJoinersCatchUp() {
 // checkLeaderChurn checks that there were no more new leaders than reasons for them. Each link fault gives two
 // reasons: one when it begins and one when it ends.
 func (w *world) checkLeaderChurn() {
-	reasons := len(slices.DeleteFunc(slices.Clone(w.plan.Faults), func(f Fault) bool {
-		return !slices.Contains([]Kind{Cut, Split, Bridge, Deaf, Mute, Flap}, f.Kind)
-	}))
+	isLinkFault := func(f Fault) bool { return slices.Contains([]Kind{Cut, Split, Bridge, Deaf, Mute, Flap}, f.Kind) }
+	reasons := slicesx.Count(w.plan.Faults, isLinkFault)
 	w.addFinding("peace", w.leaders <= 2*reasons, "there were %d new leaders, but only %d link faults", w.leaders, reasons)
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // The checkers in this file judge what something costs.
@@ -83,12 +84,9 @@ func (w *world) pace(h *history.History) {
 // goodput checks how much got done during the rush, and how long the queues grew.
 func (w *world) goodput(h *history.History) {
 	rate := func(from, to time.Duration) float64 {
-		n := 0
-		for _, op := range h.Ops {
-			if op.Outcome == history.OK && int64(from) <= op.Return && op.Return < int64(to) {
-				n++
-			}
-		}
+		n := slicesx.Count(h.Ops, func(op history.Op) bool {
+			return op.Outcome == history.OK && int64(from) <= op.Return && op.Return < int64(to)
+		})
 		return float64(n) / (to - from).Seconds()
 	}
 	t := w.plan.Times

@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/memdisk"
+	"zeyrho/harness/util/slicesx"
 )
 
 // How a process ends, what is left on its disk, and how the next process starts.
@@ -68,9 +69,9 @@ func (w *world) spare(h *host) bool {
 	if w.elects {
 		return w.leaving == nil && w.invariants.spares(h)
 	}
-	lost := w.countHosts(func(other *host) bool { return other != h && (other.amnesiac || other.gone || other.rotten) })
-	gone := w.countHosts(func(other *host) bool { return other.gone })
-	replaced := w.countHosts(func(other *host) bool { return other.leads && w.invariants.of(other).known < w.invariants.latest })
+	lost := slicesx.Count(w.hosts, func(other *host) bool { return other != h && (other.amnesiac || other.gone || other.rotten) })
+	gone := slicesx.Count(w.hosts, func(other *host) bool { return other.gone })
+	replaced := slicesx.Count(w.hosts, func(other *host) bool { return other.leads && w.invariants.of(other).known < w.invariants.latest })
 	fenced := replaced == 0 || w.plan.Operator == atShell
 	return fenced && !w.taking && h.foreignLogEnd.Index == 0 && lost+1 < max(w.plan.Acks, 2) && gone < w.plan.Nodes-w.plan.Acks
 }

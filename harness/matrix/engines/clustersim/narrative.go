@@ -17,12 +17,10 @@ import (
 const most = 24
 
 // formatNarrative tells the narrative of a run: what the world did, and the operations that show what went wrong.
-func (w *world) formatNarrative(h *history.History, f check.Finding) string {
+func (w *world) formatNarrative(f check.Finding, cited []history.Op) string {
 	lines := slices.Clone(w.narrative)
-	for _, op := range h.Ops {
-		if slices.Contains(f.Ops, op.ID) {
-			lines = append(lines, line{time.Duration(op.Call), operation(op)})
-		}
+	for _, op := range cited {
+		lines = append(lines, line{time.Duration(op.Call), operation(op)})
 	}
 	slices.SortStableFunc(lines, func(a, b line) int { return cmp.Compare(a.at, b.at) })
 	var text strings.Builder

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/06-catchup/snapshot"
@@ -81,7 +82,7 @@ func (w *world) does(h *host, format string, args ...any) {
 // best returns the running host that is most fit to lead. If except is not nil, only hosts that it
 // cannot reach are considered.
 func (w *world) best(except *host) *host {
-	return mostUpToDate(w.hostsWhere(func(h *host) bool {
+	return mostUpToDate(slicesx.Filter(w.hosts, func(h *host) bool {
 		return h.process != nil && h.paused == 0 && !h.learns() && h.foreignLogEnd.Index == 0 && (except == nil || w.apart(except, h))
 	}))
 }
@@ -177,8 +178,8 @@ func (w *world) choose() {
 		w.fence(w.invariants.of(l).reign, w.now+3*time.Second)
 		return
 	}
-	looked := w.countHosts(func(h *host) bool { return h.process != nil && h.paused == 0 && !h.amnesiac && !h.learns() })
-	left := w.countHosts(func(h *host) bool { return !h.gone && !h.amnesiac && !h.learns() }) // with too few left, nobody can be sure
+	looked := slicesx.Count(w.hosts, func(h *host) bool { return h.process != nil && h.paused == 0 && !h.amnesiac && !h.learns() })
+	left := slicesx.Count(w.hosts, func(h *host) bool { return !h.gone && !h.amnesiac && !h.learns() }) // with too few left, nobody can be sure
 	best := w.best(nil)
 	t := w.tried
 	if t != nil && t.process == nil && !t.gone && !t.amnesiac || best == nil || looked < w.needed() && left >= w.needed() {
@@ -219,7 +220,7 @@ func (w *world) startWithheldNode() {
 // fence waits until the nodes that do not know of the new leader are too few to acknowledge
 // anything by themselves. A node knows only what is on its disk.
 func (w *world) fence(term node.Term, until time.Duration) {
-	ignorant := w.countHosts(func(h *host) bool { return !h.gone && !h.learns() && w.invariants.of(h).known < term })
+	ignorant := slicesx.Count(w.hosts, func(h *host) bool { return !h.gone && !h.learns() && w.invariants.of(h).known < term })
 	switch {
 	case ignorant < w.plan.Acks:
 		w.taking = false

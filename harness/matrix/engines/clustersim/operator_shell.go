@@ -8,6 +8,7 @@ import (
 	"zeyrho/harness/lab/promotion"
 	"zeyrho/harness/lab/promotion/selfreport"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/06-catchup/snapshot"
@@ -256,7 +257,7 @@ func (w *world) attendAtShell() {
 
 // replaceDeadMachines starts the nodes that were gone for good, with empty disks.
 func (w *world) replaceDeadMachines() {
-	for _, h := range w.hostsWhere(func(h *host) bool { return h.gone }) {
+	for _, h := range slicesx.Filter(w.hosts, func(h *host) bool { return h.gone }) {
 		w.does(h, "starts %v on a new machine", h.id)
 		h.gone = false
 		w.restart(h)

@@ -40,7 +40,7 @@ type Plan struct {
 	Times    Times             `json:"times"`
 	Faults   []Fault           `json:"faults,omitempty"`
 
-	KeepGoing bool `json:"keep_going,omitempty"` // see SeedsPastInvariants
+	KeepGoing bool `json:"keep_going,omitempty"` // see Scenario.KeepGoing
 }
 
 // Operator says when somebody looks after the cluster, apart from the actions listed as faults.

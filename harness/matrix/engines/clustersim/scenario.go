@@ -25,10 +25,13 @@ type Scenario struct {
 	Quick   int               // the fewest seeds in a quick run: where everything is drawn, more seeds see more
 	Client  func(*Client)     // the clients' program; if nil, their operations are drawn
 
+	// KeepGoing lets a run go on after a broken invariant, which is only noted. An invariant usually
+	// breaks long before a client notices; this shows what the client would suffer.
+	KeepGoing bool
+
 	columns   []string
 	alsoNeeds map[string][]string // further Needs, by column
 	generate  func(*generator)
-	keepGoing bool // see SeedsPastInvariants
 }
 
 // checkerNames returns the names of all promises that are judged in a column.
@@ -87,7 +90,7 @@ func (s Scenario) Draw(column string, seed uint64) (Plan, error) {
 		return Plan{}, fmt.Errorf("sim: %s is not a question for step %s", s.Name, column)
 	}
 	g := newGenerator(s.Name, column, seed)
-	g.KeepGoing, g.needs = s.keepGoing, s.needs(column)
+	g.KeepGoing, g.needs = s.KeepGoing, s.needs(column)
 	if s.generate != nil { // otherwise nothing goes wrong
 		s.generate(g)
 	}

@@ -162,6 +162,7 @@ func (g *generator) openPromotions() time.Duration {
 	}
 	switch n := g.Seed % 16; {
 	case openings[n] != nil:
+		g.cluster(3, 0) // unless the opening says otherwise
 		openings[n]()
 		return opening
 	case n == 11 || n == 13:
@@ -173,7 +174,6 @@ func (g *generator) openPromotions() time.Duration {
 // missedTerm replaces the leader while n3 is down. Then the new leader is paused and replaced in its turn.
 // It wakes up while n3 has heard nothing of its successor.
 func (g *generator) missedTerm() {
-	g.cluster(3, 0)
 	g.at(0, Fault{Kind: Kill, Node: "n3", For: Span(1100 * ms)})
 	g.at(100*ms, Fault{Kind: fenceNode, Node: "n1"})
 	g.at(200*ms, Fault{Kind: promoteLongest})
@@ -184,7 +184,6 @@ func (g *generator) missedTerm() {
 
 // wipedWitness lets n3 miss some writes. Then the leader stops, and n2, which has them, is wiped.
 func (g *generator) wipedWitness() {
-	g.cluster(3, 0)
 	g.at(0, Fault{Kind: Kill, Node: "n3", For: Span(1100 * ms)})
 	g.at(sec, Fault{Kind: Kill, Node: "n1", For: Span(2 * sec)})
 	g.at(sec, Fault{Kind: wipe, Node: "n2", For: Span(100 * ms)})
@@ -193,7 +192,6 @@ func (g *generator) wipedWitness() {
 
 // halfFilledWitness is like wipedWitness, but n2 has a part of the log again when the leader stops.
 func (g *generator) halfFilledWitness() {
-	g.cluster(3, 0)
 	g.Snapshot, g.Batch = 1<<20, 64 // so that a new disk fills slowly
 	g.at(0, Fault{Kind: Kill, Node: "n3", For: Span(1600 * ms)})
 	g.at(sec, Fault{Kind: wipe, Node: "n2", For: Span(ms)})
@@ -204,7 +202,6 @@ func (g *generator) halfFilledWitness() {
 
 // forgottenFence replaces n1 while it is cut off. Then n2, which has fenced it, is wiped and meets only n1.
 func (g *generator) forgottenFence() {
-	g.cluster(3, 0)
 	g.at(0, Fault{Kind: Split, Node: "n1", Size: 1, For: Span(sec)})
 	g.at(200*ms, Fault{Kind: promoteLongest, Node: "n1"})
 	g.at(900*ms, Fault{Kind: Split, Node: "n3", Size: 1, For: Span(2 * sec)})
@@ -214,7 +211,6 @@ func (g *generator) forgottenFence() {
 // wipedBetweenFences wipes n2 after its fence, while that of n3 is on its way. So n3 is a witness for the
 // new disk, and n1 has a quorum when n3 is about to be promoted.
 func (g *generator) wipedBetweenFences() {
-	g.cluster(3, 0)
 	g.at(0, Fault{Kind: promoteLongest, Node: "n1", For: Span(600 * ms)})
 	g.at(500*ms, Fault{Kind: Cut, Node: "n2", To: "n1", For: Span(300 * ms)})
 	g.at(750*ms, Fault{Kind: wipe, Node: "n2", For: Span(ms)})
@@ -224,7 +220,6 @@ func (g *generator) wipedBetweenFences() {
 // lateHeartbeat wipes n2 while the leader is paused. The first message that the new disk gets is more than a
 // second old, and knows nothing of the writes that n2 has acknowledged since.
 func (g *generator) lateHeartbeat() {
-	g.cluster(3, 0)
 	g.Snapshot, g.Batch = 1<<20, 64 // so that a new disk fills slowly
 	for nth := 1; nth <= 4; nth++ { // some are for n3
 		g.at(0, Fault{Kind: Repeat, When: Trigger{Event: "sends Append", Nth: nth}, For: Span(1500 * ms)})
@@ -243,7 +238,6 @@ func (g *generator) asynchronousLeader() {
 // unheardLeader promotes n3, and replaces it before any node has heard of its term. Then it is heard,
 // and its successor is not.
 func (g *generator) unheardLeader() {
-	g.cluster(3, 0)
 	g.at(0, Fault{Kind: Cut, Node: "n1", To: "n2", For: Span(400 * ms)})
 	g.at(200*ms, Fault{Kind: Mute, Node: self, When: Trigger{Event: beginsToLead}, For: Span(sec)})
 	g.at(300*ms, Fault{Kind: promoteLongest, Node: "n1"})
@@ -265,7 +259,6 @@ func (g *generator) twoOfFiveAnswer() {
 // longLogOfEarlierTerm cuts off n1, whose log grows with writes that it cannot commit. Its successor commits
 // a few and stops. Then n1 has the longest log, and lacks those.
 func (g *generator) longLogOfEarlierTerm() {
-	g.cluster(3, 0)
 	g.at(0, Fault{Kind: Split, Node: "n1", Size: 1, For: Span(3500 * ms)})
 	g.at(2500*ms, Fault{Kind: promoteLongest, Node: "n1"})
 	g.at(2800*ms, Fault{Kind: Kill, Node: leader, For: Span(sec)})
@@ -275,7 +268,6 @@ func (g *generator) longLogOfEarlierTerm() {
 // overtakenBeforeFence lets n2 be ahead of n3 when the shell looks. While the fences are on their way,
 // the leader reaches only n3, and commits more writes with it.
 func (g *generator) overtakenBeforeFence() {
-	g.cluster(3, 0)
 	g.at(0, Fault{Kind: Cut, Node: "n1", To: "n3", For: Span(600 * ms)})
 	g.at(500*ms, Fault{Kind: promoteLongest, Node: "n1", For: Span(500 * ms)})
 	g.at(600*ms, Fault{Kind: Cut, Node: "n1", To: "n2", For: Span(2 * sec)})

@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/matrix/recipe"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
@@ -118,7 +119,7 @@ func (w *world) voters(l *host) (voters []*host, spare int) {
 // members returns the running nodes that belong to the cluster, according to the log of h.
 func (w *world) members(h *host) []*host {
 	who := w.invariants.who(h)
-	return w.hostsWhere(func(other *host) bool { return other.process != nil && !other.gone && (!w.elects || who.has(other.id)) })
+	return slicesx.Filter(w.hosts, func(other *host) bool { return other.process != nil && !other.gone && (!w.elects || who.has(other.id)) })
 }
 
 func (a *act) comeBack() {
@@ -188,10 +189,7 @@ func (a *act) ask(p *probe) {
 
 // scene says where in the act the world is.
 func (a *act) scene() string {
-	var names []string
-	for _, h := range a.away {
-		names = append(names, h.name)
-	}
+	names := slicesx.Map(a.away, func(h *host) string { return h.name })
 	where := "back"
 	if a.away[0].process == nil {
 		where = "away"

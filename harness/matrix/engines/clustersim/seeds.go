@@ -17,26 +17,7 @@ import (
 // If quick is set, Seeds stops as soon as it has seen the expected broken promise or, if none is
 // expected, all of the scenario's Needs. It also skips running the first plan twice to see whether
 // it comes out the same.
-func Seeds(name, column string, first uint64, n int, quick, detailed bool) (*Report, error) {
-	s, err := Find(name)
-	if err != nil {
-		return nil, err
-	}
-	return s.seeds(column, first, n, quick, detailed)
-}
-
-// SeedsPastInvariants is like Seeds, but a broken invariant is only noted, and the run goes on. An
-// invariant usually breaks long before a client notices; this shows what the client would suffer.
-func SeedsPastInvariants(name, column string, first uint64, n int, quick, detailed bool) (*Report, error) {
-	s, err := Find(name)
-	if err != nil {
-		return nil, err
-	}
-	s.keepGoing = true
-	return s.seeds(column, first, n, quick, detailed)
-}
-
-func (s Scenario) seeds(column string, first uint64, n int, quick, detailed bool) (*Report, error) {
+func (s Scenario) Seeds(column string, first uint64, n int, quick, detailed bool) (*Report, error) {
 	s.Needs = s.needs(column)
 	var shows *Report
 	coverage, seconds := map[string]int{}, 0.0

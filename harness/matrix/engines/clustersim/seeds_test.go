@@ -13,7 +13,7 @@ func TestOneMissingNeedOfManyMakesACellInconclusive(t *testing.T) {
 	require.NoError(t, err)
 	s.alsoNeeds = inColumns([]string{"05"}, "rot")
 	for _, quick := range []bool{true, false} {
-		r, err := s.seeds("05", 1, 2, quick, false)
+		r, err := s.Seeds("05", 1, 2, quick, false)
 		require.NoError(t, err)
 		require.Equal(t, check.Inconclusive, r.Verdict)
 		require.Equal(t, "too little happened: no rot", r.Reason)
@@ -21,7 +21,9 @@ func TestOneMissingNeedOfManyMakesACellInconclusive(t *testing.T) {
 }
 
 func TestTheFirstLeaderIsNotANewLeader(t *testing.T) {
-	r, err := Seeds("contention", "07-election", 1, 1, true, false)
+	s, err := Find("contention")
+	require.NoError(t, err)
+	r, err := s.Seeds("07-election", 1, 1, true, false)
 	require.NoError(t, err)
 	require.Zero(t, r.Coverage["new leaders"])
 }

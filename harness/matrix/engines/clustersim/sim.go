@@ -24,6 +24,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/limits"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Report is the result of a run.
@@ -95,15 +96,14 @@ func (w *world) finish(r *Report) {
 	h.Events = append(phases, w.events...)
 	decisive := check.All(r.Findings)
 	r.Verdict, r.Checker, r.Reason = decisive.Verdict, decisive.Checker, decisive.Reason
-	r.Narrative = w.formatNarrative(&h, decisive)
+	cited := slicesx.Filter(h.Ops, func(op history.Op) bool { return slices.Contains(decisive.Ops, op.ID) })
+	r.Narrative = w.formatNarrative(decisive, cited)
 	r.begun = w.begun
 	if w.failure != nil {
 		r.shown = w.now
 	}
-	for _, op := range h.Ops {
-		if slices.Contains(decisive.Ops, op.ID) {
-			r.shown = max(r.shown, time.Duration(op.Return))
-		}
+	for _, op := range cited {
+		r.shown = max(r.shown, time.Duration(op.Return))
 	}
 	for _, c := range w.clients {
 		r.done = append(r.done, c.i)

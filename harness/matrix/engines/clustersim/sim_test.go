@@ -134,7 +134,7 @@ func TestScenariosBesideTheMatrixComeOutAsTheySay(t *testing.T) {
 		if !s.Stress {
 			return
 		}
-		r, err := clustersim.Seeds(s.Name, column, 1, 5, false, false)
+		r, err := s.Seeds(column, 1, 5, false, false)
 		require.NoError(t, err)
 		require.NotEqual(t, check.Violation, r.Verdict, "seed %d: %s: %s\n%s", r.Seed, r.Checker, r.Reason, r.Narrative)
 	})
@@ -199,9 +199,11 @@ func TestFaultsHappen(t *testing.T) {
 }
 
 func TestKeepingGoingChangesNothingWhileTheInvariantsHold(t *testing.T) {
-	usual, err := clustersim.Seeds("figure-8", "07-election", 1, 1, true, false)
+	s := find(t, "figure-8")
+	usual, err := s.Seeds("07-election", 1, 1, true, false)
 	require.NoError(t, err)
-	past, err := clustersim.SeedsPastInvariants("figure-8", "07-election", 1, 1, true, false)
+	s.KeepGoing = true
+	past, err := s.Seeds("07-election", 1, 1, true, false)
 	require.NoError(t, err)
 	require.Equal(t, check.Pass, past.Verdict, past.Reason)
 	require.Equal(t, usual.Hash, past.Hash)

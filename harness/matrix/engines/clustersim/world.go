@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/07-failover/controlplane"
@@ -194,16 +195,9 @@ func (w *world) tell(format string, args ...any) {
 	w.narrative = append(w.narrative, line{w.now, w.name + fmt.Sprintf(format, args...)})
 }
 
-// hostsWhere returns the hosts for which like is true.
-func (w *world) hostsWhere(like func(*host) bool) []*host {
-	return slices.DeleteFunc(slices.Clone(w.hosts), func(h *host) bool { return !like(h) })
-}
-
-func (w *world) countHosts(like func(*host) bool) int { return len(w.hostsWhere(like)) }
-
 // running returns the hosts that have a process.
 func (w *world) running() []*host {
-	return w.hostsWhere(func(h *host) bool { return h.process != nil })
+	return slicesx.Filter(w.hosts, func(h *host) bool { return h.process != nil })
 }
 
 // strict reports whether every acknowledged write must survive. That takes acknowledgement by a
