@@ -42,7 +42,16 @@ func load(root, name string, above []string) (Source, error) {
 			return nil, fmt.Errorf("%s: %w", d.File(), err)
 		}
 	}
-	return source, source.Add(name)
+	for _, name := range append(slices.Clone(d.With), name) {
+		part, err := Named(name)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", d.File(), err)
+		}
+		if err := part.apply(source); err != nil {
+			return nil, err
+		}
+	}
+	return source, nil
 }
 
 func readFolder(dir string) (Source, error) {
@@ -156,29 +165,4 @@ func find(h hunk.Hunk, lines []string) (int, error) {
 		start--
 	}
 	return start, nil
-}
-
-// Add makes the changes of some diffs, and of those that they are with, each once.
-func (s Source) Add(names ...string) error {
-	var added []string
-	for _, name := range names {
-		d, err := Named(name)
-		if err != nil {
-			return err
-		}
-		for _, name := range append(slices.Clone(d.With), name) {
-			if slices.Contains(added, name) {
-				continue
-			}
-			added = append(added, name)
-			part, err := Named(name)
-			if err != nil {
-				return fmt.Errorf("%s: %w", d.File(), err)
-			}
-			if err := part.apply(s); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }

@@ -105,10 +105,23 @@ func CombineDiffs(root, base string, diffs []Diff) (combined Source, alone []str
 
 // Compile builds the store in dir.
 func Compile(dir, program string) error {
-	if _, err := gocmd.In(dir).Run(context.Background(), "build", "-buildvcs=false", "-o", program); err != nil {
+	if _, err := gocmd.In(dir).Run(context.Background(), "build", "-buildvcs=false", "-ldflags=-s -w", "-o", program); err != nil {
 		return fmt.Errorf("the store does not compile: %w", err)
 	}
 	return nil
+}
+
+// Build writes the program of s, and leaves no sources behind. program must be an absolute path.
+func (s Source) Build(program string) error {
+	dir, err := os.MkdirTemp("", "zeyrho-store-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	if err := s.Write(dir); err != nil {
+		return err
+	}
+	return Compile(dir, program)
 }
 
 // once returns what work returned when it was first called for key.

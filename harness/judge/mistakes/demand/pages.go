@@ -15,6 +15,7 @@ import (
 
 	"zeyrho/harness/util/markdown"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Passage is a sentence, a row of a table, or a numbered task of a page.
@@ -116,13 +117,9 @@ func Sentences(root, page, from, until string) (all []Passage, err error) {
 }
 
 // blocks returns the paragraphs, lists and tables of a text.
-func blocks(text string) (all []string) {
-	for block := range strings.SplitSeq(text, "\n\n") {
-		if block = strings.TrimSpace(block); block != "" {
-			all = append(all, block)
-		}
-	}
-	return all
+func blocks(text string) []string {
+	all := slicesx.Map(strings.Split(text, "\n\n"), strings.TrimSpace)
+	return slicesx.Filter(all, func(block string) bool { return block != "" })
 }
 
 // split returns the rows of a table, without its head, or the sentences of any other block.

@@ -18,11 +18,11 @@ func (s Subject) ListFile() string {
 }
 
 // Harmless returns the mutants that the judge need not find, by name. The value says why the mutant
-// does no harm, or why its harm cannot be seen from outside. A subject without a list has none.
+// does no harm, or why its harm cannot be seen from outside.
 func (s Subject) Harmless() (map[string]string, error) {
 	text, err := harmlessLists.ReadFile(path.Base(s.ListFile()))
-	if err != nil { // it is not among the embedded files
-		return map[string]string{}, nil
+	if err != nil {
+		return nil, err
 	}
 	return ParseList(string(text))
 }

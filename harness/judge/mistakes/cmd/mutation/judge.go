@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"zeyrho/harness/judge/mistakes"
 	"zeyrho/harness/judge/mistakes/mutant"
 	"zeyrho/harness/judge/raft/raftrules"
 	"zeyrho/harness/judge/stages"
@@ -21,7 +23,6 @@ import (
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/real"
-	"zeyrho/harness/util/gocmd"
 )
 
 // answer is what one run of the judge says.
@@ -75,22 +76,12 @@ func (j *judge) build(ctx context.Context, source mutant.Source) (ask askFunc, d
 		return nil, nil, err
 	}
 	done = func() { os.RemoveAll(dir) }
-	store, err := buildStore(ctx, source, filepath.Join(dir, "mine"))
-	if err != nil {
+	store := filepath.Join(dir, "store")
+	if err := mistakes.Source(source).Build(store); err != nil {
 		done()
 		return nil, nil, err
 	}
 	return func(test string) (answer, error) { return j.try(ctx, dir, store, test) }, done, nil
-}
-
-func buildStore(ctx context.Context, source mutant.Source, dir string) (program string, err error) {
-	if err := source.Write(dir); err != nil {
-		return "", err
-	}
-	if _, err := gocmd.In(dir, "GOWORK=off").Run(ctx, "build", "-buildvcs=false", "-ldflags", "-s -w", "-o", "store"); err != nil {
-		return "", fmt.Errorf("go build: %w", err)
-	}
-	return filepath.Join(dir, "store"), nil
 }
 
 // try runs the judge once. Each run has a new current folder below dir, since a mutant may write there.
@@ -132,10 +123,19 @@ func (j *judge) staggerStart() {
 
 // failedTest returns the first test whose history in dir shows a violation.
 func (j *judge) failedTest(dir string) (name string, found []finding, err error) {
-	histories, err := readHistories(dir)
+	files, err := fs.Glob(os.DirFS(dir), "*.jsonl")
 	if err != nil {
 		return "", nil, err
 	}
+	histories := map[string]history.History{}
+	for _, file := range files {
+		h, err := cmdline.ReadHistory(filepath.Join(dir, file))
+		if err != nil {
+			return "", nil, err
+		}
+		histories[h.Header.Scenario] = h
+	}
+
 	for _, q := range tests(j.subject) {
 		if h, asked := histories[q.Name]; asked {
 			if found := violations(q, h); len(found) > 0 {
@@ -144,26 +144,6 @@ func (j *judge) failedTest(dir string) (name string, found []finding, err error)
 		}
 	}
 	return "", nil, errors.New("the judge is red, but none of its histories shows a violation")
-}
-
-// readHistories returns the histories in dir, by their test.
-func readHistories(dir string) (map[string]history.History, error) {
-	files, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, err
-	}
-	all := map[string]history.History{}
-	for _, file := range files {
-		if filepath.Ext(file.Name()) != ".jsonl" {
-			continue
-		}
-		h, err := cmdline.ReadHistory(filepath.Join(dir, file.Name()))
-		if err != nil {
-			return nil, err
-		}
-		all[h.Header.Scenario] = h
-	}
-	return all, nil
 }
 
 // violations returns what the checkers find in h. To learn which findings are only late, it judges h

@@ -7,15 +7,12 @@ package main
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
-	"syscall"
 
 	"zeyrho/harness/judge/course"
 	"zeyrho/harness/judge/mistakes/mutant"
@@ -53,30 +50,18 @@ type options struct {
 	subjects      []mutant.Subject
 	only          *regexp.Regexp
 	shard, shards int // this run takes every shards-th mutant
-	skipListed    bool
 
-	parallel  int
-	quick     bool
-	keepFound bool
-	again     bool
+	parallel int
+	again    bool
 
 	list  bool
 	write string
 }
 
 func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	ctx, stop := cmdline.UntilInterrupted()
 	status, err := run(ctx, os.Args[1:])
-	switch {
-	case errors.Is(err, flag.ErrHelp):
-		status = cmdline.ExitOK
-	case ctx.Err() != nil:
-		fmt.Fprintln(os.Stderr, "Interrupted. The next run goes on from here.")
-		status = cmdline.ExitInterrupted
-	case err != nil:
-		fmt.Fprintln(os.Stderr, "mutation:", err)
-		status = cmdline.ExitUsage
-	}
+	status = cmdline.Conclude(ctx, "make", "mutation", status, err)
 	stop()
 	os.Exit(status)
 }
@@ -109,10 +94,7 @@ func parseFlags(args []string) (options, error) {
 		}
 		return nil
 	})
-	fs.BoolVar(&o.skipListed, "skip-listed", false, "leave out the mutants that are listed as harmless")
 	fs.IntVar(&o.parallel, "j", 2*runtime.NumCPU(), "how many mutants get single tests side by side")
-	fs.BoolVar(&o.quick, "quick", false, "run only single tests; a mutant that passes them is undecided")
-	fs.BoolVar(&o.keepFound, "keep-found", false, "trust what was found before, although the judge has changed")
 	fs.BoolVar(&o.again, "again", false, "trust no earlier result")
 	fs.BoolVar(&o.list, "list", false, "judge nothing, and print the names")
 	fs.StringVar(&o.write, "write", "", "judge nothing, and write a reader's folder for each mutant below this `folder`")
@@ -155,12 +137,7 @@ func (o options) mutate(ctx context.Context, root string, subject mutant.Subject
 	if err != nil {
 		return 0, err
 	}
-	listed, err := subject.Harmless()
-	if err != nil {
-		return 0, err
-	}
-
-	chosen := o.choose(all, listed)
+	chosen := o.choose(all)
 	switch {
 	case len(chosen) == 0:
 		return 0, errors.New("these flags leave no mutant; -list alone prints them all")
@@ -172,13 +149,13 @@ func (o options) mutate(ctx context.Context, root string, subject mutant.Subject
 	case o.write != "":
 		return cmdline.ExitOK, writeFolders(o.write, chosen)
 	}
-	return o.judgeMutants(ctx, root, subject, chosen, listed)
+	return o.judgeMutants(ctx, root, subject, chosen)
 }
 
 // choose returns the mutants that the flags select.
-func (o options) choose(all []mutant.Mutant, listed map[string]string) (chosen []mutant.Mutant) {
+func (o options) choose(all []mutant.Mutant) (chosen []mutant.Mutant) {
 	for i, m := range all {
-		if o.only.MatchString(m.Name) && i%o.shards == o.shard-1 && !(o.skipListed && listed[m.Name] != "") {
+		if o.only.MatchString(m.Name) && i%o.shards == o.shard-1 {
 			chosen = append(chosen, m)
 		}
 	}
@@ -198,7 +175,11 @@ func writeFolders(parent string, mutants []mutant.Mutant) error {
 }
 
 // judgeMutants asks the judge of the repository at root about the mutants, and prints what came of it.
-func (o options) judgeMutants(ctx context.Context, root string, subject mutant.Subject, mutants []mutant.Mutant, listed map[string]string) (status int, err error) {
+func (o options) judgeMutants(ctx context.Context, root string, subject mutant.Subject, mutants []mutant.Mutant) (status int, err error) {
+	listed, err := subject.Harmless()
+	if err != nil {
+		return 0, err
+	}
 	original, err := subject.Original(root)
 	if err != nil {
 		return 0, err

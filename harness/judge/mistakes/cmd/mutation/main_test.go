@@ -30,7 +30,7 @@ func chosen(t *testing.T, flags string) (names string) {
 	for _, letter := range "abcdefghijklmnop" {
 		all = append(all, mutant.Mutant{Name: string(letter)})
 	}
-	for _, m := range o.choose(all, map[string]string{"b": "It is fine."}) {
+	for _, m := range o.choose(all) {
 		names += m.Name
 	}
 	return names
@@ -38,7 +38,6 @@ func chosen(t *testing.T, flags string) (names string) {
 
 func TestTheFlagsChooseMutants(t *testing.T) {
 	assert.Equal(t, "abc", chosen(t, "-only [a-c]"))
-	assert.Equal(t, "ac", chosen(t, "-only [a-c] -skip-listed"))
 	for _, flags := range []string{"-only (", "-shard 0/4", "-shard 5/4", "-shard 1", "-shard 1/4x", "-j 0", "-part none", "-part=", "wal.go"} {
 		_, err := parseFlags(strings.Fields(flags))
 		assert.Error(t, err, flags)

@@ -12,7 +12,7 @@ import (
 
 	"zeyrho/harness/judge/mistakes/mutant"
 	"zeyrho/harness/rig/cmdline"
-	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/slicesx"
 )
 
 // runner has each mutant evaluated and prints the results.
@@ -32,10 +32,9 @@ func (s *runner) run(ctx context.Context, mutants []mutant.Mutant) (status int, 
 	if err := s.round(ctx, "Single tests", unknown, s.parallel, s.askLikely); err != nil {
 		return 0, err
 	}
-	if !s.quick { // a full run has several tests at once, so it gets the machine to itself
-		if err := s.round(ctx, "All tests", s.withVerdict(mutants, pending, undecided), 1, s.askAll); err != nil {
-			return 0, err
-		}
+	// A full run has several tests at once, so it gets the machine to itself.
+	if err := s.round(ctx, "All tests", s.withVerdict(mutants, pending, undecided), 1, s.askAll); err != nil {
+		return 0, err
 	}
 	return s.summarize(mutants), nil
 }
@@ -43,19 +42,19 @@ func (s *runner) run(ctx context.Context, mutants []mutant.Mutant) (status int, 
 // isKnown reports whether an earlier result for m still holds.
 func (s *runner) isKnown(m mutant.Mutant) bool {
 	r := s.saved.get(m.Name)
-	return !s.again && r.Source == m.Source.Sum() && (r.Judge == s.judge || s.keepFound && r.Verdict == found)
+	return !s.again && r.Source == m.Source.Sum() && r.Judge == s.judge
 }
+
+func (s *runner) isListed(m mutant.Mutant) bool { return s.listed[m.Name] != "" }
 
 // withVerdict returns those mutants that have one of the verdicts.
 func (s *runner) withVerdict(mutants []mutant.Mutant, verdicts ...verdict) []mutant.Mutant {
-	return slices.DeleteFunc(slices.Clone(mutants), func(m mutant.Mutant) bool {
-		return !slices.Contains(verdicts, s.saved.get(m.Name).Verdict)
-	})
+	return slicesx.Filter(mutants, func(m mutant.Mutant) bool { return slices.Contains(verdicts, s.saved.get(m.Name).Verdict) })
 }
 
 // askLikely runs the tests that suit m.
 func (s *runner) askLikely(ctx context.Context, m mutant.Mutant) (outcome, error) {
-	if s.listed[m.Name] != "" && !s.quick { // it is expected to pass them, and the full run asks them too
+	if s.isListed(m) { // it is expected to pass them, and the full run asks them too
 		return outcome{Verdict: pending}, nil
 	}
 	o, err := s.evaluator.ask(ctx, m.Source, singleTests(s.subject, m, s.saved.finders()))
@@ -75,9 +74,6 @@ func (s *runner) round(ctx context.Context, title string, mutants []mutant.Mutan
 		return nil
 	}
 	fmt.Fprintln(s.out, title)
-	bar := progress.New(len(mutants))
-	defer bar.Clear()
-	bar.Show(0, title)
 
 	var done atomic.Int64
 	group, ctx := errgroup.WithContext(ctx)
@@ -95,9 +91,7 @@ func (s *runner) round(ctx context.Context, title string, mutants []mutant.Mutan
 				return ctx.Err()
 			}
 			r := result{Name: m.Name, outcome: o, Source: m.Source.Sum(), Judge: s.judge}
-			n := int(done.Add(1))
-			bar.Above(s.out, fmt.Sprintf("%4d/%d  %-9s  %s", n, len(mutants), r.Verdict, r))
-			bar.Show(n, title)
+			fmt.Fprintf(s.out, "%4d/%d  %-9s  %s\n", done.Add(1), len(mutants), r.Verdict, r)
 			return s.saved.add(r)
 		})
 	}
@@ -109,25 +103,14 @@ func (r result) String() string {
 	if r.Verdict != found {
 		return r.Name
 	}
-	var checkers []string
-	for _, f := range r.Findings {
-		if !slices.Contains(checkers, f.Checker) {
-			checkers = append(checkers, f.Checker)
-		}
-	}
-	return fmt.Sprintf("%s  [%s: %s]", r.Name, r.Test, strings.Join(checkers, ", "))
+	checkers := slicesx.Map(r.Findings, func(f finding) string { return f.Checker })
+	slices.Sort(checkers)
+	return fmt.Sprintf("%s  [%s: %s]", r.Name, r.Test, strings.Join(slices.Compact(checkers), ", "))
 }
 
 // summarize prints the mutants that need somebody's attention, and returns the exit status.
 func (s *runner) summarize(mutants []mutant.Mutant) int {
-	var listed, unlisted []mutant.Mutant
-	for _, m := range mutants {
-		if s.listed[m.Name] != "" {
-			listed = append(listed, m)
-		} else {
-			unlisted = append(unlisted, m)
-		}
-	}
+	listed, unlisted := slicesx.Filter(mutants, s.isListed), slices.DeleteFunc(slices.Clone(mutants), s.isListed)
 	missed, open := s.withVerdict(unlisted, green), s.withVerdict(unlisted, pending, undecided)
 	s.section("Listed as harmless, but found. Either the reason is wrong, or the judge is unfair:", s.withVerdict(listed, found))
 	s.section("Undecided, which is not found:", open)

@@ -111,9 +111,8 @@ func TestAListedMutantMayBeGreenAndIsReportedIfFound(t *testing.T) {
 func TestARunGoesOnWhereTheLastOneEnded(t *testing.T) {
 	b := newFixture(t)
 	require.NoError(t, os.WriteFile(b.file, []byte(`{"name":"torn`), 0o644))
-	b.quick = true
-	b.expect(cmdline.ExitInconclusive, passes)
-	b.quick = false
+	_, err := b.run(passes) // the full run fails for want of an answer
+	require.ErrorIs(t, err, assert.AnError)
 	b.expect(cmdline.ExitInconclusive, open)
 	b.expect(cmdline.ExitViolation, passes)
 	b.expect(cmdline.ExitViolation)
@@ -122,12 +121,9 @@ func TestARunGoesOnWhereTheLastOneEnded(t *testing.T) {
 func TestAResultHoldsForOneSourceAndOneJudge(t *testing.T) {
 	b := newFixture(t)
 	b.expect(cmdline.ExitViolation, passes, passes)
-	b.judge, b.keepFound = "second", true
+	b.judge = "second"
 	b.expect(cmdline.ExitOK, wrong)
-	b.judge = "third"
 	b.expect(cmdline.ExitOK)
 	b.source = "edited"
-	b.expect(cmdline.ExitOK, wrong)
-	b.judge, b.keepFound = "fourth", false
 	b.expect(cmdline.ExitOK, wrong)
 }

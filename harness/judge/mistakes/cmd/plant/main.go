@@ -3,8 +3,7 @@
 //	go run ./harness/judge/mistakes/cmd/plant /tmp/store sessions-per-shard
 //	make judge-shards RUN=/tmp/store
 //
-// The store "everything" has all parts and meets all challenges. Further names add their changes to the
-// first store, which may also be a stage or a part: shards sessions-per-shard an-install-merges.
+// The store "everything" has all parts and meets all challenges.
 //
 // With -sources, the first argument is a folder, which gets the store's sources instead of a program.
 package main
@@ -30,8 +29,8 @@ func main() {
 }
 
 func build(args []string, onlySources bool) error {
-	if len(args) < 2 {
-		return errors.New("usage: plant [-sources] PROGRAM STORE [DIFF]…, with names from " + mistakes.Home)
+	if len(args) != 2 {
+		return errors.New("usage: plant [-sources] PROGRAM STORE, with a name from " + mistakes.Home)
 	}
 	program, err := filepath.Abs(args[0])
 	if err != nil {
@@ -45,19 +44,8 @@ func build(args []string, onlySources bool) error {
 	if err != nil {
 		return err
 	}
-	if err := source.Add(args[2:]...); err != nil {
-		return err
-	}
 	if onlySources {
 		return source.Write(args[0])
 	}
-	dir, err := os.MkdirTemp("", "zeyrho-plant-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	if err := source.Write(dir); err != nil {
-		return err
-	}
-	return mistakes.Compile(dir, program)
+	return source.Build(program)
 }
