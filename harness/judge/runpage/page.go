@@ -17,6 +17,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/nodeoutput"
+	"zeyrho/harness/util/slicesx"
 )
 
 //go:embed assets
@@ -129,11 +130,8 @@ func newView(h *history.History, findings []check.Finding, o Options) (*view, er
 
 // script joins the parts of the page's script.
 func script() template.HTML {
-	var b strings.Builder
-	for _, name := range scripts {
-		b.WriteString(asset(name))
-	}
-	return template.HTML("<script>\n\"use strict\";\n(() => {\n" + b.String() + "})();\n</script>")
+	parts := strings.Join(slicesx.Map(scripts, asset), "")
+	return template.HTML("<script>\n\"use strict\";\n(() => {\n" + parts + "})();\n</script>")
 }
 
 // passed lists the checkers that passed and have nothing else to say.

@@ -51,7 +51,9 @@ func (s *shrinker) faults(ctx context.Context, progress func(left int)) {
 	var spent time.Duration
 	for size := max(1, len(s.failed.Faults)/2); size > 0; size /= 2 {
 		for kept := 0; kept < len(s.failed.Faults) && spent < shrinkBudget && s.err == nil; { // the last faults, which are needed
-			chunks := chunksFromEnd(s.failed.Faults[:len(s.failed.Faults)-kept], size)
+			untried := slices.Clone(s.failed.Faults[:len(s.failed.Faults)-kept])
+			slices.Reverse(untried) // a late fault is the least likely to matter
+			chunks := slices.Collect(slices.Chunk(untried, size))
 			without := func(i int) Job {
 				job := s.failed.Job
 				job.OmittedFaults = slices.Concat(job.OmittedFaults, chunks[i])
@@ -73,12 +75,4 @@ func (s *shrinker) faults(ctx context.Context, progress func(left int)) {
 			})
 		}
 	}
-}
-
-// chunksFromEnd cuts numbers into chunks, the last first. A late fault is the least likely to matter.
-func chunksFromEnd(faultNumbers []int, size int) (chunks [][]int) {
-	for end := len(faultNumbers); end > 0; end -= size {
-		chunks = append(chunks, faultNumbers[max(0, end-size):end])
-	}
-	return chunks
 }

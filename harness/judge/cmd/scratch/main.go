@@ -35,12 +35,8 @@ type request struct {
 	where string // the words that a later make needs to find the folder
 }
 
-// refusal is an error in whole sentences, for the reader.
-type refusal string
-
-func (r refusal) Error() string { return string(r) }
-
-func refuse(format string, args ...any) error { return refusal(fmt.Sprintf(format, args...)) }
+// refuse returns an error in whole sentences, for the reader.
+func refuse(format string, args ...any) error { return fmt.Errorf(format, args...) }
 
 func main() {
 	if len(os.Args) != 5 {

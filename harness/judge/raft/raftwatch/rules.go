@@ -32,7 +32,7 @@ func (r *rules) countMembers(self int, among func(member int) bool) int {
 
 // votesFor returns how many members' votes a candidate may have in a term, its own included.
 func (r *rules) votesFor(candidate, term int) int {
-	return r.countMembers(candidate, func(voter int) bool { return r.term(term).votes[candidate][voter] })
+	return r.countMembers(candidate, func(voter int) bool { return r.term(term).votes[vote{voter, candidate}] })
 }
 
 // mayHaveWon reports whether a candidate may have a quorum of a term's votes.
@@ -311,10 +311,7 @@ func (r *rules) noteReplyArrived(c *Call) {
 	}
 	t := r.term(c.Term)
 	if c.Kind == RequestVote || c.Kind == PreVote {
-		if t.votes[c.From] == nil {
-			t.votes[c.From] = map[int]bool{}
-		}
-		t.votes[c.From][c.To] = true
+		t.votes[vote{c.To, c.From}] = true
 	}
 	if !c.FromLeader() || r.membersChange {
 		return

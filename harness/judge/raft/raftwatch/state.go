@@ -27,15 +27,17 @@ type rules struct {
 
 // termState is what is known about one term.
 type termState struct {
-	votedFor map[int]int          // keyed by voter
-	votes    map[int]map[int]bool // for each candidate, the other nodes whose votes have reached it
-	termAt   map[int]int          // for each index, the term of the leader's entry there
-	sentUpTo map[int]int          // for each follower, the last index that the leader has sent it
-	acked    map[int]int          // for each follower, the last index that the leader knows it to have
+	votedFor map[int]int   // keyed by voter
+	votes    map[vote]bool // those that have reached their candidate, apart from its own
+	termAt   map[int]int   // for each index, the term of the leader's entry there
+	sentUpTo map[int]int   // for each follower, the last index that the leader has sent it
+	acked    map[int]int   // for each follower, the last index that the leader knows it to have
 
 	announcedCommit int      // the highest commit index that the leader has sent
 	inherited       Position // the last entry of an earlier term that the leader has named
 }
+
+type vote struct{ voter, candidate int }
 
 // commitment says that an entry of term entry was committed by the leader of term by.
 type commitment struct{ entryTerm, leaderTerm int }
@@ -75,7 +77,7 @@ func newRules(g topology.Group) *rules {
 
 func (r *rules) term(n int) *termState {
 	if r.terms[n] == nil {
-		r.terms[n] = &termState{votedFor: map[int]int{}, votes: map[int]map[int]bool{}, termAt: map[int]int{}, sentUpTo: map[int]int{}, acked: map[int]int{}}
+		r.terms[n] = &termState{votedFor: map[int]int{}, votes: map[vote]bool{}, termAt: map[int]int{}, sentUpTo: map[int]int{}, acked: map[int]int{}}
 	}
 	return r.terms[n]
 }
