@@ -142,6 +142,9 @@ func refuseUncommitted() error {
 	if edits != "" { // after a commit, a lab's edit would break the exercise and every later lab
 		advice = "If one is a lab's edit, don't commit it. git stash -u undoes them all, and git stash pop can bring them back."
 	}
+	if conflicts, _ := sh(`git diff --name-only --diff-filter=U`); conflicts != "" { // git can neither commit nor stash these
+		advice = "UU marks a conflict. If git stash pop caused it, the stash is still there, and git reset --merge takes the conflict back."
+	}
 	var listed []string
 	for _, line := range lines(changes) {
 		listed = append(listed, strings.TrimSpace(line))
@@ -180,10 +183,7 @@ func enter(e exercise.Exercise, from string) (err error) {
 	}
 	_, missing := sh(`git rev-parse --verify "refs/heads/$1"`, branch)
 	switch {
-	case missing == nil:
-		if o, _ := originAt(e.ID, "refs/heads/"+branch); o.begun != "" { // otherwise the code may be ours
-			fmt.Println("You have begun this exercise before: here is your work.")
-		}
+	case missing == nil: // she has begun it here
 	case isOnlyPushed(branch):
 		author, _ := sh(`git log -1 --format="%an, %as" "refs/remotes/origin/$1"`, branch) // isOnlyPushed has found it
 		fmt.Printf("This exercise was begun elsewhere: here is the work from origin/%s (%s).\n", branch, author)
@@ -197,10 +197,25 @@ func enter(e exercise.Exercise, from string) (err error) {
 	if err == nil {
 		err = goTo(branch)
 	}
+	if err == nil && missing == nil {
+		fmt.Print(welcomeBack(e))
+	}
 	if err == nil && isBehindPushed(e.ID) {
 		fmt.Printf("There is newer work on origin. To get it:  git pull --no-rebase origin %s\n", branch)
 	}
 	return err
+}
+
+// welcomeBack returns a line that says whose code an exercise has, which was begun before and is open again.
+func welcomeBack(e exercise.Exercise) string {
+	o, err := originOf(e.ID)
+	if err != nil || o.begun == "" { // the code may be ours; see refuseReset
+		return ""
+	}
+	if base, err := baseOf(e.ID); err == nil && isExactlyOurs(e, o, base) {
+		return "You have begun this exercise before. Its answer is now ours, byte for byte.\n"
+	}
+	return "You have begun this exercise before: here is your work.\n"
 }
 
 // isOnlyPushed reports whether origin has work on an exercise that this clone has never had. A reader who

@@ -67,10 +67,19 @@ func judgeToday(ctx context.Context, limit time.Duration, e exercise.Exercise, c
 	}
 
 	r = runTests(ctx, limit, e, clone)
+	if r.Verdict == "not yet" && isOnlyBegun(e) {
+		r.Why = "The branch has only the starter. Did the student type make leave, which commits the work?\n" + r.Why
+	}
 	if r.Verdict == "does not build" && commit != "" {
 		return r, "it does not compile with today's code", nil
 	}
 	return r, "", nil
+}
+
+// isOnlyBegun reports whether the fetched work ends with the exercise's first commit.
+func isOnlyBegun(e exercise.Exercise) bool {
+	title, err := sh(`git -C "$1" log -1 --format=%s FETCH_HEAD`, gradeTree)
+	return err == nil && title == "begun: "+e.ID
 }
 
 // moveToToday transplants the fetched work, which was written for commit, into gradeTree, or says why it must not.

@@ -47,17 +47,33 @@ func maybeOurs(e exercise.Exercise, base string) string {
 	if o.begun == "" {
 		return "\nThis branch has lost its starter. If git reset --hard did that, this answer began as ours.\n" + resetAdvice(e)
 	}
-	if e.Bug != nil { // to arrive at our code is to solve a hunt
+	if !isExactlyOurs(e, o, base) {
 		return ""
 	}
-
+	text := "\nThis answer is ours, byte for byte.\n"
 	files := answerPaths(e, o)
-	if !areExactlyAsIn(base, files) && !areExactlyAsIn(o.home, files) {
-		return ""
+	if own := latestOwn(e.ID, o.begun, files); own != "" {
+		text += fmt.Sprintf("If a git command put it here, get your own back:\n  git restore --source=%.12s -- %s\n", own, strings.Join(files, " "))
 	}
-	copies, _ := sh(`git for-each-ref --format="%(refname:short)" "refs/saved/$1"`, e.ID)
-	return fmt.Sprintf("\nThis answer is ours, byte for byte. If a git command put it here, look for your own in:\n  git log -p %s -- %s\n",
-		strings.TrimSpace("HEAD "+copies), strings.Join(files, " "))
+	return text
+}
+
+// isExactlyOurs reports whether the files of the answer are ours, comments included. That is never so in a hunt: to
+// arrive at our code is to solve it.
+func isExactlyOurs(e exercise.Exercise, o origin, base string) bool {
+	files := answerPaths(e, o)
+	return e.Bug == nil && (areExactlyAsIn(base, files) || areExactlyAsIn(o.home, files))
+}
+
+// latestOwn returns the latest commit or saved copy in which files are neither as they are now nor the starter, or "".
+func latestOwn(id, begun string, files []string) string {
+	own, _ := sh(`id=$1 begun=$2; shift 2
+		for tip in $(git for-each-ref --format="%(objectname)" "refs/saved/$id") HEAD; do
+			git rev-list --first-parent --timestamp "$begun..$tip" --
+		done | sort -s -k 1,1nr | while read -r _ commit; do
+			if ! git diff --quiet "$commit" -- "$@" && ! git diff --quiet "$commit" "$begun" -- "$@"; then echo "$commit"; break; fi
+		done`, append([]string{id, begun}, files...)...)
+	return own
 }
 
 // areExactlyAsIn reports whether files have the same text as in a commit, comments included.

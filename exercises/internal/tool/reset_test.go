@@ -99,8 +99,24 @@ func TestOurFileInPlaceOfHersIsCalledOurs(t *testing.T) {
 			d.run("git", strings.Fields(how)...)
 			said := d.do("try")
 			require.Contains(t, said, "This answer is ours, byte for byte")
-			_, command, _ := strings.Cut(said, "git log")
-			assert.Contains(t, d.run("sh", "-c", "git log"+command), "+// A second thought.")
+			d.do("leave")
+			assert.NotContains(t, d.do("1.1"), "your work")
+			d.obey(said, "git restore")
+			assert.Equal(t, answer+"// A second thought.\n", contents(t, greet))
 		})
 	}
+}
+
+func TestAStashThatWasPoppedOnTheWrongBranchCanBeTakenBack(t *testing.T) {
+	d, _ := newLabDesk(t)
+	d.do("1.1")
+	d.write(greet, unfinished)
+	d.run("env", "EMAIL=a@b", "git", "stash")
+	d.do("leave")
+	require.Error(t, exec.Command("git", "stash", "pop").Run())
+
+	d.refuses("1.1", "git reset --merge")
+	d.run("git", "reset", "--merge")
+	d.obey(d.do("1.1"), "git stash pop")
+	assert.Equal(t, unfinished, contents(t, greet))
 }

@@ -203,7 +203,7 @@ func leave(e exercise.Exercise) error {
 	}
 	fmt.Printf("No exercise is open now. %s takes you back to your work.\n", opener(e.ID))
 	if isGone {
-		fmt.Println("Your latest changes had been undone. We kept a copy, and that command says how to get it back.")
+		fmt.Printf("Your latest changes had been undone or put aside. We kept a copy, and %s says how to get them back.\n", opener(e.ID))
 	}
 	return nil
 }

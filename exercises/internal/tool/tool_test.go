@@ -159,6 +159,15 @@ func TestOurOwnCodeIsNotGradedAsSolved(t *testing.T) {
 	require.Contains(t, verdict(), `"verdict":"same as ours"`)
 }
 
+func TestGradeSaysIfABranchHasOnlyTheStarter(t *testing.T) {
+	d := newDesk(t)
+	d.run("git", "init", "-q", "-b", "main")
+	d.commit()
+	d.do("1.1")
+	d.do("leave")
+	require.Contains(t, d.run(d.tool, "grade", "1.1", ".", "-json"), "The branch has only the starter.")
+}
+
 func TestHintsBeginAtThePartThatFails(t *testing.T) {
 	d := newDesk(t)
 	const page = "exercises/01-a/1-hi/README.md"

@@ -70,7 +70,7 @@ func TestACopyIsOfferedOnlyIfTheWorkIsGone(t *testing.T) {
 	d.obey(d.refuses("try", "not yet"), getItBack)
 	assert.Equal(t, unfinished, contents(t, greet))
 
-	d.commitFile(greet, answer)
+	d.commitFile(greet, answer+"\n// My own.\n")
 	assert.NotContains(t, d.do("try"), getItBack, "she has gone on from that draft")
 
 	d.write(greet, answer+"\n// An afterthought.\n")
