@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"zeyrho/harness/judge/guide"
-	"zeyrho/harness/judge/parts/testbed"
 	"zeyrho/harness/judge/raft/raftwatch"
 	"zeyrho/harness/judge/raft/wiretap"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/curl"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file connects the nodes of a reader's cluster, and finds one that answers as the leader.
@@ -58,10 +58,8 @@ func (a *adapter) WaitForLeader(c *rig.Cluster, but []int) error {
 
 func pollForLeader(c *rig.Cluster, but []int) error {
 	err := c.R.Until("a node leads", func() bool {
-		leads := make([]bool, len(c.Nodes))
-		testbed.AtOnce(len(c.Nodes), func(i int) { // so that the waits for silent nodes do not add up
-			n := c.Nodes[i]
-			leads[i] = !n.Process.Ended() && !slices.Contains(but, n.ID) && answersAsLeader(n)
+		leads := slicesx.MapConcurrently(c.Nodes, func(n *rig.Server) bool { // so that the waits for silent nodes do not add up
+			return !n.Process.Ended() && !slices.Contains(but, n.ID) && answersAsLeader(n)
 		})
 		first := slices.Index(leads, true)
 		if first < 0 {
@@ -91,7 +89,7 @@ func answersAsLeader(n *rig.Server) bool {
 	if errors.Is(a.Err, context.DeadlineExceeded) {
 		state.lastProbe = fmt.Sprintf("no answer within %v", (rig.ClientTimeout + n.R.Slack()).Round(100*time.Millisecond))
 	}
-	return a.Err == nil && a.StatusCode == http.StatusPreconditionFailed
+	return a.HasStatus(http.StatusPreconditionFailed)
 }
 
 // explainNoLeader rewords a wait in vain for a leader: it gives the deadline, and each node's last answer.

@@ -74,25 +74,31 @@ func (t Test) SequelThatShows(f check.Finding, h history.History) (sequel Test, 
 	return *t.sequel, h.Events[i].Text
 }
 
-// answersReadWithoutEntry reports whether a read is answered although no new entry has been sent since a write.
-func answersReadWithoutEntry(c *rig.Cluster) (isWithout bool) {
+// watchLogEnd sets a policy that delivers all messages. It returns a function that gives the latest entry sent since.
+func watchLogEnd(c *rig.Cluster) (logEnd func() raftwatch.Position) {
 	var mu sync.Mutex
 	var sent raftwatch.Position
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
-		mu.Lock()
-		defer mu.Unlock()
-		if sent.Before(m.End()) {
-			sent = m.End()
-		}
-		return wiretap.MessageFate{}
-	})
-	defer tap(c).SetPolicy(nil)
-	logEnd := func() raftwatch.Position {
+	if messagesReadable(c) {
+		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
+			mu.Lock()
+			defer mu.Unlock()
+			if sent.Before(m.End()) {
+				sent = m.End()
+			}
+			return wiretap.MessageFate{}
+		})
+	}
+	return func() raftwatch.Position {
 		mu.Lock()
 		defer mu.Unlock()
 		return sent
 	}
+}
 
+// answersReadWithoutEntry reports whether a read is answered although no new entry has been sent since a write.
+func answersReadWithoutEntry(c *rig.Cluster) (isWithout bool) {
+	logEnd := watchLogEnd(c)
+	defer tap(c).SetPolicy(nil)
 	store := &runningStore{r: c.R}
 	c.R.Await("a write and a read are answered in one term", func() bool {
 		term := currentTerm(c) // an election may add an entry of its own

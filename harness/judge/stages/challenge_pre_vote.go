@@ -159,8 +159,7 @@ func timeToStepDown(c *rig.Cluster) time.Duration {
 
 	began := time.Now()
 	c.R.HoldsWithin(twoTimeouts, func() bool {
-		answer := c.R.Send(100*time.Millisecond, noOpWrite("x"), c.Node(c.Leader).Addr)
-		return answer.Err == nil && answer.StatusCode == http.StatusServiceUnavailable
+		return c.R.Send(100*time.Millisecond, noOpWrite("x"), c.Node(c.Leader).Addr).HasStatus(http.StatusServiceUnavailable)
 	})
 	return time.Since(began)
 }
@@ -185,9 +184,7 @@ func leaveUnevenPair(c *rig.Cluster) {
 
 	r.Await("a write is acknowledged", func() bool { return r.PutOnce(rig.OpTimeout, c.Node(old).Addr, "seats", "40") })
 	r.RecordFault(rig.NodeName(old), "the leader is cut off and gets a write; every request for a vote is lost")
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
-		return wiretap.MessageFate{Lose: m.From == old || m.To == old || m.Kind == raftwatch.RequestVote}
-	})
+	tap(c).LoseIf(func(m *raftwatch.Call) bool { return m.From == old || m.To == old || m.Kind == raftwatch.RequestVote })
 	putAt(c, old, "seats", "only at "+rig.NodeName(old))
 	later, third := c.Followers()
 	if !awaitMoment(c, "a follower begins two elections", func() bool { return max(tap(c).Term(later), tap(c).Term(third)) >= term+2 }) {

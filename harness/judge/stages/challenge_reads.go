@@ -60,20 +60,11 @@ func compareReads(c *rig.Cluster) {
 
 func costOfReads(c *rig.Cluster) (cost readCost) {
 	r, leader, term := c.R, c.Node(c.Leader), currentTerm(c)
-	var logEnd atomic.Int64
-	if messagesReadable(c) {
-		var mu sync.Mutex
-		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
-			mu.Lock()
-			defer mu.Unlock()
-			logEnd.Store(max(logEnd.Load(), int64(m.End().Index)))
-			return wiretap.MessageFate{}
-		})
-	}
+	logEnd := watchLogEnd(c)
 	r.Await("a write is acknowledged", func() bool { return r.PutOnce(rig.OpTimeout, leader.Addr, "seats", "40") })
 	r.Sleep(500 * time.Millisecond) // whatever that write still costs, on any node
 
-	end, size, syncs := logEnd.Load(), r.SizeOf(leader.Dir), syncCounts(c)
+	end, size, syncs := logEnd().Index, r.SizeOf(leader.Dir), syncCounts(c)
 	var took []time.Duration
 	for i := range countedReads {
 		path := "/kv/seats"
@@ -95,7 +86,7 @@ func costOfReads(c *rig.Cluster) (cost readCost) {
 
 	cost = readCost{entries: -1, syncs: mostSyncsSince(c, syncs), resized: r.SizeOf(leader.Dir) != size, median: median(took)}
 	if messagesReadable(c) {
-		cost.entries = int(logEnd.Load() - end)
+		cost.entries = logEnd().Index - end
 	}
 	return cost
 }
@@ -122,7 +113,7 @@ func readFromNewLeader(c *rig.Cluster) {
 	r.RecordFault("store", "kill -9 of every node, and restart; for a while, only messages without entries arrive")
 	c.KillAll()
 	if messagesReadable(c) {
-		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate { return wiretap.MessageFate{Lose: len(m.Entries) > 0} })
+		tap(c).LoseIf(func(m *raftwatch.Call) bool { return len(m.Entries) > 0 })
 	}
 	c.Start(c.Group.Except()...)
 

@@ -17,7 +17,7 @@ import (
 // commonCheckers returns them, in the order in which their findings explain most. It leaves out only those
 // whose guarantee the store of t does not give.
 func (t Test) commonCheckers() (all []check.Checker) {
-	if !kinds[t.Kind].checkers {
+	if !kinds[t.Kind].fixture {
 		return nil
 	}
 	if t.hasFixture() {

@@ -61,7 +61,6 @@ func withCrashPoints(t Test, stage int, ask func(*rig.Run, raftrules.Judge) (raf
 	}
 	t.Checkers = []check.Checker{check.Witness(recoveryChecker)}
 	t.Kind, t.Power = Standalone, true
-	t.startsSeveralServers = true
 	return t
 }
 

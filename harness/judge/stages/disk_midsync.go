@@ -98,20 +98,13 @@ func putAndEndMidSync(c *rig.Cluster, key string, i int, how power.Ending, text 
 	r, n, addr := c.R, c.Node(i), c.Node(c.Leader).Addr
 	n.Process.Power.Stall(false)
 
-	answered := make(chan struct{})
+	var answered atomic.Bool
 	var client sync.WaitGroup
 	client.Go(func() {
-		defer close(answered)
+		defer answered.Store(true)
 		acknowledged = r.PutOnce(rig.OpTimeout+r.Slack(), addr, key, key+strings.Repeat(".", size))
 	})
-	r.HoldsWithin(time.Second, func() bool { // a store may never sync
-		select {
-		case <-answered:
-			return true
-		default:
-			return n.Process.Power.Stalled()
-		}
-	})
+	r.HoldsWithin(time.Second, func() bool { return answered.Load() || n.Process.Power.Stalled() }) // a store may never sync
 
 	if wasMidSync = n.Process.Power.Stalled(); wasMidSync {
 		n.Process.Power.EndWith(how)

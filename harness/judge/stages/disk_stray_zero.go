@@ -116,15 +116,17 @@ func damageLog(r *rig.Run) {
 // keyLostTo starts the store with a zero at an offset of its log. It returns the key of the latest write that the
 // store denies, or "".
 func keyLostTo(r *rig.Run, log textLog, offset int) string {
-	s := r.TheServer()
+	a, s := adapterOf(r), r.TheServer()
 	s.Kill()
 	damaged := bytes.Clone(log.data)
 	damaged[offset] = 0
-	adapterOf(r).files.closeFiles() // so that the store is not blamed for this change
+	a.files.closeFiles() // so that the store is not blamed for this change
 	r.Must(os.WriteFile(log.path, damaged, 0o644))
 	r.RecordFault("store", fmt.Sprintf("kill -9; byte %d of %s, in line %d of %d, becomes a zero", offset, filepath.Base(log.path), log.lineAt(offset), log.lineCount()))
 
-	launchMayEnd(s)
+	spec := a.ServerSpec(s)
+	spec.MayEnd, spec.Prints = true, nil // it may exit, and its traceback is no mistake
+	s.Process = a.run.Launch(spec)
 	for _, key := range slices.Backward(log.keys) {
 		switch awaitStatus(s, key) {
 		case http.StatusNotFound:
@@ -152,12 +154,4 @@ func awaitStatus(s *rig.Server, key string) int {
 		return 0
 	}
 	return answer.StatusCode
-}
-
-// launchMayEnd starts a server that is allowed to exit.
-func launchMayEnd(s *rig.Server) {
-	a := adapterOf(s.R)
-	spec := a.ServerSpec(s)
-	spec.MayEnd, spec.Prints = true, nil // its traceback is no mistake
-	s.Process = a.run.Launch(spec)
 }

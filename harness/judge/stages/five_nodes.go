@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/topology"
 	"zeyrho/harness/rig/workload"
+	"zeyrho/harness/util/slicesx"
 )
 
 func fiveNodesTest() Test {
@@ -75,14 +76,10 @@ func leaderAndFollower(c *rig.Cluster) []int {
 // partition cuts some nodes off from the rest. It returns a function that reconnects them. Messages
 // that were held up arrive then, very late.
 func partition(c *rig.Cluster, some []int) (heal func()) {
-	var across []rig.NodeLink
-	for _, i := range some {
-		for _, link := range c.LinksOf(i) {
-			if slices.Contains(some, link.From) != slices.Contains(some, link.To) {
-				across = append(across, link)
-			}
-		}
-	}
+	links := slices.Concat(slicesx.Map(some, c.LinksOf)...)
+	across := slicesx.Filter(links, func(link rig.NodeLink) bool {
+		return slices.Contains(some, link.From) != slices.Contains(some, link.To)
+	})
 	return c.FaultLinks("nothing arrives", across, rig.Freeze)
 }
 

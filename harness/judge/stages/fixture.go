@@ -106,7 +106,7 @@ func (s *runningStore) Ask(q curl.Request) curl.Reply {
 		return last
 	}
 	for _, n := range servers() {
-		if a, ok := latest[n]; ok && (a.Err != nil || a.StatusCode != http.StatusServiceUnavailable) {
+		if a, ok := latest[n]; ok && !a.HasStatus(http.StatusServiceUnavailable) {
 			a.Waited = last.Waited
 			return a
 		}

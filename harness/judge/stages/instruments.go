@@ -44,7 +44,7 @@ func (rn *Runner) Blame(ctx context.Context, t Test, out rig.Outcome, crowded bo
 		return ""
 	}
 	failed := out.History.Events[i]
-	crowded = (crowded || t.Topology != nil || t.startsSeveralServers) && !rn.isDisabled(cause.ConcurrentStarts)
+	crowded = (crowded || t.Topology != nil || t.Kind == Standalone) && !rn.isDisabled(cause.ConcurrentStarts)
 	filtered := t.needsPower() && failed.Code == cause.NotStarted && !rn.isDisabled(cause.SyscallFilter)
 	if !crowded && !filtered {
 		return ""

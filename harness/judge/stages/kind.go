@@ -16,12 +16,11 @@ const (
 var kinds = map[Kind]struct {
 	startedStore bool // its server or cluster is up before Run is called
 	emptyCheck   bool // a first list must show no keys
-	fixture      bool // draws and an ending, unless the test has NoEnding; see fixture.go
-	checkers     bool // the common checkers; see checkers.go
+	fixture      bool // the common checkers and, unless the test has NoEnding, draws and an ending; see checkers.go and fixture.go
 }{
-	Plot:       {startedStore: true, emptyCheck: true, fixture: true, checkers: true},
-	Protocol:   {startedStore: true, fixture: true, checkers: true},
-	Script:     {fixture: true, checkers: true},
+	Plot:       {startedStore: true, emptyCheck: true, fixture: true},
+	Protocol:   {startedStore: true, fixture: true},
+	Script:     {fixture: true},
 	Standalone: {},
 	Rules:      {},
 }

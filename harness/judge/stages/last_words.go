@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/nodeoutput"
 	"zeyrho/harness/rig/real"
+	"zeyrho/harness/util/slicesx"
 )
 
 // lastWords returns the last lines a program wrote, formatted to end a sentence.
@@ -48,8 +49,5 @@ func lastLines(output string) string {
 		lines = lines[i:min(len(lines), i+most)]
 	}
 	lines = lines[max(0, len(lines)-most):]
-	for i, line := range lines {
-		lines[i] = describe.Excerpt(line)
-	}
-	return strings.Join(lines, "\n")
+	return strings.Join(slicesx.Map(lines, describe.Excerpt), "\n")
 }

@@ -264,10 +264,10 @@ func (g *prober) runOverlappingRetries(r *rig.Run, checker string, write curl.Re
 		var answers [2]curl.Reply
 		overlapped = sendPair(r, func(i int) { answers[i] = r.CurlLeader(write) }) || overlapped
 		for i, expect := range []func(curl.Reply) string{expectFirst, expectSame} {
-			if isUnknown(answers[i]) { // a right answer while the other copy is under way
+			if answers[i].HasStatus(500) { // a right answer while the other copy is under way
 				r.HoldsWithin(rig.OpTimeout, func() bool {
 					answers[i] = r.CurlLeader(write)
-					return !isUnknown(answers[i])
+					return !answers[i].HasStatus(500)
 				})
 			}
 			reason := sent
@@ -284,8 +284,6 @@ func (g *prober) runOverlappingRetries(r *rig.Run, checker string, write curl.Re
 	}
 	return runProbe(r, checker, g, probe{curl.Request{Method: "DELETE", Path: "/kv/seats"}, g.expectWritten})
 }
-
-func isUnknown(a curl.Reply) bool { return a.Err == nil && a.StatusCode == 500 }
 
 // sendPair calls send with 0 and with 1, side by side, and reports whether the two calls have overlapped.
 func sendPair(r *rig.Run, send func(i int)) (overlapped bool) {
@@ -346,14 +344,6 @@ func (g *prober) txnProbes() []probe {
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"alice":NOW,"bob":THEN},"put":{"alice":"11","bob":"80"}}`}, because(bothHold, g.expectCommitted)},
 	}
 	return append(basics, g.edgeCaseTxnProbes()...)
-}
-
-// withTxnRetriesFirst makes a test begin with txnRetryProbes. A store that did not follow the stages may have
-// transactions and no sessions, and then it has no retries to answer.
-func withTxnRetriesFirst(checker string, t Test) Test {
-	return t.onlyIf(func(r *rig.Run) bool {
-		return lacksEndpoint(r, "/sessions") || runProbes(r, checker, (*prober).txnRetryProbes)
-	})
 }
 
 // txnRetryProbes repeats a transaction that has committed, and one that was refused.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"zeyrho/harness/rig/curl"
@@ -81,13 +82,9 @@ func (g *prober) edgeCaseTxnProbes() []probe {
 		present = append(present, probe{read, because("The last transaction wrote this key", g.expectValue(puts[key]))})
 		absent = append(absent, probe{read, because("The last transaction deleted this key", hasStatus(404))})
 	}
-	write := fmt.Sprintf(`{"put":%s}`, jsonOf(puts))
-	remove := fmt.Sprintf(`{"if":{%s},"delete":%s}`, strings.Join(conditions, ","), jsonOf(keys))
-
-	all := []probe{{curl.Request{Method: "POST", Path: "/txn", Body: write}, g.expectCommitted}}
-	all = append(all, present...)
-	all = append(all, probe{curl.Request{Method: "POST", Path: "/txn", Body: remove}, g.expectCommitted})
-	return append(all, absent...)
+	write := curl.Request{Method: "POST", Path: "/txn", Body: fmt.Sprintf(`{"put":%s}`, jsonOf(puts))}
+	remove := curl.Request{Method: "POST", Path: "/txn", Body: fmt.Sprintf(`{"if":{%s},"delete":%s}`, strings.Join(conditions, ","), jsonOf(keys))}
+	return slices.Concat([]probe{{write, g.expectCommitted}}, present, []probe{{remove, g.expectCommitted}}, absent)
 }
 
 func jsonOf(texts any) string {

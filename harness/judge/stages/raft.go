@@ -14,6 +14,7 @@ import (
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/workload"
 	"zeyrho/harness/util/poll"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Each test in this file stages the one coincidence in which a classic mistake in Raft shows.
@@ -263,9 +264,7 @@ func overwriteOnQuorum(c *rig.Cluster, names []string) {
 func readAt(c *rig.Cluster, names []string, among ...int) (reads []history.Op) {
 	c.R.Load("faults", 1, func(w *rig.Worker) {
 		w.KnownNodes = among
-		for _, k := range names {
-			reads = append(reads, w.Get(k))
-		}
+		reads = slicesx.Map(names, w.Get)
 	})
 	return reads
 }
@@ -285,11 +284,8 @@ func rewire(c *rig.Cluster) wiring { return wiring{c, map[rig.NodeLink]func(){}}
 
 // connectOnly lets a and b reach each other, and cuts every other node off.
 func (w wiring) connectOnly(a, b int) {
-	var links []rig.NodeLink
-	for _, other := range w.c.Group.Except(a, b) {
-		links = append(links, w.c.LinksOf(other)...)
-	}
-	w.cutOnly(links)
+	others := w.c.Group.Except(a, b)
+	w.cutOnly(slices.Concat(slicesx.Map(others, w.c.LinksOf)...))
 }
 
 // heal repairs every link.

@@ -67,28 +67,24 @@ func loseLeader(r *rig.Run, resume time.Duration) {
 	checkAfterHealing(r, workers, workload.Keys(4)...)
 }
 
-// hintConfirmLeadership is the hint for a stale read from a leader that was isolated.
-const hintConfirmLeadership = "A leader that has been replaced may not know it (split brain). Before it answers a read, it must confirm with a quorum that it is still the leader."
-
 func leaderPausedTest() Test {
 	return withIsolatedLeader(Test{
-		Name:  "leader-paused",
-		Asks:  "The leader is paused, another node takes over, and the old leader wakes up: does it know that it has been replaced?",
-		Hints: guide.Hints{StaleRead: hintConfirmLeadership},
+		Name: "leader-paused",
+		Asks: "The leader is paused, another node takes over, and the old leader wakes up: does it know that it has been replaced?",
 	}, isolationByPause)
 }
 
 func splitTest() Test {
 	return withIsolatedLeader(Test{
-		Name:  "split",
-		Asks:  "A network partition cuts the leader off from the others, and one of them takes its place: do clients on both sides see one store?",
-		Hints: guide.Hints{StaleRead: hintConfirmLeadership},
+		Name: "split",
+		Asks: "A network partition cuts the leader off from the others, and one of them takes its place: do clients on both sides see one store?",
 	}, isolationByPartition)
 }
 
 // withIsolatedLeader returns t, in which the leader is deposed without knowing it.
 func withIsolatedLeader(t Test, how isolation) Test {
 	t.Run = func(r *rig.Run) { deposeLeader(r, how) }
+	t.Hints.StaleRead = "A leader that has been replaced may not know it (split brain). Before it answers a read, it must confirm with a quorum that it is still the leader."
 	t.Checkers = []check.Checker{
 		check.Witness("old leader"), workload.AnsweredWithoutFaults, workload.Liveness(3),
 		check.Coverage(check.Need{OK: 150, Faults: []string{how.beginText, how.askText}}),

@@ -21,13 +21,9 @@ func stage08() Level {
 	return Level{"transactions", onCluster(transactionsTest())}
 }
 
+// transactionsTest begins with probes, and invites write skew. Then it moves money with POST /txn, on condition that
+// neither account has changed since it was read.
 func transactionsTest() Test {
-	return withTxnRetriesFirst(cause.TxnsChecker, withProbesFirst(cause.TxnsChecker, transfersAtOnceTest(), (*prober).txnProbes))
-}
-
-// transfersAtOnceTest moves money with POST /txn, on condition that neither account has changed
-// since it was read. Before that, it invites write skew.
-func transfersAtOnceTest() Test {
 	t := fromCase(cases.MultiKey(), guide.Hints{
 		ByChecker: map[string]string{
 			cause.BankChecker:            "A transaction is atomic: no client may see half of it. Check all conditions, write everything, and only then let the next request in.",
@@ -52,7 +48,10 @@ func transfersAtOnceTest() Test {
 		}
 		r.Expect(cause.TxnChecker, true, describe.AsGuaranteed)
 	}
-	return t
+	return withProbesFirst(cause.TxnsChecker, t, (*prober).txnProbes).onlyIf(func(r *rig.Run) bool {
+		// A store that did not follow the stages may have transactions and no sessions, and then it has no retries to answer.
+		return lacksEndpoint(r, "/sessions") || runProbes(r, cause.TxnsChecker, (*prober).txnRetryProbes)
+	})
 }
 
 // inviteWriteSkew sends pairs of transactions at once. Each changes the key that the other only reads, so only one may
@@ -108,14 +107,11 @@ func sendTxn(r *rig.Run, body string, latest uint64) (version uint64) {
 // watchLeader returns a function that reports whether the nodes' messages have shown a new leader since.
 func watchLeader(r *rig.Run) (hasNewLeader func() bool) {
 	c, ok := r.OnlyCluster()
-	if !ok || tap(c) == nil {
+	if !ok {
 		return func() bool { return false }
 	}
-	_, before := tap(c).Leader()
-	return func() bool {
-		_, term := tap(c).Leader()
-		return term > before
-	}
+	before := currentTerm(c)
+	return func() bool { return currentTerm(c) > before }
 }
 
 func halfATransferTest() Test {

@@ -193,9 +193,7 @@ func electInSilence(c *rig.Cluster, a, b int, cutOff func()) int {
 		return awaitHeartbeats(c, rig.NodeLink{From: a, To: b}, rig.NodeLink{From: b, To: a}).From
 	}
 
-	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
-		return wiretap.MessageFate{Lose: m.FromLeader() && (m.From == a || m.From == b)}
-	})
+	tap(c).LoseIf(func(m *raftwatch.Call) bool { return m.FromLeader() && (m.From == a || m.From == b) })
 	cutOff()
 	var leader int
 	c.R.Await("one of the other two is elected", func() bool {

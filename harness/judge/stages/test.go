@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/topology"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Test is one line of the judge's verdict. Most tests set only the first five fields.
@@ -37,8 +38,6 @@ type Test struct {
 	mayHaveTxns       bool // the store has come as far as stage 08
 	sharded           bool // its groups number their versions separately
 	versionsMayRepeat bool // even a key's own versions need not grow yet
-
-	startsSeveralServers bool // at once, although each is a store of its own
 }
 
 // Ending is how the nodes are restarted after a test's plot.
@@ -110,12 +109,7 @@ func (t Test) OnCluster() Test {
 	return t
 }
 
-func onCluster(tests ...Test) []Test {
-	for i, t := range tests {
-		tests[i] = t.OnCluster()
-	}
-	return tests
-}
+func onCluster(tests ...Test) []Test { return slicesx.Map(tests, Test.OnCluster) }
 
 // withoutRetries turns off retries of writes, so that mistakes with retries show up in their own tests.
 func withoutRetries(tests ...Test) []Test {

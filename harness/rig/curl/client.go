@@ -44,6 +44,9 @@ type Reply struct {
 // OK reports whether the server did what it was asked.
 func (a Reply) OK() bool { return a.Err == nil && a.StatusCode < 300 }
 
+// HasStatus reports whether the server has answered, and with this status.
+func (a Reply) HasStatus(status int) bool { return a.Err == nil && a.StatusCode == status }
+
 // IsDefinite reports whether the reply settles its request, so that there is no point in asking again.
 func (a Reply) IsDefinite() bool {
 	return a.Err == nil && (a.StatusCode < http.StatusInternalServerError || a.StatusCode == http.StatusNotImplemented)

@@ -228,9 +228,3 @@ func (c *changingGroup) expect(key, value string, nodes ...int) {
 		c.Fail("“get %s” was answered with %s, but the value %s had been acknowledged.", key, a, testbed.Shown(value))
 	}
 }
-
-// restart kills some nodes, and starts them again.
-func (c *changingGroup) restart(nodes ...int) {
-	c.Kill(c.g, nodes...)
-	c.Revive(c.g, nodes...)
-}

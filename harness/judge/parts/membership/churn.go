@@ -111,7 +111,7 @@ func (c *changingGroup) audit() {
 	others := c.g.Except(majority...)
 	c.Split(c.g, majority, others)
 	if c.Rand.IntN(2) == 0 { // so that they use the lists on their disks
-		c.restart(majority...)
+		c.RestartNodes(c.g, majority...)
 	}
 	c.serves(majority...)
 	c.servesNot(commitTime/4, others...)
@@ -209,8 +209,8 @@ func (r *round) flood() {
 	})
 }
 
-func (r *round) restartOne() { r.restart(r.order[0]) }
+func (r *round) restartOne() { r.RestartNodes(r.g, r.order[0]) }
 
-func (r *round) restartLeader() { r.restart(r.leader) }
+func (r *round) restartLeader() { r.RestartNodes(r.g, r.leader) }
 
-func (r *round) restartAll() { r.restart(r.g.All()...) }
+func (r *round) restartAll() { r.RestartNodes(r.g, r.g.All()...) }

@@ -46,7 +46,7 @@ func halfRemoved(s *testbed.Script) {
 	leader, others := c.nextAct()
 	c.Split(c.g)
 	c.beginChange(leader, others)
-	c.restart(leader)
+	c.RestartNodes(c.g, leader)
 	c.Heal(c.g)
 	c.Suspect("The other node lacks the last entry, so it cannot win. "+rule, func() {
 		c.serves(1, 2)
@@ -162,7 +162,7 @@ func downToOne(s *testbed.Script) {
 		c.Suspect(hint, func() { c.settle(rest...) })
 		c.Kill(c.g, leader)
 	}
-	c.restart(c.members...)
+	c.RestartNodes(c.g, c.members...)
 	c.Suspect(alone, func() { c.expect("tom", "100", c.members...) })
 	c.write("tom", "150", c.members...)
 	if a := c.AskAmong(c.g, c.members, c.setMembers([]int{}), c.Limit()); a.Status != http.StatusBadRequest {
@@ -185,7 +185,7 @@ func downToOne(s *testbed.Script) {
 		c.Sleep(newsTime)
 		c.Kill(c.g, leader)
 	})
-	c.restart(heir...)
+	c.RestartNodes(c.g, heir...)
 	c.Suspect("The last member may never have heard that the change is committed. After a restart, it must use the last list in its log.", func() { c.expect("tom", "150", heir...) })
 }
 

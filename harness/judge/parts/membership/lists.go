@@ -164,6 +164,6 @@ func badLists(s *testbed.Script) {
 		c.change([]int{3, 1, 2})
 	})
 	c.change([]int{4, 2, 3, 1})
-	c.restart(c.g.All()...)
+	c.RestartNodes(c.g, c.g.All()...)
 	c.serves(c.members...)
 }

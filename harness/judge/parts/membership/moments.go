@@ -71,9 +71,7 @@ func (c *changingGroup) withoutElectionOf(nodes []int, f func()) {
 		c.RecordUntested(unreadable + c.names(nodes...) + " was elected too early")
 		return
 	}
-	tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
-		return wiretap.MessageFate{Lose: slices.Contains(nodes, m.From) && !m.FromLeader()}
-	})
+	tap.LoseIf(func(m *raftwatch.Call) bool { return slices.Contains(nodes, m.From) && !m.FromLeader() })
 	defer tap.SetPolicy(nil)
 	f()
 }

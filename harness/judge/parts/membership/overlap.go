@@ -5,7 +5,6 @@ import (
 
 	"zeyrho/harness/judge/parts/testbed"
 	"zeyrho/harness/judge/raft/raftwatch"
-	"zeyrho/harness/judge/raft/wiretap"
 )
 
 // This file holds the tests of tasks 3 and 6, which try to bring about two quorums without a node in
@@ -92,9 +91,7 @@ func ownTerm(s *testbed.Script) {
 
 	// The next leader's messages are lost until it has been cut off from one of its voters.
 	_, firstTerm := tap.Leader()
-	tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
-		return wiretap.MessageFate{Lose: m.FromLeader() && m.Term > firstTerm}
-	})
+	tap.LoseIf(func(m *raftwatch.Call) bool { return m.FromLeader() && m.Term > firstTerm })
 	c.Split(c.g, side(first), others)
 	refused := c.attempt(first, without(c.members, others[0])).Status == http.StatusServiceUnavailable
 	var second, term int

@@ -8,7 +8,6 @@ import (
 
 	"zeyrho/harness/judge/parts/testbed"
 	"zeyrho/harness/judge/raft/raftwatch"
-	"zeyrho/harness/judge/raft/wiretap"
 )
 
 // This file holds the tests of task 4: an operator asks for a change that would leave too few nodes. The
@@ -72,8 +71,8 @@ func slowNewcomer(s *testbed.Script) {
 	c.write("tom", "100", c.members...)
 	tap := c.g.Tap()
 	if tap != nil {
-		tap.SetPolicy(func(m *raftwatch.Call) wiretap.MessageFate {
-			return wiretap.MessageFate{Lose: m.To == 4 && (len(m.Entries) > 0 || m.Kind == raftwatch.InstallSnapshot)}
+		tap.LoseIf(func(m *raftwatch.Call) bool {
+			return m.To == 4 && (len(m.Entries) > 0 || m.Kind == raftwatch.InstallSnapshot)
 		})
 		c.Note("network", "takes heartbeats to n4, but no entries")
 	} else {

@@ -26,7 +26,7 @@ func (c *changingGroup) beginUndoing() undoing {
 	return undoing{c, deposed, followers[0], followers[1]}
 }
 
-// askInVain asks the leader for the change, which cannot reach its followers. It asks twice, as an operator would.
+// askInVain cuts the leader off and asks it for the change, twice, as an operator would. Then its followers take over.
 func (u undoing) askInVain() {
 	expectNo200 := func(a testbed.Answer) {
 		if a.Status == http.StatusOK {
@@ -34,8 +34,10 @@ func (u undoing) askInVain() {
 		}
 	}
 	list := side(u.deposed, u.kept)
+	u.Split(u.g, side(u.kept, u.dropped))
 	expectNo200(u.beginChange(u.deposed, list))
 	u.Suspect("The list is in the log since the first request, but it is not committed.", func() { expectNo200(u.attempt(u.deposed, list)) })
+	u.serves(u.kept, u.dropped)
 }
 
 // repairLog lets the deposed leader hear from its successor.
@@ -62,9 +64,7 @@ func changeUndone(s *testbed.Script) {
 	c := start(s, 4, 3)
 	c.addAndRemove() // so that the list before is not the first
 	u := c.beginUndoing()
-	u.Split(u.g, side(u.kept, u.dropped))
 	u.askInVain()
-	u.serves(u.kept, u.dropped)
 	u.repairLog()
 	u.expectUndone("When an entry with a list is cut from the log, the list before it counts again.")
 	u.expectNextChange()
@@ -72,9 +72,7 @@ func changeUndone(s *testbed.Script) {
 
 func undoneBySnapshot(s *testbed.Script) {
 	u := start(s, 3, 3).beginUndoing()
-	u.Split(u.g, side(u.kept, u.dropped))
 	u.askInVain()
-	u.serves(u.kept, u.dropped)
 	u.ForceSnapshotAmong(u.g, side(u.kept, u.dropped), "filler")
 	u.catchUpBySnapshot(u.deposed, u.repairLog)
 	u.expectUndone("A snapshot that replaces the log also replaces every list that was in it, even one at a higher index.")

@@ -9,8 +9,7 @@ import (
 )
 
 func badSteps(m *model) {
-	ungrouped := m.startBesideUngrouped(1)
-	a, b := m.groups[0], m.groups[1]
+	a, b, ungrouped := m.startBesideUngrouped(1)
 	m.Suspect("A store without GROUP must keep all its keys. It may be the shard map.", func() {
 		m.Omit(m.Expect(ungrouped, step{freeze, "t", 1}.request(nil), http.StatusBadRequest).Line)
 	})

@@ -111,10 +111,9 @@ func (t *trial) noteAnswers() {
 func (t *trial) expectDefiniteAnswer(txn *clientTxn) {
 	began := time.Now()
 	t.send(txn)
-	if t.awaitAnswers() {
-		return
+	if !t.awaitAnswers() {
+		t.fail(testbed.Failure{Saw: "Nothing was broken, and nobody else wanted these keys, so the answer must be 200 or 412.", Waited: time.Since(began)})
 	}
-	t.fail(testbed.Failure{Saw: "Nothing was broken, and nobody else wanted these keys, so the answer must be 200 or 412.", Waited: time.Since(began)})
 }
 
 const sessionOrder = " A transaction must not take effect after a later one of its session."

@@ -10,6 +10,7 @@ import (
 
 	"zeyrho/harness/judge/parts/testbed"
 	"zeyrho/harness/judge/requests"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file holds a trial's reads and writes of single keys, which go to the groups.
@@ -143,9 +144,10 @@ func (t *trial) judgeList(prefix string, a testbed.Answer) {
 // judgeItem judges what an answer says about a key. The zero item means that the key is absent.
 func (t *trial) judgeItem(q testbed.Request, a testbed.Answer, key int, item testbed.Item) {
 	value := string(item.Value)
-	said := fmt.Sprintf("By %s's answer to “%s”, %s is %s", a.Line.To, q.Text, t.keys[key], describeValues([]string{value}))
+	said := fmt.Sprintf("By %s's answer to “%s”, %s is %s", a.Line.To, q.Text, t.keys[key], describeValue(value))
 	if !t.model.noteRead(key, value) {
-		saw := fmt.Sprintf("%s. By the earlier answers, it must be %s: a transaction happens in all its groups or in none, and only once.", said, describeValues(t.model.valuesOf(key)))
+		possible := strings.Join(slicesx.Map(t.model.valuesOf(key), describeValue), " or ")
+		saw := fmt.Sprintf("%s. By the earlier answers, it must be %s: a transaction happens in all its groups or in none, and only once.", said, possible)
 		if t.main != nil && t.main.isOvertaken() {
 			saw += sessionOrder
 		}
@@ -157,16 +159,11 @@ func (t *trial) judgeItem(q testbed.Request, a testbed.Answer, key int, item tes
 	t.versions[value], t.lastSeen[key] = item.Version, item
 }
 
-func describeValues(values []string) string {
-	var all []string
-	for _, value := range values {
-		if value == absent {
-			all = append(all, "absent")
-		} else {
-			all = append(all, testbed.Shown(value))
-		}
+func describeValue(value string) string {
+	if value == absent {
+		return "absent"
 	}
-	return strings.Join(all, " or ")
+	return testbed.Shown(value)
 }
 
 // newWrite adds a write to the model. It has no keys yet.

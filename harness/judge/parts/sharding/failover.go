@@ -12,8 +12,7 @@ import (
 // logs. Then it restarts them, so that they have only a snapshot to send, and makes that node the leader.
 // In the end, a leader is deposed.
 func shardsFailover(m *model) {
-	m.start(1, 3)
-	a, b := m.groups[0], m.groups[1]
+	a, b := m.start(1, 3)
 	m.put("uma")
 	m.put("ulf")
 	m.move("u", b)

@@ -62,8 +62,8 @@ func newModel(s *testbed.Script, task int) *model {
 // anySize stands for a group's number of nodes if the plot does not need a certain one.
 const anySize = 0
 
-// start starts the groups a, b and so on, with the given numbers of nodes.
-func (m *model) start(sizes ...int) {
+// start starts the groups a, b and so on, with the given numbers of nodes. It returns the first two.
+func (m *model) start(sizes ...int) (a, b *testbed.Group) {
 	hasThree := m.Rand.IntN(3 * len(sizes)) // in most tests none, because a group of three is slow
 	var specs []testbed.Spec
 	for i, nodes := range sizes {
@@ -73,13 +73,14 @@ func (m *model) start(sizes ...int) {
 		specs = append(specs, groupSpec(string(rune('a'+i)), max(nodes, 1)))
 	}
 	m.groups = m.Start(specs...)
+	return m.groups[0], m.groups[1]
 }
 
-// startBesideUngrouped starts a and b, and a store without GROUP, which it returns.
-func (m *model) startBesideUngrouped(nodesOfB int) *testbed.Group {
+// startBesideUngrouped starts a and b, and a store without GROUP.
+func (m *model) startBesideUngrouped(nodesOfB int) (a, b, ungrouped *testbed.Group) {
 	all := m.Start(groupSpec("a", 1), groupSpec("b", nodesOfB), testbed.Spec{Name: "ungrouped", Nodes: 1})
 	m.groups = all[:2]
-	return all[2]
+	return all[0], all[1], all[2]
 }
 
 // NewNarrative sets the lines so far aside. The ending needs them again.

@@ -96,9 +96,10 @@ func (m *moverModel) overtakeAtAnotherLeader() bool {
 	sh := m.newShards(1)[0]
 	first := m.FindLeader(m.shardMap)
 	second := pick(m.Rand, m.shardMap.Except(first))
-	silence := m.relay.fallSilent(step{freeze, sh.name, 1})
+	silent := &silence{step: step{freeze, sh.name, 1}, over: make(chan struct{})}
+	m.relay.silence.Store(silent)
 	slow := m.begin(first, sh, m.groups[1])
-	m.Within(m.Limit(), func() bool { return silence.holding.Load() || slow.isAnswered() })
+	m.Within(m.Limit(), func() bool { return silent.holding.Load() || slow.isAnswered() })
 	m.Note("mover", "at %s gets no answer to its freeze", m.shardMap.NameOf(first))
 
 	ops, staged := []*operation{slow}, false
@@ -109,7 +110,7 @@ func (m *moverModel) overtakeAtAnotherLeader() bool {
 		staged = quick.isAnswered() && quick.await().OK() && m.passLead(second, first) && !slow.isAnswered()
 	}
 	m.Note("mover", "at %s goes on", m.shardMap.NameOf(first))
-	close(silence.over)
+	close(silent.over)
 	m.settleAfter(ops, hint)
 	return staged
 }

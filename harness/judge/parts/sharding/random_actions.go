@@ -211,7 +211,6 @@ func (m *model) electTheAbsent(g *testbed.Group) {
 }
 
 func (m *model) restartLeader(g *testbed.Group, leader int) {
-	m.Kill(g, leader)
-	m.Revive(g, leader)
+	m.RestartNodes(g, leader)
 	m.AwaitLeader(g)
 }

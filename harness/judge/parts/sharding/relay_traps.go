@@ -91,12 +91,6 @@ type silence struct {
 	over    chan struct{}
 }
 
-func (r *relay) fallSilent(st step) *silence {
-	s := &silence{step: st, over: make(chan struct{})}
-	r.silence.Store(s)
-	return s
-}
-
 // keepSilent holds a request if a silence is meant for it. It reports whether the mover has given up meanwhile.
 func (r *relay) keepSilent(request context.Context, st step) (gaveUp bool) {
 	s := r.silence.Load()

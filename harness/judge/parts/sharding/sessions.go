@@ -11,8 +11,7 @@ import (
 // This file holds the test of task 6.
 
 func retryFollows(m *model) {
-	ungrouped := m.startBesideUngrouped(3)
-	a, b := m.groups[0], m.groups[1]
+	a, b, ungrouped := m.startBesideUngrouped(3)
 	atA, atB := m.openSession(a), m.openSession(b) // while the groups are alike, and so might choose the same name
 	const staysBehind = "The destination must know which writes the source has answered. The sessions, with their last answers, must travel with the shard."
 	w := atA.next(putIf("tom", m.newValue(), 0))
@@ -46,7 +45,7 @@ func retryFollows(m *model) {
 	m.move("v", b)
 	m.Suspect("The parcel brought a later write of a session that this group knows. Keep whichever has the higher number.", func() { m.send(b, later) })
 
-	retryAfterRefusals(m)
+	m.retryAfterRefusals(a, b)
 	m.retryJustBeforeInstall(a, b)
 	m.writeWithoutName(a)
 	m.becomeGroupA(ungrouped, atB)
@@ -83,8 +82,7 @@ func (m *model) becomeGroupA(store *testbed.Group, unknown *session) {
 }
 
 // retryAfterRefusals retries writes that got 421, which is not final, and 412, which is.
-func retryAfterRefusals(m *model) {
-	a, b := m.groups[0], m.groups[1]
+func (m *model) retryAfterRefusals(a, b *testbed.Group) {
 	const notFinal = "A 421 means that the write did not happen, and its client will ask again. It must not be kept in the session."
 	m.NewNarrative()
 	early := m.openSession(b).next(putOf("wes", m.newValue()))

@@ -2,6 +2,7 @@ package sharding
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 
 	"zeyrho/harness/judge/parts/testbed"
@@ -19,8 +20,7 @@ func wrongGroupRefuses(m *model) {
 }
 
 func oneMove(m *model) {
-	m.start(1, 1)
-	a, b := m.groups[0], m.groups[1]
+	a, b := m.start(1, 1)
 	m.put("ann")
 	m.put("tom")
 	m.freeze("t")
@@ -50,13 +50,12 @@ func oneMove(m *model) {
 	m.put("ben")
 	m.move("b", b)
 	m.check("ben", "eve", "tom", "ann")
-	moveOddKeys(m)
+	m.moveOddKeys(a, b)
 	m.checkDropsFreeTheDisk(a)
 }
 
 // moveOddKeys moves keys and values that are easy to mangle on the way.
-func moveOddKeys(m *model) {
-	a, b := m.groups[0], m.groups[1]
+func (m *model) moveOddKeys(a, b *testbed.Group) {
 	m.NewNarrative()
 	m.Suspect("A value is any bytes, and may be empty or large. The parcel must carry it unchanged.", func() {
 		keys := []string{"v"}
@@ -89,9 +88,50 @@ func moveOddKeys(m *model) {
 	}
 }
 
+// checkDropsFreeTheDisk has g, a single node, drop more data than stage 06 lets it keep. No answer shows whether
+// a copy was deleted, but the size of DIR does.
+func (m *model) checkDropsFreeTheDisk(g *testbed.Group) {
+	const shards, megabyte = 10, 1e6
+	const slack, timesLive, filler = 4 << 20, 10, 8 << 10 // stage 06's bound, and the value that forces a snapshot
+	live := filler
+	for _, sh := range m.checkedShards() {
+		if sh.owner == g {
+			live += sh.size()
+		}
+	}
+	m.NewNarrative()
+	first := m.diskUseAfterDrops(g, shards)
+	if first <= int64(slack+timesLive*live) {
+		return
+	}
+	// A database's file may never shrink, but then it does not grow a second time.
+	if second := m.diskUseAfterDrops(g, shards); second > first+shards*largestShard/2 {
+		m.Suspect("A drop must delete the shard's keys, or every group keeps each shard that it has ever had.", func() {
+			m.Fail("%s serves next to nothing, but its DIR has grown to %.1f MB, and then to %.1f MB. It may hold ten times the live data plus 4 MiB.",
+				g.Name, float64(first)/megabyte, float64(second)/megabyte)
+		})
+	}
+}
+
+// diskUseAfterDrops fills, freezes and drops some shards at g. The judge plays their destination.
+func (m *model) diskUseAfterDrops(g *testbed.Group, shards int) int64 {
+	for range shards {
+		sh := m.unusedShard(false)
+		sh.unchecked = true
+		m.Unrecorded(func() {
+			m.Omit(m.Expect(g, testbed.Put(sh.name+"1", m.noise(largestShard)), http.StatusOK).Line)
+		})
+		for _, do := range []string{freeze, drop} {
+			m.Omit(m.Expect(g, step{do, sh.name, 1}.request(nil), http.StatusOK).Line)
+		}
+	}
+	m.Note(g.Name, "gets %d shards of %d bytes each, and freezes and drops them", shards, largestShard)
+	m.snapshot(g)
+	return g.DiskUse(1)
+}
+
 func shardsRestart(m *model) {
-	m.start(anySize, anySize)
-	a, b := m.groups[0], m.groups[1]
+	a, b := m.start(anySize, anySize)
 	m.put("tom")
 	m.put("uma")
 	m.handOver("t", b)
@@ -194,12 +234,11 @@ func lateMover(m *model) {
 		m.move("u", b)
 		m.check("uma")
 	})
-	sendUndueSteps(m)
+	m.sendUndueSteps(a, b)
 }
 
 // sendUndueSteps sends steps to the wrong group, or too early.
-func sendUndueSteps(m *model) {
-	a, b := m.groups[0], m.groups[1]
+func (m *model) sendUndueSteps(a, b *testbed.Group) {
 	m.NewNarrative()
 	m.put("vic")
 	m.sendUndue(b, step{freeze, "v", 1}, nil, "b does not serve that shard")
@@ -219,8 +258,7 @@ func sendUndueSteps(m *model) {
 }
 
 func thereAndBack(m *model) {
-	m.start(anySize, anySize)
-	a, b := m.groups[0], m.groups[1]
+	a, b := m.start(anySize, anySize)
 	const hint = "The group still had its copy from before the first move. An install must replace that copy, and not be merged with it."
 	m.put("tim")
 	m.put("tom")
@@ -253,8 +291,7 @@ func thereAndBack(m *model) {
 }
 
 func versionsGrow(m *model) {
-	m.start(anySize, anySize)
-	a, b := m.groups[0], m.groups[1]
+	a, b := m.start(anySize, anySize)
 	m.advanceCounter(a, 20)
 	m.put("tom")
 	m.move("t", b)

@@ -68,8 +68,7 @@ func (m *model) moveInStorm(name string, powerFails bool) {
 	mover.Go(func() { m.handOver(name, to) })
 	if powerFails {
 		m.Sleep(moment)
-		m.Kill(victim, leader)
-		m.Revive(victim, leader)
+		m.RestartNodes(victim, leader)
 	}
 	mover.Wait()
 

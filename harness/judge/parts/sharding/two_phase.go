@@ -30,13 +30,13 @@ func TwoPhaseTests() []testbed.Test {
 
 // startAccounts starts two groups, with the account ann at a, and zoe and zed at b.
 func (m *model) startAccounts(nodes int) (a, b *testbed.Group) {
-	m.start(nodes, nodes)
+	a, b = m.start(nodes, nodes)
 	for _, key := range []string{"ann", "zoe", "zed"} {
-		m.send(m.groups[0], putOf(key, "100"))
+		m.send(a, putOf(key, "100"))
 	}
-	m.move("z", m.groups[1])
+	m.move("z", b)
 	m.NewNarrative()
-	return m.groups[0], m.groups[1]
+	return a, b
 }
 
 func locks(m *model) {

@@ -74,9 +74,6 @@ func (c lockCase) hint() string {
 	return ""
 }
 
-// lockClients holds a session for each form that has one.
-type lockClients map[requests.Form]*session
-
 // tryEveryLock runs all cases. A refused rival changes nothing, so the rivals of a role and an outcome share one lock.
 // It leaves a lock of each role behind, for the restarts.
 func (m *model) tryEveryLock() {
@@ -86,7 +83,7 @@ func (m *model) tryEveryLock() {
 		pairwise.Over("outcome", func(c *lockCase) *string { return &c.outcome }, commit, abort),
 		pairwise.Over("rival", func(c *lockCase) *lockRival { return &c.rival }, rivals...),
 	}}
-	clients := lockClients{}
+	clients := map[requests.Form]*session{} // for each form that has a session
 	for _, rival := range rivals {
 		if rival.form.InSession {
 			clients[rival.form] = m.openSessionAnywhere()
@@ -128,7 +125,7 @@ func (m *model) sendVote(g *testbed.Group, do string, txn testbed.Txn) *transact
 }
 
 // tryLock runs cases that differ only in their rival. After the outcome, the sessions and the mover try again.
-func (m *model) tryLock(cases []lockCase, clients lockClients) {
+func (m *model) tryLock(cases []lockCase, clients map[requests.Form]*session) {
 	key, holder := m.lockNewKey(cases[0].role)
 	if m.Over() {
 		return

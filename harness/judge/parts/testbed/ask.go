@@ -153,10 +153,8 @@ func shorten(err error) error {
 // Expect asks g, and fails unless the status is one of want. 200 stands for any success.
 func (s *Script) Expect(g *Group, q Request, want ...int) Answer {
 	a := s.Ask(g, q)
-	for _, status := range want {
-		if a.Status == status || status == http.StatusOK && a.OK() {
-			return a
-		}
+	if slices.Contains(want, a.Status) || a.OK() && slices.Contains(want, http.StatusOK) {
+		return a
 	}
 	statuses := strings.ReplaceAll(strings.Trim(fmt.Sprint(want), "[]"), " ", " or ")
 	if q.sent.Method == http.MethodPut || q.sent.Method == http.MethodDelete {

@@ -25,7 +25,7 @@ type Store struct{ *Script }
 func (s Store) Ask(q curl.Request) (a curl.Reply) {
 	for _, g := range s.groupsWithKeys() {
 		a = s.askGroup(g, q)
-		if a.Err != nil || a.StatusCode != http.StatusMisdirectedRequest {
+		if !a.HasStatus(http.StatusMisdirectedRequest) {
 			break
 		}
 	}

@@ -185,6 +185,12 @@ func (s *Script) Revive(g *Group, nodes ...int) {
 	g.noteStarted(nodes)
 }
 
+// RestartNodes kills some nodes of g, and starts them again.
+func (s *Script) RestartNodes(g *Group, nodes ...int) {
+	s.Kill(g, nodes...)
+	s.Revive(g, nodes...)
+}
+
 // Restart kills every node of some groups, and starts them again.
 func (s *Script) Restart(groups ...*Group) {
 	for _, g := range groups {

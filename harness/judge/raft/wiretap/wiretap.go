@@ -87,6 +87,11 @@ func (n *Network) MessagesReadable() bool {
 // SetPolicy lets p choose the fate of the messages from now on. With nil, all are delivered.
 func (n *Network) SetPolicy(p Policy) { n.policy.Store(&p) }
 
+// LoseIf sets a policy that loses the messages that fit, and delivers the others.
+func (n *Network) LoseIf(fits func(*raftwatch.Call) bool) {
+	n.SetPolicy(func(c *raftwatch.Call) MessageFate { return MessageFate{Lose: fits(c)} })
+}
+
 // SetForwardPolicy is SetPolicy for the requests that are not messages, such as a client's request that a follower
 // passes on. They are never repeated.
 func (n *Network) SetForwardPolicy(p func(to int) MessageFate) { n.forwardPolicy.Store(&p) }

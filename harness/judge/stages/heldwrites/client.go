@@ -50,7 +50,7 @@ func (t *test) start(c *call, nodes ...int) {
 				}
 			}}
 			c.reply = t.client.Send(httptrace.WithClientTrace(ctx, trace), c.HTTP(), addr)
-			if !isUnavailable(c.reply) {
+			if !c.reply.HasStatus(http.StatusServiceUnavailable) {
 				break
 			}
 		}
@@ -60,10 +60,6 @@ func (t *test) start(c *call, nodes ...int) {
 			c.reply.Err = errGaveUp
 		}
 	})
-}
-
-func isUnavailable(a curl.Reply) bool {
-	return a.Err == nil && a.StatusCode == http.StatusServiceUnavailable
 }
 
 // calls are the writes of a round, or some of its rivals.

@@ -8,7 +8,7 @@ package heldwrites
 
 import (
 	"fmt"
-	"slices"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,6 +22,7 @@ import (
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/curl"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Checker is the name under which the test records what it has seen itself.
@@ -101,7 +102,7 @@ func (t *test) askFollower() {
 	follower, _ := t.Followers()
 	t.traffic.locked(func() { t.traffic.forwarded = 0 })
 	a := t.R.Curl(requests.PutOf("at-a-follower", "x").HTTP(), t.Node(follower).Addr)
-	t.design.refuses = isUnavailable(a)
+	t.design.refuses = a.HasStatus(http.StatusServiceUnavailable)
 	t.traffic.locked(func() { t.design.forwards = a.OK() && t.traffic.forwarded > 0 })
 }
 
@@ -112,13 +113,9 @@ func (t *test) cover() {
 	const maxSetbacks = 3
 	for setbacks := 0; setbacks < maxSetbacks; {
 		choices := t.design.table().Complete(t.R.Rand, t.reached)
+		firstNew := len(t.cases)
 		rounds := t.newRounds(choices)
-		var cases []*testCase
-		for _, r := range rounds {
-			cases = append(cases, r.cases...)
-		}
-		t.cases = append(t.cases, cases...)
-		t.prepareBySnapshot(slices.DeleteFunc(cases, func(c *testCase) bool { return c.origin != fromSnapshot }))
+		t.prepareBySnapshot(slicesx.Filter(t.cases[firstNew:], func(c *testCase) bool { return c.origin == fromSnapshot }))
 
 		before := len(t.reached)
 		for _, r := range rounds {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"zeyrho/harness/rig"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file holds the fates that end a term.
@@ -77,9 +78,6 @@ func (t *test) elect(node int) bool {
 }
 
 func (t *test) askSuccessor(cases []*testCase) {
-	var rivals calls
-	for _, c := range cases {
-		rivals = append(rivals, t.startRival(c, t.Leader))
-	}
+	rivals := slicesx.Map(cases, func(c *testCase) *call { return t.startRival(c, t.Leader) })
 	t.awaitAnswers(rivals)
 }

@@ -33,7 +33,7 @@ type hold interface {
 	deliverStragglers()
 }
 
-// newRounds groups choices by their fault.
+// newRounds adds a case for each choice, and groups the cases by their fault.
 func (t *test) newRounds(choices []choice) (rounds []round) {
 	for _, f := range t.design.faults() {
 		own := slices.DeleteFunc(slices.Clone(choices), func(c choice) bool { return c.fault != f })
@@ -43,6 +43,7 @@ func (t *test) newRounds(choices []choice) (rounds []round) {
 			for i, c := range some {
 				r.cases = append(r.cases, &testCase{choice: c, key: fmt.Sprintf("%s%02d", r.prefix, i)})
 			}
+			t.cases = append(t.cases, r.cases...)
 			rounds = append(rounds, r)
 		}
 	}
