@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // A violation complains either of a wrong answer or of a missing one. A wrong answer is wrong on any
@@ -111,11 +112,8 @@ func waitsOf(h *history.History, f check.Finding) (waits []wait) {
 	if f.Verdict != check.Violation {
 		return nil
 	}
-	for _, w := range f.Waits {
-		waits = append(waits, wait{from: time.Duration(w[0]), to: time.Duration(w[1])})
-	}
-	if waits != nil {
-		return waits
+	if len(f.Waits) > 0 {
+		return slicesx.Map(f.Waits, func(w [2]int64) wait { return wait{from: time.Duration(w[0]), to: time.Duration(w[1])} })
 	}
 	isAssertion := func(e history.Event) bool { return e.Kind == history.Broken && e.Node == f.Checker }
 	if i := slices.IndexFunc(h.Events, isAssertion); i >= 0 {

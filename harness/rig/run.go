@@ -1,6 +1,7 @@
 package rig
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -58,9 +59,7 @@ type Run struct {
 func (r *Run) Fail(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.harnessErr == nil {
-		r.harnessErr = err
-	}
+	r.harnessErr = cmp.Or(r.harnessErr, err)
 }
 
 // Must ends the run if err is not nil: the harness could not do something that the rest depends on.

@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/real"
+	"zeyrho/harness/util/admission"
 	"zeyrho/harness/util/poll"
 )
 
@@ -103,6 +104,10 @@ func (r *Run) turnsSince(before map[*real.Process]real.Turns) []real.Turns {
 func starved(turns real.Turns, d time.Duration) bool {
 	return (turns.Waited > d/2 || overloaded()) && turns.Ran < d*time.Duration(runtime.NumCPU())/2
 }
+
+// overloaded reports whether a Mac's load average is above four for each processor. That must stand in
+// for the time that a program has waited, which only Linux tells.
+func overloaded() bool { return runtime.GOOS == "darwin" && admission.RunQueue() > 4 }
 
 // recordOwnLoad notes if the store itself has held up a run that took so long. Its programs must have ended.
 func (r *Run) recordOwnLoad(took time.Duration) {

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 )
 
 // FindJSONLines returns the file below dir that has the most lines, of those in which every line is JSON.
@@ -15,14 +16,8 @@ func FindJSONLines(dir string) (path string, lines [][]byte) {
 			return nil
 		}
 		data, _ := os.ReadFile(candidate) // a file that cannot be read has no lines
-		var all [][]byte
-		for line := range bytes.Lines(data) {
-			if !json.Valid(line) {
-				return nil
-			}
-			all = append(all, line)
-		}
-		if len(all) > len(lines) {
+		all := slices.Collect(bytes.Lines(data))
+		if len(all) > len(lines) && !slices.ContainsFunc(all, func(line []byte) bool { return !json.Valid(line) }) {
 			path, lines = candidate, all
 		}
 		return nil

@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Verdict is the conclusion of a checker, or of a whole run.
@@ -73,11 +74,7 @@ func Judge(h *history.History, checkers ...Checker) []Finding {
 		return []Finding{finder("history").inconclusive(
 			"its pages say %d times that a key is absent, and at most %d can be checked; record a shorter run, or scan narrower ranges", n, maxOmittedKeys)}
 	}
-	var findings []Finding
-	for _, c := range checkers {
-		findings = append(findings, c(h))
-	}
-	return findings
+	return slicesx.Map(checkers, func(c Checker) Finding { return c(h) })
 }
 
 // All returns the finding that decides a run: the first violation, failing that the first

@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Need lists what must happen in a run for its verdict to mean anything.
@@ -24,15 +25,10 @@ type Need struct {
 // inconclusive, whatever the other checkers say.
 func Coverage(need Need) Checker {
 	return func(h *history.History) Finding {
+		ops := withoutAsides(h)
 		var missing []string
 		atLeast := func(want int, what string, like func(*history.Op) bool) {
-			have := 0
-			for i := range h.Ops {
-				if h.Ops[i].Phase != cause.AsidePhase && like(&h.Ops[i]) {
-					have++
-				}
-			}
-			if have < want {
+			if have := slicesx.Count(ops, like); have < want {
 				missing = append(missing, fmt.Sprintf("%s that %s instead of %d", describe.Plural(have, "operation"), what, want))
 			}
 		}
@@ -54,6 +50,11 @@ func Coverage(need Need) Checker {
 	}
 }
 
+// withoutAsides returns the operations of the loads, in the order of their calls.
+func withoutAsides(h *history.History) []*history.Op {
+	return slices.DeleteFunc(inCallOrder(h.Ops), func(op *history.Op) bool { return op.Phase == cause.AsidePhase })
+}
+
 // isFault reports whether e is the named fault: its text is the name, alone or followed by a space
 // or punctuation.
 func isFault(e history.Event, name string) bool {
@@ -65,7 +66,7 @@ func isFault(e history.Event, name string) bool {
 // and find nothing. A store that still holds the keys of another run would make every verdict
 // wrong.
 func StartedEmpty(h *history.History) Finding {
-	ops := slices.DeleteFunc(inCallOrder(h.Ops), func(op *history.Op) bool { return op.Phase == cause.AsidePhase })
+	ops := withoutAsides(h)
 	if len(ops) == 0 {
 		return empty.inconclusive("nothing happened")
 	}

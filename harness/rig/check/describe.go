@@ -2,30 +2,22 @@ package check
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
+	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
 )
 
 // formatInstant prints an instant of a run: seconds, to the microsecond where it matters.
 func formatInstant(ns int64) string {
 	s := fmt.Sprintf("%.6f", time.Duration(ns).Seconds())
-	for strings.HasSuffix(s, "0") && len(s)-strings.IndexByte(s, '.') > 4 {
-		s = s[:len(s)-1]
-	}
-	return s + "s"
+	micro := len(s) - 3
+	return s[:micro] + strings.TrimRight(s[micro:], "0") + "s"
 }
 
 // quote prints a key or value, and only the beginning of a long one.
-func quote(s string) string {
-	const most = 40
-	if len(s) <= most {
-		return strconv.Quote(s)
-	}
-	return fmt.Sprintf("%s… (%d bytes)", strconv.Quote(s[:most]), len(s))
-}
+func quote(s string) string { return describe.QuoteStart(s, 40, 40) }
 
 // describeValue prints what a reader saw.
 func describeValue(value string, version uint64) string {

@@ -91,9 +91,9 @@ func (l *lists) findAppenders() Finding {
 			}
 			for _, number := range all[had:] {
 				e := entry{w.Key, number}
-				if other, twice := l.appenderOf[e]; !twice || l.isRefused(other) {
+				if other, twice := l.appenderOf[e]; !twice || isRefused(l.ops[other]) {
 					l.appenderOf[e] = i
-				} else if !l.isRefused(i) {
+				} else if !isRefused(l.ops[i]) {
 					return isolationChecker.inconclusive("%s and %s both appended %s to %s: only a number that is appended once tells who did it", l.txnName(other), l.txnName(i), number, quote(w.Key))
 				}
 			}
@@ -103,11 +103,6 @@ func (l *lists) findAppenders() Finding {
 }
 
 func (l *lists) txnName(i int) string { return fmt.Sprintf("T%d", l.ops[i].ID) }
-
-// isRefused reports whether a transaction is known not to have happened.
-func (l *lists) isRefused(i int) bool {
-	return l.ops[i].Outcome == history.Fail || l.ops[i].Status == history.Conflict
-}
 
 // statesByKey returns, by key, every list that was read or written by an operation that happened.
 func (l *lists) statesByKey(keys []string) map[string][]listState {
@@ -151,7 +146,7 @@ func (l *lists) orderNumbers(key string, seen []listState) Finding {
 			switch {
 			case !ok:
 				return l.violation([]int{s.txn}, "%s saw a %s in %s, which nobody appended", l.txnName(s.txn), number, quote(key))
-			case l.isRefused(i):
+			case isRefused(l.ops[i]):
 				return l.violation([]int{s.txn, i}, "%s saw the %s that %s appended to %s, although %s was told that none of it had happened",
 					l.txnName(s.txn), number, l.txnName(i), quote(key), l.txnName(i))
 			case n < len(before) && number != before[n]:

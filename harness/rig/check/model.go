@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // maxStates is how many possible states of a key Model follows before it gives up.
@@ -167,10 +168,7 @@ func (k *modelKey) reachableStates() []keyState {
 // possibleAnswers lists the replies that op could have got in any of the states.
 func (m *sequentialMap) possibleAnswers(op *history.Op, states []keyState) string {
 	names := m.numbers.names()
-	var right []string
-	for _, w := range states {
-		right = append(right, w.answer(op, names[w.value]))
-	}
+	right := slicesx.Map(states, func(w keyState) string { return w.answer(op, names[w.value]) })
 	slices.Sort(right)
 	return strings.Join(slices.Compact(right), " or ")
 }
@@ -226,13 +224,10 @@ func describeWrongPage(page, get *history.Op, answers string) string {
 
 // describePageKeys lists the keys of a page, or the first few if there are many.
 func describePageKeys(items []history.Item) string {
-	var keys []string
-	for i, it := range items {
-		if i == 8 {
-			keys = append(keys, fmt.Sprintf("%d more", len(items)-i))
-			break
-		}
-		keys = append(keys, quote(it.Key))
+	const most = 8
+	keys := slicesx.Map(items[:min(len(items), most)], func(it history.Item) string { return quote(it.Key) })
+	if len(items) > most {
+		keys = append(keys, fmt.Sprintf("%d more", len(items)-most))
 	}
 	return cmp.Or(strings.Join(keys, ", "), "nothing")
 }

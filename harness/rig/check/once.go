@@ -14,11 +14,14 @@ import (
 // application that was overwritten before anybody looked; for increments, Counter sees that.
 func Once(h *history.History) Finding {
 	h = splitTxns(h)
-	puts := make(map[keyValue]putAttempts, len(h.Ops)/2)
+	puts := make(map[keyValue][]*history.Op, len(h.Ops)/2) // those that were done, or may have been
+	refused := make(map[keyValue]*history.Op)              // the last of the others
 	for i := range h.Ops {
-		if op := &h.Ops[i]; op.Kind == history.Put {
-			w := keyValue{op.Key, op.Value}
-			puts[w] = puts[w].with(op)
+		op := &h.Ops[i]
+		if w := (keyValue{op.Key, op.Value}); op.Kind == history.Put && isRefused(op) {
+			refused[w] = op
+		} else if op.Kind == history.Put {
+			puts[w] = append(puts[w], op)
 		}
 	}
 	seen := make(map[keyValue][]*history.Op, len(h.Ops)/2) // one operation for each version
@@ -31,36 +34,19 @@ func Once(h *history.History) Finding {
 		counted[it] = true
 		w := keyValue{c.Key, c.Value}
 		seen[w] = append(seen[w], c.Op)
-		if f := checkAppliedOnce(seen[w], puts[w]); f.Verdict != Pass {
+		if f := checkAppliedOnce(seen[w], puts[w], refused[w]); f.Verdict != Pass {
 			return f
 		}
 	}
 	return sessionsChecker.pass()
 }
 
-// putAttempts sums up the puts of one value to one key.
-type putAttempts struct {
-	allowed      int         // how many were done, or may have been
-	put, refused *history.Op // the last of those, and the last of the others
-}
-
-func (a putAttempts) with(put *history.Op) putAttempts {
-	if put.Outcome == history.Fail || put.Status == history.Conflict {
-		a.refused = put
-	} else {
-		a.put = put
-		a.allowed++
-	}
-	return a
-}
-
 // checkAppliedOnce judges the replies that showed a value, each with a different version, given the puts of
 // that value to that key.
-func checkAppliedOnce(seen []*history.Op, puts putAttempts) Finding {
-	last := seen[len(seen)-1]
-	allowed, put, refused := puts.allowed, puts.put, puts.refused
+func checkAppliedOnce(seen, puts []*history.Op, refused *history.Op) Finding {
+	last, allowed := seen[len(seen)-1], len(puts)
 	switch {
-	case len(seen) <= allowed || puts == putAttempts{}:
+	case len(seen) <= allowed || allowed == 0 && refused == nil:
 		return sessionsChecker.pass() // a value that nobody wrote is for other checkers
 	case allowed == 0 && refused.Outcome == history.Fail:
 		return sessionsChecker.violation([]int{refused.ID, last.ID}, "%s, although client %d had been told at %s that %s failed: it was refused and applied",
@@ -71,6 +57,6 @@ func checkAppliedOnce(seen []*history.Op, puts putAttempts) Finding {
 		return sessionsChecker.violation([]int{seen[0].ID, last.ID}, "%s, and the same value was seen with %s, although it was put only %d times: it was applied once too often",
 			describeReply(last), describe.Plural(len(seen), "version"), allowed)
 	}
-	return sessionsChecker.violation([]int{put.ID, seen[0].ID, last.ID}, "%s, and %s: the put by client %d was applied twice",
-		describeReply(seen[0]), describeReply(last), put.Client)
+	return sessionsChecker.violation([]int{puts[0].ID, seen[0].ID, last.ID}, "%s, and %s: the put by client %d was applied twice",
+		describeReply(seen[0]), describeReply(last), puts[0].Client)
 }

@@ -164,6 +164,11 @@ func (r register) atVersion(v uint64, taken bool) (register, bool) {
 	return r, r.version == v
 }
 
+// isRefused reports whether a write is known not to have happened.
+func isRefused(op *history.Op) bool {
+	return op.Outcome == history.Fail || op.Status == history.Conflict
+}
+
 // leavesNoTrace reports whether op has failed, or is a read that got no answer.
 func leavesNoTrace(op *history.Op) bool {
 	return op.Outcome == history.Fail || op.Outcome == history.Unknown && (op.Kind == history.Get || op.Kind == history.Scan)

@@ -107,17 +107,14 @@ func Converge(nodes int, within time.Duration) Checker {
 
 // atSamePosition reports whether all nodes are at the same position, with nothing under way.
 func atSamePosition(latest map[string]history.Event) bool {
-	var first *history.Event
-	for _, e := range latest {
-		if first == nil {
-			first = &e
-		}
-		n := e.Positions.Written
-		if *e.Positions != (history.Positions{Written: n, Synced: n, Committed: n, Applied: n}) || n != first.Positions.Written || e.Term != first.Term {
-			return false
-		}
-	}
-	return true
+	all := slices.Collect(maps.Values(latest))
+	n := all[0].Positions.Written
+	return allAt(all, history.Positions{Written: n, Synced: n, Committed: n, Applied: n})
+}
+
+// allAt reports whether all nodes are at p, in the same epoch.
+func allAt(all []history.Event, p history.Positions) bool {
+	return !slices.ContainsFunc(all, func(e history.Event) bool { return *e.Positions != p || e.Term != all[0].Term })
 }
 
 // describeLag says what kept the nodes from coming to rest. If they are all equally far, none lags behind another.
@@ -125,7 +122,7 @@ func describeLag(latest map[string]history.Event) string {
 	all := slices.Collect(maps.Values(latest))
 	p := *all[0].Positions
 	switch {
-	case slices.ContainsFunc(all, func(e history.Event) bool { return *e.Positions != p || e.Term != all[0].Term }):
+	case !allAt(all, p):
 		return "the nodes never held the same entries"
 	case p.Synced < p.Written:
 		return fmt.Sprintf("no node ever synced the entries after %d", p.Synced)

@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Serializable is the checker for transactions with conditions. Each takes effect at one instant between
@@ -102,14 +103,11 @@ func splitScan(op *history.Op, keys []string) []*history.Op {
 	return singleKeyReads(op, keys)
 }
 
-func keysTouched(op *history.Op) (keys []string) {
+func keysTouched(op *history.Op) []string {
 	if op.Kind != history.Txn {
 		return []string{op.Key}
 	}
-	for _, it := range slices.Concat(op.Conditions, op.Writes) {
-		keys = append(keys, it.Key)
-	}
-	return keys
+	return slicesx.Map(slices.Concat(op.Conditions, op.Writes), func(it history.Item) string { return it.Key })
 }
 
 // describeNoSerialOrder says that last cannot have had its answer, and shows the latest operations on its

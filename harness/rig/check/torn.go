@@ -52,7 +52,7 @@ func Torn(prefix string) Checker {
 		called := make(map[keyValue]int64)
 		for _, op := range inCallOrder(h.Ops) {
 			w := keyValue{op.Key, op.Value}
-			if _, ok := called[w]; !ok && op.Kind == history.Put && op.Outcome != history.Fail && op.Status != history.Conflict {
+			if _, ok := called[w]; !ok && op.Kind == history.Put && !isRefused(op) {
 				called[w] = op.Call
 			}
 		}

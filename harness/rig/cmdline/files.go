@@ -75,11 +75,7 @@ func Text(text string) func(io.Writer) error {
 // Browse opens a file in the system's browser.
 func Browse(ctx context.Context, file string) error {
 	program := map[string]string{"darwin": "open", "linux": "xdg-open"}[runtime.GOOS]
-	if program == "" {
-		return fmt.Errorf("-open: not supported on %s; open %s yourself", runtime.GOOS, file)
-	}
-	cmd := exec.CommandContext(ctx, program, file)
-	if err := cmd.Run(); err != nil {
+	if err := exec.CommandContext(ctx, program, file).Run(); err != nil {
 		return fmt.Errorf("-open: %w; open %s yourself", err, file)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package describe
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -33,11 +34,7 @@ func Cluster(nodes []Node) string {
 		}
 		waits = append(waits, wait)
 	}
-
-	if len(leaders) == 0 {
-		leaders = []string{"Nobody leads"}
-	}
-	return strings.Join(leaders, ", and ") + ": " + strings.Join(waits, "; ") + "."
+	return cmp.Or(strings.Join(leaders, ", and "), "Nobody leads") + ": " + strings.Join(waits, "; ") + "."
 }
 
 func (n Node) waits() string {

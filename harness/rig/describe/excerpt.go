@@ -33,12 +33,13 @@ func ErrorExcerpt(err error) error {
 }
 
 // QuotedExcerpt returns text in Go's quotes, shortened if it is too long to read.
-func QuotedExcerpt(text string) string { return quoteStart(text, 160, 60) }
+func QuotedExcerpt(text string) string { return QuoteStart(text, 160, 60) }
 
 // ValueExcerpt returns the start of a stored value, in quotes.
-func ValueExcerpt(value string) string { return quoteStart(value, 24, 24) }
+func ValueExcerpt(value string) string { return QuoteStart(value, 24, 24) }
 
-func quoteStart(text string, longestWhole, kept int) string {
+// QuoteStart returns text in Go's quotes. If it has more than longestWhole bytes, only the first kept are shown.
+func QuoteStart(text string, longestWhole, kept int) string {
 	if len(text) > longestWhole {
 		return fmt.Sprintf("%q… (%d bytes)", text[:kept], len(text))
 	}

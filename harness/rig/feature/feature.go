@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // Feature is something that a step can do.
@@ -73,12 +75,7 @@ var table = slices.Concat(matrix, []row{
 
 // In reports whether column has f. An unknown column has no features.
 func (f Feature) In(column string) bool {
-	for _, r := range table {
-		if r.column == column {
-			return r.has&f != 0
-		}
-	}
-	return false
+	return slices.ContainsFunc(table, func(r row) bool { return r.column == column && r.has&f != 0 })
 }
 
 // NewIn reports whether column is the first of the matrix to have f.
@@ -95,13 +92,7 @@ func Without(f Feature, columns []string) []string {
 }
 
 // Columns returns all columns of the matrix, in order.
-func Columns() []string {
-	var columns []string
-	for _, r := range matrix {
-		columns = append(columns, r.column)
-	}
-	return columns
-}
+func Columns() []string { return slicesx.Map(matrix, func(r row) string { return r.column }) }
 
 // Step returns the number of the step that column belongs to, such as "07".
 func Step(column string) string {

@@ -22,6 +22,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 )
 
 // limit is a constant of a step that a run may make smaller. It must not be part of a format, and
@@ -156,10 +157,7 @@ func Now(name string) (value int, known bool) {
 
 // String lists the limits, as in "catchup.pieceBytes = 7, twophase.Most = 1".
 func (v Values) String() string {
-	var parts []string
-	for _, name := range slices.Sorted(maps.Keys(v)) {
-		parts = append(parts, fmt.Sprintf("%s = %d", name, v[name]))
-	}
+	parts := slicesx.Map(slices.Sorted(maps.Keys(v)), func(name string) string { return fmt.Sprintf("%s = %d", name, v[name]) })
 	return strings.Join(parts, ", ")
 }
 
@@ -177,12 +175,7 @@ func IsNote(e history.Event) bool {
 	return e.Kind == history.Note && strings.HasPrefix(e.Text, notePrefix)
 }
 
-func names() (list []string) {
-	for _, l := range all {
-		list = append(list, l.name())
-	}
-	return list
-}
+func names() []string { return slicesx.Map(all, limit.name) }
 
 // variable returns the variable that stands for a limit, or nil if this program has none. A step
 // cannot import this package, so the variables are registered with package flag.

@@ -221,9 +221,7 @@ func (d *Disk) relist(name string) {
 
 // apply makes the change r in names.
 func (r rename) apply(names map[string]*inode) {
-	if r.from != "" {
-		delete(names, r.from)
-	}
+	delete(names, r.from)
 	if r.to != "" {
 		names[r.to] = r.node
 	}

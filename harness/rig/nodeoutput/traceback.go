@@ -178,19 +178,13 @@ func innermostOfGo(lines []string) []string {
 // Quote returns the traceback's lines, below a heading that says who printed it and when.
 func (t Traceback) Quote() []string {
 	who := strings.Replace(t.Node, "server", "Your store", 1)
-	lines := []string{fmt.Sprintf("%s printed this at %.3f s:", who, time.Duration(t.At).Seconds())}
-	for _, line := range t.Lines {
-		lines = append(lines, "  "+line)
-	}
-	return lines
+	heading := fmt.Sprintf("%s printed this at %.3f s:", who, time.Duration(t.At).Seconds())
+	return append([]string{heading}, slicesx.Map(t.Lines, func(line string) string { return "  " + line })...)
 }
 
 // HasTraceback reports whether output has a traceback of any kind, even one that FirstTraceback skips.
 func HasTraceback(output string) bool {
-	var lines []history.Event
-	for line := range strings.SplitSeq(StripColours(output), "\n") {
-		lines = append(lines, history.Event{Text: line})
-	}
+	lines := slicesx.Map(strings.Split(StripColours(output), "\n"), func(line string) history.Event { return history.Event{Text: line} })
 	_, _, found := findTraceback(lines, func(string) bool { return true })
 	return found
 }

@@ -37,11 +37,6 @@ type contents struct {
 	Pages map[int64][]byte // by offset; the last page is filled up with zeros
 }
 
-func readContents(f *os.File) (c contents, err error) {
-	err = c.update(f, wholeFile)
-	return c, err
-}
-
 // update gives c the size of f, and those pages of f that s touches.
 func (c *contents) update(f *os.File, s byteRange) error {
 	info, err := f.Stat()

@@ -96,7 +96,7 @@ type diskState struct {
 // states yields the state at each moment, from the first sync on, which stands for the files that were there at the start.
 func (r *Recording) states() iter.Seq[*diskState] {
 	return func(yield func(*diskState) bool) {
-		s := &diskState{changes: r.changes, durable: Image{}.clone()}
+		s := &diskState{changes: r.changes, durable: Image{map[fileName]nameChange{}, map[fileNumber]contents{}}}
 		started := false
 		for _, c := range r.changes {
 			s.advance()

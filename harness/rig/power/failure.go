@@ -53,12 +53,6 @@ func (s dirEntry) couldEndEmpty() bool {
 	return s.liveFile.isTruncated() || !s.liveFile.synced
 }
 
-// failureWouldEmptyAFile reports whether a power failure now could leave a file empty.
-func (d *disk) failureWouldEmptyAFile() (bool, error) {
-	all, err := d.dirEntries()
-	return slices.ContainsFunc(all, func(s dirEntry) bool { return s.mayEndEmpty }), err
-}
-
 // loseUnsyncedData leaves in the directory only what is durable, and returns the losses. Nobody else may be using the
 // files.
 func (d *disk) loseUnsyncedData(how Ending) (losses []Loss, err error) {
@@ -89,8 +83,8 @@ func (s dirEntry) revertToDurable(how Ending) (Loss, error) {
 		return Loss{cause.LostRemoval, "is back: its directory was not synced after the file was removed or renamed"}, s.replaceFile(s.durableFile, s.durableFile.contents)
 	}
 
-	now, err := readContents(s.liveFile.openFile)
-	switch {
+	var now contents
+	switch err := now.update(s.liveFile.openFile, wholeFile); {
 	case err != nil:
 		return Loss{}, err
 	case s.mayEndEmpty && now.Size == 0:

@@ -16,12 +16,7 @@ type Image struct {
 	files map[fileNumber]contents // images share these, so they are never modified
 }
 
-func (im Image) clone() Image {
-	c := Image{map[fileName]nameChange{}, map[fileNumber]contents{}}
-	maps.Copy(c.names, im.names)
-	maps.Copy(c.files, im.files)
-	return c
-}
+func (im Image) clone() Image { return Image{maps.Clone(im.names), maps.Clone(im.files)} }
 
 // apply makes a change reach the disk.
 func (im Image) apply(c change) {

@@ -1,6 +1,7 @@
 package power
 
 import (
+	"cmp"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -249,9 +250,9 @@ func (s *Supply) shouldStall(ofDirectory bool) bool {
 	if s.stallAt != RiskySync {
 		return s.stallAt == NextSync || s.stallAt == DirSync && ofDirectory
 	}
-	risky, err := s.disk.failureWouldEmptyAFile()
+	all, err := s.disk.dirEntries()
 	s.noteErrorLocked(err)
-	return risky
+	return slices.ContainsFunc(all, func(e dirEntry) bool { return e.mayEndEmpty })
 }
 
 // noteRefused is called when the program is told that a call does not exist.
@@ -264,11 +265,7 @@ func (s *Supply) noteRefused(name string) {
 }
 
 // noteErrorLocked keeps the first error that is not nil. The caller must hold s.mu.
-func (s *Supply) noteErrorLocked(err error) {
-	if s.watchErr == nil {
-		s.watchErr = err
-	}
-}
+func (s *Supply) noteErrorLocked(err error) { s.watchErr = cmp.Or(s.watchErr, err) }
 
 // noteError notes that the supply could not find out what the program is doing.
 func (s *Supply) noteError(err error) {

@@ -70,15 +70,13 @@ func memberOf(s procfs.Stat) member {
 	return member{pid: s.Pid, parent: s.Parent, born: s.Born, halted: strings.ContainsAny(s.State, "TtZXD")}
 }
 
-// listeners returns the pids in tree that hold a socket which listens on port. complete is false
+// listeners says which pids in tree hold a socket that listens on port. complete is false
 // if the system hides its sockets, or a process's files.
 func listeners(tree []member, port int) (pids map[int]bool, complete bool) {
 	addrs, complete := listeningAddrs(tree)
 	pids = map[int]bool{}
 	for pid := range addrs {
-		if slices.ContainsFunc(addrs[pid], func(a netip.AddrPort) bool { return int(a.Port()) == port }) {
-			pids[pid] = true
-		}
+		pids[pid] = slices.ContainsFunc(addrs[pid], func(a netip.AddrPort) bool { return int(a.Port()) == port })
 	}
 	return pids, complete
 }

@@ -39,17 +39,17 @@ type Proxy struct {
 	changed   chan struct{} // closed and replaced whenever there are new orders
 	drop      drop
 	detention *detention // nil unless a message must be held back
-	accepted  int        // connections so far
 	counts    Counts
 	closed    bool
 }
 
 // Counts records what has happened on a link so far.
 type Counts struct {
-	Dropped int      // replies that DropReply has lost
-	Broken  int      // connections that BreakAfter has broken
-	Flipped int      // bytes that were delivered with a bit flipped
-	Carried [2]int64 // bytes that were delivered, in each direction
+	Dropped  int      // replies that DropReply has lost
+	Broken   int      // connections that BreakAfter has broken
+	Flipped  int      // bytes that were delivered with a bit flipped
+	Carried  [2]int64 // bytes that were delivered, in each direction
+	accepted int      // see Proxy.Accepted
 }
 
 // drop describes which replies to lose.
@@ -126,7 +126,7 @@ func (p *Proxy) serve(client socket.Conn) {
 	k := &link{p: p, client: client}
 	k.ctx, k.cancel = context.WithCancel(context.Background())
 	p.links[k] = true
-	p.accepted++
+	p.counts.accepted++
 	p.wg.Go(k.run)
 }
 
@@ -258,11 +258,7 @@ func (p *Proxy) Counts() Counts {
 func (p *Proxy) Carried(d Direction) int64 { return p.Counts().Carried[d] }
 
 // Accepted returns how many connections clients have made, even while the link was frozen.
-func (p *Proxy) Accepted() int {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.accepted
-}
+func (p *Proxy) Accepted() int { return p.Counts().accepted }
 
 // pass returns the part of b that arrives in direction d, with any bits flipped, and whether the
 // connection breaks after it. before is the number of bytes that the connection has already

@@ -98,9 +98,7 @@ func (k *link) dial() bool {
 	if backend == "" {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(k.ctx, 5*time.Second)
-	defer cancel()
-	server, err := new(net.Dialer).DialContext(ctx, "tcp", backend)
+	server, err := (&net.Dialer{Timeout: 5 * time.Second}).DialContext(k.ctx, "tcp", backend)
 	if err != nil {
 		return false
 	}

@@ -35,7 +35,7 @@ func New(total int) *Bar {
 	if p.shown {
 		go func() {
 			for range time.Tick(time.Second) {
-				p.draw()
+				p.update(func() {}) // only the clock has moved
 			}
 		}()
 	}
@@ -109,32 +109,21 @@ func (p *Bar) SetTotal(total int) {
 }
 
 // Show displays how many parts are done and what is going on.
-func (p *Bar) Show(done int, what string) {
-	p.mu.Lock()
-	p.done, p.what = done, what
-	p.mu.Unlock()
-	p.draw()
-}
+func (p *Bar) Show(done int, what string) { p.update(func() { p.done, p.what = done, what }) }
 
 // Say displays what is going on, and leaves the count as it is.
-func (p *Bar) Say(what string) {
-	p.mu.Lock()
-	p.what = what
-	p.mu.Unlock()
-	p.draw()
-}
+func (p *Bar) Say(what string) { p.update(func() { p.what = what }) }
 
 // Count displays how many parts are done, and leaves the text as it is.
 func (p *Bar) Count(done int) {
-	p.mu.Lock()
-	p.done = max(p.done, done) // two parts may end at once
-	p.mu.Unlock()
-	p.draw()
+	p.update(func() { p.done = max(p.done, done) }) // two parts may end at once
 }
 
-func (p *Bar) draw() {
+// update calls change with mu held, and redraws the bar.
+func (p *Bar) update(change func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	change()
 	if !p.shown || p.what == "" {
 		return
 	}
@@ -158,12 +147,11 @@ func fit(line string, columns int) string {
 
 // Above prints a permanent line and redraws the bar below it.
 func (p *Bar) Above(w io.Writer, line string) {
-	p.mu.Lock()
-	p.erase()
-	fmt.Fprintln(w, line)
-	p.printed = time.Now()
-	p.mu.Unlock()
-	p.draw()
+	p.update(func() {
+		p.erase()
+		fmt.Fprintln(w, line)
+		p.printed = time.Now()
+	})
 }
 
 func (p *Bar) erase() {

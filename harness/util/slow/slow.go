@@ -10,6 +10,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -21,7 +22,7 @@ func Full() bool { return os.Getenv("FULL") != "" }
 // command line picks some by name or has one of the package's own flags.
 func Run(m *testing.M) (status int) {
 	flag.Parse() //revive:disable-line:deep-exit only a TestMain calls this, and that is the main of a test
-	if os.Getenv("SLOW") != "" || Full() || picksByName() || hasOwnFlag() {
+	if os.Getenv("SLOW") != "" || Full() || isAskedByFlag() {
 		return m.Run()
 	}
 
@@ -31,16 +32,10 @@ func Run(m *testing.M) (status int) {
 	return 0
 }
 
-func picksByName() bool {
-	for _, name := range []string{"test.run", "test.bench", "test.fuzz", "test.list"} {
-		if flag.Lookup(name).Value.String() != "" {
-			return true
-		}
-	}
-	return false
-}
-
-func hasOwnFlag() (has bool) {
-	flag.Visit(func(f *flag.Flag) { has = has || !strings.HasPrefix(f.Name, "test.") })
-	return has
+func isAskedByFlag() (asked bool) {
+	flag.Visit(func(f *flag.Flag) {
+		picksByName := slices.Contains([]string{"test.run", "test.bench", "test.fuzz", "test.list"}, f.Name) && f.Value.String() != ""
+		asked = asked || picksByName || !strings.HasPrefix(f.Name, "test.")
+	})
+	return asked
 }
