@@ -5,7 +5,6 @@ import "io"
 // figures holds the pictures that no story tells, by name.
 var figures = map[string]func(w io.Writer) error{
 	"store":               drawFinishedStore,
-	"08-ring":             drawRing,
 	"02-points":           barsWithPoints().draw,
 	"02-history-1":        overlappingReads().draw,
 	"02-history-1-solved": overlappingReadsSolved().draw,
