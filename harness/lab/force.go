@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"zeyrho/harness/lab/promotion"
+	"zeyrho/harness/util/slicesx"
 )
 
 // forceNew makes a node the only member of a new cluster. The other members are removed, so that
@@ -67,14 +68,11 @@ func (o *operator) survivor(ctx context.Context, id int) (*view, error) {
 // hasLiveMajority reports whether more than half of the voters that v knows of are running with
 // whole logs.
 func hasLiveMajority(all []view, v *view) bool {
-	voters := slices.DeleteFunc(slices.Clone(v.Members), func(m member) bool { return !m.Voter })
-	alive := 0
-	for _, other := range all {
+	voters := slicesx.Filter(v.Members, func(m member) bool { return m.Voter })
+	alive := slicesx.Count(all, func(other view) bool {
 		whole := other.Cluster == v.Cluster && other.Role != "learner" && !other.Torn
-		if whole && slices.ContainsFunc(voters, func(m member) bool { return m.ID == other.name }) {
-			alive++
-		}
-	}
+		return whole && slices.ContainsFunc(voters, func(m member) bool { return m.ID == other.name })
+	})
 	return 2*alive > len(voters)
 }
 

@@ -11,11 +11,11 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/term"
 
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/support/shell"
 )
@@ -77,10 +77,7 @@ func parseTerm(text string) (e uint64) {
 // views returns where the nodes are and, if we started them, the state of their processes.
 func (o *operator) views() (all []view) {
 	if o.nodes == nil {
-		for _, url := range o.urls() {
-			all = append(all, view{url: url})
-		}
-		return all
+		return slicesx.Map(o.urls(), func(url string) view { return view{url: url} })
 	}
 	o.nodes.mu.Lock()
 	defer o.nodes.mu.Unlock()
@@ -92,15 +89,12 @@ func (o *operator) views() (all []view) {
 
 // look asks all nodes for their status at the same time.
 func (o *operator) look(ctx context.Context) []view {
-	all := o.views()
-	var asked sync.WaitGroup
-	for i := range all {
-		if v := &all[i]; v.trouble == "" {
-			asked.Go(func() { v.ask(ctx) })
+	return slicesx.MapConcurrently(o.views(), func(v view) view {
+		if v.trouble == "" {
+			v.ask(ctx)
 		}
-	}
-	asked.Wait()
-	return all
+		return v
+	})
 }
 
 func (v *view) ask(ctx context.Context) {
@@ -174,7 +168,7 @@ const silence = 500
 // lacking returns the reason why writes cannot be acknowledged, or "" if they can.
 func lacking(all []view) string {
 	if leader := leaderOf(all); leader != nil {
-		there := len(slices.DeleteFunc(slices.Clone(all), func(v view) bool { return v.trouble != "" }))
+		there := slicesx.Count(all, func(v view) bool { return v.trouble == "" })
 		if int64(there) < number(leader.Acks) {
 			return fmt.Sprintf("a write needs a quorum of %s disks, and %d of %d nodes can be reached", leader.Acks, there, len(all))
 		}

@@ -12,30 +12,21 @@ import (
 // drawing matches a line that shows an SVG file, and captures the file's address without its ending.
 var drawing = regexp.MustCompile(`^!\[.*\]\((\S+)\.svg\)$`)
 
-// offerWide lets a wide window show NAME-wide.svg in place of NAME.svg, if there is such a file. It
-// returns any other line as it is.
-func (s *Site) offerWide(page, line string) string {
+// historyInPicture matches the description that cmd/plot puts into the picture of a history without dots.
+var historyInPicture = regexp.MustCompile(`<metadata>(\{"bars":.*)</metadata>`)
+
+// enrichPicture lets a wide window show NAME-wide.svg in place of NAME.svg, if there is such a file. It hands the
+// picture of a history to docs/assets/dots.js, with which the reader places its dots. Any other line stays as it is.
+func (s *Site) enrichPicture(page, line string) string {
 	m := drawing.FindStringSubmatch(line)
 	if m == nil {
 		return line
 	}
 	wide := m[1] + "-wide.svg"
-	if _, err := os.Stat(filepath.Join(s.Root, "docs", path.Dir(page), wide)); err != nil {
-		return line
+	if _, err := os.Stat(filepath.Join(s.Root, "docs", path.Dir(page), wide)); err == nil {
+		return fmt.Sprintf(`<picture><source media="(min-width: 45em)" srcset="%s">%s</picture>`, wide, line)
 	}
-	return fmt.Sprintf(`<picture><source media="(min-width: 45em)" srcset="%s">%s</picture>`, wide, line)
-}
 
-// historyInPicture matches the description that cmd/plot puts into the picture of a history without dots.
-var historyInPicture = regexp.MustCompile(`<metadata>(\{"bars":.*)</metadata>`)
-
-// offerDots hands the picture of a history to docs/assets/dots.js, with which the reader places its
-// dots. It returns any other line as it is.
-func (s *Site) offerDots(page, line string) string {
-	m := drawing.FindStringSubmatch(line)
-	if m == nil {
-		return line
-	}
 	picture, err := os.ReadFile(filepath.Join(s.Root, "docs", path.Dir(page), m[1]+".svg"))
 	described := historyInPicture.FindSubmatch(picture)
 	if err != nil || described == nil { // mkdocs reports a picture that is missing

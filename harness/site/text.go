@@ -105,7 +105,7 @@ func (s *Site) lines(name, text string) string {
 				line = s.matrix()
 			}
 			line = linked.ReplaceAllStringFunc(line, func(link string) string { return s.link(name, link) })
-			out = append(out, s.offerDots(name, s.offerWide(name, line)))
+			out = append(out, s.enrichPicture(name, line))
 		}
 	}
 	return strings.Join(out, "\n")

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"zeyrho/harness/lab/story"
 	"zeyrho/harness/util/plain"
@@ -101,6 +100,3 @@ func (c *Cast) ShowWrapped(text string) {
 		c.Show("%s", line)
 	}
 }
-
-// Sleep lets d of virtual time pass.
-func (c *Cast) Sleep(d time.Duration) { time.Sleep(d) }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/zoo"
 )
 
@@ -41,11 +42,8 @@ func kindOf(edit zoo.Edit) string {
 	return "Compare it with its comment, line by line. Where does it do something else?"
 }
 
-func trimmedLines(text string) (lines []string) {
-	for line := range strings.Lines(text) {
-		lines = append(lines, strings.TrimSpace(line))
-	}
-	return lines
+func trimmedLines(text string) []string {
+	return slicesx.Map(slices.Collect(strings.Lines(text)), strings.TrimSpace)
 }
 
 func includes(lines, some []string) bool {

@@ -6,6 +6,7 @@ import (
 
 	"zeyrho/harness/lab/promotion"
 	"zeyrho/harness/lab/promotion/selfreport"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/05-replication/node"
 )
 
@@ -29,10 +30,7 @@ func (s Line) promote(m *Member) error {
 // enter the new leader's term instead, all at once, and that fences them. So a script skips no term.
 func (w *World) promoteLongest() error {
 	up := w.runningVoters()
-	var nodes []promotion.Node
-	for _, m := range up {
-		nodes = append(nodes, selfreport.Of(m.Replication))
-	}
+	nodes := slicesx.Map(up, func(m *Member) promotion.Node { return selfreport.Of(m.Replication) })
 
 	choice, err := promotion.Longest(nodes, promotion.Requests{
 		Fence: func(n promotion.Node) (promotion.Node, error) {
@@ -65,17 +63,10 @@ func (w *World) promoteAmong(up []*Member, best *Member) {
 	}
 }
 
-// runningServers returns the servers that an operator can reach.
-func (w *World) runningServers() []*Member {
-	return slices.DeleteFunc(slices.Clone(w.Members), func(m *Member) bool {
-		return m.Node == nil || m.Replication == nil || m.paused
-	})
-}
-
 // runningVoters returns the voters that an operator can reach. The first such node says who the voters
 // are: learners join later, so they have the higher numbers.
 func (w *World) runningVoters() []*Member {
-	up := w.runningServers()
+	up := slicesx.Filter(w.Members, func(m *Member) bool { return m.Node != nil && m.Replication != nil && !m.paused })
 	if len(up) == 0 {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/zoo"
 )
 
@@ -29,10 +30,7 @@ func Cut(lines, parts []string) (kept []string, err error) {
 	if err := l.cut(parts); err != nil {
 		return nil, err
 	}
-	for _, c := range l.lines {
-		kept = append(kept, c.text)
-	}
-	return kept, nil
+	return slicesx.Map(l.lines, func(c codeLine) string { return c.text }), nil
 }
 
 // Excerpt returns the lines of one part, unindented and without the blocks around them.
@@ -48,11 +46,7 @@ func Excerpt(lines []string, part string) (kept []string, err error) {
 }
 
 func listingOf(lines []string) *listing {
-	l := &listing{}
-	for _, text := range lines {
-		l.lines = append(l.lines, codeLine{text: text})
-	}
-	return l
+	return &listing{lines: slicesx.Map(lines, func(text string) codeLine { return codeLine{text: text} })}
 }
 
 // cut does the work of Cut. Without parts, all lines stay.

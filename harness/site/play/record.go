@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -73,10 +72,4 @@ func playOne(ctx context.Context, program *probe.Program, name string) (storyrun
 		return storyrun.Run{}, fmt.Errorf("the story %s breaks off:\n%s", name, storyrun.Text(failures))
 	}
 	return played[0], nil
-}
-
-// removalOf returns the edits that take a story's rule away.
-func removalOf(root string, about storyrun.About) ([]zoo.Edit, error) {
-	bug, err := zoo.Read(filepath.Join(root, about.Without))
-	return bug.Edits, err
 }

@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/lab/story/storyrun"
 	"zeyrho/harness/site/strip"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/zoo"
 )
 
 // The lines by which package site finds its way in the still form.
@@ -64,11 +65,11 @@ func (p Play) Still(ctx context.Context, root, page string) (Still, error) {
 
 // playBothWays returns the three acts of a play about a rule, and how its two runs end.
 func (p Play) playBothWays(ctx context.Context, with *recording, opening []shot) (acts []act, rows []string, err error) {
-	edits, err := removalOf(with.root, with.About)
+	removal, err := zoo.Read(filepath.Join(with.root, with.About.Without))
 	if err != nil {
 		return nil, nil, err
 	}
-	without, err := p.record(ctx, with.root, p.Without, edits)
+	without, err := p.record(ctx, with.root, p.Without, removal.Edits)
 	if err != nil {
 		return nil, nil, fmt.Errorf("without the rule: %w", err)
 	}
@@ -83,7 +84,7 @@ func (p Play) playBothWays(ctx context.Context, with *recording, opening []shot)
 		return nil, nil, fmt.Errorf("without the rule: %w", err)
 	}
 	if !slices.ContainsFunc(broken, func(s shot) bool { return s.listing != nil && s.listing.isChanged() }) {
-		return nil, nil, fmt.Errorf("no frame without the rule shows it struck out: list %s", edits[0].In)
+		return nil, nil, fmt.Errorf("no frame without the rule shows it struck out: list %s", removal.Edits[0].In)
 	}
 	kept, err := with.shoot(p, p.With, question)
 	if err != nil {

@@ -28,6 +28,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"zeyrho/harness/util/gocmd"
+	"zeyrho/harness/util/textfile"
 	"zeyrho/harness/zoo"
 )
 
@@ -100,11 +101,8 @@ func Assemble(root, dir string) error {
 	}
 	sources["go.mod"] = "module board\n\ngo 1.26\n"
 
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
 	for name, text := range sources {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+		if err := textfile.Write(filepath.Join(dir, name), text); err != nil {
 			return err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/site/strip"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Still returns the box as it reads without a browser, for a page in docs: each of its wrong rules, with a picture of
@@ -14,10 +15,7 @@ func (box RuleBox) Still(root string) (markdown []string, pictures map[string][]
 	if err := runBoard(root, &verdicts, append([]string{"-rule", box.Name}, box.Wrong...)...); err != nil {
 		return nil, nil, err
 	}
-	var meanings []string
-	for _, name := range box.Names {
-		meanings = append(meanings, fmt.Sprintf("`%s` is %s.", name.Name, name.Meaning))
-	}
+	meanings := slicesx.Map(box.Names[:], func(n RuleName) string { return fmt.Sprintf("`%s` is %s.", n.Name, n.Meaning) })
 	markdown = []string{"**" + box.Question + "** " + strings.Join(meanings, " ") + " Each of these rules fails in the position below it."}
 
 	pictures = map[string][]byte{}

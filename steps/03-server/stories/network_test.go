@@ -64,14 +64,14 @@ func (n *network) wrap(wire http.RoundTripper) http.RoundTripper {
 func (n *network) next(f fate) {
 	n.cast.Then(string(f), func() {
 		n.fates <- f
-		n.cast.Sleep(tryTimeout + time.Second)
+		time.Sleep(tryTimeout + time.Second)
 	})
 }
 
 func (n *network) heal() {
 	n.cast.Then("from now on, every try gets through", func() {
 		close(n.fates)
-		n.cast.Sleep(tryTimeout)
+		time.Sleep(tryTimeout)
 	})
 }
 

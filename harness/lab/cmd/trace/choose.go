@@ -11,6 +11,7 @@ import (
 
 	"zeyrho/harness/lab/story/storyrun"
 	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/util/slicesx"
 )
 
 // choose plays the story that name stands for, and asks for one if name is "".
@@ -84,9 +85,7 @@ func (s *session) menu(all []storyrun.Run) string {
 }
 
 func (s *session) askForStory(ctx context.Context, all []storyrun.Run) (storyrun.Run, bool) {
-	for _, t := range all {
-		s.names = append(s.names, t.Name)
-	}
+	s.names = slicesx.Map(all, func(t storyrun.Run) string { return t.Name })
 	defer func() { s.names = nil }()
 
 	fmt.Fprintf(s.out, "%s\n\n", s.menu(all))

@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/lab/player/counterparts"
 	"zeyrho/harness/lab/player/probe"
 	"zeyrho/harness/util/progress"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/util/typecheck"
 	"zeyrho/harness/zoo"
 )
@@ -76,10 +77,7 @@ func (h *heart) lookUp(root, name string) []zoo.Function {
 
 // neighbours returns the full names of the functions in the heart's packages that name stands for.
 func (h *heart) neighbours(root, name string) (names []string) {
-	var dirs []string
-	for _, f := range h.functions {
-		dirs = append(dirs, filepath.Dir(f.File))
-	}
+	dirs := slicesx.Map(h.functions, func(f zoo.Function) string { return filepath.Dir(f.File) })
 	slices.Sort(dirs)
 	for _, dir := range slices.Compact(dirs) {
 		files, _ := typecheck.Parse(token.NewFileSet(), dir, nil) // those that can be read will do

@@ -16,6 +16,7 @@ import (
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/slicesx"
+	"zeyrho/harness/zoo"
 )
 
 // why plays the last move again. It shows the lines of the function called name or, if that is "",
@@ -148,14 +149,11 @@ func (s *session) findHeart() (err error) {
 }
 
 // functionNames returns the names of the heart's functions, or none if it cannot be found.
-func (s *session) functionNames() (names []string) {
+func (s *session) functionNames() []string {
 	if s.findHeart() != nil {
 		return nil
 	}
-	for _, f := range s.heart.functions {
-		names = append(names, f.Decl.Name.Name)
-	}
-	return names
+	return slicesx.Map(s.heart.functions, func(f zoo.Function) string { return f.Decl.Name.Name })
 }
 
 // probeMoves returns the events of each move so far, with those of the probes.

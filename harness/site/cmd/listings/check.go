@@ -4,16 +4,16 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/pmezard/go-difflib/difflib"
 
 	"zeyrho/harness/site/puzzle"
 	"zeyrho/harness/util/textfile"
@@ -270,12 +270,10 @@ func (c *checker) truth(ctx context.Context, s *stage, p *page, b block) ([]stri
 
 // diff returns the difference between a page's block and what it should hold.
 func diff(got, want []string) string {
-	out, err := exec.Command("bash", "-c", `diff -u -L "the page" -L "the truth" <(echo "$0") <(echo "$1")`,
-		strings.Join(got, "\n"), strings.Join(want, "\n")).CombinedOutput()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 1 {
-		return string(out)
-	}
-	return fmt.Sprintf("%s\n(diff: %v)", strings.Join(want, "\n"), err)
+	split := func(lines []string) []string { return difflib.SplitLines(strings.Join(lines, "\n")) }
+	d := difflib.UnifiedDiff{A: split(got), FromFile: "the page", B: split(want), ToFile: "the truth", Context: 3}
+	text, _ := difflib.GetUnifiedDiffString(d) // it writes to memory
+	return text
 }
 
 // masks hide what differs from run to run, for the comparison only: the page

@@ -29,6 +29,15 @@ type bars struct {
 	ops     []bar
 }
 
+// histories holds the pictures of bars, by name.
+var histories = map[string]bars{
+	"02-points":           barsWithPoints(),
+	"02-history-1":        overlappingReads(),
+	"02-history-1-solved": overlappingReadsSolved(),
+	"02-history-2":        newThenOld(),
+	"02-history-3":        unansweredWrite(),
+}
+
 func barsWithPoints() bars {
 	return bars{"Three operations, each with its instant", check.Pass, []bar{
 		{who: "Alice", kind: history.Put, value: "39", from: 60, to: 230, point: 190},

@@ -12,7 +12,7 @@ import (
 )
 
 func TestTheCheckerAgreesWithTheHistoriesOfChapter02(t *testing.T) {
-	for _, b := range []bars{barsWithPoints(), overlappingReads(), overlappingReadsSolved(), newThenOld(), unansweredWrite()} {
+	for _, b := range histories {
 		var picture bytes.Buffer
 		require.NoError(t, b.draw(&picture))
 		requireXML(t, picture.Bytes())

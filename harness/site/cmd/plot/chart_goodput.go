@@ -1,6 +1,10 @@
 package main
 
-import "fmt"
+import (
+	"fmt"
+
+	"zeyrho/harness/util/slicesx"
+)
 
 // overload records how step 04's queue fared with a simulated disk and clients that retry. For the
 // first seconds there were as many clients as it can serve, then several times as many, and then
@@ -20,11 +24,8 @@ type second struct {
 // goodput draws what a store does for its clients before, during and after a rush, with and without
 // a bounded queue.
 func goodput(o overload) (picture, error) {
-	over := func(all []second, y func(second) float64) (points []point) {
-		for _, s := range all {
-			points = append(points, point{s.At, y(s)})
-		}
-		return points
+	over := func(all []second, y func(second) float64) []point {
+		return slicesx.Map(all, func(s second) point { return point{s.At, y(s)} })
 	}
 	served, queued := func(s second) float64 { return s.Served }, func(s second) float64 { return s.Queued }
 	clients := []line{

@@ -16,7 +16,7 @@
 // story.go has it played, and package strip draws it.
 // 05-right-node-wide is the same for a slide or a wide window.
 // store draws the reader's finished store, and store 04 lights the part that a stage or a part adds.
-// figures.go lists the other pictures.
+// bars.go lists the histories of chapter 02.
 //
 // The same data gives the same picture, to the letter, so the documents can be checked.
 package main
@@ -67,13 +67,17 @@ func run(args []string, w io.Writer) error {
 		}
 		return p.draw(w)
 	}
+	if slices.Equal(args, []string{"store"}) {
+		_, err := io.WriteString(w, drawStore(finished))
+		return err
+	}
 	if len(args) == 2 && args[0] == "store" && slices.Contains(pages, args[1]) {
 		_, err := io.WriteString(w, drawStore(args[1]))
 		return err
 	}
 	if len(args) == 1 {
-		if draw, ok := figures[args[0]]; ok {
-			return draw(w)
+		if b, ok := histories[args[0]]; ok {
+			return b.draw(w)
 		}
 		if err := drawStory(args[0], w); !errors.Is(err, errNoStory) {
 			return err
