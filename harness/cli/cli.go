@@ -29,7 +29,7 @@ func verbs() []verb {
 		{"matrix", "run every scenario against every step and print the matrix", runMatrix},
 		{"step", "show what one step fixed, and what still breaks", steptest.Run},
 		{"run", "run one scenario and print its trace", runRun},
-		{"try", "judge a store of your own, in any language", judge.Try},
+		{"try", "judge a store of your own, in any language", judge.Host{}.Try},
 		{"grade", "judge the stores of a class, and give points", judge.Grade},
 		{"problems", "print a sheet of three problems on a chapter", problems.Print},
 		{"mark", "mark the answers on sheets of problems", problems.Mark},

@@ -6,7 +6,6 @@ import (
 	"zeyrho/harness/judge/grade"
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/describe"
-	"zeyrho/harness/util/plain"
 )
 
 // This file holds what is particular to -raft and -map, which are for a Raft that was not written along the pages.
@@ -48,7 +47,7 @@ func (t *options) explainProposal(v verdict) string {
 	} else if t.onlyScenario != "" {
 		again += " ONLY=" + t.onlyScenario
 	}
-	return indent(plain.Wrap(intro, wrapWidth), v.mapRemarks(), []string{outro}, []string{again})
+	return indent(wrap(intro), v.mapRemarks(), []string{outro}, []string{again})
 }
 
 // explainUnreadable returns what follows a test that was skipped because no map fits, or "".
@@ -57,7 +56,7 @@ func (v verdict) explainUnreadable() string {
 	if v.mapRemarks() == nil {
 		return ""
 	}
-	return "\n" + indent(v.mapRemarks(), plain.Wrap(outro, wrapWidth))
+	return "\n" + indent(v.mapRemarks(), wrap(outro))
 }
 
 // withFirstTest puts the first test for any Raft before another. Under a wrong map, any other may blame a right Raft.

@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file sums up a run with -raft: how many bugs there are, or what was shown. The last lines make sense on their own.
@@ -18,10 +19,7 @@ import (
 // bugNarratives returns the narrative of each bug that the test rules has found, or "".
 func (v verdict) bugNarratives() (text string) {
 	for i, e := range eventsOf(v.History, cause.BugNarrative) {
-		var paragraphs [][]string
-		for paragraph := range strings.SplitSeq(e.Text, "\n\n") {
-			paragraphs = append(paragraphs, wrapUnlessQuoted(paragraph))
-		}
+		paragraphs := slicesx.Map(strings.Split(e.Text, "\n\n"), wrapUnlessQuoted)
 		text += fmt.Sprintf("\n     Bug %d\n%s", i+1, indent(paragraphs...))
 	}
 	return text
@@ -33,17 +31,10 @@ func wrapUnlessQuoted(text string) (lines []string) {
 		if strings.HasPrefix(line, " ") {
 			lines = append(lines, plain.Printable(line))
 		} else {
-			lines = append(lines, plain.Wrap(line, wrapWidth)...)
+			lines = append(lines, wrap(line)...)
 		}
 	}
 	return lines
-}
-
-// printBugs prints the last lines of a run with -raft, if v is a broken guarantee.
-func (j *judgeRun) printBugs(v verdict) {
-	if j.anyRaft && v.result == grade.Fail {
-		j.progressBar.Above(j.out, strings.Join(v.describeBugs(), "\n"))
-	}
 }
 
 // describeBugs says how many bugs a red test has found, and what each is.
@@ -51,7 +42,7 @@ func (v verdict) describeBugs() []string {
 	bugs := eventsOf(v.History, cause.BugSummary)
 	if bugs == nil || v.finding.Checker != raftrules.Name {
 		heading := fmt.Sprintf("The judge found a bug in your Raft, in the test %s, and stopped there:", v.Name)
-		return slices.Concat(plain.Wrap(heading, wrapWidth), listItem("  ", v.findingInBrief()))
+		return slices.Concat(wrap(heading), listItem("  ", v.findingInBrief()))
 	}
 
 	broken := len(rulesMarked(v.History, raftrules.Broken))

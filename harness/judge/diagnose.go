@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/rig/cases"
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
+	"zeyrho/harness/rig/edgecase"
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/nodeoutput"
@@ -192,6 +193,26 @@ func hintForDurability(f check.Finding, h history.History) string {
 		return guide.Before(hintVersionChanged, usual)
 	}
 	return usual
+}
+
+// withSizeHint adds to the usual hint for a lost write, if that write was large or came after a large one.
+func withSizeHint(usual string, f check.Finding, h history.History) string {
+	i := slices.IndexFunc(h.Ops, func(op history.Op) bool { return op.Kind == history.Put && slices.Contains(f.Ops, op.ID) })
+	if f.Checker != cause.DurabilityChecker || i < 0 {
+		return usual
+	}
+	lost := h.Ops[i]
+	switch {
+	case isLargeWrite(lost):
+		return guide.Before("The value is large. "+hintLongRecord, usual)
+	case slices.ContainsFunc(h.Ops, func(op history.Op) bool { return isLargeWrite(op) && op.Return < lost.Call }):
+		return usual + " A large value was written earlier. " + hintLongRecord
+	}
+	return usual
+}
+
+func isLargeWrite(op history.Op) bool {
+	return op.Kind == history.Put && op.Status == history.Done && len(op.Value) >= edgecase.UsualBuffer
 }
 
 // readOtherVersion reports whether a read gave a value another version than its only put had got before a restart.

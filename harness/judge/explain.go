@@ -28,6 +28,8 @@ import (
 // wrapWidth is where the text below a verdict is wrapped.
 const wrapWidth = 74
 
+func wrap(text string) []string { return plain.Wrap(text, wrapWidth) }
+
 // findingSentence presents a finding to somebody who knows HTTP statuses but not our terms. Any lines after
 // the first are shown verbatim.
 func findingSentence(f check.Finding, out rig.Outcome) string {
@@ -128,24 +130,19 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 		parts = append(parts, describeConsequence(out))
 	}
 	_, whySequel := test.SequelThatShows(f, out.History)
-	parts = append(parts, plain.Wrap(heldwrites.CaseOf(f, out.History), wrapWidth), plain.Wrap(whySequel, wrapWidth))
+	parts = append(parts, wrap(heldwrites.CaseOf(f, out.History)), wrap(whySequel))
 	if fixture.ReachedEnding(out.History) && test.Kind != stages.Script && f.Verdict == check.Violation { // a script's narrative says so
-		parts = append(parts, plain.Wrap(inTheEnding, wrapWidth))
+		parts = append(parts, wrap(inTheEnding))
 	}
 	if tb, found := nodeoutput.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
 		parts = append(parts, tb.Quote())
 	}
-	for _, text := range textsOf(out.History, probeKinds...) {
-		parts = append(parts, plain.Wrap(text, wrapWidth))
-	}
+	parts = append(parts, slicesx.Map(textsOf(out.History, probeKinds...), wrap)...)
 	if f.Verdict != check.Violation {
 		return parts
 	}
 	parts = append(parts, quoteLosses(f, out.History))
-	for _, advice := range t.advise(test, f, out) {
-		parts = append(parts, plain.Wrap(advice, wrapWidth))
-	}
-	return parts
+	return append(parts, slicesx.Map(t.advise(test, f, out), wrap)...)
 }
 
 // probeKinds holds the kinds of event that say what the judge's own requests have shown, after a wait in vain.

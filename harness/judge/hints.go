@@ -67,6 +67,7 @@ const (
 	hintUnwritten         = hintWriteAndFlush + " If it is in the file, check how the file is read at startup."
 	hintMangledValue      = "Values are bytes and need not be text. A value must come back from your files exactly as it was put, byte for byte."
 	hintLostDelete        = "A delete is a write, too. It must be in a file under DIR before the answer goes out, and it must be replayed at startup."
+	hintLongRecord        = "Can your store read such a long record at startup? Some readers stop at a limit, as Go's bufio.Scanner does at 64 KiB, and say so only if you check their error."
 	hintAlreadyExists     = "Your store's last words say that a file or folder already exists. A restart finds everything that the last start created, even a lock file."
 	hintUnparsableFile    = "Your store's last words say that it could not parse something. After a crash, the last entry of a file may be incomplete."
 	hintRace              = "A race condition: two requests ran concurrently. Everything that touches the map, even a read, must hold one lock. If yours seems to, check that the lock is not copied or made anew for each request; in Go, go vet finds copies."

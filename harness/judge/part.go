@@ -65,9 +65,6 @@ func (t *options) checkTasks() error {
 	if first < 1 || first > last || last > t.lastTask() {
 		return fmt.Errorf("-scenario %s: the tasks of %s are 1 to %d. Name one, or a range such as 1-3", t.onlyScenario, t.part, t.lastTask())
 	}
-	if t.printJSON {
-		return errors.New("-json gives the verdict on everything, or on one test: name a test, and not a task")
-	}
 	t.tasks, t.onlyScenario = taskRange{first, last}, ""
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/judge/grade"
+	"zeyrho/harness/judge/program"
 	"zeyrho/harness/judge/raft/raftrules"
 	"zeyrho/harness/judge/stages"
 	"zeyrho/harness/rig"
@@ -44,7 +45,9 @@ func (j *judgeRun) judgeTest(ctx context.Context, test placedTest) verdict {
 	}
 	first.obstacle = j.obstacleOf(ctx, first, concurrent && !test.exclusive)
 	again := func() verdict {
-		j.showRetry(test)
+		if j.showedCount.Load() { // that count is about to go backwards
+			j.showWaiting(program.Notice{Text: "running " + test.Name + " again, from its start", Kind: program.Progress})
+		}
 		v := j.runTestOnce(ctx, test)
 		v.obstacle = j.obstacleOf(ctx, v, false)
 		return v
@@ -120,7 +123,7 @@ func (v verdict) whyAgain(earlier verdict) string {
 	case v.result == grade.Pass:
 		return "ran again, because its first attempt could not be judged."
 	}
-	found := strings.Join(strings.Fields(earlier.finding.Reason), " ")
+	found := plain.OneLine(earlier.finding.Reason)
 	if earlier.finding.Checker == raftrules.Name {
 		found = "some rules could not be tested"
 	}
@@ -134,14 +137,14 @@ func (j *judgeRun) printSetAside(v verdict, file string) error {
 		if err := cmdline.WriteHistory(kept, earlier.History); err != nil {
 			return err
 		}
-		lines := plain.Wrap(v.Name+" "+v.whyAgain(earlier), wrapWidth)
+		lines := wrap(v.Name + " " + v.whyAgain(earlier))
 		if v.result != grade.Pass || earlier.obstacle != rig.Undecided {
 			lines = append(lines, "History: "+kept)
 		}
 		j.progressBar.Above(j.out, "   … "+strings.Join(lines, "\n     "))
 	}
 	if text := v.conversationsSetAside(); text != "" {
-		j.progressBar.Above(j.out, "   … "+strings.Join(plain.Wrap(v.Name+": "+text, wrapWidth), "\n     "))
+		j.progressBar.Above(j.out, "   … "+strings.Join(wrap(v.Name+": "+text), "\n     "))
 	}
 	return nil
 }

@@ -11,7 +11,6 @@ import (
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/nodeoutput"
 	"zeyrho/harness/util/colour"
-	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/slicesx"
 )
 
@@ -41,9 +40,9 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	} else if said {
 		words = append([]string{"Its last words:"}, strings.Split(last, "\n")...)
 	}
-	suspicion := plain.Wrap(j.suspect(test, v.finding, v.History).String(), wrapWidth)
+	suspicion := wrap(j.suspect(test, v.finding, v.History).String())
 	conversation := raftrules.Transcript("The conversation of the first ✗", v.History.Events)
-	return text + "\n" + indent(adviseOnLaterRules(v.History), conversation, plain.Wrap(saw, wrapWidth), words, plain.Wrap(rule, wrapWidth), suspicion, steps)
+	return text + "\n" + indent(adviseOnLaterRules(v.History), conversation, wrap(saw), words, wrap(rule), suspicion, steps)
 }
 
 // rulesMarked returns the lines of the test rules that have that mark.
@@ -99,7 +98,7 @@ func adviseOnGuesses(h history.History) string {
 	if eventsOf(h, cause.Excused) == nil {
 		return ""
 	}
-	return "\n" + indent(plain.Wrap(guessAdvice, wrapWidth))
+	return "\n" + indent(wrap(guessAdvice))
 }
 
 // adviseOnLaterRules returns a paragraph if several rules were broken.
@@ -107,5 +106,5 @@ func adviseOnLaterRules(h history.History) []string {
 	if len(rulesMarked(h, raftrules.Broken)) < 2 {
 		return nil
 	}
-	return plain.Wrap("Start with the first ✗. The later ones may follow from the same bug, even if your code for their rules is right.", wrapWidth)
+	return wrap("Start with the first ✗. The later ones may follow from the same bug, even if your code for their rules is right.")
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/judge/grade"
@@ -19,7 +20,6 @@ import (
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/nodeoutput"
 	"zeyrho/harness/util/colour"
-	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/progress"
 )
 
@@ -41,7 +41,8 @@ type judgeRun struct {
 	mu            sync.Mutex
 	finishedCount int    // how many verdicts are in
 	nextTest      string // the test whose verdict comes next
-	showedCount   bool   // a test has said how far it has come
+
+	showedCount atomic.Bool // a test has said how far it has come
 }
 
 // runTests prints the verdicts in order, up to the first broken guarantee. It returns the exit status for
@@ -87,7 +88,9 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 			all = append(all, v)
 		}
 		if j.endsRun(v) {
-			j.printBugs(v)
+			if j.anyRaft && v.result == grade.Fail {
+				j.progressBar.Above(j.out, strings.Join(v.describeBugs(), "\n"))
+			}
 			return all.status(), nil
 		}
 	}
@@ -209,7 +212,7 @@ func (j *judgeRun) printVerdict(v verdict) error {
 		text += "\n     " + figure
 	}
 	for _, untested := range v.partsNotTested() {
-		text += "\n     " + strings.Join(plain.Wrap(untested, wrapWidth), "\n     ")
+		text += "\n     " + strings.Join(wrap(untested), "\n     ")
 	}
 	if v.proposesMap() {
 		text += "\n" + j.explainProposal(v)
@@ -254,7 +257,7 @@ func (j *judgeRun) printSyncsUnchecked(v verdict) {
 		j.saidSyncsUnchecked = true
 	}
 	line := fmt.Sprintf("   – %s: not checked, because %s", v.Name, because)
-	j.progressBar.Above(j.out, line+"\n"+indent(plain.Wrap("The reason: "+v.skipReason+".", wrapWidth)))
+	j.progressBar.Above(j.out, line+"\n"+indent(wrap("The reason: "+v.skipReason+".")))
 }
 
 // newTraceback returns the text that follows a green line if the store has printed a traceback. One
@@ -278,16 +281,6 @@ func (j *judgeRun) showNext(i int, name string) {
 	j.showWaiting(program.Notice{})
 }
 
-// showRetry says that a test starts over, if the reader might otherwise see its count go backwards.
-func (j *judgeRun) showRetry(test placedTest) {
-	j.mu.Lock()
-	showedCount := j.showedCount
-	j.mu.Unlock()
-	if showedCount {
-		j.showWaiting(program.Notice{Text: "running " + test.Name + " again, from its start", Kind: program.Progress})
-	}
-}
-
 // showWaiting shows what the judge is waiting for.
 func (j *judgeRun) showWaiting(n program.Notice) {
 	if n.Kind == program.Warning {
@@ -300,6 +293,6 @@ func (j *judgeRun) showWaiting(n program.Notice) {
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.showedCount = j.showedCount || n.Kind == program.Progress
+	j.showedCount.CompareAndSwap(false, n.Kind == program.Progress)
 	j.progressBar.Show(j.finishedCount, strings.TrimSpace(j.nextTest+"  "+n.Text))
 }

@@ -13,7 +13,6 @@ import (
 	"zeyrho/harness/judge/raft/raftrules"
 	"zeyrho/harness/judge/stages"
 	"zeyrho/harness/rig/history"
-	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/slicesx"
 )
 
@@ -117,14 +116,14 @@ func (j *judgeRun) fillSheetLine(line *grade.Test, v verdict) {
 			line.Why = "Not checked, because the power cannot be cut here: " + v.skipReason + "."
 		}
 	case grade.Fail, grade.Inconclusive:
-		line.Why, line.Again = j.describeFailure(v.placedTest, v), j.commandFor(v.Name)
+		line.Why, line.Again = j.describeFailure(v), j.commandFor(v.Name)
 	}
 }
 
 // describeFailure says what went wrong in a run. The messages that led to it are left to the line that repeats it.
-func (j *judgeRun) describeFailure(test placedTest, v verdict) string {
+func (j *judgeRun) describeFailure(v verdict) string {
 	if v.finding.Checker != raftrules.Name {
-		return strings.Join(slices.Concat(j.describeViolation(test, v.finding, v.Outcome)...), "\n")
+		return strings.Join(slices.Concat(j.describeViolation(v.placedTest, v.finding, v.Outcome)...), "\n")
 	}
 	notKept := slicesx.Filter(eventsOf(v.History, raftrules.Name), func(e history.Event) bool { return raftrules.Verdict(e.Code) != raftrules.Kept })
 	lines := slicesx.Map(notKept, textOf)
@@ -132,5 +131,5 @@ func (j *judgeRun) describeFailure(test placedTest, v verdict) string {
 		return strings.Join(lines, "\n")
 	}
 	saw, _, _ := strings.Cut(v.finding.Reason, "\n")
-	return strings.Join(append(lines, plain.Wrap(saw, wrapWidth)...), "\n")
+	return strings.Join(append(lines, wrap(saw)...), "\n")
 }

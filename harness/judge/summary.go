@@ -17,7 +17,6 @@ import (
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
-	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/progress"
 	"zeyrho/harness/util/slicesx"
 )
@@ -54,7 +53,7 @@ func (j *judgeRun) conclude(ctx context.Context, all verdictList) (int, error) {
 	}
 	j.printSummary(all)
 	text := fmt.Sprintf("Untested: a power failure of your real program, in %s. %s %s", strings.Join(untested, ", "), meaning, syncprobe.Remedy)
-	j.progressBar.Above(j.out, strings.Join(plain.Wrap(text, wrapWidth), "\n"))
+	j.progressBar.Above(j.out, strings.Join(wrap(text), "\n"))
 	return all.status(), nil
 }
 
@@ -144,7 +143,7 @@ func (all verdictList) describeNotTested() (text string) {
 // summary sums up a run by stages in which no guarantee was broken.
 func (j *judgeRun) summary(all verdictList) string {
 	if j.anyRaft {
-		return strings.Join(plain.Wrap(anyRaftSummary(all), wrapWidth), "\n")
+		return strings.Join(wrap(anyRaftSummary(all)), "\n")
 	}
 	if j.challenge != "" {
 		return j.challengeSummary(all) + all.describeNotTested()

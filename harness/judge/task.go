@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -37,8 +36,6 @@ func (t *options) checkStageTask() error {
 		return fmt.Errorf("-scenario %s: choose a task from %v to %v", t.onlyScenario, stageTask{p.stage, first}, stageTask{p.stage, last})
 	case t.step < p.stage:
 		return fmt.Errorf("-scenario %s: that task belongs to stage %02d, so use judge-%[2]d or -stage %[2]d", t.onlyScenario, p.stage)
-	case t.printJSON:
-		return errors.New("-json gives the verdict on everything, or on one test: name a test, and not a task")
 	}
 	t.lastRules, t.onlyScenario = p, raftrules.Name
 	return nil

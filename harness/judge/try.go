@@ -87,9 +87,6 @@ type Host struct {
 	Harness string                                       // the command that has all the harness's verbs; "" means this program
 }
 
-// Try is the harness's verb try.
-func Try(ctx context.Context, args []string) (int, error) { return Host{}.Try(ctx, args) }
-
 // Try is the verb try.
 func (h Host) Try(ctx context.Context, args []string) (int, error) {
 	t := options{host: h, out: os.Stdout}
@@ -214,6 +211,9 @@ func (t *options) checkTests() error {
 	}
 	if err := cmp.Or(t.checkAnyRaft(), t.checkChallenge(), t.checkPart(), t.checkStageTask()); err != nil {
 		return err
+	}
+	if t.printJSON && (t.tasks != taskRange{} || t.lastRules != stageTask{}) {
+		return errors.New("-json gives the verdict on everything, or on one test: name a test, and not a task")
 	}
 	if t.step > 0 && (t.cluster || t.level != 0) {
 		return errors.New("-stage chooses the tests and the number of nodes by itself: leave out -level and -cluster")

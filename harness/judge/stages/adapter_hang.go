@@ -162,19 +162,19 @@ func likeLastUnanswered(h history.History) []curl.Request {
 	return nil
 }
 
-// ExamineSilence implements raftrules.Examiner.
+// ExamineSilence implements raftrules.Node.
 func (n *loneNode) ExamineSilence(probe hang.Probe, conversation []history.Event) {
 	n.reportHang(hang.Examine(n.r.Ctx, n.toExamine(probe)), conversation)
 }
 
-// AwaitPort implements raftrules.Examiner.
+// AwaitPort implements raftrules.Node.
 func (n *loneNode) AwaitPort() error {
 	err := n.adapter.program.AwaitPort(n.r.Ctx, *n.latest, n.starts[len(n.starts)-1])
 	n.reportHang(examineStart(n.toExamine(), err), nil)
 	return err
 }
 
-// NotePowerFailures implements raftrules.Examiner.
+// NotePowerFailures implements raftrules.Node.
 func (n *loneNode) NotePowerFailures(all []raftrules.PowerFailure) { n.powerFailures = all }
 
 // examineStart returns nil unless err says that the node's start has stalled.

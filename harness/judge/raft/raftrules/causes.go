@@ -29,14 +29,15 @@ type likeness struct {
 	detail string
 }
 
-type symptomKind int
+// symptomKind is a way to fail. Its value says what two such failures have in common.
+type symptomKind string
 
 const (
-	complained symptomKind = iota // detail is the conversation's complaint
-	crashed                       // detail is the error that the node has printed
-	breached                      // detail is the first rule of figure 2 that it has broken
-	stalled                       // it led, and was awaited in vain
-	forgot                        // see Causes
+	complained symptomKind = "your node did the same thing wrong"                // detail is the conversation's complaint
+	crashed    symptomKind = "your node failed with the same error"              // detail is the error that the node has printed
+	breached   symptomKind = "your node's first wrong step was of the same kind" // detail is the first rule of figure 2 that it has broken
+	stalled    symptomKind = "your node had been elected, and did not do what the judge was waiting for"
+	forgot     symptomKind = "all went well until your node was restarted. Check what it saves, and what it loads" // see Causes
 )
 
 // numbers matches what may differ between two cases of one bug: nodes, terms, entries, times and addresses.
@@ -158,18 +159,9 @@ func (c Cause) commonGround() string {
 	if len(c.Lines) == 1 {
 		return ""
 	}
-	var each string
-	switch c.likeness.kind {
-	case complained:
-		each = "your node did the same thing wrong"
-	case crashed:
-		each = "your node failed with the same error"
-	case breached:
-		each = "your node's first wrong step was of the same kind. Here it " + c.example.symptom.firstBreach
-	case stalled:
-		each = "your node had been elected, and did not do what the judge was waiting for"
-	case forgot:
-		each = "all went well until your node was restarted. Check what it saves, and what it loads"
+	each := string(c.likeness.kind)
+	if c.likeness.kind == breached {
+		each += ". Here it " + c.example.symptom.firstBreach
 	}
 	return fmt.Sprintf("%d red lines look like one bug. In each, %s.", len(c.Lines), each)
 }

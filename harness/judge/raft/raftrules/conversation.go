@@ -191,16 +191,16 @@ func (c *conversation) endOnTimeout(what string) {
 	gaveUp := time.Now()
 	c.examineLateNode()
 	c.endIfHeldUp(gaveUp.Add(-maxWait), gaveUp, what)
-	c.restsOnClock = true
 	c.end(Broken, "%s (the judge waited %v)%s", what, maxWait, c.peerPorts.describeMisfit())
 }
 
 // endIfHeldUp ends the conversation without a verdict if a hold-up from since to until explains the complaint, which
-// continues "Your node".
+// continues "Your node". Otherwise it notes that the complaint rests on the clock.
 func (c *conversation) endIfHeldUp(since, until time.Time, complaint string) {
 	if c.node.Starved(since, until) {
 		c.setAside("this machine was too busy to tell why your node " + complaint)
 	}
+	c.restsOnClock = true
 }
 
 // setAside ends the conversation without a verdict, although the node seems to have failed.
@@ -247,7 +247,6 @@ func (c *conversation) startInClusterOf(id int, peers map[int]string) {
 	c.clients, c.nodes, err = c.node.Start(id, peers)
 	if err != nil && c.node.Ended() == "" {
 		c.endIfHeldUp(c.started, time.Now(), "did not start")
-		c.restsOnClock = true
 	}
 	if err != nil {
 		c.failUnrelated("%v", err)

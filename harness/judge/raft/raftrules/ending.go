@@ -18,9 +18,7 @@ import (
 // review notes the first rule that a message or an answer to a client has broken.
 func (c *conversation) review() {
 	if c.watch != nil && c.breach == nil {
-		if c.breach = c.watch.Breach(); c.breach == nil {
-			c.breach = c.checkAnswers()
-		}
+		c.breach = cmp.Or(c.watch.Breach(), c.checkAnswers())
 		if c.breach != nil {
 			c.eventsUpToBreach, c.breachedAt = c.rec.History().Events, time.Now()
 		}
@@ -42,7 +40,6 @@ func (c *conversation) endIfRuleBroken() {
 	default:
 		if b.RestsOnClock() {
 			c.endIfHeldUp(c.breachedAt, c.breachedAt, "began an election")
-			c.restsOnClock = true
 		}
 		c.end(Broken, "is %s, one of %d. %s", raftwatch.NodeName(c.nodeID), c.clusterSize, b.Text)
 	}
@@ -63,7 +60,8 @@ func (c *conversation) finish(mayRestart bool) {
 	switch {
 	case c.holdsElections:
 		c.askForVoteAgain()
-		if asked := c.awaitCampaign(); c.canWin(asked) {
+		// No leader has written to the node since its restart, so its request shows the term and the log on its disk.
+		if asked := c.awaitRequestVote(math.MinInt, noElectionComplaint, func(*call) {}); c.canWin(asked) {
 			c.readBack(asked)
 		}
 	case c.nodeID == 1:
@@ -85,12 +83,6 @@ func (c *conversation) askForVoteAgain() {
 			c.send(p, c.campaign(p, term))
 		}
 	}
-}
-
-// awaitCampaign holds the node's next RequestVote, which shows its term and where its log ends. No leader has
-// written to it since its restart, so it has both from its disk.
-func (c *conversation) awaitCampaign() *call {
-	return c.awaitRequestVote(math.MinInt, noElectionComplaint, func(*call) {})
 }
 
 // canWin reports whether a quorum would grant the vote that the node has asked for.

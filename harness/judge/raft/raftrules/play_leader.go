@@ -233,6 +233,12 @@ func (c *conversation) sendEntries(prev, last raftwatch.Position) raftwatch.Posi
 	return last
 }
 
+// beginTermWithEntries is like beginNewTerm, and has the node append the leader's first n entries. It returns the last.
+func (c *conversation) beginTermWithEntries(n int) raftwatch.Position {
+	c.beginNewTerm()
+	return c.sendEntries(c.base, c.entry(n))
+}
+
 // hasEntry reports whether the node says that its log holds an entry. Only a leader that has the entry can ask.
 func (c *conversation) hasEntry(entry raftwatch.Position) bool {
 	if !c.leader.hasEntry(entry) {

@@ -57,6 +57,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/judge/program/hang"
 	"zeyrho/harness/judge/raft/mapping"
 	"zeyrho/harness/judge/raft/raftwatch"
 	"zeyrho/harness/judge/requests"
@@ -70,7 +71,6 @@ const Name = "rules"
 
 // Node is a store's program with a directory of its own, which outlives each start.
 type Node interface {
-	Examiner
 	// Start starts the program as node id and waits until it listens. peers holds the addresses of
 	// the other nodes, by their numbers. It returns the addresses for clients and for other nodes.
 	Start(id int, peers map[int]string) (clients, nodes string, err error)
@@ -85,6 +85,13 @@ type Node interface {
 	Starved(since, until time.Time) bool
 	// Dir returns the directory.
 	Dir() string
+
+	// ExamineSilence ends the whole run if the node hangs.
+	ExamineSilence(probe hang.Probe, conversation []history.Event)
+	// AwaitPort waits until the node, which can reach a quorum, listens for clients. It ends the whole run if the node has stalled.
+	AwaitPort() error
+	// NotePowerFailures says which failures have left the files of the node's next start.
+	NotePowerFailures([]PowerFailure)
 }
 
 // Judge holds what conversations need from outside.
@@ -208,7 +215,7 @@ func (s *suite) hasTerms() bool { return s.Stage >= 7 || s.holdsElections }
 // pointToLaterRule helps if the first broken rule has only seen the node end or fall silent, and so may not be the cause.
 // Only the first ✗ is explained, so it gets the sentence of a later one too: if possible, of one that has seen more.
 func pointToLaterRule(results []Result) {
-	first := slices.IndexFunc(results, func(r Result) bool { return r.Verdict == Broken })
+	first := slices.IndexFunc(results, isBroken)
 	if first < 0 || !results[first].failureUnrelated || results[first].Rule == hintMissingRoute {
 		return
 	}

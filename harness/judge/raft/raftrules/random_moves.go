@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"zeyrho/harness/judge/raft/raftwatch"
+	"zeyrho/harness/util/slicesx"
 )
 
 // A move is something that right peers, a network or a machine could do. It makes its own choices, from
@@ -217,7 +218,7 @@ func (k *randomConversation) campaignEverywhere(p *peer) {
 
 // replicate lets a peer that believes it leads add entries and send some.
 func (k *randomConversation) replicate(rng *rand.Rand) {
-	leaders := slices.DeleteFunc(slices.Clone(k.peers), func(p *peer) bool { return !p.leads() })
+	leaders := slicesx.Filter(k.peers, (*peer).leads)
 	if len(leaders) > 0 {
 		k.proposeAndReplicate(rng, pick(rng, leaders))
 	}
@@ -319,16 +320,12 @@ func (k *randomConversation) answerEverything(*rand.Rand) {
 }
 
 func (k *randomConversation) answerFor(long time.Duration, some []*peer) {
+	isForSome := func(m *call) bool { return slices.Contains(some, k.peer(m.to)) }
 	answerAll := func(*call) bool {
-		var rest []*call
-		for _, m := range k.pendingRequests {
-			if slices.Contains(some, k.peer(m.to)) {
-				m.answer()
-			} else {
-				rest = append(rest, m)
-			}
+		for _, m := range slicesx.Filter(k.pendingRequests, isForSome) {
+			m.answer()
 		}
-		k.pendingRequests = rest
+		k.pendingRequests = slices.DeleteFunc(k.pendingRequests, isForSome)
 		return false
 	}
 	if len(k.pendingRequests) > 0 || k.mayLead() {

@@ -18,8 +18,7 @@ func (c *conversation) skipUnlessEntriesHaveTerms() {
 
 func askEntriesCarryTerms(c *conversation) {
 	c.startForElection()
-	c.beginNewTerm()
-	old := c.sendEntries(c.base, c.entry(1))
+	old := c.beginTermWithEntries(1)
 	c.makeLeader()
 	c.awaitWhileWriting(sendsNothingComplaint, func(m *call) bool {
 		if !c.isFromCurrentLeader(m) || !m.isKind(raftwatch.AppendEntries) {
@@ -37,8 +36,7 @@ func askEntriesCarryTerms(c *conversation) {
 }
 
 func askComparesPrevTerm(c *conversation) {
-	c.beginNewTerm()
-	old := c.sendEntries(c.base, c.entry(2))
+	old := c.beginTermWithEntries(2)
 	c.electPeer(c.secondPeer())
 	theirs := c.entry(2)
 	c.require(!c.sendAsLeader(c.appendRequest(theirs, c.entry(3))), "accepted an entry after %v, but its own entry %d is %v", theirs, old.Index, old)
@@ -198,8 +196,7 @@ func askGoneClientBlocksNobody(c *conversation) {
 // message that has brought the last of them, whose reply is still on its way.
 func (c *conversation) copyToFirstPeer() (sent *call) {
 	c.skipUnlessEntriesHaveTerms()
-	c.beginNewTerm()
-	c.sendEntries(c.base, c.entry(3))
+	c.beginTermWithEntries(3)
 	c.loses = hasEntries
 	c.makeLeader()
 	c.awaitWhileWriting(sendsNothingComplaint, func(m *call) bool {
@@ -255,8 +252,7 @@ func askForgetsOldAcks(c *conversation) {
 // leader's term. A leader that begins its term with an entry sends no others.
 func askFigure8(c *conversation) {
 	c.startForElection()
-	c.beginNewTerm()
-	old := c.sendEntries(c.base, c.entry(1))
+	old := c.beginTermWithEntries(1)
 	c.loses = everything
 	c.makeLeader()
 	c.loses = hasEntries

@@ -224,7 +224,6 @@ func askFollowedLeaderStays(c *conversation) {
 	c.awaitOrFail("has won, but does not keep sending heartbeats", func(m *call) bool {
 		if m.isKind(raftwatch.RequestVote) && m.Term > c.term {
 			c.endIfHeldUp(time.Now(), time.Now(), "stopped leading") // a short hold-up just before is enough for that
-			c.restsOnClock = true
 			c.end(Broken, "began an election while it led, although both followers had acknowledged every message")
 		}
 		return c.isFromCurrentLeader(m) && time.Since(led) > long

@@ -9,8 +9,7 @@ import (
 )
 
 func askKeepsEntries(c *conversation) {
-	c.beginNewTerm()
-	last := c.sendEntries(c.base, c.entry(2))
+	last := c.beginTermWithEntries(2)
 	c.require(c.hasEntry(last), "acknowledged entry %v, but no longer has it", last)
 	c.restartNode(c.nodeID)
 	c.require(c.hasEntry(last), "acknowledged entry %v, but does not have it after a restart", last)
@@ -26,8 +25,7 @@ func askLeavesNoGaps(c *conversation) {
 
 func askDuplicateCountsOnce(c *conversation) {
 	const sent = "was sent two entries, and then the same and a third"
-	c.beginNewTerm()
-	c.sendEntries(c.base, c.entry(2))
+	c.beginTermWithEntries(2)
 	last := c.sendEntries(c.base, c.entry(3))
 	c.require(c.hasEntry(last), "%s, and lacks entry %d", sent, last.Index)
 	c.require(!c.hasEntry(c.entry(4)), "%s, and claims to have an entry %d", sent, last.Index+1)
@@ -67,8 +65,7 @@ func (c *conversation) requireEachEntryOnce(sent string, last raftwatch.Position
 }
 
 func askLateMessageRemovesNothing(c *conversation) {
-	c.beginNewTerm()
-	last := c.sendEntries(c.base, c.entry(4))
+	last := c.beginTermWithEntries(4)
 	for n := range 2 {
 		late := c.sendEntries(c.entry(n), c.entry(n+1))
 		c.require(c.hasEntry(last), "no longer has entry %d, after a late message with entry %d", last.Index, late.Index)

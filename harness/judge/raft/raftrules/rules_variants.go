@@ -99,8 +99,7 @@ func askHalfTheVotesAreNotEnough(c *conversation) {
 }
 
 func askKeepsTenthEntry(c *conversation) {
-	c.beginNewTerm()
-	last := c.sendEntries(c.base, c.entry(8))
+	last := c.beginTermWithEntries(8)
 	for n := 9; n <= 11; n++ { // a log in segments may begin a new one only between appends
 		last = c.sendEntries(last, c.entry(n))
 	}

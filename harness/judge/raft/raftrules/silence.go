@@ -7,18 +7,7 @@ import (
 
 	"zeyrho/harness/judge/program/hang"
 	"zeyrho/harness/rig/curl"
-	"zeyrho/harness/rig/history"
 )
-
-// Examiner is the part of a Node that finds out whether it hangs.
-type Examiner interface {
-	// ExamineSilence ends the whole run if the node hangs.
-	ExamineSilence(probe hang.Probe, conversation []history.Event)
-	// AwaitPort waits until the node, which can reach a quorum, listens for clients. It ends the whole run if the node has stalled.
-	AwaitPort() error
-	// NotePowerFailures says which failures have left the files of the node's next start.
-	NotePowerFailures([]PowerFailure)
-}
 
 // awaitPort answers the node's messages until it listens for clients. It may want a quorum first.
 func (c *conversation) awaitPort() {
@@ -32,7 +21,6 @@ func (c *conversation) awaitPort() {
 	}
 	if err := <-done; err != nil {
 		c.endIfHeldUp(began, time.Now(), "did not start")
-		c.restsOnClock = true
 		c.failUnrelated("did not start: %v", err)
 	}
 }

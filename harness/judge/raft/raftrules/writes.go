@@ -2,6 +2,7 @@ package raftrules
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -90,18 +91,14 @@ func (c *conversation) findWritesIn(entry raftwatch.Position, body json.RawMessa
 }
 
 // checkAnswers returns the first rule that the answers so far have broken, or nil.
-func (c *conversation) checkAnswers() *raftwatch.Breach {
+func (c *conversation) checkAnswers() (first *raftwatch.Breach) {
 	for _, w := range c.writes {
-		if b := c.checkCopies(w); b != nil {
-			return b
-		}
+		first = cmp.Or(first, c.checkCopies(w))
 		for _, read := range w.reads {
-			if b := c.checkRead(w, read); b != nil {
-				return b
-			}
+			first = cmp.Or(first, c.checkRead(w, read))
 		}
 	}
-	return nil
+	return first
 }
 
 // checkCopies compares the answer to w with the logs of the played nodes.
