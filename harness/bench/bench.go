@@ -26,6 +26,7 @@ import (
 
 	"zeyrho/harness/bench/clients"
 	"zeyrho/harness/rig/real"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/01-map/kv"
 )
 
@@ -80,18 +81,13 @@ type source func(ctx context.Context, b *bench) side
 var errSkipped = errors.New("skipped")
 
 // selected returns the comparisons whose names begin with only.
-func selected(only string) (list []comparison, err error) {
-	var names []string
-	for _, c := range comparisons() {
-		names = append(names, c.name)
-		if strings.HasPrefix(c.name, only) {
-			list = append(list, c)
-		}
-	}
+func selected(only string) ([]comparison, error) {
+	list := slicesx.Filter(comparisons(), func(c comparison) bool { return strings.HasPrefix(c.name, only) })
 	if len(list) == 0 {
-		err = fmt.Errorf("no comparison begins with %q; there are %s", only, strings.Join(names, ", "))
+		names := slicesx.Map(comparisons(), func(c comparison) string { return c.name })
+		return nil, fmt.Errorf("no comparison begins with %q; there are %s", only, strings.Join(names, ", "))
 	}
-	return list, err
+	return list, nil
 }
 
 // bench is what the comparisons of a run share.

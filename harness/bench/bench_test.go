@@ -144,7 +144,7 @@ func took(c comparison, ours, bare []float64) Result {
 	for i, side := range [][]float64{ours, bare} {
 		for _, ns := range side {
 			rate := 1e9 / ns
-			samples[i] = append(samples[i], Numbers{NsPerOp: ns, AllocsPerOp: 1, PerSecond: rate, RecordsPerSecond: rate, SecondsPerSecond: rate})
+			samples[i] = append(samples[i], Numbers{NsPerOp: ns, AllocsPerOp: 1, PerSecond: rate, RecordsPerSecond: rate})
 		}
 	}
 	return c.result([]side{{name: "a"}, {name: "b"}}, samples, nil)
@@ -174,8 +174,6 @@ func TestAnAimIsMetOrMissed(t *testing.T) {
 		{Aim{AtLeast: 0.8}, requests, 126, Missed},
 		{Aim{RecordsPerSecond: 1e7}, records, 100, Met},
 		{Aim{RecordsPerSecond: 1e7}, records, 101, Missed},
-		{Aim{SecondsPerSecond: 1e7}, seconds, 100, Met},
-		{Aim{SecondsPerSecond: 1e7}, seconds, 101, Missed},
 		{Aim{WritesPerSync: 16}, requests, 100, Missed}, // the number of writes per sync is unknown
 	} {
 		r := took(comparison{aim: c.aim, unit: c.unit}, []float64{c.ours}, []float64{100})

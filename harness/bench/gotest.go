@@ -36,7 +36,12 @@ func (s suite) side(name, benchmark string) source {
 				cmd.Args = append(cmd.Args, "-test.cpuprofile", filepath.Join(got(os.MkdirTemp(b.Profiles, "")), "cpu"))
 			}
 			cmd.Env = append(os.Environ(), "TMPDIR="+b.scratch, "GOTMPDIR="+b.scratch)
-			return got(metrics(output(ctx, cmd)))
+			out, err := cmd.CombinedOutput()
+			must(ctx.Err())
+			if err != nil {
+				must(fmt.Errorf("%s: %w\n%s", cmd, err, out))
+			}
+			return got(metrics(string(out)))
 		}}
 	}
 }
@@ -49,16 +54,6 @@ func (b *bench) buildTests(ctx context.Context, pkg string) string {
 		b.tests[pkg] = program
 	}
 	return b.tests[pkg]
-}
-
-// output runs cmd and returns what it printed. If cmd fails, so does the measurement.
-func output(ctx context.Context, cmd *exec.Cmd) string {
-	out, err := cmd.CombinedOutput()
-	must(ctx.Err())
-	if err != nil {
-		must(fmt.Errorf("%s: %w\n%s", cmd, err, out))
-	}
-	return string(out)
 }
 
 // metrics reads the result of a benchmark, a line such as

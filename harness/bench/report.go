@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // Report is what a run found. Its JSON form is stable.
@@ -86,7 +88,6 @@ type Aim struct {
 	Allocs           float64 `json:"allocs_per_op,omitempty"`
 	WritesPerSync    float64 `json:"writes_per_sync,omitempty"`
 	RecordsPerSecond float64 `json:"records_per_second,omitempty"`
-	SecondsPerSecond float64 `json:"seconds_per_second,omitempty"`
 }
 
 func (a Aim) judge(r Result) Verdict {
@@ -97,8 +98,7 @@ func (a Aim) judge(r Result) Verdict {
 		a.Allocs > 0 && r.Ours.AllocsPerOp > a.Allocs,
 		r.Ratio.Median < a.AtLeast,
 		r.Ours.WritesPerSync < a.WritesPerSync,
-		r.Ours.RecordsPerSecond < a.RecordsPerSecond,
-		r.Ours.SecondsPerSecond < a.SecondsPerSecond:
+		r.Ours.RecordsPerSecond < a.RecordsPerSecond:
 		return Missed
 	}
 	return Met
@@ -159,7 +159,6 @@ func (a *Aim) String() string {
 	l.add(a.Allocs, "%s", allocations(a.Allocs))
 	l.add(a.WritesPerSync, "≥ %g writes a sync", a.WritesPerSync)
 	l.add(a.RecordsPerSecond, "≥ %gM/s", a.RecordsPerSecond/1e6)
-	l.add(a.SecondsPerSecond, "≥ %g s/s", a.SecondsPerSecond)
 	return l.String()
 }
 
@@ -286,15 +285,8 @@ func (r *Report) Markdown() string {
 
 // Summary says in a sentence or two what came out.
 func (r *Report) Summary() string {
-	aims, missed := 0, 0
-	for _, one := range r.Comparisons {
-		if one.Aim != nil && one.Verdict != Skipped {
-			aims++
-		}
-		if one.Verdict == Missed {
-			missed++
-		}
-	}
+	aims := slicesx.Count(r.Comparisons, func(one Result) bool { return one.Aim != nil && one.Verdict != Skipped })
+	missed := slicesx.Count(r.Comparisons, func(one Result) bool { return one.Verdict == Missed })
 	switch {
 	case aims == 0:
 		return "Nothing here has an aim."

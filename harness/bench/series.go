@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // Series shows how several programs behave as some quantity grows.
@@ -118,11 +120,7 @@ func (s *Series) WriteTable(w io.Writer) {
 		t[0] = append(t[0], one.Name)
 	}
 	for _, p := range s.Places {
-		row := []string{strconv.Itoa(p.At)}
-		for _, one := range p.Sides {
-			row = append(row, one.String())
-		}
-		t = append(t, row)
+		t = append(t, append([]string{strconv.Itoa(p.At)}, slicesx.Map(p.Sides, Side.String)...))
 	}
 	t.write(w)
 }
