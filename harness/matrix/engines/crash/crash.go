@@ -140,7 +140,7 @@ var zeros = regexp.MustCompile(`0{8,}(\d)`)
 
 // try tries a plan, up to the first broken promise. A panic in the store counts as one.
 func (r *Report) try(p Plan) {
-	t := &experiment{Report: r, plan: p}
+	t := &experiment{Report: r, given: p, plan: p}
 	defer func() {
 		what := recover()
 		if what == nil {
@@ -150,25 +150,23 @@ func (r *Report) try(p Plan) {
 		if !ok {
 			b = broken{"crash", fmt.Sprintf("the store panics%s: %v", stacktrace.Here(), what)}
 		}
-		r.violate(p, b, t.now.retell())
+		t.violate(b, t.now.retell())
 	}()
 	p.Limits.Set()
 	experiments[p.What].try(t)
-	if t.breach != nil {
-		r.violate(p, broken{"inside", t.breach.reason}, t.breach.narrative)
-	}
 }
 
-// violate records that plan p has broken a promise.
-func (r *Report) violate(p Plan, b broken, narrative []string) {
-	r.Verdict, r.Checker, r.Reason, r.Plan = check.Violation, b.checker, b.reason, &p
-	lines := slices.Concat(p.small(), narrative, []string{describe.Conclusion + b.reason, ""})
-	r.Narrative = zeros.ReplaceAllString(strings.Join(lines, "\n"), "…$1")
+// violate records that the plan has broken a promise.
+func (t *experiment) violate(b broken, narrative []string) {
+	t.Verdict, t.Checker, t.Reason, t.Plan = check.Violation, b.checker, b.reason, new(t.given)
+	lines := slices.Concat(t.given.small(), narrative, []string{describe.Conclusion + b.reason, ""})
+	t.Narrative = zeros.ReplaceAllString(strings.Join(lines, "\n"), "…$1")
 }
 
 // vary replays a changed copy of r's plan. It returns r itself unless that breaks the same promise.
 func vary(r *Report, change func(*Plan)) *Report {
-	p := r.Plan.copy()
+	p := *r.Plan
+	p.Requests, p.Limits = slices.Clone(p.Requests), maps.Clone(p.Limits)
 	change(&p)
 	got, err := Replay(p)
 	if err != nil || got.Checker != r.Checker {

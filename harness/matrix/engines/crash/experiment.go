@@ -9,17 +9,9 @@ import (
 // experiment tries out everything that can happen to a plan.
 type experiment struct {
 	*Report
-	plan Plan
-	now  *process // the process that is running
-
-	breach *breach // the first broken invariant; nil if there is none
-}
-
-// breach is an invariant that was broken inside the store. It is reported only if no client comes to
-// harm, because that makes the better narrative.
-type breach struct {
-	reason    string
-	narrative []string
+	given Plan     // the plan that a report names
+	plan  Plan     // the same, as it is being tried: rot varies its segment
+	now   *process // the process that is running
 }
 
 // run has a new store carry out the plan.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
 
@@ -106,11 +105,6 @@ func (q Request) check() error {
 		return fmt.Errorf("size: %d is not between 0 and %d", q.Size, kv.MaxValue)
 	}
 	return nil
-}
-
-func (p Plan) copy() Plan {
-	p.Requests, p.Limits = slices.Clone(p.Requests), maps.Clone(p.Limits)
-	return p
 }
 
 // simpler are the ways in which a request can be simplified.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"zeyrho/harness/matrix/audit/storage"
+	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/memdisk"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/durable"
@@ -112,10 +113,11 @@ func (l *process) lookInside() {
 	}
 }
 
-// breaks records a broken invariant, unless it is not the first.
+// breaks records a broken invariant, unless it is not the first. The run goes on: if a client comes to
+// harm, that is reported instead, because it makes the better narrative.
 func (l *process) breaks(reason string) {
-	if l.breach == nil {
-		l.breach = &breach{reason, l.retell()}
+	if l.Verdict == check.Pass {
+		l.violate(broken{"inside", reason}, l.retell())
 	}
 }
 
