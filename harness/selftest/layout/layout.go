@@ -16,8 +16,9 @@ import (
 	"os/exec"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // File is a Go file of the repository.
@@ -46,12 +47,7 @@ func isCommand(dir string) bool {
 
 // Imports returns the paths that f imports.
 func (f *File) Imports() []string {
-	var out []string
-	for _, spec := range f.AST.Imports {
-		p, _ := strconv.Unquote(spec.Path.Value) // the parser has checked it
-		out = append(out, p)
-	}
-	return out
+	return slicesx.Map(f.AST.Imports, func(spec *ast.ImportSpec) string { return strings.Trim(spec.Path.Value, "\"`") })
 }
 
 // Tree is the repository: the names of all its files, and its Go files parsed.
@@ -88,9 +84,7 @@ func Read(fsys fs.FS, names []string) (*Tree, error) {
 
 // Tracked returns the files that git knows below root.
 func Tracked(root string) ([]string, error) {
-	cmd := exec.Command("git", "ls-files", "-z")
-	cmd.Dir = root
-	out, err := cmd.Output()
+	out, err := exec.Command("git", "-C", root, "ls-files", "-z").Output()
 	if err != nil {
 		return nil, fmt.Errorf("git ls-files: %w", err)
 	}
@@ -114,13 +108,10 @@ func TopLevel(t *Tree) (found []string) {
 	return slices.Compact(found)
 }
 
-// isSupport reports whether a path lies in the plumbing that the steps share.
-func isSupport(p string) bool { return strings.HasPrefix(p, "steps/support/") }
-
 // stepOf returns the number of the step that a path lies in, or "".
 func stepOf(p string) string {
 	rest, ok := strings.CutPrefix(p, "steps/")
-	if !ok || isSupport(p) {
+	if !ok || strings.HasPrefix(rest, "support/") { // the plumbing that the steps share
 		return ""
 	}
 	number, _, _ := strings.Cut(rest, "-")
