@@ -61,7 +61,7 @@ func judgeFile(file string, d drawing) (int, error) {
 		return cmdline.ExitUsage, err
 	}
 	findings := cell.Judge(&h)
-	c := report.NewCell(sc, cell, h.Header.Seed, findings)
+	c := result.New(sc.Name, cell, h.Header.Seed, findings)
 	fmt.Printf("%s × %s: %s\n", sc.Name, cell.Column, strings.TrimSpace(cell.Asks))
 	report.WriteNarrative(os.Stdout, h)
 	report.WriteFindings(os.Stdout, cell, findings)

@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/cmdline"
+	"zeyrho/harness/util/slicesx"
 )
 
 func runMatrix(ctx context.Context, args []string) (int, error) {
@@ -41,11 +42,10 @@ func runMatrix(ctx context.Context, args []string) (int, error) {
 }
 
 func verdictLine(m *report.Matrix, seeds int, took time.Duration) string {
-	n := m.Counts()
-	ran := len(m.Cells) - n[result.Blank]
+	ran := slicesx.Count(m.Cells, func(c result.Cell) bool { return c.Look() != result.Blank })
 	text := fmt.Sprintf("%d runs (%d per cell) in %.0f s: ", ran, seeds, took.Seconds())
 	if m.OK {
 		return text + "every cell came out as expected."
 	}
-	return text + fmt.Sprintf("%d not as expected.", n[result.Unexpected]+n[result.LostTeeth]+n[result.Inconclusive])
+	return text + fmt.Sprintf("%d not as expected.", slicesx.Count(m.Cells, result.Cell.Surprises))
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/matrix"
-	"zeyrho/harness/matrix/report"
 	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/cmdline"
@@ -76,11 +75,11 @@ func TestARunAndItsPageSayThatARedCellIsAWeakerVariant(t *testing.T) {
 		require.NoError(t, err)
 		red := s.Cells[slices.IndexFunc(s.Cells, func(c matrix.Cell) bool { return c.Expect == matrix.Fails })]
 		findings := []check.Finding{{Checker: red.Checker, Verdict: check.Violation}}
-		result := report.NewCell(s, red, 1, findings)
-		assert.NotContains(t, briefly(result), "✗", "make try prints this line just before “Solved”")
+		cell := result.New(s.Name, red, 1, findings)
+		assert.NotContains(t, briefly(cell), "✗", "make try prints this line just before “Solved”")
 		var narrative strings.Builder
-		conclude(&narrative, result, "")
-		for _, text := range []string{narrative.String(), briefly(result), about(red, findings).Expected} {
+		conclude(&narrative, cell, "")
+		for _, text := range []string{narrative.String(), briefly(cell), about(red, findings).Expected} {
 			assert.Equal(t, weaker, strings.Contains(text, "deliberately weaker variant"), "%s: %s", name, text)
 		}
 	}

@@ -12,10 +12,10 @@ import (
 	"go/token"
 	"go/types"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/util/typecheck"
 )
 
@@ -39,16 +39,13 @@ func (b Breach) Varies() bool {
 
 // Find returns the breaches in the wanted ones of the nodes' packages, in the module at root.
 func Find(root string, nodes []Package, isWanted func(dir string) bool) (found []Breach, err error) {
-	var packages []Package
-	args := []string{"-e"} // a package that does not compile is left for the type checker to complain about
-	for _, p := range nodes {
-		if isWanted(p.Dir) {
-			packages = append(packages, p)
-			args = append(args, "./"+p.Dir)
-		}
-	}
+	packages := slicesx.Filter(nodes, func(p Package) bool { return isWanted(p.Dir) })
 	if len(packages) == 0 {
 		return nil, nil
+	}
+	args := []string{"-e"} // a package that does not compile is left for the type checker to complain about
+	for _, p := range packages {
+		args = append(args, "./"+p.Dir)
 	}
 	fset := token.NewFileSet()
 	imports, err := typecheck.Imports(context.Background(), root, fset, args...)
@@ -87,21 +84,19 @@ func (s *scan) load(dir string, imports types.Importer) error {
 	if err != nil {
 		return err
 	}
-	for _, f := range all {
-		if !slices.Contains(s.Not, filepath.Base(s.fset.File(f.Pos()).Name())) {
-			s.files = append(s.files, f)
-		}
-	}
+	s.files = slicesx.Filter(all, func(f *ast.File) bool { return !slices.Contains(s.Not, s.fileOf(f.Pos())) })
 	s.info = &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{}}
 	config := types.Config{Importer: imports}
 	s.pkg, err = config.Check(s.Dir, s.fset, all, s.info)
 	return err
 }
 
+// fileOf returns the name of the file in which a position lies.
+func (s *scan) fileOf(at token.Pos) string { return filepath.Base(s.fset.Position(at).Filename) }
+
 // breach records a breach: what was found and what to do instead.
 func (s *scan) breach(at token.Pos, what, instead string) {
-	p := s.fset.Position(at)
-	b := Breach{fmt.Sprintf("%s/%s:%d", s.Dir, path.Base(filepath.ToSlash(p.Filename)), p.Line), what, instead}
+	b := Breach{fmt.Sprintf("%s/%s:%d", s.Dir, s.fileOf(at), s.fset.Position(at).Line), what, instead}
 	if !slices.Contains(s.found, b) {
 		s.found = append(s.found, b)
 	}

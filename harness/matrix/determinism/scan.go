@@ -151,7 +151,7 @@ func (s *scan) uses(id *ast.Ident) {
 	if obj == nil || obj.Pkg() != s.pkg {
 		return
 	}
-	if file := path.Base(s.fset.Position(obj.Pos()).Filename); slices.Contains(s.Not, file) {
+	if file := s.fileOf(obj.Pos()); slices.Contains(s.Not, file) {
 		s.breach(id.Pos(), id.Name+" is declared in "+file, useOwnFiles)
 	}
 }

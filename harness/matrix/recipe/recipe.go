@@ -49,35 +49,24 @@ type Node struct {
 
 // Open opens the node of column whose disk is d. The column must be a cluster.
 func Open(column string, c Config, env node.Env, d disk.Disk) (*Node, error) {
-	switch {
-	case feature.Failover.In(column):
+	if feature.Failover.In(column) {
 		return openWithFailover(column, c, env, d)
-	case feature.Snapshots.In(column):
-		return openWithSnapshots(c, env, d)
 	}
-	return openPlain(c, env, d)
-}
 
-func (c Config) replication() replication.Config {
-	return replication.Config{Peers: c.Peers, New: c.New, Acks: c.Acks}
-}
+	r := replication.Config{Peers: c.Peers, New: c.New, Acks: c.Acks}
+	if feature.Snapshots.In(column) {
+		n, err := six.Open(six.Config{Self: c.Self, SegmentSize: c.SegmentSize, Replication: r, Catchup: c.Catchup}, env, d)
+		if err != nil {
+			return nil, err
+		}
+		return &Node{Node: &n.Node, Replication: n.Catchup.Replication, Catchup: n.Catchup, Promote: n.Catchup.Promote}, nil
+	}
 
-func openPlain(c Config, env node.Env, d disk.Disk) (*Node, error) {
-	config := five.Config{Self: c.Self, SegmentSize: c.SegmentSize, Replication: c.replication()}
-	n, err := five.Open(config, env, d)
+	n, err := five.Open(five.Config{Self: c.Self, SegmentSize: c.SegmentSize, Replication: r}, env, d)
 	if err != nil {
 		return nil, err
 	}
 	return &Node{Node: &n.Node, Replication: n.Replication, Promote: n.Replication.Promote}, nil
-}
-
-func openWithSnapshots(c Config, env node.Env, d disk.Disk) (*Node, error) {
-	config := six.Config{Self: c.Self, SegmentSize: c.SegmentSize, Replication: c.replication(), Catchup: c.Catchup}
-	n, err := six.Open(config, env, d)
-	if err != nil {
-		return nil, err
-	}
-	return &Node{Node: &n.Node, Replication: n.Catchup.Replication, Catchup: n.Catchup, Promote: n.Catchup.Promote}, nil
 }
 
 func openWithFailover(column string, c Config, env node.Env, d disk.Disk) (*Node, error) {

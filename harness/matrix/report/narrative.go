@@ -13,22 +13,16 @@ import (
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // WriteNarrative prints the events of a run and, for each phase, a tally of the operations' outcomes.
 func WriteNarrative(w io.Writer, h history.History) {
-	tally := map[string]map[history.Outcome]int{}
-	for _, op := range h.Ops {
-		if tally[op.Phase] == nil {
-			tally[op.Phase] = map[history.Outcome]int{}
-		}
-		tally[op.Phase][op.Outcome]++
-	}
 	for _, e := range h.Events {
 		switch {
 		case e.Frequent(), e.Kind == history.Broken, e.Kind == cause.Verdict, e.Kind == history.Seen && e.Text == describe.AsGuaranteed: // shown with the findings
 		case e.Kind == history.Phase:
-			fmt.Fprintf(w, "  %s  %s%s\n", clock(e.At), plain.Printable(e.Text), tallied(tally[e.Text]))
+			fmt.Fprintf(w, "  %s  %s%s\n", clock(e.At), plain.Printable(e.Text), tallied(h.Ops, e.Text))
 		default:
 			fmt.Fprintf(w, "  %s    %s\n", clock(e.At), plain.Printable(where(e)+e.Text))
 		}
@@ -47,13 +41,13 @@ func where(e history.Event) string {
 }
 
 // tallied formats a phase's tally of outcomes. It returns "" if the phase had no operations.
-func tallied(t map[history.Outcome]int) string {
+func tallied(ops []history.Op, phase string) string {
 	text := ""
 	for _, o := range []struct {
 		outcome history.Outcome
 		word    string
 	}{{history.OK, "ok"}, {history.Fail, "refused"}, {history.Unknown, "unknown"}} {
-		if n := t[o.outcome]; n > 0 {
+		if n := slicesx.Count(ops, func(op history.Op) bool { return op.Phase == phase && op.Outcome == o.outcome }); n > 0 {
 			text += fmt.Sprintf(", %d %s", n, o.word)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // The indentation of a paragraph's heading and of its text.
@@ -25,22 +26,26 @@ func (m *Matrix) WriteReasons(w io.Writer) {
 	m.writeSecondTries(w)
 }
 
+// beginSection returns the cells that fit. If there are any, it prints the title.
+func (m *Matrix) beginSection(w io.Writer, title string, fits func(result.Cell) bool) []result.Cell {
+	cells := slicesx.Filter(m.Cells, fits)
+	if len(cells) > 0 {
+		fmt.Fprintf(w, "\n%s:\n", title)
+	}
+	return cells
+}
+
 // writePlanned prints each reason for a planned failure once, below all the cells that it explains.
 func (m *Matrix) writePlanned(w io.Writer) {
 	var reasons []string
 	explained := map[string][]result.Cell{}
-	for _, c := range m.Cells {
-		if c.Look() != result.Planned {
-			continue
-		}
+	isPlanned := func(c result.Cell) bool { return c.Look() == result.Planned }
+	for _, c := range m.beginSection(w, "Red as planned, and what each means", isPlanned) {
 		reason := matrix.Planned(c.Column, c.Why, c.FixedBy)
 		if explained[reason] == nil {
 			reasons = append(reasons, reason)
 		}
 		explained[reason] = append(explained[reason], c)
-	}
-	if len(reasons) > 0 {
-		fmt.Fprint(w, "\nRed as planned, and what each means:\n")
 	}
 	for _, reason := range reasons {
 		writeParagraph(w, result.Planned, names(explained[reason]), reason)
@@ -62,13 +67,7 @@ func names(cells []result.Cell) string {
 // writeSurprises prints what went wrong in each run that did not come out as expected, and how to
 // run it again.
 func (m *Matrix) writeSurprises(w io.Writer) {
-	title := "\nNot as expected:\n"
-	for _, c := range m.Cells {
-		if !slices.Contains([]result.Look{result.Unexpected, result.LostTeeth, result.Inconclusive}, c.Look()) {
-			continue
-		}
-		fmt.Fprint(w, title)
-		title = ""
+	for _, c := range m.beginSection(w, "Not as expected", result.Cell.Surprises) {
 		reason := c.Checker + ": " + c.Reason
 		if c.Look() == result.LostTeeth {
 			reason = "should have broken but did not: the checkers found nothing wrong."
@@ -83,13 +82,8 @@ func (m *Matrix) writeSurprises(w io.Writer) {
 }
 
 func (m *Matrix) writeSecondTries(w io.Writer) {
-	title := "\nTried twice, because the first try was inconclusive:\n"
-	for _, c := range m.Cells {
-		if c.Undecided == "" {
-			continue
-		}
-		fmt.Fprint(w, title)
-		title = ""
+	wasRetried := func(c result.Cell) bool { return c.Undecided != "" }
+	for _, c := range m.beginSection(w, "Tried twice, because the first try was inconclusive", wasRetried) {
 		writeParagraph(w, result.Inconclusive, c.Scenario+" × "+c.Column, c.Undecided)
 	}
 }

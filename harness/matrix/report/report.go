@@ -13,11 +13,6 @@ import (
 	"zeyrho/harness/rig/check"
 )
 
-// NewCell judges the findings of a run against what its cell expects.
-func NewCell(s matrix.Scenario, c matrix.Cell, seed uint64, findings []check.Finding) result.Cell {
-	return result.New(s.Name, c, seed, findings)
-}
-
 // Matrix is the result of many cells.
 type Matrix struct {
 	Cells []result.Cell `json:"cells"`
@@ -33,7 +28,7 @@ func Plan(scenarios []matrix.Scenario) *Matrix {
 			if c.Expect == matrix.Fails {
 				f.Verdict = check.Violation
 			}
-			m.Add(NewCell(s, c, 0, []check.Finding{f}))
+			m.Add(result.New(s.Name, c, 0, []check.Finding{f}))
 		}
 	}
 	return m
@@ -43,15 +38,6 @@ func Plan(scenarios []matrix.Scenario) *Matrix {
 func (m *Matrix) Add(c result.Cell) {
 	m.OK = c.OK && (m.OK || len(m.Cells) == 0)
 	m.Cells = append(m.Cells, c)
-}
-
-// Counts returns how many cells there are of each Look.
-func (m *Matrix) Counts() map[result.Look]int {
-	n := map[result.Look]int{}
-	for _, c := range m.Cells {
-		n[c.Look()]++
-	}
-	return n
 }
 
 // WriteJSON writes v, indented.

@@ -36,12 +36,12 @@ func cells() []result.Cell {
 	blind := durability
 	blind.Column = "02"
 	return []result.Cell{
-		report.NewCell(base, pass, 1, found("model", check.Pass, "")),
-		report.NewCell(base, sim, 1, found("model", check.Inconclusive, "too little happened")),
-		report.NewCell(base, matrix.Cell{Column: "03", World: matrix.Real, Expect: matrix.Pass}, 7, found("model", check.Violation, "client 1 read 2")),
-		report.NewCell(kill, matrix.Cell{Column: "01", World: matrix.Real, Expect: matrix.NA}, 1, nil),
-		report.NewCell(kill, blind, 1, found("durability", check.Pass, "")),
-		report.NewCell(kill, durability, 1, found("durability", check.Violation, "\"k1\" is gone")),
+		result.New(base.Name, pass, 1, found("model", check.Pass, "")),
+		result.New(base.Name, sim, 1, found("model", check.Inconclusive, "too little happened")),
+		result.New(base.Name, matrix.Cell{Column: "03", World: matrix.Real, Expect: matrix.Pass}, 7, found("model", check.Violation, "client 1 read 2")),
+		result.New(kill.Name, matrix.Cell{Column: "01", World: matrix.Real, Expect: matrix.NA}, 1, nil),
+		result.New(kill.Name, blind, 1, found("durability", check.Pass, "")),
+		result.New(kill.Name, durability, 1, found("durability", check.Violation, "\"k1\" is gone")),
 	}
 }
 
@@ -108,7 +108,7 @@ func TestTheJSONHasTheFieldsThatWerePromised(t *testing.T) {
 }
 
 func TestTheUnexpectedFindingIsTheOneThatIsTold(t *testing.T) {
-	c := report.NewCell(matrix.Scenario{Name: "kill-restart"}, durability, 1, []check.Finding{
+	c := result.New("kill-restart", durability, 1, []check.Finding{
 		{Checker: "durability", Verdict: check.Violation, Reason: "planned"},
 		{Checker: "coverage", Verdict: check.Inconclusive, Reason: "too little"},
 		{Checker: "versions", Verdict: check.Violation, Reason: "news"},

@@ -44,7 +44,7 @@ func TestTheMatrixFitsATerminalOf100Columns(t *testing.T) {
 	long := strings.Repeat("a long reason ", 20)
 	for _, s := range matrix.All() {
 		for _, c := range s.Cells {
-			cell := report.NewCell(s, c, math.MaxUint64, []check.Finding{{Checker: "model", Verdict: check.Violation, Reason: long}})
+			cell := result.New(s.Name, c, math.MaxUint64, []check.Finding{{Checker: "model", Verdict: check.Violation, Reason: long}})
 			cell.Undecided = long
 			wrong.Add(cell)
 		}

@@ -65,6 +65,9 @@ func (c Cell) Mark() string {
 	return Looks[c.Look()].Mark
 }
 
+// Surprises reports whether the cell has run and has not come out as expected.
+func (c Cell) Surprises() bool { return c.Look() > Planned }
+
 // Weaker reports whether the cell is red as planned under the very step that fixes it. Such a cell
 // runs a deliberately weaker variant of that step.
 func (c Cell) Weaker() bool { return c.Look() == Planned && feature.Step(c.Column) == c.FixedBy }

@@ -1,6 +1,6 @@
 // Package result defines the result of a cell, which compares the verdict with the expected one.
 //
-// Package report prints whole matrices of results, and offers these types to other programs.
+// Package report prints whole matrices of results.
 package result
 
 import (

@@ -2,25 +2,10 @@ package search
 
 import (
 	"zeyrho/harness/lab/script"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/07-failover/store"
 )
-
-// newMemo returns the memo of nodes that have begun a cluster together.
-func newMemo(nodes int) (*memo, error) {
-	w := script.New(nodes, electing(new(*store.Node)))
-	if err := w.StartAll(); err != nil {
-		return nil, err
-	}
-	for range 10 * nodes { // enough rounds for all nodes to become voters
-		w.Settle()
-	}
-	m := &memo{most: maxAlive, known: map[[2]uint64]int32{}, messages: numbers[node.Message]{of: map[string]int32{}}}
-	for _, member := range w.Members {
-		m.disks = append(m.disks, member.Disk)
-	}
-	return m, nil
-}
 
 // open returns a state space and the state to start from: n1 was elected, and then the steps in
 // w.before happened.
@@ -43,20 +28,28 @@ func open(w World) (*stateSpace, state, error) {
 	return x, s, err
 }
 
+// newStateSpace returns the space of nodes that have begun a cluster together, and their first state.
 func newStateSpace(nodes int, b Bounds) (*stateSpace, state, error) {
 	var s state
 	if err := checkTimes(); err != nil {
 		return nil, s, err
 	}
-	m, err := newMemo(nodes)
-	if err != nil {
+	w := script.New(nodes, electing(new(*store.Node)))
+	if err := w.StartAll(); err != nil {
 		return nil, s, err
+	}
+	for range 10 * nodes { // enough rounds for all nodes to become voters
+		w.Settle()
+	}
+
+	m := &memo{
+		disks: slicesx.Map(w.Members, func(member *script.Member) *script.Memory { return member.Disk }),
+		most:  maxAlive, ages: b.Removals > 0, known: map[[2]uint64]int32{}, messages: numbers[node.Message]{of: map[string]int32{}},
 	}
 	x := &stateSpace{
 		memo: m, nodes: nodes, bounds: b,
 		sets: numbers[[]int32]{of: map[string]int32{}}, watches: numbers[invariants]{of: map[string]int32{}},
 	}
-	x.ages = b.Removals > 0
 	x.set(nil)
 	x.watch(invariants{})
 	for i := range nodes {

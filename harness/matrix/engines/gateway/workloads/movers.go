@@ -12,6 +12,7 @@ import (
 
 	"zeyrho/harness/matrix/engines/gateway"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/08-transactions/mvcc"
@@ -158,7 +159,7 @@ func (d *moveDrill) askForMove() error {
 
 // keysWhere returns the drill's keys that meet a condition.
 func (d *moveDrill) keysWhere(meets func(key string) bool) []string {
-	return slices.DeleteFunc(slices.Clone(d.keys), func(key string) bool { return !meets(key) })
+	return slicesx.Filter(d.keys, meets)
 }
 
 // compare reads keys. A version of 0 in truth stands for any.
@@ -222,14 +223,6 @@ func (d *moveDrill) checkSize(m rebalance.Move) {
 	need(len(keys) <= rebalance.MaxKeys, "move %d took %d keys, but MaxKeys is %d", m.Number(), len(keys), rebalance.MaxKeys)
 	need(len(keys) <= 1 || size <= rebalance.MaxBytes, "move %d took %d keys with %d bytes, but MaxBytes is %d", m.Number(), len(keys), size, rebalance.MaxBytes)
 	need(len(keys) == m.Keys, "move %d took %d keys, but says that it took %d", m.Number(), len(keys), m.Keys)
-}
-
-// expectByHand returns an error unless the node at that URL gives q the answer that it must.
-func (d *moveDrill) expectByHand(at string, q byHand) error {
-	if got, _ := q.send(d.world, at); got != q.want {
-		return fmt.Errorf("%s at %s got %q; expected %q", q.request, at, got, q.want)
-	}
-	return nil
 }
 
 // planAnother lets a second mover plan the next move before this one is done.

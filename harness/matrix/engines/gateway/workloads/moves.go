@@ -89,14 +89,11 @@ func drawNodes(w *gateway.Deployment) int { return pick(w.Rand, 1, 1, 1, 1, 1, 1
 // moveBorders lets two movers shift the borders of open groups among keys, while users work on those keys. Every
 // client begins with the first layout, and so does the client that looks at everything in the end.
 func moveBorders(w *gateway.Deployment, c Config, keys []string, newUser func(*txnWorker, int) func(context.Context), look func(*txnWorker, context.Context)) {
-	dial := func(patience client.Config) *txnWorker {
-		return newTxnWorker(w, w.GroupsClient(patience))
-	}
 	var moved, awaitsSpare atomic.Bool
 	awaitsSpare.Store(c.Seed%10 == 1) // the other runs leave it to chance
 	w.Disturb(c.Clients+2, func(n int) {
 		if n < c.Clients {
-			keepAsking(w.Rand, c.Ops/c.Clients, newUser(dial(drawPatience(w.Rand)), n))
+			keepAsking(w.Rand, c.Ops/c.Clients, newUser(newTxnWorker(w, w.GroupsClient(drawPatience(w.Rand))), n))
 		} else {
 			keepMoving(&mover{world: w, keys: keys, moved: &moved, awaitsSpare: &awaitsSpare})
 		}
@@ -108,7 +105,7 @@ func moveBorders(w *gateway.Deployment, c Config, keys []string, newUser func(*t
 	w.CalmDown()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	last := dial(client.Config{})
+	last := newTxnWorker(w, w.GroupsClient(client.Config{}))
 	for _, key := range keys {
 		getAvailable(ctx, w, last, key)
 	}

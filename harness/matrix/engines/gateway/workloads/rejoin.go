@@ -82,8 +82,9 @@ func (d *moveDrill) hearOthers() error {
 func (d *moveDrill) expectRefused(g rebalance.Group, disputed []string) error {
 	for _, key := range disputed {
 		for _, method := range []string{"GET", "PUT"} {
-			if err := d.expectByHand(g.At, byHand{request: method + " /kv/" + key, want: "500 " + string(server.CodeFailed)}); err != nil {
-				return fmt.Errorf("%q is disputed, but %w", key, err)
+			q := byHand{request: method + " /kv/" + key, want: "500 " + string(server.CodeFailed)}
+			if got, _ := q.send(d.world, g.At); got != q.want {
+				return fmt.Errorf("%q is disputed, but %s at %s got %q; expected %q", key, q.request, g.At, got, q.want)
 			}
 		}
 	}
