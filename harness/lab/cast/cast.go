@@ -10,6 +10,7 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"zeyrho/harness/lab/story"
 	"zeyrho/harness/util/plain"
@@ -100,3 +101,6 @@ func (c *Cast) ShowWrapped(text string) {
 		c.Show("%s", line)
 	}
 }
+
+// Sleep lets d of virtual time pass.
+func (c *Cast) Sleep(d time.Duration) { time.Sleep(d) }

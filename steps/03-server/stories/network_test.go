@@ -64,14 +64,14 @@ func (n *network) wrap(wire http.RoundTripper) http.RoundTripper {
 func (n *network) next(f fate) {
 	n.cast.Then(string(f), func() {
 		n.fates <- f
-		time.Sleep(tryTimeout + time.Second)
+		n.cast.Sleep(tryTimeout + time.Second)
 	})
 }
 
 func (n *network) heal() {
 	n.cast.Then("from now on, every try gets through", func() {
 		close(n.fates)
-		time.Sleep(tryTimeout)
+		n.cast.Sleep(tryTimeout)
 	})
 }
 

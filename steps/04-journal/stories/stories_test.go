@@ -288,7 +288,7 @@ func TestLongWait(t *testing.T) {
 		s.slowSync()
 		s.book("Alice", "A1")
 		s.book("Bob", "A2")
-		c.Then("1.1 seconds pass", func() { time.Sleep(1100 * time.Millisecond) })
+		c.Then("1.1 seconds pass", func() { c.Sleep(1100 * time.Millisecond) })
 		if c.Heard("Bob") == "no answer" { // he is overdue, and still first in line
 			s.book("Carol", "A3")
 			c.Expect("Carol", "error: overloaded")
