@@ -52,7 +52,8 @@ func TestAnExerciseShowsItsStarterAndItsSolutionTheAnswer(t *testing.T) {
 		assert.Contains(t, page, "](../../../solutions/"+e.Dir+"/README.md)", e.ID)
 		assert.True(t, strings.HasPrefix(solution, fmt.Sprintf("# %s %s: our answer\n", e.ID, e.Title)), e.ID)
 		assert.Contains(t, solution, "<!-- code: steps/", e.ID)
-		assert.NotRegexp(t, `zoo|×`, solution, "%s: say it in a student's words", e.ID)
+		shown := regexp.MustCompile(`(?m)^<!-- code: .* -->$`).ReplaceAllString(solution, "") // a directive is invisible
+		assert.NotRegexp(t, `zoo|×`, shown, "%s: say it in a student's words", e.ID)
 		if e.Bug == nil {
 			assert.Contains(t, page, "<!-- code: exercises/"+e.Dir+"/starter", e.ID)
 			assert.Regexp(t, `example\.sh|/testdata/|example_test\.go`, page, "%s has no example", e.ID)
