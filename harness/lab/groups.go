@@ -8,6 +8,7 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
 	"zeyrho/steps/support/place"
 )
 
