@@ -47,12 +47,20 @@ if [ ! -x "$program" ] || [ "$last" != "$program:$sum $(inputs)" ]; then
 	inputs | grep -vxF -f "$built/inputs" 2>/dev/null | while read -r _ _ file; do
 		find "$file" ! -newer "$built/inputs" -exec touch {} +
 	done
+	mkdir -p "$built"
+	touch "$built/began"
 	texts=$(printf '%s\n' "$sources" "$(inputs)" | cksum)
 	report=$(cargo rustc --quiet --release --bin store --target-dir "$built" \
 		--message-format json-render-diagnostics -- --cfg "sum=\"$texts\"")
 	# The program's folder depends on the settings, such as a default target.
 	program=$built/$(printf '%s\n' "$report" | sed -n "s|.*\"executable\":\".*/$built/\([^\"]*\)\".*|\1|p")
-	inputs >"$built/inputs"
-	printf '%s\n' "$program:$sum $(inputs)" >"$built/last"
+	used=$(inputs)
+	printf '%s\n' "$used" >"$built/inputs"
+	# If you saved a file during the build, the next start must build again.
+	saved=$(printf '%s\n' "$used" | while read -r _ _ file; do
+		find "$file" -newer "$built/began" ! -newer "$built/inputs" ! -path "*/$built/*"
+	done)
+	[ -z "$saved" ] || sum=stale
+	printf '%s\n' "$program:$sum $used" >"$built/last"
 fi
 exec "$program"

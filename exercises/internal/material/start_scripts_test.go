@@ -50,6 +50,11 @@ func TestTheRustStarterBuildsAgainAfterAnyChange(t *testing.T) {
 		printf '[features]\nsync = []\n' >>../wal/Cargo.toml; sh start.sh`))
 	assert.Equal(t, "2", run(`echo 'default = ["sync"]' >>../wal/Cargo.toml; sh start.sh`))
 
+	const savedMeanwhile = `fake cargo "$(command -v cargo) \"\$@\"; echo 'pub const N: u8 = 4;' >../wal/src/lib.rs"; `
+	assert.Equal(t, "3", run(savedMeanwhile+`echo 'pub const N: u8 = 3;' >../wal/src/lib.rs; sh start.sh`))
+	assert.Equal(t, "4", run(`rm "$BIN/cargo"; sh start.sh`))
+	assert.Equal(t, "2", run(`echo 'pub const N: u8 = 2;' >../wal/src/lib.rs; touch -t 209901010000 ../wal/src/lib.rs; sh start.sh`))
+
 	assert.Equal(t, "2", run(`fake cargo 'echo building >&2; exit 1'; PORT=1 DIR=a sh start.sh`), "nothing has changed")
 	assert.Equal(t, "building\n", run(`fake rustc 'echo rustc 1.100.0'; sh start.sh`))
 	assert.Contains(t, run(`fake rustc 'echo rustc 1.57.0'; sh start.sh`), "needs Rust 1.58 or later")
@@ -70,4 +75,16 @@ func TestTheJavaStarterBuildsAgainAfterAnyChange(t *testing.T) {
 	assert.Equal(t, "building\nbuilding\nrunning\n", run(savedMeanwhile+"sh start.sh"))
 	assert.Equal(t, "building\nrunning\n", run(": >Store.java; sh start.sh"), "the classes of the edit are not taken for those before it")
 	assert.Contains(t, run(javac("1.8.0_472-b08")+"sh start.sh"), "needs Java 11 or later")
+}
+
+func TestThePythonStarterRunsNoModuleThatWasCompiledEarlier(t *testing.T) {
+	run := inStarter(t, "python3 --version", "../../solutions/from-scratch/python/start.sh")
+	write := func(n string) string {
+		return `echo 'N = ` + n + `' | tee wal.py >raft/log.py; touch -t 200101010000 wal.py raft/log.py; `
+	}
+	run(`mkdir raft; echo 'import wal, raft.log; print(wal.N, raft.log.N)' >main.py`)
+	const byHand = "env -u PYTHONDONTWRITEBYTECODE python3 main.py"
+	assert.Equal(t, "1 1\n", run(write("1")+byHand))
+	assert.Equal(t, "1 1\n", run(write("2")+byHand), "Python misses this edit")
+	assert.Equal(t, "2 2\n", run("sh start.sh"))
 }
