@@ -27,7 +27,7 @@ need() { # WHAT, COMMAND...: ends the script unless the command succeeds
 	shift
 	"$@" >/dev/null 2>&1 && return
 	echo "The stores in Python and JavaScript cannot be checked: $what is not in the PATH." >&2
-	echo 'Debian 13: sudo apt-get install python3 nodejs npm. macOS: brew install python node.' >&2
+	echo 'Debian 13: sudo apt-get install python3, and see https://nodejs.org. macOS: brew install python node.' >&2
 	exit 1
 }
 
@@ -117,7 +117,7 @@ judge_stage() { # N
 }
 
 need 'Python 3.11 or later' python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))'
-need 'Node.js 20 or later' node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)'
+need 'Node.js 26 or later' node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)'
 
 case ${1-} in
 lint) lint ;;

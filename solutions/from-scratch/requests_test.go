@@ -161,7 +161,7 @@ func TestAnOldInterpreterIsNamed(t *testing.T) {
 	}
 	for _, c := range []struct{ language, flag, pretend, variable, want string }{
 		{"python", "-c", `import runpy, sys; sys.version_info = (3, 10, 9); runpy.run_path(sys.argv[1], run_name="__main__")`, "OLD_PYTHON", "Python 3.11"},
-		{"javascript", "-e", `Object.defineProperty(process.versions, "node", {value: "18.20.0"}); import(process.argv[1])`, "OLD_NODE", "Node.js 20"},
+		{"javascript", "-e", `Object.defineProperty(process.versions, "node", {value: "24.20.0"}); import(process.argv[1])`, "OLD_NODE", "Node.js 26"},
 	} {
 		t.Run(c.language, func(t *testing.T) {
 			args := program(t, c.language)
@@ -203,7 +203,7 @@ func programIn(t *testing.T, goFolder, others, language string) []string {
 		need("Python 3.11 or later", "python3", "-c", "import sys; sys.exit(sys.version_info < (3, 11))")
 		return []string{"python3", others + "/python/main.py"}
 	case "javascript":
-		need("Node.js 20 or later", "node", "-e", "process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)")
+		need("Node.js 26 or later", "node", "-e", "process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)")
 		return []string{"node", others + "/javascript/main.js"}
 	}
 	binary := filepath.Join(t.TempDir(), "store")
