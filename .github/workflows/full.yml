@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        go: ['1.26', stable] # the version of go.mod, and the newest
+        go: ['1.27', stable] # the version of go.mod, and the newest
         run: # TestTheWeeklyRunHasEveryColumn reads this list
           - make test
           - make check

@@ -11,7 +11,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest]
-        job: [test, lint, house, harness, judge, readme, matrix, newest, race, pages, route, exercises, simulator, download, languages] # .ci/run all
+        job: [test, lint, house, harness, judge, readme, matrix, race, pages, route, exercises, simulator, download, languages] # .ci/run all
     name: ${{ matrix.job }} (${{ matrix.os }})
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
@@ -21,13 +21,13 @@ jobs:
           fetch-depth: 0 # some tests build earlier releases
       - uses: actions/setup-go@v7
         with:
-          go-version: '1.26' # the version of go.mod; .ci/run adds the newest
+          go-version: '1.27' # the version of go.mod
       - uses: actions/setup-python@v6 # for the jobs lint and languages: the oldest versions that the stores support
         with:
           python-version: '3.11'
       - uses: actions/setup-node@v6
         with:
-          node-version: '20'
+          node-version: '26'
       - run: .ci/run ${{ matrix.job }}
       - if: failure()
         uses: actions/upload-artifact@v7
@@ -48,15 +48,16 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v6 # for the container's command line
         with:
-          node-version: '24'
-      - run: npm install --global @devcontainers/cli@0.92.0
+          node-version: '26'
+      - run: npm install --global @devcontainers/cli@0.93.0
       - run: devcontainer up --workspace-folder .
       - name: The judge can cut the power # otherwise those tests would be skipped
         run: devcontainer exec --workspace-folder . sh -ec 'make doctor; go run ./harness try -sight | grep -x power'
       - name: Install the other languages, as the page Set up says
         run: |
-          devcontainer exec --workspace-folder . sh -ec '
-            sudo apt-get install --yes nodejs npm
+          devcontainer exec --workspace-folder . bash -ec '
+            . "$NVM_DIR/nvm.sh"
+            nvm install 26
             sudo apt-get install --yes default-jdk-headless
             sudo apt-get install --yes rustup && rustup default stable
             node --version; javac -version; cargo --version'

@@ -46,7 +46,7 @@ func enterTinySite(t *testing.T) {
 		t.Skip("needs mkdocs")
 	}
 	files := map[string]string{
-		"go.mod":                             "module zeyrho\n\ngo 1.26\n",
+		"go.mod":                             "module zeyrho\n\ngo 1.27\n",
 		"mkdocs.yml":                         "site_name: x\ndocs_dir: !ENV [SITE_DOCS, docs]\nhooks: [harness/site/mkdocs_hook.py]\n",
 		"docs/index.md":                      "as written",
 		"harness/main.go":                    harnessThatCopies,
@@ -67,7 +67,7 @@ func TestOnlyPagesThatWereGeneratedFirstNeedNoGo(t *testing.T) {
 	enterTinySite(t)
 	said, err := exec.Command("sh", "-c", `PATH="$PWD/broken:$PATH" mkdocs build --strict`).CombinedOutput()
 	assert.Error(t, err)
-	assert.Regexp(t, `^.*needs Go 1.26.*\n$`, string(said))
+	assert.Regexp(t, `^.*needs Go 1.27.*\n$`, string(said))
 
 	said, err = exec.Command("sh", "-c", `PATH="$PWD/broken:$PATH" SITE_DOCS=docs mkdocs build --strict`).CombinedOutput()
 	assert.NoError(t, err, "%s", said)

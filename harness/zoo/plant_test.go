@@ -16,7 +16,7 @@ import (
 func repository(t *testing.T) (root string) {
 	root = t.TempDir()
 	for path, content := range map[string]string{
-		"go.mod":      "module zeyrho\n\ngo 1.26\n",
+		"go.mod":      "module zeyrho\n\ngo 1.27\n",
 		"say/main.go": "package main\n\nimport \"zeyrho/steps/01-polite/greet\"\n\nfunc main() { print(greet.Word(), greet.Twice[int]{}.Sum(2)) }\n",
 		"steps/01-polite/greet/greet.go": `package greet
 

@@ -112,9 +112,9 @@ func sentence(text string) string {
 // quoteCheck stands in for a message. It quotes the line of the test at which trace begins.
 func quoteCheck(trace string) string {
 	place, _, _ := strings.Cut(trace, "\n")
-	at := strings.LastIndex(place, ":")
-	number, _ := strconv.Atoi(place[at+1:])
-	text, _ := os.ReadFile(place[:max(at, 0)])
+	file, line, _ := strings.CutLast(place, ":")
+	number, _ := strconv.Atoi(line)
+	text, _ := os.ReadFile(file)
 	all := strings.Split(string(text), "\n")
 	if number < 1 || number >= len(all) {
 		return fmt.Sprintf("The check at %s fails.\n", path.Base(place))

@@ -47,7 +47,7 @@ func newDesk(t *testing.T) desk {
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
 	for path, text := range map[string]string{
-		"go.mod":                         "module zeyrho\n\ngo 1.26\n",
+		"go.mod":                         "module zeyrho\n\ngo 1.27\n",
 		".gitignore":                     "ignored\n.build\nharness.sh\n",
 		"steps/01-a/greet/greet.go":      "package greet\n\nimport (\n\t\"fmt\"\n\t\"strings\"\n)\n\n// Word greets.\nfunc Word() string { return fmt.Sprint(\"hello\") }\n\nfunc loud() string { return strings.ToUpper(Word()) }\n",
 		"steps/01-a/greet/greet_test.go": "package greet\n\nimport \"testing\"\n\nfunc TestWord(t *testing.T) {\n\tif loud() != \"HELLO\" {\n\t\tt.Error(loud())\n\t}\n}\n",

@@ -120,7 +120,7 @@ var guestLinkError = regexp.MustCompile(`relocation target runtime\S* not define
 var errInvalidProgram = errors.New("invalid WebAssembly")
 
 // KnownGo is a version of Go whose runtime the guest knows.
-const KnownGo = "go1.26.8"
+const KnownGo = "go1.27.5"
 
 func unknownRuntime(version, detail string) error {
 	return UnsupportedError{fmt.Sprintf("it does not know the runtime of %s. That is no fault of your store. Put GOTOOLCHAIN=%s before the command.\n%s", version, KnownGo, detail)}

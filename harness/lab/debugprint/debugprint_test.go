@@ -42,7 +42,7 @@ func Line() int {
 func TestPrintsGoToAFileAndTheProgramsOwnOutputStays(t *testing.T) {
 	root := filepath.Join(t.TempDir(), "Bob's clone")
 	require.NoError(t, os.CopyFS(root, fstest.MapFS{
-		"go.mod":           {Data: []byte("module zeyrho\n\ngo 1.26\n")},
+		"go.mod":           {Data: []byte("module zeyrho\n\ngo 1.27\n")},
 		"steps/01/p/p.go":  {Data: []byte(noisy)},
 		"steps/01/main.go": {Data: []byte(`package main; import ("fmt"; "zeyrho/steps/01/p"); func main() { fmt.Print(p.Line()) }`)},
 	}))

@@ -133,7 +133,7 @@ func TestEveryHuntIsAStoreThatBuilds(t *testing.T) {
 func TestAnExerciseReplacesWholeFiles(t *testing.T) {
 	root := t.TempDir()
 	for path, text := range map[string]string{
-		"go.mod":                               "module zeyrho\n\ngo 1.26\n",
+		"go.mod":                               "module zeyrho\n\ngo 1.27\n",
 		"steps/01-a/greet/greet.go":            "package greet\n\nfunc Word() string { return word }\n",
 		"steps/01-a/greet/word.go":             "package greet\n\nconst word = `hello`\n",
 		"steps/01-a/greet/ours.go":             "package greet\n\nvar _ = word\n",

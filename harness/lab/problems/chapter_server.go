@@ -165,13 +165,14 @@ func deliverDuplicates(rng *rand.Rand) (task, bool) {
 	}
 	duplicates := pick(log, duplicated)
 	values := numeralsOr("absent", endings(log, duplicates))
+	hasBothConditions := slices.ContainsFunc(duplicates, func(c command) bool { return c.ifVersion == absent }) &&
+		slices.ContainsFunc(duplicates, func(c command) bool { return c.ifVersion > 0 })
 	return task{
-			text: []string{
-				"A store without sessions has carried out these writes, and no others. Four of them were sent twice.",
-				lines.String(),
-				"Now the duplicates arrive: all, some or none of them, in any order. What can x hold in the end? Write every possible value, and absent if it can be absent.",
-			},
-			key: key{subset(values, []string{"absent"}).with(anyNumbers).withTicks().named("x", "values").about("can be", "can hold")},
-		}, slices.ContainsFunc(duplicates, func(c command) bool { return c.ifVersion == absent }) &&
-			slices.ContainsFunc(duplicates, func(c command) bool { return c.ifVersion > 0 }) && len(values) >= 2
+		text: []string{
+			"A store without sessions has carried out these writes, and no others. Four of them were sent twice.",
+			lines.String(),
+			"Now the duplicates arrive: all, some or none of them, in any order. What can x hold in the end? Write every possible value, and absent if it can be absent.",
+		},
+		key: key{subset(values, []string{"absent"}).with(anyNumbers).withTicks().named("x", "values").about("can be", "can hold")},
+	}, hasBothConditions && len(values) >= 2
 }

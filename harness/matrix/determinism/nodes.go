@@ -43,9 +43,9 @@ var NodePackages = []Package{
 	}},
 	{Dir: "steps/08-transactions/internal/spans"},
 	{Dir: "steps/08-transactions/internal/strict", May: []string{
-		"github.com/go-json-experiment/json",          // reads requests, never the log
-		"github.com/go-json-experiment/json/jsontext", // likewise
-		"zeyrho/steps/support/saved",                  // likewise
+		"encoding/json/v2",           // reads requests, never the log
+		"encoding/json/jsontext",     // likewise
+		"zeyrho/steps/support/saved", // likewise
 	}},
 	{Dir: "steps/08-transactions/internal/unasked"},
 	{Dir: "steps/08-transactions/twophase"},

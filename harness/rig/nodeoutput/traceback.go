@@ -165,10 +165,7 @@ func innermostOfGo(lines []string) []string {
 	kept := []string{lines[0]}
 	for i := 2; i < len(lines) && len(kept) < 5; i++ {
 		if place := goFileLine().FindString(lines[i]); place != "" && !goLibrary().MatchString(lines[i-1]) {
-			function := lines[i-1]
-			if arguments := strings.LastIndexByte(function, '('); arguments > 0 {
-				function = function[:arguments]
-			}
+			function, _, _ := strings.CutLast(lines[i-1], "(") // without its arguments
 			kept = append(kept, function, place)
 		}
 	}

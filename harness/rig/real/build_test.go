@@ -15,7 +15,7 @@ import (
 // module writes a small repository that contains programs with the given sources.
 func module(t *testing.T, sources map[string]string) string {
 	root := t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(root, "go.mod"), []byte("module zeyrho\n\ngo 1.26\n"), 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(root, "go.mod"), []byte("module zeyrho\n\ngo 1.27\n"), 0o644))
 	for pkg, source := range sources {
 		require.NoError(t, os.MkdirAll(filepath.Join(root, pkg), 0o755))
 		require.NoError(t, os.WriteFile(filepath.Join(root, pkg, "main.go"), []byte("package main\n"+source), 0o644))

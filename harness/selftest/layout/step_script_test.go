@@ -84,7 +84,7 @@ func tinyCourse(t *testing.T, changed map[string]string) (dir string) {
 	t.Helper()
 	files := map[string]string{
 		"bin/go":                     goWithoutRace,
-		"go.mod":                     "module zeyrho\n\ngo 1.26\n",
+		"go.mod":                     "module zeyrho\n\ngo 1.27\n",
 		storiesProgram:               storiesThatPrint,
 		stepProgram:                  harnessThatPrints,
 		"steps/01-map/main.go":       "package main\n\nfunc main() {}\n",

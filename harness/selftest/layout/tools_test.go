@@ -22,14 +22,14 @@ func replaceProgram(t *testing.T, name, script string) {
 func TestAnOldGoIsToldWhatIsNeeded(t *testing.T) {
 	dir := tinyCourse(t, nil)
 	for version, isOld := range map[string]bool{
-		"go1.9": true, "go1.19.8": true, "go1.25.5": true,
-		"go1.26.0": false, "go1.26.1-X:nodwarf5": false, "go1.100rc1": false, "devel go1.28-abcdef": false,
+		"go1.9": true, "go1.19.8": true, "go1.26.8": true,
+		"go1.27.0": false, "go1.27.1-X:nodwarf5": false, "go1.100rc1": false, "devel go1.28-abcdef": false,
 	} {
 		replaceProgram(t, "go", "echo go version "+version+" linux/amd64")
 		said, status := typeInCourse(t, dir, "make go")
 		assert.Equal(t, isOld, status != 0, "%s: %s", version, said)
 		if isOld {
-			assert.Contains(t, said, "too old: the course needs Go 1.26 or later")
+			assert.Contains(t, said, "too old: the course needs Go 1.27 or later")
 		}
 	}
 }

@@ -99,7 +99,7 @@ func Assemble(root, dir string) error {
 	for _, name := range []string{"format.go", "rule_format.go"} {
 		sources[name] = strings.Replace(embedded(name), "package puzzle", "package main", 1)
 	}
-	sources["go.mod"] = "module board\n\ngo 1.26\n"
+	sources["go.mod"] = "module board\n\ngo 1.27\n"
 
 	for name, text := range sources {
 		if err := textfile.Write(filepath.Join(dir, name), text); err != nil {

@@ -1,11 +1,10 @@
 package host
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"io"
 	"net/http"
-
-	"github.com/go-json-experiment/json"
 
 	"zeyrho/steps/01-map/kv"
 	host05 "zeyrho/steps/05-replication/host"

@@ -36,7 +36,7 @@ func empty() map[string][]File {
 	command := func(line string) File {
 		return File{Name: script, Purpose: startsTheStore, Text: "# Starts the store. The judge runs this in the store's folder.\nexec " + line + "\n"}
 	}
-	module := File{Name: "go.mod", Purpose: "makes the folder a module", Text: "module store\n\ngo 1.26\n"}
+	module := File{Name: "go.mod", Purpose: "makes the folder a module", Text: "module store\n\ngo 1.27\n"}
 	project := File{Name: "Cargo.toml", Purpose: "makes the folder a Cargo project", original: "Cargo.toml"}
 	return map[string][]File{
 		"go":         {source("store.go"), module, command("go run .")}, // Go keeps the program until a source changes

@@ -27,7 +27,7 @@ func Clone(t *testing.T, files map[string]string) Copy {
 	course, err := real.Root(".")
 	require.NoError(t, err)
 	c := Copy{t, t.TempDir()}
-	c.Write("go.mod", "module zeyrho\n\ngo 1.26\n")
+	c.Write("go.mod", "module zeyrho\n\ngo 1.27\n")
 	c.Write(script, testdir.Text(t, filepath.Join(course, script)))
 	for file, text := range files {
 		c.Write(file, text)

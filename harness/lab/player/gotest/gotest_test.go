@@ -18,7 +18,7 @@ import (
 func TestEachWayToFailIsNamedOnceWithoutItsStack(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("GOWORK", "off")
-	require.NoError(t, os.WriteFile("go.mod", []byte("module m\n\ngo 1.26\n"), 0o644))
+	require.NoError(t, os.WriteFile("go.mod", []byte("module m\n\ngo 1.27\n"), 0o644))
 	for dir, body := range map[string]string{
 		"a": `for range 2 { t.Run("", func(t *testing.T) { t.Error("wrong") }) }`,
 		"b": `go panic("boom"); select {}`,
@@ -91,7 +91,7 @@ func TestAFailureNamesItsTestAndItsCause(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("GOWORK", "off")
 	require.NoError(t, os.CopyFS(".", fstest.MapFS{
-		"go.mod":            {Data: []byte("module zeyrho\n\ngo 1.26\n")},
+		"go.mod":            {Data: []byte("module zeyrho\n\ngo 1.27\n")},
 		"steps/p/p.go":      {Data: []byte(brokenStep)},
 		"steps/p/p_test.go": {Data: []byte(itsTests)},
 	}))

@@ -139,12 +139,12 @@ func Count(output string, kind Kind) int {
 // eventsIn returns a print, an event, or both if the print lacks its newline.
 func eventsIn(line string) []Event {
 	var e Event
-	at := strings.LastIndex(line, Separator)
+	printed, event, found := strings.CutLast(line, Separator)
 	switch {
-	case at < 0 || json.Unmarshal([]byte(line[at+1:]), &e) != nil:
+	case !found || json.Unmarshal([]byte(event), &e) != nil:
 		return []Event{{Kind: Print, Text: line}}
-	case at > 0:
-		return []Event{{Kind: Print, Text: line[:at]}, e}
+	case printed != "":
+		return []Event{{Kind: Print, Text: printed}, e}
 	}
 	return []Event{e}
 }

@@ -2,11 +2,10 @@ package clustersim
 
 import (
 	"cmp"
+	"encoding/json/v2"
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/limits"

@@ -2,12 +2,11 @@ package crash
 
 import (
 	"cmp"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
-
-	"github.com/go-json-experiment/json"
 
 	"zeyrho/harness/rig/limits"
 	"zeyrho/steps/01-map/kv"

@@ -62,7 +62,7 @@ func lookAtSources(t *testing.T, root string) {
 
 // A small repository: a step whose shell repeats what it is told.
 var small = map[string]string{
-	"go.mod":     "module small\n\ngo 1.26\n",
+	"go.mod":     "module small\n\ngo 1.27\n",
 	"Makefile":   "matrix: go\n\techo\nstep-%:\n\techo\n",
 	"mkdocs.yml": "site_name: x\nnav:\n  - index.md\n",
 	"steps/01-echo/main.go": `// Echo repeats.
@@ -150,7 +150,7 @@ var truths = []string{
 	"<!-- code: steps/01-echo/kv/kv.go One T nodoc -->\n\n´´´go\nconst (\n\tZero = 0\n\tOne  = 1 // not two\n)\n\ntype T[K any] struct{ n int } // and this belongs to it\n´´´\n",
 	"<!-- code: steps/01-echo/kv/kv.go T.M lines \"if t\" .. \"}\" -->\n´´´go\nif t.n > 0 {\n\treturn One\n}\n´´´\n",
 	"<!-- code: steps/01-echo/kv/kv.go T.M keep [\"Zero\"] -->\n´´´go\nfunc (t *T[K]) M() int {\n\t// …\n\treturn Zero\n}\n´´´\n",
-	"<!-- code: go.mod lines \"go 1\" .. \"1.26\" -->\n´´´text\ngo 1.26\n´´´\n",
+	"<!-- code: go.mod lines \"go 1\" .. \"1.27\" -->\n´´´text\ngo 1.27\n´´´\n",
 	"<!-- run: echo a b; echo c >&2 -->\n´´´text\na b\nc\n´´´\n",
 	"<!-- run: echo a; exit 3\nexit: 3 -->\n´´´text\na\n´´´\n",
 	"<!-- run -->\n´´´console\n$ echo a\na\n\n$ echo b \\\n  c\nb c\n´´´\n",
