@@ -20,7 +20,7 @@ import (
 // decided returns the verdict on a run of the test name in which no checker objected.
 func decided(name string, ops []history.Op, events ...history.Event) verdict {
 	out := rig.Outcome{Findings: []check.Finding{{Verdict: check.Pass}}, History: history.History{Ops: ops, Events: events}}
-	return decideVerdict(placedTest{Test: stages.Test{Name: name}, level: 1}, out)
+	return decideVerdict(placedTest{Name: name, level: 1}, out)
 }
 
 func TestAGreenLineNeedsEvidence(t *testing.T) {

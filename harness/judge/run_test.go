@@ -208,7 +208,7 @@ func TestAChallengeIsMetOnlyIfAllItsTestsWereAsked(t *testing.T) {
 		{ofChallenge, grade.Skipped, cmdline.ExitInconclusive, "the challenge reads is still open. One of its tests steers"},
 		{ofChallenge, grade.Unchecked, cmdline.ExitInconclusive, "syncs could not be counted here"},
 	} {
-		all := verdictList{{placedTest: placedTest{Test: stages.Test{Name: "q"}, level: c.level}, result: c.result}}
+		all := verdictList{{Name: "q", level: c.level, result: c.result}}
 		assert.Equal(t, c.status, all.status(), c.words)
 		assert.Contains(t, j.summary(all), c.words)
 	}

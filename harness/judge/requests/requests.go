@@ -112,7 +112,7 @@ type Request struct {
 }
 
 // PutOf returns a plain write.
-func PutOf(key, value string) Request { return Request{Form: Form{Verb: Put}, Key: key, Value: value} }
+func PutOf(key, value string) Request { return Request{Verb: Put, Key: key, Value: value} }
 
 // Txn is the body of a transaction.
 type Txn struct {

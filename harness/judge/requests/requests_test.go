@@ -29,6 +29,6 @@ func TestAStoreIsAskedOnlyWhatItOffers(t *testing.T) {
 }
 
 func TestACheckedKeyIsNotWritten(t *testing.T) {
-	q := Request{Form: Form{Verb: Check, Condition: IfAbsent, InTxn: true}, Key: "k", Other: "o", Value: "v"}
+	q := Request{Verb: Check, Condition: IfAbsent, InTxn: true, Key: "k", Other: "o", Value: "v"}
 	assert.JSONEq(t, `{"if":{"k":0},"put":{"o":"v"}}`, q.HTTP().Body)
 }

@@ -29,7 +29,7 @@ type serverState struct {
 
 func stateOf(s *rig.Server) *serverState {
 	if s.Attached == nil {
-		state := &serverState{Node: program.Node{Name: s.Name, ID: s.ID}}
+		state := &serverState{Name: s.Name, ID: s.ID}
 		if s.Cluster != nil {
 			state.IsIsolated = func() bool { return isIsolated(s.Cluster, s.ID) }
 		}

@@ -53,7 +53,7 @@ func changesFor(ctx context.Context, dir string) (changes, error) {
 	if store.givenFile == nil {
 		return changes{}, UnsupportedError{fmt.Sprintf("there is no %s in %s. It runs programs in Go that began with make scratch", givenFile, dir)}
 	}
-	o := changes{files: map[string][]byte{}, Differences: Differences{EditedFuncs: editedFuncsIn(store.givenFile)}}
+	o := changes{files: map[string][]byte{}, EditedFuncs: editedFuncsIn(store.givenFile)}
 	if err := store.givenFile.dropReplaced(); err != nil {
 		return changes{}, err
 	}

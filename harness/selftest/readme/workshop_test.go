@@ -39,7 +39,7 @@ func TestTheRouteOfEachWorkshopCanBeTypedTwice(t *testing.T) {
 	for _, round := range []string{"first", "second"} {
 		for _, page := range pages {
 			t.Run(round+"/"+filepath.Base(page), func(t *testing.T) {
-				p := pair{reader: reader{t: t, dir: dir, env: env, terminals: map[int]*terminal{}}}
+				p := pair{t: t, dir: dir, env: env, terminals: map[int]*terminal{}}
 				for _, m := range experimentBlock.FindAllStringSubmatch(testdir.Text(t, page), -1) {
 					p.typeExperiment(m[1])
 				}

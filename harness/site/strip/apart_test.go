@@ -12,7 +12,7 @@ import (
 
 func TestANodeAndAClientKeepTheirPlaces(t *testing.T) {
 	quiet := Frame{
-		State:    diagram.State{Logs: []diagram.Log{{Name: "n1"}, {Name: "n2"}}},
+		Logs:     []diagram.Log{{Name: "n1"}, {Name: "n2"}},
 		Requests: []Request{{Client: "Bob", Text: "get seat"}},
 	}
 	busy := quiet

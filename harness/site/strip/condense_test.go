@@ -14,7 +14,7 @@ func frameOf(compacted int, letters string) Frame {
 	for i, letter := range letters {
 		log.Entries = append(log.Entries, diagram.Entry{Index: compacted + i + 1, Term: 1, Content: string(letter)})
 	}
-	return Frame{State: diagram.State{Logs: []diagram.Log{log}}}
+	return Frame{Logs: []diagram.Log{log}}
 }
 
 func TestEntriesShareABoxOnlyIfNoFrameTellsThemApart(t *testing.T) {

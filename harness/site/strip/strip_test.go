@@ -33,11 +33,11 @@ func TestTermsHaveThePlaygroundsColours(t *testing.T) {
 
 func TestAnEntryIsSolidOnceAnyNodeHasCommittedIt(t *testing.T) {
 	x, y := diagram.Entry{Index: 1, Term: 1, Content: "x"}, diagram.Entry{Index: 1, Term: 2, Content: "y"}
-	s := Strip{From: 1, Verdict: "y is safe.", Frames: []Frame{{State: diagram.State{Logs: []diagram.Log{
+	s := Strip{From: 1, Verdict: "y is safe.", Frames: []Frame{{Logs: []diagram.Log{
 		{Name: "n1", Entries: []diagram.Entry{x}},
 		{Name: "n2", Entries: []diagram.Entry{y}, Commit: 1},
 		{Name: "n3", Entries: []diagram.Entry{y}},
-	}}}}}
+	}}}}
 	picture := s.DrawTall()
 	assert.Equal(t, 1, strings.Count(picture, `"entry t1 pending"`))
 	assert.Equal(t, 2, strings.Count(picture, `"entry t2 committed"`))
@@ -46,7 +46,7 @@ func TestAnEntryIsSolidOnceAnyNodeHasCommittedIt(t *testing.T) {
 func TestAQuestionDoesNotShowWhatIsCommitted(t *testing.T) {
 	drawn := func(commit int) string {
 		log := diagram.Log{Name: "n1", Entries: []diagram.Entry{{Index: 1, Term: 1, Content: "x"}}, Commit: commit}
-		return Strip{From: 1, IsQuestion: true, Frames: []Frame{{State: diagram.State{Logs: []diagram.Log{log}}}}}.DrawTall()
+		return Strip{From: 1, IsQuestion: true, Frames: []Frame{{Logs: []diagram.Log{log}}}}.DrawTall()
 	}
 	assert.Equal(t, drawn(0), drawn(1))
 }

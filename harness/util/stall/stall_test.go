@@ -20,7 +20,7 @@ func TestOnlyAProgramsOwnTimeCounts(t *testing.T) {
 		"it gets little of one":        {true, time.Millisecond, None},
 		"it uses up its share of time": {true, 100 * time.Millisecond, Spinning},
 	} {
-		m, got := meter{Limits: Limits{Sleep: time.Second, CPU: time.Minute}}, None
+		m, got := meter{Sleep: time.Second, CPU: time.Minute}, None
 		for i := 0; i < 1000 && got == None; i++ {
 			got = m.look([]process{{pid: 1}, {pid: 2, awake: c.awake, cpu: time.Duration(i) * c.perLook}})
 		}

@@ -25,7 +25,7 @@ type drawnLock struct {
 }
 
 func newDrawnLock(c *cast.Cast, slow slowLocks) *drawnLock {
-	l := &drawnLock{slowLock: slowLock{slowLocks: slow}, cast: c}
+	l := &drawnLock{slowLocks: slow, cast: c}
 	c.Paint(l.paint)
 	return l
 }

@@ -85,8 +85,7 @@ func TestAFailedSyncOfALazyStoreIsTheEndToo(t *testing.T) {
 		id := session.Identity{Session: openSession(t, s), Number: 1}
 		put(t, s, "before", "v")
 		d.fail("sync", syscall.EIO)
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		requireOver(t, s, id)
 		require.ErrorIs(t, s.Close(), syscall.EIO)
 	})

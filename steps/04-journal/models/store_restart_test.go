@@ -92,8 +92,7 @@ func (s *storeRun) failSync() {
 	s.ended = true
 	if s.config.SyncEvery > 0 {
 		s.committed(s.writing)
-		time.Sleep(s.config.SyncEvery)
-		synctest.Wait()
+		synctest.Sleep(s.config.SyncEvery)
 	} else {
 		s.inDoubt()
 	}

@@ -250,8 +250,7 @@ func (s *storeRun) giveUp() {
 func (s *storeRun) sleep() {
 	d := time.Duration(pick(s.round, 10, 10, 20, 30, 50, 100)) * time.Millisecond
 	s.tell("%v pass", d)
-	time.Sleep(d)
-	synctest.Wait()
+	synctest.Sleep(d)
 	var late []*job
 	for _, w := range s.queue.line {
 		waited := time.Since(w.since)

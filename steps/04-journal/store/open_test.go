@@ -86,8 +86,7 @@ func TestALazyStoreSyncsInTime(t *testing.T) {
 		s := open(t, directory(t), store.Config{SyncEvery: time.Second})
 		put(t, s, "k", "")
 		require.Less(t, s.Stats().Synced, s.Stats().Last)
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		require.Equal(t, s.Stats().Last, s.Stats().Synced)
 	})
 }

@@ -26,8 +26,7 @@ func TestTheHeaderLagSaysHowFarBehindAStaleReadIs(t *testing.T) {
 		lag() // returns once n2 has caught up
 
 		p.cut.Store(true)
-		time.Sleep(3 * time.Second) // of virtual time
-		synctest.Wait()
+		synctest.Sleep(3 * time.Second) // of virtual time
 		_, seconds := lag()
 		require.InDelta(t, 3, seconds, 0.25)
 

@@ -40,7 +40,7 @@ func Run(name string, args []string) int {
 		Open:    open,
 	}
 	p := step.Program()
-	lab.Step{Config: lab.Config{Port: step.Port}}.Shell(&p) // without -serve, the lab starts a cluster
+	lab.Step{Port: step.Port}.Shell(&p) // without -serve, the lab starts a cluster
 	return p.Run(args)
 }
 

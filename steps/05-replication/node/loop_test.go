@@ -117,8 +117,7 @@ func (r *running) close() map[string]bool {
 func TestNobodyHearsOfWhatIsNotSynced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := run(t)
-		time.Sleep(20 * time.Millisecond) // the next entry will not wait for others, so its turn has a message
-		synctest.Wait()
+		synctest.Sleep(20 * time.Millisecond) // the next entry will not wait for others, so its turn has a message
 		r.held.Store(true)
 		before := r.sent.Load()
 		first := r.put(t.Context(), "a", "")

@@ -38,7 +38,7 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 		return nil, err
 	}
 
-	n := &Node{Node: node.Node{Replica: replica, Out: new(node.Outbox)}}
+	n := &Node{Replica: replica, Out: new(node.Outbox)}
 	n.Replication, err = replication.New(replica, n.Out, c.Replication)
 	if err != nil {
 		return nil, errors.Join(err, replica.Close())

@@ -27,7 +27,7 @@ func TestANodeIsAnsweredWhateverItsPeerHasMissed(t *testing.T) {
 				addresses := map[string]string{right: l.Addr().String(), wrong: memnet.Address()}
 				n1 := &peer{heard: make(chan node.Message, 1)}
 				n1.Transport = transport.New(t.Context(), transport.Config{
-					Sender: transport.Sender{Self: 1}, Log: slog.New(slog.DiscardHandler), Kinds: replication.Kinds, Dial: dial,
+					Self: 1, Log: slog.New(slog.DiscardHandler), Kinds: replication.Kinds, Dial: dial,
 					Receive: func(m node.Message, _ int) bool {
 						n1.heard <- m
 						return true

@@ -35,7 +35,7 @@ func TestAQueueOfTheLargestCommandsArrives(t *testing.T) {
 		const messages = 34 // the first post or the second has at least half of them
 		record := bytes.Repeat([]byte("x"), codec.MaxSize)
 		for i := range uint64(messages) {
-			a.Send(appendOf(node.Entry{Position: node.Position{Index: i}, Record: record}))
+			a.Send(appendOf(node.Entry{Index: i, Record: record}))
 		}
 		close(allQueued)
 

@@ -102,7 +102,7 @@ func TestASnapshotWithRightChecksumsAndImpossibleSessionsEndsTheNode(t *testing.
 	require.NoError(t, err)
 
 	offer := catchup.SnapshotOffer{Term: n1.Term, At: s.Position, Size: size}
-	piece := catchup.Chunk{ChunkRequest: catchup.ChunkRequest{SnapshotOffer: offer}, Data: n1.Disk.Bytes(snapshot.Written)}
+	piece := catchup.Chunk{SnapshotOffer: offer, Data: n1.Disk.Bytes(snapshot.Written)}
 	w.Arrive(node.Message{From: 1, To: 2, Body: offer}, node.Message{From: 1, To: 2, Body: piece})
 	require.ErrorContains(t, n2.Failed, "of another cluster")
 }

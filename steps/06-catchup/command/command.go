@@ -42,7 +42,7 @@ func Run(name string, args []string) int {
 		Open: func(h *host05.Host) error { return open(h, c) },
 	}
 	p := step.Program()
-	lab.Step{Config: lab.Config{Port: step.Port, Level: lab.Adds}}.Shell(&p) // without -serve, the lab starts a cluster
+	lab.Step{Port: step.Port, Level: lab.Adds}.Shell(&p) // without -serve, the lab starts a cluster
 	return p.Run(args)
 }
 

@@ -75,7 +75,7 @@ func TestATransferEndsWithItsLeader(t *testing.T) {
 	first := node.Term(0).Next(2)
 	inTurn(func() {
 		n.Catchup.Replication.ObserveTerm(first)
-		n.Catchup.Replication.Send(2, catchup.ChunkRequest{SnapshotOffer: catchup.SnapshotOffer{Term: first, At: node.Position{Index: 9, Term: first}, Size: 600}})
+		n.Catchup.Replication.Send(2, catchup.ChunkRequest{Term: first, At: node.Position{Index: 9, Term: first}, Size: 600})
 	})
 	require.Contains(t, labtest.Status(t, o)["snapshot"], "receiving")
 

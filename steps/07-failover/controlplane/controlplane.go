@@ -27,7 +27,6 @@ import (
 	"fmt"
 	"slices"
 
-	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
@@ -65,7 +64,7 @@ func (p *Plane) Handle(input any) {
 
 	switch in := input.(type) {
 	case replication.Write:
-		refuse := func() { in.Reply(replication.Result{Answer: machine.Answer{Err: err}}) }
+		refuse := func() { in.Reply(replication.Result{Err: err}) }
 		p.out.Replies = append(p.out.Replies, refuse)
 
 	case replication.Read:

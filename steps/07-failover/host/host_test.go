@@ -140,7 +140,7 @@ func TestOneMessageOfEachKindArrivesOverASocket(t *testing.T) {
 	require.NoError(t, err)
 	defer l.Close()
 	other := transport.New(t.Context(), transport.Config{
-		Sender: transport.Sender{Cluster: "test", Self: 2, Address: l.Addr().String()}, Kinds: kinds, Log: slog.New(slog.DiscardHandler),
+		Cluster: "test", Self: 2, Address: l.Addr().String(), Kinds: kinds, Log: slog.New(slog.DiscardHandler),
 		Receive: func(node.Message, int) bool { return true },
 	})
 	go other.Serve(l)

@@ -10,7 +10,6 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
 	host06 "zeyrho/steps/06-catchup/host"
-	"zeyrho/steps/06-catchup/snapshot"
 )
 
 // listMembers answers GET /members.
@@ -38,7 +37,7 @@ func (a admin) addMember(r *http.Request) (any, error) {
 		if m.Voter != nil {
 			voter = *m.Voter
 		}
-		return catchup.Change{Member: snapshot.Member{ID: m.ID, Peer: m.Peer, Voter: voter}}
+		return catchup.Change{ID: m.ID, Peer: m.Peer, Voter: voter}
 	})
 }
 
@@ -48,7 +47,7 @@ func (a admin) removeMember(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w member: %v", kv.ErrInvalid, err)
 	}
-	c := catchup.Change{Member: snapshot.Member{ID: id}, Gone: true}
+	c := catchup.Change{ID: id, Gone: true}
 	return a.change(r, func() catchup.Change { return c })
 }
 

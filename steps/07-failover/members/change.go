@@ -7,7 +7,6 @@ import (
 
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/06-catchup/catchup"
-	"zeyrho/steps/06-catchup/snapshot"
 	"zeyrho/steps/07-failover/internal/leaving"
 )
 
@@ -98,9 +97,9 @@ func (m *Members) heardWithin(f *replication.Follower, d time.Duration) bool {
 // writeFirst writes down the first members of a cluster: this node, which is a voter at once, and
 // the others, which will be voters when they have caught up.
 func (m *Members) writeFirst() {
-	m.write(catchup.Change{Member: snapshot.Member{ID: m.Replica.Self, Voter: true, Disk: m.Replica.Disk}})
+	m.write(catchup.Change{ID: m.Replica.Self, Voter: true, Disk: m.Replica.Disk})
 	for _, id := range m.first {
-		m.write(catchup.Change{Member: snapshot.Member{ID: id, Voter: true}})
+		m.write(catchup.Change{ID: id, Voter: true})
 	}
 }
 

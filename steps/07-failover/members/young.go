@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
@@ -87,7 +86,7 @@ func (m *Members) release() {
 
 // refuse answers w with an error.
 func (m *Members) refuse(w replication.Write, err error) {
-	reply := func() { w.Reply(replication.Result{Answer: machine.Answer{Err: err}}) }
+	reply := func() { w.Reply(replication.Result{Err: err}) }
 	m.Replication.Out.Replies = append(m.Replication.Out.Replies, reply)
 }
 

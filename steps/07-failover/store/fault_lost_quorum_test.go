@@ -11,7 +11,6 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
-	"zeyrho/steps/06-catchup/snapshot"
 	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/store"
 )
@@ -93,7 +92,7 @@ func (c *cluster) requireServes(value string, ids ...node.ID) {
 }
 
 func (c *cluster) add(leader, id node.ID) {
-	change := catchup.Change{Member: snapshot.Member{ID: id, Peer: id.String() + ":1", Voter: true}}
+	change := catchup.Change{ID: id, Peer: id.String() + ":1", Voter: true}
 	c.Turn(c.Members[leader-1], func() { require.NoError(c.t, c.nodes[leader].Members.Change(change)) })
 	c.do()
 }
@@ -114,7 +113,7 @@ func TestAForcedClusterKeepsAllOfALongLog(t *testing.T) {
 			c.Turn(c.Members[0], write)
 		}
 		c.do("stabilize", "write n1 put last word")
-		move := catchup.Change{Member: snapshot.Member{ID: 3, Peer: "elsewhere:1", Voter: true}}
+		move := catchup.Change{ID: 3, Peer: "elsewhere:1", Voter: true}
 		c.Turn(c.Members[0], func() { require.NoError(t, c.nodes[1].Members.Change(move)) })
 		c.do()
 		end := c.nodes[2].Log.Last()

@@ -61,7 +61,7 @@ func openAsFollower(c Config, env node.Env, d disk.Disk) (*Node, error) {
 	}
 	replica.Leads = false // the others may have moved on without it
 
-	n := &Node{Node: node.Node{Replica: replica, Out: new(node.Outbox)}}
+	n := &Node{Replica: replica, Out: new(node.Outbox)}
 	r, err := replication.New(replica, n.Out, replication.Config{Peers: c.Peers, New: c.New})
 	if err != nil {
 		return nil, errors.Join(err, replica.Close())

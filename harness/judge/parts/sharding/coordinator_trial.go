@@ -44,7 +44,7 @@ func (d *deployment) newTrial(c txnCase, l *lane) *trial {
 	d.trialCount++
 	t := &trial{
 		deployment: d, lane: l, txnCase: c,
-		number: d.trialCount, partsOfTrial: partsOfTrial{topic: fmt.Sprintf("(%d)", d.trialCount)},
+		number: d.trialCount, topic: fmt.Sprintf("(%d)", d.trialCount),
 		rng: rand.New(rand.NewPCG(d.Rand.Uint64(), 0)), makeWay: func() {},
 		model: newTrialStates(), versions: map[string]int{},
 	}

@@ -33,7 +33,7 @@ func putIf(key, value string, version int) *write {
 }
 
 func deleteOf(key string) *write {
-	return writeOf(requests.Request{Form: requests.Form{Verb: requests.Delete}, Key: key})
+	return writeOf(requests.Request{Verb: requests.Delete, Key: key})
 }
 
 func txnOf(t testbed.Txn) *write {

@@ -53,12 +53,12 @@ func describeRequest(r requests.Request) string {
 
 // Get returns a request that reads a key.
 func Get(key string) Request {
-	return From(requests.Request{Form: requests.Form{Verb: requests.Get}, Key: key})
+	return From(requests.Request{Verb: requests.Get, Key: key})
 }
 
 // List returns a request for the keys that begin with prefix.
 func List(prefix string) Request {
-	return From(requests.Request{Form: requests.Form{Verb: requests.List}, Key: prefix})
+	return From(requests.Request{Verb: requests.List, Key: prefix})
 }
 
 // Put returns a request that writes a key.
@@ -75,7 +75,7 @@ func PutIf(key, value string, version int) Request {
 
 // Delete returns a request that deletes a key.
 func Delete(key string) Request {
-	return From(requests.Request{Form: requests.Form{Verb: requests.Delete}, Key: key})
+	return From(requests.Request{Verb: requests.Delete, Key: key})
 }
 
 // OpenSession returns a request for a new session.

@@ -121,7 +121,7 @@ func TestRequestsFollowTheProtocol(t *testing.T) {
 	for want, q := range map[string]Request{
 		"GET /kv/%C3%BC%2F%3F||||": Get("ü/?"),
 		"PUT /kv/k||*||v":          PutIf("k", "v", 0),
-		`DELETE /kv/k|"3"||S/2|`:   From(requests.Request{Form: requests.Form{Verb: requests.Delete, Condition: requests.IfVersion, InSession: true}, Key: "k", Version: 3, Session: "S", Number: 2}),
+		`DELETE /kv/k|"3"||S/2|`:   From(requests.Request{Verb: requests.Delete, Condition: requests.IfVersion, InSession: true, Key: "k", Version: 3, Session: "S", Number: 2}),
 	} {
 		a := s.Ask(g, q)
 		assert.Equal(t, want, a.Body)

@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/judge/program"
 	"zeyrho/harness/lab/labtest"
 	"zeyrho/harness/rig/cmdline"
 	"zeyrho/harness/rig/curl"
@@ -74,7 +73,7 @@ func TestTheLoadNoticesALostWrite(t *testing.T) {
 }
 
 func TestTheShellSaysWhatToTypeInstead(t *testing.T) {
-	sh := &shell{nodes: []*node{{Node: program.Node{Name: "n1"}}}, gateway: new(gateway), out: io.Discard}
+	sh := &shell{nodes: []*node{{Name: "n1"}}, gateway: new(gateway), out: io.Discard}
 	for line, want := range map[string]string{
 		"kill n9":  "status lists them",
 		"kill n1":  "n1 is not running",

@@ -27,7 +27,7 @@ func (n *node) isRunning() bool { return n.process != nil && !n.process.Ended() 
 
 // addNode sets up a node, without starting it.
 func (sh *shell) addNode(name string, port int, env ...string) *node {
-	n := &node{Node: program.Node{Name: name, Port: port, Dir: filepath.Join(sh.dir, name), Env: env}}
+	n := &node{Name: name, Port: port, Dir: filepath.Join(sh.dir, name), Env: env}
 	n.IsIsolated = func() bool {
 		return !slices.ContainsFunc(sh.nodes, func(other *node) bool { return other != n && other.isRunning() })
 	}

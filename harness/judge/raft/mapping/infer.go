@@ -27,7 +27,7 @@ type Inference struct {
 func (s *Samples) Infer(given Map) Inference {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	in := &inferrer{Inference: Inference{Map: given.clone()}, byPath: s.byPath, offers: map[object][]string{}}
+	in := &inferrer{Map: given.clone(), byPath: s.byPath, offers: map[object][]string{}}
 	in.inferPaths()
 	for _, kind := range []raftwatch.Kind{raftwatch.RequestVote, raftwatch.AppendEntries, raftwatch.InstallSnapshot} {
 		requests, replies := in.samplesOf(kind)

@@ -88,7 +88,7 @@ func (c *recordedConversation) openSession() bool {
 		c.untested = append(c.untested, fmt.Sprintf("POST /sessions got %d and no session, so not every retry was tested", reply.StatusCode))
 		return false
 	}
-	c.now.store = c.now.store.withSession(exchange{Request: requests.Request{Session: opened.Session}})
+	c.now.store = c.now.store.withSession(exchange{Session: opened.Session})
 	c.answered(operation)
 	return true
 }
@@ -125,7 +125,7 @@ func (c *recordedConversation) retry(first exchange) {
 
 // listItems reads the node's whole store.
 func (c *recordedConversation) listItems() items {
-	reply := c.awaitReply("a read", requests.Request{Form: requests.Form{Verb: requests.List}}.HTTP())
+	reply := c.awaitReply("a read", requests.Request{Verb: requests.List}.HTTP())
 	page, _, ok := reply.Page()
 	c.require(ok, "answers GET /kv with %v", reply.Reply)
 	all := items{}

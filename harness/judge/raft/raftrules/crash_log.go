@@ -152,7 +152,7 @@ func (l *leaderLog) addLastWrites(c *recordedConversation) {
 		refused.Condition = requests.IfAbsent
 		writeInSession("a refused write in a session", refused)
 	}
-	c.write(requests.Request{Form: requests.Form{Verb: requests.Delete}, Key: newest.Key})
+	c.write(requests.Request{Verb: requests.Delete, Key: newest.Key})
 	note("a delete", nil)
 	c.write(requests.PutOf("next", "1")) // its version shows how far the store had counted
 	c.lastMoment = lastMoment

@@ -196,15 +196,15 @@ func TestTheRandomLineNeedsEvidence(t *testing.T) {
 	all := activity{accepted: true, committed: true}
 	for want, tried := range map[Verdict][][]trial{
 		Kept: {
-			{{Result: Result{Verdict: Kept, nodeActivity: activity{accepted: true}}}, {Result: Result{Verdict: Kept, nodeActivity: activity{committed: true}}}},
+			{{Verdict: Kept, nodeActivity: activity{accepted: true}}, {Verdict: Kept, nodeActivity: activity{committed: true}}},
 		},
 		Unknown: {
-			{{Result: Result{Verdict: Kept, nodeActivity: activity{accepted: true}}}},
-			{{Result: Result{Verdict: Kept, nodeActivity: activity{committed: true}}}},
-			{{Result: Result{Verdict: Kept, nodeActivity: all}}, {Result: Result{Verdict: Unknown, nodeActivity: all}}},
+			{{Verdict: Kept, nodeActivity: activity{accepted: true}}},
+			{{Verdict: Kept, nodeActivity: activity{committed: true}}},
+			{{Verdict: Kept, nodeActivity: all}, {Verdict: Unknown, nodeActivity: all}},
 		},
 		Skipped: {
-			{{Result: Result{Verdict: Kept, nodeActivity: all}}, {Result: Result{Verdict: Skipped, nodeActivity: all}}},
+			{{Verdict: Kept, nodeActivity: all}, {Verdict: Skipped, nodeActivity: all}},
 		},
 	} {
 		for _, trials := range tried {

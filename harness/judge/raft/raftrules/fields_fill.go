@@ -27,7 +27,7 @@ func newReplyForm(seen []observation) form {
 // varies reports whether the field of a request depends on its sender, receiver, term or serial number.
 func (f form) varies(name string) bool {
 	m := f.fields[slices.IndexFunc(f.fields, func(one field) bool { return one.name == name })].meaning
-	other := situation{Message: raftwatch.Message{Term: 1}, from: 1, to: 1, serial: 1}
+	other := situation{Term: 1, from: 1, to: 1, serial: 1}
 	return m != nil && !bytes.Equal(m(situation{}), m(other))
 }
 

@@ -19,7 +19,7 @@ func seedsOf(s script) (seeds []uint64) {
 }
 
 func TestASeedDecidesTheScripts(t *testing.T) {
-	draw := func(seed uint64) []script { return (&suite{Judge: Judge{Seed: seed}}).drawScripts() }
+	draw := func(seed uint64) []script { return (&suite{Seed: seed}).drawScripts() }
 	assert.Equal(t, seedsOf(draw(1)[0]), seedsOf(draw(1)[0]))
 	assert.NotEqual(t, seedsOf(draw(1)[0]), seedsOf(draw(2)[0]))
 
@@ -64,7 +64,7 @@ func TestPlayedPeersKeepTheRules(t *testing.T) {
 	committed := 0
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 0))
-		c := (&suite{Judge: Judge{Now: func() int64 { return 0 }}}).newConversation(t.Context())
+		c := (&suite{Now: func() int64 { return 0 }}).newConversation(t.Context())
 		c.clusterSize = 2 + int(seed%4)
 		c.addPeers(0) // no node is left out
 		k := newRandomConversation(c)

@@ -128,7 +128,7 @@ func complaintAbout(a curl.Reply) history.Event {
 
 // list returns the items whose keys begin with prefix.
 func (t *test) list(prefix string) (all []history.Item) {
-	first := requests.Request{Form: requests.Form{Verb: requests.List}, Key: prefix}.HTTP()
+	first := requests.Request{Verb: requests.List, Key: prefix}.HTTP()
 	for q, after := first, ""; ; q.Path = first.Path + "&after=" + url.QueryEscape(after) {
 		a, _ := t.require(q)
 		t.exitIfFailed()

@@ -7,13 +7,12 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"zeyrho/harness/judge/raft/raftwatch"
-	"zeyrho/harness/judge/requests"
 )
 
 func TestAWriteCountsOnlyFromTheNewEntryThatHasItsKey(t *testing.T) {
 	var writes calls
 	for _, key := range []string{"case-1-00", "case-1-01", "case-1-02", "case-1-03"} {
-		writes = append(writes, &call{Request: requests.Request{Key: key}})
+		writes = append(writes, &call{Key: key})
 	}
 	e := newEntries{base: 10, writes: writes}
 	send := func(prev, end int, body string) bool {

@@ -81,7 +81,7 @@ func Run(target Target) {
 func (t *test) learnDesign() {
 	t.design = design{isReadable: t.Tap != nil, sendsSnapshots: true} // until prepareBySnapshot sees none
 	if t.MayHaveTxns {
-		a, ok := t.ask(requests.Request{Form: requests.Form{Verb: requests.Put, InTxn: true}, Key: "in-a-txn", Value: "x"}.HTTP())
+		a, ok := t.ask(requests.Request{Verb: requests.Put, InTxn: true, Key: "in-a-txn", Value: "x"}.HTTP())
 		t.design.hasTxns = ok && a.OK()
 	}
 	t.exitIfFailed()

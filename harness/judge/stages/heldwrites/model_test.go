@@ -11,7 +11,7 @@ import (
 
 func TestTheModelAcceptsOnlyWhatSomeOrderExplains(t *testing.T) {
 	put := func(value string, o outcome) write {
-		return write{Request: requests.Request{Form: requests.Form{Verb: requests.Put}, Key: "k", Value: value}, outcome: o}
+		return write{Verb: requests.Put, Key: "k", Value: value, outcome: o}
 	}
 	txn := func(value string, o outcome) write {
 		w := put(value, o)

@@ -55,7 +55,7 @@ func (h *host) input(r *request) any {
 			asks.Tag = h.env.Uint64()
 		}
 		return replication.Write{Request: asks, Reply: func(a replication.Result) {
-			answer(reply{Result: a.Result, Opened: a.Session, ReadResult: replication.ReadResult{At: a.At}, Err: a.Err})
+			answer(reply{Result: a.Result, Opened: a.Session, At: a.At, Err: a.Err})
 		}}
 	case query:
 		var a reply

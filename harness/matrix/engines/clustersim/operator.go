@@ -7,7 +7,6 @@ import (
 	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
-	"zeyrho/steps/06-catchup/snapshot"
 )
 
 // The operator can reach every running machine and knows which machines are running.
@@ -115,7 +114,7 @@ func (w *world) introduce(h *host) {
 		return
 	}
 	if l := w.leader(); l != nil && l.paused == 0 {
-		l.askFor(catchup.Change{Member: snapshot.Member{ID: h.id, Peer: h.name}})
+		l.askFor(catchup.Change{ID: h.id, Peer: h.name})
 	}
 	w.after(time.Second, func() {
 		if h.process == nil || h.process.Log.Last().Index == 0 {

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"zeyrho/steps/06-catchup/catchup"
-	"zeyrho/steps/06-catchup/snapshot"
 )
 
 // Even where the nodes elect their leader, an operator decides who the members are.
@@ -44,13 +43,13 @@ func (h *host) tryInvalidChanges() {
 	const unknown = maxNodes + 2
 	changes := []catchup.Change{
 		{},
-		{Member: snapshot.Member{ID: unknown}}, // it has no address
-		{Member: snapshot.Member{ID: unknown}, Gone: true},
-		{Member: snapshot.Member{ID: h.id}, Gone: true},
-		{Member: snapshot.Member{ID: h.id}}, // it would lose its vote
+		{ID: unknown}, // it has no address
+		{ID: unknown, Gone: true},
+		{ID: h.id, Gone: true},
+		{ID: h.id}, // it would lose its vote
 	}
 	for _, m := range h.process.Failover.Members.All() {
-		changes = append(changes, catchup.Change{Member: snapshot.Member{ID: m.ID, Voter: m.Voter}})
+		changes = append(changes, catchup.Change{ID: m.ID, Voter: m.Voter})
 	}
 	for _, c := range changes {
 		before := last(h)
@@ -79,13 +78,13 @@ func (w *world) enrol(h *host, voter bool) {
 	if !h.learns() {
 		return
 	}
-	c := catchup.Change{Member: snapshot.Member{ID: h.id, Peer: h.address, Voter: voter}}
+	c := catchup.Change{ID: h.id, Peer: h.address, Voter: voter}
 	w.changeMembers(c, func() { w.does(h, "%v is a member now", h.id) })
 }
 
 // leave removes a member. The node keeps running for a while, perhaps none the wiser.
 func (w *world) leave(h *host, f *Fault) {
-	c := catchup.Change{Member: snapshot.Member{ID: h.id}, Gone: true}
+	c := catchup.Change{ID: h.id, Gone: true}
 	if f.Size > 0 { // the leader has to check that the others can do without it
 		if l := w.leader(); l != nil && l != h {
 			w.does(h, "asks to remove %v, come what may", h.id)

@@ -11,7 +11,6 @@ import (
 	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
-	"zeyrho/steps/06-catchup/snapshot"
 	membership "zeyrho/steps/07-failover/members"
 )
 
@@ -197,10 +196,10 @@ func (w *world) othersHaveAllWrites(h *host) bool {
 
 // askForChange asks the node f.To to add or remove h, whatever the state of the cluster.
 func (w *world) askForChange(h *host, f *Fault) {
-	c := catchup.Change{Member: snapshot.Member{ID: h.id}, Gone: true}
+	c := catchup.Change{ID: h.id, Gone: true}
 	what := "remove " + h.name
 	if f.Kind == addMember {
-		c = catchup.Change{Member: snapshot.Member{ID: h.id, Peer: h.address, Voter: f.Size > 0}}
+		c = catchup.Change{ID: h.id, Peer: h.address, Voter: f.Size > 0}
 		what = "make " + h.name + []string{" a learner", " a voter"}[min(f.Size, 1)]
 		h.absent = false
 		w.restart(h)
@@ -250,7 +249,7 @@ func (w *world) attendAtShell() {
 	l := w.leader()
 	for _, h := range w.hosts {
 		if l != nil && h.learns() && !h.absent && !w.invariants.who(l).has(h.id) {
-			l.askFor(catchup.Change{Member: snapshot.Member{ID: h.id, Peer: h.address}})
+			l.askFor(catchup.Change{ID: h.id, Peer: h.address})
 		}
 	}
 }

@@ -172,7 +172,7 @@ func (h *host) connect(alive context.Context, loop *node.Loop) *transport.Transp
 		open[other.peerAddress()] = new(atomic.Int64)
 	}
 	t := transport.New(alive, transport.Config{
-		Sender:  transport.Sender{Cluster: h.group, Self: h.id, URL: h.url(), Address: h.peerAddress()},
+		Cluster: h.group, Self: h.id, URL: h.url(), Address: h.peerAddress(),
 		Kinds:   slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, pace.Kinds, reads.Kinds, controlplane.Kinds),
 		Receive: loop.Tell,
 		Log:     slog.New(slog.DiscardHandler),

@@ -12,7 +12,7 @@ import (
 func open(w World) (*stateSpace, state, error) {
 	x, s, err := newStateSpace(w.Nodes, w.Bounds)
 	if err == nil {
-		beat := step{input: input{kind: beats}}
+		beat := step{kind: beats}
 		s, err = x.settle(s, campaigns(1), beat, beat)
 	}
 	var sent []int32

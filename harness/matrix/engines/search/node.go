@@ -17,7 +17,6 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/06-catchup/catchup"
-	"zeyrho/steps/06-catchup/snapshot"
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/pace"
 	"zeyrho/steps/07-failover/reads"
@@ -221,7 +220,7 @@ func (a *actor) take(in input, m node.Message) error {
 			},
 		})
 	case removes:
-		gone := catchup.Change{Member: snapshot.Member{ID: node.ID(in.arg)}, Gone: true}
+		gone := catchup.Change{ID: node.ID(in.arg), Gone: true}
 		w.Turn(a.Member, w.Call(a.Member, fmt.Sprintf("remove n%d", in.arg), func() error { return a.parts.Members.Change(gone) }))
 	}
 	if a.Node == nil {

@@ -249,7 +249,7 @@ func (x *stateSpace) steps(s state) (all []option) {
 
 // options returns the inputs that the bounds still allow, as steps that name no node yet.
 func (x *stateSpace) options(s state) []option {
-	all := []option{{step{input: input{kind: beats}}, s.used}}
+	all := []option{{step{kind: beats}, s.used}}
 	add := func(is *uint8, most int, in input) {
 		if int(*is) < most {
 			*is++

@@ -97,7 +97,7 @@ func readDirections(file string) (story, error) {
 	if err != nil {
 		return story{}, err
 	}
-	s := story{file: file, Strip: strip.Strip{Title: about.Title, From: 1, IsQuestion: true}}
+	s := story{file: file, Title: about.Title, From: 1, IsQuestion: true}
 	for _, line := range storyrun.Only(lines, storyrun.Move, storyrun.Direction) {
 		if line.Kind == storyrun.Move {
 			s.lines = append(s.lines, line)

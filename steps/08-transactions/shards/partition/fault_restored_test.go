@@ -75,8 +75,7 @@ func TestAWarningOutlastsTheNewerGroupUntilThatIsEmptied(t *testing.T) {
 		s.soon(1, "GET /kv/zoe", 500)
 		s.soon(0, "GET /layout", 200)
 		stopNewer()
-		time.Sleep(5 * time.Second) // on the bubble's clock
-		synctest.Wait()
+		synctest.Sleep(5 * time.Second) // on the bubble's clock
 		s.expect(1, "POST /rejoin", `{"group": "g1"}`, 400)
 		s.expect(1, "PUT /kv/zoe", "lost", 500)
 

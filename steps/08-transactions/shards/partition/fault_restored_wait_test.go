@@ -110,8 +110,7 @@ func TestAWaitEndsWithoutAClient(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := backUp(unstarted(t, "", "m"), "nina")
 		s.restore(1)
-		time.Sleep(time.Second) // on the bubble's clock
-		synctest.Wait()
+		synctest.Sleep(time.Second) // on the bubble's clock
 		s.stops[0]()
 		s.expect(1, "GET /kv/nina", "", 200)
 	})

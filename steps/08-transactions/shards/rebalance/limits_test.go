@@ -19,7 +19,7 @@ import (
 func TestTheLargestPlanLeavesRoomForTheLargestCopy(t *testing.T) {
 	own := rebalance.State{Group: "a", ShardMap: rebalance.ShardMap{Groups: []rebalance.Group{{Name: "a", At: "http://a"}}}}
 	ask := func(g rebalance.Group, _ bool) (rebalance.Report, error) {
-		return rebalance.Report{State: rebalance.State{Group: g.Name, ShardMap: own.ShardMap}}, nil
+		return rebalance.Report{Group: g.Name, ShardMap: own.ShardMap}, nil
 	}
 	plan := func(length int) (rebalance.Entry, error) {
 		at := strings.Repeat("<", length) // in JSON, each takes six bytes
@@ -32,7 +32,7 @@ func TestTheLargestPlanLeavesRoomForTheLargestCopy(t *testing.T) {
 	entry, err := plan(longest)
 	require.NoError(t, err)
 
-	report := rebalance.Report{State: rebalance.State{Group: "a", ShardMap: entry.Move.ShardMap, Move: entry.Move}}
+	report := rebalance.Report{Group: "a", ShardMap: entry.Move.ShardMap, Move: entry.Move}
 	const itemBytes = rebalance.MaxBytes / rebalance.MaxKeys
 	for i := range rebalance.MaxKeys {
 		key := fmt.Sprintf("%03d", i)

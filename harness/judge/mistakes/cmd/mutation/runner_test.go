@@ -34,7 +34,7 @@ type fixture struct {
 }
 
 func newFixture(t *testing.T) *fixture {
-	return &fixture{options: options{parallel: 1}, t: t, file: filepath.Join(t.TempDir(), "results.jsonl"), source: "slip"}
+	return &fixture{parallel: 1, t: t, file: filepath.Join(t.TempDir(), "results.jsonl"), source: "slip"}
 }
 
 // run expects that the mutant is asked exactly as often as there are answers.
