@@ -242,10 +242,21 @@ func judgeAt(ctx context.Context, commit string, limit time.Duration, e exercise
 		go build -buildvcs=false -o .build/exercises ./exercises && exec .build/exercises grade "$@"`,
 		earlierTree, "-json", "-limit", limit.String(), e.ID, path)
 	var r result
-	if json.Unmarshal([]byte(out), &r) != nil {
+	unreadable := json.Unmarshal([]byte(out), &r)
+	if !r.passes() && ctx.Err() == nil && lacksLibraries(earlierTree) {
+		return notJudged(e, clone, "This work is for commit %.12s, whose libraries Go cannot download. With a network, type this, and grade again:\n"+
+			"(dir=$(mktemp -d) && git archive %.12[1]s go.mod go.sum | tar -xC $dir && go -C $dir mod download)", commit)
+	}
+	if unreadable != nil {
 		said, _ := sh(`tail "$1/errors.txt"`, earlierTree)
 		return notJudged(e, clone, "This work is for commit %.12s, which cannot grade it here. Have the student begin afresh, and copy her answer. It says:\n%s", commit, said)
 	}
 	r.Clone, r.Commit = clone, commit
 	return r
+}
+
+// lacksLibraries reports whether the module in dir needs a library that Go neither has nor can download.
+func lacksLibraries(dir string) bool {
+	_, err := sh(`go -C "$1" mod download`, dir)
+	return err != nil
 }

@@ -56,6 +56,18 @@ func TestAnUpdateOfTheCourseChangesNoVerdict(t *testing.T) {
 	}
 }
 
+func TestWorkWhoseLibrariesAreMissingIsNotJudgedAndTheReasonSaysSo(t *testing.T) {
+	d := newTeachersDesk(t)
+	clone := d.handIn("true", `"HELLO"`)
+	d.commitFile(greetTest, strings.Replace(contents(t, greetTest), `!= "HELLO"`, `!= "HELLO" || Word() != "hello"`, 1))
+
+	d.intercept("go", "mod download", "exit 1")
+	require.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"solved"`, "it has built without them")
+
+	d.intercept("go", "-o .build/exercises ", "exit 1")
+	require.Regexp(t, `(?s)not judged.*cannot download.*git archive \w{12} go.mod`, d.run(d.tool, "grade", "1.1", clone))
+}
+
 func TestAClassSharesTheProgramsThatJudgeIt(t *testing.T) {
 	d := newTeachersDesk(t)
 	strict := strings.Replace(contents(t, greetTest), `!= "HELLO"`, `!= "HELLO" || Word() != "hello"`, 1)
