@@ -15,7 +15,8 @@ import (
 // Source holds the files of a store, by their names.
 type Source map[string]string
 
-const goMod = "module store\n\ngo 1.27\n"
+// goMod is that of a reader who began with the last release. She copies our stages, so they must compile with it.
+const goMod = "module store\n\ngo 1.26\n"
 
 // Load returns a store: a diff, or a folder in solutions/from-scratch. root is the root of the repository.
 func Load(root, name string) (Source, error) { return load(root, name, nil) }

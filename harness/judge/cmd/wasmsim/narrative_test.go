@@ -64,7 +64,7 @@ var loopPrints = []edit{
 		}`},
 }
 
-// .ci/run runs this test with both versions of Go, because the guarantee rests on how its runtime draws.
+// This guarantee rests on how Go's runtime draws, so a new Go may break it.
 func TestAPrintChangesNeitherASelectNorTheOrderOfAMap(t *testing.T) {
 	t.Parallel()
 	quiet := digests(t, writeShape(t, mistakes.EventLoop, sendsInMapOrder), 2, 4)

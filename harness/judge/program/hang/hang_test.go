@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -61,6 +62,7 @@ func TestOnlyANodeWithoutAnExcuseHangs(t *testing.T) {
 	}
 	message, write := Probe{Send: ignore}, Probe{Send: ignore, NeedsOthers: true}
 	locked := goroutine("sync.Mutex.Lock")
+	labelled := strings.Replace(locked, "]:", "] {route: put}:", 1)
 	for name, c := range map[string]struct {
 		process   fakeProcess
 		probe     Probe
@@ -73,6 +75,7 @@ func TestOnlyANodeWithoutAnExcuseHangs(t *testing.T) {
 		"cut off":               {fakeProcess{dump: locked}, write, false, ""},
 		"awaits its followers":  {fakeProcess{dump: goroutine("select")}, write, true, ""},
 		"deadlocked":            {fakeProcess{dump: locked}, write, true, cause.HungOnLock},
+		"has labels":            {fakeProcess{dump: labelled}, write, true, cause.HungOnLock},
 		"cut off, deadlocked":   {fakeProcess{dump: locked}, message, false, cause.HungOnLock},
 		"loops":                 {fakeProcess{dump: goroutine("running"), step: real.Turns{Ran: patience}}, message, true, cause.HungBusy},
 		"stuck on a channel":    {fakeProcess{dump: goroutine("chan send")}, message, true, cause.HungElsewhere},

@@ -66,7 +66,7 @@ func parseStacks(dump string) (threads []thread) {
 
 var (
 	goRuntime = lazyregexp.New(`\t(.*)runtime/proc\.go:`)
-	goHeading = lazyregexp.New(`(?m)^goroutine \d+ .*?\[(.*)\]:$`)
+	goHeading = lazyregexp.New(`(?m)^goroutine \d+ .*?\[(.*?)\]( \{.*\})?:$`) // the braces hold its labels
 	goFrame   = lazyregexp.New(`(?m)^(\S+)\(.*\)\n\t(.+\.go):(\d+)`)
 	goWrapper = lazyregexp.New(`\.(gowrap|deferwrap)\d+$`)
 )
