@@ -37,6 +37,9 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version: ${{ matrix.go }}
+      - uses: actions/setup-node@v6
+        with:
+          node-version: '26'
       - run: sudo apt-get update && sudo apt-get install --yes strace shellcheck gcc liblmdb-dev mkdocs mkdocs-material # the runner has Chrome
       - if: matrix.go == 'stable' # the browser tests get the theme that site.yml publishes; the other Go keeps the system's
         run: |
