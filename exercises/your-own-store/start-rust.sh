@@ -58,7 +58,7 @@ if [ ! -x "$program" ] || [ "$last" != "$program:$sum $(inputs)" ]; then
 	printf '%s\n' "$used" >"$built/inputs"
 	# If you saved a file during the build, the next start must build again.
 	saved=$(printf '%s\n' "$used" | while read -r _ _ file; do
-		find "$file" -newer "$built/began" ! -newer "$built/inputs" ! -path "*/$built/*"
+		find -H "$file" -newer "$built/began" ! -newer "$built/inputs" ! -path "*/$built/*"
 	done)
 	[ -z "$saved" ] || sum=stale
 	printf '%s\n' "$program:$sum $used" >"$built/last"
