@@ -6,8 +6,10 @@ import (
 	"compress/gzip"
 	"context"
 	"fmt"
+	"go/version"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 
 	"zeyrho/harness/util/gocmd"
@@ -22,7 +24,7 @@ func Build(dir, tags, pkg string) (program []byte, glue string, err error) {
 	}
 	defer os.RemoveAll(out)
 	file := filepath.Join(out, "main.wasm")
-	ctx, forBrowser := context.Background(), gocmd.In(dir, "GOOS=js", "GOARCH=wasm", "GOWORK=off")
+	ctx, forBrowser := context.Background(), gocmd.In(dir, environment()...)
 	// Inlining makes the program larger by a fifteenth, and nobody would notice the speed.
 	if _, err := forBrowser.Run(ctx, "build", "-buildvcs=false", "-trimpath", "-tags="+tags, "-gcflags=all=-l", "-ldflags=-s -w", "-o", file, pkg); err != nil {
 		return nil, "", fmt.Errorf("go build for js/wasm: %w", err)
@@ -40,6 +42,16 @@ func Build(dir, tags, pkg string) (program []byte, glue string, err error) {
 		return nil, "", fmt.Errorf("the part of Go that starts programs in a browser: %w", err)
 	}
 	return compress(program), string(script), nil
+}
+
+// environment returns the settings for the go command. It asks for the older encoding/json, which makes a page
+// smaller. A later Go may drop that choice, and would then refuse to build at all.
+func environment() []string {
+	env := []string{"GOOS=js", "GOARCH=wasm", "GOWORK=off"}
+	if version.Lang(runtime.Version()) == "go1.27" {
+		env = append(env, "GOEXPERIMENT=nojsonv2")
+	}
+	return env
 }
 
 func compress(data []byte) []byte {
