@@ -276,31 +276,26 @@ func diff(got, want []string) string {
 	return text
 }
 
-// masks hide what differs from run to run, for the comparison only: the page
-// keeps the numbers of the run that it shows.
-var masks = map[string]*regexp.Regexp{
-	"pid":  regexp.MustCompile(`\bpid[ =]\d+`),
-	"time": regexp.MustCompile(`\b\d+(\.\d+)? ?(ns|µs|ms|s|min)\b`),
-	"date": regexp.MustCompile(`(?i)\bdate: .*|\d{4}-\d{2}-\d{2}[T ]\d{2}:\d{2}:\d{2}\S*`),
-}
+// duration is the mask "time".
+var duration = regexp.MustCompile(`\b\d+(\.\d+)? ?(ns|µs|ms|s|min)\b`)
 
-// mask applies the masks of a directive's option, "time, /regexp/", to a text.
+// mask applies the masks of a directive's option, "time, /regexp/", to a text. They hide what differs
+// from run to run, for the comparison only: the page keeps the numbers of the run that it shows.
 func mask(names string, lines []string) (string, error) {
 	text := strings.Join(lines, "\n")
 	for name := range strings.SplitSeq(names, ",") {
 		name = strings.TrimSpace(name)
-		re := masks[name]
-		if inner, ok := strings.CutPrefix(name, "/"); ok && strings.HasSuffix(inner, "/") {
-			var err error
-			if re, err = regexp.Compile(strings.TrimSuffix(inner, "/")); err != nil {
+		switch inner, isPattern := strings.CutPrefix(name, "/"); {
+		case name == "time":
+			text = duration.ReplaceAllString(text, "…")
+		case isPattern && strings.HasSuffix(inner, "/"):
+			re, err := regexp.Compile(strings.TrimSuffix(inner, "/"))
+			if err != nil {
 				return "", err
 			}
-		}
-		if re == nil && name != "" {
-			return "", fmt.Errorf("no mask %q; there are pid, time, date and /regexp/", name)
-		}
-		if re != nil {
 			text = re.ReplaceAllString(text, "…")
+		case name != "":
+			return "", fmt.Errorf("no mask %q; there are time and /regexp/", name)
 		}
 	}
 	return text, nil

@@ -24,7 +24,7 @@ var (
 
 // prose returns a page without its blocks, line by line.
 func (p *page) prose() []string {
-	lines := append([]string(nil), p.lines...)
+	lines := slices.Clone(p.lines)
 	for _, b := range p.blocks {
 		clear(lines[b.from-1 : b.to+1])
 	}

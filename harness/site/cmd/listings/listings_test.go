@@ -155,7 +155,7 @@ var truths = []string{
 	"<!-- run: echo a; exit 3\nexit: 3 -->\n´´´text\na\n´´´\n",
 	"<!-- run -->\n´´´console\n$ echo a\na\n\n$ echo b \\\n  c\nb c\n´´´\n",
 	"<!-- run -->\n´´´console\n$ printf 'a \\r\\n\\r\\n'\na\n$ echo b\nb\n´´´\n",
-	"<!-- run: echo pid $RANDOM took $RANDOM.5ms for $RANDOM\nmask: pid, time, /for \\d+/ -->\n´´´text\npid 7003 took 1.25s for 7\n´´´\n",
+	"<!-- run: echo pid $RANDOM took $RANDOM.5ms for $RANDOM\nmask: /pid \\d+/, time, /for \\d+/ -->\n´´´text\npid 7003 took 1.25s for 7\n´´´\n",
 	"<!-- run -->\n´´´console\n$ echo a >/tmp/zeyrho-$USER/f\n$ ls $TMP/*; ls /tmp/zeyrho-$USER/f\n/tmp/zeyrho-$USER/f\n/tmp/zeyrho-$USER/f\n´´´\n<!-- shell: steps/01-echo /tmp/zeyrho-$USER/f -->\n´´´console\n> a\n1 a [/tmp/zeyrho-$USER/f]\n´´´\n",
 	"<!-- run -->\n´´´console\n$ echo a >$TMP/f\n$ cat $TMP/f\na\n´´´\n",
 	"<!-- shell: steps/01-echo -x -->\n´´´console\n> a\n1 a [-x]\n\n> b\n3 b [-x]\n´´´\n",

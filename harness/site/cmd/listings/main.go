@@ -28,8 +28,8 @@
 // Options follow on separate lines within the comment:
 //
 //	exit: 1                 the exit status of the last command, if not 0
-//	mask: pid, time         what may differ: pid, time, date, /regexp/
-//	only: /regexp/ 2        keep the lines that match, and 2 before each; "…" marks a gap
+//	mask: time, /regexp/    what may differ: durations, and whatever matches
+//	only: /regexp/          keep the lines that match; "…" marks a gap
 //	server: steps/03-server a server to run alongside, shown as 127.0.0.1:7003
 //
 // The pages docs/from-scratch/NN-name.md are replayed. The check begins with the previous stage in a

@@ -120,11 +120,11 @@ func (p *page) fenced(code markdown.Part) (b block, err error) {
 // returns nil if there is none, or if the comment is not shaped like a directive.
 func (p *page) directiveAbove(i int) (*directive, error) {
 	above, ends := strings.CutSuffix(strings.TrimSpace(strings.Join(p.lines[:i], "\n")), "-->")
-	start := strings.LastIndex(above, "<!--")
-	if !ends || start < 0 {
+	_, comment, begins := strings.CutLast(above, "<!--")
+	if !ends || !begins {
 		return nil, nil
 	}
-	return parseDirective(strings.TrimSpace(above[start+len("<!--"):]))
+	return parseDirective(strings.TrimSpace(comment))
 }
 
 func parseDirective(text string) (*directive, error) {

@@ -13,10 +13,6 @@ func TestOnlyTheLinesThatMatterAreShown(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []string{"$ run", "…", "  lost: violation", "    why", "…", "✗ fails"}, kept)
 
-	kept, err = only("/violation/ 1", out)
-	require.NoError(t, err)
-	require.Equal(t, []string{"$ run", "…", "    two", "  lost: violation", "    why", "…"}, kept)
-
 	_, err = only("/gone/", out)
 	require.ErrorContains(t, err, "no line matches", "a page must not lose its point in silence")
 	_, err = only("violation", out)
