@@ -60,8 +60,3 @@ func TestAPageOfTheRouteShowsItsProgress(t *testing.T) {
 	page := withStep(t, "# A\n\n*Page 3 of 18 · about 15 minutes*\n")("a.md")
 	assert.Contains(t, page, `>Page 3 of 18 · about 15 minutes<progress value="3" max="18"`)
 }
-
-func TestTheNoteForBuildersIsSmallPrint(t *testing.T) {
-	page := withStep(t, "> **Built this into a store of your own?** Skip\n> ahead.\n\n> Remember this.\n")("a.md")
-	assert.Regexp(t, `(?s)^<div class="small-print".*ahead\.\s+</div>\s+> Remember`, page)
-}

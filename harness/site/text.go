@@ -29,9 +29,6 @@ var next = regexp.MustCompile(`(?m)^\*\*Next:\*\* .*$`)
 // standing matches the line with which a page of the route says where it stands.
 var standing = regexp.MustCompile(`(?m)^\*(Page (\d+) of (\d+) · .*)\*$`)
 
-// forBuilders matches the note with which a chapter sends the readers of the other route ahead.
-var forBuilders = regexp.MustCompile(`(?m)^> \*\*Built .*(\n>.*)*`)
-
 // division gives some Markdown a class for docs/assets/extra.css.
 func division(class, text string) string {
 	return `<div class="` + class + `" markdown="1">` + "\n\n" + text + "\n\n</div>\n"
@@ -41,7 +38,6 @@ func division(class, text string) string {
 func (s *Site) text(name, text string) string {
 	text = embedPuzzles(name, s.aimEdits(name, text))
 	page := next.ReplaceAllString(s.lines(name, embedTours(name, markFolds(name, s.layOutPlays(name, text)))), `<p class="next" markdown="1">$0</p>`)
-	page = forBuilders.ReplaceAllString(page, division("small-print", "$0"))
 	page = standing.ReplaceAllString(page, `<p class="standing">$1<progress value="$2" max="$3" aria-hidden="true"></progress></p>`)
 	switch name {
 	case "index.md":
