@@ -34,15 +34,13 @@ func Cut(lines, parts []string) (kept []string, err error) {
 }
 
 // Excerpt returns the lines of one part, unindented and without the blocks around them.
-func Excerpt(lines []string, part string) (kept []string, err error) {
+func Excerpt(lines []string, part string) ([]string, error) {
 	from, to, err := listingOf(lines).place(part)
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range lines[from : to+1] {
-		kept = append(kept, strings.TrimPrefix(text, plain.Indent(lines[from])))
-	}
-	return kept, nil
+	indent := plain.Indent(lines[from])
+	return slicesx.Map(lines[from:to+1], func(text string) string { return strings.TrimPrefix(text, indent) }), nil
 }
 
 func listingOf(lines []string) *listing {

@@ -51,8 +51,7 @@ func (p Play) Still(ctx context.Context, root, page string) (Still, error) {
 	if err != nil {
 		return Still{}, err
 	}
-	w := writer{root: root, page: page, rule: with.About.Rule, listed: map[string]bool{}}
-	w.Pictures = map[string][]byte{}
+	w := writer{Pictures: map[string][]byte{}, root: root, page: page, rule: with.About.Rule, listed: map[string]bool{}}
 	acts := []act{{shots: opening}}
 	if p.hasRule() {
 		if acts, w.endings, err = p.playBothWays(ctx, with, opening); err != nil {

@@ -2,6 +2,7 @@ package puzzle
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"zeyrho/harness/site/strip"
@@ -46,6 +47,6 @@ func (v Verdict) story() (text string) {
 	return text + v.Says
 }
 
-func fold(summary, text string) []string {
-	return []string{"", `<details markdown="1"><summary>` + summary + "</summary>", "", text, "", "</details>"}
+func fold(summary string, lines ...string) []string {
+	return slices.Concat([]string{"", `<details markdown="1"><summary>` + summary + "</summary>", ""}, lines, []string{"", "</details>"})
 }

@@ -38,8 +38,7 @@ func (p Played) Still() (markdown []string, pictures map[string][]byte, err erro
 	}
 	end := p.frame(p.End, p.Won.Says)
 	picture := draw("puzzle-"+p.Name+"-end.svg", strip.Strip{Title: describe(p.End), From: 1, Before: &start, Frames: []strip.Frame{end}})
-	markdown = append(markdown, "", `<details markdown="1"><summary>Answer</summary>`, "")
-	return slices.Concat(markdown, moves, []string{"", picture, "", "</details>"}), pictures, nil
+	return append(markdown, fold("Answer", append(moves, "", picture)...)...), pictures, nil
 }
 
 // Frames plays the story of a picture on stage 07, and returns a frame for each "show". A story says who times
@@ -81,12 +80,8 @@ func frameOf(v View) (f strip.Frame) {
 		}
 		f.Logs = append(f.Logs, log)
 	}
-	for _, m := range v.Said {
-		f.Messages = append(f.Messages, diagram.Message{From: m.From, To: m.To, Text: m.Text})
-	}
-	for _, client := range v.Tickets {
-		f.Answers = append(f.Answers, strip.Answer{Customer: client, Word: "ok"})
-	}
+	f.Messages = slicesx.Map(v.Said, func(m Message) diagram.Message { return diagram.Message{From: m.From, To: m.To, Text: m.Text} })
+	f.Answers = slicesx.Map(v.Tickets, func(client string) strip.Answer { return strip.Answer{Customer: client, Word: "ok"} })
 	for _, c := range v.Clients {
 		if c.Heard != "" && c.Heard != "“ok”" {
 			f.Answers = append(f.Answers, strip.Answer{Customer: c.Name, Word: strings.Trim(c.Heard, "“”")})
@@ -99,10 +94,9 @@ func frameOf(v View) (f strip.Frame) {
 func describe(v View) string {
 	var sentences []string
 	for _, row := range v.Rows {
-		var entries []string
-		for _, box := range row.Entries {
-			entries = append(entries, strings.TrimSuffix(fmt.Sprintf("%s of term %d", box.Content, box.Term), " of term 0"))
-		}
+		entries := slicesx.Map(row.Entries, func(box Box) string {
+			return strings.TrimSuffix(fmt.Sprintf("%s of term %d", box.Content, box.Term), " of term 0")
+		})
 		if len(entries) == 0 {
 			entries = []string{"an empty log"}
 		}

@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/lab/story/diagram"
 	"zeyrho/harness/site/svg"
 	"zeyrho/harness/util/plain"
+	"zeyrho/harness/util/slicesx"
 )
 
 // Lengths in a lane.
@@ -28,14 +29,10 @@ func (c placedFrame) drawOwner(b *strings.Builder, owner string, y float64) floa
 }
 
 // ownersWithoutLog returns the owner of each lane and then the sender of each message, unless it has a log.
-func (c placedFrame) ownersWithoutLog() (owners []string) {
-	for _, l := range c.Lanes {
-		owners = append(owners, l.Owner)
-	}
-	for _, m := range c.Messages {
-		owners = append(owners, m.From)
-	}
-	return slices.DeleteFunc(owners, func(owner string) bool {
+func (c placedFrame) ownersWithoutLog() []string {
+	owners := slicesx.Map(c.Lanes, func(l diagram.Lane) string { return l.Owner })
+	senders := slicesx.Map(c.Messages, func(m diagram.Message) string { return m.From })
+	return slices.DeleteFunc(append(owners, senders...), func(owner string) bool {
 		return slices.ContainsFunc(c.Logs, func(l diagram.Log) bool { return l.Name == owner })
 	})
 }

@@ -7,14 +7,13 @@ import (
 	"strings"
 
 	"zeyrho/harness/bench"
+	"zeyrho/harness/util/slicesx"
 )
 
 // lineOf returns the line for the side with the given index.
 func lineOf(s bench.Series, side int, l line, y func(bench.Side) float64) line {
 	l.dots = true
-	for _, p := range s.Places {
-		l.points = append(l.points, point{float64(p.At), y(p.Sides[side])})
-	}
+	l.points = slicesx.Map(s.Places, func(p bench.Place) point { return point{float64(p.At), y(p.Sides[side])} })
 	return l
 }
 

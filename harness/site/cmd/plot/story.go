@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/rig/real"
 	"zeyrho/harness/site/puzzle"
 	"zeyrho/harness/site/strip"
+	"zeyrho/harness/util/slicesx"
 )
 
 // story says what happens to some nodes. The nodes decide the rest: who gets a vote, what is committed,
@@ -71,10 +72,7 @@ func playFile(root, file string) (strip.Strip, error) {
 		return strip.Strip{}, err
 	}
 	if strings.HasPrefix(s.lines[0].Text, "nodes ") {
-		var moves []string
-		for _, line := range s.lines {
-			moves = append(moves, cmp.Or(verbOf(line), line.Text))
-		}
+		moves := slicesx.Map(s.lines, func(line storyrun.Event) string { return cmp.Or(verbOf(line), line.Text) })
 		s.Frames, err = puzzle.Frames(root, moves)
 	} else {
 		s.Frames, err = playStep(root, s)

@@ -133,9 +133,7 @@ func (w *World) State() string {
 
 func (s *server) state() Node {
 	if s.Node == nil {
-		s.was.ID, s.was.Up, s.was.Leads, s.was.Writes, s.was.Works, s.was.Paused, s.was.Silence = int(s.ID), false, false, false, false, false, 0
-		s.was.Votes, s.was.PreVote = 0, false
-		return s.was
+		return Node{ID: int(s.ID), Term: s.was.Term, Synced: s.was.Synced, Committed: s.was.Committed, First: s.was.First, Log: s.was.Log}
 	}
 	n := Node{
 		ID: int(s.ID), Up: true, Paused: s.paused, Leads: s.Leads, Term: s.Term.String(), Writes: s.synced > 0, Works: s.works > 0,

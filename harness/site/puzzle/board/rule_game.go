@@ -97,8 +97,7 @@ func (g *game) exchange(matches func(*call) bool) {
 		if i < 0 {
 			return
 		}
-		g.play(g.calls[i].move())
-		g.report(g.lines)
+		g.do(g.calls[i].move())
 	}
 }
 
