@@ -5,8 +5,8 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
+	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/slicesx"
 )
 
@@ -211,11 +211,8 @@ type table [][]string
 
 // write writes the table for people.
 func (t table) write(w io.Writer) {
-	aligned := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	for _, cells := range t {
-		fmt.Fprintln(aligned, strings.Join(cells, "\t"))
-	}
-	aligned.Flush() // an error from w recurs at the next write and is reported there
+	rows := slicesx.Map(t, func(cells []string) string { return strings.Join(cells, "\t") })
+	fmt.Fprintln(w, strings.Join(plain.Align(rows), "\n"))
 }
 
 // markdown returns the table in Markdown, with line as a caption above it.

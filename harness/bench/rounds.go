@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"time"
+
+	"zeyrho/harness/util/slicesx"
 )
 
 // Numbers are a side's results in one round, or the medians over all its rounds. A number that was
@@ -119,10 +121,7 @@ func (b *bench) takeTurns(ctx context.Context, p pace, sides []side) [][]Numbers
 func medians(all []Numbers) (m Numbers) {
 	out := reflect.ValueOf(&m).Elem()
 	for i := range out.NumField() {
-		var values []float64
-		for _, n := range all {
-			values = append(values, reflect.ValueOf(n).Field(i).Float())
-		}
+		values := slicesx.Map(all, func(n Numbers) float64 { return reflect.ValueOf(n).Field(i).Float() })
 		out.Field(i).SetFloat(median(values))
 	}
 	return m

@@ -60,10 +60,7 @@ func RunSeries(ctx context.Context, o Options, name string) (s *Series, err erro
 // passing disturbance makes no dent in the picture.
 func (b *bench) moreClients(ctx context.Context, p pace, most int, servers ...server) (places []Place) {
 	var sides []side
-	urls := make([]string, len(servers))
-	for i, s := range servers {
-		urls[i] = s.start(ctx, b)
-	}
+	urls := slicesx.Map(servers, func(s server) string { return s.start(ctx, b) })
 	for clients := 1; clients <= most; clients *= 2 {
 		for i, s := range servers {
 			sides = append(sides, side{s.name, s.users(ctx, b, urls[i], clients)})
@@ -97,10 +94,7 @@ func (b *bench) moreWrites(ctx context.Context, steps, writes int) (places []Pla
 // lookAt measures all growers, in turn.
 func (b *bench) lookAt(ctx context.Context, growers []*grower, u unit, what string, measure measure) []Side {
 	defer b.cleanUp()
-	var sides []side
-	for _, g := range growers {
-		sides = append(sides, side{g.name + what, measure(g, ctx)})
-	}
+	sides := slicesx.Map(growers, func(g *grower) side { return side{g.name + what, measure(g, ctx)} })
 	return b.measure(ctx, u.pace, sides)
 }
 
@@ -115,10 +109,8 @@ func (b *bench) measure(ctx context.Context, p pace, sides []side) (found []Side
 // WriteTable writes the series for people.
 func (s *Series) WriteTable(w io.Writer) {
 	fmt.Fprintf(w, "%s\n%s\n\n", s.Machine, s.Settings)
-	t := table{{s.Of}}
-	for _, one := range s.Places[0].Sides {
-		t[0] = append(t[0], one.Name)
-	}
+	names := slicesx.Map(s.Places[0].Sides, func(one Side) string { return one.Name })
+	t := table{append([]string{s.Of}, names...)}
 	for _, p := range s.Places {
 		t = append(t, append([]string{strconv.Itoa(p.At)}, slicesx.Map(p.Sides, Side.String)...))
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/support/shell"
 )
 
@@ -35,12 +36,8 @@ func (o *operator) await(ctx context.Context, out io.Writer) error {
 		if err != nil || len(l.Members) == 0 || slices.ContainsFunc(l.Members, func(m member) bool { return m.Voter && !m.Counts }) {
 			return false, err
 		}
-		var who []string
-		for _, m := range l.Members {
-			if m.Counts {
-				who = append(who, m.ID)
-			}
-		}
+		counted := slicesx.Filter(l.Members, func(m member) bool { return m.Counts })
+		who := slicesx.Map(counted, func(m member) string { return m.ID })
 		slices.Sort(who)
 		fmt.Fprintf(out, "voters: %s; a write needs a quorum of %d\n", strings.Join(who, ", "), len(who)/2+1)
 		return true, nil

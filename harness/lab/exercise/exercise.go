@@ -65,6 +65,7 @@ import (
 	"strconv"
 	"strings"
 
+	"zeyrho/harness/lab/player/gotest"
 	"zeyrho/harness/zoo"
 	"zeyrho/steps/support/saved"
 )
@@ -141,11 +142,10 @@ func (e Exercise) Reached(n int) int {
 
 // Pattern turns a test's name, as a milestone gives it, into a pattern for go test -run.
 func Pattern(name string) string {
-	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^")
-	if !strings.Contains(name, "/") {
-		pattern += "$"
+	if strings.Contains(name, "/") { // a prefix is enough for the last subtest
+		return strings.TrimSuffix(gotest.Pattern(name), "$")
 	}
-	return pattern
+	return gotest.Pattern(name)
 }
 
 // All returns the exercises of the repository at root: first those with a page, then the hunts.

@@ -16,6 +16,7 @@ import (
 
 	goimports "golang.org/x/tools/imports"
 
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/zoo"
 	"zeyrho/steps/support/saved"
 )
@@ -92,14 +93,11 @@ func start(f *ast.FuncDecl) int {
 }
 
 // parts returns the names of an answer's files: a single name, or one for each file to write.
-func (e Exercise) parts(answer string) (names []string) {
+func (e Exercise) parts(answer string) []string {
 	if len(e.Writes) < 2 {
 		return []string{answer + ".go"}
 	}
-	for _, file := range e.Writes {
-		names = append(names, answer+"-"+file)
-	}
-	return names
+	return slicesx.Map(e.Writes, func(file string) string { return answer + "-" + file })
 }
 
 // edits returns the changes that an answer, such as exercises/04-journal/1-commit/starter, makes to
