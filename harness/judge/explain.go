@@ -179,19 +179,11 @@ func lastMessages(f check.Finding, h history.History) []string {
 		h.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { return lossRank(e) >= 0 })
 		return raftrules.Transcript("The conversation after the restart", h.Events)
 	}
-	lines := rafttrace.Lines(h, rafttrace.Options{Until: rafttrace.EndOf(h, f.Ops)})
-	if lines == nil {
-		return nil
-	}
-
 	heading := "The last messages that matter, each ⇒ its reply"
 	if _, rule, broken := rafttrace.BreachIndexes(h.Events); broken {
 		heading = h.Events[rule].To + "'s last messages that matter, each ⇒ its reply"
 	}
-	if strings.Contains(strings.Join(lines, ""), "@") {
-		heading += " (5@2 is entry 5, of term 2)"
-	}
-	return append([]string{heading + ":"}, lines...)
+	return raftrules.WithHeading(heading, rafttrace.Lines(h, rafttrace.Options{Until: rafttrace.EndOf(h, f.Ops)}))
 }
 
 // nextSteps explains how to repeat a run and where to look at it.

@@ -28,6 +28,12 @@ func Transcript(heading string, events []history.Event) []string {
 	if len(lines) > most {
 		lines = slices.Concat([]string{"  …"}, lines[len(lines)-most:])
 	}
+	return WithHeading(heading, lines)
+}
+
+// WithHeading returns lines about messages under a heading, which explains how they show an entry. It returns nil if
+// there are none.
+func WithHeading(heading string, lines []string) []string {
 	if len(lines) == 0 {
 		return nil
 	}
