@@ -23,4 +23,6 @@ func helloTest() Test {
 }
 
 // baselineTest avoids keys with a slash: many frameworks take %2F for a slash, or refuse it.
-func baselineTest() Test { return inMemory(fromCase(cases.Baseline("kä&6"), guide.Hints{})) }
+func baselineTest() Test {
+	return withEnding(NoEnding, fromCase(cases.Baseline("kä&6"), guide.Hints{}))
+}

@@ -21,7 +21,7 @@ func stage02() Level {
 }
 
 func contentionTest() Test {
-	return inMemory(fromCase(cases.Contention(), guide.Hints{
+	return withEnding(NoEnding, fromCase(cases.Contention(), guide.Hints{
 		ByChecker: guide.ForCheckers(
 			"Two requests ran concurrently. Checking the condition, assigning a version and writing must be one atomic step. "+
 				"With threads, hold one lock throughout, for reads too. In JavaScript, put no await between the check and the write.",

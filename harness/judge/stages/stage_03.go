@@ -24,5 +24,5 @@ func lostReplyTest() Test {
 		g, put := &prober{}, curl.Request{Method: "PUT", Path: "/kv/seats", Body: "36"}
 		return g.runOverlappingRetries(r, cause.NumbersChecker, put, g.expectWritten, g.expectSameAnswer)
 	})
-	return withProbesFirst(cause.NumbersChecker, inMemory(t), (*prober).sessionProbes)
+	return withProbesFirst(cause.NumbersChecker, withEnding(NoEnding, t), (*prober).sessionProbes)
 }

@@ -16,10 +16,10 @@ func durabilityTests() []Test {
 	return withoutRetries(killTest(), killRestartTest(), onTheDiskTest(), diskFullTest())
 }
 
-func killTest() Test { return beforeSyncs(fromCase(cases.Kill(), guide.Hints{})) }
+func killTest() Test { return withEnding(Kill, fromCase(cases.Kill(), guide.Hints{})) }
 
 func killRestartTest() Test {
-	return beforeSyncs(fromCase(cases.KillRestart(cases.PlainRestart), guide.Hints{
+	return withEnding(Kill, fromCase(cases.KillRestart(cases.PlainRestart), guide.Hints{
 		ByChecker: map[string]string{
 			cause.LinearizabilityChecker: "Everything acknowledged before the kill must still be there after it, including deletes and versions.",
 		},

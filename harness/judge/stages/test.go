@@ -81,15 +81,10 @@ func (t Test) onlyIf(first func(*rig.Run) bool) Test {
 	return t
 }
 
-// inMemory returns t, for a store that need not keep anything yet.
-func inMemory(t Test) Test {
-	t.Ending = NoEnding
-	return t
-}
-
-// beforeSyncs returns t, for a store that writes its log but need not sync it yet.
-func beforeSyncs(t Test) Test {
-	t.Ending = Kill
+// withEnding returns t with a milder ending: NoEnding for a store that need not keep anything yet, and Kill for one
+// that writes its log but need not sync it yet.
+func withEnding(ending Ending, t Test) Test {
+	t.Ending = ending
 	return t
 }
 
