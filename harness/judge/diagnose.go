@@ -250,9 +250,7 @@ func readUnwrittenValue(read history.Op, h history.History) bool {
 }
 
 // hadFault reports whether any fault was injected.
-func hadFault(h history.History) bool {
-	return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Fault })
-}
+func hadFault(h history.History) bool { return eventsOf(h, history.Fault) != nil }
 
 // endedBeforeFaults reports whether the operations that show f had ended before the run's first fault.
 func endedBeforeFaults(f check.Finding, h history.History) bool {

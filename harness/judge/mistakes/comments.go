@@ -3,6 +3,8 @@ package mistakes
 import (
 	"path"
 	"strings"
+
+	"zeyrho/harness/util/plain"
 )
 
 // commentMark returns what begins a comment in a file. Only comments that end with their line count.
@@ -29,7 +31,7 @@ func leadingComments(file string, lines []string) (count int) {
 
 // codeOf returns a line of a file without its comment, and with one space between its words.
 func codeOf(file, line string) string {
-	line = strings.Join(strings.Fields(line), " ")
+	line = plain.OneLine(line)
 	mark := " " + commentMark(file)
 	var quote byte // what ends the string that i is in; 0 outside strings
 	for i := 0; i < len(line); i++ {

@@ -42,7 +42,7 @@ func (p partPassage) shownID() string {
 // shownBody returns the body on one line. Only an unusually long one is cut short.
 func (p partPassage) shownBody() string {
 	const most = 400
-	body := strings.Join(strings.Fields(p.body), " ")
+	body := plain.OneLine(p.body)
 	if len(body) > most {
 		body = body[:most] + "…"
 	}

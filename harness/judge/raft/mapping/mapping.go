@@ -70,7 +70,7 @@ func (f field) String() string { return string(f.of) + "." + f.name }
 
 // setting returns the shortest name by which a setting can refer to f alone.
 func (f field) setting() string {
-	if len(slicesx.Filter(fields, func(other field) bool { return other.name == f.name })) > 1 {
+	if slicesx.Count(fields, func(other field) bool { return other.name == f.name }) > 1 {
 		return f.String()
 	}
 	return f.name

@@ -186,7 +186,7 @@ func Read(name string, body []byte) (Message, error) {
 	default:
 		m.Last = Position{o.index("lastlogindex"), o.number("lastlogterm")}
 		o.rejectSimilarField("last")
-		if o.hasUntakenField("true") {
+		if o.hasUntakenTrue() {
 			m.Kind = PreVote
 		}
 	}
@@ -209,7 +209,7 @@ func (m Message) ReadReply(body []byte) (Reply, error) {
 		r.Success = r.Term <= m.Term
 	}
 
-	o.require(saysSuccess || saysGranted || !o.hasUntakenField("true"), "it has no field Success")
+	o.require(saysSuccess || saysGranted || !o.hasUntakenTrue(), "it has no field Success")
 	for _, value := range o.fields {
 		if n := 0; json.Unmarshal(value, &n) == nil && n > 0 {
 			r.extraNumbers = append(r.extraNumbers, n)
@@ -310,10 +310,10 @@ func (o *jsonObject) index(name string) int {
 	return n
 }
 
-// hasUntakenField reports whether a field that was not taken has the given value.
-func (o *jsonObject) hasUntakenField(value string) bool {
-	for _, other := range o.fields {
-		if string(other) == value {
+// hasUntakenTrue reports whether a field that was not taken is true.
+func (o *jsonObject) hasUntakenTrue() bool {
+	for _, value := range o.fields {
+		if string(value) == "true" {
 			return true
 		}
 	}
