@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -98,7 +97,6 @@ func manyKeys() Scenario {
 // than anything else in the matrix.
 func measureListing(r *rig.Run) {
 	const keys = 2_000
-	r.Must(os.MkdirAll(r.Dir, 0o755))
 	began := time.Now()
 	took, broken := driverJSON[driverout.Pages](r, "pages", "-column", column(r), "-dir", r.Dir, "-ops", fmt.Sprint(keys))
 	r.ExpectResult("crash", errors.New(broken), broken == "", "%s", cmp.Or(broken, "both stores were listed"))

@@ -16,6 +16,7 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -27,6 +28,7 @@ import (
 	"time"
 
 	"zeyrho/harness/matrix/engines/crash"
+	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/stacktrace"
 )
@@ -44,6 +46,15 @@ type violation struct{ error }
 func (v violation) Unwrap() error { return v.error }
 
 func violated(format string, args ...any) error { return violation{fmt.Errorf(format, args...)} }
+
+// writeReport prints a verb's report as JSON. If its verdict is a violation, it returns one that says what broke and why.
+func writeReport(out io.Writer, report any, verdict check.Verdict, what, why string) error {
+	err := json.NewEncoder(out).Encode(report)
+	if err == nil && verdict == check.Violation {
+		return violated("%s: %s", what, why)
+	}
+	return err
+}
 
 // need ends a test with a violation unless ok is true.
 func need(ok bool, format string, args ...any) {

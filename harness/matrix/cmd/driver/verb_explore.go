@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"reflect"
@@ -97,11 +96,7 @@ func writeExplored(r driverout.Explore, c config, out io.Writer) error {
 		_, err := fmt.Fprintln(out)
 		return err
 	}
-	err := json.NewEncoder(out).Encode(r)
-	if r.Verdict != check.Pass {
-		return violated("%s: %s", r.Schedule, r.Reason)
-	}
-	return err
+	return writeReport(out, r, r.Verdict, r.Schedule, r.Reason)
 }
 
 // setup turns the program into something that the explorer can run.

@@ -3,12 +3,10 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 
 	"zeyrho/harness/matrix/engines/search"
-	"zeyrho/harness/rig/check"
 	"zeyrho/harness/util/gctune"
 )
 
@@ -23,9 +21,5 @@ func runSearch(c config, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("driver: %w", err)
 	}
-	err = json.NewEncoder(out).Encode(r)
-	if r.Verdict == check.Violation {
-		return violated("%s: %s", r.Promise, r.Reason)
-	}
-	return err
+	return writeReport(out, r, r.Verdict, r.Promise, r.Reason)
 }

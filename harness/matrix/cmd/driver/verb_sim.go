@@ -3,7 +3,6 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -40,11 +39,7 @@ func runSim(c config, out io.Writer) error {
 			return err
 		}
 	}
-	err = json.NewEncoder(os.Stdout).Encode(r)
-	if err == nil && r.Verdict == check.Violation {
-		return violated("%s: %s", r.Checker, r.Reason)
-	}
-	return err
+	return writeReport(os.Stdout, r, r.Verdict, r.Checker, r.Reason)
 }
 
 // asExpected reports whether a run has broken the promise that its scenario must break, if any, and no
@@ -81,8 +76,5 @@ func simulate(c config) (*clustersim.Report, error) {
 	if err != nil || !c.shrink {
 		return r, err
 	}
-	if r = clustersim.Shrink(r); c.events {
-		return clustersim.Run(*r.Plan, true)
-	}
-	return r, nil
+	return clustersim.Shrink(r), nil
 }
