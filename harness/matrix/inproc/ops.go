@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 
 	"zeyrho/harness/rig/history"
@@ -97,6 +98,14 @@ func AnswerResult(r kv.Result, err error) history.Answer {
 	}
 	status := map[kv.Status]history.Status{kv.Done: history.Done, kv.Conflict: history.Conflict, kv.NotFound: history.Absent}
 	return history.Answer{Outcome: history.OK, Status: status[r.Status], Version: uint64(r.Version)}
+}
+
+// Find returns the item for key. If items lack that key, the item is absent.
+func Find(items []kv.Item, key string) kv.Item {
+	if i := slices.IndexFunc(items, func(it kv.Item) bool { return it.Key == key }); i >= 0 {
+		return items[i]
+	}
+	return kv.Item{Key: key}
 }
 
 // Scribble overwrites b, all the way to its capacity.

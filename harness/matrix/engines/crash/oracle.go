@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/matrix/inproc"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/durable"
@@ -88,7 +89,7 @@ func (b *oracle) add(q Request) bool {
 		e.Request = *c.last
 	}
 	if q.If {
-		e.Command = e.Command.IfVersion(find(c.seen, q.Key).Version)
+		e.Command = e.Command.IfVersion(inproc.Find(c.seen, q.Key).Version)
 	}
 	if q.Numbered && c.session != "" {
 		c.number++
@@ -151,7 +152,7 @@ func (b *oracle) compare(n, must int, items []kv.Item) error {
 	if same(b.after(n+1), items) {
 		return fmt.Errorf("%v was acknowledged, but is gone from the log; this time it had changed no key", e)
 	}
-	return fmt.Errorf("%v was acknowledged or read, but is gone: now %s", e, list([]kv.Item{find(items, e.Command.Key)}))
+	return fmt.Errorf("%v was acknowledged or read, but is gone: now %s", e, list([]kv.Item{inproc.Find(items, e.Command.Key)}))
 }
 
 // compareSessions checks that a store which has applied the whole log remembers the right sessions,
@@ -181,13 +182,6 @@ func remembered(r kv.Result, fresh bool, err error) string {
 		return "it is refused (" + err.Error() + ")"
 	}
 	return fmt.Sprintf("its answer was %v, version %d", r.Status, r.Version)
-}
-
-func find(items []kv.Item, key string) kv.Item {
-	if i := slices.IndexFunc(items, func(it kv.Item) bool { return it.Key == key }); i >= 0 {
-		return items[i]
-	}
-	return kv.Item{Key: key}
 }
 
 func same(a, b []kv.Item) bool {

@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/limits"
 	"zeyrho/harness/rig/memdisk"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
@@ -102,9 +103,14 @@ func (w *Deployment) addHost(group string, id node.ID) *host {
 	return h
 }
 
-// nodesOf returns the hosts that hold the data of a group.
+// nodes returns the hosts that hold data, which a control plane does not.
+func (w *Deployment) nodes() []*host {
+	return slicesx.Filter(w.hosts, func(h *host) bool { return h.id != plane })
+}
+
+// nodesOf returns the nodes of a group.
 func (w *Deployment) nodesOf(group string) []*host {
-	return slices.DeleteFunc(slices.Clone(w.hosts), func(h *host) bool { return h.group != group || h.id == plane })
+	return slicesx.Filter(w.nodes(), func(h *host) bool { return h.group == group })
 }
 
 // Client returns a client of the nodes at, URL[,URL...], that reads at level.

@@ -38,10 +38,7 @@ func (w *Deployment) Prepared() bool {
 // unrest describes something that is not at rest, or returns "".
 func (w *Deployment) unrest() string {
 	ends := map[string]node.Position{} // keyed by group
-	for _, h := range w.hosts {
-		if h.id == plane {
-			continue
-		}
+	for _, h := range w.nodes() {
 		counters, end, err := h.current().counters()
 		if err != nil {
 			return fmt.Sprintf("%s does not answer: %v", h.name(), err)

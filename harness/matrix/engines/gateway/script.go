@@ -125,10 +125,7 @@ func (x *exchange) holdReply(h *hold) {
 // out: see Rest.
 func (w *Deployment) Abandon(key string) {
 	const steps = 5 // too few to outwait a prepared transaction
-	for _, h := range w.hosts {
-		if h.id == plane {
-			continue
-		}
+	for _, h := range w.nodes() {
 		for n := range int64(steps) {
 			ctx, cancel := context.WithCancel(context.Background())
 			leaving := &countdownContext{Context: ctx, leave: cancel}

@@ -4,7 +4,6 @@ package txns
 import (
 	"context"
 	"math/rand/v2"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/matrix/inproc"
@@ -106,14 +105,6 @@ func (tx *Tx) Remove(key string) {
 	}
 }
 
-// itemIn returns what a page says about key.
-func itemIn(p kv.Page, key string) kv.Item {
-	if i := slices.IndexFunc(p.Items, func(it kv.Item) bool { return it.Key == key }); i >= 0 {
-		return p.Items[i]
-	}
-	return kv.Item{Key: key}
-}
-
 // ReadRange scans one page. It notes a read of each of keys that the page covers, found or not.
 func (tx *Tx) ReadRange(r kv.Range, keys []string) {
 	var p kv.Page
@@ -123,7 +114,7 @@ func (tx *Tx) ReadRange(r kv.Range, keys []string) {
 	for _, key := range keys {
 		onLaterPage := p.More && key > p.Items[len(p.Items)-1].Key
 		if strings.HasPrefix(key, r.Prefix) && key > r.After && !onLaterPage {
-			it := itemIn(p, key)
+			it := inproc.Find(p.Items, key)
 			tx.reads = append(tx.reads, history.Item{Key: key, Value: string(it.Value), Version: uint64(it.Version)})
 		}
 	}
