@@ -144,7 +144,7 @@ func (a *adapter) ScanReplicas() bool {
 	c.R.Rec.Phase(check.Quiet)
 	awaitConvergence(c)
 	for _, n := range c.Nodes {
-		c.R.RunWorkers(1, func(w *rig.Worker) {
+		c.R.RunWorker(func(w *rig.Worker) {
 			w.KnownNodes, w.Level = []int{n.ID}, "stale"
 			w.ScanAll()
 		})

@@ -21,7 +21,7 @@ func rowOf(shared cases.Case, cells []Cell) Scenario {
 			cells[i].Checkers = shared.Checkers
 		}
 	}
-	return Scenario{Name: shared.Name, Asks: shared.Asks, Cells: cells, IsCase: true}
+	return Scenario{Name: shared.Name, Asks: shared.Asks, Cells: cells}
 }
 
 // forColumns returns a copy of cell for each column. From the step that fixes it on, the cell must pass.

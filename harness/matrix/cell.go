@@ -66,10 +66,9 @@ func (c Cell) Repeats() bool {
 
 // Scenario is a row of the matrix.
 type Scenario struct {
-	Name   string
-	Asks   string // what it asks, in one sentence, unless a cell has its own question
-	Cells  []Cell
-	IsCase bool // the judge has the same test, under the same name; see package cases
+	Name  string
+	Asks  string // what it asks, in one sentence, unless a cell has its own question
+	Cells []Cell
 
 	isStress bool // it is not part of the matrix, but is there for whoever has time
 }

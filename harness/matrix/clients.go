@@ -111,7 +111,7 @@ func manyProcesses() Scenario {
 // sharedFileLoad has four processes increment a counter and write values that carry a checksum.
 func sharedFileLoad(r *rig.Run, faults ...rig.Fault) {
 	r.Load("warm-up", 4, func(w *rig.Worker) {
-		workload.Increments(r.Scaled(10), "counter")(w)
+		workload.Increments(r.Scaled(10))(w)
 		workload.Checksummed(r.Scaled(20), 64, workload.Keys(3))(w)
 	}, faults...)
 	r.ReadBack(append(workload.Keys(3), "counter")...)

@@ -7,7 +7,6 @@ import (
 
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/check"
-	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/real"
 	"zeyrho/harness/rig/workload"
 )
@@ -146,7 +145,7 @@ func readBehind(r *rig.Run) {
 
 // readLevelOfAnyNode returns the strongest read level that every node can serve.
 func readLevelOfAnyNode(r *rig.Run) string {
-	if feature.Failover.In(column(r)) {
+	if hasFailover(r) {
 		return "linearizable"
 	}
 	return "session"

@@ -161,7 +161,7 @@ func (r *Run) start() {
 	if r.job.Bare {
 		return
 	}
-	r.RunWorkers(1, func(w *Worker) {
+	r.RunWorker(func(w *Worker) {
 		w.Client() // the wait for the list begins once there is somebody to ask for it
 		began := time.Now()
 		op := w.Scan("", "", 0)

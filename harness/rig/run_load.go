@@ -54,13 +54,13 @@ func (r *Run) TryLoad(phase string, n int, body func(*Worker), faults ...Fault) 
 // FaultsPending reports whether some of the load's faults are still to come.
 func (r *Run) FaultsPending() bool { return r.faultsPending.Load() }
 
-// RunWorkers runs body with n workers, in the current phase, and waits for them all.
-func (r *Run) RunWorkers(n int, body func(*Worker)) {
-	r.tryRunWorkers(n, body)
+// RunWorker runs body with the first worker, in the current phase, and waits for it.
+func (r *Run) RunWorker(body func(*Worker)) {
+	r.tryRunWorkers(1, body)
 	r.ExitIfAborted()
 }
 
-// tryRunWorkers is like RunWorkers, but returns even if the run is over. A worker keeps its process from
+// tryRunWorkers runs body with n workers, and returns even if the run is over. A worker keeps its process from
 // one phase to the next, as long as it uses the same nodes.
 func (r *Run) tryRunWorkers(n int, body func(*Worker)) {
 	var all sync.WaitGroup
@@ -84,7 +84,7 @@ func (r *Run) ReadBack(keys ...string) {
 		}
 	})
 	if !r.adapter.ScanReplicas() {
-		r.RunWorkers(1, (*Worker).ScanAll)
+		r.RunWorker((*Worker).ScanAll)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 // Contended has eight users fight over four keys and a counter. If each was done before the next had
 // started, they fight again.
 func Contended(r *rig.Run) {
-	fight, count := workload.MixedOps(r.Scaled(20), workload.Keys(4)), workload.Increments(r.Scaled(5), "counter")
+	fight, count := workload.MixedOps(r.Scaled(20), workload.Keys(4)), workload.Increments(r.Scaled(5))
 	for range 5 {
 		r.Load("warm-up", 8, func(w *rig.Worker) {
 			fight(w)

@@ -62,11 +62,11 @@ func MixedStep(w *rig.Worker, keys []string) func(i int) {
 	}
 }
 
-// Increments adds one to a counter, n times.
-func Increments(n int, key string) func(*rig.Worker) {
+// Increments adds one to the key counter, n times.
+func Increments(n int) func(*rig.Worker) {
 	return func(w *rig.Worker) {
 		for i := 0; w.HasMoreWork(i, n); i++ {
-			Add(w, key, 1)
+			Add(w, "counter", 1)
 		}
 	}
 }
@@ -75,7 +75,7 @@ func Increments(n int, key string) func(*rig.Worker) {
 func WithCounting(n, times int, work func(*rig.Worker)) func(*rig.Worker) {
 	return func(w *rig.Worker) {
 		if w.N%n == 0 {
-			Increments(times, "counter")(w)
+			Increments(times)(w)
 		} else {
 			work(w)
 		}
