@@ -24,8 +24,8 @@ type checker struct {
 	root    string // absolute
 	refresh bool   // write the truth into the pages instead of complaining
 	depth   depth
-	change  *changeSet // only the blocks that it affects are run; nil means all
-	out     io.Writer  // gets a line for each page on which something was run
+	change  changeSet // only the pages that it concerns are run; nil means all
+	out     io.Writer // gets a line for each page on which something was run
 	bin     string
 
 	findings []string
@@ -51,14 +51,7 @@ func (c *checker) check(ctx context.Context, paths []string) (err error) {
 		}
 	}
 	c.left, c.verdicts = map[string]int{}, map[[sha256.Size]byte][]string{}
-
-	switch {
-	case c.depth == quotesDepth:
-		return c.runJobs(ctx, c.plan(paths, noBlock))
-	case c.change == nil:
-		return c.runJobs(ctx, c.plan(paths, everyBlock))
-	}
-	return c.checkNearestFirst(ctx, paths)
+	return c.runJobs(ctx, c.plan(paths))
 }
 
 func (c *checker) report(p *page, line int, format string, args ...any) {
@@ -77,7 +70,7 @@ func (c *checker) reportAt(file string, line int, format string, args ...any) {
 	c.findings = appendOnce(c.findings, strings.ReplaceAll(finding, c.root+"/", ""))
 }
 
-// appendOnce keeps a page that is checked twice from being listed twice.
+// appendOnce adds item unless list has it already.
 func appendOnce(list []string, item string) []string {
 	if slices.Contains(list, item) {
 		return list
@@ -136,15 +129,15 @@ func (c *checker) checkPage(ctx context.Context, s *stage, path string, j job) e
 	}
 	bodies := map[int][]string{}
 	for i, b := range p.blocks {
-		if !j.includes(p, b) {
+		if b.needsARun() && !j.isRun {
 			continue
 		}
 		if want, differs := c.checkBlock(ctx, s, p, b); differs {
 			bodies[i] = want
 		}
 	}
-	for _, b := range p.drawings() {
-		if j.includes(p, b) {
+	if j.isRun {
+		for _, b := range p.drawings() {
 			c.checkDrawing(ctx, s, p, b)
 		}
 	}
@@ -159,7 +152,7 @@ func (c *checker) checkPage(ctx context.Context, s *stage, path string, j job) e
 	if now, err := os.ReadFile(file); err != nil || !bytes.Equal(now, text) {
 		return fmt.Errorf("%s was changed by somebody else in the meantime and is left as it is: try again", path)
 	}
-	c.changed = appendOnce(c.changed, path)
+	c.changed = append(c.changed, path)
 	return textfile.Replace(file, p.with(bodies))
 }
 

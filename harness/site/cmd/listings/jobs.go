@@ -14,8 +14,8 @@ import (
 	"zeyrho/harness/util/progress"
 )
 
-// This file decides which blocks are checked. A choice picks among those that need a run, job.includes adds what
-// those build on, and leavesOut drops what would take too long or cannot run here.
+// This file decides which blocks are checked. newJob picks the pages that are run, and leavesOut drops
+// what would take too long or cannot run here.
 
 // depth says how much of a page is checked.
 type depth int
@@ -26,49 +26,42 @@ const (
 	fullDepth                // also the blocks in which the harness runs something
 )
 
-// A choice picks among the blocks that need a run. For those that a change affects, see indirect.go.
-type choice func(*page, block) bool
-
-func noBlock(*page, block) bool    { return false }
-func everyBlock(*page, block) bool { return true }
-
 // A job is a page, or the pages that share a reader's program.
 type job struct {
-	paths    []string
-	isChosen choice
-	runs     int  // how many of the chosen blocks are quick enough
-	replays  bool // a reader types one of those. Commands build on each other, so all the others are typed too
-}
-
-// includes reports whether the job checks b.
-func (j job) includes(p *page, b block) bool {
-	return !b.needsARun() || b.isTyped() && j.replays || j.isChosen(p, b)
+	paths   []string
+	isRun   bool // the blocks that need a run are checked too. Commands build on each other, so it is all or none
+	runs    int  // how many of those are quick enough
+	replays bool // a reader types one of them
 }
 
 // plan sorts the pages into jobs.
-func (c *checker) plan(paths []string, isChosen choice) (jobs []job) {
+func (c *checker) plan(paths []string) (jobs []job) {
 	for _, path := range paths {
 		together := replayedWith(path)
 		if !slices.ContainsFunc(jobs, func(j job) bool { return j.paths[0] == together[0] }) {
-			jobs = append(jobs, c.newJob(together, isChosen))
+			jobs = append(jobs, c.newJob(together))
 		}
 	}
 	return jobs
 }
 
-func (c *checker) newJob(paths []string, isChosen choice) job {
-	j := job{paths: paths, isChosen: isChosen}
+func (c *checker) newJob(paths []string) job {
+	j := job{paths: paths}
 	for _, path := range paths {
 		p, err := parsePage(path, strings.Join(linesOf(c.root, path), "\n"))
 		if err != nil {
 			continue // checkPage reports it
 		}
+		j.isRun = j.isRun || c.change == nil || c.change.concerns(p)
 		for _, b := range slices.Concat(p.blocks, p.drawings()) {
-			if b.needsARun() && isChosen(p, b) && !c.takesTooLong(b) {
+			if b.needsARun() && !c.takesTooLong(b) {
 				j.runs++
 				j.replays = j.replays || b.isTyped()
 			}
 		}
+	}
+	if !j.isRun || c.depth == quotesDepth {
+		return job{paths: paths}
 	}
 	return j
 }

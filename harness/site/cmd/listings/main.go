@@ -55,8 +55,8 @@
 // make stale is -quotes. It runs no block, but it also checks whatever else names the steps' code:
 // planted bugs, starters, stories, plays, counterparts.txt, and names in prose and comments.
 //
-// make refresh is -refresh -changed. It renews every listing, but runs only the blocks that depend on
-// a changed file, through the paths in their commands and Go's imports. See inputs.go.
+// make refresh is -refresh -changed. It renews every listing, but runs only the pages that have changed
+// or that name a changed file.
 package main
 
 import (
@@ -67,13 +67,11 @@ import (
 	"os/signal"
 	"slices"
 	"syscall"
-
-	"zeyrho/harness/lab/change"
 )
 
 func main() {
 	refresh := flag.Bool("refresh", false, "rewrite the blocks that differ, instead of complaining")
-	changed := flag.Bool("changed", false, "run only the blocks that your change affects: what differs from origin/main, or else the last commit")
+	changed := flag.Bool("changed", false, "run only the pages that have changed or name a changed file, since origin/main or else in the last commit")
 	full := flag.Bool("full", false, "also check the blocks in which the harness runs something, which takes minutes")
 	quotes := flag.Bool("quotes", false, "check only quoted code, links and whatever names the steps' code, which takes seconds")
 	flag.Usage = func() {
@@ -116,7 +114,7 @@ func (c *checker) checkHere(ctx context.Context, pages []string, onlyChanged boo
 		return err
 	}
 	if onlyChanged {
-		c.narrow(ctx)
+		c.change = c.findChange(ctx)
 	}
 	if err := c.check(ctx, pages); err != nil {
 		return err
@@ -125,21 +123,6 @@ func (c *checker) checkHere(ctx context.Context, pages []string, onlyChanged boo
 		return c.checkReferences(ctx)
 	}
 	return nil
-}
-
-// narrow limits c to what the contributor has changed, if git can tell, and says so.
-func (c *checker) narrow(ctx context.Context) {
-	baseline, files, err := change.Unpublished(ctx, c.root)
-	ch := &changeSet{root: c.root, baseline: baseline, files: files}
-	if err == nil {
-		err = ch.listPackages(ctx)
-	}
-	if err != nil {
-		fmt.Fprintf(c.out, "Running everything, because there is no telling what has changed: %v.\n", err)
-		return
-	}
-	c.change = ch
-	fmt.Fprintf(c.out, "Files that differ from %s: %d. Running what they affect; ALL=1 runs everything.\n", baseline.Name, len(files))
 }
 
 // summary returns the last line.
