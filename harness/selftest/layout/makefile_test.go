@@ -108,6 +108,14 @@ func TestOurTestsDoNotInheritAReadersSettings(t *testing.T) {
 	assert.Equal(t, "<>\n", typeAtMakefile(t, "MINE=../other RUN=store ONLY=kill SEED=alice make test"))
 }
 
+func TestAVerbWithoutItsNumberSaysWhatToType(t *testing.T) {
+	for _, verb := range regexp.MustCompile(`(?m)^([a-z]+)-%:`).FindAllStringSubmatch(typeAtMakefile(t, "cat Makefile"), -1) {
+		if verb[1] != "break" { // it lists its experiments
+			assert.Contains(t, typeAtMakefile(t, "! make "+verb[1]+" 5"), "needs a hyphen and a number")
+		}
+	}
+}
+
 func TestHelpFitsOneScreen(t *testing.T) {
 	help := typeAtMakefile(t, "make")
 	assert.Less(t, strings.Count(help, "\n"), 24)
