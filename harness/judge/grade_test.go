@@ -225,6 +225,18 @@ func TestAnInterruptedRunGoesOnWhereItStopped(t *testing.T) {
 	assert.Equal(t, "ada bob bob-changed cy ada bob-changed cy", startsAfter(), "after a complete run, the next starts afresh")
 }
 
+func TestAReportThatCannotBeWrittenEndsTheRunAfterTheFirstStore(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	for _, name := range []string{"ada", "bob"} {
+		writeSubmission(t, dir, name, "echo "+name+" >>../starts; exit 1")
+	}
+	said, err := harnessCommand(t, dir, "grade", "-markdown", "ada", "ada", "bob", "--", "sh", "start.sh").CombinedOutput()
+	require.Error(t, err)
+	assert.Equal(t, 1, strings.Count(string(said), "is a directory"), string(said))
+	assert.Equal(t, "ada\n", testdir.Text(t, filepath.Join(dir, "starts")))
+}
+
 func TestGradeRefusesWhatMakesNoSense(t *testing.T) {
 	for args, want := range map[string]string{
 		".":                                "how do they start",
