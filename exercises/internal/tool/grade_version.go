@@ -90,6 +90,9 @@ func moveToToday(e exercise.Exercise, commit string) (obstacle string, err error
 	// A transplant leaves some of her code behind, and might thereby repair it.
 	if _, broken := sh(`cd "$1"; git reset --quiet --hard; git restore --source="$2" --staged --worktree .
 		git restore --source=FETCH_HEAD --staged --worktree -- "$3/*.go" ":!*_test.go"; go build "./$3"`, gradeTree, commit, e.Package); broken != nil {
+		if lacksLibraries(gradeTree) {
+			return "Go cannot compile it here without that release's libraries", nil
+		}
 		return "its package " + e.Package + " is missing or does not compile", nil
 	}
 	t, err := newTransplant(e, commit)

@@ -66,6 +66,11 @@ func TestWorkWhoseLibrariesAreMissingIsNotJudgedAndTheReasonSaysSo(t *testing.T)
 
 	d.intercept("go", "-o .build/exercises ", "exit 1")
 	require.Regexp(t, `(?s)not judged.*cannot download.*git archive \w{12} go.mod`, d.run(d.tool, "grade", "1.1", clone))
+
+	d.intercept("go", "build ./steps/", "exit 1")
+	said := d.run(d.tool, "grade", "1.1", clone)
+	require.Contains(t, said, "without that release's libraries")
+	require.NotContains(t, said, "does not compile")
 }
 
 func TestAClassSharesTheProgramsThatJudgeIt(t *testing.T) {
