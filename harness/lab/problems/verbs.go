@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,7 +62,7 @@ not be marked. To get a sheet: go run ./harness problems -h`)
 	if len(files) == 0 {
 		return cmdline.ExitUsage, errors.New("which sheet? Name its file, or a folder of sheets; see -h")
 	}
-	if err := spreadsheet.CheckName(*csvFile); err != nil {
+	if err := cmp.Or(spreadsheet.CheckName(*csvFile), spreadsheet.CheckBOM(*csvFile, *withBOM)); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	var class []submission

@@ -241,6 +241,12 @@ func TestTheTableNeverReplacesASheet(t *testing.T) {
 	assert.Equal(t, text, testdir.Text(t, file))
 }
 
+func TestAByteOrderMarkNeedsATable(t *testing.T) {
+	status, err := markSheets(&strings.Builder{}, []string{"-bom", save(t, "a sheet")})
+	require.ErrorContains(t, err, "name one")
+	assert.Equal(t, cmdline.ExitUsage, status)
+}
+
 func TestABadCommandLinePrintsNoSheet(t *testing.T) {
 	for _, args := range [][]string{{}, {"9"}, {"7", "8"}, {"-seed", " ", "7"}, {"-seed", "a\x1bb", "7"}, {"-seed", strings.Repeat("x", 65), "7"}} {
 		var out strings.Builder
