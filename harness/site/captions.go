@@ -3,18 +3,8 @@ package site
 import (
 	"fmt"
 	"html"
-	"regexp"
 	"strings"
 )
-
-// footnote matches a line below a listing that links to its file, for readers of the repository.
-var footnote = regexp.MustCompile(`^<sup>\[[^\]]+\]\(([^)#]+)\)</sup>$`)
-
-// repeatsCaption reports whether a line only links to the file that a listing's caption has named.
-func repeatsCaption(page, line, file string) bool {
-	m := footnote.FindStringSubmatch(line)
-	return m != nil && linkedFile(page, m[1]) == file
-}
 
 // caption returns the lines that name a listing's file and link to its place there. It returns none if
 // the file is missing, as a solution may be in a class's copy.

@@ -16,6 +16,7 @@ var (
 	stillPart    = regexp.MustCompile("(?ms)^```.*?^```$|^\\S.*?$(?:\n\\S.*?$)*") // a listing, or a paragraph
 	stillPicture = regexp.MustCompile(`^!\[(.*)\]\((\S+)\)$`)
 	stillCaption = regexp.MustCompile(`^\*\*\d+\. .*?\*\*`)
+	stillOrigin  = regexp.MustCompile(`^<sup>\[[^\]]+\]\(([^)#]+)\)</sup>$`) // the link below a listing
 	pictureSize  = regexp.MustCompile(`width="[\d.]+" height="[\d.]+"`)
 )
 
@@ -78,7 +79,7 @@ func (r *playReader) read(part string) (ok bool) {
 }
 
 func (r *playReader) addTo(f *frame, part string) {
-	switch file := footnote.FindStringSubmatch(part); {
+	switch file := stillOrigin.FindStringSubmatch(part); {
 	case strings.HasPrefix(part, "```"):
 		r.listing = strings.Split(part, "\n")
 	case file != nil:

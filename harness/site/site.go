@@ -4,7 +4,7 @@
 // the site, Write makes a copy in which
 //
 //   - every file that is linked to has a page, and every directory has a list of its files;
-//   - every listing names its file, once, and links to its line there;
+//   - every listing names its file, and links to its line there;
 //   - a lab's edit links to its line, and the file's page links back to the edit's section;
 //   - every play has its frames next to their words;
 //   - every recorded run has its page, linked from the matrix and from the chapter that shows it;

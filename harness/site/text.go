@@ -74,35 +74,27 @@ func (s *Site) lines(name, text string) string {
 
 	var out []string
 	var above directive
-	captioned := "" // the file of the last listing, until other text follows it
 	lines := strings.Split(text, "\n")
 	for i := 0; i < len(lines); i++ {
-		line := lines[i]
-		switch code, isCode := fenced[i]; {
-		case isCode:
+		if code, isCode := fenced[i]; isCode {
 			block := strings.Split(strings.TrimSuffix(code.Source(), "\n"), "\n")
-			captioned = ""
 			if above.verb == "code" {
-				captioned = above.arg
-				out = append(out, s.caption(name, captioned, block[1:len(block)-1])...)
+				out = append(out, s.caption(name, above.arg, block[1:len(block)-1])...)
 			}
 			out = append(out, s.block(name, block, above)...)
 			above = directive{}
 			i += len(block) - 1
-		case repeatsCaption(name, line, captioned):
-		default:
-			if line != "" {
-				captioned = ""
-			}
-			if m := directiveLine.FindStringSubmatch(line); m != nil {
-				above = directive{m[1], m[2]}
-			}
-			if strings.HasPrefix(line, "![") && strings.HasSuffix(line, "("+matrixFile+")") {
-				line = s.matrix()
-			}
-			line = linked.ReplaceAllStringFunc(line, func(link string) string { return s.link(name, link) })
-			out = append(out, s.enrichPicture(name, line))
+			continue
 		}
+		line := lines[i]
+		if m := directiveLine.FindStringSubmatch(line); m != nil {
+			above = directive{m[1], m[2]}
+		}
+		if strings.HasPrefix(line, "![") && strings.HasSuffix(line, "("+matrixFile+")") {
+			line = s.matrix()
+		}
+		line = linked.ReplaceAllStringFunc(line, func(link string) string { return s.link(name, link) })
+		out = append(out, s.enrichPicture(name, line))
 	}
 	return strings.Join(out, "\n")
 }

@@ -127,13 +127,10 @@ func (r *recording) moveAt(index int) span {
 // findLine returns the index of the event with which a frame's line begins to run.
 func (r *recording) findLine(f Frame, move span, file string, number int) (int, error) {
 	var runs []int
-	node, site := "", -1 // a line may have several sites, and the first is the statement
+	site := -1 // a line may have several sites, and the first is the statement
 	for i := move.from; i < move.to; i++ {
 		e := r.Events[i]
-		if e.Kind == storyrun.Turn {
-			node = e.Text
-		}
-		if e.Kind != storyrun.Line || f.Node != "" && node != f.Node {
+		if e.Kind != storyrun.Line {
 			continue
 		}
 		if s := r.program.Sites[e.Site]; s.File == file && s.Line == number && (site < 0 || site == e.Site) {

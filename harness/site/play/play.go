@@ -66,7 +66,6 @@ type Frame struct {
 
 	Function string   // the function to list, as package zoo names it; may be empty
 	Line     string   // a piece of the line to light, which must run during the move
-	Node     string   // if set, the line counts only in this node's turns
 	Time     int      // which of the line's runs is meant: 2 is the second
 	Keep     []string // the parts of the body to list, as Cut takes them; only for a long function
 	NoValues bool     // if set, the lit line has no note, because its values would tell nothing
@@ -169,8 +168,8 @@ func (f Frame) check(mustAsk bool) error {
 		return errors.New(`the last frame before "without" asks, and no other`)
 	case f.Function == "" && (f.Line != "" || len(f.Keep) > 0):
 		return errors.New("line and keep need a function")
-	case f.Line == "" && (f.Node != "" || f.Time != 0):
-		return errors.New("node and time need a line")
+	case f.Line == "" && f.Time != 0:
+		return errors.New("time needs a line")
 	}
 	return nil
 }

@@ -20,7 +20,6 @@ frames:
   - move: "deliver #2"
     function: replication.Replication.receiveAppend
     line: "fromLeader :="
-    node: n2
     headline: n2 hears from n1.
     ask: Well?
 without:
@@ -29,7 +28,6 @@ with:
   - move: "deliver #2"
     function: replication.Replication.receiveAppend
     line: "fromLeader :="
-    node: n2
     headline: It refuses.
 ending: That is fencing.
 `
@@ -81,9 +79,9 @@ func TestTheLastFrameWithoutTheRuleShowsTheHarm(t *testing.T) {
 func TestAPlayThatTheRunDoesNotBearOutIsRefused(t *testing.T) {
 	for _, c := range []struct{ old, fresh, want string }{
 		{`line: "fromLeader :="`, "line: r.noteLeader(m)", `the line "r.noteLeader(m)" ran 0 times`},
-		{"node: n2", "node: n3", "ran 0 times"},
-		{"node: n2", "node: n2\n    arrived: [you have my vote]", "no message with"},
-		{"node: n2", "node: n2\n    server: the cloud", "has no panel"},
+		{"ask: Well?", "ask: Well?\n    time: 9", "ran 1 times"},
+		{"ask: Well?", "ask: Well?\n    arrived: [you have my vote]", "no message with"},
+		{"ask: Well?", "ask: Well?\n    server: the cloud", "has no panel"},
 		{`line: "fromLeader :="`, "line: return", "must be in one line"},
 		{`"deliver #2"`, "deliver", "2 moves begin with"},
 		{"ask: Well?", "ask: Well?\n    picture: move", "differs before the question"},
