@@ -94,7 +94,7 @@ func restartsOf(h history.History) (began []int64) {
 func spansRestart(f check.Finding, h history.History) bool {
 	end := rafttrace.EndOf(h, f.Ops)
 	return slices.ContainsFunc(restartsOf(h), func(restart int64) bool {
-		return restart < end && slices.ContainsFunc(rig.OpsOf(h, f), func(op history.Op) bool { return op.Call < restart })
+		return restart < end && slices.ContainsFunc(check.Cited(h, f), func(op history.Op) bool { return op.Call < restart })
 	})
 }
 
@@ -131,8 +131,8 @@ func (t *options) hintForCluster(own guide.Hints, f check.Finding, out rig.Outco
 	}
 	checked := rulesChecked(h)
 	lost := hasViolation(out, cause.DurabilityChecker) || hasViolation(out, cause.VersionsChecker) // a version that is used twice is a lost write, too
-	readAlone := slices.ContainsFunc(rig.OpsOf(h, f), func(op history.Op) bool { return op.Phase == cause.PhaseAlone })
-	blamesRead := slices.ContainsFunc(rig.OpsOf(h, f), func(op history.Op) bool { return op.Kind == history.Get })
+	readAlone := slices.ContainsFunc(check.Cited(h, f), func(op history.Op) bool { return op.Phase == cause.PhaseAlone })
+	blamesRead := slices.ContainsFunc(check.Cited(h, f), func(op history.Op) bool { return op.Kind == history.Get })
 	staleRead := f.Checker == cause.LinearizabilityChecker && blamesRead
 	suspectElection := t.mayElect() && lost && !checked
 	ownAllowsElection := own.WrongData == hintQuorum || own.EndsInElection
@@ -178,7 +178,7 @@ func forgotSession(f check.Finding, h history.History) bool {
 // hintForDurability looks at the operations of a violation of durability: the read that went wrong and,
 // if there is one, the write that it should have seen.
 func hintForDurability(f check.Finding, h history.History) string {
-	for _, op := range rig.OpsOf(h, f) {
+	for _, op := range check.Cited(h, f) {
 		switch {
 		case op.Kind == history.Delete && readOtherVersion(h): // a replay that lacks a delete renumbers the later writes, too
 			return guide.Unproven(hintLostDelete + " " + hintReplayOrder)

@@ -111,7 +111,7 @@ func sentMessage(h history.History, kind raftwatch.Kind) *history.Event {
 // involvesTxn reports whether a transaction has written a key that shows f, or came before a start that failed.
 func involvesTxn(f check.Finding, h history.History) bool {
 	blamed := map[string]bool{}
-	for _, op := range rig.OpsOf(h, f) {
+	for _, op := range check.Cited(h, f) {
 		blamed[op.Key] = true
 	}
 	return slices.ContainsFunc(h.Ops, func(op history.Op) bool {

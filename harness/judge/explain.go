@@ -60,7 +60,7 @@ func findingSentence(f check.Finding, out rig.Outcome) string {
 // involvesConflict reports whether an operation that shows f met a conflict, or may have been due one
 // according to the model.
 func involvesConflict(f check.Finding, h history.History) bool {
-	return slices.ContainsFunc(rig.OpsOf(h, f), func(op history.Op) bool {
+	return slices.ContainsFunc(check.Cited(h, f), func(op history.Op) bool {
 		return op.Status == history.Conflict || f.Checker == cause.ModelChecker && op.If != nil
 	})
 }
@@ -195,7 +195,7 @@ func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, f
 	if f.Verdict == check.Violation {
 		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")
 	}
-	if blamed := rig.OpsOf(out.History, f); len(blamed) > 0 && f.Checker == cause.LinearizabilityChecker {
+	if blamed := check.Cited(out.History, f); len(blamed) > 0 && f.Checker == cause.LinearizabilityChecker {
 		key := describe.WordExcerpt(blamed[0].Key)
 		lines = append(lines, fmt.Sprintf("Draw it:  %s judge -html %s -key %s %s",
 			cmp.Or(t.host.Harness, cmdline.Harness()), describe.Word(cmdline.Output("key.html")), key, describe.Word(file)))

@@ -45,7 +45,6 @@ type Cell struct {
 	// short. Otherwise, from step 06 on, they take many.
 	Lazy   bool
 	Groups bool // there are two clusters, and each has some of the keys
-	Bare   bool // skip the initial check that the store is empty
 
 	// Run makes the history. The store has been started and is empty. If the harness cannot
 	// do its work, the verdict is inconclusive: see rig.Run.Must.

@@ -40,7 +40,7 @@ func movingBank() Scenario {
 		Name: "moving-bank",
 		Asks: "Accounts move between groups while money moves between accounts. Movers die halfway, and so do leaders: is the total always right?",
 		Cells: append(forColumns(feature.Transactions.Columns(), whileMoving("moving-transfers", bank)), Cell{
-			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: moveAndDie,
+			Column: "08", World: Real, Expect: Pass, Groups: true, Run: moveAndDie,
 			Checkers: []check.Checker{workload.AnsweredWithoutFaults, bank, listsOnly(check.Isolation), check.Witness("shares"), workedAfterMove},
 		}),
 	}

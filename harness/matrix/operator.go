@@ -148,7 +148,7 @@ func operatorsDay() Scenario {
 		Name: "operators-day",
 		Asks: "An operator sets up two groups, moves their border, restores one from a copy, replaces its node and adds a third: does the shell do what it says, are mistakes refused, and does everybody find the new nodes?",
 		Cells: []Cell{{
-			Column: "08", World: Real, Expect: Pass, Bare: true, StartsNothing: true, Run: operateGroups,
+			Column: "08", World: Real, Expect: Pass, StartsNothing: true, Run: operateGroups,
 			Checkers: []check.Checker{check.Witness("refusal"), check.Witness("shell"), check.Witness("addresses"), check.Witness("drain")},
 		}},
 	}

@@ -141,7 +141,7 @@ func (rn *Runner) Execute(ctx context.Context, scenario string, c Cell, seed uin
 	out := rig.Execute(ctx, rig.Job{
 		Header: history.Header{Scenario: scenario, Column: c.Column, World: c.World, Seed: seed},
 		Dir:    filepath.Join(rn.dir, strings.Join(rn.env, " "), fmt.Sprintf("%s-%s-%s-%d", scenario, c.Column, c.World, seed)),
-		Env:    rn.env, Size: rn.size, Timeout: timeout, Bare: c.Bare, Simulated: !startsProgram(c.Column, c.World),
+		Env:    rn.env, Size: rn.size, Timeout: timeout, Bare: c.Groups || c.StartsNothing, Simulated: !startsProgram(c.Column, c.World),
 		Adapter: a.attach, Run: a.runCell, Judge: a.judge,
 	})
 	out.CPU += time.Duration(metered.cpu.Load())

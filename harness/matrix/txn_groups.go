@@ -20,7 +20,7 @@ func prepareAndKill() Scenario {
 		Name: "promise-and-kill",
 		Asks: "Money moves between two groups. Clients die halfway, so do both leaders, and then a whole group goes down: is the total always right? Is anybody left waiting for the dead?",
 		Cells: []Cell{{
-			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: prepareAndDie,
+			Column: "08", World: Real, Expect: Pass, Groups: true, Run: prepareAndDie,
 			Checkers: []check.Checker{
 				workload.AnsweredWithoutFaults, check.Bank("acct-", 0, "faults", check.Quiet), listsOnly(check.Isolation), check.Witness("blocked"),
 				check.Coverage(check.Need{Unknown: 1, Kinds: map[history.Kind]int{history.Txn: 40, history.Scan: 3}, Faults: []string{"its replies are lost", "kill -9 between prepare and commit", "the whole group is away"}}),

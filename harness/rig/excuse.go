@@ -119,7 +119,7 @@ func waitsOf(h *history.History, f check.Finding) (waits []wait) {
 	if i := slices.IndexFunc(h.Events, isAssertion); i >= 0 {
 		return waitsOfEvent(h.Events[i])
 	}
-	for _, op := range OpsOf(*h, f) {
+	for _, op := range check.Cited(*h, f) {
 		if !unanswered(op) {
 			return nil
 		}

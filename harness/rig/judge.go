@@ -62,11 +62,6 @@ func judgeFirstComplaints(h *history.History, checkers []check.Checker, planned 
 	return slices.Concat(panics, findings, ends)
 }
 
-// OpsOf returns the operations that show f, in the order of the history.
-func OpsOf(h history.History, f check.Finding) []history.Op {
-	return slices.DeleteFunc(slices.Clone(h.Ops), func(op history.Op) bool { return !slices.Contains(f.Ops, op.ID) })
-}
-
 // describeCrash returns the sentence for the event of a crash.
 func describeCrash(h *history.History, e history.Event) string {
 	if h.Header.Column == feature.YourServer && e.Node == ServerName {

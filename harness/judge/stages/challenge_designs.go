@@ -68,7 +68,7 @@ func (t Test) SequelThatShows(f check.Finding, h history.History) (sequel Test, 
 	}
 	isLater := func(op history.Op) bool { return op.Call >= h.Events[i].At }
 	hasEndedRun := slices.Contains([]string{cause.ChallengeChecker, cause.OverdueChecker, cause.HarnessChecker}, f.Checker)
-	if !hasEndedRun && !slices.ContainsFunc(rig.OpsOf(h, f), isLater) {
+	if !hasEndedRun && !slices.ContainsFunc(check.Cited(h, f), isLater) {
 		return Test{}, ""
 	}
 	return *t.sequel, h.Events[i].Text

@@ -18,7 +18,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"zeyrho/harness/matrix"
-	"zeyrho/harness/matrix/driverout"
 	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/check"
@@ -253,5 +252,5 @@ func (b *Batch) runJob(ctx context.Context, j Job, suffix string) (Run, error) {
 
 // Judged returns the run of j that had this outcome.
 func Judged(j Job, out rig.Outcome) Run {
-	return Run{result.New(j.Scenario, j.Cell, j.Seed, out.Findings), j, out.Findings, driverout.Cited(out.History, out.Findings)}
+	return Run{result.New(j.Scenario, j.Cell, j.Seed, out.Findings), j, out.Findings, check.Cited(out.History, out.Findings...)}
 }

@@ -5,12 +5,9 @@
 package driverout
 
 import (
-	"slices"
 	"time"
 
 	"zeyrho/harness/rig/check"
-	"zeyrho/harness/rig/history"
-	"zeyrho/harness/util/slicesx"
 )
 
 // Explore sums up all schedules of a store's programs.
@@ -51,10 +48,3 @@ type Moment struct {
 // Pages holds the time it takes to list one page: first of a small map, then of a map with ten
 // times as many keys.
 type Pages [2]time.Duration
-
-// Cited returns the operations of h that show one of the findings.
-func Cited(h history.History, findings []check.Finding) []history.Op {
-	return slicesx.Filter(h.Ops, func(op history.Op) bool {
-		return slices.ContainsFunc(findings, func(f check.Finding) bool { return slices.Contains(f.Ops, op.ID) })
-	})
-}

@@ -151,3 +151,10 @@ func (f Finding) during(waits ...[2]int64) Finding {
 func (name finder) inconclusive(format string, args ...any) Finding {
 	return Finding{Checker: string(name), Verdict: Inconclusive, Reason: fmt.Sprintf(format, args...)}
 }
+
+// Cited returns the operations that show one of the findings, in the order of h.
+func Cited(h history.History, findings ...Finding) []history.Op {
+	return slicesx.Filter(h.Ops, func(op history.Op) bool {
+		return slices.ContainsFunc(findings, func(f Finding) bool { return slices.Contains(f.Ops, op.ID) })
+	})
+}

@@ -9,7 +9,6 @@ import (
 
 	"zeyrho/harness/judge/fixture"
 	"zeyrho/harness/judge/requests"
-	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/curl"
@@ -164,7 +163,7 @@ const caseEvent = "case"
 
 // CaseOf describes the case whose key a checker's finding is about, or returns "".
 func CaseOf(f check.Finding, h history.History) string {
-	for _, op := range rig.OpsOf(h, f) {
+	for _, op := range check.Cited(h, f) {
 		key := op.Key
 		if len(op.Writes) > 0 {
 			key = op.Writes[0].Key

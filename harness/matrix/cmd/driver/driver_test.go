@@ -35,7 +35,7 @@ func drive(t *testing.T, args ...string) (history.History, error) {
 	c, err := parse(args[0], append(args[1:], "-dir", t.TempDir()))
 	require.NoError(t, err)
 	var out bytes.Buffer
-	failure := verbs()[args[0]].run(c, &out)
+	failure := verbs()[args[0]](c, &out)
 	h, err := history.Read(&out)
 	require.NoError(t, err)
 	require.NoError(t, history.Validate(h))

@@ -16,7 +16,7 @@ func reportOf(t *testing.T, into any, args ...string) error {
 	c, err := parse(args[0], args[1:])
 	require.NoError(t, err)
 	var out bytes.Buffer
-	failure := verbs()[args[0]].run(c, &out)
+	failure := verbs()[args[0]](c, &out)
 	require.NoError(t, json.Unmarshal(out.Bytes(), into), failure)
 	return failure
 }

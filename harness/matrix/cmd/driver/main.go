@@ -108,26 +108,23 @@ func (c config) faultsPending() bool {
 }
 
 // verb is one of the driver's commands.
-type verb struct {
-	short string
-	run   func(config, io.Writer) error
-}
+type verb func(config, io.Writer) error
 
 func verbs() map[string]verb {
 	all := map[string]verb{
-		"model":      {"one goroutine asks step 01 for everything, and scribbles over every buffer", runModel},
-		"goroutines": {"several goroutines share one store (-store)", runGoroutines},
-		"handles":    {"two processes share a mapped file, and one of them has it open twice", runHandles},
-		"explore":    {"run the code of step 02 (-what) in every order", runExplore},
-		"crash":      {"cut the power of step 04 at every moment, or let its disk fail (-what)", runCrash},
-		"held":       {"look at a store of step 04, or a node of step 05, while its disk hangs (-what)", runHeld},
-		"pages":      {"list one page of a small store and of a large one (-column)", runPages},
-		"fill":       {"write to the same keys of step 04 over and over, and open it again", runFill},
+		"model":      runModel,
+		"goroutines": runGoroutines,
+		"handles":    runHandles,
+		"explore":    runExplore,
+		"crash":      runCrash,
+		"held":       runHeld,
+		"pages":      runPages,
+		"fill":       runFill,
 
 		// The verbs above run these in separate processes, which may crash.
-		"in-goroutines": {"", inGoroutines},
-		"in-handles":    {"", inHandles},
-		"servant":       {"", runPeer},
+		"in-goroutines": inGoroutines,
+		"in-handles":    inHandles,
+		"servant":       runPeer,
 	}
 	maps.Copy(all, simVerbs)
 	maps.Copy(all, clusterVerbs)
@@ -137,22 +134,13 @@ func verbs() map[string]verb {
 func main() { os.Exit(run(os.Args[1:])) }
 
 func run(args []string) int {
-	if len(args) == 0 || args[0] == "-h" || args[0] == "help" {
-		usage(os.Stdout)
-		return exitDone
-	}
-	v, ok := verbs()[args[0]]
-	if !ok {
-		fmt.Fprintf(os.Stderr, "driver: no command %q\n", args[0])
-		usage(os.Stderr)
+	if len(args) == 0 || verbs()[args[0]] == nil {
+		fmt.Fprintf(os.Stderr, "driver: name one of the commands %v. Each lists its flags with -h.\n", slices.Sorted(maps.Keys(verbs())))
 		return exitTrouble
 	}
 	c, err := parse(args[0], args[1:])
 	if err == nil {
-		if v.short == "" {
-			followParent()
-		}
-		err = withOutput(c, v.run)
+		err = withOutput(c, verbs()[args[0]])
 	}
 	if err == nil || errors.Is(err, flag.ErrHelp) {
 		return exitDone
@@ -162,16 +150,6 @@ func run(args []string) int {
 		return exitViolation
 	}
 	return exitTrouble
-}
-
-func usage(w io.Writer) {
-	fmt.Fprint(w, "usage: driver COMMAND [flags]\n\n")
-	for _, name := range slices.Sorted(maps.Keys(verbs())) {
-		if v := verbs()[name]; v.short != "" {
-			fmt.Fprintf(w, "  %-10s  %s\n", name, v.short)
-		}
-	}
-	fmt.Fprint(w, "\nEach command lists its flags with -h.\n")
 }
 
 func parse(name string, args []string) (config, error) {
@@ -220,7 +198,7 @@ func parse(name string, args []string) (config, error) {
 }
 
 // withOutput runs a verb with the writer that -out asks for.
-func withOutput(c config, run func(config, io.Writer) error) error {
+func withOutput(c config, run verb) error {
 	if c.out == "" {
 		return run(c, os.Stdout)
 	}

@@ -53,6 +53,7 @@ func runGoroutines(c config, out io.Writer) error {
 
 // inGoroutines runs in the child process, which the store may well crash.
 func inGoroutines(c config, out io.Writer) error {
+	followParent()
 	s, err := c.open()
 	if err != nil {
 		return err

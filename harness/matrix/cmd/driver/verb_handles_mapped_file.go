@@ -33,6 +33,7 @@ func runHandles(c config, out io.Writer) error {
 // inHandles runs in the first process. It starts the second and talks to it through a pipe, so that
 // the whole history is timed by one clock.
 func inHandles(c config, out io.Writer) error {
+	followParent()
 	rec := boxRecorder(out)
 	first, err := c.open()
 	if err != nil {
@@ -119,6 +120,7 @@ func (s *peerProcess) end() error {
 
 // runPeer runs in the second process.
 func runPeer(c config, out io.Writer) error {
+	followParent()
 	s, err := mapped.Open(c.mappedFile(), 0)
 	if err != nil {
 		return err

@@ -9,7 +9,6 @@ import (
 	"runtime"
 	"strings"
 
-	"zeyrho/harness/matrix/driverout"
 	"zeyrho/harness/matrix/engines/clustersim"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
@@ -17,8 +16,8 @@ import (
 )
 
 var simVerbs = map[string]verb{
-	"sim":     {"let a cluster of steps 05 to 08 live in a simulated world (-scenario)", runSim},
-	"gateway": {"put the real clients and servers of steps 05 to 08 behind a bad gateway (-what)", runGateway},
+	"sim":     runSim,
+	"gateway": runGateway,
 }
 
 // runSim runs a cluster in a simulated world. The history goes to -out, and a report as JSON to standard
@@ -33,7 +32,7 @@ func runSim(c config, out io.Writer) error {
 	if c.out != "" {
 		h := *r.History
 		if c.cited && asExpected(r) {
-			h = history.History{Header: h.Header, Ops: driverout.Cited(h, r.Findings)}
+			h = history.History{Header: h.Header, Ops: check.Cited(h, r.Findings...)}
 		}
 		if err := history.Write(out, h); err != nil {
 			return err
