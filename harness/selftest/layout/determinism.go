@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"zeyrho/harness/matrix/determinism"
-	"zeyrho/harness/util/slicesx"
 )
 
 // DriverPackages are the packages from step 05 on that hold the clocks, goroutines and sockets that
@@ -46,11 +45,4 @@ func NodesAreKnown(t *Tree) (found []string) {
 		}
 	}
 	return found
-}
-
-// Determinism returns the breaches of the rules in packages of the module at
-// root.
-func Determinism(root string, packages []determinism.Package) ([]string, error) {
-	breaches, err := determinism.Find(root, packages, func(string) bool { return true })
-	return slicesx.Map(breaches, determinism.Breach.String), err
 }

@@ -12,10 +12,17 @@ import (
 
 	"zeyrho/harness/matrix/determinism"
 	"zeyrho/harness/selftest/layout"
+	"zeyrho/harness/util/slicesx"
 )
 
+// breachesIn returns the breaches in all those packages of the module at root, in words.
+func breachesIn(root string, packages []determinism.Package) ([]string, error) {
+	found, err := determinism.Find(root, packages, func(string) bool { return true })
+	return slicesx.Map(found, determinism.Breach.String), err
+}
+
 func TestANodeDoesTheSameEveryTime(t *testing.T) {
-	found, err := layout.Determinism(root, determinism.NodePackages)
+	found, err := breachesIn(root, determinism.NodePackages)
 	require.NoError(t, err)
 	for _, f := range found {
 		t.Error(f)
@@ -120,7 +127,7 @@ func TestEveryBreachOfDeterminismIsSeen(t *testing.T) {
 		files[dir+"/loop.go"] = fmt.Sprintf("package p%d\n\nfunc driven() int { go f2(); return 0 }\n\nfunc f2() {}\n", i)
 		packages = append(packages, determinism.Package{Dir: dir, Not: []string{"loop.go"}})
 	}
-	found, err := layout.Determinism(module(t, files), packages)
+	found, err := breachesIn(module(t, files), packages)
 	require.NoError(t, err)
 	for i, b := range breaches {
 		text := files[fmt.Sprintf("p%d/p.go", i)]
@@ -139,7 +146,7 @@ func TestEveryBreachOfDeterminismIsSeen(t *testing.T) {
 
 func TestASendIsSeenBesideItsChannel(t *testing.T) {
 	dir := module(t, map[string]string{"p/p.go": "package p\n\nvar c chan int\n\nfunc f() { c <- 1 }\n"})
-	found, err := layout.Determinism(dir, []determinism.Package{{Dir: "p"}})
+	found, err := breachesIn(dir, []determinism.Package{{Dir: "p"}})
 	require.NoError(t, err)
 	require.Len(t, found, 2)
 	require.Contains(t, found[0], "p/p.go:3: a channel")
@@ -198,7 +205,7 @@ func each[T any, S ~[]T](s S, f func(T)) {
 		"user/user.go":      "package user\n\nimport \"example/good\"\n\nvar _ = good.X\n",
 		"good/x.go":         "package good\n\n// X is for user.\nconst X = 1\n",
 	})
-	found, err := layout.Determinism(dir, []determinism.Package{
+	found, err := breachesIn(dir, []determinism.Package{
 		{Dir: "good", Not: []string{"loop.go"}}, {Dir: "user"},
 	})
 	require.NoError(t, err)
@@ -220,7 +227,7 @@ func harmless() {}
 func other(m map[int]int) { for range m {} }
 `,
 	})
-	found, err := layout.Determinism(dir, []determinism.Package{
+	found, err := breachesIn(dir, []determinism.Package{
 		{Dir: "p", May: []string{"sync", "net"}, But: []string{"excused", "harmless"}},
 	})
 	require.NoError(t, err)
@@ -235,7 +242,7 @@ func TestWhatDoesNotCompileIsNoPass(t *testing.T) {
 		"bad/bad.go":   "package bad\n\nvar x int = \"\"\n",
 		"good/good.go": "package good\n\nfunc f(m map[int]int) { for range m {} }\n",
 	})
-	found, err := layout.Determinism(dir, []determinism.Package{{Dir: "bad"}, {Dir: "gone"}, {Dir: "good"}})
+	found, err := breachesIn(dir, []determinism.Package{{Dir: "bad"}, {Dir: "gone"}, {Dir: "good"}})
 	require.ErrorContains(t, err, "bad: ")
 	require.ErrorContains(t, err, "gone: there is no such package")
 	require.Len(t, found, 1, "the others are looked at even so")

@@ -58,13 +58,7 @@ type options struct {
 	write string
 }
 
-func main() {
-	ctx, stop := cmdline.UntilInterrupted()
-	status, err := run(ctx, os.Args[1:])
-	status = cmdline.Conclude(ctx, "make", "mutation", status, err)
-	stop()
-	os.Exit(status)
-}
+func main() { os.Exit(cmdline.Run("make", "mutation", run, os.Args[1:])) }
 
 func parseFlags(args []string) (options, error) {
 	o := options{subjects: []mutant.Subject{{}}, only: regexp.MustCompile(""), shard: 1, shards: 1}
