@@ -28,7 +28,8 @@ func Run(name string, args []string) int {
 	options := &host.Options{OpenStore: store.Open}
 	step := options.Step("07-failover", fmt.Sprintf(usage, name), 7007)
 	cluster := lab.Step{
-		Config: lab.Config{Port: step.Port, Level: lab.Elects},
+		Port:   step.Port,
+		Level:  lab.Elects,
 		Parsed: func(c *lab.Config) error { return c.AddPlane(int(options.Plane())) },
 	}
 
