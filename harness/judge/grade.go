@@ -96,7 +96,7 @@ func (g *gradeOptions) check() error {
 	return g.tryOptions.checkTests()
 }
 
-// run judges every store and writes the reports, also after an interruption.
+// run judges every store, and brings the reports up to date after each.
 func (g *gradeOptions) run(ctx context.Context) error {
 	self, err := os.Executable()
 	if err != nil {
@@ -108,24 +108,14 @@ func (g *gradeOptions) run(ctx context.Context) error {
 		return err
 	}
 	fmt.Fprintln(os.Stderr, securityWarning)
-
-	sheets, err := g.gradeAll(ctx, self, checkpoint)
-	if len(sheets) == 0 {
-		return err
-	}
-	if err := errors.Join(err, g.writeReports(sheets)); err != nil {
-		return err
-	}
-	checkpoint.Forget(g.folders)
-	return nil
-}
-
-// gradeAll prints and returns the sheets of the stores, in their order, until it is interrupted or fails.
-func (g *gradeOptions) gradeAll(ctx context.Context, self string, checkpoint grade.Checkpoint) (sheets []grade.Sheet, _ error) {
 	p := progress.New(len(g.folders))
 	defer p.Clear()
 	defer p.Narrate(os.Stderr)()
 
+	var sheets []grade.Sheet // one for every store, so that the reports of an interrupted run do not look complete
+	for _, folder := range g.folders {
+		sheets = append(sheets, grade.Unjudged(folder, g.tryOptions.blankSheet(), "Its turn has not come yet.", ""))
+	}
 	for i, folder := range g.folders {
 		turn := fmt.Sprintf("%s (%d of %d)", folder, i+1, len(g.folders))
 		sheet, resumed, err := checkpoint.Judge(folder, func() (grade.Sheet, error) {
@@ -136,22 +126,18 @@ func (g *gradeOptions) gradeAll(ctx context.Context, self string, checkpoint gra
 		p.Clear()
 		if ctx.Err() != nil {
 			fmt.Fprintln(os.Stderr, "\nThe same command goes on with "+turn+".")
-			return sheets, ctx.Err()
+			return ctx.Err()
 		}
 		if resumed {
 			fmt.Fprintln(os.Stderr, "Keeping the verdict on "+turn+" from the run that was interrupted.")
 		}
-		sheets = append(sheets, sheet)
-		if err := errors.Join(err, g.print(sheet)); err != nil {
-			return sheets, err
-		}
-		if i == 0 { // a file that cannot be written must not wait for the whole class
-			if err := g.writeReports(sheets); err != nil {
-				return nil, err
-			}
+		sheets[i] = sheet
+		if err := errors.Join(err, g.print(sheet), g.writeReports(sheets)); err != nil {
+			return err
 		}
 	}
-	return sheets, nil
+	checkpoint.Forget(g.folders)
+	return nil
 }
 
 func (g *gradeOptions) print(s grade.Sheet) error {
@@ -162,11 +148,7 @@ func (g *gradeOptions) print(s grade.Sheet) error {
 	return err
 }
 
-// writeReports lists every store, so that the reports of an interrupted run do not look complete.
 func (g *gradeOptions) writeReports(sheets []grade.Sheet) (err error) {
-	for _, folder := range g.folders[len(sheets):] {
-		sheets = append(sheets, grade.Unjudged(folder, g.tryOptions.blankSheet(), "Its turn has not come yet.", ""))
-	}
 	report := func(file, text string) {
 		if file != "" {
 			err = errors.Join(err, cmdline.WriteTo(file, cmdline.Text(text)))
