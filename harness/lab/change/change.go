@@ -74,7 +74,7 @@ func (c Change) askGit(ctx context.Context) (Change, error) {
 
 // since returns c with the ways in which the working copy differs from b.
 func (c Change) since(b Baseline) (Change, error) {
-	files, err := b.Changed("steps", "harness", "go.mod")
+	files, err := b.changedFiles("steps", "harness", "go.mod")
 	if err != nil {
 		return c, err
 	}

@@ -57,10 +57,10 @@ func Unpublished(ctx context.Context, root string) (b Baseline, files []string, 
 	if b.commit == "" {
 		return b, nil, errors.New("there is no origin/main to compare with")
 	}
-	files, err = b.Changed(".")
+	files, err = b.changedFiles(".")
 	if err == nil && len(files) == 0 {
 		b.commit, b.Name = "HEAD~1", "the commit before the last"
-		files, err = b.Changed(".")
+		files, err = b.changedFiles(".")
 	}
 	return b, files, err
 }
@@ -78,8 +78,8 @@ func (b Baseline) hasStagedEdit() bool {
 	return files != ""
 }
 
-// Changed returns the files below paths that differ from b, new ones included.
-func (b Baseline) Changed(paths ...string) ([]string, error) {
+// changedFiles returns the files below paths that differ from b, new ones included.
+func (b Baseline) changedFiles(paths ...string) ([]string, error) {
 	if b.commit == "" {
 		return nil, errors.New("there is no commit to compare with")
 	}
@@ -95,8 +95,8 @@ func (b Baseline) isHead() bool {
 	return err == nil && strings.TrimSpace(head) == b.commit
 }
 
-// Text returns a file as b has it, or "" if it has none.
-func (b Baseline) Text(file string) string {
+// textOf returns a file as b has it, or "" if it has none.
+func (b Baseline) textOf(file string) string {
 	text, _ := b.git("cat-file", "blob", b.commit+":"+file)
 	return text
 }

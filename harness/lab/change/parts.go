@@ -65,7 +65,7 @@ func (b Baseline) compare(file string) (parts []part) {
 	if !strings.HasPrefix(file, "steps/") || path.Ext(file) != ".go" {
 		return nil
 	}
-	ours, _ := declarationsIn(file, b.Text(file)) // a new file has none
+	ours, _ := declarationsIn(file, b.textOf(file)) // a new file has none
 	theirs, err := read(b.root, file)
 	if err != nil { // the compiler will explain
 		return nil

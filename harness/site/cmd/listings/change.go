@@ -35,8 +35,11 @@ func (p *page) names(file string) bool {
 	if path.Ext(file) == ".md" {
 		return false
 	}
-	isSource := func(b block) bool { return b.isMadeFrom(file) }
-	return strings.Contains(strings.Join(p.lines, "\n"), file) || slices.ContainsFunc(slices.Concat(p.blocks, p.drawings()), isSource)
+	leadsThere := func(l link) bool { return path.Join(path.Dir(p.path), l.target) == file }
+	isMadeFromIt := func(b block) bool { return b.isMadeFrom(file) }
+	return strings.Contains(strings.Join(p.lines, "\n"), file) ||
+		slices.ContainsFunc(p.links(), leadsThere) ||
+		slices.ContainsFunc(slices.Concat(p.blocks, p.drawings()), isMadeFromIt)
 }
 
 // isMadeFrom reports whether file defines the play, puzzle or picture in b. Such a directive ends with a
