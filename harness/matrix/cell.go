@@ -44,7 +44,7 @@ type Cell struct {
 	// Lazy keeps the nodes' default settings, under which they take no snapshot in a run this
 	// short. Otherwise, from step 06 on, they take many.
 	Lazy   bool
-	Groups bool // there are two clusters, and each has some of the keys
+	Groups bool // there are two clusters, and each has some of the keys; nothing checks that they begin empty
 
 	// Run makes the history. The store has been started and is empty. If the harness cannot
 	// do its work, the verdict is inconclusive: see rig.Run.Must.
@@ -52,7 +52,7 @@ type Cell struct {
 	// Checkers judge the history.
 	Checkers []check.Checker
 
-	StartsNothing bool // Run starts the store's programs itself
+	StartsNothing bool // Run starts the store's programs itself, so nothing checks that it begins empty
 	Irreplaceable bool // make step-N runs it although the other world has a cheaper cell
 
 	hasGoroutines bool // it is simulated, but Go schedules its goroutines

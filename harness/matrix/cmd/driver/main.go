@@ -181,7 +181,7 @@ func parse(name string, args []string) (config, error) {
 	fs.BoolVar(&c.quick, "quick", false, "sim: as few seeds as will show the expected result, and none of them twice")
 	fs.BoolVar(&c.cited, "cited", false, "sim: if the result is as the scenario expects, write only the operations that show it to -out")
 	fs.BoolVar(&c.keepGoing, "keep-going", false, "sim: run on after an invariant has broken, and judge only what clients see")
-	fs.BoolVar(&c.events, "events", false, "sim: also record every message and every step of each node")
+	fs.BoolVar(&c.events, "events", false, "sim: also record every message and every step of each node; not with -shrink")
 	if err := fs.Parse(args); err != nil {
 		return c, err
 	}

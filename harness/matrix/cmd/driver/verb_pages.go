@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -25,12 +26,18 @@ type listableStore interface {
 }
 
 // runPages measures how long it takes to list one page, in a small store and in a store with ten times
-// as many keys. The two take turns, and each store's best time counts. Their files stay in -dir.
+// as many keys. The two take turns, and each store's best time counts.
 func runPages(c config, out io.Writer) (err error) {
 	defer recoverViolation(&err)
+	dir, err := os.MkdirTemp(c.dir, "pages-")
+	if err != nil {
+		return fmt.Errorf("driver pages: %w", err)
+	}
+	defer os.RemoveAll(dir)
+
 	var stores [2]listableStore
 	for i, keys := range []int{c.ops, 10 * c.ops} {
-		if stores[i], err = openFilled(c.column, filepath.Join(c.dir, fmt.Sprint(i)), keys); err != nil {
+		if stores[i], err = openFilled(c.column, filepath.Join(dir, fmt.Sprint(i)), keys); err != nil {
 			return fmt.Errorf("driver pages: %w", err)
 		}
 	}
