@@ -206,14 +206,17 @@ func enter(e exercise.Exercise, from string) (err error) {
 	return err
 }
 
-// welcomeBack returns a line that says whose code an exercise has, which was begun before and is open again.
+// welcomeBack returns whole lines that say whose code an exercise has, which was begun before and is open again.
 func welcomeBack(e exercise.Exercise) string {
 	o, err := originOf(e.ID)
 	if err != nil || o.begun == "" { // the code may be ours; see refuseReset
 		return ""
 	}
 	if base, err := baseOf(e.ID); err == nil && isExactlyOurs(e, o, base) {
-		return "You have begun this exercise before. Its answer is now ours, byte for byte.\n"
+		return "You have begun this exercise before. Its answer is now ours, byte for byte.\n" + ownAnswerAdvice(e, o)
+	}
+	if areExactlyAsIn(o.begun, answerPaths(e, o)) {
+		return "You have begun this exercise before. It has the code that it began with.\n"
 	}
 	return "You have begun this exercise before: here is your work.\n"
 }

@@ -35,7 +35,7 @@ func noneOpen(branch string) error {
 	way := "make exercise-1.3 begins one"
 	latest, _ := sh(`git for-each-ref --count=1 --sort=-committerdate --format="%(refname:lstrip=3)" "refs/heads/$1"`, branches) // it is only a reminder
 	if latest != "" {
-		way = opener(latest) + " takes you back to your latest work"
+		way = opener(latest) + " takes you back to the latest one"
 	}
 	return fmt.Errorf("no exercise is open: you are on the branch %s.\n%s, and make exercises lists them all", branch, way)
 }

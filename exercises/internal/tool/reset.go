@@ -30,10 +30,10 @@ func resetAdvice(e exercise.Exercise) string {
 	}
 	text := fmt.Sprintf("To get your work back:\n  git reset --keep %.12s", tip)
 	saved, _ := sh(`git log -1 --format=%h --grep="^seen on $2" "refs/saved/$1" --`, e.ID, tip) // there may be no copy
-	if saved != "" {
-		text += fmt.Sprintf(" && git restore --source=%s -- %s", saved, workFolder(e))
+	if saved == "" {
+		return text + "\nThat brings back your commits. Then type make try, which offers any other changes that we have saved.\n"
 	}
-	return text + "\n"
+	return text + fmt.Sprintf(" && git restore --source=%s -- %s\n", saved, workFolder(e))
 }
 
 // maybeOurs returns a paragraph about a right answer that git may have put there, or "". Such an answer still counts,
@@ -50,12 +50,17 @@ func maybeOurs(e exercise.Exercise, base string) string {
 	if !isExactlyOurs(e, o, base) {
 		return ""
 	}
-	text := "\nThis answer is ours, byte for byte.\n"
+	return "\nThis answer is ours, byte for byte.\n" + ownAnswerAdvice(e, o)
+}
+
+// ownAnswerAdvice returns whole lines that say how to put her latest answer in place of ours, or "" if git knows none.
+func ownAnswerAdvice(e exercise.Exercise, o origin) string {
 	files := answerPaths(e, o)
-	if own := latestOwn(e.ID, o.begun, files); own != "" {
-		text += fmt.Sprintf("If a git command put it here, get your own back:\n  git restore --source=%.12s -- %s\n", own, strings.Join(files, " "))
+	own := latestOwn(e.ID, o.begun, files)
+	if own == "" {
+		return ""
 	}
-	return text
+	return fmt.Sprintf("If a git command put it here, get your own back:\n  git restore --source=%.12s -- %s\n", own, strings.Join(files, " "))
 }
 
 // isExactlyOurs reports whether the files of the answer are ours, comments included. That is never so in a hunt: to

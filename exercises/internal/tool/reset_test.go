@@ -2,6 +2,7 @@ package tool
 
 import (
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -99,12 +100,39 @@ func TestOurFileInPlaceOfHersIsCalledOurs(t *testing.T) {
 			d.run("git", strings.Fields(how)...)
 			said := d.do("try")
 			require.Contains(t, said, "This answer is ours, byte for byte")
-			d.do("leave")
-			assert.NotContains(t, d.do("1.1"), "your work")
+			assert.NotContains(t, d.do("leave"), "your work")
+			again := d.do("1.1")
+			assert.NotContains(t, again, "your work")
+			command := regexp.MustCompile("git restore .*").FindString
+			assert.Equal(t, command(said), command(again))
 			d.obey(said, "git restore")
 			assert.Equal(t, answer+"// A second thought.\n", contents(t, greet))
 		})
 	}
+}
+
+func TestTheStarterIsNotCalledHerWork(t *testing.T) {
+	d, _ := newLabDesk(t)
+	d.do("1.1")
+	d.write(greet, unfinished)
+	assert.Contains(t, d.do("1.1"), "here is your work")
+	d.run("env", "EMAIL=a@b", "git", "stash")
+	assert.NotContains(t, d.do("1.1"), "your work")
+}
+
+func TestTheAdviceAfterAResetLeadsToACopyFromBeforeHerLastCommit(t *testing.T) {
+	d, _ := newLabDesk(t)
+	d.do("1.1")
+	d.write(greet, unfinished)
+	d.do("list")
+	d.run("git", "restore", greet)
+	d.commitFile("notes", "committed")
+	d.run("git", "reset", "--hard", "trunk")
+	said := d.refuses("try", lostItsStarter)
+	require.Contains(t, said, "Then type make try")
+	d.obey(said, undoTheReset)
+	d.obey(d.refuses("try", "not yet"), "git restore")
+	assert.Equal(t, unfinished, contents(t, greet))
 }
 
 func TestAStashThatWasPoppedOnTheWrongBranchCanBeTakenBack(t *testing.T) {

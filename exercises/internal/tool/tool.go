@@ -201,7 +201,7 @@ func leave(e exercise.Exercise) error {
 		fmt.Printf("No exercise is open now. Its branch had been reset to our code: %s says how to go on.\n", opener(e.ID))
 		return nil
 	}
-	fmt.Printf("No exercise is open now. %s takes you back to your work.\n", opener(e.ID))
+	fmt.Printf("No exercise is open now. %s takes you back.\n", opener(e.ID))
 	if isGone {
 		fmt.Printf("Your latest changes had been undone or put aside. We kept a copy, and %s says how to get them back.\n", opener(e.ID))
 	}
