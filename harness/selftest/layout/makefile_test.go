@@ -114,6 +114,7 @@ func TestAVerbWithoutItsNumberSaysWhatToType(t *testing.T) {
 			assert.Contains(t, typeAtMakefile(t, "! make "+verb[1]+" 5"), "needs a hyphen and a number")
 		}
 	}
+	assert.Contains(t, typeAtMakefile(t, "! make step 2"), "make step-2")
 }
 
 func TestHelpFitsOneScreen(t *testing.T) {
