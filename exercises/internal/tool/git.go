@@ -213,7 +213,8 @@ func welcomeBack(e exercise.Exercise) string {
 		return ""
 	}
 	if base, err := baseOf(e.ID); err == nil && isExactlyOurs(e, o, base) {
-		return "You have begun this exercise before. Its answer is now ours, byte for byte.\n" + ownAnswerAdvice(e, o)
+		return "You have begun this exercise before. Its answer is now ours, byte for byte.\n" +
+			"If a git command put it here, make try says how to get your own back.\n"
 	}
 	if areExactlyAsIn(o.begun, answerPaths(e, o)) {
 		return "You have begun this exercise before. It has the code that it began with.\n"

@@ -50,17 +50,12 @@ func maybeOurs(e exercise.Exercise, base string) string {
 	if !isExactlyOurs(e, o, base) {
 		return ""
 	}
-	return "\nThis answer is ours, byte for byte.\n" + ownAnswerAdvice(e, o)
-}
-
-// ownAnswerAdvice returns whole lines that say how to put her latest answer in place of ours, or "" if git knows none.
-func ownAnswerAdvice(e exercise.Exercise, o origin) string {
+	text := "\nThis answer is ours, byte for byte.\n"
 	files := answerPaths(e, o)
-	own := latestOwn(e.ID, o.begun, files)
-	if own == "" {
-		return ""
+	if own := latestOwn(e.ID, o.begun, files); own != "" {
+		text += fmt.Sprintf("If a git command put it here, get your own back:\n  git restore --source=%.12s -- %s\n", own, strings.Join(files, " "))
 	}
-	return fmt.Sprintf("If a git command put it here, get your own back:\n  git restore --source=%.12s -- %s\n", own, strings.Join(files, " "))
+	return text
 }
 
 // isExactlyOurs reports whether the files of the answer are ours, comments included. That is never so in a hunt: to

@@ -2,7 +2,6 @@ package tool
 
 import (
 	"os/exec"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -103,9 +102,8 @@ func TestOurFileInPlaceOfHersIsCalledOurs(t *testing.T) {
 			assert.NotContains(t, d.do("leave"), "your work")
 			again := d.do("1.1")
 			assert.NotContains(t, again, "your work")
-			command := regexp.MustCompile("git restore .*").FindString
-			assert.Equal(t, command(said), command(again))
-			d.obey(said, "git restore")
+			assert.Contains(t, again, "make try says how")
+			d.obey(d.do("try"), "git restore")
 			assert.Equal(t, answer+"// A second thought.\n", contents(t, greet))
 		})
 	}
