@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/lab/change"
+	"zeyrho/harness/util/slicesx"
 )
 
 // A changeSet is the files that a contributor has changed, as paths from the root.
@@ -24,22 +25,20 @@ func (c *checker) findChange(ctx context.Context) changeSet {
 	return files
 }
 
-// concerns reports whether p has changed, or names a changed file. It is a shortcut for make refresh.
-// The tests take none, so they find whatever it misses.
+// concerns reports whether p has changed, or quotes, runs or links to a changed file. A link to another page does
+// not count. It is a shortcut for make refresh. The tests take none, so they find whatever it misses.
 func (ch changeSet) concerns(p *page) bool {
-	return slices.ContainsFunc(ch, func(file string) bool { return file == p.path || p.names(file) })
-}
+	text := strings.Join(p.lines, "\n")
+	linked := slicesx.Map(p.links(), func(l link) string { return path.Join(path.Dir(p.path), l.target) })
+	blocks := slices.Concat(p.blocks, p.drawings())
 
-// names reports whether p quotes, runs or links to a file. A link to another page does not count.
-func (p *page) names(file string) bool {
-	if path.Ext(file) == ".md" {
-		return false
-	}
-	leadsThere := func(l link) bool { return path.Join(path.Dir(p.path), l.target) == file }
-	isMadeFromIt := func(b block) bool { return b.isMadeFrom(file) }
-	return strings.Contains(strings.Join(p.lines, "\n"), file) ||
-		slices.ContainsFunc(p.links(), leadsThere) ||
-		slices.ContainsFunc(slices.Concat(p.blocks, p.drawings()), isMadeFromIt)
+	return slices.ContainsFunc(ch, func(file string) bool {
+		if path.Ext(file) == ".md" {
+			return file == p.path
+		}
+		isMadeFromIt := func(b block) bool { return b.isMadeFrom(file) }
+		return strings.Contains(text, file) || slices.Contains(linked, file) || slices.ContainsFunc(blocks, isMadeFromIt)
+	})
 }
 
 // isMadeFrom reports whether file defines the play, puzzle or picture in b. Such a directive ends with a
