@@ -2,6 +2,7 @@ package clustersim
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -29,7 +30,7 @@ func (w *world) rot(h *host, d *memdisk.Disk, f *Fault) string {
 }
 
 // rottable draws a file in which any of the first size bytes may go bad. It is a snapshot, or a
-// journal file other than the last. If the journal has only one file, its last frame is spared:
+// journal file other than the last. If the journal has only one file, its last batch is spared:
 // damage there could be mistaken for an unfinished write.
 func rottable(d *memdisk.Disk, rng *rand.Rand) (name string, size int) {
 	journal, snapshots := files(d, ".journal"), files(d, ".snapshot")
@@ -39,10 +40,27 @@ func rottable(d *memdisk.Disk, rng *rand.Rand) (name string, size int) {
 	}
 	n := len(journal) - 1
 	if n == 0 {
-		return journal[0], bytes.LastIndex(d.Bytes(journal[0]), []byte("FRAM"))
+		return journal[0], lastBatch(d.Bytes(journal[0]))
 	}
 	name = journal[rng.IntN(n)]
 	return name, len(d.Bytes(name))
+}
+
+// lastBatch returns the offset of the first frame whose sync no later frame proves, or -1 if the
+// journal file has no frame. That need not be the last frame, because one sync can cover several.
+// The layout of a frame is in steps/04-journal/journal/frame.go.
+func lastBatch(file []byte) int {
+	const header = 32
+	magic, order := []byte("FRAM"), binary.LittleEndian
+	next := func(at int) int { return at + header + int(order.Uint32(file[at+4:])) }
+	unproven := bytes.Index(file, magic)
+	for at := unproven; at >= 0 && at+header <= len(file) && bytes.HasPrefix(file[at:], magic); at = next(at) {
+		synced := order.Uint64(file[at+16:])
+		for unproven < at && order.Uint64(file[unproven+8:]) <= synced {
+			unproven = next(unproven)
+		}
+	}
+	return unproven
 }
 
 // files returns the names on d that end with suffix, in order.
