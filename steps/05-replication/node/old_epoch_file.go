@@ -28,3 +28,6 @@ func (s HardState) ownerOfOldFile() ID {
 	}
 	return s.Term.Leader()
 }
+
+// HasSavedStep reports whether the epoch file on the disk names a step. It does after the first Sync.
+func (r *Replica) HasSavedStep() bool { return r.saved.Step != 0 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/rig/memdisk"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/disk"
@@ -17,8 +18,13 @@ import (
 
 // stored returns a disk with files written by the program at commit deb6f12.
 func stored(t *testing.T, what string) disk.Disk {
+	return copyOf(t, "testdata/released/deb6f12-"+what)
+}
+
+// copyOf returns a disk with the files of the directory from.
+func copyOf(t *testing.T, from string) disk.Disk {
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/released/deb6f12-"+what)))
+	require.NoError(t, os.CopyFS(dir, os.DirFS(from)))
 	d, err := disk.OpenDir(dir)
 	require.NoError(t, err)
 	return d
@@ -69,4 +75,37 @@ func TestThePlaneOfAnEarlierVersionKnowsItsTerm(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "2.n2", n.Term.String())
 	require.NoError(t, n.Close())
+}
+
+func TestOldDirectoriesOfEarlierStepsAreRefused(t *testing.T) {
+	for _, step := range []string{"05-replication", "06-catchup"} {
+		d := copyOf(t, "../../"+step+"/store/testdata/released/deb6f12")
+
+		// The epoch file names no step, and the first refusal must not change that.
+		for range 2 {
+			_, err := store.Open(store.Config{Self: 2}, node.NewLoop(), d)
+			require.ErrorContains(t, err, "belongs to step 06", step)
+		}
+	}
+}
+
+// Entry 1 holds the settings, and the members follow from entry 2 on.
+func TestANodeWithOnlyTheFirstEntryRestarts(t *testing.T) {
+	first, err := store.Open(store.Config{Self: 1, New: &machine.Settings{}}, node.NewLoop(), memdisk.New())
+	require.NoError(t, err)
+	entries := first.From(1, 1)
+	require.Len(t, entries, 1)
+
+	d := memdisk.New()
+	n, err := store.Open(store.Config{Self: 2}, node.NewLoop(), d)
+	require.NoError(t, err)
+	n.Catchup.Replication.ObserveTerm(first.Term)
+	n.Log.Append(first.Term, entries[0].Record)
+	require.NoError(t, n.Sync())
+	require.NoError(t, n.Close())
+
+	n, err = store.Open(store.Config{Self: 2}, node.NewLoop(), d)
+	require.NoError(t, err)
+	require.Equal(t, "1@1.n1", n.Log.Last().String())
+	require.Empty(t, n.Members.All())
 }

@@ -41,6 +41,11 @@ func (g *generator) youngCluster() {
 		g.at(g.between(0, 50*ms), Fault{Kind: Join, Node: fmt.Sprintf("n%d", n+1)})
 	}
 	g.at(0, Fault{Kind: FirstWrite, Node: leader, Size: minority})
+
+	if g.Late > 0 && g.Seed%2 == 0 { // a node is killed while it has only the first entries, which name few members or none
+		g.Batch = 1
+		g.at(0, Fault{Kind: Kill, Node: self, For: Span(10 * ms), When: Trigger{Event: entersTerm, Delay: Span(g.between(2*ms, 10*ms))}})
+	}
 }
 
 // loseAfterFirstWrite waits until a write has been acknowledged, and then destroys the disks of the
