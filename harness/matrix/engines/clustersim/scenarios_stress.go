@@ -34,4 +34,12 @@ func (g *generator) careless() {
 		}
 		g.at(g.between(0, g.Times.Faults.time()), f)
 	}
+	if g.mustMeetNeeds() { // first of all, n3 is promoted although it lacks entries that the others have applied
+		for i := range g.Faults {
+			g.Faults[i].At = max(g.Faults[i].At, Span(sec))
+		}
+		g.Acks = min(g.Acks, g.Nodes-1)
+		g.at(0, Fault{Kind: Split, Node: "n3", Size: 1, For: Span(400 * ms)})
+		g.at(300*ms, Fault{Kind: Promote, Node: "n3"})
+	}
 }
