@@ -186,8 +186,8 @@ func (g *generator) wrongPromotion() {
 }
 
 // leaderPaused pauses the leader a few times, and appoints a successor during each pause. Where
-// nodes vote, its clock may be paused too, as in a virtual machine, and clients may reach it again before
-// the other nodes do.
+// nodes vote, its clock may be paused too, as in a virtual machine. In some seeds, clients reach it again
+// before the other nodes do, so that a stale read does not depend on luck.
 func (g *generator) leaderPaused() {
 	g.Work.Cold = 60
 	g.swarm(badLinks[:3])
@@ -195,8 +195,11 @@ func (g *generator) leaderPaused() {
 	for range 4 {
 		at += Span(g.between(300*ms, sec))
 		pause := g.between(900*ms, 1500*ms)
-		if g.votes() && g.Seed%2 == 1 {
+		frozen := g.votes() && g.Seed%2 == 1
+		if frozen {
 			g.freezeLeader(at.time(), pause)
+		}
+		if frozen || !g.votes() && g.mustMeetNeeds() {
 			g.at(at.time(), Fault{Kind: Split, Node: leader, Size: 1, For: Span(pause + 200*ms)})
 		}
 		g.at(at.time(), Fault{Kind: Pause, Node: leader, For: Span(pause)})
