@@ -307,7 +307,9 @@ func (h *host) batch() []any {
 func (h *host) syncs() time.Duration {
 	mean := max(h.w.plan.Sync.time(), 2*time.Millisecond)
 	d := mean/4 + time.Duration(h.rng.Int64N(int64(mean*3/2)))
-	if h.rng.IntN(200) == 0 {
+	// Now and then a sync takes ten times as long. On a plan's slow disk, that can outlast the election
+	// timeout. So there it counts as a fault, and happens only in the phase of faults.
+	if h.rng.IntN(200) == 0 && (h.w.plan.Sync == 0 || h.w.rush) {
 		d *= 10
 	}
 	log := h.process.Log
