@@ -32,9 +32,9 @@ func (s *Server) hasForeignHost(r *http.Request) bool {
 }
 
 // isOwnName reports whether no stranger can have a page at name. Only a client that is not a browser
-// leaves the name out.
+// leaves the name out, and browsers resolve all names below localhost to loopback themselves (RFC 6761).
 func (s *Server) isOwnName(name string) bool {
-	if name == "" || name == "localhost" {
+	if name == "" || name == "localhost" || strings.HasSuffix(name, ".localhost") {
 		return true
 	}
 	if _, err := netip.ParseAddr(name); err == nil {
@@ -51,6 +51,6 @@ func hostName(address string) string {
 
 // foreignHost returns the answer to a request for which hasForeignHost holds.
 func foreignHost(r *http.Request) *Problem {
-	const why = "%.80q is not a name of this server, so a web page may have sent this; use localhost, an IP address, or the name in -listen or -advertise"
+	const why = "%.80q is not a name of this server, so a web page may have sent this; use localhost or an IP address, or start the server with that name in -allow-host"
 	return NewProblem(http.StatusForbidden, CodeCrossOrigin, why, hostName(r.Host))
 }

@@ -26,10 +26,10 @@ func TestOverLoopbackAServerAnswersOnlyToItsOwnNames(t *testing.T) {
 		defer answer.Body.Close()
 		return answer.StatusCode
 	}
-	for _, own := range []string{"localhost", "LocalHost.:1", "127.0.0.1:7003", "0.0.0.0", "[::1]:7003", "[::1]", "store.example.", "BOX:80"} {
+	for _, own := range []string{"localhost", "LocalHost.:1", "kv.localhost:7003", "a.b.LOCALHOST.", "127.0.0.1:7003", "0.0.0.0", "[::1]:7003", "[::1]", "store.example.", "BOX:80"} {
 		require.Equal(t, http.StatusOK, statusFor(own), own)
 	}
-	for _, foreign := range []string{"page.example:7003", "page.example.", "page", "localhost.page.example", "127.0.0.1.page.example", "a.store.example"} {
+	for _, foreign := range []string{"page.example:7003", "page.example.", "page", "localhost.page.example", "notlocalhost", "127.0.0.1.page.example", "a.store.example"} {
 		require.Equal(t, http.StatusForbidden, statusFor(foreign), foreign)
 	}
 }

@@ -6,15 +6,17 @@ import (
 	"os"
 )
 
-// OwnHosts returns the names of a server that listens at listen and advertises a URL, which may be "":
+// OwnHosts returns the names of a server that listens at listen and is advertised at some URLs:
 // see Config.Hosts.
 //
 // A server that listens on every address also has the machine's name, which many systems resolve to a
 // loopback address.
-func OwnHosts(listen, advertised string) []string {
+func OwnHosts(listen string, advertised ...string) []string {
 	hosts := []string{listen}
-	if u, err := url.Parse(advertised); err == nil && u.Host != "" {
-		hosts = append(hosts, u.Host)
+	for _, at := range advertised {
+		if u, err := url.Parse(at); err == nil && u.Host != "" {
+			hosts = append(hosts, u.Host)
+		}
 	}
 
 	host, _, _ := net.SplitHostPort(listen) // Listen has checked it

@@ -55,6 +55,14 @@ func (g *groupFlags) read() (partition.Group, error) {
 	return all.Named(g.self)
 }
 
+// urls returns all addresses in the map.
+func (g *groupFlags) urls() (urls []string) {
+	for _, group := range g.all {
+		urls = append(urls, saved.List(group.At)...)
+	}
+	return urls
+}
+
 // place puts the nodes of a group where the map says.
 func (g *groupFlags) place(c *lab.Config) error {
 	self, err := g.read()

@@ -50,6 +50,7 @@ func extendServer(p *program.Program, g *groupFlags) {
 			return o, err
 		}
 		o = partition.Serve(o, all, g.self)
+		o.URLs = append(o.URLs, g.urls()...)
 		if g.all != nil && g.node != nil {
 			g.markCopy(o)
 			g.book.Log = log

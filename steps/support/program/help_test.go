@@ -29,10 +29,10 @@ func TestHelpListsEveryFlagOnce(t *testing.T) {
 	said, err := os.ReadFile(file.Name())
 	require.NoError(t, err)
 	var listed []string
-	for _, m := range regexp.MustCompile(`(?m)^ *(-\w+)`).FindAllStringSubmatch(string(said), -1) {
+	for _, m := range regexp.MustCompile(`(?m)^ *(-[\w-]+)`).FindAllStringSubmatch(string(said), -1) {
 		listed = append(listed, m[1])
 	}
-	want := []string{"-batch", "-connect", "-connections", "-dir", "-inflight", "-listen", "-serve", "-sync", "-timeout", "-verbose"}
+	want := []string{"-allow-host", "-batch", "-connect", "-connections", "-dir", "-inflight", "-listen", "-serve", "-sync", "-timeout", "-verbose"}
 	require.Equal(t, want, listed)
 	require.NotContains(t, string(said), "mine", "a value that was given is not the default")
 }

@@ -64,7 +64,7 @@ type Program struct {
 type Opened struct {
 	Store    server.Store
 	Greeting string                          // the shell's opening words, which say where the data is
-	URL      string                          // where clients are told to reach it; "" means at -listen
+	URLs     []string                        // where clients are told to reach it, if not at -listen
 	Status   func() map[string]any           // see server.Config; it may be nil
 	Wrap     func(http.Handler) http.Handler // see server.Config; it may be nil
 	Changes  map[string]server.Change        // see server.Config; it may be nil
@@ -85,6 +85,7 @@ type options struct {
 	listen, connect string
 	serve, verbose  bool
 	timeout         time.Duration
+	hosts           hostList
 	server          server.Config
 }
 
@@ -112,6 +113,7 @@ func (p Program) parse(args []string) (options, error) {
 	f := flag.NewFlagSet(p.Name, flag.ContinueOnError)
 	f.SetOutput(io.Discard) // Run reports the errors
 	f.StringVar(&o.listen, "listen", p.Listen, "serve at `HOST:PORT`; port 0 picks a free port")
+	f.Var(&o.hosts, "allow-host", "also answer over loopback to the host names `NAME,...`, such as a proxy's or a container's")
 	f.BoolVar(&o.serve, "serve", false, "no shell: serve until SIGTERM or SIGINT")
 	f.StringVar(&o.connect, "connect", "", "no server: a shell on the server at `URL`")
 	Positive(f, &o.server.Connections, "connections", 512, "keep at most `N` connections open")
@@ -220,7 +222,7 @@ func (p Program) run(o options) (int, error) {
 	}
 	o.server.Log, o.server.Timeout = log, o.timeout
 	o.server.Status, o.server.Wrap, o.server.Changes = store.Status, store.Wrap, store.Changes
-	o.server.Hosts = server.OwnHosts(o.listen, store.URL)
+	o.server.Hosts = append(server.OwnHosts(o.listen, store.URLs...), o.hosts...)
 	s := server.New(store.Store, o.server)
 	if o.serve {
 		return 0, errors.Join(serve(s, l, store), store.close())
