@@ -2,6 +2,7 @@ package lab_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -96,15 +97,42 @@ func TestARestoredGroupWaitsThroughRestartsAndElections(t *testing.T) {
 	s.expectOfB("GET", "/kv/zoe", "200 OK saved")
 }
 
-func TestOneRestoredNodeDoesNotMakeItsGroupWait(t *testing.T) {
+func TestOneCopyAmongOriginalsIsRefusedAndAnEmptyDirectoryDoesNotMakeItsGroupWait(t *testing.T) {
 	s, backup := backedUpGroups(t)
-	replaceDir(t, filepath.Join(s.dir, "b", "n2"), filepath.Join(backup, "b", "n2"))
+	n2 := filepath.Join(s.dir, "b", "n2")
+	replaceDir(t, n2, filepath.Join(backup, "b", "n2"))
 	_, err := s.startGroup("b")
-	require.NoError(t, err)
+	require.ErrorContains(t, err, "the directory is a copy")
 
-	s.awaitUnmarked("n2")
+	require.NoError(t, os.RemoveAll(n2))
+	_, err = s.startGroup("b")
+	require.NoError(t, err)
 	s.promoteInB(1)
 	s.expectOfB("GET", "/kv/zoe", "200 OK later")
+}
+
+func TestATrialDoesNotLookForAGroupAtTheOriginalsAddress(t *testing.T) {
+	original, backup := backedUpGroups(t)
+	original.start()
+	original.expect("later")
+
+	trial := newSite(t, original.config, original.keys)
+	replaceDir(t, trial.dir, backup)
+	onlyB := filepath.Join(t.TempDir(), "groups.json")
+	require.NoError(t, os.WriteFile(onlyB, fmt.Appendf(nil, `[{"name": "b", "from": "", "at": %q}]`, urlOf(trial.ports[1])), 0o600))
+	_, err := trial.startGroup("b", "-groups", onlyB)
+	require.NoError(t, err)
+	trial.expectOfB("PUT", "/kv/alice", "is not in the map file")
+	trial.stop()
+
+	trial.start()
+	trial.expect("saved")
+	trial.stop()
+	_, err = trial.startGroup("b", "-groups", onlyB)
+	require.NoError(t, err)
+	trial.expectOfB("GET", "/kv/zoe", "200 OK saved")
+	trial.expectOfB("PUT", "/kv/alice", `group \"a\" has that, but it does not answer`)
+	original.expect("later")
 }
 
 func TestAGroupThatIsForcedToCarryOnWaitsLikeACopy(t *testing.T) {

@@ -43,7 +43,7 @@ func TestABackupIsTriedAndRestored(t *testing.T) {
 
 			trial := newSite(t, original.config, c.keys)
 			replaceDir(t, trial.dir, backup)
-			trial.start("-cluster", "trial")
+			trial.start()
 			trial.expect("saved")
 			trial.write("trial")
 			original.expect("later")
@@ -54,6 +54,13 @@ func TestABackupIsTriedAndRestored(t *testing.T) {
 			original.start()
 			original.expect("saved")
 			original.write("restored")
+
+			original.stop()
+			replaceDir(t, original.dir, backup)
+			require.NoError(t, os.RemoveAll(filepath.Join(original.dir, "a", "n1"))) // it has no backup
+			original.start()
+			original.expect("saved")
+			original.write("without n1")
 		})
 	}
 }

@@ -59,8 +59,8 @@ type Step struct {
 // Shell sets up what p does without -serve. It opens a shell on a new cluster, on the cluster that
 // is already running in its directory, or on the nodes named by -connect.
 //
-// The program's name must begin with the number of the step, and it must have the flags -id, -dir,
-// -new, -advertise, -peers and -with-parent. Any other flag that was set is passed
+// The program's name must begin with the number of the step, and it must have the command "restore" and the
+// flags -id, -dir, -new, -advertise, -peers and -with-parent. Any other flag that was set is passed
 // on to the nodes as its Value.String, unless it is in p.Beside and not in s.Shared.
 //
 // A node is this program, started again with the same words before its flags: the nodes of

@@ -37,6 +37,8 @@ func TestMain(m *testing.M) {
 			fmt.Fprintln(os.Stderr, "fake:", err)
 			os.Exit(1)
 		}
+	case len(os.Args) > 1 && os.Args[1] == "restore":
+		os.Exit(1) // as for originals
 	case len(os.Args) > 1 && os.Args[1] == "-dir":
 		p := newProgram(lab.Config{})
 		os.Exit(p.Run(os.Args[1:]))

@@ -239,6 +239,7 @@ func (o *operator) restoreCopy() {
 	o.stop(o.b)
 	o.mistakeDirectory(o.b, "b", "a")
 	r.Must(os.CopyFS(older, os.DirFS(o.b.Dir)))
+	restore(r, older)
 	o.start(o.b, shortElectionFlags...)
 	o.runShellScript("move b p; put nina 6", `ok, b begins at "p"; keys moved: 2`, "ok, version …")
 
@@ -310,6 +311,7 @@ func (o *operator) copyFirstGroup() string {
 	older := o.a.Dir + "-copy"
 	o.stop(o.a)
 	o.r.Must(os.CopyFS(older, os.DirFS(o.a.Dir)))
+	restore(o.r, older)
 	o.start(o.a, shortElectionFlags...)
 	return older
 }

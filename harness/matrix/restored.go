@@ -1,10 +1,10 @@
 package matrix
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"zeyrho/harness/rig"
@@ -24,8 +24,8 @@ func restoredCells() []Cell {
 		Asks: "The leader's journal is replaced by an earlier copy, so nothing looks torn: does anybody notice?",
 	})
 	follower := forColumns(feature.Without(feature.Transactions, feature.Failover.Columns()), Cell{
-		World: Real, Expect: Safe, Run: restoreFollower, Checkers: checkers,
-		Asks: "A follower's directory is replaced by an earlier copy: does it help a node to lead that lacks a write?",
+		World: Real, Expect: Safe, Run: restoreFollower, Checkers: workload.With(checkers, check.Witness("refusal")),
+		Asks: "A follower's directory is replaced by an earlier copy, and restored: does it help a node to lead that lacks a write?",
 	})
 	return append(leader, follower...)
 }
@@ -79,16 +79,30 @@ func restoreFollower(r *rig.Run) {
 	leader.Kill()
 	restored.KillAsFault("its directory is replaced by a copy that lacks the last write")
 	restored.Dir = backup
+	refusesToStart(r, 1, "restore", args(restored, "127.0.0.1:0", backup)...)
+	restore(r, backup)
 	c.Start(first, second)
 	r.Await("the two find a leader, or say that they cannot", func() bool {
 		var status struct{ Alarm string }
-		gaveUp := getJSON(c, first, "/status", &status) == nil && strings.Contains(status.Alarm, "hears from no leader")
+		gaveUp := getJSON(c, first, "/status", &status) == nil && status.Alarm != ""
 		return gaveUp || noteLeader(c)
 	})
 
 	leader.Start()
+	restored.KillAsFault("it gets an empty directory")
+	restored.Dir += "-empty"
+	restored.Start()
 	c.AwaitLeader()
 	awaitConvergence(c)
 	workload.CheckLiveness(r, 2)
 	r.ReadBack("precious")
+}
+
+// restore runs the step's command "restore" on a copy.
+func restore(r *rig.Run, dir string) {
+	said, status, err := runToEnd(r, "", "restore", dir)
+	if err == nil && status != 0 {
+		err = fmt.Errorf("restore failed: %s", said)
+	}
+	r.Must(err)
 }

@@ -21,6 +21,7 @@ func (t Term) String() string { return fmt.Sprintf("%d.n%d", t.number(), uint16(
 type Node struct {
 	Name     string
 	Cluster  string // the ID of the cluster whose log it has; "" if the log is empty
+	History  string // differs between a restored cluster and its original; "" if it was never restored
 	Term     Term   // the latest term that it has entered
 	Leads    bool
 	LastTerm Term   // the term of its last entry
@@ -29,6 +30,9 @@ type Node struct {
 
 	Voters int // how many voters it knows of, with itself
 	Acks   int // how many disks it waits for when it leads; 0 if unknown
+
+	Disk         uint64        // the number of its disk
+	Replacements []Replacement // the disks that it knows to have replaced others
 }
 
 // Requests are how Longest reaches a node. Each returns what the node then says about itself.
@@ -54,6 +58,7 @@ func Longest(nodes []Node, ask Requests) (Node, error) {
 		}
 	}
 
+	markReplaced(nodes)
 	if err := refusal(nodes); err != nil {
 		return Node{}, err
 	}
@@ -66,19 +71,30 @@ func Longest(nodes []Node, ask Requests) (Node, error) {
 	return slices.MaxFunc(nodes, Compare), nil
 }
 
-// ofLargestCluster returns a copy of nodes without those whose disks belong to another cluster than most do.
+// ofLargestCluster returns a copy of nodes without those whose disks belong to another cluster or history than most do.
+//
+// An empty log belongs to any cluster, but is left out of a restored one, as if its node had not answered: a
+// restore skips a million terms, and each would take a fence.
 func ofLargestCluster(nodes []Node) []Node {
-	sizes, largest := map[string]int{}, ""
+	type identity struct{ cluster, history string }
+	sizes, largest := map[identity]int{}, identity{}
 	for _, n := range nodes {
 		if n.Cluster == "" {
 			continue
 		}
-		sizes[n.Cluster]++
-		if sizes[n.Cluster] > sizes[largest] {
-			largest = n.Cluster
+		own := identity{n.Cluster, n.History}
+		sizes[own]++
+		if sizes[own] > sizes[largest] {
+			largest = own
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return n.Cluster != "" && n.Cluster != largest })
+
+	return slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool {
+		if n.Cluster == "" {
+			return largest.history != ""
+		}
+		return identity{n.Cluster, n.History} != largest
+	})
 }
 
 // fenceNumber returns a term's number that no leader has reached, not even one that does not answer.

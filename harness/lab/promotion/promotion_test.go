@@ -125,3 +125,29 @@ func TestNobodyIsChosenUnlessEveryFenceHolds(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 }
+
+func TestOnlyTheLatestDiskOfAVoterIsTrusted(t *testing.T) {
+	knowing := func(name string, disk uint64, records ...promotion.Replacement) promotion.Node {
+		return with(follower(name, term(3, 1), 9), func(n *promotion.Node) { n.Disk, n.Replacements = disk, records })
+	}
+	second := promotion.Replacement{Voter: 2, Disk: 22, Term: term(1, 1), Count: 5}
+	third := promotion.Replacement{Voter: 2, Disk: 23, Term: term(3, 1), Count: 1}
+
+	choose(t, knowing("n2", 23, third), knowing("n3", 31, second))
+	for _, n2 := range []promotion.Node{knowing("n2", 21), knowing("n2", 22, second)} {
+		_, err := promotion.Longest([]promotion.Node{n2, knowing("n3", 31, third)}, requests(map[string]string{}))
+		require.ErrorIs(t, err, promotion.ErrTooFew)
+	}
+}
+
+func TestNodesOfAnotherHistoryAreLeftOut(t *testing.T) {
+	restored := func(n *promotion.Node) { n.History, n.Voters, n.Acks = "1-a", 5, 3 }
+	nodes := []promotion.Node{follower("n4", term(2_000_000, 1), 99), {Name: "n5", History: "?"}}
+	for _, name := range []string{"n1", "n2", "n3"} {
+		nodes = append(nodes, with(follower(name, term(1_000_001, 1), 9), restored))
+	}
+
+	choice, fences := choose(t, nodes...)
+	require.Equal(t, "n1", choice.Name)
+	require.Len(t, fences, 3)
+}

@@ -59,5 +59,6 @@ func confirmFences(nodes []Node, look func(Node) (Node, error)) error {
 		}
 		nodes[i] = now
 	}
+	markReplaced(nodes)
 	return refusal(nodes) // a log may have lost its end in the meantime
 }

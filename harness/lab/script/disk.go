@@ -38,11 +38,11 @@ func Torn(d *memdisk.Disk) *memdisk.Disk { return d.After(d.Draw(rand.New(rand.N
 // After returns the disk as the next process finds it after the fate f.
 func (m *Memory) After(f Fate) *Memory { return &Memory{Disk: f(m.Disk)} }
 
-// Copy returns a backup of the disk.
+// Copy returns a backup of the disk, as the command "restore" leaves it. All disks stay in one history.
 func (m *Memory) Copy() *Memory { return &Memory{Disk: m.Clone(), isCopy: true} }
 
-// IsCopy reports whether the disk is a backup on which no process has ended yet.
-func (m *Memory) IsCopy() bool { return m.isCopy }
+// Restores is origin.Origin.Restores. A backup has its first start until a process has ended on it.
+func (m *Memory) Restores() (count uint64, firstStart bool) { return 0, m.isCopy }
 
 // DieAt makes the n-th operation from now fail, and all later operations too.
 func (m *Memory) DieAt(n int) {

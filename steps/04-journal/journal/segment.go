@@ -30,6 +30,9 @@ const (
 	format        = 1
 	segmentHeader = 32
 
+	// EmptySize is the size of a journal file without entries.
+	EmptySize = segmentHeader
+
 	suffix    = ".journal"
 	temporary = ".new" // follows the suffix until the header is on the disk
 )

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/05-replication/origin"
 	"zeyrho/steps/support/place"
 )
 
@@ -29,16 +30,16 @@ func (s Step) directory(f *Flags, log *slog.Logger) (*disk.Dir, error) {
 	return d, nil
 }
 
-// dir is a directory that knows how much space is left, and whether it is a copy. Package node asks both.
+// dir is a directory that knows how much space is left, and whether it was restored. Package node asks both.
 type dir struct {
 	*disk.Dir
-	isCopy bool
+	origin *origin.Origin
 	free   int64
 	asked  time.Time
 }
 
-// IsCopy reports whether the directory was a copy when this process started.
-func (d *dir) IsCopy() bool { return d.isCopy }
+// Restores is origin.Origin.Restores.
+func (d *dir) Restores() (count uint64, firstStart bool) { return d.origin.Restores() }
 
 // Free returns roughly how many bytes can still be written.
 func (d *dir) Free() int64 {

@@ -18,7 +18,9 @@ import (
 // Step describes a step whose nodes this package runs.
 type Step struct {
 	Name    string // such as 05-replication
+	Command string // how the program was started, such as "go run ./steps/05-replication"
 	Usage   string
+	Elects  bool                        // whether the nodes find a leader without an operator
 	Port    int                         // default port for clients
 	Segment int64                       // default size of a journal file, in bytes
 	Kinds   []reflect.Type              // the types of the messages between nodes
@@ -38,6 +40,7 @@ func (s Step) Program() program.Program {
 		Listen:   "127.0.0.1:" + strconv.Itoa(s.Port),
 		InFlight: 256,
 		Beside:   []string{"read"},
+		Commands: map[string]program.Command{"restore": s.restoreCommand()},
 		Flags: func(fs *flag.FlagSet) {
 			f.register(fs, s.Name, s.Segment)
 			s.levelFlag(fs, &level)

@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -45,4 +46,22 @@ func TestACopyThatHasCaughtUpIsNoCopyAfterACrash(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, r.BeforeCut(true))
 	require.False(t, r.Restored())
+}
+
+// afterRestores is a disk in a history to which that many restores have led.
+type afterRestores struct {
+	*script.Memory
+	count uint64
+}
+
+func (d afterRestores) Restores() (uint64, bool) { return d.count, true }
+
+func TestARestoreSkipsTheTermsOfEarlierHistoriesOnlyOnce(t *testing.T) {
+	_, d := restored(t)
+	for _, count := range []uint64{1, 1, 2} {
+		d = d.After(script.Lost)
+		r, err := open(afterRestores{d, count})
+		require.NoError(t, err)
+		require.Equal(t, fmt.Sprintf("%d000000.n1", count), r.Term.String())
+	}
 }

@@ -6,7 +6,7 @@ package node
 // keep x. So a node whose log has lost its end stops leading, and writes that down before the cut
 // removes the evidence.
 //
-// A new disk begins torn too, and so does a copy (fault_restored.go). Say n1 and n2 have
+// A new disk begins torn too, and so does a restored one (fault_restored.go). Say n1 and n2 have
 // acknowledged entry 9, and n2 is wiped. Once n2 has entries 1 to 4 again, it would look like any
 // follower that lags, and an operator who compares only n2 and n3 would not know that 9 is missing.
 // LostIn stays 0, because the new disk itself has acknowledged nothing.

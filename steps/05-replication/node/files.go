@@ -1,7 +1,11 @@
 package node
 
 import (
+	"encoding/json"
 	"errors"
+	"fmt"
+	"io"
+	"math"
 
 	"zeyrho/steps/04-journal/disk"
 )
@@ -28,4 +32,34 @@ func Replace(d disk.Disk, name string, fill func(disk.File) error) error {
 		return err
 	}
 	return d.SyncDir()
+}
+
+// ErrMalformed is wrapped by the error of LoadJSON for a file that does not hold the JSON that it should.
+var ErrMalformed = errors.New("malformed")
+
+// SaveJSON replaces a file with the JSON of v, as Replace does.
+func SaveJSON(d disk.Disk, name string, v any) error {
+	text, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	return Replace(d, name, func(f disk.File) error { return f.Append(append(text, '\n')) })
+}
+
+// LoadJSON reads a file that SaveJSON has written into v.
+func LoadJSON(d disk.Disk, name string, v any) error {
+	f, err := d.Open(name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+
+	text, err := io.ReadAll(io.NewSectionReader(f, 0, math.MaxInt64))
+	if err != nil {
+		return err
+	}
+	if err := json.Unmarshal(text, v); err != nil {
+		return fmt.Errorf("the file %q is %w: %v", name, ErrMalformed, err)
+	}
+	return nil
 }

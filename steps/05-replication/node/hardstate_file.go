@@ -24,14 +24,14 @@ import (
 //	26      1      Torn, 0 or 1
 //	27      1      New, 0 or 1
 //	28      2      Owner
-//	30      8      LostIn, only while the log is torn and LostIn differs from Term; all ones for a copy
+//	30      8      LostIn, only while the log is torn and LostIn differs from Term; all ones after a restore
 //	38      8      LeaseBound in nanoseconds, only if it is not 0; then LostIn is always there
 //	last    4      CRC-32C of everything before it
 //
 // That makes 34 bytes, 42 with LostIn, or 50 with LeaseBound. A version that does not know of leases,
 // and so would break one, takes the 50 bytes for a damaged file and does not start.
 const (
-	epochFile     = "epoch"
+	EpochFile     = "epoch"
 	tornFileSize  = 42
 	leaseFileSize = 50
 	magic         = "zeyrho05"
@@ -68,7 +68,7 @@ func flag(set bool) byte {
 
 // loadHardState reads the file. If there is none, the node has never entered a term.
 func loadHardState(d disk.Disk) (s HardState, err error) {
-	f, err := d.Open(epochFile)
+	f, err := d.Open(EpochFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return s, nil
 	}
@@ -103,7 +103,7 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 	}
 	intact := string(b[:n]) == string(s.bytes()) // this compares the magic and the checksum, too
 	if !intact {
-		return s, fmt.Errorf("the file %q is damaged: a node that has forgotten its term and its vote must not go on. %s", epochFile, DamageAdvice)
+		return s, fmt.Errorf("the file %q is damaged: a node that has forgotten its term and its vote must not go on. %s", EpochFile, DamageAdvice)
 	}
 	s.Owner = cmp.Or(s.Owner, s.ownerOfOldFile())
 	return s, nil
@@ -111,5 +111,5 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 
 // save replaces the file. Once save has returned, the new state survives a power failure.
 func (s HardState) save(d disk.Disk) error {
-	return Replace(d, epochFile, func(f disk.File) error { return f.Append(s.bytes()) })
+	return Replace(d, EpochFile, func(f disk.File) error { return f.Append(s.bytes()) })
 }

@@ -28,6 +28,9 @@ type Replica struct {
 	Bytes       int64 // approximate size of all the entries applied since Open
 	Rebuilt     int   // how many times the state machine had to be rebuilt
 
+	Replacements           Replacements // see fault_replaced.go
+	hasUnsavedReplacements bool
+
 	config         Config
 	disk           disk.Disk
 	lock           io.Closer
@@ -164,6 +167,7 @@ func (r *Replica) Sync() error {
 	ledBefore := r.saved.Leads && r.saved.Term == r.Term
 	first.Leads = r.Leads && ledBefore // a term begins when its first entry is safe
 	r.writeDown(first)
+	r.saveReplacements()
 
 	if r.failed == nil {
 		r.failed = r.Log.sync()

@@ -66,7 +66,10 @@ func (r *Replica) load() (err error) {
 	if err := r.checkOwner(r.Self); err != nil {
 		return err
 	}
-	if err := r.noticeCopy(); err != nil {
+	if err := r.noticeRestore(); err != nil {
+		return err
+	}
+	if err := r.loadReplacements(); err != nil {
 		return err
 	}
 

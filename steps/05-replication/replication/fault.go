@@ -43,7 +43,9 @@ func (f *faults) endTerm() {
 func (r *Replication) withFaultChecks(f *Follower, m Append) Append {
 	m.ClusterID = r.Log.ClusterID
 	m.PrevSum = r.prevSum(m)
+	m.Process = r.process
 	m.Echo = r.processes[f.ID]
+	m.Replacements = r.Replacements
 	return m
 }
 
@@ -53,6 +55,7 @@ func (r *Replication) screenAppend(m Append) (ack Ack, refused bool) {
 		r.foreign = m.Term.Leader()
 		return r.refuse(m), true
 	}
+	r.learnReplacements(m.Term, m.Replacements)
 
 	// Same index and term, but another record? Then that term's leader lost the entry, and wrote again.
 	at, differs := r.firstDifference(m)
@@ -74,6 +77,11 @@ func (r *Replication) screenAck(from node.ID, a Ack) (believed Ack, sound bool) 
 	r.setForeignFlag(from, foreignDisk)
 	if foreignDisk {
 		return a, false
+	}
+
+	r.learnReplacements(a.Term, a.Replacements)
+	if !a.Forgetful && r.Replacements.Outdated(from, a.Disk) && a.Term <= r.Term {
+		return a, false // the next Append tells it so
 	}
 
 	if r.provesOwnLogTorn(a) {

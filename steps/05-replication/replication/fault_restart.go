@@ -10,9 +10,9 @@ import "zeyrho/steps/05-replication/node"
 // heard. A process that finds its own there knows that the message was sent after it had started.
 
 // processNumber tells a process that starts now from the earlier ones of its node: they had another
-// disk, or started at another time. It is never 0, which a leader repeats until it has heard a number.
+// disk or another log, or started at another time. It is never 0, which a leader repeats until it has heard a number.
 func processNumber(r *node.Replica) uint64 {
-	return (r.Disk + uint64(r.Now)) | 1<<63
+	return (r.Disk + r.Log.Last().Index + uint64(r.Now)) | 1<<63
 }
 
 // mayPredateProcess reports whether m may have been sent before this process started.
@@ -23,15 +23,14 @@ func (r *Replication) mayPredateProcess(m Append) bool {
 // An Ack repeats the time of its Append, and so tells a leader when it was still followed. But a
 // clock can be set back across a restart, and then the times of the previous process look new.
 //
-// Say n1 sends a heartbeat at 10:05 and restarts. Its clock now shows 10:00, and it leads again, in
-// a later term. n2 refuses the late heartbeat in that term. If the refusal said 10:05, n1 would
-// believe for five minutes that n2 had just followed it, even after it has been replaced.
+// Say n1 sends a heartbeat at 10:05 and restarts. Its clock now shows 10:00, and it leads again. The
+// Ack of n2 is delayed, and arrives when that clock shows 10:05 once more. n1 would believe that n2 has
+// just followed it, although n2 may have fenced it minutes ago.
 //
-// So a time counts only in the term in which it was read. From step 07 on, a term ends with the
-// process of its leader. In steps 05 and 06 it goes on, but there only a new disk's witnesses depend on
-// these times (fault_forgotten_fence.go).
+// So each Append has the number of its process too, and the Ack repeats it. A time counts only for the
+// process that read it, and only in the term in which it was read.
 
 // mayPredateRestart reports whether the time in a may have been read before this process started.
 func (r *Replication) mayPredateRestart(a Ack) bool {
-	return a.Sent > r.Now
+	return a.Echo != r.process
 }

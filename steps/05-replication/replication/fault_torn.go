@@ -4,7 +4,14 @@ package replication
 // becomes whole in one of two ways.
 
 // trustOwnLog is for a new leader. Whatever its log has lost, it is the cluster's log from now on.
-func (r *Replication) trustOwnLog() { r.Torn = false }
+func (r *Replication) trustOwnLog() {
+	r.Torn = false
+
+	foundsCluster := r.Log.Last().Index == 0
+	if (r.Replica.New && !foundsCluster) || r.Replacements.Outdated(r.Self, r.Disk) {
+		r.recordDisk(r.Self, r.Disk) // see fault_replaced.go
+	}
+}
 
 // noteCatchUpTarget records what the leader had when it met this process. An older message will not
 // do: an earlier process may have acknowledged more after it was sent.

@@ -24,7 +24,10 @@ type Append struct {
 	// Against faults that Raft does not expect: see fault.go.
 	ClusterID string
 	PrevSum   uint32 // a checksum of the record at Prev; 0 means none
+	Process   uint64 `json:",omitempty"` // changes whenever the leader restarts
 	Echo      uint64 `json:",omitempty"` // the Process of the follower's latest Ack
+
+	Replacements node.Replacements `json:",omitempty" cbor:",omitzero"`
 }
 
 // Ack is a follower's reply to an Append.
@@ -43,6 +46,9 @@ type Ack struct {
 	Differs   bool          // whether the leader has given one of its positions to a second record
 	Forgetful bool          `json:",omitempty"` // whether the follower may have forgotten a fence
 	Process   uint64        `json:",omitempty"` // changes whenever the follower restarts
+	Echo      uint64        `json:",omitempty"` // the Process of the Append
+
+	Replacements node.Replacements `json:",omitempty" cbor:",omitzero"`
 }
 
 // Ack builds a reply to a leader. The parameters are the fields of the same names.
@@ -60,6 +66,8 @@ func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
 		Last:      r.Log.Last(),
 		Forgetful: r.mayHaveForgottenFence(),
 		Process:   r.process,
+
+		Replacements: r.Replacements,
 	}
 }
 

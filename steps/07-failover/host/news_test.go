@@ -32,6 +32,7 @@ type loggedNode struct {
 	mu    sync.Mutex
 	lines []string
 	asked election.VoteRequest // the latest that n1 has sent
+	sent  replication.Append   // likewise
 }
 
 func startLogged(t *testing.T, args string) *loggedNode {
@@ -65,8 +66,11 @@ func (n *loggedNode) Handle(_ context.Context, r slog.Record) error {
 func (n *loggedNode) noteRequest(m node.Message) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if request, ok := m.Body.(election.VoteRequest); ok {
-		n.asked = request
+	switch body := m.Body.(type) {
+	case election.VoteRequest:
+		n.asked = body
+	case replication.Append:
+		n.sent = body
 	}
 }
 
@@ -111,6 +115,10 @@ func (n *loggedNode) ack() (a replication.Ack) {
 		a = replication.Ack{Term: r.Term, OK: true, At: r.Log.Last(), Disk: diskOfN2, ClusterID: r.Log.ClusterID, Sent: r.Now}
 		return nil
 	}))
+
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	a.Echo = n.sent.Process
 	return a
 }
 

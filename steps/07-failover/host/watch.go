@@ -100,7 +100,7 @@ const (
 	otherCluster         // the leader that it hears belongs to another cluster
 	noData               // it knows of no voters
 	leaseWait            // it may not yet help to choose a leader
-	restored             // its directory is a copy, so its vote makes no quorum
+	restored             // it was restored from a backup, so its vote makes no quorum
 	tornLog              // its log has lost its end, so its vote may make no quorum
 	notYetVoter          // the leader went before making it a voter
 	noQuorum             // nothing is wrong with this node, so others must be missing

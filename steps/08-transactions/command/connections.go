@@ -39,6 +39,9 @@ func (g *groupFlags) connect(level replication.Level, c client.Config) (all *con
 		}
 		return wire.Client{Client: remote}, err
 	})
+	if err == nil {
+		all.OnNewGroup = func(group partition.Group) { g.book.Enter(group.Name, group.At) }
+	}
 	return all, err
 }
 

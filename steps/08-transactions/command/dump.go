@@ -12,23 +12,27 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/support/dump"
+	"zeyrho/steps/support/program"
 )
 
-// runDump carries out the command dump and returns its exit status.
-func runDump(name string, args []string) int {
-	f := flag.NewFlagSet("08-transactions dump", flag.ExitOnError)
-	dir := f.String("dir", "", "the directory `DIR` of one node, which must not be running")
-	_ = f.Parse(args) // exits on an error
-	if *dir == "" || f.NArg() > 0 {
-		fmt.Fprintf(os.Stderr, "usage: %s dump -dir DIR\n", name)
-		return 2
+// dumpCommand returns the command "dump" of the program that was started as name.
+func dumpCommand(name string) program.Command {
+	var dir string
+	return program.Command{
+		Usage: fmt.Sprintf("usage: %s dump -dir DIR\n", name),
+		Flags: func(f *flag.FlagSet) {
+			f.StringVar(&dir, "dir", "", "the directory `DIR` of one node, which must not be running")
+		},
+		Run: func(args []string, out io.Writer) error {
+			if dir == "" || len(args) > 0 {
+				return fmt.Errorf("it takes -dir DIR, and nothing else (%w)", program.ErrUsage)
+			}
+			if err := dumpLog(out, dir); err != nil {
+				return fmt.Errorf("%s: %w", dir, err)
+			}
+			return nil
+		},
 	}
-
-	if err := dumpLog(os.Stdout, *dir); err != nil {
-		fmt.Fprintf(os.Stderr, "08-transactions dump: %s: %v\n", *dir, err)
-		return 1
-	}
-	return 0
 }
 
 // dumpLog prints the log of the node whose directory is dir.

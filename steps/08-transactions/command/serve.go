@@ -30,6 +30,7 @@ func extendStep(step *host05.Step, g *groupFlags) {
 		if err := g.noteCopy(h); err != nil {
 			return errors.Join(err, h.Node.Close())
 		}
+		g.book.IdentifyHistory(func() string { return restoredHistory(h.Origin) })
 		h.AddStatus(mapStatus(h.Node))
 		return nil
 	}

@@ -58,6 +58,8 @@ type Program struct {
 	Alone func(ctx context.Context, log *slog.Logger) (Started, error)
 	// ForOne names the step's own flags that make no sense with Alone.
 	ForOne []string
+	// Commands holds the step's commands, such as "restore", by name.
+	Commands map[string]Command
 }
 
 // Opened is an open store.
@@ -92,6 +94,12 @@ type options struct {
 // Run does what the arguments ask for. It returns the exit status: 0 for success, 1 if
 // something went wrong, or 2 if the arguments are wrong.
 func (p Program) Run(args []string) int {
+	if len(args) > 0 {
+		if c, ok := p.Commands[args[0]]; ok {
+			return c.run(p.Name+" "+args[0], args[1:])
+		}
+	}
+
 	o, err := p.parse(args)
 	if errors.Is(err, flag.ErrHelp) {
 		return 0
@@ -111,7 +119,6 @@ func (p Program) Run(args []string) int {
 func (p Program) parse(args []string) (options, error) {
 	var o options
 	f := flag.NewFlagSet(p.Name, flag.ContinueOnError)
-	f.SetOutput(io.Discard) // Run reports the errors
 	f.StringVar(&o.listen, "listen", p.Listen, "serve at `HOST:PORT`; port 0 picks a free port")
 	f.Var(&o.hosts, "allow-host", "also answer over loopback to the host names `NAME,...`, such as a proxy's or a container's")
 	f.BoolVar(&o.serve, "serve", false, "no shell: serve until SIGTERM or SIGINT")
@@ -123,13 +130,7 @@ func (p Program) parse(args []string) (options, error) {
 	if p.Flags != nil {
 		p.Flags(f)
 	}
-	err := f.Parse(args)
-	if errors.Is(err, flag.ErrHelp) {
-		fmt.Fprint(os.Stderr, p.Usage)
-		f.SetOutput(os.Stderr)
-		f.PrintDefaults()
-	}
-	if err != nil {
+	if err := parseFlags(f, p.Usage, args); err != nil {
 		return o, err
 	}
 	return o, p.check(o, f)
@@ -140,6 +141,8 @@ func (p Program) check(o options, f *flag.FlagSet) error {
 	forOne := append(p.ForOne, "listen", "connections", "inflight", "timeout")
 	isForOne := func(name string) bool { return slices.Contains(forOne, name) }
 	switch {
+	case p.Commands[f.Arg(0)].Run != nil:
+		return fmt.Errorf("the command %q must come first, before any flag", f.Arg(0))
 	case f.NArg() > 0:
 		return fmt.Errorf("unexpected argument %q: there are only flags", f.Arg(0))
 	case o.connect != "" && given(f, func(name string) bool { return !slices.Contains(beside, name) }) != "":

@@ -4,6 +4,7 @@ package selfreport
 
 import (
 	"zeyrho/harness/lab/promotion"
+	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
@@ -21,7 +22,14 @@ func Of(r *replication.Replication) promotion.Node {
 		Torn:     r.Torn,
 		Voters:   voters,
 		Acks:     r.Quorum(voters),
+
+		Disk:         r.Disk,
+		Replacements: slicesx.Map(r.Replacements, replacement),
 	}
+}
+
+func replacement(r node.Replacement) promotion.Replacement {
+	return promotion.Replacement{Voter: uint16(r.Voter), Disk: r.Disk, Term: promotion.Term(r.Term), Count: r.Count}
 }
 
 // Voters returns a voter and its voting followers.

@@ -103,10 +103,10 @@ func (a *actor) leaves(m node.Message) node.Message {
 	switch b := m.Body.(type) {
 	case replication.Append:
 		b.Sent = a.rank(b.Sent)
-		b.Echo = 0
+		b.Process, b.Echo = 0, 0
 		m.Body = b
 	case replication.Ack:
-		b.Process = 0
+		b.Process, b.Echo = 0, 0
 		m.Body = b
 	case reads.ReadIndex:
 		a.sent[a.rank(b.Sent)] = b.Sent
@@ -116,13 +116,14 @@ func (a *actor) leaves(m node.Message) node.Message {
 	return m
 }
 
-// reaches turns the rank in an incoming reply back into a time. An Append is meant for this process.
+// reaches turns the rank in an incoming reply back into a time. Every message is meant for this process.
 func (a *actor) reaches(m node.Message) node.Message {
 	switch b := m.Body.(type) {
 	case replication.Append:
 		b.Echo = *unexported.Pointer[uint64](a.Replication, "process")
 		m.Body = b
 	case replication.Ack:
+		b.Echo = *unexported.Pointer[uint64](a.Replication, "process")
 		b.Sent = a.when(b.Sent)
 		m.Body = b
 	case reads.ReadIndexReply:

@@ -35,7 +35,7 @@ func (b *Book) Introduce(at string) { b.Enter("", at) }
 // Nodes enters g in the book and returns a function that lists its nodes, each as HOST:PORT. A
 // client calls that when a node has failed it.
 func (b *Book) Nodes(g Group) func() []string {
-	b.Enter(g.Name, g.At)
+	b.EnterLogged(g.Name, g.At)
 	return func() []string { return b.Book.Nodes(g.Name) }
 }
 

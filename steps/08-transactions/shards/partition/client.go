@@ -25,6 +25,9 @@ type Remote interface {
 //
 // A Client starts with the shard map in its file, and follows the split points when they move.
 type Client struct {
+	// OnNewGroup, if not nil, is called with a group that Move is about to add, before it is dialled.
+	OnNewGroup func(Group)
+
 	file   Groups
 	dial   func(Group) (Remote, error)
 	latest atomic.Pointer[view]

@@ -83,6 +83,9 @@ func (c *Client) checkRunning(ctx context.Context, sm rebalance.ShardMap, goal G
 	if _, known := sm.Named(goal.Name); known || goal.At == "" {
 		return nil
 	}
+	if c.OnNewGroup != nil {
+		c.OnNewGroup(goal)
+	}
 	if _, err := c.fetch(ctx, rebalance.Group(goal), envelope.PathStored); err != nil {
 		return fmt.Errorf("group %q is new, so it must be running at %s, with -group %[1]s: %[3]w", goal.Name, goal.At, err)
 	}

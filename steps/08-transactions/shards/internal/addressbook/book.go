@@ -28,7 +28,8 @@ type Book struct {
 	onlyOwn bool     // whether requests name a user
 	chosen  []string // see FollowUser
 
-	warn func(string) // see OnOtherRelease; may be nil
+	warn    func(string)  // see OnOtherRelease; may be nil
+	history func() string // see IdentifyHistory
 
 	asking chan struct{} // holds a token while the nodes are being asked
 	asked  time.Time     // when they were last asked; guarded by that token
@@ -45,6 +46,8 @@ type Book struct {
 	home    string          // the address of the node that keeps the book; "" in a client
 	foreign map[string]bool // see Foreign
 	warned  time.Time       // when warn was last called
+
+	heardOfRestore bool // whether an answer has had a historyHeader
 
 	store      string            // see storeHeader
 	followed   string            // the user who runs the chosen nodes; "" until one has said that it is another
@@ -75,6 +78,7 @@ func (a addresses) merge(other addresses) {
 func New() *Book {
 	b := &Book{asking: make(chan struct{}, 1), given: addresses{}, learnt: addresses{}, cluster: anyCluster, foreign: map[string]bool{}}
 	b.otherUsers = map[string]string{}
+	b.history = func() string { return "" }
 	b.UseDialer(new(net.Dialer).DialContext)
 	return b
 }

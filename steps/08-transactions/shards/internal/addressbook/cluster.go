@@ -10,10 +10,9 @@ import (
 	"zeyrho/steps/03-server/server"
 )
 
-// A copy of a store has the original's identity, and its log has addresses of the original. Only the
-// flag -cluster tells the two apart. So every request to a group names the cluster that it is meant
-// for, and a node refuses those that are meant for another. A request that names none, such as
-// curl's, is served.
+// A map file may name a node of another store by mistake. So every request to a group names the cluster
+// that it is meant for, as in the flag -cluster, and a node refuses those that are meant for another. A
+// request that names none, such as curl's, is served.
 
 const (
 	// clusterHeader carries a cluster's name: see stamped. An answer has it if its request did.
@@ -55,6 +54,7 @@ func (b *Book) hear(address string, answer http.Header) {
 	}
 	otherCluster := len(names) > 0 && names[0] != b.cluster
 	b.foreign[address] = otherCluster || b.otherUsers[address] != ""
+	b.heardOfRestore = b.heardOfRestore || answer.Get(historyHeader) != ""
 }
 
 // Foreign reports whether the node at address, HOST:PORT, belonged to another cluster or user when it last answered.
@@ -116,6 +116,9 @@ func (b *Book) guardCluster(inner http.Handler) http.Handler {
 			const why = "the node at %s belongs to cluster %q, not to %.80q; correct the map of partitions, or give all groups of one store the same -cluster"
 			server.NewProblem(http.StatusServiceUnavailable, codeOtherCluster, why, r.Host, unstamped(own), unstamped(meant[0])).ServeHTTP(w, r)
 			return
+		}
+		if history := b.history(); history != "" {
+			w.Header().Set(historyHeader, history)
 		}
 		inner.ServeHTTP(w, r)
 	})

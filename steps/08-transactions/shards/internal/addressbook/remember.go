@@ -16,20 +16,22 @@ import (
 )
 
 // If two groups replace all their nodes and restart, neither is where the other's map says. So a leader
-// writes the addresses that it has learnt to its log. A copy of that log must not lead to the original,
-// so a node believes the list only if it is on it, at the address that it has now.
+// writes the addresses that it has learnt to its log. A node that has moved believes the list only if it
+// is on it, at the address that it has now.
 
-// addressesKey is the hidden key that holds the list, as JSON.
-const addressesKey = "\xff\xffaddresses"
+// addressesKey returns the hidden key that holds the list, as JSON. Each history has its own, so that a
+// backup does not lead to its original.
+func (k *keeper) addressesKey() string { return "\xff\xffaddresses" + k.book.history() }
 
 // recall enters the addresses in this node's log in the book, and returns the item that holds them.
 func (k *keeper) recall(ctx context.Context) (kv.Item, error) {
 	var it kv.Item
+	key := k.addressesKey()
 	shown, err := node.Ask(ctx, k.Store.Loop, func(reply func(replication.ReadResult)) any {
 		return replication.Read{
 			Level:    replication.Stale,
 			Deadline: k.Store.Loop.Now() + reportTimeout,
-			View:     func(m *machine.Machine) { it = m.Get(addressesKey) },
+			View:     func(m *machine.Machine) { it = m.Get(key) },
 			Reply:    reply,
 		}
 	})
@@ -57,7 +59,8 @@ func (k *keeper) remember(ctx context.Context, recalled kv.Item, members []strin
 	}
 
 	// The condition fails if this node has not applied the latest list yet.
-	t := mvcc.Txn{If: map[string]kv.Version{addressesKey: recalled.Version}, Put: map[string]mvcc.Value{addressesKey: text}}
+	key := k.addressesKey()
+	t := mvcc.Txn{If: map[string]kv.Version{key: recalled.Version}, Put: map[string]mvcc.Value{key: text}}
 	_, _ = k.Store.Write(ctx, machine.Request{Change: t.Record()}) // the next round tries again
 }
 

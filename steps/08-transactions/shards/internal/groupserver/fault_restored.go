@@ -98,7 +98,7 @@ func (s *Store) hasStopped(ctx context.Context, g rebalance.Group) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, stoppedTimeout)
 	defer cancel()
-	s.book.Enter(g.Name, s.peers.AddressesOf(g).At)
+	s.book.EnterLogged(g.Name, s.peers.AddressesOf(g).At)
 	return s.book.Stopped(ctx, g.Name)
 }
 

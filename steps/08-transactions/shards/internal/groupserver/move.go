@@ -109,6 +109,9 @@ func (s *Store) checkNewGroup(sm rebalance.ShardMap, r rebalance.Request) error 
 	if err := s.peers.CheckAsFile(m.ShardMap); err != nil {
 		return fmt.Errorf("%w move: %v", kv.ErrInvalid, err)
 	}
+	if s.book != nil {
+		s.book.Enter(r.Group, r.At) // a restored group takes no address from the shard map
+	}
 	return nil
 }
 

@@ -50,7 +50,7 @@ func (s *Store) refuse(ctx context.Context, state rebalance.State, need mvcc.Txn
 func (s *Store) redirect(ctx context.Context, g rebalance.Group) error {
 	at, elsewhere := g.At, strings.TrimRight(saved.List(g.At)[0], "/")
 	if s.book != nil {
-		s.book.Enter(g.Name, g.At)
+		s.book.EnterLogged(g.Name, g.At)
 		if address := s.book.Living(ctx, g.Name); address != "" {
 			elsewhere = "http://" + address
 		} else if err := s.checkSilent(g, elsewhere); err != nil {
@@ -67,7 +67,7 @@ func (s *Store) redirect(ctx context.Context, g rebalance.Group) error {
 }
 
 // checkSilent returns an error unless a client may be sent to at, a node of g that has not answered. Such a
-// client names no cluster, and in a copy of a store, an address from the log is the original's.
+// client names no cluster, and in a restored store, an address from the log may be the original's.
 func (s *Store) checkSilent(g rebalance.Group, at string) error {
 	if err := s.book.CheckUser(g.Name); err != nil {
 		return misconfigured("group %q has that, but %v", g.Name, err)

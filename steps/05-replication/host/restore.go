@@ -1,0 +1,105 @@
+package host
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/05-replication/origin"
+	"zeyrho/steps/support/program"
+)
+
+const restoreUsage = `usage: %s restore [-token TOKEN] [-force] DIR...
+
+Prepare the copies of a backup, so that nodes can start on them. Each DIR is the directory
+of one node. The copies get a new history, and refuse all nodes that were not restored with them.
+Do not restore one node of a healthy cluster: start it on an empty directory.
+
+flags:
+`
+
+// restoreFlags are the flags of the command "restore".
+type restoreFlags struct {
+	token string // "" if it was not given
+	force bool
+}
+
+func (f *restoreFlags) register(fs *flag.FlagSet) {
+	fs.Func("token", "continue the restore that printed this `TOKEN`, on another machine. Never use a token for a second restore", func(text string) error {
+		f.token = text
+		if text == "" {
+			return errors.New("it must not be empty")
+		}
+		return nil
+	})
+	fs.BoolVar(&f.force, "force", false, "also accept a directory that is not a copy, such as a snapshot of a file system")
+}
+
+// restoreCommand returns the command "restore".
+func (s Step) restoreCommand() program.Command {
+	f := new(restoreFlags)
+	return program.Command{
+		Usage: fmt.Sprintf(restoreUsage, s.Command),
+		Flags: f.register,
+		Run:   func(paths []string, out io.Writer) error { return s.restore(*f, paths, out) },
+	}
+}
+
+// restore restores the directories at paths, and says what to do next.
+func (s Step) restore(f restoreFlags, paths []string, out io.Writer) error {
+	isFlag := func(path string) bool { return strings.HasPrefix(path, "-") }
+	if len(paths) == 0 || slices.ContainsFunc(paths, isFlag) {
+		return fmt.Errorf("give the flags first, and then the directory of each node (%w)", program.ErrUsage)
+	}
+	dirs, err := openDirs(paths)
+	if err != nil {
+		return err
+	}
+	token := cmp.Or(f.token, rand.Text()[:12])
+	restored, err := origin.Restore(token, f.force, dirs...)
+	if err != nil {
+		return err
+	}
+
+	for _, d := range restored {
+		fmt.Fprintln(out, "restored", d)
+	}
+	if f.token == "" {
+		flags := "-token " + token
+		if f.force {
+			flags += " -force"
+		}
+		fmt.Fprintf(out, "If the cluster has nodes on other machines, restore their copies with the same token:\n  %s restore %s DIR\n", s.Command, flags)
+	}
+	fmt.Fprintln(out, "Then start all nodes, without -new. A node without a backup gets an empty directory.")
+	if !s.Elects {
+		fmt.Fprintln(out, `Once all are running, type "promote longest". If a node has no backup, that refuses, and names the node to promote.`)
+	}
+	return nil
+}
+
+// openDirs opens the directories at paths, each only once.
+func openDirs(paths []string) (dirs []origin.Disk, err error) {
+	var seen []string
+	for _, path := range paths {
+		if _, err := os.Stat(path); err != nil { // OpenDir would create it
+			return nil, err
+		}
+		d, err := disk.OpenDir(path)
+		if err != nil {
+			return nil, err
+		}
+		if !slices.Contains(seen, d.String()) {
+			seen = append(seen, d.String())
+			dirs = append(dirs, origin.Dir{Dir: d})
+		}
+	}
+	return dirs, nil
+}

@@ -1,0 +1,82 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+)
+
+// Steps 05 and 06 keep a record of the voters whose disks were replaced: see replication/fault_replaced.go.
+// From step 07 on, the log names each voter's disk instead.
+
+// replacementsFile holds the Replacements, as JSON. A node without any has no such file.
+const replacementsFile = "replacements"
+
+// Replacement records that a voter has a new disk, so that its earlier disks are out of date.
+type Replacement struct {
+	Voter ID     `json:"voter"`
+	Disk  uint64 `json:"disk"`
+	Term  Term   `json:"term"`  // the term of the leader that recorded it
+	Count uint64 `json:"count"` // orders the voter's records within that term
+}
+
+// Replacements has the latest known record of each voter. Messages share it, so it is never modified.
+type Replacements []Replacement
+
+// Of returns the record of a voter, or the zero Replacement.
+func (all Replacements) Of(voter ID) Replacement {
+	for _, r := range all {
+		if r.Voter == voter {
+			return r
+		}
+	}
+	return Replacement{}
+}
+
+// Outdated reports whether another disk has replaced this disk of the voter.
+func (all Replacements) Outdated(voter ID, disk uint64) bool {
+	latest := all.Of(voter).Disk
+	return latest != 0 && latest != disk
+}
+
+// With returns all with the records of others that are later, and whether there were any.
+func (all Replacements) With(others ...Replacement) (merged Replacements, changed bool) {
+	for _, other := range others {
+		own := all.Of(other.Voter)
+		if other.Term < own.Term || (other.Term == own.Term && other.Count <= own.Count) {
+			continue
+		}
+		all = slices.DeleteFunc(slices.Clone(all), func(r Replacement) bool { return r.Voter == other.Voter })
+		all = append(all, other)
+		changed = true
+	}
+	return all, changed
+}
+
+// NoteReplacements merges records into this node's. The next Sync persists them.
+func (r *Replica) NoteReplacements(records ...Replacement) {
+	merged, changed := r.Replacements.With(records...)
+	r.Replacements = merged
+	r.hasUnsavedReplacements = r.hasUnsavedReplacements || changed
+}
+
+// saveReplacements persists the records, if they have changed.
+func (r *Replica) saveReplacements() {
+	if r.failed == nil && r.hasUnsavedReplacements {
+		r.failed = SaveJSON(r.disk, replacementsFile, r.Replacements)
+		r.hasUnsavedReplacements = false
+	}
+}
+
+// loadReplacements reads the records, if there are any.
+func (r *Replica) loadReplacements() error {
+	err := LoadJSON(r.disk, replacementsFile, &r.Replacements)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case errors.Is(err, ErrMalformed):
+		return fmt.Errorf("%w. %s", err, DamageAdvice)
+	}
+	return err
+}

@@ -1,0 +1,135 @@
+package origin
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+
+	"zeyrho/steps/04-journal/journal"
+	"zeyrho/steps/05-replication/node"
+)
+
+// The reasons why a directory is not as its node left it.
+var (
+	errCopy        = errors.New("the directory is a copy (or on a file system that renumbers its inodes, such as FAT)")
+	errChanged     = errors.New("the log's files have changed since the node stopped")
+	errNoMark      = errors.New(`the directory has a log but no file "origin" that belongs to it, as from an older release`)
+	errDamagedMark = errors.New(`the file "origin" or "stopped" is damaged`)
+)
+
+// errNoNode is the error for a log with neither a mark nor an epoch file.
+var errNoNode = errors.New(`this directory belongs to step 04, or has lost its files "epoch" and "origin": use that step to open it, or choose another directory`)
+
+// state is what a directory holds.
+type state struct {
+	mark
+	hasMark  bool
+	hasEpoch bool
+	sizes    map[string]int64 // see logSizes
+	stopped  map[string]int64 // the sizes at the last clean stop; nil if the node has started since
+	change   error            // one of the reasons above, or nil if the directory is as its node or Restore left it
+}
+
+// isEmpty reports whether the directory has no data. A node without a history has never heard from another.
+func (s state) isEmpty() bool { return (len(s.sizes) == 0 && !s.hasEpoch) || s.History == NoHistory }
+
+// hasEntries reports whether the log has any.
+func (s state) hasEntries() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(s.sizes)), func(size int64) bool { return size > journal.EmptySize })
+}
+
+// inspect reads a directory, and compares it with its mark.
+func inspect(d Disk) (s state, err error) {
+	names, err := d.List()
+	if err != nil {
+		return s, err
+	}
+	s.hasEpoch = slices.Contains(names, node.EpochFile)
+	if s.sizes, err = logSizes(d); err != nil {
+		return s, err
+	}
+
+	switch err := s.readMark(d); {
+	case errors.Is(err, fs.ErrNotExist), s.History == NoHistory && s.hasEntries(): // in that case, they were copied in
+		s.mark, s.stopped = mark{Stamp: s.Stamp}, nil
+		s.change = errNoMark
+		return s, nil
+	case errors.Is(err, node.ErrMalformed):
+		s.change = errDamagedMark
+		return s, nil
+	case err != nil:
+		return s, err
+	}
+	s.hasMark = true
+
+	// On a full disk, a start may have got as far as the stamp, and left a mark in the first format as it was.
+	hasStarted := s.Stamp == "" && slices.Contains(names, stampA)
+
+	now, err := d.Identify(cmp.Or(s.Stamp, markFile))
+	switch {
+	case err != nil && !errors.Is(err, fs.ErrNotExist):
+		return s, err
+	case err != nil || !s.Identity.matches(now):
+		s.change = errCopy
+	case s.stopped != nil && !hasStarted && !maps.Equal(s.sizes, s.stopped):
+		s.change = errChanged
+	}
+	return s, nil
+}
+
+// readMark reads the files "origin" and "stopped". A mark in the first format is its own stamp, and
+// holds the sizes itself.
+func (s *state) readMark(d Disk) error {
+	var stored struct {
+		mark
+		Stopped map[string]int64 `json:"stopped"`
+	}
+	if err := node.LoadJSON(d, markFile, &stored); err != nil {
+		return err
+	}
+	s.mark, s.stopped = stored.mark, stored.Stopped
+	if s.Stamp == "" {
+		return nil
+	}
+
+	if err := node.LoadJSON(d, stoppedFile, &s.stopped); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// checkContents returns an error if no restore can help the directory.
+func (s state) checkContents() error {
+	if errors.Is(s.change, errNoMark) && !s.hasEpoch {
+		return errNoNode
+	}
+	return s.checkLeftovers()
+}
+
+// checkLeftovers returns an error if a backup was copied over newer files. A newer snapshot among them
+// would undo the restore.
+func (s state) checkLeftovers() error {
+	if !errors.Is(s.change, errCopy) || s.stopped == nil {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.sizes)) {
+		if _, inBackup := s.stopped[name]; !inBackup {
+			return fmt.Errorf("this is a backup mixed with other files, such as %s: move this directory away, and put the backup in its place", name)
+		}
+	}
+	return nil
+}
+
+// isUnclean reports whether the directory's node was running when it was copied, or had crashed.
+func (s state) isUnclean() bool {
+	switch {
+	case s.Token != "":
+		return s.Unclean
+	case errors.Is(s.change, errNoMark):
+		return false // nothing tells
+	}
+	return s.stopped == nil || !maps.Equal(s.sizes, s.stopped)
+}

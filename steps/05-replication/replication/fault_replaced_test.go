@@ -1,0 +1,74 @@
+package replication_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/script"
+)
+
+// replaced returns a cluster in which n2 has caught up on a new disk, and the old disk of n2.
+func replaced(t *testing.T, nodes int) (*script.World, *script.Memory) {
+	w := started(t, nodes, 0)
+	let(w)
+	old := w.Members[1].Disk.After(script.Kept)
+	typeAll(t, w, "wipe n2, restart n2")
+	let(w)
+	require.False(t, w.Members[1].Torn)
+	return w, old
+}
+
+func TestPromoteLongestDoesNotTrustADiskThatWasReplaced(t *testing.T) {
+	w, old := replaced(t, 3)
+	typeAll(t, w, "kill n3, write n1 put seat Alice, kill n1, restart n3")
+	startOn(t, w, w.Members[1], old)
+
+	require.ErrorContains(t, w.Do(script.Line{Words: []string{"promote", "longest"}}), "only 1 of 3 nodes answered with a whole log")
+}
+
+func TestADiskThatWasReplacedComesBackAsANewDisk(t *testing.T) {
+	w, old := replaced(t, 3)
+	n1, n2 := w.Members[0], w.Members[1]
+	typeAll(t, w, "kill n3")
+	startOn(t, w, n2, old)
+	typeAll(t, w, "write n1 put seat Alice")
+	let(w)
+	require.True(t, n2.Torn)
+	require.Equal(t, 1, n1.Replication.Pending(), "n2 needs a witness")
+
+	typeAll(t, w, "restart n3")
+	let(w)
+	require.False(t, n2.Torn)
+	typeAll(t, w, "kill n1, promote longest")
+	require.NotNil(t, w.Leader())
+}
+
+// n1 has missed the replacement, and hears of it only from a follower.
+func TestALeaderLearnsOfAReplacementFromItsFollowers(t *testing.T) {
+	w := started(t, 5, 0)
+	n1, n2 := w.Members[0], w.Members[1]
+	let(w)
+	old := n2.Disk.After(script.Kept)
+	typeAll(t, w, "kill n1, promote n3, wipe n2, restart n2")
+	let(w)
+	require.False(t, n2.Torn)
+
+	typeAll(t, w, "kill n2, kill n3, kill n5, restart n1, pass 1s, promote n1")
+	startOn(t, w, n2, old)
+	let(w)
+	require.True(t, n1.Leads)
+	require.True(t, n2.Torn)
+}
+
+func TestANewDiskThatIsPromotedRecordsItself(t *testing.T) {
+	w := started(t, 3, 0)
+	n2, n3 := w.Members[1], w.Members[2]
+	typeAll(t, w, "kill n1, kill n2")
+	n2.Disk.Forget("epoch")
+	typeAll(t, w, "restart n2")
+	require.True(t, n2.Replica.New)
+
+	typeAll(t, w, "promote n2, pass 1s")
+	require.Equal(t, n2.Replica.Disk, n3.Replacements.Of(2).Disk)
+}
