@@ -52,9 +52,10 @@ split               ....77+++
 one-way-split       ....~~+++
 bad-link            ......+++
 clock-jumps         ....+++++
-clock-set-back      ......+++
+clock-set-back      ....+++++
 membership-change   ......+++
 operator-replaces   ......+++
+operator-restores   ....+++++
 young-cluster       ......+++
 forced-by-mistake   ......+..
 figure-8            .......++

@@ -145,6 +145,7 @@ func (w *world) lastWord(findings []check.Finding) []check.Finding {
 // unlessExcused is for a checker that a lost write can set off. Once the operator has knowingly risked
 // writes, only a violation before that moment counts: see world.excuse.
 func unlessExcused(c check.Checker) check.Checker {
+	c = inEachHistory(c)
 	return func(h *history.History) check.Finding {
 		f := c(h)
 		first := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Code == excused })

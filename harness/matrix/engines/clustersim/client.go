@@ -30,6 +30,8 @@ type client struct {
 	ops    opGenerator
 	stop   bool
 
+	restores int // how often the cluster had been restored when it started; after the next time, it reaches no node
+
 	i        int               // how many operations, or rounds, it has begun
 	began    time.Duration     // when it began the last of them
 	call     *history.Call     // the operation it is waiting for; nil if there is none
@@ -69,7 +71,7 @@ const (
 func newClient(w *world, number int) *client {
 	return &client{
 		w: w, number: number, quit: func() {}, rec: w.rec.Client(), rng: w.rng(forClients, number), ops: newOpGenerator(w.plan, number),
-		versions: map[string]uint64{}, numbered: number >= 0 && (number*100+50)/w.plan.Work.Clients < w.plan.Work.Numbered,
+		restores: w.restores(), versions: map[string]uint64{}, numbered: number >= 0 && (number*100+50)/w.plan.Work.Clients < w.plan.Work.Numbered,
 	}
 }
 
@@ -78,7 +80,7 @@ func (w *world) keys() (keys []string) {
 	if program(w.plan.Scenario) == nil {
 		for client := 0; client < w.plan.Work.Clients; client += clientsAKey {
 			for k := range w.plan.Work.Keys {
-				keys = append(keys, keyName(client, k))
+				keys = append(keys, w.inHistory(keyName(client, k)))
 			}
 		}
 		return keys
@@ -127,6 +129,7 @@ func (c *client) begin(op Op) {
 		c.play(op.Round)
 		return
 	}
+	op.Key = c.w.inHistory(op.Key)
 	c.ask(history.Op{Kind: history.Kind(op.Do), Key: op.Key, Value: op.Value, If: c.condition(op)}, op.Level, op.Node, c.next)
 }
 

@@ -50,6 +50,12 @@ func (w *world) inject(f *Fault) {
 		w.askForChange(h, f)
 	case forceNew:
 		w.forceNew()
+	case backUp:
+		w.backUp(h, f)
+	case startEmpty, startOriginal, startCopy:
+		w.swapDirectory(h, f)
+	case restoreAll:
+		w.restoreCluster(f)
 	case Cut, Split, Bridge, Deaf, Mute, Flap, SlowLink:
 		w.injectLinkFault(h, f)
 	case SlowDisk, Drift, Freeze:
@@ -150,6 +156,9 @@ func (w *world) undoFaults() {
 		if !h.absent {
 			w.restart(h)
 		}
+	}
+	if w.backups != nil {
+		w.emptyOutsiders()
 	}
 	if w.plan.Operator != AtLast {
 		w.after(attention, w.attend)

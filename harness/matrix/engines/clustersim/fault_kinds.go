@@ -68,6 +68,12 @@ const (
 	addMember      Kind = "add-member"        // Node is started, and To is asked to make it a learner or, if Size is not 0, a voter
 	removeMember   Kind = "remove-member"     // To is asked to remove Node; if For is set, Node is ended then, unless it is a member
 	forceNew       Kind = "force-new-cluster" // the shell's "force-new-cluster", on the most up-to-date node
+
+	backUp        Kind = "back-up"        // the directory of Node is copied; without Node, those of all nodes. With For, the node is stopped for that long
+	startEmpty    Kind = "start-empty"    // Node is restarted on an empty directory, and its original is kept
+	startOriginal Kind = "start-original" // likewise, on an earlier original: its own, or that of To. For Size, see startCopy
+	startCopy     Kind = "start-copy"     // likewise, on a copy; with Size 1 it is restored first, and with 2, with the cluster's last token
+	restoreAll    Kind = "restore"        // all nodes are restored, and start within For; the last Size nodes have no backup
 )
 
 var kinds = []Kind{
@@ -75,7 +81,11 @@ var kinds = []Kind{
 	Cut, Split, Bridge, Deaf, Mute, Flap, SlowLink, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients,
 	Drift, Freeze, Promote, Appoint, Takeover, Join, Leave, Move, HandOver, Campaign, Meddle, Retire, Drop, Hold, Repeat,
 	fenceNode, promoteLongest, wipe, addMember, removeMember, forceNew,
+	backUp, startEmpty, startOriginal, startCopy, restoreAll,
 }
+
+// onDirectories are the kinds that make a plan one with backups: see host_origin.go.
+var onDirectories = []Kind{backUp, startEmpty, startOriginal, startCopy, restoreAll}
 
 // onMessage are the kinds that act on a single message, and so need a trigger.
 var onMessage = []Kind{Drop, Hold, Repeat}

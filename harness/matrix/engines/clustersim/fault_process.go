@@ -66,6 +66,9 @@ func (w *world) spare(h *host) bool {
 	if w.breached { // the invariants no longer know what each disk holds
 		return false
 	}
+	if w.backups != nil && w.backups.restoring { // any copy may be the only one that has a write
+		return false
+	}
 	if w.elects {
 		return w.leaving == nil && w.invariants.spares(h)
 	}
@@ -137,6 +140,7 @@ func told(lines []string) string { return strings.Join(append([]string{""}, line
 // blank puts an empty disk into a host.
 func (w *world) blank(h *host) *memdisk.Disk {
 	h.amnesiac, h.rotten, h.leads = true, false, false
+	h.origin, h.returned, h.unfit = nil, false, false
 	h.wipedUpTo = min(w.invariants.of(h).safe.Index, w.invariants.most)
 	h.ledUntilWiped = h.led
 	*w.invariants.of(h) = nodeState{}

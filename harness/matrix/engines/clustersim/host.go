@@ -14,6 +14,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/04-journal/queue"
 	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/origin"
 )
 
 // host is a machine, together with the node process that runs on it. It does in the simulation what
@@ -52,6 +53,11 @@ type host struct {
 	defaultFlags  bool          // see NewFlags
 	full          int           // how many faults keep its disk full
 	foreignLogEnd node.Position // if it has another cluster's disk, the end of that log; otherwise zero
+
+	origin   *origin.Origin // nil unless the plan has backups, and a process has opened this directory
+	inode    uint64         // see inodes
+	returned bool           // its directory is a copy, or an earlier original
+	unfit    bool           // its directory is another node's, or a copy that was not restored
 
 	paused        int      // how many faults stop the process
 	held          []func() // events held up by the pause
@@ -153,7 +159,7 @@ func (h *host) start(fresh bool) {
 	h.unanswered, h.evidence = 0, newEvidence(h)
 	h.disk.Before = h.observeDisk
 	h.opening = true
-	p, err := h.w.open(h.id, h.plan(), fresh, env{h}, h.disk)
+	p, err := h.openNode(fresh)
 	h.opening = false
 	if h.crashIfDue() {
 		return

@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/memdisk"
 	"zeyrho/steps/04-journal/journal"
+	"zeyrho/steps/05-replication/origin"
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
@@ -46,6 +47,9 @@ func (w *world) opened(h *host) {
 	if h.rotten {
 		w.fail("refusal", "%v started on a damaged disk without noticing", h.id)
 	}
+	if h.unfit {
+		w.fail("refusal", "%v started on another node's directory, or on a copy that was not restored", h.id)
+	}
 	w.invariants.opened(h)
 	w.place(h)
 }
@@ -60,13 +64,21 @@ func (w *world) refused(h *host, err error) {
 		w.after(200*time.Millisecond, func() { w.restart(h) })
 	case h.rotten && (errors.Is(err, journal.ErrDamaged) || errors.Is(err, snapshot.ErrDamaged)):
 		w.count("damage refused", 1)
-		text, _, _ := strings.Cut(err.Error(), ". ")
-		w.tell("%v refuses to start: %s; it gets an empty disk", h.id, text)
-		h.disk = w.blank(h)
-		w.after(500*time.Millisecond, func() { w.restart(h) })
+		w.replaceRefusedDisk(h, err)
+	case h.unfit && (errors.Is(err, origin.ErrNotRestored) || strings.Contains(err.Error(), "not to "+h.name)):
+		w.count(refusedDirectory, 1)
+		w.replaceRefusedDisk(h, err)
 	default:
 		w.fail("recovery", "%v cannot start from its disk: %v", h.id, err)
 	}
+}
+
+// replaceRefusedDisk gives an empty disk to a node that has rightly refused its own.
+func (w *world) replaceRefusedDisk(h *host, refusal error) {
+	text, _, _ := strings.Cut(refusal.Error(), ". ")
+	w.tell("%v refuses to start: %s; it gets an empty disk", h.id, text)
+	h.disk = w.blank(h)
+	w.after(500*time.Millisecond, func() { w.restart(h) })
 }
 
 // ended is called when a process ends because its disk has failed.

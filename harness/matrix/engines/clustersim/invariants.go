@@ -144,24 +144,12 @@ func (g *invariants) opened(h *host) {
 	if leads {
 		s.leads = e
 	}
+	if r.Restored() { // its snapshot was committed in an earlier history
+		s.committed = r.CommitIndex
+	}
 	g.safe(h)
 	s.known = e
 	g.progress(h)
-}
-
-// works is called when a node begins a long job, such as writing a snapshot.
-func (g *invariants) works(h *host) {
-	r := h.process
-	if r.LastApplied == 0 || g.hasForeignDisk(h) {
-		return
-	}
-	at, have := r.Log.At(r.LastApplied), contentsOf(r.Machine)
-	if want, known := g.frozen[at]; known && want.safe {
-		if differ := have.against(want.contents); differ != "" {
-			g.fail("agreement", "%v has applied the log up to %v, as another node had, but %s", h.id, at, differ)
-		}
-	}
-	g.frozen[at] = frozen{have, at.Index <= r.Log.Synced()}
 }
 
 // holds reports whether a node's log has position p.
@@ -390,31 +378,14 @@ func (g *invariants) progress(h *host) {
 	}
 	s.applied = applied
 	s.paid = s.paid || s.heard > 0 && applied >= s.owes || leads && r.applied().Term == reign // a leader that has committed something has everything
-	g.most = max(g.most, committed)
-	h.amnesiac = h.amnesiac && s.safe.Index < g.most
+	if !r.Restored() {
+		g.most = max(g.most, committed)
+	}
+	isOutOfDate := h.returned && (r.Restored() || !g.holds(h, node.Position{Index: g.most, Term: g.slot(g.most).committed}))
+	h.amnesiac = h.amnesiac && (s.safe.Index < g.most || isOutOfDate)
 	h.joining = h.joining && applied < h.goal
 	g.checkRefilled(h)
 	g.snapshots(h)
-}
-
-// snapshots counts the snapshots that a node makes and receives.
-func (g *invariants) snapshots(h *host) {
-	c := h.process.Catchup
-	if c == nil {
-		return
-	}
-	made, fetched := c.Status.Written, c.Status.Fetched
-	if made > h.made {
-		g.w.count("snapshots made", made-h.made)
-	}
-	if fetched > h.fetched {
-		g.w.count("snapshots fetched", fetched-h.fetched)
-		g.w.tell("%v goes on from a snapshot, at %v", h.id, h.process.applied())
-		if at, _ := c.Saved(); at.Index == h.process.LastApplied {
-			g.restored(h, "has been sent")
-		}
-	}
-	h.made, h.fetched = made, fetched
 }
 
 // commit checks an entry that a node says is committed. At a leader, it must be on a quorum of disks.

@@ -30,6 +30,11 @@ func (m members) has(id node.ID) bool {
 	return slices.ContainsFunc(m, func(member snapshot.Member) bool { return member.ID == id })
 }
 
+// votes reports whether id is a voter.
+func (m members) votes(id node.ID) bool {
+	return slices.ContainsFunc(m, func(member snapshot.Member) bool { return member.ID == id && member.Disk != 0 })
+}
+
 // against describes the first member about which a node believes something else than m says.
 func (m members) against(believed members, by node.ID) string {
 	for _, member := range slices.Concat(m, believed) {
@@ -125,6 +130,7 @@ func (g *invariants) leads(h *host) {
 	if !g.w.detailed && g.w.now > 0 { // in a detailed history, its positions show this
 		g.w.event(history.Event{Kind: history.Leads, Node: h.id.String(), Text: fmt.Sprintf("it leads from now on, in term %v", e)})
 	}
+	defer g.adoptRestoredLog(h)
 	if !g.w.elects {
 		g.checkTermIsUnused(h, e)
 		return
@@ -189,7 +195,7 @@ func (g *invariants) counted(e *node.Entry, c catchup.Change) {
 		return
 	}
 	h := g.w.hosts[c.ID-1]
-	if bit, known := g.disks[c.Disk]; known && bit == h.bit && g.of(h).safe.Index == 0 {
+	if bit, known := g.disks[c.Disk]; known && bit == h.bit && g.of(h).safe.Index == 0 && !h.returned {
 		g.fail("no voter with an empty disk", "entry %v makes %v a voter, but its disk is empty", e.Position, h.id)
 	}
 }

@@ -75,6 +75,41 @@ func items(m *machine.Machine) iter.Seq[kv.Item] {
 	}
 }
 
+// works is called when a node begins a long job, such as writing a snapshot.
+func (g *invariants) works(h *host) {
+	r := h.process
+	if r.LastApplied == 0 || g.hasForeignDisk(h) {
+		return
+	}
+	at, have := r.Log.At(r.LastApplied), contentsOf(r.Machine)
+	if want, known := g.frozen[at]; known && want.safe {
+		if differ := have.against(want.contents); differ != "" {
+			g.fail("agreement", "%v has applied the log up to %v, as another node had, but %s", h.id, at, differ)
+		}
+	}
+	g.frozen[at] = frozen{have, at.Index <= r.Log.Synced()}
+}
+
+// snapshots counts the snapshots that a node makes and receives.
+func (g *invariants) snapshots(h *host) {
+	c := h.process.Catchup
+	if c == nil {
+		return
+	}
+	made, fetched := c.Status.Written, c.Status.Fetched
+	if made > h.made {
+		g.w.count("snapshots made", made-h.made)
+	}
+	if fetched > h.fetched {
+		g.w.count("snapshots fetched", fetched-h.fetched)
+		g.w.tell("%v goes on from a snapshot, at %v", h.id, h.process.applied())
+		if at, _ := c.Saved(); at.Index == h.process.LastApplied {
+			g.restored(h, "has been sent")
+		}
+	}
+	h.made, h.fetched = made, fetched
+}
+
 // restored checks a state machine that has just come from a snapshot against what the node that wrote
 // the snapshot held at that position.
 func (g *invariants) restored(h *host, how string) {
@@ -90,11 +125,11 @@ func (g *invariants) restored(h *host, how string) {
 	}
 }
 
-// hasForeignDisk reports whether a node has another cluster's disk. If so, it checks that the node has
-// accepted no entries from this cluster.
+// hasForeignDisk reports whether a node has a disk of another cluster or history. In the first case, it
+// checks that the node has accepted no entries from this cluster.
 func (g *invariants) hasForeignDisk(h *host) bool {
 	if h.foreignLogEnd.Index == 0 {
-		return false
+		return h.isOutsider()
 	}
 	if now := last(h); h.foreignLogEnd.Term == 0 {
 		h.foreignLogEnd = now

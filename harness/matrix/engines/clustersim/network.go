@@ -84,12 +84,12 @@ func (w *world) send(m node.Message) {
 
 // carry delivers m after d. It must be the same message then.
 func (w *world) carry(m node.Message, d time.Duration, event int) {
-	sum := payloadChecksum(m)
+	sum, history := payloadChecksum(m), w.all[m.From-1].history()
 	w.after(d, func() {
 		if payloadChecksum(m) != sum {
 			w.fail("a sent message must not change", "%v has sent a message to %v, and has then written over the entries or bytes that the message shares with its log or buffer. It now says “%s”", m.From, m.To, script.Message(m.Body))
 		}
-		w.deliver(m, event)
+		w.deliver(m, history, event)
 	})
 }
 
@@ -109,14 +109,14 @@ func payloadChecksum(m node.Message) (sum hash) {
 	return sum
 }
 
-// deliver delivers a message, if it can still get through.
-func (w *world) deliver(m node.Message, event int) {
+// deliver delivers a message from a node of that history, if it can still get through.
+func (w *world) deliver(m node.Message, history string, event int) {
 	to := w.all[m.To-1]
 	if to.paused > 0 {
-		to.held = append(to.held, func() { w.deliver(m, event) })
+		to.held = append(to.held, func() { w.deliver(m, history, event) })
 		return
 	}
-	if w.net.links[m.From][m.To].cut > 0 || to.process == nil || !to.receive(m) {
+	if w.net.links[m.From][m.To].cut > 0 || to.process == nil || !to.admits(history) || !to.receive(m) {
 		w.count("messages lost", 1)
 		return
 	}
@@ -153,7 +153,7 @@ func (w *world) ask(r *request) {
 		return
 	}
 	w.after(w.net.delay(LateClients), func() {
-		if r.host.process == nil {
+		if r.host.process == nil || r.host.isOutsider() || r.client.restores != w.restores() {
 			w.answer(r, reply{Err: errRefused})
 			return
 		}

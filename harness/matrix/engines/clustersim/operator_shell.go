@@ -65,6 +65,9 @@ func (w *world) await(s shell, h *host, do func()) (report promotion.Node, err e
 		h.hand(func() {
 			do()
 			report = selfreport.Of(h.process.Replication)
+			if h.origin != nil {
+				report.History = h.history()
+			}
 			h.process.Out.Replies = append(h.process.Out.Replies, func() { answered = true })
 		})
 	})
@@ -138,13 +141,18 @@ func (w *world) promoteLongest(s shell) {
 
 // force types the "promote N" that a refusal names. Once everything is healed, the operator first brings
 // back every voter. Then no disk has a write that N lacks, and that needs no excuse, unless a write was
-// on a single disk.
+// on a single disk. The same goes for a restored cluster in which some node has no backup.
 func (w *world) force(answered []promotion.Node) {
+	answered = slices.DeleteFunc(answered, func(n promotion.Node) bool { return w.pick(n.Name, 0).isOutsider() })
+	if len(answered) == 0 {
+		return
+	}
 	h := w.pick(slices.MaxFunc(answered, promotion.Compare).Name, 0)
+	isRestoring := w.backups != nil && w.backups.restoring
 	switch {
 	case w.healed && len(answered) < w.plan.Nodes:
 		w.replaceDeadMachines()
-	case w.healed && w.plan.Acks > 1 && h.process != nil:
+	case (w.healed || isRestoring) && len(answered) == w.plan.Nodes && w.plan.Acks > 1 && h.process != nil:
 		w.appoint(h)
 	default:
 		w.promote(h)

@@ -137,7 +137,7 @@ func (p Plan) checkFaults() error {
 }
 
 // victimless are the kinds of fault that need no Node.
-var victimless = []Kind{PowerAll, Takeover, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients, Drop, Hold, Repeat, promoteLongest, forceNew}
+var victimless = []Kind{PowerAll, Takeover, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients, Drop, Hold, Repeat, promoteLongest, forceNew, backUp, restoreAll}
 
 // checkFault returns an error that begins with the name of the field that is wrong.
 func (p Plan) checkFault(f Fault) error {
@@ -150,9 +150,11 @@ func (p Plan) checkFault(f Fault) error {
 		return fmt.Errorf("to: %s needs the other end of the link", f.Kind)
 	case f.To == "" && (f.Kind == addMember || f.Kind == removeMember):
 		return fmt.Errorf("to: %s needs the node that is asked, such as leader", f.Kind)
+	case slices.Contains(onDirectories, f.Kind) && (p.Groups > 1 || p.Operator != atShell):
+		return fmt.Errorf("kind: %s needs a single group, and the operator %q", f.Kind, atShell)
 	case f.At < 0 || f.At > p.Times.Faults:
 		return fmt.Errorf("at: %v is not within the %v of times.faults", f.At, p.Times.Faults)
-	case f.For < 0 && (f.For != forGood || f.Kind == PowerAll):
+	case f.For < 0 && (f.For != forGood || f.Kind == PowerAll || f.Kind == restoreAll):
 		return notNegative("for", f.For)
 	case f.Size < 0 && f.Kind != Drift:
 		return notNegative("size", f.Size)

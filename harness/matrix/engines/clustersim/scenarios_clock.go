@@ -1,17 +1,19 @@
 package clustersim
 
-import (
-	"time"
-
-	"zeyrho/harness/rig/feature"
-)
+import "time"
 
 var clockScenarios = []Scenario{{
-	Name: "clock-set-back", columns: feature.Failover.Columns(),
-	Question: "Nodes restart with their clocks set back, and messages from before the restart arrive late: are reads still up to date?",
-	Judges:   append(standardExcept(), "linearizability at every node"), Needs: []string{"set-back", "hold", "split"},
+	Name:     "clock-set-back",
+	Question: "Nodes restart with their clocks set back, and messages from before the restart arrive late: does a replaced leader take them for proof that it still leads?",
+	Judges:   standardExcept("linearizability", "session"), // a replaced leader serves stale reads: see split
+	Elected:  []string{"linearizability", "session", "linearizability at every node"},
+	Needs:    []string{"set-back", "hold", "split"},
 	generate: func(g *generator) {
 		g.cluster(3, 0)
+		if !g.elects() {
+			g.lateWitness()
+			return
+		}
 		g.Work.Session, g.Work.Stale, g.Work.Anywhere = 0, 0, 60
 		g.Work.Keys, g.Work.Clients, g.Work.Cold = 1, 10, 90
 		g.Times.Faults = Span(7 * sec)
@@ -19,6 +21,21 @@ var clockScenarios = []Scenario{{
 		g.setBackLeader(3 * sec)
 	},
 }}
+
+// lateWitness restarts n1 while Acks to it are in flight. n2 replaces it, and is then wiped. When the Acks
+// arrive, the clock of n1 has just passed their time again, and the new disk of n2 is waiting for a witness.
+func (g *generator) lateWitness() {
+	g.Operator = atShell
+	g.Times.Faults, g.Times.Settle = Span(4*sec), Span(3*sec)
+	for nth := 1; nth <= 4; nth++ { // some are from n3
+		g.at(0, Fault{Kind: Hold, When: Trigger{Event: sends + "Ack (OK)", Nth: nth}, For: Span(2200 * ms)})
+	}
+	g.at(110*ms, Fault{Kind: Cut, Node: "n1", To: "n3"})
+	g.at(300*ms, Fault{Kind: setBack, Node: "n1", Size: 1800, For: Span(10 * ms)})
+	g.at(300*ms, Fault{Kind: Split, Node: "n1", Size: 1, For: Span(800 * ms)})
+	g.at(400*ms, Fault{Kind: promoteLongest, Node: "n1"})
+	g.at(sec, Fault{Kind: wipe, Node: "n2", For: Span(200 * ms)})
+}
 
 // setBackFollower restarts n3 twice, while the leader's answers to it are under way on a slow link.
 // It takes 2.5 seconds.

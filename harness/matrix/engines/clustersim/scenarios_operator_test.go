@@ -1,6 +1,7 @@
 package clustersim
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -16,7 +17,8 @@ func TestMostRunsOfTheOperatorNeedNoExcuse(t *testing.T) {
 	if slow.Full() {
 		seeds = 400
 	}
-	for name, column := range map[string]string{"operator-promotes": "05", "operator-replaces": "07-election"} {
+	for _, cell := range []string{"operator-promotes 05", "operator-replaces 07-election", "operator-restores 05", "operator-restores 08"} {
+		name, column, _ := strings.Cut(cell, " ")
 		s, err := Find(name)
 		require.NoError(t, err)
 		strict, sizes := 0, map[int]bool{}

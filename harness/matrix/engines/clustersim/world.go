@@ -54,6 +54,7 @@ type world struct {
 	relented   bool                // the operator had to start a former leader for that
 	tried      *host               // the node that the operator last told to lead
 	careless   bool                // a node was promoted that may have lacked entries
+	backups    *backups            // nil unless the plan has any
 }
 
 // timeline is what all groups share: the time, and everything that has happened so far.
@@ -109,6 +110,9 @@ func newWorld(p *Plan, detailed bool) *world {
 		w.occurred = map[string]bool{}
 	}
 	w.wantsEvidence = slices.Contains(p.checkerNames(), evidence)
+	if slices.ContainsFunc(p.Faults, func(f Fault) bool { return slices.Contains(onDirectories, f.Kind) }) {
+		w.backups = &backups{pasts: map[string]*invariants{}}
+	}
 	w.createHosts()
 	w.groups = []*world{w}
 	for i := 1; i < p.Groups; i++ {
@@ -195,9 +199,9 @@ func (w *world) tell(format string, args ...any) {
 	w.narrative = append(w.narrative, line{w.now, w.name + fmt.Sprintf(format, args...)})
 }
 
-// running returns the hosts that have a process.
+// running returns the hosts that have a process, apart from those of another history.
 func (w *world) running() []*host {
-	return slicesx.Filter(w.hosts, func(h *host) bool { return h.process != nil })
+	return slicesx.Filter(w.hosts, func(h *host) bool { return h.process != nil && !h.isOutsider() })
 }
 
 // strict reports whether every acknowledged write must survive. That takes acknowledgement by a
