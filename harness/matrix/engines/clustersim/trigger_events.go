@@ -75,6 +75,7 @@ func kindOf(body any) string {
 func setFields(v reflect.Value, set []string) []string {
 	for i := range v.NumField() {
 		switch f := v.Field(i); {
+		case f.Type() == reflect.TypeFor[node.Replacements](): // once there are any, every message has them
 		case f.Kind() == reflect.Struct:
 			set = setFields(f, set)
 		case f.Kind() == reflect.Bool && f.Bool(), f.Kind() == reflect.Slice && f.Len() > 0:
