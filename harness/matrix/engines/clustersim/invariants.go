@@ -172,10 +172,10 @@ func (g *invariants) interrupted(h *host) {
 // common returns the last position at which a node's log still agrees with what was safe on its
 // disk.
 func (g *invariants) common(h *host) node.Position {
-	log := h.process.Log
-	for index := min(g.of(h).safe.Index, log.Synced()); ; index-- {
+	log, safe := h.process.Log, g.of(h).safe
+	for index := min(safe.Index, log.Synced()); ; index-- {
 		at := log.At(index)
-		if index == 0 || g.slot(index).find(at.Term) != nil {
+		if index == 0 || g.slot(index).find(at.Term) != nil && g.includes(safe, at) { // a snapshot may have replaced that entry
 			return at
 		}
 	}
