@@ -82,6 +82,9 @@ func (g *generator) lateJoiner() {
 		g.Jobs = Span(g.between(700*ms, 1200*ms))
 		g.Snapshot = g.written(g.Jobs.time())
 	}
+	if g.mustMeetNeeds() && !feature.Snapshots.In(g.Column) { // with large files, the whole log is within the allowed cost
+		g.Segment, g.Snapshot = 4<<10, 8<<10
+	}
 }
 
 // written returns roughly how many bytes of log are written in the time t.
