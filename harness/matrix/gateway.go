@@ -79,18 +79,20 @@ func (l gatewayLoad) cell(checkers ...check.Checker) Cell {
 	return c
 }
 
-// tryGateway keeps the history of the first run that does not pass, or else of the last.
+// tryGateway keeps the history of the first run that does not pass, or else of the last. The faults are
+// drawn, so if a needed one has not struck by then, it adds further runs, up to three times as many.
 func tryGateway(r *rig.Run, l gatewayLoad, seeds int, passes func(*history.History) bool) {
 	r.Must(os.MkdirAll(r.Dir, 0o755))
 	var h history.History
 	defer func() { r.Rec.Take(h) }()
 
 	struck := 0 // runs in which a fault left an outcome unknown
-	missing := slices.Clone(l.needs)
-	for done := 0; done < seeds; done += l.batch {
+	missing, most := slices.Clone(l.needs), min(4*seeds, mostSeeds)
+	for done, batch := 0, 0; done < seeds; done += batch {
+		batch = min(l.batch, seeds-done)
 		first := 1 + (r.Seed-1)*mostSeeds + uint64(done)
 		files, _, err := adapterOf(r).RunDriver(r.Ctx, "gateway", "-what", l.what, "-column", column(r), "-dir", r.Dir,
-			"-clients", fmt.Sprint(max(1, l.clients)), "-ops", fmt.Sprint(max(1, l.ops)), "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(min(l.batch, seeds-done)))
+			"-clients", fmt.Sprint(max(1, l.clients)), "-ops", fmt.Sprint(max(1, l.ops)), "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(batch))
 		r.Must(err)
 		for file := range strings.Lines(string(files)) {
 			h, err = cmdline.ReadHistory(strings.TrimSuffix(file, "\n"))
@@ -104,6 +106,10 @@ func tryGateway(r *rig.Run, l gatewayLoad, seeds int, passes func(*history.Histo
 			missing = slices.DeleteFunc(missing, func(need string) bool {
 				return slices.ContainsFunc(h.Events, func(e history.Event) bool { return strings.HasPrefix(e.Text, need) })
 			})
+		}
+		isLacking := len(missing) > 0 || struck == 0 && !l.calm
+		if isLacking && done+batch == seeds && seeds < most {
+			seeds++
 		}
 	}
 	if len(missing) > 0 {
