@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/rig/memdisk"
+	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/disk"
@@ -91,12 +91,12 @@ func TestOldDirectoriesOfEarlierStepsAreRefused(t *testing.T) {
 
 // Entry 1 holds the settings, and the members follow from entry 2 on.
 func TestANodeWithOnlyTheFirstEntryRestarts(t *testing.T) {
-	first, err := store.Open(store.Config{Self: 1, New: &machine.Settings{}}, node.NewLoop(), memdisk.New())
+	first, err := store.Open(store.Config{Self: 1, New: &machine.Settings{}}, node.NewLoop(), script.NewMemory())
 	require.NoError(t, err)
 	entries := first.From(1, 1)
 	require.Len(t, entries, 1)
 
-	d := memdisk.New()
+	d := script.NewMemory()
 	n, err := store.Open(store.Config{Self: 2}, node.NewLoop(), d)
 	require.NoError(t, err)
 	n.Catchup.Replication.ObserveTerm(first.Term)
