@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -25,7 +26,11 @@ func badStarts(c *rig.Cluster) {
 		{"-acks", "0", "majority"},
 		{"-acks", "most", "majority"},
 	})
-	refusesToStart(r, 1, "already holds a log", append(args(leader, "127.0.0.1:0", copyJournal(r, "again", nil)), "-new")...)
+
+	again := filepath.Join(r.Dir, "again")
+	r.Must(os.CopyFS(again, os.DirFS(leader.Dir)))
+	restore(r, again)
+	refusesToStart(r, 1, "already holds a log", append(args(leader, "127.0.0.1:0", again), "-new")...)
 	refusesToStart(r, 1, "2 disks", "-serve", "-acks", "3", "-peers", "2=127.0.0.1:1")
 	refusesToStart(r, 1, "HOST:PORT", "-serve", "-peer-listen", "nonsense", "-dir", filepath.Join(r.Dir, "nobody"))
 	refusesToStart(r, 2, "HOST:PORT", "-connect", leader.Addr+",nonsense")
