@@ -17,6 +17,7 @@ import (
 	"zeyrho/steps/04-journal/durable"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/origin"
 	"zeyrho/steps/05-replication/replication"
 	store05 "zeyrho/steps/05-replication/store"
 	store06 "zeyrho/steps/06-catchup/store"
@@ -83,7 +84,9 @@ func (g *grower) grow(ctx context.Context, n int) {
 	}
 	loop := node.NewLoop()
 	loop.Room, loop.Wait = 1<<30, time.Minute // nothing is refused, however busy the machine is
+	mark := got(origin.Open(origin.Dir{Dir: d}, r.New != nil)) // the step's program refuses a directory without one
 	node1 := g.open(r, loop, d)
+	must(mark.Accept())
 	run, stop := context.WithCancel(ctx)
 	ended := make(chan error)
 	go func() { ended <- loop.Run(run, node1, func(node.Message) {}) }()
