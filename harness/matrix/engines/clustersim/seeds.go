@@ -12,7 +12,7 @@ import (
 // Seeds draws n plans and carries them out one after another. If one does not turn out as the
 // scenario says, Seeds stops and returns its report. Otherwise it returns the report of the first
 // run that breaks the expected promise, or of the last run, with the coverage and the seconds of
-// all runs added up.
+// all runs added up. While one of the scenario's Needs is missing, Seeds adds runs, up to 4n in all.
 //
 // If quick is set, Seeds stops as soon as it has seen the expected broken promise or, if none is
 // expected, all of the scenario's Needs. It also skips running the first plan twice to see whether
@@ -21,8 +21,8 @@ func (s Scenario) Seeds(column string, first uint64, n int, quick, detailed bool
 	s.Needs = s.needs(column)
 	var shows *Report
 	coverage, seconds := map[string]int{}, 0.0
-	for i := range uint64(max(n, 1)) {
-		p, err := s.Draw(column, first+i)
+	for i := 0; i < max(n, 1) || i < 4*n && s.isInconclusive(shows, coverage, n); i++ {
+		p, err := s.Draw(column, first+uint64(i))
 		if err != nil {
 			return nil, err
 		}
@@ -45,7 +45,10 @@ func (s Scenario) Seeds(column string, first uint64, n int, quick, detailed bool
 		}
 	}
 	shows.Coverage, shows.Seconds = coverage, seconds
-	s.doubt(shows, n)
+	if s.isInconclusive(shows, coverage, n) {
+		shows.Verdict, shows.Checker = check.Inconclusive, "coverage"
+		shows.Reason = "too little happened: no " + strings.Join(s.missing(coverage), ", no ")
+	}
 	return shows, nil
 }
 
@@ -85,11 +88,11 @@ func (s Scenario) expects(r *Report) bool {
 }
 
 // shown reports whether n runs have shown what the scenario is about.
-func (s Scenario) shown(last *Report, coverage map[string]int, n uint64) bool {
+func (s Scenario) shown(last *Report, coverage map[string]int, n int) bool {
 	if s.Broken[last.Column] != "" {
 		return last.Verdict == check.Violation
 	}
-	return n >= uint64(s.Quick) && len(s.missing(coverage)) == 0
+	return n >= s.Quick && len(s.missing(coverage)) == 0
 }
 
 // missing returns the Needs that have not come up.
@@ -97,11 +100,8 @@ func (s Scenario) missing(coverage map[string]int) []string {
 	return slices.DeleteFunc(slices.Clone(s.Needs), func(what string) bool { return coverage[what] > 0 })
 }
 
-// doubt turns a pass of n seeds into an inconclusive verdict if one of the Needs never came up. A
+// isInconclusive reports whether n seeds have passed although one of the Needs never came up. A
 // single seed is exempt: somebody chose it on purpose.
-func (s Scenario) doubt(r *Report, n int) {
-	missing := s.missing(r.Coverage)
-	if n != 1 && r.Verdict == check.Pass && len(missing) > 0 {
-		r.Verdict, r.Checker, r.Reason = check.Inconclusive, "coverage", "too little happened: no "+strings.Join(missing, ", no ")
-	}
+func (s Scenario) isInconclusive(r *Report, coverage map[string]int, n int) bool {
+	return n > 1 && r.Verdict == check.Pass && len(s.missing(coverage)) > 0
 }

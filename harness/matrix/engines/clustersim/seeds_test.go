@@ -20,6 +20,28 @@ func TestOneMissingNeedOfManyMakesACellInconclusive(t *testing.T) {
 	}
 }
 
+func TestRunsAreAddedUntilEveryNeedHasComeUp(t *testing.T) {
+	s, err := Find("everything")
+	require.NoError(t, err)
+	const column, need = "07-election", "tails cut"
+	s.Needs = []string{need}
+	lacks := func(seed uint64) bool {
+		r, err := s.Seeds(column, seed, 1, true, false)
+		require.NoError(t, err)
+		return r.Coverage[need] == 0
+	}
+	first := uint64(1)
+	for !lacks(first) || !lacks(first+1) || lacks(first+2) {
+		first++
+		require.Less(t, first, uint64(200), "no two runs without the need are followed by one with it")
+	}
+
+	r, err := s.Seeds(column, first, 2, false, false)
+	require.NoError(t, err)
+	require.Equal(t, check.Pass, r.Verdict)
+	require.Positive(t, r.Coverage[need])
+}
+
 func TestTheFirstLeaderIsNotANewLeader(t *testing.T) {
 	s, err := Find("contention")
 	require.NoError(t, err)
