@@ -84,7 +84,8 @@ func (g *grower) grow(ctx context.Context, n int) {
 	}
 	loop := node.NewLoop()
 	loop.Room, loop.Wait = 1<<30, time.Minute // nothing is refused, however busy the machine is
-	mark := got(origin.Open(origin.Dir{Dir: d}, r.New != nil)) // the step's program refuses a directory without one
+	// The step's program refuses a directory without the file "origin".
+	mark := got(origin.Open(origin.Dir{Dir: d}, r.New != nil))
 	node1 := g.open(r, loop, d)
 	must(mark.Accept())
 	run, stop := context.WithCancel(ctx)
