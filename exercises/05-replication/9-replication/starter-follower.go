@@ -8,7 +8,7 @@ package replication
 type following struct{}
 
 // receiveAppend adds the entries that fit to the log and answers the leader.
-func (r *Replication) receiveAppend(m Append) Ack {
+func (r *Replication) receiveAppend(m AppendEntries) AppendEntriesReply {
 	return r.refuse(m)
 }
 

@@ -51,7 +51,7 @@ func (r *Replication) BecomeLeader(term node.Term, first []byte) {
 func (r *Replication) sendEntries() {}
 
 // receiveAck learns from an answer what a follower has.
-func (r *Replication) receiveAck(from node.ID, a Ack) {}
+func (r *Replication) receiveAck(from node.ID, a AppendEntriesReply) {}
 
 // advanceCommitIndex commits the entries that a quorum has. It is called in every turn of a leader.
 func (r *Replication) advanceCommitIndex() {

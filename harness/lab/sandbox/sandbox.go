@@ -151,7 +151,7 @@ func (n *Narrator) Changed(m *script.Member, led bool, last node.Position) {
 // swallows while time passes. But a reply always shows, because it says that a dead node's message has arrived.
 func (n *Narrator) Sent(m node.Message, isLost bool) {
 	line := fmt.Sprintf("%v → %v: %s", m.From, m.To, n.Describe(m))
-	_, isReply := m.Body.(replication.Ack)
+	_, isReply := m.Body.(replication.AppendEntriesReply)
 	isNews := isReply || int(m.To) <= len(n.world.Members) && n.world.Members[m.To-1].Node != nil
 	if isLost {
 		line += " (lost)"
@@ -172,15 +172,15 @@ func (n *Narrator) Sent(m node.Message, isLost bool) {
 // Describe puts a message into words.
 func (n *Narrator) Describe(m node.Message) string {
 	switch body := m.Body.(type) {
-	case replication.Append:
+	case replication.AppendEntries:
 		return describeAppend(body)
-	case replication.Ack:
+	case replication.AppendEntriesReply:
 		return describeAck(body, n.terms[m.To], n.clusters[m.To])
 	}
 	return cmp.Or(n.StepWords(m.Body), script.Message(m.Body))
 }
 
-func describeAppend(m replication.Append) string {
+func describeAppend(m replication.AppendEntries) string {
 	first, last := m.Prev.Index+1, m.Prev.Index+uint64(len(m.Entries))
 	switch len(m.Entries) {
 	case 0:
@@ -192,13 +192,13 @@ func describeAppend(m replication.Append) string {
 }
 
 // describeAck describes an answer to a node that is in the given term and cluster.
-func describeAck(m replication.Ack, term node.Term, cluster string) string {
+func describeAck(m replication.AppendEntriesReply, term node.Term, cluster string) string {
 	switch {
 	case m.Differs, m.Full:
 		return script.Message(m)
-	case m.OK && m.Term > term:
+	case m.Success && m.Term > term:
 		return fmt.Sprintf("I have entry %d, and it is term %v now", m.At.Index, m.Term)
-	case m.OK:
+	case m.Success:
 		return fmt.Sprintf("I have entry %d", m.At.Index)
 	case m.Last.Index == 0:
 		return "no, my log is empty"

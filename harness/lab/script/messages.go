@@ -9,9 +9,9 @@ import (
 // Message describes in one line what one node tells another.
 func Message(body any) string {
 	switch m := body.(type) {
-	case replication.Append:
+	case replication.AppendEntries:
 		return entries(m)
-	case replication.Ack:
+	case replication.AppendEntriesReply:
 		return answer(m)
 	case interface{ Describe() string }: // a message of a later step
 		return m.Describe()
@@ -19,7 +19,7 @@ func Message(body any) string {
 	return fmt.Sprint(body)
 }
 
-func entries(m replication.Append) string {
+func entries(m replication.AppendEntries) string {
 	what := "nothing new"
 	switch n := len(m.Entries); {
 	case n == 1:
@@ -30,10 +30,10 @@ func entries(m replication.Append) string {
 	return fmt.Sprintf("append in term %v: %s after %v, committed %d", m.Term, what, m.Prev, m.CommitIndex)
 }
 
-func answer(m replication.Ack) string {
+func answer(m replication.AppendEntriesReply) string {
 	text := fmt.Sprintf("refused in term %v", m.Term)
 	switch {
-	case m.OK:
+	case m.Success:
 		text = fmt.Sprintf("ack in term %v: I have %d", m.Term, m.At.Index)
 	case m.Differs:
 		text += ": you sent me another record for that position"

@@ -140,15 +140,15 @@ func contentOf(e node.Entry) string {
 // gist is Message for a picture, which has less room and shows the rest.
 func gist(body any) string {
 	switch m := body.(type) {
-	case replication.Append:
+	case replication.AppendEntries:
 		return diagram.Spell(gistOfAppend(m))
-	case replication.Ack:
+	case replication.AppendEntriesReply:
 		return diagram.Spell(gistOfAck(m))
 	}
 	return diagram.Spell(Message(body))
 }
 
-func gistOfAppend(m replication.Append) string {
+func gistOfAppend(m replication.AppendEntries) string {
 	switch n := uint64(len(m.Entries)); n {
 	case 0:
 		return fmt.Sprintf("%v: heartbeat", m.Term)
@@ -159,9 +159,9 @@ func gistOfAppend(m replication.Append) string {
 	}
 }
 
-func gistOfAck(m replication.Ack) string {
+func gistOfAck(m replication.AppendEntriesReply) string {
 	switch {
-	case m.OK:
+	case m.Success:
 		return fmt.Sprintf("I have %d", m.At.Index)
 	case m.At.Index > 0:
 		return fmt.Sprintf("no; try after %v", m.At)

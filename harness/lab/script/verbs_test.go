@@ -74,8 +74,8 @@ func TestAnImpossibleMoveSaysWhy(t *testing.T) {
 
 func TestUntilStopsAtANewMessageAndLeavesItInFlight(t *testing.T) {
 	for moves, want := range map[string]string{
-		"cut n3; put k v; pass until n1 sends n2 Append; net":  `^n1 → n2.*entry 2.*\nn1 → n2.*nothing new.*\n\(2 under way`,
-		"cut n3; put k v; wait until n2 sends leader Ack; net": `^n2 → n1.*I have 2\n\(1 under way`,
+		"cut n3; put k v; pass until n1 sends n2 AppendEntries; net":          `^n1 → n2.*entry 2.*\nn1 → n2.*nothing new.*\n\(2 under way`,
+		"cut n3; put k v; wait until n2 sends leader AppendEntriesReply; net": `^n2 → n1.*I have 2\n\(1 under way`,
 	} {
 		assert.Regexp(t, want, play(t, moves).Text.String(), moves)
 	}
@@ -83,11 +83,11 @@ func TestUntilStopsAtANewMessageAndLeavesItInFlight(t *testing.T) {
 
 func TestUntilGivesUpOnAMessageThatNeverComes(t *testing.T) {
 	w := play(t, "heal")
-	assert.ErrorContains(t, w.Do(line("wait until n1 sends n2 Apend")), `"Apend" is not one of Append, Ack`)
+	assert.ErrorContains(t, w.Do(line("wait until n1 sends n2 Apend")), `"Apend" is not one of AppendEntries, AppendEntriesReply`)
 	assert.ErrorContains(t, w.Do(line("wait until n1 sends n2 SnapshotOffer")), "no new SnapshotOffer is on its way from n1 to n2")
 	assert.Empty(t, w.Text.String(), "heartbeats are hidden")
-	assert.ErrorContains(t, w.Do(line("pass until n2 sends n1 Ack")), "10s have passed")
-	assert.ErrorContains(t, play(t, "kill n1").Do(line("wait until leader sends n2 Append")), "no node leads")
+	assert.ErrorContains(t, w.Do(line("pass until n2 sends n1 AppendEntriesReply")), "10s have passed")
+	assert.ErrorContains(t, play(t, "kill n1").Do(line("wait until leader sends n2 AppendEntries")), "no node leads")
 }
 
 func TestUnsyncedWritesShareATurnAndNoAnswerIsLost(t *testing.T) {

@@ -75,9 +75,9 @@ func (w *World) advance(mayDeliver bool) (older int) {
 }
 
 // messageKinds names the types of message that a script can wait for.
-var messageKinds = []string{"Append", "Ack", "SnapshotOffer", "ChunkRequest", "Chunk", "VoteRequest", "Vote", "ReadIndex"}
+var messageKinds = []string{"AppendEntries", "AppendEntriesReply", "SnapshotOffer", "ChunkRequest", "Chunk", "VoteRequest", "Vote", "ReadIndex"}
 
-// kindOf returns the name of a message's type, such as "Append".
+// kindOf returns the name of a message's type, such as "AppendEntries".
 func kindOf(body any) string {
 	_, name, _ := strings.Cut(fmt.Sprintf("%T", body), ".")
 	return name

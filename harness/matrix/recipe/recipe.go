@@ -75,7 +75,7 @@ func openWithFailover(column string, c Config, env node.Env, d disk.Disk) (*Node
 		Catchup: c.Catchup, Timeout: c.Timeout, Lease: c.Lease, ForceNew: c.ForceNew,
 	}
 	if feature.ControlPlane.In(column) {
-		config.NewSuccession = controlplane.Agents(c.Plane)
+		config.NewElector = controlplane.Agents(c.Plane)
 	}
 	open := seven.Open
 	if feature.Transactions.In(column) {

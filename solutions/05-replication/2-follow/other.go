@@ -4,7 +4,7 @@ package replication
 
 import "zeyrho/steps/05-replication/node"
 
-func (r *Replication) appendEntries(m Append) (ok bool, at node.Position) {
+func (r *Replication) appendEntries(m AppendEntries) (ok bool, at node.Position) {
 	if !r.Log.Has(m.Prev) {
 		return false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Term: m.Prev.Term})
 	}

@@ -11,12 +11,12 @@ import (
 
 // following is what a node remembers about the leader of its term.
 type following struct {
-	said  Append // the highest Last and CommitIndex that the leader has sent
-	began uint64 // the leader's last index when it met this process, or 0
-	same  uint64 // the two logs agree up to this index
+	said  AppendEntries // the highest Last and CommitIndex that the leader has sent
+	began uint64        // the leader's last index when it met this process, or 0
+	same  uint64        // the two logs agree up to this index
 }
 
-func (r *Replication) receiveAppend(m Append) Ack {
+func (r *Replication) receiveAppend(m AppendEntries) AppendEntriesReply {
 	r.ObserveTerm(m.Term)
 	if r.Leads || m.Term < r.Term {
 		return r.refuse(m)

@@ -100,7 +100,7 @@ func (r *Replication) sendEntries() {
 			continue
 		}
 		f.spoke = r.Now
-		r.Send(f.ID, r.withFaultChecks(f, Append{
+		r.Send(f.ID, r.withFaultChecks(f, AppendEntries{
 			Term: r.Term, Sent: r.Now,
 			Prev: r.Log.At(after), Entries: entries, Last: r.Log.Last().Index, CommitIndex: r.CommitIndex,
 		}))
@@ -113,7 +113,7 @@ func (r *Replication) asks(f *Follower) bool {
 	return f.contact >= f.spoke && r.FollowedAt()+r.Lease < r.Now && slices.ContainsFunc(r.reads, func(q Read) bool { return q.Arrived > f.spoke })
 }
 
-func (r *Replication) receiveAck(from node.ID, a Ack) {
+func (r *Replication) receiveAck(from node.ID, a AppendEntriesReply) {
 	r.ObserveTerm(a.Term)
 	for _, f := range r.Followers {
 		if f.ID == from && r.Leads && a.Term == r.Term && (a.Disk == f.Disk || a.Sent >= f.contact) {
@@ -123,12 +123,12 @@ func (r *Replication) receiveAck(from node.ID, a Ack) {
 }
 
 // learn takes in what a follower says about its log.
-func (r *Replication) learn(f *Follower, a Ack) {
+func (r *Replication) learn(f *Follower, a AppendEntriesReply) {
 	if a.Disk != f.Disk {
 		f.Disk, f.MatchIndex = a.Disk, 0
 	}
 	f.Full, f.contact = a.Full, max(f.contact, a.Sent)
-	if a.OK {
+	if a.Success {
 		f.MatchIndex = max(f.MatchIndex, a.At.Index)
 		f.known = max(f.known, f.MatchIndex)
 		for len(f.flight) > 0 && f.flight[0].last <= f.MatchIndex {

@@ -32,7 +32,7 @@ func TestTheHeaderLagSaysHowFarBehindAStaleReadIs(t *testing.T) {
 
 		// One heartbeat gets through, and says that the leader's log has five more entries.
 		first := node.Term(0).Next(1)
-		heartbeat := replication.Append{
+		heartbeat := replication.AppendEntries{
 			Term: first, ClusterID: p.nodes[0].Log.ClusterID,
 			Prev: node.Position{Index: 2, Term: first}, CommitIndex: 2, Last: 7,
 		}

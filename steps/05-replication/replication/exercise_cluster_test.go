@@ -72,14 +72,14 @@ func (w *trial) deliver() {
 	}
 }
 
-// arrive delivers a message. If it is acknowledged, both logs must have what the Ack names.
+// arrive delivers a message. If it is acknowledged, both logs must have what the AppendEntriesReply names.
 func (w *trial) arrive(m node.Message) {
 	before := len(w.InFlight)
 	w.Arrive(m)
 	from, to := w.Members[m.From-1], w.Members[m.To-1]
 	for _, answer := range w.InFlight[before:] {
-		a, _ := answer.Body.(replication.Ack)
-		if a.OK && from.Node != nil && from.Leads && from.Term == a.Term {
+		a, _ := answer.Body.(replication.AppendEntriesReply)
+		if a.Success && from.Node != nil && from.Leads && from.Term == a.Term {
 			w.must(to.Log.Has(a.At) && from.Log.Has(a.At), "%v says that it has the leader's log up to %v, but the two logs do not share that position.\nCheck Prev, replace an entry of another term, and acknowledge only as far as the message goes.", to.ID, a.At)
 		}
 	}
@@ -100,11 +100,11 @@ func (w *trial) do(lines ...string) {
 	}
 }
 
-// upTo lets an Append carry no entry after index, as if the rest had not fitted into it.
+// upTo lets an AppendEntries carry no entry after index, as if the rest had not fitted into it.
 func (w *trial) upTo(index uint64) {
 	w.Say("(no entry after %d arrives)", index)
 	w.network = func(m *node.Message) bool {
-		if a, ok := m.Body.(replication.Append); ok {
+		if a, ok := m.Body.(replication.AppendEntries); ok {
 			a.Entries = slices.DeleteFunc(slices.Clone(a.Entries), func(e node.Entry) bool { return e.Index > index })
 			m.Body = a
 		}

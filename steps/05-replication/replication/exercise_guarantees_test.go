@@ -19,7 +19,7 @@ import (
 func TestFollowersGetTheLog(t *testing.T) {
 	w := newTrial(t, 1)
 	w.Turn(w.n1, script.Fill(3, 10)...)
-	w.agree(w.n1, "sendEntries sends the entries in an Append, and receiveAppend adds them to the log.")
+	w.agree(w.n1, "sendEntries sends the entries in an AppendEntries, and receiveAppend adds them to the log.")
 	w.must(w.n2.Replication.Leader() == 1, "n2 has n1's log but does not know that n1 leads.\nPass the term to ObserveTerm, then set r.heard.")
 }
 
@@ -62,7 +62,7 @@ func TestFollowersApplyWhatIsCommittedAndNoMore(t *testing.T) {
 	w.do("crash n3")
 	w.write(w.n1)
 	w.run(3 * silence)
-	w.must(w.n2.LastApplied == write.At.Index, "n2 has applied an entry that n1 has not committed.\nCommit no further than Append.CommitIndex.")
+	w.must(w.n2.LastApplied == write.At.Index, "n2 has applied an entry that n1 has not committed.\nCommit no further than AppendEntries.CommitIndex.")
 }
 
 func TestLostMessagesAreMadeUpFor(t *testing.T) {
@@ -113,7 +113,7 @@ func TestEntriesThatAFollowerHasLostDoNotCount(t *testing.T) {
 			w.again(w.n2, w.n1, old)
 		}
 		w.run(aWhile)
-		w.must(!write.ok(), "After “%s”, n2 told n1 that it lacks the write. n1 counted it all the same.\nA refusal or a new Ack.Disk takes MatchIndex back, and a late answer from the previous disk means nothing.", loss)
+		w.must(!write.ok(), "After “%s”, n2 told n1 that it lacks the write. n1 counted it all the same.\nA refusal or a new AppendEntriesReply.Disk takes MatchIndex back, and a late answer from the previous disk means nothing.", loss)
 		w.do("heal")
 		w.agree(w.n1, "n2 must get again what it has lost.")
 		w.must(write.ok(), "All three disks have the write again, and its client is still waiting.")
@@ -154,11 +154,11 @@ func TestALaterTermFencesTheOldLeader(t *testing.T) {
 	w, write := diverged(t)
 	last := w.n3.Log.Last()
 	w.do("heal", "cut n1 n2")
-	own := replication.Append{Term: w.n1.Term, ClusterID: w.n1.Log.ClusterID, Prev: w.n1.Log.At(1), Entries: w.n1.From(2, 1<<20), Last: w.n1.Log.Last().Index, Sent: w.Now}
+	own := replication.AppendEntries{Term: w.n1.Term, ClusterID: w.n1.Log.ClusterID, Prev: w.n1.Log.At(1), Entries: w.n1.From(2, 1<<20), Last: w.n1.Log.Last().Index, Sent: w.Now}
 	w.arrive(node.Message{From: 1, To: 3, Body: own})
-	w.must(w.n3.Log.Last() == last, "n3 follows n2 and has taken entries from n1, which was replaced.\nRefuse an Append from an earlier term.")
+	w.must(w.n3.Log.Last() == last, "n3 follows n2 and has taken entries from n1, which was replaced.\nRefuse an AppendEntries from an earlier term.")
 	w.run(aWhile)
-	w.must(!w.n1.Leads && !write.ok(), "n3 has told n1 of a later term, and n1 still leads.\nPass the term of every Ack to ObserveTerm.")
+	w.must(!w.n1.Leads && !write.ok(), "n3 has told n1 of a later term, and n1 still leads.\nPass the term of every AppendEntriesReply to ObserveTerm.")
 }
 
 func TestAnEndThatTheLeaderLacksIsCutOff(t *testing.T) {
@@ -171,7 +171,7 @@ func TestAnEndThatTheLeaderLacksIsCutOff(t *testing.T) {
 func TestAFollowerCommitsOnlyWhatItHasCompared(t *testing.T) {
 	w, _ := diverged(t)
 	shared := w.n1.Log.At(1)
-	heartbeat := replication.Append{Term: w.n2.Term, ClusterID: w.n2.Log.ClusterID, Prev: shared, CommitIndex: w.n2.CommitIndex, Last: w.n2.Log.Last().Index, Sent: w.Now}
+	heartbeat := replication.AppendEntries{Term: w.n2.Term, ClusterID: w.n2.Log.ClusterID, Prev: shared, CommitIndex: w.n2.CommitIndex, Last: w.n2.Log.Last().Index, Sent: w.Now}
 	w.do("heal")
 	w.arrive(node.Message{From: 2, To: 1, Body: heartbeat})
 	w.must(w.n1.CommitIndex <= shared.Index, "A heartbeat showed that the logs agree up to %v, and n1 has committed entries of its own beyond that.\nCommit no further than the message goes.", shared)
@@ -192,7 +192,7 @@ func TestWhatALeaderKnewInAnEarlierTermDoesNotCount(t *testing.T) {
 	w.run(silence)
 	w.must(!write.ok(), "Only n1 has the write, and it was acknowledged.\nA new leader knows nothing about its followers: forget MatchIndex in BecomeLeader.")
 	w.again(w.n2, w.n1, old)
-	w.must(!write.ok(), "Only n1 has the write, and it was acknowledged.\nAn Ack from an earlier term is about other entries: ignore it.")
+	w.must(!write.ok(), "Only n1 has the write, and it was acknowledged.\nAn AppendEntriesReply from an earlier term is about other entries: ignore it.")
 }
 
 // This is figure 8 of the Raft paper.
@@ -216,7 +216,7 @@ func TestANewLeaderShowsEveryAcknowledgedWrite(t *testing.T) {
 	for _, change := range [][]string{{"crash n1", "promote n2"}, {"crash n1", "restart n1"}} {
 		w := newTrial(t, 2)
 		w.network = func(m *node.Message) bool { // the followers do not hear of the commit
-			a, _ := m.Body.(replication.Append)
+			a, _ := m.Body.(replication.AppendEntries)
 			return a.CommitIndex < 2
 		}
 		write := w.write(w.n1)
@@ -248,7 +248,7 @@ func TestASessionNeverSeesTimeRunBackwards(t *testing.T) {
 	read = w.read(w.n3, replication.Session, write.At)
 	w.do("heal")
 	w.network = func(m *node.Message) bool {
-		if a, ok := m.Body.(replication.Append); ok {
+		if a, ok := m.Body.(replication.AppendEntries); ok {
 			a.CommitIndex = min(a.CommitIndex, write.At.Index-1)
 			m.Body = a
 		}
@@ -291,7 +291,7 @@ func TestAFollowerThatRestartsShowsNothingOlder(t *testing.T) {
 	w.do("restart n2", "cut n2")
 	read := w.read(w.n2, replication.Stale, node.Position{})
 	last := w.n1.Log.Last()
-	w.arrive(node.Message{From: 1, To: 2, Body: replication.Append{Term: last.Term, ClusterID: w.n1.Log.ClusterID, Prev: last, CommitIndex: last.Index, Last: last.Index, Sent: w.Now}})
+	w.arrive(node.Message{From: 1, To: 2, Body: replication.AppendEntries{Term: last.Term, ClusterID: w.n1.Log.ClusterID, Prev: last, CommitIndex: last.Index, Last: last.Index, Sent: w.Now}})
 	w.again(w.n1, w.n2, old)
 	w.do("heal")
 	w.run(aWhile)
@@ -309,7 +309,7 @@ func TestAStaleReadSaysHowOldItIs(t *testing.T) {
 	w.run(2 * silence)
 	w.again(w.n1, w.n2, old)
 	read = w.read(w.n2, replication.Stale, node.Position{})
-	w.must(read.ok() && read.Behind == 2, "n2 has heard of two entries that it has not applied, and a read got %+v.\nBehind counts up to the highest Append.Last so far.", read.ReadResult)
+	w.must(read.ok() && read.Behind == 2, "n2 has heard of two entries that it has not applied, and a read got %+v.\nBehind counts up to the highest AppendEntries.Last so far.", read.ReadResult)
 
 	w.do("cut n2")
 	w.run(aWhile)
@@ -328,7 +328,7 @@ func TestAFullDiskTakesNoEntries(t *testing.T) {
 	w.sent = nil
 	w.run(4 * silence)
 	for _, m := range w.sent {
-		a, _ := m.Body.(replication.Append)
+		a, _ := m.Body.(replication.AppendEntries)
 		w.must(len(a.Entries) == 0, "n3 says that its disk is full, and n1 goes on sending it entries.\nUntil it has space, send only heartbeats.")
 	}
 	w.must(w.n1.Replication.Followers[1].Full, "n3 says that its disk is full, and n1 has not set Follower.Full.")
@@ -374,7 +374,7 @@ func TestALeaderWithoutALeaseAsksBeforeItAnswers(t *testing.T) {
 	read := w.read(w.n1, replication.Leader, node.Position{})
 	w.again(w.n2, w.n1, old)
 	w.run(2 * silence)
-	w.must(!read.answered, "Nobody has followed n1 since the read came, and n1 has answered it. Another node may lead by now.\nFollowedAt goes by Ack.Sent, not by when an answer arrives.")
+	w.must(!read.answered, "Nobody has followed n1 since the read came, and n1 has answered it. Another node may lead by now.\nFollowedAt goes by AppendEntriesReply.Sent, not by when an answer arrives.")
 	w.do("heal")
 	w.run(3 * silence)
 	w.must(read.ok(), "A quorum has followed n1 since the read came, and its client is still waiting.")

@@ -98,8 +98,8 @@ func Example_advanceCommitIndex() {
 var terms = []node.Term{1: node.Term(0).Next(1), 2: node.Term(0).Next(1).Next(3)}
 
 // appendTo sends n2 entries of the given terms, from the leader of the last, and returns its answer.
-func appendTo(world *script.World, prev node.Position, entries ...int) replication.Ack {
-	m := replication.Append{ClusterID: world.Members[1].Log.ClusterID, Prev: prev}
+func appendTo(world *script.World, prev node.Position, entries ...int) replication.AppendEntriesReply {
+	m := replication.AppendEntries{ClusterID: world.Members[1].Log.ClusterID, Prev: prev}
 	for i, term := range entries {
 		m.Term = terms[term]
 		at := node.Position{Index: prev.Index + uint64(i) + 1, Term: m.Term}
@@ -109,7 +109,7 @@ func appendTo(world *script.World, prev node.Position, entries ...int) replicati
 	world.InFlight = nil
 	world.Arrive(node.Message{From: m.Term.Leader(), To: 2, Body: m})
 	answer, _ := world.Take(2, m.Term.Leader(), false)
-	ack, _ := answer.Body.(replication.Ack)
+	ack, _ := answer.Body.(replication.AppendEntriesReply)
 	return ack
 }
 
@@ -137,7 +137,7 @@ func Example_appendEntries() {
 		appendTo(world, log.Last(), 1, 1, 1)
 		prev := node.Position{Index: row.index, Term: terms[row.term]}
 		ack := appendTo(world, prev, row.entries...)
-		fmt.Fprintf(w, "%v\t%v\t%t, %v\t%v\n", prev, row.entries, ack.OK, ack.At, termsOf(log))
+		fmt.Fprintf(w, "%v\t%v\t%t, %v\t%v\n", prev, row.entries, ack.Success, ack.At, termsOf(log))
 	}
 	// Output:
 	// m.Prev   m.Entries   returns         the log afterwards

@@ -17,7 +17,7 @@ type faults struct {
 	lost    string  // the alarm about committed entries that were cut off, or ""
 
 	process   uint64             // the number of this process: see fault_restart.go
-	processes map[node.ID]uint64 // the number in each other node's latest Ack
+	processes map[node.ID]uint64 // the number in each other node's latest AppendEntriesReply
 
 	newcomers map[node.ID]newcomer      // the voters that may have forgotten a fence: see fault_forgotten_fence.go
 	followed  map[node.ID]time.Duration // when each possible witness last followed this leader
@@ -40,7 +40,7 @@ func (f *faults) endTerm() {
 }
 
 // withFaultChecks returns m with the fields by which the follower can notice a fault.
-func (r *Replication) withFaultChecks(f *Follower, m Append) Append {
+func (r *Replication) withFaultChecks(f *Follower, m AppendEntries) AppendEntries {
 	m.ClusterID = r.Log.ClusterID
 	m.PrevSum = r.prevSum(m)
 	m.Process = r.process
@@ -50,7 +50,7 @@ func (r *Replication) withFaultChecks(f *Follower, m Append) Append {
 }
 
 // screenAppend refuses m if the two logs cannot be compared by their positions.
-func (r *Replication) screenAppend(m Append) (ack Ack, refused bool) {
+func (r *Replication) screenAppend(m AppendEntries) (ack AppendEntriesReply, refused bool) {
 	if r.isFromForeignLeader(m) {
 		r.foreign = m.Term.Leader()
 		return r.refuse(m), true
@@ -72,7 +72,7 @@ func (r *Replication) screenAppend(m Append) (ack Ack, refused bool) {
 }
 
 // screenAck returns as much of a as can be believed, and whether it may be counted at all.
-func (r *Replication) screenAck(from node.ID, a Ack) (believed Ack, sound bool) {
+func (r *Replication) screenAck(from node.ID, a AppendEntriesReply) (believed AppendEntriesReply, sound bool) {
 	foreignDisk := isForeign(a.ClusterID, r.Replica)
 	r.setForeignFlag(from, foreignDisk)
 	if foreignDisk {
@@ -81,7 +81,7 @@ func (r *Replication) screenAck(from node.ID, a Ack) (believed Ack, sound bool) 
 
 	r.learnReplacements(a.Term, a.Replacements)
 	if !a.Forgetful && r.Replacements.Outdated(from, a.Disk) && a.Term <= r.Term {
-		return a, false // the next Append tells it so
+		return a, false // the next AppendEntries tells it so
 	}
 
 	if r.provesOwnLogTorn(a) {

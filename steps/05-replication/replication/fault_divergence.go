@@ -20,7 +20,7 @@ const compareBytes = 64 << 10
 
 // firstDifference returns the first position that holds one record in m and another in this log.
 // A message from a leader that has been replaced is not compared.
-func (r *Replication) firstDifference(m Append) (at node.Position, differs bool) {
+func (r *Replication) firstDifference(m AppendEntries) (at node.Position, differs bool) {
 	fromLeader := m.ClusterID == r.Log.ClusterID && m.Term >= r.Term
 	if !fromLeader || !r.Log.Has(m.Prev) {
 		return at, false
@@ -57,7 +57,7 @@ func (r *Replication) firstDifference(m Append) (at node.Position, differs bool)
 
 // prevSum returns the PrevSum for m. The heartbeats to a follower that is far behind go without, so
 // that a dead node does not make its leader read the journal again and again.
-func (r *Replication) prevSum(m Append) uint32 {
+func (r *Replication) prevSum(m AppendEntries) uint32 {
 	if len(m.Entries) == 0 && m.Prev.Index < m.Last {
 		return 0
 	}
@@ -78,7 +78,7 @@ func (r *Replication) checksum(index uint64) uint32 {
 
 // provesOwnLogTorn reports whether a shows that this node, which leads, has lost entries: the
 // follower has more of this term's entries than it does, or different ones.
-func (r *Replication) provesOwnLogTorn(a Ack) bool {
+func (r *Replication) provesOwnLogTorn(a AppendEntriesReply) bool {
 	forThisTerm := r.Leads && a.Term == r.Term && a.ClusterID == r.Log.ClusterID
 	hasMore := r.Log.Last().Before(a.Last)
 	return forThisTerm && (hasMore || a.Differs)

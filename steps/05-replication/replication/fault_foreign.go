@@ -7,7 +7,7 @@ import "zeyrho/steps/05-replication/node"
 // any is compared. An empty disk belongs to no cluster yet.
 
 // isFromForeignLeader reports whether m comes from the leader of another cluster than this disk's.
-func (r *Replication) isFromForeignLeader(m Append) bool {
+func (r *Replication) isFromForeignLeader(m AppendEntries) bool {
 	return r.Log.ClusterID != "" && r.Log.ClusterID != m.ClusterID
 }
 

@@ -15,7 +15,7 @@ func (r *Replication) trustOwnLog() {
 
 // noteCatchUpTarget records what the leader had when it met this process. An older message will not
 // do: an earlier process may have acknowledged more after it was sent.
-func (r *Replication) noteCatchUpTarget(m Append) {
+func (r *Replication) noteCatchUpTarget(m AppendEntries) {
 	if r.catchUpTarget == 0 && !r.mayPredateProcess(m) {
 		r.catchUpTarget = m.Last
 	}
@@ -31,16 +31,16 @@ func (r *Replication) noteRecovery() {
 }
 
 // Raft assumes that a disk never forgets. But an operator may replace one, and the node comes back
-// empty under its old name. So every disk has a random number, which it puts into each Ack.
+// empty under its old name. So every disk has a random number, which it puts into each AppendEntriesReply.
 // A new disk has lost its term as well as its entries: see fault_forgotten_fence.go.
 
 // isFromOldDisk reports whether a is a late answer from a disk that f no longer has.
-func (f *Follower) isFromOldDisk(a Ack) bool {
+func (f *Follower) isFromOldDisk(a AppendEntriesReply) bool {
 	return a.Disk != f.Disk && a.Sent < f.contact
 }
 
 // noteDisk records which disk f answers from, and whether that disk is full.
-func (f *Follower) noteDisk(a Ack) {
+func (f *Follower) noteDisk(a AppendEntriesReply) {
 	if a.Disk != f.Disk {
 		f.Disk = a.Disk
 		f.MatchIndex = 0 // whatever was on the previous disk is gone

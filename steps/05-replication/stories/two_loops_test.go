@@ -38,7 +38,7 @@ func TestEarlyAck(t *testing.T) {
 			if left != nil {
 				return
 			}
-			if ack, _ := m.Body.(replication.Ack); ack.OK && ack.At.Index >= booking {
+			if ack, _ := m.Body.(replication.AppendEntriesReply); ack.Success && ack.At.Index >= booking {
 				s.Move("n2 tells n1 “I have %d”, and its power fails", ack.At.Index)
 				left = n2.disk.After(script.Lost)
 			}

@@ -41,7 +41,7 @@ func TestANodeIsAnsweredWhateverItsPeerHasMissed(t *testing.T) {
 
 				n1.Send(message)
 				n2.next(t)
-				answer := node.Message{From: 2, To: 1, Body: replication.Ack{OK: true}}
+				answer := node.Message{From: 2, To: 1, Body: replication.AppendEntriesReply{Success: true}}
 				n2.Send(answer)
 				require.Equal(t, answer, n1.next(t))
 			})

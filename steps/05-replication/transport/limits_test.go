@@ -17,7 +17,7 @@ import (
 
 // appendOf returns a message from n1 to n2 with these entries.
 func appendOf(entries ...node.Entry) node.Message {
-	return node.Message{From: 1, To: 2, Body: replication.Append{Entries: entries}}
+	return node.Message{From: 1, To: 2, Body: replication.AppendEntries{Entries: entries}}
 }
 
 // Together, the messages that gather while a link is slow are longer than a frame may be.
@@ -40,7 +40,7 @@ func TestAQueueOfTheLargestCommandsArrives(t *testing.T) {
 		close(allQueued)
 
 		for i := range uint64(messages) {
-			got := b.next(t).Body.(replication.Append).Entries[0]
+			got := b.next(t).Body.(replication.AppendEntries).Entries[0]
 			require.Equal(t, i, got.Index)
 			require.True(t, bytes.Equal(record, got.Record))
 		}

@@ -9,8 +9,8 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// SnapshotNews reports each snapshot that the node has made, has fetched, or has failed to make.
-func SnapshotNews(c *catchup.Catchup) host05.News {
+// SnapshotChanges reports each snapshot that the node has made, has fetched, or has failed to make.
+func SnapshotChanges(c *catchup.Catchup) host05.ChangeReporter {
 	var told catchup.Status
 	return func() string {
 		made, fetched, failed := c.DescribeSnapshots(told)
@@ -19,8 +19,8 @@ func SnapshotNews(c *catchup.Catchup) host05.News {
 	}
 }
 
-// MemberNews reports each change in the list that members returns.
-func MemberNews(members func() []snapshot.Member) host05.News {
+// MemberChanges reports each change in the list that members returns.
+func MemberChanges(members func() []snapshot.Member) host05.ChangeReporter {
 	var told []snapshot.Member
 	return func() string {
 		now := members()

@@ -18,7 +18,7 @@ func Open(c Config, env node.Env, d disk.Disk) (*node.Node, error) {
 	return &node.Node{Replica: replica, Out: out, Modules: []node.Module{plane}}, nil
 }
 
-// Agents returns the store.Config.NewSuccession of a server that obeys the plane, and holds no election.
-func Agents(c Config) func(*store.Node) store.Succession {
-	return func(n *store.Node) store.Succession { return NewAgent(n.Members, c, n.Lease.BoundUntil()) }
+// Agents returns the store.Config.NewElector of a server that obeys the plane, and holds no election.
+func Agents(c Config) func(*store.Node) store.Elector {
+	return func(n *store.Node) store.Elector { return NewAgent(n.Members, c, n.Lease.BoundUntil()) }
 }

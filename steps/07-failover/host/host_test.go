@@ -58,12 +58,12 @@ func planeOf(t *testing.T, c store.Config) controlplane.Config {
 	m := script.New(1, script.Recipe{}).Members[0]
 	n, err := store.Open(c, m, m.Disk)
 	require.NoError(t, err)
-	return story.Peek[controlplane.Config](n.Succession, "config")
+	return story.Peek[controlplane.Config](n.Elector, "config")
 }
 
 func TestTheFlagsOfFailoverReachTheStore(t *testing.T) {
 	c := configFor(t, "")
-	require.Nil(t, c.NewSuccession, "by default the nodes elect their leader")
+	require.Nil(t, c.NewElector, "by default the nodes elect their leader")
 	require.Zero(t, c.Lease, "by default a leader always asks")
 	require.Nil(t, c.New)
 

@@ -47,9 +47,9 @@ func (w *watch) Handle(input any) {
 	switch in := m.Body.(type) {
 	case whoLeads:
 		if r.Leads && in.ClusterID != r.Log.ClusterID {
-			r.Send(m.From, replication.Append{Term: r.Term, ClusterID: r.Log.ClusterID})
+			r.Send(m.From, replication.AppendEntries{Term: r.Term, ClusterID: r.Log.ClusterID})
 		}
-	case replication.Append:
+	case replication.AppendEntries:
 		if r.Log.ClusterID != "" && in.ClusterID != r.Log.ClusterID {
 			w.stranger, w.strangerAt = m.From, r.Now
 		}

@@ -79,7 +79,7 @@ func TestALeaderSaysWhenAnAbsentFirstMemberMakesItsClusterFragile(t *testing.T) 
 		{4, 1, ""},
 		{5, 1, "this cluster cannot lose more than 1 of its nodes, because n5 is not a voter yet"},
 	} {
-		alarm, _, _ := strings.Cut(begin(t, test.nodes, test.absent).Fragility(), ":")
+		alarm, _, _ := strings.Cut(begin(t, test.nodes, test.absent).QuorumWarning(), ":")
 		require.Equal(t, test.want, alarm)
 	}
 }

@@ -106,9 +106,9 @@ func (m *Members) Missing() []node.ID {
 	return missing
 }
 
-// Fragility returns an alarm if this node leads, and a silent first member leaves the cluster more
+// QuorumWarning returns an alarm if this node leads, and a silent first member leaves the cluster more
 // fragile than it is meant to be. Otherwise it returns "".
-func (m *Members) Fragility() string {
+func (m *Members) QuorumWarning() string {
 	if !m.Replica.Leads {
 		return ""
 	}

@@ -79,7 +79,7 @@ func (c *cluster) onReceiversClock(m node.Message) node.Message {
 func none(node.Message) bool { return false }
 
 func entriesForN3(m node.Message) bool {
-	_, is := m.Body.(replication.Append)
+	_, is := m.Body.(replication.AppendEntries)
 	return is && m.To == 3
 }
 

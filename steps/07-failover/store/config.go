@@ -22,9 +22,9 @@ type Config struct {
 	Timeout     time.Duration // how long a leader may be silent; default 500 ms
 	Lease       time.Duration // the longest read lease that this node grants to an elected leader, or holds as one
 
-	// NewSuccession makes the module that takes the election's place, such as a control plane's agent.
+	// NewElector makes the module that takes the election's place, such as a control plane's agent.
 	// nil means that the nodes elect their leader.
-	NewSuccession func(*Node) Succession
+	NewElector func(*Node) Elector
 
 	// ForceNew is the ID of a cluster that has lost its quorum for good. If the disk belongs to
 	// that cluster, this node leaves it and becomes the only member of a new one. Writes that it
@@ -43,7 +43,7 @@ func (c Config) withDefaults() Config {
 // checkLease returns an error if a read lease could outlast the leader that holds it.
 func (c Config) checkLease() error {
 	endsInTime := 0 <= c.Lease && c.Lease < c.Timeout
-	lacksElections := c.Lease > 0 && c.NewSuccession != nil
+	lacksElections := c.Lease > 0 && c.NewElector != nil
 	if !endsInTime || lacksElections {
 		return fmt.Errorf("cannot use a read lease of %v: a lease needs elections, and must be shorter than the election timeout of %v by more than the clocks may drift apart", c.Lease, c.Timeout)
 	}

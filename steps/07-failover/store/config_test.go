@@ -11,8 +11,8 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// succession is the type of Config.NewSuccession.
-type succession = func(*store.Node) store.Succession
+// newElector is the type of Config.NewElector.
+type newElector = func(*store.Node) store.Elector
 
 // plane is the control plane of these tests.
 var (
@@ -20,13 +20,13 @@ var (
 	byControlPlane = controlplane.Agents(plane)
 )
 
-// successions has both kinds, by their names in -failover.
-var successions = map[string]succession{"election": nil, "controlplane": byControlPlane}
+// electors has both kinds, by their names in -failover.
+var electors = map[string]newElector{"election": nil, "controlplane": byControlPlane}
 
 func TestAReadLeaseThatCouldOutlastItsLeaderIsRefused(t *testing.T) {
-	open := func(by succession, lease time.Duration) error {
+	open := func(by newElector, lease time.Duration) error {
 		m := script.New(1, script.Recipe{}).Members[0]
-		_, err := store.Open(store.Config{Self: m.ID, NewSuccession: by, Timeout: time.Second, Lease: lease}, m, m.Disk)
+		_, err := store.Open(store.Config{Self: m.ID, NewElector: by, Timeout: time.Second, Lease: lease}, m, m.Disk)
 		return err
 	}
 

@@ -118,7 +118,7 @@ func TestALeaderIgnoresTheAnswerToItsPreviousProcess(t *testing.T) {
 			n1 := w.Members[0]
 			w.Pass(50 * time.Millisecond)
 			heartbeat := w.take(1, 2)
-			sent := heartbeat.Body.(replication.Append).Sent
+			sent := heartbeat.Body.(replication.AppendEntries).Sent
 
 			w.restart(n1)
 			w.Cuts = [][2]node.ID{{2, 3}, {3, 2}, {2, 1}, {3, 1}}
@@ -130,7 +130,7 @@ func TestALeaderIgnoresTheAnswerToItsPreviousProcess(t *testing.T) {
 
 			w.Arrive(heartbeat)
 			refusal := w.take(2, 1)
-			ack := refusal.Body.(replication.Ack)
+			ack := refusal.Body.(replication.AppendEntriesReply)
 			require.Zero(t, ack.Sent, "the leader would take this for a fresh answer")
 
 			w.run(sent - w.Now - 500*time.Millisecond)

@@ -19,7 +19,7 @@ import (
 type cluster struct {
 	*script.World
 	t     *testing.T
-	by    string             // a key of successions
+	by    string             // a key of electors
 	old   string             // the cluster's first ID
 	force map[node.ID]string // each node's Config.ForceNew
 	nodes map[node.ID]*store.Node
@@ -44,7 +44,7 @@ func (c *cluster) open(m *script.Member, first bool) (*script.Node, error) {
 		return &script.Node{Node: n}, err
 	}
 
-	config := store.Config{Self: m.ID, Peers: m.Others()[:2], NewSuccession: successions[c.by], ForceNew: c.force[m.ID]}
+	config := store.Config{Self: m.ID, Peers: m.Others()[:2], NewElector: electors[c.by], ForceNew: c.force[m.ID]}
 	if first {
 		config.New = &machine.Settings{Sessions: 10}
 	}

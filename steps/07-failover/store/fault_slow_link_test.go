@@ -27,7 +27,7 @@ func payload(m node.Message) (size int) {
 	switch body := m.Body.(type) {
 	case catchup.Chunk:
 		size = len(body.Data)
-	case replication.Append:
+	case replication.AppendEntries:
 		for _, e := range body.Entries {
 			size += len(e.Record)
 		}

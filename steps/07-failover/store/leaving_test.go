@@ -34,7 +34,7 @@ func halfRemove(t *testing.T, w *script.World) (n4 *script.Member) {
 // leadWhileLeaving goes on until n4 leads. None of its entries has arrived yet.
 func leadWhileLeaving(t *testing.T, w *script.World) (n4 *script.Member) {
 	n4 = halfRemove(t, w)
-	play(t, w, "wait until n4 sends n2 Append")
+	play(t, w, "wait until n4 sends n2 AppendEntries")
 	require.True(t, n4.Leads)
 	return n4
 }
@@ -79,7 +79,7 @@ func TestALeavingNodeDoesNotCountItsOwnVote(t *testing.T) {
 		play(t, w, "kill n2", "wait 5s")
 		require.Equal(t, "1.n1", n4.Term.String(), "n3 is one voter of three")
 
-		play(t, w, "start n2", "wait until n4 sends n2 Append")
+		play(t, w, "start n2", "wait until n4 sends n2 AppendEntries")
 		require.True(t, n4.Leads)
 	})
 }

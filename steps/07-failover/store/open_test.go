@@ -41,7 +41,7 @@ func TestWhatAnEarlierVersionHasStoredOpensWhole(t *testing.T) {
 		{"election", 2, "P6AMMAHIEH42", "-14pqoj5ibabdg", "-b6tud3zj8h9z", 6},
 		{"controlplane", 1, "VG55CMZYT556", "-3oy4y9pik5usy", "-3rxtkdg6qjohu", 8},
 	} {
-		n, err := store.Open(store.Config{Self: c.self, NewSuccession: successions[c.by]}, node.NewLoop(), stored(t, c.by))
+		n, err := store.Open(store.Config{Self: c.self, NewElector: electors[c.by]}, node.NewLoop(), stored(t, c.by))
 		require.NoError(t, err)
 		require.Equal(t, []any{"2.n2", false, c.name, "72@2.n2"}, []any{n.Term.String(), n.Leads, n.Log.ClusterID, n.Log.Last().String()})
 		require.Len(t, n.Members.Voters(), 3)

@@ -24,7 +24,7 @@ wait
 wait TIME
     time passes until the plane names another leader; with TIME, until that leads
 wait until NODE sends NODE MESSAGE
-    go on until it sends a new one, such as an Append; give up after some seconds
+    go on until it sends a new one, such as an AppendEntries; give up after some seconds
 `
 
 // planeCluster is a world of this step's servers and the plane, which comes last.
@@ -60,7 +60,7 @@ func (w *planeCluster) open(m *script.Member, first bool) (*script.Node, error) 
 		p, err := controlplane.Open(w.config, m, m.Disk)
 		return &script.Node{Node: p}, err
 	}
-	c := store.Config{Self: m.ID, Peers: m.Others(), NewSuccession: controlplane.Agents(w.config)}
+	c := store.Config{Self: m.ID, Peers: m.Others(), NewElector: controlplane.Agents(w.config)}
 	if c.Peers = c.Peers[:len(c.Peers)-1]; first {
 		c.New = &machine.Settings{Sessions: 10}
 	}
@@ -69,7 +69,7 @@ func (w *planeCluster) open(m *script.Member, first bool) (*script.Node, error) 
 		return nil, err
 	}
 	w.nodes[m.ID] = n
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: func() error { return n.Succession.Transfer() }}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: func() error { return n.Elector.Transfer() }}, nil
 }
 
 func (w *planeCluster) status(m *script.Member) string {

@@ -85,7 +85,7 @@ func (h *host) input(r *request) any {
 // sizeOf returns the approximate size of a message, in bytes.
 func sizeOf(m node.Message) int {
 	size := 64
-	if a, ok := m.Body.(replication.Append); ok {
+	if a, ok := m.Body.(replication.AppendEntries); ok {
 		for _, e := range a.Entries {
 			size += len(e.Record) + 8
 		}

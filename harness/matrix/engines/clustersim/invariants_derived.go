@@ -51,14 +51,14 @@ func (g *invariants) summaries(h *host) {
 // refusal is a follower's answer that an Append does not fit its log.
 type refusal struct {
 	from node.ID
-	replication.Ack
+	replication.AppendEntriesReply
 }
 
 // refusals returns the refusals in a batch that are a follower's last word in it.
 func refusals(batch []any) (last []refusal) {
 	for _, in := range batch {
 		m, _ := in.(node.Message)
-		a, ok := m.Body.(replication.Ack)
+		a, ok := m.Body.(replication.AppendEntriesReply)
 		if !ok {
 			continue
 		}
@@ -67,7 +67,7 @@ func refusals(batch []any) (last []refusal) {
 				last[i].Sent = 0 // there is a later answer
 			}
 		}
-		if !a.OK {
+		if !a.Success {
 			last = append(last, refusal{m.From, a})
 		}
 	}

@@ -56,7 +56,7 @@ func (w *world) send(m node.Message) {
 	n := &w.net
 	l := &n.links[m.From][m.To]
 	times := 1
-	if a, ok := m.Body.(replication.Append); ok && len(a.Entries) > 0 {
+	if a, ok := m.Body.(replication.AppendEntries); ok && len(a.Entries) > 0 {
 		w.hosts[m.To-1].shipped += sizeOf(m)
 	}
 	if l.turn != w.now {
@@ -97,7 +97,7 @@ func (w *world) carry(m node.Message, d time.Duration, event int) {
 // some time after the turn.
 func payloadChecksum(m node.Message) (sum hash) {
 	switch b := m.Body.(type) {
-	case replication.Append:
+	case replication.AppendEntries:
 		for _, e := range b.Entries {
 			sum.add(e.Index)
 			sum.add(uint64(e.Term))

@@ -57,7 +57,7 @@ func (w *world) askNode(h *host, f *Fault) {
 		h.hand(call(h.process.handOver))
 	case Campaign:
 		w.does(h, "asks %v to lead", h.id)
-		h.hand(call(h.process.Failover.Succession.Promote))
+		h.hand(call(h.process.Failover.Elector.Promote))
 	case Meddle:
 		w.does(h, "asks %v for changes of the members that make no sense", h.id)
 		h.hand(h.tryInvalidChanges)
@@ -68,7 +68,7 @@ func (w *world) askNode(h *host, f *Fault) {
 			h.exit()
 			w.after(f.For.time(), func() { w.restart(h) })
 		}
-		h.hand(func() { h.process.Failover.Succession.Retire(func() { h.during(0, stop) }) })
+		h.hand(func() { h.process.Failover.Elector.Retire(func() { h.during(0, stop) }) })
 	}
 }
 

@@ -171,7 +171,7 @@ func (f Fault) checkTrigger() error {
 	case f.triggered() && !known:
 		return fmt.Errorf("when.event: %q is not one of %q, and does not begin with %q, %q or %q", t.Event, roleEvents, sends, receives, aboutTo)
 	case single && !strings.HasPrefix(t.Event, sends):
-		return fmt.Errorf("when.event: %s needs a message, such as %q", f.Kind, sends+"Ack (OK)")
+		return fmt.Errorf("when.event: %s needs a message, such as %q", f.Kind, sends+"AppendEntriesReply (Success)")
 	case single && t.Delay != 0:
 		return fmt.Errorf("when.delay: %s strikes as the message leaves; say with \"for\" when it arrives", f.Kind)
 	case single && f.For < 0:

@@ -28,7 +28,7 @@ func (g *generator) lateWitness() {
 	g.Operator = atShell
 	g.Times.Faults, g.Times.Settle = Span(4*sec), Span(3*sec)
 	for nth := 1; nth <= 4; nth++ { // some are from n3
-		g.at(0, Fault{Kind: Hold, When: Trigger{Event: sends + "Ack (OK)", Nth: nth}, For: Span(2200 * ms)})
+		g.at(0, Fault{Kind: Hold, When: Trigger{Event: sends + "AppendEntriesReply (Success)", Nth: nth}, For: Span(2200 * ms)})
 	}
 	g.at(110*ms, Fault{Kind: Cut, Node: "n1", To: "n3"})
 	g.at(300*ms, Fault{Kind: setBack, Node: "n1", Size: 1800, For: Span(10 * ms)})
@@ -49,7 +49,7 @@ func (g *generator) setBackFollower(at time.Duration) {
 // way. Once they have been answered, it is cut off and replaced. It takes 4 seconds.
 func (g *generator) setBackLeader(at time.Duration) {
 	for nth := 1; nth <= 2; nth++ {
-		g.at(at, Fault{Kind: Hold, When: Trigger{Event: sends + "Append (Entries)", Nth: nth}, For: Span(1800 * ms)})
+		g.at(at, Fault{Kind: Hold, When: Trigger{Event: sends + "AppendEntries (Entries)", Nth: nth}, For: Span(1800 * ms)})
 	}
 	g.at(at+100*ms, Fault{Kind: setBack, Node: "n1", Size: 4000, For: Span(10 * ms)})
 	g.at(at+200*ms, Fault{Kind: Cut, Node: "n2", To: "n3", For: Span(1500 * ms)})

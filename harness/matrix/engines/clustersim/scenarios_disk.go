@@ -73,7 +73,7 @@ func (g *generator) tearWrites(from time.Duration) {
 	const beforeTheSync = 2 // unless reads come in between
 	g.Work.Size, g.Segment, g.readsNoLog = 2*memdisk.Sector, 64<<10, true
 	for n := range 24 {
-		entries := Trigger{Event: receives + "Append (Entries)", Nth: 1 + 5*n}
+		entries := Trigger{Event: receives + "AppendEntries (Entries)", Nth: 1 + 5*n}
 		g.at(from, Fault{Kind: Power, Node: self, When: entries, Op: beforeTheSync, For: Span(g.between(ms, 50*ms))})
 	}
 }
@@ -134,7 +134,7 @@ func (g *generator) rottenAck() {
 	g.at(at, Fault{Kind: Cut, Node: "n1", To: "n2", For: Span(200 * ms)}) // the entries of this time will arrive together
 	g.at(at, Fault{Kind: Cut, Node: "n1", To: "n3", For: Span(sec)})
 
-	acknowledged := Trigger{Event: "sends Ack (OK)"}
+	acknowledged := Trigger{Event: "sends AppendEntriesReply (Success)"}
 	g.at(at+200*ms, Fault{Kind: RotEnd, Node: "n2", When: acknowledged, For: Span(100 * ms)})
 	acknowledged.Delay = Span(20 * ms)
 	g.at(at+200*ms, Fault{Kind: Pause, Node: "n1", When: acknowledged, For: Span(4 * sec)})

@@ -42,7 +42,7 @@ func (g *generator) figure8() {
 
 	// The first is elected again, copies a few of its old entries to the third node, and dies. When the
 	// second is back, its later term wins the third node's vote, and it replaces those entries.
-	g.at(firstIsBack, Fault{Kind: Kill, Node: self, When: Trigger{Event: receives + "Ack (OK)", Nth: 3}})
+	g.at(firstIsBack, Fault{Kind: Kill, Node: self, When: Trigger{Event: receives + "AppendEntriesReply (Success)", Nth: 3}})
 }
 
 // writeOrWatch has one client at each node list the keys that the node has applied. The others write new keys.

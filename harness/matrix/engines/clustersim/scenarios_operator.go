@@ -222,7 +222,7 @@ func (g *generator) wipedBetweenFences() {
 func (g *generator) lateHeartbeat() {
 	g.Snapshot, g.Batch = 1<<20, 64 // so that a new disk fills slowly
 	for nth := 1; nth <= 4; nth++ { // some are for n3
-		g.at(0, Fault{Kind: Repeat, When: Trigger{Event: "sends Append", Nth: nth}, For: Span(1500 * ms)})
+		g.at(0, Fault{Kind: Repeat, When: Trigger{Event: "sends AppendEntries", Nth: nth}, For: Span(1500 * ms)})
 	}
 	g.at(sec, Fault{Kind: Pause, Node: "n1", For: Span(1500 * ms)})
 	g.at(1100*ms, Fault{Kind: wipe, Node: "n2", For: Span(ms)})

@@ -62,5 +62,5 @@ func (g *generator) acceptanceEvent() string {
 	case g.elects():
 		return sends + "Vote (Yes)"
 	}
-	return sends + "Ack (OK)"
+	return sends + "AppendEntriesReply (Success)"
 }

@@ -92,7 +92,7 @@ func (p *process) change(c catchup.Change) error {
 }
 
 // handOver lets another node lead. The nodes must elect.
-func (p *process) handOver() error { return p.Failover.Succession.Transfer() }
+func (p *process) handOver() error { return p.Failover.Elector.Transfer() }
 
 // config returns a node's settings under this plan.
 func (p *Plan) config(id node.ID, fresh bool, env node.Env) recipe.Config {

@@ -40,7 +40,7 @@ func (t Trigger) aboutMessage() bool {
 func (t *Trigger) renameMessage() {
 	if words := strings.SplitN(t.Event, " ", 3); t.aboutMessage() {
 		words[1] = script.MessageType(words[1])
-		t.Event = strings.Join(words, " ")
+		t.Event = strings.Replace(strings.Join(words, " "), "AppendEntriesReply (OK", "AppendEntriesReply (Success", 1)
 	}
 }
 
@@ -58,8 +58,8 @@ func (w *world) observeReceive(m node.Message) {
 	}
 }
 
-// kindOf names a message by its type, and by the flags and lists that are set in it: "Ack (OK)",
-// "Append (Entries)". So a rare answer is an event of its own, however common its type is.
+// kindOf names a message by its type, and by the flags and lists that are set in it:
+// "AppendEntriesReply (Success)", "AppendEntries (Entries)". So a rare answer is an event of its own, however common its type is.
 func kindOf(body any) string {
 	v := reflect.ValueOf(body)
 	if v.Kind() != reflect.Struct {

@@ -80,7 +80,7 @@ func TestADroppedMessageDoesNotArrive(t *testing.T) {
 func TestARunInWhichNoTriggerFiresIsNoEvidence(t *testing.T) {
 	r := carryOut(t, threeNodes(Fault{Kind: Drop, When: Trigger{Event: "sends Postcard"}}))
 	require.Equal(t, check.Inconclusive, r.Verdict)
-	require.Contains(t, r.Reason, "sends Append (Entries)")
+	require.Contains(t, r.Reason, "sends AppendEntries (Entries)")
 }
 
 func TestATriggerThatMakesNoSenseIsRefused(t *testing.T) {
@@ -90,7 +90,7 @@ func TestATriggerThatMakesNoSenseIsRefused(t *testing.T) {
 		`there is no node "self"`:          {Kind: Kill, Node: self},
 		`there is no node "peer"`:          {Kind: Kill, Node: peer, When: Trigger{Event: starts}},
 		"when.nth: -1 is negative":         {Kind: Kill, Node: self, When: Trigger{Event: starts, Nth: -1}},
-		"when.delay: hold strikes":         {Kind: Hold, When: Trigger{Event: "sends Ack", Delay: 1}},
+		"when.delay: hold strikes":         {Kind: Hold, When: Trigger{Event: "sends AppendEntriesReply", Delay: 1}},
 	} {
 		_, err := Run(threeNodes(f), false)
 		require.ErrorContains(t, err, want)

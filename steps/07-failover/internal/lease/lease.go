@@ -4,7 +4,7 @@
 // that. Say n1 has a lease of 9 s, and n2 and n3 are restarted with an election timeout of 500 ms.
 // They may now replace n1 within a second. So there are three rules:
 //
-//  1. A follower grants a lease whenever it accepts an Append: its own lease, which is shorter than
+//  1. A follower grants a lease whenever it accepts an AppendEntries: its own lease, which is shorter than
 //     its own election timeout. A node without a lease grants none.
 //  2. A leader relies only on what a quorum has granted, and never on more than its own lease.
 //  3. A grant survives a restart. Before a node grants anything, it writes down its lease plus an
@@ -12,7 +12,7 @@
 //     that long, whatever its flags say now.
 //
 // Leases are off by default, and all their rules are here. The other packages only carry numbers for
-// this one: step 05 sends the grant in an Ack and answers reads while the lease lasts, and an election
+// this one: step 05 sends the grant in an AppendEntriesReply and answers reads while the lease lasts, and an election
 // or a control plane's agent waits until BoundUntil.
 package lease
 
@@ -47,7 +47,7 @@ func New(r *replication.Replication, length, timeout time.Duration) *Lease {
 		granted:     map[members.Voter]time.Duration{},
 	}
 
-	r.LeaseBound = max(r.LeaseBound, l.bound) // the first turn syncs it before any Ack leaves
+	r.LeaseBound = max(r.LeaseBound, l.bound) // the first turn syncs it before any AppendEntriesReply leaves
 	r.Grant = length
 	return l
 }
@@ -68,8 +68,8 @@ func allowedDrift(length, timeout time.Duration) time.Duration {
 // an earlier process, whose clock showed another time.
 func (l *Lease) Handle(input any) {
 	m, _ := input.(node.Message)
-	ack, isAck := m.Body.(replication.Ack)
-	if !isAck || !ack.OK || ack.Lease == 0 || ack.Term != l.replication.Term {
+	ack, isAck := m.Body.(replication.AppendEntriesReply)
+	if !isAck || !ack.Success || ack.Lease == 0 || ack.Term != l.replication.Term {
 		return
 	}
 

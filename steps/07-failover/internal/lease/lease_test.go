@@ -170,7 +170,7 @@ func TestAPromiseEndsWhenItHasRunOut(t *testing.T) {
 func TestAGrantBindsANodeThatIsRestartedUnderAControlPlane(t *testing.T) {
 	const plane = 4
 	w := newCluster(t, long, long, long)
-	w.restart(store.Config{NewSuccession: controlplane.Agents(controlplane.Config{ID: plane})}, 2)
+	w.restart(store.Config{NewElector: controlplane.Agents(controlplane.Config{ID: plane})}, 2)
 	n2 := w.Members[1]
 	order := controlplane.Order{Term: n2.Term.Next(2), Lead: true, Disk: n2.HardState.Disk}
 
