@@ -63,7 +63,7 @@ func TestThePageIsQuickToLoad(t *testing.T) {
 	}
 	text, err := written()
 	require.NoError(t, err)
-	assert.Less(t, len(text), 2<<20, "one import can double it")
+	assert.Less(t, len(text), 5<<19, "the limit is 2.5 MiB, and one import can double the size")
 }
 
 func TestOneClickHitsBothStores(t *testing.T) {

@@ -20,7 +20,7 @@ var assets embed.FS
 
 // Write writes the page. It needs the go command and must be called within the repository.
 func Write(w io.Writer) error {
-	nodes, glue, err := wasm.Build("", "playground", "zeyrho/harness/site/playground/nodes")
+	nodes, glue, err := wasm.Build("", "zeyrho/harness/site/playground/nodes")
 	if err != nil {
 		return fmt.Errorf("playground: %w", err)
 	}

@@ -35,7 +35,7 @@ func Scripts(root string) (board, engine string, err error) {
 	board = fmt.Sprintf("(() => {\n\"use strict\";\n%s\n%s\n})();\n", moduleSyntax.ReplaceAllString(modules, ""), starts)
 
 	err = withBoard(root, func(dir string) error {
-		program, glue, err := wasm.Build(dir, "", ".")
+		program, glue, err := wasm.Build(dir, ".")
 		engine = fmt.Sprintf("%s\nglobalThis.zeyrhoProgram = %q;\n", glue, base64.StdEncoding.EncodeToString(program))
 		return err
 	})

@@ -6,27 +6,25 @@ import (
 	"compress/gzip"
 	"context"
 	"fmt"
-	"go/version"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 
 	"zeyrho/harness/util/gocmd"
 )
 
-// Build compiles a package from the folder dir, with the build tags in tags. It returns the program, compressed
-// with gzip, and the script with which Go starts a program in a browser.
-func Build(dir, tags, pkg string) (program []byte, glue string, err error) {
+// Build compiles a package from the folder dir. It returns the program, compressed with gzip, and the script
+// with which Go starts a program in a browser.
+func Build(dir, pkg string) (program []byte, glue string, err error) {
 	out, err := os.MkdirTemp("", "wasm")
 	if err != nil {
 		return nil, "", err
 	}
 	defer os.RemoveAll(out)
 	file := filepath.Join(out, "main.wasm")
-	ctx, forBrowser := context.Background(), gocmd.In(dir, environment()...)
+	ctx, forBrowser := context.Background(), gocmd.In(dir, "GOOS=js", "GOARCH=wasm", "GOWORK=off")
 	// Inlining makes the program larger by a fifteenth, and nobody would notice the speed.
-	if _, err := forBrowser.Run(ctx, "build", "-buildvcs=false", "-trimpath", "-tags="+tags, "-gcflags=all=-l", "-ldflags=-s -w", "-o", file, pkg); err != nil {
+	if _, err := forBrowser.Run(ctx, "build", "-buildvcs=false", "-trimpath", "-gcflags=all=-l", "-ldflags=-s -w", "-o", file, pkg); err != nil {
 		return nil, "", fmt.Errorf("go build for js/wasm: %w", err)
 	}
 	if program, err = os.ReadFile(file); err != nil {
@@ -42,16 +40,6 @@ func Build(dir, tags, pkg string) (program []byte, glue string, err error) {
 		return nil, "", fmt.Errorf("the part of Go that starts programs in a browser: %w", err)
 	}
 	return compress(program), string(script), nil
-}
-
-// environment returns the settings for the go command. It asks for the older encoding/json, which makes a page
-// smaller. A later Go may drop that choice, and would then refuse to build at all.
-func environment() []string {
-	env := []string{"GOOS=js", "GOARCH=wasm", "GOWORK=off"}
-	if version.Lang(runtime.Version()) == "go1.27" {
-		env = append(env, "GOEXPERIMENT=nojsonv2")
-	}
-	return env
 }
 
 func compress(data []byte) []byte {
