@@ -63,15 +63,15 @@ func TestAPersonCausesTheAccidents(t *testing.T) {
 error: n1 is already paused
 error: n1 is paused; resume it, or kill it first
 n2 is down
-node  url                     role  term  last  synced  committed  applied  lag  keys  note
-n1    http://127.0.0.1:_____  -     -     -     -       -          -        -    -     paused
-n2    http://127.0.0.1:_____  -     -     -     -       -          -        -    -     down
-n3    http://127.0.0.1:_____  -     -     -     -       -          -        -    -     down: exit status 3 (see "log 3")
+node  role    term  last entry  note
+n1    paused  -     -
+n2    down    -     -
+n3    down    -     -           exit status 3 (see "log 3")
 nobody leads: no node answers; more than half of them must be running at the addresses you gave
 error: n1 does not answer: paused
 n1 is running
 error: n1 is not paused
-n1 leads, in term 7.n1
+n1 leads, in term 7
 error: n1 is running; kill it first
 error: n2 is down; start it first
 n2 has an empty disk
@@ -200,7 +200,7 @@ func TestTheNodesEndWithTheShell(t *testing.T) {
 			out, err := c.StdoutPipe()
 			require.NoError(t, err)
 			require.NoError(t, c.Start())
-			_, err = io.WriteString(in, "status\npause 2\n")
+			_, err = io.WriteString(in, "status all\npause 2\n")
 			require.NoError(t, err)
 			var urls []string
 			for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != "n2 is paused"; {

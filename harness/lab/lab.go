@@ -77,15 +77,16 @@ func (s Step) Shell(p *program.Program) {
 	}
 
 	var flags *flag.FlagSet
-	o, register := operator{level: s.Level}, p.Flags
+	o, register := &operator{level: s.Level}, p.Flags
 	p.Flags = func(f *flag.FlagSet) {
 		flags = f
 		register(f)
 	}
 	p.ForOne = append(p.ForOne, "id", "new", "peers", "peer-listen", "advertise", "with-parent", "join", "force-new-cluster")
+	p.Reword = func(text string) string { return o.terms().Shorten(text) }
 	p.Alone = func(ctx context.Context, log *slog.Logger) (program.Started, error) {
 		s.Log = log
-		return s.start(ctx, flags, p, &o)
+		return s.start(ctx, flags, p, o)
 	}
 	p.Client = func(address string, c client.Config) (*client.Client, []shell.Verb, error) {
 		if o.urls == nil {

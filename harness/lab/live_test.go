@@ -29,13 +29,13 @@ func TestALiveStatusIsRedrawnUntilAKeyIsPressed(t *testing.T) {
 	tables, last := 0, ""
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
-	(&operator{nodes: new(Cluster)}).live(ctx, screen(func(text string) {
+	live(ctx, screen(func(text string) {
 		last = text
 		tables += strings.Count(text, "ctrl-C ends this")
 		if tables == 2 {
 			keyboard.WriteString("\x03")
 		}
-	}))
+	}), func(context.Context) string { return "a table\n" })
 	require.NoError(t, ctx.Err(), "ctrl-C must end it")
 	require.GreaterOrEqual(t, tables, 2)
 	require.Contains(t, last, "\x1b[?1049l", "the terminal must get its own screen back")

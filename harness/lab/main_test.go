@@ -151,7 +151,8 @@ func newProgram(c lab.Config) *program.Program {
 // desk is a place where somebody has a shell open.
 type desk struct {
 	program.Started
-	verbs []shell.Verb
+	verbs  []shell.Verb
+	reword func(string) string
 }
 
 // sit starts a cluster in dir, with further flags, or joins the cluster that is running there.
@@ -166,7 +167,7 @@ func sit(ctx context.Context, t *testing.T, c lab.Config, dir string, args ...st
 	}
 	t.Cleanup(func() { started.Close() })
 	_, verbs, err := p.Client(started.Address, client.Config{})
-	return desk{started, verbs}, err
+	return desk{started, verbs, p.Reword}, err
 }
 
 func start(t *testing.T, c lab.Config, dir string, args ...string) desk {
@@ -180,15 +181,16 @@ func (d desk) urls() []string { return strings.Split(d.Address, ",") }
 
 // at returns a desk whose nodes are somewhere else.
 func at(t *testing.T, level lab.Level, urls ...string) desk {
-	_, verbs, err := newProgram(lab.Config{Level: level}).Client(strings.Join(urls, ","), client.Config{})
+	p := newProgram(lab.Config{Level: level})
+	_, verbs, err := p.Client(strings.Join(urls, ","), client.Config{})
 	require.NoError(t, err)
-	return desk{verbs: verbs}
+	return desk{verbs: verbs, reword: p.Reword}
 }
 
 // says types lines and returns the answers, with the ports masked.
 func (d desk) says(lines ...string) string {
 	var out bytes.Buffer
-	shell.Shell{Verbs: d.verbs, In: strings.NewReader(strings.Join(lines, "\n")), Out: &out}.Run(context.Background())
+	shell.Shell{Verbs: d.verbs, Reword: d.reword, In: strings.NewReader(strings.Join(lines, "\n")), Out: &out}.Run(context.Background())
 	return regexp.MustCompile(`127\.0\.0\.1:\d{5}`).ReplaceAllString(out.String(), "127.0.0.1:_____")
 }
 

@@ -63,5 +63,5 @@ func (o *operator) promoteRestored(ctx context.Context) error {
 		return err
 	}
 	best := slices.MaxFunc(logs, func(a, b view) int { return promotion.Compare(a.node(len(all)), b.node(len(all))) })
-	return askToLead(ctx, best.name, best.url+"/promote", io.Discard)
+	return o.askToLead(ctx, best.name, best.url+"/promote", io.Discard)
 }

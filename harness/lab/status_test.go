@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -42,23 +41,86 @@ func TestStatusShowsHowFarEveryNodeIs(t *testing.T) {
 		gone.URL,
 	)
 	require.Equal(t, `
-node  url                     role      term  last        synced  committed  applied  lag    keys  note
-n1    http://127.0.0.1:_____  leader    1.n1  90@1.n1     90      90         90       12255  17    has not heard that it was replaced
-n2    http://127.0.0.1:_____  leader    2.n2  12345@2.n2  12344   12340      12339    0      17    prepared: 2
-n3    http://127.0.0.1:_____  follower  2.n2  12345       12340   12340      12340    0      17
-n4    http://127.0.0.1:_____  follower  2.n2  12000       12000   12000      12000    345    9     has not heard from its leader for 62 s
-n5    http://127.0.0.1:_____  learner   2.n2  0           -       -          -        12345  -     behind, receiving a snapshot: 40 %
-n6    http://127.0.0.1:_____  starting  -     -           -       -          -        -      3
--     http://127.0.0.1:_____  -         -     -           -       -          -        -      -     it does not answer like a node
--     http://127.0.0.1:_____  -         -     -           -       -          -        -      -     the server is about to stop
--     http://127.0.0.1:_____  -         -     -           -       -          -        -      -     the answer is 404 Not Found
--     http://127.0.0.1:_____  -         -     -           -       -          -        -      -     does not answer
--     http://127.0.0.1:_____  -         -     -           -       -          -        -      -     unreachable
+node  url                     role      term  last     synced  committed  applied  lag    keys  note
+n1    http://127.0.0.1:_____  leader    1     90@1     90      90         90       12255  17    has not heard that it was replaced
+n2    http://127.0.0.1:_____  leader    2     12345@2  12344   12340      12339    0      17    prepared: 2
+n3    http://127.0.0.1:_____  follower  2     12345    12340   12340      12340    0      17
+n4    http://127.0.0.1:_____  follower  2     12000    12000   12000      12000    345    9     has not heard from its leader for 62 s
+n5    http://127.0.0.1:_____  learner   2     0        -       -          -        12345  -     behind, receiving a snapshot: 40 %
+n6    http://127.0.0.1:_____  starting  -     -        -       -          -        -      3
+-     http://127.0.0.1:_____  -         -     -        -       -          -        -      -     it does not answer like a node
+-     http://127.0.0.1:_____  -         -     -        -       -          -        -      -     the server is about to stop
+-     http://127.0.0.1:_____  -         -     -        -       -          -        -      -     the answer is 404 Not Found
+-     http://127.0.0.1:_____  -         -     -        -       -          -        -      -     does not answer
+-     http://127.0.0.1:_____  -         -     -        -       -          -        -      -     unreachable
 a write is acknowledged when 2 disks have it
 alarm: n4: the disk makes a noise
-`, "\n"+d.says("status"))
-	require.Equal(t, 1, strings.Count(d.says("status live"), "node  url"), "without a terminal once is enough")
-	require.Equal(t, `error: there is no "dead" here; usage: status [live]`+"\n", d.says("status dead"))
+`, "\n"+d.says("status all"))
+	require.Equal(t, `
+node                    role      term  last entry       note
+n1                      leader    1     90 of term 1     has not heard that it was replaced
+n2                      leader    2     12345 of term 2  prepared: 2
+n3                      follower  2     12345
+n4                      follower  2     12000            has not heard from its leader for 62 s
+n5                      learner   2     0                behind, receiving a snapshot: 40 %
+n6                      starting  -     -
+http://127.0.0.1:_____  -         -     -                it does not answer like a node
+http://127.0.0.1:_____  -         -     -                the server is about to stop
+http://127.0.0.1:_____  -         -     -                the answer is 404 Not Found
+http://127.0.0.1:_____  -         -     -                does not answer
+http://127.0.0.1:_____  -         -     -                unreachable
+a write is acknowledged when 2 disks have it
+alarm: n4: the disk makes a noise
+`, "\n"+d.says("status"), "the short form has every note and alarm")
+}
+
+func TestStatusIsShortUnlessAllIsAskedFor(t *testing.T) {
+	const log = `"epoch":"2.n1","last":9,"last_epoch":"2.n1"`
+	leader := node(t, 200, `{"id":"n1","role":"leader",`+log+`}`)
+	d := at(t, lab.Promotes, leader, node(t, 200, `{"id":"n2","role":"follower",`+log+`}`))
+	const short = `node  role      term  last entry
+n1    leader    2     9
+n2    follower  2     9
+`
+	require.Equal(t, short, d.says("status"))
+	require.Equal(t, short, d.says("status live"), "without a terminal once is enough")
+	require.Contains(t, d.says("status all"), "  9@2  ")
+	require.Equal(t, d.says("status all", "status all"), d.says("status all live", "status live all"))
+	require.Equal(t, `error: status has no option "foo"; usage: status [all] [live]`+"\n", d.says("status foo"))
+	require.Contains(t, d.says("help"), `"status all" shows more`)
+
+	torn := node(t, 200, `{"id":"n2","role":"follower","torn":true,`+log+`}`)
+	require.Contains(t, at(t, lab.Promotes, leader, torn).says("status"), "its log is torn")
+}
+
+func TestATermShowsItsLeaderOnlyIfTwoPromotionsShareItsNumber(t *testing.T) {
+	n2 := node(t, 200, `{"id":"n2","role":"leader","epoch":"2.n2","last":5,"last_epoch":"2.n2"}`)
+	n3 := node(t, 200, `{"id":"n3","role":"leader","epoch":"2.n3","last":5,"last_epoch":"2.n3"}`)
+	n1 := node(t, 200, `{"id":"n1","role":"follower","epoch":"1.n1","last":4,"last_epoch":"1.n1","alarm":"4@1.n1 is not 5@2.n2"}`)
+	const why = "several terms have the number 2, so each shows its leader; 2.n3 is the latest\n"
+	require.Equal(t, `node  role      term  last entry      note
+n1    follower  1     4 of term 1
+n2    leader    2.n2  5 of term 2.n2  has not heard that it was replaced
+n3    leader    2.n3  5 of term 2.n3
+`+why+"alarm: n1: 4@1 is not 5@2.n2\n", at(t, lab.Promotes, n1, n2, n3).says("status"))
+
+	fresh := newPromotable(t, 3, 1, `"last":4,"last_epoch":"1.n1"`)
+	require.Equal(t, "n3 leads, in term 2.n3\n"+why, at(t, lab.Promotes, n2, fresh.url).says("promote 3"))
+
+	loser := node(t, 200, `{"id":"n1","role":"candidate","epoch":"2.n1","last":4,"last_epoch":"1.n1"}`)
+	undecided := node(t, 200, `{"id":"n4","role":"follower","epoch":"2.n0","last":4,"last_epoch":"1.n1"}`)
+	require.NotContains(t, at(t, lab.Elects, loser, n2, undecided).says("status", "status all"), ".n", "a vote is not a promotion")
+}
+
+func TestTheShellsErrorsHavePlainTerms(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			w.WriteHeader(http.StatusConflict)
+		}
+		io.WriteString(w, `{"id":"n1","role":"leader","epoch":"2.n1","detail":"n1 leads already, in term 2.n1"}`)
+	}))
+	defer s.Close()
+	require.Equal(t, "error: n1 leads already, in term 2\n", at(t, lab.Promotes, s.URL).says("promote 1"))
 }
 
 func TestWhoeverHasTooFewDisksIsToldSo(t *testing.T) {
@@ -97,11 +159,11 @@ func TestPromoteLongestChoosesTheMostUpToDateLog(t *testing.T) {
 		for i, log := range logs {
 			urls = append(urls, newPromotable(t, i+1, 2, log).url)
 		}
-		require.Equal(t, want+" leads, in term 4."+want+"\n", at(t, lab.Promotes, urls...).says("promote longest"))
+		require.Equal(t, want+" leads, in term 4\n", at(t, lab.Promotes, urls...).says("promote longest"))
 	}
 	torn := newPromotable(t, 1, 1, `"last":9,"last_epoch":"1.n1","torn":true`)
 	whole := newPromotable(t, 2, 1, `"last":9,"last_epoch":"1.n1"`)
-	require.Equal(t, "n2 leads, in term 3.n2\n", at(t, lab.Promotes, torn.url, whole.url).says("promote longest"))
+	require.Equal(t, "n2 leads, in term 3\n", at(t, lab.Promotes, torn.url, whole.url).says("promote longest"))
 
 	learner := node(t, 200, `{"id":"n1","role":"learner","last":1}`)
 	require.Equal(t, "error: no node that could lead is answering\n", at(t, lab.Adds, learner).says("promote longest"))
@@ -117,7 +179,7 @@ func TestPromoteLongestFencesBeforeItCompares(t *testing.T) {
 
 	n2.asked = nil
 	n3 := newPromotable(t, 3, 2, `"last":8,"last_epoch":"2.n1"`)
-	require.Equal(t, "n2 leads, in term 4.n2\n", at(t, lab.Promotes, n2.url, n3.url).says("promote longest"))
+	require.Equal(t, "n2 leads, in term 4\n", at(t, lab.Promotes, n2.url, n3.url).says("promote longest"))
 	require.Equal(t, []string{"GET /status", "POST /fence", "GET /status", "POST /promote?epoch=3.n2"}, n2.asked)
 }
 

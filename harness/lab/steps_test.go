@@ -22,7 +22,7 @@ func TestConversationsWithTheSteps(t *testing.T) {
 	bin := t.TempDir() + "/"
 	out, err := exec.Command("go", "build", "-o", bin, "../../steps/05-replication", "../../steps/06-catchup", "../../steps/07-failover").CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	masks := regexp.MustCompile(`http://\S+|entry \d+|version \d+|\d+\.n\d|[0-9.]+ s\b|^\d+ writes|n\d leads now`)
+	masks := regexp.MustCompile(`http://\S+|entry \d+|version \d+|term \d+|[0-9.]+ s\b|^\d+ writes|n\d leads now`)
 	for step, talk := range map[string]string{
 		"05-replication": `
 > put k old
@@ -30,11 +30,11 @@ ok, _
 > kill leader
 n1 is down
 > promote longest
-n2 leads, in term _
+n2 leads, in _
 > start 1
 n1 is running
 > promote 3
-n3 leads, in term _
+n3 leads, in _
 > get k
 "old", _
 `,
@@ -51,7 +51,7 @@ n4 is running
 `,
 		"07-failover": `
 > promote 2
-n2 leads, in term _
+n2 leads, in _
 > load 2
 2 clients are writing; "load off" stops them
 > replace leader
@@ -84,7 +84,7 @@ n2 is cut off from n3
 n2 still leads: a quorum of the voters follows it
 > cut leader
 n2 is cut off from n1, n3, n4, n5
-n2 led; _, in term _, after _
+n2 led; _, in _, after _
 `,
 	} {
 		t.Run(step, func(t *testing.T) { // one after another: the steps' default ports overlap

@@ -9,50 +9,67 @@ import (
 
 	"github.com/fatih/color"
 
+	"zeyrho/harness/lab/termname"
 	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/slicesx"
 )
 
-// The columns of the status table apart from the note, and those that remain on a terminal that is too narrow for them all.
+// The columns of "status" and of "status all", apart from the note, and those of the latter that remain on a terminal
+// that is too narrow for them all.
 var (
+	shortColumns  = []string{"node", "role", "term", "last entry"}
 	allColumns    = strings.Fields("node url role term last synced committed applied lag keys")
 	narrowColumns = strings.Fields("node role term last committed applied lag keys")
 )
 
-// render returns a table of all nodes, followed by any advice and alarms, as whole lines.
-// width is the number of the terminal's columns; 0 means no limit.
-func render(all []view, width int) string {
-	leader := leaderOf(all)
-	tooWide := func(line string) bool { return width > 0 && len(line) > width }
-	lines := table(all, slices.Concat(allColumns, []string{"note"}))
+// table is what "status" prints.
+type table struct {
+	nodes  []view
+	terms  termname.Set
+	isFull bool // whether it is for "status all"
+	width  int  // the number of the terminal's columns; 0 means no limit
+}
+
+// String returns a row for each node, followed by any advice and alarms, as whole lines.
+func (t table) String() string {
+	columns := shortColumns
+	if t.isFull {
+		columns = allColumns
+	}
+	tooWide := func(line string) bool { return t.width > 0 && len(line) > t.width }
+	notes := make([]string, len(t.nodes))
+	for i := range t.nodes {
+		notes[i] = t.cells(&t.nodes[i])["note"]
+	}
+	hasNotes := strings.Join(notes, "") != ""
+	lines := t.rows(slices.Concat(columns, []string{"note"}))
 	notesBelow := slices.ContainsFunc(lines, tooWide)
-	if notesBelow {
-		lines = table(all, allColumns)
+	if notesBelow || !hasNotes && !t.isFull {
+		lines = t.rows(columns)
 	}
-	if slices.ContainsFunc(lines, tooWide) {
-		lines = table(all, narrowColumns)
+	if t.isFull && slices.ContainsFunc(lines, tooWide) {
+		lines = t.rows(narrowColumns)
 	}
-	for i := range all {
-		v := &all[i]
-		row, note := lines[i+1], plain.OneLine(v.note(leader))
+	for i := range t.nodes {
+		v := &t.nodes[i]
+		row, note := lines[i+1], notes[i]
 		switch {
 		case note == "":
 		case notesBelow:
-			lines = append(lines, color.YellowString("%s", wrap(cmp.Or(v.name, v.url)+": "+note, width)))
+			lines = append(lines, color.YellowString("%s", wrap(cmp.Or(v.name, v.url)+": "+note, t.width)))
 		default:
 			row = strings.TrimSuffix(row, note) + color.YellowString("%s", note)
 		}
 		lines[i+1] = strings.Replace(row, "  leader  ", "  "+color.GreenString("leader")+"  ", 1)
 	}
-	return strings.Join(append(lines, remarks(all, width)...), "\n") + "\n"
+	return strings.Join(append(lines, t.remarks()...), "\n") + "\n"
 }
 
-// table returns a heading and a row for each node, without colours.
-func table(all []view, columns []string) []string {
+// rows returns a heading and a row for each node, without colours.
+func (t table) rows(columns []string) []string {
 	rows := []string{strings.Join(columns, "\t")}
-	leader := leaderOf(all)
-	for i := range all {
-		cells := all[i].cells(leader)
+	for i := range t.nodes {
+		cells := t.cells(&t.nodes[i])
 		row := slicesx.Map(columns, func(column string) string { return cells[column] })
 		rows = append(rows, strings.Join(row, "\t"))
 	}
@@ -60,22 +77,42 @@ func table(all []view, columns []string) []string {
 }
 
 // cells returns what the table says about a node, by column.
-func (v *view) cells(leader *view) map[string]string {
+func (t table) cells(v *view) map[string]string {
+	leader := leaderOf(t.nodes)
 	last, lag := v.Last, v.Lag // without a leader, use the lag that the node itself reports
 	if leader != nil && leader.Last != "" && last != "" {
 		lag = json.Number(fmt.Sprint(max(0, number(leader.Last)-number(last))))
 	}
-	if last != "" && v.LastTerm != "" { // the epoch, more than the index, says how up to date a log is
-		last += json.Number("@" + v.LastTerm)
+	if last != "" && v.LastTerm != "" { // the term, more than the index, says how up to date a log is
+		last += json.Number("@" + t.terms.Name(v.LastTerm))
 	}
-	cells := map[string]string{"note": plain.OneLine(v.note(leader))}
+	name, role, note := v.name, v.Role, t.terms.Shorten(plain.OneLine(v.note(leader)))
+	if !t.isFull {
+		name = cmp.Or(name, v.url)
+		if state, _, _ := strings.Cut(v.trouble, ":"); state == "down" || state == "paused" {
+			role, note = state, strings.TrimPrefix(note[len(state):], ": ")
+		}
+	}
+
+	cells := map[string]string{"note": note}
 	for column, value := range map[string]any{
-		"node": v.name, "url": v.url, "role": v.Role, "term": v.Term, "last": last,
+		"node": name, "url": v.url, "role": role, "term": t.terms.Name(v.Term), "last": last, "last entry": t.lastEntry(v),
 		"synced": v.Synced, "committed": v.Committed, "applied": v.Applied, "lag": lag, "keys": v.Keys,
 	} {
 		cells[column] = cmp.Or(fmt.Sprint(value), "-")
 	}
 	return cells
+}
+
+// lastEntry returns the index at which a node's log ends. It adds that entry's term if the logs end in different
+// terms, because the longest log may then not be the most up to date.
+func (t table) lastEntry(v *view) string {
+	hasEntries := func(v view) bool { return number(v.Last) > 0 && v.LastTerm != "" }
+	differs := func(other view) bool { return hasEntries(other) && other.LastTerm != v.LastTerm }
+	if hasEntries(*v) && slices.ContainsFunc(t.nodes, differs) {
+		return fmt.Sprintf("%s of term %s", v.Last, t.terms.Name(v.LastTerm))
+	}
+	return v.Last.String()
 }
 
 // note returns the table's remark about a node, or "" if all is well.
@@ -95,13 +132,20 @@ func (v *view) note(leader *view) string {
 		return fmt.Sprintf("has not heard from its leader for %.0f s", v.LagSeconds)
 	case v.Prepared > 0:
 		return fmt.Sprintf("prepared: %d", v.Prepared)
+	case v.Torn && number(v.Last) > 0 && v.Role != "learner" && v.Alarm == "" && v.Note == "":
+		return "its log is torn or on a new disk, and has not caught up yet"
 	}
 	return v.Note
 }
 
-// remarks returns what stands below the table: when a write is acknowledged, and the alarms.
-func remarks(all []view, width int) (lines []string) {
-	leader := leaderOf(all)
+// remarks returns what stands below the table: why a term shows its leader, when a write is acknowledged, and the alarms.
+func (t table) remarks() (lines []string) {
+	all, width, leader := t.nodes, t.width, leaderOf(t.nodes)
+	for _, v := range all {
+		if why := wrap(t.terms.Explain(v.Term), width); why != "" && !slices.Contains(lines, why) {
+			lines = append(lines, why)
+		}
+	}
 	switch lacks := lacking(all); {
 	case lacks != "":
 		lines = append(lines, color.YellowString("%s", wrap(lacks, width)))
@@ -112,7 +156,7 @@ func remarks(all []view, width int) (lines []string) {
 	}
 	for _, v := range all {
 		if v.Alarm != "" {
-			text := wrap(fmt.Sprintf("alarm: %s: %s", v.name, plain.OneLine(v.Alarm)), width)
+			text := wrap(fmt.Sprintf("alarm: %s: %s", v.name, t.terms.Shorten(plain.OneLine(v.Alarm))), width)
 			lines = append(lines, strings.Replace(text, "alarm", color.RedString("alarm"), 1))
 		}
 	}

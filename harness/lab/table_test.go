@@ -16,11 +16,12 @@ func TestTheStatusFitsANarrowTerminal(t *testing.T) {
 		}},
 		{url: "http://127.0.0.1:7003", trouble: "unreachable"},
 	}
+	render := func(all []view, width int) string { return table{nodes: all, isFull: true, width: width}.String() }
 	require.Equal(t, `
-node  role    term   last            committed  applied   lag       keys
-n1    leader  1.n1   90@1.n1         90         90        12345588  17
-n2    leader  12.n2  12345678@12.n2  12345678   12345678  0         1000000
--     -       -      -               -          -         -         -
+node  role    term  last         committed  applied   lag       keys
+n1    leader  1     90@1         90         90        12345588  17
+n2    leader  12    12345678@12  12345678   12345678  0         1000000
+-     -       -     -            -          -         -         -
 n1: has not heard that it was replaced
 http://127.0.0.1:7003: unreachable
 a write is acknowledged when 2 disks have it

@@ -3,7 +3,6 @@ package sandbox
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 
@@ -16,10 +15,9 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Paint draws the world as its lines tell it: with the keys, the maps, and the terms that share a number.
+// Paint draws the world as its lines tell it: with the keys and the maps.
 func (n *Narrator) Paint(picture *diagram.State) {
 	n.world.Paint(picture)
-	picture.Terms = n.termNames()
 	for i, m := range n.world.Members {
 		log := &picture.Logs[i]
 		if m.Node == nil { // it keeps what is left of the boxes that it had
@@ -48,10 +46,6 @@ func (n *Narrator) Paint(picture *diagram.State) {
 		}
 		picture.Lanes = append(picture.Lanes, lane)
 	}
-}
-
-func (n *Narrator) termNames() []string {
-	return slices.Sorted(slices.Values(slices.Concat(slices.Collect(maps.Values(n.named))...)))
 }
 
 // Keys gives each key a box, with sign before its value, but only one box to all that the verb "fill" has written.
@@ -130,6 +124,6 @@ func (n *Narrator) sayErased(m *script.Member) {
 	if last := erased[len(erased)-1]; !slices.Contains(n.pictured[m.ID], n.positions[m.ID][last.Index-1]) {
 		n.Show("%v has taken entry %d of term %s during this move", m.ID, last.Index, last.TermName)
 	}
-	row := boxes.Entries(had, erased[0].Index, diagram.State{Terms: n.termNames()})
+	row := boxes.Entries(had, erased[0].Index, n.world.Terms)
 	n.Story.Show("%v erases its log from entry %d on: %s", m.ID, erased[0].Index, row)
 }

@@ -8,8 +8,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/lab/sandbox/ledger"
@@ -44,7 +42,6 @@ type Narrator struct {
 
 	terms    map[node.ID]node.Term // each node's term after its last turn
 	clusters map[node.ID]string    // the same for the ID of its cluster
-	named    map[string][]string   // the terms that nodes have entered, and their rivals, by their number
 	lastLead node.Term             // the latest term that has had a leader
 
 	logs      map[node.ID]diagram.Log           // each node's log, as it was last drawn
@@ -67,7 +64,7 @@ type place struct {
 // Follow forgets any earlier world, and tells story of w.
 func (n *Narrator) Follow(w *script.World, story Story) {
 	*n = Narrator{
-		Story: story, world: w, terms: map[node.ID]node.Term{}, clusters: map[node.ID]string{}, named: map[string][]string{},
+		Story: story, world: w, terms: map[node.ID]node.Term{}, clusters: map[node.ID]string{},
 		logs: map[node.ID]diagram.Log{}, positions: map[node.ID][]node.Position{}, commands: map[node.Position]machine.Request{},
 		ledger: ledger.New(n.hurt, story.Show), asked: map[string]*script.Node{}, writes: map[session.Identity]*ledger.Request{},
 		results: map[place]kv.Status{}, StepWords: func(any) string { return "" },
@@ -90,47 +87,18 @@ func (n *Narrator) Begin(client, verb string) {
 
 // Show implements script.Audience.
 func (n *Narrator) Show(format string, args ...any) {
-	switch text := fmt.Sprintf(format, args...); n.verb {
+	switch n.verb {
 	case "cluster": // the picture shows the result
 	case "status", "log", "help": // these are for a reader who wants the details
-		n.Story.Show("%s", text)
+		n.Story.Show("%s", n.world.Plain(format, args...))
 	default:
-		n.Story.Show("%s", strings.Join(plain.Wrap(n.Plain(text), width), "\n"))
-	}
-}
-
-var (
-	position = regexp.MustCompile(`\b(\d+)@(\d+\.n\d+)\b`)
-	termName = regexp.MustCompile(`\b\d+\.n\d+\b`)
-)
-
-// Plain writes 7@2.n3 as "entry 7 of term 2.n3", and then 2.n3 as "2" unless two terms have that number.
-func (n *Narrator) Plain(text string) string {
-	text = position.ReplaceAllString(text, "entry $1 of term $2")
-	return termName.ReplaceAllStringFunc(text, func(name string) string {
-		if number, _, _ := strings.Cut(name, "."); len(n.named[number]) < 2 {
-			return number
-		}
-		return name
-	})
-}
-
-// noteTerm notes a term that a node is in, or asks for. It explains a number that a second term comes to share.
-func (n *Narrator) noteTerm(term string) {
-	number, _, _ := strings.Cut(term, ".")
-	if slices.Contains(n.named[number], term) {
-		return
-	}
-	n.named[number] = append(n.named[number], term)
-	if both := n.named[number]; len(both) == 2 {
-		n.Show("(Two terms have the number %s, so each shows its leader's name. %v counts as later than %v, "+
-			"so a node may enter both, but only in that order.)", number, slices.Max(both), slices.Min(both))
+		text := n.world.Terms.Spell(fmt.Sprintf(format, args...))
+		n.Story.Show("%s", strings.Join(plain.Wrap(text, width), "\n"))
 	}
 }
 
 // Changed says what a node has done in a turn, unless the picture shows it well enough. led and last are from before the turn.
 func (n *Narrator) Changed(m *script.Member, led bool, last node.Position) {
-	n.noteTerm(m.Term.String())
 	switch {
 	case m.Leads && (!led || n.terms[m.ID] != m.Term):
 		n.lastLead = max(n.lastLead, m.Term)
@@ -161,11 +129,6 @@ func (n *Narrator) Sent(m node.Message, isLost bool) {
 		return
 	}
 	n.said[line] = true
-	for _, term := range termName.FindAllString(line, -1) {
-		if number, _, _ := strings.Cut(term, "."); n.named[number] != nil { // a pre-vote names a term that nobody is in
-			n.noteTerm(term)
-		}
-	}
 	n.Show("%s", line)
 }
 

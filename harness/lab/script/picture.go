@@ -14,6 +14,7 @@ import (
 
 // Paint adds the nodes and their messages to a story's picture; see story.Story.Paint.
 func (w *World) Paint(s *diagram.State) {
+	s.SharedTerms = w.Terms.Shared()
 	for _, m := range w.Members {
 		log := m.paintLog()
 		for _, other := range m.Others() {
@@ -30,7 +31,7 @@ func (w *World) Paint(s *diagram.State) {
 	add := func(fate string, messages []node.Message) {
 		for _, m := range messages {
 			if w.recipe.Hide == nil || !w.recipe.Hide(m) {
-				s.Messages = append(s.Messages, diagram.Message{From: m.From.String(), To: m.To.String(), Text: gist(m.Body), Fate: fate})
+				s.Messages = append(s.Messages, diagram.Message{From: m.From.String(), To: m.To.String(), Text: w.Terms.Spell(gist(m.Body)), Fate: fate})
 			}
 		}
 	}
@@ -141,21 +142,21 @@ func contentOf(e node.Entry) string {
 func gist(body any) string {
 	switch m := body.(type) {
 	case replication.AppendEntries:
-		return diagram.Spell(gistOfAppend(m))
+		return gistOfAppend(m)
 	case replication.AppendEntriesReply:
-		return diagram.Spell(gistOfAck(m))
+		return gistOfAck(m)
 	}
-	return diagram.Spell(Message(body))
+	return Message(body)
 }
 
 func gistOfAppend(m replication.AppendEntries) string {
 	switch n := uint64(len(m.Entries)); n {
 	case 0:
-		return fmt.Sprintf("%v: heartbeat", m.Term)
+		return fmt.Sprintf("term %v: heartbeat", m.Term)
 	case 1:
-		return fmt.Sprintf("%v: take entry %d, if you have %v", m.Term, m.Prev.Index+1, m.Prev)
+		return fmt.Sprintf("term %v: take entry %d, if you have %v", m.Term, m.Prev.Index+1, m.Prev)
 	default:
-		return fmt.Sprintf("%v: take entries %d to %d, if you have %v", m.Term, m.Prev.Index+1, m.Prev.Index+n, m.Prev)
+		return fmt.Sprintf("term %v: take entries %d to %d, if you have %v", m.Term, m.Prev.Index+1, m.Prev.Index+n, m.Prev)
 	}
 }
 
@@ -166,5 +167,5 @@ func gistOfAck(m replication.AppendEntriesReply) string {
 	case m.At.Index > 0:
 		return fmt.Sprintf("no; try after %v", m.At)
 	}
-	return fmt.Sprintf("%v: no", m.Term)
+	return fmt.Sprintf("term %v: no", m.Term)
 }

@@ -159,6 +159,9 @@ func (s Line) checkMeaning() error {
 	if s.Value("seen") != "" && s.Value("level") != "session" {
 		return errors.New("seen= counts only with level=session")
 	}
+	if _, err := s.seen(); err != nil {
+		return err
+	}
 	if s.Word(0) != "write" || s.recipe.Verbs["write"] != nil {
 		return nil
 	}
@@ -230,8 +233,10 @@ func (w *World) judge(word, pattern string) (fits bool, meaning string) {
 		_, err := node.ParseID(word)
 		return err == nil, "the name of a node, such as n4"
 	case "POSITION":
+		index, term, _ := strings.Cut(word, "@")
 		_, err := node.ParsePosition(word)
-		return err == nil, "a position, such as 2@1.n1"
+		isPlain := w.fits(index, "NUMBER") && w.fits(term, "NUMBER") // Line.seen finds its leader
+		return err == nil || isPlain, "a position, such as 2@1 for entry 2 of term 1"
 	case "MESSAGE":
 		return slices.Contains(messageKinds, MessageType(word)), "one of " + strings.Join(messageKinds, ", ")
 	case "TIME":

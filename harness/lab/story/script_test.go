@@ -12,7 +12,7 @@ import (
 
 // verdicts plays a script in which "echo" answers with its words, and returns all that was judged.
 func verdicts(t *testing.T, script string) (kinds []storyrun.Kind, err error) {
-	s := &Story{t: t, heard: map[string]string{}}
+	s := &Story{t: t, heard: map[string]string{}, spellings: map[string][]string{}}
 	err = s.play(storyrun.ParseScript(strings.Split(script, "; ")), func(client string, words []string) error {
 		switch words[0] {
 		case "echo":

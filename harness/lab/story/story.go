@@ -39,6 +39,8 @@ type Story struct {
 	run   storyrun.Run
 	heard map[string]string // the answer to each client's latest request; "" until it comes
 
+	spellings map[string][]string // by client, other ways to write that answer
+
 	painters    []func(*Picture)
 	failsOnHarm atomic.Bool // see storyrun.NobodyHurt
 }
@@ -55,7 +57,7 @@ func Begin(t *testing.T, about About) *Story {
 func begin(t *testing.T, head storyrun.Run) *Story {
 	t.Helper()
 	head.Test = t.Name()
-	s := &Story{t: t, run: head, heard: map[string]string{}}
+	s := &Story{t: t, run: head, heard: map[string]string{}, spellings: map[string][]string{}}
 	s.add(storyrun.Event{Kind: storyrun.Began, Run: &head})
 	t.Cleanup(s.end)
 	if os.Getenv(storyrun.ListVariable) != "" {
@@ -105,6 +107,7 @@ func (s *Story) add(e storyrun.Event) {
 	switch {
 	case e.Kind == storyrun.Move && e.Client != "":
 		s.heard[e.Client] = ""
+		delete(s.spellings, e.Client)
 	case e.Kind == storyrun.Answer:
 		s.heard[e.Client] = e.Text
 	}
@@ -150,9 +153,14 @@ func (s *Story) Stopped(node string, reason error) {
 	s.add(storyrun.Event{Kind: storyrun.Stopped, Text: fmt.Sprintf("%s is down: %v", node, reason)})
 }
 
-// Answer notes the answer to a client's latest request.
-func (s *Story) Answer(client, answer string) {
+// Answer notes the answer to a client's latest request. Expect also accepts its other spellings, such as
+// "ok, at 2@1.n1" for "ok, at 2@1".
+func (s *Story) Answer(client, answer string, spellings ...string) {
 	s.add(storyrun.Event{Kind: storyrun.Answer, Client: client, Text: answer})
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.spellings[client] = spellings
 }
 
 // Heard returns the answer to a client's latest request, or "no answer".
@@ -168,6 +176,7 @@ func (s *Story) Heard(client string) string {
 func (s *Story) Expect(client string, right ...string) {
 	s.mu.Lock()
 	heard, hasAsked := s.heard[client]
+	spellings := s.spellings[client]
 	s.mu.Unlock()
 	if !hasAsked {
 		s.add(storyrun.Event{Kind: storyrun.Misread, Text: client + " has made no request"})
@@ -179,7 +188,9 @@ func (s *Story) Expect(client string, right ...string) {
 	heard = cmp.Or(heard, storyrun.NoAnswer)
 
 	matches := func(want string) bool {
-		return heard == want || strings.HasPrefix(heard, want+", ") || strings.HasPrefix(heard, want+": ")
+		return slices.ContainsFunc(append([]string{heard}, spellings...), func(answer string) bool {
+			return answer == want || strings.HasPrefix(answer, want+", ") || strings.HasPrefix(answer, want+": ")
+		})
 	}
 	verdict := storyrun.Wrong
 	straight := strings.NewReplacer("“", `"`, "”", `"`).Replace

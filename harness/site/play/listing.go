@@ -9,7 +9,7 @@ import (
 	"github.com/pmezard/go-difflib/difflib"
 
 	"zeyrho/harness/lab/player/probe"
-	"zeyrho/harness/lab/story/diagram"
+	"zeyrho/harness/lab/termname"
 	"zeyrho/harness/util/plain"
 )
 
@@ -61,9 +61,9 @@ func (r *recording) list(f Frame, move span) (l *listing, event int, err error) 
 // noteOn returns the values of a run. A question leaves out what comes of them.
 func noteOn(run probe.Run, asks bool) string {
 	if asks {
-		return diagram.Spell(run.Inputs())
+		return termname.Set{}.Spell(run.Inputs())
 	}
-	return strings.TrimPrefix(diagram.Spell(run.String())+run.Consequence(), ", so ")
+	return strings.TrimPrefix(termname.Set{}.Spell(run.String())+run.Consequence(), ", so ")
 }
 
 // compare merges a function with what an edit has made of it, whose first line has that number.

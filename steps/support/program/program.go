@@ -50,6 +50,8 @@ type Program struct {
 	// Shell returns the store that the shell works on, built on that client. Nil means the
 	// client itself.
 	Shell func(*client.Client) kv.Store
+	// Reword, if not nil, rewrites the text of each error that the shell prints.
+	Reword func(string) string
 	// Beside names the step's own flags that may be used with -connect.
 	Beside []string
 	// Alone, if not nil, replaces serving when neither -serve nor -connect is given. It
@@ -315,7 +317,7 @@ func (p Program) runShell(ctx context.Context, address string, config client.Con
 	if greeting == "" && shell.Interactive() {
 		greeting = whoAnswers(c, address)
 	}
-	sh := shell.Shell{Store: c, Greeting: greeting, Verbs: verbs}
+	sh := shell.Shell{Store: c, Greeting: greeting, Verbs: verbs, Reword: p.Reword}
 	if p.Shell != nil {
 		sh.Store = p.Shell(c)
 	}

@@ -39,6 +39,8 @@ type Shell struct {
 	Out      io.Writer // nil means standard output
 	Greeting string    // printed at the start, but only on a terminal
 	Verbs    []Verb    // extra verbs, on top of the standard set
+
+	Reword func(string) string // if not nil, rewrites the text of each error
 }
 
 // Transactional is a store for which several lines can belong together. A script cannot see an
@@ -64,7 +66,7 @@ func (sh Shell) Run(ctx context.Context) int {
 	if sh.Out == nil {
 		sh.Out = os.Stdout
 	}
-	s := &session{store: sh.Store, out: bufio.NewWriter(sh.Out), paint: plain}
+	s := &session{store: sh.Store, out: bufio.NewWriter(sh.Out), paint: plain, reword: sh.Reword}
 	s.verbs = append(s.everyVerb(), sh.Verbs...)
 	if onTerminal(sh.In, sh.Out) {
 		s.converse(ctx, sh.Greeting)
@@ -126,6 +128,7 @@ type session struct {
 	verbs  []Verb
 	out    *bufio.Writer
 	paint  func(color.Attribute, string) string
+	reword func(string) string
 	person bool   // somebody is at a terminal
 	echo   bool   // somebody reads the answers, but has not typed the lines
 	line   string // the latest line
@@ -232,7 +235,11 @@ func (s *session) report(err error) {
 	if errors.Is(err, kv.ErrUnknown) {
 		label = s.paint(color.FgYellow, "unknown")
 	}
-	fmt.Fprintf(s.out, "%s: %s\n", label, strings.Join(strings.FieldsFunc(err.Error(), isLineEnd), " "))
+	text := strings.Join(strings.FieldsFunc(err.Error(), isLineEnd), " ")
+	if s.reword != nil {
+		text = s.reword(text)
+	}
+	fmt.Fprintf(s.out, "%s: %s\n", label, text)
 }
 
 // lineFailed tells a Transactional store that the latest line of a script has not done its work.

@@ -12,6 +12,7 @@ import (
 
 	"zeyrho/harness/lab/player/probe"
 	"zeyrho/harness/lab/story/storyrun"
+	"zeyrho/harness/lab/termname"
 	"zeyrho/harness/util/plain"
 )
 
@@ -32,6 +33,7 @@ type calls struct {
 	out         io.Writer
 	program     *probe.Program
 	wanted      []string // the labels of the functions whose lines are shown
+	terms       termname.Set
 	namesOthers bool
 	isBrief     bool // whether a call is left out if any node has been seen to decide the same
 
@@ -130,7 +132,7 @@ func (c *calls) printLines(k call) {
 	// The fields of a literal report on their own, but share a line.
 	lines := slices.CompactFunc(k.lines, func(a, b probe.Run) bool { return a.Line == b.Line && a.Number != b.Number })
 	for _, line := range lines[:min(len(lines), maxLines)] {
-		fmt.Fprint(c.out, describeLine(line))
+		fmt.Fprint(c.out, describeLine(line, c.terms))
 	}
 	if len(lines) > maxLines {
 		fmt.Fprintf(c.out, "%s   … and %d more\n", margin, len(lines)-maxLines)
@@ -141,9 +143,9 @@ func (c *calls) printLines(k call) {
 var negated = regexp.MustCompile(`!([^=].*?)( \{|:)( //.*)?$`)
 
 // describeLine returns a line of code with its values, which go below it if they do not fit next to it.
-func describeLine(line probe.Run) string {
+func describeLine(line probe.Run, terms termname.Set) string {
 	code := plain.Printable(fmt.Sprintf("%s%5d  %s", margin, line.Line, line.Source))
-	values := plain.Printable(line.String())
+	values := plain.Printable(terms.Shorten(line.String()))
 	if line.IsNegated() { // the values are those of what follows the "!"
 		if m := negated.FindStringSubmatch(line.Source); m != nil && (values == "true" || values == "false") {
 			values = m[1] + " is " + values

@@ -12,7 +12,9 @@ import (
 
 	"zeyrho/harness/lab/player/counterparts"
 	"zeyrho/harness/lab/player/probe"
+	"zeyrho/harness/lab/story/boxes"
 	"zeyrho/harness/lab/story/storyrun"
+	"zeyrho/harness/lab/termname"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/slicesx"
@@ -49,6 +51,9 @@ func (s *session) why(ctx context.Context, name string) error {
 	}
 
 	c := calls{out: s.out, program: s.heart.program, namesOthers: name == "" && !s.isSandbox, isBrief: s.isSandbox}
+	if pictures := boxes.PicturesIn(slices.Concat(s.shown...)); len(pictures) > 0 {
+		c.terms = termname.Of(pictures[len(pictures)-1].SharedTerms...)
+	}
 	move := moves[len(moves)-1]
 	acted := actedIn(s.heart.program, move)
 	hasActed := func(label string) bool { return slices.Contains(acted, label) }

@@ -2,6 +2,7 @@
 package boxes
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"reflect"
@@ -13,6 +14,7 @@ import (
 
 	"zeyrho/harness/lab/story/diagram"
 	"zeyrho/harness/lab/story/storyrun"
+	"zeyrho/harness/lab/termname"
 	"zeyrho/harness/util/plain"
 )
 
@@ -74,7 +76,8 @@ func Logs(pictures []diagram.State) string {
 	if first < 0 {
 		return ""
 	}
-	return drawLogs(pictures[len(pictures)-1].Logs, lastIndex(pictures[first].Logs), termNames(pictures))
+	now := pictures[len(pictures)-1]
+	return drawLogs(now.Logs, lastIndex(pictures[first].Logs), termname.Of(now.SharedTerms...))
 }
 
 // Lanes draws the lanes of each owner side by side. Those without an owner are the rows of a table.
@@ -139,15 +142,15 @@ func oneLine(text string, limit int) string {
 	return text
 }
 
-// Entries draws the first few entries of a log from an index on, with the terms' names of picture.
-func Entries(l diagram.Log, from int, picture diagram.State) string {
+// Entries draws the first few entries of a log from an index on, as Logs does.
+func Entries(l diagram.Log, from int, names termname.Set) string {
 	const maxEntries = 2
 	var row []string
 	for index := from; index <= l.Last(); index++ {
 		if len(row) == maxEntries {
 			return fmt.Sprintf("%s and %d more", strings.Join(row, " "), l.Last()-index+1)
 		}
-		box, _ := boxAt(l, index, termNames([]diagram.State{picture}))
+		box, _ := boxAt(l, index, names)
 		row = append(row, box)
 	}
 	return strings.Join(row, " ")
@@ -170,36 +173,9 @@ func lastIndex(logs []diagram.Log) (last int) {
 	return last
 }
 
-// terms holds, for each number, the full names of the terms that nodes have entered so far.
-type terms map[int][]string
-
-func termNames(pictures []diagram.State) terms {
-	names := terms{}
-	for _, picture := range pictures {
-		for _, l := range picture.Logs {
-			names.add(l.Term, l.TermName)
-		}
-		for _, name := range picture.Terms {
-			var number int
-			fmt.Sscanf(name, "%d", &number) // a term's name begins with its number
-			names.add(number, name)
-		}
-	}
-	return names
-}
-
-func (t terms) add(number int, name string) {
-	if !slices.Contains(t[number], name) {
-		t[number] = append(t[number], name)
-	}
-}
-
-// of returns a term's number, or its full name if another term has that number too.
-func (t terms) of(number int, name string) string {
-	if len(t[number]) > 1 {
-		return name
-	}
-	return fmt.Sprint(number)
+// nameOf returns a term as a picture shows it. A picture that is drawn by hand has only numbers.
+func nameOf(number int, term string, names termname.Set) string {
+	return cmp.Or(names.Name(term), fmt.Sprint(number))
 }
 
 // column is one index of all logs.
@@ -207,8 +183,8 @@ type column struct{ index, width int }
 
 // drawLogs draws a row for each log, below their indexes. It leaves out the entries before from, which
 // have set the cluster up, and any more that do not fit.
-func drawLogs(logs []diagram.Log, from int, names terms) string {
-	label := func(l diagram.Log) string { return l.Name + "  term " + names.of(l.Term, l.TermName) }
+func drawLogs(logs []diagram.Log, from int, names termname.Set) string {
+	label := func(l diagram.Log) string { return l.Name + "  term " + nameOf(l.Term, l.TermName, names) }
 	nameWidth := 0
 	for _, l := range logs {
 		nameWidth = max(nameWidth, len(label(l)))
@@ -251,7 +227,7 @@ func drawLogs(logs []diagram.Log, from int, names terms) string {
 
 // columnsOf returns the columns that fit into room. Those that tell the logs apart come first: the latest leader's
 // last entry, the first conflict, and the end of the longest log. The entries before that end take the rest.
-func columnsOf(logs []diagram.Log, from int, names terms, room int) (columns []column) {
+func columnsOf(logs []diagram.Log, from int, names termname.Set, room int) (columns []column) {
 	leastCompacted := slices.MinFunc(logs, func(a, b diagram.Log) int { return a.Compacted - b.Compacted })
 	last := max(lastIndex(logs), 1)
 	from = max(min(max(from, leastCompacted.Compacted), last), 1) // one column stands for all that only snapshots hold
@@ -311,7 +287,7 @@ func firstConflict(logs []diagram.Log, from int) int {
 }
 
 // boxAt returns what a log has at index, and the term of that entry.
-func boxAt(l diagram.Log, index int, names terms) (box string, term int) {
+func boxAt(l diagram.Log, index int, names termname.Set) (box string, term int) {
 	switch {
 	case index > l.Last():
 		return "", 0
@@ -322,7 +298,7 @@ func boxAt(l diagram.Log, index int, names terms) (box string, term int) {
 	e := l.Entries[index-l.Compacted-1]
 	content := oneLine(e.Content, maxContent)
 	if e.Term > 0 {
-		content = "t" + names.of(e.Term, e.TermName) + " " + content
+		content = "t" + nameOf(e.Term, e.TermName, names) + " " + content
 	}
 	if index > l.Commit {
 		return "(" + content + ")", e.Term

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"zeyrho/harness/lab/story/diagram"
+	"zeyrho/harness/lab/termname"
 )
 
 func entries(first int, contents ...string) (all []diagram.Entry) {
@@ -29,12 +30,12 @@ func TestLogsAreDrawnSideBySide(t *testing.T) {
     n2  term 1 …(t1 Carol)
     n3  term 1 …                                           down, ends at 1
     n4  term 0                                             empty
-`, "\n"+drawLogs(logs, 2, nil))
+`, "\n"+drawLogs(logs, 2, termname.Set{}))
 }
 
 func TestALongLogShowsItsEnd(t *testing.T) {
 	long := diagram.Log{Name: "n1", Entries: entries(1, strings.Fields(strings.Repeat("other ", 999)+"last")...)}
-	drawn := drawLogs([]diagram.Log{long}, 1, nil)
+	drawn := drawLogs([]diagram.Log{long}, 1, termname.Set{})
 	assert.Regexp(t, `1000\n    n1  term 0 …\(t1 other\).*\(t1 last\)\n$`, drawn)
 	assert.Less(t, len(drawn), 160)
 }
@@ -45,7 +46,7 @@ func TestTheLeadersEndAndTheFirstConflictShowBesideALongerLog(t *testing.T) {
 	for i := 3; i < 9; i++ {
 		leader.Entries[i].Term, leader.Entries[i].TermName = 2, "2.n2"
 	}
-	assert.Regexp(t, `^ +4 +9 .* 30\n.*\n    n2  term 2 …\(t2 other\)…\(t2 other\) +leads\n$`, drawLogs([]diagram.Log{old, leader}, 1, nil))
+	assert.Regexp(t, `^ +4 +9 .* 30\n.*\n    n2  term 2 …\(t2 other\)…\(t2 other\) +leads\n$`, drawLogs([]diagram.Log{old, leader}, 1, termname.Set{}))
 }
 
 func TestOnlyALaneThatHasChangedIsDrawn(t *testing.T) {

@@ -2,17 +2,15 @@
 // state as rows of boxes, and the messages under way. Package strip draws it.
 package diagram
 
-import (
-	"regexp"
-	"strings"
-)
+import "strings"
 
 // State is a store at one moment.
 type State struct {
 	Logs     []Log     `json:",omitempty"`
 	Lanes    []Lane    `json:",omitempty"`
 	Messages []Message `json:",omitempty"`
-	Terms    []string  `json:",omitempty"` // in a sandbox, the terms that its lines have named, such as 2.n3
+
+	SharedTerms []string `json:",omitempty"` // the terms that show their leader; see package termname
 }
 
 // Log is a node and its log.
@@ -84,15 +82,4 @@ type Message struct {
 // IsFiller reports whether the verb "fill" writes such a key and value. A picture calls them "other".
 func IsFiller(key string, value []byte) bool {
 	return len(key) > 1 && strings.TrimRight(key, "0123456789") == "k" && strings.Trim(string(value), "x") == ""
-}
-
-// Spell rewrites a terminal's 2@1.n1 as "entry 2 of term 1", and its 1.n1 as "term 1".
-func Spell(text string) string {
-	// As variables of the package, these would link package regexp into the playground.
-	position := regexp.MustCompile(`\b(\d+)@(\d+)\.n\d+\b`)
-	term := regexp.MustCompile(`\b(?:term )?(\d+)\.n\d+\b`)
-
-	text = position.ReplaceAllString(text, "entry $1 of term $2")
-	text = term.ReplaceAllString(text, "term $1")
-	return strings.ReplaceAll(text, "entry entry ", "entry ")
 }
