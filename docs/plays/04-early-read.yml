@@ -3,8 +3,8 @@ server: in memory
 frames:
   - move: "Alice: put"
     function: durable.Engine.Commit
-    line: if err := e.journal.Append
-    keep: ["// Write it down. .. e.journal.Append"]
+    line: if err := e.appendBatch
+    keep: ["// Write it to the log. .. e.appendBatch"]
     headline: Alice's put is about to be committed.
     caption: >-
       Its sync will be slow.
@@ -16,7 +16,7 @@ without:
     function: durable.Engine.Commit
     line: e.machine.Apply
     picture: move
-    keep: ["e.journal.Append", "e.Sync()"]
+    keep: ["e.appendBatch", "e.syncBatch()"]
     headline: The map has a booking that isn't safe yet.
     caption: >-
       The loop has moved up. Alice's frame is still unsynced, and she waits as before.

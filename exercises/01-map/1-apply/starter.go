@@ -2,7 +2,7 @@
 
 package kv
 
-// Apply carries out e's command. Every entry uses up its version, whether or not its
+// Apply executes e's command. Every entry uses up its version, whether or not its
 // condition held.
 //
 // Entries must arrive in version order, but gaps are allowed. An entry that is out of order

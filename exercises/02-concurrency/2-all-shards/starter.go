@@ -3,9 +3,7 @@
 package locked
 
 import (
-	"cmp"
 	"context"
-	"slices"
 
 	"zeyrho/steps/01-map/kv"
 )
@@ -17,20 +15,11 @@ func (s *Striped) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 	if err := r.Check(); err != nil {
 		return kv.Page{}, err
 	}
-	var all kv.Page
-	for _, st := range s.stripes {
+	pages := make([]kv.Page, len(s.stripes))
+	for i, st := range s.stripes {
 		st.lock.RLock()
-		p := st.m.Scan(r)
+		pages[i] = st.m.Scan(r)
 		st.lock.RUnlock()
-		all.Items = append(all.Items, p.Items...)
-		all.More = all.More || p.More
 	}
-	slices.SortFunc(all.Items, func(a, b kv.Item) int { return cmp.Compare(a.Key, b.Key) })
-	return cut(all, r), nil
+	return merge(pages, r), nil
 }
-
-// rlockAll takes every lock for reading.
-func (s *Striped) rlockAll() {}
-
-// runlockAll releases them.
-func (s *Striped) runlockAll() {}

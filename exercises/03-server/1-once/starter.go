@@ -13,19 +13,19 @@ import (
 //
 // EXERCISE 3.1: this version checks who is asking, but takes every request for a new one.
 func (t *Table) Answer(id Identity) (r kv.Result, fresh bool, err error) {
-	if t.slots[id.Session] == nil {
+	if _, known := t.slots[id.Session]; !known {
 		return kv.Result{}, false, fmt.Errorf("request %s: %w", id, ErrForgotten)
 	}
 	return kv.Result{}, true, nil
 }
 
-// Record keeps the result of a fresh request; the zero Result means that nobody knows the
-// outcome. If the request is no longer fresh, because its session was forgotten while it
-// was being applied, Record does nothing.
+// Record saves the result of a fresh request; the zero Result means that the outcome is unknown.
+// It does nothing if the request is no longer fresh, as when its session was evicted while the
+// request was in flight.
 //
 // This version keeps nothing. It only notes that the session was active.
 func (t *Table) Record(id Identity, r kv.Result) {
-	if at := t.slots[id.Session]; at != nil {
-		t.order.MoveToBack(at)
+	if last, known := t.slots[id.Session]; known {
+		t.markUsed(last)
 	}
 }

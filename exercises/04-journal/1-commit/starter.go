@@ -4,27 +4,23 @@ package durable
 
 import "zeyrho/steps/04-journal/machine"
 
-// Commit carries out a batch of requests and returns their answers in the same order.
+// Commit executes a batch of requests and returns their answers in the same order.
 //
-// If Commit fails, no request gets an answer. If the error wraps kv.ErrUnknown, the batch
-// may or may not be in the journal. The engine has then failed for good, and every later
-// call fails, too. Any other error means that nothing happened: the disk may be full, and
-// the next batch may do better.
+// If Commit fails, no request gets an answer. If the error wraps kv.ErrUnknown, the batch may or
+// may not be in the journal. The engine has then failed permanently, and every later call fails,
+// too. Any other error means that nothing happened: the disk may be full, and a retry may succeed.
 //
-// EXERCISE 4.1: this version writes down and applies the requests one by one, and syncs
+// EXERCISE 4.1: this version logs and applies the requests one by one, and syncs
 // only at the end. Until then, readers can see writes that the disk may yet refuse.
 func (e *Engine) Commit(batch []machine.Request) ([]machine.Answer, error) {
 	var answers []machine.Answer
 	for _, r := range batch {
-		if err := e.journal.Append(machine.AppendRequest(nil, r)); err != nil {
+		if err := e.appendBatch([]machine.Request{r}); err != nil {
 			return nil, err
 		}
 		e.mu.Lock()
 		answers = append(answers, e.machine.Apply(e.journal.Last(), r))
 		e.mu.Unlock()
 	}
-	if e.config.Lazy {
-		return answers, nil
-	}
-	return answers, e.Sync()
+	return answers, e.syncBatch()
 }

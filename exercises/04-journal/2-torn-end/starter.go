@@ -2,13 +2,11 @@
 
 package journal
 
-import "zeyrho/steps/04-journal/disk"
-
-// torn is called with the place where reading stopped and the reason. It cuts off a frame
-// that the power cut in two, or reports damage.
+// torn reports whether a bad frame can be a write that a power failure interrupted. If not, it is
+// corruption, and truncating it could lose acknowledged writes.
 //
-// EXERCISE 4.2: this version plays safe and treats everything as damage. After the first
+// EXERCISE 4.2: this version plays safe and treats everything as corruption. After the first
 // power failure, the store never opens again.
-func (j *Journal) torn(f disk.File, sc *scanner, why error, last bool, r *Recovery) error {
-	return damaged(sc.segment, sc.at, sc.next, why)
+func torn(lastSegment, checksumsMatch, provenSynced bool) bool {
+	return false
 }

@@ -106,8 +106,8 @@ func TestTheRescueOfTheTornEndLeavesExactlyTwoCases(t *testing.T) {
 		return string(out)
 	}
 	const (
-		case1, refuse = `return errors.New("case 1 is not written yet")`, "return damaged(sc.segment, sc.at, sc.next, why)"
-		case2, cut    = `return errors.New("case 2 is not written yet")`, "r.Torn = gone; return j.cutTorn(f, sc.at)"
+		case1, refuse = `panic("case 1 is not written yet")`, "return false"
+		case2, cut    = `panic("case 2 is not written yet")`, "return true"
 	)
 	require.Regexp(t, `(?s)--- FAIL.*is not written yet`, tested())
 	require.Contains(t, tested(case1, refuse), "--- FAIL")

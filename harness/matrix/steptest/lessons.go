@@ -38,7 +38,7 @@ var lessons = map[string][]lesson{
 			scenario: "many-processes", without: place{"many-processes", "01"},
 			before:   "Each process had its own map, and never saw the others' writes.",
 			now:      "All processes append to one log in a shared file.",
-			function: "mapped.Store.Do",
+			function: "mapped.Store.write",
 			bug:      "02w3",
 		},
 	},

@@ -4,34 +4,21 @@ package locked
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"zeyrho/steps/01-map/kv"
 )
 
-func (s *Striped) Scan(_ context.Context, r kv.Range) (all kv.Page, err error) {
-	if err = r.Check(); err != nil {
-		return all, err
+func (s *Striped) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
+	if err := r.Check(); err != nil {
+		return kv.Page{}, err
 	}
-	s.rlockAll()
-	for i := range s.stripes {
-		p := s.stripes[i].m.Scan(r)
-		all.Items, all.More = append(all.Items, p.Items...), all.More || p.More
+	for _, st := range s.stripes {
+		st.lock.RLock()
+		defer st.lock.RUnlock() // runs when Scan returns, not at the end of the loop
 	}
-	s.runlockAll() // safe: the items are copies, shared with nobody
-	slices.SortFunc(all.Items, func(a, b kv.Item) int { return strings.Compare(a.Key, b.Key) })
-	return cut(all, r), nil
-}
-
-func (s *Striped) rlockAll() {
-	for i := range s.stripes {
-		s.stripes[i].lock.RLock()
+	var pages []kv.Page
+	for _, st := range s.stripes {
+		pages = append(pages, st.m.Scan(r))
 	}
-}
-
-func (s *Striped) runlockAll() {
-	for i := len(s.stripes) - 1; i >= 0; i-- {
-		s.stripes[i].lock.RUnlock()
-	}
+	return merge(pages, r), nil
 }

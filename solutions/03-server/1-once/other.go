@@ -9,11 +9,10 @@ import (
 )
 
 func (t *Table) Answer(id Identity) (r kv.Result, fresh bool, err error) {
-	at := t.slots[id.Session]
-	if at == nil {
+	last := t.slots[id.Session]
+	if last == nil {
 		return r, false, ErrForgotten
 	}
-	last := at.Value.(*slot)
 	switch cmp.Compare(id.Number, last.number) {
 	case +1:
 		return r, true, nil
@@ -30,10 +29,9 @@ func (t *Table) Answer(id Identity) (r kv.Result, fresh bool, err error) {
 }
 
 func (t *Table) Record(id Identity, r kv.Result) {
-	at := t.slots[id.Session]
-	if at == nil || at.Value.(*slot).number >= id.Number {
-		return
+	if _, fresh, _ := t.Answer(id); fresh {
+		s := t.slots[id.Session]
+		s.number, s.sum, s.result = id.Number, id.Sum, r
+		t.markUsed(s)
 	}
-	at.Value = &slot{id.Session, id.Number, id.Sum, r}
-	t.order.MoveToBack(at)
 }

@@ -5,19 +5,12 @@ package durable
 import "zeyrho/steps/04-journal/machine"
 
 func (e *Engine) Commit(batch []machine.Request) ([]machine.Answer, error) {
-	if e.failed != nil {
-		return nil, e.over()
-	}
-	var records [][]byte
-	for _, r := range batch {
-		records = append(records, machine.AppendRequest(nil, r))
-	}
-	err := e.journal.Append(records...)
-	if err == nil && !e.config.Lazy {
-		err = e.journal.Sync()
+	err := e.appendBatch(batch)
+	if err == nil {
+		err = e.syncBatch()
 	}
 	if err != nil {
-		return nil, e.fail(err)
+		return nil, err
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -27,6 +20,5 @@ func (e *Engine) Commit(batch []machine.Request) ([]machine.Answer, error) {
 		index++
 		answers = append(answers, e.machine.Apply(index, r))
 	}
-	e.count()
 	return answers, nil
 }

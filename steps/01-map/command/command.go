@@ -1,4 +1,4 @@
-// Package command answers: what happens when you start step 01?
+// Package command parses the flags of step 01 and runs its shell.
 package command
 
 import (

@@ -8,8 +8,8 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Store is a map with a log that lives in one goroutine's head. It is not safe for two
-// goroutines, and it forgets everything when its process ends.
+// Store applies commands to a map in the order of the calls, and keeps no log of them. It is not
+// safe for concurrent use, and it loses its data when its process ends.
 type Store struct{ m *kv.Map }
 
 // Open returns an empty store.

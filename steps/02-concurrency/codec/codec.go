@@ -1,8 +1,7 @@
-// Package codec answers: what does a command look like as bytes?
+// Package codec encodes commands as bytes, and decodes them.
 //
-// A map in one process can hold a command as a Go value. Two processes share
-// no Go values, only bytes, so the bytes are described here one by one. All
-// numbers are little-endian.
+// Processes cannot share Go values, so a command in a shared log needs an encoding. All numbers
+// are little-endian.
 //
 //	offset  bytes  what
 //	0       1      format of this encoding: 1

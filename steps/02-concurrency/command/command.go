@@ -1,4 +1,4 @@
-// Package command answers: what happens when you start step 02?
+// Package command parses the flags of step 02, opens its store and runs its shell.
 package command
 
 import (
@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"syscall"
 
 	"zeyrho/steps/02-concurrency/mapped"
 	"zeyrho/steps/02-concurrency/store"
@@ -81,4 +82,26 @@ func status(s *mapped.Store, args []shell.Word, out io.Writer) error {
 		fmt.Fprintf(out, "%d of %d bytes are taken\n", used, size)
 	}
 	return err
+}
+
+// markInUse keeps "make fresh-2" from deleting the store at path until the result is closed.
+//
+// The file's own lock cannot do that, since a process holds it only while it writes. So all shells
+// share a lock on a second, empty file.
+func markInUse(path string) (io.Closer, error) {
+	f, err := os.OpenFile(path+".lock", os.O_RDONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	for {
+		err = syscall.Flock(int(f.Fd()), syscall.LOCK_SH)
+		if err != syscall.EINTR {
+			break
+		}
+	}
+	if err != nil {
+		f.Close()
+		return nil, err
+	}
+	return f, nil
 }

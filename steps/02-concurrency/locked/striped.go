@@ -91,45 +91,49 @@ func (s *Striped) Do(_ context.Context, c kv.Command) (kv.Result, error) {
 	return st.m.Apply(kv.Entry{Version: kv.Version(s.last.Add(1)), Command: c}), nil
 }
 
-// Scan implements kv.Store. A page is one instant of the whole store, and the price is that
-// all writers wait for it. A store that keeps old versions can read the past while the
-// present moves on (step 08).
+// Scan implements kv.Store. It holds all locks at once, so a page shows the whole store at one
+// instant, and all writers wait for it. Step 08 avoids that wait by keeping old versions.
+//
+// Every scan takes the locks in the same order. Two scans in opposite orders could deadlock, even
+// though both only read: a waiting writer blocks new readers, so each scan would wait for a writer
+// that waits for the other scan.
 func (s *Striped) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 	if err := r.Check(); err != nil {
 		return kv.Page{}, err
 	}
-	s.rlockAll()
-	defer s.runlockAll()
-	var all kv.Page
+	pages := make([]kv.Page, len(s.stripes))
+
 	for _, st := range s.stripes {
-		p := st.m.Scan(r)
+		st.lock.RLock()
+	}
+	for i, st := range s.stripes {
+		pages[i] = st.m.Scan(r)
+	}
+	for _, st := range s.stripes {
+		st.lock.RUnlock()
+	}
+	return merge(pages, r), nil
+}
+
+// merge combines the stripes' pages into one sorted page within the limits of r.
+func merge(pages []kv.Page, r kv.Range) kv.Page {
+	count := 0
+	for _, p := range pages {
+		count += len(p.Items)
+	}
+	var all kv.Page
+	all.Items = slices.Grow(all.Items, count)
+	for _, p := range pages {
 		all.Items = append(all.Items, p.Items...)
 		all.More = all.More || p.More
 	}
 	slices.SortFunc(all.Items, func(a, b kv.Item) int { return cmp.Compare(a.Key, b.Key) })
-	return cut(all, r), nil
+	return truncate(all, r)
 }
 
-// rlockAll takes every lock for reading, always in the same order. Two scans in opposite
-// orders could block each other forever, even though both only read. A waiting writer
-// keeps new readers out, so each scan would wait for a writer that waits for the other
-// scan.
-func (s *Striped) rlockAll() {
-	for _, st := range s.stripes {
-		st.lock.RLock()
-	}
-}
-
-func (s *Striped) runlockAll() {
-	for _, st := range s.stripes {
-		st.lock.RUnlock()
-	}
-}
-
-// cut trims the merged, sorted pages of all stripes to a single page, with the same limits
-// that applied to each stripe. A stripe that had more to show has filled a page by itself, so
-// the cut falls before any key that it held back.
-func cut(p kv.Page, r kv.Range) kv.Page {
+// truncate shortens a merged page to the limits that applied to each stripe. A stripe that has more
+// keys has filled a page by itself, so the result ends before any key that the stripe left out.
+func truncate(p kv.Page, r kv.Range) kv.Page {
 	size := 0
 	for i, it := range p.Items {
 		if i == r.Max() || size >= kv.MaxPage {

@@ -1,6 +1,9 @@
 package mapped
 
-import "errors"
+import (
+	"errors"
+	"runtime/debug"
+)
 
 // These errors say what is wrong with a file and what to do about it. A command that gets
 // one of them has not happened, unless the error also wraps kv.ErrUnknown. In that case the
@@ -18,3 +21,20 @@ var (
 	ErrBusy     = errors.New("another writer has the lock and may be stopped; nothing has happened")
 	ErrClosed   = errors.New("the store is closed")
 )
+
+// catchFault calls f, which uses the mapped memory, and turns a memory fault into ErrCutShort. If
+// the file has been truncated, some of that memory is gone, and reading it raises SIGBUS.
+func catchFault(f func() error) (err error) {
+	previous := debug.SetPanicOnFault(true) // the signal becomes a panic, which can be recovered
+	defer debug.SetPanicOnFault(previous)
+	defer func() {
+		switch fault := recover().(type) {
+		case nil:
+		case interface{ Addr() uintptr }: // only the panic of a memory fault has an address
+			err = ErrCutShort
+		default:
+			panic(fault)
+		}
+	}()
+	return f()
+}

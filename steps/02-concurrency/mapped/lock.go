@@ -57,8 +57,8 @@ func (l *writerLock) lock(ctx context.Context) error {
 	return err
 }
 
-// wait waits for the flock in a separate goroutine, because no system call listens to a
-// context. If the caller gives up, the turn stays taken until that goroutine has got the
+// wait waits for the flock in a separate goroutine, because a context cannot cancel a system
+// call. If the caller gives up, the turn stays taken until that goroutine has got the
 // lock and the lock has been released. Otherwise the release could unlock the file under
 // the next holder. So an open file has at most one such goroutine.
 func (l *writerLock) wait(ctx context.Context) error {

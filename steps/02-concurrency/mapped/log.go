@@ -54,8 +54,8 @@ func frame(payload []byte) []byte {
 // Append adds a payload to the log. The caller must hold the writers' lock. Any error wraps
 // ErrFull or ErrDamaged and means that nothing has happened.
 //
-// Everything depends on the order of two lines. The frame is written where nobody looks
-// yet; then one atomic store makes it part of the log. A writer that dies before that store
+// Everything depends on the order of two lines. The frame is written past the published
+// length; then one atomic store makes it part of the log. A writer that dies before that store
 // has changed nothing, and the next writer overwrites the remains. After that store, the
 // command has happened. There is nothing in between.
 func Append(m Memory, payload []byte) error {
@@ -78,8 +78,8 @@ func Append(m Memory, payload []byte) error {
 // Invariants:
 //   - at is the end of the last frame read. It never passes the published length.
 //   - last is the number of frames before at. The first frame is version 1, the second is
-//     2, so all readers agree on versions without exchanging a word.
-//   - Published bytes never change, so a reader never looks back.
+//     2, so all readers agree on versions without communicating.
+//   - Published bytes never change, so a reader never rereads them.
 type Reader struct {
 	mem  Memory
 	at   uint64

@@ -124,7 +124,7 @@ func TestEarlyCheck(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "Two processes want the last seat",
 		Rule:     "A condition goes into the log with its command, and is checked when that is applied.",
-		Function: "mapped.Store.Do",
+		Function: "mapped.Store.write",
 		Read:     "docs/shared-memory.md#a-log-in-a-file",
 		Without:  "harness/zoo/without/02/early-check.diff",
 	}, func(c *cast.Cast) {

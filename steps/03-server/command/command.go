@@ -1,4 +1,4 @@
-// Package command answers: what happens when you start step 03?
+// Package command parses the flags of step 03, and runs its server, its shell or both.
 package command
 
 import (

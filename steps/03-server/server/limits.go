@@ -12,17 +12,17 @@ import (
 
 // This file sheds load: a server that has too much to do refuses a request at once, with 503, before
 // it can have any effect. There are two limits. askStore bounds how many requests are in the store at
-// a time, and room bounds how many large bodies are in memory. readBody heeds both while it reads
+// a time, and room bounds how many large bodies are in memory. readBody checks both while it reads
 // the value of a put. The limit on connections is in conns.go.
 //
-// Each limit is a semaphore: a channel with room for as many values as there are places. A request
-// takes a place by sending to the channel, and gives it back by receiving.
+// Each limit is a semaphore: a buffered channel with one value for each slot in use. A request
+// acquires a slot by sending to the channel, and releases it by receiving.
 
 // errBusy is the answer to a request over a limit.
 var errBusy = problemOf(kv.ErrOverloaded)
 
 // askStore runs f, the store's part of a request, unless too many are in flight. held lists
-// the places that the request has already taken.
+// the slots that the request has already taken.
 func (s *Server) askStore(r *http.Request, f func(context.Context) error, held ...chan struct{}) error {
 	select {
 	case s.inflight <- struct{}{}:
@@ -35,29 +35,29 @@ func (s *Server) askStore(r *http.Request, f func(context.Context) error, held .
 	defer s.conns.served(c)
 	ctx, cancel := context.WithTimeout(r.Context(), s.config.Timeout)
 	defer cancel()
-	return f(context.WithValue(ctx, placesKey{}, append(held, s.inflight)))
+	return f(context.WithValue(ctx, slotsKey{}, append(held, s.inflight)))
 }
 
 const small = 64 << 10 // bytes; a body up to this size needs no room
 
 // room bounds the memory that large bodies take. A body larger than small needs one of the
-// places; the caller gives it back by calling leave. There are Config.Transfers places for
+// slots; the caller gives it back by calling leave. There are Config.Transfers slots for
 // incoming bodies (s.bodies) and as many for outgoing ones (s.answers).
 //
-// If no place is free, the request is refused. No transfer is cut off to make room: a busy
-// server that cuts off slow clients throws work away, and they only start again.
+// If no slot is free, the request is refused. No transfer is aborted to make room: a busy
+// server that disconnects slow clients throws work away, and they only start again.
 //
 // So clients that send slowly on purpose can keep others from sending large bodies, until
 // their requests time out. Likewise, clients that read slowly can keep others from getting
 // large answers and scans. Small bodies still come and go. Real systems demand a minimum
 // rate of every transfer.
-func room(places chan struct{}, size int) (leave func(), err error) {
+func room(slots chan struct{}, size int) (leave func(), err error) {
 	if size <= small {
 		return func() {}, nil
 	}
 	select {
-	case places <- struct{}{}:
-		return func() { <-places }, nil
+	case slots <- struct{}{}:
+		return func() { <-slots }, nil
 	default:
 		return nil, errBusy
 	}

@@ -8,12 +8,12 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// State is everything a table knows, as plain data. It can be written down or sent
+// State is everything a table knows, as plain data. It can be persisted or sent
 // elsewhere, so that another table can carry on from there.
 type State struct {
 	Incarnation string
 	Limit       int
-	Slots       []Slot // the next to be forgotten comes first
+	Slots       []Slot // least recently used first
 }
 
 // Slot is what a table knows about one session.
@@ -21,13 +21,13 @@ type Slot struct {
 	ID     ID
 	Number uint64    // the number of the last request; 0 if there has been none
 	Sum    uint32    // the checksum of that request; 0 if unknown
-	Result kv.Result // the result of that request; zero if nobody knows it
+	Result kv.Result // the result of that request; zero if unknown
 }
 
 // Export returns the state of t. It shares no memory with t.
 func (t *Table) Export() State {
 	s := State{Incarnation: t.incarnation, Limit: t.limit, Slots: make([]Slot, 0, t.Len())}
-	for at := t.order.Front(); at != nil; at = at.Next() {
+	for at := t.lru.Front(); at != nil; at = at.Next() {
 		had := at.Value.(*slot)
 		s.Slots = append(s.Slots, Slot{had.id, had.number, had.sum, had.result})
 	}
@@ -51,7 +51,7 @@ func Import(s State) (*Table, error) {
 		if had.Number == 0 && had.Result != (kv.Result{}) {
 			return nil, fmt.Errorf("session %s has an answer but has made no request", had.ID)
 		}
-		t.slots[had.ID] = t.order.PushBack(&slot{had.ID, had.Number, had.Sum, had.Result})
+		t.add(&slot{id: had.ID, number: had.Number, sum: had.Sum, result: had.Result})
 	}
 	return t, nil
 }

@@ -206,19 +206,19 @@ func TestANumberIsForOneRequest(t *testing.T) {
 	id := session.Identity{Session: table.Open(1), Number: 1}
 	first := kv.Put("k", []byte("1"))
 	for _, r := range []kv.Result{done(7), {Status: kv.Conflict}, {}} {
-		table.Record(id.Of(first), r)
+		table.Record(id.WithChecksum(first), r)
 		for what, other := range map[string]kv.Command{
 			"key": kv.Put("l", []byte("1")), "value": kv.Put("k", []byte("2")), "none": kv.Put("k", nil),
 			"operation": kv.Delete("k"), "condition": first.IfAbsent(), "version": first.IfVersion(1),
 			"border": kv.Put("k1", nil),
 		} {
-			got, fresh, err := table.Answer(id.Of(other))
+			got, fresh, err := table.Answer(id.WithChecksum(other))
 			require.ErrorIs(t, err, session.ErrReused, "the same number with another checksum is not a retry (changed: %s)", what)
 			require.NotErrorIs(t, err, kv.ErrUnknown, "it certainly did not happen")
 			require.Zero(t, got)
 			require.False(t, fresh)
 		}
-		got, fresh, err := table.Answer(id.Of(first))
+		got, fresh, err := table.Answer(id.WithChecksum(first))
 		require.Equal(t, r, got)
 		require.False(t, fresh)
 		require.Equal(t, r == kv.Result{}, err != nil)

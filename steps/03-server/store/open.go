@@ -14,7 +14,7 @@ type Config struct {
 }
 
 // Open returns an empty store that is safe for any number of goroutines. When its process
-// ends it forgets everything, and the next store's versions start at 1 again. Step 02 did
+// ends it loses its data, and the next store's versions start at 1 again. Step 02 did
 // better: its data was in a file that the kernel kept. The journal of step 04 brings that
 // back, and more.
 func Open(c Config) *session.Store {

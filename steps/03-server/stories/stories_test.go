@@ -50,7 +50,7 @@ func TestHangUp(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "A client hangs up",
 		Rule:     "A command that has begun is finished, even if its caller has gone.",
-		Function: "session.Store.DoOnce",
+		Function: "session.Store.execute",
 		Read:     "docs/inside/03-server.md#a-retry-comes-early",
 		Without:  "harness/zoo/without/03/hang-up.diff",
 	}, func(c *cast.Cast) {

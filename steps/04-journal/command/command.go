@@ -1,4 +1,4 @@
-// Package command answers: what happens when you start step 04?
+// Package command parses the flags of step 04, and runs its server, its shell or both.
 package command
 
 import (

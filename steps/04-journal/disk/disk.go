@@ -1,6 +1,6 @@
-// Package disk answers: what can a store rely on when it writes files?
+// Package disk abstracts the file system, and states what survives a power failure.
 //
-// Less than you would think. A write first goes to the memory of the operating system.
+// A write first goes to the page cache, in the memory of the operating system.
 // There every process can see it, and it outlives the process that wrote it. But it is not
 // known to be on the disk until Sync has returned. Until then, a power failure may leave
 // any part of it: all, nothing, the end without the beginning, a file's length without its
@@ -20,7 +20,7 @@ import (
 // Disk is one directory and the files in it. Names are plain, without a slash.
 // Any number of goroutines may use a Disk, but only one at a time may use each File.
 type Disk interface {
-	// Create creates an empty file. Its name is not safe until SyncDir: a power failure may
+	// Create creates an empty file. Its name is not durable until SyncDir: a power failure may
 	// take the file away, synced bytes and all. If the file already exists, the error wraps
 	// fs.ErrExist.
 	Create(name string) (File, error)
@@ -36,7 +36,7 @@ type Disk interface {
 	Remove(name string) error
 	// List returns the names of the files, sorted.
 	List() ([]string, error)
-	// SyncDir makes the names safe: every Create, Rename and Remove so far will survive a
+	// SyncDir makes the names durable: every Create, Rename and Remove so far will survive a
 	// power failure. It does nothing for the bytes in the files.
 	SyncDir() error
 	// Lock keeps other processes out of the directory until the lock is closed or this
@@ -53,7 +53,7 @@ type File interface {
 	// it: the end may survive without the beginning, and the missing bytes may read as
 	// zeros. If Append fails, any part of b may have been written.
 	Append(b []byte) error
-	// Truncate cuts the file down to size. Until Sync, the bytes may come back.
+	// Truncate shortens the file to size bytes. Until Sync, the bytes may come back.
 	Truncate(size int64) error
 	// Size returns the length of the file in bytes.
 	Size() (int64, error)
@@ -74,7 +74,7 @@ type File interface {
 type Rewriter interface {
 	// Rewrite writes the bytes from offset from to the end again, in place. A power failure
 	// cannot harm the bytes that are already on the disk, and the next Sync makes all of
-	// them safe.
+	// them durable.
 	Rewrite(from int64) error
 }
 

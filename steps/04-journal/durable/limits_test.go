@@ -29,7 +29,7 @@ func TestTheLargestNumberedCommandIsReplayedWithItsAnswer(t *testing.T) {
 	require.NoError(t, err)
 	defer e.Close()
 	require.Equal(t, kv.MaxValue, len(e.Get(c.Key).Value))
-	remembered, fresh, err := e.Answer(id.Of(c))
+	remembered, fresh, err := e.Answer(id.WithChecksum(c))
 	require.NoError(t, err)
 	require.False(t, fresh)
 	require.Equal(t, answers[0].Result, remembered)

@@ -31,12 +31,12 @@ func OpenEngine(d disk.Disk, c Config) (*Engine, error) {
 	e := &Engine{config: c, lock: lock}
 	e.journal, e.found, err = journal.Open(d, c.Journal, e.replay)
 	if err == nil {
-		err = e.settle()
+		err = e.initSettings()
 	}
 	if err != nil {
 		return nil, errors.Join(err, e.Close())
 	}
-	e.count()
+	e.progress.update(e.journal)
 	return e, nil
 }
 
@@ -72,12 +72,12 @@ func beginsLate(first uint64) error {
 	return fmt.Errorf("%w: it begins with entry %d, so the earlier files are missing", journal.ErrDamaged, first)
 }
 
-// settle writes down the settings of a new store. For an existing store, it checks that the
+// initSettings persists the settings of a new store. For an existing store, it checks that the
 // settings match the caller's.
-func (e *Engine) settle() error {
+func (e *Engine) initSettings() error {
 	want := machine.Settings{Sessions: e.config.Sessions, Incarnation: e.config.Incarnation}
 	if e.machine != nil {
-		if has := e.machine.Room(); want.Sessions != 0 && want.Sessions != has {
+		if has := e.machine.MaxSessions(); want.Sessions != 0 && want.Sessions != has {
 			return fmt.Errorf("the store was made with room for %d sessions, and that cannot be changed to %d", has, want.Sessions)
 		}
 		return nil

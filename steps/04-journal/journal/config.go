@@ -6,7 +6,7 @@ import (
 	"errors"
 )
 
-// Entry is something that was written down, with its place in the order.
+// Entry is a record in the journal, with its index.
 type Entry struct {
 	Index uint64 // counts from 1, without gaps
 	Data  []byte
@@ -14,15 +14,15 @@ type Entry struct {
 
 // Errors of a journal.
 var (
-	// ErrDamaged is wrapped when data that was once safe has changed or gone. The error
+	// ErrDamaged is wrapped when data that was once durable has changed or gone. The error
 	// says where, and what can be done.
 	ErrDamaged = errors.New("the journal is damaged")
 	// ErrFormat is wrapped when another version of this package wrote the journal.
 	ErrFormat = errors.New("the journal was written by another version of this program; use that version, or choose another directory")
-	// ErrFailed is wrapped when a journal has failed for good. The next Open may or may not
+	// ErrFailed is wrapped when a journal has failed permanently. The next Open may or may not
 	// find the entries appended since the last successful Sync.
 	ErrFailed = errors.New("the disk has failed, and the journal takes nothing more; the next start finds what is there")
-	// ErrCut is wrapped when a Read cannot go on because entries were cut from the back of
+	// ErrCut is wrapped when a Read cannot go on because entries were removed from the end of
 	// the journal, perhaps the very entries that it was reading.
 	ErrCut = errors.New("the journal was cut back during the read")
 )
@@ -36,9 +36,9 @@ type Config struct {
 	SegmentSize int64  // bytes per file; default 64 MiB
 	ID          uint64 // identity of a new journal; random by default
 
-	// BeforeCut, unless it is nil, is called before Open cuts off a torn end, and can prevent that by
-	// returning an error. Only step 05 needs it. unfinished says that the file ends in the middle of the
-	// bad frame. Rot changes bytes but does not shorten a file, so such a frame was never synced.
+	// BeforeCut, unless it is nil, is called before Open truncates a torn write, and can prevent that by
+	// returning an error. unfinished says that the file ends in the middle of the bad frame. Bit rot
+	// changes bytes but does not shorten a file, so such a frame was never synced.
 	BeforeCut func(unfinished bool) error
 }
 

@@ -13,14 +13,14 @@ import (
 // that. A gigabyte at once would take more than a second, during which nothing else would
 // be served.
 //
-// The files go one by one, oldest first, and each is gone for good before the next goes. So
+// The files go one by one, oldest first, and each is gone permanently before the next goes. So
 // a power failure never leaves a gap.
 func (j *Journal) CutFront(before uint64) (more bool, err error) {
 	if j.failed != nil {
 		return false, j.failed
 	}
 	for range 2 + len(j.segments)/128 { // more if there are many: over two may be added between calls
-		if !j.idle(before) {
+		if !j.oldestIsObsolete(before) {
 			break
 		}
 		if err := j.disk.Remove(j.segments[0].name()); err != nil {
@@ -32,25 +32,25 @@ func (j *Journal) CutFront(before uint64) (more bool, err error) {
 		j.segments = j.segments[1:]
 		j.marks = j.marks[j.marks.count(j.First()):]
 	}
-	return j.idle(before), nil
+	return j.oldestIsObsolete(before), nil
 }
 
-// idle reports whether the oldest file can go: all its entries are below before, and it is
+// oldestIsObsolete reports whether the oldest file can go: all its entries are below before, and it is
 // not the last file.
-func (j *Journal) idle(before uint64) bool {
+func (j *Journal) oldestIsObsolete(before uint64) bool {
 	return len(j.segments) > 1 && j.segments[1].first <= before
 }
 
-// CutBack removes the entries above the index last, for good: they do not come back after a
-// power failure. The other entries stay safe throughout. If CutBack fails, its error wraps
+// CutBack removes the entries above the index last, permanently: they do not come back after a
+// power failure. The other entries stay durable throughout. If CutBack fails, its error wraps
 // ErrFailed, and some of the entries may be gone.
 //
-// A frame cannot be shortened in place. So CutBack writes a new copy of the file in which
-// the cut falls, without those entries, and replaces the old file with it. The cost grows
-// with the length of the file, but cuts are rare.
+// A frame cannot be shortened in place. So CutBack writes a new copy of the file that holds
+// entry last, without those entries, and replaces the old file with it. The cost grows
+// with the length of the file, but such truncations are rare.
 //
 // One oddity remains. Suppose a client stores the old bytes of this very file as a value,
-// including the frames that were cut. They could later make a torn commit look like damage.
+// including the frames that were removed. They could later make a torn commit look like damage.
 // Open would then refuse, but nothing would be lost.
 func (j *Journal) CutBack(last uint64) error {
 	switch {

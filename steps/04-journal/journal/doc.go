@@ -1,24 +1,21 @@
-// Package journal answers: how do you write something down so that it is still
-// there, in order, after a power failure at the worst moment?
+// Package journal implements a write-ahead log (WAL) that survives a power failure at any moment.
 //
-// A journal, or write-ahead log (WAL), is a list of numbered entries, kept in files that only grow
-// at the end. An appended entry is safe once Sync has returned. After a crash, Open finds every
-// entry that was safe, and perhaps some later ones. The result is always a prefix of what was
-// appended, without gaps.
+// A journal is a list of numbered entries, kept in append-only files. An appended entry is durable
+// once Sync has returned. After a crash, Open finds every durable entry, and perhaps some later
+// ones. The result is always a prefix of what was appended, without gaps.
 //
-// A frame that was being written when the power failed is torn, and Open cuts it off. But
-// first it makes sure that it may. Every frame records how far the journal was known to be
-// synced when the frame was written. Suppose entry 2 is bad, and the frame of entry 3 says
-// "synced up to 2". That frame proves the sync: entry 2 was safe once, so no power failure did
-// this. Open then cuts nothing and reports which byte of which file is damaged.
+// A frame that was being written when the power failed is torn, and Open truncates it. But first
+// Open rules out corruption. Every frame records how far the journal was known to be synced when
+// the frame was written. Suppose entry 2 is bad, and the frame of entry 3 says "synced up to 2".
+// That frame proves the sync: entry 2 was durable once, so no power failure tore it. Open then
+// truncates nothing and reports which byte of which file is damaged.
 //
-// Some things cannot be told apart. The very last frames, written since the last sync but
-// one, have no such proof. With a sync after every frame, that is one frame. If there are more,
-// Close adds a frame without entries as their proof, but a killed process can't. If they are
-// damaged or lost, they look as if they had never been completed. The same goes for a lost
-// last sector that takes several small frames with it, proofs and all, and for a last file
-// that is gone, or was cut short between two frames. A copy on another machine would know
-// better (step 05).
+// Some corruption looks exactly like a torn write. The very last frames, written since the last
+// sync but one, have no such proof. With a sync after every frame, that is one frame. If there are
+// more, Close adds a frame without entries as their proof, but a killed process can't. If they are
+// damaged or lost, they look as if they had never been completed. The same goes for a lost last
+// sector that takes several small frames with it, proofs and all, and for a last file that is gone,
+// or was truncated between two frames. Only a replica can detect those losses (step 05).
 //
 // Only one goroutine may use a Journal, with one exception: see Read. A Journal does not
 // know what its entries mean.
@@ -34,7 +31,7 @@
 //  1. The old segment is synced, so that only the last segment can have a torn end.
 //  2. The new segment's header is written under a temporary name and synced.
 //  3. The file is renamed. So no half-made header ever has a real name.
-//  4. The directory is synced, because syncing a file does not make its name safe.
+//  4. The directory is synced, because syncing a file does not make its name durable.
 //
 // Only then is the first frame written.
 //
@@ -42,19 +39,19 @@
 //
 // An append may fail with half a frame written: the disk is full, say. The caller is told
 // that the write did not happen, and that must still be true after the next crash. So Append
-// cuts the frame off and syncs the cut. Then the journal carries on.
+// truncates the frame and syncs the file. Then the journal carries on.
 //
 // A sync is tried only once. When Linux cannot write a page, it reports the error once and
 // marks the page as clean, so a second sync would succeed without writing anything. After a
-// failed sync the journal has failed for good. The same happens if somebody removes the last
+// failed sync the journal has failed permanently. The same happens if somebody removes the last
 // segment, moves it away or changes its length while the journal is open: an entry written
 // there would never be found again. Other bytes of the same length go unnoticed until the next Open.
 //
 // # What Open does after reading
 //
 // Reading an entry does not show that it is on the disk. The previous process may have been
-// killed between a write and its sync, and then the entry exists only in the memory of the
-// operating system. So Open syncs the last segment and the directory before it returns.
+// killed between a write and its sync, and then the entry exists only in the page cache.
+// So Open syncs the last segment and the directory before it returns.
 //
 // If the previous process ended because a sync failed, another sync is not enough. So Open
 // first writes the end of the journal again, the same bytes in the same place, which gives

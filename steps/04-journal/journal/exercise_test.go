@@ -47,14 +47,14 @@ func Example_torn() {
 
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	defer w.Flush()
-	fmt.Fprintln(w, "what is on the disk\twhat torn does")
+	fmt.Fprintln(w, "what is on the disk\twhat Open does")
 	for _, row := range []struct {
 		what string
 		disk *memory
 	}{
 		{"frame 3 lacks its last byte", threeFrames(3, 2).withoutLastByte()},
 		{"the same, but another file follows", notLast},
-		{"frame 3 is sound, but holds entry 9", threeFrames(9, 2)},
+		{"frame 3 is whole, but holds entry 9", threeFrames(9, 2)},
 		{"frame 2 is bad; frame 3 says synced 1", threeFrames(3, 1).withBadSecondFrame()},
 		{"frame 2 is bad; frame 3 says synced 2", threeFrames(3, 2).withBadSecondFrame()},
 		{"the disk cannot read the frames", threeFrames(3, 2).failingRead(2)},
@@ -74,10 +74,10 @@ func Example_torn() {
 		fmt.Fprintf(w, "%s\t%s\n", row.what, does)
 	}
 	// Output:
-	// what is on the disk                     what torn does
+	// what is on the disk                     what Open does
 	// frame 3 lacks its last byte             cuts 33 bytes at 100
 	// the same, but another file follows      reports damage at 100
-	// frame 3 is sound, but holds entry 9     reports damage at 100
+	// frame 3 is whole, but holds entry 9     reports damage at 100
 	// frame 2 is bad; frame 3 says synced 1   cuts 68 bytes at 66
 	// frame 2 is bad; frame 3 says synced 2   reports damage at 66
 	// the disk cannot read the frames         returns the disk's error

@@ -44,7 +44,7 @@ func newSeed(id, first uint64) seed {
 	return seed(crc32.Checksum(b, castagnoli))
 }
 
-func (s seed) sum(b []byte) uint32 { return crc32.Update(uint32(s), castagnoli, b) }
+func (s seed) checksum(b []byte) uint32 { return crc32.Update(uint32(s), castagnoli, b) }
 
 // header is the header of a frame.
 type header struct {
@@ -54,22 +54,24 @@ type header struct {
 	sum    uint32 // checksum of the payload
 }
 
-// appendFrame appends a frame to b.
+// appendFrame encodes entries as one frame, and appends it to b. first is the index of the first
+// entry, and synced is that of the last entry known to be on the disk.
 func appendFrame(b []byte, s seed, first, synced uint64, entries [][]byte) []byte {
 	start := len(b)
-	b = append(b, make([]byte, frameHeader)...)
+	b = append(b, make([]byte, frameHeader)...) // the header is filled in below
 	for _, e := range entries {
 		b = binary.AppendUvarint(b, uint64(len(e)))
 		b = append(b, e...)
 	}
+
 	payload := b[start+frameHeader:]
 	h := b[start : start+frameHeader]
 	copy(h, frameMagic)
 	binary.LittleEndian.PutUint32(h[4:], uint32(len(payload)))
 	binary.LittleEndian.PutUint64(h[8:], first)
 	binary.LittleEndian.PutUint64(h[16:], synced)
-	binary.LittleEndian.PutUint32(h[24:], s.sum(payload))
-	binary.LittleEndian.PutUint32(h[28:], s.sum(h[:28]))
+	binary.LittleEndian.PutUint32(h[24:], s.checksum(payload))
+	binary.LittleEndian.PutUint32(h[28:], s.checksum(h[:28]))
 	return b
 }
 
@@ -78,7 +80,7 @@ func readHeader(b []byte, s seed) (header, error) {
 	switch {
 	case string(b[:4]) != frameMagic:
 		return header{}, bad("no frame begins here")
-	case s.sum(b[:28]) != binary.LittleEndian.Uint32(b[28:]):
+	case s.checksum(b[:28]) != binary.LittleEndian.Uint32(b[28:]):
 		return header{}, bad("the checksum of a frame's header does not match")
 	}
 	h := header{
@@ -88,7 +90,7 @@ func readHeader(b []byte, s seed) (header, error) {
 		sum:    binary.LittleEndian.Uint32(b[24:]),
 	}
 	if h.length > MaxFrame {
-		return header{}, sound("a frame of %d bytes, and the limit is %d", h.length, MaxFrame)
+		return header{}, malformed("a frame of %d bytes, and the limit is %d", h.length, MaxFrame)
 	}
 	return h, nil
 }
@@ -99,7 +101,7 @@ func (h header) entries(payload []byte, each func(Entry) error) (next uint64, er
 	for len(payload) > 0 {
 		n, width := binary.Uvarint(payload)
 		if width <= 0 || n > uint64(len(payload)-width) {
-			return next, sound("an entry that reaches beyond its frame")
+			return next, malformed("an entry that reaches beyond its frame")
 		}
 		end := width + int(n)
 		if err := each(Entry{next, payload[width:end:end]}); err != nil {
@@ -113,18 +115,20 @@ func (h header) entries(payload []byte, each func(Entry) error) (next uint64, er
 
 // badFrame says why some bytes are not a frame, or not the frame that should come next.
 type badFrame struct {
-	why   string
-	sound bool // the checksums match, so no power failure did this
+	why            string
+	checksumsMatch bool // if so, the frame was written completely
 }
 
 func (b *badFrame) Error() string { return b.why }
 
+// bad returns the error for bytes that are incomplete or fail a check.
 func bad(format string, args ...any) error {
 	return &badFrame{why: fmt.Sprintf(format, args...)}
 }
 
-func sound(format string, args ...any) error {
-	return &badFrame{why: fmt.Sprintf(format, args...), sound: true}
+// malformed returns the error for a frame that is invalid although its checksums match.
+func malformed(format string, args ...any) error {
+	return &badFrame{why: fmt.Sprintf(format, args...), checksumsMatch: true}
 }
 
 // scanner reads the frames of a segment in order. It holds one frame in memory at a time.
@@ -132,7 +136,7 @@ type scanner struct {
 	segment segment
 	seed    seed  // the segment's seed
 	size    int64 // size of the file
-	at      int64 // where the next frame begins
+	offset  int64 // where the next frame begins
 	next    uint64
 	synced  uint64 // how far the journal was synced, according to the last frame read
 	in      *bufio.Reader
@@ -148,11 +152,11 @@ func newScanner(s segment, f disk.File, from mark) (*scanner, error) {
 	}
 	at := min(from.at, size)
 	in := io.NewSectionReader(f, at, size-at)
-	return &scanner{segment: s, seed: s.seed(), size: size, at: at, next: from.entry, synced: from.entry - 1, in: bufio.NewReaderSize(in, int(min(256<<10, size-at)))}, nil
+	return &scanner{segment: s, seed: s.seed(), size: size, offset: at, next: from.entry, synced: from.entry - 1, in: bufio.NewReaderSize(in, int(min(256<<10, size-at)))}, nil
 }
 
 // frame reads the next frame and calls each for every entry in it. At the end of the file
-// it returns io.EOF. If the frame is bad, it returns a *badFrame and leaves s.at at the
+// it returns io.EOF. If the frame is bad, it returns a *badFrame and leaves s.offset at the
 // start of that frame. each never sees an entry from a frame whose checksums do not match.
 func (s *scanner) frame(each func(Entry) error) error {
 	h, err := s.read()
@@ -162,7 +166,7 @@ func (s *scanner) frame(each func(Entry) error) error {
 	if s.next, err = h.entries(s.payload, each); err != nil {
 		return err
 	}
-	s.at += frameHeader + int64(h.length)
+	s.offset += frameHeader + int64(h.length)
 	s.synced = h.synced
 	return nil
 }
@@ -175,7 +179,7 @@ func (s *stopped) Unwrap() error { return s.error }
 
 // read reads the next frame into s.payload.
 func (s *scanner) read() (header, error) {
-	left := s.size - s.at
+	left := s.size - s.offset
 	switch {
 	case left == 0:
 		return header{}, io.EOF
@@ -190,7 +194,7 @@ func (s *scanner) read() (header, error) {
 	case err != nil:
 		return h, err
 	case h.first != s.next:
-		return h, sound("a frame with entry %d, where entry %d should be", h.first, s.next)
+		return h, malformed("a frame with entry %d, where entry %d should be", h.first, s.next)
 	case int64(h.length) > left-frameHeader:
 		return h, bad("a frame of %d bytes, but the file ends sooner", h.length)
 	}
@@ -201,7 +205,7 @@ func (s *scanner) read() (header, error) {
 	if _, err := io.ReadFull(s.in, s.payload); err != nil {
 		return h, err
 	}
-	if s.seed.sum(s.payload) != h.sum {
+	if s.seed.checksum(s.payload) != h.sum {
 		return h, bad("the checksum of a frame does not match")
 	}
 	return h, nil

@@ -7,7 +7,7 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// announceCut tells Config.BeforeCut, if there is one, that f is about to be cut at the given offset.
+// announceCut tells Config.BeforeCut, if there is one, that f is about to be truncated at the given offset.
 func (j *Journal) announceCut(f disk.File, at int64) error {
 	if j.config.BeforeCut == nil {
 		return nil
@@ -35,6 +35,6 @@ func endsInFrame(f disk.File, s seed, at int64) (bool, error) {
 		return false, err
 	}
 	h, err := readHeader(b, s)
-	trusted := err == nil // otherwise the length may be the very thing that has rotted
+	trusted := err == nil // otherwise the length may itself be corrupt
 	return trusted && payload < int64(h.length), nil
 }

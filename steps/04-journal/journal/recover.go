@@ -16,7 +16,7 @@ import (
 // an error, Open fails.
 //
 // When Open returns, everything it found is on the disk and will be found again. Until
-// then, some of it may exist only in the memory of the operating system, left there by a
+// then, some of it may exist only in the page cache, left there by a
 // process that was killed or whose sync failed.
 func Open(d disk.Disk, c Config, replay func(Entry) error) (*Journal, Recovery, error) {
 	if replay == nil {
@@ -34,10 +34,10 @@ func Open(d disk.Disk, c Config, replay func(Entry) error) (*Journal, Recovery, 
 	return j, r, nil
 }
 
-// recoverAll reads the segments in order, and then makes what it has read safe.
+// recoverAll reads the segments in order, and then makes what it has read durable.
 func (j *Journal) recoverAll(replay func(Entry) error) (Recovery, error) {
 	var r Recovery
-	firsts, leftovers, err := j.find()
+	firsts, leftovers, err := j.listSegments()
 	if err != nil {
 		return r, err
 	}
@@ -56,13 +56,19 @@ func (j *Journal) recoverAll(replay func(Entry) error) (Recovery, error) {
 		if err := j.recover(first, last, replay, &r); err != nil {
 			return r, err
 		}
+		r.Bytes += j.size
+		if !last {
+			if err := j.tail.Close(); err != nil {
+				return r, err
+			}
+		}
 	}
-	return r, j.secure(leftovers)
+	return r, j.syncRecovered(leftovers)
 }
 
-// find returns the first index of each segment, in order, and the names of any unfinished
+// listSegments returns the first index of each segment, in order, and the names of any unfinished
 // segments.
-func (j *Journal) find() (firsts []uint64, leftovers []string, err error) {
+func (j *Journal) listSegments() (firsts []uint64, leftovers []string, err error) {
 	names, err := j.disk.List()
 	for _, name := range names { // sorted by name, and therefore by number
 		if first, ok := parseName(name); ok {
@@ -75,40 +81,86 @@ func (j *Journal) find() (firsts []uint64, leftovers []string, err error) {
 	return firsts, leftovers, err
 }
 
-// recover reads a segment. If it is the last segment and has a torn end, recover cuts that
-// off.
-func (j *Journal) recover(first uint64, last bool, replay func(Entry) error, r *Recovery) error {
-	f, err := j.disk.Open(segmentName(first))
+// recover replays the segment that begins with entry first, and makes it the journal's tail. If the
+// segment ends with a torn write, recover truncates it. Any other bad frame is an error.
+func (j *Journal) recover(first uint64, lastSegment bool, replay func(Entry) error, r *Recovery) error {
+	sc, err := j.openSegment(first)
 	if err != nil {
 		return err
 	}
-	j.tail = f
-	s, err := j.join(f, first)
+	err = j.replayFrames(sc, replay)
+	if bad, ok := errors.AsType[*badFrame](err); ok {
+		err = j.truncateIfTorn(sc, bad, lastSegment, r)
+	}
 	if err != nil {
 		return err
 	}
-	sc, err := newScanner(s, f, s.start())
-	for err == nil {
-		here := mark{sc.next, sc.at}
-		if err = sc.frame(replay); err == nil {
-			j.marks = j.marks.add(s, here)
-		}
-	}
-	if err != io.EOF {
-		if err = j.torn(f, sc, err, last, r); err != nil {
-			return err
-		}
-	}
-	j.next, j.size, j.synced = sc.next, sc.at, sc.synced
-	r.Bytes += sc.at
-	if last {
-		return nil
-	}
-	return f.Close()
+	j.next, j.size, j.synced = sc.next, sc.offset, sc.synced // appends continue after the last good frame
+	return nil
 }
 
-// join appends the segment in f to j.segments, if it belongs there.
-func (j *Journal) join(f disk.File, first uint64) (segment, error) {
+// replayFrames calls replay for every entry, up to the end of the segment or its first bad frame.
+func (j *Journal) replayFrames(sc *scanner, replay func(Entry) error) error {
+	for {
+		start := mark{sc.next, sc.offset}
+		err := sc.frame(replay)
+		if err == io.EOF {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		j.marks = j.marks.add(sc.segment, start)
+	}
+}
+
+// truncateIfTorn truncates the segment at a bad frame if that is a torn write. Otherwise it reports
+// corruption, and changes nothing.
+func (j *Journal) truncateIfTorn(sc *scanner, bad *badFrame, lastSegment bool, r *Recovery) error {
+	proof, err := findProof(j.tail, sc)
+	if err != nil {
+		return err
+	}
+	if !torn(lastSegment, bad.checksumsMatch, proof.found) {
+		return damaged(sc.segment, sc.offset, sc.next, proof.explain(bad))
+	}
+	r.Torn = &Torn{File: sc.segment.name(), At: sc.offset, Bytes: sc.size - sc.offset, Why: bad.why}
+	return j.truncateTail(sc.offset)
+}
+
+// torn reports whether a bad frame can be a write that a power failure interrupted. If not, it is
+// corruption, and truncating it could lose acknowledged writes.
+//
+// provenSynced means that a later frame records the bad frame's sync: entry 7 is bad, say, and the
+// frame of entry 8 says "synced up to 7".
+func torn(lastSegment, checksumsMatch, provenSynced bool) bool {
+	switch {
+	case !lastSegment: // a segment is synced before the next one begins
+		return false
+	case checksumsMatch: // the frame was written completely
+		return false
+	case provenSynced: // a power failure tears only what wasn't synced
+		return false
+	}
+	return true
+}
+
+// openSegment opens a segment as the journal's tail, and returns a scanner at its first frame.
+func (j *Journal) openSegment(first uint64) (*scanner, error) {
+	f, err := j.disk.Open(segmentName(first))
+	if err != nil {
+		return nil, err
+	}
+	j.tail = f
+	s, err := j.addSegment(f, first)
+	if err != nil {
+		return nil, err
+	}
+	return newScanner(s, f, s.start())
+}
+
+// addSegment appends the segment in f to j.segments, if it belongs there.
+func (j *Journal) addSegment(f disk.File, first uint64) (segment, error) {
 	s, err := checkSegment(f, first)
 	if err == nil && len(j.segments) > 0 {
 		switch {
@@ -128,52 +180,40 @@ func (j *Journal) join(f disk.File, first uint64) (segment, error) {
 	return s, nil
 }
 
-// torn decides what a bad frame is. If it is a commit that a power failure tore, torn cuts
-// it off. Otherwise torn reports damage.
-//
-// A power failure can tear only what was not yet synced. So the frame is damaged if it is not in
-// the last segment, if its checksums match although its contents are wrong, or if a later frame
-// proves its sync: entry 7 is bad, say, and the frame of entry 8 says "synced up to 7".
-func (j *Journal) torn(f disk.File, sc *scanner, why error, last bool, r *Recovery) error {
-	bad, ok := errors.AsType[*badFrame](why)
-	switch {
-	case !ok:
-		return why
-	case !last || bad.sound:
-		return damaged(sc.segment, sc.at, sc.next, why)
-	}
-	at, proof, err := findProof(f, sc)
-	switch {
-	case err != nil:
+// truncateTail truncates the last segment to size bytes, unless Config.BeforeCut objects.
+func (j *Journal) truncateTail(size int64) error {
+	if err := j.announceCut(j.tail, size); err != nil {
 		return err
-	case at > 0:
-		return damaged(sc.segment, sc.at, sc.next, fmt.Errorf("%w; but the frame at offset %d was written when entry %d had been synced",
-			why, at, proof.synced))
 	}
-	r.Torn = &Torn{sc.segment.name(), sc.at, sc.size - sc.at, bad.why}
-	return j.cutTorn(f, sc.at)
+	return j.tail.Truncate(size)
 }
 
-// cutTorn cuts off a torn end.
-func (j *Journal) cutTorn(f disk.File, at int64) error {
-	if err := j.announceCut(f, at); err != nil {
-		return err
+// syncProof is a frame's header which records that an earlier frame had been synced.
+type syncProof struct {
+	found  bool
+	offset int64  // where the header begins
+	synced uint64 // the last entry that it records as synced
+}
+
+// explain adds the proof, if one was found, to the error about the earlier frame.
+func (p syncProof) explain(bad error) error {
+	if !p.found {
+		return bad
 	}
-	return f.Truncate(at)
+	return fmt.Errorf("%w; but the frame at offset %d was written when entry %d had been synced", bad, p.offset, p.synced)
 }
 
 // searchBytes is how much of a segment findProof reads at a time.
 const searchBytes = 1 << 20
 
-// findProof searches past a bad frame for a later header which says that the bad frame
-// was safe. It returns the offset 0 if there is none. It tries every offset, because the
-// bad frame's length may be the very thing that is wrong.
-func findProof(f disk.File, sc *scanner) (at int64, proof header, err error) {
-	b := make([]byte, min(searchBytes+frameHeader, sc.size-sc.at))
-	for from := sc.at; from+frameHeader <= sc.size; from += searchBytes {
+// findProof searches past a bad frame for a later header which records that the bad frame
+// was synced. It tries every offset, because the bad frame's length may itself be corrupt.
+func findProof(f disk.File, sc *scanner) (syncProof, error) {
+	b := make([]byte, min(searchBytes+frameHeader, sc.size-sc.offset))
+	for from := sc.offset; from+frameHeader <= sc.size; from += searchBytes {
 		b = b[:min(int64(len(b)), sc.size-from)]
 		if _, err := f.ReadAt(b, from); err != nil && !errors.Is(err, io.EOF) {
-			return 0, header{}, err
+			return syncProof{}, err
 		}
 		for i := 0; i+frameHeader <= len(b); i++ {
 			n := bytes.Index(b[i:len(b)-frameHeader+len(frameMagic)], []byte(frameMagic))
@@ -183,21 +223,21 @@ func findProof(f disk.File, sc *scanner) (at int64, proof header, err error) {
 			i += n
 			h, err := readHeader(b[i:i+frameHeader], sc.seed)
 			if err == nil && h.synced >= sc.next {
-				return from + int64(i), h, nil
+				return syncProof{found: true, offset: from + int64(i), synced: h.synced}, nil
 			}
 		}
 	}
-	return 0, header{}, nil
+	return syncProof{}, nil
 }
 
-// secure makes everything that Open found survive a power failure: the end of the last
-// segment, the cut if there was one, and all names. It also removes unfinished files.
+// syncRecovered makes everything that Open found durable: the end of the last segment, any
+// truncation, and all file names. It also removes unfinished files.
 //
 // The previous process may have ended because a sync failed. Its last entries can then be
-// read, but a sync alone would not write them; see disk.Rewriter. So secure writes the end
-// of the journal again. It starts at the nearest mark before the first entry whose sync no
+// read, but a sync alone would not write them; see disk.Rewriter. So syncRecovered rewrites the
+// end of the journal. It starts at the nearest mark before the first entry whose sync no
 // later frame proves.
-func (j *Journal) secure(leftovers []string) error {
+func (j *Journal) syncRecovered(leftovers []string) error {
 	if f, ok := j.tail.(disk.Rewriter); ok && j.synced < j.Last() {
 		from := j.marks.near(j.last(), j.synced+1)
 		if err := errors.Join(f.Rewrite(from.at), j.verify(from)); err != nil {
@@ -217,7 +257,7 @@ func (j *Journal) secure(leftovers []string) error {
 }
 
 // verify rereads the last segment, beginning at a mark. Bytes that were readable a moment
-// ago may have existed only in the memory of the operating system, and may be gone now.
+// ago may have existed only in the page cache, and may be gone now.
 func (j *Journal) verify(from mark) error {
 	sc, err := newScanner(j.last(), j.tail, from)
 	for err == nil {

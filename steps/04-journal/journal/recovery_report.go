@@ -8,15 +8,15 @@ type Recovery struct {
 	Segments int
 	Bytes    int64
 	Created  bool  // true if Open found no journal and created one
-	Torn     *Torn // the unfinished commit that was cut off, or nil
+	Torn     *Torn // the unfinished commit that was truncated, or nil
 }
 
-// Torn describes the bytes that were cut off the end of a journal. Nobody was told that
-// they were safe, unless they were synced and rotted afterwards.
+// Torn describes the bytes that were truncated from the end of a journal. They were never
+// reported as durable, unless they were synced and corrupted afterwards.
 type Torn struct {
-	File  string // name of the file that was cut
+	File  string // name of the file that was truncated
 	At    int64  // offset of the first byte that is gone
-	Bytes int64  // number of bytes cut off
+	Bytes int64  // number of bytes removed
 	Why   string // what was wrong with the first frame among them
 }
 

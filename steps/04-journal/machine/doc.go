@@ -1,25 +1,24 @@
-// Package machine answers: what do the entries of a log add up to?
+// Package machine applies log entries to the map and the session table.
 //
-// To a map, and to a table with the last request of every session. The first entry of a log
-// holds the settings; every other entry is the record of a request. A state machine does not care
-// where the log is kept or when an entry is safe. It gets the entries one by one, in order,
-// and does what they say.
+// The first entry of a log holds the settings; every other entry is the record of a request. The
+// state machine gets the entries one by one, in order, and does not know where the log is stored
+// or when an entry is durable.
 //
-// So two state machines that get the same entries end up the same, whether on one computer before
-// and after a crash or on two computers.
+// It is deterministic: two state machines that get the same entries reach the same state, whether
+// on one computer before and after a crash or on two computers.
 //
 // # Retries
 //
 // In step 03, the check for a retry sits in front of the store. Here it is part of Apply.
 // (Package durable checks first, but only to save a write when the answer is already known.)
-// Two copies of a request may both get into the log, even into the same batch. The first is
-// carried out, and the second gets the first's answer. Every replay decides the same way,
+// A request and its duplicate may both get into the log, even into the same batch. The first is
+// executed, and the second gets the first's answer. Every replay decides the same way,
 // because the decision depends only on the earlier entries.
 //
 // # Why the settings are an entry
 //
 // They include the size of the session table, and that size decides which sessions are
-// forgotten. The same entries must give the same table, whatever the flags say next time.
+// evicted. The same entries must give the same table, whatever the flags say next time.
 //
 // # Why a session's tag is random
 //

@@ -51,7 +51,7 @@ func TestAnotherRequestUnderTheSameNumberIsNotApplied(t *testing.T) {
 
 func TestARequestOfAForgottenSessionIsNotApplied(t *testing.T) {
 	m := newMachine()
-	for i := range m.Room() + 1 {
+	for i := range m.MaxSessions() + 1 {
 		m.Apply(uint64(2+i), machine.Request{OpenSession: true, Tag: uint64(1 + i)})
 	}
 	require.Equal(t, 3, m.Sessions())

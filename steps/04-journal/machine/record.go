@@ -97,7 +97,7 @@ func readIdentity(b []byte) (id session.Identity, rest []byte, err error) {
 	return session.Identity{Session: session.ID(name), Number: binary.LittleEndian.Uint64(rest)}, rest[8:], nil
 }
 
-// Describe puts the log entry at index into words.
+// Describe returns a readable form of the log entry at index.
 func Describe(index uint64, record []byte) string {
 	if index == 1 {
 		s, err := ReadSettings(record)
@@ -113,7 +113,7 @@ func Describe(index uint64, record []byte) string {
 	return r.String()
 }
 
-// String puts the request into words.
+// String returns a readable form of the request.
 func (r Request) String() string {
 	if r.OpenSession {
 		return "open a session"

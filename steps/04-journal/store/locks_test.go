@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"context"
+	"reflect"
 	"sync"
 	"testing"
 	"time"
@@ -51,6 +52,10 @@ func TestWhoeverUsesTheEngineWaitsForItsLock(t *testing.T) {
 		lock := cast.Locker(e)
 		requireWaits(c, lock, "Engine.Scan", func() { e.Scan(kv.Range{}) })
 		requireWaits(c, lock, "Engine.Answer", func() { e.Answer(session.Identity{}) })
+		requireWaits(c, lock, "Engine.Stats", func() { e.Stats() })
+
+		progress := reflect.ValueOf(e).Elem().FieldByName("progress") // the journal's counters have their own lock
+		lock = cast.Locker(reflect.NewAt(progress.Type(), progress.Addr().UnsafePointer()).Interface())
 		requireWaits(c, lock, "Engine.Stats", func() { e.Stats() })
 		requireWaits(c, lock, "Engine.Sync", func() { e.Sync() })
 	})

@@ -169,7 +169,7 @@ func TestTornWrite(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "The power fails during a write",
 		Rule:     "A bad frame whose sync nothing proves is cut off, and the store carries on.",
-		Function: "journal.Journal.torn",
+		Function: "journal.torn",
 		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
 		Without:  "harness/zoo/bugs/04d-torn-end-refused.diff",
 	}, func(c *cast.Cast) {
@@ -192,7 +192,7 @@ func TestCorruption(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "The disk garbles a synced frame",
 		Rule:     "Each frame notes how far the log was synced. A bad frame that such a note covers is corrupt, and is never cut off as a torn end.",
-		Function: "journal.Journal.torn",
+		Function: "journal.torn",
 		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
 		Without:  "harness/zoo/bugs/04f-damage-cut-as-torn-end.diff",
 	}, func(c *cast.Cast) {
@@ -212,7 +212,7 @@ func TestUnreadableProof(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "The search for a proof fails",
 		Rule:     "Nothing is cut off merely because the disk cannot be read.",
-		Function: "journal.Journal.torn",
+		Function: "journal.Journal.truncateIfTorn",
 		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
 		Without:  "harness/zoo/without/04/unreadable-proof.diff",
 	}, func(c *cast.Cast) {

@@ -228,7 +228,7 @@ func TestAForcedClusterEndsAllSessions(t *testing.T) {
 		c.forceOn(2)
 		c.requireServes("a", 2)
 		require.Zero(t, c.nodes[2].Machine.Sessions())
-		require.Equal(t, 10, c.nodes[2].Machine.Room(), "it remembers as many sessions as the old cluster did")
+		require.Equal(t, 10, c.nodes[2].Machine.MaxSessions(), "it remembers as many sessions as the old cluster did")
 	})
 }
 

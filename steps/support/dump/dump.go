@@ -1,4 +1,4 @@
-// Package dump answers: what is really in the files of a journal?
+// Package dump prints the frames and entries in a journal's files.
 //
 // It shares no code with package journal, so it also shows when that package writes
 // something wrong. The two header types below are the file format, spelt out in Go.

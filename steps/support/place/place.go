@@ -1,6 +1,6 @@
-// Package place answers: where does a program keep its data if nobody says?
+// Package place chooses the default location of a program's data.
 //
-// Where the user's other programs keep their state. The temporary directory will not do:
+// It uses the user's state directory, as other programs do. The temporary directory will not do:
 // systems empty it at every boot, and some do so every night.
 package place
 

@@ -1,6 +1,6 @@
-// Package program answers: how does a store become something you can start in a terminal?
+// Package program turns a store into a command-line program.
 //
-// It is the command line of this step and all later ones: the flags they share, and what
+// It is the command line of step 03 and all later ones: the flags they share, and what
 // those flags do. A program serves the store, or opens a shell on a server elsewhere, or
 // does both at once, which is what a newcomer tries first. Each step adds its store and its
 // own flags.
@@ -18,6 +18,7 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"os/signal"
 	"slices"
@@ -29,6 +30,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/support/saved"
 	"zeyrho/steps/support/shell"
 )
 
@@ -382,4 +384,22 @@ func statusVerb(c *client.Client) shell.Verb {
 			return err
 		},
 	}
+}
+
+// hostList is the value of -allow-host. The flag may be repeated.
+type hostList []string
+
+// String implements flag.Value. A shell passes this text on to the nodes that it starts.
+func (l *hostList) String() string { return strings.Join(*l, ",") }
+
+// Set implements flag.Value.
+func (l *hostList) Set(text string) error {
+	for _, name := range saved.List(text) {
+		u, err := url.Parse("//" + name)
+		if err != nil || u.Host != name || u.Hostname() == "" || strings.Contains(name, "*") {
+			return fmt.Errorf("%.80q must be a host name such as store.example, without a scheme, a path or a wildcard", name)
+		}
+		*l = append(*l, name)
+	}
+	return nil
 }

@@ -1,6 +1,6 @@
-// Package shell answers: how do you talk to a store?
+// Package shell implements the interactive shell of all steps.
 //
-// Line by line: a request goes in, an answer comes out. A person at a terminal gets a
+// It reads one request from each line, and prints the answer. A person at a terminal gets a
 // prompt, line editing, a history and some colour. A program on a pipe gets the bare
 // answers. Each is sent as soon as it is known, so the program can wait for it before
 // asking again. The requests and answers are the same for both. A person who feeds the

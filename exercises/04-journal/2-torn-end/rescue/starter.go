@@ -2,37 +2,18 @@
 
 package journal
 
-import (
-	"errors"
-
-	"zeyrho/steps/04-journal/disk"
-)
-
-// torn is called with the place where reading stopped and the reason. It cuts off a frame
-// that the power cut in two, or reports damage.
+// torn reports whether a bad frame can be a write that a power failure interrupted. If not, it is
+// corruption, and truncating it could lose acknowledged writes.
 //
-// EXERCISE 4.2: two cases are left. In one, cut the file at sc.at with j.cutTorn, after
-// setting r.Torn to gone. In the other, report damage. Which is which?
-func (j *Journal) torn(f disk.File, sc *scanner, why error, last bool, r *Recovery) error {
-	bad, ok := errors.AsType[*badFrame](why)
-	if !ok {
-		return why // a read error does not justify cutting anything
+// EXERCISE 4.2: two cases are left. Replace each panic with return true or return false.
+func torn(lastSegment, checksumsMatch, provenSynced bool) bool {
+	if !lastSegment || checksumsMatch {
+		return false // a power failure tears only the last file, and it leaves no valid checksum
 	}
-	if !last || bad.sound {
-		// A power failure tears only the last file, and it leaves no valid checksum.
-		return damaged(sc.segment, sc.at, sc.next, why)
+	if provenSynced {
+		// Case 1: a later frame says that the bad frame was already on the disk.
+		panic("case 1 is not written yet")
 	}
-	proof, _, err := findProof(f, sc)
-	if err != nil {
-		return err
-	}
-	gone := &Torn{File: sc.segment.name(), At: sc.at, Bytes: sc.size - sc.at, Why: bad.why}
-	_ = gone // so that this compiles before you use it
-
-	if proof > 0 {
-		// Case 1: a later frame says that the bad frame was already safe on the disk.
-		return errors.New("case 1 is not written yet")
-	}
-	// Case 2: no frame says that the bad frame was ever safe.
-	return errors.New("case 2 is not written yet")
+	// Case 2: no frame says that the bad frame was ever on the disk.
+	panic("case 2 is not written yet")
 }

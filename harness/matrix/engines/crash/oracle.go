@@ -165,7 +165,7 @@ func (b *oracle) compareSessions(e *durable.Engine) error {
 		if c.last == nil {
 			continue
 		}
-		id := c.last.Identity.Of(c.last.Command)
+		id := c.last.Identity.WithChecksum(c.last.Command)
 		if got, want := remembered(e.Answer(id)), remembered(b.model.Answer(id)); got != want {
 			return fmt.Errorf("the store says of %s's request %v that %s, but by its log %s", name(i), id, got, want)
 		}

@@ -1,7 +1,7 @@
-// Package history answers: could a single map have given these answers?
+// Package history checks whether a short history of gets and puts on one key is linearizable.
 //
-// It does for a few gets and puts of one key what chapter 02 does with a pencil. The store does not
-// need it: it is the subject of exercise 2.6. The harness checks its long histories with Porcupine.
+// It automates what chapter 02 does with a pencil, and is the subject of exercise 2.6. The harness
+// checks its long histories with Porcupine.
 package history
 
 import (
@@ -62,4 +62,25 @@ func (op Op) flaw() string {
 		return "is a get without an answer, which shows nothing; leave it out"
 	}
 	return ""
+}
+
+// linearizable reports whether each of ops can take effect at an instant inside its bar, so that a key
+// that holds value at first gives the same answers.
+func linearizable(value int, ops []Op) bool {
+	if len(ops) == 0 {
+		return true
+	}
+	for i, first := range ops {
+		mustWait := slices.ContainsFunc(ops, func(other Op) bool { return other.End < first.Begin })
+		wrongAnswer := first.Kind == Get && first.Value != value
+		if mustWait || wrongAnswer {
+			continue
+		}
+
+		rest := slices.Concat(ops[:i], ops[i+1:])
+		if linearizable(first.Value, rest) {
+			return true
+		}
+	}
+	return false
 }

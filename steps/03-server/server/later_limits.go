@@ -1,0 +1,67 @@
+package server
+
+import (
+	"context"
+	"net"
+	"slices"
+)
+
+// This file exports the limits of limits.go, to a handler from Config.Wrap that turns one request
+// into several (step 07), and to a store whose requests wait for each other (step 08).
+
+// MaxHeader is the most bytes that the first line and the headers of a request may take.
+const MaxHeader = 12 << 10
+
+// serverKey is the key under which the context of a request holds its Server.
+type serverKey struct{}
+
+// baseContext is net/http's BaseContext hook.
+func (s *Server) baseContext(net.Listener) context.Context {
+	return context.WithValue(context.Background(), serverKey{}, s)
+}
+
+// RoomForBody takes one of the Config.Transfers slots for incoming bodies, if a body of size bytes
+// needs one. The caller gives it back by calling leave. If no slot is free, it returns the refusal.
+// ctx is the request's; if no Server received that request, there is no limit.
+func RoomForBody(ctx context.Context, size int) (leave func(), refusal *Problem) {
+	return roomIn(ctx, size, func(s *Server) chan struct{} { return s.bodies })
+}
+
+// RoomForAnswer is RoomForBody for an outgoing body.
+func RoomForAnswer(ctx context.Context, size int) (leave func(), refusal *Problem) {
+	return roomIn(ctx, size, func(s *Server) chan struct{} { return s.answers })
+}
+
+func roomIn(ctx context.Context, size int, slots func(*Server) chan struct{}) (leave func(), refusal *Problem) {
+	s, ok := ctx.Value(serverKey{}).(*Server)
+	if !ok {
+		return func() {}, nil
+	}
+	leave, err := room(slots(s), size)
+	if err != nil {
+		return nil, problemOf(err)
+	}
+	return leave, nil
+}
+
+// slotsKey is the key under which the context of a request lists the slots that it holds, in the
+// order in which it took them.
+type slotsKey struct{}
+
+// ReleaseSlotsWhile releases a request's slots while wait runs, and reacquires them afterwards.
+// The store must itself limit how many requests wait, and should hold nothing large for them.
+//
+// In step 08, a request may wait for a key that a transaction has locked. If such
+// requests held every slot, the commit that frees the key would be refused.
+func ReleaseSlotsWhile(ctx context.Context, wait func(context.Context) error) error {
+	slots, _ := ctx.Value(slotsKey{}).([]chan struct{})
+	for _, slot := range slices.Backward(slots) {
+		<-slot
+	}
+	defer func() {
+		for _, slot := range slots {
+			slot <- struct{}{} // whoever holds it has a timeout
+		}
+	}()
+	return wait(context.WithValue(ctx, slotsKey{}, nil))
+}
