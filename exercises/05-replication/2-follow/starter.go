@@ -14,7 +14,7 @@ func (r *Replication) appendEntries(m AppendEntries) (ok bool, at node.Position)
 		return false, r.Log.Last()
 	}
 	if r.Log.Last().Index > m.Prev.Index {
-		r.DiscardAfter(m.Prev.Index)
+		r.TruncateAfter(m.Prev.Index)
 	}
 	for _, e := range m.Entries {
 		r.Log.Append(e.Term, e.Record)

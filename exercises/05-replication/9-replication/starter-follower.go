@@ -12,7 +12,7 @@ func (r *Replication) receiveAppend(m AppendEntries) AppendEntriesReply {
 	return r.refuse(m)
 }
 
-// DiscardAfter removes the entries after last. If any of them were committed, r.lost must say so.
-func (r *Replication) DiscardAfter(last uint64) {
+// TruncateAfter removes the entries after last. If any of them were committed, r.lost must say so.
+func (r *Replication) TruncateAfter(last uint64) {
 	r.Rewind(last)
 }

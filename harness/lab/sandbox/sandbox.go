@@ -17,6 +17,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
@@ -138,7 +139,7 @@ func (n *Narrator) Describe(m node.Message) string {
 	case replication.AppendEntries:
 		return describeAppend(body)
 	case replication.AppendEntriesReply:
-		return describeAck(body, n.terms[m.To], n.clusters[m.To])
+		return describeAck(m, n.terms[m.To], n.clusters[m.To])
 	}
 	return cmp.Or(n.StepWords(m.Body), script.Message(m.Body))
 }
@@ -155,21 +156,23 @@ func describeAppend(m replication.AppendEntries) string {
 }
 
 // describeAck describes an answer to a node that is in the given term and cluster.
-func describeAck(m replication.AppendEntriesReply, term node.Term, cluster string) string {
+func describeAck(whole node.Message, term node.Term, cluster string) string {
+	m := whole.Body.(replication.AppendEntriesReply)
+	h, _ := whole.Header.(guard.ReplyHeader)
 	switch {
-	case m.Differs, m.Full:
-		return script.Message(m)
+	case h.Differs, h.Full:
+		return script.WithHeader(whole)
 	case m.Success && m.Term > term:
 		return fmt.Sprintf("I have entry %d, and it is term %v now", m.At.Index, m.Term)
 	case m.Success:
 		return fmt.Sprintf("I have entry %d", m.At.Index)
-	case m.Last.Index == 0:
+	case h.Last.Index == 0:
 		return "no, my log is empty"
-	case m.ClusterID != cluster:
+	case h.ClusterID != cluster:
 		return "no, my log belongs to another cluster"
 	case m.At.Index == 0:
 		return fmt.Sprintf("no, it is term %v now", m.Term)
-	case m.At == m.Last:
+	case m.At == h.Last:
 		return fmt.Sprintf("no, there is a gap: my log ends with entry %d", m.At.Index)
 	}
 	return fmt.Sprintf("no, my log differs from yours: try after entry %d", m.At.Index)

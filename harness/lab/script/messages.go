@@ -3,6 +3,8 @@ package script
 import (
 	"fmt"
 
+	"zeyrho/steps/05-replication/guard"
+	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
 
@@ -19,6 +21,23 @@ func Message(body any) string {
 	return fmt.Sprint(body)
 }
 
+// WithHeader is Message for a whole message. It adds the faults that the header of a reply reports.
+func WithHeader(m node.Message) string {
+	text := Message(m.Body)
+	reply, _ := m.Body.(replication.AppendEntriesReply)
+	h, isReply := m.Header.(guard.ReplyHeader)
+	switch {
+	case h.Differs:
+		text += ": you sent me another record for that position"
+	case isReply && !reply.Success && reply.At.Index == 0 && h.ClusterID == "":
+		text += ": I have nothing"
+	}
+	if h.Full {
+		text += ", and no room for more"
+	}
+	return text
+}
+
 func entries(m replication.AppendEntries) string {
 	what := "nothing new"
 	switch n := len(m.Entries); {
@@ -27,23 +46,15 @@ func entries(m replication.AppendEntries) string {
 	case n > 1:
 		what = fmt.Sprintf("entries %d to %v", m.Prev.Index+1, m.Entries[n-1].Position)
 	}
-	return fmt.Sprintf("append in term %v: %s after %v, committed %d", m.Term, what, m.Prev, m.CommitIndex)
+	return fmt.Sprintf("append in term %v: %s after %v, committed %d", m.Term, what, m.Prev, m.LeaderCommit)
 }
 
 func answer(m replication.AppendEntriesReply) string {
-	text := fmt.Sprintf("refused in term %v", m.Term)
 	switch {
 	case m.Success:
-		text = fmt.Sprintf("ack in term %v: I have %d", m.Term, m.At.Index)
-	case m.Differs:
-		text += ": you sent me another record for that position"
+		return fmt.Sprintf("ack in term %v: I have %d", m.Term, m.At.Index)
 	case m.At.Index > 0:
-		text += fmt.Sprintf(": I have nothing of yours after %v", m.At)
-	case m.ClusterID == "":
-		text += ": I have nothing"
+		return fmt.Sprintf("refused in term %v: I have nothing of yours after %v", m.Term, m.At)
 	}
-	if m.Full {
-		text += ", and no room for more"
-	}
-	return text
+	return fmt.Sprintf("refused in term %v", m.Term)
 }

@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/rig/feature"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	five "zeyrho/steps/05-replication/store"
@@ -42,6 +43,7 @@ type Config struct {
 type Node struct {
 	*node.Node
 	Replication *replication.Replication
+	Guard       *guard.Guard
 	Catchup     *catchup.Catchup // nil without snapshots
 	Failover    *seven.Node      // nil without failover
 	Promote     func() error     // makes the node lead, or try to; nil with a control plane
@@ -59,14 +61,14 @@ func Open(column string, c Config, env node.Env, d disk.Disk) (*Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &Node{Node: &n.Node, Replication: n.Catchup.Replication, Catchup: n.Catchup, Promote: n.Catchup.Promote}, nil
+		return &Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Catchup: n.Catchup, Promote: n.Catchup.Promote}, nil
 	}
 
 	n, err := five.Open(five.Config{Self: c.Self, SegmentSize: c.SegmentSize, Replication: r}, env, d)
 	if err != nil {
 		return nil, err
 	}
-	return &Node{Node: &n.Node, Replication: n.Replication, Promote: n.Replication.Promote}, nil
+	return &Node{Node: &n.Node, Replication: n.Replication, Guard: n.Guard, Promote: n.Replication.Promote}, nil
 }
 
 func openWithFailover(column string, c Config, env node.Env, d disk.Disk) (*Node, error) {
@@ -85,7 +87,7 @@ func openWithFailover(column string, c Config, env node.Env, d disk.Disk) (*Node
 	if err != nil {
 		return nil, err
 	}
-	opened := &Node{Node: &n.Node, Replication: n.Catchup.Replication, Catchup: n.Catchup, Failover: n}
+	opened := &Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Catchup: n.Catchup, Failover: n}
 	if n.Election() != nil {
 		opened.Promote = n.Election().Promote
 	}

@@ -14,7 +14,7 @@ func (r *Replication) appendEntries(m AppendEntries) (ok bool, at node.Position)
 		fresh = fresh[1:]
 	}
 	if len(fresh) > 0 && r.Log.Last().Index >= fresh[0].Index {
-		r.DiscardAfter(fresh[0].Index - 1)
+		r.TruncateAfter(fresh[0].Index - 1)
 	}
 	for _, e := range fresh {
 		if last := r.Log.Last(); last.Index+1 != e.Index {

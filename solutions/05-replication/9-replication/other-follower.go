@@ -51,7 +51,7 @@ func (r *Replication) take(entries []node.Entry) bool {
 	}
 	before := entries[fresh].Index - 1
 	if r.Log.Last().Index > before {
-		r.DiscardAfter(before)
+		r.TruncateAfter(before)
 	}
 	if r.Log.Last().Index != before {
 		return false
@@ -62,9 +62,9 @@ func (r *Replication) take(entries []node.Entry) bool {
 	return true
 }
 
-// DiscardAfter removes the entries after last. If any of them were committed, acknowledged writes
+// TruncateAfter removes the entries after last. If any of them were committed, acknowledged writes
 // are lost.
-func (r *Replication) DiscardAfter(last uint64) {
+func (r *Replication) TruncateAfter(last uint64) {
 	if last < r.CommitIndex {
 		r.lost = fmt.Sprintf("entries %d to %d were committed, and %v, which leads, does not have them: they are lost", last+1, r.CommitIndex, r.Term.Leader())
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/memnet"
+	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
@@ -32,11 +33,9 @@ func TestTheHeaderLagSaysHowFarBehindAStaleReadIs(t *testing.T) {
 
 		// One heartbeat gets through, and says that the leader's log has five more entries.
 		first := node.Term(0).Next(1)
-		heartbeat := replication.AppendEntries{
-			Term: first, ClusterID: p.nodes[0].Log.ClusterID,
-			Prev: node.Position{Index: 2, Term: first}, CommitIndex: 2, Last: 7,
-		}
-		require.True(t, p.stores[1].Loop.Tell(node.Message{From: 1, To: 2, Body: heartbeat}, 0))
+		heartbeat := replication.AppendEntries{Term: first, Prev: node.Position{Index: 2, Term: first}, LeaderCommit: 2, LeaderLast: 7}
+		header := guard.AppendHeader{ClusterID: p.nodes[0].Log.ClusterID}
+		require.True(t, p.stores[1].Loop.Tell(node.Message{From: 1, To: 2, Body: heartbeat, Header: header}, 0))
 		entries, _ := lag()
 		require.Equal(t, 5, entries)
 	})

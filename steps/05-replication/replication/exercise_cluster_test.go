@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/lab/script/cluster05"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
@@ -62,7 +63,7 @@ func (w *trial) deliver() {
 	for range 10 {
 		round := w.InFlight
 		w.InFlight = nil
-		w.must(len(round) < 2000, "The messages multiply, and no time passes.\nAck.Sent tells an old refusal from a new one: send again only once.")
+		w.must(len(round) < 2000, "The messages multiply, and no time passes.\nAppendEntriesReply.Sent tells an old refusal from a new one: send again only once.")
 		for _, m := range round {
 			w.sent = append(w.sent, m)
 			if w.network == nil || w.network(&m) {
@@ -112,6 +113,11 @@ func (w *trial) upTo(index uint64) {
 	}
 }
 
+// forge delivers an AppendEntries that no node has sent, as if a leader of this cluster had.
+func (w *trial) forge(from, to node.ID, m replication.AppendEntries) {
+	w.arrive(node.Message{From: from, To: to, Body: m, Header: guard.AppendHeader{ClusterID: w.n1.Log.ClusterID}})
+}
+
 // again redelivers all messages that one node has sent to another, oldest first.
 func (w *trial) again(from, to *script.Member, sent []node.Message) {
 	w.Say("(old messages from %v reach %v)", from.ID, to.ID)
@@ -159,7 +165,7 @@ func (w *trial) read(m *script.Member, level replication.Level, seen node.Positi
 		View: func(*machine.Machine) { looked = true },
 		Reply: func(s replication.ReadResult) {
 			w.must(!o.answered, "%v has answered a read twice. Remove it from r.reads.", m.ID)
-			w.must(looked || s.Err != nil, "%v has answered a read without calling Look.", m.ID)
+			w.must(looked || s.Err != nil, "%v has answered a read without calling View.", m.ID)
 			o.answered, o.ReadResult = true, s
 		},
 	})

@@ -19,7 +19,7 @@ import (
 func TestFollowersGetTheLog(t *testing.T) {
 	w := newTrial(t, 1)
 	w.Turn(w.n1, script.Fill(3, 10)...)
-	w.agree(w.n1, "sendEntries sends the entries in an AppendEntries, and receiveAppend adds them to the log.")
+	w.agree(w.n1, "sendEntries sends the entries in an AppendEntries, and handleAppendEntries adds them to the log.")
 	w.must(w.n2.Replication.Leader() == 1, "n2 has n1's log but does not know that n1 leads.\nPass the term to ObserveTerm, then set r.heard.")
 }
 
@@ -62,7 +62,7 @@ func TestFollowersApplyWhatIsCommittedAndNoMore(t *testing.T) {
 	w.do("crash n3")
 	w.write(w.n1)
 	w.run(3 * silence)
-	w.must(w.n2.LastApplied == write.At.Index, "n2 has applied an entry that n1 has not committed.\nCommit no further than AppendEntries.CommitIndex.")
+	w.must(w.n2.LastApplied == write.At.Index, "n2 has applied an entry that n1 has not committed.\nCommit no further than AppendEntries.LeaderCommit.")
 }
 
 func TestLostMessagesAreMadeUpFor(t *testing.T) {
@@ -113,7 +113,7 @@ func TestEntriesThatAFollowerHasLostDoNotCount(t *testing.T) {
 			w.again(w.n2, w.n1, old)
 		}
 		w.run(aWhile)
-		w.must(!write.ok(), "After “%s”, n2 told n1 that it lacks the write. n1 counted it all the same.\nA refusal or a new AppendEntriesReply.Disk takes MatchIndex back, and a late answer from the previous disk means nothing.", loss)
+		w.must(!write.ok(), "After “%s”, n2 told n1 that it lacks the write. n1 counted it all the same.\nA refusal takes MatchIndex back, and Contact goes by AppendEntriesReply.Sent.", loss)
 		w.do("heal")
 		w.agree(w.n1, "n2 must get again what it has lost.")
 		w.must(write.ok(), "All three disks have the write again, and its client is still waiting.")
@@ -154,8 +154,8 @@ func TestALaterTermFencesTheOldLeader(t *testing.T) {
 	w, write := diverged(t)
 	last := w.n3.Log.Last()
 	w.do("heal", "cut n1 n2")
-	own := replication.AppendEntries{Term: w.n1.Term, ClusterID: w.n1.Log.ClusterID, Prev: w.n1.Log.At(1), Entries: w.n1.From(2, 1<<20), Last: w.n1.Log.Last().Index, Sent: w.Now}
-	w.arrive(node.Message{From: 1, To: 3, Body: own})
+	own := replication.AppendEntries{Term: w.n1.Term, Prev: w.n1.Log.At(1), Entries: w.n1.From(2, 1<<20), LeaderLast: w.n1.Log.Last().Index, Sent: w.Now}
+	w.forge(1, 3, own)
 	w.must(w.n3.Log.Last() == last, "n3 follows n2 and has taken entries from n1, which was replaced.\nRefuse an AppendEntries from an earlier term.")
 	w.run(aWhile)
 	w.must(!w.n1.Leads && !write.ok(), "n3 has told n1 of a later term, and n1 still leads.\nPass the term of every AppendEntriesReply to ObserveTerm.")
@@ -171,9 +171,9 @@ func TestAnEndThatTheLeaderLacksIsCutOff(t *testing.T) {
 func TestAFollowerCommitsOnlyWhatItHasCompared(t *testing.T) {
 	w, _ := diverged(t)
 	shared := w.n1.Log.At(1)
-	heartbeat := replication.AppendEntries{Term: w.n2.Term, ClusterID: w.n2.Log.ClusterID, Prev: shared, CommitIndex: w.n2.CommitIndex, Last: w.n2.Log.Last().Index, Sent: w.Now}
+	heartbeat := replication.AppendEntries{Term: w.n2.Term, Prev: shared, LeaderCommit: w.n2.CommitIndex, LeaderLast: w.n2.Log.Last().Index, Sent: w.Now}
 	w.do("heal")
-	w.arrive(node.Message{From: 2, To: 1, Body: heartbeat})
+	w.forge(2, 1, heartbeat)
 	w.must(w.n1.CommitIndex <= shared.Index, "A heartbeat showed that the logs agree up to %v, and n1 has committed entries of its own beyond that.\nCommit no further than the message goes.", shared)
 }
 
@@ -217,7 +217,7 @@ func TestANewLeaderShowsEveryAcknowledgedWrite(t *testing.T) {
 		w := newTrial(t, 2)
 		w.network = func(m *node.Message) bool { // the followers do not hear of the commit
 			a, _ := m.Body.(replication.AppendEntries)
-			return a.CommitIndex < 2
+			return a.LeaderCommit < 2
 		}
 		write := w.write(w.n1)
 		w.run(2 * tick)
@@ -249,7 +249,7 @@ func TestASessionNeverSeesTimeRunBackwards(t *testing.T) {
 	w.do("heal")
 	w.network = func(m *node.Message) bool {
 		if a, ok := m.Body.(replication.AppendEntries); ok {
-			a.CommitIndex = min(a.CommitIndex, write.At.Index-1)
+			a.LeaderCommit = min(a.LeaderCommit, write.At.Index-1)
 			m.Body = a
 		}
 		return true
@@ -276,7 +276,7 @@ func TestAClientIsToldIfWhatItSawHasVanished(t *testing.T) {
 	w.do("heal")
 	w.run(aWhile)
 	w.must(read.ok() && read.At == kept.At, "n1 has caught up, and the client got %+v.", read.ReadResult)
-	w.must(w.n1.Replication.Alarm() != "", "n1 has cut off an entry that was committed, and it raises no alarm.\nSet r.lost in DiscardAfter.")
+	w.must(w.n1.Guard.Alarm() != "", "n1 has cut off an entry that was committed, and it raises no alarm.\nTruncate with r.Rewind, which records the loss.")
 }
 
 // n2 has shown a write and restarts. All it hears at first is an old message.
@@ -291,7 +291,7 @@ func TestAFollowerThatRestartsShowsNothingOlder(t *testing.T) {
 	w.do("restart n2", "cut n2")
 	read := w.read(w.n2, replication.Stale, node.Position{})
 	last := w.n1.Log.Last()
-	w.arrive(node.Message{From: 1, To: 2, Body: replication.AppendEntries{Term: last.Term, ClusterID: w.n1.Log.ClusterID, Prev: last, CommitIndex: last.Index, Last: last.Index, Sent: w.Now}})
+	w.forge(1, 2, replication.AppendEntries{Term: last.Term, Prev: last, LeaderCommit: last.Index, LeaderLast: last.Index, Sent: w.Now})
 	w.again(w.n1, w.n2, old)
 	w.do("heal")
 	w.run(aWhile)
@@ -309,7 +309,7 @@ func TestAStaleReadSaysHowOldItIs(t *testing.T) {
 	w.run(2 * silence)
 	w.again(w.n1, w.n2, old)
 	read = w.read(w.n2, replication.Stale, node.Position{})
-	w.must(read.ok() && read.Behind == 2, "n2 has heard of two entries that it has not applied, and a read got %+v.\nBehind counts up to the highest AppendEntries.Last so far.", read.ReadResult)
+	w.must(read.ok() && read.Behind == 2, "n2 has heard of two entries that it has not applied, and a read got %+v.\nBehind counts up to the highest AppendEntries.LeaderLast so far.", read.ReadResult)
 
 	w.do("cut n2")
 	w.run(aWhile)
@@ -324,14 +324,14 @@ func TestAFullDiskTakesNoEntries(t *testing.T) {
 	w.run(tick)
 	w.write(w.n1)
 	w.run(aWhile)
-	w.must(w.n3.Log.Last() == last, "n3 has a full disk and has written to it.\nWhile r.full is set, a follower takes no entries.")
+	w.must(w.n3.Log.Last() == last, "n3 has a full disk and has written to it.\nAppend only the entries of the message: the guard has removed them.")
 	w.sent = nil
 	w.run(4 * silence)
 	for _, m := range w.sent {
 		a, _ := m.Body.(replication.AppendEntries)
-		w.must(len(a.Entries) == 0, "n3 says that its disk is full, and n1 goes on sending it entries.\nUntil it has space, send only heartbeats.")
+		w.must(len(a.Entries) == 0, "n3 says that its disk is full, and n1 goes on sending it entries.\nSend only heartbeats to a follower that is Paused.")
 	}
-	w.must(w.n1.Replication.Followers[1].Full, "n3 says that its disk is full, and n1 has not set Follower.Full.")
+	w.must(w.n1.Replication.Followers[1].Paused, "n3 says that its disk is full, and it is not Paused.\nLeave that field to the guard.")
 	w.do("disk n3 free")
 	w.agree(w.n1, "n3 has space again.")
 }
@@ -345,8 +345,8 @@ func TestAnotherClusterIsRefused(t *testing.T) {
 	w.Turn(w.n1, script.Fill(3, 10)...)
 	write := w.write(w.n1)
 	w.run(aWhile)
-	w.must(w.n2.Log.Last() == last && !write.ok(), "n1 has begun another cluster, and n2 has mixed the two logs.\nCompare ClusterID before anything else.")
-	w.must(w.n1.Replication.Alarm() != "" && w.n2.Replication.Alarm() != "", "n1 and n2 are of different clusters, and both must raise the alarm.\nSet Follower.Foreign and r.foreign.")
+	w.must(w.n2.Log.Last() == last && !write.ok(), "n1 has begun another cluster, and n2 has mixed the two logs.")
+	w.must(w.n1.Guard.Alarm() != "" && w.n2.Guard.Alarm() != "", "n1 and n2 are of different clusters, and both must raise the alarm.")
 }
 
 func TestALogIsTornUntilItHasCaughtUp(t *testing.T) {
@@ -360,21 +360,21 @@ func TestALogIsTornUntilItHasCaughtUp(t *testing.T) {
 	require.True(t, w.n2.Torn)
 	w.upTo(w.n2.Log.Last().Index)
 	w.run(4 * silence)
-	w.must(w.n2.Torn, "n2 still lacks an entry that it had acknowledged, and it has cleared r.Torn.")
+	w.must(w.n2.Torn, "n2 still lacks an entry that it had acknowledged, and its log counts as whole.\nSend the leader's last index in LeaderLast, and acknowledge only as far as the message goes.")
 	w.network = nil
 	w.agree(w.n1, "n2 must get again what it has lost.")
-	w.must(!w.n2.Torn, "n2 has everything that its leader has, and r.Torn is still set.")
+	w.must(!w.n2.Torn, "n2 has everything that its leader has, and its log still counts as torn.\nSend the leader's last index in LeaderLast.")
 }
 
 func TestALeaderWithoutALeaseAsksBeforeItAnswers(t *testing.T) {
 	w := newTrial(t, 2)
-	w.n1.Replication.Lease = 0
+	w.n1.Replication.ConfirmReads = true
 	old := slices.Clone(w.sent)
 	w.do("cut n1")
 	read := w.read(w.n1, replication.Leader, node.Position{})
 	w.again(w.n2, w.n1, old)
 	w.run(2 * silence)
-	w.must(!read.answered, "Nobody has followed n1 since the read came, and n1 has answered it. Another node may lead by now.\nFollowedAt goes by AppendEntriesReply.Sent, not by when an answer arrives.")
+	w.must(!read.answered, "Nobody has followed n1 since the read came, and n1 has answered it. Another node may lead by now.\nContact goes by AppendEntriesReply.Sent, not by when an answer arrives.")
 	w.do("heal")
 	w.run(3 * silence)
 	w.must(read.ok(), "A quorum has followed n1 since the read came, and its client is still waiting.")

@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/lab/script/cluster05"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
@@ -54,13 +55,13 @@ func printCommitted(rows ...standing) {
 	for _, row := range rows {
 		world := atRest(row.acks)
 		n1 := world.Members[0]
-		n1.Replication.Counts = func(f *replication.Follower) bool { return f.ID == 2 || row.isVoter }
+		n1.Replication.IsVoter = func(id node.ID) bool { return id == 2 || row.isVoter }
 		world.Turn(n1, script.Fill(8, 1)...)
 		fmt.Fprintf(w, "%d\t%d\t%d\t%t\t%d\t%s\n", n1.Log.Last().Index, row.n2, row.n3, row.isVoter, row.acks, committedAt(world, row.n2, row.n3))
 	}
 }
 
-func Example_reached() {
+func Example_quorumIndex() {
 	printCommitted(standing{7, 4, true, 2}, standing{7, 4, true, 3}, standing{4, 9, false, 2})
 	// Output:
 	// leader   n2   n3   n3 is a voter   disks needed   the leader commits
@@ -99,15 +100,15 @@ var terms = []node.Term{1: node.Term(0).Next(1), 2: node.Term(0).Next(1).Next(3)
 
 // appendTo sends n2 entries of the given terms, from the leader of the last, and returns its answer.
 func appendTo(world *script.World, prev node.Position, entries ...int) replication.AppendEntriesReply {
-	m := replication.AppendEntries{ClusterID: world.Members[1].Log.ClusterID, Prev: prev}
+	m := replication.AppendEntries{Prev: prev}
 	for i, term := range entries {
 		m.Term = terms[term]
 		at := node.Position{Index: prev.Index + uint64(i) + 1, Term: m.Term}
 		m.Entries = append(m.Entries, node.Entry{Position: at, Record: machine.AppendRequest(nil, machine.Request{Command: kv.Put("k", nil)})})
 	}
-	m.Last = prev.Index + uint64(len(entries))
+	m.LeaderLast = prev.Index + uint64(len(entries))
 	world.InFlight = nil
-	world.Arrive(node.Message{From: m.Term.Leader(), To: 2, Body: m})
+	world.Arrive(node.Message{From: m.Term.Leader(), To: 2, Body: m, Header: guard.AppendHeader{ClusterID: world.Members[1].Log.ClusterID}})
 	answer, _ := world.Take(2, m.Term.Leader(), false)
 	ack, _ := answer.Body.(replication.AppendEntriesReply)
 	return ack

@@ -28,7 +28,7 @@ func TestARejectedSnapshotDoesNotTakeTheSpaceOfTheNext(t *testing.T) {
 		}
 		n, err := store.Open(c, m, d)
 		require.NoError(t, err)
-		return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Catchup.Promote}, nil
+		return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: n.Catchup.Promote}, nil
 	}
 
 	for _, mishap := range []string{"none", "damaged", "new leader"} {

@@ -68,7 +68,7 @@ func TestAnEmptyNodeMakesNoSnapshot(t *testing.T) {
 	n1.Hold = true
 	w.Turn(n1, script.Fill(10, 100)...)
 	w.Turn(n1, script.Fill(10, 100)...)
-	w.Turn(n1, c.Replication.StepDown, func() { c.Replication.DiscardAfter(0) })
+	w.Turn(n1, c.Replication.StepDown, func() { c.Replication.TruncateAfter(0) })
 	play(t, w, "work n1")
 	require.Empty(t, n1.Work)
 }

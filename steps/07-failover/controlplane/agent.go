@@ -28,6 +28,7 @@ type Agent struct {
 
 	handoverDeadline time.Duration // 0 if no handover is under way
 	whenDone         []func()      // the callbacks of Retire
+	refusal          error         // see Refusal
 }
 
 // NewAgent makes the module. It obeys no order until notBefore.
@@ -42,7 +43,7 @@ func NewAgent(m *members.Members, c Config, notBefore time.Duration) *Agent {
 	}
 
 	if a.config.Mode == Confirmed { // otherwise a leader believes forever that it leads, as in step 05
-		m.Replication.Lease = 0
+		m.Replication.ConfirmReads = true
 	}
 	return a
 }
@@ -52,13 +53,16 @@ func NewAgent(m *members.Members, c Config, notBefore time.Duration) *Agent {
 func (a *Agent) Tick() {
 	a.advanceHandover()
 
-	a.Replication.Refuse = nil
+	a.refusal = nil
 	if a.handingOver() || a.mayBeReplaced() {
-		a.Replication.Refuse = replication.NotLeader(0) // clients had better ask the others
+		a.refusal = replication.NotLeader(0) // clients had better ask the others
 	}
 
 	a.report()
 }
+
+// Refusal returns an error while this server hands over, or may have been replaced.
+func (a *Agent) Refusal() error { return a.refusal }
 
 // mayBeReplaced reports whether this server has gone a whole timeout without a quorum following it.
 // Only in mode Confirmed does it care.

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/store"
@@ -47,10 +48,11 @@ func (w *watch) Handle(input any) {
 	switch in := m.Body.(type) {
 	case whoLeads:
 		if r.Leads && in.ClusterID != r.Log.ClusterID {
-			r.Send(m.From, replication.AppendEntries{Term: r.Term, ClusterID: r.Log.ClusterID})
+			r.Send(m.From, replication.AppendEntries{Term: r.Term})
 		}
 	case replication.AppendEntries:
-		if r.Log.ClusterID != "" && in.ClusterID != r.Log.ClusterID {
+		header, _ := m.Header.(guard.AppendHeader)
+		if r.Log.ClusterID != "" && header.ClusterID != r.Log.ClusterID {
 			w.stranger, w.strangerAt = m.From, r.Now
 		}
 	}
@@ -132,7 +134,7 @@ func (w *watch) diagnose() trouble {
 func (w *watch) twoClusters() (leader, outsider node.ID, met bool) {
 	r := w.node.Catchup.Replication
 	for _, f := range r.Followers {
-		if f.Foreign && r.Leads {
+		if w.node.Guard.Peer(f.ID).Foreign && r.Leads {
 			return r.Self, f.ID, true
 		}
 	}

@@ -22,7 +22,7 @@ func TestTheMembersAreWhatTheLogAddsUpTo(t *testing.T) {
 	for round := range 200 {
 		m.Replication.ObserveTerm(m.Replica.Term.Next(2))
 		tail = tail[:rng.IntN(len(tail)+1)]
-		m.Replication.DiscardAfter(committed + uint64(len(tail)))
+		m.Replication.TruncateAfter(committed + uint64(len(tail)))
 		for range rng.IntN(4) {
 			var record []byte
 			if rng.IntN(2) == 0 {

@@ -25,7 +25,7 @@ func begin(t *testing.T, nodes, absent int) *members.Members {
 		if begins {
 			first = n.Members
 		}
-		return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election().Promote}, nil
+		return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: n.Election().Promote}, nil
 	}})
 	require.NoError(t, w.StartAll())
 	for _, m := range w.Members[nodes-absent:] {

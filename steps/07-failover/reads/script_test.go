@@ -27,7 +27,7 @@ func open(m *script.Member, first bool) (*script.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election().Promote}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: n.Election().Promote}, nil
 }
 
 func isPace(m node.Message) bool {

@@ -49,7 +49,7 @@ func (w *skewed) open(m *script.Member, first bool) (*script.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election().Promote}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: n.Election().Promote}, nil
 }
 
 func (w *skewed) run(d time.Duration) {

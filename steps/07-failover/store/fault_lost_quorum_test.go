@@ -51,7 +51,7 @@ func (c *cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	n, err := store.Open(config, m, m.Disk)
 	require.NoError(c.t, err)
 	c.nodes[m.ID] = n
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard}, nil
 }
 
 // do carries out the lines of a script, and then lets five seconds pass.
@@ -169,7 +169,7 @@ func TestOldMembersNeitherJoinNorDisturbAForcedCluster(t *testing.T) {
 		c.requireServes("a", 2)
 		require.Equal(t, term, c.nodes[2].Term)
 		require.Len(t, c.nodes[2].Members.Voters(), 1)
-		require.Contains(t, c.nodes[2].Members.Replication.Alarm(), "the log on the disk of n1 has another cluster ID")
+		require.Contains(t, c.nodes[2].Guard.Alarm(), "the log on the disk of n1 has another cluster ID")
 		require.Equal(t, c.old, c.nodes[1].Log.ClusterID)
 	})
 }

@@ -167,7 +167,7 @@ func (g *group) open(m *script.Member, first bool) (*script.Node, error) {
 		return nil, err
 	}
 	g.nodes[m.ID] = n
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard}, nil
 }
 
 func (g *group) write(r machine.Request) {

@@ -35,10 +35,8 @@ func replacement(r node.Replacement) promotion.Replacement {
 // Voters returns a voter and its voting followers.
 func Voters(r *replication.Replication) []node.ID {
 	voters := []node.ID{r.Self}
-	for _, f := range r.Followers {
-		if r.Counts(f) {
-			voters = append(voters, f.ID)
-		}
+	for _, f := range r.VotingFollowers() {
+		voters = append(voters, f.ID)
 	}
 	return voters
 }

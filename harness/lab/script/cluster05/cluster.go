@@ -47,6 +47,6 @@ func newWorld(nodes, acks, batch int) *script.World {
 			return nil, err
 		}
 		n.Replication.Batch = cmp.Or(batch, n.Replication.Batch)
-		return &script.Node{Node: &n.Node, Replication: n.Replication, Promote: n.Replication.Promote}, nil
+		return &script.Node{Node: &n.Node, Replication: n.Replication, Guard: n.Guard, Promote: n.Replication.Promote}, nil
 	}})
 }

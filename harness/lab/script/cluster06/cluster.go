@@ -97,7 +97,7 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	}
 	p.Catchup, p.first = n.Catchup, n.Log.First()
 	w.parts[m.ID] = p
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Catchup.Promote}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: n.Catchup.Promote}, nil
 }
 
 // limitedDisk is full once its files have more than space bytes, unless space is 0.

@@ -112,7 +112,7 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	w.voters[m.ID] = newVoter(w, n, c.Timeout)
 	n.Modules = append(n.Modules, outgoing{w, n.Out, w.voters[m.ID]})
 	w.Nodes[m.ID], w.said[m.ID] = n, ""
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election().Promote}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: n.Election().Promote}, nil
 }
 
 // changed prints the members, if they are news to m.

@@ -69,7 +69,7 @@ func (w *planeCluster) open(m *script.Member, first bool) (*script.Node, error) 
 		return nil, err
 	}
 	w.nodes[m.ID] = n
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: func() error { return n.Elector.Transfer() }}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: func() error { return n.Elector.Transfer() }}, nil
 }
 
 func (w *planeCluster) status(m *script.Member) string {

@@ -134,7 +134,6 @@ func (w *world) foreign(f *Fault, owner node.ID) *memdisk.Disk {
 		w.fail("recovery", "no log can begin on an empty disk: %v", err)
 		return d
 	}
-	p.Replication.Hold = func(replication.Write) bool { return false } // nobody else will ever come
 	turn := func(in any) {
 		p.handle([]any{in})
 		if err := p.sync(); err != nil {
@@ -142,7 +141,8 @@ func (w *world) foreign(f *Fault, owner node.ID) *memdisk.Disk {
 		}
 	}
 	for n := range 1 + f.Draw%100 {
-		turn(replication.Write{Request: machine.Request{Command: kv.Put(fmt.Sprint("foreign", n), nil)}})
+		write := replication.Write{Request: machine.Request{Command: kv.Put(fmt.Sprint("foreign", n), nil)}}
+		turn(func() { p.Replication.Handle(write) }) // past the gate, which would wait for nodes that never come
 	}
 	turn(func() {
 		p.Owner = owner

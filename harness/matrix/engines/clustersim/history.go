@@ -25,7 +25,7 @@ func (w *world) sent(m node.Message) int {
 	if !w.detailed {
 		return -1
 	}
-	return w.event(history.Event{Kind: history.Message, Node: m.From.String(), To: m.To.String(), Text: script.Message(m.Body)})
+	return w.event(history.Event{Kind: history.Message, Node: m.From.String(), To: m.To.String(), Text: script.WithHeader(m)})
 }
 
 // place adds a node's position to a detailed history, if the position has changed.

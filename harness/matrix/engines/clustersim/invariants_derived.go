@@ -6,6 +6,7 @@ import (
 
 	"zeyrho/harness/matrix/audit"
 	"zeyrho/harness/rig/memdisk"
+	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 )
@@ -48,10 +49,11 @@ func (g *invariants) summaries(h *host) {
 	}
 }
 
-// refusal is a follower's answer that an Append does not fit its log.
+// refusal is a follower's answer that an AppendEntries does not fit its log.
 type refusal struct {
 	from node.ID
 	replication.AppendEntriesReply
+	guard.ReplyHeader
 }
 
 // refusals returns the refusals in a batch that are a follower's last word in it.
@@ -68,7 +70,7 @@ func refusals(batch []any) (last []refusal) {
 			}
 		}
 		if !a.Success {
-			last = append(last, refusal{m.From, a})
+			last = append(last, refusal{m.From, a, m.Header.(guard.ReplyHeader)})
 		}
 	}
 	return last
@@ -88,7 +90,7 @@ func (g *invariants) believes(h *host, refused []refusal) {
 			continue
 		}
 		for _, f := range p.Replication.Followers {
-			latest := f.ID == r.from && f.Disk == r.Disk && r.Sent >= f.Contact()
+			latest := f.ID == r.from && p.Guard.Peer(f.ID).Disk == r.Disk && r.Sent >= f.Contact()
 			if latest && f.MatchIndex > max(r.At.Index, r.Last.Index) {
 				g.fail("count only what a follower has", "%v believes that %v has the log up to %d, but has just been told that it ends at %v", h.id, f.ID, f.MatchIndex, r.Last)
 			}

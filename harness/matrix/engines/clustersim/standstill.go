@@ -61,7 +61,7 @@ func (h *host) describe() describe.Node {
 	}
 
 	n.Last, n.Committed, n.Applied = p.Log.Last().Index, p.CommitIndex, p.LastApplied
-	n.Pending, n.Alarm = r.Pending(), r.Alarm()
+	n.Pending, n.Alarm = r.Pending(), h.process.Guard.Alarm()
 	if r.Leader() != 0 {
 		n.Leader, n.Behind = h.w.name+r.Leader().String(), r.ReadResult(nil).Behind
 	}

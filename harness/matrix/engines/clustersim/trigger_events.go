@@ -49,30 +49,32 @@ func (w *world) observeSend(m node.Message) (taken bool) {
 	if !w.watching() {
 		return false
 	}
-	return w.observe(occurrence{event: sends + kindOf(m.Body), self: w.all[m.From-1], peer: w.all[m.To-1], message: new(m)})
+	return w.observe(occurrence{event: sends + kindOf(m), self: w.all[m.From-1], peer: w.all[m.To-1], message: new(m)})
 }
 
 func (w *world) observeReceive(m node.Message) {
 	if w.watching() {
-		w.observe(occurrence{event: receives + kindOf(m.Body), self: w.all[m.To-1], peer: w.all[m.From-1]})
+		w.observe(occurrence{event: receives + kindOf(m), self: w.all[m.To-1], peer: w.all[m.From-1]})
 	}
 }
 
 // kindOf names a message by its type, and by the flags and lists that are set in it:
 // "AppendEntriesReply (Success)", "AppendEntries (Entries)". So a rare answer is an event of its own, however common its type is.
-func kindOf(body any) string {
-	v := reflect.ValueOf(body)
-	if v.Kind() != reflect.Struct {
-		return v.Type().Name()
+func kindOf(m node.Message) string {
+	name := reflect.TypeOf(m.Body).Name()
+	set := setFields(reflect.ValueOf(m.Body), nil)
+	set = setFields(reflect.ValueOf(m.Header), set)
+	if len(set) > 0 {
+		return name + " (" + strings.Join(set, ", ") + ")"
 	}
-	if set := setFields(v, nil); len(set) > 0 {
-		return v.Type().Name() + " (" + strings.Join(set, ", ") + ")"
-	}
-	return v.Type().Name()
+	return name
 }
 
 // setFields appends the names of v's true flags and non-empty lists to set.
 func setFields(v reflect.Value, set []string) []string {
+	if v.Kind() != reflect.Struct {
+		return set
+	}
 	for i := range v.NumField() {
 		switch f := v.Field(i); {
 		case f.Type() == reflect.TypeFor[node.Replacements](): // once there are any, every message has them

@@ -115,7 +115,7 @@ func TestTheFieldsThatMustBeIdleExist(t *testing.T) {
 		p.Column = column
 		w := newWorld(&p, false)
 		w.hosts[0].start(true)
-		for _, m := range w.hosts[0].process.Modules {
+		for _, m := range w.hosts[0].modules() {
 			v := reflect.ValueOf(m).Elem()
 			modules[v.Type().String()] = v
 		}

@@ -21,6 +21,7 @@ import (
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/api"
+	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/05-replication/transport"
@@ -173,7 +174,7 @@ func (h *host) connect(alive context.Context, loop *node.Loop) *transport.Transp
 	}
 	t := transport.New(alive, transport.Config{
 		Cluster: h.group, Self: h.id, URL: h.url(), Address: h.peerAddress(),
-		Kinds:   slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, pace.Kinds, reads.Kinds, controlplane.Kinds),
+		Kinds:   slices.Concat(replication.Kinds, guard.Kinds, catchup.Kinds, election.Kinds, pace.Kinds, reads.Kinds, controlplane.Kinds),
 		Receive: loop.Tell,
 		Log:     slog.New(slog.DiscardHandler),
 		Dial: func(kind, address string, _ time.Duration) (net.Conn, error) {

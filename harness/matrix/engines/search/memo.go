@@ -141,7 +141,7 @@ func (m *memo) step(n int32, in input) outcome {
 
 // number returns the number of a message. Messages with the same content share a number.
 func (m *memo) number(msg node.Message) int32 {
-	text, err := cbor.Marshal(msg.Body)
+	text, err := cbor.Marshal([]any{msg.Body, msg.Header})
 	if err != nil {
 		panic(err) // numbers and strings can always be encoded
 	}

@@ -57,7 +57,7 @@ func (w *World) open(m *script.Member, first bool) (*script.Node, error) {
 	if n.Failover != nil {
 		s.election = n.Failover.Election()
 	}
-	return &script.Node{Node: n.Node, Replication: n.Replication, Promote: s.explained(n.Promote)}, nil
+	return &script.Node{Node: n.Node, Replication: n.Replication, Guard: n.Guard, Promote: s.explained(n.Promote)}, nil
 }
 
 // explained wraps promote, so that the narrative says why the node neither leads nor becomes a candidate.

@@ -38,7 +38,7 @@ func (s *server) reaches(o *server) bool { return o.runs() && !s.w.cuts[link(s.I
 func (s *server) reachesQuorum() bool {
 	disks, reached := 1, 1
 	for _, f := range s.Replication.Followers {
-		if f.Disk != 0 && !s.Replication.Counts(f) { // a new leader has yet to learn its followers' disks
+		if s.Guard.Peer(f.ID).Disk != 0 && !s.Replication.IsVoter(f.ID) { // a new leader has yet to learn its followers' disks
 			continue
 		}
 		disks++

@@ -1,33 +1,34 @@
-// Package lease answers: for how long may a leader answer reads without asking its followers?
+// Package lease lets a leader answer reads without asking its followers, for as long as a quorum has
+// promised to elect nobody else.
 //
-// For as long as a quorum has promised to elect nobody else. The leader's own flags cannot tell it
-// that. Say n1 has a lease of 9 s, and n2 and n3 are restarted with an election timeout of 500 ms.
+// The leader's own flags cannot tell it how long that is.
+// Say n1 has a lease of 9 s, and n2 and n3 are restarted with an election timeout of 500 ms.
 // They may now replace n1 within a second. So there are three rules:
 //
 //  1. A follower grants a lease whenever it accepts an AppendEntries: its own lease, which is shorter than
 //     its own election timeout. A node without a lease grants none.
 //  2. A leader relies only on what a quorum has granted, and never on more than its own lease.
-//  3. A grant survives a restart. Before a node grants anything, it writes down its lease plus an
+//  3. A grant survives a restart. Before a node grants anything, it persists its lease plus an
 //     allowance for drift: see node.HardState.LeaseBound. After a restart it helps no new leader for
 //     that long, whatever its flags say now.
 //
 // Leases are off by default, and all their rules are here. The other packages only carry numbers for
-// this one: step 05 sends the grant in an AppendEntriesReply and answers reads while the lease lasts, and an election
-// or a control plane's agent waits until BoundUntil.
+// this one: the grant travels in a guard.ReplyHeader, a leader skips the confirmation of reads until
+// LeaseEnd, and an election or a control plane's agent waits until BoundUntil.
 package lease
 
 import (
-	"slices"
 	"time"
 
+	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/members"
 )
 
-// Lease is the module. It must tick after the members have changed, and before replication answers
-// reads.
+// Lease is the module. It belongs inside the guard, and must tick before replication answers reads.
 type Lease struct {
+	members     *members.Members
 	replication *replication.Replication
 	length      time.Duration // this node's lease; 0 means none
 
@@ -38,8 +39,10 @@ type Lease struct {
 }
 
 // New makes the module. Unless length is 0, it must be shorter than the election timeout.
-func New(r *replication.Replication, length, timeout time.Duration) *Lease {
+func New(m *members.Members, length, timeout time.Duration) *Lease {
+	r := m.Replication
 	l := &Lease{
+		members:     m,
 		replication: r,
 		length:      length,
 		bound:       length + allowedDrift(length, timeout),
@@ -47,8 +50,7 @@ func New(r *replication.Replication, length, timeout time.Duration) *Lease {
 		granted:     map[members.Voter]time.Duration{},
 	}
 
-	r.LeaseBound = max(r.LeaseBound, l.bound) // the first turn syncs it before any AppendEntriesReply leaves
-	r.Grant = length
+	r.LeaseBound = max(r.LeaseBound, l.bound) // the first turn syncs it before any grant leaves
 	return l
 }
 
@@ -68,13 +70,14 @@ func allowedDrift(length, timeout time.Duration) time.Duration {
 // an earlier process, whose clock showed another time.
 func (l *Lease) Handle(input any) {
 	m, _ := input.(node.Message)
-	ack, isAck := m.Body.(replication.AppendEntriesReply)
-	if !isAck || !ack.Success || ack.Lease == 0 || ack.Term != l.replication.Term {
+	reply, _ := m.Body.(replication.AppendEntriesReply)
+	header, _ := m.Header.(guard.ReplyHeader)
+	if !reply.Success || header.Lease == 0 || reply.Term != l.replication.Term {
 		return
 	}
 
-	follower := members.Voter{ID: m.From, Disk: ack.Disk}
-	end := ack.Sent + min(ack.Lease, l.length)
+	follower := members.Voter{ID: m.From, Disk: header.Disk}
+	end := reply.Sent + min(header.Lease, l.length)
 	l.granted[follower] = max(l.granted[follower], end)
 }
 
@@ -88,26 +91,24 @@ func (l *Lease) Tick() {
 	switch {
 	case !r.Leads:
 		clear(l.granted)
+		l.grant()
 	case l.length > 0:
-		r.Lease = max(0, l.end()-r.FollowedAt())
+		r.LeaseEnd = r.QuorumTime(r.Now+l.length, l.grantedBy)
 	}
 }
 
-// end returns the latest moment that the grants of a quorum cover, counting the leader.
-func (l *Lease) end() time.Duration {
-	r := l.replication
-
-	ends := []time.Duration{r.Now + l.length} // one per voter
-	for _, f := range r.Followers {
-		if r.Counts(f) {
-			ends = append(ends, l.granted[members.Voter{ID: f.ID, Disk: f.Disk}])
+// grant adds this node's lease to the replies that are about to leave.
+func (l *Lease) grant() {
+	out := l.replication.Out.Messages
+	for i, m := range out {
+		if header, isReply := m.Header.(guard.ReplyHeader); isReply && l.length > 0 {
+			header.Lease = l.length
+			out[i].Header = header
 		}
 	}
+}
 
-	quorum := r.Quorum(len(ends))
-	if quorum > len(ends) {
-		return 0
-	}
-	slices.Sort(ends)
-	return ends[len(ends)-quorum]
+// grantedBy returns when the grant of a follower ends.
+func (l *Lease) grantedBy(f *replication.Follower) time.Duration {
+	return l.granted[l.members.AsVoter(f)]
 }

@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/controlplane"
@@ -50,7 +51,7 @@ func (w *cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard}, nil
 }
 
 func (w *cluster) run(d time.Duration) {
@@ -185,10 +186,12 @@ func TestAGrantBindsANodeThatIsRestartedUnderAControlPlane(t *testing.T) {
 func TestAGrantIsForOneTerm(t *testing.T) {
 	w := newCluster(t, long, none, none)
 	n1, n2 := w.Members[0], w.Members[1]
-	ack := n2.Replication.Ack(w.Now, true, n2.Log.Last())
-	ack.Lease = long.Lease
-	ack.Term = 0
+	w.Pass(50 * time.Millisecond)
+	heartbeat, _ := w.Take(1, 2, false)
+	leader := heartbeat.Header.(guard.AppendHeader).Process
+	reply := replication.AppendEntriesReply{Term: 0, Success: true, At: n2.Log.Last(), Sent: w.Now}
+	header := guard.ReplyHeader{ClusterID: n2.Log.ClusterID, Disk: n2.Replica.Disk, Echo: leader, Lease: long.Lease}
 
-	w.Turn(n1, node.Message{From: 2, To: 1, Body: ack})
+	w.Turn(n1, node.Message{From: 2, To: 1, Body: reply, Header: header})
 	require.Zero(t, w.cutLeader())
 }

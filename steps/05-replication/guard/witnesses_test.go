@@ -1,7 +1,6 @@
-package replication_test
+package guard_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -9,15 +8,6 @@ import (
 
 	"zeyrho/harness/lab/script"
 )
-
-// typeAll carries out the lines, which are separated by commas, and lets the nodes settle after each.
-func typeAll(t *testing.T, w *script.World, lines string) {
-	t.Helper()
-	for line := range strings.SplitSeq(lines, ", ") {
-		require.NoError(t, w.Do(script.Line{Words: strings.Fields(line)}), line)
-		w.Settle()
-	}
-}
 
 func TestAWipedNodeDoesNotHelpAReplacedLeader(t *testing.T) {
 	for nodes, moves := range map[int]string{
@@ -31,7 +21,7 @@ func TestAWipedNodeDoesNotHelpAReplacedLeader(t *testing.T) {
 		require.Zero(t, n1.CommitIndex)
 		require.Zero(t, n1.Replication.FollowedAt())
 		require.True(t, wiped.Torn)
-		require.Contains(t, n1.Replication.Alarm(), "may have forgotten that this leader was replaced")
+		require.Contains(t, n1.Guard.Alarm(), "may have forgotten that this leader was replaced")
 	}
 }
 
@@ -57,6 +47,6 @@ func TestANewDiskCountsOnceItHasWitnesses(t *testing.T) {
 		w.Settle()
 		require.Zero(t, n1.Replication.Pending())
 		require.False(t, n2.Torn)
-		require.Empty(t, n1.Replication.Alarm())
+		require.Empty(t, n1.Guard.Alarm())
 	}
 }

@@ -1,32 +1,13 @@
-package replication_test
+package guard_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/node"
 )
-
-// startOn restarts m on a disk.
-func startOn(t *testing.T, w *script.World, m *script.Member, d *script.Memory) {
-	t.Helper()
-	if m.Node != nil {
-		w.Stop(m, script.Kept)
-	}
-	m.Disk = d
-	require.NoError(t, w.Start(m, false))
-}
-
-// let lets a second pass, and messages arrive.
-func let(w *script.World) {
-	for range 20 {
-		w.Pass(50 * time.Millisecond)
-		w.Settle()
-	}
-}
 
 func TestARestoredNodeDoesNotHelpAReplacedLeaderToCommit(t *testing.T) {
 	w := started(t, 3, 2)

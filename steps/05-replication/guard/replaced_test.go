@@ -1,11 +1,13 @@
-package replication_test
+package guard_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
+	"zeyrho/steps/05-replication/node"
 )
 
 // replaced returns a cluster in which n2 has caught up on a new disk, and the old disk of n2.
@@ -71,4 +73,43 @@ func TestANewDiskThatIsPromotedRecordsItself(t *testing.T) {
 
 	typeAll(t, w, "promote n2, pass 1s")
 	require.Equal(t, n2.Replica.Disk, n3.Replacements.Of(2).Disk)
+}
+
+// Entries on a disk that was replaced no longer count, whatever its node said.
+func TestAnEmptyDiskTakesBackWhatWasAcknowledged(t *testing.T) {
+	w := started(t, 3, 2)
+	n1, n2 := w.Members[0], w.Members[1]
+	w.Cuts = [][2]node.ID{{1, 3}}
+	w.Settle()
+	require.EqualValues(t, 2, n1.Replication.Followers[0].MatchIndex)
+	w.Stop(n2, script.Lost)
+	n2.Disk = script.NewMemory()
+	require.NoError(t, w.Start(n2, false))
+	w.Arrive(nextHeartbeat(t, w))
+	w.Arrive(take(t, w, 2, 1))
+	require.Zero(t, n1.Replication.Followers[0].MatchIndex)
+}
+
+// A leader that is restarted goes on in the same term. If its clock was set back, an answer to its
+// previous process seems to come from the future.
+func TestAnAnswerFromTheFutureDoesNotHideANewDisk(t *testing.T) {
+	w := started(t, 3, 2)
+	n1, n2 := w.Members[0], w.Members[1]
+	before := w.Now
+	w.Pass(time.Hour)
+	w.Arrive(take(t, w, 1, 2))
+	late := take(t, w, 2, 1)
+
+	w.InFlight = nil
+	for _, m := range w.Members {
+		w.Stop(m, script.Kept)
+	}
+	w.Now = before
+	n2.Disk = script.NewMemory()
+	for _, m := range w.Members {
+		require.NoError(t, w.Start(m, false))
+	}
+	w.Arrive(late)
+	w.Settle()
+	require.Equal(t, n1.Log.Last(), n2.Log.Last())
 }

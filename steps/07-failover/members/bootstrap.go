@@ -19,8 +19,8 @@ import (
 // maxHold is how long a write may be held before its client is told to retry.
 const maxHold = 4 * lately
 
-// young is what a leader remembers while it holds back a cluster's first writes.
-type young struct {
+// bootstrap is what a leader remembers while it holds back a cluster's first writes.
+type bootstrap struct {
 	held  []heldWrite   // oldest first
 	since time.Duration // when the wait for silent members began; 0 until a write has arrived
 }
@@ -30,21 +30,17 @@ type heldWrite struct {
 	came time.Duration
 }
 
-// hold keeps w for later if the cluster is too young for it, and reports whether it did.
-func (m *Members) hold(w replication.Write) bool {
-	if !m.tooYoung() {
-		return false
+// hold keeps w until the cluster is ready for it.
+func (m *Members) hold(w replication.Write) {
+	if m.bootstrap.since == 0 {
+		m.bootstrap.since = m.Replica.Now
 	}
-	if m.young.since == 0 {
-		m.young.since = m.Replica.Now
-	}
-	m.young.held = append(m.young.held, heldWrite{w, m.Replica.Now})
-	return true
+	m.bootstrap.held = append(m.bootstrap.held, heldWrite{w, m.Replica.Now})
 }
 
-// tooYoung reports whether this node leads an empty store, and a first member may be about to
+// isBootstrapping reports whether this node leads an empty store, and a first member may be about to
 // become a voter.
-func (m *Members) tooYoung() bool {
+func (m *Members) isBootstrapping() bool {
 	empty := m.Replica.Machine == nil || m.Replica.Machine.Len()+m.Replica.Machine.Sessions() == 0
 	if !m.Replica.Leads || !empty {
 		return false
@@ -52,9 +48,9 @@ func (m *Members) tooYoung() bool {
 
 	missing := m.Missing()
 	for _, f := range m.Replication.Followers {
-		justAsked := m.young.since == 0 || m.Replica.Now-m.young.since < lately
+		justAsked := m.bootstrap.since == 0 || m.Replica.Now-m.bootstrap.since < lately
 		expected := justAsked || m.heardWithin(f, lately)
-		if slices.Contains(missing, f.ID) && expected && !f.Full {
+		if slices.Contains(missing, f.ID) && expected && !m.Guard.Peer(f.ID).Full {
 			return true
 		}
 	}
@@ -63,31 +59,30 @@ func (m *Members) tooYoung() bool {
 
 // release passes on the held writes once the cluster is ready for them, and refuses those that have
 // waited too long.
-func (m *Members) release() {
-	y := &m.young
-	if y.since != 0 && !m.inOwnTerm(m.Replica.CommitIndex) {
-		y.since = m.Replica.Now // without a quorum there is nothing to go on with
+func (m *Members) release(to node.Module) {
+	b := &m.bootstrap
+	if b.since != 0 && !m.inOwnTerm(m.Replica.CommitIndex) {
+		b.since = m.Replica.Now // without a quorum there is nothing to go on with
 	}
 
-	for len(y.held) > 0 {
-		w := y.held[0]
+	for len(b.held) > 0 {
+		w := b.held[0]
 		switch {
-		case !m.tooYoung():
-			m.Replication.Handle(w.Write)
+		case !m.isBootstrapping():
+			to.Handle(w.Write)
 		case m.Replica.Now-w.came > maxHold:
 			m.refuse(w.Write, fmt.Errorf("%w: the new cluster is waiting for %v", replication.ErrNotYet, m.Missing()))
 		default:
 			return
 		}
-		y.held = y.held[1:]
+		b.held = b.held[1:]
 	}
-	y.held = nil
+	b.held = nil
 }
 
 // refuse answers w with an error.
 func (m *Members) refuse(w replication.Write, err error) {
-	reply := func() { w.Reply(replication.Result{Err: err}) }
-	m.Replication.Out.Replies = append(m.Replication.Out.Replies, reply)
+	m.Replication.Answer(w, replication.Result{Err: err})
 }
 
 // Missing returns the first members that are not voters, though they are meant to be.
@@ -124,7 +119,7 @@ func (m *Members) QuorumWarning() string {
 		loss = fmt.Sprintf("more than %d of its nodes", n)
 	}
 	for _, f := range m.Replication.Followers {
-		stuck := f.Full || !m.heardWithin(f, lately)
+		stuck := m.Guard.Peer(f.ID).Full || !m.heardWithin(f, lately)
 		if stuck && slices.Contains(missing, f.ID) {
 			return fmt.Sprintf("this cluster cannot lose %s, because %v is not a voter yet: start it and let it catch up, or replace it", loss, f.ID)
 		}

@@ -1,0 +1,107 @@
+package guard
+
+import (
+	"reflect"
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+)
+
+// AppendHeader is the node.Message.Header of an AppendEntries.
+type AppendHeader struct {
+	ClusterID    string
+	PrevSum      uint32            // a checksum of the record at Prev; 0 means none
+	Process      uint64            // changes whenever the leader restarts
+	Echo         uint64            // the Process of the follower's latest reply
+	Replacements node.Replacements `cbor:",omitzero"`
+}
+
+// ReplyHeader is the node.Message.Header of an AppendEntriesReply.
+type ReplyHeader struct {
+	ClusterID    string            // the cluster whose log is on the follower's disk; "" if the disk is empty
+	Disk         uint64            // the number of that disk
+	Full         bool              // whether it is full
+	Last         node.Position     // the end of the follower's log
+	Differs      bool              // whether the leader has given one of its positions to a second record
+	Forgetful    bool              // whether the follower may have forgotten a fence
+	Process      uint64            // changes whenever the follower restarts
+	Echo         uint64            // the Process of the AppendEntries
+	Replacements node.Replacements `cbor:",omitzero"`
+
+	Lease time.Duration `cbor:",omitzero"` // step 07: how long after Sent the leader may rely on this reply
+}
+
+// Kinds lists the types of the headers.
+var Kinds = []reflect.Type{reflect.TypeFor[AppendHeader](), reflect.TypeFor[ReplyHeader]()}
+
+// addHeaders adds a header to each of replication's messages in the outbox that has none yet.
+func (g *Guard) addHeaders() {
+	out := g.Replication.Out.Messages
+	for i, m := range out {
+		if m.Header != nil {
+			continue
+		}
+		switch body := m.Body.(type) {
+		case replication.AppendEntries:
+			out[i].Header = g.appendHeader(m.To, body)
+		case replication.AppendEntriesReply: // step 06 acknowledges a snapshot
+			out[i].Header = g.replyHeader(0)
+		}
+	}
+}
+
+func (g *Guard) appendHeader(to node.ID, m replication.AppendEntries) AppendHeader {
+	return AppendHeader{
+		ClusterID:    g.replica.Log.ClusterID,
+		PrevSum:      g.prevSum(m),
+		Process:      g.process,
+		Echo:         g.processes[to],
+		Replacements: g.replica.Replacements,
+	}
+}
+
+// replyHeader returns the header for a reply to the leader's process echo.
+func (g *Guard) replyHeader(echo uint64) ReplyHeader {
+	return ReplyHeader{
+		ClusterID:    g.replica.Log.ClusterID,
+		Disk:         g.replica.Disk,
+		Full:         g.full,
+		Last:         g.replica.Log.Last(),
+		Forgetful:    g.mayHaveForgottenFence(),
+		Process:      g.process,
+		Echo:         echo,
+		Replacements: g.replica.Replacements,
+	}
+}
+
+// processNumber tells a process that starts now, with a log up to last, from the earlier ones of its node: they had
+// another disk or another log, or started at another time. It is never 0, which a leader echoes until it has heard a number.
+func processNumber(r *node.Replica, last uint64) uint64 {
+	return (r.Disk + last + uint64(r.Now)) | 1<<63
+}
+
+// mayPredateProcess reports whether an AppendEntries may have been sent before this process started.
+//
+// It may have been meant for an earlier process, even one with another disk. Say a heartbeat with
+// LeaderLast = 2 is delayed, while n2 acknowledges entries 3 to 5 and is then wiped. If n2 believed that
+// heartbeat, it would think that it had caught up at entry 2.
+//
+// So each reply has the number of its process, and each AppendEntries echoes the number that the leader last
+// heard. A process that finds its own there knows that the message was sent after it had started.
+func (g *Guard) mayPredateProcess(h AppendHeader) bool {
+	return h.Echo != g.process
+}
+
+// mayPredateRestart reports whether the time in a reply may have been read before this process started.
+//
+// A reply repeats the time of its AppendEntries, and so tells a leader when it was still followed. But a
+// clock can be set back across a restart. Say n1 sends a heartbeat at 10:05 and restarts. Its clock now shows
+// 10:00, and it leads again. The reply of n2 is delayed, and arrives when that clock shows 10:05 once more. n1
+// would believe that n2 has just followed it, although n2 may have fenced it minutes ago.
+//
+// So each AppendEntries has the number of its process too, and the reply echoes it. A time counts only for the
+// process that read it, and only in the term in which it was read.
+func (g *Guard) mayPredateRestart(a reply) bool {
+	return a.Echo != g.process
+}
