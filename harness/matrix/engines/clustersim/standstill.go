@@ -61,15 +61,15 @@ func (h *host) describe() describe.Node {
 	}
 
 	n.Last, n.Committed, n.Applied = p.Log.Last().Index, p.CommitIndex, p.LastApplied
-	n.Pending, n.Alarm = r.Pending(), h.process.Guard.Alarm()
+	n.Pending, n.Alarm = r.Pending(), p.Guard.Alarm()
 	if r.Leader() != 0 {
 		n.Leader, n.Behind = h.w.name+r.Leader().String(), r.ReadResult(nil).Behind
 	}
 	if f := p.Failover; f != nil && f.Election() != nil && f.Election().CandidateTerm() != 0 {
 		n.Role, n.Term = "candidate", f.Election().CandidateTerm().String()
 	}
-	if p.Leads && r.Refuse != nil {
-		n.Alarm = fmt.Sprint("it refuses all writes: ", r.Refuse)
+	if f := p.Failover; f != nil && p.Leads && f.Elector.Refusal() != nil {
+		n.Alarm = fmt.Sprint("it refuses all writes: ", f.Elector.Refusal())
 	}
 	return n
 }
