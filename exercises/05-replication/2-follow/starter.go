@@ -8,7 +8,7 @@ import "zeyrho/steps/05-replication/node"
 // agree or, with false, the last at which they might.
 //
 // EXERCISE 5.2: between the two marks, this version makes its log look like the message.
-func (r *Replication) appendEntries(m AppendEntries) (ok bool, at node.Position) {
+func (r *Replication) appendEntries(m AppendEntries) (success bool, at node.Position) {
 	// ---- from here on
 	if r.Log.Last().Index < m.Prev.Index {
 		return false, r.Log.Last()
@@ -22,6 +22,6 @@ func (r *Replication) appendEntries(m AppendEntries) (ok bool, at node.Position)
 	at = r.Log.Last()
 	// ---- up to here
 
-	r.Commit(min(m.CommitIndex, at.Index))
+	r.Commit(min(m.LeaderCommit, at.Index))
 	return true, at
 }

@@ -4,15 +4,15 @@ package replication
 
 // So far, this follower refuses everything.
 
-// following is what a node remembers about the leader of its term. StepDown forgets it.
-type following struct{}
+// followerState is what a node remembers about the leader of its term, in r.following. StepDown forgets it.
+type followerState struct{}
 
-// receiveAppend adds the entries that fit to the log and answers the leader.
-func (r *Replication) receiveAppend(m AppendEntries) AppendEntriesReply {
-	return r.refuse(m)
+// handleAppendEntries adds the entries that fit to the log and answers the leader.
+func (r *Replication) handleAppendEntries(m AppendEntries) AppendEntriesReply {
+	return AppendEntriesReply{Term: r.Term, Success: false}
 }
 
-// TruncateAfter removes the entries after last. If any of them were committed, r.lost must say so.
+// TruncateAfter removes the entries after last. If any of them were applied, the state machine is rebuilt.
 func (r *Replication) TruncateAfter(last uint64) {
 	r.Rewind(last)
 }

@@ -13,14 +13,13 @@ import (
 // Follower is what a leader knows about another node. Add whatever you have to remember.
 type Follower struct {
 	ID         node.ID
-	MatchIndex uint64 // its disk has the leader's log up to this index
-	Disk       uint64 // the number of that disk; 0 until it has answered
-	Full       bool   // whether that disk is full
-	Foreign    bool   // whether that disk holds the log of another cluster
+	NextIndex  uint64 // the index of the next entry to send it
+	MatchIndex uint64 // it has persisted the leader's log up to this index
+	Paused     bool   // whether it must get only heartbeats; package guard sets this
 }
 
-// leading is what a node remembers about its own term.
-type leading struct{}
+// leaderState is what a node remembers about its own term, in r.leading.
+type leaderState struct{}
 
 const heartbeat = 50 * time.Millisecond // the longest silence of a leader
 
@@ -38,25 +37,21 @@ func (r *Replication) SetFollowers(ids []node.ID) {
 }
 
 // BecomeLeader makes this node the leader of a term, which must be one of its own. A new leader
-// knows nothing about its followers yet. It begins with an entry, even if first is empty.
-func (r *Replication) BecomeLeader(term node.Term, first []byte) {
+// knows nothing about its followers yet. It begins with an entry, even if record is empty.
+func (r *Replication) BecomeLeader(term node.Term, record []byte) {
 	r.ObserveTerm(term)
 	r.Leads = true
-	r.Torn = false
-	r.Log.Append(r.Term, first)
+	r.Log.Append(r.Term, record)
 }
 
 // sendEntries sends every follower the entries it lacks, or a heartbeat. It is called in every turn of a
 // leader.
 func (r *Replication) sendEntries() {}
 
-// receiveAck learns from an answer what a follower has.
-func (r *Replication) receiveAck(from node.ID, a AppendEntriesReply) {}
+// handleAppendEntriesReply learns from a reply what a follower has.
+func (r *Replication) handleAppendEntriesReply(from node.ID, reply AppendEntriesReply) {}
 
 // advanceCommitIndex commits the entries that a quorum has. It is called in every turn of a leader.
 func (r *Replication) advanceCommitIndex() {
 	r.Commit(r.Log.Last().Index)
 }
-
-// FollowedAt returns the latest moment at which a quorum still followed this leader.
-func (r *Replication) FollowedAt() time.Duration { return r.Now }

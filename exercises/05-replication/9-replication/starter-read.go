@@ -4,8 +4,8 @@ package replication
 
 // So far, this node answers at once, with whatever it has.
 
-// reading is what a node must know about itself so that reads never see time run backwards.
-type reading struct{}
+// readState is what a node must know about itself so that reads never see time run backwards, in r.reading.
+type readState struct{}
 
 // answerReads answers the reads that can be answered now. The others wait. It is called at the end
 // of every turn.

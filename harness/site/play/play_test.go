@@ -18,15 +18,15 @@ const fencing = `
 story: 05 fencing
 frames:
   - move: "deliver #2"
-    function: replication.Replication.receiveAppend
+    function: replication.Replication.handleAppendEntries
     line: "fromLeader :="
     headline: n2 hears from n1.
     ask: Well?
 without:
-  - {move: "deliver #2", function: replication.Replication.receiveAppend, headline: It gives way.}
+  - {move: "deliver #2", function: replication.Replication.handleAppendEntries, headline: It gives way.}
 with:
   - move: "deliver #2"
-    function: replication.Replication.receiveAppend
+    function: replication.Replication.handleAppendEntries
     line: "fromLeader :="
     headline: It refuses.
 ending: That is fencing.
@@ -65,7 +65,7 @@ func TestAFunctionIsListedOnceAndThenOnlyAroundItsMark(t *testing.T) {
 	s, err := still(t, "", "")
 	require.NoError(t, err)
 	text := strings.Join(s.Markdown, "\n")
-	assert.Equal(t, 3, strings.Count(text, "func (r *Replication) receiveAppend("), "every frame says where it is")
+	assert.Equal(t, 3, strings.Count(text, "func (r *Replication) handleAppendEntries("), "every frame says where it is")
 	assert.Equal(t, 3, strings.Count(text, "r.ObserveTerm(m.Term)"), "the line above the mark")
 	assert.Equal(t, 1, strings.Count(text, "r.appendEntries("), "a line far from the mark")
 }
@@ -85,7 +85,7 @@ func TestAPlayThatTheRunDoesNotBearOutIsRefused(t *testing.T) {
 		{`line: "fromLeader :="`, "line: return", "must be in one line"},
 		{`"deliver #2"`, "deliver", "2 moves begin with"},
 		{"ask: Well?", "ask: Well?\n    picture: move", "differs before the question"},
-		{"function: replication.Replication.receiveAppend, ", "", "no frame without the rule shows it struck out"},
+		{"function: replication.Replication.handleAppendEntries, ", "", "no frame without the rule shows it struck out"},
 	} {
 		_, err := still(t, c.old, c.fresh)
 		assert.ErrorContains(t, err, c.want)

@@ -2,24 +2,32 @@
 
 package replication
 
-// advanceCommitIndex tries each disk's last index and counts the disks that have got at least that far.
 func (r *Replication) advanceCommitIndex() {
-	var disks []uint64
-	for _, f := range r.Followers {
-		if r.Counts(f) {
-			disks = append(disks, f.MatchIndex)
-		}
+	followers := r.VotingFollowers()
+	index := quorumIndex(r.Log.Last().Index, followers, r.Quorum(len(followers)+1))
+	if r.Log.At(index).Term == r.Term {
+		r.Commit(index)
 	}
-	disks = append(disks, r.Log.Last().Index)
-	for _, index := range disks {
+}
+
+// quorumIndex tries each log's last index, and counts the logs that have got at least that far.
+func quorumIndex(own uint64, followers []*Follower, quorum int) uint64 {
+	indexes := []uint64{own}
+	for _, f := range followers {
+		indexes = append(indexes, f.MatchIndex)
+	}
+
+	var best uint64
+	for _, index := range indexes {
 		have := 0
-		for _, other := range disks {
+		for _, other := range indexes {
 			if other >= index {
 				have++
 			}
 		}
-		if have >= r.Quorum(len(disks)) && r.Log.At(index).Term == r.Term {
-			r.Commit(index)
+		if have >= quorum {
+			best = max(best, index)
 		}
 	}
+	return best
 }

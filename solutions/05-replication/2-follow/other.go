@@ -4,7 +4,7 @@ package replication
 
 import "zeyrho/steps/05-replication/node"
 
-func (r *Replication) appendEntries(m AppendEntries) (ok bool, at node.Position) {
+func (r *Replication) appendEntries(m AppendEntries) (success bool, at node.Position) {
 	if !r.Log.Has(m.Prev) {
 		return false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Term: m.Prev.Term})
 	}
@@ -24,6 +24,6 @@ func (r *Replication) appendEntries(m AppendEntries) (ok bool, at node.Position)
 	}
 
 	at = r.Log.At(m.Prev.Index + uint64(len(m.Entries)))
-	r.Commit(min(m.CommitIndex, at.Index))
+	r.Commit(min(m.LeaderCommit, at.Index))
 	return true, at
 }

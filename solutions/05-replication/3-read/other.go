@@ -13,7 +13,7 @@ func (r *Replication) mayRead(q Read) error {
 		}
 		ready = r.current() && r.ledAt(q.Arrived)
 	case Stale:
-		ready = r.caughtUp && r.LastApplied == r.CommitIndex
+		ready = r.reading.caughtUp && r.LastApplied == r.CommitIndex
 	case Session:
 		has := r.Log.Has(q.Seen)
 		if last := r.Log.Last(); r.current() && !has && last.Term > q.Seen.Term {

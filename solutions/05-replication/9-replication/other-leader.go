@@ -3,7 +3,6 @@
 package replication
 
 import (
-	"slices"
 	"time"
 
 	"zeyrho/steps/05-replication/node"
@@ -13,10 +12,9 @@ import (
 // not acknowledged yet, oldest first.
 type Follower struct {
 	ID         node.ID
-	MatchIndex uint64 // its disk has the leader's log up to this index
-	Disk       uint64 // the number of that disk; 0 until it has answered
-	Full       bool   // whether that disk is full
-	Foreign    bool   // whether that disk holds the log of another cluster
+	NextIndex  uint64 // the index of the next entry to send it
+	MatchIndex uint64 // it has persisted the leader's log up to this index
+	Paused     bool   // whether it must get only heartbeats
 
 	known   uint64 // how far its log went when it last answered, or so we assume
 	flight  []sent
@@ -31,7 +29,7 @@ type sent struct {
 	bytes int
 }
 
-type leading struct {
+type leaderState struct {
 	noop uint64 // the index of the entry with which this node began to lead
 }
 
@@ -50,7 +48,7 @@ func (f *Follower) upTo() uint64 {
 
 // room returns how many more bytes the follower may be sent.
 func (f *Follower) room(r *Replication) int {
-	if f.Full || f.Foreign || len(f.flight) > 0 && r.Counts(f) && r.Now < f.spoke+r.Gather {
+	if f.Paused || len(f.flight) > 0 && r.IsVoter(f.ID) && r.Now < f.spoke+r.Gather {
 		return 0
 	}
 	room := r.Batch
@@ -81,7 +79,7 @@ func (r *Replication) BecomeLeader(e node.Term, first []byte) {
 	for _, f := range r.Followers {
 		*f = Follower{ID: f.ID, known: r.Log.Last().Index}
 	}
-	r.Leads, r.Torn, r.noop = true, false, r.Log.Append(r.Term, first).Index
+	r.Leads, r.leading.noop = true, r.Log.Append(r.Term, first).Index
 }
 
 func (r *Replication) sendEntries() {
@@ -96,27 +94,22 @@ func (r *Replication) sendEntries() {
 			}
 			f.flight = append(f.flight, s)
 		}
-		if entries == nil && r.Now < f.spoke+heartbeat && !r.asks(f) {
+		readWaits := f.contact >= f.spoke && r.readNeedsConfirmation(f.spoke)
+		if entries == nil && r.Now < f.spoke+heartbeat && !readWaits {
 			continue
 		}
 		f.spoke = r.Now
-		r.Send(f.ID, r.withFaultChecks(f, AppendEntries{
+		r.Send(f.ID, AppendEntries{
 			Term: r.Term, Sent: r.Now,
-			Prev: r.Log.At(after), Entries: entries, Last: r.Log.Last().Index, CommitIndex: r.CommitIndex,
-		}))
+			Prev: r.Log.At(after), Entries: entries, LeaderLast: r.Log.Last().Index, LeaderCommit: r.CommitIndex,
+		})
 	}
 }
 
-// asks reports whether a read waits for the follower to say that it still follows, and no answer is on
-// its way.
-func (r *Replication) asks(f *Follower) bool {
-	return f.contact >= f.spoke && r.FollowedAt()+r.Lease < r.Now && slices.ContainsFunc(r.reads, func(q Read) bool { return q.Arrived > f.spoke })
-}
-
-func (r *Replication) receiveAck(from node.ID, a AppendEntriesReply) {
+func (r *Replication) handleAppendEntriesReply(from node.ID, a AppendEntriesReply) {
 	r.ObserveTerm(a.Term)
 	for _, f := range r.Followers {
-		if f.ID == from && r.Leads && a.Term == r.Term && (a.Disk == f.Disk || a.Sent >= f.contact) {
+		if f.ID == from && r.Leads && a.Term == r.Term {
 			r.learn(f, a)
 		}
 	}
@@ -124,10 +117,7 @@ func (r *Replication) receiveAck(from node.ID, a AppendEntriesReply) {
 
 // learn takes in what a follower says about its log.
 func (r *Replication) learn(f *Follower, a AppendEntriesReply) {
-	if a.Disk != f.Disk {
-		f.Disk, f.MatchIndex = a.Disk, 0
-	}
-	f.Full, f.contact = a.Full, max(f.contact, a.Sent)
+	f.contact = max(f.contact, a.Sent)
 	if a.Success {
 		f.MatchIndex = max(f.MatchIndex, a.At.Index)
 		f.known = max(f.known, f.MatchIndex)
@@ -138,9 +128,7 @@ func (r *Replication) learn(f *Follower, a AppendEntriesReply) {
 		f.known, f.flight, f.rewound = r.Log.UpTo(a.At).Index, nil, r.Now
 		f.MatchIndex = min(f.MatchIndex, a.At.Index)
 	}
-	if !f.Full && f.upTo()+1 < r.Log.First() {
-		r.Behind(f)
-	}
+	f.NextIndex = f.upTo() + 1
 }
 
 // advanceCommitIndex tries the entries of this term, newest first.
@@ -157,7 +145,7 @@ func (r *Replication) advanceCommitIndex() {
 func (r *Replication) enough(have func(*Follower) bool) bool {
 	disks, n := 1, 1
 	for _, f := range r.Followers {
-		if r.Counts(f) {
+		if r.IsVoter(f.ID) {
 			disks++
 			if have(f) {
 				n++
@@ -165,17 +153,4 @@ func (r *Replication) enough(have func(*Follower) bool) bool {
 		}
 	}
 	return n >= r.Quorum(disks)
-}
-
-// FollowedAt returns the latest moment at which a quorum still followed this leader.
-func (r *Replication) FollowedAt() (latest time.Duration) {
-	if r.enough(func(*Follower) bool { return false }) {
-		return r.Now
-	}
-	for _, f := range r.Followers {
-		if f.contact > latest && r.enough(func(other *Follower) bool { return other.contact >= f.contact }) {
-			latest = f.contact
-		}
-	}
-	return latest
 }

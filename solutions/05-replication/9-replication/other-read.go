@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// reading is what a node must know about itself.
-type reading struct {
+// readState is what a node must know about itself.
+type readState struct {
 	whole bool          // whether it has reapplied the committed log since it started
 	fresh time.Duration // when the state machine was last known to be up to date
 }
@@ -17,27 +17,27 @@ type reading struct {
 // settled reports whether this node has applied every entry that it knows to be committed.
 func (r *Replication) settled() bool {
 	if r.Leads {
-		return r.LastApplied >= r.noop
+		return r.LastApplied >= r.leading.noop
 	}
-	return r.heard > 0 && r.LastApplied >= r.said.CommitIndex
+	return r.heard > 0 && r.LastApplied >= r.following.said.LeaderCommit
 }
 
 // complete reports whether the state machine has every committed entry, as far as this node can
 // know, and the log has nothing that the leader's lacks.
 func (r *Replication) complete() bool {
-	return r.whole && r.LastApplied == r.CommitIndex && (r.Leads && r.settled() || r.heard > 0 && r.same >= r.Log.Last().Index)
+	return r.reading.whole && r.LastApplied == r.CommitIndex && (r.Leads && r.settled() || r.heard > 0 && r.following.same >= r.Log.Last().Index)
 }
 
 func (r *Replication) answerReads() {
-	r.whole = r.whole || r.LastApplied > 0 && r.settled()
+	r.reading.whole = r.reading.whole || r.LastApplied > 0 && r.settled()
 	switch {
-	case r.fresh == 0:
-		r.fresh = r.Now
+	case r.reading.fresh == 0:
+		r.reading.fresh = r.Now
 	case !r.complete() || !r.settled():
 	case r.Leads:
-		r.fresh = r.FollowedAt()
+		r.reading.fresh = r.FollowedAt()
 	default:
-		r.fresh = r.heard
+		r.reading.fresh = r.heard
 	}
 	r.reads = slices.DeleteFunc(r.reads, func(q Read) bool {
 		ready, err := r.ready(q)
@@ -59,12 +59,12 @@ func (r *Replication) answerReads() {
 func (r *Replication) ready(q Read) (bool, error) {
 	switch q.Level {
 	case Stale:
-		return r.whole && r.LastApplied == r.CommitIndex, nil
+		return r.reading.whole && r.LastApplied == r.CommitIndex, nil
 	case Leader:
 		if !r.Leads {
 			return false, NotLeader(r.Leader())
 		}
-		return r.complete() && r.FollowedAt()+r.Lease >= q.Arrived, nil
+		return r.complete() && r.ledAt(q.Arrived), nil
 	}
 	switch {
 	case !r.complete():
@@ -79,9 +79,9 @@ func (r *Replication) ready(q Read) (bool, error) {
 
 // ReadResult describes the state that this node would answer a read from now.
 func (r *Replication) ReadResult(err error) ReadResult {
-	s := ReadResult{At: r.Log.At(r.LastApplied), Age: max(0, r.Env.Now()-r.fresh), Err: err}
-	if r.said.Last > r.LastApplied {
-		s.Behind = r.said.Last - r.LastApplied
+	s := ReadResult{At: r.Log.At(r.LastApplied), Age: max(0, r.Env.Now()-r.reading.fresh), Err: err}
+	if r.following.said.LeaderLast > r.LastApplied {
+		s.Behind = r.following.said.LeaderLast - r.LastApplied
 	}
 	return s
 }

@@ -6,8 +6,8 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// This file is for step 06, where a snapshot takes the place of a log's first entries. Skip it
-// until then: in step 05 every log is whole, and its Base is the zero Base.
+// From step 06 on, a snapshot takes the place of a log's first entries. In step 05 every log is
+// complete, and its Base is the zero Base.
 
 // Base is the starting point of a log that no longer has its first entries.
 type Base struct {

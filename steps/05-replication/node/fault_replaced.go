@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// Steps 05 and 06 keep a record of the voters whose disks were replaced: see replication/fault_replaced.go.
+// Steps 05 and 06 keep a record of the voters whose disks were replaced: see guard/replaced.go.
 // From step 07 on, the log names each voter's disk instead.
 
 // replacementsFile holds the Replacements, as JSON. A node without any has no such file.

@@ -1,9 +1,9 @@
 package node
 
-// Step 04 cuts off a torn end and carries on. A leader cannot. Say n1 leads term 1.n1, writes x as
-// entry 9 and sends it to n2. Then that frame rots, and n1 cuts it off at its next start. If n1
+// Step 04 truncates a torn end and carries on. A leader cannot. Say n1 leads term 1.n1, writes x as
+// entry 9 and sends it to n2. Then that frame rots, and n1 truncates it at its next start. If n1
 // went on leading, its next write, y, would be 9@1.n1 as well. n2 would answer "I have that" and
-// keep x. So a node whose log has lost its end stops leading, and writes that down before the cut
+// keep x. So a node whose log has lost its end stops leading, and persists that before the truncation
 // removes the evidence.
 //
 // A new disk begins torn too, and so does a restored one (fault_restored.go). Say n1 and n2 have
@@ -19,7 +19,7 @@ func (r *Replica) lostEntries(led bool) bool {
 	return journalGone || termGone
 }
 
-// BeforeCut is called before the journal cuts off a torn end. A garbled end looks like a write that
+// BeforeCut is called before the journal truncates a torn end. A garbled end looks like a write that
 // was never completed, but it may have been acknowledged and have rotted since.
 //
 // If the write is known to be unfinished, no other node has heard of it: nothing leaves a node before

@@ -24,7 +24,7 @@ func (t *Transport) listedAddress() string {
 }
 
 // addressToRecord returns the address to record for the sender of in. "" means no change.
-func (t *Transport) addressToRecord(in post) string {
+func (t *Transport) addressToRecord(in batch) string {
 	isStranger := t.Peer(in.Self).Address == ""
 	if in.Address == "" && isStranger {
 		return in.Listed

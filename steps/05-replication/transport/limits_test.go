@@ -32,7 +32,7 @@ func TestAQueueOfTheLargestCommandsArrives(t *testing.T) {
 		}
 		a.Set(2, b.Address)
 
-		const messages = 34 // the first post or the second has at least half of them
+		const messages = 34 // the first batch or the second has at least half of them
 		record := bytes.Repeat([]byte("x"), codec.MaxSize)
 		for i := range uint64(messages) {
 			a.Send(appendOf(node.Entry{Index: i, Record: record}))

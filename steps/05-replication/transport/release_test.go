@@ -17,11 +17,11 @@ import (
 
 const mixed = "n1 and n2 run different releases: stop all nodes and upgrade"
 
-// frame and header are the parts of a post that every release reads.
+// frame and header are the parts of a batch that every release reads.
 type (
 	frame struct {
-		Sum  uint32
-		Post []byte
+		Sum   uint32
+		Batch []byte `cbor:"Post"` // earlier releases must still decode a frame, to say why they refuse it
 	}
 	header struct {
 		Cluster  string
@@ -74,7 +74,7 @@ func TestANodeWithoutANumberRefusesOurPosts(t *testing.T) {
 		var f frame
 		require.NoError(t, cbor.NewDecoder(conn).Decode(&f))
 		var h header
-		require.NoError(t, cbor.Unmarshal(f.Post, &h))
+		require.NoError(t, cbor.Unmarshal(f.Batch, &h))
 		require.NotEqual(t, "x", h.Cluster)
 		require.NoError(t, cbor.NewEncoder(conn).Encode(`this is a node of cluster "x"`))
 

@@ -49,7 +49,7 @@ func TestTheSandboxOfStep05(t *testing.T) {
 		"kill n2; undo":                  `^undone: kill n2\n.*\n.*\n    n2  term 1  \[t1 config\]\n`,
 		"elect n2":                       `^error: "elect" is not a move.*\nTry put, get, net, deliver, drop, wait, cut, heal, kill, power-loss, start,\npromote, or help\n$`,
 		"Bob: kill n1":                   `^error: a client cannot "kill". Try put, get, or help\n$`,
-		"put k v; deliver; why":          `(?s)^    n2 runs receiveAppend, .*n2 runs appendEntries, .*For more, .* advanceCommitIndex`,
+		"put k v; deliver; why":          `(?s)^    n2 runs handleAppendEntries, .*n2 runs appendEntries, .*For more, .* advanceCommitIndex`,
 		"kill n2; why":                   `^  none of the step's main functions has run`,
 		"Bob: put k v; kill n1":          `^  Bob gets no answer\n`,
 		"Bob: put k v; deliver; kill n1": `^    `,
@@ -88,7 +88,7 @@ func TestTheSandboxOfStep05(t *testing.T) {
 		twoLeads + "Alice: get seat at n1":              `✗ A stale read: Alice heard not found for “get seat”, although Bob heard ok`,
 		twoLeads + "Alice: get seat at n1 level=stale":  `^  Alice hears not found\n$`,
 		twoLeads + "kill n3; wait 1ms":                  `^[^✗]*$`,
-		twoLeads + "put seat Carol at n1; deliver; why": `(?s)^    n2 runs receiveAppend, .*no, it is term 2 now`,
+		twoLeads + "put seat Carol at n1; deliver; why": `(?s)^    n2 runs handleAppendEntries, .*no, it is term 2 now`,
 	} {
 		assert.Regexp(t, want, play(moves), moves)
 	}

@@ -107,8 +107,8 @@ var kindsOfMove = []struct {
 		{"Catchup.receiveOffer"},
 		{"Catchup.save"},
 		{"Replication.mayRead"},
-		{"Replication.receiveAppend", "Replication.appendEntries"},
-		{"Replication.receiveAck", "Replication.advanceCommitIndex"},
+		{"Replication.handleAppendEntries", "Replication.appendEntries"},
+		{"Replication.handleAppendEntriesReply", "Replication.advanceCommitIndex"},
 	}},
 }
 

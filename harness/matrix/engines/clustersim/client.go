@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/replication"
-	"zeyrho/steps/05-replication/seen"
+	"zeyrho/steps/05-replication/route"
 	"zeyrho/steps/07-failover/reads"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/txn"
@@ -53,7 +53,7 @@ type client struct {
 	quit    func() // ends that round
 
 	leader   int // the presumed leader, as an index into the hosts
-	seen     seen.Token
+	seen     route.Token
 	versions map[string]uint64 // the last version it saw of each key
 	numbered bool
 	session  session.ID

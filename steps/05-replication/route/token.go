@@ -1,13 +1,4 @@
-// Package seen answers: how does a client read from any node, and never see the store go back in time?
-//
-// It keeps a session token: the furthest position in the log that an answer has shown it. A read at
-// the level session carries that position, and a node answers only once it has applied as much. That
-// gives read-your-writes and monotonic reads. Token is a list only because one position may not be
-// enough after a change of leader.
-//
-// Real clients (package route) and simulated clients (package clustersim) keep the same Token, so the
-// simulation tests the code that real clients use.
-package seen
+package route
 
 import (
 	"cmp"
@@ -16,8 +7,9 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Token records how much of the log a client has seen, by reading or by writing. A later read
-// must not show less.
+// Token is a session token: it records how much of the log a client has seen, by reading or by writing.
+// A read at the level session carries that position, and a node answers only once it has applied as much.
+// That gives read-your-writes and monotonic reads. Simulated clients keep a Token too.
 //
 // Within a term, one node writes the log, so the greatest position includes the others.
 // Between terms that is not so: the next leader may lack entries that the previous leader
