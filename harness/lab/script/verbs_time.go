@@ -75,7 +75,7 @@ func (w *World) advance(mayDeliver bool) (older int) {
 }
 
 // messageKinds names the types of message that a script can wait for.
-var messageKinds = []string{"AppendEntries", "AppendEntriesReply", "SnapshotOffer", "ChunkRequest", "Chunk", "VoteRequest", "Vote", "ReadIndex"}
+var messageKinds = []string{"AppendEntries", "AppendEntriesReply", "SnapshotOffer", "ChunkRequest", "Chunk", "RequestVote", "RequestVoteReply", "ReadIndex"}
 
 // kindOf returns the name of a message's type, such as "AppendEntries".
 func kindOf(body any) string {

@@ -45,7 +45,7 @@ var invariants = []Guarantee{
 		sections: []string{fencing},
 	},
 	{
-		Kind: Invariant, names: []string{"one leader per term", "fence before you lead", "lead on votes", "one vote a voter", "one role at a time", "enter a term before you vote in it"},
+		Kind: Invariant, names: []string{"one leader per term", "fence before you lead", "lead on votes", "one vote per term", "one role at a time", "enter a term before you vote in it"},
 		Rule:     "A term has one leader, and in an election it needs the votes of a quorum.",
 		Harm:     "Two leaders overwrite each other's acknowledged writes.",
 		sections: []string{fencing, vote},

@@ -130,14 +130,14 @@ var lessons = map[string][]lesson{
 			scenario: "leader-dies", without: place{"leader-dies", "06"},
 			before:   "Nobody could write until a person named a successor.",
 			now:      "A node that hears no leader asks the others for their votes.",
-			function: "election.Election.runElectionTimer",
+			function: "raft.Raft.Tick",
 			bug:      "07w2",
 		},
 		{
 			scenario: "wrong-promotion", without: place{"wrong-promotion", "06"},
 			before:   "A majority had each write, but the promoted node lacked some.",
 			now:      "Nobody votes for a log that is less up to date than their own.",
-			function: "election.Election.answerVoteRequest",
+			function: "raft.Raft.handleRequestVote",
 			bug:      "07x1",
 		},
 		{

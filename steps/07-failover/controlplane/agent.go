@@ -95,7 +95,6 @@ func (a *Agent) report() {
 
 	r.Last = a.Replica.Log.Last()
 	r.LostIn = a.Replica.LostIn()
-	r.Torn = r.LostIn != 0
 	r.Disk = a.Replica.Disk
 	r.ClusterID = a.Replica.Log.ClusterID
 	r.Voters = a.Members.CommitVoters()

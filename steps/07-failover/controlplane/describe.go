@@ -14,7 +14,7 @@ func (m Report) Describe() string {
 		what = "lead no longer in"
 	}
 	remark := ""
-	if m.Torn {
+	if m.LostIn != 0 {
 		remark = fmt.Sprintf(", but my log was torn in term %v", m.LostIn)
 	}
 	return fmt.Sprintf("I %s term %v; my log ends with %v%s", what, m.Term, m.Last, remark)

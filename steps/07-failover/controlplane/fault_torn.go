@@ -49,9 +49,9 @@ func (p *Plane) distrusted(s *server, ahead []*server) []node.ID {
 	}
 
 	// Or the server reports it. That does no harm if s is sure to have whatever was lost.
-	candidateIsWhole := !s.Torn && !slices.Contains(doubtful, s.id)
+	candidateIsWhole := s.LostIn == 0 && !slices.Contains(doubtful, s.id)
 	for _, other := range p.servers {
-		if other.Torn && !torn.Covers(s.id, s.Last, candidateIsWhole, other.LostIn) {
+		if other.LostIn != 0 && !torn.Covers(s.id, s.Last, candidateIsWhole, other.LostIn) {
 			doubtful = append(doubtful, other.id)
 		}
 	}

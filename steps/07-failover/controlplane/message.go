@@ -17,8 +17,7 @@ type Report struct {
 	Followed  bool      // whether it leads and a quorum has answered it lately
 	Over      bool      // Term is the server's own, but it may no longer lead it
 	Last      node.Position
-	Torn      bool      // whether its log may have lost acknowledged entries
-	LostIn    node.Term `json:",omitempty"` // if so, see node.HardState.LostIn; 0 if the server has not said when
+	LostIn    node.Term `json:",omitempty"` // not 0 if its log may have lost acknowledged entries: see node.HardState.LostIn
 	Disk      uint64
 	ClusterID string
 	Voters    []members.Voter // the voters, according to its log

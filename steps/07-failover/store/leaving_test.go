@@ -102,7 +102,7 @@ func TestARemovedNodeStopsAskingForVotes(t *testing.T) {
 	const asks = "n4 → n2: would you vote"
 	w := begin(t, "cluster nodes=4")
 	n4 := halfRemove(t, w)
-	play(t, w, "wait until n4 sends n2 VoteRequest")
+	play(t, w, "wait until n4 sends n2 RequestVote")
 	require.Contains(t, w.Text.String(), asks)
 
 	play(t, w, "drop n4 n2 all", "drop n4 n3 all", "cut n4 n1", "cut n4 n2", "cut n4 n3", "start n1", "wait 5s", "settle")

@@ -72,7 +72,7 @@ func (o outgoing) Tick() {
 		o.voter.explainRefusals()
 	}
 	for _, m := range o.out.Messages {
-		if request, asks := m.Body.(election.VoteRequest); asks {
+		if request, asks := m.Body.(election.RequestVote); asks {
 			o.cluster.noteRequest(m.From, request)
 		}
 	}
@@ -84,7 +84,7 @@ func (o outgoing) Tick() {
 // noteRequest counts a request for a vote. In a story, a real candidacy also ends the node's
 // fixedJitter. Otherwise, in an election without pre-votes, the quickest node would stay a term
 // ahead of the others for ever, even with a log that cannot win.
-func (w *Cluster) noteRequest(from node.ID, request election.VoteRequest) {
+func (w *Cluster) noteRequest(from node.ID, request election.RequestVote) {
 	w.requests++
 	if w.Audience != nil && !request.PreVote {
 		w.Members[from-1].Random = rand.New(rand.NewPCG(uint64(from), uint64(w.requests)))

@@ -77,8 +77,8 @@ func (w *Cluster) holdElection(m *script.Member) {
 	w.Turn(m, func() { w.Nodes[m.ID].Election().Promote() })
 	for i := 0; i < len(w.InFlight); {
 		msg := w.InFlight[i]
-		_, asks := msg.Body.(election.VoteRequest)
-		_, votes := msg.Body.(election.Vote)
+		_, asks := msg.Body.(election.RequestVote)
+		_, votes := msg.Body.(election.RequestVoteReply)
 		isOwn := asks && msg.From == m.ID || votes && (msg.To == m.ID || msg.From == m.ID)
 		isLost := (asks || votes) && !isOwn && !sandbox.Is(w.World)
 		if !isOwn && !isLost {

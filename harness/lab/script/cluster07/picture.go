@@ -7,9 +7,9 @@ import (
 	"zeyrho/harness/lab/script"
 	"zeyrho/harness/lab/story/diagram"
 	"zeyrho/harness/util/unexported"
+	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/election"
-	"zeyrho/steps/07-failover/members"
 )
 
 // lanes draws a candidate's tally, and the reads that wait at a leader.
@@ -28,11 +28,16 @@ func (w *Cluster) lanes(m *script.Member) (lanes []diagram.Lane) {
 
 func tally(m *script.Member, e *election.Election) diagram.Lane {
 	lane := diagram.Lane{Owner: m.ID.String(), Name: "votes"}
-	if unexported.Value[bool](e, "request.PreVote") {
-		lane.Name = "pre-votes"
+	votes := unexported.Optional[map[node.ID]bool](e, "raft.votes") // exercise 7.9 may name it otherwise
+	if unexported.Value[bool](e, "candidacy.request.PreVote") {
+		lane.Name, votes = "pre-votes", unexported.Pointer[map[node.ID]bool](e, "candidacy.preVotes")
 	}
-	for _, voter := range unexported.Value[[]members.Voter](e, "votes") {
-		lane.Boxes = append(lane.Boxes, diagram.Box{Text: voter.ID.String()})
+
+	lane.Boxes = []diagram.Box{{Text: m.ID.String()}} // its own comes first
+	for _, voter := range e.Members.Voters() {
+		if votes != nil && (*votes)[voter.ID] && voter.ID != m.ID {
+			lane.Boxes = append(lane.Boxes, diagram.Box{Text: voter.ID.String()})
+		}
 	}
 	return lane
 }

@@ -14,7 +14,7 @@ import (
 // Trigger makes a fault wait for its moment. A time drawn at random almost never falls between a
 // vote and its arrival, or between two files of a snapshot. A trigger always does.
 type Trigger struct {
-	// Event is something that a node does, such as "sends Vote (Yes)", "begins to lead" or "is about
+	// Event is something that a node does, such as "sends RequestVote (PreVote)", "begins to lead" or "is about
 	// to rename snapshot.part". See trigger_events.go.
 	Event string `json:"event"`
 	Nth   int    `json:"nth,omitempty"`   // the occurrence that counts, at any node, from Fault.At on; 0 means the first

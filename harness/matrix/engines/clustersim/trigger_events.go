@@ -40,9 +40,16 @@ func (t Trigger) aboutMessage() bool {
 func (t *Trigger) renameMessage() {
 	if words := strings.SplitN(t.Event, " ", 3); t.aboutMessage() {
 		words[1] = script.MessageType(words[1])
-		t.Event = strings.Replace(strings.Join(words, " "), "AppendEntriesReply (OK", "AppendEntriesReply (Success", 1)
+		t.Event = renamedFlags.Replace(strings.Join(words, " "))
 	}
 }
+
+// renamedFlags maps the flags of messages in saved triggers to today's. A vote's Torn is no longer a flag.
+var renamedFlags = strings.NewReplacer(
+	"AppendEntriesReply (OK", "AppendEntriesReply (Success",
+	"Yes, Torn)", "VoteGranted)", "Yes)", "VoteGranted)",
+	"RequestVoteReply (Torn)", "RequestVoteReply", "PreVote, Torn)", "PreVote)",
+)
 
 // observeSend reports whether a fault has taken m out of the network.
 func (w *world) observeSend(m node.Message) (taken bool) {

@@ -53,6 +53,7 @@ func TestTheFingerprintSkipsOnlyFieldsThatExist(t *testing.T) {
 	}
 	exist("replication.Replication", leaderFields)
 	exist("election.Election", candidateFields)
+	exist("raft.Raft", raftCandidateFields)
 }
 
 // Without Follower.contact, the search would lose a third of its states and still pass.

@@ -24,7 +24,7 @@ import (
 
 // Covers reports whether a candidate is sure to have every committed entry that a torn node has lost.
 // If so, that node's vote is as good as any. The node acknowledged those entries no later than in the
-// term lostIn; 0 means that it has not said when. The candidate's log ends at last, and whole says
+// term lostIn. The candidate's log ends at last, and whole says
 // that it has lost nothing itself.
 //
 // A log that reaches into a later term is more up to date than the torn log ever was. Within lostIn,
@@ -32,9 +32,6 @@ import (
 // more. Any other node may have missed the very entries that are lost. In the example, n2's vote
 // is good for n1 but not for n3.
 func Covers(candidate node.ID, last node.Position, whole bool, lostIn node.Term) bool {
-	if lostIn == 0 {
-		return false
-	}
 	laterTerm := last.Term > lostIn
 	wroteThem := last.Term == lostIn && lostIn.Leader() == candidate
 	return laterTerm || (wroteThem && whole)

@@ -31,6 +31,5 @@ func TestOnlyALaterLogOrTheWholeLeaderCoversALoss(t *testing.T) {
 	} {
 		last := node.Position{Index: 9, Term: c.endsIn}
 		assert.Equal(t, c.want, torn.Covers(c.candidate, last, c.whole, lostIn), c.name)
-		assert.False(t, torn.Covers(c.candidate, last, c.whole, 0), "%s, if the torn node names no term", c.name)
 	}
 }

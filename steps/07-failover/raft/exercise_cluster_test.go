@@ -1,4 +1,4 @@
-package election_test
+package raft_test
 
 import (
 	"fmt"
@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/election"
@@ -30,27 +31,38 @@ const (
 //   - A node leads only a term of its own, and only with the votes of a quorum for that term.
 //   - A leader has every write that was acknowledged in an earlier term.
 //   - A voter has entered the term that it votes for, and no later term.
+//   - A node votes for one candidate per term.
 //   - A vote goes only to a log that is at least as up to date as the voter's.
 type trial struct {
 	*script.World
 	t       *testing.T
+	wrapped bool // whether package election wraps Raft, as it does in the store
 	nodes   map[node.ID]*store.Node
 	network func(node.Message) int // how many copies of a message arrive; nil means one
 
-	asked []node.Message          // every VoteRequest so far
+	asked []node.Message          // every RequestVote so far
 	votes map[node.Term][]node.ID // the voters whose real yes has reached the candidate
+	cast  map[ballot]node.ID      // the candidate that got each vote
 	acked []node.Position         // every acknowledged write
 	leads map[node.ID]node.Term   // the term that each node led in its latest turn, or 0
 }
 
+// ballot is one node's vote in one term.
+type ballot struct {
+	voter node.ID
+	term  uint64
+}
+
 // newTrial returns n voters. n1 has begun the cluster, so it leads without an election.
-func newTrial(t *testing.T, n int, seed uint64) *trial {
-	w := &trial{t: t, nodes: map[node.ID]*store.Node{}, votes: map[node.Term][]node.ID{}, leads: map[node.ID]node.Term{}}
+func newTrial(t *testing.T, n int, seed uint64, wrapped bool) *trial {
+	w := &trial{t: t, wrapped: wrapped, cast: map[ballot]node.ID{}, nodes: map[node.ID]*store.Node{}, votes: map[node.Term][]node.ID{}, leads: map[node.ID]node.Term{}}
 	w.World = script.New(n, script.Recipe{Open: w.open, Hide: isRoutine, Changed: w.checkLeader})
 	for _, m := range w.Members {
 		m.Random = rand.New(rand.NewPCG(seed, uint64(m.ID)))
 	}
-	require.NoError(t, w.StartAll())
+	if err := w.StartAll(); err != nil {
+		panic(err) // an Example has no t
+	}
 	allVote := func() bool { return len(w.nodes[1].Members.Voters()) == n }
 	if !w.until(4*timeout, allVote) {
 		w.fail("n1 began the cluster and was not left in peace to add the others.")
@@ -59,15 +71,21 @@ func newTrial(t *testing.T, n int, seed uint64) *trial {
 	return w
 }
 
-// trials runs f with several seeds, so that no answer passes by the luck of its timers.
+// trials runs f with several seeds, so that no answer passes by the luck of its timers. It tries Raft by
+// itself first, because the wrapper would hide some mistakes.
 func trials(t *testing.T, n int, f func(*trial)) {
-	for seed := range uint64(5) {
-		f(newTrial(t, n, seed))
+	for _, wrapped := range []bool{false, true} {
+		for seed := range uint64(5) {
+			f(newTrial(t, n, seed, wrapped))
+		}
 	}
 }
 
 func (w *trial) open(m *script.Member, first bool) (*script.Node, error) {
 	c := store.Config{Self: m.ID, Peers: m.Others(), Timeout: timeout}
+	if !w.wrapped {
+		c.NewElector = newBare
+	}
 	if first {
 		c.New = &machine.Settings{Sessions: 10}
 	}
@@ -76,7 +94,7 @@ func (w *trial) open(m *script.Member, first bool) (*script.Node, error) {
 		return nil, err
 	}
 	w.nodes[m.ID] = n
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: n.Election().Promote}, nil
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: n.Elector.Promote}, nil
 }
 
 func isRoutine(m node.Message) bool {
@@ -109,11 +127,14 @@ func (w *trial) checkLeader(m *script.Member) {
 	w.leads[m.ID] = m.Term
 
 	if m.Term.Leader() != m.ID {
-		w.fail("%v leads term %v, which belongs to %v: that term can now have two leaders.\nOnce a candidate has entered a later term, the votes it asked for are void.", m.ID, m.Term, m.Term.Leader())
+		w.fail("%v leads term %v, which belongs to %v: that term can now have two leaders.\nA leader puts its own ID on the term.", m.ID, m.Term, m.Term.Leader())
+	}
+	if w.cast[ballot{m.ID, m.Term.Number()}] != m.ID {
+		w.fail("%v leads term %d, in which it was never a candidate.\nOnce a candidate has entered a later term, the votes it asked for are void.", m.ID, m.Term.Number())
 	}
 	voters := append([]node.ID{m.ID}, w.votes[m.Term]...)
 	if 2*len(voters) <= len(w.Members) {
-		w.fail("%v leads term %v with the votes of %v, out of %d nodes. That is not a quorum, so the previous leader is not fenced.\nCount each voter once, and only its yes to the open request: not a no, a pre-vote, or a vote for another term.", m.ID, m.Term, voters, len(w.Members))
+		w.fail("%v leads term %v with the votes of %v, out of %d nodes. That is not a quorum, so the previous leader is not fenced.\nCount each voter once, and only its yes in the current term: not a no, or a vote for another term.", m.ID, m.Term, voters, len(w.Members))
 	}
 	for _, p := range w.acked {
 		if p.Term < m.Term && !m.Log.Has(p) {
@@ -123,23 +144,32 @@ func (w *trial) checkLeader(m *script.Member) {
 }
 
 // checkVote checks a real yes that voter has just sent.
-func (w *trial) checkVote(voter *script.Member, v election.Vote) {
-	candidate := v.Term.Leader()
+func (w *trial) checkVote(voter *script.Member, v election.RequestVoteReply) {
+	q, term, last := v.Request, voter.Term.Number(), voter.Log.Last()
+	first, voted := w.cast[ballot{voter.ID, q.Term}]
 	switch {
-	case voter.Term < v.Term:
-		w.fail("%v voted for term %v and is still in term %v, so it would go on acknowledging the previous leader's writes.\nA vote must fence that leader: enter the term, then answer.", voter.ID, v.Term, voter.Term)
-	case voter.Term > v.Term:
-		w.fail("%v voted for term %v after it had entered term %v.\nA voter accepts nothing from an earlier term, not even a request for its vote.", voter.ID, v.Term, voter.Term)
-	case v.Last.Before(voter.Log.Last()) && voter.Log.Last().Term < v.Term:
-		w.fail("%v, whose log ends at %v, voted for %v, whose log ends at %v and may lack an acknowledged write.\nVote only for a log that is at least as up to date: compare the last terms first, then the lengths.", voter.ID, voter.Log.Last(), candidate, v.Last)
+	case term < q.Term:
+		w.fail("%v voted in term %d and is still in term %d, so it would go on acknowledging the previous leader's writes.\nA vote must fence that leader: enter the term, then answer.", voter.ID, q.Term, term)
+	case term > q.Term:
+		w.fail("%v voted in term %d after it had entered term %d.\nA voter accepts nothing from an earlier term, not even a request for its vote.", voter.ID, q.Term, term)
+	case voted && first != q.CandidateID && voter.Term.Leader() == 0:
+		w.fail("%v voted for %v and then for %v, both in term %d, which can now have two leaders.\nA node has one vote per term, even if it is a candidate, or restarts: keep it in VotedFor.", voter.ID, first, q.CandidateID, term)
+	case q.LastLog.Before(last):
+		w.fail("%v, whose log ends at %v, voted for %v, whose log ends at %v and may lack an acknowledged write.\nVote only for a log that is at least as up to date: compare the last terms first, then the lengths.", voter.ID, last, q.CandidateID, q.LastLog)
+	}
+	if !voted {
+		w.cast[ballot{voter.ID, q.Term}] = q.CandidateID
 	}
 }
 
 // arrive delivers a message and reports whether it was answered with a real yes.
 func (w *trial) arrive(m node.Message) (voted bool) {
 	to := w.Members[m.To-1]
-	if v, ok := realYes(m); ok && to.Node != nil && !slices.Contains(w.votes[v.Term], m.From) {
-		w.votes[v.Term] = append(w.votes[v.Term], m.From)
+	if v, ok := realYes(m); ok && to.Node != nil && !slices.Contains(w.votes[v.Request.WouldLead()], m.From) {
+		w.votes[v.Request.WouldLead()] = append(w.votes[v.Request.WouldLead()], m.From)
+	}
+	if q, asks := m.Body.(election.RequestVote); asks && !q.PreVote {
+		w.cast[ballot{m.From, q.Term}] = m.From
 	}
 	before := len(w.InFlight)
 	w.Arrive(m)
@@ -153,9 +183,9 @@ func (w *trial) arrive(m node.Message) (voted bool) {
 }
 
 // realYes returns the vote in m, and whether it is a yes to more than a pre-vote.
-func realYes(m node.Message) (election.Vote, bool) {
-	v, _ := m.Body.(election.Vote)
-	return v, v.Yes && !v.PreVote
+func realYes(m node.Message) (election.RequestVoteReply, bool) {
+	v, _ := m.Body.(election.RequestVoteReply)
+	return v, v.VoteGranted && !v.Request.PreVote
 }
 
 // deliver passes messages through the network until none are left.
@@ -166,7 +196,7 @@ func (w *trial) deliver() {
 		}
 		m := w.InFlight[0]
 		w.InFlight = w.InFlight[1:]
-		if _, asks := m.Body.(election.VoteRequest); asks {
+		if _, asks := m.Body.(election.RequestVote); asks {
 			w.asked = append(w.asked, m)
 		}
 		copies := 1
@@ -208,7 +238,7 @@ func (w *trial) lose(lost func(node.Message) bool) {
 func (w *trial) onlyCandidate(id node.ID) {
 	w.Say("(only the requests of %v arrive)", id)
 	w.lose(func(m node.Message) bool {
-		_, asks := m.Body.(election.VoteRequest)
+		_, asks := m.Body.(election.RequestVote)
 		return asks && m.From != id
 	})
 }
@@ -261,22 +291,21 @@ func (w *trial) serves(n int, advice string) *script.Member {
 	return w.Leader()
 }
 
-// request returns a real request from a candidate whose log is as up to date as the voter's.
-func (w *trial) request(term node.Term, voter node.ID) election.VoteRequest {
+// request returns a request in the given term, from a candidate whose log is as up to date as the voter's.
+func (w *trial) request(term uint64, candidate, voter node.ID) election.RequestVote {
 	log := w.nodes[voter].Log
-	return election.VoteRequest{Term: term, Disk: w.nodes[term.Leader()].HardState.Disk, Last: log.Last(), ClusterID: log.ClusterID}
+	return election.RequestVote{Term: term, CandidateID: candidate, LastLog: log.Last(), Disk: w.nodes[candidate].Disk, ClusterID: log.ClusterID}
 }
 
 // ask hands q to a voter and reports whether it votes.
-func (w *trial) ask(voter node.ID, q election.VoteRequest) bool {
-	w.Say("%v → %v: %s", q.Term.Leader(), voter, script.Message(q))
-	return w.arrive(node.Message{From: q.Term.Leader(), To: voter, Body: q})
+func (w *trial) ask(voter node.ID, q election.RequestVote) bool {
+	w.Say("%v → %v: %s", q.CandidateID, voter, script.Message(q))
+	return w.arrive(node.Message{From: q.CandidateID, To: voter, Body: q})
 }
 
-// later returns the term of leader that is n elections after e.
-func later(e node.Term, n int, leader node.ID) node.Term {
-	for range n {
-		e = e.Next(leader)
-	}
-	return e
+// heartbeat hands a node a heartbeat from the leader of term.
+func (w *trial) heartbeat(to node.ID, term node.Term) {
+	log := w.nodes[to].Log
+	w.Say("(%v hears from %v, the leader of term %d)", to, term.Leader(), term.Number())
+	w.Arrive(node.Message{From: term.Leader(), To: to, Body: replication.AppendEntries{Term: term, Prev: log.Last()}, Header: guard.AppendHeader{ClusterID: log.ClusterID}})
 }

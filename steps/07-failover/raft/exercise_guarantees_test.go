@@ -1,4 +1,4 @@
-package election_test
+package raft_test
 
 // These tests hold for any right election, whatever its nodes say and in whatever order. They judge
 // exercise 7.9. The rules that apply in all of them are listed above the type trial.
@@ -6,15 +6,10 @@ package election_test
 import (
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
-
-	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/06-catchup/catchup"
-	"zeyrho/steps/06-catchup/snapshot"
 	"zeyrho/steps/07-failover/election"
 )
 
@@ -32,7 +27,7 @@ func TestANodeThatHearsNoLeaderAsksForVotes(t *testing.T) {
 			w.run(4 * timeout)
 			for _, id := range n2.Others() {
 				if !slices.ContainsFunc(w.asked, func(m node.Message) bool { return m.To == id }) {
-					w.fail("n2 has heard no leader for four timeouts and %s: %v got no VoteRequest.\nWhenever its timer runs out, a node asks every other voter.", what, id)
+					w.fail("n2 has heard no leader for four timeouts and %s: %v got no RequestVote.\nWhenever its timer runs out, a node asks every other voter.", what, id)
 				}
 			}
 		}
@@ -40,11 +35,10 @@ func TestANodeThatHearsNoLeaderAsksForVotes(t *testing.T) {
 			w.fail("n2 sent %d requests in four timeouts, which leaves the voters no time to answer.\nReset the timer when you ask.", len(w.asked))
 		}
 		for _, m := range w.asked {
-			q := m.Body.(election.VoteRequest)
-			ownTerm := q.Term > term && q.Term.Leader() == 2
-			ownLog := q.Last == n2.Log.Last() && q.ClusterID == n2.Log.ClusterID && q.Disk == n2.HardState.Disk
-			if !ownTerm || !ownLog {
-				w.fail("n2 asks with %+v.\nA request names a later term that the candidate may lead, its disk, the end of its log and its cluster.", q)
+			q := m.Body.(election.RequestVote)
+			ownTerm := q.Term > term.Number() && q.CandidateID == 2
+			if !ownTerm || q.LastLog != n2.Log.Last() {
+				w.fail("n2 asks with %+v.\nA request names a later term, the candidate, and the end of its log.", q.RequestVote)
 			}
 		}
 	})
@@ -63,7 +57,7 @@ func TestTheSurvivorsElectALeaderInTime(t *testing.T) {
 	for _, dead := range [][]node.ID{{1}, {1, 4}} {
 		trials(t, 2*len(dead)+1, func(w *trial) {
 			w.stop(dead...)
-			w.serves(10, "A voter answers with a Vote that repeats the request, and a quorum is enough: the dead never answer.\nObserveTerm drops the messages that wait, so call it before Send.")
+			w.serves(10, "A voter replies with its current term, and a quorum is enough: the dead never answer.\nObserveTerm drops the messages that wait, so call it before Broadcast.")
 			w.run(2 * timeout)
 			leader := w.serves(10, "There was a leader, but it did not last.")
 			term := leader.Term
@@ -79,15 +73,16 @@ func TestAClusterThatRestartsElectsALeader(t *testing.T) {
 	trials(t, 3, func(w *trial) {
 		w.stop(1, 2, 3)
 		w.start(1, 2, 3)
-		w.serves(10, "A node that has never heard a leader needs a timer, too: set it in New.")
+		w.serves(10, "A node that has never heard a leader needs a timer, too: start it in NewTimer.")
 	})
 }
 
 func TestAMinorityElectsNobody(t *testing.T) {
 	for _, dead := range [][]node.ID{{1, 4}, {1, 4, 5}} {
-		w := newTrial(t, len(dead)+2, 1)
-		w.stop(dead...)
-		w.run(10 * timeout)
+		trials(t, len(dead)+2, func(w *trial) {
+			w.stop(dead...)
+			w.run(10 * timeout)
+		})
 	}
 }
 
@@ -121,21 +116,58 @@ func TestTheLongestLogIsNotTheMostUpToDate(t *testing.T) {
 	})
 }
 
-func TestAVoteHoldsThroughAPowerFailure(t *testing.T) {
-	w := newTrial(t, 3, 1)
+// voted returns a trial in which n3 has voted for n2 in term 100, and is the only node that runs.
+func voted(t *testing.T, wrapped bool) *trial {
+	w := newTrial(t, 3, 1, wrapped)
 	w.stop(1, 2)
 	w.run(3 * timeout)
-	term := later(w.Members[2].Term, 100, 2)
-	if !w.ask(3, w.request(term, 3)) {
+	if !w.ask(3, w.request(100, 2, 3)) {
 		w.fail("n3 hears no leader, and n2 asks for a later term with the same log. n3 has no reason to say no.")
 	}
+	return w
+}
+
+func TestANodeHasOneVotePerTerm(t *testing.T) {
+	for _, wrapped := range []bool{false, true} {
+		w := voted(t, wrapped)
+		w.ask(3, w.request(100, 1, 3))
+		w.ask(3, w.request(99, 1, 3))
+	}
+}
+
+func TestAVoteHoldsThroughAPowerFailure(t *testing.T) {
+	w := voted(t, false)
 	w.stop(3)
 	w.start(3)
-	if w.Members[2].Term < term {
-		w.fail("n3 voted for term %v, lost power and is back in term %v.\nA vote must be on the disk before it is sent.", term, w.Members[2].Term)
+	if n3 := w.Members[2]; n3.Term.Number() != 100 || n3.VotedFor != 2 {
+		w.fail("n3 voted for n2 in term 100, lost power, and is back in term %d with a vote for %v.\nA vote must be on the disk before it is sent: keep it in VotedFor.", n3.Term.Number(), n3.VotedFor)
 	}
-	w.run(3 * timeout)
-	w.ask(3, w.request(term-1, 3)) // the same number, led by n1
+	w.ask(3, w.request(100, 1, 3))
+}
+
+// n1 wins term 100. Its term 100.n1 is earlier than 100.n2, so n3 must not take its vote for a fence.
+func TestAVoterOfTheLoserFollowsTheWinnerEvenAfterARestart(t *testing.T) {
+	for _, wrapped := range []bool{false, true} {
+		w := voted(t, wrapped)
+		w.stop(3)
+		w.start(3)
+		w.heartbeat(3, node.NewTerm(100, 1))
+		if w.Members[2].Replication.Leader() != 1 {
+			w.fail("n3 voted for n2, and now refuses n1, which has won that term.\nA voter enters a term that has no leader yet: node.NewTerm(term, 0).")
+		}
+	}
+}
+
+func TestASplitVoteIsSettledInALaterTerm(t *testing.T) {
+	trials(t, 3, func(w *trial) {
+		w.stop(1)
+		w.Now += 3 * timeout
+		w.Say("(n2 and n3 time out at the same moment)")
+		w.Turn(w.Members[1])
+		w.Turn(w.Members[2])
+		w.deliver()
+		w.serves(20, "n2 and n3 have each voted for itself. They must try again, after timeouts that differ.")
+	})
 }
 
 func TestAnAnswerThatComesTwiceCountsOnce(t *testing.T) {
@@ -144,7 +176,7 @@ func TestAnAnswerThatComesTwiceCountsOnce(t *testing.T) {
 		w.stop(1, 5)
 		w.Say("(every message arrives twice, but n4 gets no real request)")
 		w.network = func(m node.Message) int {
-			q, asks := m.Body.(election.VoteRequest)
+			q, asks := m.Body.(election.RequestVote)
 			if asks && (m.From != 2 || m.To == 4 && !q.PreVote) {
 				return 0
 			}
@@ -161,7 +193,7 @@ func (w *trial) withholdVotes() *[]node.Message {
 	w.stop(1)
 	w.Say("(only the requests of n2 arrive, and the votes are slow)")
 	w.lose(func(m node.Message) bool {
-		_, asks := m.Body.(election.VoteRequest)
+		_, asks := m.Body.(election.RequestVote)
 		_, yes := realYes(m)
 		if yes {
 			held = append(held, m)
@@ -179,7 +211,7 @@ func (w *trial) awaitVotes(held *[]node.Message, n int) {
 		w.deliver()
 	}
 	if len(*held) < n {
-		w.fail("n2 is the only candidate, and n3 does not vote for it.\nA candidate that is not elected asks again, for a term after the latest that a voter knows.")
+		w.fail("n2 is the only candidate, and n3 does not vote for it.\nA candidate that is not elected asks again, in the next term.")
 	}
 }
 
@@ -198,9 +230,24 @@ func TestAVoteIsVoidOnceALaterTermHasBegun(t *testing.T) {
 		w.awaitVotes(held, 1)
 		n2 := w.Members[1]
 		vote, _ := realYes((*held)[0])
-		w.Turn(n2, func() { n2.Replication.ObserveTerm(vote.Term.Next(3)) })
+		w.Turn(n2, func() { n2.Replication.ObserveTerm(node.NewTerm(vote.Term+1, 3)) })
 		w.Say("(the vote arrives)")
 		w.arrive((*held)[0])
+	})
+}
+
+// With three nodes, the winner would need the loser's voter. So the heartbeat stands for a win among more nodes.
+func TestACandidateThatHearsFromTheWinnerCountsNoMoreVotes(t *testing.T) {
+	trials(t, 3, func(w *trial) {
+		held := w.withholdVotes()
+		w.awaitVotes(held, 1)
+		vote, _ := realYes((*held)[0])
+		w.heartbeat(2, node.NewTerm(vote.Term, 1))
+		w.Say("(the vote arrives)")
+		w.arrive((*held)[0])
+		if w.Members[1].Leads {
+			w.fail("n2 has followed n1 in term %d, and now leads it too.\nA candidate becomes a follower when it hears from the winner.", vote.Term)
+		}
 	})
 }
 
@@ -211,15 +258,15 @@ func TestACandidateLearnsOfLaterTerms(t *testing.T) {
 		w.serves(1, "n1 should still lead.")
 		w.stop(1)
 		n3 := w.Members[2]
-		w.Turn(n3, func() { n3.Replication.ObserveTerm(later(n3.Term, 1000, 1)) })
+		w.Turn(n3, func() { n3.Replication.ObserveTerm(node.NewTerm(1000, 1)) })
 		w.heal()
-		w.serves(manyRounds, "n3 refuses every term that n2 asks for. Vote.Known says how far it has got: ask for a term after that.\nWithout a pre-vote, also learn from the requests that you refuse.")
+		w.serves(manyRounds, "n3 refuses every term that n2 asks for. Its reply says how far it has got: enter any later term that you see.")
 	})
 }
 
 func TestWhateverHappensNoWriteIsLost(t *testing.T) {
-	for seed := range uint64(12) {
-		w := newTrial(t, 3+2*int(seed%2), seed)
+	for seed := range uint64(24) {
+		w := newTrial(t, 3+2*int(seed%2), seed, seed >= 12)
 		rng := rand.New(rand.NewPCG(seed, 7))
 		var slow []node.Message
 		var away node.ID
@@ -263,122 +310,5 @@ func TestWhateverHappensNoWriteIsLost(t *testing.T) {
 			}
 		}
 		w.serves(manyRounds, "All faults are over. Does a node wait for an answer that was lost?")
-	}
-}
-
-func TestABadLinkUnseatsNobody(t *testing.T) {
-	trials(t, 3, func(w *trial) {
-		n1 := w.Members[0]
-		term := n1.Term
-		w.Say("(n1 and n3 cannot hear each other)")
-		w.lose(func(m node.Message) bool { return m.From != 2 && m.To != 2 })
-		w.run(6 * timeout)
-		w.heal()
-		w.run(timeout)
-		if !n1.Leads || n1.Term != term {
-			w.fail("n1 and n2 were a healthy quorum, and n3 has ended n1's term.\nAsk for a pre-vote before you enter a term, and say no while you hear a leader.")
-		}
-	})
-}
-
-func TestALeaderWithoutAQuorumStepsDown(t *testing.T) {
-	w := newTrial(t, 5, 1)
-	w.stop(3, 4, 5)
-	w.run(3 * timeout)
-	if w.Members[0].Leads {
-		w.fail("Only one node of four has followed n1 for three timeouts, and n1 still leads and keeps its clients waiting.\nStep down when FollowedAt is more than a timeout ago.")
-	}
-}
-
-func TestANodeThatHasJustStartedDoesNotVote(t *testing.T) {
-	w := newTrial(t, 3, 1)
-	w.stop(3)
-	w.start(3)
-	if w.ask(3, w.request(w.Members[2].Term.Next(2), 3)) {
-		w.fail("n3 followed n1 a moment ago, restarted and voted at once. n1 may still answer reads under its lease.\nFor its first timeout, a node behaves as if it had a leader.")
-	}
-}
-
-func TestAnotherClusterGetsNoVote(t *testing.T) {
-	w := newTrial(t, 3, 1)
-	w.stop(1, 2)
-	w.run(3 * timeout)
-	q := w.request(w.Members[2].Term.Next(2), 3)
-	q.ClusterID = "another"
-	if w.ask(3, q) {
-		w.fail("n3 voted for a node of another cluster, whose positions mean nothing here.\nCompare ClusterID first.")
-	}
-}
-
-func TestALearnerDoesNotAsk(t *testing.T) {
-	w := newTrial(t, 3, 1)
-	learner := catchup.Change{Member: snapshot.Member{ID: 3, Peer: "host3:1"}}
-	w.Turn(w.Members[0], func() { require.NoError(t, w.nodes[1].Members.Change(learner)) })
-	w.run(timeout)
-	w.stop(1, 2)
-	w.run(6 * timeout)
-	if len(w.asked) > 0 {
-		w.fail("n3 is no longer a voter, so it cannot lead, and yet it asks for votes.\nCheck Counts before you ask.")
-	}
-}
-
-func TestAnOperatorCanAskForAHandover(t *testing.T) {
-	trials(t, 3, func(w *trial) {
-		w.run(timeout)
-		n2 := w.Members[1]
-		w.Turn(n2, w.Promote(n2))
-		if !w.until(timeout/2, func() bool { return n2.Leads }) {
-			w.fail("An operator promoted n2, and half a timeout later it does not lead.\nPromote sends a TransferRequest, the leader calls Transfer, and TimeoutNow starts an election in which nobody waits for the old leader.")
-		}
-	})
-}
-
-func TestANodeThatRetiresDoesNotAsk(t *testing.T) {
-	w := newTrial(t, 3, 1)
-	w.Turn(w.Members[1], func() { w.nodes[2].Election().Retire(func() {}) })
-	w.stop(1, 3)
-	w.run(6 * timeout)
-	if len(w.asked) > 0 {
-		w.fail("n2 is about to be stopped, and it asks for votes.\nCheck retired before you ask.")
-	}
-}
-
-func TestANodeWithAFullDiskLetsTheOthersGoFirst(t *testing.T) {
-	trials(t, 3, func(w *trial) {
-		w.Members[2].Disk.Fill(true)
-		w.run(timeout)
-		w.stop(1)
-		w.until(10*timeout, func() bool { return len(w.asked) > 0 })
-		if len(w.asked) == 0 || w.asked[0].From != 2 {
-			w.fail("n3 has a full disk and could not write as a leader, so n2 should have asked first.\nWith a full disk, wait longer than any other node does.")
-		}
-	})
-}
-
-func TestATornLogMakesNoQuorum(t *testing.T) {
-	w := newTrial(t, 3, 1)
-	w.serves(1, "n1 should still lead.")
-	w.stop(1)
-	w.do("rot n3", "restart n3")
-	if w.until(30*timeout, func() bool { return w.Leader() != nil }) {
-		w.fail("n3 has lost the end of its log, and its vote made a quorum. It cannot tell who lacks a write that it acknowledged.\nPut Torn into your answers, and ask torn.Conclusive before you lead.")
-	}
-	w.do("restart n1")
-	w.serves(manyRounds, "All three are up, and two of them have whole logs.")
-}
-
-func TestTornLogsWillDoIfThereAreNoOthers(t *testing.T) {
-	for _, third := range []string{"rot n3", "wipe n3"} {
-		w := newTrial(t, 3, 1)
-		w.serves(1, "n1 should still lead.")
-		w.do("crash n1", "rot n2", third, "restart n1", "restart n2", "restart n3")
-		w.serves(manyRounds, "Every voter is up, so no log that is more up to date will turn up. If all of them say yes, that is conclusive. An empty log says yes to any cluster.")
-	}
-}
-
-// do carries out lines of a conversation.
-func (w *trial) do(lines ...string) {
-	for _, line := range lines {
-		require.NoError(w.t, w.Do(script.Line{Words: strings.Fields(line)}))
 	}
 }

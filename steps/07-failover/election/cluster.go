@@ -1,0 +1,71 @@
+package election
+
+import (
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/07-failover/members"
+	"zeyrho/steps/07-failover/raft"
+)
+
+// Members is what an election needs to know about the membership, which package members keeps up to date.
+type Members interface {
+	Voters() []members.Voter              // all voters, including this node if it is one
+	IsVoter(id node.ID, disk uint64) bool // whether that node, with that disk, is one of them
+	Majority(some []members.Voter) bool   // whether some is a quorum: more than half of them
+	Alone() bool                          // whether there is at most one
+	MeantToVote(id node.ID) bool          // whether that node is a voter, or is about to be one
+
+	AsVoter(*replication.Follower) members.Voter // a follower with the disk that it answers from
+}
+
+// candidacy is one round of asking for votes or pre-votes. Its zero value means that there is none.
+type candidacy struct {
+	request  RequestVote
+	preVotes map[node.ID]bool   // the nodes that would vote for this one; Raft counts the real votes
+	replaced map[node.ID]uint64 // the disks that have replied in place of a voter's
+}
+
+// endCandidacy makes void every reply that is still in flight.
+func (e *Election) endCandidacy() { e.candidacy = candidacy{} }
+
+// broadcast completes the open request with args, and sends it to the other voters.
+func (e *Election) broadcast(args raft.RequestVote) {
+	request := &e.candidacy.request
+	request.RequestVote = args
+	request.Disk = e.Replica.Disk
+	request.ClusterID = e.Replica.Log.ClusterID
+	for _, voter := range e.Members.Voters() {
+		if voter.ID != e.Replica.Self {
+			e.Replication.Send(voter.ID, *request)
+		}
+	}
+
+	e.noticeReplacedDisk(e.Replica.Self, e.Replica.Disk)
+	e.noticeOwnTornLog()
+}
+
+// isQuorum reports whether votes are enough to lead. They must come from the disks of a majority of
+// the voters, and must not rely on a torn log.
+func (e *Election) isQuorum(votes map[node.ID]bool) bool {
+	var granted []members.Voter
+	for _, voter := range e.Members.Voters() {
+		if votes[voter.ID] {
+			granted = append(granted, e.asReplied(voter))
+		}
+	}
+	return e.Members.Majority(granted) && !e.reliesOnTornLog(granted)
+}
+
+// cluster implements raft.Cluster.
+type cluster struct{ *Election }
+
+func (c cluster) Broadcast(args raft.RequestVote) { c.broadcast(args) }
+
+func (c cluster) IsMajority(votes map[node.ID]bool) bool { return c.isQuorum(votes) }
+
+func (c cluster) Reply(to node.ID, reply raft.RequestVoteReply) {
+	if reply.VoteGranted {
+		c.endCandidacy() // a voter doesn't run against its own candidate
+	}
+	c.sendReply(to, c.answering, reply)
+}

@@ -1,0 +1,113 @@
+package election
+
+import (
+	"slices"
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/internal/torn"
+	"zeyrho/steps/07-failover/members"
+)
+
+// Raft assumes that a disk belongs to this cluster, has free space, syncs promptly and forgets
+// nothing. This file handles the disks that don't.
+
+// sameCluster reports whether the candidate's log can be compared with this node's. The positions of
+// another cluster look like ours and mean something else. An empty log belongs to no cluster yet.
+func (e *Election) sameCluster(request RequestVote) bool {
+	own := e.Replica.Log.ClusterID
+	return own == "" || own == request.ClusterID
+}
+
+// delayIfFull returns how much longer this node waits before it becomes a candidate. With a full
+// disk it could accept no writes, so it lets the others go first.
+func (e *Election) delayIfFull() time.Duration {
+	if e.Replica.Full(0) {
+		return 2 * e.timeout
+	}
+	return 0
+}
+
+// ExcuseLongSync gives a leader a fresh timeout after a long sync. While it was blocked in fsync, the
+// followers had nothing to answer. A sync that takes a whole timeout is not excused: by then the
+// followers may be electing another leader. Package pace times the syncs, and calls this before Tick.
+func (e *Election) ExcuseLongSync(took time.Duration) {
+	if e.Replica.Leads && e.timeout/2 < took && took < e.timeout {
+		e.leaderSeen = e.Replica.Now
+	}
+}
+
+// withDiskState adds this node's disk to reply, with how its log ends and whether it has lost entries,
+// so that the candidate knows how far to trust the vote.
+//
+// A candidate of another cluster must not learn how this log ends. It would take the difference for
+// entries that its own voters have lost, and distrust them.
+func (e *Election) withDiskState(reply RequestVoteReply) RequestVoteReply {
+	reply.Disk = e.Replica.Disk
+	foreign := reply.Request.ClusterID != "" && !e.sameCluster(reply.Request)
+	if !foreign {
+		reply.LastLog = e.Replica.Log.Last()
+		reply.LostIn = e.Replica.LostIn()
+	}
+	return reply
+}
+
+// noticeReplacedDisk records it if a node replies from another disk than the membership names. That disk
+// has forgotten the node's votes and entries, so the node's vote doesn't count in this round.
+func (e *Election) noticeReplacedDisk(id node.ID, disk uint64) {
+	if e.Members.IsVoter(id, disk) {
+		return
+	}
+	if e.candidacy.replaced == nil {
+		e.candidacy.replaced = map[node.ID]uint64{}
+	}
+	e.candidacy.replaced[id] = disk
+}
+
+// asReplied returns voter with the disk that it has replied from.
+func (e *Election) asReplied(voter members.Voter) members.Voter {
+	if disk, replaced := e.candidacy.replaced[voter.ID]; replaced {
+		voter.Disk = disk
+	}
+	return voter
+}
+
+// reliesOnTornLog reports whether the quorum needs a vote that proves nothing. A vote says: "You lack
+// nothing that I have acknowledged." A node whose log has lost its end cannot be sure of that.
+func (e *Election) reliesOnTornLog(votes []members.Voter) bool {
+	return !torn.Conclusive(e.Members.Voters(), votes, e.torn)
+}
+
+// noticeOwnTornLog makes a candidate distrust its own vote, if it may have lost entries.
+func (e *Election) noticeOwnTornLog() {
+	if e.Replica.LostIn() != 0 && !e.covers(e.Replica.LostIn()) {
+		e.distrust(e.Replica.Self)
+	}
+}
+
+// noticeTorn learns from a reply which nodes may have lost entries that this node lacks.
+//
+// The voter may say so itself. Or its log gives another node away. Say this log ends at 8@1.n1 and
+// the voter's at 9@1.n1. Only n1 writes in term 1.n1, so n1 had entry 9 too. If n1 votes for this
+// node all the same, it has lost that entry.
+func (e *Election) noticeTorn(from node.ID, reply RequestVoteReply) {
+	if e.Replica.Log.Last().Before(reply.LastLog) {
+		e.distrust(reply.LastLog.Term.Leader())
+	}
+	if reply.LostIn != 0 && !e.covers(reply.LostIn) {
+		e.distrust(from)
+	}
+}
+
+// covers reports whether this node has every committed entry that a log can have lost in lostIn.
+func (e *Election) covers(lostIn node.Term) bool {
+	whole := e.Replica.LostIn() == 0 && !slices.Contains(e.torn, e.Replica.Self)
+	return torn.Covers(e.Replica.Self, e.Replica.Log.Last(), whole, lostIn)
+}
+
+// distrust records that a node may have lost entries which this node lacks, until there is a leader again.
+func (e *Election) distrust(id node.ID) {
+	if !slices.Contains(e.torn, id) {
+		e.torn = append(e.torn, id)
+	}
+}
