@@ -1,5 +1,5 @@
 story: 08 move
-hide: [": note", ": total", Alice asks]
+hide: [": record", ": total", Alice asks]
 frames:
   - move: move b p
     picture: shown plan of move

@@ -102,7 +102,7 @@ const journalPlan = `{
 
 // readTransaction returns what every node would find in its log after POST /txn.
 func readTransaction(t *testing.T, text string) (any, error) {
-	sent, err := mvcc.Read([]byte(text))
+	sent, err := mvcc.Parse([]byte(text))
 	if err != nil {
 		return nil, err
 	}

@@ -57,7 +57,7 @@ print_function() {
 	awk -v name="$2" '
 		BEGIN {
 			head = "^func " name "[[(]"
-			if (split(name, part, ".") == 2) head = "^func [(][a-z]+ [*]?" part[1] "([[][^)]*)?[)] " part[2] "[(]"
+			if (split(name, part, ".") == 2) head = "^func [(][a-z]+ [*]?" part[1] "([[][^)]*)?[)] " part[2] "[[(]"
 		}
 		{ sub(/\r$/, "") }
 		!found && $0 ~ head {

@@ -11,7 +11,7 @@ import (
 // Alice tries to spend the same 100 twice. Each payment is one entry of the log, and says which
 // version of her account it has seen. So it writes both accounts, or neither.
 func Example() {
-	m := mvcc.Over(tree.New())
+	m := mvcc.NewMap(tree.New())
 	m.Apply(kv.Entry{Version: 1, Command: kv.Put("alice", []byte("100"))})
 
 	pay := func(to string) mvcc.Txn {

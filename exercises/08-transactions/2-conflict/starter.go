@@ -2,35 +2,21 @@
 
 package mvcc
 
-import (
-	"slices"
+import "zeyrho/steps/01-map/kv"
 
-	"zeyrho/steps/01-map/kv"
-)
-
-// Conflict returns what has changed since t saw it, or nil if nothing has.
+// changedKeys returns the current version of each key that has changed since t read item.
 //
 // EXERCISE 8.2: this version checks only whether two transactions write the same key.
-func (m *Map) Conflict(t Txn) *Conflict {
-	c := Conflict{Keys: map[string]kv.Version{}}
-	for _, w := range t.commands() {
-		seen, looked := t.If[w.Key]
-		now := m.find(w.Key).Version
-		if looked && now != seen {
-			c.Keys[w.Key] = now
+func (m *Map) changedKeys(t Txn) map[string]kv.Version {
+	changed := map[string]kv.Version{}
+	for _, write := range t.writes() {
+		seen, wasRead := t.If[write.Key]
+		now := m.find(write.Key).Version
+		if wasRead && now != seen {
+			changed[write.Key] = now
 		}
 	}
-
-	for _, r := range t.Ranges {
-		if !m.rangeUnchanged(r, t.At) && !slices.Contains(c.Ranges, r.Prefix) {
-			c.Ranges = append(c.Ranges, r.Prefix)
-		}
-	}
-
-	if len(c.Keys) == 0 && len(c.Ranges) == 0 {
-		return nil
-	}
-	return &c
+	return changed
 }
 
 // rangeUnchanged reports whether a range is unchanged since at.
@@ -38,8 +24,8 @@ func (m *Map) Conflict(t Txn) *Conflict {
 // EXERCISE 8.2: this version is content if there are as many keys as before.
 func (m *Map) rangeUnchanged(r Range, at kv.Version) bool {
 	n := 0
-	for it := range m.From(r.Prefix) {
-		if r.holds(it.Key) {
+	for item := range m.From(r.Prefix) {
+		if r.contains(item.Key) {
 			n++
 		}
 	}

@@ -53,7 +53,7 @@ func transactions(r *node.Replica) func() error {
 // whenever more has been written than before, which it updates.
 func readSnapshots(m *mvcc.Map, before *int) error {
 	const invariant = "read snapshots are bounded"
-	kept, written := unexported.Field(m, "readSnapshots"), *unexported.Pointer[int](m, "written")
+	kept, written := unexported.Field(m, "snapshots"), *unexported.Pointer[int](m, "bytesWritten")
 	if written == *before {
 		return nil
 	}
@@ -62,8 +62,8 @@ func readSnapshots(m *mvcc.Map, before *int) error {
 		return nil
 	}
 
-	oldest := *unexported.Pointer[int](kept.Index(0), "written")
-	newest := *unexported.Pointer[int](kept.Index(kept.Len()-1), "written")
+	oldest := *unexported.Pointer[int](kept.Index(0), "bytesWritten")
+	newest := *unexported.Pointer[int](kept.Index(kept.Len()-1), "bytesWritten")
 	most, known := limits.Now("mvcc.maxWritten")
 
 	switch {
@@ -75,24 +75,24 @@ func readSnapshots(m *mvcc.Map, before *int) error {
 	return nil
 }
 
-// index checks that the list of prepared transactions and their locks follow from the notes.
+// index checks that the list of prepared transactions and their locks follow from the records.
 func index(m *twophase.Map) error {
-	const invariant = "locks follow from the notes"
-	noted := twophase.PreparedIn(m.Map.Map) // the bare tree has no index, so this reads the notes
-	for _, p := range noted {
+	const invariant = "locks follow from the records"
+	recorded := twophase.PreparedIn(m.Map.Map) // the bare tree has no index, so this reads the records
+	for _, p := range recorded {
 		if found, ok := m.Find(p.ID); !ok || found.ID != p.ID {
-			return breach(invariant, "has noted that %s is prepared, but cannot find it among its prepared transactions", p.ID)
+			return breach(invariant, "has recorded that %s is prepared, but cannot find it among its prepared transactions", p.ID)
 		}
 	}
 	for _, p := range m.Open {
-		if !noted.Has(p.ID) {
-			return breach(invariant, "counts %s as prepared, but has no such note", p.ID)
+		if !recorded.Has(p.ID) {
+			return breach(invariant, "counts %s as prepared, but has no such record", p.ID)
 		}
 	}
 
 	locks := twophase.LocksIn(m)
 	for _, kind := range []string{"shared", "exclusive"} {
-		if len(noted) == 0 && !unexported.Field(&locks, kind+".root").IsZero() {
+		if len(recorded) == 0 && !unexported.Field(&locks, kind+".root").IsZero() {
 			return breach(invariant, "still has %s locks, although no transaction is prepared", kind)
 		}
 	}

@@ -20,7 +20,7 @@ import (
 	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/reads"
 	seven "zeyrho/steps/07-failover/store"
-	eight "zeyrho/steps/08-transactions/store"
+	"zeyrho/steps/08-transactions/shards"
 )
 
 // Config holds the settings of every step. A step ignores the settings that it has no use for.
@@ -81,7 +81,7 @@ func openWithFailover(column string, c Config, env node.Env, d disk.Disk) (*Node
 	}
 	open := seven.Open
 	if feature.Transactions.In(column) {
-		open = eight.Open
+		open = shards.Open
 	}
 	n, err := open(config, env, d)
 	if err != nil {

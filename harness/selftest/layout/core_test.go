@@ -142,19 +142,28 @@ func TestACoreIsShortAndItsPageQuotesItInOrder(t *testing.T) {
 // listedFile matches a row of the table in the comment of a main.go.
 var listedFile = regexp.MustCompile(`(?m)^//\t(\S+\.go) `)
 
+// furtherLists names the file whose comment lists an optional lesson's core, in place of main.go.
+var furtherLists = map[string]string{
+	furtherLabs["shards"]:           "steps/08-transactions/shards/open.go",
+	furtherLabs["two-phase-commit"]: "steps/08-transactions/twophase/map.go",
+}
+
 func TestAMainGoNamesTheFilesOfItsCore(t *testing.T) {
+	want := map[string][]string{} // by the file that must list them
 	for n := 1; n <= 8; n++ {
-		var want, named []string
 		for _, f := range coreOf(t, n) { // which reads each file, so they all exist
-			if !slices.Contains(want, f.file) {
-				want = append(want, f.file)
+			list := cmp.Or(furtherLists[f.page], path.Join(stepFolder(t, n), "main.go"))
+			if !slices.Contains(want[list], f.file) {
+				want[list] = append(want[list], f.file)
 			}
 		}
-		step := stepFolder(t, n)
-		for _, row := range listedFile.FindAllStringSubmatch(testdir.Text(t, filepath.Join(root, step, "main.go")), -1) {
-			named = append(named, path.Join(step, row[1]))
+	}
+	for list, files := range want {
+		var named []string
+		for _, row := range listedFile.FindAllStringSubmatch(testdir.Text(t, filepath.Join(root, list)), -1) {
+			named = append(named, path.Join(path.Dir(list), row[1]))
 		}
-		assert.ElementsMatch(t, want, named, "the comment of %s/main.go must list the files that %s has for it", step, counterparts.File)
+		assert.ElementsMatch(t, files, named, "the comment of %s must list the files that %s has for it", list, counterparts.File)
 	}
 }
 

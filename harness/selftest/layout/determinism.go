@@ -17,7 +17,7 @@ var DriverPackages = []string{
 	"steps/06-catchup/host",
 	"steps/07-failover/host",
 	"steps/07-failover/pipeline",
-	"steps/08-transactions/internal/byhand",
+	"steps/08-transactions/internal/manual",
 	"steps/08-transactions/internal/envelope",
 	"steps/08-transactions/internal/fence",
 	"steps/08-transactions/internal/unsent",

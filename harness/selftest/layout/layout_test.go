@@ -92,6 +92,7 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 	}{
 		"a stray file at the top":           {layout.TopLevel, "notes/todo.md", "x", "notes: does not belong"},
 		"a later step is imported":          {layout.Staircase, "steps/01-map/kv/a.go", `package kv; import _ "zeyrho/steps/02-concurrency/store"`, "a later step"},
+		"transactions import shards":        {layout.Staircase, "steps/08-transactions/wire/a.go", `package wire; import _ "zeyrho/steps/08-transactions/shards"`, "transactions need shards"},
 		"a package starts nodes":            {layout.Staircase, "steps/01-map/kv/a.go", `package kv; import _ "zeyrho/harness/lab"`, "imports zeyrho/harness/lab"},
 		"a program is imported":             {layout.Staircase, "steps/01-map/kv/a.go", `package kv; import _ "zeyrho/steps/01-map/command"`, "only a main.go may"},
 		"the lab knows replication":         {layout.Staircase, "harness/lab/a.go", `package lab; import _ "zeyrho/steps/05-replication/node"`, "a later step"},

@@ -9,7 +9,7 @@ import (
 // Staircase is the rule that a step, including its tests, reaches no later step, even through other
 // packages. It imports only steps and steps/support; its program (main.go and package command) and its tests may also use
 // the lab. The part of the lab that starts nodes reaches nothing after step 04, so it knows nothing of
-// replication.
+// replication. Step 08's transactions do not reach shards or two-phase commit.
 func Staircase(t *Tree) (found []string) {
 	var steps []string
 	for _, f := range t.Go {
@@ -26,8 +26,25 @@ func Staircase(t *Tree) (found []string) {
 		inStep := func(dir string) bool { return stepOf(dir) == step }
 		found = append(found, laterSteps(t, "step "+step, inStep, step)...)
 	}
+	found = append(found, transactionsStandAlone(t)...)
 	isLab := func(dir string) bool { return dir == "harness/lab" }
 	return append(found, laterSteps(t, "the lab", isLab, "04")...)
+}
+
+// transactionsStandAlone reports the imports by which step 08's transactions reach the packages that wrap them.
+func transactionsStandAlone(t *Tree) []string {
+	in := func(folders ...string) func(dir string) bool {
+		return func(dir string) bool {
+			rest, inStep := strings.CutPrefix(dir, "steps/08-transactions/")
+			folder, _, _ := strings.Cut(rest, "/")
+			return inStep && slices.Contains(folders, folder)
+		}
+	}
+	return importRule{
+		consequence: "transactions need shards or two-phase commit",
+		belongs:     in("mvcc", "store", "txn", "wire"),
+		forbidden:   in("shards", "twophase"),
+	}.check(t)
 }
 
 // laterSteps reports the imports by which subject reaches a step after last.

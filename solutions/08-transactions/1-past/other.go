@@ -11,20 +11,20 @@ import (
 )
 
 func (m *Map) KeepSnapshot() kv.Version {
-	now := version(m.Applied())
+	now := m.Timestamp()
 	if m.At(now) == nil {
-		m.readSnapshots = append(m.readSnapshots, readSnapshot{Frozen: m.Freeze(), written: m.written})
+		m.snapshots = append(m.snapshots, snapshot{now, m.Freeze(), m.bytesWritten})
 	}
 	return now
 }
 
 // At uses a binary search, since the read snapshots are in order.
-func (m *Map) At(v kv.Version) *tree.Frozen {
-	i, found := slices.BinarySearchFunc(m.readSnapshots, v, func(then readSnapshot, v kv.Version) int {
-		return cmp.Compare(version(then.Applied()), v)
+func (m *Map) At(timestamp kv.Version) *tree.Frozen {
+	i, found := slices.BinarySearchFunc(m.snapshots, timestamp, func(s snapshot, timestamp kv.Version) int {
+		return cmp.Compare(s.timestamp, timestamp)
 	})
 	if !found {
 		return nil
 	}
-	return m.readSnapshots[i].Frozen
+	return m.snapshots[i].tree
 }

@@ -3,47 +3,34 @@
 package mvcc
 
 import (
-	"slices"
+	"maps"
 
 	"zeyrho/steps/01-map/kv"
 )
 
-func (m *Map) Conflict(t Txn) *Conflict {
-	keys := map[string]kv.Version{}
-	for key, seen := range t.If {
-		keys[key] = m.find(key).Version
-		if keys[key] == seen {
-			delete(keys, key)
-		}
+// changedKeys looks up every key, and then drops the unchanged ones.
+func (m *Map) changedKeys(t Txn) map[string]kv.Version {
+	current := map[string]kv.Version{}
+	for key := range t.If {
+		current[key] = m.find(key).Version
 	}
-
-	var ranges []string
-	for _, r := range t.Ranges {
-		if !m.rangeUnchanged(r, t.At) {
-			ranges = append(ranges, r.Prefix)
-		}
-	}
-
-	if len(keys) == 0 && len(ranges) == 0 {
-		return nil
-	}
-	slices.Sort(ranges)
-	return &Conflict{Keys: keys, Ranges: slices.Compact(ranges)}
+	maps.DeleteFunc(current, func(key string, now kv.Version) bool { return now == t.If[key] })
+	return current
 }
 
-// same counts the keys that were already there. If all of them are left and there are no others,
+// rangeUnchanged counts the keys that were already there. If all of them are left and there are no others,
 // nothing has changed.
 func (m *Map) rangeUnchanged(r Range, at kv.Version) bool {
 	old, all := 0, 0
-	for it := range m.From(max(r.Prefix, r.After)) {
-		if it.Key == r.After {
+	for item := range m.From(max(r.Prefix, r.After)) {
+		if item.Key == r.After {
 			continue
 		}
-		if !r.holds(it.Key) || all > r.Count {
+		if !r.contains(item.Key) || all > r.Count {
 			break
 		}
 		all++
-		if it.Version <= at {
+		if item.Version <= at {
 			old++
 		}
 	}

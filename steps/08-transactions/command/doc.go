@@ -1,14 +1,13 @@
-// Package command answers: what happens when you start step 08?
+// Package command is step 08's program: the nodes and the shell of step 07, with the verbs begin, commit
+// and abort.
 //
-// You get the nodes and the shell of step 07, with the verbs begin, commit and abort. With -group,
-// the nodes hold one shard of the keys, and the shell talks to all groups.
-//
-// Read command.go and serve.go first. The other files serve groups, the status and "dump"; skip fault_restored.go.
+// The files groups*.go wrap that program for the flag -group, with which the nodes hold one shard of the
+// keys, and the shell talks to all groups.
 //
 // # Scripts
 //
-// At a terminal you can correct a typo and carry on. A script on a pipe cannot, so there a line that
-// fails spoils its transaction, even if that line is the begin. So does an "if" that does not hold.
+// At a terminal you can correct a typo and continue. A script on a pipe cannot, so there a line that
+// fails makes its whole transaction fail, even if that line is the begin. So does an "if" that does not hold.
 // The shell refuses every read and write up to commit or abort, and nothing is written. A refused
 // commit makes the exit status 1, and so does a script that ends inside a transaction.
 //
@@ -26,7 +25,7 @@
 //
 // The nodes that a shell starts with -group also refuse the groups of the machine's other users, and their
 // shells, unless those already belong to the same store or were given -cluster. Nodes that you start
-// with -serve make no such difference. Nor is curl refused. A shell with -connect counts as a shell of
+// with -serve do not check the user. Nor is curl refused. A shell with -connect counts as a shell of
 // the user who runs the nodes that it names.
 //
 // You need not change the file when you replace nodes. The groups tell each other where they are, and

@@ -47,7 +47,7 @@ func dumpLog(w io.Writer, dir string) error {
 	return dump.Journal(w, d, describe)
 }
 
-// describe puts an entry of a node's log into words.
+// describe returns a log entry as one line of text.
 func describe(index uint64, data []byte) string {
 	e, err := node.ReadEntry(journal.Entry{Index: index, Data: data})
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 
 func TestADumpShowsTransactionsInBothForms(t *testing.T) {
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("../store/testdata/released/cc3a1b1")))
+	require.NoError(t, os.CopyFS(dir, os.DirFS("../shards/testdata/released/cc3a1b1")))
 	var text strings.Builder
 	require.NoError(t, dumpLog(&text, dir))
 	require.Contains(t, text.String(), `change {"put": {"a": "1", "d": "1"}}`)
@@ -25,7 +25,7 @@ func TestADumpShowsTransactionsInBothForms(t *testing.T) {
 
 func TestADumpShowsShardMapsMovesAndParts(t *testing.T) {
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("../store/testdata/released/mid-move")))
+	require.NoError(t, os.CopyFS(dir, os.DirFS("../shards/testdata/released/mid-move")))
 	var text strings.Builder
 	require.NoError(t, dumpLog(&text, dir))
 	for _, want := range []string{`change join {"group":"b"`, `change move {"do":"take"`, `put 11:\xff\xffaddresses`, "change 2pc prepare 2:T4 1:a txn delete 3:yan"} {
@@ -35,7 +35,7 @@ func TestADumpShowsShardMapsMovesAndParts(t *testing.T) {
 
 func TestDumpIsAVerbOfTheProgram(t *testing.T) {
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("../store/testdata/released/cc3a1b1")))
+	require.NoError(t, os.CopyFS(dir, os.DirFS("../shards/testdata/released/cc3a1b1")))
 	out, err := os.Create(filepath.Join(t.TempDir(), "out"))
 	require.NoError(t, err)
 	defer out.Close()

@@ -11,19 +11,19 @@ import (
 	"zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	failover "zeyrho/steps/07-failover/store"
+	"zeyrho/steps/08-transactions/shards"
 	"zeyrho/steps/08-transactions/shards/partition"
-	"zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/support/saved"
 )
 
 // groupFlags holds the flags -group and -groups. Without them there is only one group.
 type groupFlags struct {
 	self  string           // the name of the group that these nodes belong to
-	file  string           // the file that holds the map of partitions
+	file  string           // the file that holds the shard map
 	flags *flag.FlagSet    // all flags
-	host  *host.Flags      // those that say who and where a node is
+	host  *host.Flags      // the node's ID and addresses
 	level flag.Value       // the flag -read
-	all   partition.Groups // the map, once it has been read; nil if there is only one group
+	all   partition.Groups // the shard map, once it has been read; nil if there is only one group
 	book  *partition.Book  // where the nodes are now, once dial has been called
 	node  *failover.Node   // the node that this process serves; nil in a shell and in the control plane
 
@@ -41,7 +41,7 @@ func (g *groupFlags) define(fs *flag.FlagSet, f *host.Flags) {
 	fs.BoolVar(&g.forceCopy, "force-copy", false, forceCopyUsage)
 }
 
-// read reads the map of partitions and returns the group that these nodes belong to.
+// read reads the shard map and returns the group that these nodes belong to.
 func (g *groupFlags) read() (partition.Group, error) {
 	if g.self == "" && g.file == "" {
 		return partition.Group{}, nil
@@ -104,7 +104,7 @@ func firstPort(g partition.Group) (int, error) {
 
 // open opens the node that this process serves.
 func (g *groupFlags) open(c failover.Config, env node.Env, d disk.Disk) (*failover.Node, error) {
-	n, err := store.Open(c, env, d)
+	n, err := shards.Open(c, env, d)
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +122,7 @@ func (g *groupFlags) checkName(n *failover.Node) error {
 	if g.self == "" {
 		return nil
 	}
-	name, err := store.GroupOf(n)
+	name, err := shards.GroupOf(n)
 	if err == nil && name != "" && name != g.self {
 		return fmt.Errorf("it has the data of group %q, not of group %q: start it with -group %[1]s, or choose another -dir", name, g.self)
 	}

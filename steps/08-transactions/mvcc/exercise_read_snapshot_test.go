@@ -100,12 +100,12 @@ func TestReadSnapshotsAreDroppedWhenMuchWasWritten(t *testing.T) {
 				l.KeepSnapshot()
 			}
 			require.Greater(t, n, 30, "the first read snapshot is gone after only %d writes; leave dropping it to charge", n)
-			require.LessOrEqual(t, n, 8193, "the first read snapshot is never dropped; charge expects the oldest first in m.readSnapshots")
+			require.LessOrEqual(t, n, 8193, "the first read snapshot is never dropped; charge expects the oldest first in m.snapshots")
 
 			latest := l.KeepSnapshot()
 			write(l)
 			if l.At(latest) == nil {
-				t.Fatal("Much had been written before a read snapshot was kept, and the next write dropped it. It must note m.written, so that only later writes count.")
+				t.Fatal("Much had been written before a read snapshot was kept, and the next write dropped it. It must record m.bytesWritten, so that only later writes count.")
 			}
 		})
 	}

@@ -1,6 +1,4 @@
 package mvcc
 
-// This file is not part of the lesson.
-
 // decodeOldEntry decodes a transaction of an older log, which holds the JSON that the client sent.
 func decodeOldEntry(b []byte, t *Txn) error { return DecodeJSON(b, t) }

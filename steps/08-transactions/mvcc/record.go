@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/04-journal/machine"
 )
 
 // In the log, a transaction is a record of words with one space between them:
@@ -27,7 +28,7 @@ import (
 // A transaction has exactly one record: if Decode accepts some bytes, AppendRecord reproduces them.
 const recordPrefix = "txn"
 
-// Record returns t in the form that it has in the log. Decode reads it.
+// Record returns t encoded for the log. Decode reads it.
 func (t Txn) Record() []byte {
 	const clause = 32 // room for a clause, apart from its key and value
 	size := clause
@@ -85,10 +86,19 @@ func sortedKeys[V any](m map[string]V) []string {
 	return keys
 }
 
-// Decode decodes an entry of the log into t. The values in t may share memory with b.
+// DecodeEntry returns the transaction in a log entry. Its error wraps machine.ErrRecord.
+func DecodeEntry(entry []byte) (Txn, error) {
+	var t Txn
+	if err := Decode(entry, &t); err != nil {
+		return Txn{}, fmt.Errorf("a transaction: %w: %w", machine.ErrRecord, err)
+	}
+	return t, nil
+}
+
+// Decode decodes a record into t. The values in t may share memory with b.
 //
 // An unknown clause or field is an error: it may come from a later version of the program and be
-// vital, so the node must not go on. Decode does not check the limits, which may have been
+// affect the result, so the node must stop. Decode does not check the limits, which may have been
 // different when the transaction was logged.
 func Decode(b []byte, t *Txn) error {
 	clauses, isRecord := bytes.CutPrefix(b, []byte(recordPrefix))
@@ -104,7 +114,7 @@ func Decode(b []byte, t *Txn) error {
 	return nil
 }
 
-// recordReader takes words from the front of a record. After the first mistake it takes nothing
+// recordReader consumes words from the front of a record. After the first error it consumes nothing
 // more, so its caller has to check only once, at the end.
 type recordReader struct {
 	rest []byte
@@ -141,14 +151,14 @@ func (r *recordReader) txn() (t Txn) {
 	return t
 }
 
-// keyAfter takes a key. Unless it is the first, it must be greater than the previous one.
+// keyAfter reads a key. Unless it is the first, it must be greater than the previous one.
 func (r *recordReader) keyAfter(previous string, first bool) string {
 	key := string(r.bytes())
 	r.require(first || key > previous)
 	return key
 }
 
-// bytes takes a string.
+// bytes reads a string.
 func (r *recordReader) bytes() []byte {
 	n := r.number()
 	if !r.require(r.take(":") && n <= uint64(len(r.rest))) {
@@ -159,7 +169,7 @@ func (r *recordReader) bytes() []byte {
 	return s
 }
 
-// number takes a space and a number.
+// number reads a space and a number.
 func (r *recordReader) number() uint64 {
 	if !r.require(r.take(" ")) {
 		return 0
@@ -170,7 +180,7 @@ func (r *recordReader) number() uint64 {
 	return n
 }
 
-// take takes word if it comes next, and reports whether it did.
+// take consumes word if it comes next, and reports whether it did.
 func (r *recordReader) take(word string) bool {
 	if r.bad || !bytes.HasPrefix(r.rest, []byte(word)) {
 		return false
@@ -179,14 +189,14 @@ func (r *recordReader) take(word string) bool {
 	return true
 }
 
-// require notes a mistake unless ok is true. It returns ok.
+// require records an error unless ok is true. It returns ok.
 func (r *recordReader) require(ok bool) bool {
 	r.bad = r.bad || !ok
 	return ok
 }
 
 // leadingNumber returns the number that b begins with and how many digits it has. The width is 0 if
-// there is no number, if it has a needless zero in front, or if it is too large.
+// there is no number, if it has a leading zero, or if it is too large.
 func leadingNumber(b []byte) (n uint64, width int) {
 	for width < len(b) && '0' <= b[width] && b[width] <= '9' {
 		width++

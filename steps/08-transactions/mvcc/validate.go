@@ -18,7 +18,7 @@ const (
 // ErrTooLarge is wrapped when a transaction exceeds a limit.
 var ErrTooLarge = strict.ErrTooLarge
 
-// Check returns an error that wraps kv.ErrInvalid or ErrTooLarge if t cannot be carried out.
+// Check returns an error that wraps kv.ErrInvalid or ErrTooLarge if t is invalid or exceeds a limit.
 func (t Txn) Check() error {
 	for _, r := range t.Ranges {
 		if r.Count < 0 || t.At == 0 {
@@ -26,7 +26,7 @@ func (t Txn) Check() error {
 		}
 	}
 
-	writes := t.commands()
+	writes := t.writes()
 	if err := t.checkSize(writes); err != nil {
 		return err
 	}
@@ -42,7 +42,7 @@ func (t Txn) Check() error {
 	return nil
 }
 
-// checkSize returns an error if t, whose commands are writes, exceeds a limit.
+// checkSize returns an error if t, whose puts and deletes are writes, exceeds a limit.
 func (t Txn) checkSize(writes []kv.Command) error {
 	keys := len(t.If)
 	for _, c := range writes {

@@ -75,7 +75,7 @@ func (v *Value) unmarshalString(b []byte) error {
 	return nil
 }
 
-// unmarshalObject reads {"base64": "..."}, however it is spelt.
+// unmarshalObject reads {"base64": "..."}, with any spacing or escapes.
 func (v *Value) unmarshalObject(b []byte) error {
 	var members map[string][]byte // unlike a struct, a map does not take "Base64" for "base64"
 	err := json.Unmarshal(b, &members)

@@ -29,7 +29,7 @@ type group struct {
 }
 
 func newGroup(w *world, name string) *group {
-	return &group{world: w, name: name, m: rebalance.Over(tree.New())}
+	return &group{world: w, name: name, m: rebalance.NewMap(tree.New())}
 }
 
 func (g *group) show(format string, args ...any) {
@@ -48,8 +48,8 @@ func (g *group) apply(record []byte) kv.Result {
 
 func outcome(r kv.Result) string {
 	switch {
-	case twophase.WasPutOff(r):
-		return "put off"
+	case twophase.WasDeferred(r):
+		return "deferred"
 	case r.Status == kv.Done:
 		return fmt.Sprint("ok, version ", r.Version)
 	default:
@@ -96,13 +96,13 @@ func (g *group) settle(need mvcc.Txn) error {
 	return nil
 }
 
-// write calls log until its entry is no longer put off.
+// write calls log until its entry is no longer deferred.
 func (g *group) write(ctx context.Context, title string, need mvcc.Txn, log func() kv.Result) (r kv.Result, err error) {
 	err = g.whenFree(ctx, need, func() bool {
 		r = log()
 		g.log = append(g.log, logged{title, need, r})
 		g.show("%s: %s", title, outcome(r))
-		return !twophase.WasPutOff(r)
+		return !twophase.WasDeferred(r)
 	})
 	return r, err
 }
@@ -124,7 +124,7 @@ func (g *group) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 }
 
 func (g *group) Post(ctx context.Context, _ string, what any) (kv.Version, error) {
-	p := what.(twophase.Part)
+	p := what.(twophase.Request)
 	p.Numbered = true // a coordinator has a session
 	return g.world.network.send(request{string(p.Do), g.name}, func() (kv.Version, error) {
 		return g.change(ctx, string(p.Do), p.Share(), p.Record())

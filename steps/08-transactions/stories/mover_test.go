@@ -81,7 +81,7 @@ func (w *world) ask(g rebalance.Group, withItems bool) (rebalance.Report, error)
 	return report, nil
 }
 
-// logPhase logs e, again if a prepared transaction puts it off.
+// logPhase logs e, again if a prepared transaction defers it.
 func (g *group) logPhase(e rebalance.Entry) (kv.Version, error) {
 	for range maxTries {
 		r := g.apply(e.Record())
@@ -90,7 +90,7 @@ func (g *group) logPhase(e rebalance.Entry) (kv.Version, error) {
 		if r.Status == kv.Conflict {
 			return 0, rebalance.ErrTooLate
 		}
-		if !twophase.WasPutOff(r) {
+		if !twophase.WasDeferred(r) {
 			return r.Version, nil
 		}
 		everything := mvcc.Txn{Ranges: []mvcc.Range{{}}}
@@ -98,7 +98,7 @@ func (g *group) logPhase(e rebalance.Entry) (kv.Version, error) {
 			return 0, err
 		}
 	}
-	return 0, errors.New("the phase is put off again and again")
+	return 0, errors.New("the phase is deferred again and again")
 }
 
 // contents lists the group's keys, each after a semicolon.

@@ -11,7 +11,6 @@ import (
 
 	"zeyrho/harness/lab/story"
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/06-catchup/tree"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/shards/rebalance"
 	"zeyrho/steps/08-transactions/twophase"
@@ -112,20 +111,20 @@ func (p painter) messages() []story.Message {
 	return nil
 }
 
-// transactionOf draws what a client has noted in its latest transaction.
+// transactionOf draws what a client has recorded in its latest transaction.
 func (p painter) transactionOf(client string) []story.Lane {
-	x := story.Peek[*txn.Tx](&p.clients[client].desk, "tx")
+	x := story.Peek[*txn.Tx](&p.clients[client].session, "tx")
 	if x == nil {
 		return p.notes[client]
 	}
 
 	var read []kv.Item
-	seen := story.Peek[map[string]kv.Version](x, "seen")
+	seen := story.Peek[map[string]kv.Version](x, "readSet")
 	for _, key := range slices.Sorted(maps.Keys(seen)) {
 		read = append(read, kv.Item{Key: key, Value: p.values[keyAt{key, seen[key]}], Version: seen[key]})
 	}
 	var held []story.Box
-	writes := story.Peek[map[string]kv.Item](x, "writes")
+	writes := story.Peek[map[string]kv.Item](x, "writeSet")
 	for _, key := range slices.Sorted(maps.Keys(writes)) {
 		held = append(held, story.Box{Text: pair(key, writes[key].Value), Style: story.Pending})
 	}
@@ -138,8 +137,8 @@ func (p painter) transactionOf(client string) []story.Lane {
 // roots draws the only group: the roots that it has kept, and its map as it is now.
 func (g *group) roots() (lanes []story.Lane) {
 	const owner = "the store"
-	for _, kept := range reflect.ValueOf(story.Peek[any](g.m.Map.Map, "readSnapshots")).Seq2() {
-		root := kept.FieldByName("Frozen").Interface().(*tree.Frozen)
+	for _, kept := range reflect.ValueOf(story.Peek[any](g.m.Map.Map, "snapshots")).Seq2() {
+		root := g.m.Map.Map.At(kv.Version(kept.FieldByName("timestamp").Uint()))
 		lanes = append(lanes, story.Lane{Owner: owner, Name: fmt.Sprint("snapshot, as of ", root.Applied()), Boxes: versioned(itemsOf(root))})
 	}
 	return append(lanes,
@@ -170,7 +169,7 @@ func (g *group) lanes() []story.Lane {
 		{Owner: g.owner(), Name: "owns", Boxes: share},
 		{Owner: g.owner(), Name: "log", Boxes: g.entries()},
 		{Owner: g.owner(), Name: "map", Boxes: g.keys()},
-		{Owner: g.owner(), Name: "note", Boxes: g.notes()},
+		{Owner: g.owner(), Name: "record", Boxes: g.records()},
 	}
 }
 
@@ -178,7 +177,7 @@ func (g *group) entries() (boxes []story.Box) {
 	for _, e := range g.log {
 		box := story.Box{Text: strings.Replace(e.title, "write of", "put", 1), Hue: logHue}
 		switch {
-		case twophase.WasPutOff(e.result):
+		case twophase.WasDeferred(e.result):
 			box.Note, box.Hue = "not applied", 0
 		case e.result.Status != kv.Done:
 			box.Text, box.Note, box.Hue = box.Text+": refused", conditionsOf(e.need), 0
@@ -221,8 +220,8 @@ func (g *group) keys() (boxes []story.Box) {
 	return boxes
 }
 
-// notes draws what the group has prepared, and the outcomes that it remembers.
-func (g *group) notes() (boxes []story.Box) {
+// records draws what the group has prepared, and the outcomes that it remembers.
+func (g *group) records() (boxes []story.Box) {
 	for _, p := range g.m.Open {
 		var writes []string
 		for _, key := range slices.Sorted(maps.Keys(p.Txn.Put)) {

@@ -91,8 +91,8 @@ func (c conversation) word(d *datadriven.TestData, at int) string {
 }
 
 // part returns the request that a command stands for.
-func (c conversation) part(d *datadriven.TestData) twophase.Part {
-	p := twophase.Part{ID: c.word(d, 1), Do: twophase.Do(d.Cmd), Numbered: d.HasArg("numbered")}
+func (c conversation) part(d *datadriven.TestData) twophase.Request {
+	p := twophase.Request{ID: c.word(d, 1), Do: twophase.Action(d.Cmd), Numbered: d.HasArg("numbered")}
 	d.MaybeScanArgs(c.t, "primary", &p.Primary)
 	if d.Input != "" {
 		p.Txn = c.share(d)
@@ -140,30 +140,30 @@ func (c conversation) delete(group, key string) string {
 	return c.report(group, c.groups[group].add(string(mvcc.Txn{Delete: []string{key}}.Record())))
 }
 
-func (c conversation) send(group string, p twophase.Part) string {
+func (c conversation) send(group string, p twophase.Request) string {
 	return c.report(group, c.groups[group].add(string(p.Record())))
 }
 
 // report returns a group's answer to an entry, and the state in which the entry has left it.
 func (c conversation) report(group string, r kv.Result) string {
 	l := c.groups[group]
-	return fmt.Sprintf("%s: %s\n", group, answer(r)) + row("keys", keys(l)) + row("notes", notes(l)) + row("locks", c.locks(l))
+	return fmt.Sprintf("%s: %s\n", group, answer(r)) + row("keys", keys(l)) + row("records", records(l)) + row("locks", c.locks(l))
 }
 
 func row(title string, cells []string) string {
-	return fmt.Sprintf("   %-6s %s\n", title, cmp.Or(strings.Join(cells, "; "), "none"))
+	return fmt.Sprintf("   %-7s %s\n", title, cmp.Or(strings.Join(cells, "; "), "none"))
 }
 
 func answer(r kv.Result) string {
 	switch {
-	case twophase.WasPutOff(r):
-		return "put off"
+	case twophase.WasDeferred(r):
+		return "deferred"
 	case r.Status == kv.Done:
 		return "yes"
 	case r.Status == kv.Conflict && r.Version == 0:
 		return "no, a condition does not hold"
 	case r.Status == kv.Conflict:
-		return "no, that contradicts my note"
+		return "no, that contradicts my record"
 	default:
 		return r.Status.String()
 	}
@@ -183,7 +183,7 @@ func keys(l log) (all []string) {
 	return all
 }
 
-func notes(l log) (all []string) {
+func records(l log) (all []string) {
 	for it := range l.From("\xff") {
 		id := strings.TrimPrefix(it.Key, "\xff")
 		if p, prepared := l.Find(id); prepared {

@@ -27,7 +27,7 @@ func printOutcomes(lists ...string) {
 	defer w.Flush()
 	fmt.Fprintln(w, "the requests\tthe last one's answer\tzoe is written\tzoe is locked")
 	for _, list := range lists {
-		m := twophase.Over(tree.New())
+		m := twophase.NewMap(tree.New())
 		var r kv.Result
 		for request := range strings.SplitSeq(list, ", ") {
 			p, err := twophase.Parse([]byte(requests[request]))

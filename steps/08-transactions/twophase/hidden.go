@@ -7,13 +7,13 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// The notes share a tree with the clients' keys. This file tells the two apart.
+// The records share a tree with the clients' keys. This file tells the two apart.
 
 // hidden is the prefix of the keys that no client sees. It is not UTF-8, so they sort after all
-// others. The key hidden itself, and the keys from afterNotes on, are left to an outer map.
+// others. The key hidden itself, and the keys from afterRecords on, are left to an outer map.
 const (
-	hidden     = "\xff"
-	afterNotes = "\xff\xff"
+	hidden       = "\xff"
+	afterRecords = "\xff\xff"
 )
 
 // Tree is a Map, or a Map as it once was.
@@ -22,11 +22,11 @@ type Tree interface {
 	Scan(r kv.Range) kv.Page
 }
 
-// notesIn returns the notes in t.
-func notesIn(t Tree) iter.Seq[kv.Item] {
+// recordsIn returns the records in t.
+func recordsIn(t Tree) iter.Seq[kv.Item] {
 	return func(yield func(kv.Item) bool) {
 		for it := range t.From(hidden + "\x00") {
-			if it.Key >= afterNotes || !yield(it) {
+			if it.Key >= afterRecords || !yield(it) {
 				return
 			}
 		}
@@ -52,11 +52,11 @@ func Scan(t Tree, r kv.Range) kv.Page {
 
 // Len returns the number of keys that are not hidden.
 func (m *Map) Len() int {
-	n := m.Map.Len() - m.notes
+	n := m.Map.Len() - m.records
 	if m.Get(hidden).Exists() {
 		n--
 	}
-	for range m.From(afterNotes) {
+	for range m.From(afterRecords) {
 		n--
 	}
 	return n

@@ -11,17 +11,17 @@ import (
 const Most = 1000
 
 // Prepared lists transactions that a group has prepared and not yet ended.
-type Prepared []Part
+type Prepared []Request
 
-// PreparedIn returns the transactions that are prepared in a tree. Unless t is a *Map, it reads every note.
+// PreparedIn returns the transactions that are prepared in a tree. Unless t is a *Map, it reads every record.
 func PreparedIn(t Tree) Prepared {
 	if m := MapOf(t); m != nil {
 		return m.Open
 	}
 
 	var all Prepared
-	for it := range notesIn(t) {
-		if parseNote(it).state == prepared {
+	for it := range recordsIn(t) {
+		if parseRecord(it).state == prepared {
 			all = append(all, decodePrepared(it.Value))
 		}
 	}
@@ -30,16 +30,16 @@ func PreparedIn(t Tree) Prepared {
 
 // Has reports whether the transaction with that ID is in the list.
 func (all Prepared) Has(id string) bool {
-	return slices.ContainsFunc(all, func(p Part) bool { return p.ID == id })
+	return slices.ContainsFunc(all, func(req Request) bool { return req.ID == id })
 }
 
 // InTheWay returns the transactions that t has to wait for, or nil. It looks at every key of every
 // transaction, so a node asks its Locks instead.
 func (all Prepared) InTheWay(t mvcc.Txn) Prepared {
 	var blocking Prepared
-	for _, p := range all {
-		if LocksOf(p).Block(t) {
-			blocking = append(blocking, p)
+	for _, req := range all {
+		if LocksOf(req).Block(t) {
+			blocking = append(blocking, req)
 		}
 	}
 	return blocking

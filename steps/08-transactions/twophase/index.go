@@ -8,12 +8,12 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// index holds what could be found out from the notes, but only by reading all of them.
+// index holds what could be derived from the transaction records, but only by reading all of them.
 type index struct {
-	notes  int            // how many notes there are
-	places map[string]int // where each prepared transaction is in Open
-	locks  Locks
-	past   []pastLocks // the locks after each recent change, oldest first
+	records int            // how many transaction records there are
+	places  map[string]int // where each prepared transaction is in Open
+	locks   Locks
+	past    []pastLocks // the locks after each recent change, oldest first
 }
 
 // pastLocks is the locks from the entry at version since until their next change.
@@ -23,31 +23,31 @@ type pastLocks struct {
 }
 
 // maxPast is for how many changes of a lock the earlier locks are remembered. A reader of an older
-// read snapshot finds the locks in the notes.
+// read snapshot finds the locks in the records.
 const maxPast = 1 << 15
 
-// indexing calls apply with the note about the transaction of p. Then it brings the index up to
-// date with whatever apply has done to that note.
-func (m *Map) indexing(p Part, apply func(note) kv.Result) kv.Result {
-	before := m.note(p.ID)
+// indexing calls apply with the record of the transaction of req. Then it brings the index up to
+// date with whatever apply has done to that record.
+func (m *Map) indexing(req Request, apply func(txnRecord) kv.Result) kv.Result {
+	before := m.recordOf(req.ID)
 	r := apply(before)
-	after := m.note(p.ID)
+	after := m.recordOf(req.ID)
 	if after.state == before.state {
 		return r
 	}
 
 	switch {
 	case before.state == unknown:
-		m.notes++
+		m.records++
 	case after.state == unknown:
-		m.notes--
+		m.records--
 	}
 	switch {
 	case after.state == prepared:
-		m.lock(decodePrepared(m.Get(noteKey(p.ID)).Value)) // a copy, so that it outlives the entry
+		m.lock(decodePrepared(m.Get(recordKey(req.ID)).Value)) // a copy, so that it outlives the entry
 		m.rememberLocks()
 	case before.state == prepared:
-		m.unlock(p.ID)
+		m.unlock(req.ID)
 		m.rememberLocks()
 	}
 	return r
@@ -57,22 +57,22 @@ func (m *Map) indexing(p Part, apply func(note) kv.Result) kv.Result {
 func (m *Map) Prepared() Prepared { return m.Open }
 
 // Find returns the prepare of the transaction id, and reports whether it is in Open.
-func (m *Map) Find(id string) (Part, bool) {
+func (m *Map) Find(id string) (Request, bool) {
 	i, ok := m.places[id]
 	if !ok {
-		return Part{}, false
+		return Request{}, false
 	}
 	return m.Open[i], true
 }
 
-// lock adds p to Open and locks its keys.
-func (m *Map) lock(p Part) {
+// lock adds req to Open and locks its keys.
+func (m *Map) lock(req Request) {
 	if m.places == nil {
 		m.places = map[string]int{}
 	}
-	m.places[p.ID] = len(m.Open)
-	m.Open = append(m.Open, p)
-	m.locks = m.locks.with(p)
+	m.places[req.ID] = len(m.Open)
+	m.Open = append(m.Open, req)
+	m.locks = m.locks.with(req)
 }
 
 // unlock undoes lock. The last transaction in Open fills the gap.
@@ -87,7 +87,7 @@ func (m *Map) unlock(id string) {
 	m.Open[i] = m.Open[last]
 	m.places[m.Open[i].ID] = i
 
-	m.Open[last] = Part{}
+	m.Open[last] = Request{}
 	m.Open = m.Open[:last]
 	delete(m.places, id)
 }
@@ -95,7 +95,7 @@ func (m *Map) unlock(id string) {
 // rememberLocks keeps the current locks for readers of the past.
 func (m *Map) rememberLocks() {
 	m.past = append(m.past, pastLocks{m.Applied(), m.locks})
-	tooOld := func(p pastLocks) bool { return m.locks.changes-p.changes > maxPast || len(m.past) > maxPast }
+	tooOld := func(past pastLocks) bool { return m.locks.changes-past.changes > maxPast || len(m.past) > maxPast }
 	for tooOld(m.past[0]) {
 		m.past[0] = pastLocks{} // so that the collector can free them
 		m.past = m.past[1:]
@@ -108,8 +108,15 @@ type readSnapshot struct {
 	locks Locks
 }
 
-// ViewOf returns then, which At has returned, in a form in which LocksIn finds the locks at once.
+// ViewAt implements wire.Map: see ViewOf.
+func (m *Map) ViewAt(timestamp kv.Version) mvcc.View { return m.ViewOf(m.At(timestamp)) }
+
+// ViewOf returns then, a result of At, together with the locks at that time, so that LocksIn need not read
+// every record. If then is nil, so is the view.
 func (m *Map) ViewOf(then *tree.Frozen) mvcc.View {
+	if then == nil {
+		return nil
+	}
 	next := sort.Search(len(m.past), func(i int) bool { return m.past[i].since > then.Applied() })
 	if next == 0 {
 		return then

@@ -1,135 +1,152 @@
-// Package twophase answers: how can a group of nodes say yes before it knows whether the others
-// will?
+// Package twophase is a participant of two-phase commit. Package coordinator has the other side.
 //
-// It prepares: it writes down what it would do and locks the keys. From then on it may not change
-// its mind. If it hears that the whole transaction has committed, it carries out the prepared writes. If
-// it hears that the transaction has aborted, it releases the keys. The prepare and its end are both entries in
-// the group's log. So it does not matter which node leads by then, or whether the coordinator is
-// still alive. This is a participant's side of two-phase commit; package coordinator has the
-// other side.
+// To prepare, a group persists what it would write, locks the keys, and votes yes. From then on it may not
+// change its mind. If it hears that the transaction has committed, it applies the prepared writes. If it
+// hears that the transaction has aborted, it releases the locks. The prepare and the outcome are both
+// entries in the group's log. So it does not matter which node leads by then, or whether the coordinator
+// is still alive. A read-only transaction takes a hold instead: see hold.go.
 //
-// A transaction that only reads asks for less: see hold.go.
+// A duplicate of a request changes nothing, however late it comes. For a numbered request the session
+// table ensures that, so a transaction that ends normally leaves nothing behind. Any other transaction
+// leaves a transaction record forever: its ID and at most 42 bytes. While the record exists, a request
+// with the same ID and other contents is refused.
 //
-// A copy of a request changes nothing, however late it comes. For a numbered request the session
-// table sees to that, so a transaction that ends in good order leaves nothing behind. Any other
-// transaction leaves a note forever: its ID and at most 42 bytes. While a note exists, the same ID
-// with other contents is refused.
+// README.md is a lab, and the core is in these files:
 //
-// Read part.go and prepare_commit.go first, and then notes.go, locks.go and this file. The others parse,
-// encode and index what those decide. Skip old_logs.go.
+//	coordinator/commit.go  has the others prepare, and then the primary commit
+//	prepare_commit.go      prepares, commits or aborts at a participant
+//	coordinator/settle.go  finishes what a dead coordinator has left
 package twophase
 
 import (
-	"bytes"
-	"fmt"
-
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/06-catchup/tree"
-	"zeyrho/steps/08-transactions/internal/unasked"
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// Map is an mvcc.Map that can take part in two-phase commit.
+// Map wraps an mvcc.Map, so that it can take part in two-phase commit.
 //
 // Invariants:
-//   - Everything it knows about a transaction across groups is in a note. A note is a key of the
-//     tree, noteKey(ID), so it is in every snapshot, but no client can name it.
-//   - Open and the index follow from the notes. With them, no entry has to look at other
-//     transactions than those in its way.
-//   - The keys that a prepared transaction has seen, or will write, do not change until it ends.
+//   - Everything it knows about a transaction across groups is in a transaction record. That is a key
+//     of the tree, recordKey(ID), so it is in every snapshot, but no client can name it.
+//   - Open and the index are derived from the records. With them, no entry has to look at other
+//     transactions than those that block it.
+//   - The keys that a prepared transaction has read, or will write, do not change until it ends.
 type Map struct {
 	*mvcc.Map
-	Open Prepared // the prepared parts, in any order; the caller must not modify it
+	Open Prepared // the prepared requests, in any order; the caller must not modify it
 	index
-
-	// Veto, if not nil, lets an outer map refuse a write, a transaction, a prepare or a primary's
-	// commit when its entry is applied. It is called with the keys that the entry needs, unless the
-	// entry is a copy of an earlier one. After a veto no key changes, and r is the answer.
-	Veto func(need mvcc.Txn) (r kv.Result, vetoed bool)
 }
 
-// Over returns a map whose keys are in t.
-func Over(t *tree.Map) *Map {
-	m := &Map{Map: mvcc.Over(t)}
-	m.Stop = m.stop
-	for range notesIn(t) {
-		m.notes++
+// NewMap returns a map whose keys are in t.
+func NewMap(t *tree.Map) *Map {
+	m := &Map{Map: mvcc.NewMap(t)}
+	for range recordsIn(t) {
+		m.records++
 	}
-	for _, p := range PreparedIn(t) {
-		m.lock(p)
+	for _, req := range PreparedIn(t) {
+		m.lock(req)
 	}
 	m.rememberLocks()
 	return m
 }
 
-// Apply implements machine.Map.
+// MapOf returns the Map that m is or embeds, or nil if there is none.
+func MapOf(m any) *Map {
+	if outer, ok := m.(interface{ embedded() *Map }); ok {
+		return outer.embedded()
+	}
+	return nil
+}
+
+func (m *Map) embedded() *Map { return m }
+
+// Apply implements machine.Map. It defers the write if its key is locked.
 func (m *Map) Apply(e kv.Entry) kv.Result {
-	if r, stopped := m.stop(e.Version, Write(e.Command.Key)); stopped {
-		return r
+	if len(m.Open) > 0 && m.locks.Block(Write(e.Command.Key)) {
+		return m.deferEntry(e.Version)
 	}
 	return m.Map.Apply(e)
 }
 
-// Change implements machine.Changer. The entry is a Part, or an ordinary transaction. That goes
-// to the mvcc.Map, which asks stop whether its keys are free.
-func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
-	if bytes.HasPrefix(what, recordPrefix) {
-		p, err := Decode(what)
-		if err != nil {
-			return kv.Result{}, unreadable(err)
-		}
-		return m.applyPart(v, p), nil
+// Change implements machine.Changer. The entry is a Request, or an ordinary transaction.
+func (m *Map) Change(v kv.Version, entry []byte) (kv.Result, error) {
+	if len(m.Open) == 0 && !isRequest(entry) {
+		return m.Map.Change(v, entry)
 	}
-	if record, isUnasked := unasked.Cut(what); isUnasked {
-		return m.applyUnasked(v, record)
+
+	e, err := DecodeEntry(entry)
+	if err != nil {
+		return kv.Result{}, err
 	}
-	if text, isJSON := bytes.CutPrefix(what, jsonPrefix); isJSON { // see old_logs.go
-		return m.applyJSON(v, text)
-	}
-	return m.Map.Change(v, what)
+	return m.ApplyEntry(v, e), nil
 }
 
-// applyPart hands p to the function for its request, along with the note about its transaction.
-// Those functions write notes; indexing then takes or releases the locks to match.
-func (m *Map) applyPart(v kv.Version, p Part) kv.Result {
-	return m.indexing(p, func(n note) kv.Result {
-		switch p.Do {
+// ApplyEntry applies a decoded entry at version v.
+func (m *Map) ApplyEntry(v kv.Version, e Entry) kv.Result {
+	switch {
+	case e.txn != nil && m.locks.Block(*e.txn):
+		return m.deferEntry(v)
+	case e.txn != nil:
+		return m.ApplyTxn(v, *e.txn)
+	case e.oldJSON != nil:
+		return m.applyOlder(v, e)
+	case e.unasked && m.isInDoubt(e.request.ID):
+		return m.deferEntry(v)
+	default:
+		return m.applyRequest(v, e.request)
+	}
+}
+
+// Needs returns the keys that e would read, write or lock if it were applied at version v, so that a
+// wrapper can check them first. It reports false if e brings no keys of its own: it ends a transaction, or
+// the transaction's record decides its answer.
+func (m *Map) Needs(v kv.Version, e Entry) (need mvcc.Txn, ok bool) {
+	if e.txn != nil {
+		return *e.txn, true
+	}
+
+	req := e.request
+	if req.Txn == nil || m.recordOf(req.ID).state != unknown {
+		return mvcc.Txn{}, false
+	}
+	need = *req.Txn
+	if req.Do == Hold {
+		need.At = v // a hold has read nothing yet, so its ranges date from now
+	}
+	return need, true
+}
+
+// applyRequest passes req to the function for its action, along with the transaction's record.
+// Those functions write records; indexing then takes or releases the locks to match.
+func (m *Map) applyRequest(v kv.Version, req Request) kv.Result {
+	return m.indexing(req, func(rec txnRecord) kv.Result {
+		switch req.Do {
 		case Prepare:
-			return m.prepare(v, p, n)
+			return m.prepare(v, req, rec)
 		case Commit:
-			if p.Txn != nil {
-				return m.commitPrimary(v, p, n)
+			if req.Txn != nil {
+				return m.commitPrimary(v, req, rec)
 			}
-			return m.commitPrepared(v, n)
+			return m.commitPrepared(v, rec)
 		case Hold:
-			return m.hold(v, p, n)
+			return m.hold(v, req, rec)
 		case Release:
-			return m.release(v, n)
+			return m.release(v, rec)
 		case Abort:
-			return m.abort(v, p, n)
+			return m.abort(v, req, rec)
 		case Forget:
-			return m.forget(v, p, n)
+			return m.forget(v, req, rec)
 		default: // a refusal would be an outcome, and the corrected program would replay it differently
-			panic("applyPart has no case for " + string(p.Do))
+			panic("applyRequest has no case for " + string(req.Do))
 		}
 	})
 }
 
-// applyUnasked carries out a part unless its transaction is in doubt here: see package unasked.
-func (m *Map) applyUnasked(v kv.Version, record []byte) (kv.Result, error) {
-	p, err := Decode(record)
-	if err != nil {
-		return kv.Result{}, unreadable(err)
-	}
-	if open, _ := m.Find(p.ID); open.Do == Prepare {
-		return m.putOff(v), nil
-	}
-	return m.applyPart(v, p), nil
-}
-
-func unreadable(err error) error {
-	return fmt.Errorf("a transaction: %w: %w", machine.ErrRecord, err)
+// isInDoubt reports whether the transaction id is prepared here, and waits for its primary's decision.
+func (m *Map) isInDoubt(id string) bool {
+	open, _ := m.Find(id)
+	return open.Do == Prepare
 }
 
 // Status returns what GET /status says about the prepared transactions.

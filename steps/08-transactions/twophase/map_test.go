@@ -23,7 +23,7 @@ type log struct {
 	numbered bool // whether parts come with numbers
 }
 
-func newLog(t *testing.T) log { return log{Map: twophase.Over(tree.New()), t: t} }
+func newLog(t *testing.T) log { return log{Map: twophase.NewMap(tree.New()), t: t} }
 
 // add adds an entry: a part if it has a field "do", otherwise a transaction.
 func (l log) add(what string) kv.Result {
@@ -53,11 +53,11 @@ func TestAPrepareHoldsWhatItHasSeenAndWillWrite(t *testing.T) {
 	for key, held := range map[string]bool{"seen": true, "list/1": true, "list/2": true, "put": true, "gone": true, "free": false, "list": false} {
 		before := l.Get(key)
 		check := func(request string, r kv.Result) {
-			switch putOff := twophase.WasPutOff(r); {
-			case held && !putOff:
-				t.Fatalf("A prepared transaction has locked the key %q. So %s that writes it must be put off, but the answer is %q.", key, request, answer(r))
-			case putOff && !held:
-				t.Fatalf("Nobody has locked the key %q, but %s that writes it is put off.", key, request)
+			switch deferred := twophase.WasDeferred(r); {
+			case held && !deferred:
+				t.Fatalf("A prepared transaction has locked the key %q. So %s that writes it must be deferred, but the answer is %q.", key, request, answer(r))
+			case deferred && !held:
+				t.Fatalf("Nobody has locked the key %q, but %s that writes it is deferred.", key, request)
 			}
 		}
 		check("a put", l.put(key, "x"))
@@ -80,7 +80,7 @@ func TestAPrepareHoldsWhatItHasSeenAndWillWrite(t *testing.T) {
 
 // restored returns l as a node sees it that starts from a snapshot.
 func (l log) restored() log {
-	l.Map = twophase.Over(tree.Restore(l.Applied(), l.Freeze().All()).Thaw())
+	l.Map = twophase.NewMap(tree.Restore(l.Applied(), l.Freeze().All()).Thaw())
 	return l
 }
 
@@ -89,7 +89,7 @@ func TestOlderEntriesKeepTheirMeaning(t *testing.T) {
 	const txn = `,"txn":{"put":{"k":"1"}}`
 	more := map[string]string{"promise": `,"home":"h"` + txn, "decide": txn}
 	do := func(l log, do string) kv.Result {
-		r, err := l.Change(l.Applied()+1, twophase.Record(fmt.Appendf(nil, `{"id":"T","do":%q%s}`, do, more[do])))
+		r, err := l.Change(l.Applied()+1, twophase.OldRecord(fmt.Appendf(nil, `{"id":"T","do":%q%s}`, do, more[do])))
 		require.NoError(t, err)
 		return r
 	}
@@ -137,7 +137,7 @@ func TestAPrepareOutlivesASnapshot(t *testing.T) {
 	}
 }
 
-// Clients never see notes, either in a scan or as the reason for a conflict.
+// Clients never see records, either in a scan or as the reason for a conflict.
 func TestNotesAreHidden(t *testing.T) {
 	l := newLog(t)
 	l.put("j", "")
@@ -157,8 +157,8 @@ func TestNotesAreHidden(t *testing.T) {
 	require.Equal(t, kv.Done.String(), l.add(`{"at":2,"ranges":[{"count":2}],"put":{"l":""}}`).Status.String())
 }
 
-// A request that was put off comes back with the same number.
-func TestARequestThatIsPutOffKeepsItsNumber(t *testing.T) {
+// A request that was deferred comes back with the same number.
+func TestARequestThatIsDeferredKeepsItsNumber(t *testing.T) {
 	l := newLog(t)
 	m := machine.New(machine.Settings{Incarnation: "x", Sessions: 10}, l)
 	l.add(`{"id":"T","do":"prepare","primary":"h","txn":{"put":{"k":"1"}}}`)
@@ -192,7 +192,7 @@ func TestWhatIsNoPartIsRefused(t *testing.T) {
 	}
 	p, err := twophase.Parse(text())
 	require.NoError(t, err)
-	require.Equal(t, twophase.Part{ID: "T", Do: twophase.Prepare, Primary: "a", Txn: &mvcc.Txn{Put: map[string]mvcc.Value{"k": mvcc.Value("1")}}}, p)
+	require.Equal(t, twophase.Request{ID: "T", Do: twophase.Prepare, Primary: "a", Txn: &mvcc.Txn{Put: map[string]mvcc.Value{"k": mvcc.Value("1")}}}, p)
 	for _, change := range [][]string{
 		{"id", ""}, {"id", `""`}, {"id", "7"}, {"id", `"` + strings.Repeat("x", kv.MaxKey) + `"`}, {"do", ""}, {"do", `"Prepare"`}, {"do", `"break"`},
 		{"primary", ""}, {"txn", ""}, {"txn", "null"}, {"Txn", `{}`}, {"at", "1"}, {"txn", `{"puts":{}}`}, {"txn", `{"put":{"":"1"}}`},
@@ -206,8 +206,8 @@ func TestWhatIsNoPartIsRefused(t *testing.T) {
 	require.ErrorIs(t, err, mvcc.ErrTooLarge)
 }
 
-// A primary keeps a note for every coordinator that has died. A read of the past looks for prepares
-// among those notes and must not have to decode them all.
+// A primary keeps a record for every coordinator that has died. A read of the past looks for prepares
+// among those records and must not have to decode them all.
 func TestNotesOfTheDeadAreNotRead(t *testing.T) {
 	l := newLog(t)
 	then := l.Freeze()
@@ -224,7 +224,7 @@ func TestNotesOfTheDeadAreNotRead(t *testing.T) {
 }
 
 func TestARecordWithAnUnknownActionIsNotApplied(t *testing.T) {
-	m := twophase.Over(tree.New())
+	m := twophase.NewMap(tree.New())
 	_, err := m.Change(1, []byte(`part {"id":"T","do":"ponder"}`))
 	require.ErrorIs(t, err, machine.ErrRecord)
 }
@@ -242,7 +242,7 @@ func TestEveryUseOfAKeyMeetsEveryLockOnIt(t *testing.T) {
 				l.put("k", "old")
 				require.Equal(t, kv.Done, l.add(fmt.Sprintf(`{"id":"T","do":"prepare","primary":"h","txn":%s}`, prepared)).Status)
 				r := l.add(fmt.Sprintf(form, use))
-				require.Equal(t, writes[prepared] || writes[use], twophase.WasPutOff(r), "%s is prepared, then "+form, prepared, use)
+				require.Equal(t, writes[prepared] || writes[use], twophase.WasDeferred(r), "%s is prepared, then "+form, prepared, use)
 				require.Equal(t, "old", string(l.Get("k").Value))
 			}
 		}

@@ -10,109 +10,117 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// This file is not part of the lesson. Older logs hold parts as JSON. A log must always add up to
-// the same state, so those entries keep the rules under which they were written.
+// Older logs hold requests as JSON. A replay must always produce the same state, so those entries keep the
+// rules under which they were written.
 
-// jsonPrefix precedes a part that is in the log as JSON.
+// jsonPrefix precedes a request that is in the log as JSON.
 var jsonPrefix = []byte("part ")
 
-// Record returns the entry of the log for a part in JSON. A byte order mark was never logged.
-func Record(text []byte) []byte {
+// OldRecord returns the log entry for a request in JSON. A byte order mark was never logged.
+func OldRecord(text []byte) []byte {
 	return slices.Concat(jsonPrefix, bytes.TrimPrefix(text, []byte("\ufeff")))
 }
 
 // The actions that only older logs have.
 const (
-	oldPromise Do = "promise" // Prepare
-	oldDecide  Do = "decide"  // Commit with a share
-	oldKeep    Do = "keep"    // Commit without a share
-	oldCancel  Do = "cancel"  // Abort, but refused once the transaction is prepared
+	oldPromise Action = "promise" // Prepare
+	oldDecide  Action = "decide"  // Commit with a share
+	oldKeep    Action = "keep"    // Commit without a share
+	oldCancel  Action = "cancel"  // Abort, but refused once the transaction is prepared
 )
 
-var translations = map[Do]Do{oldPromise: Prepare, oldDecide: Commit, oldKeep: Commit, oldCancel: Abort}
+var translations = map[Action]Action{oldPromise: Prepare, oldDecide: Commit, oldKeep: Commit, oldCancel: Abort}
 
-// translated returns p with today's word for its action.
-func (p Part) translated() Part {
-	p.Do = cmp.Or(translations[p.Do], p.Do)
-	return p
+// translated returns req with today's word for its action.
+func (req Request) translated() Request {
+	req.Do = cmp.Or(translations[req.Do], req.Do)
+	return req
 }
 
-// decodeJSON returns the part whose JSON is text, with its action as it was logged.
-func decodeJSON(text []byte) (Part, error) {
+// decodeJSON returns the request whose JSON is text, with its action as it was logged.
+func decodeJSON(text []byte) (Request, error) {
 	var old struct {
-		Part
+		Request
 		Home string `json:"home"` // the older name of Primary
 	}
 	err := mvcc.DecodeJSON(text, &old)
 	old.Primary = cmp.Or(old.Primary, old.Home)
-	return old.Part, err
+	return old.Request, err
 }
 
-// applyJSON carries out the part whose JSON is text.
-func (m *Map) applyJSON(v kv.Version, text []byte) (kv.Result, error) {
-	p, err := decodeJSON(text)
+// decodeOldEntry returns the entry for the request whose JSON is text.
+func decodeOldEntry(text []byte) (Entry, error) {
+	req, err := decodeJSON(text)
 	if err != nil {
-		return kv.Result{}, unreadable(err)
+		return Entry{}, unreadable(err)
 	}
 
-	_, isOlder := translations[p.Do]
-	if isOlder || p.Do == Forget {
-		p.Txn = new(p.Share())
-		return m.indexing(p.translated(), func(n note) kv.Result { return m.applyOlder(v, p, n, text) }), nil
+	switch req.Do {
+	case oldPromise, oldDecide:
+		req.Txn = new(req.Share())
+		return Entry{request: req, oldJSON: text}, nil
+	case oldKeep, oldCancel, Forget:
+		req.Txn = nil // any share was ignored
+		return Entry{request: req, oldJSON: text}, nil
 	}
-	if !p.hasRightFields() { // a later version wrote this entry
-		return kv.Result{}, unreadable(fmt.Errorf("unknown action %+.20q", p.Do))
+	if !req.hasRightFields() { // a later version wrote this entry
+		return Entry{}, unreadable(fmt.Errorf("unknown action %+.20q", req.Do))
 	}
-	return m.applyPart(v, p), nil
+	return Entry{request: req}, nil
 }
 
-// applyOlder compares no contents and leaves no note after oldKeep or Forget.
-func (m *Map) applyOlder(v kv.Version, p Part, n note, text []byte) kv.Result {
-	key := noteKey(p.ID)
+// applyOlder is applyRequest for an entry with oldJSON.
+func (m *Map) applyOlder(v kv.Version, e Entry) kv.Result {
+	return m.indexing(e.request, func(rec txnRecord) kv.Result { return m.applyOlderRules(v, e.request, rec, e.oldJSON) })
+}
+
+// applyOlderRules compares no contents and leaves no record after oldKeep or Forget.
+func (m *Map) applyOlderRules(v kv.Version, req Request, rec txnRecord, text []byte) kv.Result {
+	key := recordKey(req.ID)
 	switch {
-	case p.Do == Forget:
-		return m.ApplyTxn(v, mvcc.Txn{}, kv.Delete(key))
-	case p.Do == oldKeep && n.state == prepared:
-		return m.ApplyTxn(v, writesOf(n.part), kv.Delete(key))
-	case p.Do == oldKeep, p.Do == oldPromise && n.state == prepared, p.Do == oldDecide && n.state == committed, p.Do == oldCancel && n.state == aborted:
+	case req.Do == Forget:
+		return m.save(v, kv.Delete(key))
+	case req.Do == oldKeep && rec.state == prepared:
+		return m.applyAndSave(v, writesOf(rec.request), kv.Delete(key))
+	case req.Do == oldKeep, req.Do == oldPromise && rec.state == prepared, req.Do == oldDecide && rec.state == committed, req.Do == oldCancel && rec.state == aborted:
 		return m.alreadyDone(v)
-	case n.state != unknown:
-		return m.refuse(v, n)
-	case p.Do == oldCancel:
-		return m.ApplyTxn(v, mvcc.Txn{}, kv.Put(key, []byte(p.Do)))
+	case rec.state != unknown:
+		return m.refuse(v, rec)
+	case req.Do == oldCancel:
+		return m.save(v, kv.Put(key, []byte(req.Do)))
 	}
 
-	if r, stopped := m.stop(v, *p.Txn); stopped {
-		return r
+	if m.locks.Block(*req.Txn) {
+		return m.deferEntry(v)
 	}
-	if p.Do == oldPromise {
-		return m.ApplyTxn(v, conditionsOf(p), kv.Put(key, text))
+	if req.Do == oldPromise {
+		return m.applyAndSave(v, conditionsOf(req), kv.Put(key, text))
 	}
-	return m.ApplyTxn(v, *p.Txn, kv.Put(key, []byte(p.Do)))
+	return m.applyAndSave(v, *req.Txn, kv.Put(key, []byte(req.Do)))
 }
 
-// applyOlder writes notes of its own kind, which older snapshots hold too: a prepare as JSON, or the
+// applyOlderRules writes records of its own kind, which older snapshots hold too: a prepare as JSON, or the
 // word "decide" or "cancel" without a checksum.
 
-// parseOlderNote returns the note that is stored in it, without the part.
-func parseOlderNote(it kv.Item) note {
-	switch Do(it.Value) {
+// parseOlderRecord returns the record that is stored in it, without the request.
+func parseOlderRecord(it kv.Item) txnRecord {
+	switch Action(it.Value) {
 	case oldDecide:
-		return note{state: committed, version: it.Version}
+		return txnRecord{state: committed, version: it.Version}
 	case oldCancel:
-		return note{state: aborted, version: it.Version}
+		return txnRecord{state: aborted, version: it.Version}
 	default:
-		return note{state: prepared, version: it.Version}
+		return txnRecord{state: prepared, version: it.Version}
 	}
 }
 
-// fitsOlderOutcome reports whether p may be the request that left an outcome without a checksum.
-// Only a primary wrote such notes.
-func fitsOlderOutcome(p Part) bool { return p.Do == Commit }
+// fitsOlderOutcome reports whether req may be the request that left an outcome without a checksum.
+// Only a primary wrote such records.
+func fitsOlderOutcome(req Request) bool { return req.Do == Commit }
 
-// decodeOlderPrepared returns the prepare that an older note holds as JSON.
-func decodeOlderPrepared(value []byte) Part {
-	p, _ := decodeJSON(value) // it was decoded once already, when it was applied
-	p.Txn = new(p.Share())
-	return p.translated()
+// decodeOlderPrepared returns the prepare that an older record holds as JSON.
+func decodeOlderPrepared(value []byte) Request {
+	req, _ := decodeJSON(value) // it was decoded once already, when it was applied
+	req.Txn = new(req.Share())
+	return req.translated()
 }

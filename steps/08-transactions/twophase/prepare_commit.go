@@ -1,48 +1,44 @@
 package twophase
 
-import (
-	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/08-transactions/mvcc"
-)
+import "zeyrho/steps/01-map/kv"
 
-// Each function here applies one request: p is the request, v the version of its entry, and n the
-// group's note about its transaction. A request that brings a share faces three questions, whose
-// functions are in answers.go:
+// Each function here applies one request, req. v is the version of its entry, and rec is the group's record
+// of its transaction. A request that brings a share goes through three checks:
 //
-//	repeat   Is there a note already? Then the note decides the answer.
-//	stop     Is a key locked, or not served here? Then nothing happens for now.
-//	vote     Is everything still as the transaction saw it? Then the answer is yes.
+//  1. Is there a record already? Then the record decides the answer.
+//  2. Is a key locked? Then the entry is deferred, and nothing happens for now.
+//  3. Is everything that the transaction read unchanged? Then the vote is yes.
 
-// prepare locks the keys of p, if everything is still as its transaction saw it.
-func (m *Map) prepare(v kv.Version, p Part, n note) kv.Result {
-	if n.state != unknown {
-		return m.repeat(v, p, n)
+// prepare locks the keys of req, if nothing that its transaction read has changed.
+func (m *Map) prepare(v kv.Version, req Request, rec txnRecord) kv.Result {
+	if rec.state != unknown {
+		return m.repeat(v, req, rec)
 	}
-	if r, stopped := m.stop(v, *p.Txn); stopped {
-		return r
+	if m.locks.Block(*req.Txn) {
+		return m.deferEntry(v)
 	}
-	return m.vote(v, p, conditionsOf(p), notePrepared(p))
+	return m.vote(v, req, conditionsOf(req), recordPrepared(req))
 }
 
-// commitPrimary is the commit point. One entry writes the primary's share and notes that the whole
+// commitPrimary is the commit point. One entry writes the primary's share and records that the whole
 // transaction has happened.
-func (m *Map) commitPrimary(v kv.Version, p Part, n note) kv.Result {
-	if n.state != unknown {
-		return m.repeat(v, p, n)
+func (m *Map) commitPrimary(v kv.Version, req Request, rec txnRecord) kv.Result {
+	if rec.state != unknown {
+		return m.repeat(v, req, rec)
 	}
-	if r, stopped := m.stop(v, *p.Txn); stopped {
-		return r
+	if m.locks.Block(*req.Txn) {
+		return m.deferEntry(v)
 	}
-	return m.vote(v, p, *p.Txn, noteOutcome(p, committed))
+	return m.vote(v, req, *req.Txn, recordOutcome(req, committed))
 }
 
 // commitPrepared writes what was prepared. It checks no conditions: the locks have kept them true.
-func (m *Map) commitPrepared(v kv.Version, n note) kv.Result {
-	switch n.state {
+func (m *Map) commitPrepared(v kv.Version, rec txnRecord) kv.Result {
+	switch rec.state {
 	case prepared:
-		return m.ApplyTxn(v, writesOf(n.part), noteEnd(n.part, committed))
+		return m.applyAndSave(v, writesOf(rec.request), recordEnd(rec.request, committed))
 	case aborted:
-		return m.refuse(v, n)
+		return m.refuse(v, rec)
 	default:
 		return m.alreadyDone(v)
 	}
@@ -50,30 +46,30 @@ func (m *Map) commitPrepared(v kv.Version, n note) kv.Result {
 
 // abort makes sure that the transaction never commits in this group, unless it already has.
 //
-// It leaves a note even if the group has never heard of the transaction. A slow coordinator's commit
+// It leaves a record even if the group has never heard of the transaction. A slow coordinator's commit
 // may still be on its way to the primary, and must be refused when it arrives.
-func (m *Map) abort(v kv.Version, p Part, n note) kv.Result {
-	switch n.state {
+func (m *Map) abort(v kv.Version, req Request, rec txnRecord) kv.Result {
+	switch rec.state {
 	case unknown:
-		return m.ApplyTxn(v, mvcc.Txn{}, noteOutcome(p, aborted))
+		return m.save(v, recordOutcome(req, aborted))
 	case prepared:
-		return m.ApplyTxn(v, mvcc.Txn{}, noteEnd(n.part, aborted))
+		return m.save(v, recordEnd(rec.request, aborted))
 	case committed:
-		return m.refuse(v, n)
+		return m.refuse(v, rec)
 	default:
 		return m.alreadyDone(v)
 	}
 }
 
-// forget drops the note about an outcome, if the coordinator numbers its requests. Otherwise only
-// the note can stop a late copy, so it stays. A transaction without an outcome is aborted.
-func (m *Map) forget(v kv.Version, p Part, n note) kv.Result {
+// forget drops the record of an outcome, if the coordinator numbers its requests. Otherwise only
+// the record can stop a late duplicate, so it stays. A transaction without an outcome is aborted.
+func (m *Map) forget(v kv.Version, req Request, rec txnRecord) kv.Result {
 	switch {
-	case p.Numbered && n.state != prepared:
-		return m.ApplyTxn(v, mvcc.Txn{}, kv.Delete(noteKey(p.ID)))
-	case n.state == committed:
+	case req.Numbered && rec.state != prepared:
+		return m.save(v, kv.Delete(recordKey(req.ID)))
+	case rec.state == committed:
 		return m.alreadyDone(v)
 	default:
-		return m.abort(v, p, n)
+		return m.abort(v, req, rec)
 	}
 }

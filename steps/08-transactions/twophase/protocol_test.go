@@ -50,9 +50,9 @@ func TestALateCopyChangesNothing(t *testing.T) {
 // These are what existing logs and snapshots hold, byte for byte.
 func TestTheRecordsAndNotesOfParts(t *testing.T) {
 	for _, c := range []struct {
-		part         string
-		numbered     bool
-		record, note string
+		part              string
+		numbered          bool
+		record, txnRecord string
 	}{
 		{prepare, true, "2pc prepare 1:T 1:a numbered txn if 4:free 0 put 1:k 1:1", "2pc prepare 1:T 1:a numbered txn if 4:free 0 put 1:k 1:1"},
 		{commitPrimary, false, "2pc commit 1:T 0: txn if 4:free 0 put 1:k 1:1", "committed c8cf5a2d4edfe37bf2ead51d802d6617"},
@@ -68,7 +68,7 @@ func TestTheRecordsAndNotesOfParts(t *testing.T) {
 
 		l := newLog(t)
 		require.Equal(t, kv.Done, l.add(c.record).Status)
-		require.Equal(t, c.note, string(l.Get("\xffT").Value))
+		require.Equal(t, c.txnRecord, string(l.Get("\xffT").Value))
 	}
 
 	for _, record := range []string{
@@ -81,7 +81,7 @@ func TestTheRecordsAndNotesOfParts(t *testing.T) {
 }
 
 // What these entries decide is part of the stored format.
-func TestAnUnaskedEndIsPutOffOnlyByAPrepare(t *testing.T) {
+func TestAnUnaskedEndIsDeferredOnlyByAPrepare(t *testing.T) {
 	const hold = `{"id":"T","do":"hold","txn":{"if":{"k":0}}}`
 	for _, do := range []string{"abort", "forget", "commit"} {
 		for _, earlier := range []string{`{"put":{"k":"0"}}`, prepare, hold, commitPrimary, abort} {
@@ -93,7 +93,7 @@ func TestAnUnaskedEndIsPutOffOnlyByAPrepare(t *testing.T) {
 			got, err := marked.Change(marked.Applied()+1, []byte("unasked "+record))
 			require.NoError(t, err)
 			if earlier == prepare {
-				require.True(t, twophase.WasPutOff(got), do)
+				require.True(t, twophase.WasDeferred(got), do)
 			} else {
 				require.Equal(t, plain.add(record), got, "%s after %s", do, earlier)
 			}
@@ -130,9 +130,9 @@ func TestTheIndexSaysWhatTheNotesSay(t *testing.T) {
 	l := newLog(t)
 	var timestamps []kv.Version
 	for n := range 500 {
-		p := twophase.Part{ID: fmt.Sprint(n), Do: twophase.Prepare, Primary: "a", Txn: new(drawTxn(r)), Numbered: n%2 == 0}
+		p := twophase.Request{ID: fmt.Sprint(n), Do: twophase.Prepare, Primary: "a", Txn: new(drawTxn(r)), Numbered: n%2 == 0}
 		if i := r.IntN(6); i < len(l.Open) {
-			p = twophase.Part{ID: l.Open[i].ID, Do: twophase.Abort}
+			p = twophase.Request{ID: l.Open[i].ID, Do: twophase.Abort}
 		}
 		l.add(string(p.Record()))
 		require.ElementsMatch(t, twophase.PreparedIn(l.Freeze()), l.Open)
@@ -142,7 +142,7 @@ func TestTheIndexSaysWhatTheNotesSay(t *testing.T) {
 
 	for _, v := range timestamps {
 		need, then := drawTxn(r), l.At(v)
-		want := slices.ContainsFunc(twophase.PreparedIn(then), func(p twophase.Part) bool { return disturbs(need, *p.Txn) || disturbs(*p.Txn, need) })
+		want := slices.ContainsFunc(twophase.PreparedIn(then), func(p twophase.Request) bool { return disturbs(need, *p.Txn) || disturbs(*p.Txn, need) })
 		require.Equal(t, want, twophase.LocksIn(l.ViewOf(then)).Block(need), "%+v at %d", need, v)
 		require.Equal(t, want, twophase.LocksIn(then).Block(need), "%+v at %d", need, v)
 	}

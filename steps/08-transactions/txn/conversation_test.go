@@ -80,7 +80,7 @@ var (
 func play(ctx context.Context, text, begin string) (heard []string, err error) {
 	store := newMemory()
 	store.last = 7 // a real node's first entries are not commands
-	desks := map[string]*txn.Desk{}
+	desks := map[string]*txn.ShellSession{}
 	inHelp := false // whether the line is in the answer to "help", which may have any words
 	for line := range strings.Lines(text) {
 		switch {
@@ -95,7 +95,7 @@ func play(ctx context.Context, text, begin string) (heard []string, err error) {
 
 		who, typed, _ := strings.Cut(line, "> ")
 		if desks[who] == nil {
-			d := txn.NewDesk(plain{store}, store)
+			d := txn.NewShellSession(plain{store}, store)
 			desks[who] = &d
 		}
 		if strings.TrimSpace(typed) == "begin" {

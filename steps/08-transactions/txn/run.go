@@ -11,11 +11,11 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// Run runs f in a transaction and commits it. If another client was faster, or the read snapshot is
-// gone, it starts again, so f must change nothing except through tx. If f returns any other error,
-// nothing has happened, and Run returns that error, once it is sure that f saw one state of the
-// store. An error that wraps kv.ErrUnknown means that the transaction may have happened. Run does
-// not retry then, so that it cannot happen twice.
+// Run runs f in a transaction and commits it. After a conflict, or if the read snapshot is gone, it
+// retries, so f must have no side effects except through tx. If f returns any other error, nothing is
+// written, and Run returns that error, once it is sure that f's reads were consistent. An error that
+// wraps kv.ErrUnknown means that the transaction may have committed. Run does not retry then, so that
+// it cannot commit twice.
 func Run(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.Version, error) {
 	pause := time.Millisecond
 	for {
@@ -26,7 +26,7 @@ func Run(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.V
 		}
 
 		select {
-		case <-time.After(rand.N(pause)): // a random pause keeps the same clients from meeting again
+		case <-time.After(rand.N(pause)): // backoff with jitter keeps the same clients from conflicting again
 		case <-ctx.Done():
 			return 0, fmt.Errorf("others were always faster: %w; last try: %w", ctx.Err(), err)
 		}
@@ -36,29 +36,29 @@ func Run(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.V
 
 // runOnce runs f in a new transaction and commits it, unless f fails.
 func runOnce(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.Version, error) {
-	x := Begin(s, l)
-	if err := f(x); err != nil {
-		return 0, x.confirm(ctx, err)
+	tx := Begin(s, l)
+	if err := f(tx); err != nil {
+		return 0, tx.confirm(ctx, err)
 	}
-	return x.Commit(ctx)
+	return tx.Commit(ctx)
 }
 
-// confirm returns refusal, the error of a transaction's function, if everything that the function
-// read was true at once. With one group it always was.
+// confirm returns refusal, the error of a transaction's function, if the function's reads were
+// consistent. Reads from one snapshot always are.
 //
-// With two, the function may read alice in one group after she has paid zoe, having read zoe in the
+// In a sharded store, the function may read alice in one group after she has paid zoe, having read zoe in the
 // other before the money arrived. Its "too little money" then comes from half a transfer. So confirm
-// commits the reads alone, and a conflict makes Run start again.
-func (x *Tx) confirm(ctx context.Context, refusal error) error {
-	if errors.Is(x.ended, ErrGone) {
-		return x.ended
+// commits the reads alone, and a conflict makes Run retry.
+func (tx *Tx) confirm(ctx context.Context, refusal error) error {
+	if errors.Is(tx.ended, ErrGone) {
+		return tx.ended
 	}
-	onlyPassedOn := isConflict(refusal) || errors.Is(refusal, x.failure) || errors.Is(refusal, ctx.Err())
-	if onlyPassedOn || x.readsShareATimestamp() {
+	onlyPassedOn := isConflict(refusal) || errors.Is(refusal, tx.readErr) || errors.Is(refusal, ctx.Err())
+	if onlyPassedOn || tx.readsShareATimestamp() {
 		return refusal
 	}
 
-	_, err := x.readSnapshot.Commit(ctx, mvcc.Txn{If: x.seen, Ranges: x.ranges})
+	_, err := tx.snapshot.Commit(ctx, mvcc.Txn{If: tx.readSet, Ranges: tx.ranges})
 	if err == nil {
 		return refusal
 	}

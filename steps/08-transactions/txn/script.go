@@ -12,32 +12,32 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-var _ shell.Transactional = (*Desk)(nil)
+var _ shell.Transactional = (*ShellSession)(nil)
 
-// LineFailed implements shell.Transactional. It spoils the transaction that the line belongs to, so
-// that commands are refused until commit or abort. A begin that fails counts too: otherwise the
-// writes after it would happen one by one.
-func (d *Desk) LineFailed(number int, text string, err error) {
-	if d.mistake > 0 || errors.Is(err, errCommitAgain) {
+// LineFailed implements shell.Transactional. It marks the line's transaction as failed, so
+// that commands are rejected until commit or abort. A begin that fails counts too: otherwise the
+// writes after it would be applied one by one.
+func (s *ShellSession) LineFailed(number int, text string, err error) {
+	if s.failedLine > 0 || errors.Is(err, errCommitAgain) {
 		return
 	}
-	if d.tx == nil && !meansBegin(text) {
+	if s.tx == nil && !meansBegin(text) {
 		return
 	}
-	d.mistake = number
-	d.Store = spoilt{fmt.Errorf("line %d failed, so this transaction can only be aborted", number)}
+	s.failedLine = number
+	s.Store = failedTx{fmt.Errorf("line %d failed, so this transaction can only be aborted", number)}
 }
 
 // Unfinished implements shell.Transactional.
-func (d *Desk) Unfinished() error {
-	if !d.inside() {
+func (s *ShellSession) Unfinished() error {
+	if !s.inTransaction() {
 		return nil
 	}
 	return errors.New("the input ended without commit or abort; nothing since begin has happened")
 }
 
 // meansBegin reports whether the first word of a line is begin, in any case and with at most one
-// slip: a letter that is missing, extra, wrong or swapped with the next.
+// typo: a letter that is missing, extra, wrong or swapped with the next.
 func meansBegin(line string) bool {
 	words := strings.Fields(strings.ToLower(line))
 	if len(words) == 0 {
@@ -59,9 +59,9 @@ func meansBegin(line string) bool {
 	return len(got) <= 1 && len(want) <= 1
 }
 
-// spoilt is a store that answers every request with the same error.
-type spoilt struct{ err error }
+// failedTx is a store that answers every request with the same error.
+type failedTx struct{ err error }
 
-func (s spoilt) Get(context.Context, string) (kv.Item, error)      { return kv.Item{}, s.err }
-func (s spoilt) Scan(context.Context, kv.Range) (kv.Page, error)   { return kv.Page{}, s.err }
-func (s spoilt) Do(context.Context, kv.Command) (kv.Result, error) { return kv.Result{}, s.err }
+func (s failedTx) Get(context.Context, string) (kv.Item, error)      { return kv.Item{}, s.err }
+func (s failedTx) Scan(context.Context, kv.Range) (kv.Page, error)   { return kv.Page{}, s.err }
+func (s failedTx) Do(context.Context, kv.Command) (kv.Result, error) { return kv.Result{}, s.err }

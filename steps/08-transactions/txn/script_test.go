@@ -36,10 +36,10 @@ func runScript(t *testing.T, script string, refusals int) outcome {
 	defer func() { os.Stderr = original }()
 
 	store := newMemory()
-	desk := txn.NewDesk(plain{store}, busy{store, &refusals})
+	session := txn.NewShellSession(plain{store}, busy{store, &refusals})
 	var answers strings.Builder
 	in := strings.NewReader(strings.ReplaceAll(script, "; ", "\n"))
-	status := shell.Shell{Store: &desk, In: in, Out: &answers, Verbs: desk.Verbs()}.Run(t.Context())
+	status := shell.Shell{Store: &session, In: in, Out: &answers, Verbs: session.Verbs()}.Run(t.Context())
 
 	said, err := os.ReadFile(stderr.Name())
 	require.NoError(t, err)

@@ -13,21 +13,23 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// Desk receives the commands of a shell and passes them to a store or, between begin and commit, to
-// a transaction on that store. It is a shell.Transactional: a script's transaction in which a line
+// ShellSession passes a shell's commands to a store or, between begin and commit, to a transaction
+// on that store. It is a shell.Transactional: a script's transaction in which a line
 // fails writes nothing.
-type Desk struct {
-	kv.Store      // where commands go now: outside, tx or spoilt
-	Several  bool // whether the store is several groups, which share no read timestamp
-	outside  kv.Store
-	txns     Store
-	tx       *Tx // nil outside a transaction, and after a begin that failed
-	mistake  int // number of the first line of the transaction that failed in a script; 0 if none
+type ShellSession struct {
+	kv.Store           // where commands go now: outside, tx or failedTx
+	SeveralGroups bool // whether the store is sharded, and so has no single read timestamp
+	outside       kv.Store
+	txns          Store
+	tx            *Tx // nil outside a transaction, and after a begin that failed
+	failedLine    int // number of the first line of the transaction that failed in a script; 0 if none
 }
 
-// NewDesk returns a desk for one store, reached through s for plain commands and through txns for
+// NewShellSession returns a session for one store, reached through s for plain commands and through txns for
 // transactions.
-func NewDesk(s kv.Store, txns Store) Desk { return Desk{Store: s, outside: s, txns: txns} }
+func NewShellSession(s kv.Store, txns Store) ShellSession {
+	return ShellSession{Store: s, outside: s, txns: txns}
+}
 
 const helpBegin = `make what follows happen together, or not at all
 Until commit you see the store as it is now, whatever others do, and they see
@@ -38,17 +40,17 @@ has happened. If you create a key, everything you saw counts, even with
 does an "if" that does not hold.`
 
 // Verbs returns the shell's verbs for transactions.
-func (d *Desk) Verbs() []shell.Verb {
+func (s *ShellSession) Verbs() []shell.Verb {
 	return []shell.Verb{
-		{Name: "begin", Usage: "[snapshot | serializable]", Help: helpBegin, Run: d.begin},
-		{Name: "commit", Help: "make everything since begin happen at once", Run: d.commit},
-		{Name: "abort", Help: "forget everything since begin", Run: d.abort},
-		{Name: "rollback", Help: "abort, as SQL calls it", Run: d.abort},
+		{Name: "begin", Usage: "[snapshot | serializable]", Help: helpBegin, Run: s.begin},
+		{Name: "commit", Help: "make everything since begin happen at once", Run: s.commit},
+		{Name: "abort", Help: "forget everything since begin", Run: s.abort},
+		{Name: "rollback", Help: "abort, as SQL calls it", Run: s.abort},
 	}
 }
 
-func (d *Desk) begin(ctx context.Context, args []shell.Word, out io.Writer) error {
-	if d.tx != nil && d.tx.ended == nil {
+func (s *ShellSession) begin(ctx context.Context, args []shell.Word, out io.Writer) error {
+	if s.tx != nil && s.tx.ended == nil {
 		return errors.New("there is a transaction already: commit or abort it first")
 	}
 	level, err := parseLevel(args)
@@ -56,19 +58,19 @@ func (d *Desk) begin(ctx context.Context, args []shell.Word, out io.Writer) erro
 		return err
 	}
 
-	x := Begin(d.txns, level)
+	tx := Begin(s.txns, level)
 	view := "each group as it is when you first look there"
-	if !d.Several {
+	if !s.SeveralGroups {
 		// The first read takes the read snapshot. Any key will do.
-		if _, err := x.readSnapshot.Get(ctx, "-"); err != nil {
+		if _, err := tx.snapshot.Get(ctx, "-"); err != nil {
 			return err
 		}
-		view = fmt.Sprint("the store as of version ", x.readSnapshot.Version())
+		view = fmt.Sprint("the store as of version ", tx.snapshot.Version())
 	}
 
-	d.tx = x
-	d.mistake = 0
-	d.Store = x
+	s.tx = tx
+	s.failedLine = 0
+	s.Store = tx
 	fmt.Fprintf(out, "ok, you see %s\n", view)
 	return nil
 }
@@ -88,44 +90,44 @@ func parseLevel(args []shell.Word) (Level, error) {
 }
 
 // check returns an error unless there is a transaction to end and args is empty.
-func (d *Desk) check(args []shell.Word) error {
+func (s *ShellSession) check(args []shell.Word) error {
 	switch {
 	case len(args) > 0:
 		return shell.UsageError("it takes no arguments")
-	case !d.inside():
+	case !s.inTransaction():
 		return errors.New("there is no transaction: begin one")
 	}
 	return nil
 }
 
-// inside reports whether a commit or an abort is due.
-func (d *Desk) inside() bool { return d.tx != nil || d.mistake > 0 }
+// inTransaction reports whether the shell is between a begin and its commit or abort.
+func (s *ShellSession) inTransaction() bool { return s.tx != nil || s.failedLine > 0 }
 
 // end sends the commands that follow to the store again.
-func (d *Desk) end() {
-	d.tx = nil
-	d.mistake = 0
-	d.Store = d.outside
+func (s *ShellSession) end() {
+	s.tx = nil
+	s.failedLine = 0
+	s.Store = s.outside
 }
 
 // errCommitAgain is wrapped by the error of a commit that leaves the transaction as it was.
 var errCommitAgain = errors.New("nothing has happened yet: commit again, or abort")
 
-func (d *Desk) commit(ctx context.Context, args []shell.Word, out io.Writer) error {
-	if err := d.check(args); err != nil {
+func (s *ShellSession) commit(ctx context.Context, args []shell.Word, out io.Writer) error {
+	if err := s.check(args); err != nil {
 		return err
 	}
 
-	if line := d.mistake; line > 0 {
-		d.end()
+	if line := s.failedLine; line > 0 {
+		s.end()
 		return fmt.Errorf("line %d failed, so this transaction is not committed; nothing has happened", line)
 	}
 
-	v, err := d.tx.Commit(ctx)
-	if d.tx.ended == nil {
+	v, err := s.tx.Commit(ctx)
+	if s.tx.ended == nil {
 		return fmt.Errorf("%w; %w", err, errCommitAgain)
 	}
-	d.end()
+	s.end()
 
 	if conflict, ok := errors.AsType[*mvcc.Conflict](err); ok {
 		fmt.Fprintf(out, "conflict: %v; nothing has happened\n", conflict)
@@ -138,12 +140,12 @@ func (d *Desk) commit(ctx context.Context, args []shell.Word, out io.Writer) err
 	return nil
 }
 
-func (d *Desk) abort(_ context.Context, args []shell.Word, out io.Writer) error {
-	if err := d.check(args); err != nil {
+func (s *ShellSession) abort(_ context.Context, args []shell.Word, out io.Writer) error {
+	if err := s.check(args); err != nil {
 		return err
 	}
 
-	d.end()
+	s.end()
 	fmt.Fprintln(out, "ok, nothing has happened")
 	return nil
 }

@@ -25,7 +25,7 @@ type memory struct {
 	lose error // error for the next commit to return, although it happens
 }
 
-func newMemory() *memory { return &memory{m: mvcc.Over(tree.New()), last: 1} }
+func newMemory() *memory { return &memory{m: mvcc.NewMap(tree.New()), last: 1} }
 
 func (s *memory) ReadSnapshot() txn.ReadSnapshot { return &past{s, 0} }
 
@@ -70,7 +70,7 @@ func (p *past) Commit(_ context.Context, t mvcc.Txn) (kv.Version, error) {
 	t.At = p.at
 	text, err := json.Marshal(t)
 	if err == nil {
-		t, err = mvcc.Read(text)
+		t, err = mvcc.Parse(text)
 	}
 	if err != nil {
 		return 0, err

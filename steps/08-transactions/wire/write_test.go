@@ -24,7 +24,7 @@ func TestARetryIsRecognisedInEitherFormOfTheLog(t *testing.T) {
 				end()
 				require.NoError(t, <-ended)
 			}()
-			s := wire.Serve(program.Opened{Store: &api.Store{Loop: loop}}, onlyGroup{}).Store.(*wire.Store)
+			s := wire.Serve(program.Opened{Store: &api.Store{Loop: loop}}).Store.(*wire.Store)
 
 			opened, err := s.Write(t.Context(), machine.Request{OpenSession: true, Tag: 1})
 			require.NoError(t, err)

@@ -119,7 +119,7 @@ func (g *groupClient) await(need mvcc.Txn) error {
 		if first == nil {
 			first = now.Prepared
 		}
-		first = slices.DeleteFunc(first, func(p twophase.Part) bool { return !now.Has(p.ID) })
+		first = slices.DeleteFunc(first, func(p twophase.Request) bool { return !now.Has(p.ID) })
 		if len(first) == 0 {
 			return nil
 		}
@@ -161,7 +161,7 @@ func (s server) Post(_ context.Context, _ string, what any) (kv.Version, error) 
 type inDoubt struct{ server }
 
 func (d inDoubt) Post(ctx context.Context, path string, what any) (kv.Version, error) {
-	d.in.client.w.count(fmt.Sprint("transactions settled by ", what.(twophase.Part).Do), 1)
+	d.in.client.w.count(fmt.Sprint("transactions settled by ", what.(twophase.Request).Do), 1)
 	return d.server.Post(ctx, path, what)
 }
 
@@ -172,7 +172,7 @@ func (g *groupClient) Post(ctx context.Context, path string, what any) (kv.Versi
 	if g.owner.dies < 0 {
 		return 0, kv.ErrUnknown
 	}
-	p := what.(twophase.Part)
+	p := what.(twophase.Request)
 	p.ID = g.id
 	v, err := server{g}.Post(ctx, path, p)
 	if g.owner.dies == 1 {

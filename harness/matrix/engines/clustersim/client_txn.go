@@ -176,7 +176,7 @@ func (x past) Commit(_ context.Context, t mvcc.Txn) (kv.Version, error) {
 // logged returns what a server logs for a change: the record of a transaction that comes as JSON. A
 // part of a transaction across groups is a record already.
 func logged(change []byte) []byte {
-	if t, err := mvcc.Read(change); err == nil {
+	if t, err := mvcc.Parse(change); err == nil {
 		return t.Record()
 	}
 	return change

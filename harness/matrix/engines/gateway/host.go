@@ -31,6 +31,7 @@ import (
 	"zeyrho/steps/07-failover/pace"
 	"zeyrho/steps/07-failover/reads"
 	"zeyrho/steps/08-transactions/shards/partition"
+	"zeyrho/steps/08-transactions/wire"
 	"zeyrho/steps/support/program"
 )
 
@@ -212,7 +213,7 @@ func (h *host) serve(alive context.Context, p *process, peers *transport.Transpo
 		if len(all) == 1 { // behave as if there were no -group
 			all, self = nil, ""
 		}
-		o = partition.Serve(o, w.dialGroups(all, client.Config{Timeout: 2 * time.Second, TryTimeout: time.Second}), self)
+		o = partition.Serve(wire.Serve(o), w.dialGroups(all, client.Config{Timeout: 2 * time.Second, TryTimeout: time.Second}), self)
 	}
 
 	p.store = o.Store

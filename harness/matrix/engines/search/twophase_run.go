@@ -44,7 +44,7 @@ const (
 func (o *order) take() *twoPhaseRun {
 	p := &twoPhaseRun{twoPhaseCase: o.twoPhaseCase, names: map[string]string{}}
 	for i, g := range borders {
-		p.groups[i] = twophase.Over(tree.New())
+		p.groups[i] = twophase.NewMap(tree.New())
 		p.groups[i].Apply(kv.Entry{Version: 1, Command: kv.Put(g.Name, fmt.Append(nil, o.has))})
 	}
 	var next [3]func() (int, bool)
@@ -163,7 +163,7 @@ type way struct {
 
 // wants holds, for each request, its wording and the word that goes before the name of another
 // client's transaction.
-var wants = map[twophase.Do][2]string{
+var wants = map[twophase.Action][2]string{
 	twophase.Prepare: {"asks %s to prepare", ""},
 	twophase.Commit:  {"asks %s to commit", " for "},
 	twophase.Abort:   {"asks %s to abort", " for "},
@@ -198,7 +198,7 @@ func (w way) Post(_ context.Context, _ string, what any) (kv.Version, error) {
 	return 0, errors.New("held for too long") // so it has not happened
 }
 
-func (w way) tell(part twophase.Part, answer kv.Status) {
+func (w way) tell(part twophase.Request, answer kv.Status) {
 	want := wants[part.Do]
 	text := w.who + " " + fmt.Sprintf(want[0], borders[w.group].Name)
 	if whose := w.p.names[part.ID]; whose != w.who {

@@ -32,7 +32,7 @@ type request struct {
 
 	// With two groups:
 	id   string      // the transaction's name
-	dies twophase.Do // the part after which the client dies
+	dies twophase.Action // the part after which the client dies
 	dead bool
 }
 

@@ -222,7 +222,7 @@ func (w *World) prepared(group int) []string {
 }
 
 // wanted describes what a part asks of a group.
-func wanted(p twophase.Part) string { return strings.TrimSpace(string(p.Do) + " " + writes(p.Share())) }
+func wanted(p twophase.Request) string { return strings.TrimSpace(string(p.Do) + " " + writes(p.Share())) }
 
 // fill gives alice and zoe 100 each.
 func (w *World) fill() {
@@ -235,7 +235,7 @@ func (w *World) fill() {
 
 // Post implements coordinator.Poster. The step draws a random ID; here it is short, and always the same.
 func (g *way) Post(_ context.Context, _ string, what any) (v kv.Version, err error) {
-	part := what.(twophase.Part)
+	part := what.(twophase.Request)
 	if g.q != nil {
 		part.ID = g.q.id
 		if g.q.dead {
@@ -335,7 +335,7 @@ func (w *World) look(key string) {
 }
 
 // pay moves 10 from alice to zoe. The client dies when it has the answer to the part that dies names.
-func (w *World) pay(dies twophase.Do) {
+func (w *World) pay(dies twophase.Action) {
 	w.across(&request{text: "alice−10 zoe+10", dies: dies}, func(all *partition.Client) error {
 		ctx, tx := context.Background(), txn.Begin(all, txn.Serializable)
 		move := func(key string, more int) error {
@@ -356,7 +356,7 @@ func (w *World) pay(dies twophase.Do) {
 }
 
 // partNamed returns the request with that name. Saved runs may have the older words.
-func partNamed(name string) twophase.Do {
-	older := map[string]twophase.Do{"promise": twophase.Prepare, "decide": twophase.Commit}
-	return cmp.Or(older[name], twophase.Do(name))
+func partNamed(name string) twophase.Action {
+	older := map[string]twophase.Action{"promise": twophase.Prepare, "decide": twophase.Commit}
+	return cmp.Or(older[name], twophase.Action(name))
 }

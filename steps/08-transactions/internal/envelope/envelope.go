@@ -1,7 +1,6 @@
-// Package envelope carries what a request and its answer say about groups. A kv.Store has no
-// parameter for that, so it travels in the context: from package partition to the transport of
-// package wire, which turns it into headers, and back. It also has the routes that a group and its
-// clients must agree on.
+// Package envelope carries the group-related headers of a request and its response. A kv.Store has no
+// parameter for them, so they travel in the context, between package partition and the HTTP transport.
+// It also defines the routes that a group and its clients must agree on.
 package envelope
 
 import "context"
@@ -12,11 +11,24 @@ const (
 	ShareHeader = "Share" // sent with a page of a scan: from=KEY&next=GROUP&to=KEY
 
 	// WaitingHeader in a request asks for an interim answer, 102, if a lock keeps the request waiting. In that
-	// answer it says for what. A client that gives up on a try would otherwise never learn why.
+	// answer it says for what. A client that gives up on an attempt would otherwise never learn why.
 	WaitingHeader = "Waiting"
 )
 
-// Envelope belongs to one request, with all its tries.
+// The paths at which a group serves its rebalance.Report.
+const (
+	PathShardMap = "/layout"         // it first gets a shard map, if it has none
+	PathStored   = "/layout/stored"  // it answers with what its log holds, which may be nothing
+	PathTransit  = "/layout/transit" // it adds its keys in transit
+	PathAside    = "/layout/aside"   // it adds its quarantined keys; ?skip=N leaves out the first N
+)
+
+// RejoinRequest is the body of POST /rejoin.
+type RejoinRequest struct {
+	Group string `json:"group"`
+}
+
+// Envelope belongs to one request, including its retries.
 type Envelope struct {
 	Group string // the group that the request is meant for
 

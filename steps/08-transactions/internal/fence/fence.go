@@ -1,4 +1,4 @@
-// Package fence answers: how does a store refuse a client that has lost its lock, and doesn't know it?
+// Package fence uses fencing tokens to reject writes from a client that has lost its lock without knowing it.
 //
 // Every holder of a lock gets a higher version of the lock's key than the last, so that version is a
 // fencing token. The holder sends it with each write, and a Guard in front of the store checks it.

@@ -1,6 +1,6 @@
-// Package spans answers: which of many ranges of keys overlap a given range?
+// Package spans is an interval tree of key ranges, which finds those that overlap a given range.
 //
-// An interval tree finds them without looking at the others. It is a search tree, ordered by where
+// It is a search tree, ordered by where
 // the ranges begin, in which each node also knows the furthest end below it. Pseudo-random ranks
 // keep it balanced (a treap). A change copies one path and shares the rest, as in the tree of step
 // 06, so every earlier set stays as it was.
@@ -9,6 +9,8 @@ package spans
 import (
 	"cmp"
 	"strings"
+
+	"zeyrho/steps/01-map/kv"
 )
 
 // Span is the keys k with From ≤ k < Before.
@@ -152,4 +154,25 @@ func (n *node) visit(span Span, yield func(string) bool) bool {
 		return false
 	}
 	return n.right.visit(span, yield)
+}
+
+// OfPage returns the keys that a page of r speaks for: any of them that is not on the page does not exist.
+func OfPage(r kv.Range, page kv.Page) Span {
+	s := Span{
+		From:   max(r.Prefix, r.After+"\x00"),
+		Before: r.Prefix + "\xff", // greater than every key with that prefix
+	}
+	if page.More && len(page.Items) > 0 {
+		s.Before = Key(page.Items[len(page.Items)-1].Key).Before
+	}
+	return s
+}
+
+// Clip returns the part of s that lies in a group's share. If to is "", the share has no end.
+func (s Span) Clip(from, to string) Span {
+	s.From = max(s.From, from)
+	if to != "" {
+		s.Before = min(s.Before, to)
+	}
+	return s
 }

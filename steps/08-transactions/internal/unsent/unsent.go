@@ -1,7 +1,7 @@
-// Package unsent answers: can a copy of a request that has failed still arrive?
+// Package unsent marks the error of a request that never left this process.
 //
-// It can if the request was sent, even if the answer was a refusal. It cannot if the request has never
-// left this process. Package client marks such an error with a method Unsent, and so does Mark.
+// No duplicate of such a request can still arrive at a server. One that was sent can, even if the response
+// was an error. Package client marks the first kind with a method Unsent, and so does Mark.
 package unsent
 
 import "errors"

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
-	"sort"
 )
 
 // placement returns the number of the group that holds a key. The first group is 0.
@@ -41,8 +40,7 @@ func ring(groups, pointsEach int) placement {
 	slices.SortFunc(points, func(a, b point) int { return cmp.Compare(a.at, b.at) })
 
 	return func(key string) int {
-		at := hash(key)
-		next := sort.Search(len(points), func(i int) bool { return points[i].at >= at })
+		next, _ := slices.BinarySearchFunc(points, hash(key), func(p point, at uint64) int { return cmp.Compare(p.at, at) })
 		return points[next%len(points)].group // after the last point comes the first
 	}
 }

@@ -1,11 +1,10 @@
-// Package partition answers: what if there are more keys, or more writes, than one leader can
-// handle?
+// Package partition divides the keys among groups, for more keys or writes than one leader can handle.
 //
-// Then there are several groups. Each is a whole cluster of step 07 and holds the keys from its
+// Each group is a whole cluster of step 07 and holds the keys from its
 // split point up to the next. A key is written where it belongs, and the groups know nothing of each
 // other until a transaction has keys in two of them: see package coordinator.
 //
-// This package is their client, which sends each key to its group. Begin with groups.go and client.go.
+// This package is their client, which sends each key to its group.
 // Serve and Book set up a node of a group; the code behind them is below internal/.
 //
 // Each group has the split points in its log, and they can move: see package rebalance.
@@ -21,7 +20,7 @@
 // or comes from another store, it answers 500 for the keys that are disputed, and has a "warning" in its /status:
 //
 //	POST /rejoin               {"group": "b"}   to b: ask the others again, and take their shard map
-//	GET  /layout/aside?skip=0  the keys that b has set aside then, at most 1,000 or 1 MiB at a time
+//	GET  /layout/aside?skip=0  the keys that b has quarantined then, at most 1,000 or 1 MiB at a time
 //
 // The groups also ask each other for /layout/stored and /layout/transit. A request may say which
 // group it means, in the header Group. A page of a scan says which keys its group has and who has

@@ -22,9 +22,10 @@ import (
 	"zeyrho/steps/05-replication/api"
 	"zeyrho/steps/05-replication/node"
 	failover "zeyrho/steps/07-failover/store"
+	"zeyrho/steps/08-transactions/shards"
 	"zeyrho/steps/08-transactions/shards/partition"
 	"zeyrho/steps/08-transactions/shards/rebalance"
-	"zeyrho/steps/08-transactions/store"
+	"zeyrho/steps/08-transactions/wire"
 	"zeyrho/steps/support/program"
 )
 
@@ -50,13 +51,13 @@ func (s *served) start(group int, d disk.Disk) (stop func()) {
 		c.New = &machine.Settings{}
 	}
 	loop := node.NewLoop()
-	n, err := store.Open(c, loop, d)
+	n, err := shards.Open(c, loop, d)
 	require.NoError(s.t, err)
 
 	name, l := s.groups[group].Name, s.listen(group)
 	plain := &api.Store{Loop: loop, ClientURL: func(node.ID) string { return "" }}
 	s.latest = plain
-	o := partition.Serve(program.Opened{Store: plain, Wrap: plain.Wrap}, s.dial(client.Config{Timeout: time.Second}, ""), name)
+	o := partition.Serve(wire.Serve(program.Opened{Store: plain, Wrap: plain.Wrap}), s.dial(client.Config{Timeout: time.Second}, ""), name)
 	if s.copy {
 		partition.MarkCopy(o, func() error { return nil })
 	}

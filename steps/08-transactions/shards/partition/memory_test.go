@@ -31,8 +31,8 @@ type memory struct {
 	settled  int // number of transactions that others have ended
 }
 
-// write adds an entry. If it was put off, write returns the prepare that is in the way.
-func (g *memory) write(what []byte, need mvcc.Txn) (v kv.Version, p *twophase.Part, err error) {
+// write adds an entry. If it was deferred, write returns the prepare that is in the way.
+func (g *memory) write(what []byte, need mvcc.Txn) (v kv.Version, p *twophase.Request, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	r, err := g.m.Change(g.m.Applied()+1, what)
@@ -52,7 +52,7 @@ func (g *memory) isPrepared(id string) bool {
 }
 
 // await calls try until it returns no prepare. It settles transactions that stay in the way too long.
-func (g *memory) await(ctx context.Context, try func() (*twophase.Part, error)) error {
+func (g *memory) await(ctx context.Context, try func() (*twophase.Request, error)) error {
 	for tries := 0; ; tries++ {
 		p, err := try()
 		if p == nil || err != nil || ctx.Err() != nil {
@@ -84,7 +84,7 @@ func (g *memory) Post(ctx context.Context, _ string, what any) (v kv.Version, er
 	if err != nil {
 		return 0, err
 	}
-	err = g.await(ctx, func() (held *twophase.Part, err error) {
+	err = g.await(ctx, func() (held *twophase.Request, err error) {
 		p.Numbered = true
 		v, held, err = g.write(p.Record(), p.Share())
 		return held, err
@@ -124,7 +124,7 @@ func (p *past) see(ctx context.Context, need mvcc.Txn, look func(*tree.Frozen)) 
 		look(then)
 		return nil
 	}
-	return errors.Join(txn.ErrGone, p.await(ctx, func() (*twophase.Part, error) {
+	return errors.Join(txn.ErrGone, p.await(ctx, func() (*twophase.Request, error) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if p.m.Open.Has(held[0].ID) {
@@ -146,7 +146,7 @@ func (p *past) Scan(ctx context.Context, r kv.Range) (page kv.Page, err error) {
 
 func (p *past) Commit(ctx context.Context, t mvcc.Txn) (v kv.Version, err error) {
 	text, _ := json.Marshal(t)
-	err = p.await(ctx, func() (held *twophase.Part, err error) { v, held, err = p.write(text, t); return held, err })
+	err = p.await(ctx, func() (held *twophase.Request, err error) { v, held, err = p.write(text, t); return held, err })
 	return v, err
 }
 
@@ -161,7 +161,7 @@ type all struct {
 func open(t *testing.T, splitPoints ...string) *all {
 	s, groups := new(all), map[string]*memory{}
 	for i, from := range splitPoints {
-		name, g := fmt.Sprint("g", i), &memory{m: twophase.Over(tree.New()), groups: groups}
+		name, g := fmt.Sprint("g", i), &memory{m: twophase.NewMap(tree.New()), groups: groups}
 		s.groups, s.each, groups[name] = append(s.groups, partition.Group{Name: name, From: from}), append(s.each, g), g
 	}
 	s.Client = s.through(t, func(g *memory) partition.Remote { return g })

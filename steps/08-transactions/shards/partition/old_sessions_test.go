@@ -23,7 +23,7 @@ func TestTheRetryOfAPartThatWasLoggedAsJSONGetsItsFirstAnswer(t *testing.T) {
 		opened, err := s.latest.Write(t.Context(), machine.Request{OpenSession: true, Tag: 7})
 		require.NoError(t, err)
 		id := session.Identity{Session: opened.Session, Number: 1}
-		first, err := s.latest.Write(t.Context(), machine.Request{Identity: id, Change: twophase.Record([]byte(part))})
+		first, err := s.latest.Write(t.Context(), machine.Request{Identity: id, Change: twophase.OldRecord([]byte(part))})
 		require.NoError(t, err)
 
 		retry, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.groups[0].At+"/part", strings.NewReader("\ufeff"+part))

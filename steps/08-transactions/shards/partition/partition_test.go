@@ -72,7 +72,7 @@ type deaf struct {
 }
 
 func (g deaf) Post(ctx context.Context, path string, what any) (kv.Version, error) {
-	p := what.(twophase.Part)
+	p := what.(twophase.Request)
 	kind := string(p.Do)
 	if p.Do == twophase.Commit && p.Txn != nil {
 		kind += " at the primary"

@@ -109,7 +109,7 @@ func TestAPageThatOutgrowsItsHoldIsReadAgain(t *testing.T) {
 	give(t, s, "alice", "nina", "zoe")
 	var held []string
 	c := s.through(t, func(g *memory) partition.Remote {
-		return overheard{g, func(p twophase.Part) {
+		return overheard{g, func(p twophase.Request) {
 			if p.Do != twophase.Hold {
 				return
 			}
@@ -128,26 +128,26 @@ func TestAPageThatOutgrowsItsHoldIsReadAgain(t *testing.T) {
 // overheard is a group whose parts are shown to hear before they arrive.
 type overheard struct {
 	*memory
-	hear func(twophase.Part)
+	hear func(twophase.Request)
 }
 
 func (g overheard) Post(ctx context.Context, path string, what any) (kv.Version, error) {
-	g.hear(what.(twophase.Part))
+	g.hear(what.(twophase.Request))
 	return g.memory.Post(ctx, path, what)
 }
 
 func TestAReaderNeverPrepares(t *testing.T) {
 	s := open(t, "", "m")
 	give(t, s, "alice", "zoe")
-	var sent []twophase.Do
+	var sent []twophase.Action
 	c := s.through(t, func(g *memory) partition.Remote {
-		return overheard{g, func(p twophase.Part) { sent = append(sent, p.Do) }}
+		return overheard{g, func(p twophase.Request) { sent = append(sent, p.Do) }}
 	})
 
 	_, err := c.Scan(t.Context(), kv.Range{})
 	require.NoError(t, err)
 	values(t, c, "alice", "zoe")
-	require.Equal(t, []twophase.Do{twophase.Hold, twophase.Release, twophase.Hold, twophase.Release}, sent)
+	require.Equal(t, []twophase.Action{twophase.Hold, twophase.Release, twophase.Hold, twophase.Release}, sent)
 }
 
 func TestOnlyARefusalThatRestsOnOneStateIsPassedOn(t *testing.T) {

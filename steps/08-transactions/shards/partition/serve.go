@@ -18,8 +18,8 @@ type Store = groupserver.Store
 // memory, however long a primary stays silent.
 const maxWaiters = 128
 
-// Serve lets a node take part in transactions with other groups. Its map must be a *rebalance.Map.
-// The name of its own group is self, or "" if there is only one group.
+// Serve lets a node take part in transactions with other groups. o must come from wire.Serve, and the
+// node from shards.Open. The name of its own group is self, or "" if there is only one group.
 func Serve(o program.Opened, all *Client, self string) program.Opened {
 	return groupserver.Serve(o, peers{all}, self, maxWaiters)
 }

@@ -30,8 +30,8 @@ import (
 	"zeyrho/steps/05-replication/route"
 	failover "zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/shards"
 	"zeyrho/steps/08-transactions/shards/partition"
-	"zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"
 	"zeyrho/steps/08-transactions/wire"
@@ -69,11 +69,11 @@ func serveOn(s *served, silent string, splitPoints ...string) *served {
 	s.Client = s.dial(client.Config{}, "")
 	for i, g := range s.groups {
 		loop := node.NewLoop()
-		n, err := store.Open(failover.Config{Self: 1, New: &machine.Settings{}}, loop, script.NewMemory())
+		n, err := shards.Open(failover.Config{Self: 1, New: &machine.Settings{}}, loop, script.NewMemory())
 		require.NoError(t, err)
 		node8 := &api.Store{Loop: loop, ClientURL: func(node.ID) string { return "" }}
 		s.latest = node8
-		o := partition.Serve(program.Opened{Store: node8, Wrap: node8.Wrap}, s.dial(client.Config{Timeout: 2 * time.Second}, silent), g.Name)
+		o := partition.Serve(wire.Serve(program.Opened{Store: node8, Wrap: node8.Wrap}), s.dial(client.Config{Timeout: 2 * time.Second}, silent), g.Name)
 		ctx, stop := context.WithCancel(context.Background())
 		ended := make(chan error)
 		go func() { ended <- loop.Run(ctx, &n.Node, func(node.Message) {}) }()

@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/08-transactions/shards/partition"
+	"zeyrho/steps/08-transactions/wire"
 	"zeyrho/steps/support/program"
 )
 
@@ -26,19 +27,19 @@ func (w watched) Done() <-chan struct{} {
 	return w.Context.Done()
 }
 
-// A reader who puts a print statement into wire.Store.Append must see it.
+// A reader who puts a print statement into wire.Store.Txn must see it.
 func TestATransactionIsLoggedByPackageWireWithOrWithoutGroup(t *testing.T) {
 	for name, group := range map[string]string{"with": "g0", "without": ""} {
 		t.Run(name, func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {
 				s := serve(t, "")
 				give(t, s, "alice")
-				o := partition.Serve(program.Opened{Store: s.latest, Wrap: s.latest.Wrap}, s.Client, group)
+				o := partition.Serve(wire.Serve(program.Opened{Store: s.latest, Wrap: s.latest.Wrap}), s.Client, group)
 
 				var stack atomic.Value
 				_, err := o.Changes["/txn"](watched{t.Context(), &stack}, session.Identity{}, []byte(`{"put": {"bob": "10"}}`))
 				require.NoError(t, err)
-				require.Regexp(t, `api\.\(\*Store\)\.Write\(.*\n.*\n.*wire\.\(\*Store\)\.Append\(`, stack.Load())
+				require.Regexp(t, `api\.\(\*Store\)\.Write\(.*\n.*\n.*wire\.\(\*Store\)\.Txn\(`, stack.Load())
 
 				bob, err := s.Get(t.Context(), "bob")
 				require.NoError(t, err)

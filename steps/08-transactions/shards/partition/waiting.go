@@ -13,7 +13,7 @@ import (
 
 type waitingKey struct{}
 
-// explained calls coordinate, and adds to its error what one of its requests has waited for in vain.
+// explained calls coordinate, and adds the blocking lock, if there was one, to its error.
 func explained[T any](ctx context.Context, coordinate func(context.Context) (T, error)) (T, error) {
 	waiting := new(atomic.Value)
 	result, err := coordinate(context.WithValue(ctx, waitingKey{}, waiting))

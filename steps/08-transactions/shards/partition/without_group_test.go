@@ -8,6 +8,7 @@ import (
 	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/shards/partition"
+	"zeyrho/steps/08-transactions/wire"
 	"zeyrho/steps/support/program"
 )
 
@@ -15,7 +16,7 @@ func TestAProgramWithoutGroupNeverShowsAShareAsAllKeys(t *testing.T) {
 	for name, open := range map[string]func(s *served) kv.Store{
 		"the client": func(s *served) kv.Store { return s.dialGroup(1) },
 		"the node": func(s *served) kv.Store {
-			return partition.Serve(program.Opened{Store: s.latest, Wrap: s.latest.Wrap}, s.Client, "").Store
+			return partition.Serve(wire.Serve(program.Opened{Store: s.latest, Wrap: s.latest.Wrap}), s.Client, "").Store
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

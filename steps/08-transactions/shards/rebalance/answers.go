@@ -22,7 +22,8 @@ func (m *Map) save(v kv.Version, next State, commands ...kv.Command) kv.Result {
 func (m *Map) writeState(v kv.Version, next State, commands ...kv.Command) kv.Result {
 	m.State = next
 	text, _ := json.Marshal(next) // strings and numbers always have a JSON form
-	return m.ApplyTxn(v, mvcc.Txn{}, append(commands, kv.Put(stateKey, text))...)
+	m.Write(v, append(commands, kv.Put(stateKey, text))...)
+	return kv.Result{Status: kv.Done, Version: v}
 }
 
 // repeat answers an entry that has been carried out before. It must not refuse: whoever finishes a move
@@ -31,6 +32,6 @@ func (m *Map) repeat(v kv.Version) kv.Result { return m.ApplyTxn(v, mvcc.Txn{}) 
 
 // refuse answers an entry that must not be carried out.
 func (m *Map) refuse(v kv.Version) kv.Result {
-	m.ApplyTxn(v, mvcc.Txn{}) // the version is used up
+	m.Write(v) // the version is used up
 	return kv.Result{Status: kv.Conflict}
 }

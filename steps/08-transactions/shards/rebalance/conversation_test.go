@@ -92,9 +92,9 @@ func (c *conversation) do(d command) string {
 		return c.finish()
 	case "prepare":
 		share := mvcc.Txn{Put: map[string]mvcc.Value{d.word(2): mvcc.Value(d.word(3))}}
-		return c.log(d.word(0), twophase.Part{ID: d.word(1), Do: twophase.Prepare, Primary: "a", Txn: &share}.Record())
+		return c.log(d.word(0), twophase.Request{ID: d.word(1), Do: twophase.Prepare, Primary: "a", Txn: &share}.Record())
 	case "commit":
-		return c.log(d.word(0), twophase.Part{ID: d.word(1), Do: twophase.Commit}.Record())
+		return c.log(d.word(0), twophase.Request{ID: d.word(1), Do: twophase.Commit}.Record())
 	case "restart":
 		c.restart(d.word(0))
 		return c.report(d.word(0), "restarted")
@@ -197,8 +197,8 @@ func (c *conversation) finish() (output string) {
 func (c *conversation) log(group string, record []byte) string {
 	r := c.change(group, record)
 	switch {
-	case twophase.WasPutOff(r):
-		return c.report(group, "put off")
+	case twophase.WasDeferred(r):
+		return c.report(group, "deferred")
 	case r.Status == kv.Done:
 		return c.report(group, fmt.Sprintf("ok, entry %d, version %d", c.last[group], r.Version))
 	default:

@@ -48,7 +48,7 @@ func (a actor) pause() {
 
 func (a actor) letter() string { return string(letters[a.rng.IntN(len(letters))]) }
 
-func (a actor) part(group string, p twophase.Part) kv.Status {
+func (a actor) part(group string, p twophase.Request) kv.Status {
 	a.pause()
 	return a.store.part(group, p)
 }
@@ -57,10 +57,10 @@ func (a actor) part(group string, p twophase.Part) kv.Status {
 func (a actor) settle(group string) {
 	for _, p := range slices.Clone(a.maps[group].Open) {
 		do := twophase.Abort
-		if a.part(p.Primary, twophase.Part{ID: p.ID, Do: twophase.Abort}) == kv.Conflict {
+		if a.part(p.Primary, twophase.Request{ID: p.ID, Do: twophase.Abort}) == kv.Conflict {
 			do = twophase.Commit
 		}
-		a.part(group, twophase.Part{ID: p.ID, Do: do})
+		a.part(group, twophase.Request{ID: p.ID, Do: do})
 	}
 }
 
@@ -168,9 +168,9 @@ func (a actor) transfer() {
 	}
 
 	id := fmt.Sprint(a.rng.Uint64())
-	if a.part(other, twophase.Part{ID: id, Do: twophase.Prepare, Primary: primary, Txn: credit}) == kv.Done &&
-		a.part(primary, twophase.Part{ID: id, Do: twophase.Commit, Txn: debit}) == kv.Done {
-		a.part(other, twophase.Part{ID: id, Do: twophase.Commit})
+	if a.part(other, twophase.Request{ID: id, Do: twophase.Prepare, Primary: primary, Txn: credit}) == kv.Done &&
+		a.part(primary, twophase.Request{ID: id, Do: twophase.Commit, Txn: debit}) == kv.Done {
+		a.part(other, twophase.Request{ID: id, Do: twophase.Commit})
 	}
 }
 
@@ -268,6 +268,6 @@ func TestSplitPointsMoveWhileActorsDie(t *testing.T) {
 }
 
 // part logs a part of a transaction across groups.
-func (s *store) part(group string, p twophase.Part) kv.Status {
+func (s *store) part(group string, p twophase.Request) kv.Status {
 	return s.change(group, p.Record()).Status
 }

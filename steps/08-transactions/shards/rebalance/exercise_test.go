@@ -30,7 +30,7 @@ func Example_applyPhase() {
 		{Do: rebalance.Drop, Move: moveTo(1, "m")},
 		{Do: rebalance.Plan, Move: moveTo(3, "t")},
 	} {
-		m := rebalance.Over(tree.New())
+		m := rebalance.NewMap(tree.New())
 		m.State = rebalance.State{Group: "a", Move: moveTo(2, "p"), Phase: rebalance.Copy}
 		r, err := m.Change(1, e.Record())
 		if err != nil {
@@ -59,7 +59,7 @@ func Example_applyTake() {
 	defer w.Flush()
 	fmt.Fprintln(w, "index\tAhead\tv\tClock\tAhead afterwards\tthe version of the next entry")
 	for _, row := range []struct{ index, ahead, clock kv.Version }{{40, 0, 30}, {40, 0, 90}, {40, 51, 30}, {40, 51, 100}} {
-		m, move := rebalance.Over(tree.New()), moveTo(2, "p")
+		m, move := rebalance.NewMap(tree.New()), moveTo(2, "p")
 		move.Clock = row.clock
 		m.State = rebalance.State{Group: "a", Move: move, Phase: rebalance.Copy, Ahead: row.ahead}
 		if _, err := m.Change(row.index, rebalance.Entry{Do: rebalance.Take, Move: move}.Record()); err != nil {

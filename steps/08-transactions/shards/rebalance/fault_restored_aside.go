@@ -8,7 +8,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// The keys that a group has set aside form a list, oldest first. Each is stored under asideKey, followed
+// The keys that a group has quarantined, or set aside, form a list, oldest first. Each is stored under asideKey, followed
 // by its own name and the label of the store that it comes from, if it has one.
 //
 // They stay there, because a delete leaves no trace. Suppose b sets nina aside, and a client deletes her
@@ -45,8 +45,8 @@ func (r Rejoin) asideRule(now, next State) asideRule {
 	}
 }
 
-// sortAside brings back the keys that rule lets return, unless a key of that name exists. Then it sets
-// strays aside. It returns the new length of the list, and the commands that delete what is left of the old.
+// sortAside restores the quarantined keys that match rule, unless a key of that name exists, and quarantines
+// strays. It returns the new length of the list, and the commands that delete what is left of the old.
 func (m *Map) sortAside(rule asideRule, strays []Item) (int, []kv.Command) {
 	earlier := m.itemsIn(Span{aside, transit})
 	var list []Item

@@ -113,7 +113,7 @@ func TestStoredEntriesLeaveKeysAsideOnlyIfTheySaySo(t *testing.T) {
 		`,"leave_aside":true`: {"", "", "dora", "dora", "dora harry", "dora"},
 		"":                    {"", "", "dora", "", "dora harry", ""},
 	} {
-		s := &store{t, map[string]*rebalance.Map{"b": rebalance.Over(tree.New())}, map[string]kv.Version{}}
+		s := &store{t, map[string]*rebalance.Map{"b": rebalance.NewMap(tree.New())}, map[string]kv.Version{}}
 		var lists []string
 		for record := range strings.Lines(strings.ReplaceAll(string(log), `,"leave_aside":true`, flag)) {
 			require.Equal(t, kv.Done, s.change("b", []byte(record)).Status, record)
@@ -130,7 +130,7 @@ func TestStoredEntriesLeaveKeysAsideOnlyIfTheySaySo(t *testing.T) {
 func TestKeysThatWereSetAsideReturnOnlyInTheirOwnStore(t *testing.T) {
 	log, err := os.ReadFile("testdata/labels.txt")
 	require.NoError(t, err)
-	s := &store{t, map[string]*rebalance.Map{"b": rebalance.Over(tree.New())}, map[string]kv.Version{}}
+	s := &store{t, map[string]*rebalance.Map{"b": rebalance.NewMap(tree.New())}, map[string]kv.Version{}}
 	var lists []string
 	for record := range strings.Lines(string(log)) {
 		require.Equal(t, kv.Done, s.change("b", []byte(record)).Status, record)

@@ -105,7 +105,7 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 	}
 
 	// As with a freeze, a prepared transaction must still be able to commit here.
-	if slices.ContainsFunc(m.Open, func(p twophase.Part) bool { return !noted.Serves(*p.Txn) }) {
+	if slices.ContainsFunc(m.Open, func(p twophase.Request) bool { return !noted.Serves(*p.Txn) }) {
 		m.save(v, noted)
 		return kv.Result{}
 	}

@@ -24,7 +24,7 @@ type backup struct {
 func (s *store) backUp(group string) backup { return backup{s.maps[group].Freeze(), s.last[group]} }
 
 func (s *store) restore(group string, b backup) {
-	s.maps[group], s.last[group] = rebalance.Over(b.keys.Thaw()), b.last
+	s.maps[group], s.last[group] = rebalance.NewMap(b.keys.Thaw()), b.last
 }
 
 // compare lets a group see the states of all groups, and reports whether it logged anything.
@@ -172,15 +172,15 @@ func TestNoMoveBeginsWhileAGroupHasForgottenAnother(t *testing.T) {
 func TestARejoinWaitsForAPreparedTransaction(t *testing.T) {
 	s := newStore(t, "", "m")
 	share := twophase.Write("nina")
-	s.change("b", twophase.Part{ID: "T", Do: twophase.Prepare, Primary: "a", Txn: &share}.Record())
+	s.change("b", twophase.Request{ID: "T", Do: twophase.Prepare, Primary: "a", Txn: &share}.Record())
 	before := s.backUp("b")
-	abort := twophase.Part{ID: "T", Do: twophase.Abort}.Record()
+	abort := twophase.Request{ID: "T", Do: twophase.Abort}.Record()
 	s.change("b", abort)
 	s.move("b", "p")
 	s.restore("b", before)
 
 	require.True(t, s.compare("b"))
-	require.True(t, twophase.WasPutOff(s.accept("b")))
+	require.True(t, twophase.WasDeferred(s.accept("b")))
 	s.change("b", abort)
 	require.Equal(t, kv.Done, s.accept("b").Status)
 }
@@ -225,7 +225,7 @@ func TestStoredRejoinsKeepTheirMeaning(t *testing.T) {
 	log, err := os.ReadFile("testdata/rejoins.txt")
 	require.NoError(t, err)
 	for _, returns := range []bool{true, false} {
-		s := &store{t, map[string]*rebalance.Map{"b": rebalance.Over(tree.New())}, map[string]kv.Version{}}
+		s := &store{t, map[string]*rebalance.Map{"b": rebalance.NewMap(tree.New())}, map[string]kv.Version{}}
 		for record := range strings.Lines(string(log)) {
 			if !returns {
 				record = strings.Replace(record, `,"return":true`, "", 1)

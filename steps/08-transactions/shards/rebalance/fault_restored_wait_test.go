@@ -17,12 +17,12 @@ import (
 func TestAStoredWaitClosesAllKeysUntilItEnds(t *testing.T) {
 	log, err := os.ReadFile("testdata/restored.txt")
 	require.NoError(t, err)
-	s := &store{t, map[string]*rebalance.Map{"b": rebalance.Over(tree.New())}, map[string]kv.Version{}}
+	s := &store{t, map[string]*rebalance.Map{"b": rebalance.NewMap(tree.New())}, map[string]kv.Version{}}
 	var closed []bool
 	for record := range strings.Lines(string(log)) {
 		require.Equal(t, kv.Done, s.change("b", []byte(record)).Status, record)
 		s.restart("b")
-		closed = append(closed, twophase.WasPutOff(s.apply("b", kv.Put("zoe", []byte("1")))))
+		closed = append(closed, twophase.WasDeferred(s.apply("b", kv.Put("zoe", []byte("1")))))
 	}
 	require.Equal(t, []bool{false, false, true, false}, closed)
 	require.Equal(t, "1", string(s.maps["b"].Get("dora").Value))

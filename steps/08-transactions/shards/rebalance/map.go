@@ -7,10 +7,10 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// Map is a twophase.Map that serves only its group's share of the keys.
+// Map wraps a twophase.Map, so that it serves only its group's share of the keys.
 //
-// It applies the entries that change that share itself. Every other entry goes to the twophase.Map,
-// which works out the keys that it needs and asks veto whether they are served here.
+// It applies the entries that change that share itself. It passes every other entry on, unless the entry
+// needs keys that are not served here. Until the group has joined a sharded store, it serves every key.
 //
 // Invariants:
 //   - State is the value of stateKey.
@@ -24,16 +24,20 @@ type Map struct {
 	State State
 }
 
-// Over returns a map whose keys are in t.
-func Over(t *tree.Map) *Map {
-	m := &Map{Map: twophase.Over(t), State: In(t)}
-	m.Veto = m.veto
-	return m
-}
+// NewMap returns a map whose keys are in t.
+func NewMap(t *tree.Map) *Map { return &Map{Map: twophase.NewMap(t), State: In(t)} }
 
 // Apply implements machine.Map. The entry is a write of one key.
 func (m *Map) Apply(e kv.Entry) kv.Result {
 	e.Version = m.versionAt(e.Version)
+	if !m.State.Joined() {
+		return m.Map.Apply(e)
+	}
+
+	if r, vetoed := m.veto(twophase.Write(e.Command.Key)); vetoed {
+		m.Skip(e.Version)
+		return r
+	}
 	return m.Map.Apply(e)
 }
 
@@ -54,9 +58,28 @@ func (m *Map) Change(index kv.Version, what []byte) (kv.Result, error) {
 		return m.applyRejoin(v, entry), nil
 	case Restored: // the group is a copy
 		return m.applyRestored(v, entry), nil
-	default: // a transaction, or a part of one
+	default:
+		return m.passOn(v, what)
+	}
+}
+
+// passOn passes a transaction, or a request of two-phase commit, to the twophase.Map, unless it is vetoed.
+func (m *Map) passOn(v kv.Version, what []byte) (kv.Result, error) {
+	if !m.State.Joined() {
 		return m.Map.Change(v, what)
 	}
+
+	entry, err := twophase.DecodeEntry(what)
+	if err != nil {
+		return kv.Result{}, err
+	}
+	if need, ok := m.Needs(v, entry); ok {
+		if r, vetoed := m.veto(need); vetoed {
+			m.Skip(v)
+			return r, nil
+		}
+	}
+	return m.ApplyEntry(v, entry), nil
 }
 
 // versionAt returns the version of the entry at an index of the log. The two differ once the group
@@ -67,8 +90,6 @@ func (m *Map) versionAt(index kv.Version) kv.Version { return index + m.State.Ah
 // A check on arrival would not do: a freeze may get into the log ahead of the request.
 func (m *Map) veto(need mvcc.Txn) (r kv.Result, vetoed bool) {
 	switch {
-	case !m.State.Joined(): // the store is not divided into groups
-		return kv.Result{}, false
 	case !m.State.Serves(need):
 		return kv.Result{}, true // put off; the server waits, or sends the client elsewhere
 	case m.splitPointsMovedSince(need):

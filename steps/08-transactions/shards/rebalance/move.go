@@ -1,4 +1,4 @@
-// Package rebalance answers: how do keys move to another group while clients write them?
+// Package rebalance moves a range of keys to another group while clients write them.
 //
 // The shard map says at which key each group begins: its split point. Suppose group b begins at "m", and
 // that split point moves to "p". Then "nina" passes from b, the source, to a, the destination.
@@ -22,15 +22,14 @@
 // A move is small, so that its keys are not frozen for long. If there are too many, the split point
 // stops short of its goal, and it takes further moves to get there.
 //
-// Read the files in the order in which a phase passes them:
+// A phase passes through these files:
 //
 //	request.go  the mover sends the phases
 //	check.go    a group checks that the previous phase has happened
 //	phases.go   it applies the phase
 //	map.go      it writes only the keys that it serves
 //
-// Skip the files named fault_*.go, which serve a group that was restored from a backup and may have
-// forgotten its phases; those begin with fault_restored_missed.go. Skip old_entries.go too.
+// A group that was restored from a backup may have forgotten its phases: see fault_restored_missed.go.
 package rebalance
 
 import (

@@ -64,7 +64,7 @@ func TestKeysInTransitAreHidden(t *testing.T) {
 		require.Len(t, m.InTransit(), 1)
 		require.Zero(t, m.Len())
 		require.Empty(t, twophase.Scan(m, kv.Range{}).Items)
-		require.True(t, twophase.WasPutOff(s.apply(name, kv.Put("nina", nil))))
+		require.True(t, twophase.WasDeferred(s.apply(name, kv.Put("nina", nil))))
 	}
 }
 
@@ -87,10 +87,10 @@ func TestOlderDataJoinsOnlyIfItsKeysFit(t *testing.T) {
 	for key, fits := range map[string]bool{"alice": false, "m": true, "szz": true, "t": false, "zoe": false} {
 		for _, prepared := range []bool{false, true} {
 			s := newStore(t, "")
-			s.maps["b"] = rebalance.Over(tree.New())
+			s.maps["b"] = rebalance.NewMap(tree.New())
 			s.apply("b", kv.Put("nina", nil))
 			if need := twophase.Write(key); prepared {
-				s.part("b", twophase.Part{ID: "T", Do: twophase.Prepare, Primary: "a", Txn: &need})
+				s.part("b", twophase.Request{ID: "T", Do: twophase.Prepare, Primary: "a", Txn: &need})
 			} else {
 				s.apply("b", kv.Put(key, nil))
 			}
@@ -110,7 +110,7 @@ func TestOlderDataJoinsOnlyIfItsKeysFit(t *testing.T) {
 func TestStoredRecordsKeepTheirMeaning(t *testing.T) {
 	log, err := os.ReadFile("testdata/log.txt")
 	require.NoError(t, err)
-	s := &store{t, map[string]*rebalance.Map{"a": rebalance.Over(tree.New()), "b": rebalance.Over(tree.New())}, map[string]kv.Version{}}
+	s := &store{t, map[string]*rebalance.Map{"a": rebalance.NewMap(tree.New()), "b": rebalance.NewMap(tree.New())}, map[string]kv.Version{}}
 	for line := range strings.Lines(string(log)) {
 		group, record, _ := strings.Cut(strings.TrimSpace(line), " ")
 		require.Equal(t, kv.Done, s.change(group, []byte(record)).Status, line)
@@ -123,12 +123,12 @@ func TestStoredRecordsKeepTheirMeaning(t *testing.T) {
 	require.NoError(t, err)
 	snapshot := tree.New()
 	snapshot.Write(8, kv.Put("\xff", state))
-	require.Equal(t, s.maps["a"].State, rebalance.Over(snapshot).State)
+	require.Equal(t, s.maps["a"].State, rebalance.NewMap(snapshot).State)
 }
 
 func TestARecordFromALaterVersionStopsTheNode(t *testing.T) {
 	for _, record := range []string{`move {"do":"split"}`, `move {"do":"plan","new":1}`, `join {"new":1}`} {
-		_, err := rebalance.Over(tree.New()).Change(2, []byte(record))
+		_, err := rebalance.NewMap(tree.New()).Change(2, []byte(record))
 		require.ErrorIs(t, err, machine.ErrRecord)
 	}
 }

@@ -2,7 +2,7 @@ package rebalance
 
 import "zeyrho/steps/01-map/kv"
 
-// This file is not part of the lesson. It replays the entries that older programs have logged.
+// This file replays the entries that older programs have logged.
 
 // concerns is hasMissed for an entry of the log. Older programs did not compare moves, and a replay must do
 // what they did.

@@ -31,3 +31,6 @@ func (m *Map) At(v kv.Version) *tree.Frozen {
 	}
 	return m.Map.At(v)
 }
+
+// ViewAt implements wire.Map.
+func (m *Map) ViewAt(timestamp kv.Version) mvcc.View { return m.ViewOf(m.At(timestamp)) }

@@ -118,8 +118,8 @@ func (s Span) Touches(t mvcc.Txn) bool {
 	return slices.ContainsFunc(keysOf(t), s.Holds) || slices.ContainsFunc(t.Ranges, s.meets)
 }
 
-// Outside returns a key of t that is not in s and reports whether there is one. A range that does
-// not meet s counts as its start.
+// Outside returns a key of t that is not in s and reports whether there is one. For a range outside s,
+// it returns the range's start.
 func (s Span) Outside(t mvcc.Txn) (string, bool) {
 	outside := slices.DeleteFunc(keysOf(t), s.Holds)
 	for _, r := range t.Ranges {

@@ -31,7 +31,7 @@ func newStore(t testing.TB, splitPoints ...string) *store {
 
 	s := &store{t, map[string]*rebalance.Map{}, map[string]kv.Version{}}
 	for _, name := range names {
-		s.maps[name] = rebalance.Over(tree.New())
+		s.maps[name] = rebalance.NewMap(tree.New())
 		require.Equal(t, kv.Done, s.change(name, rebalance.Join{Group: name, ShardMap: sm}.Record()).Status)
 	}
 	return s
@@ -65,7 +65,9 @@ func (s *store) explainPanic(group string) {
 }
 
 // restart rebuilds a group from its keys alone, as from a snapshot.
-func (s *store) restart(group string) { s.maps[group] = rebalance.Over(s.maps[group].Freeze().Thaw()) }
+func (s *store) restart(group string) {
+	s.maps[group] = rebalance.NewMap(s.maps[group].Freeze().Thaw())
+}
 
 func (s *store) serversOf(key string) (servers []string) {
 	for _, name := range names {

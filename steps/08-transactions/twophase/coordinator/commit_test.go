@@ -14,13 +14,13 @@ import (
 )
 
 // answering is a group that answers each request with a function's error.
-type answering func(twophase.Do) error
+type answering func(twophase.Action) error
 
 func (f answering) Post(_ context.Context, _ string, what any) (kv.Version, error) {
-	return 1, f(what.(twophase.Part).Do)
+	return 1, f(what.(twophase.Request).Do)
 }
 
-// A lock that is left behind makes the next client wait, and a note that is left behind stays for ever.
+// A lock that is left behind makes the next client wait, and a record that is left behind stays for ever.
 func TestACommitTidiesUpAsFarAsItKnowsTheOutcome(t *testing.T) {
 	no, busy := &mvcc.Conflict{}, kv.ErrOverloaded
 	for _, test := range []struct {
@@ -41,7 +41,7 @@ func TestACommitTidiesUpAsFarAsItKnowsTheOutcome(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			var sent []string
 			named := func(name string) coordinator.Participant {
-				return coordinator.Participant{Name: name, Poster: answering(func(do twophase.Do) error {
+				return coordinator.Participant{Name: name, Poster: answering(func(do twophase.Action) error {
 					request := fmt.Sprintf("%s %s", do, name)
 					sent = append(sent, request)
 					if strings.Contains(test.request, request) {

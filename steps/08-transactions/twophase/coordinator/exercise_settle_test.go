@@ -18,7 +18,7 @@ import (
 type group struct{ *twophase.Map }
 
 func (g group) Post(_ context.Context, _ string, what any) (kv.Version, error) {
-	p := what.(twophase.Part)
+	p := what.(twophase.Request)
 	p.Numbered = true
 	r, err := g.Change(g.Applied()+1, p.Record())
 	if r.Status == kv.Conflict {
@@ -44,7 +44,7 @@ func (l link) Post(ctx context.Context, path string, what any) (kv.Version, erro
 type payment struct{ a, b group }
 
 func newPayment() payment {
-	return payment{group{twophase.Over(tree.New())}, group{twophase.Over(tree.New())}}
+	return payment{group{twophase.NewMap(tree.New())}, group{twophase.NewMap(tree.New())}}
 }
 
 // requests names what its coordinator sends, in order.
@@ -121,21 +121,21 @@ func TestAPausedCoordinatorCannotChangeTheOutcome(t *testing.T) {
 // clerk is a group that records its requests and always gives the same answer.
 type clerk struct {
 	says  error
-	asked []twophase.Do
+	asked []twophase.Action
 }
 
 func (c *clerk) Post(_ context.Context, _ string, what any) (kv.Version, error) {
-	c.asked = append(c.asked, what.(twophase.Part).Do)
+	c.asked = append(c.asked, what.(twophase.Request).Do)
 	return 1, c.says
 }
 
 func TestWhoSettlesAsksThePrimaryAndDoesNotGuess(t *testing.T) {
 	silence := errors.New("nobody answers")
-	abort, commit := []twophase.Do{twophase.Abort}, []twophase.Do{twophase.Commit}
+	abort, commit := []twophase.Action{twophase.Abort}, []twophase.Action{twophase.Commit}
 	for _, test := range []struct {
 		story   string
 		primary error
-		then    []twophase.Do
+		then    []twophase.Action
 	}{
 		{"The primary aborts.", nil, abort},
 		{"The primary has committed.", &mvcc.Conflict{}, commit},

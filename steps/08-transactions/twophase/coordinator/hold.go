@@ -20,7 +20,7 @@ func WhileHeld(ctx context.Context, groups []Participant, look func() error) err
 	id := rand.Text()
 
 	for i, group := range slices.Backward(groups) { // the order of a commit, so that nobody waits in a circle
-		_, err := group.Post(ctx, "/part", twophase.Part{ID: id, Do: twophase.Hold, Txn: &group.Txn})
+		_, err := group.Post(ctx, "/part", twophase.Request{ID: id, Do: twophase.Hold, Txn: &group.Txn})
 		if errors.Is(err, kv.ErrUnknown) {
 			end(ctx, id, twophase.Abort, groups[i:]...) // this group may hold its keys, too
 			return unconfirmed(err)
@@ -33,7 +33,7 @@ func WhileHeld(ctx context.Context, groups []Participant, look func() error) err
 
 	firstErr := look()
 	for _, group := range groups {
-		_, err := group.Post(ctx, "/part", twophase.Part{ID: id, Do: twophase.Release})
+		_, err := group.Post(ctx, "/part", twophase.Request{ID: id, Do: twophase.Release})
 		if firstErr == nil {
 			firstErr = err
 		}

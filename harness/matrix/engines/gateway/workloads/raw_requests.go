@@ -300,14 +300,14 @@ func logAsJSON(w *gateway.Deployment, path, identity, body string) string {
 	q := machine.Request{Change: []byte(body)}
 	q.Identity, _ = session.ParseIdentity(identity) // without one, the request is not numbered
 	if path == "/part" {
-		q.Change = twophase.Record(q.Change)
+		q.Change = twophase.OldRecord(q.Change)
 	}
 
 	r, err := w.Log(w.Groups[len(w.Groups)-1].Name, q)
 	switch {
 	case err != nil:
 		return err.Error()
-	case twophase.WasPutOff(r):
+	case twophase.WasDeferred(r):
 		return "put off"
 	case r.Status == kv.Conflict:
 		return "conflict"

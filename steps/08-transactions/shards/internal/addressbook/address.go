@@ -1,7 +1,7 @@
-// Package addressbook answers: where are a group's nodes, now that some have been replaced?
+// Package addressbook tracks the addresses of each group's nodes, even after they have been replaced.
 //
-// It starts with the addresses in the shard map and asks those nodes for the rest. No
-// chapter needs it: it decides only where a request is sent, never what happens to it. Begin with book.go.
+// It starts with the addresses in the shard map and asks those nodes for the rest. It decides only
+// where a request is sent, never what happens to it.
 package addressbook
 
 import (

@@ -79,8 +79,8 @@ func (k *keeper) startRounds() (stop func()) {
 	}
 }
 
-// round enters the addresses from the node's log in the book. A leader then asks the other nodes, and
-// logs any news (remember.go). If anything fails, the next round tries again.
+// round loads the logged addresses into the book. A leader then asks the other nodes, and
+// logs any changes (remember.go). If anything fails, the next round tries again.
 func (k *keeper) round(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 2*reportTimeout)
 	defer cancel()

@@ -54,7 +54,8 @@ func (s *Store) route(inner http.Handler) http.Handler {
 			return
 		}
 
-		forOneKey := strings.HasPrefix(r.URL.Path, "/kv/") && !wire.HasReadTimestamp(r.Context())
+		_, isSnapshotRead := wire.ReadTimestamp(r.Context())
+		forOneKey := strings.HasPrefix(r.URL.Path, "/kv/") && !isSnapshotRead
 		x := exchange{group, forOneKey, expectsAllKeys(r), w.Header(), interimAnswer(w, r)}
 		r = r.WithContext(context.WithValue(r.Context(), exchangeKey{}, x))
 
@@ -67,9 +68,8 @@ func (s *Store) route(inner http.Handler) http.Handler {
 	})
 }
 
-// Admit implements wire.Group. It returns nil if the request is meant for this group, and this
-// group has a shard map.
-func (s *Store) Admit(ctx context.Context) error {
+// admit returns nil if the request is meant for this group, and this group has a shard map.
+func (s *Store) admit(ctx context.Context) error {
 	if meant := exchangeOf(ctx).group; meant != "" && s.name != "" && meant != s.name {
 		return misdirected("this is group %q, not group %.80q; correct the map of partitions", s.name, meant)
 	}

@@ -122,13 +122,13 @@ func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte
 	const form = `rejoin: it must look like {"group": "b"}, with the name of this group`
 	var q envelope.RejoinRequest
 	if err := strict.Unmarshal(body, &q, form); err != nil {
-		return 0, wire.Refusal(err)
+		return 0, wire.ParseProblem(err)
 	}
 	if s.name == "" || q.Group != s.name {
 		return 0, fmt.Errorf("%w %s", kv.ErrInvalid, form)
 	}
 
-	if err := s.Admit(ctx); err != nil {
+	if err := s.admit(ctx); err != nil {
 		return 0, err
 	}
 	if _, err := s.stateAfterWait(ctx); err != nil {

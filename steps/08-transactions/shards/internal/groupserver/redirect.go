@@ -13,7 +13,6 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/shards/internal/addressbook"
 	"zeyrho/steps/08-transactions/shards/rebalance"
-	"zeyrho/steps/08-transactions/wire"
 	"zeyrho/steps/support/saved"
 )
 
@@ -38,7 +37,7 @@ func (s *Store) refuse(ctx context.Context, state rebalance.State, need mvcc.Txn
 	switch {
 	case byHand && x.forOneKey:
 		return s.redirect(ctx, s.peers.AddressesOf(owner))
-	case byHand && (share.Touches(need) || wire.Pinned(ctx)):
+	case byHand && (share.Touches(need) || isPinned(ctx)):
 		return fmt.Errorf("%w transaction: group %q has only some of its keys; each group takes its part at /part", kv.ErrInvalid, state.Group)
 	default:
 		return misdirected("group %q has %.80q, at %s; GET /layout shows the split points", owner.Name, key, s.peers.AddressesOf(owner).At)

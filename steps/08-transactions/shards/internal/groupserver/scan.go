@@ -12,7 +12,6 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/shards/rebalance"
 	"zeyrho/steps/08-transactions/twophase"
-	"zeyrho/steps/08-transactions/wire"
 )
 
 // Scan implements kv.Store. It returns this group's share of the range, and the header Share says
@@ -25,7 +24,7 @@ func (s *Store) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 
 	var page kv.Page
 	var incomplete error
-	err := s.readWhenFree(ctx, func(v wire.View, free func(mvcc.Txn) bool) {
+	err := s.readWhenFree(ctx, func(v mvcc.View, free func(mvcc.Txn) bool) {
 		state := rebalance.In(v)
 		found := twophase.Scan(v, r)
 		incomplete = s.checkComplete(ctx, state, r, found)

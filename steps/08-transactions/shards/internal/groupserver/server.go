@@ -3,13 +3,13 @@
 package groupserver
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"sync/atomic"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
-	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/shards/internal/addressbook"
 	"zeyrho/steps/08-transactions/shards/rebalance"
@@ -18,11 +18,8 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// Store is what a node of a group serves. A request that needs a locked key waits, so its client
-// need not know what a transaction is.
-//
-// Get, Scan, Do and DoOnce hide the methods of the wire.Store, in order to add that waiting. POST /txn is the
-// wire.Store's own, and calls Admit and RetryIfPutOff.
+// Store wraps a wire.Store. A request that needs a locked key waits, so its client need not know what a
+// transaction is.
 type Store struct {
 	*wire.Store
 	book  *addressbook.Book // knows which nodes are alive; nil until ServeBook
@@ -41,21 +38,21 @@ type Store struct {
 	prepareBudget atomic.Int64 // how many transactions may be prepared before the open ones are counted again
 }
 
-// Serve lets a node take part in transactions with other groups. Its map must be a *rebalance.Map.
-// The name of its own group is self, or "" if there is only one group. At most maxWaiters requests
-// may wait for keys.
+// Serve lets a node take part in transactions with other groups. o must come from wire.Serve, and the
+// node from shards.Open. The name of its own group is self, or "" if there is only one group.
+// At most maxWaiters requests may wait for keys.
 func Serve(o program.Opened, peers Peers, self string, maxWaiters int) program.Opened {
 	s := &Store{
+		Store:   o.Store.(*wire.Store),
 		peers:   peers,
 		name:    self,
 		waiters: make(chan struct{}, maxWaiters),
 		queue:   new(queue),
 	}
-	o = wire.Serve(o, s) // POST /txn stays as that package has it
-	s.Store = o.Store.(*wire.Store)
 
 	o.Store = s
-	o.Changes["/part"] = s.servePart
+	o.Changes["/txn"] = s.Txn
+	o.Changes["/part"] = s.serveTwoPhase
 	o.Changes["/move"] = s.serveMove
 	o.Changes["/rejoin"] = s.serveRejoin
 	if self != "" {
@@ -73,12 +70,12 @@ func (s *Store) Get(ctx context.Context, key string) (kv.Item, error) {
 
 	var it kv.Item
 	need := mvcc.Txn{If: map[string]kv.Version{key: 0}}
-	err := s.readWhenFree(ctx, func(v wire.View, free func(mvcc.Txn) bool) {
+	err := s.readWhenFree(ctx, func(v mvcc.View, free func(mvcc.Txn) bool) {
 		if free(need) {
 			it = v.Get(key)
 		}
 	})
-	if err != nil && wire.Pinned(ctx) { // the read timestamp may be another group's: say so
+	if err != nil && isPinned(ctx) { // the read timestamp may be another group's: say so
 		if state, unknown := s.localState(ctx); unknown == nil && !state.Owns(need) {
 			err = s.refuse(ctx, state, need)
 		}
@@ -96,7 +93,33 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 	if err := c.Check(); err != nil {
 		return kv.Result{}, err
 	}
-	return s.Append(ctx, machine.Request{Identity: id, Command: c}, twophase.Write(c.Key))
+	if err := s.admit(ctx); err != nil {
+		return kv.Result{}, err
+	}
+
+	write := func() (kv.Result, error) { return s.Store.DoOnce(ctx, id, c) }
+	return s.writeWhenFree(ctx, write, func() mvcc.Txn { return twophase.Write(c.Key) })
+}
+
+// Txn handles POST /txn.
+func (s *Store) Txn(ctx context.Context, id session.Identity, body []byte) (kv.Version, error) {
+	if err := s.admit(ctx); err != nil {
+		_, invalid := mvcc.Parse(body) // then a retry would be pointless
+		return 0, cmp.Or(wire.ParseProblem(invalid), err)
+	}
+
+	write := func() (kv.Result, error) {
+		v, err := s.Store.Txn(ctx, id, body)
+		if v == 0 { // it has failed, or was deferred
+			return kv.Result{}, err
+		}
+		return kv.Result{Status: kv.Done, Version: v}, err
+	}
+	r, err := s.writeWhenFree(ctx, write, func() mvcc.Txn {
+		t, _ := mvcc.Parse(body) // it is valid, since it was logged
+		return t
+	})
+	return r.Version, err
 }
 
 // readWhenFree calls read until neither a move nor a prepared transaction is in its way. read must
@@ -104,8 +127,8 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 // parameter: a scan knows how far its page reaches only when it has read it.)
 //
 // Here and below, an mvcc.Txn only names keys. Its versions and values do not matter.
-func (s *Store) readWhenFree(ctx context.Context, read func(v wire.View, free func(mvcc.Txn) bool)) error {
-	if err := s.Admit(ctx); err != nil {
+func (s *Store) readWhenFree(ctx context.Context, read func(v mvcc.View, free func(mvcc.Txn) bool)) error {
+	if err := s.admit(ctx); err != nil {
 		return err
 	}
 
@@ -113,7 +136,7 @@ func (s *Store) readWhenFree(ctx context.Context, read func(v wire.View, free fu
 		free := false
 		var needed mvcc.Txn
 		var state rebalance.State
-		err := s.See(ctx, func(v wire.View) {
+		err := s.ReadView(ctx, func(v mvcc.View) {
 			state = rebalance.In(v)
 			read(v, func(t mvcc.Txn) bool {
 				needed, free = t, state.Serves(t) && !twophase.LocksIn(v).Block(t)
@@ -134,26 +157,41 @@ func (s *Store) readWhenFree(ctx context.Context, read func(v wire.View, free fu
 		if err := s.awaitKeys(ctx, state, needed); err != nil {
 			return err
 		}
-		// A read snapshot never changes, so a lock that is in the way there stays in the way, and
-		// the client has to choose another.
-		if err := wire.Again(ctx); err != nil {
+		if err := checkRetryable(ctx); err != nil {
 			return err
 		}
 	}
 }
 
-// RetryIfPutOff implements wire.Group. If a key in need is locked, frozen or another group's when the entry
-// of q is applied, the entry is put off: it changes nothing. Then awaitKeys waits, and q is logged again, or
-// it returns the error that sends the client to the other group.
+// isPinned reports whether the request of ctx names an earlier read snapshot by its read timestamp.
+func isPinned(ctx context.Context) bool {
+	timestamp, _ := wire.ReadTimestamp(ctx)
+	return timestamp != 0
+}
+
+// checkRetryable returns an error if a blocked read would be blocked again. A read snapshot never changes,
+// so a lock that it contains is never released, and the client has to take another.
+func checkRetryable(ctx context.Context) error {
+	if timestamp, _ := wire.ReadTimestamp(ctx); timestamp != 0 {
+		return wire.GoneProblem(timestamp)
+	}
+	return nil
+}
+
+// writeWhenFree calls write, which logs an entry, until that entry is not deferred. It is deferred, and
+// changes nothing, if one of its keys is locked, frozen or another group's when it is applied. Then
+// awaitKeys waits for those keys, or returns the error that redirects the client.
 //
 // Why log a write of another group's key at all? Suppose a put of nina succeeds here, its reply is
 // lost, and nina moves. Only this group's session table knows that the retry is a retry. The other
-// group would carry it out a second time.
-func (s *Store) RetryIfPutOff(ctx context.Context, q machine.Request, need mvcc.Txn, r kv.Result) (kv.Result, error) {
-	if !twophase.WasPutOff(r) {
-		return r, nil
+// group would apply it a second time.
+func (s *Store) writeWhenFree(ctx context.Context, write func() (kv.Result, error), keys func() mvcc.Txn) (kv.Result, error) {
+	r, err := write()
+	if err != nil || !twophase.WasDeferred(r) {
+		return r, err
 	}
 
+	need := keys()
 	leave := s.queue.join(need)
 	defer leave()
 	for {
@@ -165,9 +203,9 @@ func (s *Store) RetryIfPutOff(ctx context.Context, q machine.Request, need mvcc.
 			return kv.Result{}, err
 		}
 
-		answer, err := s.Write(ctx, q)
-		if err != nil || !twophase.WasPutOff(answer.Result) {
-			return answer.Result, err
+		r, err := write()
+		if err != nil || !twophase.WasDeferred(r) {
+			return r, err
 		}
 	}
 }

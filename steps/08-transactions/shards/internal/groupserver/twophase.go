@@ -10,16 +10,15 @@ import (
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
-	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// servePart carries out a part of a transaction across several groups. It is a server.Change.
-func (s *Store) servePart(ctx context.Context, id session.Identity, body []byte) (kv.Version, error) {
+// serveTwoPhase handles POST /part, a request of two-phase commit. It is a server.Change.
+func (s *Store) serveTwoPhase(ctx context.Context, id session.Identity, body []byte) (kv.Version, error) {
 	p, err := twophase.Parse(body)
 	if err != nil {
-		return 0, wire.Refusal(err)
+		return 0, wire.ParseProblem(err)
 	}
 	p.Numbered = id != session.Identity{}
 
@@ -43,32 +42,40 @@ func (s *Store) servePart(ctx context.Context, id session.Identity, body []byte)
 	}
 
 	q := machine.Request{Identity: id, Change: p.Record()}
-	r, err := s.logPart(ctx, q, p, share)
+	r, err := s.logRequest(ctx, q, p)
 	if errors.Is(err, session.ErrReused) {
-		r, err = s.logPart(ctx, wire.InOldForm(q, twophase.Record(body)), p, share)
+		r, err = s.logRequest(ctx, wire.InOldForm(q, twophase.OldRecord(body)), p)
 	}
 	if err != nil || r.Status != kv.Conflict {
 		return r.Version, err
 	}
 
-	// A conflict of keys has no version. A conflict with a note has the note's.
-	if lostToNote := r.Version > 0 || p.Do == twophase.Release; lostToNote {
+	// A conflict of keys has no version. A conflict with a transaction record has the record's.
+	if lostToRecord := r.Version > 0 || p.Do == twophase.Release; lostToRecord {
 		return r.Version, s.explainRefusal(ctx, p)
 	}
 	return r.Version, s.ExplainConflict(ctx, share)
 }
 
-// logPart logs q, the request that carries p, and returns the result of applying it.
-func (s *Store) logPart(ctx context.Context, q machine.Request, p twophase.Part, share mvcc.Txn) (kv.Result, error) {
-	if endsByHand(p) {
-		return s.endByHand(ctx, q, p)
+// logRequest logs q, the request that carries p, and returns the result of applying it.
+func (s *Store) logRequest(ctx context.Context, q machine.Request, p twophase.Request) (kv.Result, error) {
+	if endsManually(p) {
+		return s.endManually(ctx, q, p)
 	}
-	return s.Append(ctx, q, share)
+	if err := s.admit(ctx); err != nil {
+		return kv.Result{}, err
+	}
+
+	write := func() (kv.Result, error) {
+		answer, err := s.Write(ctx, q)
+		return answer.Result, err
+	}
+	return s.writeWhenFree(ctx, write, p.Share)
 }
 
 // checkPrimary returns an error unless the primary of the prepare p comes before this group. If two
 // groups were each other's primary, neither would decide.
-func (s *Store) checkPrimary(ctx context.Context, p twophase.Part) error {
+func (s *Store) checkPrimary(ctx context.Context, p twophase.Request) error {
 	v, err := s.viewWith(ctx, p.Primary)
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package store_test
+package shards_test
 
 import (
 	"testing"
@@ -38,7 +38,7 @@ func TestAStoredUnaskedAbortSparesOnlyAPreparedTransaction(t *testing.T) {
 
 	m := twophase.MapOf(n.Machine.Map)
 	do := func(part string) kv.Status {
-		a := n.Machine.Apply(uint64(m.Applied())+1, machine.Request{Change: twophase.Record([]byte(part))})
+		a := n.Machine.Apply(uint64(m.Applied())+1, machine.Request{Change: twophase.OldRecord([]byte(part))})
 		require.NoError(t, a.Err)
 		return a.Result.Status
 	}

@@ -1,16 +1,16 @@
 //go:build !js
 
-// Package byhand answers: how can a person be the coordinator of a two-phase commit?
+// Package manual lets a person be the coordinator of a two-phase commit.
 //
-// With three verbs for the shell. Each line sends one of the requests of package coordinator:
+// It adds three verbs to the shell. Each line sends one of the requests of package coordinator:
 //
 //	prepare T1 at b put zoe 110 primary a
 //	commit T1 at a put alice 90              the commit point
 //	commit T1 at b
 //
-// Groups believe a coordinator, so one that slips can split a transaction. The shell therefore
+// Groups trust a coordinator, so its mistakes can split a transaction. The shell therefore
 // remembers the answers, and refuses a line that a coordinator must not send. It never sends forget.
-package byhand
+package manual
 
 import (
 	"context"
@@ -25,9 +25,9 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// Groups sends a part to the group with that name, as a partition.Client does.
+// Groups sends a request to the group with that name, as a partition.Client does.
 type Groups interface {
-	PostPart(ctx context.Context, group string, p twophase.Part) (kv.Version, error)
+	PostPart(ctx context.Context, group string, p twophase.Request) (kv.Version, error)
 }
 
 // coordinator is what the shell remembers of the lines so far.
@@ -36,8 +36,8 @@ type coordinator struct {
 	byName  map[string]*transaction // the transactions that some group has been asked to prepare
 	leftOut map[string]leftOut      // for each name, the keys whose prepare has failed
 
-	desk      *txn.Desk             // the shell's own transactions: see begin.go
-	deskVerbs map[string]shell.Verb // desk's verbs, by name
+	session      *txn.ShellSession     // the shell's own transactions: see begin.go
+	sessionVerbs map[string]shell.Verb // session's verbs, by name
 }
 
 const (
@@ -52,18 +52,18 @@ With "put zoe 110 if 7", the vote is yes only if zoe is at version 7.`
 	helpEnd = "\nWith a NAME, send one request of a two-phase commit instead: see \"help prepare\"."
 )
 
-// Extend returns desk's verbs with the verb prepare, and with a commit and an abort that also take a name.
-func Extend(desk *txn.Desk, groups Groups) []shell.Verb {
+// Extend returns session's verbs with the verb prepare, and with a commit and an abort that also take a name.
+func Extend(session *txn.ShellSession, groups Groups) []shell.Verb {
 	c := &coordinator{
-		groups:    groups,
-		byName:    map[string]*transaction{},
-		leftOut:   map[string]leftOut{},
-		desk:      desk,
-		deskVerbs: map[string]shell.Verb{},
+		groups:       groups,
+		byName:       map[string]*transaction{},
+		leftOut:      map[string]leftOut{},
+		session:      session,
+		sessionVerbs: map[string]shell.Verb{},
 	}
-	verbs := desk.Verbs()
+	verbs := session.Verbs()
 	for i, v := range verbs {
-		c.deskVerbs[v.Name] = v
+		c.sessionVerbs[v.Name] = v
 		switch v.Name {
 		case "begin":
 			verbs[i].Run = c.begin
@@ -100,7 +100,7 @@ func (c *coordinator) abort(ctx context.Context, args []shell.Word, out io.Write
 
 // runNamed carries out a line that names a transaction.
 func (c *coordinator) runNamed(ctx context.Context, send func(context.Context, request, io.Writer) error, args []shell.Word, out io.Writer) error {
-	if c.deskWrites() {
+	if c.sessionWrites() {
 		return errInsideBegin
 	}
 

@@ -9,29 +9,28 @@ import (
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/04-journal/machine"
-	"zeyrho/steps/08-transactions/internal/unasked"
 	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/twophase/coordinator"
 )
 
-// endsByHand reports whether p would end a prepared transaction and comes without a number, as
+// endsManually reports whether p would end a prepared transaction and comes without a number, as
 // from curl.
-func endsByHand(p twophase.Part) bool {
+func endsManually(p twophase.Request) bool {
 	return !p.Numbered && p.Txn == nil && p.Do != twophase.Release
 }
 
-// endByHand logs q, the request for p, unless it would end a prepared transaction differently from
+// endManually logs q, the request for p, unless it would end a prepared transaction differently from
 // its primary.
 //
 // A participant believes a coordinator that numbers its requests, as in the textbook, because asking
 // would cost another entry. But a person who pastes requests may not have read the primary's answer.
-func (s *Store) endByHand(ctx context.Context, q machine.Request, p twophase.Part) (kv.Result, error) {
-	if err := s.Admit(ctx); err != nil {
+func (s *Store) endManually(ctx context.Context, q machine.Request, p twophase.Request) (kv.Result, error) {
+	if err := s.admit(ctx); err != nil {
 		return kv.Result{}, err
 	}
 
 	for {
-		var prepared twophase.Part
+		var prepared twophase.Request
 		err := s.View(ctx, func(m *machine.Machine) { prepared, _ = m.Map.(participant).Find(p.ID) })
 		if err != nil {
 			return kv.Result{}, err
@@ -45,15 +44,15 @@ func (s *Store) endByHand(ctx context.Context, q machine.Request, p twophase.Par
 		}
 
 		// There is no primary to ask, unless a prepare gets into the log first.
-		answer, err := s.Write(ctx, machine.Request{Change: unasked.Mark(q.Change)})
-		if err != nil || !twophase.WasPutOff(answer.Result) {
+		answer, err := s.Write(ctx, machine.Request{Change: twophase.MarkUnasked(q.Change)})
+		if err != nil || !twophase.WasDeferred(answer.Result) {
 			return answer.Result, err
 		}
 	}
 }
 
 // checkOutcome returns an error if p would end the prepared transaction differently from its primary.
-func (s *Store) checkOutcome(ctx context.Context, p, prepared twophase.Part) error {
+func (s *Store) checkOutcome(ctx context.Context, p, prepared twophase.Request) error {
 	primary, err := s.posterOf(ctx, prepared.Primary)
 	var told outcome
 	if err == nil {
@@ -73,17 +72,17 @@ func (s *Store) checkOutcome(ctx context.Context, p, prepared twophase.Part) err
 	return tooLate("%.80q has not committed at its primary, group %q, and now never will", p.ID, prepared.Primary)
 }
 
-// outcome is a Poster that only notes what Settle tells a participant.
+// outcome is a Poster that only records what Settle tells a participant.
 type outcome struct{ committed bool }
 
 func (o *outcome) Post(_ context.Context, _ string, what any) (kv.Version, error) {
-	o.committed = what.(twophase.Part).Do == twophase.Commit
+	o.committed = what.(twophase.Request).Do == twophase.Commit
 	return 0, nil
 }
 
 // explainRefusal returns the answer to p if it contradicts an earlier request with its ID. If the
 // node cannot look, only the wording suffers.
-func (s *Store) explainRefusal(ctx context.Context, p twophase.Part) error {
+func (s *Store) explainRefusal(ctx context.Context, p twophase.Request) error {
 	switch {
 	case p.Do == twophase.Release:
 		return tooLate("%.80q has no hold here, so its keys may have changed", p.ID)

@@ -1,6 +1,6 @@
 //go:build !js
 
-package byhand_test
+package manual_test
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/08-transactions/internal/byhand"
+	"zeyrho/steps/08-transactions/internal/manual"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"
@@ -28,7 +28,7 @@ type groups struct {
 	answers map[string]error
 }
 
-func (g *groups) PostPart(_ context.Context, group string, p twophase.Part) (kv.Version, error) {
+func (g *groups) PostPart(_ context.Context, group string, p twophase.Request) (kv.Version, error) {
 	if group == "x" {
 		return 0, errors.New("there is no group x")
 	}
@@ -39,13 +39,13 @@ func (g *groups) PostPart(_ context.Context, group string, p twophase.Part) (kv.
 
 // newShell returns a function that runs a line. A put goes to the shell's own transaction.
 func newShell(t *testing.T, g *groups) func(line string) error {
-	desk := txn.NewDesk(nil, unread{})
-	desk.Several = true
+	session := txn.NewShellSession(nil, unread{})
+	session.SeveralGroups = true
 	put := shell.Verb{Name: "put", Run: func(ctx context.Context, args []shell.Word, _ io.Writer) error {
-		_, err := desk.Do(ctx, kv.Put(args[0].Text, []byte(args[1].Text)))
+		_, err := session.Do(ctx, kv.Put(args[0].Text, []byte(args[1].Text)))
 		return err
 	}}
-	verbs := append(byhand.Extend(&desk, g), put)
+	verbs := append(manual.Extend(&session, g), put)
 	return func(line string) error {
 		var words []shell.Word
 		for text := range strings.FieldsSeq(line) {

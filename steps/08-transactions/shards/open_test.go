@@ -1,4 +1,4 @@
-package store_test
+package shards_test
 
 import (
 	"os"
@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	failover "zeyrho/steps/07-failover/store"
-	"zeyrho/steps/08-transactions/store"
+	"zeyrho/steps/08-transactions/shards"
 	"zeyrho/steps/08-transactions/twophase"
 )
 
@@ -23,7 +23,7 @@ func openCopy(t *testing.T, stored string, self node.ID) *failover.Node {
 	require.NoError(t, os.CopyFS(dir, os.DirFS(stored)))
 	d, err := disk.OpenDir(dir)
 	require.NoError(t, err)
-	n, err := store.Open(failover.Config{Self: self}, node.NewLoop(), d)
+	n, err := shards.Open(failover.Config{Self: self}, node.NewLoop(), d)
 	require.NoError(t, err)
 	t.Cleanup(func() { n.Close() })
 	return n
@@ -69,7 +69,7 @@ func TestAPrepareThatAnEarlierVersionStoredStillCommits(t *testing.T) {
 	require.True(t, m.Open.Has("T1") && m.Open.Has("T3"))
 
 	do := func(part string) kv.Status {
-		a := n.Machine.Apply(uint64(m.Applied())+1, machine.Request{Change: twophase.Record([]byte(part))})
+		a := n.Machine.Apply(uint64(m.Applied())+1, machine.Request{Change: twophase.OldRecord([]byte(part))})
 		require.NoError(t, a.Err)
 		return a.Result.Status
 	}

@@ -15,22 +15,22 @@ import (
 	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
-	"zeyrho/steps/08-transactions/internal/byhand"
+	"zeyrho/steps/08-transactions/internal/manual"
 	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"
 	"zeyrho/steps/support/shell"
 )
 
 // coordinate types lines into a new shell. Each is followed by " → " and a part of its answer.
-func (s *served) coordinate(groups byhand.Groups, exchanges ...string) {
-	desk := txn.NewDesk(s.Client, s.Client)
-	desk.Several = true
+func (s *served) coordinate(groups manual.Groups, exchanges ...string) {
+	desk := txn.NewShellSession(s.Client, s.Client)
+	desk.SeveralGroups = true
 	get := shell.Verb{Name: "get", Run: func(ctx context.Context, args []shell.Word, out io.Writer) error {
 		it, err := desk.Get(ctx, args[0].Text)
 		fmt.Fprintf(out, "%q", it.Value)
 		return err
 	}}
-	verbs := append(byhand.Extend(&desk, groups), get)
+	verbs := append(manual.Extend(&desk, groups), get)
 
 	for _, e := range exchanges {
 		line, want, _ := strings.Cut(e, " → ")
@@ -105,11 +105,11 @@ func TestANameFromAnotherShellIsAnotherTransaction(t *testing.T) {
 
 // answerLost delivers every part, but loses the answers of one group.
 type answerLost struct {
-	byhand.Groups
+	manual.Groups
 	of string
 }
 
-func (a answerLost) PostPart(ctx context.Context, group string, p twophase.Part) (kv.Version, error) {
+func (a answerLost) PostPart(ctx context.Context, group string, p twophase.Request) (kv.Version, error) {
 	v, err := a.Groups.PostPart(ctx, group, p)
 	if group == a.of {
 		return 0, kv.ErrUnknown

@@ -1,6 +1,6 @@
 //go:build !js
 
-package byhand
+package manual
 
 import (
 	"context"
@@ -70,7 +70,7 @@ func (c *coordinator) sendPrepare(ctx context.Context, r request, out io.Writer)
 		return errAskPrimary(t)
 	}
 
-	_, err := c.groups.PostPart(ctx, r.group, twophase.Part{ID: t.id, Do: twophase.Prepare, Primary: t.primary, Txn: r.share})
+	_, err := c.groups.PostPart(ctx, r.group, twophase.Request{ID: t.id, Do: twophase.Prepare, Primary: t.primary, Txn: r.share})
 	conflict, votedNo := errors.AsType[*mvcc.Conflict](err)
 	if err != nil && !votedNo && !errors.Is(err, kv.ErrUnknown) {
 		return err // the group has not been asked, so the line can be corrected
@@ -121,7 +121,7 @@ func (c *coordinator) commitAtPrimary(ctx context.Context, r request, t *transac
 		return err
 	}
 
-	_, err := c.groups.PostPart(ctx, t.primary, twophase.Part{ID: t.id, Do: twophase.Commit, Txn: r.share})
+	_, err := c.groups.PostPart(ctx, t.primary, twophase.Request{ID: t.id, Do: twophase.Commit, Txn: r.share})
 	conflict, votedNo := errors.AsType[*mvcc.Conflict](err)
 	hadEnded := votedNo && len(conflict.Keys) == 0
 	switch {
@@ -169,7 +169,7 @@ func (c *coordinator) sendAbort(ctx context.Context, r request, out io.Writer) e
 
 // abortAtPrimary decides a transaction whose commit was refused: either this abort or a late copy of the commit is first.
 func (c *coordinator) abortAtPrimary(ctx context.Context, t *transaction, out io.Writer) error {
-	_, err := c.groups.PostPart(ctx, t.primary, twophase.Part{ID: t.id, Do: twophase.Abort})
+	_, err := c.groups.PostPart(ctx, t.primary, twophase.Request{ID: t.id, Do: twophase.Abort})
 	_, tooLate := errors.AsType[*mvcc.Conflict](err)
 	switch {
 	case tooLate:
@@ -185,8 +185,8 @@ func (c *coordinator) abortAtPrimary(ctx context.Context, t *transaction, out io
 }
 
 // tell sends a group the outcome of t.
-func (c *coordinator) tell(ctx context.Context, group string, t *transaction, outcome twophase.Do, out io.Writer) error {
-	if _, err := c.groups.PostPart(ctx, group, twophase.Part{ID: t.id, Do: outcome}); err != nil {
+func (c *coordinator) tell(ctx context.Context, group string, t *transaction, outcome twophase.Action, out io.Writer) error {
+	if _, err := c.groups.PostPart(ctx, group, twophase.Request{ID: t.id, Do: outcome}); err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "ok, %s knows that %s %s\n", group, t.name, t.state)

@@ -1,4 +1,4 @@
-package store_test
+package shards_test
 
 import (
 	"archive/zip"
@@ -22,8 +22,8 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 	failover "zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/shards"
 	"zeyrho/steps/08-transactions/shards/rebalance"
-	"zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/08-transactions/twophase"
 )
 
@@ -38,12 +38,12 @@ func TestASnapshotWithALargePrepareOpens(t *testing.T) {
 	d, err := disk.OpenDir(dir)
 	require.NoError(t, err)
 
-	n, err := store.Open(failover.Config{Self: 1}, node.NewLoop(), d)
+	n, err := shards.Open(failover.Config{Self: 1}, node.NewLoop(), d)
 	require.NoError(t, err)
 	defer n.Close()
 	require.Len(t, n.Machine.Get("note").Value, 65_000)
 
-	a := n.Machine.Apply(6, machine.Request{Change: twophase.Part{ID: "T1", Do: twophase.Commit}.Record()})
+	a := n.Machine.Apply(6, machine.Request{Change: twophase.Request{ID: "T1", Do: twophase.Commit}.Record()})
 	require.NoError(t, a.Err)
 	require.Equal(t, kv.Done, a.Result.Status)
 	require.Equal(t, 1001, n.Machine.Len())
@@ -74,7 +74,7 @@ func TestTheLargestRecordsAreReadBack(t *testing.T) {
 
 	// In a snapshot, this value leaves a block nearly full for the item that follows it.
 	filler := machine.Request{Command: kv.Put("filler", make([]byte, 65_000))}
-	txn, err := mvcc.Read(fullRequest(t, `%s`))
+	txn, err := mvcc.Parse(fullRequest(t, `%s`))
 	require.NoError(t, err)
 	id := strings.Repeat("T", kv.MaxKey-1)
 	prepare, err := twophase.Parse(fullRequest(t, `{"id":"`+id+`","do":"prepare","primary":"a","txn":%s}`))
@@ -162,7 +162,7 @@ func (g *group) open(m *script.Member, first bool) (*script.Node, error) {
 	if first {
 		c.New = &machine.Settings{Incarnation: "test"}
 	}
-	n, err := store.Open(c, m, m.Disk)
+	n, err := shards.Open(c, m, m.Disk)
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package store_test
+package shards_test
 
 import (
 	"testing"
@@ -11,5 +11,5 @@ import (
 
 // Package catchup asks the map whether a snapshot fits on the disk, so no layer may hide the answer.
 func TestTheMapKnowsTheSizeOfItsSnapshot(t *testing.T) {
-	require.Implements(t, (*interface{ Bytes() int64 })(nil), rebalance.Over(tree.New()))
+	require.Implements(t, (*interface{ Bytes() int64 })(nil), rebalance.NewMap(tree.New()))
 }

@@ -1,4 +1,4 @@
-package store_test
+package shards_test
 
 import (
 	"testing"
@@ -7,8 +7,8 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/08-transactions/shards"
 	"zeyrho/steps/08-transactions/shards/rebalance"
-	"zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/08-transactions/twophase"
 )
 
@@ -17,7 +17,7 @@ import (
 // the prepare of T1 and a note that T2 was aborted. The log after it commits T3 and prepares T4.
 func TestADirectoryInTheMiddleOfAMoveOpensWhole(t *testing.T) {
 	n := openCopy(t, "testdata/released/mid-move", 1)
-	name, err := store.GroupOf(n)
+	name, err := shards.GroupOf(n)
 	require.NoError(t, err)
 	require.Equal(t, "b", name)
 

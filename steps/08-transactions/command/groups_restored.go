@@ -9,8 +9,8 @@ import (
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/origin"
+	"zeyrho/steps/08-transactions/shards"
 	"zeyrho/steps/08-transactions/shards/partition"
-	"zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/support/program"
 )
 
@@ -21,9 +21,9 @@ const restoredFile = "restored"
 const forceCopyUsage = "with -group: start although -dir was copied while its node was running, or after a crash.\n" +
 	"The groups may then hold half a transaction"
 
-// checkCopy refuses a copy of a group that was not stopped cleanly. Suppose group a is copied, then alice
+// checkBackup refuses a backup of a group that was not stopped cleanly. Suppose group a is copied, then alice
 // in a pays zoe in b, and then b is copied. Each log is valid, and in the backup both have the money.
-func (g *groupFlags) checkCopy(h *host.Host) error {
+func (g *groupFlags) checkBackup(h *host.Host) error {
 	if g.self == "" || g.forceCopy || !h.Origin.Unclean() {
 		return nil
 	}
@@ -39,9 +39,9 @@ func restoredHistory(o *origin.Origin) string {
 	return ""
 }
 
-// noteCopy finds out whether the node's group may have forgotten a move, and writes that down. A cluster
-// that was forced to carry on with one node's log has gone back in time, just as a copy has.
-func (g *groupFlags) noteCopy(h *host.Host) error {
+// recordRestore finds out whether the node's group may have forgotten a move, and persists that. A cluster
+// that was forced to continue with one node's log has gone back in time, just as a restored backup has.
+func (g *groupFlags) recordRestore(h *host.Host) error {
 	if g.node == nil { // the control plane has no keys
 		return nil
 	}
@@ -50,13 +50,13 @@ func (g *groupFlags) noteCopy(h *host.Host) error {
 	if err != nil {
 		return err
 	}
-	noted := slices.Contains(files, restoredFile)
+	recorded := slices.Contains(files, restoredFile)
 	_, justRestored := h.Origin.Restores()
-	if !noted && !justRestored && !g.node.Forced {
+	if !recorded && !justRestored && !g.node.Forced {
 		return nil
 	}
 
-	group, err := store.GroupOf(g.node)
+	group, err := shards.GroupOf(g.node)
 	if err != nil || group == "" {
 		return err
 	}
@@ -82,8 +82,8 @@ func createEmpty(d disk.Disk, name string) error {
 	return d.SyncDir()
 }
 
-// markCopy tells the server of o what noteCopy has found.
-func (g *groupFlags) markCopy(o program.Opened) {
+// markRestored tells the server of o what recordRestore has found.
+func (g *groupFlags) markRestored(o program.Opened) {
 	if d := g.restored; d != nil {
 		partition.MarkCopy(o, func() error { return errors.Join(d.Remove(restoredFile), d.SyncDir()) })
 	}

@@ -1,4 +1,4 @@
-package store_test
+package shards_test
 
 import (
 	"testing"

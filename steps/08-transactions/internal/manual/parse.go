@@ -1,6 +1,6 @@
 //go:build !js
 
-package byhand
+package manual
 
 import (
 	"fmt"
@@ -15,7 +15,7 @@ import (
 type request struct {
 	name, group string
 	share       *mvcc.Txn // nil without a put
-	key         string    // the key that share puts
+	key         string    // the key that this request writes
 	primary     string
 }
 

@@ -1,6 +1,6 @@
 //go:build !js
 
-package byhand
+package manual
 
 import (
 	"cmp"
@@ -23,11 +23,11 @@ var errInsideBegin = errors.New(`this line would be a second transaction, which 
 	`to write in another group, type a plain put, or end this transaction first`)
 
 // insideBegin reports whether a begin is waiting for its commit or abort.
-func (c *coordinator) insideBegin() bool { return c.desk.Unfinished() != nil }
+func (c *coordinator) insideBegin() bool { return c.session.Unfinished() != nil }
 
-// deskWrites reports whether the shell's own transaction writes, or may have been meant to.
-func (c *coordinator) deskWrites() bool {
-	tx, isIntact := c.desk.Store.(*txn.Tx)
+// sessionWrites reports whether the shell's own transaction writes, or may have been meant to.
+func (c *coordinator) sessionWrites() bool {
+	tx, isIntact := c.session.Store.(*txn.Tx)
 	if !isIntact {
 		return c.insideBegin() // the line that has spoilt it may have been a write
 	}
@@ -37,7 +37,7 @@ func (c *coordinator) deskWrites() bool {
 
 // begin begins the shell's own transaction, and names the transactions by hand that its commit will not finish.
 func (c *coordinator) begin(ctx context.Context, args []shell.Word, out io.Writer) error {
-	if err := c.deskVerbs["begin"].Run(ctx, args, out); err != nil {
+	if err := c.sessionVerbs["begin"].Run(ctx, args, out); err != nil {
 		return err
 	}
 	for _, t := range c.sorted() {
@@ -52,18 +52,18 @@ func (c *coordinator) begin(ctx context.Context, args []shell.Word, out io.Write
 // plainCommit commits the shell's own transaction, unless that first prepared by hand and then wrote.
 func (c *coordinator) plainCommit(ctx context.Context, args []shell.Word, out io.Writer) error {
 	for _, t := range c.sorted() {
-		if t.usedSinceBegin && !t.state.isFinal() && c.deskWrites() {
+		if t.usedSinceBegin && !t.state.isFinal() && c.sessionWrites() {
 			return fmt.Errorf("this transaction would commit without %s, which you prepared by hand; abort, and use only one of the two ways", t.name)
 		}
 	}
-	return c.end(ctx, c.deskVerbs["commit"], args, out)
+	return c.end(ctx, c.sessionVerbs["commit"], args, out)
 }
 
 func (c *coordinator) plainAbort(ctx context.Context, args []shell.Word, out io.Writer) error {
-	return c.end(ctx, c.deskVerbs["abort"], args, out)
+	return c.end(ctx, c.sessionVerbs["abort"], args, out)
 }
 
-// end runs the desk's commit or abort, and names the transactions by hand that its answer does not cover.
+// end runs the session's commit or abort, and names the transactions by hand that its answer does not cover.
 func (c *coordinator) end(ctx context.Context, verb shell.Verb, args []shell.Word, out io.Writer) error {
 	err := verb.Run(ctx, args, out)
 	if c.insideBegin() {

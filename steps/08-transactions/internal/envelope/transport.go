@@ -1,4 +1,6 @@
-package wire
+//go:build !js
+
+package envelope
 
 import (
 	"cmp"
@@ -9,28 +11,29 @@ import (
 	"sync/atomic"
 
 	"zeyrho/steps/07-failover/reads"
-	"zeyrho/steps/08-transactions/internal/envelope"
 )
 
-// groupTransport labels a request with the group it is meant for and notes what the answer says about
-// groups. It leaves a request without an envelope alone.
-type groupTransport struct{ http.RoundTripper }
+// Wrap returns a transport that turns a request's Envelope into headers, and the response's headers back into
+// the Envelope. It passes a request without an Envelope through.
+func Wrap(t http.RoundTripper) http.RoundTripper { return transport{t} }
+
+type transport struct{ http.RoundTripper }
 
 // CloseIdleConnections passes http.Client's call on to the wrapped transport.
-func (t groupTransport) CloseIdleConnections() {
+func (t transport) CloseIdleConnections() {
 	(&http.Client{Transport: t.RoundTripper}).CloseIdleConnections()
 }
 
 // RoundTrip implements http.RoundTripper.
-func (t groupTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	e := envelope.Of(r.Context())
+func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	e := Of(r.Context())
 	if e == nil {
 		return t.RoundTripper.RoundTrip(r)
 	}
 
 	r = r.Clone(r.Context())
-	r.Header.Set(envelope.GroupHeader, url.QueryEscape(e.Group))
-	if query := r.URL.Query(); envelope.WantsLatest(r.Context()) && query.Has("read") { // it may go to a follower
+	r.Header.Set(GroupHeader, url.QueryEscape(e.Group))
+	if query := r.URL.Query(); WantsLatest(r.Context()) && query.Has("read") { // it may go to a follower
 		query.Set("read", string(reads.Linearizable))
 		query.Del("seen")
 		r.URL.RawQuery = query.Encode()
@@ -45,19 +48,19 @@ func (t groupTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		e.Waiting = ""
 	}
 	e.Misdirected = resp.StatusCode == http.StatusMisdirectedRequest
-	e.Share = resp.Header.Get(envelope.ShareHeader)
+	e.Share = resp.Header.Get(ShareHeader)
 	return resp, nil
 }
 
 // roundTripWaiting sends r, which it may change. It also returns what the server said r was waiting for, or "".
-func (t groupTransport) roundTripWaiting(r *http.Request) (resp *http.Response, waiting string, err error) {
+func (t transport) roundTripWaiting(r *http.Request) (resp *http.Response, waiting string, err error) {
 	var said atomic.Value // the transport calls the trace from a goroutine of its own
 	trace := &httptrace.ClientTrace{Got1xxResponse: func(_ int, header textproto.MIMEHeader) error {
-		text, _ := url.QueryUnescape(header.Get(envelope.WaitingHeader)) // a garbled header says nothing
+		text, _ := url.QueryUnescape(header.Get(WaitingHeader)) // a garbled header says nothing
 		said.Store(text)
 		return nil
 	}}
-	r.Header.Set(envelope.WaitingHeader, "?")
+	r.Header.Set(WaitingHeader, "?")
 	resp, err = t.RoundTripper.RoundTrip(r.WithContext(httptrace.WithClientTrace(r.Context(), trace)))
 	waiting, _ = said.Load().(string)
 	return resp, waiting, err

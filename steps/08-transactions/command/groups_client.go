@@ -27,7 +27,7 @@ func (all *connections) Close() {
 	}
 }
 
-// connect returns a client that finds its nodes in the book, and follows its keys when they move.
+// connect returns a client that finds its nodes in the address book, and follows its keys when they move.
 func (g *groupFlags) connect(level replication.Level, c client.Config) (all *connections, err error) {
 	c.Dial = g.book.Dial
 	c.Wrap = func(t http.RoundTripper) http.RoundTripper { return wire.Wrap(g.book.Wrap(t)) }
@@ -45,7 +45,7 @@ func (g *groupFlags) connect(level replication.Level, c client.Config) (all *con
 	return all, err
 }
 
-// dial reads the map, begins a book, and connects.
+// dial reads the shard map, creates the address book, and connects.
 func (g *groupFlags) dial(level replication.Level, c client.Config) (*partition.Client, error) {
 	if _, err := g.read(); err != nil {
 		return nil, err

@@ -1,0 +1,59 @@
+package twophase
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/08-transactions/mvcc"
+)
+
+// Entry is a decoded log entry: an ordinary transaction, or a Request.
+type Entry struct {
+	txn *mvcc.Txn // nil if the entry is a request
+
+	request Request
+	unasked bool   // see MarkUnasked
+	oldJSON []byte // the request as it was logged, if it follows an older release's rules
+}
+
+// DecodeEntry decodes a log entry. Its error wraps machine.ErrRecord.
+func DecodeEntry(entry []byte) (Entry, error) {
+	if !isRequest(entry) {
+		t, err := mvcc.DecodeEntry(entry)
+		return Entry{txn: &t}, err
+	}
+	if text, isJSON := bytes.CutPrefix(entry, jsonPrefix); isJSON {
+		return decodeOldEntry(text)
+	}
+
+	encoded, unasked := bytes.CutPrefix(entry, unaskedPrefix)
+	req, err := Decode(encoded)
+	if err != nil {
+		return Entry{}, unreadable(err)
+	}
+	return Entry{request: req, unasked: unasked}, nil
+}
+
+// isRequest reports whether a log entry holds a Request.
+func isRequest(entry []byte) bool {
+	return bytes.HasPrefix(entry, entryPrefix) || bytes.HasPrefix(entry, unaskedPrefix) || bytes.HasPrefix(entry, jsonPrefix)
+}
+
+func unreadable(err error) error {
+	return fmt.Errorf("a transaction: %w: %w", machine.ErrRecord, err)
+}
+
+var unaskedPrefix = []byte("unasked ")
+
+// MarkUnasked returns the log entry for an encoded request whose server has not asked the primary.
+//
+// Before a server logs a manual commit, abort or forget, it checks whether the transaction is prepared,
+// and if so asks the primary. But a prepare may reach the log between that check and the entry. So a
+// server that has asked nobody says so in the entry:
+//
+//	unasked 2pc abort 2:T7 0:
+//
+// If the transaction is prepared when that entry is applied, the entry is deferred, and the server checks again.
+func MarkUnasked(encoded []byte) []byte { return slices.Concat(unaskedPrefix, encoded) }

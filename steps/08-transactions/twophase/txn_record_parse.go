@@ -1,0 +1,60 @@
+package twophase
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+
+	"zeyrho/steps/01-map/kv"
+)
+
+// A record's value is the record of a prepare or a hold, or an outcome and a checksum:
+//
+//	2pc prepare 2:T9 1:a txn put 3:zoe 3:110
+//	committed 5f0c…
+//	aborted 5f0c…
+
+// parseRecord returns the record that is stored in it, without the request.
+func parseRecord(it kv.Item) txnRecord {
+	word, sum, _ := bytes.Cut(it.Value, space)
+	switch {
+	case string(word) == string(committed):
+		return txnRecord{state: committed, version: it.Version, sum: sum}
+	case string(word) == string(aborted):
+		return txnRecord{state: aborted, version: it.Version, sum: sum}
+	case bytes.HasPrefix(it.Value, entryPrefix):
+		return txnRecord{state: prepared, version: it.Version}
+	default:
+		return parseOlderRecord(it)
+	}
+}
+
+// decodePrepared returns the prepare that a record holds.
+func decodePrepared(value []byte) Request {
+	req, err := Decode(value)
+	if err != nil {
+		return decodeOlderPrepared(value)
+	}
+	return req
+}
+
+// isAbout reports whether rec was written for a request with the same contents as req.
+//
+// The ID alone does not say so. If two clients both call their transaction T7, the second must not
+// be told "done" for the writes of the first.
+func (rec txnRecord) isAbout(req Request) bool {
+	switch {
+	case rec.state == prepared:
+		return checksum(rec.request) == checksum(req)
+	case len(rec.sum) > 0:
+		return string(rec.sum) == checksum(req)
+	default:
+		return fitsOlderOutcome(req)
+	}
+}
+
+// checksum returns a hash of the primary and the share of req.
+func checksum(req Request) string {
+	sum := sha256.Sum256(Request{Primary: req.Primary, Txn: req.Txn}.Record())
+	return fmt.Sprintf("%x", sum[:16])
+}
