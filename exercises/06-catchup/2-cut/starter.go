@@ -2,7 +2,11 @@
 
 package catchup
 
-// compact removes the front of the log.
+// compactionIndex returns the index up to which the log may be truncated. last and previous are the
+// last included indexes of the new snapshot and of the one before it. matchIndexes has the last
+// entry of each live follower.
 //
 // EXERCISE 6.2: this version keeps nothing that the snapshot covers.
-func (c *Catchup) compact(previous uint64) { c.Replica.Log.CutFront(c.Stored.at.Index) }
+func compactionIndex(last, previous, keep uint64, matchIndexes []uint64) uint64 {
+	return last
+}

@@ -2,13 +2,18 @@
 
 package catchup
 
-func (c *Catchup) compact(previous uint64) {
-	keep := c.Stored.at.Index + 1 - min(c.Stored.at.Index, c.Config.Keep) // the first entry that stays
-	for _, f := range c.Replication.Followers {
-		next := f.MatchIndex + 1
-		if c.alive(f) && next < keep {
-			keep = max(next, min(keep, previous+1))
+func compactionIndex(last, previous, keep uint64, matchIndexes []uint64) uint64 {
+	index := uint64(0)
+	if last > keep {
+		index = last - keep
+	}
+	for _, match := range matchIndexes {
+		if match < previous {
+			match = previous
+		}
+		if match < index {
+			index = match
 		}
 	}
-	c.Replica.Log.CutFront(keep - 1)
+	return index
 }

@@ -2,28 +2,36 @@ package catchup
 
 import "zeyrho/steps/05-replication/replication"
 
-// compact removes the entries that the snapshot covers, except the last Keep and those that a live
-// follower still needs. For a follower, it keeps nothing that the previous snapshot covered;
-// previous is that snapshot's last index.
-//
-// Say the snapshot ends at entry 1000, the previous one at 600, and Keep is 100. Then the entries
-// up to 900 go. If n2 has only got to 750, the cut is at 750, which saves sending it a snapshot. If
-// n2 has only got to 200, the cut is at 600: one slow node must not make the log grow for ever.
+// compact truncates the prefix of the log that the snapshot has made unnecessary. previous is the
+// last included index of the snapshot before it.
 func (c *Catchup) compact(previous uint64) {
-	spared := min(c.Stored.at.Index, c.Config.Keep)
-	cut := c.Stored.at.Index - spared
-
+	var matchIndexes []uint64
 	for _, f := range c.Replication.Followers {
 		if c.alive(f) {
-			dispensable := max(f.MatchIndex, previous)
-			cut = min(cut, dispensable)
+			matchIndexes = append(matchIndexes, f.MatchIndex)
 		}
 	}
-
-	c.Replica.Log.CutFront(cut)
+	index := compactionIndex(c.Snapshots.lastIncluded.Index, previous, c.Config.Keep, matchIndexes)
+	c.Replica.Log.CutFront(index)
 }
 
-// alive reports whether f has answered lately.
+// compactionIndex returns the index up to which the log may be truncated. last and previous are the
+// last included indexes of the new snapshot and of the one before it. matchIndexes has the last
+// entry of each live follower.
+//
+// Say last is 1000, previous is 600, and keep is 100. Then the entries up to 900 go. If n2 has only
+// got to 750, the result is 750, which saves sending it a snapshot. If n2 has only got to 200, the
+// result is 600: one slow node must not make the log grow for ever.
+func compactionIndex(last, previous, keep uint64, matchIndexes []uint64) uint64 {
+	index := last - min(last, keep) // last - keep would wrap around below zero
+	for _, match := range matchIndexes {
+		limit := max(match, previous)
+		index = min(index, limit)
+	}
+	return index
+}
+
+// alive reports whether f has replied recently.
 func (c *Catchup) alive(f *replication.Follower) bool {
-	return f.Contact() > 0 && c.Replica.Now-f.Contact() < idle
+	return f.Contact() > 0 && c.Replica.Now-f.Contact() < followerTimeout
 }

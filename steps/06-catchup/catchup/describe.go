@@ -8,7 +8,7 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// Recorded conversations have the words of this file, so they must stay.
+// Recorded conversations contain the strings of this file, so they must not change.
 
 // Describe returns the message in words, for a conversation.
 func (m SnapshotOffer) Describe() string {
@@ -25,16 +25,17 @@ func (m Chunk) Describe() string {
 	return fmt.Sprintf("in term %v: %d bytes of the snapshot of %v, from %d on", m.Term, len(m.Data), m.At, m.Offset)
 }
 
-// DescribeSnapshots says what has happened to the node's snapshots since its Status was had. "" means no such news.
-func (c *Catchup) DescribeSnapshots(had Status) (made, fetched, failed string) {
+// DescribeSnapshots describes what has happened to the node's snapshots since its Status was before.
+// "" means that nothing of that kind has.
+func (c *Catchup) DescribeSnapshots(before Status) (made, fetched, failed string) {
 	at, size := c.Saved()
-	if c.Status.Written != had.Written {
+	if c.Status.Written != before.Written {
 		made = fmt.Sprintf("has made a snapshot of %v, %d bytes", at, size)
 	}
-	if c.Status.Fetched != had.Fetched {
+	if c.Status.Fetched != before.Fetched {
 		fetched = fmt.Sprintf("goes on from the snapshot of %v", at)
 	}
-	if c.Status.Failed != nil && c.Status.Failed.Error() != fmt.Sprint(had.Failed) {
+	if c.Status.Failed != nil && c.Status.Failed.Error() != fmt.Sprint(before.Failed) {
 		failed = fmt.Sprintf("no snapshot: %v", c.Status.Failed)
 	}
 	return made, fetched, failed

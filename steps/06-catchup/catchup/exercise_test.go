@@ -94,7 +94,7 @@ func Example_compact() {
 	// 100        30         500    dead       1           0
 }
 
-func Example_take() {
+func Example_receiveChunk() {
 	world := atRest(2, 1, 0)
 	n1, n2 := world.Members[0], world.Catchup(2)
 	offer := catchup.SnapshotOffer{Term: n1.Term, At: node.Position{Index: 50, Term: n1.Term}, Size: 1000}
@@ -104,7 +104,7 @@ func Example_take() {
 
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	defer w.Flush()
-	fmt.Fprintln(w, "a chunk of 100 bytes arrives\tfor the offset\tc.Coming.Offset afterwards")
+	fmt.Fprintln(w, "a chunk of 100 bytes arrives\tfor the offset\tc.NextChunk.Offset afterwards")
 	for _, row := range []struct {
 		what string
 		want catchup.ChunkRequest
@@ -116,10 +116,10 @@ func Example_take() {
 		{"the second", catchup.ChunkRequest{SnapshotOffer: offer, Offset: 100}},
 	} {
 		world.Arrive(node.Message{From: 1, To: 2, Body: catchup.Chunk{ChunkRequest: row.want, Data: make([]byte, 100)}})
-		fmt.Fprintf(w, "%s\t%d\t%d\n", row.what, row.want.Offset, n2.Coming.Offset)
+		fmt.Fprintf(w, "%s\t%d\t%d\n", row.what, row.want.Offset, n2.NextChunk.Offset)
 	}
 	// Output:
-	// a chunk of 100 bytes arrives     for the offset   c.Coming.Offset afterwards
+	// a chunk of 100 bytes arrives     for the offset   c.NextChunk.Offset afterwards
 	// the first                        0                100
 	// the first again                  0                100
 	// the third                        200              100

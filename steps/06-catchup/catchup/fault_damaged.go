@@ -8,26 +8,26 @@ import (
 
 // verifyOnFirstChunk checks this node's snapshot when a follower begins to fetch it. Otherwise a
 // damaged snapshot would be sent, refused and sent again for ever.
-func (c *Catchup) verifyOnFirstChunk(request ChunkRequest) {
-	if request.Offset == 0 && !c.checking { // the ChunkRequest may be repeated while the check runs
-		c.verify(snapshot.Name(request.At.Index))
+func (g *Guard) verifyOnFirstChunk(request ChunkRequest) {
+	if request.Offset == 0 && !g.checking { // the ChunkRequest may be repeated while the check runs
+		g.verify(snapshot.Name(request.At.Index))
 	}
 }
 
-// verify reads this node's snapshot in the background. If that is damaged, the node must end,
+// verify reads this node's snapshot in the background. If that is damaged, the node must stop,
 // because the entries it covers are nowhere else on the disk.
-func (c *Catchup) verify(name string) {
-	c.checking = true
+func (g *Guard) verify(name string) {
+	g.checking = true
 
 	var err error
 	read := func() {
-		_, _, err = snapshot.Read(c.Stored.disk, name)
+		_, _, err = snapshot.Read(g.Snapshots.disk, name)
 	}
 	done := func() {
-		c.checking = false
+		g.checking = false
 		if errors.Is(err, snapshot.ErrDamaged) {
-			c.Replica.Fail(err)
+			g.Replica.Fail(err)
 		}
 	}
-	c.Replica.Env.Start(read, done)
+	g.Replica.Env.Start(read, done)
 }

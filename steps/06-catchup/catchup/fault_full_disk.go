@@ -4,14 +4,15 @@ import (
 	"fmt"
 
 	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/06-catchup/snapshot"
 )
 
 // A snapshot frees space only after it has taken some: the previous snapshot and the log must stay
-// until the new file is safe. A node whose next snapshot no longer fits could never cut its log again.
+// until the new file is durable. A node whose next snapshot no longer fits could never compact its log again.
 //
 // So a snapshot is saved or fetched only if it fits, and a node acts before it is too late. It is short
 // of space once Every more bytes of log would leave too little for the next snapshot. It then frees
-// what it can: it gives up the entries that Keep has spared, and saves early.
+// what it can: it drops the entries that Keep has retained, and saves early.
 
 const (
 	sessionBytes = 64      // the most that a session takes in a snapshot
@@ -20,60 +21,76 @@ const (
 
 // nextSize returns how large the next snapshot may be. It is at most as large as the previous one
 // and the log since then, and much smaller if keys have been deleted or overwritten.
-func (c *Catchup) nextSize() int64 {
-	if c.Replica.Machine == nil {
+func (g *Guard) nextSize() int64 {
+	if g.Replica.Machine == nil {
 		return 0
 	}
 
-	size := c.Stored.size + c.grown()
-	if keys, ok := c.Replica.Machine.Map.(interface{ Bytes() int64 }); ok {
-		sessions := sessionBytes * int64(c.Replica.Machine.Sessions())
+	size := g.Snapshots.size + g.grown()
+	if keys, ok := g.Replica.Machine.Map.(interface{ Bytes() int64 }); ok {
+		sessions := sessionBytes * int64(g.Replica.Machine.Sessions())
 		size = min(size, keys.Bytes()+sessions)
 	}
 	return size
 }
 
 // fits reports whether size more bytes fit on the disk.
-func (c *Catchup) fits(size int64) bool { return !c.Replica.Full(size) }
+func (g *Guard) fits(size int64) bool { return !g.Replica.Full(size) }
 
 // hasSpaceToSave reports whether the next snapshot fits on the disk. Once the disk is full, the log
 // no longer grows, so a small snapshot may borrow from its reserve. Nothing else would free space.
-func (c *Catchup) hasSpaceToSave() bool {
-	size := c.nextSize()
-	if c.Replica.Full(0) {
+func (g *Guard) hasSpaceToSave() bool {
+	size := g.nextSize()
+	if g.Replica.Full(0) {
 		size -= borrowable
 	}
-	return c.fits(size)
+	return g.fits(size)
 }
 
 // isShortOfSpace reports whether the next snapshot would no longer fit after Every more bytes of log.
-func (c *Catchup) isShortOfSpace() bool { return !c.fits(c.nextSize() + c.Config.Every) }
+func (g *Guard) isShortOfSpace() bool { return !g.fits(g.nextSize() + g.Config.Every) }
 
 // isLastChanceToSave reports whether a snapshot would free space now, and might not fit later.
-func (c *Catchup) isLastChanceToSave() bool { return c.savingFreesSpace() && c.isShortOfSpace() }
+func (g *Guard) isLastChanceToSave() bool { return g.savingFreesSpace() && g.isShortOfSpace() }
 
 // savingFreesSpace reports whether a snapshot would free at least Every bytes: of the log, or of the
 // previous snapshot. A store that has shrunk stays so after a failed attempt, so that reason counts
 // only until a failure. Otherwise the node would try again in every turn.
-func (c *Catchup) savingFreesSpace() bool {
-	logHasGrown := c.grown() >= c.Config.Every
-	storeHasShrunk := c.Stored.size-c.nextSize() >= c.Config.Every
-	return logHasGrown || (storeHasShrunk && c.Status.Failed == nil)
+func (g *Guard) savingFreesSpace() bool {
+	logHasGrown := g.grown() >= g.Config.Every
+	storeHasShrunk := g.Snapshots.size-g.nextSize() >= g.Config.Every
+	return logHasGrown || (storeHasShrunk && g.Status.Failed == nil)
 }
 
-// compactIfShortOfSpace gives up the entries that Keep has spared, if the next snapshot needs their
+// compactIfShortOfSpace drops the entries that Keep has retained, if the next snapshot needs their
 // space. Keep counts entries, and a thousand of them may be a gigabyte.
-func (c *Catchup) compactIfShortOfSpace() {
-	hasSpared := c.Config.Keep > 0 && c.Replica.Log.First() <= c.Stored.at.Index && c.Replica.Log.Has(c.Stored.at)
-	if hasSpared && c.isShortOfSpace() {
-		c.Replica.Log.CutFront(c.Stored.at.Index)
+func (g *Guard) compactIfShortOfSpace() {
+	hasRetained := g.Config.Keep > 0 && g.Replica.Log.First() <= g.Snapshots.lastIncluded.Index && g.Replica.Log.Has(g.Snapshots.lastIncluded)
+	if hasRetained && g.isShortOfSpace() {
+		g.Replica.Log.CutFront(g.Snapshots.lastIncluded.Index)
 	}
 }
 
+// abandonStaleTransfer ends a snapshot transfer that will never be completed, because its term is over
+// or the log has caught up by itself. Otherwise its chunks would stay on the disk.
+func (g *Guard) abandonStaleTransfer() {
+	if g.incoming == nil {
+		return
+	}
+	if g.NextChunk.Term == g.Replica.Term && !g.Replica.Log.Has(g.NextChunk.At) {
+		return
+	}
+
+	g.incoming.Close()
+	g.Snapshots.disk.Remove(snapshot.Received) // if that fails, the next start removes it
+	g.incoming = nil
+	g.NextChunk = ChunkRequest{}
+}
+
 // hasSpaceToFetch reports whether the rest of the offered snapshot fits on the disk.
-func (c *Catchup) hasSpaceToFetch(o SnapshotOffer) bool { return c.fits(o.Size - c.Coming.Offset) }
+func (g *Guard) hasSpaceToFetch(o SnapshotOffer) bool { return g.fits(o.Size - g.NextChunk.Offset) }
 
 // reportNoSpace tells the operator why this node does not fetch the offered snapshot.
-func (c *Catchup) reportNoSpace(from node.ID, o SnapshotOffer) {
-	c.Status.Failed = fmt.Errorf("there is no room on the disk for the %d bytes of the one that %v has", o.Size, from)
+func (g *Guard) reportNoSpace(from node.ID, o SnapshotOffer) {
+	g.Status.Failed = fmt.Errorf("there is no room on the disk for the %d bytes of the one that %v has", o.Size, from)
 }

@@ -1,6 +1,6 @@
 package catchup
 
-// Heartbeats wait behind a chunk. On a link of 256 KiB/s, a whole chunk holds them up for a second.
+// Heartbeats wait behind a chunk. On a link of 256 KiB/s, a whole chunk delays them for a second.
 // If the quorum needs that follower, a leader of step 07 steps down. It may be elected again, but a
 // snapshot transfer ends with its term, so the next attempt would fail in the same way.
 //
@@ -16,9 +16,9 @@ type attempt struct {
 	chunk int64 // the size of its chunks, in bytes
 }
 
-// chunkSize returns how many bytes of the snapshot o to send at a time.
-func (c *Catchup) chunkSize(o SnapshotOffer) int64 {
-	a := &c.attempt
+// chunkSizeFor returns how many bytes of the snapshot o to send at a time.
+func (g *Guard) chunkSizeFor(o SnapshotOffer) int64 {
+	a := &g.attempt
 	switch {
 	case a.offer.At != o.At:
 		a.chunk = pieceBytes

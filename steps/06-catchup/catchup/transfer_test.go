@@ -75,7 +75,7 @@ func TestAChunkThatCannotBeReadIsNotSent(t *testing.T) {
 func TestAChunkIsIgnoredIfNoneIsExpected(t *testing.T) {
 	w, n2 := offered(t)
 	play(t, w, "hold n2", "stabilize")
-	w.Arrive(node.Message{From: 1, To: 2, Body: catchup.Chunk{ChunkRequest: w.Catchup(2).Coming}})
+	w.Arrive(node.Message{From: 1, To: 2, Body: catchup.Chunk{ChunkRequest: w.Catchup(2).NextChunk}})
 	require.Len(t, n2.Work, 1)
 }
 

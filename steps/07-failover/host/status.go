@@ -60,7 +60,7 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 // so, but an operator is told only once that entry is committed. Until then the leader could die
 // with the only copy, and nobody would know of the new voter.
 func describeMembers(n *store.Node) []host05.Status {
-	return host06.DescribeMembers(n.Members.All(), n.Catchup.Stored.Members)
+	return host06.DescribeMembers(n.Members.All(), n.Catchup.Snapshots.Members)
 }
 
 // whyLearner says why the node id does not vote.

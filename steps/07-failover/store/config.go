@@ -51,7 +51,7 @@ func (c Config) checkLease() error {
 }
 
 // replica returns the configuration of a replica whose snapshot is stored.
-func (c Config) replica(stored *catchup.Stored) node.Config {
+func (c Config) replica(stored *catchup.SnapshotStore) node.Config {
 	return node.Config{
 		Journal:           journal.Config{SegmentSize: c.SegmentSize},
 		NewMap:            stored.NewMap,

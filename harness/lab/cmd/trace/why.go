@@ -104,6 +104,7 @@ var kindsOfMove = []struct {
 		{"Election.checkQuorum"},
 		{"Election.countVote"},
 		{"Catchup.install"},
+		{"Catchup.verifyReceived"},
 		{"Catchup.receiveOffer"},
 		{"Catchup.save"},
 		{"Replication.mayRead"},

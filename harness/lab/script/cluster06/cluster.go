@@ -177,10 +177,10 @@ func (w *Cluster) status(m *script.Member) string {
 	if at, _ := p.Saved(); at.Index > 0 {
 		text = append(text, fmt.Sprintf("snapshot of %v", at))
 	}
-	if in := p.Coming; in.Size > 0 {
+	if in := p.NextChunk; in.Size > 0 {
 		text = append(text, fmt.Sprintf("has %d of %d bytes of the snapshot of %v", in.Offset, in.Size, in.At))
 	}
-	for _, member := range p.Stored.Members {
+	for _, member := range p.Snapshots.Members {
 		text = append(text, fmt.Sprintf("knows the learner %v", member.ID))
 	}
 	return strings.Join(text, ", ")

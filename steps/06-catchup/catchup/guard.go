@@ -1,0 +1,68 @@
+package catchup
+
+import "zeyrho/steps/05-replication/node"
+
+// Guard is the node.Module around Catchup. It handles the faults that Raft ignores, and Catchup
+// never calls it:
+//
+//	a disk that is filling up                  fault_full_disk.go
+//	a link on which chunks delay heartbeats    fault_slow_link.go
+//	a corrupt snapshot on the leader's disk    fault_damaged.go
+//	a snapshot that a wrong promotion undid    screenOffer
+type Guard struct {
+	*Catchup
+	attempt attempt
+}
+
+// NewGuard returns a guard around c.
+func NewGuard(c *Catchup) *Guard { return &Guard{Catchup: c} }
+
+// Tick implements node.Module. It frees disk space, defers a snapshot that doesn't fit, and starts
+// one early if it might not fit later.
+func (g *Guard) Tick() {
+	g.abandonStaleTransfer()
+	g.compactIfShortOfSpace()
+	if g.due() && !g.hasSpaceToSave() {
+		return
+	}
+
+	g.Catchup.Tick()
+	if g.canSave() && g.isLastChanceToSave() && g.hasSpaceToSave() {
+		g.startSave()
+	}
+}
+
+// Handle implements node.Module.
+func (g *Guard) Handle(input any) {
+	m, _ := input.(node.Message)
+	switch in := m.Body.(type) {
+	case SnapshotOffer:
+		if g.screenOffer(m.From, in) {
+			g.Catchup.Handle(input)
+		}
+	case ChunkRequest:
+		if in.SnapshotOffer == g.offer() {
+			g.chunkSize = g.chunkSizeFor(in.SnapshotOffer)
+			g.Catchup.Handle(input)
+			g.verifyOnFirstChunk(in)
+		}
+	default:
+		g.Catchup.Handle(input)
+	}
+}
+
+// screenOffer reports whether Catchup may see an offer. It withholds one that this node cannot fetch yet.
+func (g *Guard) screenOffer(from node.ID, o SnapshotOffer) bool {
+	wouldFetch := g.fromLeader(o) && !g.checking && !g.Replica.Log.Has(o.At)
+	switch {
+	case !wouldFetch:
+		return true
+	case o.At.Index < g.Replica.Log.First()-1: // this node's own snapshot is not from the leader's log
+		g.Replication.TruncateAfter(0)
+		return false
+	case !g.hasSpaceToFetch(o):
+		g.reportNoSpace(from, o)
+		return false
+	}
+	return true
+}

@@ -1,0 +1,43 @@
+package catchup
+
+import (
+	"time"
+
+	"zeyrho/steps/06-catchup/snapshot"
+)
+
+// Status describes a node's snapshots.
+type Status struct {
+	Written, Fetched int           // how many this node has written, and fetched from others
+	Paused, Took     time.Duration // how long the last snapshot blocked the node, and how long it took to write
+	Failed           error         // why the last snapshot failed; nil if it did not
+}
+
+// startSave calls save, and records that a snapshot is being written.
+func (c *Catchup) startSave() {
+	c.writing = true
+	c.since = c.Replica.Bytes
+	c.began = c.Replica.Env.Now()
+	c.save()
+	c.Status.Paused = c.Replica.Env.Now() - c.began
+}
+
+// endSave records that writing a snapshot has ended. After an error, it removes the file.
+func (c *Catchup) endSave(err error) {
+	c.writing = false
+	c.Status.Took = c.Replica.Env.Now() - c.began
+	c.Status.Failed = err
+	if err != nil {
+		c.Snapshots.disk.Remove(snapshot.Written) // it may be what filled the disk
+	}
+}
+
+// endFetch records that a snapshot has been fetched and verified. After an error, it removes the file.
+func (c *Catchup) endFetch(err error) {
+	c.checking = false
+	c.NextChunk = ChunkRequest{}
+	c.Status.Failed = err
+	if err != nil {
+		c.Snapshots.disk.Remove(snapshot.Received) // the next attempt may need its space
+	}
+}
