@@ -4,10 +4,10 @@ package rebalance
 
 import "zeyrho/steps/01-map/kv"
 
-// applyPhase carries out e, unless it is too late or has been carried out before. Any amount of time
+// applyPhase applies e, unless it is too late or has been applied before. Any amount of time
 // may have passed since Check made it.
 //
-// EXERCISE 8.6: this version carries out whatever arrives.
+// EXERCISE 8.6: this version applies whatever arrives.
 func (m *Map) applyPhase(v kv.Version, e Entry) kv.Result {
 	next := m.State
 	next.Move, next.Phase = e.Move, e.Do

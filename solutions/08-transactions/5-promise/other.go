@@ -15,7 +15,7 @@ func (m *Map) commitPrimary(v kv.Version, req Request, rec txnRecord) kv.Result 
 	return m.beFirst(v, req, rec, *req.Txn, recordOutcome(req, committed))
 }
 
-// beFirst carries out t and the command yes, unless there is a record already.
+// beFirst applies t and the command yes, unless there is a record already.
 func (m *Map) beFirst(v kv.Version, req Request, rec txnRecord, t mvcc.Txn, yes kv.Command) kv.Result {
 	if rec.state != unknown {
 		return m.repeat(v, req, rec)

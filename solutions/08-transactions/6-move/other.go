@@ -35,7 +35,7 @@ func (m *Map) applyTake(v kv.Version, next State) kv.Result {
 	return m.save(v, next, m.clearTransit()...)
 }
 
-// carryOut carries out a phase that is new to this group.
+// carryOut applies a phase that is new to this group.
 func (m *Map) carryOut(v kv.Version, e Entry) kv.Result {
 	next := m.State
 	next.Move, next.Phase = e.Move, e.Do

@@ -34,7 +34,7 @@ func New(s kv.Store) *Guard { return NewWith(s, new(sync.Mutex)) }
 // NewWith returns a guard that uses mu, with which a test can pause a call.
 func NewWith(s kv.Store, mu sync.Locker) *Guard { return &Guard{store: s, mu: mu} }
 
-// Do carries out c for the client that got the lock at version token, unless a later holder has been here.
+// Do applies c for the client that got the lock at version token, unless a later holder has been here.
 func (g *Guard) Do(ctx context.Context, token kv.Version, c kv.Command) (kv.Result, error) {
 	if token == 0 {
 		return kv.Result{}, fmt.Errorf("%w token: 0 is the version of a lock that nobody holds", kv.ErrInvalid)

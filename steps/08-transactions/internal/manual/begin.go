@@ -29,7 +29,7 @@ func (c *coordinator) insideBegin() bool { return c.session.Unfinished() != nil 
 func (c *coordinator) sessionWrites() bool {
 	tx, isIntact := c.session.Store.(*txn.Tx)
 	if !isIntact {
-		return c.insideBegin() // the line that has spoilt it may have been a write
+		return c.insideBegin() // the line that failed may have been a write
 	}
 	t := tx.Conditions()
 	return len(t.Put) > 0 || len(t.Delete) > 0

@@ -98,7 +98,7 @@ func (c *coordinator) abort(ctx context.Context, args []shell.Word, out io.Write
 	return c.runNamed(ctx, c.sendAbort, args, out)
 }
 
-// runNamed carries out a line that names a transaction.
+// runNamed runs a line that names a transaction.
 func (c *coordinator) runNamed(ctx context.Context, send func(context.Context, request, io.Writer) error, args []shell.Word, out io.Writer) error {
 	if c.sessionWrites() {
 		return errInsideBegin

@@ -22,7 +22,7 @@ type state int
 
 const (
 	undecided state = iota // every group that was asked has voted yes
-	refused                // the primary has refused the commit without a vote, so a late copy may still commit
+	refused                // the primary has refused the commit without a vote, so a late duplicate may still commit
 	unknown                // the primary has not answered the commit
 	committed
 	aborted
@@ -167,7 +167,7 @@ func (c *coordinator) sendAbort(ctx context.Context, r request, out io.Writer) e
 	return c.tell(ctx, r.group, t, twophase.Abort, out)
 }
 
-// abortAtPrimary decides a transaction whose commit was refused: either this abort or a late copy of the commit is first.
+// abortAtPrimary decides a transaction whose commit was refused: either this abort or a late duplicate of the commit is first.
 func (c *coordinator) abortAtPrimary(ctx context.Context, t *transaction, out io.Writer) error {
 	_, err := c.groups.PostPart(ctx, t.primary, twophase.Request{ID: t.id, Do: twophase.Abort})
 	_, tooLate := errors.AsType[*mvcc.Conflict](err)

@@ -92,7 +92,7 @@ func (c *Client) checkRunning(ctx context.Context, sm rebalance.ShardMap, goal G
 	return nil
 }
 
-// finishMoves finishes any move that is under way, whoever began it, and returns the first group's
+// finishMoves finishes any move that is in progress, whoever began it, and returns the first group's
 // state after that.
 func (c *Client) finishMoves(ctx context.Context) (rebalance.State, error) {
 	finished := 0 // the number of the last move that this call has sent all phases of
@@ -126,7 +126,7 @@ func (c *Client) awaitPhase(ctx context.Context, g rebalance.Group, r rebalance.
 	return err
 }
 
-// sendPhase asks g to carry out a phase. The request needs no envelope: Check refuses a phase that is
+// sendPhase asks g to run a phase. The request needs no envelope: Check refuses a phase that is
 // meant for another group.
 func (c *Client) sendPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
 	remote, err := c.remote(g)

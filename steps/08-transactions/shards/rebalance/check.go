@@ -19,7 +19,7 @@ type Report struct {
 
 	// Only a group that has a warning counts these.
 	Keys   int `json:"keys,omitempty"`   // how many keys it has
-	Strays int `json:"strays,omitempty"` // how many of them a rejoin would set aside
+	Strays int `json:"strays,omitempty"` // how many of them a rejoin would quarantine
 }
 
 // Ask returns the report of a group, with or without its keys in transit.

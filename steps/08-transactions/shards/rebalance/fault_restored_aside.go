@@ -8,28 +8,28 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// The keys that a group has quarantined, or set aside, form a list, oldest first. Each is stored under asideKey, followed
+// The keys that a group has quarantined form a list, oldest first. Each is stored under asideKey, followed
 // by its own name and the label of the store that it comes from, if it has one.
 //
-// They stay there, because a delete leaves no trace. Suppose b sets nina aside, and a client deletes her
+// They stay there, because a delete leaves no trace. Suppose b quarantines nina, and a client deletes her
 // in a. If a move brought b's copy back, it would undo that delete. Only a group that has left its store,
-// and rejoins it, gets back the keys that it set aside on leaving: nobody has served them in that store since.
+// and rejoins it, gets back the keys that it quarantined on leaving: nobody has served them in that store since.
 
-// asideKey returns the prefix of the n-th key that was set aside.
+// asideKey returns the prefix of the n-th key that was quarantined.
 func asideKey(n int) string { return fmt.Sprintf("%s%010d", aside, n) }
 
-// label returns the suffix of the keys that are set aside in the store of l. It begins with a byte that no
+// label returns the suffix of the keys that are quarantined in the store of l. It begins with a byte that no
 // key has, and is equal for two shard maps if sameStore holds.
 func (sm ShardMap) label() string { return hidden + sm.Store + "/" + sm.Groups[0].Name }
 
-// splitAside returns the name and the label in the stored key of an item that was set aside.
+// splitAside returns the name and the label in the stored key of an item that was quarantined.
 func splitAside(stored string) (key, label string) {
 	rest := stored[len(asideKey(0)):]
 	key, _, _ = strings.Cut(rest, hidden)
 	return key, rest[len(key):]
 }
 
-// asideRule decides whether a key that was set aside returns, and which label it has if it stays.
+// asideRule decides whether a key that was quarantined returns, and which label it has if it stays.
 type asideRule func(key, label string) (returns bool, nextLabel string)
 
 // asideRule returns the rule of r, which takes a group from the state now to next.
@@ -79,7 +79,7 @@ func (m *Map) replaceAside(earlier, items []Item) (deletes []kv.Command) {
 	return deletes
 }
 
-// SetAside returns the keys that this group has set aside, except the first skip of them, and no more
+// SetAside returns the keys that this group has quarantined, except the first skip of them, and no more
 // than one move would carry. Their values are lent: the caller must not modify them.
 func (m *Map) SetAside(skip int) []Item {
 	var items []Item

@@ -27,7 +27,7 @@ func (s State) progress() Progress {
 	return Progress{Group: s.Group, Move: s.Move, Phase: s.Phase}
 }
 
-// lastPhaseOf returns the last phase up to p.Phase that a group carries out, or "" if there is none.
+// lastPhaseOf returns the last phase up to p.Phase that a group applies, or "" if there is none.
 func (p Progress) lastPhaseOf(group string) Phase {
 	for _, phase := range slices.Backward(phases[:p.Phase.index()+1]) {
 		if p.Move.Where(phase).Name == group {
@@ -37,7 +37,7 @@ func (p Progress) lastPhaseOf(group string) Phase {
 	return ""
 }
 
-// stateOf returns the state of a group that has carried out all its phases up to p.
+// stateOf returns the state of a group that has applied all its phases up to p.
 func (p Progress) stateOf(group string) State {
 	if p.Phase == "" {
 		return State{Group: group, ShardMap: p.Move.ShardMap}
@@ -129,7 +129,7 @@ func Compare(own State, others []State) (Rejoin, bool) {
 }
 
 // noteIsVoid reports whether what the groups have said shows that this group has missed nothing after all.
-// The group that gave rise to the note has then come over to this store, or has been restored too.
+// The group that gave rise to the record has then come over to this store, or has been restored too.
 func (s State) noteIsVoid(said map[string]Progress) bool {
 	agrees := func(group string) bool {
 		p, answered := said[group]
@@ -141,8 +141,8 @@ func (s State) noteIsVoid(said map[string]Progress) bool {
 	return s.isForeign(s.Missed) || !slices.ContainsFunc(s.mayRemember(), func(g Group) bool { return !agrees(g.Name) })
 }
 
-// mayRemember returns the other groups that may know of the move in this group's note. The group that gave
-// rise to the note comes first.
+// mayRemember returns the other groups that may know of the move in this group's record. The group that gave
+// rise to the record comes first.
 func (s State) mayRemember() []Group {
 	source, _ := s.Missed.Move.ShardMap.Named(s.Missed.Group)
 	source.Name = s.Missed.Group // it may have no share

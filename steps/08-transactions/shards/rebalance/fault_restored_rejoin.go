@@ -8,16 +8,16 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// Rejoin is the entry with which a group notes what it has missed, takes that note back, or catches up.
+// Rejoin is the entry with which a group records what it has missed, withdraws that record, or catches up.
 // Compare and CheckRejoin make it.
 type Rejoin struct {
-	Missed   Progress `json:"missed,omitzero"`    // zero withdraws any note about another store
-	Withdraw bool     `json:"withdraw,omitempty"` // whether the note about Missed is void
+	Missed   Progress `json:"missed,omitzero"`    // zero withdraws any record of another store
+	Withdraw bool     `json:"withdraw,omitempty"` // whether the record of Missed is void
 	Accept   bool     `json:"accept,omitempty"`   // whether a person has agreed to change the group's share
 
 	// Older entries lack these, and keep their meaning.
 	Wait  bool `json:"wait,omitempty"`  // whether to wait for a person even if no key is disputed
-	Label bool `json:"label,omitempty"` // whether keys that are set aside are labelled with their store
+	Label bool `json:"label,omitempty"` // whether keys that are quarantined are labelled with their store
 
 	OtherMove bool `json:"other_move,omitempty"` // whether it counts that the group knows another move by Missed's number
 
@@ -48,7 +48,7 @@ func CheckRejoin(own State, ask Ask) (Rejoin, error) {
 }
 
 // checkMissed is CheckRejoin for a group that has gone back in time. The others may have been restored
-// since it made its note. A move that no log has must not come back: it would come without its keys.
+// since it made its record. A move that no log has must not come back: it would come without its keys.
 func checkMissed(own State, ask Ask) (Rejoin, error) {
 	var missed Progress
 	var silent error
@@ -66,7 +66,7 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 		case other.Joined() && own.hasMissed(p) && own.prefers(p, missed):
 			missed = p
 		}
-		if missed.Group != "" && !own.prefers(own.Missed, missed) { // the note is confirmed
+		if missed.Group != "" && !own.prefers(own.Missed, missed) { // the record is confirmed
 			return accepting(own, missed), nil
 		}
 	}
@@ -81,7 +81,7 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 	}
 }
 
-// applyRejoin notes what this group has missed, or catches up with it. A person must agree to that, who
+// applyRejoin records what this group has missed, or catches up with it. A person must agree to that, who
 // may still find the right directories, or restore the other groups too. Until then, the group only
 // stops serving the disputed keys.
 func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
@@ -112,7 +112,7 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 	return m.catchUp(v, r)
 }
 
-// withdraws reports whether r is about the note that s has, and not about another.
+// withdraws reports whether r is about the record that s has, and not about another.
 func (r Rejoin) withdraws(s State) bool {
 	if r.Missed.Group == "" {
 		return s.isForeign(s.Missed)
@@ -121,7 +121,7 @@ func (r Rejoin) withdraws(s State) bool {
 }
 
 // catchUp gives this group the state that it would have if it had missed nothing. It deletes no value:
-// the keys that it may no longer serve are set aside.
+// the keys that it may no longer serve are quarantined.
 func (m *Map) catchUp(v kv.Version, r Rejoin) kv.Result {
 	next := r.Missed.stateOf(m.State.Group)
 	now := max(v, r.Missed.Move.Clock+1) // as in a take
@@ -160,7 +160,7 @@ func (m *Map) itemsOutside(share Span) (items []Item) {
 	return items
 }
 
-// Strays returns how many keys this group would set aside if it rejoined. It must have a warning.
+// Strays returns how many keys this group would quarantine if it rejoined. It must have a warning.
 func (m *Map) Strays() int {
 	due := m.State.due()
 	inTransit := slices.DeleteFunc(m.InTransit(), func(it Item) bool { return due.Holds(it.Key) })

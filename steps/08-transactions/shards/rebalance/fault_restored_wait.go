@@ -15,7 +15,7 @@ type Restored struct {
 	Waiting bool `json:"waiting"`
 }
 
-// applyRestored carries out r. A group without a shard map has no keys that could be in doubt.
+// applyRestored applies r. A group without a shard map has no keys that could be in doubt.
 func (m *Map) applyRestored(v kv.Version, r Restored) kv.Result {
 	if !m.State.Joined() {
 		return m.repeat(v)

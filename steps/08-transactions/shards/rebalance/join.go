@@ -8,7 +8,7 @@ type Join struct {
 	ShardMap ShardMap `json:"layout"`
 }
 
-// applyJoin carries out the first Join of a log, unless it would put a key out of reach.
+// applyJoin applies the first Join of a log, unless it would put a key out of reach.
 func (m *Map) applyJoin(v kv.Version, j Join) kv.Result {
 	if m.State.Joined() {
 		return m.repeat(v)

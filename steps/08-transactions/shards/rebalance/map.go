@@ -91,7 +91,7 @@ func (m *Map) versionAt(index kv.Version) kv.Version { return index + m.State.Ah
 func (m *Map) veto(need mvcc.Txn) (r kv.Result, vetoed bool) {
 	switch {
 	case !m.State.Serves(need):
-		return kv.Result{}, true // put off; the server waits, or sends the client elsewhere
+		return kv.Result{}, true // deferred; the server waits, or sends the client elsewhere
 	case m.splitPointsMovedSince(need):
 		return kv.Result{Status: kv.Conflict}, true
 	default:

@@ -73,7 +73,7 @@ type Move struct {
 // Number returns the number of the move. The first move is 1.
 func (m Move) Number() int { return m.ShardMap.Number }
 
-// Where returns the group that carries out a phase of m.
+// Where returns the group that applies a phase of m.
 func (m Move) Where(phase Phase) Group {
 	name := m.ShardMap.Groups[0].Name
 	switch phase {

@@ -10,7 +10,7 @@ func (r Rejoin) concerns(s State) bool {
 	return s.lacks(r.Missed) || r.OtherMove && s.knowsOtherMove(r.Missed)
 }
 
-// A take or a rejoin that lacks the flag "leave_aside" brings back the keys that were set aside, if it
+// A take or a rejoin that lacks the flag "leave_aside" brings back the keys that were quarantined, if it
 // gives the group their range. No new entry lacks it. But clients may have seen those keys, so the replay
 // of an old log must decide as the first run did.
 
@@ -27,7 +27,7 @@ func (s storedEntry) entry() Entry {
 	return s.Entry
 }
 
-// bringBack brings back the keys that were set aside in this store, and whose range the move in next has
+// bringBack brings back the keys that were quarantined in this store, and whose range the move in next has
 // returned. It updates next, and returns the commands that delete them from the list.
 func (m *Map) bringBack(next *State) (deletes []kv.Command) {
 	next.Move.bringsBack = false

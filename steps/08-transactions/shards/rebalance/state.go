@@ -13,7 +13,7 @@ const (
 	hidden   = "\xff"
 	stateKey = hidden         // holds the State, as JSON
 	transit  = "\xff\xff\xff" // the prefix of keys that are frozen, or copied and not yet taken
-	aside    = "\xff\xff\xfe" // the prefix of keys that a Rejoin has set aside
+	aside    = "\xff\xff\xfe" // the prefix of keys that a Rejoin has quarantined
 )
 
 // State is what a group knows about split points. The zero State belongs to a store that is not divided
@@ -32,7 +32,7 @@ type State struct {
 	Ahead   kv.Version `json:"ahead,omitempty"`   // how far versions are ahead of indexes in the log
 
 	Missed Progress `json:"missed,omitzero"` // what this log lacks, until a Rejoin has caught up
-	Aside  int      `json:"aside,omitempty"` // how many keys have been set aside
+	Aside  int      `json:"aside,omitempty"` // how many keys have been quarantined
 
 	Waiting bool `json:"waiting,omitempty"` // whether the group is a copy that has yet to hear from the others
 }

@@ -39,7 +39,7 @@ func (b *Book) clusterName() string {
 	return b.cluster
 }
 
-// hear notes which cluster and user the node at address belongs to, if its answer says so.
+// hear records which cluster and user the node at address belongs to, if its answer says so.
 func (b *Book) hear(address string, answer http.Header) {
 	names := answer.Values(clusterHeader)
 

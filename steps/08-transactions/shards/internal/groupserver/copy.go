@@ -15,10 +15,10 @@ import (
 // maxCopy is the longest time that the phase copy may take. The largest needs 11 s at 128 KiB/s.
 const maxCopy = time.Minute
 
-// copier carries out the phase copy, which fetches up to 1.4 MB from the source. On a slow link that
+// copier runs the phase copy, which fetches up to 1.4 MB from the source. On a slow link that
 // takes longer than the mover waits for an answer. If the copy ended with its request, every retry
 // would start from zero, and the keys would stay frozen. So the copy goes on by itself, and a retry
-// waits for the copy that is under way.
+// waits for the copy that is in progress.
 type copier struct {
 	mu      sync.Mutex
 	running *runningCopy // nil if there is none
@@ -32,7 +32,7 @@ type runningCopy struct {
 	err     error
 }
 
-// await returns the result of the copy of a move. Unless that is under way, it begins it with run.
+// await returns the result of the copy of a move. Unless that is in progress, it begins it with run.
 func (c *copier) await(ctx context.Context, move int, run func(context.Context) (kv.Version, error)) (kv.Version, error) {
 	for {
 		running := c.begin(move, run)
@@ -47,7 +47,7 @@ func (c *copier) await(ctx context.Context, move int, run func(context.Context) 
 	}
 }
 
-// begin returns the copy that is under way, which may belong to another move. If there is none, it
+// begin returns the copy that is in progress, which may belong to another move. If there is none, it
 // starts run.
 func (c *copier) begin(move int, run func(context.Context) (kv.Version, error)) *runningCopy {
 	c.mu.Lock()

@@ -18,8 +18,8 @@ import (
 )
 
 // A group that was restored from a backup may have forgotten a move, and only the other groups can tell
-// it so: see rebalance/fault_restored_missed.go. What it learns from them goes into its log as a note,
-// State.Missed. The note stays until an operator lets the group rejoin, or until it proves wrong and
+// it so: see rebalance/fault_restored_missed.go. What it learns from them goes into its log as a record,
+// State.Missed. The record stays until an operator lets the group rejoin, or until it proves wrong and
 // is withdrawn.
 
 // compare asks the other groups how far the moves have got, and logs whatever this group has missed.
@@ -62,7 +62,7 @@ func (s *Store) compare(ctx context.Context) error {
 
 // logIfConfirmed compares again, with this group's latest state, and logs the entry that is due, if any.
 //
-// An old state of another group is enough to write a note, because a phase that has happened stays so.
+// An old state of another group is enough to write a record, because a phase that has happened stays so.
 // It is not enough to withdraw one: that group may have heard of the move since. And others holds the
 // latest states only if the suspected entry was that very withdrawal.
 func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, own rebalance.State, others []rebalance.State) error {
@@ -80,7 +80,7 @@ func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, 
 func (s *Store) latestStates(ctx context.Context, own rebalance.State, others []rebalance.State) (latest []rebalance.State) {
 	for _, other := range others {
 		g, hasShare := other.ShardMap.Named(other.Group)
-		if !hasShare { // it may have lost it by a rejoin, and then only the note has its address
+		if !hasShare { // it may have lost it by a rejoin, and then only the record has its address
 			g, _ = own.Missed.Move.ShardMap.Named(other.Group)
 		}
 		g.Name = other.Group // it may have no share
@@ -149,7 +149,7 @@ func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte
 		return 0, err
 	}
 	r, err := s.logPhase(ctx, entry.Record())
-	if err == nil && entry.Withdraw { // the note may have hidden another, about a group of another store
+	if err == nil && entry.Withdraw { // the record may have hidden another, about a group of another store
 		err = s.compare(ctx)
 	}
 	return r.Version, err

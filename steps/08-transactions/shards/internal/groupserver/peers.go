@@ -30,7 +30,7 @@ type Peers interface {
 
 	// Fetch asks g for the report at path.
 	Fetch(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error)
-	// SendPhase asks g to carry out a phase of a move.
+	// SendPhase asks g to run a phase of a move.
 	SendPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error
 }
 
@@ -71,7 +71,7 @@ func (s *Store) viewWith(ctx context.Context, name string) (View, error) {
 	return s.peers.View(), err
 }
 
-// posterOf returns the way to send parts of transactions to the group with that name, which may be this group.
+// posterOf returns the way to send requests of two-phase commit to the group with that name, which may be this group.
 func (s *Store) posterOf(ctx context.Context, name string) (coordinator.Poster, error) {
 	v, err := s.viewWith(ctx, name)
 	if err != nil {

@@ -20,6 +20,9 @@ import (
 
 // Store wraps a wire.Store. A request that needs a locked key waits, so its client need not know what a
 // transaction is.
+//
+// A write calls the wire.Store's method, and retries it if its entry was deferred. A read calls ReadView
+// instead of Get or Scan, because it must check the locks in the same view in which it reads.
 type Store struct {
 	*wire.Store
 	book  *addressbook.Book // knows which nodes are alive; nil until ServeBook
