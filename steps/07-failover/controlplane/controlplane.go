@@ -1,5 +1,4 @@
-// Package controlplane answers: can a program do what the operator did, and decide which node
-// leads?
+// Package controlplane automates step 05's operator: a separate process decides which node leads.
 //
 // The plane is a process of its own. An agent on every server reports to it many times a second,
 // and the plane replies. It never speaks first. If the leader stays silent for a while, the replies

@@ -4,19 +4,19 @@ import (
 	"slices"
 
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/07-failover/internal/torn"
+	"zeyrho/steps/07-failover/internal/eligible"
 	"zeyrho/steps/07-failover/members"
 )
 
 // conclusive reports whether s, which has a quorum's votes, may lead even if some of them come from
-// servers that have lost entries. Read package torn first: it has the rule, and this file only
+// servers that have lost entries. Package eligible has the rule, and this file only
 // finds out to which servers it applies.
 func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
 	if p.config.Mode == Any {
 		return true
 	}
 	votes, ahead := p.poll(s, mayVote)
-	return torn.Conclusive(s.Voters, votes, p.distrusted(s, ahead))
+	return eligible.Conclusive(s.Voters, votes, p.distrusted(s, ahead))
 }
 
 // poll divides the servers that may vote into those that would vote for s, and those that would
@@ -51,7 +51,7 @@ func (p *Plane) distrusted(s *server, ahead []*server) []node.ID {
 	// Or the server reports it. That does no harm if s is sure to have whatever was lost.
 	candidateIsWhole := s.LostIn == 0 && !slices.Contains(doubtful, s.id)
 	for _, other := range p.servers {
-		if other.LostIn != 0 && !torn.Covers(s.id, s.Last, candidateIsWhole, other.LostIn) {
+		if other.LostIn != 0 && !eligible.Covers(s.id, s.Last, candidateIsWhole, other.LostIn) {
 			doubtful = append(doubtful, other.id)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/07-failover/internal/torn"
+	"zeyrho/steps/07-failover/internal/eligible"
 	"zeyrho/steps/07-failover/members"
 )
 
@@ -75,7 +75,7 @@ func (e *Election) asReplied(voter members.Voter) members.Voter {
 // reliesOnTornLog reports whether the quorum needs a vote that proves nothing. A vote says: "You lack
 // nothing that I have acknowledged." A node whose log has lost its end cannot be sure of that.
 func (e *Election) reliesOnTornLog(votes []members.Voter) bool {
-	return !torn.Conclusive(e.Members.Voters(), votes, e.torn)
+	return !eligible.Conclusive(e.Members.Voters(), votes, e.torn)
 }
 
 // noticeOwnTornLog makes a candidate distrust its own vote, if it may have lost entries.
@@ -102,7 +102,7 @@ func (e *Election) noticeTorn(from node.ID, reply RequestVoteReply) {
 // covers reports whether this node has every committed entry that a log can have lost in lostIn.
 func (e *Election) covers(lostIn node.Term) bool {
 	whole := e.Replica.LostIn() == 0 && !slices.Contains(e.torn, e.Replica.Self)
-	return torn.Covers(e.Replica.Self, e.Replica.Log.Last(), whole, lostIn)
+	return eligible.Covers(e.Replica.Self, e.Replica.Log.Last(), whole, lostIn)
 }
 
 // distrust records that a node may have lost entries which this node lacks, until there is a leader again.

@@ -3,7 +3,6 @@ package members
 import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
-	"zeyrho/steps/07-failover/internal/leaving"
 )
 
 // Gate is the module in front of replication. It keeps a client's write from the log while the leader
@@ -27,7 +26,7 @@ func (g *Gate) Handle(input any) {
 	case !isWrite || !m.Replica.Leads:
 		g.next.Handle(input)
 	case m.isLeaving():
-		m.refuse(w, leaving.ErrLeaving)
+		m.refuse(w, errLeaving)
 	case m.isBootstrapping():
 		m.hold(w)
 	case g.refusal() != nil: // before replication can report an overload: being sent elsewhere helps more than a retry

@@ -1,4 +1,4 @@
-// Package pace answers: should a leader go on leading when its disk has become slow or full?
+// Package pace makes a leader hand over when its disk has become slow or full.
 //
 // Every write waits for the leader's disk. So the followers tell the leader how fast their disks are,
 // and it hands over to a node that would do much better. That is an operator's policy, not a part of

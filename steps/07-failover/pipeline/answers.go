@@ -47,7 +47,7 @@ func answer(w io.Writer, idle workers, inner http.Handler, requests []*http.Requ
 	out.Flush() // if this fails, the client has gone or been cut off
 }
 
-// workers hands work to an idle goroutine that has run before.
+// workers is a goroutine pool.
 type workers chan func()
 
 // start calls f in a goroutine. A new goroutine has to grow its stack several times to serve a

@@ -1,5 +1,5 @@
-// Package pipeline answers: if a sync can be shared by many writes, can a message be
-// shared by many requests?
+// Package pipeline batches many HTTP requests into one message, as group commit batches many writes
+// into one sync.
 //
 //	POST /pipeline        200; the body holds requests for /kv/{key} or /txn, one after the
 //	                      other, as they would be sent alone (RFC 9112, section 10.2:

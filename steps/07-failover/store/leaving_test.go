@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/lab/script/cluster07"
 )
 
-// These tests are about the rule in internal/leaving.
+// These tests are about the rule in internal/eligible/leaving.go.
 
 // forBothFailovers runs test on four voters, once with elections and once with a control plane, which is n5.
 func forBothFailovers(t *testing.T, test func(*testing.T, *script.World)) {

@@ -1,4 +1,4 @@
-package torn_test
+package eligible_test
 
 import (
 	"testing"
@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/07-failover/internal/torn"
+	"zeyrho/steps/07-failover/internal/eligible"
 )
 
 func TestOnlyALaterLogOrTheWholeLeaderCoversALoss(t *testing.T) {
@@ -30,6 +30,6 @@ func TestOnlyALaterLogOrTheWholeLeaderCoversALoss(t *testing.T) {
 		{"that follower, with a loss of its own", 1, later, false, true},
 	} {
 		last := node.Position{Index: 9, Term: c.endsIn}
-		assert.Equal(t, c.want, torn.Covers(c.candidate, last, c.whole, lostIn), c.name)
+		assert.Equal(t, c.want, eligible.Covers(c.candidate, last, c.whole, lostIn), c.name)
 	}
 }

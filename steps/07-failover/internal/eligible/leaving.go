@@ -1,5 +1,11 @@
-// Package leaving answers: who leads, if only a node that is being removed can?
-//
+package eligible
+
+import (
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+)
+
 // Say the voters are n1–n4, and n1 removes n4 and dies. Only n4 has stored that entry:
 //
 //	n2, n3  … 8     voters n1, n2, n3, n4
@@ -12,20 +18,10 @@
 //  1. It tries only if it blocks another node: see Blocks. With elections it finds that out itself,
 //     and a Need remembers it. With a control plane, the plane does.
 //  2. It needs a quorum of the voters that its log names, n2 and n3. Neither its vote nor its disk
-//     counts: see Acks.
-//  3. It accepts no write and no change, and steps down once its log is committed.
+//     counts.
+//  3. It accepts no write and no change, and steps down once its log is committed: see members/leaving.go.
 //
 // All this also holds for a voter that is being turned into a learner.
-package leaving
-
-import (
-	"slices"
-	"time"
-
-	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/05-replication/replication"
-	"zeyrho/steps/06-catchup/snapshot"
-)
 
 // Blocks reports whether a leaving node, whose log ends at own, must refuse a candidate that still
 // counts on its vote, and whose log ends at candidate.
@@ -61,32 +57,4 @@ const needTimeouts = 10
 func (n *Need) Lasts(now, leaderSeen, timeout time.Duration) bool {
 	isRecent := now-n.shownAt < needTimeouts*timeout
 	return isRecent && n.shownAt > leaderSeen
-}
-
-// Leads reports whether this node leads, and is not a voter among the given members. An empty list
-// belongs to a new cluster, whose leader is about to name itself.
-func Leads(r *node.Replica, members []snapshot.Member) bool {
-	isSelf := func(m snapshot.Member) bool { return m.ID == r.Self && m.Disk == r.Disk }
-	return r.Leads && len(members) > 0 && !slices.ContainsFunc(members, isSelf)
-}
-
-// Acks returns how many disks must have an entry, if the given number of voters must. Step 05 counts the
-// leader's disk among them, and a leader has every entry. So a leaving leader's disk comes on top.
-func Acks(r *node.Replica, members []snapshot.Member, voters int) int {
-	if Leads(r, members) {
-		return voters + 1
-	}
-	return voters
-}
-
-// ErrLeaving is a leaving leader's answer to every write and every change. It names no leader, so the
-// client tries the other nodes.
-const ErrLeaving = replication.NotLeader(0)
-
-// StepDownOnceRemoved ends a leaving node's term when its no-op entry is committed, and with it the
-// removal. A quorum of the remaining voters then has the whole log, and can elect one of its own.
-func StepDownOnceRemoved(r *replication.Replication) {
-	if r.Log.At(r.CommitIndex).Term == r.Term {
-		r.StepDown()
-	}
 }

@@ -1,5 +1,15 @@
-// Package torn answers: what is a vote worth, if the voter may have lost the end of its log?
-//
+// Package eligible has two exceptions to the rule that a voter with the votes of a quorum may lead. A quorum
+// may not be enough if a voter's log is torn (torn.go), and a node that is being removed may have to lead
+// although it is not a voter (leaving.go). The election and the control plane apply the same rules.
+package eligible
+
+import (
+	"slices"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/members"
+)
+
 // An election trusts that a voter still has every entry it acknowledged. A torn node, whose log has
 // lost its end, may not. Say n1 leads term 1.n1 and commits entry 9 with n2, while n3 lags behind.
 // Then n2 restarts, finds the frame of entry 9 garbled, and cuts it off:
@@ -11,16 +21,6 @@
 // n2 would now vote for n3, and the two would overwrite entry 9. But a power failure garbles frames
 // too, so ignoring every torn node would stop the store after ordinary crashes. Covers says for
 // which candidates a torn node's vote is still good, and Conclusive what the other candidates need.
-//
-// Raft assumes that this never happens. The election and the control plane both use these rules.
-package torn
-
-import (
-	"slices"
-
-	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/07-failover/members"
-)
 
 // Covers reports whether a candidate is sure to have every committed entry that a torn node has lost.
 // If so, that node's vote is as good as any. The node acknowledged those entries no later than in the
