@@ -58,6 +58,7 @@ operator-replaces   ......+++
 operator-restores   ....+++++
 young-cluster       ......+++
 forced-by-mistake   ......+..
+split-vote          .......++
 figure-8            .......++
 reigns              ......+++
 short-reigns        ....+++++

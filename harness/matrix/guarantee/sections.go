@@ -55,6 +55,7 @@ var sectionOfScenario = map[string]string{
 	"months-of-writes":  compaction,
 	"late-joiner":       transfer,
 	"broken-transfer":   transfer,
+	"split-vote":        vote,
 	"figure-8":          earlierTerms,
 	"membership-change": membership,
 	"operator-replaces": membership,
