@@ -1,10 +1,10 @@
 //go:build starter
 
-package election
+package raft
 
-// answerVoteRequest answers another node's request to lead.
+// handleRequestVote answers a candidate's request for this node's vote.
 //
-// EXERCISE 7.1: this version is polite. It says yes to everybody and thinks no more of it.
-func (e *Election) answerVoteRequest(request VoteRequest) Vote {
-	return Vote{VoteRequest: request, Yes: true, Disk: e.Replica.Disk, Known: e.Replica.Term}
+// EXERCISE 7.1: this version says yes to every candidate, and remembers nothing.
+func (r *Raft) handleRequestVote(args RequestVote) RequestVoteReply {
+	return RequestVoteReply{Term: args.Term, VoteGranted: true}
 }

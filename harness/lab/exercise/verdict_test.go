@@ -54,20 +54,20 @@ var lessons = map[string]map[string]string{
 		"asks-only-once":            "has not asked again",
 		"compares-only-terms":       "at least as up to date",
 		"counts-a-no":               "not a no",
-		"counts-a-voter-twice":      "Count each voter once",
 		"half-is-enough":            "That is not a quorum",
-		"ignores-heartbeats":        "resets its timer whenever Heard",
-		"leads-a-lost-term":         "can now have two leaders",
-		"never-learns-a-term":       "Vote.Known",
-		"sends-then-enters":         "call it before Send",
+		"ignores-heartbeats":        "resets its timer whenever",
+		"leads-a-lost-term":         "when it hears from the winner",
+		"never-learns-a-term":       "enter any later term",
+		"sends-then-enters":         "call it before Broadcast",
 		"votes-for-an-earlier-term": "accepts nothing from an earlier term",
 		"wants-later-and-longer":    "must vote for a shorter log",
 
 		"vote-not-persisted":        "on the disk before it is sent",
+		"restart-forgets-vote":      "on the disk before it is sent",
+		"second-vote-in-a-term":     "one vote per term",
 		"vote-ignores-log":          "at least as up to date",
 		"logs-compared-by-length":   "compare the last terms first",
-		"pre-vote-counts-as-vote":   "a pre-vote",
-		"election-needs-every-vote": "a quorum is enough",
+		"vote-counted-twice":        "Count each voter once",
 		"vote-does-not-fence":       "must fence",
 		"stale-vote-counted":        "a vote for another term",
 	},
@@ -75,14 +75,7 @@ var lessons = map[string]map[string]string{
 
 // extraLessons is like lessons, for answers that solve the exercise and fail an extra milestone.
 var extraLessons = map[string]map[string]string{
-	"7.9": {
-		"learner-asks":                 "Check Counts",
-		"07u":                          "Ask for a pre-vote",
-		"one-follower-is-enough":       "Step down",
-		"deaf-leader-stays":            "Step down",
-		"restarted-node-votes-at-once": "as if it had a leader",
-		"torn-node-votes":              "Put Torn into your answers",
-	},
+	"7.9": {"never-repeats-a-vote": "only asks again"},
 }
 
 // edits returns the answers in a folder of the exercise's solutions.

@@ -1,26 +1,26 @@
 //go:build solution
 
-package election
+package raft
 
-func (e *Election) answerVoteRequest(request VoteRequest) Vote {
-	answer := Vote{VoteRequest: request, Yes: e.wouldVote(request), Disk: e.Replica.Disk, Known: e.Replica.Term}
-	if answer.Yes && !request.PreVote {
-		e.resetElectionTimer()
-		e.Replication.ObserveTerm(request.Term) // the new term is on the disk before the answer leaves
+func (r *Raft) handleRequestVote(args RequestVote) RequestVoteReply {
+	if args.Term > r.currentTerm() {
+		r.enterTerm(args.Term)
 	}
-	return answer
-}
 
-// wouldVote reports whether the candidate deserves the vote. It changes nothing.
-func (e *Election) wouldVote(request VoteRequest) bool {
-	if !e.sameCluster(request) {
-		return false // the candidate belongs to another cluster
+	reply := RequestVoteReply{Term: r.currentTerm()}
+	if args.Term < r.currentTerm() {
+		return reply // that election is over
 	}
-	if request.Term <= e.Replica.Term {
-		return false // this node has already entered that term or a later one
+	if r.VotedFor != nobody && r.VotedFor != args.CandidateID {
+		return reply // another candidate has this term's vote
 	}
-	if request.Last.Before(e.Replica.Log.Last()) {
-		return false // the candidate may lack an acknowledged entry
+	mine, theirs := r.Log.Last(), args.LastLog
+	if theirs.Term < mine.Term || theirs.Term == mine.Term && theirs.Index < mine.Index {
+		return reply // the candidate may lack a committed entry
 	}
-	return e.isHandover(request) || !e.refusesVotes()
+
+	r.VotedFor = args.CandidateID
+	r.electionTimer.Reset()
+	reply.VoteGranted = true
+	return reply
 }

@@ -1,210 +1,101 @@
 //go:build solution
 
-// Package election answers: who leads next, when nobody is there to say so?
+// Package raft elects a leader, as in Figure 2 of the Raft paper.
 //
-// In this solution, a candidacy is a value. It holds the state that matters only while a node is a
-// candidate, and it is dropped afterwards. And a node sets no alarm: it remembers when it began to
-// wait, and how patient it is.
-package election
+// In this solution a candidacy is a value, which names its term. Nothing ever has to end it: once the
+// node's term differs, the candidacy is void.
+package raft
 
 import (
-	"errors"
-	"fmt"
-	"time"
-
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
-	"zeyrho/steps/07-failover/internal/torn"
-	"zeyrho/steps/07-failover/members"
 )
 
-// Election is the module.
-type Election struct {
-	Replica     *node.Replica            // this node's term and log
-	Replication *replication.Replication // step 05's protocol
-	Members     Members                  // the voters
-
-	timeout    time.Duration
-	leaderSeen time.Duration // when this node last knew of a leader, apart from Heard
-	retired    bool
-	handover   handover
-
-	since    time.Duration // when this node began to wait for a leader
-	patience time.Duration // how long it will wait
-	latest   node.Term     // the latest term reported by any voter
-	run      *candidacy    // nil if this node is not a candidate
+// RequestVote is a candidate's request for a vote.
+type RequestVote struct {
+	Term        uint64 // the candidate's term
+	CandidateID node.ID
+	LastLog     node.Position // the index and the term of the candidate's last entry
 }
 
-// candidacy is a question and the voters that have said yes to it.
+// RequestVoteReply is the answer to a RequestVote.
+type RequestVoteReply struct {
+	Term        uint64 // the voter's current term
+	VoteGranted bool
+}
+
+// Cluster is a node's view of the other nodes. Its messages may be lost, delayed or duplicated.
+type Cluster interface {
+	Broadcast(args RequestVote)               // sends args to every other node
+	Reply(to node.ID, reply RequestVoteReply) // answers the request that is being handled
+	IsMajority(votes map[node.ID]bool) bool   // reports whether votes has more than half of all nodes
+}
+
+// Raft is one node's part in an election.
+type Raft struct {
+	*replication.Replication
+
+	cluster       Cluster
+	electionTimer *Timer
+	candidacy     *candidacy // the latest, or nil
+}
+
+// candidacy is a term that has no leader yet, and the nodes that have voted for this one in it.
 type candidacy struct {
-	question VoteRequest
-	yes      map[node.ID]members.Voter
-	torn     []node.ID // those of them whose logs may have lost their ends
+	term  node.Term
+	votes map[node.ID]bool
 }
 
-// New makes the module.
-func New(r *replication.Replication, m Members, timeout, notBefore time.Duration) *Election {
-	e := &Election{Replica: r.Replica, Replication: r, Members: m, timeout: timeout, leaderSeen: r.Now}
-	e.resetElectionTimer()
-	return e
+// New returns a follower.
+func New(r *replication.Replication, cluster Cluster, electionTimer *Timer) *Raft {
+	return &Raft{Replication: r, cluster: cluster, electionTimer: electionTimer}
 }
 
-func (e *Election) resetElectionTimer() {
-	e.run = nil
-	e.since = e.Replica.Now
-	e.patience = e.timeout + time.Duration(e.Replica.Env.Rand()%uint64(e.timeout))
-}
-
-// NextCandidacy returns the term for which this node will be a candidate, and when.
-func (e *Election) NextCandidacy() (node.Term, time.Duration) {
-	at := max(e.since, e.Replication.Heard()) + e.patience
-	if e.Replica.Full(0) {
-		at += 2 * e.timeout
-	}
-	return max(e.Replica.Term, e.latest).Next(e.Replica.Self), at
-}
-
-// content reports whether this node wants no election.
-func (e *Election) content() bool {
-	return e.Replica.Leads || e.Replica.Now-max(e.leaderSeen, e.Replication.Heard()) < e.timeout
-}
-
-// Tick implements node.Module.
-func (e *Election) Tick() {
-	if e.Replica.Leads {
-		e.doubt()
-	} else if _, at := e.NextCandidacy(); e.Replica.Now >= at && !e.content() {
-		e.begin(VoteRequest{PreVote: true})
-	}
-	e.advanceHandover()
-}
-
-// doubt makes a leader step down if a quorum no longer follows it.
-func (e *Election) doubt() {
-	if followed := max(e.leaderSeen, e.Replication.FollowedAt()); e.Members.Alone() || e.Replica.Now-followed <= e.timeout {
+// Tick runs in every turn.
+func (r *Raft) Tick() {
+	r.electionTimer.Tick()
+	if !r.electionTimer.Expired() {
 		return
 	}
-	e.Replication.StepDown()
-	e.resetElectionTimer()
-	e.patience += e.timeout // its own link may be the bad one
+
+	r.electionTimer.Reset()
+	r.ObserveTerm(r.Term.Next(0))
+	r.VotedFor = r.Self
+	r.candidacy = &candidacy{term: r.Term, votes: map[node.ID]bool{}}
+	r.cluster.Broadcast(RequestVote{Term: r.Term.Number(), CandidateID: r.Self, LastLog: r.Log.Last()})
+	r.count(r.Self)
 }
 
-// begin begins a candidacy with a question to all voters.
-func (e *Election) begin(q VoteRequest) {
-	e.resetElectionTimer()
-	if e.retired || !e.Members.IsVoter(e.Replica.Self, e.Replica.Disk) {
-		return
-	}
-	q.Term, _ = e.NextCandidacy()
-	q.Disk = e.Replica.Disk
-	q.Last = e.Replica.Log.Last()
-	q.ClusterID = e.Replica.Log.ClusterID
-	if !q.PreVote {
-		e.Replication.ObserveTerm(q.Term)
-	}
-	e.run = &candidacy{question: q, yes: map[node.ID]members.Voter{}}
-	for _, v := range e.Members.Voters() {
-		if v.ID != e.Replica.Self {
-			e.Replication.Send(v.ID, q)
-		}
-	}
-	e.agree(members.Voter{ID: e.Replica.Self, Disk: e.Replica.Disk}, e.Replica.Torn)
-}
-
-// agree counts a yes. With a quorum, a pre-vote becomes a vote, and a vote a term.
-func (e *Election) agree(v members.Voter, isTorn bool) {
-	e.run.yes[v.ID] = v
-	if isTorn {
-		e.run.torn = append(e.run.torn, v.ID)
-	}
-	var all []members.Voter
-	for _, v := range e.run.yes {
-		all = append(all, v)
-	}
-	switch q := e.run.question; {
-	case !e.Members.Majority(all) || !torn.Conclusive(e.Members.Voters(), all, e.run.torn):
-	case q.PreVote:
-		e.begin(VoteRequest{})
-	default:
-		e.run = nil
-		e.leaderSeen = e.Replica.Now // nobody can have followed it yet
-		e.Replication.BecomeLeader(q.Term, nil)
-	}
-}
-
-// Handle implements node.Module.
-func (e *Election) Handle(input any) {
+// Handle takes a message from another node. ObserveTerm ignores a term that is not later.
+func (r *Raft) Handle(input any) {
 	m, _ := input.(node.Message)
-	switch in := m.Body.(type) {
-	case VoteRequest:
-		answer := Vote{VoteRequest: in, Disk: e.Replica.Disk, Known: e.Replica.Term, Torn: e.Replica.Torn, Yes: e.objection(in) == nil}
-		if answer.Yes && !in.PreVote {
-			e.Replication.ObserveTerm(in.Term)
-			e.resetElectionTimer()
+	switch body := m.Body.(type) {
+	case RequestVote:
+		r.ObserveTerm(node.NewTerm(body.Term, 0))
+		granted := r.deservesVote(body)
+		if granted {
+			r.VotedFor = body.CandidateID
+			r.electionTimer.Reset()
 		}
-		e.Replication.Send(m.From, answer)
-	case Vote:
-		e.latest = max(e.latest, in.Known)
-		if in.Yes && e.run != nil && e.run.question == in.VoteRequest && e.stillWants(in.VoteRequest) {
-			e.agree(members.Voter{ID: m.From, Disk: in.Disk}, in.Torn)
-		}
-	case TransferRequest:
-		if e.Replica.Leads && in.Term == e.Replica.Term {
-			_ = e.Transfer(m.From) // if that is impossible, the other node will notice
-		}
-	case TimeoutNow:
-		if !e.Replica.Leads && in.Term == e.Replica.Term && in.Term.Leader() == m.From && !e.Replica.Full(0) {
-			e.begin(VoteRequest{Transfer: in.Term})
+		r.cluster.Reply(m.From, RequestVoteReply{Term: r.Term.Number(), VoteGranted: granted})
+	case RequestVoteReply:
+		term := node.NewTerm(body.Term, 0)
+		r.ObserveTerm(term)
+		isCandidate := r.candidacy != nil && r.candidacy.term == r.Term
+		if isCandidate && term == r.Term && body.VoteGranted {
+			r.count(m.From)
 		}
 	}
 }
 
-// stillWants reports whether a yes to q is still useful.
-func (e *Election) stillWants(q VoteRequest) bool {
-	if q.PreVote {
-		return !e.content()
-	}
-	return q.Term == e.Replica.Term
+func (r *Raft) deservesVote(args RequestVote) bool {
+	isFree := r.VotedFor == 0 || r.VotedFor == args.CandidateID
+	return args.Term == r.Term.Number() && isFree && !args.LastLog.Before(r.Log.Last())
 }
 
-// objection returns the reason to refuse q, or nil if there is none.
-func (e *Election) objection(q VoteRequest) error {
-	switch {
-	case e.Replica.Log.ClusterID != "" && q.ClusterID != e.Replica.Log.ClusterID:
-		return errors.New("it belongs to another cluster")
-	case q.Term <= e.Replica.Term:
-		return errors.New("it has already entered that term, or a later one")
-	case q.Last.Before(e.Replica.Log.Last()):
-		return errors.New("it may lack an acknowledged entry")
-	case q.Transfer != 0 && q.Transfer >= e.Replica.Term:
-		return nil // the leader is handing over
-	case e.content():
-		return errors.New("there is no need for an election")
+func (r *Raft) count(voter node.ID) {
+	r.candidacy.votes[voter] = true
+	if r.cluster.IsMajority(r.candidacy.votes) {
+		r.BecomeLeader(node.NewTerm(r.Term.Number(), r.Self), nil)
 	}
-	return nil
-}
-
-// CandidateTerm returns the term for which this node is a candidate, or 0 if it is not one.
-func (e *Election) CandidateTerm() node.Term {
-	if e.run == nil {
-		return 0
-	}
-	return e.run.question.Term
-}
-
-// Promote is for an operator who wants this node to lead.
-func (e *Election) Promote() error {
-	switch {
-	case e.Replica.Leads:
-		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Term)
-	case !e.Members.IsVoter(e.Replica.Self, e.Replica.Disk):
-		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Replica.Self)
-	case !e.content():
-		e.begin(VoteRequest{PreVote: true})
-		return nil
-	case e.Replication.Leader() == 0:
-		return fmt.Errorf("%w: there may still be a leader", members.ErrTooEarly)
-	}
-	e.Replication.Send(e.Replication.Leader(), TransferRequest{e.Replica.Term})
-	return nil
 }

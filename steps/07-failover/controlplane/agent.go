@@ -26,7 +26,7 @@ type Agent struct {
 	spentTerm  node.Term     // the term found at start-up or last led; only a later term may be begun
 	notBefore  time.Duration // until then it helps no new leader: see package lease
 
-	handoverDeadline time.Duration // 0 if no handover is under way
+	handoverDeadline time.Duration // 0 if no handover is in progress
 	whenDone         []func()      // the callbacks of Retire
 	refusal          error         // see Refusal
 }
@@ -164,7 +164,7 @@ func (a *Agent) advanceHandover() {
 
 		anotherLeads := !a.Replica.Leads && a.Replication.Leader() != 0
 		if !anotherLeads && a.Replica.Now < a.handoverDeadline {
-			return // it is still under way
+			return // it is still in progress
 		}
 	}
 	a.handoverDeadline = 0

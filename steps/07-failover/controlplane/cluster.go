@@ -14,7 +14,7 @@ type cluster struct {
 	id   string
 	term node.Term // the node named in this term leads, or is about to
 
-	// replaceAt is when the plane will name a new leader. It is put off for as long as the leader is
+	// replaceAt is when the plane will name a new leader. It is deferred for as long as the leader is
 	// well, or no server could take over.
 	replaceAt time.Duration
 

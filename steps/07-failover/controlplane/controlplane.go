@@ -18,7 +18,7 @@
 // several planes and let them agree on which of them decides. But then the servers might as well
 // agree among themselves: see package election.
 //
-// Read answer and watchLeader here, then choose.go and agent.go. The other files can wait.
+// The plane's loop is answer and watchLeader, choose.go picks the successor, and agent.go runs on each server.
 package controlplane
 
 import (

@@ -2,7 +2,7 @@
 //
 // Every write waits for the leader's disk. So the followers tell the leader how fast their disks are,
 // and it hands over to a node that would do much better. That is an operator's policy, not a part of
-// Raft: an election is safe without it, and you can skip this package on a first reading.
+// Raft: an election is safe without it.
 package pace
 
 import (

@@ -21,7 +21,7 @@ const (
 	smallHeader = 512
 	// usualHead is enough bytes for the line and the header of most requests.
 	usualHead = 256
-	// lanes is how many messages are under way at a time: one can be filled while another is answered.
+	// lanes is how many messages are in flight at a time: one can be filled while another is answered.
 	lanes = 2
 	// messageTimeout is how long a message may occupy its lane.
 	messageTimeout = 10 * time.Second
@@ -31,7 +31,7 @@ const (
 var ErrClosed = errors.New("the pipeline is closed")
 
 // Pipeline is a transport that any number of clients in one process can share. It does on the wire
-// what group commit does on the disk: while a few messages are under way, requests wait, and the
+// what group commit does on the disk: while a few messages are in flight, requests wait, and the
 // next message takes all the waiting requests.
 //
 // It needs nodes of step 07 or 08. Make it with New, and give it to each client:
@@ -62,7 +62,7 @@ func New() *Pipeline {
 // Wrap returns p, in place of a client's own transport. It is meant for client.Config.
 func (p *Pipeline) Wrap(http.RoundTripper) http.RoundTripper { return p }
 
-// Close ends the pipeline's goroutines and connections. A request in a message that is under way
+// Close ends the pipeline's goroutines and connections. A request in a message that is in flight
 // fails, and may have happened.
 func (p *Pipeline) Close() {
 	p.close()

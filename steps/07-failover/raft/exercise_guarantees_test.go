@@ -48,7 +48,7 @@ func TestNobodyAsksWhileTheLeaderIsHeard(t *testing.T) {
 	trials(t, 3, func(w *trial) {
 		w.run(6 * timeout)
 		if len(w.asked) > 0 {
-			w.fail("%v asked for votes, although n1 leads and every heartbeat arrives.\nA follower resets its timer whenever Heard has moved on, and a leader does not ask.", w.asked[0].From)
+			w.fail("%v asked for votes, although n1 leads and every heartbeat arrives.\nA follower resets its timer whenever it hears from the leader, and a leader does not ask: call the timer's Tick.", w.asked[0].From)
 		}
 	})
 }
@@ -73,7 +73,7 @@ func TestAClusterThatRestartsElectsALeader(t *testing.T) {
 	trials(t, 3, func(w *trial) {
 		w.stop(1, 2, 3)
 		w.start(1, 2, 3)
-		w.serves(10, "A node that has never heard a leader needs a timer, too: start it in NewTimer.")
+		w.serves(10, "A node that has never heard a leader must time out, too.")
 	})
 }
 
