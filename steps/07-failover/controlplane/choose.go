@@ -40,8 +40,8 @@ func (p *Plane) choose(c *cluster) *server {
 	})
 }
 
-// mayLead reports whether s has the votes to lead. On a first reading, look only at elects. The other
-// two matter only while a voter is being removed (leaving.go), or if a disk has lost entries (fault_torn.go).
+// mayLead reports whether s has the votes to lead. It needs a quorum, as a voter or as a node that is
+// being removed, and that quorum must not rely on a torn log.
 func (p *Plane) mayLead(s *server, mayVote func(*server) bool) bool {
 	wins := p.elects(s, mayVote) || p.electsLeaving(s, mayVote)
 	return wins && p.conclusive(s, mayVote)

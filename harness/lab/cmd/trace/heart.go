@@ -92,7 +92,7 @@ func (h *heart) neighbours(root, name string) (names []string) {
 	return names
 }
 
-// isCalled reports whether name is the end of a function's full name, such as election.Election.role.
+// isCalled reports whether name is the end of a function's full name, such as raft.Raft.countVote.
 func isCalled(dir string, d *ast.FuncDecl, name string) bool {
 	full := "." + filepath.Base(dir) + "." + zoo.NameOf(d)
 	return strings.HasSuffix(strings.ToLower(full), "."+strings.ToLower(strings.TrimSuffix(name, "()")))
