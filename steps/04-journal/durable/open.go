@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/journal"
 	"zeyrho/steps/04-journal/machine"
@@ -64,7 +63,7 @@ func (e *Engine) replaySettings(entry journal.Entry) error {
 	if err != nil {
 		return fmt.Errorf("this is not a journal of step 04: open it with the step that wrote it, or choose another directory: %w", err)
 	}
-	e.machine = machine.New(s, kv.NewMap())
+	e.machine = newStateMachine(s)
 	return nil
 }
 
@@ -92,7 +91,7 @@ func (e *Engine) initSettings() error {
 	if err := e.journal.Append(machine.AppendSettings(nil, want)); err != nil {
 		return err
 	}
-	e.machine = machine.New(want, kv.NewMap())
+	e.machine = newStateMachine(want)
 	return e.journal.Sync()
 }
 

@@ -40,7 +40,7 @@ func (s *server) queued() (boxes []story.Box) {
 }
 
 func (s *server) keys() (boxes []story.Box) {
-	for _, it := range story.Peek[*machine.Machine](s.engine, "machine").Scan(kv.Range{}).Items {
+	for _, it := range story.Peek[*machine.Machine](s.engine, "machine.Machine").Scan(kv.Range{}).Items {
 		boxes = append(boxes, story.Box{Text: fmt.Sprintf("%s: %s", it.Key, it.Value), Hue: 3})
 	}
 	return boxes

@@ -8,6 +8,7 @@ import (
 
 	"zeyrho/harness/lab/cast"
 	"zeyrho/harness/lab/cast/slowdisk"
+	"zeyrho/harness/lab/story"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/durable"
@@ -123,7 +124,7 @@ func (s *server) dump() {
 func (s *server) pauseInMap() *cast.Pause {
 	pause := s.cast.NewPause()
 	pause.Arm()
-	m := *cast.Field[*machine.Machine](s.engine)
+	m := story.Peek[*machine.Machine](s.engine, "machine.Machine")
 	m.Map = slowMap{m.Map, pause}
 	return pause
 }

@@ -40,7 +40,7 @@ func pair(key string, value []byte) string {
 
 // machine reaches past the store's lock, which the store may be holding.
 func (w *world) machine() *machine.Machine {
-	return unexported.Value[*machine.Machine](w.store, "engine.machine")
+	return unexported.Value[*machine.Machine](w.store, "engine.machine.Machine")
 }
 
 // frames returns a box for each frame in the log.
