@@ -62,14 +62,14 @@ var lessons = map[string]map[string]string{
 		"votes-for-an-earlier-term": "accepts nothing from an earlier term",
 		"wants-later-and-longer":    "must vote for a shorter log",
 
-		"vote-not-persisted":        "on the disk before it is sent",
-		"restart-forgets-vote":      "on the disk before it is sent",
-		"second-vote-in-a-term":     "one vote per term",
-		"vote-ignores-log":          "at least as up to date",
-		"logs-compared-by-length":   "compare the last terms first",
-		"vote-counted-twice":        "Count each voter once",
-		"vote-does-not-fence":       "must fence",
-		"stale-vote-counted":        "a vote for another term",
+		"vote-not-persisted":      "on the disk before it is sent",
+		"restart-forgets-vote":    "on the disk before it is sent",
+		"second-vote-in-a-term":   "one vote per term",
+		"vote-ignores-log":        "at least as up to date",
+		"logs-compared-by-length": "compare the last terms first",
+		"vote-counted-twice":      "Count each voter once",
+		"vote-does-not-fence":     "must fence",
+		"stale-vote-counted":      "a vote for another term",
 	},
 }
 

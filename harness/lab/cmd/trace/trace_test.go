@@ -87,11 +87,11 @@ func TestATrace(t *testing.T) {
 
 	t.Run("shows the lines of a function with their values, at their true places", func(t *testing.T) {
 		s := begin(t)
-		out := typeInto(t, s, "booking", "", "deliver n1 n2", "why", "why appendentries", "why BecomeLeader", "why noteMatch", "why fly")
+		out := typeInto(t, s, "booking", "", "deliver n1 n2", "why", "why appendentries", "why BecomeLeader", "why noteLeader", "why fly")
 		assert.Contains(t, out, "n2 runs handleAppendEntries, ")
 		assert.Contains(t, out, "// r.Log.Has(1@1) → true")
 		assert.Contains(t, out, "BecomeLeader has not run in this move")
-		assert.Contains(t, out, "n2 runs noteMatch, ", "it is not of the heart")
+		assert.Contains(t, out, "n2 runs noteLeader, ", "it is not part of the core")
 		assert.Contains(t, out, `no function "fly"`)
 
 		m := regexp.MustCompile(`n2 runs appendEntries, (\S+):\d+\n +(\d+)  (if .* \{)`).FindStringSubmatch(out)
