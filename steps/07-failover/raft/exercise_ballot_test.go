@@ -120,6 +120,19 @@ func TestTheVotersRules(t *testing.T) {
 		}
 	})
 
+	t.Run("candidate", func(t *testing.T) {
+		v := newVoter(t)
+		n3 := v.Members[2]
+		v.Now += 2 * timeout
+		v.Turn(n3) // it becomes a candidate in term 2
+		v.cast[ballot{3, 2}] = 3
+		v.refuses("it is a candidate in that term, and has voted for itself")
+		v.arrive(node.Message{From: 1, To: 3, Body: election.RequestVoteReply{Request: v.request(2, 3, 3), Term: 2, VoteGranted: true}})
+		if !n3.Leads {
+			t.Fatal("n3 gave up its candidacy when n2 asked in the same term. Enter only a term that is later.")
+		}
+	})
+
 	t.Run("timer", func(t *testing.T) {
 		v := newVoter(t)
 		if !v.resetsTimer() {

@@ -27,7 +27,7 @@ func TestANodeThatHearsNoLeaderAsksForVotes(t *testing.T) {
 			w.run(4 * timeout)
 			for _, id := range n2.Others() {
 				if !slices.ContainsFunc(w.asked, func(m node.Message) bool { return m.To == id }) {
-					w.fail("n2 has heard no leader for four timeouts and %s: %v got no RequestVote.\nWhenever its timer runs out, a node asks every other voter.", what, id)
+					w.fail("n2 has heard no leader for four timeouts and %s: %v got no RequestVote.\nWhenever its timer runs out, a node asks every other voter. ObserveTerm drops the messages that wait, so call it before Broadcast.", what, id)
 				}
 			}
 		}
@@ -57,7 +57,7 @@ func TestTheSurvivorsElectALeaderInTime(t *testing.T) {
 	for _, dead := range [][]node.ID{{1}, {1, 4}} {
 		trials(t, 2*len(dead)+1, func(w *trial) {
 			w.stop(dead...)
-			w.serves(10, "A voter replies with its current term, and a quorum is enough: the dead never answer.\nObserveTerm drops the messages that wait, so call it before Broadcast.")
+			w.serves(10, "A voter replies with its current term, and a quorum is enough: the dead never answer.")
 			w.run(2 * timeout)
 			leader := w.serves(10, "There was a leader, but it did not last.")
 			term := leader.Term
@@ -131,7 +131,7 @@ func TestANodeHasOneVotePerTerm(t *testing.T) {
 	for _, wrapped := range []bool{false, true} {
 		w := voted(t, wrapped)
 		w.ask(3, w.request(100, 1, 3))
-		w.ask(3, w.request(99, 1, 3))
+		w.ask(3, w.request(99, 2, 3))
 	}
 }
 

@@ -42,14 +42,15 @@ func (w *Cluster) timeout(_ script.Line, m *script.Member) error {
 	}
 
 	const longest = 5 * time.Second
-	began, had := w.Now, w.requests
+	began, had, term := w.Now, w.requests, m.Term
+	hasActed := func() bool { return w.requests != had || m.Node != nil && m.Leads && m.Term != term } // it may win without asking
 	w.WithoutHeartbeats(func() {
-		for w.requests == had && w.Now-began < longest && m.Node != nil {
+		for !hasActed() && w.Now-began < longest && m.Node != nil {
 			w.Now += tick
 			w.Turn(m)
 		}
 	})
-	if w.requests == had {
+	if !hasActed() {
 		return fmt.Errorf("%v have passed, and %v has asked for no vote", longest, m.ID)
 	}
 	return nil
