@@ -25,8 +25,8 @@ func post(c *rig.Cluster, cluster string, from, to int, flipped byte) (refusal s
 		Cluster  string
 		Self, To int
 		URL      string
-		Messages []string
-	}{transport.Stamp + cluster, from, to, c.ClientProxies[from-1].URL(), []string{"no more"}})
+		Messages [][2]string // each has a body and a header
+	}{transport.Stamp + cluster, from, to, c.ClientProxies[from-1].URL(), [][2]string{{"no", "more"}}})
 	sum := crc32.ChecksumIEEE(text)
 	text[len(text)-1] ^= flipped
 	if err == nil {

@@ -153,7 +153,7 @@ Carol hears "Alice"
 func TestWhySaysWhereANegatedConditionLeads(t *testing.T) {
 	s := newSession(t, "04")
 	out := typeInto(t, &s, "torn-write", "", "", "", "why torn", "", "why torn", "", "why torn")
-	assert.Regexp(t, `case !ok:\s+// ok is true, so the branch is skipped`, out)
+	assert.Regexp(t, `case !lastSegment:.*\s+// lastSegment is true, so the branch is skipped`, out)
 }
 
 func TestAStoryIsFoundByWhateverNamesIt(t *testing.T) {

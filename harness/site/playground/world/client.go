@@ -31,7 +31,7 @@ type request struct {
 	expects *request      // if this is a read, the last write to its key acknowledged before it
 
 	// With two groups:
-	id   string      // the transaction's name
+	id   string          // the transaction's name
 	dies twophase.Action // the part after which the client dies
 	dead bool
 }

@@ -222,7 +222,9 @@ func (w *World) prepared(group int) []string {
 }
 
 // wanted describes what a part asks of a group.
-func wanted(p twophase.Request) string { return strings.TrimSpace(string(p.Do) + " " + writes(p.Share())) }
+func wanted(p twophase.Request) string {
+	return strings.TrimSpace(string(p.Do) + " " + writes(p.Share()))
+}
 
 // fill gives alice and zoe 100 each.
 func (w *World) fill() {
