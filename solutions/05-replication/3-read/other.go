@@ -11,15 +11,15 @@ func (r *Replication) mayRead(q Read) error {
 		if !r.Leads {
 			return NotLeader(r.Leader())
 		}
-		ready = r.current() && r.ledAt(q.Arrived)
+		ready = r.appliedAllKnown() && r.ledAt(q.Arrived)
 	case Stale:
-		ready = r.reading.caughtUp && r.LastApplied == r.CommitIndex
+		ready = r.reading.replayed && r.LastApplied == r.CommitIndex
 	case Session:
 		has := r.Log.Has(q.Seen)
-		if last := r.Log.Last(); r.current() && !has && last.Term > q.Seen.Term {
+		if last := r.Log.Last(); r.appliedAllKnown() && !has && last.Term > q.Seen.Term {
 			return fmt.Errorf("%w: %v was seen, and the log ends at %v", ErrVanished, q.Seen, last)
 		}
-		ready = r.current() && has && r.LastApplied >= q.Seen.Index
+		ready = r.appliedAllKnown() && has && r.LastApplied >= q.Seen.Index
 	}
 	if !ready {
 		return ErrNotYet

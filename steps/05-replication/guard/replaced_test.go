@@ -113,3 +113,13 @@ func TestAnAnswerFromTheFutureDoesNotHideANewDisk(t *testing.T) {
 	w.Settle()
 	require.Equal(t, n1.Log.Last(), n2.Log.Last())
 }
+
+func TestAFollowerThatIsAddedAgainHasNoKnownDisk(t *testing.T) {
+	w := started(t, 3, 2)
+	n1 := w.Members[0]
+	require.NotZero(t, n1.Guard.Peer(3).Disk)
+
+	w.Turn(n1, func() { n1.Replication.SetFollowers([]node.ID{2}) })
+	w.Turn(n1, func() { n1.Replication.SetFollowers([]node.ID{2, 3}) })
+	require.Zero(t, n1.Guard.Peer(3))
+}

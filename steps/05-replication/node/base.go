@@ -67,3 +67,11 @@ func (r *Replica) Install(b Base, m *machine.Machine) {
 	r.CommitIndex = b.Index
 	r.forgetSnapshot = false
 }
+
+// removeObsoleteSnapshot removes the snapshot from the disk, if Rewind has discarded entries that it covers.
+func (r *Replica) removeObsoleteSnapshot() {
+	if r.failed == nil && r.forgetSnapshot {
+		r.failed = r.config.Snapshot.Forget()
+		r.forgetSnapshot = false
+	}
+}

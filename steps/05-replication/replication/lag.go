@@ -1,0 +1,30 @@
+package replication
+
+// Every answer to a read says how far the node lags: by how many entries, and by how much time.
+
+// noteAge moves ageSince forward if the state machine holds all that the leader had committed: to the
+// time when a follower last heard its leader, or a leader was last followed.
+func (r *Replication) noteAge() {
+	if r.reading.ageSince == 0 {
+		r.reading.ageSince = r.Now // the node has only now started
+	}
+
+	if !r.appliedAllKnown() || r.LastApplied < r.following.leaderCommit {
+		return
+	}
+	if r.Leads {
+		r.reading.ageSince = r.FollowedAt()
+	} else {
+		r.reading.ageSince = r.heard
+	}
+}
+
+// ReadResult describes the state that this node would answer a read from now.
+func (r *Replication) ReadResult(err error) ReadResult {
+	return ReadResult{
+		At:     r.Log.At(r.LastApplied),
+		Behind: max(r.following.leaderLast, r.LastApplied) - r.LastApplied,
+		Age:    max(0, r.Env.Now()-r.reading.ageSince),
+		Err:    err,
+	}
+}
