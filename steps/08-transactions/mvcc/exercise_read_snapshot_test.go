@@ -99,8 +99,8 @@ func TestReadSnapshotsAreDroppedWhenMuchWasWritten(t *testing.T) {
 				write(l)
 				l.KeepSnapshot()
 			}
-			require.Greater(t, n, 30, "the first read snapshot is gone after only %d writes; leave dropping it to charge", n)
-			require.LessOrEqual(t, n, 8193, "the first read snapshot is never dropped; charge expects the oldest first in m.snapshots")
+			require.Greater(t, n, 30, "the first read snapshot is gone after only %d writes; leave dropping it to countBytesAndEvict", n)
+			require.LessOrEqual(t, n, 8193, "the first read snapshot is never dropped; countBytesAndEvict expects the oldest first in m.snapshots")
 
 			latest := l.KeepSnapshot()
 			write(l)

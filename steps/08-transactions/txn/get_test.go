@@ -19,7 +19,7 @@ func TestChangingAValueThatWasReadChangesNoWrite(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "100", string(it.Value))
 	it.Value[0] = '9'
-	require.Equal(t, "100", string(x.Conditions().Put["alice"]), "Get must return a copy")
+	require.Equal(t, "100", string(x.CommitRequest().Put["alice"]), "Get must return a copy")
 }
 
 // overloaded is a store that refuses every get.
@@ -33,5 +33,5 @@ func TestAFailedReadIsNotTakenForAnAbsentKey(t *testing.T) {
 	x := txn.Begin(overloaded{&past{memory: newMemory()}}, txn.Serializable)
 	_, err := x.Get(t.Context(), "alice")
 	require.ErrorIs(t, err, kv.ErrOverloaded)
-	require.Empty(t, x.Conditions().If, "the transaction has seen nothing")
+	require.Empty(t, x.CommitRequest().If, "the transaction has seen nothing")
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/08-transactions/mvcc"
 )
 
 // Run runs f in a transaction and commits it. After a conflict, or if the read snapshot is gone, it
@@ -38,32 +37,10 @@ func Run(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.V
 func runOnce(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.Version, error) {
 	tx := Begin(s, l)
 	if err := f(tx); err != nil {
-		return 0, tx.confirm(ctx, err)
+		if errors.Is(tx.ended, ErrGone) { // retry even if f has hidden that error behind its own
+			return 0, tx.ended
+		}
+		return 0, tx.validateReadsAcrossGroups(ctx, err)
 	}
 	return tx.Commit(ctx)
-}
-
-// confirm returns refusal, the error of a transaction's function, if the function's reads were
-// consistent. Reads from one snapshot always are.
-//
-// In a sharded store, the function may read alice in one group after she has paid zoe, having read zoe in the
-// other before the money arrived. Its "too little money" then comes from half a transfer. So confirm
-// commits the reads alone, and a conflict makes Run retry.
-func (tx *Tx) confirm(ctx context.Context, refusal error) error {
-	if errors.Is(tx.ended, ErrGone) {
-		return tx.ended
-	}
-	onlyPassedOn := isConflict(refusal) || errors.Is(refusal, tx.readErr) || errors.Is(refusal, ctx.Err())
-	if onlyPassedOn || tx.readsShareATimestamp() {
-		return refusal
-	}
-
-	_, err := tx.snapshot.Commit(ctx, mvcc.Txn{If: tx.readSet, Ranges: tx.ranges})
-	if err == nil {
-		return refusal
-	}
-	if errors.Is(err, kv.ErrUnknown) {
-		err = errors.New("no answer came") // a check writes nothing, so no outcome is in doubt
-	}
-	return fmt.Errorf("nothing has happened; the transaction ended with %q, but its reads could not be confirmed: %w", refusal.Error(), err)
 }

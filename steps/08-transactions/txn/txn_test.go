@@ -179,7 +179,7 @@ func TestAnomalies(t *testing.T) {
 			a.put("on/a", "")
 			b.scan(kv.Range{Prefix: "on/"})
 			b.put("off", "")
-		}, false, false}, // refused even at the snapshot level, because b creates a key: see Conditions
+		}, false, false}, // refused even at the snapshot level, because b creates a key: see writesAbsentKey
 		{"one reads what the other writes and writes nothing", func(a, b user) {
 			a.put("x", "a")
 			b.get("x")

@@ -19,5 +19,5 @@ func TestAnUnknownOperationIsNotTakenForADelete(t *testing.T) {
 	_, err := x.Do(t.Context(), kv.Command{Op: 200, Key: "seats"})
 	require.ErrorIs(t, err, kv.ErrInvalid)
 	require.ErrorContains(t, err, "a transaction can only", "it must refuse by itself, whatever Command.Check allows")
-	require.Empty(t, x.Conditions().Delete)
+	require.Empty(t, x.CommitRequest().Delete)
 }

@@ -31,7 +31,7 @@ func (c *coordinator) sessionWrites() bool {
 	if !isIntact {
 		return c.insideBegin() // the line that failed may have been a write
 	}
-	t := tx.Conditions()
+	t := tx.CommitRequest()
 	return len(t.Put) > 0 || len(t.Delete) > 0
 }
 

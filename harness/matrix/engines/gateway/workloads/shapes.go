@@ -181,7 +181,7 @@ func (w watched) Get(ctx context.Context, key string) (kv.Item, error) {
 // checkConditions checks that a commit of tx depends on each key that it has read. At
 // the level Snapshot, that need hold only for the keys that it writes.
 func (w watched) checkConditions(tx *txn.Tx, level txn.Level) {
-	t := tx.Conditions()
+	t := tx.CommitRequest()
 	for _, key := range slices.Sorted(maps.Keys(w.read)) {
 		_, puts := t.Put[key]
 		version, checked := t.If[key]
