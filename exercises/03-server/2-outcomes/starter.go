@@ -16,7 +16,7 @@ func (w *write) try(ctx context.Context) error {
 	if err != nil {
 		return again{err: err}
 	}
-	if done, err := w.read(a); done {
+	if done, err := w.decodeResult(a); done {
 		return err
 	}
 	return a.refusal()

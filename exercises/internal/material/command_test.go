@@ -38,7 +38,7 @@ var (
 			{"delete",`},
 	}
 	onTheWire = []edit{
-		{"steps/03-server/client/write.go", "case kv.OpDelete:", `case kv.OpIncrement:
+		{"steps/03-server/client/encoding.go", "case kv.OpDelete:", `case kv.OpIncrement:
 			return "INCREMENT", nil
 		case kv.OpDelete:`},
 		{"steps/03-server/server/handler.go", "case http.MethodDelete:", `case "INCREMENT":

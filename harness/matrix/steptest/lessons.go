@@ -114,7 +114,7 @@ var lessons = map[string][]lesson{
 			scenario: "late-joiner", without: place{"late-joiner", "05"},
 			before:   "It was sent every entry that had ever been written.",
 			now:      "It is sent a snapshot, and then only the entries after it.",
-			function: "catchup.Catchup.sendSnapshot",
+			function: "catchup.Catchup.sendChunk",
 			bug:      "06w3",
 		},
 		{

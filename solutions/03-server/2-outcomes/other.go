@@ -13,21 +13,21 @@ func (w *write) try(ctx context.Context) error {
 	if err := w.identify(ctx); err != nil {
 		return err
 	}
-	before := w.maybe
-	w.maybe = true // until we know better
+	before := w.mayHaveApplied
+	w.mayHaveApplied = true // until we know better
 	a, err := w.client.try(ctx, w.request())
 	if err != nil {
-		w.maybe = before || a.sends > 0
+		w.mayHaveApplied = before || a.sends > 0
 		return again{err: err}
 	}
-	if done, err := w.read(a); done {
+	if done, err := w.decodeResult(a); done {
 		return err
 	}
 	forgotten := a.problem.Code == server.CodeForgotten
 	if a.sends < 2 && (forgotten || !mayHaveHappened(a.problem.Code)) {
-		w.maybe = before // this try sent one copy, which was refused
+		w.mayHaveApplied = before // this try sent one copy, which was refused
 	}
-	if w.maybe || !forgotten {
+	if w.mayHaveApplied || !forgotten {
 		return a.refusal()
 	}
 	w.client.session, w.number = "", 0

@@ -4,11 +4,9 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
-	"math/rand/v2"
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
@@ -144,78 +142,4 @@ func (a answer) retryAfter() time.Duration {
 		return 0
 	}
 	return time.Duration(min(n, 3600)) * time.Second
-}
-
-// again is the error of a try that is worth repeating.
-type again struct {
-	err   error
-	after time.Duration // how long the server asks us to wait
-	now   bool          // retry without a pause
-}
-
-func (a again) Error() string { return a.err.Error() }
-func (a again) Unwrap() error { return a.err }
-
-// longestWish is the longest pause that a server may ask for.
-const longestWish = 2 * time.Second
-
-// retry calls try until it returns nil or an error that is not an again, or until the
-// attempts or the time run out. The pauses between tries grow. They are also random, so
-// that clients that hit the same trouble do not all come back at the same instant.
-func (c *Client) retry(ctx context.Context, try func(context.Context) error) error {
-	ctx, cancel := withDeadline(ctx, allTries, c.config.Timeout)
-	defer cancel()
-	pause := c.config.Backoff
-	for n := 1; ; n++ {
-		err := c.once(ctx, try)
-		a, ok := err.(again)
-		switch {
-		case !ok:
-			return err
-		case n == c.config.Attempts || ctx.Err() != nil:
-			return c.givenUp(ctx, a.err, n)
-		case a.now:
-			continue
-		}
-		wait := max(rand.N(pause)+1, min(a.after, longestWish))
-		pause = min(2*pause, c.config.MaxBackoff)
-		if !sleep(ctx, wait) {
-			return c.givenUp(ctx, a.err, n)
-		}
-	}
-}
-
-// givenUp returns the error for a request whose last try has failed. It adds no advice if
-// the caller cancelled the request.
-func (c *Client) givenUp(ctx context.Context, err error, tries int) error {
-	err = fmt.Errorf("%w (tries: %d)", err, tries)
-	if errors.Is(ctx.Err(), context.Canceled) {
-		return err
-	}
-	if advice := c.config.Advice(); advice != "" {
-		err = fmt.Errorf("%w; %s", err, advice)
-	}
-	return err
-}
-
-func (c *Client) once(all context.Context, try func(context.Context) error) error {
-	ctx, cancel := withDeadline(all, oneTry, c.config.TryTimeout)
-	defer cancel()
-	err := try(ctx)
-	if ctx.Err() != nil && all.Err() == nil {
-		c.Close() // if one connection has died without a word, others may have too
-	}
-	return err
-}
-
-// sleep waits for d. It returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

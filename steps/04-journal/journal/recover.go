@@ -1,7 +1,6 @@
 package journal
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -186,87 +185,6 @@ func (j *Journal) truncateTail(size int64) error {
 		return err
 	}
 	return j.tail.Truncate(size)
-}
-
-// syncProof is a frame's header which records that an earlier frame had been synced.
-type syncProof struct {
-	found  bool
-	offset int64  // where the header begins
-	synced uint64 // the last entry that it records as synced
-}
-
-// explain adds the proof, if one was found, to the error about the earlier frame.
-func (p syncProof) explain(bad error) error {
-	if !p.found {
-		return bad
-	}
-	return fmt.Errorf("%w; but the frame at offset %d was written when entry %d had been synced", bad, p.offset, p.synced)
-}
-
-// searchBytes is how much of a segment findProof reads at a time.
-const searchBytes = 1 << 20
-
-// findProof searches past a bad frame for a later header which records that the bad frame
-// was synced. It tries every offset, because the bad frame's length may itself be corrupt.
-func findProof(f disk.File, sc *scanner) (syncProof, error) {
-	b := make([]byte, min(searchBytes+frameHeader, sc.size-sc.offset))
-	for from := sc.offset; from+frameHeader <= sc.size; from += searchBytes {
-		b = b[:min(int64(len(b)), sc.size-from)]
-		if _, err := f.ReadAt(b, from); err != nil && !errors.Is(err, io.EOF) {
-			return syncProof{}, err
-		}
-		for i := 0; i+frameHeader <= len(b); i++ {
-			n := bytes.Index(b[i:len(b)-frameHeader+len(frameMagic)], []byte(frameMagic))
-			if n < 0 {
-				break
-			}
-			i += n
-			h, err := readHeader(b[i:i+frameHeader], sc.seed)
-			if err == nil && h.synced >= sc.next {
-				return syncProof{found: true, offset: from + int64(i), synced: h.synced}, nil
-			}
-		}
-	}
-	return syncProof{}, nil
-}
-
-// syncRecovered makes everything that Open found durable: the end of the last segment, any
-// truncation, and all file names. It also removes unfinished files.
-//
-// The previous process may have ended because a sync failed. Its last entries can then be
-// read, but a sync alone would not write them; see disk.Rewriter. So syncRecovered rewrites the
-// end of the journal. It starts at the nearest mark before the first entry whose sync no
-// later frame proves.
-func (j *Journal) syncRecovered(leftovers []string) error {
-	if f, ok := j.tail.(disk.Rewriter); ok && j.synced < j.Last() {
-		from := j.marks.near(j.last(), j.synced+1)
-		if err := errors.Join(f.Rewrite(from.at), j.verify(from)); err != nil {
-			return err
-		}
-	}
-	if err := j.tail.Sync(); err != nil {
-		return err
-	}
-	j.synced = j.Last()
-	for _, name := range leftovers {
-		if err := discard(j.disk, name); err != nil { // creating the first segment may have used it up
-			return err
-		}
-	}
-	return j.disk.SyncDir()
-}
-
-// verify rereads the last segment, beginning at a mark. Bytes that were readable a moment
-// ago may have existed only in the page cache, and may be gone now.
-func (j *Journal) verify(from mark) error {
-	sc, err := newScanner(j.last(), j.tail, from)
-	for err == nil {
-		err = sc.frame(func(Entry) error { return nil })
-	}
-	if err == io.EOF && sc.next == j.next {
-		return nil
-	}
-	return fmt.Errorf("%s changed while it was being read; start again to see what is on the disk: %w", j.last().name(), err)
 }
 
 // damaged returns the error for damage at an offset of a segment.

@@ -16,7 +16,7 @@ type Status struct {
 // startSave calls save, and records that a snapshot is being written.
 func (c *Catchup) startSave() {
 	c.writing = true
-	c.since = c.Replica.Bytes
+	c.bytesAtLastSnapshot = c.Replica.Bytes
 	c.began = c.Replica.Env.Now()
 	c.save()
 	c.Status.Paused = c.Replica.Env.Now() - c.began

@@ -1,0 +1,43 @@
+package durable
+
+import (
+	"context"
+	"time"
+)
+
+// With StoreConfig.SyncEvery, a commit doesn't sync. The first commit after a sync starts a timer,
+// and the store syncs when it fires. By default there is no timer, because every commit syncs.
+
+// waitForRequests waits until the queue has requests, and meanwhile runs any lazy sync that is due.
+// It returns false if ctx ends first.
+func (s *Store) waitForRequests(ctx context.Context) bool {
+	for {
+		select {
+		case <-s.syncDue: // checked first, because the select below chooses at random
+			s.lazySync()
+		default:
+		}
+		select {
+		case <-s.syncDue:
+			s.lazySync()
+		case <-s.queue.Ready():
+			return true
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// scheduleLazySync starts the timer, unless it is running. If every commit restarted it, a busy store
+// would never sync.
+func (s *Store) scheduleLazySync() {
+	if s.syncDue == nil && s.config.SyncEvery > 0 {
+		s.syncDue = time.After(s.config.SyncEvery)
+	}
+}
+
+// lazySync syncs the commits since the last sync.
+func (s *Store) lazySync() {
+	s.syncDue = nil
+	s.stopIfFailed(s.engine.Sync())
+}

@@ -1,0 +1,95 @@
+package journal
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+
+	"zeyrho/steps/04-journal/disk"
+)
+
+// A frame that the disk has corrupted looks like a torn write, but it may hold acknowledged entries.
+// What tells the two apart is a proof: a later frame which records that the bad frame was synced.
+// Open searches for one, and Close writes one if it is missing.
+
+// syncProof is a frame's header which records that an earlier frame had been synced.
+type syncProof struct {
+	found  bool
+	offset int64  // where the header begins
+	synced uint64 // the last entry that it records as synced
+}
+
+// explain adds the proof, if one was found, to the error about the earlier frame.
+func (p syncProof) explain(bad error) error {
+	if !p.found {
+		return bad
+	}
+	return fmt.Errorf("%w; but the frame at offset %d was written when entry %d had been synced", bad, p.offset, p.synced)
+}
+
+// searchBytes is how much of a segment findProof reads at a time.
+const searchBytes = 1 << 20
+
+// findProof searches past a bad frame for a later header which records that the bad frame
+// was synced. It tries every offset, because the bad frame's length may itself be corrupt.
+func findProof(f disk.File, sc *scanner) (syncProof, error) {
+	b := make([]byte, min(searchBytes+frameHeader, sc.size-sc.offset))
+	for from := sc.offset; from+frameHeader <= sc.size; from += searchBytes {
+		b = b[:min(int64(len(b)), sc.size-from)]
+		if _, err := f.ReadAt(b, from); err != nil && !errors.Is(err, io.EOF) {
+			return syncProof{}, err
+		}
+		for i := 0; i+frameHeader <= len(b); i++ {
+			n := bytes.Index(b[i:len(b)-frameHeader+len(frameMagic)], []byte(frameMagic))
+			if n < 0 {
+				break
+			}
+			i += n
+			h, err := readHeader(b[i:i+frameHeader], sc.seed)
+			if err == nil && h.synced >= sc.next {
+				return syncProof{found: true, offset: from + int64(i), synced: h.synced}, nil
+			}
+		}
+	}
+	return syncProof{}, nil
+}
+
+// proveSyncIfNeeded calls proveSync if every entry is synced, but the last frame doesn't prove that
+// for the frames ahead of it.
+func (j *Journal) proveSyncIfNeeded() {
+	if j.failed == nil && j.synced == j.Last() && j.lacksProof() {
+		j.proveSync()
+	}
+}
+
+// lacksProof reports whether the last frame was written before the frames ahead of it had been synced.
+func (j *Journal) lacksProof() bool {
+	sc, err := newScanner(j.last(), j.tail, j.marks.near(j.last(), j.Last()))
+	lacks := false
+	for err == nil {
+		first := sc.next
+		if err = sc.frame(func(Entry) error { return nil }); err == nil {
+			lacks = sc.synced+1 < first
+		}
+	}
+	return lacks && err == io.EOF
+}
+
+// proveSync appends a frame without entries, which says that all earlier frames were synced. Say
+// 300 frames were written and then synced once. If one of them is corrupted, no later frame proves its
+// sync, so Open would mistake it for a torn write and truncate the journal there.
+//
+// If the frame cannot be written, only the proof is missing.
+func (j *Journal) proveSync() {
+	if j.checkTailSize() != nil {
+		return
+	}
+	err := j.tail.Append(appendFrame(nil, j.last().seed(), j.next, j.synced, nil))
+	if err == nil {
+		err = j.tail.Sync()
+	}
+	if err != nil {
+		_ = j.undo(err) // if that fails too, Open truncates what is left of the frame
+	}
+}

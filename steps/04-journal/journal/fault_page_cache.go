@@ -1,0 +1,52 @@
+package journal
+
+import (
+	"errors"
+	"fmt"
+	"io"
+
+	"zeyrho/steps/04-journal/disk"
+)
+
+// An entry that Open can read may exist only in the page cache: the previous process was killed
+// before its sync, or that sync failed. A power failure would still lose the entry, so Open makes it
+// durable before anybody relies on it.
+
+// syncRecovered makes everything that Open found durable: the end of the last segment, any
+// truncation, and all file names. It also removes unfinished files.
+//
+// The previous process may have ended because a sync failed. Its last entries can then be
+// read, but a sync alone would not write them; see disk.Rewriter. So syncRecovered rewrites the
+// end of the journal. It starts at the nearest mark before the first entry whose sync no
+// later frame proves.
+func (j *Journal) syncRecovered(leftovers []string) error {
+	if f, ok := j.tail.(disk.Rewriter); ok && j.synced < j.Last() {
+		from := j.marks.near(j.last(), j.synced+1)
+		if err := errors.Join(f.Rewrite(from.at), j.verify(from)); err != nil {
+			return err
+		}
+	}
+	if err := j.tail.Sync(); err != nil {
+		return err
+	}
+	j.synced = j.Last()
+	for _, name := range leftovers {
+		if err := discard(j.disk, name); err != nil { // creating the first segment may have used it up
+			return err
+		}
+	}
+	return j.disk.SyncDir()
+}
+
+// verify rereads the last segment, beginning at a mark. Bytes that were readable a moment
+// ago may have existed only in the page cache, and may be gone now.
+func (j *Journal) verify(from mark) error {
+	sc, err := newScanner(j.last(), j.tail, from)
+	for err == nil {
+		err = sc.frame(func(Entry) error { return nil })
+	}
+	if err == io.EOF && sc.next == j.next {
+		return nil
+	}
+	return fmt.Errorf("%s changed while it was being read; start again to see what is on the disk: %w", j.last().name(), err)
+}
