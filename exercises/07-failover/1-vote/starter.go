@@ -2,9 +2,9 @@
 
 package raft
 
-// handleRequestVote answers a candidate's request for this node's vote.
+// HandleRequestVote answers a candidate's request for this node's vote.
 //
 // EXERCISE 7.1: this version says yes to every candidate, and remembers nothing.
-func (r *Raft) handleRequestVote(args RequestVote) RequestVoteReply {
+func (r *Raft) HandleRequestVote(args RequestVote) RequestVoteReply {
 	return RequestVoteReply{Term: args.Term, VoteGranted: true}
 }

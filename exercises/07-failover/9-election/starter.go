@@ -25,9 +25,8 @@ type RequestVoteReply struct {
 
 // Cluster is a node's view of the other nodes. Its messages may be lost, delayed or duplicated.
 type Cluster interface {
-	Broadcast(args RequestVote)               // sends args to every other node
-	Reply(to node.ID, reply RequestVoteReply) // answers the request that is being handled
-	IsMajority(votes map[node.ID]bool) bool   // reports whether votes has more than half of all nodes
+	Broadcast(args RequestVote)             // sends args to every other node
+	IsMajority(votes map[node.ID]bool) bool // reports whether votes has more than half of all nodes
 }
 
 // Raft is one node's part in an election. Add whatever else it has to remember.
@@ -50,11 +49,15 @@ func (r *Raft) Tick() {
 	r.electionTimer.Reset() // this node waits for ever
 }
 
-// Handle takes a message from another node.
-func (r *Raft) Handle(input any) {
-	m, _ := input.(node.Message)
-	switch m.Body.(type) { // to get at the message, write: switch body := m.Body.(type)
-	case RequestVote: // m.From asks for a vote
-	case RequestVoteReply: // m.From answers
-	}
+// HandleRequestVote answers a candidate.
+func (r *Raft) HandleRequestVote(args RequestVote) RequestVoteReply {
+	return RequestVoteReply{Term: r.Term.Number(), VoteGranted: false}
+}
+
+// HandleRequestVoteReply takes a voter's answer.
+func (r *Raft) HandleRequestVoteReply(from node.ID, reply RequestVoteReply) {}
+
+// IsUpToDate reports whether a log that ends at last is at least as up to date as this node's.
+func (r *Raft) IsUpToDate(last node.Position) bool {
+	return true
 }

@@ -23,7 +23,7 @@ const (
 	SameFunction          // it has changed itself
 )
 
-// To returns how close a function is, which is named as in package zoo: raft.Raft.handleRequestVote.
+// To returns how close a function is, which is named as in package zoo: raft.Raft.HandleRequestVote.
 func (c Change) To(function string) Nearness {
 	nearest := Far
 	if slices.ContainsFunc(c.Packages(), func(dir string) bool { return nameIn(dir, function) != "" }) {

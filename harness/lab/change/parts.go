@@ -20,7 +20,7 @@ import (
 
 // declaration is a function, type, variable or constant at the top level of a file.
 type declaration struct {
-	file, name string // a method's name begins with its type: Raft.handleRequestVote
+	file, name string // a method's name begins with its type: Raft.HandleRequestVote
 	lines      []line
 }
 

@@ -137,7 +137,7 @@ var lessons = map[string][]lesson{
 			scenario: "wrong-promotion", without: place{"wrong-promotion", "06"},
 			before:   "A majority had each write, but the promoted node lacked some.",
 			now:      "Nobody votes for a log that is less up to date than their own.",
-			function: "raft.Raft.handleRequestVote",
+			function: "raft.Raft.IsUpToDate",
 			bug:      "07x1",
 		},
 		{

@@ -2,7 +2,7 @@
 
 package raft
 
-func (r *Raft) handleRequestVote(args RequestVote) RequestVoteReply {
+func (r *Raft) HandleRequestVote(args RequestVote) RequestVoteReply {
 	if args.Term > r.currentTerm() {
 		r.enterTerm(args.Term)
 	}

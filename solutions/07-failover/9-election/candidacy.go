@@ -26,9 +26,8 @@ type RequestVoteReply struct {
 
 // Cluster is a node's view of the other nodes. Its messages may be lost, delayed or duplicated.
 type Cluster interface {
-	Broadcast(args RequestVote)               // sends args to every other node
-	Reply(to node.ID, reply RequestVoteReply) // answers the request that is being handled
-	IsMajority(votes map[node.ID]bool) bool   // reports whether votes has more than half of all nodes
+	Broadcast(args RequestVote)             // sends args to every other node
+	IsMajority(votes map[node.ID]bool) bool // reports whether votes has more than half of all nodes
 }
 
 // Raft is one node's part in an election.
@@ -66,31 +65,32 @@ func (r *Raft) Tick() {
 	r.count(r.Self)
 }
 
-// Handle takes a message from another node. ObserveTerm ignores a term that is not later.
-func (r *Raft) Handle(input any) {
-	m, _ := input.(node.Message)
-	switch body := m.Body.(type) {
-	case RequestVote:
-		r.ObserveTerm(node.NewTerm(body.Term, 0))
-		granted := r.deservesVote(body)
-		if granted {
-			r.VotedFor = body.CandidateID
-			r.electionTimer.Reset()
-		}
-		r.cluster.Reply(m.From, RequestVoteReply{Term: r.Term.Number(), VoteGranted: granted})
-	case RequestVoteReply:
-		term := node.NewTerm(body.Term, 0)
-		r.ObserveTerm(term)
-		isCandidate := r.candidacy != nil && r.candidacy.term == r.Term
-		if isCandidate && term == r.Term && body.VoteGranted {
-			r.count(m.From)
-		}
+// HandleRequestVote answers a candidate. ObserveTerm ignores a term that is not later.
+func (r *Raft) HandleRequestVote(args RequestVote) RequestVoteReply {
+	r.ObserveTerm(node.NewTerm(args.Term, 0))
+	isFree := r.VotedFor == 0 || r.VotedFor == args.CandidateID
+	granted := args.Term == r.Term.Number() && isFree && r.IsUpToDate(args.LastLog)
+	if granted {
+		r.VotedFor = args.CandidateID
+		r.electionTimer.Reset()
+	}
+	return RequestVoteReply{Term: r.Term.Number(), VoteGranted: granted}
+}
+
+// HandleRequestVoteReply takes a voter's answer.
+func (r *Raft) HandleRequestVoteReply(from node.ID, reply RequestVoteReply) {
+	term := node.NewTerm(reply.Term, 0)
+	r.ObserveTerm(term)
+	isCandidate := r.candidacy != nil && r.candidacy.term == r.Term
+	if isCandidate && term == r.Term && reply.VoteGranted {
+		r.count(from)
 	}
 }
 
-func (r *Raft) deservesVote(args RequestVote) bool {
-	isFree := r.VotedFor == 0 || r.VotedFor == args.CandidateID
-	return args.Term == r.Term.Number() && isFree && !args.LastLog.Before(r.Log.Last())
+// IsUpToDate compares the last terms, and then the lengths.
+func (r *Raft) IsUpToDate(last node.Position) bool {
+	own := r.Log.Last()
+	return last.Term > own.Term || last.Term == own.Term && last.Index >= own.Index
 }
 
 func (r *Raft) count(voter node.ID) {

@@ -1,6 +1,8 @@
 package election
 
 import (
+	"time"
+
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/members"
@@ -23,6 +25,15 @@ type candidacy struct {
 	request  RequestVote
 	preVotes map[node.ID]bool   // the nodes that would vote for this one; Raft counts the real votes
 	replaced map[node.ID]uint64 // the disks that have replied in place of a voter's
+}
+
+// isOpen reports whether this node has asked, and waits for replies.
+func (c candidacy) isOpen() bool { return c.request.Term != 0 }
+
+// expects reports whether reply is of the kind that this node waits for, a vote or a pre-vote, and was
+// meant for its present disk.
+func (c candidacy) expects(reply RequestVoteReply) bool {
+	return reply.Request.PreVote == c.request.PreVote && reply.Request.Disk == c.request.Disk
 }
 
 // endCandidacy makes void every reply that is still in flight.
@@ -63,9 +74,20 @@ func (c cluster) Broadcast(args raft.RequestVote) { c.broadcast(args) }
 
 func (c cluster) IsMajority(votes map[node.ID]bool) bool { return c.isQuorum(votes) }
 
-func (c cluster) Reply(to node.ID, reply raft.RequestVoteReply) {
-	if reply.VoteGranted {
-		c.endCandidacy() // a voter doesn't run against its own candidate
+// NextCandidacy returns the term that this node will try to lead, and when, unless it hears from a
+// leader first.
+func (e *Election) NextCandidacy() (node.Term, time.Duration) {
+	return e.Replica.Term.Next(e.Replica.Self), e.preVoteTime()
+}
+
+// CandidateTerm returns the term that this node would lead if its open request for votes or pre-votes
+// succeeded. It returns 0 if there is no such request, or if another term has overtaken it.
+func (e *Election) CandidateTerm() node.Term {
+	request, term := e.candidacy.request, e.Replica.Term
+	preCandidate := request.PreVote && request.Term > term.Number()
+	candidate := !request.PreVote && node.NewTerm(request.Term, 0) == term
+	if !preCandidate && !candidate {
+		return 0
 	}
-	c.sendReply(to, c.answering, reply)
+	return request.WouldLead()
 }

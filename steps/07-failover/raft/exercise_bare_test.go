@@ -12,10 +12,9 @@ import (
 // bare runs Raft without its wrapper: no pre-vote, no check quorum, no fault handling. It borrows only the
 // wrapper's message types, so that a trial reads the same messages with and without it.
 type bare struct {
-	node      *store.Node
-	raft      *raft.Raft
-	timer     *raft.Timer
-	answering election.RequestVote
+	node  *store.Node
+	raft  *raft.Raft
+	timer *raft.Timer
 }
 
 func newBare(n *store.Node) store.Elector {
@@ -30,11 +29,11 @@ func (b *bare) Handle(input any) {
 	m, _ := input.(node.Message)
 	switch body := m.Body.(type) {
 	case election.RequestVote:
-		b.answering, m.Body = body, body.RequestVote
+		reply := b.raft.HandleRequestVote(body.RequestVote)
+		b.node.Catchup.Replication.Send(m.From, election.RequestVoteReply{Request: body, RequestVoteReply: reply})
 	case election.RequestVoteReply:
-		m.Body = body.RequestVoteReply
+		b.raft.HandleRequestVoteReply(m.From, body.RequestVoteReply)
 	}
-	b.raft.Handle(m)
 }
 
 func (b *bare) Broadcast(args raft.RequestVote) {
@@ -43,10 +42,6 @@ func (b *bare) Broadcast(args raft.RequestVote) {
 			b.node.Catchup.Replication.Send(voter.ID, election.RequestVote{RequestVote: args})
 		}
 	}
-}
-
-func (b *bare) Reply(to node.ID, reply raft.RequestVoteReply) {
-	b.node.Catchup.Replication.Send(to, election.RequestVoteReply{Request: b.answering, RequestVoteReply: reply})
 }
 
 func (b *bare) IsMajority(votes map[node.ID]bool) bool {

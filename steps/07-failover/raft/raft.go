@@ -13,6 +13,13 @@
 // Say n1 commits entry 9 with n2 and dies, while n3's log ends at 8. n3 times out first and asks for
 // votes in term 2, but n2 refuses. When n2 times out, n3 votes for it in term 3. Should n1 return,
 // both refuse its entries.
+//
+// An election takes this path:
+//
+//	candidate  Tick, becomeCandidate              times out, and broadcasts a RequestVote
+//	voter      HandleRequestVote                  grants its vote, or refuses
+//	candidate  HandleRequestVoteReply, countVote  counts the vote
+//	leader     becomeLeader                       hands over to replication
 package raft
 
 import (
@@ -35,12 +42,15 @@ type RequestVoteReply struct {
 
 // Cluster is a node's view of the other nodes. Its messages may be lost, delayed or duplicated.
 type Cluster interface {
-	Broadcast(args RequestVote)               // sends args to every other node
-	Reply(to node.ID, reply RequestVoteReply) // answers the request that is being handled
-	IsMajority(votes map[node.ID]bool) bool   // reports whether votes has more than half of all nodes
+	Broadcast(args RequestVote)             // sends args to every other node
+	IsMajority(votes map[node.ID]bool) bool // reports whether votes has more than half of all nodes
 }
 
-// Raft is one node's part in an election. The node is a follower, a candidate or the leader.
+// Raft is one node's part in an election. The node has one of three roles:
+//
+//	follower   unless it is one of the others; enterTerm makes it one again
+//	candidate  from becomeCandidate on, while isCandidate is true
+//	leader     from becomeLeader on, while Leads is true
 type Raft struct {
 	// Replication has the persistent state: Term, VotedFor and Log. Every turn syncs them to disk
 	// before its messages leave.
@@ -68,18 +78,6 @@ func (r *Raft) Tick() {
 	}
 }
 
-// Handle takes a message from another node.
-func (r *Raft) Handle(input any) {
-	m, _ := input.(node.Message)
-	switch body := m.Body.(type) {
-	case RequestVote:
-		reply := r.handleRequestVote(body)
-		r.cluster.Reply(m.From, reply)
-	case RequestVoteReply:
-		r.handleRequestVoteReply(m.From, body)
-	}
-}
-
 // becomeCandidate starts the next term, votes for this node, and asks the others to do the same.
 func (r *Raft) becomeCandidate() {
 	r.enterTerm(r.currentTerm() + 1)
@@ -95,19 +93,19 @@ func (r *Raft) becomeCandidate() {
 	r.countVote(r.Self)
 }
 
-// handleRequestVote votes for the first candidate of a term whose log is at least as up to date as
+// HandleRequestVote votes for the first candidate of a term whose log is at least as up to date as
 // this node's. If that candidate asks again, it gets the same vote again.
 //
 // A refusal leaves the timer running. Otherwise a candidate that cannot win would keep the node
 // that can from ever timing out.
-func (r *Raft) handleRequestVote(args RequestVote) RequestVoteReply {
+func (r *Raft) HandleRequestVote(args RequestVote) RequestVoteReply {
 	if args.Term > r.currentTerm() {
 		r.enterTerm(args.Term)
 	}
 
 	sameTerm := args.Term == r.currentTerm()
 	canVote := r.VotedFor == nobody || r.VotedFor == args.CandidateID
-	upToDate := !args.LastLog.Before(r.Log.Last())
+	upToDate := r.IsUpToDate(args.LastLog)
 	if !sameTerm || !canVote || !upToDate {
 		return RequestVoteReply{Term: r.currentTerm(), VoteGranted: false}
 	}
@@ -117,11 +115,17 @@ func (r *Raft) handleRequestVote(args RequestVote) RequestVoteReply {
 	return RequestVoteReply{Term: r.currentTerm(), VoteGranted: true}
 }
 
-// handleRequestVoteReply counts a vote, unless its election is over.
+// IsUpToDate reports whether a log that ends at last is at least as up to date as this node's: it ends
+// in a later term, or in the same term and is no shorter.
+func (r *Raft) IsUpToDate(last node.Position) bool {
+	return !last.Before(r.Log.Last())
+}
+
+// HandleRequestVoteReply counts a vote, unless its election is over.
 //
 // Say n2 asks for votes in term 2, times out, and asks again in term 3. A late vote for term 2 must
 // not count now: in term 3, that voter is free to choose another node.
-func (r *Raft) handleRequestVoteReply(from node.ID, reply RequestVoteReply) {
+func (r *Raft) HandleRequestVoteReply(from node.ID, reply RequestVoteReply) {
 	if reply.Term > r.currentTerm() {
 		r.enterTerm(reply.Term)
 	}

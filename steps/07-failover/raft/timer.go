@@ -39,5 +39,8 @@ func (t *Timer) Tick() {
 	}
 }
 
+// Expire makes the deadline now.
+func (t *Timer) Expire() { t.Deadline = t.node.Now }
+
 // Expired reports whether the deadline has passed.
 func (t *Timer) Expired() bool { return t.node.Now >= t.Deadline }

@@ -266,5 +266,5 @@ func TestAnAnswerForAnEarlierProcessIsIgnored(t *testing.T) {
 	r := c.read(3, reads.Linearizable)
 	c.Arrive(node.Message{From: 1, To: 3, Body: old})
 	c.mustBeFresh(r, "n3 asked the leader, and restarted with its clock set back. The old answer then seemed newer than Bob's read, and he saw a free seat.\n"+
-		"Ignore an answer unless r.open.answeredBy says that this process has asked for it.")
+		"Ignore an answer unless r.inFlight.answeredBy says that this process has asked for it.")
 }

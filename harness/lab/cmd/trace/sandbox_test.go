@@ -156,7 +156,7 @@ func TestTheSandboxOfStep07ShowsTheCause(t *testing.T) {
 		"kill n3; kill n1; start n1; elect n1; kill n1; start n3; elect n3":      `(?s)n2: refuses n3: it has already voted for n1 in term 2\n.*n1  term 2 .*n3  term 2 `,
 		"cut n1; " + strings.Repeat("put seat Alice; ", 5) + "elect n2; deliver": `\(t1 seat=Alice\)….*\n    n2  term 2 …\[t2 no-op\] `,
 		"cut n1; elect n2; deliver; Bob: get seat at n1; why":                    `(?s)^    n1 runs mayRead, .*stillLeads = false.*n1 runs ledAt, `,
-		"cut n1; elect n2; why": `^[^✗]*n3 runs handleRequestVote, `,
+		"cut n1; elect n2; why": `^[^✗]*n3 runs HandleRequestVote, `,
 		"cluster nodes=9; join": `^error: a sandbox has at most 9 nodes`,
 	} {
 		assert.Regexp(t, want, play(moves), moves)

@@ -98,9 +98,9 @@ var kindsOfMove = []struct {
 	{"07", "get read", [][]string{{"Replication.mayRead", "Replication.ledAt"}}},
 	{"05 06", "promote", [][]string{{"Replication.BecomeLeader"}}},
 	{"07", "promote timeout", [][]string{{"Election.startPreVote"}}},
-	{"07", "elect", [][]string{{"Raft.handleRequestVote"}, {"Election.answerPreVote"}, {"Election.startPreVote"}}},
+	{"07", "elect", [][]string{{"Raft.HandleRequestVote"}, {"Election.answerPreVote"}, {"Election.startPreVote"}}},
 	{"05 06 07", "deliver next stabilize settle wait pass resume", [][]string{
-		{"Raft.handleRequestVote"},
+		{"Raft.HandleRequestVote"},
 		{"Election.answerPreVote"},
 		{"Election.checkQuorum"},
 		{"Raft.countVote"},

@@ -31,6 +31,8 @@ func roleChanges(n *store.Node) host05.ChangeReporter {
 			return fmt.Sprintf("hears no leader, and asks for pre-votes in term %d", candidacy.Number())
 		case candidacy != 0:
 			return fmt.Sprintf("is a candidate in term %d", candidacy.Number())
+		case n.Term != 0 && n.Term.Leader() == 0:
+			return fmt.Sprintf("waits for a leader in term %v", n.Term)
 		case text == "": // it has given up
 			return fmt.Sprintf("follows in term %v", n.Term)
 		}
