@@ -116,9 +116,12 @@ func (j *Journal) replayFrames(sc *scanner, replay func(Entry) error) error {
 // truncateIfTorn truncates the segment at a bad frame if that is a torn write. Otherwise it reports
 // corruption, and changes nothing.
 func (j *Journal) truncateIfTorn(sc *scanner, bad *badFrame, lastSegment bool, r *Recovery) error {
-	proof, err := findProof(j.tail, sc)
-	if err != nil {
-		return err
+	var proof syncProof
+	if lastSegment && !bad.checksumsMatch { // otherwise no proof is needed
+		var err error
+		if proof, err = findProof(j.tail, sc); err != nil {
+			return err
+		}
 	}
 	if !torn(lastSegment, bad.checksumsMatch, proof.found) {
 		return damaged(sc.segment, sc.offset, sc.next, proof.explain(bad))

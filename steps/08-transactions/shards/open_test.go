@@ -13,6 +13,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 	failover "zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/shards"
+	"zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/08-transactions/twophase"
 )
 
@@ -78,4 +79,16 @@ func TestAPrepareThatAnEarlierVersionStoredStillCommits(t *testing.T) {
 	require.Equal(t, kv.Done, do(`{"id": "T3", "do": "keep"}`))
 	require.Equal(t, "110", string(m.Get("zoe").Value))
 	require.False(t, m.Get("yan").Exists())
+}
+
+func TestAStoreWithoutWrappersRefusesTheSnapshotOfAGroup(t *testing.T) {
+	for _, name := range []string{"90cdcb1", "mid-move"} {
+		dir := t.TempDir()
+		require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/released/"+name)))
+		d, err := disk.OpenDir(dir)
+		require.NoError(t, err)
+
+		_, err = store.Open(failover.Config{Self: 1}, node.NewLoop(), d)
+		require.ErrorContains(t, err, "open it with shards.Open", name)
+	}
 }

@@ -51,7 +51,7 @@ func (g *generator) smallLimits() {
 
 // limitsOf returns the limits that matter in a column. This world has its own loop and no servers.
 func limitsOf(column string) []string {
-	names := strings.Fields("journal node.applyBytes node.frameBytes node.maxRecent replication.compareBytes replication.maxBacklog")
+	names := strings.Fields("journal node.applyBytes node.frameBytes node.maxRecent guard.compareBytes replication.maxBacklog")
 	if feature.Snapshots.In(column) {
 		names = append(names, "catchup", "snapshot")
 	}

@@ -28,6 +28,10 @@ func ReadPlan(text []byte) (p Plan, err error) {
 	for i := range p.Faults {
 		p.Faults[i].When.renameMessage()
 	}
+	if value, saved := p.Limits["replication.compareBytes"]; saved { // its name in plans of earlier releases
+		p.Limits["guard.compareBytes"] = value
+		delete(p.Limits, "replication.compareBytes")
+	}
 	return p, p.check()
 }
 

@@ -112,3 +112,13 @@ func TestAPlanThatWasSavedWithAnOldNameWaitsForTheSameMessage(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, "sends Chunk (Data)", p.Faults[0].When.Event)
 }
+
+func TestAPlanThatWasSavedBeforeTheGuardKeepsItsLimitsAndTriggers(t *testing.T) {
+	const saved = `{"scenario": "saved", "column": "05", "nodes": 3, "acks": 2, "work": {"clients": 1, "keys": 1, "rate": 1}, "times": {"faults": "2s"},
+		"limits": {"replication.compareBytes": 8},
+		"faults": [{"at": "0s", "kind": "kill", "node": "self", "when": {"event": "sends Ack (OK)", "nth": 1}}]}`
+	p, err := clustersim.ReadPlan([]byte(saved))
+	require.NoError(t, err)
+	assert.Equal(t, map[string]int{"guard.compareBytes": 8}, p.Limits)
+	assert.Equal(t, "sends AppendEntriesReply (Success)", p.Faults[0].When.Event)
+}
