@@ -36,7 +36,7 @@ func (c candidacy) expects(reply RequestVoteReply) bool {
 	return reply.Request.PreVote == c.request.PreVote && reply.Request.Disk == c.request.Disk
 }
 
-// endCandidacy makes void every reply that is still in flight.
+// endCandidacy drops the open request and its tally.
 func (e *Election) endCandidacy() { e.candidacy = candidacy{} }
 
 // broadcast completes the open request with args, and sends it to the other voters.

@@ -69,8 +69,8 @@ func New(r *replication.Replication, cluster Cluster, electionTimer *Timer) *Raf
 	return &Raft{Replication: r, cluster: cluster, electionTimer: electionTimer}
 }
 
-// Tick runs in every turn. It starts an election if the leader has been silent for too long, or if
-// the last election has had no winner.
+// Tick starts an election if the leader has been silent for too long, or if the last election has
+// had no winner. Its caller decides when time passes: every turn will do.
 func (r *Raft) Tick() {
 	r.electionTimer.Tick()
 	if r.electionTimer.Expired() {
