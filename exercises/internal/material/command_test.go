@@ -21,6 +21,7 @@ var (
 	inTheMap = []edit{
 		{"steps/01-map/kv/kv.go", "\tOpDelete\n", "\tOpDelete\n\tOpIncrement\n"},
 		{"steps/01-map/kv/kv.go", "c.Op != OpDelete", "c.Op != OpDelete && c.Op != OpIncrement"},
+		{"steps/01-map/kv/map.go", "op != OpDelete", "op != OpDelete && op != OpIncrement"},
 		{"steps/01-map/kv/map.go", "case OpDelete:", `case OpIncrement:
 			var old, amount int
 			fmt.Sscan(string(m.items[c.Key].value), &old)

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/util/slow"
+	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/reads"
 )
@@ -36,7 +37,8 @@ func TestTheFingerprintSkipsOnlyFieldsThatExist(t *testing.T) {
 		}
 	}
 	visit(reflect.TypeOf(actor{}.parts))
-	visit(reflect.TypeFor[reads.Reads]()) // only interfaces lead to these two
+	visit(reflect.TypeFor[reads.Reads]()) // only interfaces lead to these three
+	visit(reflect.TypeFor[catchup.Guard]())
 	visit(reflect.TypeFor[election.Election]())
 
 	exist := func(name string, fields []string) {
