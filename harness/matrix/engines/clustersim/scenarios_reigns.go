@@ -60,7 +60,7 @@ func (g *generator) acceptanceEvent() string {
 	case feature.ControlPlane.In(g.Column):
 		return sends + "Order (Lead)"
 	case g.elects():
-		return sends + "Vote (Yes)"
+		return sends + "RequestVoteReply (VoteGranted)"
 	}
 	return sends + "AppendEntriesReply (Success)"
 }

@@ -43,8 +43,8 @@ func TestAFaultStrikesAtItsEvent(t *testing.T) {
 		`receives TimeoutNow from n1, and 2ms later:\n.* n1: kill`: {
 			Kind: Kill, Node: peer, For: Span(sec), When: Trigger{Event: "receives TimeoutNow", Delay: Span(2 * ms)},
 		},
-		`sends Vote \(Yes\) to n\d, and at that moment:\n.* will arrive again in 1s`: {
-			Kind: Repeat, For: Span(sec), When: Trigger{Event: "sends Vote (Yes)", Nth: 2},
+		`sends RequestVoteReply \(VoteGranted\) to n\d, and at that moment:\n.* will arrive again in 1s`: {
+			Kind: Repeat, For: Span(sec), When: Trigger{Event: "sends RequestVoteReply (VoteGranted)", Nth: 2},
 		},
 		`n1 ceases to lead, and at that moment:\n.* n1: pause`: {
 			Kind: Pause, Node: self, For: Span(sec), When: Trigger{Event: ceasesToLead},
