@@ -19,7 +19,7 @@ story: 05 fencing
 frames:
   - move: "deliver #2"
     function: replication.Replication.handleAppendEntries
-    line: "fromLeader :="
+    line: "if m.Term < r.Term"
     headline: n2 hears from n1.
     ask: Well?
 without:
@@ -27,7 +27,7 @@ without:
 with:
   - move: "deliver #2"
     function: replication.Replication.handleAppendEntries
-    line: "fromLeader :="
+    line: "if m.Term < r.Term"
     headline: It refuses.
 ending: That is fencing.
 `
@@ -49,9 +49,9 @@ func TestARuleIsAskedAboutAndThenPlayedWithoutAndWith(t *testing.T) {
 	require.NoError(t, err)
 	text := strings.Join(s.Markdown, "\n")
 	for _, next := range []string{
-		LegendMark, "](../assets/play-x-1.svg)\n\n**1. n2 hears from n1.**", "// ▲ term 1 == term 2 && !r.Leads\n", "Well?", Fold,
-		WithoutMark, "-\tfromLeader := ",
-		WithMark, "// ▲ term 1 == term 2 && !r.Leads → fromLeader = false",
+		LegendMark, "](../assets/play-x-1.svg)\n\n**1. n2 hears from n1.**", "// ▲ term 1 < term 2\n", "Well?", Fold,
+		WithoutMark, "-\tif m.Term < r.Term {",
+		WithMark, "// ▲ term 1 < term 2 → true, so the branch is taken",
 		"| ✗ Bob asks `get seat, at n2` and hears `\"Alice\"` | ✓ Bob asks `get seat, at n2` and hears `\"Bob\"` |",
 	} {
 		require.Contains(t, text, next)
@@ -78,11 +78,11 @@ func TestTheLastFrameWithoutTheRuleShowsTheHarm(t *testing.T) {
 
 func TestAPlayThatTheRunDoesNotBearOutIsRefused(t *testing.T) {
 	for _, c := range []struct{ old, fresh, want string }{
-		{`line: "fromLeader :="`, "line: r.noteLeader(m)", `the line "r.noteLeader(m)" ran 0 times`},
+		{`line: "if m.Term < r.Term"`, "line: r.noteLeader(m)", `the line "r.noteLeader(m)" ran 0 times`},
 		{"ask: Well?", "ask: Well?\n    time: 9", "ran 1 times"},
 		{"ask: Well?", "ask: Well?\n    arrived: [you have my vote]", "no message with"},
 		{"ask: Well?", "ask: Well?\n    server: the cloud", "has no panel"},
-		{`line: "fromLeader :="`, "line: return", "must be in one line"},
+		{`line: "if m.Term < r.Term"`, "line: return", "must be in one line"},
 		{`"deliver #2"`, "deliver", "2 moves begin with"},
 		{"ask: Well?", "ask: Well?\n    picture: move", "differs before the question"},
 		{"function: replication.Replication.handleAppendEntries, ", "", "no frame without the rule shows it struck out"},
