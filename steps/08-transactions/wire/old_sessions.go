@@ -2,23 +2,10 @@ package wire
 
 import (
 	"bytes"
-	"context"
-	"errors"
 
-	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/support/saved"
 )
-
-// writeAcrossUpgrade is like Write, but also recognises the retry of a request that an older release
-// logged as the JSON in body: see InOldForm.
-func (s *Store) writeAcrossUpgrade(ctx context.Context, q machine.Request, body []byte) (machine.Answer, error) {
-	answer, err := s.Write(ctx, q)
-	if errors.Is(err, session.ErrReused) {
-		return s.Write(ctx, InOldForm(q, body))
-	}
-	return answer, err
-}
 
 // InOldForm returns q as an older release would have logged it, with the record old.
 //
