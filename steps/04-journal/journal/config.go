@@ -12,6 +12,9 @@ type Entry struct {
 	Data  []byte
 }
 
+// EmptySize is the size of a journal file without entries: its header.
+const EmptySize = 32
+
 // Errors of a journal.
 var (
 	// ErrDamaged is wrapped when data that was once durable has changed or gone. The error
