@@ -16,10 +16,17 @@ explain_build_failure() {
 		;;
 	esac
 
+	cache=$(go env GOCACHE)
+	if [ "$cache" != off ] && ! { mkdir -p "$cache" 2>/dev/null && [ -w "$cache" ]; }; then
+		echo "Go cannot write to its cache, $cache. To use another directory, set GOCACHE or XDG_CACHE_HOME."
+		echo 'If Go then cannot download its modules, set GOMODCACHE too.'
+		return
+	fi
+
 	changed=$(git --no-optional-locks status --porcelain --untracked-files=all -- '*.go' go.mod go.sum 2>/dev/null) || changed=
 	if [ -n "$changed" ]; then
-		echo 'git status and git diff show what you have changed. If the cause is not there, type make doctor.'
+		echo "git status and git diff show what you have changed. If that isn't the cause, run make doctor."
 	else
-		echo 'Type make doctor: it checks Go, its settings and the libraries, and says what to do.'
+		echo 'Run make doctor to check Go, its settings and the libraries.'
 	fi
 }

@@ -4,7 +4,6 @@
 # clock LABEL COMMAND...: runs a command that may take Go a while and shows how long it
 # has been running. If standard error is not a terminal, it is silent, unless the script has set
 # $narrate_after to the seconds before the first line; each further line takes as long again.
-# If $clock_parts is set, the command adds a line to the file $clock_log for each part, and the clock shows the latest.
 clock() {
 	label=$1
 	shift
@@ -18,9 +17,9 @@ clock() {
 		while sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
 			seconds=$((seconds + 1))
 			if [ -t 2 ]; then
-				printf '\r\033[K%s %d s%.60s' "$label" $seconds "$(latest_part)" >&2
+				printf '\r\033[K%s %d s' "$label" $seconds >&2
 			elif [ $seconds -eq "$narrate_after" ]; then
-				echo "… $label $seconds s$(latest_part)" >&2
+				echo "… $label $seconds s" >&2
 				narrate_after=$((2 * seconds))
 			fi
 		done
@@ -32,10 +31,6 @@ clock() {
 	{ kill -KILL $ticking && wait $ticking; } 2>/dev/null || true
 	[ ! -t 2 ] || printf '\r\033[K' >&2
 	return $status
-}
-
-latest_part() {
-	[ -z "${clock_parts-}" ] || awk -v all="$clock_parts" '{ part = $0 } END { if (NR) printf ", %d of %d: %s", NR, all, part }' "${clock_log:?}"
 }
 
 # with_less_gc COMMAND...: runs go build or go vet, which are quicker if they collect garbage only when they grow large.

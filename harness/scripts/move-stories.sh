@@ -17,5 +17,5 @@ for old in harness/internal/stories/sandbox04/*.[tT][xX][tT] harness/lab/sandbox
 	done
 	mv "$old" "$new"
 	rmdir -p "${old%/*}" 2>/dev/null || true # only those that are empty
-	echo "Your story $old is now $new, where make step-4 plays it." >&2
+	echo "Your story $old is now $new, so that make step-4 runs it." >&2
 done

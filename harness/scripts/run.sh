@@ -14,8 +14,11 @@ if [ "$1" = -n ]; then
 fi
 program=$build/$(basename "$1")
 if ! clock "building ${1#./}:" with_less_gc go build -o "$program" "$1"; then
-	printf '\n%s\n' "${1#./} cannot be built. The lines above say why." >&2
-	explain_build_failure >&2
+	{
+		echo
+		explain_build_failure
+		echo "FAIL: cannot build ${1#./}"
+	} >&2
 	exit 1
 fi
 if $only_build; then exit; fi

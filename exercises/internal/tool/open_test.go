@@ -24,7 +24,7 @@ func (d desk) obey(said, words string) {
 func TestTheCommandsThatRunTheStepsSayWhatIsOpen(t *testing.T) {
 	d := newJudgesDesk(t)
 	for _, script := range []string{"run", "test", "sandbox"} {
-		d.write("harness/scripts/"+script+".sh", `echo ran; exit "${STATUS:-0}"`)
+		d.write("harness/scripts/"+script+".sh", "echo ran")
 	}
 	d.commit()
 	verbs := []string{"run-1", "step-1", "sandbox-1", "trace-1", "matrix", "play", "test"}
@@ -38,7 +38,6 @@ func TestTheCommandsThatRunTheStepsSayWhatIsOpen(t *testing.T) {
 			assert.Regexp(t, "^"+name+" is open.*\n.*make leave.*\nran\n$", d.run("make", "-s", verb))
 		}
 		assert.Equal(t, "ran\n", d.run("sh", "-c", "make -s run-1 2>/dev/null"), "a pipe gets only the store's answers")
-		assert.Regexp(t, "ran\n\n"+name+" is open", d.run("sh", "-c", "! STATUS=1 make -s step-1"), "the start has scrolled away by then")
 		assert.Contains(t, d.do("list"), name+" is open")
 	}
 }

@@ -23,7 +23,7 @@ func TestAnAnswerThatTheNextLabErasesComesBack(t *testing.T) {
 			const lab, labsEdit = "steps/02-b/lab.go", "package lab // without its rule\n"
 			d := newJudgesDesk(t)
 			d.write("harness/scripts/sandbox.sh", "")
-			d.write("harness/scripts/test.sh", "")
+			d.write("harness/scripts/run.sh", "")
 			d.write(lab, "package lab\n")
 			d.commitFile(rule, withRule)
 			d.do("1.1")

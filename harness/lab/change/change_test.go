@@ -171,7 +171,7 @@ func TestAHuntsBugIsNeverNamed(t *testing.T) {
 		assert.True(t, planted.IsHunt)
 		assert.False(t, planted.IsEmpty(), "a failure is not the machine's fault")
 		assert.Empty(t, planted.WithCommits().Packages())
-		assert.Equal(t, "You have changed nothing here since the hunt planted its bug.\n", planted.String())
+		assert.Equal(t, "You haven't changed this step since the hunt planted its bug.\n", planted.String())
 
 		c.Write(file, strings.NewReplacer("m.write()", "m.Get()", "= 3", "= 4").Replace(code))
 		assert.Equal(t, "You changed limit, in "+file+":3.\n", c.find().WithCommits().String())
@@ -191,12 +191,12 @@ func TestTheUsersSettingsChangeNothing(t *testing.T) {
 func TestOnlyWhatDiffersIsNamed(t *testing.T) {
 	c := newClone(t)
 	c.Write("steps/02-concurrency/locked/lock.go", "package locked\n\nvar x int\n")
-	assert.Contains(t, c.find().String(), "Git cannot point to a change")
+	assert.Contains(t, c.find().String(), "Git shows no changes")
 	assert.True(t, c.find().IsEmpty())
 
 	assert.Equal(t, "You changed "+file+".\n", c.edit("m.check()", "// Why?\n\n  m.check( )").String())
 	assert.Equal(t, "You changed limit, in "+file+":3.\n", c.edit("= 3", "= 4").String())
-	assert.Equal(t, "You changed kv.Map.Read and kv.Map.Get (now gone).\n", c.edit("Get", "Read").String())
+	assert.Equal(t, "You changed kv.Map.Read and kv.Map.Get (deleted).\n", c.edit("Get", "Read").String())
 	assert.Equal(t, "You changed "+file+".\n", c.edit("{}", "{").String(), "it does not compile")
 }
 
@@ -259,11 +259,11 @@ func TestANewTestIsNoChangeToTheCode(t *testing.T) {
 func TestWithoutGitTheDatesTell(t *testing.T) {
 	c := newClone(t)
 	require.NoError(t, os.RemoveAll(filepath.Join(c.Dir, ".git")))
-	assert.Contains(t, c.find().String(), "no telling")
+	assert.Contains(t, c.find().String(), "Cannot tell what you changed")
 	assert.False(t, c.find().IsEmpty())
 
 	require.NoError(t, os.Chtimes(filepath.Join(c.Dir, file), time.Time{}, time.Now().Add(time.Hour)))
-	assert.Regexp(t, `(?s)^Without git.*`+file, c.find().String())
+	assert.Regexp(t, `(?s)^Judging by modification times.*`+file, c.find().String())
 	assert.Equal(t, change.SamePackage, c.find().To("kv.Map.Get"))
 }
 

@@ -72,6 +72,13 @@ func (b Baseline) exercise() (isOpen, isHunt bool) {
 	return id != "", first != ""
 }
 
+// ExerciseNotice returns an empty line and a reminder that an exercise is open, or "" if none is. It also backs up
+// the work on that exercise.
+func ExerciseNotice(ctx context.Context, root string) string {
+	notice, _ := Baseline{ctx: ctx, root: root}.ask("notice", `\n`) // it is only a reminder
+	return notice
+}
+
 // hasStagedEdit reports whether git add has taken an edit to one of the steps' files.
 func (b Baseline) hasStagedEdit() bool {
 	files, _ := b.git("diff-index", "--cached", "--name-only", "--diff-filter=a", "HEAD", "--", "steps") // it is only for advice

@@ -13,7 +13,7 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-// failure is a story that has not ended well, and what it has to do with the reader's change.
+// failure is a story that has failed, and what it has to do with the reader's change.
 type failure struct {
 	storyrun.Run
 	step    int
@@ -78,20 +78,20 @@ func compareFailures(a, b failure) int {
 	return cmp.Or(cmp.Compare(a.weight(), b.weight()), cmp.Compare(b.nearness, a.nearness), cmp.Compare(b.shared, a.shared))
 }
 
-// String returns what make step-N says, in whole lines.
-func (o Opening) String() string {
+// Report returns what make step-N prints about the stories.
+func (o Opening) Report() Report {
 	if len(o.failures) == 0 {
-		text := fmt.Sprintf("✓ %d stories ended well", o.own+o.earlier)
+		text := fmt.Sprintf("✓ %d story tests passed", o.own+o.earlier)
 		if o.earlier > 0 {
-			text += fmt.Sprintf(", %d from earlier steps", o.earlier)
+			text += fmt.Sprintf(" (%d from earlier steps)", o.earlier)
 		}
-		return text + fmt.Sprintf(". To watch one: make trace-%d\n", o.step)
+		return Report{Text: text + fmt.Sprintf(". To watch one: make trace-%d\n", o.step)}
 	}
 
 	f := o.failures[0]
-	text := o.change.String() + "‼ " + o.headline(f) + "\n"
+	text := o.change.String() + "‼ A story test failed: " + f.file + "\n"
 	if f.step != o.step {
-		text += fmt.Sprintf("  It is a story of step %02d, whose code step %02d uses.\n", f.step, o.step)
+		text += fmt.Sprintf("  It tests code from step %02d that step %02d uses.\n", f.step, o.step)
 	}
 	text += "\n" + f.tell()
 	if f.weight() != undecided { // that one is not told to its end
@@ -99,31 +99,41 @@ func (o Opening) String() string {
 	}
 	text += "\n" + o.explain(f)
 	if f.Name == "" {
-		text += fmt.Sprintf("again: go test %s/stories\n", folder(f.step))
+		text += fmt.Sprintf("rerun: go test %s/stories\n", folder(f.step))
 	} else {
-		text += fmt.Sprintf("again: make trace-%d STORY=%s\n", f.step, f.Name)
+		text += fmt.Sprintf("rerun: make trace-%d STORY=%s\n", f.step, f.Name)
 	}
 	if !o.IsFinal() && len(o.failures) > 1 {
-		text += fmt.Sprintf("In all, %d stories fail. make trace-N marks those of step N.\n", len(o.failures))
+		text += fmt.Sprintf("%d story tests failed in total. make trace-N lists those of step N.\n", len(o.failures))
 	}
 	if o.IsFinal() {
-		text += fmt.Sprintf("\nThe scenarios and the Go tests have not run. To go on with them:\n  go run ./harness step -tests %d\n", o.step)
+		text += fmt.Sprintf("\nSkipped the fault scenarios and the Go tests. To run them:\n  go run ./harness step -tests %d\n", o.step)
 	}
-	return text
+	return Report{Text: text, Failure: f.summary(), IsFinal: o.IsFinal()}
 }
 
-func (o Opening) headline(f failure) string {
+// summary says in a few words what went wrong. It blames the store only if the run proves a bug.
+func (f failure) summary() string {
+	story, wrong := fmt.Sprintf("story %q", f.Name), f.Events[f.at]
 	switch {
+	case f.Name == "":
+		return "the story tests failed during setup or cleanup"
 	case f.outcome == storyrun.Unreadable:
-		return "A story cannot be read: " + f.file
+		return story + " has an invalid line"
 	case f.isReaders:
-		return "A story of your own fails: " + f.file
+		return "your " + story + " failed"
 	case f.outcome == storyrun.Waiting:
-		return fmt.Sprintf("A story leaves %s waiting: %s", f.Events[f.at].Client, f.file)
+		return fmt.Sprintf("%s is still waiting in %s", wrong.Client, story)
 	case f.outcome == storyrun.Unplayable:
-		return "A story could not be played: " + f.file
+		return story + " could not run to the end"
+	case wrong.Stalled:
+		return "the store hangs in " + story
+	case wrong.Kind == storyrun.Failure:
+		return "the store crashes in " + story
+	case wrong.Heard == storyrun.NoAnswer:
+		return "a node stops in " + story
 	}
-	return fmt.Sprintf("Step %02d is broken: a story ends in harm.", o.step)
+	return fmt.Sprintf("%s gets a wrong answer in %s", wrong.Client, story)
 }
 
 // tell retells a story without its rule. An undecided one ends where it went wrong.
@@ -145,9 +155,9 @@ func (o Opening) explain(f failure) (text string) {
 	case f.outcome == storyrun.Unreadable:
 		return text
 	case f.isReaders:
-		text += storyrun.Part("so", "Either the store is wrong, or the story is. A saved story expects what its clients heard then, so edit or delete it if the store was wrong then.")
+		text += storyrun.Part("note", "The bug may be in the store or in the story. A saved story expects the answers that its clients got when you saved it. If those were wrong, edit or delete it.")
 	case f.weight() == undecided:
-		text += storyrun.Part("so", "The story counts on our messages and their timing. If your design is right, adapt the story to it.")
+		text += storyrun.Part("note", "The story depends on the messages and the timing of our implementation. If yours is correct but different, update the story.")
 	}
 
 	sections := o.change.Sections(f.About.Function)

@@ -56,25 +56,26 @@ func TestAnEndingClaimsOnlyWhatItsStoriesShow(t *testing.T) {
 		want, unwanted string
 		isFinal        bool
 	}{
-		{withoutWrite, "look misled; check misled; write misled", `^You changed Apply.*is broken.*rule:  It must write.\nread:  page#write\n`, `#apply`, true},
-		{intact, "look misled; check misled", `is broken.*It must check.\nread:  docs/inside/01-map.md#apply\n`, `page#`, true},
-		{intact, "check impossible waits; look misled", `is broken.*STORY=look`, `no such`, true},
-		{intact, "check stopped impossible refused", `is broken.*cause: n1 is down: its snapshot.*#apply`, `rule:`, true},
-		{intact, "check impossible crash", `is broken`, `rule:`, true},
-		{intact, "check waits; look impossible misled", `could not be played: steps/01-map/stories/look.txt`, `broken|rule:|✗|have not run`, false},
-		{intact, "check waits misled", `leaves Alice waiting: steps/01-map/stories/check.txt`, `broken|rule:|Bob`, false},
-		{intact, "check gives-up", `could not be played.*needs a lock`, `broken|crash`, false},
-		{withoutWrite, "write impossible waits", `could not be played.*✗ Alice.*rule:  It must write`, `broken`, true},
-		{"write()", "mine misled", `^Git cannot point.*of your own fails: steps/01-map/stories/mine.txt`, `broken|read:`, true},
-		{intact, "mine misread", `cannot be read: steps/01-map/stories/mine.txt`, `broken|read:  `, true},
+		{withoutWrite, "look misled; check misled; write misled", `^You changed Apply.*rule:  It must write.\nread:  page#write\n.*Bob gets a wrong answer in story "write"$`, `#apply`, true},
+		{intact, "look misled; check misled", `It must check.\nread:  docs/inside/01-map.md#apply\n.*wrong answer`, `page#`, true},
+		{intact, "check impossible waits; look misled", `STORY=look.*wrong answer`, `no such`, true},
+		{intact, "check stopped impossible refused", `cause: n1 is down: its snapshot.*#apply.*wrong answer`, `rule:`, true},
+		{intact, "check impossible crash", `the store crashes in story "check"$`, `rule:`, true},
+		{intact, "check waits; look impossible misled", `failed: steps/01-map/stories/look.txt.*"look" could not run to the end$`, `wrong answer|rule:|✗|Skipped`, false},
+		{intact, "check waits misled", `failed: steps/01-map/stories/check.txt.*Alice is still waiting in story "check"$`, `wrong answer|rule:|Bob`, false},
+		{intact, "check gives-up", `needs a lock.*could not run to the end`, `wrong answer|crash`, false},
+		{withoutWrite, "write impossible waits", `✗ Alice.*rule:  It must write.*could not run to the end`, `wrong answer`, true},
+		{"write()", "mine misled", `^Git shows no changes.*failed: steps/01-map/stories/mine.txt.*your story "mine" failed$`, `wrong answer|read:`, true},
+		{intact, "mine misread", `failed: steps/01-map/stories/mine.txt.*has an invalid line$`, `wrong answer|read:  `, true},
 	} {
 		clone.Write(heart, strings.Replace(heartCode, "write()", c.write, 1))
 		o := Opening{root: clone.Dir, step: 1, change: change.Find(t.Context(), clone.Dir, "01")}
 		for description := range strings.SplitSeq(c.stories, ";") {
 			o.add(1, []storyrun.Run{failed(description)})
 		}
-		assert.Regexp(t, "(?s)"+c.want, o.String(), c.stories)
-		assert.NotRegexp(t, c.unwanted, o.String(), c.stories)
+		said := o.Report().Text + o.Report().Failure
+		assert.Regexp(t, "(?s)"+c.want, said, c.stories)
+		assert.NotRegexp(t, c.unwanted, said, c.stories)
 		assert.Equal(t, c.isFinal, o.IsFinal(), c.stories)
 	}
 }
@@ -82,6 +83,6 @@ func TestAnEndingClaimsOnlyWhatItsStoriesShow(t *testing.T) {
 func TestAnEndingKeepsAHuntsRuleToItself(t *testing.T) {
 	o := Opening{root: t.TempDir(), step: 1, change: change.Change{IsHunt: true}}
 	o.add(1, []storyrun.Run{failed("check misled")})
-	assert.Contains(t, o.String(), "✗ Bob")
-	assert.NotRegexp(t, "It must|page#", o.String())
+	assert.Contains(t, o.Report().Text, "✗ Bob")
+	assert.NotRegexp(t, "It must|page#", o.Report().Text)
 }

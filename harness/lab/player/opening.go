@@ -7,6 +7,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"zeyrho/harness/lab/change"
@@ -29,10 +30,14 @@ type Opening struct {
 	own, earlier int       // how many stories were played
 }
 
-// Open plays the stories of a step, and the earlier steps' stories about packages that it imports. It begins with
-// the steps that have changed, and stops after the first whose stories settle the matter. Otherwise the earlier step
+// Open plays the stories of a step, such as "05", and the earlier steps' stories about packages that it imports. It begins
+// with the steps that have changed, and stops after the first whose stories settle the matter. Otherwise the earlier step
 // comes first, because a rule is best explained where it is taught. The programs are kept in dir.
-func Open(ctx context.Context, root string, step int, dir string, c change.Change) (Opening, error) {
+func Open(ctx context.Context, root, name, dir string, c change.Change) (Opening, error) {
+	step, err := strconv.Atoi(name)
+	if err != nil {
+		return Opening{}, err
+	}
 	o := Opening{root: root, step: step, change: c}
 	imports, err := importsOf(ctx, root, step)
 	if err != nil {
@@ -98,14 +103,6 @@ func (o *Opening) add(step int, runs []storyrun.Run) {
 		o.failures = append(o.failures, o.examine(step, t))
 	}
 	slices.SortStableFunc(o.failures, compareFailures)
-}
-
-// Told returns the story that the ending tells. It has not failed if all have ended well.
-func (o Opening) Told() storyrun.Run {
-	if len(o.failures) == 0 {
-		return storyrun.Run{}
-	}
-	return o.failures[0].Run
 }
 
 // IsFinal reports whether a failed story ends the run. One that has shown no harm, and whose rule

@@ -21,9 +21,9 @@ func TestAnOpeningTellsWhatGoesWrongInTheCodeThatItsStepUses(t *testing.T) {
 		{2, lock + "; " + lock, `waits for a lock that nobody releases, in\s+locked.\(\*Map\).Do`},
 		{2, "for {}", `spins in locked.\(\*Map\).Do`},
 		{2, "s.lock.Unlock()", `crashes in locked.\(\*Map\).Do.*\n +fatal error: sync: Unlock`},
-		{2, `print("no newline"); ` + lock, `^✓ \d+ stories ended well, \d+ from earlier steps`},
-		{3, `panic("boom")`, `(?s)story of step 02, whose code step 03 uses.*panic: boom.*make trace-2 .*have not run.*step -tests 3\n$`},
-		{4, `panic("boom")`, `story of step 03, whose code step 04 uses`}, // step 02's are about packages that it does without
+		{2, `print("no newline"); ` + lock, `^✓ \d+ story tests passed \(\d+ from earlier steps\)`},
+		{3, `panic("boom")`, `(?s)code from step 02 that step 03 uses.*panic: boom.*make trace-2 .*Skipped the fault scenarios.*step -tests 3\n$`},
+		{4, `panic("boom")`, `code from step 03 that step 04 uses`}, // step 02's are about packages that it does without
 	}
 	var bugs []zoo.Bug
 	for i, c := range cases {
@@ -34,8 +34,8 @@ func TestAnOpeningTellsWhatGoesWrongInTheCodeThatItsStepUses(t *testing.T) {
 	programs := t.TempDir()
 	for i, c := range cases {
 		t.Setenv(zoo.Variable, bugs[i].ID)
-		opening, err := player.Open(t.Context(), root, c.step, programs, change.Change{})
+		opening, err := player.Open(t.Context(), root, fmt.Sprintf("%02d", c.step), programs, change.Change{})
 		require.NoError(t, err)
-		assert.Regexp(t, c.want, opening.String(), c.code)
+		assert.Regexp(t, c.want, opening.Report().Text, c.code)
 	}
 }

@@ -41,7 +41,7 @@ type BuildError struct {
 }
 
 func (e BuildError) Error() string {
-	return fmt.Sprintf("step %s cannot be built (%v):\n%s\ngit diff shows what you have changed.", e.step, e.exit, strings.TrimSpace(e.Output))
+	return fmt.Sprintf("cannot build step %s (%v):\n%s\ngit diff shows what you have changed.", e.step, e.exit, strings.TrimSpace(e.Output))
 }
 
 // Build compiles the stories of a step, such as "05", to the file path. The flags are for go test.
@@ -95,10 +95,10 @@ func (p Program) play(ctx context.Context, args ...string) ([]storyrun.Run, erro
 	}
 	if exit != nil && !slices.ContainsFunc(runs, storyrun.Run.Failed) {
 		failure := failureIn(eventLine.ReplaceAllString(out.String(), ""), stalled)
-		runs = append(runs, storyrun.Run{About: storyrun.About{Title: "Between the stories"}, Events: []storyrun.Event{failure}})
+		runs = append(runs, storyrun.Run{About: storyrun.About{Title: "Setup and cleanup"}, Events: []storyrun.Event{failure}})
 	}
 	if len(runs) == 0 {
-		return nil, fmt.Errorf("no story was played in %s:\n%s", p.Dir, &out)
+		return nil, fmt.Errorf("no story tests ran in %s:\n%s", p.Dir, &out)
 	}
 	return runs, nil
 }
@@ -138,12 +138,12 @@ func failureIn(lastWords string, stalled stall.Kind) storyrun.Event {
 	case deadlock.MatchString(lastWords):
 		e.Text = "The store " + stacktrace.Blocked(lastWords) + "."
 	case strings.Contains(lastWords, "panic: "+storyrun.Needs):
-		e.Text, e.OfStory = "The story breaks off.\n"+strings.TrimPrefix(crash.FindStringSubmatch(lastWords)[1], "panic: "), true
+		e.Text, e.OfStory = "The story stopped early.\n"+strings.TrimPrefix(crash.FindStringSubmatch(lastWords)[1], "panic: "), true
 	case crash.MatchString(lastWords):
 		e.Text = "The store crashes" + stacktrace.Crashed(lastWords) + ":\n" + crash.FindStringSubmatch(lastWords)[1]
 	default:
 		lines := slices.Collect(strings.Lines(verdict.ReplaceAllString(lastWords, "")))
-		e.Text = "The story breaks off.\n" + strings.Join(lines[:min(len(lines), maxLines)], "")
+		e.Text = "The story stopped early.\n" + strings.Join(lines[:min(len(lines), maxLines)], "")
 		e.OfStory = true
 	}
 	return e

@@ -14,52 +14,56 @@ import (
 	"zeyrho/harness/util/slicesx"
 )
 
-// writeEnding prints the verdict. In a red run, that is the reader's change and the narrative of one failure.
-func (t *tester) writeEnding() {
-	t.writeFindings()
-	findings := t.findings()
-	if len(findings) > 0 && t.isUnrepeatable(findings[0]) {
-		t.tellUnrepeatable(findings[0])
-	} else {
-		t.tellVerdict(findings)
+// writeEnding prints the reader's change and explains one failure. It returns the reason for the last line, or ""
+// if the step has passed. The functions whose names begin with tell return that reason too.
+func (t *tester) writeEnding() (failure string) {
+	if t.status() == cmdline.ExitOK {
+		if len(t.change.Packages()) > 0 {
+			fmt.Fprint(t.out, "\n", t.change)
+		}
+		return ""
 	}
+	t.writeFindings()
+	fmt.Fprintln(t.out)
+	failure = t.tellFailure(t.findings())
 	if t.hasStopped() {
 		t.writeLeftOut()
 	}
+	return failure
 }
 
-func (t *tester) tellVerdict(findings []finding) {
-	fmt.Fprintln(t.out)
+// tellFailure chooses the failure to explain.
+func (t *tester) tellFailure(findings []finding) string {
+	if len(findings) > 0 && t.isUnrepeatable(findings[0]) {
+		return t.tellUnrepeatable(findings[0])
+	}
 	isProven := len(findings) > 0 && t.isProven(findings[0])
 	isBroken := isProven && !t.isOurLimit(findings[0])
 	hasRace := slices.ContainsFunc(t.failures, gotest.Failure.IsRace)
-	if t.failedStory != nil && !isBroken && !hasRace && !t.hasStopped() {
-		fmt.Fprintf(t.out, "%s\n", t.failedStory)
+	if t.stories.Failure != "" && !isBroken && !hasRace && !t.hasStopped() {
+		fmt.Fprintln(t.out, t.stories.Text)
 		t.writeNoHarm()
-		return
+		return t.stories.Failure
 	}
 
-	if t.status() != cmdline.ExitOK || len(t.change.Packages()) > 0 {
-		fmt.Fprint(t.out, t.change)
-	}
+	fmt.Fprint(t.out, t.change)
 	switch {
 	case t.goTestHangs():
-		t.tellGoTest(t.nearestFailure())
+		return t.tellGoTest(t.nearestFailure())
 	case isBroken, isProven && !hasRace:
-		t.tellFinding(findings[0])
+		return t.tellFinding(findings[0])
 	case len(t.failures) > 0:
-		t.tellGoTest(t.nearestFailure())
+		return t.tellGoTest(t.nearestFailure())
 	case len(findings) > 0:
-		t.tellDoubt(findings[0])
-	default:
-		t.tellWorst(result.Worst(batch.Cells(t.runs)))
+		return t.tellDoubt(findings[0])
 	}
+	return t.tellWorst(slicesx.Filter(t.runs, isSurprise))
 }
 
 const (
-	noHarm   = "No scenario has shown a wrong answer or a violated safety rule."
-	oldValue = "You have changed only a number, and our tests assume the old value.\n" +
-		"Before you adapt them, check that the new value is safe: this run cannot tell."
+	noHarm   = "No scenario found a wrong answer or a safety violation."
+	oldValue = "You changed only a number, and our tests assume its old value.\n" +
+		"Before you update them, check for yourself that the new value is safe."
 )
 
 // writeNoHarm ends a failure that has hurt nobody.
@@ -90,7 +94,7 @@ func (t *tester) isProven(f finding) bool {
 func (t *tester) writeLeftOut() {
 	var what, commands []string
 	if all := len(slices.Concat(t.jobs())); len(t.runs) < all {
-		what = append(what, fmt.Sprintf("%d of %d cells", all-len(t.runs), all))
+		what = append(what, fmt.Sprintf("%d of %d scenario runs", all-len(t.runs), all))
 		commands = append(commands, "go run ./harness matrix -steps "+strings.TrimPrefix(t.step, "0"))
 	}
 	if t.withTests && len(t.goTests) == 0 {
@@ -98,43 +102,47 @@ func (t *tester) writeLeftOut() {
 		commands = append(commands, "go test ./steps/"+feature.Dir(t.step)+"/...")
 	}
 	if len(what) > 0 {
-		fmt.Fprintf(t.out, "\nNot run: %s. To run them:\n  %s\n", strings.Join(what, ", and "), strings.Join(commands, "; "))
+		fmt.Fprintf(t.out, "\nSkipped %s. To run them:\n  %s\n", strings.Join(what, " and "), strings.Join(commands, "; "))
 	}
 }
 
-// tellWorst ends a run in which no guarantee broke.
-func (t *tester) tellWorst(worst result.Cell) {
-	switch {
-	case worst.Look() == result.LostTeeth:
-		t.marked(worst.Look(), "%s must break step %s, but the checkers found nothing wrong.", worst.Scenario, feature.Step(worst.Column))
-		t.part("expected", worst.Why, 5)
-		t.part("so", "Either you have fixed that early, or the scenario has gone blind.", 3)
-		t.verbatim("again", t.replay(worst))
-		t.writeIfTuned("\n" + noHarm + "\n" + oldValue)
-	case !worst.OK:
-		t.marked(worst.Look(), "Step %s could not be judged. If the machine was busy, try again.", t.step)
-		t.part("scenario", worst.Scenario, 3)
+// tellWorst ends a run in which no guarantee was violated, but some runs did not have the expected result.
+func (t *tester) tellWorst(surprises []batch.Run) string {
+	worst := result.Worst(batch.Cells(surprises))
+	asks := surprises[slices.Index(batch.Cells(surprises), worst)].Job.Cell.Asks
+	if worst.Look() == result.Inconclusive {
+		t.marked(worst.Look(), "A scenario was inconclusive. If the machine was busy, try again.")
+		t.part("scenario", asks, 3)
 		t.part("reason", worst.Reason, 8)
-		t.verbatim("again", t.replay(worst))
-		t.writeIfTuned("\nIf that happens on a quiet machine too, our tests assume your number's old value.")
-	default:
-		fmt.Fprintf(t.out, "Step %s came out as planned.\n", t.step)
+		t.verbatim("rerun", t.replay(worst))
+		t.writeIfTuned("\nIf this also happens on an idle machine, the cause is the number you changed.")
+		return "a scenario was inconclusive"
 	}
+	t.marked(worst.Look(), "A scenario passed on step %s, but should have failed.", feature.Step(worst.Column))
+	t.part("scenario", asks, 3)
+	t.part("expected", worst.Why, 5)
+	t.part("note", "Either you fixed this bug early, or the scenario no longer detects it.", 3)
+	t.verbatim("rerun", t.replay(worst))
+	t.writeIfTuned("\n" + noHarm + "\n" + oldValue)
+	return "an expected failure did not happen"
 }
 
-func (t *tester) tellFinding(f finding) {
+func (t *tester) tellFinding(f finding) (failure string) {
 	switch {
 	case f.Kind == guarantee.Delay:
+		failure = "clients waited too long"
 		t.marked(result.Unexpected, "Step %s keeps clients waiting for longer than a scenario allows.", t.step)
 	case t.isOurLimit(f):
+		failure = "a scenario expects a different limit"
 		t.marked(result.Unexpected, "Step %s does not do what a scenario expects.", t.step)
 		t.part("expected", f.Rule, 2)
 	default:
-		t.marked(result.Unexpected, "Step %s is broken.", t.step)
+		failure = f.label()
+		t.marked(result.Unexpected, "Step %s has a bug.", t.step)
 		t.part("guarantee", f.Rule, 2)
-		t.part("without it", f.Harm, 2)
+		t.part("impact", f.Harm, 2)
 	}
-	t.part("scenario", f.run.Scenario+". "+f.run.Job.Cell.Asks, 3)
+	t.part("scenario", f.run.Job.Cell.Asks, 3)
 	isSequel := false
 	switch {
 	case isHarm(f):
@@ -143,15 +151,15 @@ func (t *tester) tellFinding(f finding) {
 		t.part("invariant", f.Name+": "+f.Incident, 4)
 		harm, isHurt := t.harmAfter(f)
 		if !isHurt {
-			harm.Incident = "No wrong answer yet: an invariant breaks before the harm is done."
+			harm.Incident = "Nothing wrong yet: the invariant caught the bug first."
 		}
 		t.part("client saw", harm.Incident, 4)
 		isSequel = harm.isSequel
 	default:
-		t.part("happened", f.Incident, 6)
+		t.part("observed", f.Incident, 6)
 	}
 	if crash, ok := t.crashBeside(f); ok {
-		t.part("inside", crash.Incident, 3)
+		t.part("crash", crash.Incident, 3)
 	}
 	t.writeLink(t.leads()[f.run.Scenario].function, f.Section(f.run.Scenario, f.run.Column))
 	t.writeReplay(f, isSequel)
@@ -159,16 +167,18 @@ func (t *tester) tellFinding(f finding) {
 		fmt.Fprintln(t.out)
 		t.writeNoHarm()
 	}
+	return failure
 }
 
 // tellUnrepeatable tells a simulated failure that its own seed has not repeated.
-func (t *tester) tellUnrepeatable(f finding) {
-	fmt.Fprintln(t.out)
-	t.marked(result.Unexpected, "A simulated run failed, but its own seed does not repeat that: %s", f.run.Scenario)
-	t.part("happened", f.Name+": "+f.Incident, 4)
-	t.part("so", "Something other than the seed had a say: the machine, our simulator, or code that is not deterministic. This run cannot tell which.", 3)
+func (t *tester) tellUnrepeatable(f finding) string {
+	t.marked(result.Unexpected, "A simulated scenario failed, but the same seed did not reproduce it.")
+	t.part("scenario", f.run.Job.Cell.Asks, 3)
+	t.part("observed", f.Name+": "+f.Incident, 4)
+	t.part("note", "The cause may be nondeterministic code, the machine, or a bug in our simulator.", 3)
 	t.verbatim("history", f.run.History)
 	t.writeReplay(f, false)
+	return "a failure could not be reproduced"
 }
 
 // crashBeside returns a crash in the cell of f, unless f explains itself.
@@ -181,19 +191,21 @@ func (t *tester) crashBeside(f finding) (finding, bool) {
 }
 
 // tellDoubt tells a finding that a busy machine may have caused.
-func (t *tester) tellDoubt(f finding) {
-	t.marked(result.Inconclusive, "A scenario failed, but the machine may have been too busy: %s", f.run.Scenario)
-	t.part("happened", f.Incident, 6)
+func (t *tester) tellDoubt(f finding) string {
+	t.marked(result.Inconclusive, "A scenario failed, but the machine may have been too busy.")
+	t.part("scenario", f.run.Job.Cell.Asks, 3)
+	t.part("observed", f.Incident, 6)
 	switch {
 	case t.hasRecurred(f):
-		t.part("alone", "It failed again. Try when the machine is quiet. If it still fails, the fault is ours.", 2)
+		t.part("retry", "It failed again on its own. If it also fails on an idle machine, please report it as our bug.", 2)
 	case slices.ContainsFunc(t.repeats, isSurprise):
-		t.part("alone", "It did not pass either, for another reason.", 2)
+		t.part("retry", "It failed again on its own, but for a different reason.", 2)
 	default:
-		t.part("alone", "It passed. So either the machine was busy, or the fault is rare.", 2)
+		t.part("retry", "It passed on its own, so either the machine was busy or the bug is rare.", 2)
 	}
 	t.verbatim("history", f.run.History)
 	t.writeReplay(f, false)
+	return "a scenario failed, possibly because the machine was busy"
 }
 
 func (t *tester) writeReplay(f finding, keepGoing bool) {
@@ -201,9 +213,9 @@ func (t *tester) writeReplay(f finding, keepGoing bool) {
 	if keepGoing {
 		again += " -keep-going"
 	}
-	t.verbatim("again", again)
+	t.verbatim("rerun", again)
 	if !f.run.Job.Cell.Repeats() {
-		t.field(strings.Repeat(" ", len(label(""))), "Its timing can vary, so it may take several tries to fail.", 3)
+		t.field(strings.Repeat(" ", len(label(""))), "It depends on timing, so you may need several tries.", 3)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/lab/player/gotest"
 	"zeyrho/harness/matrix/guarantee"
 	"zeyrho/harness/matrix/result"
+	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/util/slicesx"
 )
 
@@ -32,30 +33,34 @@ func (t *tester) nearestFailure() gotest.Failure {
 	})
 }
 
-func (t *tester) tellGoTest(f gotest.Failure) {
+func (t *tester) tellGoTest(f gotest.Failure) (failure string) {
 	section := ""
 	switch {
 	case t.goTestHangs():
+		failure = "a Go test hangs"
 		t.marked(result.Unexpected, "A Go test hangs: %s", t.fileOf(f))
 	case f.IsRace():
-		t.marked(result.Unexpected, "Step %s is broken: a Go test has found a data race.", t.step)
-		t.part("at stake", guarantee.OfRace().Harm, 2)
+		failure = "data race"
+		t.marked(result.Unexpected, "Step %s has a bug: a Go test found a data race.", t.step)
+		t.part("impact", guarantee.OfRace().Harm, 2)
 		section = guarantee.OfRace().Section("", t.step)
 	case f.IsTranscript():
-		t.marked(result.Unexpected, "A transcript differs: %s", t.fileOf(f))
+		failure = "the output differs from a recorded transcript"
+		t.marked(result.Unexpected, "The output differs from a recorded transcript: %s", t.fileOf(f))
 	default:
-		t.marked(result.Unexpected, "A Go test fails: %s", t.fileOf(f))
+		failure = describe.Plural(len(t.failures), "Go test") + " failed"
+		t.marked(result.Unexpected, "A Go test failed: %s", t.fileOf(f))
 	}
-	t.part("it checks", f.Sentence(), 2)
-	t.part("it says", f.Message, 10)
+	t.part("test", f.Sentence(), 2)
+	t.part("output", f.Message, 10)
 	t.writeLink(f.Dir+".", section)
 	if t.flags.Full {
-		t.verbatim("again", "FULL=1 "+f.Command())
+		t.verbatim("rerun", "FULL=1 "+f.Command())
 	} else {
-		t.verbatim("again", f.Command())
+		t.verbatim("rerun", f.Command())
 	}
 	if t.goTestHangs() || f.IsRace() {
-		return
+		return failure
 	}
 
 	fmt.Fprintln(t.out)
@@ -65,10 +70,11 @@ func (t *tester) tellGoTest(f gotest.Failure) {
 		t.writeNoHarm()
 	}
 	if f.Accept() != "" {
-		fmt.Fprintln(t.out, "If you meant the difference, accept it, and read git diff:")
+		fmt.Fprintln(t.out, "If the change is intended, update the transcript and review git diff:")
 		commands := slices.Compact(slicesx.Map(t.failures, gotest.Failure.Accept))
 		fmt.Fprintln(t.out, "  "+strings.Join(commands, "\n  "))
 	}
+	return failure
 }
 
 // fileOf returns the transcript that differs or the file with the test, or else the package's folder.

@@ -16,6 +16,7 @@ import (
 
 	"zeyrho/harness/lab/change"
 	"zeyrho/harness/lab/change/changetest"
+	"zeyrho/harness/lab/player"
 	"zeyrho/harness/lab/player/gotest"
 	"zeyrho/harness/matrix/batch"
 	"zeyrho/harness/rig"
@@ -24,6 +25,9 @@ import (
 	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/util/testdir"
 )
+
+// unplayable is the report of a story that has failed without showing harm.
+var unplayable = player.Report{Text: "‼ A story test failed\n", Failure: `story "x" could not run to the end`}
 
 // changedSnapshots returns a clone's change, in which Catchup.save has the given body. Ours is empty.
 func changedSnapshots(t *testing.T, body string) change.Change {
@@ -55,8 +59,8 @@ func TestTheFirstHarmEndsTheRunOnlyAfterAChange(t *testing.T) {
 
 	run.change, run.withTests = changedSnapshots(t, "return"), true
 	assert.True(t, run.hasStopped())
-	assert.Regexp(t, `(?s)\nYou changed Catchup.save, in \S+:3.\n‼ Step 06 is broken.*read: +docs/inside/06-catchup.md#save-it\n`+
-		`.*Not run: \d+ of \d+ cells, and the Go tests.*matrix -steps 6; go test ./steps/06-catchup/...\n$`, finish(run))
+	assert.Regexp(t, `(?s)\nYou changed Catchup.save, in \S+:3.\n‼ Step 06 has a bug.*read: +docs/inside/06-catchup.md#save-it\n`+
+		`.*Skipped \d+ of \d+ scenario runs and the Go tests.*matrix -steps 6; go test ./steps/06-catchup/...\n\nFAIL step 06: [^\n]*\n$`, finish(run))
 }
 
 func TestWhatABusyMachineCanCauseIsBrokenOnlyIfItRecursAfterAChange(t *testing.T) {
@@ -67,9 +71,9 @@ func TestWhatABusyMachineCanCauseIsBrokenOnlyIfItRecursAfterAChange(t *testing.T
 		alone check.Finding
 		want  string
 	}{
-		{"return", passed, `You changed .*\n\? A scenario failed, but the machine may have been too busy: bad-input\n.*no answer\n.*It passed`},
-		{"", silence, `Git cannot point.*\n.*\n\? A scenario failed, but .*\n.*no answer\n.*It failed again`},
-		{"return", silence, `You changed .*\n‼ Step 06 is broken`},
+		{"return", passed, `You changed .*\n\? A scenario failed, but the machine may have been too busy.\n  scenario: (.*\n)+.*no answer\n.*It passed`},
+		{"", silence, `Git shows no changes.*\n(.*\n)?\? A scenario failed, but (.*\n)+.*no answer\n.*It failed again`},
+		{"return", silence, `You changed .*\n‼ Step 06 has a bug`},
 	} {
 		run := pretend("06", in(map[string]check.Finding{"bad-input 06": silence}))
 		run.change = changedSnapshots(t, c.body)
@@ -84,8 +88,8 @@ func TestWhatABusyMachineCanCauseIsBrokenOnlyIfItRecursAfterAChange(t *testing.T
 
 func TestASimulatedFailureThatItsSeedDoesNotRepeatBlamesNobody(t *testing.T) {
 	for want, again := range map[string][]check.Finding{
-		`\n\n‼ A simulated run failed, but its own seed does not repeat that: power-loss\n.*n2 lacks 5`: nil,
-		`You changed .*\n‼ Step 06 is broken`:                                                           {badLeader},
+		`\n\n‼ A simulated scenario failed, but the same seed did not reproduce it.\n(.*\n)+.*n2 lacks 5`: nil,
+		`You changed .*\n‼ Step 06 has a bug`: {badLeader},
 	} {
 		run := pretend("06", in(map[string]check.Finding{"power-loss 06": badLeader}))
 		run.change = changedSnapshots(t, "return")
@@ -112,11 +116,11 @@ func TestAClockInTheMapIsNamedButAPrintIsNot(t *testing.T) {
 		clone.Write(file, fmt.Sprintf(code, printed))
 		run := pretend("01", asPlanned)
 		run.root, run.change = withHarness, change.Find(t.Context(), clone.Dir, "01")
-		run.writeEnding()
-		run.writeVarying(run.findVarying(t.Context()))
-		said := fmt.Sprint(run.out)
+		run.varying, err = run.findVarying(t.Context())
+		require.NoError(t, err)
+		said := finish(run)
 		assert.Equal(t, isNamed, strings.Contains(said, file+":8: time.Now\n"), said)
-		assert.Equal(t, !isNamed, strings.HasSuffix(said, "as planned.\n"), said)
+		assert.True(t, strings.HasSuffix(said, "\nPASS step 01\n"), said)
 	}
 }
 
@@ -128,7 +132,7 @@ func TestAfterAChangeOfANumberOnlyHarmIsCalledBroken(t *testing.T) {
 
 	failedTest, failedStory := pretend("06", asPlanned), pretend("06", asPlanned)
 	failedTest.failures = []gotest.Failure{{Dir: path.Dir(file), Test: "TestIdle"}}
-	failedStory.failedStory = []byte("‼ A story could not be played\n")
+	failedStory.stories = unplayable
 	with := func(f check.Finding) *tester { return pretend("06", in(map[string]check.Finding{"power-loss 06": f})) }
 	for run, isHarm := range map[*tester]bool{
 		failedTest: false, failedStory: false, with(violation("cost", "too large")): false, with(stepsDownLate): false,
@@ -136,8 +140,8 @@ func TestAfterAChangeOfANumberOnlyHarmIsCalledBroken(t *testing.T) {
 	} {
 		run.change = change.Find(t.Context(), clone.Dir, "06")
 		said := finish(run)
-		assert.Equal(t, isHarm, strings.Contains(said, "is broken"), said)
-		assert.Equal(t, !isHarm, strings.HasSuffix(said, oldValue+"\n"), said)
+		assert.Equal(t, isHarm, strings.Contains(said, "has a bug"), said)
+		assert.Equal(t, !isHarm, strings.Contains(said, oldValue+"\n\nFAIL "), said)
 		assert.Equal(t, cmdline.ExitViolation, run.status())
 	}
 }
@@ -151,7 +155,7 @@ func TestOurTestsAreSaidToAssumeTheOldValueOnlyIfOneOfThemDisagrees(t *testing.T
 	ownTest := pretend("06", asPlanned)
 	ownTest.failures = []gotest.Failure{{Dir: dir, Test: "TestMine"}}
 	undecided := pretend("06", in(map[string]check.Finding{"power-loss 06": {Checker: "durability", Verdict: check.Inconclusive}}))
-	for run, want := range map[*tester]string{ownTest: "A Go test fails", undecided: "If that happens on a quiet machine too"} {
+	for run, want := range map[*tester]string{ownTest: "A Go test failed", undecided: "If this also happens on an idle machine"} {
 		run.change = change.Find(t.Context(), clone.Dir, "06")
 		said := finish(run)
 		assert.Contains(t, said, want)
@@ -161,12 +165,12 @@ func TestOurTestsAreSaidToAssumeTheOldValueOnlyIfOneOfThemDisagrees(t *testing.T
 
 func TestAFailureWithoutHarmDoesNotHideADataRace(t *testing.T) {
 	failedStory := pretend("06", asPlanned)
-	failedStory.failedStory = []byte("‼ A story could not be played\n")
+	failedStory.stories = unplayable
 	slow := pretend("06", in(map[string]check.Finding{"power-loss 06": violation("liveness", "client 4 completed 0")}))
 	for _, run := range []*tester{failedStory, slow} {
 		run.failures = []gotest.Failure{{Dir: "steps/06-catchup/catchup", Test: "TestIt", Message: "A data race. One goroutine writes."}}
 		said := finish(run)
-		assert.Contains(t, said, "Step 06 is broken: a Go test has found a data race.")
+		assert.Contains(t, said, "Step 06 has a bug: a Go test found a data race.")
 		assert.NotContains(t, said, noHarm)
 	}
 }
@@ -190,8 +194,8 @@ func TestACheckerIsExcusedOnlyForALimitThatItCopies(t *testing.T) {
 		run := pretend("01", in(map[string]check.Finding{c.scenario + " 01": violation(c.checker, "it differs")}))
 		run.change = change.Find(t.Context(), clone.Dir, "01")
 		said := finish(run)
-		assert.Equal(t, c.isBroken, strings.Contains(said, "is broken"), said)
-		assert.Equal(t, !c.isBroken, strings.Contains(said, "assume the old value"), said)
+		assert.Equal(t, c.isBroken, strings.Contains(said, "has a bug"), said)
+		assert.Equal(t, !c.isBroken, strings.Contains(said, "assume its old value"), said)
 		assert.Equal(t, cmdline.ExitViolation, run.status())
 	}
 }
@@ -202,7 +206,7 @@ func TestAStoreThatIsOnlySlowIsNotCalledBroken(t *testing.T) {
 	assert.False(t, slices.ContainsFunc(run.runs, run.isEnough), "a later scenario may show harm")
 	said := finish(run)
 	assert.Regexp(t, `(?s)‼ Step 06 keeps clients waiting.*client 4 completed 0`, said)
-	assert.NotContains(t, said, "broken")
+	assert.NotContains(t, said, "has a bug")
 	assert.Equal(t, cmdline.ExitViolation, run.status())
 }
 
@@ -215,28 +219,27 @@ func TestATranscriptThatDiffersIsNotCalledBroken(t *testing.T) {
 	run := pretend("01", asPlanned)
 	run.failures = []gotest.Failure{transcript}
 	said := finish(run)
-	assert.Contains(t, said, "‼ A transcript differs: "+dir+"/testdata/"+name+"\n")
-	assert.True(t, strings.HasSuffix(said, "  go test ./"+dir+" -run AsWritten -update\n"), said)
-	assert.NotContains(t, said, "broken")
+	assert.Contains(t, said, "‼ The output differs from a recorded transcript: "+dir+"/testdata/"+name+"\n")
+	assert.True(t, strings.Contains(said, "  go test ./"+dir+" -run AsWritten -update\n\nFAIL "), said)
+	assert.NotContains(t, said, "has a bug")
 	assert.Equal(t, cmdline.ExitViolation, run.status())
 
 	run = pretend("01", asPlanned)
 	run.failures = []gotest.Failure{transcript, {Dir: dir, Test: "TestAnErrorIsOneLine"}}
 	said = finish(run)
-	assert.Contains(t, said, "‼ A Go test fails: "+dir+"/shell_test.go\n")
+	assert.Contains(t, said, "‼ A Go test failed: "+dir+"/shell_test.go\n")
 	assert.NotContains(t, said, "-update", "accepting the transcript would hide the other failure")
 }
 
 func TestAStoryThatShowedNoHarmEndsTheRunUnlessAScenarioShowsSome(t *testing.T) {
-	const ending = "‼ A story could not be played\n"
 	run := pretend("05", asPlanned)
-	run.failedStory = []byte(ending)
-	assert.True(t, strings.HasSuffix(finish(run), ending+"\n"+noHarm+"\n"))
+	run.stories = unplayable
+	assert.True(t, strings.HasSuffix(finish(run), unplayable.Text+"\n"+noHarm+"\n\nFAIL step 05: "+unplayable.Failure+"\n"))
 	assert.Equal(t, cmdline.ExitViolation, run.status())
 
 	run = pretend("05", in(map[string]check.Finding{"disk-gone 05": badLeader}))
-	run.failedStory = []byte(ending)
+	run.stories = unplayable
 	said := finish(run)
-	assert.Contains(t, said, "Step 05 is broken")
-	assert.NotContains(t, said, ending)
+	assert.Contains(t, said, "Step 05 has a bug")
+	assert.NotContains(t, said, unplayable.Text)
 }

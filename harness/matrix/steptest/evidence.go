@@ -77,14 +77,14 @@ var (
 
 // shortened returns a checker's reason without its times, and with only the beginning of a long value.
 func shortened(reason string) string {
-	reason = emptyBank.ReplaceAllString(reason, "the balances began at 0 and must sum to 0, but sum to $1")
+	reason = emptyBank.ReplaceAllString(reason, "the balances must sum to 0, but they sum to $1")
 	reason = instant.ReplaceAllString(reason, "")
 	reason = decimals.ReplaceAllString(reason, "$1$2")
 	reason = padding.ReplaceAllString(reason, `"`)
 	return longValue.ReplaceAllString(reason, `"$1…"`)
 }
 
-// plannedEvidence returns what was seen in a run that broke as planned, without the checker's afterthoughts.
+// plannedEvidence returns what was seen in a run that failed as expected, without the checker's afterthoughts.
 func plannedEvidence(r batch.Run) string {
 	for _, f := range r.Findings {
 		if f.Verdict == check.Violation {

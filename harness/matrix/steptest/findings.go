@@ -144,22 +144,30 @@ func (t *tester) writeFindings() {
 	var lines []string
 	for _, same := range groupBy(t.findings(), func(f finding) string { return f.Name }) {
 		runs := slicesx.Map(same, func(f finding) batch.Run { return f.run })
-		lines = append(lines, fmt.Sprintf("“%s” broke in %s", same[0].Name, scenariosOf(runs)))
+		lines = append(lines, same[0].label()+" in "+countScenarios(runs))
 	}
 	for _, runs := range groupBy(surprises, batch.Run.Look) {
-		if runs[0].Look() != result.Unexpected {
-			lines = append(lines, runs[0].Mark()+": "+scenariosOf(runs))
+		switch runs[0].Look() {
+		case result.Unexpected:
+		case result.Inconclusive:
+			lines = append(lines, "inconclusive result in "+countScenarios(runs))
+		default:
+			lines = append(lines, "an expected failure did not happen in "+countScenarios(runs))
 		}
 	}
-	count := describe.Plural(len(groupBy(surprises, scenarioOf)), "scenario")
-	t.marked(result.Worst(batch.Cells(surprises)).Look(), "%s did not pass. The histories: %s", count, cmdline.Output("runs"))
+	t.marked(result.Worst(batch.Cells(surprises)).Look(), "%s did not pass. The histories are in %s.", countScenarios(surprises), cmdline.Output("runs"))
 	t.list(lines, 6)
 }
 
-// scenariosOf names the first scenario of runs, and counts the others.
-func scenariosOf(runs []batch.Run) string {
-	if more := len(groupBy(runs, scenarioOf)) - 1; more > 0 {
-		return fmt.Sprintf("%s and %d more", runs[0].Scenario, more)
+// label names the check or the invariant that failed.
+func (f finding) label() string {
+	if f.Kind == guarantee.Invariant {
+		return fmt.Sprintf("invariant %q violated", f.Name)
 	}
-	return runs[0].Scenario
+	return fmt.Sprintf("check %q failed", f.Name)
+}
+
+// countScenarios returns the number of scenarios in runs, with the noun.
+func countScenarios(runs []batch.Run) string {
+	return describe.Plural(len(groupBy(runs, scenarioOf)), "scenario")
 }

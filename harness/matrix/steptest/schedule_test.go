@@ -27,7 +27,7 @@ func TestTheLessonsAreTheSameInWhateverOrderTheirRunsEnd(t *testing.T) {
 	}
 	require.NotEmpty(t, rest)
 	assert.Equal(t, []int{0}, completedBy)
-	assert.True(t, strings.HasPrefix(fmt.Sprint(run.out), run.lessonsIn(lessons.runs)+"\nWhat still breaks"), run.out)
+	assert.True(t, strings.HasPrefix(fmt.Sprint(run.out), run.lessonsIn(lessons.runs)+"\nExpected failures"), run.out)
 }
 
 func TestALessonWaitsForTheRepeatOfAnUndecidedRun(t *testing.T) {
@@ -41,5 +41,5 @@ func TestALessonWaitsForTheRepeatOfAnUndecidedRun(t *testing.T) {
 func TestAGoTestThatHangsIsToldBeforeWhatTheScenariosHaveFound(t *testing.T) {
 	run := pretend("06", in(map[string]check.Finding{"power-loss 06": badLeader}))
 	run.addGoTests(gotest.Outcome{Hung: true, Failures: []gotest.Failure{{Dir: "steps/kv", Test: "TestIt"}}}, "")
-	assert.Regexp(t, `(?s)“leaders have everything” broke in power-loss\n.*‼ A Go test hangs: steps/kv\n`, finish(run))
+	assert.Regexp(t, `(?s)"leaders have everything" violated in 1 scenario\n.*‼ A Go test hangs: steps/kv\n`, finish(run))
 }

@@ -25,6 +25,7 @@ import (
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/progress"
 	"zeyrho/harness/util/slicesx"
+	"zeyrho/harness/util/textfile"
 	"zeyrho/harness/zoo"
 )
 
@@ -76,7 +77,8 @@ func pretend(step string, o outcome) *tester {
 // finish returns everything that t prints.
 func finish(t *tester) string {
 	t.writeGoTests()
-	t.writeEnding()
+	t.writeCached()
+	t.conclude(context.Background(), nil)
 	return fmt.Sprint(t.out)
 }
 
@@ -87,10 +89,30 @@ func TestAGreenRunLooksGreen(t *testing.T) {
 		said := finish(run)
 		assert.Zero(t, run.status())
 		assert.NotRegexp(t, `[✗‼⚠…]|stage`, said)
-		assert.True(t, strings.HasSuffix(said, "Step "+step+" came out as planned.\n"), said)
+		assert.True(t, strings.HasSuffix(said, "\nPASS step "+step+"\n"), said)
 		assert.NotRegexp(t, `.{81}`, regexp.MustCompile(`code: .*`).ReplaceAllString(said, ""))
 	}
-	assert.Regexp(t, `✓ disk-gone\n(    .*\n)+    before: .*\n    seen: +harm in 04\n    now: .*\n    code: +\w+, steps/05\S+\.go:\d+\n`, finish(pretend("05", asPlanned)))
+	assert.Regexp(t, `✓ .* loss of a disk\n    test: .*\n    before: .*\n    seen: +harm in 04\n    now: .*\n    code: +\w+, steps/05\S+\.go:\d+\n`, finish(pretend("05", asPlanned)))
+}
+
+func TestAScenariosNameAppearsOnlyInACommand(t *testing.T) {
+	var names []string
+	for _, s := range slicesx.Filter(matrix.All(), func(s matrix.Scenario) bool { return strings.Contains(s.Name, "-") }) {
+		names = append(names, s.Name)
+	}
+	commandOrLink := regexp.MustCompile(`(go run |docs/).*`)
+	fails := func(batch.Job) []check.Finding { return []check.Finding{badLeader} }
+	for _, step := range steps() {
+		for _, o := range []outcome{asPlanned, fails} {
+			assert.NotRegexp(t, `×|`+strings.Join(names, "|"), commandOrLink.ReplaceAllString(finish(pretend(step, o)), ""))
+		}
+	}
+}
+
+func TestAnErrorEndsTheRunWithAFAILLine(t *testing.T) {
+	run := pretend("04", asPlanned)
+	assert.Equal(t, cmdline.ExitUsage, run.conclude(t.Context(), fmt.Errorf("%w: undefined: oops", errBuild)))
+	assert.Regexp(t, `undefined: oops\n\nFAIL step 04: the build failed\n$`, run.out)
 }
 
 func TestEveryLessonNamesAFunctionAndAFailureThatExist(t *testing.T) {
@@ -147,7 +169,7 @@ func TestHoweverMuchIsBrokenTheOutputIsShort(t *testing.T) {
 		run.addGoTests(gotest.Outcome{Failures: make([]gotest.Failure, 100)}, "")
 		lines := slices.Collect(strings.Lines(finish(run)))
 		assert.LessOrEqual(t, len(lines)+fromMake+progressLines, 120, step)
-		assert.Contains(t, lines[len(lines)+fromMake-25:], "‼ Step "+step+" is broken.\n")
+		assert.Contains(t, lines[len(lines)+fromMake-25:], "‼ Step "+step+" has a bug.\n")
 	}
 }
 
@@ -155,10 +177,10 @@ func TestTheNarrativePrefersAnInvariantAndThenAClientsHarm(t *testing.T) {
 	lost := violation("durability", "x was lost")
 	cells := map[string]check.Finding{"split 07-election": violation("gap", "slow"), "reigns 07-election": lost, "everything 07-election": lost}
 	said := finish(pretend("07", in(cells)))
-	assert.Contains(t, said, "“durability” broke in reigns and 1 more\n")
+	assert.Contains(t, said, `check "durability" failed in 2 scenarios`)
 	assert.Equal(t, 1, strings.Count(said, lost.Reason))
 	assert.Regexp(t, `(?s)guarantee: +An acknowledged write.*client saw: x was lost\n  read: +docs/07-failover.md#\S+\n`+
-		`  again: +go run ./harness replay -scenario reigns -steps 7-election -world sim -seed 1\n$`, said)
+		`  rerun: +go run ./harness replay -scenario reigns -steps 7-election -world sim -seed 1\n\nFAIL step 07: check "durability" failed\n$`, said)
 
 	cells["leader-dies 07-election"] = badLeader
 	assert.Regexp(t, `(?s)guarantee: +Only a node that has every.*-scenario leader-dies `, finish(pretend("07", in(cells))))
@@ -166,8 +188,8 @@ func TestTheNarrativePrefersAnInvariantAndThenAClientsHarm(t *testing.T) {
 
 func TestABrokenInvariantIsFollowedToAClientOrSaysWhatItProtects(t *testing.T) {
 	for sequel, want := range map[string]string{
-		"seen writes": `invariant: .*n2 lacks 5\n  client saw: the sequel\n.*earlier-terms\n.* -keep-going\n$`,
-		"liveness":    `(?s)without it: A new leader erases.*invariant: +leaders have everything: n2 lacks 5\n.*-seed 1\n$`,
+		"seen writes": `invariant: .*n2 lacks 5\n  client saw: the sequel\n.*earlier-terms\n.* -keep-going\n\nFAIL step 07: invariant ".*" violated\n$`,
+		"liveness":    `(?s)impact: +A new leader erases.*invariant: +leaders have everything: n2 lacks 5\n.*-seed 1\n\nFAIL [^\n]*\n$`,
 	} {
 		run := pretend("07", in(map[string]check.Finding{"figure-8 07-election": badLeader}))
 		run.seekHarm(t.Context(), func(context.Context, string, matrix.Cell, uint64) rig.Outcome {
@@ -179,8 +201,8 @@ func TestABrokenInvariantIsFollowedToAClientOrSaysWhatItProtects(t *testing.T) {
 
 func TestASurpriseIsNeverExplainedAsPlanned(t *testing.T) {
 	run := pretend("05", in(map[string]check.Finding{"disk-gone 05": badLeader, "split 05": badLeader}))
-	assert.NotRegexp(t, `split|before`, fmt.Sprint(run.out))
-	assert.Contains(t, finish(run), "‼ disk-gone: see below\n\n")
+	assert.NotRegexp(t, `partitioned|before`, fmt.Sprint(run.out))
+	assert.Contains(t, finish(run), "‼ Acknowledged writes survive the loss of a disk (did not pass; see below)\n\n")
 
 	var named strings.Builder
 	require.NoError(t, run.nameSurprises(&named))
@@ -194,21 +216,21 @@ func TestOneBadSeedSpoilsALesson(t *testing.T) {
 		}
 		return []check.Finding{violation("model", "")}
 	})
-	assert.Regexp(t, `(?s)‼ baseline: see below.*-seed 2\n +Its timing can vary.*\n$`, finish(run))
+	assert.Regexp(t, `(?s)‼ The store behaves [^\n]*see below.*-seed 2\n +It depends on timing.*\nFAIL step 01: [^\n]*\n$`, finish(run))
 }
 
 func TestARunWithoutAViolationCanStillBeRed(t *testing.T) {
 	blind := pretend("07", in(map[string]check.Finding{"split 06": {Checker: "linearizability", Verdict: check.Pass}}))
-	assert.Contains(t, finish(blind), "⚠ split must break step 06")
+	assert.Regexp(t, `(?s)⚠ A scenario passed on step 06, but.*-scenario split .*\nFAIL step 07: an expected failure did not happen\n$`, finish(blind))
 	assert.Equal(t, cmdline.ExitViolation, blind.status())
 
 	busy := pretend("04", in(map[string]check.Finding{"overload 04": {Checker: "gap", Verdict: check.Inconclusive}}))
-	assert.Contains(t, finish(busy), "? Step 04 could not be judged")
+	assert.Regexp(t, `(?s)\? A scenario was inconclusive.*\nFAIL step 04: a scenario was inconclusive\n$`, finish(busy))
 	assert.Equal(t, cmdline.ExitInconclusive, busy.status())
 
 	unit := pretend("01", asPlanned)
 	unit.failures = []gotest.Failure{{Dir: "steps/kv", Test: "TestAScanIsSorted", Message: "b came before a"}}
-	assert.Regexp(t, `‼ A Go test fails: steps/kv\n.*A scan is sorted.\n.*b came before a\n.*go test ./steps/kv -run '\^TestAScanIsSorted\$'\n\nNo scenario has`, finish(unit))
+	assert.Regexp(t, `‼ A Go test failed: steps/kv\n.*A scan is sorted.\n.*b came before a\n.*go test ./steps/kv -run '\^TestAScanIsSorted\$'\n\nNo scenario found.*\n\nFAIL step 01: 1 Go test failed\n$`, finish(unit))
 	assert.Equal(t, cmdline.ExitViolation, unit.status())
 }
 
@@ -223,14 +245,14 @@ esac`
 	t.Setenv("PATH", dir)
 	t.Chdir(dir)
 	for _, c := range []struct{ step, build, want string }{
-		{"01", "0", "Go's output: .build/step-01.log\n\nStep 01 came out as planned"},
+		{"01", "0", "Log: .build/step-01.log\n\nPASS step 01"},
 		{"02", "0", "go test -race ./p -run"},
 		{"02", "1", "The race detector does not work here"},
 	} {
 		t.Setenv("BUILD", c.build)
 		run := pretend(c.step, asPlanned)
 		run.root, run.withTests = dir, true
-		require.NoError(t, os.MkdirAll("steps/"+feature.Dir(c.step), 0o755))
+		require.NoError(t, textfile.Write("steps/"+feature.Dir(c.step)+"/p_test.go", "package p\n"))
 		require.NoError(t, run.runGoTests(t.Context(), progress.New(0)))
 		assert.Contains(t, finish(run), c.want)
 	}
@@ -265,8 +287,8 @@ func TestEvidenceIsToldInOrderWithShortValues(t *testing.T) {
 func TestAHangIsToldFirstAndThenARunThatRepeats(t *testing.T) {
 	lost := violation("bank", "the accounts hold 17, not 0: 17 came from nowhere")
 	cells := map[string]check.Finding{"bad-gateway 08": lost, "two-banks 08": lost}
-	assert.Regexp(t, `(?s)must sum to 0.*-scenario two-banks .* -seed 1\n$`, finish(pretend("08", in(cells))))
+	assert.Regexp(t, `(?s)must sum to 0.*-scenario two-banks .* -seed 1\n\nFAIL`, finish(pretend("08", in(cells))))
 
 	cells["gateway-bank 08"] = check.Finding{Checker: "crash", Verdict: check.Violation, Cause: "hangs", Reason: "n1 spins in f"}
-	assert.Regexp(t, `(?s)n1 spins in f.*can vary`, finish(pretend("08", in(cells))))
+	assert.Regexp(t, `(?s)n1 spins in f.*depends on timing`, finish(pretend("08", in(cells))))
 }

@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 
@@ -41,43 +40,15 @@ func Test(t *testing.T) {
 `
 }
 
-// harnessThatPrints stands in for the harness. If the file "surprise" exists, it fails.
-const harnessThatPrints = `package main
+// firstThatPrints stands in for the program that runs make step-N.
+const firstThatPrints = `package main
 
 import "os"
 
-func main() {
-	print("the scenarios")
-	for _, arg := range os.Args[3:] {
-		print(" ", arg)
-	}
-	println()
-	if _, err := os.Stat("surprise"); err == nil {
-		println("the story")
-		os.Exit(1)
-	}
-}
+func main() { println("step", os.Args[1], "SEEDS="+os.Getenv("SEEDS"), "NOCACHE="+os.Getenv("NOCACHE")) }
 `
 
-// storiesThatPrint stands in for the program that plays the stories. If the file "harm" or "doubt" exists, it fails.
-const storiesThatPrint = `package main
-
-import "os"
-
-func main() {
-	println("the stories")
-	if _, err := os.Stat("harm"); err == nil {
-		os.Exit(1)
-	}
-	if _, err := os.Stat("doubt"); err == nil {
-		os.Exit(5)
-	}
-}
-`
-
-const storiesProgram = "harness/lab/cmd/first/main.go"
-
-const stepProgram = "harness/matrix/cmd/step/main.go"
+const firstProgram = "harness/lab/cmd/first/main.go"
 
 // tinyCourse writes a module with two steps, a harness that only prints, and some changed files.
 func tinyCourse(t *testing.T, changed map[string]string) (dir string) {
@@ -85,8 +56,7 @@ func tinyCourse(t *testing.T, changed map[string]string) (dir string) {
 	files := map[string]string{
 		"bin/go":                     goWithoutRace,
 		"go.mod":                     "module zeyrho\n\ngo 1.27\n",
-		storiesProgram:               storiesThatPrint,
-		stepProgram:                  harnessThatPrints,
+		firstProgram:                 firstThatPrints,
 		"steps/01-map/main.go":       "package main\n\nfunc main() {}\n",
 		"steps/01-map/p/p.go":        "package p\n",
 		"steps/01-map/p/p_test.go":   testThatFailsWith("GOGC"), // which is meant for the compiler alone
@@ -111,36 +81,15 @@ func typeInCourse(t *testing.T, dir, line string) (said string, status int) {
 	realGo, err := exec.LookPath("go")
 	require.NoError(t, err)
 	path := filepath.Join(dir, "bin") + ":" + os.Getenv("PATH")
-	const newcomer = "unset GOGC GOMEMLIMIT SLOW FULL STRICT MAKEFLAGS MAKELEVEL; "
+	const newcomer = "unset GOGC GOMEMLIMIT SLOW FULL STRICT NOCACHE MAKEFLAGS MAKELEVEL; "
 	return runIn(t, dir, "env", "REAL_GO="+realGo, "PATH="+path, "sh", "-c", newcomer+line)
 }
 
-func TestAStepSaysWhatItBuilds(t *testing.T) {
-	dir := tinyCourse(t, nil)
+func TestAStepWhoseFirstProgramDoesNotCompileEndsWithAFAILLine(t *testing.T) {
+	dir := tinyCourse(t, map[string]string{firstProgram: "package main\n\nfunc main() { oops }\n"})
 	said, status := typeInCourse(t, dir, "make step-1")
-	assert.Zero(t, status, said)
-	assert.Regexp(t, `(?s)^the stories\n\nbuilding \d+ packages? for the harness.*\nthe scenarios 1\n$`, said)
-
-	said, status = typeInCourse(t, dir, "make step-1")
-	assert.Zero(t, status, said)
-	assert.NotContains(t, said, "for the harness", "everything is in the cache now")
-}
-
-func TestARedStepEndsWithItsReason(t *testing.T) {
-	for want, changed := range map[string]map[string]string{
-		`\nthe story\n$`:  {"surprise": ""},
-		`^the stories\n$`: {"harm": "", stepProgram: "is never compiled"},
-		`undefined: oops\n\nThat does not compile.*\n.*make doctor.*\n$`: {stepProgram: "package main\n\nfunc main() { oops }\n"},
-	} {
-		said, status := typeInCourse(t, tinyCourse(t, changed), "sh harness/scripts/test.sh 1")
-		assert.Equal(t, 1, status, said)
-		assert.Regexp(t, want, said)
-	}
-}
-
-func TestAStoryThatShowsNoHarmIsHandedToTheScenarios(t *testing.T) {
-	said, _ := typeInCourse(t, tinyCourse(t, map[string]string{"doubt": ""}), "sh harness/scripts/test.sh 1")
-	assert.Regexp(t, `(?s)^Not every story has ended well.*\nthe scenarios 1 -failed-story \S+\n$`, said)
+	assert.NotZero(t, status, said)
+	assert.Regexp(t, `undefined: oops\n\n.*make doctor.*\nFAIL: cannot build .*\nmake: .*\n$`, said)
 }
 
 // flaws are what only a linter or the race detector finds.
@@ -203,9 +152,8 @@ func Test(t *testing.T) {
 func TestAStepIgnoresNoSettingInSilence(t *testing.T) {
 	dir := tinyCourse(t, nil)
 	for line, want := range map[string]string{
-		"make step-1 SEEDS=20 SEED=3": "the scenarios 1 -seed 3 -seeds 20\n",
-		"SEED=alice make step-1":      "SEED=alice is ignored, because it is not a number.\nthe scenarios 1\n",
-		"make step-1 ONLY=kill":       "make step-1 does not use ONLY",
+		"make step-1 SEEDS=20 NOCACHE=1": "step 1 SEEDS=20 NOCACHE=1\n",
+		"make step-1 ONLY=kill":          "make step-1 ignores ONLY",
 	} {
 		said, status := typeInCourse(t, dir, line)
 		assert.Zero(t, status, said)
@@ -213,29 +161,30 @@ func TestAStepIgnoresNoSettingInSilence(t *testing.T) {
 	}
 }
 
+func TestAStepThatATestOfCIRunsUsesNoCache(t *testing.T) {
+	said, _ := typeInCourse(t, tinyCourse(t, nil), "STRICT=1; . harness/scripts/gotest.sh; make step-1")
+	assert.Contains(t, said, "NOCACHE=1")
+}
+
 func TestACacheFolderThatCannotBeMadeNamesTheVariableThatMovesIt(t *testing.T) {
-	if runtime.GOOS == "darwin" {
-		t.Skip("needs Linux: on macOS, no variable moves the folder")
-	}
 	// Not even root can make a folder below a file.
-	said, status := typeInCourse(t, tinyCourse(t, nil), "XDG_CACHE_HOME=$PWD/go.mod/cache sh harness/scripts/test.sh 1")
-	assert.Equal(t, 1, status, said)
-	assert.Regexp(t, `^The harness .*go.mod/cache.*\nName another folder: XDG_CACHE_HOME=\S+ make step-1\n`, said)
+	said, status := typeInCourse(t, tinyCourse(t, nil), "GOCACHE=$PWD/go.mod/cache make step-1")
+	assert.NotZero(t, status, said)
+	assert.Regexp(t, `cannot write .*go.mod/cache.* set GOCACHE`, said)
 }
 
 func TestALongBuildShowsProgressInAPipe(t *testing.T) {
 	// The command stands for a build. It ends once the clock has said something.
 	const script = `. harness/scripts/clock.sh; narrate_after=1; mkfifo heard
-		clock_parts=7 clock_log=begun; echo fmt >begun
 		clock building: cat heard 2>&1 | { head -n 1; : >heard; cat >/dev/null; }`
 	said, status := typeInCourse(t, tinyCourse(t, nil), script)
 	assert.Zero(t, status, said)
-	assert.Equal(t, "… building: 1 s, 1 of 7: fmt\n", said)
+	assert.Equal(t, "… building: 1 s\n", said)
 }
 
 func TestTheClockStopsAfterACommandThatEndsAtOnce(t *testing.T) {
 	// A clock that has missed its signal speaks after 30 s, and that ends the script.
-	const script = `. harness/scripts/clock.sh; narrate_after=30; latest_part() { kill -KILL $$; }
+	const script = `. harness/scripts/clock.sh; narrate_after=30; echo() { kill -KILL $$; }
 		trap 'exit 143' TERM
 		for i in $(seq 100); do clock building: true; done`
 	said, status := runIn(t, root, "sh", "-c", script)

@@ -57,7 +57,7 @@ func TestAFailedBuildBlamesTheReaderOnlyForAChange(t *testing.T) {
 	dir := tinyCourse(t, map[string]string{"steps/01-map/main.go": "package main\n\nimport _ \"missing\"\n"})
 	said, status := typeInCourse(t, dir, "git init -q; git add .; git -c user.name=a -c user.email=a@b commit -qm x; make fresh-1")
 	assert.NotZero(t, status)
-	assert.Regexp(t, `steps/01-map cannot be built.*\nType make doctor`, said, "the step is built before its data is deleted")
+	assert.Regexp(t, `Run make doctor.*\nFAIL: cannot build steps/01-map`, said, "the step is built before its data is deleted")
 	assert.NotContains(t, said, "changed")
 
 	said, _ = typeInCourse(t, dir, "echo slip >>steps/01-map/main.go; make run-1")

@@ -53,7 +53,7 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 	require.Len(t, outputs, 1, "the README quotes the first answer of step 01")
 	clone := filepath.Join(home, "zeyrho")
 	blocks := []block{
-		{"step 01 answers and passes its tests", home, 0, quotedLines(outputs[0][1]) + `(?s:.*)✓`},
+		{"step 01 answers and passes its tests", home, 0, quotedLines(outputs[0][1]) + `(?s:.*)\nPASS step 01\n`},
 		{"a new store is red", clone, 2, `✗ hello`},
 	}
 

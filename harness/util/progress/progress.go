@@ -131,6 +131,9 @@ func (p *Bar) update(change func()) {
 	full := p.done * width / max(p.total, 1)
 	bar := strings.Repeat("█", full) + strings.Repeat("░", width-full)
 	line := fmt.Sprintf("%s %d/%d  %2.0fs  %s", bar, p.done, p.total, time.Since(p.start).Seconds(), p.what)
+	if p.total == 0 { // the job has no parts to count
+		line = fmt.Sprintf("%2.0fs  %s", time.Since(p.start).Seconds(), p.what)
+	}
 	columns, _, _ := term.GetSize(int(os.Stderr.Fd()))
 	fmt.Fprint(os.Stderr, "\r\x1b[K", fit(line, columns))
 }
