@@ -6,9 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
-
 	"zeyrho/steps/01-map/kv"
 )
 
@@ -17,8 +14,8 @@ func TestAKeyIsUTF8OfOneByteToOneKiB(t *testing.T) {
 		"k", " ", "\x00", "a b\n", "日本", "a//b", "..", "%2F", "\ufffd",
 		strings.Repeat("k", kv.MaxKey),
 	} {
-		assert.NoError(t, kv.CheckKey(key), "%.20q", key)
-		assert.NoError(t, kv.Delete(key).Check(), "%.20q", key)
+		wantError(t, kv.CheckKey(key), nil, fmt.Sprintf("%.20q", key))
+		wantError(t, kv.Delete(key).Check(), nil, fmt.Sprintf("%.20q", key))
 	}
 	for _, test := range []struct{ key, complaint string }{
 		{"", "invalid key: it is empty"},
@@ -27,46 +24,46 @@ func TestAKeyIsUTF8OfOneByteToOneKiB(t *testing.T) {
 		{"\xed\xa0\x80", `invalid key: "\xed\xa0\x80" is not UTF-8`},
 	} {
 		for _, err := range []error{kv.CheckKey(test.key), kv.Put(test.key, nil).Check(), kv.Delete(test.key).Check()} {
-			assert.ErrorIs(t, err, kv.ErrInvalid)
-			assert.EqualError(t, err, test.complaint)
+			wantError(t, err, kv.ErrInvalid)
+			wantEqual(t, err.Error(), test.complaint)
 		}
 	}
 }
 
 func TestAValueIsAnyBytesUpToOneMiB(t *testing.T) {
 	for _, value := range [][]byte{nil, {}, {0xff, 0, '\n'}, make([]byte, kv.MaxValue)} {
-		assert.NoError(t, kv.Put("k", value).Check())
+		wantError(t, kv.Put("k", value).Check(), nil)
 	}
 	err := kv.Put("k", bytes.Repeat([]byte{1}, kv.MaxValue+1)).Check()
-	assert.ErrorIs(t, err, kv.ErrInvalid)
-	assert.EqualError(t, err, fmt.Sprintf("invalid value: %d bytes, the limit is %d", kv.MaxValue+1, kv.MaxValue))
+	wantError(t, err, kv.ErrInvalid)
+	wantEqual(t, err.Error(), fmt.Sprintf("invalid value: %d bytes, the limit is %d", kv.MaxValue+1, kv.MaxValue))
 }
 
 func TestACommandIsAPutOrADelete(t *testing.T) {
-	assert.ErrorIs(t, kv.Command{Key: "k"}.Check(), kv.ErrInvalid)
-	assert.ErrorIs(t, kv.Command{Op: 3, Key: "k"}.Check(), kv.ErrInvalid)
+	wantError(t, kv.Command{Key: "k"}.Check(), kv.ErrInvalid)
+	wantError(t, kv.Command{Op: 3, Key: "k"}.Check(), kv.ErrInvalid)
 }
 
 func TestALimitIsNotNegative(t *testing.T) {
-	assert.NoError(t, kv.Range{}.Check())
-	assert.NoError(t, kv.Range{Limit: kv.MaxScan + 1}.Check())
+	wantError(t, kv.Range{}.Check(), nil)
+	wantError(t, kv.Range{Limit: kv.MaxScan + 1}.Check(), nil)
 	err := kv.Range{Limit: -1}.Check()
-	assert.ErrorIs(t, err, kv.ErrInvalid)
-	assert.EqualError(t, err, "invalid limit: -1 is negative")
+	wantError(t, err, kv.ErrInvalid)
+	wantEqual(t, err.Error(), "invalid limit: -1 is negative")
 }
 
 func TestAConditionLeavesTheCommandItWasMadeFromAlone(t *testing.T) {
 	c := kv.Put("k", []byte("v"))
-	assert.Equal(t, kv.Condition{Checked: true, Version: 7}, c.IfVersion(7).If)
-	assert.Equal(t, c.IfVersion(0), c.IfAbsent())
-	assert.Equal(t, kv.Condition{}, c.If)
+	wantEqual(t, c.IfVersion(7).If, kv.Condition{Checked: true, Version: 7})
+	wantEqual(t, c.IfAbsent(), c.IfVersion(0))
+	wantEqual(t, c.If, kv.Condition{})
 }
 
 func TestAStatusSaysWhatHappened(t *testing.T) {
-	assert.Equal(t, "done", kv.Done.String())
-	assert.Equal(t, "conflict", kv.Conflict.String())
-	assert.Equal(t, "not found", kv.NotFound.String())
-	assert.Equal(t, "status 0", kv.Status(0).String())
+	wantEqual(t, kv.Done.String(), "done")
+	wantEqual(t, kv.Conflict.String(), "conflict")
+	wantEqual(t, kv.NotFound.String(), "not found")
+	wantEqual(t, kv.Status(0).String(), "status 0")
 }
 
 func TestWhatBecomesOfACommandDependsOnTheVersionOfItsKey(t *testing.T) {
@@ -92,6 +89,6 @@ func TestWhatBecomesOfACommandDependsOnTheVersionOfItsKey(t *testing.T) {
 		{del.IfVersion(5), 0, kv.Result{Status: kv.Conflict}},
 	} {
 		e := kv.Entry{Version: 9, Command: c.command}
-		require.Equal(t, c.want, e.Decide(c.old), "%+v on version %d", c.command, c.old)
+		wantEqual(t, e.Decide(c.old), c.want, fmt.Sprintf("%+v on version %d", c.command, c.old))
 	}
 }

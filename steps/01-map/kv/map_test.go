@@ -8,9 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
-
 	"zeyrho/steps/01-map/kv"
 )
 
@@ -41,11 +38,13 @@ func TestAVersionIsNeverUsedTwice(t *testing.T) {
 	seen := n.put("k", "same").Version
 	n.do(kv.Delete("k"))
 	again := n.put("k", "same").Version
-	assert.Greater(t, again, seen, "a key was put, deleted and put again. It must get the version of its entry, which is higher than its first")
+	if again <= seen {
+		t.Fatalf("a key was put at version %d, deleted and put again. It must get the version of its new entry, but it got %d", seen, again)
+	}
 
 	r := n.do(kv.Put("k", []byte("mine")).IfVersion(seen))
-	requireResult(t, kv.Result{Status: kv.Conflict, Version: again}, r, "a key was deleted and put again, so its old version must not match")
-	assert.Equal(t, "same", string(n.Get("k").Value))
+	wantEqual(t, r, kv.Result{Status: kv.Conflict, Version: again}, "a key was deleted and put again, so its old version must not match")
+	wantEqual(t, string(n.Get("k").Value), "same", "a refused put must leave the value alone")
 }
 
 func TestTheVersionOfAKeyIsThatOfItsLastPut(t *testing.T) {
@@ -53,21 +52,23 @@ func TestTheVersionOfAKeyIsThatOfItsLastPut(t *testing.T) {
 	n.put("a", "1")
 	n.put("b", "1")
 	n.put("a", "2")
-	assert.Equal(t, kv.Item{Key: "a", Value: []byte("2"), Version: 3}, n.Get("a"))
-	assert.Equal(t, kv.Item{Key: "b", Value: []byte("1"), Version: 2}, n.Get("b"))
-	assert.Equal(t, kv.Version(3), n.Applied())
-	assert.Equal(t, 2, n.Len())
+	wantEqual(t, n.Get("a"), kv.Item{Key: "a", Value: []byte("2"), Version: 3}, "entries 1 and 3 put the key a")
+	wantEqual(t, n.Get("b"), kv.Item{Key: "b", Value: []byte("1"), Version: 2}, "entry 2 put the key b")
+	wantEqual(t, n.Applied(), 3, "Applied must return the version of the last entry")
+	wantEqual(t, n.Len(), 2, "Len must count the keys a and b")
 }
 
 func TestMissingAndEmptyDiffer(t *testing.T) {
 	n := newNumbered()
 	n.do(kv.Put("empty", nil))
-	require.NotNil(t, n.Get("empty").Value, "an empty value must not be stored as nil, which stands for an absent key")
-	assert.Equal(t, kv.Item{Key: "empty", Value: []byte{}, Version: 1}, n.Get("empty"))
-	assert.True(t, n.Get("empty").Exists())
-	assert.Equal(t, kv.Item{Key: "missing"}, n.Get("missing"))
-	assert.False(t, n.Get("missing").Exists())
-	assert.Equal(t, "empty", keys(n.Scan(kv.Range{})))
+	if n.Get("empty").Value == nil {
+		t.Fatal("an empty value must not be stored as nil, which stands for an absent key")
+	}
+	wantEqual(t, n.Get("empty"), kv.Item{Key: "empty", Value: []byte{}, Version: 1})
+	wantEqual(t, n.Get("empty").Exists(), true, "a key with an empty value exists")
+	wantEqual(t, n.Get("missing"), kv.Item{Key: "missing"})
+	wantEqual(t, n.Get("missing").Exists(), false, "a key that was never put does not exist")
+	wantEqual(t, keys(n.Scan(kv.Range{})), "empty", "a scan must list a key whose value is empty")
 }
 
 func TestNobodyChangesTheMapThroughASlice(t *testing.T) {
@@ -75,20 +76,20 @@ func TestNobodyChangesTheMapThroughASlice(t *testing.T) {
 	given := []byte("value")
 	n.do(kv.Put("k", given))
 	given[0] = '!'
-	require.Equal(t, "value", string(n.Get("k").Value), "after a put, the caller changed its own slice, and the stored value changed too: Apply must keep a copy")
+	wantEqual(t, string(n.Get("k").Value), "value", "after a put, the caller changed its own slice, and the stored value changed too: Apply must keep a copy")
 
 	_ = append(n.Get("k").Value[:0], "other"...)
-	require.Equal(t, "value", string(n.Get("k").Value), "a caller changed the slice that Get returned, and the stored value changed too: Get must return a copy")
+	wantEqual(t, string(n.Get("k").Value), "value", "a caller changed the slice that Get returned, and the stored value changed too: Get must return a copy")
 
 	scanned := n.Scan(kv.Range{}).Items[0].Value
 	scanned[2] = '!'
-	require.Equal(t, "value", string(n.Get("k").Value), "a caller changed a slice that Scan returned, and the stored value changed too: Scan must return copies")
+	wantEqual(t, string(n.Get("k").Value), "value", "a caller changed a slice that Scan returned, and the stored value changed too: Scan must return copies")
 
 	kept := n.Get("k").Value
 	n.put("k", "later")
-	assert.Equal(t, "later", string(n.Get("k").Value))
-	assert.Equal(t, "value", string(kept), "the map has reused a slice that Get returned")
-	assert.Equal(t, "va!ue", string(scanned), "the map has changed a slice that Scan returned")
+	wantEqual(t, string(n.Get("k").Value), "later", "a put must replace the value")
+	wantEqual(t, string(kept), "value", "the map has reused a slice that Get returned")
+	wantEqual(t, string(scanned), "va!ue", "the map has changed a slice that Scan returned")
 }
 
 func TestAConditionThatFailsUsesUpAVersionAndChangesNothing(t *testing.T) {
@@ -112,35 +113,34 @@ func TestAConditionThatFailsUsesUpAVersionAndChangesNothing(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			n := newNumbered()
 			n.put("there", "old")
-			requireResult(t, test.want, n.do(test.command), `the map holds only the key "there", at version 1, so this `+test.name+" must be refused, with the version that its key has now")
-			assert.Equal(t, 2, int(n.Applied()), "a refused entry must use up its version too")
-			assert.Equal(t, []kv.Item{there}, n.Scan(kv.Range{}).Items, "a refused command must leave the keys alone")
+			wantEqual(t, n.do(test.command), test.want, `the map holds only the key "there", at version 1, so this `+test.name+" must be refused, with the version that its key has now")
+			wantEqual(t, n.Applied(), 2, "a refused entry must use up its version too")
+			wantEqual(t, n.Scan(kv.Range{}).Items, []kv.Item{there}, "a refused command must leave the keys alone")
 		})
 	}
 }
 
 func TestAConditionThatHoldsIsNoHindrance(t *testing.T) {
 	n := newNumbered()
-	requireResult(t, kv.Result{Status: kv.Done, Version: 1}, n.do(kv.Put("k", nil).IfAbsent()), "a put if absent, of a new key")
-	requireResult(t, kv.Result{Status: kv.Done, Version: 2}, n.do(kv.Put("k", nil).IfVersion(1)), "a put if 1, of a key that entry 1 has set")
-	requireResult(t, kv.Result{Status: kv.Done, Version: 3}, n.do(kv.Delete("k").IfVersion(2)), "a delete if 2, of a key that entry 2 has set")
-	assert.Equal(t, 0, n.Len(), "a delete must remove its key from the map")
+	wantEqual(t, n.do(kv.Put("k", nil).IfAbsent()), kv.Result{Status: kv.Done, Version: 1}, "a put if absent, of a new key")
+	wantEqual(t, n.do(kv.Put("k", nil).IfVersion(1)), kv.Result{Status: kv.Done, Version: 2}, "a put if 1, of a key that entry 1 has set")
+	wantEqual(t, n.do(kv.Delete("k").IfVersion(2)), kv.Result{Status: kv.Done, Version: 3}, "a delete if 2, of a key that entry 2 has set")
+	wantEqual(t, n.Len(), 0, "a delete must remove its key from the map")
 }
 
 func TestAnEntryIsNotAppliedTwiceNorOutOfOrder(t *testing.T) {
 	m := kv.NewMap()
 	m.Apply(kv.Entry{Version: 5, Command: kv.Put("k", []byte("5"))})
 	for _, v := range []kv.Version{5, 4, 0} {
-		assert.Panics(t, func() { m.Apply(kv.Entry{Version: v, Command: kv.Put("k", nil)}) }, "entry %d comes after entry 5, so Apply must panic", v)
+		wantPanic(t, func() { m.Apply(kv.Entry{Version: v, Command: kv.Put("k", nil)}) }, fmt.Sprintf("entry %d comes after entry 5, so Apply must panic", v))
 	}
-	assert.Equal(t, kv.Version(5), m.Applied(), "Apply must panic before it changes anything")
-	assert.Equal(t, "5", string(m.Get("k").Value), "a late entry has changed the value")
-	assert.Equal(t, kv.Result{Status: kv.Done, Version: 9},
-		m.Apply(kv.Entry{Version: 9, Command: kv.Delete("k")}), "gaps are allowed")
+	wantEqual(t, m.Applied(), 5, "Apply must panic before it changes anything")
+	wantEqual(t, string(m.Get("k").Value), "5", "a late entry has changed the value")
+	wantEqual(t, m.Apply(kv.Entry{Version: 9, Command: kv.Delete("k")}), kv.Result{Status: kv.Done, Version: 9}, "gaps are allowed")
 }
 
 func TestACommandWithoutAnOpIsNoticed(t *testing.T) {
-	assert.Panics(t, func() { newNumbered().do(kv.Command{Key: "k"}) }, "Apply must panic if the op is neither put nor delete")
+	wantPanic(t, func() { newNumbered().do(kv.Command{Key: "k"}) }, "Apply must panic if the op is neither put nor delete")
 }
 
 func TestAScanIsSortedByBytes(t *testing.T) {
@@ -148,7 +148,7 @@ func TestAScanIsSortedByBytes(t *testing.T) {
 	for _, k := range strings.Fields("é b a10 a a2 Z ~ 日本") {
 		n.put(k, k)
 	}
-	assert.Equal(t, "Z a a10 a2 b ~ é 日本", keys(n.Scan(kv.Range{})), "the keys of a page must be sorted")
+	wantEqual(t, keys(n.Scan(kv.Range{})), "Z a a10 a2 b ~ é 日本", "the keys of a page must be sorted")
 }
 
 func TestAScanKeepsToItsRange(t *testing.T) {
@@ -176,8 +176,8 @@ func TestAScanKeepsToItsRange(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			p := n.Scan(test.r)
-			assert.Equal(t, test.want, keys(p), "a scan of %+v must list the keys that have the prefix and are greater than After, up to the limit", test.r)
-			assert.Equal(t, test.more, p.More, "More must say whether the range has keys after %q", keys(p))
+			wantEqual(t, keys(p), test.want, fmt.Sprintf("a scan of %+v must list the keys that have the prefix and are greater than After, up to the limit", test.r))
+			wantEqual(t, p.More, test.more, fmt.Sprintf("More must say whether the range has keys after %q", keys(p)))
 		})
 	}
 }
@@ -192,11 +192,13 @@ func TestPagesAddUpToTheWhole(t *testing.T) {
 		var all []string
 		for more := true; more; {
 			p := n.Scan(r)
-			require.LessOrEqual(t, len(p.Items), r.Limit)
+			if len(p.Items) > r.Limit {
+				t.Fatalf("a page has %d items, but the limit is %d", len(p.Items), r.Limit)
+			}
 			all = append(all, keys(p))
 			r.After, more = p.Items[len(p.Items)-1].Key, p.More
 		}
-		assert.Equal(t, "a b c d e", strings.Join(all, " "))
+		wantEqual(t, strings.Join(all, " "), "a b c d e", fmt.Sprintf("pages of %d keys must add up to all keys", r.Limit))
 	}
 }
 
@@ -209,8 +211,8 @@ func TestAPageBeginsWithTheFirstKeysHoweverManyThereAre(t *testing.T) {
 	}
 	for _, limit := range []int{1, 7, kv.MaxScan} {
 		p := n.Scan(kv.Range{After: "0099", Limit: limit})
-		assert.Equal(t, strings.Join(all[100:100+limit], " "), keys(p), "a page must hold the first keys of its range, however many follow")
-		assert.True(t, p.More)
+		wantEqual(t, keys(p), strings.Join(all[100:100+limit], " "), "a page must hold the first keys of its range, however many follow")
+		wantEqual(t, p.More, true, "a page must set More if keys follow it")
 	}
 }
 
@@ -223,8 +225,10 @@ func TestAScanNeedsNoRoomForKeysThatItDoesNotShow(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	p := m.Scan(kv.Range{Limit: 10})
 	runtime.ReadMemStats(&after)
-	require.Len(t, p.Items, 10)
-	require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(100<<10), "a page of ten keys has allocated this many bytes: it must not collect all 100,000")
+	wantEqual(t, len(p.Items), 10, "a page must hold as many keys as the limit allows")
+	if allocated := after.TotalAlloc - before.TotalAlloc; allocated >= 100<<10 {
+		t.Fatalf("a page of ten keys has allocated %d bytes: Scan must not collect all 100,000 keys", allocated)
+	}
 }
 
 func TestAPageHoldsAtMostMaxScanItems(t *testing.T) {
@@ -234,8 +238,8 @@ func TestAPageHoldsAtMostMaxScanItems(t *testing.T) {
 	}
 	for _, limit := range []int{0, kv.MaxScan, kv.MaxScan + 1} {
 		p := n.Scan(kv.Range{Limit: limit})
-		assert.Equal(t, kv.MaxScan, len(p.Items), "with the limit %d, a page must end at Range.Max", limit)
-		assert.True(t, p.More)
+		wantEqual(t, len(p.Items), kv.MaxScan, fmt.Sprintf("with the limit %d, a page must end at Range.Max", limit))
+		wantEqual(t, p.More, true, "a page must set More if keys follow it")
 	}
 }
 
@@ -249,15 +253,9 @@ func TestAPageEndsOnceItHoldsMaxPageBytes(t *testing.T) {
 		n.do(kv.Put(all[i], big))
 	}
 	first := n.Scan(kv.Range{})
-	assert.Equal(t, strings.Join(all[:fit], " "), keys(first), "each value has MaxValue bytes, and a page must end once it holds MaxPage bytes")
-	assert.True(t, first.More, "a page that MaxPage cuts short must set More")
+	wantEqual(t, keys(first), strings.Join(all[:fit], " "), "each value has MaxValue bytes, and a page must end once it holds MaxPage bytes")
+	wantEqual(t, first.More, true, "a page that MaxPage cuts short must set More")
 	last := n.Scan(kv.Range{After: all[fit-1]})
-	assert.Equal(t, all[fit], keys(last))
-	assert.False(t, last.More)
-}
-
-// requireResult compares two results as text, so that a failure shows the status by its name.
-func requireResult(t *testing.T, want, got kv.Result, why string) {
-	t.Helper()
-	require.Equal(t, fmt.Sprintf("%+v", want), fmt.Sprintf("%+v", got), why)
+	wantEqual(t, keys(last), all[fit], "the next page must hold the key that did not fit")
+	wantEqual(t, last.More, false, "the last page must not set More")
 }

@@ -7,10 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
-	"github.com/stretchr/testify/require"
-
 	"zeyrho/steps/01-map/kv"
 )
 
@@ -61,6 +57,9 @@ func (m model) scan(r kv.Range) kv.Page {
 	return p
 }
 
+// describePage returns a page as text, in which a nil slice and an empty one look the same.
+func describePage(p kv.Page) string { return fmt.Sprintf("%+v", p) }
+
 // randomKey returns one of only a few keys, so that commands collide.
 func randomKey(r *rand.Rand) string {
 	return []string{"a", "ab", "abc", "b", "ba", "c", "é", "\x00"}[r.IntN(8)]
@@ -86,17 +85,15 @@ func TestTheMapDoesWhatTheModelDoes(t *testing.T) {
 		real, model := kv.NewMap(), model{}
 		for range 100 {
 			e := randomEntry(r, real.Applied())
-			require.Equal(t, model.apply(e), real.Apply(e), "seed %d, %v", seed, e)
-			require.Equal(t, e.Version, real.Applied())
-			require.Equal(t, len(model), real.Len())
+			wantEqual(t, real.Apply(e), model.apply(e), fmt.Sprintf("seed %d, %v", seed, e))
+			wantEqual(t, real.Applied(), e.Version, "Applied must return the version of the last entry")
+			wantEqual(t, real.Len(), len(model), "Len must count the keys")
 
 			asked := kv.Range{Prefix: []string{"", "a", "b", "é"}[r.IntN(4)], Limit: r.IntN(4)}
 			if r.IntN(2) == 0 {
 				asked.After = randomKey(r)
 			}
-			if d := cmp.Diff(model.scan(asked), real.Scan(asked), cmpopts.EquateEmpty()); d != "" {
-				t.Fatalf("seed %d, %v, %+v (-model +map):\n%s", seed, e, asked, d)
-			}
+			wantEqual(t, describePage(real.Scan(asked)), describePage(model.scan(asked)), fmt.Sprintf("seed %d, %v, %+v", seed, e, asked))
 		}
 	}
 }
@@ -115,6 +112,6 @@ func TestTheSameEntriesGiveTheSameMap(t *testing.T) {
 	for _, e := range log {
 		second.Apply(e)
 	}
-	require.Equal(t, first.Applied(), second.Applied())
-	require.Equal(t, first.Scan(kv.Range{}), second.Scan(kv.Range{}))
+	wantEqual(t, second.Applied(), first.Applied())
+	wantEqual(t, second.Scan(kv.Range{}), first.Scan(kv.Range{}))
 }

@@ -6,9 +6,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
-
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/store"
 )
@@ -37,11 +34,11 @@ func TestUpdateStartsAgainWhenSomebodyWasFaster(t *testing.T) {
 		saw = append(saw, string(old))
 		return append(old, " + mine"...), nil
 	})
-	require.NoError(t, err)
-	require.Equal(t, []string{"", "rival 2", "rival 1", "rival 0"}, saw,
+	wantError(t, err, nil, "Update must retry after a conflict")
+	wantEqual(t, saw, []string{"", "rival 2", "rival 1", "rival 0"},
 		"a rival wrote between your Get and your Do, three times. Each time, Do must answer Conflict, with no error, and Update must call change with the new value")
 	it, _ := s.Get(t.Context(), "k")
-	assert.Equal(t, kv.Item{Key: "k", Value: []byte("rival 0 + mine"), Version: r.Version}, it)
+	wantEqual(t, it, kv.Item{Key: "k", Value: []byte("rival 0 + mine"), Version: r.Version}, "Update must store the last result of change, and return its version")
 }
 
 func TestUpdateEndsWithItsContext(t *testing.T) {
@@ -57,27 +54,29 @@ func TestUpdateEndsWithItsContext(t *testing.T) {
 		}
 		return nil, nil
 	})
-	assert.ErrorIs(t, err, context.Canceled, "Update must return the context's error")
-	assert.Equal(t, 10, tries)
+	wantError(t, err, context.Canceled, "Update must return the context's error")
+	wantEqual(t, tries, 10, "Update must retry until its context ends, which is during the tenth call of change")
 }
 
 func TestUpdatePutsNothingWhenTheChangeFails(t *testing.T) {
 	s := store.Open()
 	refused := errors.New("refused")
 	_, err := kv.Update(t.Context(), s, "k", func(old []byte) ([]byte, error) {
-		assert.Nil(t, old, "an absent key")
+		if old != nil {
+			t.Fatalf("change must get nil for an absent key, but got %q", old)
+		}
 		return []byte("x"), refused
 	})
-	assert.ErrorIs(t, err, refused, "Update must return change's error")
+	wantError(t, err, refused, "Update must return change's error")
 	it, _ := s.Get(t.Context(), "k")
-	assert.False(t, it.Exists(), "change has failed, so nothing may be written")
+	wantEqual(t, it.Exists(), false, "change has failed, so nothing may be written")
 }
 
 func TestUpdatePassesOnWhatTheStoreSays(t *testing.T) {
 	_, err := kv.Update(t.Context(), store.Open(), "", nil)
-	assert.ErrorIs(t, err, kv.ErrInvalid, "Update must return Get's error")
+	wantError(t, err, kv.ErrInvalid, "Update must return Get's error")
 	_, err = kv.Update(t.Context(), store.Open(), "k", func([]byte) ([]byte, error) {
 		return make([]byte, kv.MaxValue+1), nil
 	})
-	assert.ErrorIs(t, err, kv.ErrInvalid, "Update must return Do's error")
+	wantError(t, err, kv.ErrInvalid, "Update must return Do's error")
 }

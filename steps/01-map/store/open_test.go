@@ -1,10 +1,9 @@
 package store_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
-
-	"github.com/stretchr/testify/assert"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/store"
@@ -24,8 +23,9 @@ func TestEveryCommandTakesTheNextVersion(t *testing.T) {
 		{kv.Put("k", nil), kv.Result{Status: kv.Done, Version: 6}},
 	} {
 		got, err := s.Do(t.Context(), test.command)
-		assert.NoError(t, err)
-		assert.Equal(t, test.want, got)
+		if err != nil || got != test.want {
+			t.Errorf("Do(%+v) returns %+v and the error %v; want %+v", test.command, got, err, test.want)
+		}
 	}
 }
 
@@ -34,16 +34,24 @@ func TestABadRequestIsRefusedAndUsesUpNoVersion(t *testing.T) {
 	bad := []kv.Command{{Key: "no op"}, kv.Put("k", make([]byte, kv.MaxValue+1))}
 	for _, key := range []string{"", strings.Repeat("k", kv.MaxKey+1), "\xff"} {
 		_, err := s.Get(t.Context(), key)
-		assert.ErrorIs(t, err, kv.ErrInvalid)
+		wantInvalid(t, err)
 		bad = append(bad, kv.Put(key, nil), kv.Delete(key))
 	}
 	_, err := s.Scan(t.Context(), kv.Range{Limit: -1})
-	assert.ErrorIs(t, err, kv.ErrInvalid)
+	wantInvalid(t, err)
 	for _, c := range bad {
 		_, err = s.Do(t.Context(), c)
-		assert.ErrorIs(t, err, kv.ErrInvalid)
+		wantInvalid(t, err)
 	}
 	r, err := s.Do(t.Context(), kv.Put("k", nil))
-	assert.NoError(t, err)
-	assert.Equal(t, kv.Version(1), r.Version)
+	if err != nil || r.Version != 1 {
+		t.Errorf("the first valid command gets version %d and the error %v; want version 1", r.Version, err)
+	}
+}
+
+func wantInvalid(t *testing.T, err error) {
+	t.Helper()
+	if !errors.Is(err, kv.ErrInvalid) {
+		t.Errorf("got the error %v, want %v", err, kv.ErrInvalid)
+	}
 }
