@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/judge/stages"
 	"zeyrho/harness/matrix"
+	"zeyrho/harness/matrix/engines/clustersim"
 	"zeyrho/harness/util/slicesx"
 )
 
@@ -31,8 +32,17 @@ func findScenario(name string) (matrix.Scenario, error) {
 	if i := slices.Index(names, name); i >= 0 {
 		return all[i], nil
 	}
-	if s := matrix.Find(name); s.Cells != nil { // one outside the matrix
+	if s := findRunnable(name); s.Cells != nil { // one outside the matrix
 		return s, nil
 	}
 	return matrix.Scenario{}, fmt.Errorf("no scenario %q; there are %s", name, strings.Join(names, ", "))
+}
+
+// findRunnable is like matrix.Find, but also finds the simulator's scenarios that are not part of the matrix.
+func findRunnable(name string) matrix.Scenario {
+	row := matrix.Find(name)
+	if s, err := clustersim.Find(name); err == nil && row.Cells == nil {
+		return matrix.Simulated(s.Summary())
+	}
+	return row
 }

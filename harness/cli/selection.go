@@ -114,7 +114,7 @@ func (s *selection) jobs() ([]batch.Job, error) {
 	}
 	var jobs []batch.Job
 	for _, sc := range chosen {
-		row := matrix.Find(sc.Name)
+		row := findRunnable(sc.Name)
 		for _, c := range sc.Cells {
 			cell, _ := row.Cell(c.Column, c.World)
 			jobs = append(jobs, s.Jobs(sc.Name, cell)...)

@@ -49,7 +49,7 @@ There should be none. To see one, plant a bug:
 	var all []search.Report
 	for i, w := range worlds {
 		bar.Show(i, w.Name)
-		r, err := runner.Search(ctx, w.Name)
+		r, err := searchWorld(ctx, runner, w.Name)
 		if err != nil {
 			return cmdline.ExitUsage, err
 		}
@@ -61,4 +61,9 @@ There should be none. To see one, plant a bug:
 		}
 	}
 	return status, writeJSON(*file, all)
+}
+
+// searchWorld has the driver search a world. The driver does it because it is rebuilt with every planted bug.
+func searchWorld(ctx context.Context, runner *matrix.Runner, world string) (search.Report, error) {
+	return matrix.DriverReport[search.Report](ctx, runner, "search", "-what", world)
 }

@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/harness/judge/runpage"
 	"zeyrho/harness/matrix"
+	"zeyrho/harness/matrix/driverout"
 	"zeyrho/harness/matrix/engines/clustersim"
 	"zeyrho/harness/matrix/engines/crash"
 	"zeyrho/harness/matrix/result"
@@ -129,20 +130,18 @@ func columnOfPlan(file string) (string, error) {
 }
 
 // journal shrinks or replays a run of step 04.
-func (s *shrinking) journal(ctx context.Context, runner *matrix.Runner) (clustersim.Report, error) {
-	var got crash.Report
-	var err error
+func (s *shrinking) journal(ctx context.Context, runner *matrix.Runner) (got driverout.Simulation, err error) {
 	if s.plan != "" {
 		got, err = runner.ReplayPlan(ctx, s.plan)
 		s.seed = got.Seed
 	} else if got, err = runner.Shrink(ctx, s.scenario, s.seed); err == nil && got.Verdict == check.Violation {
 		err = s.keepPlan(got.Plan)
 	}
-	return clustersim.Report{Verdict: got.Verdict, Checker: got.Checker, Reason: got.Reason, Narrative: got.Narrative}, err
+	return got, err
 }
 
 // cluster shrinks or replays a run of a step from 05 on.
-func (s *shrinking) cluster(ctx context.Context, runner *matrix.Runner) (got clustersim.Report, err error) {
+func (s *shrinking) cluster(ctx context.Context, runner *matrix.Runner) (got driverout.Simulation, err error) {
 	var h history.History
 	if s.plan == "" {
 		if got, err = runner.ShrinkCluster(ctx, s.scenario, s.column, s.seed, s.seeds); err != nil {
@@ -167,7 +166,7 @@ func (s *shrinking) keepPlan(plan any) error {
 }
 
 // tell prints what was found and returns the exit status.
-func (s *shrinking) tell(w io.Writer, got clustersim.Report) int {
+func (s *shrinking) tell(w io.Writer, got driverout.Simulation) int {
 	what := fmt.Sprintf("%s × %s, seed %d", cmp.Or(s.scenario, s.plan), s.column, s.seed)
 	again := fmt.Sprintf("go run ./harness shrink -steps %s -plan %s", strings.TrimLeft(s.column, "0"), s.plan)
 	if s.bug != "" {
@@ -197,7 +196,7 @@ func (s *shrinking) tell(w io.Writer, got clustersim.Report) int {
 }
 
 // writePage writes a simulated run as a page.
-func writePage(name string, got clustersim.Report, h history.History) error {
+func writePage(name string, got driverout.Simulation, h history.History) error {
 	// A shrunken plan may give the other checkers too little to judge.
 	findings := slices.DeleteFunc(slices.Clone(got.Findings), func(f check.Finding) bool {
 		return got.Verdict == check.Violation && f.Checker != got.Checker && f.Verdict != check.Pass

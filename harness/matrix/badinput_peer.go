@@ -1,5 +1,3 @@
-//go:build !early
-
 package matrix
 
 import (
@@ -9,8 +7,10 @@ import (
 
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/curl"
-	"zeyrho/steps/05-replication/transport"
 )
+
+// protocolStamp is a copy of step 05's transport.Stamp, because this package imports no step.
+const protocolStamp = "protocol 4: "
 
 // post sends one node a message in the name of another, claiming to belong to the given cluster. It
 // returns the reason for the refusal, if any. The bits in flipped are changed after the checksum
@@ -26,7 +26,7 @@ func post(c *rig.Cluster, cluster string, from, to int, flipped byte) (refusal s
 		Self, To int
 		URL      string
 		Messages [][2]string // each has a body and a header
-	}{transport.Stamp + cluster, from, to, c.ClientProxies[from-1].URL(), [][2]string{{"no", "more"}}})
+	}{protocolStamp + cluster, from, to, c.ClientProxies[from-1].URL(), [][2]string{{"no", "more"}}})
 	sum := crc32.ChecksumIEEE(text)
 	text[len(text)-1] ^= flipped
 	if err == nil {

@@ -50,11 +50,6 @@ var rowOrder = strings.Fields(`baseline bad-input contention many-processes
 // All returns the scenarios of the matrix, in its order. Where a scenario has no cell for a column,
 // it gets an NA cell.
 func All() []Scenario {
-	return slices.DeleteFunc(withStress(), func(s Scenario) bool { return s.isStress })
-}
-
-// withStress is like All, but includes the scenarios outside the matrix.
-func withStress() []Scenario {
 	all := []Scenario{
 		baseline(), badInput(), contention(), manyProcesses(), holderKilled(),
 		clientPaused(), slowClients(), blindRetry(), lostReply(), lostReplyAndKill(),
@@ -66,16 +61,12 @@ func withStress() []Scenario {
 	slices.SortStableFunc(all, func(a, b Scenario) int {
 		return cmp.Compare(slices.Index(rowOrder, a.Name), slices.Index(rowOrder, b.Name))
 	})
-	for i := range all {
-		fill(&all[i])
-		slices.SortStableFunc(all[i].Cells, func(a, b Cell) int { return cmp.Compare(a.Column, b.Column) })
-	}
-	return all
+	return slicesx.Map(all, completed)
 }
 
-// Find returns the named scenario, which need not be in the matrix. If there is none, the result has no cells.
+// Find returns the named scenario of the matrix. If there is none, the result has no cells.
 func Find(name string) Scenario {
-	for _, s := range withStress() {
+	for _, s := range All() {
 		if s.Name == name {
 			return s
 		}
@@ -83,9 +74,9 @@ func Find(name string) Scenario {
 	return Scenario{}
 }
 
-// fill adds the cells that do not apply and gives the scenario's question to every cell that has
-// none of its own.
-func fill(s *Scenario) {
+// completed adds the cells that do not apply, and sorts the cells by column. It gives the scenario's question to
+// every cell that has none of its own.
+func completed(s Scenario) Scenario {
 	for _, col := range feature.Columns() {
 		if !slices.ContainsFunc(s.Cells, func(c Cell) bool { return c.Column == col }) {
 			s.Cells = append(s.Cells, Cell{Column: col, World: s.Cells[0].World, Expect: NA})
@@ -94,4 +85,6 @@ func fill(s *Scenario) {
 	for i, c := range s.Cells {
 		s.Cells[i].Asks = cmp.Or(c.Asks, s.Asks)
 	}
+	slices.SortStableFunc(s.Cells, func(a, b Cell) int { return cmp.Compare(a.Column, b.Column) })
+	return s
 }

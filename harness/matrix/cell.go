@@ -68,8 +68,6 @@ type Scenario struct {
 	Name  string
 	Asks  string // what it asks, in one sentence, unless a cell has its own question
 	Cells []Cell
-
-	isStress bool // it is not part of the matrix, but is there for whoever has time
 }
 
 // Cell returns the cell of a column and world.

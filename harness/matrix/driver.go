@@ -39,8 +39,8 @@ func driverJSON[T any](r *rig.Run, args ...string) (got T, broken string) {
 	return got, broken
 }
 
-// driverReport is like askDriver, for a verb whose report says itself whether a guarantee broke.
-func driverReport[T any](ctx context.Context, rn *Runner, args ...string) (T, error) {
+// DriverReport runs a verb of the driver and decodes its report, which says itself whether a guarantee broke.
+func DriverReport[T any](ctx context.Context, rn *Runner, args ...string) (T, error) {
 	report, _, err := askDriver[T](ctx, rn, args...)
 	return report, err
 }

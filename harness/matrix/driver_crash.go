@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"zeyrho/harness/matrix/engines/crash"
+	"zeyrho/harness/matrix/driverout"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/describe"
@@ -50,18 +50,18 @@ func journalCell(scenario string, e Expect, checker string) Cell {
 }
 
 // runCrashStates has the driver carry out t.
-func (rn *Runner) runCrashStates(ctx context.Context, t crashRun, seed uint64, more ...string) (crash.Report, error) {
+func (rn *Runner) runCrashStates(ctx context.Context, t crashRun, seed uint64, more ...string) (driverout.Simulation, error) {
 	states := t.states
 	if rn.size == rig.Full {
 		states *= 40
 	}
-	return driverReport[crash.Report](ctx, rn, append([]string{"crash", "-what", t.what, "-sync", t.sync, "-states", fmt.Sprint(states), "-seed", fmt.Sprint(seed)}, more...)...)
+	return DriverReport[driverout.Simulation](ctx, rn, append([]string{"crash", "-what", t.what, "-sync", t.sync, "-states", fmt.Sprint(states), "-seed", fmt.Sprint(seed)}, more...)...)
 }
 
 // Shrink looks for a crash state in which step 04 breaks a scenario's promise, and cuts the plan
 // that leads there down to the essentials. If there is no such state, the report's verdict is a
 // pass.
-func (rn *Runner) Shrink(ctx context.Context, scenario string, seed uint64) (got crash.Report, err error) {
+func (rn *Runner) Shrink(ctx context.Context, scenario string, seed uint64) (got driverout.Simulation, err error) {
 	all := crashRuns[scenario]
 	if all == nil {
 		return got, fmt.Errorf("%s is not made of plans that can be shrunk; power-loss, disk-errors and bit-rot are", scenario)
@@ -75,8 +75,8 @@ func (rn *Runner) Shrink(ctx context.Context, scenario string, seed uint64) (got
 }
 
 // ReplayPlan runs a plan from Shrink, stored in file, to the letter.
-func (rn *Runner) ReplayPlan(ctx context.Context, file string) (crash.Report, error) {
-	return driverReport[crash.Report](ctx, rn, "crash", "-plan", file)
+func (rn *Runner) ReplayPlan(ctx context.Context, file string) (driverout.Simulation, error) {
+	return DriverReport[driverout.Simulation](ctx, rn, "crash", "-plan", file)
 }
 
 // checkCrashStates carries out t and records the result under checker. It reports whether all went well.
@@ -94,6 +94,6 @@ func checkCrashStates(r *rig.Run, t crashRun, checker string) (ok bool) {
 		r.Expect(checker, false, "with -sync %s (%s): %s", t.flag(), got.Checker, got.Reason)
 		return false
 	}
-	r.Expect(checker, true, "-sync %s: %s", t.flag(), got.Tally())
+	r.Expect(checker, true, "-sync %s: %s", t.flag(), got.Tally)
 	return true
 }

@@ -1,18 +1,18 @@
-//go:build !early
-
 package matrix
 
 import (
 	"cmp"
 	"context"
+	_ "embed"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"zeyrho/harness/matrix/engines/clustersim"
-	"zeyrho/harness/matrix/engines/search"
+	"zeyrho/harness/matrix/driverout"
+	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/cmdline"
@@ -21,33 +21,49 @@ import (
 	"zeyrho/harness/util/slicesx"
 )
 
+// simulatedJSON has a line for each of package clustersim's scenarios that is part of the matrix. Importing that package
+// instead would compile it and every step twice: once for make step-N, and once with small limits for the driver.
+//
+//go:generate go test -run SimulatedJSON -rewrite
+//go:embed simulated.jsonl
+var simulatedJSON string
+
 // withSimulated adds the simulated cluster cells to the scenarios in all. It also adds the
 // scenarios that have no other cells.
 func withSimulated(all []Scenario) []Scenario {
-	for _, s := range clustersim.Scenarios() {
+	for line := range strings.Lines(simulatedJSON) {
+		var s driverout.Scenario
+		if err := json.Unmarshal([]byte(line), &s); err != nil {
+			panic(fmt.Sprintf("simulated.jsonl is damaged (%v): run go generate ./harness/matrix", err))
+		}
 		if i := slices.IndexFunc(all, func(o Scenario) bool { return o.Name == s.Name }); i >= 0 {
-			all[i].Cells = append(all[i].Cells, simulated(s)...)
+			all[i].Cells = append(all[i].Cells, simulatedCells(s)...)
 		} else {
-			all = append(all, Scenario{Name: s.Name, Asks: s.Question, Cells: simulated(s), isStress: s.Stress})
+			all = append(all, Scenario{Name: s.Name, Asks: s.Asks, Cells: simulatedCells(s)})
 		}
 	}
 	return all
 }
 
-// simulated returns a scenario's cells that run a cluster in a simulated world. Package clustersim
+// Simulated returns a scenario of package clustersim that is not part of the matrix.
+func Simulated(s driverout.Scenario) Scenario {
+	return completed(Scenario{Name: s.Name, Asks: s.Asks, Cells: simulatedCells(s)})
+}
+
+// simulatedCells returns a scenario's cells that run a cluster in a simulated world. Package clustersim
 // provides that world and says what the result must be. The driver runs these cells, because it is
 // rebuilt with every planted bug.
-func simulated(s clustersim.Scenario) []Cell {
-	return slicesx.Map(s.Columns(), func(column string) Cell {
+func simulatedCells(s driverout.Scenario) []Cell {
+	return slicesx.Map(s.Cells, func(sim driverout.Cell) Cell {
 		c := Cell{
-			Column: column, World: Sim, Asks: s.Question, Expect: Pass,
-			Checkers: s.Checkers(column), Run: func(r *rig.Run) { simulate(r, s.Name) },
+			Column: sim.Column, World: Sim, Asks: s.Asks, Expect: Pass,
+			Checkers: simcheck.Recorded(sim.Checkers), Run: func(r *rig.Run) { simulate(r, s.Name) },
 		}
-		if s.Refuses && !feature.Failover.In(column) {
+		if s.Refuses && !feature.Failover.In(sim.Column) {
 			c.Expect = Safe
 		}
-		if broken := s.Broken[column]; broken != "" {
-			c.Expect, c.Checker, c.FixedBy, c.Why = Fails, broken, s.Fixed[column], s.Why
+		if sim.Broken != "" {
+			c.Expect, c.Checker, c.FixedBy, c.Why = Fails, sim.Broken, sim.FixedBy, s.Why
 		}
 		return c
 	})
@@ -93,30 +109,24 @@ func simulate(r *rig.Run, name string) {
 }
 
 // runSim runs the driver's verb sim, and returns its report and the history that it has written into dir.
-func (rn *Runner) runSim(ctx context.Context, dir string, args ...string) (got clustersim.Report, h history.History, err error) {
+func (rn *Runner) runSim(ctx context.Context, dir string, args ...string) (got driverout.Simulation, h history.History, err error) {
 	file := filepath.Join(dir, "simulated.jsonl")
-	if got, err = driverReport[clustersim.Report](ctx, rn, append([]string{"sim", "-out", file}, args...)...); err != nil {
+	if got, err = DriverReport[driverout.Simulation](ctx, rn, append([]string{"sim", "-out", file}, args...)...); err != nil {
 		return got, h, err
 	}
 	h, err = cmdline.ReadHistory(file)
 	return got, h, err
 }
 
-// Search has the driver search a world; see package search. The driver does it because it is
-// rebuilt with every planted bug.
-func (rn *Runner) Search(ctx context.Context, world string) (search.Report, error) {
-	return driverReport[search.Report](ctx, rn, "search", "-what", world)
-}
-
 // ShrinkCluster tries seeds of a simulated cluster until one breaks a guarantee, then cuts its plan
 // down to the essentials. If none does, it returns the last run.
-func (rn *Runner) ShrinkCluster(ctx context.Context, scenario, column string, seed uint64, seeds int) (clustersim.Report, error) {
-	return driverReport[clustersim.Report](ctx, rn, "sim", "-column", column, "-scenario", scenario, "-seed", fmt.Sprint(seed), "-seeds", fmt.Sprint(seeds), "-shrink")
+func (rn *Runner) ShrinkCluster(ctx context.Context, scenario, column string, seed uint64, seeds int) (driverout.Simulation, error) {
+	return DriverReport[driverout.Simulation](ctx, rn, "sim", "-column", column, "-scenario", scenario, "-seed", fmt.Sprint(seed), "-seeds", fmt.Sprint(seeds), "-shrink")
 }
 
 // SimulatePlan carries out the plan in file to the letter. It returns a history of everything that
 // happened.
-func (rn *Runner) SimulatePlan(ctx context.Context, file string) (clustersim.Report, history.History, error) {
+func (rn *Runner) SimulatePlan(ctx context.Context, file string) (driverout.Simulation, history.History, error) {
 	return rn.runSim(ctx, rn.dir, "-plan", file, "-events")
 }
 

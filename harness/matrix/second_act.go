@@ -1,5 +1,3 @@
-//go:build !early
-
 package matrix
 
 import (
@@ -7,12 +5,11 @@ import (
 	"net/http"
 	"time"
 
-	"zeyrho/harness/matrix/recipe"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/curl"
 	"zeyrho/harness/rig/describe"
-	"zeyrho/steps/05-replication/replication"
+	"zeyrho/harness/rig/feature"
 )
 
 // playSecondAct takes one node of a cluster at rest away, and brings it back. Each time, every
@@ -27,7 +24,7 @@ func playSecondAct(c *rig.Cluster) {
 	c.R.Rec.Phase("second act")
 	c.AwaitLeader()
 	noteLeader(c) // before step 07, an operator may have promoted a node behind the harness's back
-	before := c.R.CurlLeader(firstKeys(replication.Leader))
+	before := c.R.CurlLeader(firstKeys("leader"))
 	c.R.ExpectReply(cause.SecondActChecker, before, time.Now(), before.OK(), "after the last write, a list of the first keys got the answer %s", before)
 
 	if down > 0 {
@@ -48,13 +45,22 @@ func playSecondAct(c *rig.Cluster) {
 	}
 }
 
-func firstKeys(level replication.Level) curl.Request {
+// readLevels is a copy of recipe.Levels, because this package imports no step.
+func readLevels(column string) []string {
+	levels := []string{"leader", "session", "stale"}
+	if feature.Failover.In(column) {
+		return append(levels, "linearizable")
+	}
+	return levels
+}
+
+func firstKeys(level string) curl.Request {
 	return curl.Request{Method: http.MethodGet, Path: fmt.Sprintf("/kv?limit=20&read=%s", level)}
 }
 
 // allServeSameData reports whether every running node soon answers like before, at every level.
 func allServeSameData(c *rig.Cluster, before curl.Reply, scene string) bool {
-	levels := recipe.Levels(column(c.R))
+	levels := readLevels(column(c.R))
 	for _, n := range c.Nodes {
 		for _, level := range levels {
 			if !n.Process.Ended() && !servesSameData(c, n, level, before, scene) {
@@ -66,11 +72,11 @@ func allServeSameData(c *rig.Cluster, before curl.Reply, scene string) bool {
 }
 
 // servesSameData reports whether n soon answers like before, and records it if not.
-func servesSameData(c *rig.Cluster, n *rig.Server, level replication.Level, before curl.Reply, scene string) bool {
+func servesSameData(c *rig.Cluster, n *rig.Server, level string, before curl.Reply, scene string) bool {
 	var now curl.Reply
 	err := c.R.Until("an answer", func() bool {
 		now = c.R.Send(time.Second, firstKeys(level), n.Addr)
-		lags := level == replication.Stale && now.Text != before.Text
+		lags := level == "stale" && now.Text != before.Text
 		return now.OK() && !lags
 	})
 	c.R.ExitIfAborted()

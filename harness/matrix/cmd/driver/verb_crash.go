@@ -21,7 +21,10 @@ func runCrash(c config, out io.Writer) error {
 	if c.narrative {
 		fmt.Fprintf(out, "%s%s: %s\n", r.Narrative, r.Verdict, r.Tally())
 	} else {
-		err = json.NewEncoder(out).Encode(r)
+		err = json.NewEncoder(out).Encode(struct {
+			*crash.Report
+			Tally string `json:"tally"`
+		}{r, r.Tally()})
 	}
 	if r.Verdict == check.Violation {
 		return violated("%s: %s", r.Checker, r.Reason)

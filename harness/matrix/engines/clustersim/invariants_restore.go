@@ -4,8 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"zeyrho/harness/rig/check"
-	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/slicesx"
 )
 
@@ -40,24 +38,5 @@ func (g *invariants) adoptRestoredLog(h *host) {
 	g.w.count(ledAfterRestore, 1)
 	for index := g.most + 1; index <= g.of(h).committed; index++ {
 		g.slot(index).committed = h.process.Log.At(index).Term
-	}
-}
-
-// inEachHistory is for a checker that a lost write can set off. It judges the operations between two
-// restores by themselves: their clients have keys of their own. Only the last history has a quiet phase,
-// so the earlier ones may be inconclusive.
-func inEachHistory(c check.Checker) check.Checker {
-	return func(h *history.History) check.Finding {
-		rest := *h
-		for _, e := range h.Events {
-			if e.Code != restoredCluster {
-				continue
-			}
-			if f := c(until(&rest, e.At)); f.Verdict == check.Violation {
-				return f
-			}
-			rest.Ops = slicesx.Filter(rest.Ops, func(op history.Op) bool { return op.Call >= e.At })
-		}
-		return c(&rest)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/memdisk"
 	"zeyrho/harness/util/slicesx"
@@ -29,9 +30,6 @@ const (
 	cleanStop        = "clean stops"
 	keptEntries      = "entries that a restore must keep"
 )
-
-// restoredCluster is the code of the event with which a new history begins.
-const restoredCluster = "restored"
 
 // backups is what the operator has kept, and has done with it.
 type backups struct {
@@ -224,7 +222,7 @@ func (w *world) restoreCluster(f *Fault) {
 	b.token, b.restored, b.restoring = fmt.Sprint("restore ", b.restores), nil, true
 	w.count(string(restoreAll), 1)
 	w.tell("the operator restores a backup, with the token %q", b.token)
-	w.event(history.Event{Kind: history.Note, Code: restoredCluster, Text: w.narrative[len(w.narrative)-1].text})
+	w.event(history.Event{Kind: history.Note, Code: simcheck.Restored, Text: w.narrative[len(w.narrative)-1].text})
 
 	rng := rand.New(rand.NewPCG(f.Draw, 1))
 	for _, h := range w.all {

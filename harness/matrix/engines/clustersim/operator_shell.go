@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/lab/promotion"
 	"zeyrho/harness/lab/promotion/selfreport"
+	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/05-replication/node"
@@ -20,10 +21,6 @@ import (
 
 // adminTimeout is how long an operator's request may take, as on a real node.
 const adminTimeout = 5 * time.Second
-
-// excused is the code of the event after which a run may lose acknowledged writes. A run counts it
-// under the same name.
-const excused = "excused"
 
 // refusedPromotion is the name under which a run counts the refusals of "promote longest".
 const refusedPromotion = "refused promotions"
@@ -39,9 +36,9 @@ func (w *world) fenceNode(h *host) {
 
 // excuse notes that acknowledged writes may be lost from now on.
 func (w *world) excuse(why string) {
-	w.count(excused, 1)
+	w.count(simcheck.Excused, 1)
 	w.tell("writes may be lost from here on: %s", why)
-	w.event(history.Event{Kind: history.Note, Code: excused, Text: w.narrative[len(w.narrative)-1].text})
+	w.event(history.Event{Kind: history.Note, Code: simcheck.Excused, Text: w.narrative[len(w.narrative)-1].text})
 	w.careless = !w.elects // a forced cluster must keep every rule from its start
 }
 

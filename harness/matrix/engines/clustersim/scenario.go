@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/matrix/driverout"
 	"zeyrho/harness/rig/feature"
 )
 
@@ -34,8 +35,8 @@ type Scenario struct {
 	generate  func(*generator)
 }
 
-// checkerNames returns the names of all promises that are judged in a column.
-func (s Scenario) checkerNames(column string) []string {
+// CheckerNames returns the names of all promises that are judged in a column.
+func (s Scenario) CheckerNames(column string) []string {
 	if feature.Failover.In(column) {
 		return slices.Concat(s.Judges, s.Elected)
 	}
@@ -56,6 +57,17 @@ func inColumns(columns []string, needs ...string) map[string][]string {
 
 // electing are the columns in which the nodes vote for their leader.
 var electing = feature.Without(feature.ControlPlane, feature.Failover.Columns())
+
+// Summary returns what package matrix needs to know about s.
+func (s Scenario) Summary() driverout.Scenario {
+	summary := driverout.Scenario{Name: s.Name, Asks: s.Question, Refuses: s.Refuses, Why: s.Why}
+	for _, column := range s.columns {
+		summary.Cells = append(summary.Cells, driverout.Cell{
+			Column: column, Checkers: s.CheckerNames(column), Broken: s.Broken[column], FixedBy: s.Fixed[column],
+		})
+	}
+	return summary
+}
 
 // Columns returns the steps that the question is put to.
 func (s Scenario) Columns() []string { return s.columns }

@@ -2,9 +2,8 @@ package clustersim
 
 import (
 	"fmt"
-	"time"
 
-	"zeyrho/harness/rig/check"
+	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/rig/history"
 	"zeyrho/steps/05-replication/replication"
 )
@@ -16,7 +15,7 @@ func figure8Scenarios() []Scenario {
 	return []Scenario{{
 		Name:     "figure-8",
 		Question: "A leader copies entries of an earlier term to a majority and dies, and its successor replaces them: is a write lost that a client has already read?",
-		Judges:   append([]string{seenWrites}, standardCheckers...), Needs: []string{majorityOverruled}, Quick: 3,
+		Judges:   append([]string{simcheck.SeenWrites}, standardCheckers...), Needs: []string{majorityOverruled}, Quick: 3,
 		columns: electing,
 		Client:  writeOrWatch, generate: (*generator).figure8,
 	}}
@@ -55,27 +54,4 @@ func writeOrWatch(c *Client) {
 	}
 	c.client.at = c.client.w.hosts[c.Number]
 	c.wait(func(then func()) { c.client.ask(history.Op{Kind: history.Scan}, replication.Stale, 0, then) })
-}
-
-const seenWrites = "seen writes"
-
-// seenWritesStay is for runs that delete nothing. A key that any node has shown is committed, however stale
-// the read was, so the final reads must find it.
-func seenWritesStay(h *history.History) check.Finding {
-	absent := map[string]history.Op{}
-	for _, op := range h.Ops {
-		if op.Phase == check.Quiet && op.Kind == history.Get && op.Status == history.Absent {
-			absent[op.Key] = op
-		}
-	}
-	for _, op := range h.Ops {
-		for _, item := range op.Items {
-			if get, isLost := absent[item.Key]; isLost {
-				reason := fmt.Sprintf("client %d read %s = %q at %.3fs. Nobody deleted it, but at %.3fs the key was absent: that write was lost",
-					op.Client, item.Key, item.Value, time.Duration(op.Return).Seconds(), time.Duration(get.Return).Seconds())
-				return check.Finding{Checker: seenWrites, Verdict: check.Violation, Reason: reason, Ops: []int{op.ID, get.ID}}
-			}
-		}
-	}
-	return check.Finding{Checker: seenWrites, Verdict: check.Pass}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/slow"
@@ -30,7 +31,7 @@ func TestMostRunsOfTheOperatorNeedNoExcuse(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, check.Pass, r.Verdict, r.Narrative)
 			sizes[p.Nodes] = true
-			if r.Coverage[excused] == 0 {
+			if r.Coverage[simcheck.Excused] == 0 {
 				strict++
 			}
 		}
@@ -55,7 +56,7 @@ func TestTheOperatorForcesANewClusterOnlyWithoutAQuorum(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, check.Pass, r.Verdict, r.Narrative)
 		require.Equal(t, forced, r.Coverage[string(forceNew)], r.Narrative)
-		require.Equal(t, forced, r.Coverage[excused])
+		require.Equal(t, forced, r.Coverage[simcheck.Excused])
 	}
 }
 
@@ -66,7 +67,7 @@ func TestAnExcuseDoesNotCoverWhatCameBefore(t *testing.T) {
 		{ID: 1, Kind: history.Get, Key: "k", Call: 4, Return: 6, Outcome: history.OK, Status: history.Absent},
 	}
 	for at, want := range map[int64]check.Verdict{3: check.Pass, 5: check.Pass, 7: check.Violation} {
-		h := history.History{Ops: ops, Events: []history.Event{{Kind: history.Note, Code: excused, At: at}}}
-		require.Equal(t, want, historyCheckers()["linearizability"](&h).Verdict, "an excuse at %d", at)
+		h := history.History{Ops: ops, Events: []history.Event{{Kind: history.Note, Code: simcheck.Excused, At: at}}}
+		require.Equal(t, want, simcheck.ByName()["linearizability"](&h).Verdict, "an excuse at %d", at)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
 )
@@ -63,7 +64,7 @@ func (r *Report) again(p Plan) error {
 	r.Verdict, r.Checker = check.Violation, "replay"
 	r.Reason = fmt.Sprintf("the same plan was carried out twice and came out differently: %s. A node has used something that is not among its inputs, such as a real clock or the order of a map", firstDifference(r.History, second.History))
 	r.Findings = append(r.Findings, check.Finding{Checker: r.Checker, Verdict: r.Verdict, Reason: r.Reason})
-	r.History.Events = append(r.History.Events, history.Event{Kind: history.Broken, Node: inside, Code: r.Checker, Text: r.Checker + ": " + r.Reason})
+	r.History.Events = append(r.History.Events, history.Event{Kind: history.Broken, Node: simcheck.Inside, Code: r.Checker, Text: r.Checker + ": " + r.Reason})
 	return nil
 }
 

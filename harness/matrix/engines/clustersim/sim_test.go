@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/matrix/engines/clustersim"
+	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
 )
@@ -144,7 +145,7 @@ func TestWhatIsJudgedAgainComesOutTheSame(t *testing.T) {
 	for _, name := range []string{"split", "leader-dies", "late-joiner", "bad-network"} {
 		s := find(t, name)
 		r := run(t, draw(t, name, "05", 1))
-		found := check.Judge(r.History, s.Checkers("05")...)
+		found := check.Judge(r.History, simcheck.Recorded(s.CheckerNames("05"))...)
 		require.Equal(t, r.Verdict, check.All(found).Verdict, "%s: %v", name, check.All(found))
 		require.Equal(t, r.Checker, check.All(found).Checker, name)
 	}

@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"time"
 
+	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/stacktrace"
@@ -46,6 +47,6 @@ func (r *Report) spun(where string) {
 	r.Verdict, r.Checker, r.Reason, r.Findings = f.Verdict, f.Checker, f.Reason, []check.Finding{f}
 	r.History = &history.History{
 		Header: history.Header{Scenario: r.Scenario, Column: r.Column, World: "sim", Seed: r.Seed},
-		Events: []history.Event{{Kind: history.Broken, Node: inside, Code: f.Checker, Text: f.Checker + ": " + f.Reason}},
+		Events: []history.Event{{Kind: history.Broken, Node: simcheck.Inside, Code: f.Checker, Text: f.Checker + ": " + f.Reason}},
 	}
 }
