@@ -129,3 +129,9 @@ func (a *adapter) openGroups() {
 	a.openCluster(r.Group("a"))
 	a.openCluster(r.Group("b"))
 }
+
+func mapEntry(name, from, at string) string {
+	return fmt.Sprintf(`{"name": %q, "from": %q, "at": %q}`, name, from, at)
+}
+
+func groupsMap(entries ...string) string { return "[" + strings.Join(entries, ", ") + "]" }

@@ -1,16 +1,13 @@
 package matrix
 
 import (
-	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
-	"zeyrho/harness/rig/curl"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/slicesx"
@@ -20,15 +17,6 @@ import (
 
 // convergenceCheckers holds the checkers that a cluster must pass in the end: all nodes have the same data.
 var convergenceCheckers = []check.Checker{check.Agree(clusterSize), check.Converge(clusterSize, rig.OpTimeout)}
-
-// getJSON gets path from node i and decodes the JSON.
-func getJSON(c *rig.Cluster, i int, path string, into any) error {
-	a := c.R.Send(time.Second, curl.Request{Method: http.MethodGet, Path: path}, c.Node(i).Addr)
-	if !a.OK() {
-		return fmt.Errorf("GET %s got the answer %s", path, a)
-	}
-	return json.Unmarshal([]byte(a.Text), into)
-}
 
 // WaitForLeader does nothing before step 07: there, the harness chose the leader.
 func (a *adapter) WaitForLeader(c *rig.Cluster, but []int) error {

@@ -51,13 +51,11 @@ var rowOrder = strings.Fields(`baseline bad-input contention many-processes
 // it gets an NA cell.
 func All() []Scenario {
 	all := []Scenario{
-		baseline(), badInput(), contention(), manyProcesses(), holderKilled(),
-		clientPaused(), slowClients(), blindRetry(), lostReply(), lostReplyAndKill(),
-		killRestart(), powerLoss(), diskGone(), diskErrors(), bitRot(), rollingRestart(), overload(),
-		monthsOfWrites(), manyKeys(), hastyPromotion(), badNetwork(), followerReads(), sharedMessages(), longReader(), listAppend(), multiKey(), prepareAndKill(),
-		badGateway(), gatewayLists(), gatewayBank(), moverDies(), movingKeys(), movingLists(), movingBank(), operatorsDay(),
+		baseline(), badInput(), contention(), manyProcesses(), holderKilled(), clientPaused(), killRestart(), powerLoss(),
+		monthsOfWrites(), manyKeys(), badNetwork(), followerReads(), longReader(), listAppend(), multiKey(),
+		badGateway(), gatewayLists(), gatewayBank(),
 	}
-	all = withSimulated(all)
+	all = withSimulated(append(all, httpScenarios()...))
 	slices.SortStableFunc(all, func(a, b Scenario) int {
 		return cmp.Compare(slices.Index(rowOrder, a.Name), slices.Index(rowOrder, b.Name))
 	})

@@ -14,6 +14,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/feature"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/rig/real"
 	"zeyrho/harness/rig/workload"
 )
 
@@ -103,5 +104,13 @@ func measureListing(r *rig.Run) {
 	if broken == "" {
 		r.ExpectInTime("pages", began, took[1] < 3*took[0], "a page of ten keys takes %v with %d keys in the store, and %v with %d",
 			took[0].Round(100*time.Nanosecond), keys, took[1].Round(100*time.Nanosecond), 10*keys)
+	}
+}
+
+// checkMemory records a process's memory use, and whether it is within limit bytes.
+func checkMemory(r *rig.Run, p *real.Process, limit int64) {
+	if rss, ok := p.RSS(); ok {
+		r.Rec.Sample(p.Name, "rss", float64(rss))
+		r.Expect("bounds", rss <= limit, "memory of the %s: %d MiB, the bound is %d MiB", p.Name, rss>>20, limit>>20)
 	}
 }

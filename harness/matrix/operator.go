@@ -1,3 +1,5 @@
+//go:build !nohttp
+
 package matrix
 
 import (
@@ -41,12 +43,6 @@ func newOperator(r *rig.Run) *operator {
 	addFlags(o.c, "-groups", o.longerFile)
 	return o
 }
-
-func mapEntry(name, from, at string) string {
-	return fmt.Sprintf(`{"name": %q, "from": %q, "at": %q}`, name, from, at)
-}
-
-func groupsMap(entries ...string) string { return "[" + strings.Join(entries, ", ") + "]" }
 
 // writeFile writes a file into the run's directory and returns its path.
 func (o *operator) writeFile(name, text string) string {

@@ -1,3 +1,5 @@
+//go:build !nohttp
+
 package matrix
 
 import (
@@ -158,14 +160,6 @@ const maxConnections = 100
 func checkOpenFiles(r *rig.Run, server *real.Process, before int) {
 	if files, ok := server.Files(); ok {
 		r.Expect("bounds", files < before+64, "the server has %d files and sockets open, against %d before the slow clients came", files, before)
-	}
-}
-
-// checkMemory records a process's memory use, and whether it is within limit bytes.
-func checkMemory(r *rig.Run, p *real.Process, limit int64) {
-	if rss, ok := p.RSS(); ok {
-		r.Rec.Sample(p.Name, "rss", float64(rss))
-		r.Expect("bounds", rss <= limit, "memory of the %s: %d MiB, the bound is %d MiB", p.Name, rss>>20, limit>>20)
 	}
 }
 

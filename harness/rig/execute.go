@@ -11,7 +11,6 @@ import (
 
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
-	"zeyrho/harness/rig/curl"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/real"
 )
@@ -72,21 +71,18 @@ func Execute(ctx context.Context, job Job) Outcome {
 	seed := job.Header.Seed
 	r := &Run{
 		Ctx: ctx, Seed: seed, Rand: rand.New(rand.NewPCG(seed, 1)), Rec: history.NewRecorder(job.Header), Dir: job.Dir, Size: job.Size,
-		job: job, world: real.NewWorld(ctx), client: curl.New(), giveUp: giveUp,
+		job: job, world: real.NewWorld(ctx), giveUp: giveUp,
 	}
 	r.plotFailed = sync.OnceValue(r.HasViolation)
-	r.once = curl.NewLog(r.Rec)
 	r.asides = history.NewRecorderBy(history.Header{}, r.Rec.Now)
 	r.asides.Phase(cause.AsidePhase)
-	if job.RecordsRequests {
-		r.Requests = curl.NewLog(r.asides)
-	}
+	r.requester = newRequester(r)
 	r.adapter = job.Adapter(r.control())
 	return r.withWatchdog(r.executeAndJudge)
 }
 
 func (r *Run) executeAndJudge() Outcome {
-	defer r.client.Close()
+	defer r.requester.close()
 	began := time.Now()
 	r.execute()
 	r.world.Close()

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"zeyrho/harness/rig/curl"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/nodeoutput"
 	"zeyrho/harness/rig/real"
@@ -25,15 +24,12 @@ type Run struct {
 	Dir  string // holds the files of the store under test
 	Size Size
 
-	// Requests records whatever is sent through Send; see History. It is nil unless Job.RecordsRequests is set.
-	Requests *curl.Log
+	requester
 
 	job      Job
 	adapter  Adapter
 	world    *real.World
-	client   *curl.Client
 	asides   *history.Recorder // holds the operations of Requests
-	once     *curl.Log         // records those of PutOnce and GetOnce
 	prints   nodeoutput.Log
 	server   *Server    // nil unless the store is a single server
 	clusters []*Cluster // one for each group of the store

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"zeyrho/harness/rig/cause"
-	"zeyrho/harness/rig/curl"
 	"zeyrho/harness/rig/history"
 )
 
@@ -19,13 +18,6 @@ import (
 // check.Witness(checker) judges it.
 func (r *Run) Expect(checker string, ok bool, format string, args ...any) {
 	r.RecordObservation(history.Event{Node: checker}, ok, format, args...)
-}
-
-// ExpectReply is like Expect, for a reply that came at the given time. If it settles nothing, the store was only late.
-func (r *Run) ExpectReply(checker string, a curl.Reply, came time.Time, ok bool, format string, args ...any) {
-	if isCutShort := a.Err != nil && r.isOutOfTime(); ok || !isCutShort {
-		r.RecordObservation(LateIfIndefinite(a, came, history.Event{Node: checker}), ok, format, args...)
-	}
 }
 
 // ExpectResult is like Expect, for something that has ended with err. If that is a timeout, the store was only late.
@@ -66,14 +58,6 @@ func (r *Run) ExpectNoneUnanswered(checker string, ops []history.Op, format stri
 func LateSince(since time.Time, e history.Event) history.Event {
 	e.Late, e.Value = true, time.Since(since).Seconds()
 	return e
-}
-
-// LateIfIndefinite returns e, marked with the wait for a if a settles nothing. That wait ended at the given time.
-func LateIfIndefinite(a curl.Reply, ended time.Time, e history.Event) history.Event {
-	if a.IsDefinite() {
-		return e
-	}
-	return Overdue{Since: ended.Add(-a.Waited), Until: ended}.mark(e)
 }
 
 // lateIfOverdue returns e, marked with the wait if err is an Overdue error or a timeout.

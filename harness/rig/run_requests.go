@@ -1,3 +1,5 @@
+//go:build !nohttp
+
 package rig
 
 import (
@@ -8,9 +10,29 @@ import (
 	"time"
 
 	"zeyrho/harness/rig/curl"
+	"zeyrho/harness/rig/history"
 )
 
 // This file sends requests that do not come from a worker.
+
+// requester is the part of a Run that sends them.
+type requester struct {
+	// Requests records whatever is sent through Send; see History. It is nil unless Job.RecordsRequests is set.
+	Requests *curl.Log
+
+	client *curl.Client
+	once   *curl.Log // records the requests of PutOnce and GetOnce
+}
+
+func newRequester(r *Run) requester {
+	q := requester{client: curl.New(), once: curl.NewLog(r.Rec)}
+	if r.job.RecordsRequests {
+		q.Requests = curl.NewLog(r.asides)
+	}
+	return q
+}
+
+func (q requester) close() { q.client.Close() }
 
 // Send sends q to addr, once, and waits up to limit for the whole answer.
 func (r *Run) Send(limit time.Duration, q curl.Request, addr string) curl.Reply {
@@ -65,4 +87,19 @@ func (r *Run) GetOnce(patience time.Duration, addr, key string) bool {
 	q := curl.Request{Method: http.MethodGet, Path: curl.KeyPath(key)}
 	a := r.client.Recording(r.once).SendWithin(r.Ctx, patience, q, addr)
 	return a.OK() || a.Err == nil && a.StatusCode == http.StatusNotFound
+}
+
+// ExpectReply is like Expect, for a reply that came at the given time. If it settles nothing, the store was only late.
+func (r *Run) ExpectReply(checker string, a curl.Reply, came time.Time, ok bool, format string, args ...any) {
+	if isCutShort := a.Err != nil && r.isOutOfTime(); ok || !isCutShort {
+		r.RecordObservation(LateIfIndefinite(a, came, history.Event{Node: checker}), ok, format, args...)
+	}
+}
+
+// LateIfIndefinite returns e, marked with the wait for a if a settles nothing. That wait ended at the given time.
+func LateIfIndefinite(a curl.Reply, ended time.Time, e history.Event) history.Event {
+	if a.IsDefinite() {
+		return e
+	}
+	return Overdue{Since: ended.Add(-a.Waited), Until: ended}.mark(e)
 }

@@ -24,7 +24,8 @@ left_to_race="$left_to_race|^TestOurAnswerPassesEveryScript/(two-phase-commit|co
 lint() {
 	formatted .
 	check vet '' both go vet ./...
-	check 'vet driver' '' sh -c 'go vet -tags early ./harness/matrix/cmd/driver ./harness/matrix/cmd/step && go vet -tags simulated ./harness/matrix/cmd/driver'
+	check 'vet driver' '' sh -c 'go vet -tags early ./harness/matrix/cmd/driver && go vet -tags simulated ./harness/matrix/cmd/driver'
+	check 'vet tester' '' go vet -tags nohttp ./harness/matrix/cmd/step
 	check modules 'Run go mod tidy, here and in exercises/real-systems.' both cached env GOFLAGS=-mod=mod go mod tidy -diff
 	check staticcheck '' both linter staticcheck ./...
 	check revive '' both linter revive -config "$scripts/revive.toml" -set_exit_status ./...

@@ -260,11 +260,9 @@ esac`
 
 func TestTheProgramImportsOnlyWhatItsStepsNeed(t *testing.T) {
 	const never = `harness/(judge|site)|x/tools|go/types`
-	for tags, unwanted := range map[string]string{"": never, "early": never + `|steps/0[5-8]|harness/matrix/engines/clustersim\n`} {
-		imports, err := exec.Command("go", "list", "-deps", "-tags", tags, "../cmd/step").Output()
-		require.NoError(t, err)
-		assert.Empty(t, regexp.MustCompile(unwanted).FindString(string(imports)), "with the tags %q", tags)
-	}
+	imports, err := exec.Command("go", "list", "-deps", "../cmd/step").Output()
+	require.NoError(t, err)
+	assert.Empty(t, regexp.MustCompile(never).FindString(string(imports)))
 }
 
 func TestTheProgramThatPlaysTheStoriesImportsNoHeart(t *testing.T) {

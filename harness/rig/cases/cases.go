@@ -88,16 +88,6 @@ func ClientPaused() Case {
 	}
 }
 
-// RollingRestart stops a busy server gently.
-func RollingRestart(d Drain) Case {
-	return Case{
-		Name:     "rolling-restart",
-		Asks:     "A busy server is asked to stop (SIGTERM) and is then restarted: does it answer every request it accepted?",
-		Run:      d.restartUnderLoad,
-		Checkers: workload.With(DrainCheckers(), check.Durable, workload.Linearizable, check.Versions),
-	}
-}
-
 // MultiKey moves money with a PUT for each key.
 func MultiKey() Case {
 	return Case{

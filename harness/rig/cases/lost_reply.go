@@ -2,14 +2,11 @@ package cases
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
-	"zeyrho/harness/rig/curl"
-	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/rig/real"
 	"zeyrho/harness/rig/workload"
@@ -66,13 +63,7 @@ const FewSessions = 8
 func evictSessions(r *rig.Run) {
 	p := dropReplies(r, 1<<20)
 	defer p.DropReply(0)
-	addr := r.TheServer().Addr
-	for range FewSessions {
-		status, err := curl.Raw(r.Ctx, addr, curl.Head("POST", "/sessions", addr)+"Content-Length: 0\r\n\r\n")
-		if err != nil || status != 201 {
-			r.Must(fmt.Errorf("open a session: status %d%s", status, describe.ErrorSuffix(err)))
-		}
-	}
+	openSessions(r, FewSessions)
 }
 
 // loseRepliesAndKill loses the replies to a client's write until the server has been killed. The

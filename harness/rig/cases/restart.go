@@ -1,3 +1,5 @@
+//go:build !nohttp
+
 package cases
 
 import (
@@ -19,6 +21,16 @@ import (
 // StartSample is the name of the sample that records how many seconds a start took.
 const StartSample = "start"
 
+// RollingRestart stops a busy server gently.
+func RollingRestart(d Drain) Case {
+	return Case{
+		Name:     "rolling-restart",
+		Asks:     "A busy server is asked to stop (SIGTERM) and is then restarted: does it answer every request it accepted?",
+		Run:      d.restartUnderLoad,
+		Checkers: workload.With(DrainCheckers(), check.Durable, workload.Linearizable, check.Versions),
+	}
+}
+
 // DrainCheckers returns the checkers for a server that answers every request it has accepted.
 func DrainCheckers() []check.Checker {
 	return []check.Checker{workload.AnsweredWithoutFaults, check.Witness("drain"), check.Coverage(check.Need{OK: 100, Faults: []string{"SIGTERM"}}), restartGap, workload.Liveness(4)}
@@ -34,16 +46,6 @@ func restartGap(h *history.History) check.Finding {
 		}
 	}
 	return check.Gap("faults", 2*time.Second+time.Duration(longest*float64(time.Second)))(h)
-}
-
-// Span is a span of time, in nanoseconds since the run began.
-type Span struct{ from, to int64 }
-
-// timed calls f and returns when it began and ended.
-func timed(r *rig.Run, f func()) Span {
-	from := r.Rec.Now()
-	f()
-	return Span{from, r.Rec.Now()}
 }
 
 // Drain says what is demanded of a server that is asked to stop.

@@ -22,10 +22,10 @@ import (
 
 const testerPackage = "./harness/matrix/cmd/step"
 
-// tags returns the tester's build tags. The tag early leaves out the later steps and their simulator.
+// tags returns the tester's build tags. The tag nohttp is for the steps that have no server.
 func (r *run) tags() string {
-	if r.step <= "04" {
-		return "early"
+	if r.step <= "02" {
+		return "nohttp"
 	}
 	return ""
 }
