@@ -6,55 +6,36 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/util/stacktrace"
+	"zeyrho/harness/util/testlog"
 )
 
 // This file turns what go test -v prints about one test into a few sentences.
 
 var (
-	outcome  = regexp.MustCompile(`(?m)^ *--- (PASS|FAIL): (\S+)`)
-	speaker  = regexp.MustCompile(`(?m)^=== (?:RUN|CONT|NAME) +(\S+)\n`) // names the test whose lines follow
-	logEntry = regexp.MustCompile(`(?m)^    \S+\.go:\d+: ?(.*\n(?:        .*\n)*)`)
-	dump     = regexp.MustCompile(`(?m)^(SIGQUIT|panic|fatal error): .*`) // the stacks follow
-	call     = regexp.MustCompile(`(?m)^zeyrho/steps/\S*/([^/\s]+)\(.*\)\n\s+.*/(\w+\.go):(\d+)`)
-	literal  = regexp.MustCompile(`\[\.\.\.\]|(\.func\d+|\.\d+|-range\d+)+$`) // what the compiler adds to a function's name
-	echo     = regexp.MustCompile(`^\S+:\d+:\n(  .*\n)*  ----\n`)             // under -v, package datadriven repeats each move that went well
-	sleeper  = regexp.MustCompile(`(?m)^goroutine .*\[sleep[,\]].*\n(.+\n)*`) // the stack of a goroutine in time.Sleep
-	gotWant  = regexp.MustCompile(`(?s)\ngot:\n(.*?)\nwant:\n(.*?)\nFAIL`)
+	echo    = regexp.MustCompile(`^\S+:\d+:\n(  .*\n)*  ----\n`)             // under -v, package datadriven repeats each move that went well
+	sleeper = regexp.MustCompile(`(?m)^goroutine .*\[sleep[,\]].*\n(.+\n)*`) // the stack of a goroutine in time.Sleep
 )
-
-// count returns how many tests have passed and failed. A test with subtests counts as those.
-func count(output string) (passed, failed int) {
-	all := outcome.FindAllStringSubmatch(output, -1)
-	for i, m := range all {
-		switch {
-		case i+1 < len(all) && strings.HasPrefix(all[i+1][2], m[2]+"/"):
-		case m[1] == "PASS":
-			passed++
-		default:
-			failed++
-		}
-	}
-	return passed, failed
-}
 
 // explain says what went wrong in the run of a test. hang is where it was stuck, if it was, and
 // functions are those that the exercise asks for.
 func explain(output, hang string, functions []string) failure {
-	at := dump.FindStringIndex(output)
-	if at == nil {
-		name := firstFailure(output)
+	log := testlog.Parse(output)
+	if log.Crash() == "" {
+		name := firstFailure(log)
 		if name == "" { // the code has ended the program
-			return failure{test: lastSpeaker(output), output: output, why: "the tests end without a result", isCutShort: true}
+			return failure{test: log.Latest(), output: output, why: "the tests end without a result", isCutShort: true}
 		}
-		return failure{test: name, output: complaint(output, name), why: name + " fails"}
+		return failure{test: name, output: complaint(log, name), why: name + " fails"}
 	}
 
-	said, reason, stacks := output[:at[0]], output[at[0]:at[1]], output[at[1]:]
-	f := failure{test: lastSpeaker(said), isCutShort: true}
+	reason, stacks, _ := strings.Cut(log.Crash(), "\n")
+	f := failure{test: log.Latest(), isCutShort: true}
 	name := cmp.Or(f.test, "a test")
 	switch {
-	case hasFailedBefore(saidBy(said, f.test), reason):
-		f.why, f.output = name+" fails", complaint(said, f.test)
+	case hasFailedBefore(log.Output(f.test), reason):
+		f.why, f.output = name+" fails", complaint(log, f.test)
 	case hang != "":
 		f.why, f.output = explainHang(hang, reason, stacks, functions)
 		f.why = name + " " + f.why
@@ -72,7 +53,7 @@ func explain(output, hang string, functions []string) failure {
 // The hang or the crash is then only a consequence.
 func hasFailedBefore(said, reason string) bool {
 	hasReturned := strings.Contains(reason, "main bubble goroutine has exited") // as package synctest says
-	return strings.Contains(said, "\tError Trace:") || hasReturned && logEntry.MatchString(said)
+	return strings.Contains(said, "\tError Trace:") || hasReturned && testlog.Messages(said) != nil
 }
 
 // explainHang says why a test was ended, without naming the test, and where to look. It is sure of “never” only if
@@ -99,35 +80,18 @@ func explainHang(hang, reason, stacks string, functions []string) (why, advice s
 }
 
 // firstFailure returns the first test that has failed, down to its subtest, or "".
-func firstFailure(output string) (name string) {
-	for _, m := range outcome.FindAllStringSubmatch(output, -1) {
-		if m[1] == "FAIL" && (name == "" || strings.HasPrefix(m[2], name+"/")) {
-			name = m[2]
-		}
+func firstFailure(log *testlog.Log) string {
+	if failures := log.Failures(); len(failures) > 0 {
+		return failures[0]
 	}
-	return name
-}
-
-// lastSpeaker returns the test that was under way at the end of output, or "".
-func lastSpeaker(output string) (name string) {
-	for _, m := range speaker.FindAllStringSubmatch(output, -1) {
-		name = m[1]
-	}
-	return name
+	return ""
 }
 
 // placeIn returns the innermost call of one of the functions in some stacks, such as "kv.Update, store.go:57".
 // Without one, it returns the innermost call of any function of a step, or "", and isListed is false.
 func placeIn(stacks string, functions []string) (place string, isListed bool) {
-	for _, m := range call.FindAllStringSubmatch(stacks, -1) {
-		function, file, line := literal.ReplaceAllString(m[1], ""), m[2], m[3]
-		if strings.HasSuffix(file, "_test.go") {
-			continue
-		}
-		here := function + ", " + file
-		if line != "1" { // the compiler's false line for an empty endless loop
-			here += ":" + line
-		}
+	for _, here := range stacktrace.Places(stacks) {
+		function, _, _ := strings.Cut(here, ",")
 		if slices.Contains(functions, function[strings.LastIndex(function, ".")+1:]) {
 			return here, true
 		}
@@ -137,13 +101,12 @@ func placeIn(stacks string, functions []string) (place string, isListed bool) {
 }
 
 // complaint returns what a test has said, in whole lines. Of testify's reports, only the first is kept, and shortened.
-func complaint(output, name string) string {
-	if m := gotWant.FindStringSubmatch(output); m != nil && strings.HasPrefix(name, "Example") {
-		return differingRow(m[1], m[2])
+func complaint(log *testlog.Log, name string) string {
+	if d, found := testlog.ExampleDifference(log.Output(name)); found && strings.HasPrefix(name, "Example") {
+		return differingRow(d)
 	}
 	var said strings.Builder
-	for _, m := range logEntry.FindAllStringSubmatch(saidBy(output, name), -1) {
-		entry := strings.TrimLeft(strings.ReplaceAll(m[1], "\n        ", "\n"), "\n")
+	for _, entry := range testlog.Messages(log.Output(name)) {
 		if fields := testifyFields(entry); fields != nil {
 			return said.String() + shortened(fields)
 		}
@@ -154,33 +117,11 @@ func complaint(output, name string) string {
 	return strings.TrimRight(said.String(), "\n") + "\n"
 }
 
-// saidBy returns the lines that one test has printed.
-func saidBy(output, name string) (said string) {
-	parts := speaker.Split(output, -1)[1:]
-	for i, m := range speaker.FindAllStringSubmatch(output, -1) {
-		if m[1] == name {
-			said += parts[i]
-		}
-	}
-	return said
-}
-
 // differingRow shows the first line in which an example's output is wrong, below the heading of its table.
-func differingRow(got, want string) string {
-	gotRows, wantRows := strings.Split(got, "\n"), strings.Split(want, "\n")
-	row := func(rows []string, i int) string {
-		if i < len(rows) {
-			return rows[i]
-		}
-		return "(nothing)"
-	}
-	i := 0
-	for i < len(wantRows) && slices.Equal(strings.Fields(row(gotRows, i)), strings.Fields(wantRows[i])) {
-		i++
-	}
+func differingRow(d testlog.Difference) string {
 	heading := ""
-	if i > 0 && strings.Contains(row(wantRows, i), "   ") { // a row of the table
-		heading = "             " + wantRows[0] + "\n"
+	if d.Heading != "" {
+		heading = "             " + d.Heading + "\n"
 	}
-	return fmt.Sprintf("An example comes out differently.\n%s  expected:  %s\n  yours:     %s\n", heading, row(wantRows, i), row(gotRows, i))
+	return fmt.Sprintf("An example comes out differently.\n%s  expected:  %s\n  yours:     %s\n", heading, d.Want, d.Got)
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/util/testlog"
 )
 
 // How much processor time one test may take before it counts as an endless loop. Time that it spends waiting for a
@@ -200,7 +201,7 @@ func runTest(root string, e exercise.Exercise, limit time.Duration, pattern, ski
 	}
 
 	var r testRun
-	r.passed, r.failed = count(output)
+	r.passed, r.failed = testlog.Parse(output).Count()
 	if err == nil && !reachedTheEnd(output) {
 		err = errEndedEarly
 	}

@@ -62,7 +62,7 @@ func Spinning(dump string) string {
 // Crashed is like In, but looks past a test's own functions in the goroutine that has crashed.
 func Crashed(dump string) string {
 	if all := stacks(dump, anyGoroutine); len(all) > 0 {
-		if places := outsideTests(all[0]); places != nil {
+		if places := Places(all[0]); places != nil {
 			return " in " + places[0]
 		}
 	}
@@ -89,7 +89,7 @@ func describeAccess(stack string) string {
 
 // Calls names the innermost functions of a step in one stack, leaving out test code. It returns "" if there is none.
 func Calls(stack string) string {
-	places := outsideTests(stack)
+	places := Places(stack)
 	return strings.Join(places[:min(len(places), maxPlaces)], ", called by ")
 }
 
@@ -102,15 +102,15 @@ func stacks(dump string, kind *regexp.Regexp) []string {
 func innermost(dump string, kind *regexp.Regexp) string {
 	var all []string
 	for _, stack := range stacks(dump, kind) {
-		if places := outsideTests(stack); places != nil && !slices.Contains(all, places[0]) {
+		if places := Places(stack); places != nil && !slices.Contains(all, places[0]) {
 			all = append(all, places[0])
 		}
 	}
 	return strings.Join(all[:min(len(all), maxPlaces)], " and in ")
 }
 
-// outsideTests returns the places of a stack that lie in a step's own code, the innermost first.
-func outsideTests(stack string) (places []string) {
+// Places returns the places of a stack that lie in a step's own code, the innermost first.
+func Places(stack string) (places []string) {
 	for _, m := range frame.FindAllStringSubmatch(stack, -1) {
 		if !strings.HasSuffix(m[2], "_test.go") {
 			places = append(places, placeOf(m))

@@ -5,12 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/stacktrace"
+	"zeyrho/harness/util/testlog"
 )
 
 var (
 	noise      = regexp.MustCompile(`^(===|--- |\+\+\+ |@@ |FAIL|#|Test:|Diff:|/\S+:\d+|$)`)
-	crash      = regexp.MustCompile(`^(panic|fatal error): `)
 	stackTrace = regexp.MustCompile(`^goroutine \d+`)
 )
 
@@ -19,9 +20,12 @@ func gist(output string) string {
 	if race := stacktrace.Race(output); race != "" {
 		return race
 	}
+	if d, found := testlog.ExampleDifference(output); found {
+		return describeExample(d)
+	}
 	var lines []string
 	for line := range strings.Lines(output) {
-		line = strings.Join(strings.Fields(line), " ")
+		line = plain.OneLine(line)
 		if stackTrace.MatchString(line) {
 			break
 		}
@@ -45,8 +49,6 @@ func failedPart(lines []string) []string {
 		return conversation(lines[first("“")+1:first("✗ ")+1], lines[first("expected: "):])
 	case first(assertion) > 0:
 		return slices.DeleteFunc(lines[first(assertion)-1:], hasPrefix(assertion))
-	case first("got:") == 0 && first("want:") > 0:
-		return firstDifference(lines[1:first("want:")], lines[first("want:")+1:])
 	}
 	return lines[max(0, len(lines)-maxLines):]
 }
@@ -66,16 +68,12 @@ func conversation(play, difference []string) []string {
 	return append([]string{opening, play[last]}, slices.DeleteFunc(difference, hasPrefix("All of it:"))...)
 }
 
-// firstDifference returns the first line that an Example got wrong.
-func firstDifference(got, want []string) []string {
-	end := []string{"(nothing more)"}
-	got, want = slices.Concat(got, end), slices.Concat(want, end)
-	for i := range min(len(got), len(want)) {
-		if got[i] != want[i] {
-			return []string{"expected: " + want[i], "came: " + got[i]}
-		}
+// describeExample shows the first line that an Example got wrong.
+func describeExample(d testlog.Difference) string {
+	if d.Got == d.Want {
+		return "Its output differs only in spaces."
 	}
-	return []string{"Its output differs in spaces or empty lines."}
+	return "expected: " + plain.OneLine(d.Want) + "\ncame: " + plain.OneLine(d.Got)
 }
 
 func hasPrefix(prefix string) func(string) bool {

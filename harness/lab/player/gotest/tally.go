@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -10,26 +11,18 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"zeyrho/harness/util/slicesx"
 	"zeyrho/harness/util/stall"
+	"zeyrho/harness/util/testlog"
 )
-
-// event is a line of go test -json.
-type event struct {
-	Action, Package, Test, Output string
-	ImportPath, FailedBuild       string
-}
 
 // tally follows the events of one go test.
 type tally struct {
 	Outcome
-	log       io.Writer
-	unread    []byte            // the beginning of a line
-	output    map[test][]byte   // by subtest; a package's own output has the name ""
-	lastWords map[string][]byte // by package: all from a crash on, which go test files under any test
-	compiler  map[string]string // the compiler's output, by import path
-	running   []test            // in the order in which they began
-	hung      string            // the first package that was ended for stalling
+	log      io.Writer
+	unread   []byte                  // the beginning of a line
+	logs     map[string]*testlog.Log // by package
+	compiler map[string]string       // the compiler's output, by import path
+	hung     string                  // the first package that was ended for stalling
 
 	packages atomic.Int64 // how many are running
 	moved    atomic.Bool  // whether a test has begun or ended since the last call of progressed
@@ -38,7 +31,7 @@ type tally struct {
 type test struct{ pkg, name string }
 
 func newTally(log io.Writer) *tally {
-	return &tally{log: log, output: map[test][]byte{}, lastWords: map[string][]byte{}, compiler: map[string]string{}}
+	return &tally{log: log, logs: map[string]*testlog.Log{}, compiler: map[string]string{}}
 }
 
 // progressed is for stall.Limits. While no package runs, Go may download and compile for as long as it needs.
@@ -53,7 +46,7 @@ func (t *tally) Write(b []byte) (int, error) {
 			return len(b), nil
 		}
 		t.unread = rest
-		var e event
+		var e testlog.Event
 		if err := json.Unmarshal(line, &e); err != nil {
 			return 0, fmt.Errorf("read its output: %w", err)
 		}
@@ -64,20 +57,26 @@ func (t *tally) Write(b []byte) (int, error) {
 	}
 }
 
-func (t *tally) add(e event) {
-	this := test{e.Package, e.Test}
+// maxOutput is how many bytes of a test's output are searched for its message.
+const maxOutput = 4 << 20
+
+func (t *tally) add(e testlog.Event) {
+	if t.logs[e.Package] == nil {
+		t.logs[e.Package] = &testlog.Log{Limit: maxOutput}
+	}
+	log := t.logs[e.Package]
+	log.Add(e)
 	switch e.Action {
 	case "build-output":
 		t.compiler[e.ImportPath] += e.Output
 	case "output":
-		t.addOutput(this, e.Output)
+		if t.hung == "" && strings.HasPrefix(e.Output, "SIGQUIT: ") {
+			t.hung = e.Package
+		}
 		return
 	case "start":
 		t.packages.Add(1)
-	case "run", "cont":
-		t.running = append(t.running, this)
-	case "pause", "pass", "fail", "skip":
-		t.running = slices.DeleteFunc(t.running, func(other test) bool { return other == this })
+	case "pass", "fail", "skip":
 		if e.Test == "" {
 			t.packages.Add(-1)
 		}
@@ -89,29 +88,10 @@ func (t *tally) add(e event) {
 	case e.Action == "pass" && e.Test != "" && !strings.Contains(e.Test, "/"):
 		t.Passed++
 	case e.Action == "fail" && e.Test != "":
-		t.fail(this, string(t.output[this]))
-	case e.Action == "fail" && t.lastWords[e.Package] != nil:
-		t.fail(t.suspect(e.Package), string(t.lastWords[e.Package]))
+		t.fail(test{e.Package, e.Test}, log.Output(e.Test))
 	case e.Action == "fail":
-		suspect := t.suspect(e.Package)
-		t.fail(suspect, t.compiler[e.FailedBuild]+string(t.output[suspect]))
-	}
-}
-
-// maxOutput is how many bytes of a test's output are searched for its message.
-const maxOutput = 4 << 20
-
-func (t *tally) addOutput(from test, text string) {
-	isQuit := strings.HasPrefix(text, "SIGQUIT: ")
-	if isQuit && t.hung == "" {
-		t.hung = from.pkg
-	}
-	if len(t.output[from]) < maxOutput {
-		t.output[from] = append(t.output[from], text...)
-	}
-	words := t.lastWords[from.pkg]
-	if (words != nil || isQuit || crash.MatchString(text)) && len(words) < maxOutput {
-		t.lastWords[from.pkg] = append(words, text...)
+		name := suspect(log)
+		t.fail(test{e.Package, name}, cmp.Or(log.Crash(), t.compiler[e.FailedBuild]+log.Output(name)))
 	}
 }
 
@@ -119,28 +99,20 @@ func (t *tally) addOutput(from test, text string) {
 var firstStack = regexp.MustCompile(`(?m)^goroutine \d+ .*\n(.+\n)*`)
 
 // suspect returns the test that has ended its process. If several were running side by side and the crash's
-// stack names none of them, that is the whole package.
-func (t *tally) suspect(pkg string) test {
-	unfinished := t.unfinished(pkg)
+// stack names none of them, it returns "", for the whole package.
+func suspect(log *testlog.Log) string {
+	unfinished := log.Unfinished()
 	if len(unfinished) == 1 {
 		return unfinished[0]
 	}
-	stack := string(firstStack.Find(t.lastWords[pkg]))
+	stack := firstStack.FindString(log.Crash())
 	for _, u := range unfinished {
-		name, _, _ := strings.Cut(u.name, "/")
+		name, _, _ := strings.Cut(u, "/")
 		if regexp.MustCompile(`\.` + name + `\b`).MatchString(stack) {
-			return test{pkg, name}
+			return name
 		}
 	}
-	return test{pkg: pkg}
-}
-
-// unfinished returns the running tests of a package, except those that wait for a subtest.
-func (t *tally) unfinished(pkg string) []test {
-	running := slicesx.Filter(t.running, func(r test) bool { return r.pkg == pkg })
-	return slicesx.Filter(running, func(r test) bool {
-		return !slices.ContainsFunc(running, func(other test) bool { return strings.HasPrefix(other.name, r.name+"/") })
-	})
+	return ""
 }
 
 // addHang puts a test that has stalled before the other failures.
@@ -149,11 +121,11 @@ func (t *tally) addHang(kind stall.Kind) {
 		return
 	}
 	hung := test{pkg: t.hung}
-	if unfinished := t.unfinished(t.hung); unfinished != nil { // none of them has moved
-		hung = unfinished[0]
+	if unfinished := t.logs[t.hung].Unfinished(); len(unfinished) > 0 { // none of them has moved
+		hung.name = unfinished[0]
 	}
 	t.Hung = true
-	t.Failures = slices.Insert(t.Failures, 0, hung.failure("It never ends: it "+kind.Describe(string(t.lastWords[t.hung]))+"."))
+	t.Failures = slices.Insert(t.Failures, 0, hung.failure("It never ends: it "+kind.Describe(t.logs[t.hung].Crash())+"."))
 }
 
 // fail records a failure, unless it only follows from one that is known: a test fails with its subtests,

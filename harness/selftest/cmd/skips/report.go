@@ -10,16 +10,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-)
 
-// event is a line of go test -json: see go doc cmd/test2json.
-type event struct {
-	Action  string
-	Package string
-	Test    string // "" if the event is about the whole package
-	Output  string
-	Elapsed float64
-}
+	"zeyrho/harness/util/testlog"
+)
 
 // report prints the events of one run of go test.
 type report struct {
@@ -47,9 +40,9 @@ func (r *report) read(input io.Reader) error {
 	r.running, r.later = map[string]*packageRun{}, map[string]int{}
 	lines := bufio.NewScanner(input)
 	for lines.Scan() {
-		var e event
+		var e testlog.Event
 		if json.Unmarshal(lines.Bytes(), &e) != nil {
-			e = event{Output: lines.Text() + "\n"}
+			e = testlog.Event{Output: lines.Text() + "\n"}
 		}
 		r.handle(e)
 	}
@@ -69,7 +62,7 @@ func (r *report) read(input io.Reader) error {
 	return nil
 }
 
-func (r *report) handle(e event) {
+func (r *report) handle(e testlog.Event) {
 	if e.Package == "" { // the compiler speaks, or the go command
 		fmt.Fprint(r.out, e.Output)
 		return
@@ -94,7 +87,7 @@ func (r *report) handle(e event) {
 // framing matches the lines that only say that a test begins, pauses or ends.
 var framing = regexp.MustCompile(`^(=== [A-Z]+ | *--- (PASS|FAIL|SKIP): |PASS\n)`)
 
-func (r *report) endTest(p *packageRun, e event) {
+func (r *report) endTest(p *packageRun, e testlog.Event) {
 	output := strings.Join(p.output[e.Test], "")
 	delete(p.output, e.Test)
 	if r.verbose {
@@ -126,19 +119,17 @@ func (r *report) judgeSkip(p *packageRun, test, output string) {
 	}
 }
 
-// message matches the first line of what a test has logged.
-var message = regexp.MustCompile(`(?m)^ {4}\S+\.go:\d+: (.*)$`)
-
 // lastMessage returns the first line of the last message in a test's output. That of a skipped test is its reason.
 func lastMessage(output string) string {
-	all := message.FindAllStringSubmatch(output, -1)
+	all := testlog.Messages(output)
 	if all == nil {
 		return ""
 	}
-	return all[len(all)-1][1]
+	first, _, _ := strings.Cut(all[len(all)-1], "\n")
+	return first
 }
 
-func (r *report) endPackage(p *packageRun, e event) {
+func (r *report) endPackage(p *packageRun, e testlog.Event) {
 	delete(r.running, e.Package)
 	own := p.output[""]
 	delete(p.output, "")
