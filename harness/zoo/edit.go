@@ -8,8 +8,10 @@ import (
 	"go/token"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
+	"zeyrho/harness/util/hunk"
 	"zeyrho/steps/support/saved"
 )
 
@@ -114,18 +116,22 @@ func (f Function) Source(n ast.Node) string {
 	return f.Text[n.Pos()-1 : n.End()-1] // positions count from 1, as there is one file
 }
 
-// Replace replaces old with fresh in the body, where old must occur exactly once. Indentation and
-// line breaks in old do not matter.
+// Replace replaces the lines old of the body with fresh. They must occur exactly once, ignoring white space and
+// comments: see [hunk.Hunk.Locate]. The white space around them stays, so a body of one line remains one line.
 func (f *Function) Replace(old, fresh string) error {
-	words := strings.Fields(old)
-	for i, w := range words {
-		words[i] = regexp.QuoteMeta(w)
+	h := hunk.Hunk{Place: "the body"}
+	for line := range strings.SplitSeq(strings.TrimSpace(old), "\n") {
+		h.Lines = append(h.Lines, "-"+line)
 	}
-	found := regexp.MustCompile(strings.Join(words, `\s+`)).FindAllStringIndex(f.Body, -1)
-	if len(found) != 1 || len(words) == 0 {
-		return fmt.Errorf("the text to replace must occur once, but occurs %d times:\n%s", len(found), old)
+	inner := f.Body[1 : len(f.Body)-1] // without the braces
+	changes, err := h.Locate(inner, hunk.IgnoreComments)
+	if err != nil {
+		return err
 	}
-	f.Body = f.Body[:found[0][0]] + fresh + f.Body[found[0][1]:]
+	lines, c := slices.Collect(strings.Lines(inner)), changes[0]
+	found := strings.Join(lines[c.From:c.To], "")
+	lines = slices.Replace(lines, c.From, c.To, strings.Replace(found, strings.TrimSpace(found), fresh, 1))
+	f.Body = "{" + strings.Join(lines, "") + "}"
 	return nil
 }
 

@@ -40,8 +40,8 @@ func (Twice[T]) Sum(of T) T { return of + of }
 func TestAProgramHasTheBugThatItsEnvironmentNames(t *testing.T) {
 	bugs := []zoo.Bug{
 		{ID: "1", Edits: []zoo.Edit{{In: "greet.Word", Old: `word = "hello"`, New: "if word, err := other(); err == nil {\n\treturn word\n}"}, {In: "greet", New: `func other() (string, error) { return "what?", nil }`}}},
-		{ID: "2", Edits: []zoo.Edit{{In: "greet.Word", Old: `"hello"`, New: `"bye"`}, {In: "steps/01-polite/greet.Twice.Sum", Old: "return  of\n+ of", New: "return of"}}},
-		{ID: "3", Edits: []zoo.Edit{{In: "greet.Word", Old: `"hello"`, New: `"never"`}, {In: "greet.Word", Old: "gone", New: "here"}}},
+		{ID: "2", Edits: []zoo.Edit{{In: "greet.Word", Old: `word = "hello"`, New: `word = "bye"`}, {In: "steps/01-polite/greet.Twice.Sum", Old: "return  of + of // twice\n", New: "return of"}}},
+		{ID: "3", Edits: []zoo.Edit{{In: "greet.Word", Old: `word = "hello"`, New: `word = "never"`}, {In: "greet.Word", Old: "gone", New: "here"}}},
 	}
 	program, stale, err := build(t, repository(t), bugs)
 	require.NoError(t, err)
@@ -68,8 +68,8 @@ func build(t *testing.T, root string, bugs []zoo.Bug) (program string, stale map
 
 func TestABugThatDoesNotCompileIsNamedAndStopsNoOther(t *testing.T) {
 	program, stale, err := build(t, repository(t), []zoo.Bug{
-		{ID: "1", Edits: []zoo.Edit{{In: "greet.Word", Old: `"hello"`, New: `"bye"`}}},
-		{ID: "11", File: "11.diff", Edits: []zoo.Edit{{In: "greet.Word", Old: `"hello"`, New: "renamed"}}},
+		{ID: "1", Edits: []zoo.Edit{{In: "greet.Word", Old: `word = "hello"`, New: `word = "bye"`}}},
+		{ID: "11", File: "11.diff", Edits: []zoo.Edit{{In: "greet.Word", Old: `word = "hello"`, New: "word = renamed"}}},
 		{ID: "12", File: "12.diff", Edits: []zoo.Edit{{In: "greet", New: "var other = removed"}}},
 	})
 	require.NoError(t, err)
@@ -87,18 +87,19 @@ func TestABugThatDoesNotCompileIsNamedAndStopsNoOther(t *testing.T) {
 func TestAStepThatDoesNotCompileIsStillAnError(t *testing.T) {
 	root := repository(t)
 	require.NoError(t, os.WriteFile(filepath.Join(root, "steps/01-polite/greet/more.go"), []byte("package greet\n\nvar more = typo\n"), 0o644))
-	_, _, err := build(t, root, []zoo.Bug{{ID: "1", Edits: []zoo.Edit{{In: "greet.Word", Old: `"hello"`, New: `"bye"`}}}})
+	_, _, err := build(t, root, []zoo.Bug{{ID: "1", Edits: []zoo.Edit{{In: "greet.Word", Old: `word = "hello"`, New: `word = "bye"`}}}})
 	require.ErrorContains(t, err, "undefined: typo")
 }
 
 func TestABugThatDoesNotFitSaysWhereAndWhy(t *testing.T) {
 	root := repository(t)
 	for why, e := range map[string]zoo.Edit{
-		"there is no function Words in ":                                           {In: "greet.Words", Old: "a", New: "b"},
-		"0 packages of the steps are called great":                                 {In: "great.Word", Old: "a", New: "b"},
-		"greet.Word: the text to replace must occur once, but occurs 0 times:\nhi": {In: "greet.Word", Old: "hi", New: "ho"},
-		"but occurs 2 times:\nof":                                                  {In: "greet.Twice.Sum", Old: "of", New: "1"},
-		"greet.Word: 4:1: expected":                                                {In: "greet.Word", Old: "return", New: "return }"},
+		"there is no function Words in ":                                 {In: "greet.Words", Old: "a", New: "b"},
+		"0 packages of the steps are called great":                       {In: "great.Word", Old: "a", New: "b"},
+		"greet.Word: the body does not have this line at this place: hi": {In: "greet.Word", Old: "hi", New: "ho"},
+		"does not have this line at this place: of":                      {In: "greet.Twice.Sum", Old: "of", New: "1"},
+		"fits the body at line 2 and at line 3":                          {In: "greet.Word", Old: "…r…", New: "1"},
+		"greet.Word: 4:1: expected":                                      {In: "greet.Word", Old: "return", New: "return }"},
 	} {
 		_, stale, err := zoo.Plant(root, t.TempDir(), []zoo.Bug{{ID: "01x", File: "zoo/01x.diff", Edits: []zoo.Edit{e}}})
 		require.NoError(t, err)

@@ -44,8 +44,8 @@ const GoTest = "test"
 //	Caught by: go test ./steps/02-concurrency/codec -run TestNonsenseIsRefused
 //
 // A bug may have several cells and change several functions. The lines that go or stay must occur
-// exactly once in the function, ignoring white space. Anything else that a bug needs, such as an
-// import, a variable or a function, goes in a file that it adds to a package:
+// exactly once in the function's body, as whole lines, ignoring white space and comments. Anything else
+// that a bug needs, such as an import, a variable or a function, goes in a file that it adds to a package:
 //
 //	@@ mapped @@
 //	+import "time"

@@ -54,7 +54,7 @@ func TestAnEditAfterAResetDoesNotMakeOurAnswerHers(t *testing.T) {
 
 func TestAResetDoesNotSolveAHunt(t *testing.T) {
 	d, _ := newLabDesk(t)
-	hunt := exercise.Exercise{ID: "hunt-1.1", Bug: &zoo.Bug{Edits: []zoo.Edit{{In: "greet.Word", Old: "hello", New: "hi"}}}}
+	hunt := exercise.Exercise{ID: "hunt-1.1", Bug: &zoo.Bug{Edits: []zoo.Edit{{In: "greet.Word", Old: `return fmt.Sprint("hello")`, New: `return fmt.Sprint("hi")`}}}}
 	require.NoError(t, create(hunt, branches+hunt.ID, "trunk"))
 	d.run("git", "switch", "-q", branches+hunt.ID)
 	d.run("git", "reset", "--hard", "trunk")

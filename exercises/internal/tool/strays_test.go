@@ -119,7 +119,7 @@ func TestAnAnswerInTheWrongFileIsPointedToTheRightOne(t *testing.T) {
 func TestAHuntsStraysDoNotShowWhereItsBugIs(t *testing.T) {
 	d, answer := newLabDesk(t)
 	d.commitFile(rule, withoutRule)
-	hunt := exercise.Exercise{ID: "hunt-1.1", Bug: &zoo.Bug{Edits: []zoo.Edit{{In: "greet.Word", Old: "hello", New: "hi"}}}}
+	hunt := exercise.Exercise{ID: "hunt-1.1", Bug: &zoo.Bug{Edits: []zoo.Edit{{In: "greet.Word", Old: `return fmt.Sprint("hello")`, New: `return fmt.Sprint("hi")`}}}}
 	require.NoError(t, create(hunt, branches+hunt.ID, "trunk"))
 	d.run("git", "switch", "-q", branches+hunt.ID)
 	require.NotEqual(t, answer, contents(t, greet))

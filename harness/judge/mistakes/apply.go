@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"zeyrho/harness/util/hunk"
 	"zeyrho/harness/util/textfile"
@@ -92,78 +91,15 @@ func (d Diff) apply(s Source) error {
 		s[name] = text
 	}
 	for _, h := range d.hunks {
-		lines := slices.Collect(strings.Lines(s[h.Place]))
-		start, err := find(h, lines)
+		if h.Old() == "" {
+			s[h.Place] += h.New()
+			continue
+		}
+		changed, err := h.Apply(s[h.Place], hunk.IgnoreComments)
 		if err != nil {
 			return fmt.Errorf("%s:%w", d.File(), err)
 		}
-		s[h.Place] = strings.Join(slices.Concat(lines[:start], change(h, lines[start:])), "")
+		s[h.Place] = changed
 	}
 	return nil
-}
-
-// change returns what h makes of rest, the lines from its place on.
-// A comment in h stands for the whole comment that the file has there, whatever its words and its length.
-func change(h hunk.Hunk, rest []string) (changed []string) {
-	for _, line := range h.Lines {
-		sign, text := line[0], line[1:]
-		if sign == '+' {
-			changed = append(changed, text+"\n")
-			continue
-		}
-		end := leadingComments(h.Place, rest)
-		if !isComment(h.Place, text) {
-			end++ // a line takes the comment above it along
-		}
-		if sign != '-' {
-			changed = append(changed, rest[:end]...)
-		}
-		rest = rest[end:]
-	}
-	return append(changed, rest...)
-}
-
-// find returns the index of the line at which h applies. Its error begins with the number of a line in the diff.
-func find(h hunk.Hunk, lines []string) (int, error) {
-	var numbers []int // the indexes of the lines that are not comments
-	var code []string // those lines, as they are compared
-	var starts []int  // where in code the lines that go or stay have matched so far
-	for i, line := range lines {
-		if !isComment(h.Place, line) {
-			starts = append(starts, len(code))
-			numbers = append(numbers, i)
-			code = append(code, codeOf(h.Place, line))
-		}
-	}
-	matched, beginsWithComment := 0, false
-	for i, line := range h.Lines {
-		if line[0] == '+' {
-			continue
-		}
-		if isComment(h.Place, line[1:]) {
-			beginsWithComment = beginsWithComment || matched == 0
-			continue
-		}
-		want := codeOf(h.Place, line[1:])
-		starts = slices.DeleteFunc(starts, func(start int) bool {
-			return start+matched >= len(code) || code[start+matched] != want
-		})
-		if len(starts) == 0 {
-			return 0, fmt.Errorf("%d: %s does not have this line at this place: %s", h.Line+1+i, h.Place, strings.TrimSpace(line[1:]))
-		}
-		matched++
-	}
-	switch {
-	case matched == 0 && beginsWithComment:
-		return 0, fmt.Errorf("%d: a comment does not say where this hunk belongs: add a line of code that stays", h.Line)
-	case matched == 0:
-		return len(lines), nil
-	case len(starts) > 1:
-		return 0, fmt.Errorf("%d: this hunk fits %s at line %d and at line %d: add a line that stays", h.Line, h.Place, numbers[starts[0]]+1, numbers[starts[1]]+1)
-	}
-	start := numbers[starts[0]]
-	for beginsWithComment && start > 0 && isComment(h.Place, lines[start-1]) {
-		start--
-	}
-	return start, nil
 }

@@ -17,7 +17,7 @@
 //	-	replaceFile("vote", fmt.Appendln(nil, term, votedFor))
 //	+	replaceFile("vote", fmt.Appendln(nil, term, 0))
 //
-// The lines that go or stay must occur exactly once in their file, ignoring white space and comments.
+// The lines that go or stay must occur exactly once in their file, ignoring white space and comments: see [hunk.Hunk.Locate].
 // A hunk that only adds lines puts them at the end of its file, which may be new.
 // [Diff] and [Red] describe the header.
 package mistakes

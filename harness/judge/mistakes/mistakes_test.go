@@ -72,35 +72,17 @@ func applied(diff string) (string, error) {
 	return source["f"], err
 }
 
-func TestAHunkIgnoresWhiteSpace(t *testing.T) {
-	got, err := applied(header + "@@ f @@\r\n two words\r\n-  three\r\n+3\r\n\r\n@@ f @@\n+end\n")
+func TestAHunkIgnoresSpacesAndCommentsOrAppends(t *testing.T) {
+	got, err := applied(header + "@@ f @@\r\n two words\r\n-  three // old\r\n+3\r\n\r\n@@ f @@\n+end\n")
 	require.NoError(t, err)
 	assert.Equal(t, "one\n\ttwo  words\n3\none\nend\n", got)
-}
-
-func TestAHunkIgnoresComments(t *testing.T) {
-	for _, c := range []struct{ file, text, hunk, want string }{
-		{"f.go", "a() // new\nb()\n", " a() // old\n-b() // gone\n+c() // added", "a() // new\nc() // added\n"},
-		{"f.go", "// now two\n// lines\nb()\n", "+a()\n // one line\n b()", "a()\n// now two\n// lines\nb()\n"},
-		{"f.go", "a()\n// one line\nb()\n", "-// once two\n-// lines\n b()", "a()\nb()\n"},
-		{"f.go", "a()\n// about b\nb()\n// about c\nc()\n", " a()\n-b()\n c()", "a()\n// about c\nc()\n"},
-		{"f.go", "a()\nb()\n", " a()\n-// gone\n b()", "a()\nb()\n"},
-		{"f.go", "a(`x // 1`)\na(`x // 2`)\n", "-a(`x // 2`) // it's text", "a(`x // 1`)\n"},
-		{"f.py", "a // 2  # half\na // 3\n", "-a // 2  # old", "a // 3\n"},
-	} {
-		d, err := parse(Wrong, "x", header+"@@ "+c.file+" @@\n"+c.hunk)
-		require.NoError(t, err)
-		source := Source{c.file: c.text}
-		require.NoError(t, d.apply(source))
-		assert.Equal(t, c.want, source[c.file], c.hunk)
-	}
 }
 
 func TestABadDiffIsToldItsLine(t *testing.T) {
 	for diff, want := range map[string]string{
 		header + "@@ f @@\n two words\n-four\n": "6: f does not have this line at this place: four",
 		header + "@@ f @@\n-one\n":              "4: this hunk fits f at line 1 and at line 4",
-		header + "@@ f @@\n // one\n+two\n":     "4: a comment does not say where",
+		header + "@@ f @@\n // one\n+two\n":     "4: nothing says where",
 		header + "@@ g @@\n-one\n":              "5: g does not have",
 		header + "@@ f @@\nthree\n":             "5: a line of a hunk begins with",
 		header + "@@ -1,2 +1,2 @@\n":            "4: a hunk begins with the name of a file",

@@ -105,13 +105,15 @@ func slipsOf(t *testing.T, root string, e exercise.Exercise, starter zoo.Bug) (s
 		bodies := slippedBodies(t, pkg, f)
 		for _, name := range slices.Sorted(maps.Keys(bodies)) {
 			if compiles(pkg, f, bodies[name]) {
-				edit := zoo.Edit{In: replaced.In, Old: f.Body, New: bodies[name]}
+				edit := zoo.Edit{In: replaced.In, Old: withoutBraces(f.Body), New: withoutBraces(bodies[name])}
 				slips = append(slips, zoo.Bug{ID: fmt.Sprint("slip", len(slips)), Title: e.ID + " " + name, Edits: []zoo.Edit{edit}})
 			}
 		}
 	}
 	return slips
 }
+
+func withoutBraces(body string) string { return body[1 : len(body)-1] }
 
 // slippedBodies returns the body of f after each slip, by the slip's name.
 func slippedBodies(t *testing.T, pkg *packages.Package, f zoo.Function) map[string]string {

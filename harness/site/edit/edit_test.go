@@ -18,16 +18,18 @@ func TestADiffChangesOnlyTheFunctionThatItNames(t *testing.T) {
 }
 
 func TestADiffMustFitInOnePlace(t *testing.T) {
-	for name, diff := range map[string]string{
-		"twice":            "-\tsync()\n",
-		"nowhere":          "-\tflush()\n",
-		"only additions":   "+\tsync()\n",
-		"part of a line":   "-\twrite\n",
-		"an unmarked gap":  " func b(n int) {\n-\tsync()\n",
-		"in another order": " \tapply()\n \t// …\n-\twrite()\n",
+	for diff, want := range map[string]string{
+		"-\tsync()\n":                       "fits the file at line 2 and at line 7",
+		"-\tflush()\n":                      "does not have this line",
+		"+\tsync()\n":                       "nothing says where",
+		"-\twrite\n":                        "does not have this line",
+		"-\twrite() // stale\n":             "does not have this line",
+		" func b(n int) {\n-\tsync()\n":     "does not have this line",
+		" \tapply()\n \t// …\n-\twrite()\n": "does not have this line",
+		"-\twrite()\n@@\n-\tapply()\n":      "an edit has no @@",
 	} {
 		_, err := edit.Apply(source, diff)
-		assert.ErrorContains(t, err, "not in one", name)
+		assert.ErrorContains(t, err, want, diff)
 	}
 }
 

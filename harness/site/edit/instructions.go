@@ -17,22 +17,22 @@ func Instructions(link, source, diff string) (string, error) {
 		return "", fmt.Errorf("the diff changes %d places, not one", len(changes))
 	}
 	c, lines := changes[0], slices.Collect(strings.Lines(source))
-	if c.from == len(lines) {
+	if c.From == len(lines) {
 		return "", fmt.Errorf("the diff adds lines at the end of %s, where there is no line to name", link)
 	}
 
-	where := fmt.Sprintf("line %d", c.from+1)
-	if c.to-c.from > 1 {
-		where = fmt.Sprintf("lines %d to %d", c.from+1, c.to)
+	where := fmt.Sprintf("line %d", c.From+1)
+	if c.To-c.From > 1 {
+		where = fmt.Sprintf("lines %d to %d", c.From+1, c.To)
 	}
 	in := fmt.Sprintf("In [%s](%s),", link, link)
-	switch removed := lines[c.from:c.to]; {
-	case len(c.added) == 0:
+	switch removed := lines[c.From:c.To]; {
+	case len(c.Added) == 0:
 		return fmt.Sprintf("%s delete **%s**:\n\n%s", in, where, fence(removed)), nil
 	case len(removed) == 0:
-		return fmt.Sprintf("%s find **%s**:\n\n%s\nPaste this above it:\n\n%s", in, where, fence(lines[c.from:c.from+1]), fence(c.added)), nil
+		return fmt.Sprintf("%s find **%s**:\n\n%s\nPaste this above it:\n\n%s", in, where, fence(lines[c.From:c.From+1]), fence(c.Added)), nil
 	default:
-		return fmt.Sprintf("%s find **%s**:\n\n%s\nReplace that with:\n\n%s", in, where, fence(removed), fence(c.added)), nil
+		return fmt.Sprintf("%s find **%s**:\n\n%s\nReplace that with:\n\n%s", in, where, fence(removed), fence(c.Added)), nil
 	}
 }
 

@@ -1,6 +1,5 @@
-// Package hunk reads diffs without line numbers, as our planted bugs, mistakes and pages have them.
-//
-// Where a hunk fits is up to the caller: some ignore white space, and some comments.
+// Package hunk parses and applies diffs without line numbers: the zoo's bugs, the judge's mistakes, the labs' edits
+// and the diffs that pages show. [Hunk.Locate] has the one rule by which they all find their place.
 package hunk
 
 import (
@@ -11,7 +10,7 @@ import (
 // Hunk is a change to one place.
 type Hunk struct {
 	Place string   // what stands between the two @@ of its first line; "" if that line has another form
-	Line  int      // the number of that line, from 1
+	Line  int      // the number of that line, from 1; 0 if the hunk is from no file
 	Lines []string // the others, without line endings; each begins with a space, a tab, a minus or a plus
 }
 

@@ -127,33 +127,17 @@ func patch(lines, diff []string) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("counting the fence, line %w", err)
 	}
+	text := strings.Join(lines, "\n") + "\n"
 	for _, h := range hunks {
 		if h.Lines == nil {
 			continue
 		}
-		before, after := splitLines(h.Old()), splitLines(h.New())
-		places := placesOf(before, lines)
-		if len(places) != 1 {
-			return nil, fmt.Errorf("these lines must be in one place, and are in %d:\n%s", len(places), h.Old())
-		}
-		lines = slices.Concat(lines[:places[0]], after, lines[places[0]+len(before):])
-	}
-	return lines, nil
-}
-
-// splitLines splits a text in which every line has its ending.
-func splitLines(text string) []string {
-	lines := strings.Split(text, "\n")
-	return lines[:len(lines)-1]
-}
-
-func placesOf(part, lines []string) (places []int) {
-	for i := 0; i+len(part) <= len(lines); i++ {
-		if slices.Equal(lines[i:i+len(part)], part) {
-			places = append(places, i)
+		h.Place = "the file"
+		if text, err = h.Apply(text, hunk.Exact); err != nil {
+			return nil, fmt.Errorf("counting the fence, line %w", err)
 		}
 	}
-	return places
+	return strings.Split(strings.TrimSuffix(text, "\n"), "\n"), nil
 }
 
 // follow types in a piece, or builds the reader's program for a try or a launch. It ignores other blocks.

@@ -39,7 +39,7 @@ func TestAPageThatMisleadsIsReported(t *testing.T) {
 		"a missing piece":        {firstPiece + firstRun, "the pieces do not add up to solutions/from-scratch/01/main.go"},
 		"a file too many":        {smallPage + "<!-- piece: b.go -->\n´´´go\npackage main\n´´´\n" + secondRun, "do not add up to solutions/from-scratch/01/b.go"},
 		"an import too early":    {changed("package main\n", "package main\n\nimport \"os\"\n"), `"os" imported and not used`},
-		"a diff that fits badly": {changed("-\tprintln(1)", "-\tprintln(3)"), "must be in one place, and are in 0"},
+		"a diff that fits badly": {changed("-\tprintln(1)", "-\tprintln(3)"), "does not have this line at this place: println(3)"},
 		"an old output":          {changed("\n2\n", "\n3\n"), "-3\n+2\n"},
 		"no run in between":      {changed(firstRun, ""), "no run follows this piece"},
 		"no run at the end":      {changed(secondRun, ""), "no run follows this piece"},
@@ -69,7 +69,7 @@ func TestOnlyThePageOfAStageHasPieces(t *testing.T) {
 func TestAHunkMustFitInOnePlace(t *testing.T) {
 	lines := []string{"a", "}", "", "b", "}"}
 	_, err := patch(lines, []string{"+c", " }"})
-	require.ErrorContains(t, err, "are in 2")
+	require.ErrorContains(t, err, "at line 2 and at line 5")
 	got, err := patch(lines, []string{" }", "", "-b", "+c", "@@", "+first", " a"})
 	require.NoError(t, err)
 	assert.Equal(t, []string{"first", "a", "}", "", "c", "}"}, got)

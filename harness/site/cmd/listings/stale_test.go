@@ -20,7 +20,7 @@ func TestARenameAndARewrittenLineAreFoundEverywhere(t *testing.T) {
 	stale := map[string]string{
 		"harness/zoo/bugs/01a-name.diff":       "Title: x\n@@ tally.countVote @@\n-return b\n+return !b\n",
 		"harness/zoo/without/01/line.diff":     "Title: x\n@@ tally.first @@\n-return countVote(1 > 0)\n+return true\n",
-		"solutions/01-map/1-x/wrong/call.diff": "Title: x\n@@ tally.first @@\n-return\n+return countVote(true) &&\n",
+		"solutions/01-map/1-x/wrong/call.diff": "Title: x\n@@ tally.first @@\n-return …\n+return countVote(true)\n",
 		"steps/01-map/stories/01-x.txt":        "Function: tally.countVote\n",
 		"docs/plays/01-function.yml":           frames + "    function: tally.countVote\n",
 		"docs/plays/01-line.yml":               frames + "    function: tally.first\n    line: 1 > 0\n",
