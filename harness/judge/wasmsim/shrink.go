@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"zeyrho/harness/util/ddmin"
 )
 
 // shrinkBudget is how much simulated time shrinker.faults may spend. Real time would make its result differ from
@@ -49,30 +51,29 @@ func (s *shrinker) draws(ctx context.Context) {
 
 func (s *shrinker) faults(ctx context.Context, progress func(left int)) {
 	var spent time.Duration
-	for size := max(1, len(s.failed.Faults)/2); size > 0; size /= 2 {
-		for kept := 0; kept < len(s.failed.Faults) && spent < shrinkBudget && s.err == nil; { // the last faults, which are needed
-			untried := slices.Clone(s.failed.Faults[:len(s.failed.Faults)-kept])
-			slices.Reverse(untried) // a late fault is the least likely to matter
-			chunks := slices.Collect(slices.Chunk(untried, size))
-			without := func(i int) Job {
-				job := s.failed.Job
-				job.OmittedFaults = slices.Concat(job.OmittedFaults, chunks[i])
-				return job
-			}
-
-			next := 0
-			s.err = s.pool.RunEach(ctx, len(chunks), without, func(r Result) bool {
-				spent += r.Simulated
-				stillFails := r.FailsLike(s.failed)
-				if stillFails {
-					s.failed = r
-				} else {
-					kept += len(chunks[next])
-				}
-				next++
-				progress(len(s.failed.Faults))
-				return !stillFails && spent < shrinkBudget
-			})
+	length := func() int { return len(s.failed.Faults) }
+	ddmin.ReduceInBatches(max(1, length()/2), length, func(chunks []ddmin.Chunk) int {
+		if spent >= shrinkBudget || s.err != nil {
+			return -1
 		}
-	}
+		faults, job := slices.Clone(s.failed.Faults), s.failed.Job
+		slices.Reverse(faults) // a late fault is the least likely to matter
+		without := func(i int) Job {
+			fewer := job
+			fewer.OmittedFaults = slices.Concat(job.OmittedFaults, faults[chunks[i].From:chunks[i].To])
+			return fewer
+		}
+
+		next, removed := 0, -1
+		s.err = s.pool.RunEach(ctx, len(chunks), without, func(r Result) bool {
+			spent += r.Simulated
+			if r.FailsLike(s.failed) {
+				s.failed, removed = r, next
+			}
+			next++
+			progress(length())
+			return removed < 0 && spent < shrinkBudget
+		})
+		return removed
+	})
 }

@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/judge/parts/testbed"
 	"zeyrho/harness/rig/edgecase"
+	"zeyrho/harness/util/ddmin"
 )
 
 // This file plays random conversations, and shrinks one that fails. All of them talk to the test's groups,
@@ -131,25 +132,27 @@ func (c *conversation) play(actions []action) {
 	}
 }
 
-// shrink leaves out stretches of actions, ever shorter ones, for as long as a wrong answer remains. It returns
-// the last failure. It gives up when a reader has been kept waiting long enough.
+// shrink removes actions, the last ones first, for as long as a wrong answer remains. It returns the last failure.
+// It gives up when a reader has been kept waiting long enough.
 func shrink(actions []action, failure *testbed.Failure, patience time.Duration, play func([]action) *testbed.Failure) *testbed.Failure {
 	const mostAttempts = 400
 	began, attempts := time.Now(), 0
-	for stretch := (len(actions) + 1) / 2; stretch > 0; {
-		before := len(actions)
-		for end := len(actions); end > 0; end -= stretch {
-			if attempts++; attempts > mostAttempts || time.Since(began) > patience {
-				return failure
-			}
-			fewer := slices.Concat(actions[:max(0, end-stretch)], actions[end:])
-			if f := play(fewer); isWrongAnswer(f) {
-				actions, failure = fewer, f
-			}
+	remove := func(fromEnd ddmin.Chunk) bool {
+		attempts++
+		if attempts > mostAttempts || time.Since(began) > patience {
+			return false
 		}
-		if stretch > 1 || len(actions) == before {
-			stretch /= 2
+		fewer := slices.Concat(actions[:len(actions)-fromEnd.To], actions[len(actions)-fromEnd.From:])
+		f := play(fewer)
+		if !isWrongAnswer(f) {
+			return false
 		}
+		actions, failure = fewer, f
+		return true
+	}
+	for before := 0; len(actions) != before; { // removing one action can make another needless
+		before = len(actions)
+		ddmin.Reduce(func() int { return len(actions) }, remove)
 	}
 	return failure
 }

@@ -24,6 +24,7 @@ func (s *suite) shrinkInTime(t trial) trial {
 
 // shrinkTrial returns a smaller trial that fails like t, if it finds one. A conversation takes seconds, so it
 // leaves out each of several stretches of moves side by side, and then all those that it could do without.
+// Package ddmin removes only one chunk in each round, which would take minutes here.
 func shrinkTrial(t trial, try func([]script) []trial) (smaller trial, found bool) {
 	const stretches = 20
 	length := (len(t.moves) + stretches - 1) / stretches

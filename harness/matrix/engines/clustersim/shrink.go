@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"zeyrho/harness/rig/check"
+	"zeyrho/harness/util/ddmin"
 )
 
 // tries is the most plans that Shrink carries out.
@@ -62,16 +63,9 @@ func (s *shrinker) time() {
 	}
 }
 
-// remove tries to do without some of n things: first without half of them, then without smaller and
-// smaller parts (ddmin).
+// remove tries to do without some of n things.
 func (s *shrinker) remove(n func() int, without func(p *Plan, from, to int)) {
-	for size := (n() + 1) / 2; size > 0; size /= 2 {
-		for from := 0; from < n(); {
-			if !s.accept(func(p *Plan) { without(p, from, min(from+size, n())) }) {
-				from += size
-			}
-		}
-	}
+	ddmin.Reduce(n, func(c ddmin.Chunk) bool { return s.accept(func(p *Plan) { without(p, c.From, c.To) }) })
 }
 
 func (s *shrinker) faults() {

@@ -24,6 +24,7 @@ import (
 
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/util/ddmin"
 	"zeyrho/harness/util/stacktrace"
 )
 
@@ -188,14 +189,9 @@ func shrink(r *Report) *Report {
 	for _, name := range slices.Sorted(maps.Keys(r.Plan.Limits)) {
 		try(func(p *Plan) { delete(p.Limits, name) })
 	}
-	for size := (len(r.Plan.Requests) + 1) / 2; size > 0; size /= 2 { // this is delta debugging
-		for at := 0; at < len(r.Plan.Requests); {
-			end := min(at+size, len(r.Plan.Requests))
-			if !try(func(p *Plan) { p.Requests = slices.Delete(p.Requests, at, end) }) {
-				at = end
-			}
-		}
-	}
+	ddmin.Reduce(func() int { return len(r.Plan.Requests) }, func(c ddmin.Chunk) bool {
+		return try(func(p *Plan) { p.Requests = slices.Delete(p.Requests, c.From, c.To) })
+	})
 	for i := range r.Plan.Requests {
 		for _, simplify := range simpler {
 			try(func(p *Plan) { simplify(&p.Requests[i]) })
