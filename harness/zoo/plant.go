@@ -26,9 +26,7 @@ type plantedSources struct {
 
 // Plant writes an overlay into dir with which go build builds the steps with all bugs in them. It
 // returns the path to pass to -overlay. Each function that a bug changes gets its buggy twin at its
-// head, so a program behaves as before until Variable names the bug:
-//
-//	if planted == "05x22" { …the function with the bug…; return }
+// head, so a program behaves as before until Variable names the bug: see [overlay.Switch].
 //
 // A bug that replaces whole files is always active, so plant it alone.
 //
@@ -98,20 +96,17 @@ func (g plantedSources) plant(b Bug) error {
 	}
 	maps.Copy(g.files, added)
 	for name, f := range changed {
-		g.heads.Add(f.File, int(f.Decl.Body.Lbrace), f.head(b.ID, name))
+		g.addTwin(f, b.ID, name)
 	}
 	return nil
 }
 
-// head returns the code to insert at the start of the original function, so that f runs instead
-// when the bug is planted. A line directive makes the compiler name the bug in its errors.
-func (f Function) head(bug, name string) string {
-	call, leave := "func() "+f.Body+"()", "; return"
-	if r := f.Decl.Type.Results; r != nil {
-		call, leave = "return func() "+f.Source(r)+" "+f.Body+"()", ""
-	}
-	line := strings.Count(f.Text[:f.Decl.Body.Lbrace], "\n") + 1
-	return fmt.Sprintf("\n//line %s%s:1\nif planted == %q { %s%s }\n//line %s:%d\n", twinLabel(bug), name, bug, call, leave, f.File, line)
+// addTwin makes the original function run f's body instead when the bug is planted. A line directive makes the
+// compiler name the bug in its errors.
+func (g plantedSources) addTwin(f *Function, bug, name string) {
+	at, twin := overlay.Switch(f.Text, f.Decl, "planted", bug, f.Body)
+	line := strings.Count(f.Text[:at], "\n") + 1
+	g.heads.Add(f.File, at, fmt.Sprintf("\n//line %s%s:1\n%s\n//line %s:%d\n", twinLabel(bug), name, twin, f.File, line))
 }
 
 func (g plantedSources) write(dir string) (string, error) {

@@ -9,6 +9,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/util/overlay"
 )
 
 // Variable is the environment variable that chooses a store in a combined program. If it is not set,
@@ -31,14 +33,12 @@ var chosenStore = func() string {
 `
 
 // Combine returns one program that holds base and stores, because a build takes longer than many a test.
-// A function that a store changes gets both bodies:
-//
-//	if chosenStore == "forgets-its-vote" { …the body with the mistake… } else { …the right one… }
+// A function that a store changes gets both bodies: see [overlay.Switch].
 //
 // A store may also add imports, and declarations that do nothing until they are used. One that does more,
 // say to a type or a constant, is left out and named in alone.
 func Combine(base Source, stores map[string]Source) (combined Source, alone []string, err error) {
-	c := combination{base: base, added: map[string]declaration{}, branches: map[string]string{}}
+	c := combination{base: base, added: map[string]declaration{}, twins: overlay.Insertions{}}
 	if c.original, err = declarations(base); err != nil {
 		return nil, nil, err
 	}
@@ -53,8 +53,8 @@ func Combine(base Source, stores map[string]Source) (combined Source, alone []st
 // declaration is an import, or anything else at the top of a Go file.
 type declaration struct {
 	file       string
-	at         int    // the offset of body in the file
-	head, body string // only a function has a body
+	function   *ast.FuncDecl // nil for anything else
+	head, body string        // only a function has a body
 	isImport   bool
 	isInert    bool // adding it to a program changes nothing
 }
@@ -62,7 +62,7 @@ type declaration struct {
 type combination struct {
 	base            Source
 	original, added map[string]declaration
-	branches        map[string]string // by function
+	twins           overlay.Insertions
 }
 
 // add reports whether a store could be added. If not, it adds no part of it.
@@ -77,7 +77,8 @@ func (c combination) add(name string, store Source) bool {
 		case !exists:
 			c.added[key] = d
 		case d.body != old.body:
-			c.branches[key] += fmt.Sprintf("if chosenStore == %q %s else ", name, d.body)
+			at, twin := overlay.Switch(c.base[old.file], old.function, "chosenStore", name, d.body)
+			c.twins.Add(old.file, at, "\n"+twin+"\n")
 		}
 	}
 	return true
@@ -109,10 +110,8 @@ func (c combination) admits(store Source, own map[string]declaration) bool {
 func (c combination) source() Source {
 	s := maps.Clone(c.base)
 	s["chosen_store.go"] = switchFile
-	lastFirst := func(a, b string) int { return c.original[b].at - c.original[a].at }
-	for _, key := range slices.SortedFunc(maps.Keys(c.branches), lastFirst) {
-		d := c.original[key]
-		s[d.file] = s[d.file][:d.at] + "{\n" + c.branches[key] + d.body + "\n}" + s[d.file][d.at+len(d.body):]
+	for file := range c.twins {
+		s[file] = c.twins.Apply(file, s[file])
 	}
 	const clause = "package main\n"
 	for _, key := range slices.Sorted(maps.Keys(c.added)) {
@@ -153,7 +152,7 @@ func declarations(s Source) (map[string]declaration, error) {
 			switch d := d.(type) {
 			case *ast.FuncDecl:
 				all[functionKey(file, d, between)] = declaration{
-					file: file, at: int(d.Body.Pos() - 1), head: between(d.Pos(), d.Body.Pos()), body: between(d.Body.Pos(), d.End()),
+					file: file, function: d, head: between(d.Pos(), d.Body.Pos()), body: between(d.Body.Pos(), d.End()),
 					isInert: d.Name.Name != "init" && !d.Name.IsExported(), // such as String, which fmt would find
 				}
 			case *ast.GenDecl:

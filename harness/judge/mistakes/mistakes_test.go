@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/slow"
 )
 
@@ -112,5 +113,6 @@ func TestOnlyWhatCanBeSwitchedIsCombined(t *testing.T) {
 	})
 	require.NoError(t, err)
 	assert.Equal(t, []string{"constant", "init", "other-helper", "typo", "variable"}, alone)
-	assert.Contains(t, combined["main.go"], `if chosenStore == "body" { print(0) } else if chosenStore == "helper" { help() } else { print(c) }`)
+	assert.Contains(t, plain.OneLine(combined["main.go"]), `func main() { if chosenStore == "body" { func() { print(0) }(); return } `+
+		`if chosenStore == "helper" { func() { help() }(); return } print(c) }`)
 }

@@ -6,36 +6,15 @@ package overlay
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/util/textfile"
 )
 
 type list struct{ Replace map[string]string }
-
-// Insertions holds code to put into files, by their paths and by the offsets in them.
-type Insertions map[string]map[int]string
-
-// Add notes code to insert. It follows whatever that place has already.
-func (all Insertions) Add(file string, offset int, code string) {
-	if all[file] == nil {
-		all[file] = map[int]string{}
-	}
-	all[file][offset] += code
-}
-
-// Apply returns the text of a file with its insertions.
-func (all Insertions) Apply(file, text string) string {
-	for _, at := range slices.Backward(slices.Sorted(maps.Keys(all[file]))) {
-		text = text[:at] + all[file][at] + text[at:]
-	}
-	return text
-}
 
 // Write writes an overlay into dir, and returns the path to pass to -overlay. files holds the new
 // text for each absolute path; a copy lies below dir as its original does below root. If base is
