@@ -85,7 +85,7 @@ func TestTheMapDoesWhatTheModelDoes(t *testing.T) {
 		real, model := kv.NewMap(), model{}
 		for range 100 {
 			e := randomEntry(r, real.Applied())
-			wantEqual(t, real.Apply(e), model.apply(e), fmt.Sprintf("seed %d, %v", seed, e))
+			wantEqual(t, real.Apply(e), model.apply(e), fmt.Sprintf("seed %d: the result of the entry %+v differs from the model's", seed, e))
 			wantEqual(t, real.Applied(), e.Version, "Applied must return the version of the last entry")
 			wantEqual(t, real.Len(), len(model), "Len must count the keys")
 
@@ -93,7 +93,7 @@ func TestTheMapDoesWhatTheModelDoes(t *testing.T) {
 			if r.IntN(2) == 0 {
 				asked.After = randomKey(r)
 			}
-			wantEqual(t, describePage(real.Scan(asked)), describePage(model.scan(asked)), fmt.Sprintf("seed %d, %v, %+v", seed, e, asked))
+			wantEqual(t, describePage(real.Scan(asked)), describePage(model.scan(asked)), fmt.Sprintf("seed %d: after the entry %+v, a scan of %+v differs from the model's", seed, e, asked))
 		}
 	}
 }
