@@ -131,7 +131,7 @@ func TestATrialDoesNotLookForAGroupAtTheOriginalsAddress(t *testing.T) {
 	_, err = trial.startGroup("b", "-groups", onlyB)
 	require.NoError(t, err)
 	trial.expectOfB("GET", "/kv/zoe", "200 OK saved")
-	trial.expectOfB("PUT", "/kv/alice", `group \"a\" has that, but it does not answer`)
+	trial.expectOfB("PUT", "/kv/alice", `this request is for group \"a\", but it does not answer`)
 	original.expect("later")
 }
 

@@ -118,7 +118,7 @@ func TestAClusterWithoutItsEpochFilesIsLedOut(t *testing.T) {
 
 	// n1 led, so no log is more up to date than its own.
 	out := typeInto(t, config, "status", "force-new-cluster 1", "wipe 2", "start 2", "voter 2", "get k")
-	for _, want := range []string{"nobody leads", "voters: n1, n2;", `"v", version`} {
+	for _, want := range []string{"no leader", "voters: n1, n2;", `"v", version`} {
 		require.Contains(t, out, want)
 	}
 }

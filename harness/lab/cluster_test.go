@@ -30,7 +30,7 @@ func TestEveryNodeKnowsTheOthersAndOneBeginsTheHistory(t *testing.T) {
 		require.Equal(t, fmt.Sprint("it is n", i+1), get(t, url+"/status"), "flags that were set are for the nodes")
 		require.Equal(t, fmt.Sprint(i == 0), get(t, url+"/new"))
 	}
-	require.NotContains(t, d.Greeting, "the data they had")
+	require.NotContains(t, d.Greeting, "their data from last time")
 	require.NoError(t, d.Close())
 	for _, url := range d.urls() {
 		require.True(t, silent(url))
@@ -39,7 +39,7 @@ func TestEveryNodeKnowsTheOthersAndOneBeginsTheHistory(t *testing.T) {
 	d = start(t, lab.Config{}, dir)
 	require.Len(t, d.urls(), 4, "existing nodes are not left out")
 	require.Equal(t, "false", get(t, d.urls()[0]+"/new"))
-	require.Contains(t, d.Greeting, "They carry on with the data they had. To start afresh: another -dir")
+	require.Contains(t, d.Greeting, "They have kept their data from last time. To start empty: another -dir")
 }
 
 // If an empty node began a cluster of its own, the others would follow it and throw theirs away.
@@ -67,11 +67,11 @@ node  role    term  last entry  note
 n1    paused  -     -
 n2    down    -     -
 n3    down    -     -           exit status 3 (see "log 3")
-nobody leads: no node answers; more than half of them must be running at the addresses you gave
+no leader: no node answers; more than half of them must be running at the addresses you gave
 error: n1 does not answer: paused
 n1 is running
 error: n1 is not paused
-n1 leads, in term 7
+n1 is now the leader, in term 7
 error: n1 is running; kill it first
 error: n2 is down; start it first
 n2 has an empty disk
@@ -87,7 +87,7 @@ error: there is no n9; there are n1 to n3
 `, d.says("pause 1", "pause 1", "start 1", "kill 2", "status", "promote 1", "resume 1", "resume n1", "promote 1", "wipe 1",
 		"kill leader", "wipe 2", "start 2", "start 2", "stop leader", "log 2 1", "log 3 1", "log 2 0", "kill", "kill 1 2", "kill 9"))
 	require.Equal(t, 2, strings.Count(d.says("log 2"), "$ "), "every start is in the log")
-	require.Contains(t, d.says("help kill"), `"leader" is whichever node leads now`)
+	require.Contains(t, d.says("help kill"), `"leader" means the current leader`)
 }
 
 // Package host tests what a node does once it has been told.
@@ -125,7 +125,7 @@ n2 is cut off from n3
 func TestAClusterThatCannotStartLeavesNothing(t *testing.T) {
 	dir := t.TempDir()
 	_, err := sit(t.Context(), t, lab.Config{Port: 32_100}, dir, "-broken", "2")
-	require.ErrorContains(t, err, "cluster in "+dir+": n2 does not listen: it has ended (exit status 1): fake: the weather is bad")
+	require.ErrorContains(t, err, "cluster in "+dir+": n2 is not listening: it exited (exit status 1): fake: the weather is bad")
 	for port := 32_100; port < 32_103; port++ {
 		require.True(t, silent(fmt.Sprint("127.0.0.1:", port)))
 	}
@@ -144,7 +144,7 @@ func TestAClusterThatCannotStartLeavesNothing(t *testing.T) {
 		assert.Eventually(t, func() bool { _, err := os.Stat(filepath.Join(dir, "n3")); return err == nil }, 10*time.Second, time.Millisecond)
 	}()
 	_, err = sit(ctx, t, lab.Config{}, dir, "-mute", "3")
-	require.ErrorContains(t, err, "does not listen: context canceled")
+	require.ErrorContains(t, err, "is not listening: context canceled")
 	_, err = lab.Start(t.Context(), lab.Config{Program: "/no/such/program", Dir: t.TempDir()})
 	require.ErrorContains(t, err, "cannot be started")
 }
@@ -155,7 +155,7 @@ func TestPortsThatAreTakenAreExchanged(t *testing.T) {
 	defer thief.Close()
 	d := start(t, lab.Config{Port: 32_400}, t.TempDir())
 	require.NotContains(t, d.Address, "32400")
-	require.Contains(t, d.Greeting, "32400 or a port near it is taken; n1 is at "+d.urls()[0])
+	require.Contains(t, d.Greeting, "32400 or a port near it is in use; n1 is at "+d.urls()[0])
 	require.Contains(t, d.Greeting, "curl -iL -X PUT -d hello "+d.urls()[0]+"/kv/greeting")
 
 	_, err = sit(t.Context(), t, lab.Config{Port: 32_400, Known: true}, t.TempDir())
@@ -164,7 +164,7 @@ func TestPortsThatAreTakenAreExchanged(t *testing.T) {
 	require.NotContains(t, d.says("kill 1"), "error")
 	other, err := net.Listen("tcp", strings.TrimPrefix(d.urls()[0], "http://"))
 	require.NoError(t, err)
-	require.Contains(t, d.says("start 1"), "error: n1 has lost its port: it does not listen")
+	require.Contains(t, d.says("start 1"), "error: n1 has lost its port: it is not listening")
 	require.NoError(t, other.Close())
 	require.Equal(t, "n1 is running\n", d.says("start 1"))
 }
@@ -174,9 +174,9 @@ func TestASecondShellFindsTheNodesOfTheFirst(t *testing.T) {
 	first := start(t, lab.Config{}, dir, "-say", `{"id":"ID","role":"leader","epoch":"1.ID"}`)
 	second := start(t, lab.Config{}, dir)
 	require.Equal(t, first.Address, second.Address)
-	require.Contains(t, second.Greeting, fmt.Sprintf("This is a second shell on the nodes in %s. They end with the first, process %d,", dir, os.Getpid()))
+	require.Contains(t, second.Greeting, fmt.Sprintf("This is a second shell on the nodes in %s. They stop with the first shell, process %d,", dir, os.Getpid()))
 	require.Contains(t, second.Greeting, "n3 leads.")
-	require.Contains(t, second.says("kill 1"), `there is no command "kill"`)
+	require.Contains(t, second.says("kill 1"), `unknown command "kill"`)
 	require.NoError(t, second.Close())
 	require.Contains(t, second.says("promote 2"), "n2 leads", "they are still running")
 	_, err := sit(t.Context(), t, lab.Config{}, dir, "-mute", "7")

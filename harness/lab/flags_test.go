@@ -69,7 +69,7 @@ func TestANodeThatJoinsCannotLead(t *testing.T) {
 	program := build(t, "06-catchup")
 	out, err := exec.Command(program, "-serve", "-new", "-join", "-listen", "127.0.0.1:0", "-dir", t.TempDir()).CombinedOutput()
 	require.Error(t, err)
-	require.Contains(t, string(out), "either begins a cluster or joins one")
+	require.Contains(t, string(out), "either creates a cluster or joins one")
 
 	config := lab.Config{Program: program, Dir: t.TempDir(), Level: lab.Adds}
 	nodes, err := lab.Start(t.Context(), config)

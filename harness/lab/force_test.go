@@ -115,7 +115,7 @@ func TestAnOldMemberIsToldHowToRejoin(t *testing.T) {
 	out, _ := c.CombinedOutput() // the exit status is 1, because three lines are refused
 	for _, want := range []string{
 		"a majority of the voters is running",
-		"n1 leads a new cluster, alone",
+		"n1 is the leader and only member of a new cluster",
 		"n2 is running", // it had been paused, so the new cluster must have stopped it
 		"stop n2, start it with an empty directory",
 		"n2 has the data of another cluster",
@@ -145,7 +145,7 @@ func TestAnOperatorIsToldWhyATornLogElectsNobody(t *testing.T) {
 	require.NoError(t, nodes.Start(t.Context(), 1))
 
 	status := func() string { return get(t, nodes.URLs()[0]+"/status") }
-	soon(t, "its vote makes no quorum", status)
+	soon(t, "its vote does not count towards a quorum", status)
 	require.Contains(t, status(), "-force-new-cluster")
-	require.Contains(t, send(t, "POST", nodes.URLs()[2]+"/promote"), "with whole logs, or else all of them")
+	require.Contains(t, send(t, "POST", nodes.URLs()[2]+"/promote"), "with intact logs, or else all of them")
 }

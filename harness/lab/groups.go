@@ -34,7 +34,7 @@ func (s *Step) groupsWarning(ctx context.Context, step string) string {
 			next = "b"
 		}
 	}
-	return fmt.Sprintf("%s running, but this shell opens another store. To join, leave with ctrl-D and type: %s GROUP=%s",
+	return fmt.Sprintf("%s running, but this shell opens another store. To join, quit with ctrl-D and type: %s GROUP=%s",
 		running, s.command("run", step), next)
 }
 

@@ -27,7 +27,7 @@ func TestAShellWithoutAGroupSaysThatGroupsAreRunning(t *testing.T) {
 		require.Empty(t, out, "a script's answers stay as they are")
 		return stderr.String()
 	}
-	const advice = " running, but this shell opens another store. To join, leave with ctrl-D and type: make run-9 GROUP="
+	const advice = " running, but this shell opens another store. To join, quit with ctrl-D and type: make run-9 GROUP="
 
 	require.Empty(t, warning(""), "no group has ever run")
 

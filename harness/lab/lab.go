@@ -136,15 +136,15 @@ func (s *Step) start(ctx context.Context, flags *flag.FlagSet, p *program.Progra
 		return program.Started{}, err
 	}
 	if err := c.Settle(ctx); err != nil {
-		s.Log.Warn("the cluster is not complete", "error", err)
+		s.Log.Warn("not all nodes have joined the cluster", "error", err)
 	}
 	o.nodes = c
 	said := []string{"The nodes are running; their data is in " + s.Dir + "."}
 	if !c.fresh {
-		said = append(said, "They carry on with the data they had. To start afresh: "+anew)
+		said = append(said, "They have kept their data from last time. To start empty: "+anew)
 	}
 	if n1 := c.nodes[0]; s.Port != 0 && n1.port != s.Port && !s.Known {
-		said = append(said, fmt.Sprintf("%d or a port near it is taken; n1 is at %s.", s.Port, n1.url()), portHolder(ctx, s.Port, len(c.nodes)))
+		said = append(said, fmt.Sprintf("%d or a port near it is in use; n1 is at %s.", s.Port, n1.url()), portHolder(ctx, s.Port, len(c.nodes)))
 	}
 	said = slices.DeleteFunc(append(said, c.dir.Warning(), note, o.news(ctx), curlAdvice(c.URLs())), func(line string) bool { return line == "" })
 	return program.Started{Address: strings.Join(c.URLs(), ","), Greeting: strings.Join(said, "\n"), Close: c.Close}, nil
@@ -206,10 +206,10 @@ func (s *Step) second(ctx context.Context, o *operator, locked error) (program.S
 		return len(r.URLs) > 0, nil
 	})
 	if i := slices.IndexFunc(s.Args, func(a string) bool { return !slices.Contains(r.Args, a) }); err == nil && i >= 0 {
-		err = fmt.Errorf("process %d is running the cluster in %s without %s: end it first, or choose another directory", r.PID, s.Dir, s.Args[i])
+		err = fmt.Errorf("process %d is running the cluster in %s without %s: stop it first, or choose another directory", r.PID, s.Dir, s.Args[i])
 	}
 	o.urls = func() []string { return s.running().URLs }
-	greeting := fmt.Sprintf("This is a second shell on the nodes in %s. They end with the first, process %d,\nand only that shell can kill or pause them. ", s.Dir, r.PID)
+	greeting := fmt.Sprintf("This is a second shell on the nodes in %s. They stop with the first shell, process %d,\nand only that shell can kill or pause them. ", s.Dir, r.PID)
 	greeting += o.news(ctx) + "\n" + curlAdvice(r.URLs)
 	return program.Started{Address: strings.Join(r.URLs, ","), Greeting: greeting, Close: func() error { return nil }}, err
 }

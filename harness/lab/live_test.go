@@ -31,7 +31,7 @@ func TestALiveStatusIsRedrawnUntilAKeyIsPressed(t *testing.T) {
 	defer cancel()
 	live(ctx, screen(func(text string) {
 		last = text
-		tables += strings.Count(text, "ctrl-C ends this")
+		tables += strings.Count(text, "press ctrl-C to stop")
 		if tables == 2 {
 			keyboard.WriteString("\x03")
 		}

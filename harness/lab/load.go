@@ -50,13 +50,13 @@ func (l *load) run(ctx context.Context, args []shell.Word, out io.Writer) error 
 	case len(args) > 1:
 		return shell.UsageError("load takes one argument")
 	case l.stop == nil && word == "off":
-		return shell.UsageError("nobody is writing")
+		return shell.UsageError("no load is running")
 	case l.stop == nil && (err != nil || n < 1 || n > 1000):
 		return shell.UsageError(fmt.Sprintf("%q is not a number from 1 to 1000, or off", word))
 	case l.stop == nil:
 		return l.begin(n, out)
 	case word != "" && word != "off":
-		return shell.UsageError(`they are already writing; "load off" stops them`)
+		return shell.UsageError(`a load is already running; "load off" stops it`)
 	}
 	l.mu.Lock()
 	fmt.Fprintf(out, "%d writes were acknowledged in %.1f s; the longest gap was %.2f s\n",
@@ -135,9 +135,9 @@ func (l *load) check(ctx context.Context, out io.Writer) error {
 		}
 	}
 	if lost == nil {
-		fmt.Fprintln(out, "nothing that was acknowledged is lost")
+		fmt.Fprintln(out, "no acknowledged write was lost")
 		return nil
 	}
-	fmt.Fprintf(out, "LOST, although it was acknowledged: a write to %s\n", strings.Join(lost, ", "))
+	fmt.Fprintf(out, "LOST, an acknowledged write to %s\n", strings.Join(lost, ", "))
 	return nil
 }

@@ -43,19 +43,19 @@ func loaded(t *testing.T, few int64) (desk, *atomic.Int64) {
 
 func TestWhatIsWrittenInTheBackgroundIsCountedAndLookedFor(t *testing.T) {
 	d, _ := loaded(t, 1<<40)
-	require.Contains(t, d.says("load off"), "nobody is writing")
+	require.Contains(t, d.says("load off"), "no load is running")
 	require.Contains(t, d.says("load 0"), `"0" is not a number from 1 to 1000`)
 	require.Equal(t, "3 clients are writing; \"load off\" stops them\n", d.says("load 3"))
-	require.Contains(t, d.says("load 4"), "they are already writing")
+	require.Contains(t, d.says("load 4"), "a load is already running")
 	require.Eventually(t, func() bool { return !strings.HasPrefix(d.says("load"), "0 writes") }, 10*time.Second, time.Millisecond)
-	require.Regexp(t, `^\d+ writes were acknowledged in \d+\.\d s; the longest gap was \d+\.\d\d s\nnothing that was acknowledged is lost\n$`, d.says("load off"))
+	require.Regexp(t, `^\d+ writes were acknowledged in \d+\.\d s; the longest gap was \d+\.\d\d s\nno acknowledged write was lost\n$`, d.says("load off"))
 }
 
 func TestWhatIsLostOfThatIsFound(t *testing.T) {
 	d, puts := loaded(t, 10)
 	d.says("load 1")
 	require.Eventually(t, func() bool { return puts.Load() > 20 }, 10*time.Second, time.Millisecond)
-	require.Contains(t, d.says("load off"), "LOST, although it was acknowledged: a write to load-1\n")
+	require.Contains(t, d.says("load off"), "LOST, an acknowledged write to load-1\n")
 }
 
 func TestOrdersCountUpwardsOrAreScatteredByAHash(t *testing.T) {

@@ -74,7 +74,7 @@ func (c *Cluster) start(ctx context.Context, n *node, first bool, flags ...strin
 		if err == nil && over {
 			<-ended
 			lines := strings.Split(strings.TrimSpace(string(said)), "\n")
-			err = fmt.Errorf("it has ended (%v): %s", cmd.ProcessState, lines[len(lines)-1])
+			err = fmt.Errorf("it exited (%v): %s", cmd.ProcessState, lines[len(lines)-1])
 		}
 		return strings.Contains(string(said), "listening on http://"), err
 	})
@@ -82,7 +82,7 @@ func (c *Cluster) start(ctx context.Context, n *node, first bool, flags ...strin
 		return os.RemoveAll(c.file(n.name(), ".removed"))
 	}
 	n.end(syscall.SIGKILL)
-	err = fmt.Errorf("does not listen: %w", err)
+	err = fmt.Errorf("is not listening: %w", err)
 	if !free(n.port) {
 		err = fmt.Errorf("%w: it %w", errClash, err)
 	}
@@ -97,7 +97,7 @@ func (c *Cluster) watch(n *node, cmd *exec.Cmd, ended chan struct{}) {
 	defer c.mu.Unlock()
 	if n.ended == ended && n.up() {
 		n.state = "down: " + cmd.ProcessState.String()
-		c.config.Log.Warn("a node has ended without a command from this shell", "node", n.name(), "how", cmd.ProcessState, "log", c.file(n.name(), ".log"))
+		c.config.Log.Warn("a node exited unexpectedly", "node", n.name(), "how", cmd.ProcessState, "log", c.file(n.name(), ".log"))
 	}
 }
 

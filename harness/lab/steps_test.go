@@ -22,7 +22,7 @@ func TestConversationsWithTheSteps(t *testing.T) {
 	bin := t.TempDir() + "/"
 	out, err := exec.Command("go", "build", "-o", bin, "../../steps/05-replication", "../../steps/06-catchup", "../../steps/07-failover").CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	masks := regexp.MustCompile(`http://\S+|entry \d+|version \d+|term \d+|[0-9.]+ s\b|^\d+ writes|n\d leads now`)
+	masks := regexp.MustCompile(`http://\S+|entry \d+|version \d+|term \d+|[0-9.]+ s\b|^\d+ writes|n\d took over`)
 	for step, talk := range map[string]string{
 		"05-replication": `
 > put k old
@@ -30,11 +30,11 @@ ok, _
 > kill leader
 n1 is down
 > promote longest
-n2 leads, in _
+n2 is now the leader, in _
 > start 1
 n1 is running
 > promote 3
-n3 leads, in _
+n3 is now the leader, in _
 > get k
 "old", _
 `,
@@ -51,11 +51,11 @@ n4 is running
 `,
 		"07-failover": `
 > promote 2
-n2 leads, in _
+n2 is now the leader, in _
 > load 2
 2 clients are writing; "load off" stops them
 > replace leader
-error: n2 leads; let another node lead first, with "promote N"
+error: n2 is the leader; hand over to another node first, with "promote N"
 > replace 1
 n4 is running, at _
 voters: n1, n2, n3, n4; a write needs a quorum of 3
@@ -78,13 +78,13 @@ n5 is no longer a member
 voters: n2, n3, n4; a write needs a quorum of 2
 > load off
 _ were acknowledged in _; the longest gap was _
-nothing that was acknowledged is lost
+no acknowledged write was lost
 > cut 2 3
 n2 is cut off from n3
-n2 still leads: a quorum of the voters follows it
+n2 is still the leader: it can reach a quorum of the voters
 > cut leader
 n2 is cut off from n1, n3, n4, n5
-n2 led; _, in _, after _
+n2 was leader; _ in _, after _
 `,
 	} {
 		t.Run(step, func(t *testing.T) { // one after another: the steps' default ports overlap
@@ -121,7 +121,7 @@ func TestKillSaysNoLeaderOnlyWhereALeaderNeedsAQuorum(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "step")
 	out, err := exec.Command("go", "build", "-o", program, "../../steps/07-failover").CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	for mode, want := range map[string]string{"any": "leads now", "leases": "no leader: 1 of 3 is not a quorum"} {
+	for mode, want := range map[string]string{"any": "took over", "leases": "no leader: 1 of 3 is not a quorum"} {
 		step := exec.CommandContext(t.Context(), program, "-failover", "controlplane", "-mode", mode, "-dir", t.TempDir())
 		step.Stdin = strings.NewReader("put a 1\nkill 2\nkill leader\n")
 		out, err := step.CombinedOutput()

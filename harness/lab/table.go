@@ -125,11 +125,11 @@ func (v *view) note(leader *view) string {
 	case v.links != "":
 		return strings.TrimPrefix(v.links, "is ")
 	case v.Role == "leader" && v != leader:
-		return "has not heard that it was replaced"
+		return "deposed, but does not know it yet"
 	case v.Snapshot.Receiving != nil:
 		return fmt.Sprintf("behind, receiving a snapshot: %.0f %%", 100*v.Snapshot.Receiving.Bytes/v.Snapshot.Receiving.Size)
 	case v.LagSeconds >= 1:
-		return fmt.Sprintf("has not heard from its leader for %.0f s", v.LagSeconds)
+		return fmt.Sprintf("no heartbeat from its leader for %.0f s", v.LagSeconds)
 	case v.Prepared > 0:
 		return fmt.Sprintf("prepared: %d", v.Prepared)
 	case v.Torn && number(v.Last) > 0 && v.Role != "learner" && v.Alarm == "" && v.Note == "":

@@ -8,7 +8,7 @@ import (
 
 func TestTheStatusFitsANarrowTerminal(t *testing.T) {
 	old := report{Role: "leader", Term: "1.n1", Last: "90", LastTerm: "1.n1", Committed: "90", Applied: "90", Keys: "17"}
-	old.Alarm = "entries 80 to 90 were committed, and n2, which leads, does not have them: they are lost"
+	old.Alarm = "committed entries 80 to 90 are lost: the leader, n2, does not have them"
 	all := []view{
 		{name: "n1", url: "http://127.0.0.1:7001", report: old},
 		{name: "n2", url: "http://127.0.0.1:7002", report: report{
@@ -22,11 +22,11 @@ node  role    term  last         committed  applied   lag       keys
 n1    leader  1     90@1         90         90        12345588  17
 n2    leader  12    12345678@12  12345678   12345678  0         1000000
 -     -       -     -            -          -         -         -
-n1: has not heard that it was replaced
+n1: deposed, but does not know it yet
 http://127.0.0.1:7003: unreachable
 a write is acknowledged when 2 disks have it
-alarm: n1: entries 80 to 90 were committed, and n2, which leads, does not have
-them: they are lost
+alarm: n1: committed entries 80 to 90 are lost: the leader, n2, does not have
+them
 `, "\n"+render(all, 80))
 	require.Contains(t, render(all, 120), "synced", "a long note alone costs no column")
 	require.Equal(t, render(all, 0), render(all, 200), "a wide terminal gets what a pipe gets")

@@ -136,7 +136,7 @@ func badLines(r *rig.Run, w *rig.Worker) {
 		expectRefusal(w, `abort`, "begin")
 		expectRefusal(w, `begin sometimes`, "level")
 		expectRefusal(w, `put half 1`, "aborted") // it was meant to be part of that transaction
-		expectRefusal(w, `commit`, "nothing has happened")
+		expectRefusal(w, `commit`, "rolled back")
 	}
 }
 

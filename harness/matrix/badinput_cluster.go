@@ -21,8 +21,8 @@ import (
 func badStarts(c *rig.Cluster) {
 	r, leader := c.R, c.Node(c.Leader)
 	refusesFlags(r, [][3]string{
-		{"-id", "0", "number of a node"},
-		{"-id", "many", "number of a node"},
+		{"-id", "0", "node number"},
+		{"-id", "many", "node number"},
 		{"-peers", "2", "HOST:PORT"},
 		{"-peers", "2=127.0.0.1:1,2=127.0.0.1:2", "twice"},
 		{"-acks", "0", "majority"},
@@ -67,8 +67,8 @@ func badNodes(r *rig.Run) {
 		says    string
 	}{
 		{name, 0, ""}, // a message of an unknown kind, so it has no effect
-		{name, 1, "a bad line"},
-		{"another", 0, "this is a node of cluster"},
+		{name, 1, "corrupted in transit"},
+		{"another", 0, "this node is in cluster"},
 	} {
 		refusal, err := post(c, p.cluster, c.Leader, other, p.flipped)
 		fits := strings.Contains(refusal, p.says) && (refusal == "") == (p.says == "")
@@ -135,13 +135,13 @@ func badScripts(r *rig.Run) {
 		says   string
 	}{
 		{"begin; put s1 1; put s2 2; commit; begin snapshot; delete s1; delete s2; commit", 0, "ok, version"},
-		{"begin serializable; put s1 1; abort", 0, "nothing has happened"},
+		{"begin serializable; put s1 1; abort", 0, "rolled back"},
 		{"begin; put s1 1", 1, "without commit or abort"},
-		{"begin; put s1 1; frobnicate; put s2 2; get s1; scan s; commit", 1, "not committed"},
-		{"begin; put s1 1; begin; commit", 1, "not committed"},
-		{"begin; put s1 1; commit now; commit", 1, "not committed"},
-		{"begni; put s1 1; commit", 1, "not committed"},
-		{"begi; put s1 1; commit", 1, "not committed"},
+		{"begin; put s1 1; frobnicate; put s2 2; get s1; scan s; commit", 1, "rolled back"},
+		{"begin; put s1 1; begin; commit", 1, "rolled back"},
+		{"begin; put s1 1; commit now; commit", 1, "rolled back"},
+		{"begni; put s1 1; commit", 1, "rolled back"},
+		{"begi; put s1 1; commit", 1, "rolled back"},
 	} {
 		said, status, err := runToEnd(r, strings.ReplaceAll(s.lines, "; ", "\n")+"\n", "-connect", allAddresses(r.Cluster()))
 		ok := status == s.status && strings.Contains(said, s.says)

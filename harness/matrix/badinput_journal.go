@@ -121,7 +121,7 @@ func damagedJournals(r *rig.Run) {
 		"cut":           {"damaged", func(j journal) { j[j.name(1)] = j[j.name(1)][:len(j[j.name(1)])-1] }},
 		"gap":           {"damaged", func(j journal) { delete(j, j.name(1)) }},
 		"no-beginning":  {"damaged", func(j journal) { delete(j, j.name(0)) }},
-		"stranger":      {"another journal", func(j journal) { j[j.name(0)] = stranger }},
+		"stranger":      {"different journals", func(j journal) { j[j.name(0)] = stranger }},
 		"renamed": {"damaged", func(j journal) {
 			last := j.name(len(j) - 1)
 			j["00000000000000099999.journal"] = j[last]
@@ -176,5 +176,5 @@ func tornInPipe(r *rig.Run) {
 		last := j.name(len(j) - 1)
 		j[last] = j[last][:len(j[last])-1]
 	})
-	refusesToStart(r, 0, "cut off", "-listen", "127.0.0.1:0", "-dir", dir)
+	refusesToStart(r, 0, "truncated a torn write", "-listen", "127.0.0.1:0", "-dir", dir)
 }

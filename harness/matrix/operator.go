@@ -24,7 +24,7 @@ import (
 type operator struct {
 	r          *rig.Run
 	a, b, c    *rig.Server
-	file       string // the map of partitions with a and b
+	file       string // the shard map file with a and b
 	longerFile string // the map that lists c too
 }
 
@@ -188,7 +188,7 @@ func (o *operator) mistype() {
 	o.runShellScript("help move", "move GROUP KEY [URL,...]", "…make GROUP begin at KEY…", "…", "…", "…", "…add its addresses.")
 	o.runShellScript("help rejoin", "rejoin GROUP", "…make GROUP take the shard map…", "…", "…", "…latest directories first.")
 	for _, typo := range []struct{ line, says string }{
-		{"groups a", "it takes no arguments; usage: groups"},
+		{"groups a", "this command takes no arguments; usage: groups"},
 		{"move b", "…usage: move GROUP KEY [URL,...]"},
 		{"move c t nowhere", `"nowhere" must look like http://HOST:PORT…`},
 		{"move b p " + urlOf(o.c), `group "b" is not new…`},
@@ -249,8 +249,8 @@ func (o *operator) restoreCopy() {
 	})
 
 	layout := []string{"layout 4", `a  the keys before "p"`, `b  the keys from "p" on`}
-	o.runShellScript("groups", append(layout, `warning: group "b" has gone back in time: …type "rejoin b"`, `  keys in b: 4; "rejoin b" would set aside 2`)...)
-	o.runShellScript("rejoin b", `ok, b has the keys from "p" on`, fmt.Sprintf("keys set aside: 2; …curl -L %s/layout/aside …", urlOf(o.b)))
+	o.runShellScript("groups", append(layout, `warning: group "b" has gone back in time: …type "rejoin b"`, `  keys in b: 4; "rejoin b" would quarantine 2`)...)
+	o.runShellScript("rejoin b", `ok, b has the keys from "p" on`, fmt.Sprintf("keys quarantined: 2; …curl -L %s/layout/aside …", urlOf(o.b)))
 	o.expectKeysSetAside("", "bob nina")
 	o.expectKeysSetAside("?skip=1", "nina")
 	o.runShellScript("groups", layout...)

@@ -54,7 +54,7 @@ func Remove(step, group, acks string, out io.Writer) error {
 	for _, path := range paths {
 		err := held.take(path)
 		if errors.Is(err, disk.ErrLocked) {
-			return fmt.Errorf("a store is still running in %s: end it first. Nothing was deleted", path)
+			return fmt.Errorf("a store is still running in %s: stop it first. Nothing was deleted", path)
 		}
 		if err != nil {
 			return fmt.Errorf("lock %s: %w. Nothing was deleted", path, err)

@@ -76,7 +76,7 @@ func TestALockedDirectoryKeepsAllItsData(t *testing.T) {
 		lock, err := d.Lock()
 		require.NoError(t, err)
 
-		assert.ErrorContains(t, fresh.Remove("07", "", "", io.Discard), "end it first", locked)
+		assert.ErrorContains(t, fresh.Remove("07", "", "", io.Discard), "stop it first", locked)
 		assert.DirExists(t, other)
 
 		require.NoError(t, lock.Close())
@@ -103,7 +103,7 @@ func TestARunningStepKeepsItsData(t *testing.T) {
 		require.NoError(t, err)
 		require.Contains(t, answer, "ok")
 
-		assert.ErrorContains(t, fresh.Remove(program[:2], "", "", io.Discard), "end it first", program)
+		assert.ErrorContains(t, fresh.Remove(program[:2], "", "", io.Discard), "stop it first", program)
 		_, err = os.Stat(path)
 		assert.NoError(t, err)
 

@@ -48,7 +48,7 @@ type Requests struct {
 func Longest(nodes []Node, ask Requests) (Node, error) {
 	nodes = ofLargestCluster(nodes)
 	if len(nodes) == 0 {
-		return Node{}, errors.New("no node that could lead is answering")
+		return Node{}, errors.New("no node that could become leader is responding")
 	}
 
 	latest := slices.MaxFunc(nodes, func(a, b Node) int { return cmp.Compare(a.Term, b.Term) }).Term

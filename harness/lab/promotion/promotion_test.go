@@ -73,18 +73,18 @@ func TestNobodyIsFencedIfTheLogsMayLackAWrite(t *testing.T) {
 	async := func(n *promotion.Node) { n.Acks = 1 }
 	foreign := with(follower("n3", term(7, 1), 99), func(n *promotion.Node) { n.Cluster = "B" })
 
-	const harm = `, so nobody was promoted; bring back the other logs, or force it with "promote n1" and lose what only they have`
+	const harm = `, so nobody was promoted; bring back the other nodes' logs, or force it with "promote n1" and lose what only they have`
 	for name, c := range map[string]struct {
 		nodes []promotion.Node
 		want  string
 	}{
 		"a majority":                {[]promotion.Node{n1, n2}, ""},
 		"a minority":                {[]promotion.Node{n1}, "only 1 of 3 nodes answered" + harm},
-		"a wiped node":              {[]promotion.Node{n1, wiped}, "only 1 of 3 nodes answered with a whole log" + harm},
+		"a wiped node":              {[]promotion.Node{n1, wiped}, "only 1 of 3 nodes answered with an intact log" + harm},
 		"a majority and a wiped":    {[]promotion.Node{n1, n2, wiped}, ""},
-		"all, two of them wiped":    {[]promotion.Node{n1, wiped, with(wiped, func(n *promotion.Node) { n.Name = "n2" })}, "only 1 of 3 nodes answered with a whole log" + harm},
-		"no log":                    {[]promotion.Node{wiped}, "only 0 of 3 nodes answered with a whole log, so nobody was promoted; bring back the other logs"},
-		"a torn log":                {[]promotion.Node{n1, with(n2, torn)}, "only 1 of 3 nodes answered with a whole log" + harm},
+		"all, two of them wiped":    {[]promotion.Node{n1, wiped, with(wiped, func(n *promotion.Node) { n.Name = "n2" })}, "only 1 of 3 nodes answered with an intact log" + harm},
+		"no log":                    {[]promotion.Node{wiped}, "only 0 of 3 nodes answered with an intact log, so nobody was promoted; bring back the other nodes' logs"},
+		"a torn log":                {[]promotion.Node{n1, with(n2, torn)}, "only 1 of 3 nodes answered with an intact log" + harm},
 		"all, after a power cut":    {[]promotion.Node{with(n1, torn), with(n2, torn), with(n3, torn)}, ""},
 		"a majority, asynchronous":  {[]promotion.Node{with(n1, async), n2}, "only 2 of 3 nodes answered" + harm},
 		"all, asynchronous":         {[]promotion.Node{with(n1, async), n2, n3}, ""},
@@ -119,7 +119,7 @@ func TestNobodyIsChosenUnlessEveryFenceHolds(t *testing.T) {
 		"n1 has gone from term 1.n1 to 3.n1, so nobody was promoted": {Fence: fencedTwice},
 		"n1 has stopped answering, so nobody was promoted: timeout":  {Fence: fence, Look: fails},
 		"n1 has gone from term 2.n1 to 1.n1, so nobody was promoted": {Fence: fence, Look: wiped},
-		"only 0 of 3 nodes answered with a whole log":                {Fence: fence, Look: torn},
+		"only 0 of 3 nodes answered with an intact log":              {Fence: fence, Look: torn},
 	} {
 		_, err := promotion.Longest(nodes, ask)
 		require.ErrorContains(t, err, want)

@@ -35,9 +35,9 @@ func refusal(nodes []Node) error {
 
 	answered := fmt.Sprintf("only %d of %d nodes answered", len(nodes), voters)
 	if whole < len(nodes) {
-		answered = fmt.Sprintf("only %d of %d nodes answered with a whole log", whole, voters)
+		answered = fmt.Sprintf("only %d of %d nodes answered with an intact log", whole, voters)
 	}
-	advice := "bring back the other logs"
+	advice := "bring back the other nodes' logs"
 	if logs > 0 {
 		advice += fmt.Sprintf(`, or force it with "promote %s" and lose what only they have`, slices.MaxFunc(nodes, Compare).Name)
 	}

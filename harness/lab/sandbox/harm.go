@@ -62,7 +62,7 @@ func (n *Narrator) watchRead(in replication.Read, key string) replication.Read {
 		reply(s)
 		n.ledger.Found(r, it, s.Err)
 		if s.Err == nil && in.Level == replication.Session && s.At.Index < in.Seen.Index {
-			n.hurt("A read from the past: it is answered from entry %d, but its client has seen entry %d.", s.At.Index, in.Seen.Index)
+			n.hurt("A non-monotonic read: it was answered as of entry %d, but its client has seen entry %d.", s.At.Index, in.Seen.Index)
 		}
 	}
 	return in
@@ -88,6 +88,6 @@ func (n *Narrator) End() {
 	// then a loss is not told, even if every copy of the write is gone.
 	m := n.world.Leader()
 	if m != nil && m.Term >= n.lastLead && m.Machine != nil && m.LastApplied >= m.Log.Last().Index {
-		n.ledger.Audit(m.Machine.Get, fmt.Sprintf("%v leads, and its map lacks that write", m.ID))
+		n.ledger.Audit(m.Machine.Get, fmt.Sprintf("the leader, %v, does not have that write", m.ID))
 	}
 }

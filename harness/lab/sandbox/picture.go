@@ -122,8 +122,8 @@ func (n *Narrator) sayErased(m *script.Member) {
 	}
 	erased := had.Entries[first:]
 	if last := erased[len(erased)-1]; !slices.Contains(n.pictured[m.ID], n.positions[m.ID][last.Index-1]) {
-		n.Show("%v has taken entry %d of term %s during this move", m.ID, last.Index, last.TermName)
+		n.Show("%v appended entry %d of term %s during this move", m.ID, last.Index, last.TermName)
 	}
 	row := boxes.Entries(had, erased[0].Index, n.world.Terms)
-	n.Story.Show("%v erases its log from entry %d on: %s", m.ID, erased[0].Index, row)
+	n.Story.Show("%v truncates its log from entry %d: %s", m.ID, erased[0].Index, row)
 }

@@ -103,7 +103,7 @@ func (n *Narrator) Changed(m *script.Member, led bool, last node.Position) {
 	switch {
 	case m.Leads && (!led || n.terms[m.ID] != m.Term):
 		n.lastLead = max(n.lastLead, m.Term)
-		n.Show("%v leads in term %v", m.ID, m.Term)
+		n.Show("%v becomes leader in term %v", m.ID, m.Term)
 	case led && !m.Leads:
 		n.Show("%v steps down", m.ID)
 	}
@@ -148,11 +148,11 @@ func describeAppend(m replication.AppendEntries) string {
 	first, last := m.Prev.Index+1, m.Prev.Index+uint64(len(m.Entries))
 	switch len(m.Entries) {
 	case 0:
-		return fmt.Sprintf("heartbeat (I lead term %v)", m.Term)
+		return fmt.Sprintf("heartbeat (I am leader in term %v)", m.Term)
 	case 1:
-		return fmt.Sprintf("take entry %d (I lead term %v)", first, m.Term)
+		return fmt.Sprintf("append entry %d (I am leader in term %v)", first, m.Term)
 	}
-	return fmt.Sprintf("take entries %d to %d (I lead term %v)", first, last, m.Term)
+	return fmt.Sprintf("append entries %d to %d (I am leader in term %v)", first, last, m.Term)
 }
 
 // describeAck describes an answer to a node that is in the given term and cluster.
@@ -163,7 +163,7 @@ func describeAck(whole node.Message, term node.Term, cluster string) string {
 	case h.Differs, h.Full:
 		return script.WithHeader(whole)
 	case m.Success && m.Term > term:
-		return fmt.Sprintf("I have entry %d, and it is term %v now", m.At.Index, m.Term)
+		return fmt.Sprintf("I have entry %d, and I am in term %v now", m.At.Index, m.Term)
 	case m.Success:
 		return fmt.Sprintf("I have entry %d", m.At.Index)
 	case h.Last.Index == 0:
@@ -171,7 +171,7 @@ func describeAck(whole node.Message, term node.Term, cluster string) string {
 	case h.ClusterID != cluster:
 		return "no, my log belongs to another cluster"
 	case m.At.Index == 0:
-		return fmt.Sprintf("no, it is term %v now", m.Term)
+		return fmt.Sprintf("no, I am already in term %v", m.Term)
 	case m.At == h.Last:
 		return fmt.Sprintf("no, there is a gap: my log ends with entry %d", m.At.Index)
 	}

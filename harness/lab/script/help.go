@@ -109,5 +109,5 @@ func (s Line) explain(m misfit) string {
 			return fmt.Sprintf("%.60q is not %s", value, meaning)
 		}
 	}
-	return fmt.Sprintf("%.60q does not fit", word)
+	return fmt.Sprintf("unexpected %.60q", word)
 }

@@ -28,18 +28,18 @@ func WithHeader(m node.Message) string {
 	h, isReply := m.Header.(guard.ReplyHeader)
 	switch {
 	case h.Differs:
-		text += ": you sent me another record for that position"
+		text += ": you sent me a different record for that position"
 	case isReply && !reply.Success && reply.At.Index == 0 && h.ClusterID == "":
-		text += ": I have nothing"
+		text += ": my log is empty"
 	}
 	if h.Full {
-		text += ", and no room for more"
+		text += ", and my disk is full"
 	}
 	return text
 }
 
 func entries(m replication.AppendEntries) string {
-	what := "nothing new"
+	what := "no entries"
 	switch n := len(m.Entries); {
 	case n == 1:
 		what = fmt.Sprintf("entry %v", m.Entries[0].Position)
@@ -54,7 +54,7 @@ func answer(m replication.AppendEntriesReply) string {
 	case m.Success:
 		return fmt.Sprintf("ack in term %v: I have %d", m.Term, m.At.Index)
 	case m.At.Index > 0:
-		return fmt.Sprintf("refused in term %v: I have nothing of yours after %v", m.Term, m.At)
+		return fmt.Sprintf("refused in term %v: try after %v", m.Term, m.At)
 	}
 	return fmt.Sprintf("refused in term %v", m.Term)
 }

@@ -154,9 +154,9 @@ func gistOfAppend(m replication.AppendEntries) string {
 	case 0:
 		return fmt.Sprintf("term %v: heartbeat", m.Term)
 	case 1:
-		return fmt.Sprintf("term %v: take entry %d, if you have %v", m.Term, m.Prev.Index+1, m.Prev)
+		return fmt.Sprintf("term %v: append entry %d after %v", m.Term, m.Prev.Index+1, m.Prev)
 	default:
-		return fmt.Sprintf("term %v: take entries %d to %d, if you have %v", m.Term, m.Prev.Index+1, m.Prev.Index+n, m.Prev)
+		return fmt.Sprintf("term %v: append entries %d to %d after %v", m.Term, m.Prev.Index+1, m.Prev.Index+n, m.Prev)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-var errNoLeader = errors.New("no node leads")
+var errNoLeader = errors.New("there is no leader")
 
 // Do carries out a line, if it passes Check.
 func (w *World) Do(s Line) error {
@@ -157,10 +157,10 @@ func Join(s Line, _ *Member) error {
 
 func (s Line) restart(m *Member) error {
 	if m.Node != nil {
-		return fmt.Errorf("%v is up", m.ID)
+		return fmt.Errorf("%v is already running", m.ID)
 	}
 	if err := s.Start(m, s.Has("new")); err != nil {
-		s.Say("%v: does not start: %v", m.ID, err)
+		s.Say("%v: fails to start: %v", m.ID, err)
 		m.Failed = err
 	}
 	return nil
@@ -182,7 +182,7 @@ func (s Line) Begin(m *Member, in ...any) error {
 	if s.Has("unsynced") {
 		s.Handle(m, in...)
 		m.midTurn = true
-		s.Say("%v: has written up to %v, and has not synced", m.ID, m.Log.Last())
+		s.Say("%v: has written up to %v, not yet synced", m.ID, m.Log.Last())
 		return nil
 	}
 	s.Turn(m, in...)

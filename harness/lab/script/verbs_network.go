@@ -22,15 +22,19 @@ func (w *World) showNetwork() {
 	for _, m := range w.InFlight {
 		w.Say("%v → %v: %s", m.From, m.To, w.describe(m))
 	}
-	w.Say("(%d under way)", len(w.InFlight))
+	if len(w.InFlight) == 0 {
+		w.Say("no messages in flight")
+	} else {
+		w.Say("(%d in flight)", len(w.InFlight))
+	}
 }
 
 func (w *World) deliverOldest() error {
 	if len(w.InFlight) == 0 {
-		return errors.New("no message is under way")
+		return errors.New("no messages in flight")
 	}
 	m := w.takeOldest()
-	w.Say("%v gets from %v: %s", m.To, m.From, w.describe(m))
+	w.Say("%v receives from %v: %s", m.To, m.From, w.describe(m))
 	w.Arrive(m)
 	return nil
 }
@@ -75,7 +79,7 @@ func (s Line) drop(from *Member) error {
 	return err
 }
 
-// sayLost tells a narrator of a message that was under way, and will not arrive.
+// sayLost tells a narrator of a message that was in flight, and will not arrive.
 func (w *World) sayLost(m node.Message) {
 	if n := w.narrator(); n != nil {
 		n.Sent(m, true)
@@ -91,7 +95,7 @@ func (s Line) changeLinks() error {
 			return errNoLeader
 		}
 		if slices.Contains(named, m.ID) {
-			return fmt.Errorf("%v is named twice", m.ID)
+			return fmt.Errorf("%v is listed twice", m.ID)
 		}
 		named = append(named, m.ID)
 	}

@@ -19,7 +19,7 @@ func (s Line) promote(m *Member) error {
 		return fmt.Errorf("%v is down", m.ID)
 	}
 	if m.Node.Promote == nil {
-		return fmt.Errorf("%v is not a server, so it cannot lead", m.ID)
+		return fmt.Errorf("%v is not a server, so it cannot become leader", m.ID)
 	}
 	return s.Begin(m, s.Promote(m))
 }

@@ -28,25 +28,25 @@ func play(t *testing.T, moves string) *script.World {
 
 func TestTheShellsWordsMeanWhatTheyDoThere(t *testing.T) {
 	for moves, want := range map[string]string{
-		"cut n1 n2 n3; put k v; net":                      `^\(0 under way`,
-		"cut leader; heal 2; put k v; net":                `^n1 → n2.*\n\(1 under way`,
-		"cut 1 2; cut 1 3; heal 1 3; put k v; net":        `^n1 → n3.*\n\(1 under way`,
+		"cut n1 n2 n3; put k v; net":                      `^no messages in flight`,
+		"cut leader; heal 2; put k v; net":                `^n1 → n2.*\n\(1 in flight`,
+		"cut 1 2; cut 1 3; heal 1 3; put k v; net":        `^n1 → n3.*\n\(1 in flight`,
 		"put k v; put k w if 99; settle":                  `"w".*: conflict`,
 		"put k v; put k w if absent; settle":              `"w".*: conflict`,
-		"put k v; delete k if 2; settle; get k":           `nothing`,
+		"put k v; delete k if 2; settle; get k":           `not found`,
 		"put k v; write n1\nput k w if 99; settle":        `"w".*: conflict`,
 		"put if=9 unsynced; settle; get if=9":             `"unsynced"`,
 		"put k v unsynced; pass 1ms; net":                 `^n1 → n2.*entry 2`,
 		"cut 2; put k v; heal; wait 1s; status":           `n2 +follower +1.n1 +2@`,
-		"put k v at n2":                                   `^n2: put.*does not lead`,
+		"put k v at n2":                                   `^n2: put.*not the leader`,
 		"put k at at n1 if absent; deliver; get k at n1":  `"at"`,
-		"put k v; deliver; net":                           `^\(0 under way`,
+		"put k v; deliver; net":                           `^no messages in flight`,
 		"put k v; wait; get k at n2 level=stale":          `^n2: read "k": "v"`,
 		"fill; deliver; get k10":                          `"x{100}"`,
 		"kill leader; status":                             `n1 +down`,
 		"pause 2; put k v; settle":                        `n2 +follower +1.n1 +1@`,
 		"pause 2; put k v; settle; resume 2":              `I have 2`,
-		"cut 2; put k v; settle; kill 1; promote longest": `(?s)n3: leads in term 2.n3.*n2: follows in term 2.n3`,
+		"cut 2; put k v; settle; kill 1; promote longest": `(?s)n3: is leader in term 2.n3.*n2: is a follower in term 2.n3`,
 	} {
 		assert.Regexp(t, want, play(t, moves).Text.String(), moves)
 	}
@@ -74,8 +74,8 @@ func TestAnImpossibleMoveSaysWhy(t *testing.T) {
 
 func TestUntilStopsAtANewMessageAndLeavesItInFlight(t *testing.T) {
 	for moves, want := range map[string]string{
-		"cut n3; put k v; pass until n1 sends n2 AppendEntries; net":          `^n1 → n2.*entry 2.*\nn1 → n2.*nothing new.*\n\(2 under way`,
-		"cut n3; put k v; wait until n2 sends leader AppendEntriesReply; net": `^n2 → n1.*I have 2\n\(1 under way`,
+		"cut n3; put k v; pass until n1 sends n2 AppendEntries; net":          `^n1 → n2.*entry 2.*\nn1 → n2.*no entries.*\n\(2 in flight`,
+		"cut n3; put k v; wait until n2 sends leader AppendEntriesReply; net": `^n2 → n1.*I have 2\n\(1 in flight`,
 	} {
 		assert.Regexp(t, want, play(t, moves).Text.String(), moves)
 	}
@@ -84,15 +84,15 @@ func TestUntilStopsAtANewMessageAndLeavesItInFlight(t *testing.T) {
 func TestUntilGivesUpOnAMessageThatNeverComes(t *testing.T) {
 	w := play(t, "heal")
 	assert.ErrorContains(t, w.Do(line("wait until n1 sends n2 Apend")), `"Apend" is not one of AppendEntries, AppendEntriesReply`)
-	assert.ErrorContains(t, w.Do(line("wait until n1 sends n2 SnapshotOffer")), "no new SnapshotOffer is on its way from n1 to n2")
+	assert.ErrorContains(t, w.Do(line("wait until n1 sends n2 SnapshotOffer")), "no new SnapshotOffer is in flight from n1 to n2")
 	assert.Empty(t, w.Text.String(), "heartbeats are hidden")
-	assert.ErrorContains(t, w.Do(line("pass until n2 sends n1 AppendEntriesReply")), "10s have passed")
-	assert.ErrorContains(t, play(t, "kill n1").Do(line("wait until leader sends n2 AppendEntries")), "no node leads")
+	assert.ErrorContains(t, w.Do(line("pass until n2 sends n1 AppendEntriesReply")), "after 10s")
+	assert.ErrorContains(t, play(t, "kill n1").Do(line("wait until leader sends n2 AppendEntries")), "there is no leader")
 }
 
 func TestUnsyncedWritesShareATurnAndNoAnswerIsLost(t *testing.T) {
 	assert.Regexp(t, `"a" "1": done.*\n.*"b" "2": done`, play(t, "put a 1 unsynced; put b 2 unsynced; sync n1; settle").Text.String())
-	assert.Regexp(t, `^\(0 under way`, play(t, "put a 1 unsynced; put b 2 unsynced; net").Text.String())
+	assert.Regexp(t, `^no messages in flight`, play(t, "put a 1 unsynced; put b 2 unsynced; net").Text.String())
 }
 
 func TestARefusedLineSaysWhichWordIsWrong(t *testing.T) {
@@ -102,7 +102,7 @@ func TestARefusedLineSaysWhichWordIsWrong(t *testing.T) {
 		"cut n1 n9":         `"n9" is not a node: n1 to n3, or leader. Write:` + "\n  cut NODE NODE...",
 		"put k":             "VALUE is missing. Write:\n  put KEY VALUE [if VERSION] [at NODE]",
 		"put k v if soon":   `"soon" is not a version, such as 7 or absent. Write:` + "\n  put KEY VALUE [if VERSION] [at NODE]",
-		"kill n1 n2":        `"n2" does not fit. Write:` + "\n  kill NODE",
+		"kill n1 n2":        `unexpected "n2". Write:` + "\n  kill NODE",
 	} {
 		assert.EqualError(t, play(t, "heal").Do(line(text)), want)
 	}
@@ -111,8 +111,8 @@ func TestARefusedLineSaysWhichWordIsWrong(t *testing.T) {
 func TestAnUnknownCommandDoesNotRunAsAnother(t *testing.T) {
 	w := play(t, "put k v; settle")
 	assert.ErrorContains(t, w.Do(line("incr k")), `"incr" is not a command`)
-	assert.ErrorContains(t, w.Do(line("write n1 incr k")), `"incr" does not fit`)
-	assert.ErrorContains(t, w.Do(line("write n1\nincr k")), `"incr" does not fit`)
+	assert.ErrorContains(t, w.Do(line("write n1 incr k")), `unexpected "incr"`)
+	assert.ErrorContains(t, w.Do(line("write n1\nincr k")), `unexpected "incr"`)
 	assert.Empty(t, w.InFlight)
 }
 

@@ -59,7 +59,7 @@ func (s Line) until() error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%v have passed, and no new %s is on its way from %v to %v", (s.Now - began).Round(time.Second), kind, from.ID, to.ID)
+	return fmt.Errorf("after %v, no new %s is in flight from %v to %v", (s.Now - began).Round(time.Second), kind, from.ID, to.ID)
 }
 
 // advance delivers the oldest message, if there is one and it may, and otherwise lets a tick pass.

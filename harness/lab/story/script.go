@@ -20,7 +20,7 @@ type Player func(client string, words []string) error
 
 // ErrMisread is wrapped by a Player's error for words that it does not understand or use. That
 // ends the story.
-var ErrMisread = errors.New("cannot read that")
+var ErrMisread = errors.New("invalid move")
 
 var number = regexp.MustCompile(`^\d+-`)
 

@@ -90,7 +90,7 @@ func (s Set) Resolve(name string) (term string, err error) {
 	}
 	switch terms := s.withNumber(name); len(terms) {
 	case 0:
-		return "", fmt.Errorf("no node has led term %s", name)
+		return "", fmt.Errorf("no node has been leader in term %s", name)
 	case 1:
 		return terms[0], nil
 	default:

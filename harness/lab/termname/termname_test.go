@@ -37,5 +37,5 @@ func TestWhatIsShownCanBeTyped(t *testing.T) {
 	_, err := s.Resolve("2")
 	assert.EqualError(t, err, "several terms have the number 2: write 2.n2 or 2.n3")
 	_, err = s.Resolve("3")
-	assert.EqualError(t, err, "no node has led term 3")
+	assert.EqualError(t, err, "no node has been leader in term 3")
 }

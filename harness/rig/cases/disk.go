@@ -120,7 +120,7 @@ func checkRefusals(r *rig.Run) {
 		write := op.Kind == history.Put || op.Kind == history.Delete
 		switch {
 		case op.Phase != cause.PhaseFaults || op.Outcome != history.Fail:
-		case write && (strings.Contains(op.Error, "too large") || strings.Contains(op.Error, "no room")):
+		case write && (strings.Contains(op.Error, "too large") || strings.Contains(op.Error, "disk full")):
 			refused++
 		default:
 			other++

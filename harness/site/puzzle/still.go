@@ -90,18 +90,34 @@ func frameOf(v View) (f strip.Frame) {
 	return f
 }
 
-// describe returns a board in words, for those who cannot see its picture.
+// describe returns the alt text of a board's picture.
 func describe(v View) string {
-	var sentences []string
-	for _, row := range v.Rows {
-		entries := slicesx.Map(row.Entries, func(box Box) string {
-			return strings.TrimSuffix(fmt.Sprintf("%s of term %d", box.Content, box.Term), " of term 0")
-		})
-		if len(entries) == 0 {
-			entries = []string{"an empty log"}
-		}
-		role := map[string]string{"leads": "leads", "follows": "follows", "down": "is down", "candidate": "is a candidate"}[row.Role]
-		sentences = append(sentences, fmt.Sprintf("%s %s, with %s.", row.Name, role, strings.Join(entries, " and ")))
+	subjects := map[string]string{
+		"leads": "Leader %s has %s.", "follows": "Follower %s has %s.", "candidate": "Candidate %s has %s.", "down": "%s is down, with %s.",
 	}
+	sentences := slicesx.Map(v.Rows, func(row Row) string { return fmt.Sprintf(subjects[row.Role], row.Name, describeLog(row.Entries)) })
 	return strings.Join(append(sentences, v.Harms...), " ")
+}
+
+// describeLog returns a text such as "2 entries from term 1 (fish, soup) and 1 entry from term 3 (Bob)".
+func describeLog(entries []Box) string {
+	if len(entries) == 0 {
+		return "an empty log"
+	}
+	n := 1
+	for n < len(entries) && entries[n].Term == entries[0].Term {
+		n++
+	}
+	text := "1 entry"
+	if n > 1 {
+		text = fmt.Sprintf("%d entries", n)
+	}
+	if term := entries[0].Term; term > 0 { // chapter 05's first puzzles have no terms
+		text += fmt.Sprintf(" from term %d", term)
+	}
+	text += " (" + strings.Join(slicesx.Map(entries[:n], func(box Box) string { return box.Content }), ", ") + ")"
+	if n < len(entries) {
+		text += " and " + describeLog(entries[n:])
+	}
+	return text
 }

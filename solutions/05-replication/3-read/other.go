@@ -17,7 +17,7 @@ func (r *Replication) mayRead(q Read) error {
 	case Session:
 		has := r.Log.Has(q.Seen)
 		if last := r.Log.Last(); r.appliedAllKnown() && !has && last.Term > q.Seen.Term {
-			return fmt.Errorf("%w: %v was seen, and the log ends at %v", ErrVanished, q.Seen, last)
+			return fmt.Errorf("%w: the client saw %v, but the log ends at %v", ErrVanished, q.Seen, last)
 		}
 		ready = r.appliedAllKnown() && has && r.LastApplied >= q.Seen.Index
 	}

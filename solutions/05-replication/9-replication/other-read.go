@@ -72,7 +72,7 @@ func (r *Replication) ready(q Read) (bool, error) {
 	case r.Log.Has(q.Seen):
 		return r.LastApplied >= q.Seen.Index, nil
 	case q.Seen.Term < r.Log.Last().Term:
-		return false, fmt.Errorf("%w: %v was seen, and the log ends at %v", ErrVanished, q.Seen, r.Log.Last())
+		return false, fmt.Errorf("%w: the client saw %v, but the log ends at %v", ErrVanished, q.Seen, r.Log.Last())
 	}
 	return false, nil
 }

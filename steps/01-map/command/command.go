@@ -31,7 +31,7 @@ func Run(name string, args []string) int {
 	}
 	sh := shell.Shell{
 		Store:    store.Open(),
-		Greeting: "A map in the memory of this process: when you leave, it is gone.",
+		Greeting: "An in-memory map. Its data is lost when you quit.",
 	}
 	return sh.Run(context.Background())
 }

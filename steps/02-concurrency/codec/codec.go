@@ -65,10 +65,10 @@ func Append(b []byte, c kv.Command) []byte {
 // shares no memory with b. The value of a put is never nil, even when empty.
 func Decode(b []byte) (kv.Command, error) {
 	if len(b) < header {
-		return kv.Command{}, malformed("%d bytes are too few", len(b))
+		return kv.Command{}, malformed("too short: %d bytes", len(b))
 	}
 	if b[0] != format {
-		return kv.Command{}, malformed("format %d, this program knows %d", b[0], format)
+		return kv.Command{}, malformed("format %d, but this program reads format %d", b[0], format)
 	}
 	key, value, err := split(b)
 	if err != nil {
@@ -95,7 +95,7 @@ func split(b []byte) (key, value []byte, err error) {
 	k := uint64(binary.LittleEndian.Uint32(b[11:]))
 	v := uint64(binary.LittleEndian.Uint32(b[15:]))
 	if k+v != uint64(len(b)-header) {
-		return nil, nil, malformed("key of %d and value of %d bytes, in %d", k, v, len(b)-header)
+		return nil, nil, malformed("a %d-byte key and a %d-byte value do not match a length of %d bytes", k, v, len(b)-header)
 	}
 	return b[header : header+k], b[header+k:], nil
 }

@@ -75,11 +75,11 @@ func run(c store.Config, note string) int {
 
 func status(s *mapped.Store, args []shell.Word, out io.Writer) error {
 	if len(args) > 0 {
-		return shell.UsageError("it takes no arguments")
+		return shell.UsageError("this command takes no arguments")
 	}
 	used, size, err := s.Used()
 	if err == nil {
-		fmt.Fprintf(out, "%d of %d bytes are taken\n", used, size)
+		fmt.Fprintf(out, "%d of %d bytes used\n", used, size)
 	}
 	return err
 }

@@ -38,7 +38,7 @@ func TestStatusSaysHowFullTheFileIs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := "ok, version 1\n32 of 5904 bytes are taken\n"; string(got) != want {
+	if want := "ok, version 1\n32 of 5904 bytes used\n"; string(got) != want {
 		t.Fatalf("put and status answer %q, want %q: the header takes 4,096 bytes", got, want)
 	}
 }

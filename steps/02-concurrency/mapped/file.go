@@ -180,17 +180,17 @@ func checkName(f *os.File) error {
 
 func checkHeader(b []byte, actual int64) (int64, error) {
 	if v := binary.LittleEndian.Uint32(b[8:]); v != format {
-		return 0, fmt.Errorf("%w: it has version %d and this program knows %d", ErrFormat, v, format)
+		return 0, fmt.Errorf("%w: its format is %d, but this program reads format %d", ErrFormat, v, format)
 	}
 	if crc32.Checksum(b[:sumAt], castagnoli) != binary.LittleEndian.Uint32(b[sumAt:]) {
-		return 0, fmt.Errorf("%w: the checksum of its header does not match", ErrDamaged)
+		return 0, fmt.Errorf("%w: header checksum mismatch", ErrDamaged)
 	}
 	size := int64(binary.LittleEndian.Uint64(b[16:]))
 	switch {
 	case actual < size:
-		return 0, fmt.Errorf("%w: it has %d bytes and had %d when it was made", ErrCutShort, actual, size)
+		return 0, fmt.Errorf("%w: it has %d bytes, but was created with %d", ErrCutShort, actual, size)
 	case actual > size:
-		return 0, fmt.Errorf("%w: it has %d bytes and had %d when it was made", ErrDamaged, actual, size)
+		return 0, fmt.Errorf("%w: it has %d bytes, but was created with %d", ErrDamaged, actual, size)
 	}
 	return size, nil
 }

@@ -48,10 +48,10 @@ func TestASpoiltFileIsRefusedForWhatItIs(t *testing.T) {
 		{"a text", func(t *testing.T, p string) {
 			must(t, os.WriteFile(p, []byte("dear diary"), 0o600))
 		}, mapped.ErrForeign, "another name"},
-		{"a later format", func(t *testing.T, p string) { change(t, p, 8, 2) }, mapped.ErrFormat, "has version 2"},
+		{"a later format", func(t *testing.T, p string) { change(t, p, 8, 2) }, mapped.ErrFormat, "format is 2"},
 		{"cut inside the header", cutTo(100), mapped.ErrCutShort, "100 bytes"},
-		{"cut by a byte", cutTo(1<<16 - 1), mapped.ErrCutShort, "65535 bytes and had 65536"},
-		{"longer", cutTo(1<<16 + 1), mapped.ErrDamaged, "65537 bytes and had 65536"},
+		{"cut by a byte", cutTo(1<<16 - 1), mapped.ErrCutShort, "65535 bytes, but was created with 65536"},
+		{"longer", cutTo(1<<16 + 1), mapped.ErrDamaged, "65537 bytes, but was created with 65536"},
 		{"a damaged header", func(t *testing.T, p string) { change(t, p, 17, 9) }, mapped.ErrDamaged, "header"},
 		{"a damaged command", func(t *testing.T, p string) { change(t, p, 4096+20, 0xee) }, mapped.ErrDamaged, "entry 1, at byte 0"},
 		{"no commands where some are published", func(t *testing.T, p string) {

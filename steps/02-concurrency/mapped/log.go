@@ -65,7 +65,7 @@ func Append(m Memory, payload []byte) error {
 	}
 	f := frame(payload)
 	if uint64(len(f)) > m.Size()-at {
-		return fmt.Errorf("%w: %d of %d bytes are taken and this needs %d more", ErrFull, at, m.Size(), len(f))
+		return fmt.Errorf("%w: %d of %d bytes used, and this write needs %d more", ErrFull, at, m.Size(), len(f))
 	}
 	m.Write(at, f)
 	m.Publish(at + uint64(len(f)))

@@ -57,7 +57,7 @@ func TestCheckThenAct(t *testing.T) {
 func TestReadWaits(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "A read comes during a write",
-		Rule:     "A read waits until no write is under way.",
+		Rule:     "A read waits until no write is in progress.",
 		Function: "locked.Map.Get",
 		Read:     "docs/inside/02-concurrency.md#reads-share-it",
 		Without:  "harness/zoo/without/02/read-waits.diff",

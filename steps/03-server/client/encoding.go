@@ -101,7 +101,7 @@ func (c *Client) openSession(ctx context.Context) (session.ID, error) {
 	}
 	var opened struct{ Session session.ID }
 	if err := json.Unmarshal(a.body, &opened); err != nil || opened.Session == "" {
-		return "", fmt.Errorf("open a session: the answer is %.80q", a.body)
+		return "", fmt.Errorf("open a session: unexpected response %.80q", a.body)
 	}
 	return opened.Session, nil
 }

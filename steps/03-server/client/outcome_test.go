@@ -122,7 +122,7 @@ func TestANumberThatSomebodyElseHasUsedIsNotTakenForAYes(t *testing.T) {
 		require.NoError(t, err)
 		n.lose = first(1, isPut) // so that, for a while, it may have happened
 		_, err = c.Do(t.Context(), put("k", "w"))
-		require.ErrorContains(t, err, "its number was used for another request")
+		require.ErrorContains(t, err, "its number was already used for a different request")
 		require.NotErrorIs(t, err, kv.ErrUnknown)
 		r, err := c.Do(t.Context(), put("k", "w"))
 		require.NoError(t, err, "and the next number is free")

@@ -84,9 +84,9 @@ func (c *Client) try(ctx context.Context, q request) (a answer, err error) {
 	body, err := io.ReadAll(io.LimitReader(&arriving{Reader: resp.Body, ctx: ctx, tryTimeout: c.config.TryTimeout}, limit+1))
 	switch {
 	case err != nil:
-		return a, fmt.Errorf("the answer broke off: %w", err)
+		return a, fmt.Errorf("incomplete response: %w", err)
 	case int64(len(body)) > limit:
-		return a, fmt.Errorf("the answer is longer than %d bytes", limit)
+		return a, fmt.Errorf("the response is longer than %d bytes", limit)
 	}
 	a.status, a.header, a.body = resp.StatusCode, resp.Header, body
 	if a.status >= 300 {
@@ -112,7 +112,7 @@ func (c *Client) httpRequest(ctx context.Context, q request) (*http.Request, err
 func (a answer) version() (kv.Version, error) {
 	v, err := server.ParseETag(a.header.Get("ETag"))
 	if err != nil {
-		return 0, fmt.Errorf("the answer's ETag is %w", err)
+		return 0, fmt.Errorf("the response's ETag is %w", err)
 	}
 	return v, nil
 }
@@ -121,7 +121,7 @@ func (a answer) version() (kv.Version, error) {
 // may have better luck.
 func (a answer) refusal() error {
 	if a.problem.Code == "" {
-		a.problem.Detail = fmt.Sprintf("%.200q, which is not how this kind of server answers", a.body)
+		a.problem.Detail = fmt.Sprintf("unexpected response %.200q; is this a Zeyrho server?", a.body)
 	}
 	err := fmt.Errorf("the server says: %w (%d %s)", &a.problem, a.status, http.StatusText(a.status))
 	switch {

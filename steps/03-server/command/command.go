@@ -39,7 +39,7 @@ func open(config store.Config) program.Opened {
 	s := store.Open(config)
 	return program.Opened{
 		Store:    s,
-		Greeting: "The data is in the memory of this process: when you leave, it is gone.",
+		Greeting: "The data is kept in memory, and is lost when you quit.",
 		Status:   func() map[string]any { return map[string]any{"sessions": s.Sessions()} },
 	}
 }

@@ -100,7 +100,7 @@ func (s *Server) readBody(w http.ResponseWriter, r *http.Request) ([]byte, error
 }
 
 func tooLarge() *Problem {
-	return NewProblem(http.StatusRequestEntityTooLarge, CodeTooLarge, "the request's body is larger than %d bytes, which is the limit", kv.MaxValue)
+	return NewProblem(http.StatusRequestEntityTooLarge, CodeTooLarge, "the request body exceeds the limit of %d bytes", kv.MaxValue)
 }
 
 func bodyError(err error) *Problem {
@@ -108,9 +108,9 @@ func bodyError(err error) *Problem {
 	case large:
 		return tooLarge()
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		return NewProblem(http.StatusRequestTimeout, CodeSlow, "the body did not arrive in time")
+		return NewProblem(http.StatusRequestTimeout, CodeSlow, "timed out reading the request body")
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return NewProblem(http.StatusRequestTimeout, CodeSlow, "the body broke off")
+		return NewProblem(http.StatusRequestTimeout, CodeSlow, "the request body is incomplete")
 	}
 	return invalid("body: %v", err)
 }

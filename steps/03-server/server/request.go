@@ -134,7 +134,7 @@ func single(h http.Header, name string) (value string, ok bool, err error) {
 	case 1:
 		return all[0], true, nil
 	}
-	return "", false, invalid("%s: this header came more than once; send it once", name)
+	return "", false, invalid("%s: duplicate header; send it once", name)
 }
 
 // rangeOf reads the query of a scan.
@@ -146,7 +146,7 @@ func rangeOf(r *http.Request) (kv.Range, error) {
 	}
 	for name, values := range query {
 		if len(values) > 1 {
-			return rg, invalid("query: %.80q came more than once; send it once", name)
+			return rg, invalid("query: duplicate parameter %.80q; send it once", name)
 		}
 		switch value := values[0]; name {
 		case "prefix":
@@ -158,7 +158,7 @@ func rangeOf(r *http.Request) (kv.Range, error) {
 				return rg, err
 			}
 		default:
-			return rg, invalid("query: there is no %.80q; the parameters are prefix, after and limit", name)
+			return rg, invalid("query: unknown parameter %.80q; the parameters are prefix, after and limit", name)
 		}
 	}
 	return rg, nil

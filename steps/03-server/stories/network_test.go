@@ -69,7 +69,7 @@ func (n *network) next(f fate) {
 }
 
 func (n *network) heal() {
-	n.cast.Then("from now on, every try gets through", func() {
+	n.cast.Then("from now on, every attempt gets through", func() {
 		close(n.fates)
 		n.cast.Sleep(tryTimeout)
 	})

@@ -29,8 +29,8 @@ func TestLostReply(t *testing.T) {
 
 func TestEarlyRetry(t *testing.T) {
 	cast.Play(t, story.About{
-		Title:    "A retry catches up with the first copy",
-		Rule:     "A retry waits while its first copy is under way.",
+		Title:    "A retry catches up with the original",
+		Rule:     "A retry waits while the original request is in flight.",
 		Function: "session.Store.lookUp",
 		Read:     "docs/inside/03-server.md#a-retry-comes-early",
 		Without:  "harness/zoo/without/03/early-retry.diff",
@@ -95,8 +95,8 @@ func TestSharedTable(t *testing.T) {
 
 func TestLateCopy(t *testing.T) {
 	cast.Play(t, story.About{
-		Title:    "An old copy arrives late",
-		Rule:     "A request with a lower number than its slot's is neither applied nor denied.",
+		Title:    "An old duplicate arrives late",
+		Rule:     "A request older than its session's latest is not applied, and its outcome is reported as unknown.",
 		Function: "session.Table.Answer",
 		Read:     "docs/inside/03-server.md#the-slots",
 		Without:  "harness/zoo/without/03/late-copy.diff",
@@ -107,7 +107,7 @@ func TestLateCopy(t *testing.T) {
 		c.Ask("Alice", booking)
 		c.Ask("Alice", s.numbered(hers, 2, kv.Delete("seat")))
 		c.Expect("Alice", "ok")
-		c.Say("A copy of her first request was held up in the network, and arrives now.")
+		c.Say("A duplicate of her first request was held up in the network, and arrives now.")
 		c.Ask("Alice", booking)
 		c.Ask("Bob", cast.Get(s, "seat"))
 		c.Expect("Bob", "not found")
@@ -117,7 +117,7 @@ func TestLateCopy(t *testing.T) {
 
 func TestLateRefusal(t *testing.T) {
 	cast.Play(t, story.About{
-		Title:    "A copy of a refused request arrives late",
+		Title:    "A duplicate of a refused request arrives late",
 		Rule:     "A conflict is an answer too, so it is recorded and repeated.",
 		Function: "session.Table.Record",
 		Read:     "docs/inside/03-server.md#the-slots",
@@ -129,7 +129,7 @@ func TestLateRefusal(t *testing.T) {
 		c.Ask("Alice", booking)
 		c.Expect("Alice", "conflict")
 		c.Ask("Bob", cast.Write(s.Do, kv.Delete("seat")))
-		c.Say("A copy of Alice's request was held up in the network, and arrives now.")
+		c.Say("A duplicate of Alice's request was held up in the network, and arrives now.")
 		c.Ask("Alice", booking)
 		c.Ask("Bob", cast.Get(s, "seat"))
 		c.Expect("Bob", "not found")
@@ -139,7 +139,7 @@ func TestLateRefusal(t *testing.T) {
 func TestReusedNumber(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "One number is used for two commands",
-		Rule:     "Another command under the same number is refused, not taken for a retry.",
+		Rule:     "A different command with the same number is refused, not treated as a retry.",
 		Function: "session.Table.Answer",
 		Read:     "docs/inside/03-server.md#the-slots",
 		Without:  "harness/zoo/bugs/03x23-reused-number-is-retry.diff",
@@ -158,7 +158,7 @@ func TestReusedNumber(t *testing.T) {
 func TestForgottenSession(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "A session is forgotten",
-		Rule:     "A request from an unknown session is neither applied nor denied.",
+		Rule:     "A request from an unknown session is not applied, and its outcome is reported as unknown.",
 		Function: "session.Table.Answer",
 		Read:     "docs/inside/03-server.md#the-table-is-full",
 		Without:  "harness/zoo/without/03/forgotten-session.diff",
@@ -177,7 +177,7 @@ func TestForgottenSession(t *testing.T) {
 func TestBusySession(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "The table must forget somebody",
-		Rule:     "A full table forgets the session that has been idle longest.",
+		Rule:     "A full table evicts the session that has been idle longest.",
 		Function: "session.Table.Record",
 		Read:     "docs/inside/03-server.md#the-table-is-full",
 		Without:  "harness/zoo/bugs/03p4-busy-session-forgotten.diff",
@@ -197,14 +197,14 @@ func TestBusySession(t *testing.T) {
 func TestSilence(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "A write times out",
-		Rule:     "After a try without an answer, a client never says that the write failed.",
+		Rule:     "After an attempt that got no answer, a client never says that the write failed.",
 		Function: "client.write.try",
 		Read:     "docs/inside/03-server.md#the-client",
 		Without:  "harness/zoo/bugs/03w2-silence-is-failure.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
 		n := newNetwork(s, 2)
-		c.Say("Alice's client makes two tries.")
+		c.Say("Alice's client makes two attempts.")
 		c.Ask("Alice", cast.Write(n.client.Do, cast.Book("seat", "Alice")))
 		n.next(timesOut)
 		n.next(overloaded)
@@ -216,7 +216,7 @@ func TestSilence(t *testing.T) {
 func TestNewSession(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "A client finds its session forgotten",
-		Rule:     "A write gets a new session only if no earlier copy can have been applied.",
+		Rule:     "A write gets a new session only if no earlier attempt can have been applied.",
 		Function: "client.write.try",
 		Read:     "docs/inside/03-server.md#a-new-session",
 		Without:  "harness/zoo/without/03/new-session.diff",
@@ -230,7 +230,7 @@ func TestNewSession(t *testing.T) {
 		s.newcomer("Carol")
 		n.heal()
 		c.Expect("Alice", "unknown", "ok, version 1")
-		c.Say("Her next write has no earlier copy.")
+		c.Say("Her next write has no earlier attempt.")
 		c.Ask("Alice", cast.Write(n.client.Do, kv.Put("meal", []byte("soup"))))
 		c.Expect("Alice", "ok")
 	})

@@ -23,7 +23,7 @@ import (
 const usage = `usage: %[1]s [flags]
        %[1]s dump [-dir DIR]
 
-A key-value store behind HTTP that writes every command down before it says
+A key-value store behind HTTP that logs every command to disk before it says
 "done". Without flags, it starts a server and a shell that talks to it. To run
 them in two terminals:
 
@@ -66,7 +66,7 @@ func addFlags(f *flag.FlagSet, c *store.Config) {
 		"100ms, or any other time: that long afterwards; a power failure may lose the last 100ms of writes\n"+
 		"never: leave it to the operating system; a power failure may lose the last half minute or more\n"+
 		"(kill -9 loses no writes, whatever WHEN is)")
-	program.Positive(f, &c.Batch, "batch", 1000, "let at most `N` writes share a sync; 1 shows what sharing is good for")
+	program.Positive(f, &c.Batch, "batch", 1000, "let at most `N` writes share a sync; 1 turns group commit off")
 	program.Positive(f, &c.Queue.Bytes, "queue-bytes", 8<<20, "refuse new writes when `N` bytes are already waiting for the disk")
 	program.Positive(f, &c.Queue.Wait, "queue-wait", time.Second, "refuse writes that have waited longer than `TIME` for the disk")
 	program.Positive(f, &c.Sessions, "sessions", 0, "remember `N` sessions; this cannot be changed once the store exists (default 10000)")
@@ -119,7 +119,7 @@ func open(dir, note string, config store.Config, log *slog.Logger) (program.Open
 	}
 	log.Info("opened", "dir", d, "found", s.Found())
 	if t := s.Found().Torn; t != nil && !shell.Interactive() { // in a terminal, the greeting says so
-		log.Warn("the end of the journal was cut off", "file", t.File, "offset", t.At, "bytes", t.Bytes, "why", t.Why)
+		log.Warn("truncated a torn write at the end of the journal", "file", t.File, "offset", t.At, "bytes", t.Bytes, "why", t.Why)
 	}
 	note = strings.TrimSpace(d.Warning() + "\n" + note)
 	if note != "" {
@@ -151,7 +151,7 @@ func show(args []string) int {
 	dir := f.String("dir", usual, "the directory `DIR` that holds the journal")
 	_ = f.Parse(args) // exits on an error
 	if f.NArg() > 0 {
-		fmt.Fprintf(os.Stderr, "04-journal dump: unexpected argument %q: there are only flags (see -h)\n", f.Arg(0))
+		fmt.Fprintf(os.Stderr, "04-journal dump: unexpected argument %q: this command takes only flags (see -h)\n", f.Arg(0))
 		return 2
 	}
 	_, err := os.Stat(*dir) // OpenDir would create it

@@ -79,7 +79,7 @@ type Rewriter interface {
 }
 
 // ErrRemoved is wrapped by Sync when the file no longer has its name.
-var ErrRemoved = errors.New("somebody has removed or moved the file, or the directory that it was in, while it was in use")
+var ErrRemoved = errors.New("the file or its directory was removed or moved while in use")
 
 // ErrLocked is wrapped by Lock when another process is using the directory.
-var ErrLocked = errors.New("another process uses this directory; stop it first, or choose another directory")
+var ErrLocked = errors.New("another process is using this directory; stop it first, or choose another directory")

@@ -109,7 +109,7 @@ func TestTheSettingsOfAStoreStay(t *testing.T) {
 
 	before := d.killed()
 	_, err := durable.OpenEngine(d, durable.Config{Sessions: 4})
-	require.ErrorContains(t, err, "room for 3 sessions, and that cannot be changed to 4")
+	require.ErrorContains(t, err, "a limit of 3 sessions, which cannot be changed to 4")
 	require.Equal(t, before.files, d.killed().files)
 
 	for _, c := range []durable.Config{{}, {Sessions: 3}, {Incarnation: "another"}} {

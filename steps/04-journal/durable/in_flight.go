@@ -64,7 +64,7 @@ func (s *Store) refuseLate() {
 func (s *Store) refuse(late []*job) {
 	for _, j := range late {
 		s.countInFlight(j, -1)
-		j.finish(machine.Answer{}, fmt.Errorf("it has waited for %v in the queue: %w", s.config.Queue.Wait, kv.ErrOverloaded))
+		j.finish(machine.Answer{}, fmt.Errorf("timed out after %v in the queue: %w", s.config.Queue.Wait, kv.ErrOverloaded))
 	}
 }
 

@@ -77,7 +77,7 @@ func (e *Engine) initSettings() error {
 	want := machine.Settings{Sessions: e.config.Sessions, Incarnation: e.config.Incarnation}
 	if e.machine != nil {
 		if has := e.machine.MaxSessions(); want.Sessions != 0 && want.Sessions != has {
-			return fmt.Errorf("the store was made with room for %d sessions, and that cannot be changed to %d", has, want.Sessions)
+			return fmt.Errorf("the store was created with a limit of %d sessions, which cannot be changed to %d", has, want.Sessions)
 		}
 		return nil
 	}

@@ -81,7 +81,7 @@ func TestAnEntryThatIsNoRecordIsRefused(t *testing.T) {
 		before := d.killed().files
 		_, err := durable.OpenEngine(d, durable.Config{})
 		require.ErrorContains(t, err, "entry 3: ", "% x", b)
-		require.ErrorContains(t, err, "not a record that this program knows", "% x", b)
+		require.ErrorContains(t, err, "unknown record", "% x", b)
 		require.Equal(t, before, d.killed().files)
 	}
 	for _, b := range [][]byte{{}, {1}, good[:8], openRecord, settingsRecord(0, "inc"), settingsRecord(1<<63, "inc")} {
@@ -112,7 +112,7 @@ func FuzzRecord(f *testing.F) {
 		d := written(t, entries...)
 		e, err := durable.OpenEngine(d, durable.Config{})
 		if err != nil {
-			require.ErrorContains(t, err, "not a record that this program knows")
+			require.ErrorContains(t, err, "unknown record")
 			require.Contains(t, err.Error(), machine.Describe(index, b), "what refuses it also describes it so")
 			return
 		}

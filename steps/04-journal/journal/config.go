@@ -24,10 +24,10 @@ var (
 	ErrFormat = errors.New("the journal was written by another version of this program; use that version, or choose another directory")
 	// ErrFailed is wrapped when a journal has failed permanently. The next Open may or may not
 	// find the entries appended since the last successful Sync.
-	ErrFailed = errors.New("the disk has failed, and the journal takes nothing more; the next start finds what is there")
+	ErrFailed = errors.New("the disk has failed, so the journal accepts no more writes; restart to recover what is on disk")
 	// ErrCut is wrapped when a Read cannot go on because entries were removed from the end of
 	// the journal, perhaps the very entries that it was reading.
-	ErrCut = errors.New("the journal was cut back during the read")
+	ErrCut = errors.New("the journal was truncated during the read")
 )
 
 // MaxFrame is the maximum length of a payload, in bytes. A header that claims more is not

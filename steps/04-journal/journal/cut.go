@@ -24,10 +24,10 @@ func (j *Journal) CutFront(before uint64) (more bool, err error) {
 			break
 		}
 		if err := j.disk.Remove(j.segments[0].name()); err != nil {
-			return false, fmt.Errorf("cut the front: %w", err)
+			return false, fmt.Errorf("remove old segments: %w", err)
 		}
 		if err := j.disk.SyncDir(); err != nil {
-			return false, j.fail(fmt.Errorf("cut the front: %w", err))
+			return false, j.fail(fmt.Errorf("remove old segments: %w", err))
 		}
 		j.segments = j.segments[1:]
 		j.marks = j.marks[j.marks.count(j.First()):]
@@ -59,10 +59,10 @@ func (j *Journal) CutBack(last uint64) error {
 	case last >= j.Last():
 		return nil
 	case last+1 < j.First():
-		return fmt.Errorf("cut back to entry %d: the oldest is %d", last, j.First())
+		return fmt.Errorf("truncate to entry %d: the oldest entry is %d", last, j.First())
 	}
 	if err := j.cutBack(last); err != nil {
-		return j.fail(fmt.Errorf("cut back to entry %d: %w", last, err))
+		return j.fail(fmt.Errorf("truncate to entry %d: %w", last, err))
 	}
 	return nil
 }
@@ -122,7 +122,7 @@ func (j *Journal) Restart(first uint64) error {
 		return j.failed
 	}
 	if err := j.restart(first); err != nil {
-		return j.fail(fmt.Errorf("begin again with entry %d: %w", first, err))
+		return j.fail(fmt.Errorf("reset the journal to entry %d: %w", first, err))
 	}
 	return nil
 }

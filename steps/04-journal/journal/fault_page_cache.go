@@ -48,5 +48,5 @@ func (j *Journal) verify(from mark) error {
 	if err == io.EOF && sc.next == j.next {
 		return nil
 	}
-	return fmt.Errorf("%s changed while it was being read; start again to see what is on the disk: %w", j.last().name(), err)
+	return fmt.Errorf("%s changed while it was being read; restart to read what is on disk: %w", j.last().name(), err)
 }

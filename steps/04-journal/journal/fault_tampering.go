@@ -9,7 +9,7 @@ import (
 // Somebody may truncate the last segment, or copy a backup over it, while the journal is open. An
 // fsync still succeeds on that file, so Append and Sync also check its length.
 
-var errChanged = errors.New("somebody has changed the file while it was in use")
+var errChanged = errors.New("the file was modified by another process")
 
 // checkTailSize checks that the last file still has the length that the journal gave it. If
 // not, somebody has truncated it or copied another file over it, and durable entries

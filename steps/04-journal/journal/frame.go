@@ -81,7 +81,7 @@ func readHeader(b []byte, s seed) (header, error) {
 	case string(b[:4]) != frameMagic:
 		return header{}, bad("no frame begins here")
 	case s.checksum(b[:28]) != binary.LittleEndian.Uint32(b[28:]):
-		return header{}, bad("the checksum of a frame's header does not match")
+		return header{}, bad("frame header checksum mismatch")
 	}
 	h := header{
 		length: int(binary.LittleEndian.Uint32(b[4:])),
@@ -90,7 +90,7 @@ func readHeader(b []byte, s seed) (header, error) {
 		sum:    binary.LittleEndian.Uint32(b[24:]),
 	}
 	if h.length > MaxFrame {
-		return header{}, malformed("a frame of %d bytes, and the limit is %d", h.length, MaxFrame)
+		return header{}, malformed("frame is too large: %d bytes, the limit is %d", h.length, MaxFrame)
 	}
 	return h, nil
 }
@@ -101,7 +101,7 @@ func (h header) entries(payload []byte, each func(Entry) error) (next uint64, er
 	for len(payload) > 0 {
 		n, width := binary.Uvarint(payload)
 		if width <= 0 || n > uint64(len(payload)-width) {
-			return next, malformed("an entry that reaches beyond its frame")
+			return next, malformed("an entry extends past the end of its frame")
 		}
 		end := width + int(n)
 		if err := each(Entry{next, payload[width:end:end]}); err != nil {
@@ -184,7 +184,7 @@ func (s *scanner) read() (header, error) {
 	case left == 0:
 		return header{}, io.EOF
 	case left < frameHeader:
-		return header{}, bad("%d bytes, too few for a frame", left)
+		return header{}, bad("frame is too short: %d bytes", left)
 	}
 	if _, err := io.ReadFull(s.in, s.header[:]); err != nil {
 		return header{}, err
@@ -194,9 +194,9 @@ func (s *scanner) read() (header, error) {
 	case err != nil:
 		return h, err
 	case h.first != s.next:
-		return h, malformed("a frame with entry %d, where entry %d should be", h.first, s.next)
+		return h, malformed("frame begins with entry %d, expected entry %d", h.first, s.next)
 	case int64(h.length) > left-frameHeader:
-		return h, bad("a frame of %d bytes, but the file ends sooner", h.length)
+		return h, bad("the file ends inside a frame of %d bytes", h.length)
 	}
 	if cap(s.payload) < h.length {
 		s.payload = make([]byte, h.length)
@@ -206,7 +206,7 @@ func (s *scanner) read() (header, error) {
 		return h, err
 	}
 	if s.seed.checksum(s.payload) != h.sum {
-		return h, bad("the checksum of a frame does not match")
+		return h, bad("frame checksum mismatch")
 	}
 	return h, nil
 }

@@ -167,7 +167,7 @@ func (j *Journal) addSegment(f disk.File, first uint64) (segment, error) {
 	if err == nil && len(j.segments) > 0 {
 		switch {
 		case s.id != j.last().id:
-			err = bad("it belongs to another journal than the file before it")
+			err = bad("this file and the previous one belong to different journals")
 		case s.first != j.next:
 			err = bad("it begins with entry %d, but the file before it ends with entry %d", s.first, j.next-1)
 		}

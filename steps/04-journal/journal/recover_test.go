@@ -43,7 +43,7 @@ func requireTorn(t *testing.T, m *memory, want []string, at, size int, what stri
 	require.NotNil(t, r.Torn, "%s: Recovery.Torn must report the cut", what)
 	report := journal.Torn{File: last, At: int64(at), Bytes: int64(size - at), Why: r.Torn.Why}
 	require.Equal(t, report, *r.Torn, "%s: Recovery.Torn must say where the cut is, and how many bytes are gone", what)
-	require.Contains(t, r.String(), fmt.Sprintf("cut off %s at offset %d", last, at))
+	require.Contains(t, r.String(), fmt.Sprintf("from %s at offset %d", last, at))
 
 	j, r, got := open(t, m, small)
 	require.Equal(t, want, got, what)
@@ -430,7 +430,7 @@ func TestTheAdviceHelpsWhenAHeaderIsDamagedOrAFileIsMissing(t *testing.T) {
 
 var (
 	adviceToRemove = regexp.MustCompile(`(\d{20}\.journal), offset 0, .* remove this file and all later files$`)
-	adviceToCut    = regexp.MustCompile(`(\d{20}\.journal), offset \d+, .* remove all later files and cut this file to (\d+) bytes$`)
+	adviceToCut    = regexp.MustCompile(`(\d{20}\.journal), offset \d+, .* remove all later files and truncate this file to (\d+) bytes$`)
 )
 
 func followAdvice(t *testing.T, m *memory, want []string) {

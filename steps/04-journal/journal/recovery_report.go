@@ -27,7 +27,7 @@ func (r Recovery) String() string {
 	}
 	text := fmt.Sprintf("%s in %s, %d bytes", counted(r.Entries, "entry", "entries"), counted(uint64(r.Segments), "segment", "segments"), r.Bytes)
 	if t := r.Torn; t != nil {
-		text += fmt.Sprintf("; a commit was not completed, and its %d bytes were cut off %s at offset %d (%s)",
+		text += fmt.Sprintf("; truncated a torn write of %d bytes from %s at offset %d (%s)",
 			t.Bytes, t.File, t.At, t.Why)
 	}
 	return text
@@ -50,12 +50,12 @@ type Damage struct {
 
 // Error reports where the damage is and what can be done.
 func (d *Damage) Error() string {
-	cut := fmt.Sprintf("remove all later files and cut this file to %d bytes", d.At)
+	cut := fmt.Sprintf("remove all later files and truncate this file to %d bytes", d.At)
 	if d.At == 0 {
 		cut = "remove this file and all later files"
 	}
 	return fmt.Sprintf("%v: %s, offset %d, entry %d: %v. Nothing has been changed. "+
-		"Restore the directory from a copy; or, to give up entry %d and everything after it, %s",
+		"Restore the directory from a backup; or, to give up entry %d and everything after it, %s",
 		ErrDamaged, d.File, d.At, d.Entry, d.Why, d.Entry, cut)
 }
 

@@ -39,7 +39,7 @@ const (
 )
 
 // ErrRecord is wrapped when an entry is intact but is not a valid record.
-var ErrRecord = errors.New("not a record that this program knows; a later version may have written it")
+var ErrRecord = errors.New("unknown record; a later version of this program may have written it")
 
 // AppendRequest appends the record of r.
 func AppendRequest(b []byte, r Request) []byte {
@@ -91,7 +91,7 @@ func ReadRequest(b []byte) (r Request, err error) {
 func readIdentity(b []byte) (id session.Identity, rest []byte, err error) {
 	length, width := binary.Uvarint(b)
 	if b = b[max(width, 0):]; width <= 0 || length > uint64(len(b)) || len(b)-int(length) < 8 {
-		return id, nil, fmt.Errorf("the name of a session reaches beyond the entry: %w", ErrRecord)
+		return id, nil, fmt.Errorf("the session name extends past the end of the entry: %w", ErrRecord)
 	}
 	name, rest := b[:length], b[length:]
 	return session.Identity{Session: session.ID(name), Number: binary.LittleEndian.Uint64(rest)}, rest[8:], nil

@@ -92,8 +92,8 @@ put "k" "" if 0
 put "`+strings.Repeat("k", 40)+`" "`+strings.Repeat(`\x00`, 40)+`"  (request inc-1/300)
 change {"delete": ["k"]}  (request inc-1/300)
 change put 1:k 4:é\n\xff  (request inc-1/300)
-an entry of kind 9: not a record that this program knows; a later version may have written it
-an empty entry: not a record that this program knows; a later version may have written it
+an entry of kind 9: unknown record; a later version of this program may have written it
+an empty entry: unknown record; a later version of this program may have written it
 `, text.String())
 }
 

@@ -104,7 +104,7 @@ func TestSessionsAreBoundedAndTheirBoundStays(t *testing.T) {
 			require.NoError(t, s.Close())
 		}
 		_, err := store.Open(d, store.Config{Sessions: 4})
-		require.ErrorContains(t, err, "made with room for 3 sessions")
+		require.ErrorContains(t, err, "created with a limit of 3 sessions")
 		open(t, d, store.Config{Sessions: 3})
 	})
 }

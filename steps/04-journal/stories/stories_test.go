@@ -15,7 +15,7 @@ import (
 func TestOneSeat(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "Alice books a seat",
-		Rule:     "A command is written down, applied at its place in the log, and answered.",
+		Rule:     "A command is persisted, applied in log order, and answered.",
 		Function: "durable.Engine.Commit",
 		Read:     "docs/inside/04-journal.md#commit",
 		Without:  "harness/zoo/without/04/one-seat.diff",
@@ -130,7 +130,7 @@ func TestGroupCommit(t *testing.T) {
 func TestTwoCopies(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "A retry reaches the log",
-		Rule:     "A second copy in the log gets the first copy's answer, and is not applied.",
+		Rule:     "A duplicate in the log gets the original's answer, and is not applied.",
 		Function: "machine.Machine.applyOnce",
 		Read:     "docs/inside/04-journal.md#apply-it-once",
 		Without:  "harness/zoo/bugs/04w1-retry-applied-again.diff",
@@ -150,7 +150,7 @@ func TestTwoCopies(t *testing.T) {
 func TestRetryAfterCrash(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "A retry comes after a crash",
-		Rule:     "An entry records who asked, so a replay brings back the session table.",
+		Rule:     "An entry records who asked, so a replay rebuilds the session table.",
 		Function: "machine.AppendRequest",
 		Read:     "docs/inside/04-journal.md#apply-it-once",
 		Without:  "harness/zoo/bugs/04t-request-id-not-logged.diff",
@@ -168,7 +168,7 @@ func TestRetryAfterCrash(t *testing.T) {
 func TestTornWrite(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "The power fails during a write",
-		Rule:     "A bad frame whose sync nothing proves is cut off, and the store carries on.",
+		Rule:     "A bad frame that was not provably synced is truncated as a torn write, and the store opens.",
 		Function: "journal.torn",
 		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
 		Without:  "harness/zoo/bugs/04d-torn-end-refused.diff",
@@ -191,7 +191,7 @@ func TestTornWrite(t *testing.T) {
 func TestCorruption(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "The disk garbles a synced frame",
-		Rule:     "Each frame notes how far the log was synced. A bad frame that such a note covers is corrupt, and is never cut off as a torn end.",
+		Rule:     "Each frame records how far the log was synced. A bad frame before that point is corrupt, and is never truncated as a torn write.",
 		Function: "journal.torn",
 		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
 		Without:  "harness/zoo/bugs/04f-damage-cut-as-torn-end.diff",
@@ -211,7 +211,7 @@ func TestCorruption(t *testing.T) {
 func TestUnreadableProof(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "The search for a proof fails",
-		Rule:     "Nothing is cut off merely because the disk cannot be read.",
+		Rule:     "A read error never causes the log to be truncated.",
 		Function: "journal.Journal.truncateIfTorn",
 		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
 		Without:  "harness/zoo/without/04/unreadable-proof.diff",
@@ -303,7 +303,7 @@ func TestLongWait(t *testing.T) {
 func TestFullDisk(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "The disk is full",
-		Rule:     "A failed write is cut off the log, and the store carries on.",
+		Rule:     "A failed write is truncated from the log, and the store keeps running.",
 		Function: "journal.Journal.Append",
 		Read:     "docs/inside/04-journal.md#a-write-or-a-sync-fails",
 		Without:  "harness/zoo/without/04/full-disk.diff",

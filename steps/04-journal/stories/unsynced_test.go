@@ -13,7 +13,7 @@ import (
 func TestUnsyncedFrames(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "The power fails while two frames are unsynced",
-		Rule:     "A frame's note says how far the log was synced, and never more.",
+		Rule:     "A frame never claims that more of the log was synced than really was.",
 		Function: "journal.Journal.Append",
 		Read:     "docs/inside/04-journal.md#a-torn-write-or-corruption",
 		Without:  "harness/zoo/without/04/unsynced-frames.diff",

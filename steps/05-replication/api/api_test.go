@@ -140,11 +140,11 @@ func TestABadQuerySaysWhatIsWrong(t *testing.T) {
 		p.serve(t)
 		for query, says := range map[string]string{
 			"read=fresh":                       "it must be one of [leader session stale]",
-			"read=stale&read=leader":           "more than once",
-			"seen=2@1.n1":                      "seen goes with read=session",
-			"read=stale&seen=2@1.n1":           "seen goes with read=session",
+			"read=stale&read=leader":           "duplicate parameter",
+			"seen=2@1.n1":                      "seen needs read=session",
+			"read=stale&seen=2@1.n1":           "seen needs read=session",
 			"read=session&seen=2":              "is not a position",
-			"read=session&seen=1&seen=2":       "more than once",
+			"read=session&seen=1&seen=2":       "duplicate parameter",
 			"read=%zz":                         "escape",
 			"read=stale;limit=1":               "escape",
 			"read=session&limit=x":             "limit",
@@ -186,7 +186,7 @@ func TestWithoutAnAddressThereIsNowhereToGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := start(t)
 		_, err := p.stores[1].Do(t.Context(), kv.Put("k", nil))
-		require.ErrorContains(t, err, "n1 does, and where clients reach that is not known")
+		require.ErrorContains(t, err, "try n1 (its address is not known")
 		found := problem(t, err)
 		require.Equal(t, api.CodeNoLeader, found.Code)
 		require.Equal(t, "0", found.Header.Get("Retry-After"))
@@ -325,6 +325,8 @@ func TestNobodyIsSentToALeaderThatHasLongBeenSilent(t *testing.T) {
 			require.Equal(t, want, problem(t, s.Problem(replication.NotLeader(1))).Code)
 			require.Equal(t, api.CodeNoLeader, problem(t, s.Problem(replication.NotLeader(0))).Code)
 		}
+		s := api.Store{Leaderless: func() bool { return true }, ClientURL: func(node.ID) string { return "" }}
+		require.Contains(t, problem(t, s.Problem(replication.NotLeader(1))).Detail, "no heartbeat from n1 for over 2s")
 	})
 }
 

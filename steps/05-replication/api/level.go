@@ -73,7 +73,7 @@ func (s *Store) parse(r *http.Request, x *exchange) (*http.Request, error) {
 	case err != nil: // the unreadable part may hold ?read= or &seen=
 		return r, fmt.Errorf("%w query: %v; escape & as %%26, ; as %%3B and %% as %%25", kv.ErrInvalid, err)
 	case len(q["read"]) > 1 || len(q["seen"]) > 1:
-		return r, fmt.Errorf("%w query: read or seen came more than once; send it once", kv.ErrInvalid)
+		return r, fmt.Errorf("%w query: duplicate parameter read or seen; send it once", kv.ErrInvalid)
 	}
 
 	if text := q.Get("read"); text != "" {
@@ -90,7 +90,7 @@ func (s *Store) parse(r *http.Request, x *exchange) (*http.Request, error) {
 			return r, fmt.Errorf("%w seen: %w", kv.ErrInvalid, err)
 		}
 		if x.level != replication.Session {
-			return r, fmt.Errorf("%w query: seen goes with read=session; the other levels would ignore it", kv.ErrInvalid)
+			return r, fmt.Errorf("%w query: seen needs read=session; the other levels would ignore it", kv.ErrInvalid)
 		}
 	}
 

@@ -26,7 +26,7 @@ func TestPromoteLongestDoesNotTrustADiskThatWasReplaced(t *testing.T) {
 	typeAll(t, w, "kill n3, write n1 put seat Alice, kill n1, restart n3")
 	startOn(t, w, w.Members[1], old)
 
-	require.ErrorContains(t, w.Do(script.Line{Words: []string{"promote", "longest"}}), "only 1 of 3 nodes answered with a whole log")
+	require.ErrorContains(t, w.Do(script.Line{Words: []string{"promote", "longest"}}), "only 1 of 3 nodes answered with an intact log")
 }
 
 func TestADiskThatWasReplacedComesBackAsANewDisk(t *testing.T) {

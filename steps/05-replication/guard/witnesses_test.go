@@ -29,10 +29,10 @@ func TestAWipedNodeDoesNotLeadItsOldTermAgain(t *testing.T) {
 	w := started(t, 3, 0)
 	typeAll(t, w, "kill n1, promote longest, kill n3, wipe n2, restart n2, restart n1, kill n1, restart n1")
 	n1, n2 := w.Members[0], w.Members[1]
-	require.ErrorContains(t, n2.Node.Promote(), "nothing on its disk")
+	require.ErrorContains(t, n2.Node.Promote(), "has an empty log")
 
 	w.Turn(n1, n1.Replication.StepDown)
-	require.ErrorContains(t, w.Do(script.Line{Words: []string{"promote", "longest"}}), "only 1 of 3 nodes answered with a whole log")
+	require.ErrorContains(t, w.Do(script.Line{Words: []string{"promote", "longest"}}), "only 1 of 3 nodes answered with an intact log")
 }
 
 func TestANewDiskCountsOnceItHasWitnesses(t *testing.T) {

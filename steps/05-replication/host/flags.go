@@ -41,17 +41,17 @@ type Flags struct {
 // register adds the flags to fs. The step's name and the segment size serve as defaults.
 func (f *Flags) register(fs *flag.FlagSet, step string, segment int64) {
 	f.ID = 1
-	fs.Var(IDFlag(&f.ID), "id", "this is node `N`")
+	fs.Var(IDFlag(&f.ID), "id", "run as node `N`")
 	fs.StringVar(&f.Dir, "dir", "", "keep the data in the directory `DIR`, which is created if necessary; by default each node has its own")
 	fs.StringVar(&f.Cluster, "cluster", step, "talk only to nodes of the cluster `NAME`")
 	fs.StringVar(&f.PeerListen, "peer-listen", "", "listen for other nodes at `HOST:PORT`; by default where -peers says, or on any free port")
 	fs.StringVar(&f.Advertise, "advertise", "", "tell others that clients reach this node at `URL`; by default the address in -listen")
 	fs.Var(&funcFlag{"", f.setPeers}, "peers", "where the nodes listen for each other, `1=HOST:PORT,2=HOST:PORT,...`; this node passes its own entry on to the others")
-	fs.BoolVar(&f.New, "new", false, "create a new cluster and lead it; only for the first start of the first node")
+	fs.BoolVar(&f.New, "new", false, "create a new cluster with this node as its leader; only for the first start of the first node")
 	program.Positive(fs, &f.sessions, "sessions", 10_000, "with -new: remember `N` sessions")
 	program.Positive(fs, &f.Segment, "segment", segment, "begin a new journal file after this many `BYTES`")
-	program.Positive(fs, &f.queueBytes, "queue-bytes", 8<<20, "refuse writes when `N` bytes of them are waiting for the disk")
-	program.Positive(fs, &f.queueWait, "queue-wait", time.Second, "refuse writes that have waited this much `TIME` for the disk")
+	program.Positive(fs, &f.queueBytes, "queue-bytes", 8<<20, "refuse new writes when `N` bytes are already waiting for the disk")
+	program.Positive(fs, &f.queueWait, "queue-wait", time.Second, "refuse writes that have waited longer than `TIME` for the disk")
 	fs.BoolVar(&f.WithParent, "with-parent", false, "exit when standard input closes, that is, with the process that holds its other end")
 }
 
@@ -89,7 +89,7 @@ func (f *Flags) complete(listen string) error {
 		return fmt.Errorf("-peers: %w", err)
 	}
 	if n := len(f.Others()) + 1; f.Acks > n {
-		return fmt.Errorf("-acks %d: there are %d disks: ask for fewer, or start more nodes and name them with -peers", f.Acks, n)
+		return fmt.Errorf("-acks %d: the cluster has only %d disks; ask for fewer, or start more nodes and name them with -peers", f.Acks, n)
 	}
 	return f.completeAdvertise(listen)
 }
@@ -101,7 +101,7 @@ func (f *Flags) completeAdvertise(listen string) error {
 	hiddenFromPeers := isLocal(listen) && hasRemotePeers
 	listenWillDo := IsDialable(listen) && !hiddenFromPeers
 	if f.Advertise == "" && hasPeers && !listenWillDo {
-		return fmt.Errorf("-listen %s does not tell others where clients reach this node: say so with -advertise http://HOST:PORT", listen)
+		return fmt.Errorf("-listen %s does not tell others where clients reach this node: add -advertise http://HOST:PORT", listen)
 	}
 
 	f.Advertise = cmp.Or(f.Advertise, "http://"+listen)
@@ -113,7 +113,7 @@ func (f *Flags) completeAdvertise(listen string) error {
 	u, _ := url.Parse(f.Advertise) // client.New has checked it
 	address := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "80"))
 	if hasPeers && !IsDialable(address) {
-		return fmt.Errorf("-advertise %s: nobody can connect to that; it must be the address at which clients reach this node", f.Advertise)
+		return fmt.Errorf("-advertise %s: clients cannot connect to that; it must be the address at which clients reach this node", f.Advertise)
 	}
 	return nil
 }
@@ -168,7 +168,7 @@ func (f *Flags) setPeers(text string) error {
 			return fmt.Errorf("%q: it must be N=HOST:PORT, or several of those separated by commas", part)
 		}
 		if f.Peers[id] != "" {
-			return fmt.Errorf("%v is named twice", id)
+			return fmt.Errorf("%v is listed twice", id)
 		}
 		f.Peers[id] = address
 	}

@@ -54,7 +54,7 @@ func TestAFencedLeaderLeadsAgainOnlyWhenPromoted(t *testing.T) {
 	_, o := serve(t, "-new")
 	status, body := labtest.Ask(o, "POST", "/promote", "")
 	require.Equal(t, http.StatusConflict, status)
-	require.Contains(t, body, "leads already")
+	require.Contains(t, body, "is already the leader")
 
 	_, body = labtest.Ask(o, "POST", "/fence", "")
 	require.Contains(t, body, `"epoch":"2.n1"`)

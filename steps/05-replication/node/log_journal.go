@@ -46,7 +46,7 @@ func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 
 	gap := l.journal.First() > b.Index+1
 	if gap && !contradicted {
-		return l, fmt.Errorf("%w: it begins with entry %d, and what comes before is known up to %d. %s", journal.ErrDamaged, l.journal.First(), b.Index, DamageAdvice)
+		return l, fmt.Errorf("%w: it begins with entry %d, but the earlier entries are known only up to %d. %s", journal.ErrDamaged, l.journal.First(), b.Index, DamageAdvice)
 	}
 
 	l.journalObsolete = contradicted || l.journal.Last() < b.Index
@@ -56,7 +56,7 @@ func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 // positionOf returns the position of an entry of the journal, or an error if no node wrote it.
 func positionOf(e journal.Entry) (Position, error) {
 	if len(e.Data) < termBytes {
-		return Position{}, fmt.Errorf("entry %d: %d bytes are too few to hold a term", e.Index, len(e.Data))
+		return Position{}, fmt.Errorf("entry %d is too short: %d bytes", e.Index, len(e.Data))
 	}
 	if e.Index == 1 {
 		if _, err := machine.ReadSettings(e.Data); err == nil { // settings with no term in front

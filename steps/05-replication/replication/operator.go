@@ -16,9 +16,9 @@ import (
 func (r *Replication) Promote() error {
 	switch {
 	case r.Leads:
-		return fmt.Errorf("%v leads already, in term %v", r.Self, r.Term)
+		return fmt.Errorf("%v is already the leader, in term %v", r.Self, r.Term)
 	case r.Log.Last().Index == 0:
-		return fmt.Errorf("%v has nothing on its disk: to promote it would be to lose everything", r.Self)
+		return fmt.Errorf("%v has an empty log: promoting it would lose all data", r.Self)
 	}
 	r.BecomeLeader(r.Term.Next(r.Self), nil)
 	return nil

@@ -83,7 +83,7 @@ func TestAnAnswerThatShowsLessThanItMustIsNotTaken(t *testing.T) {
 	never := read("5%401.n1")
 	play(t,
 		turn{"put", "5@1.n1", []string{put7}, ""},
-		turn{"get", "4@1.n1", []string{never, never, never, never, never, never}, "has not got beyond 4@1.n1 yet"},
+		turn{"get", "4@1.n1", []string{never, never, never, never, never, never}, "is behind: it has only reached 4@1.n1"},
 	)
 }
 

@@ -76,7 +76,7 @@ func TestANodeWithoutANumberRefusesOurPosts(t *testing.T) {
 		var h header
 		require.NoError(t, cbor.Unmarshal(f.Batch, &h))
 		require.NotEqual(t, "x", h.Cluster)
-		require.NoError(t, cbor.NewEncoder(conn).Encode(`this is a node of cluster "x"`))
+		require.NoError(t, cbor.NewEncoder(conn).Encode(`this node is in cluster "x"`))
 
 		synctest.Wait()
 		require.Contains(t, n1.Alarm(), mixed)

@@ -12,17 +12,17 @@ import (
 
 // Describe returns the message in words, for a conversation.
 func (m SnapshotOffer) Describe() string {
-	return fmt.Sprintf("in term %v: there is a snapshot of %v, of %d bytes", m.Term, m.At, m.Size)
+	return fmt.Sprintf("in term %v: I have a snapshot up to %v (%d bytes)", m.Term, m.At, m.Size)
 }
 
 // Describe returns the message in words, for a conversation.
 func (m ChunkRequest) Describe() string {
-	return fmt.Sprintf("in term %v: I want the snapshot of %v from byte %d on", m.Term, m.At, m.Offset)
+	return fmt.Sprintf("in term %v: send the snapshot up to %v, from offset %d", m.Term, m.At, m.Offset)
 }
 
 // Describe returns the message in words, for a conversation.
 func (m Chunk) Describe() string {
-	return fmt.Sprintf("in term %v: %d bytes of the snapshot of %v, from %d on", m.Term, len(m.Data), m.At, m.Offset)
+	return fmt.Sprintf("in term %v: %d bytes of the snapshot up to %v, at offset %d", m.Term, len(m.Data), m.At, m.Offset)
 }
 
 // DescribeSnapshots describes what has happened to the node's snapshots since its Status was before.
@@ -30,13 +30,13 @@ func (m Chunk) Describe() string {
 func (c *Catchup) DescribeSnapshots(before Status) (made, fetched, failed string) {
 	at, size := c.Saved()
 	if c.Status.Written != before.Written {
-		made = fmt.Sprintf("has made a snapshot of %v, %d bytes", at, size)
+		made = fmt.Sprintf("took a snapshot up to %v (%d bytes)", at, size)
 	}
 	if c.Status.Fetched != before.Fetched {
-		fetched = fmt.Sprintf("goes on from the snapshot of %v", at)
+		fetched = fmt.Sprintf("installed the snapshot up to %v", at)
 	}
 	if c.Status.Failed != nil && c.Status.Failed.Error() != fmt.Sprint(before.Failed) {
-		failed = fmt.Sprintf("no snapshot: %v", c.Status.Failed)
+		failed = fmt.Sprintf("snapshot failed: %v", c.Status.Failed)
 	}
 	return made, fetched, failed
 }
@@ -44,7 +44,7 @@ func (c *Catchup) DescribeSnapshots(before Status) (made, fetched, failed string
 // DescribeMembers returns a text such as "voters n1, n2, n3; n4 is a learner".
 func DescribeMembers(members []snapshot.Member) string {
 	if len(members) == 0 {
-		return "its log names no members"
+		return "its log lists no members"
 	}
 
 	var voters, parts []string
@@ -53,7 +53,7 @@ func DescribeMembers(members []snapshot.Member) string {
 		case m.Disk != 0:
 			voters = append(voters, m.ID.String())
 		case m.Voter:
-			parts = append(parts, m.ID.String()+" will be one")
+			parts = append(parts, m.ID.String()+" is catching up to become a voter")
 		default:
 			parts = append(parts, m.ID.String()+" is a learner")
 		}

@@ -92,5 +92,5 @@ func (g *Guard) hasSpaceToFetch(o SnapshotOffer) bool { return g.fits(o.Size - g
 
 // reportNoSpace tells the operator why this node does not fetch the offered snapshot.
 func (g *Guard) reportNoSpace(from node.ID, o SnapshotOffer) {
-	g.Status.Failed = fmt.Errorf("there is no room on the disk for the %d bytes of the one that %v has", o.Size, from)
+	g.Status.Failed = fmt.Errorf("disk full: no space for the %d-byte snapshot from %v", o.Size, from)
 }

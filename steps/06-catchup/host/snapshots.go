@@ -12,7 +12,7 @@ import (
 
 // SnapshotFlags adds the flags that say when snapshots are made.
 func SnapshotFlags(fs *flag.FlagSet, c *catchup.Config) {
-	program.Positive(fs, &c.Every, "snapshot-every", 8<<20, "make a snapshot after this many `BYTES` of log, or after the size of the last snapshot if that is more")
+	program.Positive(fs, &c.Every, "snapshot-every", 8<<20, "take a snapshot after this many `BYTES` of log, or after the size of the last snapshot if that is more")
 	fs.Uint64Var(&c.Keep, "keep", 1000, "keep `N` entries that the snapshot covers, for followers that are a little behind")
 }
 

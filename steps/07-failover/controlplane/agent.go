@@ -126,7 +126,7 @@ func (a *Agent) Handle(input any) {
 }
 
 // Promote always fails: here the plane chooses the leader, not the nodes.
-func (a *Agent) Promote() error { return errors.New("the control plane decides who leads") }
+func (a *Agent) Promote() error { return errors.New("the control plane chooses the leader") }
 
 // Transfer hands over to another node, which the plane chooses. The leader accepts no more writes
 // and steps down once it has answered those it accepted. Transfer must be called in a turn. It does

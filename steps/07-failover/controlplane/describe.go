@@ -4,14 +4,14 @@ import "fmt"
 
 // Describe returns the message in words, for a conversation.
 func (m Report) Describe() string {
-	what := "have entered"
+	what := "am in"
 	switch {
 	case m.Leads && m.Followed:
 		what = "lead"
 	case m.Leads:
-		what = "lead, and am not followed, in"
+		what = "am leader, without followers, in"
 	case m.Over:
-		what = "lead no longer in"
+		what = "have stepped down in"
 	}
 	remark := ""
 	if m.LostIn != 0 {
@@ -23,7 +23,7 @@ func (m Report) Describe() string {
 // Describe returns the message in words, for a conversation.
 func (m Order) Describe() string {
 	if m.Lead {
-		return fmt.Sprintf("lead in term %v", m.Term)
+		return fmt.Sprintf("become leader in term %v", m.Term)
 	}
-	return fmt.Sprintf("it is term %v", m.Term)
+	return fmt.Sprintf("enter term %v", m.Term)
 }

@@ -28,13 +28,13 @@ func roleChanges(n *store.Node) host05.ChangeReporter {
 		case text == "" && candidacy == had:
 			return ""
 		case candidacy.Number() > n.Term.Number():
-			return fmt.Sprintf("hears no leader, and asks for pre-votes in term %d", candidacy.Number())
+			return fmt.Sprintf("timed out, and asks for pre-votes for term %d", candidacy.Number())
 		case candidacy != 0:
 			return fmt.Sprintf("is a candidate in term %d", candidacy.Number())
 		case n.Term != 0 && n.Term.Leader() == 0:
 			return fmt.Sprintf("waits for a leader in term %v", n.Term)
 		case text == "": // it has given up
-			return fmt.Sprintf("follows in term %v", n.Term)
+			return fmt.Sprintf("is a follower in term %v", n.Term)
 		}
 		return text
 	}
@@ -48,7 +48,7 @@ func planeChanges(n *node.Node) host05.ChangeReporter {
 			return ""
 		}
 		term = n.Term
-		return fmt.Sprintf("has on its disk that it is term %v", term)
+		return fmt.Sprintf("persisted term %v", term)
 	}
 }
 

@@ -135,21 +135,21 @@ func (n *loggedNode) ack() (a ack) {
 
 func TestANodeLogsEachChangeOfRoleTermAndMembersOnce(t *testing.T) {
 	n := startLogged(t, "-new -queue-wait 1h -peers 2="+labtest.FreeAddress(t))
-	require.Equal(t, "n1: leads in term 1.n1\nn1: voters n1; n2 will be one", n.news())
+	require.Equal(t, "n1: is leader in term 1.n1\nn1: voters n1; n2 is catching up to become a voter", n.news())
 	require.Equal(t, "n1: voters n1, n2", n.hears(n.ack()))
 	require.Empty(t, n.hears(n.ack()))
 
 	const preVote = "n1 → n2: would you vote for me in term 2? My log ends with 4@1.n1"
-	require.Equal(t, "n1: leads no longer", n.after(time.Second))
-	require.Equal(t, "n1: hears no leader, and asks for pre-votes in term 2\n"+preVote, n.after(2*time.Second))
+	require.Equal(t, "n1: steps down", n.after(time.Second))
+	require.Equal(t, "n1: timed out, and asks for pre-votes for term 2\n"+preVote, n.after(2*time.Second))
 	require.Equal(t, preVote, n.after(2*time.Second))
 
 	require.Equal(t, "n1: is a candidate in term 2\nn1 → n2: vote for me in term 2; my log ends with 4@1.n1", n.hears(n.yes()))
-	require.Equal(t, "n1: leads in term 2.n1", n.hears(n.yes()))
+	require.Equal(t, "n1: is leader in term 2.n1", n.hears(n.yes()))
 
 	later := n.ack()
 	later.body.Term = later.body.Term.Next(2)
-	require.Equal(t, "n1: follows in term 3.n2", n.hears(later))
+	require.Equal(t, "n1: is a follower in term 3.n2", n.hears(later))
 }
 
 func TestANodeLogsItsSnapshots(t *testing.T) {
@@ -164,6 +164,6 @@ func TestANodeLogsItsSnapshots(t *testing.T) {
 		news = n.news()
 		return news != ""
 	})
-	require.Regexp(t, `^n1: has made a snapshot of 3@1.n1, \d+ bytes$`, news)
+	require.Regexp(t, `^n1: took a snapshot up to 3@1.n1 \(\d+ bytes\)$`, news)
 	require.Empty(t, n.news())
 }

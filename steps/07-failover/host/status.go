@@ -20,7 +20,7 @@ const (
 
 func planeStatus(s host05.Status) {
 	s["role"] = "plane"
-	s["note"] = "says who leads"
+	s["note"] = "chooses the leader"
 	s["leaderless"] = withPlane
 }
 
@@ -48,7 +48,7 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 		case n.Leads, len(known) == 0, votes && candidacy == 0: // the role is already right
 		case votes:
 			s["role"] = "candidate"
-			s["note"] = "wants to lead term " + candidacy.String()
+			s["note"] = "asking for votes for term " + candidacy.String()
 		default:
 			s["role"] = "learner"
 			s["note"] = whyLearner(known, n.Self)

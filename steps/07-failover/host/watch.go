@@ -8,15 +8,12 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/steps/05-replication/api"
 	"zeyrho/steps/05-replication/guard"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/store"
 )
-
-// longSilence is how long a leader may be silent before clients are no longer sent to it. A healthy
-// leader speaks forty times in that time.
-const longSilence = 2 * time.Second
 
 // watch is a module that decides nothing. It tells the operator
 // when a node is in trouble, and what to do about it.
@@ -24,7 +21,7 @@ type watch struct {
 	node *store.Node
 	log  *slog.Logger
 
-	silent    atomic.Bool // whether the node has had no leader for longSilence; read outside turns
+	silent    atomic.Bool // whether the node has had no leader for api.LongSilence; read outside turns
 	startedAt time.Duration
 	ledAt     time.Duration // when it last had a leader, or was started
 	checkedAt time.Duration
@@ -65,9 +62,9 @@ func (w *watch) Tick() {
 	if r.Leads || w.ledAt == 0 {
 		w.ledAt = r.Now
 	}
-	w.silent.Store(r.Now-w.ledAt > longSilence)
+	w.silent.Store(r.Now-w.ledAt > api.LongSilence)
 
-	if r.Now-w.checkedAt < longSilence/4 {
+	if r.Now-w.checkedAt < api.LongSilence/4 {
 		return
 	}
 	w.checkedAt = r.Now
@@ -141,10 +138,14 @@ func (w *watch) twoClusters() (leader, outsider node.ID, met bool) {
 	return w.stranger, r.Self, w.metStranger()
 }
 
-func (w *watch) metStranger() bool { return w.stranger != 0 && w.node.Now-w.strangerAt < longSilence }
+func (w *watch) metStranger() bool {
+	return w.stranger != 0 && w.node.Now-w.strangerAt < api.LongSilence
+}
 
 // waitsForLease reports whether this node may not yet help to choose a leader.
 func (w *watch) waitsForLease() bool { return w.node.Now < w.node.Lease.BoundUntil() }
 
 // electionIsOverdue reports whether an election has been possible for a long time.
-func (w *watch) electionIsOverdue() bool { return w.node.Now >= w.node.Lease.BoundUntil()+longSilence }
+func (w *watch) electionIsOverdue() bool {
+	return w.node.Now >= w.node.Lease.BoundUntil()+api.LongSilence
+}

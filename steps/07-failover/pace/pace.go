@@ -19,7 +19,7 @@ import (
 type Pace struct{ Sync time.Duration }
 
 // Describe returns the message in words, for a conversation.
-func (m Pace) Describe() string { return fmt.Sprintf("my disk takes %v", m.Sync) }
+func (m Pace) Describe() string { return fmt.Sprintf("my syncs take %v", m.Sync) }
 
 // Kinds lists the types of this package's messages.
 var Kinds = []reflect.Type{reflect.TypeFor[Pace]()}

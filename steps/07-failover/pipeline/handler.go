@@ -123,7 +123,7 @@ func admit(w http.ResponseWriter, r *http.Request, slots chan<- struct{}) ([]byt
 // unreadable returns the answer to a message that could not be read to its end.
 func unreadable(err error) *server.Problem {
 	if errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return server.NewProblem(http.StatusRequestTimeout, server.CodeSlow, "nothing was done: the message did not arrive whole and in time")
+		return server.NewProblem(http.StatusRequestTimeout, server.CodeSlow, "nothing was done: the message was incomplete or timed out")
 	}
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
 		return invalid("%v: a message has at most %d bytes", err, maxBytes)
@@ -162,7 +162,7 @@ func unpack(r *http.Request, message []byte) (requests []*http.Request, err erro
 		case q.ContentLength < 0 || q.ContentLength > maxBody:
 			return requests, fmt.Errorf("its Content-Length is %d", q.ContentLength)
 		case !canShare(q):
-			return requests, fmt.Errorf("%s %.80q has to travel by itself: a message takes only GET, PUT and DELETE of /kv/{key}, and POST /txn", q.Method, q.URL.EscapedPath())
+			return requests, fmt.Errorf("%s %.80q cannot be batched: a message takes only GET, PUT and DELETE of /kv/{key}, and POST /txn", q.Method, q.URL.EscapedPath())
 		}
 		body := make([]byte, q.ContentLength)
 		if _, err := io.ReadFull(q.Body, body); err != nil {

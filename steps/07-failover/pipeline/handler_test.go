@@ -183,8 +183,8 @@ func TestAMessageIsCarriedOutWhollyOrNotAtAll(t *testing.T) {
 		long := "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 60000\r\n\r\n" + strings.Repeat("v", 60000)
 		for body, why := range map[string]string{
 			good + "nonsense\r\n\r\n":                             "request 2: malformed HTTP request",
-			good + "POST /promote HTTP/1.1\r\nHost: x\r\n\r\n":    `request 2: POST \"/promote\" has to travel by itself`,
-			good + "GET /txn HTTP/1.1\r\nHost: x\r\n\r\n":         `request 2: GET \"/txn\" has to travel by itself`,
+			good + "POST /promote HTTP/1.1\r\nHost: x\r\n\r\n":    `request 2: POST \"/promote\" cannot be batched`,
+			good + "GET /txn HTTP/1.1\r\nHost: x\r\n\r\n":         `request 2: GET \"/txn\" cannot be batched`,
 			good + good[:len(good)-1]:                             "request 2: unexpected EOF",
 			good + strings.Replace(good, "th: 1", "th: 70000", 1): "request 2: its Content-Length is 70000",
 			strings.Repeat(good, 129):                             "at most 128",

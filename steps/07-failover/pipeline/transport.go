@@ -195,7 +195,7 @@ func (p *Pipeline) post(calls []call) (left []call, err error) {
 	}
 	defer message.Body.Close()
 	if message.StatusCode == http.StatusNotFound {
-		return calls, errors.New("the server takes no shared messages; only nodes of steps 07 and 08 do")
+		return calls, errors.New("the server does not accept batched requests; only nodes of steps 07 and 08 do")
 	}
 	if message.StatusCode != http.StatusOK {
 		return calls, fmt.Errorf("the message was refused: %s", message.Status)
@@ -204,11 +204,11 @@ func (p *Pipeline) post(calls []call) (left []call, err error) {
 	for ; len(calls) > 0; calls = calls[1:] {
 		answer, err := http.ReadResponse(in, calls[0].Request)
 		if err != nil {
-			return calls, fmt.Errorf("the answer broke off: %w", err)
+			return calls, fmt.Errorf("incomplete response: %w", err)
 		}
 		text, err := readBody(answer) // so that the next answer can be read
 		if err != nil {
-			return calls, fmt.Errorf("the answer broke off: %w", err)
+			return calls, fmt.Errorf("incomplete response: %w", err)
 		}
 		answer.Body = io.NopCloser(bytes.NewReader(text))
 		calls[0].end <- result{answer: answer}

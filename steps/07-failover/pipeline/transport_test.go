@@ -123,7 +123,7 @@ func TestAMessageThatFails(t *testing.T) {
 	for want, together := range map[string]http.HandlerFunc{
 		"the message was refused: 503":  func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) },
 		"only nodes of steps 07 and 08": http.NotFound,
-		"the answer broke off": func(w http.ResponseWriter, _ *http.Request) {
+		"incomplete response": func(w http.ResponseWriter, _ *http.Request) {
 			io.WriteString(w, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf")
 		},
 	} {

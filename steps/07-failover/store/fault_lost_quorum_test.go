@@ -169,7 +169,7 @@ func TestOldMembersNeitherJoinNorDisturbAForcedCluster(t *testing.T) {
 		c.requireServes("a", 2)
 		require.Equal(t, term, c.nodes[2].Term)
 		require.Len(t, c.nodes[2].Members.Voters(), 1)
-		require.Contains(t, c.nodes[2].Guard.Alarm(), "the log on the disk of n1 has another cluster ID")
+		require.Contains(t, c.nodes[2].Guard.Alarm(), "the log of n1 has a different cluster ID")
 		require.Equal(t, c.old, c.nodes[1].Log.ClusterID)
 	})
 }

@@ -69,7 +69,7 @@ func TestALeavingLeaderAcceptsNeitherWritesNorChanges(t *testing.T) {
 		noop := n4.Log.Last()
 		play(t, w, "write n4 put seat Bob", "remove n4 n1")
 		require.Equal(t, noop, n4.Log.Last())
-		require.Equal(t, 2, strings.Count(w.Text.String(), "did not happen: this node does not lead"), w.Text.String())
+		require.Equal(t, 2, strings.Count(w.Text.String(), "did not happen: not the leader"), w.Text.String())
 	})
 }
 

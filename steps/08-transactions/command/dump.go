@@ -25,7 +25,7 @@ func dumpCommand(name string) program.Command {
 		},
 		Run: func(args []string, out io.Writer) error {
 			if dir == "" || len(args) > 0 {
-				return fmt.Errorf("it takes -dir DIR, and nothing else (%w)", program.ErrUsage)
+				return fmt.Errorf("expected only -dir DIR (%w)", program.ErrUsage)
 			}
 			if err := dumpLog(out, dir); err != nil {
 				return fmt.Errorf("%s: %w", dir, err)

@@ -16,7 +16,7 @@ func TestADumpShowsTransactionsInBothForms(t *testing.T) {
 	require.NoError(t, dumpLog(&text, dir))
 	require.Contains(t, text.String(), `change {"put": {"a": "1", "d": "1"}}`)
 	require.Contains(t, text.String(), `change txn if 1:a 3 if 1:c 0 at 3 range 1:a 1:a 2:az 0 put 1:a 3:x\ny put 1:b 1:\xff delete 1:d`)
-	require.NotContains(t, text.String(), "not a record")
+	require.NotContains(t, text.String(), "unknown record")
 
 	missing := filepath.Join(dir, "missing")
 	require.ErrorIs(t, dumpLog(&text, missing), os.ErrNotExist)

@@ -18,11 +18,11 @@ func (c *Conflict) Error() string {
 		}
 	}
 	for _, prefix := range c.Ranges {
-		all = append(all, fmt.Sprintf("there are other keys that begin with %.60q, or other values", prefix))
+		all = append(all, fmt.Sprintf("keys with the prefix %.60q have changed", prefix))
 	}
 
 	if len(all) == 0 {
-		return "somebody was faster, and has undone it again"
+		return "another transaction changed the data, then changed it back"
 	}
 	const most = 5
 	if len(all) > most {

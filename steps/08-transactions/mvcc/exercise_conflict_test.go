@@ -104,7 +104,7 @@ func TestAConflictNamesEachChangedRangeOnce(t *testing.T) {
 		t.Fatalf(`A transaction found no key under "b", "c", and "b" again. Then bob was added.`+"\n"+
 			`Ranges should name "b" once, even if keys have changed too. The conflict says: %v`, c)
 	}
-	require.EqualError(t, c, `"alice" is absent, "bob" is at version 2, there are other keys that begin with "b", or other values`)
+	require.EqualError(t, c, `"alice" is absent, "bob" is at version 2, keys with the prefix "b" have changed`)
 }
 
 // A node does nothing else while it compares, so it must not walk through all the keys when one

@@ -26,7 +26,7 @@ func (w *world) move(client, group, from string) error {
 	if hasEnded {
 		w.story.Answer(client, "ok")
 	} else {
-		w.story.Answer(client, "error: the move has not ended")
+		w.story.Answer(client, "error: the move has not finished")
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func Decode(record []byte) (Request, error) {
 		rest = nil
 	}
 	if !isRecord || !hasID || !hasPrimary || len(rest) > 0 || id == "" || !req.hasRightFields() {
-		return Request{}, errors.New("it is not a request of two-phase commit that this program knows")
+		return Request{}, errors.New("unknown two-phase commit request")
 	}
 	return req, nil
 }

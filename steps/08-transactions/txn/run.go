@@ -27,7 +27,7 @@ func Run(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.V
 		select {
 		case <-time.After(rand.N(pause)): // backoff with jitter keeps the same clients from conflicting again
 		case <-ctx.Done():
-			return 0, fmt.Errorf("others were always faster: %w; last try: %w", ctx.Err(), err)
+			return 0, fmt.Errorf("gave up after repeated conflicts: %w; last try: %w", ctx.Err(), err)
 		}
 		pause = min(2*pause, 100*time.Millisecond)
 	}

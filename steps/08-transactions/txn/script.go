@@ -33,7 +33,7 @@ func (s *ShellSession) Unfinished() error {
 	if !s.inTransaction() {
 		return nil
 	}
-	return errors.New("the input ended without commit or abort; nothing since begin has happened")
+	return errors.New("the input ended without commit or abort, so the transaction was rolled back")
 }
 
 // meansBegin reports whether the first word of a line is begin, in any case and with at most one

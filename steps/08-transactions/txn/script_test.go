@@ -106,7 +106,7 @@ func TestAScriptWithAMistakeWritesNothingOfThatTransaction(t *testing.T) {
 
 func TestARefusedCommitNamesTheFirstMistake(t *testing.T) {
 	got := runScript(t, "begin; put a; put b 1; commit", 0)
-	assert.Contains(t, got.answers, "error: line 2 failed, so this transaction is not committed; nothing has happened\n")
+	assert.Contains(t, got.answers, "error: line 2 failed, so this transaction was rolled back\n")
 }
 
 func TestAScriptThatEndsInATransactionSaysSo(t *testing.T) {

@@ -36,7 +36,7 @@ func (tx *Tx) validateReadsAcrossGroups(ctx context.Context, appErr error) error
 		return appErr
 	}
 	if errors.Is(err, kv.ErrUnknown) {
-		err = errors.New("no answer came") // a check writes nothing, so no outcome is in doubt
+		err = errors.New("no response") // a check writes nothing, so no outcome is in doubt
 	}
-	return fmt.Errorf("nothing has happened; the transaction ended with %q, but its reads could not be confirmed: %w", appErr.Error(), err)
+	return fmt.Errorf("nothing was written; the transaction ended with %q, but its reads could not be validated: %w", appErr.Error(), err)
 }

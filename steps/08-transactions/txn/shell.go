@@ -31,27 +31,27 @@ func NewShellSession(s kv.Store, txns Store) ShellSession {
 	return ShellSession{Store: s, outside: s, txns: txns}
 }
 
-const helpBegin = `make what follows happen together, or not at all
+const helpBegin = `start a transaction: its writes all take effect, or none does
 Until commit you see the store as it is now, whatever others do, and they see
 none of your writes. At commit, everything you saw must be unchanged; with
-"begin snapshot", only the keys you write. Otherwise commit says so, and nothing
-has happened. If you create a key, everything you saw counts, even with
-"snapshot". In a script, a line that fails spoils the whole transaction, and so
+"begin snapshot", only the keys you write. Otherwise commit reports a conflict,
+and nothing is written. If you create a key, everything you saw counts, even with
+"snapshot". In a script, a line that fails aborts the whole transaction, and so
 does an "if" that does not hold.`
 
 // Verbs returns the shell's verbs for transactions.
 func (s *ShellSession) Verbs() []shell.Verb {
 	return []shell.Verb{
 		{Name: "begin", Usage: "[snapshot | serializable]", Help: helpBegin, Run: s.begin},
-		{Name: "commit", Help: "make everything since begin happen at once", Run: s.commit},
-		{Name: "abort", Help: "forget everything since begin", Run: s.abort},
-		{Name: "rollback", Help: "abort, as SQL calls it", Run: s.abort},
+		{Name: "commit", Help: "apply the transaction's writes, all at once", Run: s.commit},
+		{Name: "abort", Help: "discard the transaction's writes", Run: s.abort},
+		{Name: "rollback", Help: "same as abort", Run: s.abort},
 	}
 }
 
 func (s *ShellSession) begin(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if s.tx != nil && s.tx.ended == nil {
-		return errors.New("there is a transaction already: commit or abort it first")
+		return errors.New("a transaction is already open: commit or abort it first")
 	}
 	level, err := parseLevel(args)
 	if err != nil {
@@ -59,7 +59,7 @@ func (s *ShellSession) begin(ctx context.Context, args []shell.Word, out io.Writ
 	}
 
 	tx := Begin(s.txns, level)
-	view := "each group as it is when you first look there"
+	view := "each group as of your first read there"
 	if !s.SeveralGroups {
 		// The first read takes the read snapshot. Any key will do.
 		if _, err := tx.snapshot.Get(ctx, "-"); err != nil {
@@ -85,7 +85,7 @@ func parseLevel(args []shell.Word) (Level, error) {
 	case len(args) == 1 && args[0].Text == "snapshot":
 		return Snapshot, nil
 	default:
-		return 0, shell.UsageError("there is no such level")
+		return 0, shell.UsageError("unknown isolation level")
 	}
 }
 
@@ -93,9 +93,9 @@ func parseLevel(args []shell.Word) (Level, error) {
 func (s *ShellSession) check(args []shell.Word) error {
 	switch {
 	case len(args) > 0:
-		return shell.UsageError("it takes no arguments")
+		return shell.UsageError("this command takes no arguments")
 	case !s.inTransaction():
-		return errors.New("there is no transaction: begin one")
+		return errors.New("no transaction is open: type begin first")
 	}
 	return nil
 }
@@ -111,7 +111,7 @@ func (s *ShellSession) end() {
 }
 
 // errCommitAgain is wrapped by the error of a commit that leaves the transaction as it was.
-var errCommitAgain = errors.New("nothing has happened yet: commit again, or abort")
+var errCommitAgain = errors.New("nothing was written yet: commit again, or abort")
 
 func (s *ShellSession) commit(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if err := s.check(args); err != nil {
@@ -120,7 +120,7 @@ func (s *ShellSession) commit(ctx context.Context, args []shell.Word, out io.Wri
 
 	if line := s.failedLine; line > 0 {
 		s.end()
-		return fmt.Errorf("line %d failed, so this transaction is not committed; nothing has happened", line)
+		return fmt.Errorf("line %d failed, so this transaction was rolled back", line)
 	}
 
 	v, err := s.tx.Commit(ctx)
@@ -146,6 +146,6 @@ func (s *ShellSession) abort(_ context.Context, args []shell.Word, out io.Writer
 	}
 
 	s.end()
-	fmt.Fprintln(out, "ok, nothing has happened")
+	fmt.Fprintln(out, "ok, rolled back")
 	return nil
 }

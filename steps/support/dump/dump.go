@@ -19,7 +19,7 @@ import (
 // Errors of Journal.
 var (
 	ErrNone = errors.New("there is no journal here")
-	ErrBad  = errors.New("some of it is bad: see BAD")
+	ErrBad  = errors.New("the journal is damaged: see the lines marked BAD")
 )
 
 // fileHeader is the start of a file.
@@ -83,7 +83,7 @@ func file(w io.Writer, name string, b []byte, next uint64, describe func(index u
 	for at := headerSize; at < len(b); {
 		h, payload, err := frame(b[at:], seed)
 		if err == nil && h.First != next {
-			err = fmt.Errorf("a frame with entry %d, where entry %d should be", h.First, next)
+			err = fmt.Errorf("frame begins with entry %d, expected entry %d", h.First, next)
 		}
 		if err != nil {
 			fmt.Fprintf(w, "  offset %d: BAD: %v\n", at, err)
@@ -95,7 +95,7 @@ func file(w io.Writer, name string, b []byte, next uint64, describe func(index u
 		for ; len(payload) > 0; next++ {
 			n, width := binary.Uvarint(payload)
 			if width <= 0 || n > uint64(len(payload)-width) {
-				fmt.Fprintln(w, "    BAD: an entry that reaches beyond its frame")
+				fmt.Fprintln(w, "    BAD: an entry extends past the end of its frame")
 				return ErrBad
 			}
 			fmt.Fprintf(w, "    %d  %s\n", next, describe(next, payload[width:][:n]))
@@ -113,7 +113,7 @@ func frame(b []byte, seed uint32) (h frameHeader, payload []byte, err error) {
 	}
 	binary.Decode(b, binary.LittleEndian, &h)
 	if end := headerSize + int(h.Length); end > len(b) || h.PayloadSum != checksum(seed, b[headerSize:end]) {
-		return h, nil, errors.New("the checksum of a frame does not match")
+		return h, nil, errors.New("frame checksum mismatch")
 	}
 	return h, b[headerSize:][:h.Length], nil
 }
@@ -122,7 +122,7 @@ func frame(b []byte, seed uint32) (h frameHeader, payload []byte, err error) {
 func printProof(w io.Writer, b []byte, bad int, seed uint32, entry uint64) {
 	for at := bad; at < len(b); at++ {
 		if h, _, _ := frame(b[at:], seed); h.Synced >= entry {
-			fmt.Fprintf(w, "  offset %d: a later frame, written when entry %d was synced: the bad one was safe\n", at, h.Synced)
+			fmt.Fprintf(w, "  offset %d: a later frame, written when entry %d was synced: the bad frame had been synced, so this is corruption\n", at, h.Synced)
 			return
 		}
 	}

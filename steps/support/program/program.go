@@ -128,8 +128,8 @@ func (p Program) parse(args []string) (options, error) {
 	f.BoolVar(&o.serve, "serve", false, "no shell: serve until SIGTERM or SIGINT")
 	f.StringVar(&o.connect, "connect", "", "no server: a shell on the server at `URL`")
 	Positive(f, &o.server.Connections, "connections", 512, "keep at most `N` connections open")
-	Positive(f, &o.server.InFlight, "inflight", cmp.Or(p.InFlight, 64), "work on at most `N` requests at a time, fewer than -connections")
-	f.DurationVar(&o.timeout, "timeout", 10*time.Second, "longest `TIME` for each phase of a request; with -connect, for a request with all its tries")
+	Positive(f, &o.server.InFlight, "inflight", cmp.Or(p.InFlight, 64), "handle at most `N` requests at a time, fewer than -connections")
+	f.DurationVar(&o.timeout, "timeout", 10*time.Second, "time out each phase of a request after `TIME`; with -connect, the whole request with its retries")
 	f.BoolVar(&o.verbose, "verbose", false, "log every request, except a successful GET /status")
 	if p.Flags != nil {
 		p.Flags(f)
@@ -148,9 +148,9 @@ func (p Program) check(o options, f *flag.FlagSet) error {
 	case p.Commands[f.Arg(0)].Run != nil:
 		return fmt.Errorf("the command %q must come first, before any flag", f.Arg(0))
 	case f.NArg() > 0:
-		return fmt.Errorf("unexpected argument %q: there are only flags", f.Arg(0))
+		return fmt.Errorf("unexpected argument %q: this command takes only flags", f.Arg(0))
 	case o.connect != "" && given(f, func(name string) bool { return !slices.Contains(beside, name) }) != "":
-		return fmt.Errorf("with -connect nothing is served here: only -%s can be used with it", strings.Join(append(p.Beside, "timeout"), " or -"))
+		return fmt.Errorf("-connect starts no server, so only -%s can be used with it", strings.Join(append(p.Beside, "timeout"), " or -"))
 	case p.isAlone(o) && given(f, isForOne) != "":
 		return fmt.Errorf("-%s needs -serve: it is for one server, and this starts several", given(f, isForOne))
 	case o.timeout <= 0:
@@ -349,7 +349,7 @@ func whoAnswers(c *client.Client, url string) string {
 	_, unreachable := errors.AsType[*net.OpError](err)
 	switch {
 	case unreachable || errors.Is(err, context.DeadlineExceeded):
-		return "Nobody answers at " + url + " yet. Is the server running, and is this its address?"
+		return "No response from " + url + " yet. Is the server running, and is this its address?"
 	case err != nil || members["role"] == nil:
 		return "Something answers at " + url + `, but it is not one of our servers, or it is not ready. "status" shows what it says.`
 	}
@@ -372,7 +372,7 @@ func plain(member any) string {
 func statusVerb(c *client.Client) shell.Verb {
 	return shell.Verb{
 		Name: "status",
-		Help: "say what the server is and how busy it is",
+		Help: "show the server's role and load",
 		Run: func(ctx context.Context, args []shell.Word, out io.Writer) error {
 			if len(args) > 0 {
 				return shell.UsageError("status takes no arguments")

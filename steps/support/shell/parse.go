@@ -92,7 +92,7 @@ func unseen(r rune) bool {
 	return blank && !unicode.In(r, unicode.Join_Control, unicode.Prepended_Concatenation_Mark)
 }
 
-var errOpenQuote = errors.New("this quote is never closed")
+var errOpenQuote = errors.New("missing closing quote")
 
 // quotedWord is bareWord for a word that begins with a quote.
 func quotedWord(line string, at int) (Word, int, error) {
@@ -101,7 +101,7 @@ func quotedWord(line string, at int) (Word, int, error) {
 		if _, err := strconv.Unquote(line[at:] + `"`); err == nil {
 			return Word{}, at, fmt.Errorf("column %d: %w", column(line, at), errOpenQuote)
 		}
-		return Word{}, at, fmt.Errorf(`column %d: this word has an escape sequence that Go lacks (\\ is a backslash, \n a newline, \xff a byte)`, column(line, at))
+		return Word{}, at, fmt.Errorf(`column %d: invalid escape sequence (\\ is a backslash, \n a newline, \xff a byte)`, column(line, at))
 	}
 	text, _ := strconv.Unquote(quoted) // QuotedPrefix has checked it
 	end := at + len(quoted)
@@ -191,5 +191,5 @@ func parseRange(args []Word) (kv.Range, error) {
 }
 
 func surplus(w Word) error {
-	return misuse("%.60q is one word too many; text with spaces goes in double quotes", w.Text)
+	return misuse("unexpected word %.60q; text with spaces goes in double quotes", w.Text)
 }

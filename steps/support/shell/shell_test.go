@@ -93,7 +93,7 @@ func TestALongerLineIsOneErrorAndTheShellGoesOn(t *testing.T) {
 	answers, status := ask(t, just+"\n"+long+"\nget k\n"+long)
 	lines := strings.Split(answers, "\n")
 	require.Len(t, lines, 5, answers)
-	assert.Contains(t, lines[0], "error: there is no command")
+	assert.Contains(t, lines[0], "error: unknown command")
 	assert.Equal(t, fmt.Sprintf("error: the line is longer than the limit of %d bytes", shell.MaxLine), lines[1])
 	assert.Equal(t, "absent", lines[2])
 	assert.Equal(t, lines[1], lines[3])
@@ -158,13 +158,13 @@ func TestACarriageReturnAloneEndsNoLine(t *testing.T) {
 func TestACommandForTheTerminalIsSentThere(t *testing.T) {
 	for _, line := range []string{"make fresh-5", "./zeyrho run 5", "go run ./steps/01-map", `curl -d '{"id":"T1"}'`, "at=127.0.0.1", `id="a b"`} {
 		answer, status := ask(t, line+"\n")
-		assert.Contains(t, answer, "leave with ctrl-D first")
+		assert.Contains(t, answer, "quit with ctrl-D first")
 		assert.Equal(t, 1, status)
 	}
 }
 
 func TestTheFirstLineIsAnsweredHoweverShortItIs(t *testing.T) {
-	assert.Contains(t, converse(t.Context()).ask(t, "x"), "there is no command")
+	assert.Contains(t, converse(t.Context()).ask(t, "x"), "unknown command")
 }
 
 func TestWhatNobodySeesIsNamedOutsideOfQuotesAndKeptWithin(t *testing.T) {

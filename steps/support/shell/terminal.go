@@ -52,7 +52,7 @@ func (s *session) converse(ctx context.Context, greeting string) {
 	s.person = true
 	s.paint = func(c color.Attribute, text string) string { return color.New(c).Sprint(text) }
 	fmt.Fprintln(s.out, greeting)
-	fmt.Fprintln(s.out, `Type "help" for the commands, ctrl-D to leave.`)
+	fmt.Fprintln(s.out, `Type "help" for the commands, ctrl-D to quit.`)
 	s.out.Flush()
 	t := newTerminal(s.prompt, s.complete)
 	defer t.close()
@@ -76,7 +76,7 @@ const hintAfter = 2 * time.Second
 // prints a hint, once.
 func interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
-	hint := time.AfterFunc(hintAfter, func() { fmt.Println("still waiting; ctrl-C gives up") })
+	hint := time.AfterFunc(hintAfter, func() { fmt.Println("still waiting; press ctrl-C to cancel") })
 	return ctx, func() {
 		hint.Stop()
 		stop()
@@ -137,7 +137,7 @@ func newTerminal(prompt func() string, complete liner.Completer) *terminal {
 func (t *terminal) next() (string, error) {
 	line, err := t.liner.Prompt(t.prompt())
 	for errors.Is(err, liner.ErrPromptAborted) {
-		fmt.Println("(ctrl-D leaves)")
+		fmt.Println("(press ctrl-D to quit)")
 		line, err = t.liner.Prompt(t.prompt())
 	}
 	if strings.ContainsRune(line, utf8.RuneError) {

@@ -36,8 +36,8 @@ func (s *session) everyVerb() []Verb {
 		{"delete", "KEY [if VERSION]", helpDelete, s.delete},
 		{"scan", "[PREFIX] [after KEY] [limit NUMBER]", helpScan, s.scan},
 		{"help", "[COMMAND]", "list the commands, or explain one", s.help},
-		{"exit", "", "leave, as ctrl-D does", exit},
-		{"quit", "", "leave, as exit does", exit},
+		{"exit", "", "quit, like ctrl-D", exit},
+		{"quit", "", "same as exit", exit},
 	}
 }
 
@@ -71,9 +71,9 @@ func (s *session) verb(name string) (Verb, error) {
 		names = append(names, v.Name)
 	}
 	if isForTerminal(name) {
-		return Verb{}, fmt.Errorf("there is no command %.60q in the store's shell; leave with ctrl-D first, or use another terminal", name)
+		return Verb{}, fmt.Errorf("unknown command %.60q in the store's shell; quit with ctrl-D first, or use another terminal", name)
 	}
-	return Verb{}, fmt.Errorf("there is no command %.60q; there are %s", name, strings.Join(names, ", "))
+	return Verb{}, fmt.Errorf("unknown command %.60q; the commands are %s", name, strings.Join(names, ", "))
 }
 
 // isForTerminal reports whether a line that begins with name was probably typed into the wrong shell.
@@ -131,13 +131,13 @@ func (s *session) do(ctx context.Context, c kv.Command, out io.Writer) error {
 		return err
 	}
 	if r.Status == kv.Conflict {
-		s.lineFailed(errors.New("its condition does not hold"))
+		s.lineFailed(errors.New("its condition failed"))
 	}
 
 	conflict := s.paint(color.FgYellow, "conflict")
 	switch {
 	case r.Status == kv.Done && r.Version == 0: // a transaction has no place in the log yet
-		fmt.Fprintln(out, "ok, when it is committed")
+		fmt.Fprintln(out, "ok, queued until commit")
 	case r.Status == kv.Done:
 		fmt.Fprintf(out, "ok, version %d\n", r.Version)
 	case r.Status == kv.NotFound:

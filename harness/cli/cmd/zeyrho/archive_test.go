@@ -150,7 +150,7 @@ func TestTheArchiveWorksWithoutGo(t *testing.T) {
 func clusterOutlivesItsLeader(u user) {
 	u.types("command -v go || exit 9", 9)
 	said := u.types(`printf 'put seats 40\nkill leader\nget seats\n' | ./zeyrho run 7 -election-timeout 500ms`, 0)
-	assert.Regexp(u, `(?s)ok, version \d+\n.*n\d is down\n.*n\d leads now.*\n"40", version \d+\n`, said)
+	assert.Regexp(u, `(?s)ok, version \d+\n.*n\d is down\n.*n\d took over.*\n"40", version \d+\n`, said)
 }
 
 func everyStepIsThere(u user) {
@@ -275,7 +275,7 @@ func freshDeletesData(u user) {
 	lock, err := dir.Lock()
 	require.NoError(u, err)
 	defer lock.Close()
-	assert.Contains(u, u.types("./zeyrho fresh-4", 3), "end it first")
+	assert.Contains(u, u.types("./zeyrho fresh-4", 3), "stop it first")
 	assert.DirExists(u, data)
 
 	u.types("echo put k kept | ./zeyrho run-7", 0)

@@ -32,7 +32,7 @@ func (d *Disk) Watch() {
 		case memdisk.Append:
 			d.cast.Show("disk: write %d bytes at offset %d", op.Size, op.Off)
 		case memdisk.Truncate:
-			d.cast.Show("disk: cut the file to %d bytes", op.Off)
+			d.cast.Show("disk: truncate the file to %d bytes", op.Off)
 		case memdisk.Sync:
 			d.cast.Show("disk: sync")
 			d.Syncing.Here()

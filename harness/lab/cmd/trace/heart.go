@@ -104,7 +104,7 @@ func (h *heart) build(ctx context.Context, root, step, dir string) error {
 		return nil
 	}
 	bar := progress.New(1)
-	bar.Show(0, "one moment: compiling step "+step+" again, to watch its lines")
+	bar.Show(0, "compiling step "+step+" again, with tracing")
 	defer bar.Clear()
 	program, err := probe.Build(ctx, root, step, dir, h.functions)
 	if err == nil {

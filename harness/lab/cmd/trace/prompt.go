@@ -62,7 +62,7 @@ func (s *session) do(ctx context.Context, line string) {
 	case verb == "help", verb == "?":
 		s.report(s.explain(ctx, rest))
 	case verb == "make", verb == "go", verb == "git":
-		s.report(fmt.Errorf("%s is a command for your terminal; leave with quit first", verb))
+		s.report(fmt.Errorf("%s is a command for your terminal; type quit first", verb))
 	default:
 		s.report(s.move(ctx, line))
 	}

@@ -42,7 +42,7 @@ func randomMoves(step string, seed uint64) (moves []string) {
 var (
 	indexRow = regexp.MustCompile(`(?m)^ {10,}(?:\d+ +)*(\d+)$`)
 	mention  = regexp.MustCompile(`\bentr(?:y|ies \d+ to) (\d+)`)
-	erasure  = regexp.MustCompile(`(n\d) erases its log from entry (\d+) on: (.*)`)
+	erasure  = regexp.MustCompile(`(n\d) truncates its log from entry (\d+): (.*)`)
 	answered = regexp.MustCompile(`(?m)^  (\w+) (hears|waits|gets no answer)`)
 )
 
@@ -58,7 +58,7 @@ func checkLines(t *testing.T, out string) (erasures int) {
 			index, _ := strconv.Atoi(m[1])
 			assert.LessOrEqual(t, index, drawn, "no picture has reached that entry:\n%s", move)
 		}
-		assert.Equal(t, strings.Count(move, " erases "), len(erasure.FindAllString(move, -1)), move)
+		assert.Equal(t, strings.Count(move, " truncates "), len(erasure.FindAllString(move, -1)), move)
 		for _, m := range erasure.FindAllStringSubmatch(move, -1) {
 			erasures++
 			assert.Regexp(t, `^[\[(]t\d`, m[3], "it must show what it erases")
@@ -82,7 +82,7 @@ func checkErasures(t *testing.T, s *session) {
 			id, _ := strconv.Atoi(m[1][1:])
 			index, _ := strconv.Atoi(m[2])
 			if pictures[len(pictures)-1].State.Logs[id-1].Last() < index {
-				assert.Contains(t, text, m[1]+" has taken entry ")
+				assert.Contains(t, text, m[1]+" appended entry ")
 			}
 		}
 	}

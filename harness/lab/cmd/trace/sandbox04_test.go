@@ -60,7 +60,7 @@ func TestTheSandboxOfStep04(t *testing.T) {
 
 	t.Run("answers after the sync, and those who came meanwhile share the next", func(t *testing.T) {
 		assert.Equal(t, `  Alice hears ok
-  the store asks for a sync
+  the store starts a sync
     map        | seat=Alice
     page cache | [seat=Bob if absent, A1=Carol]
     disk       | [config] [seat=Alice if absent]
@@ -87,7 +87,7 @@ func TestTheSandboxOfStep04(t *testing.T) {
 			moves = append(moves, fmt.Sprintf("C%d: put seat %d", i, i))
 		}
 		out, _ := s.play(t, append(moves, "power-loss", "start", "Bob: put seat Bob", "sync", "Bob: get seat")...)
-		assert.LessOrEqual(t, strings.Count(out, "may miss harm to seat"), 1, out)
+		assert.LessOrEqual(t, strings.Count(out, "may now miss violations on seat"), 1, out)
 		assert.NotContains(t, out, "✗")
 	})
 
@@ -134,7 +134,7 @@ func TestWithoutTheSync(t *testing.T) {
 
 	t.Run("the loss shows at the start, and again when a client meets it", func(t *testing.T) {
 		assert.Contains(t, s.last(t, aliceAsks, "power-loss", "start"), "✗ A write is lost: Alice heard ok for “put seat Alice”, but the store lacks it.\n")
-		assert.Contains(t, s.last(t, aliceAsks, "power-loss", "start", "Bob: put seat Bob if absent"), "✗ Alice and Bob have both heard ok for seat.\n")
+		assert.Contains(t, s.last(t, aliceAsks, "power-loss", "start", "Bob: put seat Bob if absent"), "✗ Alice and Bob both heard ok for seat.\n")
 	})
 
 	t.Run("after a loss, only a new loss is harm", func(t *testing.T) {

@@ -41,11 +41,11 @@ func TestTheSandboxOfStep05(t *testing.T) {
 	)
 	play := sandboxOf(t, "05")
 	for moves, want := range map[string]string{
-		"> alice: put seat Alice":        `^  n1 → n2: take entry 2 \(I lead term 1\)\n.*\n  Alice waits\n.*\n    n1  term 1  \[t1 config\] \(t1 seat=Alice\)  leads\n`,
-		"put k v; drop n1 n2":            `^  n1 → n2: take entry 2 \(I lead term 1\) \(lost\)\n$`,
-		"deliver":                        `^  nothing changes that you can see\n$`,
-		"heal":                           `^  nothing changes that you can see\n$`,
-		"cut n1 n2; cut n1 n3":           `leads, cut off\n`,
+		"> alice: put seat Alice":        `^  n1 → n2: append entry 2 \(I am leader in term 1\)\n.*\n  Alice waits\n.*\n    n1  term 1  \[t1 config\] \(t1 seat=Alice\)  leader\n`,
+		"put k v; drop n1 n2":            `^  n1 → n2: append entry 2 \(I am leader in term 1\) \(lost\)\n$`,
+		"deliver":                        `^  no visible change\n$`,
+		"heal":                           `^  no visible change\n$`,
+		"cut n1 n2; cut n1 n3":           `leader, cut off\n`,
 		"kill n2; undo":                  `^undone: kill n2\n.*\n.*\n    n2  term 1  \[t1 config\]\n`,
 		"elect n2":                       `^error: "elect" is not a move.*\nTry put, get, net, deliver, drop, wait, cut, heal, kill, power-loss, start,\npromote, or help\n$`,
 		"Bob: kill n1":                   `^error: a client cannot "kill". Try put, get, or help\n$`,
@@ -57,38 +57,38 @@ func TestTheSandboxOfStep05(t *testing.T) {
 		"put seat x":                            `\(t1 seat=x\)`,
 		"get k at n7":                           `^error: "n7" is not a node`,
 		"help all":                              `(?s)power-loss.*save NAME`,
-		"promote n2; promote n3":                `(?s)several terms have the number 2.*n3 leads in term 2.n3.*n2  term 2.n2  .*\(t2.n2 no-op\)`,
+		"promote n2; promote n3":                `(?s)several terms have the number 2.*n3 becomes leader in term 2.n3.*n2  term 2.n2  .*\(t2.n2 no-op\)`,
 		"put k v; drop n1 n2; put k w; deliver": `n2 → n1: no, there is a gap: my log ends with entry 1\n`,
-		"cut n1; put k v; promote n2; deliver; heal; put k w; deliver": `(?s)n1 → n2: no, my log differs from yours.*n1 erases its log from entry 2 on: \(t1 k=v\)`,
+		"cut n1; put k v; promote n2; deliver; heal; put k w; deliver": `(?s)n1 → n2: no, my log differs from yours.*n1 truncates its log from entry 2: \(t1 k=v\)`,
 
-		"put k v; kill N1; Promote n2; wait":                            `n3 has taken entry 2 of term 1 during this move\n  n3 erases its log from entry 2 on: \(t1 k=v\)\n`,
-		"put k v; put k w if absent; deliver":                           `\[t1 k=v\] \[t1 k≠w\]  leads\n.*\(t1 k=w\)\n.*\n    maps  n1: \[k=v\] `,
-		"put k v unsynced":                                              `\(t1 k=v\)  leads, synced to 1\n`,
+		"put k v; kill N1; Promote n2; wait":                            `n3 appended entry 2 of term 1 during this move\n  n3 truncates its log from entry 2: \(t1 k=v\)\n`,
+		"put k v; put k w if absent; deliver":                           `\[t1 k=v\] \[t1 k≠w\]  leader\n.*\(t1 k=w\)\n.*\n    maps  n1: \[k=v\] `,
+		"put k v unsynced":                                              `\(t1 k=v\)  leader, synced to 1\n`,
 		"put k v unsynced; power-loss n1":                               `\[t1 config\]  down\n`,
-		"put k v unsynced; power-loss n1; start n1":                     `\(t1 no-op\)  leads\n`,
+		"put k v unsynced; power-loss n1; start n1":                     `\(t1 no-op\)  leader\n`,
 		"put k v; deliver; status":                                      `\n  n1    leader    1      2@1      2 `,
 		"put k v; deliver; wait; get k at n2 level=session seen=2@1":    `^  Carol hears "v"\n$`,
 		"put k v; deliver; wait; get k at n2 level=session seen=2@1.n1": `^  Carol hears "v"\n$`,
-		"get k level=session seen=2@5":                                  `^error: no node has led term 5\n`,
+		"get k level=session seen=2@5":                                  `^error: no node has been leader in term 5\n`,
 		"promote n2; promote n3; get k level=session seen=2@2":          `^error: several terms have the number 2: write 2.n2 or 2.n3\n`,
 		"put k 1.n2; deliver; get k":                                    `^  Carol hears "1.n2"\n$`,
-		"put k v; deliver; kill n1; get k":                              `^  Carol hears error: no node leads\n$`,
+		"put k v; deliver; kill n1; get k":                              `^  Carol hears error: there is no leader\n$`,
 		"wipe n1; start n1 new; deliver":                                `n2 → n1: no, my log belongs to another cluster\n`,
 		"promote n2; promote n3; cluster; promote n3":                   `n3  term 2  `,
-		"put k v; kill n2; reset; undo":                                 `^error: this is the beginning`,
+		"put k v; kill n2; reset; undo":                                 `^error: nothing to undo`,
 		"cluster nodes=10":                                              `^error: a sandbox has at most 9 nodes`,
 		"cluster nodes=9; kill n9":                                      `n9 .* down`,
 		"fill n1 1048576":                                               `^error: in a sandbox, fill writes at most 100 keys`,
 		"fill n1 1 size=1001":                                           `^error: in a sandbox, fill writes at most 1000 bytes`,
 		"put k " + strings.Repeat("v", maxLine):                         `^error: a move has at most 4096 bytes`,
 
-		behind + "deliver":                              `✗ A write is lost: Alice heard ok for “put seat Alice”, but n3 leads, and its\s+map lacks that write.\n$`,
+		behind + "deliver":                              `✗ A write is lost: Alice heard ok for “put seat Alice”, but the leader, n3, does\s+not have that write.\n$`,
 		behind + "deliver; wait":                        `^[^✗]*$`,
-		behind + "Bob: put seat Bob if absent; deliver": `Bob hears ok\n[^✗]*✗ Alice and Bob have both heard ok for seat.\n$`,
+		behind + "Bob: put seat Bob if absent; deliver": `Bob hears ok\n[^✗]*✗ Alice and Bob both heard ok for seat.\n$`,
 		twoLeads + "Alice: get seat at n1":              `✗ A stale read: Alice heard not found for “get seat”, although Bob heard ok`,
 		twoLeads + "Alice: get seat at n1 level=stale":  `^  Alice hears not found\n$`,
 		twoLeads + "kill n3; wait 1ms":                  `^[^✗]*$`,
-		twoLeads + "put seat Carol at n1; deliver; why": `(?s)^    n2 runs handleAppendEntries, .*no, it is term 2 now`,
+		twoLeads + "put seat Carol at n1; deliver; why": `(?s)^    n2 runs handleAppendEntries, .*no, I am already in term 2`,
 	} {
 		assert.Regexp(t, want, play(moves), moves)
 	}
@@ -126,7 +126,7 @@ func TestEachHarmIsToldAndNamesWhoWasHurt(t *testing.T) {
 func TestTheSandboxOfStep06ShowsTheLabelAndNotWhereTheLogIsCut(t *testing.T) {
 	play := sandboxOf(t, "06")
 	assert.Regexp(t, `(?s)n1 …?.*\[t1 other\].*n1  snapshot: \[up to entry 13\]  live map: \[10 other keys\]`, play("fill; drop n1 n3; deliver"))
-	assert.Contains(t, play("cluster nodes=5; fill; deliver"), "n1 makes a snapshot")
+	assert.Contains(t, play("cluster nodes=5; fill; deliver"), "n1 takes a snapshot")
 	assert.Regexp(t, `Alice hears ok\n.*\n.*\[t1 k=v\] \[t1 retry\]`, play("cluster; Alice: put k v; deliver; Alice: retry; deliver"))
 	assert.Contains(t, play("cut n3; Alice: put k v; deliver; Bob: delete k at n2; kill n1; heal; promote n3; deliver"), "✗ A write is lost", "a refused delete excuses nothing")
 	assert.Regexp(t, `Alice hears ok\n[^✗]*$`, play("Alice: put seat Alice if absent; fill; deliver; kill n1; start n1; Alice: retry; deliver"))
@@ -138,12 +138,12 @@ func TestTheSandboxOfStep06ShowsTheLabelAndNotWhereTheLogIsCut(t *testing.T) {
 
 func TestInTheSandboxAnElectionIsOneTryAndDeposesNoHealthyLeader(t *testing.T) {
 	play := sandboxOf(t, "07")
-	assert.Equal(t, "  time passes: 500ms\n  n2 still hears from a leader, so it asks for no votes\n", play("elect n2"))
-	assert.Regexp(t, `(?s)n2: refuses n3: it heard from a leader .*n1  term 1 …\[t1 config\]  leads`, play("cut n1 n3; elect n3"))
+	assert.Equal(t, "  time passes: 500ms\n  n2 still gets heartbeats from a leader, so it does not ask for votes\n", play("elect n2"))
+	assert.Regexp(t, `(?s)n2: refuses n3: it heard from a leader .*n1  term 1 …\[t1 config\]  leader`, play("cut n1 n3; elect n3"))
 	assert.Contains(t, play("timeout n2; deliver n2 n1"), "it was the leader itself when the request came")
 	assert.Equal(t, "error: n2 is down\n", play("kill n2; elect n2"))
-	assert.Equal(t, "error: n1 leads already\n", play("elect n1"))
-	assert.NotContains(t, play("promote n2; elect n2"), "still hears")
+	assert.Equal(t, "error: n1 is already the leader\n", play("elect n1"))
+	assert.NotContains(t, play("promote n2; elect n2"), "still gets heartbeats")
 
 	refused := play("cut n3; put k v; deliver; kill n1; heal; elect n3")
 	require.Contains(t, refused, "n2: refuses n3: a log that ends with entry 6 of term 1 is behind its own")
@@ -178,7 +178,7 @@ func TestARunWithHarmIsSavedAsATestThatFailsThere(t *testing.T) {
 	runs, err := s.program.Play(t.Context(), "TestScripts/twice")
 	require.NoError(t, err)
 	assert.True(t, runs[0].Failed())
-	assert.Contains(t, runs[0].Tell(), "  Bob hears ok\n✗ Alice and Bob have both heard ok for seat.\n")
+	assert.Contains(t, runs[0].Tell(), "  Bob hears ok\n✗ Alice and Bob both heard ok for seat.\n")
 
 	file := filepath.Join(s.program.Dir, "99-twice.txt")
 	saved := testdir.Text(t, file)

@@ -71,7 +71,7 @@ func (s *session) takeOver(ctx context.Context, line string) error {
 	s.keep(events)
 	s.own++
 	if isFirst {
-		fmt.Fprintln(s.out, "You have taken over. Enter now delivers the oldest message; undo leads back.")
+		fmt.Fprintln(s.out, "You have taken over. Enter now delivers the oldest message; undo goes back.")
 	}
 	return nil
 }
@@ -112,10 +112,10 @@ func (s *session) playMovesSoFar(ctx context.Context, p player.Program, more str
 // save writes the moves so far as one more story of the step.
 func (s *session) save(name string) error {
 	if !storyName.MatchString(name) {
-		return errors.New("give it a short name of small letters, digits and hyphens, as in: save my-split")
+		return errors.New("give it a short name of lowercase letters, digits and hyphens, as in: save my-split")
 	}
 	if taken, _ := fs.Glob(os.DirFS(s.program.Dir), "[0-9][0-9]-"+name+".txt"); len(taken) > 0 {
-		return fmt.Errorf("the story %s exists: choose another name", taken[0])
+		return fmt.Errorf("the story %s already exists: choose another name", taken[0])
 	}
 	events := slices.Concat(s.shown...)
 	hasHarm := slices.ContainsFunc(events, isHarm)
@@ -129,7 +129,7 @@ func (s *session) save(name string) error {
 	}
 	if hasHarm { // right code would give other answers
 		events = slices.DeleteFunc(events, func(e storyrun.Event) bool { return e.Kind == storyrun.Answer })
-		verdict = "It is a test that fails at the ✗, until the moves hurt nobody or you delete it."
+		verdict = "It is a test that fails at the ✗, until you fix the bug or delete the story."
 	}
 	for _, move := range (storyrun.Run{Events: events}).Moves() {
 		script += scriptOf(move)

@@ -92,7 +92,7 @@ func TestATrace(t *testing.T) {
 		assert.Contains(t, out, "// r.Log.Has(1@1) → true")
 		assert.Contains(t, out, "BecomeLeader has not run in this move")
 		assert.Contains(t, out, "n2 runs noteLeader, ", "it is not part of the core")
-		assert.Contains(t, out, `no function "fly"`)
+		assert.Contains(t, out, `unknown function "fly"`)
 
 		m := regexp.MustCompile(`n2 runs appendEntries, (\S+):\d+\n +(\d+)  (if .* \{)`).FindStringSubmatch(out)
 		require.NotNil(t, m, out)
@@ -132,7 +132,7 @@ func TestATrace(t *testing.T) {
 		s := begin(t)
 		p := s.program
 		out := typeInto(t, s, "booking", "", "drop n1 n2", "", "", "get seat", "save mine", "kill 1", "save mine")
-		assert.Contains(t, out, "99-mine.txt exists")
+		assert.Contains(t, out, "99-mine.txt already exists")
 		assert.Equal(t, `Title: mine
 
 cluster

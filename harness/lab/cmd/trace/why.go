@@ -40,7 +40,7 @@ func (s *session) why(ctx context.Context, name string) error {
 	}
 	labels := slicesx.Map(groups, s.labelsOf)
 	if name != "" && labels[0] == nil {
-		return fmt.Errorf("why knows no function %s; why alone names those that have run", describe.QuotedExcerpt(name))
+		return fmt.Errorf("unknown function %s; type why alone to list the functions that ran", describe.QuotedExcerpt(name))
 	}
 	if err := s.heart.build(ctx, s.root, s.step, filepath.Join(s.scratch, "probed")); err != nil {
 		return err

@@ -65,7 +65,7 @@ func conversation(play, difference []string) []string {
 	if len(comment) > maxComment {
 		opening += " …"
 	}
-	return append([]string{opening, play[last]}, slices.DeleteFunc(difference, hasPrefix("All of it:"))...)
+	return append([]string{opening, play[last]}, slices.DeleteFunc(difference, hasPrefix("Full transcript:"))...)
 }
 
 // describeExample shows the first line that an Example got wrong.

@@ -136,12 +136,12 @@ func (l *Ledger) Wrote(r *Request, result kv.Result, err error) {
 	switch {
 	case r.answered != 0 && (err != nil || heard == r.Heard):
 	case r.answered != 0:
-		l.hurt("%s's retry was taken for a new request. The first answer had been %s.", r.Client, r.Heard)
+		l.hurt("%s's retry was treated as a new request. The first answer had been %s.", r.Client, r.Heard)
 		l.Wrote(l.Write(r.Client, *r.command), result, nil)
 	case err != nil:
 		r.fail(err)
 		if !l.isExplained(r.key) {
-			l.hurt("%s's “%s” was refused, although an earlier answer has shown that it happened.", r.Client, r.words())
+			l.hurt("%s's “%s” was refused, although an earlier answer showed that it took effect.", r.Client, r.words())
 			r.attempts++
 		}
 	case heard == "":
@@ -195,7 +195,7 @@ func (l *Ledger) judge(r *Request) {
 	case earlier == nil:
 		l.hurt("%v, which no order of the requests explains.", r.inFull())
 	case r.isBooking() && earlier.isBooking() && r.Client != earlier.Client:
-		l.hurt("%s and %s have both heard ok for %s.", earlier.Client, r.Client, r.key)
+		l.hurt("%s and %s both heard ok for %s.", earlier.Client, r.Client, r.key)
 	case r.isDoneWrite() && earlier.isDoneWrite():
 		l.hurt("Conflicting writes: %v, and %v from a store that lacked the first.", earlier, r.inFull())
 	case r.command == nil && h.lost == nil:

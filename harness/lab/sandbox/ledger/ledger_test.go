@@ -56,7 +56,7 @@ func TestARefusalIsHarmIfTheWriteHasBeenRead(t *testing.T) {
 	read(l, "a")
 	l.Wrote(r, kv.Result{}, errors.New("not the leader"))
 	read(l, "a")
-	assert.Equal(t, []string{"Alice's “put k a” was refused, although an earlier answer has shown that it happened."}, *said)
+	assert.Equal(t, []string{"Alice's “put k a” was refused, although an earlier answer showed that it took effect."}, *said)
 }
 
 func TestARetryThatIsAppliedAgainIsHarmOnceItShows(t *testing.T) {
@@ -78,5 +78,5 @@ func TestTheLedgerSaysOnceThatTooManyRequestsOverlap(t *testing.T) {
 	}
 	read(l, "never written")
 	read(l, "never written")
-	assert.Equal(t, []string{"from now on the sandbox may miss harm to k: too many requests overlap"}, *said)
+	assert.Equal(t, []string{"the sandbox may now miss violations on k: too many requests overlap"}, *said)
 }

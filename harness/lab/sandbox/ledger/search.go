@@ -77,7 +77,7 @@ func (l *Ledger) isExplained(key string) bool {
 	}, operations)
 	if steps > maxSteps {
 		h.isUnchecked = true
-		l.say("from now on the sandbox may miss harm to %s: too many requests overlap", key)
+		l.say("the sandbox may now miss violations on %s: too many requests overlap", key)
 	}
 	return isExplained
 }

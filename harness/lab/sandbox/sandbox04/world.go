@@ -108,7 +108,7 @@ func (w *world) move(client string, words []string) error {
 	case verb == "kill":
 		w.stop(w.disk.Clone())
 	case verb == "sync" && w.syncing.Load() == 0:
-		return errors.New("the store has not asked for a sync")
+		return errors.New("no sync is in progress")
 	case verb == "sync":
 		w.endSync <- struct{}{}
 		w.run(nil)
@@ -121,7 +121,7 @@ func (w *world) move(client string, words []string) error {
 // start opens the store by the step's own recipe. The syncs of a start end by themselves.
 func (w *world) start() error {
 	if w.store != nil {
-		return errors.New("the store is running")
+		return errors.New("the store is already running")
 	}
 	w.story.Accept(verbs, requests)
 	s, err := store.Open(w.disk, store.Config{Queue: queue.Config{Wait: forever}})
@@ -204,7 +204,7 @@ func (w *world) run(asked *call) {
 		w.story.Show("%s waits", asked.Client)
 	}
 	if w.syncs.Swap(0) > 0 {
-		w.story.Show("the store asks for a sync")
+		w.story.Show("the store starts a sync")
 	}
 	if len(still) > 0 && w.syncing.Load() == 0 {
 		w.hurt("%s has no answer, but the store %s.", still[0].Client, cmp.Or(stacktrace.Locked(settle.Stacks()), "has stopped working"))

@@ -121,13 +121,13 @@ func (w *Cluster) changed(m *script.Member) {
 	isPlain := sandbox.Is(w.World)
 	switch {
 	case made != "" && isPlain:
-		w.Say("%v makes a snapshot up to entry %d", m.ID, at.Index)
+		w.Say("%v takes a snapshot up to entry %d", m.ID, at.Index)
 	case made != "":
 		w.Say("%v: %s%s", m.ID, made, untrue(m, at.Index))
 	}
 	switch {
 	case fetched != "" && isPlain:
-		w.Say("%v loads the snapshot", m.ID)
+		w.Say("%v installs the snapshot", m.ID)
 	case fetched != "":
 		w.Say("%v: %s", m.ID, fetched)
 	}
@@ -157,15 +157,15 @@ func describePlainly(body any) string {
 func untrue(m *script.Member, index uint64) string {
 	s, _, err := snapshot.Read(m.Disk, snapshot.Name(index))
 	if err != nil {
-		return ". NOBODY CAN READ IT: " + err.Error()
+		return ". UNREADABLE: " + err.Error()
 	}
 	last := uint64(s.Map.Applied())
 	if last > index {
-		return fmt.Sprintf(". THAT IS UNTRUE: it holds entry %d, too", last)
+		return fmt.Sprintf(". WRONG INDEX: it holds entry %d, too", last)
 	}
 	some, err := m.Log.From(index, 1)
 	if err == nil && len(some) > 0 && last < index && strings.HasPrefix(machine.Describe(index, some[0].Record), "put") {
-		return fmt.Sprintf(". THAT IS UNTRUE: it lacks entry %d", index)
+		return fmt.Sprintf(". WRONG INDEX: it lacks entry %d", index)
 	}
 	return ""
 }
@@ -231,7 +231,7 @@ func (w *Cluster) hold(_ script.Line, m *script.Member) error {
 
 func (w *Cluster) work(s script.Line, m *script.Member) error {
 	if m.Node == nil || len(m.Work) == 0 {
-		return fmt.Errorf("%v has started no work", m.ID)
+		return fmt.Errorf("%v has no snapshot job in progress", m.ID)
 	}
 	i := 0
 	if s.Has("last") {

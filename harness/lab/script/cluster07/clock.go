@@ -51,7 +51,7 @@ func (w *Cluster) timeout(_ script.Line, m *script.Member) error {
 		}
 	})
 	if !hasActed() {
-		return fmt.Errorf("%v have passed, and %v has asked for no vote", longest, m.ID)
+		return fmt.Errorf("after %v, %v has still not asked for votes", longest, m.ID)
 	}
 	return nil
 }

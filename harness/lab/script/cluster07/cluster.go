@@ -27,15 +27,15 @@ cluster [nodes=NODES] [mode=any|longest|leases] [cold]
 timeout NODE
     time passes until it asks for votes, and no other node takes a turn
 stop-clock NODE
-    its clock stands still until it is restarted
+    its clock stops until it is restarted
 promote NODE [unsynced]
-    in this step, only a wish: the node asks for votes
+    in this step, only a request: the node asks for votes
 elect NODE
     it is a candidate until it wins; only its requests and the votes arrive
 retire NODE [unsynced]
     it prepares to be stopped, and hands over
 join [ID]
-    one more node starts, which nobody knows yet
+    one more node starts, which is not a member yet
 add|learn|remove NODE ID [unsynced]
     an operator asks NODE to make ID a voter or a learner, or to remove it
 `
@@ -149,5 +149,5 @@ func changeMembers(nodes map[node.ID]*store.Node) func(script.Line, *script.Memb
 }
 
 func (w *Cluster) retire(s script.Line, m *script.Member) error {
-	return s.Begin(m, func() { w.Nodes[m.ID].Election().Retire(func() { w.Say("%v: may be stopped", m.ID) }) })
+	return s.Begin(m, func() { w.Nodes[m.ID].Election().Retire(func() { w.Say("%v: is safe to stop", m.ID) }) })
 }

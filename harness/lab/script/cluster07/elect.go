@@ -25,14 +25,14 @@ func (w *Cluster) elect(_ script.Line, m *script.Member) error {
 		w.Now += defaultTimeout // long enough for every node to give up on the leader
 		w.holdElection(m)
 	}
-	return errors.New("it is not elected")
+	return errors.New("it did not win the election")
 }
 
 // electOnce is a sandbox's "elect". While time passes, a leader that can reach another node goes on working, so
 // its followers do not give up on it.
 func (w *Cluster) electOnce(m *script.Member) error {
 	if m.Leads {
-		return fmt.Errorf("%v leads already", m.ID)
+		return fmt.Errorf("%v is already the leader", m.ID)
 	}
 	began, end := w.Now, w.Now
 	for _, v := range w.voters {
@@ -54,7 +54,7 @@ func (w *Cluster) electOnce(m *script.Member) error {
 	switch {
 	case m.Node == nil, m.Leads: // that has been told
 	case w.voters[m.ID].hearsLeader():
-		w.Say("%v still hears from a leader, so it asks for no votes", m.ID)
+		w.Say("%v still gets heartbeats from a leader, so it does not ask for votes", m.ID)
 	default:
 		w.Say("%v's timer runs out first; its requests and any votes are delivered", m.ID)
 		w.holdElection(m)

@@ -24,7 +24,7 @@ wait
 wait TIME
     time passes until the plane names another leader; with TIME, until that leads
 wait until NODE sends NODE MESSAGE
-    go on until it sends a new one, such as an AppendEntries; give up after some seconds
+    continue until it sends a new one, such as an AppendEntries; give up after some seconds
 `
 
 // planeCluster is a world of this step's servers and the plane, which comes last.
@@ -96,7 +96,7 @@ func (w *planeCluster) wait(s script.Line, _ *script.Member) error {
 // its effects.
 func (w *planeCluster) awaitOrder() error {
 	if w.plane.Node == nil {
-		return errors.New("the plane is down")
+		return errors.New("the control plane is down")
 	}
 	before, began := w.plane.Term, w.Now
 	for range 100 {
@@ -112,5 +112,5 @@ func (w *planeCluster) awaitOrder() error {
 			}
 		}
 	}
-	return errors.New("the plane names nobody")
+	return errors.New("the control plane has not chosen a leader")
 }

@@ -152,11 +152,11 @@ func Play(text, at, want, came string, err error) string {
 	for ; same < min(len(wants), len(comes))-1 && wants[same] == comes[same]; same++ {
 		fmt.Fprintln(&b, "        "+wants[same])
 	}
-	fmt.Fprintf(&b, "\n  expected:  %s\n  came:      %s\n", wants[same], comes[same])
+	fmt.Fprintf(&b, "\n  expected:  %s\n  got:       %s\n", wants[same], comes[same])
 	if err != nil {
 		fmt.Fprintf(&b, "  and then:  %v\n", err)
 	}
-	fmt.Fprintf(&b, "\n  All of it: %s\n", at)
+	fmt.Fprintf(&b, "\n  Full transcript: %s\n", at)
 	return b.String()
 }
 

@@ -57,9 +57,9 @@ func TestPlayShowsTheFirstLineThatDiffers(t *testing.T) {
 	} {
 		assert.Equal(t, begins+`
   expected:  n2 → n1: but
-  came:      `+c.line+`
+  got:       `+c.line+`
 
-  All of it: testdata/02_they_meet.txt:11
+  Full transcript: testdata/02_they_meet.txt:11
 `, Play(conversation, "testdata/02_they_meet.txt:11", "n2 → n1: yes\nn2 → n1: but\n", c.came, c.err))
 	}
 }
@@ -131,7 +131,7 @@ func TestNodesThatTalkForEverAreAPanicAndAPanicEndsAScript(t *testing.T) {
 		},
 	}})
 	came, err := do(w, script.Line{Words: []string{"talk"}})
-	assert.ErrorContains(t, err, "go on talking")
+	assert.ErrorContains(t, err, "endless loop")
 	assert.Regexp(t, "^hello\n", came)
 }
 

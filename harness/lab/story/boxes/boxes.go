@@ -27,11 +27,11 @@ const (
 )
 
 // legend explains the boxes of a log.
-const legend = "[t1 Alice] is an entry of term 1, (round) until its node knows it is committed."
+const legend = "[t1 Alice] is an entry from term 1; (parentheses) mean not yet committed."
 
 // SandboxLegend does the same for a sandbox, whose boxes have keys.
-const SandboxLegend = `[t1 seat=Alice] is an entry of term 1, (round) until its node knows it is
-committed. seat≠Bob is a put whose condition has failed.`
+const SandboxLegend = `[t1 seat=Alice] is an entry from term 1; (parentheses) mean not yet committed.
+seat≠Bob is a put whose condition failed.`
 
 // termColours tell neighbouring terms apart.
 var termColours = []color.Attribute{color.FgMagenta, color.FgCyan, color.FgYellow, color.FgBlue}
@@ -321,7 +321,7 @@ func remarksOn(l diagram.Log, logs []diagram.Log, columns []column) string {
 			unreached = append(unreached, other.Name)
 		}
 	}
-	note(l.Role != "", "%s", strings.Replace(l.Role, "asks", "wants votes", 1))
+	note(l.Role != "", "%s", strings.Replace(l.Role, "asks", "asking for votes", 1))
 	note(isCutOff(l), "cut off")
 	note(!isCutOff(l) && unreached != nil, "cut from %s", strings.Join(unreached, " and "))
 	note(l.Last() == 0, "empty")

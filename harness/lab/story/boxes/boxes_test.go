@@ -26,7 +26,7 @@ func TestLogsAreDrawnSideBySide(t *testing.T) {
 	}
 	assert.Equal(t, `
                  3          4          5
-    n1  term 1 …[≡]        [t1 Alice] (t1 a long\x1b va…)  leads, synced to 4
+    n1  term 1 …[≡]        [t1 Alice] (t1 a long\x1b va…)  leader, synced to 4
     n2  term 1 …(t1 Carol)
     n3  term 1 …                                           down, ends at 1
     n4  term 0                                             empty
@@ -46,7 +46,7 @@ func TestTheLeadersEndAndTheFirstConflictShowBesideALongerLog(t *testing.T) {
 	for i := 3; i < 9; i++ {
 		leader.Entries[i].Term, leader.Entries[i].TermName = 2, "2.n2"
 	}
-	assert.Regexp(t, `^ +4 +9 .* 30\n.*\n    n2  term 2 …\(t2 other\)…\(t2 other\) +leads\n$`, drawLogs([]diagram.Log{old, leader}, 1, termname.Set{}))
+	assert.Regexp(t, `^ +4 +9 .* 30\n.*\n    n2  term 2 …\(t2 other\)…\(t2 other\) +leader\n$`, drawLogs([]diagram.Log{old, leader}, 1, termname.Set{}))
 }
 
 func TestOnlyALaneThatHasChangedIsDrawn(t *testing.T) {

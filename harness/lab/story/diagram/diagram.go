@@ -31,7 +31,7 @@ type Log struct {
 
 // The roles that have a sign.
 const (
-	Leader = "leads"
+	Leader = "leader"
 	Down   = "down"
 )
 

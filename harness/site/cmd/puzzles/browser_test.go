@@ -224,7 +224,7 @@ func TestWithTheRuleBackTheBoardSaysOnlyWhatHasHappened(t *testing.T) {
 	r.press("rule", "restart")
 	assert.Contains(t, r.text(".status"), "in the other order")
 	r.move(alice...)
-	assert.Contains(t, r.text(".status"), "n3 leads without the booking")
+	assert.Contains(t, r.text(".status"), "n3 is the leader, but lacks the booking")
 	assert.NotRegexp(t, "both clients|other order", r.text(".status"))
 	r.move(bob...)
 	assert.Contains(t, r.text(".status"), "both clients still hear “ok”")
@@ -265,7 +265,7 @@ func TestADeadEndOffersUndoAndAnotherHarmIsNamed(t *testing.T) {
 
 	r.goTo("log-matching")
 	r.move("timeout n2", "deliver n2 n1 RequestVote", "deliver n1 n2 reply to RequestVote", "deliver n2 n1 AppendEntries")
-	assert.Regexp(t, "You caused this: n3 gave the seat to Alice, and n1 has given it to Bob.*go on", r.text(".status"))
+	assert.Regexp(t, "You caused this: n3 gave the seat to Alice, but n1 gave it to Bob.*go on", r.text(".status"))
 }
 
 func TestTheKeyboardIsEnough(t *testing.T) {

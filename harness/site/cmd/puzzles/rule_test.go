@@ -83,7 +83,7 @@ func TestTheKeyboardIsEnoughForABox(t *testing.T) {
 	press("Tab", "Tab", "Enter")
 	assert.Contains(t, r.text(".shown"), "n1 crashes")
 	press("Tab", "Space", "Space", "Space") // one too many
-	assert.Contains(t, r.text(".shown"), "Alice and Bob have both heard “ok”")
+	assert.Contains(t, r.text(".shown"), "Alice and Bob both heard “ok”")
 	press("Tab", "Enter")
 	assert.Contains(t, r.text(".help"), "Hint:")
 }

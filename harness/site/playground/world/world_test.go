@@ -266,7 +266,7 @@ func TestTheNarrativeSaysWhyAPromotionMakesNoLeader(t *testing.T) {
 		narrative := after(t, world.Settings{Step: 7, Nodes: 3}, actions...).Narrative
 		return narrative[len(narrative)-1].Text
 	}
-	assert.Equal(t, "Nothing happens: n2 is not a voter, so it cannot lead.", last("crash n1", "wipe n2", "restart n2", "promote n2"))
+	assert.Equal(t, "Nothing happens: n2 is not a voter, so it cannot become leader.", last("crash n1", "wipe n2", "restart n2", "promote n2"))
 	assert.Equal(t, "n2 has heard from n1 lately, so it asks for a handover.", last("crash n1", "promote n2"))
 }
 

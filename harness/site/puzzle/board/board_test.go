@@ -183,7 +183,7 @@ func TestWithoutItsRuleRandomPlayDoesHarm(t *testing.T) {
 func TestTermsDoNotSaveASeatIfTheOldLeaderComesFirst(t *testing.T) {
 	v := play(t, "two-leaders", "Alice: put seat Alice if absent at n1; deliver n1 n2 AppendEntries; deliver n2 n1 reply to AppendEntries; "+
 		"Bob: put seat Bob if absent at n3; deliver n3 n2 AppendEntries; deliver n2 n3 reply to AppendEntries", true)
-	want(t, told(v), "n2 erases entry 1 (Alice)", "Alice and Bob have both heard “ok”")
+	want(t, told(v), "n2 erases entry 1 (Alice)", "Alice and Bob both heard “ok”")
 	if mark := markOf(v); mark.Differs {
 		t.Errorf("the rule has saved nobody, but is praised for %q", mark.Text)
 	}

@@ -28,7 +28,7 @@ func (b *board) noteTicket(r request) {
 		b.ticket = &r
 		return
 	}
-	b.hurt(soldTwice, "%s and %s have both heard “ok” for the one seat.", b.ticket.client, r.client)
+	b.hurt(soldTwice, "%s and %s both heard “ok” for the same seat.", b.ticket.client, r.client)
 }
 
 func (b *board) noteSeat(m *machine) {
@@ -37,7 +37,7 @@ func (b *board) noteSeat(m *machine) {
 		b.seated, b.seatedBy = m.seat(), m.name
 	}
 	if m.seat() != b.seated {
-		b.hurt("two maps disagreed", "%s gave the seat to %s, and %s has given it to %s.", b.seatedBy, b.seated, m.name, m.seat())
+		b.hurt("two maps disagreed", "%s gave the seat to %s, but %s gave it to %s.", b.seatedBy, b.seated, m.name, m.seat())
 	}
 }
 
@@ -47,7 +47,7 @@ func (b *board) noteVote(m *machine) {
 		return
 	}
 	if earlier := b.votes[key]; earlier != 0 && earlier != vote {
-		b.hurt("a node voted twice", "%s has voted twice in term %d.", m.name, key.term)
+		b.hurt("a node voted twice", "%s voted twice in term %d.", m.name, key.term)
 	}
 	b.votes[key] = vote
 }
@@ -61,7 +61,7 @@ func (b *board) isOld(m *machine) bool {
 func (b *board) checkFreeSeat(client string, m *machine) {
 	switch {
 	case b.isOld(m):
-		b.hurt("an old leader answered", "%s has heard that the seat is free, after %s heard “ok” for it.", client, b.ticket.client)
+		b.hurt("an old leader answered", "%s heard that the seat is free, after %s heard “ok” for it.", client, b.ticket.client)
 	case b.ticket != nil:
 		b.hurt("a new leader answered", "%s has heard “free” from a newer leader, which lacks %s's booking or hasn't applied it.", client, b.ticket.client)
 	}
@@ -73,11 +73,11 @@ func (b *board) checkLeaders() {
 			continue
 		}
 		if b.ticket != nil && !b.isOld(m) && !m.has(b.ticket.client) {
-			b.hurt("a booking was lost", "%s leads without the booking for which %s has heard “ok”.", m.name, b.ticket.client)
+			b.hurt("a booking was lost", "%s is the leader, but lacks the booking that was confirmed to %s.", m.name, b.ticket.client)
 		}
 		for _, other := range b.machines[:i] {
 			if b.hasTerms && other.leads() && other.node.currentTerm == m.node.currentTerm {
-				b.hurt("a term had two leaders", "%s and %s both lead in term %d.", other.name, m.name, m.node.currentTerm)
+				b.hurt("a term had two leaders", "%s and %s are both leaders in term %d.", other.name, m.name, m.node.currentTerm)
 			}
 		}
 	}

@@ -151,7 +151,7 @@ func (c *coordinator) checkNothingLeftOut(r request) error {
 		}
 	}
 	if left.unnamedKey {
-		return fmt.Errorf("the last prepare of %s made no sense, so a key may be missing: correct that line, or abort %[1]s", r.name)
+		return fmt.Errorf("the last prepare of %s was invalid, so a key may be missing: correct that line, or abort %[1]s", r.name)
 	}
 	return nil
 }

@@ -35,7 +35,7 @@ func (w *words) take(keyword string, n int) []shell.Word {
 // parse parses the arguments of a verb. With an error, it returns as much as it has understood.
 func parse(args []shell.Word) (request, error) {
 	if len(args) == 0 {
-		return request{}, shell.UsageError("it needs a name")
+		return request{}, shell.UsageError("the transaction's name is missing")
 	}
 	rest := words(args[1:])
 	at := rest.take("at", 1)
@@ -63,7 +63,7 @@ func parse(args []shell.Word) (request, error) {
 		r.primary = primary[0].Text
 	}
 	if len(rest) > 0 {
-		return r, shell.UsageError(fmt.Sprintf("the line makes no sense from %.60q on", rest[0].Text))
+		return r, shell.UsageError(fmt.Sprintf("syntax error at %.60q", rest[0].Text))
 	}
 	return r, nil
 }

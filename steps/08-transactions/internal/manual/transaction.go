@@ -61,7 +61,7 @@ func (c *coordinator) sendPrepare(ctx context.Context, r request, out io.Writer)
 	}
 	switch {
 	case r.share == nil || r.primary == "":
-		return shell.UsageError("it needs a put and a primary")
+		return shell.UsageError("prepare needs a put and a primary")
 	case t.state.isFinal() || t.primary != r.primary:
 		return fmt.Errorf("the name %s is taken: it %s, with primary %s; choose a new name", t.name, t.state, t.primary)
 	case t.asked[r.group] != nil:
@@ -155,7 +155,7 @@ func (c *coordinator) sendAbort(ctx context.Context, r request, out io.Writer) e
 	case err != nil:
 		return err
 	case r.share != nil:
-		return shell.UsageError("it takes no put")
+		return shell.UsageError("abort takes no put")
 	case t.state == committed || t.state == unknown:
 		return errFinal(t)
 	case t.state == refused && r.group != t.primary:
@@ -208,7 +208,7 @@ func (c *coordinator) find(r request) (*transaction, error) {
 }
 
 func errAskPrimary(t *transaction) error {
-	return fmt.Errorf("a late copy of the refused commit may still commit %s, or have done so; find out with: abort %[1]s at %s", t.name, t.primary)
+	return fmt.Errorf("a delayed duplicate of the refused commit may still commit %s, or have done so; find out with: abort %[1]s at %s", t.name, t.primary)
 }
 
 func errFinal(t *transaction) error {

@@ -46,7 +46,7 @@ func TestASourceThatHasGoneBackInTimeServesNoKeyThatItGaveAway(t *testing.T) {
 		_, err := s.typed("move g1 q")
 		require.ErrorContains(t, err, "has gone back in time")
 
-		require.Contains(t, s.enter("rejoin g1"), "keys set aside: 1")
+		require.Contains(t, s.enter("rejoin g1"), "keys quarantined: 1")
 		s.expect(1, "GET /kv/nina", "", 307)
 		require.Contains(t, s.soon(1, "GET /layout/aside", 200), `{"key":"nina","value":"100"`)
 		require.NotContains(t, s.soon(1, "GET /layout/aside?skip=1", 200), "nina")
@@ -109,7 +109,7 @@ func TestAGroupOfAnEarlierStoreGetsNoKeysUntilItHasRejoined(t *testing.T) {
 		both.start(1, kept)
 		both.Client = both.dial(client.Config{}, "")
 		_, err := both.typed("move g1 m")
-		require.ErrorContains(t, err, "belongs to another store")
+		require.ErrorContains(t, err, "belongs to a different store")
 		require.Equal(t, "new", first.soon(0, "GET /kv/zoe", 200))
 		both.expect(1, "GET /kv/zoe", "", 500)
 
@@ -196,15 +196,15 @@ func TestTheWarningsSayWhatEachRejoinWouldCostAndAWrongOneCanBeUndone(t *testing
 
 		s.Client = s.dial(client.Config{}, "")
 		said := s.enter("groups")
-		require.Contains(t, said, `keys in g0: 0; "rejoin g0" would set aside 0`)
-		require.Contains(t, said, `keys in g1: 2; "rejoin g1" would set aside 1`)
-		require.Contains(t, s.enter("rejoin g1"), "keys set aside: 1")
+		require.Contains(t, said, `keys in g0: 0; "rejoin g0" would quarantine 0`)
+		require.Contains(t, said, `keys in g1: 2; "rejoin g1" would quarantine 1`)
+		require.Contains(t, s.enter("rejoin g1"), "keys quarantined: 1")
 
 		stopFirst()
 		s.start(0, right)
 		s.soon(1, "GET /kv/gina", 500)
 		s.Client = s.dial(client.Config{}, "")
-		require.NotContains(t, s.enter("rejoin g1"), "set aside")
+		require.NotContains(t, s.enter("rejoin g1"), "quarantine")
 		require.Equal(t, []int{100, 100}, values(t, s, "gina", "zoe"))
 	})
 }

@@ -22,7 +22,7 @@ func ReadGroups(file string) (Groups, error) {
 		return nil, err
 	}
 
-	const form = `map of partitions: it must look like [{"name": "a", "from": "", "at": "http://HOST:PORT"}, {"name": "b", "from": "m", "at": "URL,URL,URL"}]`
+	const form = `shard map file: it must look like [{"name": "a", "from": "", "at": "http://HOST:PORT"}, {"name": "b", "from": "m", "at": "URL,URL,URL"}]`
 	var all Groups
 	if err := strict.Unmarshal(text, &all, form); err != nil {
 		return nil, err
@@ -41,7 +41,7 @@ func (all Groups) checkFields() error {
 	owners := map[string]string{}
 	for i, g := range all {
 		mistake := func(field string, err error) error {
-			return fmt.Errorf("%w map of partitions: group %d, %.80q: %q: %v", kv.ErrInvalid, i+1, g.Name, field, err)
+			return fmt.Errorf("%w shard map file: group %d, %.80q: %q: %v", kv.ErrInvalid, i+1, g.Name, field, err)
 		}
 		if err := all.checkName(i); err != nil {
 			return mistake("name", err)

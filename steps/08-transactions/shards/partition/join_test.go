@@ -108,7 +108,7 @@ func TestAFirstGroupThatHasLostItsDiskClaimsNoKeysThatHaveMoved(t *testing.T) {
 
 		s.soon(0, "GET /layout", 200) // with g1 stopped, this looks like a new store
 		s.start(1, kept)
-		require.Contains(t, s.soon(0, "GET /kv/gina", 500), "belongs to another store")
+		require.Contains(t, s.soon(0, "GET /kv/gina", 500), "belongs to a different store")
 
 		stopFirst() // do as the message says
 		s.start(0, script.NewMemory())
@@ -158,7 +158,7 @@ func TestNoKeysAreFrozenForAGroupOfAnotherStore(t *testing.T) {
 		give(t, s, "zoe")
 
 		err := s.Move(t.Context(), partition.Group{Name: "g1", From: "m", At: alone.groups[0].At}, func(rebalance.Move) {})
-		require.ErrorContains(t, err, "belongs to another store")
+		require.ErrorContains(t, err, "belongs to a different store")
 		require.Equal(t, []int{100}, values(t, s, "zoe"))
 	})
 }

@@ -29,7 +29,7 @@ in this shell's map, add its addresses.`
 
 const helpRejoin = `make GROUP take the shard map that the other groups have
 It is for a group that has gone back in time, or comes from another store: "groups" says so.
-Keys that it has no right to are set aside, where GET /layout/aside shows them. Keys
+Keys that it does not own are quarantined; GET /layout/aside shows them. Keys
 that it has lost stay lost, so look for its latest directories first.`
 
 // reportTimeout is how long the shell waits for a group whose answer it can do without.
@@ -46,7 +46,7 @@ func (c *Client) Verbs() []shell.Verb {
 
 func (c *Client) showGroups(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if len(args) > 0 {
-		return shell.UsageError("it takes no arguments")
+		return shell.UsageError("this command takes no arguments")
 	}
 	s, err := c.ShardMap(ctx)
 	if err != nil {
@@ -78,7 +78,7 @@ func (c *Client) showGroups(ctx context.Context, args []shell.Word, out io.Write
 		}
 		if warning := r.Warning(); warning != "" {
 			fmt.Fprintln(out, "warning:", warning)
-			fmt.Fprintf(out, "  keys in %s: %d; \"rejoin %[1]s\" would set aside %[3]d\n", r.Group, r.Keys, r.Strays)
+			fmt.Fprintf(out, "  keys in %s: %d; \"rejoin %[1]s\" would quarantine %[3]d\n", r.Group, r.Keys, r.Strays)
 		}
 	}
 	return nil
@@ -128,7 +128,7 @@ func (c *Client) awaitNoticed(ctx context.Context, g Group) {
 
 func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if len(args) != 1 {
-		return shell.UsageError("it takes the name of a group")
+		return shell.UsageError("expected the name of a group")
 	}
 	if _, err := c.ShardMap(ctx); err != nil { // the group may be newer than this shell's map
 		return err
@@ -155,7 +155,7 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 	fmt.Fprintf(out, "ok, %s has %v\n", g.Name, s.ShardMap.Share(g.Name))
 	if s.Aside > 0 {
 		at := strings.TrimRight(saved.List(c.addressesOf(rebalance.Group(g)).At)[0], "/")
-		fmt.Fprintf(out, "keys set aside: %d; to see them, type curl -L %s%s in a terminal\n", s.Aside, at, envelope.PathAside)
+		fmt.Fprintf(out, "keys quarantined: %d; to see them, type curl -L %s%s in a terminal\n", s.Aside, at, envelope.PathAside)
 	}
 	return unfinished
 }
@@ -179,7 +179,7 @@ func (c *Client) describe(ctx context.Context, m rebalance.Move) string {
 // parseGoal returns the goal that the arguments of "move" name.
 func parseGoal(args []shell.Word) (Group, error) {
 	if len(args) < 2 || len(args) > 3 {
-		return Group{}, shell.UsageError("it takes a group, and the key at which that group will begin")
+		return Group{}, shell.UsageError("expected a group, and the key at which that group will begin")
 	}
 	goal := Group{Name: args[0].Text, From: args[1].Text}
 	if len(args) == 3 {

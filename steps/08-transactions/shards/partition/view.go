@@ -106,7 +106,7 @@ func (c *Client) fetch(ctx context.Context, g rebalance.Group, path string) (reb
 		return report, fmt.Errorf("ask group %q for its shard map: %w", g.Name, err)
 	}
 	if report.Joined() && report.Group != g.Name {
-		return report, fmt.Errorf("group %q answers at the addresses of group %q; correct the map of partitions", report.Group, g.Name)
+		return report, fmt.Errorf("group %q answers at the addresses of group %q; correct the shard map file", report.Group, g.Name)
 	}
 	return report, nil
 }

@@ -71,7 +71,7 @@ func checkPlan(own State, r Request, ask Ask) (Entry, error) {
 	case own.Move.Number() == r.Move && own.Move.Goal == r.goal():
 		return Entry{Do: Plan, Move: own.Move}, nil // applying it changes nothing
 	case own.Move.Number() == r.Move || r.Move < next:
-		return Entry{}, fmt.Errorf("%w: there is already a move %d, with another plan", ErrTooLate, r.Move)
+		return Entry{}, fmt.Errorf("%w: there is already a move %d, with a different plan", ErrTooLate, r.Move)
 	case own.Moving():
 		return Entry{}, fmt.Errorf("%w: move %d is not done; finish it first", ErrTooEarly, own.Move.Number())
 	case r.Move > next:

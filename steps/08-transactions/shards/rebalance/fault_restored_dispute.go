@@ -24,19 +24,19 @@ func (s State) Warning() string {
 	}
 	effect := "No split point can move"
 	if disputed := s.disputed(); len(disputed) > 0 {
-		effect = fmt.Sprintf("It has %v, but by the shard map of %q it would have %v. So it does not serve %s, and a rejoin would set aside %s",
+		effect = fmt.Sprintf("It has %v, but by the shard map of %q it would have %v. So it does not serve %s, and a rejoin would quarantine %s",
 			s.served(), s.Missed.Group, s.due(), list(disputed), list(s.served().without(s.due())))
 	}
 
 	if s.isForeign(s.Missed) {
-		return fmt.Sprintf(`group %q belongs to another store than group %q. %s. Start both on the right directories, or type "rejoin" and the name of the group that must take the other's shard map`,
+		return fmt.Sprintf(`group %q belongs to a different store from group %q. %s. Start both on the right directories, or type "rejoin" and the name of the group that must take the other's shard map`,
 			s.Group, s.Missed.Group, effect)
 	}
 	if s.knowsOtherMove(s.Missed) {
 		return fmt.Sprintf(`groups %q and %q know of two different moves with the number %d, so a group has gone back in time. %s. Type "rejoin" and the name of the group that must take the other's shard map`,
 			s.Group, s.Missed.Group, s.Missed.Move.Number(), effect)
 	}
-	return fmt.Sprintf(`group %q has gone back in time: group %q knows of move %d, which this log has not caught up with. %s. Start it on its latest directories, or restore the other groups too; failing that, type "rejoin %[1]s"`,
+	return fmt.Sprintf(`group %q has gone back in time: group %q knows of move %d, which is missing from this log. %s. Start it on its latest directories, or restore the other groups too; failing that, type "rejoin %[1]s"`,
 		s.Group, s.Missed.Group, s.Missed.Move.Number(), effect)
 }
 
@@ -59,7 +59,7 @@ func checkShares(sm ShardMap, m Move, ask Ask) error {
 
 		overtaken := report.Move.Number() >= m.Number() // if another mover was faster, the entry will change nothing
 		if has := report.served(); !overtaken && has != sm.Share(g.Name) {
-			return invalid("group %q has other keys than shard map %d gives it, so its directories are from another store or another time; start it on the right ones, or on empty ones if it is new", g.Name, sm.Number)
+			return invalid("group %q does not have the keys that shard map %d gives it, so its directories are from another store or another time; start it on the right ones, or on empty ones if it is new", g.Name, sm.Number)
 		}
 	}
 	return nil

@@ -44,7 +44,7 @@ func WhileHeld(ctx context.Context, groups []Participant, look func() error) err
 // unconfirmed returns err without any doubt about an outcome. A reader has changed nothing.
 func unconfirmed(err error) error {
 	if errors.Is(err, kv.ErrUnknown) {
-		return errors.New("a group did not answer, so what was read could not be confirmed")
+		return errors.New("a group did not answer, so the reads could not be validated")
 	}
 	return err
 }

@@ -135,7 +135,7 @@ func (d *moveDrill) mixStores() {
 	d.truth = map[string]kv.Item{}
 	d.dial()
 	must(errors.Join(d.rewrite(d.keys...), d.goBack(b, restore)))
-	d.planInVain(rebalance.ShardMap{Groups: []rebalance.Group{a, b}}, b.Name+" belongs to another store")
+	d.planInVain(rebalance.ShardMap{Groups: []rebalance.Group{a, b}}, b.Name+" belongs to a different store")
 
 	due := rebalance.Span{From: b.From}.Holds
 	disputed := d.keysWhere(func(key string) bool { return had(key) != due(key) })

@@ -141,7 +141,7 @@ func (b *Book) Dial(ctx context.Context, network, address string) (net.Conn, err
 		}
 	}
 	if !HasNode(urls, "http://"+address) {
-		return nil, fmt.Errorf("%s is in none of the groups, so it was not asked", address)
+		return nil, fmt.Errorf("%s is not the address of any group, so it was not contacted", address)
 	}
 	return b.connect(ctx, network, address)
 }

@@ -113,7 +113,7 @@ func (b *Book) guardCluster(inner http.Handler) http.Handler {
 			return
 		}
 		if meant[0] != own && meant[0] != anyCluster {
-			const why = "the node at %s belongs to cluster %q, not to %.80q; correct the map of partitions, or give all groups of one store the same -cluster"
+			const why = "the node at %s belongs to cluster %q, not to %.80q; correct the shard map file, or give all groups of one store the same -cluster"
 			server.NewProblem(http.StatusServiceUnavailable, codeOtherCluster, why, r.Host, unstamped(own), unstamped(meant[0])).ServeHTTP(w, r)
 			return
 		}

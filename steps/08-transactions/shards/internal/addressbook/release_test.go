@@ -54,7 +54,7 @@ func TestAGroupWithoutANumberRefusesOurRequests(t *testing.T) {
 		onlyComparesNames := func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Cluster", "x")
 			if r.Header.Get("Cluster") != "x" {
-				http.Error(w, "correct the map of partitions", http.StatusServiceUnavailable)
+				http.Error(w, "correct the shard map file", http.StatusServiceUnavailable)
 			}
 		}
 		at := memnet.Server(t, http.HandlerFunc(onlyComparesNames)).URL

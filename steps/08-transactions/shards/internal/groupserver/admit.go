@@ -71,7 +71,7 @@ func (s *Store) route(inner http.Handler) http.Handler {
 // admit returns nil if the request is meant for this group, and this group has a shard map.
 func (s *Store) admit(ctx context.Context) error {
 	if meant := exchangeOf(ctx).group; meant != "" && s.name != "" && meant != s.name {
-		return misdirected("this is group %q, not group %.80q; correct the map of partitions", s.name, meant)
+		return misdirected("this is group %q, not group %.80q; correct the shard map file", s.name, meant)
 	}
 	if err := s.logCopy(ctx); err != nil {
 		return err

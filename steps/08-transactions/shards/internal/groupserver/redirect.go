@@ -60,7 +60,7 @@ func (s *Store) redirect(ctx context.Context, g rebalance.Group) error {
 		at = elsewhere
 	}
 
-	p := server.NewProblem(http.StatusTemporaryRedirect, CodeOther, "group %q has that, at %s", g.Name, at)
+	p := server.NewProblem(http.StatusTemporaryRedirect, CodeOther, "this request is for group %q, at %s", g.Name, at)
 	p.Elsewhere = elsewhere
 	return p
 }
@@ -69,13 +69,13 @@ func (s *Store) redirect(ctx context.Context, g rebalance.Group) error {
 // client names no cluster, and in a restored store, an address from the log may be the original's.
 func (s *Store) checkSilent(g rebalance.Group, at string) error {
 	if err := s.book.CheckUser(g.Name); err != nil {
-		return misconfigured("group %q has that, but %v", g.Name, err)
+		return misconfigured("this request is for group %q, but %v", g.Name, err)
 	}
 	if address, _ := addressbook.Address(at); s.book.Foreign(address) {
-		return misconfigured("group %q has that, but the node at %s belongs to another cluster; correct the map of partitions, or give all groups of one store the same -cluster", g.Name, at)
+		return misconfigured("this request is for group %q, but the node at %s belongs to another cluster; correct the shard map file, or give all groups of one store the same -cluster", g.Name, at)
 	}
 	if !s.isConfigured(g.Name) {
-		return unavailable("group %q has that, but it does not answer at %s", g.Name, g.At)
+		return unavailable("this request is for group %q, but it does not answer at %s", g.Name, g.At)
 	}
 	return nil
 }
