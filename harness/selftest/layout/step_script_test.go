@@ -119,8 +119,10 @@ func TestBusy(t *testing.T)   { t.Skip("the machine is busy") }
 	assert.Zero(t, status, said)
 	assert.NotContains(t, said, "skip")
 
-	require.NoError(t, os.CopyFS(filepath.Join(dir, "harness/selftest/cmd/skips"), os.DirFS("../cmd/skips")))
-	said, status = typeInCourse(t, dir, "rm harness/selftest/cmd/skips/*_test.go; make test STRICT=1")
+	for _, pkg := range []string{"selftest/cmd/skips", "util/testlog", "util/plain", "util/slicesx"} { // the program and its imports
+		require.NoError(t, os.CopyFS(filepath.Join(dir, "harness", pkg), os.DirFS(filepath.Join(root, "harness", pkg))))
+	}
+	said, status = typeInCourse(t, dir, "rm -f harness/selftest/cmd/skips/*_test.go harness/util/*/*_test.go; make test STRICT=1")
 	assert.NotZero(t, status, said)
 	assert.Contains(t, said, "    skipped TestListed: needs strace\n")
 	assert.Contains(t, said, "above:\n  TestBusy in steps/01-map/p\n")
