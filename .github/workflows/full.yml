@@ -40,7 +40,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: '26'
-      - run: sudo apt-get update && sudo apt-get install --yes strace shellcheck gcc liblmdb-dev mkdocs mkdocs-material # the runner has Chrome
+      - run: sudo apt-get update && sudo apt-get install --yes strace shellcheck gcc liblmdb-dev mkdocs mkdocs-material # actionlint calls shellcheck; the runner has Chrome
       - if: matrix.go == 'stable' # the browser tests get the theme that site.yml publishes; the other Go keeps the system's
         run: |
           python3 -m venv "$RUNNER_TEMP/theme"

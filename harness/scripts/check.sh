@@ -30,6 +30,12 @@ lint() {
 	check staticcheck '' both linter staticcheck ./...
 	check revive '' both linter revive -config "$scripts/revive.toml" -set_exit_status ./...
 	check board '' lint_board
+	check shellcheck '' lint_scripts
+}
+
+lint_scripts() {
+	# shellcheck disable=SC2046 # the list is meant to be split
+	linter shellcheck --external-sources --source-path=SCRIPTDIR .ci/run $(find harness exercises solutions steps -name '*.sh')
 }
 
 # The puzzles' board compiles only together with stage 07, of which it leaves some functions unused.

@@ -7,6 +7,7 @@ go 1.27.0
 tool (
 	github.com/mgechev/revive
 	github.com/rhysd/actionlint/cmd/actionlint
+	github.com/wasilibs/go-shellcheck/cmd/shellcheck
 	golang.org/x/vuln/cmd/govulncheck
 	honnef.co/go/tools/cmd/staticcheck
 )
@@ -27,6 +28,8 @@ require (
 	github.com/revive-lint/dots v1.1.1 // indirect
 	github.com/rhysd/actionlint v1.7.12 // indirect
 	github.com/robfig/cron/v3 v3.0.1 // indirect
+	github.com/tetratelabs/wazero v1.12.0 // indirect
+	github.com/wasilibs/go-shellcheck v0.11.1 // indirect
 	go.yaml.in/yaml/v4 v4.0.0-rc.3 // indirect
 	golang.org/x/exp/typeparams v0.0.0-20231108232855-2478ac86f678 // indirect
 	golang.org/x/mod v0.44.0 // indirect
