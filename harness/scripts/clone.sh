@@ -105,9 +105,9 @@ notice() {
 	hunt-*) name="Hunt ${id#hunt-}" ;;
 	*) name="Exercise $id" ;;
 	esac
-	printf '%b%s\n' "${1-}" "$name is open, so the steps have its code in place of ours."
-	echo 'To save your work and get our code back: make leave'
-	sh "$0" save || echo 'Git could not keep a copy of your work. Make one yourself before you undo anything.'
+	printf '%b%s\n' "${1-}" "$name is open, so this runs the exercise's code instead of ours."
+	echo 'To save your work and restore our code: make leave'
+	sh "$0" save || echo 'Git could not back up your work. Copy it yourself before you undo anything.'
 }
 
 case ${1-} in

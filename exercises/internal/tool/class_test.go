@@ -17,13 +17,13 @@ import (
 func TestGradeSaysWhomItIsJudgingAndWhoHasNoGit(t *testing.T) {
 	d := newDesk(t)
 	d.write("class/zip/greet.go", "package greet\n")
-	require.Equal(t, "this folder is not a git repository: run grade at the top of your own clone of the course\n", d.refuses("grade", "git"))
+	require.Equal(t, "this folder is not a git repository: run grade in the root of your own clone of the course\n", d.refuses("grade", "git"))
 
 	d.run("git", "init", "-q", "-b", "main")
 	d.commit()
 	require.Equal(t, "not judged      class/zip\n    This folder is not a git repository: ask for a clone or a bundle with the branch exercise/1.1.\n",
 		d.run("sh", "-c", `"$0" grade 1.1 class/zip 2>.git/said`, d.tool))
-	require.Regexp(t, `Building the harness.*\nJudging our own answer.*\nJudging class/zip \(1 of 1\)`, d.run("cat", ".git/said"))
+	require.Regexp(t, `Building the test harness.*\nTesting our own solution.*\nGrading class/zip \(1 of 1\)`, d.run("cat", ".git/said"))
 }
 
 func TestGradeBuildsNoHarnessIfTheTestsAloneJudge(t *testing.T) {

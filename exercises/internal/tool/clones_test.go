@@ -67,7 +67,7 @@ func TestATestThatWasPulledIsNotTheStudentsChange(t *testing.T) {
 			require.Contains(t, d.do("try"), "Solved")
 
 			d.write(greetTest, tests)
-			d.refuses("try", "tests are missing or have changed")
+			d.refuses("try", "tests were changed or removed")
 		})
 	}
 }

@@ -55,7 +55,7 @@ func baseOf(id string) (string, error) {
 		return "", err
 	}
 	if _, err := sh(`git rev-parse --verify "$1^{commit}"`, o.start); err != nil {
-		return "", fmt.Errorf(`git cannot find %.12s, where this exercise began: %w
+		return "", fmt.Errorf(`git cannot find commit %.12s, from which this exercise was started: %w
 If this clone is shallow, or has only one branch, fetch the rest:
   git remote set-branches origin '*'; git fetch --unshallow || git fetch`, o.start, err)
 	}

@@ -25,7 +25,7 @@ func explain(output, hang string, functions []string) failure {
 	if log.Crash() == "" {
 		name := firstFailure(log)
 		if name == "" { // the code has ended the program
-			return failure{test: log.Latest(), output: output, why: "the tests end without a result", isCutShort: true}
+			return failure{test: log.Latest(), output: output, why: "the tests exit without a result", isCutShort: true}
 		}
 		return failure{test: name, output: complaint(log, name), why: name + " fails"}
 	}
@@ -62,19 +62,19 @@ func explainHang(hang, reason, stacks string, functions []string) (why, advice s
 	isWaiting := strings.HasPrefix(hang, "waits")
 	sleepers := strings.Join(sleeper.FindAllString(stacks, -1), "")
 	if place, isListed := placeIn(sleepers, functions); isWaiting && isListed {
-		return "is too slow, or never ends: it sleeps in " + place, "The test was stopped, because it did little but sleep. It may call your function many times.\n"
+		return "is too slow, or hangs: it sleeps in " + place, "The test was stopped because it spent most of its time sleeping. It may call your function many times.\n"
 	}
 
-	why = "never ends: it " + hang
+	why = "hangs: it " + hang
 	if where, found := strings.CutPrefix(hang, "waits for ever"); found && strings.HasPrefix(reason, "SIGQUIT") {
-		why = "is too slow, or never ends: it was still waiting" + where
+		why = "is too slow, or hangs: it was still waiting" + where
 	}
 	place, isListed := placeIn(stacks, functions)
 	switch {
 	case isWaiting && !isListed && functions != nil:
-		advice = "Your function is not running. Has it left something undone that others wait for, such as releasing a lock?\n"
+		advice = "The test is blocked outside your function. Did your function forget to release a lock, or to wake a goroutine?\n"
 	case !strings.Contains(hang, place):
-		advice = fmt.Sprintf("Look for an endless loop or wait in %s.\n", place)
+		advice = fmt.Sprintf("Look for an infinite loop or a blocked call in %s.\n", place)
 	}
 	return why, advice
 }
@@ -123,5 +123,5 @@ func differingRow(d testlog.Difference) string {
 	if d.Heading != "" {
 		heading = "             " + d.Heading + "\n"
 	}
-	return fmt.Sprintf("An example comes out differently.\n%s  expected:  %s\n  yours:     %s\n", heading, d.Want, d.Got)
+	return fmt.Sprintf("An example's output is wrong.\n%s  expected:  %s\n  yours:     %s\n", heading, d.Want, d.Got)
 }

@@ -29,9 +29,9 @@ func TestATestThatIsCutShortSaysWhy(t *testing.T) {
 		"a test that gave up and left a goroutine behind has not hung": {
 			"    a_test.go:9: It must retry.\n" + leftOne + stackOf("select", "Get"), waits, "TestA fails", "It must retry.\n"},
 		"a sleep is not for ever": {
-			quit + stackOf("sleep", "Update"), waits, "TestA is too slow, or never ends: it sleeps in kv.Update, store.go:57", "did little but sleep"},
+			quit + stackOf("sleep", "Update"), waits, "TestA is too slow, or hangs: it sleeps in kv.Update, store.go:57", "most of its time sleeping"},
 		"a wait that was interrupted may have ended, and the function that waits is not blamed": {
-			quit + stackOf("select", "Get"), waits, "TestA is too slow, or never ends: it was still waiting in kv.Get, store.go:57", "left something undone"},
+			quit + stackOf("select", "Get"), waits, "TestA is too slow, or hangs: it was still waiting in kv.Get, store.go:57", "blocked outside your function"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := explain("=== RUN   TestA\n"+c.output, c.hang, []string{"Update"})
@@ -46,8 +46,8 @@ func TestALaterTestThatHangsDoesNotHideTheFirstFailure(t *testing.T) {
 	d, word := newCountingDesk(t)
 	d.write("steps/01-a/greet/wait_test.go", "package greet\n\nimport \"testing\"\n\nfunc TestWordComes(t *testing.T) {\n\tif Word() == \"\" {\n\t\tselect {}\n\t}\n}\n")
 	word("return ``")
-	said := d.refuses("try", "not yet: TestIsPolite/at_all fails")
-	assert.NotContains(t, said, "never ends")
+	said := d.refuses("try", "Not solved yet: TestIsPolite/at_all fails")
+	assert.NotContains(t, said, "hangs")
 }
 
 func TestOnlyTheCodesOwnFaultIsCalledNotCompiling(t *testing.T) {
@@ -68,7 +68,7 @@ func TestTestifysOtherFindingsAreReworded(t *testing.T) {
 		"Expected nothing, but got [1].\n":                    func(r assert.TestingT) { assert.Empty(r, []int{1}) },
 		"Expected anything but 1.\n":                          func(r assert.TestingT) { assert.NotEqual(r, 1, 1) },
 		"Expected an error, but got none.\n":                  func(r assert.TestingT) { assert.Error(r, nil) },
-		"Expected an error that says \"b\", but got \"a\".\n": func(r assert.TestingT) { assert.ErrorContains(r, errors.New("a"), "b") },
+		"Expected an error that contains \"b\", but got \"a\".\n": func(r assert.TestingT) { assert.ErrorContains(r, errors.New("a"), "b") },
 		"": func(r assert.TestingT) { assert.NotNil(r, nil) },
 	} {
 		var r recorder

@@ -46,10 +46,10 @@ var findings = []struct {
 	{regexp.MustCompile(`^Target error should be in err chain:\nexpected: (.*)\nin chain: (.+)`), "Expected an error that wraps %s, but got %s"},
 	{regexp.MustCompile(`^Expected error with (.*) in chain but got nil`), "Expected an error that wraps %s, but got no error"},
 	{regexp.MustCompile(`^Target error should not be in err chain:\nfound: (.*)\nin chain: (.*)`), "The error must not wrap %s, but it is %s"},
-	{regexp.MustCompile(`^func .* should not panic\n\s*Panic value:\s*(.*)`), "It panics: %s"},
-	{regexp.MustCompile(`^func .* should panic`), "It does not panic"},
+	{regexp.MustCompile(`^func .* should not panic\n\s*Panic value:\s*(.*)`), "Unexpected panic: %s"},
+	{regexp.MustCompile(`^func .* should panic`), "Expected a panic, but got none"},
 	{regexp.MustCompile(`^An error is expected but got nil`), "Expected an error, but got none"},
-	{regexp.MustCompile(`^Error (".*") does not contain (".*")`), "Expected an error that says %[2]s, but got %[1]s"},
+	{regexp.MustCompile(`^Error (".*") does not contain (".*")`), "Expected an error that contains %[2]s, but got %[1]s"},
 	{regexp.MustCompile(`^"(.*)" is not greater than "(.*)"`), "Expected more than %[2]s, but got %[1]s"},
 	{regexp.MustCompile(`^"(.*)" is not greater than or equal to "(.*)"`), "Expected at least %[2]s, but got %[1]s"},
 	{regexp.MustCompile(`^"(.*)" is not less than "(.*)"`), "Expected less than %[2]s, but got %[1]s"},
@@ -117,7 +117,7 @@ func quoteCheck(trace string) string {
 	text, _ := os.ReadFile(file)
 	all := strings.Split(string(text), "\n")
 	if number < 1 || number >= len(all) {
-		return fmt.Sprintf("The check at %s fails.\n", path.Base(place))
+		return fmt.Sprintf("Assertion failed at %s.\n", path.Base(place))
 	}
-	return fmt.Sprintf("This check fails, at %s:  %s\n", path.Base(place), strings.TrimSpace(all[number-1]))
+	return fmt.Sprintf("Assertion failed at %s:  %s\n", path.Base(place), strings.TrimSpace(all[number-1]))
 }

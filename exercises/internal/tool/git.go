@@ -98,13 +98,13 @@ func recall(e exercise.Exercise, name string) string {
 // checkedOut returns the current branch, or an error if leaving it could lose something.
 func checkedOut() (string, error) {
 	if _, err := sh(`test ! -e .git || { test -O .git && test -w .git; }`); err != nil {
-		return "", errors.New(`exercises change the sources, and this clone belongs to another user or is read-only.
-Make a copy of your own and work there:  cp -R . ~/zeyrho && chmod -R u+w ~/zeyrho && cd ~/zeyrho`)
+		return "", errors.New(`exercises modify the source files, but this clone is read-only or belongs to another user.
+Make your own copy and work there:  cp -R . ~/zeyrho && chmod -R u+w ~/zeyrho && cd ~/zeyrho`)
 	}
 	if _, err := sh(`above=$(git rev-parse --show-prefix); test -z "$above"; git rev-parse --verify HEAD`); err != nil {
-		return "", fmt.Errorf(`exercises keep your work on git branches, and this folder is not a git repository.
+		return "", fmt.Errorf(`exercises keep your work on git branches, but this folder is not a git repository.
 Clone the project instead of downloading it:  git clone URL
-Or, without a network, make this folder one:  git init -b main && git add -A && git -c user.name=Learner -c user.email=exercise@localhost commit -n --no-gpg-sign -m start
+Or, if you are offline, create a repository here:  git init -b main && git add -A && git -c user.name=Learner -c user.email=exercise@localhost commit -n --no-gpg-sign -m start
 %w`, err)
 	}
 	busy, err := sh(`for f in MERGE_HEAD CHERRY_PICK_HEAD REVERT_HEAD rebase-merge rebase-apply; do
@@ -116,11 +116,11 @@ Or, without a network, make this folder one:  git init -b main && git add -A && 
 	}
 	branch, err := sh("git branch --show-current")
 	if err != nil {
-		return "", fmt.Errorf("%w\nmake doctor says whether your git is too old", err)
+		return "", fmt.Errorf("%w\nRun make doctor to check whether your git is too old", err)
 	}
 	if busy != "" || branch == "" {
 		status, _ := sh("git status --untracked-files=no")
-		err = errors.New("finish what is under way here, or go to a branch (git switch main); then try again. Git says:\n" + status)
+		err = errors.New("a merge or another git operation is in progress, or HEAD is detached.\nFinish or abort it, or switch to a branch (git switch main), then try again. Git says:\n" + status)
 	}
 	return branch, err
 }
@@ -138,18 +138,18 @@ func refuseUncommitted() error {
 	if err != nil {
 		return err
 	}
-	advice := "Commit them, or put them aside with git stash -u (git stash pop brings them back)."
+	advice := "Commit them, or stash them with git stash -u (git stash pop restores them)."
 	if edits != "" { // after a commit, a lab's edit would break the exercise and every later lab
-		advice = "If one is a lab's edit, don't commit it. git stash -u undoes them all, and git stash pop can bring them back."
+		advice = "If one is an edit from a lab, don't commit it. git stash -u undoes them all (git stash pop restores them)."
 	}
 	if conflicts, _ := sh(`git diff --name-only --diff-filter=U`); conflicts != "" { // git can neither commit nor stash these
-		advice = "UU marks a conflict. If git stash pop caused it, the stash is still there, and git reset --merge takes the conflict back."
+		advice = "UU marks a merge conflict. If git stash pop caused it, undo that with git reset --merge; the stash is kept."
 	}
 	var listed []string
 	for _, line := range lines(changes) {
 		listed = append(listed, strings.TrimSpace(line))
 	}
-	return fmt.Errorf("you have uncommitted changes:\n  %s\n%s Then begin again", strings.Join(few(listed), "\n  "), advice)
+	return fmt.Errorf("you have uncommitted changes:\n  %s\n%s Then try again", strings.Join(few(listed), "\n  "), advice)
 }
 
 // few shortens a list that would push the advice off the screen.
@@ -186,8 +186,8 @@ func enter(e exercise.Exercise, from string) (err error) {
 	case missing == nil: // she has begun it here
 	case isOnlyPushed(branch):
 		author, _ := sh(`git log -1 --format="%an, %as" "refs/remotes/origin/$1"`, branch) // isOnlyPushed has found it
-		fmt.Printf("This exercise was begun elsewhere: here is the work from origin/%s (%s).\n", branch, author)
-		fmt.Printf("If that isn't yours, type make leave, and then:  git branch -m %s theirs-%s\n", branch, e.ID)
+		fmt.Printf("This exercise was started in another clone. Using the work from origin/%s (%s).\n", branch, author)
+		fmt.Printf("If that isn't yours, run make leave, and then:  git branch -m %s theirs-%s\n", branch, e.ID)
 		_, err = sh(`git branch --no-track "$1" "refs/remotes/origin/$1"`, branch)
 	default:
 		if err = create(e, branch, home); err == nil && home == from {
@@ -213,13 +213,13 @@ func welcomeBack(e exercise.Exercise) string {
 		return ""
 	}
 	if base, err := baseOf(e.ID); err == nil && isExactlyOurs(e, o, base) {
-		return "You have begun this exercise before. Its answer is now ours, byte for byte.\n" +
-			"If a git command put it here, make try says how to get your own back.\n"
+		return "Resuming this exercise. Its code is now identical to our solution.\n" +
+			"If a git command overwrote yours, make try explains how to restore it.\n"
 	}
 	if areExactlyAsIn(o.begun, answerPaths(e, o)) {
-		return "You have begun this exercise before. It has the code that it began with.\n"
+		return "Resuming this exercise. It still has the starter code.\n"
 	}
-	return "You have begun this exercise before: here is your work.\n"
+	return "Resuming your work on this exercise.\n"
 }
 
 // isOnlyPushed reports whether origin has work on an exercise that this clone has never had. A reader who
@@ -270,11 +270,11 @@ func create(e exercise.Exercise, branch, home string) error {
 func goTo(branch string) error {
 	from, err := sh(`from=$(git branch --show-current); git switch --no-overwrite-ignore "$1" >&2; echo "$from"`, branch)
 	if err != nil {
-		return fmt.Errorf("%w\nNothing is lost. If that branch is gone, pick another with git switch", err)
+		return fmt.Errorf("%w\nYour work is safe. If that branch no longer exists, pick another with git switch", err)
 	}
-	fmt.Printf("You are on the branch %s.\n", branch)
+	fmt.Printf("You are on branch %s.\n", branch)
 	if from != branch {
-		fmt.Println("If a store or a sandbox is still running, start it again: it has the old code.")
+		fmt.Println("If a store or a sandbox is still running, restart it to pick up this branch's code.")
 	}
 	return nil
 }
@@ -299,7 +299,7 @@ func save(title string, always bool) error {
 			git commit --quiet --allow-empty --no-verify --no-gpg-sign -m "$1"
 		fi`, title, fmt.Sprint(always))
 	if err == nil && files != "" {
-		fmt.Printf("Saved on the exercise's branch: %s\n", strings.Join(few(lines(files)), ", "))
+		fmt.Printf("Saved to the exercise's branch: %s\n", strings.Join(few(lines(files)), ", "))
 	}
 	return err
 }

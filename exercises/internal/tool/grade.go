@@ -21,8 +21,8 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-const risk = `This runs code that others wrote, and it can do whatever you can do here. Use a machine that
-holds no secrets and that you can afford to lose. docs/grading.md says more. Ctrl-C stops it.
+const risk = `Warning: this runs your students' code with your permissions. Use a disposable machine that
+holds no secrets; see docs/grading.md. Press Ctrl-C to stop.
 `
 
 // gradeTree holds our last commit, with the work that is being judged.
@@ -53,10 +53,10 @@ func grade(args []string) error {
 	var to reports
 	fs.BoolVar(&to.asJSON, "json", false, "print a line of JSON for each clone")
 	fs.StringVar(&to.junitFile, "junit", "", "also write a JUnit report to this `file`, whose name must end in .xml")
-	fs.StringVar(&to.csvFile, "csv", "", "also write a table for a spreadsheet to this `file`, whose name must end in .csv")
-	fs.BoolVar(&to.byteOrderMark, "bom", false, "begin that table with a byte order mark, which Excel needs for a name like Zoë")
-	limit := fs.Duration("limit", 5*time.Minute, "how long judging one clone may take")
-	latest := fs.Bool("latest", false, "use only the tests of your last commit for earlier work too, wherever they can judge it")
+	fs.StringVar(&to.csvFile, "csv", "", "also write the results as CSV to this `file`, whose name must end in .csv")
+	fs.BoolVar(&to.byteOrderMark, "bom", false, "start the CSV with a byte order mark, which Excel needs for names like Zoë")
+	limit := fs.Duration("limit", 5*time.Minute, "time limit for each clone")
+	latest := fs.Bool("latest", false, "where possible, grade work for an earlier release by the current tests only")
 	fs.Usage = func() {
 		fmt.Fprintln(fs.Output(), gradeUsage)
 		fs.PrintDefaults()
@@ -70,7 +70,7 @@ func grade(args []string) error {
 		return err
 	}
 	if withoutGit(".") {
-		return errors.New("this folder is not a git repository: run grade at the top of your own clone of the course")
+		return errors.New("this folder is not a git repository: run grade in the root of your own clone of the course")
 	}
 	if len(names) == 0 {
 		return errWhichClones
@@ -96,7 +96,7 @@ func grade(args []string) error {
 // gradeExercise prepares what all clones share, checks that our own answer passes here, and reports each clone's verdict.
 func gradeExercise(ctx context.Context, e exercise.Exercise, clones []string, to reports, judged func(clone string) result) error {
 	if harnessCell(e).Scenario != "" {
-		fmt.Fprintln(os.Stderr, "Building the harness, which takes a while the first time …")
+		fmt.Fprintln(os.Stderr, "Building the test harness (slow the first time) …")
 		if _, err := sh(buildHarness); err != nil {
 			return err
 		}
@@ -110,29 +110,29 @@ func gradeExercise(ctx context.Context, e exercise.Exercise, clones []string, to
 		return err
 	}
 	defer func() { _ = removeEarlierTree() }()
-	fmt.Fprintln(os.Stderr, "Judging our own answer first, which builds what the others need …")
+	fmt.Fprintln(os.Stderr, "Testing our own solution first, to warm the build cache …")
 	if r := runTests(ctx, noLimit, e, ""); ctx.Err() == nil && r.Verdict != "solved" {
-		return fmt.Errorf("on this machine our own answer is judged “%s”, so nobody else's can pass:\n%s", r.Verdict, r.Why)
+		return fmt.Errorf("our own solution gets “%s” on this machine, so no student's can pass:\n%s", r.Verdict, r.Why)
 	}
 	return to.report(ctx, clones, judged)
 }
 
 const gradeUsage = `usage: go run ./exercises grade 4.2 ../class/* [flags]
        go run ./exercises grade ../class/* [flags] -- sh start.sh
-The first form judges the commits on the branch exercise/4.2 of each clone or bundle.
-The second starts a store in each folder and gives a point for each question of harness try.`
+The first form grades the branch exercise/4.2 of each clone or bundle.
+The second starts the store in each folder, and gives a point for each test that it passes.`
 
 const storeFlags = `The second form is go run ./harness grade, whose -h lists further flags, such as:
   -stage N
-    	ask what stages 1 to N promise
+    	run the tests of stages 1 to N
   -challenge name
-    	ask what all stages promise, and this challenge
+    	run the tests of all stages, and of this challenge
   -seeds N
-    	ask each question with N seeds`
+    	run each test with N seeds`
 
 const buildHarness = "go build -o .build/harness ./harness"
 
-var errWhichClones = errors.New("which exercise, and which clones? For instance: go run ./exercises grade 4.2 ../class/*\nOr which stores, and how do they start? go run ./exercises grade ../class/* -- sh start.sh")
+var errWhichClones = errors.New("name an exercise and the clones to grade: go run ./exercises grade 4.2 ../class/*\nOr name the stores and their start command: go run ./exercises grade ../class/* -- sh start.sh")
 
 // gradeStores turns this process into the harness's verb grade, which then gets the signals too.
 func gradeStores(args []string) error {
@@ -164,7 +164,7 @@ func output(ctx context.Context, limit time.Duration, script string, args ...str
 		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 	}
 	if ctx.Err() != nil {
-		tooLong = "It had not finished after " + limit.String() + " and was stopped. Is the machine busy? Then give it a longer -limit."
+		tooLong = "Timed out after " + limit.String() + ". If the machine is busy, raise -limit."
 	}
 	return string(text), tooLong, err
 }
@@ -191,15 +191,15 @@ func fetch(e exercise.Exercise, clone string) (r result, fetched bool) {
 	}
 	path, _ := filepath.Abs(clone)
 	if lacksItsStart(path) {
-		return notJudged(e, clone, "This bundle builds on a commit that your repository lacks. Grade in the repository that the class cloned, after git pull.\n"+
-			"If you are there, ask for the whole branch: git bundle create ../NAME.bundle %s", branch), false
+		return notJudged(e, clone, "This bundle depends on a commit that is not in your repository. Grade in the repository that the class cloned, after git pull.\n"+
+			"If you already do, ask for the whole branch: git bundle create ../NAME.bundle %s", branch), false
 	}
 	found, err := fetchBranch(path, branch)
 	if err != nil {
 		return notJudged(e, clone, "Git cannot fetch this work: %v", err), false
 	}
 	if !found {
-		return result{Clone: clone, Exercise: e.ID, Verdict: "not yet", Why: fmt.Sprintf("There is no branch %s to judge.", branch)}, false
+		return result{Clone: clone, Exercise: e.ID, Verdict: "not yet", Why: fmt.Sprintf("There is no branch %s to grade.", branch)}, false
 	}
 	return result{}, true
 }
@@ -237,7 +237,7 @@ func harnessCell(e exercise.Exercise) zoo.Cell {
 func runTests(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
 	end, err := exercise.DivertPrints(".build/grade", "grade")
 	if err != nil {
-		return notJudged(e, clone, "The work's prints cannot be kept apart from the tests' output: %v", err)
+		return notJudged(e, clone, "Cannot redirect the student's debug output: %v", err)
 	}
 	defer end()
 
@@ -284,7 +284,7 @@ func fetchBranch(clone, branch string) (found bool, err error) {
 	// If a shallow clone lacks commits that we lack too, git fetches nothing, and calls that a success.
 	_, err = sh(`cd .build/grade
 		git fetch --quiet --no-tags "$1" "$2" 2>/dev/null || git fetch --quiet --no-tags "$1" "refs/remotes/origin/$2"
-		git rev-parse --quiet --verify FETCH_HEAD >/dev/null || { echo "the clone is shallow. In it, type: git fetch --unshallow"; exit 1; }`, clone, branch)
+		git rev-parse --quiet --verify FETCH_HEAD >/dev/null || { echo "the clone is shallow. In it, run: git fetch --unshallow"; exit 1; }`, clone, branch)
 	return true, err
 }
 

@@ -34,7 +34,7 @@ func (to reports) report(ctx context.Context, clones []string, judged func(clone
 	var results []result
 	defer func() { err = errors.Join(err, to.writeJUnit(results)) }()
 	for i, clone := range clones {
-		fmt.Fprintf(os.Stderr, "Judging %s (%d of %d) …\n", clone, i+1, len(clones))
+		fmt.Fprintf(os.Stderr, "Grading %s (%d of %d) …\n", clone, i+1, len(clones))
 		r := judged(clone)
 		if ctx.Err() != nil {
 			return errors.New("interrupted")

@@ -41,7 +41,7 @@ func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone 
 	}
 	if obstacle != "" {
 		now = judgeAt(ctx, commit, limit, e, clone)
-		now.Note = fmt.Sprintf("Its own release, commit %.12s, judges this work, because %s.", commit, obstacle)
+		now.Note = fmt.Sprintf("Graded with the tests of its own release (commit %.12s), because %s.", commit, obstacle)
 	}
 	if onlyLatest || now.Verdict == "same as ours" { // an earlier version would not recognise today's answer
 		return now
@@ -68,10 +68,10 @@ func judgeToday(ctx context.Context, limit time.Duration, e exercise.Exercise, c
 
 	r = runTests(ctx, limit, e, clone)
 	if r.Verdict == "not yet" && isOnlyBegun(e) {
-		r.Why = "The branch has only the starter. Did the student type make leave, which commits the work?\n" + r.Why
+		r.Why = "The branch has only the starter. Did the student run make leave, which commits the work?\n" + r.Why
 	}
 	if r.Verdict == "does not build" && commit != "" {
-		return r, "it does not compile with today's code", nil
+		return r, "it does not compile with the current release", nil
 	}
 	return r, "", nil
 }
@@ -100,7 +100,7 @@ func moveToToday(e exercise.Exercise, commit string) (obstacle string, err error
 		return "", err
 	}
 	if changed := t.changedGiven(); changed != nil {
-		return "it has changed given code (" + strings.Join(few(changed), ", ") + ")", nil
+		return "it changes code that the exercise provides (" + strings.Join(few(changed), ", ") + ")", nil
 	}
 	return "", t.write()
 }
@@ -129,9 +129,9 @@ func orByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exercis
 		return now
 	case then.passes() && !now.passes():
 		then.Latest = now.Verdict
-		today := "fails today's"
+		today := "fails the current tests"
 		if now.Verdict == late || now.Verdict == "not judged" {
-			today = "today's gave no verdict"
+			today = "the current tests gave no verdict"
 		}
 		then.Note = fmt.Sprintf("It passes the tests of commit %.12s, but %s (%s):\n%s", commit, today, now.Verdict, now.Why)
 	}
@@ -234,7 +234,7 @@ func closest(files, changes string) (best string) {
 
 // judgeAt has the program of an earlier commit grade a clone. Only that program knows its exercises and hunts.
 func judgeAt(ctx context.Context, commit string, limit time.Duration, e exercise.Exercise, clone string) result {
-	fmt.Fprintf(os.Stderr, "  It was written for commit %.12s, so that commit's tests judge it …\n", commit)
+	fmt.Fprintf(os.Stderr, "  Written for commit %.12s; running that commit's tests …\n", commit)
 	if _, err := sh(`test -f "$1/.git" || git worktree add --quiet --force --detach "$1" "$2"
 		git -C "$1" reset --quiet --hard "$2"`, earlierTree, commit); err != nil {
 		return notJudged(e, clone, "Git cannot check out commit %.12s: %v", commit, err)
@@ -247,12 +247,12 @@ func judgeAt(ctx context.Context, commit string, limit time.Duration, e exercise
 	var r result
 	unreadable := json.Unmarshal([]byte(out), &r)
 	if !r.passes() && ctx.Err() == nil && lacksLibraries(earlierTree) {
-		return notJudged(e, clone, "This work is for commit %.12s, whose libraries Go cannot download. With a network, type this, and grade again:\n"+
+		return notJudged(e, clone, "This work is for commit %.12s, whose libraries Go cannot download. Run this while online, then grade again:\n"+
 			"(dir=$(mktemp -d) && git archive %.12[1]s go.mod go.sum | tar -xC $dir && go -C $dir mod download)", commit)
 	}
 	if unreadable != nil {
 		said, _ := sh(`tail "$1/errors.txt"`, earlierTree)
-		return notJudged(e, clone, "This work is for commit %.12s, which cannot grade it here. Have the student begin afresh, and copy her answer. It says:\n%s", commit, said)
+		return notJudged(e, clone, "This work is for commit %.12s, whose grader fails on this machine. Ask the student to start over and copy her answer across. The grader's output:\n%s", commit, said)
 	}
 	r.Clone, r.Commit = clone, commit
 	return r

@@ -105,8 +105,8 @@ func TestWorkThatFailsAnAddedTestStaysSolvedAndTheVerdictSaysSo(t *testing.T) {
 
 	junit := filepath.Join(t.TempDir(), "marks.xml")
 	said := d.run(d.tool, "grade", "1.1", "-junit", junit, fails, passes)
-	require.Regexp(t, `(?m)^solved +\S+\n +It passes the tests of commit \w+, but fails today's \(not yet\):\n +--- FAIL: TestWord`, said)
-	require.Equal(t, 1, strings.Count(said, "fails today's"))
+	require.Regexp(t, `(?m)^solved +\S+\n +It passes the tests of commit \w+, but fails the current tests \(not yet\):\n +--- FAIL: TestWord`, said)
+	require.Equal(t, 1, strings.Count(said, "fails the current tests"))
 	require.Regexp(t, `(?s)failures="0".*status="solved" commit="\w+" latest="not yet">\s*<system-out>It passes.*TestWord`, contents(t, junit))
 	require.Regexp(t, `"verdict":"solved","commit":"\w+","latest":"not yet","note":"It passes.*TestWord`, d.run(d.tool, "grade", "1.1", "-json", fails))
 }
@@ -158,10 +158,10 @@ func TestOnlyAPlainAnswerIsTransplantedAndItsOwnReleaseJudgesTheRest(t *testing.
 	cases := []struct{ name, word, given, verdict, because string }{
 		{"a helper of her own", "mine()", head + state + half + "func mine() string { return `hello` }\n", "solved", ""},
 		{"a comment in given code", `"hel" + "lo"`, head + "// Why?\n" + state + half, "solved", ""},
-		{"a new field", `"hel" + "lo"`, head + "type state struct{ a, hers int }\n" + half, "solved", "it has changed given code (state)"},
-		{"a wrong answer and a new field", `"hi"`, head + "type state struct{ a, hers int }\n" + half, "not yet", "it has changed given code (state)"},
-		{"a helper that we have removed", `half() + "lo"`, head + state + half, "solved", "it does not compile with today's code"},
-		{"a name that we have taken", "fresh()", head + state + half + "func fresh() string { return `hello` }\n", "solved", "it does not compile with today's code"},
+		{"a new field", `"hel" + "lo"`, head + "type state struct{ a, hers int }\n" + half, "solved", "it changes code that the exercise provides (state)"},
+		{"a wrong answer and a new field", `"hi"`, head + "type state struct{ a, hers int }\n" + half, "not yet", "it changes code that the exercise provides (state)"},
+		{"a helper that we have removed", `half() + "lo"`, head + state + half, "solved", "it does not compile with the current release"},
+		{"a name that we have taken", "fresh()", head + state + half + "func fresh() string { return `hello` }\n", "solved", "it does not compile with the current release"},
 		{"a missing import", "mine()", head + state + half + "func mine() string { return strings.ToLower(`HELLO`) }\n", "does not build", "does not compile"},
 		{"an unused import", `"hel" + "lo"`, head + "import `os`\n" + state + half, "does not build", "does not compile"},
 	}
@@ -189,7 +189,7 @@ func TestOnlyAPlainAnswerIsTransplantedAndItsOwnReleaseJudgesTheRest(t *testing.
 			assert.Equal(t, c.because == "", r.Note == "", "%s, %s", c.name, flags)
 		}
 	}
-	assert.Regexp(t, `(?m)^not yet +\S+\n +Its own release, commit \w+, judges this work, because .*\n +--- FAIL: TestWord`, d.run(d.tool, "grade", "1.1", "-latest", clones[3]))
+	assert.Regexp(t, `(?m)^not yet +\S+\n +Graded with the tests of its own release \(commit \w+\), because .*\n +--- FAIL: TestWord`, d.run(d.tool, "grade", "1.1", "-latest", clones[3]))
 }
 
 func TestAHuntIsNeverTransplanted(t *testing.T) {

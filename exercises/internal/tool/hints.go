@@ -21,12 +21,12 @@ func hint(e exercise.Exercise) error {
 	test := recall(e, "failed")
 	if known := e.Mistakes(".", test); known != nil && recall(e, "explained") != test {
 		remember(e, "explained", test)
-		fmt.Printf("%s fails. It catches this, among other things:\n\n%s\n\nNot your mistake? Type make hint again.\n", test, plain(strings.Join(known, "\n")))
+		fmt.Printf("%s fails. Common causes:\n\n%s\n\nIf that isn't your problem, run make hint again.\n", test, plain(strings.Join(known, "\n")))
 		return nil
 	}
 	hints, err := e.Hints(".")
 	if len(hints) == 0 {
-		return cmp.Or(err, errors.New("there is no hint"))
+		return cmp.Or(err, errors.New("this exercise has no hints"))
 	}
 	if e.Climb != nil {
 		e = e.WithExtra()
@@ -37,7 +37,7 @@ func hint(e exercise.Exercise) error {
 	}
 
 	if e.Bug != nil && recall(e, "story") == onlyATest {
-		fmt.Println("The bug no longer shows, and only a test fails.\n" + earlierGuess)
+		fmt.Println("The bug no longer reproduces, but another test now fails.\n" + earlierGuess)
 		return nil
 	}
 	if e.Dir == "" && recall(e, "story") == aStory {
@@ -52,7 +52,7 @@ func hint(e exercise.Exercise) error {
 	next := nextHint(seen, n, len(hints))
 	switch {
 	case slices.Contains(seen, strconv.Itoa(next)):
-		fmt.Println("\nYou have seen them all; make solution shows our answer.")
+		fmt.Println("\nYou have seen all the hints. make solution shows our solution.")
 	case next < n:
 		fmt.Printf("\nYou have not seen hint %d yet: make hint shows it.\n", next)
 	}

@@ -37,19 +37,19 @@ var minutesFor = map[string]int{easy: 15, medium: 30, hard: 45}
 // offered is a few hunts from every step. Each breaks a promise that its chapter is about.
 var offered = []offer{
 	{"hunt-1.17", easy, "A page is too large"},
-	{"hunt-1.16", easy, "A version comes twice"},
-	{"hunt-2.19", medium, "Four goroutines wait for ever"},
-	{"hunt-3.16", medium, "A retry settles nothing"},
+	{"hunt-1.16", easy, "A version number is reused"},
+	{"hunt-2.19", medium, "Four goroutines deadlock"},
+	{"hunt-3.16", medium, "A retry's outcome stays unknown"},
 	{"hunt-3.21", medium, "A write that failed can be read"},
-	{"hunt-4.23", easy, "The power takes what was acknowledged"},
+	{"hunt-4.23", easy, "A power failure loses acknowledged writes"},
 	{"hunt-4.19", medium, "The store does not survive a crash"},
-	{"hunt-4.24", hard, "Synced, and gone all the same"},
-	{"hunt-5.33", easy, "Committed on too few disks"},
+	{"hunt-4.24", hard, "A synced write is lost"},
+	{"hunt-5.33", easy, "An entry is committed on too few disks"},
 	{"hunt-5.27", medium, "A follower loses entries"},
 	{"hunt-6.23", easy, "A node restarts in a different state"},
-	{"hunt-6.16", hard, "A node does not come back"},
-	{"hunt-7.14", easy, "A new leader lacks a write"},
-	{"hunt-7.20", medium, "A leader answers from the past"},
+	{"hunt-6.16", hard, "A node fails to restart"},
+	{"hunt-7.14", easy, "A new leader is missing a write"},
+	{"hunt-7.20", medium, "A leader serves a stale read"},
 	{"hunt-8.12", medium, "A write succeeds on an old version"},
 	{"hunt-8.40", hard, "An update is lost between two groups"},
 }
@@ -105,7 +105,7 @@ func tryHunt(e exercise.Exercise, base string) error {
 
 	fmt.Printf("%s %s. The bug is in %s.\n", e.ID, title(e), stepOf(e.Bug))
 	if step := e.Cell.Column[:2]; !strings.HasPrefix(path.Base(stepOf(e.Bug)), step) {
-		fmt.Printf("Step %s uses that code, and the harm shows there.\n", step)
+		fmt.Printf("The failure shows up in step %s, which uses that code.\n", step)
 	}
 	if _, err := sh(`go build -o /dev/null "$@"`, theirs...); err != nil {
 		return buildFailure(err)
@@ -117,7 +117,7 @@ func tryHunt(e exercise.Exercise, base string) error {
 	if err := seek(e); err != nil {
 		return err
 	}
-	fmt.Print("The bug no longer shows. Running the tests of the code that you have changed.\n")
+	fmt.Print("The bug no longer reproduces. Testing the packages that you changed …\n")
 	return testRepair(e, theirs)
 }
 
@@ -127,7 +127,7 @@ func seekByScenario(e exercise.Exercise) error {
 	err := play(&run, e.Cell)
 	if _, harmed := errors.AsType[*exec.ExitError](err); harmed {
 		err := errors.Join(tellHarm(e, shortRun(run.String())), os.WriteFile(runFile, []byte(run.String()), 0o644))
-		return errors.Join(err, fmt.Errorf("\nnot yet: the scenario %s still fails. Its whole run is in %s", e.Cell.Scenario, runFile))
+		return errors.Join(err, errors.New("\n"+notSolved+"the fault test still fails. Full output: "+runFile))
 	}
 	if err != nil {
 		fmt.Print(run.String())
@@ -147,8 +147,8 @@ func seekByTest(e exercise.Exercise) error {
 		return nil
 	}
 	rule := gotest.Failure{Test: e.Cell.Checker}.Sentence()
-	err := tellHarm(e, fmt.Sprintf("A test finds that this rule is broken: %s\n\n%s", rule, wrong.output))
-	return errors.Join(err, errors.New("\nnot yet: a test still finds the bug"))
+	err := tellHarm(e, fmt.Sprintf("This test fails: %s\n\n%s", rule, wrong.output))
+	return errors.Join(err, errors.New("\n"+notSolved+"the test still fails"))
 }
 
 // What the latest try of a hunt has shown, as its note "story" records it.
@@ -158,11 +158,11 @@ const (
 	onlyATest = "test"
 )
 
-const earlierGuess = "Is an earlier guess still in your code? git diff shows what you have changed since you last left the hunt."
+const earlierGuess = "Is an earlier attempt still in your code? git diff shows your uncommitted changes."
 
 // testRepair returns the first test of the packages that fails. A repair that breaks something else is not a repair.
 func testRepair(e exercise.Exercise, packages []string) error {
-	const standing = "The bug no longer shows. But this test passes on our code, and fails on yours.\n" + earlierGuess + "\n"
+	const standing = "The bug no longer reproduces, but your change breaks this test.\n" + earlierGuess + "\n"
 	for _, pkg := range packages {
 		e.Package = path.Clean(pkg)
 		if _, err := climb(".", e, 0); err != nil { // a hunt has no milestones, so this only builds
@@ -187,7 +187,7 @@ func tellHarm(e exercise.Exercise, symptom string) error {
 		shown, story = aRun, symptom
 	}
 	if shown == aRun && recall(e, "story") == aStory {
-		story = "The story now ends well, but the harness still finds harm. Your change may only hide the bug.\n\n" + story
+		story = "The story test now passes, but another test still fails. Your change may only be hiding the bug.\n\n" + story
 	}
 	remember(e, "story", shown)
 
@@ -213,12 +213,12 @@ func shortRun(run string) string {
 	text := asked[1] + "\n\n"
 	events := event.FindAllString(shrinkNote.ReplaceAllString(run, ""), -1)
 	if len(events) > maxEvents {
-		text += "The run ends like this:\n"
+		text += "The last events:\n"
 		events = events[len(events)-maxEvents:]
 	}
 	text += strings.Join(events, "") + found + "\n"
 	if m := shrinkNote.FindStringSubmatch(run); m != nil {
-		text += "A simpler run:   " + m[1] + "\n"
+		text += "To minimise this run:  " + m[1] + "\n"
 	}
 	return text
 }
@@ -240,18 +240,18 @@ func stepOf(b *zoo.Bug) string {
 }
 
 // storyHint is the first hint of a hunt that has told a story.
-const storyHint = `Read the story that make try tells, up to its ✗. Which earlier move should have prevented that answer?
-Find the code that handles that move.`
+const storyHint = `Read the output of make try up to the ✗. Which earlier event should have prevented that reply?
+Find the code that handles that event.`
 
 // lesson returns what a solved hunt has taught, in whole lines: where the bug was, what it did, which rule
 // it broke, and who else has met it.
 func lesson(e exercise.Exercise) string {
-	text := fmt.Sprintf("\nThe bug was in %s. This is what it did:\n%s\n\n", strings.Join(functionsWith(e.Bug), " and "), e.Bug.Title)
+	text := fmt.Sprintf("\nThe bug was in %s:\n%s\n\n", strings.Join(functionsWith(e.Bug), " and "), e.Bug.Title)
 	if e.Bug.Wild != "" {
-		text += fmt.Sprintf("Outside this course: %s\n\n", e.Bug.Wild)
+		text += fmt.Sprintf("In real systems: %s\n\n", e.Bug.Wild)
 	}
 	if rule, _ := os.ReadFile(filepath.Join(".build", "withheld", e.ID)); len(rule) > 0 { // see Exercise.Harm
-		return fmt.Sprintf("%sThe story was about this rule.\n%s", text, rule)
+		return fmt.Sprintf("%sThe rule that it broke:\n%s", text, rule)
 	}
 	inside := "docs/inside/" + path.Base(stepOf(e.Bug)) + ".md"
 	if _, missing := os.Stat(inside); missing == nil {

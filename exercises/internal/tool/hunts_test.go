@@ -72,8 +72,8 @@ func TestALongRunIsCutToItsEndAndNamesOneSeed(t *testing.T) {
 		strings.Repeat("    1.007s    early\n", 70) + strings.Repeat("    2.269s    late\n", 8) +
 		"    2.358s    this is number 2. To cut it down: go run ./harness shrink -seed 2\n" +
 		violation + "\n‼ FAILED in 0.2 s.\nAgain: go run ./harness replay -seed 1\n"
-	require.Equal(t, "The power fails (at n1): is it all there?\n\nThe run ends like this:\n"+strings.Repeat("    2.269s    late\n", 8)+
-		violation+"\nA simpler run:   go run ./harness shrink -seed 2\n", shortRun(run))
+	require.Equal(t, "The power fails (at n1): is it all there?\n\nThe last events:\n"+strings.Repeat("    2.269s    late\n", 8)+
+		violation+"\nTo minimise this run:  go run ./harness shrink -seed 2\n", shortRun(run))
 	require.Equal(t, "the store does not start\n", shortRun("the store does not start\n"))
 }
 
@@ -81,7 +81,7 @@ func TestARepairThatBreaksATestIsExplainedLikeAnExercise(t *testing.T) {
 	_, word := newCountingDesk(t)
 	repaired := func() error { return testRepair(exercise.Exercise{}, []string{"./steps/01-a/greet"}) }
 	word("return ``")
-	require.ErrorContains(t, repaired(), "Word is silent.\nSay something.\n\nThe bug no longer shows.")
+	require.ErrorContains(t, repaired(), "Word is silent.\nSay something.\n\nThe bug no longer reproduces")
 	word("return hello")
 	require.ErrorIs(t, repaired(), errBuild)
 	word("return `hello`")
@@ -116,7 +116,7 @@ func TestAHuntThatATestFindsShowsTheSymptomButNotThePlace(t *testing.T) {
 
 	word("return ``")
 	said, err := seek()
-	require.ErrorContains(t, err, "not yet: a test still finds the bug")
+	require.ErrorContains(t, err, "Not solved yet: the test still fails")
 	require.Contains(t, said, "Word is silent.")
 	require.NotContains(t, said+err.Error(), "greet")
 

@@ -22,9 +22,9 @@ func climb(root string, e exercise.Exercise, had int) (passed int, err error) {
 				passed++
 				continue
 			}
-			wrong.standing = fmt.Sprintf("%d of %d. Milestone %d of %d: %s.\n", passed, strings.Count(e.Tests, "|")+1, i+1, len(e.Climb), m.Title)
+			wrong.standing = fmt.Sprintf("%d of %d tests pass. Milestone %d of %d: %s.\n", passed, strings.Count(e.Tests, "|")+1, i+1, len(e.Climb), m.Title)
 			if passed < had {
-				wrong.standing += fmt.Sprintf("You had %d: your latest change broke this test.\n", had)
+				wrong.standing += fmt.Sprintf("This test passed earlier, so a recent change broke it. Your best so far: %d.\n", had)
 			}
 			return passed, *wrong
 		}
@@ -37,11 +37,11 @@ func extra(e exercise.Exercise) {
 	if e.Extra == nil {
 		return
 	}
-	fmt.Printf("\nThe milestones after %d are extra. If you like, go on:\n\n", len(e.Climb))
+	fmt.Printf("\nThe milestones after %d are optional. Running their tests:\n\n", len(e.Climb))
 	err := withoutPrints(func() error { return tests(e.WithExtra(), false) })
 	if err != nil {
-		fmt.Println(strings.Replace(err.Error(), "\nnot yet: ", "\nsolved, and the next extra is open: ", 1))
+		fmt.Println(strings.Replace(err.Error(), "\n"+notSolved, "\nStill solved. Next optional test: ", 1))
 		return
 	}
-	fmt.Println("✓ You have reached those, too.")
+	fmt.Println("✓ The optional milestones pass too.")
 }

@@ -32,12 +32,12 @@ func opener(id string) string {
 
 // noneOpen returns the error of a verb that needs an exercise.
 func noneOpen(branch string) error {
-	way := "make exercise-1.3 begins one"
+	way := "To start one: make exercise-1.3"
 	latest, _ := sh(`git for-each-ref --count=1 --sort=-committerdate --format="%(refname:lstrip=3)" "refs/heads/$1"`, branches) // it is only a reminder
 	if latest != "" {
-		way = opener(latest) + " takes you back to the latest one"
+		way = "To resume the latest one: " + opener(latest)
 	}
-	return fmt.Errorf("no exercise is open: you are on the branch %s.\n%s, and make exercises lists them all", branch, way)
+	return fmt.Errorf("no exercise is open: you are on branch %s.\n%s\nTo list them all: make exercises", branch, way)
 }
 
 // stock is the state of the clone when a verdict begins. The verdict holds only while that lasts.
@@ -69,7 +69,7 @@ func (s stock) checkSwitches(e exercise.Exercise) error {
 	if err != nil || now == s.switches {
 		return err
 	}
-	return fmt.Errorf("\nyou left the exercise while this ran, so there is no verdict. Type %s, and then make try", opener(e.ID))
+	return fmt.Errorf("\n? Inconclusive: you left the exercise while the tests were running. Run %s, then make try", opener(e.ID))
 }
 
 // checkFiles fails if a file has changed since.
@@ -90,5 +90,5 @@ func (s stock) checkFiles() error {
 		return nil
 	}
 	slices.Sort(changed)
-	return fmt.Errorf("\nthat went well, but you changed %s while it ran. Type make try again", strings.Join(few(slices.Compact(changed)), ", "))
+	return fmt.Errorf("\n? Inconclusive: the tests passed, but you changed %s while they were running. Run make try again", strings.Join(few(slices.Compact(changed)), ", "))
 }

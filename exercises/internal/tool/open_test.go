@@ -44,12 +44,12 @@ func TestTheCommandsThatRunTheStepsSayWhatIsOpen(t *testing.T) {
 
 func TestAVerbThatNeedsAnExerciseSaysThatNoneIsOpen(t *testing.T) {
 	d := newCourseDesk(t)
-	d.refuses("try", "no exercise is open: you are on the branch trunk.\nmake exercise-1.3 begins one")
+	d.refuses("try", "no exercise is open: you are on branch trunk.\nTo start one: make exercise-1.3")
 	d.do("1.1")
 	assert.NotContains(t, d.do("1.1"), "still running", "the code is the same")
-	assert.Regexp(t, "still running.*\nNo exercise is open now. make exercise-1.1 takes you back", d.do("leave"))
+	assert.Regexp(t, "still running.*\nExercise closed. To resume it: make exercise-1.1", d.do("leave"))
 	for _, verb := range []string{"try", "watch", "hint", "solution", "leave"} {
-		d.refuses(verb, "make exercise-1.1 takes you back")
+		d.refuses(verb, "To resume the latest one: make exercise-1.1")
 	}
 	assert.NotContains(t, d.do("list"), "is open")
 }
@@ -81,7 +81,7 @@ func TestWatchFollowsWhatAnotherTerminalOpens(t *testing.T) {
 	until("1.2 Another greeting")
 	until("Waiting")
 	d.do("leave")
-	until("nothing to watch. make exercise-1.2 takes you back")
+	until("nothing to watch. To resume it: make exercise-1.2")
 	require.NoError(t, cmd.Wait())
 }
 
@@ -91,10 +91,10 @@ func TestAVerdictHoldsOnlyForTheCodeThatWasJudged(t *testing.T) {
 	d.do("1.1")
 	d.commitFile(greet, ours)
 	for _, c := range []struct{ meanwhile, want string }{
-		{"echo 'var slip int' >>" + greet, "you changed " + greet + " while it ran"},
-		{"echo 'package greet' >steps/01-a/greet/new.go", "you changed steps/01-a/greet/new.go while it ran"},
-		{"git switch -q trunk; git switch -q -", "you left the exercise while this ran"},
-		{"git switch -q trunk; exit 1", "Type make exercise-1.1, and then make try"},
+		{"echo 'var slip int' >>" + greet, "you changed " + greet + " while they were running"},
+		{"echo 'package greet' >steps/01-a/greet/new.go", "you changed steps/01-a/greet/new.go while they were running"},
+		{"git switch -q trunk; git switch -q -", "you left the exercise while the tests were running"},
+		{"git switch -q trunk; exit 1", "Run make exercise-1.1, then make try"},
 	} {
 		d.write(".build/meanwhile.sh", c.meanwhile)
 		d.write("harness.sh", ". .build/meanwhile.sh")
@@ -182,7 +182,7 @@ func TestAFormatterKeepsTheMinutes(t *testing.T) {
 func TestTheCommandThatRepeatsAnEndlessLoopEnds(t *testing.T) {
 	d, word := newCountingDesk(t)
 	word("select {}")
-	_, again, _ := strings.Cut(d.refuses("try", "never ends"), "Again:")
+	_, again, _ := strings.Cut(d.refuses("try", "hangs"), "To rerun:")
 	require.Contains(t, again, "-timeout")
 	assert.Contains(t, d.run("sh", "-c", "! "+again), "test timed out")
 }

@@ -12,7 +12,7 @@ import (
 func rescue(e exercise.Exercise) error {
 	e.Dir += "/rescue"
 	if _, missing := os.Stat("exercises/" + e.Dir); missing != nil {
-		return fmt.Errorf("%s has no rescue: try make hint", e.ID)
+		return fmt.Errorf("exercise %s has no rescue starter; try make hint", e.ID)
 	}
 	if err := save("before the rescue: "+e.ID, false); err != nil {
 		return err
@@ -21,6 +21,6 @@ func rescue(e exercise.Exercise) error {
 	if _, err := sh(`git restore --source="HEAD^{/^begun: $1}" -- "$2/*.go" ":!*_test.go"`, e.ID, e.Package); err != nil {
 		return err
 	}
-	fmt.Printf("Reload your editor and look for “not written yet” in %s. Then type make try.\nYour own attempt is in the last commit.\n", e.Package)
+	fmt.Printf("Reload your editor and look for “not written yet” in %s. Then run make try.\nYour own attempt is saved in the last commit.\n", e.Package)
 	return e.Write(".")
 }

@@ -16,9 +16,9 @@ func refuseReset(e exercise.Exercise) error {
 	if !isReset(e) {
 		return nil
 	}
-	text := fmt.Sprintf("The branch %s has lost its starter, as after git reset --hard. The answer in it is ours, so there is nothing to judge.\n", branches+e.ID)
+	text := fmt.Sprintf("Branch %s has lost its starter commit, probably through git reset --hard. It now holds our solution, so there is nothing to test.\n", branches+e.ID)
 	text += resetAdvice(e)
-	text += fmt.Sprintf("To begin afresh:\n  make leave && git branch -m %s old-%s && %s", branches+e.ID, e.ID, opener(e.ID))
+	text += fmt.Sprintf("To start over:\n  make leave && git branch -m %s old-%s && %s", branches+e.ID, e.ID, opener(e.ID))
 	return errors.New(text)
 }
 
@@ -31,7 +31,7 @@ func resetAdvice(e exercise.Exercise) string {
 	text := fmt.Sprintf("To get your work back:\n  git reset --keep %.12s", tip)
 	saved, _ := sh(`git log -1 --format=%h --grep="^seen on $2" "refs/saved/$1" --`, e.ID, tip) // there may be no copy
 	if saved == "" {
-		return text + "\nThat brings back your commits. Then type make try, which offers any other changes that we have saved.\n"
+		return text + "\nThat restores your commits. Then run make try, which lists any uncommitted changes that we backed up.\n"
 	}
 	return text + fmt.Sprintf(" && git restore --source=%s -- %s\n", saved, workFolder(e))
 }
@@ -45,15 +45,15 @@ func maybeOurs(e exercise.Exercise, base string) string {
 		return ""
 	}
 	if o.begun == "" {
-		return "\nThis branch has lost its starter. If git reset --hard did that, this answer began as ours.\n" + resetAdvice(e)
+		return "\nThis branch has lost its starter commit. If you ran git reset --hard, this code is based on our solution.\n" + resetAdvice(e)
 	}
 	if !isExactlyOurs(e, o, base) {
 		return ""
 	}
-	text := "\nThis answer is ours, byte for byte.\n"
+	text := "\nThis code is identical to our solution.\n"
 	files := answerPaths(e, o)
 	if own := latestOwn(e.ID, o.begun, files); own != "" {
-		text += fmt.Sprintf("If a git command put it here, get your own back:\n  git restore --source=%.12s -- %s\n", own, strings.Join(files, " "))
+		text += fmt.Sprintf("If a git command overwrote yours, restore it with:\n  git restore --source=%.12s -- %s\n", own, strings.Join(files, " "))
 	}
 	return text
 }

@@ -30,18 +30,18 @@ func TestAfterAHardResetOurCodeIsNotHerWork(t *testing.T) {
 	d.Chdir(clone)
 	d.run("sh", "-ec", "git fetch -q; git reset -q --hard origin/trunk")
 	for _, verb := range []string{"try", "watch", "hint", "solution", "1.1"} {
-		assert.NotRegexp(t, "Solved|here is your work", d.refuses(verb, lostItsStarter), verb)
+		assert.NotRegexp(t, "Solved|Resuming your work", d.refuses(verb, lostItsStarter), verb)
 	}
 	assert.NotContains(t, d.do("leave"), "your work")
 	require.Equal(t, "trunk\n", d.run("git", "branch", "--show-current"))
 
 	said, err := exec.Command(d.tool, "1.1").CombinedOutput()
 	require.Error(t, err)
-	assert.NotContains(t, string(said), "here is your work")
+	assert.NotContains(t, string(said), "Resuming your work")
 	d.obey(string(said), undoTheReset)
 	assert.Equal(t, unfinished, contents(t, greet))
 	assert.Equal(t, "committed", contents(t, "notes"))
-	d.refuses("try", "not yet")
+	d.refuses("try", "Not solved yet")
 }
 
 func TestAnEditAfterAResetDoesNotMakeOurAnswerHers(t *testing.T) {
@@ -81,7 +81,7 @@ func TestAnAnswerThatBeganAsOursAfterAResetSaysSoAndOffersHers(t *testing.T) {
 	d.run("git", "reset", "--hard", "trunk")
 	d.write(greet, strings.Replace(answer, `"hello"`, `"hel" + "lo"`, 1))
 	said := d.do("try")
-	require.Contains(t, said, "this answer began as ours")
+	require.Contains(t, said, "this code is based on our solution")
 	d.obey(said, undoTheReset)
 	assert.Equal(t, unfinished, contents(t, greet))
 }
@@ -92,17 +92,17 @@ func TestOurFileInPlaceOfHersIsCalledOurs(t *testing.T) {
 			d, answer := newLabDesk(t)
 			d.do("1.1")
 			d.write(greet, answer+"// My own.\n")
-			require.NotContains(t, d.do("try"), "is ours")
+			require.NotContains(t, d.do("try"), "identical to our solution")
 
 			d.write(greet, answer+"// A second thought.\n")
 			d.do("list")
 			d.run("git", strings.Fields(how)...)
 			said := d.do("try")
-			require.Contains(t, said, "This answer is ours, byte for byte")
+			require.Contains(t, said, "This code is identical to our solution")
 			assert.NotContains(t, d.do("leave"), "your work")
 			again := d.do("1.1")
 			assert.NotContains(t, again, "your work")
-			assert.Contains(t, again, "make try says how")
+			assert.Contains(t, again, "make try explains how")
 			d.obey(d.do("try"), "git restore")
 			assert.Equal(t, answer+"// A second thought.\n", contents(t, greet))
 		})
@@ -113,7 +113,7 @@ func TestTheStarterIsNotCalledHerWork(t *testing.T) {
 	d, _ := newLabDesk(t)
 	d.do("1.1")
 	d.write(greet, unfinished)
-	assert.Contains(t, d.do("1.1"), "here is your work")
+	assert.Contains(t, d.do("1.1"), "Resuming your work")
 	d.run("env", "EMAIL=a@b", "git", "stash")
 	assert.NotContains(t, d.do("1.1"), "your work")
 }
@@ -127,9 +127,9 @@ func TestTheAdviceAfterAResetLeadsToACopyFromBeforeHerLastCommit(t *testing.T) {
 	d.commitFile("notes", "committed")
 	d.run("git", "reset", "--hard", "trunk")
 	said := d.refuses("try", lostItsStarter)
-	require.Contains(t, said, "Then type make try")
+	require.Contains(t, said, "Then run make try")
 	d.obey(said, undoTheReset)
-	d.obey(d.refuses("try", "not yet"), "git restore")
+	d.obey(d.refuses("try", "Not solved yet"), "git restore")
 	assert.Equal(t, unfinished, contents(t, greet))
 }
 

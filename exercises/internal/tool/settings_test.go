@@ -78,7 +78,7 @@ func TestTheSettingsOfGitChangeNothing(t *testing.T) {
 			d.write("für mich.txt", "notes")
 			require.NoError(t, save("solved: 1.1", true))
 			d.write("für dich.txt", "notes")
-			require.Contains(t, d.do("leave"), "für dich.txt\nYou are on the branch trunk.")
+			require.Contains(t, d.do("leave"), "für dich.txt\nYou are on branch trunk.")
 			require.Contains(t, d.do("list"), "✓ 1.1")
 		})
 	}

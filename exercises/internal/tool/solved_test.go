@@ -35,10 +35,10 @@ func TestSolvedWorkKeepsItsMarkAfterAPullAndGetsAdvice(t *testing.T) {
 	assert.Regexp(t, `"verdict":"solved","commit":"\w+","latest":"not yet","note":".*TestIsQuiet`, d.run(d.tool, "grade", "1.1", "-json", solved))
 
 	pull(begun)
-	d.refuses("try", "not yet: TestIsQuiet fails")
+	d.refuses("try", "Not solved yet: TestIsQuiet fails")
 	pull(solved)
 	for range 2 { // each try adds a commit "solved"
-		assert.Regexp(t, `(?s)Advice, .*: TestIsQuiet fails\.\nDo not shout\..*✓ Solved`, d.do("try"))
+		assert.Regexp(t, `(?s)Optional test, .*: TestIsQuiet fails\.\nDo not shout\..*✓ Solved`, d.do("try"))
 	}
 
 	d.Chdir(course)
@@ -49,9 +49,9 @@ func TestSolvedWorkKeepsItsMarkAfterAPullAndGetsAdvice(t *testing.T) {
 	d.Chdir(solved)
 	another := strings.Replace(shouting, "HELLO", "Hello", 1) // the earlier tests pass it too
 	d.write(greet, another)
-	d.refuses("try", "not yet: TestIsQuiet fails")
+	d.refuses("try", "Not solved yet: TestIsQuiet fails")
 	d.commitFile(greet, another)
-	d.refuses("try", "not yet: TestIsQuiet fails")
+	d.refuses("try", "Not solved yet: TestIsQuiet fails")
 	d.Chdir(course)
 	assert.Contains(t, d.run(d.tool, "grade", "1.1", "-json", solved), `"verdict":"not yet"`, "the mark was for another answer")
 }
@@ -82,7 +82,7 @@ func TestATestThatNeverReachesItsEndHasNotPassed(t *testing.T) {
 	} {
 		d.Chdir(clone)
 		d.commitFile(greet, head+answer+"\n")
-		d.refuses("try", "not yet")
+		d.refuses("try", "Not solved yet")
 		d.Chdir(course)
 		assert.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"not yet"`, answer)
 	}

@@ -38,5 +38,5 @@ func (s stash) advice() string {
 	if s.name != "stash@{0}" { // the latest belongs to another branch
 		command += " '" + s.name + "'"
 	}
-	return fmt.Sprintf("You have put changes aside here. To bring them back:  %s\n", command)
+	return fmt.Sprintf("You have stashed changes on this branch. To restore them:  %s\n", command)
 }

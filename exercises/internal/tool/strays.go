@@ -27,7 +27,7 @@ func strays(e exercise.Exercise, base string, isFirst bool) string {
 
 	isWritten := slices.ContainsFunc(own, func(file string) bool { return !isAsIn(o.begun, file) })
 	if !isWritten && (edited != "" || !isFirst) {
-		note += fmt.Sprintf("\nYour answer belongs in %s, where the starter is still unchanged.\n", strings.Join(own, " and "))
+		note += fmt.Sprintf("\nYour answer belongs in %s, which you haven't changed yet.\n", strings.Join(own, " and "))
 	}
 	return note
 }
@@ -52,7 +52,7 @@ func committedStrays(ours, base string) string {
 		return ""
 	}
 	commits, _ := sh(`git log --no-merges --format=%h "$@"`, append([]string{ours + ".." + base, "--"}, lines(files)...)...)
-	return fmt.Sprintf("\nBefore you began, you committed a change to %s.\nIf that is a lab's edit, even a right answer may fail. Take it back:\n  git revert --no-edit %s\n",
+	return fmt.Sprintf("\nBefore you started, you committed a change to %s.\nIf that is an edit from a lab, even a correct answer may fail. To revert it:\n  git revert --no-edit %s\n",
 		strings.Join(few(lines(files)), ", "), strings.Join(lines(commits), " "))
 }
 
@@ -67,7 +67,7 @@ func editedStrays(ours, base string, own []string) string {
 	if len(files) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("\nYou have changed code that this exercise is not about: %s.\nIf that is a mistake or a lab's edit, copy what you want to keep, and undo it:\n  git checkout %.12s -- %s\n",
+	return fmt.Sprintf("\nYou have changed code outside this exercise: %s.\nIf that is a mistake or an edit from a lab, copy anything you want to keep, then undo it:\n  git checkout %.12s -- %s\n",
 		strings.Join(few(files), ", "), base, strings.Join(files, " "))
 }
 

@@ -33,7 +33,7 @@ func TestALabsEditIsToBeUndoneAndNotCommitted(t *testing.T) {
 	d, _ := newLabDesk(t)
 	d.write(rule, withoutRule)
 	d.run("git", "add", rule)
-	said := d.refuses("1.1", "a lab's edit")
+	said := d.refuses("1.1", "an edit from a lab")
 	assert.NotContains(t, said, "Commit them")
 	assert.Contains(t, said, "git stash -u undoes them")
 	d.run("env", "EMAIL=a@b", "git", "stash", "-u")
@@ -97,7 +97,7 @@ func TestAFailureNamesALabsEditFromDuringTheExercise(t *testing.T) {
 	d.write(rule, withoutRule)
 	d.do("leave")
 	d.do("1.1")
-	said := d.refuses("try", "not about: "+rule+".\n")
+	said := d.refuses("try", "outside this exercise: "+rule+".\n")
 	assert.NotContains(t, said, "belongs in")
 	d.obey(said, "git checkout")
 	d.run("git", "diff", "--cached", "--exit-code", "trunk", "--", rule)
@@ -109,11 +109,11 @@ func TestAnAnswerInTheWrongFileIsPointedToTheRightOne(t *testing.T) {
 	d, answer := newLabDesk(t)
 	d.do("1.1")
 	d.write(rule, "// A remark.\n"+withRule)
-	assert.True(t, strings.HasSuffix(d.refuses("try", "not yet"), "$'\n"), "nothing follows the first verdict")
-	assert.NotContains(t, d.refuses("try", right), "not about", "she may not have saved it")
+	assert.True(t, strings.HasSuffix(d.refuses("try", "Not solved yet"), "$'\n"), "nothing follows the first verdict")
+	assert.NotContains(t, d.refuses("try", right), "outside this exercise", "she may not have saved it")
 
 	d.write(starter, answer)
-	assert.Contains(t, d.refuses("try", right), "not about: "+starter+".\n")
+	assert.Contains(t, d.refuses("try", right), "outside this exercise: "+starter+".\n")
 }
 
 func TestAHuntsStraysDoNotShowWhereItsBugIs(t *testing.T) {

@@ -24,11 +24,14 @@ const (
 	restLimit = 20 * time.Second // for the package's other tests, some of which are larger
 )
 
-var errBuild = errors.New("not yet: it does not compile")
+// notSolved begins the verdict on work that fails.
+const notSolved = "✗ Not solved yet: "
 
-var errMachine = errors.New("inconclusive: Go cannot build on this machine")
+var errBuild = errors.New(notSolved + "the code does not compile")
 
-var errEndedEarly = errors.New("the program exits before its tests have run to their end")
+var errMachine = errors.New("? Inconclusive: Go cannot build on this machine")
+
+var errEndedEarly = errors.New("the test binary exited before its tests had finished")
 
 // reachedTheEnd reports whether a test program has given its verdict. An answer that exits may leave the status 0 too.
 func reachedTheEnd(output string) bool { return strings.Contains(output, "PASS\n") }
@@ -39,7 +42,7 @@ var machineTrouble = regexp.MustCompile(`no space left on device|dis[ck] quota e
 // buildFailure returns the error for a build that has failed with err. It wraps errBuild or errMachine, whichever is to blame.
 func buildFailure(err error) error {
 	if trouble := machineTrouble.FindString(err.Error()); trouble != "" {
-		return fmt.Errorf("%w\n\n%w (%s), which says nothing about your answer", err, errMachine, trouble)
+		return fmt.Errorf("%w\n\n%w (%s), so your code was not tested", err, errMachine, trouble)
 	}
 	return fmt.Errorf("%w\n\n%w", err, errBuild)
 }
@@ -55,7 +58,7 @@ type failure struct {
 }
 
 func (f failure) Error() string {
-	return fmt.Sprintf("%s\n%snot yet: %s\nAgain:  %s", f.output, f.standing, f.why, f.again)
+	return fmt.Sprintf("%s\n%s%s%s\nTo rerun:  %s", f.output, f.standing, notSolved, f.why, f.again)
 }
 
 // tests runs the exercise's tests, and returns the first failure. If withRest is set, the rest of its
@@ -68,10 +71,10 @@ func tests(e exercise.Exercise, withRest bool) error {
 		remember(e, "latest", passed)
 	}
 
-	standing := fmt.Sprintf("%d of %[1]d: all milestones are reached. This is one of the package's other tests.\n", passed)
+	standing := fmt.Sprintf("All %d milestone tests pass, but another test in the package fails.\n", passed)
 	if err == nil && e.Climb == nil {
 		passed, err = ownTests(e)
-		standing = fmt.Sprintf("The exercise's %d tests pass. This is one of the package's other tests.\n", passed)
+		standing = fmt.Sprintf("The exercise's %d tests pass, but another test in the package fails.\n", passed)
 	}
 	if err == nil && withRest {
 		skip := strings.Trim(cmp.Or(e.Tests, ".")+"|"+e.Advice, "|")
@@ -107,7 +110,7 @@ func ownTests(e exercise.Exercise) (passed int, err error) {
 
 	first.standing = fmt.Sprintf("%d of %d tests pass.\n", passed, total)
 	if !isComplete {
-		first.standing = fmt.Sprintf("Tests that pass so far: %d. The rest have not run.\n", passed)
+		first.standing = fmt.Sprintf("Tests passed so far: %d. The rest were not run.\n", passed)
 	}
 	return passed, *first
 }
@@ -138,9 +141,9 @@ func advice(e exercise.Exercise) string {
 		return ""
 	}
 	if e.Climb != nil || strings.HasPrefix(f.test, "TestConversations") { // another design differs from ours in many lines
-		f.output = "Your answer differs from ours there, and may well be right.\n"
+		f.output = "Your code behaves differently from ours there, but may still be correct.\n"
 	}
-	return fmt.Sprintf("Advice, which does not count for the verdict: %s.\n%sAgain:  %s\n\n", f.why, f.output, f.again)
+	return fmt.Sprintf("Optional test, not needed to solve the exercise: %s.\n%sTo rerun:  %s\n\n", f.why, f.output, f.again)
 }
 
 // testProgram returns the path of the exercise's test binary. Each verb has its own, since make
@@ -160,13 +163,13 @@ func listTests(e exercise.Exercise, pattern string) (patterns []string, err erro
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w\n\nnot yet: the tests cannot start", err)
+		return nil, fmt.Errorf("%w\n\n%sthe tests cannot start", err, notSolved)
 	}
 	for alternative := range strings.SplitSeq(pattern, "|") {
 		top, subtests, _ := strings.Cut(alternative, "/")
 		selects, err := regexp.Compile(top)
 		if err != nil {
-			return nil, fmt.Errorf("the tests on the page of exercise %s: %w", e.ID, err)
+			return nil, fmt.Errorf("invalid test pattern in the README of exercise %s: %w", e.ID, err)
 		}
 		for _, name := range lines(names) {
 			one := strings.TrimSuffix("^"+name+"$/"+subtests, "/")

@@ -61,10 +61,10 @@ func newCountingDesk(t *testing.T) (desk, func(body string)) {
 
 func TestAShortExerciseSaysWhatIsWrongAndHowManyTestsPass(t *testing.T) {
 	d, word := newCountingDesk(t)
-	d.refuses("try", "not yet: TestIsPolite/at_all fails") // the page's first, although the file begins with another
+	d.refuses("try", "Not solved yet: TestIsPolite/at_all fails") // the page's first, although the file begins with another
 	word("return ``")
-	assert.Equal(t, "Word is silent.\nSay something.\n\n4 of 5 tests pass.\nnot yet: TestIsPolite/at_all fails\n"+
-		"Again:  go test ./steps/01-a/greet -run '^TestIsPolite$/^at_all$'\n", d.refuses("try", "not yet"))
+	assert.Equal(t, "Word is silent.\nSay something.\n\n4 of 5 tests pass.\n✗ Not solved yet: TestIsPolite/at_all fails\n"+
+		"To rerun:  go test ./steps/01-a/greet -run '^TestIsPolite$/^at_all$'\n", d.refuses("try", "Not solved yet"))
 
 	word("return `good morning to you`")
 	d.refuses("try", "             what   is short\n  expected:  Word   true\n  yours:     Word   false\n\n4 of 5 tests pass.")
@@ -73,17 +73,17 @@ func TestAShortExerciseSaysWhatIsWrongAndHowManyTestsPass(t *testing.T) {
 func TestAdviceIsPrintedAndDoesNotCount(t *testing.T) {
 	d, word := newCountingDesk(t)
 	word("return `hi`")
-	assert.Regexp(t, `(?s)^Advice, .*: TestAsWeDo fails\.\nWe say hello\.\nAgain: .*✓ Solved`, d.do("try"))
+	assert.Regexp(t, `(?s)^Optional test, .*: TestAsWeDo fails\.\nWe say hello\.\nTo rerun: .*✓ Solved`, d.do("try"))
 	word("return `hello`")
-	assert.NotContains(t, d.do("try"), "Advice")
+	assert.NotContains(t, d.do("try"), "Optional test")
 }
 
 func TestAnEndlessLoopOrWaitIsReportedWithItsFunction(t *testing.T) {
 	d, word := newCountingDesk(t)
 	word("for { pause() }")
-	assert.Regexp(t, `TestIsPolite/at_all never ends: it spins in .*greet\.Word, greet\.go:3`, d.refuses("try", "Tests that pass so far: 0"))
+	assert.Regexp(t, `TestIsPolite/at_all hangs: it spins in .*greet\.Word, greet\.go:3`, d.refuses("try", "Tests passed so far: 0"))
 	word("select {}")
-	d.refuses("try", "never ends: it waits for ever in greet.Word, greet.go:3")
+	d.refuses("try", "hangs: it waits for ever in greet.Word, greet.go:3")
 }
 
 func TestTheFalseLineOfAnEmptyLoopIsLeftOut(t *testing.T) {
@@ -103,7 +103,7 @@ zeyrho/steps/01-map/kv.Update({0x2, 0x3})
 `
 	f := explain(output, "spins in kv.(*Map).Get, map.go:40", []string{"Update"})
 	assert.Equal(t, "TestUpdate", f.test)
-	assert.Equal(t, "Look for an endless loop or wait in kv.Update, store.go:57.\n", f.output)
+	assert.Equal(t, "Look for an infinite loop or a blocked call in kv.Update, store.go:57.\n", f.output)
 }
 
 // recorder keeps what testify would have had a test print.

@@ -19,7 +19,7 @@ import (
 )
 
 const usage = `usage: go run ./exercises [list | 4.2 | hunt-1.15 | try | watch | hint | rescue | solution | leave]
-Without an argument it lists the exercises and the numbers of all hunts; exercises/README.md explains how they work`
+With no argument, it lists the exercises and all hunt numbers. See exercises/README.md`
 
 // Main runs the verb that the command line names and returns the exit status.
 func Main() int {
@@ -42,7 +42,7 @@ func run(args []string) error {
 	keepCopy()
 	if len(args) == 0 {
 		err := list()
-		fmt.Printf("\nThese are the numbers of all hunts:\n%s\n", hunts())
+		fmt.Printf("\nAll hunt numbers:\n%s\n", hunts())
 		return err
 	}
 	if len(args) == 1 && args[0] == "list" {
@@ -83,7 +83,7 @@ func run(args []string) error {
 // choices returns lines that show what somebody who asked for id may have meant, or "".
 func choices(id string) (text string) {
 	if strings.HasPrefix(id, "hunt-") {
-		return "\nThe hunts have these numbers:\n" + hunts()
+		return "\nValid hunt numbers:\n" + hunts()
 	}
 	step, _, _ := strings.Cut(strings.TrimPrefix(id, "0"), ".")
 	all, _ := exercise.All(".") // Find has reported any error
@@ -95,7 +95,7 @@ func choices(id string) (text string) {
 	if text == "" {
 		return ""
 	}
-	return fmt.Sprintf("\nStep %s has these:%s", step, text)
+	return fmt.Sprintf("\nExercises for step %s:%s", step, text)
 }
 
 // list prints the exercises, the hunts on offer, and any other hunt that has been begun.
@@ -103,20 +103,20 @@ func list() error {
 	all, err := exercise.All(".")
 	marks, unknown := progress()
 	if unknown != nil {
-		fmt.Fprintln(os.Stderr, "The list lacks the marks for what you have begun or solved. Git says:", unknown)
+		fmt.Fprintln(os.Stderr, "Cannot show which exercises you have started or solved, because git failed:", unknown)
 	}
 	for _, e := range all {
 		if e.Dir != "" || marks[e.ID] != "" && !isOffered(e.ID) {
 			fmt.Printf("%1s %-9s %-46s %d minutes\n", marks[e.ID], e.ID, e.Title, e.Minutes)
 		}
 	}
-	fmt.Print("\nHunts: a store has a bug that nobody names, and a run shows it.\n\n")
+	fmt.Print("\nHunts: we plant a bug in a step, and you find and fix it.\n\n")
 	for _, h := range offered {
 		fmt.Printf("%1s %-9s %-46s %s\n", marks[h.id], h.id, h.symptom, h.difficulty)
 	}
-	fmt.Println("\n… begun   ✓ solved   make exercise-4.2 or make hunt-1.17 begins or continues one.")
+	fmt.Println("\n… started   ✓ solved   To start or resume one: make exercise-4.2, or make hunt-1.17")
 	if id, _ := openExercise(); id != "" { // git's complaint has been printed
-		fmt.Printf("%s is open. make try tests it, and make leave saves your work and brings our code back.\n", spoken(id))
+		fmt.Printf("%s is open. make try tests it; make leave saves your work and restores our code.\n", spoken(id))
 	}
 	return err
 }
@@ -136,7 +136,7 @@ func begin(e exercise.Exercise, from string) error {
 		fmt.Printf("  read   exercises/%s/README.md\n", e.Dir)
 	}
 	for _, file := range e.Writes {
-		fmt.Printf("  write  %s/%s, all of it\n", e.Package, file)
+		fmt.Printf("  write  %s/%s (the whole file)\n", e.Package, file)
 	}
 	// The comment may be gone by now, but the exercise's first commit has it.
 	functions, _ := sh(`git grep -h -A99 "EXERCISE $1:" "HEAD^{/^begun: $1}" -- "$2" |
@@ -149,7 +149,7 @@ func begin(e exercise.Exercise, from string) error {
 	if e.Bug == nil { // a hunt has no tests to watch
 		verbs = "watch, " + verbs
 	}
-	fmt.Println("  type   make try, which shows what is wrong; see also make", verbs)
+	fmt.Println("  run    make try to test the code; see also make", verbs)
 	fmt.Print(cmp.Or(vanished(e), stashOn(branches+e.ID).advice()))
 	return nil
 }
@@ -166,7 +166,7 @@ func untouched(e exercise.Exercise) bool {
 // solution shows the step's own answer as a diff against your code.
 func solution(e exercise.Exercise) error {
 	if untouched(e) {
-		fmt.Println("This shows the answer, and you have not tried yet: make try and make hint come first. To see it all the same, type make solution again.")
+		fmt.Println("You haven't run make try or make hint yet. To see the solution anyway, run make solution again.")
 		return nil
 	}
 	base, err := baseOf(e.ID)
@@ -174,15 +174,15 @@ func solution(e exercise.Exercise) error {
 		return err
 	}
 	if _, differs := sh(`git diff --no-ext-diff --quiet "$1" -- "$2" ":!*_test.go"`, base, workFolder(e)); differs == nil {
-		fmt.Println("There is nothing to compare: what you have is what we have.")
+		fmt.Println("No differences: your code is the same as our solution.")
 	} else if err := show(os.Stdout, "git", "--no-pager", "diff", "--no-ext-diff", "-R", base, "--", workFolder(e), ":!*_test.go"); err != nil {
 		return err
 	}
 	if e.Bug != nil {
-		fmt.Println("\nThe bug was this:", e.Bug.Title)
+		fmt.Println("\nThe bug:", e.Bug.Title)
 	}
 	if e.Dir != "" {
-		fmt.Printf("\nWhy it is right, and some wrong answers: solutions/%s/README.md\n", e.Dir)
+		fmt.Printf("\nExplanation and common mistakes: solutions/%s/README.md\n", e.Dir)
 	}
 	return nil
 }
@@ -198,12 +198,12 @@ func leave(e exercise.Exercise) error {
 	}
 	fmt.Print(stashOn(home).advice())
 	if hasOurs {
-		fmt.Printf("No exercise is open now. Its branch had been reset to our code: %s says how to go on.\n", opener(e.ID))
+		fmt.Printf("Exercise closed. Its branch had been reset to our code; %s explains how to recover.\n", opener(e.ID))
 		return nil
 	}
-	fmt.Printf("No exercise is open now. %s takes you back.\n", opener(e.ID))
+	fmt.Printf("Exercise closed. To resume it: %s\n", opener(e.ID))
 	if isGone {
-		fmt.Printf("Your latest changes had been undone or put aside. We kept a copy, and %s says how to get them back.\n", opener(e.ID))
+		fmt.Printf("Your latest changes had been reverted or stashed. We kept a backup; %s explains how to restore it.\n", opener(e.ID))
 	}
 	return nil
 }
@@ -218,7 +218,7 @@ func show(out io.Writer, name string, args ...string) error {
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, out, os.Stderr
 	err := cmd.Run()
 	if signal.Stop(interrupts); len(interrupts) > 0 {
-		fmt.Fprintln(os.Stderr, "\ninterrupted: your work is as it was")
+		fmt.Fprintln(os.Stderr, "\ninterrupted; your files are unchanged")
 		_ = syscall.Kill(os.Getpid(), syscall.SIGINT) // nobody catches it now
 		select {}
 	}

@@ -103,25 +103,25 @@ func TestAnExerciseIsBegunSolvedAndLeft(t *testing.T) {
 	require.Equal(t, "exercise/1.1\n", d.run("git", "branch", "--show-current"))
 	require.Equal(t, "package greet\n\nimport (\n\t\"errors\"\n\t\"strings\"\n)\n\n// Word is silent.\n//\n// EXERCISE 1.1: it says nothing.\nfunc Word() string { return errors.New(silence).Error() }\n\nconst silence = \"\"\n\nfunc loud() string { return strings.ToUpper(Word()) }\n", d.run("cat", greet))
 	d.write("harness.sh", "echo \"$@\"\nexit 1\n")
-	require.Contains(t, d.refuses("try", "not yet: TestWord fails\nAgain:  go test ./steps/01-a/greet -run '^TestWord$'\n"), "-scenario baseline -steps 01 -world real -seeds 1", "the first time, it also shows what happens to a store")
-	require.NotContains(t, d.refuses("try", "not yet: TestWord fails"), "-scenario")
+	require.Contains(t, d.refuses("try", "Not solved yet: TestWord fails\nTo rerun:  go test ./steps/01-a/greet -run '^TestWord$'\n"), "-scenario baseline -steps 01 -world real -seeds 1", "the first time, it also shows what happens to a store")
+	require.NotContains(t, d.refuses("try", "Not solved yet: TestWord fails"), "-scenario")
 	require.Contains(t, d.do("hint"), "Be polite.")
 
 	d.write(greet, "a slip of the pen")
-	d.refuses("try", "it does not compile")
+	d.refuses("try", "the code does not compile")
 	require.Contains(t, d.do("hint"), "Hint 1 of 1")
 
 	d.write(greet, ours)
 	require.Contains(t, d.do("1.1"), "write  "+greet+":9:func Word() string\n", "the comment is gone")
 	d.write("harness.sh", "exit 0\n")
 	require.Contains(t, d.do("try"), "Solved")
-	require.Contains(t, d.do("solution"), "what you have is what we have")
+	require.Contains(t, d.do("solution"), "your code is the same as our solution")
 	d.do("leave")
 	require.Equal(t, "trunk\n", d.run("git", "branch", "--show-current"))
 	require.Contains(t, d.run(d.tool), "✓ 1.1")
 	require.Contains(t, d.run(d.tool), "  1.11–")
 	d.refuses("hunt-1.99", "  1.11–")
-	require.NotContains(t, d.refuses("1", "Step 1 has these:\n  make exercise-1.1   A greeting"), "1.11–")
+	require.NotContains(t, d.refuses("1", "Exercises for step 1:\n  make exercise-1.1   A greeting"), "1.11–")
 }
 
 func TestExtrasAndAdviceDoNotCount(t *testing.T) {
@@ -133,13 +133,13 @@ func TestExtrasAndAdviceDoNotCount(t *testing.T) {
 	d.run("git", "init", "-q", "-b", "main")
 	d.commit()
 	d.do("1.9")
-	d.refuses("try", "0 of 1. Milestone 1 of 1: Speak.")
+	d.refuses("try", "0 of 1 tests pass. Milestone 1 of 1: Speak.")
 
 	d.write(greet, "package greet\n\nfunc Word() string { return `hi` }\n\nfunc loud() string { return Word() }\n")
-	require.Regexp(t, `(?s)✓ Solved.*Milestone 2 of 2: Be polite.\nsolved, and the next extra is open: TestWord fails`, d.do("try"))
+	require.Regexp(t, `(?s)✓ Solved.*Milestone 2 of 2: Be polite.\nStill solved. Next optional test: TestWord fails`, d.do("try"))
 	require.Contains(t, d.do("hint"), "Smile.")
 	d.write(greet, "package greet\n\nfunc Word() string { return `hi` }\n\nfunc loud() string { return `HELLO` }\n")
-	require.Contains(t, d.do("try"), "You have reached those, too.")
+	require.Contains(t, d.do("try"), "The optional milestones pass too.")
 	d.do("leave")
 	require.Contains(t, d.run(d.tool, "grade", "1.9", ".", "-json"), `"verdict":"solved"`)
 }
@@ -178,7 +178,7 @@ func TestHintsBeginAtThePartThatFails(t *testing.T) {
 	d.refuses("try", "TestWord fails")
 	require.Contains(t, d.do("hint"), "Hint 2 of 3\n\nSpeak.")
 	require.Equal(t, "Hint 3 of 3\n\nSay hello.\n\nYou have not seen hint 1 yet: make hint shows it.\n", d.do("hint"))
-	require.Contains(t, d.do("hint"), "Hint 1 of 3\n\nBe polite.\n\nYou have seen them all", "a hint that was skipped is not lost")
+	require.Contains(t, d.do("hint"), "Hint 1 of 3\n\nBe polite.\n\nYou have seen all the hints", "a hint that was skipped is not lost")
 	require.Contains(t, d.do("hint"), "Hint 3 of 3")
 }
 
@@ -189,7 +189,7 @@ func TestAHintFitsTheTestThatFailed(t *testing.T) {
 	d.commit()
 	d.do("1.1")
 	d.refuses("try", "TestWord fails")
-	require.Contains(t, d.do("hint"), "things:\n\n- Say nothing. Nobody\n  hears it: `TestWord`.\n\n")
+	require.Contains(t, d.do("hint"), "Common causes:\n\n- Say nothing. Nobody\n  hears it: `TestWord`.\n\n")
 	require.Contains(t, d.do("hint"), "Hint 1 of 1")
 
 	e := exercise.Exercise{Dir: "01-a/1-hi"}
@@ -223,9 +223,9 @@ func TestTheLastLineNamesThePromiseAndTheCommandThatShowsItAgain(t *testing.T) {
 	d.do("1.1")
 	d.write(greet, ours)
 	d.write("harness.sh", "echo The promise is broken. Again: so\nexit 1\n")
-	require.True(t, strings.HasSuffix(d.refuses("try", "broken"), "Again: so\n"), "the harness has the last word")
+	require.True(t, strings.HasSuffix(d.refuses("try", "broken"), "Again: so\n"), "nothing follows the harness's output")
 	d.write("harness.sh", "exit 2\n")
-	require.NotContains(t, d.refuses("try", "inconclusive: this run says nothing about your answer"), "not yet")
+	require.NotContains(t, d.refuses("try", "Inconclusive: the fault test neither passed nor failed"), "Not solved")
 }
 
 const (
@@ -241,30 +241,30 @@ func TestALongExerciseIsClimbed(t *testing.T) {
 	d.run("git", "init", "-q", "-b", "main")
 	d.commit()
 	ours := d.run("cat", greet)
-	require.Contains(t, d.do("1.9"), "write  "+greet+", all of it\n")
+	require.Contains(t, d.do("1.9"), "write  "+greet+" (the whole file)\n")
 	require.Equal(t, "package greet\n\nfunc Word() string { return `` }\n\nfunc loud() string { return Word() }\n", d.run("cat", greet))
 	word := func(body string) {
 		d.write(greet, "package greet\n\nfunc Word() string { "+body+" }\n\nfunc loud() string { return `HELLO` }\n")
 	}
-	require.Contains(t, d.refuses("try", "silence"), "0 of 3. Milestone 1 of 2: Speak.\nnot yet: TestAloud fails\nAgain:  go test ./steps/01-a/greet -run '^TestAloud$'")
+	require.Contains(t, d.refuses("try", "silence"), "0 of 3 tests pass. Milestone 1 of 2: Speak.\n✗ Not solved yet: TestAloud fails\nTo rerun:  go test ./steps/01-a/greet -run '^TestAloud$'")
 	d.do("hint")
 	require.Contains(t, d.do("hint"), "milestone 1: Speak\n\nOpen your mouth.", "hints follow the milestones and are not counted")
 	word("panic(`oh`)")
-	require.Regexp(t, `panic: oh(.*\n)*.*greet.go:3\n`, d.refuses("try", "0 of 3. Milestone 1"))
+	require.Regexp(t, `panic: oh(.*\n)*.*greet.go:3\n`, d.refuses("try", "0 of 3 tests pass. Milestone 1"))
 	word("return `hi`")
-	require.Contains(t, d.refuses("try", "the rest"), "other tests.\nnot yet: TestMore/04_rest fails", "the milestones are not everything")
+	require.Contains(t, d.refuses("try", "the rest"), "another test in the package fails.\n✗ Not solved yet: TestMore/04_rest fails", "the milestones are not everything")
 	require.Contains(t, d.do("hint"), "Smile.")
 	word("for n := 1; n != 0; n = n * 3 % 7 { }; return ``") // an empty loop has no reliable line
-	d.refuses("try", "You had 3: your latest change broke this test.\nnot yet: TestAloud never ends: it spins in greet.Word, greet.go:3")
+	d.refuses("try", "a recent change broke it. Your best so far: 3.\n✗ Not solved yet: TestAloud hangs: it spins in greet.Word, greet.go:3")
 	d.write(greet, ours)
 	d.write("steps/01-a/greet/more_test.go", strings.Replace(moreTest, "03_", "05_", 1))
-	d.refuses("try", "tests are missing or have changed: steps/01-a/greet/more_test.go")
+	d.refuses("try", "tests were changed or removed in steps/01-a/greet/more_test.go")
 	d.write("steps/01-a/greet/more_test.go", moreTest)
 	require.Contains(t, d.do("try"), "Solved")
 
 	word("return ``")
 	d.do("leave")
-	require.Contains(t, d.run(d.tool, "grade", "1.9", ".", "-json"), `0 of 3. Milestone 1 of 2: Speak.`)
+	require.Contains(t, d.run(d.tool, "grade", "1.9", ".", "-json"), `0 of 3 tests pass. Milestone 1 of 2: Speak.`)
 }
 
 func TestAnExerciseIsNotSolvedWithoutItsTests(t *testing.T) {
@@ -349,7 +349,7 @@ func TestWhatSomebodyHasWrittenIsNeverLost(t *testing.T) {
 	require.Empty(t, d.run("git", "status", "--short"))
 	require.NoFileExists(t, "steps/01-a/greet/more.go")
 
-	require.Contains(t, d.do("1.1"), "here is your work")
+	require.Contains(t, d.do("1.1"), "Resuming your work")
 	require.Equal(t, "package greet // mine", d.run("cat", greet))
 	d.run("git", "switch", "-q", "--detach")
 	d.refuses("leave", "HEAD detached")

@@ -39,7 +39,7 @@ func try(e exercise.Exercise) error {
 		return err
 	}
 	if changed != nil {
-		return fmt.Errorf("\nnot yet: in these files, tests are missing or have changed: %s\nMove your additions to another file and get ours back:  git checkout %.12s -- %[1]s", strings.Join(changed, " "), base)
+		return fmt.Errorf("\n"+notSolved+"tests were changed or removed in %s\nMove your own tests to another file, then restore ours:  git checkout %.12s -- %[1]s", strings.Join(changed, " "), base)
 	}
 	if err := judged.checkFiles(); err != nil {
 		return err
@@ -47,7 +47,7 @@ func try(e exercise.Exercise) error {
 	if e.Bug != nil {
 		fmt.Print(lesson(e))
 	}
-	fmt.Println("\n✓ Solved. make solution shows ours, and make leave goes back.")
+	fmt.Println("\n✓ Solved. Run make solution to compare with ours, and make leave to close the exercise.")
 	gone := vanished(e) // the next commit outdates the copies
 	if err := save("solved: "+e.ID, true); err != nil {
 		return err
@@ -118,7 +118,7 @@ func withHarm(e exercise.Exercise, wrong error) error {
 		showHarm(e.Cell)
 		return errors.Join(err, wrong)
 	}
-	fmt.Printf("This is what the code does to its clients:\n\n%s", story)
+	fmt.Printf("Here is how the current code goes wrong for a client:\n\n%s", story)
 	f.output = ""
 	return f
 }
@@ -139,11 +139,11 @@ func play(out io.Writer, c zoo.Cell) error {
 	}
 	judge, err := harness()
 	if err == nil {
-		fmt.Fprintf(os.Stderr, "Building your step, and running the scenario %s.\n", c.Scenario)
+		fmt.Fprintln(os.Stderr, "Building your step and running the fault test …")
 		err = show(out, judge, runOf(c)...)
 	}
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 2 {
-		return errors.New("inconclusive: this run says nothing about your answer. Is the machine busy, or the store very slow? Type make try again")
+		return errors.New("? Inconclusive: the fault test neither passed nor failed. The machine may be busy, or the store very slow. Run make try again")
 	}
 	return err
 }
@@ -165,7 +165,7 @@ func harness() (string, error) {
 	if _, missing := os.Stat(program); missing == nil {
 		return program, nil
 	}
-	fmt.Fprintln(os.Stderr, "Building the harness, which takes a while the first time.")
+	fmt.Fprintln(os.Stderr, "Building the test harness (slow the first time) …")
 	_, err = sh(`rm -f .build/judge-*; go build -ldflags "-s -w" -o "$1" ./harness`, program)
 	return program, err
 }

@@ -20,7 +20,7 @@ func keepCopy() {
 		return
 	}
 	if _, err := askClone("save"); err != nil {
-		fmt.Fprintf(os.Stderr, "Git could not keep a copy of your work. Make one yourself before you undo anything.\n%v\n", err)
+		fmt.Fprintf(os.Stderr, "Git could not back up your work. Copy it yourself before you undo anything.\n%v\n", err)
 	}
 }
 
@@ -47,11 +47,11 @@ func vanished(e exercise.Exercise) (note string) {
 			continue
 		}
 		when, _ := sh(`git log -1 --format=%cr "$1"`, l.saved)
-		note += fmt.Sprintf("\nYour latest changes to %s are gone, but we saved them %s. If you want them back:\n  git restore --source=%s -- %s\n",
+		note += fmt.Sprintf("\nYour latest changes to %s are gone, but we backed them up %s. To restore them:\n  git restore --source=%s -- %s\n",
 			filepath.Base(files[0]), when, l.saved, strings.Join(files, " "))
 	}
 	if note != "" {
-		note += fmt.Sprintf("If that was a lab's edit, look for your own work in the earlier copies:  git log -p saved/%s\n", e.ID)
+		note += fmt.Sprintf("If that was an edit from a lab, look for your own work in the earlier backups:  git log -p saved/%s\n", e.ID)
 	}
 	return pop + note
 }

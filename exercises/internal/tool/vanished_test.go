@@ -60,14 +60,14 @@ func TestACopyIsOfferedOnlyIfTheWorkIsGone(t *testing.T) {
 	d, answer := newLabDesk(t)
 	d.do("1.1")
 	d.write(rule, withoutRule)
-	d.refuses("try", "not yet")
+	d.refuses("try", "Not solved yet")
 	d.run("git", "restore", "steps")
-	assert.NotContains(t, d.refuses("try", "not yet"), getItBack, "that was a lab's edit")
+	assert.NotContains(t, d.refuses("try", "Not solved yet"), getItBack, "that was a lab's edit")
 
 	d.write(greet, unfinished)
-	d.refuses("try", "not yet")
+	d.refuses("try", "Not solved yet")
 	require.NoError(t, os.Remove(greet))
-	d.obey(d.refuses("try", "not yet"), getItBack)
+	d.obey(d.refuses("try", "Not solved yet"), getItBack)
 	assert.Equal(t, unfinished, contents(t, greet))
 
 	d.commitFile(greet, answer+"\n// My own.\n")
@@ -78,7 +78,7 @@ func TestACopyIsOfferedOnlyIfTheWorkIsGone(t *testing.T) {
 	d.run("git", "restore", "steps")
 	assert.Regexp(t, "(?s)✓ Solved.*"+getItBack, d.do("try"))
 
-	assert.Contains(t, d.do("leave"), "We kept a copy")
+	assert.Contains(t, d.do("leave"), "We kept a backup")
 	d.run("git", "branch", "-m", "exercise/1.1", "mine")
 	assert.NotContains(t, d.do("1.1"), getItBack, "she has begun afresh")
 }
@@ -91,7 +91,7 @@ func TestACopyInTheStoredFormComesBack(t *testing.T) {
 	d.run("sh", "-ec", `git add steps; head=$(git rev-parse HEAD)
 		git update-ref refs/saved/1.1 "$(git -c user.name=a -c user.email=a@b commit-tree -p "$head" -m "seen on $head" "$(git write-tree)")"
 		git checkout HEAD steps`)
-	d.obey(d.refuses("try", "not yet"), getItBack)
+	d.obey(d.refuses("try", "Not solved yet"), getItBack)
 	assert.Equal(t, unfinished, contents(t, greet))
 }
 
@@ -119,7 +119,7 @@ func TestACopyThatCannotBeKeptIsReportedAndStopsNothing(t *testing.T) {
 	d.do("1.1")
 	d.write(greet, answer)
 	d.intercept("git", "update-ref", "echo out of order >&2; exit 128")
-	assert.Regexp(t, "(?s)could not keep a copy.*out of order.*✓ Solved", d.do("try"))
+	assert.Regexp(t, "(?s)could not back up.*out of order.*✓ Solved", d.do("try"))
 }
 
 func TestANewFileComesBackAfterGitClean(t *testing.T) {

@@ -19,7 +19,7 @@ func watch(e exercise.Exercise) error {
 			return err
 		}
 		if id == "" {
-			fmt.Printf("\nNo exercise is open now, so there is nothing to watch. %s takes you back.\n", opener(e.ID))
+			fmt.Printf("\nThe exercise was closed, so there is nothing to watch. To resume it: %s\n", opener(e.ID))
 			return nil
 		}
 		if id != e.ID {
@@ -28,7 +28,7 @@ func watch(e exercise.Exercise) error {
 			}
 		}
 		if e.Bug != nil {
-			return errors.New("a hunt has no tests to watch: type make try")
+			return errors.New("make watch doesn't work for hunts; run make try instead")
 		}
 		if now := savedState(e); now != before {
 			isFirst := before == ""
@@ -66,13 +66,13 @@ func showResult(e exercise.Exercise, base string, isFirst bool) {
 	if id, _ := openExercise(); id != e.ID { // watch reports the error
 		return
 	}
-	fmt.Println(cmp.Or(wrong, errors.New("✓ all tests that count pass. Now type make try: the harness has the last word")))
+	fmt.Println(cmp.Or(wrong, errors.New("✓ All required tests pass. To finish, run make try, which adds any fault tests")))
 	if wrong == nil {
 		extra(e)
 	} else {
 		fmt.Print(strays(e, base, isFirst))
 	}
-	fmt.Println("\nWaiting until you save a file. Ctrl-C ends this.")
+	fmt.Println("\nWaiting for you to save a file. Press Ctrl-C to stop.")
 }
 
 // clearScreen removes the previous result from a terminal. A file or a pipe gets every result.

@@ -158,7 +158,7 @@ func All(root string) (all []Exercise, err error) {
 	for _, b := range bugs {
 		found := slices.IndexFunc(b.Cells, func(c zoo.Cell) bool { return c.World != zoo.Search })
 		if b.Hunt != "" && found >= 0 {
-			hunts = append(hunts, Exercise{ID: "hunt-" + b.Hunt, Title: "Something is wrong", Minutes: 20, Cell: b.Cells[found], Bug: &b})
+			hunts = append(hunts, Exercise{ID: "hunt-" + b.Hunt, Title: "Find the planted bug", Minutes: 20, Cell: b.Cells[found], Bug: &b})
 		}
 	}
 	pages, err := filepath.Glob(filepath.Join(root, "exercises", "*", "*", "README.md"))
@@ -185,7 +185,7 @@ func read(page string, hunts []Exercise) (e Exercise, err error) {
 	text, err := saved.ReadFile(page)
 	head := heading.FindStringSubmatch(string(text))
 	if err != nil || head == nil {
-		return e, cmp.Or(err, errors.New("a page begins with a line such as “# 4.2 Cut off a torn write”"))
+		return e, cmp.Or(err, errors.New("the page must begin with a line such as “# 4.2 Cut off a torn write”"))
 	}
 	fields := map[string]string{}
 	for _, m := range field.FindAllStringSubmatch(string(text), -1) {
@@ -196,7 +196,7 @@ func read(page string, hunts []Exercise) (e Exercise, err error) {
 	} else if cells := zoo.ParseCells(fields["Caught by"]); cells != nil {
 		e.Cell = cells[0]
 	} else if fields["Tests"] == "" {
-		err = errors.New("it needs a line such as “- Caught by: power-loss × 04 (sim): durability, 1 seed”, “- Tests: `Conditions`” or “- Hunt: 4.11”")
+		err = errors.New("the page needs a line such as “- Caught by: power-loss × 04 (sim): durability, 1 seed”, “- Tests: `Conditions`” or “- Hunt: 4.11”")
 	}
 	e.Writes = goFile.FindAllString(fields["Writes"], -1)
 	e.empties = goFile.FindAllString(fields["Empties"], -1)

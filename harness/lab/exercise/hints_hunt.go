@@ -15,7 +15,7 @@ func (e Exercise) huntHints() []string {
 	pkg, name, _ := strings.Cut(path.Base(e.Bug.Edits[0].In), ".")
 	return []string{
 		firstHint(e.Cell),
-		"Search in the package " + pkg + ".",
+		"The bug is in package " + pkg + ".",
 		"Read " + name + ". " + kindOf(e.Bug.Edits[0]),
 	}
 }
@@ -23,23 +23,23 @@ func (e Exercise) huntHints() []string {
 // firstHint says how to read what make try shows of a cell.
 func firstHint(c zoo.Cell) string {
 	if c.World == zoo.GoTest {
-		return "In the output of make try, read the rule that is broken, and what was found.\n" + whatDiffers
+		return "In the output of make try, read which test fails, and why.\n" + whatDiffers
 	}
-	return "In the output of make try, read the lines under each “violation”.\n" + leadFor(c.Checker)
+	return "In the output of make try, read the description of each violation.\n" + leadFor(c.Checker)
 }
 
-const whatDiffers = "What should have happened, and what happened instead?\nWhat sets this case apart from the ordinary ones, and which code handles that difference?"
+const whatDiffers = "What should have happened, and what happened instead?\nWhat makes this case special, and which code handles it?"
 
 // kindOf says what to look for in the function that an edit has changed.
 func kindOf(edit zoo.Edit) string {
 	old, fresh := trimmedLines(edit.Old), trimmedLines(edit.New)
 	switch {
 	case len(fresh) < len(old) && includes(old, fresh):
-		return "Its lines are right, but something is missing. What else must it do?"
+		return "The code that is there is correct, but something is missing. What else must it do?"
 	case len(old) > 0 && len(old) < len(fresh) && includes(fresh, old):
-		return "It does too much. Which lines could go?"
+		return "It does too much. Which lines shouldn't be there?"
 	}
-	return "Compare it with its comment, line by line. Where does it do something else?"
+	return "Compare it with its comment, line by line. Where do the two disagree?"
 }
 
 func trimmedLines(text string) []string {
@@ -55,41 +55,41 @@ func includes(lines, some []string) bool {
 func leadFor(checker string) string {
 	switch checker {
 	case "inside":
-		return "They say what the simulator found wrong inside a node. Which part of the code keeps that right?\nThe cause may lie well before the moment at which it was noticed."
+		return "The simulator saw a node violate an invariant. Which code maintains that invariant?\nThe cause may be much earlier than the point where it was detected."
 	case "durability":
-		return "What was on the disk when the store stopped, and what did the restart make of it?\nDecide which half is at fault: the code that writes, or the code that recovers."
+		return "What was on the disk when the store stopped, and what did recovery do with it?\nDecide which is at fault: the write path or the recovery code."
 	case "acknowledged", "errors", "told":
-		return "What was a client told, and what had the disk done by then?\nWhat did the store take for granted at that point, and what could it really know?"
+		return "What was the client told, and what was on the disk at that point?\nWhat did the store assume, and what could it actually know?"
 	case "answers", "flags", "full", "model", "shell":
 		return whatDiffers
 	case "refusal":
-		return "The store was given bad or unusual input, in a request or in a file.\nWhat should it have said? Follow that input to the first code that could have known."
+		return "The store was given bad or unusual input, in a request or in a file.\nWhat should it have replied? Trace that input to the first code that could have checked it."
 	case "api", "bytes":
-		return "Bytes changed while somebody still relied on them. Who else can reach the same memory?"
+		return "A byte slice changed while it was still in use. Who else has a reference to the same memory?"
 	case "goroutines", "interleavings":
-		return "Each operation works when it runs alone.\nWhat do the operations share, and between which two steps of one can another get in?"
+		return "Each operation works when it runs alone.\nWhat state do the operations share, and where can one interleave with another?"
 	case "handles", "one-owner", "shares":
-		return "Something here must have one owner at a time.\nHow does an owner get it and lose it, and what keeps the others out?"
+		return "Something here must have one owner at a time.\nHow is it acquired and released, and what keeps the others out?"
 	case "linearizability":
-		return "They show an answer that was out of date, or that no order of the requests explains.\nWhich code gives such an answer, and what must it know before it may?"
+		return "A client got a stale reply, or one that no order of the requests explains.\nWhich code sends that reply, and what must it check first?"
 	case "bank", "isolation", "moment", "on-call":
-		return "A transaction must see one moment of the store, and take effect whole and at most once.\nIts commit must notice a conflict. Which of these rules, if broken, would explain the finding?"
+		return "A transaction must read from one snapshot, and take effect atomically and at most once.\nIts commit must detect conflicts. Breaking which of these rules would explain the failure?"
 	case "counter", "retried", "sessions", "versions":
-		return "Follow one request from the client to the map and back, with any retries.\nHow does the store tell it from other requests, and what can the client know about its outcome?"
+		return "Follow one request from the client to the map and back, with any retries.\nHow does the store distinguish it from other requests, and what can the client know about its outcome?"
 	case "addresses", "answered", "closed", "drain", "gap", "liveness", "second-act", "shared":
-		return "Work that should have been done was late, or was not done at all.\nWhat did it need in order to go on, and who should have provided that?"
+		return "Work that should have been done was late, or was not done at all.\nWhat did it need in order to make progress, and who should have provided that?"
 	case "abandoned", "late", "patience":
-		return "A wait has to end when it is no longer of use.\nWho is waiting for whom here, what should end the wait, and what should happen then?"
+		return "A wait has to end once its result is no longer needed.\nWho is waiting for whom here, what should end the wait, and what should happen then?"
 	case "bounds", "page", "rest":
-		return "Which resource is this about, and what is its limit?\nFind where it is used and counted, and what should happen at the limit or after use."
+		return "Which resource is involved, and what is its limit?\nFind where it is used and counted, and what should happen at the limit or after use."
 	case "capacity", "cost", "goodput", "pages", "resent":
-		return "This is about cost, so look at the figures.\nWhich work is repeated, put off or done in one place, although it need not be?"
+		return "This is a performance bug, so look at the numbers.\nWhich work is needlessly repeated, deferred or concentrated in one place?"
 	case "convergence", "replicas":
-		return "The nodes should end up alike. Is one merely behind, or has it applied something different?\nFollow an entry from the leader's log to that node's map."
+		return "The replicas should converge. Is one merely behind, or has it applied something different?\nFollow an entry from the leader's log to that node's map."
 	case "seated":
-		return "A healthy leader lost its place. Which node started that, and why did the others go along?"
+		return "A healthy leader was deposed. Which node caused that, and why did the others go along with it?"
 	case "crash":
-		return "A program crashed by itself. Where did it stop, and what does that code assume about its input?"
+		return "A process crashed without being killed. Where did it crash, and what does that code assume about its input?"
 	}
 	return ""
 }

@@ -57,10 +57,10 @@ func (e Exercise) Harm(ctx context.Context, root string) (string, error) {
 	}
 	told.About.Rule = ""
 	step = strings.TrimPrefix(step, "0")
-	text := fmt.Sprintf("%s\nIn slow motion:  make trace-%s STORY=%s\n", told.Tell(), step, told.Name)
+	text := fmt.Sprintf("%s\nTo step through it:  make trace-%s STORY=%s\n", told.Tell(), step, told.Name)
 	sandboxRepeatsIt := told.Script != "" && "5" <= step && step <= "7"
 	if e.Bug != nil && sandboxRepeatsIt {
-		text += "Try a guess:     make sandbox-" + step + "\n                 It takes the story's moves, the lines that begin with >.\n"
+		text += "To experiment:       make sandbox-" + step + "\n                     There, type the lines above that begin with >.\n"
 	}
 	return text, nil
 }
