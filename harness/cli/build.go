@@ -35,7 +35,7 @@ func chosen(steps, name string) (targets []target, err error) {
 		}
 	}
 	if len(targets) == 0 {
-		return nil, fmt.Errorf("there is no bug %q in these steps; harness/zoo/README.md lists them", name)
+		return nil, fmt.Errorf("these steps have no planted bug %q; harness/zoo/README.md lists them", name)
 	}
 	return targets, nil
 }

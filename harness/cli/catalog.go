@@ -35,7 +35,7 @@ func findScenario(name string) (matrix.Scenario, error) {
 	if s := findRunnable(name); s.Cells != nil { // one outside the matrix
 		return s, nil
 	}
-	return matrix.Scenario{}, fmt.Errorf("no scenario %q; there are %s", name, strings.Join(names, ", "))
+	return matrix.Scenario{}, fmt.Errorf("unknown scenario %q; choose from %s", name, strings.Join(names, ", "))
 }
 
 // findRunnable is like matrix.Find, but also finds the simulator's scenarios that are not part of the matrix.

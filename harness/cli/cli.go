@@ -27,24 +27,24 @@ type verb struct {
 func verbs() []verb {
 	return []verb{
 		{"matrix", "run every scenario against every step and print the matrix", runMatrix},
-		{"step", "show what one step fixed, and what still breaks", steptest.Run},
+		{"step", "test one step: what it fixes, and what still fails", steptest.Run},
 		{"run", "run one scenario and print its trace", runRun},
-		{"try", "judge a store of your own, in any language", judge.Host{}.Try},
-		{"grade", "judge the stores of a class, and give points", judge.Grade},
+		{"try", "test your own store, in any language", judge.Host{}.Try},
+		{"grade", "test and score the stores of a whole class", judge.Grade},
 		{"problems", "print a sheet of three problems on a chapter", problems.Print},
 		{"mark", "mark the answers on sheets of problems", problems.Mark},
-		{"launch", "start the nodes of your own store for a part, to try them by hand", launch.Run},
-		{"replay", "run a cell again by its seed", runReplay},
-		{"shrink", "cut a run that fails down to what is needed to fail", runShrink},
-		{"search", "try everything that can happen to a small cluster", runSearch},
-		{"explore", "run concurrent programs on step 02 in every order", runExplore},
-		{"crash", "cut the power of step 04 at every moment, or let its disk fail", runCrash},
-		{"judge", "judge a recorded history again", runJudge},
+		{"launch", "start your own store's nodes for members or shards, to try by hand", launch.Run},
+		{"replay", "rerun a scenario with a given seed", runReplay},
+		{"shrink", "minimise a failing run", runShrink},
+		{"search", "model-check a small cluster: try every order of events", runSearch},
+		{"explore", "try every interleaving of small concurrent programs on step 02", runExplore},
+		{"crash", "inject a power failure or disk error into step 04 at every point", runCrash},
+		{"judge", "run the checkers on a recorded history", runJudge},
 		{"view", "turn a recorded history into a web page", runView},
-		{"mutants", "plant known bugs and see that each is caught", runMutants},
-		{"bench", "measure the steps side by side with bare alternatives", runBench},
-		{"play", "make a page in which you can break nodes yourself", runPlay},
-		{"site", "write the generated parts of the site", runSite},
+		{"mutants", "plant known bugs and check that each is caught", runMutants},
+		{"bench", "benchmark the steps against minimal baselines", runBench},
+		{"play", "build the playground, a web page where you crash nodes yourself", runPlay},
+		{"site", "generate the website's sources", runSite},
 		{"list", "list the scenarios, what they test and what is expected", runList},
 		{"client", "", judge.Client}, // started by try
 	}
@@ -54,11 +54,11 @@ func verbs() []verb {
 func Run(ctx context.Context, args []string) int {
 	p := program{
 		name:    "harness",
-		about:   "The harness breaks things on purpose and checks what the steps guarantee.",
+		about:   "The harness injects faults into the steps and checks their guarantees.",
 		command: "go run ./harness",
 		verbs:   verbs(),
-		notes: `(go run prints that status but itself exits with 1: scripts should build the
-harness, go build -o .build/harness ./harness, and run that.)
+		notes: `go run turns any non-zero status into 1, so a script should run the binary:
+go build -o .build/harness ./harness
 `,
 	}
 	return p.run(ctx, args)
@@ -90,7 +90,7 @@ func (p program) run(ctx context.Context, args []string) int {
 			return cmdline.Conclude(ctx, p.name, v.name, status, err)
 		}
 	}
-	fmt.Fprintf(os.Stderr, "%s: no command %q\n\n", p.name, args[0])
+	fmt.Fprintf(os.Stderr, "%s: unknown command %q\n\n", p.name, args[0])
 	p.help(os.Stderr, introduction)
 	return cmdline.ExitUsage
 }
@@ -105,9 +105,9 @@ func (p program) listing() string {
 	rows := slicesx.Map(listed, func(v verb) string { return "  " + v.name + "\t" + v.short })
 	return strings.Join(plain.Align(rows), "\n") + `
 
-Each command lists its flags with -h. The exit status is 0 if everything came
-out as expected, 1 if a guarantee was broken (or a planned failure did not
-show), 2 if a run was inconclusive, 3 if the command line makes no sense or
-asks for nothing that could be run, and 130 if ctrl-C interrupted it.
+Each command lists its flags with -h. The exit status is 0 if all results were
+as expected, 1 if a guarantee was violated (or an expected failure did not
+occur), 2 if a run was inconclusive, 3 if the command line is invalid or
+selects nothing to run, and 130 if ctrl-C interrupted it.
 ` + p.notes
 }

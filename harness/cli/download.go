@@ -23,17 +23,17 @@ type Download struct {
 }
 
 // welcome is the help for a newcomer. It must fit one screen.
-const welcome = `  new python  start a store in this folder; also javascript, java, rust and go
-  judge-N     judge it as stage N, from 1 to 8; ONLY=kill runs one test
+const welcome = `  new python  create a store in this folder; also javascript, java, rust and go
+  judge-N     test it against stages 1 to N (up to 8); ONLY=kill runs one test
   protocol N  print what it must do in stage N
-  judge-raft  judge a Raft that you already have
+  judge-raft  test an existing Raft implementation
   play -open  open a page where you kill nodes and watch what breaks
-  run-7       start our cluster and open its shell (ctrl-D leaves it)
+  run-7       start our cluster and open its shell (ctrl-D exits)
   help-all    list every command
 
 New here? Type %[1]s new python, then %[1]s judge-1.
-The course came in the archive with this program: open docs/index.html.
-Where a page says make, type %[1]s. Each command explains itself with -h.
+The course is in the same archive as this program: open docs/index.html.
+Where a page says make, type %[1]s. For help on a command, add -h.
 `
 
 // Run runs the verb that args name and returns the exit status.
@@ -46,7 +46,7 @@ func (d Download) Run(args []string) int {
 	defer stop()
 	p := program{
 		name:    "zeyrho",
-		about:   "Build your own key-value store, in any language, and Zeyrho will judge it.",
+		about:   "Build your own key-value store, in any language, and Zeyrho will test it.",
 		command: cmdline.Harness(),
 		verbs:   d.verbs(),
 		welcome: fmt.Sprintf(welcome, cmdline.Harness()),
@@ -64,24 +64,24 @@ The simulator, the matrix, the bug zoo and the exercises need the sources and Go
 // verbs returns the download's own verbs, and then the rest of the harness's.
 func (d Download) verbs() []verb {
 	all := []verb{
-		{"new", "start a store of your own; new python FROM=4 begins with our stage 04", d.runNew},
-		{"judge-N", "judge your store as stage N; ONLY=kill runs one test", d.judgeStage("N")},
-		{"judge-raft", "judge a Raft that you already have", d.judgeStage("raft")},
+		{"new", "create your own store; new python FROM=4 starts from our stage 04", d.runNew},
+		{"judge-N", "test your store against stages 1 to N; ONLY=kill runs one test", d.judgeStage("N")},
+		{"judge-raft", "test an existing Raft implementation", d.judgeStage("raft")},
 	}
 	all = append(all, d.partVerbs()...)
 	all = append(all, []verb{
 		{"protocol", "print what your store must do; protocol 5 is for stage 05", d.runProtocol},
-		{"problems-N", "print three problems on chapter N; SEED=alice draws other numbers", printProblems("N")},
+		{"problems-N", "print three problems on chapter N; SEED=alice varies the numbers", printProblems("N")},
 		{"mark", "mark the answers on sheets of problems", markSheets},
 		{"problems", "", problems.Print},
 		{"run-N", "start our step N and open its shell", d.refuseStep("run", "N")},
-		{"fresh-N", "the same, but first delete the data that step N has kept", d.refuseStep("fresh", "N")},
-		{"run", "run 7 is run-7, and also takes the step's flags", d.runWithoutStep},
-		{"try", "judge a store of your own, in any language", d.runTry},
-		{"play", "write a page in which you can break nodes yourself", d.runPlay},
-		{"version", "say which version this is", d.runVersion},
-		{"doctor", "check your tools, and whether the judge can cut the power here", runDoctor},
-		{"scratch", "", refuse("make scratch needs the sources and Go. To begin a store without them: %s new python\nAdd FROM=4 to begin with our stage 04.", cmdline.Harness())},
+		{"fresh-N", "delete step N's data, then start it", d.refuseStep("fresh", "N")},
+		{"run", "run 7 is like run-7, but also takes the step's flags", d.runWithoutStep},
+		{"try", "test your own store, in any language", d.runTry},
+		{"play", "write the playground, a web page where you crash nodes yourself", d.runPlay},
+		{"version", "print the version", d.runVersion},
+		{"doctor", "check your tools, and whether power failures can be simulated", runDoctor},
+		{"scratch", "", refuse("make scratch needs the sources and Go. To create a store without them: %s new python\nAdd FROM=4 to start from our stage 04.", cmdline.Harness())},
 	}...)
 	for _, name := range []string{"matrix", "replay", "shrink", "search", "explore", "crash", "mutants", "bench", "site"} {
 		all = append(all, verb{name, "", needsSources("go run ./harness " + name)})
@@ -99,7 +99,7 @@ func (d Download) verbs() []verb {
 
 // needsSources returns a verb that only says how to get to command.
 func needsSources(command string) cmdline.Verb {
-	return refuse(`this needs the sources and Go.
+	return refuse(`this command needs the sources and Go.
 Install Go (https://go.dev/dl/), clone the repository that this program was
 released from, go into it, and type:
 
@@ -116,7 +116,7 @@ func (d Download) file(name string) ([]byte, error) {
 }
 
 func (d Download) runVersion(_ context.Context, args []string) (int, error) {
-	if err := cmdline.Parse(cmdline.Flags("version", "Prints the version, the system that it is for, and the Go that built it."), args); err != nil {
+	if err := cmdline.Parse(cmdline.Flags("version", "Prints the version, the platform, and the Go version that built it."), args); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	version, err := d.file("version")

@@ -14,7 +14,7 @@ const newEnough = "import sys; sys.exit(sys.version_info < (3, 11))"
 
 // runDoctor says what this machine has for the download, as make doctor does for a clone.
 func runDoctor(ctx context.Context, args []string) (int, error) {
-	set := cmdline.Flags("doctor", "Says whether this machine has what the course needs, and what to do about what is missing.")
+	set := cmdline.Flags("doctor", "Checks that this machine has the tools the course needs, and explains how to get any that are missing.")
 	if err := cmdline.Parse(set, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
@@ -38,10 +38,10 @@ func runDoctor(ctx context.Context, args []string) (int, error) {
 		report("optional", "curl", "install it to talk to a store by hand")
 	}
 	if best, why := syncprobe.In("."); best == syncprobe.Power {
-		report("ok", "fsync", "power: the judge finds a missing one by a simulated power failure")
+		report("ok", "fsync", "power: the judge simulates power failures to detect a missing fsync")
 	} else {
-		report("optional", "fsync", fmt.Sprintf("%s: the judge cannot cut the power here: %v", best, why))
-		report("", "", "So a store without its fsync can pass.")
+		report("optional", "fsync", fmt.Sprintf("%s: the judge cannot simulate power failures here: %v", best, why))
+		report("", "", "So a store with a missing fsync may pass.")
 		report("", "", syncprobe.Remedy)
 	}
 	fmt.Println("\nThe judge has everything it needs.")

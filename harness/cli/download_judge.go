@@ -14,21 +14,21 @@ import (
 
 const judgeHelp = `usage: %[1]s %[2]s [ONLY=TEST] [SEED=N] [SEEDS=N] [MINE=FOLDER] [RUN=COMMAND] [DATA=FOLDER] [MAP=SETTINGS]
 
-judge-N judges your store as stage N, from 1 to 8. It starts the store with sh start.sh,
+judge-N tests your store against stages 1 to N (up to 8). It starts the store with sh start.sh,
 a script that %[1]s new writes. In place of N, you may name what comes after stage 08:
   a part       %[3]s
   a challenge  %[4]s
-judge-raft judges a Raft that you already have: see docs/your-own-raft.md.
+judge-raft tests an existing Raft implementation: see docs/your-own-raft.md.
 
   ONLY=kill               run one test
-  ONLY=07.2               judge the rules up to that task of a stage
+  ONLY=07.2               test Raft's rules up to task 2 of stage 07
   ONLY=3, ONLY=1-6        run the tests of these tasks of a part
-  SEED=2                  draw other requests and faults; the default is 1
-  SEEDS=20                try 20 seeds, beginning with SEED, and stop at the first red one
+  SEED=2                  use another seed for the requests and faults; the default is 1
+  SEEDS=20                try 20 seeds, beginning with SEED, and stop at the first failure
   MINE=../other           the folder that holds start.sh, or in which RUN runs; the default is this one
   RUN='python3 main.py'   start the store with this command; it may use $PORT and $DIR
-  DATA=/volume            put the store's DIR below this folder
-  MAP=Success=OK          read the nodes' messages with these settings, which judge-raft proposes
+  DATA=/volume            put the store's DIR under this folder
+  MAP=Success=OK          map your messages' field names to ours; judge-raft suggests a value
 
 You can export any of these but DATA.
 For JSON and more: %[1]s try -h

@@ -31,7 +31,7 @@ func (d Download) makeVerb(args []string) (verb, bool) {
 	case kind == "problems":
 		v.run = printProblems(which)
 	case kind == "fresh" && slices.Contains(course.Parts(), which):
-		v.run = refuse("there is no data to delete. The nodes begin empty each time you type %s run-%s", cmdline.Harness(), which)
+		v.run = refuse("there is no data to delete. The nodes start empty each time you type %s run-%s", cmdline.Harness(), which)
 	case kind == "run" || kind == "fresh":
 		v.run = d.refuseStep(kind, which)
 	case kind == "sim" && (which == course.Shards || course.PartNeededBy(which) == course.Shards):

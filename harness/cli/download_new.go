@@ -24,7 +24,7 @@ finds the files that you add later. Python also gets server.py, which handles
 HTTP for you, Go a go.mod, and Rust a Cargo.toml. It never overwrites a file.
 The languages: %s.
 
-  FROM=4         in Python, begin with our stage 04; also a part: %s
+  FROM=4         in Python, start from our stage 04; also a part: %s
   MINE=../other  write to that folder`
 
 // starterLanguages returns the languages that the verb new knows, as a list for people.
@@ -86,10 +86,10 @@ func (d Download) starterFiles(s newStore) ([]starter.File, error) {
 		return nil, fmt.Errorf("there is no starter for %q, only for %s.\nAny language with an HTTP server will do: see %s protocol", s.language, starterLanguages(), cmdline.Harness())
 	}
 	if s.from != "0" && s.language != starter.Python {
-		return nil, fmt.Errorf(`only a store in Python can begin with FROM here.
+		return nil, fmt.Errorf(`in this program, FROM works only for Python.
   In Python:             %[1]s new python FROM=%[2]s
   In Go, with a clone:   make scratch FROM=%[2]s
-  From nothing:          %[1]s new %[3]s`, cmdline.Harness(), describe.Word(s.from), s.language)
+  From scratch:          %[1]s new %[3]s`, cmdline.Harness(), describe.Word(s.from), s.language)
 	}
 	bundle, err := fs.Sub(d.Files, "bundle")
 	if err != nil {
@@ -112,7 +112,7 @@ func (s newStore) checkFolder(files []starter.File) error {
 	for _, name := range sources {
 		file := filepath.Join(s.folder, name)
 		if _, err := os.Lstat(file); err == nil {
-			return fmt.Errorf("there is already a %s here, and it is left as it is.\nTo begin in another folder, add MINE=../another to this command and to later ones.\nTo have the store that is here judged: %s judge-1%s", file, cmdline.Harness(), s.where)
+			return fmt.Errorf("%s already exists here, and was not overwritten.\nTo use another folder, add MINE=../another to this command and to later ones.\nTo test the store that is here: %s judge-1%s", file, cmdline.Harness(), s.where)
 		}
 	}
 	return nil
@@ -123,13 +123,13 @@ func (s newStore) nextSteps() string {
 	judge := func(which any) string { return fmt.Sprintf("\n\n  %s judge-%v%s\n", cmdline.Harness(), which, s.where) }
 	stage, err := strconv.Atoi(s.from)
 	if s.from == course.Shards {
-		return "This is our store with shards, and with the two optional tasks that docs/from-scratch/shards.md ends with.\nTo have it judged:" + judge(s.from)
+		return "This is our store with shards, including the two optional tasks at the end of docs/from-scratch/shards.md.\nTo test it:" + judge(s.from)
 	}
 	if err != nil {
-		return "This is our store with " + s.from + ". To have it judged:" + judge(s.from)
+		return "This is our store with " + s.from + ". To test it:" + judge(s.from)
 	}
 	if stage == 8 {
-		return "This is our stage 08, the last. To have it judged:" + judge(stage)
+		return "This is our stage 08, the last. To test it:" + judge(stage)
 	}
 
 	about := fmt.Sprintf("This is our stage %02d.", stage)
@@ -140,6 +140,6 @@ func (s newStore) nextSteps() string {
 		about = "The store refuses every request. Begin in start.py; server.py handles HTTP for you."
 	}
 	next := stage + 1
-	return about + "\nHave it judged, write what is asked for, and repeat:" + judge(next) +
+	return about + "\nRun the tests, fix the first failure, and repeat:" + judge(next) +
 		fmt.Sprintf("\nTo read what stage %02d needs: %s protocol %[1]d\n", next, cmdline.Harness())
 }

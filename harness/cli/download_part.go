@@ -12,7 +12,7 @@ const runPartHelp = `usage: %[1]s run-%[2]s [MINE=FOLDER] [RUN=COMMAND] [PORT=NU
 
 Starts the nodes of your own store that the part %[2]s needs, so that you can try them with curl.
 It starts each with sh start.sh, and opens a shell in which you can kill and start them; type help there.
-The nodes begin empty. Ctrl-D ends them and deletes their data.
+The nodes start empty. Ctrl-D stops them and deletes their data.
 
   MINE=../other           the folder that holds start.sh, or in which RUN runs; the default is this one
   RUN='python3 main.py'   start each node with this command; it may use $PORT and $DIR
@@ -23,7 +23,7 @@ The nodes begin empty. Ctrl-D ends them and deletes their data.
 func (d Download) partVerbs() (all []verb) {
 	for _, name := range course.Parts() {
 		all = append(all,
-			verb{"judge-" + name, "judge your store with " + name + "; ONLY=1-3 tests three tasks", d.judgeStage(name)},
+			verb{"judge-" + name, "test your store with " + name + "; ONLY=1-3 tests tasks 1 to 3", d.judgeStage(name)},
 			verb{"run-" + name, "start nodes of your store, to try " + name + " by hand", d.runPart(name)})
 	}
 	return all

@@ -37,7 +37,7 @@ func sectionsFor(which string) []string {
 
 // runProtocol prints the reference pages, or those of their sections that a stage or a part needs.
 func (d Download) runProtocol(_ context.Context, args []string) (int, error) {
-	set := cmdline.Flags("protocol [N | PART]", `Prints the requests that your store must answer, and how it is judged.
+	set := cmdline.Flags("protocol [N | PART]", `Prints the requests that your store must answer, and how it is tested.
 With N, from 1 to 8, it prints only what that stage needs.
 With the name of a part, it prints what that part adds: `+course.ListParts()+".")
 	if err := cmdline.ParseFlags(set, args); err != nil {

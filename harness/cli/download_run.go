@@ -67,9 +67,9 @@ func (d Download) runStep(args []string) (status int, ran bool) {
 func (d Download) refuseStep(kind, which string) cmdline.Verb {
 	help := fmt.Sprintf(`usage: %[1]s %[2]s-N [GROUP=a] [ACKS=async]
 
-run-N starts our step N and opens its shell. Type help there; ctrl-D leaves it.
-fresh-N first deletes the data that run-N has kept, for that group if you name one.
-In step 5, ACKS=async lets the leader say ok without waiting for a follower.
+run-N starts our step N and opens its shell. Type help there; ctrl-D exits.
+fresh-N first deletes the step's data, or only one group's if you name it.
+In step 5, ACKS=async lets the leader acknowledge a write without waiting for a follower.
 In step 8, GROUP=a and GROUP=b each start one of two groups of nodes.
 %[3]s
 
@@ -94,7 +94,7 @@ func (d Download) runWithoutStep(ctx context.Context, args []string) (int, error
 	case cmdline.AsksForHelp(args[:1]):
 		fmt.Printf(`usage: %[1]s run N [flags]
 
-Starts step N and opens its shell. Type help there; ctrl-D leaves it.
+Starts step N and opens its shell. Type help there; ctrl-D exits.
 %[2]s
 
 Each step has flags of its own: %[1]s run 7 -h

@@ -19,7 +19,7 @@ func (s *selection) run(ctx context.Context) (*report.Matrix, time.Duration, err
 	columns := batch.Columns(jobs)
 	bar := progress.New(len(columns))
 	defer bar.Clear()
-	bar.Show(0, "building the programs, once")
+	bar.Show(0, "building the programs")
 	runner, err := openRunner(ctx, s.bug, matrix.Options{Size: s.Size(s.size), Brief: s.keep == "", Columns: columns, World: s.world})
 	if err != nil {
 		return nil, 0, err

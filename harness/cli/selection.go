@@ -36,7 +36,7 @@ type selection struct {
 func (s *selection) registerCells(fs *flag.FlagSet) {
 	fs.StringVar(&s.steps, "steps", "", "these steps only, such as 2, 1-3, 1,3 or 7-election (default all)")
 	fs.StringVar(&s.scenario, "scenario", "", "this scenario only (see list)")
-	fs.StringVar(&s.world, "world", "", "cells of this world only: real or sim")
+	fs.StringVar(&s.world, "world", "", "only tests on real processes (real) or in the simulator (sim)")
 }
 
 // register adds all flags.
@@ -44,7 +44,7 @@ func (s *selection) register(fs *flag.FlagSet) {
 	s.registerCells(fs)
 	s.Register(fs)
 	fs.StringVar(&s.json, "json", "", "write the results as JSON to this `file` (- for standard output)")
-	fs.StringVar(&s.keep, "keep", "", "keep every history in this `directory`; otherwise run and replay keep theirs in .build/runs, and matrix keeps only surprises")
+	fs.StringVar(&s.keep, "keep", "", "keep every history in this `directory`; otherwise run and replay keep theirs in .build/runs, and matrix keeps only those of unexpected results")
 }
 
 // nothing returns the error for flags that select no cell that asks anything. If they name a scenario, it lists its cells.
@@ -58,9 +58,9 @@ func (s *selection) nothing() error {
 		}
 	}
 	if cells == nil {
-		return errors.New("no question is asked there: it would make no sense for this step, or in this world; list shows all cells")
+		return errors.New("no test matches these flags; go run ./harness list shows all tests")
 	}
-	return fmt.Errorf("%s is not asked there; it is asked of %s", s.scenario, strings.Join(cells, ", "))
+	return fmt.Errorf("scenario %s has no test for that step or world; it runs on %s", s.scenario, strings.Join(cells, ", "))
 }
 
 // chosen returns the scenarios that the flags select, with the cells that they
@@ -154,7 +154,7 @@ func parseSteps(text string) ([]string, error) {
 		a, err1 := strconv.Atoi(from)
 		b, err2 := strconv.Atoi(to)
 		if err1 != nil || err2 != nil || a < 1 || b < a || b > last {
-			return nil, fmt.Errorf("-steps %q: want numbers from 1 to %d, such as 2 or 1-3, or a column such as 7-election", text, last)
+			return nil, fmt.Errorf("-steps %q: want numbers from 1 to %d, such as 2 or 1-3, or a variant such as 7-election", text, last)
 		}
 		for _, c := range all {
 			if n, _ := strconv.Atoi(feature.Step(c)); a <= n && n <= b {

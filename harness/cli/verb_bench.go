@@ -16,43 +16,42 @@ import (
 	"zeyrho/harness/util/progress"
 )
 
-const benchText = `Measures each step against the barest thing that does the same job, and prints
-the ratios. The two sides take turns, round by round, in one run on one machine,
-so whatever disturbs one disturbs the other. A ratio is the median over the
-rounds; the smallest and the largest are shown next to it. All other numbers are
-medians too.
+const benchText = `Benchmarks each step against a minimal baseline that does the same job, and
+prints the ratios. The two alternate, round by round, in one run on one machine,
+so noise affects both alike. A ratio is the median over the rounds, with the
+minimum and maximum next to it. All other numbers are medians too.
 
-  kv-*, mapped-*, sharded-*  Go benchmarks of the steps: nanoseconds (less is
+  kv-*, mapped-*, sharded-*  Go benchmarks of the steps: nanoseconds (lower is
                              better) and allocations per operation
   http-*                     step 03 and a bare net/http server, each a process of
                              its own on the loopback interface, under the same
-                             clients: requests a second (more is better), and the
+                             clients: requests a second (higher is better), and the
                              median and 99th-percentile latency
   durable-*                  the same with step 04, whose writes wait for a disk: 64
                              clients against the bare server, which has no disk, and
                              against Redis, where it is installed; and one client
   recover-*                  step 04 reads its journal, on one CPU: records a second,
-                             and the peak of memory with a journal ten times as long
-  sim-*                      the simulated world, on one CPU: simulated seconds a second
+                             and peak memory with a journal ten times as long
+  sim-*                      the simulator, on one CPU: simulated seconds a second
   etcd-*                     three nodes of step 07 against three of etcd, if it can be
                              built: writes, linearizable reads and transactions, with
                              shared messages and with the ordinary client
-  replicated-*               three nodes of step 05 against step 04, by what an
-                             acknowledgement means, with 1 and with 64 clients; and
+  replicated-*               three nodes of step 05 against step 04, for each
+                             acknowledgement mode, with 1 and with 64 clients; and
                              reads, at the leader and at a follower
-  freeze-*, snapshot-*       what a snapshot of step 06 holds up, and for how long
+  freeze-*, snapshot-*       what a snapshot of step 06 blocks, and for how long
   restart-*, join-*          step 06 against step 05, after 10,000 to a million writes:
                              a restart from the disk, and a new node joining
 
-With -failover nothing is compared: leaders of step 07 are killed, one after
-the other, and each way of finding the next is measured.
+-failover compares nothing: it kills one leader of step 07 after another, and
+measures the failover time of each method.
 
 With -curve the steps are measured with more and more clients, or after
 more and more writes. make refresh redraws the pages' charts from what -curve,
 or -failover with -json, has written to docs/assets.
 
-A missed aim gives exit status 1. That is not a test: a busy machine can
-cause it. Run it again before you believe it.`
+The exit status is 1 if a target is missed. A busy machine can cause that, so
+rerun the benchmark before you believe it.`
 
 func runBench(ctx context.Context, args []string) (int, error) {
 	fs := cmdline.Flags("bench", benchText)
@@ -60,14 +59,14 @@ func runBench(ctx context.Context, args []string) (int, error) {
 	fs.BoolVar(&o.Full, "full", false, "three times as many rounds, twice as long")
 	fs.StringVar(&o.Only, "only", "", "only comparisons whose `name` begins with this, such as http or kv-get")
 	fs.IntVar(&o.Value, "value", 100, "size of a value, in `bytes`")
-	fs.IntVar(&o.Keys, "keys", 1000, "how many keys there are")
+	fs.IntVar(&o.Keys, "keys", 1000, "number of keys")
 	fs.IntVar(&o.Connections, "connections", 16, "connections to step 03, with one request at a time on each")
-	fs.StringVar(&o.Dir, "dir", "", "put files below the `directory`, on the disk to be measured (default: the\ntemporary directory, or the cache directory if the former is in memory)")
+	fs.StringVar(&o.Dir, "dir", "", "put files in this `directory`, on the disk to be measured (default: the\ntemporary directory, or the cache directory if the former is in memory)")
 	jsonTo := fs.String("json", "", "write the results as JSON to this `file` (- for standard output)")
 	curve := fs.String("curve", "", "measure only a curve, and write it to this `file`")
-	of := fs.String("of", "group-commit", "with -curve, `what`: group-commit (step 04, 1 to 128 clients), acks (step 05, what an acknowledgement means,\n1 to 64 clients) or growth (steps 05 and 06, after up to a million writes)")
+	of := fs.String("of", "group-commit", "with -curve, `what`: group-commit (step 04, 1 to 128 clients), acks (step 05, each acknowledgement mode,\n1 to 64 clients) or growth (steps 05 and 06, after up to a million writes)")
 	profileTo := fs.String("cpuprofile", "", "write a CPU profile of the harness and the Go benchmarks to this `file`, for go tool pprof")
-	failover := fs.Bool("failover", false, "only kill leaders of step 07: 20 for each way of finding the next, or 100 with -full")
+	failover := fs.Bool("failover", false, "only measure step 07's failover: kill 20 leaders per method, or 100 with -full")
 	page := fs.String("markdown", "", "also refresh the table in this `file`, such as docs/bench.md")
 	if err := cmdline.Parse(fs, args); err != nil {
 		return cmdline.ExitUsage, err
@@ -75,13 +74,13 @@ func runBench(ctx context.Context, args []string) (int, error) {
 	place := "bench" // the table's place on a page
 	switch {
 	case *failover && (o.Only != "" || *curve != "" || *profileTo != ""):
-		return cmdline.ExitUsage, errors.New("-failover goes with -full, -dir, -json and -markdown only")
+		return cmdline.ExitUsage, errors.New("-failover can only be combined with -full, -dir, -json and -markdown")
 	case *page != "" && o.Only != "":
-		return cmdline.ExitUsage, errors.New("-markdown needs the whole table; leave -only out")
+		return cmdline.ExitUsage, errors.New("-markdown needs the whole table; remove -only")
 	case *curve == "" && *of != "group-commit":
-		return cmdline.ExitUsage, errors.New("-of goes with -curve")
+		return cmdline.ExitUsage, errors.New("-of requires -curve")
 	case *curve != "" && (o.Only != "" || *page != "" || *jsonTo != "" || *profileTo != ""):
-		return cmdline.ExitUsage, errors.New("-curve goes with -of, -full, -value, -keys and -dir only")
+		return cmdline.ExitUsage, errors.New("-curve can only be combined with -of, -full, -value, -keys and -dir")
 	case *failover:
 		place = "failover"
 	}
@@ -142,7 +141,7 @@ func showUnfinished(r *bench.Report, jsonTo string) {
 	if jsonTo == "-" {
 		w = os.Stderr
 	}
-	fmt.Fprint(w, "\nThe run ended early. So far:\n\n")
+	fmt.Fprint(w, "\nThe run ended early. Results so far:\n\n")
 	r.WriteTable(w)
 }
 

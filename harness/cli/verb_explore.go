@@ -12,29 +12,29 @@ import (
 )
 
 func runExplore(ctx context.Context, args []string) (int, error) {
-	fs := cmdline.Flags("explore", `Runs small concurrent programs on the stores of step 02, in every order, and checks
-how each schedule ends. It prints a report as JSON. To see a lost update:
+	fs := cmdline.Flags("explore", `Runs small concurrent programs on the stores of step 02, in every interleaving, and
+checks each result. It prints a report as JSON. To see a lost update:
 
   go run ./harness explore -what lost-update -story`)
-	fs.String("what", "locked", "the `store`: locked, sharded or mapped; or lost-update, a careless program")
+	fs.String("what", "locked", "the `store`: locked, sharded or mapped; or lost-update, a program with a race")
 	fs.String("schedule", "", "run only this schedule, given as `PROGRAM:SCHEDULE` by an earlier report with the same -what")
-	fs.Bool("story", false, "print the first schedule that goes wrong as text, and exit with status 0")
+	fs.Bool("story", false, "print the first failing schedule as text, and exit with status 0")
 	return runInDriver(ctx, fs, args)
 }
 
 func runCrash(ctx context.Context, args []string) (int, error) {
-	fs := cmdline.Flags("crash", `Cuts the power of step 04 at every moment of a run, or lets its disk fail, and checks
-what the store makes of each disk that is left. It prints a report as JSON. To see a
-disk that only claims to have synced:
+	fs := cmdline.Flags("crash", `Injects a power failure or a disk error at every point in a run of step 04, and checks
+how the store recovers from each. It prints a report as JSON. To see a disk that only
+claims to have synced:
 
   go run ./harness crash -what lying-sync -shrink -story`)
 	fs.String("what", "power", "the `fault`: power, errors, rot or lying-sync")
 	fs.String("sync", "batch", "`when` the store syncs: batch, interval or never")
-	fs.Uint64("seed", 1, "the seed for everything random")
+	fs.Uint64("seed", 1, "the random seed")
 	fs.Int("states", 2000, "roughly how many crash states to try")
-	fs.Bool("shrink", false, "cut a plan that fails down to what is needed to fail")
+	fs.Bool("shrink", false, "minimise a failing plan")
 	fs.String("plan", "", "run only the plan in this `file`, from an earlier report")
-	fs.Bool("story", false, "print what goes wrong as text")
+	fs.Bool("story", false, "print the failure as text")
 	return runInDriver(ctx, fs, args)
 }
 

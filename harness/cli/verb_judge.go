@@ -22,7 +22,7 @@ import (
 type drawing struct{ page, key string }
 
 func runJudge(_ context.Context, args []string) (int, error) {
-	fs := cmdline.Flags("judge", "Reads histories (JSON lines, as run and try keep them) and judges them again:\n\n  go run ./harness judge .build/runs/kill-restart-01-real-1.jsonl\n\nNothing is run. The verdict depends on the history alone, and the exit status is\nthe same as run's. A history may have up to 256 MiB, unpacked.")
+	fs := cmdline.Flags("judge", "Reads histories (the JSON lines that run and try save) and runs the checkers on them:\n\n  go run ./harness judge .build/runs/kill-restart-01-real-1.jsonl\n\nNo store is started. The verdict depends on the history alone, and the exit status is\nthe same as run's. A history can be up to 256 MiB uncompressed.")
 	var d drawing
 	fs.StringVar(&d.page, "html", "", "also draw the operations on -key to this HTML `file`")
 	fs.StringVar(&d.key, "key", "", "the key to draw")
@@ -31,11 +31,11 @@ func runJudge(_ context.Context, args []string) (int, error) {
 	}
 	switch {
 	case fs.NArg() == 0:
-		return cmdline.ExitUsage, fmt.Errorf("which history? Name one or more files; run and try keep them in .build/runs")
+		return cmdline.ExitUsage, fmt.Errorf("which history? Name one or more files; run and try save them in .build/runs")
 	case d.page == "" && d.key != "":
-		return cmdline.ExitUsage, fmt.Errorf("-key %q: where to? Name a file with -html", d.key)
+		return cmdline.ExitUsage, fmt.Errorf("-key %q needs -html, which names the file to write", d.key)
 	case d.page != "" && fs.NArg() > 1:
-		return cmdline.ExitUsage, fmt.Errorf("-html draws one history, and there are %d", fs.NArg())
+		return cmdline.ExitUsage, fmt.Errorf("-html draws one history, but you named %d", fs.NArg())
 	}
 	worst := cmdline.ExitOK
 	for i, file := range fs.Args() {
@@ -62,7 +62,7 @@ func judgeFile(file string, d drawing) (int, error) {
 	}
 	findings := cell.Judge(&h)
 	c := result.New(sc.Name, cell, h.Header.Seed, findings)
-	fmt.Printf("%s × %s: %s\n", sc.Name, cell.Column, strings.TrimSpace(cell.Asks))
+	fmt.Printf("%s: %s\n", testName(sc.Name, cell.Column), strings.TrimSpace(cell.Asks))
 	report.WriteNarrative(os.Stdout, h)
 	report.WriteFindings(os.Stdout, cell, findings)
 	conclude(os.Stdout, c, "")
@@ -114,7 +114,7 @@ func findCell(file string, h history.Header) (sc matrix.Scenario, cell matrix.Ce
 	}
 	cell, ok := sc.Cell(h.Column, h.World)
 	if !ok {
-		return sc, cell, fmt.Errorf("%s: scenario %s has no cell for step %.40q", file, sc.Name, h.Column)
+		return sc, cell, fmt.Errorf("%s: scenario %s has no test for step %.40q", file, sc.Name, h.Column)
 	}
 	return sc, cell, nil
 }

@@ -14,10 +14,10 @@ import (
 )
 
 func runList(_ context.Context, args []string) (int, error) {
-	fs := cmdline.Flags("list", "Lists the scenarios: what each asks, and what is expected of each step.\nNothing is run.")
+	fs := cmdline.Flags("list", "Lists the scenarios: what each tests, and the expected result for each step.\nNothing is run.")
 	var sel selection
 	sel.registerCells(fs)
-	grid := fs.Bool("grid", false, "print the matrix as it ought to come out instead")
+	grid := fs.Bool("grid", false, "print the matrix of expected results instead")
 	svg := fs.String("svg", "", "draw that matrix to this `file` instead")
 	if err := cmdline.Parse(fs, args); err != nil {
 		return cmdline.ExitUsage, err

@@ -15,7 +15,7 @@ import (
 )
 
 func runMatrix(ctx context.Context, args []string) (int, error) {
-	fs := cmdline.Flags("matrix", "Runs every scenario that applies against every step and prints the matrix.\nSome cells must fail: the harness has to see the violation, and the step that\nfixes it is named.")
+	fs := cmdline.Flags("matrix", "Runs every scenario that applies against every step and prints the matrix.\nSome tests are expected to fail: the harness must detect the violation, and the\nmatrix names the step that fixes it.")
 	sel := selection{size: rig.Quick}
 	sel.register(fs)
 	svg := fs.String("svg", "", "also draw the matrix to this `file`")
@@ -43,9 +43,9 @@ func runMatrix(ctx context.Context, args []string) (int, error) {
 
 func verdictLine(m *report.Matrix, seeds int, took time.Duration) string {
 	ran := slicesx.Count(m.Cells, func(c result.Cell) bool { return c.Look() != result.Blank })
-	text := fmt.Sprintf("%d runs (%d per cell) in %.0f s: ", ran, seeds, took.Seconds())
+	text := fmt.Sprintf("%d runs (%d per test) in %.0f s: ", ran, seeds, took.Seconds())
 	if m.OK {
-		return text + "every cell came out as expected."
+		return text + "all results were as expected."
 	}
 	return text + fmt.Sprintf("%d not as expected.", slicesx.Count(m.Cells, result.Cell.Surprises))
 }

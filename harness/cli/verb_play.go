@@ -12,7 +12,7 @@ import (
 
 func runPlay(ctx context.Context, args []string) (int, error) {
 	return play(ctx, args, func(w io.Writer) error {
-		fmt.Fprintln(os.Stderr, "The nodes are compiled for the browser. The first time, that takes a minute.")
+		fmt.Fprintln(os.Stderr, "Compiling the nodes for the browser (about a minute the first time) …")
 		return playground.Write(w)
 	})
 }
@@ -31,8 +31,8 @@ func (d Download) runPlay(ctx context.Context, args []string) (int, error) {
 
 // play puts the page that write produces where the flags say.
 func play(ctx context.Context, args []string, write func(io.Writer) error) (int, error) {
-	fs := cmdline.Flags("play", `Makes the playground: one HTML page in which the nodes of steps 05 to 08 run, and
-can be killed, cut off and watched. The page needs no network.`)
+	fs := cmdline.Flags("play", `Builds the playground: one HTML page that runs the nodes of steps 05 to 08, and lets
+you kill, partition and watch them. The page works offline.`)
 	out := fs.String("o", cmdline.Output("playground.html"), "write the page to this `file`")
 	open := fs.Bool("open", false, "open the page in a browser")
 	if err := cmdline.Parse(fs, args); err != nil {

@@ -22,30 +22,30 @@ import (
 )
 
 func runRun(ctx context.Context, args []string) (int, error) {
-	return runCells(ctx, args, cmdline.Flags("run", "Runs one scenario against the named steps and tells what happened:\nthe phases, the faults, what every checker says, and where the history is."), selection{})
+	return runCells(ctx, args, cmdline.Flags("run", "Runs one scenario against the named steps and prints a trace:\nthe phases, the faults, each checker's result, and the path of the history."), selection{})
 }
 
 func runReplay(ctx context.Context, args []string) (int, error) {
-	return runCells(ctx, args, cmdline.Flags("replay", `Runs a cell again by its seed and tells what happened.
+	return runCells(ctx, args, cmdline.Flags("replay", `Reruns a scenario with a given seed and prints a trace.
 
-The seed decides the workload and the plan of faults. The explorer repeats to
-the letter. Real processes do not: the same plan meets different timing, so a rare
-failure may take several tries. The history of the first run is still there:
-judge looks at that history again.`), selection{again: "-again"})
+The seed determines the workload and the faults. A simulated run repeats exactly.
+A run on real processes does not, because the timing varies, so a rare failure
+may take several tries. The first run's history is kept: to check it again, use
+go run ./harness judge.`), selection{again: "-again"})
 }
 
 // runCells runs the selected cells and tells the narrative of each.
 func runCells(ctx context.Context, args []string, fs *flag.FlagSet, sel selection) (int, error) {
 	sel.register(fs)
 	fs.StringVar(&sel.bug, "bug", "", "plant the bug with this `id` or name first (see mutants)")
-	fs.BoolVar(&sel.keepGoing, "keep-going", false, "let a simulated cluster run on after an invariant has broken, to see what its clients suffer")
-	brief := fs.Bool("brief", false, "if a cell comes out as expected, say only that and keep no history; otherwise tell only what broke")
+	fs.BoolVar(&sel.keepGoing, "keep-going", false, "keep a simulated cluster running after an invariant is violated, to see the effect on its clients")
+	brief := fs.Bool("brief", false, "for an expected result, print one line and keep no history; otherwise print only what failed")
 	if err := cmdline.Parse(fs, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	switch {
 	case sel.again != "" && (sel.scenario == "" || sel.steps == ""):
-		return cmdline.ExitUsage, errors.New("which cell? Give -scenario, -steps and -seed, as the report printed them")
+		return cmdline.ExitUsage, errors.New("which run? Give -scenario, -steps and -seed, as the report printed them")
 	case sel.scenario == "":
 		return cmdline.ExitUsage, errors.New("which scenario? Name one with -scenario; list shows them all")
 	}
@@ -67,7 +67,7 @@ func runCells(ctx context.Context, args []string, fs *flag.FlagSet, sel selectio
 	for _, c := range told {
 		if c.Look() == result.Blank {
 			if sel.steps != "" {
-				fmt.Printf("%s × %s: the question makes no sense for this step\n", c.Scenario, c.Column)
+				fmt.Printf("Scenario %s does not apply to %s.\n", c.Scenario, stepName(c.Column))
 			}
 			continue
 		}
@@ -96,12 +96,12 @@ func (s *selection) replayFlags() (flags string) {
 
 // briefly returns the one line for a cell that came out as expected.
 func briefly(c result.Cell) string {
-	line := fmt.Sprintf("%s: %s × %s", result.Paint(c.Look(), c.Mark()), c.Scenario, c.Column)
+	line := fmt.Sprintf("The fault test of %s passed.", stepName(c.Column))
 	if c.Look() == result.Planned { // its ✗ would pass for a verdict
-		line = fmt.Sprintf("As expected: %s × %s shows only the weakness that step %s fixes", c.Scenario, c.Column, c.FixedBy)
+		line = fmt.Sprintf("The fault test of %s found only the known weakness that step %s fixes.", stepName(c.Column), c.FixedBy)
 	}
 	if c.Weaker() {
-		line += " (a deliberately weaker variant)"
+		line += " It runs a deliberately weaker variant of the step."
 	}
 	return line
 }
@@ -112,18 +112,18 @@ func narrative(w io.Writer, c result.Cell, flags string, brief bool) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(w, "%s × %s (%s world, seed %d): %s\n", c.Scenario, c.Column, c.World, c.Seed, cell.Asks)
+	fmt.Fprintf(w, "Fault test of %s, %s, seed %d: %s\n", stepName(c.Column), worldName(c.World), c.Seed, cell.Asks)
 	told, findings := h, cell.Judge(&h)
 	if brief {
 		told, findings = essentials(h, findings)
 	}
 	report.WriteNarrative(w, told)
 	report.WriteFindings(w, cell, findings)
-	conclude(w, c, fmt.Sprintf(" in %.1f s. The history: %s", c.Seconds, c.History))
+	conclude(w, c, fmt.Sprintf(" in %.1f s. History: %s", c.Seconds, c.History))
 	if c.Look() == result.Unexpected {
-		fmt.Fprintf(w, "The guarantee “%s” is broken. ", guaranteeOf(h, c.Checker))
+		fmt.Fprintf(w, "Guarantee violated: %s\n", guaranteeOf(h, c.Checker))
 	}
-	fmt.Fprintf(w, "Again: %s%s\n", c.Replay(), flags)
+	fmt.Fprintf(w, "To rerun:  %s%s\n", c.Replay(), flags)
 	return nil
 }
 
@@ -156,7 +156,7 @@ func conclude(w io.Writer, c result.Cell, more string) {
 	if c.Look() != result.Planned {
 		return
 	}
-	for _, line := range plain.Wrap("Red as planned: "+matrix.Planned(c.Column, c.Why, c.FixedBy), 78) {
+	for _, line := range plain.Wrap("Expected failure: "+matrix.Planned(c.Column, c.Why, c.FixedBy), 78) {
 		fmt.Fprintln(w, line)
 	}
 }

@@ -13,11 +13,11 @@ import (
 )
 
 func runSearch(ctx context.Context, args []string) (int, error) {
-	fs := cmdline.Flags("search", `Tries everything that can happen to a small cluster of step 07, up to a fixed number of
-steps: messages that arrive late, twice, in another order or never, elections,
-power failures, writes. The world any-order tries all orders of the requests of two
-transactions over two groups of step 08. It tells the shortest way to a broken guarantee,
-if there is one.
+	fs := cmdline.Flags("search", `Model-checks a small cluster of step 07. Up to a fixed depth, it tries every order of
+events: elections, writes, power failures, and messages that are delayed, duplicated,
+reordered or lost. The world any-order tries every order of the requests of two
+transactions over two groups of step 08. It prints the shortest run that violates a
+guarantee, if there is one.
 
 There should be none. To see one, plant a bug:
 
@@ -38,7 +38,7 @@ There should be none. To see one, plant a bug:
 		worlds = []search.World{w}
 	}
 	bar := progress.New(len(worlds))
-	bar.Show(0, "building the programs, once")
+	bar.Show(0, "building the programs")
 	defer bar.Clear()
 	runner, err := openRunner(ctx, *bug, matrix.Options{Columns: []string{}})
 	if err != nil {

@@ -38,16 +38,16 @@ type shrinking struct {
 }
 
 func runShrink(ctx context.Context, args []string) (int, error) {
-	fs := cmdline.Flags("shrink", `Looks for a simulated run in which a step breaks its guarantee, and cuts the plan
-that leads to it down to what is needed: the fewest faults, clients, requests. It
-tells what happens then and keeps the plan.
+	fs := cmdline.Flags("shrink", `Finds a simulated run in which a step violates a guarantee, and minimises its plan
+to the fewest faults, clients and requests that still fail. It prints the minimal
+run and saves the plan.
 
-It works on the simulated cells of step 04 (power-loss, disk-errors, bit-rot) and
-of the clusters from step 05 on. A cell that is meant to break needs no help:
+It works on the simulated tests of step 04 (power-loss, disk-errors, bit-rot) and
+of the clusters from step 05 on. To try it on an expected failure:
 
   go run ./harness shrink -scenario wrong-promotion -steps 5 -page page.html
 
-Elsewhere nothing is broken, we hope. To see it at work, plant a bug:
+The other tests should pass, so plant a bug first:
 
   go run ./harness shrink -scenario power-loss -steps 4 -bug 04a`)
 	var s shrinking
@@ -55,11 +55,11 @@ Elsewhere nothing is broken, we hope. To see it at work, plant a bug:
 	fs.StringVar(&s.scenario, "scenario", "", "the scenario")
 	fs.StringVar(&steps, "steps", "", "the step (default 4, or the one that -plan is for)")
 	fs.Uint64Var(&s.seed, "seed", 1, "`seed` of the workload, as the report printed it")
-	fs.IntVar(&s.seeds, "seeds", 20, "clusters: try this many seeds, from -seed on, until one breaks the guarantee")
+	fs.IntVar(&s.seeds, "seeds", 20, "clusters: try this many seeds, from -seed on, until one fails")
 	fs.StringVar(&s.bug, "bug", "", "plant the bug with this `id` or name first (see mutants)")
 	fs.StringVar(&s.keep, "keep", cmdline.Output("runs"), "keep the plan in this `directory`")
-	fs.StringVar(&s.plan, "plan", "", "run the plan in this `file` again, to the letter, and shrink nothing")
-	fs.StringVar(&s.page, "page", "", "clusters: write the run to this `file`, a page for a browser; if nothing goes wrong, the last one")
+	fs.StringVar(&s.plan, "plan", "", "replay the plan in this `file` exactly, without shrinking it")
+	fs.StringVar(&s.page, "page", "", "clusters: write the failing run, or else the last run, to this HTML `file`")
 	if err := cmdline.Parse(fs, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
@@ -70,7 +70,7 @@ Elsewhere nothing is broken, we hope. To see it at work, plant a bug:
 	case s.scenario == "" && s.plan == "":
 		return cmdline.ExitUsage, errors.New("which scenario? Give -scenario and -seed, as the report printed them; or -plan")
 	case len(columns) != 1 || !feature.Journal.In(columns[0]):
-		return cmdline.ExitUsage, fmt.Errorf("-steps %s: it must be one step, and 4 or later", steps)
+		return cmdline.ExitUsage, fmt.Errorf("-steps %s: must be a single step, 4 or later", steps)
 	}
 	s.column = columns[0]
 	runner, err := openRunner(ctx, s.bug, matrix.Options{Columns: columns})
@@ -167,7 +167,7 @@ func (s *shrinking) keepPlan(plan any) error {
 
 // tell prints what was found and returns the exit status.
 func (s *shrinking) tell(w io.Writer, got driverout.Simulation) int {
-	what := fmt.Sprintf("%s × %s, seed %d", cmp.Or(s.scenario, s.plan), s.column, s.seed)
+	what := fmt.Sprintf("%s, seed %d", testName(cmp.Or(s.scenario, s.plan), s.column), s.seed)
 	again := fmt.Sprintf("go run ./harness shrink -steps %s -plan %s", strings.TrimLeft(s.column, "0"), s.plan)
 	if s.bug != "" {
 		what += ", with the bug " + s.bug
@@ -176,7 +176,7 @@ func (s *shrinking) tell(w io.Writer, got driverout.Simulation) int {
 	code := cmdline.ExitOK
 	switch got.Verdict {
 	case check.Pass:
-		fmt.Fprintf(w, "%s: nothing goes wrong.\n", what)
+		fmt.Fprintf(w, "%s: no violation found.\n", what)
 	case check.Inconclusive:
 		fmt.Fprintf(w, "%s: %s\n", what, strings.TrimPrefix(got.Checker+": "+got.Reason, ": "))
 		for _, f := range got.Findings { // the first reason may hide the cause, such as a misspelt trigger
@@ -190,7 +190,7 @@ func (s *shrinking) tell(w io.Writer, got driverout.Simulation) int {
 		code = cmdline.ExitViolation
 	}
 	if s.plan != "" {
-		fmt.Fprintf(w, "The same again, to the letter: %s\n", again)
+		fmt.Fprintf(w, "To replay exactly this run:  %s\n", again)
 	}
 	return code
 }

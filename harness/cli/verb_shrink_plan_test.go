@@ -25,7 +25,7 @@ func TestAnInconclusivePlanIsGivenEveryReason(t *testing.T) {
 	var out strings.Builder
 	s := shrinking{plan: "mine.json", column: "05"}
 	assert.Equal(t, cmdline.ExitInconclusive, s.tell(&out, got))
-	assert.Equal(t, "mine.json × 05, seed 0: durability: nobody read\nAlso, coverage: no trigger has fired\n", out.String())
+	assert.Equal(t, "mine.json on step 05, seed 0: durability: nobody read\nAlso, coverage: no trigger has fired\n", out.String())
 }
 
 func TestThePlanInTheManualCanBeRead(t *testing.T) {

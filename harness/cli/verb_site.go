@@ -17,8 +17,8 @@ link to, a page for every recorded run, and the playground. mkdocs calls this
 before it builds the site, and again afterwards with -prune.`)
 	out := fs.String("o", ".build/docs", "write to this `directory`, replacing what is in it")
 	repo := fs.String("repo", "", "the `address` where everybody can get the code")
-	text := fs.Bool("text", false, "only the text has changed")
-	index := fs.String("prune", "", "only take answers and sources out of this search index, a `file` of the built site")
+	text := fs.Bool("text", false, "assume that only the pages' text has changed")
+	index := fs.String("prune", "", "only remove the answers and sources from the built site's search index, in this `file`")
 	if err := cmdline.Parse(fs, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
@@ -26,7 +26,7 @@ before it builds the site, and again afterwards with -prune.`)
 		return cmdline.ExitOK, site.PruneIndex(*index)
 	}
 	if _, err := os.Stat("docs"); err != nil {
-		return cmdline.ExitUsage, errors.New("there is no docs/ here: run it in the root of the repository")
+		return cmdline.ExitUsage, errors.New("there is no docs/ here: run this command in the root of the repository")
 	}
 	gctune.CollectLess(400)
 	s := site.Site{Root: ".", Out: *out, Repo: *repo, Play: playground.Write, Run: view, Cell: cellOfRun}

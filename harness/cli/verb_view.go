@@ -21,9 +21,9 @@ import (
 )
 
 func runView(ctx context.Context, args []string) (int, error) {
-	fs := cmdline.Flags("view", `Makes one HTML page of a history (JSON lines, as run and try keep them): who
-asked what, what the nodes said to each other, what was broken when, and what the
-checkers say about it. The page needs no network:
+	fs := cmdline.Flags("view", `Turns a history (the JSON lines that run and try save) into one HTML page: the
+clients' requests, the nodes' messages, the injected faults, and the checkers'
+results. The page works offline:
 
   go run ./harness view .build/runs/yours-hello-1.jsonl -open`)
 	out := fs.String("o", "", "write the page to this `file` (default: next to the history)")
@@ -35,7 +35,7 @@ checkers say about it. The page needs no network:
 	case len(files) > 1:
 		return cmdline.ExitUsage, fmt.Errorf("unexpected argument %q; see -h", files[1])
 	case len(files) == 0 || files[0] == "":
-		return cmdline.ExitUsage, errors.New("which history? Name a file; run keeps them in .build/runs")
+		return cmdline.ExitUsage, errors.New("which history? Name a file; run saves them in .build/runs")
 	}
 	file := files[0]
 	if *out == "" {
@@ -60,7 +60,7 @@ func view(w io.Writer, file string, back, next site.Link) error {
 	case err != nil && h.Header == (history.Header{}):
 		return err
 	case err != nil: // a history of an unknown scenario can still be viewed
-		findings = []check.Finding{{Checker: cause.HarnessChecker, Verdict: check.Inconclusive, Reason: "nothing was judged: " + err.Error()}}
+		findings = []check.Finding{{Checker: cause.HarnessChecker, Verdict: check.Inconclusive, Reason: "no checker was run: " + err.Error()}}
 	default:
 		findings = cell.Judge(&h)
 		o = about(cell, findings)

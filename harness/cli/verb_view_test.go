@@ -52,7 +52,7 @@ func TestARunOfNoScenarioCanBeLookedAt(t *testing.T) {
 `
 	require.NoError(t, os.WriteFile(run, []byte(text), 0o644))
 	require.Equal(t, cmdline.ExitOK, Run(t.Context(), []string{"view", run}))
-	assert.Contains(t, testdir.Text(t, filepath.Join(filepath.Dir(run), "a.html")), "nothing was judged")
+	assert.Contains(t, testdir.Text(t, filepath.Join(filepath.Dir(run), "a.html")), "no checker was run")
 }
 
 // A simulated run is kept without its messages. Repeating it brings them back, unless the sources
@@ -112,5 +112,5 @@ func TestAFirstLineWithoutEndIsNoHeader(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "run.jsonl")
 	require.NoError(t, os.WriteFile(file, make([]byte, 2<<20), 0o644))
 	_, err := cmdline.ReadHeader(file)
-	assert.ErrorContains(t, err, "its first line is no header")
+	assert.ErrorContains(t, err, "the first line is not a valid header")
 }

@@ -32,7 +32,7 @@ system() {
 		if grep -qi microsoft /proc/version 2>/dev/null; then
 			good system 'Linux in WSL'
 			case $PWD in /mnt/*)
-				note 'This folder is on a Windows disk, where files cannot be mapped'
+				note 'This folder is on a Windows disk, where files cannot be memory-mapped'
 				note 'and locked as step 02 needs. Clone into your Linux home instead.'
 				missing=1
 				;;
@@ -47,7 +47,7 @@ system() {
 		note 'Use WSL2: run "wsl --install" in PowerShell, then clone inside it.'
 		;;
 	*)
-		could system "$(uname -s): only Linux and macOS are tested; it may well work"
+		could system "$(uname -s): untested (we test on Linux and macOS), but it may work"
 		;;
 	esac
 }
@@ -64,17 +64,17 @@ golang() {
 		bad go 'is in the PATH, but "go version" fails'
 		return
 	elif at_least "$got" "$want"; then
-		good go "$got (go.mod asks for $want)"
+		good go "$got (go.mod requires $want)"
 	elif at_least "$got" 1.21; then
 		case $(cd / && go env GOTOOLCHAIN) in local | path | *+path)
-			bad go "$got, and go.mod asks for $want, which it may not download: GOTOOLCHAIN forbids that"
+			bad go "$got, but go.mod requires $want, and GOTOOLCHAIN forbids downloading it"
 			note 'Get a current one from https://go.dev/dl/, or type: unset GOTOOLCHAIN; go env -w GOTOOLCHAIN=auto'
 			return
 			;;
 		esac
-		good go "$got; it will download $want by itself when first used"
+		good go "$got; it will download $want on first use"
 	else
-		bad go "$got is too old: go.mod asks for $want"
+		bad go "$got is too old: go.mod requires $want"
 		note 'Get a current one from https://go.dev/dl/.'
 		return
 	fi
@@ -86,10 +86,10 @@ golang() {
 	if [ "$(sh harness/scripts/c-compiler.sh)" = broken ]; then
 		export CGO_ENABLED=0
 		could C "$(go env CC) cannot compile. Debian, Ubuntu: sudo apt-get install libc6-dev"
-		note 'make does without it. Before you type go commands yourself: export CGO_ENABLED=0'
+		note 'make works without it. Before you type go commands yourself: export CGO_ENABLED=0'
 	fi
 	if builds 'building step 01' ./steps/01-map; then
-		good build 'step 01 builds, with the libraries that it needs'
+		good build 'step 01 builds, along with its dependencies'
 	else
 		bad build 'step 01 does not build. Go says:'
 		head -n 6 "$said" | sed 's/^/      /'
@@ -117,14 +117,14 @@ builds() { # WHAT, FLAGS AND PACKAGE...
 # settings names the Go settings that would stop any project like this from building.
 settings() {
 	if [ "$(go env GO111MODULE)" = off ]; then
-		note 'GO111MODULE=off is from another time. Type: unset GO111MODULE; go env -u GO111MODULE'
+		note 'GO111MODULE=off disables Go modules. Type: unset GO111MODULE; go env -u GO111MODULE'
 	fi
 	case $(go env GOFLAGS) in *-mod=*)
 		note "GOFLAGS=$(go env GOFLAGS) is for another project. Type: unset GOFLAGS; go env -u GOFLAGS"
 		;;
 	esac
 	if grep -qE 'dial tcp|lookup|timeout|proxy|GOPROXY' "$said"; then
-		note 'The libraries have to be downloaded once. Is there a network? Does "go env GOPROXY" name a proxy that you may use?'
+		note 'Go must download the dependencies once. Check your network, and that you can reach the proxy in "go env GOPROXY".'
 	fi
 }
 
@@ -165,14 +165,14 @@ compiler() { # LANGUAGE, OLDEST VERSION, COMMAND THAT PRINTS THE VERSION...
 repository() {
 	if [ ! -e .git ]; then
 		could .git 'not in this folder: exercises and hunts need it, to keep your work on branches'
-		note 'Nor can git restore undo your edits to a step: copy a file before you break it.'
-		note 'Use git clone instead of a download. Without a network, make exercise-1.1 says what to type.'
+		note 'git restore cannot undo your edits either, so copy a file before you change it.'
+		note 'Use git clone instead of a download. If you are offline, make exercise-1.1 explains what to do.'
 	elif git rev-parse --verify HEAD >/dev/null 2>&1; then
 		good .git 'exercises and hunts keep your work on its branches'
 		exercises=yes
 	else
-		could .git 'is here, but git can read no commit in it: exercises and hunts need one'
-		note 'make exercise-1.1 says what to type.'
+		could .git 'exists, but git finds no commit in it: exercises and hunts need one'
+		note 'make exercise-1.1 explains what to do.'
 	fi
 }
 
@@ -190,10 +190,10 @@ race() {
 
 # without_power says what goes untested where the judge cannot cut the power, and how to get it.
 without_power() {
-	note 'Untested: whether your real program survives a power failure.'
-	note 'For a store in Go, make judge-N cuts the power in the simulator instead.'
-	note 'In another language, or with judge-raft, a store without its fsync can pass.'
-	note 'To have the power cut, use Linux, or the development container: see docs/from-scratch/index.md.'
+	note 'The judge cannot test whether your store, as a real process, survives a power failure.'
+	note 'For a store in Go, make judge-N tests power failures in the simulator instead.'
+	note 'In another language, or with judge-raft, a store with a missing fsync may pass.'
+	note 'To test power failures, use Linux or the development container: see docs/from-scratch/index.md.'
 }
 
 # syncs says how the judge finds a missing fsync here.
@@ -202,14 +202,14 @@ syncs() {
 	# shellcheck disable=SC2016 # the inner shell expands it
 	clock '  building the harness, which may take a minute the first time:' sh -c 'go run -buildvcs=false ./harness try -sight >"$1" 2>&1' sh "$said" || true
 	case $(tail -n 1 "$said") in
-	power) good fsync 'power: the judge finds a missing one by a simulated power failure' ;;
+	power) good fsync 'power: the judge simulates power failures to detect a missing fsync' ;;
 	cache)
-		could fsync 'cache: the judge sees the page cache, but cannot simulate a power failure'
-		note 'It finds a write that is never synced, and misses subtler mistakes.'
+		could fsync 'cache: the judge can inspect the page cache, but cannot simulate a power failure'
+		note 'It detects a write that is never synced, but misses subtler mistakes.'
 		without_power
 		;;
 	blind)
-		could fsync 'blind: the judge cannot see a missing one here, and cannot cut the power'
+		could fsync 'blind: the judge can neither detect a missing fsync nor simulate a power failure here'
 		without_power
 		;;
 	*)
@@ -232,7 +232,7 @@ site() {
 	elif (cd "$dir" && mkdocs build --quiet) >/dev/null 2>&1; then
 		good mkdocs 'with its theme: make docs works'
 	else
-		could mkdocs 'is here, but its theme mkdocs-material is not'
+		could mkdocs 'is installed, but its theme mkdocs-material is not'
 		note 'Debian, Ubuntu: sudo apt-get install mkdocs-material'
 		note 'Elsewhere:      python3 -m pip install -r harness/scripts/requirements.txt'
 	fi
@@ -253,7 +253,7 @@ port() { # NUMBER, STEP
 	if [ "$status" -eq 7 ]; then # connection refused: nobody listens
 		good port "$1 on 127.0.0.1 is free for step $2"
 	else
-		could port "$1 on 127.0.0.1 is taken by another program"
+		could port "$1 on 127.0.0.1 is in use by another program"
 		note "Step $2 can use another port: go run ./steps/$2-* -listen 127.0.0.1:0"
 	fi
 }
@@ -262,9 +262,9 @@ port() { # NUMBER, STEP
 calls() {
 	if [ "$(uname -s)" != Linux ]; then return; fi
 	if have strace && strace -o /dev/null true >/dev/null 2>&1; then
-		good strace 'to watch step 04 sync, by hand and in three tests'
+		good strace "to trace step 04's fsync calls, by hand and in three tests"
 	else
-		could strace 'would let you watch step 04 sync; three tests are skipped without it'
+		could strace 'would let you trace the fsync calls of step 04; three tests are skipped without it'
 		note 'Debian, Ubuntu: sudo apt-get install strace.'
 	fi
 }
@@ -292,7 +292,7 @@ if [ $missing -ne 0 ]; then
 	exit 1
 fi
 if [ $exercises = yes ]; then
-	echo 'Everything you need is here.'
+	echo 'Everything you need is installed.'
 else
-	echo 'The steps run and can be tested. Exercises, hunts and git restore need more: see .git above.'
+	echo 'You can run and test the steps. Exercises, hunts and git restore need a git clone: see .git above.'
 fi

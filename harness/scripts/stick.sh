@@ -44,8 +44,8 @@ Now pass the stick on and start the first build. It takes minutes, so do not put
   make leave
   git branch -D exercise/4.2
 
-make try says "Not solved yet", and make calls that an error. That is as it should be: your
-machine is ready. The last line lets you begin the exercise afresh in class.
+make try says "Not solved yet", and make calls that an error. That is expected: your
+machine is ready. The last line lets you start the exercise over in class.
 EOF
 
 rm -rf "$stick/modules" .build/modules

@@ -60,14 +60,14 @@ func TestOnlyTheCodesOwnFaultIsCalledNotCompiling(t *testing.T) {
 
 func TestTestifysOtherFindingsAreReworded(t *testing.T) {
 	for want, check := range map[string]func(assert.TestingT){
-		"Expected more than 2, but got 1.\n":                  func(r assert.TestingT) { assert.Greater(r, 1, 2) },
-		"Expected at least 2, but got 1.\n":                   func(r assert.TestingT) { assert.GreaterOrEqual(r, 1, 2) },
-		"Expected less than 1, but got 2.\n":                  func(r assert.TestingT) { assert.Less(r, 2, 1) },
-		"Expected at most 1, but got 2.\n":                    func(r assert.TestingT) { assert.LessOrEqual(r, 2, 1) },
-		"Expected 1, but got 0.\n":                            func(r assert.TestingT) { assert.Len(r, make(chan int), 1) },
-		"Expected nothing, but got [1].\n":                    func(r assert.TestingT) { assert.Empty(r, []int{1}) },
-		"Expected anything but 1.\n":                          func(r assert.TestingT) { assert.NotEqual(r, 1, 1) },
-		"Expected an error, but got none.\n":                  func(r assert.TestingT) { assert.Error(r, nil) },
+		"Expected more than 2, but got 1.\n":                      func(r assert.TestingT) { assert.Greater(r, 1, 2) },
+		"Expected at least 2, but got 1.\n":                       func(r assert.TestingT) { assert.GreaterOrEqual(r, 1, 2) },
+		"Expected less than 1, but got 2.\n":                      func(r assert.TestingT) { assert.Less(r, 2, 1) },
+		"Expected at most 1, but got 2.\n":                        func(r assert.TestingT) { assert.LessOrEqual(r, 2, 1) },
+		"Expected 1, but got 0.\n":                                func(r assert.TestingT) { assert.Len(r, make(chan int), 1) },
+		"Expected nothing, but got [1].\n":                        func(r assert.TestingT) { assert.Empty(r, []int{1}) },
+		"Expected anything but 1.\n":                              func(r assert.TestingT) { assert.NotEqual(r, 1, 1) },
+		"Expected an error, but got none.\n":                      func(r assert.TestingT) { assert.Error(r, nil) },
 		"Expected an error that contains \"b\", but got \"a\".\n": func(r assert.TestingT) { assert.ErrorContains(r, errors.New("a"), "b") },
 		"": func(r assert.TestingT) { assert.NotNil(r, nil) },
 	} {

@@ -197,7 +197,7 @@ func tellHarm(e exercise.Exercise, symptom string) error {
 
 // Parts of what the harness prints about a run.
 var (
-	question   = regexp.MustCompile(`(?m)^\S+ × .*?\): (.*)`)
+	question   = regexp.MustCompile(`(?m)^Fault test of .*?, seed \d+: (.*)`)
 	event      = regexp.MustCompile(`(?m)^ +\d+\.\d+s  .*\n`)
 	violations = regexp.MustCompile(`(?m)^  \S+: violation\n(  .*\n)*`)
 	shrinkNote = regexp.MustCompile(`(?m)^.*To cut it down: (.*)\n`)

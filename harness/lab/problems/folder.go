@@ -31,7 +31,7 @@ func submissionsAt(path, table string) (found []submission) {
 		switch {
 		case strings.HasPrefix(e.Name(), ".") || strings.HasSuffix(e.Name(), "~") || cmdline.SameFile(file, table):
 		case err == nil && !e.IsDir() && !info.Mode().IsRegular(): // a pipe would block, and a link to a folder may loop
-			found = append(found, submission{file, errors.New("it isn't an ordinary file")})
+			found = append(found, submission{file, errors.New("it isn't a regular file")})
 		default:
 			found = append(found, submissionsAt(file, table)...)
 		}

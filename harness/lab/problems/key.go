@@ -188,17 +188,17 @@ func (p part) describeMiss(values []string) string {
 	case p.flaw != nil:
 		return p.flaw(values)
 	case p.isSet && slices.ContainsFunc(values, func(value string) bool { return !slices.Contains(solution, value) }):
-		return "something that you name does not belong"
+		return "your answer includes something that it shouldn't"
 	case p.isSet:
 		return "something is missing"
 	case p.anyOrder || len(values) != len(solution) || len(values) == 1:
-		return "that is not the result"
+		return "that is not the right result"
 	}
 	first := 0
 	for values[first] == solution[first] {
 		first++
 	}
-	return fmt.Sprintf("the first mistake is in place %d of %d", first+1, len(values))
+	return fmt.Sprintf("the first mistake is at position %d of %d", first+1, len(values))
 }
 
 func lower(words []string) []string { return each(words, strings.ToLower) }

@@ -197,8 +197,8 @@ func TestAMissNamesItsPartAndPlaceButNotTheAnswer(t *testing.T) {
 	for answer, want := range map[string][]string{
 		"refused: A C, terms: 4 5 6": nil,
 		"refused: A, terms: 4 5 6":   {`for "refused", something is missing`},
-		"refused: A C, terms: 4 7 9": {`for "terms", the first mistake is in place 2 of 3`},
-		"refused: A B, terms: 4 5 7": {`for "refused", something that you name does not belong`, `for "terms", the first mistake is in place 3 of 3`},
+		"refused: A C, terms: 4 7 9": {`for "terms", the first mistake is at position 2 of 3`},
+		"refused: A B, terms: 4 5 7": {`for "refused", your answer includes something that it shouldn't`, `for "terms", the first mistake is at position 3 of 3`},
 	} {
 		misses, err := k.mark(answer)
 		require.NoError(t, err, answer)

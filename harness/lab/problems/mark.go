@@ -89,7 +89,7 @@ func (m *markedSheet) mark() error {
 	}
 	tasks, fingerprint := m.chapter.draw(m.seed)
 	if !strings.EqualFold(sheet.field("fingerprint"), fingerprint) {
-		return errors.New("its fingerprint doesn't fit its chapter and seed. If those lines are unchanged, mark it with the version that made it")
+		return errors.New("its fingerprint doesn't match its chapter and seed. If those lines are unchanged, mark it with the release that printed it")
 	}
 	for i, t := range tasks {
 		a := m.chapter.markAnswer(i, t, sheet.texts(fmt.Sprint("answer ", i+1)))
@@ -118,7 +118,7 @@ func (c chapter) markAnswer(i int, t task, texts []string) markedAnswer {
 		return markedAnswer{verdict: unreadable, advice: err.Error()}
 	case misses != nil:
 		page, heading := c.lessonOf(c.problems[i])
-		return markedAnswer{verdict: wrong, advice: fmt.Sprintf("%s. Read on from %q in docs/%s", strings.Join(misses, "; "), heading, page)}
+		return markedAnswer{verdict: wrong, advice: fmt.Sprintf("%s. See %q in docs/%s", strings.Join(misses, "; "), heading, page)}
 	}
 	return markedAnswer{verdict: right}
 }

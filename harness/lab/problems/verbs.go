@@ -22,7 +22,7 @@ func Mark(_ context.Context, args []string) (int, error) { return markSheets(os.
 
 func printSheet(out io.Writer, args []string) (int, error) {
 	set := cmdline.Flags("problems CHAPTER", `Prints a sheet with the three problems of a chapter: 1 to 8, members, sharding
-or two-phase-commit. Each seed draws other numbers. Save the sheet, write your
+or two-phase-commit. Each seed gives different numbers. Save the sheet, write your
 answers into it, and have it marked:
 
   go run ./harness problems -seed alice 7 > sheet.txt

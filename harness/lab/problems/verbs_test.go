@@ -114,7 +114,7 @@ func TestAWrongAnswerIsToldWhatIsWrongAndWhereToRead(t *testing.T) {
 	head, _, _ := strings.Cut(text, "Keep")
 	status, out := runMark(t, save(t, head+"Answer 1: n1 n2 n3 n4 n5 n6 n7\nAnswer 2: 1 2\n"))
 	assert.Equal(t, cmdline.ExitViolation, status)
-	assert.Regexp(t, `0 of 3 right ✗ 1\. Elect from seven logs wrong: something that you name does not belong\. Read on from "[^"]+" in docs/\S+ `+
+	assert.Regexp(t, `0 of 3 right ✗ 1\. Elect from seven logs wrong: your answer includes something that it shouldn't\. See "[^"]+" in docs/\S+ `+
 		`\? 2\. Advance commitIndex unreadable: the problem asks for 4 answers, and you gave 2 \? 3\. Be the follower unanswered: `, out)
 
 	_, out = runMark(t, save(t, head+"Answer 1: the second\n"))
@@ -125,7 +125,7 @@ func TestAFileThatIsNoSheetGetsNoMark(t *testing.T) {
 	text := solvedSheet(t, "alice")
 	for want, file := range map[string]string{
 		`no line "Chapter: …"`:      save(t, ""),
-		"fingerprint doesn't fit":   save(t, strings.Replace(text, "alice", "bob", 1)),
+		"fingerprint doesn't match":   save(t, strings.Replace(text, "alice", "bob", 1)),
 		"there is no chapter":       save(t, strings.Replace(text, "Chapter: 7", "Chapter: 9", 1)),
 		"two lines begin":           save(t, text+solvedSheet(t, "bob")),
 		"isn't plain text":          save(t, "\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR"),

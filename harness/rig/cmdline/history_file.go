@@ -17,7 +17,7 @@ import (
 // largestHistory is the limit on a history file, in bytes. It is more than a million operations.
 const largestHistory = 256 << 20
 
-var errHistoryTooLarge = fmt.Errorf("a history may have at most %d MiB, unpacked; record a shorter run", largestHistory>>20)
+var errHistoryTooLarge = fmt.Errorf("the history is larger than %d MiB uncompressed; record a shorter run", largestHistory>>20)
 
 // WriteHistory writes h to a file, as JSON lines.
 func WriteHistory(file string, h history.History) error {
@@ -33,7 +33,7 @@ func ReadHeader(file string) (history.Header, error) {
 	h, err := readFile(file, func(in io.Reader) (history.History, error) {
 		line, err := bufio.NewReaderSize(saved.NewReader(in), maxHeader).ReadSlice('\n')
 		if errors.Is(err, bufio.ErrBufferFull) {
-			err = fmt.Errorf("its first line is no header: it has more than %d bytes", maxHeader)
+			err = fmt.Errorf("the first line is not a valid header: it is longer than %d bytes", maxHeader)
 		}
 		if err != nil && err != io.EOF {
 			return history.History{}, err

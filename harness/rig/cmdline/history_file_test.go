@@ -16,7 +16,7 @@ func TestAHistoryPastTheLimitIsRefusedUnread(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, nil, 0o644))
 	require.NoError(t, os.Truncate(file, largestHistory+1))
 	_, err := ReadHistory(file)
-	require.EqualError(t, err, file+": a history may have at most 256 MiB, unpacked; record a shorter run")
+	require.EqualError(t, err, file+": the history is larger than 256 MiB uncompressed; record a shorter run")
 }
 
 func TestAStreamIsReadOnlyUpToTheLimit(t *testing.T) {

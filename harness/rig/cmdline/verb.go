@@ -45,7 +45,7 @@ func Conclude(ctx context.Context, program, verb string, status int, err error) 
 	case errors.Is(err, flag.ErrHelp):
 		return ExitOK
 	case ctx.Err() != nil:
-		fmt.Fprintf(os.Stderr, "\n%s: interrupted; every process that it started has been ended\n", program)
+		fmt.Fprintf(os.Stderr, "\n%s: interrupted; all child processes have been stopped\n", program)
 		return ExitInterrupted
 	case err != nil:
 		fmt.Fprintf(os.Stderr, "%s %s: %v\n", program, verb, err)

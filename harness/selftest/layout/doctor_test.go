@@ -44,7 +44,7 @@ func TestTheDoctorSaysWhatTheJudgeCanSee(t *testing.T) {
 		text, err := doctor.CombinedOutput()
 		require.NoError(t, err, "%s", text)
 		require.Regexp(t, said, string(text))
-		for _, words := range []string{"Untested:", "development container"} {
+		for _, words := range []string{"cannot test whether", "development container"} {
 			require.Equal(t, sight != "power", strings.Contains(string(text), words), "%s", text)
 		}
 	}
@@ -52,7 +52,7 @@ func TestTheDoctorSaysWhatTheJudgeCanSee(t *testing.T) {
 
 func TestTheDoctorSeesWhetherAnOldGoMayGetANewOne(t *testing.T) {
 	old := oldGo(t)
-	for setting, said := range map[string]string{"local": "MISSING  go ", "go1.25.5+path": "MISSING  go ", "auto": "by itself"} {
+	for setting, said := range map[string]string{"local": "MISSING  go ", "go1.25.5+path": "MISSING  go ", "auto": "on first use"} {
 		doctor := exec.Command("sh", "../../scripts/doctor.sh")
 		doctor.Env = append(os.Environ(), "PATH="+old+":"+os.Getenv("PATH"), "GOTOOLCHAIN="+setting)
 		text, err := doctor.CombinedOutput()

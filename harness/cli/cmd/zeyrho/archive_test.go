@@ -209,7 +209,7 @@ func barePythonServerIsJudged(u user) {
 	u.installPython()
 	u.write("store.py", read(u.T, root, "exercises/your-own-store/store.py"))
 	u.write("start.sh", "exec python3 store.py\n")
-	assert.Contains(u, u.types("./zeyrho new python", 3), "there is already a store.py")
+	assert.Contains(u, u.types("./zeyrho new python", 3), "store.py already exists")
 	assert.Contains(u, u.types(hello, 1), "501 Not Implemented")
 }
 
@@ -295,7 +295,7 @@ func newOverwritesNothing(u user) {
 		assert.Equal(u, read(u.T, root, folder+file), read(u.T, u.dir, file))
 
 		u.types("echo mine >"+file, 0)
-		assert.Contains(u, u.types("./zeyrho new "+language, 3), "there is already a "+file)
+		assert.Contains(u, u.types("./zeyrho new "+language, 3), file+" already exists")
 		assert.Equal(u, "mine\n", read(u.T, u.dir, file))
 		assert.Contains(u, read(u.T, u.dir, "start.sh"), "\nexec go run .\n", "the first script stays")
 	}
