@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/matrix/driverout"
 	"zeyrho/harness/matrix/engines/clustersim"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/cmdline"
@@ -17,7 +18,7 @@ import (
 
 func TestAnInconclusivePlanIsGivenEveryReason(t *testing.T) {
 	first := check.Finding{Checker: "durability", Verdict: check.Inconclusive, Reason: "nobody read"}
-	got := clustersim.Report{Verdict: first.Verdict, Checker: first.Checker, Reason: first.Reason, Findings: []check.Finding{
+	got := driverout.Simulation{Verdict: first.Verdict, Checker: first.Checker, Reason: first.Reason, Findings: []check.Finding{
 		first,
 		{Checker: "versions", Verdict: check.Pass},
 		{Checker: "coverage", Verdict: check.Inconclusive, Reason: "no trigger has fired"},
