@@ -112,7 +112,7 @@ func badLines(r *rig.Run, w *rig.Worker) {
 		`put k v if`:       "version",
 		`put k v if seven`: "seven",
 		`put k v if -1`:    "-1",
-		`get "unclosed`:    "closed",
+		`get "unclosed`:    "closing quote",
 		`put "" v`:         "empty",
 		`get ""`:           "empty",
 		`put "\xff\xfe" v`: "UTF-8",
