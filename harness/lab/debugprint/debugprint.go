@@ -119,5 +119,5 @@ func (d Diversion) Note() string {
 	if more := len(d.places) - 1; more > 0 {
 		from += fmt.Sprintf(" and %d more", more)
 	}
-	return fmt.Sprintf("  Your prints are in %s, a file for each process.\n  They come from %s.\n", d.dir, from)
+	return fmt.Sprintf("  Your debug output is in %s, one file per process.\n  It comes from %s.\n", d.dir, from)
 }

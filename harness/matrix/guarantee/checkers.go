@@ -4,13 +4,13 @@ package guarantee
 var checkers = []Guarantee{
 	{
 		Kind: LostData, names: []string{"durability", "kept"},
-		Rule:     "An acknowledged write survives every failure that the step is built for.",
-		Harm:     "A client is told “ok”, and later its write is gone.",
+		Rule:     "An acknowledged write survives every failure that the step is designed to tolerate.",
+		Harm:     "A client loses a write that was acknowledged.",
 		sections: []string{sharedFile, theOrder, quorums, neverLost},
 	},
 	{
 		Kind: LostData, names: []string{"seen writes"},
-		Rule:     "A write that a node has shown is committed, and is never lost.",
+		Rule:     "A write that any client has read is committed, and is never lost.",
 		Harm:     "A client reads a value and acts on it, and then that write is undone.",
 		sections: []string{earlierTerms},
 	},
@@ -23,30 +23,30 @@ var checkers = []Guarantee{
 	{
 		Kind: LostData, names: []string{"counter"},
 		Rule:     "Every acknowledged compare-and-set takes effect exactly once.",
-		Harm:     "Updates are lost or doubled, so a counter ends up wrong.",
+		Harm:     "Updates are lost or applied twice, so a counter ends up wrong.",
 		sections: []string{lostUpdates},
 	},
 	{
 		Kind: LostData, names: []string{"bank", "whole transactions"},
-		Rule:     "A transaction takes effect as a whole, and only if what it read is still true.",
+		Rule:     "A transaction is atomic, and commits only if what it read has not changed.",
 		Harm:     "Money appears or vanishes in transfers between accounts.",
 		sections: []string{acid},
 	},
 	{
 		Kind: LostData, names: []string{"on-call"},
-		Rule:     "A serializable transaction commits only if everything it read is still true.",
-		Harm:     "Two transactions each check a rule, and together they break it.",
+		Rule:     "A serializable transaction commits only if nothing that it read has changed.",
+		Harm:     "Write skew: two transactions each check a constraint, and together they violate it.",
 		sections: []string{writeSkew},
 	},
 	{
 		Kind: WrongAnswer, names: []string{"linearizability"},
 		Rule:     "Every request takes effect at one instant between its call and its answer (linearizability).",
-		Harm:     "Clients read outdated values, or get answers that contradict each other.",
+		Harm:     "Clients read stale values, or get answers that contradict each other.",
 		sections: []string{linearizability, staleReads, readIndex},
 	},
 	{
 		Kind: WrongAnswer, names: []string{"goroutines", "interleavings"},
-		Rule:     "Goroutines that share the store get the same answers as if they had taken turns.",
+		Rule:     "Goroutines that share the store get the same answers as if they ran one at a time.",
 		Harm:     "Concurrent callers lose updates, read wrong values or crash the process.",
 		sections: []string{locks},
 	},
@@ -59,12 +59,12 @@ var checkers = []Guarantee{
 	{
 		Kind: WrongAnswer, names: []string{"api"},
 		Rule:     "The store answers like a map, and shares no memory with its caller.",
-		Harm:     "A program reads something other than it stored.",
+		Harm:     "A program reads back a different value from the one it stored.",
 		sections: []string{theMap},
 	},
 	{
 		Kind: WrongAnswer, names: []string{"versions"},
-		Rule:     "Versions only grow, and each names one write.",
+		Rule:     "Versions only increase, and each identifies one write.",
 		Harm:     "A compare-and-set can succeed against a value that its client never saw.",
 		sections: []string{versions},
 	},
@@ -88,7 +88,7 @@ var checkers = []Guarantee{
 	},
 	{
 		Kind: WrongAnswer, names: []string{"answers", "retried", "told"},
-		Rule:     "A client is told the truth about its request: it happened, it did not, or it may have.",
+		Rule:     "A reply states the outcome correctly: the request succeeded, failed, or may have happened.",
 		Harm:     "A client is misled about its write, or cannot find out whether it happened.",
 		sections: []string{outcomes},
 	},
@@ -106,8 +106,8 @@ var checkers = []Guarantee{
 	},
 	{
 		Kind: WrongAnswer, names: []string{"isolation", "own writes"},
-		Rule:     "A transaction sees one state of the store, plus its own writes, and commits only as its isolation level allows.",
-		Harm:     "Transactions act on data that was never true together, or undo each other's writes.",
+		Rule:     "A transaction sees one snapshot of the store, plus its own writes, and commits only as its isolation level allows.",
+		Harm:     "Transactions act on inconsistent data, or undo each other's writes.",
 		sections: []string{serializability},
 	},
 	{
@@ -118,8 +118,8 @@ var checkers = []Guarantee{
 	},
 	{
 		Kind: Misbehaviour, names: []string{"acknowledged"},
-		Rule:     "Nothing is acknowledged or shown before it is synced.",
-		Harm:     "A power failure takes back a write that a client relies on.",
+		Rule:     "No write is acknowledged or visible before it is synced to disk.",
+		Harm:     "A power failure loses a write that a client relies on.",
 		sections: []string{theOrder},
 	},
 	{
@@ -130,8 +130,8 @@ var checkers = []Guarantee{
 	},
 	{
 		Kind: Misbehaviour, names: []string{"refusal"},
-		Rule: "Bad input and damaged files are refused with a clear error, and nothing else is.",
-		Harm: "The store accepts nonsense or serves damaged data in silence, or turns away what is valid.",
+		Rule: "Bad input and damaged files are rejected with a clear error, and valid input is accepted.",
+		Harm: "The store accepts invalid input, silently serves corrupt data, or rejects valid input.",
 	},
 	{
 		Kind: Misbehaviour, names: []string{"full"},
@@ -152,8 +152,8 @@ var checkers = []Guarantee{
 	},
 	{
 		Kind: Misbehaviour, names: []string{"shed", "abandoned", "late"},
-		Rule:     "A busy store refuses in good time, and never carries out a write that it has refused.",
-		Harm:     "Under load, clients wait without end, or a write happens although it was said to have failed.",
+		Rule:     "An overloaded store rejects requests promptly, and never applies a write that it has rejected.",
+		Harm:     "Under load, clients wait indefinitely, or a write is applied after it was reported as failed.",
 		sections: []string{backpressure},
 	},
 	{
@@ -170,8 +170,8 @@ var checkers = []Guarantee{
 	},
 	{
 		Kind: Misbehaviour, IsLimit: true, names: []string{"cost"},
-		Rule:     "Disk use, restarts and catching up cost as much as the data, however old the store is.",
-		Harm:     "Disks fill up, and a node takes ever longer to come back.",
+		Rule:     "Disk use, restart time and catch-up time depend on the size of the data, not on the store's age.",
+		Harm:     "Disks fill up, and restarts get slower and slower.",
 		sections: []string{compaction},
 	},
 	{
@@ -183,19 +183,19 @@ var checkers = []Guarantee{
 	{
 		Kind: Misbehaviour, names: []string{"convergence"},
 		Rule:     "Once the faults are over, every node catches up.",
-		Harm:     "A node serves old data for ever, and the data has one copy fewer.",
+		Harm:     "A node serves stale data indefinitely, and the cluster has one replica fewer.",
 		sections: []string{lag, transfer},
 	},
 	{
 		Kind: Misbehaviour, names: []string{"second-act", "second act"},
 		Rule:     "After a node is lost or restarted, every node still serves the same data.",
-		Harm:     "After a failure, reads fail or show other data, although nobody has written.",
+		Harm:     "After a failure, reads fail or return different data, although there were no writes.",
 		sections: []string{oneLeader},
 	},
 	{
 		Kind: Misbehaviour, IsLimit: true, names: []string{"seated", "peace"},
-		Rule:     "One node with a bad link does not unseat a working leader.",
-		Harm:     "Needless elections keep interrupting all clients.",
+		Rule:     "One node with a bad link does not depose a working leader.",
+		Harm:     "Unnecessary elections keep interrupting all clients.",
 		sections: []string{preVote},
 	},
 	{
@@ -218,13 +218,13 @@ var checkers = []Guarantee{
 	{
 		Kind: Crash, names: []string{"recovery"},
 		Rule:     "A node whose disk is intact starts from it and keeps running.",
-		Harm:     "A node stays down, and its copy of the data is out of reach.",
+		Harm:     "A node stays down, and its replica is unavailable.",
 		sections: []string{theOrder},
 	},
 	{
 		Kind: Delay, names: []string{"liveness", "answered", "undisturbed", "overdue"},
-		Rule:     "When nothing is broken, or no longer, every request is served.",
-		Harm:     "Requests fail or hang, although the store has all that it needs to serve them.",
+		Rule:     "Every request is served while there are no faults, and after they end.",
+		Harm:     "Requests fail or hang, although the store is healthy.",
 		sections: []string{timer},
 	},
 	{
@@ -236,7 +236,7 @@ var checkers = []Guarantee{
 	{
 		Kind: Delay, names: []string{"goodput"},
 		Rule:     "An overloaded store keeps getting work done.",
-		Harm:     "In a rush, hardly any request succeeds.",
+		Harm:     "Under heavy load, hardly any request succeeds.",
 		sections: []string{backpressure},
 	},
 	{

@@ -4,14 +4,14 @@ package guarantee
 var invariants = []Guarantee{
 	{
 		Kind: Invariant, names: []string{"persist before you speak", "persistence", "torn until repaired"},
-		Rule:     "Whatever a node tells others is safe on its disk, and is still there after a restart.",
+		Rule:     "A node persists its state before it sends a message that depends on it.",
 		Harm:     "A power failure loses an acknowledged write, or a node forgets its vote.",
 		sections: []string{theOrder},
 	},
 	{
 		Kind: Invariant, names: []string{"acknowledged means safe", "commit on acks", "count only what a follower has", "a quorum is a majority"},
 		Rule:     "An entry is committed only when a quorum has it on disk.",
-		Harm:     "The loss of one node takes acknowledged writes with it.",
+		Harm:     "Losing one node loses acknowledged writes.",
 		sections: []string{quorums},
 	},
 	{
@@ -23,7 +23,7 @@ var invariants = []Guarantee{
 	{
 		Kind: Invariant, names: []string{"committed entries stay", "applied never falls"},
 		Rule:     "A committed entry is never removed or replaced.",
-		Harm:     "Writes that clients have seen, or were told “ok” for, disappear.",
+		Harm:     "Writes disappear after they were acknowledged or read.",
 		sections: []string{fencing, neverLost},
 	},
 	{
@@ -34,26 +34,26 @@ var invariants = []Guarantee{
 	},
 	{
 		Kind: Invariant, names: []string{"log matching", "a sent message must not change", "a reign begins with an entry"},
-		Rule:     "Logs that share an entry are the same up to there, and each comes to match the leader's.",
+		Rule:     "Logs that share an entry are identical up to that entry, and all converge on the leader's log.",
 		Harm:     "Nodes apply different commands, and give different answers for the same key.",
 		sections: []string{oneLeader, logMatching},
 	},
 	{
 		Kind: Invariant, names: []string{"a replaced leader is not followed", "term"},
-		Rule:     "A node that has seen a later term never again obeys an earlier leader.",
-		Harm:     "Two leaders acknowledge writes at once, and those of one are lost.",
+		Rule:     "A node that has seen a later term rejects the leaders of earlier terms.",
+		Harm:     "Two leaders acknowledge writes at once, and one leader's writes are lost.",
 		sections: []string{fencing},
 	},
 	{
 		Kind: Invariant, names: []string{"one leader per term", "fence before you lead", "lead on votes", "one vote per term", "one role at a time", "enter a term before you vote in it"},
-		Rule:     "A term has one leader, and in an election it needs the votes of a quorum.",
+		Rule:     "A term has at most one leader, and winning an election takes the votes of a quorum.",
 		Harm:     "Two leaders overwrite each other's acknowledged writes.",
 		sections: []string{fencing, vote},
 	},
 	{
 		Kind: Invariant, names: []string{"campaign on pre-votes", "no vote while a leader lives"},
-		Rule:     "No election begins while a quorum still hears its leader.",
-		Harm:     "Needless elections interrupt clients, and a leader with a lease answers with old data.",
+		Rule:     "No election begins while a quorum still gets the leader's heartbeats.",
+		Harm:     "Unnecessary elections interrupt clients, and a leader with a lease serves stale reads.",
 		sections: []string{preVote},
 	},
 	{
@@ -64,8 +64,8 @@ var invariants = []Guarantee{
 	},
 	{
 		Kind: Invariant, names: []string{"step down before you hand over"},
-		Rule:     "A leader steps down before it hands over.",
-		Harm:     "A leader with a lease answers with old data, while its heir accepts writes.",
+		Rule:     "A leader steps down before it transfers leadership.",
+		Harm:     "A leader with a lease serves stale reads while its successor accepts writes.",
 		sections: []string{stepDown},
 	},
 	{
@@ -76,19 +76,19 @@ var invariants = []Guarantee{
 	},
 	{
 		Kind: Invariant, names: []string{"caught up", "stated lag"},
-		Rule:     "A follower answers reads only after it has caught up, and says truly how old they are.",
+		Rule:     "A follower answers reads only after it has caught up, and reports its lag correctly.",
 		Harm:     "A client gets much older data than it was promised.",
 		sections: []string{lag},
 	},
 	{
 		Kind: Invariant, names: []string{"committed entries get applied", "every member gets the log"},
 		Rule:     "Every committed entry reaches every member's map.",
-		Harm:     "Writes are never answered, or a node serves old data for ever.",
+		Harm:     "Writes are never answered, or a node serves stale data indefinitely.",
 		sections: []string{oneLeader},
 	},
 	{
 		Kind: Invariant, names: []string{"a snapshot has what the log lacks", "the log has what is not applied"},
-		Rule:     "Entries leave the log only when a snapshot on the disk covers them.",
+		Rule:     "The log is compacted only up to the last entry of a snapshot that is on disk.",
 		Harm:     "After a restart, a node has lost acknowledged writes, or cannot start.",
 		sections: []string{compaction},
 	},
@@ -100,7 +100,7 @@ var invariants = []Guarantee{
 	},
 	{
 		Kind: Invariant, names: []string{"members are in the log", "one change at a time", "no senseless change", "a leader is a voter"},
-		Rule:     "The members are those that the log names, and they change one at a time.",
+		Rule:     "The log determines the membership, which changes one node at a time.",
 		Harm:     "Two majorities need not overlap, so two leaders can lose each other's writes.",
 		sections: []string{membership},
 	},
@@ -112,7 +112,7 @@ var invariants = []Guarantee{
 	},
 	{
 		Kind: Invariant, names: []string{"clusters stay apart", "a forced cluster has its keys"},
-		Rule:     "A disk keeps its own cluster's data, and takes nothing from another.",
+		Rule:     "A disk keeps its own cluster's data, and accepts none from another cluster.",
 		Harm:     "An operator's restore or mistake destroys keys, or mixes two stores.",
 		sections: []string{lostDisk},
 	},
@@ -124,14 +124,14 @@ var invariants = []Guarantee{
 	},
 	{
 		Kind: Invariant, names: []string{"rest", "at rest", "memory is counted", "one answer"},
-		Rule:     "Every request ends once, and gives back what it held.",
+		Rule:     "Every request completes exactly once, and releases its resources.",
 		Harm:     "The store leaks memory, connections or locks, until it refuses clients or crashes.",
 		sections: []string{backpressure},
 	},
 	{
 		Kind: Invariant, names: []string{"replay"},
-		Rule:     "A node's behaviour follows from its inputs alone.",
-		Harm:     "Nodes may decide the same thing differently, and a failure cannot be repeated.",
+		Rule:     "A node is deterministic: its behaviour depends only on its inputs.",
+		Harm:     "Replicas can diverge, and failures cannot be reproduced.",
 		sections: []string{sameLog},
 	},
 }

@@ -68,7 +68,7 @@ func (f Failure) Sentence() string {
 	name := beforeWord.ReplaceAllString(strings.TrimPrefix(f.Test, "Test"), " $0")
 	words := strings.Fields(afterLowerCase.ReplaceAllString(name, "$1 $2"))
 	if len(words) == 0 {
-		return "The package's tests compile and run to their end."
+		return "The package's tests compile and finish."
 	}
 	for i, word := range words {
 		isAcronym := len(word) > 1 && word == strings.ToUpper(word)

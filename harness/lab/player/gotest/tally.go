@@ -125,7 +125,7 @@ func (t *tally) addHang(kind stall.Kind) {
 		hung.name = unfinished[0]
 	}
 	t.Hung = true
-	t.Failures = slices.Insert(t.Failures, 0, hung.failure("It never ends: it "+kind.Describe(t.logs[t.hung].Crash())+"."))
+	t.Failures = slices.Insert(t.Failures, 0, hung.failure("The test hangs: it "+kind.Describe(t.logs[t.hung].Crash())+"."))
 }
 
 // fail records a failure, unless it only follows from one that is known: a test fails with its subtests,
