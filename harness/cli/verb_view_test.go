@@ -23,7 +23,7 @@ func TestARunIsMadeAPage(t *testing.T) {
 		require.Equal(t, cmdline.ExitOK, Run(t.Context(), args))
 		text := testdir.Text(t, out)
 		assert.Contains(t, text, "durability: violation")
-		assert.Contains(t, text, "Red as planned")
+		assert.Contains(t, text, "Expected failure")
 		assert.NotContains(t, text, "<a ", "a page on its own has nowhere to link to")
 		require.NoError(t, os.Remove(out))
 	}

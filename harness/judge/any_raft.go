@@ -16,7 +16,7 @@ func (t *options) checkAnyRaft() error {
 		return errors.New("-raft chooses the tests by itself, and gives no points: leave out -stage, -level, -cluster, -part, -challenge and -json")
 	}
 	if t.anyRaft && t.failFast {
-		return errors.New("-raft needs all conversations to tell a habit from a mistake: leave out -failfast")
+		return errors.New("-raft needs to run every rule test to tell a design choice from a bug: leave out -failfast")
 	}
 	return nil
 }
@@ -37,8 +37,8 @@ func (v verdict) mapRemarks() (lines []string) {
 // explainProposal says what the judge cannot read, and gives the command with which it can.
 func (t *options) explainProposal(v verdict) string {
 	const (
-		intro = "Not yet. Your Raft has its own names or numbers. That is no mistake, but the judge must know them before it can blame anything:"
-		outro = "Check that against your code. Then run it again with all of it:"
+		intro = "Not yet. Your Raft uses its own names or numbering. That is fine, but the judge needs to know them before it can test it:"
+		outro = "Check that against your code. Then run the judge again with these settings:"
 	)
 	settings := textsOf(v.History, cause.MapProposal)[0]
 	again := t.typedCommand + t.seedVariable() + " MAP=" + settings

@@ -96,7 +96,7 @@ var ordeals = []struct{ test, what string }{
 // anyRaftSummary sums up a run with -raft in which no guarantee was broken.
 func anyRaftSummary(all verdictList) string {
 	if all.has(grade.Inconclusive) {
-		return "Nothing was found in your Raft, but a test marked ? is still open." + all.describeNotTested()
+		return "No bug was found in your Raft, but a test marked ? was inconclusive." + all.describeNotTested()
 	}
 	var passed, kept int
 	for _, v := range all {
@@ -112,13 +112,13 @@ func anyRaftSummary(all verdictList) string {
 		}
 	}
 
-	text := fmt.Sprintf("Nothing was found in your Raft, in %s.", describe.Plural(passed, "test"))
+	text := fmt.Sprintf("No bug was found in your Raft, in %s.", describe.Plural(passed, "test"))
 	if len(all) > 0 && all[0].result == grade.Skipped && all[0].mapRemarks() != nil {
 		text = fmt.Sprintf("No verdict on Raft's rules yet: the judge cannot read your messages, and its first lines say what would help. "+
 			"In %s, your clients saw nothing wrong.", describe.Plural(passed, "test"))
 	}
 	if kept > 0 {
-		text += fmt.Sprintf(" It kept %s while the judge played the other nodes.", describe.Plural(kept, "rule"))
+		text += fmt.Sprintf(" It followed %s while the judge played the other nodes.", describe.Plural(kept, "rule"))
 	}
 	if survived != nil {
 		text += fmt.Sprintf(" As a cluster, it lost no acknowledged write through %s.", plain.List(survived))

@@ -87,7 +87,7 @@ func TestARightRaftWithOtherHabitsGetsNoRedLine(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			said := requireStatus(t, cmdline.ExitOK, "-raft", "--", program)
 			assert.NotContains(t, said, "✗")
-			assert.Contains(t, said, "Nothing was found in your Raft, in 19 tests.")
+			assert.Contains(t, said, "No bug was found in your Raft, in 19 tests.")
 		})
 	}
 }
@@ -95,9 +95,9 @@ func TestARightRaftWithOtherHabitsGetsNoRedLine(t *testing.T) {
 func TestABugInAnyRaftIsNamed(t *testing.T) {
 	skipUnlessFull(t, "a minute")
 	for line, edit := range map[string][]string{
-		"the vote survives a restart":                  {"args.Who, true\n\t\tn.persist()", "args.Who, true"},
-		"an earlier term is not committed by counting": {" && n.termAt(onQuorum) == n.Term", ""},
-		"a late snapshot takes nothing away":           {"kept = n.Log[args.SnapIndex-n.Base:]", ""},
+		"the vote survives a restart":                      {"args.Who, true\n\t\tn.persist()", "args.Who, true"},
+		"an old term's entry is not committed by counting": {" && n.termAt(onQuorum) == n.Term", ""},
+		"a delayed snapshot does not truncate the log":     {"kept = n.Log[args.SnapIndex-n.Base:]", ""},
 	} {
 		t.Run(line, func(t *testing.T) {
 			said := requireStatus(t, cmdline.ExitViolation, "-raft", "-map", weekendMap, "--", weekendRaft(t, edit...))

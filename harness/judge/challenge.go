@@ -24,7 +24,7 @@ func (t *options) checkChallenge() error {
 		return err
 	}
 	if t.step != 0 && t.step != stages.Last || t.cluster || t.level != 0 {
-		return fmt.Errorf("a challenge comes on top of stage %02d: leave out -stage, -level and -cluster", stages.Last)
+		return fmt.Errorf("a challenge builds on stage %02d: leave out -stage, -level and -cluster", stages.Last)
 	}
 	if _, err := exec.LookPath(t.referencePath); t.referencePath != "" && err != nil {
 		return fmt.Errorf("-beside: %w", err)
@@ -75,11 +75,11 @@ func (test placedTest) isChallenge() bool { return test.level > stages.Last }
 func (j *judgeRun) challengeSummary(all verdictList) string {
 	switch {
 	case all.ofChallenge().has(grade.Unchecked):
-		return fmt.Sprintf("No guarantee was broken, but syncs could not be counted here, so the challenge %s is still open. For a store in Go, make sim-%[1]s counts them.", j.challenge)
+		return fmt.Sprintf("No test failed, but syncs could not be counted here, so the challenge %s is not confirmed. For a store in Go, make sim-%[1]s counts them.", j.challenge)
 	case all.ofChallenge().has(grade.Skipped):
-		return fmt.Sprintf("No guarantee was broken, but the challenge %s is still open. One of its tests steers single messages, so your nodes must send those of the pages.", j.challenge)
+		return fmt.Sprintf("No test failed, but the challenge %s is not confirmed. One of its tests controls individual messages, so your nodes must use the message format in docs/protocol.md.", j.challenge)
 	case all.has(grade.Inconclusive):
-		return fmt.Sprintf("No guarantee was broken, but a test marked ? is still open, and so is the challenge %s.", j.challenge)
+		return fmt.Sprintf("No test failed, but a test marked ? was inconclusive, so the challenge %s is not confirmed.", j.challenge)
 	}
-	return fmt.Sprintf("Your store meets the challenge %s, and keeps the guarantees of all stages%s.", j.challenge, all.caveat())
+	return fmt.Sprintf("Your store meets the challenge %s, and passed the tests of all stages%s.", j.challenge, all.caveat())
 }

@@ -44,7 +44,7 @@ func TestARaftSurvivesTheCrashPointsOfAnEarlierStage(t *testing.T) {
 func TestCrashPointsAreNotCheckedWhereThePowerCannotBeCut(t *testing.T) {
 	t.Parallel()
 	said := requireStatusWithSyncMethod(t, syncprobe.Blind, cmdline.ExitOK, "-stage", "8", "-scenario", "crash-points", "--", storeProgram(t, "vote-before-term"))
-	assert.Contains(t, unwrapped(said), "– crash-points: not checked, because the power cannot be cut here The reason: "+syncprobe.Variable)
+	assert.Contains(t, unwrapped(said), "– crash-points: not checked, because power failures cannot be simulated here The reason: "+syncprobe.Variable)
 }
 
 func TestADiskThatIsReallyFullIsNotTheStoresFault(t *testing.T) {

@@ -26,7 +26,7 @@ func TestTeethAdmitThatChunksWereNotRead(t *testing.T) {
 		"has-its-own-messages":       "the judge cannot read your nodes' messages",
 	} {
 		t.Run(store, func(t *testing.T) {
-			requireVerdict(t, cmdline.ExitOK, "Tested only in part: "+untested, "-stage", "8", "-scenario", "long-gone", "--", storeProgram(t, store))
+			requireVerdict(t, cmdline.ExitOK, "Only partly tested: "+untested, "-stage", "8", "-scenario", "long-gone", "--", storeProgram(t, store))
 		})
 	}
 }

@@ -71,7 +71,7 @@ func (s suspicion) String() string {
 	}
 	text := fmt.Sprintf("This check is from stage %02d, but the cause may be in newer code.", s.stage)
 	if s.greenAt > 0 {
-		text = fmt.Sprintf("This check is from stage %02d, and it was green when you judged this store as stage %02d. Unless the bug shows only now and then, it is in what you have changed since.", s.stage, s.greenAt)
+		text = fmt.Sprintf("This check is from stage %02d, and it passed when you judged this store as stage %02d. Unless the bug is intermittent, it is in what you have changed since then.", s.stage, s.greenAt)
 	}
 	return text + s.uses
 }

@@ -64,7 +64,7 @@ func TestGreenBeforeIsSaidOnlyOfTheSameStoreSeedAndRule(t *testing.T) {
 		broken := history.Event{Kind: raftrules.Name, Code: string(raftrules.Broken), Text: line}
 		return o.suspect(rules, check.Finding{}, history.History{Events: []history.Event{broken}}).String()
 	}
-	assert.Contains(t, say(before, "✗ 05.3 a rule"), "green when you judged this store as stage 05")
+	assert.Contains(t, say(before, "✗ 05.3 a rule"), "passed when you judged this store as stage 05")
 	assert.Empty(t, say(before, "✗ 06.2 a rule that was not asked then"))
 
 	otherStore, otherSeed := before, before

@@ -39,7 +39,7 @@ func describeUse(stage int, isCurrent bool, f check.Finding, whole history.Histo
 	case stage == 6:
 		return describeSnapshots(h, whole)
 	case stage == 7 && eventsOf(whole, cause.LateUnknown) != nil:
-		return "a leader now counts copies only for entries of its own term, and a request got 500 after some seconds. " + checkOwnTerm
+		return "a leader now counts replicas only for entries of its own term, and a request got 500 after some seconds. " + checkOwnTerm
 	case stage == 7 && len(eventsOf(h, history.Leads)) > 1:
 		return describeLeaders(h) + " " + checkNewLeader
 	case stage == 7 && sentMessage(h, raftwatch.RequestVote) != nil:
@@ -75,7 +75,7 @@ func describeSnapshots(h, whole history.History) string {
 		seen = append(seen, fmt.Sprintf("%s sent %s a snapshot", m.Node, m.To))
 	}
 	if ends := eventsOf(whole, cause.SnapshotAtEnd); seen == nil && ends != nil {
-		return fmt.Sprintf("by its end, %s had taken a snapshot, in %q. Check what cutting the log does to the store, to the indexes, and to clients that are waiting.",
+		return fmt.Sprintf("by its end, %s had taken a snapshot, in %q. Check what log compaction does to the store, to the indexes, and to clients that are waiting.",
 			nodeInWords(ends[0].Node), ends[0].Text)
 	}
 	if seen == nil {

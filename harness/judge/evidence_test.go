@@ -36,7 +36,7 @@ func TestAGreenLineNeedsEvidence(t *testing.T) {
 }
 
 func TestAStoreThatStarvesTheJudgeIsToldSo(t *testing.T) {
-	load := history.Event{Kind: history.HeldUp, Code: cause.OwnLoad, Text: "used 97% of this machine's processor time"}
+	load := history.Event{Kind: history.HeldUp, Code: cause.OwnLoad, Text: "used 97% of this machine's CPU time"}
 	after := func(found check.Verdict, events ...history.Event) verdict {
 		findings := []check.Finding{{Checker: "liveness", Verdict: found, Reason: "it was late"}}
 		return decideVerdict(placedTest{}, rig.Outcome{Findings: findings, History: history.History{Events: events}})
@@ -44,7 +44,7 @@ func TestAStoreThatStarvesTheJudgeIsToldSo(t *testing.T) {
 
 	v := after(check.Inconclusive, load)
 	assert.Equal(t, grade.Inconclusive, v.result)
-	assert.Regexp(t, "^Your store itself .* 97% .* a loop that never waits.* it was late", v.finding.Reason)
+	assert.Regexp(t, "^Your store is starving the judge .* 97% .* a busy loop.* it was late", v.finding.Reason)
 	assert.NotContains(t, after(check.Inconclusive).finding.Reason, "Your store", "the machine was busy with other work")
 	assert.Equal(t, grade.Fail, after(check.Violation, load).result)
 }
@@ -67,13 +67,13 @@ func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
 		decided("five-nodes", nil, history.Event{Kind: stages.Absent}),
 	}
 	c := &judgeRun{options: &options{step: 8}}
-	assert.Equal(t, "Your store keeps the guarantees of stages 01 to 08.", c.summary(all[:1]))
-	assert.Equal(t, "Your store keeps the guarantees of stages 01 to 08, as far as they could be tested. "+
-		"Not tested: on-the-disk, 2 rules (ONLY=rules lists them), five-nodes. Tested only in part: forgotten-vote.", c.summary(all))
+	assert.Equal(t, "Your store passed the tests of stages 01 to 08.", c.summary(all[:1]))
+	assert.Equal(t, "Your store passed the tests of stages 01 to 08, as far as they could be run. "+
+		"Not tested: on-the-disk, 2 rules (ONLY=rules lists them), five-nodes. Only partly tested: forgotten-vote.", c.summary(all))
 	assert.Equal(t, cmdline.ExitOK, all.status())
 
 	why := c.scoreSheet(all).Why
-	for _, words := range []string{"on-the-disk", "Not tested: 2 rules", "✓ forgotten-vote: Tested only in part: no vote was seen.", "five-nodes"} {
+	for _, words := range []string{"on-the-disk", "Not tested: 2 rules", "✓ forgotten-vote: Only partly tested: no vote was seen.", "five-nodes"} {
 		assert.Contains(t, why, words)
 	}
 }
@@ -90,7 +90,7 @@ func TestAReplyThatNobodyAwaitsIsTestedOnlyInPart(t *testing.T) {
 	if !slow.Full() {
 		t.Skip("takes ten seconds: FULL=1")
 	}
-	requireVerdict(t, cmdline.ExitOK, "Tested only in part: your leader had stopped waiting", append([]string{"-scenario", "old-reply"}, onChallenge(t, "reads", "waits-briefly-for-a-reply")...)...)
+	requireVerdict(t, cmdline.ExitOK, "Only partly tested: your leader had stopped waiting", append([]string{"-scenario", "old-reply"}, onChallenge(t, "reads", "waits-briefly-for-a-reply")...)...)
 }
 
 func TestTeethAdmitThatAMomentNeverCame(t *testing.T) {
@@ -103,7 +103,7 @@ func TestTeethAdmitThatAMomentNeverCame(t *testing.T) {
 	} {
 		t.Run(c.test, func(t *testing.T) {
 			said := unwrapped(requireStatus(t, cmdline.ExitOK, c.level, "-scenario", c.test, "--", storeProgram(t, c.store)))
-			assert.Regexp(t, "Tested only in part: .*"+c.untested, said)
+			assert.Regexp(t, "Only partly tested: .*"+c.untested, said)
 		})
 	}
 }

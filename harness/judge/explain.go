@@ -120,7 +120,7 @@ func failedInCommand(f check.Finding, h history.History) bool {
 	return found && tb.ServesClient && !needsMessages
 }
 
-const inTheEnding = "This came after the test's own requests and faults. At its end, the test restarts the running nodes from their disks and checks everything again."
+const inTheEnding = "This happened in the final check. After its own requests and faults, every test restarts the running nodes from their disks and checks everything again."
 
 // describeViolation returns the paragraphs about what a checker saw, and its usual cause. Some may be empty.
 func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Outcome) [][]string {
@@ -177,11 +177,11 @@ func tallyMessages(f check.Finding, h history.History) []string {
 func lastMessages(f check.Finding, h history.History) []string {
 	if f.Cause == cause.CrashPoint { // the judge has played the other nodes
 		h.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { return lossRank(e) >= 0 })
-		return raftrules.Transcript("The conversation after the restart", h.Events)
+		return raftrules.Transcript("The messages after the restart", h.Events)
 	}
-	heading := "The last messages that matter, each ⇒ its reply"
+	heading := "The last relevant messages (request ⇒ reply)"
 	if _, rule, broken := rafttrace.BreachIndexes(h.Events); broken {
-		heading = h.Events[rule].To + "'s last messages that matter, each ⇒ its reply"
+		heading = h.Events[rule].To + "'s last relevant messages (request ⇒ reply)"
 	}
 	return raftrules.WithHeading(heading, rafttrace.Lines(h, rafttrace.Options{Until: rafttrace.EndOf(h, f.Ops)}))
 }

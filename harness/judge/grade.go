@@ -44,7 +44,7 @@ func Grade(ctx context.Context, args []string) (int, error) {
   go run ./harness grade -stage 5 -csv marks.csv -bom class/* -- sh start.sh
 
 The command after the two dashes is run in each folder. A failure does not end the
-tests. If you interrupt grade, the same command goes on where it stopped.
+tests. If you interrupt grade, the same command resumes where it stopped.
 The exit status is 0 whatever the verdicts are.
 
 `+securityWarning)
@@ -84,9 +84,9 @@ func (g *gradeOptions) check() error {
 	case len(g.folders) == 0 || len(g.tryOptions.command) == 0:
 		return errors.New(cmdline.Respell("which stores, and how do they start? For instance: go run ./harness grade class/* -- sh start.sh"))
 	case g.seeds < 1:
-		return fmt.Errorf("-seeds %d: it takes at least one", g.seeds)
+		return fmt.Errorf("-seeds %d: must be at least 1", g.seeds)
 	case g.limit <= 0:
-		return fmt.Errorf("-limit %v: judging takes some time", g.limit)
+		return fmt.Errorf("-limit %v: must be positive", g.limit)
 	}
 	for _, folder := range g.folders {
 		if _, err := os.Lstat(folder); err != nil {
@@ -114,7 +114,7 @@ func (g *gradeOptions) run(ctx context.Context) error {
 
 	var sheets []grade.Sheet // one for every store, so that the reports of an interrupted run do not look complete
 	for _, folder := range g.folders {
-		sheets = append(sheets, grade.Unjudged(folder, g.tryOptions.blankSheet(), "Its turn has not come yet.", ""))
+		sheets = append(sheets, grade.Unjudged(folder, g.tryOptions.blankSheet(), "Not judged yet.", ""))
 	}
 	for i, folder := range g.folders {
 		turn := fmt.Sprintf("%s (%d of %d)", folder, i+1, len(g.folders))
@@ -125,7 +125,7 @@ func (g *gradeOptions) run(ctx context.Context) error {
 		})
 		p.Clear()
 		if ctx.Err() != nil {
-			fmt.Fprintln(os.Stderr, "\nThe same command goes on with "+turn+".")
+			fmt.Fprintln(os.Stderr, "\nRun the same command to resume with "+turn+".")
 			return ctx.Err()
 		}
 		if resumed {

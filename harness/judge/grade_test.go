@@ -88,7 +88,7 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 		{"does-not-compile", `echo 'package main; func main() { x }' >main.go; exec go run main.go`, unjudged, "undefined: x"},
 		{"no-compiler", "exec no-such-compiler", unjudged, "not found"},
 		{"exits", "exit 0", unjudged, "did not start"},
-		{"never-ends", neverListens, unjudged, "nobody is listening"},
+		{"never-ends", neverListens, unjudged, "nothing is listening"},
 		{"no-script", "", unjudged, "start.sh"},
 		{"a-file", "", unjudged, "no such folder"},
 		{"=Doe, J", stage3, best, ""},
@@ -213,7 +213,7 @@ func TestAnInterruptedRunGoesOnWhereItStopped(t *testing.T) {
 	require.Error(t, cmd.Wait())
 	require.Equal(t, cmdline.ExitInterrupted, cmd.ProcessState.ExitCode())
 	marks := testdir.Text(t, filepath.Join(dir, "marks.csv"))
-	assert.Regexp(t, `(?m)^"cy","not judged",.*Its turn has not come`, marks)
+	assert.Regexp(t, `(?m)^"cy","not judged",.*Not judged yet`, marks)
 
 	startsAfter := func() string {
 		require.Len(t, runGrade(t, dir, "ada", "bob", "cy"), 3)
@@ -243,7 +243,7 @@ func TestGradeRefusesWhatMakesNoSense(t *testing.T) {
 		"-- true":                          "which stores",
 		"nobody -- true":                   `no folder "nobody"`,
 		". -stage 9 -- true":               "the stages are 1 to 8",
-		". -seeds 0 -- true":               "at least one",
+		". -seeds 0 -- true":               "at least 1",
 		". -bom -- true":                   "name one",
 		". -stage 09 -- true":              "1 to 8",
 		". -limit 0 -- true":               "-limit",

@@ -29,7 +29,7 @@ func TestTeethGiveNoTickForWritesThatWereNotSeen(t *testing.T) {
 	skipUnlessFull(t, "a minute")
 	_, flags := findTest(t, "held-writes")
 	args := slices.Concat(flags, []string{"--"}, storeCommand(t, "a-batch-cannot-be-read"))
-	requireVerdict(t, cmdline.ExitInconclusive, "pairs of circumstances, and a ✓ needs most", args...)
+	requireVerdict(t, cmdline.ExitInconclusive, "pairs of conditions, and a ✓ needs more than half", args...)
 }
 
 func TestTeethSpareFollowersThatForwardWrites(t *testing.T) {

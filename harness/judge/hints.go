@@ -68,10 +68,10 @@ const (
 	hintMangledValue      = "Values are bytes and need not be text. A value must come back from your files exactly as it was put, byte for byte."
 	hintLostDelete        = "A delete is a write, too. It must be in a file under DIR before the answer goes out, and it must be replayed at startup."
 	hintLongRecord        = "Can your store read such a long record at startup? Some readers stop at a limit, as Go's bufio.Scanner does at 64 KiB, and say so only if you check their error."
-	hintAlreadyExists     = "Your store's last words say that a file or folder already exists. A restart finds everything that the last start created, even a lock file."
-	hintUnparsableFile    = "Your store's last words say that it could not parse something. After a crash, the last entry of a file may be incomplete."
-	hintRace              = "A race condition: two requests ran concurrently. Everything that touches the map, even a read, must hold one lock. If yours seems to, check that the lock is not copied or made anew for each request; in Go, go vet finds copies."
-	hintBrokenConnection  = "Your store's last words are about a broken connection. Clients hang up and other nodes die, so catch that error wherever you send or receive."
+	hintAlreadyExists     = "Your store's last output says that a file or folder already exists. A restart finds everything that the last start created, even a lock file."
+	hintUnparsableFile    = "Your store's last output says that it could not parse something. After a crash, the last entry of a file may be incomplete."
+	hintRace              = "A race condition: two requests ran concurrently. Everything that touches the map, even a read, must hold one lock. If yours seems to, check that the lock is not copied, or created again for each request; in Go, go vet finds copies."
+	hintBrokenConnection  = "Your store's last output mentions a broken connection. Clients hang up and other nodes die, so catch that error wherever you send or receive."
 	hintMessagesUnread    = "The judge cannot read your nodes' messages, so the run does not show the cause. The test is about this rule:"
 	hintFullSyncOnMac     = "(On a Mac, os.fsync leaves the data in the drive's cache. There, call fcntl.fcntl(fd, fcntl.F_FULLFSYNC).)"
 	hintQuorum            = "A write is committed once a quorum (a majority of the nodes) has it on disk. Don't acknowledge it any sooner."
@@ -81,7 +81,7 @@ const (
 	hintReplaySessions    = "Opening a session is a write, too. Replaying the log must reopen it under the same name, so pick the random name before the command goes into the log. Otherwise the replay also rejects the session's writes."
 	hintReplicateSessions = "Every node must know the sessions, under the same names, so they must go through the log and into the snapshot."
 	hintReadBeforeReplay  = "The leader was restarted before the others and answered a read without them. It must keep its log on disk, and must not serve reads until it has applied every previously committed entry."
-	hintVersionChanged    = "After the restart, a write had another version than its client was told. " + hintReplayOrder
+	hintVersionChanged    = "After the restart, a write had a different version from the one its client was given. " + hintReplayOrder
 	hintVersionsGoOn      = "After a restart, versions must continue from the highest ever handed out, which may be higher than any left in the map."
 	hintReplayOrder       = "A replay must give each write the version that it got the first time. So apply commands in the order of the log: hold the lock from appending a command until it is applied, and put no await between the two."
 	hintKeepAnswers       = "The same Idempotency-Key arrived before and after the restart. Each session's last answer must be persisted, even if it was a refusal."

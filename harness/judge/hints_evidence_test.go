@@ -24,7 +24,7 @@ func TestTheHintForLostDataFollowsTheFiles(t *testing.T) {
 	overwritten := history.Event{Kind: cause.Overwritten, Text: "wal"}
 	assert.Regexp(t, `^After a restart.*"wal".*O_APPEND`, hintAfter(overwritten))
 	assert.Equal(t, usual, hintAfter(overwritten, history.Event{Kind: history.Note, Code: cause.LostWrites}))
-	assert.Contains(t, hintAfter(history.Event{Kind: cause.FilesAtStart, At: 3, Text: cause.NoData}), "a single byte")
+	assert.Contains(t, hintAfter(history.Event{Kind: cause.FilesAtStart, At: 3, Text: cause.NoData}), "no data in any file")
 	assert.Equal(t, usual, hintAfter(history.Event{Kind: cause.FilesAtStart, At: 1, Text: cause.NoData}, history.Event{Kind: cause.FilesAtStart, At: 3, Text: "wal"}))
 }
 
@@ -67,8 +67,8 @@ func TestATracebackFromAClientsCommandComesWithoutMessages(t *testing.T) {
 		crash := check.Finding{Checker: cause.CrashChecker, Verdict: check.Violation, Reason: "n1 ended"}
 		return (&options{outputDir: t.TempDir()}).explainVerdict(placedTest{}, crash, rig.Outcome{History: history.History{Events: events}}, "")
 	}
-	assert.Contains(t, verdictAfter("append_entries"), "last messages")
-	assert.NotContains(t, verdictAfter("execute"), "last messages")
+	assert.Contains(t, verdictAfter("append_entries"), "last relevant messages")
+	assert.NotContains(t, verdictAfter("execute"), "last relevant messages")
 	assert.Contains(t, verdictAfter("execute"), "KeyError: 3")
 }
 

@@ -15,7 +15,7 @@ import (
 // This file holds the hints that rest on what was seen in the DIR of a single server.
 
 const (
-	hintOverwritten = "After a restart, your store overwrote or truncated data that was already in %q. If that is your log, and you did not mean to cut it, " +
+	hintOverwritten = "After a restart, your store overwrote or truncated data that was already in %q. If that is your log, and you did not mean to truncate it, " +
 		`check how you open it. It needs O_APPEND and no O_TRUNC, which os.Create sets. In Python, use the mode "ab".`
 	hintElectionTimer = "Check that the election timer is started, that nothing keeps resetting it, and that its deadline is set and compared with the same clock and unit."
 	hintOwnVote       = "A node on its own must elect itself without waiting for a reply: its own vote is a quorum."
@@ -34,7 +34,7 @@ func withFileHint(usual string, f check.Finding, h history.History) string {
 		return guide.Before(fmt.Sprintf(hintOverwritten, files[0].Text), usual)
 	}
 	if f.Checker == cause.DurabilityChecker && restartedWithoutData(h) {
-		return "Your store had acknowledged writes, but at the restart no file under DIR held a single byte. " + hintWriteAndFlush
+		return "Your store had acknowledged writes, but at the restart there was no data in any file under DIR. " + hintWriteAndFlush
 	}
 	return usual
 }
@@ -65,11 +65,11 @@ func (t *options) hintForUnavailable(h history.History) string {
 	case !t.mayElect():
 		return alone + "Such a node must serve requests itself. If it already holds elections: " + hintOwnVote
 	case files[0].Text == cause.NoData:
-		return alone + "No file under DIR held a single byte. " + noElection
+		return alone + "There was no data in any file under DIR. " + noElection
 	case files[0].Value > longestElectionTimeout.Seconds():
 		return alone + fmt.Sprintf("In the last %.1f s, it wrote to no file under DIR. ", files[0].Value) + noElection
 	}
-	return alone + fmt.Sprintf("It wrote to %q %.1f s before the test ended. If that file holds the term, elections begin but bring no lasting leader. ",
+	return alone + fmt.Sprintf("It wrote to %q %.1f s before the test ended. If that file holds the term, elections start but produce no stable leader. ",
 		files[0].Text, files[0].Value) + hintOwnVote
 }
 

@@ -14,18 +14,18 @@ import (
 
 // hangHints holds the hints for a node that hangs, by what it was seen to do.
 var hangHints = map[string]string{
-	cause.HungOnLock: "Find out who holds that lock. It may be a thread that is not at a lock, and waits for something else or does something slow. " +
+	cause.HungOnLock: "Find out who holds that lock. It may be a thread that is blocked on something else, or is doing something slow. " +
 		"It may be a caller in the same stack, so that the thread waits for itself: a deadlock. If it is neither, look for a return or an error that skips the unlock.",
 	cause.HungBusy: "Look for an endless loop in these stacks.",
 	cause.HungElsewhere: "None of these threads seems to wait for a lock. If one of them is handling a request, find out what it waits for. " +
 		"If none is, check that your server takes several connections at once, and that every path sends an answer.",
 	cause.HungWithoutStacks: hintAnyHang + hintGetStacks,
-	cause.HungWithOneStack:  hintAnyHang + "Stacks would tell, but a Python without the GIL prints only one thread's. Run the test again with PYTHON_GIL=1 in the environment.",
+	cause.HungWithOneStack:  hintAnyHang + "Stack traces would show the cause, but a Python without the GIL prints only one thread's. Run the test again with PYTHON_GIL=1 in the environment.",
 }
 
 const hintAnyHang = "A deadlock or an endless loop would look like this, and so would a server that takes one connection at a time. "
 
-const hintGetStacks = "Stacks would tell, but the judge got none. Go and Java print them on SIGQUIT. In Python, add faulthandler.register(signal.SIGQUIT) and run the test again. " +
+const hintGetStacks = "Stack traces would show the cause, but the judge got none. Go and Java print them on SIGQUIT. In Python, add faulthandler.register(signal.SIGQUIT) and run the test again. " +
 	"Otherwise start the store by hand, make it hang, and attach a debugger: gdb -p PID -batch -ex 'thread apply all bt', or node inspect -p PID."
 
 // hintForStallAtFault returns the test's own hint if the store stopped serving only under the test's faults, or "".
@@ -53,7 +53,7 @@ func hintForLateUnknown(h history.History) string {
 	const handOver = "that the commit index can reach the very last entry, and that the client waits under that entry's index before it is committed, and is sent the result."
 	switch {
 	case h.Header.Column != feature.YourNodes:
-		return seen + "This node has no peers, so its own disk is a quorum, and no reply will prompt it. Check that it counts its copy right after each append and finds one enough, " + handOver
+		return seen + "This node has no peers, so its own disk is a quorum, and no reply will trigger a commit. Check that it counts its own copy right after each append and accepts a quorum of one, " + handOver
 	case rafttrace.Refusals(h) != nil:
 		return seen + "Start with the errors that your nodes gave each other: a message that gets one is never acknowledged."
 	case rulesChecked(h) && sentMessage(h, raftwatch.AppendEntries) == nil:

@@ -32,7 +32,7 @@ func testNamed(t *testing.T, name string) stages.Test {
 
 func TestAHintNeedsEvidence(t *testing.T) {
 	crash := func(words string) check.Finding {
-		return check.Finding{Checker: "crash", Cause: cause.NotRestarted, Reason: "its last words:\n" + words}
+		return check.Finding{Checker: "crash", Cause: cause.NotRestarted, Reason: "its last output:\n" + words}
 	}
 	for _, c := range []struct {
 		test    string

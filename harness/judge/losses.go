@@ -52,14 +52,14 @@ var lossHints = []lossHint{
 	{cause.LostWrites, "Writing to a file is not enough. Call SYNC, and wait for it to return, before you answer a client or another node. That goes for deletes as well as puts. " +
 		"If you do call it, check the order: write, flush any buffer, and only then sync. What is flushed later is not synced." + unlessCutShort},
 	{cause.LostAtomicity, "One call to write is not atomic: a power failure may keep its first record and lose the next. Put all that a request changes into one record, including its number in the session. Or end its records with a marker, and drop them at the start if that is missing."},
-	{cause.LostPart, "An unsynced write may be torn: its end may be missing, or a sector may be all zeros. When you open the log, truncate the file itself at the start of that entry. Otherwise the next entry is glued to the stump. If you already do, check the length: it counts bytes, newlines included."},
+	{cause.LostPart, "An unsynced write may be torn: its end may be missing, or a sector may be all zeros. When you open the log, truncate the file itself at the start of that entry. Otherwise the next entry is appended to the torn one. If you already do, check the length: it counts bytes, newlines included."},
 	{cause.LostRemoval, hintFileIsBack},
 	{cause.LostTemporary, ""},
 }
 
 const (
 	hintSyncDirectory = "A file's name is stored in its directory. After you create or rename a file, open the directory and call SYNC on that, too." + unlessCutShort
-	hintFileIsBack    = "A removed file may come back, and the run does not show whether that did the harm. Check which files a start reads if it finds an old one beside the new. " +
+	hintFileIsBack    = "A removed file may come back, and the run does not show whether that caused the failure. Check which files a start reads if it finds an old one beside the new. " +
 		"(As text, 10 sorts before 9.) Only if an answer depends on the removal must you sync the directory first."
 
 	// unlessCutShort ends the hint for a loss that a right store suffers too.

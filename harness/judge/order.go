@@ -45,7 +45,7 @@ func (t *options) byUrgency(tests []placedTest) []placedTest {
 			test.heading = top.heading
 		}
 		if test.urgency == redLastTime {
-			test.heading += " (red last time)"
+			test.heading += " (failed last time)"
 		}
 	}
 	slices.SortStableFunc(ordered, func(a, b placedTest) int {
@@ -94,7 +94,7 @@ func (t *options) wasRed(test placedTest) bool {
 const aboveOlderStages = "Now the earlier stages, newest first, in case a change has broken one."
 
 // aboveUnbroken is the heading of a planned failure that has not happened.
-const aboveUnbroken = "A test of the next stage, which does not count yet"
+const aboveUnbroken = "A test from the next stage, which does not count yet"
 
 // headingsAbove returns the lines between the verdict on previous and the verdict on test.
 func (test placedTest) headingsAbove(previous placedTest) (lines []string) {

@@ -49,7 +49,7 @@ func TestWhatWasRedLastTimeComesFirst(t *testing.T) {
 
 	ordered := o.byUrgency(tests)
 	assert.Equal(t, "disk-full", ordered[2].Name)
-	assert.Equal(t, "4. a write-ahead log (red last time)", ordered[2].heading)
+	assert.Equal(t, "4. a write-ahead log (failed last time)", ordered[2].heading)
 	assert.Equal(t, newest, ordered[3].urgency, "a green run that was viewed has a page too")
 	assert.Equal(t, "half-a-transfer", ordered[len(ordered)-1].Name, "a planned failure stays at the end")
 

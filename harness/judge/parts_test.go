@@ -115,7 +115,7 @@ func TestOurAnswerToAPartKeepsAllEarlierGuarantees(t *testing.T) {
 	for _, l := range scriptedLevels() {
 		t.Run(l.Name, func(t *testing.T) {
 			runGo(t, filepath.Dir(storeProgram(t, l.Name)), "test", "-vet=off", ".") // make judge-NAME runs them first
-			requireVerdict(t, cmdline.ExitOK, l.Name+", and keeps the guarantees of all stages", l.flag, l.Name, "--", storeProgram(t, l.Name))
+			requireVerdict(t, cmdline.ExitOK, l.Name+", and passed the tests of all stages", l.flag, l.Name, "--", storeProgram(t, l.Name))
 		})
 	}
 }

@@ -48,7 +48,7 @@ var powerCases = []diskCase{
 	{"the-directory-is-synced-instead", "on-the-disk", "wal has lost its last", cmdline.ExitViolation, true},
 	{"the-directory-is-not-synced", "on-the-disk", "wal is gone", cmdline.ExitViolation, true},
 	{"the-leader-does-not-sync", "on-the-disks", "on n1, wal has lost its last", cmdline.ExitViolation, true},
-	{"a-torn-tail-stays-in-the-file", "on-the-disks", "glued to the stump", cmdline.ExitViolation, true},
+	{"a-torn-tail-stays-in-the-file", "on-the-disks", "appended to the torn one", cmdline.ExitViolation, true},
 	{"a-hole-is-not-cut-off", "on-the-disks", "one sector of an unsynced write is missing", cmdline.ExitViolation, true},
 	{"the-log-is-not-synced-when-it-is-opened", "on-the-disks", "on the log when you open it", cmdline.ExitViolation, true},
 	{"a-hole-at-the-end-of-the-log", "on-the-disks", "zeros: its new length has reached the disk", cmdline.ExitViolation, true},
@@ -118,7 +118,7 @@ func TestAMachineThatCannotSeeSyncsSaysSoOnceAndFinishes(t *testing.T) {
 			assert.Equal(t, 1, strings.Count(said, "– on-the-disk"), "%s", said)
 			assert.Contains(t, said, "   – on-the-disk: not checked")
 			assert.Contains(t, unwrapped(said), "Untested: a power failure of your real program, in on-the-disk")
-			assert.Contains(t, unwrapped(said), "A store without its fsync can pass here. "+syncprobe.Remedy)
+			assert.Contains(t, unwrapped(said), "A store with a missing fsync can pass here. "+syncprobe.Remedy)
 		})
 	}
 }
@@ -134,12 +134,12 @@ func TestTheSimulatorCutsThePowerIfTheJudgeCannot(t *testing.T) {
 		simulated bool
 		words     string
 	}{
-		{"it finds a loss", syncprobe.Blind, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "so the simulator does it"},
+		{"it finds a loss", syncprobe.Blind, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "so the simulator runs your store instead"},
 		{"it finds none", syncprobe.Blind, 4, "on-the-disk", cmdline.ExitOK, cmdline.ExitOK, true, "survived the simulator's power failures instead. " + syncprobe.Remedy},
 		{"it cannot run the store", syncprobe.Blind, 4, "on-the-disk", cmdline.ExitInconclusive, cmdline.ExitOK, true, "can pass here. " + syncprobe.Remedy},
-		{"it cannot be built", syncprobe.Blind, 4, "on-the-disk", cmdline.ExitUsage, cmdline.ExitUsage, true, "so the simulator does it"},
-		{"the page cache is not enough", syncprobe.Cache, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "Tested only in part"},
-		{"a kill is not enough", syncprobe.Blind, 7, "forgotten-vote", cmdline.ExitViolation, cmdline.ExitViolation, true, "Tested only in part"},
+		{"it cannot be built", syncprobe.Blind, 4, "on-the-disk", cmdline.ExitUsage, cmdline.ExitUsage, true, "so the simulator runs your store instead"},
+		{"the page cache is not enough", syncprobe.Cache, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "Only partly tested"},
+		{"a kill is not enough", syncprobe.Blind, 7, "forgotten-vote", cmdline.ExitViolation, cmdline.ExitViolation, true, "Only partly tested"},
 		{"the test needs no power failure", syncprobe.Blind, 4, "hello", cmdline.ExitViolation, cmdline.ExitOK, false, "✓ hello"},
 		{"the judge cuts the power", syncprobe.Power, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitOK, false, "✓ on-the-disk"},
 	} {

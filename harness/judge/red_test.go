@@ -170,10 +170,10 @@ func (c redCase) requireCheckersObject(t *testing.T) {
 	assert.Contains(t, unwrapped(said), c.Hint)
 	assertPageAgrees(t, said, h)
 	if c.store.Name == "a-deleted-key-meets-any-condition" {
-		assert.NotContains(t, said, "last messages")
+		assert.NotContains(t, said, "last relevant messages")
 	}
 	if c.store.Name == "accepts-a-gap" {
-		assert.Regexp(t, `(?s)✗ 05\.3 a log has no gaps.*✓ \d+ other rules kept.*The conversation of the first ✗.*Your node `, said)
+		assert.Regexp(t, `(?s)✗ 05\.3 a log has no gaps.*✓ \d+ other rules passed.*The messages that led to the first ✗.*Your node `, said)
 	}
 }
 

@@ -24,7 +24,7 @@ import (
 // retryReasonFor says, for each obstacle, why a run does not count.
 var retryReasonFor = map[string]string{
 	rig.Undecided: "could not be judged; trying once more.",
-	cause.ConcurrentStarts: "runs again. Your store did not start beside other starts, but it does alone. Does its command compile it? " +
+	cause.ConcurrentStarts: "runs again. Your store did not start while other copies were starting, but it starts on its own. Does its command compile it? " +
 		"From here on, starts and tests run one at a time, which takes longer.",
 	cause.SyscallFilter: "runs again. Your store starts only if the judge does not watch its system calls. Does its launcher gain privileges, as a snap does? " +
 		"From here on, the judge does not cut the power, so a missing sync may go unnoticed.",
@@ -127,7 +127,7 @@ func (v verdict) whyAgain(earlier verdict) string {
 	if earlier.finding.Checker == raftrules.Name {
 		found = "some rules could not be tested"
 	}
-	return fmt.Sprintf("%s Set aside: %s.", why, strings.TrimSuffix(found, "."))
+	return fmt.Sprintf("%s Discarded run: %s.", why, strings.TrimSuffix(found, "."))
 }
 
 // printSetAside mentions the runs of v's test that do not count. It keeps their histories next to file.
@@ -155,7 +155,7 @@ func (v verdict) conversationsSetAside() string {
 	if open == nil {
 		return ""
 	}
-	text := "The judge set aside " + describe.Plural(len(open), "conversation")
+	text := "The judge discarded " + describe.Plural(len(open), "conversation")
 	if v.result == grade.Pass {
 		return text + ": this machine was busy."
 	}

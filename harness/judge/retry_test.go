@@ -16,7 +16,7 @@ func TestNodesThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
 	// that the judge then makes side by side, to see whether that is the cause.
 	const compiles = `if [ "$ID" = 2 ] && mkdir collided; then exit 1; fi; case $DIR in */crowd/*) exit 1; esac; exec "$0"`
 	program := stageProgram(t, 5)
-	requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone", "-stage", "5", "-scenario", "one-map", "-in", t.TempDir(), "--", "sh", "-c", compiles, program)
+	requireVerdict(t, cmdline.ExitOK, "did not start while other copies were starting, but it starts on its own", "-stage", "5", "-scenario", "one-map", "-in", t.TempDir(), "--", "sh", "-c", compiles, program)
 }
 
 func TestConversationsThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
@@ -24,7 +24,7 @@ func TestConversationsThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
 	const compiles = `case $DIR in */conversation-3) mkdir collided && exit 1;; */crowd/*) exit 1;; esac; exec "$0"`
 	for test, stage := range map[string]int{"crash-point": 4, "rules": 5} {
 		t.Run(test, func(t *testing.T) {
-			requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone",
+			requireVerdict(t, cmdline.ExitOK, "did not start while other copies were starting, but it starts on its own",
 				"-stage", strconv.Itoa(stage), "-scenario", test, "-in", t.TempDir(), "--", "sh", "-c", compiles, stageProgram(t, stage))
 		})
 	}

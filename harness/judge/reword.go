@@ -20,7 +20,7 @@ import (
 
 // plainWords holds our words for the errors of Go's HTTP client.
 var plainWords = map[string]string{
-	": context deadline exceeded": ": the client gave up waiting",
+	": context deadline exceeded": ": the client timed out",
 	": unexpected EOF":            ": the connection was closed",
 	": EOF":                       ": the connection was closed",
 }

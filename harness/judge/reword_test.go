@@ -44,7 +44,7 @@ func TestRewordingKeepsTheExcuseOfABusyMachine(t *testing.T) {
 func TestRewordingSparesTheStoresOwnWords(t *testing.T) {
 	for err, want := range map[string]string{
 		"EOF":                       "the connection was closed",
-		"context deadline exceeded": "the client gave up waiting",
+		"context deadline exceeded": "the client timed out",
 		`the body "read: EOF"`:      `the body "read: EOF"`,
 	} {
 		h := historyOfFailedPuts(`write "k": it may have happened: ` + err)

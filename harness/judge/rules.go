@@ -38,10 +38,10 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	if tb, found := nodeoutput.FirstTraceback(v.History); found {
 		words = tb.Quote()
 	} else if said {
-		words = append([]string{"Its last words:"}, strings.Split(last, "\n")...)
+		words = append([]string{"Its last output:"}, strings.Split(last, "\n")...)
 	}
 	suspicion := wrap(j.suspect(test, v.finding, v.History).String())
-	conversation := raftrules.Transcript("The conversation of the first ✗", v.History.Events)
+	conversation := raftrules.Transcript("The messages that led to the first ✗", v.History.Events)
 	return text + "\n" + indent(adviseOnLaterRules(v.History), conversation, wrap(saw), words, wrap(rule), suspicion, steps)
 }
 
@@ -66,7 +66,7 @@ func (t *options) listRules(v verdict) (lines []string) {
 
 	var counts []string
 	if n := unlisted[raftrules.Kept]; n > 0 && (isRed || t.onlyScenario != "") {
-		counts = append(counts, colour.Kept.On(fmt.Sprintf("%s %s kept", raftrules.Kept, describe.Plural(n, "other rule"))))
+		counts = append(counts, colour.Kept.On(fmt.Sprintf("%s %s passed", raftrules.Kept, describe.Plural(n, "other rule"))))
 	}
 	if n := unlisted[raftrules.Skipped]; n > 0 {
 		counts = append(counts, fmt.Sprintf("%s %s not tested", raftrules.Skipped, describe.Plural(n, "rule")))
@@ -89,7 +89,7 @@ func (t *options) listsRule(mark raftrules.Verdict, line string, isRed bool) boo
 	return t.onlyScenario != ""
 }
 
-const guessAdvice = "A – that names a guess is not a pass. That conversation went wrong, and the judge cannot tell whether its guess or a bug of yours " +
+const guessAdvice = "A – that names a guess is not a pass. That test failed, and the judge cannot tell whether its guess or a bug of yours " +
 	"is the cause. To get a verdict, take the named fields out of your messages for one run, or give them a meaning that the judge knows: " +
 	"see “One rule at a time” in docs/your-own-store.md."
 

@@ -41,7 +41,7 @@ func TestAQuorumThatIsRightOnlyForOddClustersBreaksAWrittenRule(t *testing.T) {
 
 func TestANodeThatEndsInAConversationIsQuoted(t *testing.T) {
 	said := runRules(t, cmdline.ExitViolation, 5, "a-lost-reply-ends-the-leader")
-	assert.Regexp(t, "Its last words: .*AppendEntries: connection reset", unwrapped(said))
+	assert.Regexp(t, "Its last output: .*AppendEntries: connection reset", unwrapped(said))
 }
 
 // evidenceCases are stores that would pass a rule if it were enough that nothing bad happens.
@@ -49,10 +49,10 @@ var evidenceCases = []struct {
 	store, pattern string
 	status         int
 }{
-	{"a-slow-leader-lacks-the-rule", `✗ 07\.8 an earlier term is not committed`, cmdline.ExitViolation},
+	{"a-slow-leader-lacks-the-rule", `✗ 07\.8 an old term's entry is not committed`, cmdline.ExitViolation},
 	{"the-leader-sends-no-entry", `✗ 05\.4 the leader sends its entries`, cmdline.ExitViolation},
 	{"only-the-last-entry-is-counted", `✗ 05\.5 an entry is committed while`, cmdline.ExitViolation},
-	{"the-log-is-cut-late", `(?s)– 06\.2 cutting keeps.*– 07\.5 a snapshot keeps`, cmdline.ExitOK},
+	{"the-log-is-cut-late", `(?s)– 06\.2 compaction keeps.*– 07\.5 a snapshot keeps`, cmdline.ExitOK},
 	{"a-further-message", `✓ 07\.\* `, cmdline.ExitOK},
 	{"entries-count-from-0", "entries count from 1", cmdline.ExitOK},
 }
@@ -71,17 +71,17 @@ func TestAStageThatLacksItsLastTaskShowsTheOthersInGreen(t *testing.T) {
 	said := runRules(t, cmdline.ExitViolation, 7, "an-earlier-term-is-committed-by-counting")
 	assert.NotRegexp(t, `[✗?–] 0([56]\.\d|7\.[1-7]) `, said)
 	assert.NotRegexp(t, `✓ 0\d`, said, "beside a ✗, the green rules are only counted")
-	assert.Regexp(t, `✓ \d\d other rules kept`, said)
+	assert.Regexp(t, `✓ \d\d other rules passed`, said)
 }
 
 func TestAFinishedTaskEndsInGreen(t *testing.T) {
 	skipUnlessFull(t, "seconds")
 	lacksTask8 := storeProgram(t, "an-earlier-term-is-committed-by-counting")
 	said := requireStatus(t, cmdline.ExitOK, "-stage", "7", "-scenario", "07.7", "--", lacksTask8)
-	assert.Regexp(t, `^✓ rules: [^✓]* ✓ 07\.7 only a log [^✓]* ✓ \d\d other rules kept Your node keeps the rules up to task 07\.7\.$`, unwrapped(said))
+	assert.Regexp(t, `^✓ rules: [^✓]* ✓ 07\.7 only a log [^✓]* ✓ \d\d other rules passed Your node follows the rules up to task 07\.7\.$`, unwrapped(said))
 
 	said = requireStatus(t, cmdline.ExitOK, "-stage", "6", "-scenario", "06.2", "--", storeProgram(t, "no-snapshot-is-sent"))
-	assert.Contains(t, said, "✓ 06.2 the log is cut", "that shows only in the conversation of a later rule")
+	assert.Contains(t, said, "✓ 06.2 the log is compacted", "that shows only in the conversation of a later rule")
 
 	said = requireStatus(t, cmdline.ExitViolation, "-stage", "7", "-scenario", "7.2", "--", stageProgram(t, 6))
 	assert.Contains(t, said, "✗ 07.2 an earlier term is refused")

@@ -118,14 +118,14 @@ func (j *judgeRun) leadWithEarliest(ctx context.Context, red verdict, remaining 
 		if !test.isFoundation() || test.level >= lead.level {
 			continue
 		}
-		j.showWaiting(program.Notice{Text: "is red; checking the earlier test " + test.Name})
+		j.showWaiting(program.Notice{Text: "failed; checking the earlier test " + test.Name})
 		v, ok := awaitVerdict(ctx, verdicts[i])
 		if ok && v.result == grade.Fail && !j.suspect(test, v.finding, v.History).pointsToNewCode() {
 			lead = v
 		}
 	}
 	if lead.level < red.level {
-		j.progressBar.Above(j.out, fmt.Sprintf("   … %s is red, and so is a test of an earlier stage, which may show the same bug more simply.\n%s", red.Name, lead.heading))
+		j.progressBar.Above(j.out, fmt.Sprintf("   … %s failed, and so did a test from an earlier stage, which may show the same bug more simply.\n%s", red.Name, lead.heading))
 	}
 	return lead
 }
@@ -247,7 +247,7 @@ func (j *judgeRun) printSyncsUnchecked(v verdict) {
 	var because string
 	switch {
 	case v.needsPowerFailure:
-		because = "the power cannot be cut here"
+		because = "power failures cannot be simulated here"
 	case v.isChallenge():
 		because = "syncs cannot be counted here"
 	case j.saidSyncsUnchecked:

@@ -67,9 +67,9 @@ func TestTheLinesAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 		status                 int
 		lines                  string
 	}{
-		{"✓", "✓", "✗", cmdline.ExitOK, `^✓ a: Well\? ✓ b: Well\? ✗ c: .* Your store keeps the guarantees of stage 01\. Next: stage 02\.$`},
-		{"?✓", "✓", "??", cmdline.ExitOK, `^… a ran again, because its first attempt could not be judged\. ✓ a: .* \? c: .* Your store keeps`},
-		{"??", "✓", "✗", cmdline.ExitInconclusive, `\? a: .* ✓ b: .* No guarantee of stage 01 was broken, but a test marked \? is still open\.`},
+		{"✓", "✓", "✗", cmdline.ExitOK, `^✓ a: Well\? ✓ b: Well\? ✗ c: .* Your store passed the tests of stage 01\. Next: stage 02\.$`},
+		{"?✓", "✓", "??", cmdline.ExitOK, `^… a ran again, because its first attempt could not be judged\. ✓ a: .* \? c: .* Your store passed`},
+		{"??", "✓", "✗", cmdline.ExitInconclusive, `\? a: .* ✓ b: .* No test of stage 01 failed, but a test marked \? was inconclusive\.`},
 		{"??", "✗", "✗", cmdline.ExitViolation, `\? a: .* ✗ b: .*\(open it in a browser\)$`},
 		{"✗", "✓", "✗", cmdline.ExitViolation, `^✗ a: Well\? dictated: as scripted [^✓✗]*\(open it in a browser\)$`},
 	} {
@@ -202,10 +202,10 @@ func TestAChallengeIsMetOnlyIfAllItsTestsWereAsked(t *testing.T) {
 		status int
 		words  string
 	}{
-		{ofChallenge, grade.Pass, cmdline.ExitOK, "meets the challenge reads, and keeps the guarantees of all stages."},
-		{ofStage, grade.Skipped, cmdline.ExitOK, "all stages, as far as they could be tested. Not tested: q."},
-		{ofStage, grade.Inconclusive, cmdline.ExitInconclusive, "marked ? is still open, and so is the challenge"},
-		{ofChallenge, grade.Skipped, cmdline.ExitInconclusive, "the challenge reads is still open. One of its tests steers"},
+		{ofChallenge, grade.Pass, cmdline.ExitOK, "meets the challenge reads, and passed the tests of all stages."},
+		{ofStage, grade.Skipped, cmdline.ExitOK, "all stages, as far as they could be run. Not tested: q."},
+		{ofStage, grade.Inconclusive, cmdline.ExitInconclusive, "marked ? was inconclusive, so the challenge"},
+		{ofChallenge, grade.Skipped, cmdline.ExitInconclusive, "the challenge reads is not confirmed. One of its tests controls"},
 		{ofChallenge, grade.Unchecked, cmdline.ExitInconclusive, "syncs could not be counted here"},
 	} {
 		all := verdictList{{Name: "q", level: c.level, result: c.result}}
@@ -218,7 +218,7 @@ func TestALineSaysWhatWasNotAsked(t *testing.T) {
 	for want, e := range map[string]history.Event{
 		"– hello: skipped, because your store has no POST /txn": {Kind: stages.Absent, Text: "POST /txn"},
 		"– hello: not checked, because this machine cannot":     {Kind: stages.Absent, Node: string(syncprobe.Blind)},
-		"Tested only in part: no vote was seen.":                {Kind: cause.Untested, Text: "no vote was seen"},
+		"Only partly tested: no vote was seen.":                 {Kind: cause.Untested, Text: "no vote was seen"},
 	} {
 		var out lockedBuffer
 		j := &judgeRun{options: &options{out: &out, outputDir: t.TempDir()}, progressBar: progress.New(0)}
@@ -236,7 +236,7 @@ func TestAnAttemptThatIsSetAsideIsKeptButQuotedOnlyIfTheTestDoesNotPass(t *testi
 		require.NoError(t, err)
 		kept, _ := filepath.Glob(filepath.Join(j.outputDir, "runs", "*-attempt-1.jsonl"))
 		require.Len(t, kept, 1)
-		assert.Equal(t, isQuoted, strings.Contains(out.String(), "Set aside: as scripted."), "%s", out)
+		assert.Equal(t, isQuoted, strings.Contains(out.String(), "Discarded run: as scripted."), "%s", out)
 		assert.Equal(t, isQuoted, strings.Contains(out.String(), "History: "+kept[0]), "%s", out)
 	}
 }

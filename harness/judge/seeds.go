@@ -16,9 +16,9 @@ import (
 func (t *options) checkSeeds() error {
 	switch {
 	case t.seedCount == 0:
-		return errors.New("-seeds 0: it takes at least one")
+		return errors.New("-seeds 0: must be at least 1")
 	case t.seedCount-1 > math.MaxUint64-t.seed:
-		return fmt.Errorf("there are not %d seeds from %d on: begin with a smaller one", t.seedCount, t.seed)
+		return fmt.Errorf("%d seeds starting at %d would overflow: start with a smaller seed", t.seedCount, t.seed)
 	case t.seedCount > 1 && t.printJSON:
 		return errors.New("-json prints the sheet of one seed: leave out -seeds, or use grade -seeds")
 	}
@@ -40,7 +40,7 @@ func (t *options) runSeeds(ctx context.Context, run func(*options, context.Conte
 		case err != nil:
 			return status, err
 		case status == cmdline.ExitViolation:
-			fmt.Fprintf(t.out, "Seed %d broke a guarantee. To try it again: %s\n", one.seed, one.seedCommand())
+			fmt.Fprintf(t.out, "Seed %d failed. To reproduce it: %s\n", one.seed, one.seedCommand())
 			return status, nil
 		case status == cmdline.ExitInconclusive:
 			open = append(open, one.seedCommand())
@@ -50,9 +50,9 @@ func (t *options) runSeeds(ctx context.Context, run func(*options, context.Conte
 		fmt.Fprintln(t.out)
 	}
 
-	fmt.Fprintf(t.out, "No guarantee was broken with the seeds %d to %d.\n", t.seed, t.seed+t.seedCount-1)
+	fmt.Fprintf(t.out, "No test failed with seeds %d to %d.\n", t.seed, t.seed+t.seedCount-1)
 	if open != nil {
-		fmt.Fprintf(t.out, "But %d of them left a test open, which is not a pass. To try again:\n  %s\n", len(open), strings.Join(open, "\n  "))
+		fmt.Fprintf(t.out, "But %d of them had an inconclusive test, which is not a pass. To try again:\n  %s\n", len(open), strings.Join(open, "\n  "))
 		return cmdline.ExitInconclusive, nil
 	}
 	return cmdline.ExitOK, nil

@@ -18,8 +18,8 @@ func TestSeedsStopAtTheFirstRedAndAnOpenOneIsNoPass(t *testing.T) {
 		want     int
 		ending   string
 	}{
-		{[]int{green, green, green}, green, "No guarantee was broken with the seeds 5 to 7.\n"},
-		{[]int{open, red}, red, "Seed 6 broke a guarantee. To try it again: make judge-4 SEED=6\n"},
+		{[]int{green, green, green}, green, "No test failed with seeds 5 to 7.\n"},
+		{[]int{open, red}, red, "Seed 6 failed. To reproduce it: make judge-4 SEED=6\n"},
 		{[]int{green, open, green}, open, "To try again:\n  make judge-4 SEED=6\n"},
 	} {
 		var out strings.Builder
@@ -41,9 +41,9 @@ func TestTheLineThatRepeatsATestNamesAChosenSeed(t *testing.T) {
 
 func TestSeedsThatCannotBeRunAreRefused(t *testing.T) {
 	for flags, words := range map[string]string{
-		"-seeds 0":                            "at least one",
+		"-seeds 0":                            "at least 1",
 		"-seeds 2 -json":                      "the sheet of one seed",
-		"-seeds 2 -seed 18446744073709551615": "a smaller one",
+		"-seeds 2 -seed 18446744073709551615": "a smaller seed",
 	} {
 		requireVerdict(t, cmdline.ExitUsage, words, strings.Fields(flags+" -- true")...)
 	}

@@ -113,7 +113,7 @@ func (j *judgeRun) fillSheetLine(line *grade.Test, v verdict) {
 	case grade.Unchecked:
 		line.Why = "Not checked, because this machine cannot see a sync: " + v.skipReason + "."
 		if v.needsPowerFailure {
-			line.Why = "Not checked, because the power cannot be cut here: " + v.skipReason + "."
+			line.Why = "Not checked, because power failures cannot be simulated here: " + v.skipReason + "."
 		}
 	case grade.Fail, grade.Inconclusive:
 		line.Why, line.Again = j.describeFailure(v), j.commandFor(v.Name)

@@ -36,7 +36,7 @@ func (j *judgeRun) conclude(ctx context.Context, all verdictList) (int, error) {
 		return all.status(), nil
 	}
 
-	meaning := "A store without its fsync can pass here."
+	meaning := "A store with a missing fsync can pass here."
 	if j.simulatorScript != "" && j.step >= firstStageWithDisk {
 		status, err := j.simulatePowerFailures(ctx)
 		switch {
@@ -69,7 +69,7 @@ func (all verdictList) withoutPowerFailure() []string {
 // simulatePowerFailures runs the store in the simulator, with no faults but kills and power failures.
 // It returns the simulator's exit status, which means what the judge's does.
 func (j *judgeRun) simulatePowerFailures(ctx context.Context) (int, error) {
-	j.progressBar.Above(j.out, "\nThis machine cannot cut the power of a real process, so the simulator does it.")
+	j.progressBar.Above(j.out, "\nThis machine cannot simulate a power failure for a real process, so the simulator runs your store instead.")
 	j.progressBar.Clear()
 	cmd := exec.CommandContext(ctx, "sh", j.simulatorScript, fmt.Sprint(j.step))
 	cmd.Env = append(os.Environ(), "SEED=", "SEEDS=16", "DISK=1")
@@ -99,7 +99,7 @@ func (v verdict) partsNotTested() (all []string) {
 		return nil
 	}
 	for _, e := range eventsOf(v.History, cause.Untested) {
-		if line := "Tested only in part: " + e.Text + "."; !slices.Contains(all, line) {
+		if line := "Only partly tested: " + e.Text + "."; !slices.Contains(all, line) {
 			all = append(all, line)
 		}
 	}
@@ -113,7 +113,7 @@ func (v verdict) skippedRules() string {
 		return ""
 	}
 	if excused := len(eventsOf(v.History, cause.Excused)); excused > 0 {
-		return fmt.Sprintf("%s (%d went wrong after a guess by the judge and may hide a bug; ONLY=rules says what to do)", describe.Plural(n, "rule"), excused)
+		return fmt.Sprintf("%s (%d failed after a guess by the judge and may hide a bug; ONLY=rules says what to do)", describe.Plural(n, "rule"), excused)
 	}
 	return describe.Plural(n, "rule") + " (ONLY=rules lists them)"
 }
@@ -135,7 +135,7 @@ func (all verdictList) describeNotTested() (text string) {
 		text += " Not tested: " + strings.Join(skipped, ", ") + "."
 	}
 	if partly != nil {
-		text += " Tested only in part: " + strings.Join(partly, ", ") + "."
+		text += " Only partly tested: " + strings.Join(partly, ", ") + "."
 	}
 	return text
 }
@@ -155,9 +155,9 @@ func (j *judgeRun) summary(all verdictList) string {
 	if j.step == 1 {
 		passed = "stage 01"
 	}
-	text := fmt.Sprintf("Your store keeps the guarantees of %s%s.", passed, all.caveat())
+	text := fmt.Sprintf("Your store passed the tests of %s%s.", passed, all.caveat())
 	if all.has(grade.Inconclusive) {
-		text = fmt.Sprintf("No guarantee of %s was broken, but a test marked ? is still open.", passed)
+		text = fmt.Sprintf("No test of %s failed, but a test marked ? was inconclusive.", passed)
 	}
 	text += all.describeNotTested()
 	if j.step < stages.Last && all.has(grade.Pass) {
@@ -171,7 +171,7 @@ func (all verdictList) caveat() string {
 	if all.describeNotTested() == "" {
 		return ""
 	}
-	return ", as far as they could be tested"
+	return ", as far as they could be run"
 }
 
 // remarks returns what a sheet must say about a green test, or "".

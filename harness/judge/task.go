@@ -54,5 +54,5 @@ func (t *options) taskSummary(v verdict) string {
 	if t.lastRules == (stageTask{}) || v.result != grade.Pass {
 		return ""
 	}
-	return fmt.Sprintf("\nYour node keeps the rules up to task %v%s.", t.lastRules, verdictList{v}.caveat())
+	return fmt.Sprintf("\nYour node follows the rules up to task %v%s.", t.lastRules, verdictList{v}.caveat())
 }

@@ -101,7 +101,7 @@ func (t *options) try(ctx context.Context, args []string) (int, error) {
 
 The program is started with PORT and DIR in its environment. It must listen on PORT
 and keep its files in DIR; docs/protocol.md lists the requests that it must answer.
-The judge climbs level by level and stops at the first broken guarantee.
+The judge tests one level after another and stops at the first broken guarantee.
 
 With -stage N it tests stages 1 to N, and then shows the failure that
 leads to the next stage. That failure does not count: the exit status is 0.
@@ -118,7 +118,7 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 	fs.StringVar(&t.part, "part", "", "test the part `NAME`, and all stages: "+course.ListParts())
 	fs.StringVar(&t.challenge, "challenge", "", "test the challenge `NAME`, and all stages: "+course.ListChallenges())
 	fs.StringVar(&t.referencePath, "beside", "", "compare the figures of a challenge with this `program`; the default is our stage 08")
-	fs.IntVar(&t.level, "level", 0, "climb no further than this `level`")
+	fs.IntVar(&t.level, "level", 0, "stop after this `level`")
 	cmdline.StageVar(fs, &t.step, "test stages 1 to `N`, then show what still breaks")
 	fs.BoolVar(&t.cluster, "cluster", false, "start three nodes, which find each other through ID and PEERS")
 	fs.StringVar(&t.onlyScenario, "scenario", "", "run only this test, or the rules up to a task such as 07.2; with -part, also a task such as 3, or tasks such as 1-6")
@@ -127,7 +127,7 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 	fs.StringVar(&t.dataDir, "dir", "", "put DIR below this `folder`, such as a volume of a container; the default is the current folder")
 	fs.StringVar(&t.workDir, "in", "", "run the command in this `folder`")
 	fs.DurationVar(&t.startTimeout, "start", 10*time.Minute, "how long the store may take to compile and listen; without this flag, the judge gives up on an idle one sooner")
-	fs.BoolVar(&t.printJSON, "json", false, "go on after a broken guarantee, and print the verdicts and points as one line of JSON")
+	fs.BoolVar(&t.printJSON, "json", false, "continue after a failure, and print the verdicts and points as one line of JSON")
 	fs.BoolVar(&t.failFast, "failfast", false, "end the test rules as soon as any rule is broken, and print only that one")
 	watch := fs.Bool("watch", false, "try again whenever you change a file in this folder, or one that the command names")
 	fs.StringVar(&t.lang, "lang", "", "give hints for `LANGUAGE`: "+strings.Join(languages(), ", ")+"; the default is guessed from the command")
@@ -207,7 +207,7 @@ func (t *options) checkTests() error {
 		return err
 	}
 	if t.startTimeout <= 0 {
-		return fmt.Errorf("-start %v: a store needs some time to start", t.startTimeout)
+		return fmt.Errorf("-start %v: must be positive", t.startTimeout)
 	}
 	if err := cmp.Or(t.checkAnyRaft(), t.checkChallenge(), t.checkPart(), t.checkStageTask()); err != nil {
 		return err

@@ -105,7 +105,7 @@ func TestAProgramThatDoesNotStartIsHeardToTheEnd(t *testing.T) {
 	dir := t.TempDir()
 	status, said := tryInto(t, dir, "--", "sh", "-c", "echo no such luck >&2; exit 7")
 	assert.Equal(t, cmdline.ExitViolation, status)
-	assert.Contains(t, said, "did not start: it ended with exit status 7; its last words:\n        no such luck\n")
+	assert.Contains(t, said, "did not start: it exited with status 7; its last output:\n        no such luck\n")
 	assert.Equal(t, 1, strings.Count(said, "✗"), "it is said once")
 	file := historyFile(dir, "hello")
 	assert.EqualError(t, harnessCommand(t, dir, "judge", file).Run(), fmt.Sprint("exit status ", cmdline.ExitViolation))

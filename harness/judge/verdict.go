@@ -107,7 +107,7 @@ func blameTraceback(f check.Finding, h history.History) check.Finding {
 	return rig.JudgeOverdue(&h, history.Event{At: op.Return, Value: waited, Text: text})
 }
 
-const ownLoadAdvice = "Look for a loop that never waits: one that polls without sleeping, or retries a failed call at once. " +
+const ownLoadAdvice = "Look for a busy loop: one that polls without sleeping, or retries a failed call at once. " +
 	"If your command compiles the store at each start, build it beforehand."
 
 // explainOwnLoad returns f, unless it is inconclusive in a run that the store's own load has held up. Then it says
@@ -117,7 +117,7 @@ func explainOwnLoad(f check.Finding, h history.History) check.Finding {
 	if load < 0 || f.Verdict != check.Inconclusive {
 		return f
 	}
-	reason := fmt.Sprintf("Your store itself keeps the judge from running: it %s during this test. %s The test stayed open because %s",
+	reason := fmt.Sprintf("Your store is starving the judge of CPU time: it %s during this test. %s The test is inconclusive because %s",
 		h.Events[load].Text, ownLoadAdvice, f.Reason)
 	return check.Finding{Checker: cause.HarnessChecker, Verdict: check.Inconclusive, Reason: reason, Cause: cause.OwnLoad}
 }

@@ -63,7 +63,7 @@ func TestALimitThatFallsBetweenTwoEntriesStillTearsOne(t *testing.T) {
 		dir := t.TempDir()
 		got, said := tryInto(t, dir, "-scenario", "disk-full", "--", storeProgram(t, store))
 		assert.Equal(t, status, got, "%s", said)
-		assert.Contains(t, fmt.Sprint(readHistory(t, dir, "disk-full").Events), "the limit has torn no entry")
+		assert.Contains(t, fmt.Sprint(readHistory(t, dir, "disk-full").Events), "the limit did not tear an entry")
 	}
 }
 

@@ -69,5 +69,5 @@ func stopsWhenAsked(r *rig.Run, checker string, p *real.Process) {
 	}
 	r.Must(p.Terminate())
 	exit, err := r.AwaitExit(p)
-	r.ExpectAwaited(checker, err, "after all this, %s was asked to stop and %v%s", p.Name, exit, describe.ErrorSuffix(err))
+	r.ExpectAwaited(checker, err, "at the end of the run, %s was asked to stop and %v%s", p.Name, exit, describe.ErrorSuffix(err))
 }

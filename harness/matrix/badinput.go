@@ -23,7 +23,7 @@ func badInput() Scenario {
 	checkers := []check.Checker{workload.AnsweredWithoutFaults, check.Model, check.Witness("refusal"), check.Coverage(check.Need{OK: 40})}
 	return Scenario{
 		Name: "bad-input",
-		Asks: "Somebody sends nonsense of every kind: is the answer always a clear error, with nothing lost?",
+		Asks: "A client sends all kinds of invalid input: is the answer always a clear error, with nothing lost?",
 		Cells: append([]Cell{
 			{Column: "01", World: Real, Expect: Pass, Run: sendBadInput(), Checkers: workload.With(checkers, check.Witness("page"))},
 			{Column: "02", World: Real, Expect: Pass, Run: sendBadInput(badFiles), Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: checkers},
@@ -149,7 +149,7 @@ func expectRefusal(w *rig.Worker, line, word string) {
 	ok := op.Outcome == history.Fail && strings.Contains(op.Error, word)
 	verdict := "must be refused"
 	if ok {
-		verdict = "is rightly refused"
+		verdict = "is correctly refused"
 	}
 	w.R.ExpectResult("refusal", errors.New(op.Error), ok, "the line %s %s with a message that mentions %q: %s %s", describe.QuotedExcerpt(line), verdict, word, op.Outcome, describe.QuotedExcerpt(op.Error))
 }

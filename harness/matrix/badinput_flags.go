@@ -60,7 +60,7 @@ func serverFlags(r *rig.Run) {
 	r.Expect("flags", f.Sessions == 2, "with -sessions 2, the server remembers %d of three sessions", f.Sessions)
 	if feature.Journal.In(column(r)) {
 		r.Expect("acknowledged", f.Last > 0 && f.Synced == f.Last,
-			"entry %d has been acknowledged, and the log counts itself synced up to entry %d. A restart would take damage after that for a torn end, and cut it off", f.Last, f.Synced)
+			"entry %d has been acknowledged, and the log counts itself synced up to entry %d. A restart would take damage after that for a torn write, and truncate it", f.Last, f.Synced)
 	}
 	err := r.Within(rig.OpTimeout, "the log names the request", func() bool { return strings.Contains(s.Process.Stderr(), "/kv/flagged") })
 	r.ExpectAwaited("flags", err, "with -verbose, a put must be logged%s", describe.ErrorSuffix(err))

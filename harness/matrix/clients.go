@@ -25,7 +25,7 @@ func baseline() Scenario {
 			// The shell copies every value, so only a caller of the API can see whether the map
 			// holds on to the caller's slice.
 			ops, ok, said := runLibraryLoad(r, []check.Checker{check.Model}, "model", "-ops", fmt.Sprint(r.Scaled(2000)))
-			r.ExpectResult("api", errors.New(said), ok, "%d calls of the library, every buffer scribbled over after use: %s", len(ops), said)
+			r.ExpectResult("api", errors.New(said), ok, "%d calls of the library, with every buffer overwritten after use: %s", len(ops), said)
 			run(r)
 		}},
 		{Column: "02", World: Real, Expect: Pass},
@@ -99,7 +99,7 @@ func manyProcesses() Scenario {
 			{
 				Column: "01", World: Real, Expect: Fails, FixedBy: "02", Checker: "linearizability", Run: func(r *rig.Run) { sharedFileLoad(r) },
 				Checkers: []check.Checker{workload.Linearizable},
-				Why:      "Every process has a map of its own: what one writes, the others never see.",
+				Why:      "Every process has its own map, so the others never see its writes.",
 			},
 			{Column: "02", World: Real, Expect: Pass, Run: manyProcesses02, Checkers: workload.With(checkers, check.Witness("handles"))},
 			{Column: "03", World: Real, Expect: Pass, Run: manyProcesses03, Checkers: workload.With(checkers, check.Witness("one-owner"))},

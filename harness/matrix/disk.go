@@ -38,7 +38,7 @@ func diskErrors() Scenario {
 func bitRot() Scenario {
 	return Scenario{
 		Name: "bit-rot",
-		Asks: "Data was safely written, and then a bit flips or a file vanishes: does the store say so and touch nothing?",
+		Asks: "A bit flips in synced data, or a file vanishes: does the store report it, and leave the files unchanged?",
 		Cells: append([]Cell{
 			{
 				Column: "04", World: Real, Expect: Safe, Run: rottenFiles, Flags: []string{"-segment", "8192"},

@@ -97,7 +97,7 @@ func runLibraryLoad(r *rig.Run, checkers []check.Checker, verb string, args ...s
 	f := check.All(check.Judge(&h, checkers...))
 	switch {
 	case exit != "":
-		return h.Ops, false, "the process said: " + exit
+		return h.Ops, false, "the process printed: " + exit
 	case f.Verdict == check.Pass:
 		return h.Ops, true, "all as guaranteed"
 	case f.Verdict == check.Inconclusive:

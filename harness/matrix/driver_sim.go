@@ -94,7 +94,7 @@ func simulate(r *rig.Run, name string) {
 		return
 	}
 	if got.Verdict != check.Pass { // after a pass, the seed is merely the last of many
-		text := fmt.Sprintf("this cell tries several simulated seeds, and this is number %d. To cut it down: go run ./harness shrink -scenario %s -steps %s -seed %[1]d",
+		text := fmt.Sprintf("this test runs several simulated seeds, and this is seed %d. To shrink it: go run ./harness shrink -scenario %s -steps %s -seed %[1]d",
 			got.Seed, got.Scenario, strings.TrimLeft(got.Column, "0"))
 		note := history.Event{Kind: history.Note, Text: text}
 		for _, e := range h.Events {

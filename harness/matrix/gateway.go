@@ -21,7 +21,7 @@ import (
 func badGateway() Scenario {
 	return Scenario{
 		Name: "bad-gateway",
-		Asks: "Requests and replies are lost, late, doubled and refused, and nodes fail as they serve them: is any client told that nothing happened when something did? Is every counter zero afterwards?",
+		Asks: "Requests and replies are lost, delayed, duplicated and refused, and nodes fail as they serve them: is any client told that nothing happened when something did? Is every counter zero afterwards?",
 		Cells: forColumns(clustered, behindGateway("keys", 7,
 			check.Once, freshOnly(workload.Linearizable), freshOnly(check.Scans), check.Session, check.Versions)),
 	}

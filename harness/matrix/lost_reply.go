@@ -64,7 +64,7 @@ func lostReplyAndKill() Scenario {
 		{
 			Column: "03", World: Real, Expect: Fails, FixedBy: "04", Checker: "durability", Run: dropAndKill,
 			Checkers: []check.Checker{check.Durable, check.Coverage(check.Need{Unknown: 1, Faults: []string{"a reply is lost"}})},
-			Why:      "The restarted server knows neither the write nor who asked for it. It says so (‘it may have happened’), but the writes it acknowledged are gone.",
+			Why:      "The restarted server has lost both the write and the session. It says so (‘it may have happened’), but the writes it acknowledged are gone.",
 		},
 		{Column: "04", World: Real, Expect: Pass},
 	})

@@ -23,7 +23,7 @@ import (
 func movingKeys() Scenario {
 	return Scenario{
 		Name:  "moving-keys",
-		Asks:  "Two movers shift borders, pause and die, and a third group joins, while clients with old maps read, write and scan: does every key behave as if it had stayed where it was?",
+		Asks:  "Two movers move shard boundaries, pause and die, and a third group joins, while clients with old maps read, write and scan: does every key behave as if it had stayed where it was?",
 		Cells: forColumns(feature.Transactions.Columns(), whileMoving("moving-keys", workload.Linearizable, keyByKey(check.Versions))),
 	}
 }
@@ -31,7 +31,7 @@ func movingKeys() Scenario {
 func movingLists() Scenario {
 	return Scenario{
 		Name:  "moving-lists",
-		Asks:  "Borders move while transactions append to lists and read ranges: is there an order that explains everything they saw?",
+		Asks:  "Shard boundaries move while transactions append to lists and read ranges: is there an order that explains everything they saw?",
 		Cells: forColumns(feature.Transactions.Columns(), whileMoving("moving-lists", check.Isolation)),
 	}
 }

@@ -63,7 +63,7 @@ func injectLinkFaults(r *rig.Run) {
 			repair()
 			repair = c.FaultLinks(d.what, []rig.NodeLink{{From: 1, To: f}, {From: f, To: 1}}, d.do)
 			if p := c.Links[rig.NodeLink{From: 1, To: f}]; d.met != nil {
-				r.Await("the disturbance hits a message", func() bool { return d.met(p.Counts()) > 0 })
+				r.Await("the fault hits a message", func() bool { return d.met(p.Counts()) > 0 })
 			}
 		})
 		switch len(faults) {

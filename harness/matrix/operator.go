@@ -142,7 +142,7 @@ func (o *operator) awaitKnown(n *rig.Server, group string, nodes ...*rig.Server)
 func operatorsDay() Scenario {
 	return Scenario{
 		Name: "operators-day",
-		Asks: "An operator sets up two groups, moves their border, restores one from a copy, replaces its node and adds a third: does the shell do what it says, are mistakes refused, and does everybody find the new nodes?",
+		Asks: "An operator sets up two groups, moves their boundary, restores one from a copy, replaces its node and adds a third: does the shell do what it says, are mistakes refused, and does everybody find the new nodes?",
 		Cells: []Cell{{
 			Column: "08", World: Real, Expect: Pass, StartsNothing: true, Run: operateGroups,
 			Checkers: []check.Checker{check.Witness("refusal"), check.Witness("shell"), check.Witness("addresses"), check.Witness("drain")},

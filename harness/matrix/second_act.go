@@ -30,7 +30,7 @@ func playSecondAct(c *rig.Cluster) {
 	c.R.ExpectReply(cause.SecondActChecker, before, time.Now(), before.OK(), "after the last write, a list of the first keys got the answer %s", before)
 
 	if down > 0 {
-		allServeSameData(c, before, "with the node away that the scenario has taken")
+		allServeSameData(c, before, "with the node that the scenario stopped still down")
 		return
 	}
 

@@ -29,7 +29,7 @@ import (
 func slowClients() Scenario {
 	return Scenario{
 		Name: "slow-clients",
-		Asks: "Hundreds of clients send nothing, send very slowly, or ask for a lot and read none of it: is an honest client still served, in bounded memory?",
+		Asks: "Hundreds of clients send nothing, send very slowly, or ask for a lot and read none of it: is a normal client still served, in bounded memory?",
 		Cells: withSlowElections(forColumns(feature.Server.Columns(), Cell{
 			World: Real, Expect: Pass, Run: runSlowClients, Flags: []string{"-timeout", "1s", "-connections", fmt.Sprint(maxConnections)},
 			Checkers: []check.Checker{workload.AnsweredWithoutFaults, workload.Linearizable, check.Gap("faults", time.Second), workload.Liveness(2), check.Coverage(check.Need{OK: 100}), check.Witness("bounds"), check.Witness("patience"), check.Witness("bytes")},
@@ -150,7 +150,7 @@ func checkConnectionLimit(r *rig.Run, s *slowClientSet) {
 		return
 	}
 	r.ExpectInTime("bounds", s.start, stay <= maxConnections, "%d of %d slow clients are still connected; the server's limit is %d", stay, len(s.conns), maxConnections)
-	r.ExpectInTime("patience", s.start, err == nil && status == 200, "in the crowd, a newcomer is answered with %d%s", status, describe.ErrorSuffix(err))
+	r.ExpectInTime("patience", s.start, err == nil && status == 200, "among the slow clients, a new client is answered with %d%s", status, describe.ErrorSuffix(err))
 }
 
 // maxConnections is the number of connections that the server may keep.

@@ -86,7 +86,7 @@ func excuse(h *history.History, f check.Finding, waits []wait, planned bool) che
 		longest = max(longest, held)
 	}
 	f.Verdict, f.Cause = check.Inconclusive, cause.Busy
-	f.Reason = fmt.Sprintf("this machine was too busy to tell: the harness, or what it had started, did not run for %.1f s. That may explain this: %s", longest.Seconds(), f.Reason)
+	f.Reason = fmt.Sprintf("this machine was too busy: the harness or one of its processes got no CPU time for %.1f s. That may explain this: %s", longest.Seconds(), f.Reason)
 	return f
 }
 

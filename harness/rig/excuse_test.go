@@ -180,7 +180,7 @@ func TestAMissingAnswerIsExcusedWhateverTheChecker(t *testing.T) {
 			return check.All(rig.Judge(&h, checkers, ""))
 		}
 		if starved := judge(3, 20); c.missing {
-			require.Contains(t, starved.Reason, "too busy to tell", name)
+			require.Contains(t, starved.Reason, "this machine was too busy: ", name)
 			require.Equal(t, check.Inconclusive, starved.Verdict, name)
 		} else {
 			require.Equal(t, check.Violation, starved.Verdict, name)

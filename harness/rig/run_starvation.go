@@ -114,7 +114,7 @@ func (r *Run) recordOwnLoad(took time.Duration) {
 	share := processorTime(r.storeProcesses).Seconds() / took.Seconds() / float64(usableProcessors())
 	h := r.Rec.History()
 	if isHeldUpByStore(&h, share) {
-		text := fmt.Sprintf("used %.0f%% of this machine's processor time", 100*min(share, 1))
+		text := fmt.Sprintf("used %.0f%% of this machine's CPU time", 100*min(share, 1))
 		r.Rec.Event(history.Event{Kind: history.HeldUp, Node: "the store", Code: cause.OwnLoad, Text: text})
 	}
 }

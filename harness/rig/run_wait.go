@@ -44,7 +44,7 @@ func (r *Run) Within(limit time.Duration, what string, holds func() bool) error 
 	case r.Ctx.Err() != nil:
 		return context.Cause(r.Ctx)
 	}
-	return Overdue{fmt.Errorf("waited %v in vain for this: %s", limit.Round(100*time.Millisecond), what), began, time.Now()}
+	return Overdue{fmt.Errorf("timed out after %v waiting until %s", limit.Round(100*time.Millisecond), what), began, time.Now()}
 }
 
 // HoldsWithin reports whether a condition comes to hold within limit. It ends the goroutine if the run is over.

@@ -162,7 +162,7 @@ func (r *Run) HadSetback() bool { return r.setbacks.Load() > 0 }
 func (r *Run) countSetback() {
 	if r.setbacks.Add(1) == maxSetbacks {
 		r.adapter.ExamineSilence()
-		r.giveUp(fmt.Errorf("the run was cut short after %d operations that waited in vain, or clients that ended by themselves", maxSetbacks))
+		r.giveUp(fmt.Errorf("the run was stopped early, after %d timeouts or unexpected client exits", maxSetbacks))
 	}
 }
 

@@ -199,8 +199,8 @@ func tellHarm(e exercise.Exercise, symptom string) error {
 var (
 	question   = regexp.MustCompile(`(?m)^Fault test of .*?, seed \d+: (.*)`)
 	event      = regexp.MustCompile(`(?m)^ +\d+\.\d+s  .*\n`)
-	violations = regexp.MustCompile(`(?m)^  \S+: violation\n(  .*\n)*`)
-	shrinkNote = regexp.MustCompile(`(?m)^.*To cut it down: (.*)\n`)
+	violations = regexp.MustCompile(`(?m)^  (\S+: violation|invariant violated)\n(  .*\n)*`)
+	shrinkNote = regexp.MustCompile(`(?m)^.*To shrink it: (.*)\n`)
 )
 
 // shortRun returns a run's question, its last events and its violations. If it finds no violation, it returns all of the run.

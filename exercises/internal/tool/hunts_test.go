@@ -67,10 +67,10 @@ func TestAHarderHuntTakesLonger(t *testing.T) {
 }
 
 func TestALongRunIsCutToItsEndAndNamesOneSeed(t *testing.T) {
-	const violation = "  inside: violation\n    recovery: n1 cannot start\n    from its disk\n"
+	const violation = "  invariant violated\n    recovery: n1 cannot start\n    from its disk\n"
 	run := "\n$ judge run -seeds 1\nFault test of step 06, in the simulator, seed 1: The power fails (at n1): is it all there?\n" +
 		strings.Repeat("    1.007s    early\n", 70) + strings.Repeat("    2.269s    late\n", 8) +
-		"    2.358s    this is number 2. To cut it down: go run ./harness shrink -seed 2\n" +
+		"    2.358s    this is number 2. To shrink it: go run ./harness shrink -seed 2\n" +
 		violation + "\n‼ FAILED in 0.2 s.\nTo rerun:  go run ./harness replay -seed 1\n"
 	require.Equal(t, "The power fails (at n1): is it all there?\n\nThe last events:\n"+strings.Repeat("    2.269s    late\n", 8)+
 		violation+"\nTo minimise this run:  go run ./harness shrink -seed 2\n", shortRun(run))

@@ -4,7 +4,7 @@ import "strings"
 
 // The reason of a finding may go on to quote some lines. Its first line then ends with one of these.
 const (
-	LastWords   = "; its last words:"
+	LastWords   = "; its last output:"
 	OutputSoFar = "; so far it has printed:"
 	LastAnswers = `. Each was sent PUT /kv/nobody with If-Match: "1", which changes nothing. The leader must answer 412, and the others 503. Their last answers:`
 )

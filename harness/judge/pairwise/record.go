@@ -20,13 +20,13 @@ func Events(possible int, missed []string) []history.Event {
 		return history.Event{Kind: history.Note, Code: code, Text: text, Value: float64(len(missed))}
 	}
 	reached := possible - len(missed)
-	text := fmt.Sprintf("%d of %d pairs reached", reached, possible)
+	text := fmt.Sprintf("%d of %d pairs of conditions covered", reached, possible)
 	if len(missed) == 0 {
 		return []history.Event{note(Reached, text)}
 	}
-	all := []history.Event{note(Reached, text+"; among the others: "+strings.Join(missed[:min(len(missed), mostNamed)], "; "))}
+	all := []history.Event{note(Reached, text+"; not covered, for example: "+strings.Join(missed[:min(len(missed), mostNamed)], "; "))}
 	if reached <= len(missed) {
-		all = append(all, note(TooFew, fmt.Sprintf("the judge reached only %d of %d pairs of circumstances, and a ✓ needs most", reached, possible)))
+		all = append(all, note(TooFew, fmt.Sprintf("the judge covered only %d of %d pairs of conditions, and a ✓ needs more than half", reached, possible)))
 	}
 	return all
 }

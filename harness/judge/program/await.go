@@ -122,7 +122,7 @@ type StalledError struct {
 
 // unheardError says that n does not listen on its PORT, and where it does.
 func unheardError(n *Node, process *real.Process, waited time.Duration) error {
-	text := fmt.Sprintf("nobody is listening at %s, which is its PORT, after %v", n.Addr, waited.Round(time.Second))
+	text := fmt.Sprintf("nothing is listening at %s, which is its PORT, after %v", n.Addr, waited.Round(time.Second))
 	if addrs := effortOf(n, process).elsewhere; addrs != "" {
 		text += ". It must take PORT from its environment and listen there on 127.0.0.1, but your command listens at " + addrs
 	} else if len(n.Peers) > 0 && curl.Accepts(n.PeerAddr) {
@@ -201,7 +201,7 @@ func (p *peerPortProbe) locate(ctx context.Context, n *Node, process *real.Proce
 	case process.Ended():
 		err = fmt.Errorf("it %s", DescribeExit(process.Exit()))
 	default:
-		err = fmt.Errorf("nobody is listening at %s, which is its PEER_PORT, after %v", n.PeerAddr, limit.Round(time.Second))
+		err = fmt.Errorf("nothing is listening at %s, which is its PEER_PORT, after %v", n.PeerAddr, limit.Round(time.Second))
 	}
 	n.PeerAddr = n.Addr
 	return err

@@ -31,7 +31,7 @@ func (c Command) Check(example string) error {
 		return CheckFolder("-in", c.Dir)
 	}
 	if _, err := exec.LookPath(c.Words[0]); errors.Is(err, os.ErrPermission) {
-		return fmt.Errorf("%s may not be run. To allow it: chmod +x %[1]s", describe.Word(c.Words[0]))
+		return fmt.Errorf("%s is not executable. To fix that: chmod +x %[1]s", describe.Word(c.Words[0]))
 	} else if err != nil {
 		return fmt.Errorf("there is no program %q to start: %w", c.Words[0], errors.Unwrap(err))
 	}
@@ -93,8 +93,8 @@ func (c Command) Prepare() ([]string, error) {
 
 	shell := shellOf(name, plain)
 	if plain != text {
-		fmt.Fprintf(os.Stderr, "%s has Windows line ends (CRLF) or a byte order mark, which the judge leaves out.\n"+
-			"To run it by hand, save it as UTF-8, with LF and without the mark.\n", name)
+		fmt.Fprintf(os.Stderr, "%s has Windows line ends (CRLF) or a byte order mark, which the judge ignores.\nTo "+
+			"run it by hand, save it as UTF-8, with LF and without the mark.\n", name)
 		shell = append(shell, "-c", plain)
 	}
 	return c.InFolder(append(shell, name)), nil

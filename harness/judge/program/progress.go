@@ -15,11 +15,11 @@ import (
 )
 
 // unheard begins the warning that a store is not listening.
-const unheard = "Nobody is listening at 127.0.0.1:"
+const unheard = "Nothing is listening at 127.0.0.1:"
 
 // The ends of that warning.
 const (
-	stillAtWork = "Your command is at work, and may be building your program, so the judge waits."
+	stillAtWork = "Your command is busy, perhaps building your program, so the judge is waiting."
 	wrongPort   = "Does your program listen on the PORT in its environment?"
 )
 

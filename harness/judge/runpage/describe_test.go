@@ -67,12 +67,10 @@ func TestPaddingIsLeftOutUnlessItTellsValuesApart(t *testing.T) {
 
 func TestFaultsAreToldInPlainWords(t *testing.T) {
 	for recorded, told := range map[string]string{
-		"twice, 97 in a thousand":     "9.7\u00a0% of messages arrive twice",
-		"loss, 200 in a thousand":     "20\u00a0% of messages are lost",
+		"twice, 97 in a thousand":     "the network duplicates 9.7% of messages",
 		"split":                       "network partition",
-		"slow-disk, 30 times as long": "has a slow disk, 30 times as long",
+		"slow-disk, 30 times as long": "slow disk, syncs take 30 times as long",
 		"kill -9, and restart":        "kill -9, and restart",
-		"gremlins, 5 in a thousand":   "gremlins, 5 in a thousand",
 	} {
 		h := &history.History{Events: []history.Event{{Kind: history.Fault, Node: "n1", At: 1e9, Until: 2e9, Text: recorded}}}
 		text := written(t, h, nil)

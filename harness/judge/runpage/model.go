@@ -202,7 +202,7 @@ func told(op history.Op) int64 { return max(op.Call, op.Return) }
 func bandsOf(events []history.Event, end int64) (bands []band) {
 	for _, e := range events {
 		if e.Kind == history.Fault && e.Until > e.At && e.Node != "" {
-			bands = append(bands, band{e.Node, e.To, e.At, min(e.Until, end), faultInWords(e.Text), look(e)})
+			bands = append(bands, band{e.Node, e.To, e.At, min(e.Until, end), describe.Fault(e.Text), look(e)})
 		}
 	}
 	faults := len(bands)
@@ -211,7 +211,7 @@ func bandsOf(events []history.Event, end int64) (bands []band) {
 		if e.Kind != history.Exit && !forGood || e.Node == "" {
 			continue
 		}
-		down := band{e.Node, "", e.At, end, faultInWords(e.Text), "down"}
+		down := band{e.Node, "", e.At, end, describe.Fault(e.Text), "down"}
 		restarts := func(later history.Event) bool { return later.Kind == history.Start && later.Node == e.Node }
 		if n := slices.IndexFunc(events[i:], restarts); n >= 0 {
 			down.Until = events[i+n].At

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/judge/raft/rafttrace"
+	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/slicesx"
 )
@@ -115,9 +116,9 @@ func (m *model) changes(before, e history.Event) (lines []line) {
 		}
 	}
 	if before.Positions != nil && e.Positions.Written < before.Positions.Written {
-		text := fmt.Sprintf("cuts its log back from %d to %d", before.Positions.Written, e.Positions.Written)
+		text := fmt.Sprintf("truncates its log from %d to %d", before.Positions.Written, e.Positions.Written)
 		if m.sampled() {
-			text = fmt.Sprintf("has cut its log back since it was last measured, from %d to %d", before.Positions.Written, e.Positions.Written)
+			text = fmt.Sprintf("has truncated its log since it was last measured, from %d to %d", before.Positions.Written, e.Positions.Written)
 		}
 		lines = append(lines, line{NS: e.At, Look: "cutback", Mark: "✂", Who: e.Node, Text: text})
 	}
@@ -128,7 +129,7 @@ func (m *model) changes(before, e history.Event) (lines []line) {
 // the first one's line; for the others it returns false.
 func (m *model) faultLine(i int) (line, bool) {
 	events, e := m.events, m.events[i]
-	l := line{NS: e.At, Until: e.Until, Look: "fault", Mark: "⚡", Who: e.Node, Text: faultInWords(e.Text)}
+	l := line{NS: e.At, Until: e.Until, Look: "fault", Mark: "⚡", Who: e.Node, Text: describe.Fault(e.Text)}
 	if e.To != "" {
 		together := func(o history.Event) bool {
 			return o.Kind == history.Fault && o.To != "" && o.At == e.At && o.Until == e.Until && o.Text == e.Text

@@ -255,7 +255,7 @@ func (p *packer) event(e history.Event) {
 	case history.Seen: // what went well needs no mark
 	case history.Fault:
 		if e.Until <= e.At || e.Node == "" {
-			p.Marks = append(p.Marks, mark{e.At, e.Kind, e.Node, faultInWords(e.Text)})
+			p.Marks = append(p.Marks, mark{e.At, e.Kind, e.Node, describe.Fault(e.Text)})
 		}
 	default:
 		p.Marks = append(p.Marks, mark{e.At, e.Kind, heading(e.Node), e.Text})

@@ -98,7 +98,7 @@ func TestThePageSaysWhatWentWrongEvenWithoutItsProgram(t *testing.T) {
 	assert.Contains(t, text, "torn", "the promises that were kept are listed too")
 	assert.Contains(t, text, "<noscript>")
 	assert.Contains(t, text, "Is it a &lt; b?")
-	assert.Regexp(t, `(?s)Red as planned:</b> Step 07 fixes it\..*class="finding `, text, "the explanation comes before the evidence")
+	assert.Regexp(t, `(?s)Expected failure:</b> Step 07 fixes it\..*class="finding `, text, "the explanation comes before the evidence")
 }
 
 func TestThePageTellsTheNarrative(t *testing.T) {
@@ -107,10 +107,10 @@ func TestThePageTellsTheNarrative(t *testing.T) {
 	for _, line := range []string{
 		"<b>n1</b> started: leader in term 1.n1",
 		"<b>n3</b> kill -9, and restart, until",
-		"<b>n1 ⇄ n2, n1 ⇄ n3</b> cut, until",
+		"<b>n1 ⇄ n2, n1 ⇄ n3</b> link down, until",
 		"the operator promotes n2",
 		"<b>n2</b> leader in term 2.n2",
-		"<b>n1</b> cuts its log back from 52 to 46",
+		"<b>n1</b> truncates its log from 52 to 46",
 		"<b>client 8</b> get k2 → c6.89",
 	} {
 		assert.True(t, strings.Contains(text, line), "the narrative lacks %q", line)
@@ -218,7 +218,7 @@ func TestWhatLastsBecomesABand(t *testing.T) {
 			got = append(got, fmt.Sprintf("%s %d-%d %s: %s", b.Node, b.At, b.Until, b.Look, b.Text))
 		}
 	}
-	assert.Equal(t, []string{"n2 30-50 down: kill -9, and restart", "n1 10-20 down: it crashed", "n3 100-120 down: killed", "n2 110-120 down: loses its disk"}, got)
+	assert.Equal(t, []string{"n2 30-50 down: kill -9, and restart", "n1 10-20 down: it crashed", "n3 100-120 down: killed", "n2 110-120 down: disk lost"}, got)
 	require.Len(t, d.Links[0], 2, "cut from two nodes is one thing, and slow another")
 	assert.Equal(t, []int{1, 2}, d.Links[0][0].Others)
 	assert.Equal(t, "both", d.Links[0][0].Way)

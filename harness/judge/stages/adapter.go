@@ -89,7 +89,7 @@ func (a *adapter) UnexpectedExit(p *real.Process) string {
 	if !p.Ended() || p.Asked() || p.MayEnd || isClient(p) {
 		return ""
 	}
-	return fmt.Sprintf("%v, although nobody had told it to%s", p.Exit(), lastWords(p))
+	return fmt.Sprintf("%v unexpectedly%s", p.Exit(), lastWords(p))
 }
 
 // EventKind blames the store for anything that does not happen in time.

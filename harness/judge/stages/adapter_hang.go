@@ -192,9 +192,9 @@ func (n *loneNode) toExamine(probes ...hang.Probe) hang.Node {
 		node.Name = rig.ServerName
 	}
 	if n.powerFailures != nil {
-		node.Background = "Before that, " + describePowerFailures(n.powerFailures) + " It was restarted on what was left."
+		node.Background = "Before that, " + describePowerFailures(n.powerFailures) + " It was restarted on the files that survived."
 	} else if len(n.starts) > 1 {
-		node.Background = "It had been restarted on its own files."
+		node.Background = "It had been restarted on its existing data."
 	}
 	return node
 }

@@ -66,7 +66,7 @@ func (a *adapter) ServerSpec(s *rig.Server) real.Spec {
 	n := &stateOf(s).Node
 	n.Dir = s.Dir
 	if stateOf(s).cameUp {
-		a.run.Rec.Event(history.Event{Kind: cause.Restart, Node: s.Name, Text: "is started on its own files"})
+		a.run.Rec.Event(history.Event{Kind: cause.Restart, Node: s.Name, Text: "is started on its existing data"})
 		a.noteSnapshot(cause.SnapshotAtStart, s.Name, s.Dir)
 	}
 	spec, err := a.program.Spec(a.run.Ctx, n)
@@ -161,7 +161,7 @@ func (a *adapter) reportFailedStart(s *rig.Server, why error) {
 	node := hang.Node{Name: s.Name, Process: s.Process}
 	if stateOf(s).cameUp {
 		e.Code, e.Text = cause.NotRestarted, "did not start again"
-		node.Background = "It had been running before, and did not start again on its own files."
+		node.Background = "It had been running before, and did not start again on its existing data."
 	}
 	a.reportHang(examineStart(node, why), func() {})
 	if hasHung(a.run.Run) {

@@ -93,7 +93,7 @@ const messagesName = "messages"
 func messagesTest() Test {
 	return Test{
 		Name: messagesName,
-		Asks: "Can the judge read what your nodes say to each other?",
+		Asks: "Can the judge parse the messages between your nodes?",
 		Kind: Standalone, Run: inferMap, Checkers: []check.Checker{check.Witness(messagesName)},
 		Traits: guide.Traits{Prerequisite: true, RunsAlone: true},
 	}

@@ -51,8 +51,8 @@ func skipUncountedSyncs(c *rig.Cluster) {
 func sharedSyncsTest() Test {
 	return withSyncsCounted(Test{
 		Name:  "shared-syncs",
-		Asks:  "64 clients write at once: does every node make do with one sync for four writes?",
-		Hints: guide.Hints{Challenge: "While one sync is under way, other writes arrive. They must be able to queue without the lock, and then share the next sync."},
+		Asks:  "64 clients write at once: does every node need at most one sync per four writes?",
+		Hints: guide.Hints{Challenge: "While one sync is in progress, other writes arrive. They must be able to queue without the lock, and then share the next sync."},
 	}, compareSyncs)
 }
 
@@ -78,10 +78,10 @@ func compareSyncs(c *rig.Cluster) {
 		skipUncountedSyncs(c)
 		return
 	}
-	recordMeasurement(r, "syncs a write", ours.String(), theirs.String())
+	recordMeasurement(r, "syncs per write", ours.String(), theirs.String())
 
 	if ours.writes < writerCount*writesEach/2 {
-		recordUnserved(r, began, "nothing is broken, but only %d of %d writes were acknowledged", ours.writes, writerCount*writesEach)
+		recordUnserved(r, began, "no fault is active, but only %d of %d writes were acknowledged", ours.writes, writerCount*writesEach)
 		return
 	}
 	r.Expect(cause.ChallengeChecker, writesPerSync*ours.syncs <= ours.writes, "a node synced %d times for %d writes, and %d are allowed", ours.syncs, ours.writes, ours.writes/writesPerSync)
@@ -130,7 +130,7 @@ func compareLatency(c *rig.Cluster) {
 		slower = float64(ours) > noise*float64(theirs)
 	}
 	recordMeasurement(c.R, "a lone write takes", milliseconds(ours), milliseconds(theirs))
-	c.R.ExpectInTime(cause.ChallengeChecker, began, !slower, "in each of %d rounds, your store took over a quarter longer for a write than stage 08", rounds)
+	c.R.ExpectInTime(cause.ChallengeChecker, began, !slower, "in each of %d rounds, your store took over a quarter longer per write than stage 08", rounds)
 }
 
 // timeOfWrite returns the median time that one client waits for a write.
@@ -152,7 +152,7 @@ func timeOfWrite(c *rig.Cluster) time.Duration {
 func syncFirstTest() Test {
 	return withSyncsCounted(Test{
 		Name:  "sync-first",
-		Asks:  "One disk of a bare quorum hangs in a sync, and then the power fails: did any answer leave before that sync?",
+		Asks:  "One disk of a bare quorum hangs in a sync, and then the power fails: was any answer sent before that sync finished?",
 		Hints: guide.Hints{Challenge: "An entry counts towards the quorum only once the sync that covers it has ended. That holds for the leader's own copy too."},
 	}, stallEachDisk, workload.AnsweredWithoutFaults)
 }
@@ -172,5 +172,5 @@ func stallEachDisk(c *rig.Cluster) {
 		readBackWithout(c, other, third, stalled)
 		awaitFollowers(c)
 	}
-	r.Expect(cause.ChallengeChecker, true, "the clients' reads decide")
+	r.Expect(cause.ChallengeChecker, true, "the clients' reads are left to the checkers")
 }

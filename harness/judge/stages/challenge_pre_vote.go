@@ -19,7 +19,7 @@ const twoTimeouts = 5 * time.Second
 func returningNodeTest() Test {
 	return withChallengeScript(Test{
 		Name:  "returning-node",
-		Asks:  "A follower is cut off, times out, and comes back: does the leader keep its place?",
+		Asks:  "A follower is cut off, times out, and comes back: does the leader stay the leader?",
 		Hints: guide.Hints{Challenge: "A node may raise its term only once it knows that it could win. And a node that hears from a leader has no reason to help replace it."},
 	}, rejoinTwice)
 }

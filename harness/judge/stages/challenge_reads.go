@@ -76,7 +76,7 @@ func costOfReads(c *rig.Cluster) (cost readCost) {
 		r.ExitIfAborted() // a request that the run's end has cut short says nothing about the store
 		took = append(took, time.Since(began))
 		if !answer.OK() && currentTerm(c) == term {
-			recordUnserved(r, began, "nothing is broken, but the leader answered GET %s with %s", path, answer)
+			recordUnserved(r, began, "no fault is active, but the leader answered GET %s with %s", path, answer)
 			break
 		}
 	}
@@ -132,7 +132,7 @@ func readFromNewLeader(c *rig.Cluster) {
 	recordUntestedIfUnreadable(c, "the new leader was asked before it had committed anything")
 	err := r.Until("a node answers a read", readEverywhere)
 	r.ExitIfAborted()
-	r.ExpectAwaited(cause.ChallengeChecker, err, "all nodes are up and in touch, and nobody writes; yet no node answers a read")
+	r.ExpectAwaited(cause.ChallengeChecker, err, "all nodes are up and connected, and nobody writes; yet no node answers a read")
 }
 
 func oldReplyTest() Test {
@@ -164,7 +164,7 @@ func confirmWithOldReplies(c *rig.Cluster) {
 	if staged == 0 {
 		recordUntested(c.R, "your leader had stopped waiting for each reply by the time it was replaced, so none could mislead it")
 	}
-	c.R.Expect(cause.ChallengeChecker, true, "the clients' reads decide")
+	c.R.Expect(cause.ChallengeChecker, true, "the clients' reads are left to the checkers")
 }
 
 // holdRepliesPastElection calls awaited if an old reply finds the old leader still waiting for it.

@@ -35,7 +35,7 @@ func crashPointTest() Test {
 func crashPointsTest(stage int) Test {
 	return withCrashPoints(Test{
 		Name:   "crash-points",
-		Asks:   "The power fails between any two calls to a node's disk: does it start again, and keep to all that it has said?",
+		Asks:   "The power fails between any two calls to a node's disk: does it start again, with every vote and entry that it acknowledged?",
 		Traits: guide.Traits{StartsMany: true, TakesLong: true},
 	}, stage, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
 		return j.AskCrashPoints(r.Ctx)
@@ -102,11 +102,11 @@ func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
 	}
 
 	if node.failure != "" { // Runner.Blame finds out whether the image is the cause
-		r.Rec.Event(history.Event{Kind: history.Note, Node: recoveryChecker, Code: node.failure, Text: "it has exited at its start"})
+		r.Rec.Event(history.Event{Kind: history.Note, Node: recoveryChecker, Code: node.failure, Text: "it exited during startup"})
 	}
 	r.Must(recordPowerFailures(r, result.Failures))
 	narrative := describePowerFailures(result.Failures)
-	r.RecordObservation(history.Event{Node: recoveryChecker, Code: cause.CrashPoint}, false, "%s %s was restarted on what was left, and %s.", narrative, subject, result.Observed)
+	r.RecordObservation(history.Event{Node: recoveryChecker, Code: cause.CrashPoint}, false, "%s %s was restarted on the files that survived, and %s.", narrative, subject, result.Observed)
 }
 
 // describePowerFailures returns a sentence for each failure. The first begins in lower case.

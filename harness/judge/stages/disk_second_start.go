@@ -21,12 +21,12 @@ import (
 func secondStartTest() Test {
 	return Test{
 		Name: "second-start",
-		Asks: "Somebody starts the store again while it is writing: does the copy leave the log alone?",
+		Asks: "A second copy of the store is started while the first is writing: does it leave the log alone?",
 		Run:  startTwice, Ending: NoEnding,
 		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Witness(copyChecker)},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
-				copyChecker: "The copy can't tell a write that is under way from a torn tail, so it mustn't open the log at all. Lock DIR first and keep that file open, or listen on PORT first, and exit if that fails. " +
+				copyChecker: "The copy can't tell a write in progress from a torn tail, so it mustn't open the log at all. Lock DIR first and keep that file open, or listen on PORT first, and exit if that fails. " +
 					"Otherwise, starting a node twice by mistake can erase acknowledged writes. See task 5 of Build 04.",
 			},
 		},

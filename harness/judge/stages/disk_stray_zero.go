@@ -29,7 +29,7 @@ func strayZeroTest() Test {
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				damageChecker: "Only the end of a log can be torn. A sector that was never written is zeros up to its end, so a single zero is damage. Stop at a line that you cannot read: it may be an acknowledged write, and so may all the later ones.",
-				holeChecker: "Your store did not cut at a zero elsewhere in a sector, so it seems to check only where a hole ends. One damaged byte in 512 then erases the rest of the log. " +
+				holeChecker: "Your store did not truncate the log at a zero elsewhere in a sector, so it seems to check only where a hole ends. One damaged byte in 512 then erases the rest of the log. " +
 					"Check where the zeros begin, too: a hole begins at the start of a sector or of a line, and has nothing but zeros up to the sector's end. See task 4 of Build 04.",
 			},
 		},
@@ -105,7 +105,7 @@ func damageLog(r *rig.Run) {
 			continue
 		}
 		lost := keyLostTo(r, log, offset)
-		r.Expect(zero.checker, lost == "", "line %d of the %d in %s has one zero in it, %s of a sector. Your store started all the same, and answers 404 for %s, which it had acknowledged",
+		r.Expect(zero.checker, lost == "", "line %d of the %d in %s has one zero in it, %s of a sector. Your store started anyway, and answers 404 for %s, which it had acknowledged",
 			log.lineAt(offset), log.lineCount(), filepath.Base(log.path), zero.place, lost)
 		if lost != "" {
 			return

@@ -19,7 +19,7 @@ func fiveNodesTest() Test {
 	const workers = 4
 	return Test{
 		Name:     "five-nodes",
-		Asks:     "Five nodes, of which two are cut off and two die, on a network that loses, delays and repeats messages: do clients see one store?",
+		Asks:     "Five nodes, of which two are cut off and two die, on a network that drops, delays and duplicates messages: do clients see one store?",
 		Topology: new(topology.NewGroup("", 5)), Run: func(r *rig.Run) { disruptFiveNodes(r, workers) },
 		Checkers: []check.Checker{workload.AnsweredWithoutFaults, workload.Liveness(workers), check.Coverage(check.Need{OK: 60})},
 	}
@@ -42,7 +42,7 @@ func disruptFiveNodes(r *rig.Run, workers int) {
 		workload.MixedOps(30, names)(w)
 	}
 	r.Load("faults", workers, work,
-		rig.Fault{Node: "network", Text: "from now on, messages are lost, delayed and repeated", Do: func() {
+		rig.Fault{Node: "network", Text: "from now on, messages are dropped, delayed and duplicated", Do: func() {
 			tap(c).SetPolicy(unreliablePolicy(r.Seed))
 		}},
 		rig.Fault{At: 25, Node: "network", Text: "the leader and one follower are cut off from the other three", Do: func() {

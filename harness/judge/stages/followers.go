@@ -100,7 +100,7 @@ func catchUp(r *rig.Run, replace leaderReplacement, plot func(absence) (caughtUp
 	}
 	r.Load("warm-up", 4, workload.MixedOps(30, []string{"more"})) // it may take a snapshot of what it has made of all this
 
-	r.RecordFault(rig.NodeName(leader), "the leader burns")
+	r.RecordFault(rig.NodeName(leader), "the leader and its disk are destroyed")
 	c.Leader = leader
 	replace(c, late, other)
 	c.AwaitLeader()

@@ -46,7 +46,7 @@ func withPowerCuts(t Test, cutPower func(*rig.Run), synced func(*rig.Run, histor
 		switch best, why := syncVisibility(r); best {
 		case syncprobe.Power:
 			cutPower(r)
-			r.Expect("synced", true, "the clients' reads decide")
+			r.Expect("synced", true, "the clients' reads are left to the checkers")
 		case syncprobe.Cache:
 			checkSyncedAtAck(r, synced)
 		default:
@@ -78,7 +78,7 @@ func syncVisibility(r *rig.Run) (syncprobe.Method, error) {
 // recordMissingPowerFailure records an untested part if this run cannot have the power failures that its test needs.
 func recordMissingPowerFailure(r *rig.Run) {
 	if best, why := syncVisibility(r); best != syncprobe.Power {
-		r.Rec.Event(history.Event{Kind: cause.Untested, Code: cause.NoPowerFailure, Text: fmt.Sprintf("the power cannot be cut here (%v)", why)})
+		r.Rec.Event(history.Event{Kind: cause.Untested, Code: cause.NoPowerFailure, Text: fmt.Sprintf("power failures cannot be simulated here (%v)", why)})
 	}
 }
 
@@ -202,7 +202,7 @@ func writeUntilPowerFails(r *rig.Run, round int, atUnsafeSync bool, stalled *rig
 	r.Load("faults", workers, write, rig.Fault{At: warm + r.Rand.IntN(warm), Node: stalled.Name, Text: "its disk is about to stall in the middle of a sync", Do: fail})
 }
 
-const untestedMidSync = "the judge waited in vain for a sync, so not every power failure came in the middle of one"
+const untestedMidSync = "the judge timed out waiting for a sync, so not every power failure came in the middle of one"
 
 // stallDisk tells the disk of s to stall, and reports whether it has before that many operations have ended.
 func stallDisk(r *rig.Run, atUnsafeSync bool, s *rig.Server, ops int) bool {

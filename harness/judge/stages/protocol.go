@@ -280,7 +280,7 @@ func (g *prober) runOverlappingRetries(r *rig.Run, checker string, write curl.Re
 		}
 	}
 	if !overlapped {
-		recordMissedMoment(r, "two copies of a write are under way at once")
+		recordMissedMoment(r, "two copies of a write are in flight at once")
 	}
 	return runProbe(r, checker, g, probe{curl.Request{Method: "DELETE", Path: "/kv/seats"}, g.expectWritten})
 }

@@ -204,7 +204,7 @@ func overtakeMessage(c *rig.Cluster, names []string) {
 func figure8Test() Test {
 	return withRaftScript(Test{
 		Name:  "figure-8",
-		Asks:  "A leader copies an entry of an earlier term to a quorum, and is replaced: has it applied an entry that is overwritten?",
+		Asks:  "A leader replicates an entry from an earlier term to a quorum, and is replaced: has it applied an entry that is overwritten?",
 		Hints: guide.Hints{Rule: "An entry of an earlier term can be overwritten even if a quorum has it (figure 8 of the Raft paper). A leader may commit by counting only an entry of its own term. A follower must also compare terms, not just indexes, and drop the entries that conflict."},
 	}, "an entry of an earlier term reached a quorum", overwriteOnQuorum)
 }

@@ -19,7 +19,7 @@ import (
 func RulesUpTo(stage, task int) Test {
 	return Test{
 		Name:     raftrules.Name,
-		Asks:     "The judge plays the other nodes, and talks to yours: does it follow each rule?",
+		Asks:     "The judge plays the other nodes and sends messages to yours: does it follow each rule?",
 		Kind:     Rules,
 		Run:      func(r *rig.Run) { runConversations(r, stage, task) },
 		Checkers: []check.Checker{check.Witness(raftrules.Name)},

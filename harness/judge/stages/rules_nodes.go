@@ -46,7 +46,7 @@ func newRulesJudge(r *rig.Run, stage int) raftrules.Judge {
 		Forms: requests.All(requests.Features{Sessions: !a.AnyRaft, Txns: a.test.mayHaveTxns}),
 		Map:   a.dialect.Map, AnyRaft: a.AnyRaft, FailFast: a.FailFast,
 		Progress: func(done, begun int) {
-			l.program.Tell(program.Notice{Text: fmt.Sprintf("%d of %d conversations are done", done, begun), Kind: program.Progress})
+			l.program.Tell(program.Notice{Text: fmt.Sprintf("%d of %d rule tests done", done, begun), Kind: program.Progress})
 		},
 		RanOutOfMemory: func() bool { return procfs.OutOfMemoryKills() > killsBefore },
 		SetAside:       func(why string) { r.Rec.Event(history.Event{Kind: cause.SetAside, Text: why}) },
@@ -90,7 +90,7 @@ type printedLine struct {
 func (n *loneNode) showAs(name string, conversation []history.Event) {
 	n.r.Rec.Take(history.History{Events: conversation})
 	if n.hasExited {
-		n.r.Rec.Event(history.Event{Kind: history.Note, Node: "judge", Code: cause.NodeEnded, Text: "the node has ended by itself"})
+		n.r.Rec.Event(history.Event{Kind: history.Note, Node: "judge", Code: cause.NodeEnded, Text: "the node exited unexpectedly"})
 	}
 	for _, other := range n.all {
 		if other != n {

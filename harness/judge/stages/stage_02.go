@@ -60,7 +60,7 @@ func provokeRaces(r *rig.Run) {
 	first := send(curl.Request{Method: http.MethodPut, Path: "/kv/seat", Body: "free"})
 	if first == "" {
 		r.Sleep(200 * time.Millisecond) // it may be about to exit
-		r.Must(errors.New("a plain PUT got no version, so the clients have nothing to fight over"))
+		r.Must(errors.New("a plain PUT got no version, so the clients cannot make conditional writes"))
 	}
 	var latest atomic.Value // the key's ETag
 	latest.Store(first)

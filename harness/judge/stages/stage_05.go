@@ -26,7 +26,7 @@ func stage05(reached int) Level {
 func oneMapTest() Test {
 	return Test{
 		Name: "one-map",
-		Asks: "Clients ask three nodes: do they all see one map?",
+		Asks: "Clients talk to three nodes: do they all see the same data?",
 		Run: func(r *rig.Run) {
 			cases.Contended(r)
 			readAtFollowers(r)
@@ -103,7 +103,7 @@ func nodeNames(who []int) string { return strings.Join(slicesx.Map(who, rig.Node
 func leaderBurnsTest(replace leaderReplacement) Test {
 	return Test{
 		Name:     "leader-burns",
-		Asks:     "The leader burns, and its disk with it: does a follower have every acknowledged write?",
+		Asks:     "The leader and its disk are destroyed: does a follower have every acknowledged write?",
 		Patience: rig.OpTimeout, Run: func(r *rig.Run) { destroyLeader(r, replace) },
 		Checkers: []check.Checker{check.Witness(cause.QuorumChecker), workload.AnsweredWithoutFaults, workload.Liveness(4)},
 		Hints: guide.Hints{
@@ -130,7 +130,7 @@ func destroyLeader(r *rig.Run, replace leaderReplacement) {
 	faults := workload.SpreadFaults(r, 3, workers*each/2, rig.Fault{Node: rig.NodeName(successor), Text: "its replies to the leader are lost", Do: func() {
 		c.Links[rig.NodeLink{From: c.Leader, To: successor}].DropReply(2)
 	}})
-	faults = append(faults, rig.Fault{At: workload.LateFaultPoint(r, workers*each), Node: rig.NodeName(c.Leader), Text: "the leader is cut off, and then burns", Do: func() {
+	faults = append(faults, rig.Fault{At: workload.LateFaultPoint(r, workers*each), Node: rig.NodeName(c.Leader), Text: "the leader is cut off, and then destroyed", Do: func() {
 		reconnect := c.Isolate(c.Leader)
 		r.Sleep(100 * time.Millisecond) // no other node has what it acknowledges now
 		c.Kill()

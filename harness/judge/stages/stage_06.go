@@ -56,7 +56,7 @@ func longGoneTest(replace leaderReplacement) Test {
 	const sendSnapshot = "If the entries that a follower lacks are no longer in the log, the leader must send its snapshot instead, and the follower must replace both its log and its store."
 	return Test{
 		Name:     "long-gone",
-		Asks:     "A follower comes back after months, when the log has been cut: does it catch up?",
+		Asks:     "A follower comes back after months, when the log has been compacted: does it catch up?",
 		Traits:   guide.Traits{TakesLong: true},
 		Patience: rig.OpTimeout, Checkers: workload.With(catchUpCheckers(), check.Witness("bounds")), NeedsLittleData: true,
 		Run: func(r *rig.Run) {

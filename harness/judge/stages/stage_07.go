@@ -29,7 +29,7 @@ func leaderDiesTest() Test {
 	const soon = 10 * time.Second
 	return Test{
 		Name: "leader-dies",
-		Asks: "The leader dies, and nobody steps in: does the cluster soon accept writes again?",
+		Asks: "The leader dies, and no operator intervenes: does the cluster soon accept writes again?",
 		Run:  func(r *rig.Run) { loseLeader(r, soon) },
 		Checkers: []check.Checker{
 			workload.AnsweredWithoutFaults, check.Gap("faults", soon), workload.Liveness(3),
@@ -57,7 +57,7 @@ func loseLeader(r *rig.Run, resume time.Duration) {
 				return
 			}
 		}
-	}, rig.Fault{At: 100 + r.Rand.IntN(50), Node: "store", Text: "kill -9 of the leader; nobody does anything", Do: func() {
+	}, rig.Fault{At: 100 + r.Rand.IntN(50), Node: "store", Text: "kill -9 of the leader; no operator intervenes", Do: func() {
 		findLeader(c)
 		r.Note(rig.NodeName(c.Leader), "it leads, and is killed")
 		died.Store(r.Rec.Now())
@@ -234,7 +234,7 @@ func heldWritesTest() Test {
 	}
 	return Test{
 		Name:     "held-writes",
-		Asks:     "A write is held at each of its messages, meets a rival or its own retry, and may lose its leader: is it applied at most once, and as its answer says?",
+		Asks:     "A write is delayed at each step, races with another write or its own retry, and may lose its leader: is it applied at most once, and is its answer correct?",
 		Run:      run,
 		Checkers: []check.Checker{check.Witness(heldwrites.Checker)},
 		Traits:   guide.Traits{Enumerates: true, TakesLong: true},

@@ -71,7 +71,7 @@ func inviteWriteSkew(r *rig.Run) {
 		overlapped = sendPair(r, goHome) || overlapped
 	}
 	if !overlapped {
-		recordMissedMoment(r, "two transactions are under way at once")
+		recordMissedMoment(r, "two transactions are in flight at once")
 	}
 }
 

@@ -25,7 +25,7 @@ func requireTraffic(c *rig.Cluster) {
 			return
 		}
 	}
-	c.R.Must(errors.New("the links between your nodes have carried nothing, so the harness cannot cut them. A node must reach the others at the addresses in PEERS, and nowhere else"))
+	c.R.Must(errors.New("no traffic went through the links between your nodes, so the harness cannot cut them. A node must reach the others at the addresses in PEERS, and nowhere else"))
 }
 
 // awaitMoment waits for a moment of a script, and reports whether it came. If it did not, the script still

@@ -143,10 +143,10 @@ func (s goStore) runUnitTests(ctx context.Context) error {
 	said := string(output)
 	switch {
 	case err == nil:
-		fmt.Println("The unit tests pass.")
+		fmt.Println("The unit tests passed.")
 		return nil
 	case strings.Contains(said, "[build failed]"), strings.Contains(said, "[setup failed]"):
 		return refusef("%s\nThe unit tests in %s do not compile. They use the names on the pages.\nUse those names too, or change the tests to use yours.", said, s.folder)
 	}
-	return refusef("%s\nA unit test fails. Its message names the rule.", said)
+	return refusef("%s\nA unit test failed. Its message names the rule.", said)
 }

@@ -83,13 +83,13 @@ func (r Runner) simulatorOffer(g goal, vars variables) string {
 	if !hasElections || !r.buildsStore(vars) || vars["ONLY"] != "" {
 		return ""
 	}
-	return fmt.Sprintf("To look for rarer mistakes, give the simulator some minutes: %s sim-%s%s SEEDS=500", r.Command, g.name, vars.spell("MINE"))
+	return fmt.Sprintf("To look for rarer bugs, run the simulator for a few minutes: %s sim-%s%s SEEDS=500", r.Command, g.name, vars.spell("MINE"))
 }
 
 // printAdvice says what to do about a red line.
 func (r Runner) printAdvice(g goal, vars variables, typed string) {
 	if r.buildsStore(vars) && g.name != anyRaft { // any Raft's verdict sums itself up
-		fmt.Println("To see what happened, open the file after Page: in a browser.")
+		fmt.Println("To see what happened, open the file on the Page: line in a browser.")
 		fmt.Printf("After a change, %s builds your store again. Add ONLY=name to run one test.\n", typed+vars.spell("SEED", "SEEDS"))
 	}
 	if r.InClone {

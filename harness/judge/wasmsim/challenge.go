@@ -88,7 +88,7 @@ func (a *challengeRun) findLeader() {
 	c, acknowledged := a.newClientAt(a.nodes[0]), false
 	c.writeUntilAcked(scriptValue, func() { acknowledged = true })
 	a.await(recoveryLimit, func() bool { return acknowledged })
-	a.expect(acknowledged, "all nodes are up and in touch, but none has acknowledged a write for %v", recoveryLimit)
+	a.expect(acknowledged, "all nodes are up and connected, but none has acknowledged a write for %v", recoveryLimit)
 	a.runFor(settleTime)
 
 	a.leader = c.targetNode

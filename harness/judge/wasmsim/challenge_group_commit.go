@@ -32,7 +32,7 @@ func (a *challengeRun) checkSyncsAreShared() {
 		a.newClientAt(a.leader).writeRepeatedly(writesEach, func() { acknowledged++ })
 	}
 	a.await(recoveryLimit, func() bool { return acknowledged == writes })
-	a.expect(acknowledged == writes, "nothing is broken, but only %d of %d writes were acknowledged in %v", acknowledged, writes, recoveryLimit)
+	a.expect(acknowledged == writes, "no fault is active, but only %d of %d writes were acknowledged in %v", acknowledged, writes, recoveryLimit)
 	a.runFor(settleTime)
 
 	n := a.nodeWithMostSyncs()
@@ -41,9 +41,9 @@ func (a *challengeRun) checkSyncsAreShared() {
 	if !shared && !a.ended && n.syncs.completed > n.syncs.announced {
 		a.giveUp("%s has synced %d times for %d writes, but no other goroutine could run during those syncs. Here, that takes a call of File.Sync in one of your own packages", n.name, n.syncs.completed, writes)
 	}
-	a.expect(shared, "%s synced %d times for %d writes of %d clients, which is %.2f syncs a write, and %d are allowed. Writes that arrive during one sync must share the next",
+	a.expect(shared, "%s synced %d times for %d writes of %d clients, which is %.2f syncs per write, and %d are allowed. Writes that arrive during one sync must share the next",
 		n.name, n.syncs.completed, writes, writers, perWrite, writes/writesPerSync)
-	a.recordMeasurement("syncs a write, on the busiest node: %.2f", perWrite)
+	a.recordMeasurement("syncs per write, on the busiest node: %.2f", perWrite)
 }
 
 // writeRepeatedly has c make several writes, one after another, and calls each for every acknowledgement.

@@ -29,7 +29,7 @@ func (a *challengeRun) checkReadsAreCheap() {
 			op.Kind, name = history.Scan, "list"
 		}
 		status := a.requestAndWait(a.leader, op)
-		a.expect(status == http.StatusOK, "nothing is broken, but the leader %s did not serve a %s. Its client heard: %s", a.leader.name, name, a.clients.lastAnswer[a.leader.id])
+		a.expect(status == http.StatusOK, "no fault is active, but the leader %s did not serve a %s. Its client heard: %s", a.leader.name, name, a.clients.lastAnswer[a.leader.id])
 	}
 	a.runFor(settleTime)
 

@@ -340,7 +340,7 @@ func (c *client) sendOnce(cmd command, then func(result)) {
 	if !w.healed && cmd.Seq > 0 && c.rng.Float64() < w.plan.duplicateRate { // like a try that it had given up on
 		w.scheduleInGeneration(randomBetween(c.rng, time.Millisecond, time.Second), func() {
 			if n.process != nil {
-				text := fmt.Sprintf("gets a late copy of %q, write %d of the session %s", strings.TrimSpace(cmd.Op+" "+cmd.Key), cmd.Seq, cmd.Session)
+				text := fmt.Sprintf("gets a delayed duplicate of %q, write %d of the session %s", strings.TrimSpace(cmd.Op+" "+cmd.Key), cmd.Seq, cmd.Session)
 				w.rec.Event(history.Event{Kind: history.Note, Node: n.name, Text: text, Code: LateCopyCode})
 				n.process.sendRequest(frameCommand, "", body, func([]byte) {})
 			}

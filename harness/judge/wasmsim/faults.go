@@ -264,7 +264,7 @@ func (w *simulation) replaceLeader() {
 	for _, n := range w.nodes {
 		n.stop()
 	}
-	w.nodes[0].recordFault(fmt.Sprintf("the leader burns; all nodes start again with a copy of %s's disk", successor.name))
+	w.nodes[0].recordFault(fmt.Sprintf("the leader is destroyed; all nodes start again with a copy of %s's disk", successor.name))
 	w.network.generation++
 	w.watch = nil
 

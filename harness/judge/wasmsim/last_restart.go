@@ -85,7 +85,7 @@ func (w *simulation) awaitClients(some []*client, work func(c *client, done func
 		work(c, func() { busy-- })
 	}
 	if !w.await(recoveryLimit, func() bool { return busy == 0 }) && !w.ended {
-		w.reportStall(fmt.Sprintf("since %.3f s, a quorum is running and in touch, but for %v clients have not been served", since.Seconds(), recoveryLimit))
+		w.reportStall(fmt.Sprintf("since %.3f s, a quorum is running and connected, but for %v clients have not been served", since.Seconds(), recoveryLimit))
 	}
 }
 

@@ -55,7 +55,7 @@ func (o *operator) runEnding() {
 // store must acknowledge the list that does.
 func (o *operator) settle() {
 	o.wait(answerLimit, func() bool { return !slices.ContainsFunc(o.requests, func(r *request) bool { return !r.isOver() }) })
-	o.demandWrite("all machines are running and the network is whole")
+	o.demandWrite("all machines are running and the network has healed")
 	lists := o.possibleLists()
 	for i, end := 0, o.now+recoveryLimit; !o.ended; i++ {
 		if o.insist(lists[i%len(lists)], answerLimit) {
@@ -63,7 +63,7 @@ func (o *operator) settle() {
 		}
 		o.sleep(100 * time.Millisecond)
 		if o.now >= end && !o.ended {
-			o.reportViolation(MembersChecker, "all machines are running and the network is whole, but for %v SetMembers has not answered 200. The operator has asked for %s, which was acknowledged last, and for every other list that may hold. Asking for the list that already holds gets 200",
+			o.reportViolation(MembersChecker, "all machines are running and the network has healed, but for %v SetMembers has not answered 200. The operator has asked for %s, which was acknowledged last, and for every other list that may hold. Asking for the list that already holds gets 200",
 				recoveryLimit, listText(lists[0]))
 		}
 	}
@@ -107,7 +107,7 @@ func (o *operator) leaveOnly(majority []int) {
 	}
 	o.rejoin()
 	running := listText(slices.Sorted(slices.Values(majority)))
-	o.demandWrite(fmt.Sprintf("the machines %s are running and in touch. They are a majority of %s, the list that was acknowledged last", running, listText(o.members)))
+	o.demandWrite(fmt.Sprintf("the machines %s are running and connected. They are a majority of %s, the list that was acknowledged last", running, listText(o.members)))
 
 	c := &client{simulation: o.simulation, rng: o.rng, rec: o.rec.Client(), targetNode: o.nodes[majority[0]-1], versions: map[string]uint64{}}
 	for _, key := range o.plan.keys {
@@ -226,7 +226,7 @@ func (o *operator) undoAChange() []int {
 		return nil
 	}
 	o.rejoin()
-	o.demandWrite("all machines are running and the network is whole")
+	o.demandWrite("all machines are running and the network has healed")
 	o.awaitLogs(first.id)
 	if o.ended || o.network.leader == first {
 		return nil

@@ -123,7 +123,7 @@ var errInvalidProgram = errors.New("invalid WebAssembly")
 const KnownGo = "go1.27.5"
 
 func unknownRuntime(version, detail string) error {
-	return UnsupportedError{fmt.Sprintf("it does not know the runtime of %s. That is no fault of your store. Put GOTOOLCHAIN=%s before the command.\n%s", version, KnownGo, detail)}
+	return UnsupportedError{fmt.Sprintf("it does not know the runtime of %s. That is not your store's fault. Put GOTOOLCHAIN=%s before the command.\n%s", version, KnownGo, detail)}
 }
 
 // explainBuildFailure returns the compiler's own words if the program in dir does not compile at all, and

@@ -172,7 +172,7 @@ func (w *simulation) mayResume(n *node) bool {
 	w.resumeCount++
 	switch {
 	case w.resumeCount == w.job.HangsAtResume:
-		w.giveUp("%s computes and never waits. Look for a loop that does not end. A loop that only watches a variable hangs here too, because no other goroutine runs until it waits for something", n.name)
+		w.giveUp("%s is running without ever blocking. Look for an infinite loop. A loop that only watches a variable hangs here too, because no other goroutine runs until it waits for something", n.name)
 	case w.resumeCount > maxResumes:
 		w.giveUp("%s has woken up so often that time hardly passes. Look for a loop that sleeps for much less than a millisecond", n.name)
 	default:
@@ -204,7 +204,7 @@ func (w *simulation) reportViolation(checker, format string, args ...any) {
 }
 
 func (w *simulation) reportCrash(n *node) {
-	const text = "ended, although nobody had told it to"
+	const text = "exited unexpectedly"
 	w.rec.Event(history.Event{Kind: history.Crash, Node: n.name, Text: text})
 	w.end(check.Finding{Checker: cause.CrashChecker, Verdict: check.Violation, Reason: fmt.Sprintf("at %.3f s, %s %s", w.now.Seconds(), n.name, text)})
 }

@@ -153,7 +153,7 @@ func ifViolated(c check.Checker) check.Checker {
 // reportNoProgress ends a run whose clients have not finished in time.
 func (w *simulation) reportNoProgress() {
 	if !w.clients.allKeysRead {
-		w.reportStall(fmt.Sprintf("%v after the last fault, a quorum is running and the network is whole, but clients are still not served", recoveryLimit))
+		w.reportStall(fmt.Sprintf("%v after the last fault, a quorum is running and the network has healed, but clients are still not served", recoveryLimit))
 	}
 }
 

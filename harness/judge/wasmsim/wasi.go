@@ -67,7 +67,7 @@ func systemCall(name string) func(p *process, a []uint64) errno {
 		return call
 	}
 	return func(p *process, _ []uint64) errno {
-		p.giveUp("makes the system call %s, which the simulator lacks. That is no fault of your store", name)
+		p.giveUp("makes the system call %s, which the simulator lacks. That is not your store's fault", name)
 		return errInvalid
 	}
 }

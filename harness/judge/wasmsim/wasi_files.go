@@ -320,7 +320,7 @@ func (p *process) pathRename(a []uint64) errno {
 	n := p.node
 	from, to := p.pathArgument(a[0], a[1], a[2]), p.pathArgument(a[3], a[4], a[5])
 	if n.folders[from] {
-		p.giveUp("renames the folder %s, which the simulator cannot do. That is no fault of your store", from)
+		p.giveUp("renames the folder %s, which the simulator cannot do. That is not your store's fault", from)
 	}
 
 	n.beforeDiskCall(diskCall{memdisk.Rename, to})

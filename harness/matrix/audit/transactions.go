@@ -161,7 +161,7 @@ func ownKeys(keys *tree.Map, s rebalance.State) error {
 		case it.Key >= hidden:
 			return nil
 		case !own.Holds(it.Key):
-			return breach("a group has only its own keys", "has the key %q, although its share is %v", it.Key, own)
+			return breach("a group has only its own keys", "has the key %q, although its key range is %v", it.Key, own)
 		case it.Version > keys.Applied():
 			return breach("versions only grow", "has %q at version %d, but its own versions have only reached %d", it.Key, it.Version, keys.Applied())
 		}

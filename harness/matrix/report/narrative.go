@@ -8,6 +8,7 @@ import (
 
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/result"
+	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/describe"
@@ -21,6 +22,8 @@ func WriteNarrative(w io.Writer, h history.History) {
 	for _, e := range h.Events {
 		switch {
 		case e.Frequent(), e.Kind == history.Broken, e.Kind == cause.Verdict, e.Kind == history.Seen && e.Text == describe.AsGuaranteed: // shown with the findings
+		case e.Kind == history.Fault:
+			fmt.Fprintf(w, "  %s    %s\n", clock(e.At), plain.Printable(where(e)+describe.Fault(e.Text)))
 		case e.Kind == history.Phase:
 			fmt.Fprintf(w, "  %s  %s%s\n", clock(e.At), plain.Printable(e.Text), tallied(h.Ops, e.Text))
 		default:
@@ -34,6 +37,8 @@ func where(e history.Event) string {
 	switch {
 	case e.To != "":
 		return e.Node + " → " + e.To + ": "
+	case e.Node == simcheck.Inside:
+		return "invariants: "
 	case e.Node != "":
 		return e.Node + ": "
 	}
@@ -74,11 +79,22 @@ func WriteFindings(w io.Writer, c matrix.Cell, findings []check.Finding) {
 		case f.Verdict == check.Violation:
 			look = result.Unexpected
 		}
-		fmt.Fprintf(w, "  %s\n", result.Paint(look, f.Checker+": "+string(f.Verdict)))
+		fmt.Fprintf(w, "  %s\n", result.Paint(look, headline(f)))
 		for _, line := range plain.Wrap(f.Reason, 74) {
 			fmt.Fprintf(w, "    %s\n", line)
 		}
 	}
+}
+
+// headline names a finding's checker and its verdict.
+func headline(f check.Finding) string {
+	switch {
+	case f.Checker != simcheck.Inside:
+		return f.Checker + ": " + string(f.Verdict)
+	case f.Verdict == check.Violation:
+		return "invariant violated"
+	}
+	return "invariants: " + string(f.Verdict)
 }
 
 // saidElsewhere reports whether finding i is a plain pass from a checker that has already passed,

@@ -8,6 +8,7 @@ import (
 
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/result"
+	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/util/plain"
 	"zeyrho/harness/util/slicesx"
 )
@@ -40,7 +41,7 @@ func (m *Matrix) writePlanned(w io.Writer) {
 	var reasons []string
 	explained := map[string][]result.Cell{}
 	isPlanned := func(c result.Cell) bool { return c.Look() == result.Planned }
-	for _, c := range m.beginSection(w, "Red as planned, and what each means", isPlanned) {
+	for _, c := range m.beginSection(w, "Expected failures, and why", isPlanned) {
 		reason := matrix.Planned(c.Column, c.Why, c.FixedBy)
 		if explained[reason] == nil {
 			reasons = append(reasons, reason)
@@ -67,10 +68,13 @@ func names(cells []result.Cell) string {
 // writeSurprises prints what went wrong in each run that did not come out as expected, and how to
 // run it again.
 func (m *Matrix) writeSurprises(w io.Writer) {
-	for _, c := range m.beginSection(w, "Not as expected", result.Cell.Surprises) {
+	for _, c := range m.beginSection(w, "Unexpected results", result.Cell.Surprises) {
 		reason := c.Checker + ": " + c.Reason
+		if c.Checker == simcheck.Inside && c.Look() == result.Unexpected {
+			reason = "invariant violated: " + c.Reason
+		}
 		if c.Look() == result.LostTeeth {
-			reason = "should have broken but did not: the checkers found nothing wrong."
+			reason = "expected to fail, but passed: the checkers found nothing wrong."
 		}
 		writeParagraph(w, c.Look(), c.Scenario+" × "+c.Column, reason)
 		again := textIndent + "again: " + c.Replay()
@@ -83,7 +87,7 @@ func (m *Matrix) writeSurprises(w io.Writer) {
 
 func (m *Matrix) writeSecondTries(w io.Writer) {
 	wasRetried := func(c result.Cell) bool { return c.Undecided != "" }
-	for _, c := range m.beginSection(w, "Tried twice, because the first try was inconclusive", wasRetried) {
+	for _, c := range m.beginSection(w, "Run twice, because the first run was inconclusive", wasRetried) {
 		writeParagraph(w, result.Inconclusive, c.Scenario+" × "+c.Column, c.Undecided)
 	}
 }

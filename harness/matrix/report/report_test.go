@@ -128,7 +128,7 @@ func TestTheLegendCountsTheCells(t *testing.T) {
 	var table, legend bytes.Buffer
 	m.WriteGrid(&table)
 	m.WriteLegend(&legend)
-	for mark, line := range map[string]string{"–": "for this step (1)", "✗ fails→04": "fixes it (1)", "✓ pass": "loses (1)"} {
+	for mark, line := range map[string]string{"–": "to this step (1)", "✗ fails→04": "NN fixes (1)", "✓ pass": "lost data (1)"} {
 		assert.Contains(t, legend.String(), line)
 		assert.Equal(t, strings.Count(table.String(), mark), int(line[len(line)-2]-'0'), mark)
 	}
@@ -151,6 +151,8 @@ func TestACheckerSpeaksOnceUnlessItHasMoreToSay(t *testing.T) {
 	}{
 		{[]check.Finding{pass, other, pass}, "  coverage: pass\n  model: pass\n"},
 		{[]check.Finding{pass, other, little}, "  model: pass\n  coverage: inconclusive\n    too little\n"},
+		{[]check.Finding{{Checker: "inside", Verdict: check.Pass}}, "  invariants: pass\n"},
+		{[]check.Finding{{Checker: "inside", Verdict: check.Violation, Reason: "two leaders"}}, "  invariant violated\n    two leaders\n"},
 		{[]check.Finding{little, pass, little}, "  coverage: inconclusive\n    too little\n  coverage: inconclusive\n    too little\n"},
 	} {
 		var out bytes.Buffer

@@ -121,7 +121,7 @@ func (m *Matrix) WriteGrid(w io.Writer) {
 		part.write(w, t.nameWidth())
 	}
 	if left := len(t.scenarios) - len(t.only(t.columns).scenarios); left > 0 {
-		fmt.Fprintf(w, "(%d more scenarios make no sense here)\n", left)
+		fmt.Fprintf(w, "(%d more scenarios do not apply here)\n", left)
 	}
 }
 
@@ -166,6 +166,6 @@ func (m *Matrix) WriteLegend(w io.Writer) {
 		}
 	}
 	if slices.ContainsFunc(m.Cells, func(c result.Cell) bool { return c.World == matrix.Sim && c.Look() != result.Blank }) {
-		fmt.Fprintf(w, "  %s  in a simulated world; the others with real processes\n", pad("sim", 12))
+		fmt.Fprintf(w, "  %s  simulated; the others use real processes\n", pad("sim", 12))
 	}
 }

@@ -18,7 +18,7 @@ const (
 	Good                     // passed, as it must
 	Planned                  // failed, as it must
 	Unexpected               // failed, but must not
-	LostTeeth                // passed, but must not: the harness has gone blind
+	LostTeeth                // passed, but must not: the harness no longer detects the bug
 	Inconclusive             // did too little, or could not decide
 )
 
@@ -28,11 +28,11 @@ var Looks = [...]struct {
 	Tile          string // its class in the picture
 	colour        colour.Ink
 }{
-	Blank:        {"–", "the question makes no sense for this step", "tile", colour.Ink{color.Faint}},
-	Good:         {"✓ pass, safe", "the step kept its promise; safe: it may refuse, but never lies or loses", "good", colour.Kept},
-	Planned:      {"✗ fails→NN", "the step broke, as planned: the harness saw it, and step NN fixes it", "planned", colour.Broken},
-	Unexpected:   {"‼ FAILED", "broke, but should not have", "odd", colour.Ink{color.BgRed, color.FgWhite, color.Bold}},
-	LostTeeth:    {"⚠ LOST TEETH", "should have broken but did not: the harness has gone blind", "odd", colour.Ink{color.BgYellow, color.FgBlack}},
+	Blank:        {"–", "does not apply to this step", "tile", colour.Ink{color.Faint}},
+	Good:         {"✓ pass, safe", "passed; safe: may refuse requests, but no wrong answers or lost data", "good", colour.Kept},
+	Planned:      {"✗ fails→NN", "an expected failure, which step NN fixes", "planned", colour.Broken},
+	Unexpected:   {"‼ FAILED", "failed unexpectedly", "odd", colour.Ink{color.BgRed, color.FgWhite, color.Bold}},
+	LostTeeth:    {"⚠ UNDETECTED", "expected to fail, but the harness no longer detects the bug", "odd", colour.Ink{color.BgYellow, color.FgBlack}},
 	Inconclusive: {"? UNDECIDED", "inconclusive: the run did too little, or could not be judged", "odd", colour.Undecided},
 }
 

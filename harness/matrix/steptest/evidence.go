@@ -68,7 +68,7 @@ func tellOp(op history.Op) string {
 
 var (
 	conclusion = regexp.MustCompile(`: ([\w ]+)(;[^:]*)?$`)
-	instant    = regexp.MustCompile(`, in a request sent at [\d.]+s|, which it called at [\d.]+s| \(at [\d.]+s\)|,? at \d+\.\d+s`)
+	instant    = regexp.MustCompile(`, in a request sent at [\d.]+s| \(at [\d.]+s\)|,? at \d+\.\d+s`)
 	emptyBank  = regexp.MustCompile(`the accounts hold (\S+), not 0`)
 	decimals   = regexp.MustCompile(`(\d\.\d\d)\d+([mµ]?s\b)`)
 	padding    = regexp.MustCompile(`\.{2,}"`)

@@ -21,7 +21,7 @@ type Case struct {
 func Baseline(oddKey string) Case {
 	return Case{
 		Name:     "baseline",
-		Asks:     "One user, no fault: does the store behave like a map with versions?",
+		Asks:     "One client, no faults: does the store behave like a map with versions?",
 		Run:      func(r *rig.Run) { r.Load("warm-up", 1, workload.AllKindsOfOps(r.Scaled(150), oddKey)) },
 		Checkers: []check.Checker{check.StartedEmpty, workload.AnsweredWithoutFaults, check.Model, check.Coverage(check.Need{OK: 120, Conflicts: 5})},
 	}
@@ -72,7 +72,7 @@ func LostReply() Case {
 func LostReplyAndKill() Case {
 	return Case{
 		Name:     "lost-reply-and-kill",
-		Asks:     "The reply is lost, the server is killed, the client tries again: is the command applied exactly once, and does it last?",
+		Asks:     "The reply is lost, the server is killed, the client tries again: is the command applied exactly once, and is it durable?",
 		Run:      loseRepliesAndKill,
 		Checkers: workload.With(workload.DurableCheckers(4), check.Witness(cause.RetriedChecker), check.Coverage(check.Need{OK: 120, Faults: []string{"the replies to a client are lost"}})),
 	}
@@ -92,7 +92,7 @@ func ClientPaused() Case {
 func MultiKey() Case {
 	return Case{
 		Name:     "multi-key",
-		Asks:     "Money moves between two keys while others look: is the total always right?",
+		Asks:     "Money moves between two keys while other clients read them: is the total always right?",
 		Run:      transferKeyByKey,
 		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Bank("acct-", accounts*opening, "liveness", "quiet"), check.Versions},
 	}
@@ -102,7 +102,7 @@ func MultiKey() Case {
 func DiskGone() Case {
 	return Case{
 		Name:     "disk-gone",
-		Asks:     "The machine burns, and its disk with it: does every acknowledged write survive somewhere?",
+		Asks:     "The machine and its disk are destroyed: does every acknowledged write survive somewhere?",
 		Run:      destroyDisk,
 		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Durable, workload.Liveness(4), check.Coverage(check.Need{OK: 120, Faults: []string{"the server is killed"}})},
 	}

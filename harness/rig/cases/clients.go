@@ -27,7 +27,7 @@ func Contended(r *rig.Run) {
 // RequireOverlap makes the run inconclusive unless two clients have written the same key at the same time.
 func RequireOverlap(r *rig.Run, ops []history.Op) {
 	if !writesOverlap(ops) {
-		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "too little happened: no two writes of one key were under way at the same time"})
+		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "too little happened: no two writes of one key were in flight at the same time"})
 	}
 }
 

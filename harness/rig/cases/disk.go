@@ -54,7 +54,7 @@ func FullDisk(r *rig.Run, limit func(s *rig.Server, size int)) (felt bool) {
 	checkRefusals(r)
 	r.ExitIfAborted()
 	if limitFellBetweenEntries(s.Dir) {
-		r.Note(s.Name, "the limit has torn no entry, so it is raised by one sector")
+		r.Note(s.Name, "the limit did not tear an entry, so it is raised by one sector")
 		limit(s, FileSizeLimit+SectorSize)
 		putTooLarge("larger")
 	}

@@ -35,7 +35,7 @@ func dropAllReplies(r *rig.Run) {
 	r.Await("the retries so far end", func() bool { return !slices.ContainsFunc(r.Rec.History().Ops, isUnderWay) })
 	unknown := slices.DeleteFunc(r.Rec.History().Ops, func(op history.Op) bool { return !endedUnknown(op) })
 	before := r.Rec.Counts().Unknown
-	const text = "the replies that were lost one at a time left %d operations unknown: a retry should have settled them"
+	const text = "the replies that were lost one at a time left %d operations with an unknown outcome: a retry should have resolved them"
 	if slices.ContainsFunc(unknown, endedUnknownEarly) {
 		r.Expect(cause.RetriedChecker, false, text, len(unknown))
 	} else {

@@ -91,7 +91,7 @@ func CheckUnknownOutcomes(r *rig.Run, workers int, restarts []Span) {
 		slices.SortFunc(inside, func(a, b history.Op) int { return cmp.Compare(a.Return-a.Call, b.Return-b.Call) })
 		tooMany = slices.Concat(outside, inside[workers*len(restarts):])
 	}
-	r.ExpectNoneUnanswered("drain", tooMany, "operations left unknown: %d during a restart, %d at other times", len(inside), len(outside))
+	r.ExpectNoneUnanswered("drain", tooMany, "operations with an unknown outcome: %d during a restart, %d at other times", len(inside), len(outside))
 }
 
 // Restart sends a server the first halves of some requests, tells it to stop, sends the second halves, and starts
@@ -101,7 +101,7 @@ func (d Drain) Restart(s *rig.Server, want ...int) Span {
 	puts := beginPuts(s, want)
 	return timed(r, func() {
 		r.Must(s.Process.Terminate())
-		err := r.Until("the server refuses newcomers", func() bool { return !curl.Accepts(s.Addr) })
+		err := r.Until("the server refuses new connections", func() bool { return !curl.Accepts(s.Addr) })
 		r.ExpectAwaited("drain", err, "the server was told to stop (SIGTERM) and accepts no new connections%s", describe.ErrorSuffix(err))
 		for _, put := range puts {
 			status, err := put.Finish()

@@ -21,9 +21,9 @@ func Answered(phases ...string) Checker {
 			}
 			what := "failed"
 			if op.Outcome == history.Unknown {
-				what = "was left unknown"
+				what = "had an unknown outcome"
 			}
-			return answeredChecker.violation([]int{op.ID}, "nothing was broken in the phase %q, and yet a %s of %s by client %d at %s %s: %s",
+			return answeredChecker.violation([]int{op.ID}, "no fault was active in the phase %q, but a %s of %s by client %d at %s %s: %s",
 				op.Phase, op.Kind, quote(op.Key), op.Client, formatInstant(op.Call), what, op.Error)
 		}
 		return answeredChecker.pass()

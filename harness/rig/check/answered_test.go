@@ -19,8 +19,8 @@ func TestWhereNothingIsBrokenEverythingIsAnswered(t *testing.T) {
 	assert.Equal(t, check.Pass, checker(h("faults", history.Unknown)).Verdict)
 	f := checker(h(check.Quiet, history.Fail))
 	assert.Equal(t, check.Violation, f.Verdict)
-	assert.Equal(t, `nothing was broken in the phase "quiet", and yet a put of "k" by client 3 at 1.000s failed: no room`, f.Reason)
-	assert.Contains(t, checker(h("warm-up", history.Unknown)).Reason, "was left unknown: no room")
+	assert.Equal(t, `no fault was active in the phase "quiet", but a put of "k" by client 3 at 1.000s failed: no room`, f.Reason)
+	assert.Contains(t, checker(h("warm-up", history.Unknown)).Reason, "had an unknown outcome: no room")
 }
 
 func TestAnOperationThatTheHarnessCutShortBreaksNoPromise(t *testing.T) {

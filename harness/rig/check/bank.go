@@ -35,7 +35,7 @@ func Bank(prefix string, total int64, phases ...string) Checker {
 			good = op
 		}
 		if !judged {
-			return bankChecker.inconclusive("nobody looked at all accounts of %s at once", quote(prefix))
+			return bankChecker.inconclusive("no client read all accounts of %s at once", quote(prefix))
 		}
 		return bankChecker.pass()
 	}
@@ -73,7 +73,7 @@ func reportMissingMoney(h *history.History, op *history.Op, more, total int64, g
 		write := w.Kind == history.Put || w.Kind == history.Delete
 		bad := w.Outcome != history.OK || w.Status == history.Conflict
 		if write && bad && from < w.Call && w.Call < op.Return && pageCovers(op, w.Key) {
-			since += fmt.Sprintf("; the first write since then that did not go well: client %d called %s at %s (%s)",
+			since += fmt.Sprintf("; the first failed write since then: client %d sent %s at %s (%s)",
 				w.Client, describeRequest(w), formatInstant(w.Call), cmp.Or(string(w.Status), string(w.Outcome)))
 			ids = append(ids, w.ID)
 			break

@@ -65,7 +65,7 @@ func checkFinalCount(get *history.Op, unknown int, puts []*history.Op) Finding {
 		ids, why := findPutsOnSameCondition(puts)
 		return countersChecker.violation(append([]int{get.ID}, ids...), "%s, after %s: %d lost%s", describeReply(get), sums, acked-n, why)
 	case n > acked+unknown:
-		return countersChecker.violation([]int{get.ID}, "%s, after %s: %d too many, so some were made twice", describeReply(get), sums, n-acked-unknown)
+		return countersChecker.violation([]int{get.ID}, "%s, after %s: %d too many, so some were applied twice", describeReply(get), sums, n-acked-unknown)
 	}
 	return countersChecker.pass()
 }

@@ -29,18 +29,18 @@ func Coverage(need Need) Checker {
 		var missing []string
 		atLeast := func(want int, what string, like func(*history.Op) bool) {
 			if have := slicesx.Count(ops, like); have < want {
-				missing = append(missing, fmt.Sprintf("%s that %s instead of %d", describe.Plural(have, "operation"), what, want))
+				missing = append(missing, fmt.Sprintf("%s %s, but the test needs %d", describe.Plural(have, "operation"), what, want))
 			}
 		}
-		atLeast(need.OK, "went well", func(op *history.Op) bool { return op.Outcome == history.OK })
+		atLeast(need.OK, "succeeded", func(op *history.Op) bool { return op.Outcome == history.OK })
 		atLeast(need.Unknown, "had an unknown outcome", func(op *history.Op) bool { return op.Outcome == history.Unknown })
-		atLeast(need.Conflicts, "met a conflict", func(op *history.Op) bool { return op.Status == history.Conflict })
+		atLeast(need.Conflicts, "had a conflict", func(op *history.Op) bool { return op.Status == history.Conflict })
 		for _, kind := range slices.Sorted(maps.Keys(need.Kinds)) {
-			atLeast(need.Kinds[kind], fmt.Sprintf("were a %s and went well", kind), func(op *history.Op) bool { return op.Outcome == history.OK && op.Kind == kind })
+			atLeast(need.Kinds[kind], fmt.Sprintf("of type %s succeeded", kind), func(op *history.Op) bool { return op.Outcome == history.OK && op.Kind == kind })
 		}
 		for _, name := range need.Faults {
 			if !slices.ContainsFunc(h.Events, func(e history.Event) bool { return isFault(e, name) }) {
-				missing = append(missing, fmt.Sprintf("the fault %q never fired", name))
+				missing = append(missing, fmt.Sprintf("the fault %q was never injected", name))
 			}
 		}
 		if len(missing) > 0 {
@@ -73,7 +73,7 @@ func StartedEmpty(h *history.History) Finding {
 	first := ops[0]
 	switch {
 	case first.Kind != history.Scan || first.Key != "" || first.After != "" || first.Outcome != history.OK:
-		return empty.inconclusive("the run did not begin with a scan of everything")
+		return empty.inconclusive("the run did not begin with a full scan")
 	case len(first.Items) > 0:
 		return empty.inconclusive("the store was not empty when the run began: it held %s", quote(first.Items[0].Key))
 	}

@@ -30,7 +30,7 @@ func describeReply(op *history.Op) string {
 	who, key, when := fmt.Sprintf("client %d", op.Client), quote(op.Key), formatInstant(op.Return)
 	switch {
 	case op.Outcome != history.OK:
-		return fmt.Sprintf("%s called %s at %s and does not know how it ended", who, describeRequest(op), formatInstant(op.Call))
+		return fmt.Sprintf("%s sent %s at %s (outcome unknown)", who, describeRequest(op), formatInstant(op.Call))
 	case op.Kind == history.Scan:
 		if op.After != "" {
 			key += " after " + quote(op.After)
@@ -44,13 +44,13 @@ func describeReply(op *history.Op) string {
 	case op.Kind == history.Get:
 		return fmt.Sprintf("%s read %s from %s at %s", who, describeValue(op.Value, op.Version), key, when)
 	case op.Status == history.Conflict && op.Version == 0:
-		return fmt.Sprintf("%s was told at %s that %s met a conflict, the key being absent", who, when, describeRequest(op))
+		return fmt.Sprintf("%s was told at %s that %s failed with a conflict (the key is absent)", who, when, describeRequest(op))
 	case op.Status == history.Conflict:
-		return fmt.Sprintf("%s was told at %s that %s met a conflict, the key being at version %d", who, when, describeRequest(op), op.Version)
+		return fmt.Sprintf("%s was told at %s that %s failed with a conflict (the key is at version %d)", who, when, describeRequest(op), op.Version)
 	case op.Status == history.Absent:
 		return fmt.Sprintf("%s was told at %s that there was no %s to delete", who, when, key)
 	}
-	return fmt.Sprintf("%s was told at %s that %s was done (version %d)", who, when, describeRequest(op), op.Version)
+	return fmt.Sprintf("%s was told at %s that %s succeeded (version %d)", who, when, describeRequest(op), op.Version)
 }
 
 // describeSendTime says when a request began. A verdict must say so if it holds an earlier reply against op:

@@ -33,7 +33,7 @@ func Durable(h *history.History) Finding {
 		}
 	}
 	if len(lost) > 1 {
-		wrong.Reason += "; " + describe.Plural(len(lost)-1, "other key") + " went wrong too"
+		wrong.Reason += "; " + describe.Plural(len(lost)-1, "other key") + " failed this check too"
 	}
 	if len(lost) > 0 {
 		return wrong
@@ -77,7 +77,7 @@ func checkRecoveredRead(get *history.Op, writes []*history.Op) Finding {
 	case !ok:
 		return durabilityChecker.violation(ids, "%s, which nobody had written", describeReply(get))
 	case last.Kind == history.Delete:
-		return durabilityChecker.violation(append(ids, last.ID), "%s, %s, but %s: it came back", describeReply(get), describeSendTime(get), describeEarlierReply(last))
+		return durabilityChecker.violation(append(ids, last.ID), "%s, %s, but %s: the deleted key came back", describeReply(get), describeSendTime(get), describeEarlierReply(last))
 	}
 	return durabilityChecker.violation(append(ids, last.ID), "%s, %s, but %s: that write was lost", describeReply(get), describeSendTime(get), describeEarlierReply(last))
 }

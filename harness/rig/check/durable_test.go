@@ -64,13 +64,13 @@ func TestDurable(t *testing.T) {
 			7-8 c1 put z 8 -> done 4
 			phase quiet
 			100-101 c9 scan "" -> x=7@1`,
-			`client 9 read "7" (version 1) from "x" at 0.101s, in a request sent at 0.100s, but client 1 had been told at 0.004s that "8" was written (version 2): that write was lost; 2 other keys went wrong too`},
+			`client 9 read "7" (version 1) from "x" at 0.101s, in a request sent at 0.100s, but client 1 had been told at 0.004s that "8" was written (version 2): that write was lost; 2 other keys failed this check too`},
 		"a deleted key that came back": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c1 delete x -> done 2
 			phase quiet
 			100-101 c9 get x -> 7@1`,
-			`client 9 read "7" (version 1) from "x" at 0.101s, in a request sent at 0.100s, but client 1 had been told at 0.004s that it was deleted (version 2): it came back`},
+			`client 9 read "7" (version 1) from "x" at 0.101s, in a request sent at 0.100s, but client 1 had been told at 0.004s that it was deleted (version 2): the deleted key came back`},
 		"a write that had failed": {`
 			3-4 c1 put x 8 -> fail
 			phase quiet
@@ -111,13 +111,13 @@ func TestCounter(t *testing.T) {
 			4-9 c2 put n 2 if 1 -> done 3
 			phase quiet
 			10-11 c0 get n -> 2@3`,
-			`client 0 read "2" (version 3) from "n" at 0.011s, after 3 increments acknowledged: 1 lost; client 1 was told at 0.008s that its put of "2" to "n" if at version 1 was done (version 2), and client 2 was told at 0.009s that its put of "2" to "n" if at version 1 was done (version 3)`},
+			`client 0 read "2" (version 3) from "n" at 0.011s, after 3 increments acknowledged: 1 lost; client 1 was told at 0.008s that its put of "2" to "n" if at version 1 succeeded (version 2), and client 2 was told at 0.009s that its put of "2" to "n" if at version 1 succeeded (version 3)`},
 		"an increment made twice": {`
 			1-2 c0 put n 1 if absent -> done 1
 			3-? c1 put n 2 if 1
 			phase quiet
 			10-11 c0 get n -> 3@3`,
-			`client 0 read "3" (version 3) from "n" at 0.011s, after 1 increment acknowledged and 1 that may have happened: 1 too many, so some were made twice`},
+			`client 0 read "3" (version 3) from "n" at 0.011s, after 1 increment acknowledged and 1 that may have happened: 1 too many, so some were applied twice`},
 		"no number": {`
 			1-2 c0 put n 1 if absent -> done 1
 			phase quiet
@@ -148,7 +148,7 @@ func TestTorn(t *testing.T) {
 		"a value of another key": {`
 			1-2 c0 put v1 ` + check.MakeValue(1, 1, 0) + ` -> done 1
 			3-4 c3 get v2 -> ` + check.MakeValue(1, 1, 0) + `@1`,
-			`client 3 read "c1.1..787f04d3" (version 1) from "v2" at 0.004s, a whole value, but nobody had written it there`},
+			`client 3 read "c1.1..787f04d3" (version 1) from "v2" at 0.004s, an intact value, but no client had written it to that key`},
 	})
 }
 
@@ -184,24 +184,24 @@ func TestOnce(t *testing.T) {
 			1-2 c0 put x 7 -> done 12
 			3-4 c1 put x 8 -> done 13
 			5-6 c2 get x -> 7@15`,
-			`client 0 was told at 0.002s that its put of "7" to "x" was done (version 12), and client 2 read "7" (version 15) from "x" at 0.006s: the put by client 0 was applied twice`},
+			`client 0 was told at 0.002s that its put of "7" to "x" succeeded (version 12), and client 2 read "7" (version 15) from "x" at 0.006s: the put by client 0 was applied twice`},
 		"an unknown put applied twice": {`
 			1-? c0 put x 7
 			3-4 c1 get x -> 7@1
 			5-6 c2 get x -> 7@2`,
 			`client 1 read "7" (version 1) from "x" at 0.004s, and client 2 read "7" (version 2) from "x" at 0.006s: the put by client 0 was applied twice`},
-		"once too often": {`
+		"a put was applied twice": {`
 			1-? c0 put x 7
 			1-? c1 put x 7
 			3-4 c2 get x -> 7@1
 			5-6 c2 get x -> 7@2
 			7-8 c2 get x -> 7@3`,
-			`client 2 read "7" (version 3) from "x" at 0.008s, and the same value was seen with 3 versions, although it was put only 2 times: it was applied once too often`},
+			`client 2 read "7" (version 3) from "x" at 0.008s, and the same value was seen with 3 versions, although it was put only 2 times: a put was applied twice`},
 		"a conflict, and yet applied": {`
 			1-2 c0 put x 6 -> done 1
 			3-4 c1 put x 7 if 1 -> conflict 2
 			5-6 c2 get x -> 7@2`,
-			`client 2 read "7" (version 2) from "x" at 0.006s, although client 1 was told at 0.004s that its put of "7" to "x" if at version 1 met a conflict, the key being at version 2: it was refused and applied`},
+			`client 2 read "7" (version 2) from "x" at 0.006s, although client 1 was told at 0.004s that its put of "7" to "x" if at version 1 failed with a conflict (the key is at version 2): it was refused and applied`},
 		"failed, and yet applied": {`
 			3-4 c1 put x 7 -> fail
 			5-6 c2 get x -> 7@2`,
@@ -227,7 +227,7 @@ func TestBank(t *testing.T) {
 			10-11 c0 put acct/1 40 if 1 -> done 3
 			12-? c0 put acct/2 60 if 2
 			14-15 c1 scan acct/ -> acct/1=40@3 acct/2=50@2`,
-			`client 1 scanned "acct/" at 0.015s: the accounts hold 90, not 100: 10 was lost; client 1 still saw the right total at 0.006s; the first write since then that did not go well: client 0 called its put of "60" to "acct/2" if at version 2 at 0.012s (unknown)`},
+			`client 1 scanned "acct/" at 0.015s: the accounts hold 90, not 100: 10 was lost; client 1 still saw the right total at 0.006s; the first failed write since then: client 0 sent its put of "60" to "acct/2" if at version 2 at 0.012s (unknown)`},
 		"money from nowhere": {open + `
 			14-15 c1 scan acct/ -> acct/1=60@3 acct/2=50@2`,
 			`client 1 scanned "acct/" at 0.015s: the accounts hold 110, not 100: 10 came from nowhere`},
@@ -236,5 +236,5 @@ func TestBank(t *testing.T) {
 			`client 1 scanned "acct/" at 0.015s: the account "acct/1" holds "6x", which is not an amount`},
 	})
 	inconclusive(t, check.Bank("acct/", 100, "faults"), open+`
-		14-15 c1 get acct/1 -> 50@1`, `nobody looked at all accounts of "acct/" at once`)
+		14-15 c1 get acct/1 -> 50@1`, `no client read all accounts of "acct/" at once`)
 }

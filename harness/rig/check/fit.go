@@ -23,9 +23,9 @@ func checkAnswersFit(h *history.History) Finding {
 		switch {
 		case op.Outcome != history.OK:
 		case !slices.Contains(fittingAnswers[op.Kind], op.Status):
-			return name.violation([]int{op.ID}, "client %d was told %q at %s, which is no answer to a %s", op.Client, op.Status, formatInstant(op.Return), op.Kind)
+			return name.violation([]int{op.ID}, "client %d was told %q at %s, which is not a valid answer to a %s", op.Client, op.Status, formatInstant(op.Return), op.Kind)
 		case op.Status == history.Conflict && op.If == nil && op.Kind != history.Txn:
-			return name.violation([]int{op.ID}, "%s, although it had named no condition", describeReply(op))
+			return name.violation([]int{op.ID}, "%s, although the request had no condition", describeReply(op))
 		}
 	}
 	return name.pass()

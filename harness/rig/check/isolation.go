@@ -78,7 +78,7 @@ func (l *lists) findAppenders() Finding {
 		read := make(map[string]string)
 		for _, it := range op.Items {
 			if before, ok := read[it.Key]; ok && before != it.Value {
-				return l.violation([]int{i}, "%s read %s from %s, and then %s: that is not one read snapshot", l.txnName(i), quote(before), quote(it.Key), quote(it.Value))
+				return l.violation([]int{i}, "%s read %s from %s, and then %s: that is not a consistent snapshot", l.txnName(i), quote(before), quote(it.Key), quote(it.Value))
 			}
 			read[it.Key] = it.Value
 		}
@@ -94,7 +94,7 @@ func (l *lists) findAppenders() Finding {
 				if other, twice := l.appenderOf[e]; !twice || isRefused(l.ops[other]) {
 					l.appenderOf[e] = i
 				} else if !isRefused(l.ops[i]) {
-					return isolationChecker.inconclusive("%s and %s both appended %s to %s: only a number that is appended once tells who did it", l.txnName(other), l.txnName(i), number, quote(w.Key))
+					return isolationChecker.inconclusive("%s and %s both appended %s to %s: the checker needs each number to be appended only once", l.txnName(other), l.txnName(i), number, quote(w.Key))
 				}
 			}
 		}
@@ -147,7 +147,7 @@ func (l *lists) orderNumbers(key string, seen []listState) Finding {
 			case !ok:
 				return l.violation([]int{s.txn}, "%s saw a %s in %s, which nobody appended", l.txnName(s.txn), number, quote(key))
 			case isRefused(l.ops[i]):
-				return l.violation([]int{s.txn, i}, "%s saw the %s that %s appended to %s, although %s was told that none of it had happened",
+				return l.violation([]int{s.txn, i}, "%s saw the %s that %s appended to %s, although %s was told that it had aborted",
 					l.txnName(s.txn), number, l.txnName(i), quote(key), l.txnName(i))
 			case n < len(before) && number != before[n]:
 				other := l.appenderOf[entry{key, before[n]}]

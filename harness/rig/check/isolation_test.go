@@ -84,11 +84,11 @@ func TestIsolation(t *testing.T) {
 			1-9 c0 txn x:+1 -> conflict
 			3-4 c1 txn x:+2 -> done
 			5-6 c2 txn x:1 -> done`,
-			`T2 saw the 1 that T0 appended to "x", although T0 was told that none of it had happened (T2: client 2, 0.006s; T0: client 0, 0.009s)`},
+			`T2 saw the 1 that T0 appended to "x", although T0 was told that it had aborted (T2: client 2, 0.006s; T0: client 0, 0.009s)`},
 		"a conflict that wrote": {`
 			1-2 c0 txn x:+1 -> conflict
 			3-4 c1 txn x:1+2 -> done`,
-			`T1 saw the 1 that T0 appended to "x", although T0 was told that none of it had happened (T1: client 1, 0.004s; T0: client 0, 0.002s)`},
+			`T1 saw the 1 that T0 appended to "x", although T0 was told that it had aborted (T1: client 1, 0.004s; T0: client 0, 0.002s)`},
 		"half of a transaction": {`
 			1-9 c0 txn x:+1,2 -> done
 			3-4 c1 txn snapshot x:1 -> done`,
@@ -109,7 +109,7 @@ func TestWhatIsNoListIsNotJudged(t *testing.T) {
 	inconclusive(t, check.Isolation, `1-2 c0 txn x:1 -> done`, `no transaction appended anything`)
 	inconclusive(t, check.Isolation, `
 		1-2 c0 txn x:+1 -> done
-		3-4 c0 txn x:+1 -> done`, `T0 and T1 both appended 1 to "x": only a number that is appended once tells who did it`)
+		3-4 c0 txn x:+1 -> done`, `T0 and T1 both appended 1 to "x": the checker needs each number to be appended only once`)
 	h := script(t, `1-2 c0 txn x:1+2 -> done`)
 	h.Ops[0].Writes[0].Value = "2"
 	require.Equal(t, `T0 read "1" from "x" and wrote "2": that is not an append to a list`, check.Isolation(h).Reason)
@@ -241,7 +241,7 @@ func TestIsolationTellsTheLevelsApart(t *testing.T) {
 		"snapshot for serializable": {snapshot, []string{""}, "write skew"},
 		"read committed":            {toy{writes: true}, []string{"snapshot"}, "read skew"},
 		"loses updates":             {toy{snapshots: true}, []string{"snapshot"}, "one of the two updates was lost"},
-		"shows what was refused":    {toy{snapshots: true, reads: true, writes: true, leaks: true}, []string{"", "snapshot"}, "none of it had happened"},
+		"shows what was refused":    {toy{snapshots: true, reads: true, writes: true, leaks: true}, []string{"", "snapshot"}, "it had aborted"},
 		"readers in the past":       {toy{snapshots: true, reads: true, writes: true, stale: true}, []string{""}, "it had ended when"},
 		"writes one after another":  {toy{snapshots: true, reads: true, writes: true, scattered: true}, []string{"snapshot"}, "read skew"},
 	} {
@@ -354,7 +354,7 @@ func TestOthersSeeWhatATransactionDidToEachKey(t *testing.T) {
 			require.Equal(t, check.Pass, f.Verdict, "%s, seed %d: %s", name, seed, f.Reason)
 		}
 	}
-	for name, want := range map[string]string{"linearizability": "no longer there", "sessions": "it was refused and applied"} {
+	for name, want := range map[string]string{"linearizability": "had already been replaced", "sessions": "it was refused and applied"} {
 		bad := toy{snapshots: true, leaks: true, writes: name == "sessions"}
 		f := check.Judge(bad.run(1, 300, "snapshot"), others[name])[0]
 		require.Equal(t, check.Violation, f.Verdict)

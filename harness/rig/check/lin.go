@@ -70,7 +70,7 @@ func checkKeyLinearizable(ops []*history.Op, deadline time.Time) Finding {
 		return explainLastReply(ops, q.replies[:i+1])
 	}
 	if n := maxConcurrency(ops); n > MaxConcurrency {
-		return linChecker.inconclusive("%d operations on %s run at the same time; more than %d are too many to order",
+		return linChecker.inconclusive("%d operations on %s are concurrent; the checker can order at most %d",
 			n, quote(ops[0].Key), MaxConcurrency)
 	}
 	switch linearizable(regOps(ops, valueNumbers{}), deadline) {
@@ -79,7 +79,7 @@ func checkKeyLinearizable(ops []*history.Op, deadline time.Time) Finding {
 	case porcupine.Illegal:
 		return explainNoOrder(ops, q.replies, deadline)
 	}
-	return linChecker.inconclusive("there was not enough time to order the %d operations on %s", len(ops), quote(ops[0].Key))
+	return linChecker.inconclusive("the checker timed out ordering the %d operations on %s", len(ops), quote(ops[0].Key))
 }
 
 // maxConcurrency returns the most operations with a known outcome that run at once.

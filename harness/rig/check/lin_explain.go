@@ -37,7 +37,7 @@ func explainLastReply(ops, replies []*history.Op) Finding {
 	bad := replies[len(replies)-1]
 	why, witnesses := findContradictingOps(bad, replies[:len(replies)-1], ops)
 	if why == "" {
-		why = fmt.Sprintf("which no order of the operations on %s up to then explains", quote(bad.Key))
+		why = fmt.Sprintf("but no order of the earlier operations on %s explains that", quote(bad.Key))
 	}
 	return linChecker.violation(append([]int{bad.ID}, witnesses...), "%s, %s", describeReply(bad), why)
 }
@@ -71,7 +71,7 @@ func findContradictingOps(bad *history.Op, earlier, ops []*history.Op) (string, 
 	case bad.Status == history.Done && bad.Version == 0:
 		return "but 0 is not a version", nil
 	case bad.Status == history.Conflict && bad.Version == *bad.If:
-		return "although that is what it asked for", nil
+		return "although its condition held", nil
 	}
 	if s := describeUnwrittenValue(bad, ops); s != "" {
 		return s, nil
@@ -156,9 +156,9 @@ func explainContradiction(bad, op *history.Op) string {
 	case badWrite && write && op.Version == bad.Version:
 		return fmt.Sprintf("but the same version had been given to client %d at %s, for %s", op.Client, formatInstant(op.Return), describeRequest(op))
 	case badWrite && before && op.Version >= bad.Version:
-		return describeSendTime(bad) + ", after " + describeEarlierReply(op) + ": versions must grow"
+		return describeSendTime(bad) + ", after " + describeEarlierReply(op) + ": versions must increase"
 	case badWrite && seen > 0 && seen < op.Version && (before || write && op.Version < bad.Version):
-		return fmt.Sprintf("but %s, so version %d was no longer there", describeEarlierReply(op), seen)
+		return fmt.Sprintf("but %s, so version %d had already been replaced", describeEarlierReply(op), seen)
 	case bad.Kind == history.Get && bad.Status == history.Done && op.Kind == history.Put && write &&
 		(op.Version == seen) != (op.Value == bad.Value):
 		return "but " + describeEarlierReply(op)

@@ -74,7 +74,7 @@ func TestLinearizable(t *testing.T) {
 			1-2 c0 put x 7 -> done 1
 			3-9 c1 put x 8 if 1 -> done 2
 			4-8 c2 put x 9 if 1 -> done 3`,
-			`client 2 was told at 0.008s that its put of "9" to "x" if at version 1 was done (version 3), but client 1 was told at 0.009s that "8" was written (version 2), on the same condition: only one of the two can succeed`},
+			`client 2 was told at 0.008s that its put of "9" to "x" if at version 1 succeeded (version 3), but client 1 was told at 0.009s that "8" was written (version 2), on the same condition: only one of the two can succeed`},
 		"a stale read": {`
 			1000-1001 c0 put x 7 -> done 12
 			1002-1100 c1 put x 8 -> done 13
@@ -116,44 +116,44 @@ func TestLinearizable(t *testing.T) {
 			1-2 c0 put x 7 -> done 12
 			3-9 c1 put x 8 if 12 -> done 13
 			4-10 c2 put x 9 if 12 -> done 14`,
-			`client 2 was told at 0.010s that its put of "9" to "x" if at version 12 was done (version 14), but client 1 had been told at 0.009s that "8" was written (version 13), so version 12 was no longer there`},
+			`client 2 was told at 0.010s that its put of "9" to "x" if at version 12 succeeded (version 14), but client 1 had been told at 0.009s that "8" was written (version 13), so version 12 had already been replaced`},
 		"put if absent over something": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c1 put x 8 if absent -> done 2`,
-			`client 1 was told at 0.004s that its put of "8" to "x" if absent was done (version 2), in a request sent at 0.003s, after client 0 had been told at 0.002s that "7" was written (version 1), and nobody deleted it`},
+			`client 1 was told at 0.004s that its put of "8" to "x" if absent succeeded (version 2), in a request sent at 0.003s, after client 0 had been told at 0.002s that "7" was written (version 1), and nobody deleted it`},
 		"a conflict with what was asked for": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c1 put x 8 if 1 -> conflict 1`,
-			`client 1 was told at 0.004s that its put of "8" to "x" if at version 1 met a conflict, the key being at version 1, although that is what it asked for`},
+			`client 1 was told at 0.004s that its put of "8" to "x" if at version 1 failed with a conflict (the key is at version 1), although its condition held`},
 		"a conflict that names an old version": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 put x 8 -> done 2
 			5-6 c1 delete x if 3 -> conflict 1`,
-			`client 1 was told at 0.006s that its delete of "x" if at version 3 met a conflict, the key being at version 1, in a request sent at 0.005s, after client 0 had been told at 0.004s that "8" was written (version 2)`},
+			`client 1 was told at 0.006s that its delete of "x" if at version 3 failed with a conflict (the key is at version 1), in a request sent at 0.005s, after client 0 had been told at 0.004s that "8" was written (version 2)`},
 		"versions that fall": {`
 			1-2 c0 put x 7 -> done 5
 			3-4 c1 put x 8 -> done 4`,
-			`client 1 was told at 0.004s that its put of "8" to "x" was done (version 4), in a request sent at 0.003s, after client 0 had been told at 0.002s that "7" was written (version 5): versions must grow`},
+			`client 1 was told at 0.004s that its put of "8" to "x" succeeded (version 4), in a request sent at 0.003s, after client 0 had been told at 0.002s that "7" was written (version 5): versions must increase`},
 		"a version given twice": {`
 			1-6 c0 put x 7 -> done 5
 			3-4 c1 put x 8 -> done 5`,
-			`client 0 was told at 0.006s that its put of "7" to "x" was done (version 5), but the same version had been given to client 1 at 0.004s, for its put of "8" to "x"`},
+			`client 0 was told at 0.006s that its put of "7" to "x" succeeded (version 5), but the same version had been given to client 1 at 0.004s, for its put of "8" to "x"`},
 		"a version that was used before a delete": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 delete x -> done 2
 			5-6 c0 put x 8 -> done 1`,
-			`client 0 was told at 0.006s that its put of "8" to "x" was done (version 1), in a request sent at 0.005s, after client 0 had been told at 0.004s that it was deleted (version 2): versions must grow`},
+			`client 0 was told at 0.006s that its put of "8" to "x" succeeded (version 1), in a request sent at 0.005s, after client 0 had been told at 0.004s that it was deleted (version 2): versions must increase`},
 		"an unknown write that happens twice": {`
 			1-? c0 put x 7
 			3-4 c1 get x -> 7@1
 			5-6 c1 put x 8 -> done 2
 			7-8 c1 get x -> 7@3`,
-			`client 1 read "7" (version 3) from "x" at 0.008s, which no order of the operations on "x" up to then explains`},
+			`client 1 read "7" (version 3) from "x" at 0.008s, but no order of the earlier operations on "x" explains that`},
 		"an unknown write with two versions": {`
 			1-? c0 put x 7
 			3-4 c1 get x -> 7@1
 			5-6 c1 get x -> 7@2`,
-			`client 1 read "7" (version 2) from "x" at 0.006s, which no order of the operations on "x" up to then explains`},
+			`client 1 read "7" (version 2) from "x" at 0.006s, but no order of the earlier operations on "x" explains that`},
 		"a delete that comes back": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 delete x -> done 2
@@ -165,14 +165,14 @@ func TestLinearizable(t *testing.T) {
 			`client 1 was told at 0.004s that there was no "x" to delete, in a request sent at 0.003s, after client 0 had been told at 0.002s that "7" was written (version 1), and nobody deleted it`},
 		"something to delete where there was nothing": {`
 			1-2 c1 delete x -> done 1`,
-			`client 1 was told at 0.002s that its delete of "x" was done (version 1), which no order of the operations on "x" up to then explains`},
+			`client 1 was told at 0.002s that its delete of "x" succeeded (version 1), but no order of the earlier operations on "x" explains that`},
 		"an empty value taken for absence": {`
 			1-2 c0 put x "" -> done 1
 			3-4 c0 get x -> absent`,
 			`client 0 found "x" absent at 0.004s, in a request sent at 0.003s, after client 0 had been told at 0.002s that "" was written (version 1), and nobody deleted it`},
 		"version 0": {`
 			1-2 c0 put x 7 -> done 0`,
-			`client 0 was told at 0.002s that its put of "7" to "x" was done (version 0), but 0 is not a version`},
+			`client 0 was told at 0.002s that its put of "7" to "x" succeeded (version 0), but 0 is not a version`},
 	})
 }
 
@@ -194,7 +194,7 @@ func TestTooManyClientsOnAKeyAreNotJudged(t *testing.T) {
 	}
 	f := linChecker(h)
 	require.Equal(t, check.Inconclusive, f.Verdict)
-	require.Equal(t, `11 operations on "x" run at the same time; more than 10 are too many to order`, f.Reason)
+	require.Equal(t, `11 operations on "x" are concurrent; the checker can order at most 10`, f.Reason)
 	h.Ops = h.Ops[:10]
 	require.Equal(t, check.Pass, linChecker(h).Verdict)
 }
@@ -202,7 +202,7 @@ func TestTooManyClientsOnAKeyAreNotJudged(t *testing.T) {
 func TestARunOutOfTimeIsInconclusive(t *testing.T) {
 	f := check.Linearizable(0)(script(t, `1-2 c0 put x 7 -> done 1`))
 	require.Equal(t, check.Inconclusive, f.Verdict)
-	require.Equal(t, `there was not enough time to order the 1 operations on "x"`, f.Reason)
+	require.Equal(t, `the checker timed out ordering the 1 operations on "x"`, f.Reason)
 }
 
 func TestMarkupInAValueStaysTextOnThePage(t *testing.T) {

@@ -130,7 +130,7 @@ func Gap(name string, bound time.Duration) Checker {
 		if longest <= int64(bound) {
 			return gap.pass()
 		}
-		text := fmt.Sprintf("in the phase %q nobody got an answer for %s from %s on, but the bound is %s",
+		text := fmt.Sprintf("in the phase %q no client got an answer for %s, starting at %s; the limit is %s",
 			name, time.Duration(longest), formatInstant(since), bound)
 		if first.ID < 0 {
 			return gap.violation(nil, "%s; it lasted until the phase ended", text).during(tooLong...)

@@ -54,14 +54,14 @@ func TestGap(t *testing.T) {
 			115-181 c3 get x -> absent
 			phase liveness
 			190-191 c0 get x -> absent`,
-			`in the phase "faults" nobody got an answer for 71ms from 0.110s on, but the bound is 50ms; client 3 was the first to get one again, after waiting for 66ms`},
+			`in the phase "faults" no client got an answer for 71ms, starting at 0.110s; the limit is 50ms; client 3 was the first to get one again, after waiting for 66ms`},
 		"silence to the end": {`
 			phase faults
 			100-110 c0 get x -> absent
 			120-? c1 get x
 			phase liveness
 			190-191 c0 get x -> absent`,
-			`in the phase "faults" nobody got an answer for 80ms from 0.110s on, but the bound is 50ms; it lasted until the phase ended`},
+			`in the phase "faults" no client got an answer for 80ms, starting at 0.110s; the limit is 50ms; it lasted until the phase ended`},
 	})
 	inconclusive(t, check.Gap("faults", time.Second), `1-2 c0 get x -> absent`, `the run has no phase "faults"`)
 }
@@ -71,7 +71,7 @@ func TestARunInWhichTooLittleHappenedIsInconclusive(t *testing.T) {
 	inconclusive(t, c, `
 		1-2 c0 get x -> absent
 		3 fault n1 kill-9 is another`,
-		`too little happened: 1 operation that went well instead of 2; 0 operations that had an unknown outcome instead of 1; 0 operations that met a conflict instead of 1; 0 operations that were a scan and went well instead of 1; the fault "kill" never fired; the fault "lost-reply" never fired`)
+		`too little happened: 1 operation succeeded, but the test needs 2; 0 operations had an unknown outcome, but the test needs 1; 0 operations had a conflict, but the test needs 1; 0 operations of type scan succeeded, but the test needs 1; the fault "kill" was never injected; the fault "lost-reply" was never injected`)
 	require.Equal(t, check.Pass, judge(t, c, `
 		1-2 c0 put x 1 if 5 -> conflict 0
 		3-? c0 get x
@@ -83,7 +83,7 @@ func TestARunInWhichTooLittleHappenedIsInconclusive(t *testing.T) {
 func TestARunBeginsWithALookAtAnEmptyStore(t *testing.T) {
 	require.Equal(t, check.Pass, judge(t, check.StartedEmpty, `1-2 c0 scan "" ->`).Verdict)
 	inconclusive(t, check.StartedEmpty, `1-2 c0 scan "" -> x=1@1`, `the store was not empty when the run began: it held "x"`)
-	inconclusive(t, check.StartedEmpty, `1-2 c0 get x -> absent`, `the run did not begin with a scan of everything`)
+	inconclusive(t, check.StartedEmpty, `1-2 c0 get x -> absent`, `the run did not begin with a full scan`)
 	require.Equal(t, check.Inconclusive, check.StartedEmpty(&history.History{}).Verdict)
 }
 
@@ -106,7 +106,7 @@ func TestAMalformedHistoryIsNeverAPass(t *testing.T) {
 }
 
 func TestAnImpossibleAnswerIsTheStoresFault(t *testing.T) {
-	for status, want := range map[history.Status]string{history.Absent: "no answer to a put", history.Conflict: "had named no condition"} {
+	for status, want := range map[history.Status]string{history.Absent: "not a valid answer to a put", history.Conflict: "the request had no condition"} {
 		put := history.Op{ID: 7, Kind: history.Put, Key: "x", Phase: "load", Outcome: history.OK, Status: status}
 		found := check.All(check.Judge(&history.History{Ops: []history.Op{put}}, check.Versions))
 		require.Equal(t, check.Violation, found.Verdict)

@@ -110,7 +110,7 @@ func (m *sequentialMap) checkVersion(op *history.Op) Finding {
 		return modelChecker.violation([]int{op.ID}, "%s, but 0 is not a version", describeReply(op))
 	}
 	if write && op.Version <= m.greatestReply.Version {
-		return modelChecker.violation([]int{op.ID, m.greatestReply.ID}, "%s, after %s: versions must grow", describeReply(op), describeReply(m.greatestReply))
+		return modelChecker.violation([]int{op.ID, m.greatestReply.ID}, "%s, after %s: versions must increase", describeReply(op), describeReply(m.greatestReply))
 	}
 	if op.Version > m.greatestReply.Version {
 		m.greatestReply = op
@@ -133,7 +133,7 @@ func (m *sequentialMap) applyReply(op *history.Op, wrong func(answers string) Fi
 	case len(next) == 0:
 		return wrong(m.possibleAnswers(op, before))
 	case len(next) > maxStates:
-		return modelChecker.inconclusive("too many writes of %s have an unknown outcome to follow them all", quote(op.Key))
+		return modelChecker.inconclusive("too many writes of %s have an unknown outcome for the checker to track", quote(op.Key))
 	}
 	k.states = slices.Collect(maps.Keys(next))
 	return modelChecker.pass()
@@ -182,13 +182,13 @@ func (r register) answer(op *history.Op, value string) string {
 	case fits && op.Kind == history.Delete && !r.exists:
 		return "that there is nothing to delete"
 	case fits:
-		return "done"
+		return "success"
 	case !r.exists:
-		return "a conflict, the key being absent"
+		return "a conflict (the key is absent)"
 	case r.version == 0:
 		return "a conflict"
 	}
-	return fmt.Sprintf("a conflict, the key being at version %d", r.version)
+	return fmt.Sprintf("a conflict (the key is at version %d)", r.version)
 }
 
 // checkPage checks a page: its shape, then every key that it speaks about.

@@ -63,18 +63,18 @@ func TestModel(t *testing.T) {
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 delete x -> done 2
 			5-6 c0 put x 8 -> done 1`,
-			`client 0 was told at 0.006s that its put of "8" to "x" was done (version 1), after client 0 was told at 0.004s that its delete of "x" was done (version 2): versions must grow`},
+			`client 0 was told at 0.006s that its put of "8" to "x" succeeded (version 1), after client 0 was told at 0.004s that its delete of "x" succeeded (version 2): versions must increase`},
 		"a version used for two keys": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 put y 8 -> done 1`,
-			`client 0 was told at 0.004s that its put of "8" to "y" was done (version 1), after client 0 was told at 0.002s that its put of "7" to "x" was done (version 1): versions must grow`},
+			`client 0 was told at 0.004s that its put of "8" to "y" succeeded (version 1), after client 0 was told at 0.002s that its put of "7" to "x" succeeded (version 1): versions must increase`},
 		"a condition that is ignored": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 put x 8 if 9 -> done 2`,
-			`client 0 was told at 0.004s that its put of "8" to "x" if at version 9 was done (version 2); the right answer was a conflict, the key being at version 1`},
+			`client 0 was told at 0.004s that its put of "8" to "x" if at version 9 succeeded (version 2); the right answer was a conflict (the key is at version 1)`},
 		"a condition that is refused": {`
 			1-2 c0 put x 7 if absent -> conflict 0`,
-			`client 0 was told at 0.002s that its put of "7" to "x" if absent met a conflict, the key being absent; the right answer was done`},
+			`client 0 was told at 0.002s that its put of "7" to "x" if absent failed with a conflict (the key is absent); the right answer was success`},
 		"a scan that is not sorted": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 put y 8 -> done 2
@@ -123,7 +123,7 @@ func TestModel(t *testing.T) {
 			`client 0 scanned "" with limit 1 at 0.006s and got a page with “more” set, but no key follows "x"`},
 		"more of nothing": {`
 			5-6 c0 scan "" -> more`,
-			`client 0 scanned "" at 0.006s and got an empty page with “more” set: after which key should it go on?`},
+			`client 0 scanned "" at 0.006s and got an empty page with “more” set, so there is no key to continue after`},
 		"an unknown write that happens twice": {`
 			1-? c0 put x 7
 			3-4 c1 get x -> 7@1

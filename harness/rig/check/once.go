@@ -54,7 +54,7 @@ func checkAppliedOnce(seen, puts []*history.Op, refused *history.Op) Finding {
 	case allowed == 0:
 		return sessionsChecker.violation([]int{refused.ID, last.ID}, "%s, although %s: it was refused and applied", describeReply(last), describeReply(refused))
 	case allowed > 1:
-		return sessionsChecker.violation([]int{seen[0].ID, last.ID}, "%s, and the same value was seen with %s, although it was put only %d times: it was applied once too often",
+		return sessionsChecker.violation([]int{seen[0].ID, last.ID}, "%s, and the same value was seen with %s, although it was put only %d times: a put was applied twice",
 			describeReply(last), describe.Plural(len(seen), "version"), allowed)
 	}
 	return sessionsChecker.violation([]int{puts[0].ID, seen[0].ID, last.ID}, "%s, and %s: the put by client %d was applied twice",

@@ -26,7 +26,7 @@ func Agree(nodes int) Checker {
 				continue
 			}
 			if op.Outcome != history.OK {
-				return replicasChecker.violation([]int{op.ID}, "asked at %s for everything, %s did not show its data: %s", formatInstant(op.Call), op.Node, op.Error)
+				return replicasChecker.violation([]int{op.ID}, "in the full scan at %s, %s did not return its data: %s", formatInstant(op.Call), op.Node, op.Error)
 			}
 			if op.After == "" {
 				all[op.Node] = make(map[string]history.Item)
@@ -38,7 +38,7 @@ func Agree(nodes int) Checker {
 		}
 		names := slices.Sorted(maps.Keys(all))
 		if len(names) < nodes {
-			return replicasChecker.inconclusive("in the quiet phase, %d of %s said what they hold", len(names), describe.Plural(nodes, "node"))
+			return replicasChecker.inconclusive("in the quiet phase, %d of %s returned their data", len(names), describe.Plural(nodes, "node"))
 		}
 		for _, name := range names[1:] {
 			if why := describeDifference(names[0], name, all); why != "" {
@@ -94,11 +94,11 @@ func Converge(nodes int, within time.Duration) Checker {
 				if took <= within {
 					return convergenceChecker.pass()
 				}
-				return convergenceChecker.violation(nil, "the nodes held the same entries only %s after the last write, but the bound is %s", took, within).during([2]int64{begin, e.At})
+				return convergenceChecker.violation(nil, "the nodes converged only %s after the last write, but the limit is %s", took, within).during([2]int64{begin, e.At})
 			}
 		}
 		if len(latest) < nodes {
-			return convergenceChecker.inconclusive("in the quiet phase, %d of %s said how far they were", len(latest), describe.Plural(nodes, "node"))
+			return convergenceChecker.inconclusive("in the quiet phase, %d of %s reported their log position", len(latest), describe.Plural(nodes, "node"))
 		}
 		f := convergenceChecker.violation(nil, "after the last write (at %s) %s; in the end %s", formatInstant(begin), describeLag(latest), describePositions(latest))
 		return f.during([2]int64{begin, begin + int64(within)})
@@ -123,7 +123,7 @@ func describeLag(latest map[string]history.Event) string {
 	p := *all[0].Positions
 	switch {
 	case !allAt(all, p):
-		return "the nodes never held the same entries"
+		return "the nodes never converged"
 	case p.Synced < p.Written:
 		return fmt.Sprintf("no node ever synced the entries after %d", p.Synced)
 	case p.Committed < p.Written:

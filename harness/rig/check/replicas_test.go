@@ -40,12 +40,12 @@ func TestAgree(t *testing.T) {
 			phase quiet
 			1-2 c0 scan "" stale n1 -> a=1@1
 			3-4 c1 scan "" stale n2 -> fail`,
-			`asked at 0.003s for everything, n2 did not show its data: no`},
+			`in the full scan at 0.003s, n2 did not return its data: no`},
 	})
 	inconclusive(t, check.Agree(2), `
 		phase quiet
 		1-2 c0 scan "" stale n1 -> a=1@1
-		3-4 c0 scan "" -> a=1@1`, `in the quiet phase, 1 of 2 nodes said what they hold`)
+		3-4 c0 scan "" -> a=1@1`, `in the quiet phase, 1 of 2 nodes returned their data`)
 }
 
 func TestConverge(t *testing.T) {
@@ -61,12 +61,12 @@ func TestConverge(t *testing.T) {
 			100 position n1 epoch 1.n1 written 5 synced 5 committed 5 applied 5
 			101 position n2 epoch 1.n1 written 5 synced 4 committed 4 applied 4
 			160 position n2 epoch 1.n1 written 5 synced 5 committed 5 applied 5`,
-			`the nodes held the same entries only 60ms after the last write, but the bound is 50ms`},
+			`the nodes converged only 60ms after the last write, but the limit is 50ms`},
 		"another term": {`
 			phase quiet
 			100 position n1 epoch 1.n1 written 5 synced 5 committed 5 applied 5
 			101 position n2 epoch 2.n2 written 5 synced 5 committed 5 applied 5`,
-			`after the last write (at 0.100s) the nodes never held the same entries; in the end n1 had written up to 5, synced 5, committed 5 and applied 5, in term 1.n1; n2 had written up to 5, synced 5, committed 5 and applied 5, in term 2.n2`},
+			`after the last write (at 0.100s) the nodes never converged; in the end n1 had written up to 5, synced 5, committed 5 and applied 5, in term 1.n1; n2 had written up to 5, synced 5, committed 5 and applied 5, in term 2.n2`},
 		"never synced": {`
 			phase quiet
 			100 position n1 epoch 1.n1 written 5 synced 0 committed 5 applied 5
@@ -76,10 +76,10 @@ func TestConverge(t *testing.T) {
 			phase quiet
 			100 position n1 epoch 1.n1 written 5 synced 5 committed 5 applied 5
 			101 position n2 epoch 1.n1 written 5 synced 5 committed 5 applied 4`,
-			`after the last write (at 0.100s) the nodes never held the same entries; in the end n1 had written up to 5, synced 5, committed 5 and applied 5, in term 1.n1; n2 had written up to 5, synced 5, committed 5 and applied 4, in term 1.n1`},
+			`after the last write (at 0.100s) the nodes never converged; in the end n1 had written up to 5, synced 5, committed 5 and applied 5, in term 1.n1; n2 had written up to 5, synced 5, committed 5 and applied 4, in term 1.n1`},
 	})
 	inconclusive(t, check.Converge(2, time.Second), `
 		phase quiet
-		100 position n1 epoch 1.n1 written 5 synced 5 committed 5 applied 5`, `in the quiet phase, 1 of 2 nodes said how far they were`)
+		100 position n1 epoch 1.n1 written 5 synced 5 committed 5 applied 5`, `in the quiet phase, 1 of 2 nodes reported their log position`)
 	inconclusive(t, check.Converge(2, time.Second), `1-2 c0 get x -> absent`, `the run has no phase "quiet"`)
 }

@@ -207,7 +207,7 @@ func (w *timeline) checkOmittedKeys(op *history.Op, s versionRange) Finding {
 		missed = absent[n]
 	}
 	put, _ := w.lastWriteUpTo(missed, s.low)
-	return scansChecker.violation([]int{op.ID, put.ID}, "%s: the page leaves out %s, which was there when the rest of the page became true (at version %d): %s",
+	return scansChecker.violation([]int{op.ID, put.ID}, "%s: the page leaves out %s, which existed at the same time as the rest of the page (at version %d): %s",
 		describeReply(op), quote(missed), s.low, describeReply(put.Op))
 }
 
@@ -221,15 +221,15 @@ func (s versionRange) violation(op *history.Op) Finding {
 	}
 	switch {
 	case low.Version != 0 && high.Version != 0:
-		return scansChecker.violation(ids, "%s: the page shows %s as %s together with %s as %s, but the latter had already been replaced by version %d: no instant had both (%s)",
+		return scansChecker.violation(ids, "%s: the page shows %s as %s together with %s as %s, but the latter had already been replaced by version %d: they never existed at the same time (%s)",
 			describeReply(op), quote(low.Key), describeValue(low.Value, low.Version), quote(high.Key), describeValue(high.Value, high.Version), s.high, describeReply(s.highWhy.Op))
 	case high.Version != 0:
-		return scansChecker.violation(ids, "%s: the page shows %s as %s, which version %d had replaced, although version %d had been named before the scan was called at %s: %s",
+		return scansChecker.violation(ids, "%s: the page shows %s as %s, which version %d had replaced, although version %d had been returned before the scan was sent at %s: %s",
 			describeReply(op), quote(high.Key), describeValue(high.Value, high.Version), s.high, s.low, formatInstant(op.Call), describeReply(s.lowWhy.Op))
 	case low.Version != 0:
-		return scansChecker.violation(ids, "%s: the page shows %s as %s, although version %d belongs to a write that was called only later, at %s: %s",
+		return scansChecker.violation(ids, "%s: the page shows %s as %s, although version %d belongs to a write that was sent only later, at %s: %s",
 			describeReply(op), quote(low.Key), describeValue(low.Value, low.Version), s.high, formatInstant(s.highWhy.Call), describeReply(s.highWhy.Op))
 	}
-	return scansChecker.violation(ids, "%s, but no instant is left for it: version %d had been named before it was called, and version %d belongs to a write that was called later",
+	return scansChecker.violation(ids, "%s, but the page was never true at one instant: version %d had been returned before the scan was sent, and version %d belongs to a write that was sent later",
 		describeReply(op), s.low, s.high)
 }

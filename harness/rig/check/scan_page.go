@@ -23,7 +23,7 @@ func checkPageShape(op *history.Op) string {
 		return fmt.Sprintf("got %s", describe.Plural(len(op.Items), "key"))
 	}
 	if op.More && len(op.Items) == 0 {
-		return "got an empty page with “more” set: after which key should it go on?"
+		return "got an empty page with “more” set, so there is no key to continue after"
 	}
 	for i, it := range op.Items {
 		switch {

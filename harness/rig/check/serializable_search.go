@@ -77,7 +77,7 @@ func checkSerializable(ops []*history.Op) Finding {
 			s.open = append(s.open, int32(called))
 		}
 		if !s.answer(reply) {
-			return serializableChecker.inconclusive("too many writes of %s and the keys linked to it are open at %s to order them all",
+			return serializableChecker.inconclusive("too many writes of %s and the keys linked to it are in flight at %s for the checker to order them",
 				quote(keysTouched(ops[reply])[0]), formatInstant(ops[reply].Return))
 		}
 		if len(s.orders) == 0 {

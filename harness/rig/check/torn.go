@@ -65,7 +65,7 @@ func Torn(prefix string) Checker {
 					return tornChecker.violation([]int{get.ID}, "%s: %s", describeReply(get), err)
 				}
 				if since, ok := called[keyValue{get.Key, get.Value}]; !ok || since > get.Return {
-					return tornChecker.violation([]int{get.ID}, "%s, a whole value, but nobody had written it there", describeReply(get))
+					return tornChecker.violation([]int{get.ID}, "%s, an intact value, but no client had written it to that key", describeReply(get))
 				}
 			}
 		}

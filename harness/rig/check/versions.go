@@ -111,7 +111,7 @@ func checkVersionsGrow(replies []versionClaim) Finding {
 			}
 		}
 		if w.Version <= greatest.Version {
-			return versionsChecker.violation([]int{greatest.ID, w.ID}, "%s, which it called at %s, after version %d had been named: %s: versions must grow",
+			return versionsChecker.violation([]int{greatest.ID, w.ID}, "%s, in a request sent at %s, after version %d had been returned: %s: versions must increase",
 				describeReply(w.Op), formatInstant(w.Call), greatest.Version, describeReply(greatest.Op))
 		}
 	}

@@ -3,7 +3,7 @@ package check
 import "zeyrho/harness/rig/history"
 
 // Unseen is what Witness has to say if the assertion was never made.
-const Unseen = "the run ended before anybody looked"
+const Unseen = "the run ended before this check"
 
 // Witness returns the checker for an assertion: something that the harness checked during the run
 // and recorded in the history under name. An event of kind [history.Seen] means the promise was

@@ -26,7 +26,7 @@ func Cluster(nodes []Node) string {
 	var leaders, waits []string
 	for _, n := range nodes {
 		if n.Role == "leader" {
-			leaders = append(leaders, fmt.Sprintf("%s leads term %s", n.Name, n.Term))
+			leaders = append(leaders, fmt.Sprintf("%s is the leader in term %s", n.Name, n.Term))
 		}
 		wait := n.Name + " " + n.waits()
 		if n.Alarm != "" {
@@ -34,7 +34,7 @@ func Cluster(nodes []Node) string {
 		}
 		waits = append(waits, wait)
 	}
-	return cmp.Or(strings.Join(leaders, ", and "), "Nobody leads") + ": " + strings.Join(waits, "; ") + "."
+	return cmp.Or(strings.Join(leaders, ", and "), "No leader") + ": " + strings.Join(waits, "; ") + "."
 }
 
 func (n Node) waits() string {
@@ -44,19 +44,19 @@ func (n Node) waits() string {
 	case strings.HasSuffix(n.Role, "plane"):
 		return "is the control plane, and has announced term " + n.Term
 	case n.Role == "candidate":
-		return fmt.Sprintf("waits for votes, with a log of %d entries", n.Last)
+		return fmt.Sprintf("is waiting for votes, with a log of %d entries", n.Last)
 	case n.Role == "leader" && n.Committed < n.Last:
-		return fmt.Sprintf("waits for a quorum to acknowledge entry %d, with %d writes unanswered", n.Committed+1, n.Pending)
+		return fmt.Sprintf("is waiting for a quorum to acknowledge entry %d, with %d writes pending", n.Committed+1, n.Pending)
 	case n.Applied < n.Committed:
 		return fmt.Sprintf("has committed %d entries, but applied only %d", n.Committed, n.Applied)
 	case n.Role == "leader":
 		return fmt.Sprintf("has committed all its %d entries", n.Last)
 	case n.Leader == "":
-		return fmt.Sprintf("waits to hear from a leader, in term %s", n.Term)
+		return fmt.Sprintf("is waiting to hear from a leader, in term %s", n.Term)
 	case n.Behind > 0 && n.Applied == n.Last:
-		return fmt.Sprintf("waits for %s to send entry %d", n.Leader, n.Last+1)
+		return fmt.Sprintf("is waiting for %s to send entry %d", n.Leader, n.Last+1)
 	case n.Committed < n.Last:
-		return fmt.Sprintf("waits for %s to commit entry %d", n.Leader, n.Committed+1)
+		return fmt.Sprintf("is waiting for %s to commit entry %d", n.Leader, n.Committed+1)
 	}
 	return fmt.Sprintf("follows %s, and has applied all its %d entries", n.Leader, n.Last)
 }

@@ -14,9 +14,9 @@ func TestAClusterSaysWhoLeadsAndWhatEachNodeWaitsFor(t *testing.T) {
 		{Name: "n2", Role: "follower", Leader: "n1", Last: 6, Committed: 6, Applied: 6, Behind: 3, Alarm: "its disk is full"},
 		{Name: "n3"},
 	}
-	assert.Equal(t, "n1 leads term 2.n1: n1 waits for a quorum to acknowledge entry 7, with 3 writes unanswered; "+
-		"n2 waits for n1 to send entry 7 (its disk is full); n3 is down.", describe.Cluster(stuck))
+	assert.Equal(t, "n1 is the leader in term 2.n1: n1 is waiting for a quorum to acknowledge entry 7, with 3 writes pending; "+
+		"n2 is waiting for n1 to send entry 7 (its disk is full); n3 is down.", describe.Cluster(stuck))
 
 	leaderless := []describe.Node{{Name: "n1", Role: "candidate", Last: 4}, {Name: "n2", Role: "starting", Term: "1.n3"}}
-	assert.Equal(t, "Nobody leads: n1 waits for votes, with a log of 4 entries; n2 waits to hear from a leader, in term 1.n3.", describe.Cluster(leaderless))
+	assert.Equal(t, "No leader: n1 is waiting for votes, with a log of 4 entries; n2 is waiting to hear from a leader, in term 1.n3.", describe.Cluster(leaderless))
 }

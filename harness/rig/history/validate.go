@@ -65,21 +65,21 @@ func (op *Op) problem() string {
 	case op.Call < 0:
 		return "was called before the run began"
 	case op.If != nil && !write:
-		return "reads, and yet has a condition"
+		return "reads, but has a condition"
 	case op.Level != "" && write:
-		return "is not a read, and yet has a level"
+		return "is not a read, but has a level"
 	case op.Kind != Scan && (op.After != "" || op.Limit != 0 || op.Items != nil && op.Kind != Txn || op.More):
-		return "is not a scan, and yet has the fields of one"
+		return "is not a scan, but has the fields of one"
 	case op.Kind != Txn && op.Writes != nil:
-		return "is not a transaction, and yet has the writes of one"
+		return "is not a transaction, but has the writes of one"
 	case op.Kind != Txn && (op.Conditions != nil || op.AcrossGroups):
-		return "is not a transaction, and yet has the fields of one"
+		return "is not a transaction, but has the fields of one"
 	case op.Kind == Txn && (op.Key != "" || op.Level != "" && op.Level != "snapshot"):
-		return fmt.Sprintf("is a transaction, and yet has the key %q or the level %q", op.Key, op.Level)
+		return fmt.Sprintf("is a transaction, but has the key %q or the level %q", op.Key, op.Level)
 	case !slices.Contains(outcomes, op.Outcome):
 		return fmt.Sprintf("has the outcome %q", op.Outcome)
 	case op.Outcome != OK && (op.Status != "" || op.Version != 0 || op.Items != nil && op.Kind != Txn || op.More):
-		return fmt.Sprintf("has the outcome %q, and yet an answer", op.Outcome)
+		return fmt.Sprintf("has the outcome %q, but also an answer", op.Outcome)
 	case op.Outcome != Unknown && op.Return < op.Call:
 		return "was answered before it was called"
 	case op.Outcome == OK && op.Kind != Scan && op.Kind != Txn && op.Key == "":

@@ -292,7 +292,7 @@ func (r remains) words() string {
 	case whole && r.size < now:
 		return fmt.Sprintf("%s: the first %d bytes survive, of %d", r.name, r.size, now)
 	case whole:
-		return fmt.Sprintf("%s: what was cut off is back: it has %d bytes, not %d", r.name, r.size, now)
+		return fmt.Sprintf("%s: the truncation was lost: it has %d bytes, not %d", r.name, r.size, now)
 	}
 	text := fmt.Sprintf("%s: %d bytes long", r.name, r.size)
 	for _, what := range []string{zeros, lost, between, kept} {
@@ -315,8 +315,8 @@ func listRanges(ranges []string) string {
 // The possible outcomes for a sector's bytes.
 const (
 	zeros   = "read as zeros"
-	lost    = "are as they were before"
-	between = "are as they were for a while"
+	lost    = "have their old contents"
+	between = "have the contents of an earlier write"
 	kept    = "survive"
 )
 

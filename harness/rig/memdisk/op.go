@@ -100,8 +100,8 @@ var words = map[FaultKind]string{
 	EIO:        "input/output error",
 	NoSpace:    "no space left on the disk",
 	Short:      "short write",
-	FailedSync: "fails, and the unwritten data is given up",
-	Lie:        "says it is done, but does nothing",
+	FailedSync: "fails, and the unwritten data is dropped",
+	Lie:        "reports success, but does nothing",
 }
 
 // Suits reports whether the fault can happen to an operation of kind op.

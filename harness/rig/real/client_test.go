@@ -171,5 +171,5 @@ func TestAnAnswerGivenBeforeDeathCounts(t *testing.T) {
 func TestAShellEndsWithItsInput(t *testing.T) {
 	exit, err := script(t).Close(within(t, 10*time.Second))
 	require.NoError(t, err)
-	require.Equal(t, "ended normally", exit.String())
+	require.Equal(t, "exited normally", exit.String())
 }

@@ -81,9 +81,9 @@ func (e Exit) String() string {
 	case e.Signal != 0:
 		return "killed by " + unix.SignalName(e.Signal)
 	case e.Code != 0:
-		return fmt.Sprintf("ended with exit status %d", e.Code)
+		return fmt.Sprintf("exited with status %d", e.Code)
 	}
-	return "ended normally"
+	return "exited normally"
 }
 
 // Start starts a program with an empty standard input.
@@ -323,5 +323,5 @@ func (p *Process) report() string {
 	if cut := len(said) - 2000; cut > 0 {
 		said = "…" + said[cut:]
 	}
-	return "; it said:\n" + said
+	return "; it printed:\n" + said
 }

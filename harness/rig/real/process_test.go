@@ -34,7 +34,7 @@ func TestALineThatNeverComesIsAnError(t *testing.T) {
 	p := start(t, newWorld(t), helper("chatter"))
 	_, err := p.WaitLine(within(t, 10*time.Second), regexp.MustCompile("nothing like it"))
 	require.ErrorContains(t, err, "did not print")
-	require.ErrorContains(t, err, "ended normally")
+	require.ErrorContains(t, err, "exited normally")
 	require.ErrorContains(t, err, "line 19999", "what it said is part of the error")
 	require.Less(t, len(p.Stdout()), 70_000, "only the end of the output is kept")
 
@@ -61,7 +61,7 @@ func TestEndsAreToldInWords(t *testing.T) {
 	_, err = deaf.Wait(within(t, 50*time.Millisecond))
 	require.ErrorIs(t, err, context.DeadlineExceeded)
 	require.Equal(t, "killed by SIGKILL", deaf.Kill().String())
-	require.Equal(t, "ended with exit status 3", real.Exit{Code: 3}.String())
+	require.Equal(t, "exited with status 3", real.Exit{Code: 3}.String())
 
 	_, err = w.Start(real.Spec{Name: "server", Path: "/no/such/program"})
 	require.ErrorContains(t, err, "start server")

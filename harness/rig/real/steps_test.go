@@ -25,7 +25,7 @@ func TestTheShellOfStep01IsUnderstood(t *testing.T) {
 	tryShell(t, c)
 	exit, err := c.Close(within(t, 10*time.Second))
 	require.NoError(t, err)
-	require.Equal(t, "ended with exit status 1", exit.String(), "a line got an error")
+	require.Equal(t, "exited with status 1", exit.String(), "a line got an error")
 }
 
 // tryShell asks a new store for everything that the protocol has.
@@ -92,5 +92,5 @@ func TestTheServerOfStep03IsReachedThroughAProxy(t *testing.T) {
 	require.NoError(t, server.Terminate())
 	exit, err := server.Wait(within(t, 20*time.Second))
 	require.NoError(t, err)
-	require.Equal(t, "ended normally", exit.String())
+	require.Equal(t, "exited normally", exit.String())
 }

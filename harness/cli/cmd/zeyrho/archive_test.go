@@ -220,7 +220,7 @@ func starterIsJudgedWrong(u user) {
 	assert.Contains(u, said, "✗ hello")
 	assert.Contains(u, said, "400 Bad Request")
 	assert.Contains(u, said, "docs/stuck.html")
-	assert.Contains(u, u.types("./zeyrho judge-1 SEED=3 SEEDS=2", 1), "To try it again: ./zeyrho judge-1 SEED=3\n")
+	assert.Contains(u, u.types("./zeyrho judge-1 SEED=3 SEEDS=2", 1), "To reproduce it: ./zeyrho judge-1 SEED=3\n")
 	assert.Contains(u, u.types(u.find(`Again: +(\./zeyrho judge-1 ONLY=hello)\n`, said), 1), "✗ hello")
 
 	said = u.types("./zeyrho try -- python3 main.py", 1)

@@ -43,7 +43,7 @@ func conflictingOps(r wasmsim.Result) []string {
 		}
 	}
 	slices.Reverse(lines)
-	return append([]string{"The operations that clash, each from its request to its answer:"}, lines...)
+	return append([]string{"The conflicting operations, with their start and end times:"}, lines...)
 }
 
 // sharesKey reports whether op uses a key of other, or writes a key that other scans.
@@ -76,7 +76,7 @@ func lateCopies(r wasmsim.Result) []string {
 // lastRequests returns the operator's last requests before a violation. A search shows only the end of the
 // narrative, and they may have come long before that.
 func lastRequests(r wasmsim.Result) []string {
-	return lastEvents(r, wasmsim.RequestCode, "The operator's last requests, each ⇒ its status:")
+	return lastEvents(r, wasmsim.RequestCode, "The operator's last requests (request ⇒ status):")
 }
 
 // lastEvents returns a heading and the last events with a code before the violation, or nil if there are none.

@@ -38,9 +38,9 @@ func (s invocation) hint(ctx context.Context, r wasmsim.Result) ([]string, error
 	case needsHold && wasJustHeldUp(r):
 		text = "This run passes if no goroutine is held up, so look at the line where one last was. Is what it had checked before that line still true after it?"
 	case needsLoss && strings.Contains(tb.Error, `'\x00'`):
-		text = "A power failure can keep the end of a write and lose its beginning, which then reads as zeros. If that is the log's last write, cut it off like any torn tail (task 04.4). Any other file must be synced before it is renamed."
+		text = "A power failure can keep the end of a write and lose its beginning, which then reads as zeros. If that is the log's last write, truncate it like any torn tail (task 04.4). Any other file must be synced before it is renamed."
 	case needsLoss:
-		text = "This run passes if power failures lose nothing, so look at what they took. A store must start without it, and must not have told anybody that it was safe."
+		text = "This run passes if power failures lose nothing, so look at the data that they lost. A store must start without it, and must not have told anybody that it was safe."
 	}
 	return plain.Wrap(text, wrapWidth), nil
 }

@@ -122,10 +122,10 @@ func TestABadCommandLineIsExplained(t *testing.T) {
 	for line, want := range map[string]string{
 		"-stage 3 x":                  "-stage must be from 4 to 8",
 		"-challenge nope x":           "choose from pre-vote, reads, group-commit\n",
-		"-challenge reads -stage 7 x": "on top of stage 08",
+		"-challenge reads -stage 7 x": "builds on stage 08",
 		"-part nope x":                "there is no part",
 		"-part shards x":              "make judge-shards",
-		"-part members -stage 7 x":    "on top of stage 08",
+		"-part members -stage 7 x":    "builds on stage 08",
 		"-part members -disk x":       "leave -disk",
 		"-stage 4":                    "name one folder",
 		"-stage 4 -seeds 0 x":         "-seeds must be",

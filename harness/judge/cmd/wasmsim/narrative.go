@@ -61,15 +61,15 @@ func headline(r wasmsim.Result) string {
 	}
 	switch verdict := r.DecidingFinding().Verdict; {
 	case verdict == check.Violation:
-		return colour.Broken.On("✗ " + run + " breaks a guarantee.")
+		return colour.Broken.On("✗ " + run + " failed.")
 	case verdict == check.Inconclusive:
-		return colour.Undecided.On("? " + run + " gives no verdict.")
+		return colour.Undecided.On("? " + run + " is inconclusive.")
 	case r.DidTooLittle() && r.Job.Stage == wasmsim.LastStage && r.BankTransfers == 0:
-		return colour.Undecided.On("? " + run + " gives no verdict: no transfer succeeded.")
+		return colour.Undecided.On("? " + run + " is inconclusive: no transfer succeeded.")
 	case r.DidTooLittle():
-		return colour.Undecided.On(fmt.Sprintf("? %s gives no verdict: your store answered only %s while the faults went on.", run, describe.Plural(r.OpsServed, "operation")))
+		return colour.Undecided.On(fmt.Sprintf("? %s is inconclusive: your store answered only %s during the faults.", run, describe.Plural(r.OpsServed, "operation")))
 	}
-	return colour.Kept.On("✓ " + run + " breaks no guarantee.")
+	return colour.Kept.On("✓ " + run + " passed.")
 }
 
 // untestedEdits says which of the reader's changes to the given file no verdict covers.
@@ -129,7 +129,7 @@ func (s invocation) narrative(first, r wasmsim.Result) []string {
 	}
 	all = append(all, describeDraws(r)...)
 	if slices.ContainsFunc(lines, func(line string) bool { return strings.Contains(line, "⇒") }) {
-		all = append(all, "Only the messages that matter are shown, each ⇒ its reply. 5@2 is entry 5 of term 2.")
+		all = append(all, "Only relevant messages are shown (request ⇒ reply). 5@2 is entry 5 of term 2.")
 	}
 	for _, line := range lines {
 		if strings.HasPrefix(line, "✗") {
@@ -145,9 +145,9 @@ func describeDraws(r wasmsim.Result) []string {
 	if len(r.Draws) == 0 {
 		return nil
 	}
-	heading := "This seed draws: "
+	heading := "This seed adds: "
 	if r.DecidingFinding().Verdict == check.Violation {
-		heading = "This failure needs what the seed draws: "
+		heading = "This failure depends on what the seed adds: "
 	}
 	return plain.Wrap(heading+strings.Join(r.Draws, "; ")+".", wrapWidth)
 }

@@ -107,11 +107,11 @@ func TestALostUpdateIsAnnouncedAtOnceAndThenShownWithItsOperations(t *testing.T)
 	t.Parallel()
 	s := sharedStore(t, "sim-a-lost-update")
 	verdict := firstVerdict(t, 4, s)
-	seed := regexp.MustCompile(`^✗ Seed (\d+) \(1 node\) breaks a guarantee.\s+Interrupted.*SEED=`).FindStringSubmatch(verdict)
+	seed := regexp.MustCompile(`^✗ Seed (\d+) \(1 node\) failed.\s+Interrupted.*SEED=`).FindStringSubmatch(verdict)
 	require.NotNil(t, seed, verdict)
 
 	output := requireStatus(t, cmdline.ExitViolation, 4, s, "-seed", seed[1])
-	assert.Regexp(t, `(?s)The operations that clash.*✗ +[\d.]+ to +[\d.]+ s  client \d+  put k\d`, output)
+	assert.Regexp(t, `(?s)The conflicting operations.*✗ +[\d.]+ to +[\d.]+ s  client \d+  put k\d`, output)
 	assert.Contains(t, output, "before Lock")
 	assert.NotContains(t, output, "power failures lose")
 }
@@ -128,7 +128,7 @@ func TestAFailureNamesTheDrawsThatItNeeds(t *testing.T) {
 	}
 	t.Parallel()
 	output := requireStatus(t, cmdline.ExitViolation, 4, sharedStore(t, "sim-the-log-is-read-with-a-scanner"))
-	assert.Contains(t, plain.OneLine(output), "This failure needs what the seed draws: a few values of 5 to 70 kB.")
+	assert.Contains(t, plain.OneLine(output), "This failure depends on what the seed adds: a few values of 5 to 70 kB.")
 }
 
 func TestAFailureIsToldAndItsSeedShowsThePrints(t *testing.T) {

@@ -128,13 +128,13 @@ func (s invocation) searchSeeds(ctx context.Context) (int, error) {
 	case stopped != nil:
 		return s.explainFailure(ctx, *stopped)
 	case t.passedRuns < s.seeds:
-		s.printLine("%s", colour.Undecided.On(fmt.Sprintf("? No verdict: with %d of %d seeds, your store answered almost nothing while the faults went on,", t.idleRuns, t.idleRuns+t.passedRuns)))
+		s.printLine("%s", colour.Undecided.On(fmt.Sprintf("? No verdict: with %d of %d seeds, your store answered almost nothing during the faults,", t.idleRuns, t.idleRuns+t.passedRuns)))
 		s.printLine("  or, in stage 08, no transfer succeeded.")
 		s.printLine("  It may take too long to elect a leader, or to start. To watch one run: %s", s.replayCommand(1))
 		return cmdline.ExitInconclusive, nil
 	}
 
-	s.printLine("%s", colour.Kept.On(fmt.Sprintf("✓ Your store keeps the guarantees of %s with %s.", s.guaranteesSubject(), describe.Plural(t.passedRuns, "seed"))))
+	s.printLine("%s", colour.Kept.On(fmt.Sprintf("✓ Your store passed the tests of %s with %s.", s.guaranteesSubject(), describe.Plural(t.passedRuns, "seed"))))
 	for _, line := range slices.Concat(s.untestedEdits(), s.runtimeWarning(t.unknownRuntime)) {
 		s.printLine("  %s", line)
 	}
@@ -146,7 +146,7 @@ func (s invocation) searchSeeds(ctx context.Context) (int, error) {
 		s.printLine("  Only its answers were judged, not its messages: %s.", t.whyRulesUnchecked)
 	}
 	if t.idleRuns > 0 {
-		s.printLine("  It also broke no guarantee with %s whose faults left a store hardly any time to work.", describe.Plural(t.idleRuns, "other seed"))
+		s.printLine("  It also passed %s whose faults left it almost no time to serve clients.", describe.Plural(t.idleRuns, "other seed"))
 	}
 	return cmdline.ExitOK, nil
 }
@@ -190,7 +190,7 @@ func (s invocation) explainFailure(ctx context.Context, first wasmsim.Result) (i
 		err = s.printNarrative(ctx, first, short)
 	}
 	if ctx.Err() != nil { // the verdict stands
-		s.printLine("\n  Interrupted before it could tell what happened. Again:  %s", s.replayCommand(first.Job.Seed))
+		s.printLine("\n  Interrupted before the report was ready. Again:  %s", s.replayCommand(first.Job.Seed))
 		return status, nil
 	}
 	return status, err

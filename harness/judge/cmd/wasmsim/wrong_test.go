@@ -27,13 +27,13 @@ func TestItIsSafeToBeWrong(t *testing.T) {
 		status int
 		says   string
 	}{
-		"sim-a-loop":             {cmdline.ExitInconclusive, "computes and never waits"},
+		"sim-a-loop":             {cmdline.ExitInconclusive, "is running without ever blocking"},
 		"sim-a-deadlock":         {cmdline.ExitViolation, `deadlock: goroutines wait for a lock at node.go:\d+`},
 		"sim-endless-output":     {cmdline.ExitInconclusive, "prints without end"},
 		"sim-endless-allocation": {cmdline.ExitViolation, "out of memory.*128 MiB"},
 		"sim-endless-writing":    {cmdline.ExitInconclusive, "writes so much without a sync"},
 		"sim-a-panic":            {cmdline.ExitViolation, `index out of range.*node.go:\d+`},
-		"sim-an-exit":            {cmdline.ExitViolation, "ended, although nobody had told it to"},
+		"sim-an-exit":            {cmdline.ExitViolation, "exited unexpectedly"},
 		"sim-a-missing-call":     {cmdline.ExitInconclusive, "path_symlink, which the simulator lacks"},
 		"sim-a-slow-start":       {cmdline.ExitInconclusive, "answered almost nothing"},
 	} {
@@ -147,7 +147,7 @@ func TestAForwardedWriteIsNeitherRepeatedNorCalledRefused(t *testing.T) {
 		return true
 	}))
 	narrative := strings.Join(lines, "\n")
-	assert.True(t, strings.Contains(narrative, "\nForward\n") && strings.Contains(narrative, "(a late copy)"), "these seeds must forward, and repeat")
-	assert.False(t, strings.Contains(narrative, "Forward (a late copy)"))
+	assert.True(t, strings.Contains(narrative, "\nForward\n") && strings.Contains(narrative, "(a delayed duplicate)"), "these seeds must forward, and repeat")
+	assert.False(t, strings.Contains(narrative, "Forward (a delayed duplicate)"))
 	assert.False(t, strings.Contains(narrative, "Forward  ⇒ refuse"))
 }

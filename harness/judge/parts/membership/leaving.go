@@ -20,7 +20,7 @@ func leaderLeaves(s *testbed.Script) {
 	a := c.AskAmong(c.g, side(leader), c.setMembers(others), commitTime)
 	c.noteIfRefused(leader, a)
 	if a.Status == http.StatusOK {
-		c.Suspect("A leader that is removing itself goes on leading, but must not count its own disk.", func() {
+		c.Suspect("A leader that is removing itself keeps leading, but must not count its own disk.", func() {
 			c.Fail("%s answered 200, but of the members %s only %s can have that entry. It is lost if the other two take over.", c.names(leader), listText(others), c.names(others[0]))
 		})
 	}
@@ -36,7 +36,7 @@ func leaderLeaves(s *testbed.Script) {
 }
 
 func halfRemoved(s *testbed.Script) {
-	const rule = "A node must go on standing for election, and leading, until its removal is committed: while the committed list or any later one names it."
+	const rule = "A node must keep standing for election, and leading, until its removal is committed: while the committed list or any later one names it."
 	c := start(s, 2, 1)
 	c.change([]int{1, 2})
 	c.Suspect("n1 was asked to remove itself, and nothing else has gone wrong. "+rule, func() {
@@ -64,13 +64,13 @@ func ownVote(s *testbed.Script) {
 	}
 	pair := side(leader, others[0])
 	if !c.spreadRemoval(leader, others) {
-		c.RecordUntested(c.names(leader) + " did not send its own removal to " + c.names(others[0]) + ", so it never became a candidate while that was under way")
+		c.RecordUntested(c.names(leader) + " did not send its own removal to " + c.names(others[0]) + ", so it never became a candidate while that was in progress")
 	}
 	c.Kill(c.g, pair...)
 	c.Split(c.g, pair, others[1:])
 
 	if elected := c.electAmong(pair); elected != 0 {
-		c.Suspect("Only the votes of members count. That goes for a candidate's own vote, and for a node whose removal is under way.", func() {
+		c.Suspect("Only the votes of members count. That goes for a candidate's own vote, and for a node that is being removed.", func() {
 			c.Fail("%s has been elected by %s, who are a majority neither of %s nor of %s.", c.names(elected), c.names(pair...), listText(c.members), listText(others))
 		})
 	}
@@ -146,7 +146,7 @@ func removedReturns(s *testbed.Script) {
 		}
 		c.Note(c.names(leader), "is deposed")
 	}
-	c.Suspect("A removed node that hears from no leader becomes a candidate again and again. Go on sending it the log, or let voters ignore candidates while they have a leader.", func() {
+	c.Suspect("A removed node that hears from no leader becomes a candidate again and again. Keep sending it the log, or let voters ignore candidates while they have a leader.", func() {
 		c.FailLate(calm, "Since %s came back, %d leaders in a row have each lasted less than %v.", c.names(removed), tries, calm)
 	})
 }

@@ -94,7 +94,7 @@ func membersRestart(s *testbed.Script) {
 	splitAndRestart("After a restart, a node does not know which entries are committed. It must use the last list in its log, and not an earlier one or MEMBERS.")
 	c.settle()
 	c.ForceSnapshot(c.g, "filler")
-	splitAndRestart("When the log is cut, the list must go into the snapshot, and a restart must read it from there.")
+	splitAndRestart("When the log is compacted, the list must go into the snapshot, and a restart must read it from there.")
 }
 
 func listInSnapshot(s *testbed.Script) {
@@ -159,7 +159,7 @@ func badLists(s *testbed.Script) {
 		`{"Members":[1,2,3,9]}`, `{"Members":[1,2,3,0]}`, `{"Members":[1,2,3,-4]}`, `{"Members":[1,2,3,null]}`,
 		`{"Members":[1,2,2]}`, `{"Members":[1,2,3,3]}`, `{"Members":[1,2,"3"]}`, `{"Members":[1,2,3.5]}`, `{"Members":[true,2,3]}`,
 	)
-	c.Suspect("An operator who got no answer asks again, so the list that already holds must get 200. Its order means nothing.", func() {
+	c.Suspect("An operator who got no answer asks again, so the list that already holds must get 200. The order of the list does not matter.", func() {
 		c.change([]int{1, 2, 3})
 		c.change([]int{3, 1, 2})
 	})

@@ -36,7 +36,7 @@ func (c *changingGroup) tryLargeChange(leader int, companions []int, hint string
 func (c *changingGroup) tryTwoChanges(leader int, companions []int, hint string, first, second []int) {
 	answers := c.cutOffAndChange(leader, companions, hint, first, second)
 	if isRefusal(answers[0]) || !isRefusal(answers[1]) {
-		c.RecordUntested("your leader did not take one change and refuse the next while it was cut off, so the judge cannot tell whether two can be under way at once")
+		c.RecordUntested("your leader did not take one change and refuse the next while it was cut off, so the judge cannot tell whether two can be in progress at once")
 	}
 }
 
@@ -49,7 +49,7 @@ func (c *changingGroup) nextAct() (leader int, followers []int) {
 }
 
 func twoAtOnce(s *testbed.Script) {
-	const hint = "A majority of the new list need not meet a majority of the old if they differ in two nodes. "
+	const hint = "A majority of the new list need not overlap a majority of the old if they differ in two nodes. "
 	c := start(s, 5, 3)
 	leader, _ := c.nextAct()
 	c.tryLargeChange(leader, side(4, 5), hint+"Add one node at a time.", c.g.All())

@@ -62,7 +62,7 @@ func noShow(s *testbed.Script) {
 	c.tryToAdd(4, "A new member raises the quorum at once. Add a machine only when it has caught up with the log.")
 
 	c.Sleep(noticeTime - time.Since(killed))
-	c.tryToAdd(5, "This machine had caught up once, but has been dead for a while. It must have answered lately.")
+	c.tryToAdd(5, "This machine had caught up once, but has been dead for a while. It must have answered recently.")
 }
 
 // slowNewcomer lets heartbeats through to a new machine, but no entries. Then it lets the machine catch up.
@@ -107,7 +107,7 @@ func wrongNode(s *testbed.Script) {
 	if a := c.attempt(leader, side(leader, dead)); a.Status == http.StatusOK {
 		c.Fail("%s answered 200, but that list cannot be committed while %s is dead.", c.names(leader), c.names(dead))
 	}
-	c.Suspect("The new list has no majority that is running. Count the nodes on it that have answered lately, before you append it.", func() {
+	c.Suspect("The new list has no majority that is running. Count the nodes on it that have answered recently, before you append it.", func() {
 		c.goesOn(leader, followers[0])
 	})
 

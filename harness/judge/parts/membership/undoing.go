@@ -30,7 +30,7 @@ func (c *changingGroup) beginUndoing() undoing {
 func (u undoing) askInVain() {
 	expectNo200 := func(a testbed.Answer) {
 		if a.Status == http.StatusOK {
-			u.Fail("%s has got a change to nobody, and answered it with 200. That must mean that the change is committed.", u.names(u.deposed))
+			u.Fail("%s answered a change with 200, but replicated it to no other node. 200 must mean that the change is committed.", u.names(u.deposed))
 		}
 	}
 	list := side(u.deposed, u.kept)
@@ -55,7 +55,7 @@ func (u undoing) expectUndone(hint string) {
 
 // expectNextChange follows expectUndone.
 func (u undoing) expectNextChange() {
-	u.Suspect("The change that was cut from the log is no longer under way, and must not hold up the next.", func() {
+	u.Suspect("The change that was truncated from the log is no longer in progress, and must not hold up the next.", func() {
 		u.change(side(u.deposed, u.dropped), u.deposed, u.dropped)
 	})
 }
@@ -66,7 +66,7 @@ func changeUndone(s *testbed.Script) {
 	u := c.beginUndoing()
 	u.askInVain()
 	u.repairLog()
-	u.expectUndone("When an entry with a list is cut from the log, the list before it counts again.")
+	u.expectUndone("When an entry with a list is truncated from the log, the previous list applies again.")
 	u.expectNextChange()
 }
 
@@ -123,5 +123,5 @@ func undoneAfterSnapshot(s *testbed.Script) {
 	if sent := lastSnapshotSent(tap, u.deposed, u.repairLog); sent != nil && sent.Last.Term > term {
 		u.RecordUntested("the next leader sent " + u.names(u.deposed) + " a later snapshot, which replaced the one that it took during the change")
 	}
-	u.expectUndone("A snapshot must hold the list that counted at its last entry, and not a later one that may yet be cut from the log.")
+	u.expectUndone("A snapshot must hold the list that counted at its last entry, and not a later one that may still be truncated from the log.")
 }

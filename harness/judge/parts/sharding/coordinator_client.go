@@ -112,7 +112,7 @@ func (t *trial) expectDefiniteAnswer(txn *clientTxn) {
 	began := time.Now()
 	t.send(txn)
 	if !t.awaitAnswers() {
-		t.fail(testbed.Failure{Saw: "Nothing was broken, and nobody else wanted these keys, so the answer must be 200 or 412.", Waited: time.Since(began)})
+		t.fail(testbed.Failure{Saw: "No fault was active, and no other client used these keys, so the answer must be 200 or 412.", Waited: time.Since(began)})
 	}
 }
 
@@ -129,7 +129,7 @@ func (t *trial) judgeAnswer(txn *clientTxn, a testbed.Answer) {
 		t.fail(testbed.Failure{Saw: said + ". The answer must be 200, 412, 421, 423, 500 or 503."})
 	case t.model.noteAnswer(txn, a.Status):
 	case earlier != 0:
-		t.fail(testbed.Failure{Saw: fmt.Sprintf("%s, but an earlier copy got %d. A retry must get the same answer.", said, earlier)})
+		t.fail(testbed.Failure{Saw: fmt.Sprintf("%s, but an earlier attempt got %d. A retry must get the same answer.", said, earlier)})
 	case a.OK() && txn.isOvertaken():
 		t.fail(testbed.Failure{Saw: said + ", but it cannot have happened before its session's next transaction got 200." + sessionOrder})
 	case a.OK():

@@ -25,7 +25,7 @@ func (m *model) checkDropsFreeTheDisk(g *testbed.Group) {
 	// A database's file may never shrink, but then it does not grow a second time.
 	if second := m.diskUseAfterDrops(g, shards); second > first+shards*largestShard/2 {
 		m.Suspect("A drop must delete the shard's keys, or every group keeps each shard that it has ever had.", func() {
-			m.Fail("%s serves next to nothing, but its DIR has grown to %.1f MB, and then to %.1f MB. It may hold ten times the live data plus 4 MiB.",
+			m.Fail("%s holds almost no data, but its DIR has grown to %.1f MB, and then to %.1f MB. It may hold ten times the live data plus 4 MiB.",
 				g.Name, float64(first)/megabyte, float64(second)/megabyte)
 		})
 	}

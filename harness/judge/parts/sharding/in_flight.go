@@ -22,7 +22,7 @@ func inFlight(m *model) {
 			return
 		}
 	}
-	m.Abandon("writes are under way both before and after a freeze in the log")
+	m.Abandon("writes are in flight both before and after a freeze in the log")
 }
 
 // writeAroundFreeze moves a shard while it is written. It reports whether a write that was under way came before the

@@ -84,7 +84,7 @@ func (m *model) list(g *testbed.Group, prefix string) {
 	switch {
 	case m.judgeRefusal(g, q, a, touched), a.OK() && right == len(want) && right == len(a.Items):
 	case right >= mostKeys:
-		m.Fail("%s answered “%s” rightly for %d keys. Then came %s, but the shard holds %s.", g.Name, q.Text, right, testbed.DescribeItems(a.Items[right:]), testbed.DescribeItems(want[right:]))
+		m.Fail("%s answered “%s” correctly for %d keys. Then came %s, but the shard holds %s.", g.Name, q.Text, right, testbed.DescribeItems(a.Items[right:]), testbed.DescribeItems(want[right:]))
 	default:
 		m.Fail("%s answered “%s” with %s, but the shard holds %s.", g.Name, q.Text, a, testbed.DescribeItems(want))
 	}

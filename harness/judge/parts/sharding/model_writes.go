@@ -60,7 +60,7 @@ func (m *model) openSession(g *testbed.Group) *session {
 	s.name, s.opening = a.Session, a.Line
 	for _, other := range m.sessions {
 		if other.name == s.name {
-			m.Fail("The sessions %s and %s have both got the name %s. A session is good at every group, so no two groups may hand out the same name.", other.alias, s.alias, testbed.Shown(s.name))
+			m.Fail("The sessions %s and %s have both got the name %s. A session is valid at every group, so no two groups may hand out the same name.", other.alias, s.alias, testbed.Shown(s.name))
 		}
 	}
 	m.sessions = append(m.sessions, s)
@@ -93,7 +93,7 @@ func (m *model) send(g *testbed.Group, w *write) {
 	a := m.Ask(g, w.request)
 	switch {
 	case a.Status == http.StatusGone:
-		m.Fail("%s answered “%s” with 410. A session is good at every group, whichever of them has opened it.", g.Name, w.request.Text)
+		m.Fail("%s answered “%s” with 410. A session is valid at every group, whichever of them has opened it.", g.Name, w.request.Text)
 	case w.first != nil:
 		m.judgeCopy(g, w, a)
 	case m.judgeRefusal(g, w.request, a, w.effect):
@@ -115,7 +115,7 @@ func (m *model) judgeCopy(g *testbed.Group, w *write, a testbed.Answer) {
 	switch {
 	case repeats, refuses, isStraggler && a.Status == http.StatusConflict:
 	case isStraggler:
-		m.Fail("%s answered a late copy of “%s” with %s. The first answer was %s. A copy must get that answer or 409, and change nothing.", g.Name, w.request.Text, a, w.first)
+		m.Fail("%s answered a delayed duplicate of “%s” with %s. The first answer was %s. A duplicate must get that answer or 409, and change nothing.", g.Name, w.request.Text, a, w.first)
 	default:
 		m.Fail("%s answered a retry of “%s” with %s, but the first answer was %s. A retry must get the first answer, and change nothing.", g.Name, w.request.Text, a, w.first)
 	}
@@ -154,7 +154,7 @@ func (m *model) noteWritten(g *testbed.Group, effect testbed.Txn, version int) {
 	for _, key := range effect.Keys() {
 		sh := m.shardOf(key)
 		if version <= sh.highest[key] && m.task >= CounterTask {
-			m.Fail("%s gave %s version %d, but that key has already had version %d. A key's versions must only grow, or an old If-Match may hold again.", g.Name, key, version, sh.highest[key])
+			m.Fail("%s gave %s version %d, but that key has already had version %d. A key's versions must only increase, or an old If-Match may hold again.", g.Name, key, version, sh.highest[key])
 		}
 		sh.highest[key] = version
 		delete(sh.items, key)

@@ -188,7 +188,7 @@ func (r *relay) deliverCopies(rng *rand.Rand, isDue func(message) bool) {
 	r.copies = later
 	r.mu.Unlock()
 	for _, msg := range shuffled(rng, due) {
-		msg.arrive(msg.text + " (a late copy)")
+		msg.arrive(msg.text + " (a delayed duplicate)")
 	}
 }
 

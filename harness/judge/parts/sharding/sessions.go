@@ -118,7 +118,7 @@ func (m *model) retryJustBeforeInstall(from, to *testbed.Group) {
 		m.send(from, w)
 		m.freeze("y")
 		wasInTime := m.installDuringRetry("y", to, w)
-		m.Suspect("The parcel brought the session while the retry was under way. Opening a session must leave a known one alone.", func() { m.send(to, w) })
+		m.Suspect("The parcel brought the session while the retry was in flight. Opening a session must leave a known one alone.", func() { m.send(to, w) })
 		if wasInTime || m.Over() {
 			return
 		}

@@ -53,7 +53,7 @@ func seedFor(s *testbed.Script, test string) {
 func Tests() []testbed.Test {
 	return []testbed.Test{
 		modelled(wrongGroupRefuses, testbed.Test{Task: 1, Name: "wrong-group",
-			Asks: "A client asks the wrong group: is it sent away?"}),
+			Asks: "A client asks the wrong group: is it refused?"}),
 		modelled(oneMove, testbed.Test{Task: 2, Name: "one-move",
 			Asks: "A shard moves from a to b: does b have its keys, and has a stopped serving them?"}),
 		modelled(inFlight, testbed.Test{Task: 2, Name: "in-flight",
@@ -73,11 +73,11 @@ func Tests() []testbed.Test {
 		modelled(badSteps, testbed.Test{Task: 7, Name: "bad-steps",
 			Asks: "Somebody mistypes a phase: is it refused, and nothing lost?"}),
 		modelled(shardsFailover, testbed.Test{Task: 7, Name: "shards-failover",
-			Asks: "Leaders change: does one that has only a snapshot know every move, and does a deposed one claim none?"}),
+			Asks: "Leaders change: does one that has only a snapshot know every move, and does a deposed one acknowledge none?"}),
 		modelled(randomMoves, testbed.Test{Task: 7, Name: "random-moves",
 			Asks: "Clients and a mover act at random, one at a time: is every answer right?"}),
 		modelled(movingStorm, testbed.Test{Task: 7, Name: "moving-storm", PowerFails: true,
-			Asks: "Clients count while shards move and leaders lose power: is every increment applied once?"}),
+			Asks: "Clients increment counters while shards move and leaders lose power: is every increment applied once?"}),
 		modelled(moves, testbed.Test{Task: 8, Name: "moves",
 			Asks: "Your mover is asked for one move after another: does the shard arrive each time?"}),
 		modelled(stepLost, testbed.Test{Task: 8, Name: "step-lost", Enumerates: true,
@@ -85,7 +85,7 @@ func Tests() []testbed.Test {
 		modelled(moverDies, testbed.Test{Task: 9, Name: "mover-dies", Enumerates: true, PowerFails: true,
 			Asks: "The mover dies before or after each phase: can the shard still go anywhere?"}),
 		modelled(moverOvertaken, testbed.Test{Task: 10, Name: "mover-overtaken", Enumerates: true,
-			Asks: "One mover is held up, and another overtakes it: does the shard map stay true?"}),
+			Asks: "One mover is held up, and another overtakes it: does the shard map stay correct?"}),
 		modelled(twoMovers, testbed.Test{Task: 10, Name: "two-movers",
 			Asks: "Several movers begin at once: does exactly one group end up with the shard?"}),
 	}

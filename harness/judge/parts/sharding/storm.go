@@ -109,7 +109,7 @@ func (c countingClient) increment(ctr *counter) {
 		c.FailAbout(ctr.key, "“%s” was answered with %s. It must succeed, or get 412.", q.Text, a)
 	}
 	if a.OK() && a.Version <= read.Version {
-		c.FailAbout(ctr.key, "%s went from version %d to version %d. A key's versions must only grow.", ctr.key, read.Version, a.Version)
+		c.FailAbout(ctr.key, "%s went from version %d to version %d. A key's versions must only increase.", ctr.key, read.Version, a.Version)
 	}
 
 	if c.rng.IntN(4) == 0 { // as if the answer had been lost

@@ -14,7 +14,7 @@ import (
 func TwoPhaseTests() []testbed.Test {
 	return []testbed.Test{
 		modelled(locks, testbed.Test{Name: "locks", Enumerates: true,
-			Asks: "A group has prepared: does it keep everybody away from the keys, until it hears the outcome?"}),
+			Asks: "A group has prepared: does it keep the keys locked until it learns the outcome?"}),
 		modelled(inDoubt, testbed.Test{Name: "in-doubt", PowerFails: true,
 			Asks: "The coordinator dies, and the groups restart: can somebody else still finish its transaction?"}),
 		modelled(firstWins, testbed.Test{Name: "first-wins",
@@ -22,7 +22,7 @@ func TwoPhaseTests() []testbed.Test {
 		modelled(lateCopies, testbed.Test{Name: "late-copies",
 			Asks: "Requests arrive again after their transaction has ended: do they change nothing?"}),
 		modelled(badParts, testbed.Test{Name: "bad-parts",
-			Asks: "A coordinator sends nonsense: is it refused, and nothing locked?"}),
+			Asks: "A coordinator sends a malformed request: is it refused, and nothing locked?"}),
 		modelled(bank, testbed.Test{Name: "bank", PowerFails: true,
 			Asks: "Coordinators pay and die, and leaders lose power: is every payment made at both groups, or at neither?"}),
 	}

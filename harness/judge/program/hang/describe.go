@@ -16,7 +16,7 @@ const (
 	maxFrames = 4 // for each group
 )
 
-var headings = map[state]string{running: "Running", awaitsLock: "Waiting for a lock", elsewhere: "Not at a lock"}
+var headings = map[state]string{running: "Running", awaitsLock: "Waiting for a lock", elsewhere: "Not waiting for a lock"}
 
 // group is the threads that have the same stack.
 type group struct {

@@ -234,9 +234,9 @@ func (r *Report) Event() history.Event {
 }
 
 func (r *Report) describeSilence() string {
-	text := fmt.Sprintf("hangs. The test had waited in vain, so the judge also tried %s. No answer came in %v", r.ignored.Name, patience)
+	text := fmt.Sprintf("hangs. A request timed out, so the judge also tried %s. No answer came in %v", r.ignored.Name, patience)
 	if r.isBusy {
-		text += ", while the process kept a processor busy."
+		text += ", while the process kept a CPU busy."
 	} else {
 		text += ", although the process was alive and not paused."
 	}

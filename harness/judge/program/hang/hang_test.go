@@ -140,7 +140,7 @@ func TestALateAnswerIsQuotedAndIsNoHang(t *testing.T) {
 
 func TestAStalledStartShowsWhatCameBeforeAndItsFrames(t *testing.T) {
 	n := Node{Process: &fakeProcess{dump: goroutine("sleep")}, Background: "The power failed."}
-	why := errors.New("nobody is listening")
+	why := errors.New("nothing is listening")
 	assert.Regexp(t, `(?s)^hangs before it listens.*The power failed.*node\.go:20.*stacks\.txt`, ExamineStart(n, why, false).Event().Text)
 	assert.NotContains(t, ExamineStart(n, why, true).Event().Text, "hangs", "it may only have the wrong port")
 }

@@ -95,7 +95,7 @@ func TestALaunchThatCannotWorkSaysWhy(t *testing.T) {
 		"-part shards":                  "which program?",
 		"-part shards -- no-such-file":  "there is no program",
 		"-part shards -port 80 -- true": "choose one from 1024",
-		fmt.Sprint("-part members -port ", taken.Addr().(*net.TCPAddr).Port, " -- true"): "is taken",
+		fmt.Sprint("-part members -port ", taken.Addr().(*net.TCPAddr).Port, " -- true"): "is in use",
 	} {
 		status, err := run(t.Context(), strings.Fields(args), nil, strings.NewReader(""), io.Discard)
 		assert.Equal(t, cmdline.ExitUsage, status, args)

@@ -38,7 +38,7 @@ func (sh *shell) startLoad() error {
 	ctx, cancel := context.WithCancel(sh.ctx)
 	sh.load = &load{cancel: cancel, done: make(chan struct{})}
 	go sh.load.run(ctx, sh.gateway)
-	sh.say(`a client is counting in the key load; "load off" stops it`)
+	sh.say(`a client is incrementing the key \"load\"; "load off" stops it`)
 	return nil
 }
 
@@ -58,9 +58,9 @@ func (sh *shell) stopLoad() error {
 	case l.writes == 0:
 		sh.say("so there was nothing to lose")
 	case !answered:
-		sh.say("no node answers now, so nobody can tell whether they are still there")
+		sh.say("no node answers now, so they cannot be checked")
 	default:
-		sh.say("nothing that was acknowledged is lost")
+		sh.say("no acknowledged write was lost")
 	}
 	return nil
 }

@@ -80,10 +80,10 @@ func (n *node) routeLink() error {
 
 func (sh *shell) showWarning(n program.Notice) {
 	if n.Kind == program.Warning {
-		sh.say("%s Ctrl-C gives up.", n.Text)
+		sh.say("%s Press ctrl-C to cancel.", n.Text)
 	}
 }
 
 func errTaken(port int) error {
-	return fmt.Errorf("port %d is taken. End the program that has it, or choose other ports: PORT=8070 for run-members and run-shards, -port 8070 for launch", port)
+	return fmt.Errorf("port %d is in use. Stop the program that is using it, or choose other ports: PORT=8070 for run-members and run-shards, -port 8070 for launch", port)
 }

@@ -26,7 +26,7 @@ const (
 const Variable = "ZEYRHO_SIGHT"
 
 // Remedy tells a reader whose machine cannot cut the power how to get one that can.
-const Remedy = "To have the power cut, use Linux, or the development container in a clone of the course: see docs/from-scratch/index.md."
+const Remedy = "To test power failures, use Linux, or the development container in a clone of the course: see docs/from-scratch/index.md."
 
 var probePower = sync.OnceValue(power.Probe)
 

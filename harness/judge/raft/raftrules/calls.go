@@ -167,7 +167,7 @@ func (p *peerPorts) describeMisfit() string {
 	case unreadable != nil:
 		return fmt.Sprintf(". It did send a message that the judge cannot read. %v", unreadable)
 	case unknown != nil && strings.Contains(unknown.Error(), raftwatch.Path):
-		return fmt.Sprintf(". But %v, and no message on the pages has that name", unknown)
+		return fmt.Sprintf(". But %v, and the standard format has no such message", unknown)
 	}
 	return ""
 }

@@ -33,7 +33,7 @@ type likeness struct {
 type symptomKind string
 
 const (
-	complained symptomKind = "your node did the same thing wrong"                // detail is the conversation's complaint
+	complained symptomKind = "your node made the same mistake"                   // detail is the conversation's complaint
 	crashed    symptomKind = "your node failed with the same error"              // detail is the error that the node has printed
 	breached   symptomKind = "your node's first wrong step was of the same kind" // detail is the first rule of figure 2 that it has broken
 	stalled    symptomKind = "your node had been elected, and did not do what the judge was waiting for"
@@ -144,12 +144,12 @@ func (c Cause) Narrative() string {
 	r := c.example
 	paragraphs := []string{
 		c.commonGround(),
-		strings.Join(Transcript(fmt.Sprintf("The conversation of “%s”", r.Name), r.Events), "\n"),
+		strings.Join(Transcript(fmt.Sprintf("The messages of “%s”", r.Name), r.Events), "\n"),
 		"Your node " + r.Observed + ".",
 		quoteLastWords(r.symptom.lastWords),
 	}
 	if r.Rule != "" { // the node may have failed before the moment that the rule is about
-		paragraphs = append(paragraphs, "That conversation tests this rule: "+r.sentence)
+		paragraphs = append(paragraphs, "Those messages test this rule: "+r.sentence)
 	}
 	return strings.Join(slices.DeleteFunc(paragraphs, func(p string) bool { return p == "" }), "\n\n")
 }
@@ -163,7 +163,7 @@ func (c Cause) commonGround() string {
 	if c.likeness.kind == breached {
 		each += ". Here it " + c.example.symptom.firstBreach
 	}
-	return fmt.Sprintf("%d red lines look like one bug. In each, %s.", len(c.Lines), each)
+	return fmt.Sprintf("%d failures look like one bug. In each, %s.", len(c.Lines), each)
 }
 
 func quoteLastWords(lines []string) string {

@@ -25,7 +25,7 @@ func savesNothing(n *raft) { n.do.saveVote, n.do.saveLog = func() {}, func() {} 
 
 func TestANodeThatSavesNothingHasOneBug(t *testing.T) {
 	t.Parallel()
-	causes, names := causesOf(t, savesNothing, "keeps what", "restart", "own vote", "replaces the log", "are replaced", "first read")
+	causes, names := causesOf(t, savesNothing, "keeps what", "compaction keeps", "restart", "own vote", "replaces the log", "are replaced", "first read")
 	require.Len(t, names, 1)
 	assert.Contains(t, causes[0].Summary(), "does not have it after a restart. Seen in “a follower keeps what it acknowledges” and 7 more rules, each time after a restart.")
 	assert.Contains(t, causes[0].Narrative(), "kill -9")
@@ -37,8 +37,8 @@ func TestUnrelatedBugsStayApart(t *testing.T) {
 		n.do.mayCommit = func(index int) bool { return n.copies(index) >= n.quorum() }
 	}
 	causes, names := causesOf(t, both(savesNothing, countsOldEntries), "restart", "by counting")
-	require.Equal(t, [][]string{{"the term survives a restart", "the vote survives a restart"}, {"an earlier term is not committed by counting"}}, names)
-	assert.Contains(t, causes[1].Narrative(), "The conversation of “an earlier term is not committed by counting”")
+	require.Equal(t, [][]string{{"the term survives a restart", "the vote survives a restart"}, {"an old term's entry is not committed by counting"}}, names)
+	assert.Contains(t, causes[1].Narrative(), "The messages of “an old term's entry is not committed by counting”")
 	assert.NotContains(t, causes[1].Narrative(), "restart")
 }
 
@@ -57,9 +57,9 @@ func TestRulesInWhichANodeFailsAlikeAreOneBug(t *testing.T) {
 		change func(*raft)
 		rules  []string
 	}{
-		{"did the same thing wrong", oneElectionOnly, []string{"lost election", "refusal is no vote"}},
+		{"made the same mistake", oneElectionOnly, []string{"lost election", "refusal does not count as a vote"}},
 		{"first wrong step", func(n *raft) { n.do.mayCommit = func(int) bool { return true } }, []string{"one disk", "does not guess"}},
-		{"had been elected", stopHeartbeatsAfter(0), []string{"and wins", "stays the leader"}},
+		{"had been elected", stopHeartbeatsAfter(0), []string{"and wins", "healthy leader"}},
 		{"the same error", afterVoteRequest(func(n *raft, _ raft) { panic(n.term) }), []string{"one vote", "up to date"}},
 	} {
 		t.Run(c.ground, func(t *testing.T) {
@@ -75,6 +75,6 @@ func TestCrashesWithDifferentErrorsAreDifferentBugs(t *testing.T) {
 	_, names := causesOf(t, func(n *raft) {
 		n.do.onVoteRequest = func(voteArgs) reply { panic("no voter") }
 		n.do.onSnapshot = func(snapshotArgs) reply { panic("no snapshot") }
-	}, "replaces the log", "one vote", "frees the vote")
-	assert.Equal(t, [][]string{{"a snapshot replaces the log and the store"}, {"one vote per term", "a later term frees the vote"}}, names)
+	}, "replaces the log", "one vote", "clears votedFor")
+	assert.Equal(t, [][]string{{"a snapshot replaces the log and the store"}, {"one vote per term", "a later term clears votedFor"}}, names)
 }

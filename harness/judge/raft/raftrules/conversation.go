@@ -179,7 +179,7 @@ func (c *conversation) skipUnlessApplicable(can bool, otherwise string) {
 func (c *conversation) abandonForTimer() {
 	c.noteIfLeaderGaveUp()
 	c.retryable = true
-	c.end(Unknown, "your node's timer kept running out first")
+	c.end(Unknown, "your node's election timer kept firing first")
 }
 
 // mayTellMore reports whether another attempt is called for. A broken rule stays broken.

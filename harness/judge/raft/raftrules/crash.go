@@ -118,7 +118,7 @@ func (r *crashRun) ask(q crashTest, earlier ...*recordedConversation) CrashResul
 	cases := r.chooseCases(scripts, q.images)
 	inCompactions := r.chooseCases(compactions, q.compactionImages)
 	if len(compactions) > 0 && len(inCompactions) == 0 {
-		r.Untested = append(r.Untested, "your node did not cut its log right after a commit, so the power never failed at that moment")
+		r.Untested = append(r.Untested, "your node did not compact its log right after a commit, so the power never failed at that moment")
 	}
 	cases = append(cases, inCompactions...)
 	recoveries, kept := r.tryCases(cases, q.recover)

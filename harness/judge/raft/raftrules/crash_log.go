@@ -118,7 +118,7 @@ func (c *recordedConversation) collectLog() *leaderLog {
 func (l *leaderLog) addEveryForm(c *recordedConversation) (writes int) {
 	lastMoment, answers := c.lastMoment, c.now.answers
 	l.offered = c.writeEveryForm(sessionPerWrite)
-	c.requireItems("holds something other than its answers have said", c.now.store.items)
+	c.requireItems("holds data that contradicts its answers", c.now.store.items)
 	c.lastMoment, l.sessions = lastMoment, c.now.store.sessions
 	return c.now.answers - answers
 }

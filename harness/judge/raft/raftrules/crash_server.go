@@ -54,7 +54,7 @@ func recoverServer(c *recordedConversation) {
 		later = c.now.store.numbered(later)
 	}
 	c.write(later)
-	c.requireItems("holds something other than its answers since the restart have said", c.now.store.items)
+	c.requireItems("holds data that contradicts its answers since the restart", c.now.store.items)
 
 	// Between two writes there is nothing to repair. All such restarts are alike, so only the first few go on.
 	if isAtRest := unanswered == nil && len(c.from.last().Losses) == 0; isAtRest && c.from.answers > 3 {

@@ -36,7 +36,7 @@ func (c *conversation) endIfRuleBroken() {
 	switch b := c.breach; {
 	case b == nil:
 	case b.Node != c.nodeID: // the peers keep the rules, unless they have been lied to
-		c.end(Unknown, "the judge's own nodes could not go on: %s", b.Text)
+		c.end(Unknown, "the judge's own nodes could not continue: %s", b.Text)
 	default:
 		if b.RestsOnClock() {
 			c.endIfHeldUp(c.breachedAt, c.breachedAt, "began an election")
@@ -153,7 +153,7 @@ func (c *conversation) holdEnding(r rule) *Result {
 	})
 
 	e := new(c.result(rule{}))
-	e.Task, e.Name = c.allTasks(), "a node starts again, and goes on"
+	e.Task, e.Name = c.allTasks(), "a node restarts and keeps working"
 	if c.breach != nil {
 		e.Task, e.Name, e.Events = c.breach.Task, c.breach.Name, c.eventsUpToBreach
 	}
@@ -172,7 +172,7 @@ func (s *suite) summariseEndings(asked []rule, all round) Result {
 			if s.showsMistake(r, again) {
 				return again
 			}
-			e = cmp.Or(again.ending, &Result{Verdict: Unknown, Observed: "it did not get as far as its ending again"})
+			e = cmp.Or(again.ending, &Result{Verdict: Unknown, Observed: "it did not reach its final check again"})
 		}
 		switch {
 		case e == nil:
@@ -198,5 +198,5 @@ func (s *suite) summariseEndings(asked []rule, all round) Result {
 }
 
 func (s *suite) endingsResult(v Verdict, observed string) Result {
-	return Result{Task: s.allTasks(), Name: "a node keeps its word to nodes and clients, also after a restart", Verdict: v, Observed: observed}
+	return Result{Task: s.allTasks(), Name: "what a node has acknowledged survives a restart", Verdict: v, Observed: observed}
 }

@@ -36,7 +36,7 @@ func TestTheEndingFindsWhatARuleIsNotAbout(t *testing.T) {
 			}
 		})},
 		{"the term is forgotten", withWrites, "07.2", "before its restart", atRestart(func(n *raft) { n.term = 0 })},
-		{"the vote is forgotten", "a later term frees the vote", "07.3", "has already voted", func(n *raft) { n.disk.votedFor = 0 }},
+		{"the vote is forgotten", "a later term clears votedFor", "07.3", "has already voted", func(n *raft) { n.disk.votedFor = 0 }},
 		{"entries take the current term", "a candidate says where its log ends", "07.5", "there is no such entry", atRestart(func(n *raft) {
 			n.log[len(n.log)-1].Term = n.term - n.term%termJump
 		})},

@@ -31,7 +31,7 @@ const (
 )
 
 // cannotCopyReason is why a store is sent no entries but its own.
-const cannotCopyReason = "the judge cannot make entries that your node takes: they depend on their index or term in a way that it doesn't know, as a checksum would"
+const cannotCopyReason = "the judge cannot make entries that your node accepts: they depend on their index or term in a way that it doesn't know, as a checksum would"
 
 // prepareEntries gives contents to the entries that sender has put into m.
 func (c *conversation) prepareEntries(sender *peer, m raftwatch.Message) {

@@ -52,7 +52,7 @@ func TestANodeThatChecksItsEntriesBreaksNoRule(t *testing.T) {
 	results, err := askAll(t, 7, both(withSerial(countsCommands), withSerialNoOp))
 	require.NoError(t, err)
 	assert.Equal(t, []string{
-		"– 07.8 an earlier term is not committed by counting: your leader begins its term with an entry, so a follower never acknowledges only earlier ones",
+		"– 07.8 an old term's entry is not committed by counting: your leader begins its term with an entry, so a follower never acknowledges only earlier ones",
 	}, notKept(results))
 }
 
@@ -63,7 +63,7 @@ func TestOnlyACounterIsRaised(t *testing.T) {
 		"a kind":         func(_, e entry) int { return min(1, len(e.Key)) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			result := askOne(t, "cutting keeps what is not committed", both(withSerial(next), withSerialNoOp))
+			result := askOne(t, "compaction keeps uncommitted entries", both(withSerial(next), withSerialNoOp))
 			assert.Equal(t, Kept, result.Verdict, result.Observed)
 		})
 	}
@@ -101,7 +101,7 @@ func TestANodeWithACounterIsStillBlamedAndShownWhatItWasSent(t *testing.T) {
 
 func TestAMessageWithEntriesIsNotMadeFromAHeartbeat(t *testing.T) {
 	t.Parallel()
-	result := askOne(t, "cutting keeps what is not committed", func(n *raft) {
+	result := askOne(t, "compaction keeps uncommitted entries", func(n *raft) {
 		n.do.nextAppend = func(f *follower) appendArgs {
 			a := n.nextAppend(f)
 			a.HasData = len(a.Entries) > 0

@@ -125,21 +125,21 @@ func TestWhatCannotBeAskedIsNotGreen(t *testing.T) {
 		open    bool
 		why     string
 	}{
-		{neverRed, cutsLate, Skipped, false, "is not cut within 200 writes"},
-		{"cutting keeps what is not committed", cutsLate, Skipped, false, "is not cut within 200 writes"},
-		{"a snapshot keeps the term of its last entry", cutsLate, Skipped, false, "is not cut within 200 writes"},
-		{"a late snapshot takes nothing away", cutsLate, Skipped, false, "needs a leader that sends its snapshot"},
+		{neverRed, cutsLate, Skipped, false, "is not compacted within 200 writes"},
+		{"compaction keeps uncommitted entries", cutsLate, Skipped, false, "is not compacted within 200 writes"},
+		{"a snapshot keeps the term of its last entry", cutsLate, Skipped, false, "is not compacted within 200 writes"},
+		{"a delayed snapshot does not truncate the log", cutsLate, Skipped, false, "needs a leader that sends its snapshot"},
 		{"a follower that lags gets every entry, large or small", refusesLargeValues, Skipped, false, "answers a large write with 500"},
 		{"entries that a snapshot covers are skipped", both(skipCoveredMessages, withLogEnd), Skipped, false, "a further field of its reply may say so"},
 		{"entries that a snapshot covers are skipped", refuseIf(func(n *raft, a appendArgs) bool { return a.PrevLogIndex < n.firstIndex() }), Skipped, false, "refuses a message"},
-		{"one slow reply stops no heartbeat", waitsForReplies, Skipped, false, "advice: "},
-		{"an earlier term is not committed by counting", withNoOp, Skipped, false, "begins its term with an entry"},
+		{"a slow reply does not hold up heartbeats", waitsForReplies, Skipped, false, "advice: "},
+		{"an old term's entry is not committed by counting", withNoOp, Skipped, false, "begins its term with an entry"},
 		{"two disks of three are enough", both(neverCommits, withOddField), Skipped, false, cannotFillInReason},
 		{"a candidate has used its own vote", withTermsOfItsOwn, Skipped, false, "as soon as it has restarted"},
-		{"a candidate has used its own vote", both(withTermsOfItsOwn, onABusyMachine), Unknown, true, "timer kept running out"},
-		{"a refusal is no vote", withoutElections, Skipped, true, "needs elections"},
+		{"a candidate has used its own vote", both(withTermsOfItsOwn, onABusyMachine), Unknown, true, "timer kept firing"},
+		{"a refusal does not count as a vote", withoutElections, Skipped, true, "needs elections"},
 		{"one disk is not enough", neverCommits, Skipped, true, "needs a leader that commits"},
-		{"an earlier term is not committed by counting", neverCommits, Skipped, true, "needs a leader that commits"},
+		{"an old term's entry is not committed by counting", neverCommits, Skipped, true, "needs a leader that commits"},
 		{"one disk is not enough", commitAfter(3 * time.Second), Unknown, true, "longer than the judge had watched it"},
 		{"a lost election is followed by another", both(oneElectionOnly, onABusyMachine), Unknown, true, "too busy to tell"},
 	} {
@@ -221,10 +221,10 @@ func TestAStoreWithOtherMessagesIsForeign(t *testing.T) {
 		}
 	}
 	foreign := map[string]func(*raft){
-		"POST /rpc/AppendEntries":      func(n *raft) { n.do.handler = http.NotFoundHandler() },
-		`it sends POST "/rpc/Ballot"`:  sendsOnly("Ballot", 1),
-		`have no field "lastposition"`: sendsOnly(raftwatch.RequestVote, map[string]int{"Term": 1, "LastPosition": 1}),
-		"replies like those on the pages": both(func(n *raft) { n.do.tick = func() {} }, editReplies(func(_ *raft, reply []byte) []byte {
+		"POST /rpc/AppendEntries":     func(n *raft) { n.do.handler = http.NotFoundHandler() },
+		`it sends POST "/rpc/Ballot"`: sendsOnly("Ballot", 1),
+		`has no field "lastposition"`: sendsOnly(raftwatch.RequestVote, map[string]int{"Term": 1, "LastPosition": 1}),
+		"replies in the standard format": both(func(n *raft) { n.do.tick = func() {} }, editReplies(func(_ *raft, reply []byte) []byte {
 			return bytes.Replace(reply, []byte("Success"), []byte("Fine"), 1)
 		})),
 	}
@@ -340,7 +340,7 @@ func withTermsOfItsOwn(n *raft) {
 
 func TestALeaderThatStepsDownIsElectedAgainToShowThatNoClientHoldsItUp(t *testing.T) {
 	t.Parallel()
-	result := askOne(t, "a client that has left holds nobody up", both(withCheckQuorum, withEntriesInHeartbeats))
+	result := askOne(t, "a disconnected client does not block the node", both(withCheckQuorum, withEntriesInHeartbeats))
 	assert.Equal(t, Kept, result.Verdict, result.Observed)
 }
 
@@ -404,9 +404,9 @@ func assertPlayedNodesKeepTheRules(t *testing.T, s *suite, r rule) {
 
 func TestAHabitIsAdviceForAnyRaftUnlessItDoesHarm(t *testing.T) {
 	t.Parallel()
-	const vouched = "07.6 a follower commits what the message vouches for"
+	const vouched = "07.6 a follower commits only entries that match"
 	askAnyRaft := func(change func(*raft)) []Result {
-		return askSome(t, Judge{Stage: 7, AnyRaft: true}, change, "vouches for", "goes back when it is refused")
+		return askSome(t, Judge{Stage: 7, AnyRaft: true}, change, "only entries that match", "backs up nextIndex")
 	}
 	lines := notKept(askAnyRaft(withWholeTails))
 	require.Len(t, lines, 1)
@@ -430,9 +430,9 @@ func TestTheRulesThatNeedASnapshotAreAskedAfterAStall(t *testing.T) {
 			}
 			n.propose(command, client)
 		}
-	})), "a late snapshot")
+	})), "a delayed snapshot")
 	assert.True(t, stalled.Load())
-	assert.Contains(t, notKept(results)[0], "✗ 06.3 a late snapshot takes nothing away")
+	assert.Contains(t, notKept(results)[0], "✗ 06.3 a delayed snapshot does not truncate the log")
 }
 
 func TestALongTestReportsItsProgress(t *testing.T) {
@@ -463,7 +463,7 @@ func TestAFurtherFieldExcusesOnlyWhatItCanExplain(t *testing.T) {
 // With several writers, such a leader passes its limit by a few entries, so the sample snapshot ends too late.
 func TestALeaderThatCommitsABatchAtOnceIsAskedJustBehindItsCut(t *testing.T) {
 	t.Parallel()
-	const name = "a follower that is just behind the cut gets the snapshot"
+	const name = "a follower just behind the snapshot receives it"
 	commitsBatches := func(n *raft) {
 		n.snapshotEvery = 98
 		n.do.advanceCommit = func() {

@@ -49,14 +49,14 @@ func (s *suite) learnDialect() ([]Result, error) {
 		err = cmp.Or(err, unknown)
 	}
 	if err != nil && !s.replicates {
-		return nil, ForeignProtocolError{fmt.Sprintf("messages like those on the pages (%v)", err)}
+		return nil, ForeignProtocolError{fmt.Sprintf("messages in the standard format (%v)", err)}
 	}
 	if !s.replicates {
 		s.entryFromFiles(leader.node.Dir())
 	}
 	s.learnReply(follower, ackSample, raftwatch.Message{Kind: raftwatch.AppendEntries, Term: 2 * termJump})
 	if !s.hasSample(ackSample) && !s.replicates {
-		lacks := "replies like those on the pages"
+		lacks := "replies in the standard format"
 		if answer.Err == nil && answer.StatusCode >= http.StatusBadRequest {
 			lacks += fmt.Sprintf(" (it answers a heartbeat with %s)", raftwatch.DescribeHTTPError(answer.StatusCode, []byte(answer.Text)))
 		}

@@ -130,7 +130,7 @@ var electionMistakes = map[string][]mistake{
 			n.do.onVoteRequest = func(voteArgs) reply { return n.reply(false) }
 		}},
 	},
-	"a later term frees the vote": {
+	"a later term clears votedFor": {
 		{"the vote is kept", "voted in term 100, and refused", func(n *raft) {
 			n.do.observe = func(term int) {
 				votedFor := n.votedFor
@@ -163,7 +163,7 @@ var electionMistakes = map[string][]mistake{
 	"a refused vote does not reset the timer": {
 		{"it does", "never starts an election while", afterVoteRequest(func(n *raft, _ raft) { n.resetTimer() })},
 	},
-	"all votes are asked for at once": {
+	"votes are requested in parallel": {
 		{"they are asked in turn", "waits for a silent node's reply", func(n *raft) {
 			n.do.requestVotes = func(a voteArgs) {
 				n.after(0, func() {
@@ -187,7 +187,7 @@ var electionMistakes = map[string][]mistake{
 			withTimeouts(func(*raft) time.Duration { return drawn })(n)
 		}},
 	},
-	"a leader that is followed stays the leader": {
+	"a healthy leader does not start an election": {
 		{"its timer runs", "began an election while it led", func(n *raft) {
 			n.do.tick = func() {
 				if time.Now().After(n.deadline) {
@@ -204,7 +204,7 @@ var electionMistakes = map[string][]mistake{
 			n.countVote()
 		})},
 	},
-	"a refusal is no vote": {
+	"a refusal does not count as a vote": {
 		{"every reply counts", "leads term 1, although", func(n *raft) {
 			n.do.isVote = func(_ voteArgs, _ reply, sameTerm bool) bool { return sameTerm }
 		}},
@@ -224,17 +224,17 @@ var electionMistakes = map[string][]mistake{
 		}},
 	},
 	"a later term in a request deposes a leader": {
-		{"it votes and goes on leading", "in this RequestVote, and goes on leading", afterVoteRequest(keepRole)},
-		{"it follows and goes on leading", "in this AppendEntries, and goes on leading", afterFollowing(keepRole)},
+		{"it votes and goes on leading", "in this RequestVote, and acts as the leader", afterVoteRequest(keepRole)},
+		{"it follows and goes on leading", "in this AppendEntries, and acts as the leader", afterFollowing(keepRole)},
 	},
-	"a later term in a reply deposes too": {
+	"a later term in a reply deposes a leader": {
 		{"a leader ignores it", "the replies to its AppendEntries have a later one", ignoreTermOfReply(raftwatch.AppendEntries)},
 		{"a candidate ignores it", "the replies to its RequestVote have a later one", ignoreTermOfReply(raftwatch.RequestVote)},
-		{"it takes the term and goes on leading", "in a reply, and goes on leading", func(n *raft) {
+		{"it takes the term and goes on leading", "in a reply, and acts as the leader", func(n *raft) {
 			n.do.observe = func(term int) { n.term = max(n.term, term) }
 		}},
 	},
-	"one slow reply stops no heartbeat": {
+	"a slow reply does not hold up heartbeats": {
 		{"no heartbeat follows", "has won, but does not keep sending heartbeats", stopHeartbeatsAfter(2)},
 	},
 	"a candidate says where its log ends": {

@@ -101,7 +101,7 @@ var replicationMistakes = map[string][]mistake{
 		{"heartbeats are not checked", "after entry 2, although its log is empty", acceptIf(func(_ *raft, a appendArgs) bool { return len(a.Entries) == 0 })},
 		{"entries are not checked", "accepted entry 3, although", acceptIf(func(_ *raft, a appendArgs) bool { return len(a.Entries) > 0 })},
 	},
-	"a message that comes twice counts once": {
+	"a duplicate message is appended only once": {
 		{"an overlapping message is skipped", "lacks entry 3", func(n *raft) {
 			n.do.store = func(a appendArgs) {
 				if a.PrevLogIndex == n.lastIndex() {
@@ -120,7 +120,7 @@ var replicationMistakes = map[string][]mistake{
 			}
 		}},
 	},
-	"a late message takes nothing away": {
+	"a delayed message does not truncate the log": {
 		{"a message from the start truncates", "after a late message with entry 1", truncateIf(func(a appendArgs) bool { return a.PrevLogIndex == 0 })},
 		{"a message from the middle truncates", "after a late message with entry 2", truncateIf(func(a appendArgs) bool { return a.PrevLogIndex > 0 })},
 		{"a heartbeat truncates", "after a late heartbeat", truncateIf(func(a appendArgs) bool { return len(a.Entries) == 0 })},
@@ -151,7 +151,7 @@ var replicationMistakes = map[string][]mistake{
 		{"only the first follower gets entries", "does not send a write to both followers", sendOnlyTo(0)},
 		{"only the second follower gets entries", "does not send a write to both followers", sendOnlyTo(1)},
 	},
-	"the leader goes back when it is refused": {
+	"the leader backs up nextIndex after a refusal": {
 		{"a refusal is ignored", "never sends entry 1", func(n *raft) {
 			n.do.onAppendReply = func(f *follower, a appendArgs, r reply) {
 				if r.Success {
@@ -199,7 +199,7 @@ var replicationMistakes = map[string][]mistake{
 		{"a long tail never fits", "never sends all its entries", limitMessages(700 * kibibyte)},
 	},
 
-	"cutting keeps what is not committed": {
+	"compaction keeps uncommitted entries": {
 		{"the rest is dropped", "after entry 200 was committed", func(n *raft) {
 			n.do.compact = func() {
 				n.compact()
@@ -213,7 +213,7 @@ var replicationMistakes = map[string][]mistake{
 			}
 		}},
 	},
-	"the leader sends its snapshot when the log is cut": {
+	"the leader sends a snapshot after compaction": {
 		{"it stops before the cut", "stops answering writes", commitIf(func(n *raft, index int) bool { return index < 50 && n.mayCommit(index) })},
 		{"no snapshot is sent", "sends no snapshot", func(n *raft) { n.do.sendSnapshot = func(*follower) {} }},
 		{"its last entry is a number", "a message that the judge cannot read. InstallSnapshot", func(n *raft) {
@@ -240,7 +240,7 @@ var replicationMistakes = map[string][]mistake{
 			n.do.sendSnapshot = func(f *follower) { n.sendSnapshot(&follower{addr: f.addr}) }
 		}},
 	},
-	"a follower that is just behind the cut gets the snapshot": {
+	"a follower just behind the snapshot receives it": {
 		{"that one case is left out", "to a follower that lacks just the last entry", func(n *raft) {
 			n.do.sendSnapshot = func(f *follower) {
 				if f.nextIndex == 1 {
@@ -303,7 +303,7 @@ var replicationMistakes = map[string][]mistake{
 			}
 		}},
 	},
-	"a late snapshot takes nothing away": {
+	"a delayed snapshot does not truncate the log": {
 		{"one that the log has is installed", "after a late snapshot", installIf(func(n *raft, e entry) bool { return e.Index > n.commitIndex })},
 		{"one before its own is installed", "after a late snapshot", installIf(func(n *raft, e entry) bool { return e.Index < n.firstIndex() })},
 	},
@@ -399,7 +399,7 @@ var replicationMistakes = map[string][]mistake{
 		}},
 	},
 	"a refused message commits nothing": {
-		{"it commits before it checks", "only a message that it refused had called", func(n *raft) {
+		{"it commits before it checks", "only a message that it refused had reported", func(n *raft) {
 			n.do.matches = func(a appendArgs) bool {
 				n.commit(min(a.LeaderCommit, a.PrevLogIndex, n.lastIndex()))
 				return n.matches(a)
@@ -411,8 +411,8 @@ var replicationMistakes = map[string][]mistake{
 			n.do.onAppendReply = func(f *follower, a appendArgs, _ reply) { n.onAppendReply(f, a, reply{Success: true}) }
 		}},
 	},
-	"a follower commits what the message vouches for": {
-		{"it commits its whole log", "had vouched only for the entry before it", func(n *raft) {
+	"a follower commits only entries that match": {
+		{"it commits its whole log", "had confirmed only the entry before it", func(n *raft) {
 			n.do.learnCommit = func(a appendArgs) { n.commit(min(a.LeaderCommit, n.lastIndex())) }
 		}},
 		{"it commits one entry too many", "has applied its own entry 2", func(n *raft) {
@@ -430,7 +430,7 @@ var replicationMistakes = map[string][]mistake{
 			n.do.releaseClients = func() { n.answerAll(http.StatusServiceUnavailable) }
 		}},
 	},
-	"a client that has left holds nobody up": {
+	"a disconnected client does not block the node": {
 		{"it waits for that client", "does not answer a write", func(n *raft) {
 			n.do.answer = func(client chan int, status int) {
 				if len(client) > 0 {
@@ -460,7 +460,7 @@ var replicationMistakes = map[string][]mistake{
 			}
 		}},
 	},
-	"an earlier term is not committed by counting": {
+	"an old term's entry is not committed by counting": {
 		{"any term is counted", "committed entry 1@100 because a quorum has it", commitIf(func(n *raft, index int) bool { return n.copies(index) >= n.quorum() })},
 		{"a slow leader counts any term", "committed entry 1@100 because a quorum has it", func(n *raft) {
 			n.do.mayCommit = func(index int) bool { return n.copies(index) >= n.quorum() }

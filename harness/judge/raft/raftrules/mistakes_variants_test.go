@@ -123,7 +123,7 @@ var variantMistakes = map[string][]mistake{
 			}
 		}},
 	},
-	"a message that comes twice counts once": {
+	"a duplicate message is appended only once": {
 		{"it appends after a gap", "at once, and claims to have an entry 3", storesAfterAGap(func(n *raft, missing []entry) {
 			n.replaceFrom(n.lastIndex()+1, missing...)
 		})},
@@ -131,7 +131,7 @@ var variantMistakes = map[string][]mistake{
 			n.replaceFrom(missing[0].Index, missing...)
 		})},
 	},
-	"a late snapshot takes nothing away": {
+	"a delayed snapshot does not truncate the log": {
 		{"it installs after a gap", "was arriving, and no longer has it", installsAfterAGap},
 		{"likewise, and its replies have hints", "was arriving, and no longer has it", both(withHints(startOfTerm), installsAfterAGap)},
 	},

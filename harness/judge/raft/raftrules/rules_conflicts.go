@@ -85,13 +85,13 @@ func (c *conversation) requireStaleWriteIsNotApplied(although string, tempt func
 }
 
 func askRefusalCommitsNothing(c *conversation) {
-	c.requireStaleWriteIsNotApplied("only a message that it refused had called that index committed", func(_, theirs raftwatch.Position) {
+	c.requireStaleWriteIsNotApplied("only a message that it refused had reported that index as committed", func(_, theirs raftwatch.Position) {
 		c.skipUnlessPrerequisite(!c.sendAsLeader(heartbeat(theirs, theirs.Index)), "a follower that compares terms")
 	})
 }
 
 func askCommitsWhatIsVouchedFor(c *conversation) {
-	c.requireStaleWriteIsNotApplied("the heartbeat had vouched only for the entry before it", func(common, theirs raftwatch.Position) {
+	c.requireStaleWriteIsNotApplied("the heartbeat had confirmed only the entry before it", func(common, theirs raftwatch.Position) {
 		c.sendAsLeader(heartbeat(common, theirs.Index))
 	})
 }

@@ -292,7 +292,7 @@ func askDeposedByRequest(c *conversation) {
 		if c.send(c.leader, inTerm(term, request)).Term < term {
 			c.hasEntry(c.base)
 		}
-		c.requireNoLeadership(term, "saw term %d in this %s, and goes on leading in that term, which it never won", term, request.Kind)
+		c.requireNoLeadership(term, "saw term %d in this %s, and acts as the leader of that term, which it never won", term, request.Kind)
 	}
 }
 
@@ -314,7 +314,7 @@ func askDeposedByReply(c *conversation) {
 			return false
 		})
 		if kind == raftwatch.AppendEntries {
-			c.requireNoLeadership(term, "saw term %d in a reply, and goes on leading in that term, which it never won", term)
+			c.requireNoLeadership(term, "saw term %d in a reply, and acts as the leader of that term, which it never won", term)
 		}
 	}
 }

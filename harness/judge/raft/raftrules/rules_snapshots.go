@@ -19,7 +19,7 @@ func askLogIsCut(c *conversation) {
 // skipUnlessCut ends a conversation about a log that is cut. For a store that cuts later, it has shown nothing.
 func (c *conversation) skipUnlessCut() {
 	<-c.snapshotTaken
-	c.skipUnlessApplicable(c.cutsLog, fmt.Sprintf("your log is not cut within %d writes", entriesPastCut))
+	c.skipUnlessApplicable(c.cutsLog, fmt.Sprintf("your log is not compacted within %d writes", entriesPastCut))
 }
 
 func askCutKeepsUncommitted(c *conversation) {
@@ -60,10 +60,10 @@ func askSendsSnapshot(c *conversation) {
 
 	c.noteCut(true, nil)
 	filled := time.Now()
-	c.awaitOrFail("has cut its log, and sends no snapshot to a follower whose log is empty", func(m *call) bool {
+	c.awaitOrFail("has compacted its log, and sends no snapshot to a follower whose log is empty", func(m *call) bool {
 		if !seesSnapshot(m) && c.isFromCurrentLeader(m) && c.keepSecondPeerEmpty(m) && time.Since(filled) > initialWatchTime {
 			c.noteCut(false, nil)
-			c.end(Skipped, "needs a log that is cut")
+			c.end(Skipped, "needs a compacted log")
 		}
 		return lost != nil
 	})
@@ -186,7 +186,7 @@ func askSendsSnapshotJustBehindCut(c *conversation) {
 		keepsEntries := c.loses(m) && hasEntries(m) && !pastCut.IsZero() && time.Since(pastCut) > 2*initialWatchTime
 		if keepsEntries {
 			c.retryable, c.missedCut = !c.missedCut, true
-			c.end(Skipped, "the judge expected your leader to cut its log at entry %d, but it kept that entry", cut)
+			c.end(Skipped, "the judge expected your leader to compact its log at entry %d, but it kept that entry", cut)
 		}
 		return c.loses(m) && m.isKind(raftwatch.InstallSnapshot)
 	})

@@ -37,7 +37,7 @@ func mistakesByRule() map[string][]mistake {
 }
 
 // neverRed is the line that only reports whether the next ones apply. TestWhatCannotBeAskedIsNotGreen has its other mark.
-const neverRed = "the log is cut"
+const neverRed = "the log is compacted"
 
 func unchanged(*raft) {}
 
@@ -96,7 +96,7 @@ func askSome(t *testing.T, j Judge, change func(*raft), parts ...string) (result
 		results = s.askRules(asked, nil)
 	})
 	return slices.DeleteFunc(results, func(r Result) bool {
-		return strings.Contains(r.Name, "random") || strings.Contains(r.Name, "keeps its word")
+		return strings.Contains(r.Name, "random") || strings.Contains(r.Name, "has acknowledged survives")
 	})
 }
 
@@ -236,7 +236,7 @@ func TestAMistakeTurnsOnlyItsOwnLineRed(t *testing.T) {
 		"✗ 07.4 a candidate has used its own vote: was a candidate in term 1, and voted for another after a restart",
 		"– 07.* the same rules, on a log that is only a snapshot: needs the rules above",
 		"✗ 07.* a node keeps running and replying (in a random conversation of seed 1): has panicked: four nodes",
-		"– 07.* a node keeps its word to nodes and clients, also after a restart: needs the rules above",
+		"– 07.* what a node has acknowledged survives a restart: needs the rules above",
 	}, notKept(results))
 }
 
@@ -292,7 +292,7 @@ func TestTheShortCutFindsAMistakeAndInventsNone(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(*raft){
 		"a log has no gaps": acceptIf(func(_ *raft, a appendArgs) bool { return a.PrevLogIndex == 2 && len(a.Entries) == 1 }),
-		"the leader goes back when it is refused": func(n *raft) {
+		"the leader backs up nextIndex after a refusal": func(n *raft) {
 			n.do.onAppendReply = func(f *follower, a appendArgs, r reply) {
 				if r.Success {
 					n.onAppendReply(f, a, r)

@@ -20,22 +20,22 @@ type variant struct {
 }
 
 func inEvenClusters(script func(*conversation)) []variant {
-	const advice = "Your node keeps this rule in a cluster of three. A quorum is more than half of all nodes, your own included: two of two, and three of four."
+	const advice = "Your node follows this rule in a cluster of three. A quorum is more than half of all nodes, your own included: two of two, and three of four."
 	return []variant{{" (in a cluster of two)", advice, 2, script}, {" (in a cluster of four)", advice, 4, script}}
 }
 
 func fromNineToTen(script func(*conversation)) []variant {
-	const advice = `Your node keeps this rule with other numbers. Check whether it sorts or compares them as text, where "10" comes before "9".`
+	const advice = `Your node follows this rule with other numbers. Check whether it sorts or compares them as text, where "10" comes before "9".`
 	return []variant{{" (where 9 becomes 10)", advice, 0, script}}
 }
 
 func whileEntriesWait(script func(*conversation)) []variant {
-	const advice = "Your node keeps this rule when it is idle. If it applies entries in the background, some may be waiting when a snapshot arrives. The snapshot includes them, so drop them."
+	const advice = "Your node follows this rule when it is idle. If it applies entries in the background, some may be waiting when a snapshot arrives. The snapshot includes them, so drop them."
 	return []variant{{" (while entries wait to be applied)", advice, 0, script}}
 }
 
 func atTheSameMoment(scripts ...func(*conversation)) (variants []variant) {
-	const advice = "Your node keeps this rule if messages come one at a time. Nothing may come between a handler's check and its write: hold the lock throughout, and put no await between them."
+	const advice = "Your node follows this rule if messages come one at a time. Nothing may come between a handler's check and its write: hold the lock throughout, and put no await between them."
 	for _, script := range scripts {
 		variants = append(variants, variant{" (with two messages at once)", advice, 0, script})
 	}

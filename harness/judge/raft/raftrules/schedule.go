@@ -222,7 +222,7 @@ const needsRulesAbove = "needs the rules above"
 func (s *suite) allTasks() string { return fmt.Sprintf("%02d.*", min(s.Stage, 7)) }
 
 // onlyOnSnapshot is the advice for a rule that is broken only on a log that is a snapshot.
-const onlyOnSnapshot = "Your node keeps this rule until it has a snapshot, so look at the code that cuts or replaces its log: " +
+const onlyOnSnapshot = "Your node follows this rule until it has a snapshot, so look at the code that compacts or replaces its log: " +
 	"at the indexes, and at the file that later entries go to."
 
 // summariseOnSnapshot returns one line for all rules on a log that is only a snapshot.
@@ -262,7 +262,7 @@ func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
 		}
 	}
 	if line.Verdict == Kept && untested != nil {
-		line.Verdict, line.Observed = Skipped, "all are kept, except that these could not be tested: "+strings.Join(untested, ", ")
+		line.Verdict, line.Observed = Skipped, "all passed, except these, which could not be tested: "+strings.Join(untested, ", ")
 	}
 	return line
 }

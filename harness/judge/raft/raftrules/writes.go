@@ -17,14 +17,14 @@ import (
 
 // The rules about answers.
 var (
-	ruleAcknowledged   = raftwatch.Rule{Task: "05.5", Name: "a write that was acknowledged is there"}
-	ruleReadsCommitted = raftwatch.Rule{Task: "05.5", Name: "a read shows only what is committed"}
+	ruleAcknowledged   = raftwatch.Rule{Task: "05.5", Name: "an acknowledged write is not lost"}
+	ruleReadsCommitted = raftwatch.Rule{Task: "05.5", Name: "a read returns only committed data"}
 	ruleRefused        = raftwatch.Rule{Task: "07.6", Name: "a write that gets 503 never happens"}
 	ruleReadsValue     = raftwatch.Rule{Task: "07.6", Name: "a client gets the result of its own request"}
 )
 
 const (
-	acknowledgedAdvice   = "Answer a client only when its very entry is committed, and keep that entry through every restart and snapshot"
+	acknowledgedAdvice   = "Answer a client only when its own entry is committed, and keep that entry through every restart and snapshot"
 	readsCommittedAdvice = "Apply an entry only once it is committed, also after a restart: the last entries of a log may still be replaced"
 	refusedAdvice        = "503 means that nothing has happened, or ever will. An entry that has left your log may be in a snapshot, or on another node that can still commit it. Answer Unknown (500)"
 	readsValueAdvice     = "Another leader may put its own entry at the index for which a client waits. That entry's result is not the client's"

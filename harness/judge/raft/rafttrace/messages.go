@@ -91,7 +91,7 @@ func (x exchange) describeAnswer(faults []history.Event, until int64) string {
 	case x.hasReply() && x.reply.Until == 0:
 		return x.replyInShort() + " (lost)"
 	case x.hasReply() && x.reply.Until > until:
-		return x.replyInShort() + " (on its way)"
+		return x.replyInShort() + " (in flight)"
 	case x.hasReply():
 		return x.replyInShort()
 	case x.request.Until > 0:

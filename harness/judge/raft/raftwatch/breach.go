@@ -20,7 +20,7 @@ var (
 	ruleMatchesPrev     = Rule{"07.6", "the previous entry must match in its term"}
 	ruleKeepsCommitted  = Rule{"07.6", "a committed entry never changes"}
 	ruleComparesLogs    = Rule{"07.7", "only a log that is up to date gets the vote"}
-	ruleCommitsOwnTerm  = Rule{"07.8", "an earlier term is not committed by counting"}
+	ruleCommitsOwnTerm  = Rule{"07.8", "an old term's entry is not committed by counting"}
 )
 
 // Breach is a broken rule.

@@ -325,7 +325,7 @@ func (o *jsonObject) hasUntakenTrue() bool {
 func (o *jsonObject) rejectSimilarField(words ...string) {
 	for _, name := range slices.Sorted(maps.Keys(o.fields)) {
 		resembles := slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })
-		o.require(!resembles, "the pages have no field %.40q", name)
+		o.require(!resembles, "the standard format has no field %.40q", name)
 	}
 }
 

@@ -108,7 +108,7 @@ func (c *Call) Duplicate() *Call {
 	defer w.mu.Unlock()
 	twin := &Call{Message: c.Message, From: c.From, To: c.To, watch: w, sentAt: w.rec.Now()}
 	e := c.requestEvent()
-	e.Text += " (a late copy)"
+	e.Text += " (a delayed duplicate)"
 	twin.arrived = w.rec.Lasting(e)
 	return twin
 }

@@ -15,7 +15,7 @@ const (
 	forwardedRequest message = "the request that the follower forwards"
 	entry            message = "the message with its entry"
 	acknowledgement  message = "the acknowledgement of its entry"
-	commitNotice     message = "the message that calls it committed"
+	commitNotice     message = "the message that reports it as committed"
 	forwardedAnswer  message = "the leader's answer to the follower"
 )
 

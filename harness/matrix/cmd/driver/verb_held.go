@@ -33,13 +33,13 @@ type heldTest struct {
 
 func heldTests() []heldTest {
 	return append(clusterHeldTests, []heldTest{
-		{"errors", "acknowledged", "nothing is acknowledged or shown before its own sync is over", safeFirst},
-		{"errors", "told", "when a sync fails, everybody in the batch is told, and nobody is served afterwards", allTold},
+		{"errors", "acknowledged", "nothing is acknowledged or shown before its own sync has finished", safeFirst},
+		{"errors", "told", "when a sync fails, every write in the batch gets an error, and no request is served afterwards", allTold},
 		{"overload", "abandoned", "a client that gives up in the queue is told that nothing happened, and its write is dropped", notServed},
 		{"overload", "late", "a client that has waited too long in the queue is refused, and its write is dropped", refusedLate},
 		{"overload", "bounds", "a write that does not fit into the queue is refused at once", refusedAtOnce},
 		{"sharing", "shared", "writes that arrive while the disk syncs share the next sync", sharedSync},
-		{"sharing", "closed", "writes that are in the queue when the store closes are carried out", servedAtTheEnd},
+		{"sharing", "closed", "writes that are in the queue when the store closes are applied", servedAtTheEnd},
 	}...)
 }
 
@@ -189,7 +189,7 @@ func answered(answer <-chan error) error {
 func requireServed(answers ...<-chan error) {
 	for _, a := range answers {
 		err := answered(a)
-		need(err == errDone, "a write should have been carried out, but its client was told: %v", err)
+		need(err == errDone, "a write should have succeeded, but its client was told: %v", err)
 	}
 }
 
@@ -210,8 +210,8 @@ func (h *gatedStore) requireUnanswered(sync string, names []string, answers []<-
 			known = append(known, name)
 		}
 	}
-	need(known == nil, `a write was acknowledged, or shown, before it was safe. In order:
-1. A client asks to put "first". The store writes it down, and the disk begins to sync.
+	need(known == nil, `a write was acknowledged, or shown, before it was durable. In order:
+1. A client asks to put "first". The store appends it to the journal, and the disk begins to sync.
 2. During that sync, others ask: put "second", put "numbered", open a session.
 3. %s
 4. Yet these have already been answered, or can be read: %s`, sync, strings.Join(known, ", "))

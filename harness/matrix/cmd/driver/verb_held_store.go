@@ -29,9 +29,9 @@ func safeFirst() {
 	}
 	names := []string{"first", "second", "numbered", "session"}
 	h.queued(3)
-	h.requireUnanswered("The sync has not ended yet, so nothing is safe.", names, answers)
+	h.requireUnanswered("The sync has not finished yet, so nothing is durable.", names, answers)
 	h.pass <- struct{}{}
-	const one = `Only that sync ends. So "first" is safe. The others are not: they were written after it began.`
+	const one = `Only that sync finishes. So "first" is durable. The others are not: they were written after it began.`
 	h.requireUnanswered(one, names[1:], answers[1:])
 	h.sync()
 	h.requireUnanswered(one, names[1:], answers[1:])
@@ -52,17 +52,17 @@ func allTold() {
 	h.release()
 	for _, a := range answers {
 		err := answered(a)
-		need(errors.Is(err, kv.ErrUnknown), "%d writes shared a sync, and the disk said that it failed. So each of them may or may not have happened, and its client must be told so. One of them was told: %v", len(answers), err)
+		need(errors.Is(err, kv.ErrUnknown), "%d writes shared a sync, and the sync failed. So each of them may or may not have happened, and its client must be told so. One of them was told: %v", len(answers), err)
 	}
 	select {
 	case <-h.Ended():
 	case <-time.After(waitLimit):
-		need(false, "a sync has failed, but the store does not say that it has ended")
+		need(false, "a sync has failed, but the store does not report that it has stopped")
 	}
 	err := answered(h.put("after", 1))
 	need(err != errDone && err != errSilent, "a sync has failed, so the store must stop serving. The client of the next write was told: %v", err)
 	_, err = h.Get(context.Background(), "first")
-	need(err != nil, "a sync has failed, but reads are still answered: they may show data that is not safe")
+	need(err != nil, "a sync has failed, but reads are still answered: they may show data that is not durable")
 	requireServed(first)
 }
 
@@ -84,7 +84,7 @@ func notServed() {
 	h.release()
 	requireServed(h.put("last", 1))
 	last := h.Stats().Last
-	need(!h.has("crowd-0") && last == 4, "the journal has %d entries but should have 4: requests were carried out although their clients had given up in the queue", last)
+	need(!h.has("crowd-0") && last == 4, "the journal has %d entries but should have 4: requests were applied although their clients had given up in the queue", last)
 	h.close()
 }
 
@@ -95,10 +95,10 @@ func refusedLate() {
 	late := h.put("late", 1)
 	h.queued(1)
 	time.Sleep(2 * wait)
-	overloaded("the queue must let nobody in while its oldest request is overdue. A client that arrived then", h.put("newcomer", 1))
+	overloaded("the queue must refuse new requests while its oldest request is overdue. A client that arrived then", h.put("newcomer", 1))
 	overloaded("a client whose write had been in the queue for too long", late) // the disk still hangs
 	h.release()
-	need(!h.has("late"), "a write was refused because it had waited too long, but was carried out all the same")
+	need(!h.has("late"), "a write was refused because it had waited too long, but was applied anyway")
 	requireServed(first)
 	h.close()
 }

@@ -32,7 +32,7 @@ func (w *world) checkLeaderChurn() {
 func (w *world) checkLeaderStays() {
 	about := func(f Fault) bool { return f.Node == leader || f.To == leader }
 	w.addFinding("seated", w.leaders == 0 || slices.ContainsFunc(w.plan.Faults, about),
-		"nothing was wrong with the leader, but another node took over %d times", w.leaders)
+		"the leader was healthy, but another node took over %d times", w.leaders)
 }
 
 // blocked checks that no transaction stays prepared for more than two seconds while nothing is broken,
@@ -47,7 +47,7 @@ func (w *world) blocked(since map[string]time.Duration) {
 		for _, p := range g.prepared() {
 			open[p.ID] = cmp.Or(since[p.ID], w.now)
 			if w.now > open[p.ID]+2*sec {
-				w.addFinding("blocked", false, "%s%v has held keys for %s for two seconds, although nothing was broken", g.name, g.leader().id, p.ID)
+				w.addFinding("blocked", false, "%s%v has held keys for %s for two seconds, although no fault was active", g.name, g.leader().id, p.ID)
 				return
 			}
 		}

@@ -93,7 +93,7 @@ func (w *world) goodput(h *history.History) {
 	calm, rush := rate(w.begun-t.WarmUp.time()/2, w.begun), rate(w.begun+t.Faults.time()/2, w.begun+t.Faults.time())
 	wanted := w.plan.Work.Rate * max(w.plan.Work.Rush, 1)
 	w.addFinding("capacity", rush >= 0.8*float64(wanted), "clients wanted to write %d times a second, but managed only %.0f", wanted, rush)
-	w.addFinding("goodput", rush >= calm, "before the rush %.0f operations a second were done, and in its second half %.0f", calm, rush)
+	w.addFinding("goodput", rush >= calm, "throughput was %.0f operations a second before the overload, and %.0f in its second half", calm, rush)
 	for _, host := range w.hosts {
 		if bound := w.plan.Queue + 3*w.plan.Work.Size; w.plan.Queue > 0 && host.queued > bound {
 			w.addFinding("bounds", false, "there were %d bytes in the queue of %v, and the bound is %d", host.queued, host.id, bound)

@@ -3,6 +3,7 @@ package clustersim
 import (
 	"fmt"
 
+	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
 	"zeyrho/steps/05-replication/node"
 )
@@ -109,7 +110,7 @@ func (w *world) leader() (found *host) {
 func (w *world) fired(f *Fault, who, to, format string, args ...any) (event int) {
 	w.count(string(f.Kind), 1)
 	text := fmt.Sprintf(format, args...)
-	w.tell("%s", sentence(who, to, text))
+	w.tell("%s", sentence(who, to, describe.Fault(text)))
 	return w.event(history.Event{Kind: history.Fault, Node: who, To: to, Text: text})
 }
 

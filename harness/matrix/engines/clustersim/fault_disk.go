@@ -108,7 +108,7 @@ func (w *world) injectForeignDisk(h *host, f *Fault) {
 	if h.process == nil || h.pendingCrash != nil || h.leads || h.foreignLogEnd.Index > 0 {
 		return
 	}
-	event := w.fired(f, h.id.String(), "", "it is started again, with a disk from another cluster")
+	event := w.fired(f, h.id.String(), "", "restarts with a disk from another cluster")
 	own := h.disk.Clone()
 	if f.Kind == Forced {
 		h.die(w.forced(f, h))
@@ -137,7 +137,7 @@ func (w *world) foreign(f *Fault, owner node.ID) *memdisk.Disk {
 	turn := func(in any) {
 		p.handle([]any{in})
 		if err := p.sync(); err != nil {
-			w.fail("recovery", "a lone node has ended, although its disk is fine: %v", err)
+			w.fail("recovery", "a single node exited, although its disk is fine: %v", err)
 		}
 	}
 	for n := range 1 + f.Draw%100 {

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
 	"zeyrho/steps/05-replication/node"
 )
@@ -20,7 +21,7 @@ func (w *world) injectLinkFault(h *host, f *Fault) {
 		name = to.id.String()
 	}
 	w.count(string(f.Kind), 1)
-	w.tell("%s", sentence(h.id.String(), name, text))
+	w.tell("%s", sentence(h.id.String(), name, describe.Fault(text)))
 	var events []int
 	for _, l := range links {
 		events = append(events, w.event(history.Event{Kind: history.Fault, Node: l[0].String(), To: l[1].String(), Text: text}))

@@ -108,7 +108,7 @@ func (w *world) crash(h *host, found *memdisk.Disk, f *Fault, where string) {
 	case Rot:
 		event = w.fired(f, h.id.String(), "", "down, and %s", w.rot(h, found, f))
 	case RotEnd:
-		event = w.fired(f, h.id.String(), "", "down, and the end of its journal rots")
+		event = w.fired(f, h.id.String(), "", "down, and the end of its journal is corrupted")
 		name := lastJournalFile(found)
 		found.Flip(name, int64(len(found.Bytes(name))-1), 0)
 		h.amnesiac, w.invariants.of(h).torn = true, true
@@ -176,7 +176,7 @@ func (w *world) pause(h *host, f *Fault) {
 			return
 		}
 		if h.paused--; h.paused == 0 {
-			w.tell("%v goes on", h.id)
+			w.tell("%v resumes", h.id)
 			h.resume()
 		}
 	}, event)

@@ -30,20 +30,15 @@ func (w *world) opened(h *host) {
 	if h.process.Log.Found.Torn != nil {
 		w.count("torn tails", 1)
 	}
-	e, leads := h.process.Term, h.process.Leads
-	as := "follows"
-	if leads {
-		as = "leads"
-	}
-	text := fmt.Sprintf("it knows of term %v, %s, and its log ends at %v", e, as, h.process.Log.Last())
+	state := h.describeState()
 	if w.now > 0 {
-		w.tell("%v is started again: %s", h.id, text)
+		w.tell("%v restarted: %s", h.id, state)
 	}
 	if h.downEvent > 0 {
 		w.events[h.downEvent].Until = int64(w.now)
 		h.downEvent = 0
 	}
-	w.event(history.Event{Kind: history.Start, Node: h.id.String(), Text: text})
+	w.event(history.Event{Kind: history.Start, Node: h.id.String(), Text: "started: " + state})
 	if h.rotten {
 		w.fail("refusal", "%v started on a damaged disk without noticing", h.id)
 	}
@@ -84,11 +79,11 @@ func (w *world) replaceRefusedDisk(h *host, refusal error) {
 // ended is called when a process ends because its disk has failed.
 func (w *world) ended(h *host, err error) {
 	if h.disk.Hits() == 0 {
-		w.fail("recovery", "%v has ended, although its disk is fine: %v", h.id, err)
+		w.fail("recovery", "%v exited, although its disk is fine: %v", h.id, err)
 		return
 	}
 	w.count("ended by the disk", 1)
-	w.tell("%v ends: %v", h.id, err)
+	w.tell("%v exits: %v", h.id, err)
 	w.event(history.Event{Kind: history.Exit, Node: h.id.String(), Text: err.Error()})
 	h.die(w.afterTrouble(h))
 	w.after(100*time.Millisecond+time.Duration(h.rng.Int64N(int64(time.Second))), func() { w.restart(h) })
@@ -101,6 +96,18 @@ func (w *world) afterTrouble(h *host) *memdisk.Disk {
 		return h.disk.Clone()
 	}
 	fate := h.disk.Draw(h.rng)
-	w.tell("the machine of %v is started again%s", h.id, told(h.disk.Describe(fate)))
+	w.tell("the machine of %v reboots%s", h.id, told(h.disk.Describe(fate)))
 	return h.disk.After(fate)
+}
+
+// describeState returns the role, the term and the end of the log of a running node.
+func (h *host) describeState() string {
+	role, log := "follower", "empty log"
+	if h.process.Leads {
+		role = "leader"
+	}
+	if last := h.process.Log.Last(); last.Index > 0 {
+		log = fmt.Sprintf("log ends at %v", last)
+	}
+	return fmt.Sprintf("%s, term %v, %s", role, h.process.Term, log)
 }

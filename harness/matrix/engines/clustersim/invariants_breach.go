@@ -13,7 +13,7 @@ func (g *invariants) fail(invariant, format string, args ...any) {
 		g.w.fail(invariant, format, args...)
 	case !g.w.breached:
 		g.w.breached = true
-		text := fmt.Sprintf("the invariant “%s” is broken, and the run goes on: %s", invariant, fmt.Sprintf(format, args...))
+		text := fmt.Sprintf("invariant “%s” violated, and the run continues: %s", invariant, fmt.Sprintf(format, args...))
 		g.w.tell("%s", text)
 		g.w.event(history.Event{Kind: history.Note, Text: text})
 	}

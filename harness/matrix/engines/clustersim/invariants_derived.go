@@ -110,7 +110,7 @@ func saysTorn(file []byte) bool {
 func (g *invariants) checkRefilled(h *host) {
 	relied := g.w.plan.Operator == atShell && !g.w.elects && g.w.strict() && !h.learns()
 	if relied && !h.process.Torn && last(h).Index < h.wipedUpTo {
-		g.fail("torn until repaired", "%v says that its log is whole, but it ends at %v, and its previous disk had the committed entries up to %d", h.id, last(h), h.wipedUpTo)
+		g.fail("torn until repaired", "%v says that its log is complete, but it ends at %v, and its previous disk had the committed entries up to %d", h.id, last(h), h.wipedUpTo)
 	}
 }
 
@@ -123,6 +123,6 @@ func (g *invariants) checkRepair(h *host, op memdisk.Op) {
 	log := h.process.Log
 	mended := saysTorn(h.disk.Bytes("epoch")) && !saysTorn(h.disk.Bytes(op.Name))
 	if mended && log.Synced() < log.Last().Index {
-		g.fail("torn until repaired", "%v writes down that its log is whole, but only %d of its %d entries are safe", h.id, log.Synced(), log.Last().Index)
+		g.fail("torn until repaired", "%v records that its log is complete, but only %d of its %d entries are synced", h.id, log.Synced(), log.Last().Index)
 	}
 }

@@ -49,7 +49,7 @@ func differentSessions(have, want session.State) string {
 	for i, s := range have.Slots {
 		switch w := want.Slots[i]; {
 		case s.ID != w.ID:
-			return fmt.Sprintf("it would forget its sessions in another order: number %d is %s, and should be %s", i+1, s.ID, w.ID)
+			return fmt.Sprintf("it would evict its sessions in a different order: number %d is %s, and should be %s", i+1, s.ID, w.ID)
 		case s.Number != w.Number:
 			return fmt.Sprintf("the last request of its session %s is number %d, and should be %d", s.ID, s.Number, w.Number)
 		case s.Result != w.Result:
@@ -102,7 +102,7 @@ func (g *invariants) snapshots(h *host) {
 	}
 	if fetched > h.fetched {
 		g.w.count("snapshots fetched", fetched-h.fetched)
-		g.w.tell("%v goes on from a snapshot, at %v", h.id, h.process.applied())
+		g.w.tell("%v installs a snapshot up to %v", h.id, h.process.applied())
 		if at, _ := c.Saved(); at.Index == h.process.LastApplied {
 			g.restored(h, "has been sent")
 		}

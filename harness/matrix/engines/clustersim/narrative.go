@@ -29,7 +29,7 @@ func (w *world) formatNarrative(f check.Finding, cited []history.Op) string {
 	}
 	if left := len(lines) - most; left > 0 {
 		lines = lines[left:]
-		fmt.Fprintf(&text, "           (%d lines before this)\n", left)
+		fmt.Fprintf(&text, "           (%d earlier lines)\n", left)
 	}
 	for _, l := range lines {
 		fmt.Fprintf(&text, "%9.3fs  %s\n", l.at.Seconds(), l.text)

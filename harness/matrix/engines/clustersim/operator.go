@@ -53,13 +53,13 @@ func (w *world) askNode(h *host, f *Fault) {
 	w.count(string(f.Kind), 1)
 	switch f.Kind {
 	case HandOver:
-		w.does(h, "asks %v to let another node lead", h.id)
+		w.does(h, "asks %v to hand over leadership", h.id)
 		h.hand(call(h.process.handOver))
 	case Campaign:
 		w.does(h, "asks %v to lead", h.id)
 		h.hand(call(h.process.Failover.Elector.Promote))
 	case Meddle:
-		w.does(h, "asks %v for changes of the members that make no sense", h.id)
+		w.does(h, "asks %v for invalid membership changes", h.id)
 		h.hand(h.tryInvalidChanges)
 	case Retire:
 		w.does(h, "asks %v to stop", h.id)
@@ -143,7 +143,7 @@ func (w *world) takeover() {
 	w.tell("the operator replaces the leader")
 	for _, h := range w.hosts {
 		if h.process != nil && h.process.Leads {
-			w.does(h, "%v is ended", h.id)
+			w.does(h, "%v is stopped", h.id)
 			h.exit()
 			w.after(time.Second, func() { w.restart(h) })
 		}

@@ -87,7 +87,7 @@ func (w *world) leave(h *host, f *Fault) {
 	c := catchup.Change{ID: h.id, Gone: true}
 	if f.Size > 0 { // the leader has to check that the others can do without it
 		if l := w.leader(); l != nil && l != h {
-			w.does(h, "asks to remove %v, come what may", h.id)
+			w.does(h, "forces the removal of %v", h.id)
 			l.askFor(c)
 		}
 		return

@@ -220,7 +220,7 @@ func (w *world) askForChange(h *host, f *Fault) {
 	if c.Gone && f.For > 0 {
 		w.after(f.For.time(), func() {
 			if h.process != nil && !w.healed && w.invariants.agreed(c) {
-				w.does(h, "ends %v, which is not a member", h.id)
+				w.does(h, "stops %v, which is not a member", h.id)
 				h.exit()
 			}
 		})

@@ -52,7 +52,7 @@ func (w *world) faults() {
 // heal undoes the faults and gives the cluster time to settle.
 func (w *world) heal() {
 	w.rec.Phase("heal")
-	w.tell("everything is healed")
+	w.tell("all faults are healed")
 	w.healed, w.rush = true, false
 	w.setLimits()
 	w.checkLeaderStays()

@@ -99,7 +99,7 @@ func Find(name string) (Scenario, error) {
 // Draw draws the plan of a scenario against a column.
 func (s Scenario) Draw(column string, seed uint64) (Plan, error) {
 	if !slices.Contains(s.columns, column) {
-		return Plan{}, fmt.Errorf("sim: %s is not a question for step %s", s.Name, column)
+		return Plan{}, fmt.Errorf("sim: %s does not apply to step %s", s.Name, column)
 	}
 	g := newGenerator(s.Name, column, seed)
 	g.KeepGoing, g.needs = s.KeepGoing, s.needs(column)

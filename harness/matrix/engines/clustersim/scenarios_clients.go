@@ -29,7 +29,7 @@ func everydayScenarios() []Scenario {
 			generate: func(g *generator) { g.calm(5, 200); g.Times.Faults, g.Gap = Span(3*sec), Span(sec) },
 		},
 		{
-			Name: "multi-key", Question: "Money moves between two keys while others look: is the total always right?",
+			Name: "multi-key", Question: "Money moves between two keys while other clients read them: is the total always right?",
 			Broken: map[string]string{"05": "bank", "06": "bank", "07-controlplane": "bank", "07-election": "bank"},
 			Fixed:  map[string]string{"05": "08", "06": "08", "07-controlplane": "08", "07-election": "08"},
 			Why:    "Without a transaction, moving money from one key to another takes two commands, and anybody who looks in between sees the wrong total.",

@@ -4,7 +4,7 @@ import "time"
 
 var clockScenarios = []Scenario{{
 	Name:     "clock-set-back",
-	Question: "Nodes restart with their clocks set back, and messages from before the restart arrive late: does a replaced leader take them for proof that it still leads?",
+	Question: "Nodes restart with their clocks set back, and messages from before the restart arrive late: does a replaced leader mistake them for proof that it still leads?",
 	Judges:   standardExcept("linearizability", "session"), // a replaced leader serves stale reads: see split
 	Elected:  []string{"linearizability", "session", "linearizability at every node"},
 	Needs:    []string{"set-back", "hold", "split"},

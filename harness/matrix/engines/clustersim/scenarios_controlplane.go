@@ -26,7 +26,7 @@ var stageScenarios = []Scenario{
 	},
 	{
 		Name:     "fenced-leader",
-		Question: "A leader has been replaced and does not know it: does it say things that are no longer true?",
+		Question: "A leader has been replaced and does not know it: does it return stale data?",
 		Broken:   map[string]string{"07-controlplane": "linearizability"}, Fixed: mended,
 		Why:    "The old leader is fenced and can no longer write, but it still answers with stale reads. In the default mode, a quorum must confirm each read (ReadIndex).",
 		Judges: standardExcept("session", "liveness"), Needs: []string{"pause", "new leaders"},

@@ -27,14 +27,14 @@ var costScenarios = []Scenario{
 	},
 	{
 		Name:     "broken-transfer",
-		Question: "A node is sent a snapshot, and kills, a power failure and a broken link interrupt the snapshot transfer: does it end up with the same data as the others?",
+		Question: "A snapshot transfer is interrupted by kills, a power failure and a broken link: does it end up with the same data as the others?",
 		Judges:   standardCheckers, Needs: []string{"join", "snapshots fetched", "snapshots made", atTrigger(Kill), atTrigger(Power), atTrigger(Cut)},
 		columns:  feature.Snapshots.Columns(),
 		generate: (*generator).brokenTransfer,
 	},
 	{
 		Name:     "overload",
-		Question: "Clients ask for five times as much as can be done, and they retry: how much gets done, during the rush and after it?",
+		Question: "Clients send five times the load that the cluster can handle, and they retry: what is the throughput during the overload, and after it?",
 		Judges:   append(standardExcept(), "goodput", "bounds"), Needs: []string{"refused"},
 		generate: (*generator).overload,
 	},

@@ -48,7 +48,7 @@ var diskScenarios = []Scenario{
 	},
 	{
 		Name: "bit-rot", Refuses: true,
-		Question: "A bit flips in data that was safely written: does the node say so, and does it recover from the others?",
+		Question: "A bit flips in synced data: does the node report it, and does it recover from the others?",
 		Judges:   standardCheckers, Needs: []string{"rot", "rot-end", "damage refused"},
 		generate: (*generator).bitRot,
 	},

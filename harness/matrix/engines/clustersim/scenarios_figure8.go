@@ -14,7 +14,7 @@ import (
 func figure8Scenarios() []Scenario {
 	return []Scenario{{
 		Name:     "figure-8",
-		Question: "A leader copies entries of an earlier term to a majority and dies, and its successor replaces them: is a write lost that a client has already read?",
+		Question: "A leader replicates entries from an earlier term to a majority and dies, and its successor replaces them: is a write lost that a client has already read?",
 		Judges:   append([]string{simcheck.SeenWrites}, standardCheckers...), Needs: []string{majorityOverruled}, Quick: 3,
 		columns: electing,
 		Client:  writeOrWatch, generate: (*generator).figure8,

@@ -13,7 +13,7 @@ const stale = "Split brain: a leader that does not know it has been replaced sti
 var leaderScenarios = []Scenario{
 	{
 		Name:     "leader-dies",
-		Question: "The leader is gone for good, and nobody steps in: are writes accepted again?",
+		Question: "The leader is gone for good, and no operator intervenes: are writes accepted again?",
 		Broken:   map[string]string{"05": "liveness", "06": "liveness"}, Fixed: later,
 		Why:    "Nothing is lost and no answer is wrong, but the leader has no successor until a person names one.",
 		Judges: standardCheckers, Needs: []string{"disk-gone", "new leaders"},
@@ -31,7 +31,7 @@ var leaderScenarios = []Scenario{
 	},
 	{
 		Name:     "leader-paused",
-		Question: "The leader is paused, another node takes its place, and the old leader wakes up: does it say things that are no longer true?",
+		Question: "The leader is paused, another node takes its place, and the old leader wakes up: does it return stale data?",
 		Broken:   map[string]string{"05": "linearizability", "06": "linearizability"}, Fixed: later, Why: stale,
 		Judges: standardExcept("session", "liveness"), Needs: []string{"pause", "new leaders"},
 		generate: (*generator).leaderPaused,
@@ -51,7 +51,7 @@ var leaderScenarios = []Scenario{
 	},
 	{
 		Name:     "bad-link",
-		Question: "One node cannot hear the others, or cannot be heard, or only now and then: do the others carry on, and do they keep their leader unless it is that node?",
+		Question: "One node's links fail in one direction, or intermittently: do the others carry on, and do they keep their leader unless it is that node?",
 		Judges:   append(standardExcept(), "gap", "seated"), Needs: []string{"deaf", "mute", "flap", "cut"},
 		columns:  feature.Failover.Columns(),
 		generate: (*generator).badLink,

@@ -16,7 +16,7 @@ var stressScenarios = []Scenario{
 	},
 	{
 		Name: "careless", Stress: true, columns: feature.Without(feature.Failover, Columns()),
-		Question: "Any node may be made leader at any time, whatever it lacks: do all nodes end up with the same data, and is every answer true?",
+		Question: "Any node may be made leader at any time, whatever it lacks: do all nodes end up with the same data, and is every answer correct?",
 		Judges:   strings.Fields("empty undisturbed liveness replicas convergence"), Needs: []string{"appointed", "applied tails cut"},
 		generate: (*generator).careless,
 	},

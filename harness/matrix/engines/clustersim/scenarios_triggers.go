@@ -25,7 +25,7 @@ func triggerScenarios() []Scenario {
 		},
 		{
 			Name:     "short-reigns",
-			Question: "A new leader is cut off after its first entry, or the end of a log rots: does every node still know what it has, and what the others have?",
+			Question: "A new leader is cut off after its first entry, or the end of a log is corrupted: does every node still know what it has, and what the others have?",
 			Judges:   append(standardExcept(), evidence), Needs: []string{atTrigger(Split), "rot-end", "tails cut"},
 			Quick: 16, generate: (*generator).shortReigns,
 		},

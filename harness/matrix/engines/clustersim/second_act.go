@@ -53,7 +53,7 @@ type probe struct {
 func (w *world) playSecondAct() {
 	narrative, events, coverage := len(w.narrative), len(w.events), maps.Clone(w.coverage)
 	playing := len(w.groups)
-	w.tell("the second act begins: nobody writes")
+	w.tell("the second act begins: nodes are stopped and restarted, with no writes")
 	w.event(history.Event{Kind: history.Phase, Text: secondAct})
 	for _, g := range w.groups {
 		g.over = true // the operator has gone home
@@ -180,7 +180,7 @@ func (a *act) ask(p *probe) {
 		case p.level == replication.Stale && s.At.Index < a.seen.Index: // it may lag, but not for long
 			p.err = fmt.Errorf("it shows the log only up to %v", s.At)
 		default:
-			a.w.fail(secondAct, "%s, %v answers a read with -read %s from other contents than all nodes had before: %s", a.scene(), h.id, p.level, differ)
+			a.w.fail(secondAct, "%s, %v answers a read with -read %s with data that differs from what all nodes had before: %s", a.scene(), h.id, p.level, differ)
 		}
 	}
 	until := h.clock.at(a.w.now) + time.Second

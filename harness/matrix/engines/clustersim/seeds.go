@@ -62,7 +62,7 @@ func (r *Report) again(p Plan) error {
 		return err
 	}
 	r.Verdict, r.Checker = check.Violation, "replay"
-	r.Reason = fmt.Sprintf("the same plan was carried out twice and came out differently: %s. A node has used something that is not among its inputs, such as a real clock or the order of a map", firstDifference(r.History, second.History))
+	r.Reason = fmt.Sprintf("the same plan ran twice with different results: %s. A node is not deterministic: look for a real clock, or iteration over a map", firstDifference(r.History, second.History))
 	r.Findings = append(r.Findings, check.Finding{Checker: r.Checker, Verdict: r.Verdict, Reason: r.Reason})
 	r.History.Events = append(r.History.Events, history.Event{Kind: history.Broken, Node: simcheck.Inside, Code: r.Checker, Text: r.Checker + ": " + r.Reason})
 	return nil

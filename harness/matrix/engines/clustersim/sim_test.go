@@ -109,14 +109,14 @@ func TestAPlanThatMakesNoSenseIsRefused(t *testing.T) {
 		"nothing is known":        func(p *clustersim.Plan) { p.Column = "01" },
 		"there is no fault":       func(p *clustersim.Plan) { p.Faults = []clustersim.Fault{{Kind: "storm"}} },
 		"unknown":                 nil,
-		"is not a question for":   nil,
+		"does not apply to":       nil,
 		"sim: no scenario \"me\"": nil,
 	} {
 		var err error
 		switch want {
 		case "unknown":
 			_, err = clustersim.ReadPlan([]byte(`{"fautls":[]}`))
-		case "is not a question for":
+		case "does not apply to":
 			_, err = find(t, "broken-transfer").Draw("05", 1)
 		case "sim: no scenario \"me\"":
 			_, err = clustersim.Find("me")

@@ -38,12 +38,12 @@ func (w *world) watch(run func()) (spins string) {
 	if place := stacktrace.Of(string(stacks)); place != "" {
 		return place
 	}
-	panic(fmt.Sprintf("the world itself hangs:\n%s", stacks))
+	panic(fmt.Sprintf("the simulator itself hangs:\n%s", stacks))
 }
 
 // spun fills in the report of a run that will never end. The spinning node still owns the world.
 func (r *Report) spun(where string) {
-	f := check.Finding{Checker: spinning, Verdict: check.Violation, Reason: fmt.Sprintf("a node spins in %s, and its turn will never end", where)}
+	f := check.Finding{Checker: spinning, Verdict: check.Violation, Reason: fmt.Sprintf("a node is stuck in an infinite loop in %s", where)}
 	r.Verdict, r.Checker, r.Reason, r.Findings = f.Verdict, f.Checker, f.Reason, []check.Finding{f}
 	r.History = &history.History{
 		Header: history.Header{Scenario: r.Scenario, Column: r.Column, World: "sim", Seed: r.Seed},

@@ -44,7 +44,7 @@ func TestALyingSyncLosesWhatWasAcknowledged(t *testing.T) {
 	require.Equal(t, check.Violation, r.Verdict)
 	require.Equal(t, "durability", r.Checker)
 	require.Len(t, r.Plan.Requests, 1, "one write is enough to show it")
-	require.Contains(t, r.Narrative, "says it is done, but does nothing")
+	require.Contains(t, r.Narrative, "reports success, but does nothing")
 	require.Contains(t, r.Narrative, "=> "+r.Reason)
 	require.Less(t, strings.Count(r.Narrative, "\n"), 20)
 

@@ -140,7 +140,7 @@ func (b *oracle) check(answers []machine.Answer) error {
 // first must entries.
 func (b *oracle) compare(n, must int, items []kv.Item) error {
 	if n < 0 || n > len(b.log) || !same(items, b.after(n)) {
-		return fmt.Errorf("the store says it has %d requests and holds %s, but no prefix of the log adds up to that", n, list(items))
+		return fmt.Errorf("the store says it has %d requests and holds %s, but no prefix of the log produces that state", n, list(items))
 	}
 	if n >= must {
 		return nil
@@ -159,7 +159,7 @@ func (b *oracle) compare(n, must int, items []kv.Item) error {
 // and each client's last request.
 func (b *oracle) compareSessions(e *durable.Engine) error {
 	if has, want := e.Stats().Sessions, b.model.Sessions(); has != want {
-		return fmt.Errorf("the store knows %d sessions, but its log adds up to %d", has, want)
+		return fmt.Errorf("the store knows %d sessions, but replaying its log gives %d", has, want)
 	}
 	for i, c := range b.clients {
 		if c.last == nil {

@@ -53,7 +53,7 @@ func (t *experiment) live(l *process, visit visitor, faults []memdisk.Fault, do 
 			l.tell("  %3d  %s", op.N, op.Words())
 		}
 		if l.over && op.Kind.Changes() {
-			l.breaks("the store has failed for good, but goes on to " + op.Words())
+			l.breaks("the store has failed permanently, but continues to " + op.Words())
 		}
 		changed = changed || op.Kind.Changes()
 		l.hit = l.hit || op.Fault != ""
@@ -160,7 +160,7 @@ func (l *process) commit(batch []Request, due bool) {
 	l.must(!l.over, "fail-stop", "the store said it may have lost something, but still acknowledges writes")
 	err = l.oracle.check(answers)
 	l.must(err == nil, "answers", "%v", err)
-	l.tell("all are told that their requests are done")
+	l.tell("all requests are acknowledged")
 	if l.hit {
 		l.Seen[wentOn]++
 	}
@@ -201,7 +201,7 @@ func (l *process) read(must int) int {
 	err := l.oracle.compare(n, must, l.engine.Scan(kv.Range{}).Items)
 	l.must(err == nil, "durability", "%v", err)
 	for _, e := range l.oracle.log[min(l.oracle.acked, n):n] {
-		l.tell("a reader is shown a write that was never acknowledged: %v", e)
+		l.tell("a read returns a write that was never acknowledged: %v", e)
 	}
 	l.keep(n, false)
 	return n
@@ -237,7 +237,7 @@ func (l *process) lose(next memdisk.Op, f memdisk.Fate, visit visitor, faults ..
 
 func when(next memdisk.Op) string {
 	if next.Kind == "" {
-		return "when all this is done"
+		return "after the last operation"
 	}
 	return fmt.Sprintf("before operation %d (%s)", next.N, next.Words())
 }

@@ -38,10 +38,10 @@ func (l *process) damage(file string, from, to int64, where, how string, change 
 	before := next.contents()
 	l.States++
 	l.now = next
-	next.tell("while nobody is looking, %s", how)
+	next.tell("while the store is closed, %s", how)
 	if err := next.open(); err != nil {
 		located := strings.Contains(err.Error(), where) && (where == "entry" || strings.Contains(err.Error(), file))
-		next.must(errors.Is(err, journal.ErrDamaged) && located, "refusal", "%s, but the store does not say so, or does not say where: %v", how, err)
+		next.must(errors.Is(err, journal.ErrDamaged) && located, "refusal", "%s, but the store does not report it, or does not say where: %v", how, err)
 		next.must(next.contents() == before, "refusal", "%s, and the store refuses to open, but changes something first", how)
 		return
 	}

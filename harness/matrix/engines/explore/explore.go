@@ -63,7 +63,7 @@ func ParseSchedule(text string) (Schedule, error) {
 		case text[i] == '!' && len(s) > 0:
 			s = append(s, Choice{Task: s[len(s)-1].Task, Die: true})
 		default:
-			return nil, fmt.Errorf("schedule %q: byte %d makes no sense", text, i)
+			return nil, fmt.Errorf("schedule %q: byte %d is invalid", text, i)
 		}
 	}
 	return s, nil
@@ -83,7 +83,7 @@ func Exhaustive(setup Setup, b Bounds) (r Report, err error) {
 	for {
 		run := execute(setup, b, false, next)
 		if run.lost {
-			return r, fmt.Errorf("the program does not repeat itself: %s could not be replayed", run.Schedule)
+			return r, fmt.Errorf("the program is not deterministic: %s could not be replayed", run.Schedule)
 		}
 		r.Schedules++
 		if run.Err != nil {

@@ -264,7 +264,7 @@ func TestAProgramThatSpinsIsEnded(t *testing.T) {
 		return nil
 	}, explore.Bounds{})
 	require.NoError(t, err)
-	require.EqualError(t, r.First.Err, "no end in sight after 10000 steps")
+	require.EqualError(t, r.First.Err, "still running after 10000 steps")
 }
 
 func TestFewPreemptionsFindMostAndCostLittle(t *testing.T) {
@@ -306,7 +306,7 @@ func TestAProgramThatDoesNotRepeatItselfIsRefused(t *testing.T) {
 		}
 		return nil
 	}, explore.Bounds{})
-	require.ErrorContains(t, err, "does not repeat itself")
+	require.ErrorContains(t, err, "is not deterministic")
 }
 
 func BenchmarkSchedule(b *testing.B) {

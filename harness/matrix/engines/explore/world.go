@@ -246,7 +246,7 @@ func (w *World) stuck() error {
 		switch {
 		case t.ended:
 		case t.runnable():
-			return fmt.Errorf("no end in sight after %d steps", maxSteps)
+			return fmt.Errorf("still running after %d steps", maxSteps)
 		default:
 			waiting = append(waiting, t.Name+" "+t.why())
 		}

@@ -84,7 +84,7 @@ func unsettled(m *rebalance.Map, group string, layout rebalance.ShardMap) string
 
 	for it := range m.From("") {
 		if it.Key < hidden && !share.Holds(it.Key) {
-			return fmt.Sprintf("has the key %q, although its share is %v", it.Key, share)
+			return fmt.Sprintf("has the key %q, although its key range is %v", it.Key, share)
 		}
 	}
 	return ""

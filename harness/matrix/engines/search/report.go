@@ -63,13 +63,13 @@ func (r *Report) Summary() string {
 	}
 	switch {
 	case r.Verdict == check.Pass && r.Orders > 0:
-		return fmt.Sprintf("%s: nothing goes wrong in %d orders of up to %d requests (%s).", r.World, r.Orders, r.Depth, covered)
+		return fmt.Sprintf("%s: no violation in %d orders of up to %d requests (%s).", r.World, r.Orders, r.Depth, covered)
 	case r.Steps == 1:
-		return fmt.Sprintf("%s: a single step is enough (%s).", r.World, covered)
+		return fmt.Sprintf("%s: the shortest violation takes 1 step (%s).", r.World, covered)
 	case r.Verdict == check.Pass:
-		return fmt.Sprintf("%s: nothing goes wrong within %d steps (%s). That is not a proof: see the bounds.", r.World, r.Depth, covered)
+		return fmt.Sprintf("%s: no violation within %d steps (%s). That is not a proof: see the bounds.", r.World, r.Depth, covered)
 	}
-	return fmt.Sprintf("%s: %d steps are enough, and fewer are not (%s).", r.World, r.Steps, covered)
+	return fmt.Sprintf("%s: the shortest violation takes %d steps (%s).", r.World, r.Steps, covered)
 }
 
 // tellNarrative replays the steps that break a promise and writes down what the nodes say. It uses
@@ -134,7 +134,7 @@ func (x *stateSpace) words(t step) string {
 	case beats:
 		text = fmt.Sprintf("n%d sends a heartbeat", id)
 	case expires:
-		text = fmt.Sprintf("n%d has heard nobody for too long and becomes a candidate", id)
+		text = fmt.Sprintf("n%d times out and becomes a candidate", id)
 	case restarts:
 		return fmt.Sprintf("n%d loses power and restarts.", id)
 	case writes, fills:
@@ -151,7 +151,7 @@ func (x *stateSpace) words(t step) string {
 		}
 	}
 	if len(heard) == 0 {
-		return text + "; what it sends is on its way."
+		return text + "; its messages are in flight."
 	}
 	return text + "; it reaches " + strings.Join(heard, " and ") + "."
 }

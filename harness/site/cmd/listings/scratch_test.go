@@ -180,7 +180,7 @@ func TestJudgeStopsAtTheCompilerAndTheUnitTests(t *testing.T) {
 	for want, c := range map[string]struct{ file, text string }{
 		"does not compile":           {"more.go", "func f() { g() }"},
 		"use the names on the pages": {"more_test.go", "func f() { g() }"},
-		"A unit test fails":          {"more_test.go", "import \"testing\"\nfunc TestIt(t *testing.T) { t.Fail() }"},
+		"A unit test failed":         {"more_test.go", "import \"testing\"\nfunc TestIt(t *testing.T) { t.Fail() }"},
 	} {
 		mine := t.TempDir()
 		makeSucceeds(t, "scratch", "FROM=01", "MINE="+mine)

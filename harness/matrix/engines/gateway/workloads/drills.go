@@ -42,7 +42,7 @@ func drillWrites(w *gateway.Deployment, leader string) {
 		w.Follow(script, func() { r, err = kvClient.Do(ctx, kv.Put(key, nil).IfVersion(0)) })
 		it, readErr := kvClient.Get(ctx, key)
 		kvClient.Close()
-		need(readErr == nil, "nothing was broken, and yet: %w", readErr)
+		need(readErr == nil, "no fault was active, but: %w", readErr)
 
 		right := !it.Exists()
 		switch {

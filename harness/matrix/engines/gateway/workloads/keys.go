@@ -63,7 +63,7 @@ func useKeys(w *gateway.Deployment, c Config) {
 	ask(context.Background(), inproc.Scan(""))
 	ask(context.Background(), inproc.Put("last", "write"))
 	err := firstViolation(func() { drillWrites(w, lastLeader(w)) })
-	expectNil(w, "answers", err, "after every row of mishaps, the client said what it knew")
+	expectNil(w, "answers", err, "after every sequence of faults, the client reported the right outcome")
 	w.Rest()
 	if status, err := last.Status(context.Background()); err != nil || status["in_flight"] != 0.0 {
 		w.Expect("rest", false, "the status must say that no request is in flight, but \"in_flight\" is %v (error: %v)", status["in_flight"], err)

@@ -65,7 +65,7 @@ func drillMoves(w *gateway.Deployment, c Config) {
 		return
 	}
 	w.Expect("model", true, "every key has kept its value and its version")
-	w.Expect("moved", true, "a border has moved in each drill")
+	w.Expect("moved", true, "a shard boundary has moved in each drill")
 	settleBorders(ctx, w, keys)
 }
 

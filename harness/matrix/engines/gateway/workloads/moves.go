@@ -72,7 +72,7 @@ func scanFrozenAccounts(w *gateway.Deployment) {
 			setBalance(tx, key, 1)
 		}
 	})
-	need(opened.Status == history.Done, "nothing was broken, but the accounts could not be opened: %s", opened.Error)
+	need(opened.Status == history.Done, "no fault was active, but the accounts could not be opened: %s", opened.Error)
 
 	s, err := d.client.ShardMap(ctx)
 	must(err)
@@ -99,7 +99,7 @@ func moveBorders(w *gateway.Deployment, c Config, keys []string, newUser func(*t
 		}
 	})
 	if moved.Load() {
-		w.Expect("moved", true, "a border has moved during the faults")
+		w.Expect("moved", true, "a shard boundary has moved during the faults")
 	}
 
 	w.CalmDown()
@@ -125,7 +125,7 @@ func getAvailable(ctx context.Context, w *gateway.Deployment, s kv.Store, key st
 	began := time.Now()
 	it, err := s.Get(ctx, key)
 	took := time.Since(began)
-	w.Expect("available", err == nil && took <= longestWait, "nothing was broken, and reading %q took %v (error: %v)", key, took.Round(time.Millisecond), err)
+	w.Expect("available", err == nil && took <= longestWait, "no fault was active, but reading %q took %v (error: %v)", key, took.Round(time.Millisecond), err)
 	return it
 }
 
@@ -133,7 +133,7 @@ func getAvailable(ctx context.Context, w *gateway.Deployment, s kv.Store, key st
 func settleBorders(ctx context.Context, w *gateway.Deployment, keys []string) {
 	kvClient := w.GroupsClient(client.Config{})
 	if err := kvClient.Move(ctx, w.Groups[0], func(rebalance.Move) {}); err != nil { // the first group is already there
-		w.Expect("shares", false, "nothing was broken, but the last move cannot be finished: %v", err)
+		w.Expect("shares", false, "no fault was active, but the last move cannot be finished: %v", err)
 		return
 	}
 	w.ExpectSettled()

@@ -228,7 +228,7 @@ func askByHand(w *gateway.Deployment, c Config) {
 			return
 		}
 	}
-	w.Expect("answers", true, "%d requests by hand got the right answers", len(all))
+	w.Expect("answers", true, "%d raw requests got the right answers", len(all))
 }
 
 // chooseByHand returns the requests for a run, which has opened the session id.

@@ -105,7 +105,7 @@ func (d *moveDrill) rejoin(g rebalance.Group, strays []string, old map[string]kv
 	for _, key := range strays {
 		want = append(want, fmt.Sprintf("%s=%s at version %d", key, old[key].Value, old[key].Version))
 	}
-	need(slices.Equal(got, want), "%s has set aside %q, but the keys that it had no right to were %q", g.Name, got, want)
+	need(slices.Equal(got, want), "%s has quarantined %q, but the keys that it did not own were %q", g.Name, got, want)
 }
 
 // listAside returns the keys that g has set aside. It must have no warning.

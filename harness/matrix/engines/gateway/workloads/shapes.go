@@ -41,7 +41,7 @@ func deleteAll(ctx context.Context, store kv.Store, keys []string) error {
 	for _, key := range keys {
 		for _, key := range []string{key, key + "\x00"} {
 			if _, err := store.Do(ctx, kv.Delete(key)); err != nil {
-				return fmt.Errorf("nothing was broken, and yet: %w", err)
+				return fmt.Errorf("no fault was active, but: %w", err)
 			}
 		}
 	}

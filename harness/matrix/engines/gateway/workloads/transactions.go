@@ -74,7 +74,7 @@ func useGroups(w *gateway.Deployment, c Config, keys []string, work, look func(*
 	look(last, ctx)
 	w.Lift("mvcc.maxWritten") // from here on, a read snapshot must outlast the few writes of others
 	err := firstViolation(func() { tryShapes(w, c, last, keys) })
-	if !expectNil(w, "model", err, "transactions of every shape did what they do to a map") {
+	if !expectNil(w, "model", err, "transactions of every shape matched the model") {
 		return
 	}
 	drills := 4
@@ -82,7 +82,7 @@ func useGroups(w *gateway.Deployment, c Config, keys []string, work, look func(*
 		drills = 30
 	}
 	hasty := dial(client.Config{Attempts: 4, Backoff: time.Millisecond})
-	if !expectNil(w, "model", drillCommits(w, hasty, last, drills), "commits that met a mishap did all or nothing, and said which") {
+	if !expectNil(w, "model", drillCommits(w, hasty, last, drills), "commits that hit a fault were atomic, and reported the right outcome") {
 		return
 	}
 	w.Rest()
