@@ -178,7 +178,7 @@ func TestASecondShellFindsTheNodesOfTheFirst(t *testing.T) {
 	require.Contains(t, second.Greeting, "n3 leads.")
 	require.Contains(t, second.says("kill 1"), `unknown command "kill"`)
 	require.NoError(t, second.Close())
-	require.Contains(t, second.says("promote 2"), "n2 leads", "they are still running")
+	require.Contains(t, second.says("promote 2"), "n2 is now the leader", "they are still running")
 	_, err := sit(t.Context(), t, lab.Config{}, dir, "-mute", "7")
 	require.ErrorContains(t, err, "is running the cluster in "+dir+" without -mute=7", "not what was asked for")
 	require.NoError(t, first.Close())
