@@ -177,6 +177,9 @@ func TestGoTestsAreCachedUnlessTheyFailOrCanStartAProcess(t *testing.T) {
 	assert.Equal(t, 0, cachedPackages())
 	assert.Equal(t, 1, cachedPackages())
 
+	cacheable, _ := (&tester{step: raceStep, root: dir, afterStories: true}).splitCacheable(t.Context(), []string{dir + "/steps/01-map/plain"})
+	assert.Empty(t, cacheable, "tests that look for races")
+
 	for _, name := range bypasses {
 		t.Setenv(name, "1")
 		assert.False(t, (&tester{afterStories: true}).mayCache(), name)
