@@ -12,7 +12,7 @@ import (
 
 // This file records what a test sees with its own eyes. A busy machine may excuse a store that was late, but never one
 // that was wrong. So an assertion that can fail by lateness takes the wait, the reply or the error as a parameter.
-// Its text decides nothing.
+// Its text decides nothing. The assertions about a reply are in run_requests.go.
 
 // Expect records something that the test saw, apart from the operations, and whether it was right.
 // check.Witness(checker) judges it.
