@@ -30,7 +30,7 @@ func TestAGreenRaftIsToldOnlyWhatWasShown(t *testing.T) {
 		decided("rules", nil, kept, kept), decided("leader-dies", nil), decided("split", nil),
 		decided("on-the-disks", nil, history.Event{Kind: cause.Untested, Text: "the power was not cut"}),
 	}
-	assert.Equal(t, "No bug was found in your Raft, in 4 tests. It kept 2 rules while the judge played the other nodes. "+
+	assert.Equal(t, "No bug was found in your Raft, in 4 tests. It followed 2 rules while the judge played the other nodes. "+
 		"As a cluster, it lost no acknowledged write through crashes and network partitions. Only partly tested: on-the-disks.", anyRaftSummary(all))
 }
 

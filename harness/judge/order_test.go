@@ -63,8 +63,8 @@ func TestTheEarliestRedStageLeads(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ fourth, third, second, want string }{
 		{"✗", "✓", "✓", `^✗ fourth: [^✓✗]*$`},
-		{"✗", "✗", "✓", `^… fourth is red, [^✓✗]* ✗ third: [^✓✗]*$`},
-		{"✗", "✗", "✗", `^… fourth is red, [^✓✗]* ✗ second: [^✓✗]*$`},
+		{"✗", "✗", "✓", `^… fourth failed, [^✓✗]* ✗ third: [^✓✗]*$`},
+		{"✗", "✗", "✗", `^… fourth failed, [^✓✗]* ✗ second: [^✓✗]*$`},
 		{"✓", "✓", "✓", `^✓ fourth: Well\? ` + aboveOlderStages + ` ✓ third: Well\? ✓ second`},
 	} {
 		tests := []placedTest{scripted("fourth", c.fourth), scripted("third", c.third), scripted("second", c.second)}

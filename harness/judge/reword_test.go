@@ -38,7 +38,7 @@ func sentenceFor(checker check.Checker, h history.History) string {
 func TestRewordingKeepsTheExcuseOfABusyMachine(t *testing.T) {
 	h := historyOfFailedPuts("no answer")
 	h.Events = append(h.Events, history.Event{Kind: history.HeldUp, At: 3e9, Value: 2, Text: "held up"})
-	assert.Regexp(t, `^this machine was too busy .*: a request failed while .* at 1.000 s: no answer\.$`, sentenceFor(check.Answered(check.Liveness), h))
+	assert.Regexp(t, `^this machine was too busy: .*: a request failed while .* at 1.000 s: no answer\.$`, sentenceFor(check.Answered(check.Liveness), h))
 }
 
 func TestRewordingSparesTheStoresOwnWords(t *testing.T) {
