@@ -171,7 +171,7 @@ func output(ctx context.Context, limit time.Duration, script string, args ...str
 
 // reasons matches the lines worth repeating: compiler errors, the names of failed tests, and
 // the findings of the harness's checkers.
-var reasons = regexp.MustCompile(`(?m)^\S+\.go:\d+:\d+: .*\n|^--- FAIL: .*\n|^  [a-z ]+: (violation|inconclusive)\n(    .*\n)*`)
+var reasons = regexp.MustCompile(`(?m)^\S+\.go:\d+:\d+: .*\n|^--- FAIL: .*\n|^  ([a-z -]+: (violation|inconclusive)|invariant violated)\n(    .*\n)*`)
 
 // withoutGit reports whether path is a folder that is neither a clone nor a bare repository.
 func withoutGit(path string) bool {

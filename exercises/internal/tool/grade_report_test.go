@@ -81,3 +81,9 @@ func TestAReportNeverReplacesABundle(t *testing.T) {
 	require.ErrorContains(t, grade([]string{"1.1", "-csv", "ada.bundle", "bob.bundle"}), "must end in .csv")
 	require.ErrorContains(t, grade([]string{"1.1", "-bom", "ada.bundle"}), "-csv marks.csv")
 }
+
+func TestTheReasonForAVerdictHasEveryViolationAndNoPass(t *testing.T) {
+	const violations = "  invariant violated\n    two leaders\n  one-owner: violation\n    two owners\n"
+	found := reasons.FindAllString("    1.007s    n1 is killed\n  versions: pass\n"+violations, -1)
+	require.Equal(t, violations, strings.Join(found, ""))
+}

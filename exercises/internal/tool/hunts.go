@@ -248,10 +248,10 @@ Find the code that handles that event.`
 func lesson(e exercise.Exercise) string {
 	text := fmt.Sprintf("\nThe bug was in %s:\n%s\n\n", strings.Join(functionsWith(e.Bug), " and "), e.Bug.Title)
 	if e.Bug.Wild != "" {
-		text += fmt.Sprintf("In real systems: %s\n\n", e.Bug.Wild)
+		text += fmt.Sprintf("Outside this course: %s\n\n", e.Bug.Wild)
 	}
 	if rule, _ := os.ReadFile(filepath.Join(".build", "withheld", e.ID)); len(rule) > 0 { // see Exercise.Harm
-		return fmt.Sprintf("%sThe rule that it broke:\n%s", text, rule)
+		return text + string(rule)
 	}
 	inside := "docs/inside/" + path.Base(stepOf(e.Bug)) + ".md"
 	if _, missing := os.Stat(inside); missing == nil {
