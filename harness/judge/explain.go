@@ -188,7 +188,7 @@ func lastMessages(f check.Finding, h history.History) []string {
 
 // nextSteps explains how to repeat a run and where to look at it.
 func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, file string) []string {
-	lines := []string{"Again:    " + t.commandFor(test.Name), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
+	lines := []string{"Rerun:    " + t.commandFor(test.Name), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
 	if drawn := fixture.Drawn(out.History); drawn != "" {
 		lines = slices.Insert(lines, 1, "Drawn:    "+drawn+" (maybe unrelated)")
 	}

@@ -21,6 +21,6 @@ func TestTheNextStepsNameAProgramThatHasTheVerb(t *testing.T) {
 	out := rig.Outcome{History: history.History{Ops: []history.Op{{ID: 1, Key: "k"}}}}
 
 	said := strings.Join(o.nextSteps(placedTest{Test: test}, f, out, "my runs/1.jsonl"), "\n")
-	assert.Contains(t, said, "Again:    make judge-2 ONLY=contention\n")
+	assert.Contains(t, said, "Rerun:    make judge-2 ONLY=contention\n")
 	assert.Regexp(t, `Draw it:  go run ./harness judge -html .* -key k 'my runs/1.jsonl'$`, said)
 }

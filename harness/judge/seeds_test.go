@@ -35,7 +35,7 @@ func TestSeedsStopAtTheFirstRedAndAnOpenOneIsNoPass(t *testing.T) {
 }
 
 func TestTheLineThatRepeatsATestNamesAChosenSeed(t *testing.T) {
-	requireVerdict(t, cmdline.ExitViolation, "Again: make judge-1 ONLY=hello SEED=7",
+	requireVerdict(t, cmdline.ExitViolation, "Rerun: make judge-1 ONLY=hello SEED=7",
 		"-stage", "1", "-typed", "make judge-1", "-seed", "7", "-seeds", "2", "--", "false")
 }
 

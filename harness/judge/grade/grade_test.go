@@ -48,7 +48,7 @@ func TestTheFirstFailureIsExplainedAndRepeated(t *testing.T) {
        a write
        was lost
     After that: ✗ q4
-    Again: try q3`, Score("ada", tests, levels).Text())
+    Rerun: try q3`, Score("ada", tests, levels).Text())
 }
 
 func TestAPointNeedsEverySeed(t *testing.T) {

@@ -27,7 +27,7 @@ func (s Sheet) Text() string {
 		lines = append(lines, s.Why)
 	}
 	if s.Again != "" {
-		lines = append(lines, "Again: "+s.Again)
+		lines = append(lines, "Rerun: "+s.Again)
 	}
 	return strings.ReplaceAll(strings.Join(lines, "\n"), "\n", "\n    ")
 }

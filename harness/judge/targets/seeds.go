@@ -29,7 +29,7 @@ func seedFlags(vars variables, args []string) ([]string, error) {
 		n, err := strconv.ParseUint(text, 10, 64)
 		switch {
 		case text == "":
-		case anyTyped && !isTyped(v.name): // the line after Again: must run one seed, whatever is exported
+		case anyTyped && !isTyped(v.name): // the line after Rerun: must run one seed, whatever is exported
 			delete(vars, v.name)
 		case err == nil && n >= v.least:
 			flags = append(flags, v.flag, fmt.Sprint(n)) // a flag would read 010 as octal

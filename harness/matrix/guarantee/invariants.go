@@ -3,7 +3,7 @@ package guarantee
 // invariants are the rules inside a cluster, grouped by what they protect.
 var invariants = []Guarantee{
 	{
-		Kind: Invariant, names: []string{"persist before you speak", "persistence", "torn until repaired"},
+		Kind: Invariant, names: []string{"persist before sending", "persistence", "torn until repaired"},
 		Rule:     "A node persists its state before it sends a message that depends on it.",
 		Harm:     "A power failure loses an acknowledged write, or a node forgets its vote.",
 		sections: []string{theOrder},
@@ -99,7 +99,7 @@ var invariants = []Guarantee{
 		sections: []string{snapshots},
 	},
 	{
-		Kind: Invariant, names: []string{"members are in the log", "one change at a time", "no senseless change", "a leader is a voter"},
+		Kind: Invariant, names: []string{"members are in the log", "one change at a time", "valid membership changes", "a leader is a voter"},
 		Rule:     "The log determines the membership, which changes one node at a time.",
 		Harm:     "Two majorities need not overlap, so two leaders can lose each other's writes.",
 		sections: []string{membership},

@@ -77,7 +77,7 @@ func (m *Matrix) writeSurprises(w io.Writer) {
 			reason = "expected to fail, but passed: the checkers found nothing wrong."
 		}
 		writeParagraph(w, c.Look(), c.Scenario+" × "+c.Column, reason)
-		again := textIndent + "again: " + c.Replay()
+		again := textIndent + "rerun: " + c.Replay()
 		if len(again) > terminalWidth { // continued as a shell would, so that it can still be pasted
 			again = strings.Replace(again, " -world", " \\\n"+textIndent+"       -world", 1)
 		}

@@ -195,7 +195,7 @@ func TestWritesWaitForEachOther(t *testing.T) {
 				return
 			}
 			if under.Add(1) > 1 {
-				t.Error("two writes of a session are under way")
+				t.Error("two writes of a session are in flight")
 			}
 			time.Sleep(time.Second)
 			under.Add(-1)
@@ -295,7 +295,7 @@ func TestAWriteThatIsInProgressIsAskedForAgain(t *testing.T) {
 			busy(w, r)
 		})
 		_, err := dial(t, n, client.Config{Attempts: 3}).Do(t.Context(), put("k", "v"))
-		require.ErrorIs(t, err, kv.ErrUnknown, "what comes later says nothing of what is under way")
+		require.ErrorIs(t, err, kv.ErrUnknown, "what comes later says nothing of what is in flight")
 	})
 }
 

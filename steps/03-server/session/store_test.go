@@ -149,7 +149,7 @@ func TestASlowCommandHoldsUpItsOwnSessionOnly(t *testing.T) {
 			go s.DoOnce(t.Context(), session.Identity{Session: id, Number: 1}, kv.Put("k", nil))
 		}
 		synctest.Wait()
-		require.EqualValues(t, 2, s.calls.Load(), "both are under way")
+		require.EqualValues(t, 2, s.calls.Load(), "both are in flight")
 		close(s.release)
 	})
 }
@@ -164,7 +164,7 @@ func TestWhoGivesUpWaitingIsToldWhetherItMayHaveHappened(t *testing.T) {
 		defer cancel()
 		_, err := s.DoOnce(ctx, id, kv.Put("k", nil))
 		require.ErrorIs(t, err, context.DeadlineExceeded)
-		require.ErrorIs(t, err, session.ErrInProgress, "the first is still under way")
+		require.ErrorIs(t, err, session.ErrInProgress, "the first is still in flight")
 		require.ErrorIs(t, err, kv.ErrUnknown)
 
 		id.Number++

@@ -64,7 +64,7 @@ func (s *store) paint(p *story.Picture) {
 	s.copies.mu.Lock()
 	defer s.copies.mu.Unlock()
 
-	inside := story.Lane{Owner: owner, Name: "requests under way"}
+	inside := story.Lane{Owner: owner, Name: "requests in flight"}
 	for _, box := range s.copies.inside {
 		inside.Boxes = append(inside.Boxes, *box)
 	}

@@ -45,7 +45,7 @@ func TestAFailedSyncIsTheEnd(t *testing.T) {
 		require.ErrorIs(t, s.Err(), syscall.EIO)
 		err := (<-queued).err
 		require.Error(t, err)
-		require.NotErrorIs(t, err, kv.ErrUnknown, "the engine had failed already, so this request was not written down and gets a plain no")
+		require.NotErrorIs(t, err, kv.ErrUnknown, "the engine had failed already, so this request was not logged and gets a plain no")
 
 		syncs, appends := d.count("sync"), d.count("append")
 		requireOver(t, s, id)

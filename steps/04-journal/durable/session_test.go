@@ -112,7 +112,7 @@ func TestACopyAfterARestartGetsTheFirstAnswer(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, first, again)
 			require.Equal(t, "of another", get(t, s, "k"), "what came later is not undone")
-			require.Equal(t, before, d.count("append"), "nothing had to be written down")
+			require.Equal(t, before, d.count("append"), "nothing had to be logged")
 
 			next, err := s.DoOnce(t.Context(), session.Identity{Session: name, Number: 2}, kv.Put("l", nil))
 			require.NoError(t, err)

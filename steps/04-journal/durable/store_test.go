@@ -32,7 +32,7 @@ func TestNothingIsAcknowledgedOrShownBeforeItIsSynced(t *testing.T) {
 		other := laterPut(t.Context(), s, "other")
 		synctest.Wait()
 		require.Empty(t, answer, "the disk has not finished a sync of this write, but its client has been answered")
-		require.Equal(t, "before", get(t, s, "k"), "the sync of a write is still under way, so a reader must see the old value")
+		require.Equal(t, "before", get(t, s, "k"), "the sync of a write is still in progress, so a reader must see the old value")
 		requireKeys(t, s, "k")
 		fate(nil)
 		require.NoError(t, (<-answer).err)

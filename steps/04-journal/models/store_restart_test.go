@@ -26,7 +26,7 @@ func (s *storeRun) open(d *memdisk.Disk) {
 	s.began, s.syncs = time.Now(), s.store.Stats().Syncs
 
 	kept := int(s.store.Stats().Last) - 1
-	require.True(s.t, s.safe <= kept && kept <= len(s.log), "the store opens with %d requests, but %d were written down and %d of them were safe", kept, len(s.log), s.safe)
+	require.True(s.t, s.safe <= kept && kept <= len(s.log), "the store opens with %d requests, but %d were logged and %d of them were safe", kept, len(s.log), s.safe)
 	s.log, s.safe = s.log[:kept], kept
 	s.queue, s.writing = naiveQueue[*job]{Config: s.config.Queue}, nil
 	s.m, s.table = newNaiveMap(), naiveTable{room: s.config.Sessions}

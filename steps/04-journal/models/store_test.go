@@ -154,7 +154,7 @@ func (s *storeRun) refused(j *job, why, no string) {
 	copies := len(slices.DeleteFunc(slices.Clone(s.askers.sent), func(q numbered) bool { return !isCopy(q) }))
 	want := cmp.Or(s.known(j.numbered), no)
 	if slices.ContainsFunc(s.undecided(), func(other *job) bool { return isCopy(other.numbered) }) {
-		want, why = inProgress, why+" while a copy of it was under way"
+		want, why = inProgress, why+" while a copy of it was in flight"
 	}
 	if copies > 1 && got == inProgress {
 		return // copies that are refused together may each see the other
@@ -297,7 +297,7 @@ func (s *storeRun) compare() {
 	require.True(s.t, s.disk.waiting.Load() == (len(s.writing) > 0), "%d requests should be on their way to the disk, but whether the store is writing is %v", len(s.writing), s.disk.waiting.Load())
 	for _, j := range s.undecided() {
 		if !j.gone {
-			require.Equal(s.t, noAnswer, j.heard(), j.String()+", which is not written down yet")
+			require.Equal(s.t, noAnswer, j.heard(), j.String()+", which is not logged yet")
 		}
 	}
 	s.compareItems()

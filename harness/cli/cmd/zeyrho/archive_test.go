@@ -221,10 +221,10 @@ func starterIsJudgedWrong(u user) {
 	assert.Contains(u, said, "400 Bad Request")
 	assert.Contains(u, said, "docs/stuck.html")
 	assert.Contains(u, u.types("./zeyrho judge-1 SEED=3 SEEDS=2", 1), "To reproduce it: ./zeyrho judge-1 SEED=3\n")
-	assert.Contains(u, u.types(u.find(`Again: +(\./zeyrho judge-1 ONLY=hello)\n`, said), 1), "✗ hello")
+	assert.Contains(u, u.types(u.find(`Rerun: +(\./zeyrho judge-1 ONLY=hello)\n`, said), 1), "✗ hello")
 
 	said = u.types("./zeyrho try -- python3 main.py", 1)
-	assert.Contains(u, u.types(u.find(`Again: +(\./zeyrho try .*)`, said), 1), "✗ hello")
+	assert.Contains(u, u.types(u.find(`Rerun: +(\./zeyrho try .*)`, said), 1), "✗ hello")
 }
 
 // The store is zeyrho itself, so this also shows that one zeyrho does not confuse another.
@@ -246,7 +246,7 @@ func classIsGraded(u user) {
 	said := u.types("./zeyrho grade -stage 1 -csv marks.csv ada bob -- sh start.sh", 0)
 	assert.Regexp(u, `(?s)stage 1 +ada\n +2 of 2 points\n.*not judged +bob\n`, said)
 	assert.Contains(u, read(u.T, u.dir, "marks.csv"), `"ada","stage 1",2,2,1,1,`)
-	assert.Contains(u, u.types(u.find(`Again: +(\./zeyrho try .*)`, said), 1), "✗ hello")
+	assert.Contains(u, u.types(u.find(`Rerun: +(\./zeyrho try .*)`, said), 1), "✗ hello")
 }
 
 func judgeTakesVariables(u user) {
@@ -256,7 +256,7 @@ func judgeTakesVariables(u user) {
 	assert.Contains(u, u.types("MINE='my store' ./zeyrho judge-1 ONLY=hello", 0), "✓ hello")
 
 	said := u.types(`./zeyrho judge-4 ONLY=kill RUN='./zeyrho run 3 -serve -listen 127.0.0.1:$PORT'`, 1)
-	assert.Contains(u, u.types(u.find(`Again: +(\./zeyrho judge-4 RUN=.* ONLY=kill)\n`, said), 1), "✗ kill")
+	assert.Contains(u, u.types(u.find(`Rerun: +(\./zeyrho judge-4 RUN=.* ONLY=kill)\n`, said), 1), "✗ kill")
 	for _, verb := range []string{"judge", "run", "fresh"} {
 		assert.Contains(u, u.types("./zeyrho "+verb+"-4 -h", 0), "usage: ./zeyrho "+verb+"-N")
 	}

@@ -41,7 +41,7 @@ func (s invocation) printNarrative(ctx context.Context, first, r wasmsim.Result)
 		return err
 	}
 
-	next := []string{"Again:  " + s.replayCommand(r.Job.Seed), "Page:   " + file + "  (open it in a browser)"}
+	next := []string{"Rerun:  " + s.replayCommand(r.Job.Seed), "Page:   " + file + "  (open it in a browser)"}
 	if s.seed == 0 {
 		next[0] += "  (from the start, with all that your store prints)"
 	}

@@ -190,7 +190,7 @@ func (s invocation) explainFailure(ctx context.Context, first wasmsim.Result) (i
 		err = s.printNarrative(ctx, first, short)
 	}
 	if ctx.Err() != nil { // the verdict stands
-		s.printLine("\n  Interrupted before the report was ready. Again:  %s", s.replayCommand(first.Job.Seed))
+		s.printLine("\n  Interrupted before the report was ready. Rerun:  %s", s.replayCommand(first.Job.Seed))
 		return status, nil
 	}
 	return status, err

@@ -85,7 +85,7 @@ function describePlace(n, t) {
   return out;
 }
 
-// describeTime describes what is under way at t.
+// describeTime describes what is in flight at t.
 function describeTime(t) {
   const out = [paragraph("", element("b", "", instant(t)), phaseAt(t) ? `, phase “${phaseAt(t)}”` : "")];
   const faults = bands.filter(b => b.at <= t && t <= b.until && !b.to);
@@ -94,7 +94,7 @@ function describeTime(t) {
   if (cut.length) out.push(paragraph("", linkSign(cut[0]) + cut.slice(0, 12).map(b => `${b.node} → ${b.to}`).join(", ") + ": " + cut[0].text));
   const running = [];
   ops.spans.each(t, t, i => { if (filter.ops[i]) running.push(i); });
-  if (running.length) out.push(paragraph("soft", "under way:"));
+  if (running.length) out.push(paragraph("soft", "in flight:"));
   for (const i of running.slice(0, 6)) out.push(paragraph("", element("b", "", `client ${ops.client[i]}`), " " + texts[ops.asked[i]]));
   if (running.length > 6) out.push(paragraph("soft", `and ${running.length - 6} more`));
   return out;

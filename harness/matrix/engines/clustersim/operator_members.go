@@ -55,7 +55,7 @@ func (h *host) tryInvalidChanges() {
 		before := last(h)
 		_ = h.process.change(c) // it may refuse, or find nothing to do
 		if last(h) != before {
-			h.w.fail("no senseless change", "%v has written the change %s to its log", h.id, c.Record()[1:])
+			h.w.fail("valid membership changes", "%v has written the change %s to its log", h.id, c.Record()[1:])
 		}
 	}
 }

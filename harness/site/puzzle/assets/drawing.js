@@ -13,7 +13,7 @@ const legend =
   "A box is an entry. It is dashed until its node knows that it is committed, and applies it to its map, which says who has the seat. " +
   "If the node erases an entry that it has applied, its map keeps the effect, so a solid box can stand next to a map that disagrees. " +
   "A ring marks a leader. Each message stands in the row of the node that is asked, and turns into that node's reply. " +
-  "There is no clock: a leader always has a message under way to a follower that lacks something, " +
+  "There is no clock: a leader always has a message in flight to a follower that lacks something, " +
   "and a heartbeat appears only if it would change something. A log has room for four entries.";
 
 /**
