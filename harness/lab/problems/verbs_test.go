@@ -125,7 +125,7 @@ func TestAFileThatIsNoSheetGetsNoMark(t *testing.T) {
 	text := solvedSheet(t, "alice")
 	for want, file := range map[string]string{
 		`no line "Chapter: …"`:      save(t, ""),
-		"fingerprint doesn't match":   save(t, strings.Replace(text, "alice", "bob", 1)),
+		"fingerprint doesn't match": save(t, strings.Replace(text, "alice", "bob", 1)),
 		"there is no chapter":       save(t, strings.Replace(text, "Chapter: 7", "Chapter: 9", 1)),
 		"two lines begin":           save(t, text+solvedSheet(t, "bob")),
 		"isn't plain text":          save(t, "\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR"),
