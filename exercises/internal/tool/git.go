@@ -279,8 +279,8 @@ func goTo(branch string) error {
 	return nil
 }
 
-// progress returns a mark for every exercise that was begun or solved. A folder without git has none.
-func progress() (map[string]string, error) {
+// exerciseProgress returns a mark for every exercise that was begun or solved. A folder without git has none.
+func exerciseProgress() (map[string]string, error) {
 	marks := map[string]string{}
 	titles, err := sh(`test ! -e .git || git log --format=%s "--branches=$1*"`, branches)
 	for _, title := range lines(titles) {

@@ -101,7 +101,7 @@ func choices(id string) (text string) {
 // list prints the exercises, the hunts on offer, and any other hunt that has been begun.
 func list() error {
 	all, err := exercise.All(".")
-	marks, unknown := progress()
+	marks, unknown := exerciseProgress()
 	if unknown != nil {
 		fmt.Fprintln(os.Stderr, "Cannot show which exercises you have started or solved, because git failed:", unknown)
 	}

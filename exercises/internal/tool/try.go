@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/lab/exercise"
+	"zeyrho/harness/util/progress"
 	"zeyrho/harness/zoo"
 )
 
@@ -166,6 +167,9 @@ func harness() (string, error) {
 		return program, nil
 	}
 	fmt.Fprintln(os.Stderr, "Building the test harness (slow the first time) …")
+	bar := progress.New(0)
+	bar.Say("building")
+	defer bar.Clear()
 	_, err = sh(`rm -f .build/judge-*; go build -ldflags "-s -w" -o "$1" ./harness`, program)
 	return program, err
 }

@@ -32,9 +32,9 @@ type Breach struct{ Place, What, Instead string }
 
 func (b Breach) String() string { return b.Place + ": " + b.What + "; " + b.Instead }
 
-// Varies reports whether the code gets other values in each run. A print, for example, does not.
+// Varies reports whether the code may behave differently in each run. A print, for example, does not.
 func (b Breach) Varies() bool {
-	return slices.Contains([]string{useEnvNow, useEnvRand, useSorted}, b.Instead)
+	return slices.Contains([]string{useEnvNow, useEnvRand, useEnvStart, useSorted}, b.Instead)
 }
 
 // Find returns the breaches in the wanted ones of the nodes' packages, in the module at root.

@@ -42,6 +42,8 @@ type cache struct {
 
 	key  string               // the hash of the settings and the programs
 	runs map[string]cachedRun // by nameOf
+
+	isBypassed bool // whether this run neither reads nor adds results, but only evicts them after a failure
 }
 
 // cachedRun is a batch.Run without its Job, which holds functions.
@@ -53,11 +55,16 @@ type cachedRun struct {
 
 // openCache opens the cache for this program, which has the scenarios and the checkers, and for the driver, which has the steps.
 func (t *tester) openCache(driver string) (*cache, error) {
+	return loadCache(cmdline.Output("results"), fmt.Sprint(t.step, " ", t.flags.Full, " ", t.selfHash), driver)
+}
+
+// hashSelf returns the hash of this program. It must be called at the start: another run may soon replace the file.
+func hashSelf() (string, error) {
 	self, err := os.Executable()
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	return loadCache(cmdline.Output("results"), fmt.Sprint(t.step, " ", t.flags.Full), self, driver)
+	return (&cache{programs: []string{self}}).hash()
 }
 
 // loadCache reads the results of those programs from dir. A missing or damaged file counts as empty.
@@ -143,7 +150,9 @@ func (t *tester) updateCache(mayVary bool) {
 	case t.cache == nil:
 	case mayVary, len(findings) > 0 && t.isUnrepeatable(findings[0]):
 		os.Remove(t.cache.file())
-	default:
+	case t.cache.isBypassed && len(findings) > 0: // a pass of what has just failed may be cached
+		os.Remove(t.cache.file())
+	case !t.cache.isBypassed:
 		t.cache.save(t.runs)
 	}
 }

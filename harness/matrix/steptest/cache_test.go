@@ -131,6 +131,18 @@ func TestNothingIsCachedForNondeterministicCode(t *testing.T) {
 	assert.Empty(t, f.hits(run.runs), "a seed did not reproduce its failure")
 }
 
+func TestAFailureWithoutTheCacheEvictsTheCachedPass(t *testing.T) {
+	f, passed := newCacheFixture(t), pretend("06", in(nil))
+	f.load().save(passed.runs)
+	require.NotEmpty(t, f.hits(passed.runs))
+
+	failed := pretend("06", in(map[string]check.Finding{"power-loss 06": badLeader}))
+	failed.cache = f.load()
+	failed.cache.isBypassed = true
+	failed.updateCache(false)
+	assert.Empty(t, f.hits(passed.runs))
+}
+
 func TestTheLeastRecentlyUsedResultsAreEvicted(t *testing.T) {
 	f, runs := newCacheFixture(t), pretend("04", asPlanned).runs
 	for i := range maxCacheFiles {

@@ -377,5 +377,5 @@ func TestALeaderWithoutALeaseAsksBeforeItAnswers(t *testing.T) {
 	w.must(!read.answered, "Nobody has followed n1 since the read came, and n1 has answered it. Another node may lead by now.\nContact goes by AppendEntriesReply.Sent, not by when an answer arrives.")
 	w.do("heal")
 	w.run(3 * silence)
-	w.must(read.ok(), "A quorum has followed n1 since the read came, and its client is still waiting.")
+	w.must(read.ok(), "A quorum has followed n1 since the read came, and its client is still waiting.\nContact is the latest Sent that a follower has repeated.")
 }
