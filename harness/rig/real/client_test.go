@@ -140,7 +140,7 @@ func TestAHugeQuestionToAStoppedClientKeepsItsDeadline(t *testing.T) {
 }
 
 func TestDyingInTheMiddleIsUnknown(t *testing.T) {
-	for how, words := range map[string]string{"die": "killed by SIGKILL", "exit": "exit status 3"} {
+	for how, words := range map[string]string{"die": "killed by SIGKILL", "exit": "exited with status 3"} {
 		c := script(t, "ok, version 1", how)
 		_, err := c.Put(within(t, 10*time.Second), "k", "v", nil)
 		require.NoError(t, err)

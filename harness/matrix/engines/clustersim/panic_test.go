@@ -72,6 +72,6 @@ func TestATurnThatNeverEndsIsABrokenPromise(t *testing.T) {
 		w := with(t, e)
 		r.spun(w.watch(w.run))
 		require.Equal(t, check.Violation, r.Verdict)
-		require.Regexp(t, `spins in node\.\(\*Node\)\.Handle, node\.go:\d+`, r.Reason)
+		require.Regexp(t, `is stuck in an infinite loop in node\.\(\*Node\)\.Handle, node\.go:\d+`, r.Reason)
 	})
 }

@@ -37,7 +37,7 @@ func carryOut(t *testing.T, p Plan) *Report {
 
 func TestAFaultStrikesAtItsEvent(t *testing.T) {
 	for narrative, f := range map[string]Fault{
-		`n1 sends TimeoutNow to n\d, and at that moment:\n.* n1: deaf`: {
+		`n1 sends TimeoutNow to n\d, and at that moment:\n.* n1: one-way network partition: the node receives nothing`: {
 			Kind: Deaf, Node: self, For: Span(sec), When: Trigger{Event: "sends TimeoutNow"},
 		},
 		`receives TimeoutNow from n1, and 2ms later:\n.* n1: kill`: {
@@ -49,7 +49,7 @@ func TestAFaultStrikesAtItsEvent(t *testing.T) {
 		`n1 ceases to lead, and at that moment:\n.* n1: pause`: {
 			Kind: Pause, Node: self, For: Span(sec), When: Trigger{Event: ceasesToLead},
 		},
-		`power, about to rename snapshot.new`: {
+		`power failure, about to rename snapshot.new`: {
 			Kind: Power, Node: self, For: Span(sec), When: Trigger{Event: "is about to rename snapshot.new"},
 		},
 	} {
