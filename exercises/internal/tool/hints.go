@@ -21,7 +21,11 @@ func hint(e exercise.Exercise) error {
 	test := recall(e, "failed")
 	if known := e.Mistakes(".", test); known != nil && recall(e, "explained") != test {
 		remember(e, "explained", test)
-		fmt.Printf("%s fails. Common causes:\n\n%s\n\nIf that isn't your problem, run make hint again.\n", test, plain(strings.Join(known, "\n")))
+		fmt.Printf("%s fails.\nCheck whether your code makes one of these mistakes:\n\n", test)
+		for _, item := range known {
+			fmt.Println("- Mistake:", plain(caughtBy.ReplaceAllString(strings.TrimPrefix(item, "- "), "")))
+		}
+		fmt.Println("\nIf that isn't your problem, run make hint again.")
 		return nil
 	}
 	hints, err := e.Hints(".")
@@ -80,6 +84,7 @@ func nextHint(seen []string, skipped, total int) int {
 }
 
 var (
+	caughtBy    = regexp.MustCompile(`\s+Caught\s+by\s[^.]*\.`)
 	hintSummary = regexp.MustCompile(`<summary>Hint.*?</summary>`)
 	testName    = regexp.MustCompile(`(Test|Example)[\w/]+`)
 )

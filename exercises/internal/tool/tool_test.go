@@ -184,12 +184,12 @@ func TestHintsBeginAtThePartThatFails(t *testing.T) {
 
 func TestAHintFitsTheTestThatFailed(t *testing.T) {
 	d := newDesk(t)
-	d.write("solutions/01-a/1-hi/README.md", "- *Shout.* It is rude: `TestWordy`.\n- *Say nothing* ([01a](01a.diff)). Nobody\n  hears it: `TestWord`.\n")
+	d.write("solutions/01-a/1-hi/README.md", "- *Shout.* It is rude: `TestWordy`.\n- *Say nothing* ([01a](01a.diff)). Nobody\n  hears it.\n  Caught by `TestWord`.\n")
 	d.run("git", "init", "-q", "-b", "main")
 	d.commit()
 	d.do("1.1")
 	d.refuses("try", "TestWord fails")
-	require.Contains(t, d.do("hint"), "Common causes:\n\n- Say nothing. Nobody\n  hears it: `TestWord`.\n\n")
+	require.Contains(t, d.do("hint"), "one of these mistakes:\n\n- Mistake: Say nothing. Nobody\n  hears it.\n\n")
 	require.Contains(t, d.do("hint"), "Hint 1 of 1")
 
 	e := exercise.Exercise{Dir: "01-a/1-hi"}

@@ -112,7 +112,7 @@ func measureConcurrentWrites(c *rig.Cluster, syncTakes time.Duration) writeCost 
 func loneClientTest() Test {
 	return withChallengeScript(Test{
 		Name:  "lone-client",
-		Asks:  "One client writes alone: is it served as quickly as by stage 08?",
+		Asks:  "A single client writes: is its latency as low as in stage 08?",
 		Power: true, // which slows the disks down
 		Hints: guide.Hints{Challenge: "Do not wait for a batch to fill. Take whatever is there when the disk is free, even if that is one write."},
 	}, compareLatency)

@@ -113,7 +113,7 @@ func awaitTimeouts(c *rig.Cluster, follower int) {
 func lonelyLeaderTest() Test {
 	return withChallengeScript(Test{
 		Name:  "lonely-leader",
-		Asks:  "The leader hears from nobody: does it step down, so that clients and followers look elsewhere?",
+		Asks:  "The leader receives no messages: does it step down, so that another node can take over?",
 		Hints: guide.Hints{Challenge: "A leader needs a timer too: when did a quorum last answer it?"},
 	}, deafenLeader)
 }

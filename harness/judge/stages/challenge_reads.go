@@ -20,7 +20,7 @@ import (
 func cheapReadsTest() Test {
 	return withChallengeScript(Test{
 		Name:  "cheap-reads",
-		Asks:  "Clients only read: does the store append nothing, and sync nothing?",
+		Asks:  "Clients only read: does the store answer without appending to its log or syncing?",
 		Power: true, // which counts the syncs
 		Hints: guide.Hints{Challenge: "A read changes nothing, so it needs no entry. What it needs is proof that this node still led when the read arrived."},
 	}, compareReads)
@@ -98,7 +98,7 @@ func median(took []time.Duration) time.Duration {
 func firstReadTest() Test {
 	return withChallengeScript(Test{
 		Name:  "first-read",
-		Asks:  "A new leader is asked to read before it has committed anything: does it show the last acknowledged write?",
+		Asks:  "A new leader is asked to read before it has committed anything: does it return the last acknowledged write?",
 		Hints: guide.Hints{Challenge: "A new leader has every committed entry, but does not know which those are until it has committed one of its own term. Nobody may ever write one for it."},
 	}, readFromNewLeader)
 }
@@ -138,7 +138,7 @@ func readFromNewLeader(c *rig.Cluster) {
 func oldReplyTest() Test {
 	return withChallengeScript(Test{
 		Name:  "old-reply",
-		Asks:  "The replies to a leader's heartbeats are late, and it is replaced before they arrive: do they confirm a read?",
+		Asks:  "A leader is replaced while replies to its heartbeats are delayed: does it serve a stale read when they arrive?",
 		Hints: guide.Hints{Challenge: "A reply shows that its sender followed when it got the request. So only the reply to a request that left after the read arrived can confirm that read."},
 	}, confirmWithOldReplies)
 }

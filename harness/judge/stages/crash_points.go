@@ -25,7 +25,7 @@ const recoveryChecker = "recovery"
 func crashPointTest() Test {
 	return withCrashPoints(Test{
 		Name: "crash-point",
-		Asks: "The power fails between any two calls to the disk: does the store start again, with every acknowledged write?",
+		Asks: "The power fails between any two disk operations: does the store recover, with every acknowledged write?",
 	}, 0, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
 		return j.AskServerCrashPoints(r.Ctx), nil
 	})
@@ -35,7 +35,7 @@ func crashPointTest() Test {
 func crashPointsTest(stage int) Test {
 	return withCrashPoints(Test{
 		Name:   "crash-points",
-		Asks:   "The power fails between any two calls to a node's disk: does it start again, with every vote and entry that it acknowledged?",
+		Asks:   "The power fails between any two disk operations on a node: does it recover, with every vote and entry that it acknowledged?",
 		Traits: guide.Traits{StartsMany: true, TakesLong: true},
 	}, stage, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
 		return j.AskCrashPoints(r.Ctx)

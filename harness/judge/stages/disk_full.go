@@ -23,7 +23,7 @@ import (
 func diskFullTest() Test {
 	return Test{
 		Name: "disk-full",
-		Asks: "The disk fills up in the middle of a write: does the store start again and keep the writes that follow?",
+		Asks: "The disk fills up in the middle of a write: does the store restart, and are later writes durable?",
 		Run:  fillDisk, NeedsLittleData: true,
 		Checkers: []check.Checker{
 			workload.AnsweredWithoutFaults, workload.Liveness(3), check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),

@@ -21,7 +21,7 @@ import (
 func secondStartTest() Test {
 	return Test{
 		Name: "second-start",
-		Asks: "A second copy of the store is started while the first is writing: does it leave the log alone?",
+		Asks: "A second instance of the store starts while the first is writing: does it leave the log untouched?",
 		Run:  startTwice, Ending: NoEnding,
 		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Witness(copyChecker)},
 		Hints: guide.Hints{

@@ -23,7 +23,7 @@ import (
 func strayZeroTest() Test {
 	return Test{
 		Name: "stray-zero",
-		Asks: "The disk turns one byte of an early entry into a zero: does the store stop, rather than drop the later entries?",
+		Asks: "Disk corruption zeroes one byte of an early log entry: does the store stop, rather than drop the later entries?",
 		Run:  damageLog, Ending: NoEnding,
 		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Witness(damageChecker), check.Witness(holeChecker)},
 		Hints: guide.Hints{

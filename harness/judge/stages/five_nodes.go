@@ -19,7 +19,7 @@ func fiveNodesTest() Test {
 	const workers = 4
 	return Test{
 		Name:     "five-nodes",
-		Asks:     "Five nodes, of which two are cut off and two die, on a network that drops, delays and duplicates messages: do clients see one store?",
+		Asks:     "Five nodes, of which two are cut off and two die, on a network that drops, delays and duplicates messages: do clients see consistent data?",
 		Topology: new(topology.NewGroup("", 5)), Run: func(r *rig.Run) { disruptFiveNodes(r, workers) },
 		Checkers: []check.Checker{workload.AnsweredWithoutFaults, workload.Liveness(workers), check.Coverage(check.Need{OK: 60})},
 	}

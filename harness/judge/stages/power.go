@@ -36,7 +36,7 @@ func onTheDisksTest(replace leaderReplacement, cutsLog bool) Test {
 	return withPowerCuts(Test{
 		Name:   "on-the-disks",
 		Traits: guide.Traits{TakesLong: true},
-		Asks:   "The power may fail everywhere right after an answer: is the change on a quorum of disks by then?",
+		Asks:   "All nodes may lose power right after an answer: is the write on a quorum of disks by then?",
 	}, func(r *rig.Run) { cutClustersPower(r, replace, cutsLog) }, expectQuorumSynced)
 }
 

@@ -170,7 +170,7 @@ func outgrowSuccessor(c *rig.Cluster, names []string) {
 func lateMessageTest() Test {
 	return withRaftScript(Test{
 		Name:  "late-message",
-		Asks:  "A message from the leader is overtaken by later ones, and arrives last: does the follower keep what it has acknowledged?",
+		Asks:  "A message from the leader is delayed and arrives out of order: does the follower keep the entries it has acknowledged?",
 		Hints: guide.Hints{Rule: "Messages may arrive out of order. A follower may truncate its log only at a conflicting entry (same index, different term), never just because a message is shorter than its log."},
 	}, "entries were overtaken", overtakeMessage)
 }
@@ -204,7 +204,7 @@ func overtakeMessage(c *rig.Cluster, names []string) {
 func figure8Test() Test {
 	return withRaftScript(Test{
 		Name:  "figure-8",
-		Asks:  "A leader replicates an entry from an earlier term to a quorum, and is replaced: has it applied an entry that is overwritten?",
+		Asks:  "A leader replicates an entry from an earlier term to a quorum, and is replaced: did it apply an entry that is later overwritten?",
 		Hints: guide.Hints{Rule: "An entry of an earlier term can be overwritten even if a quorum has it (figure 8 of the Raft paper). A leader may commit by counting only an entry of its own term. A follower must also compare terms, not just indexes, and drop the entries that conflict."},
 	}, "an entry of an earlier term reached a quorum", overwriteOnQuorum)
 }

@@ -77,7 +77,7 @@ func leaderPausedTest() Test {
 func splitTest() Test {
 	return withIsolatedLeader(Test{
 		Name: "split",
-		Asks: "A network partition cuts the leader off from the others, and one of them takes its place: do clients on both sides see one store?",
+		Asks: "A network partition cuts the leader off from the others, and one of them takes its place: do clients on both sides see consistent data?",
 	}, isolationByPartition)
 }
 

@@ -78,7 +78,7 @@ func entriesOf(usage, verb string) (entries string) {
 
 func unknownVerb(verb string) error {
 	if strings.HasSuffix(verb, ":") {
-		return fmt.Errorf("%.60q is not a client with a request. Write one as in “Bob: get seat”, or “Bob: get seat at n2”", verb)
+		return fmt.Errorf("%.60q is not a client with a request. Use the form “Bob: get seat”, or “Bob: get seat at n2”", verb)
 	}
 	return fmt.Errorf("%.60q is not a command. Try %s, or help", verb, strings.Join(verbsOf(everyday()), ", "))
 }

@@ -20,7 +20,7 @@ import (
 var usage string
 
 // ErrNoCluster is the error for a script that lacks its first line.
-var ErrNoCluster = errors.New(`there are no nodes yet: begin with "cluster nodes=3"`)
+var ErrNoCluster = errors.New(`there are no nodes yet: start with "cluster nodes=3"`)
 
 const (
 	maxNodes = 99
@@ -43,7 +43,7 @@ func (w *World) parse(s Line) (Line, error) {
 		}
 	} else {
 		if hasShellQuotes(s.Words) {
-			return s, errors.New("keys and values have no quotes here: write each as one word")
+			return s, errors.New("quotes are not supported here: a key or a value must be a single word")
 		}
 		s.Words = fromShell(s.Words)
 	}
@@ -151,13 +151,13 @@ func (s Line) matchForm(typed string) (Line, error) {
 	if short := formsOf(usage, typed); typed != s.Word(0) && len(short) > 0 {
 		forms = short
 	}
-	return s, fmt.Errorf("%s. Write:\n  %s", s.explain(nearest), strings.Join(forms, "\n  "))
+	return s, fmt.Errorf("%s. Usage:\n  %s", s.explain(nearest), strings.Join(forms, "\n  "))
 }
 
 // checkMeaning refuses a line that fits its form, and would still not do what it says.
 func (s Line) checkMeaning() error {
 	if s.Value("seen") != "" && s.Value("level") != "session" {
-		return errors.New("seen= counts only with level=session")
+		return errors.New("seen= requires level=session")
 	}
 	if _, err := s.seen(); err != nil {
 		return err
@@ -215,33 +215,33 @@ func (w *World) judge(word, pattern string) (fits bool, meaning string) {
 	isNumber := err == nil && n >= 0
 	switch pattern {
 	case "NODE":
-		return word == "leader" || w.member(word) != nil, fmt.Sprintf("a node: n1 to n%d, or leader", len(w.Members))
+		return word == "leader" || w.member(word) != nil, fmt.Sprintf("a node; use n1 to n%d, or leader", len(w.Members))
 	case "NODES":
 		return isNumber && 0 < n && n <= maxNodes, fmt.Sprintf("a number of nodes from 1 to %d", maxNodes)
 	case "COUNT":
 		return isNumber && n <= maxCount, fmt.Sprintf("a number from 0 to %d", maxCount)
 	case "NUMBER":
-		return isNumber, "a whole number from 0 up"
+		return isNumber, "a non-negative integer"
 	case "ACKS":
 		return err == nil && n >= -1 || word == "async" || word == "all", "a number of disks, async or all"
 	case "VERSION":
-		return isNumber || word == "absent", "a version, such as 7 or absent"
+		return isNumber || word == "absent", "a version; use a number or absent"
 	case "REQUEST":
 		_, number, _ := strings.Cut(word, "/")
-		return w.fits(number, "NUMBER"), "a session and a number, such as s/1"
+		return w.fits(number, "NUMBER"), "a session and a sequence number, such as s/1"
 	case "ID":
 		_, err := node.ParseID(word)
-		return err == nil, "the name of a node, such as n4"
+		return err == nil, "a node name such as n4"
 	case "POSITION":
 		index, term, _ := strings.Cut(word, "@")
 		_, err := node.ParsePosition(word)
 		isPlain := w.fits(index, "NUMBER") && w.fits(term, "NUMBER") // Line.seen finds its leader
-		return err == nil || isPlain, "a position, such as 2@1 for entry 2 of term 1"
+		return err == nil || isPlain, "a log position such as 2@1 (index 2, term 1)"
 	case "MESSAGE":
 		return slices.Contains(messageKinds, MessageType(word)), "one of " + strings.Join(messageKinds, ", ")
 	case "TIME":
 		d, err := time.ParseDuration(word)
-		return err == nil && d >= 0, "a time with its unit, such as 2s or 50ms"
+		return err == nil && d >= 0, "a duration such as 2s or 50ms"
 	case strings.ToUpper(pattern): // any other name, such as KEY
 		return word != "", ""
 	}

@@ -97,12 +97,12 @@ func TestUnsyncedWritesShareATurnAndNoAnswerIsLost(t *testing.T) {
 
 func TestARefusedLineSaysWhichWordIsWrong(t *testing.T) {
 	for text, want := range map[string]string{
-		"wait 2":            `"2" is not a time with its unit, such as 2s or 50ms. Write:` + "\n  wait TIME\n  wait|pass until NODE sends NODE MESSAGE",
-		"cluster nodes=100": `"100" is not a number of nodes from 1 to 99. Write:` + "\n  cluster [nodes=NODES] [acks=ACKS] [batch=NUMBER] [cold]",
-		"cut n1 n9":         `"n9" is not a node: n1 to n3, or leader. Write:` + "\n  cut NODE NODE...",
-		"put k":             "VALUE is missing. Write:\n  put KEY VALUE [if VERSION] [at NODE]",
-		"put k v if soon":   `"soon" is not a version, such as 7 or absent. Write:` + "\n  put KEY VALUE [if VERSION] [at NODE]",
-		"kill n1 n2":        `unexpected "n2". Write:` + "\n  kill NODE",
+		"wait 2":            `"2" is not a duration such as 2s or 50ms. Usage:` + "\n  wait TIME\n  wait|pass until NODE sends NODE MESSAGE",
+		"cluster nodes=100": `"100" is not a number of nodes from 1 to 99. Usage:` + "\n  cluster [nodes=NODES] [acks=ACKS] [batch=NUMBER] [cold]",
+		"cut n1 n9":         `"n9" is not a node; use n1 to n3, or leader. Usage:` + "\n  cut NODE NODE...",
+		"put k":             "VALUE is missing. Usage:\n  put KEY VALUE [if VERSION] [at NODE]",
+		"put k v if soon":   `"soon" is not a version; use a number or absent. Usage:` + "\n  put KEY VALUE [if VERSION] [at NODE]",
+		"kill n1 n2":        `unexpected "n2". Usage:` + "\n  kill NODE",
 	} {
 		assert.EqualError(t, play(t, "heal").Do(line(text)), want)
 	}

@@ -109,4 +109,4 @@ func DiskGone() Case {
 }
 
 // MonthsOfWritesAsks is asked of our steps and of a reader's store, in different ways.
-const MonthsOfWritesAsks = "The same few keys are written for months: does the space used stay in proportion to the data?"
+const MonthsOfWritesAsks = "The same few keys are written for months: does disk usage stay proportional to the live data?"

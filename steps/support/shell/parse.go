@@ -157,7 +157,7 @@ func parseIf(c kv.Command, args []Word) (kv.Command, error) {
 	}
 	v, err := strconv.ParseUint(args[1].Text, 10, 64)
 	if err != nil {
-		return c, misuse("if needs a version, which is a whole number; %.60q is not", args[1].Text)
+		return c, misuse("invalid version %.60q: expected a whole number", args[1].Text)
 	}
 	return c.IfVersion(kv.Version(v)), nil
 }
@@ -182,7 +182,7 @@ func parseRange(args []Word) (kv.Range, error) {
 		default:
 			n, err := strconv.Atoi(args[1].Text)
 			if err != nil || n < 1 {
-				return r, misuse("limit needs a whole number above 0; %.60q is not", args[1].Text)
+				return r, misuse("invalid limit %.60q: expected a positive integer", args[1].Text)
 			}
 			r.Limit = n
 		}

@@ -58,7 +58,7 @@ func (s *session) do(ctx context.Context, line string) {
 	case line == "undo":
 		s.report(s.undo())
 	case verb == "undo":
-		s.report(errors.New("type undo alone, once for each move"))
+		s.report(errors.New("undo takes no arguments; type it once for each move"))
 	case verb == "help", verb == "?":
 		s.report(s.explain(ctx, rest))
 	case verb == "make", verb == "go", verb == "git":

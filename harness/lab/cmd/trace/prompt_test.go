@@ -11,7 +11,7 @@ import (
 func TestLinesPastedFromAPageAreMovesAndAPipeGetsATranscript(t *testing.T) {
 	out, status := build(t).play(t, "> put  k v", "", "# a comment", "undo", "help all", "quit", "kill")
 	assert.Equal(t, []string{"> put k v", "> undo", "> help all"}, regexp.MustCompile(`(?m)^>.*`).FindAllString(out, -1))
-	assert.Regexp(t, `(?s)Carol waits.*undone: Carol: put k v.*undo takes a move back`, out)
+	assert.Regexp(t, `(?s)Carol waits.*undone: Carol: put k v.*undo to take a move back`, out)
 	assert.Zero(t, status)
 }
 

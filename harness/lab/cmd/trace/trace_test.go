@@ -90,7 +90,7 @@ func TestATrace(t *testing.T) {
 		out := typeInto(t, s, "booking", "", "deliver n1 n2", "why", "why appendentries", "why BecomeLeader", "why noteLeader", "why fly")
 		assert.Contains(t, out, "n2 runs handleAppendEntries, ")
 		assert.Contains(t, out, "// r.Log.Has(1@1) → true")
-		assert.Contains(t, out, "BecomeLeader has not run in this move")
+		assert.Contains(t, out, "BecomeLeader did not run in this move")
 		assert.Contains(t, out, "n2 runs noteLeader, ", "it is not part of the core")
 		assert.Contains(t, out, `unknown function "fly"`)
 

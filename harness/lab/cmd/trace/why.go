@@ -40,7 +40,7 @@ func (s *session) why(ctx context.Context, name string) error {
 	}
 	labels := slicesx.Map(groups, s.labelsOf)
 	if name != "" && labels[0] == nil {
-		return fmt.Errorf("unknown function %s; type why alone to list the functions that ran", describe.QuotedExcerpt(name))
+		return fmt.Errorf("unknown function %s; type why without a name to list the functions that ran", describe.QuotedExcerpt(name))
 	}
 	if err := s.heart.build(ctx, s.root, s.step, filepath.Join(s.scratch, "probed")); err != nil {
 		return err
@@ -64,17 +64,17 @@ func (s *session) why(ctx context.Context, name string) error {
 	others := slices.DeleteFunc(acted, func(label string) bool { return slices.Contains(c.wanted, label) })
 	switch {
 	case !c.hasShownLines && name != "":
-		fmt.Fprintf(s.out, "%s has not run in this move.\n", name)
+		fmt.Fprintf(s.out, "%s did not run in this move.\n", name)
 	case s.isSandbox && name == "" && len(others) > 0:
 		for i, label := range others {
 			others[i], _, _ = strings.Cut(label, " ")
 		}
 		slices.Sort(others)
-		s.say(strings.Join(plain.Wrap("For more, type why and one of these: "+strings.Join(slices.Compact(others), " "), width-2), "\n"))
+		s.say(strings.Join(plain.Wrap("To see another function that ran, type why NAME: "+strings.Join(slices.Compact(others), ", "), width-2), "\n"))
 	case !c.hasShownLines && s.isSandbox:
-		s.say("none of the step's main functions has run in this move")
+		s.say("none of the step's main functions ran in this move")
 	case !c.hasShownLines:
-		fmt.Fprintln(s.out, "For the lines of a function, type why and its name.")
+		fmt.Fprintln(s.out, "To see a function's code, type why NAME.")
 	}
 	if len(s.heart.missing) > 0 && name == "" {
 		note := fmt.Sprintf("Not found: %s. If you have renamed it, type why and the new name, or change its row in %s.",

@@ -78,11 +78,11 @@ func check(client string, words []string) error {
 	case !slices.Contains(verbs, verb):
 		return fmt.Errorf("%w: %.40q is not a move", story.ErrMisread, verb)
 	case client == "" && !slices.Contains(requests, verb) && len(words) > 1:
-		return fmt.Errorf("%w: type %s alone", story.ErrMisread, verb)
+		return fmt.Errorf("%w: %s takes no arguments", story.ErrMisread, verb)
 	case client == "" && !slices.Contains(requests, verb):
 		return nil
 	case client == "", !isRequest(words):
-		return fmt.Errorf("%w. Write:\n  Alice: put KEY VALUE [if absent]\n  Alice: get KEY\n  Alice: delete KEY", story.ErrMisread)
+		return fmt.Errorf("%w. Usage:\n  Alice: put KEY VALUE [if absent]\n  Alice: get KEY\n  Alice: delete KEY", story.ErrMisread)
 	}
 	return kv.CheckKey(words[1])
 }

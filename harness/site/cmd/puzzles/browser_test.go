@@ -224,7 +224,7 @@ func TestWithTheRuleBackTheBoardSaysOnlyWhatHasHappened(t *testing.T) {
 	r.press("rule", "restart")
 	assert.Contains(t, r.text(".status"), "in the other order")
 	r.move(alice...)
-	assert.Contains(t, r.text(".status"), "n3 is the leader, but lacks the booking")
+	assert.Contains(t, r.text(".status"), "n3 is the leader, but is missing Alice's confirmed booking")
 	assert.NotRegexp(t, "both clients|other order", r.text(".status"))
 	r.move(bob...)
 	assert.Contains(t, r.text(".status"), "both clients still hear “ok”")

@@ -63,7 +63,7 @@ func (b *board) checkFreeSeat(client string, m *machine) {
 	case b.isOld(m):
 		b.hurt("an old leader answered", "%s heard that the seat is free, after %s heard “ok” for it.", client, b.ticket.client)
 	case b.ticket != nil:
-		b.hurt("a new leader answered", "%s has heard “free” from a newer leader, which lacks %s's booking or hasn't applied it.", client, b.ticket.client)
+		b.hurt("a new leader answered", "%s heard “free” from a newer leader, which is missing %s's booking or hasn't applied it.", client, b.ticket.client)
 	}
 }
 
@@ -73,7 +73,7 @@ func (b *board) checkLeaders() {
 			continue
 		}
 		if b.ticket != nil && !b.isOld(m) && !m.has(b.ticket.client) {
-			b.hurt("a booking was lost", "%s is the leader, but lacks the booking that was confirmed to %s.", m.name, b.ticket.client)
+			b.hurt("a booking was lost", "%s is the leader, but is missing %s's confirmed booking.", m.name, b.ticket.client)
 		}
 		for _, other := range b.machines[:i] {
 			if b.hasTerms && other.leads() && other.node.currentTerm == m.node.currentTerm {

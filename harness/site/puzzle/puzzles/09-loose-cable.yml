@@ -14,7 +14,7 @@ answer:
   - {do: timeout n3, why: "Its timer runs out, so it moves to term 2."}
   - {do: heal n3, why: "Repair the cable, so that n1 can hear of that term."}
   - {do: "Bob: put seat Bob if absent at n1", why: "Let Bob book at n1, to have a client waiting."}
-  - {do: deliver n1 n3 heartbeat, why: "n3 refuses n1's heartbeat, which is of term 1."}
+  - {do: deliver n1 n3 heartbeat, why: "n3 refuses n1's heartbeat, which is from term 1."}
   - {do: deliver n3 n1 reply to heartbeat, why: "n1 sees a later term and steps down. Bob hears “unknown”."}
 won:
   unless: [n1 leads]
