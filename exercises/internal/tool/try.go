@@ -119,7 +119,7 @@ func withHarm(e exercise.Exercise, wrong error) error {
 		showHarm(e.Cell)
 		return errors.Join(err, wrong)
 	}
-	fmt.Printf("Here is how the current code goes wrong for a client:\n\n%s", story)
+	fmt.Printf("This story shows the bug as a client sees it:\n\n%s", story)
 	f.output = ""
 	return f
 }

@@ -234,7 +234,7 @@ func heldWritesTest() Test {
 	}
 	return Test{
 		Name:     "held-writes",
-		Asks:     "A write is delayed at each step, races with another write or its own retry, and may lose its leader: is it applied at most once, and is its answer correct?",
+		Asks:     "A write is delayed at each stage while another write, a retry or a leader change races with it: is it applied at most once, and is its answer correct?",
 		Run:      run,
 		Checkers: []check.Checker{check.Witness(heldwrites.Checker)},
 		Traits:   guide.Traits{Enumerates: true, TakesLong: true},

@@ -99,7 +99,7 @@ func describe(v View) string {
 	return strings.Join(append(sentences, v.Harms...), " ")
 }
 
-// describeLog returns a text such as "2 entries from term 1 (fish, soup) and 1 entry from term 3 (Bob)".
+// describeLog returns a text such as "2 entries from term 1 (values: fish, soup) and 1 entry from term 3 (value: Bob)".
 func describeLog(entries []Box) string {
 	if len(entries) == 0 {
 		return "an empty log"
@@ -108,14 +108,14 @@ func describeLog(entries []Box) string {
 	for n < len(entries) && entries[n].Term == entries[0].Term {
 		n++
 	}
-	text := "1 entry"
+	text, label := "1 entry", "value"
 	if n > 1 {
-		text = fmt.Sprintf("%d entries", n)
+		text, label = fmt.Sprintf("%d entries", n), "values"
 	}
 	if term := entries[0].Term; term > 0 { // chapter 05's first puzzles have no terms
 		text += fmt.Sprintf(" from term %d", term)
 	}
-	text += " (" + strings.Join(slicesx.Map(entries[:n], func(box Box) string { return box.Content }), ", ") + ")"
+	text += " (" + label + ": " + strings.Join(slicesx.Map(entries[:n], func(box Box) string { return box.Content }), ", ") + ")"
 	if n < len(entries) {
 		text += " and " + describeLog(entries[n:])
 	}

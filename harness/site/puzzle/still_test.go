@@ -12,6 +12,6 @@ func TestAltTextGivesEachNodesRoleAndItsEntriesByTerm(t *testing.T) {
 		{Name: "n2", Role: "follows"},
 		{Name: "n3", Role: "down", Entries: []Box{{1, 0, "Alice"}}},
 	}}
-	assert.Equal(t, "Leader n1 has 2 entries from term 1 (fish, soup) and 1 entry from term 3 (Bob). "+
-		"Follower n2 has an empty log. n3 is down, with 1 entry (Alice).", describe(v))
+	assert.Equal(t, "Leader n1 has 2 entries from term 1 (values: fish, soup) and 1 entry from term 3 (value: Bob). "+
+		"Follower n2 has an empty log. n3 is down, with 1 entry (value: Alice).", describe(v))
 }

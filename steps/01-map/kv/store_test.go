@@ -27,7 +27,7 @@ func (s *rival) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 	return s.Store.Do(ctx, c)
 }
 
-func TestUpdateStartsAgainWhenSomebodyWasFaster(t *testing.T) {
+func TestUpdateRetriesAfterAConflict(t *testing.T) {
 	s := &rival{store.Open(), 3}
 	var saw []string
 	r, err := kv.Update(t.Context(), s, "k", func(old []byte) ([]byte, error) {

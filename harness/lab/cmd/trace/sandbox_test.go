@@ -50,7 +50,7 @@ func TestTheSandboxOfStep05(t *testing.T) {
 		"elect n2":                       `^error: "elect" is not a move.*\nTry put, get, net, deliver, drop, wait, cut, heal, kill, power-loss, start,\npromote, or help\n$`,
 		"Alice put seat Alice":           `^error: missing colon after the client's name: type “Alice: put seat Alice”\n$`,
 		"Bob: kill n1":                   `^error: a client cannot "kill". Try put, get, or help\n$`,
-		"put k v; deliver; why":          `(?s)^    n2 runs handleAppendEntries, .*n2 runs appendEntries, .*type why NAME:.* advanceCommitIndex`,
+		"put k v; deliver; why":          `(?s)^    n2 runs handleAppendEntries, .*n2 runs appendEntries, .*Also ran:.*advanceCommitIndex`,
 		"kill n2; why":                   `^  none of the step's main functions ran`,
 		"Bob: put k v; kill n1":          `^  Bob gets no answer\n`,
 		"Bob: put k v; deliver; kill n1": `^    `,

@@ -70,7 +70,7 @@ func (s *session) why(ctx context.Context, name string) error {
 			others[i], _, _ = strings.Cut(label, " ")
 		}
 		slices.Sort(others)
-		s.say(strings.Join(plain.Wrap("To see another function that ran, type why NAME: "+strings.Join(slices.Compact(others), ", "), width-2), "\n"))
+		s.say(strings.Join(plain.Wrap("Also ran: "+strings.Join(slices.Compact(others), ", ")+". To see one, type why and its name.", width-2), "\n"))
 	case !c.hasShownLines && s.isSandbox:
 		s.say("none of the step's main functions ran in this move")
 	case !c.hasShownLines:

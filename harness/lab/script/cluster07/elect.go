@@ -56,7 +56,7 @@ func (w *Cluster) electOnce(m *script.Member) error {
 	case w.voters[m.ID].hearsLeader():
 		w.Say("%v still gets heartbeats from a leader, so it does not ask for votes", m.ID)
 	default:
-		w.Say("%v's timer runs out first; its requests and any votes are delivered", m.ID)
+		w.Say("%v's election timeout expires first; delivering its vote requests and the replies", m.ID)
 		w.holdElection(m)
 	}
 	return nil
