@@ -22,7 +22,7 @@ import (
 func onTheDiskTest() Test {
 	return withPowerCuts(Test{
 		Name: "on-the-disk",
-		Asks: "The power may fail right after an answer: is the change on the disk by then?",
+		Asks: "The power may fail right after the reply: is the write on the disk by then?",
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				"synced": "Writing to a file is not enough: call SYNC before you answer, for deletes as well as puts.",
@@ -36,7 +36,7 @@ func onTheDisksTest(replace leaderReplacement, cutsLog bool) Test {
 	return withPowerCuts(Test{
 		Name:   "on-the-disks",
 		Traits: guide.Traits{TakesLong: true},
-		Asks:   "All nodes may lose power right after an answer: is the write on a quorum of disks by then?",
+		Asks:   "All nodes may lose power right after the reply: is the write on a quorum of disks by then?",
 	}, func(r *rig.Run) { cutClustersPower(r, replace, cutsLog) }, expectQuorumSynced)
 }
 

@@ -86,8 +86,8 @@ func Scan(s kv.Store, r kv.Range) Request {
 		}
 		list := "[" + strings.Join(keys, " ") + "]"
 		if page.More {
-			return list + " and more", err
+			return list + " (more pages)", err
 		}
-		return list + " and no more", err
+		return list + " (last page)", err
 	}}
 }

@@ -113,7 +113,7 @@ var lessons = map[string][]lesson{
 			scenario: "bad-network",
 			title:    "Followers stay consistent on an unreliable network",
 			test:     "Messages between nodes are lost, delayed and duplicated, and followers restart.",
-			now:      "A follower accepts entries only if the previous entry matches. Otherwise the leader backs up and retries.",
+			now:      "A follower accepts entries only if the previous entry matches. Otherwise the leader retries from an earlier entry.",
 			function: "replication.Replication.appendEntries",
 			bug:      "05a",
 		},

@@ -99,7 +99,7 @@ func (r *reader) leaveWaiting(command string) {
 	require.Contains(r.t, r.page, "`"+command+"`", "the page does not tell the reader to type that")
 	term := r.terminal()
 	offset := term.press(command + "\n")
-	got := term.await(offset, command, func() bool { return strings.Contains(term.since(offset), "gives up\n") })
+	got := term.await(offset, command, func() bool { return strings.Contains(term.since(offset), "ctrl-C to cancel\n") })
 	require.True(r.t, got.serving, "this was meant to wait:\n%s", got.said)
 	r.notes.screen += got.said
 	r.notes.unread[r.current] = offset + len(got.said)

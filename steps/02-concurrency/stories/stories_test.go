@@ -97,7 +97,7 @@ func TestAllStripes(t *testing.T) {
 			c.Ask("Alice", cast.Write(s.Do, kv.Delete("A1")))
 		}
 		c.Then("Bob's goroutine goes on", slow.released.Resume)
-		c.Expect("Bob", "[A1] and no more", "[A1 A2] and no more", "[A2] and no more")
+		c.Expect("Bob", "[A1] (last page)", "[A1 A2] (last page)", "[A2] (last page)")
 	})
 }
 

@@ -406,7 +406,7 @@ func TestAHabitIsAdviceForAnyRaftUnlessItDoesHarm(t *testing.T) {
 	t.Parallel()
 	const vouched = "07.6 a follower commits only entries that match"
 	askAnyRaft := func(change func(*raft)) []Result {
-		return askSome(t, Judge{Stage: 7, AnyRaft: true}, change, "only entries that match", "backs up nextIndex")
+		return askSome(t, Judge{Stage: 7, AnyRaft: true}, change, "only entries that match", "decrements nextIndex")
 	}
 	lines := notKept(askAnyRaft(withWholeTails))
 	require.Len(t, lines, 1)

@@ -151,7 +151,7 @@ var replicationMistakes = map[string][]mistake{
 		{"only the first follower gets entries", "does not send a write to both followers", sendOnlyTo(0)},
 		{"only the second follower gets entries", "does not send a write to both followers", sendOnlyTo(1)},
 	},
-	"the leader backs up nextIndex after a refusal": {
+	"the leader decrements nextIndex after a rejection": {
 		{"a refusal is ignored", "never sends entry 1", func(n *raft) {
 			n.do.onAppendReply = func(f *follower, a appendArgs, r reply) {
 				if r.Success {

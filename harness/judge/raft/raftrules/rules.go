@@ -39,7 +39,7 @@ var rules = []rule{
 		sentence: "LeaderCommit may be far ahead of a follower that is catching up. Commit no further than the last entry that the message covers."},
 	{stage: 5, task: 4, name: "the leader sends its entries until they arrive", script: askLeaderSendsEntries, askedOnce: true,
 		sentence: "The leader sends each entry to every follower, and retries until it gets a reply."},
-	{stage: 5, task: 4, name: "the leader backs up nextIndex after a refusal", script: askGoesBackWhenRefused,
+	{stage: 5, task: 4, name: "the leader decrements nextIndex after a rejection", script: askGoesBackWhenRefused,
 		sentence: "nextIndex is only a guess. After a refusal, move it back until it meets the end of the follower's log."},
 	{stage: 5, task: 5, name: "one disk is not enough", script: askOneDiskIsNotEnough, variants: inEvenClusters(askHalfTheDisksAreNotEnough),
 		sentence: "An entry is committed, and its client answered, only when a quorum has it. Otherwise it is lost if the leader's disk fails. Credit a follower only with the entries in messages it has acknowledged."},

@@ -292,7 +292,7 @@ func TestTheShortCutFindsAMistakeAndInventsNone(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(*raft){
 		"a log has no gaps": acceptIf(func(_ *raft, a appendArgs) bool { return a.PrevLogIndex == 2 && len(a.Entries) == 1 }),
-		"the leader backs up nextIndex after a refusal": func(n *raft) {
+		"the leader decrements nextIndex after a rejection": func(n *raft) {
 			n.do.onAppendReply = func(f *follower, a appendArgs, r reply) {
 				if r.Success {
 					n.onAppendReply(f, a, r)
