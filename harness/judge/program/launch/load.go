@@ -38,7 +38,7 @@ func (sh *shell) startLoad() error {
 	ctx, cancel := context.WithCancel(sh.ctx)
 	sh.load = &load{cancel: cancel, done: make(chan struct{})}
 	go sh.load.run(ctx, sh.gateway)
-	sh.say(`a client is incrementing the key \"load\"; "load off" stops it`)
+	sh.say(`a client is incrementing the key "load"; "load off" stops it`)
 	return nil
 }
 
