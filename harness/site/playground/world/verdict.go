@@ -18,29 +18,37 @@ import (
 // receipt is a log entry that a group has acknowledged. A write has one, and a payment up to three.
 type receipt struct {
 	node.Entry
-	reused bool   // whether a log has had another record at this position
-	loss   string // why the entry is lost; empty if it is not
+	differs map[node.ID]bool // for each node that has this position, whether it has another record there
+	loss    string           // why the entry is lost; empty if it is not
 }
 
 // receiptFor returns the receipt for an entry that its leader has just applied.
 func (w *World) receiptFor(at node.Position) *receipt {
 	entries, _ := w.servers[at.Term.Leader()-1].Log.From(at.Index, 0)
-	return &receipt{Entry: entries[0]}
+	r := &receipt{Entry: entries[0], differs: map[node.ID]bool{}}
+	for _, s := range w.members(w.group(at.Term.Leader())) {
+		r.differs[s.ID] = at.Index < s.log().First() // no snapshot can have this entry yet
+	}
+	return r
 }
 
-// isIn reports whether the synced part of a log has the entry. The position alone doesn't tell: a
-// leader whose disk was wiped can lead the same term again, and put other records there.
-func (r *receipt) isIn(l *node.Log) bool {
-	if r.Index > l.Synced() || !l.Has(r.Position) {
+// isOn reports whether a node's disk has the entry. The position alone doesn't tell: a leader whose
+// disk was wiped can lead the same term again, and put other records there. A snapshot keeps only
+// the position, so the receipt remembers what each log had before it was compacted.
+func (r *receipt) isOn(s *server) bool {
+	l := s.log()
+	_, known := r.differs[s.ID]
+	switch {
+	case r.Index > l.Synced() || !l.Has(r.Position):
+		delete(r.differs, s.ID)
 		return false
+	case r.Index >= l.First():
+		entries, _ := l.From(r.Index, 0)
+		r.differs[s.ID] = !bytes.Equal(entries[0].Record, r.Record)
+	case !known: // it has installed its leader's snapshot
+		r.differs[s.ID] = r.differs[s.replica().Term.Leader()]
 	}
-	if r.Index < l.First() { // a snapshot keeps only the position
-		return !r.reused
-	}
-	entries, _ := l.From(r.Index, 0)
-	same := bytes.Equal(entries[0].Record, r.Record)
-	r.reused = r.reused || !same
-	return same
+	return !r.differs[s.ID]
 }
 
 // lastSynced returns the position of the last entry on the node's disk.
@@ -50,7 +58,7 @@ func (s *server) lastSynced() node.Position { return s.log().At(s.log().Synced()
 // to date. Of equal logs, it prefers one that has the entry.
 func (w *World) copies(r *receipt) (holders []*server, latest *server) {
 	for _, s := range w.members(w.group(r.Term.Leader())) {
-		has := r.isIn(s.log())
+		has := r.isOn(s)
 		if has {
 			holders = append(holders, s)
 		}

@@ -60,6 +60,17 @@ func TestAnotherWriteAtTheSamePositionDoesNotBringALostOneBack(t *testing.T) {
 	}
 }
 
+func TestASnapshotKeepsAWriteWhosePositionAnotherLogHasReused(t *testing.T) {
+	w := world.New(world.Settings{Step: 6, Nodes: 5, Acks: 2})
+	verdict(t, w, "cut n2,cut n3,heal n2 n3,promote n2,write n2 x=1")
+	verdict(t, w, "wipe n2,heal n2,cut n3,restart n2,promote n2,write n2 y=1")
+	s := later(t, w, "500ms", "promote n3")
+	x, y := s.Requests[0], s.Requests[1]
+	require.Equal(t, x.Receipts[0].Index, y.Receipts[0].Index)
+	require.Greater(t, s.Nodes[2].First, x.Receipts[0].Index, "n3 has compacted x=1")
+	assert.Equal(t, []string{"ok", "lost"}, []string{x.Kind, y.Kind})
+}
+
 func TestOnlyTheHistoryDecidesWhetherAReadIsStale(t *testing.T) {
 	w := world.New(asynchronous)
 	assert.Equal(t, "Stale read: n1 answered x=1, but x=2 had already been acknowledged.", verdict(t, w, "write n1 x=1,cut n1,promote n2,write n2 x=2,read n1 x"))
