@@ -1,9 +1,11 @@
 package tool
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -14,6 +16,9 @@ import (
 // combined is the exercise that make exercise-all opens. Its first commit holds the reader's answers to the labs'
 // exercises, and it has neither a starter nor tests of its own.
 var combined = exercise.Exercise{ID: "all"}
+
+// combinedStart is a ref to that first commit as we made it. Its title doesn't identify it: git commit --amend keeps the title.
+const combinedStart = "refs/begun/all"
 
 var errCombined = errors.New(`exercise all has no tests or hints of its own. make step-8 tests the cluster on your functions.
 To change one of them, reopen its exercise, as in make exercise-5.1, and solve it again`)
@@ -38,6 +43,7 @@ func combine(from string) error {
 	fmt.Printf("\nThe functions from the eight labs:\n\n%s\n", listing.String())
 	fmt.Println("  run    make run-8 to start a cluster on this code, and make step-8 to test it")
 	fmt.Println("  leave  make leave restores our code")
+	fmt.Print(cmp.Or(vanished(combined), stashOn(branches+combined.ID).advice()))
 	return nil
 }
 
@@ -47,10 +53,7 @@ func renew(commit, home string) error {
 	branch := branches + combined.ID
 	tip, missing := sh(`git rev-parse --verify "refs/heads/$1"`, branch)
 	if missing == nil {
-		o, err := originAt(combined.ID, tip)
-		if err != nil {
-			return err
-		}
+		o, _ := originAt(combined.ID, combinedStart) // without the ref, the whole branch counts as her changes
 		if _, differs := sh(`git diff --quiet "$1" "$2"`, o.begun, commit); differs == nil && o.home == home {
 			if tip != o.begun {
 				fmt.Println("Resuming this exercise, with the changes that you made in it.")
@@ -66,17 +69,21 @@ func renew(commit, home string) error {
 		}
 	}
 	_, err := sh(`if test "$(git branch --show-current)" = "$1"; then git switch --quiet --no-overwrite-ignore "$3"; fi
-		git branch --force --no-track "$1" "$2"`, branch, commit, home)
+		git branch --force --no-track "$1" "$2"
+		git update-ref "$4" "$2"`, branch, commit, home, combinedStart)
 	return err
 }
 
 // addAnswers puts the reader's answers into the working tree at dir, and lists whose each function is.
 func addAnswers(dir string, listing *strings.Builder) error {
+	all, err := exercise.All(dir)
+	if err != nil {
+		return err
+	}
 	table := tabwriter.NewWriter(listing, 0, 0, 2, ' ', 0)
-	for _, id := range exercise.InLabs {
-		e, err := exercise.Find(dir, id)
-		if err != nil {
-			return err
+	for _, e := range all {
+		if !slices.Contains(exercise.InLabs, e.ID) {
+			continue
 		}
 		functions, err := e.Functions(dir)
 		if err != nil {
@@ -86,7 +93,7 @@ func addAnswers(dir string, listing *strings.Builder) error {
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(table, "  %s\t%s.%s\t%s\n", id, path.Base(e.Package), zoo.NameOf(functions[0].Decl), whose)
+		fmt.Fprintf(table, "  %s\t%s.%s\t%s\n", e.ID, path.Base(e.Package), zoo.NameOf(functions[0].Decl), whose)
 	}
 	return table.Flush()
 }

@@ -115,3 +115,29 @@ func TestAllFollowsLaterAnswersAndLosesNoChange(t *testing.T) {
 	assert.Contains(t, d.do("all"), "1.1  p1.F  ours: yours is on origin; get it with make exercise-1.1\n", "it is renewed while it is open")
 	assert.Empty(t, d.run("git", "diff", "trunk"))
 }
+
+func TestAllLosesNoAmendedCommit(t *testing.T) {
+	d := newCourse(t)
+	d.do("all")
+	experiment := labCode("8.2", "println(); return 2")
+	d.write(labFile("8.2"), experiment)
+	d.run("git", "-c", "user.name=Ada", "-c", "user.email=ada@example.com", "commit", "-qa", "--amend", "--no-edit")
+	assert.Contains(t, d.do("all"), "with the changes that you made in it")
+	assert.Equal(t, experiment, contents(t, labFile("8.2")))
+
+	d.run("git", "update-ref", "-d", combinedStart) // as in another clone
+	_, kept, _ := strings.Cut(d.do("all"), "are on branch ")
+	kept, _, _ = strings.Cut(kept, ".\n")
+	assert.Equal(t, experiment, d.run("git", "show", kept+":"+labFile("8.2")))
+}
+
+func TestAllSaysHowToRestoreChangesThatWereReverted(t *testing.T) {
+	d := newCourse(t)
+	d.solve("8.2", labCode("8.2", "return 1 + 1"))
+	d.do("all")
+	d.write(labFile("8.2"), labCode("8.2", "println(); return 2"))
+	d.refuses("try", "make step-8") // every command makes a backup
+	d.run("git", "restore", ".")
+	assert.Contains(t, d.do("leave"), "make exercise-all explains how to restore it")
+	assert.Regexp(t, `git restore --source=\w+ -- `+labFile("8.2"), d.do("all"))
+}
