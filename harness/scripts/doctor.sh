@@ -70,8 +70,9 @@ golang() {
 	fi
 	got=$(cd / && GOTOOLCHAIN=local go version | awk '{ sub(/^go/, "", $3); print $3 }')
 	goroot=$(cd / && GOTOOLCHAIN=local go env GOROOT 2>/dev/null) || goroot=${GOROOT-}
+	default_goroot=$(cd / && GOTOOLCHAIN=local GOENV=off GOROOT='' go env GOROOT 2>/dev/null) || default_goroot=$goroot
 	toolchain=$(cd / && go env GOTOOLCHAIN 2>/dev/null) || toolchain=
-	if [ -n "$goroot" ] && [ "$(head -n 1 "$goroot/VERSION" 2>/dev/null)" != "go$got" ]; then
+	if [ "$goroot" != "$default_goroot" ] && [ "$(head -n 1 "$goroot/VERSION" 2>/dev/null)" != "go$got" ]; then
 		bad go "GOROOT=$goroot is not the Go that is in the PATH"
 		note 'Type: unset GOROOT; go env -u GOROOT. Remove it from your shell profile too.'
 		return

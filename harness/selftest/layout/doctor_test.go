@@ -38,11 +38,13 @@ func TestTheDoctorNamesTheSettingThatSelectsAnotherGo(t *testing.T) {
 }
 
 // oldGo returns a folder with a program that pretends to be an old Go, with which everything builds.
+// Its own GOROOT has no file VERSION, which the doctor must accept.
 func oldGo(t *testing.T) string {
 	old := t.TempDir()
 	require.NoError(t, os.WriteFile(old+"/go", []byte(`#!/bin/sh
 case "$*" in
 version) echo go version go1.25.5 linux/amd64 ;;
+"env GOROOT") echo /usr/lib/go-without-a-version-file ;;
 "env GOTOOLCHAIN") echo "$GOTOOLCHAIN" ;;
 *"try -sight") echo "${ZEYRHO_SIGHT:-power}" ;;
 esac
