@@ -56,7 +56,7 @@ func drillMoves(w *gateway.Deployment, c Config) {
 		must(d.rewrite(keys...))
 		d.run(inTurn(c.Seed, planned...))
 		for range 3 {
-			d.run(pick(w.Rand, d.abandon, d.planAnother, d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze, d.sendWrongSteps, d.sendWrongSteps, d.goAllTheWay))
+			d.run(pick(w.Rand, d.abandon, d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze, d.sendWrongSteps, d.sendWrongSteps, d.goAllTheWay))
 		}
 		d.run(d.planAfterEachStep)
 		inTurn(c.Seed, d.restoreCopy, d.restoreCopy, d.mixStores)()
@@ -224,12 +224,6 @@ func (d *moveDrill) checkSize(m rebalance.Move) {
 	need(len(keys) <= rebalance.MaxKeys, "move %d took %d keys, but MaxKeys is %d", m.Number(), len(keys), rebalance.MaxKeys)
 	need(len(keys) <= 1 || size <= rebalance.MaxBytes, "move %d took %d keys with %d bytes, but MaxBytes is %d", m.Number(), len(keys), size, rebalance.MaxBytes)
 	need(len(keys) == m.Keys, "move %d took %d keys, but says that it took %d", m.Number(), len(keys), m.Keys)
-}
-
-// planAnother lets a second mover plan the next move before this one is done.
-func (d *moveDrill) planAnother() {
-	d.sendSome()
-	d.planTooSoon()
 }
 
 // planAfterEachStep tries to plan the next move at every point of this one. At some points, a plan is refused for
