@@ -64,13 +64,13 @@ func hashSelf() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return (&cache{programs: []string{self}}).hash()
+	return hashPrograms("", self)
 }
 
 // loadCache reads the results of those programs from dir. A missing or damaged file counts as empty.
 func loadCache(dir, settings string, programs ...string) (c *cache, err error) {
 	c = &cache{dir: dir, settings: settings, programs: programs}
-	if c.key, err = c.hash(); err != nil {
+	if c.key, err = hashPrograms(settings, programs...); err != nil {
 		return nil, fmt.Errorf("open the result cache: %w", err)
 	}
 	text, err := os.ReadFile(c.file())
@@ -82,13 +82,13 @@ func loadCache(dir, settings string, programs ...string) (c *cache, err error) {
 
 func (c *cache) file() string { return filepath.Join(c.dir, c.key+".json") }
 
-// hash covers the settings, the programs, and the environment variables of Go's runtime and of the harness.
-func (c *cache) hash() (string, error) {
+// hashPrograms hashes the settings, the programs, and the environment variables of Go's runtime and of the harness.
+func hashPrograms(settings string, programs ...string) (string, error) {
 	sum := sha256.New()
 	env := slicesx.Filter(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "GO") || strings.HasPrefix(v, "ZEYRHO_") })
 	slices.Sort(env)
-	fmt.Fprintf(sum, "%q %q\n", c.settings, env)
-	for _, program := range c.programs {
+	fmt.Fprintf(sum, "%q %q\n", settings, env)
+	for _, program := range programs {
 		f, err := os.Open(program)
 		if err != nil {
 			return "", err
@@ -115,7 +115,7 @@ func (c *cache) lookup(j batch.Job) (batch.Run, bool) {
 // save adds those of runs that can be reused, and evicts the least recently used files. It ignores errors: at
 // worst, a scenario runs again.
 func (c *cache) save(runs []batch.Run) {
-	if key, _ := c.hash(); key != c.key { // another command has rebuilt a program, so we cannot tell which version ran
+	if key, _ := hashPrograms(c.settings, c.programs...); key != c.key { // another command has rebuilt a program, so we cannot tell which version ran
 		return
 	}
 	for _, r := range runs {
