@@ -47,7 +47,7 @@ func firstHint(c zoo.Cell) string {
 
 const whatDiffers = "What should have happened, and what happened instead?\nWhat makes this case special, and which code handles it?"
 
-// kindOf says what to look for in a function that edits have changed. It says only what the edits prove.
+// kindOf returns a hint on what to look for in a function that edits have changed. It claims only what the edits prove.
 // In particular, the function may have no comment, or one that is silent about the broken rule.
 func kindOf(edits ...zoo.Edit) string {
 	const somethingWrong = "Part of it is wrong."
