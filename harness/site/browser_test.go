@@ -345,14 +345,17 @@ func (p published) verdicts(t *testing.T) {
 }
 
 func (p published) firstMove(t *testing.T) {
-	b := browsertest.Start(t, 390, 844)
+	b := browsertest.Start(t, 390, 664) // what a phone's browser leaves of its screen
 	b.Open(p.url)
 	b.Await(`!` + firstBoard + `.inert`)
 	const isInSight = `(button => {
 		const { x, bottom, width } = button.getBoundingClientRect();
 		return button.contains(button.getRootNode().elementFromPoint(x + width / 2, bottom - 2));
 	})`
-	assert.Equal(t, "true", b.Value(isInSight+`(`+firstBoard+`.querySelector(".suggested"))`))
+	const suggested = firstBoard + `.querySelector(".status .suggested")`
+	assert.Equal(t, "true", b.Value(isInSight+`(`+suggested+`)`))
+	b.Value(suggested + `.click()`)
+	assert.Contains(t, b.Value(firstBoard+`.querySelector(".narrative").textContent`), "> kill n3")
 }
 
 func (p published) firstPuzzle(t *testing.T) {

@@ -248,6 +248,16 @@ func TestAReloadLosesNothing(t *testing.T) {
 	}
 }
 
+func TestHerGameOutlastsAnyNumberOfLooksAtTheAnswer(t *testing.T) {
+	r := open(t, 1280)
+	r.goTo("commit-beyond")
+	r.move(heal, overtake)
+	r.Value(`for (let i = 0; i < 310; i++) ` + r.find(`[data-key="show"]`) + `.click()`)
+	r.reload("commit-beyond")
+	r.press("own")
+	assert.Contains(t, r.text(".status"), "Solved!")
+}
+
 func TestASecondTabOverwritesNoGame(t *testing.T) {
 	const name = "wrong-heir"
 	r := open(t, 1280)
@@ -332,6 +342,24 @@ func TestAStoredGameOpens(t *testing.T) {
 		r.goTo(name)
 		assert.Contains(t, r.text(".status"), says)
 	}
+}
+
+// In this format, a game also has its win and its undo history. She has won, put the rule back and restarted.
+func TestAStoredGameOpensWithItsWinAndItsHistory(t *testing.T) {
+	const game = `{"moves":[],"hasRule":true,"won":{"moves":["heal n1","deliver n3 n1 heartbeat"],"hasRule":false,"won":null,"mover":"reader"},"mover":"reader",
+		"earlier":[{"moves":[],"hasRule":false,"won":null,"mover":"reader"},{"moves":["heal n1"],"hasRule":false,"won":null,"mover":"reader"},
+		{"moves":["heal n1","deliver n3 n1 heartbeat"],"hasRule":false,"won":null,"mover":"reader"},
+		{"moves":["heal n1","deliver n3 n1 heartbeat"],"hasRule":true,"won":{"moves":["heal n1","deliver n3 n1 heartbeat"],"hasRule":false,"won":null,"mover":"reader"},"mover":"reader"}]}`
+	r := open(t, 1280)
+	r.Value(fmt.Sprintf(`localStorage["zeyrho-game-commit-beyond"] = %q`, game))
+	r.reload("commit-beyond")
+	assert.Equal(t, "with the rule", r.text(".badge"))
+	r.press("rule")
+	assert.Equal(t, "✓ won", r.text(".badge"))
+	r.press("undo", "undo")
+	assert.Contains(t, r.text(".status"), "the same moves hurt nobody")
+	r.press("undo", "undo")
+	assert.Equal(t, heal, r.moves())
 }
 
 func TestADoubleClickIsOneMove(t *testing.T) {

@@ -213,9 +213,17 @@ function drawNotice({ title, text, link }) {
   return told;
 }
 
-/** @type {(game: Game) => HTMLElement} */
-function drawAdvice({ suggestion, view }) {
-  if (suggestion) return paragraph("Try the marked button first.", suggestion.Why);
+/**
+ * A suggestion has a button of its own, because on a phone the node's button may be below the screen.
+ * @type {(game: Game) => Child | Child[]}
+ */
+function drawAdvice(game) {
+  const { suggestion, view } = game;
+  if (suggestion) {
+    const offer = { Label: suggestion.Do, Move: suggestion.Do, IsOn: true };
+    const first = moveButton(game, "button", "suggestion", offer);
+    return [first, paragraph("Try this move first.", suggestion.Why)];
+  }
   const hasMessages = view.Rows.some((row) => row.Inbox);
   return element(
     "p.quiet",

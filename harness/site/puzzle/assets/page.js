@@ -80,7 +80,7 @@ export function markSolved(name) {
  * @typedef {State & {earlier?: State[]}} SavedGame
  */
 
-/** How many steps of Undo outlast the page. That is three games of the greatest length. */
+/** How many steps of Undo outlast the page. That is three games of the greatest length. Her latest own game is kept too. */
 const keptStates = 300;
 
 /** @type {(name: string) => string} */
@@ -93,8 +93,9 @@ function storedGame(name) {
 }
 
 /** @type {(game: Game) => void} */
-function saveGame({ puzzle, state, earlier }) {
-  const text = JSON.stringify({ ...state, earlier: earlier.slice(-keptStates) });
+function saveGame({ puzzle, state, earlier, ownGame }) {
+  const kept = earlier.filter((s, i) => s === ownGame || i >= earlier.length - keptStates);
+  const text = JSON.stringify({ ...state, earlier: kept });
   try {
     localStorage.setItem(`zeyrho-game-${puzzle.Name}`, text);
   } catch {
