@@ -46,7 +46,7 @@ func churn(s *testbed.Script) {
 	for i, move := range c.Rand.Perm(len(moves)) {
 		c.play(moves[move], faults[faultOrder[i]])
 		if (i+1)%roundsPerAudit == 0 {
-			c.audit()
+			c.audit(fmt.Sprint("audit-", (i+1)/roundsPerAudit))
 		}
 	}
 	c.Heal(c.g)
@@ -103,7 +103,8 @@ func (r *round) strike(fault func(*round), delay time.Duration) {
 }
 
 // audit splits off a bare majority of the members, which must serve, while all the other machines must not.
-func (c *changingGroup) audit() {
+// key is one that has not been written yet.
+func (c *changingGroup) audit(key string) {
 	c.Heal(c.g)
 	c.settle()
 	drawn := slices.DeleteFunc(c.shuffled(c.g.All()), func(node int) bool { return !slices.Contains(c.members, node) })
@@ -113,9 +114,20 @@ func (c *changingGroup) audit() {
 	if c.Rand.IntN(2) == 0 { // so that they use the lists on their disks
 		c.RestartNodes(c.g, majority...)
 	}
-	c.serves(majority...)
+	c.write(key, "x", majority...)
 	c.servesNot(commitTime/4, others...)
+	c.refuseStaleRead(key, others)
 	c.Heal(c.g)
+}
+
+// refuseStaleRead fails if one of the nodes says that key is absent, although it has been written. It asks each of
+// them, because the counter's clients reach a node that is not a member only by chance.
+func (c *changingGroup) refuseStaleRead(key string, nodes []int) {
+	testbed.AtOnce(len(nodes), func(i int) {
+		if a := c.Send(c.g, nodes[i], testbed.Get(key), commitTime); a.IsDefinite() && !a.OK() {
+			c.Fail("%s answered “get %s” with %s, but a write of that key had been acknowledged before that was asked.", c.names(nodes[i]), key, a)
+		}
+	})
 }
 
 // The moves.
