@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -79,6 +80,11 @@ func TestTheServedSiteFollowsAnEdit(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, free.Close())
 	address := free.Addr().String()
+
+	// Under nohup, the server would inherit that SIGHUP is ignored. A signal that we handle gets its default in a child.
+	hangups := make(chan os.Signal, 1)
+	signal.Notify(hangups, syscall.SIGHUP)
+	defer signal.Stop(hangups)
 
 	server := exec.CommandContext(t.Context(), "mkdocs", "serve", "--dev-addr", address)
 	temporary := t.TempDir()
