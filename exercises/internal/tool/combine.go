@@ -1,7 +1,6 @@
 package tool
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -43,7 +42,7 @@ func combine(from string) error {
 	fmt.Printf("\nThe functions from the eight labs:\n\n%s\n", listing.String())
 	fmt.Println("  run    make run-8 to start a cluster on this code, and make step-8 to test it")
 	fmt.Println("  leave  make leave restores our code")
-	fmt.Print(cmp.Or(vanished(combined), stashOn(branches+combined.ID).advice()))
+	fmt.Print(missingWork(combined))
 	return nil
 }
 
@@ -80,6 +79,10 @@ func addAnswers(dir string, listing *strings.Builder) error {
 	if err != nil {
 		return err
 	}
+	statuses, err := exerciseStatuses()
+	if err != nil {
+		return err
+	}
 	table := tabwriter.NewWriter(listing, 0, 0, 2, ' ', 0)
 	for _, e := range all {
 		if !slices.Contains(exercise.InLabs, e.ID) {
@@ -89,59 +92,11 @@ func addAnswers(dir string, listing *strings.Builder) error {
 		if err != nil {
 			return err
 		}
-		whose, err := addAnswer(dir, e)
+		whose, err := addAnswer(dir, e, statuses[e.ID].solved)
 		if err != nil {
 			return err
 		}
 		fmt.Fprintf(table, "  %s\t%s.%s\t%s\n", e.ID, path.Base(e.Package), zoo.NameOf(functions[0].Decl), whose)
 	}
 	return table.Flush()
-}
-
-// addAnswer copies the files that the reader has changed in the exercise's package, as they were when she last solved it.
-// It never merges: if we have changed one of them since, or the task, our function stays. It returns whose function that is.
-func addAnswer(dir string, e exercise.Exercise) (whose string, err error) {
-	branch := "refs/heads/" + branches + e.ID
-	if _, missing := sh(`git rev-parse --verify "$1"`, branch); missing != nil {
-		if isOnlyPushed(branches + e.ID) {
-			return "ours: yours is on origin; get it with " + opener(e.ID), nil
-		}
-		return "ours: you have not started it", nil
-	}
-	solved, err := sh(`git log -1 --first-parent --format=%H --grep="^solved: $2$" "$1" --`, branch, e.ID)
-	if err != nil || solved == "" {
-		return "ours: you have not solved it yet", err
-	}
-
-	const earlier = "ours: yours is for an earlier release"
-	base, unrelated := sh(`git -C "$1" merge-base HEAD "$2"`, dir, solved)
-	if unrelated != nil {
-		return earlier, nil
-	}
-	changed, err := sh(`git diff --name-only --no-renames "$1" "$2" -- ":(glob)$3/*.go" ":!*_test.go"`, base, solved, e.Package)
-	if err != nil {
-		return "", err
-	}
-	files := lines(changed)
-	if _, differs := sh(`git "$@"`, append([]string{"-C", dir, "diff", "--quiet", base, "HEAD", "--", "exercises/" + e.Dir + "/starter.go"}, files...)...); differs != nil {
-		return earlier, nil
-	}
-	if len(files) == 0 {
-		return "ours: your branch has exactly our code", nil
-	}
-
-	restore := func(commit string) error {
-		_, err := sh(`git "$@"`, append([]string{"-C", dir, "restore", "--staged", "--worktree", "--source", commit, "--"}, files...)...)
-		return err
-	}
-	if err := restore(solved); err != nil {
-		return "", err
-	}
-	if _, err := sh(`go -C "$1" build "./$2"`, dir, e.Package); err != nil {
-		if err = buildFailure(err); errors.Is(err, errMachine) {
-			return "", err
-		}
-		return "ours: yours does not compile with today's other packages", restore("HEAD")
-	}
-	return "yours", nil
 }

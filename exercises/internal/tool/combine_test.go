@@ -77,11 +77,11 @@ func TestAllCombinesTheAnswersThatAreSolvedForThisRelease(t *testing.T) {
   3.1  p3.F  yours
   4.2  p4.F  ours: yours is for an earlier release
   5.1  p5.F  ours: yours is for an earlier release
-  6.2  p6.F  ours: yours does not compile with today's other packages
+  6.2  p6.F  yours
   7.1  p7.F  ours: your branch has exactly our code
   8.2  p8.F  ours: you have not started it
 `)
-	assert.Equal(t, []string{labFile("1.1"), labFile("3.1"), helper}, lines(d.run("git", "diff", "--name-only", "trunk")))
+	assert.Equal(t, []string{"steps/01-a/greet/two.go", labFile("1.1"), labFile("3.1"), helper, labFile("6.2"), "steps/06-a/p6/two.go"}, lines(d.run("git", "diff", "--name-only", "trunk")))
 	assert.Equal(t, labCode("1.1", "return 1 + 1"), contents(t, labFile("1.1")))
 	d.refuses("try", "make step-8")
 
@@ -89,6 +89,96 @@ func TestAllCombinesTheAnswersThatAreSolvedForThisRelease(t *testing.T) {
 	assert.Equal(t, "trunk\n", d.run("git", "branch", "--show-current"))
 	assert.Empty(t, d.run("git", "status", "--porcelain"))
 	assert.Equal(t, labCode("1.1", "return 3"), d.run("git", "show", "exercise/1.1:"+labFile("1.1")), "her exercises are untouched")
+}
+
+// solveWith solves an exercise with a function that returns a constant of another package.
+func (d desk) solveWith(id, dir, constant string) {
+	d.Helper()
+	code := labCode(id, "return "+filepath.Base(dir)+"."+constant)
+	d.solve(id, strings.Replace(code, "\n\n", "\n\nimport \"zeyrho/"+dir+"\"\n\n", 1))
+}
+
+func TestAllTakesTheOtherPackagesThatAnAnswerNeedsAndNoMore(t *testing.T) {
+	d := newCourse(t)
+	const caller = "steps/09-a/caller/caller.go"
+	d.commitFile("steps/05-a/p5/old.go", "package p5\n\nconst Old = 2\n")
+	d.commitFile(caller, "package caller\n\nimport \"zeyrho/steps/05-a/p5\"\n\nconst _ = p5.Old\n")
+	labsEdit := strings.Replace(contents(t, greet), "hello", "broken on purpose", 1)
+
+	d.do("2.2")
+	d.write(greet, labsEdit)
+	d.write("steps/01-a/one/one.go", "package one\n\nconst One = 1\n")
+	d.write("steps/01-a/two/two.go", "package two\n\nimport \"zeyrho/steps/01-a/one\"\n\nconst Two = 2 * one.One\n")
+	d.write("scratch/main.go", "package main\n\nthis does not compile\n")
+	d.solveWith("2.2", "steps/01-a/two", "Two")
+
+	d.do("3.1")
+	d.write(greet, labsEdit)
+	d.solve("3.1", labCode("3.1", "return 1 + 1"))
+
+	d.do("5.1") // she renames something that a later step uses
+	d.write("steps/05-a/p5/old.go", "package p5\n\nconst New = 2\n")
+	d.write(caller, strings.Replace(contents(t, caller), "Old", "New", 1))
+	d.solve("5.1", labCode("5.1", "return New"))
+
+	assert.Equal(t, 3, strings.Count(d.do("all"), "F  yours\n"))
+	assert.Equal(t, []string{
+		"steps/01-a/one/one.go", "steps/01-a/two/two.go", labFile("2.2"), labFile("3.1"), labFile("5.1"), "steps/05-a/p5/old.go", caller,
+	}, lines(d.run("git", "diff", "--name-only", "trunk")))
+	d.run("go", "build", "./steps/...")
+}
+
+func TestAllLetsNoHelperOverwriteOtherCode(t *testing.T) {
+	d := newCourse(t)
+	const dir, shared = "steps/01-a/greet", "steps/01-a/greet/helpers.go"
+	solve := func(id, file, text, constant string) {
+		d.do(id)
+		d.write(file, text+"\nconst "+constant+" = 2\n")
+		d.solveWith(id, dir, constant)
+	}
+	solve("2.2", shared, "package greet\n", "Two")
+	solve("3.1", shared, "package greet\n", "Two")
+	solve("4.2", shared, "package greet\n", "Pair")
+	solve("5.1", dir+"/again.go", "package greet\n", "Two")
+	solve("6.2", greet, contents(t, greet), "Both")
+	d.do("leave")
+	d.commitFile(greet, contents(t, greet)+"\nfunc corrected() {}\n")
+
+	assert.Contains(t, d.do("all"), `
+  2.2  p2.F  yours
+  3.1  p3.F  yours
+  4.2  p4.F  ours: another of your answers also changes `+shared+`
+  5.1  p5.F  ours: yours does not compile with this release and your other answers
+  6.2  p6.F  ours: yours is for an earlier release
+`)
+	assert.Equal(t, []string{shared, labFile("2.2"), labFile("3.1")}, lines(d.run("git", "diff", "--name-only", "trunk")))
+	d.run("go", "build", "./steps/...")
+}
+
+// solveElsewhere makes the open exercise look as it does after a pull that merges an answer from another machine.
+func (d desk) solveElsewhere(file, answer string) {
+	d.Helper()
+	d.write(file, answer)
+	require.Contains(d, d.do("try"), "✓ Solved")
+	d.run("sh", "-ec", `export EMAIL=a@b; solved=$(git rev-parse HEAD); git reset -q --hard HEAD^
+		git commit -q --allow-empty -m "a note"; git merge -q --no-edit $solved`)
+}
+
+func TestAllTakesWhatTheListShowsAsSolved(t *testing.T) {
+	d := newCourse(t)
+	d.solve("5.1", labCode("5.1", "return 5 - 3"))
+	d.solveElsewhere(labFile("5.1"), labCode("5.1", "return 1 + 1"))
+	d.do("6.2")
+	d.solveElsewhere(labFile("6.2"), labCode("6.2", "return 1 + 1"))
+	d.do("7.1")
+
+	listed, combined := d.do("list"), d.do("all")
+	for _, id := range exercise.InLabs {
+		isSolved := id == "5.1" || id == "6.2"
+		assert.Equal(t, isSolved, strings.Contains(listed, "✓ "+id), id)
+		assert.Equal(t, isSolved, strings.Contains(combined, id+"  p"+id[:1]+".F  yours"), id)
+	}
+	assert.Equal(t, labCode("5.1", "return 1 + 1"), contents(t, labFile("5.1")), "the latest answer counts")
 }
 
 func TestAllFollowsLaterAnswersAndLosesNoChange(t *testing.T) {

@@ -296,17 +296,6 @@ func goTo(branch string) error {
 	return nil
 }
 
-// exerciseProgress returns a mark for every exercise that was begun or solved. A folder without git has none.
-func exerciseProgress() (map[string]string, error) {
-	marks := map[string]string{}
-	titles, err := sh(`test ! -e .git || git log --format=%s "--branches=$1*"`, branches)
-	for _, title := range lines(titles) {
-		what, id, _ := strings.Cut(title, ": ")
-		marks[id] = max(marks[id], map[string]string{"begun": "…", "solved": "✓"}[what])
-	}
-	return marks, err
-}
-
 // save commits all changes, including new files, and lists them. If there are none, it commits only
 // if always is set.
 func save(title string, always bool) error {

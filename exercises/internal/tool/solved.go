@@ -1,12 +1,50 @@
 package tool
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/lab/exercise"
 )
+
+// exerciseStatus says how far the reader has got with an exercise.
+type exerciseStatus struct {
+	isBegun bool
+	solved  string // the latest commit in which make try passed; "" if there is none
+}
+
+// mark returns the sign that the list of exercises shows.
+func (s exerciseStatus) mark() string {
+	switch {
+	case s.solved != "":
+		return "✓"
+	case s.isBegun:
+		return "…"
+	}
+	return ""
+}
+
+// exerciseStatuses returns the status of every exercise, by its number. A folder without git has none.
+// It follows both parents of a merge, because an answer may have been solved in another clone and pulled.
+func exerciseStatuses() (map[string]exerciseStatus, error) {
+	all := map[string]exerciseStatus{}
+	commits, err := sh(`test ! -e .git || git log --date-order --format="%H %s" "--branches=$1*"`, branches)
+	for _, line := range lines(commits) { // newest first
+		commit, title, _ := strings.Cut(line, " ")
+		what, id, _ := strings.Cut(title, ": ")
+		s := all[id]
+		switch what {
+		case "begun":
+			s.isBegun = true
+		case "solved":
+			s.solved = cmp.Or(s.solved, commit)
+		}
+		all[id] = s
+	}
+	return all, err
+}
 
 // An update of the course may bring a test that finds a mistake in an answer that was solved before. That answer
 // stays solved for as long as it stays the same, and its author hears about the mistake.
@@ -16,8 +54,12 @@ import (
 // learner's latest commit, and course names ours.
 func firstSolved(e exercise.Exercise, clone, work, course string) (solved, version string) {
 	found, err := sh(`cd "$1"
-		changed=$(git rev-list -1 --first-parent --no-merges "$3" -- "$5/*.go" ":!*_test.go")
-		solved=$(git log --first-parent --format=%H --grep="^solved: $2$" "$changed^..$3" | tail -1)
+		changed=$(git rev-list -1 --date-order --no-merges "$3" "^$4" -- "$5/*.go" ":!*_test.go")
+		test -n "$changed"
+		solved=$({
+			git rev-list --date-order --ancestry-path --grep="^solved: $2$" "$changed..$3"
+			git rev-list --grep="^solved: $2$" "$changed^!"
+		} | tail -1)
 		test -n "$solved" && echo "$solved" "$(git merge-base "$solved" "$4")"`, clone, e.ID, work, course, e.Package)
 	if n, _ := fmt.Sscan(found, &solved, &version); err != nil || n < 2 || e.Bug != nil {
 		return "", ""

@@ -56,6 +56,22 @@ func TestSolvedWorkKeepsItsMarkAfterAPullAndGetsAdvice(t *testing.T) {
 	assert.Contains(t, d.run(d.tool, "grade", "1.1", "-json", solved), `"verdict":"not yet"`, "the mark was for another answer")
 }
 
+func TestAnAnswerFromAnotherMachineKeepsItsMarkAfterAPull(t *testing.T) {
+	d := newTeachersDesk(t)
+	shouting := strings.Replace(contents(t, greet), `"hello"`, `"HELLO"`, 1)
+	course, clone := d.moveToClone("")
+	d.do("1.1")
+	d.solveElsewhere(greet, shouting)
+	d.Chdir(course)
+	d.commitFile("steps/01-a/greet/quiet_test.go", quietTest)
+
+	d.Chdir(clone)
+	d.run("env", "EMAIL=a@b", "git", "pull", "--quiet", "--no-rebase", "--no-edit", "origin", "trunk")
+	assert.Regexp(t, `(?s)Optional test, .*: TestIsQuiet fails.*✓ Solved`, d.do("try"))
+	d.Chdir(course)
+	assert.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"solved"`)
+}
+
 func TestGradeDoesNotTrustACommitThatCallsItselfSolved(t *testing.T) {
 	d := newTeachersDesk(t)
 	course, clone := d.moveToClone("")

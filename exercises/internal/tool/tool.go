@@ -5,7 +5,6 @@
 package tool
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -110,19 +109,19 @@ func choices(id string) (text string) {
 // list prints the exercises, the hunts on offer, and any other hunt that has been begun.
 func list() error {
 	all, err := exercise.All(".")
-	marks, unknown := exerciseProgress()
+	statuses, unknown := exerciseStatuses()
 	if unknown != nil {
 		fmt.Fprintln(os.Stderr, "Cannot show which exercises you have started or solved, because git failed:", unknown)
 	}
 	for _, e := range all {
-		if e.Dir != "" || marks[e.ID] != "" && !isOffered(e.ID) {
-			fmt.Printf("%1s %-9s %-46s %d minutes\n", marks[e.ID], e.ID, e.Title, e.Minutes)
+		if e.Dir != "" || statuses[e.ID].mark() != "" && !isOffered(e.ID) {
+			fmt.Printf("%1s %-9s %-46s %d minutes\n", statuses[e.ID].mark(), e.ID, e.Title, e.Minutes)
 		}
 	}
 	fmt.Printf("  %-9s %s\n", combined.ID, "Run step 08 on your functions from the labs")
 	fmt.Print("\nHunts: we plant a bug in a step, and you find and fix it.\n\n")
 	for _, h := range offered {
-		fmt.Printf("%1s %-9s %-46s %s\n", marks[h.id], h.id, h.symptom, h.difficulty)
+		fmt.Printf("%1s %-9s %-46s %s\n", statuses[h.id].mark(), h.id, h.symptom, h.difficulty)
 	}
 	fmt.Println("\n… started   ✓ solved   To start or resume one: make exercise-4.2, or make hunt-1.17")
 	if id, _ := openExercise(); id != "" { // git's complaint has been printed
@@ -162,7 +161,7 @@ func begin(e exercise.Exercise, from string) error {
 		verbs = "watch, " + verbs
 	}
 	fmt.Println("  run    make try to test the code; see also make", verbs)
-	fmt.Print(cmp.Or(vanished(e), stashOn(branches+e.ID).advice()))
+	fmt.Print(missingWork(e))
 	return nil
 }
 

@@ -24,6 +24,12 @@ func keepCopy() {
 	}
 }
 
+// missingWork returns a paragraph that says how to get back work that was undone or stashed, or "".
+// It ends the output of each command that opens an exercise.
+func missingWork(e exercise.Exercise) string {
+	return cmp.Or(vanished(e), stashOn(branches+e.ID).advice())
+}
+
 // vanished returns a paragraph that says how to get back work that has been undone since it was saved, or "".
 // It is only advice, so a git that fails has none. A file is offered from a copy or from the stash, whichever is newer.
 func vanished(e exercise.Exercise) (note string) {
