@@ -104,7 +104,10 @@ func play(ctx context.Context, text, begin string) (heard []string, err error) {
 		inHelp = strings.HasPrefix(strings.TrimSpace(typed), "help")
 		var answer bytes.Buffer
 		// Each line gets a shell of its own, which must not take the line for a whole script.
-		person := struct{ kv.Store }{desks[who]}
+		person := struct {
+			kv.Store
+			shell.Buffering
+		}{desks[who], desks[who]}
 		shell.Shell{Store: person, In: strings.NewReader(typed), Out: &answer, Verbs: desks[who].Verbs()}.Run(ctx)
 		heard = append(heard, line, answer.String())
 	}

@@ -31,6 +31,9 @@ func NewShellSession(s kv.Store, txns Store) ShellSession {
 	return ShellSession{Store: s, outside: s, txns: txns}
 }
 
+// IsProvisional implements shell.Buffering.
+func (*ShellSession) IsProvisional(v kv.Version) bool { return v > provisionalBase }
+
 const helpBegin = `start a transaction: its writes all take effect, or none does
 Until commit you see the store as it is now, whatever others do, and they see
 none of your writes. At commit, everything you saw must be unchanged; with
@@ -123,14 +126,15 @@ func (s *ShellSession) commit(ctx context.Context, args []shell.Word, out io.Wri
 		return fmt.Errorf("line %d failed, so this transaction was rolled back", line)
 	}
 
-	v, err := s.tx.Commit(ctx)
-	if s.tx.ended == nil {
+	tx := s.tx
+	v, err := tx.Commit(ctx)
+	if tx.ended == nil {
 		return fmt.Errorf("%w; %w", err, errCommitAgain)
 	}
 	s.end()
 
 	if conflict, ok := errors.AsType[*mvcc.Conflict](err); ok {
-		fmt.Fprintf(out, "conflict: %v; nothing has happened\n", conflict)
+		fmt.Fprintf(out, "conflict: %v; nothing has happened\n", tx.explainConflict(conflict))
 		return nil
 	}
 	if err != nil {

@@ -53,6 +53,12 @@ type Transactional interface {
 	Unfinished() error
 }
 
+// Buffering is a store that buffers writes until a commit. Only then does a write get its real version.
+type Buffering interface {
+	// IsProvisional reports whether v is a placeholder for the version of a buffered write.
+	IsProvisional(v kv.Version) bool
+}
+
 // Run answers line after line. It stops when the input ends, somebody types exit, ctx is
 // done, the process gets SIGTERM (or SIGINT, on a pipe), or the reader of the answers has
 // gone.

@@ -101,11 +101,25 @@ func (s *session) get(ctx context.Context, args []Word, out io.Writer) error {
 	case err != nil:
 		return err
 	case it.Exists():
-		fmt.Fprintf(out, "%q, version %d\n", it.Value, it.Version)
+		fmt.Fprintf(out, "%q, %s\n", it.Value, s.describeVersion(it.Version))
 	default:
 		fmt.Fprintln(out, "absent")
 	}
 	return nil
+}
+
+// describeVersion returns the words that follow a value in the answer to get or scan.
+func (s *session) describeVersion(v kv.Version) string {
+	if s.isProvisional(v) {
+		return "no version yet"
+	}
+	return fmt.Sprint("version ", v)
+}
+
+// isProvisional reports whether v belongs to a write that has not been committed.
+func (s *session) isProvisional(v kv.Version) bool {
+	b, ok := s.store.(Buffering)
+	return ok && b.IsProvisional(v)
 }
 
 func (s *session) put(ctx context.Context, args []Word, out io.Writer) error {
@@ -144,6 +158,8 @@ func (s *session) do(ctx context.Context, c kv.Command, out io.Writer) error {
 		fmt.Fprintln(out, "absent")
 	case r.Version == 0:
 		fmt.Fprintf(out, "%s: %q is absent\n", conflict, c.Key)
+	case s.isProvisional(r.Version):
+		fmt.Fprintf(out, "%s: %q has no version yet, because this transaction has written it\n", conflict, c.Key)
 	default:
 		fmt.Fprintf(out, "%s: %q is at version %d\n", conflict, c.Key, r.Version)
 	}
@@ -160,7 +176,7 @@ func (s *session) scan(ctx context.Context, args []Word, out io.Writer) error {
 		return err
 	}
 	for _, it := range page.Items {
-		fmt.Fprintf(out, "%q = %q, version %d\n", it.Key, it.Value, it.Version)
+		fmt.Fprintf(out, "%q = %q, %s\n", it.Key, it.Value, s.describeVersion(it.Version))
 	}
 	n := len(page.Items)
 	noun := "keys"
