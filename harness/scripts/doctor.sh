@@ -30,7 +30,7 @@ system() {
 	case $(uname -s) in
 	Linux)
 		if grep -qi microsoft /proc/version 2>/dev/null; then
-			good system 'Linux in WSL'
+			good system 'Linux in WSL: untested, but it should work'
 			case $PWD in /mnt/*)
 				note 'This folder is on a Windows disk, where files cannot be memory-mapped'
 				note 'and locked as step 02 needs. Clone into your Linux home instead.'
@@ -41,13 +41,13 @@ system() {
 			good system Linux
 		fi
 		;;
-	Darwin) good system macOS ;;
+	Darwin) good system 'macOS: untested, but it should work' ;;
 	MINGW* | MSYS* | CYGWIN*)
 		bad system 'Windows'
 		note 'Use WSL2: run "wsl --install" in PowerShell, then clone inside it.'
 		;;
 	*)
-		could system "$(uname -s): untested (we test on Linux and macOS), but it may work"
+		could system "$(uname -s): untested (we test only on Linux), but it may work"
 		;;
 	esac
 }

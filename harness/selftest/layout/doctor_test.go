@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/util/testdir"
 )
 
 // The first help that a newcomer gets has to be right where nothing builds.
@@ -110,4 +112,17 @@ func TestTheDoctorNamesToolsThatAreTooOld(t *testing.T) {
 	said, err := exec.Command("sh", "../../scripts/doctor.sh").CombinedOutput()
 	require.Error(t, err)
 	require.Regexp(t, `(?s)MISSING +git .* 2.28 or later.*optional javac .* 11 or later.*optional rustc .* 1.58 or later`, string(said))
+}
+
+func TestTheDoctorAgreesWithTheREADMEOnWhatIsTested(t *testing.T) {
+	require.Contains(t, testdir.Text(t, root+"/README.md"), "macOS and WSL2 should work, but are untested")
+	t.Setenv("PATH", oldGo(t)+":"+os.Getenv("PATH"))
+	t.Setenv("GOTOOLCHAIN", "auto")
+	replaceProgram(t, "mkdocs", "true")
+	for system, want := range map[string]string{"Darwin": `ok +system +macOS: untested`, "FreeBSD": `untested \(we test only on Linux\)`} {
+		replaceProgram(t, "uname", "echo "+system)
+		said, err := exec.Command("sh", "../../scripts/doctor.sh").CombinedOutput()
+		require.NoError(t, err, "%s", said)
+		require.Regexp(t, want, string(said))
+	}
 }
