@@ -11,7 +11,6 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        go: ['1.27', stable] # the version of go.mod, and the newest
         run: # TestTheWeeklyRunHasEveryColumn reads this list
           - make test
           - make check
@@ -22,9 +21,10 @@ jobs:
           - go run ./harness matrix -full -steps 7-controlplane
           - go run ./harness matrix -full -steps 7-election
           - go run ./harness matrix -full -steps 8
+          - make audit
         include:
-          - {go: stable, run: make audit}
-    name: ${{ matrix.run }} (${{ matrix.go }})
+          - {run: PARTS=pages make check, theme: system} # the pages once more, with the theme that apt installs
+    name: ${{ matrix.run }}
     runs-on: ubuntu-latest
     timeout-minutes: 350
     env:
@@ -36,12 +36,12 @@ jobs:
           fetch-depth: 0 # some tests build earlier releases
       - uses: actions/setup-go@v7
         with:
-          go-version: ${{ matrix.go }}
+          go-version: stable # the newest; test.yml runs the version of go.mod
       - uses: actions/setup-node@v7
         with:
           node-version: '26'
       - run: sudo apt-get update && sudo apt-get install --yes strace shellcheck gcc liblmdb-dev mkdocs mkdocs-material # actionlint calls shellcheck; the runner has Chrome
-      - if: matrix.go == 'stable' # the browser tests get the theme that site.yml publishes; the other Go keeps the system's
+      - if: matrix.theme != 'system' # the browser tests get the theme that site.yml publishes
         run: |
           python3 -m venv "$RUNNER_TEMP/theme"
           "$RUNNER_TEMP/theme/bin/pip" install -r harness/scripts/requirements.txt

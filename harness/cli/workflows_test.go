@@ -27,10 +27,18 @@ func TestTheWeeklyRunHasEveryColumn(t *testing.T) {
 	assert.ElementsMatch(t, feature.Columns(), covered, "full.yml must run each column once")
 }
 
-func TestTheWorkflowsRunTheOldestGoAndTheNewest(t *testing.T) {
+// Since go.mod follows each release of Go, a second version would repeat every job on the same Go.
+func TestTheWeeklyRunUsesOnlyTheNewestGo(t *testing.T) {
+	versions := regexp.MustCompile(`go-version: (\S+)`).FindAllStringSubmatch(readFromRoot(t, ".github/workflows/full.yml"), -1)
+	require.NotEmpty(t, versions)
+	for _, m := range versions {
+		assert.Equal(t, "stable", m[1])
+	}
+}
+
+func TestEveryChangeIsTestedOnTheOldestGo(t *testing.T) {
 	oldest := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(readFromRoot(t, "go.mod"))
 	require.NotNil(t, oldest)
-	assert.Contains(t, readFromRoot(t, ".github/workflows/full.yml"), "go: ['"+oldest[1]+"', stable]")
 	assert.Contains(t, readFromRoot(t, ".github/workflows/test.yml"), "go-version: '"+oldest[1]+"'")
 	assert.Contains(t, readFromRoot(t, ".devcontainer/devcontainer.json"), "/go:"+oldest[1]+"-")
 }
