@@ -13,9 +13,10 @@
 //
 // # Groups
 //
-// The file that -groups names gives only the first shard map; after that, the logs decide. The first group
-// logs it once every other group has answered or is not running. The others need the first group to be up
-// when they get their first request.
+// The file that -groups names holds only the initial shard map. After that, the groups keep the current
+// map in their logs. The first group in the file logs the initial map, once each other group has either
+// answered or turned out not to be running. The other groups need the first group to be up when they get
+// their first request.
 //
 // To add a group, start it with a file that lists it too. It has no keys until a move, such as
 // "move c t", gives it some.
@@ -23,10 +24,11 @@
 // All groups of a store must have the same -cluster, and refuse requests that name another. A shell
 // without that flag takes the name from the first node that answers.
 //
-// The nodes that a shell starts with -group also refuse the groups of the machine's other users, and their
-// shells, unless those already belong to the same store or were given -cluster. Nodes that you start
-// with -serve do not check the user. Nor is curl refused. A shell with -connect counts as a shell of
-// the user who runs the nodes that it names.
+// Two users of one machine have the same default ports, and must not join each other's store by accident.
+// So the nodes that a shell starts with -group refuse requests from another user's nodes and shells, unless
+// those already belong to the same store or were given -cluster. Nodes that you start with -serve do not
+// check the user, and requests from curl are never refused. A shell with -connect acts as the user who runs
+// the nodes at that address.
 //
 // You need not change the file when you replace nodes. The groups tell each other where they are, and
 // keep that in their logs. For lost disks and restored copies, see docs/running.md; for upgrades, docs/upgrading.md.

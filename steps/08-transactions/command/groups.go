@@ -16,7 +16,8 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// groupFlags holds the flags -group and -groups. Without them there is only one group.
+// groupFlags holds the flags -group and -groups, and the state that follows from them. Without those
+// flags there is only one group.
 type groupFlags struct {
 	self  string           // the name of the group that these nodes belong to
 	file  string           // the file that holds the shard map
@@ -24,13 +25,13 @@ type groupFlags struct {
 	host  *host.Flags      // the node's ID and addresses
 	level flag.Value       // the flag -read
 	all   partition.Groups // the shard map, once it has been read; nil if there is only one group
-	book  *partition.Book  // where the nodes are now, once dial has been called
+	book  *partition.Book  // the current addresses of all groups' nodes; set by dial
 	node  *failover.Node   // the node that this process serves; nil in a shell and in the control plane
 
 	serves bool // whether this process is a server, not a shell
 
 	forceCopy bool      // the flag -force-copy
-	restored  disk.Disk // the node's disk if it has the file restoredFile, and otherwise nil
+	restored  disk.Disk // the node's disk if restoredFile exists on it, and otherwise nil
 }
 
 func (g *groupFlags) define(fs *flag.FlagSet, f *host.Flags) {
@@ -41,8 +42,8 @@ func (g *groupFlags) define(fs *flag.FlagSet, f *host.Flags) {
 	fs.BoolVar(&g.forceCopy, "force-copy", false, forceCopyUsage)
 }
 
-// read reads the shard map and returns the group that these nodes belong to.
-func (g *groupFlags) read() (partition.Group, error) {
+// readShardMap reads the shard map and returns the group that these nodes belong to.
+func (g *groupFlags) readShardMap() (partition.Group, error) {
 	if g.self == "" && g.file == "" {
 		return partition.Group{}, nil
 	}
@@ -55,7 +56,7 @@ func (g *groupFlags) read() (partition.Group, error) {
 	return all.Named(g.self)
 }
 
-// urls returns all addresses in the map.
+// urls returns the address of every node in the shard map.
 func (g *groupFlags) urls() (urls []string) {
 	for _, group := range g.all {
 		urls = append(urls, saved.List(group.At)...)
@@ -63,9 +64,10 @@ func (g *groupFlags) urls() (urls []string) {
 	return urls
 }
 
-// place puts the nodes of a group where the map says.
-func (g *groupFlags) place(c *lab.Config) error {
-	self, err := g.read()
+// configureCluster sets up the local cluster that the shell starts for -group. The cluster gets the ports
+// from the shard map, a directory of its own, and the key prefix for the shell's verb "load".
+func (g *groupFlags) configureCluster(c *lab.Config) error {
+	self, err := g.readShardMap()
 	if err != nil {
 		return err
 	}
@@ -83,7 +85,8 @@ func (g *groupFlags) place(c *lab.Config) error {
 	return nil
 }
 
-// firstPort returns the port of a group's first node, if all its nodes can start on this machine.
+// firstPort returns the port of a group's first node. It fails unless all the group's nodes are on
+// 127.0.0.1, on consecutive ports.
 func firstPort(g partition.Group) (int, error) {
 	first := 0
 	for i, at := range saved.List(g.At) {
@@ -115,9 +118,10 @@ func (g *groupFlags) open(c failover.Config, env node.Env, d disk.Disk) (*failov
 	return n, nil
 }
 
-// checkName returns an error if n has the data of another group. Without -group a node can do no
-// harm: it cannot reach the other groups, its log still decides which keys it serves, and it refuses
-// a scan that goes beyond them.
+// checkName returns an error if n has the data of a different group from the one that -group names.
+//
+// Starting a group's node without -group is allowed, because it does no harm. The node cannot reach the
+// other groups, but its log still says which keys it serves, and it refuses a scan that goes beyond them.
 func (g *groupFlags) checkName(n *failover.Node) error {
 	if g.self == "" {
 		return nil

@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// connections is a client of all groups that can be closed.
+// connections is a client of all groups. It keeps its client for each group, so that Close can close them.
 type connections struct {
 	*partition.Client
 	dialled []*client.Client
@@ -27,7 +27,8 @@ func (all *connections) Close() {
 	}
 }
 
-// connect returns a client that finds its nodes in the address book, and follows its keys when they move.
+// connect returns a client of all groups. The client looks up nodes in the address book, and sends a
+// request to a key's new group after the key has moved.
 func (g *groupFlags) connect(level replication.Level, c client.Config) (all *connections, err error) {
 	c.Dial = g.book.Dial
 	c.Wrap = func(t http.RoundTripper) http.RoundTripper { return wire.Wrap(g.book.Wrap(t)) }
@@ -47,7 +48,7 @@ func (g *groupFlags) connect(level replication.Level, c client.Config) (all *con
 
 // dial reads the shard map, creates the address book, and connects.
 func (g *groupFlags) dial(level replication.Level, c client.Config) (*partition.Client, error) {
-	if _, err := g.read(); err != nil {
+	if _, err := g.readShardMap(); err != nil {
 		return nil, err
 	}
 	g.book = partition.NewBook(g.all)
@@ -56,15 +57,16 @@ func (g *groupFlags) dial(level replication.Level, c client.Config) (*partition.
 	return all.Client, err
 }
 
-// identify tells the book whose store this is.
+// identify tells the address book which cluster and which user this process belongs to. Requests carry
+// both, so that the nodes of another store can refuse them.
 func (g *groupFlags) identify(uid int) {
 	given := map[string]bool{}
 	g.flags.Visit(func(f *flag.Flag) { given[f.Name] = true })
-	if given["cluster"] { // without the flag, a shell takes the name that its nodes have
+	if given["cluster"] { // without the flag, a shell takes the cluster's name from the first node that answers
 		g.book.Identify(g.host.Cluster, "")
 	}
 
-	// Nodes that were started one by one may be on several machines, where user IDs differ.
+	// A node that was started with -serve sends no user ID: its peers may be on machines where that ID differs.
 	startedByHand := g.serves && !g.host.WithParent
 	if !startedByHand {
 		g.book.IdentifyUser(strconv.Itoa(uid), !given["cluster"])
@@ -74,7 +76,7 @@ func (g *groupFlags) identify(uid int) {
 	}
 }
 
-// dialWriter returns a client for the shell's "load". The shell must have dialled first.
+// dialWriter returns a client for the shell's verb "load". dial must have been called first.
 func (g *groupFlags) dialWriter(address string, c client.Config) (lab.Writer, error) {
 	if g.all == nil {
 		return route.Dial(address, replication.Leader, c)

@@ -14,15 +14,17 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// restoredFile is an empty file in a node's directory. Package origin reports a restore only at the first
-// start, so this file remembers it until the group's log does, or a leader shows that there is no need.
+// restoredFile is the name of an empty marker file in a node's directory, which means "this node was restored".
+// Package origin reports a restore only at the first start, and the marker keeps that fact across restarts.
+// It is removed once the group's log records the restore, or a leader shows that none needs recording.
 const restoredFile = "restored"
 
 const forceCopyUsage = "with -group: start although -dir was copied while its node was running, or after a crash.\n" +
 	"The groups may then hold half a transaction"
 
 // checkBackup refuses a backup of a group that was not stopped cleanly. Suppose group a is copied, then alice
-// in a pays zoe in b, and then b is copied. Each log is valid, and in the backup both have the money.
+// in group a pays zoe in group b, and then group b is copied. Each copy is a valid log, but in the backup
+// alice still has the money, and zoe has it too.
 func (g *groupFlags) checkBackup(h *host.Host) error {
 	if g.self == "" || g.forceCopy || !h.Origin.Unclean() {
 		return nil
@@ -31,7 +33,7 @@ func (g *groupFlags) checkBackup(h *host.Host) error {
 		"Restore a backup that was taken while all groups were stopped. If you have nothing better, add -force-copy")
 }
 
-// restoredHistory returns the history of a node's directory if a restore has begun it, and otherwise "".
+// restoredHistory returns the history ID of a node's directory, or "" if its cluster was never restored.
 func restoredHistory(o *origin.Origin) string {
 	if history := o.History(); origin.IsRestored(history) {
 		return history
@@ -39,8 +41,9 @@ func restoredHistory(o *origin.Origin) string {
 	return ""
 }
 
-// recordRestore finds out whether the node's group may have forgotten a move, and persists that. A cluster
-// that was forced to continue with one node's log has gone back in time, just as a restored backup has.
+// recordRestore creates restoredFile if the node's group may have lost log entries, and with them a move of
+// keys between groups. That is so after a restore from a backup, and also after an operator has forced
+// the group to continue with one node's log.
 func (g *groupFlags) recordRestore(h *host.Host) error {
 	if g.node == nil { // the control plane has no keys
 		return nil
@@ -70,7 +73,7 @@ func (g *groupFlags) recordRestore(h *host.Host) error {
 	return nil
 }
 
-// createEmpty makes sure that a file of that name survives a power failure.
+// createEmpty creates an empty file unless it exists, and syncs the directory so that it survives a power failure.
 func createEmpty(d disk.Disk, name string) error {
 	f, err := d.Create(name)
 	if err == nil {
@@ -82,7 +85,8 @@ func createEmpty(d disk.Disk, name string) error {
 	return d.SyncDir()
 }
 
-// markRestored tells the server of o what recordRestore has found.
+// markRestored tells the server of o that the node was restored, if recordRestore found that. It also gives
+// the server a function that removes restoredFile.
 func (g *groupFlags) markRestored(o program.Opened) {
 	if d := g.restored; d != nil {
 		partition.MarkCopy(o, func() error { return errors.Join(d.Remove(restoredFile), d.SyncDir()) })

@@ -22,7 +22,8 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// wrapNodes adds the flag -group, and wraps each node's map in those of two-phase commit and shards.
+// wrapNodes adds the flag -group, and wraps each node's key-value map in the layers for two-phase commit
+// and sharding.
 //
 // It does so even without -group, because the log decides whether a node belongs to a group: the node may
 // have joined one in an earlier run, or its leader may join one at any time. Until then the wrappers pass
@@ -52,7 +53,7 @@ func wrapNodes(options *host07.Options, step *host05.Step, cluster *lab.Step) *g
 	}
 
 	parsed := cluster.Parsed
-	cluster.Parsed = func(c *lab.Config) error { return errors.Join(parsed(c), g.place(c)) }
+	cluster.Parsed = func(c *lab.Config) error { return errors.Join(parsed(c), g.configureCluster(c)) }
 	cluster.DialWriter = g.dialWriter
 	cluster.Shared = []string{"group", "groups"}
 	return g
@@ -70,7 +71,7 @@ func preparedStatus(n *node.Node) func(host05.Status) {
 	}
 }
 
-// wrapProgram wraps the server and the shell of p, which already have transactions.
+// wrapProgram adds sharding to the server and the shell of p. Call it after extendServer and extendShell.
 func (g *groupFlags) wrapProgram(p *program.Program, session *txn.ShellSession) {
 	p.Beside = append(p.Beside, "group", "groups")
 	g.wrapServer(p)
@@ -113,7 +114,7 @@ func (g *groupFlags) wrapShell(p *program.Program, session *txn.ShellSession) {
 			return own, verbs, errors.Join(ownErr, err)
 		}
 
-		g.book.Introduce(address) // the nodes in the map may all have been replaced
+		g.book.Introduce(address) // ask these nodes too: those in the shard map may all have been replaced
 		*session = txn.NewShellSession(all, all)
 		session.SeveralGroups = true
 

@@ -19,15 +19,15 @@ func TestByDefaultTwoGroupsShareThisMachineAndPartAtM(t *testing.T) {
 		"b": {Dir: "data-b", Port: 7118, Known: true, Load: "m"},
 	} {
 		g, c := &groupFlags{self: name}, lab.Config{Dir: "data"}
-		require.NoError(t, g.place(&c))
+		require.NoError(t, g.configureCluster(&c))
 		require.Equal(t, want, c)
 		require.Equal(t, partition.Two, g.all, "each shell knows both groups")
 	}
 
 	alone := lab.Config{Dir: "data", Port: 7008}
-	require.NoError(t, new(groupFlags).place(&alone))
+	require.NoError(t, new(groupFlags).configureCluster(&alone))
 	require.Equal(t, lab.Config{Dir: "data", Port: 7008}, alone)
-	require.ErrorContains(t, (&groupFlags{self: "c"}).place(&alone), `there is no "c"`)
+	require.ErrorContains(t, (&groupFlags{self: "c"}).configureCluster(&alone), `there is no "c"`)
 }
 
 // lastRequest is a transport that notes the header of a request and sends nothing.

@@ -1,4 +1,4 @@
 package mvcc
 
-// decodeOldEntry decodes a transaction of an older log, which holds the JSON that the client sent.
+// decodeOldEntry decodes a transaction that an older release logged. Those releases logged the client's JSON.
 func decodeOldEntry(b []byte, t *Txn) error { return DecodeJSON(b, t) }

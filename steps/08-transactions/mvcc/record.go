@@ -25,7 +25,7 @@ import (
 //	put KEY VALUE                for each key in Put, sorted
 //	delete KEY                   for each of Delete
 //
-// A transaction has exactly one record: if Decode accepts some bytes, AppendRecord reproduces them.
+// The encoding is canonical: if Decode accepts some bytes, AppendRecord reproduces them.
 const recordPrefix = "txn"
 
 // Record returns t encoded for the log. Decode reads it.
@@ -97,7 +97,7 @@ func DecodeEntry(entry []byte) (Txn, error) {
 
 // Decode decodes a record into t. The values in t may share memory with b.
 //
-// An unknown clause or field is an error: it may come from a later version of the program and be
+// An unknown clause or field is an error: it may come from a later version of the program and
 // affect the result, so the node must stop. Decode does not check the limits, which may have been
 // different when the transaction was logged.
 func Decode(b []byte, t *Txn) error {
@@ -158,7 +158,7 @@ func (r *recordReader) keyAfter(previous string, first bool) string {
 	return key
 }
 
-// bytes reads a string.
+// bytes reads a length-prefixed string, such as " 5:alice", and returns its contents.
 func (r *recordReader) bytes() []byte {
 	n := r.number()
 	if !r.require(r.take(":") && n <= uint64(len(r.rest))) {

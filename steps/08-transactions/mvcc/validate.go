@@ -7,8 +7,8 @@ import (
 	"zeyrho/steps/08-transactions/internal/strict"
 )
 
-// Limits on a transaction. Every node processes the whole of it in one turn and does nothing else
-// during that time. Its JSON may have at most kv.MaxValue bytes.
+// Limits on a transaction. They keep it short, because a node can do nothing else while it applies one.
+// In addition, a transaction's JSON may have at most kv.MaxValue bytes.
 const (
 	MaxKeys    = 1_000 // keys in If, Put and Delete
 	MaxRanges  = 100   // entries in Ranges

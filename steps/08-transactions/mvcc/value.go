@@ -13,7 +13,7 @@ type Value []byte
 
 // MarshalJSON implements json.Marshaler.
 func (v Value) MarshalJSON() ([]byte, error) {
-	if len(v)+v.escapes() > v.sizeAsBase64() { // no need to try a string
+	if len(v)+v.escapes() > v.sizeAsBase64() { // a JSON string would certainly be longer
 		return v.asBase64(), nil
 	}
 
@@ -44,8 +44,8 @@ func (v Value) asBase64() []byte {
 	return append(b, `"}`...)
 }
 
-// UnmarshalJSON implements json.Unmarshaler. The form that MarshalJSON writes is read without
-// starting a second JSON parser.
+// UnmarshalJSON implements json.Unmarshaler. It has a fast path for the two usual forms: a string without
+// escapes, and base64 exactly as MarshalJSON writes it. Anything else goes through json.Unmarshal.
 func (v *Value) UnmarshalJSON(b []byte) error {
 	if text, ok := between(b, `"`, `"`); ok && utf8.Valid(text) {
 		*v = bytes.Clone(text)

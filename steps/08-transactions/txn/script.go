@@ -15,8 +15,8 @@ import (
 var _ shell.Transactional = (*ShellSession)(nil)
 
 // LineFailed implements shell.Transactional. It marks the line's transaction as failed, so
-// that commands are rejected until commit or abort. A begin that fails counts too: otherwise the
-// writes after it would be applied one by one.
+// that commands are rejected until commit or abort. It does the same for a begin that fails or is
+// misspelt. Otherwise the writes after that line would be applied one by one, outside any transaction.
 func (s *ShellSession) LineFailed(number int, text string, err error) {
 	if s.failedLine > 0 || errors.Is(err, errCommitAgain) {
 		return

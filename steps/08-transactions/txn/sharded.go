@@ -21,11 +21,11 @@ func (tx *Tx) readFromShardedStore() bool {
 // validateReadsAcrossGroups returns appErr, the error of the function that was passed to Run, if that
 // function's reads were consistent. Reads from one snapshot always are.
 //
-// In a sharded store, the function may read alice in one group after she has paid zoe, having read zoe in the
-// other before the money arrived. Its "too little money" then comes from half a transfer. So this
-// commits the reads alone, and a conflict makes Run retry.
+// In a sharded store they may not be. Suppose the function reads zoe in one group. Then alice pays zoe, and
+// the function reads alice in another group. It has seen half a transfer, and may fail with "money is missing".
+// To detect that, this method commits the reads without any writes. If that is a conflict, Run retries.
 func (tx *Tx) validateReadsAcrossGroups(ctx context.Context, appErr error) error {
-	// Such an error is no conclusion that the function drew from the values it read.
+	// An error from the store or the context does not depend on the values read, so there is nothing to validate.
 	causedByStoreOrContext := isConflict(appErr) || errors.Is(appErr, tx.readErr) || errors.Is(appErr, ctx.Err())
 	if causedByStoreOrContext || !tx.readFromShardedStore() {
 		return appErr
@@ -36,7 +36,7 @@ func (tx *Tx) validateReadsAcrossGroups(ctx context.Context, appErr error) error
 		return appErr
 	}
 	if errors.Is(err, kv.ErrUnknown) {
-		err = errors.New("no response") // a check writes nothing, so no outcome is in doubt
+		err = errors.New("no response") // validation writes nothing, so do not report that a write may have happened
 	}
 	return fmt.Errorf("nothing was written; the transaction ended with %q, but its reads could not be validated: %w", appErr.Error(), err)
 }

@@ -14,21 +14,21 @@ import (
 )
 
 // ShellSession passes a shell's commands to a store or, between begin and commit, to a transaction
-// on that store. It is a shell.Transactional: a script's transaction in which a line
-// fails writes nothing.
+// on that store. It implements shell.Transactional: if a line of a script fails inside a transaction,
+// the whole transaction writes nothing.
 type ShellSession struct {
-	kv.Store           // where commands go now: outside, tx or failedTx
-	SeveralGroups bool // whether the store is sharded, and so has no single read timestamp
-	outside       kv.Store
-	txns          Store
-	tx            *Tx // nil outside a transaction, and after a begin that failed
-	failedLine    int // number of the first line of the transaction that failed in a script; 0 if none
+	kv.Store               // receives the commands; it is plain, tx or a failedTx
+	SeveralGroups bool     // whether the store is sharded, and so has no single read timestamp
+	plain         kv.Store // the store, for commands outside a transaction
+	txns          Store    // the same store, for beginning transactions
+	tx            *Tx      // nil outside a transaction, and after a begin that failed
+	failedLine    int      // number of the first line of the transaction that failed in a script; 0 if none
 }
 
 // NewShellSession returns a session for one store, reached through s for plain commands and through txns for
 // transactions.
 func NewShellSession(s kv.Store, txns Store) ShellSession {
-	return ShellSession{Store: s, outside: s, txns: txns}
+	return ShellSession{Store: s, plain: s, txns: txns}
 }
 
 // IsProvisional implements shell.Buffering.
@@ -92,8 +92,8 @@ func parseLevel(args []shell.Word) (Level, error) {
 	}
 }
 
-// check returns an error unless there is a transaction to end and args is empty.
-func (s *ShellSession) check(args []shell.Word) error {
+// checkCanEnd returns an error unless a commit or abort is valid now: a transaction is open, and args is empty.
+func (s *ShellSession) checkCanEnd(args []shell.Word) error {
 	switch {
 	case len(args) > 0:
 		return shell.UsageError("this command takes no arguments")
@@ -106,18 +106,18 @@ func (s *ShellSession) check(args []shell.Word) error {
 // inTransaction reports whether the shell is between a begin and its commit or abort.
 func (s *ShellSession) inTransaction() bool { return s.tx != nil || s.failedLine > 0 }
 
-// end sends the commands that follow to the store again.
+// end drops the transaction, so that later commands go straight to the store.
 func (s *ShellSession) end() {
 	s.tx = nil
 	s.failedLine = 0
-	s.Store = s.outside
+	s.Store = s.plain
 }
 
-// errCommitAgain is wrapped by the error of a commit that leaves the transaction as it was.
+// errCommitAgain is wrapped by the error of a commit that wrote nothing and left the transaction open.
 var errCommitAgain = errors.New("nothing was written yet: commit again, or abort")
 
 func (s *ShellSession) commit(ctx context.Context, args []shell.Word, out io.Writer) error {
-	if err := s.check(args); err != nil {
+	if err := s.checkCanEnd(args); err != nil {
 		return err
 	}
 
@@ -145,7 +145,7 @@ func (s *ShellSession) commit(ctx context.Context, args []shell.Word, out io.Wri
 }
 
 func (s *ShellSession) abort(_ context.Context, args []shell.Word, out io.Writer) error {
-	if err := s.check(args); err != nil {
+	if err := s.checkCanEnd(args); err != nil {
 		return err
 	}
 

@@ -7,11 +7,13 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// InOldForm returns q as an older release would have logged it, with the record old.
+// InOldForm returns q as an older release would have logged it. The argument old is that release's
+// encoding of the change, such as the JSON that the client sent.
 //
-// A session remembers a checksum of the logged bytes. So after an upgrade, the retry of such a request looks
-// like another request with the same number, and gets session.ErrReused. Logging it again in the old
-// encoding changes no key, because the number is used up: it gets the first answer, or the same error.
+// A session recognises a retry by its request number and a checksum of the logged bytes. Suppose an older
+// release logged a request, and the client retries it after an upgrade. The bytes now differ, so the retry
+// gets session.ErrReused. The server then logs it once more in the old encoding. That cannot change a key,
+// because the number has been used: a real retry gets the original answer, and anything else the same error.
 func InOldForm(q machine.Request, old []byte) machine.Request {
 	q.Change = bytes.TrimPrefix(old, []byte(saved.Mark)) // a byte order mark was never logged
 	return q

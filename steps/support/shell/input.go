@@ -7,15 +7,15 @@ import (
 	"io"
 )
 
-// Input reads lines as a Shell does, for a program that answers them itself.
+// Input reads lines with a Shell's line editing and history, for a program that has its own commands.
 type Input struct {
 	src    source
 	prompt string
 	ended  bool
 }
 
-// NewInput reads from in. If that and out are a terminal, a person gets line editing, the shells'
-// history, and on tab the lines that complete returns. The caller must call Close.
+// NewInput returns an Input that reads from in. If both in and out are a terminal, it offers line editing,
+// the history that all shells share, and tab completion by the function complete. The caller must call Close.
 func NewInput(in io.Reader, out io.Writer, complete func(line string) []string) *Input {
 	input := &Input{src: &pipe{r: bufio.NewReader(in)}}
 	if onTerminal(in, out) {
@@ -24,13 +24,13 @@ func NewInput(in io.Reader, out io.Writer, complete func(line string) []string) 
 	return input
 }
 
-// Interactive reports whether a person types the lines.
+// Interactive reports whether the lines come from a terminal.
 func (in *Input) Interactive() bool {
 	_, is := in.src.(*terminal)
 	return is
 }
 
-// Next returns the next line. Only a person sees the prompt. The error is io.EOF once the lines have
+// Next returns the next line. It prints the prompt only on a terminal. The error is io.EOF once the lines have
 // run out or ctx is done. After any other error, the caller may ask again.
 func (in *Input) Next(ctx context.Context, prompt string) (string, error) {
 	if in.ended {

@@ -94,7 +94,7 @@ func unseen(r rune) bool {
 
 var errOpenQuote = errors.New("missing closing quote")
 
-// quotedWord is bareWord for a word that begins with a quote.
+// quotedWord returns the quoted word that begins at line[at], without its quotes, and where it ends.
 func quotedWord(line string, at int) (Word, int, error) {
 	quoted, err := strconv.QuotedPrefix(line[at:])
 	if err != nil {

@@ -32,7 +32,7 @@ import (
 // even if each of its bytes is written as \xNN.
 const MaxLine = 4*(kv.MaxKey+kv.MaxValue) + 1<<10
 
-// Shell is a conversation with a store, ready to begin.
+// Shell is the configuration of a shell for a store. Run starts it.
 type Shell struct {
 	Store    kv.Store
 	In       io.Reader // nil means standard input
@@ -43,13 +43,14 @@ type Shell struct {
 	Reword func(string) string // if not nil, rewrites the text of each error
 }
 
-// Transactional is a store for which several lines can belong together. A script cannot see an
-// error and correct it, as a person does, so the shell tells such a store what went wrong.
+// Transactional is a store with transactions that span several lines. A person can correct a line that
+// failed, but a script just goes on, and would commit half a transaction. So the shell tells such a
+// store about each line of a script that fails.
 type Transactional interface {
 	// LineFailed is called for each line from a pipe that gets an error, or whose condition does
 	// not hold. Lines count from 1, and text is empty if the line could not be read.
 	LineFailed(number int, text string, err error)
-	// Unfinished returns an error if ending the conversation now would drop a transaction.
+	// Unfinished returns an error if a transaction is open, and would be lost if the shell ended now.
 	Unfinished() error
 }
 
@@ -59,9 +60,8 @@ type Buffering interface {
 	IsProvisional(v kv.Version) bool
 }
 
-// Run answers line after line. It stops when the input ends, somebody types exit, ctx is
-// done, the process gets SIGTERM (or SIGINT, on a pipe), or the reader of the answers has
-// gone.
+// Run reads and executes lines. It stops when the input ends, somebody types exit, ctx is
+// done, the process gets SIGTERM (or SIGINT, on a pipe), or the output pipe is closed.
 //
 // It returns the exit status for the process. On a pipe, that is 1 if a line failed, an
 // answer could not be written or a transaction was left open. Otherwise it is 0.
@@ -75,17 +75,16 @@ func (sh Shell) Run(ctx context.Context) int {
 	s := &session{store: sh.Store, out: bufio.NewWriter(sh.Out), paint: plain, reword: sh.Reword}
 	s.verbs = append(s.everyVerb(), sh.Verbs...)
 	if onTerminal(sh.In, sh.Out) {
-		s.converse(ctx, sh.Greeting)
+		s.runInteractive(ctx, sh.Greeting)
 		s.reportUnfinished()
 		return 0
 	}
 	s.echo = fromFileToTerminal(sh.In, sh.Out)
-	// Otherwise writing to a reader that has left would kill the process before the step
-	// could clean up.
+	// By default, a write to a closed pipe would kill the process before the step could clean up.
 	signal.Ignore(syscall.SIGPIPE)
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
-	context.AfterFunc(ctx, stop) // a second signal kills, in case a command hangs
+	context.AfterFunc(ctx, stop) // let a second signal kill the process, in case a command hangs
 	return s.status(s.loop(ctx, &pipe{r: bufio.NewReader(sh.In)}))
 }
 
@@ -102,8 +101,8 @@ func (s *session) status(err error) int {
 	return 0
 }
 
-// reportUnfinished says so if the conversation has ended inside a transaction. That is not the
-// answer to any line, so it goes to standard error.
+// reportUnfinished prints an error if the input has ended inside a transaction. It uses standard
+// error, because standard output has only the answers to lines.
 func (s *session) reportUnfinished() {
 	t, ok := s.store.(Transactional)
 	if !ok {
@@ -118,28 +117,28 @@ func (s *session) reportUnfinished() {
 // source is where lines come from.
 type source interface {
 	// next returns the next line without its line ending, or io.EOF. The errors errLongLine
-	// and errLost each stand for one bad line, and reading may continue.
+	// and errLost mean that just this line is bad, and reading may continue.
 	next() (string, error)
 }
 
 var errLongLine = fmt.Errorf("the line is longer than the limit of %d bytes", MaxLine)
 
-// errLost stands for a line in which U+FFFD has replaced something that could not be read.
+// errLost is the error for a line in which a decoder has replaced invalid bytes with U+FFFD.
 // Accepting such a line could turn two different keys into one.
 var errLost = errors.New(`a character of this line was lost because it was incomplete or in another encoding; if you mean U+FFFD itself, write "\ufffd"`)
 
 // session is a running Shell.
 type session struct {
-	store  kv.Store
-	verbs  []Verb
-	out    *bufio.Writer
-	paint  func(color.Attribute, string) string
-	reword func(string) string
-	person bool   // somebody is at a terminal
-	echo   bool   // somebody reads the answers, but has not typed the lines
-	line   string // the latest line
-	lines  int    // number of lines read so far
-	failed bool   // a line got an error, or its outcome is unknown
+	store       kv.Store
+	verbs       []Verb
+	out         *bufio.Writer
+	paint       func(color.Attribute, string) string
+	reword      func(string) string
+	interactive bool   // both input and output are a terminal
+	echo        bool   // print each line above its answer, because the input is a file and the output a terminal
+	line        string // the latest line
+	lines       int    // number of lines read so far
+	failed      bool   // a line got an error, or its outcome is unknown
 }
 
 func plain(_ color.Attribute, text string) string { return text }
@@ -193,7 +192,7 @@ func nextLine(ctx context.Context, src source) (string, error) {
 func (s *session) answer(ctx context.Context, line string) error {
 	if s.echo {
 		fmt.Fprintln(s.out, s.prompt()+line)
-		s.out.Flush() // the answer may take a while; loop reports an error
+		s.out.Flush() // show the line before a slow answer; if this fails, so does the Flush in loop
 	}
 	if text := strings.TrimLeftFunc(line, isBlank); text == "" || text[0] == '#' && !strings.Contains(text, "\r") {
 		return nil
@@ -219,7 +218,7 @@ func (s *session) request(ctx context.Context, line string) error {
 	if err != nil {
 		return err
 	}
-	if s.person {
+	if s.interactive {
 		var stop context.CancelFunc
 		ctx, stop = interruptible(ctx)
 		defer stop()
@@ -248,9 +247,9 @@ func (s *session) report(err error) {
 	fmt.Fprintf(s.out, "%s: %s\n", label, text)
 }
 
-// lineFailed tells a Transactional store that the latest line of a script has not done its work.
+// lineFailed tells a Transactional store that the latest line has failed, unless the shell is interactive.
 func (s *session) lineFailed(why error) {
-	if t, ok := s.store.(Transactional); ok && !s.person {
+	if t, ok := s.store.(Transactional); ok && !s.interactive {
 		t.LineFailed(s.lines, s.line, why)
 	}
 }
@@ -260,16 +259,17 @@ func isLineEnd(r rune) bool { return r == '\n' || r == '\r' }
 // pipe is the source of lines from a program. A line ends with "\n" or "\r\n".
 type pipe struct {
 	r     *bufio.Reader
-	begun bool
+	begun bool // detectEncoding has been called
 	wide  bool // the input is UTF-16
 }
 
-// begin decodes a script that may have a byte order mark. The decoder waits for three bytes, so other
-// input does not go through it: a shorter first line must be answered at once.
-func (p *pipe) begin() {
+// detectEncoding puts a decoder in front of the input if its first byte may begin a byte order mark.
+// Other input bypasses the decoder, which blocks until it has three bytes: a shorter first line would
+// get no answer.
+func (p *pipe) detectEncoding() {
 	p.begun = true
 	first, err := p.r.Peek(1)
-	if err != nil || first[0] < saved.Mark[0] { // the marks of UTF-16 begin with higher bytes
+	if err != nil || first[0] < saved.Mark[0] { // UTF-8's mark begins with 0xef, and UTF-16's with 0xfe or 0xff
 		return
 	}
 	p.wide = first[0] >= 0xfe
@@ -278,7 +278,7 @@ func (p *pipe) begin() {
 
 func (p *pipe) next() (string, error) {
 	if !p.begun {
-		p.begin()
+		p.detectEncoding()
 	}
 	var line []byte
 	size := 0

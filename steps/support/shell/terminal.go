@@ -17,17 +17,17 @@ import (
 	"golang.org/x/term"
 )
 
-// Interactive reports whether a Shell with nil In and Out has a person to talk to.
+// Interactive reports whether standard input and standard output are both a terminal.
 func Interactive() bool { return onTerminal(os.Stdin, os.Stdout) }
 
-// onTerminal reports whether a person is at both ends. If only one end is a terminal, a
-// program is at the other, and the shell behaves as it does on a pipe.
+// onTerminal reports whether in and out are both the process's terminal. If only one of them is,
+// the shell behaves as it does on a pipe.
 func onTerminal(in, out any) bool {
 	return in == os.Stdin && out == os.Stdout &&
 		term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
 }
 
-// fromFileToTerminal reports whether a person watches while a file is replayed.
+// fromFileToTerminal reports whether the input is redirected from a file and the output is a terminal.
 func fromFileToTerminal(in, out any) bool {
 	if in != os.Stdin || out != os.Stdout {
 		return false
@@ -36,12 +36,12 @@ func fromFileToTerminal(in, out any) bool {
 	return err == nil && info.Mode().IsRegular() && term.IsTerminal(int(os.Stdout.Fd()))
 }
 
-// converse runs the loop for a person.
+// runInteractive runs the loop on a terminal.
 //
 // ctrl-C abandons the line being typed or the running command, but never ends the shell.
 // The terminal sends it as a character in the first case and as SIGINT in the second. A
 // SIGINT between two commands has no effect.
-func (s *session) converse(ctx context.Context, greeting string) {
+func (s *session) runInteractive(ctx context.Context, greeting string) {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
 	context.AfterFunc(ctx, stop)
@@ -49,7 +49,7 @@ func (s *session) converse(ctx context.Context, greeting string) {
 	signal.Notify(interrupts, os.Interrupt)
 	defer signal.Stop(interrupts)
 
-	s.person = true
+	s.interactive = true
 	s.paint = func(c color.Attribute, text string) string { return color.New(c).Sprint(text) }
 	fmt.Fprintln(s.out, greeting)
 	fmt.Fprintln(s.out, `Type "help" for the commands, ctrl-D to quit.`)
@@ -61,7 +61,7 @@ func (s *session) converse(ctx context.Context, greeting string) {
 	}
 }
 
-// prompt shows whether the lines that are typed now belong together.
+// prompt returns the prompt, which shows whether a transaction is open.
 func (s *session) prompt() string {
 	if t, ok := s.store.(Transactional); ok && t.Unfinished() != nil {
 		return "txn> "
@@ -69,7 +69,7 @@ func (s *session) prompt() string {
 	return "> "
 }
 
-// hintAfter is how long a person waits for an answer without a word from us.
+// hintAfter is how long a request may take before the shell prints "still waiting".
 const hintAfter = 2 * time.Second
 
 // interruptible returns a context that ctrl-C cancels. If the request takes a long time, it
@@ -83,8 +83,8 @@ func interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
 	}
 }
 
-// complete returns the completions of a line when somebody presses tab. After the verb
-// there is nothing to complete, and the tab counts as input: pasted text may contain tabs.
+// complete returns the completions of a line when somebody presses tab. Only verbs are completed.
+// Later in the line, a tab was probably pasted, so it becomes a space or, inside quotes, \t.
 func (s *session) complete(line string) (lines []string) {
 	switch _, err := words(line); {
 	case errors.Is(err, errOpenQuote):

@@ -24,10 +24,10 @@ type Verb struct {
 
 func (v Verb) usage() string { return strings.TrimSpace(v.Name + " " + v.Usage) }
 
-// errExit is returned by a verb to end the conversation.
+// errExit is returned by a verb to end the shell.
 var errExit = errors.New("exit")
 
-// everyVerb lists the verbs that all shells have.
+// everyVerb returns the verbs that all shells have.
 func (s *session) everyVerb() []Verb {
 	exit := func(context.Context, []Word, io.Writer) error { return errExit }
 	return []Verb{
@@ -76,13 +76,14 @@ func (s *session) verb(name string) (Verb, error) {
 	return Verb{}, fmt.Errorf("unknown command %.60q; the commands are %s", name, strings.Join(names, ", "))
 }
 
-// isForTerminal reports whether a line that begins with name was probably typed into the wrong shell.
+// isForTerminal reports whether a line that begins with name was probably meant for bash or zsh, not for the store.
 func isForTerminal(name string) bool {
 	setsVariable := strings.Contains(name, "=")
 	return name == "make" || name == "go" || name == "curl" || strings.HasSuffix(name, "zeyrho") || setsVariable
 }
 
-// explainQuoting returns err, unless the line is for the terminal, where its quotes may well be right.
+// explainQuoting returns the error to print for a line that could not be split into words. That is err,
+// unless the line was meant for bash or zsh. Its quotes may be valid there, so "unknown command" helps more.
 func (s *session) explainQuoting(line string, err error) error {
 	name := strings.FieldsFunc(line, isBlank)[0]
 	if _, unknown := s.verb(name); unknown != nil && isForTerminal(name) {
@@ -150,7 +151,7 @@ func (s *session) do(ctx context.Context, c kv.Command, out io.Writer) error {
 
 	conflict := s.paint(color.FgYellow, "conflict")
 	switch {
-	case r.Status == kv.Done && r.Version == 0: // a transaction has no place in the log yet
+	case r.Status == kv.Done && r.Version == 0: // a write inside a transaction gets its version only at commit
 		fmt.Fprintln(out, "ok, queued until commit")
 	case r.Status == kv.Done:
 		fmt.Fprintf(out, "ok, version %d\n", r.Version)
