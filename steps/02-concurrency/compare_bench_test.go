@@ -21,7 +21,7 @@ var (
 // BenchmarkMappedGet compares a Get from shared memory with a Get from the map with
 // a lock, while nothing is written.
 func BenchmarkMappedGet(b *testing.B) {
-	frames := int64(*keyCount) * int64(*valueSize+128) // more than they need
+	frames := int64(*keyCount) * int64(*valueSize+128) // a generous bound on the size of the log
 	file, err := mapped.Open(filepath.Join(b.TempDir(), "log"), mapped.MinSize+frames)
 	if err != nil {
 		b.Fatal(err)
@@ -83,7 +83,7 @@ func requests(s kv.Store, goroutines, writes int) func(*testing.B) {
 
 // sideBySide runs two benchmarks and reports the ratio of their times.
 func sideBySide(b *testing.B, ours, bare func(*testing.B)) {
-	var base float64 // 0 if -bench leaves the bare side out
+	var base float64 // 0 if -bench skips the baseline
 	b.Run("bare", func(b *testing.B) {
 		bare(b)
 		base = b.Elapsed().Seconds() / float64(b.N)

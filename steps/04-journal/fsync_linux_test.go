@@ -18,9 +18,9 @@ import (
 	"zeyrho/harness/lab/labtest"
 )
 
-// The tests in this file watch the system calls of the program itself. Between -sync and
-// fsync(2) lie a flag, a recipe and a real file, and no simulated disk can see whether they
-// fit together. The tests need strace and are skipped without it.
+// The tests in this file watch the system calls of the real program. A simulated disk cannot show
+// whether the flag -sync, store.Open and a real file together lead to an fsync(2). The tests need
+// strace and are skipped without it.
 
 func strace(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
@@ -53,7 +53,7 @@ func start(t *testing.T, c *exec.Cmd) (url string, pid string) {
 	require.NoError(t, err)
 	m := listening.FindStringSubmatch(line)
 	require.NotNil(t, m, line)
-	t.Cleanup(func() { exec.Command("kill", "-KILL", m[2]).Run() }) // strace lets it live on
+	t.Cleanup(func() { exec.Command("kill", "-KILL", m[2]).Run() }) // killing strace would leave the program running
 	return m[1], m[2]
 }
 

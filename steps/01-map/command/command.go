@@ -19,8 +19,8 @@ long as the shell does.
   printf 'put greeting "hello, world"\nget greeting\n' | %[1]s
 `
 
-// Run runs the step with args and returns the exit status. The name is how the program was
-// started; it takes the place of %[1]s in the usage.
+// Run runs the step with args and returns the exit status. name is the command that started the
+// program, for the usage text.
 func Run(name string, args []string) int {
 	flags := flag.NewFlagSet("01-map", flag.ExitOnError)
 	flags.Usage = func() { fmt.Fprintf(os.Stderr, usage, name) }

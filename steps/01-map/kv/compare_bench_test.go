@@ -67,7 +67,7 @@ func eachKey(keys []string, f func(key string)) func(*testing.B) {
 
 // sideBySide runs two benchmarks and reports the ratio of their times.
 func sideBySide(b *testing.B, ours, bare func(*testing.B)) {
-	var base float64 // 0 if -bench leaves the bare side out
+	var base float64 // 0 if -bench skips the baseline
 	b.Run("bare", func(b *testing.B) {
 		bare(b)
 		base = b.Elapsed().Seconds() / float64(b.N)

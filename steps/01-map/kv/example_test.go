@@ -9,7 +9,7 @@ import (
 	"zeyrho/steps/01-map/store"
 )
 
-// Tell a map what was done, and in what order, and it knows what it holds.
+// A map's contents follow from the commands that were applied to it, in order.
 func ExampleMap() {
 	log := []kv.Entry{
 		{Version: 1, Command: kv.Put("colour", []byte("red"))},

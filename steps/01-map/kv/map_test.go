@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// numbered applies commands to a map, each at the next version.
+// numbered wraps a map, and gives each command that it applies the next version.
 type numbered struct{ *kv.Map }
 
 func newNumbered() numbered { return numbered{kv.NewMap()} }

@@ -10,9 +10,8 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// model is a map written by somebody who has never heard of maps: a sorted
-// slice. If it agrees with kv.Map on thousands of random commands, they are
-// either both right or wrong in the same way.
+// model is a naive reference implementation of the map: a sorted slice. The test compares it with
+// kv.Map on thousands of random commands.
 type model []kv.Item
 
 func (m model) find(key string) (int, bool) {
@@ -73,7 +72,7 @@ func randomEntry(r *rand.Rand, last kv.Version) kv.Entry {
 	switch r.IntN(4) {
 	case 0:
 		c = c.IfAbsent()
-	case 1: // often right: a recent version
+	case 1: // a recent version, so the condition often holds
 		c = c.IfVersion(last - min(last, kv.Version(r.IntN(8))))
 	}
 	return kv.Entry{Version: last + 1 + kv.Version(r.IntN(2)), Command: c}
@@ -98,8 +97,8 @@ func TestTheMapDoesWhatTheModelDoes(t *testing.T) {
 	}
 }
 
-// All later steps rest on this: a replayed journal, a follower and a process that is
-// catching up all get the same map, because they apply the same commands.
+// All later steps rely on determinism: a replayed journal, a follower and a process that is catching up
+// all get the same map, because they apply the same commands.
 func TestTheSameEntriesGiveTheSameMap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	first, second := kv.NewMap(), kv.NewMap()

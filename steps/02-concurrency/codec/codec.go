@@ -84,13 +84,13 @@ func Decode(b []byte) (kv.Command, error) {
 		return kv.Command{}, malformed("op %d with a value", b[1])
 	}
 	if err := c.Check(); err != nil {
-		return kv.Command{}, malformed("%v", err) // not %w: ErrInvalid would blame the caller's own command
+		return kv.Command{}, malformed("%v", err) // not %w: the data is corrupt, and ErrInvalid means a bad request
 	}
 	return c, nil
 }
 
-// split finds the key and the value. The lengths are compared as 64-bit numbers, so that
-// their sum cannot overflow into something plausible.
+// split returns the key and the value of an encoded command. It adds their lengths as 64-bit numbers,
+// so that the sum of two corrupt lengths cannot overflow and pass the check.
 func split(b []byte) (key, value []byte, err error) {
 	k := uint64(binary.LittleEndian.Uint32(b[11:]))
 	v := uint64(binary.LittleEndian.Uint32(b[15:]))

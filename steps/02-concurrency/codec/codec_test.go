@@ -50,7 +50,8 @@ func TestACommandSurvivesTheTrip(t *testing.T) {
 	}
 }
 
-// Such a command passes Check. If its bytes were refused, a log that holds it would never open again.
+// A command with an unused field, such as a delete with a value, passes Check. If Decode refused its
+// encoding, a log that holds it would never open again.
 func TestAFieldThatACommandDoesNotUseIsLeftOut(t *testing.T) {
 	c := kv.Command{Op: kv.OpDelete, Key: "k", Value: []byte("v"), If: kv.Condition{Version: 7}}
 	if err := c.Check(); err != nil {

@@ -26,8 +26,8 @@ Start it in two terminals: they share the same store.
 
 `
 
-// Run runs the step with args and returns the exit status. The name is how the program was
-// started; it takes the place of %[1]s in the usage.
+// Run runs the step with args and returns the exit status. name is the command that started the
+// program, for the usage text.
 func Run(name string, args []string) int {
 	flags := flag.NewFlagSet("02-concurrency", flag.ExitOnError)
 	flags.Usage = func() {

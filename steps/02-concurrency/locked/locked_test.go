@@ -23,7 +23,7 @@ func each(t *testing.T, test func(*testing.T, kv.Store)) {
 	t.Run("Striped", func(t *testing.T) { test(t, locked.NewStriped(2)) })
 }
 
-// increment is a change for kv.Update.
+// increment adds 1 to a decimal value. It is a callback for kv.Update.
 func increment(old []byte) ([]byte, error) {
 	n, err := strconv.Atoi(string(append([]byte("0"), old...)))
 	return strconv.AppendInt(nil, int64(n+1), 10), err
@@ -302,8 +302,8 @@ func firstOutOfOrder[T cmp.Ordered](s []T) int {
 	return -1
 }
 
-// overtaken is a lock that somebody else gets first: the first goroutine to ask for it has
-// to wait while the function other runs.
+// overtaken is a lock that forces a race: the first goroutine to ask for it has to wait while the
+// function other runs.
 type overtaken struct {
 	sync.RWMutex
 	other func()
@@ -342,7 +342,7 @@ func TestWhoIsOvertakenOnTheWayToTheLockGetsTheLaterVersion(t *testing.T) {
 	}
 }
 
-// noted is a lock that writes down who took it.
+// noted is a lock that records each time it is taken.
 type noted struct {
 	sync.RWMutex
 	number int
@@ -368,7 +368,7 @@ func TestAScanTakesTheLocksInOneOrder(t *testing.T) {
 	}
 }
 
-// besieged is a stripe's lock at which a writer gets in just before every reader, and just after.
+// besieged is a stripe's lock that runs a write just before each RLock, and just after each RUnlock.
 type besieged struct {
 	sync.RWMutex
 	write func(value string)
@@ -419,8 +419,8 @@ func TestBadRequestsAreRefusedAndChangeNothing(t *testing.T) {
 	})
 }
 
-// Two goroutines read 10 and both write 11. No lock is missing here, and no
-// race detector complains: it is the question that is wrong.
+// Two goroutines read 10 and both write 11. Every call takes the lock, so the race detector finds
+// nothing. The bug is that the read and the write are separate operations.
 func Example_lostUpdate() {
 	ctx, s := context.Background(), locked.NewMap()
 	s.Do(ctx, kv.Put("visits", []byte("10")))
@@ -450,7 +450,7 @@ func Example_noLostUpdate() {
 	next, _ = increment(yours.Value)
 	r, _ = s.Do(ctx, kv.Put("visits", next).IfVersion(yours.Version))
 	fmt.Println("yours:", r.Status)
-	kv.Update(ctx, s, "visits", increment) // what the loop in Update is for
+	kv.Update(ctx, s, "visits", increment) // Update reads again and retries
 
 	it, _ := s.Get(ctx, "visits")
 	fmt.Printf("two more visits than 10: %s\n", it.Value)

@@ -12,8 +12,7 @@ import (
 
 const benchKeys = 1000
 
-// both runs a benchmark on a map in the memory of this process and on one that
-// is fed from a file.
+// both runs a benchmark on the in-memory store of package locked, and on the store in a mapped file.
 func both(b *testing.B, body func(*testing.B, kv.Store)) {
 	b.Run("locked", func(b *testing.B) { body(b, fill(b, locked.NewMap())) })
 	b.Run("mapped", func(b *testing.B) {
@@ -49,8 +48,8 @@ func BenchmarkGet(b *testing.B) {
 	})
 }
 
-// BenchmarkPut measures what a writer pays for two system calls (the lock) and for writing
-// a command down before it is applied.
+// BenchmarkPut measures what a writer pays for two system calls (the lock) and for logging a command
+// before it is applied.
 func BenchmarkPut(b *testing.B) {
 	both(b, func(b *testing.B, s kv.Store) {
 		ctx, value := b.Context(), make([]byte, 64)

@@ -64,7 +64,7 @@ func Example_wait() {
 	// the store is closed   ErrClosed
 }
 
-// writeWhileLocked says how a write ends that finds the file locked, until the event happens.
+// writeWhileLocked starts a write while the file is locked, makes the event happen, and describes the write's result.
 func writeWhileLocked(event string) string {
 	const delay = 50 * time.Millisecond
 	dir, err := os.MkdirTemp("", "example")

@@ -32,8 +32,8 @@ import (
 //	1024    8      the published length: how many bytes of frames count
 //	4096    …      frames, up to the end of the file
 //
-// The published length has its cache line to itself. Every reader polls it and every writer
-// changes it, so any neighbours would suffer.
+// The published length has a cache line to itself. Every reader polls it and every writer changes it,
+// which would slow down access to any other data in that line (false sharing).
 const (
 	magic       = "zeyrho02"
 	format      = 1
@@ -59,7 +59,7 @@ func header(size int64) []byte {
 	return b
 }
 
-// openOwnFile is openFile, but refuses a place that another user has taken.
+// openOwnFile is openFile, but refuses a path that another user owns: see place.CheckOwner.
 func openOwnFile(path string, size int64) (*os.File, error) {
 	if err := place.CheckOwner(path); err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func openOwnFile(path string, size int64) (*os.File, error) {
 	if err != nil {
 		return nil, place.Explain(err, path)
 	}
-	if err := place.CheckOwner(path); err != nil { // somebody may have been faster
+	if err := place.CheckOwner(path); err != nil { // another user may have created it since the first check
 		f.Close()
 		return nil, err
 	}
@@ -103,15 +103,13 @@ func explain(err error) error {
 	return err
 }
 
-// create makes a new file and names it only when it is complete, so nobody ever opens half
-// a file. If several processes create it at the same time, one link succeeds. The others
-// find that the file is there, which is all they wanted. A process that dies on the way
-// leaves a *.new file behind.
+// create writes a new file under a temporary name, and links it to path only when it is complete, so
+// nobody ever opens half a file. If several processes do that at once, one link succeeds, and the
+// others use that file. A process that dies meanwhile leaves a *.new file behind.
 //
-// The zeros are really written. A file with holes would take no time to create. But a full
-// disk would then show only when a page is first touched, and as a signal (SIGBUS) instead
-// of an error. On file systems that copy on write or compress (btrfs, ZFS), even writing
-// the zeros guarantees nothing.
+// It fills the file with zeros. A sparse file would take no time to create, but a full disk would then
+// show only when a page is first touched, and as a signal (SIGBUS) instead of an error. On file systems
+// that copy on write or compress (btrfs, ZFS), even writing the zeros guarantees nothing.
 func create(path string, size int64) error {
 	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.new")
 	if errors.Is(err, fs.ErrNotExist) {
@@ -197,11 +195,10 @@ func checkHeader(b []byte, actual int64) (int64, error) {
 
 // mapping is a Memory: the whole file, shared with every process that has mapped it.
 //
-// The race detector does not look here. It watches only memory that Go handed out, and this
-// memory came from the kernel. Nor can it see the other processes. So a clean run vouches
-// for the rest of the package but says nothing about these bytes. Only the order of the
-// stores in Append keeps them right, and the tests check that by stopping it after every
-// store.
+// The race detector cannot check this memory: it watches only memory that Go allocated, and it cannot
+// see other processes. So a clean run says nothing about these bytes. They stay consistent only because
+// of the order of the memory writes in Append, which the tests check by stopping Append after each of
+// those writes.
 type mapping struct{ b []byte }
 
 func mapFile(f *os.File, size int64) (*mapping, error) {
@@ -214,9 +211,9 @@ func mapFile(f *os.File, size int64) (*mapping, error) {
 
 func (m *mapping) close() error { return os.NewSyscallError("munmap", syscall.Munmap(m.b)) }
 
-// published returns the one word through which processes talk to each other. Go's atomic
-// stores and loads are atomic across processes too: the processor does not ask whose page
-// it is.
+// published returns the published length, the only word through which processes synchronise. Go's
+// atomic stores and loads are atomic across processes too, because they are processor instructions that
+// act on the shared physical memory.
 func (m *mapping) published() *atomic.Uint64 {
 	return (*atomic.Uint64)(unsafe.Pointer(&m.b[publishedAt]))
 }

@@ -57,10 +57,10 @@ func (l *writerLock) lock(ctx context.Context) error {
 	return err
 }
 
-// wait waits for the flock in a separate goroutine, because a context cannot cancel a system
-// call. If the caller gives up, the turn stays taken until that goroutine has got the
-// lock and the lock has been released. Otherwise the release could unlock the file under
-// the next holder. So an open file has at most one such goroutine.
+// wait waits for the flock in a separate goroutine, because a context cannot cancel a system call. If
+// the caller gives up, the token in l.turn stays taken until that goroutine has got the flock and
+// released it. Otherwise that late release could unlock the file while the next goroutine is writing.
+// So an open file has at most one such goroutine.
 func (l *writerLock) wait(ctx context.Context) error {
 	got := make(chan error, 1)
 	go func() { got <- l.flock(syscall.LOCK_EX) }()

@@ -99,7 +99,7 @@ func isWaitingForTheLock() bool {
 	return strings.Contains(string(stacks), "(*writerLock).wait(")
 }
 
-// breakFlock replaces a descriptor with one that only names the file, and that flock refuses.
+// breakFlock makes flock fail on a descriptor, by replacing it with an O_PATH descriptor for the same file.
 func breakFlock(t *testing.T, descriptor int, path string) (repair func()) {
 	saved, err := unix.Dup(descriptor)
 	must(t, err)
@@ -112,12 +112,12 @@ func breakFlock(t *testing.T, descriptor int, path string) (repair func()) {
 	return func() { must(t, unix.Dup3(saved, descriptor, unix.O_CLOEXEC)) }
 }
 
-// interruptSystemCalls makes a flock that waits begin again, and so look its descriptor up again. It
-// sends each thread of this process a signal that Go ignores.
+// interruptSystemCalls interrupts a blocked flock, so that it restarts and resolves its descriptor
+// again. It sends each thread of this process a signal that Go ignores.
 func interruptSystemCalls() {
-	threads, _ := os.ReadDir("/proc/self/task") // without them, the test fails on its own
+	threads, _ := os.ReadDir("/proc/self/task") // after an error no signal is sent, and the test fails anyway
 	for _, thread := range threads {
 		id, _ := strconv.Atoi(thread.Name())
-		_ = unix.Tgkill(os.Getpid(), id, unix.SIGURG) // it may have ended
+		_ = unix.Tgkill(os.Getpid(), id, unix.SIGURG) // the thread may have exited
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"zeyrho/steps/02-concurrency/codec"
 )
 
-// Memory is all a log needs from the memory it lives in. The real thing is a mapped file.
-// Tests use a Memory that can stop, or let another process run, after any store.
+// Memory is the shared memory that holds a log. In production it is a mapped file. Tests use a Memory
+// that can stop, or let another process run, after any write to it.
 //
 // Only the published length is atomic. Other stores may become visible in any order, even
 // byte by byte. But a process that loads a published length also sees everything its writer
@@ -19,7 +19,7 @@ import (
 type Memory interface {
 	// Size returns the room for frames, in bytes. It never changes.
 	Size() uint64
-	// Published loads the published length: how many bytes of frames count.
+	// Published loads the published length: how many bytes of frames are part of the log.
 	Published() uint64
 	// Publish stores the published length.
 	Publish(length uint64)

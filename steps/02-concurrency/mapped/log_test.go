@@ -13,8 +13,8 @@ import (
 	"zeyrho/steps/02-concurrency/mapped"
 )
 
-// memory is a Memory in which time passes between any two stores. After each one it calls
-// stored, which plays the outside world.
+// memory is a fake Memory that calls the hook stored after every write to it, so that a test can kill
+// the writer there or run another process.
 type memory struct {
 	bytes     []byte
 	published uint64
@@ -97,9 +97,8 @@ func dieAfter(m *memory, stores int, c kv.Command) (died bool) {
 	return false
 }
 
-// This is the promise of the package, tested from every side. A writer may die after any
-// single store. The others then see the log either with its command or without it, and
-// the next writer can carry on.
+// This tests the package's main guarantee. A writer may die after any single write to memory. The
+// others then see the log either with its command or without it, and the next writer can carry on.
 func TestAWriterMayDieAfterAnyStore(t *testing.T) {
 	before := []kv.Entry{entry(1, kv.Put("a", []byte("one"))), entry(2, kv.Delete("b"))}
 	fatal := kv.Put("a", []byte("a value of some length")).IfVersion(1)

@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// endWithParent ends a child whose test was killed and could not end it.
+// endWithParent makes a child process exit if its parent, the test, was killed before it could clean up.
 func endWithParent(parent int) {
 	for range time.Tick(100 * time.Millisecond) {
 		if os.Getppid() != parent {
@@ -50,7 +50,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// child is a process that plays a role. It and the test talk in lines.
+// child is a process that plays a role. It talks to the test through lines on its standard input and output.
 type child struct {
 	t   *testing.T
 	cmd *exec.Cmd
@@ -160,7 +160,7 @@ func otherLock(t *testing.T, path string) (free func()) {
 // otherLockSoon is otherLock for a lock that somebody is about to release.
 func otherLockSoon(t *testing.T, path string) (free func()) {
 	t.Helper()
-	for looks := 0; ; looks++ { // unlike seconds, looks do not pass while the machine is held up
+	for looks := 0; ; looks++ { // count attempts rather than seconds, so that a stalled machine cannot fail the test
 		if free := otherLock(t, path); free != nil {
 			return free
 		}
@@ -171,8 +171,8 @@ func otherLockSoon(t *testing.T, path string) (free func()) {
 	}
 }
 
-// patience is a context whose time begins to run at its first use. An ordinary timeout could pass
-// before the call that it is meant to interrupt has begun.
+// patience is a context whose timeout starts at its first use. An ordinary timeout could expire before
+// the call that it is meant to interrupt has begun.
 type patience struct {
 	context.Context
 	start  func()

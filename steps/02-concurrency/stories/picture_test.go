@@ -30,7 +30,8 @@ func newDrawnLock(c *cast.Cast, slow slowLocks) *drawnLock {
 	return l
 }
 
-// ask is Cast.Ask. A request reaches the lock before the next begins, so the lock can tell whose it is.
+// ask is like Cast.Ask, but also records the client's name. Each request reaches the lock before the
+// next begins, so the lock can attribute it to that client.
 func (l *drawnLock) ask(client string, r cast.Request) {
 	l.cast.Ask(client, cast.Request{Words: r.Words, Send: func(ctx context.Context) (string, error) {
 		l.note(func() { l.latest = client })
@@ -66,7 +67,8 @@ func (l *drawnLock) take(lock func(), holders *[]string) {
 	})
 }
 
-// release removes the latest holder, since an earlier one can only be paused.
+// release unlocks, and removes the most recent holder from the picture. Any earlier holder is paused,
+// so it cannot be the one that unlocks.
 func (l *drawnLock) release(unlock func(), holders *[]string) {
 	l.note(func() { *holders = (*holders)[:max(len(*holders)-1, 0)] })
 	unlock()

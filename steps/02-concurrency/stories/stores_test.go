@@ -66,7 +66,8 @@ func (w slowWriter) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 	return w.store.Do(slowContext{ctx, w.beforeLock}, c)
 }
 
-// slowContext pauses whoever asks whether it has ended, as a writer does before it takes the lock.
+// slowContext pauses the goroutine that checks whether it has ended. A writer makes that check just
+// before it takes the lock.
 type slowContext struct {
 	context.Context
 	asked *cast.Pause

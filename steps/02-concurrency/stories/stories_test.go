@@ -1,4 +1,5 @@
-// The stories of step 02, in the order of its page. make trace-2 plays them in slow motion.
+// The story tests of step 02, in the order of its page. Each is a short run in which a client gets a
+// wrong answer if one rule is missing. make trace-2 prints them move by move.
 package stories_test
 
 import (
@@ -141,7 +142,7 @@ func TestEarlyCheck(t *testing.T) {
 	})
 }
 
-// expectOneBooking lets either client have the seat, but not both.
+// expectOneBooking checks that either client gets the seat, but not both.
 func expectOneBooking(c *cast.Cast) {
 	c.Expect("Bob", "ok", "conflict")
 	if strings.HasPrefix(c.Heard("Bob"), "ok") {

@@ -59,7 +59,7 @@ func TestAConflictSettlesWhatBecameOfAChange(t *testing.T) {
 	})
 }
 
-// Any other refusal covers only the last try.
+// A refusal other than a conflict applies only to the last try. An earlier try may have been applied.
 func TestARefusedChangeMayHaveHappenedBefore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork()

@@ -202,12 +202,12 @@ func TestAConnectionThatWasClosedMeanwhileDoesNotMatter(t *testing.T) {
 			r, err := c.Do(t.Context(), put("k", "v"))
 			require.NoError(t, err)
 			require.EqualValues(t, i+1, r.Version)
-			time.Sleep(time.Second) // just when the server closes it
+			time.Sleep(time.Second) // until the server closes the idle connection
 		}
 	})
 }
 
-// A firewall that has forgotten a connection lets nothing through on it and tells nobody.
+// A firewall that has forgotten a connection silently drops its packets.
 func TestWhenOldConnectionsAreSilentANewOneIsOpenedInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork()

@@ -50,7 +50,8 @@ func TestAnAnswerThatKeepsArrivingIsNotGivenUp(t *testing.T) {
 	}
 }
 
-// Go's client fills the buffer that it is given from one chunk, however long that takes.
+// With chunked encoding, a Read of Go's client blocks until the buffer is full or the chunk ends, which
+// could hide the progress of a slow response.
 func TestAnAnswerThatKeepsArrivingMayBeOneChunk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork()
@@ -83,7 +84,7 @@ func TestAByteNowAndThenDoesNotHoldAClient(t *testing.T) {
 	})
 }
 
-// The first try meets silence, and the second a slow link.
+// The first try gets no answer, and the second runs over a slow link.
 func TestALargeValueGetsTheTimeToBeSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork()
@@ -117,7 +118,8 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// The cause is what net/http returns for a request whose context has ended.
+// A transport from Config.Wrap must see the earliest deadline, and the right context.Cause, because
+// net/http returns that cause as the request's error.
 func TestAWrapSeesWhenAndWhyATryEnds(t *testing.T) {
 	impatient := errors.New("the caller is impatient")
 	for name, c := range map[string]struct {

@@ -14,8 +14,8 @@ import (
 
 // This file encodes a write as an HTTP request, and decodes the answer.
 
-// methodOf returns the HTTP method that stands for op. It never guesses: the server sees only
-// the method, and would execute another command.
+// methodOf returns the HTTP method for op. An unknown op is an error, because the server sees only the
+// method, and would execute a different command if the client fell back on a default.
 func methodOf(op kv.Op) (string, error) {
 	switch op {
 	case kv.OpPut:
@@ -51,10 +51,11 @@ func (w *write) request() request {
 	return q
 }
 
-// decodeResult reports whether a settles the command and, if it holds a result, sets w.result.
+// decodeResult reports whether the response decides the command's outcome. If the response holds a
+// result, decodeResult sets w.result.
 func (w *write) decodeResult(a answer) (done bool, err error) {
 	switch {
-	case a.status == http.StatusNoContent, a.status == http.StatusCreated: // other servers distinguish the two
+	case a.status == http.StatusNoContent, a.status == http.StatusCreated: // other servers send 201 for a new key
 		return true, w.settleAsApplied(a)
 	case a.problem.Code == server.CodeConflict && a.problem.Version != nil:
 		w.result = kv.Result{Status: kv.Conflict, Version: *a.problem.Version}
@@ -73,15 +74,15 @@ func (w *write) decodeResult(a answer) (done bool, err error) {
 // settleAsApplied sets w.result from an answer which says that the command was applied.
 func (w *write) settleAsApplied(a answer) error {
 	v, err := a.version()
-	if err != nil { // it was done, but at which version?
+	if err != nil { // it was applied, but its version is unknown
 		w.mayHaveApplied = true
 	}
 	w.result = kv.Result{Status: kv.Done, Version: v}
 	return err
 }
 
-// settleAsRefused returns the error for a refusal that covers every try: none was applied, and none
-// ever will be.
+// settleAsRefused returns the error for a refusal which proves that no try of this write was applied,
+// or ever will be. It clears mayHaveApplied.
 func (w *write) settleAsRefused(a answer) error {
 	w.mayHaveApplied = false
 	return a.refusal()

@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/03-server/store"
 )
 
-// A server and its client, in the same process for once.
+// This example runs a server and its client in one process.
 func Example() {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()

@@ -63,7 +63,7 @@ func Example_retry() {
 	// busy busy busy done   3       the error of givenUp
 }
 
-// writeThrough sends a write that meets a row of fates, in at most three tries and with hardly a pause.
+// writeThrough sends one write, with at most three tries and almost no backoff. row says what happens to each try.
 func writeThrough(row []fate) (sends int, err error) {
 	n, s := newNetwork(), &fated{row: row}
 	pretended := &http.Server{Handler: http.HandlerFunc(s.serve)}

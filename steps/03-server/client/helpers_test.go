@@ -128,7 +128,7 @@ func serve(t *testing.T, n *network, store server.Store, c server.Config) (stop 
 	return stop
 }
 
-// pretend runs something on n that is not quite our server.
+// pretend runs a fake server on n, which answers with the handler f.
 func pretend(t *testing.T, n *network, f http.HandlerFunc) {
 	s := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		io.Copy(io.Discard, r.Body)

@@ -10,9 +10,9 @@ import (
 
 // Later steps add writes that are not commands, such as a transaction. Step 03 has none.
 
-// Change asks for a kind of change that a later step has added at its own path; see
-// server.Change. If the server refuses, the error wraps a *server.Problem. If the change has
-// never left this process, it wraps an error that has a method Unsent().
+// Change posts body to path, for a kind of write that a later step adds, such as a transaction; see
+// server.Change. If the server refuses, the error wraps a *server.Problem. If the request was never
+// sent, the error wraps one that has a method Unsent().
 func (c *Client) Change(ctx context.Context, path string, body []byte) (kv.Version, error) {
 	r, err := c.write(ctx, write{client: c, method: http.MethodPost, path: path, command: kv.Command{Key: path, Value: body}})
 	return r.Version, err
@@ -32,14 +32,14 @@ func (w *write) decodeChangeResult(a answer) (done bool, err error) {
 	switch {
 	case a.status == http.StatusOK:
 		return true, w.settleAsApplied(a)
-	case a.problem.Code == server.CodeConflict: // the server has recorded under this number that nothing happened
+	case a.problem.Code == server.CodeConflict: // the session has saved this conflict, so no other try can apply it
 		return true, w.settleAsRefused(a)
 	}
 	return false, nil
 }
 
-// unsent is the error of a write that has never left this process. Unlike after a refusal, no
-// duplicate of it can still be in flight. Step 08's coordinator relies on that.
+// unsent is the error of a write that was never sent. Unlike after a refusal, no duplicate of it can
+// still be in flight. Step 08's coordinator relies on that.
 type unsent struct{ error }
 
 func (u unsent) Unwrap() error { return u.error }

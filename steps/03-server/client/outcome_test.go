@@ -109,7 +109,7 @@ func TestAForgottenSessionIsReplacedIfNothingCanHaveHappened(t *testing.T) {
 	})
 }
 
-// Two copies of a program each believe that the session is theirs.
+// Two clients share one session by mistake, and send different commands with the same number.
 func TestANumberThatSomebodyElseHasUsedIsNotTakenForAYes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork()
@@ -120,7 +120,7 @@ func TestANumberThatSomebodyElseHasUsedIsNotTakenForAYes(t *testing.T) {
 		require.NoError(t, err)
 		_, err = store.DoOnce(t.Context(), session.Identity{Session: "inc-1", Number: 2}, put("k", "of the other"))
 		require.NoError(t, err)
-		n.lose = first(1, isPut) // so that, for a while, it may have happened
+		n.lose = first(1, isPut) // lose the first reply, so that the outcome is unknown at first
 		_, err = c.Do(t.Context(), put("k", "w"))
 		require.ErrorContains(t, err, "its number was already used for a different request")
 		require.NotErrorIs(t, err, kv.ErrUnknown)
@@ -227,7 +227,7 @@ func TestWritesWaitForEachOther(t *testing.T) {
 	})
 }
 
-// refusals is a server that refuses n times and then does as it is asked.
+// refusals starts a server that refuses n times and then succeeds.
 func refusals(t *testing.T, n int32, refuse http.HandlerFunc) *network {
 	network := newNetwork()
 	var seen atomic.Int32
@@ -346,7 +346,7 @@ func TestOnlyARefusalOfOurServerIsANo(t *testing.T) {
 		{500, `{"code":"unknown"}`, true},
 		{409, `{"code":"request-superseded"}`, true},
 		{503, `{"code":"in-progress"}`, true},
-		{412, `{"code":"conflict"}`, false}, // it is a no, even if it does not say why
+		{412, `{"code":"conflict"}`, false}, // a definite refusal, even without the current version
 		{500, `{"code":"failed","detail":"disk on fire"}`, false},
 		{404, `{"code":"no-such-path"}`, false},
 	} {
@@ -419,7 +419,7 @@ func TestWithoutAConnectionNothingWasSent(t *testing.T) {
 	})
 }
 
-// A request that was refused has not happened, but the network may still deliver a copy of it.
+// A request that was refused has not happened, but the network may still deliver a duplicate of it.
 func TestOnlyAWriteThatNeverLeftIsCalledUnsent(t *testing.T) {
 	type unsent interface {
 		error

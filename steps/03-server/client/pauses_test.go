@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/03-server/client"
 )
 
-// pauses lets fifty clients try six times each, in vain. It returns each one's first pause and its fifth.
+// pauses lets fifty clients fail six times each. It returns each client's first and fifth backoff.
 func pauses(t *testing.T) (first, fifth []time.Duration) {
 	for range 50 {
 		var tries []time.Time

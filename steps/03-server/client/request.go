@@ -18,17 +18,17 @@ import (
 	"zeyrho/steps/03-server/server"
 )
 
-// request is what a try sends.
+// request is an HTTP request, which may be sent more than once.
 type request struct {
 	method, path string // the path is escaped
 	query        string
 	header       http.Header
 	body         []byte
-	limit        int64 // the longest body that a sensible answer can have
+	limit        int64 // the size limit for the response's body, in bytes; at least 64 KiB is always allowed
 	sent         *bool // set to true once the request has left this process; it may be nil
 }
 
-// answer is what came back.
+// answer is an HTTP response, with its whole body.
 type answer struct {
 	status  int
 	header  http.Header
@@ -37,8 +37,8 @@ type answer struct {
 	sends   int            // how often the request was handed to a connection
 }
 
-// keyPath returns the escaped path of a key. Dots normally need no escaping, but something
-// along the way would take the segments . and .. for directions.
+// keyPath returns the escaped path of a key. The keys . and .. get their dots escaped, because a proxy
+// or an HTTP library might otherwise resolve them as relative path segments.
 func keyPath(key string) string {
 	if key == "." || key == ".." {
 		return "/kv/" + strings.ReplaceAll(key, ".", "%2E")
@@ -81,7 +81,7 @@ func (c *Client) try(ctx context.Context, q request) (a answer, err error) {
 	}
 	defer resp.Body.Close()
 	limit := max(q.limit, 64<<10)
-	body, err := io.ReadAll(io.LimitReader(&arriving{Reader: resp.Body, ctx: ctx, tryTimeout: c.config.TryTimeout}, limit+1))
+	body, err := io.ReadAll(io.LimitReader(&progressReader{Reader: resp.Body, ctx: ctx, tryTimeout: c.config.TryTimeout}, limit+1))
 	switch {
 	case err != nil:
 		return a, fmt.Errorf("incomplete response: %w", err)
@@ -117,8 +117,8 @@ func (a answer) version() (kv.Version, error) {
 	return v, nil
 }
 
-// refusal turns an unsuccessful answer into an error. The error is an again if a later try
-// may have better luck.
+// refusal turns an unsuccessful answer into an error. The error has the type again if a retry may
+// succeed.
 func (a answer) refusal() error {
 	if a.problem.Code == "" {
 		a.problem.Detail = fmt.Sprintf("unexpected response %.200q; is this a Zeyrho server?", a.body)

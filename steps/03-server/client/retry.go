@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// retry calls try until it returns nil or an error that is not an again, or until the
-// attempts or the time run out. The pauses between tries grow. They are also random, so
-// that clients that hit the same trouble do not all come back at the same instant.
+// retry calls try for as long as it returns a retryable error (type again), until the attempts or the
+// time run out. It pauses between tries with exponential backoff and jitter, so that clients that fail
+// together do not all come back at the same instant.
 func (c *Client) retry(ctx context.Context, try func(context.Context) error) error {
 	ctx, cancel := withDeadline(ctx, allTries, c.config.Timeout)
 	defer cancel()
@@ -34,10 +34,10 @@ func (c *Client) retry(ctx context.Context, try func(context.Context) error) err
 	}
 }
 
-// longestWish is the longest pause that a server may ask for.
+// longestWish caps the pause that a server may ask for with Retry-After.
 const longestWish = 2 * time.Second
 
-// again is the error of a try that is worth repeating.
+// again marks the error of a try as retryable.
 type again struct {
 	err   error
 	after time.Duration // how long the server asks us to wait
@@ -65,7 +65,7 @@ func (c *Client) once(all context.Context, try func(context.Context) error) erro
 	defer cancel()
 	err := try(ctx)
 	if ctx.Err() != nil && all.Err() == nil {
-		c.Close() // if one connection has died without a word, others may have too
+		c.Close() // the try timed out, so the idle connections may be dead too
 	}
 	return err
 }

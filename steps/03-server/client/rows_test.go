@@ -33,14 +33,14 @@ const (
 
 func (f fate) leavesDoubt() bool { return f != fateDone && f != fateBusy && f != fateForgotten }
 
-// fated is a server at which the sends of a write meet a row of fates. The last one repeats.
+// fated is a fake server that treats each send of a write as the next fate in row says. The last fate repeats.
 type fated struct {
 	row []fate
 
 	mu         sync.Mutex
 	sessions   int
 	met        []fate
-	identities []string // one for each of met
+	identities []string // the Idempotency-Key of each send in met
 }
 
 func (s *fated) serve(w http.ResponseWriter, r *http.Request) {
@@ -79,7 +79,8 @@ func (s *fated) isGone() bool {
 	return slices.Contains(s.met, fateGone)
 }
 
-// A write is in doubt exactly if one of its sends is, and from that send on it keeps its identity.
+// A write's outcome is unknown only if one of its sends may have been applied. From that send on, the
+// write must keep its Idempotency-Key.
 func TestEveryRowOfFatesIsReportedAsItIsKnown(t *testing.T) {
 	all := []fate{fateDone, fateBusy, fateForgotten, fateInProgress, fateProxy, fateSilence, fateGone}
 	for _, a := range all[1:] {

@@ -21,8 +21,8 @@ shell that talks to it; the server stops when the shell does. In two terminals:
 flags:
 `
 
-// Run runs the step with args and returns the exit status. The name is how the program was
-// started; it takes the place of %[1]s in the usage.
+// Run runs the step with args and returns the exit status. name is the command that started the
+// program, for the usage text.
 func Run(name string, args []string) int {
 	var config store.Config
 	p := program.Program{

@@ -17,7 +17,7 @@ import (
 	"zeyrho/steps/03-server/server"
 )
 
-// bare is the least that HTTP over a map can be. It makes no promises and pays for none.
+// bare is the baseline: a minimal HTTP handler over a map, without validation, limits or sessions.
 func bare(m *locked.Map) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		key := strings.TrimPrefix(r.URL.Path, "/kv/")

@@ -88,7 +88,7 @@ func TestAnAnswerThatNobodyReadsIsGivenUp(t *testing.T) {
 	})
 }
 
-// hanging is a store that works until its context ends.
+// hanging is a store that blocks until its context ends.
 type hanging struct{ server.Store }
 
 func (hanging) Get(ctx context.Context, _ string) (kv.Item, error) {
@@ -176,7 +176,7 @@ func TestTheOneWhoHasKeptUsWaitingForLongestIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newGated()
 		r := startInMemory(t, g, server.Config{Connections: 3, InFlight: 2})
-		busy := r.connect() // the oldest of all, but it is our turn to move
+		busy := r.connect() // the oldest connection, but its request will be in the store
 		busy.get("/kv/k")
 		<-g.entered
 		a := r.connect()
@@ -291,7 +291,7 @@ func TestAScanGivesItsRoomBack(t *testing.T) {
 				r := startInMemory(t, scanning{newStore(), scan}, server.Config{Transfers: 1})
 				w := r.connect()
 				w.get("/kv")
-				w.read("GET") // whatever comes
+				w.read("GET") // any response will do
 				synctest.Wait()
 				require.Equal(t, 204, r.do("PUT", "/kv/k", strings.Repeat("x", kv.MaxValue)).StatusCode)
 			})
@@ -315,7 +315,7 @@ func TestWhatWasBegunIsAnsweredBeforeTheEnd(t *testing.T) {
 
 		_, err := r.dial()
 		require.ErrorIs(t, err, net.ErrClosed, "nobody new is let in")
-		for _, w := range []*wire{late, later} { // sent before they could know
+		for _, w := range []*wire{late, later} { // these clients don't know yet that the server is draining
 			w.get("/kv/k")
 			require.Equal(t, server.CodeDraining, w.mustRead().code())
 		}

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// Any web page can make a browser send requests to a server on the same machine. This server has no
-// pages of its own, so every page is a stranger.
+// Any web page can make a browser send requests to a server on the same machine. This server serves no
+// pages of its own, so it trusts no request that comes from a page.
 
 // writesForPage reports whether a browser sent r on behalf of a web page and r would change
 // something. It does not matter whether the page's host name resolves to this server.
@@ -21,19 +21,20 @@ func writesForPage(r *http.Request) bool {
 	return !reads && (r.Header["Origin"] != nil || site != "" && site != "none")
 }
 
-// hasForeignHost reports whether r came over loopback under a name that is not this server's.
+// hasForeignHost reports whether r came over loopback with a Host header that is not one of this server's names.
 //
 // A browser lets a page read only from the page's own host. But whoever owns that name can point it at
-// 127.0.0.1 (DNS rebinding), and then only the header Host gives the page away. A name without a dot
-// is no safer: anybody on the local network can answer for it.
+// 127.0.0.1 (DNS rebinding), and then only the Host header reveals the attack. A name without a dot is
+// no safer: anybody on the local network can answer a lookup for it.
 func (s *Server) hasForeignHost(r *http.Request) bool {
 	local, _ := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
 	overLoopback := local != nil && local.IP.IsLoopback()
 	return overLoopback && !s.isOwnName(hostName(r.Host))
 }
 
-// isOwnName reports whether no stranger can have a page at name. Only a client that is not a browser
-// leaves the name out, and browsers resolve all names below localhost to loopback themselves (RFC 6761).
+// isOwnName reports whether name is a host name that an attacker's page cannot have: a configured name,
+// an IP address, an empty name, which no browser sends, or localhost and its subdomains, which browsers
+// resolve to loopback themselves (RFC 6761).
 func (s *Server) isOwnName(name string) bool {
 	if name == "" || name == "localhost" || strings.HasSuffix(name, ".localhost") {
 		return true
@@ -50,7 +51,7 @@ func hostName(address string) string {
 	return strings.ToLower(strings.TrimSuffix(name, "."))
 }
 
-// foreignHost returns the answer to a request for which hasForeignHost holds.
+// foreignHost returns the 403 response for a request whose Host is not one of this server's names.
 func foreignHost(r *http.Request) *Problem {
 	const why = "%.80q is not a name of this server, so a web page may have sent this; use localhost or an IP address, or start the server with that name in -allow-host"
 	return NewProblem(http.StatusForbidden, CodeCrossOrigin, why, hostName(r.Host))

@@ -28,7 +28,7 @@ type conns struct {
 
 type member struct {
 	conn    net.Conn
-	serving int  // its requests in the store; Config.Wrap can turn one into several
+	serving int  // how many of its requests are in the store; Config.Wrap can turn one into several
 	quiet   bool // true while no complete request header has arrived
 }
 
@@ -51,15 +51,15 @@ func (cs *conns) changed(c net.Conn, state http.ConnState) {
 	}
 }
 
-// serving notes that the client has done its part and the store is at work.
+// serving records that the store is working on a request of c, so that c is not closed to make room.
 func (cs *conns) serving(c net.Conn) { cs.note(c, func(m *member) { m.serving++ }) }
 
-// served notes that the store is done with a request. If c has no other request in the
-// store, we are now waiting for the client again, which has to take the answer.
+// served records that the store has finished a request of c. If that was its last, the server is
+// waiting for the client again, which has to read the response.
 func (cs *conns) served(c net.Conn) { cs.note(c, func(m *member) { m.serving-- }) }
 
-// note applies change to c, unless c has been closed. It also moves c to the end of the
-// line, because a new wait begins.
+// note applies change to the state of c, unless c has been closed. It also moves c to the back of
+// cs.line, which makes it the last candidate to be closed.
 func (cs *conns) note(c net.Conn, change func(*member)) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -79,8 +79,8 @@ func (cs *conns) admit(c net.Conn) {
 	cs.members[c] = cs.line.PushBack(&member{conn: c, quiet: true})
 }
 
-// closeOldest closes the connection that has kept us waiting longest. There always is one,
-// since there are fewer requests in flight than connections.
+// closeOldest closes the connection that has waited longest for its client. There always is one,
+// because the limit on requests in flight is below the limit on connections.
 func (cs *conns) closeOldest() {
 	for at := cs.line.Front(); at != nil; at = at.Next() {
 		if m := at.Value.(*member); m.serving == 0 {
@@ -90,7 +90,7 @@ func (cs *conns) closeOldest() {
 	}
 }
 
-// closeQuiet closes the connections that have not sent a request's header.
+// closeQuiet closes the connections that are idle, or have sent only part of a request's header.
 func (cs *conns) closeQuiet() {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()

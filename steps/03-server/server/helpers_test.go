@@ -24,8 +24,8 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// memory is a listener without a network: a connection is a duplex. With it
-// a server can live in the virtual time of testing/synctest.
+// memory is an in-memory net.Listener, whose connections have the type duplex. It lets a server run in
+// the virtual time of testing/synctest.
 type memory struct {
 	incoming chan net.Conn
 	closed   chan struct{}
@@ -111,7 +111,7 @@ type running struct {
 	ended chan error
 }
 
-// start runs a server until the end of the test at the latest.
+// start runs a server, and stops it when the test ends unless the test has done so.
 func start(t *testing.T, store server.Store, c server.Config, l net.Listener, dial func() (net.Conn, error)) *running {
 	c.Log = slog.New(slog.DiscardHandler)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -138,7 +138,7 @@ func startBuffered(t *testing.T, store server.Store, c server.Config) *running {
 	return start(t, store, c, memnet.Listen(t, address), func() (net.Conn, error) { return memnet.Dial(t.Context(), "tcp", address) })
 }
 
-// wire is one connection, on which a test writes what it likes.
+// wire is a raw connection to the server, on which a test can send any bytes.
 type wire struct {
 	t *testing.T
 	net.Conn

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// This file exports the limits of limits.go, to a handler from Config.Wrap that turns one request
-// into several (step 07), and to a store whose requests wait for each other (step 08).
+// This file lets later steps use the limits of limits.go. Step 07 has a handler that turns one request
+// into several, and in step 08 requests wait for each other inside the store.
 
 // MaxHeader is the most bytes that the first line and the headers of a request may take.
 const MaxHeader = 12 << 10
@@ -27,7 +27,7 @@ func RoomForBody(ctx context.Context, size int) (leave func(), refusal *Problem)
 	return roomIn(ctx, size, func(s *Server) chan struct{} { return s.bodies })
 }
 
-// RoomForAnswer is RoomForBody for an outgoing body.
+// RoomForAnswer is like RoomForBody, but takes one of the slots for response bodies.
 func RoomForAnswer(ctx context.Context, size int) (leave func(), refusal *Problem) {
 	return roomIn(ctx, size, func(s *Server) chan struct{} { return s.answers })
 }
@@ -60,7 +60,7 @@ func ReleaseSlotsWhile(ctx context.Context, wait func(context.Context) error) er
 	}
 	defer func() {
 		for _, slot := range slots {
-			slot <- struct{}{} // whoever holds it has a timeout
+			slot <- struct{}{} // this cannot block for ever, because every holder of a slot has a timeout
 		}
 	}()
 	return wait(context.WithValue(ctx, slotsKey{}, nil))

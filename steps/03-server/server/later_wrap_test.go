@@ -16,7 +16,7 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// moved is a store that is somewhere else.
+// moved is a store that answers every call with a redirect to another server.
 type moved struct{ *session.Store }
 
 func (moved) problem() *server.Problem {
@@ -33,7 +33,7 @@ func (m moved) OpenSession(context.Context) (session.ID, error)   { return "", m
 
 func TestAStoreMayAnswerWithAProblemOfItsOwn(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		// Whatever a wrap does, Location is where the client would have gone.
+		// Location must keep the client's original path and query, even if a Config.Wrap handler changes them.
 		bare := func(inner http.Handler) http.Handler {
 			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				r = r.Clone(r.Context())
@@ -74,7 +74,7 @@ func TestAProblemMayAskForMorePatienceThanOurs(t *testing.T) {
 
 type noteKey struct{}
 
-// noting is a store that writes the key it looked for into the note, if the context has one.
+// noting is a store whose Get sets the response header Note, if the context holds the response's header.
 type noting struct{ *session.Store }
 
 func (n noting) Get(ctx context.Context, key string) (kv.Item, error) {
@@ -84,8 +84,8 @@ func (n noting) Get(ctx context.Context, key string) (kv.Item, error) {
 	return n.Store.Get(ctx, key)
 }
 
-// note is a wrap that does three things. It hands the answer's header to the store, removes
-// a query that the server does not know, and answers one request itself.
+// note is middleware for Config.Wrap that does three things. It passes the response's header to the
+// store, removes a query that the server does not know, and answers one request itself.
 func note(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == "POST" && r.URL.Path == "/hello" {
@@ -115,8 +115,8 @@ func TestAWrapTellsTheStoreMoreAndAnswersMore(t *testing.T) {
 	})
 }
 
-// The limit on connections closes those that keep us waiting and spares those whose request
-// is in the store. It must tell them apart through a wrap, too.
+// At the connection limit, the server closes idle connections and spares those whose request is in the
+// store. It must tell them apart behind a Config.Wrap handler, too.
 func TestBehindAWrapTheStoreIsAtWorkUndisturbed(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		g := newGated()

@@ -54,10 +54,9 @@ func commandOf(r *http.Request, c kv.Command) (kv.Command, error) {
 	return c.IfVersion(v), nil
 }
 
-// wanted reports whether a read's If-Match, if it has one, allows version v. Reads accept
-// every form in RFC 9110, including lists of tags, because any program that speaks HTTP may
-// send them.
-func wanted(h http.Header, v kv.Version) bool {
+// passesIfMatch reports whether a read's If-Match, if it has one, allows version v. Reads accept every
+// form in RFC 9110, including lists of tags, because any program that speaks HTTP may send them.
+func passesIfMatch(h http.Header, v kv.Version) bool {
 	return h["If-Match"] == nil || anyTag(h["If-Match"], func(tag string) bool { return tag == ETag(v) })
 }
 
@@ -79,7 +78,7 @@ func anyTag(lines []string, sought func(tag string) bool) bool {
 	return false
 }
 
-// tags finds the tags of a list. A comma within the quotes belongs to the tag.
+// tags matches each entity tag in a comma-separated header. A comma within the quotes belongs to the tag.
 var tags = regexp.MustCompile(`\*|(W/)?"[^"]*"`)
 
 // ETag returns a version as an entity tag, "17" with the quotes.

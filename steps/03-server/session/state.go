@@ -42,7 +42,7 @@ func Import(s State) (*Table, error) {
 	}
 	t := NewTable(s.Incarnation, s.Limit)
 	for _, had := range s.Slots {
-		if !s.names(had.ID) {
+		if !s.couldIssue(had.ID) {
 			return nil, fmt.Errorf("session %.80q cannot belong to a table of incarnation %s", had.ID, s.Incarnation)
 		}
 		if t.slots[had.ID] != nil {
@@ -56,8 +56,8 @@ func Import(s State) (*Table, error) {
 	return t, nil
 }
 
-// names reports whether id is a name that a table in state s can issue.
-func (s State) names(id ID) bool {
+// couldIssue reports whether id is a well-formed session name for the incarnation of s.
+func (s State) couldIssue(id ID) bool {
 	text, ok := strings.CutPrefix(string(id), s.Incarnation+"-")
 	tag, err := strconv.ParseUint(text, 36, 64)
 	return ok && err == nil && strconv.FormatUint(tag, 36) == text

@@ -27,7 +27,7 @@ func TestTheStateOfATableIsInTheOrderOfForgetting(t *testing.T) {
 	}}, table.Export())
 }
 
-// use makes a call that may or may not change the table. It returns the table's answer.
+// use makes a random call, which may or may not change the table. It returns the table's answer.
 func use(table *session.Table, r *rand.Rand, ids []session.ID) string {
 	id := session.Identity{Session: ids[r.IntN(len(ids))], Number: 1 + r.Uint64N(6)}
 	switch r.IntN(4) {
@@ -41,7 +41,7 @@ func use(table *session.Table, r *rand.Rand, ids []session.ID) string {
 	return said(table, id)
 }
 
-// said is the answer to a request, to the letter.
+// said returns all results of Table.Answer as text, for an exact comparison.
 func said(table *session.Table, id session.Identity) string {
 	return fmt.Sprint(table.Answer(id))
 }

@@ -175,7 +175,7 @@ func TestWhoGivesUpWaitingIsToldWhetherItMayHaveHappened(t *testing.T) {
 	})
 }
 
-// A store that obeys its context: it works for a second, or until it is stopped.
+// obedient is a Do that respects its context: it takes a second, unless the context ends first.
 func obedient(ctx context.Context, _ kv.Command) (kv.Result, error) {
 	select {
 	case <-time.After(time.Second):

@@ -57,7 +57,7 @@ func TestTheStillestSessionIsForgottenFirst(t *testing.T) {
 	table := session.NewTable("inc", 3)
 	a, b, c := table.Open(1), table.Open(2), table.Open(3)
 	table.Record(session.Identity{Session: a, Number: 1}, done(1))
-	table.Answer(session.Identity{Session: b, Number: 1}) // asking leaves no trace
+	table.Answer(session.Identity{Session: b, Number: 1}) // Answer does not change the eviction order
 	d := table.Open(4)
 	require.Equal(t, 3, table.Len())
 	_, _, err := table.Answer(session.Identity{Session: b, Number: 1})
@@ -139,7 +139,7 @@ func (n *naive) answer(id session.Identity) (kv.Result, string) {
 }
 
 func (n *naive) open(id session.ID) {
-	var alive []session.ID // the next to be forgotten first
+	var alive []session.ID // in the order of eviction
 	for i, e := range n.events {
 		if at, _ := n.last(e.id.Session); at == i {
 			alive = append(alive, e.id.Session)

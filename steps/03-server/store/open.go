@@ -13,10 +13,10 @@ type Config struct {
 	Sessions int // how many sessions it remembers; 0 means 10,000
 }
 
-// Open returns an empty store that is safe for any number of goroutines. When its process
-// ends it loses its data, and the next store's versions start at 1 again. Step 02 did
-// better: its data was in a file that the kernel kept. The journal of step 04 brings that
-// back, and more.
+// Open returns an empty store that is safe for any number of goroutines. When its process ends it loses
+// its data, and the next store's versions start at 1 again. Step 02 did better, because its data was in
+// a file that outlived the process. Step 04's journal keeps the data again, even through a power
+// failure.
 func Open(c Config) *session.Store {
 	if c.Sessions == 0 {
 		c.Sessions = 10_000

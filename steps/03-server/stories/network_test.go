@@ -26,7 +26,7 @@ const (
 const tryTimeout = 3 * time.Second
 
 // network connects the step's client to its server, in memory. It holds up each try of a write until
-// the story has chosen its fate.
+// the story has decided what happens to it.
 type network struct {
 	*store
 	client *client.Client

@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// copies follows the copies of requests through the store, for its picture.
+// copies tracks each request and its duplicates on their way through the store, for the story's picture.
 type copies struct {
 	mu        sync.Mutex
 	arrived   int
@@ -23,7 +23,8 @@ type copies struct {
 
 type copyKey struct{}
 
-// enter notes that a copy has arrived. Its context goes on to atMap, and leave must be called when it is answered.
+// enter records that a request has arrived. Pass the returned context on to the store, so that mayWait
+// and atMap can find the request, and call leave once it is answered.
 func (c *copies) enter(ctx context.Context) (_ context.Context, leave func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -37,7 +38,8 @@ func (c *copies) enter(ctx context.Context) (_ context.Context, leave func()) {
 	}
 }
 
-// mayWait notes that a copy goes on into the store. If a picture finds it there, short of the map, it is waiting.
+// mayWait labels a request as waiting when it enters the session store. atMap replaces the label as
+// soon as the request reaches the map.
 func (c *copies) mayWait(ctx context.Context) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -58,7 +60,7 @@ func (c *copies) lose(reply string) {
 	c.lostReply = reply
 }
 
-// paint draws the copies that are in the server, the sessions' slots, the map, and a reply that was lost.
+// paint draws the requests that are in the server, the session table, the map, and a reply that was lost.
 func (s *store) paint(p *story.Picture) {
 	const owner = "server"
 	s.copies.mu.Lock()

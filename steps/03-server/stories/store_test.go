@@ -52,7 +52,7 @@ func (s *store) numbered(in session.ID, number uint64, command kv.Command) cast.
 	return r
 }
 
-// losingReply returns a request that reaches the store as r does, and whose client waits in vain.
+// losingReply returns a request that is executed like r, but whose reply is lost.
 func (s *store) losingReply(r cast.Request) cast.Request {
 	return cast.Request{Words: r.Words, Send: func(ctx context.Context) (string, error) {
 		reply, _ := r.Send(ctx)
@@ -63,8 +63,8 @@ func (s *store) losingReply(r cast.Request) cast.Request {
 	}}
 }
 
-// watchedMap shows every command that reaches the map. Like any store that can be slow,
-// it gives up when its context has ended.
+// watchedMap prints every command that reaches the map. Like any store that can be slow, it gives up
+// when its context has ended.
 type watchedMap struct {
 	kv.Store
 	cast *cast.Cast

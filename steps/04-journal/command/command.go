@@ -35,8 +35,8 @@ dump prints the journal in a directory, frame by frame. It changes nothing.
 flags:
 `
 
-// Run runs the step with args and returns the exit status. The name is how the program was
-// started; it takes the place of %[1]s in the usage.
+// Run runs the step with args and returns the exit status. name is the command that started the
+// program, for the usage text.
 func Run(name string, args []string) int {
 	if len(args) > 0 && args[0] == "dump" {
 		return show(args[1:])
@@ -118,7 +118,7 @@ func open(dir, note string, config store.Config, log *slog.Logger) (program.Open
 		return program.Opened{}, fmt.Errorf("-dir %s: %w", dir, err)
 	}
 	log.Info("opened", "dir", d, "found", s.Found())
-	if t := s.Found().Torn; t != nil && !shell.Interactive() { // in a terminal, the greeting says so
+	if t := s.Found().Torn; t != nil && !shell.Interactive() { // an interactive shell reports it in its greeting
 		log.Warn("truncated a torn write at the end of the journal", "file", t.File, "offset", t.At, "bytes", t.Bytes, "why", t.Why)
 	}
 	note = strings.TrimSpace(d.Warning() + "\n" + note)

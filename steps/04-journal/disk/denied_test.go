@@ -42,7 +42,7 @@ func TestAfterAStartAsRootTheErrorNamesTheFileItsOwnerAndTheFix(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("needs a second user, and only root can give a file away")
 	}
-	top, err := os.MkdirTemp("/tmp", "denied") // nobody may be unable to enter t.TempDir
+	top, err := os.MkdirTemp("/tmp", "denied") // the user "nobody" may be unable to enter t.TempDir
 	require.NoError(t, err)
 	t.Cleanup(func() { os.RemoveAll(top) })
 	require.NoError(t, os.Chmod(top, 0o755))

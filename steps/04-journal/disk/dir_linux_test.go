@@ -35,7 +35,8 @@ func TestAVolumeNeedsNothingOfTheDirectoryThatItIsMountedOn(t *testing.T) {
 	}
 }
 
-// No test can cut the power, but Linux refuses to sync a pipe or /proc. That refusal proves the call.
+// A test cannot cut the power to see whether fsync was called. But Linux refuses to sync a pipe or
+// /proc, so getting that error proves that the call reached the kernel.
 func TestASyncReachesTheKernel(t *testing.T) {
 	path := t.TempDir()
 	require.NoError(t, syscall.Mkfifo(filepath.Join(path, "pipe"), 0o600))

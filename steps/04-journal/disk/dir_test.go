@@ -221,7 +221,7 @@ func TestAFileThatSomebodyHasMovedAwayCannotBeSynced(t *testing.T) {
 	require.ErrorIs(t, f.Sync(), disk.ErrRemoved, "another file has its name")
 }
 
-// This lock is what keeps systemd from emptying the directory.
+// The lock on the directory itself keeps systemd-tmpfiles from emptying it.
 func TestTheDirectoryItselfIsLocked(t *testing.T) {
 	d := openDir(t)
 	lock, err := d.Lock()

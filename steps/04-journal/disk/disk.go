@@ -7,9 +7,9 @@
 // bytes. The same goes for names. Creating a file changes its directory, which needs a sync
 // of its own.
 //
-// Disk and File have the few operations that a store needs, each with its promise. OpenDir
-// returns a real disk. A test can use a disk that forgets, tears and fails wherever the
-// promises allow.
+// Disk and File have the few operations that a store needs, and each states what it guarantees. OpenDir
+// returns a real disk. Tests use a simulated disk that loses, tears and fails writes wherever those
+// guarantees allow.
 package disk
 
 import (
@@ -78,7 +78,7 @@ type Rewriter interface {
 	Rewrite(from int64) error
 }
 
-// ErrRemoved is wrapped by Sync when the file no longer has its name.
+// ErrRemoved is wrapped by the error of Sync when the open file has been removed or moved.
 var ErrRemoved = errors.New("the file or its directory was removed or moved while in use")
 
 // ErrLocked is wrapped by Lock when another process is using the directory.

@@ -20,14 +20,14 @@ func inMemory(path string) bool {
 	case unix.TMPFS_MAGIC, unix.RAMFS_MAGIC:
 		return true
 	case unix.OVERLAYFS_SUPER_MAGIC:
-		return int(s.Bsize) == os.Getpagesize() && nowhere(path)
+		return int(s.Bsize) == os.Getpagesize() && lacksExtentMap(path)
 	}
 	return false
 }
 
-// nowhere reports whether the upper layer of an overlay cannot say where on the disk its files
-// are. Nor can ZFS, but its blocks are larger than a page.
-func nowhere(path string) bool {
+// lacksExtentMap reports whether the file system at path refuses the FIEMAP ioctl, which asks where a file's blocks
+// are on the disk. An overlay on tmpfs refuses it. So does ZFS, which inMemory rules out by its larger block size.
+func lacksExtentMap(path string) bool {
 	f, err := os.OpenFile(path, os.O_RDWR|unix.O_TMPFILE, 0o600) // a file without a name
 	if err != nil {
 		return false
@@ -38,8 +38,8 @@ func nowhere(path string) bool {
 	return err == unix.EOPNOTSUPP
 }
 
-// forget makes Linux drop a file's pages from memory, except for those that it still has to
-// write. After a failed write, ext4 remembers where the page belongs on the disk, but not
-// that the place is still marked as empty. Writing the same page again would leave that
-// mark, and after a power failure the page would read as zeros.
-func forget(file uintptr) { unix.Fadvise(int(file), 0, 0, unix.FADV_DONTNEED) }
+// dropCachedPages makes Linux drop a file's clean pages from the page cache. Rewrite needs that on
+// ext4. After a failed write, a cached page is still mapped to its disk block, but that block is still
+// marked as unwritten. Writing the same page again would leave the mark, and after a power failure the
+// block would read as zeros.
+func dropCachedPages(file uintptr) { unix.Fadvise(int(file), 0, 0, unix.FADV_DONTNEED) }

@@ -2,8 +2,8 @@
 
 package disk
 
-// inMemory matters only on Linux: elsewhere, nobody keeps data in memory by accident.
+// inMemory always returns false. Only on Linux is a directory such as /tmp often in memory.
 func inMemory(string) bool { return false }
 
-// forget, too, matters only on Linux.
-func forget(uintptr) {}
+// dropCachedPages does nothing. It is needed only for Linux's ext4.
+func dropCachedPages(uintptr) {}

@@ -7,8 +7,8 @@ import (
 	"sync"
 )
 
-// names holds the path at which the next process will look for each open file. That is where the
-// file was opened, unless Dir.Rename has given it another name since.
+// names tracks the expected path of each open file, so that Sync can notice if the file was removed or
+// moved. That is the path at which it was opened, unless Dir.Rename has changed it since.
 type names struct {
 	mu    sync.Mutex
 	paths map[*os.File]string

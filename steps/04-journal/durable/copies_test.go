@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/04-journal/queue"
 )
 
-// Refusing a copy says nothing about the original, which is still under way.
+// Refusing a duplicate says nothing about the original request, which is still in flight.
 func TestARefusedCopyDoesNotDenyTheFirst(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		d := newMemory()
@@ -41,7 +41,8 @@ func TestARefusedCopyDoesNotDenyTheFirst(t *testing.T) {
 	})
 }
 
-// The same holds after the store has failed: the original may be there after a restart.
+// A store that has failed must not say that a duplicate did not happen: the original may be in the log
+// after a restart.
 func TestACopyAfterTheEndDoesNotDenyTheFirst(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		d := newMemory()

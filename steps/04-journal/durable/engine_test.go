@@ -123,7 +123,8 @@ func TestTheSettingsOfAStoreStay(t *testing.T) {
 	}
 }
 
-// Otherwise a store could be created with such a number and never be opened again.
+// An invalid session limit must be refused at once. Otherwise a store could be created with it, and
+// never be opened again.
 func TestANumberOfSessionsThatNoStoreCanHaveIsRefused(t *testing.T) {
 	d := newMemory()
 	tooMany := int64(1) << 31 // negative as an int of 32 bits, and refused either way

@@ -179,8 +179,8 @@ func TestWhicheverCallFailsTheEngineKeepsItsWord(t *testing.T) {
 	require.Greater(t, ended, 10)
 }
 
-// live lets an engine commit batches until it fails or has done them all, alongside a
-// second engine that never fails. It returns the answers that the next engine may give.
+// live commits random batches on e until e fails or all are done, and mirrors them on a second engine
+// that never fails. It returns the states, as lists of answers, that e may have when it is reopened.
 func live(t *testing.T, e *durable.Engine) (may [][]string) {
 	t.Helper()
 	shadow := openEngine(t, newMemory(), durable.Config{Sessions: 4, Incarnation: "inc"})

@@ -49,8 +49,8 @@ func bubble(t *testing.T, test func(*testing.T)) {
 	synctest.Test(t, test)
 }
 
-// watchLock ends the program unless stop is called in time. It counts ticks, of which
-// a machine that is held up misses all but one.
+// watchLock ends the program unless stop is called in time. It counts ticks rather than elapsed time,
+// so that a stalled machine, which drops ticks, cannot trigger it.
 func watchLock() (stop func()) {
 	stopped := make(chan struct{})
 	go func() {
@@ -128,7 +128,7 @@ func openSession(t testing.TB, s *durable.Store) session.ID {
 	return id
 }
 
-// increment is a change for kv.Update.
+// increment adds 1 to a decimal value. It is a callback for kv.Update.
 func increment(old []byte) ([]byte, error) {
 	n, err := strconv.Atoi(string(append([]byte("0"), old...)))
 	return strconv.AppendInt(nil, int64(n+1), 10), err

@@ -35,7 +35,8 @@ func (s *Store) withdraw(j *job, place *queue.Place[*job]) bool {
 	return true
 }
 
-// markDecided stops counting jobs whose commit has returned err, unless their outcome is unknown.
+// markDecided removes jobs from the in-flight count after their commit has returned err. If err leaves
+// their outcome unknown, they stay counted.
 func (s *Store) markDecided(jobs []*job, err error) {
 	if errors.Is(err, kv.ErrUnknown) {
 		return

@@ -28,8 +28,8 @@ type content struct{ bytes, synced []byte }
 
 func newMemory() *memory { return &memory{files: map[string]*content{}, calls: map[string]int{}} }
 
-// called is the first thing that every method does. If there is no error, it returns with
-// mu held.
+// called runs the hook before for a call of op. Every method begins with it. If there is no error, it
+// returns with mu held.
 func (m *memory) called(op string) error {
 	m.mu.Lock()
 	before := m.before
@@ -51,12 +51,11 @@ func (m *memory) do(before func(op string) error) {
 	m.before = before
 }
 
-// hold holds up every call of op until the test decides its outcome by calling fate, or
-// ends.
+// hold blocks every call of op until the test decides its outcome by calling fate, or the test ends.
 //
-// A store may make more such calls than the test expects, or fewer. Then one side would
-// wait for the other forever, and synctest would not notice, since the store has a ticker.
-// So each side gives up after a minute, which in a bubble is no time at all.
+// A store may make more such calls than the test expects, or fewer. Then one side would wait for the
+// other forever, and synctest would not notice, since the store has a ticker. So each side gives up
+// after a minute of virtual time.
 func (m *memory) hold(t *testing.T, op string) (fate func(error)) {
 	const timeout = time.Minute
 	fates := make(chan error)

@@ -154,7 +154,8 @@ func TestNamesOfSessionsAreNotIssuedAgain(t *testing.T) {
 	})
 }
 
-// Both clients are told the truth: a's session is gone, and b's is b's alone.
+// A power failure loses client a's session. Client b's new session must get a different name, and a's
+// retry must be refused as forgotten.
 func TestASessionThatIsLostWithThePowerIsNotOpenedForAnother(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newMemory()
@@ -189,7 +190,7 @@ func TestAForgottenSessionIsRefusedWithoutTroublingTheDisk(t *testing.T) {
 	})
 }
 
-// someRequests draws random requests, from so few of each kind that they collide.
+// someRequests returns n random requests. They use few keys, sessions and numbers, so that they collide.
 func someRequests(r *rand.Rand, n int) (batch []machine.Request) {
 	for range n {
 		key := fmt.Sprint("k", r.IntN(4))
@@ -212,7 +213,7 @@ func someRequests(r *rand.Rand, n int) (batch []machine.Request) {
 // name returns the name of the session with a tag.
 func name(tag uint64) session.ID { return session.ID("inc-" + strconv.FormatUint(tag, 36)) }
 
-// answers asks an engine every question that it can answer.
+// answers returns everything that can be read from an engine, as text, so that two engines can be compared.
 func answers(e *durable.Engine) []string {
 	stats := e.Stats()
 	all := []string{fmt.Sprint(e.Scan(kv.Range{}), stats.Keys, stats.Sessions, stats.Last)}
@@ -226,8 +227,8 @@ func answers(e *durable.Engine) []string {
 	return all
 }
 
-// That includes which sessions the table has forgotten and what the other sessions' slots
-// hold.
+// A replay must also restore the session table: which sessions were evicted, and the others' last
+// answers.
 func TestReplayGivesTheSameStore(t *testing.T) {
 	for seed := range uint64(30) {
 		r := rand.New(rand.NewPCG(seed, 4))

@@ -315,7 +315,7 @@ func TestAStoreThatNeverSyncsLosesNothingWhenItIsKilled(t *testing.T) {
 		synctest.Sleep(time.Hour)
 		require.Equal(t, before, d.count("sync"))
 		requireKeys(t, open(t, d.killed(), durable.StoreConfig{}), "k")
-		requireKeys(t, open(t, d.powerless(), durable.StoreConfig{})) // but the power may take it
+		requireKeys(t, open(t, d.powerless(), durable.StoreConfig{})) // but a power failure may lose the write
 		require.NoError(t, s.Close())
 		requireKeys(t, open(t, d.powerless(), durable.StoreConfig{}), "k")
 	})

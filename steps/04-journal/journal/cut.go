@@ -8,10 +8,9 @@ import (
 // of those entries may stay, and the last file always does. Call it once the effect of the
 // entries is stored somewhere else.
 //
-// CutFront removes a few files at a time and reports whether there are more; if so, call it
-// again. Removing a file of 4 MiB takes about 5 ms, and the sync is the smaller part of
-// that. A gigabyte at once would take more than a second, during which nothing else would
-// be served.
+// CutFront removes a few files at a time and reports whether there are more; if so, call it again.
+// Removing a file of 4 MiB takes about 5 ms, including the sync. Removing a gigabyte at once would
+// block the caller for more than a second.
 //
 // The files go one by one, oldest first, and each is gone permanently before the next goes. So
 // a power failure never leaves a gap.
@@ -19,7 +18,7 @@ func (j *Journal) CutFront(before uint64) (more bool, err error) {
 	if j.failed != nil {
 		return false, j.failed
 	}
-	for range 2 + len(j.segments)/128 { // more if there are many: over two may be added between calls
+	for range 2 + len(j.segments)/128 { // the limit grows with the backlog, in case files are added faster than that
 		if !j.oldestIsObsolete(before) {
 			break
 		}
@@ -49,9 +48,9 @@ func (j *Journal) oldestIsObsolete(before uint64) bool {
 // entry last, without those entries, and replaces the old file with it. The cost grows
 // with the length of the file, but such truncations are rare.
 //
-// One oddity remains. Suppose a client stores the old bytes of this very file as a value,
-// including the frames that were removed. They could later make a torn commit look like damage.
-// Open would then refuse, but nothing would be lost.
+// One corner case remains. Suppose a client stores the old bytes of this very file as a value,
+// including the frames that were removed. Those frames have valid checksums, so findProof could later
+// mistake a torn write for corruption. Open would then refuse to start, but nothing would be lost.
 func (j *Journal) CutBack(last uint64) error {
 	switch {
 	case j.failed != nil:
@@ -99,7 +98,8 @@ func (j *Journal) cutBack(last uint64) error {
 	return nil
 }
 
-// frames returns the entries of the last segment, one frame per entry.
+// frames re-encodes the entries of s, the last segment, with one frame per entry. It also returns the
+// marks for those frames.
 func (j *Journal) frames(s segment) (frames []byte, marks marks, err error) {
 	for e, err := range j.Read(s.first) {
 		if err != nil {

@@ -146,8 +146,8 @@ func TestCutFrontLeavesNoGapWhereverItStops(t *testing.T) {
 	}
 }
 
-// That way, other work waits for only a few files. And if the files are so small that many
-// are added at once, they are removed equally fast.
+// Removing a few files per call keeps each call short. But if the files are so small that many are
+// added between calls, CutFront must still keep up.
 func TestCutFrontRemovesAFewFilesAtATime(t *testing.T) {
 	t.Parallel()
 	m := newMemory()

@@ -1,7 +1,7 @@
 package journal_test
 
-// These tests ask for what any right journal does. Each has a stricter twin, which also pins down
-// how ours does it and is only advice in exercise 4.9.
+// These tests check what any correct journal must do. Each has a stricter counterpart that also checks
+// how ours does it, and that is optional in exercise 4.9.
 
 import (
 	"slices"

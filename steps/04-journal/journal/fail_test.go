@@ -109,8 +109,8 @@ func TestASegmentThatCannotBeBegunYetIsBegunLater(t *testing.T) {
 	}
 }
 
-// After the rename, nobody knows which of the two names is on the disk. Carrying on in the
-// old segment could give the journal two ends.
+// If starting a segment fails at or after the rename, the new segment may or may not exist after a crash.
+// Appending to the old segment could then give two files the same indexes, so the journal must fail.
 func TestASegmentThatMayHaveBegunIsTheEnd(t *testing.T) {
 	for _, op := range []string{"sync", "rename", "syncdir", "open"} {
 		m, j, want := filled(t)
@@ -129,7 +129,7 @@ func TestASegmentThatMayHaveBegunIsTheEnd(t *testing.T) {
 type model struct {
 	*journal.Journal
 	entries []string // all entries from entry 1 on, including any that were cut from the front
-	synced  int      // how many of the entries are safe
+	synced  int      // how many of the entries are durable
 	maybe   []string // what may be there if the journal has failed
 }
 

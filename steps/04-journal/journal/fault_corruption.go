@@ -55,15 +55,15 @@ func findProof(f disk.File, sc *scanner) (syncProof, error) {
 	return syncProof{}, nil
 }
 
-// proveSyncIfNeeded calls proveSync if every entry is synced, but the last frame doesn't prove that
-// for the frames ahead of it.
+// proveSyncIfNeeded calls proveSync if every entry is synced, but the last frame doesn't record the
+// sync of all frames before it.
 func (j *Journal) proveSyncIfNeeded() {
 	if j.failed == nil && j.synced == j.Last() && j.lacksProof() {
 		j.proveSync()
 	}
 }
 
-// lacksProof reports whether the last frame was written before the frames ahead of it had been synced.
+// lacksProof reports whether the last frame was written before all earlier frames had been synced.
 func (j *Journal) lacksProof() bool {
 	sc, err := newScanner(j.last(), j.tail, j.marks.near(j.last(), j.Last()))
 	lacks := false
@@ -80,7 +80,7 @@ func (j *Journal) lacksProof() bool {
 // 300 frames were written and then synced once. If one of them is corrupted, no later frame proves its
 // sync, so Open would mistake it for a torn write and truncate the journal there.
 //
-// If the frame cannot be written, only the proof is missing.
+// proveSync ignores a failure to write the frame, because no entry is lost with it.
 func (j *Journal) proveSync() {
 	if j.checkTailSize() != nil {
 		return

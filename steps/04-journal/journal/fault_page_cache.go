@@ -31,7 +31,7 @@ func (j *Journal) syncRecovered(leftovers []string) error {
 	}
 	j.synced = j.Last()
 	for _, name := range leftovers {
-		if err := discard(j.disk, name); err != nil { // creating the first segment may have used it up
+		if err := discard(j.disk, name); err != nil { // it may be gone: creating the first segment reuses that name
 			return err
 		}
 	}

@@ -143,7 +143,7 @@ func TestAJournalGoesOnWhereItEnded(t *testing.T) {
 	))
 }
 
-// The files in testdata/written are as old as this format.
+// The files in testdata/written come from the first release that had this format.
 func TestAJournalThatWasWrittenLongAgoOpens(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/written")))

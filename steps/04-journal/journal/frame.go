@@ -22,9 +22,9 @@ import (
 //	28      4      checksum of the preceding 28 bytes
 //	32      N      the entries, each as its length (a uvarint) and its bytes; none in the frame that Close may add
 //
-// The checksums are CRC-32C, seeded with the identity of the journal and the segment (see
-// seed). So leftovers from another file do not pass, and neither does a value that was made
-// to look like a frame.
+// The checksums are CRC-32C, seeded with the journal's ID and the segment's first index (see seed). So
+// stale bytes from another file fail the check, and so does a client's value that was made to look like
+// a frame.
 //
 // Why two checksums? If only the payload is torn, the header can still be trusted. It says
 // how far the journal was synced at the time, which tells a torn commit from damage.
@@ -95,7 +95,7 @@ func readHeader(b []byte, s seed) (header, error) {
 	return h, nil
 }
 
-// entries calls each for every entry in payload, whose checksum must have been verified.
+// entries calls the function each for every entry in payload, whose checksum must have been verified.
 func (h header) entries(payload []byte, each func(Entry) error) (next uint64, err error) {
 	next = h.first
 	for len(payload) > 0 {
@@ -105,7 +105,7 @@ func (h header) entries(payload []byte, each func(Entry) error) (next uint64, er
 		}
 		end := width + int(n)
 		if err := each(Entry{next, payload[width:end:end]}); err != nil {
-			return next, &stopped{err}
+			return next, &callbackError{err}
 		}
 		payload = payload[end:]
 		next++
@@ -171,11 +171,11 @@ func (s *scanner) frame(each func(Entry) error) error {
 	return nil
 }
 
-// stopped wraps an error from the function that was called for an entry. That may be any
-// error, even io.EOF, and must not be mistaken for one of the scanner's own.
-type stopped struct{ error }
+// callbackError wraps an error from the callback that was given an entry. That may be any error, even
+// io.EOF, and must not be mistaken for one of the scanner's own.
+type callbackError struct{ error }
 
-func (s *stopped) Unwrap() error { return s.error }
+func (s *callbackError) Unwrap() error { return s.error }
 
 // read reads the next frame into s.payload.
 func (s *scanner) read() (header, error) {

@@ -47,7 +47,7 @@ func replay(d disk.Disk) ([]string, journal.Recovery, error) {
 	return got, r, err
 }
 
-// keep returns a function that appends an entry to the list, in words.
+// keep returns a replay callback that appends each entry, as text, to list.
 func keep(list *[]string) func(journal.Entry) error {
 	return func(e journal.Entry) error {
 		*list = append(*list, fmt.Sprintf("%d:%s", e.Index, e.Data))
@@ -55,7 +55,7 @@ func keep(list *[]string) func(journal.Entry) error {
 	}
 }
 
-// appendEntries appends entries as one frame and returns them in words.
+// appendEntries appends entries as one frame, and returns them as text, in the form that keep uses.
 func appendEntries(t testing.TB, j *journal.Journal, texts ...string) (entries []string) {
 	t.Helper()
 	entries, err := tryAppend(j, texts...)
@@ -117,7 +117,7 @@ func segmentBytes(version uint32, id, first uint64) []byte {
 	return binary.LittleEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
 
-// frame is a frame in the segment of small that begins with entry 1.
+// frame describes a hand-made frame for the first segment of a journal with the configuration small.
 type frame struct {
 	length        uint32
 	first, synced uint64
@@ -134,7 +134,7 @@ func (f frame) bytes() []byte {
 	return append(b, f.payload...)
 }
 
-// oneSegment returns a disk that holds one segment of small.
+// oneSegment returns a disk that holds one segment of a journal with the configuration small.
 func oneSegment(parts ...[]byte) *memory {
 	m := newMemory()
 	m.files[name(1)] = &content{slices.Concat(parts...)}

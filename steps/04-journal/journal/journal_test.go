@@ -71,8 +71,8 @@ func TestAFrameIsWrittenInOneCall(t *testing.T) {
 	require.Zero(t, m.count("sync"), "several may share one")
 }
 
-// A new segment gets its name once its header is safe, and its first frame once its name is
-// safe. Only the last segment holds anything that is not synced.
+// A new segment gets its name once its header is synced, and its first frame once its name is synced.
+// Only the last segment holds anything that is not synced.
 func TestANewSegmentBeginsInTheRightOrder(t *testing.T) {
 	m, j, _ := filled(t)
 	m.calls = nil

@@ -19,7 +19,8 @@ func (j *Journal) announceCut(f disk.File, at int64) error {
 	return j.config.BeforeCut(unfinished)
 }
 
-// endsInFrame reports whether f is known to end before the frame at the given offset does.
+// endsInFrame reports whether the file f ends in the middle of the frame that starts at the given
+// offset. It returns false if that frame's header is corrupt.
 func endsInFrame(f disk.File, s seed, at int64) (bool, error) {
 	size, err := f.Size()
 	if err != nil {

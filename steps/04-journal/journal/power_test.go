@@ -52,8 +52,8 @@ func (m *memory) after(f fate) *memory {
 	return found
 }
 
-// watch cuts the power before every disk operation from now on, and calls check with each
-// disk that might be found afterwards. It returns the number of operations.
+// watch simulates a power failure before every disk operation from now on, and calls check with each
+// state that the disk might be in afterwards. It returns the number of operations.
 func (m *memory) watch(check func(found *memory, what string)) (operations *int) {
 	operations = new(int)
 	m.fail = func(c call) error {
@@ -66,7 +66,7 @@ func (m *memory) watch(check func(found *memory, what string)) (operations *int)
 	return operations
 }
 
-// newFragile returns a disk that knows what was synced.
+// newFragile returns a disk that tracks what was synced, so that it can simulate a power failure.
 func newFragile() *memory {
 	m := newMemory()
 	m.safeNames, m.safeBytes = map[string]*content{}, map[*content][]byte{}

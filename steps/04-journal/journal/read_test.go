@@ -21,8 +21,8 @@ import (
 // large configures a journal with big segments.
 var large = journal.Config{SegmentSize: 512 << 10, ID: small.ID}
 
-// appendSome appends frames of very different sizes, about size bytes in all, and returns
-// their entries in words.
+// appendSome appends frames of very different sizes, about size bytes in all, and returns their entries
+// as text.
 func appendSome(t testing.TB, j *journal.Journal, r *rand.Rand, size int) (entries []string) {
 	t.Helper()
 	for size > 0 {

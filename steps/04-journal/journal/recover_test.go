@@ -210,7 +210,7 @@ func TestProofOfASyncIsFoundAtAnyDistance(t *testing.T) {
 	}
 }
 
-// A header counts even if its own frame is torn.
+// A frame's header can prove an earlier sync even if that frame's payload is torn.
 func TestATornFrameCanBeProofOfASync(t *testing.T) {
 	m, entries, offsets := unsynced(t)
 	j, _, _ := open(t, m, journal.Config{ID: small.ID})

@@ -26,9 +26,8 @@
 // that a replay gives the session the same name. It is 64 random bits, drawn when that entry
 // is made.
 //
-// Step 03 can use a counter, because the counter dies together with all the sessions it has
-// named. Here, the end of the log may be lost while the rest lives on. With -sync 100ms, a
-// power failure can take the entry that opened a session, and a counter would give the same
-// name to the next client. Two clients would then share one slot, and one of them would be
-// told "done" about something the other did.
+// Step 03 can use a counter, because a restart loses the counter and all sessions together. Here, the
+// end of the log may be lost while the rest survives. With -sync 100ms, a power failure can lose the
+// entry that opened a session, and a counter would give the same name to the next client. Two clients
+// would then share one session, and one of them could get the saved answer to the other's request.
 package machine

@@ -73,7 +73,7 @@ func TestLogsThatDivergeGiveTheirSessionsNamesOfTheirOwn(t *testing.T) {
 	require.ErrorIs(t, kept.Apply(3, late).Err, session.ErrForgotten, "a is not taken for b")
 }
 
-// A later step has maps that understand more kinds of change.
+// Request.Change needs a map that implements Changer, as step 08's does.
 func TestAChangeIsForAMapThatKnowsIt(t *testing.T) {
 	a := newMachine().Apply(2, machine.Request{Change: []byte("x")})
 	require.ErrorIs(t, a.Err, machine.ErrRecord)

@@ -14,7 +14,7 @@ type Settings struct {
 	Incarnation string // part of every session's name
 }
 
-// maxSessions is more than anybody needs, yet fits in an int on every platform.
+// maxSessions is the upper limit for Settings.Sessions. It fits in an int on every platform.
 const maxSessions = 1<<31 - 1
 
 // Complete replaces each zero field with its default: room for 10,000 sessions and a random

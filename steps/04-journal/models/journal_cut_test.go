@@ -65,7 +65,7 @@ func (s *journalRun) restart() {
 	s.replay(s.disk.After(s.disk.Draw(s.Rand)), s.asItIs(), "after Restart and a power failure")
 }
 
-// wasCut checks a read that was begun before a cut.
+// wasCut checks that a read which began before a truncation ends with ErrCut.
 func (s *journalRun) wasCut(reading iter.Seq2[journal.Entry, error]) {
 	for _, err := range reading {
 		require.ErrorIs(s.t, err, journal.ErrCut, "a read that was begun before the cut must end with ErrCut")

@@ -29,9 +29,10 @@ func (l naiveLog) upTo(last uint64) naiveLog {
 	return naiveLog{l.first, slices.Clip(l.entries[:last+1-l.first]), min(l.safe, last)}
 }
 
-// leeway says what a crash during an operation, or after it has failed, may leave.
+// leeway describes the states that the journal may be in after a crash during an operation, or after
+// the operation has failed.
 type leeway struct {
-	naiveLog        // any prefix of this log that reaches its safe entry
+	naiveLog        // any prefix of this log that includes its entry safe
 	front    uint64 // the highest index that the prefix may begin with
 	restart  uint64 // if not 0, an empty journal that begins here or at 1 is right, too
 }
@@ -65,7 +66,7 @@ func playJournal(r *round) {
 
 func (s *journalRun) asItIs() leeway { return leeway{naiveLog: s.log, front: s.log.first} }
 
-// replay opens the journal on d, and checks that it holds what may allows.
+// replay opens the journal on d, and checks that its contents are among the states that the argument may allows.
 func (s *journalRun) replay(d *memdisk.Disk, may leeway, when string) (*journal.Journal, naiveLog) {
 	var got naiveLog
 	j, _, err := journal.Open(d, s.config, func(e journal.Entry) error {
@@ -204,7 +205,8 @@ func (s *journalRun) read() {
 	require.True(s.t, next == s.log.last()+1, "a read from entry %d ends before entry %d, but the journal goes on to %d", from, next, s.log.last())
 }
 
-// compare checks the journal's figures and invariants. What it calls synced must be safe from now on.
+// compare checks the journal's counters and invariants against the model. Whatever the journal reports
+// as synced must survive a power failure from now on.
 func (s *journalRun) compare() {
 	j := s.journal
 	require.True(s.t, j.First() == s.log.first && j.Last() == s.log.last(), "the journal says that it has entries %d to %d, but it should have %d to %d", j.First(), j.Last(), s.log.first, s.log.last())
@@ -213,8 +215,8 @@ func (s *journalRun) compare() {
 	s.log.safe = j.Synced()
 }
 
-// rot flips a bit in frames of the last file whose sync the last frame proves. Open must refuse,
-// wherever in its search that proof lies.
+// rot simulates corruption: it flips a bit in frames of the last file that the last frame records as
+// synced. Open must refuse the journal, however far that last frame is from the damage.
 func (s *journalRun) rot() {
 	files := s.files()
 	file := files[len(files)-1]

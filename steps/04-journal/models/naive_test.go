@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// Outcomes are compared as the words that a failure shows. These are the outcomes without a result.
+// Outcomes are compared as strings, which a failing test also prints. These are the outcomes without a result.
 const (
 	forgotten  = "session forgotten"
 	superseded = "superseded"
@@ -42,7 +42,7 @@ func outcome(r kv.Result, err error) string {
 	return failed
 }
 
-// doubt says why a command may have happened.
+// doubt describes an error that leaves a command's outcome unknown.
 func doubt(err error) string {
 	switch {
 	case errors.Is(err, session.ErrForgotten):
@@ -55,7 +55,7 @@ func doubt(err error) string {
 	return unknown
 }
 
-// words describes a command. Different commands of a round have different words.
+// words returns a command as text. Different commands of one run give different texts.
 func words(c kv.Command) string {
 	text := fmt.Sprintf("delete %.20q", c.Key)
 	if c.Op != kv.OpDelete {
@@ -119,7 +119,7 @@ func (m *naiveMap) command(r *round, keys ...string) kv.Command {
 // naiveTable is the model of a session table.
 type naiveTable struct {
 	room  int
-	slots []naiveSlot // the next to be forgotten comes first
+	slots []naiveSlot // in the order of eviction
 }
 
 type naiveSlot struct {
@@ -197,7 +197,8 @@ func (a *askers) opened(r *round, id session.ID) {
 	a.ids = append(a.ids, id)
 }
 
-// next draws a numbered request: a new one, a copy of a recent one, or another under a used number.
+// next returns a random numbered request: a new one, a duplicate of a recent one, or a different
+// command under a used number.
 func (a *askers) next(r *round, m *naiveMap) numbered {
 	q := numbered{command: m.command(r, "a", "b", "c")}
 	q.id = session.Identity{Session: "nobody", Number: uint64(len(a.sent) + 1)}

@@ -2,8 +2,8 @@
 // and then. After every call, the real thing must agree with a model: a few naive lines that say
 // what it should have done.
 //
-// The settings are so small that a short run keeps reaching them. Time is that of testing/synctest,
-// so waiting costs nothing.
+// The limits are set so low that even a short run keeps reaching them. The tests use the virtual time
+// of testing/synctest, so waiting costs nothing.
 package models_test
 
 import (
@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// round is the series of calls that one seed draws.
+// round is one run of the test: a series of random calls, determined by a seed.
 type round struct {
 	*rand.Rand
 	t      *testing.T

@@ -5,14 +5,14 @@ import (
 	"testing/synctest"
 )
 
-// call is a request that a goroutine of its own is waiting for.
+// call is a request in progress, with its own goroutine that waits for the answer.
 type call struct {
 	numbered
 	giveUp func()
 	answer chan string
 }
 
-// start calls ask in a new goroutine, and returns when everything has come to rest.
+// start calls ask in a new goroutine, and returns once all goroutines are blocked.
 func start(ctx context.Context, q numbered, ask func(context.Context) string) *call {
 	ctx, cancel := context.WithCancel(ctx)
 	c := &call{q, cancel, make(chan string, 1)}
@@ -23,7 +23,7 @@ func start(ctx context.Context, q numbered, ask func(context.Context) string) *c
 
 const noAnswer = "no answer yet"
 
-// heard takes the answer that c has got.
+// heard returns the answer that c has received, or noAnswer if there is none yet.
 func (c *call) heard() string {
 	select {
 	case a := <-c.answer:

@@ -17,7 +17,7 @@ type gatedDisk struct {
 	shut    atomic.Bool // false lets every frame through
 	waiting atomic.Bool // a frame is at the gate
 	gate    chan error  // nil lets the frame through; an error fails the append halfway
-	syncing sync.Mutex  // a timer may start a sync, and the passing of time orders no accesses
+	syncing sync.Mutex  // a timer may start a sync, which would otherwise race with After
 }
 
 // After returns what a power failure would leave.
@@ -36,7 +36,7 @@ func (d *gatedDisk) Open(name string) (disk.File, error) {
 	return gatedFile{f, d}, nil
 }
 
-// let decides about the frame at the gate, and returns when everything has come to rest.
+// let lets the waiting append succeed, or fails it with err. It returns once all goroutines are blocked.
 func (d *gatedDisk) let(r *round, err error) {
 	require.True(r.t, d.waiting.Load(), "requests are waiting, but the store does not write them")
 	d.gate <- err

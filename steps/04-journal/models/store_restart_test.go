@@ -15,7 +15,7 @@ import (
 	"zeyrho/steps/04-journal/store"
 )
 
-// open starts the store on d. It must hold a prefix of the log, with everything that was safe.
+// open starts the store on d. The store must hold a prefix of the log, with everything that was durable.
 func (s *storeRun) open(d *memdisk.Disk) {
 	var err error
 	s.disk = &gatedDisk{Disk: d, gate: make(chan error)}

@@ -20,7 +20,7 @@ import (
 	"zeyrho/steps/04-journal/store"
 )
 
-// storeRun is a store of step 04 whose disk takes a batch only when the round says so.
+// storeRun is a store of step 04 under test. Its disk accepts a batch only when the test says so.
 type storeRun struct {
 	*round
 	config store.Config
@@ -32,7 +32,7 @@ type storeRun struct {
 
 	queue   naiveQueue[*job]
 	writing []*job // the batch that waits at the disk
-	log     []*job // every request that was written down; log[i] has version i+2
+	log     []*job // every request that was logged; log[i] has version i+2
 	safe    int    // how many of them must survive a power failure
 	m       *naiveMap
 	table   naiveTable
@@ -88,7 +88,7 @@ func playStore(r *round) {
 	require.NoError(s.t, s.store.Close(), "closing the store")
 }
 
-// askTheImpossible sends invalid commands. The next comparison shows if one took a version.
+// askTheImpossible sends invalid commands. If one used up a version, the next call of compare notices.
 func (s *storeRun) askTheImpossible() {
 	for _, c := range []kv.Command{kv.Delete(""), kv.Delete("\xff"), kv.Put("a", tooLarge), {Key: "a"}} {
 		_, err := s.store.Do(context.Background(), c)
@@ -137,7 +137,7 @@ func (s *storeRun) send(ctx context.Context, j *job, q numbered) string {
 	return outcome(s.store.DoOnce(ctx, q.id, q.command))
 }
 
-// takeBatch does what the store does when its disk is free.
+// takeBatch updates the model for the moment when the store takes its next batch from the queue.
 func (s *storeRun) takeBatch() {
 	late := s.queue.late(time.Now())
 	s.writing = s.queue.take(cmp.Or(s.config.Batch, 1000), 4<<20)
@@ -146,8 +146,8 @@ func (s *storeRun) takeBatch() {
 	}
 }
 
-// refused checks the answer to a request that was not written down. A plain no would be a lie if a
-// copy of it has been applied, or still may be.
+// refused checks the answer to a request that was not logged. The answer must not say "it did not
+// happen" if a duplicate has been applied, or still may be.
 func (s *storeRun) refused(j *job, why, no string) {
 	got := j.heard()
 	isCopy := func(q numbered) bool { return j.id.Number != 0 && q.String() == j.String() }
@@ -157,12 +157,12 @@ func (s *storeRun) refused(j *job, why, no string) {
 		want, why = inProgress, why+" while a copy of it was in flight"
 	}
 	if copies > 1 && got == inProgress {
-		return // copies that are refused together may each see the other
+		return // duplicates that are refused together may each see the other in flight
 	}
 	require.Equal(s.t, want, got, j.String()+", which "+why)
 }
 
-// known is naiveTable.known, except that a store that has failed no longer vouches for a result.
+// known is like naiveTable.known, except that a store that has failed reports a saved result as unknown.
 func (s *storeRun) known(q numbered) string {
 	known := s.table.known(q)
 	if s.ended && !slices.Contains([]string{"", forgotten, superseded, reused}, known) {

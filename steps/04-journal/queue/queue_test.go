@@ -181,7 +181,7 @@ func TestReadyTellsOfWhoeverIsInLine(t *testing.T) {
 	require.Empty(t, q.Ready())
 }
 
-// Many arrive, and some leave while others are being taken. Exactly one thing happens to
+// Many items enter the queue, and some leave while others are being taken. Exactly one thing happens to
 // each: it is served, it is refused, or it leaves in time.
 func TestNobodyIsBothTakenAndGone(t *testing.T) {
 	const people, times = 8, 500

@@ -30,7 +30,7 @@ var (
 // BenchmarkRecover compares opening a journal with reading a plain file of the same
 // records into a Go map. A frame of the journal holds 16 records, or one.
 func BenchmarkRecover(b *testing.B) {
-	var base float64 // 0 if -bench leaves the bare side out
+	var base float64 // 0 if -bench skips the baseline
 	b.Run("bare", func(b *testing.B) {
 		path := writePlain(b)
 		base = recordsPerSecond(b, func() error { return readPlain(path) })
@@ -59,7 +59,7 @@ func recordsPerSecond(b *testing.B, read func() error) float64 {
 	records := *keyCount * writesPerKey
 	rate := float64(b.N*records) / b.Elapsed().Seconds()
 	b.ReportMetric(rate, "records/s")
-	b.ReportMetric(0, "ns/op") // hides it
+	b.ReportMetric(0, "ns/op") // 0 removes this metric from the output
 	return rate
 }
 

@@ -19,7 +19,8 @@ import (
 	"zeyrho/steps/04-journal/queue"
 )
 
-// The stories check the locks of Queue.Enter and Engine.Commit. Those help only if the other side takes them too.
+// The story tests check that Queue.Enter and Engine.Commit take their locks. These tests check that the
+// other methods take the same locks.
 
 func requireWaits(c *cast.Cast, lock sync.Locker, name string, call func()) {
 	c.T.Helper()

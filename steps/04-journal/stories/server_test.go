@@ -36,7 +36,7 @@ func startWith(c *cast.Cast, q queue.Config) *server {
 	return s
 }
 
-// open follows the step's recipe, but draws nothing at random. It reports whether the store has opened.
+// open wires up the store as store.Open does, but without randomness. It reports whether the store has opened.
 func (s *server) open(d *slowdisk.Disk) bool {
 	s.disk, s.store = d, nil
 	e, err := durable.OpenEngine(d, durable.Config{Incarnation: "s", Journal: journal.Config{ID: 1}})
@@ -85,8 +85,8 @@ func (s *server) bookOnce(client, seat string, id session.Identity) {
 	s.ask(client, r)
 }
 
-// firstOfSession opens a session and returns the identity of its first request. It goes to the idle
-// engine, because the store would draw the session's name at random.
+// firstOfSession opens a session and returns the identity of its first request. It calls the engine
+// directly, while the store is idle, because Store.OpenSession would give the session a random name.
 func (s *server) firstOfSession() session.Identity {
 	s.cast.Move("Alice opens a session")
 	answers, err := s.engine.Commit([]machine.Request{{OpenSession: true, Tag: 1}})

@@ -1,4 +1,5 @@
-// The stories of step 04, in the order of its page. make trace-4 plays them in slow motion.
+// The story tests of step 04, in the order of its page. Each is a short run in which a client gets a
+// wrong answer if one rule is missing. make trace-4 prints them move by move.
 package stories_test
 
 import (
@@ -289,7 +290,7 @@ func TestLongWait(t *testing.T) {
 		s.book("Alice", "A1")
 		s.book("Bob", "A2")
 		c.Then("1.1 seconds pass", func() { c.Sleep(1100 * time.Millisecond) })
-		if c.Heard("Bob") == "no answer" { // he is overdue, and still first in line
+		if c.Heard("Bob") == "no answer" { // his request has waited too long, but is still at the head of the queue
 			s.book("Carol", "A3")
 			c.Expect("Carol", "error: overloaded")
 		}

@@ -205,8 +205,8 @@ func TestANodeThatIsBehindWaitsAndThenAsksTheClientToComeAgain(t *testing.T) {
 	})
 }
 
-// Copies of a numbered request are carried out once, whichever node leads and whatever happened to
-// the first answer.
+// A numbered request and its duplicates are executed once, whichever node leads and whatever happened
+// to the first answer.
 func TestACopyIsAnsweredAndNotCarriedOutAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := start(t)
@@ -278,7 +278,8 @@ func TestAClientThatLeavesIsNoRace(t *testing.T) {
 	})
 }
 
-// Only a request whose outcome a retry can reveal is in progress.
+// A refusal by the session table keeps its own error. It must not become ErrInProgress, because a retry
+// would not reveal more.
 func TestWhatASessionRefusesKeepsItsReason(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		leader := start(t).stores[0]

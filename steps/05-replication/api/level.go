@@ -15,41 +15,42 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// exchange holds what this step adds to a request, and the place for what it adds to the response.
-type exchange struct {
+// requestState is kept in a request's context. It holds the parameters ?read= and &seen=, and the
+// response's header, so that the store can set Position and Lag.
+type requestState struct {
 	level  replication.Level
 	seen   node.Position
 	header http.Header // the response's header
 }
 
-type exchangeKey struct{}
+type requestStateKey struct{}
 
-func exchangeOf(ctx context.Context) exchange {
-	if x, ok := ctx.Value(exchangeKey{}).(exchange); ok {
+func requestStateOf(ctx context.Context) requestState {
+	if x, ok := ctx.Value(requestStateKey{}).(requestState); ok {
 		return x
 	}
-	return exchange{level: replication.Leader, header: http.Header{}}
+	return requestState{level: replication.Leader, header: http.Header{}}
 }
 
-// tell records in the response's header which state the answer came from.
-func (x exchange) tell(s replication.ReadResult) {
+// setHeaders sets the response's Position header and, for a stale read, its Lag header.
+func (x requestState) setHeaders(s replication.ReadResult) {
 	x.header["Position"] = []string{s.At.String()}
 	if x.level == replication.Stale {
 		x.header["Lag"] = []string{fmt.Sprintf("entries=%d; seconds=%.3f", s.Behind, s.Age.Seconds())}
 	}
 }
 
-// Wrap wraps a server's handler; see server.Config. It lets a read say how fresh the answer must
-// be, and it redirects a client before the client has sent a long body.
+// Wrap is HTTP middleware for server.Config. It parses the read level of a read. For a request with
+// "Expect: 100-continue", it redirects the client to the leader before the client sends its body.
 func (s *Store) Wrap(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		x := exchange{level: replication.Leader, header: w.Header()}
+		x := requestState{level: replication.Leader, header: w.Header()}
 
 		var err error
 		reads := r.Method == http.MethodGet || r.Method == http.MethodHead
 		if reads && r.URL.RawQuery != "" {
 			r, err = s.parse(r, &x)
-		} else if r.Header.Get("Expect") != "" { // the client holds back its body; a node that cannot read cannot write either
+		} else if r.Header.Get("Expect") != "" { // the body is not sent yet: use an empty read to check that this node leads
 			err = s.View(r.Context(), func(*machine.Machine) {})
 		}
 		if err != nil {
@@ -61,13 +62,13 @@ func (s *Store) Wrap(inner http.Handler) http.Handler {
 			return
 		}
 
-		inner.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), exchangeKey{}, x)))
+		inner.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), requestStateKey{}, x)))
 	})
 }
 
 // parse reads ?read= and &seen= into x and returns the request without them. It leaves the rest of
 // the query to other handlers.
-func (s *Store) parse(r *http.Request, x *exchange) (*http.Request, error) {
+func (s *Store) parse(r *http.Request, x *requestState) (*http.Request, error) {
 	q, err := url.ParseQuery(r.URL.RawQuery)
 	switch {
 	case err != nil: // the unreadable part may hold ?read= or &seen=

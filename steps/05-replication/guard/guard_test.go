@@ -13,7 +13,8 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// The scripts in testdata continue the conversations of package replication, with faulty disks.
+// The scripts in testdata are transcripts of the messages between nodes, like those of package
+// replication, but with faulty disks.
 func TestConversations(t *testing.T) { scripttest.Run(t, "testdata", cluster05.Begin) }
 
 // started returns a cluster that has committed one write.
@@ -51,7 +52,7 @@ func startOn(t *testing.T, w *script.World, m *script.Member, d *script.Memory) 
 	require.NoError(t, w.Start(m, false))
 }
 
-// let lets a second pass, and messages arrive.
+// let advances the clock by a second, and delivers the messages that are sent meanwhile.
 func let(w *script.World) {
 	for range 20 {
 		w.Pass(50 * time.Millisecond)

@@ -13,20 +13,20 @@ type AppendHeader struct {
 	ClusterID    string
 	PrevSum      uint32            // a checksum of the record at Prev; 0 means none
 	Process      uint64            // changes whenever the leader restarts
-	Echo         uint64            // the Process of the follower's latest reply
+	Echo         uint64            // the Process in the follower's latest reply: see mayPredateProcess
 	Replacements node.Replacements `cbor:",omitzero"`
 }
 
 // ReplyHeader is the node.Message.Header of an AppendEntriesReply.
 type ReplyHeader struct {
 	ClusterID    string            // the cluster whose log is on the follower's disk; "" if the disk is empty
-	Disk         uint64            // the number of that disk
-	Full         bool              // whether it is full
+	Disk         uint64            // the random ID of the follower's disk
+	Full         bool              // whether that disk is full
 	Last         node.Position     // the end of the follower's log
-	Differs      bool              // whether the leader has given one of its positions to a second record
-	Forgetful    bool              // whether the follower may have forgotten a fence
+	Differs      bool              // whether the leader has sent a different record for a position of its own term
+	Forgetful    bool              // whether the follower's disk is new or restored, and may have forgotten a later term
 	Process      uint64            // changes whenever the follower restarts
-	Echo         uint64            // the Process of the AppendEntries
+	Echo         uint64            // copied from the Process of the AppendEntries: see mayPredateRestart
 	Replacements node.Replacements `cbor:",omitzero"`
 
 	Lease time.Duration `cbor:",omitzero"` // step 07: how long after Sent the leader may rely on this reply
@@ -45,7 +45,7 @@ func (g *Guard) addHeaders() {
 		switch body := m.Body.(type) {
 		case replication.AppendEntries:
 			out[i].Header = g.appendHeader(m.To, body)
-		case replication.AppendEntriesReply: // step 06 acknowledges a snapshot
+		case replication.AppendEntriesReply: // in step 06, the acknowledgement of a snapshot
 			out[i].Header = g.replyHeader(0)
 		}
 	}
@@ -61,7 +61,7 @@ func (g *Guard) appendHeader(to node.ID, m replication.AppendEntries) AppendHead
 	}
 }
 
-// replyHeader returns the header for a reply to the leader's process echo.
+// replyHeader returns the header for a reply. echo is the Process of the AppendEntries that it answers, or 0.
 func (g *Guard) replyHeader(echo uint64) ReplyHeader {
 	return ReplyHeader{
 		ClusterID:    g.replica.Log.ClusterID,
@@ -75,33 +75,35 @@ func (g *Guard) replyHeader(echo uint64) ReplyHeader {
 	}
 }
 
-// processNumber tells a process that starts now, with a log up to last, from the earlier ones of its node: they had
-// another disk or another log, or started at another time. It is never 0, which a leader echoes until it has heard a number.
+// processNumber returns a number that identifies this run of the node, often called an incarnation
+// number. It combines the disk's ID, the log's last index and the time, because an earlier run differed
+// in at least one of them. It is never 0, which is what a leader echoes until it has heard from the
+// node.
 func processNumber(r *node.Replica, last uint64) uint64 {
 	return (r.Disk + last + uint64(r.Now)) | 1<<63
 }
 
 // mayPredateProcess reports whether an AppendEntries may have been sent before this process started.
 //
-// It may have been meant for an earlier process, even one with another disk. Say a heartbeat with
-// LeaderLast = 2 is delayed, while n2 acknowledges entries 3 to 5 and is then wiped. If n2 believed that
-// heartbeat, it would think that it had caught up at entry 2.
+// Such a message may have been meant for an earlier process, even one with another disk. Say a
+// heartbeat with LeaderLast = 2 is delayed, while n2 acknowledges entries 3 to 5 and is then wiped. If
+// n2 believed that heartbeat, it would think that it had caught up at entry 2.
 //
-// So each reply has the number of its process, and each AppendEntries echoes the number that the leader last
-// heard. A process that finds its own there knows that the message was sent after it had started.
+// So each reply carries the follower's process number, and each AppendEntries echoes the number that the leader
+// last heard. If a follower finds its own number there, the message was sent after the follower started.
 func (g *Guard) mayPredateProcess(h AppendHeader) bool {
 	return h.Echo != g.process
 }
 
-// mayPredateRestart reports whether the time in a reply may have been read before this process started.
+// mayPredateRestart reports whether a reply may answer a message that this leader sent before it restarted.
 //
 // A reply repeats the time of its AppendEntries, and so tells a leader when it was still followed. But a
 // clock can be set back across a restart. Say n1 sends a heartbeat at 10:05 and restarts. Its clock now shows
 // 10:00, and it leads again. The reply of n2 is delayed, and arrives when that clock shows 10:05 once more. n1
 // would believe that n2 has just followed it, although n2 may have fenced it minutes ago.
 //
-// So each AppendEntries has the number of its process too, and the reply echoes it. A time counts only for the
-// process that read it, and only in the term in which it was read.
+// So each AppendEntries carries the leader's process number, and the reply echoes it. A leader trusts
+// the time in a reply only if the reply has its own process number and its current term.
 func (g *Guard) mayPredateRestart(a reply) bool {
 	return a.Echo != g.process
 }

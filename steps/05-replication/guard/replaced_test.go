@@ -75,7 +75,7 @@ func TestANewDiskThatIsPromotedRecordsItself(t *testing.T) {
 	require.Equal(t, n2.Replica.Disk, n3.Replacements.Of(2).Disk)
 }
 
-// Entries on a disk that was replaced no longer count, whatever its node said.
+// Once a follower's disk is replaced, the entries that it acknowledged no longer count towards a quorum.
 func TestAnEmptyDiskTakesBackWhatWasAcknowledged(t *testing.T) {
 	w := started(t, 3, 2)
 	n1, n2 := w.Members[0], w.Members[1]

@@ -12,8 +12,8 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// A message may have been meant for an earlier process. The end of the log that it names says nothing
-// about what that process went on to acknowledge.
+// A delayed heartbeat may have been meant for an earlier process. Its LeaderLast must not become the
+// catch-up target, because that process may have acknowledged more afterwards.
 func TestALateHeartbeatDoesNotMakeATornLogWhole(t *testing.T) {
 	for name, harm := range map[string]func(*testing.T, *script.World, *script.Member, *script.Memory){
 		"new disk": func(_ *testing.T, w *script.World, m *script.Member, _ *script.Memory) {
@@ -73,8 +73,8 @@ func answerAll(w *script.World) {
 	}
 }
 
-// A node whose log has lost its end must not lead, or vote (step 07), until it has everything the
-// leader had when the two met.
+// A node whose log has lost its end stays torn until it has everything that the leader had when it
+// first heard from the restarted node.
 func TestALogThatHasLostItsEndIsTornUntilItHasCaughtUp(t *testing.T) {
 	w := started(t, 2, 2)
 	n1, n2 := w.Members[0], w.Members[1]
@@ -87,9 +87,9 @@ func TestALogThatHasLostItsEndIsTornUntilItHasCaughtUp(t *testing.T) {
 	}
 	n1.Replication.Batch = 1
 	w.Turn(n1, script.Fill(2, 1)...)
-	w.Arrive(take(t, w, 1, 2)) // it does not fit
+	w.Arrive(take(t, w, 1, 2)) // n2 refuses it, because it lacks the previous entry
 	w.Arrive(take(t, w, 2, 1))
-	w.Arrive(take(t, w, 1, 2)) // the first of the three it lacks
+	w.Arrive(take(t, w, 1, 2)) // the first of the three entries that n2 lacks
 	require.EqualValues(t, 4, n2.Log.Last().Index)
 	require.True(t, n2.Torn)
 	w.Settle()
@@ -97,7 +97,7 @@ func TestALogThatHasLostItsEndIsTornUntilItHasCaughtUp(t *testing.T) {
 	require.False(t, n2.Torn)
 }
 
-// Whoever compares the logs must not take a half-filled disk for a follower that merely lags.
+// An operator who compares the logs must not mistake a new, half-filled disk for a follower that merely lags.
 func TestANewDiskIsTornUntilItHasCaughtUp(t *testing.T) {
 	for name, replace := range map[string]func(backup *script.Memory) *script.Memory{
 		"empty": func(*script.Memory) *script.Memory { return script.NewMemory() },
@@ -133,8 +133,8 @@ func TestANewDiskIsTornUntilItHasCaughtUp(t *testing.T) {
 	}
 }
 
-// A follower that has put those entries into a snapshot (step 06) cannot compare their records. It
-// says yes, and only the end of its log gives the leader away.
+// A leader has lost entries of its own term. A follower that has them only in a snapshot (step 06) cannot
+// compare records, so it replies with Success. Only the last position in its reply's header reveals the loss.
 func TestALeaderStopsWhenAFollowerHasMoreOfItsTerm(t *testing.T) {
 	w := started(t, 2, 2)
 	n1 := w.Members[0]

@@ -8,44 +8,52 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// A fence is a term on a disk, so a new or restored disk has forgotten it. Say n2 and n3 have fenced n1, and n2
-// is wiped. If n1 has not heard of its successor, n2 would follow it, and the two would be a quorum.
+// A node fences an old leader by persisting a later term, so a new or restored disk has forgotten its
+// fences. Say n2 and n3 have fenced n1, and n2 is wiped. If n1 has not heard of its successor, n2 would
+// follow n1 again, and the two would be a quorum.
 //
-// A fence is on a majority. So a leader ignores a new disk until it has witnesses: half of the
-// voters, itself included, that remember their terms and have followed it since that disk appeared.
-// One of them would know of any fence. Until then the new disk counts for nothing. It gets no echo
-// either, so its log stays torn, and "promote longest" does not rely on it to know the latest term.
+// A fence is stored on a majority. So a leader ignores a new disk until that disk has enough witnesses.
+// A witness is a voter that has not lost its term, and that has answered this leader since the new disk
+// appeared; the leader is one too. If half of the voters are witnesses, one of them would know of any
+// fence.
+//
+// Until then the new disk counts towards no quorum. The leader doesn't echo its process number either,
+// so its log stays torn (see noteProgress), and "promote longest" does not rely on it to know the
+// latest term.
 
 // mayHaveForgottenFence reports whether this node may once have been in a later term than its disk says.
 // In step 07 a new disk does no harm: it is not a voter until a quorum has made it one.
 func (g *Guard) mayHaveForgottenFence() bool {
-	return g.replica.Restored() || (g.replica.New && !g.votersAreDisks())
+	return g.replica.Restored() || (g.replica.New && !g.logListsDisks())
 }
 
-// newcomer is what a leader knows about a voter that may have forgotten a fence.
+// newcomer is what a leader knows about a voter whose disk is new or restored, and so may have
+// forgotten a later term.
 type newcomer struct {
-	disk     uint64        // the number of its disk; 0 until it has answered
-	process  uint64        // its process, which may be all that tells a restored disk from the previous one
-	since    time.Duration // when that process first answered
-	contact  time.Duration // when the latest message that it answered was sent
-	first    bool          // whether it is the first disk of this voter that the cluster's founder has met
-	admitted bool          // whether the leader has stopped ignoring it
+	disk        uint64        // the ID of its disk; 0 until it has answered
+	process     uint64        // its process number; a restored disk may have the same ID as the previous one
+	since       time.Duration // when that process first answered
+	contact     time.Duration // when the latest message that it answered was sent
+	isFirstDisk bool          // whether this is the voter's first disk in a new cluster: see expectFirstDisks
+	admitted    bool          // whether the leader has stopped ignoring it
 }
 
-// expectFirstDisks is for the node that begins a cluster, in which every disk is new. The first
-// fence needs a majority of whole logs, and only this node can make them whole. So the first disk
-// that it meets of each voter has forgotten none of that fence, and can be a witness.
+// expectFirstDisks runs on the node that creates a cluster, and lets each voter's first disk be a
+// witness. Without this exception there would be no witnesses, because every disk is new. It is safe
+// because the first failover needs a majority of logs that are not torn, and a new log stays torn until
+// this node has admitted it. So the first disk that this node hears from cannot have forgotten a fence.
 func (g *Guard) expectFirstDisks() {
 	for _, f := range g.Replication.Followers {
-		g.role.newcomers[f.ID] = newcomer{first: true}
+		g.role.newcomers[f.ID] = newcomer{isFirstDisk: true}
 	}
 }
 
-// awaitsWitnesses takes note of an answer, and reports whether it must be ignored for now.
+// awaitsWitnesses reports whether a reply must be ignored, because it comes from a new or restored disk
+// that has too few witnesses so far. It also updates the leader's record of that newcomer.
 func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 	n := g.role.newcomers[from]
 	if a.Disk != n.disk && a.Sent < n.contact && a.Term <= g.replica.Term {
-		return !n.admitted // a late answer, from the previous disk; once the new one is admitted, isFromPreviousDisk can tell
+		return !n.admitted // a delayed reply from the previous disk; after admission, isFromPreviousDisk drops those
 	}
 	f := g.voter(from)
 	if f == nil || !a.Forgetful {
@@ -53,18 +61,18 @@ func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 		return false
 	}
 	if !g.isForThisTerm(a) {
-		return a.Term <= g.replica.Term // a later term is news, whoever brings it
+		return a.Term <= g.replica.Term // a later term must get through, even from a new disk
 	}
 	if g.isFromPreviousDisk(from, a) {
 		return true
 	}
 
 	if a.Process != n.process {
-		first := n.first && (n.disk == 0 || n.disk == a.Disk)
-		n = newcomer{disk: a.Disk, process: a.Process, since: g.replica.Now, first: first}
+		isFirstDisk := n.isFirstDisk && (n.disk == 0 || n.disk == a.Disk)
+		n = newcomer{disk: a.Disk, process: a.Process, since: g.replica.Now, isFirstDisk: isFirstDisk}
 	}
-	if !n.first && g.recordDisk(from, a.Disk) {
-		n.since = g.replica.Now // a witness must have that record: see replaced.go
+	if !n.isFirstDisk && g.recordDisk(from, a.Disk) {
+		n.since = g.replica.Now // count only witnesses that have received the new record: see replaced.go
 	}
 	n.contact = max(n.contact, a.Sent)
 	g.role.newcomers[from] = n
@@ -80,10 +88,10 @@ func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 	return true
 }
 
-// hasWitnesses reports whether enough voters have followed this leader since the newcomer id appeared.
+// hasWitnesses reports whether at least half of the voters are witnesses for the newcomer id.
 //
-// If all have, that will do, even if most of their disks are new: no disk is left that knows of a later
-// leader, or has one of its writes.
+// It also returns true if every voter has answered since the newcomer appeared, even if most of their
+// disks are new. Then no disk is left that knows of a later leader, or has one of its writes.
 func (g *Guard) hasWitnesses(id node.ID) bool {
 	since := g.role.newcomers[id].since
 	voters, followed, witnesses := 1, 1, 1 // the leader
@@ -96,7 +104,7 @@ func (g *Guard) hasWitnesses(id node.ID) bool {
 		asNewcomer := f.ID == id || n.contact >= since
 		asUsual := f.ID != id && g.role.followed[f.ID] >= since
 		switch {
-		case asUsual && g.Replication.IsVoter(f.ID), asNewcomer && n.first:
+		case asUsual && g.Replication.IsVoter(f.ID), asNewcomer && n.isFirstDisk:
 			followed++
 			witnesses++
 		case asUsual, asNewcomer:
@@ -121,7 +129,7 @@ func (g *Guard) witnessAlarm() string {
 // voter returns the follower with this ID if it is a voter, whichever disk it has now. Otherwise it
 // returns nil.
 func (g *Guard) voter(id node.ID) *replication.Follower {
-	named := g.votersAreDisks() && g.HasVotingDisk(id)
+	named := g.logListsDisks() && g.HasVotingDisk(id)
 	if named || g.Replication.IsVoter(id) {
 		return g.Replication.Follower(id)
 	}

@@ -54,10 +54,10 @@ func (f *fake) takes(answer http.HandlerFunc) (asked []string) {
 	return asked
 }
 
-// leads answers like a server that carries out every request.
+// leads is the handler of a leader: every request succeeds.
 func leads(w http.ResponseWriter, r *http.Request) { at("")(w, r) }
 
-// at carries out every request and reports position in its answer.
+// at returns a handler that lets every request succeed, with the given Position header.
 func at(position string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if position != "" {
@@ -79,7 +79,7 @@ func at(position string) http.HandlerFunc {
 	}
 }
 
-// to answers like a server that does not lead.
+// to returns the handler of a follower, which redirects to leader.
 func to(leader *fake) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Location", leader.URL+r.RequestURI)
@@ -94,7 +94,7 @@ func refuse(status int, code string) http.HandlerFunc {
 	}
 }
 
-// cut answers like a server whose answers never arrive.
+// cut is a handler that drops the connection without answering.
 func cut(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
 
 func dial(t *testing.T, level replication.Level, servers ...*fake) *client.Client {

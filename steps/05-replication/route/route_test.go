@@ -61,7 +61,7 @@ func TestARedirectSaysThatNothingHasHappened(t *testing.T) {
 		require.Len(t, append(one.takes(leads), two.takes(nil)...), 6, "two who send us to each other get as many tries as anybody")
 		require.NoError(t, put(t, c))
 
-		one.takes(to(two)) // now it is the command itself
+		one.takes(to(two)) // the session is open now, so this time the put itself is redirected
 		two.takes(to(one))
 		require.NotErrorIs(t, put(t, c), kv.ErrUnknown)
 	})
@@ -215,8 +215,8 @@ func TestAnAddressThatIsNoneIsRefused(t *testing.T) {
 	c.Close()
 }
 
-// A failure concerns the server that was asked, not the server that other requests have found
-// since.
+// A late failure must not make the route leave the server that other requests have moved to in the
+// meantime.
 func TestALateFailureMovesNobody(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		goOn := make(chan struct{})

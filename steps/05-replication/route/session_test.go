@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A conversation is a list of turns. Each says what the client does, how the server answers and
-// which requests the server must have received.
+// turn is one step of a test: what the client does, how the server answers and which requests the
+// server must have received.
 type turn struct {
 	do     string   // "put", "get" or "scan"
 	answer string   // the position in the answer; "gone" is 409 history-changed
@@ -87,26 +87,26 @@ func TestAnAnswerThatShowsLessThanItMustIsNotTaken(t *testing.T) {
 	)
 }
 
-// A write carries no position, so nobody has checked whether its history still
-// holds what the client saw before.
+// A write carries no position, so its answer does not prove that the new term's log includes what the
+// client saw before. The next read must still carry the older position.
 func TestAfterAWriteInAnotherTermAReadAsksForTheOldestFirst(t *testing.T) {
 	play(t,
 		turn{"put", "5@1.n1", []string{put7}, ""},
 		turn{"put", "9@2.n2", []string{put7}, ""},
-		turn{"get", "9@2.n2", []string{read("5%401.n1")}, ""}, // this answer shows the second position too
+		turn{"get", "9@2.n2", []string{read("5%401.n1")}, ""}, // this answer covers the second position too
 		turn{"get", "9@2.n2", []string{read("9%402.n2")}, ""},
 	)
-	// A server that knows of both, but does not show the second yet.
+	// The server is in term 2, but has not applied the client's second write yet.
 	play(t,
 		turn{"put", "5@1.n1", []string{put7}, ""},
 		turn{"put", "9@2.n2", []string{put7}, ""},
 		turn{"get", "8@2.n2", []string{
 			read("5%401.n1"),
 			read("9%402.n2"), read("9%402.n2"), read("9%402.n2"), read("9%402.n2"), read("9%402.n2"),
-		}, "8@2.n2"}, // this server never will
+		}, "8@2.n2"}, // it stays behind, so the read fails
 		turn{"get", "9@2.n2", []string{read("9%402.n2")}, ""},
 	)
-	// A server that has not heard of the second term: both remain to be shown.
+	// The server is still in term 1, so the token must keep a position of each term.
 	six := read("6%401.n1")
 	play(t,
 		turn{"put", "5@1.n1", []string{put7}, ""},
@@ -124,8 +124,8 @@ func TestWhoHasSeenWhatIsGoneIsToldOnceAndGoesOn(t *testing.T) {
 		turn{"get", "31@2.n2", []string{read("")}, ""},
 		turn{"get", "31@2.n2", []string{read("31%402.n2")}, ""},
 	)
-	// The write belongs to the new log, at a smaller index. It does not hide the loss of the
-	// old log, nor is it forgotten along with it.
+	// The second write is in the new leader's log, at a smaller index. The client must still learn that
+	// its first write is lost, and must keep the second position in its token.
 	play(t,
 		turn{"put", "50@1.n1", []string{put7}, ""},
 		turn{"put", "30@2.n2", []string{put7}, ""},
@@ -141,7 +141,7 @@ func TestWhoHasSeenWhatIsGoneIsToldOnceAndGoesOn(t *testing.T) {
 	)
 }
 
-// An old leader that does not know of its successor says yes to a write.
+// An old leader that does not know of its successor acknowledges a write. Later reads must carry that position too.
 func TestAWriteInATermThatIsOverIsAskedForToo(t *testing.T) {
 	play(t,
 		turn{"get", "40@2.n2", []string{read("")}, ""},

@@ -16,10 +16,10 @@ import (
 // acknowledged, and reuse their indexes. A log with entry 110 of term 2 may or may not include
 // entry 100 of term 1. The two positions alone do not tell.
 //
-// A read can find out, because it carries a position, and a server that lacks the position says so.
-// Most clients only ever have one position to carry. They get a second when a write, which carries
-// none, is answered from another term. Reads then carry the older position until a server shows
-// that its log includes both.
+// A read can find out, because it carries a position, and a server whose log lacks that position says
+// so. A token usually has one position. It gets a second when a write, which carries no position, is
+// answered in another term. Reads then carry the older position until a server shows that its log
+// includes both.
 //
 // Invariants:
 //   - The positions belong to different terms, oldest first.
@@ -45,11 +45,12 @@ func (t *Token) Drop(p node.Position) {
 	}
 }
 
-// Shown records that an answer shows the log up to p. That log includes need[0], which the
-// read carried. Shown reports whether it is known to include the rest of need too.
+// Shown updates the token after a read was answered from a log that ends at p. need is the token as it
+// was when the read was sent. The read carried need[0], so that log includes it. Shown reports whether
+// the log is known to include the other positions in need too.
 func (t *Token) Shown(need []node.Position, p node.Position) (all bool) {
 	if len(need) > 0 && need[0].Index <= p.Index { // true unless the server misbehaves
-		t.Drop(need[0]) // p stands for it
+		t.Drop(need[0]) // p includes it, and replaces it below
 		need = need[1:]
 	}
 	t.Add(p)

@@ -28,7 +28,7 @@ func turn(t *testing.T, n *store.Node, in ...any) {
 func TestWhatTheFirstReleaseStoredOpensWhole(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/released/deb6f12")))
-	for range 2 { // the second time, it includes this edition's writes
+	for range 2 { // the second pass also finds what the first has written
 		d, err := disk.OpenDir(dir)
 		require.NoError(t, err)
 		n, err := store.Open(store.Config{Self: 2, SegmentSize: 1 << 10}, node.NewLoop(), d)

@@ -32,7 +32,7 @@ func TestEarlyAck(t *testing.T) {
 		s.Say("n1 leads. n2's power will fail at the very moment when it says that it has Alice's entry.")
 		n1 := openServer(t, 1, script.NewMemory(), &machine.Settings{})
 		n2 := openServer(t, 2, script.NewMemory(), nil)
-		var left *script.Memory // of n2's disk; nil while it has power
+		var left *script.Memory // what is left of n2's disk after the power failure; nil until then
 		stopN1 := n1.run(t, n2.receive)
 		stopN2 := n2.run(t, func(m node.Message) {
 			if left != nil {
@@ -50,7 +50,7 @@ func TestEarlyAck(t *testing.T) {
 		s.Move("n1's disk dies")
 		stopN1()
 		stopN2()
-		if left == nil { // n2 has never said so
+		if left == nil { // n2 never acknowledged the booking
 			left = n2.disk.After(script.Lost)
 		}
 
@@ -103,7 +103,7 @@ func (n *server) receive(m node.Message) { n.loop.Tell(m, 0) }
 // book lets the two nodes get in touch, and then asks this one for the seat.
 func (n *server) book(t *testing.T, s *story.Story, client string) {
 	const patience = time.Second
-	time.Sleep(125 * time.Millisecond) // of virtual time, which ends between two ticks
+	time.Sleep(125 * time.Millisecond) // virtual time; 125 ms falls between two ticks
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 

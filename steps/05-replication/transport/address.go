@@ -6,14 +6,15 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// A node must be able to answer whoever writes to it. Say n4 joins while n3 is down, and later leads.
-// n4's address is in the log, but n3 gets that log only by answering n4.
+// A node must be able to reply to any node that contacts it. Say n4 joins while n3 is down, and later
+// leads. n4's address is in the log, but n3 gets that log only by replying to n4.
 //
-// So a node that has no Address of its own to announce passes on the address under which the members
-// list it. Its list may be out of date as well, so the receiver uses that address only if it knows no
-// other, or if nobody listens at the other.
+// So a node without a configured Address sends, in batch.Listed, the address that the membership list
+// has for it. That list may be out of date too, so the receiver uses this address only if it knows no
+// other, or cannot connect to the other.
 
-// listedAddress returns the address that this node passes on, or "" if there is none or no need.
+// listedAddress returns this node's address in the membership list, for batch.Listed. It returns "" if
+// the node has a configured Address, or is not listed.
 func (t *Transport) listedAddress() string {
 	if t.Address != "" {
 		return ""
@@ -23,7 +24,7 @@ func (t *Transport) listedAddress() string {
 	return t.listed
 }
 
-// addressToRecord returns the address to record for the sender of in. "" means no change.
+// addressToRecord returns the address to record for the sender of a batch, or "" to keep the current one.
 func (t *Transport) addressToRecord(in batch) string {
 	isStranger := t.Peer(in.Self).Address == ""
 	if in.Address == "" && isStranger {
@@ -32,10 +33,10 @@ func (t *Transport) addressToRecord(in batch) string {
 	return in.Address
 }
 
-// connect dials a peer at its recorded address and, if that fails, at the address that it passed on.
+// connect dials a peer at its recorded address and, if that fails, at the Listed address of its latest batch.
 func (t *Transport) connect(id node.ID) (net.Conn, error) {
 	var recorded, listed string
-	t.note(id, func(p *peer) {
+	t.withPeer(id, func(p *peer) {
 		recorded = p.Address
 		listed = p.listed
 	})

@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/05-replication/transport"
 )
 
-// n1's flags do not say where it listens, so it has only the list of members to go by. n2 was away
+// n1 has no configured address, so it can only announce the one in its list of members. n2 was down
 // when that list was written.
 func TestANodeIsAnsweredWhateverItsPeerHasMissed(t *testing.T) {
 	const none, right, wrong = "none", "right", "wrong"

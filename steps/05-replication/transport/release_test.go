@@ -21,7 +21,7 @@ const mixed = "n1 and n2 run different releases: stop all nodes and upgrade"
 type (
 	frame struct {
 		Sum   uint32
-		Batch []byte `cbor:"Post"` // earlier releases must still decode a frame, to say why they refuse it
+		Batch []byte `cbor:"Post"` // keeps its old name, so that an earlier release can decode it and explain its refusal
 	}
 	header struct {
 		Cluster  string
@@ -36,7 +36,7 @@ func TestAPostOfAnotherReleaseIsRefusedAndLoggedOnce(t *testing.T) {
 		n1.Log = slog.New(slog.NewTextHandler(logged, nil))
 		require.Empty(t, n1.Alarm())
 
-		for _, cluster := range []string{"x", "protocol 999: x"} { // without a number, and with a later one
+		for _, cluster := range []string{"x", "protocol 999: x"} { // without a protocol version, and with a later one
 			text, err := cbor.Marshal(header{Cluster: cluster, Self: 2, To: 1})
 			require.NoError(t, err)
 			conn, err := memnet.Dial(t.Context(), "tcp", n1.Address)
@@ -61,7 +61,8 @@ func TestAPostOfAnotherReleaseIsRefusedAndLoggedOnce(t *testing.T) {
 	})
 }
 
-// The test plays n2, which knows nothing of a protocol's number, and only compares the cluster's name.
+// The test plays an n2 of an old release, which knows nothing of protocol versions and only compares
+// the cluster's name.
 func TestANodeWithoutANumberRefusesOurPosts(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		n1 := start(t, transport.Sender{Cluster: "x", Self: 1})

@@ -45,7 +45,7 @@ func TestALossOfPowerLeavesTheLogOrTheSnapshot(t *testing.T) {
 	}
 }
 
-// Reading a snapshot takes as much memory as the store does.
+// Verifying a snapshot takes as much memory as the whole store, so only one check may run at a time.
 func TestASnapshotThatIsSentIsCheckedOnceAtATime(t *testing.T) {
 	c := store.Config{}
 	c.Catchup.Every = 1000
@@ -61,8 +61,8 @@ func TestASnapshotThatIsSentIsCheckedOnceAtATime(t *testing.T) {
 	require.Len(t, n1.Work, 1)
 }
 
-// n1 begins a snapshot of entries that only it has. Before it hears that the work is done, n2 replaces
-// them with fewer entries, as many, or more.
+// n1 begins a snapshot of entries that only it has. Before the snapshot is finished, a new leader, n2,
+// replaces them with fewer entries, as many, or more.
 func TestASnapshotOfEntriesThatWereReplacedIsDropped(t *testing.T) {
 	for replaced := 9; replaced <= 14; replaced++ {
 		w := atRest(2, 1, 0)

@@ -9,25 +9,25 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// Recorded conversations contain the strings of this file, so they must not change.
+// The transcripts in testdata contain the strings of this file, so the strings must not change.
 
-// Describe returns the message in words, for a conversation.
+// Describe returns the message as text, for the transcripts that tests and traces print.
 func (m SnapshotOffer) Describe() string {
 	return fmt.Sprintf("in term %v: I have a snapshot up to %v (%d bytes)", m.Term, m.At, m.Size)
 }
 
-// Describe returns the message in words, for a conversation.
+// Describe returns the message as text, for the transcripts that tests and traces print.
 func (m ChunkRequest) Describe() string {
 	return fmt.Sprintf("in term %v: send the snapshot up to %v, from offset %d", m.Term, m.At, m.Offset)
 }
 
-// Describe returns the message in words, for a conversation.
+// Describe returns the message as text, for the transcripts that tests and traces print.
 func (m Chunk) Describe() string {
 	return fmt.Sprintf("in term %v: %d bytes of the snapshot up to %v, at offset %d", m.Term, len(m.Data), m.At, m.Offset)
 }
 
-// DescribeSnapshots describes what has happened to the node's snapshots since its Status was before.
-// "" means that nothing of that kind has.
+// DescribeSnapshots compares the current Status with an earlier one, and describes the snapshot that
+// was made, fetched or has failed since then. Each result is "" if there was no such event.
 func (c *Catchup) DescribeSnapshots(before Status) (made, fetched, failed string) {
 	at, size := c.Saved()
 	if c.Status.Written != before.Written {
@@ -42,8 +42,8 @@ func (c *Catchup) DescribeSnapshots(before Status) (made, fetched, failed string
 	return made, fetched, failed
 }
 
-// SilentFollowers returns the followers that have replied to this leader, but not recently. It keeps no
-// entries for them.
+// SilentFollowers returns the followers that have replied to this leader, but not recently. Compaction
+// keeps no entries for them.
 func (c *Catchup) SilentFollowers() (silent []node.ID) {
 	for _, f := range c.Replication.Followers {
 		if c.Replica.Leads && f.Contact() > 0 && !c.alive(f) {

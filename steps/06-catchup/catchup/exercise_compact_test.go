@@ -58,8 +58,8 @@ func TestWhereTheLogIsCut(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		keep      uint64
-		silence   time.Duration // since n2, which has only entry 1, last answered
-		snapshots []int         // how many entries are written before each
+		silence   time.Duration // how long ago n2, which has only entry 1, last answered
+		snapshots []int         // how many entries are written before each snapshot
 		cut       uint64
 		why       string
 	}{

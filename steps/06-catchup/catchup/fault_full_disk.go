@@ -7,20 +7,20 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// A snapshot frees space only after it has taken some: the previous snapshot and the log must stay
-// until the new file is durable. A node whose next snapshot no longer fits could never compact its log again.
+// A snapshot needs extra space before it frees any: the previous snapshot and the log must stay until
+// the new file is durable. A node whose next snapshot no longer fits could never compact its log again.
 //
-// So a snapshot is saved or fetched only if it fits, and a node acts before it is too late. It is short
-// of space once Every more bytes of log would leave too little for the next snapshot. It then frees
-// what it can: it drops the entries that Keep has retained, and saves early.
+// So a node saves or fetches a snapshot only if it fits, and frees space early. It counts as short of
+// space once Config.Every more bytes of log would leave too little for the next snapshot. It then drops
+// the entries that Config.Keep has retained, and takes a snapshot ahead of schedule.
 
 const (
 	sessionBytes = 64      // the most that a session takes in a snapshot
-	borrowable   = 1 << 20 // a quarter of the space that Full keeps in reserve: three nodes may share a disk
+	borrowable   = 1 << 20 // how much of Full's reserve a snapshot may use: a quarter, as three nodes may share a disk
 )
 
-// nextSize returns how large the next snapshot may be. It is at most as large as the previous one
-// and the log since then, and much smaller if keys have been deleted or overwritten.
+// nextSize returns an upper bound on the size of the next snapshot: the previous snapshot plus the log
+// since then or, if that is less, the size of the current keys, values and sessions.
 func (g *Guard) nextSize() int64 {
 	if g.Replica.Machine == nil {
 		return 0
@@ -37,8 +37,8 @@ func (g *Guard) nextSize() int64 {
 // fits reports whether size more bytes fit on the disk.
 func (g *Guard) fits(size int64) bool { return !g.Replica.Full(size) }
 
-// hasSpaceToSave reports whether the next snapshot fits on the disk. Once the disk is full, the log
-// no longer grows, so a small snapshot may borrow from its reserve. Nothing else would free space.
+// hasSpaceToSave reports whether the next snapshot fits on the disk. On a full disk, a small snapshot may use part
+// of the space that Replica.Full keeps in reserve: the log has stopped growing, and only a snapshot can free space.
 func (g *Guard) hasSpaceToSave() bool {
 	size := g.nextSize()
 	if g.Replica.Full(0) {
@@ -53,9 +53,9 @@ func (g *Guard) isShortOfSpace() bool { return !g.fits(g.nextSize() + g.Config.E
 // isLastChanceToSave reports whether a snapshot would free space now, and might not fit later.
 func (g *Guard) isLastChanceToSave() bool { return g.savingFreesSpace() && g.isShortOfSpace() }
 
-// savingFreesSpace reports whether a snapshot would free at least Every bytes: of the log, or of the
-// previous snapshot. A store that has shrunk stays so after a failed attempt, so that reason counts
-// only until a failure. Otherwise the node would try again in every turn.
+// savingFreesSpace reports whether a snapshot would free at least Every bytes, because the log has
+// grown or the store has shrunk by that much. Shrinking doesn't count after a failed snapshot: the
+// condition would stay true, and the node would try again in every turn.
 func (g *Guard) savingFreesSpace() bool {
 	logHasGrown := g.grown() >= g.Config.Every
 	storeHasShrunk := g.Snapshots.size-g.nextSize() >= g.Config.Every

@@ -32,8 +32,8 @@ func (r *room) Free() int64 {
 	return free
 }
 
-// Otherwise the half-written snapshot would take the space that the log needs, and a failed write
-// ends a node.
+// A snapshot must not be started unless all of it fits. Otherwise the half-written file would take the
+// space that the log needs, and a failed write stops a node.
 func TestASnapshotIsBegunIfThereIsRoomForAllOfIt(t *testing.T) {
 	m := cluster06.New(1, store.Config{}).Members[0]
 	m.Hold = true
@@ -53,7 +53,7 @@ func TestTheLogDoesNotFillTheDiskIfThereIsRoomForASnapshot(t *testing.T) {
 	onSmallDisk(t, catchup.Config{Every: 1 << 20}).overwrite(50)
 }
 
-// The entries that Keep spares would take five times the disk.
+// The entries that Config.Keep retains would take five times the size of the disk.
 func TestSparedEntriesDoNotFillTheDisk(t *testing.T) {
 	onSmallDisk(t, catchup.Config{Every: 1 << 20, Keep: 1000}).overwrite(1)
 }

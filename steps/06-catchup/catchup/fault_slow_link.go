@@ -1,16 +1,17 @@
 package catchup
 
-// Heartbeats wait behind a chunk. On a link of 256 KiB/s, a whole chunk delays them for a second.
-// If the quorum needs that follower, a leader of step 07 steps down. It may be elected again, but a
-// snapshot transfer ends with its term, so the next attempt would fail in the same way.
+// Heartbeats share a connection with snapshot chunks. On a link of 256 KiB/s, a full-size chunk delays
+// them for a second. If the quorum needs that follower, a leader of step 07 steps down. It may be elected
+// again, but a snapshot transfer ends with its term, so the next attempt would fail in the same way.
 //
 // So the sender halves its chunks whenever it is asked for the same snapshot in a later term.
 // Real systems give snapshots a connection of their own, and limit its bandwidth.
 
-// smallestChunk takes an eighth of a second on the slowest link that the transport allows for.
+// smallestChunk is the lower limit of the chunk size. Sending it takes an eighth of a second on the
+// slowest link that the transport supports.
 const smallestChunk = 16 << 10
 
-// attempt is this node's latest attempt to send a snapshot, to however many followers.
+// attempt is this node's latest attempt to send a snapshot. All followers share it.
 type attempt struct {
 	offer SnapshotOffer
 	chunk int64 // the size of its chunks, in bytes

@@ -51,7 +51,10 @@ func (g *Guard) Handle(input any) {
 	}
 }
 
-// screenOffer reports whether Catchup may see an offer. It withholds one that this node cannot fetch yet.
+// screenOffer reports whether an offer may be passed on to Catchup. It drops the offer if the disk has
+// no space for the snapshot. It also drops one that is older than this node's own snapshot and not in
+// its log, as happens after the promotion of a node that lacked committed entries. It then empties the
+// replica, so that the next offer is fetched.
 func (g *Guard) screenOffer(from node.ID, o SnapshotOffer) bool {
 	wouldFetch := g.fromLeader(o) && !g.checking && !g.Replica.Log.Has(o.At)
 	switch {

@@ -9,7 +9,7 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// ReadChange skips a name that it does not know, so a changed name would misread old logs in silence.
+// ReadChange ignores a JSON field that it does not know, so renaming a field would silently misread old logs.
 func TestAChangeIsStoredAsTheseBytes(t *testing.T) {
 	voter := snapshot.Member{ID: 3, Peer: "localhost:7107", Voter: true, Disk: 1<<63 + 1}
 	records := map[string]catchup.Change{

@@ -28,7 +28,7 @@ func (c *Catchup) endSave(err error) {
 	c.Status.Took = c.Replica.Env.Now() - c.began
 	c.Status.Failed = err
 	if err != nil {
-		c.Snapshots.disk.Remove(snapshot.Written) // it may be what filled the disk
+		c.Snapshots.disk.Remove(snapshot.Written) // the partial file may be what filled the disk
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// play makes moves, in the words of a conversation.
+// play runs commands in the language of the scripts in testdata.
 func play(t *testing.T, w *cluster06.Cluster, moves ...string) {
 	for _, move := range moves {
 		require.NoError(t, w.Do(script.Line{Words: strings.Fields(move)}), move)

@@ -21,7 +21,7 @@ func (r *reader) slotOfVersion2() (s session.Slot) {
 	return s
 }
 
-// isOldTemporary reports whether name is what the first release called a snapshot while it wrote it.
+// isOldTemporary reports whether name is the temporary name that the first release gave to an unfinished snapshot.
 func isOldTemporary(name string) bool {
 	published, hasSuffix := strings.CutSuffix(name, ".new")
 	_, isSnapshot := parseName(published)

@@ -1,4 +1,5 @@
-// Package stories_test shows who gets hurt without each rule of step 06. See package story.
+// Package stories_test has the story tests of step 06: short runs in which a client gets a wrong answer
+// or loses a write if one rule is missing. See package story.
 package stories_test
 
 import (

@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/06-catchup/tree"
 )
 
-// What does the order cost, and what does it buy? Compare the tree with the map of step 01:
+// These benchmarks compare the ordered tree with the hash map of step 01:
 //
 //	go test -bench . -benchmem ./steps/06-catchup/tree
 
@@ -20,7 +20,7 @@ var value = bytes.Repeat([]byte("v"), 100)
 
 func key(i int) string { return fmt.Sprintf("key/%07d", i) }
 
-// filled is what both maps can do.
+// filled is the interface that both maps implement.
 type filled interface {
 	Apply(kv.Entry) kv.Result
 	Get(string) kv.Item

@@ -88,7 +88,7 @@ func treeOf(n int) (m *tree.Map, keys []string) {
 
 // sideBySide runs two benchmarks and reports the ratio of their times.
 func sideBySide(b *testing.B, ours, bare func(*testing.B)) {
-	var base float64 // 0 if -bench leaves the bare side out
+	var base float64 // 0 if -bench skips the baseline
 	b.Run("bare", func(b *testing.B) {
 		bare(b)
 		base = b.Elapsed().Seconds() / float64(b.N)

@@ -30,7 +30,7 @@ func randomEntry(r *rand.Rand, last kv.Version, keys int) kv.Entry {
 	switch r.IntN(4) {
 	case 0:
 		c = c.IfAbsent()
-	case 1: // often right: a recent version
+	case 1: // a recent version, so the condition often holds
 		c = c.IfVersion(last - min(last, kv.Version(r.IntN(8))))
 	}
 	return kv.Entry{Version: last + 1 + kv.Version(r.IntN(2)), Command: c}

@@ -23,15 +23,15 @@ type Agent struct {
 	planeClock time.Duration // the plane's clock, as of the last Order
 
 	leadsSince time.Duration // when this server began to lead
-	spentTerm  node.Term     // the term found at start-up or last led; only a later term may be begun
-	notBefore  time.Duration // until then it helps no new leader: see package lease
+	spentTerm  node.Term     // the term at start-up, or the last that it led; it may lead only a later one
+	notBefore  time.Duration // it ignores orders until then, because an earlier leader may hold a lease: see package lease
 
 	handoverDeadline time.Duration // 0 if no handover is in progress
 	whenDone         []func()      // the callbacks of Retire
 	refusal          error         // see Refusal
 }
 
-// NewAgent makes the module. It obeys no order until notBefore.
+// NewAgent returns the module. It ignores all orders until the time notBefore.
 func NewAgent(m *members.Members, c Config, notBefore time.Duration) *Agent {
 	a := &Agent{
 		Replica:     m.Replica,
@@ -48,24 +48,25 @@ func NewAgent(m *members.Members, c Config, notBefore time.Duration) *Agent {
 	return a
 }
 
-// Tick implements node.Module. It reports to the plane at once if there is news, and otherwise at
-// regular intervals.
+// Tick implements node.Module. It reports to the plane at once if the server's term or role has
+// changed, and otherwise at regular intervals.
 func (a *Agent) Tick() {
 	a.advanceHandover()
 
 	a.refusal = nil
 	if a.handingOver() || a.mayBeReplaced() {
-		a.refusal = replication.NotLeader(0) // clients had better ask the others
+		a.refusal = replication.NotLeader(0) // names no leader, so that clients try the other nodes
 	}
 
 	a.report()
 }
 
-// Refusal returns an error while this server hands over, or may have been replaced.
+// Refusal returns the error for clients' writes while this server is handing over or may have been
+// replaced, and otherwise nil.
 func (a *Agent) Refusal() error { return a.refusal }
 
-// mayBeReplaced reports whether this server has gone a whole timeout without a quorum following it.
-// Only in mode Confirmed does it care.
+// mayBeReplaced reports whether no quorum has answered this leader for a whole timeout. It is always
+// false in the modes before Confirmed, and for a single voter.
 func (a *Agent) mayBeReplaced() bool {
 	if a.config.Mode != Confirmed || a.Members.Alone() {
 		return false
@@ -87,9 +88,9 @@ func (a *Agent) report() {
 		Over:     ownTerm && !a.Replica.Leads && a.Replica.Term <= a.spentTerm,
 	}
 
-	news := r.differsInRole(a.lastReport)
+	changed := r.differsInRole(a.lastReport)
 	due := a.Replica.Now >= a.reportedAt+a.config.Timeout/10
-	if !news && !due {
+	if !changed && !due {
 		return
 	}
 
@@ -145,8 +146,8 @@ func (a *Agent) Transfer(to ...node.ID) error {
 	return nil
 }
 
-// Retire prepares this node to be stopped: if it leads, it hands over. Once another node leads, or
-// the handover has failed, done is called in a turn. Retire itself must be called in a turn.
+// Retire prepares this node to be stopped: if it leads, it hands over. Once another node leads, or the
+// handover has failed, done is called in a turn. Retire itself must be called in a turn (see package node).
 func (a *Agent) Retire(done func()) {
 	a.whenDone = append(a.whenDone, done)
 	a.Transfer() // if this fails, there is nothing to wait for
@@ -154,7 +155,8 @@ func (a *Agent) Retire(done func()) {
 
 func (a *Agent) handingOver() bool { return a.handoverDeadline > 0 }
 
-// advanceHandover takes the next step of a handover.
+// advanceHandover steps down once a leader that is handing over has answered all its writes. When
+// another node leads or the deadline passes, it ends the handover and calls the callbacks of Retire.
 func (a *Agent) advanceHandover() {
 	if a.handingOver() {
 		allAnswered := a.Replica.LastApplied == a.Replica.Log.Last().Index

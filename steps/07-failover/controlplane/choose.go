@@ -7,14 +7,14 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// choose returns a server that could take over c, or nil. The plane holds an election on paper,
-// with the servers' reports for votes. Say the leader, n1, has died, n2's log ends at entry 9 and
-// n3's at entry 8 of the same term. Both would vote for n2, which makes two out of three. Only n3
+// choose returns a server that could become the leader of cluster c, or nil. The plane simulates an
+// election, with the servers' reports as votes. Say the leader, n1, has died, n2's log ends at entry 9
+// and n3's at entry 8 of the same term. Both would vote for n2, which makes two out of three. Only n3
 // would vote for n3, and rightly so: n1 and n2 may have committed entry 9.
 //
-// If several servers would win, choose takes the server named longest ago, and then the most
-// up-to-date log. Otherwise a server that reaches the plane but not its followers would be named
-// again and again.
+// If several servers would win, choose prefers the one that was least recently named leader, and then
+// the most up-to-date log. Otherwise a server that reaches the plane but not its followers would be
+// named again and again.
 func (p *Plane) choose(c *cluster) *server {
 	var candidates []*server
 	for _, s := range p.servers {

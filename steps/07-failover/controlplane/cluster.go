@@ -7,34 +7,35 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// cluster is what the plane has decided for the servers whose logs have one cluster ID. Usually
-// there is one. But an operator may force a new cluster while the old one is alive after all. The
-// plane cannot know which is wanted, so it finds a leader for each, as elections would.
+// cluster is the plane's state for the servers whose logs share a cluster ID. Usually there is only one
+// cluster. But an operator may force a new cluster while the old one is in fact still alive. The plane
+// cannot know which she wants, so it finds a leader for each, as elections would.
 type cluster struct {
 	id   string
-	term node.Term // the node named in this term leads, or is about to
+	term node.Term // the cluster's current term, which names the node that leads or is about to
 
 	// replaceAt is when the plane will name a new leader. It is deferred for as long as the leader is
-	// well, or no server could take over.
+	// healthy, or no server could take over.
 	replaceAt time.Duration
 
-	ledAt  time.Duration // when its leader was last well; 0 if never
-	parent string        // the cluster that its first server was seen to leave; "" if none
+	ledAt  time.Duration // when it last had a healthy leader; 0 if never
+	parent string        // the ID of the cluster from which this one was forced; "" if none is known
 }
 
-// grace is how many timeouts a parent must be without a leader before a forced cluster gets its first.
-const grace = 8
+// graceTimeouts is how many timeouts the old cluster must be without a leader before a cluster that was
+// forced from it gets its first leader.
+const graceTimeouts = 8
 
-// looksMistaken reports whether c has just been forced, although its parent is alive. Such a cluster
-// is kept waiting, which spares its clients a second store. Nothing else depends on this guess: the
-// parent gets its leaders either way.
+// looksMistaken reports whether c was probably forced by mistake: it has never had a leader, and the cluster
+// that it came from had one recently. The plane gives c no leader for now, so that clients don't see two
+// diverging stores. Nothing else depends on this guess: the old cluster gets its leaders either way.
 func (p *Plane) looksMistaken(c *cluster) bool {
 	parent := p.findCluster(c.parent)
-	return c.ledAt == 0 && parent != nil && p.Env.Now()-parent.ledAt < grace*p.config.Timeout
+	return c.ledAt == 0 && parent != nil && p.Env.Now()-parent.ledAt < graceTimeouts*p.config.Timeout
 }
 
-// noteCluster begins to look after the cluster with this ID, if it is new to the plane. An empty log
-// has no ID and belongs to no cluster.
+// noteCluster starts tracking the cluster with this ID, if it is new to the plane. An empty log has no
+// ID and belongs to no cluster.
 func (p *Plane) noteCluster(id, parent string) {
 	if id != "" && p.findCluster(id) == nil {
 		p.clusters = append(p.clusters, &cluster{id: id, parent: parent, term: p.Term, replaceAt: p.Env.Now() + p.config.Timeout})
@@ -50,7 +51,7 @@ func (p *Plane) findCluster(id string) *cluster {
 	return p.clusters[i]
 }
 
-// termFor returns the term that s must enter: its cluster's or, if it has none yet, the latest.
+// termFor returns the term that s must enter: its cluster's term or, if s has no cluster yet, the plane's latest.
 func (p *Plane) termFor(s *server) node.Term {
 	if c := p.findCluster(s.ClusterID); c != nil {
 		return c.term
@@ -67,7 +68,7 @@ func (p *Plane) leaderOf(c *cluster) *server {
 	return s
 }
 
-// foreignTo reports whether s holds the log of another cluster than other's.
+// foreignTo reports whether s and other hold the logs of different clusters. It is false if the log of s is empty.
 func (s *server) foreignTo(other *server) bool {
 	return s.ClusterID != "" && s.ClusterID != other.ClusterID
 }

@@ -19,8 +19,8 @@ const (
 	// hears that it was replaced.
 	Longest Mode = "longest"
 	// Confirmed lets a leader answer a read only if a quorum has followed it since the read arrived.
-	// (Its name in the flag comes from another way to solve the problem: the plane lets a leader lead
-	// for a fixed time and names no other before that time is up. But that relies on the clocks.)
+	// (The flag calls it "leases", after another solution to the same problem: the plane lets a leader lead
+	// for a fixed time, and names no other until that time is up. But that solution relies on the clocks.)
 	Confirmed Mode = "leases"
 )
 

@@ -1,8 +1,8 @@
 // Package controlplane automates step 05's operator: a separate process decides which node leads.
 //
-// The plane is a process of its own. An agent on every server reports to it many times a second,
-// and the plane replies. It never speaks first. If the leader stays silent for a while, the replies
-// name a new leader. There are three ways to choose, and the first two are wrong: see Mode.
+// The control plane, or plane, is a process of its own. An agent on every server reports to it many
+// times a second, and the plane only ever replies. If the leader stays silent for a while, the replies
+// name a new leader. There are three ways to choose one, and the first two are wrong: see Mode.
 //
 // Safety comes from the servers, not from the plane's cleverness. A new leader gets a new term.
 // Before it may lead, a quorum (more than half of the voters) must enter that term, and so accept
@@ -11,14 +11,15 @@
 // earlier is on at least one disk of that quorum. So the new leader's log must be at least as up to
 // date as each of theirs (later last term, then longer).
 //
-// The plane writes a term down before announcing it. If it loses its disk, it recognises no
-// leader until a quorum confirms one.
+// The plane persists a term before announcing it. If it loses its disk, it recognises no leader until a
+// quorum confirms one.
 //
-// The plane's weak spot is the plane: while it is down, nobody replaces a leader. You could run
-// several planes and let them agree on which of them decides. But then the servers might as well
-// agree among themselves: see package election.
+// The plane is a single point of failure: while it is down, nobody replaces a leader. You could run
+// several planes and let them agree on which of them decides. But then the servers might as well agree
+// among themselves: see package election.
 //
-// The plane's loop is answer and watchLeader, choose.go picks the successor, and agent.go runs on each server.
+// Start reading at Plane.answer and Plane.watchLeader. choose.go picks the successor, and agent.go runs
+// on each server.
 package controlplane
 
 import (
@@ -47,13 +48,13 @@ type server struct {
 	named node.Term // the last term for which it was named leader
 }
 
-// NewPlane makes the module of the plane.
+// NewPlane returns the node.Module that runs the control plane.
 func NewPlane(r *node.Replica, out *node.Outbox, c Config) *Plane {
 	r.Torn = false // a new disk is torn until it has caught up, and the plane has no log to catch up with
 	return &Plane{Replica: r, out: out, config: c.withDefaults()}
 }
 
-// Tick implements node.Module. It does nothing: the servers' reports wake the plane.
+// Tick implements node.Module. It does nothing, because the plane acts only when a report arrives.
 func (p *Plane) Tick() {}
 
 // Handle implements node.Module. The plane holds no data, so a client that asks for some is told
@@ -106,9 +107,9 @@ func (p *Plane) answer(id node.ID, report Report) Order {
 	return order
 }
 
-// recognise accepts a leader that the plane did not name. That happens when the server has begun a
-// cluster, or when the plane has lost its disk. A quorum must report that it knows of no later
-// term: then no node can be leading a later one.
+// recognise accepts a leader that the plane did not name. That happens when the server has created a
+// cluster, or when the plane has lost its disk. A quorum must report that it is in that leader's term,
+// which proves that no node leads a later one.
 func (p *Plane) recognise(s *server) {
 	leadsLaterTerm := s.Leads && s.Term > p.termFor(s)
 	confirms := func(other *server) bool { return p.hears(other) && other.Term == s.Term }
@@ -117,10 +118,10 @@ func (p *Plane) recognise(s *server) {
 	}
 }
 
-// watchLeader names a successor once c's leader has stepped down, or has not been well for a
-// timeout. That timeout runs only while there is a successor. Say the plane is cut off for a
-// minute, and then hears n2 and n3 a moment before it hears n1, the leader. If the minute counted,
-// it would replace a healthy leader.
+// watchLeader names a successor once c's leader has stepped down, or has been unhealthy for a timeout.
+// That timeout runs only while a successor is available. Say the plane is cut off for a minute, and
+// then hears n2 and n3 a moment before it hears n1, the leader. If the minute counted, the plane would
+// replace a healthy leader.
 func (p *Plane) watchLeader(c *cluster) {
 	now := p.Env.Now()
 	leader := p.leaderOf(c)
@@ -143,7 +144,7 @@ func (p *Plane) watchLeader(c *cluster) {
 	}
 }
 
-// name begins a new term, for successor to lead.
+// name starts a new term with successor as its leader. The term is later than any that a server has reported.
 func (p *Plane) name(successor *server) {
 	latest := p.Term
 	for _, s := range p.servers { // the plane may have lost its disk
@@ -182,14 +183,15 @@ func (p *Plane) leads(s *server) bool {
 // inCurrentTerm reports whether s has entered its cluster's term, and so has fenced earlier leaders.
 func (p *Plane) inCurrentTerm(s *server) bool { return s.Term == p.termFor(s) }
 
-// hears reports whether the plane has a recent report from s, and s had heard from the plane
-// shortly before sending it. A link that works in only one direction does not work.
+// hears reports whether the plane has a recent report from s, and s had heard from the plane shortly
+// before sending it. So the link must work in both directions.
 //
-// One number shows both. Every Order carries the plane's clock, and the next Report repeats it in
-// Heard. So Heard is recent only if a message has lately made the round trip.
+// One timestamp proves both. Every Order carries the plane's clock, and the next Report repeats it in
+// Heard. So Heard is recent only if a message has recently made the round trip.
 //
-// If the plane was restarted with its clock set back, a late report may pass for recent. Then the
-// plane may name a server that is dead, and must name another. Only fencing lets a server lead.
+// If the plane was restarted with its clock set back, a delayed report may look recent. The plane may
+// then name a dead server, and later has to name another. That is safe, because no server leads until a
+// quorum has entered its term.
 func (p *Plane) hears(s *server) bool {
 	ago := p.Env.Now() - s.Heard
 	return s.Heard > 0 && ago >= 0 && ago < p.config.Timeout/2

@@ -2,7 +2,7 @@ package controlplane
 
 import "fmt"
 
-// Describe returns the message in words, for a conversation.
+// Describe returns the message as text, for the transcripts that tests and traces print.
 func (m Report) Describe() string {
 	what := "am in"
 	switch {
@@ -20,7 +20,7 @@ func (m Report) Describe() string {
 	return fmt.Sprintf("I %s term %v; my log ends with %v%s", what, m.Term, m.Last, remark)
 }
 
-// Describe returns the message in words, for a conversation.
+// Describe returns the message as text, for the transcripts that tests and traces print.
 func (m Order) Describe() string {
 	if m.Lead {
 		return fmt.Sprintf("become leader in term %v", m.Term)

@@ -15,7 +15,8 @@ import (
 
 // The page of exercise 7.4 shows the output of this file's examples.
 
-// isElected reports whether a new plane accepts that n2 leads three voters. logs holds the last index of each server that reports.
+// isElected reports whether a new plane accepts n2 as the leader of three voters. logs holds the last
+// index of each server that reports.
 func isElected(mode controlplane.Mode, logs map[node.ID]uint64, diskOfN2 uint64) bool {
 	return isElectedAmong(3, mode, logs, diskOfN2)
 }

@@ -8,9 +8,9 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// conclusive reports whether s, which has a quorum's votes, may lead even if some of them come from
-// servers that have lost entries. Package eligible has the rule, and this file only
-// finds out to which servers it applies.
+// conclusive reports whether s, which has a quorum's votes, may lead even if some of those votes come
+// from servers that have lost entries. eligible.Conclusive decides; this file works out which servers
+// may have lost entries.
 func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
 	if p.config.Mode == Any {
 		return true
@@ -19,8 +19,8 @@ func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
 	return eligible.Conclusive(s.Voters, votes, p.distrusted(s, ahead))
 }
 
-// poll divides the servers that may vote into those that would vote for s, and those that would
-// refuse because their logs are ahead of its log.
+// poll divides the servers that may vote into those that would vote for s, and those that would refuse
+// because their logs are more up to date.
 func (p *Plane) poll(s *server, mayVote func(*server) bool) (votes []members.Voter, ahead []*server) {
 	for _, other := range p.servers {
 		if !mayVote(other) || other.foreignTo(s) {
@@ -40,15 +40,15 @@ func (p *Plane) poll(s *server, mayVote func(*server) bool) (votes []members.Vot
 func (p *Plane) distrusted(s *server, ahead []*server) []node.ID {
 	var doubtful []node.ID
 
-	// Another log gives it away. Say s ends at 8@1.n1, and n3 is ahead with 9@1.n1. Only n1 writes
-	// in term 1.n1, so n1 had entry 9 too. If n1 votes for s all the same, it has lost that entry,
-	// perhaps without noticing.
+	// First, another server's log may reveal it. Say s ends at 8@1.n1, and n3 is ahead with 9@1.n1. Only
+	// n1 writes in term 1.n1, so n1 had entry 9 too. If n1 votes for s all the same, it has lost that
+	// entry, perhaps without noticing.
 	for _, other := range ahead {
 		author := other.Last.Term.Leader()
 		doubtful = append(doubtful, author)
 	}
 
-	// Or the server reports it. That does no harm if s is sure to have whatever was lost.
+	// Second, a server may report its own loss. Its vote still counts if s is sure to have the lost entries.
 	candidateIsWhole := s.LostIn == 0 && !slices.Contains(doubtful, s.id)
 	for _, other := range p.servers {
 		if other.LostIn != 0 && !eligible.Covers(s.id, s.Last, candidateIsWhole, other.LostIn) {

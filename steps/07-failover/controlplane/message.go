@@ -8,14 +8,13 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// Report tells the plane the state of a server. Reporting a term is like a vote: the server
-// accepts nothing more from earlier ones. Last is where its log ended when it entered that term,
-// or later.
+// Report tells the plane the state of a server. Reporting a term is a promise, like a vote: the server
+// accepts nothing more from earlier terms. Last is the end of its log, read after it entered Term.
 type Report struct {
 	Term      node.Term // the latest term that the server has entered
 	Leads     bool      // whether the server leads Term
 	Followed  bool      // whether it leads and a quorum has answered it lately
-	Over      bool      // Term is the server's own, but it may no longer lead it
+	Over      bool      // whether Term names this server as leader, but it has stepped down or restarted since
 	Last      node.Position
 	LostIn    node.Term `json:",omitempty"` // not 0 if its log may have lost acknowledged entries: see node.HardState.LostIn
 	Disk      uint64
@@ -24,8 +23,8 @@ type Report struct {
 	Heard     time.Duration   // the plane's clock, as of the last Order
 }
 
-// Order tells a server to enter a term, or to lead a term it has already entered. An order
-// is addressed to one disk: a server with a new disk is a different server.
+// Order tells a server to enter a term, or to lead a term it has already entered. Only a server with
+// the given Disk obeys it, because an order may rest on what the server's previous disk held.
 type Order struct {
 	Disk uint64
 	Term node.Term

@@ -6,7 +6,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// Open opens the control plane whose disk is d. The term is all it has to remember.
+// Open opens the control plane on the disk d, where it stores only its term.
 func Open(c Config, env node.Env, d disk.Disk) (*node.Node, error) {
 	replica, err := node.Open(env, c.ID, d, node.Config{Step: 7, OldestStep: 7})
 	if err != nil {
@@ -18,7 +18,8 @@ func Open(c Config, env node.Env, d disk.Disk) (*node.Node, error) {
 	return &node.Node{Replica: replica, Out: out, Modules: []node.Module{plane}}, nil
 }
 
-// Agents returns the store.Config.NewElector of a server that obeys the plane, and holds no election.
+// Agents returns a function for store.Config.NewElector. It gives a server an Agent, which obeys the
+// plane, in place of an election.
 func Agents(c Config) func(*store.Node) store.Elector {
 	return func(n *store.Node) store.Elector { return NewAgent(n.Members, c, n.Lease.BoundUntil()) }
 }

@@ -9,15 +9,16 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// A new cluster gains its voters one at a time, and with two voters it cannot lose either. Nor can
-// the other first members stand in: until the log names their disks, they look exactly like nodes
-// that have lost theirs. So the first write waits until all first members are voters. It then comes
-// after those changes in the log, and every quorum that has the write has them too.
+// A new cluster starts with one voter, and adds its other initial members one at a time. While it has
+// two voters, it cannot survive the loss of either. The remaining members cannot help: until the log
+// lists their disks, they look exactly like nodes that have lost their data. So the leader holds back
+// the first write until all initial members are voters. That write then follows the membership changes
+// in the log, so every quorum that has the write has the changes too.
 //
-// A first member that stays silent is not waited for. Then the cluster goes on, with an alarm.
+// The leader doesn't wait for an initial member that stays silent. It accepts writes without it, and raises an alarm.
 
 // maxHold is how long a write may be held before its client is told to retry.
-const maxHold = 4 * lately
+const maxHold = 4 * activeWindow
 
 // bootstrap is what a leader remembers while it holds back a cluster's first writes.
 type bootstrap struct {
@@ -27,7 +28,7 @@ type bootstrap struct {
 
 type heldWrite struct {
 	replication.Write
-	came time.Duration
+	arrived time.Duration
 }
 
 // hold keeps w until the cluster is ready for it.
@@ -38,8 +39,8 @@ func (m *Members) hold(w replication.Write) {
 	m.bootstrap.held = append(m.bootstrap.held, heldWrite{w, m.Replica.Now})
 }
 
-// isBootstrapping reports whether this node leads an empty store, and a first member may be about to
-// become a voter.
+// isBootstrapping reports whether writes must still be held back: this node leads an empty store, and
+// an initial member may be about to become a voter.
 func (m *Members) isBootstrapping() bool {
 	empty := m.Replica.Machine == nil || m.Replica.Machine.Len()+m.Replica.Machine.Sessions() == 0
 	if !m.Replica.Leads || !empty {
@@ -48,8 +49,8 @@ func (m *Members) isBootstrapping() bool {
 
 	missing := m.Missing()
 	for _, f := range m.Replication.Followers {
-		justAsked := m.bootstrap.since == 0 || m.Replica.Now-m.bootstrap.since < lately
-		expected := justAsked || m.heardWithin(f, lately)
+		waitJustBegan := m.bootstrap.since == 0 || m.Replica.Now-m.bootstrap.since < activeWindow
+		expected := waitJustBegan || m.heardWithin(f, activeWindow)
 		if slices.Contains(missing, f.ID) && expected && !m.Guard.Peer(f.ID).Full {
 			return true
 		}
@@ -62,7 +63,7 @@ func (m *Members) isBootstrapping() bool {
 func (m *Members) release(to node.Module) {
 	b := &m.bootstrap
 	if b.since != 0 && !m.inOwnTerm(m.Replica.CommitIndex) {
-		b.since = m.Replica.Now // without a quorum there is nothing to go on with
+		b.since = m.Replica.Now // restart the wait: without a quorum, no write could be committed anyway
 	}
 
 	for len(b.held) > 0 {
@@ -70,7 +71,7 @@ func (m *Members) release(to node.Module) {
 		switch {
 		case !m.isBootstrapping():
 			to.Handle(w.Write)
-		case m.Replica.Now-w.came > maxHold:
+		case m.Replica.Now-w.arrived > maxHold:
 			m.refuse(w.Write, fmt.Errorf("%w: the new cluster is waiting for %v", replication.ErrNotYet, m.Missing()))
 		default:
 			return
@@ -85,24 +86,24 @@ func (m *Members) refuse(w replication.Write, err error) {
 	m.Replication.Answer(w, replication.Result{Err: err})
 }
 
-// Missing returns the first members that are not voters, though they are meant to be.
+// Missing returns the cluster's initial members that should be voters, but are not at present.
 func (m *Members) Missing() []node.ID {
 	all := m.All()
 	if len(all) == 0 {
-		return m.first
+		return m.initial
 	}
 
 	var missing []node.ID
 	for _, member := range all {
-		if awaited(member) {
+		if isPendingInitialVoter(member) {
 			missing = append(missing, member.ID)
 		}
 	}
 	return missing
 }
 
-// QuorumWarning returns an alarm if this node leads, and a silent first member leaves the cluster more
-// fragile than it is meant to be. Otherwise it returns "".
+// QuorumWarning returns an alarm if this node leads, and the cluster tolerates fewer failures than it
+// should because an initial member is silent or has a full disk. Otherwise it returns "".
 func (m *Members) QuorumWarning() string {
 	if !m.Replica.Leads {
 		return ""
@@ -119,7 +120,7 @@ func (m *Members) QuorumWarning() string {
 		loss = fmt.Sprintf("more than %d of its nodes", n)
 	}
 	for _, f := range m.Replication.Followers {
-		stuck := m.Guard.Peer(f.ID).Full || !m.heardWithin(f, lately)
+		stuck := m.Guard.Peer(f.ID).Full || !m.heardWithin(f, activeWindow)
 		if stuck && slices.Contains(missing, f.ID) {
 			return fmt.Sprintf("this cluster cannot lose %s, because %v is not a voter yet: start it and let it catch up, or replace it", loss, f.ID)
 		}
@@ -127,5 +128,5 @@ func (m *Members) QuorumWarning() string {
 	return ""
 }
 
-// canLose returns how many of that many voters may be lost while a quorum remains.
+// canLose returns how many failures a cluster with that number of voters tolerates.
 func canLose(voters int) int { return (voters - 1) / 2 }

@@ -5,15 +5,16 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Gate is the module in front of replication. It keeps a client's write from the log while the leader
-// is on its way out, or the cluster is still gaining its first voters.
+// Gate is the node.Module that filters clients' writes before replication sees them. It refuses them while the leader
+// is being removed or is handing over, and holds them back while a new cluster is still adding its initial voters.
 type Gate struct {
 	members *Members
 	refusal func() error
 	next    node.Module
 }
 
-// NewGate returns a gate in front of next. refusal returns why the leader takes no writes for now, or nil.
+// NewGate returns a gate that passes inputs on to next. The function refusal returns the error with
+// which the leader must refuse writes for now, or nil.
 func NewGate(m *Members, refusal func() error, next node.Module) *Gate {
 	return &Gate{members: m, refusal: refusal, next: next}
 }
@@ -29,7 +30,7 @@ func (g *Gate) Handle(input any) {
 		m.refuse(w, errLeaving)
 	case m.isBootstrapping():
 		m.hold(w)
-	case g.refusal() != nil: // before replication can report an overload: being sent elsewhere helps more than a retry
+	case g.refusal() != nil: // checked before replication's overload: trying another node helps more than retrying here
 		m.refuse(w, g.refusal())
 	default:
 		g.next.Handle(input)

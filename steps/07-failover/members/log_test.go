@@ -11,7 +11,8 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// Leader after leader replaces the uncommitted end of a log, with fewer entries, as many, or more.
+// A series of leaders each replace the uncommitted end of the log, with fewer entries, as many, or
+// more. The members must always match the log.
 func TestTheMembersAreWhatTheLogAddsUpTo(t *testing.T) {
 	m := begin(t, 3, 0)
 	m.Replication.StepDown()

@@ -7,8 +7,8 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// Voter is a node, with the disk that holds its votes and its acknowledgements. A Disk of 0 means
-// whichever disk the node has.
+// Voter identifies a voter by its node and by the disk that holds its votes and acknowledgements. A
+// Disk of 0 matches any disk of that node.
 type Voter struct {
 	ID   node.ID
 	Disk uint64
@@ -32,19 +32,19 @@ func (m *Members) MeantToVote(id node.ID) bool {
 	return slices.ContainsFunc(m.All(), func(member snapshot.Member) bool { return member.ID == id && member.Voter })
 }
 
-// hasVotingDisk reports whether node id is a voter with some disk.
+// hasVotingDisk reports whether node id is among CommitVoters, whichever disk it has now.
 func (m *Members) hasVotingDisk(id node.ID) bool {
 	return slices.ContainsFunc(m.CommitVoters(), func(v Voter) bool { return v.ID == id })
 }
 
-// Majority reports whether some is a quorum of the present voters.
+// Majority reports whether the nodes in some include a majority of the current voters.
 func (m *Members) Majority(some []Voter) bool { return Majority(m.Voters(), some) }
 
 // Alone reports whether there is at most one voter.
 func (m *Members) Alone() bool { return len(m.Voters()) <= 1 }
 
-// votersOf returns the voters among members. The field Voter only says what a member is meant to
-// be. It has a vote while the log names its disk:
+// votersOf returns the voters among members. The field Member.Voter only says whether a member should
+// become a voter. The member actually has a vote only while the log lists its disk:
 //
 //	Voter   Disk
 //	false   0       a learner
@@ -60,9 +60,9 @@ func votersOf(members []snapshot.Member) []Voter {
 	return voters
 }
 
-// commitVoters returns the voters, with one exception. A new cluster has a single voter: the node
-// that began it. One disk would then be a quorum, and that node could commit alone, in a log that
-// the others may not share. So the nodes that the flags name are counted from the start.
+// commitVoters returns the voters that count for a commit. These are the ordinary voters, except while there is
+// only one, as in a new cluster. That node would be a quorum by itself, and could commit entries that no other
+// node has. So in that case the initial members from the flags count too, with whichever disks they have.
 func commitVoters(members []snapshot.Member) []Voter {
 	voters := votersOf(members)
 	if len(voters) != 1 {
@@ -70,15 +70,16 @@ func commitVoters(members []snapshot.Member) []Voter {
 	}
 
 	for _, member := range members {
-		if awaited(member) {
+		if isPendingInitialVoter(member) {
 			voters = append(voters, Voter{ID: member.ID})
 		}
 	}
 	return voters
 }
 
-// awaited reports whether member is a first member that is meant to be a voter, but is not one.
-func awaited(member snapshot.Member) bool {
+// isPendingInitialVoter reports whether member is an initial member that should be a voter, but is not
+// one at present. Only the initial members have no address in the log: theirs come from the flags.
+func isPendingInitialVoter(member snapshot.Member) bool {
 	futureVoter := member.Voter && member.Disk == 0
 	namedByFlags := member.Peer == ""
 	return futureVoter && namedByFlags

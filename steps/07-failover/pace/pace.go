@@ -15,17 +15,18 @@ import (
 	"zeyrho/steps/07-failover/election"
 )
 
-// Pace reports how long a node's disk takes to sync a turn.
+// Pace is a follower's report to the leader of how long its disk takes to sync.
 type Pace struct{ Sync time.Duration }
 
-// Describe returns the message in words, for a conversation.
+// Describe returns the message as text, for the transcripts that tests and traces print.
 func (m Pace) Describe() string { return fmt.Sprintf("my syncs take %v", m.Sync) }
 
 // Kinds lists the types of this package's messages.
 var Kinds = []reflect.Type{reflect.TypeFor[Pace]()}
 
-// Watcher is the module. It must tick just before the election. It times a sync from the start of its
-// turn to the start of the next.
+// Watcher is the node.Module that measures this node's syncs, and makes a slow leader hand over. Its
+// Tick must run just before the election's. A module cannot see the sync itself, so Watcher measures
+// from the start of a turn that writes to the start of the next turn.
 type Watcher struct {
 	replica     *node.Replica
 	replication *replication.Replication
@@ -40,12 +41,13 @@ type Watcher struct {
 	slowRounds int                       // how many rounds in a row found this disk slow or full
 }
 
-// A disk is slow if a sync takes more than timesSlower times as long as on another disk, and more
-// than timeout/noticeable. A leader puts up with that for fewer than maxSlowRounds rounds.
+// The leader's disk is slow if a sync takes more than timesSlower times as long as on a follower's
+// disk, and more than the election timeout divided by timeoutDivisor. The leader hands over after
+// maxSlowRounds such rounds in a row.
 const (
-	timesSlower   = 4
-	noticeable    = 25
-	maxSlowRounds = 4
+	timesSlower    = 4
+	timeoutDivisor = 25
+	maxSlowRounds  = 4
 )
 
 // New makes the module, for an election with the given timeout.
@@ -81,14 +83,14 @@ func (w *Watcher) Tick() {
 
 	switch {
 	case w.replica.Leads:
-		w.yieldIfUnfit(quickest)
+		w.handOverIfSlowOrFull(quickest)
 	case w.replication.Leader() != 0 && quickest > 0:
 		w.replication.Send(w.replication.Leader(), Pace{quickest})
 	}
 }
 
-// timeSync returns how long the previous turn's sync took, or 0 if it had none. It keeps the best
-// time.
+// timeSync returns how long the previous turn's sync took, or 0 if it had none. It also updates
+// quickest, and starts timing this turn if it will sync.
 func (w *Watcher) timeSync() time.Duration {
 	var took time.Duration
 	if w.turnBegan > 0 {
@@ -106,17 +108,17 @@ func (w *Watcher) timeSync() time.Duration {
 	return took
 }
 
-// yieldIfUnfit hands over if this leader's disk is full, or has been much slower than another for
-// a while.
-func (w *Watcher) yieldIfUnfit(ownSync time.Duration) {
+// handOverIfSlowOrFull hands over leadership if this leader's disk is full, or has been much slower
+// than a follower's for maxSlowRounds rounds.
+func (w *Watcher) handOverIfSlowOrFull(ownSync time.Duration) {
 	w.slowRounds++
 
 	heirs := w.election.PossibleHeirs()
 	faster := w.fasterFollowers(ownSync)
 	switch {
 	case w.replica.Full(0):
-		// Without a quorum that has space, the next leader could not commit its no-op entry, or
-		// even answer reads.
+		// Hand over only if a quorum has disk space. Otherwise the next leader could not commit its no-op
+		// entry, and so could not even answer reads.
 		if w.election.Members.Majority(heirs) {
 			w.election.Transfer()
 		}
@@ -127,9 +129,10 @@ func (w *Watcher) yieldIfUnfit(ownSync time.Duration) {
 	}
 }
 
-// fasterFollowers returns the followers whose disks make a sync that takes ownSync look slow.
+// fasterFollowers returns the followers that sync more than timesSlower times as fast as this leader,
+// whose sync takes ownSync. It returns none if ownSync is too short to matter.
 func (w *Watcher) fasterFollowers(ownSync time.Duration) []node.ID {
-	if ownSync <= w.timeout/noticeable {
+	if ownSync <= w.timeout/timeoutDivisor {
 		return nil
 	}
 

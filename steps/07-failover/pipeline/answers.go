@@ -14,53 +14,54 @@ import (
 	"zeyrho/steps/03-server/server"
 )
 
-// answer runs all requests at the same time and sends the answers in order.
-func answer(w io.Writer, idle workers, inner http.Handler, requests []*http.Request) {
+// serveBatch runs all requests of a batch concurrently, and writes their responses to w in the order of the requests.
+func serveBatch(w io.Writer, pool workerPool, inner http.Handler, requests []*http.Request) {
 	out := bufio.NewWriterSize(w, 16<<10)
-	room := new(answerRoom)
-	defer room.leave()
+	budget := new(responseBudget)
+	defer budget.release()
 
-	turn := make(chan struct{})
-	close(turn)
+	previousDone := make(chan struct{})
+	close(previousDone)
 	var failed any
 	for _, r := range requests {
-		a := &answerWriter{request: r, out: out, room: room, header: make(http.Header), turn: turn}
+		a := &orderedWriter{request: r, out: out, budget: budget, header: make(http.Header), previousDone: previousDone}
 		done := make(chan struct{})
-		idle.start(func() {
+		pool.start(func() {
 			defer close(done)
 			defer func() {
 				v := recover()
-				<-a.turn
-				if v != nil { // a later answer would be mistaken for the missing answer
+				<-a.previousDone
+				if v != nil { // drop the later responses: the client would match them to the wrong requests
 					failed = fmt.Sprintf("%v\n%s", v, debug.Stack())
 					out.Reset(io.Discard)
 				}
 			}()
 			a.serve(inner)
 		})
-		turn = done
+		previousDone = done
 	}
-	<-turn
+	<-previousDone
 	if failed != nil {
-		panic(failed) // on this goroutine net/http recovers it, as for any request
+		panic(failed) // re-panic on the handler's goroutine, where net/http recovers it
 	}
-	out.Flush() // if this fails, the client has gone or been cut off
+	out.Flush() // an error only means that the connection is closed
 }
 
-// workers is a goroutine pool.
-type workers chan func()
+// workerPool is a pool of goroutines. The idle ones wait on the channel for a function to run.
+type workerPool chan func()
 
-// start calls f in a goroutine. A new goroutine has to grow its stack several times to serve a
-// request, which costs as much as a tenth of a read. So goroutines are kept for a while and reused.
-func (idle workers) start(f func()) {
+// start runs f on an idle goroutine of the pool, or on a new one if none is idle. Goroutines are reused
+// for about ten seconds, because a new one must grow its stack several times to serve a request, which
+// costs up to a tenth of a read.
+func (pool workerPool) start(f func()) {
 	select {
-	case idle <- f:
+	case pool <- f:
 	default:
 		go func() {
 			for end := time.After(10 * time.Second); ; {
 				f()
 				select {
-				case f = <-idle:
+				case f = <-pool:
 				case <-end:
 					return
 				}
@@ -69,24 +70,26 @@ func (idle workers) start(f func()) {
 	}
 }
 
-// answerRoom bounds the values that wait for their turn in one message. One by one they may be
-// small, but a client that reads nothing makes the server hold them all.
-type answerRoom struct {
-	mu       sync.Mutex
-	size     int    // of all values so far
-	giveBack func() // nil until they have needed a place
+// responseBudget limits the memory that the responses of one batch hold. Each value may be small, but
+// if the client doesn't read, the server holds all of them at once. So when they add up to more than
+// maxBody, the batch must take one of the server's slots for large responses.
+type responseBudget struct {
+	mu          sync.Mutex
+	size        int    // the total size of the batch's values so far, in bytes
+	releaseSlot func() // releases the server's slot; nil while the batch holds none
 }
 
-// take makes room for a value of size bytes, or returns the refusal.
-func (m *answerRoom) take(ctx context.Context, size int) (refusal *server.Problem) {
+// reserve adds a value of size bytes to the budget. It returns an error response if the batch now needs
+// a slot and none is free.
+func (m *responseBudget) reserve(ctx context.Context, size int) (refusal *server.Problem) {
 	if size > maxBody {
-		return nil // the server has given it a place of its own
+		return nil // the server has already taken a slot for this large value
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	if m.size+size > maxBody && m.giveBack == nil {
-		m.giveBack, refusal = server.RoomForAnswer(ctx, m.size+size)
+	if m.size+size > maxBody && m.releaseSlot == nil {
+		m.releaseSlot, refusal = server.RoomForAnswer(ctx, m.size+size)
 		if refusal != nil {
 			return refusal
 		}
@@ -95,25 +98,27 @@ func (m *answerRoom) take(ctx context.Context, size int) (refusal *server.Proble
 	return nil
 }
 
-// leave must be called once all answers have been written.
-func (m *answerRoom) leave() {
-	if m.giveBack != nil {
-		m.giveBack()
+// release gives back the batch's slot, if it holds one. Call it after all responses have been written.
+func (m *responseBudget) release() {
+	if m.releaseSlot != nil {
+		m.releaseSlot()
 	}
 }
 
-// answerWriter writes one answer of a message, once all earlier answers have been written.
-type answerWriter struct {
-	request *http.Request
-	out     *bufio.Writer
-	room    *answerRoom
-	header  http.Header
-	turn    <-chan struct{}
-	refusal *server.Problem // if not nil, the value has found no room and is dropped
+// orderedWriter is the http.ResponseWriter for one request of a batch. It blocks until the responses to
+// all earlier requests have been written, which the closing of previousDone signals.
+type orderedWriter struct {
+	request      *http.Request
+	out          *bufio.Writer
+	budget       *responseBudget
+	header       http.Header
+	previousDone <-chan struct{}
+	refusal      *server.Problem // if not nil, the budget refused the value, and this error is sent instead
 }
 
-// serve lets inner answer. A refusal waits for its turn only after inner has let go of the value.
-func (a *answerWriter) serve(inner http.Handler) {
+// serve passes the request to inner. If the budget refuses the value, serve sends the error only after
+// inner has returned. The value can then be freed while the error waits for the earlier responses.
+func (a *orderedWriter) serve(inner http.Handler) {
 	inner.ServeHTTP(a, a.request)
 
 	if refusal := a.refusal; refusal != nil {
@@ -123,25 +128,25 @@ func (a *answerWriter) serve(inner http.Handler) {
 	}
 }
 
-func (a *answerWriter) Header() http.Header { return a.header }
+func (a *orderedWriter) Header() http.Header { return a.header }
 
-func (a *answerWriter) WriteHeader(status int) {
-	bringsValue := a.request.Method == http.MethodGet && status == http.StatusOK
-	if bringsValue {
+func (a *orderedWriter) WriteHeader(status int) {
+	hasValue := a.request.Method == http.MethodGet && status == http.StatusOK
+	if hasValue {
 		size, _ := strconv.Atoi(a.header.Get("Content-Length"))
-		a.refusal = a.room.take(a.request.Context(), size)
+		a.refusal = a.budget.reserve(a.request.Context(), size)
 		if a.refusal != nil {
 			return
 		}
 	}
 
-	<-a.turn
+	<-a.previousDone
 	fmt.Fprintf(a.out, "HTTP/1.1 %d %s\r\n", status, http.StatusText(status))
 	a.header.Write(a.out)
 	a.out.WriteString("\r\n")
 }
 
-func (a *answerWriter) Write(b []byte) (int, error) {
+func (a *orderedWriter) Write(b []byte) (int, error) {
 	if a.refusal != nil {
 		return len(b), nil
 	}

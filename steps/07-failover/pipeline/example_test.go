@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/07-failover/pipeline"
 )
 
-// Sixty-four clients write to the cluster of make run-7, and their requests travel together.
+// Sixty-four clients write to the cluster of make run-7, and their requests are sent in batches.
 func ExampleNew() {
 	ctx := context.Background()
 	shared := pipeline.New()

@@ -1,5 +1,5 @@
-// Package pipeline batches many HTTP requests into one message, as group commit batches many writes
-// into one sync.
+// Package pipeline sends many HTTP requests as one batch, much as group commit puts many writes into
+// one sync. Error texts call a batch a "message".
 //
 //	POST /pipeline        200; the body holds requests for /kv/{key} or /txn, one after the
 //	                      other, as they would be sent alone (RFC 9112, section 10.2:
@@ -10,17 +10,17 @@
 //	printf 'GET /kv/a HTTP/1.1\r\nHost: x\r\n\r\nGET /kv/b HTTP/1.1\r\nHost: x\r\n\r\n' |
 //	  curl --data-binary @- http://127.0.0.1:7007/pipeline
 //
-// The answers come in the order of the requests. But the requests are carried out at the same time,
-// so a GET that follows a PUT need not see it. And requests that travel together arrive together: a
-// quick answer waits for the slowest in its message.
+// The responses come in the order of the requests. But the requests run concurrently, so a GET that
+// follows a PUT need not see it. And the responses of a batch arrive together, so a fast request waits
+// for the slowest one.
 //
-// Why bother? With HTTP/1.1, as Go's client speaks it, every request needs a connection to itself
-// until it is answered. It costs each end one system call to read and one to write. For a small
-// read, that is half of the leader's work.
+// Batching saves system calls. With Go's HTTP/1.1 client, a request occupies a connection until it is
+// answered, and costs each end one system call to read and one to write. For a small read, that is half
+// of the leader's work.
 //
-// A message is no way around the server's limits. Each request in it has the usual limits on its
-// headers and on the requests in flight. A message of more than 64 KiB takes one of the server's
-// places for a large body, and so do its answers once they add up to that much.
+// A batch cannot bypass the server's limits. Each request in it is subject to the usual limits on
+// header size and on requests in flight. A batch of more than 64 KiB takes one of the server's slots
+// for large bodies, and so do its responses once they add up to that much.
 //
 // [Handler] is the server's half, and [Pipeline] the client's.
 package pipeline
@@ -41,23 +41,23 @@ import (
 )
 
 const (
-	// Limits for a message and for each body in it.
+	// The most requests and bytes in a batch, and the most bytes in the body of one of its requests.
 	maxRequests = 128
 	maxBytes    = 256 << 10
 	maxBody     = 64 << 10
 
-	// maxMessages is how many messages a server unpacks and answers at once. Further messages wait
-	// briefly and are then refused, since their requests can travel alone. They do not wait for a
-	// client that reads nothing to be cut off.
-	maxMessages = 32
+	// maxBatches is how many batches a server handles at once. Another batch waits up to a second and is
+	// then refused, because its requests can still be sent one by one. A longer wait could last until the
+	// server disconnects a client that has stopped reading.
+	maxBatches = 32
 )
 
-// Handler answers messages and leaves everything else to inner. It also passes the requests in a
-// message to inner, side by side, as if each had come alone. inner must answer as a server.Server
-// does: with one call of WriteHeader, and with Content-Length if there is a body.
+// Handler serves POST /pipeline, and passes every other request to inner. The requests in a batch also
+// go to inner, concurrently, as if each had arrived alone. inner must respond as a server.Server does:
+// with one call of WriteHeader, and with Content-Length if there is a body.
 func Handler(inner http.Handler) http.Handler {
-	slots := make(chan struct{}, maxMessages)
-	idle := make(workers)
+	slots := make(chan struct{}, maxBatches)
+	pool := make(workerPool)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.EscapedPath() != "/pipeline" {
 			inner.ServeHTTP(w, r)
@@ -68,20 +68,20 @@ func Handler(inner http.Handler) http.Handler {
 			return
 		}
 
-		message, refusal := admit(w, r, slots)
+		batch, refusal := admit(w, r, slots)
 		if refusal != nil {
 			refusal.ServeHTTP(w, r)
 			return
 		}
 		defer func() { <-slots }()
 
-		requests, err := unpack(r, message)
+		requests, err := parseBatch(r, batch)
 		if err != nil {
 			invalid("request %d: %.300v", len(requests)+1, err).ServeHTTP(w, r)
 			return
 		}
 		w.Header().Set("Content-Type", "application/http")
-		answer(w, idle, inner, requests)
+		serveBatch(w, pool, inner, requests)
 	})
 }
 
@@ -89,14 +89,14 @@ func invalid(format string, args ...any) *server.Problem {
 	return server.NewProblem(http.StatusBadRequest, server.CodeInvalid, "nothing was done: "+format, args...)
 }
 
-// admit reads a message and takes one of the slots for it, or returns why it cannot.
+// admit reads the body of a batch and takes one of the slots for it, or returns an error response.
 //
-// The slot comes last, so that a client that sends slowly holds none. Until then the message stays
-// as it came: parsed, its headers can take fifteen times as much memory.
+// It takes the slot only after reading, so that a client that sends slowly holds none. The batch stays
+// unparsed until then, because parsed headers can take fifteen times as much memory.
 func admit(w http.ResponseWriter, r *http.Request, slots chan<- struct{}) ([]byte, *server.Problem) {
 	size := r.ContentLength
 	if size > maxBytes {
-		return nil, unreadable(&http.MaxBytesError{Limit: maxBytes})
+		return nil, readProblem(&http.MaxBytesError{Limit: maxBytes})
 	}
 	if size < 0 { // sent in chunks, so the size is known only at the end
 		size = maxBytes
@@ -107,21 +107,21 @@ func admit(w http.ResponseWriter, r *http.Request, slots chan<- struct{}) ([]byt
 	}
 	defer leave()
 
-	message := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead)) // it will never grow
-	if _, err := message.ReadFrom(http.MaxBytesReader(w, r.Body, maxBytes)); err != nil {
-		return nil, unreadable(err)
+	batch := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead)) // large enough that ReadFrom never reallocates
+	if _, err := batch.ReadFrom(http.MaxBytesReader(w, r.Body, maxBytes)); err != nil {
+		return nil, readProblem(err)
 	}
 
 	select {
 	case slots <- struct{}{}:
-		return message.Bytes(), nil
+		return batch.Bytes(), nil
 	case <-time.After(time.Second):
 		return nil, server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "nothing was done: too many messages")
 	}
 }
 
-// unreadable returns the answer to a message that could not be read to its end.
-func unreadable(err error) *server.Problem {
+// readProblem returns the error response for a batch whose body could not be read completely.
+func readProblem(err error) *server.Problem {
 	if errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return server.NewProblem(http.StatusRequestTimeout, server.CodeSlow, "nothing was done: the message was incomplete or timed out")
 	}
@@ -131,25 +131,25 @@ func unreadable(err error) *server.Problem {
 	return invalid("%v", err)
 }
 
-// canShare reports whether a request can share a message.
-func canShare(r *http.Request) bool {
+// isBatchable reports whether a request with r's method and path may be part of a batch.
+func isBatchable(r *http.Request) bool {
 	if path := r.URL.EscapedPath(); !strings.HasPrefix(path, "/kv/") {
 		return path == "/txn" && r.Method == http.MethodPost
 	}
 	return slices.Contains([]string{http.MethodGet, http.MethodPut, http.MethodDelete}, r.Method)
 }
 
-// unpack returns the requests in the message that r brought. On an error, it returns those before
-// the bad request.
-func unpack(r *http.Request, message []byte) (requests []*http.Request, err error) {
-	source := bytes.NewReader(message)
+// parseBatch parses the requests in batch, which is the body of r. On an error, it also returns the
+// requests before the malformed one.
+func parseBatch(r *http.Request, batch []byte) (requests []*http.Request, err error) {
+	source := bytes.NewReader(batch)
 	in := bufio.NewReader(source)
 	for {
 		unread := source.Len() + in.Buffered()
 		if unread == 0 {
 			return requests, nil
 		}
-		if !headerFits(message[len(message)-unread:]) {
+		if !headerFits(batch[len(batch)-unread:]) {
 			return requests, fmt.Errorf("its headers take more than %d bytes", server.MaxHeader)
 		}
 
@@ -161,7 +161,7 @@ func unpack(r *http.Request, message []byte) (requests []*http.Request, err erro
 			return requests, fmt.Errorf("a message has at most %d", maxRequests)
 		case q.ContentLength < 0 || q.ContentLength > maxBody:
 			return requests, fmt.Errorf("its Content-Length is %d", q.ContentLength)
-		case !canShare(q):
+		case !isBatchable(q):
 			return requests, fmt.Errorf("%s %.80q cannot be batched: a message takes only GET, PUT and DELETE of /kv/{key}, and POST /txn", q.Method, q.URL.EscapedPath())
 		}
 		body := make([]byte, q.ContentLength)
@@ -174,8 +174,8 @@ func unpack(r *http.Request, message []byte) (requests []*http.Request, err erro
 	}
 }
 
-// headerFits reports whether the request at the start of text is within the server's limit on
-// headers. They end with an empty line.
+// headerFits reports whether the headers of the request at the start of text are within the server's
+// size limit, that is, whether the empty line that ends them comes early enough.
 func headerFits(text []byte) bool {
 	if len(text) <= server.MaxHeader {
 		return true

@@ -36,7 +36,7 @@ func request(t *testing.T, method, url, body string, header ...string) *http.Req
 	return r
 }
 
-// answered is what a client makes of an answer.
+// answered holds the parts of a response that the tests compare.
 type answered struct {
 	Status                           int
 	ETag, Location, RetryAfter, Body string
@@ -57,7 +57,7 @@ func read(t *testing.T, a *http.Response, err error) (got answered) {
 	return got
 }
 
-// message sends requests in one message.
+// message sends the requests as one batch, and returns their responses.
 func message(t *testing.T, server string, requests ...*http.Request) (all []answered) {
 	t.Helper()
 	var text bytes.Buffer

@@ -20,8 +20,8 @@ import (
 	"zeyrho/steps/07-failover/pipeline"
 )
 
-// limited runs a server with the limits of c and returns its address. A request for /kv/hold takes
-// a place with hold, and keeps it until the test ends.
+// limited runs a server with the limits of c and returns its address. A request for /kv/hold calls hold
+// to take one of the server's slots for large bodies, and never releases it.
 func limited(t *testing.T, c server.Config, hold func(context.Context, int) (func(), *server.Problem)) (at string) {
 	c.Log = slog.New(slog.DiscardHandler)
 	c.Wrap = func(inner http.Handler) http.Handler {
@@ -57,7 +57,7 @@ func send(t *testing.T, at, text string) answered {
 	return read(t, a, err)
 }
 
-// announce returns the head of a message of size bytes.
+// announce returns the request line and headers of a batch of size bytes.
 func announce(size int) string {
 	return fmt.Sprintf("POST /pipeline HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n", size)
 }
@@ -89,7 +89,7 @@ func TestALargeMessageNeedsAPlaceBeforeItIsRead(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		at := limited(t, server.Config{Transfers: 1}, server.RoomForBody)
 		put := "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 60000\r\n\r\n" + strings.Repeat("v", 60000)
-		for range 2 { // the first must give the place back
+		for range 2 { // the second pass fails unless the first has released its slot
 			require.Equal(t, http.StatusOK, send(t, at, announce(2*len(put))+put+put).Status)
 		}
 
@@ -127,7 +127,7 @@ func TestSmallAnswersThatAddUpNeedAPlace(t *testing.T) {
 			}
 			return counts
 		}
-		for range 2 { // the first must give the place back
+		for range 2 { // the second pass fails unless the first has released its slot
 			require.Equal(t, map[int]int{204: 1, 200: 5}, statuses())
 		}
 

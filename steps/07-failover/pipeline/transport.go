@@ -15,24 +15,25 @@ import (
 )
 
 const (
-	// small is the most bytes of address and body for a request that travels with others, and
-	// smallHeader the most for its header. A full message of such requests stays below maxBytes.
-	small       = 1 << 10
-	smallHeader = 512
-	// usualHead is enough bytes for the line and the header of most requests.
-	usualHead = 256
-	// lanes is how many messages are in flight at a time: one can be filled while another is answered.
-	lanes = 2
-	// messageTimeout is how long a message may occupy its lane.
-	messageTimeout = 10 * time.Second
+	// smallBytes is the most bytes of URL and body that a batched request may have, and smallHeaderBytes
+	// the most bytes of header. So even a batch of maxRequests stays below maxBytes.
+	smallBytes       = 1 << 10
+	smallHeaderBytes = 512
+	// usualHeadBytes is enough for the request line and the header of most requests.
+	usualHeadBytes = 256
+	// sendersPerQueue is how many goroutines send the batches of one queue. With two, a batch can be
+	// filled while another is in flight.
+	sendersPerQueue = 2
+	// batchTimeout is how long a sender waits for the response to a batch.
+	batchTimeout = 10 * time.Second
 )
 
 // ErrClosed is the error for a request to a Pipeline that has been closed.
 var ErrClosed = errors.New("the pipeline is closed")
 
-// Pipeline is a transport that any number of clients in one process can share. It does on the wire
-// what group commit does on the disk: while a few messages are in flight, requests wait, and the
-// next message takes all the waiting requests.
+// Pipeline is an http.RoundTripper that batches the requests of any number of clients in one process.
+// It works like group commit: new requests wait while earlier batches are in flight, and the next batch
+// takes all the waiting requests.
 //
 // It needs nodes of step 07 or 08. Make it with New, and give it to each client:
 //
@@ -43,36 +44,36 @@ var ErrClosed = errors.New("the pipeline is closed")
 // It also serves as the Transport of an http.Client.
 type Pipeline struct {
 	wire   *http.Transport
-	open   context.Context // ends with Close
+	open   context.Context // cancelled by Close
 	close  context.CancelFunc
 	mu     sync.Mutex
-	queues map[string]chan call // keyed by method and server, so reads do not wait for disks
+	queues map[string]chan call // one per method and server, so that a read never waits for a write's sync
 }
 
 // New returns a pipeline that has no connection yet.
 func New() *Pipeline {
 	p := &Pipeline{
-		wire:   &http.Transport{MaxIdleConnsPerHost: 4 * lanes, ResponseHeaderTimeout: messageTimeout, DisableCompression: true},
+		wire:   &http.Transport{MaxIdleConnsPerHost: 4 * sendersPerQueue, ResponseHeaderTimeout: batchTimeout, DisableCompression: true},
 		queues: map[string]chan call{},
 	}
 	p.open, p.close = context.WithCancel(context.Background())
 	return p
 }
 
-// Wrap returns p, in place of a client's own transport. It is meant for client.Config.
+// Wrap ignores a client's own transport and returns p instead. Use it as client.Config.Wrap.
 func (p *Pipeline) Wrap(http.RoundTripper) http.RoundTripper { return p }
 
-// Close ends the pipeline's goroutines and connections. A request in a message that is in flight
+// Close stops the pipeline's goroutines and closes its connections. A request whose batch is in flight
 // fails, and may have happened.
 func (p *Pipeline) Close() {
 	p.close()
 	p.wire.CloseIdleConnections()
 }
 
-// call is a request that travels with others.
+// call is a request that will be sent in a batch.
 type call struct {
 	*http.Request
-	text []byte      // the request as it is sent: a lane must not read a body whose owner may have given up
+	text []byte      // the serialised request: a sender must not read Body, because the caller may have given up
 	end  chan result // buffered, so sending the result never blocks
 }
 
@@ -81,9 +82,9 @@ type result struct {
 	err    error
 }
 
-// RoundTrip implements http.RoundTripper. For a request that travels with others, rely on only one
-// hook of an httptrace.ClientTrace: GotConn is called as soon as the request may have been sent. That
-// is when it joins a message, even if the server then turns out to be unreachable.
+// RoundTrip implements http.RoundTripper. For a batched request, GotConn is the only hook of an
+// httptrace.ClientTrace that can be relied on. It is called as soon as the request may have been sent,
+// which is when the request joins a batch, even if the server then turns out to be unreachable.
 func (p *Pipeline) RoundTrip(r *http.Request) (*http.Response, error) {
 	if p.open.Err() != nil {
 		if r.Body != nil {
@@ -91,10 +92,10 @@ func (p *Pipeline) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 		return nil, ErrClosed
 	}
-	if !shares(r) {
+	if !shouldBatch(r) {
 		return p.wire.RoundTrip(r)
 	}
-	text := bytes.NewBuffer(make([]byte, 0, usualHead+r.ContentLength))
+	text := bytes.NewBuffer(make([]byte, 0, usualHeadBytes+r.ContentLength))
 	if err := r.Write(text); err != nil { // this closes the body
 		return nil, err
 	}
@@ -117,11 +118,11 @@ func (p *Pipeline) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 }
 
-// shares reports whether r travels with others.
-func shares(r *http.Request) bool {
+// shouldBatch reports whether r is sent in a batch: it must be batchable, small, and of known length.
+func shouldBatch(r *http.Request) bool {
 	unknownLength := r.ContentLength <= 0 && r.Body != nil && r.Body != http.NoBody
-	isSmall := int64(len(r.URL.RequestURI()))+r.ContentLength <= small && headerSize(r.Header) <= smallHeader
-	return r.URL.Scheme == "http" && canShare(r) && !unknownLength && isSmall
+	isSmall := int64(len(r.URL.RequestURI()))+r.ContentLength <= smallBytes && headerSize(r.Header) <= smallHeaderBytes
+	return r.URL.Scheme == "http" && isBatchable(r) && !unknownLength && isSmall
 }
 
 // headerSize returns how many bytes h takes on the wire.
@@ -134,7 +135,8 @@ func headerSize(h http.Header) (n int) {
 	return n
 }
 
-// queue returns the channel on which requests wait for a lane.
+// queue returns the channel on which requests with this method and server wait for a sender. On first
+// use it creates the channel and starts its senders.
 func (p *Pipeline) queue(method, server string) chan call {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -142,15 +144,15 @@ func (p *Pipeline) queue(method, server string) chan call {
 	if q == nil {
 		q = make(chan call)
 		p.queues[method+server] = q
-		for range lanes {
-			go p.runLane(q)
+		for range sendersPerQueue {
+			go p.runSender(q)
 		}
 	}
 	return q
 }
 
-// runLane is a lane: it sends all waiting requests, again and again.
-func (p *Pipeline) runLane(q chan call) {
+// runSender takes the requests that wait in q, sends them as one batch, and repeats until the pipeline is closed.
+func (p *Pipeline) runSender(q chan call) {
 	for {
 		var calls []call
 		select {
@@ -159,7 +161,7 @@ func (p *Pipeline) runLane(q chan call) {
 		case <-p.open.Done():
 			return
 		}
-		runtime.Gosched() // clients that were answered, or are about to ask, may come along
+		runtime.Gosched() // yield, so that clients that are about to send a request can join this batch
 		for more := true; more && len(calls) < maxRequests; {
 			select {
 			case c := <-q:
@@ -175,15 +177,15 @@ func (p *Pipeline) runLane(q chan call) {
 	}
 }
 
-// post sends a message and hands each call its answer. On an error, it returns the calls that are
-// still unanswered.
+// post sends the calls as one batch and delivers each call's response. On an error, it returns the
+// calls that have no response yet.
 func (p *Pipeline) post(calls []call) (left []call, err error) {
 	texts := make([][]byte, len(calls))
 	for i, c := range calls {
 		texts[i] = c.text
 	}
 	body := bytes.NewReader(bytes.Join(texts, nil))
-	ctx, cancel := context.WithTimeout(p.open, messageTimeout)
+	ctx, cancel := context.WithTimeout(p.open, batchTimeout)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+calls[0].URL.Host+"/pipeline", body)
 	if err != nil {
@@ -217,9 +219,10 @@ func (p *Pipeline) post(calls []call) (left []call, err error) {
 	return nil, nil
 }
 
-// readBody reads an answer's body. Most are tiny, and io.ReadAll would take 512 bytes for each.
+// readBody reads the body of a response. It allocates the exact size for a small body, for which
+// io.ReadAll would take 512 bytes.
 func readBody(answer *http.Response) ([]byte, error) {
-	if answer.ContentLength < 0 || answer.ContentLength > small {
+	if answer.ContentLength < 0 || answer.ContentLength > smallBytes {
 		return io.ReadAll(answer.Body)
 	}
 	body := make([]byte, answer.ContentLength)

@@ -36,7 +36,7 @@ func ask(ctx context.Context, p *pipeline.Pipeline, method, url, body string) (t
 	return string(got), sends, err
 }
 
-// serve starts a server and returns its address. together answers the messages.
+// serve starts a server and returns its address. The handler together answers the batches.
 func serve(t *testing.T, inner http.HandlerFunc, together http.Handler) string {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/pipeline" {

@@ -15,7 +15,8 @@ import (
 	"zeyrho/steps/07-failover/reads"
 )
 
-// These tests judge exercise 7.3. They look at what reads return, and leave the order of the messages to the answer.
+// These tests check exercise 7.3. They look only at what reads return, so a solution may order its
+// messages as it likes.
 
 // cluster is a few nodes, of which n1 leads at first.
 type cluster struct {
@@ -33,7 +34,7 @@ func newCluster(t *testing.T, nodes string) *cluster {
 	return c
 }
 
-// do carries out lines of a conversation.
+// do runs commands in the language of the scripts in testdata.
 func (c *cluster) do(lines ...string) {
 	for _, line := range lines {
 		require.NoError(c.t, c.Do(script.Line{World: c.World, Words: strings.Fields(line)}), line)
@@ -62,8 +63,8 @@ func (c *cluster) run(d time.Duration, isLate func(node.Message) bool) (late []n
 	return late
 }
 
-// onReceiversClock gives the nodes different clocks, although the world has only one. It changes the time in a question
-// to what the follower's clock showed, and the time in an answer back to the world's.
+// onReceiversClock simulates different clocks, although the test has only one. It shifts the time in a
+// ReadIndex to the follower's clock, and the time in a ReadIndexReply back again.
 func (c *cluster) onReceiversClock(m node.Message) node.Message {
 	switch body := m.Body.(type) {
 	case reads.ReadIndex:
@@ -232,7 +233,7 @@ func TestAReadTakesOneQuestionAndNoPause(t *testing.T) {
 
 func TestReadsThatWaitTogetherShareOneQuestion(t *testing.T) {
 	c := newCluster(t, "3")
-	c.read(3, reads.Linearizable) // the other two arrive while its question is open
+	c.read(3, reads.Linearizable) // the other two reads arrive while its ReadIndex is in flight
 	c.read(3, reads.Linearizable)
 	last := c.read(3, reads.Linearizable)
 
@@ -256,7 +257,7 @@ func TestReadsAtOtherLevelsAreLeftAlone(t *testing.T) {
 	}
 }
 
-// This test is advice. See the type questions for how such an answer comes about.
+// This test is optional in the exercise. The type sendTimes explains how such a reply comes about.
 func TestAnAnswerForAnEarlierProcessIsIgnored(t *testing.T) {
 	c := newCluster(t, "3")
 	old := reads.ReadIndexReply{Sent: c.Now + time.Hour, At: c.Members[0].Log.Last()}

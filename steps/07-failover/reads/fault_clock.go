@@ -5,20 +5,20 @@ import (
 	"time"
 )
 
-// questions holds the times at which this process has sent a ReadIndex, oldest first. An answer
-// counts only if it repeats one of them, to the nanosecond.
+// sendTimes holds the times at which this process has sent a ReadIndex, oldest first. A reply counts
+// only if it repeats one of them, to the nanosecond.
 //
-// Say n3 asks at 10:05 and restarts, and its clock now shows 10:00. A write is acknowledged, and
-// then a read arrives at n3. The late answer says 10:05, so it seems newer than that read. But it
-// knows nothing of the write.
-type questions []time.Duration
+// That protects against a clock that is set back. Say n3 asks at 10:05 and restarts, and its clock now
+// shows 10:00. A write is acknowledged, and then a read arrives at n3. The delayed reply says 10:05, so
+// it seems newer than that read, but its index is from before the write.
+type sendTimes []time.Duration
 
-// add records a question that is sent now. It drops the questions from before the oldest waiting
-// read, because their answers are of no use.
-func (all *questions) add(now, oldestRead time.Duration) {
+// add records a ReadIndex that is sent now. It drops those sent before the oldest waiting read arrived,
+// because their replies cannot serve any read.
+func (all *sendTimes) add(now, oldestRead time.Duration) {
 	*all = slices.DeleteFunc(*all, func(sent time.Duration) bool { return sent < oldestRead })
 	*all = append(*all, now)
 }
 
-// answeredBy reports whether a answers one of the questions.
-func (all *questions) answeredBy(a ReadIndexReply) bool { return slices.Contains(*all, a.Sent) }
+// answeredBy reports whether the reply answers one of the recorded requests.
+func (all *sendTimes) answeredBy(a ReadIndexReply) bool { return slices.Contains(*all, a.Sent) }

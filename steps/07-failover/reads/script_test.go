@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// The scripts in testdata are conversations between nodes, as in package election.
+// The scripts in testdata are transcripts of the messages between nodes, as in package election.
 func TestConversations(t *testing.T) {
 	scripttest.Run(t, "testdata", func(d script.Line) *script.World {
 		return script.New(d.Nodes(), script.Recipe{Usage: "cluster [nodes=NODES] [cold]\npromote NODE [unsynced]", Open: open, Hide: isPace})

@@ -118,7 +118,7 @@ func frame(b []byte, seed uint32) (h frameHeader, payload []byte, err error) {
 	return h, b[headerSize:][:h.Length], nil
 }
 
-// printProof prints the first later frame that was written after the bad one was safe, if any.
+// printProof prints the first later frame that was written after the bad one had been synced, if any.
 func printProof(w io.Writer, b []byte, bad int, seed uint32, entry uint64) {
 	for at := bad; at < len(b); at++ {
 		if h, _, _ := frame(b[at:], seed); h.Synced >= entry {

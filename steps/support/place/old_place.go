@@ -6,8 +6,9 @@ import (
 	"path/filepath"
 )
 
-// Temporary returns where the first release kept name+ending, and where a user without a home still does.
-// The path includes the user ID, because all users share its directory.
+// Temporary returns the path for name+ending in the temporary directory. The first release kept its
+// data there, and it is still the default for a user without a home directory. The path includes the
+// user ID, because all users share that directory.
 func Temporary(name, ending string) string {
 	return filepath.Join(os.TempDir(), fmt.Sprintf("zeyrho-%s-%d%s", name, os.Getuid(), ending))
 }

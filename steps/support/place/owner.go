@@ -16,9 +16,9 @@ import (
 // Elsewhere, another owner is no cause for alarm. Root may work in a user's directory, and a container's
 // volume belongs to whoever made it.
 
-// CheckOwner returns an error if path, or a directory or link on the way to it, is a name that another
-// user has taken in a shared directory such as /tmp. A path that does not exist yet can still be taken,
-// so check again after creating it.
+// CheckOwner returns an error if path, or a directory or link on the way to it, is in a shared
+// directory such as /tmp and belongs to another user. Another user can still create a path that does
+// not exist yet, so check again after creating it.
 func CheckOwner(path string) error {
 	path, err := filepath.Abs(path)
 	if err != nil {
@@ -32,7 +32,7 @@ func CheckOwner(path string) error {
 	return nil
 }
 
-// checkName checks the last name in path and, if that is a link, the way to its target.
+// checkName applies CheckOwner's test to the last element of path and, if that is a link, to its target.
 func checkName(path string) error {
 	info, err := os.Lstat(path)
 	if err != nil {

@@ -13,9 +13,10 @@ import (
 	"strings"
 )
 
-// Default returns the path for the file or directory name+ending, such as "02" and ".kv". If this user
-// has it only at its Temporary path, Default returns that, and note says how to move it. Without a home
-// it returns that path too, whoever owns it: see CheckOwner.
+// Default returns the default path for the file or directory name+ending, such as "02" and ".kv". That
+// is in the user's state directory, with two exceptions, for which it returns the Temporary path and a
+// note for the user. Either this user's data exists only there, and the note says how to move it. Or
+// there is no writable state directory; the path may then belong to another user, so call CheckOwner.
 func Default(name, ending string) (path, note string) {
 	old := Temporary(name, ending)
 	state, err := stateDir()
@@ -32,8 +33,9 @@ func Default(name, ending string) (path, note string) {
 	return old, fmt.Sprintf("It is in the temporary directory, where the system may remove it. To keep it, end this program and type: mkdir -p '%s' && mv '%s' '%s'", filepath.Dir(path), old, path)
 }
 
-// Below returns a folder in dir that holds data, as when a backup was copied into dir and not in its place.
-// It returns "" if there is none, or if dir has data of its own. Both folder and data are patterns.
+// Below looks for data that is one level too deep, as when a backup was copied into dir instead of
+// replacing it. It returns the name of a subdirectory that matches the glob pattern folder, and has a
+// file that matches the pattern data. It returns "" if there is none, or if dir itself has such a file.
 func Below(dir, folder, data string) string {
 	own, _ := fs.Glob(os.DirFS(dir), data)
 	below, _ := fs.Glob(os.DirFS(dir), folder+"/"+data)

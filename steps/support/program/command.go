@@ -8,7 +8,7 @@ import (
 	"os"
 )
 
-// Command is a job that a program does instead of serving, if its first argument asks for it.
+// Command is a subcommand, such as "restore". The program runs it instead of serving if its first argument names it.
 type Command struct {
 	Usage string // the help text, before the flags
 	Flags func(*flag.FlagSet)

@@ -16,7 +16,7 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// stuck is a store whose reads last until it has ended.
+// stuck is a store whose reads block until the store has ended.
 type stuck struct {
 	server.Store
 	entered, ended chan struct{}

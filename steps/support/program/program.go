@@ -34,7 +34,7 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// Program is what a step adds.
+// Program describes a step's program: its name, its flags, and how to open its store and its client.
 type Program struct {
 	Name   string // the name of the step
 	Usage  string // the help text, before the flags
@@ -44,10 +44,10 @@ type Program struct {
 	InFlight int
 	// Flags adds the step's own flags to the shared ones. It may be nil.
 	Flags func(*flag.FlagSet)
-	// Open opens the store, after the flags have been read and the address claimed.
+	// Open opens the store. It is called after the flags have been parsed and the listener is open.
 	Open func(log *slog.Logger) (Opened, error)
-	// Client returns the client that the shell uses, and the step's own verbs. The address
-	// is this program's or the one given with -connect. Nil means client.New and no verbs.
+	// Client returns the client that the shell uses, and the step's own shell commands (verbs). The
+	// address is this program's or the one given with -connect. Nil means client.New and no verbs.
 	Client func(address string, c client.Config) (*client.Client, []shell.Verb, error)
 	// Shell returns the store that the shell works on, built on that client. Nil means the
 	// client itself.
@@ -56,11 +56,11 @@ type Program struct {
 	Reword func(string) string
 	// Beside names the step's own flags that may be used with -connect.
 	Beside []string
-	// Alone, if not nil, replaces serving when neither -serve nor -connect is given. It
-	// starts servers elsewhere for a shell to talk to. Its context covers only the start
-	// and is cancelled by a signal.
+	// Alone, if not nil, is called instead of serving when neither -serve nor -connect is given. It starts
+	// separate server processes, a local cluster, for the shell to talk to. Its context covers only their
+	// start, and is cancelled by a signal.
 	Alone func(ctx context.Context, log *slog.Logger) (Started, error)
-	// ForOne names the step's own flags that make no sense with Alone.
+	// ForOne names the step's own flags that apply to a single server, and so are refused when Alone runs.
 	ForOne []string
 	// Commands holds the step's commands, such as "restore", by name.
 	Commands map[string]Command
@@ -75,11 +75,11 @@ type Opened struct {
 	Wrap     func(http.Handler) http.Handler // see server.Config; it may be nil
 	Changes  map[string]server.Change        // see server.Config; it may be nil
 	Ended    <-chan struct{}                 // closed if the store has failed; it may be nil
-	Leave    func()                          // called after a signal, before anything is refused; it may be nil
-	Close    func() error                    // also says why the store failed; it may be nil
+	Leave    func()                          // called after a stop signal, before the server begins to drain; it may be nil
+	Close    func() error                    // closes the store, and returns its error if it has failed; it may be nil
 }
 
-// Started describes servers that run elsewhere until Close is called.
+// Started describes the servers that Program.Alone has started. They run until Close is called.
 type Started struct {
 	Address  string // passed to Program.Client
 	Greeting string // the shell's opening words
@@ -212,7 +212,7 @@ func (p Program) run(o options) (int, error) {
 	log := o.log()
 	switch {
 	case o.connect != "":
-		// If a connection has died without a word, there must be time left to try another.
+		// Keep each try short enough that there is time for another if a connection hangs.
 		timeouts := client.Config{Timeout: o.timeout, TryTimeout: min(3*time.Second, o.timeout/2)}
 		return p.runShell(context.Background(), o.connect, timeouts, "")
 	case p.isAlone(o):
@@ -308,8 +308,8 @@ func (p Program) runAlone(log *slog.Logger) (int, error) {
 	return status, errors.Join(err, started.Close())
 }
 
-// runShell opens a shell on the server at address. If greeting is empty, an interactive
-// shell starts by saying who answers there.
+// runShell opens a shell on the server at address. If greeting is empty, an interactive shell starts by
+// saying whether a server answers there.
 func (p Program) runShell(ctx context.Context, address string, config client.Config, greeting string) (int, error) {
 	c, verbs, err := p.client(address, config)
 	if err != nil {
@@ -356,8 +356,8 @@ func whoAnswers(c *client.Client, url string) string {
 	return "Connected to " + url + "."
 }
 
-// plain formats a member of the status. Text stays as it is. Anything else becomes JSON, so
-// that a million reads 1000000.
+// plain formats a field of the status. Text stays as it is. Anything else becomes JSON, so that a
+// million is printed as 1000000 rather than 1e+06.
 func plain(member any) string {
 	if text, ok := member.(string); ok {
 		return text

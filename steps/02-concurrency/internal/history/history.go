@@ -1,6 +1,6 @@
 // Package history checks whether a short history of gets and puts on one key is linearizable.
 //
-// It automates what chapter 02 does with a pencil, and is the subject of exercise 2.6. The harness
+// It automates the check that chapter 02 does by hand, and is the subject of exercise 2.6. The harness
 // checks its long histories with Porcupine.
 package history
 
@@ -27,7 +27,7 @@ const (
 	Put Kind = "put"
 )
 
-// Op is one bar of a history. One clock times all bars, and a bar includes both of its ends.
+// Op is one operation of a history. Begin and End are inclusive, and all operations use the same clock.
 type Op struct {
 	Kind  Kind
 	Value int // what a put wrote, or what a get returned
@@ -64,8 +64,8 @@ func (op Op) flaw() string {
 	return ""
 }
 
-// linearizable reports whether each of ops can take effect at an instant inside its bar, so that a key
-// that holds value at first gives the same answers.
+// linearizable reports whether each of ops can take effect at an instant between its Begin and End, so
+// that every get returns the latest value. value is the key's initial value.
 func linearizable(value int, ops []Op) bool {
 	if len(ops) == 0 {
 		return true

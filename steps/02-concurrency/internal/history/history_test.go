@@ -24,7 +24,7 @@ func get(value, begin, end int) history.Op {
 	return history.Op{Kind: history.Get, Value: value, Begin: begin, End: end}
 }
 
-// words returns an operation as in "put 39, 0 to 9".
+// words formats an operation, as in "put 39, 0 to 9".
 func words(op history.Op) string {
 	if op.End == history.Never {
 		return fmt.Sprintf("%s %d, %d to Never", op.Kind, op.Value, op.Begin)
@@ -32,7 +32,7 @@ func words(op history.Op) string {
 	return fmt.Sprintf("%s %d, %d to %d", op.Kind, op.Value, op.Begin, op.End)
 }
 
-// draw returns a history as a picture, with one line for each bar.
+// draw returns a history as a timeline, with one line for each operation.
 func draw(ops bars) string {
 	const scale = 3 // columns for each tick of the clock
 	last := 0
@@ -56,7 +56,7 @@ func draw(ops bars) string {
 	return picture.String()
 }
 
-// judge ends the test unless the verdict on ops is want. why is a sentence that explains that verdict.
+// judge fails the test unless the checker's verdict on ops is want. why explains that verdict in the failure message.
 func judge(t *testing.T, value int, ops bars, want bool, why string) {
 	t.Helper()
 	got, err := history.Check(value, ops)
@@ -73,7 +73,7 @@ func judge(t *testing.T, value int, ops bars, want bool, why string) {
 	t.Fatalf("The key holds %d at first.\n%s%s\n%s", value, draw(ops), verdict, why)
 }
 
-// yes and no judge a history of a key that holds 40 at first.
+// yes and no assert that a history is, or is not, linearizable. The key holds 40 at first.
 func yes(t *testing.T, why string, ops ...history.Op) { judge(t, 40, ops, true, why) }
 func no(t *testing.T, why string, ops ...history.Op)  { judge(t, 40, ops, false, why) }
 
@@ -153,7 +153,7 @@ func TestRandomHistoriesGetPorcupinesVerdict(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 6))
 	for length := 1; length <= history.MaxOps; length++ {
 		rounds := 1000
-		if length > 6 { // an answer may try every order
+		if length > 6 { // fewer long histories, because a solution may try every order
 			rounds = 20
 		}
 
@@ -170,7 +170,8 @@ func TestRandomHistoriesGetPorcupinesVerdict(t *testing.T) {
 	}
 }
 
-// randomBars uses few values and few times, so that many values repeat and many bars touch.
+// randomBars returns a random history. It uses few values and few times, so that values repeat and many
+// operations begin just as others end.
 func randomBars(random *rand.Rand, length int) (ops bars) {
 	for range length {
 		value, begin := random.IntN(3), random.IntN(8)

@@ -45,7 +45,7 @@ func read(t *testing.T, s kv.Store) int {
 	return seats
 }
 
-// clock ticks whenever a client looks at it.
+// clock is a logical clock: every reading advances it.
 type clock struct{ ticks atomic.Int64 }
 
 func (c *clock) now() int { return int(c.ticks.Add(1)) }
@@ -77,7 +77,8 @@ func TestTheRealStoreIsLinearizable(t *testing.T) {
 	}
 }
 
-// Alice's answer is slow, and Bob and then Carol read while she waits: the chapter's history 2, if Carol reads a copy.
+// Bob and then Carol read while Alice still waits for the answer to her put. If Carol reads an outdated
+// copy of the file, this is history 2 of chapter 02, which is not linearizable.
 func TestACopyOfTheRealStoreThatLagsIsCaught(t *testing.T) {
 	record := func(carolReadsACopy bool) bars {
 		file := filepath.Join(t.TempDir(), "store")

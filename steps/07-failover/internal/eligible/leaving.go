@@ -23,37 +23,37 @@ import (
 //
 // All this also holds for a voter that is being turned into a learner.
 
-// Blocks reports whether a leaving node, whose log ends at own, must refuse a candidate that still
-// counts on its vote, and whose log ends at candidate.
+// Blocks reports whether a leaving node must refuse its vote to a candidate that still needs it, because
+// the candidate's log is less up to date. own and candidate are the last positions of their logs.
 func Blocks(own, candidate node.Position) bool { return candidate.Before(own) }
 
-// Need is a leaving node's proof that an election waits for it.
+// Need records that a leaving node has blocked a candidate, and so should stand for election itself.
 //
-// Such a node seldom hears that its removal is committed, because the leader stops writing to it at
-// that moment. If it became a candidate whenever it heard no leader, every removed node would ask for
-// votes for ever.
+// A leaving node must not stand without this evidence. It seldom hears that its removal is committed,
+// because the leader stops sending to it at that moment. If it became a candidate whenever it heard no
+// leader, every removed node would ask for votes for ever.
 type Need struct {
 	shownAt time.Duration // when it last blocked a candidate; 0 if it never has
 }
 
-// Notice takes a request for this node's vote, from a candidate whose log belongs to the given cluster
-// and ends at last. The caller must know that this node is not meant to vote. A node with a new disk still
-// is: its vote counts for no candidate, so it blocks none.
+// Notice records whether this node blocks a candidate that has asked for its vote. The candidate's log
+// belongs to the given cluster and ends at last. Call it only if the log says that this node is not meant to
+// vote. That excludes a voter with a new disk, whose vote counts for no candidate, so that it blocks none.
 func (n *Need) Notice(r *node.Replica, clusterID string, last node.Position) {
-	unsettled := r.CommitIndex < r.Log.Last().Index && !r.Leads // a leader is about to settle it
+	unsettled := r.CommitIndex < r.Log.Last().Index && !r.Leads // its removal may be uncommitted; as leader it would commit it anyway
 
 	if unsettled && clusterID == r.Log.ClusterID && Blocks(r.Log.Last(), last) {
 		n.shownAt = r.Now
 	}
 }
 
-// needTimeouts is how many election timeouts a need lasts. That is well beyond the longest wait for this
-// node's next candidacy.
+// needTimeouts is how many election timeouts a Need stays valid. That is well beyond the longest wait
+// for this node's next candidacy.
 const needTimeouts = 10
 
-// Lasts reports whether this node is still needed, given when it last knew of a leader. The others may
-// have elected one without it, and it would never hear of that. But a candidate that is still blocked
-// keeps asking, so an old request proves nothing.
+// Lasts reports whether this node should still stand for election: it has blocked a candidate recently, and
+// has known of no leader since (leaderSeen). The evidence expires because the others may have elected a leader
+// without this node ever hearing of it. A candidate that is still blocked keeps asking, which renews it.
 func (n *Need) Lasts(now, leaderSeen, timeout time.Duration) bool {
 	isRecent := now-n.shownAt < needTimeouts*timeout
 	return isRecent && n.shownAt > leaderSeen

@@ -23,9 +23,9 @@ import (
 // which candidates a torn node's vote is still good, and Conclusive what the other candidates need.
 
 // Covers reports whether a candidate is sure to have every committed entry that a torn node has lost.
-// If so, that node's vote is as good as any. The node acknowledged those entries no later than in the
-// term lostIn. The candidate's log ends at last, and whole says
-// that it has lost nothing itself.
+// If so, the torn node's vote counts as usual. lostIn is the latest term in which that node can have
+// acknowledged the lost entries. The candidate's log ends at last, and whole says whether the candidate
+// has lost nothing itself.
 //
 // A log that reaches into a later term is more up to date than the torn log ever was. Within lostIn,
 // only that term's leader can be sure: it synced every entry before it sent it, so no node ever had
@@ -41,9 +41,9 @@ func Covers(candidate node.ID, last node.Position, whole bool, lostIn node.Term)
 // torn may have lost acknowledged entries that it lacks: see Covers.
 //
 // A vote says: "You lack nothing that I have acknowledged." A torn node cannot say that, because a
-// frame that has rotted looks exactly like one that a power failure has garbled. So the other
-// voters must be a quorum by themselves. Or else every voter must have said yes, even one with a
-// new disk: then no log is more up to date, and waiting would gain nothing.
+// frame that was corrupted after its sync looks exactly like one that a power failure interrupted. So
+// the voters with intact logs must be a quorum by themselves. Or else every voter must have said yes,
+// even one with a new disk: then no log is more up to date, and waiting would gain nothing.
 //
 // In the example, n3 has two votes but only one from a whole log, so it must wait for n1. If n1 has
 // entry 9, it says no. If its disk has died, it says yes, and the entry is gone whoever leads.

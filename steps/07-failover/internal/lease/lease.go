@@ -1,9 +1,9 @@
 // Package lease lets a leader answer reads without asking its followers, for as long as a quorum has
 // promised to elect nobody else.
 //
-// The leader's own flags cannot tell it how long that is.
-// Say n1 has a lease of 9 s, and n2 and n3 are restarted with an election timeout of 500 ms.
-// They may now replace n1 within a second. So there are three rules:
+// The leader cannot work out the length of that promise from its own flags. Say n1 has a lease of 9 s,
+// and n2 and n3 are restarted with an election timeout of 500 ms. They may now replace n1 within a
+// second. So there are three rules:
 //
 //  1. A follower grants a lease whenever it accepts an AppendEntries: its own lease, which is shorter than
 //     its own election timeout. A node without a lease grants none.
@@ -26,7 +26,8 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// Lease is the module. It belongs inside the guard, and must tick before replication answers reads.
+// Lease is the node.Module that grants leases at a follower, and tracks them at the leader. The guard
+// must wrap it, and its Tick must run before replication answers reads.
 type Lease struct {
 	members     *members.Members
 	replication *replication.Replication
@@ -38,7 +39,7 @@ type Lease struct {
 	granted map[members.Voter]time.Duration // when each follower's grant to this term ends
 }
 
-// New makes the module. Unless length is 0, it must be shorter than the election timeout.
+// New returns the module. length is this node's lease: 0 for none, and otherwise shorter than the election timeout.
 func New(m *members.Members, length, timeout time.Duration) *Lease {
 	r := m.Replication
 	l := &Lease{
@@ -58,16 +59,18 @@ func New(m *members.Members, length, timeout time.Duration) *Lease {
 // must help no new leader, even if its election timeout is shorter now.
 func (l *Lease) BoundUntil() time.Duration { return l.boundUntil }
 
-// allowedDrift returns by how much two clocks may drift apart during one lease. That is the rest of
-// the election timeout, but no more than the lease itself: one clock would be running at half the
-// other's speed. Otherwise a mistyped timeout would bind the node long after it was corrected.
+// allowedDrift returns by how much two clocks may drift apart during one lease: the election timeout
+// minus the lease, but at most the lease itself, which already allows for one clock running at half the
+// other's speed. Without that cap, a mistyped, huge timeout would be persisted, and would keep the node
+// out of elections long after it was corrected.
 func allowedDrift(length, timeout time.Duration) time.Duration {
 	return min(timeout-length, length)
 }
 
-// Handle implements node.Module. A grant runs from when the leader asked: the follower got the
-// question later, so it waits at least until then. A refusal grants nothing, because it may answer
-// an earlier process, whose clock showed another time.
+// Handle implements node.Module. At the leader it records the lease that a follower's reply grants. The
+// lease counts from when the leader sent the AppendEntries. That is safe, because the follower starts
+// counting later, when it receives the message. A reply without Success grants nothing, because it may
+// answer an earlier process, whose clock showed another time.
 func (l *Lease) Handle(input any) {
 	m, _ := input.(node.Message)
 	reply, _ := m.Body.(replication.AppendEntriesReply)

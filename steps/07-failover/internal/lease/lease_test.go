@@ -74,7 +74,7 @@ func (w *cluster) do(words ...string) {
 	require.NoError(w.t, w.Do(script.Line{World: w.World, Words: words}))
 }
 
-// readsAlone reports whether n1 answers a read without a word from anybody.
+// readsAlone reports whether n1 answers a read without hearing from any other node.
 func (w *cluster) readsAlone() (answered bool) {
 	w.Turn(w.Members[0], replication.Read{
 		Level: replication.Leader,
@@ -128,7 +128,7 @@ func TestAGrantSurvivesRestartsWithAShorterTimeout(t *testing.T) {
 	require.Greater(t, w.cutLeader(), 7*time.Second)
 }
 
-// n2 has granted nothing, so it asks soon. Only n3's refusal protects the lease.
+// n2 has granted no lease, so it soon asks for votes. Only n3's refusal protects n1's lease.
 func TestARestartedNodeRefusesItsVoteWhileItsGrantLasts(t *testing.T) {
 	w := newCluster(t, long, none, long)
 	w.restart(none, 3)
