@@ -4,8 +4,8 @@ package history
 
 import "slices"
 
-// linearizable reports whether each of ops can take effect at an instant inside its bar, so that a key
-// that holds value at first gives the same answers.
+// linearizable reports whether each of ops can take effect at an instant between its Begin and End, so
+// that every get returns the latest value. value is the key's initial value.
 //
 // EXERCISE 2.6: this version believes that whoever asks first is served first.
 func linearizable(value int, ops []Op) bool {

@@ -1,5 +1,5 @@
-// The story tests of step 02, in the order of its page. Each is a short run in which a client gets a
-// wrong answer if one rule is missing. make trace-2 prints them move by move.
+// The story tests of step 02, in the order of its page. Each is a short run that goes wrong for a
+// client if one of the step's rules is removed. make trace-2 prints them move by move.
 package stories_test
 
 import (

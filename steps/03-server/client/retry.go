@@ -34,7 +34,7 @@ func (c *Client) retry(ctx context.Context, try func(context.Context) error) err
 	}
 }
 
-// longestWish caps the pause that a server may ask for with Retry-After.
+// longestWish is the longest pause that the client accepts from a server's Retry-After header.
 const longestWish = 2 * time.Second
 
 // again marks the error of a try as retryable.

@@ -79,8 +79,8 @@ func (s *fated) isGone() bool {
 	return slices.Contains(s.met, fateGone)
 }
 
-// A write's outcome is unknown only if one of its sends may have been applied. From that send on, the
-// write must keep its Idempotency-Key.
+// A write's outcome is unknown exactly when one of its sends may have been applied. From that send on,
+// the write must keep its Idempotency-Key.
 func TestEveryRowOfFatesIsReportedAsItIsKnown(t *testing.T) {
 	all := []fate{fateDone, fateBusy, fateForgotten, fateInProgress, fateProxy, fateSilence, fateGone}
 	for _, a := range all[1:] {

@@ -1,5 +1,5 @@
-// Package stories_test has the story tests of step 06: short runs in which a client gets a wrong answer
-// or loses a write if one rule is missing. See package story.
+// Package stories_test has the story tests of step 06. Each is a short run that goes wrong for a client
+// if one of the step's rules is removed. See package story.
 package stories_test
 
 import (

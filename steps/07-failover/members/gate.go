@@ -5,8 +5,9 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Gate is the node.Module that filters clients' writes before replication sees them. It refuses them while the leader
-// is being removed or is handing over, and holds them back while a new cluster is still adding its initial voters.
+// Gate is the node.Module that filters clients' writes before replication sees them. It refuses them
+// while the leader is being removed, is handing over or may have been replaced. It holds them back
+// while a new cluster is still adding its initial voters.
 type Gate struct {
 	members *Members
 	refusal func() error

@@ -40,7 +40,7 @@ type Need struct {
 // belongs to the given cluster and ends at last. Call it only if the log says that this node is not meant to
 // vote. That excludes a voter with a new disk, whose vote counts for no candidate, so that it blocks none.
 func (n *Need) Notice(r *node.Replica, clusterID string, last node.Position) {
-	unsettled := r.CommitIndex < r.Log.Last().Index && !r.Leads // its removal may be uncommitted; as leader it would commit it anyway
+	unsettled := r.CommitIndex < r.Log.Last().Index && !r.Leads // a leader would commit its own removal anyway
 
 	if unsettled && clusterID == r.Log.ClusterID && Blocks(r.Log.Last(), last) {
 		n.shownAt = r.Now
