@@ -63,7 +63,7 @@ func recordsPerSecond(b *testing.B, read func() error) float64 {
 	return rate
 }
 
-// onePutPerKey returns the puts that both kinds of file repeat.
+// onePutPerKey returns one put for each key. The journal and the plain file are both filled with these puts.
 func onePutPerKey() (puts []machine.Request) {
 	value := make([]byte, *valueSize)
 	for i := range *keyCount {

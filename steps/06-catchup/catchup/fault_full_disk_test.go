@@ -111,7 +111,7 @@ func onSmallDisk(t *testing.T, c catchup.Config) lone {
 	return lone{n, t, m, d}
 }
 
-// turn runs a turn, and then the work that it has started.
+// turn lets the node handle the inputs and sync, and then runs the background jobs that it has started.
 func (s lone) turn(inputs ...any) {
 	s.Handle(inputs)
 	require.NoError(s.t, s.Sync())
