@@ -8,8 +8,9 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// The directory is group b's, restored from a copy that still had "nina". Its log holds a shard map with
-// a store's identity, both kinds of rejoin, the hold R1 with its release, and the hold R2.
+// The directory is group b's, restored from a backup that still had "nina". Its log holds a shard map with a
+// store ID, a Rejoin that sets State.Missed and one that catches up, the hold R1 with its release, and the
+// hold R2.
 func TestADirectoryThatHasRejoinedOpensWhole(t *testing.T) {
 	n := openCopy(t, "testdata/released/rejoined", 1)
 	n.Commit(n.Log.Last().Index)

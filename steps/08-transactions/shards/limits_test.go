@@ -50,7 +50,8 @@ func TestASnapshotWithALargePrepareOpens(t *testing.T) {
 	require.Equal(t, strings.Repeat("0", 1037), string(n.Machine.Get("z1999").Value))
 }
 
-// Each case ends with the largest record of its kind and leaves the largest hidden keys.
+// Each case ends with the largest possible log entry of its kind, and leaves the largest possible hidden keys
+// in the map.
 func TestTheLargestRecordsAreReadBack(t *testing.T) {
 	shardMap := rebalance.ShardMap{Groups: []rebalance.Group{
 		{Name: "a", At: "http://a"},
@@ -118,8 +119,8 @@ func fullRequest(t *testing.T, format string) []byte {
 	return request()
 }
 
-// requireReadBack has a group of three carry out requests. Their effect must then come out of a
-// journal, out of a snapshot, and out of a snapshot transfer.
+// requireReadBack applies the requests in a group of three nodes. It then checks that a node recovers the same
+// state from its journal, from a snapshot, and by a snapshot transfer.
 func requireReadBack(t *testing.T, requests []machine.Request) {
 	g := newGroup(t)
 	leader, follower, absent := g.Members[0], g.Members[1], g.Members[2]
@@ -185,7 +186,7 @@ func (g *group) snapshot(m *script.Member) {
 	g.Settle()
 	at, _ := n.Catchup.Saved()
 	require.Equal(g.t, n.Log.Last(), at)
-	n.Log.CutFront(at.Index) // even the entries that a follower needs
+	n.Log.CutFront(at.Index) // truncate even the entries that a follower still needs
 }
 
 func (g *group) restart(m *script.Member) {

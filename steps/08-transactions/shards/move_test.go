@@ -12,9 +12,9 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// The directory is group b's. It took "gina" in move 1, and has frozen "gina" and "nina" for move 2.
-// The snapshot, at 28, holds every kind of hidden key: the state, the keys in transit, the addresses,
-// the prepare of T1 and a note that T2 was aborted. The log after it commits T3 and prepares T4.
+// The directory is group b's. It took "gina" in move 1, and has frozen "gina" and "nina" for move 2. The
+// snapshot, at 28, holds every kind of hidden key: the state, the keys in transit, the addresses, the prepare
+// of T1 and the record that T2 was aborted. The log after it commits T3 and prepares T4.
 func TestADirectoryInTheMiddleOfAMoveOpensWhole(t *testing.T) {
 	n := openCopy(t, "testdata/released/mid-move", 1)
 	name, err := shards.GroupOf(n)

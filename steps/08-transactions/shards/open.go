@@ -26,14 +26,15 @@ import (
 	"zeyrho/steps/08-transactions/store"
 )
 
-// Open is store.Open for a node that may belong to a group. It opens any directory of step 08.
+// Open is like store.Open, but wraps the map so that the node can belong to a group. It can open any data
+// directory of step 08.
 func Open(c failover.Config, env node.Env, d disk.Disk) (*failover.Node, error) {
 	c.Catchup.Map = func(t *tree.Map) catchup.Map { return rebalance.NewMap(t) }
 	return store.Open(c, env, d)
 }
 
-// GroupOf returns the name of the group whose data n has, or "" if it has not joined any. It must
-// be called before n runs. The log has not been applied by then, so GroupOf searches it.
+// GroupOf returns the name of the group whose data n has, or "" if it has not joined any. It must be called
+// before n runs. The log has not been applied by then, so GroupOf searches the log for the group's Join entry.
 func GroupOf(n *failover.Node) (string, error) {
 	if n.Machine != nil {
 		if s := rebalance.In(n.Machine.Map); s.Joined() {

@@ -38,7 +38,7 @@ func TestATransactionThatAnEarlierVersionHasStoredIsApplied(t *testing.T) {
 	require.Equal(t, []any{"2.n2", "73@2.n2"}, []any{n.Term.String(), n.Log.Last().String()})
 	require.Len(t, n.Members.Voters(), 3)
 
-	n.Commit(73) // what its leader would tell it
+	n.Commit(73) // advance the commit index, as its leader would
 	n.Handle(nil)
 	require.NoError(t, n.Sync())
 	check := func() {
@@ -55,9 +55,9 @@ func TestATransactionThatAnEarlierVersionHasStoredIsApplied(t *testing.T) {
 	check()
 }
 
-// The directory was written by the program as it was at commit 90cdcb1. The snapshot, at 40, holds
-// a prepare of T1 and a note that T2 was aborted. The log after it holds a prepare of T3, and the
-// prepare and commit of T4, all in the older words:
+// The directory was written by the program as it was at commit 90cdcb1. The snapshot, at 40, holds a prepare
+// of T1 and the record that T2 was aborted. The log after it holds a prepare of T3, and the prepare and commit
+// of T4, all in the old format:
 //
 //	part {"id": "T3", "do": "promise", "home": "a", "txn": {"delete": ["yan"]}}
 func TestAPrepareThatAnEarlierVersionStoredStillCommits(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// The directory was begun by the program as it was at commit 4ada386, which logged JSON, and
-// continued by the program at cc3a1b1, which logged a record:
+// The directory was begun by the program as it was at commit 4ada386, which logged JSON, and continued by the
+// program at cc3a1b1, which logged the encoding of mvcc.Txn.Record:
 //
 //	{"put": {"a": "1", "d": "1"}}
 //	txn if 1:a 3 if 1:c 0 at 3 range 1:a 1:a 2:az 0 put 1:a 3:x\ny put 1:b 1:\xff delete 1:d

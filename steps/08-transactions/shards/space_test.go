@@ -9,7 +9,8 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// Package catchup asks the map whether a snapshot fits on the disk, so no layer may hide the answer.
+// Package catchup calls the map's method Bytes to check that a snapshot fits on the disk, so every wrapper
+// must keep that method visible.
 func TestTheMapKnowsTheSizeOfItsSnapshot(t *testing.T) {
 	require.Implements(t, (*interface{ Bytes() int64 })(nil), rebalance.NewMap(tree.New()))
 }

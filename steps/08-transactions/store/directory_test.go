@@ -19,7 +19,7 @@ import (
 	"zeyrho/steps/08-transactions/store"
 )
 
-// open opens a directory as the given step would. If settings is not nil, it begins a cluster.
+// open opens a directory as the given step would. If settings is not nil, it creates a new cluster.
 func open(step string, d disk.Disk, settings *machine.Settings) (n *node.Node, err error) {
 	c, env := replication.Config{New: settings}, node.NewLoop()
 	switch step {
@@ -44,7 +44,7 @@ func open(step string, d disk.Disk, settings *machine.Settings) (n *node.Node, e
 	return &f.Node, nil
 }
 
-// write has a step create a store in an empty directory.
+// write creates a store in an empty directory, using the given step's code.
 func write(t *testing.T, step string, d disk.Disk) {
 	if step == "04" {
 		s, err := journal.Open(d, journal.Config{})

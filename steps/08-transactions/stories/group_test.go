@@ -15,17 +15,17 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// maxTries stands for a request's deadline.
+// maxTries is how often a request is attempted. It replaces the deadline, because stories have no clock.
 const maxTries = 3
 
-// group is a partition.Remote. It does what package groupserver does, without a clock: a request that
-// meets a frozen or locked key finishes the move, or settles the transaction, at once.
+// group is a partition.Remote. It does what package groupserver does, without a clock: a request that finds a
+// frozen or locked key finishes the move, or settles the transaction, at once.
 type group struct {
 	world *world
 	name  string
 	m     *rebalance.Map
 	last  kv.Version // the index of the last entry
-	log   []logged   // for the pictures
+	log   []logged   // the entries so far, for the pictures
 }
 
 func newGroup(w *world, name string) *group {
@@ -41,7 +41,7 @@ func (g *group) apply(record []byte) kv.Result {
 	g.last++
 	r, err := g.m.Change(g.last, record)
 	if err != nil {
-		panic(err) // a node stops, too
+		panic(err) // a real node would stop too
 	}
 	return r
 }
@@ -57,7 +57,8 @@ func outcome(r kv.Result) string {
 	}
 }
 
-// whenFree calls try until that succeeds, and in between removes whatever keeps it from the keys in need.
+// whenFree calls try until it succeeds, at most maxTries times. After each failure, it finishes the move or
+// settles the transactions that block the keys in need.
 func (g *group) whenFree(ctx context.Context, need mvcc.Txn, try func() bool) error {
 	for range maxTries {
 		if try() {
@@ -85,7 +86,7 @@ func (g *group) clearWay(ctx context.Context, need mvcc.Txn) error {
 	}
 }
 
-// settle ends the prepared transactions that are in the way of need.
+// settle commits or aborts the prepared transactions whose locks block need.
 func (g *group) settle(need mvcc.Txn) error {
 	for _, p := range g.m.Open.InTheWay(need) {
 		g.show("a key is locked, so I settle its transaction")
@@ -107,7 +108,7 @@ func (g *group) write(ctx context.Context, title string, need mvcc.Txn, log func
 	return r, err
 }
 
-// change logs the record of t, which is a transaction or this group's part of one.
+// change logs record, which encodes t: a whole transaction, or this group's part of one.
 func (g *group) change(ctx context.Context, title string, t mvcc.Txn, record []byte) (kv.Version, error) {
 	r, err := g.write(ctx, title, t, func() kv.Result { return g.apply(record) })
 	if r.Status == kv.Conflict {
@@ -125,7 +126,7 @@ func (g *group) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 
 func (g *group) Post(ctx context.Context, _ string, what any) (kv.Version, error) {
 	p := what.(twophase.Request)
-	p.Numbered = true // a coordinator has a session
+	p.Numbered = true // a real coordinator's requests have an Idempotency-Key
 	return g.world.network.send(request{string(p.Do), g.name}, func() (kv.Version, error) {
 		return g.change(ctx, string(p.Do), p.Share(), p.Record())
 	})
@@ -159,10 +160,10 @@ func (g *group) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 
 func (g *group) ReadSnapshot() txn.ReadSnapshot { return &readSnapshot{group: g} }
 
-// readSnapshot is a group as it was at the first read.
+// readSnapshot is a read snapshot of a group, taken at the transaction's first read.
 type readSnapshot struct {
 	group *group
-	at    kv.Version // 0 before that read
+	at    kv.Version // the read timestamp; 0 before the first read
 }
 
 func (s *readSnapshot) Version() kv.Version { return s.at }

@@ -12,7 +12,8 @@ import (
 
 func (w *world) shardMap() rebalance.ShardMap { return w.groups["a"].m.State.ShardMap }
 
-// move plans a move and sends all its phases. If a client has asked for it, it hears whether it has ended.
+// move plans a move of a split point, and sends all its phases. If client is not "", that client is told
+// whether the move has finished.
 func (w *world) move(client, group, from string) error {
 	before := w.shardMap().Number
 	if err := w.plan(group, from); err != nil {
@@ -37,7 +38,7 @@ func (w *world) plan(group, from string) error {
 	if _, known := sm.Named(group); !known {
 		return misread("the shard map has no such group")
 	}
-	_ = w.sendPhase(sm.Groups[0], rebalance.Request{Move: sm.Number + 1, Do: rebalance.Plan, Group: group, From: from}) // it shows any refusal
+	_ = w.sendPhase(sm.Groups[0], rebalance.Request{Move: sm.Number + 1, Do: rebalance.Plan, Group: group, From: from}) // sendPhase shows errors
 	return nil
 }
 
@@ -54,11 +55,12 @@ func (w *world) carryOn(verb string) error {
 		return nil
 	}
 	phase := rebalance.Phase(verb)
-	_ = w.sendPhase(m.Where(phase), rebalance.Request{Move: m.Number(), Do: phase}) // it shows any refusal
+	_ = w.sendPhase(m.Where(phase), rebalance.Request{Move: m.Number(), Do: phase}) // sendPhase shows any error in the story
 	return nil
 }
 
-// sendPhase has a group check a phase and log it. A fault strikes between the two.
+// sendPhase makes a group check a phase and log it. Any fault that the script has set up happens between the
+// check and the logging.
 func (w *world) sendPhase(to rebalance.Group, r rebalance.Request) error {
 	g := w.groups[to.Name]
 	entry, err := rebalance.Check(g.m.State, r, w.ask)
@@ -81,7 +83,7 @@ func (w *world) ask(g rebalance.Group, withItems bool) (rebalance.Report, error)
 	return report, nil
 }
 
-// logPhase logs e, again if a prepared transaction defers it.
+// logPhase logs e. If a prepared transaction defers it, logPhase settles that transaction and logs e again.
 func (g *group) logPhase(e rebalance.Entry) (kv.Version, error) {
 	for range maxTries {
 		r := g.apply(e.Record())

@@ -11,7 +11,7 @@ import (
 // request names a kind of request to one group.
 type request struct{ do, group string }
 
-// fault is what happens to a request, in a script's words.
+// fault is a failure that a script injects into a request, spelt as in the script.
 type fault string
 
 const (
@@ -20,46 +20,47 @@ const (
 	killSender fault = "kill sender after"
 )
 
-// network takes the requests of movers and coordinators to the groups' logs.
+// network carries the requests of movers and coordinators to the groups, and injects faults. In this file, a
+// “move” is one line of a script, not the move of a split point.
 type network struct {
 	story        *story.Story
-	faults       map[request]fault // each strikes once
+	faults       map[request]fault // each fault is injected once
 	delayed      map[request]arrival
-	senderIsDead bool   // if so, nothing more is sent in this move
-	unheard      string // the group whose answer was lost in this move, if any
+	senderIsDead bool   // if set, the current script line sends nothing more
+	unheard      string // the group whose answer was lost during this line, if any
 
-	sender  string     // who sends the requests of this move
-	sent    []exchange // for the pictures
-	earlier int        // how many of those belong to earlier moves
+	sender  string     // who sends the requests of this line
+	sent    []exchange // all requests so far, for the pictures
+	earlier int        // how many of them were sent by earlier lines
 }
 
-// exchange is a request that has been sent, and what its sender knows of it.
+// exchange is a request that has been sent, with its sender and the answer that the sender got.
 type exchange struct {
 	request
 	sender, heard string
 }
 
-// arrival logs a request and returns the group's answer.
+// arrival delivers a request: it logs the request at its group, and returns the group's answer.
 type arrival func() (kv.Version, error)
 
 func newNetwork(s *story.Story) *network {
 	return &network{story: s, faults: map[request]fault{}, delayed: map[request]arrival{}}
 }
 
-// beginMove forgets what has happened to the previous move's sender.
+// beginMove resets the sender's state at the start of each line of a script.
 func (n *network) beginMove() {
 	n.senderIsDead, n.unheard = false, ""
 	n.sender, n.earlier = "mover", len(n.sent)
 }
 
-// as makes somebody else the sender, until restore is called.
+// as attributes the following requests to sender, until restore is called.
 func (n *network) as(sender string) (restore func()) {
 	was := n.sender
 	n.sender = sender
 	return func() { n.sender = was }
 }
 
-// send returns what the sender of r hears.
+// send sends r, records the exchange for the pictures, and returns the answer as the sender sees it.
 func (n *network) send(r request, arrive arrival) (kv.Version, error) {
 	i := len(n.sent)
 	n.sent = append(n.sent, exchange{request: r, sender: n.sender})
@@ -75,7 +76,7 @@ func (n *network) send(r request, arrive arrival) (kv.Version, error) {
 	return v, err
 }
 
-// carry takes r to its group, unless a fault strikes.
+// carry delivers r to its group, and injects the fault that the script has set up for r, if any.
 func (n *network) carry(r request, arrive arrival) (kv.Version, error) {
 	silence := fmt.Errorf("%s does not answer: %w", r.group, kv.ErrUnknown)
 	if n.senderIsDead {

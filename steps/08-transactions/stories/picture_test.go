@@ -17,7 +17,7 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// The hues of a picture of two groups. With one group, a key's hue stands for its version.
+// The colours in a picture of two groups. In a picture of one group, a key's colour shows its version.
 const (
 	logHue    = 1
 	recordHue = 2
@@ -34,8 +34,8 @@ type logged struct {
 // painter draws the open transactions and the groups.
 type painter struct {
 	*world
-	values map[keyAt][]byte        // all that the keys have held, since a transaction notes only versions
-	notes  map[string][]story.Lane // each client's latest transaction, which is still drawn when it has ended
+	values map[keyAt][]byte        // every value that each key has had, since a transaction records only versions
+	notes  map[string][]story.Lane // the drawing of each client's latest transaction, kept after it ends
 }
 
 type keyAt struct {
@@ -71,7 +71,8 @@ func (p painter) paint(picture *story.Picture) {
 	picture.Messages = p.messages()
 }
 
-// senders draws the latest request of each mover or coordinator, and what it has heard. The logs show the earlier ones.
+// senders draws the latest request of each mover or coordinator, with its answer. The groups' logs show the
+// earlier requests.
 func (p painter) senders() (lanes []story.Lane) {
 	latest := map[string]exchange{}
 	for _, e := range p.network.sent {
@@ -94,7 +95,8 @@ func (p painter) senders() (lanes []story.Lane) {
 	return lanes
 }
 
-// messages draws this move's latest request to another group, or its answer if that was lost or a refusal.
+// messages draws the last request of the current script line, ignoring those that a group sends to itself. It
+// draws the answer instead if that was lost, or refused an abort.
 func (p painter) messages() []story.Message {
 	for _, e := range slices.Backward(p.network.sent[p.network.earlier:]) {
 		g := p.groups[e.group]
@@ -111,7 +113,7 @@ func (p painter) messages() []story.Message {
 	return nil
 }
 
-// transactionOf draws what a client has recorded in its latest transaction.
+// transactionOf draws the read set and the write set of a client's latest transaction.
 func (p painter) transactionOf(client string) []story.Lane {
 	x := story.Peek[*txn.Tx](&p.clients[client].session, "tx")
 	if x == nil {
@@ -134,7 +136,7 @@ func (p painter) transactionOf(client string) []story.Lane {
 	return p.notes[client]
 }
 
-// roots draws the only group: the roots that it has kept, and its map as it is now.
+// roots draws a store with one group: its read snapshots, its current map and its log.
 func (g *group) roots() (lanes []story.Lane) {
 	const owner = "the store"
 	for _, kept := range reflect.ValueOf(story.Peek[any](g.m.Map.Map, "snapshots")).Seq2() {
@@ -159,7 +161,7 @@ func versioned(items []kv.Item) (boxes []story.Box) {
 
 func (g *group) owner() string { return "group " + g.name }
 
-// lanes draws one of several groups.
+// lanes draws one group of a store that has several: its key range, log, map and transaction records.
 func (g *group) lanes() []story.Lane {
 	var share []story.Box
 	if state := g.m.State; state.Joined() {

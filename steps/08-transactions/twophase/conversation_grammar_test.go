@@ -16,7 +16,7 @@ var (
 	clauseForm  = regexp.MustCompile(`^(if \S+ \d+|put \S+ \S+)$`)
 )
 
-// checkWords returns an error unless a conversation would use every word and line of a command.
+// checkWords returns an error unless the command is well formed, so that a typo in a script is not silently ignored.
 func checkWords(d *datadriven.TestData) error {
 	line := d.Cmd
 	for _, arg := range d.CmdArgs {

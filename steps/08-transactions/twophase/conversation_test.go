@@ -17,16 +17,16 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// TestConversations plays the scripts in testdata. A script is the coordinator, and everybody else
-// who sends a request. Each command stands above a line of dashes, and its output below:
+// TestConversations runs the data-driven scripts in testdata. A script sends the requests of the coordinator
+// and of the clients. Each command is followed by a line of dashes and by its expected output:
 //
 //	bank                       alice has 100 in group a, and zoe has 100 in group b
 //	get b zoe                  a client reads at group b
 //	put b zoe 5                a client writes; so does delete b zoe
-//	prepare b T1 primary=a     a request about T1; so are commit, abort and forget
-//	commit b T1 numbered       it has come with an Idempotency-Key
+//	prepare b T1 primary=a     a request for T1; commit, abort and forget work alike
+//	commit b T1 numbered       the request has an Idempotency-Key
 //
-// A share follows its request, one clause on each line: "if zoe 1", "put zoe 110". After a change,
+// A request's conditions and writes follow it, one on each line: "if zoe 1", "put zoe 110". After a change,
 // record the output again with this command and read the diff:
 //
 //	go test ./steps/08-transactions/twophase -run Conversations -rewrite
@@ -36,7 +36,8 @@ func TestConversations(t *testing.T) {
 	})
 }
 
-// player returns a function that carries out the next command of a script.
+// player returns a function that runs the next command of a script. It runs each command twice, once on groups
+// that have just restarted from a snapshot, and requires the same output.
 func player(t *testing.T) func(*testing.T, *datadriven.TestData) string {
 	steady, restarted := newConversation(t), newConversation(t)
 	return func(t *testing.T, d *datadriven.TestData) string {
@@ -48,11 +49,11 @@ func player(t *testing.T) func(*testing.T, *datadriven.TestData) string {
 	}
 }
 
-// conversation is the groups a and b, as a script has left them.
+// conversation holds the state of groups a and b while a script runs.
 type conversation struct {
 	t      *testing.T
 	groups map[string]log
-	named  map[string]bool // the keys that shares have named
+	named  map[string]bool // the keys that the script's transactions have used so far
 }
 
 func newConversation(t *testing.T) conversation {
@@ -85,12 +86,12 @@ func (c conversation) do(d *datadriven.TestData) string {
 	}
 }
 
-// word returns an argument of a command. The first is at 0.
+// word returns the command's argument at a zero-based index.
 func (c conversation) word(d *datadriven.TestData, at int) string {
 	return d.CmdArgs[at].Key
 }
 
-// part returns the request that a command stands for.
+// part builds the two-phase commit request that a command describes.
 func (c conversation) part(d *datadriven.TestData) twophase.Request {
 	p := twophase.Request{ID: c.word(d, 1), Do: twophase.Action(d.Cmd), Numbered: d.HasArg("numbered")}
 	d.MaybeScanArgs(c.t, "primary", &p.Primary)
@@ -103,7 +104,7 @@ func (c conversation) part(d *datadriven.TestData) twophase.Request {
 	return p
 }
 
-// share returns the transaction in the lines below a command.
+// share parses the conditions and writes in the lines below a command.
 func (c conversation) share(d *datadriven.TestData) *mvcc.Txn {
 	share := &mvcc.Txn{If: map[string]kv.Version{}, Put: map[string]mvcc.Value{}}
 	for line := range strings.Lines(d.Input) {
@@ -144,7 +145,7 @@ func (c conversation) send(group string, p twophase.Request) string {
 	return c.report(group, c.groups[group].add(string(p.Record())))
 }
 
-// report returns a group's answer to an entry, and the state in which the entry has left it.
+// report formats a group's result for an entry, followed by the group's keys, transaction records and locks.
 func (c conversation) report(group string, r kv.Result) string {
 	l := c.groups[group]
 	return fmt.Sprintf("%s: %s\n", group, answer(r)) + row("keys", keys(l)) + row("records", records(l)) + row("locks", c.locks(l))
@@ -196,8 +197,8 @@ func records(l log) (all []string) {
 	return all
 }
 
-// locks finds the locks by their effect: an exclusive lock stops a reader, a shared lock only a
-// writer.
+// locks lists the group's locks. It detects them by their effect: an exclusive lock blocks a reader, a shared
+// lock only a writer.
 func (c conversation) locks(l log) (all []string) {
 	for _, key := range slices.Sorted(maps.Keys(c.named)) {
 		stopReader := holders(l, reading(key))
@@ -214,7 +215,7 @@ func (c conversation) locks(l log) (all []string) {
 
 func reading(key string) mvcc.Txn { return mvcc.Txn{If: map[string]kv.Version{key: 0}} }
 
-// holders names the transactions that need has to wait for, or returns "".
+// holders returns the IDs of the transactions whose locks block need, or "" if there are none.
 func holders(l log, need mvcc.Txn) string {
 	ids := slices.Sorted(twophase.LocksIn(l.Map).Holders(need))
 	return strings.Join(slices.Compact(ids), " and ")

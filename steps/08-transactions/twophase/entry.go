@@ -14,8 +14,8 @@ type Entry struct {
 	txn *mvcc.Txn // nil if the entry is a request
 
 	request Request
-	unasked bool   // see MarkUnasked
-	oldJSON []byte // the request as it was logged, if it follows an older release's rules
+	unasked bool   // whether the server logged the request without asking the primary: see MarkUnasked
+	oldJSON []byte // the logged JSON; set only if the request follows an older release's rules
 }
 
 // DecodeEntry decodes a log entry. Its error wraps machine.ErrRecord.
@@ -47,11 +47,12 @@ func unreadable(err error) error {
 
 var unaskedPrefix = []byte("unasked ")
 
-// MarkUnasked returns the log entry for an encoded request whose server has not asked the primary.
+// MarkUnasked returns the log entry for an encoded request, marked to show that the server has not asked the
+// transaction's primary for the outcome.
 //
-// Before a server logs a manual commit, abort or forget, it checks whether the transaction is prepared,
-// and if so asks the primary. But a prepare may reach the log between that check and the entry. So a
-// server that has asked nobody says so in the entry:
+// Before a server logs a commit, abort or forget that was sent by hand (without an Idempotency-Key), it checks
+// whether the transaction is prepared, and if so asks the primary. But a prepare may reach the log between
+// that check and the entry. So if the server found no prepare, and therefore did not ask, it marks the entry:
 //
 //	unasked 2pc abort 2:T7 0:
 //

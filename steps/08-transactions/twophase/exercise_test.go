@@ -13,7 +13,8 @@ import (
 
 // The page of exercise 8.5 shows the output of this file's examples.
 
-// requests holds what a transaction that writes zoe may ask of a group. Only "commit with a share" is for its primary.
+// requests holds the JSON of each request for a transaction that writes zoe. "commit with a share" is the
+// commit that goes to the primary, with its writes. The others go to a participant.
 var requests = map[string]string{
 	"prepare":             `{"id":"T","do":"prepare","primary":"a","txn":{"if":{"zoe":0},"put":{"zoe":"10"}}}`,
 	"commit":              `{"id":"T","do":"commit"}`,

@@ -7,22 +7,24 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// The records share a tree with the clients' keys. This file tells the two apart.
+// Transaction records are stored in the same tree as the clients' keys, under a reserved prefix. This file
+// finds the records, and hides them from clients.
 
-// hidden is the prefix of the keys that no client sees. It is not UTF-8, so they sort after all
-// others. The key hidden itself, and the keys from afterRecords on, are left to an outer map.
+// hidden is the prefix of internal keys, which no client sees. It is not valid UTF-8, so these keys sort after
+// all client keys. Transaction records lie between hidden and afterRecords. The key hidden itself, and the
+// keys from afterRecords on, are reserved for wrappers such as rebalance.Map.
 const (
 	hidden       = "\xff"
 	afterRecords = "\xff\xff"
 )
 
-// Tree is a Map, or a Map as it once was.
+// Tree is read access to the keys of a Map, or of one of its read snapshots.
 type Tree interface {
 	From(key string) iter.Seq[kv.Item]
 	Scan(r kv.Range) kv.Page
 }
 
-// recordsIn returns the records in t.
+// recordsIn returns the transaction records in t.
 func recordsIn(t Tree) iter.Seq[kv.Item] {
 	return func(yield func(kv.Item) bool) {
 		for it := range t.From(hidden + "\x00") {
@@ -42,7 +44,7 @@ func Scan(t Tree, r kv.Range) kv.Page {
 		return kv.Page{Items: page.Items[:i]}
 	}
 
-	if page.More { // but perhaps only hidden keys
+	if page.More { // the remaining keys may all be hidden, so look at the next one
 		last := page.Items[len(page.Items)-1]
 		next := t.Scan(kv.Range{Prefix: r.Prefix, After: last.Key, Limit: 1})
 		page.More = !isHidden(next.Items[0])

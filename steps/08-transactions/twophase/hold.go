@@ -2,14 +2,15 @@ package twophase
 
 import "zeyrho/steps/01-map/kv"
 
-// A transaction that only reads needs its keys in several groups to stay unchanged while it looks at
-// them. So it asks for a hold, looks, and releases the hold.
+// A read-only transaction needs its keys in several groups to stay unchanged while it reads them. So it takes
+// a hold, which is a read lock on those keys, then reads, and then releases the hold.
 //
-// A group stores a hold just as it stores a prepare: as a record in the state prepared, which locks the
-// keys. But a hold has no writes and no primary, so the group is never in doubt, and may abort the hold
-// without asking anybody. The reader learns of that when its release is refused.
+// A group stores a hold just as it stores a prepare: as a transaction record in the state prepared, which
+// locks the keys. But a hold has no writes and no primary, so the group is never in doubt, and may abort the
+// hold without asking anybody. The reader finds out when its release is refused.
 
-// hold locks the keys of req. Unlike prepare, it takes no vote, because the reader has seen nothing yet.
+// hold takes a read lock on the keys of req. Unlike prepare, it checks no conditions, because the reader does
+// its reading only after it has the lock.
 func (m *Map) hold(v kv.Version, req Request, rec txnRecord) kv.Result {
 	if rec.state != unknown {
 		return m.repeat(v, req, rec)
@@ -21,7 +22,8 @@ func (m *Map) hold(v kv.Version, req Request, rec txnRecord) kv.Result {
 	return m.save(v, recordPrepared(req))
 }
 
-// release ends a hold. It says yes only if the keys have been locked all along.
+// release ends a hold, and so unlocks its keys. It succeeds only if the hold was not aborted, which tells the
+// reader that the keys stayed locked the whole time.
 func (m *Map) release(v kv.Version, rec txnRecord) kv.Result {
 	isStillHeld := rec.state == prepared && rec.request.Do == Hold
 	wasReleased := rec.state == committed

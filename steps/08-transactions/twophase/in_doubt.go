@@ -7,13 +7,14 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// Most is roughly how many transactions may be prepared in a group at a time.
+// Most is the approximate limit on how many transactions may be prepared in a group at a time.
 const Most = 1000
 
 // Prepared lists transactions that a group has prepared and not yet ended.
 type Prepared []Request
 
-// PreparedIn returns the transactions that are prepared in a tree. Unless t is a *Map, it reads every record.
+// PreparedIn returns the transactions that are prepared in a tree. Unless t is a *Map, it has to scan all
+// transaction records.
 func PreparedIn(t Tree) Prepared {
 	if m := MapOf(t); m != nil {
 		return m.Open
@@ -33,8 +34,8 @@ func (all Prepared) Has(id string) bool {
 	return slices.ContainsFunc(all, func(req Request) bool { return req.ID == id })
 }
 
-// InTheWay returns the transactions that t has to wait for, or nil. It looks at every key of every
-// transaction, so a node asks its Locks instead.
+// InTheWay returns the prepared transactions whose locks conflict with t, or nil. It is slow, because it looks
+// at every key of every transaction, so a node uses Locks.Holders instead.
 func (all Prepared) InTheWay(t mvcc.Txn) Prepared {
 	var blocking Prepared
 	for _, req := range all {
@@ -45,11 +46,12 @@ func (all Prepared) InTheWay(t mvcc.Txn) Prepared {
 	return blocking
 }
 
-// Write returns a transaction that needs what a plain write of key needs.
+// Write returns a transaction that conflicts with the same locks as a write of key does. It is meant for
+// checking locks and key ranges, not for applying.
 func Write(key string) mvcc.Txn { return mvcc.Txn{Delete: []string{key}} }
 
-// Covered returns a transaction that needs what a scan of r needed to find page. If there is more,
-// that is only the keys up to the last on the page.
+// Covered returns a read-only transaction over the keys that a scan of r read to produce page, for checking
+// locks and key ranges. If more pages follow, its range ends at the last key of this page.
 func Covered(r kv.Range, page kv.Page) mvcc.Txn {
 	covered := mvcc.Range{Prefix: r.Prefix, After: r.After}
 	if page.More && len(page.Items) > 0 {

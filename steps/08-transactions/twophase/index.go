@@ -8,27 +8,29 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// index holds what could be derived from the transaction records, but only by reading all of them.
+// index caches information about the transaction records, so that lookups need not scan them all. It can be
+// rebuilt from the records.
 type index struct {
-	records int            // how many transaction records there are
-	places  map[string]int // where each prepared transaction is in Open
-	locks   Locks
-	past    []pastLocks // the locks after each recent change, oldest first
+	records   int            // how many transaction records there are
+	positions map[string]int // the index in Open of each prepared transaction, by ID
+	locks     Locks
+	past      []pastLocks // recent versions of the locks, oldest first, for read snapshots
 }
 
-// pastLocks is the locks from the entry at version since until their next change.
+// pastLocks is one version of the lock table. It was in force from the entry at version since until the next
+// lock was taken or released.
 type pastLocks struct {
 	since kv.Version
 	Locks
 }
 
-// maxPast is for how many changes of a lock the earlier locks are remembered. A reader of an older
-// read snapshot finds the locks in the records.
+// maxPast limits the history of the lock table: a version is dropped after this many more locks have been
+// taken or released. For an older read snapshot, LocksIn rebuilds the locks from the transaction records.
 const maxPast = 1 << 15
 
-// indexing calls apply with the record of the transaction of req. Then it brings the index up to
-// date with whatever apply has done to that record.
-func (m *Map) indexing(req Request, apply func(txnRecord) kv.Result) kv.Result {
+// applyAndIndex calls apply with the current record of req's transaction. Then it updates the index, including
+// the locks, to match any change that apply made to the record.
+func (m *Map) applyAndIndex(req Request, apply func(txnRecord) kv.Result) kv.Result {
 	before := m.recordOf(req.ID)
 	r := apply(before)
 	after := m.recordOf(req.ID)
@@ -44,7 +46,8 @@ func (m *Map) indexing(req Request, apply func(txnRecord) kv.Result) kv.Result {
 	}
 	switch {
 	case after.state == prepared:
-		m.lock(decodePrepared(m.Get(recordKey(req.ID)).Value)) // a copy, so that it outlives the entry
+		// Decode a copy of the request, because req refers to the log entry's memory, and the lock outlives that.
+		m.lock(decodePrepared(m.Get(recordKey(req.ID)).Value))
 		m.rememberLocks()
 	case before.state == prepared:
 		m.unlock(req.ID)
@@ -53,12 +56,13 @@ func (m *Map) indexing(req Request, apply func(txnRecord) kv.Result) kv.Result {
 	return r
 }
 
-// Prepared returns Open, for a caller who has m behind an interface.
+// Prepared returns m.Open. It exists for callers that hold m through an interface, which cannot expose a field.
 func (m *Map) Prepared() Prepared { return m.Open }
 
-// Find returns the prepare of the transaction id, and reports whether it is in Open.
+// Find returns the prepare or hold request of the transaction id, and reports whether that transaction is
+// prepared here.
 func (m *Map) Find(id string) (Request, bool) {
-	i, ok := m.places[id]
+	i, ok := m.positions[id]
 	if !ok {
 		return Request{}, false
 	}
@@ -67,17 +71,18 @@ func (m *Map) Find(id string) (Request, bool) {
 
 // lock adds req to Open and locks its keys.
 func (m *Map) lock(req Request) {
-	if m.places == nil {
-		m.places = map[string]int{}
+	if m.positions == nil {
+		m.positions = map[string]int{}
 	}
-	m.places[req.ID] = len(m.Open)
+	m.positions[req.ID] = len(m.Open)
 	m.Open = append(m.Open, req)
 	m.locks = m.locks.with(req)
 }
 
-// unlock undoes lock. The last transaction in Open fills the gap.
+// unlock removes the transaction id from Open and releases its locks. The last element of Open moves into the
+// free slot.
 func (m *Map) unlock(id string) {
-	i, ok := m.places[id]
+	i, ok := m.positions[id]
 	if !ok {
 		return
 	}
@@ -85,24 +90,25 @@ func (m *Map) unlock(id string) {
 	last := len(m.Open) - 1
 	m.locks = m.locks.without(m.Open[i])
 	m.Open[i] = m.Open[last]
-	m.places[m.Open[i].ID] = i
+	m.positions[m.Open[i].ID] = i
 
 	m.Open[last] = Request{}
 	m.Open = m.Open[:last]
-	delete(m.places, id)
+	delete(m.positions, id)
 }
 
-// rememberLocks keeps the current locks for readers of the past.
+// rememberLocks appends the current locks to the history that read snapshots use, and drops the versions that
+// are too old.
 func (m *Map) rememberLocks() {
 	m.past = append(m.past, pastLocks{m.Applied(), m.locks})
 	tooOld := func(past pastLocks) bool { return m.locks.changes-past.changes > maxPast || len(m.past) > maxPast }
 	for tooOld(m.past[0]) {
-		m.past[0] = pastLocks{} // so that the collector can free them
+		m.past[0] = pastLocks{} // so that the garbage collector can free the locks
 		m.past = m.past[1:]
 	}
 }
 
-// readSnapshot is a Map as it once was, with the locks that it had then.
+// readSnapshot is a read snapshot of a Map, together with the locks that were held at its timestamp.
 type readSnapshot struct {
 	*tree.Frozen
 	locks Locks
@@ -111,8 +117,9 @@ type readSnapshot struct {
 // ViewAt implements wire.Map: see ViewOf.
 func (m *Map) ViewAt(timestamp kv.Version) mvcc.View { return m.ViewOf(m.At(timestamp)) }
 
-// ViewOf returns then, a result of At, together with the locks at that time, so that LocksIn need not read
-// every record. If then is nil, so is the view.
+// ViewOf pairs then, a read snapshot returned by At, with the locks that were held at its timestamp, so that
+// LocksIn need not scan the transaction records. If those locks are no longer in the history, it returns then
+// alone. If then is nil, it returns nil.
 func (m *Map) ViewOf(then *tree.Frozen) mvcc.View {
 	if then == nil {
 		return nil

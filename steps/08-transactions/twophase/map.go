@@ -1,21 +1,21 @@
-// Package twophase is a participant of two-phase commit. Package coordinator has the other side.
+// Package twophase implements the participant in two-phase commit. Package coordinator implements the coordinator.
 //
 // To prepare, a group persists what it would write, locks the keys, and votes yes. From then on it may not
-// change its mind. If it hears that the transaction has committed, it applies the prepared writes. If it
-// hears that the transaction has aborted, it releases the locks. The prepare and the outcome are both
-// entries in the group's log. So it does not matter which node leads by then, or whether the coordinator
-// is still alive. A read-only transaction takes a hold instead: see hold.go.
+// change its mind. If it hears that the transaction has committed, it applies the prepared writes. If it hears
+// that the transaction has aborted, it releases the locks. The prepare and the outcome are both entries in the
+// group's log. So it does not matter which node leads by then, or whether the coordinator is still alive. A
+// read-only transaction takes a read lock, called a hold, instead: see hold.go.
 //
-// A duplicate of a request changes nothing, however late it comes. For a numbered request the session
-// table ensures that, so a transaction that ends normally leaves nothing behind. Any other transaction
-// leaves a transaction record forever: its ID and at most 42 bytes. While the record exists, a request
-// with the same ID and other contents is refused.
+// A duplicate of a request changes nothing, however late it comes. If the request has an Idempotency-Key, the
+// session table ensures that, so a transaction that ends normally leaves nothing behind. Any other transaction
+// leaves a transaction record forever: its ID and at most 42 bytes. While the record exists, a request with
+// the same ID and other contents is refused.
 //
 // README.md is a lab, and the core is in these files:
 //
-//	coordinator/commit.go  has the others prepare, and then the primary commit
+//	coordinator/commit.go  sends the prepares, and then the commit to the primary
 //	prepare_commit.go      prepares, commits or aborts at a participant
-//	coordinator/settle.go  finishes what a dead coordinator has left
+//	coordinator/settle.go  resolves a transaction whose coordinator has died
 package twophase
 
 import (
@@ -29,8 +29,8 @@ import (
 // Invariants:
 //   - Everything it knows about a transaction across groups is in a transaction record. That is a key
 //     of the tree, recordKey(ID), so it is in every snapshot, but no client can name it.
-//   - Open and the index are derived from the records. With them, no entry has to look at other
-//     transactions than those that block it.
+//   - Open and the index are derived from the records. Thanks to them, applying an entry looks only at the
+//     transactions that block it.
 //   - The keys that a prepared transaction has read, or will write, do not change until it ends.
 type Map struct {
 	*mvcc.Map
@@ -38,7 +38,8 @@ type Map struct {
 	index
 }
 
-// NewMap returns a map whose keys are in t.
+// NewMap returns a Map that stores its keys in t. It rebuilds the index and the locks from the transaction
+// records in t.
 func NewMap(t *tree.Map) *Map {
 	m := &Map{Map: mvcc.NewMap(t)}
 	for range recordsIn(t) {
@@ -98,9 +99,9 @@ func (m *Map) ApplyEntry(v kv.Version, e Entry) kv.Result {
 	}
 }
 
-// Needs returns the keys that e would read, write or lock if it were applied at version v, so that a
-// wrapper can check them first. It reports false if e brings no keys of its own: it ends a transaction, or
-// the transaction's record decides its answer.
+// Needs returns the keys that e would read, write or lock if it were applied at version v, so that a wrapper
+// can check them first. It reports false if there is nothing to check: either e only ends a transaction, or
+// its transaction already has a record, which determines the answer.
 func (m *Map) Needs(v kv.Version, e Entry) (need mvcc.Txn, ok bool) {
 	if e.txn != nil {
 		return *e.txn, true
@@ -112,15 +113,15 @@ func (m *Map) Needs(v kv.Version, e Entry) (need mvcc.Txn, ok bool) {
 	}
 	need = *req.Txn
 	if req.Do == Hold {
-		need.At = v // a hold has read nothing yet, so its ranges date from now
+		need.At = v // a hold has read nothing yet, so its read timestamp is the current version
 	}
 	return need, true
 }
 
-// applyRequest passes req to the function for its action, along with the transaction's record.
-// Those functions write records; indexing then takes or releases the locks to match.
+// applyRequest passes req to the function for its action, along with the transaction's record. Those functions
+// write records; applyAndIndex then takes or releases the locks to match.
 func (m *Map) applyRequest(v kv.Version, req Request) kv.Result {
-	return m.indexing(req, func(rec txnRecord) kv.Result {
+	return m.applyAndIndex(req, func(rec txnRecord) kv.Result {
 		switch req.Do {
 		case Prepare:
 			return m.prepare(v, req, rec)
@@ -137,7 +138,9 @@ func (m *Map) applyRequest(v kv.Version, req Request) kv.Result {
 			return m.abort(v, req, rec)
 		case Forget:
 			return m.forget(v, req, rec)
-		default: // a refusal would be an outcome, and the corrected program would replay it differently
+		default:
+			// Only a bug leads here. A refusal would be worse than a panic: clients would see it, and a fixed
+			// program would then replay the same entry with a different result.
 			panic("applyRequest has no case for " + string(req.Do))
 		}
 	})

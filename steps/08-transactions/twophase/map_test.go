@@ -16,16 +16,17 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// log is a group without nodes: only the state that its entries add up to.
+// log stands in for a group in tests: it applies entries directly to a twophase.Map, without nodes or replication.
 type log struct {
 	*twophase.Map
 	t        *testing.T
-	numbered bool // whether parts come with numbers
+	numbered bool // whether add treats requests as having an Idempotency-Key
 }
 
 func newLog(t *testing.T) log { return log{Map: twophase.NewMap(tree.New()), t: t} }
 
-// add adds an entry: a part if it has a field "do", otherwise a transaction.
+// add applies what as the next entry. It is a two-phase commit request if it has a field "do", and otherwise
+// an ordinary transaction.
 func (l log) add(what string) kv.Result {
 	l.t.Helper()
 	if strings.Contains(what, `"do"`) {
@@ -78,13 +79,14 @@ func TestAPrepareHoldsWhatItHasSeenAndWillWrite(t *testing.T) {
 	require.Equal(t, kv.Done.String(), l.put("seen", "x").Status.String())
 }
 
-// restored returns l as a node sees it that starts from a snapshot.
+// restored returns a copy of l that is rebuilt from a snapshot, as after a restart.
 func (l log) restored() log {
 	l.Map = twophase.NewMap(tree.Restore(l.Applied(), l.Freeze().All()).Thaw())
 	return l
 }
 
-// In each state, what does an entry of an older log answer, and what happens to its key?
+// The test applies the old actions (promise, decide, cancel, keep, forget) in pairs, and checks each result,
+// and whether the key gets written.
 func TestOlderEntriesKeepTheirMeaning(t *testing.T) {
 	const txn = `,"txn":{"put":{"k":"1"}}`
 	more := map[string]string{"promise": `,"home":"h"` + txn, "decide": txn}
@@ -137,7 +139,7 @@ func TestAPrepareOutlivesASnapshot(t *testing.T) {
 	}
 }
 
-// Clients never see records, either in a scan or as the reason for a conflict.
+// Clients never see transaction records, either in a scan or as the reason for a conflict.
 func TestNotesAreHidden(t *testing.T) {
 	l := newLog(t)
 	l.put("j", "")
@@ -157,7 +159,7 @@ func TestNotesAreHidden(t *testing.T) {
 	require.Equal(t, kv.Done.String(), l.add(`{"at":2,"ranges":[{"count":2}],"put":{"l":""}}`).Status.String())
 }
 
-// A request that was deferred comes back with the same number.
+// A deferred request is retried with the same Idempotency-Key, so the session table must not store its empty result.
 func TestARequestThatIsDeferredKeepsItsNumber(t *testing.T) {
 	l := newLog(t)
 	m := machine.New(machine.Settings{Incarnation: "x", Sessions: 10}, l)
@@ -206,8 +208,8 @@ func TestWhatIsNoPartIsRefused(t *testing.T) {
 	require.ErrorIs(t, err, mvcc.ErrTooLarge)
 }
 
-// A primary keeps a record for every coordinator that has died. A read of the past looks for prepares
-// among those records and must not have to decode them all.
+// A primary keeps a transaction record for every coordinator that has died. A read of an old snapshot searches
+// those records for prepared transactions, and must not have to decode them all.
 func TestNotesOfTheDeadAreNotRead(t *testing.T) {
 	l := newLog(t)
 	then := l.Freeze()
@@ -229,7 +231,7 @@ func TestARecordWithAnUnknownActionIsNotApplied(t *testing.T) {
 	require.ErrorIs(t, err, machine.ErrRecord)
 }
 
-// Two uses of a key go together only if neither writes it.
+// Two transactions may use a key at the same time only if neither writes it.
 func TestEveryUseOfAKeyMeetsEveryLockOnIt(t *testing.T) {
 	writes := map[string]bool{
 		`{"if":{"k":1}}`: false, `{"at":1,"ranges":[{"prefix":"k","count":1}]}`: false,

@@ -16,22 +16,23 @@ import (
 // jsonPrefix precedes a request that is in the log as JSON.
 var jsonPrefix = []byte("part ")
 
-// OldRecord returns the log entry for a request in JSON. A byte order mark was never logged.
+// OldRecord returns the log entry that older releases wrote for a request in JSON. Like them, it strips any
+// byte order mark.
 func OldRecord(text []byte) []byte {
 	return slices.Concat(jsonPrefix, bytes.TrimPrefix(text, []byte("\ufeff")))
 }
 
 // The actions that only older logs have.
 const (
-	oldPromise Action = "promise" // Prepare
-	oldDecide  Action = "decide"  // Commit with a share
-	oldKeep    Action = "keep"    // Commit without a share
+	oldPromise Action = "promise" // the old name of Prepare
+	oldDecide  Action = "decide"  // Commit at the primary, with Txn
+	oldKeep    Action = "keep"    // Commit at a participant, without Txn
 	oldCancel  Action = "cancel"  // Abort, but refused once the transaction is prepared
 )
 
 var translations = map[Action]Action{oldPromise: Prepare, oldDecide: Commit, oldKeep: Commit, oldCancel: Abort}
 
-// translated returns req with today's word for its action.
+// translated returns req with an old action name replaced by the current one.
 func (req Request) translated() Request {
 	req.Do = cmp.Or(translations[req.Do], req.Do)
 	return req
@@ -60,21 +61,22 @@ func decodeOldEntry(text []byte) (Entry, error) {
 		req.Txn = new(req.Share())
 		return Entry{request: req, oldJSON: text}, nil
 	case oldKeep, oldCancel, Forget:
-		req.Txn = nil // any share was ignored
+		req.Txn = nil // older releases ignored Txn in these requests
 		return Entry{request: req, oldJSON: text}, nil
 	}
-	if !req.hasRightFields() { // a later version wrote this entry
+	if !req.hasRightFields() { // a newer release wrote this entry
 		return Entry{}, unreadable(fmt.Errorf("unknown action %+.20q", req.Do))
 	}
 	return Entry{request: req}, nil
 }
 
-// applyOlder is applyRequest for an entry with oldJSON.
+// applyOlder is like applyRequest, for an entry that follows an older release's rules (e.oldJSON is set).
 func (m *Map) applyOlder(v kv.Version, e Entry) kv.Result {
-	return m.indexing(e.request, func(rec txnRecord) kv.Result { return m.applyOlderRules(v, e.request, rec, e.oldJSON) })
+	return m.applyAndIndex(e.request, func(rec txnRecord) kv.Result { return m.applyOlderRules(v, e.request, rec, e.oldJSON) })
 }
 
-// applyOlderRules compares no contents and leaves no record after oldKeep or Forget.
+// applyOlderRules applies req as older releases did. They did not check that a repeated ID came with the same
+// contents, and they deleted the transaction record after oldKeep or Forget.
 func (m *Map) applyOlderRules(v kv.Version, req Request, rec txnRecord, text []byte) kv.Result {
 	key := recordKey(req.ID)
 	switch {
@@ -99,10 +101,11 @@ func (m *Map) applyOlderRules(v kv.Version, req Request, rec txnRecord, text []b
 	return m.applyAndSave(v, *req.Txn, kv.Put(key, []byte(req.Do)))
 }
 
-// applyOlderRules writes records of its own kind, which older snapshots hold too: a prepare as JSON, or the
-// word "decide" or "cancel" without a checksum.
+// The functions below read transaction records in the old format, which applyOlderRules writes and older
+// snapshots contain: a prepare as JSON, or the word "decide" or "cancel" without a checksum.
 
-// parseOlderRecord returns the record that is stored in it, without the request.
+// parseOlderRecord parses an item's value as a transaction record in the old format. It leaves the field
+// request empty.
 func parseOlderRecord(it kv.Item) txnRecord {
 	switch Action(it.Value) {
 	case oldDecide:
@@ -114,13 +117,13 @@ func parseOlderRecord(it kv.Item) txnRecord {
 	}
 }
 
-// fitsOlderOutcome reports whether req may be the request that left an outcome without a checksum.
-// Only a primary wrote such records.
+// fitsOlderOutcome reports whether req may be a duplicate of the request that wrote an old-format outcome,
+// which has no checksum to compare. Only a primary wrote such records, so req has to be a commit.
 func fitsOlderOutcome(req Request) bool { return req.Do == Commit }
 
 // decodeOlderPrepared returns the prepare that an older record holds as JSON.
 func decodeOlderPrepared(value []byte) Request {
-	req, _ := decodeJSON(value) // it was decoded once already, when it was applied
+	req, _ := decodeJSON(value) // cannot fail: the same JSON was decoded when its entry was applied
 	req.Txn = new(req.Share())
 	return req.translated()
 }

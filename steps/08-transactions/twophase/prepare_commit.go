@@ -2,8 +2,8 @@ package twophase
 
 import "zeyrho/steps/01-map/kv"
 
-// Each function here applies one request, req. v is the version of its entry, and rec is the group's record
-// of its transaction. A request that brings a share goes through three checks:
+// Each function here applies one request, req. v is the version of its entry, and rec is the group's record of
+// its transaction. A request that carries conditions and writes (req.Txn) goes through three checks:
 //
 //  1. Is there a record already? Then the record decides the answer.
 //  2. Is a key locked? Then the entry is deferred, and nothing happens for now.
@@ -20,8 +20,8 @@ func (m *Map) prepare(v kv.Version, req Request, rec txnRecord) kv.Result {
 	return m.vote(v, req, conditionsOf(req), recordPrepared(req))
 }
 
-// commitPrimary is the commit point. One entry writes the primary's share and records that the whole
-// transaction has happened.
+// commitPrimary is the commit point. In one log entry, it applies the primary's own writes and records that
+// the whole transaction has committed.
 func (m *Map) commitPrimary(v kv.Version, req Request, rec txnRecord) kv.Result {
 	if rec.state != unknown {
 		return m.repeat(v, req, rec)
@@ -61,8 +61,9 @@ func (m *Map) abort(v kv.Version, req Request, rec txnRecord) kv.Result {
 	}
 }
 
-// forget drops the record of an outcome, if the coordinator numbers its requests. Otherwise only
-// the record can stop a late duplicate, so it stays. A transaction without an outcome is aborted.
+// forget deletes the record of a finished transaction, if the coordinator's requests have an Idempotency-Key.
+// Without one, only the record can stop a late duplicate, so the record stays. A transaction that is still
+// prepared is aborted instead, and so is an unknown one if the request has no Idempotency-Key.
 func (m *Map) forget(v kv.Version, req Request, rec txnRecord) kv.Result {
 	switch {
 	case req.Numbered && rec.state != prepared:

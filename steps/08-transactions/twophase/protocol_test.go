@@ -24,7 +24,8 @@ const (
 	forget        = `{"id":"T","do":"forget"}`
 )
 
-// Whatever requests a transaction began with, and whether or not they were refused.
+// A delayed duplicate of any request must change nothing, however the transaction ended, and whether or not
+// its conditions held.
 func TestALateCopyChangesNothing(t *testing.T) {
 	endings := [][]string{{prepare, commit}, {prepare, abort}, {prepare, forget}, {forget, prepare}, {commitPrimary, forget}, {abort, commitPrimary, forget}}
 	for _, refused := range []bool{false, true} {
@@ -47,7 +48,7 @@ func TestALateCopyChangesNothing(t *testing.T) {
 	}
 }
 
-// These are what existing logs and snapshots hold, byte for byte.
+// The expected strings are what existing logs and snapshots hold, byte for byte, so they must not change.
 func TestTheRecordsAndNotesOfParts(t *testing.T) {
 	for _, c := range []struct {
 		part              string
@@ -80,7 +81,8 @@ func TestTheRecordsAndNotesOfParts(t *testing.T) {
 	}
 }
 
-// What these entries decide is part of the stored format.
+// A replay must give entries marked by MarkUnasked the same results as the first run, so the behaviour tested
+// here must never change.
 func TestAnUnaskedEndIsDeferredOnlyByAPrepare(t *testing.T) {
 	const hold = `{"id":"T","do":"hold","txn":{"if":{"k":0}}}`
 	for _, do := range []string{"abort", "forget", "commit"} {
@@ -113,7 +115,8 @@ func drawTxn(r *rand.Rand) mvcc.Txn {
 	}[r.IntN(3)]
 }
 
-// disturbs reports whether t writes a key that other has seen or writes. It uses no index.
+// disturbs reports whether t writes a key that other reads or writes. It is a brute-force model against which
+// the lock table is checked.
 func disturbs(t, other mvcc.Txn) bool {
 	writes := func(t mvcc.Txn) []string { return slices.Concat(slices.Collect(maps.Keys(t.Put)), t.Delete) }
 	return slices.ContainsFunc(writes(t), func(key string) bool {

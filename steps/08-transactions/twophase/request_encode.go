@@ -9,8 +9,8 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// In the log, a request is encoded in the style of mvcc.Txn.Record: the action, the ID, the primary, whether
-// the request was numbered, and the share if there is one.
+// In the log, a request is encoded in the style of mvcc.Txn.Record: the action, the ID, the primary, the word
+// "numbered" if Request.Numbered is set, and Request.Txn if there is one.
 //
 //	2pc prepare 2:T7 1:a numbered txn if 3:zoe 7 put 3:zoe 3:110
 //	2pc commit 2:T7 0:
@@ -20,7 +20,7 @@ var (
 	space        = []byte(" ")
 )
 
-// Record returns req, as Parse has returned it, encoded for the log.
+// Record encodes req for the log. The request must be valid, as one from Parse is.
 func (req Request) Record() []byte {
 	b := fmt.Appendf(nil, "%s%s %d:%s %d:%s", entryPrefix, req.Do, len(req.ID), req.ID, len(req.Primary), req.Primary)
 	if req.Numbered {
@@ -32,7 +32,7 @@ func (req Request) Record() []byte {
 	return b
 }
 
-// Decode is the reverse of Request.Record. The values of the share refer to record.
+// Decode is the reverse of Request.Record. The values in the returned Txn share memory with record.
 func Decode(record []byte) (Request, error) {
 	rest, isRecord := bytes.CutPrefix(record, entryPrefix)
 	do, _, _ := bytes.Cut(rest, space)
@@ -54,7 +54,7 @@ func Decode(record []byte) (Request, error) {
 	return req, nil
 }
 
-// cutString takes a space, a length, a colon and that many bytes from the front of b.
+// cutString parses a length-prefixed string, such as " 2:T7", from the front of b.
 func cutString(b []byte) (s string, rest []byte, ok bool) {
 	b, hasSpace := bytes.CutPrefix(b, space)
 	digits, rest, hasColon := bytes.Cut(b, []byte(":"))

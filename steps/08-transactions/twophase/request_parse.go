@@ -28,7 +28,7 @@ func Parse(b []byte) (Request, error) {
 
 	share := req.Share()
 	if req.Do == Hold {
-		share.At = 1 // its ranges are not compared, so they need no read timestamp
+		share.At = 1 // a dummy read timestamp to satisfy Check: a hold's ranges are never validated
 	}
 	return req, share.Check()
 }

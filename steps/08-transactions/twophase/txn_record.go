@@ -10,8 +10,8 @@ import (
 // leader. So it writes a transaction record: a key in its own map, which no client can see. Like any
 // other key, it is on every node and in every snapshot.
 //
-// Here the transaction T7 pays zoe, in group b, from an account in group a, the primary. Its
-// requests are numbered in a session, so b needs no record to recognise a late duplicate of the prepare:
+// Here the transaction T7 pays zoe, in group b, from an account in group a, the primary. Its requests have an
+// Idempotency-Key, so b needs no record to recognise a late duplicate of the prepare:
 //
 //	request        a's record   b's record
 //	prepare to b   none         prepared: "put zoe 110, if a commits"; zoe is locked
@@ -37,9 +37,9 @@ const (
 // txnRecord is a transaction record: what a group knows about a transaction.
 type txnRecord struct {
 	state   state
-	version kv.Version // when the record was written
-	request Request    // the prepare or the hold, while the state is prepared
-	sum     []byte     // the checksum of its share, once it has ended: see isAbout
+	version kv.Version // the version at which the record was written
+	request Request    // the prepare or hold request, while the state is prepared
+	sum     []byte     // the checksum of that request, once the transaction has ended: see isAbout
 }
 
 // recordOf returns the record of the transaction id.
@@ -58,16 +58,17 @@ func (m *Map) recordOf(id string) txnRecord {
 // recordPrepared returns the command that records req, a prepare or a hold, and so locks its keys.
 func recordPrepared(req Request) kv.Command { return kv.Put(recordKey(req.ID), req.Record()) }
 
-// recordOutcome returns the command that records how the transaction of req has ended.
+// recordOutcome returns the command that records the outcome of req's transaction: committed or aborted.
 func recordOutcome(req Request, outcome state) kv.Command {
 	return kv.Put(recordKey(req.ID), fmt.Appendf(nil, "%s %s", outcome, checksum(req)))
 }
 
 // recordEnd returns the command that ends req, a prepare or a hold, and so unlocks its keys.
 //
-// Suppose a delayed duplicate of T7's prepare reaches b after T7 has committed. If b knew nothing of T7,
-// it could prepare again, and write zoe a second time. A numbered duplicate never gets that far, because
-// the session table answers it, so the record can go. Otherwise the outcome must stay, to stop the duplicate.
+// Suppose a delayed duplicate of T7's prepare reaches b after T7 has committed. If b knew nothing of T7, it
+// could prepare again, and write zoe a second time. A duplicate with an Idempotency-Key never gets that far,
+// because the session table answers it, so the record can be deleted. Otherwise the outcome must stay, to stop
+// the duplicate.
 func recordEnd(req Request, outcome state) kv.Command {
 	if req.Numbered {
 		return kv.Delete(recordKey(req.ID))

@@ -8,13 +8,13 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// A record's value is the record of a prepare or a hold, or an outcome and a checksum:
+// A transaction record is stored either as the encoded prepare or hold request, or as an outcome and a checksum:
 //
 //	2pc prepare 2:T9 1:a txn put 3:zoe 3:110
 //	committed 5f0c…
 //	aborted 5f0c…
 
-// parseRecord returns the record that is stored in it, without the request.
+// parseRecord parses an item's value as a transaction record. It leaves the field request empty.
 func parseRecord(it kv.Item) txnRecord {
 	word, sum, _ := bytes.Cut(it.Value, space)
 	switch {
@@ -29,7 +29,7 @@ func parseRecord(it kv.Item) txnRecord {
 	}
 }
 
-// decodePrepared returns the prepare that a record holds.
+// decodePrepared decodes the prepare or hold request in the value of a transaction record.
 func decodePrepared(value []byte) Request {
 	req, err := Decode(value)
 	if err != nil {
@@ -53,7 +53,7 @@ func (rec txnRecord) isAbout(req Request) bool {
 	}
 }
 
-// checksum returns a hash of the primary and the share of req.
+// checksum returns a hash of req.Primary and req.Txn.
 func checksum(req Request) string {
 	sum := sha256.Sum256(Request{Primary: req.Primary, Txn: req.Txn}.Record())
 	return fmt.Sprintf("%x", sum[:16])

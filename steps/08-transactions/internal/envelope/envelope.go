@@ -1,26 +1,27 @@
 // Package envelope carries the group-related headers of a request and its response. A kv.Store has no
-// parameter for them, so they travel in the context, between package partition and the HTTP transport.
-// It also defines the routes that a group and its clients must agree on.
+// parameter for them, so they travel in the context, between package partition and the HTTP transport. This
+// package also defines the routes that a group and its clients must agree on.
 package envelope
 
 import "context"
 
-// The headers.
+// The HTTP headers that clients and groups exchange.
 const (
-	GroupHeader = "Group" // the group that a request is meant for, escaped as in a query
-	ShareHeader = "Share" // sent with a page of a scan: from=KEY&next=GROUP&to=KEY
+	GroupHeader = "Group" // the group that a request is meant for, URL-escaped
+	ShareHeader = "Share" // the key range of the group that returns a page of a scan: from=KEY&next=GROUP&to=KEY
 
-	// WaitingHeader in a request asks for an interim answer, 102, if a lock keeps the request waiting. In that
-	// answer it says for what. A client that gives up on an attempt would otherwise never learn why.
+	// WaitingHeader, in a request, asks the server for an interim response (HTTP 102) if the request is
+	// blocked by a lock. In that response, the header describes the lock. Without it, a client that times out
+	// would never learn why.
 	WaitingHeader = "Waiting"
 )
 
 // The paths at which a group serves its rebalance.Report.
 const (
-	PathShardMap = "/layout"         // it first gets a shard map, if it has none
-	PathStored   = "/layout/stored"  // it answers with what its log holds, which may be nothing
-	PathTransit  = "/layout/transit" // it adds its keys in transit
-	PathAside    = "/layout/aside"   // it adds its quarantined keys; ?skip=N leaves out the first N
+	PathShardMap = "/layout"         // a group that has no shard map fetches one before it answers
+	PathStored   = "/layout/stored"  // only what the group's log already holds, which may be no shard map
+	PathTransit  = "/layout/transit" // the report includes the keys that are being moved
+	PathAside    = "/layout/aside"   // the report includes the quarantined keys; ?skip=N leaves out the first N
 )
 
 // RejoinRequest is the body of POST /rejoin.
@@ -28,11 +29,11 @@ type RejoinRequest struct {
 	Group string `json:"group"`
 }
 
-// Envelope belongs to one request, including its retries.
+// Envelope holds the group-related headers of one request and of its latest response. Retries share the envelope.
 type Envelope struct {
 	Group string // the group that the request is meant for
 
-	Misdirected bool   // whether the last answer was other-group
+	Misdirected bool   // whether the last response was 421, with the code other-group
 	Share       string // the last answer's ShareHeader
 	Waiting     string // the last WaitingHeader, unescaped; "" once a final answer has come
 }
@@ -53,7 +54,7 @@ func Of(ctx context.Context) *Envelope {
 
 type latestKey struct{}
 
-// Latest returns a context whose reads show every acknowledged write, whatever the client's level.
+// Latest returns a context whose reads are linearizable, whatever read level the client was configured with.
 func Latest(ctx context.Context) context.Context { return context.WithValue(ctx, latestKey{}, true) }
 
 // WantsLatest reports whether ctx comes from Latest.

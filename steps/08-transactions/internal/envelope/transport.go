@@ -33,7 +33,7 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 	r = r.Clone(r.Context())
 	r.Header.Set(GroupHeader, url.QueryEscape(e.Group))
-	if query := r.URL.Query(); WantsLatest(r.Context()) && query.Has("read") { // it may go to a follower
+	if query := r.URL.Query(); WantsLatest(r.Context()) && query.Has("read") { // a weaker read level may be served by a follower
 		query.Set("read", string(reads.Linearizable))
 		query.Del("seen")
 		r.URL.RawQuery = query.Encode()
@@ -52,11 +52,12 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, nil
 }
 
-// roundTripWaiting sends r, which it may change. It also returns what the server said r was waiting for, or "".
+// roundTripWaiting sends r after adding the WaitingHeader to it. Besides the response, it returns the server's
+// description of the lock that blocked the request, or "" if there was none.
 func (t transport) roundTripWaiting(r *http.Request) (resp *http.Response, waiting string, err error) {
-	var said atomic.Value // the transport calls the trace from a goroutine of its own
+	var said atomic.Value // atomic, because the transport calls the trace from another goroutine
 	trace := &httptrace.ClientTrace{Got1xxResponse: func(_ int, header textproto.MIMEHeader) error {
-		text, _ := url.QueryUnescape(header.Get(WaitingHeader)) // a garbled header says nothing
+		text, _ := url.QueryUnescape(header.Get(WaitingHeader)) // a malformed header counts as empty
 		said.Store(text)
 		return nil
 	}}

@@ -17,7 +17,7 @@ import (
 	"zeyrho/steps/08-transactions/internal/fence"
 )
 
-// Why a command must be carried out, or refused.
+// These explanations appear in failure messages. They say why the guard must accept or refuse a command.
 const (
 	noneHigher = "The guard has seen no higher token."
 	sameHolder = "A holder may write as often as it likes, and its token stays the same."
@@ -107,15 +107,16 @@ func TestTheStoreGetsTheCommandOnceAndItsAnswerComesBack(t *testing.T) {
 // signed returns a put whose value is its token.
 func signed(token kv.Version) kv.Command { return put("hero", strconv.FormatUint(uint64(token), 10)) }
 
-// arrivals notes the first of the signed puts that reaches the store after one with a higher token.
+// arrivals watches the tokens of the puts that reach the store (see signed), and records the first that comes
+// after a higher one.
 type arrivals struct {
 	mu          sync.Mutex
 	last        uint64
-	late, after uint64 // that put's token and the higher one; 0 if all came in order
+	late, after uint64 // the late token and the higher one before it; 0 if all came in order
 }
 
 func (a *arrivals) note(c kv.Command) {
-	token, _ := strconv.ParseUint(string(c.Value), 10, 64) // signed wrote it
+	token, _ := strconv.ParseUint(string(c.Value), 10, 64) // cannot fail: the value comes from signed
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if token < a.last && a.late == 0 {
@@ -124,8 +125,8 @@ func (a *arrivals) note(c kv.Command) {
 	a.last = token
 }
 
-// letOthersRun gives every other goroutine ample turns to finish or block, if there is only one processor.
-// No right answer depends on how far they get.
+// letOthersRun yields often enough for every other goroutine to finish or block, provided that GOMAXPROCS is
+// 1. A correct guard passes the tests however far they get.
 func letOthersRun() {
 	for range 1000 {
 		runtime.Gosched()
@@ -194,13 +195,14 @@ func (m *pausingMutex) Unlock() {
 
 func TestAPauseOutsideTheMutexDoesNoHarm(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	const mostPlaces = 8 // enough for an answer that locks four times
+	const mostPlaces = 8 // enough for a solution that locks the mutex four times
 	for place := range int32(mostPlaces) {
 		overtake(t, place+1)
 	}
 }
 
-// overtake pauses Alice's write at the given place, counted from 1, at which she doesn't hold the mutex. Bob writes meanwhile.
+// overtake pauses Alice's write at one of the points where she doesn't hold the mutex, and lets Bob write
+// meanwhile. The parameter place selects the point, counting from 1.
 func overtake(t *testing.T, place int32) {
 	var reached atomic.Int32
 	where, wake := "", make(chan struct{})
@@ -214,7 +216,7 @@ func overtake(t *testing.T, place int32) {
 
 	var clients sync.WaitGroup
 	for _, token := range []kv.Version{14, 15} {
-		clients.Go(func() { _, _ = p.guard.Do(t.Context(), token, signed(token)) }) // the poster shows what has happened
+		clients.Go(func() { _, _ = p.guard.Do(t.Context(), token, signed(token)) }) // the test checks the store instead
 		letOthersRun()
 	}
 	close(wake)

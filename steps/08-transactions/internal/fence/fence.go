@@ -31,10 +31,11 @@ type Guard struct {
 // New returns a guard for s. Every write to s must go through that one guard.
 func New(s kv.Store) *Guard { return NewWith(s, new(sync.Mutex)) }
 
-// NewWith returns a guard that uses mu, with which a test can pause a call.
+// NewWith is like New, but the guard locks mu. A test can pass its own Locker to pause a call.
 func NewWith(s kv.Store, mu sync.Locker) *Guard { return &Guard{store: s, mu: mu} }
 
-// Do applies c for the client that got the lock at version token, unless a later holder has been here.
+// Do applies c for the client that got the lock at version token. It fails with ErrStale if the guard has
+// already seen a higher token.
 func (g *Guard) Do(ctx context.Context, token kv.Version, c kv.Command) (kv.Result, error) {
 	if token == 0 {
 		return kv.Result{}, fmt.Errorf("%w token: 0 is the version of a lock that nobody holds", kv.ErrInvalid)

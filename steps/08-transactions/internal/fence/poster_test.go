@@ -12,15 +12,17 @@ import (
 	"zeyrho/steps/08-transactions/internal/fence"
 )
 
-// poster is the store of the course's last page, with a guard in front of it.
+// poster is a store with a Guard in front of it. As in the story on the course's last page, it holds a theatre
+// poster, in the keys hero and heroine.
 type poster struct {
 	kv.Store
 	guard *fence.Guard
 
-	// carryOut stands in for the store's Do, if the key is hero or heroine. An answer may keep keys of its own.
+	// carryOut replaces the store's Do for the keys hero and heroine, so that a test can intercept those
+	// writes. Other keys go straight to the store, because a solution may keep keys of its own.
 	carryOut func(context.Context, kv.Command) (kv.Result, error)
 
-	story strings.Builder // what send has sent so far, and the answers
+	story strings.Builder // a transcript of the commands and answers, for failure messages
 }
 
 func newPoster() *poster {
@@ -75,7 +77,7 @@ func (p *poster) send(t *testing.T, token kv.Version, c kv.Command, want, why st
 
 func put(key, value string) kv.Command { return kv.Put(key, []byte(value)) }
 
-// words returns a command as the shell would read it. The tests use no other condition than “if absent”.
+// words formats a command in the shell's syntax. The only condition that the tests use is “if absent”.
 func words(c kv.Command) string {
 	line := "delete " + c.Key
 	if c.Op == kv.OpPut {
@@ -87,7 +89,7 @@ func words(c kv.Command) string {
 	return line
 }
 
-// outcome returns an answer in a word or two.
+// outcome summarises a result or an error in a word or two.
 func outcome(r kv.Result, err error) string {
 	switch {
 	case errors.Is(err, fence.ErrStale):

@@ -15,27 +15,30 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// A transaction by hand is never part of the one between begin and commit. Somebody who thinks so may
-// write one half of a payment in each, and commit only one of them. So the two may mix only if the
-// shell's own transaction writes nothing.
+// The shell has two kinds of transaction: the ordinary one between begin and commit, and manual ones, which
+// the user prepares and commits by name. A manual transaction is never part of the ordinary one. A user who
+// thinks that it is may write one half of a payment in each, and commit only one of them. So this file lets
+// the two overlap only if the ordinary transaction writes nothing.
 
 var errInsideBegin = errors.New(`this line would be a second transaction, which the one since "begin" can neither commit nor undo; ` +
 	`to write in another group, type a plain put, or end this transaction first`)
 
-// insideBegin reports whether a begin is waiting for its commit or abort.
+// insideBegin reports whether the user has typed begin, and not yet commit or abort.
 func (c *coordinator) insideBegin() bool { return c.session.Unfinished() != nil }
 
-// sessionWrites reports whether the shell's own transaction writes, or may have been meant to.
+// sessionWrites reports whether the ordinary (begin ... commit) transaction has writes, or may have been meant
+// to have some.
 func (c *coordinator) sessionWrites() bool {
 	tx, isIntact := c.session.Store.(*txn.Tx)
 	if !isIntact {
-		return c.insideBegin() // the line that failed may have been a write
+		return c.insideBegin() // a line of the transaction has failed, and it may have been a write
 	}
 	t := tx.CommitRequest()
 	return len(t.Put) > 0 || len(t.Delete) > 0
 }
 
-// begin begins the shell's own transaction, and names the transactions by hand that its commit will not finish.
+// begin starts an ordinary transaction, and lists the unfinished manual transactions, which its commit will
+// not finish.
 func (c *coordinator) begin(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if err := c.sessionVerbs["begin"].Run(ctx, args, out); err != nil {
 		return err
@@ -49,7 +52,8 @@ func (c *coordinator) begin(ctx context.Context, args []shell.Word, out io.Write
 	return nil
 }
 
-// plainCommit commits the shell's own transaction, unless that first prepared by hand and then wrote.
+// plainCommit commits the ordinary transaction. It refuses if that transaction has writes, and a manual
+// transaction that was used since begin is still undecided.
 func (c *coordinator) plainCommit(ctx context.Context, args []shell.Word, out io.Writer) error {
 	for _, t := range c.sorted() {
 		if t.usedSinceBegin && !t.state.isFinal() && c.sessionWrites() {
@@ -63,7 +67,8 @@ func (c *coordinator) plainAbort(ctx context.Context, args []shell.Word, out io.
 	return c.end(ctx, c.sessionVerbs["abort"], args, out)
 }
 
-// end runs the session's commit or abort, and names the transactions by hand that its answer does not cover.
+// end runs commit or abort for the ordinary transaction. Then it lists the manual transactions that were used
+// since begin, because the result does not apply to them.
 func (c *coordinator) end(ctx context.Context, verb shell.Verb, args []shell.Word, out io.Writer) error {
 	err := verb.Run(ctx, args, out)
 	if c.insideBegin() {
@@ -78,7 +83,7 @@ func (c *coordinator) end(ctx context.Context, verb shell.Verb, args []shell.Wor
 	return err
 }
 
-// sorted returns the transactions by hand, in the order of their names.
+// sorted returns the manual transactions, sorted by name.
 func (c *coordinator) sorted() []*transaction {
 	return slices.SortedFunc(maps.Values(c.byName), func(a, b *transaction) int { return cmp.Compare(a.name, b.name) })
 }

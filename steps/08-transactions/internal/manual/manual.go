@@ -25,18 +25,18 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// Groups sends a request to the group with that name, as a partition.Client does.
+// Groups sends a two-phase commit request to a named group. A partition.Client implements it.
 type Groups interface {
 	PostPart(ctx context.Context, group string, p twophase.Request) (kv.Version, error)
 }
 
-// coordinator is what the shell remembers of the lines so far.
+// coordinator holds the state of the manual transactions in one shell.
 type coordinator struct {
-	groups  Groups
-	byName  map[string]*transaction // the transactions that some group has been asked to prepare
-	leftOut map[string]leftOut      // for each name, the keys whose prepare has failed
+	groups      Groups
+	byName      map[string]*transaction // the transactions that some group has been asked to prepare
+	missingKeys map[string]missingKeys  // by transaction name, the keys whose prepare has failed
 
-	session      *txn.ShellSession     // the shell's own transactions: see begin.go
+	session      *txn.ShellSession     // runs the ordinary begin ... commit transactions: see begin.go
 	sessionVerbs map[string]shell.Verb // session's verbs, by name
 }
 
@@ -52,12 +52,13 @@ With "put zoe 110 if 7", the vote is yes only if zoe is at version 7.`
 	helpEnd = "\nWith a NAME, send one request of a two-phase commit instead: see \"help prepare\"."
 )
 
-// Extend returns session's verbs with the verb prepare, and with a commit and an abort that also take a name.
+// Extend returns session's shell commands, plus prepare. It extends commit and abort so that they also accept
+// the name of a manual transaction.
 func Extend(session *txn.ShellSession, groups Groups) []shell.Verb {
 	c := &coordinator{
 		groups:       groups,
 		byName:       map[string]*transaction{},
-		leftOut:      map[string]leftOut{},
+		missingKeys:  map[string]missingKeys{},
 		session:      session,
 		sessionVerbs: map[string]shell.Verb{},
 	}
@@ -80,7 +81,7 @@ func Extend(session *txn.ShellSession, groups Groups) []shell.Verb {
 
 func (c *coordinator) prepare(ctx context.Context, args []shell.Word, out io.Writer) error {
 	err := c.runNamed(ctx, c.sendPrepare, args, out)
-	c.noteLeftOut(args)
+	c.trackMissingKeys(args)
 	return err
 }
 
@@ -98,7 +99,7 @@ func (c *coordinator) abort(ctx context.Context, args []shell.Word, out io.Write
 	return c.runNamed(ctx, c.sendAbort, args, out)
 }
 
-// runNamed runs a line that names a transaction.
+// runNamed parses the arguments of a prepare, commit or abort for a manual transaction, and passes them to send.
 func (c *coordinator) runNamed(ctx context.Context, send func(context.Context, request, io.Writer) error, args []shell.Word, out io.Writer) error {
 	if c.sessionWrites() {
 		return errInsideBegin
@@ -114,37 +115,39 @@ func (c *coordinator) runNamed(ctx context.Context, send func(context.Context, r
 	return err
 }
 
-// leftOut is what a transaction lacks because a prepare has failed, perhaps through a typing mistake.
-// If the transaction committed now, it would pay only one half of a payment.
-type leftOut struct {
+// missingKeys lists the keys that a transaction lacks because their prepare has failed, perhaps through a
+// typing mistake. If the transaction committed now, it might make only one half of a payment.
+type missingKeys struct {
 	keys       []string // the keys that no group has voted on
-	unnamedKey bool     // whether the last prepare did not even name its key
+	unnamedKey bool     // whether the last prepare was too malformed to tell its key
 }
 
-// noteLeftOut is called after every prepare, whether or not it has succeeded.
-func (c *coordinator) noteLeftOut(args []shell.Word) {
+// trackMissingKeys updates the transaction's missingKeys after a prepare: it adds the key if the group was not
+// asked to vote on it, and otherwise removes it. It is called whether or not the prepare succeeded.
+func (c *coordinator) trackMissingKeys(args []shell.Word) {
 	if len(args) == 0 {
 		return
 	}
 	name := args[0].Text
-	r, _ := parse(args) // even a line with a mistake may name a key
+	r, _ := parse(args) // parse returns the key even if the rest of the line is invalid
 	if r.share == nil {
-		c.leftOut[name] = leftOut{keys: c.leftOut[name].keys, unnamedKey: true}
+		c.missingKeys[name] = missingKeys{keys: c.missingKeys[name].keys, unnamedKey: true}
 		return
 	}
 
-	keys := slices.DeleteFunc(c.leftOut[name].keys, func(key string) bool { return key == r.key })
+	keys := slices.DeleteFunc(c.missingKeys[name].keys, func(key string) bool { return key == r.key })
 	t := c.byName[name]
-	wasAsked := t != nil && reflect.DeepEqual(t.asked[r.group], r.share) // by this line or an earlier one
+	wasAsked := t != nil && reflect.DeepEqual(t.asked[r.group], r.share) // sent by this line or an earlier one
 	if !wasAsked {
 		keys = append(keys, r.key)
 	}
-	c.leftOut[name] = leftOut{keys: keys} // this line is taken to correct one without a key
+	c.missingKeys[name] = missingKeys{keys: keys} // clears unnamedKey: assume that this line corrects the malformed one
 }
 
-// checkNothingLeftOut returns an error if r, the primary's commit, would leave out a key.
-func (c *coordinator) checkNothingLeftOut(r request) error {
-	left := c.leftOut[r.name]
+// checkNoMissingKeys returns an error if r, the primary's commit, would commit without a key whose prepare has
+// failed.
+func (c *coordinator) checkNoMissingKeys(r request) error {
+	left := c.missingKeys[r.name]
 	for _, key := range left.keys {
 		if key != r.key {
 			return fmt.Errorf("no group has voted on %q: prepare it at a group that has not voted yet, or abort %s", key, r.name)

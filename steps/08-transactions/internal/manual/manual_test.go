@@ -21,10 +21,10 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// groups notes what it is sent. It says yes, unless answers has an error for the request.
+// groups is a fake manual.Groups that records its requests. Each succeeds, unless answers has an error for it.
 type groups struct {
 	got     []string
-	said    strings.Builder // the shell's answers
+	said    strings.Builder // the shell's output
 	answers map[string]error
 }
 
@@ -37,7 +37,8 @@ func (g *groups) PostPart(_ context.Context, group string, p twophase.Request) (
 	return 1, g.answers[request]
 }
 
-// newShell returns a function that runs a line. A put goes to the shell's own transaction.
+// newShell returns a function that runs one line of the shell. A put goes to the ordinary (begin ... commit)
+// transaction.
 func newShell(t *testing.T, g *groups) func(line string) error {
 	session := txn.NewShellSession(nil, unread{})
 	session.SeveralGroups = true
@@ -56,7 +57,7 @@ func newShell(t *testing.T, g *groups) func(line string) error {
 	}
 }
 
-// unread is a store for transactions that never read. It says yes to every commit.
+// unread is a fake store for transactions that never read. Every commit succeeds.
 type unread struct{ readSnapshot }
 
 type readSnapshot = txn.ReadSnapshot
@@ -87,7 +88,7 @@ func TestAKeyWhosePrepareWasRefusedIsNeverLeftOut(t *testing.T) {
 		"prepare T at c put nina 1 primary b":         "nina",
 		"prepare T at c put nina 1":                   "nina",
 		"prepare T at c put nina 1 if soon primary a": "nina",
-		"prepare T at b put zoe 1 primary a":          "", // the same line again asks for nothing new
+		"prepare T at b put zoe 1 primary a":          "", // a repeat of the accepted prepare, so no key is missing
 	} {
 		t.Run(line, func(t *testing.T) {
 			run := newShell(t, &groups{})

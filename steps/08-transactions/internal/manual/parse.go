@@ -11,18 +11,20 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// request is the arguments of a verb: NAME at GROUP [put KEY VALUE [if VERSION]] [primary GROUP].
+// request holds the parsed arguments of a prepare, commit or abort: NAME at GROUP [put KEY VALUE [if VERSION]]
+// [primary GROUP].
 type request struct {
 	name, group string
-	share       *mvcc.Txn // nil without a put
+	share       *mvcc.Txn // the group's write and its condition; nil without a put
 	key         string    // the key that this request writes
 	primary     string
 }
 
-// words is the rest of a line.
+// words is the part of a command line that has not been parsed yet.
 type words []shell.Word
 
-// take removes a keyword and the n words after it, and returns those. It returns nil if w begins otherwise.
+// take removes a keyword and the n words after it, and returns those n words. It returns nil, and removes
+// nothing, if w does not begin with the keyword and n more words.
 func (w *words) take(keyword string, n int) []shell.Word {
 	rest := *w
 	if len(rest) <= n || rest[0] != (shell.Word{Text: keyword}) {

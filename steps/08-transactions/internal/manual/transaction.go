@@ -42,15 +42,15 @@ func (s state) String() string {
 	return "is undecided"
 }
 
-// transaction is what the coordinator remembers under a name.
+// transaction is what the coordinator remembers about one manual transaction.
 type transaction struct {
 	name    string
-	id      string // the name with a random ending, because a group may know the name from another shell
+	id      string // the name plus a random suffix, because another shell may have used the same name
 	primary string
-	asked   map[string]*mvcc.Txn // the groups that may have prepared, with their shares
+	asked   map[string]*mvcc.Txn // the groups that may have prepared, and what each was sent
 	state   state
 
-	usedSinceBegin bool // whether a line has named it inside the shell's own transaction
+	usedSinceBegin bool // whether a command has named it since the user typed begin
 }
 
 // sendPrepare asks a group to vote. Anything but a yes aborts the transaction.
@@ -73,7 +73,7 @@ func (c *coordinator) sendPrepare(ctx context.Context, r request, out io.Writer)
 	_, err := c.groups.PostPart(ctx, r.group, twophase.Request{ID: t.id, Do: twophase.Prepare, Primary: t.primary, Txn: r.share})
 	conflict, votedNo := errors.AsType[*mvcc.Conflict](err)
 	if err != nil && !votedNo && !errors.Is(err, kv.ErrUnknown) {
-		return err // the group has not been asked, so the line can be corrected
+		return err // the prepare has had no effect, so the user may correct the line and retry
 	}
 	c.byName[t.name] = t
 	t.asked[r.group] = r.share
@@ -109,7 +109,7 @@ func (c *coordinator) sendCommit(ctx context.Context, r request, out io.Writer) 
 	return c.tell(ctx, r.group, t, twophase.Commit, out)
 }
 
-// commitAtPrimary sends the request that decides.
+// commitAtPrimary sends the commit to the primary, whose answer decides the transaction.
 func (c *coordinator) commitAtPrimary(ctx context.Context, r request, t *transaction, out io.Writer) error {
 	if t.state.isFinal() {
 		return errFinal(t)
@@ -117,7 +117,7 @@ func (c *coordinator) commitAtPrimary(ctx context.Context, r request, t *transac
 	if r.share == nil {
 		return shell.UsageError("the primary has not prepared, so its commit needs a put")
 	}
-	if err := c.checkNothingLeftOut(r); err != nil {
+	if err := c.checkNoMissingKeys(r); err != nil {
 		return err
 	}
 
@@ -137,7 +137,7 @@ func (c *coordinator) commitAtPrimary(ctx context.Context, r request, t *transac
 		t.state = aborted
 		fmt.Fprintf(out, "conflict: %v, so %s is aborted\n", conflict, t.name)
 	case unsent.Is(err):
-		return err // it has no copies, so the transaction is as it was
+		return err // the commit was never sent, so no duplicate can arrive, and the state is unchanged
 	case err != nil:
 		t.state = refused
 		return err
@@ -163,11 +163,12 @@ func (c *coordinator) sendAbort(ctx context.Context, r request, out io.Writer) e
 	case t.state == refused:
 		return c.abortAtPrimary(ctx, t, out)
 	}
-	t.state = aborted // only this shell could commit it, and now it never will
+	t.state = aborted // safe: only this shell could commit the transaction, and now it never will
 	return c.tell(ctx, r.group, t, twophase.Abort, out)
 }
 
-// abortAtPrimary decides a transaction whose commit was refused: either this abort or a late duplicate of the commit is first.
+// abortAtPrimary finds out the outcome of a transaction whose commit was refused. It sends the primary an
+// abort, and whichever reaches the primary's log first wins: this abort, or a late duplicate of the commit.
 func (c *coordinator) abortAtPrimary(ctx context.Context, t *transaction, out io.Writer) error {
 	_, err := c.groups.PostPart(ctx, t.primary, twophase.Request{ID: t.id, Do: twophase.Abort})
 	_, tooLate := errors.AsType[*mvcc.Conflict](err)

@@ -1,9 +1,8 @@
 // Package spans is an interval tree of key ranges, which finds those that overlap a given range.
 //
-// It is a search tree, ordered by where
-// the ranges begin, in which each node also knows the furthest end below it. Pseudo-random ranks
-// keep it balanced (a treap). A change copies one path and shares the rest, as in the tree of step
-// 06, so every earlier set stays as it was.
+// It is a search tree, ordered by where the ranges begin, in which each node also knows the furthest end below
+// it. Pseudo-random priorities keep it balanced (a treap). It is persistent, like the tree of step 06: a
+// change copies one path and shares the other nodes, so earlier sets stay valid.
 package spans
 
 import (
@@ -24,7 +23,7 @@ func Key(key string) Span {
 
 func (s Span) isEmpty() bool { return s.From >= s.Before }
 
-// Set is a set of spans, each with an owner. It never changes. The zero Set is empty.
+// Set is a set of spans, each with an owner. It is immutable. The zero Set is empty.
 type Set struct {
 	root  *node
 	added uint64 // how many spans have ever been added
@@ -41,19 +40,19 @@ func (e entry) compare(other entry) int {
 
 type node struct {
 	*entry
-	rank        uint64 // no node below has a higher rank
-	end         string // the greatest Before here or below
+	priority    uint64 // the treap's heap order: no descendant has a higher priority
+	maxEnd      string // the greatest Before in this subtree
 	left, right *node
 }
 
-// over returns a copy of n with other children.
-func (n node) over(left, right *node) *node {
-	n.left, n.right, n.end = left, right, n.Before
+// withChildren returns a copy of n with the given children, and with maxEnd recomputed.
+func (n node) withChildren(left, right *node) *node {
+	n.left, n.right, n.maxEnd = left, right, n.Before
 	if left != nil {
-		n.end = max(n.end, left.end)
+		n.maxEnd = max(n.maxEnd, left.maxEnd)
 	}
 	if right != nil {
-		n.end = max(n.end, right.end)
+		n.maxEnd = max(n.maxEnd, right.maxEnd)
 	}
 	return &n
 }
@@ -65,7 +64,7 @@ func (s Set) IsEmpty() bool { return s.root == nil }
 func (s Set) With(span Span, owner string) Set {
 	if !span.isEmpty() {
 		s.added++
-		s.root = s.root.insert(node{entry: &entry{span, owner}, rank: scramble(s.added)})
+		s.root = s.root.insert(node{entry: &entry{span, owner}, priority: scramble(s.added)})
 	}
 	return s
 }
@@ -80,12 +79,12 @@ func scramble(n uint64) uint64 {
 
 func (n *node) insert(leaf node) *node {
 	switch {
-	case n == nil || leaf.rank > n.rank:
-		return leaf.over(n.split(*leaf.entry))
+	case n == nil || leaf.priority > n.priority:
+		return leaf.withChildren(n.split(*leaf.entry))
 	case leaf.compare(*n.entry) < 0:
-		return n.over(n.left.insert(leaf), n.right)
+		return n.withChildren(n.left.insert(leaf), n.right)
 	default:
-		return n.over(n.left, n.right.insert(leaf))
+		return n.withChildren(n.left, n.right.insert(leaf))
 	}
 }
 
@@ -96,10 +95,10 @@ func (n *node) split(e entry) (before, rest *node) {
 	}
 	if n.compare(e) < 0 {
 		before, rest = n.right.split(e)
-		return n.over(n.left, before), rest
+		return n.withChildren(n.left, before), rest
 	}
 	before, rest = n.left.split(e)
-	return before, n.over(rest, n.right)
+	return before, n.withChildren(rest, n.right)
 }
 
 // Without returns s without that span of that owner.
@@ -114,23 +113,23 @@ func (n *node) remove(e entry) *node {
 	}
 	switch order := e.compare(*n.entry); {
 	case order < 0:
-		return n.over(n.left.remove(e), n.right)
+		return n.withChildren(n.left.remove(e), n.right)
 	case order > 0:
-		return n.over(n.left, n.right.remove(e))
+		return n.withChildren(n.left, n.right.remove(e))
 	default:
 		return join(n.left, n.right)
 	}
 }
 
-// join returns one tree for two. No entry of left may come after an entry of right.
+// join merges two trees into one. No entry of left may come after an entry of right.
 func join(left, right *node) *node {
 	switch {
 	case left == nil || right == nil:
 		return cmp.Or(left, right)
-	case left.rank > right.rank:
-		return left.over(left.left, join(left.right, right))
+	case left.priority > right.priority:
+		return left.withChildren(left.left, join(left.right, right))
 	default:
-		return right.over(join(left, right.left), right.right)
+		return right.withChildren(join(left, right.left), right.right)
 	}
 }
 
@@ -141,7 +140,7 @@ func (s Set) Owners(span Span, yield func(owner string) bool) bool {
 }
 
 func (n *node) visit(span Span, yield func(string) bool) bool {
-	if n == nil || n.end <= span.From {
+	if n == nil || n.maxEnd <= span.From {
 		return true
 	}
 	if !n.left.visit(span, yield) {
@@ -156,7 +155,8 @@ func (n *node) visit(span Span, yield func(string) bool) bool {
 	return n.right.visit(span, yield)
 }
 
-// OfPage returns the keys that a page of r speaks for: any of them that is not on the page does not exist.
+// OfPage returns the span of keys that a page of a scan of r covers. A key that is in the span but not on the
+// page does not exist.
 func OfPage(r kv.Range, page kv.Page) Span {
 	s := Span{
 		From:   max(r.Prefix, r.After+"\x00"),
@@ -168,7 +168,7 @@ func OfPage(r kv.Range, page kv.Page) Span {
 	return s
 }
 
-// Clip returns the part of s that lies in a group's share. If to is "", the share has no end.
+// Clip returns the intersection of s with the key range [from, to). If to is "", that range has no upper bound.
 func (s Span) Clip(from, to string) Span {
 	s.From = max(s.From, from)
 	if to != "" {

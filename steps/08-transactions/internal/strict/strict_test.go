@@ -68,7 +68,7 @@ func TestARefusalIsShortHoweverLongTheRequestIs(t *testing.T) {
 }
 
 func TestARequestMayHave20000Words(t *testing.T) {
-	withWords := func(n int) string { // the object, the name, the array and the last count are four
+	withWords := func(n int) string { // the object, the name, the array and the last element count as four tokens
 		return `{"counts": [` + strings.Repeat("0,", n-4) + `0]}`
 	}
 	require.NoError(t, read(withWords(20_000)))

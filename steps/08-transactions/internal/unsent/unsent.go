@@ -1,7 +1,8 @@
 // Package unsent marks the error of a request that never left this process.
 //
-// No duplicate of such a request can still arrive at a server. One that was sent can, even if the response
-// was an error. Package client marks the first kind with a method Unsent, and so does Mark.
+// No duplicate of such a request can still arrive at a server. A duplicate of a request that was sent can,
+// even if the response was an error. The mark is a method Unsent on the error, which both package client and
+// Mark add.
 package unsent
 
 import "errors"
@@ -17,7 +18,7 @@ func Is(err error) bool {
 	return found
 }
 
-// Mark returns err as the error of a request that was never sent.
+// Mark wraps err to show that its request was never sent.
 func Mark(err error) error { return mark{err} }
 
 type mark struct{ error }

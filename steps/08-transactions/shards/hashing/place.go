@@ -11,24 +11,25 @@ import (
 // placement returns the number of the group that holds a key. The first group is 0.
 type placement func(key string) int
 
-// hash scatters even similar strings evenly over all numbers.
+// hash maps a string to a uniformly distributed number, even if the strings are similar.
 func hash(s string) uint64 {
 	sum := sha256.Sum256([]byte(s))
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-// modulo places a key by the remainder of its hash.
+// modulo returns the placement that puts a key in group hash(key) mod groups.
 func modulo(groups int) placement {
 	return func(key string) int { return int(hash(key) % uint64(groups)) }
 }
 
-// point is a place on the ring that belongs to a group.
+// point is one of a group's positions on the hash ring: a virtual node.
 type point struct {
 	at    uint64
 	group int
 }
 
-// ring places a key with the group whose point comes next after the key's hash.
+// ring returns a placement by consistent hashing: a key belongs to the group whose point comes next on the
+// ring after the key's hash.
 func ring(groups, pointsEach int) placement {
 	var points []point
 	for group := range groups {
@@ -41,6 +42,6 @@ func ring(groups, pointsEach int) placement {
 
 	return func(key string) int {
 		next, _ := slices.BinarySearchFunc(points, hash(key), func(p point, at uint64) int { return cmp.Compare(p.at, at) })
-		return points[next%len(points)].group // after the last point comes the first
+		return points[next%len(points)].group // wrap around the ring after the last point
 	}
 }

@@ -11,14 +11,14 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// Book knows where the nodes of each group are, even after they have been replaced. It is safe for
-// concurrent use.
+// Book is an address book: it tracks the addresses of each group's nodes, even after nodes have been replaced.
+// It is safe for concurrent use.
 type Book struct {
 	*addressbook.Book
 	Log *slog.Logger // gets a node's warnings about its group; nil means that they are not logged
 }
 
-// NewBook returns a book that knows only the addresses in the map.
+// NewBook returns an address book that starts with the addresses in all.
 func NewBook(all Groups) *Book {
 	b := addressbook.New()
 	for _, g := range all {
@@ -29,19 +29,20 @@ func NewBook(all Groups) *Book {
 	return book
 }
 
-// Introduce adds nodes of the store to ask, URL[,URL...], without saying which group they are in.
+// Introduce adds seed nodes, URL[,URL...], whose group is not known. The book asks them for the addresses of
+// the others.
 func (b *Book) Introduce(at string) { b.Enter("", at) }
 
-// Nodes enters g in the book and returns a function that lists its nodes, each as HOST:PORT. A
-// client calls that when a node has failed it.
+// Nodes adds g to the address book, and returns a function that lists the group's current nodes, each as
+// HOST:PORT. A client calls that function after a request to a node has failed.
 func (b *Book) Nodes(g Group) func() []string {
 	b.EnterLogged(g.Name, g.At)
 	return func() []string { return b.Book.Nodes(g.Name) }
 }
 
-// Serve makes b the book of node n, which belongs to group; o must come from the function Serve.
-// The node answers GET /addresses and redirects to nodes that are alive. It also notices if its group
-// has missed a move.
+// Serve attaches the address book to node n, which belongs to group; o must come from the function Serve. The
+// node then answers GET /addresses, and redirects clients to nodes that are alive. It also detects whether its
+// group has missed a move.
 func (b *Book) Serve(o program.Opened, n *store.Node, group string) program.Opened {
 	return groupserver.ServeBook(o, b.Book, n, group, b.warn)
 }

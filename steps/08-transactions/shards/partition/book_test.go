@@ -27,8 +27,8 @@ func newBook(all partition.Groups) *partition.Book {
 	return book
 }
 
-// reporter starts a server that gives this report and answers any other request with an empty
-// JSON object.
+// reporter starts a fake node that answers GET /addresses with the formatted report, and any other request
+// with an empty JSON object.
 func reporter(t *testing.T, report string, args ...any) *httptest.Server {
 	return memnet.Server(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/addresses" {
@@ -39,7 +39,7 @@ func reporter(t *testing.T, report string, args ...any) *httptest.Server {
 	}))
 }
 
-// reach asks the first of all groups for its status, by way of a new book.
+// reach asks the first group in all for its status, using a new address book to find its nodes.
 func reach(t *testing.T, all partition.Groups, timeout time.Duration) error {
 	book := newBook(all)
 	c, err := route.Follow(all[0].At, book.Nodes(all[0]), replication.Leader, client.Config{Dial: book.Dial, Timeout: timeout})
@@ -79,8 +79,9 @@ func TestAHostMayBeSpeltInSeveralWays(t *testing.T) {
 	require.NoError(t, conn.Close())
 }
 
-// Group g1 is replaced, and nobody in the map is left to say so. A copy of g0's log at another address
-// must not find its way to the original's g1.
+// Group g1's node is replaced, and then no address in the shard map answers. After a restart, g0 must find the
+// new node from its log. But a copy of g0's directory that runs at another address must not find the
+// original's g1.
 func TestNewAddressesSurviveARestartButNotACopy(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s, disk := unstarted(t, "", "m"), script.NewMemory()
@@ -102,12 +103,12 @@ func TestNewAddressesSurviveARestartButNotACopy(t *testing.T) {
 
 		trial := unstarted(t, "", "m")
 		trial.start(0, copied)
-		trial.awaitListed("{}") // it has read the list, and replaced it with its own
+		trial.awaitListed("{}") // the copy has read the logged addresses, and replaced them with its own
 		require.NotContains(t, trial.soon(0, "GET /addresses", 200), successor)
 	})
 }
 
-// awaitListed waits until the addresses in the log of the latest node contain text.
+// awaitListed waits until the list of addresses that the last-started node has logged contains text.
 func (s *served) awaitListed(text string) {
 	s.t.Helper()
 	require.Eventually(s.t, func() (listed bool) {
@@ -118,7 +119,7 @@ func (s *served) awaitListed(text string) {
 	}, 20*time.Second, 10*time.Millisecond)
 }
 
-// The copy's map omits g1, so the copy looks for it where its log says: at the original's.
+// The copy's shard map file omits g1, so the copy uses the address in its log, which is that of the original's g1.
 func TestACopyWithAnotherClusterNameStaysApart(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s, disk := unstarted(t, "", "m"), script.NewMemory()

@@ -1,8 +1,8 @@
 // Package partition divides the keys among groups, for more keys or writes than one leader can handle.
 //
-// Each group is a whole cluster of step 07 and holds the keys from its
-// split point up to the next. A key is written where it belongs, and the groups know nothing of each
-// other until a transaction has keys in two of them: see package coordinator.
+// Each group is a whole cluster of step 07 and holds the keys from its split point up to the next. Each write
+// goes to the group that owns its key, and the groups know nothing of each other until a transaction has keys
+// in two of them: see package coordinator.
 //
 // This package is their client, which sends each key to its group.
 // Serve and Book set up a node of a group; the code behind them is below internal/.
@@ -20,16 +20,20 @@
 // or comes from another store, it answers 500 for the keys that are disputed, and has a "warning" in its /status:
 //
 //	POST /rejoin               {"group": "b"}   to b: ask the others again, and take their shard map
-//	GET  /layout/aside?skip=0  the keys that b has quarantined then, at most 1,000 or 1 MiB at a time
+//	GET  /layout/aside?skip=0  the keys that b's rejoin has quarantined, at most 1,000 or 1 MiB at a time
 //
-// The groups also ask each other for /layout/stored and /layout/transit. A request may say which
-// group it means, in the header Group. A page of a scan says which keys its group has and who has
-// the rest, in the header Share: from=&next=b&to=m. The header Cluster names the -cluster that a request
-// is meant for, or is "?" to ask for it. The header User has the ID of the user whose nodes it is meant for.
-// A node of another user serves it only if the header Store, id=ID, names that node's store. A request with
-// the header Waiting: ? gets an interim answer, 102, when a prepared transaction has kept it waiting for half a
-// second. That answer's header Waiting names the transaction, in a sentence that is escaped as in a query.
-// These answers are new to clients:
+// The groups also ask each other for /layout/stored and /layout/transit. Groups and their clients use these
+// headers:
+//
+//   - Group names the group that a request is meant for. It is optional.
+//   - Share, on a page of a scan, gives the group's key range and the next group: from=&next=b&to=m.
+//   - Cluster names the -cluster that a request is meant for, or is "?" to ask for that name.
+//   - User has the ID of the user whose nodes a request is meant for. A node of another user serves the
+//     request only if the header Store, id=ID, names that node's store.
+//   - "Waiting: ?" asks for an interim response (HTTP 102) once a prepared transaction has blocked the request
+//     for half a second. That response's header Waiting names the transaction, in a URL-escaped sentence.
+//
+// A client of groups can get these additional responses:
 //
 //	307 other-group   another group has that key; Location says where
 //	421 other-group   the same for a request that names its group, or is not for one key; fetch the shard map
@@ -37,5 +41,5 @@
 //	412 conflict      the phase is too late: another move has begun
 //	503 other-cluster the node belongs to another cluster or user than the request names
 //
-// GET /addresses says where a node knows the other nodes to be: see Book.
+// GET /addresses returns the addresses that a node knows for the other nodes: see Book.
 package partition

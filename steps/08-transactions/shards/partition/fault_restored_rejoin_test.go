@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/03-server/client"
 )
 
-// enter types a line that must succeed and returns what the shell says.
+// enter runs a shell command that must succeed, and returns its output.
 func (s *served) enter(line string) string {
 	s.t.Helper()
 	said, err := s.typed(line)
@@ -19,7 +19,8 @@ func (s *served) enter(line string) string {
 	return said
 }
 
-// restoreAfter starts two groups, gives them keys, and takes one back to before the shell's line.
+// restoreAfter starts two groups, writes some keys, and runs the shell command line. Then it restarts the
+// group victim from a backup that was taken before that command.
 func restoreAfter(t *testing.T, line string, victim int) *served {
 	s := unstarted(t, "", "m")
 	disks := []*script.Memory{script.NewMemory(), script.NewMemory()}
@@ -38,7 +39,7 @@ func restoreAfter(t *testing.T, line string, victim int) *served {
 func TestASourceThatHasGoneBackInTimeServesNoKeyThatItGaveAway(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := restoreAfter(t, "move g1 p", 1)
-		body := s.expect(1, "PUT /kv/nina", "twice", 500) // its very first request
+		body := s.expect(1, "PUT /kv/nina", "twice", 500) // even the first request after the restore is refused
 		require.Contains(t, body, `type \"rejoin g1\"`)
 		s.expect(0, "GET /kv/nina", "", 200)
 		s.expect(1, "GET /kv/zoe", "", 200)
@@ -56,8 +57,8 @@ func TestASourceThatHasGoneBackInTimeServesNoKeyThatItGaveAway(t *testing.T) {
 	})
 }
 
-// The keys are lost with the destination's log. Nobody may be told that they are absent before a person has
-// agreed to that.
+// The moved keys are lost with the destination's log. Clients must get an error, not "absent", until an
+// operator has accepted the loss with rejoin.
 func TestADestinationThatHasGoneBackInTimeSaysSo(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := restoreAfter(t, "move g1 p", 0)
@@ -69,7 +70,7 @@ func TestADestinationThatHasGoneBackInTimeSaysSo(t *testing.T) {
 	})
 }
 
-// The copy is from before g1 existed, and the map of g0 does not list it either.
+// The backup of g0 is from before g1 existed, and g0's shard map file does not list g1 either.
 func TestAGroupHearsOfANewerGroupThatItHasForgotten(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		both := unstarted(t, "", "m")
@@ -119,7 +120,8 @@ func TestAGroupOfAnEarlierStoreGetsNoKeysUntilItHasRejoined(t *testing.T) {
 	})
 }
 
-// The first group loses its disk, and with it the plan. No key is disputed, but a person must agree.
+// The first group loses its disk, and with it the plan. No key is disputed, but the move still cannot finish
+// until an operator types rejoin.
 func TestAMoveEndsAlthoughItsPlanIsLost(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := unstarted(t, "", "m")
@@ -141,7 +143,7 @@ func TestAMoveEndsAlthoughItsPlanIsLost(t *testing.T) {
 	})
 }
 
-// twoStores starts two groups that belong to different stores. The store of g1 has moved "gina" there.
+// twoStores starts two groups that belong to different stores. In g1's store, the key "gina" has been moved to g1.
 func twoStores(t *testing.T) *served {
 	s, kept := unstarted(t, "", "m"), script.NewMemory()
 	stopFirst, stopSecond := s.start(0, script.NewMemory()), s.start(1, kept)

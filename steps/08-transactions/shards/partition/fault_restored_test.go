@@ -51,7 +51,7 @@ func TestARejoinDoesNotBringBackAMoveThatNoLogHas(t *testing.T) {
 		s.soon(0, "GET /kv/nina", 500)
 		s.stops[2]()
 		s.stops[1]()
-		s.start(1, s.copies[1]) // unmarked, or it would wait for g2 and answer nothing
+		s.start(1, s.copies[1]) // not marked as restored, or it would wait for g2 and answer nothing
 
 		body := s.expect(0, "POST /rejoin", `{"group": "g0"}`, 400)
 		require.Contains(t, body, `group \"g2\" is not running`)
@@ -61,7 +61,8 @@ func TestARejoinDoesNotBringBackAMoveThatNoLogHas(t *testing.T) {
 	})
 }
 
-// The newer group may be down only for a while. If g1 served its keys again, those writes would be lost.
+// The newer group, g2, may be down only for a while. If the restored g1 served g2's keys again meanwhile,
+// those writes would be lost when g2 returned.
 func TestAWarningOutlastsTheNewerGroupUntilThatIsEmptied(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		all := unstarted(t, "", "m", "t")
@@ -75,7 +76,7 @@ func TestAWarningOutlastsTheNewerGroupUntilThatIsEmptied(t *testing.T) {
 		s.soon(1, "GET /kv/zoe", 500)
 		s.soon(0, "GET /layout", 200)
 		stopNewer()
-		synctest.Sleep(5 * time.Second) // on the bubble's clock
+		synctest.Sleep(5 * time.Second) // virtual time
 		s.expect(1, "POST /rejoin", `{"group": "g1"}`, 400)
 		s.expect(1, "PUT /kv/zoe", "lost", 500)
 
@@ -97,7 +98,7 @@ func TestTwoMovesWithOneNumberDoNotGiveAKeyTwoOwners(t *testing.T) {
 		all.enter("move g2 g")
 
 		stopNewer()
-		s.restore(0) // with the backup's map, so it does not wait for g2
+		s.restore(0) // its shard map file lacks g2, so it does not wait for g2
 		s.soon(0, "GET /kv/hal", 200)
 		s.enter("move g1 p")
 		all.start(2, newer)

@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/lab/script"
 )
 
-// startCopy is like start, but tells the node that d is a copy.
+// startCopy is like start, but marks the node as restored from a backup.
 func (s *served) startCopy(group int, d *script.Memory) (stop func()) {
 	s.copy = true
 	defer func() { s.copy = false }()
@@ -32,7 +32,7 @@ func TestACopyServesNothingUntilItHasHeardFromTheOthers(t *testing.T) {
 		s.expect(1, "POST /move", `{"move": 1, "do": "freeze"}`, 503)
 
 		s.stops[1]()
-		s.start(1, s.copies[1]) // it is an original by now
+		s.start(1, s.copies[1]) // no longer marked as restored, so only its log says to wait
 		s.expect(1, "GET /kv/nina", "", 503)
 
 		s.start(0, s.disks[0])
@@ -76,7 +76,7 @@ func TestAWholeStoreIsRestoredInAnyOrderAndWaitsOnlyOnce(t *testing.T) {
 	}
 }
 
-// Neither the copy nor its map knows g2, but g0 does.
+// Neither the restored group's log nor its shard map file lists g2, but g0 knows of it.
 func TestACopyWaitsForAGroupThatOnlyAnotherKnows(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		all := unstarted(t, "", "m", "t")
@@ -90,7 +90,8 @@ func TestACopyWaitsForAGroupThatOnlyAnotherKnows(t *testing.T) {
 	})
 }
 
-// A group on empty disks takes its shard map from the first group, so it must not take a copy's old one.
+// A group on empty disks takes its shard map from the first group. If the first group was restored and is
+// still waiting, its shard map may be outdated, and must not be handed out.
 func TestAGroupOnEmptyDisksEndsAWaitButTakesNoShardMapFromIt(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := backUp(unstarted(t, "", "m", "t"), "alice")
@@ -110,7 +111,7 @@ func TestAWaitEndsWithoutAClient(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := backUp(unstarted(t, "", "m"), "nina")
 		s.restore(1)
-		synctest.Sleep(time.Second) // on the bubble's clock
+		synctest.Sleep(time.Second) // virtual time
 		s.stops[0]()
 		s.expect(1, "GET /kv/nina", "", 200)
 	})

@@ -20,7 +20,7 @@ type Group struct {
 // From up to the next group's. In Two, a has "alice", and b has "m" and "zoe".
 type Groups []Group
 
-// Two is the default map: two groups on this machine.
+// Two is the default shard map: two groups on this machine.
 var Two = Groups{
 	{"a", "", "http://127.0.0.1:7108,http://127.0.0.1:7109,http://127.0.0.1:7110"},
 	{"b", "m", "http://127.0.0.1:7118,http://127.0.0.1:7119,http://127.0.0.1:7120"},
@@ -45,8 +45,8 @@ func (all Groups) of(key string) int {
 	return firstAfter - 1
 }
 
-// overlaps reports whether the i-th group can have keys in r. If no group can, it is still true for
-// one of them.
+// overlaps reports whether the i-th group's key range overlaps r. Even if r is empty, it is true for at least
+// one group.
 func (all Groups) overlaps(i int, r kv.Range) bool {
 	start := max(r.Prefix, r.After)
 	endsBefore := i+1 < len(all) && all[i+1].From <= start

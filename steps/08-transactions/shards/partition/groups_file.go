@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// ReadGroups reads the map of partitions from a file. If file is "", it returns Two.
+// ReadGroups reads a shard map file. If file is "", it returns Two.
 func ReadGroups(file string) (Groups, error) {
 	if file == "" {
 		return Two, nil
@@ -36,7 +36,8 @@ func ReadGroups(file string) (Groups, error) {
 	return all, nil
 }
 
-// checkFields returns an error that names the group and the field of the first mistake.
+// checkFields validates the name, split point and addresses of every group. Its error names the group and the
+// field of the first mistake.
 func (all Groups) checkFields() error {
 	owners := map[string]string{}
 	for i, g := range all {
@@ -59,7 +60,7 @@ func (all Groups) checkFields() error {
 // maxName is the most bytes that a group's name may have.
 const maxName = 64
 
-// checkName checks the name of the i-th group. It becomes part of a directory's name, and some file
+// checkName checks the name of the i-th group. The name becomes part of a directory's name, and some file
 // systems ignore case.
 func (all Groups) checkName(i int) error {
 	name := all[i].Name
@@ -93,8 +94,8 @@ func (all Groups) checkFrom(i int) error {
 	return kv.CheckKey(from)
 }
 
-// claimAddresses checks the addresses of g and enters them in owners, which gives the name of the
-// group at each address.
+// claimAddresses validates the addresses of g, and adds them to owners, which maps each address to its group's
+// name. It returns an error if an address is already taken.
 func (g Group) claimAddresses(owners map[string]string) error {
 	for _, at := range saved.List(g.At) {
 		address, err := Address(at)
@@ -109,6 +110,6 @@ func (g Group) claimAddresses(owners map[string]string) error {
 	return nil
 }
 
-// Address returns the HOST:PORT of a node's URL, in one spelling: http://LocalHost and
-// http://127.0.0.1:80/ both give 127.0.0.1:80.
+// Address returns the HOST:PORT of a node's URL, in canonical form: http://LocalHost and http://127.0.0.1:80/
+// both give 127.0.0.1:80.
 func Address(at string) (string, error) { return addressbook.Address(at) }

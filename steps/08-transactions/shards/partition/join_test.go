@@ -29,7 +29,8 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// unstarted returns groups that begin at these keys, and whose addresses refuse connections.
+// unstarted returns groups that begin at the given split points. No node is running yet, so their addresses
+// refuse connections.
 func unstarted(t *testing.T, splitPoints ...string) *served {
 	s := &served{t: t}
 	for i, from := range splitPoints {
@@ -39,12 +40,12 @@ func unstarted(t *testing.T, splitPoints ...string) *served {
 	return s
 }
 
-// listen makes the address of a group accept connections. Until it is served, the group is silent.
+// listen makes the address of a group accept connections. Until a server uses the listener, requests get no answer.
 func (s *served) listen(group int) net.Listener {
 	return memnet.Listen(s.t, strings.TrimPrefix(s.groups[group].At, "http://"))
 }
 
-// start runs a group of one node as the program does. A disk that has no log begins a cluster.
+// start runs a one-node group, wired up as in the real program. If d is empty, the node creates a new cluster.
 func (s *served) start(group int, d disk.Disk) (stop func()) {
 	c := failover.Config{Self: 1}
 	if files, _ := d.List(); len(files) == 0 {
@@ -80,7 +81,7 @@ func (s *served) start(group int, d disk.Disk) (stop func()) {
 	return stop
 }
 
-// soon repeats a request until it gets that status and returns the body.
+// soon repeats a request until it gets the status want, and returns the body.
 func (s *served) soon(group int, what string, want int) (body string) {
 	s.t.Helper()
 	require.Eventually(s.t, func() bool {
@@ -91,7 +92,7 @@ func (s *served) soon(group int, what string, want int) (body string) {
 	return body
 }
 
-// Group g1 has taken "gina" from g0. Then g0 loses its disk, and the file still gives it that key.
+// Group g1 has taken "gina" from g0. Then g0 loses its disk, and the shard map file still assigns that key to g0.
 func TestAFirstGroupThatHasLostItsDiskClaimsNoKeysThatHaveMoved(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s, kept := unstarted(t, "", "m"), script.NewMemory()
@@ -106,11 +107,11 @@ func TestAFirstGroupThatHasLostItsDiskClaimsNoKeysThatHaveMoved(t *testing.T) {
 		s.expect(0, "PUT /kv/gina", "0", 503)
 		require.NoError(t, silent.Close())
 
-		s.soon(0, "GET /layout", 200) // with g1 stopped, this looks like a new store
+		s.soon(0, "GET /layout", 200) // with g1 stopped, g0 creates a new store
 		s.start(1, kept)
 		require.Contains(t, s.soon(0, "GET /kv/gina", 500), "belongs to a different store")
 
-		stopFirst() // do as the message says
+		stopFirst() // follow the error's advice, and start g0 again
 		s.start(0, script.NewMemory())
 		s.soon(0, "PUT /kv/gina", 307)
 		s.soon(1, "GET /kv/gina", 200) // g1 withdraws its own warning at its next comparison
@@ -137,7 +138,8 @@ func TestAGroupThatHasJoinedLaterTakesPartInTransactions(t *testing.T) {
 		require.ErrorContains(t, impatient.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: mistyped}, nil), "must be running at")
 		require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: all[2].At}, func(rebalance.Move) {}))
 
-		// g2 lies between the others. Neither it nor g1 has looked at the shard map since it got its share.
+		// g2's key range lies between those of g0 and g1. Neither g2 nor g1 has refreshed its shard map since
+		// g2 got its keys.
 		require.Equal(t, 200, s.part(2, `{"id": "T", "do": "prepare", "primary": "g0", "txn": {"put": {"gina": "0"}}}`))
 		require.Equal(t, 200, s.part(2, `{"id": "T", "do": "abort"}`))
 		require.Equal(t, 200, s.part(1, `{"id": "U", "do": "prepare", "primary": "g2", "txn": {"put": {"zoe": "110"}}}`))
@@ -146,7 +148,7 @@ func TestAGroupThatHasJoinedLaterTakesPartInTransactions(t *testing.T) {
 	})
 }
 
-// The new group was started with a map that lists only itself, so it has founded a store of its own.
+// The new group was started with a shard map file that lists only itself, so it has created a store of its own.
 func TestNoKeysAreFrozenForAGroupOfAnotherStore(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := unstarted(t, "", "")

@@ -21,7 +21,8 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// coordinate types lines into a new shell. Each is followed by " → " and a part of its answer.
+// coordinate runs commands in a new shell. Each exchange is a command, " → ", and a substring of the expected
+// output.
 func (s *served) coordinate(groups manual.Groups, exchanges ...string) {
 	desk := txn.NewShellSession(s.Client, s.Client)
 	desk.SeveralGroups = true
@@ -103,7 +104,7 @@ func TestANameFromAnotherShellIsAnotherTransaction(t *testing.T) {
 	})
 }
 
-// answerLost delivers every part, but loses the answers of one group.
+// answerLost delivers every two-phase commit request, but loses the answers of one group.
 type answerLost struct {
 	manual.Groups
 	of string
@@ -129,7 +130,8 @@ func TestACoordinatorByHandDoesNotGuessALostAnswer(t *testing.T) {
 	})
 }
 
-// The prepare arrives during the turn in which g1 looks for it. So g1 finds none, and yet logs the end after it.
+// A manual abort, forget or commit races with the prepare. The prepare arrives just as g1 checks whether T is
+// prepared. So g1 finds no prepare, and yet logs the manual request after the prepare.
 func TestAnEndByHandThatMeetsItsPrepareCannotSplitATransaction(t *testing.T) {
 	for _, do := range []string{"abort", "forget", "commit"} {
 		t.Run(do, func(t *testing.T) {

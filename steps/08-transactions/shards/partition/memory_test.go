@@ -21,17 +21,17 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// memory is a group without nodes: only the state that its log adds up to. It does what a server
-// does, but counts tries instead of time.
+// memory is an in-memory group, without nodes or replication. It handles requests as a server does, but where
+// a server would time out, it counts attempts.
 type memory struct {
 	kv.Store // never called
 	mu       sync.Mutex
 	m        *twophase.Map
 	groups   map[string]*memory
-	settled  int // number of transactions that others have ended
+	settled  int // how many transactions a blocked request has had to settle
 }
 
-// write adds an entry. If it was deferred, write returns the prepare that is in the way.
+// write applies an entry. If the entry was deferred, write returns the prepare that blocks it.
 func (g *memory) write(what []byte, need mvcc.Txn) (v kv.Version, p *twophase.Request, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -51,7 +51,8 @@ func (g *memory) isPrepared(id string) bool {
 	return g.m.Open.Has(id)
 }
 
-// await calls try until it returns no prepare. It settles transactions that stay in the way too long.
+// await calls try until it no longer returns a blocking prepare. After 100 attempts, it settles the
+// transaction that blocks it.
 func (g *memory) await(ctx context.Context, try func() (*twophase.Request, error)) error {
 	for tries := 0; ; tries++ {
 		p, err := try()
@@ -150,7 +151,7 @@ func (p *past) Commit(ctx context.Context, t mvcc.Txn) (v kv.Version, err error)
 	return v, err
 }
 
-// all is a set of groups and a client for them.
+// all is a set of in-memory groups and a client for them.
 type all struct {
 	*partition.Client
 	groups partition.Groups
@@ -168,7 +169,8 @@ func open(t *testing.T, splitPoints ...string) *all {
 	return s
 }
 
-// through returns another client, which reaches each group through way.
+// through returns another client of the same groups. The function way wraps each group, for example to inject
+// faults.
 func (s *all) through(t *testing.T, way func(*memory) partition.Remote) *partition.Client {
 	c, err := partition.NewClient(s.groups, func(g partition.Group) (partition.Remote, error) { return way(s.each[0].groups[g.Name]), nil })
 	require.NoError(t, err)

@@ -13,13 +13,13 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// mishap is what happens to a request.
+// mishap is a fault in one request: whether the request still reaches the group, and which error the client gets.
 type mishap struct {
 	arrives bool
 	err     error
 }
 
-// unlucky is a group as seen by a client whose n-th request, and no other, meets a mishap.
+// unlucky wraps a group so that exactly one request suffers the mishap: the one that counts *left down to 0.
 type unlucky struct {
 	partition.Remote
 	left *int

@@ -22,7 +22,7 @@ func (c *Client) ShardMap(ctx context.Context) (rebalance.State, error) {
 		return rebalance.State{}, fmt.Errorf("the nodes of group %q were started without -group", first.Name)
 	}
 
-	if really := report.ShardMap.Groups[0]; really.Name != first.Name { // the map's file was wrong
+	if really := report.ShardMap.Groups[0]; really.Name != first.Name { // the shard map file lists the wrong group first
 		if report, err = c.fetch(ctx, really, envelope.PathShardMap); err != nil {
 			return rebalance.State{}, err
 		}
@@ -30,19 +30,18 @@ func (c *Client) ShardMap(ctx context.Context) (rebalance.State, error) {
 	return report.State, c.adopt(report.ShardMap)
 }
 
-// Move makes the group goal.Name begin at goal.From, in as many small moves as that takes. It calls
-// progress after each of them. goal.At is needed only for a new group that is not in the client's
-// map.
+// Move makes the group goal.Name begin at goal.From, in as many small moves as that takes. It calls progress
+// after each of them. goal.At is needed only for a new group that is not in the client's shard map file.
 //
-// Move may be stopped at any point, by ctx or by the death of its process. The split point then stays
-// where it has got to, and whoever needs a frozen key finishes the last small move.
+// Move may be stopped at any point, by ctx or by the death of its process. The split point then stays where it
+// has got to, and the next request for a frozen key finishes the last small move.
 func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.Move)) error {
 	if i := c.file.named(goal.Name); i >= 0 && goal.At == "" {
 		goal.At = c.file[i].At
 	}
 
 	planned := 0 // the number of the last move that this call has planned
-	refused := 0 // the number of its last plan that came too late
+	refused := 0 // the number of the last plan that was refused as too late
 	for {
 		s, err := c.finishMoves(ctx)
 		if err != nil {
@@ -69,7 +68,7 @@ func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.M
 		switch err := c.sendPhase(ctx, s.ShardMap.Groups[0], plan); {
 		case err == nil:
 			planned = plan.Move
-		case errors.Is(err, rebalance.ErrTooLate): // another mover has got the number
+		case errors.Is(err, rebalance.ErrTooLate): // another mover has used this move number
 			planned, refused = 0, plan.Move
 		default:
 			return err
@@ -77,8 +76,8 @@ func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.M
 	}
 }
 
-// checkRunning returns an error if goal is a new group that does not answer. The first group would
-// refuse the plan, too, but only after the client has stopped waiting for the reason.
+// checkRunning returns an error if goal is a new group that does not answer. The first group would refuse the
+// plan too, but so slowly that the client would time out without learning why.
 func (c *Client) checkRunning(ctx context.Context, sm rebalance.ShardMap, goal Group) error {
 	if _, known := sm.Named(goal.Name); known || goal.At == "" {
 		return nil
@@ -95,7 +94,7 @@ func (c *Client) checkRunning(ctx context.Context, sm rebalance.ShardMap, goal G
 // finishMoves finishes any move that is in progress, whoever began it, and returns the first group's
 // state after that.
 func (c *Client) finishMoves(ctx context.Context) (rebalance.State, error) {
-	finished := 0 // the number of the last move that this call has sent all phases of
+	finished := 0 // the number of the last move for which this call has sent all phases
 	for {
 		s, err := c.ShardMap(ctx)
 		if err != nil || !s.Moving() {
@@ -113,11 +112,13 @@ func (c *Client) finishMoves(ctx context.Context) (rebalance.State, error) {
 	}
 }
 
-// errForgotten is the reason why a phase is too late although the first group knows of no later move.
+// errForgotten explains why a group refuses a phase as too late although the first group knows of no later
+// move: some group has lost part of its log, as in a restore.
 var errForgotten = errors.New(`a group has heard of a move that the first group has not; "groups" shows which of them has gone back in time`)
 
-// awaitPhase is sendPhase, but waits twice as long for a copy. On a slow link the largest takes a little
-// longer than the shell's timeout, and goes on while the mover asks again.
+// awaitPhase is like sendPhase, but retries the copy phase once after a timeout. On a slow link, the largest
+// copy takes a little longer than the shell's timeout. The copy continues on the server, and the retry waits
+// for it.
 func (c *Client) awaitPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
 	err := c.sendPhase(ctx, g, r)
 	if r.Do == rebalance.Copy && errors.Is(err, kv.ErrUnknown) && ctx.Err() == nil {
@@ -126,8 +127,8 @@ func (c *Client) awaitPhase(ctx context.Context, g rebalance.Group, r rebalance.
 	return err
 }
 
-// sendPhase asks g to run a phase. The request needs no envelope: Check refuses a phase that is
-// meant for another group.
+// sendPhase asks g to run a phase. It need not send the Group header, because rebalance.Check refuses a phase
+// that is meant for another group.
 func (c *Client) sendPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
 	remote, err := c.remote(g)
 	if err != nil {

@@ -62,7 +62,8 @@ func TestAMoverMayWalkAwayAfterAnyPhase(t *testing.T) {
 	}
 }
 
-// Each try of this client ends long before its server would finish a move or settle a transaction.
+// Each attempt of this client times out long before the server would finish an abandoned move or settle an
+// abandoned transaction. The server must do so all the same.
 func TestAnImpatientClientGetsAKeyThatTheDeadHold(t *testing.T) {
 	for name, hold := range map[string]func(*served){
 		"a move": func(s *served) {

@@ -18,8 +18,8 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// mortal is a group as seen by a client that dies at its n-th request: before the request arrives
-// or, if late is set, before the answer does.
+// mortal wraps a group to simulate a client that dies at the request that counts *left down to 0. It dies
+// before that request arrives or, if late is set, before the answer does.
 type mortal struct {
 	partition.Remote
 	left *int
@@ -48,7 +48,7 @@ func TestACoordinatorMayDieAtEveryPoint(t *testing.T) {
 			_, err := txn.Run(t.Context(), dying, txn.Serializable, func(tx kv.Store) error {
 				return errors.Join(move(t.Context(), "acct-a", "acct-b", 30)(tx), move(t.Context(), "acct-a", "acct-c", 30)(tx))
 			})
-			// The next client sees all of it or none of it and is not held up.
+			// The next client sees all of the transaction or none of it, and is not blocked.
 			nothing, all := []int{100, 100, 100}, []int{40, 130, 130}
 			got := values(t, s, "acct-a", "acct-b", "acct-c")
 			switch {
@@ -64,10 +64,11 @@ func TestACoordinatorMayDieAtEveryPoint(t *testing.T) {
 	}
 }
 
-// deaf is a group that does not answer one kind of part, and may not have heard it either.
+// deaf wraps a group that never answers one kind of two-phase commit request. If heard is set, the group still
+// applies the request.
 type deaf struct {
 	partition.Remote
-	to    string // an action, or "commit at the primary"
+	to    string // the kind of request: an action, or "commit at the primary"
 	heard bool
 }
 
@@ -93,10 +94,10 @@ func TestSilenceIsNoAnswer(t *testing.T) {
 		unknown bool
 		then    []int
 	}{
-		{"prepare", false, false, []int{100, 100}}, // so the primary must not be asked
+		{"prepare", false, false, []int{100, 100}}, // the coordinator must not go on to commit
 		{"prepare", true, false, []int{100, 100}},
 		{"commit at the primary", false, true, []int{100, 100}},
-		{"commit at the primary", true, true, []int{90, 110}}, // so the participant must not abort
+		{"commit at the primary", true, true, []int{90, 110}}, // the participant must not abort
 		{"commit", false, false, []int{90, 110}},
 	} {
 		s := open(t, "", "b")
@@ -108,8 +109,7 @@ func TestSilenceIsNoAnswer(t *testing.T) {
 	}
 }
 
-// The groups share no read timestamp, so the commit has to check that the reads were all true at
-// once.
+// The groups have no common read timestamp, so the commit has to check that the reads were all true at once.
 func TestWhoOnlyReadsIsToldOfAMixture(t *testing.T) {
 	s := open(t, "", "b")
 	give(t, s, "a", "b")
@@ -160,7 +160,7 @@ func TestAGroupHearsOnlyOfWhatConcernsIt(t *testing.T) {
 	require.Zero(t, s.each[1].m.Applied())
 }
 
-// Whatever a transaction does to a key, one group more or less makes no difference.
+// Blind writes (puts and deletes without a read) must work across groups just as they do in one group.
 func TestWhatIsWrittenBlindlyArrives(t *testing.T) {
 	s := open(t, "", "m")
 	give(t, s, "a", "b", "x", "y", "z")
@@ -203,7 +203,7 @@ func TestScansCrossSplitPoints(t *testing.T) {
 	}
 }
 
-// No group can have a key in such a range. A transaction that saw nothing else must still commit.
+// The range ends before it begins, so it overlaps no group. A transaction that read nothing else must still commit.
 func TestARangeMayEndBeforeItBegins(t *testing.T) {
 	x := txn.Begin(open(t, "", "m"), txn.Serializable)
 	_, err := x.Scan(t.Context(), kv.Range{Prefix: "a", After: "z"})

@@ -27,7 +27,7 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// meddled is a group in which something happens just before each transaction's first read.
+// meddled wraps a group, and calls happen just before each transaction's first read.
 type meddled struct {
 	*memory
 	happen func()
@@ -38,8 +38,8 @@ func (o meddled) ReadSnapshot() txn.ReadSnapshot {
 	return o.memory.ReadSnapshot()
 }
 
-// overtakenClient returns a client that is overtaken the given number of times by a transfer from alice to
-// zoe. The transfer comes between its reads in the first group and in the second.
+// overtakenClient returns a client whose reads race with a transfer from alice to zoe. The transfer commits
+// between the client's reads in the first group and in the second, the given number of times.
 func overtakenClient(t *testing.T, times int) *partition.Client {
 	s := open(t, "", "m")
 	give(t, s, "alice", "zoe")
@@ -54,7 +54,7 @@ func overtakenClient(t *testing.T, times int) *partition.Client {
 	})
 }
 
-// interrupted is a group in which something happens just before each plain scan.
+// interrupted wraps a group, and calls happen just before each scan outside a transaction.
 type interrupted struct {
 	*memory
 	happen func()
@@ -65,7 +65,7 @@ func (g interrupted) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 	return g.memory.Scan(ctx, r)
 }
 
-// scanner returns a client for which happen is called before its n-th scan of the second group.
+// scanner returns a client that calls happen(n) just before its n-th scan of the second group.
 func scanner(t *testing.T, s *all, happen func(n int)) *partition.Client {
 	n := 0
 	return s.through(t, func(g *memory) partition.Remote {
@@ -78,7 +78,8 @@ func scanner(t *testing.T, s *all, happen func(n int)) *partition.Client {
 	})
 }
 
-// The first transfer overtakes the scan's first look. The others abort its holds.
+// The first transfer commits during the scan's first, unlocked read. Each later transfer aborts the scan's
+// read locks (holds), so that it has to retry.
 func TestAScanAcrossASplitPointShowsOneState(t *testing.T) {
 	for transfers := range 4 {
 		s := open(t, "", "m")
@@ -103,7 +104,7 @@ func TestAScanWhoseHoldsAreAlwaysAbortedSaysSo(t *testing.T) {
 	require.ErrorContains(t, err, "ask for fewer keys")
 }
 
-// The page would end at nina, so zoe is not held. Then nina goes, and the page reaches zoe.
+// The page is expected to end at nina, so zoe is not locked. Then nina is deleted, and the page reaches zoe.
 func TestAPageThatOutgrowsItsHoldIsReadAgain(t *testing.T) {
 	s := open(t, "", "m")
 	give(t, s, "alice", "nina", "zoe")
@@ -125,7 +126,7 @@ func TestAPageThatOutgrowsItsHoldIsReadAgain(t *testing.T) {
 	require.Equal(t, []string{"nina", ""}, held)
 }
 
-// overheard is a group whose parts are shown to hear before they arrive.
+// overheard wraps a group, and passes each two-phase commit request to hear before the group gets it.
 type overheard struct {
 	*memory
 	hear func(twophase.Request)
@@ -165,7 +166,8 @@ func TestOnlyARefusalThatRestsOnOneStateIsPassedOn(t *testing.T) {
 	}
 }
 
-// A plain scan may have any bytes in its range, and its page is as large as in one group.
+// A scan across groups must behave like a scan of one map: its bounds may contain any bytes, and its pages
+// have the same size.
 func TestAScanAcrossASplitPointIsLikeAnyOther(t *testing.T) {
 	s, one := open(t, "", "é"), kv.NewMap()
 	put := func(key string, size int) {
@@ -207,7 +209,7 @@ func TestAScanAcrossASplitPointIsLikeAnyOther(t *testing.T) {
 	compare(kv.Range{After: "d"})
 }
 
-// The reader is dead, and so is the only other group.
+// The reader that took the hold has died, and the only other group does not answer.
 func TestAWriterAbortsAHoldWithoutAskingAnybody(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := serveBut(t, "g0", "", "m")
@@ -222,7 +224,8 @@ func TestAWriterAbortsAHoldWithoutAskingAnybody(t *testing.T) {
 	})
 }
 
-// Each transaction prepares before the previous one ends, so the range is never free of its own accord.
+// Each transaction prepares before the previous one ends, so without the server's queue some key in the range
+// would always be locked.
 func TestWritersDoNotStarveAScan(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := serve(t, "", "m")
@@ -244,8 +247,8 @@ func TestWritersDoNotStarveAScan(t *testing.T) {
 	})
 }
 
-// lagging is the transport to a follower that has fallen behind. It answers a scan with an old page,
-// unless the level makes it ask its leader.
+// lagging is a transport that simulates a follower that has fallen behind. It answers a scan with an old page,
+// unless the read level is linearizable.
 type lagging struct {
 	http.RoundTripper
 	oldPage string
@@ -256,7 +259,7 @@ func (l lagging) RoundTrip(r *http.Request) (*http.Response, error) {
 	if level := query.Get("read"); level != "" && level != string(reads.Linearizable) {
 		return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(l.oldPage))}, nil
 	}
-	query.Del("read") // the leader is the only node here
+	query.Del("read") // the only real node is the leader
 	r.URL.RawQuery = query.Encode()
 	return l.RoundTripper.RoundTrip(r)
 }

@@ -10,12 +10,12 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// Store is what a node of a group serves. A request that needs a locked key waits, so its client
-// need not know what a transaction is.
+// Store is the store that a node serves when it belongs to a group. A request for a locked key waits for the
+// lock, so clients need not know about two-phase commit.
 type Store = groupserver.Store
 
-// maxWaiters is how many requests may wait for keys; any more are refused. That bounds their
-// memory, however long a primary stays silent.
+// maxWaiters is how many requests may wait for locked or frozen keys; any more are refused. That bounds the
+// memory that they use, however long a transaction's primary is unreachable.
 const maxWaiters = 128
 
 // Serve lets a node take part in transactions with other groups. o must come from wire.Serve, and the
@@ -24,12 +24,12 @@ func Serve(o program.Opened, all *Client, self string) program.Opened {
 	return groupserver.Serve(o, peers{all}, self, maxWaiters)
 }
 
-// MarkCopy tells the node of o, which must come from Serve, that its directory is a copy. If it comes to
-// lead, its group waits until it has heard from the others. The caller must call MarkCopy at every start,
-// before Book.Serve, until the node has called unmark.
+// MarkCopy tells the node of o, which must come from Serve, that its directory was restored from a backup. If
+// the node becomes leader, its group serves no keys until it has heard from the other groups. The caller must
+// call MarkCopy at every start, before Book.Serve, until the node has called unmark.
 func MarkCopy(o program.Opened, unmark func() error) { groupserver.MarkCopy(o, unmark) }
 
-// peers implements groupserver.Peers: a node reaches the groups as any client does.
+// peers implements groupserver.Peers with a Client, so a node reaches the groups as any client does.
 type peers struct{ client *Client }
 
 func (p peers) File() rebalance.ShardMap { return p.client.file.shardMap(0) }

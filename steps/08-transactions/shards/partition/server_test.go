@@ -38,7 +38,7 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// served is a set of groups with one node each, whose servers are on the network of memnet.
+// served is a set of groups with one node each, whose HTTP servers run on the in-memory network of package memnet.
 type served struct {
 	*partition.Client
 	t       *testing.T
@@ -46,13 +46,14 @@ type served struct {
 	cluster string     // the name that start gives to the cluster
 	latest  *api.Store // the node that was started last
 	slow    bool       // whether answers arrive at 128 KiB/s
-	copy    bool       // whether start tells the node that its disk is a copy
+	copy    bool       // whether start marks the node as restored from a backup
 }
 
-// serve serves groups that begin at these keys: g0, g1 and so on.
+// serve starts groups, named g0, g1 and so on, that begin at the given split points.
 func serve(t *testing.T, splitPoints ...string) *served { return serveBut(t, "", splitPoints...) }
 
-// serveBut is like serve, but the group named silent tells the other groups nothing but its shard map.
+// serveBut is like serve, but the group named silent answers only the GET requests of the other groups. So
+// they can fetch its shard map, but cannot settle a transaction with it.
 func serveBut(t *testing.T, silent string, splitPoints ...string) *served {
 	return serveOn(&served{t: t}, silent, splitPoints...)
 }
@@ -88,8 +89,8 @@ func serveOn(s *served, silent string, splitPoints ...string) *served {
 	return s
 }
 
-// dial returns a client of all groups. It connects to a group that joins later from whichever
-// goroutine hears of it, so its callback must change nothing that it shares.
+// dial returns a client of all groups. If a group is added later, the client calls the dial callback from
+// whichever goroutine learns of it, so the callback must not modify shared variables.
 func (s *served) dial(config client.Config, silent string) *partition.Client {
 	all, err := partition.NewClient(slices.Clone(s.groups), func(g partition.Group) (partition.Remote, error) {
 		c := config
@@ -109,7 +110,7 @@ func (s *served) dial(config client.Config, silent string) *partition.Client {
 	return all
 }
 
-// dialGroup returns a client of one group, which has no shard map.
+// dialGroup returns a plain client of one group. The client has no shard map.
 func (s *served) dialGroup(group int) partition.Remote {
 	c := client.Config{Timeout: 2 * time.Second, Dial: memnet.Dial, Wrap: wire.Wrap}
 	talk, err := route.Dial(s.groups[group].At, replication.Leader, c)
@@ -118,7 +119,7 @@ func (s *served) dialGroup(group int) partition.Remote {
 	return wire.Client{Client: talk}
 }
 
-// muffled is a transport on which, if silent is set, no change is ever answered.
+// muffled is a transport that, if silent is set, never answers any request other than a GET.
 type muffled struct {
 	http.RoundTripper
 	silent bool
@@ -151,7 +152,7 @@ func (s *served) ask(group int, what, body string) (int, string, http.Header) {
 	return resp.StatusCode, string(text), resp.Header
 }
 
-// expect is ask for a request that must get the status want. It returns the body.
+// expect is like ask, but fails the test unless the status is want. It returns the body.
 func (s *served) expect(group int, what, body string, want int) string {
 	s.t.Helper()
 	status, answer, _ := s.ask(group, what, body)
@@ -178,8 +179,8 @@ func TestAPartMayBeSavedAsEditorsSaveIt(t *testing.T) {
 	})
 }
 
-// A coordinator dies after its transaction has happened. A client that learns of the transaction
-// from one group must not be shown the old state by another, or a mixture.
+// A coordinator dies after the commit point. A client that has seen the transaction's writes in one group must
+// not then see the old state, or a mixture, in another.
 func TestACommitIsSeenEverywhere(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		for _, level := range []txn.Level{txn.Serializable, txn.Snapshot} {
@@ -258,7 +259,7 @@ func TestWhoAsksTheWrongGroupIsSentToTheRightOne(t *testing.T) {
 			{0, "GET /kv?prefix=z", "", 421},
 			{0, "GET /kv?after=n", "", 421},
 			{0, "GET /kv/zoe?at=now", "", 421},
-			{0, "GET /kv/zoe?at=1", "", 400}, // the other group has a read timestamp 1 of its own
+			{0, "GET /kv/zoe?at=1", "", 400}, // no redirect: timestamp 1 would mean something else in the other group
 			{0, "GET /kv", "", 200},
 			{1, "GET /kv", "", 200},
 			{1, "GET /kv?after=n", "", 200},
@@ -280,7 +281,8 @@ func TestWhoAsksTheWrongGroupIsSentToTheRightOne(t *testing.T) {
 	})
 }
 
-// The primary of a prepared transaction is silent. Requests for other keys must still find a place.
+// The primary of a prepared transaction does not answer, so requests for its key pile up. They must not use up
+// the server's concurrency limit, which requests for other keys need.
 func TestASilentPrimaryDoesNotUseUpThePlaces(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := serveBut(t, "g0", "", "m")
@@ -326,7 +328,7 @@ func TestManyMayWaitForAKey(t *testing.T) {
 }
 
 // When too many transactions are prepared, an old one must end for each new one. So the locks of dead clients
-// are not in the way forever, even if nobody needs their keys.
+// do not stay forever, even if nobody needs their keys.
 func TestPreparedTransactionsAreBounded(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := serve(t, "", "m")
@@ -342,7 +344,7 @@ func TestPreparedTransactionsAreBounded(t *testing.T) {
 			require.Equal(t, 200, prepare(fmt.Sprint("T", i), fmt.Sprint("z", i)))
 		}
 		ended := 0
-		for i := range twophase.Most + more { // any of them may have made room for a later one
+		for i := range twophase.Most + more { // any of them may have been aborted to make room
 			if s.part(0, fmt.Sprintf(`{"id": "T%d", "do": "commit", "txn": {}}`, i)) == 412 {
 				ended++
 			}
@@ -351,7 +353,8 @@ func TestPreparedTransactionsAreBounded(t *testing.T) {
 	})
 }
 
-// A redirect to a server outside the map is not followed. Book.Dial uses real sockets.
+// A client does not follow a redirect to a server that is not in the shard map. This test uses real sockets,
+// because Book.Dial does.
 func TestAClientAsksNobodyButTheGroups(t *testing.T) {
 	stranger := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("a stranger was asked") }))
 	defer stranger.Close()
@@ -366,7 +369,8 @@ func TestAClientAsksNobodyButTheGroups(t *testing.T) {
 	require.Error(t, err)
 }
 
-// The primary is silent, and more scans wait for the key than the server has room for pages.
+// The primary does not answer, and more scans wait for the locked key than the server's limit on concurrent
+// scans allows. Requests for other keys must still succeed.
 func TestOnlyRequestsThatNeedALockedKeyWait(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := serveBut(t, "g0", "", "m")
@@ -377,14 +381,14 @@ func TestOnlyRequestsThatNeedALockedKeyWait(t *testing.T) {
 		var all sync.WaitGroup
 		for range 20 {
 			all.Go(func() {
-				for { // the scans may get in each other's way before they wait
+				for { // retry: a scan may be refused as overload before it starts to wait
 					if _, body, _ := s.ask(1, "GET /kv?prefix=z", ""); strings.Contains(body, "holds a key") {
 						return
 					}
 				}
 			})
 		}
-		s.ask(1, "GET /kv/zoe", "") // by the end of this, all the scans have waited
+		s.ask(1, "GET /kv/zoe", "") // by the time this returns, all the scans have had to wait
 		for _, what := range []string{"GET /kv?after=m&limit=1", "GET /kv?after=m&limit=1&at=now", "GET /kv/photo"} {
 			status, body, _ := s.ask(1, what, "")
 			require.Equal(t, 200, status, "%s: %.200s", what, body)
@@ -393,7 +397,8 @@ func TestOnlyRequestsThatNeedALockedKeyWait(t *testing.T) {
 	})
 }
 
-// The primary is silent, and the client gives up on each try long before the server does.
+// The primary does not answer, and each attempt of the client times out long before the server would reply.
+// The error must still name the transaction that holds the lock.
 func TestARequestThatALockBlocksNamesTheTransaction(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := serveBut(t, "g0", "", "m")
@@ -420,7 +425,7 @@ func TestARequestThatALockBlocksNamesTheTransaction(t *testing.T) {
 func TestARefusalForSizeNamesTheLimitOnKeys(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := serve(t, "", "m")
-		for _, keys := range []int{mvcc.MaxKeys + 1, 30 * mvcc.MaxKeys} { // the second has too many even to be read
+		for _, keys := range []int{mvcc.MaxKeys + 1, 30 * mvcc.MaxKeys} { // the second exceeds even the JSON parser's limit
 			huge := `{"delete": [` + strings.Repeat(`"a", `, keys-1) + `"a"]}`
 			for what, body := range map[string]string{"POST /txn": huge, "POST /part": `{"id": "T", "do": "commit", "txn": ` + huge + `}`} {
 				status, said, _ := s.ask(0, what, body)
@@ -431,7 +436,7 @@ func TestARefusalForSizeNamesTheLimitOnKeys(t *testing.T) {
 	})
 }
 
-// Each reader prepares before the previous one ends, so the key is never free of its own accord.
+// Each reader prepares before the previous one ends, so without the server's queue the key would always be locked.
 func TestReadersDoNotStarveAWrite(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := serve(t, "", "m")

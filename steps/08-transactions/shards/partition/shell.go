@@ -32,7 +32,7 @@ It is for a group that has gone back in time, or comes from another store: "grou
 Keys that it does not own are quarantined; GET /layout/aside shows them. Keys
 that it has lost stay lost, so look for its latest directories first.`
 
-// reportTimeout is how long the shell waits for a group whose answer it can do without.
+// reportTimeout is how long the shell waits for a group's report when the command can continue without it.
 const reportTimeout = 2 * time.Second
 
 // Verbs returns the shell's verbs for groups.
@@ -84,7 +84,7 @@ func (c *Client) showGroups(ctx context.Context, args []shell.Word, out io.Write
 	return nil
 }
 
-// known returns the groups in the shard map, and then the others in the map's file.
+// known returns the groups in the current shard map, followed by those that are only in the shard map file.
 func (c *Client) known() Groups {
 	all := slices.Clone(c.view().groups)
 	for _, g := range c.file {
@@ -95,7 +95,7 @@ func (c *Client) known() Groups {
 	return all
 }
 
-// reports returns the report of each known group. It is empty if the group does not answer.
+// reports fetches the report of each known group, in parallel. A group that does not answer gets an empty report.
 func (c *Client) reports(ctx context.Context) []rebalance.Report {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
@@ -110,9 +110,10 @@ func (c *Client) reports(ctx context.Context) []rebalance.Report {
 	return reports
 }
 
-// awaitNoticed waits until no group has a warning about g, but no longer than reportTimeout. They find
-// out that it has rejoined at their next comparison, and refuse every phase of a move until then.
-func (c *Client) awaitNoticed(ctx context.Context, g Group) {
+// awaitWarningsCleared waits until no group has a warning about g, but no longer than reportTimeout. The other
+// groups notice that g has rejoined only when they next compare states, and refuse every phase of a move until
+// then.
+func (c *Client) awaitWarningsCleared(ctx context.Context, g Group) {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 
@@ -130,7 +131,7 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 	if len(args) != 1 {
 		return shell.UsageError("expected the name of a group")
 	}
-	if _, err := c.ShardMap(ctx); err != nil { // the group may be newer than this shell's map
+	if _, err := c.ShardMap(ctx); err != nil { // refresh the shard map, which may not list the group yet
 		return err
 	}
 	g, err := c.known().Named(args[0].Text)
@@ -145,8 +146,8 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 	if _, err := remote.Post(ctx, "/rejoin", envelope.RejoinRequest{Group: g.Name}); err != nil {
 		return err
 	}
-	c.awaitNoticed(ctx, g)
-	_, unfinished := c.finishMoves(ctx) // the last move may change the group's share
+	c.awaitWarningsCleared(ctx, g)
+	_, unfinished := c.finishMoves(ctx) // an unfinished move may still change the group's key range
 	s, err := c.fetch(ctx, rebalance.Group(g), envelope.PathShardMap)
 	if err != nil {
 		return err
@@ -160,8 +161,8 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 	return unfinished
 }
 
-// describe reports which keys a planned move takes where. It asks the source, which may have frozen fewer
-// keys than the plan names.
+// describe returns a description of a planned move: its key range, source and destination. It asks the source,
+// which may have frozen fewer keys than the plan names.
 func (c *Client) describe(ctx context.Context, m rebalance.Move) string {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
@@ -176,7 +177,7 @@ func (c *Client) describe(ctx context.Context, m rebalance.Move) string {
 	return fmt.Sprintf("%v, from %s to %s", m.Span, m.Source, m.Destination)
 }
 
-// parseGoal returns the goal that the arguments of "move" name.
+// parseGoal parses the arguments of "move": the group, its new split point and, for a new group, its addresses.
 func parseGoal(args []shell.Word) (Group, error) {
 	if len(args) < 2 || len(args) > 3 {
 		return Group{}, shell.UsageError("expected a group, and the key at which that group will begin")
@@ -222,7 +223,7 @@ func (c *Client) moveSplitPoint(ctx context.Context, args []shell.Word, out io.W
 		}
 	})
 	if p, ok := errors.AsType[*server.Problem](err); ok && p.Code == server.CodeInvalid {
-		return errors.New(p.Detail) // it says what to type instead; path and status would only distract
+		return errors.New(p.Detail) // Detail says what to type instead; the HTTP path and status would only distract
 	}
 	if err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// typed runs a line with one of the verbs for groups and returns what it prints.
+// typed runs a shell command, such as groups, move or rejoin, and returns its output.
 func (s *served) typed(line string) (string, error) { return s.typedWith(s.Verbs(), line) }
 
 func (s *served) typedWith(verbs []shell.Verb, line string) (string, error) {

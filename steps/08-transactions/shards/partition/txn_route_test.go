@@ -15,8 +15,8 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// watched is a context that notes which functions were running when its method Done was last called.
-// A request calls it while it waits for its entry.
+// watched is a context that records the call stack whenever its method Done is called. A request calls Done
+// while it waits for its log entry, so the stack shows which functions logged the entry.
 type watched struct {
 	context.Context
 	stack *atomic.Value
@@ -27,7 +27,8 @@ func (w watched) Done() <-chan struct{} {
 	return w.Context.Done()
 }
 
-// A reader who puts a print statement into wire.Store.Txn must see it.
+// A transaction must pass through wire.Store.Txn with or without -group, so that a student who adds a print
+// statement there sees its output.
 func TestATransactionIsLoggedByPackageWireWithOrWithoutGroup(t *testing.T) {
 	for name, group := range map[string]string{"with": "g0", "without": ""} {
 		t.Run(name, func(t *testing.T) {

@@ -46,7 +46,7 @@ func (s *served) requireNoLock() {
 	s.expect(1, "POST /txn", `{"put": {"zoe": "100"}}`, 200)
 }
 
-// The primary is silent to g1, so only the coordinator can unlock zoe.
+// Group g1 cannot reach the primary, so only the coordinator can unlock zoe.
 func TestACommitThatWasNeverSentHasNotHappenedAndLocksNothing(t *testing.T) {
 	for name, c := range map[string]struct {
 		hasSession bool

@@ -8,19 +8,20 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// view is the shard map as a client believes it to be. It may be out of date, but that does no harm: a
-// group refuses keys that are not its own. A view never changes.
+// view is a client's cached copy of the shard map, with a connection to each group. It may be out of date, but
+// that does no harm: a group refuses keys that are not its own. A view is immutable.
 type view struct {
 	number  int    // the shard map's number; fromFile until a group has been asked
-	store   string // the shard map's store
+	store   string // the ID of the store: see rebalance.ShardMap.Store
 	groups  Groups
 	remotes []Remote // one for each group
 }
 
-// fromFile is the number of the shard map that a client starts with. Any group knows better.
+// fromFile is the number given to the shard map that a client reads from its file. It is lower than any real
+// number, so the first shard map that a group reports replaces it.
 const fromFile = -1
 
-// shardMap returns all as a shard map with that number.
+// shardMap converts the groups to a rebalance.ShardMap with the given number.
 func (all Groups) shardMap(number int) rebalance.ShardMap {
 	sm := rebalance.ShardMap{Number: number}
 	for _, g := range all {
@@ -32,7 +33,8 @@ func (all Groups) shardMap(number int) rebalance.ShardMap {
 // view returns the latest shard map that c has heard of.
 func (c *Client) view() *view { return c.latest.Load() }
 
-// adopt makes sm the shard map of c, unless c has heard of it or of a later one in the same store.
+// adopt makes sm the client's shard map, unless the client already has the same or a later shard map of the
+// same store.
 func (c *Client) adopt(sm rebalance.ShardMap) error {
 	v := &view{number: sm.Number, store: sm.Store}
 	for _, g := range sm.Groups {
@@ -42,7 +44,7 @@ func (c *Client) adopt(sm rebalance.ShardMap) error {
 		}
 		share := sm.Share(g.Name)
 		v.groups = append(v.groups, Group(g))
-		v.remotes = append(v.remotes, &addressed{remote, c, v, g, share})
+		v.remotes = append(v.remotes, &groupRemote{remote, c, v, g, share})
 	}
 
 	c.mu.Lock()
@@ -53,8 +55,8 @@ func (c *Client) adopt(sm rebalance.ShardMap) error {
 	return nil
 }
 
-// addressesOf returns g with its addresses from the map's file, if it is there. Those in a shard map
-// may be older.
+// addressesOf returns g with its addresses from the shard map file, if the file lists g. The addresses in a
+// logged shard map may be older.
 func (c *Client) addressesOf(g rebalance.Group) Group {
 	if i := c.file.named(g.Name); i >= 0 {
 		g.At = c.file[i].At
@@ -62,8 +64,8 @@ func (c *Client) addressesOf(g rebalance.Group) Group {
 	return Group(g)
 }
 
-// remote returns the connection to g. It dials again if a name comes with other addresses: a plan
-// that was refused may have had the wrong ones.
+// remote returns the connection to g, and dials if there is none. Connections are cached by name and
+// addresses, because a plan that was refused may have given the same name the wrong addresses.
 func (c *Client) remote(g rebalance.Group) (Remote, error) {
 	to := c.addressesOf(g)
 	place := Group{Name: to.Name, At: to.At}
@@ -82,7 +84,8 @@ func (c *Client) remote(g rebalance.Group) (Remote, error) {
 	return remote, nil
 }
 
-// maxFetch bounds a report as JSON, in which a byte of a key may take six.
+// maxFetch limits the size of a report in bytes. It allows for JSON escaping, which can turn one byte of a key
+// into six.
 const maxFetch = 8 * rebalance.MaxBytes
 
 // fetcher is a Remote that can be asked for its shard map, as a wire.Client can.

@@ -7,21 +7,23 @@ import (
 	"sync/atomic"
 )
 
-// A request that fails while it waits for a lock says whose lock that is: see envelope.WaitingHeader.
-// A coordinator replaces such an error by one of its own, which leaves no outcome in doubt. So the
-// reason also travels in the context.
+// When a request fails while it is blocked by a lock, its error names the transaction that holds the lock: see
+// envelope.WaitingHeader. But package coordinator replaces an error with an unknown outcome by one of its own,
+// and the description would be lost. So it is also passed up through the context, under waitingKey.
 
 type waitingKey struct{}
 
-// explained calls coordinate, and adds the blocking lock, if there was one, to its error.
-func explained[T any](ctx context.Context, coordinate func(context.Context) (T, error)) (T, error) {
+// explainBlocked calls coordinate. If that fails after one of its requests was blocked by a lock,
+// explainBlocked adds a description of the lock to the error.
+func explainBlocked[T any](ctx context.Context, coordinate func(context.Context) (T, error)) (T, error) {
 	waiting := new(atomic.Value)
 	result, err := coordinate(context.WithValue(ctx, waitingKey{}, waiting))
 	why, _ := waiting.Load().(string)
 	return result, withWaiting(ctx, err, why)
 }
 
-// withWaiting adds why to err, unless it says that already, and reports it to a surrounding call of explained.
+// withWaiting appends why, the description of a blocking lock, to err, unless err already contains it. It also
+// passes why to an enclosing call of explainBlocked, if there is one.
 func withWaiting(ctx context.Context, err error, why string) error {
 	if err == nil || why == "" {
 		return err

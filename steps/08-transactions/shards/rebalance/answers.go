@@ -7,10 +7,10 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// An entry of this package ends in one of three ways: save, repeat or refuse.
+// The functions here produce the result of a log entry of this package. It is applied (save), recognised as a
+// duplicate (repeat), or rejected (refuse).
 
-// save answers an entry that is applied: it makes next the state, and applies the commands
-// at the same version.
+// save makes next the group's state, applies the commands at the same version, and returns success.
 func (m *Map) save(v kv.Version, next State, commands ...kv.Command) kv.Result {
 	if next.Move.bringsBack {
 		commands = append(commands, m.bringBack(&next)...)
@@ -18,20 +18,21 @@ func (m *Map) save(v kv.Version, next State, commands ...kv.Command) kv.Result {
 	return m.writeState(v, next, commands...)
 }
 
-// writeState sets m.State and its copy in the tree, and applies the commands.
+// writeState sets m.State to next, stores it in the tree under stateKey, and applies the commands.
 func (m *Map) writeState(v kv.Version, next State, commands ...kv.Command) kv.Result {
 	m.State = next
-	text, _ := json.Marshal(next) // strings and numbers always have a JSON form
+	text, _ := json.Marshal(next) // cannot fail: State has only strings, numbers and booleans
 	m.Write(v, append(commands, kv.Put(stateKey, text))...)
 	return kv.Result{Status: kv.Done, Version: v}
 }
 
-// repeat answers an entry that has been applied before. It must not refuse: whoever finishes a move
-// begins with the freeze, however far the move has got, and would stop at the first refusal.
+// repeat returns success for an entry that has been applied before, and changes nothing. It must not return an
+// error: Finish always starts again at the freeze, however far the move has got, and would stop at the first
+// refusal.
 func (m *Map) repeat(v kv.Version) kv.Result { return m.ApplyTxn(v, mvcc.Txn{}) }
 
-// refuse answers an entry that must not be applied.
+// refuse returns a conflict for an entry that must not be applied.
 func (m *Map) refuse(v kv.Version) kv.Result {
-	m.Write(v) // the version is used up
+	m.Write(v) // no key changes, but the map still advances to version v
 	return kv.Result{Status: kv.Conflict}
 }

@@ -8,29 +8,28 @@ import (
 var (
 	// ErrTooEarly is wrapped when the previous phase has not happened.
 	ErrTooEarly = errors.New("too early")
-	// ErrTooLate is wrapped when a later move has begun, or another plan has got the number.
+	// ErrTooLate is wrapped when a later move has begun, or a different plan already has this move's number.
 	ErrTooLate = errors.New("too late")
 )
 
-// Report is what a group tells the others.
+// Report is a group's state, as it is sent to other groups and to clients.
 type Report struct {
 	State
-	Items []Item `json:"items,omitempty"` // its keys in transit, if they were asked for
+	Items []Item `json:"items,omitempty"` // the keys that the group is moving, if they were asked for
 
-	// Only a group that has a warning counts these.
-	Keys   int `json:"keys,omitempty"`   // how many keys it has
+	// The two counts are set only if the group has a warning: see State.Warning.
+	Keys   int `json:"keys,omitempty"`   // how many keys the group has
 	Strays int `json:"strays,omitempty"` // how many of them a rejoin would quarantine
 }
 
-// Ask returns the report of a group, with or without its keys in transit.
+// Ask fetches the report of a group. If withItems is set, the report includes the keys that are being moved.
 type Ask func(g Group, withItems bool) (Report, error)
 
-// Check returns the entry that a group, whose state is own, must log for r. It takes nothing on
-// trust from the mover: it asks the group of the previous phase whether that has happened. Told to
-// drop, for example, the source first asks the destination whether it has taken the keys.
+// Check validates the mover's request r, and returns the entry that the group, whose state is own, must log
+// for it. It does not trust the mover: it asks the group that runs the previous phase whether that phase has
+// happened. Told to drop, for example, the source first asks the destination whether it has taken the keys.
 //
-// A phase that has happened stays so. The answer is therefore still true when the entry is applied,
-// however late that is.
+// A phase is never undone, so the answer is still true when the entry is applied, however late that is.
 func Check(own State, r Request, ask Ask) (Entry, error) {
 	if warning := own.Warning(); warning != "" {
 		return Entry{}, invalid("%s", warning)
@@ -39,7 +38,7 @@ func Check(own State, r Request, ask Ask) (Entry, error) {
 		return Entry{}, tooLate(own, r.Move)
 	}
 
-	ask = comparing(own, ask)
+	ask = withProgressCheck(own, ask)
 	if r.Do == Plan {
 		return checkPlan(own, r, ask)
 	}
@@ -52,9 +51,11 @@ func Check(own State, r Request, ask Ask) (Entry, error) {
 		return Entry{}, invalid("send %s of move %d to group %q; this is group %q", r.Do, r.Move, g.Name, own.Group)
 	}
 	if own.reached(r.Move, r.Do) {
-		return Entry{Do: r.Do, Move: m}, nil // applying it changes nothing
+		return Entry{Do: r.Do, Move: m}, nil // a duplicate, so applying the entry changes nothing
 	}
-	if r.Do == Freeze { // a move cannot be undone, so keys that were frozen for a silent destination would stay frozen
+	// Check that the destination is reachable. A move cannot be undone, so the keys would otherwise stay
+	// frozen for as long as the destination is down.
+	if r.Do == Freeze {
 		if _, err := ask(m.Where(Take), false); err != nil {
 			return Entry{}, err
 		}
@@ -62,14 +63,15 @@ func Check(own State, r Request, ask Ask) (Entry, error) {
 	return checkPrevious(m, r.Do, ask)
 }
 
-// checkPlan returns the entry that begins a move. There is one move at a time in the whole store.
+// checkPlan validates a plan, and returns the entry that begins the move. The whole store allows only one move
+// at a time.
 func checkPlan(own State, r Request, ask Ask) (Entry, error) {
 	next := own.ShardMap.Number + 1
 	switch first := own.ShardMap.Groups[0].Name; {
 	case own.Group != first:
 		return Entry{}, invalid("send the plan to the first group, %q; this is group %q", first, own.Group)
 	case own.Move.Number() == r.Move && own.Move.Goal == r.goal():
-		return Entry{Do: Plan, Move: own.Move}, nil // applying it changes nothing
+		return Entry{Do: Plan, Move: own.Move}, nil // a duplicate, so applying the entry changes nothing
 	case own.Move.Number() == r.Move || r.Move < next:
 		return Entry{}, fmt.Errorf("%w: there is already a move %d, with a different plan", ErrTooLate, r.Move)
 	case own.Moving():
@@ -86,14 +88,14 @@ func checkPlan(own State, r Request, ask Ask) (Entry, error) {
 	if size := len(plan.Record()); size > maxPlan {
 		return Entry{}, invalid("with its shard map, the plan has %d bytes as JSON, and the limit is %d; shorten the addresses or the split points", size, maxPlan)
 	}
-	return plan, checkShares(own.ShardMap, m, ask)
+	return plan, checkKeyRanges(own.ShardMap, m, ask)
 }
 
-// maxPlan bounds the record of a plan. A copy carries the plan as well as the keys, and if it were
-// too large to be read, the keys would stay frozen.
+// maxPlan limits the size in bytes of an encoded plan. The copy phase transfers the plan along with the keys.
+// If the two together were too large to be read, the keys would stay frozen.
 const maxPlan = MaxBytes / 2
 
-// findMove returns move n, which this group may not have heard of yet.
+// findMove returns move n. If this group has not heard of that move yet, it asks the first group.
 func findMove(own State, n int, ask Ask) (Move, error) {
 	if own.Move.Number() == n {
 		return own.Move, nil
@@ -116,7 +118,7 @@ func checkPrevious(m Move, phase Phase, ask Ask) (Entry, error) {
 	return Entry{Do: phase, Move: report.Move, Items: report.Items}, report.expect(m.Number(), previous)
 }
 
-// expect returns an error unless move n is this group's latest and has got as far as phase.
+// expect returns an error unless move n is the latest that this group knows of, and has reached the given phase.
 func (s State) expect(n int, phase Phase) error {
 	switch {
 	case s.fences(n):

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// forms are the commands, as regular expressions. The options stand in alphabetical order here, and
-// in any order in a script.
+// forms lists the valid commands, as regular expressions. The options are in alphabetical order here, but a
+// script may give them in any order.
 var forms = []string{
 	`groups( WORD){0,3}`,
 	`get WORD`,
@@ -26,7 +26,8 @@ var forms = []string{
 	`restart GROUP`,
 }
 
-// checkWords returns an error unless c would use every word and line of a command.
+// checkWords returns an error unless the command matches one of forms, so that a typo in a script is not
+// silently ignored.
 func (c *conversation) checkWords(d *datadriven.TestData) error {
 	words := []string{d.Cmd}
 	for _, arg := range d.CmdArgs {

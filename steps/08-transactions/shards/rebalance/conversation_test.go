@@ -16,14 +16,14 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// TestConversations plays the scripts in testdata/conversations. A script is the movers and the
-// clients. Each command stands above a line of dashes, and its output below:
+// TestConversations runs the data-driven scripts in testdata/conversations. A script sends the requests of the
+// movers and of the clients. Each command is followed by a line of dashes and by its expected output:
 //
 //	groups m t                  group a begins at "", group b at m, and group c at t
 //	get nina                    a client asks every group for a key
-//	put b nina 100              it writes at group b; if=7: if that is the key's version; times=50
+//	put b nina 100              it writes at group b; options: if=7 (only at that version), times=50
 //	plan a 1 group=b from=p     a mover sends group a the plan of move 1: b will begin at p
-//	freeze b 1                  it sends group b a phase of move 1; so are copy, take, drop and done
+//	freeze b 1                  it sends group b a phase of move 1; likewise copy, take, drop and done
 //	drop b 1 delay=slow         the phase passes the check, but its entry does not reach the log yet
 //	arrive slow                 the entry reaches the log
 //	finish                      somebody finishes the first group's latest move
@@ -49,14 +49,14 @@ func player() func(*testing.T, *datadriven.TestData) string {
 	}
 }
 
-// conversation is a store, as a script has left it.
+// conversation holds the state of the groups while a script runs.
 type conversation struct {
 	*store
-	groups  []string // those that the script uses
+	groups  []string // the names of the groups that the script uses
 	delayed map[string]delayed
 }
 
-// delayed is an entry on its way from the check to a group's log.
+// delayed is an entry that has passed rebalance.Check, but has not reached its group's log yet.
 type delayed struct {
 	group string
 	entry rebalance.Entry
@@ -68,7 +68,7 @@ type command struct {
 	*datadriven.TestData
 }
 
-// word returns an argument. The first is at 0.
+// word returns the command's argument at a zero-based index.
 func (d command) word(at int) string {
 	return d.CmdArgs[at].Key
 }
@@ -125,7 +125,7 @@ func (c *conversation) get(key string) (output string) {
 	return output
 }
 
-// read returns what a group has to say to a reader of key.
+// read describes how a group would answer a read of key.
 func read(m *rebalance.Map, key string) string {
 	need := twophase.Write(key)
 	it := m.Get(key)

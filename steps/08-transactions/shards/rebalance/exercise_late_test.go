@@ -38,7 +38,8 @@ func TestALateCopyChangesNothing(t *testing.T) {
 	require.Empty(t, s.maps["a"].InTransit(), "the repeated copy has stored its keys again")
 }
 
-// A paused mover's drop must not delete what a later move has just copied back.
+// A mover of move 1 is paused, and sends its drop late. The drop must not delete the keys that move 2 has just
+// copied back.
 func TestALateDropIsFencedOff(t *testing.T) {
 	s := newStore(t, "", "m")
 	s.put("nina", "1")
@@ -67,7 +68,7 @@ func TestVersionsRiseAlthoughTheDestinationsLogIsShorter(t *testing.T) {
 	}
 }
 
-// The second take finds a group that is already ahead of its log, and ahead of the source.
+// At the second take, the destination's versions are already ahead of its log indexes, and higher than the source's.
 func TestVersionsRiseThroughASecondTake(t *testing.T) {
 	s := newStore(t, "", "m")
 	for range 50 {

@@ -18,28 +18,29 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// letters are the accounts of the bank, and the split points that movers choose.
+// letters holds the names of the bank accounts, one letter each. Movers also choose their split points from them.
 const letters = "abcdefgh"
 
-// world is a store and what its clients have been told. Actors take turns in it, and may die or be
-// paused between any two requests.
+// world is the state of one seeded simulation: the groups, and the writes that they have acknowledged. Actors
+// run in it one at a time, and may be killed or paused between any two requests.
 type world struct {
 	*store
 	rng     *rand.Rand
-	acked   map[string]kv.Item    // the last acknowledged write of each plain key that exists
-	highest map[string]kv.Version // the highest version that each plain key has had
+	acked   map[string]kv.Item    // the last acknowledged write of each existing key of actor.writer
+	highest map[string]kv.Version // the highest version that each of those keys has had
 }
 
-// actor is a client, with the servers that work for it.
+// actor is a simulated client or mover, run as a coroutine. It also does the work that servers would do for
+// its requests.
 type actor struct {
 	*world
 	yield func(struct{}) bool
 }
 
-// death is the panic that ends an actor.
+// death is the panic value that unwinds an actor when it is killed.
 type death struct{}
 
-// pause lets the other actors go on.
+// pause yields to the scheduler, so that other actors can run.
 func (a actor) pause() {
 	if !a.yield(struct{}{}) {
 		panic(death{})
@@ -53,7 +54,7 @@ func (a actor) part(group string, p twophase.Request) kv.Status {
 	return a.store.part(group, p)
 }
 
-// settle ends the prepared transactions of a group, as their primaries say.
+// settle commits or aborts each prepared transaction of a group, according to the outcome at its primary.
 func (a actor) settle(group string) {
 	for _, p := range slices.Clone(a.maps[group].Open) {
 		do := twophase.Abort
@@ -64,7 +65,7 @@ func (a actor) settle(group string) {
 	}
 }
 
-// send does what a server does with a phase.
+// send handles a phase of a move as a server would: it checks the phase, and logs it until it is no longer deferred.
 func (a actor) send(g rebalance.Group, r rebalance.Request) error {
 	a.pause()
 	e, err := rebalance.Check(a.maps[g.Name].State, r, func(g rebalance.Group, withItems bool) (rebalance.Report, error) {
@@ -83,14 +84,15 @@ func (a actor) send(g rebalance.Group, r rebalance.Request) error {
 	return err
 }
 
-// finish finishes moves until none is under way. Another mover may plan one at any pause.
+// finish finishes moves until none is in progress. It loops because another mover may plan one whenever this
+// actor yields.
 func (a actor) finish() {
 	for a.maps["a"].State.Moving() {
 		require.NoError(a.t, rebalance.Finish(a.maps["a"].State.Move, a.send))
 	}
 }
 
-// mover moves a split point, or brings in the group d.
+// mover moves a random split point, or adds group d.
 func (a actor) mover() {
 	for a.maps["a"].State.Moving() {
 		a.finish()
@@ -103,7 +105,7 @@ func (a actor) mover() {
 	a.finish()
 }
 
-// meddler sends any phase to any group. Most are refused, and none may do harm.
+// meddler sends a random phase to a random group. Most are refused, and none may lose or duplicate a key.
 func (a actor) meddler() {
 	do := []rebalance.Phase{rebalance.Freeze, rebalance.Copy, rebalance.Take, rebalance.Drop, rebalance.Done}[a.rng.IntN(5)]
 	r := rebalance.Request{Move: max(1, a.maps["a"].State.Move.Number()-1+a.rng.IntN(3)), Do: do}
@@ -127,7 +129,8 @@ func (a actor) get(key string) (string, kv.Item) {
 	}
 }
 
-// writer reads a plain key and then writes it at the same group, which may have lost it by then.
+// writer reads a key that is not a bank account, and then writes it at the same group, although the key may
+// have moved by then.
 func (a actor) writer() {
 	key := a.letter() + "w"
 	group, it := a.get(key)
@@ -152,7 +155,7 @@ func (a actor) writer() {
 	}
 }
 
-// add reads an account and returns its group and the part that adds to it.
+// add reads an account, and returns its group and a transaction that adds amount to it.
 func (a actor) add(key string, amount int) (string, *mvcc.Txn) {
 	group, it := a.get(key)
 	n, _ := strconv.Atoi(string(it.Value))
@@ -191,10 +194,10 @@ func (a actor) audit() {
 	require.Equal(a.t, len(letters)+len(a.acked), stored, "a key is lost, or stored in two groups")
 }
 
-// task is a job that actors do again and again.
+// task is a job that the simulation restarts with a new actor whenever it ends or is killed.
 type task struct {
 	job    func(actor)
-	next   func() (struct{}, bool) // nil while nobody does it
+	next   func() (struct{}, bool) // resumes the actor; nil while there is none
 	stop   func()
 	asleep int // the turn until which its actor is paused
 }
@@ -210,7 +213,8 @@ func (w *world) start(k *task) {
 	})
 }
 
-// turn lets something happen to a task.
+// turn advances a task by one step. Usually it starts or resumes the task's actor. At random, it kills or
+// pauses the actor, or restarts a group.
 func (w *world) turn(now int, k *task) {
 	switch {
 	case k.asleep > now:
@@ -230,7 +234,7 @@ func (w *world) turn(now int, k *task) {
 	}
 }
 
-// play plays one seed and returns the number of moves.
+// play runs the simulation with one seed, and returns the number of moves.
 func play(t *testing.T, seed uint64) int {
 	w := &world{newStore(t, "", "c", "f"), rand.New(rand.NewPCG(seed, 1)), map[string]kv.Item{}, map[string]kv.Version{}}
 	for _, key := range letters {
@@ -267,7 +271,7 @@ func TestSplitPointsMoveWhileActorsDie(t *testing.T) {
 	require.Greater(t, moves, 3*seeds)
 }
 
-// part logs a part of a transaction across groups.
+// part applies a two-phase commit request at a group.
 func (s *store) part(group string, p twophase.Request) kv.Status {
 	return s.change(group, p.Record()).Status
 }

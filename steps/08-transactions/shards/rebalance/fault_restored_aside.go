@@ -8,50 +8,55 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// The keys that a group has quarantined form a list, oldest first. Each is stored under asideKey, followed
-// by its own name and the label of the store that it comes from, if it has one.
+// A group that rejoins its store quarantines the keys that it no longer owns: it keeps them, but does not
+// serve them. They form a numbered list, oldest first. Each is stored under quarantineKey(n), followed by the
+// client's key and by a label for the store that it came from, if it has one.
 //
-// They stay there, because a delete leaves no trace. Suppose b quarantines nina, and a client deletes her
-// in a. If a move brought b's copy back, it would undo that delete. Only a group that has left its store,
-// and rejoins it, gets back the keys that it quarantined on leaving: nobody has served them in that store since.
+// Quarantined keys are normally never served again, because a delete leaves no tombstone. Suppose b
+// quarantines nina, and a client then deletes nina in a. If a move brought b's copy back, it would undo that
+// delete. There is one exception: a group that has left its store and later rejoins it gets back the keys that
+// it quarantined on leaving. Nobody has served them in that store in the meantime.
 
-// asideKey returns the prefix of the n-th key that was quarantined.
-func asideKey(n int) string { return fmt.Sprintf("%s%010d", aside, n) }
+// quarantineKey returns the prefix under which the n-th quarantined key is stored.
+func quarantineKey(n int) string { return fmt.Sprintf("%s%010d", quarantine, n) }
 
-// label returns the suffix of the keys that are quarantined in the store of l. It begins with a byte that no
-// key has, and is equal for two shard maps if sameStore holds.
+// label returns the suffix that marks a quarantined key as coming from the store of sm. It begins with a byte
+// that no client's key contains. Two shard maps of the same store (see sameStore) have the same label.
 func (sm ShardMap) label() string { return hidden + sm.Store + "/" + sm.Groups[0].Name }
 
-// splitAside returns the name and the label in the stored key of an item that was quarantined.
-func splitAside(stored string) (key, label string) {
-	rest := stored[len(asideKey(0)):]
+// parseQuarantineKey splits the stored key of a quarantined item into the client's key and the store's label.
+func parseQuarantineKey(stored string) (key, label string) {
+	rest := stored[len(quarantineKey(0)):]
 	key, _, _ = strings.Cut(rest, hidden)
 	return key, rest[len(key):]
 }
 
-// asideRule decides whether a key that was quarantined returns, and which label it has if it stays.
-type asideRule func(key, label string) (returns bool, nextLabel string)
+// quarantineRule decides whether a quarantined key returns to service and, if it does not, which label it keeps.
+type quarantineRule func(key, label string) (returns bool, nextLabel string)
 
-// asideRule returns the rule of r, which takes a group from the state now to next.
-func (r Rejoin) asideRule(now, next State) asideRule {
+// quarantineRule returns the rule to use when r changes a group's state from now to next.
+func (r Rejoin) quarantineRule(now, next State) quarantineRule {
 	if !r.LeaveAside {
-		return r.olderAsideRule(now, next)
+		return r.olderQuarantineRule(now, next)
 	}
 	return func(key, label string) (bool, string) {
-		if label == now.ShardMap.label() { // its store has served the range since, and may have deleted it
+		// The key comes from the store that the group is in now. That store has served its range since, and a
+		// client may have deleted it. Drop the label, so that the key never returns.
+		if label == now.ShardMap.label() {
 			return false, ""
 		}
 		return label == next.ShardMap.label() && next.served().Holds(key), label
 	}
 }
 
-// sortAside restores the quarantined keys that match rule, unless a key of that name exists, and quarantines
-// strays. It returns the new length of the list, and the commands that delete what is left of the old.
-func (m *Map) sortAside(rule asideRule, strays []Item) (int, []kv.Command) {
-	earlier := m.itemsIn(Span{aside, transit})
+// rebuildQuarantine returns to service the quarantined keys that rule selects, unless a key of that name
+// exists, and appends strays to the quarantine. It returns the new length of the list, and the commands that
+// delete the obsolete items of the old list.
+func (m *Map) rebuildQuarantine(rule quarantineRule, strays []Item) (int, []kv.Command) {
+	earlier := m.itemsIn(Span{quarantine, transit})
 	var list []Item
-	for _, it := range slices.Backward(earlier) { // of several copies, the latest returns
-		key, label := splitAside(it.Key)
+	for _, it := range slices.Backward(earlier) { // newest first: if a key was quarantined twice, its latest value returns
+		key, label := parseQuarantineKey(it.Key)
 		returns, label := rule(key, label)
 		if returns && !m.Get(key).Exists() {
 			m.insert(key, it)
@@ -62,33 +67,33 @@ func (m *Map) sortAside(rule asideRule, strays []Item) (int, []kv.Command) {
 
 	slices.Reverse(list)
 	list = append(list, strays...)
-	return len(list), m.replaceAside(earlier, list)
+	return len(list), m.replaceQuarantine(earlier, list)
 }
 
-// replaceAside numbers items from 1 and stores them. It returns the commands that delete what is left
-// of the earlier list.
-func (m *Map) replaceAside(earlier, items []Item) (deletes []kv.Command) {
+// replaceQuarantine stores items as the list of quarantined keys, numbered from 1. It returns the commands
+// that delete the items of the earlier list that were not overwritten.
+func (m *Map) replaceQuarantine(earlier, items []Item) (deletes []kv.Command) {
 	for i, it := range items {
-		m.insert(asideKey(i+1)+it.Key, it)
+		m.insert(quarantineKey(i+1)+it.Key, it)
 	}
 	for i, it := range earlier {
-		if i >= len(items) || it.Key != asideKey(i+1)+items[i].Key {
+		if i >= len(items) || it.Key != quarantineKey(i+1)+items[i].Key {
 			deletes = append(deletes, kv.Delete(it.Key))
 		}
 	}
 	return deletes
 }
 
-// SetAside returns the keys that this group has quarantined, except the first skip of them, and no more
-// than one move would carry. Their values are lent: the caller must not modify them.
+// SetAside returns one page of this group's quarantined keys, after skipping the first skip. A page is limited
+// by MaxKeys and MaxBytes. The values are not copies, so the caller must not modify them.
 func (m *Map) SetAside(skip int) []Item {
 	var items []Item
 	size := 0
-	for it := range m.From(asideKey(skip + 1)) {
-		if !strings.HasPrefix(it.Key, aside) || len(items) == MaxKeys || size >= MaxBytes {
+	for it := range m.From(quarantineKey(skip + 1)) {
+		if !strings.HasPrefix(it.Key, quarantine) || len(items) == MaxKeys || size >= MaxBytes {
 			break
 		}
-		key, _ := splitAside(it.Key)
+		key, _ := parseQuarantineKey(it.Key)
 		items = append(items, Item{key, it.Value, it.Version})
 		size += len(it.Key) + len(it.Value)
 	}

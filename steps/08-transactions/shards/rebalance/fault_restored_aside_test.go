@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// asideIn returns the keys that a group has set aside.
+// asideIn returns the keys that a group has quarantined.
 func (s *store) asideIn(group string) (keys []string) {
 	for _, it := range s.maps[group].SetAside(0) {
 		keys = append(keys, it.Key)
@@ -104,8 +104,9 @@ func TestARejoinBringsBackNoKeyThatItsStoreMayHaveDeleted(t *testing.T) {
 	require.Equal(t, []string{"nina"}, s.asideIn("b"))
 }
 
-// The file is group b's log. It sets dora aside in store ONE, and a move returns her range. Then it leaves
-// for store TWO, which sets harry aside, and comes back. Without the flag, the log is an older program's.
+// The file is group b's log. The group quarantines dora in store ONE, and a move gives it her range back. Then
+// it joins store TWO, which quarantines harry, and returns to ONE. Without the flag "leave_aside", the log is
+// what an older release would have written.
 func TestStoredEntriesLeaveKeysAsideOnlyIfTheySaySo(t *testing.T) {
 	log, err := os.ReadFile("testdata/leave-aside.txt")
 	require.NoError(t, err)
@@ -125,8 +126,9 @@ func TestStoredEntriesLeaveKeysAsideOnlyIfTheySaySo(t *testing.T) {
 	}
 }
 
-// The file is an older program's log of group b. It sets dora and harry aside in store ONE, and gets their range in store TWO
-// by a move. Then it returns to ONE, where it gets harry's range at once and dora's by a second rejoin.
+// The file is group b's log, written by an older release. The group quarantines dora and harry in store ONE,
+// and then gets their range in store TWO by a move. Then it returns to ONE, where it gets harry's range at
+// once, and dora's by a second rejoin.
 func TestKeysThatWereSetAsideReturnOnlyInTheirOwnStore(t *testing.T) {
 	log, err := os.ReadFile("testdata/labels.txt")
 	require.NoError(t, err)
@@ -141,7 +143,8 @@ func TestKeysThatWereSetAsideReturnOnlyInTheirOwnStore(t *testing.T) {
 	require.Equal(t, 2, s.maps["b"].Len())
 }
 
-// Without "wait", as older programs wrote it, a note that disputes no key catches up at once.
+// Older releases wrote Rejoin entries without "wait". If no key is disputed, such an entry must still make the
+// group catch up at once.
 func TestAStoredNoteKeepsItsMeaning(t *testing.T) {
 	for _, wait := range []bool{true, false} {
 		s := newStore(t, "", "m", "t")
@@ -155,8 +158,9 @@ func TestAStoredNoteKeepsItsMeaning(t *testing.T) {
 	}
 }
 
-// Older programs did not compare moves. A note without "other_move" that came just after this group's own
-// move with that number changed nothing, and clients went on writing. A replay must keep their writes.
+// Older releases did not compare moves, and wrote Rejoin entries without "other_move". If the group had just
+// made its own move with the same number, such an entry changed nothing, and clients went on writing. A replay
+// must keep their writes.
 func TestAStoredNoteAboutAnotherMoveKeepsItsMeaning(t *testing.T) {
 	for _, isOld := range []bool{true, false} {
 		s := newStore(t, "", "m", "t")

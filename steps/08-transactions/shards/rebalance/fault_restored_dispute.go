@@ -7,17 +7,18 @@ import (
 	"strings"
 )
 
-// due returns the keys that this group should serve. It must have missed something.
-func (s State) due() Span { return s.Missed.stateOf(s.Group).served() }
+// expectedRange returns the key range that this group should serve according to s.Missed, which must be set.
+func (s State) expectedRange() Span { return s.Missed.stateOf(s.Group).served() }
 
 // disputed returns the keys about which this group and the rest of the store disagree: either it
 // serves them and should not, or the other way round.
 func (s State) disputed() []Span {
-	has, due := s.served(), s.due()
+	has, due := s.served(), s.expectedRange()
 	return slices.Concat(has.without(due), due.without(has))
 }
 
-// Warning explains what this group has missed and how to go on. It is "" if all is well.
+// Warning tells the operator that this group has missed a move or belongs to another store, and what to do
+// about it. It returns "" if neither is the case.
 func (s State) Warning() string {
 	if s.Missed.Group == "" {
 		return ""
@@ -25,7 +26,7 @@ func (s State) Warning() string {
 	effect := "No split point can move"
 	if disputed := s.disputed(); len(disputed) > 0 {
 		effect = fmt.Sprintf("It has %v, but by the shard map of %q it would have %v. So it does not serve %s, and a rejoin would quarantine %s",
-			s.served(), s.Missed.Group, s.due(), list(disputed), list(s.served().without(s.due())))
+			s.served(), s.Missed.Group, s.expectedRange(), list(disputed), list(s.served().without(s.expectedRange())))
 	}
 
 	if s.isForeign(s.Missed) {
@@ -48,16 +49,17 @@ func list(spans []Span) string {
 	return cmp.Or(strings.Join(names, " and "), "nothing")
 }
 
-// checkShares returns an error unless every group of m has the share that the shard map sm gives it. It
-// asks even those that take no part: any of them may know of a move that this log has forgotten.
-func checkShares(sm ShardMap, m Move, ask Ask) error {
+// checkKeyRanges returns an error unless every group in move m's shard map serves the key range that sm, the
+// current shard map, gives it. It asks even the groups that take no part in the move, because any of them may
+// know of a move that this group lost in a restore.
+func checkKeyRanges(sm ShardMap, m Move, ask Ask) error {
 	for _, g := range m.ShardMap.Groups[1:] {
 		report, err := ask(g, false)
 		if err != nil {
 			return err
 		}
 
-		overtaken := report.Move.Number() >= m.Number() // if another mover was faster, the entry will change nothing
+		overtaken := report.Move.Number() >= m.Number() // another mover was faster, so our plan will have no effect
 		if has := report.served(); !overtaken && has != sm.Share(g.Name) {
 			return invalid("group %q does not have the keys that shard map %d gives it, so its directories are from another store or another time; start it on the right ones, or on empty ones if it is new", g.Name, sm.Number)
 		}
@@ -65,9 +67,10 @@ func checkShares(sm ShardMap, m Move, ask Ask) error {
 	return nil
 }
 
-// comparing returns an Ask that fails unless the group that answers has the same past as this group.
-// If either had forgotten a phase, the next phase could overwrite or drop keys that clients have written.
-func comparing(own State, ask Ask) Ask {
+// withProgressCheck wraps ask so that it fails if this group or the answering group has lost a phase that the
+// other knows of, as can happen in a restore. The next phase could otherwise overwrite or drop keys that
+// clients have written.
+func withProgressCheck(own State, ask Ask) Ask {
 	return func(g Group, withItems bool) (Report, error) {
 		report, err := ask(g, withItems)
 		if err != nil || g.Name == own.Group {
@@ -84,7 +87,7 @@ func comparing(own State, ask Ask) Ask {
 		if !own.hasMissed(report.progress()) {
 			return report, nil
 		}
-		now, err := ask(Group{Name: own.Group}, false) // another mover may have been faster
+		now, err := ask(Group{Name: own.Group}, false) // read our state again: another mover may have advanced it
 		if err == nil && now.hasMissed(report.progress()) {
 			now.Missed = report.progress()
 			err = invalid("%s", now.Warning())
@@ -93,8 +96,8 @@ func comparing(own State, ask Ask) Ask {
 	}
 }
 
-// Status returns what GET /status says about this map. Like the method that it shadows, it can be
-// called on a Map as well as on a pointer.
+// Status returns what GET /status says about this map. It has a value receiver so that a Map, and not only a
+// *Map, shadows the Status of the embedded twophase.Map.
 func (m Map) Status() map[string]any {
 	status := m.Map.Status()
 	if warning := m.State.Warning(); warning != "" {

@@ -5,16 +5,17 @@ import (
 	"slices"
 )
 
-// A move relies on every group remembering its phases. A group that is restored from a copy, or
-// forced to carry on without its majority, may not. It would serve keys it has given away.
+// A move relies on every group remembering its phases. A group may forget some if it is restored from a
+// backup, or forced to continue without its majority. It would then serve keys that it has given away.
 //
-// The group cannot tell from its own log. But there is one move at a time, and its phases have one
-// order. So if another group knows that move 7 has got as far as take, then the source's freeze has
-// happened, and so has every phase of moves 1 to 6. This file makes that comparison.
+// The group cannot detect this from its own log. But there is only one move at a time, and its phases happen
+// in a fixed order. So if another group knows that move 7 has reached take, then the source's freeze has
+// happened, and so has every phase of moves 1 to 6. This file compares a group's state with what the other
+// groups know.
 
-// Progress is how far the moves of a store have got, as one group knows.
+// Progress is the latest move and phase that one group knows of.
 type Progress struct {
-	Group string `json:"group"`          // the group that says so
+	Group string `json:"group"`          // the group that reported this progress
 	Move  Move   `json:"move"`           // the latest move; only its ShardMap if the group has heard of no phase
 	Phase Phase  `json:"step,omitempty"` // the latest phase of that move
 }
@@ -27,7 +28,8 @@ func (s State) progress() Progress {
 	return Progress{Group: s.Group, Move: s.Move, Phase: s.Phase}
 }
 
-// lastPhaseOf returns the last phase up to p.Phase that a group applies, or "" if there is none.
+// lastPhaseOf returns the latest phase, up to and including p.Phase, that runs at the named group, or "" if
+// there is none.
 func (p Progress) lastPhaseOf(group string) Phase {
 	for _, phase := range slices.Backward(phases[:p.Phase.index()+1]) {
 		if p.Move.Where(phase).Name == group {
@@ -37,7 +39,7 @@ func (p Progress) lastPhaseOf(group string) Phase {
 	return ""
 }
 
-// stateOf returns the state of a group that has applied all its phases up to p.
+// stateOf returns the state that the named group would have if it had applied all its phases up to p.
 func (p Progress) stateOf(group string) State {
 	if p.Phase == "" {
 		return State{Group: group, ShardMap: p.Move.ShardMap}
@@ -51,21 +53,22 @@ func (p Progress) stateOf(group string) State {
 	return s
 }
 
-// isForeign reports whether p is about another store than this group's.
+// isForeign reports whether p comes from a different store from this group's.
 func (s State) isForeign(p Progress) bool { return !s.ShardMap.sameStore(p.Move.ShardMap) }
 
-// hasMissed reports whether this group's log lacks something that p proves, or belongs to another
-// store. The state s must not be older than p.
+// hasMissed reports whether p, another group's progress, shows that this group's log lacks a move or a phase,
+// or belongs to a different store. The caller must have read s after p, or s might merely be out of date.
 func (s State) hasMissed(p Progress) bool { return s.lacks(p) || s.knowsOtherMove(p) }
 
-// lacks is hasMissed as far as the store's name and the moves' numbers tell.
+// lacks is the part of hasMissed that compares store IDs, move numbers and phases. It does not notice two
+// different moves with the same number.
 func (s State) lacks(p Progress) bool {
 	return s.isForeign(p) || s.lacksPhaseOf(p) || s.lacksMoveBefore(p)
 }
 
-// knowsOtherMove reports whether this group and p mean different moves by one number. A first group that
-// was restored gives a number out again, unless a group that remembers it answers. Each side then lacks
-// the other's move. Spans are not compared, because a freeze may narrow them.
+// knowsOtherMove reports whether this group and p know two different moves with the same number. That happens
+// when the first group is restored and reuses a number, because no group that remembers the number answers.
+// Each side then lacks the other's move. Spans are not compared, because a freeze may narrow them.
 func (s State) knowsOtherMove(p Progress) bool {
 	own := s.progress()
 	if own.Phase == "" || p.Phase == "" || own.Move.Number() != p.Move.Number() {
@@ -74,15 +77,18 @@ func (s State) knowsOtherMove(p Progress) bool {
 	return own.Move.Goal != p.Move.Goal || own.Move.Source != p.Move.Source || own.Move.Destination != p.Move.Destination
 }
 
-// lacksPhaseOf reports whether p proves a phase of this group that its log does not have.
+// lacksPhaseOf reports whether p shows that this group has applied a phase of p's move, although its log no
+// longer has that phase.
 func (s State) lacksPhaseOf(p Progress) bool {
 	n, due := p.Move.Number(), p.lastPhaseOf(s.Group)
 	knowsLaterMove := s.progress().Move.Number() > n
 	return due != "" && !s.reached(n, due) && !knowsLaterMove
 }
 
-// lacksMoveBefore reports whether this group's state cannot be right, given that all moves before that
-// of p are over. A group need not have heard of moves in which it had no part.
+// lacksMoveBefore reports whether this group has lost all or part of a move that came before p's move. All of
+// those moves are finished, so the group must not be in the middle of one, and must have the key range that
+// they left it. Only the first group has to know every move. Another need not know those in which it had no
+// part.
 func (s State) lacksMoveBefore(p Progress) bool {
 	hasHeard := s.progress().Move.Number() >= p.Move.Number()
 	plansEveryMove := s.Group == s.ShardMap.Groups[0].Name
@@ -91,8 +97,8 @@ func (s State) lacksMoveBefore(p Progress) bool {
 	return !hasHeard && (plansEveryMove || inEarlierMove || hasOtherKeys)
 }
 
-// prefers reports whether p says more about what this group has missed than q does. Its own store
-// comes before any other, and then later progress before earlier.
+// prefers reports whether p should replace q as the evidence of what this group has missed. Progress in the
+// group's own store is preferred to progress in another store, and then later progress to earlier.
 func (s State) prefers(p, q Progress) bool {
 	if q.Group == "" {
 		return true
@@ -103,9 +109,11 @@ func (s State) prefers(p, q Progress) bool {
 	return cmp.Or(p.Move.Number()-q.Move.Number(), p.Phase.index()-q.Phase.index()) > 0
 }
 
-// Compare returns the entry that a group, whose state is own, must log after it has seen the states
-// of others, and reports whether there is one. The state own must not be older than theirs. They may be
-// out of date, unless the entry is to Withdraw: the caller must then ask them again.
+// Compare checks a group's state, own, against the states of other groups. If State.Missed has to be set or
+// cleared, it returns the entry to log, and true.
+//
+// The caller must have read own after others. The states in others may be stale, unless the entry has Withdraw
+// set: the caller must then fetch their latest states and compare again.
 func Compare(own State, others []State) (Rejoin, bool) {
 	said := map[string]Progress{}
 	missed, due := own.Missed, false
@@ -116,21 +124,22 @@ func Compare(own State, others []State) (Rejoin, bool) {
 		p := other.progress()
 		said[p.Group] = p
 		_, inShardMap := own.ShardMap.Named(p.Group)
-		isStranger := own.isForeign(p) && !inShardMap // it claims nothing here
+		isStranger := own.isForeign(p) && !inShardMap // a group of another store matters only if our shard map lists it
 		if !isStranger && own.hasMissed(p) && own.prefers(p, missed) {
 			missed, due = p, true
 		}
 	}
 
-	if !due && own.noteIsVoid(said) {
+	if !due && own.canClearMissed(said) {
 		return Rejoin{Missed: own.Missed, Withdraw: true}, true
 	}
 	return Rejoin{Missed: missed, Wait: true, OtherMove: own.knowsOtherMove(missed)}, due
 }
 
-// noteIsVoid reports whether what the groups have said shows that this group has missed nothing after all.
-// The group that gave rise to the record has then come over to this store, or has been restored too.
-func (s State) noteIsVoid(said map[string]Progress) bool {
+// canClearMissed reports whether said, the progress that each group has reported, shows that this group has
+// missed nothing after all. That happens when the group that reported s.Missed has since joined this store, or
+// has been restored too.
+func (s State) canClearMissed(said map[string]Progress) bool {
 	agrees := func(group string) bool {
 		p, answered := said[group]
 		return answered && !s.hasMissed(p)
@@ -138,14 +147,14 @@ func (s State) noteIsVoid(said map[string]Progress) bool {
 	if s.Missed.Group == "" || !agrees(s.Missed.Group) {
 		return false
 	}
-	return s.isForeign(s.Missed) || !slices.ContainsFunc(s.mayRemember(), func(g Group) bool { return !agrees(g.Name) })
+	return s.isForeign(s.Missed) || !slices.ContainsFunc(s.groupsToAsk(), func(g Group) bool { return !agrees(g.Name) })
 }
 
-// mayRemember returns the other groups that may know of the move in this group's record. The group that gave
-// rise to the record comes first.
-func (s State) mayRemember() []Group {
+// groupsToAsk returns the other groups that may know of the move in s.Missed. The group that reported that
+// move comes first.
+func (s State) groupsToAsk() []Group {
 	source, _ := s.Missed.Move.ShardMap.Named(s.Missed.Group)
-	source.Name = s.Missed.Group // it may have no share
+	source.Name = s.Missed.Group // Named returns no name if the shard map does not list the group
 
 	all := []Group{source}
 	for _, g := range slices.Concat(s.ShardMap.Groups, s.Missed.Move.ShardMap.Groups) {

@@ -8,51 +8,54 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// Rejoin is the entry with which a group records what it has missed, withdraws that record, or catches up.
-// Compare and CheckRejoin make it.
+// Rejoin is the log entry with which a group sets State.Missed, clears it, or catches up with the moves that
+// it has missed. Compare and CheckRejoin create these entries.
 type Rejoin struct {
-	Missed   Progress `json:"missed,omitzero"`    // zero withdraws any record of another store
-	Withdraw bool     `json:"withdraw,omitempty"` // whether the record of Missed is void
-	Accept   bool     `json:"accept,omitempty"`   // whether a person has agreed to change the group's share
+	Missed   Progress `json:"missed,omitzero"`    // what the group has missed; zero clears a State.Missed from another store
+	Withdraw bool     `json:"withdraw,omitempty"` // whether to clear State.Missed, which has proved wrong
+	Accept   bool     `json:"accept,omitempty"`   // whether an operator has agreed to change the group's key range
 
-	// Older entries lack these, and keep their meaning.
-	Wait  bool `json:"wait,omitempty"`  // whether to wait for a person even if no key is disputed
-	Label bool `json:"label,omitempty"` // whether keys that are quarantined are labelled with their store
+	// The flags below were added by later releases. Older entries lack them, and so replay as they first ran.
+	Wait  bool `json:"wait,omitempty"`  // wait for an operator even if no key is disputed
+	Label bool `json:"label,omitempty"` // label quarantined keys with the store that they come from
 
-	OtherMove bool `json:"other_move,omitempty"` // whether it counts that the group knows another move by Missed's number
+	OtherMove bool `json:"other_move,omitempty"` // a different move with Missed's number counts as a missed move
 
-	LeaveAside bool `json:"leave_aside,omitempty"` // whether keys stay aside unless the group returns to their store
-	Return     bool `json:"return,omitempty"`      // without LeaveAside, whether keys without a label return with their range
+	LeaveAside bool `json:"leave_aside,omitempty"` // keep keys quarantined unless the group returns to their store
+	Return     bool `json:"return,omitempty"`      // without LeaveAside: unlabelled keys return if the group regains their range
 }
 
-// accepting returns the entry with which a group, whose state is own, catches up with missed.
-func accepting(own State, missed Progress) Rejoin {
+// catchUpEntry returns the entry that makes a group, whose state is own, catch up with missed.
+func catchUpEntry(own State, missed Progress) Rejoin {
 	otherMove := !own.isForeign(missed) && own.knowsOtherMove(missed)
 	return Rejoin{Missed: missed, Accept: true, Label: true, LeaveAside: true, OtherMove: otherMove}
 }
 
-// CheckRejoin returns the entry that a group, whose state is own and has a warning, must log when a
-// person tells it to rejoin. The warning may be out of date, so it asks the other groups again.
+// CheckRejoin returns the entry that a group must log when an operator tells it to rejoin. The group's state,
+// own, must have a warning. That warning may be out of date, so CheckRejoin asks the other groups again.
 func CheckRejoin(own State, ask Ask) (Rejoin, error) {
 	if !own.isForeign(own.Missed) {
 		return checkMissed(own, ask)
 	}
 
-	// The other group may have come over to this store, and the two must not change places.
+	// Ask the other group again, because it may have joined this store in the meantime. If this group then
+	// joined the other's former store, the two would merely swap stores.
 	g, _ := own.ShardMap.Named(own.Missed.Group)
 	other, err := ask(g, false)
 	if err != nil || !own.isForeign(other.progress()) {
 		return Rejoin{}, err
 	}
-	return accepting(own, other.progress()), nil
+	return catchUpEntry(own, other.progress()), nil
 }
 
-// checkMissed is CheckRejoin for a group that has gone back in time. The others may have been restored
-// since it made its record. A move that no log has must not come back: it would come without its keys.
+// checkMissed is the part of CheckRejoin for a group that has missed a move of its own store. It confirms that
+// another group still knows of the move, because the others may have been restored too since State.Missed was
+// set. A move that is in no group's log must not be adopted: the key ranges would change, but the keys would
+// not move.
 func checkMissed(own State, ask Ask) (Rejoin, error) {
 	var missed Progress
 	var silent error
-	for _, g := range own.mayRemember() {
+	for _, g := range own.groupsToAsk() {
 		other, err := ask(g, false)
 		if err != nil {
 			silent = fmt.Errorf("%w rejoin: no group that answers knows of move %d, but group %q may; start it, on empty directories if its own are lost: %v",
@@ -60,14 +63,15 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 			continue
 		}
 		switch p := other.progress(); {
-		case other.Joined() && own.isForeign(p): // its own directories may be elsewhere, and know of the move
+		// The group is running on another store's data. Its real data may be elsewhere, and contain the move.
+		case other.Joined() && own.isForeign(p):
 			silent = fmt.Errorf("%w rejoin: group %q may know of move %d, but runs on the directories of another store; start it on its own, or on empty ones if those are lost",
 				kv.ErrInvalid, g.Name, own.Missed.Move.Number())
 		case other.Joined() && own.hasMissed(p) && own.prefers(p, missed):
 			missed = p
 		}
-		if missed.Group != "" && !own.prefers(own.Missed, missed) { // the record is confirmed
-			return accepting(own, missed), nil
+		if missed.Group != "" && !own.prefers(own.Missed, missed) { // the answers confirm own.Missed, or show even later progress
+			return catchUpEntry(own, missed), nil
 		}
 	}
 
@@ -77,13 +81,13 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 	case missed.Group == "":
 		return Rejoin{Missed: own.Missed, Withdraw: true}, nil
 	default:
-		return accepting(own, missed), nil
+		return catchUpEntry(own, missed), nil
 	}
 }
 
-// applyRejoin records what this group has missed, or catches up with it. A person must agree to that, who
-// may still find the right directories, or restore the other groups too. Until then, the group only
-// stops serving the disputed keys.
+// applyRejoin sets or clears State.Missed, or catches up with the missed moves. Catching up needs an
+// operator's consent, because the operator may still find the right directories, or restore the other groups
+// too. Until then, the group only stops serving the disputed keys.
 func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 	now := m.State
 	noted := now
@@ -98,13 +102,14 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 			return m.save(v, now)
 		}
 		return m.repeat(v)
-	case !r.concerns(now), !r.Accept && !now.prefers(r.Missed, now.Missed):
+	case !r.appliesTo(now), !r.Accept && !now.prefers(r.Missed, now.Missed):
 		return m.repeat(v)
 	case !r.Accept && (r.Wait || now.isForeign(r.Missed) || len(noted.disputed()) > 0):
 		return m.save(v, noted)
 	}
 
-	// As with a freeze, a prepared transaction must still be able to commit here.
+	// Defer the entry while a prepared transaction holds keys that the group would lose. As with a freeze,
+	// that transaction must still be able to commit here.
 	if slices.ContainsFunc(m.Open, func(p twophase.Request) bool { return !noted.Serves(*p.Txn) }) {
 		m.save(v, noted)
 		return kv.Result{}
@@ -112,7 +117,8 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 	return m.catchUp(v, r)
 }
 
-// withdraws reports whether r is about the record that s has, and not about another.
+// withdraws reports whether r withdraws the current s.Missed, rather than a different one that has since been
+// replaced.
 func (r Rejoin) withdraws(s State) bool {
 	if r.Missed.Group == "" {
 		return s.isForeign(s.Missed)
@@ -124,7 +130,7 @@ func (r Rejoin) withdraws(s State) bool {
 // the keys that it may no longer serve are quarantined.
 func (m *Map) catchUp(v kv.Version, r Rejoin) kv.Result {
 	next := r.Missed.stateOf(m.State.Group)
-	now := max(v, r.Missed.Move.Clock+1) // as in a take
+	now := max(v, r.Missed.Move.Clock+1) // jump past the source's versions, as applyTake does
 	next.Ahead = m.State.Ahead + now - v
 	next.Changed = now
 
@@ -148,11 +154,11 @@ func (m *Map) catchUp(v kv.Version, r Rejoin) kv.Result {
 		}
 	}
 	var unlisted []kv.Command
-	next.Aside, unlisted = m.sortAside(r.asideRule(m.State, next), strays)
+	next.Aside, unlisted = m.rebuildQuarantine(r.quarantineRule(m.State, next), strays)
 	return m.writeState(now, next, append(deletes, unlisted...)...)
 }
 
-// itemsOutside returns the items that are neither hidden nor in share.
+// itemsOutside returns the clients' items whose keys are outside the range share.
 func (m *Map) itemsOutside(share Span) (items []Item) {
 	for _, span := range (Span{}).without(share) {
 		items = append(items, m.itemsIn(span)...)
@@ -160,9 +166,10 @@ func (m *Map) itemsOutside(share Span) (items []Item) {
 	return items
 }
 
-// Strays returns how many keys this group would quarantine if it rejoined. It must have a warning.
+// Strays returns how many keys this group would quarantine if it rejoined. The group must have a warning
+// (State.Missed is set).
 func (m *Map) Strays() int {
-	due := m.State.due()
+	due := m.State.expectedRange()
 	inTransit := slices.DeleteFunc(m.InTransit(), func(it Item) bool { return due.Holds(it.Key) })
 	return len(m.itemsOutside(due)) + len(inTransit)
 }

@@ -62,8 +62,9 @@ var (
 	sixPhases = []rebalance.Phase{rebalance.Plan, rebalance.Freeze, rebalance.Copy, rebalance.Take, rebalance.Drop, rebalance.Done}
 )
 
-// wander writes keys and carries out up to n phases of random moves. It calls after after each phase.
-func (s *store) wander(dice *rand.Rand, n int, after func()) {
+// randomMoves writes keys, and runs up to n phases of random moves. It calls the function after when each
+// phase is done.
+func (s *store) randomMoves(dice *rand.Rand, n int, after func()) {
 	next := 0
 	for i := range n {
 		key := someKeys[dice.IntN(len(someKeys))]
@@ -91,7 +92,7 @@ func TestAGroupThatRemembersEverythingHasMissedNothing(t *testing.T) {
 	for seed := range uint64(50) {
 		s, dice := newStore(t, "", "m"), rand.New(rand.NewPCG(seed, 0))
 		var earlier []rebalance.State // reports may be out of date
-		s.wander(dice, 40, func() {
+		s.randomMoves(dice, 40, func() {
 			for _, name := range names {
 				earlier = append(earlier, s.maps[name].State)
 			}
@@ -109,7 +110,7 @@ func TestAnyGroupMayGoBackToAnyPoint(t *testing.T) {
 		s, dice := newStore(t, "", "m"), rand.New(rand.NewPCG(seed, 0))
 		victim := names[dice.IntN(len(names))]
 		backups := []backup{s.backUp(victim)}
-		s.wander(dice, 1+dice.IntN(40), func() { backups = append(backups, s.backUp(victim)) })
+		s.randomMoves(dice, 1+dice.IntN(40), func() { backups = append(backups, s.backUp(victim)) })
 		s.restore(victim, backups[dice.IntN(len(backups))])
 		had, shardMap := s.valuesOf(victim), s.maps[victim].State.ShardMap
 
@@ -136,12 +137,13 @@ func TestAnyGroupMayGoBackToAnyPoint(t *testing.T) {
 		for _, key := range someKeys {
 			require.Equal(t, []string{s.maps["a"].State.ShardMap.Owner(key).Name}, s.serversOf(key), "seed %d, key %s", seed, key)
 		}
-		s.wander(dice, 12, func() {})
+		s.randomMoves(dice, 12, func() {})
 	}
 	require.Greater(t, warned, 100)
 }
 
-// The destination has its copy. If the source froze again, that older copy would be taken.
+// The destination has already copied the keys. If the restored source froze them again, the destination would
+// take its older copy, and lose the later write.
 func TestASourceThatHasForgottenItsFreezeDoesNotFreezeAgain(t *testing.T) {
 	s := newStore(t, "", "m")
 	s.put("nina", "copied")
@@ -207,7 +209,7 @@ func TestANoteStaysWhileAnyGroupMayRememberTheMove(t *testing.T) {
 	for _, name := range names {
 		copies[name] = s.backUp(name)
 	}
-	s.move("c", "k") // from b
+	s.move("c", "k") // moves keys from b to c
 	s.restore("b", copies["b"])
 	require.True(t, s.compare("b"))
 	s.restore("a", copies["a"])
@@ -220,7 +222,8 @@ func TestANoteStaysWhileAnyGroupMayRememberTheMove(t *testing.T) {
 	require.Empty(t, s.maps["b"].State.Warning())
 }
 
-// The file is group b's log. Without "return", as older programs wrote it, a key stays aside.
+// The file is group b's log. If its Rejoin entries lack "return", as in older releases, a quarantined key
+// stays quarantined.
 func TestStoredRejoinsKeepTheirMeaning(t *testing.T) {
 	log, err := os.ReadFile("testdata/rejoins.txt")
 	require.NoError(t, err)

@@ -6,16 +6,17 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// A group that is a copy may have given any of its keys away since the backup, and only the other groups
-// can tell it which. So it serves none until it has heard from them all. That is in its log, where a
-// restart or a new leader finds it.
+// A group that was restored from a backup may have given any of its keys away since that backup, and only the
+// other groups can tell it which. So it serves no keys until it has heard from them all. The start and the end
+// of that wait are log entries, so the wait survives a restart or a change of leader.
 
-// Restored is the entry with which a group that is a copy begins or ends its wait.
+// Restored is the log entry with which a restored group begins or ends its wait for the other groups.
 type Restored struct {
 	Waiting bool `json:"waiting"`
 }
 
-// applyRestored applies r. A group without a shard map has no keys that could be in doubt.
+// applyRestored sets or clears State.Waiting. A group without a shard map cannot have given keys away, so it
+// ignores the entry.
 func (m *Map) applyRestored(v kv.Version, r Restored) kv.Result {
 	if !m.State.Joined() {
 		return m.repeat(v)
@@ -25,9 +26,9 @@ func (m *Map) applyRestored(v kv.Version, r Restored) kv.Result {
 	return m.save(v, next)
 }
 
-// HearAll asks every other group that may know of a move that a copy, whose state is own, has forgotten.
-// Those are the groups in file, in the copy's shard maps, and in the shard maps of the groups
-// that answer. It returns their states, or the error for the first that does not answer.
+// HearAll fetches the state of every other group that may know of a move that a restored group, whose state is
+// own, has forgotten. Those are the groups in the shard map file, in own, and in the shard maps of the groups
+// that answer. If a group does not answer, HearAll stops and returns its error.
 func HearAll(own State, file ShardMap, ask Ask) ([]State, error) {
 	var states []State
 	asked := map[string]bool{own.Group: true}
@@ -51,5 +52,6 @@ func HearAll(own State, file ShardMap, ask Ask) ([]State, error) {
 	return states, nil
 }
 
-// groups returns the groups in the shard map and in the latest move, which may bring a new one.
+// groups returns the groups in the current shard map, followed by those in the latest move's shard map, which
+// may have a new group. The list can have duplicates.
 func (s State) groups() []Group { return slices.Concat(s.ShardMap.Groups, s.Move.ShardMap.Groups) }

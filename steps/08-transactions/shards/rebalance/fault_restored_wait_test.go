@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// The file is group b's log. It gets dora, is restored, and hears from the others.
+// The file is group b's log. The group stores dora, is restored, and then hears from the other groups.
 func TestAStoredWaitClosesAllKeysUntilItEnds(t *testing.T) {
 	log, err := os.ReadFile("testdata/restored.txt")
 	require.NoError(t, err)
@@ -28,7 +28,7 @@ func TestAStoredWaitClosesAllKeysUntilItEnds(t *testing.T) {
 	require.Equal(t, "1", string(s.maps["b"].Get("dora").Value))
 }
 
-// The snapshot may be the only place that says so.
+// Once the log is truncated, the snapshot is the only record that the group must wait.
 func TestASnapshotOfAWaitingGroupSaysThatItWaits(t *testing.T) {
 	s := newStore(t, "", "m")
 	s.change("b", rebalance.Restored{Waiting: true}.Record())

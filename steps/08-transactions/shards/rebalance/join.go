@@ -8,7 +8,8 @@ type Join struct {
 	ShardMap ShardMap `json:"layout"`
 }
 
-// applyJoin applies the first Join of a log, unless it would put a key out of reach.
+// applyJoin gives the group its name and first shard map. It ignores any later Join. It refuses if the group
+// has a key that j assigns to another group, because no client could reach that key afterwards.
 func (m *Map) applyJoin(v kv.Version, j Join) kv.Result {
 	if m.State.Joined() {
 		return m.repeat(v)
@@ -19,8 +20,8 @@ func (m *Map) applyJoin(v kv.Version, j Join) kv.Result {
 	return m.save(v, State{Group: j.Group, ShardMap: j.ShardMap})
 }
 
-// Stray returns a key that m stores, or holds for a prepared transaction, although j gives it to
-// another group. It reports whether there is one.
+// Stray looks for a key that m stores, or has locked for a prepared transaction, but that j assigns to another
+// group. It reports whether it found one.
 func (m *Map) Stray(j Join) (string, bool) {
 	share := j.ShardMap.Share(j.Group)
 	for _, key := range []string{m.firstFrom(""), m.firstFrom(share.End())} {

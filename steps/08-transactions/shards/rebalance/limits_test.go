@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// The destination reads no more than 8 times MaxBytes of the source's report. If that were longer, the
+// The destination reads no more than 8 times MaxBytes of the source's report. If the report were larger, the
 // keys would stay frozen forever.
 func TestTheLargestPlanLeavesRoomForTheLargestCopy(t *testing.T) {
 	own := rebalance.State{Group: "a", ShardMap: rebalance.ShardMap{Groups: []rebalance.Group{{Name: "a", At: "http://a"}}}}

@@ -7,15 +7,15 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// Map wraps a twophase.Map, so that it serves only its group's share of the keys.
+// Map wraps a twophase.Map, so that it serves only its group's key range.
 //
-// It applies the entries that change that share itself. It passes every other entry on, unless the entry
-// needs keys that are not served here. Until the group has joined a sharded store, it serves every key.
+// Map applies the entries that change the key range. It passes every other entry on, unless the entry needs
+// keys that are not served here. Until the group has joined a sharded store, it serves every key.
 //
 // Invariants:
 //   - State is the value of stateKey.
-//   - Every key that is not hidden lies in the group's share. Keys in transit are hidden, so no
-//     read, scan or check of a range has to know about them.
+//   - Every key that is not hidden lies in the group's key range. Keys in transit, which a move has frozen or
+//     copied, are hidden, so no read, scan or check of a range has to know about them.
 //   - No prepared transaction holds a key in transit.
 //   - An entry's version is its index in the log plus State.Ahead. It is greater than any version
 //     that a key of this group has ever had, here or in another group.
@@ -24,7 +24,7 @@ type Map struct {
 	State State
 }
 
-// NewMap returns a map whose keys are in t.
+// NewMap returns a Map that stores its keys in t, and loads the group's State from there.
 func NewMap(t *tree.Map) *Map { return &Map{Map: twophase.NewMap(t), State: In(t)} }
 
 // Apply implements machine.Map. The entry is a write of one key.
@@ -41,7 +41,7 @@ func (m *Map) Apply(e kv.Entry) kv.Result {
 	return m.Map.Apply(e)
 }
 
-// Change implements machine.Changer. The entry is anything but a write of one key.
+// Change implements machine.Changer. It applies every kind of entry except a write of one key, which goes to Apply.
 func (m *Map) Change(index kv.Version, what []byte) (kv.Result, error) {
 	entry, err := decode(what)
 	if err != nil {
@@ -50,20 +50,20 @@ func (m *Map) Change(index kv.Version, what []byte) (kv.Result, error) {
 
 	v := m.versionAt(index)
 	switch entry := entry.(type) {
-	case Join: // the group gets its first share
+	case Join: // the group gets its name and first shard map
 		return m.applyJoin(v, entry), nil
 	case Entry: // a phase of a move
 		return m.applyPhase(v, entry), nil
 	case Rejoin: // the group has missed a move
 		return m.applyRejoin(v, entry), nil
-	case Restored: // the group is a copy
+	case Restored: // the group was restored from a backup
 		return m.applyRestored(v, entry), nil
 	default:
 		return m.passOn(v, what)
 	}
 }
 
-// passOn passes a transaction, or a request of two-phase commit, to the twophase.Map, unless it is vetoed.
+// passOn passes a transaction, or a request of two-phase commit, to the twophase.Map, unless veto rejects its keys.
 func (m *Map) passOn(v kv.Version, what []byte) (kv.Result, error) {
 	if !m.State.Joined() {
 		return m.Map.Change(v, what)
@@ -82,16 +82,17 @@ func (m *Map) passOn(v kv.Version, what []byte) (kv.Result, error) {
 	return m.ApplyEntry(v, entry), nil
 }
 
-// versionAt returns the version of the entry at an index of the log. The two differ once the group
-// has taken keys with higher versions than its own.
+// versionAt returns the version of the entry at an index of the log. Version and index differ once the group
+// has received keys with higher versions than its own: see applyTake.
 func (m *Map) versionAt(index kv.Version) kv.Version { return index + m.State.Ahead }
 
-// veto reports whether an entry that needs these keys must change nothing. If so, r is its answer.
-// A check on arrival would not do: a freeze may get into the log ahead of the request.
+// veto reports whether an entry that uses the keys in need must be rejected. If so, r is its result. The check
+// has to run when the entry is applied, not when the request arrives: a freeze may get into the log between
+// the two.
 func (m *Map) veto(need mvcc.Txn) (r kv.Result, vetoed bool) {
 	switch {
 	case !m.State.Serves(need):
-		return kv.Result{}, true // deferred; the server waits, or sends the client elsewhere
+		return kv.Result{}, true // deferred: the server waits for the move, or redirects the client
 	case m.splitPointsMovedSince(need):
 		return kv.Result{Status: kv.Conflict}, true
 	default:

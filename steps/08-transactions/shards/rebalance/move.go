@@ -14,10 +14,10 @@
 //	drop     the source        I delete my copies
 //	done     the first group   the next move may begin
 //
-// Each phase is an entry in one group's log. The mover, usually a shell, only says which phase is due.
-// The group finds out for itself that the previous phase has happened (see Check), so a mover can be
-// slow, wrong or dead, and no key is lost. The move's number is a fencing token: a group refuses every
-// phase of a move that is older than the latest it has heard of.
+// Each phase is an entry in one group's log. The mover is the client that drives the move, usually a shell. It
+// only says which phase to run next. The group finds out for itself that the previous phase has happened (see
+// Check), so a mover can be slow, wrong or dead, and no key is lost. The move's number is a fencing token: a
+// group refuses every phase of a move that is older than the latest it has heard of.
 //
 // A move is small, so that its keys are not frozen for long. If there are too many, the split point
 // stops short of its goal, and it takes further moves to get there.
@@ -58,16 +58,16 @@ func (s Phase) index() int { return slices.Index(phases, s) }
 
 // Move shifts one split point, so that a span of keys passes from a group to its neighbour.
 type Move struct {
-	Goal        Group    `json:"goal"` // where the mover wants a group to begin
+	Goal        Group    `json:"goal"` // the group whose split point moves, with the requested split point in From
 	Source      string   `json:"giver"`
 	Destination string   `json:"taker"`
 	Span        Span     `json:"span"`   // the keys that move; freeze may narrow it
 	ShardMap    ShardMap `json:"layout"` // the shard map after the move
 
 	Keys  int        `json:"keys,omitempty"`  // how many keys were frozen
-	Clock kv.Version `json:"clock,omitempty"` // the source's version when it froze them
+	Clock kv.Version `json:"clock,omitempty"` // the source's version at the freeze; the destination's versions jump past it
 
-	bringsBack bool // only in the replay of an old log: see old_entries.go
+	bringsBack bool // whether a take restores quarantined keys; only in old logs: see old_entries.go
 }
 
 // Number returns the number of the move. The first move is 1.

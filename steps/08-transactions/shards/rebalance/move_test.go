@@ -68,7 +68,8 @@ func TestKeysInTransitAreHidden(t *testing.T) {
 	}
 }
 
-// One key goes and an older one comes, so neither the count nor the versions give it away.
+// After the scan, one key is deleted and an older one moves in. Neither the number of keys nor their versions
+// show that the range has changed, but the transaction must still conflict.
 func TestARangeDoesNotSurviveAMove(t *testing.T) {
 	s := newStore(t, "", "m")
 	s.put("nina", "1")
@@ -105,8 +106,8 @@ func TestOlderDataJoinsOnlyIfItsKeysFit(t *testing.T) {
 	}
 }
 
-// testdata/log.txt has the records of a move, each after the name of its group. testdata/state.json
-// is the value of a's hidden key afterwards. Neither file may ever change.
+// testdata/log.txt has the records of a move, each after the name of its group. testdata/state.json is a's
+// stored State afterwards. Neither file may ever change.
 func TestStoredRecordsKeepTheirMeaning(t *testing.T) {
 	log, err := os.ReadFile("testdata/log.txt")
 	require.NoError(t, err)
@@ -133,8 +134,8 @@ func TestARecordFromALaterVersionStopsTheNode(t *testing.T) {
 	}
 }
 
-// BenchmarkMove moves a thousand keys to and fro. The goal lies beyond all the other keys, so a phase
-// that looked at them would show in the ratio of the two times.
+// BenchmarkMove moves a thousand keys to and fro. The requested split point lies beyond all the other keys. If
+// any phase looked at them, the run with a million keys would be much slower than the run with a thousand.
 func BenchmarkMove(b *testing.B) {
 	for _, keys := range []int{1000, 1_000_000} {
 		b.Run(fmt.Sprint(keys, " keys"), func(b *testing.B) {

@@ -2,22 +2,23 @@ package rebalance
 
 import "zeyrho/steps/01-map/kv"
 
-// This file replays the entries that older programs have logged.
+// This file replays log entries that were written by older releases.
 
-// concerns is hasMissed for an entry of the log. Older programs did not compare moves, and a replay must do
-// what they did.
-func (r Rejoin) concerns(s State) bool {
+// appliesTo reports whether a group in state s has missed r.Missed. It is like hasMissed, but counts a
+// different move with the same number only if r.OtherMove is set. Older releases did not compare moves, and
+// their entries must replay as they first ran.
+func (r Rejoin) appliesTo(s State) bool {
 	return s.lacks(r.Missed) || r.OtherMove && s.knowsOtherMove(r.Missed)
 }
 
-// A take or a rejoin that lacks the flag "leave_aside" brings back the keys that were quarantined, if it
-// gives the group their range. No new entry lacks it. But clients may have seen those keys, so the replay
-// of an old log must decide as the first run did.
+// In older releases, a take or a rejoin that gave a group the range of some quarantined keys returned those
+// keys to service. New entries have the flag "leave_aside", which prevents that. But clients may have seen the
+// returned keys, so an entry without the flag must still replay as it first ran.
 
 // storedEntry is an Entry as the log holds it.
 type storedEntry struct {
 	Entry
-	LeaveAside bool `json:"leave_aside,omitempty"` // only in a take
+	LeaveAside bool `json:"leave_aside,omitempty"` // set only in an entry of the phase take
 }
 
 func (e Entry) stored() storedEntry { return storedEntry{Entry: e, LeaveAside: e.Do == Take} }
@@ -27,19 +28,20 @@ func (s storedEntry) entry() Entry {
 	return s.Entry
 }
 
-// bringBack brings back the keys that were quarantined in this store, and whose range the move in next has
-// returned. It updates next, and returns the commands that delete them from the list.
+// bringBack replays an old take. It returns to service the keys that were quarantined in this store and lie in
+// the range that next.Move gives the group. It updates next, and returns the commands that delete those keys
+// from the quarantine.
 func (m *Map) bringBack(next *State) (deletes []kv.Command) {
 	next.Move.bringsBack = false
 	rule := func(key, label string) (bool, string) {
 		return label == next.ShardMap.label() && next.Move.Span.Holds(key), label
 	}
-	next.Aside, deletes = m.sortAside(rule, nil)
+	next.Aside, deletes = m.rebuildQuarantine(rule, nil)
 	return deletes
 }
 
-// olderAsideRule is asideRule for an entry without LeaveAside.
-func (r Rejoin) olderAsideRule(now, next State) asideRule {
+// olderQuarantineRule returns the quarantineRule for an older release's entry, which lacks LeaveAside.
+func (r Rejoin) olderQuarantineRule(now, next State) quarantineRule {
 	oldStore, newStore := now.ShardMap.label(), next.ShardMap.label()
 	return func(key, label string) (bool, string) {
 		had, has := now.served().Holds(key), next.served().Holds(key)

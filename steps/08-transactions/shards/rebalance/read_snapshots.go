@@ -6,25 +6,25 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// A read snapshot shows the share that its group had then. This file keeps a transaction that began
-// before a move from relying on that share afterwards.
+// A read snapshot shows the key range that its group had at the time. This file stops a transaction that began
+// before a move from relying on that range afterwards.
 
-// splitPointsMovedSince reports whether keys have come or gone since t read its ranges. They keep their
-// versions, so a range could look unchanged although it holds other keys.
+// splitPointsMovedSince reports whether t has scanned a range, and keys have moved into or out of this group
+// since. Moved keys keep their old versions, so a range could look unchanged although it holds different keys.
 func (m *Map) splitPointsMovedSince(t mvcc.Txn) bool {
 	return len(t.Ranges) > 0 && t.At < m.State.Changed
 }
 
-// Conflict returns what has changed since t saw it, or nil if nothing has.
+// Conflict returns the keys and ranges that have changed since t read them, or nil if none has.
 func (m *Map) Conflict(t mvcc.Txn) *mvcc.Conflict {
 	if m.splitPointsMovedSince(t) {
-		t.At = 0 // every key in its ranges counts as new
+		t.At = 0 // with read timestamp 0, every key in t's ranges counts as changed
 	}
 	return m.Map.Conflict(t)
 }
 
-// At returns the map as it was at v, or nil if that read snapshot is not kept. A read snapshot ends
-// when keys come or go, because it would show the wrong share.
+// At returns the map as it was at v, or nil if that read snapshot is not kept. A read snapshot expires when
+// keys move into or out of the group, because it would show the wrong key range.
 func (m *Map) At(v kv.Version) *tree.Frozen {
 	if v < m.State.Changed {
 		return nil

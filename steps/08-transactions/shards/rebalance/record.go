@@ -10,8 +10,8 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// In the log, each entry of this package is a word followed by JSON. They are rare, so they may as well be
-// readable.
+// In the log, each entry of this package is a word followed by JSON. These entries are rare, so readability
+// matters more than size.
 var (
 	joinPrefix     = []byte("join ")
 	movePrefix     = []byte("move ")
@@ -32,20 +32,21 @@ func (r Rejoin) Record() []byte { return record(rejoinPrefix, r) }
 func (r Restored) Record() []byte { return record(restoredPrefix, r) }
 
 func record(prefix []byte, what any) []byte {
-	text, _ := json.Marshal(what) // strings and numbers always have a JSON form
+	text, _ := json.Marshal(what) // cannot fail: entries have only strings, numbers and booleans
 	return slices.Concat(prefix, text)
 }
 
-// JoinedAs returns the name that a change in a log gives to its group, or "" if it is not a Join.
+// JoinedAs returns the group name in change if that log entry is a Join, and otherwise "".
 func JoinedAs(change []byte) string {
 	if !bytes.HasPrefix(change, joinPrefix) {
 		return ""
 	}
-	j, _ := read[Join](change, joinPrefix) // if it cannot be read, the node stops when it gets there
+	j, _ := read[Join](change, joinPrefix) // a malformed entry is reported later, when the node applies it
 	return j.Group
 }
 
-// decode returns the Join, Entry, Rejoin or Restored in a change, or nil if it is none of them.
+// decode returns the Join, Entry, Rejoin or Restored that the log entry change encodes, or nil if it is none
+// of them.
 func decode(change []byte) (any, error) {
 	switch {
 	case bytes.HasPrefix(change, joinPrefix):
@@ -73,7 +74,7 @@ func read[T any](change, prefix []byte) (T, error) {
 func readEntry(change []byte) (Entry, error) {
 	stored, err := read[storedEntry](change, movePrefix)
 	e := stored.entry()
-	if err == nil && e.Do.index() < 0 { // a later version wrote this entry
+	if err == nil && e.Do.index() < 0 { // a newer release wrote this entry
 		return e, fmt.Errorf("a move: %w: unknown step %+.20q", machine.ErrRecord, e.Do)
 	}
 	return e, err

@@ -8,12 +8,12 @@ import (
 	"zeyrho/steps/08-transactions/internal/strict"
 )
 
-// Request is what a mover sends: which phase of which move is due.
+// Request is the body of POST /move. It asks a group to run one phase of a move.
 type Request struct {
 	Move int   `json:"move"`
 	Do   Phase `json:"do"`
 
-	// Only a plan has the rest.
+	// The remaining fields are set only in a plan.
 	Group string `json:"group,omitempty"` // the group whose split point moves
 	From  string `json:"from,omitempty"`  // where that group will begin
 	At    string `json:"at,omitempty"`    // its addresses; needed only if it is new
@@ -46,9 +46,9 @@ func (r Request) hasRightFields() bool {
 
 func (r Request) goal() Group { return Group{r.Group, r.From, r.At} }
 
-// Finish sends the phases of m that follow its plan, each to its group. Anybody may call it, at any
-// time and any number of times, and may stop anywhere. If a phase is too late, the error of send
-// must wrap ErrTooLate.
+// Finish sends the phases of m that follow its plan, each to its group. Anybody may call it, at any time and
+// any number of times, and may stop anywhere. If a group refuses a phase because a later move has begun, the
+// error of send must wrap ErrTooLate.
 func Finish(m Move, send func(Group, Request) error) error {
 	for _, phase := range phases[1:] {
 		err := send(m.Where(phase), Request{Move: m.Number(), Do: phase})

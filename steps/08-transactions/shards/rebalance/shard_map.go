@@ -12,19 +12,19 @@ import (
 // ShardMap records which groups exist and where their split points lie. A shard map is never modified: a
 // move makes a new one.
 type ShardMap struct {
-	Number int     `json:"number"` // the move that made it; 0 for the first shard map
-	Groups []Group `json:"groups"` // sorted by their keys; no move changes the order
+	Number int     `json:"number"` // the number of the move that produced this map; 0 for the first shard map
+	Groups []Group `json:"groups"` // in the order of their key ranges, which no move changes
 
-	// Store is drawn at random when a store is founded, so that a directory from another store gives
-	// itself away. It is "" in a store that was founded by an older program.
+	// Store is a random ID, chosen when the store is created, by which a data directory of another store is
+	// recognised. It is "" in a store that was created by an older release.
 	Store string `json:"store,omitempty"`
 }
 
-// Group is a group's place in a shard map. Its share of the keys ends where the next group's begins.
+// Group is one group's entry in a shard map. Its key range runs from From to the next group's From.
 type Group struct {
 	Name string `json:"name"`
 	From string `json:"from"` // its split point; "" for the first group
-	At   string `json:"at"`   // the addresses to start from: URL[,URL...]
+	At   string `json:"at"`   // the initial addresses of its nodes: URL[,URL...]
 }
 
 // sameStore reports whether sm and other can be shard maps of one store.
@@ -45,7 +45,7 @@ func (sm ShardMap) Named(name string) (Group, bool) {
 	return Group{}, false
 }
 
-// Owner returns the group whose share holds key.
+// Owner returns the group whose key range contains key.
 func (sm ShardMap) Owner(key string) Group {
 	owner := sm.Groups[0]
 	for _, g := range sm.Groups {
@@ -56,7 +56,7 @@ func (sm ShardMap) Owner(key string) Group {
 	return owner
 }
 
-// Share returns the keys of the group with that name. A group that sm lacks has none.
+// Share returns the key range of the group with that name. The range is empty if sm has no such group.
 func (sm ShardMap) Share(name string) Span {
 	i := sm.index(name)
 	if i < 0 {
@@ -94,7 +94,7 @@ func (s Span) End() string {
 // Holds reports whether key is in s.
 func (s Span) Holds(key string) bool { return s.From <= key && (s.To == "" || key < s.To) }
 
-// without returns the keys of s that are not in other: no span, one or two.
+// without returns the parts of s that lie outside other, as zero, one or two spans.
 func (s Span) without(other Span) []Span {
 	var rest []Span
 	if end := min(s.End(), other.From); s.From < end {
@@ -106,8 +106,8 @@ func (s Span) without(other Span) []Span {
 	return rest
 }
 
-// meets reports whether r starts in s or reaches into it.
-func (s Span) meets(r mvcc.Range) bool {
+// overlaps reports whether the scanned range r starts in s or reaches into it.
+func (s Span) overlaps(r mvcc.Range) bool {
 	start := max(r.Prefix, r.After)
 	reachesIn := start < s.From && s.From < s.End() && strings.HasPrefix(s.From, r.Prefix) && (r.To == "" || s.From <= r.To)
 	return s.Holds(start) || reachesIn
@@ -115,7 +115,7 @@ func (s Span) meets(r mvcc.Range) bool {
 
 // Touches reports whether t reads or writes anything in s.
 func (s Span) Touches(t mvcc.Txn) bool {
-	return slices.ContainsFunc(keysOf(t), s.Holds) || slices.ContainsFunc(t.Ranges, s.meets)
+	return slices.ContainsFunc(keysOf(t), s.Holds) || slices.ContainsFunc(t.Ranges, s.overlaps)
 }
 
 // Outside returns a key of t that is not in s and reports whether there is one. For a range outside s,
@@ -123,7 +123,7 @@ func (s Span) Touches(t mvcc.Txn) bool {
 func (s Span) Outside(t mvcc.Txn) (string, bool) {
 	outside := slices.DeleteFunc(keysOf(t), s.Holds)
 	for _, r := range t.Ranges {
-		if !s.meets(r) {
+		if !s.overlaps(r) {
 			outside = append(outside, max(r.Prefix, r.After))
 		}
 	}
@@ -149,8 +149,8 @@ func (s Span) String() string {
 	}
 }
 
-// keysOf returns the keys that t names. Hidden keys are left out: they belong
-// to no share and never move.
+// keysOf returns the single keys that t reads or writes. Hidden keys are left out, because they belong to no
+// group's key range and never move.
 func keysOf(t mvcc.Txn) []string {
 	keys := slices.Concat(slices.Sorted(maps.Keys(t.If)), slices.Sorted(maps.Keys(t.Put)), t.Delete)
 	return slices.DeleteFunc(keys, func(key string) bool { return key >= hidden })

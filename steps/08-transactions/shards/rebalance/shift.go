@@ -8,7 +8,8 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// This file works out the keys and the shard maps of a move from where its split point should go.
+// This file computes a move from the requested split point: its source, its destination, its key range and the
+// resulting shard map.
 
 // Shift returns the move after which the group goal.Name begins at goal.From. Its errors wrap
 // kv.ErrInvalid.
@@ -48,7 +49,8 @@ func (sm ShardMap) shift(i int, goal Group) (Move, error) {
 	return m, nil
 }
 
-// insert returns the move that gives a new group the end of another group's share.
+// insert returns the move that adds a new group. The group that owns goal.From is split there, and the new
+// group gets the upper part of its key range.
 func (sm ShardMap) insert(goal Group) (Move, error) {
 	source := sm.Owner(goal.From)
 	switch {
@@ -86,7 +88,7 @@ func (m Move) before() ShardMap {
 	}
 }
 
-// stopAt returns m with its split point at key, short of the goal.
+// stopAt returns a smaller version of m, which moves the split point only as far as key.
 func (m Move) stopAt(key string) Move {
 	if m.upwards() {
 		m.Span.To = key

@@ -8,39 +8,41 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// Hidden keys are not UTF-8, so no client can name them. They are in every snapshot.
+// Hidden keys hold this package's internal data. They are not valid UTF-8, so no client can name them. Like
+// other keys, they are part of every snapshot.
 const (
-	hidden   = "\xff"
-	stateKey = hidden         // holds the State, as JSON
-	transit  = "\xff\xff\xff" // the prefix of keys that are frozen, or copied and not yet taken
-	aside    = "\xff\xff\xfe" // the prefix of keys that a Rejoin has quarantined
+	hidden     = "\xff"
+	stateKey   = hidden         // holds the State, as JSON
+	transit    = "\xff\xff\xff" // the prefix of keys that are frozen, or copied and not yet taken
+	quarantine = "\xff\xff\xfe" // the prefix of keys that a Rejoin has quarantined
 )
 
-// State is what a group knows about split points. The zero State belongs to a store that is not divided
-// into groups, or to a group that has no shard map yet. It serves every key.
+// State is a group's replicated sharding state: its name, its shard map and its latest move. The zero State
+// belongs to a store that is not divided into groups, or to a group that has no shard map yet. It serves every
+// key.
 type State struct {
 	Group string `json:"group"` // this group's name
-	// ShardMap is right about this group's own split points and may be out of date about others. It lacks
-	// this group until a move has given it a share.
+	// ShardMap is right about this group's own split points and may be out of date about others. It lacks this
+	// group until a move has given it keys.
 	ShardMap ShardMap `json:"layout"`
 
 	Move   Move  `json:"move,omitzero"`    // the latest move that this group has heard of
-	Phase  Phase `json:"step,omitempty"`   // the latest phase of that move that it knows to have happened
-	Frozen bool  `json:"frozen,omitempty"` // whether it has stopped serving Move.Span, which ShardMap still gives it
+	Phase  Phase `json:"step,omitempty"`   // the latest phase of Move that this group knows to have happened
+	Frozen bool  `json:"frozen,omitempty"` // whether this group has stopped serving Move.Span, though it still owns it
 
-	Changed kv.Version `json:"changed,omitempty"` // the version at which keys last came or went
-	Ahead   kv.Version `json:"ahead,omitempty"`   // how far versions are ahead of indexes in the log
+	Changed kv.Version `json:"changed,omitempty"` // the version at which keys last moved into or out of this group
+	Ahead   kv.Version `json:"ahead,omitempty"`   // an entry's version minus its log index: see applyTake
 
-	Missed Progress `json:"missed,omitzero"` // what this log lacks, until a Rejoin has caught up
+	Missed Progress `json:"missed,omitzero"` // another group's progress that this log lacks; a Rejoin sets and clears it
 	Aside  int      `json:"aside,omitempty"` // how many keys have been quarantined
 
-	Waiting bool `json:"waiting,omitempty"` // whether the group is a copy that has yet to hear from the others
+	Waiting bool `json:"waiting,omitempty"` // whether the group was restored, and has yet to hear from the others
 }
 
-// Tree is a Map, or a Map as it once was.
+// Tree is read access to the keys of a Map, or of one of its read snapshots.
 type Tree interface{ Get(key string) kv.Item }
 
-// In returns the state in a tree.
+// In returns the State that is stored in t.
 func In(t Tree) State {
 	if m, ok := t.(*Map); ok {
 		return m.State
@@ -48,7 +50,7 @@ func In(t Tree) State {
 
 	var s State
 	if it := t.Get(stateKey); it.Exists() {
-		_ = json.Unmarshal(it.Value, &s) // Map.writeState wrote it
+		_ = json.Unmarshal(it.Value, &s) // cannot fail: Map.writeState encoded the value
 	}
 	return s
 }
@@ -56,7 +58,7 @@ func In(t Tree) State {
 // Joined reports whether the group has a name and a shard map.
 func (s State) Joined() bool { return s.Group != "" }
 
-// Owns reports whether everything that need names is in this group's share.
+// Owns reports whether all keys and ranges in need belong to this group's key range.
 func (s State) Owns(need mvcc.Txn) bool {
 	if !s.Joined() {
 		return true
@@ -65,11 +67,11 @@ func (s State) Owns(need mvcc.Txn) bool {
 	return !outside
 }
 
-// Waits reports whether need has to wait for the end of a move.
+// Waits reports whether need touches a frozen key, and so has to wait for the move to end.
 func (s State) Waits(need mvcc.Txn) bool { return s.Frozen && s.Move.Span.Touches(need) }
 
-// Disputes reports whether need names a key that this group and another disagree about: see Warning.
-// While a copy is waiting, any key may be one.
+// Disputes reports whether need touches a key whose owner this group and another disagree about: see Warning.
+// While a restored group is waiting to hear from the others, every key counts as disputed.
 func (s State) Disputes(need mvcc.Txn) bool {
 	if s.Waiting {
 		return true
@@ -77,10 +79,11 @@ func (s State) Disputes(need mvcc.Txn) bool {
 	return s.Missed.Group != "" && slices.ContainsFunc(s.disputed(), func(span Span) bool { return span.Touches(need) })
 }
 
-// Serves reports whether this group may read and write everything that need names.
+// Serves reports whether this group may read and write all keys in need: it owns them, and none is frozen or
+// disputed.
 func (s State) Serves(need mvcc.Txn) bool { return s.Owns(need) && !s.Waits(need) && !s.Disputes(need) }
 
-// served returns the keys that this group serves: its share without the frozen keys.
+// served returns the key range that this group serves: the range that it owns, without the frozen keys.
 func (s State) served() Span {
 	if s.Frozen {
 		return s.Move.ShardMap.Share(s.Group)
@@ -88,7 +91,8 @@ func (s State) served() Span {
 	return s.ShardMap.Share(s.Group)
 }
 
-// Moving reports whether the latest move is unfinished. Only the first group knows.
+// Moving reports whether the latest move is unfinished. The answer is meaningful only in the first group,
+// because no other group logs the phase done.
 func (s State) Moving() bool { return s.Phase != "" && s.Phase != Done }
 
 // reached reports whether this group knows that a phase of move n has happened.
@@ -96,5 +100,5 @@ func (s State) reached(n int, phase Phase) bool {
 	return s.Move.Number() == n && s.Phase.index() >= phase.index()
 }
 
-// fences reports whether this group has heard of a move after move n.
+// fences reports whether this group must refuse the phases of move n, because it has heard of a later move.
 func (s State) fences(n int) bool { return s.Move.Number() > n }

@@ -15,14 +15,14 @@ import (
 
 var names = []string{"a", "b", "c", "d"}
 
-// store is four groups without nodes: only the states that their logs add up to.
+// store stands in for four groups in tests: it applies entries directly to their maps, without nodes or replication.
 type store struct {
 	t    testing.TB
 	maps map[string]*rebalance.Map
 	last map[string]kv.Version // the index of each group's last entry
 }
 
-// newStore returns groups that begin at these keys. The remaining groups have no share.
+// newStore returns groups that begin at these keys. The remaining groups own no keys.
 func newStore(t testing.TB, splitPoints ...string) *store {
 	var sm rebalance.ShardMap
 	for i, from := range splitPoints {
@@ -51,7 +51,8 @@ func (s *store) apply(group string, c kv.Command) kv.Result {
 	return s.maps[group].Apply(kv.Entry{Version: s.last[group], Command: c})
 }
 
-// explainPanic must be deferred. A tree panics if versions go back, and this says so in a move's terms.
+// explainPanic must be deferred. The tree panics if its version goes backwards, and explainPanic turns that
+// into a test failure that points to State.Ahead.
 func (s *store) explainPanic(group string) {
 	why := recover()
 	if why == nil {
@@ -114,13 +115,14 @@ func (s *store) plan(group, from string, phases ...rebalance.Phase) rebalance.Mo
 	return m
 }
 
-// move carries out one whole move and returns it as it was done.
+// move runs one whole move, and returns it as the first group finally recorded it.
 func (s *store) move(group, from string) rebalance.Move {
 	require.NoError(s.t, rebalance.Finish(s.plan(group, from), s.send))
 	return s.maps["a"].State.Move
 }
 
-// checkAnswer logs e in a group, and fails the test with the story unless the answer is want.
+// checkAnswer applies e at a group. Unless the result is want, it fails the test with a message that begins
+// with story.
 func (s *store) checkAnswer(group string, e rebalance.Entry, want kv.Status, story string) {
 	s.t.Helper()
 	if got := s.change(group, e.Record()).Status; got != want {

@@ -13,18 +13,19 @@ import (
 	"zeyrho/steps/08-transactions/twophase/coordinator"
 )
 
-// answering is a group that answers each request with a function's error.
+// answering is a fake group. It answers each request with the error that the function returns for its action.
 type answering func(twophase.Action) error
 
 func (f answering) Post(_ context.Context, _ string, what any) (kv.Version, error) {
 	return 1, f(what.(twophase.Request).Do)
 }
 
-// A lock that is left behind makes the next client wait, and a record that is left behind stays for ever.
+// Commit must clean up whenever it knows the outcome: a leftover lock makes the next client wait, and a
+// leftover transaction record stays for ever.
 func TestACommitTidiesUpAsFarAsItKnowsTheOutcome(t *testing.T) {
 	no, busy := &mvcc.Conflict{}, kv.ErrOverloaded
 	for _, test := range []struct {
-		name, request string // the requests that get answer
+		name, request string // request lists the requests that fail with the error in answer
 		answer        error
 		want          string
 		inDoubt       bool

@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/08-transactions/twophase/coordinator"
 )
 
-// group is a group without nodes: only the state that its log adds up to.
+// group is a fake group that applies each request directly to a twophase.Map, without nodes or replication.
 type group struct{ *twophase.Map }
 
 func (g group) Post(_ context.Context, _ string, what any) (kv.Version, error) {
@@ -27,7 +27,8 @@ func (g group) Post(_ context.Context, _ string, what any) (kv.Version, error) {
 	return r.Version, err
 }
 
-// link leads from a coordinator to a group. A request arrives only if before returns nil.
+// link is the connection from a coordinator to a group. It calls before ahead of each request, and drops the
+// request if that returns an error.
 type link struct {
 	to     group
 	before func() error
@@ -47,10 +48,10 @@ func newPayment() payment {
 	return payment{group{twophase.NewMap(tree.New())}, group{twophase.NewMap(tree.New())}}
 }
 
-// requests names what its coordinator sends, in order.
+// requests lists what the coordinator of a payment sends, in order.
 var requests = []string{"prepare to b", "commit to a", "commit to b", "forget to a"}
 
-// commit runs the coordinator. It calls before with the index of each request.
+// commit runs the coordinator. Ahead of each request, it calls before with that request's index in requests.
 func (p payment) commit(t *testing.T, before func(request int) error) {
 	sent := 0
 	count := func() error {
@@ -60,7 +61,7 @@ func (p payment) commit(t *testing.T, before func(request int) error) {
 	put := func(key string) mvcc.Txn { return mvcc.Txn{Put: map[string]mvcc.Value{key: mvcc.Value("new")}} }
 	a := coordinator.Participant{Poster: link{p.a, count}, Name: "a", Txn: put("alice")}
 	b := coordinator.Participant{Poster: link{p.b, count}, Name: "b", Txn: put("zoe")}
-	_, _ = coordinator.Commit(t.Context(), a, []coordinator.Participant{b}) // the groups show the outcome
+	_, _ = coordinator.Commit(t.Context(), a, []coordinator.Participant{b}) // the test checks the groups' state instead
 }
 
 // settle calls Settle if b is in doubt.
@@ -118,13 +119,13 @@ func TestAPausedCoordinatorCannotChangeTheOutcome(t *testing.T) {
 	}
 }
 
-// clerk is a group that records its requests and always gives the same answer.
-type clerk struct {
+// recorder is a fake group that records its requests and always gives the same answer.
+type recorder struct {
 	says  error
 	asked []twophase.Action
 }
 
-func (c *clerk) Post(_ context.Context, _ string, what any) (kv.Version, error) {
+func (c *recorder) Post(_ context.Context, _ string, what any) (kv.Version, error) {
 	c.asked = append(c.asked, what.(twophase.Request).Do)
 	return 1, c.says
 }
@@ -143,7 +144,7 @@ func TestWhoSettlesAsksThePrimaryAndDoesNotGuess(t *testing.T) {
 		{"The primary cannot be reached, so the outcome is unknown.", silence, nil},
 		{"The primary's answer is lost, so the outcome is unknown.", kv.ErrUnknown, nil},
 	} {
-		primary, participant := &clerk{says: test.primary}, new(clerk)
+		primary, participant := &recorder{says: test.primary}, new(recorder)
 		err := coordinator.Settle(t.Context(), primary, participant, "T")
 		inDoubt := test.then == nil
 		switch {
@@ -160,7 +161,7 @@ func TestWhoSettlesAsksThePrimaryAndDoesNotGuess(t *testing.T) {
 		}
 	}
 
-	if err := coordinator.Settle(t.Context(), new(clerk), &clerk{says: silence}, "T"); !errors.Is(err, silence) {
+	if err := coordinator.Settle(t.Context(), new(recorder), &recorder{says: silence}, "T"); !errors.Is(err, silence) {
 		t.Fatalf("The participant does not answer. Settle must return that error, but it returns: %v", err)
 	}
 }

@@ -24,9 +24,9 @@ func Example_settle() {
 	}{
 		{"has no outcome yet", nil}, {"has committed", &mvcc.Conflict{}}, {"cannot be reached", kv.ErrUnknown},
 	} {
-		participant := new(clerk)
+		participant := new(recorder)
 		returns := "nil"
-		if coordinator.Settle(context.Background(), &clerk{says: row.err}, participant, "T") != nil {
+		if coordinator.Settle(context.Background(), &recorder{says: row.err}, participant, "T") != nil {
 			returns = "an error"
 		}
 		fate := "stays in doubt"

@@ -1,7 +1,7 @@
 // Package addressbook tracks the addresses of each group's nodes, even after they have been replaced.
 //
-// It starts with the addresses in the shard map and asks those nodes for the rest. It decides only
-// where a request is sent, never what happens to it.
+// It starts with the addresses in the shard map and asks those nodes for the rest. It affects only where a
+// request is sent, never the request's result.
 package addressbook
 
 import (
@@ -15,9 +15,9 @@ import (
 	"unicode"
 )
 
-// Address returns the HOST:PORT of a node's URL, in one spelling: http://LocalHost and
-// http://127.0.0.1:80/ both give 127.0.0.1:80. It looks up no names, so it cannot tell that two
-// other names mean the same machine.
+// Address returns the HOST:PORT of a node's URL, in canonical form: http://LocalHost and http://127.0.0.1:80/
+// both give 127.0.0.1:80. It makes no DNS lookups, so apart from localhost it cannot tell that two names mean
+// the same machine.
 func Address(at string) (string, error) {
 	u, err := url.Parse(at)
 	if err != nil || u.Scheme != "http" || u.Hostname() == "" {
@@ -41,7 +41,7 @@ func Address(at string) (string, error) {
 	case !isHostName(host) || strings.Trim(host, "0123456789.") == "":
 		return "", fmt.Errorf("the host of %.80q must be the name or the IP address of one machine, such as 127.0.0.1 or [::1]", at)
 	}
-	return fmt.Sprintf("%s:%d", host, port), nil // importing net would make the playground much larger
+	return fmt.Sprintf("%s:%d", host, port), nil // not net.JoinHostPort: package net would bloat the browser playground
 }
 
 // isHostName reports whether host is a name that could be looked up.
@@ -59,7 +59,7 @@ func isHostName(host string) bool {
 func HasNode(urls []string, at string) bool {
 	want, err := Address(at)
 	return err == nil && slices.ContainsFunc(urls, func(url string) bool {
-		address, _ := Address(url) // "" matches nothing
+		address, _ := Address(url) // an invalid URL gives "", which never equals want
 		return address == want
 	})
 }

@@ -19,30 +19,30 @@ import (
 )
 
 const (
-	// reportLasts is how long a Book is content with what the nodes last said.
-	reportLasts = 100 * time.Millisecond
-	// reportTimeout is how long it waits for a node's report.
+	// reportTTL is how long a Book uses the nodes' last reports before it polls them again.
+	reportTTL = 100 * time.Millisecond
+	// reportTimeout is how long a Book waits for a node's report.
 	reportTimeout = time.Second
-	// maxReport is the most bytes of a report that it reads.
+	// maxReport limits the size in bytes of a report that a Book reads.
 	maxReport = 4 << 20
 )
 
-// Nodes lists the nodes of a group, each as HOST:PORT. It does not wait, but it has the nodes asked
-// again, so a later call may know better.
+// Nodes lists the known nodes of a group, each as HOST:PORT. It does not block, but starts a poll of the nodes
+// in the background, so a later call may return newer addresses.
 func (b *Book) Nodes(group string) []string {
 	select {
-	case b.asking <- struct{}{}:
+	case b.polling <- struct{}{}:
 		go func() {
-			b.askAll(context.Background())
-			<-b.asking
+			b.poll(context.Background())
+			<-b.polling
 		}()
 	default:
 	}
 	return b.known()[group]
 }
 
-// States returns the states that the groups have just reported. A follower's word counts only if its
-// leader has not answered: it may still be in a store that its group has left.
+// States polls the nodes, and returns the state that each group reports. A follower's report is used only if
+// its leader has not answered: a lagging follower may still report a store that its group has left.
 func (b *Book) States(ctx context.Context) []rebalance.State {
 	b.refresh(ctx)
 	b.mu.Lock()
@@ -50,7 +50,7 @@ func (b *Book) States(ctx context.Context) []rebalance.State {
 	return b.states
 }
 
-// Living returns a node of the group that has just answered, or "".
+// Living polls the nodes, and returns the address of a node of the group that answered, or "" if none did.
 func (b *Book) Living(ctx context.Context, group string) string {
 	b.refresh(ctx)
 	b.mu.Lock()
@@ -58,28 +58,29 @@ func (b *Book) Living(ctx context.Context, group string) string {
 	return b.alive[group]
 }
 
-// refresh returns when the book is up to date, or ctx has ended.
+// refresh polls the nodes, after waiting for any poll that is in progress. It returns early if ctx ends.
 func (b *Book) refresh(ctx context.Context) {
 	select {
-	case b.asking <- struct{}{}:
-		b.askAll(ctx)
-		<-b.asking
+	case b.polling <- struct{}{}:
+		b.poll(ctx)
+		<-b.polling
 	case <-ctx.Done():
 	}
 }
 
-// askAll asks all the nodes at once, unless that has just been done. It stops waiting when every
-// group's leader has answered. The caller must hold the token of b.asking.
-func (b *Book) askAll(ctx context.Context) {
-	if !b.hasGrown() && time.Since(b.asked) < reportLasts {
+// poll asks all known nodes for their reports in parallel, unless the last poll is recent and no address has
+// been added since. It stops waiting once every group's leader has answered. The caller must hold the
+// semaphore b.polling.
+func (b *Book) poll(ctx context.Context) {
+	if !b.takeAdded() && time.Since(b.lastPoll) < reportTTL {
 		return
 	}
 	limited, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 
-	unheard := b.known()
-	nodes := slices.Concat(slices.Collect(maps.Values(unheard))...)
-	delete(unheard, "") // see Enter
+	leaderless := b.known()
+	nodes := slices.Concat(slices.Collect(maps.Values(leaderless))...)
+	delete(leaderless, "") // seed nodes have no group, so there is no leader to wait for: see Enter
 	asker := b.introduction()
 	answers := make(chan report, len(nodes))
 	for _, at := range nodes {
@@ -87,22 +88,22 @@ func (b *Book) askAll(ctx context.Context) {
 	}
 
 	var reports []report
-	for len(reports) < len(nodes) && len(unheard) > 0 {
+	for len(reports) < len(nodes) && len(leaderless) > 0 {
 		r := <-answers
 		reports = append(reports, r)
 		if r.Leads {
-			delete(unheard, r.Group)
+			delete(leaderless, r.Group)
 		}
 	}
-	if ctx.Err() == nil { // otherwise silence says nothing about the nodes
-		b.asked = time.Now()
+	if ctx.Err() == nil { // after a cancellation, a missing answer does not mean that the node is down
+		b.lastPoll = time.Now()
 		b.learn(reports)
 		b.learnStore(reports)
 	}
 }
 
-// askNode returns the report of the node at address. It is empty if there is no proper answer,
-// or if the node belongs to another cluster.
+// askNode returns the report of the node at address. The report is empty if there is no valid answer, or if
+// the node belongs to another cluster.
 func (b *Book) askNode(ctx context.Context, address, asker string) report {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/addresses", nil)
 	if err != nil {
@@ -132,7 +133,7 @@ func (b *Book) UseDialer(dial Dialer) {
 	b.direct = &http.Transport{DialContext: dial, IdleConnTimeout: 30 * time.Second}
 }
 
-// Dial connects only to the nodes in the book.
+// Dial connects to address, but refuses an address that is not in the book.
 func (b *Book) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	var urls []string
 	for _, nodes := range b.known() {

@@ -15,46 +15,46 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// Book knows where the nodes of each group are. It starts from the map and learns the rest from the nodes:
-// see ask.go. A group's leader has the last word on its own members. Until a leader has been heard, the word
-// of any node will do. Nothing else adds an address, not even a redirect.
+// Book is an address book of each group's nodes. It starts with the addresses in the shard map, and learns the
+// rest by polling the nodes: see ask.go. A leader's list of its own group's members replaces what was learnt
+// before. Until a leader has answered, any node's list is used. Addresses are never taken from a redirect.
 //
-// A node keeps what it has learnt in its log: see remember.go. A Book is safe for concurrent use.
+// A node persists the addresses that it has learnt in its log: see remember.go. A Book is safe for concurrent use.
 type Book struct {
 	connect Dialer
 	direct  *http.Transport // carries the requests for reports; uses no proxy and follows no redirect
 
-	user    string   // see IdentifyUser; "" if a node serves every user
-	onlyOwn bool     // whether requests name a user
-	chosen  []string // see FollowUser
+	user          string   // the ID of the user who runs this program (see IdentifyUser); "" serves every user
+	onlyOwn       bool     // whether requests carry the userHeader and the storeHeader
+	followedNodes []string // the addresses given to FollowUser
 
-	warn    func(string)  // see OnOtherRelease; may be nil
-	history func() string // see IdentifyHistory
+	warn    func(string)  // reports a group that runs another release (see OnOtherRelease); may be nil
+	history func() string // returns "" unless the node was restored: see IdentifyHistory
 
-	asking chan struct{} // holds a token while the nodes are being asked
-	asked  time.Time     // when they were last asked; guarded by that token
+	polling  chan struct{} // a semaphore, held while the nodes are being polled
+	lastPoll time.Time     // when the nodes were last polled; guarded by polling
 
-	mu     sync.Mutex
-	given  addresses         // addresses from the map; never dropped
-	learnt addresses         // addresses from the nodes
-	alive  map[string]string // for each group, a node that answered last time; the leader if it did
-	states []rebalance.State // what the nodes said about their groups then
-	self   url.Values        // see introduceAs; nil in a client
-	grown  bool              // whether addresses were added since the nodes were last asked
+	mu         sync.Mutex
+	configured addresses         // addresses from the shard map; never dropped
+	learnt     addresses         // addresses that the nodes have reported
+	alive      map[string]string // for each group, a node that answered the last poll, preferably the leader
+	states     []rebalance.State // the groups' states, from the last poll
+	self       url.Values        // the contents of this node's askerHeader; nil in a client
+	added      bool              // whether addresses were added since the last poll
 
-	cluster string          // see clusterHeader
-	home    string          // the address of the node that keeps the book; "" in a client
-	foreign map[string]bool // see Foreign
-	warned  time.Time       // when warn was last called
+	cluster    string          // the value of clusterHeader
+	ownAddress string          // the address of the node that owns this book; "" in a client
+	foreign    map[string]bool // the addresses whose last response came from another cluster or user
+	warned     time.Time       // when warn was last called
 
-	heardOfRestore bool // whether an answer has had a historyHeader
+	sawRestore bool // whether any response has come from a restored group: see historyHeader
 
-	store      string            // see storeHeader
-	followed   string            // the user who runs the chosen nodes; "" until one has said that it is another
-	otherUsers map[string]string // for each address, the userHeader of its last answer
+	store        string            // the value of storeHeader; "" until the store is known
+	followedUser string            // the user who runs the nodes in followedNodes, if known to be another user
+	otherUsers   map[string]string // for each address, the userHeader of its last response
 }
 
-// addresses lists the nodes of each group, as Address spells them.
+// addresses maps a group's name to its nodes, each in the canonical form that Address returns.
 type addresses map[string][]string
 
 // add adds nodes to a group, except those that it has already and those that are not HOST:PORT.
@@ -76,33 +76,33 @@ func (a addresses) merge(other addresses) {
 
 // New returns an empty book.
 func New() *Book {
-	b := &Book{asking: make(chan struct{}, 1), given: addresses{}, learnt: addresses{}, cluster: anyCluster, foreign: map[string]bool{}}
+	b := &Book{polling: make(chan struct{}, 1), configured: addresses{}, learnt: addresses{}, cluster: anyCluster, foreign: map[string]bool{}}
 	b.otherUsers = map[string]string{}
 	b.history = func() string { return "" }
 	b.UseDialer(new(net.Dialer).DialContext)
 	return b
 }
 
-// Enter adds the addresses that a map gives for a group, URL[,URL...]. If the group is "", they are
-// only nodes to ask.
+// Enter adds a group's configured addresses, URL[,URL...]. If group is "", they are seed nodes: the book polls
+// them, but does not know which group they belong to.
 func (b *Book) Enter(group, urls string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, at := range saved.List(urls) {
-		if address, err := Address(at); err == nil && !slices.Contains(b.given[group], address) {
-			b.given.add(group, address)
-			b.grown = true
+		if address, err := Address(at); err == nil && !slices.Contains(b.configured[group], address) {
+			b.configured.add(group, address)
+			b.added = true
 		}
 	}
 }
 
-// hasGrown reports whether addresses were added since its last call.
-func (b *Book) hasGrown() bool {
+// takeAdded reports whether addresses were added since it was last called, and resets that flag.
+func (b *Book) takeAdded() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	grown := b.grown
-	b.grown = false
-	return grown
+	added := b.added
+	b.added = false
+	return added
 }
 
 // known returns a copy of all the addresses in the book.
@@ -111,11 +111,11 @@ func (b *Book) known() addresses {
 	defer b.mu.Unlock()
 	all := addresses{}
 	all.merge(b.learnt)
-	all.merge(b.given)
+	all.merge(b.configured)
 	return all
 }
 
-// learn enters what the nodes have reported.
+// learn updates the book from the reports of one poll.
 func (b *Book) learn(reports []report) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -125,7 +125,7 @@ func (b *Book) learn(reports []report) {
 		b.alive[r.Group] = r.from
 	}
 
-	fromLeaders := addresses{} // an old leader may not know yet that it has a successor
+	fromLeaders := addresses{} // a union, because a deposed leader and its successor may both claim to lead
 	for _, r := range reports {
 		if r.Leads {
 			fromLeaders.add(r.Group, r.from)

@@ -13,7 +13,8 @@ import (
 	"zeyrho/steps/08-transactions/shards/internal/addressbook"
 )
 
-// Group a has rejoined the store "kept", but one follower has not heard of that. Group b has no leader.
+// Group a has left the store "given up" for the store "kept", but one follower still reports the old store.
+// Group b has no leader.
 func TestALeaderHasTheLastWordOnTheStateOfItsGroup(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		b := addressbook.New()

@@ -10,26 +10,27 @@ import (
 	"zeyrho/steps/03-server/server"
 )
 
-// A map file may name a node of another store by mistake. So every request to a group names the cluster
-// that it is meant for, as in the flag -cluster, and a node refuses those that are meant for another. A
-// request that names none, such as curl's, is served.
+// A shard map file may list a node of another store by mistake. So every request to a group names the cluster
+// that it is meant for, as given by the flag -cluster, and a node refuses requests that are meant for another.
+// A request that names no cluster, such as curl's, is served.
 
 const (
-	// clusterHeader carries a cluster's name: see stamped. An answer has it if its request did.
+	// clusterHeader carries a cluster's name and protocol version: see clusterValue. A response has it if the
+	// request did.
 	clusterHeader = "Cluster"
-	// anyCluster stands in for the name until a client knows it. No escaped name looks like it.
+	// anyCluster is what a client sends in clusterHeader until it has learnt the name. No escaped name can equal it.
 	anyCluster = "?"
 
 	codeOtherCluster server.Code = "other-cluster"
 )
 
-// Identify sets the name of the book's cluster, and the URL of the node that keeps the book, if any.
-// Without it, the book takes the name that it hears first.
+// Identify sets the name of the book's cluster, and the URL of the node that owns the book ("" in a client).
+// If Identify is never called, the book adopts the cluster name in the first response that has one.
 func (b *Book) Identify(cluster, self string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.cluster = stamped(cluster)
-	b.home, _ = Address(self) // "" in a client
+	b.cluster = clusterValue(cluster)
+	b.ownAddress, _ = Address(self) // "" in a client
 }
 
 // clusterName returns the value of clusterHeader.
@@ -39,8 +40,9 @@ func (b *Book) clusterName() string {
 	return b.cluster
 }
 
-// hear records which cluster and user the node at address belongs to, if its answer says so.
-func (b *Book) hear(address string, answer http.Header) {
+// recordResponse records what the headers of a response say about the node at address: its cluster, its user,
+// and whether it was restored.
+func (b *Book) recordResponse(address string, answer http.Header) {
 	names := answer.Values(clusterHeader)
 
 	b.mu.Lock()
@@ -49,12 +51,12 @@ func (b *Book) hear(address string, answer http.Header) {
 		b.cluster = names[0]
 	}
 	b.otherUsers[address] = answer.Get(userHeader)
-	if slices.Contains(b.chosen, address) {
-		b.followed = cmp.Or(b.otherUsers[address], b.followed)
+	if slices.Contains(b.followedNodes, address) {
+		b.followedUser = cmp.Or(b.otherUsers[address], b.followedUser)
 	}
 	otherCluster := len(names) > 0 && names[0] != b.cluster
 	b.foreign[address] = otherCluster || b.otherUsers[address] != ""
-	b.heardOfRestore = b.heardOfRestore || answer.Get(historyHeader) != ""
+	b.sawRestore = b.sawRestore || answer.Get(historyHeader) != ""
 }
 
 // Foreign reports whether the node at address, HOST:PORT, belonged to another cluster or user when it last answered.
@@ -64,7 +66,8 @@ func (b *Book) Foreign(address string) bool {
 	return b.foreign[address]
 }
 
-// Wrap returns a transport whose requests name the book's cluster, and perhaps its user and its store.
+// Wrap returns a transport that adds the clusterHeader to each request and, if IdentifyUser asked for that,
+// the userHeader and the storeHeader. It also records those headers of each response in the book.
 func (b *Book) Wrap(t http.RoundTripper) http.RoundTripper { return clusterTransport{t, b} }
 
 type clusterTransport struct {
@@ -82,19 +85,19 @@ func (t clusterTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
 	r.Header.Set(clusterHeader, t.book.clusterName())
 	if t.book.onlyOwn {
-		r.Header.Set(userHeader, t.book.meantUser())
+		r.Header.Set(userHeader, t.book.targetUser())
 		r.Header.Set(storeHeader, t.book.storeName())
 	}
 	resp, err := t.inner.RoundTrip(r)
 	if err == nil {
-		t.book.hear(r.URL.Host, resp.Header)
+		t.book.recordResponse(r.URL.Host, resp.Header)
 		t.book.explainOtherRelease(r, resp)
 	}
 	return resp, err
 }
 
-// Guard passes inner only the requests that are meant for this node. The user is checked first, so that a
-// client never takes the name of another user's cluster.
+// Guard wraps inner to refuse requests that are meant for another user or cluster. The user is checked first,
+// so that a client never learns and adopts the name of another user's cluster.
 func (b *Book) Guard(inner http.Handler) http.Handler { return b.guardUser(b.guardCluster(inner)) }
 
 // guardCluster refuses requests that are meant for another cluster and leaves the rest to inner. The status is
@@ -114,7 +117,7 @@ func (b *Book) guardCluster(inner http.Handler) http.Handler {
 		}
 		if meant[0] != own && meant[0] != anyCluster {
 			const why = "the node at %s belongs to cluster %q, not to %.80q; correct the shard map file, or give all groups of one store the same -cluster"
-			server.NewProblem(http.StatusServiceUnavailable, codeOtherCluster, why, r.Host, unstamped(own), unstamped(meant[0])).ServeHTTP(w, r)
+			server.NewProblem(http.StatusServiceUnavailable, codeOtherCluster, why, r.Host, nameIn(own), nameIn(meant[0])).ServeHTTP(w, r)
 			return
 		}
 		if history := b.history(); history != "" {

@@ -2,26 +2,28 @@
 
 package addressbook
 
-// A backup has the original's addresses in its log. Suppose it is tried beside the original, with a map
-// file that lacks group b. If the copy of group a looked for b where its shard map says, it would find the
-// original's b, and would send writes there.
+// A backup has the original store's addresses in its log. Suppose somebody tests a backup while the original
+// is running, with a shard map file that lacks group b. If the restored group a looked for b at the addresses
+// in its log, it would find the original's b, and would send writes there.
 //
-// So once a group has been restored, it takes no address from a shard map, and nor does whoever it answers.
-// Addresses then come from map files, from the person who adds a group, and from running nodes: every group
-// introduces itself (introduce.go).
+// So a restored group ignores the addresses in logged shard maps, and so does any client or node that has had
+// a response from it. Addresses then come only from shard map files, from the operator who adds a group, and
+// from running nodes: every group introduces itself (introduce.go).
 
-// historyHeader is in the answers of a restored group, if their requests name a cluster. It carries the group's history.
+// historyHeader marks a response as coming from a restored group. Its value is the group's history ID, which
+// every restore changes. It is sent only if the request has a clusterHeader.
 const historyHeader = "History"
 
-// IdentifyHistory sets the history of the node that keeps the book, which is "" if the node was never restored.
-// An empty directory gets its history later, so the book asks whenever it needs to know. It must be called
-// before b is used.
+// IdentifyHistory sets the function that returns the history ID of the book's node, or "" if that node was
+// never restored. It is a function because a node with an empty directory learns its history only later.
+// IdentifyHistory must be called before b is used.
 func (b *Book) IdentifyHistory(history func() string) { b.history = history }
 
-// EnterLogged is Enter for the addresses in a shard map.
+// EnterLogged is like Enter, for addresses that come from a group's log. It ignores them if this node, or any
+// node that has answered it, was restored from a backup: they may belong to the original store.
 func (b *Book) EnterLogged(group, urls string) {
 	b.mu.Lock()
-	restored := b.heardOfRestore
+	restored := b.sawRestore
 	b.mu.Unlock()
 
 	if !restored && b.history() == "" {

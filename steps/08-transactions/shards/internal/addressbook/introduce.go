@@ -6,16 +6,17 @@ import (
 	"net/url"
 )
 
-// Asking finds only the groups that the book knows of. Suppose group a gives keys to a new group c,
-// and is then restored from an older copy. It has never heard of c, so it would never learn of the move.
-// Or a's map may be from before c replaced its nodes. So a node that asks also says who and where it is.
+// Polling reaches only the groups that the book knows of. Suppose group a gives keys to a new group c, and is
+// then restored from an older backup. It has never heard of c, so it would never learn of the move. Or a's
+// addresses for c may date from before c replaced its nodes. So a node that polls also introduces itself: it
+// sends its group's name and addresses.
 
-// askerHeader carries an introduction: store=ID&group=NAME&at=HOST:PORT&at=...
+// askerHeader identifies the node that sends a poll: store=ID&group=NAME&at=HOST:PORT&at=...
 const askerHeader = "Asker"
 
-// introduceAs sets what a node says about itself when it asks for a report. It names the members in
-// its own report, and then any other nodes of its group that are in the book.
-func (b *Book) introduceAs(own report) {
+// setIntroduction sets the askerHeader that this node sends when it polls. The header lists the members in
+// own, the node's own report, and then any other nodes of its group that are in the book.
+func (b *Book) setIntroduction(own report) {
 	at := addresses{}
 	at.add(own.Group, own.members()...)
 	at.add(own.Group, b.known()[own.Group]...)
@@ -32,10 +33,10 @@ func (b *Book) introduction() string {
 	return b.self.Encode()
 }
 
-// meet enters the group that a value of askerHeader names, if that belongs to this store and none of its
-// nodes has answered.
-func (b *Book) meet(header string) {
-	asker, _ := url.ParseQuery(header) // a garbled header names no group
+// learnAsker adds the addresses in an askerHeader to the book, if the sender's group belongs to this store and
+// none of its nodes answered the last poll.
+func (b *Book) learnAsker(header string) {
+	asker, _ := url.ParseQuery(header) // a malformed header has no group, and is ignored
 	group := asker.Get("group")
 
 	b.mu.Lock()

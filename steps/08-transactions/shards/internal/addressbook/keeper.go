@@ -15,34 +15,35 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// A client's book only asks. A node's book also has a keeper, which answers those who ask (report.go)
-// and brings the book up to date in rounds.
+// A client's Book only polls. A node's Book also has a keeper, which answers the polls of others (report.go)
+// and refreshes the book in a background loop. One iteration of that loop is called a round.
 
-// roundEvery is the pause between two rounds.
+// roundEvery is the pause between two rounds of the background refresh.
 const roundEvery = 250 * time.Millisecond
 
-// Host is the node that keeps a book.
+// Host gives a Book access to the node that owns it.
 type Host struct {
 	Group string
-	Node  *store.Node // may be touched only in a turn
+	Node  *store.Node // may be used only on the node's event loop
 	Store *api.Store
 
 	// State returns the group's state, as far as the node knows.
 	State func(context.Context) rebalance.State
-	// Compare is called once in every round. If the node leads, it must call Book.States: that asks
-	// all the other nodes, and the book learns their addresses from the answers.
+	// Compare checks the group's state against the other groups, and is called once in every round of the
+	// background refresh. If the node is the leader, Compare must call Book.States, because that poll is also
+	// how the book learns the other nodes' addresses.
 	Compare func(ctx context.Context, leads bool)
 }
 
-// keeper keeps the book of a node.
+// keeper refreshes a node's Book in the background, and answers GET /addresses.
 type keeper struct {
 	Host
-	book     *Book
-	recalled kv.Version // the version of addressesKey that the book has seen
+	book          *Book
+	loadedVersion kv.Version // the version of addressesKey that was last loaded into the book
 }
 
-// Serve gives b a keeper, until o is closed. The node then answers GET /addresses and refuses requests
-// for another cluster or user.
+// Serve attaches b to the node h, and refreshes it in the background until the returned server is closed. The
+// node then answers GET /addresses, and refuses requests for another cluster or user.
 func (b *Book) Serve(o program.Opened, h Host) program.Opened {
 	k := &keeper{Host: h, book: b}
 	stopRounds := k.startRounds()
@@ -59,7 +60,7 @@ func (b *Book) Serve(o program.Opened, h Host) program.Opened {
 	return kept
 }
 
-// startRounds runs one round after another in the background. stop returns when the last has ended.
+// startRounds calls round repeatedly in a goroutine. The function stop ends the loop, and waits for the goroutine.
 func (k *keeper) startRounds() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -89,14 +90,14 @@ func (k *keeper) round(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	logged, err := k.recall(ctx)
+	logged, err := k.loadAddresses(ctx)
 	hasReadLog := err == nil
 
 	k.book.IdentifyStore(own.State)
-	k.book.introduceAs(own)
+	k.book.setIntroduction(own)
 	k.Compare(ctx, own.Leads)
 
 	if own.Leads && hasReadLog {
-		k.remember(ctx, logged, own.members())
+		k.saveAddresses(ctx, logged, own.members())
 	}
 }

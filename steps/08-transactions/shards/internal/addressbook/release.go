@@ -15,30 +15,32 @@ import (
 	"zeyrho/steps/05-replication/transport"
 )
 
-// Groups of different releases refuse each other, as nodes do and by the same means: the protocol's
-// number goes in front of the cluster's name, which every release compares.
+// Groups that run different releases refuse each other's requests, by the same means as the nodes of one
+// group: the protocol version is prefixed to the cluster's name, and every release compares cluster names.
 //
-// A client need not know the number. It either names no cluster, or repeats what the first node told it.
+// A client need not know the version. It either names no cluster, or repeats the value that the first node sent it.
 
 // warnEvery is the least time between two warnings about another release.
 const warnEvery = time.Minute
 
-// stamped returns the value of clusterHeader for a cluster: PROTOCOL:NAME. No escaped name has a colon.
-func stamped(cluster string) string { return transport.Protocol + ":" + url.QueryEscape(cluster) }
+// clusterValue returns the value of clusterHeader for a cluster: PROTOCOL:NAME. The name is escaped, so it has
+// no colon.
+func clusterValue(cluster string) string { return transport.Protocol + ":" + url.QueryEscape(cluster) }
 
-// unstamped returns the escaped name in a value of clusterHeader.
-func unstamped(value string) string { return value[strings.LastIndex(value, ":")+1:] }
+// nameIn returns the escaped cluster name in a value of clusterHeader, without the protocol version.
+func nameIn(value string) string { return value[strings.LastIndex(value, ":")+1:] }
 
 // isOtherRelease reports whether two values of clusterHeader differ only in their protocols.
 func isOtherRelease(own, other string) bool {
-	return own != other && unstamped(own) == unstamped(other)
+	return own != other && nameIn(own) == nameIn(other)
 }
 
-// OnOtherRelease makes b call warn when it meets a group of another release, but not for every request.
-// It must be called before b is used.
+// OnOtherRelease makes b call warn when it finds that a group runs a different release, at most once every
+// warnEvery. It must be called before b is used.
 func (b *Book) OnOtherRelease(warn func(string)) { b.warn = warn }
 
-// refuseOtherRelease returns the refusal of a request between releases that was sent to the node at address.
+// refuseOtherRelease returns the error for a request to the node at address, when the sender and that node run
+// different releases. It also logs a warning, at most once every warnEvery.
 func (b *Book) refuseOtherRelease(address string) *server.Problem {
 	const why = "the node at %s and a group or shell that called it run different releases: " + transport.UpgradeAdvice
 	p := server.NewProblem(http.StatusServiceUnavailable, codeOtherCluster, why, address)
@@ -52,15 +54,15 @@ func (b *Book) refuseOtherRelease(address string) *server.Problem {
 	return p
 }
 
-// explainOtherRelease replaces the reason in resp, if a node of another release has refused r. That node
-// may know nothing of protocols, and blame the cluster's name.
+// explainOtherRelease replaces the error in resp, if a node of another release has refused r. An older release
+// may not know about protocol versions, and would report a wrong cluster name instead.
 func (b *Book) explainOtherRelease(r *http.Request, resp *http.Response) {
 	refused := resp.StatusCode == http.StatusServiceUnavailable
 	if !refused || !isOtherRelease(r.Header.Get(clusterHeader), resp.Header.Get(clusterHeader)) {
 		return
 	}
 
-	text, _ := json.Marshal(b.refuseOtherRelease(r.URL.Host)) // numbers and strings can always be encoded
+	text, _ := json.Marshal(b.refuseOtherRelease(r.URL.Host)) // cannot fail: a Problem has only strings and numbers
 	resp.Body.Close()
 	resp.Body = io.NopCloser(bytes.NewReader(text))
 	resp.ContentLength = int64(len(text))

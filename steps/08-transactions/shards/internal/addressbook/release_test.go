@@ -40,7 +40,7 @@ func TestANodeRefusesGroupsOfAnotherReleaseButNoClient(t *testing.T) {
 	require.Contains(t, ask("y").Body.String(), `belongs to cluster \"x\", not to \"y\"`)
 	require.Empty(t, warnings)
 
-	for _, cluster := range []string{"x", "999:x"} { // without a number, and with a later one
+	for _, cluster := range []string{"x", "999:x"} { // without a protocol version, and with a later one
 		answer := ask(cluster)
 		require.Equal(t, http.StatusServiceUnavailable, answer.Code)
 		require.Contains(t, answer.Body.String(), mixed)

@@ -13,12 +13,13 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// All users of a machine have the same default ports and the same default -cluster. If one starts
-// group a and another group b, the two would make one store. So a request may also name the user whose
-// nodes it is meant for. That prevents an accident, not an attack: anybody can leave the name out.
+// All users of a machine have the same default ports and the same default -cluster. If one user starts group a
+// and another starts group b, the two groups would form one store by accident. So a request may also name the
+// user whose nodes it is meant for. That prevents accidents, not attacks: anybody can leave the header out.
 //
-// Groups that already are one store are no strangers, whoever runs them. So such a request also names its
-// sender's store, and a node of that store serves it. A group that has not joined a store names none.
+// Groups that already belong to one store must keep working together, whoever runs them. So such a request
+// also names its sender's store, and any node of that store serves it. A group that has not joined a store
+// names none.
 
 // userHeader carries a user's ID. In a request, that is the user whose nodes it is meant for. An answer
 // has it only if the node belongs to another user, and has refused.
@@ -31,25 +32,26 @@ const storeHeader = "Store"
 // user's nodes, and for nodes of the same store. It must be called before b is used.
 func (b *Book) IdentifyUser(user string, onlyOwn bool) { b.user, b.onlyOwn = user, onlyOwn }
 
-// FollowUser makes requests name the user who runs the nodes at urls, URL[,URL...], if that is not this
-// program's. A person who names those nodes means their store, and still no third user's. It must be
-// called before b is used.
+// FollowUser makes requests name the user who runs the nodes at urls, URL[,URL...], instead of the user who
+// runs this program. Somebody who connects to those nodes explicitly wants their store, but should still not
+// reach a third user's nodes. It must be called before b is used.
 func (b *Book) FollowUser(urls string) {
 	for _, at := range saved.List(urls) {
 		if address, err := Address(at); err == nil {
-			b.chosen = append(b.chosen, address)
+			b.followedNodes = append(b.followedNodes, address)
 		}
 	}
 }
 
-// meantUser returns the value of a request's userHeader.
-func (b *Book) meantUser() string {
+// targetUser returns the user whose nodes a request is meant for: the value of its userHeader.
+func (b *Book) targetUser() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return cmp.Or(b.followed, b.user)
+	return cmp.Or(b.followedUser, b.user)
 }
 
-// IdentifyStore sets the store that this program belongs to, if the group with that state has joined one.
+// IdentifyStore records the store ID in state as this program's store. It does nothing if that group has no
+// shard map yet.
 func (b *Book) IdentifyStore(state rebalance.State) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -58,10 +60,11 @@ func (b *Book) IdentifyStore(state rebalance.State) {
 	}
 }
 
-// learnStore gives a client the store of the nodes that serve it. A node goes only by its own log.
+// learnStore sets a client's store ID from the reports of the nodes. In a node it does nothing, because a node
+// takes the ID only from its own log.
 func (b *Book) learnStore(reports []report) {
 	b.mu.Lock()
-	isClient := b.home == ""
+	isClient := b.ownAddress == ""
 	b.mu.Unlock()
 	if !isClient {
 		return
@@ -78,7 +81,8 @@ func (b *Book) storeName() string {
 	return b.store
 }
 
-// guardUser refuses the requests of another user's store and leaves the rest to inner.
+// guardUser wraps inner to refuse requests that are meant for another user's nodes, unless they come from this
+// node's own store.
 func (b *Book) guardUser(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		meant, store := r.Header.Get(userHeader), r.Header.Get(storeHeader)
@@ -93,8 +97,8 @@ func (b *Book) guardUser(inner http.Handler) http.Handler {
 	})
 }
 
-// CheckUser returns an error if the only answers from the addresses of a group came from another user's
-// nodes. It goes by what the book last heard, and asks nobody.
+// CheckUser returns an error if the only answers from the addresses of a group came from another user's nodes.
+// It uses the responses that the book has recorded, and sends no request.
 func (b *Book) CheckUser(group string) error {
 	for _, address := range b.known()[group] {
 		b.mu.Lock()
@@ -109,5 +113,5 @@ func (b *Book) CheckUser(group string) error {
 
 func (b *Book) otherUserError(address, user string) error {
 	return fmt.Errorf("the node at %s belongs to another user (uid %.20s); choose other ports with -groups, or, to share a store, give all its groups and shells -cluster %s (make run-8 takes no flags: use go run ./steps/08-transactions)",
-		address, user, unstamped(b.clusterName()))
+		address, user, nameIn(b.clusterName()))
 }

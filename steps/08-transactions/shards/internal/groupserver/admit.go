@@ -15,27 +15,30 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// exchange is what a request says about groups, and the place for what its answer says.
-type exchange struct {
-	group          string // the group that it is meant for; "" if it does not say
-	forOneKey      bool   // whether it is a plain read or write of one key
-	expectsAllKeys bool   // see checkComplete
+// requestInfo carries the group-related details of an HTTP request, and access to its response, to the methods
+// of Store. Those get only a context, so it is stored there.
+type requestInfo struct {
+	group          string // the group that the request is meant for; "" if it names none
+	forOneKey      bool   // whether the request is a plain read or write of one key
+	expectsAllKeys bool   // whether the client knows nothing of groups: see checkComplete
 	replyHeader    http.Header
-	sayWaiting     func(why string) // see envelope.WaitingHeader
+	notifyWaiting  func(why string) // tells the client which lock blocks it: see waitNotifier
 }
 
-type exchangeKey struct{}
+type requestInfoKey struct{}
 
-func exchangeOf(ctx context.Context) exchange {
-	if x, ok := ctx.Value(exchangeKey{}).(exchange); ok {
+func requestInfoOf(ctx context.Context) requestInfo {
+	if x, ok := ctx.Value(requestInfoKey{}).(requestInfo); ok {
 		return x
 	}
-	return exchange{replyHeader: http.Header{}, sayWaiting: func(string) {}}
+	return requestInfo{replyHeader: http.Header{}, notifyWaiting: func(string) {}}
 }
 
-// interimAnswer returns the sayWaiting of a request. Only a request that has asked is told, because some
-// clients take any answer for the final one. It also needs a connection to itself, unlike one in a pipeline.
-func interimAnswer(w http.ResponseWriter, r *http.Request) func(why string) {
+// waitNotifier returns a function that tells the client of r why its request is blocked, in an interim
+// response (HTTP 102). The function does nothing unless the request has asked for this with
+// envelope.WaitingHeader, because some clients take any response for the final one. It also does nothing for a
+// pipelined request, which has no connection of its own.
+func waitNotifier(w http.ResponseWriter, r *http.Request) func(why string) {
 	return func(why string) {
 		if _, hasConnection := w.(http.Hijacker); hasConnection && r.Header.Get(envelope.WaitingHeader) != "" {
 			w.Header().Set(envelope.WaitingHeader, url.QueryEscape(why))
@@ -45,7 +48,7 @@ func interimAnswer(w http.ResponseWriter, r *http.Request) func(why string) {
 	}
 }
 
-// route serves the paths below /layout, and passes other requests to inner with their exchange.
+// route serves the paths below /layout. It passes other requests to inner, with a requestInfo in their context.
 func (s *Store) route(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		group, err := url.QueryUnescape(r.Header.Get(envelope.GroupHeader))
@@ -56,8 +59,8 @@ func (s *Store) route(inner http.Handler) http.Handler {
 
 		_, isSnapshotRead := wire.ReadTimestamp(r.Context())
 		forOneKey := strings.HasPrefix(r.URL.Path, "/kv/") && !isSnapshotRead
-		x := exchange{group, forOneKey, expectsAllKeys(r), w.Header(), interimAnswer(w, r)}
-		r = r.WithContext(context.WithValue(r.Context(), exchangeKey{}, x))
+		x := requestInfo{group, forOneKey, expectsAllKeys(r), w.Header(), waitNotifier(w, r)}
+		r = r.WithContext(context.WithValue(r.Context(), requestInfoKey{}, x))
 
 		switch r.URL.Path {
 		case envelope.PathShardMap, envelope.PathStored, envelope.PathTransit, envelope.PathAside:
@@ -68,12 +71,14 @@ func (s *Store) route(inner http.Handler) http.Handler {
 	})
 }
 
-// admit returns nil if the request is meant for this group, and this group has a shard map.
+// admit runs the checks that come before any request is served: the request must be meant for this group, and
+// the group must have a shard map. It also logs a pending restore and, the first time, compares this group's
+// state with the other groups.
 func (s *Store) admit(ctx context.Context) error {
-	if meant := exchangeOf(ctx).group; meant != "" && s.name != "" && meant != s.name {
+	if meant := requestInfoOf(ctx).group; meant != "" && s.name != "" && meant != s.name {
 		return misdirected("this is group %q, not group %.80q; correct the shard map file", s.name, meant)
 	}
-	if err := s.logCopy(ctx); err != nil {
+	if err := s.logRestore(ctx); err != nil {
 		return err
 	}
 	if err := s.join(ctx); err != nil {
@@ -85,13 +90,14 @@ func (s *Store) admit(ctx context.Context) error {
 	return s.compare(ctx)
 }
 
-// awaitKeys deals with a request that could not have the keys in need. It returns nil once the
-// request has waited and may try again.
+// awaitKeys handles a request whose keys, in need, are not available. If they are locked or frozen, it waits,
+// and returns nil when the request may try again. If they are disputed or another group's, it returns the
+// error or redirect for the client.
 func (s *Store) awaitKeys(ctx context.Context, state rebalance.State, need mvcc.Txn) error {
 	switch {
 	case state.Waiting:
 		return s.endWait(ctx)
-	case state.Disputes(need), state.Waits(need) && state.Warning() != "": // a warning stops every move
+	case state.Disputes(need), state.Waits(need) && state.Warning() != "": // a group with a warning cannot finish the move
 		return misconfigured("%s", state.Warning())
 	case !state.Owns(need):
 		return s.refuse(ctx, state, need)
@@ -102,8 +108,9 @@ func (s *Store) awaitKeys(ctx context.Context, state rebalance.State, need mvcc.
 	}
 }
 
-// tellShare adds to a page of a scan where this group's share begins and ends, and who has the rest.
-func tellShare(ctx context.Context, state rebalance.State) {
+// setShareHeader adds envelope.ShareHeader to the response to a scan. It gives this group's key range, and the
+// name of the next group.
+func setShareHeader(ctx context.Context, state rebalance.State) {
 	if !state.Joined() {
 		return
 	}
@@ -114,5 +121,5 @@ func tellShare(ctx context.Context, state rebalance.State) {
 		fields.Set("to", share.To)
 		fields.Set("next", state.ShardMap.Owner(share.To).Name)
 	}
-	exchangeOf(ctx).replyHeader.Set(envelope.ShareHeader, fields.Encode())
+	requestInfoOf(ctx).replyHeader.Set(envelope.ShareHeader, fields.Encode())
 }

@@ -11,20 +11,21 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// ServeBook makes book the book of node n, which belongs to group; o must come from Serve. From then on, the
-// node compares its log with the other groups, and calls warn with each new warning.
+// ServeBook attaches the address book to node n, which belongs to group; o must come from Serve. From then on,
+// the node compares its group's state with the other groups in the background, and calls warn with each new
+// warning.
 func ServeBook(o program.Opened, book *addressbook.Book, n *store.Node, group string, warn func(string)) program.Opened {
 	s := o.Store.(*Store)
 	s.book = book
 
 	state := func(ctx context.Context) rebalance.State {
-		state, _ := s.localState(ctx) // a node without data has no shard map
+		state, _ := s.localState(ctx) // on an error the state is empty, like that of a node without data
 		return state
 	}
 	logged := ""
 	compare := func(ctx context.Context, leads bool) {
 		if leads || !s.compared.Load() {
-			_ = s.compare(ctx) // the next round tries again
+			_ = s.compare(ctx) // if this fails, the background loop tries again
 		}
 		waiting := s.tryToEndWait(ctx, leads)
 

@@ -12,19 +12,19 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// maxCopy is the longest time that the phase copy may take. The largest needs 11 s at 128 KiB/s.
+// maxCopy is the timeout for the copy phase of a move. The largest copy needs 11 s at 128 KiB/s.
 const maxCopy = time.Minute
 
-// copier runs the phase copy, which fetches up to 1.4 MB from the source. On a slow link that
-// takes longer than the mover waits for an answer. If the copy ended with its request, every retry
-// would start from zero, and the keys would stay frozen. So the copy goes on by itself, and a retry
+// copier runs the copy phase of a move, which fetches up to 1.4 MB from the source. On a slow link, that takes
+// longer than the timeout of the mover's request. If the copy were cancelled with its request, every retry
+// would start from zero, and the keys would stay frozen. So the copy runs in its own goroutine, and a retry
 // waits for the copy that is in progress.
 type copier struct {
 	mu      sync.Mutex
 	running *runningCopy // nil if there is none
 }
 
-// runningCopy is a copy that has begun. Its result may be read once done is closed.
+// runningCopy is one run of the copy phase. Its result may be read once done is closed.
 type runningCopy struct {
 	move    int
 	done    chan struct{}
@@ -32,7 +32,8 @@ type runningCopy struct {
 	err     error
 }
 
-// await returns the result of the copy of a move. Unless that is in progress, it begins it with run.
+// await waits for the copy phase of a move, and returns its result. If that copy is not in progress, await
+// starts it by calling run, once any other move's copy has ended.
 func (c *copier) await(ctx context.Context, move int, run func(context.Context) (kv.Version, error)) (kv.Version, error) {
 	for {
 		running := c.begin(move, run)

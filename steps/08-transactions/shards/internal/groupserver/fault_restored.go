@@ -17,15 +17,14 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// A group that was restored from a backup may have forgotten a move, and only the other groups can tell
-// it so: see rebalance/fault_restored_missed.go. What it learns from them goes into its log as a record,
-// State.Missed. The record stays until an operator lets the group rejoin, or until it proves wrong and
-// is withdrawn.
+// A group that was restored from a backup may have forgotten a move, and only the other groups can tell it so:
+// see rebalance/fault_restored_missed.go. The group logs what it learns from them as State.Missed. That field
+// stays set until an operator lets the group rejoin, or until it proves wrong and is withdrawn.
 
-// compare asks the other groups how far the moves have got, and logs whatever this group has missed.
-// Every node does that before its first request, and a leader keeps doing it. Groups that do not
-// answer are not waited for, or no group could start while another is down. Only a copy waits: see
-// fault_restored_wait.go.
+// compare asks the other groups how far the moves have got, and logs whatever this group has missed. Every
+// node does that before its first request, and a leader keeps doing it. Groups that do not answer are not
+// waited for, or no group could start while another is down. Only a group that knows that it was restored
+// waits for them: see fault_restored_wait.go.
 func (s *Store) compare(ctx context.Context) error {
 	if s.book == nil {
 		return nil
@@ -34,7 +33,7 @@ func (s *Store) compare(ctx context.Context) error {
 	defer cancel()
 
 	others := s.book.States(ctx)
-	if err := ctx.Err(); err != nil { // silence then says nothing about the others
+	if err := ctx.Err(); err != nil { // after a cancellation, a missing answer says nothing about a group
 		return err
 	}
 	own, err := s.localState(ctx)
@@ -42,7 +41,8 @@ func (s *Store) compare(ctx context.Context) error {
 		return err
 	}
 
-	// Any node may have answered for its group, and followers may be behind. So may this node be.
+	// This first comparison is only a hint, because it may use stale states: a follower may have answered for
+	// its group, and this node may be behind too.
 	suspected, mayBeDue := rebalance.Compare(own, others)
 	if suspected.Withdraw {
 		others = s.latestStates(ctx, own, others)
@@ -60,30 +60,31 @@ func (s *Store) compare(ctx context.Context) error {
 	return s.peers.Adopt(own.ShardMap)
 }
 
-// logIfConfirmed compares again, with this group's latest state, and logs the entry that is due, if any.
+// logIfConfirmed repeats the comparison with own, this group's latest state, and logs the resulting entry, if
+// there is one. The entry suspected is the result of the first comparison.
 //
-// An old state of another group is enough to write a record, because a phase that has happened stays so.
-// It is not enough to withdraw one: that group may have heard of the move since. And others holds the
-// latest states only if the suspected entry was that very withdrawal.
+// A stale state of another group is enough to set State.Missed, because a phase is never undone. It is not
+// enough to clear State.Missed: that group may have heard of the move since. The caller fetches the latest
+// states only if suspected is a withdrawal, so no other withdrawal may be logged.
 func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, own rebalance.State, others []rebalance.State) error {
 	entry, due := rebalance.Compare(own, others)
 	withdrawsOnOldStates := entry.Withdraw && !reflect.DeepEqual(entry, suspected)
 	if !due || withdrawsOnOldStates {
 		return nil
 	}
-	_, err := s.logPhase(ctx, entry.Record())
+	_, err := s.logChange(ctx, entry.Record())
 	return err
 }
 
-// latestStates asks the same groups again, this time for their latest states. It leaves out those that
-// do not answer.
+// latestStates fetches the state of each group in others again, this time from its leader. It leaves out the
+// groups that do not answer.
 func (s *Store) latestStates(ctx context.Context, own rebalance.State, others []rebalance.State) (latest []rebalance.State) {
 	for _, other := range others {
 		g, hasShare := other.ShardMap.Named(other.Group)
-		if !hasShare { // it may have lost it by a rejoin, and then only the record has its address
+		if !hasShare { // a rejoin may have removed it from its own shard map; State.Missed still has its address
 			g, _ = own.Missed.Move.ShardMap.Named(other.Group)
 		}
-		g.Name = other.Group // it may have no share
+		g.Name = other.Group // g is empty if neither shard map lists the group
 		if report, err := s.peers.Fetch(ctx, g, envelope.PathStored); err == nil {
 			latest = append(latest, report.State)
 		}
@@ -102,12 +103,12 @@ func (s *Store) hasStopped(ctx context.Context, g rebalance.Group) bool {
 	return s.book.Stopped(ctx, g.Name)
 }
 
-// stoppedTimeout is how long a node waits to be refused a connection.
+// stoppedTimeout is how long hasStopped waits for a group's nodes to refuse its connections.
 const stoppedTimeout = 250 * time.Millisecond
 
-// askingRunning is like asking, but does not wait for a group that has stopped. A person is waiting to hear
-// which group that is.
-func (s *Store) askingRunning(ctx context.Context) rebalance.Ask {
+// askIfRunning returns an Ask that calls s.ask, but fails at once if the group has stopped. The operator then
+// learns which group is down, instead of getting a timeout.
+func (s *Store) askIfRunning(ctx context.Context) rebalance.Ask {
 	return func(g rebalance.Group, withItems bool) (rebalance.Report, error) {
 		if s.hasStopped(ctx, g) {
 			return rebalance.Report{}, unavailable("group %q is not running", g.Name)
@@ -116,8 +117,8 @@ func (s *Store) askingRunning(ctx context.Context) rebalance.Ask {
 	}
 }
 
-// serveRejoin makes this group catch up with what it has missed, although that changes its share. It
-// is a server.Change.
+// serveRejoin handles POST /rejoin. It makes this group catch up with the moves that it has missed, even if
+// that changes its key range. It is a server.Change.
 func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte) (kv.Version, error) {
 	const form = `rejoin: it must look like {"group": "b"}, with the name of this group`
 	var q envelope.RejoinRequest
@@ -144,12 +145,14 @@ func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte
 		return now, err
 	}
 
-	entry, err := rebalance.CheckRejoin(own, s.askingRunning(ctx))
+	entry, err := rebalance.CheckRejoin(own, s.askIfRunning(ctx))
 	if err != nil {
 		return 0, err
 	}
-	r, err := s.logPhase(ctx, entry.Record())
-	if err == nil && entry.Withdraw { // the record may have hidden another, about a group of another store
+	r, err := s.logChange(ctx, entry.Record())
+	// State.Missed holds only one disagreement. Now that it is cleared, look for another, such as a group of a
+	// different store.
+	if err == nil && entry.Withdraw {
 		err = s.compare(ctx)
 	}
 	return r.Version, err

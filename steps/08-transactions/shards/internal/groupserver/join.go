@@ -14,7 +14,8 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// join returns nil once this group's log holds its name and a shard map. Until then it serves nothing.
+// join makes sure that this group's log holds its name and a shard map, and logs them if it does not. The
+// group serves no request until join has succeeded.
 func (s *Store) join(ctx context.Context) error {
 	if s.name == "" || s.joined.Load() {
 		return nil
@@ -35,7 +36,7 @@ func (s *Store) join(ctx context.Context) error {
 		return err
 	}
 	if s.book != nil {
-		s.book.IdentifyStore(state) // before this node compares its log with the other groups
+		s.book.IdentifyStore(state) // needed before compare: other users' nodes serve only their own store
 	}
 	s.joined.Store(true)
 	return nil
@@ -64,10 +65,10 @@ func (s *Store) logShardMap(ctx context.Context) (rebalance.State, error) {
 
 // findShardMap returns the shard map for a group that has none.
 //
-// The shard map's file may be older or newer than the store. If it gave this group keys that another
-// group's log claims, both would serve them. So only the first group logs the file's shard map, which
-// founds the store, and the others take theirs from it. Silence decides nothing: the request fails,
-// and the next one asks again.
+// The shard map file may be older or newer than the store. If it gave this group keys that another group's log
+// claims, both would serve them. So only the first group logs the file's shard map, which creates the store,
+// and the others fetch theirs from the first group. If a group does not answer, the request fails, and the
+// next request tries again.
 func (s *Store) findShardMap(ctx context.Context) (rebalance.ShardMap, error) {
 	file := s.peers.File()
 	if file.Groups[0].Name == s.name {
@@ -75,7 +76,7 @@ func (s *Store) findShardMap(ctx context.Context) (rebalance.ShardMap, error) {
 		return s.latestOfOthers(ctx, file)
 	}
 
-	first, err := s.fetchOwn(ctx, file.Groups[0], envelope.PathShardMap)
+	first, err := s.fetchIfSameUser(ctx, file.Groups[0], envelope.PathShardMap)
 	if err == nil && first.Joined() {
 		return first.ShardMap, nil
 	}
@@ -90,15 +91,15 @@ func (s *Store) findShardMap(ctx context.Context) (rebalance.ShardMap, error) {
 // latestOfOthers returns the latest shard map that the other groups have, or file if none has any. They
 // may have one if the first group has lost its disks.
 //
-// A group that is not running counts as having none, or the first group could not start alone. So
-// starting it on empty disks while the others are stopped founds another store, which compare notices.
+// A group that is not running counts as having none, or the first group could not start alone. So starting it
+// on empty disks while the others are stopped creates a second store, which compare later detects.
 func (s *Store) latestOfOthers(ctx context.Context, file rebalance.ShardMap) (rebalance.ShardMap, error) {
 	latest, found := file, false
 	for _, g := range file.Groups[1:] {
 		if s.book != nil && s.book.Stopped(ctx, g.Name) {
 			continue
 		}
-		report, err := s.fetchOwn(ctx, g, envelope.PathStored)
+		report, err := s.fetchIfSameUser(ctx, g, envelope.PathStored)
 		if err != nil {
 			return file, unavailable("group %q has no shard map yet, and group %q may have one: %v", s.name, g.Name, err)
 		}
@@ -109,9 +110,10 @@ func (s *Store) latestOfOthers(ctx context.Context, file rebalance.ShardMap) (re
 	return latest, nil
 }
 
-// fetchOwn asks g for the report at path, unless another user's nodes are running at its addresses. Fetch
-// would keep trying those until this node's client had stopped waiting for the reason.
-func (s *Store) fetchOwn(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error) {
+// fetchIfSameUser asks g for the report at path, but fails at once if another user's nodes are running at its
+// addresses. Fetch would keep retrying those nodes, and this node's client would time out without learning
+// why.
+func (s *Store) fetchIfSameUser(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error) {
 	if s.book != nil {
 		if err := s.book.CheckUser(g.Name); err != nil && !s.book.Stopped(ctx, g.Name) {
 			return rebalance.Report{}, err
@@ -120,12 +122,13 @@ func (s *Store) fetchOwn(ctx context.Context, g rebalance.Group, path string) (r
 	return s.peers.Fetch(ctx, g, path)
 }
 
-// checkStrays returns an error if j would put a key of this group out of reach.
+// checkStrays returns an error if this group stores a key that j assigns to another group, because no client
+// could reach that key afterwards.
 func (s *Store) checkStrays(ctx context.Context, j rebalance.Join) error {
 	var key string
 	var found bool
 	err := s.View(ctx, func(m *machine.Machine) {
-		if !rebalance.In(m.Map).Joined() { // another request may have been faster
+		if !rebalance.In(m.Map).Joined() { // a concurrent request may have logged a Join already
 			key, found = m.Map.(*rebalance.Map).Stray(j)
 		}
 	})
@@ -136,13 +139,14 @@ func (s *Store) checkStrays(ctx context.Context, j rebalance.Join) error {
 		s.name, key, j.ShardMap.Owner(key).Name)
 }
 
-// misconfigured returns the answer of a node that cannot serve until somebody starts it differently.
+// misconfigured returns the 500 error of a node that cannot serve until an operator corrects its flags, files
+// or directories.
 func misconfigured(format string, args ...any) error {
 	return server.NewProblem(http.StatusInternalServerError, server.CodeFailed, format, args...)
 }
 
-// unavailable returns an answer that makes the client retry. Pass another group's error with %v:
-// its answer to us is not an answer to our client.
+// unavailable returns a 503 error, which makes the client retry. Format another group's error with %v, not %w:
+// its status describes our request to that group, and must not become the status of our client's request.
 func unavailable(format string, args ...any) error {
 	return server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "%s", fmt.Sprintf(format, args...))
 }

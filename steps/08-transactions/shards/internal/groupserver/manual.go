@@ -13,17 +13,18 @@ import (
 	"zeyrho/steps/08-transactions/twophase/coordinator"
 )
 
-// endsManually reports whether p would end a prepared transaction and comes without a number, as
-// from curl.
+// endsManually reports whether p is a commit, abort or forget that would end a prepared transaction, and has
+// no Idempotency-Key, as when a person sends it with curl.
 func endsManually(p twophase.Request) bool {
 	return !p.Numbered && p.Txn == nil && p.Do != twophase.Release
 }
 
-// endManually logs q, the request for p, unless it would end a prepared transaction differently from
-// its primary.
+// endManually logs q, the log request that carries p. If p's transaction is prepared here, it first asks the
+// primary, and refuses p if that contradicts the primary's outcome.
 //
-// A participant believes a coordinator that numbers its requests, as in the textbook, because asking
-// would cost another entry. But a person who pastes requests may not have read the primary's answer.
+// A participant trusts a coordinator whose requests have an Idempotency-Key, as in textbook two-phase commit,
+// because asking the primary would cost another log entry. But a person who pastes requests may not have read
+// the primary's answer.
 func (s *Store) endManually(ctx context.Context, q machine.Request, p twophase.Request) (kv.Result, error) {
 	if err := s.admit(ctx); err != nil {
 		return kv.Result{}, err
@@ -43,7 +44,8 @@ func (s *Store) endManually(ctx context.Context, q machine.Request, p twophase.R
 			return answer.Result, err
 		}
 
-		// There is no primary to ask, unless a prepare gets into the log first.
+		// The transaction is not prepared here, so there is no primary to ask. If a prepare gets into the log
+		// first, the entry is deferred, and the loop checks again.
 		answer, err := s.Write(ctx, machine.Request{Change: twophase.MarkUnasked(q.Change)})
 		if err != nil || !twophase.WasDeferred(answer.Result) {
 			return answer.Result, err
@@ -51,7 +53,8 @@ func (s *Store) endManually(ctx context.Context, q machine.Request, p twophase.R
 	}
 }
 
-// checkOutcome returns an error if p would end the prepared transaction differently from its primary.
+// checkOutcome returns an error if p contradicts the outcome of the prepared transaction at its primary.
+// Asking for the outcome aborts the transaction there, unless it has already committed.
 func (s *Store) checkOutcome(ctx context.Context, p, prepared twophase.Request) error {
 	primary, err := s.posterOf(ctx, prepared.Primary)
 	var told outcome
@@ -65,7 +68,7 @@ func (s *Store) checkOutcome(ctx context.Context, p, prepared twophase.Request) 
 	if told.committed == (p.Do == twophase.Commit) {
 		return nil
 	}
-	_ = s.settle(ctx, prepared) // if this fails, whoever needs a locked key tries again
+	_ = s.settle(ctx, prepared) // if this fails, the next request for a locked key tries again
 	if told.committed {
 		return tooLate("%.80q has committed at its primary, group %q", p.ID, prepared.Primary)
 	}
@@ -80,8 +83,8 @@ func (o *outcome) Post(_ context.Context, _ string, what any) (kv.Version, error
 	return 0, nil
 }
 
-// explainRefusal returns the answer to p if it contradicts an earlier request with its ID. If the
-// node cannot look, only the wording suffers.
+// explainRefusal returns the error for p, which was refused because of an earlier request with the same
+// transaction ID. It reads the local state only to choose the message, so it ignores errors from that read.
 func (s *Store) explainRefusal(ctx context.Context, p twophase.Request) error {
 	switch {
 	case p.Do == twophase.Release:

@@ -13,19 +13,19 @@ import (
 
 // Peers is how a node reaches all groups, including its own.
 //
-// The shard map says which group has which keys, and every move makes a new one. The first is in the
-// file that the node was started with.
+// The shard map says which group has which keys, and every move makes a new one. The initial one is in the
+// shard map file that the node was started with.
 type Peers interface {
-	// File returns the shard map in that file, with the number 0.
+	// File returns the shard map in the shard map file, with the number 0.
 	File() rebalance.ShardMap
-	// CheckAsFile returns an error if such a file could not hold sm.
+	// CheckAsFile returns an error if sm breaks the rules for a shard map file, such as unique names and addresses.
 	CheckAsFile(sm rebalance.ShardMap) error
-	// AddressesOf returns g with the addresses that the file gives it, if the file names it.
+	// AddressesOf returns g with its addresses from the shard map file, if the file lists g.
 	AddressesOf(g rebalance.Group) rebalance.Group
 
 	// View returns the groups of the latest shard map that the node has heard of.
 	View() View
-	// Adopt tells the node of the shard map sm. It is ignored if the node has heard of a later one.
+	// Adopt makes sm the node's shard map, unless the node already has a later one.
 	Adopt(sm rebalance.ShardMap) error
 
 	// Fetch asks g for the report at path.
@@ -34,7 +34,7 @@ type Peers interface {
 	SendPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error
 }
 
-// Peer is a group, and the way to send it a part of a transaction.
+// Peer is a group, with a client that sends it requests of two-phase commit.
 type Peer struct {
 	Group  rebalance.Group
 	Poster coordinator.Poster
@@ -48,9 +48,9 @@ func (v View) indexOf(name string) int {
 	return slices.IndexFunc(v, func(p Peer) bool { return p.Group.Name == name })
 }
 
-// viewWith returns a shard map that has this group and the group with that name, if there is one.
-// A move may have given either group its first keys since this node last heard of a shard map. It
-// then asks the first group, which plans every move and so knows the latest.
+// viewWith returns a View that includes both this group and the named group, if that exists. A move may have
+// added either group since this node last updated its shard map. If one is missing, viewWith asks the first
+// group, which plans every move and so has the latest shard map.
 func (s *Store) viewWith(ctx context.Context, name string) (View, error) {
 	if err := s.join(ctx); err != nil {
 		return nil, err
@@ -65,13 +65,13 @@ func (s *Store) viewWith(ctx context.Context, name string) (View, error) {
 	if err != nil {
 		return nil, err
 	}
-	if latest := report.Move; latest.Number() > 0 { // its groups and their order hold, even if it is unfinished
+	if latest := report.Move; latest.Number() > 0 { // even an unfinished move has the right groups, in the right order
 		err = s.peers.Adopt(latest.ShardMap)
 	}
 	return s.peers.View(), err
 }
 
-// posterOf returns the way to send requests of two-phase commit to the group with that name, which may be this group.
+// posterOf returns a client that sends requests of two-phase commit to the named group, which may be this group.
 func (s *Store) posterOf(ctx context.Context, name string) (coordinator.Poster, error) {
 	v, err := s.viewWith(ctx, name)
 	if err != nil {
@@ -84,7 +84,7 @@ func (s *Store) posterOf(ctx context.Context, name string) (coordinator.Poster, 
 	return v[i].Poster, nil
 }
 
-// isConfigured reports whether the shard map's file has a group with that name.
+// isConfigured reports whether the shard map file has a group with that name.
 func (s *Store) isConfigured(name string) bool {
 	_, ok := s.peers.File().Named(name)
 	return ok

@@ -16,17 +16,17 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// CodeOther is the code for a request whose keys belong to another group.
+// CodeOther is the error code for a request whose keys belong to another group.
 const CodeOther server.Code = "other-group"
 
 // refuse returns the answer to a request that needs keys of another group.
 //
-// Only a request for one key is redirected: a read timestamp means something else in another
-// group. A request that names its group is not redirected either. Its client has a shard map, and must
-// learn that it is out of date.
+// Only a plain request for one key is redirected. A transaction or a snapshot read is not, because its read
+// timestamp would mean something else in another group. A request that names its group is not redirected
+// either. Its client has a shard map, and must learn that this map is out of date.
 func (s *Store) refuse(ctx context.Context, state rebalance.State, need mvcc.Txn) error {
-	x := exchangeOf(ctx)
-	x.replyHeader.Del("Position") // it would mean nothing to the other group
+	x := requestInfoOf(ctx)
+	x.replyHeader.Del("Position") // this group's log position would mean nothing to the other group
 	x.replyHeader.Del("At")
 
 	share := state.ShardMap.Share(state.Group)
@@ -44,15 +44,15 @@ func (s *Store) refuse(ctx context.Context, state rebalance.State, need mvcc.Txn
 	}
 }
 
-// redirect returns the answer that sends a client to a node of g that is alive. If none is known to
-// be, it names the first, unless that may belong to another cluster.
+// redirect returns the response that sends a client to a live node of g. If no node is known to be alive, it
+// uses g's first address, provided that checkUnverifiedAddress allows that.
 func (s *Store) redirect(ctx context.Context, g rebalance.Group) error {
 	at, elsewhere := g.At, strings.TrimRight(saved.List(g.At)[0], "/")
 	if s.book != nil {
 		s.book.EnterLogged(g.Name, g.At)
 		if address := s.book.Living(ctx, g.Name); address != "" {
 			elsewhere = "http://" + address
-		} else if err := s.checkSilent(g, elsewhere); err != nil {
+		} else if err := s.checkUnverifiedAddress(g, elsewhere); err != nil {
 			return err
 		}
 	}
@@ -65,9 +65,11 @@ func (s *Store) redirect(ctx context.Context, g rebalance.Group) error {
 	return p
 }
 
-// checkSilent returns an error unless a client may be sent to at, a node of g that has not answered. Such a
-// client names no cluster, and in a restored store, an address from the log may be the original's.
-func (s *Store) checkSilent(g rebalance.Group, at string) error {
+// checkUnverifiedAddress returns an error if it is unsafe to redirect a client to at, a node of g that has not
+// answered. A redirected client sends no cluster name, so a node of the wrong store would serve it. The
+// address is unsafe if it is known to belong to another user or cluster, or if it comes only from the log: in
+// a restored store, it may then belong to the original.
+func (s *Store) checkUnverifiedAddress(g rebalance.Group, at string) error {
 	if err := s.book.CheckUser(g.Name); err != nil {
 		return misconfigured("this request is for group %q, but %v", g.Name, err)
 	}

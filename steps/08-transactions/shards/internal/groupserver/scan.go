@@ -14,9 +14,10 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// Scan implements kv.Store. It returns this group's share of the range, and the header Share says
-// which keys those are. That would mislead if a program was started without -group: such a shell
-// doesn't read the header, and such a node doesn't send it. So checkComplete refuses their scans.
+// Scan implements kv.Store. It returns only the part of the range that this group owns, and the response
+// header Share gives the group's key range. A shell that was started without -group does not read that header,
+// and a node that was started without -group does not send it. The client would then take a partial result for
+// the whole, so checkComplete refuses such scans.
 func (s *Store) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 	if err := r.Check(); err != nil {
 		return kv.Page{}, err
@@ -29,10 +30,10 @@ func (s *Store) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 		found := twophase.Scan(v, r)
 		incomplete = s.checkComplete(ctx, state, r, found)
 		if incomplete != nil {
-			free(mvcc.Txn{}) // a refusal needs no keys
+			free(mvcc.Txn{}) // report that no keys are needed, so that the error is returned without waiting
 		} else if free(twophase.Covered(r, found)) {
 			page = found
-			tellShare(ctx, state)
+			setShareHeader(ctx, state)
 		}
 	})
 	if err != nil {
@@ -41,13 +42,14 @@ func (s *Store) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 	return page, incomplete
 }
 
-// expectsAllKeys reports whether r comes from package client, and that knows nothing of groups.
+// expectsAllKeys reports whether r comes from a plain client.Client, which knows nothing of groups and so
+// expects a scan to return all keys.
 func expectsAllKeys(r *http.Request) bool {
 	return r.UserAgent() == "zeyrho" && r.Header.Get(envelope.GroupHeader) == ""
 }
 
-// checkComplete returns an error if the client would take page for all keys in r, although another
-// group may have some of them.
+// checkComplete returns an error if the client would mistake page for the complete result of scanning r,
+// although another group may have some of the keys.
 func (s *Store) checkComplete(ctx context.Context, state rebalance.State, r kv.Range, page kv.Page) error {
 	if !state.Joined() {
 		return nil
@@ -61,7 +63,7 @@ func (s *Store) checkComplete(ctx context.Context, state rebalance.State, r kv.R
 		return nil
 	case s.name == "":
 		return misdirected("group %q does not have all keys in this range, and this node can't say which: start it with -group %[1]s", state.Group)
-	case exchangeOf(ctx).expectsAllKeys:
+	case requestInfoOf(ctx).expectsAllKeys:
 		return misdirected("group %q does not have all keys in this range: to scan all groups, start the shell of step 08 with -group %[1]s", state.Group)
 	}
 	return nil

@@ -18,15 +18,15 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// Store wraps a wire.Store. A request that needs a locked key waits, so its client need not know what a
-// transaction is.
+// Store wraps a wire.Store. A request for a locked key waits for the lock, so clients need not know about
+// two-phase commit.
 //
 // A write calls the wire.Store's method, and retries it if its entry was deferred. A read calls ReadView
 // instead of Get or Scan, because it must check the locks in the same view in which it reads.
 type Store struct {
 	*wire.Store
 	book  *addressbook.Book // knows which nodes are alive; nil until ServeBook
-	peers Peers             // reaches every group
+	peers Peers             // the client for all groups, including this one
 	name  string            // the name of this node's group; "" if it is the only group
 
 	joined    atomic.Bool // whether this node has seen the shard map in its log
@@ -34,11 +34,11 @@ type Store struct {
 	finishing atomic.Bool // whether a request is finishing a move
 	copier    copier
 
-	unmarkCopy atomic.Pointer[func() error] // nil unless this node is a copy: see MarkCopy
+	unmarkRestored atomic.Pointer[func() error] // set while this node is marked as restored: see MarkCopy
 
-	waiters       chan struct{} // holds a token for each request that waits for a key
+	waiters       chan struct{} // a semaphore that limits how many requests wait for keys
 	queue         *queue
-	prepareBudget atomic.Int64 // how many transactions may be prepared before the open ones are counted again
+	prepareBudget atomic.Int64 // how many more prepares may pass before limitPrepared counts again
 }
 
 // Serve lets a node take part in transactions with other groups. o must come from wire.Serve, and the
@@ -78,7 +78,7 @@ func (s *Store) Get(ctx context.Context, key string) (kv.Item, error) {
 			it = v.Get(key)
 		}
 	})
-	if err != nil && isPinned(ctx) { // the read timestamp may be another group's: say so
+	if err != nil && isPinned(ctx) { // if the key is another group's, report that: the read timestamp may be from there too
 		if state, unknown := s.localState(ctx); unknown == nil && !state.Owns(need) {
 			err = s.refuse(ctx, state, need)
 		}
@@ -107,27 +107,27 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 // Txn handles POST /txn.
 func (s *Store) Txn(ctx context.Context, id session.Identity, body []byte) (kv.Version, error) {
 	if err := s.admit(ctx); err != nil {
-		_, invalid := mvcc.Parse(body) // then a retry would be pointless
+		_, invalid := mvcc.Parse(body) // report an invalid body first, because a retry could not succeed
 		return 0, cmp.Or(wire.ParseProblem(invalid), err)
 	}
 
 	write := func() (kv.Result, error) {
 		v, err := s.Store.Txn(ctx, id, body)
-		if v == 0 { // it has failed, or was deferred
+		if v == 0 { // the transaction failed, or was deferred
 			return kv.Result{}, err
 		}
 		return kv.Result{Status: kv.Done, Version: v}, err
 	}
 	r, err := s.writeWhenFree(ctx, write, func() mvcc.Txn {
-		t, _ := mvcc.Parse(body) // it is valid, since it was logged
+		t, _ := mvcc.Parse(body) // cannot fail: the body was parsed before it was logged
 		return t
 	})
 	return r.Version, err
 }
 
-// readWhenFree calls read until neither a move nor a prepared transaction is in its way. read must
-// ask free about the keys that it needs, and keep nothing if they are not. (The keys cannot be a
-// parameter: a scan knows how far its page reaches only when it has read it.)
+// readWhenFree calls read, and waits and retries as long as a move or a prepared transaction blocks its keys.
+// The function read must call free with the keys that it needs, and discard its result if free returns false.
+// (The keys cannot be a parameter: a scan knows how far its page reaches only when it has read it.)
 //
 // Here and below, an mvcc.Txn only names keys. Its versions and values do not matter.
 func (s *Store) readWhenFree(ctx context.Context, read func(v mvcc.View, free func(mvcc.Txn) bool)) error {
@@ -172,8 +172,9 @@ func isPinned(ctx context.Context) bool {
 	return timestamp != 0
 }
 
-// checkRetryable returns an error if a blocked read would be blocked again. A read snapshot never changes,
-// so a lock that it contains is never released, and the client has to take another.
+// checkRetryable returns an error if a blocked read uses a read snapshot, because a retry would be blocked
+// again. A read snapshot never changes, so a lock in it is never released. The client has to take a new
+// snapshot.
 func checkRetryable(ctx context.Context) error {
 	if timestamp, _ := wire.ReadTimestamp(ctx); timestamp != 0 {
 		return wire.GoneProblem(timestamp)

@@ -50,7 +50,8 @@ func (s *Store) serveTwoPhase(ctx context.Context, id session.Identity, body []b
 		return r.Version, err
 	}
 
-	// A conflict of keys has no version. A conflict with a transaction record has the record's.
+	// The version tells two kinds of conflict apart. It is 0 if a condition on the keys failed. If an existing
+	// transaction record caused the refusal, it is that record's version.
 	if lostToRecord := r.Version > 0 || p.Do == twophase.Release; lostToRecord {
 		return r.Version, s.explainRefusal(ctx, p)
 	}
@@ -73,8 +74,8 @@ func (s *Store) logRequest(ctx context.Context, q machine.Request, p twophase.Re
 	return s.writeWhenFree(ctx, write, p.Share)
 }
 
-// checkPrimary returns an error unless the primary of the prepare p comes before this group. If two
-// groups were each other's primary, neither would decide.
+// checkPrimary returns an error unless the primary of the prepare p comes before this group in key order. If
+// two groups were each other's primary, neither would decide.
 func (s *Store) checkPrimary(ctx context.Context, p twophase.Request) error {
 	v, err := s.viewWith(ctx, p.Primary)
 	if err != nil {
