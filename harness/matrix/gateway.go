@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/cause"
 	"zeyrho/harness/rig/check"
@@ -79,17 +80,18 @@ func (l gatewayLoad) cell(checkers ...check.Checker) Cell {
 	return c
 }
 
-// tryGateway keeps the history of the first run that does not pass, or else of the last. The faults are
-// drawn, so if a needed one has not struck by then, it adds further runs, up to three times as many.
+// tryGateway keeps the history of the first run that does not pass, or else of the last. While a needed
+// fault has not struck, there are more runs: see simcheck.Batches.
 func tryGateway(r *rig.Run, l gatewayLoad, seeds int, passes func(*history.History) bool) {
 	r.Must(os.MkdirAll(r.Dir, 0o755))
 	var h history.History
 	defer func() { r.Rec.Take(h) }()
 
-	struck := 0 // runs in which a fault left an outcome unknown
-	missing, most := slices.Clone(l.needs), min(4*seeds, mostSeeds)
-	for done, batch := 0, 0; done < seeds; done += batch {
-		batch = min(l.batch, seeds-done)
+	runs, struck := 0, 0 // all runs, and those in which a fault left an outcome unknown
+	missing := slices.Clone(l.needs)
+	isLacking := func() bool { return len(missing) > 0 || struck == 0 && !l.calm }
+	for done, batch := range simcheck.Batches(seeds, l.batch, isLacking) {
+		runs += batch
 		first := 1 + (r.Seed-1)*mostSeeds + uint64(done)
 		files, _, err := adapterOf(r).RunDriver(r.Ctx, "gateway", "-what", l.what, "-column", column(r), "-dir", r.Dir,
 			"-clients", fmt.Sprint(max(1, l.clients)), "-ops", fmt.Sprint(max(1, l.ops)), "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(batch))
@@ -107,16 +109,12 @@ func tryGateway(r *rig.Run, l gatewayLoad, seeds int, passes func(*history.Histo
 				return slices.ContainsFunc(h.Events, func(e history.Event) bool { return strings.HasPrefix(e.Text, need) })
 			})
 		}
-		isLacking := len(missing) > 0 || struck == 0 && !l.calm
-		if isLacking && done+batch == seeds && seeds < most {
-			seeds++
-		}
 	}
 	if len(missing) > 0 {
-		r.Fail(fmt.Errorf("too little happened: none of %d runs had %q", seeds, missing))
+		r.Fail(fmt.Errorf("too little happened: none of %d runs had %q", runs, missing))
 	}
 	if struck == 0 && !l.calm {
-		r.Fail(fmt.Errorf("too little happened: in %d runs, no outcome was unknown", seeds))
+		r.Fail(fmt.Errorf("too little happened: in %d runs, no outcome was unknown", runs))
 	}
 }
 

@@ -70,6 +70,7 @@ run_job() {
 	house)
 		run '' "$packages"
 		check stale 'To see this list again: make stale' go run ./harness/site/cmd/listings -quotes
+		check checksums 'Run make refresh, or only: go run ./harness/lab/cmd/checksums -w' go run ./harness/lab/cmd/checksums
 		;;
 	judge) judge "$packages" ;;
 	readme) run -skip=^TestTheRoute './harness/selftest/readme -type' ;;

@@ -6,12 +6,9 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
-	"zeyrho/harness/lab/debugprint/sink"
 	"zeyrho/harness/matrix/batch"
 	"zeyrho/harness/matrix/result"
 	"zeyrho/harness/rig/check"
@@ -25,25 +22,23 @@ import (
 
 // This file caches the results of deterministic scenarios. Go caches those of the Go tests: see gotests.go.
 
-// maxCacheFiles is how many files the cache keeps: enough for every step, in our version and in several of the reader's.
-const maxCacheFiles = 32
-
-// mayCache reports whether an earlier result may stand in for a run. CI sets STRICT, and debug prints need a run.
+// mayCache reports whether an earlier result may stand in for a run. Only our own code is known to be
+// deterministic. A reader's may depend on an environment variable, a file or a race, which no cache key covers.
+// Hosted CI services set CI, and .ci/run sets STRICT.
 func (t *tester) mayCache() bool {
-	return t.afterStories && os.Getenv("NOCACHE") == "" && os.Getenv("STRICT") == "" && os.Getenv(sink.Variable) == ""
+	isSet := func(name string) bool { return os.Getenv(name) != "" }
+	return t.afterStories && t.isOurs && !slices.ContainsFunc([]string{"NOCACHE", "CI", "STRICT"}, isSet)
 }
 
-// cache holds the runs that had the expected result, of the cells whose seed repeats a run exactly. Such a
-// run depends only on the programs and their settings, so the cache has a file for each combination of those.
+// cache holds one step's runs that had the expected result, of the cells whose seed repeats a run exactly. Such a
+// run depends only on the programs and their settings.
 type cache struct {
-	dir      string
+	file     string
 	settings string
 	programs []string
 
-	key  string               // the hash of the settings and the programs
-	runs map[string]cachedRun // by nameOf
-
-	isBypassed bool // whether this run neither reads nor adds results, but only evicts them after a failure
+	Key  string               // the hash of the settings and the programs
+	Runs map[string]cachedRun // by nameOf
 }
 
 // cachedRun is a batch.Run without its Job, which holds functions.
@@ -55,7 +50,7 @@ type cachedRun struct {
 
 // openCache opens the cache for this program, which has the scenarios and the checkers, and for the driver, which has the steps.
 func (t *tester) openCache(driver string) (*cache, error) {
-	return loadCache(cmdline.Output("results"), fmt.Sprint(t.step, " ", t.flags.Full, " ", t.selfHash), driver)
+	return loadCache(cmdline.Output("step-"+t.step+".cache"), fmt.Sprint(t.flags.Full, " ", t.selfHash), driver)
 }
 
 // hashSelf returns the hash of this program. It must be called at the start: another run may soon replace the file.
@@ -67,20 +62,20 @@ func hashSelf() (string, error) {
 	return hashPrograms("", self)
 }
 
-// loadCache reads the results of those programs from dir. A missing or damaged file counts as empty.
-func loadCache(dir, settings string, programs ...string) (c *cache, err error) {
-	c = &cache{dir: dir, settings: settings, programs: programs}
-	if c.key, err = hashPrograms(settings, programs...); err != nil {
+// loadCache reads the results of those programs from file. It counts as empty if it is missing, is damaged, or
+// has the results of other programs.
+func loadCache(file, settings string, programs ...string) (*cache, error) {
+	key, err := hashPrograms(settings, programs...)
+	if err != nil {
 		return nil, fmt.Errorf("open the result cache: %w", err)
 	}
-	text, err := os.ReadFile(c.file())
-	if err != nil || json.Unmarshal(text, &c.runs) != nil || c.runs == nil {
-		c.runs = map[string]cachedRun{}
+	c := &cache{file: file, settings: settings, programs: programs}
+	text, err := os.ReadFile(file)
+	if err != nil || json.Unmarshal(text, c) != nil || c.Key != key || c.Runs == nil {
+		c.Key, c.Runs = key, map[string]cachedRun{}
 	}
 	return c, nil
 }
-
-func (c *cache) file() string { return filepath.Join(c.dir, c.key+".json") }
 
 // hashPrograms hashes the settings, the programs, and the environment variables of Go's runtime and of the harness.
 func hashPrograms(settings string, programs ...string) (string, error) {
@@ -108,52 +103,22 @@ func nameOf(j batch.Job) string {
 
 // lookup returns the cached run of j.
 func (c *cache) lookup(j batch.Job) (batch.Run, bool) {
-	r, ok := c.runs[nameOf(j)]
+	r, ok := c.Runs[nameOf(j)]
 	return batch.Run{Cell: r.Cell, Job: j, Findings: r.Findings, Cited: r.Cited, IsCached: true}, ok
 }
 
-// save adds those of runs that can be reused, and evicts the least recently used files. It ignores errors: at
-// worst, a scenario runs again.
+// save adds those of runs that can be reused. It ignores errors: at worst, a scenario runs again.
 func (c *cache) save(runs []batch.Run) {
-	if key, _ := hashPrograms(c.settings, c.programs...); key != c.key { // another command has rebuilt a program, so we cannot tell which version ran
+	if key, _ := hashPrograms(c.settings, c.programs...); key != c.Key { // another command has rebuilt a program, so we cannot tell which version ran
 		return
 	}
 	for _, r := range runs {
 		if r.OK && r.Undecided == "" && r.Job.Cell.Repeats() {
-			c.runs[nameOf(r.Job)] = cachedRun{r.Cell, r.Findings, r.Cited}
+			c.Runs[nameOf(r.Job)] = cachedRun{r.Cell, r.Findings, r.Cited}
 		}
 	}
-	if text, err := json.Marshal(c.runs); err == nil && len(c.runs) > 0 {
-		_ = textfile.Write(c.file(), string(text))
-		c.evict()
-	}
-}
-
-func (c *cache) evict() {
-	entries, _ := os.ReadDir(c.dir)
-	written := func(e os.DirEntry) time.Time {
-		if info, err := e.Info(); err == nil {
-			return info.ModTime()
-		}
-		return time.Time{}
-	}
-	slices.SortFunc(entries, func(a, b os.DirEntry) int { return written(b).Compare(written(a)) })
-	for _, old := range entries[min(len(entries), maxCacheFiles):] {
-		os.Remove(filepath.Join(c.dir, old.Name()))
-	}
-}
-
-// updateCache saves the runs if the code is deterministic. Otherwise a pass says nothing about the next run.
-func (t *tester) updateCache(mayVary bool) {
-	findings := t.findings()
-	switch {
-	case t.cache == nil:
-	case mayVary, len(findings) > 0 && t.isUnrepeatable(findings[0]):
-		os.Remove(t.cache.file())
-	case t.cache.isBypassed && len(findings) > 0: // a pass of what has just failed may be cached
-		os.Remove(t.cache.file())
-	case !t.cache.isBypassed:
-		t.cache.save(t.runs)
+	if text, err := json.Marshal(c); err == nil {
+		_ = textfile.Write(c.file, string(text))
 	}
 }
 

@@ -6,14 +6,11 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/debugprint/sink"
 	"zeyrho/harness/matrix/batch"
-	"zeyrho/harness/rig"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/util/progress"
 	"zeyrho/harness/util/slicesx"
@@ -21,14 +18,14 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-// cacheFixture is a cache's folder, and a file that stands for the driver.
+// cacheFixture is a cache's file, and a file that stands for the driver.
 type cacheFixture struct {
 	*testing.T
-	dir, driver, settings string
+	file, driver, settings string
 }
 
 func newCacheFixture(t *testing.T) *cacheFixture {
-	f := &cacheFixture{T: t, dir: t.TempDir(), driver: filepath.Join(t.TempDir(), "driver")}
+	f := &cacheFixture{T: t, file: filepath.Join(t.TempDir(), "cache"), driver: filepath.Join(t.TempDir(), "driver")}
 	f.rebuild("ours")
 	return f
 }
@@ -36,7 +33,7 @@ func newCacheFixture(t *testing.T) *cacheFixture {
 func (f *cacheFixture) rebuild(code string) { require.NoError(f, textfile.Write(f.driver, code)) }
 
 func (f *cacheFixture) load() *cache {
-	c, err := loadCache(f.dir, f.settings, f.driver)
+	c, err := loadCache(f.file, f.settings, f.driver)
 	require.NoError(f, err)
 	return c
 }
@@ -96,7 +93,7 @@ func TestAChangeThatCouldAlterAResultMissesTheCache(t *testing.T) {
 		"FULL=1":         func(f *cacheFixture) { f.settings = "full" },
 		"a planted bug":  func(f *cacheFixture) { f.Setenv(zoo.Variable, "05a") },
 		"the runtime":    func(f *cacheFixture) { f.Setenv("GODEBUG", "panicnil=1") },
-		"a damaged file": func(f *cacheFixture) { require.NoError(f, os.Truncate(f.load().file(), 1000)) },
+		"a damaged file": func(f *cacheFixture) { require.NoError(f, os.Truncate(f.file, 1000)) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newCacheFixture(t)
@@ -118,45 +115,23 @@ func TestNothingIsCachedIfAProgramIsRebuiltDuringTheRun(t *testing.T) {
 	assert.Empty(t, f.hits(runs))
 }
 
-func TestNothingIsCachedForNondeterministicCode(t *testing.T) {
-	f, run := newCacheFixture(t), pretend("06", in(map[string]check.Finding{"power-loss 06": badLeader}))
-	run.cache = f.load()
-	run.updateCache(true)
-	assert.Empty(t, f.hits(run.runs))
-	run.updateCache(false)
-	assert.NotEmpty(t, f.hits(run.runs))
-
-	run.repeats = []batch.Run{batch.Judged(run.findings()[0].run.Job, rig.Outcome{})}
-	run.updateCache(false)
-	assert.Empty(t, f.hits(run.runs), "a seed did not reproduce its failure")
+// inUsualEnvironment clears the variables that turn caching off.
+func inUsualEnvironment(t *testing.T) {
+	for _, name := range []string{"NOCACHE", "CI", "STRICT"} {
+		t.Setenv(name, "")
+	}
 }
 
-func TestAFailureWithoutTheCacheEvictsTheCachedPass(t *testing.T) {
-	f, passed := newCacheFixture(t), pretend("06", in(nil))
-	f.load().save(passed.runs)
-	require.NotEmpty(t, f.hits(passed.runs))
-
-	failed := pretend("06", in(map[string]check.Finding{"power-loss 06": badLeader}))
-	failed.cache = f.load()
-	failed.cache.isBypassed = true
-	failed.updateCache(false)
-	assert.Empty(t, f.hits(passed.runs))
-}
-
-func TestTheLeastRecentlyUsedResultsAreEvicted(t *testing.T) {
-	f, runs := newCacheFixture(t), pretend("04", asPlanned).runs
-	for i := range maxCacheFiles {
-		f.rebuild(fmt.Sprint(i))
-		f.load().save(runs)
-		require.NoError(t, os.Chtimes(f.load().file(), time.Time{}, time.Unix(int64(1+i), 0)))
-	}
-	for _, code := range []string{"0", "new"} {
-		f.rebuild(code)
-		f.load().save(runs)
-	}
-	for code, isKept := range map[string]bool{"0": true, "1": false, "2": true, "new": true} {
-		f.rebuild(code)
-		assert.Equal(t, isKept, len(f.hits(runs)) > 0, code)
+func TestNothingIsCachedInCIOrForAReadersCode(t *testing.T) {
+	inUsualEnvironment(t)
+	ours := &tester{afterStories: true, isOurs: true}
+	assert.True(t, ours.mayCache())
+	assert.False(t, (&tester{afterStories: true}).mayCache())
+	for _, name := range []string{"NOCACHE", "CI", "STRICT"} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv(name, "true")
+			assert.False(t, ours.mayCache())
+		})
 	}
 }
 
@@ -173,13 +148,10 @@ func TestGoTestsAreCachedUnlessTheyFailOrCanStartAProcess(t *testing.T) {
 	} {
 		require.NoError(t, textfile.Write(file, text))
 	}
-	bypasses := []string{"NOCACHE", "STRICT", sink.Variable}
-	for _, name := range bypasses {
-		t.Setenv(name, "")
-	}
+	inUsualEnvironment(t)
 	cachedPackages := func() int {
 		run := pretend("01", asPlanned)
-		run.root, run.withTests, run.afterStories = dir, true, true
+		run.root, run.withTests, run.afterStories, run.isOurs = dir, true, true, true
 		require.NoError(t, run.runGoTests(t.Context(), progress.New(0)))
 		require.Len(t, run.goTests, 1)
 		assert.Equal(t, 2, run.goTests[0].Passed)
@@ -189,14 +161,9 @@ func TestGoTestsAreCachedUnlessTheyFailOrCanStartAProcess(t *testing.T) {
 	assert.Equal(t, 0, cachedPackages())
 	assert.Equal(t, 1, cachedPackages())
 
-	cacheable, _ := (&tester{step: raceStep, root: dir, afterStories: true}).splitCacheable(t.Context(), []string{dir + "/steps/01-map/plain"})
+	cacheable, _ := (&tester{step: raceStep, root: dir, afterStories: true, isOurs: true}).splitCacheable(t.Context(), []string{dir + "/steps/01-map/plain"})
 	assert.Empty(t, cacheable, "tests that look for races")
 
-	for _, name := range bypasses {
-		t.Setenv(name, "1")
-		assert.False(t, (&tester{afterStories: true}).mayCache(), name)
-		t.Setenv(name, "")
-	}
 	t.Setenv("STRICT", "1")
 	assert.Equal(t, 0, cachedPackages())
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/change"
 	"zeyrho/harness/rig/real"
 	"zeyrho/harness/util/testdir"
 	"zeyrho/harness/util/textfile"
@@ -32,6 +33,7 @@ func Clone(t *testing.T, files map[string]string) Copy {
 	for file, text := range files {
 		c.Write(file, text)
 	}
+	c.RecordChecksums()
 	c.Git("init", "--quiet", "--template=")
 	c.Commit()
 	c.Git("update-ref", "refs/remotes/origin/main", "HEAD")
@@ -42,6 +44,15 @@ func Clone(t *testing.T, files map[string]string) Copy {
 func (c Copy) Write(file, text string) {
 	c.t.Helper()
 	require.NoError(c.t, textfile.Write(filepath.Join(c.Dir, file), text))
+}
+
+// RecordChecksums records the steps' checksums, as make refresh does.
+func (c Copy) RecordChecksums() {
+	c.t.Helper()
+	require.NoError(c.t, os.MkdirAll(filepath.Join(c.Dir, "steps"), 0o755))
+	sums, err := change.Checksums(c.Dir)
+	require.NoError(c.t, err)
+	c.Write(change.ChecksumFile, sums)
 }
 
 // Commit commits everything.

@@ -13,7 +13,7 @@ import (
 // Seeds draws n plans and carries them out one after another. If one does not turn out as the
 // scenario says, Seeds stops and returns its report. Otherwise it returns the report of the first
 // run that breaks the expected promise, or of the last run, with the coverage and the seconds of
-// all runs added up. While one of the scenario's Needs is missing, Seeds adds runs, up to 4n in all.
+// all runs added up. While one of the scenario's Needs is missing, there are more runs: see simcheck.Batches.
 //
 // If quick is set, Seeds stops as soon as it has seen the expected broken promise or, if none is
 // expected, all of the scenario's Needs. It also skips running the first plan twice to see whether
@@ -22,7 +22,7 @@ func (s Scenario) Seeds(column string, first uint64, n int, quick, detailed bool
 	s.Needs = s.needs(column)
 	var shows *Report
 	coverage, seconds := map[string]int{}, 0.0
-	for i := 0; i < max(n, 1) || i < 4*n && s.isInconclusive(shows, coverage, n); i++ {
+	for i := range simcheck.Batches(max(n, 1), 1, func() bool { return s.isInconclusive(shows, coverage, n) }) {
 		p, err := s.Draw(column, first+uint64(i))
 		if err != nil {
 			return nil, err
