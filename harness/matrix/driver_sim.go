@@ -22,7 +22,7 @@ import (
 )
 
 // simulatedJSON has a line for each of package clustersim's scenarios that is part of the matrix. Importing that package
-// instead would compile it and every step twice: once for make step-N, and once with small limits for the driver.
+// instead would make the tester depend on every step, so that make step-1 compiled them all, and any edit rebuilt it.
 //
 //go:generate go test -run SimulatedJSON -rewrite
 //go:embed simulated.jsonl

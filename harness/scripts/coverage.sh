@@ -17,8 +17,7 @@ GOFLAGS="${GOFLAGS-} -cover -coverpkg=zeyrho/steps/...,zeyrho/harness/matrix/cmd
 go tool covdata textfmt -i "$out/counters" -o "$out/profile.txt"
 
 # The protocol is step 03's client and every package of steps 05 to 08 but their programs.
-# The files limit_*.go are the harness's own: see harness/rig/limits.
-grep -E '^zeyrho/steps/(03-server/client|0[5-8][^/]*/[^/]*)/' "$out/profile.txt" | grep -Ev '/(command|host|route|seen|pipeline)/|/describe\.go|/limit_' | sort >"$out/protocol.txt"
+grep -E '^zeyrho/steps/(03-server/client|0[5-8][^/]*/[^/]*)/' "$out/profile.txt" | grep -Ev '/(command|host|route|seen|pipeline)/|/describe\.go' | sort >"$out/protocol.txt"
 [ -s "$out/protocol.txt" ] || { echo "No statement of the protocol was found in $out/profile.txt." >&2; exit 1; }
 awk '$3 == 0 { print $1 }' "$out/protocol.txt" >"$out/missed.txt"
 echo

@@ -4,62 +4,38 @@
 // store holds a few keys, so it would never need a second piece or a second copy, although every
 // real store of some size does. So a seed also draws the limits, and makes them small.
 //
-// In the steps, the limits are constants, and the sources carry no hooks. The harness turns them
-// into variables when it builds its driver: see Overlay. In any other program they stay
-// constants, and Draw leaves them alone.
+// In the steps, the limits are variables that nothing assigns to, and the sources carry no hooks. This package
+// reaches them through the linker (variables.go), so the driver needs no build of the steps of its own.
+// Only the driver calls Enable. In any other program, the limits keep their real values.
 package limits
 
 import (
-	"flag"
+	"cmp"
 	"fmt"
 	"hash/crc32"
 	"maps"
 	"math/bits"
 	"math/rand/v2"
-	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/slicesx"
 )
 
-// limit is a constant of a step that a run may make smaller. It must not be part of a format, and
-// clients must not need to know it.
-type limit struct {
-	dir      string // the directory of its package, below steps
-	constant string
-	kind     string // the type that its uses need: int or int64
-	most     int    // the greatest value that a short run still reaches
+// realValues has the real value of each limit that this program may change.
+var realValues = map[string]int{}
+
+// Enable lets this program change the limits of the steps that it contains. Call it once, at the start of main.
+func Enable() {
+	for _, l := range all {
+		if l.get() != 0 {
+			realValues[l.name] = l.get()
+		}
+	}
 }
 
-func (l limit) name() string { return path.Base(l.dir) + "." + l.constant }
-
-var all = []limit{
-	{"03-server/server", "small", "int", 16},
-	{"04-journal/durable", "batchBytes", "int", 256},
-	{"04-journal/journal", "searchBytes", "int64", 256},
-	{"04-journal/journal", "spacing", "int64", 1024},
-	{"05-replication/guard", "compareBytes", "int", 512},
-	{"05-replication/node", "applyBytes", "int", 1024},
-	{"05-replication/node", "frameBytes", "int", 512},
-	{"05-replication/node", "maxRecent", "int", 8192},
-	{"05-replication/node", "turnBytes", "int", 512},
-	{"05-replication/replication", "fewWriters", "int", 2},
-	{"05-replication/replication", "maxBacklog", "int", 1024},
-	{"05-replication/transport", "maxBatch", "int", 1024},
-	{"06-catchup/catchup", "pieceBytes", "int64", 512},
-	{"06-catchup/snapshot", "blockBytes", "int", 256},
-	{"06-catchup/snapshot", "syncBytes", "int", 512},
-	{"07-failover/members", "scanBytes", "int", 512},
-	{"08-transactions/mvcc", "maxWritten", "int", 1 << 20},
-	{"08-transactions/shards/partition", "maxWaiters", "int", 4},
-	{"08-transactions/shards/rebalance", "MaxBytes", "int", 64},
-	{"08-transactions/shards/rebalance", "MaxKeys", "int", 4},
-	{"08-transactions/twophase", "Most", "int", 4},
-	{"08-transactions/twophase", "maxPast", "int", 16},
-}
+func isSettable(name string) bool { return realValues[name] != 0 }
 
 // Values holds the limits that a run makes smaller, by names such as "catchup.pieceBytes". All
 // others have their real values.
@@ -70,13 +46,13 @@ type Values map[string]int
 func Draw(seed uint64, name string) Values {
 	v := Values{}
 	for _, l := range all {
-		stream := crc32.ChecksumIEEE([]byte(name + l.name())) // so that a new limit changes no other
+		stream := crc32.ChecksumIEEE([]byte(name + l.name)) // so that a new limit changes no other
 		rng := rand.New(rand.NewPCG(seed, uint64(stream)))
 		small := rng.IntN(2) == 0
 		least := 1 << rng.IntN(bits.Len(uint(l.most)))
 		value := min(least+rng.IntN(least), l.most)
-		if small && variable(l.name()) != nil {
-			v[l.name()] = value
+		if small && isSettable(l.name) {
+			v[l.name] = value
 		}
 	}
 	return v
@@ -91,7 +67,7 @@ func (v Values) AtLeast(name string, least int) {
 
 // AtMost makes a limit small, if it is not yet.
 func (v Values) AtMost(name string, most int) {
-	if value, small := v[name]; (!small || value > most) && variable(name) != nil {
+	if value, small := v[name]; (!small || value > most) && isSettable(name) {
 		v[name] = most
 	}
 }
@@ -119,11 +95,11 @@ func (v Values) Check() error {
 	return nil
 }
 
-// Settable returns an error if one of v is a constant in this program.
+// Settable returns an error if this program cannot change one of v.
 func (v Values) Settable() error {
 	for _, name := range slices.Sorted(maps.Keys(v)) {
-		if variable(name) == nil {
-			return fmt.Errorf("%s is a constant in this program; only the driver that the harness builds can change it", name)
+		if !isSettable(name) {
+			return fmt.Errorf("this program cannot change %s: only the driver can, and only while the step declares it as a variable", name)
 		}
 	}
 	return nil
@@ -133,26 +109,18 @@ func (v Values) Settable() error {
 // running code of the steps.
 func (v Values) Set() {
 	for _, l := range all {
-		f := variable(l.name())
-		if f == nil {
-			continue
+		if isSettable(l.name) {
+			l.set(cmp.Or(v[l.name], realValues[l.name]))
 		}
-		text := f.DefValue
-		if value, small := v[l.name()]; small {
-			text = strconv.Itoa(value)
-		}
-		_ = f.Value.Set(text) // a number always parses
 	}
 }
 
-// Now returns the present value of a limit. If it is a constant in this program, known is false.
+// Now returns the present value of a limit. If this program cannot change it, known is false.
 func Now(name string) (value int, known bool) {
-	f := variable(name)
-	if f == nil {
+	if !isSettable(name) {
 		return 0, false
 	}
-	value, err := strconv.Atoi(f.Value.String())
-	return value, err == nil
+	return all[slices.IndexFunc(all, func(l limit) bool { return l.name == name })].get(), true
 }
 
 // String lists the limits, as in "catchup.pieceBytes = 7, twophase.Most = 1".
@@ -175,8 +143,4 @@ func IsNote(e history.Event) bool {
 	return e.Kind == history.Note && strings.HasPrefix(e.Text, notePrefix)
 }
 
-func names() []string { return slicesx.Map(all, limit.name) }
-
-// variable returns the variable that stands for a limit, or nil if this program has none. A step
-// cannot import this package, so the variables are registered with package flag.
-func variable(name string) *flag.Flag { return flag.Lookup(name) }
+func names() []string { return slicesx.Map(all, func(l limit) string { return l.name }) }

@@ -28,10 +28,6 @@ type Builder struct {
 	// Overlay, if not nil, fills a directory with files to build in place of the sources. It
 	// returns the JSON file for go build -overlay.
 	Overlay func(root, dir string) (string, error)
-
-	// Limits lets a simulated run in the driver make the steps' limits small. All other programs are
-	// built as their users build them.
-	Limits bool
 }
 
 // Root returns the root of the repository that dir is in.
@@ -59,7 +55,7 @@ func (b Builder) CacheDir() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("find a place for programs: %w", err)
 	}
-	sum := sha256.Sum256(fmt.Append(nil, b.Root, b.Overlay != nil, b.Limits, b.Tags, counting()))
+	sum := sha256.Sum256(fmt.Append(nil, b.Root, b.Overlay != nil, b.Tags, os.Getenv("GOCOVERDIR") != ""))
 	return filepath.Join(cache, "zeyrho", hex.EncodeToString(sum[:6])), nil
 }
 
@@ -91,11 +87,7 @@ func (b Builder) Build(ctx context.Context, packages ...string) (map[string]stri
 	for _, pkg := range packages {
 		program := filepath.Join(dir, path.Base(pkg))
 		programs[pkg] = program
-		build := b.build
-		if b.Limits && pkg == driver {
-			build = b.buildWithLimits
-		}
-		group.Go(func() error { return build(ctx, pkg, program, overlay) })
+		group.Go(func() error { return b.build(ctx, pkg, program, overlay) })
 	}
 	return programs, group.Wait()
 }

@@ -20,7 +20,7 @@ func TestSteps01And02AreTestedWithoutHTTP(t *testing.T) {
 		"-tags", "early", "./harness/matrix/cmd/driver")
 }
 
-// The driver is built with small limits, so a step or an engine that the tester imported would be compiled twice.
+// If the tester imported a step or an engine, every edit to a step would rebuild it, and make step-1 would compile them all.
 func TestTheTesterImportsNoStepAndNoEngine(t *testing.T) {
 	refuseImports(t, `^zeyrho/(steps/0|harness/matrix/engines/)`, "leave that work to the driver", "./harness/matrix/cmd/step")
 }

@@ -38,7 +38,7 @@ func (s *Server) askStore(r *http.Request, f func(context.Context) error, held .
 	return f(context.WithValue(ctx, slotsKey{}, append(held, s.inflight)))
 }
 
-const small = 64 << 10 // bytes; a body up to this size needs no slot
+var small = 64 << 10 // bytes; a body up to this size needs no slot
 
 // room bounds the memory that large bodies take. A body larger than small needs one of the
 // slots; the caller gives it back by calling leave. There are Config.Transfers slots for

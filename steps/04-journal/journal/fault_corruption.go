@@ -29,7 +29,7 @@ func (p syncProof) explain(bad error) error {
 }
 
 // searchBytes is how much of a segment findProof reads at a time.
-const searchBytes = 1 << 20
+var searchBytes int64 = 1 << 20
 
 // findProof searches past a bad frame for a later header which records that the bad frame
 // was synced. It tries every offset, because the bad frame's length may itself be corrupt.

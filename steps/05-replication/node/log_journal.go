@@ -12,10 +12,9 @@ import (
 )
 
 // In the journal, an entry is its term followed by its record.
-const (
-	termBytes  = 8
-	frameBytes = 4 << 20 // how much of the log is written in one frame
-)
+const termBytes = 8
+
+var frameBytes = 4 << 20 // how much of the log is written in one frame
 
 // openLog reads the log that continues from b out of the journal on d.
 func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {

@@ -45,10 +45,11 @@ type gathering struct {
 }
 
 const (
-	maxInbox  = 16 << 10
-	turnBytes = 512 << 10             // roughly the most input per turn: the node is deaf while a turn lasts
-	tick      = 10 * time.Millisecond // the time between turns when nothing arrives
+	maxInbox = 16 << 10
+	tick     = 10 * time.Millisecond // the time between turns when nothing arrives
 )
+
+var turnBytes = 512 << 10 // roughly the most input per turn: the node is deaf while a turn lasts
 
 // NewLoop returns a loop that has no node yet. A Loop is an Env.
 func NewLoop() *Loop {

@@ -5,10 +5,9 @@ import "zeyrho/steps/01-map/kv"
 // maxWritten limits how many bytes may be written before a read snapshot is dropped. A write counts
 // as its value plus copyCost, an allowance for the tree nodes that it may have to copy.
 // So there are at most 8192 read snapshots.
-const (
-	maxWritten = 64 << 20
-	copyCost   = 8 << 10
-)
+var maxWritten = 64 << 20
+
+const copyCost = 8 << 10
 
 // countBytesAndEvict adds the cost of the commands to bytesWritten, and evicts the read snapshots
 // that are now more than maxWritten bytes behind.

@@ -8,7 +8,7 @@ import (
 )
 
 // Most is the approximate limit on how many transactions may be prepared in a group at a time.
-const Most = 1000
+var Most = 1000
 
 // Prepared lists transactions that a group has prepared and not yet ended.
 type Prepared []Request

@@ -26,7 +26,7 @@ type pastLocks struct {
 
 // maxPast limits the history of the lock table: a version is dropped after this many more locks have been
 // taken or released. For an older read snapshot, LocksIn rebuilds the locks from the transaction records.
-const maxPast = 1 << 15
+var maxPast = 1 << 15
 
 // applyAndIndex calls apply with the current record of req's transaction. Then it updates the index, including
 // the locks, to match any change that apply made to the record.

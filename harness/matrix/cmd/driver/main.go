@@ -30,6 +30,7 @@ import (
 	"zeyrho/harness/matrix/engines/crash"
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/history"
+	"zeyrho/harness/rig/limits"
 	"zeyrho/harness/util/stacktrace"
 )
 
@@ -131,7 +132,10 @@ func verbs() map[string]verb {
 	return all
 }
 
-func main() { os.Exit(run(os.Args[1:])) }
+func main() {
+	limits.Enable()
+	os.Exit(run(os.Args[1:]))
+}
 
 func run(args []string) int {
 	if len(args) == 0 || verbs()[args[0]] == nil {

@@ -29,7 +29,7 @@ type Plan struct {
 	Queue    int               `json:"queue,omitempty"`    // bytes of writes that may wait in a node; 0 means the real limit
 	Thin     bool              `json:"thin,omitempty"`     // a link carries one message at a time, so none overtakes another
 	Batch    int               `json:"batch,omitempty"`    // bytes of entries per message; 0 means the real limit
-	Limits   map[string]int    `json:"limits,omitempty"`   // constants of the steps that are smaller in this run, such as "catchup.pieceBytes"
+	Limits   map[string]int    `json:"limits,omitempty"`   // limits of the steps that are smaller in this run, such as "catchup.pieceBytes"
 	Operator Operator          `json:"operator,omitempty"`
 	Stage    controlplane.Mode `json:"stage,omitempty"`    // the control plane's mode, if there is one; by default the last
 	Blocking bool              `json:"blocking,omitempty"` // a client that waits for a locked key never asks the primary

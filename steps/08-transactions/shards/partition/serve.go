@@ -16,7 +16,7 @@ type Store = groupserver.Store
 
 // maxWaiters is how many requests may wait for locked or frozen keys; any more are refused. That bounds the
 // memory that they use, however long a transaction's primary is unreachable.
-const maxWaiters = 128
+var maxWaiters = 128
 
 // Serve lets a node take part in transactions with other groups. o must come from wire.Serve, and the
 // node from shards.Open. The name of its own group is self, or "" if there is only one group.

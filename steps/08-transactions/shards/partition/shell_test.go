@@ -55,7 +55,7 @@ func TestAMoveThatMakesNoSenseChangesNothing(t *testing.T) {
 func TestTheShellShowsAndFinishesALargeMoveThatWasAbandoned(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := serve(t, "", "m")
-		const keys, perCommit = rebalance.MaxKeys * 6 / 5, rebalance.MaxKeys / 5
+		keys, perCommit := rebalance.MaxKeys*6/5, rebalance.MaxKeys/5
 		for first := 0; first < keys; first += perCommit {
 			puts := map[string]mvcc.Value{}
 			for i := range perCommit {

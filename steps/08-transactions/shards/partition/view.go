@@ -86,7 +86,7 @@ func (c *Client) remote(g rebalance.Group) (Remote, error) {
 
 // maxFetch limits the size of a report in bytes. It allows for JSON escaping, which can turn one byte of a key
 // into six.
-const maxFetch = 8 * rebalance.MaxBytes
+var maxFetch = 8 * int64(rebalance.MaxBytes)
 
 // fetcher is a Remote that can be asked for its shard map, as a wire.Client can.
 type fetcher interface {

@@ -93,7 +93,7 @@ func checkPlan(own State, r Request, ask Ask) (Entry, error) {
 
 // maxPlan limits the size in bytes of an encoded plan. The copy phase transfers the plan along with the keys.
 // If the two together were too large to be read, the keys would stay frozen.
-const maxPlan = MaxBytes / 2
+var maxPlan = MaxBytes / 2
 
 // findMove returns move n. If this group has not heard of that move yet, it asks the first group.
 func findMove(own State, n int, ask Ask) (Move, error) {

@@ -33,7 +33,7 @@ func TestTheLargestPlanLeavesRoomForTheLargestCopy(t *testing.T) {
 	require.NoError(t, err)
 
 	report := rebalance.Report{Group: "a", ShardMap: entry.Move.ShardMap, Move: entry.Move}
-	const itemBytes = rebalance.MaxBytes / rebalance.MaxKeys
+	itemBytes := rebalance.MaxBytes / rebalance.MaxKeys
 	for i := range rebalance.MaxKeys {
 		key := fmt.Sprintf("%03d", i)
 		key += strings.Repeat("<", min(itemBytes, kv.MaxKey)-len(key))

@@ -17,7 +17,7 @@ import (
 )
 
 func TestAMoveIsSmallWhateverArrivesAfterItsPlan(t *testing.T) {
-	const most = rebalance.MaxKeys
+	most := rebalance.MaxKeys
 	for _, c := range []struct {
 		group, goal, prefix string
 		keys, size          int
