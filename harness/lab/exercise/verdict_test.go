@@ -54,7 +54,7 @@ var lessons = map[string]map[string]string{
 		"compares-only-terms":       "at least as up to date",
 		"counts-a-no":               "not a no",
 		"half-is-enough":            "That is not a quorum",
-		"ignores-heartbeats":        "resets its timer whenever",
+		"ignores-its-timer":         "must wait for its timer",
 		"leads-a-lost-term":         "when it hears from the winner",
 		"never-learns-a-term":       "enter any later term",
 		"sends-then-enters":         "call it before Broadcast",

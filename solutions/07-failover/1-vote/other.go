@@ -4,7 +4,7 @@ package raft
 
 func (r *Raft) HandleRequestVote(args RequestVote) RequestVoteReply {
 	if args.Term > r.currentTerm() {
-		r.enterTerm(args.Term)
+		r.becomeFollower(args.Term)
 	}
 
 	reply := RequestVoteReply{Term: r.currentTerm()}

@@ -25,6 +25,7 @@ type candidacy struct {
 	request  RequestVote
 	preVotes map[node.ID]bool   // the nodes that would vote for this one; Raft counts the real votes
 	replaced map[node.ID]uint64 // the disks that have replied in place of a voter's
+	retryAt  time.Duration      // when to start another pre-vote, if this one has had no success
 }
 
 // isOpen reports whether this node has asked, and waits for replies.

@@ -23,7 +23,10 @@ func newBare(n *store.Node) store.Elector {
 	return b
 }
 
-func (b *bare) Tick() { b.raft.Tick() }
+func (b *bare) Tick() {
+	b.timer.Tick()
+	b.raft.Tick()
+}
 
 func (b *bare) Handle(input any) {
 	m, _ := input.(node.Message)

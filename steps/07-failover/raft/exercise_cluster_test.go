@@ -127,7 +127,7 @@ func (w *trial) checkLeader(m *script.Member) {
 	w.leads[m.ID] = m.Term
 
 	if m.Term.Leader() != m.ID {
-		w.fail("%v leads term %v, which belongs to %v: that term can now have two leaders.\nA leader puts its own ID on the term.", m.ID, m.Term, m.Term.Leader())
+		w.fail("%v leads term %v, which belongs to %v: that term can now have two leaders.\nOnly a candidate may call becomeLeader.", m.ID, m.Term, m.Term.Leader())
 	}
 	if w.cast[ballot{m.ID, m.Term.Number()}] != m.ID {
 		w.fail("%v leads term %d, in which it was never a candidate.\nOnce a candidate has entered a later term, the votes it asked for are void.", m.ID, m.Term.Number())
@@ -192,7 +192,7 @@ func realYes(m node.Message) (election.RequestVoteReply, bool) {
 func (w *trial) deliver() {
 	for n := 0; len(w.InFlight) > 0; n++ {
 		if n > 2000 {
-			w.fail("The nodes go on talking, and no time passes.\nAfter a no, a candidate must wait for its timer before it asks again.")
+			w.fail("The nodes go on talking, and no time passes.\nA node must wait for its timer before it starts an election, even after a no.")
 		}
 		m := w.InFlight[0]
 		w.InFlight = w.InFlight[1:]

@@ -27,7 +27,7 @@ func TestANodeThatHearsNoLeaderAsksForVotes(t *testing.T) {
 			w.run(4 * timeout)
 			for _, id := range n2.Others() {
 				if !slices.ContainsFunc(w.asked, func(m node.Message) bool { return m.To == id }) {
-					w.fail("n2 has heard no leader for four timeouts and %s: %v got no RequestVote.\nWhenever its timer runs out, a node asks every other voter. ObserveTerm drops the messages that wait, so call it before Broadcast.", what, id)
+					w.fail("n2 has heard no leader for four timeouts and %s: %v got no RequestVote.\nWhenever its timer runs out, a node asks every other voter. becomeFollower drops unsent messages, so call it before Broadcast.", what, id)
 				}
 			}
 		}
@@ -48,7 +48,7 @@ func TestNobodyAsksWhileTheLeaderIsHeard(t *testing.T) {
 	trials(t, 3, func(w *trial) {
 		w.run(6 * timeout)
 		if len(w.asked) > 0 {
-			w.fail("%v asked for votes, although n1 leads and every heartbeat arrives.\nA follower resets its timer whenever it hears from the leader, and a leader does not ask: call the timer's Tick.", w.asked[0].From)
+			w.fail("%v asked for votes, although n1 leads and every heartbeat arrives.\nStart an election only when the timer has expired.", w.asked[0].From)
 		}
 	})
 }
@@ -153,7 +153,7 @@ func TestAVoterOfTheLoserFollowsTheWinnerEvenAfterARestart(t *testing.T) {
 		w.start(3)
 		w.heartbeat(3, node.NewTerm(100, 1))
 		if w.Members[2].Replication.Leader() != 1 {
-			w.fail("n3 voted for n2, and now refuses n1, which has won that term.\nA voter enters a term that has no leader yet: node.NewTerm(term, 0).")
+			w.fail("n3 voted for n2, and now refuses n1, which has won that term.\nA voter enters the candidate's term with becomeFollower.")
 		}
 	}
 }

@@ -28,14 +28,14 @@ func (w *Cluster) lanes(m *script.Member) (lanes []diagram.Lane) {
 
 func tally(m *script.Member, e *election.Election) diagram.Lane {
 	lane := diagram.Lane{Owner: m.ID.String(), Name: "votes"}
-	votes := unexported.Optional[map[node.ID]bool](e, "raft.votes") // exercise 7.9 may name it otherwise
+	votes := unexported.Pointer[map[node.ID]bool](e, "raft.votes")
 	if unexported.Value[bool](e, "candidacy.request.PreVote") {
 		lane.Name, votes = "pre-votes", unexported.Pointer[map[node.ID]bool](e, "candidacy.preVotes")
 	}
 
 	lane.Boxes = []diagram.Box{{Text: m.ID.String()}} // its own comes first
 	for _, voter := range e.Members.Voters() {
-		if votes != nil && (*votes)[voter.ID] && voter.ID != m.ID {
+		if (*votes)[voter.ID] && voter.ID != m.ID {
 			lane.Boxes = append(lane.Boxes, diagram.Box{Text: voter.ID.String()})
 		}
 	}
