@@ -59,6 +59,7 @@ operator-restores   ....+++++
 young-cluster       ......+++
 forced-by-mistake   ......+..
 split-vote          .......++
+plain-raft          .......+.
 figure-8            .......++
 reigns              ......+++
 short-reigns        ....+++++

@@ -35,10 +35,16 @@ step_acks = $(call for_steps,ACKS,5 6)
 
 # People export these names for other programs, so they count only on the command line.
 # $(call say_ignored,NAME) tells whoever meant us.
-ignored := $(foreach name,DATA FLAGS IN PORT STORY,$(if $(filter environment,$(origin $(name))),$(name)))
+ignored := $(foreach name,DATA FLAGS IN PORT RAFT STORY,$(if $(filter environment,$(origin $(name))),$(name)))
 say_ignored = $(if $(filter $1,$(ignored)),echo '$1 in the environment is ignored. To use it: make $@ $1="$$$1"' >&2)
 DATA =
 FLAGS =
 IN =
 PORT =
+RAFT =
 STORY =
+
+# Whoever types RAFT for another command must not believe that it runs plain Raft.
+ifneq ($(and $(value RAFT),$(filter-out sandbox-7 sandbox-07,$(or $(MAKECMDGOALS),help))),)
+$(error RAFT works only with step 7's sandbox: make sandbox-7 RAFT=plain)
+endif

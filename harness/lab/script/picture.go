@@ -107,6 +107,8 @@ func (m *Member) paintedRole() string {
 		return "paused"
 	case m.Leads:
 		return diagram.Leader
+	case m.World.recipe.Role != nil && m.World.recipe.Role(m) != "":
+		return m.World.recipe.Role(m)
 	case m.candidacy() != 0:
 		return "asks"
 	}

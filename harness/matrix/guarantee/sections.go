@@ -56,6 +56,7 @@ var sectionOfScenario = map[string]string{
 	"late-joiner":       transfer,
 	"broken-transfer":   transfer,
 	"split-vote":        vote,
+	"plain-raft":        vote,
 	"figure-8":          earlierTerms,
 	"membership-change": membership,
 	"operator-replaces": membership,

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"zeyrho/harness/lab/plainraft"
 	"zeyrho/harness/rig/feature"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/machine"
@@ -35,6 +36,8 @@ type Config struct {
 	Timeout time.Duration       // the election timeout; used only with failover
 	Lease   time.Duration       // the read lease; used only with failover
 	Plane   controlplane.Config // used only with a control plane
+
+	PlainRaft bool // whether the nodes run package raft without package election; used only where they elect
 
 	ForceNew string // the ID of a cluster to give up; used only with failover
 }
@@ -78,6 +81,8 @@ func openWithFailover(column string, c Config, env node.Env, d disk.Disk) (*Node
 	}
 	if feature.ControlPlane.In(column) {
 		config.NewElector = controlplane.Agents(c.Plane)
+	} else if c.PlainRaft {
+		config = plainraft.Configure(config)
 	}
 	open := seven.Open
 	if feature.Transactions.In(column) {
@@ -88,8 +93,8 @@ func openWithFailover(column string, c Config, env node.Env, d disk.Disk) (*Node
 		return nil, err
 	}
 	opened := &Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Catchup: n.Catchup, Failover: n}
-	if n.Election() != nil {
-		opened.Promote = n.Election().Promote
+	if !feature.ControlPlane.In(column) {
+		opened.Promote = n.Elector.Promote
 	}
 	return opened, nil
 }

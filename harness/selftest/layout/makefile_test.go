@@ -20,7 +20,7 @@ func typeAtMakefile(t *testing.T, line string) string {
 	dir := t.TempDir()
 	scripts := filepath.Join(dir, "harness", "scripts")
 	require.NoError(t, os.MkdirAll(scripts, 0o755))
-	for _, name := range []string{"Makefile", "harness/scripts/settings.mk", "harness/scripts/clone.sh"} {
+	for _, name := range []string{"Makefile", "harness/scripts/settings.mk", "harness/scripts/clone.sh", "harness/scripts/sandbox.sh"} {
 		text, err := os.ReadFile(filepath.Join(root, name))
 		require.NoError(t, err)
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), text, 0o644))
@@ -97,6 +97,18 @@ func TestAVariableOfAnotherProgramCountsOnlyOnTheCommandLine(t *testing.T) {
 	}
 	assert.NotContains(t, typeAtMakefile(t, "GROUP=staff make run-8"), "staff")
 	assert.NotContains(t, typeAtMakefile(t, "ACKS=all make run-5"), "<-acks>")
+}
+
+func TestOnlyTheSandboxOfStep07RunsPlainRaft(t *testing.T) {
+	assert.Contains(t, typeAtMakefile(t, "make sandbox-7 RAFT=plain"), "<-plain-sandbox>")
+	assert.Contains(t, typeAtMakefile(t, "! make sandbox-7 RAFT=fancy"), "RAFT=fancy: the only value is plain")
+	for _, verb := range []string{"sandbox-5", "run-7", "fresh-7", "step-7", "trace-7"} {
+		assert.Contains(t, typeAtMakefile(t, "! make "+verb+" RAFT=plain"), "RAFT works only with step 7's sandbox")
+	}
+
+	exported := typeAtMakefile(t, "RAFT=plain make sandbox-7")
+	assert.Contains(t, exported, "RAFT in the environment is ignored")
+	assert.Contains(t, exported, "<-sandbox>")
 }
 
 func TestAStorysNameIsOneArgument(t *testing.T) {

@@ -3,6 +3,7 @@ package raft_test
 import (
 	"testing"
 
+	"zeyrho/harness/lab/plainraft"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/raft"
@@ -55,7 +56,7 @@ func (v *voter) isIn(want uint64, rule string) {
 
 // resetsTimer sends the request, and reports whether n3 has reset its election timer.
 func (v *voter) resetsTimer() bool {
-	timer := v.nodes[3].Elector.(*bare).timer
+	timer := v.nodes[3].Elector.(*plainraft.Elector).Timer
 	v.Turn(v.Members[2])
 	before := timer.Deadline
 	v.reply()

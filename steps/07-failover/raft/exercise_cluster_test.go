@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/plainraft"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
@@ -84,7 +85,7 @@ func trials(t *testing.T, n int, f func(*trial)) {
 func (w *trial) open(m *script.Member, first bool) (*script.Node, error) {
 	c := store.Config{Self: m.ID, Peers: m.Others(), Timeout: timeout}
 	if !w.wrapped {
-		c.NewElector = newBare
+		c = plainraft.Configure(c)
 	}
 	if first {
 		c.New = &machine.Settings{Sessions: 10}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/plainraft"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/raft"
@@ -36,7 +37,7 @@ func TestWhatEndsACandidacy(t *testing.T) {
 	} {
 		t.Run(c.event, func(t *testing.T) {
 			v := newVoter(t)
-			role := func() raft.Role { return v.nodes[3].Elector.(*bare).raft.Role() }
+			role := func() raft.Role { return v.nodes[3].Elector.(*plainraft.Elector).Raft.Role() }
 			require.Equal(t, raft.Follower, role())
 			v.Now += 2 * timeout
 			v.Turn(v.Members[2])

@@ -23,9 +23,10 @@ import (
 
 const usage = `usage: make trace-N [STORY=NAME]
    or: make sandbox-N
+   or: make sandbox-7 RAFT=plain
 
-The first lists the step's stories and plays one, a move for each Enter. In the
-second, you make all the moves yourself.`
+The first lists the step's stories and plays one, a move for each Enter. In a
+sandbox, you make all the moves yourself.`
 
 func main() {
 	args := os.Args[1:]
@@ -33,7 +34,8 @@ func main() {
 		fmt.Println(usage)
 		return
 	}
-	isSandbox := len(args) == 2 && args[0] == "-sandbox"
+	isPlain := len(args) == 2 && args[0] == "-plain-sandbox"
+	isSandbox := len(args) == 2 && args[0] == "-sandbox" || isPlain
 	verb := "trace"
 	if isSandbox {
 		verb, args = "sandbox", args[1:]
@@ -45,13 +47,13 @@ func main() {
 
 	ctx, stop := untilEnded()
 	step, _, _ := strings.Cut(filepath.Base(args[0]), "-")
-	status, err := trace(ctx, step, strings.Join(args[1:], ""), isSandbox)
+	status, err := trace(ctx, step, strings.Join(args[1:], ""), isSandbox, isPlain)
 	status = cmdline.Conclude(ctx, "make", verb, status, err)
 	stop()
 	os.Exit(status)
 }
 
-func trace(ctx context.Context, step, name string, isSandbox bool) (status int, err error) {
+func trace(ctx context.Context, step, name string, isSandbox, isPlain bool) (status int, err error) {
 	root, err := os.Getwd()
 	if err != nil {
 		return cmdline.ExitUsage, err
@@ -62,7 +64,7 @@ func trace(ctx context.Context, step, name string, isSandbox bool) (status int, 
 	}
 	defer os.RemoveAll(scratch)
 
-	s := &session{root: root, step: step, scratch: scratch, out: os.Stdout, isSandbox: isSandbox}
+	s := &session{root: root, step: step, scratch: scratch, out: os.Stdout, isSandbox: isSandbox, isPlain: isPlain}
 	if err := s.build(ctx); err != nil {
 		return cmdline.ExitUsage, err
 	}

@@ -198,3 +198,24 @@ func TestARunWithHarmIsSavedAsATestThatFailsThere(t *testing.T) {
 		assert.False(t, runs[0].Failed(), name)
 	}
 }
+
+func TestAPlainSandboxStaysPlainInANewClusterAndInASavedStory(t *testing.T) {
+	built := newSandbox(t, "07")
+	built.isPlain = true
+	play := func(moves string) string {
+		s := built
+		return typeInto(t, &s, strings.Split(moves, "; ")...)
+	}
+	assert.Regexp(t, `n3 → n2: vote for me in term 2(?s:.*)n3  term 2 …\[t1 config\]  candidate\n`, play("timeout n3"))
+	assert.Regexp(t, `n5  term 2 .*  candidate\n`, play("cluster nodes=5; timeout n5"))
+	assert.Regexp(t, `n3 +candidate +2 `, play("timeout n3; status"))
+	assert.Contains(t, play("timeout n3; why"), "n3 runs becomeCandidate")
+	assert.Contains(t, play("cluster lease=300ms"), "start the sandbox without RAFT")
+
+	// With the extensions, n1 would still lead, and Alice would hear ok.
+	play("elect n3; Alice: put seat Alice at n1; save deposed")
+	assert.Regexp(t, `cluster raft=plain\n(?s:.*)Alice hears error`, testdir.Text(t, filepath.Join(built.program.Dir, "99-deposed.txt")))
+	runs, err := built.program.Play(t.Context(), "TestScripts/deposed")
+	require.NoError(t, err)
+	assert.False(t, runs[0].Failed(), runs[0].Tell())
+}

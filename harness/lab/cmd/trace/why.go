@@ -97,8 +97,8 @@ var kindsOfMove = []struct {
 	{"05 06", "get read", [][]string{{"Replication.mayRead"}}},
 	{"07", "get read", [][]string{{"Replication.mayRead", "Replication.ledAt"}}},
 	{"05 06", "promote", [][]string{{"Replication.BecomeLeader"}}},
-	{"07", "promote timeout", [][]string{{"Election.startPreVote"}}},
-	{"07", "elect", [][]string{{"Raft.HandleRequestVote"}, {"Election.answerPreVote"}, {"Election.startPreVote"}}},
+	{"07", "promote timeout", [][]string{{"Election.startPreVote"}, {"Raft.Tick", "Raft.becomeCandidate"}}},
+	{"07", "elect", [][]string{{"Raft.HandleRequestVote"}, {"Election.answerPreVote"}, {"Election.startPreVote"}, {"Raft.becomeCandidate"}}},
 	{"05 06 07", "deliver next stabilize settle wait pass resume", [][]string{
 		{"Raft.HandleRequestVote"},
 		{"Election.answerPreVote"},

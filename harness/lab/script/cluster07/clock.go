@@ -37,6 +37,9 @@ func (w *Cluster) stopClock(_ script.Line, m *script.Member) error {
 
 // timeout lets time pass until m asks for votes. The other nodes notice only in their next turn.
 func (w *Cluster) timeout(_ script.Line, m *script.Member) error {
+	if w.isPlain {
+		return w.expireTimer(m)
+	}
 	if m.Node == nil {
 		return fmt.Errorf("%v is down", m.ID)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"zeyrho/harness/lab/plainraft"
 	"zeyrho/harness/lab/sandbox"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/04-journal/machine"
@@ -22,16 +23,20 @@ import (
 const Usage = `
 cluster [nodes=NODES] [lease=TIME] [batch=NUMBER] [cold]
     start again with new nodes, of which n1 leads; batch limits the bytes of entries in a message
+cluster [nodes=NODES] [raft=plain] [batch=NUMBER] [cold]
+    the same, without pre-vote, check quorum, leader stickiness or handover
 cluster [nodes=NODES] [mode=any|longest|leases] [cold]
     the same, and one more node is their control plane
 timeout NODE
-    time passes until it asks for votes, and no other node takes a turn
+    time passes until it asks for votes, and no other node takes a turn;
+    in plain Raft its timer runs out at once, and no time passes
 stop-clock NODE
     its clock stops until it is restarted
 promote NODE [unsynced]
     in this step, only a request: the node asks for votes
 elect NODE
-    it is a candidate until it wins; only its requests and the votes arrive
+    it is a candidate until it wins; only its requests and the votes arrive;
+    in plain Raft it tries once
 retire NODE [unsynced]
     it prepares to be stopped, and hands over
 join [ID]
@@ -47,6 +52,7 @@ func Begin(d script.Line) *script.World {
 	}
 	lease, _ := time.ParseDuration(d.Value("lease")) // without a lease it is 0
 	w := New(d.Nodes(), store.Config{Lease: lease})
+	w.isPlain = d.Value("raft") == "plain"
 	w.batch = d.Number("batch")
 	return w.World
 }
@@ -62,6 +68,8 @@ type Cluster struct {
 	clocks   map[node.ID]*clock
 	requests int // how many requests for a vote the nodes have sent
 	batch    int // each node's Replication.Batch; 0 means the usual size
+
+	isPlain bool // whether the nodes run plain Raft: see plain.go
 }
 
 // New returns n nodes that have not been started. All of them use c.
@@ -70,7 +78,7 @@ func New(n int, c store.Config) *Cluster {
 	w.voters = map[node.ID]*voter{}
 	change := changeMembers(w.Nodes)
 	w.World = script.New(n, script.Recipe{
-		Usage: Usage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who, Lanes: w.lanes,
+		Usage: Usage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who, Lanes: w.lanes, Role: w.role,
 		Verbs: map[string]func(script.Line, *script.Member) error{
 			"join": script.Join, "add": change, "learn": change, "remove": change, "retire": w.retire,
 			"elect": w.elect, "timeout": w.timeout, "stop-clock": w.stopClock,
@@ -103,6 +111,9 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	if c.Self, c.Peers = m.ID, m.Others(); first {
 		c.New = &machine.Settings{Sessions: 10}
 	}
+	if w.isPlain {
+		c = plainraft.Configure(c)
+	}
 	w.clocks[m.ID] = &clock{Env: m}
 	n, err := store.Open(c, w.clocks[m.ID], m.Disk)
 	if err != nil {
@@ -112,7 +123,10 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	w.voters[m.ID] = newVoter(w, n, c.Timeout)
 	n.Modules = append(n.Modules, outgoing{w, n.Out, w.voters[m.ID]})
 	w.Nodes[m.ID], w.said[m.ID] = n, ""
-	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: n.Election().Promote}, nil
+	if w.isPlain {
+		n.Modules = slices.Insert(n.Modules, 0, node.Module(timerHold{w.World, n.Replica, w.plainElector(m).Timer}))
+	}
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: n.Elector.Promote}, nil
 }
 
 // changed prints the members, if they are news to m.
@@ -149,5 +163,8 @@ func changeMembers(nodes map[node.ID]*store.Node) func(script.Line, *script.Memb
 }
 
 func (w *Cluster) retire(s script.Line, m *script.Member) error {
+	if w.isPlain {
+		return plainraft.ErrNoHandover
+	}
 	return s.Begin(m, func() { w.Nodes[m.ID].Election().Retire(func() { w.Say("%v: is safe to stop", m.ID) }) })
 }

@@ -12,6 +12,9 @@ import (
 )
 
 func (w *Cluster) elect(_ script.Line, m *script.Member) error {
+	if w.isPlain {
+		return w.electPlainly(m)
+	}
 	if m.Node != nil && sandbox.Is(w.World) {
 		return w.electOnce(m)
 	}
@@ -74,7 +77,7 @@ func (w *Cluster) isHeard(m *script.Member) bool {
 // holdElection makes m ask for votes, and delivers its requests and their answers. Those of other
 // candidates are lost, except in a sandbox, where they wait for the reader.
 func (w *Cluster) holdElection(m *script.Member) {
-	w.Turn(m, func() { w.Nodes[m.ID].Election().Promote() })
+	w.Turn(m, func() { w.Nodes[m.ID].Elector.Promote() })
 	for i := 0; i < len(w.InFlight); {
 		msg := w.InFlight[i]
 		_, asks := msg.Body.(election.RequestVote)

@@ -31,7 +31,8 @@ type Plan struct {
 	Batch    int               `json:"batch,omitempty"`    // bytes of entries per message; 0 means the real limit
 	Limits   map[string]int    `json:"limits,omitempty"`   // limits of the steps that are smaller in this run, such as "catchup.pieceBytes"
 	Operator Operator          `json:"operator,omitempty"`
-	Stage    controlplane.Mode `json:"stage,omitempty"`    // the control plane's mode, if there is one; by default the last
+	Stage    controlplane.Mode `json:"stage,omitempty"` // the control plane's mode, if there is one; by default the last
+	Raft     Raft              `json:"raft,omitempty"`
 	Blocking bool              `json:"blocking,omitempty"` // a client that waits for a locked key never asks the primary
 	Lease    Span              `json:"lease,omitempty"`    // how long an elected leader answers reads without asking the others
 	Timeout  Span              `json:"timeout,omitempty"`  // the election timeout; 0 means 500 ms
@@ -42,6 +43,15 @@ type Plan struct {
 
 	KeepGoing bool `json:"keep_going,omitempty"` // see Scenario.KeepGoing
 }
+
+// Raft says which Raft the nodes run, where they elect their leader.
+type Raft string
+
+// The two kinds of Raft.
+const (
+	Extended Raft = ""      // with package election, like a real node
+	Plain    Raft = "plain" // without it: see package plainraft
+)
 
 // Operator says when somebody looks after the cluster, apart from the actions listed as faults.
 type Operator string

@@ -64,11 +64,15 @@ func (p Plan) checkSettings() error {
 	if p.Groups > 1 && !feature.Transactions.In(p.Column) {
 		return fmt.Errorf("groups: step %s has only one group; several need step 08", p.Column)
 	}
+	if p.Raft == Plain && (!slices.Contains(electing, p.Column) || p.Lease > 0) {
+		return fmt.Errorf("raft: %q needs one of the columns %s, and no lease", p.Raft, strings.Join(electing, ", "))
+	}
 	if err := limits.Values(p.Limits).Check(); err != nil {
 		return fmt.Errorf("limits: %w", err)
 	}
 	return cmp.Or(
 		oneOf("operator", p.Operator, Soon, AtLast, atShell),
+		oneOf("raft", p.Raft, Extended, Plain),
 		oneOf("stage", p.Stage, "", controlplane.Any, controlplane.Longest, controlplane.Confirmed),
 		between("groups", p.Groups, 0, 'z'-'a'+1),
 		notNegative("segment", p.Segment),

@@ -74,7 +74,7 @@ func (s Scenario) Columns() []string { return s.columns }
 
 // Scenarios returns all the scenarios.
 func Scenarios() []Scenario {
-	all := slices.Concat(plainScenarios, diskScenarios, leaderScenarios, splitVoteScenarios, figure8Scenarios(), memberScenarios, stageScenarios, costScenarios, everydayScenarios(), transactionScenarios(), triggerScenarios(), clockScenarios, operatorScenarios, backupScenarios, stressScenarios)
+	all := slices.Concat(plainScenarios, diskScenarios, leaderScenarios, splitVoteScenarios, plainRaftScenarios, figure8Scenarios(), memberScenarios, stageScenarios, costScenarios, everydayScenarios(), transactionScenarios(), triggerScenarios(), clockScenarios, operatorScenarios, backupScenarios, stressScenarios)
 	columns := Columns()
 	for i := range all {
 		if all[i].columns == nil {

@@ -7,6 +7,7 @@ import (
 	"zeyrho/harness/rig/check"
 	"zeyrho/harness/rig/describe"
 	"zeyrho/harness/rig/history"
+	"zeyrho/steps/05-replication/node"
 )
 
 // judgeLiveness checks that the clients have been served since the faults were healed. If not, it
@@ -65,8 +66,10 @@ func (h *host) describe() describe.Node {
 	if r.Leader() != 0 {
 		n.Leader, n.Behind = h.w.name+r.Leader().String(), r.ReadResult(nil).Behind
 	}
-	if f := p.Failover; f != nil && f.Election() != nil && f.Election().CandidateTerm() != 0 {
-		n.Role, n.Term = "candidate", f.Election().CandidateTerm().String()
+	if f := p.Failover; f != nil {
+		if e, elects := f.Elector.(interface{ CandidateTerm() node.Term }); elects && e.CandidateTerm() != 0 {
+			n.Role, n.Term = "candidate", e.CandidateTerm().String()
+		}
 	}
 	if f := p.Failover; f != nil && p.Leads && f.Elector.Refusal() != nil {
 		n.Alarm = fmt.Sprint("it refuses all writes: ", f.Elector.Refusal())

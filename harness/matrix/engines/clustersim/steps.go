@@ -98,7 +98,7 @@ func (p *process) handOver() error { return p.Failover.Elector.Transfer() }
 func (p *Plan) config(id node.ID, fresh bool, env node.Env) recipe.Config {
 	c := recipe.Config{
 		Self: id, SegmentSize: p.Segment, Acks: p.Acks, Timeout: p.Timeout.time(), Lease: p.Lease.time(), Plane: p.control(),
-		Catchup: catchup.Config{Every: p.Snapshot, Keep: uint64(p.Keep)},
+		Catchup: catchup.Config{Every: p.Snapshot, Keep: uint64(p.Keep)}, PlainRaft: p.Raft == Plain,
 	}
 	if fresh {
 		c.New = &machine.Settings{Sessions: 100}
