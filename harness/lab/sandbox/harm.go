@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Watch notes a client's request to m, and returns an input whose answer is noted too.
+// Watch records a client's request to m in the ledger. It returns the same input, wrapped to record the answer too.
 func (n *Narrator) Watch(line script.Line, m *script.Member, input any) any {
 	n.asked[n.client] = m.Node
 	switch in := input.(type) {
@@ -85,7 +85,7 @@ func (n *Narrator) End() {
 	}
 
 	// Once the latest leader has applied its whole log, its map must explain all answers so far. Until
-	// then a loss is not told, even if every copy of the write is gone.
+	// then no loss is reported, even if every copy of the write is gone.
 	m := n.world.Leader()
 	if m != nil && m.Term >= n.lastLead && m.Machine != nil && m.LastApplied >= m.Log.Last().Index {
 		n.ledger.Audit(m.Machine.Get, fmt.Sprintf("the leader, %v, does not have that write", m.ID))

@@ -15,7 +15,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Paint draws the world as its lines tell it: with the keys and the maps.
+// Paint draws the world, and adds each entry's key and each node's map.
 func (n *Narrator) Paint(picture *diagram.State) {
 	n.world.Paint(picture)
 	for i, m := range n.world.Members {

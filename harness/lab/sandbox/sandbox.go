@@ -1,7 +1,7 @@
-// Package sandbox tells what happens in a script.World in few and plain words, for make sandbox-N. It also
-// says when a client has been hurt; see harm.go. A script asks for all this with the line "sandbox".
+// Package sandbox describes what happens in a script.World in short, plain sentences, for make sandbox-N.
+// It also says when a client has been hurt; see harm.go. A script asks for all this with the line "sandbox".
 //
-// A reader may have deleted any rule, so every sentence rests on what a node holds or has sent.
+// A reader may have deleted any rule, so every sentence is derived from a node's state or its messages.
 package sandbox
 
 import (
@@ -62,7 +62,7 @@ type place struct {
 	node.Position
 }
 
-// Follow forgets any earlier world, and tells story of w.
+// Follow makes n describe w from now on, and send its lines to story. It forgets any earlier world.
 func (n *Narrator) Follow(w *script.World, story Story) {
 	*n = Narrator{
 		Story: story, world: w, terms: map[node.ID]node.Term{}, clusters: map[node.ID]string{},

@@ -127,7 +127,7 @@ func (s Line) cluster() (err error) {
 	return err
 }
 
-// settle shows a conversation the result, and a story's audience the way there.
+// settle carries out the verb of that name. A conversation prints only the final status, and a story each event.
 func (w *World) settle() {
 	if w.Audience != nil {
 		w.WithoutHeartbeats(w.Settle)

@@ -26,8 +26,8 @@ func (s Line) promote(m *Member) error {
 
 // promoteLongest promotes the node whose log is most up to date.
 //
-// No message moves during a verb, so the logs hold still without a fence of their own. The nodes
-// enter the new leader's term instead, all at once, and that fences them. So a script skips no term.
+// The shell first fences the nodes in a term of its own, so that their logs cannot change. Here no message
+// is delivered during a verb, so the nodes enter the new leader's term directly, and no term is skipped.
 func (w *World) promoteLongest() error {
 	up := w.runningVoters()
 	nodes := slicesx.Map(up, func(m *Member) promotion.Node { return selfreport.Of(m.Replication) })

@@ -16,7 +16,7 @@ type Base struct {
 	ClusterID string
 }
 
-// Snapshot is what the first entries of a log add up to.
+// Snapshot is the saved state that results from applying the first entries of a log.
 type Snapshot interface {
 	Load() (Base, *machine.Machine, error)
 	Forget() error

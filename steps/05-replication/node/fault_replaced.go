@@ -18,7 +18,7 @@ type Replacement struct {
 	Voter ID     `json:"voter"`
 	Disk  uint64 `json:"disk"`
 	Term  Term   `json:"term"`  // the term of the leader that recorded it
-	Count uint64 `json:"count"` // orders the voter's records within that term
+	Count uint64 `json:"count"` // a sequence number: of two records from one term, the higher is the later
 }
 
 // Replacements has the latest known record of each voter. Messages share it, so it is never modified.
@@ -40,7 +40,8 @@ func (all Replacements) Outdated(voter ID, disk uint64) bool {
 	return latest != 0 && latest != disk
 }
 
-// With returns all with the records of others that are later, and whether there were any.
+// With merges others into a copy of all, keeping each voter's latest record. It also reports whether that
+// has changed anything.
 func (all Replacements) With(others ...Replacement) (merged Replacements, changed bool) {
 	for _, other := range others {
 		own := all.Of(other.Voter)

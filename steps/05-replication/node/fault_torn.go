@@ -11,8 +11,9 @@ package node
 // follower that lags, and an operator who compares only n2 and n3 would not know that 9 is missing.
 // LostIn stays 0, because the new disk itself has acknowledged nothing.
 
-// lostEntries reports whether the epoch file proves that the log once had more. The file is written
-// after the journal is created, and it says Leads only once the term's first entry is safe.
+// lostEntries reports whether the epoch file proves that the log has lost entries. That file is written only
+// after the journal is created, so the journal must exist. And it says that this node led only after the
+// term's first entry was synced, so the log must have that entry.
 func (r *Replica) lostEntries(led bool) bool {
 	journalGone := r.Disk != 0 && r.Log.Found.Created
 	termGone := led && r.Log.Last().Term < r.Term
@@ -27,7 +28,7 @@ func (r *Replica) lostEntries(led bool) bool {
 func (r *Replica) BeforeCut(unfinished bool) error {
 	r.Leads = false
 	if unfinished {
-		r.lostIn = r.LostIn() // as before; a whole log forgets what it once lost
+		r.lostIn = r.LostIn() // keep it if the log was already torn; otherwise 0
 		r.Torn = true
 	} else {
 		r.MarkTorn()

@@ -16,7 +16,7 @@ const termBytes = 8
 
 var frameBytes = 4 << 20 // how much of the log is written in one frame
 
-// openLog reads the log that continues from b out of the journal on d.
+// openLog opens the journal on d, and reads the entries that come after b.
 func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 	l = new(Log)
 	l.restartAt(b)

@@ -49,7 +49,7 @@ const (
 	tick     = 10 * time.Millisecond // the time between turns when nothing arrives
 )
 
-var turnBytes = 512 << 10 // roughly the most input per turn: the node is deaf while a turn lasts
+var turnBytes = 512 << 10 // roughly the most input per turn, so that new messages don't wait long
 
 // NewLoop returns a loop that has no node yet. A Loop is an Env.
 func NewLoop() *Loop {
@@ -115,7 +115,8 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 }
 
 // gather returns the inputs of the next turn. Unless that turn is urgent, it waits for an input or a
-// tick. While the leader is busy, writes alone begin no turn: it could not send them on anyway.
+// tick. While the leader is busy, a write alone doesn't start a turn, because the leader could not send
+// it to the followers yet.
 func (l *Loop) gather(ctx context.Context, ticks <-chan time.Time, urgent, busy bool) []any {
 	batch := gathering{urgent: urgent}
 	for {

@@ -2,8 +2,9 @@ package replication
 
 // Every answer to a read says how far the node lags: by how many entries, and by how much time.
 
-// noteAge moves ageSince forward if the state machine holds all that the leader had committed: to the
-// time when a follower last heard its leader, or a leader was last followed.
+// noteAge records when this node's state was last known to be up to date. If the node has applied all
+// that the leader has committed, that is when a follower last heard from its leader, or when a leader
+// was last confirmed by a quorum.
 func (r *Replication) noteAge() {
 	if r.reading.ageSince == 0 {
 		r.reading.ageSince = r.Now // the node has only now started

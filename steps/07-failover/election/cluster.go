@@ -12,35 +12,35 @@ import (
 // Members is what an election needs to know about the membership, which package members keeps up to date.
 type Members interface {
 	Voters() []members.Voter              // all voters, including this node if it is one
-	IsVoter(id node.ID, disk uint64) bool // whether that node, with that disk, is one of them
-	Majority(some []members.Voter) bool   // whether some is a quorum: more than half of them
-	Alone() bool                          // whether there is at most one
+	IsVoter(id node.ID, disk uint64) bool // whether that node is a voter, and still has the same disk
+	Majority(some []members.Voter) bool   // whether some includes more than half of the voters
+	Alone() bool                          // whether there is at most one voter
 	MeantToVote(id node.ID) bool          // whether that node is a voter, or is about to be one
 
-	AsVoter(*replication.Follower) members.Voter // a follower with the disk that it answers from
+	AsVoter(*replication.Follower) members.Voter // the follower's ID, with the disk that its replies name
 }
 
 // candidacy is one round of asking for votes or pre-votes. Its zero value means that there is none.
 type candidacy struct {
 	request  RequestVote
 	preVotes map[node.ID]bool   // the nodes that would vote for this one; Raft counts the real votes
-	replaced map[node.ID]uint64 // the disks that have replied in place of a voter's
+	replaced map[node.ID]uint64 // the nodes that have replied with a new disk, and that disk
 	retryAt  time.Duration      // when to start another pre-vote, if this one has had no success
 }
 
-// isOpen reports whether this node has asked, and waits for replies.
+// isOpen reports whether this node has sent its request, and is waiting for the replies.
 func (c candidacy) isOpen() bool { return c.request.Term != 0 }
 
-// expects reports whether reply is of the kind that this node waits for, a vote or a pre-vote, and was
-// meant for its present disk.
+// expects reports whether reply is of the kind that this node is waiting for: a vote, or a pre-vote. It
+// must also answer a request that this node sent with its present disk, and not before a wipe.
 func (c candidacy) expects(reply RequestVoteReply) bool {
 	return reply.Request.PreVote == c.request.PreVote && reply.Request.Disk == c.request.Disk
 }
 
-// endCandidacy drops the open request and its tally.
+// endCandidacy forgets the current request for votes or pre-votes, and the pre-votes counted so far.
 func (e *Election) endCandidacy() { e.candidacy = candidacy{} }
 
-// broadcast completes the open request with args, and sends it to the other voters.
+// broadcast adds this package's fields to args, remembers that request, and sends it to the other voters.
 func (e *Election) broadcast(args raft.RequestVote) {
 	request := &e.candidacy.request
 	request.RequestVote = args
@@ -56,8 +56,8 @@ func (e *Election) broadcast(args raft.RequestVote) {
 	e.noticeOwnTornLog()
 }
 
-// isQuorum reports whether votes are enough to lead. They must come from the disks of a majority of
-// the voters, and must not rely on a torn log.
+// isQuorum reports whether votes are enough to elect this node. They must come from a majority of the
+// voters. A voter whose disk was replaced doesn't count, and one whose log is torn may not: see fault.go.
 func (e *Election) isQuorum(votes map[node.ID]bool) bool {
 	var granted []members.Voter
 	for _, voter := range e.Members.Voters() {
@@ -82,7 +82,7 @@ func (e *Election) NextCandidacy() (node.Term, time.Duration) {
 }
 
 // CandidateTerm returns the term that this node would lead if its open request for votes or pre-votes
-// succeeded. It returns 0 if there is no such request, or if another term has overtaken it.
+// succeeded. It returns 0 if there is no such request, or if that term has a leader or is over.
 func (e *Election) CandidateTerm() node.Term {
 	request, term := e.candidacy.request, e.Replica.Term
 	preCandidate := request.PreVote && request.Term > term.Number()

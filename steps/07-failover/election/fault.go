@@ -12,8 +12,9 @@ import (
 // Raft assumes that a disk belongs to this cluster, has free space, syncs promptly and forgets
 // nothing. This file handles the disks that don't.
 
-// sameCluster reports whether the candidate's log can be compared with this node's. The positions of
-// another cluster look like ours and mean something else. An empty log belongs to no cluster yet.
+// sameCluster reports whether the candidate belongs to this node's cluster. Another cluster uses the same
+// indexes and terms for other entries, so its logs cannot be compared with ours. A node with an empty
+// log belongs to no cluster yet, and accepts any candidate.
 func (e *Election) sameCluster(request RequestVote) bool {
 	own := e.Replica.Log.ClusterID
 	return own == "" || own == request.ClusterID
@@ -28,9 +29,10 @@ func (e *Election) delayIfFull() time.Duration {
 	return 0
 }
 
-// ExcuseLongSync gives a leader a fresh timeout after a long sync. While it was blocked in fsync, the
-// followers had nothing to answer. A sync that takes a whole timeout is not excused: by then the
-// followers may be electing another leader. Package pace times the syncs, and calls this before Tick.
+// ExcuseLongSync keeps check quorum from deposing a leader after a long sync. While the leader was blocked
+// in fsync, it sent nothing, so it could get no replies. A sync that takes a whole timeout is not excused:
+// by then the followers may be electing another leader.
+// Package pace times the syncs, and calls this before Tick.
 func (e *Election) ExcuseLongSync(took time.Duration) {
 	if e.Replica.Leads && e.timeout/2 < took && took < e.timeout {
 		e.leaderSeen = e.Replica.Now
@@ -52,8 +54,9 @@ func (e *Election) withDiskState(reply RequestVoteReply) RequestVoteReply {
 	return reply
 }
 
-// noticeReplacedDisk records it if a node replies from another disk than the membership names. That disk
-// has forgotten the node's votes and entries, so the node's vote doesn't count in this round.
+// noticeReplacedDisk checks whether a node's reply names the disk that the membership lists for it, and
+// records any other disk. A node with a new disk has forgotten its votes and its entries, so its vote
+// doesn't count in this round.
 func (e *Election) noticeReplacedDisk(id node.ID, disk uint64) {
 	if e.Members.IsVoter(id, disk) {
 		return
@@ -64,7 +67,7 @@ func (e *Election) noticeReplacedDisk(id node.ID, disk uint64) {
 	e.candidacy.replaced[id] = disk
 }
 
-// asReplied returns voter with the disk that it has replied from.
+// asReplied returns voter, with the disk that its reply named if that is a new one.
 func (e *Election) asReplied(voter members.Voter) members.Voter {
 	if disk, replaced := e.candidacy.replaced[voter.ID]; replaced {
 		voter.Disk = disk
@@ -72,8 +75,9 @@ func (e *Election) asReplied(voter members.Voter) members.Voter {
 	return voter
 }
 
-// reliesOnTornLog reports whether the quorum needs a vote that proves nothing. A vote says: "You lack
-// nothing that I have acknowledged." A node whose log has lost its end cannot be sure of that.
+// reliesOnTornLog reports whether votes are a majority only thanks to a node whose log is torn, which
+// means that it has lost its last entries. A vote promises that the candidate has every entry that the
+// voter has acknowledged, and such a node cannot know that.
 func (e *Election) reliesOnTornLog(votes []members.Voter) bool {
 	return !eligible.Conclusive(e.Members.Voters(), votes, e.torn)
 }
@@ -87,9 +91,9 @@ func (e *Election) noticeOwnTornLog() {
 
 // noticeTorn learns from a reply which nodes may have lost entries that this node lacks.
 //
-// The voter may say so itself. Or its log gives another node away. Say this log ends at 8@1.n1 and
-// the voter's at 9@1.n1. Only n1 writes in term 1.n1, so n1 had entry 9 too. If n1 votes for this
-// node all the same, it has lost that entry.
+// The voter may report that of itself. Or its log shows that another node has lost entries.
+// Say this log ends at 8@1.n1, and the voter's at 9@1.n1. Only n1 writes in term 1.n1, so n1 had
+// entry 9 too. If n1 votes for this node all the same, it has lost that entry.
 func (e *Election) noticeTorn(from node.ID, reply RequestVoteReply) {
 	if e.Replica.Log.Last().Before(reply.LastLog) {
 		e.distrust(reply.LastLog.Term.Leader())
@@ -99,13 +103,15 @@ func (e *Election) noticeTorn(from node.ID, reply RequestVoteReply) {
 	}
 }
 
-// covers reports whether this node has every committed entry that a log can have lost in lostIn.
+// covers reports whether this node is sure to have every committed entry that another node may have lost,
+// given that the other node acknowledged those entries in the term lostIn or earlier.
 func (e *Election) covers(lostIn node.Term) bool {
 	whole := e.Replica.LostIn() == 0 && !slices.Contains(e.torn, e.Replica.Self)
 	return eligible.Covers(e.Replica.Self, e.Replica.Log.Last(), whole, lostIn)
 }
 
-// distrust records that a node may have lost entries which this node lacks, until there is a leader again.
+// distrust records that a node may have lost entries which this node lacks. The record is kept until
+// there is a leader again.
 func (e *Election) distrust(id node.ID) {
 	if !slices.Contains(e.torn, id) {
 		e.torn = append(e.torn, id)

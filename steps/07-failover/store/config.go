@@ -50,7 +50,7 @@ func (c Config) checkLease() error {
 	return nil
 }
 
-// replica returns the configuration of a replica whose snapshot is stored.
+// replica returns the configuration of the node's replica, which loads its snapshot from stored.
 func (c Config) replica(stored *catchup.SnapshotStore) node.Config {
 	return node.Config{
 		Journal:           journal.Config{SegmentSize: c.SegmentSize},

@@ -182,7 +182,7 @@ func (l *Ledger) answer(r *Request, heard string) {
 	r.Heard, r.answered = heard, l.clock
 }
 
-// judge tells of the harm if no single map could have given r's answer.
+// judge reports harm if no single map could have given r's answer.
 func (l *Ledger) judge(r *Request) {
 	earlier, isWrong := l.witness(r)
 	if !isWrong {
@@ -222,7 +222,8 @@ func (l *Ledger) refusedCause(r *Request) *Request {
 	return nil
 }
 
-// forgive strikes out requests until one map explains the rest, so that later ones are not blamed for r.
+// forgive removes requests from the history until a single map could have given the remaining answers.
+// Otherwise the harm that r has shown would be reported again for every later request.
 // An answer that has changed nothing is forgotten. A write stays, in place of the answers that it contradicts.
 func (l *Ledger) forgive(r *Request) {
 	h := l.keys[r.key]

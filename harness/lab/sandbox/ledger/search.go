@@ -37,7 +37,7 @@ func (l *Ledger) witness(r *Request) (earlier *Request, isWrong bool) {
 	return earlier, true
 }
 
-// leaves returns the key as r's answer shows it to be. After a conflict, that word stands for some value.
+// leaves returns the key's value after r, as far as r's answer shows it. The word "conflict" stands for an unknown value.
 func (r *Request) leaves() register {
 	switch {
 	case !r.isDoneWrite():

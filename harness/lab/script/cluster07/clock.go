@@ -69,7 +69,7 @@ type outgoing struct {
 // Handle implements node.Module.
 func (outgoing) Handle(any) {}
 
-// Tick implements node.Module. A story loses every report on a disk's pace: those are never shown, so
+// Tick implements node.Module. In a story it drops the messages of package pace. Those are never shown, so
 // "deliver" would seem to do nothing.
 func (o outgoing) Tick() {
 	if o.cluster.Audience != nil {

@@ -129,7 +129,7 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Guard: n.Guard, Promote: n.Elector.Promote}, nil
 }
 
-// changed prints the members, if they are news to m.
+// changed prints m's list of members, if that has changed.
 func (w *Cluster) changed(m *script.Member) {
 	if now := w.who(m); now != w.said[m.ID] && !sandbox.Is(w.World) {
 		w.said[m.ID] = now

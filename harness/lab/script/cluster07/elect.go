@@ -55,7 +55,7 @@ func (w *Cluster) electOnce(m *script.Member) error {
 		w.Say("time passes: %v", (w.Now - began).Round(tick))
 	}
 	switch {
-	case m.Node == nil, m.Leads: // that has been told
+	case m.Node == nil, m.Leads: // the transcript already says so
 	case w.voters[m.ID].hearsLeader():
 		w.Say("%v still gets heartbeats from a leader, so it does not ask for votes", m.ID)
 	default:
