@@ -8,6 +8,7 @@ import (
 	"zeyrho/harness/matrix"
 	"zeyrho/harness/matrix/batch"
 	"zeyrho/harness/rig/describe"
+	"zeyrho/harness/util/slicesx"
 )
 
 // This file lets make step-7 and make step-8 leave out the scenarios of the optional chapters, while the steps are unchanged.
@@ -32,9 +33,8 @@ func (t *tester) skips(j batch.Job) bool {
 
 // writeSkipped says how many scenario runs were left out, if any.
 func (t *tester) writeSkipped() {
-	_, rest := t.allJobs()
-	if left := slices.DeleteFunc(rest, func(j batch.Job) bool { return !t.skips(j) }); len(left) > 0 {
-		fmt.Fprintf(t.out, "  Skipped %s of the optional chapters, as the steps are unchanged.\n", describe.Plural(len(left), "scenario"))
+	if n := slicesx.Count(slices.Concat(t.allJobs()), t.skips); n > 0 {
+		fmt.Fprintf(t.out, "  Skipped %s of the optional chapters, as the steps are unchanged.\n", describe.Plural(n, "fault test"))
 		fmt.Fprintf(t.out, "  To run them too: make step-%s NOCACHE=1\n", strings.TrimPrefix(t.step, "0"))
 	}
 }

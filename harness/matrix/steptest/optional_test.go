@@ -30,7 +30,7 @@ func TestOnlySteps07And08LeaveOutScenariosAndSaySo(t *testing.T) {
 			continue
 		}
 		assert.Positive(t, leftOut, step)
-		assert.Regexp(t, `^  Skipped \d+ scenarios of the optional chapters`, said)
+		assert.Regexp(t, `^  Skipped \d+ fault tests of the optional chapters`, said)
 		assert.NotRegexp(t, `.{81}`, said)
 	}
 	for _, name := range optionalScenarios {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -18,6 +19,12 @@ type Go struct {
 
 // In returns the go command in dir, with env added to its environment.
 func In(dir string, env ...string) Go { return Go{dir, env} }
+
+// LessGC returns a flag for go build or go test, with which the compiler and the linker collect garbage only when they
+// grow large. That makes them faster. Tests do not inherit the setting, and the user's own settings win.
+func LessGC() string {
+	return fmt.Sprintf("-toolexec=env GOGC=%s GOMEMLIMIT=%s", cmp.Or(os.Getenv("GOGC"), "off"), cmp.Or(os.Getenv("GOMEMLIMIT"), "768MiB"))
+}
 
 // Run returns the command's standard output. If it fails, Run returns all that it printed, and the error quotes that.
 func (g Go) Run(ctx context.Context, args ...string) (string, error) {

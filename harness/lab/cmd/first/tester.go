@@ -55,9 +55,7 @@ func (r *run) precompile(ctx context.Context) {
 	r.bar.SetTotal(len(stale))
 	defer r.bar.SetTotal(0)
 	r.bar.Above(r.out, "Compiling the test harness and the tests. Go caches the result for next time.\n")
-	cmd := exec.CommandContext(ctx, "go", append([]string{"build", "-v", "-tags", r.tags()}, stale...)...)
-	// The compiler is faster if it collects garbage only when it grows large. The user's own settings come later, and win.
-	cmd.Env = append([]string{"GOGC=off", "GOMEMLIMIT=768MiB"}, os.Environ()...)
+	cmd := exec.CommandContext(ctx, "go", append([]string{"build", "-v", gocmd.LessGC(), "-tags", r.tags()}, stale...)...)
 	started, err := cmd.StderrPipe()
 	if err != nil || cmd.Start() != nil {
 		return
