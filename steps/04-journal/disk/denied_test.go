@@ -77,3 +77,19 @@ func TestAfterAStartAsRootTheErrorNamesTheFileItsOwnerAndTheFix(t *testing.T) {
 	require.ErrorIs(t, err, fs.ErrPermission)
 	assert.NotContains(t, err.Error(), "belongs to", "the user's own file")
 }
+
+func TestTheErrorForAReadOnlyDirectorySaysHowToMakeItWritable(t *testing.T) {
+	if os.Geteuid() != 0 {
+		t.Skip("needs a second user, because root may write to any file")
+	}
+	data, err := os.MkdirTemp("/tmp", "denied")
+	require.NoError(t, err)
+	t.Cleanup(func() { os.RemoveAll(data) })
+	require.NoError(t, os.Chown(data, nobody, nobody))
+	require.NoError(t, os.Chmod(data, 0o500))
+
+	err = startAsNobody(t, data)
+	require.ErrorIs(t, err, fs.ErrPermission)
+	assert.ErrorContains(t, err, data+" is read-only")
+	assert.ErrorContains(t, err, "chmod -R u+rwX '"+data+"'")
+}

@@ -9,11 +9,15 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 )
 
-// Explain adds the owner and the fix to a "permission denied" that is caused by another user's file, such as
-// one left by a start with sudo. data is the file or directory of the store. Any other error is returned as it is.
+// Explain adds the cause and the fix to an error about a file that is read-only, or belongs to another user, as
+// after a start with sudo. data is the file or directory of the store. Any other error is returned as it is.
 func Explain(err error, data string) error {
+	if errors.Is(err, syscall.EROFS) {
+		return fmt.Errorf("%w: the store must write to its files, so copy them to a file system that is not read-only", err)
+	}
 	failed, ok := errors.AsType[*fs.PathError](err)
 	if !ok || !errors.Is(err, fs.ErrPermission) {
 		return err
@@ -21,7 +25,8 @@ func Explain(err error, data string) error {
 	path, owner := nearest(failed.Path)
 	me := os.Geteuid()
 	if owner == me {
-		return err
+		return fmt.Errorf("%w: %s is read-only, and the store must write to it. If it is your only backup, copy it first. Then type: chmod -R u+rwX %s",
+			err, path, quote(fixable(path, data)))
 	}
 	cause := fmt.Errorf("%w: %s belongs to %s, and you are %s", err, path, userName(owner), userName(me))
 
@@ -29,12 +34,19 @@ func Explain(err error, data string) error {
 	if !isOwn(filepath.Dir(path)) {
 		return fmt.Errorf("%w; run as its owner, or choose a place that you can write to", cause)
 	}
-	if data, _ := filepath.Abs(data); strings.HasPrefix(path, data+"/") {
-		path = data // one command for all the store's files
-	}
-	quoted := "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
-	return fmt.Errorf("%w; to take it back, type: sudo chown -R %d %s", cause, me, quoted)
+	return fmt.Errorf("%w; to take it back, type: sudo chown -R %d %s", cause, me, quote(fixable(path, data)))
 }
+
+// fixable returns data if path is inside it, so that one command fixes all the store's files. Otherwise it returns path.
+func fixable(path, data string) string {
+	if data, _ := filepath.Abs(data); strings.HasPrefix(path, data+"/") {
+		return data
+	}
+	return path
+}
+
+// quote quotes a path for a shell.
+func quote(path string) string { return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'" }
 
 // nearest returns path and its owner. If path is missing or hidden from this user, it returns the
 // nearest directory above it that is not.
