@@ -36,8 +36,9 @@ func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 		}
 		return nil
 	})
-	if errors.Is(err, journal.ErrDamaged) {
-		return l, fmt.Errorf("%w. %s", err, DamageAdvice)
+	if damage, ok := errors.AsType[*journal.Damage](err); ok {
+		damage.Advice = DamageAdvice
+		return l, damage
 	}
 	if err != nil {
 		return l, err
