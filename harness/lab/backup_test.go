@@ -110,7 +110,7 @@ func TestAGroupWhoseFirstNodeIsGoneStartsWhereItsMapSays(t *testing.T) {
 }
 
 func TestAClusterWithoutItsEpochFilesIsLedOut(t *testing.T) {
-	config := lab.Config{Program: build(t, "07-failover"), Dir: t.TempDir()}
+	config := lab.Config{Program: build(t, "07-failover"), Dir: t.TempDir(), Args: patient}
 	typeInto(t, config, "put k v", "voter 2", "voter 3")
 	for _, node := range []string{"n1", "n2", "n3"} {
 		require.NoError(t, os.Remove(filepath.Join(config.Dir, node, "epoch")))
@@ -123,10 +123,13 @@ func TestAClusterWithoutItsEpochFilesIsLedOut(t *testing.T) {
 	}
 }
 
+// patient are flags with which step 07 keeps its leader on a busy machine.
+var patient = []string{"-election-timeout", "1500ms"}
+
 // typeInto runs a step's shell on a directory and returns what it prints.
 func typeInto(t *testing.T, config lab.Config, lines ...string) string {
 	t.Helper()
-	c := exec.CommandContext(t.Context(), config.Program, "-dir", config.Dir, "-election-timeout", "1500ms")
+	c := exec.CommandContext(t.Context(), config.Program, append([]string{"-dir", config.Dir}, config.Args...)...)
 	c.Stdin = strings.NewReader(strings.Join(lines, "\n"))
 	out, err := c.CombinedOutput()
 	require.NoError(t, err, "%s", out)

@@ -7,13 +7,11 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strconv"
 
 	"zeyrho/harness/lab/promotion"
-	"zeyrho/harness/util/slicesx"
+	"zeyrho/steps/05-replication/origin"
 )
 
 // stored returns the IDs of the nodes that have a directory.
@@ -27,41 +25,76 @@ func (c *Cluster) stored() (ids []int, err error) {
 	return ids, err
 }
 
-// restore runs the program's command "restore" on the nodes' directories, and reports whether it succeeded.
-// It does so only if all that hold data are copies, which is no accident: somebody has copied the cluster.
-// Otherwise nothing changes, and a copy among originals refuses to start and says why.
-func (c *Cluster) restore(ctx context.Context) bool {
-	ids, _ := c.stored() // startAll reports the error
-	if len(ids) == 0 {
-		return false
+// restore restores the nodes' directories if all that hold data are copies, which is no accident: somebody has
+// copied the cluster. Otherwise nothing changes, and a copy among originals refuses to start and says why.
+// It reports whether the nodes will start on a restored backup, whoever has restored it.
+func (c *Cluster) restore() (restored bool, err error) {
+	members, removed, err := c.openStored()
+	if err != nil {
+		return false, err
+	}
+	has := map[origin.Kind]bool{}
+	for _, d := range members {
+		kind, err := origin.KindOf(d)
+		if err != nil {
+			return false, err
+		}
+		has[kind] = true
+	}
+	if has[origin.Original] {
+		return false, nil
+	}
+	if !has[origin.Copy] {
+		return has[origin.Restored], nil
 	}
 
-	args := append(slices.Clone(c.config.verb), "restore")
-	for _, id := range ids {
-		args = append(args, filepath.Join(c.dir.String(), name(id)))
+	// The directory of a removed node is restored too, so that "restore n*" accepts a later backup of this
+	// folder. But no node will run on it, so it must not stand in the way.
+	_, err = origin.Restore(origin.NewToken(), false, slices.Concat(members, removed)...)
+	if err != nil && len(removed) > 0 {
+		_, err = origin.Restore(origin.NewToken(), false, members...)
 	}
-	if exec.CommandContext(context.WithoutCancel(ctx), c.config.Program, args...).Run() != nil {
-		return false
+	if err != nil {
+		return false, err
 	}
 	fmt.Fprintf(os.Stderr, "Restored %s, because it is a copy or predates the file \"origin\". Its nodes will not connect to the original cluster.\n", c.config.Dir)
-	return true
+	return true, nil
+}
+
+// openStored opens the directories of the members, and those of the nodes that were removed.
+func (c *Cluster) openStored() (members, removed []origin.Disk, err error) {
+	ids, err := c.stored()
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, id := range ids {
+		dirs, err := origin.OpenDirs(c.file(name(id), ""))
+		switch {
+		case err != nil:
+			return nil, nil, err
+		case c.removed(id):
+			removed = append(removed, dirs...)
+		default:
+			members = append(members, dirs...)
+		}
+	}
+	return members, removed, nil
 }
 
 // promoteRestored gives a restored cluster its first leader. All nodes are running. If one had no backup,
 // "promote longest" refuses, but no log is missing then, so the promotion that it names loses nothing.
 func (o *operator) promoteRestored(ctx context.Context) error {
 	err := o.promoteLongest(ctx, io.Discard)
-	if !errors.Is(err, promotion.ErrTooFew) {
+	refusal, tooFew := errors.AsType[*promotion.TooFew](err)
+	if !tooFew {
 		return err
 	}
 
 	all := o.look(ctx)
-	logs := slicesx.Filter(all, func(v view) bool { return v.isVoter() && v.Cluster != "" })
-	isMissing := func(v view) bool { return v.trouble != "" }
-	isForeign := func(v view) bool { return !v.sameCluster(&logs[0]) }
-	if len(logs) == 0 || slices.ContainsFunc(all, isMissing) || slices.ContainsFunc(logs, isForeign) {
+	i := slices.IndexFunc(all, func(v view) bool { return v.name == refusal.Best })
+	hidesLog := func(v view) bool { return v.trouble != "" || v.isVoter() && v.Cluster != "" && !v.sameCluster(&all[i]) }
+	if i < 0 || slices.ContainsFunc(all, hidesLog) {
 		return err
 	}
-	best := slices.MaxFunc(logs, func(a, b view) int { return promotion.Compare(a.node(len(all)), b.node(len(all))) })
-	return o.askToLead(ctx, best.name, best.url+"/promote", io.Discard)
+	return o.askToLead(ctx, all[i].name, all[i].url+"/promote", io.Discard)
 }

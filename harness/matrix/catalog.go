@@ -44,7 +44,7 @@ var rowOrder = strings.Fields(`baseline bad-input contention many-processes
 	kill-restart power-loss disk-gone hasty-promotion wrong-promotion operator-promotes disk-errors bit-rot torn-log
 	rolling-restart overload gray-node months-of-writes many-keys
 	bad-network bad-gateway follower-reads late-joiner broken-transfer
-	leader-dies leader-paused shared-messages split one-way-split bad-link clock-jumps clock-set-back membership-change operator-replaces operator-restores young-cluster forced-by-mistake split-vote plain-raft figure-8 reigns short-reigns worst-moment everything
+	leader-dies leader-paused shared-messages split one-way-split bad-link clock-jumps clock-set-back membership-change operator-replaces operator-restores repair-after-restore young-cluster forced-by-mistake split-vote plain-raft figure-8 reigns short-reigns worst-moment everything
 	any-successor fenced-leader plane-dies multi-key on-call write-skew list-append one-leader two-leaders two-banks coordinator-dies promise-and-kill gateway-lists gateway-bank mover-dies moving-keys moving-lists moving-bank operators-day odd-transactions blocking-commit long-reader`)
 
 // All returns the scenarios of the matrix, in its order. Where a scenario has no cell for a column,

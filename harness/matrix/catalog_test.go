@@ -56,6 +56,7 @@ clock-set-back      ....+++++
 membership-change   ......+++
 operator-replaces   ......+++
 operator-restores   ....+++++
+repair-after-restore ....+++++
 young-cluster       ......+++
 forced-by-mistake   ......+..
 split-vote          .......++

@@ -7,32 +7,26 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"zeyrho/steps/05-replication/node"
 )
-
-// Term is a term as step 05 stores it: a number, and in the lowest 16 bits the leader.
-type Term uint64
-
-func (t Term) number() uint64 { return uint64(t >> 16) }
-
-// String returns the number and the leader, such as 2.n3.
-func (t Term) String() string { return fmt.Sprintf("%d.n%d", t.number(), uint16(t)) }
 
 // Node is what a voter says about itself.
 type Node struct {
 	Name     string
-	Cluster  string // the ID of the cluster whose log it has; "" if the log is empty
-	History  string // differs between a restored cluster and its original; "" if it was never restored
-	Term     Term   // the latest term that it has entered
+	Cluster  string    // the ID of the cluster whose log it has; "" if the log is empty
+	History  string    // differs between a restored cluster and its original; "" if it was never restored
+	Term     node.Term // the latest term that it has entered
 	Leads    bool
-	LastTerm Term   // the term of its last entry
-	Last     uint64 // the index of that entry; 0 if the log is empty
-	Torn     bool   // whether the log has lost its end, or is on a new disk, and has not caught up since
+	LastTerm node.Term // the term of its last entry
+	Last     uint64    // the index of that entry; 0 if the log is empty
+	Torn     bool      // whether the log has lost its end, or is on a new disk, and has not caught up since
 
 	Voters int // how many voters it knows of, with itself
 	Acks   int // how many disks it waits for when it leads; 0 if unknown
 
-	Disk         uint64        // the number of its disk
-	Replacements []Replacement // the disks that it knows to have replaced others
+	Disk         uint64            // the number of its disk
+	Replacements node.Replacements // the disks that it knows to have replaced others
 }
 
 // Requests are how Longest reaches a node. Each returns what the node then says about itself.
@@ -44,7 +38,7 @@ type Requests struct {
 // Longest chooses a leader among the voters that answer. If one of them leads and none has heard of
 // a later term, it returns that leader, with Leads set. Otherwise the caller must promote the choice.
 //
-// If their logs may all lack an acknowledged write, it fences nobody and returns an error that wraps ErrTooFew.
+// If their logs may all lack an acknowledged write, it fences nobody and returns a *TooFew.
 func Longest(nodes []Node, ask Requests) (Node, error) {
 	nodes = ofLargestCluster(nodes)
 	if len(nodes) == 0 {
@@ -102,19 +96,19 @@ func ofLargestCluster(nodes []Node) []Node {
 // A node is promoted in the term after the fence of a majority, so one of these nodes knows of that
 // fence at least. If no log ends in the latest term, that may be such a fence. Then a leader may
 // have begun the next term, although none of these nodes has heard of it.
-func fenceNumber(nodes []Node, latest Term) uint64 {
+func fenceNumber(nodes []Node, latest node.Term) uint64 {
 	hadLeader := slices.ContainsFunc(nodes, func(n Node) bool { return n.LastTerm == latest })
 	if hadLeader {
-		return latest.number() + 1
+		return latest.Number() + 1
 	}
-	return latest.number() + 2
+	return latest.Number() + 2
 }
 
 // fenceAll brings all nodes to terms with the number goal. One fence per node would not do: a node
 // that has missed term 2.n3 would go from 1.n1 to 2.n2, and still follow n3.
 func fenceAll(nodes []Node, goal uint64, fence func(Node) (Node, error)) error {
 	for i, n := range nodes {
-		for nodes[i].Term.number() < goal {
+		for nodes[i].Term.Number() < goal {
 			fenced, err := fence(nodes[i])
 			if err != nil {
 				return fmt.Errorf("%s could not be fenced, so nobody was promoted: %w", n.Name, err)
@@ -122,7 +116,7 @@ func fenceAll(nodes []Node, goal uint64, fence func(Node) (Node, error)) error {
 
 			// If it has entered another term in the meantime, goal may be too low. A second shell may
 			// be about to promote a node.
-			if fenced.Term.number() != nodes[i].Term.number()+1 {
+			if fenced.Term.Number() != nodes[i].Term.Number()+1 {
 				return leftTerm(nodes[i], fenced)
 			}
 			nodes[i] = fenced

@@ -7,12 +7,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/promotion"
+	"zeyrho/steps/05-replication/node"
 )
 
-func term(number, leader uint64) promotion.Term { return promotion.Term(number<<16 | leader) }
+func term(number, leader uint64) node.Term { return node.Term(number<<16 | leader) }
 
 // follower returns one of three voters, whose log ends in the term that it is in.
-func follower(name string, t promotion.Term, last uint64) promotion.Node {
+func follower(name string, t node.Term, last uint64) promotion.Node {
 	return promotion.Node{Name: name, Cluster: "A", Term: t, LastTerm: t, Last: last, Voters: 3, Acks: 2}
 }
 
@@ -97,7 +98,7 @@ func TestNobodyIsFencedIfTheLogsMayLackAWrite(t *testing.T) {
 			require.Equal(t, "A", choice.Cluster, name)
 			continue
 		}
-		require.ErrorIs(t, err, promotion.ErrTooFew, name)
+		require.ErrorAs(t, err, new(*promotion.TooFew), name)
 		require.EqualError(t, err, c.want, name)
 		require.Empty(t, fences, name)
 	}
@@ -127,16 +128,16 @@ func TestNobodyIsChosenUnlessEveryFenceHolds(t *testing.T) {
 }
 
 func TestOnlyTheLatestDiskOfAVoterIsTrusted(t *testing.T) {
-	knowing := func(name string, disk uint64, records ...promotion.Replacement) promotion.Node {
+	knowing := func(name string, disk uint64, records ...node.Replacement) promotion.Node {
 		return with(follower(name, term(3, 1), 9), func(n *promotion.Node) { n.Disk, n.Replacements = disk, records })
 	}
-	second := promotion.Replacement{Voter: 2, Disk: 22, Term: term(1, 1), Count: 5}
-	third := promotion.Replacement{Voter: 2, Disk: 23, Term: term(3, 1), Count: 1}
+	second := node.Replacement{Voter: 2, Disk: 22, Term: term(1, 1), Count: 5}
+	third := node.Replacement{Voter: 2, Disk: 23, Term: term(3, 1), Count: 1}
 
 	choose(t, knowing("n2", 23, third), knowing("n3", 31, second))
 	for _, n2 := range []promotion.Node{knowing("n2", 21), knowing("n2", 22, second)} {
 		_, err := promotion.Longest([]promotion.Node{n2, knowing("n3", 31, third)}, requests(map[string]string{}))
-		require.ErrorIs(t, err, promotion.ErrTooFew)
+		require.ErrorAs(t, err, new(*promotion.TooFew))
 	}
 }
 

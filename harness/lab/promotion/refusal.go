@@ -1,13 +1,25 @@
 package promotion
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 )
 
-// ErrTooFew means that the logs of the nodes that answer may all lack an acknowledged write.
-var ErrTooFew = errors.New("nobody was promoted")
+// TooFew is the error that means that the logs of the nodes that answer may all lack an acknowledged write.
+type TooFew struct {
+	Best string // the node with the most up-to-date of those logs; "" if all are empty
+
+	answered string // says how many nodes have answered
+}
+
+// Error says why nobody was promoted, and how to force it.
+func (e *TooFew) Error() string {
+	advice := "bring back the other nodes' logs"
+	if e.Best != "" {
+		advice += fmt.Sprintf(`, or force it with "promote %s" and lose what only they have`, e.Best)
+	}
+	return fmt.Sprintf("%s, so nobody was promoted; %s", e.answered, advice)
+}
 
 // refusal returns nil if one of these nodes has every acknowledged write that is still on a disk.
 func refusal(nodes []Node) error {
@@ -33,15 +45,14 @@ func refusal(nodes []Node) error {
 		return nil
 	}
 
-	answered := fmt.Sprintf("only %d of %d nodes answered", len(nodes), voters)
+	err := &TooFew{answered: fmt.Sprintf("only %d of %d nodes answered", len(nodes), voters)}
 	if whole < len(nodes) {
-		answered = fmt.Sprintf("only %d of %d nodes answered with an intact log", whole, voters)
+		err.answered = fmt.Sprintf("only %d of %d nodes answered with an intact log", whole, voters)
 	}
-	advice := "bring back the other nodes' logs"
 	if logs > 0 {
-		advice += fmt.Sprintf(`, or force it with "promote %s" and lose what only they have`, slices.MaxFunc(nodes, Compare).Name)
+		err.Best = slices.MaxFunc(nodes, Compare).Name
 	}
-	return fmt.Errorf("%s, so %w; %s", answered, ErrTooFew, advice)
+	return err
 }
 
 // confirmFences looks at every node again, to see that all fences were in place at the same time.

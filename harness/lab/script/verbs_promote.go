@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"zeyrho/harness/lab/promotion"
-	"zeyrho/harness/lab/promotion/selfreport"
 	"zeyrho/harness/util/slicesx"
 	"zeyrho/steps/05-replication/node"
 )
@@ -30,12 +29,11 @@ func (s Line) promote(m *Member) error {
 // is delivered during a verb, so the nodes enter the new leader's term directly, and no term is skipped.
 func (w *World) promoteLongest() error {
 	up := w.runningVoters()
-	nodes := slicesx.Map(up, func(m *Member) promotion.Node { return selfreport.Of(m.Replication) })
+	nodes := slicesx.Map(up, func(m *Member) promotion.Node { return promotion.Of(m.Replication) })
 
 	choice, err := promotion.Longest(nodes, promotion.Requests{
 		Fence: func(n promotion.Node) (promotion.Node, error) {
-			term := node.Term(n.Term)
-			n.Term, n.Leads = promotion.Term(term.Next(term.Leader())), false
+			n.Term, n.Leads = n.Term.Next(n.Term.Leader()), false
 			return n, nil
 		},
 		Look: func(n promotion.Node) (promotion.Node, error) { return n, nil },
@@ -70,6 +68,6 @@ func (w *World) runningVoters() []*Member {
 	if len(up) == 0 {
 		return nil
 	}
-	voters := selfreport.Voters(up[0].Replication)
+	voters := promotion.Voters(up[0].Replication)
 	return slices.DeleteFunc(up, func(m *Member) bool { return !slices.Contains(voters, m.ID) })
 }

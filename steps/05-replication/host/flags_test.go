@@ -54,7 +54,7 @@ func TestAnAddressIsCheckedWhenItIsGiven(t *testing.T) {
 func TestAListOfPeersMayComeFromAFile(t *testing.T) {
 	var f *host.Flags
 	flags := flag.NewFlagSet("", flag.ContinueOnError)
-	host.Step{Flags: func(_ *flag.FlagSet, all *host.Flags) { f = all }}.Program().Flags(flags)
+	host.Step{Flags: func(_ *flag.FlagSet, all *host.Flags) { f = all }}.Program("test").Flags(flags)
 	require.NoError(t, flags.Set("peers", "\ufeff1=a:1, 2=b:2\r\n"))
 	require.Equal(t, map[node.ID]string{1: "a:1", 2: "b:2"}, f.Peers)
 }

@@ -34,7 +34,7 @@ func serve(t *testing.T, args string) (h *host.Host, o program.Opened) {
 }
 
 func programOf(open func(*host.Host) error) program.Program {
-	return host.Step{Name: "test", Kinds: host.Kinds(), Flags: func(*flag.FlagSet, *host.Flags) {}, Open: open}.Program()
+	return host.Step{Name: "test", Kinds: host.Kinds(), Flags: func(*flag.FlagSet, *host.Flags) {}, Open: open}.Program("test")
 }
 
 func TestALatePromotionIsRefused(t *testing.T) {

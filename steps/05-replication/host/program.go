@@ -17,9 +17,8 @@ import (
 
 // Step describes a step whose nodes this package runs.
 type Step struct {
-	Name    string // such as 05-replication
-	Command string // how the program was started, such as "go run ./steps/05-replication"
-	Usage   string
+	Name    string                      // such as 05-replication
+	Usage   string                      // %[1]s stands for the command that has started the program
 	Elects  bool                        // whether the nodes find a leader without an operator
 	Port    int                         // default port for clients
 	Segment int64                       // default size of a journal file, in bytes
@@ -27,16 +26,20 @@ type Step struct {
 	Levels  []replication.Level         // read levels in addition to replication.Levels
 	Flags   func(*flag.FlagSet, *Flags) // adds the step's own flags
 	Open    func(*Host) error           // opens a node in the host's world, and gives it to the host
+
+	command string // see Program
 }
 
-// Program returns the step's program, which serves one node or opens a shell on several.
-func (s Step) Program() program.Program {
+// Program returns the step's program, which serves one node or opens a shell on several. Its messages
+// show command as the way to start it, such as "go run ./steps/05-replication".
+func (s Step) Program(command string) program.Program {
+	s.command = command
 	f := new(Flags)
 	level := replication.Leader
 	var listen *flag.Flag
 	return program.Program{
 		Name:     s.Name,
-		Usage:    s.Usage,
+		Usage:    strings.ReplaceAll(s.Usage, "%[1]s", command),
 		Listen:   "127.0.0.1:" + strconv.Itoa(s.Port),
 		InFlight: 256,
 		Beside:   []string{"read"},

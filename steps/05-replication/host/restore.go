@@ -2,16 +2,13 @@ package host
 
 import (
 	"cmp"
-	"crypto/rand"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
-	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/05-replication/origin"
 	"zeyrho/steps/support/program"
 )
@@ -39,14 +36,14 @@ func (f *restoreFlags) register(fs *flag.FlagSet) {
 		}
 		return nil
 	})
-	fs.BoolVar(&f.force, "force", false, "also accept a directory that is not a copy, such as a snapshot of a file system")
+	fs.BoolVar(&f.force, "force", false, "also accept a directory that is not a copy, such as a snapshot of a file system, and a backup that is incomplete")
 }
 
 // restoreCommand returns the command "restore".
 func (s Step) restoreCommand() program.Command {
 	f := new(restoreFlags)
 	return program.Command{
-		Usage: fmt.Sprintf(restoreUsage, s.Command),
+		Usage: fmt.Sprintf(restoreUsage, s.command),
 		Flags: f.register,
 		Run:   func(paths []string, out io.Writer) error { return s.restore(*f, paths, out) },
 	}
@@ -58,11 +55,11 @@ func (s Step) restore(f restoreFlags, paths []string, out io.Writer) error {
 	if len(paths) == 0 || slices.ContainsFunc(paths, isFlag) {
 		return fmt.Errorf("give the flags first, and then the directory of each node (%w)", program.ErrUsage)
 	}
-	dirs, err := openDirs(paths)
+	dirs, err := origin.OpenDirs(paths...)
 	if err != nil {
 		return err
 	}
-	token := cmp.Or(f.token, rand.Text()[:12])
+	token := cmp.Or(f.token, origin.NewToken())
 	restored, err := origin.Restore(token, f.force, dirs...)
 	if err != nil {
 		return err
@@ -76,30 +73,13 @@ func (s Step) restore(f restoreFlags, paths []string, out io.Writer) error {
 		if f.force {
 			flags += " -force"
 		}
-		fmt.Fprintf(out, "If the cluster has nodes on other machines, restore their copies with the same token:\n  %s restore %s DIR\n", s.Command, flags)
+		fmt.Fprintf(out, "If the cluster has nodes on other machines, restore their copies with the same token:\n  %s restore %s DIR\n", s.command, flags)
 	}
 	fmt.Fprintln(out, "Then start all nodes, without -new. A node without a backup gets an empty directory.")
-	if !s.Elects {
+	if s.Elects {
+		fmt.Fprintln(out, "If most nodes have no backup, force a new cluster: see docs/running.md.")
+	} else {
 		fmt.Fprintln(out, `Once all are running, type "promote longest". If a node has no backup, that refuses, and names the node to promote.`)
 	}
 	return nil
-}
-
-// openDirs opens the directories at paths, each only once.
-func openDirs(paths []string) (dirs []origin.Disk, err error) {
-	var seen []string
-	for _, path := range paths {
-		if _, err := os.Stat(path); err != nil { // OpenDir would create it
-			return nil, err
-		}
-		d, err := disk.OpenDir(path)
-		if err != nil {
-			return nil, err
-		}
-		if !slices.Contains(seen, d.String()) {
-			seen = append(seen, d.String())
-			dirs = append(dirs, origin.Dir{Dir: d})
-		}
-	}
-	return dirs, nil
 }

@@ -8,9 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/labtest"
+	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/04-journal/journal"
 	"zeyrho/steps/05-replication/host"
+	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/store"
-	"zeyrho/steps/05-replication/transport"
 )
 
 func TestACopyStartsOnlyAfterTheCommandRestore(t *testing.T) {
@@ -44,13 +46,15 @@ func TestACopyStartsOnlyAfterTheCommandRestore(t *testing.T) {
 	require.Equal(t, 1, p.Run([]string{"restore", "-force", dir}), "its node is running")
 }
 
-func TestAnEmptyNodeAdoptsARestoredHistoryOnlyFromItsPeers(t *testing.T) {
-	h, _ := serve(t, "-id 4 -peer-listen 127.0.0.1:0 -peers 1=127.0.0.1:1")
-	history := h.Transport.History
+func TestANodeWithADamagedLogIsToldToStartEmpty(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS("../origin/testdata/second-history")))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "00000000000000000001.journal"), make([]byte, 100), 0o600))
+	d, err := disk.OpenDir(dir)
+	require.NoError(t, err)
 
-	require.ErrorContains(t, history.Admit(transport.Sender{Self: 1, Address: "127.0.0.1:2"}, "1-trial"), "-peers does not name it")
-	require.ErrorContains(t, history.Admit(transport.Sender{Self: 2, Address: "127.0.0.1:3"}, "1-trial"), "-peers does not name it")
-	require.NoError(t, history.Admit(transport.Sender{Self: 1, Address: "127.0.0.1:1"}, "1-ours"))
-	require.NoError(t, history.Admit(transport.Sender{Self: 2, Address: "127.0.0.1:3"}, "1-ours"))
-	require.Equal(t, "1-ours", history.History())
+	_, err = store.Open(store.Config{Self: 1}, node.NewLoop(), d)
+	require.ErrorIs(t, err, journal.ErrDamaged)
+	require.ErrorContains(t, err, "Nothing has been changed. "+node.DamageAdvice)
+	require.NotContains(t, err.Error(), "Restore the directory")
 }

@@ -1,7 +1,9 @@
 package origin
 
 import (
+	"os"
 	"path/filepath"
+	"slices"
 
 	"zeyrho/steps/04-journal/disk"
 )
@@ -12,4 +14,23 @@ type Dir struct{ *disk.Dir }
 // Identify implements Disk.
 func (d Dir) Identify(name string) (Identity, error) {
 	return identify(filepath.Join(d.String(), name))
+}
+
+// OpenDirs opens the existing directories at paths, each only once.
+func OpenDirs(paths ...string) (dirs []Disk, err error) {
+	var seen []string
+	for _, path := range paths {
+		if _, err := os.Stat(path); err != nil { // OpenDir would create it
+			return nil, err
+		}
+		d, err := disk.OpenDir(path)
+		if err != nil {
+			return nil, err
+		}
+		if !slices.Contains(seen, d.String()) {
+			seen = append(seen, d.String())
+			dirs = append(dirs, Dir{d})
+		}
+	}
+	return dirs, nil
 }

@@ -14,7 +14,7 @@ import (
 // The two history IDs that no restore has produced.
 const (
 	FirstHistory = ""  // of a cluster that was never restored
-	NoHistory    = "?" // of an empty directory, until its node hears from another
+	NoHistory    = "?" // of an empty directory, until it adopts one: see admit.go
 )
 
 // nextHistory returns the history that a restore with this token begins. It depends on the previous
@@ -49,27 +49,15 @@ func (o *Origin) History() string {
 	return o.mark.history()
 }
 
-// Admit returns an error unless this node may hear from a node of the given history. An empty directory
-// adopts the first history that it hears.
-func (o *Origin) Admit(history string) error {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	switch own := o.mark.history(); {
-	case history == own || history == NoHistory:
-		return nil
-	case own == NoHistory:
-		return o.setHistory(history)
-	default:
-		return fmt.Errorf("they were not restored together (their histories are %q and %.40q). To keep the data that most nodes have, start the other one on an empty directory. "+
-			"To restore the cluster, copy the backup again for every node, and restore all with one token", own, history)
-	}
-}
-
 // setHistory persists the history, with no restore pending. It must be called under the lock.
 func (o *Origin) setHistory(history string) error {
-	next := mark{Stamp: o.mark.Stamp, History: history}
+	return o.setMark(mark{Stamp: o.mark.Stamp, History: history})
+}
+
+// setMark persists the mark. It must be called under the lock.
+func (o *Origin) setMark(next mark) error {
 	if err := next.save(o.disk); err != nil {
-		return fmt.Errorf("persist the history %.40q: %w", history, err)
+		return fmt.Errorf("persist the file %q: %w", markFile, err)
 	}
 	o.mark = next
 	return nil

@@ -33,7 +33,7 @@ type state struct {
 	change   error            // one of the reasons above, or nil if the directory is as its node or Restore left it
 }
 
-// isEmpty reports whether the directory has no data. A node without a history has never heard from another.
+// isEmpty reports whether the directory has no data. A node without a history has never received an entry.
 func (s state) isEmpty() bool { return (len(s.sizes) == 0 && !s.hasEpoch) || s.History == NoHistory }
 
 // hasEntries reports whether the log has any.
@@ -54,7 +54,10 @@ func inspect(d Disk) (s state, err error) {
 
 	switch err := s.readMark(d); {
 	case errors.Is(err, fs.ErrNotExist), s.History == NoHistory && s.hasEntries(): // in that case, they were copied in
-		s.mark, s.stopped = mark{Stamp: s.Stamp}, nil
+		if s.History == NoHistory {
+			s.stopped = nil
+		}
+		s.mark = mark{Stamp: s.Stamp}
 		s.change = errNoMark
 		return s, nil
 	case errors.Is(err, node.ErrMalformed):
@@ -87,18 +90,17 @@ func (s *state) readMark(d Disk) error {
 		mark
 		Stopped map[string]int64 `json:"stopped"`
 	}
-	if err := node.LoadJSON(d, markFile, &stored); err != nil {
-		return err
-	}
+	markErr := node.LoadJSON(d, markFile, &stored)
 	s.mark, s.stopped = stored.mark, stored.Stopped
-	if s.Stamp == "" {
+	if isFirstFormat := markErr == nil && s.Stamp == ""; isFirstFormat {
 		return nil
 	}
 
-	if err := node.LoadJSON(d, stoppedFile, &s.stopped); !errors.Is(err, fs.ErrNotExist) {
-		return err
+	stoppedErr := node.LoadJSON(d, stoppedFile, &s.stopped)
+	if errors.Is(stoppedErr, fs.ErrNotExist) {
+		stoppedErr = nil
 	}
-	return nil
+	return cmp.Or(markErr, stoppedErr)
 }
 
 // checkContents returns an error if no restore can help the directory.
@@ -129,7 +131,9 @@ func (s state) isUnclean() bool {
 	case s.Token != "":
 		return s.Unclean
 	case errors.Is(s.change, errNoMark):
-		return false // nothing tells
+		return false // there is no record either way
+	case errors.Is(s.change, errDamagedMark):
+		return true
 	}
 	return s.stopped == nil || !maps.Equal(s.sizes, s.stopped)
 }

@@ -76,7 +76,7 @@ func TestANodeStartsOnAFullDiskAndAgainAfterACrash(t *testing.T) {
 		require.ErrorIs(t, o.Warning, syscall.ENOSPC)
 		require.NoError(t, o.Accept())
 
-		shell(t, "n1", "echo entry >> "+journal)
+		appendEntry(t, "n1")
 		mustStart(t, "n1")
 	}
 }
@@ -92,12 +92,15 @@ func TestWithoutBirthTimesACopyWithTheSameInodeIsRefused(t *testing.T) {
 // can be an original.
 func stoppedWithFirstMark(t *testing.T) {
 	t.Chdir(t.TempDir())
-	shell(t, ".", "mkdir n1; cd n1; touch origin epoch; echo entry > "+journal)
+	appendEntry(t, "n1")
+	shell(t, "n1", "touch origin")
+	log, err := os.Stat("n1/" + journal)
+	require.NoError(t, err)
 	identity, err := dir(t, "n1").Identify("origin")
 	require.NoError(t, err)
 	text, err := json.Marshal(identity)
 	require.NoError(t, err)
-	mark := fmt.Appendf(nil, `{"identity":%s,"stopped":{%q:6},"id":"X","node":"n1 of a","dir":"/n1"}`, text, journal)
+	mark := fmt.Appendf(nil, `{"identity":%s,"stopped":{%q:%d},"id":"X","node":"n1 of a","dir":"/n1"}`, text, journal, log.Size())
 	require.NoError(t, os.WriteFile("n1/origin", mark, 0o600))
 	require.NoError(t, os.Chtimes("n1/origin", time.Time{}, time.Unix(0, identity.Modified)))
 }

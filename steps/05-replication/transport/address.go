@@ -34,7 +34,8 @@ func (t *Transport) addressToRecord(in batch) string {
 }
 
 // connect dials a peer at its recorded address and, if that fails, at the Listed address of its latest batch.
-func (t *Transport) connect(id node.ID) (net.Conn, error) {
+// It also returns the address that it has dialled last.
+func (t *Transport) connect(id node.ID) (net.Conn, string, error) {
 	var recorded, listed string
 	t.withPeer(id, func(p *peer) {
 		recorded = p.Address
@@ -44,7 +45,8 @@ func (t *Transport) connect(id node.ID) (net.Conn, error) {
 	conn, err := t.Dial("tcp", recorded, peerTimeout)
 	hasAlternative := listed != "" && listed != recorded
 	if err != nil && hasAlternative {
-		return t.Dial("tcp", listed, peerTimeout)
+		conn, err = t.Dial("tcp", listed, peerTimeout)
+		return conn, listed, err
 	}
-	return conn, err
+	return conn, recorded, err
 }

@@ -31,7 +31,7 @@ func serve(t *testing.T, args string) (h *host05.Host, n *store.Node, o program.
 		host.Serve(h, n)
 		return nil
 	}
-	o, err := labtest.Open(t, step.Program(), args)
+	o, err := labtest.Open(t, step.Program("test"), args)
 	require.NoError(t, err)
 	return h, n, o
 }

@@ -50,7 +50,7 @@ func startLogged(t *testing.T, args string) *loggedNode {
 	}
 
 	var err error
-	n.opened, err = labtest.Open(t, step.Program(), args)
+	n.opened, err = labtest.Open(t, step.Program("test"), args)
 	require.NoError(t, err)
 	return n
 }

@@ -35,7 +35,7 @@ import (
 func serve(t *testing.T, args string) program.Opened {
 	t.Helper()
 	options := &host.Options{OpenStore: store.Open}
-	o, err := labtest.Open(t, options.Step("test", "", 0).Program(), args)
+	o, err := labtest.Open(t, options.Step("test", "", 0).Program("test"), args)
 	require.NoError(t, err)
 	return o
 }
@@ -47,7 +47,7 @@ func configFor(t *testing.T, args string) (told store.Config) {
 		told = c
 		return nil, net.ErrClosed
 	}}
-	_, err := labtest.Open(t, options.Step("test", "", 0).Program(), args)
+	_, err := labtest.Open(t, options.Step("test", "", 0).Program("test"), args)
 	require.ErrorIs(t, err, net.ErrClosed)
 	return told
 }

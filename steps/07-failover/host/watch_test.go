@@ -52,7 +52,7 @@ func TestANodeThatWaitsForALeaseSaysWhyAndForHowLong(t *testing.T) {
 		runWithLease(t, &clock, h.World.Disk)
 		return open(h)
 	}
-	o, err := labtest.Open(t, step.Program(), "")
+	o, err := labtest.Open(t, step.Program("test"), "")
 	require.NoError(t, err)
 
 	statusAfter := func(d time.Duration) (status map[string]any) {

@@ -6,6 +6,7 @@ package dump
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -46,11 +47,31 @@ const headerSize = 32 // bytes in either header
 // At a bad frame, Journal points it out, along with any later frame that proves it was
 // synced, then moves on to the next file. In that case it returns an error that wraps ErrBad.
 func Journal(w io.Writer, d disk.Disk, describe func(index uint64, data []byte) string) error {
+	result := ErrNone
+	err := eachFile(d, func(name string, b []byte, first uint64) {
+		if err := file(w, name, b, first, describe); result == ErrNone || err != nil {
+			result = err
+		}
+	})
+	return cmp.Or(err, result)
+}
+
+// BadFiles returns the names of the files of the journal on d in which Journal would mark a line as BAD.
+func BadFiles(d disk.Disk) (bad []string, err error) {
+	err = eachFile(d, func(name string, b []byte, first uint64) {
+		if file(io.Discard, name, b, first, func(uint64, []byte) string { return "" }) != nil {
+			bad = append(bad, name)
+		}
+	})
+	return bad, err
+}
+
+// eachFile calls visit with each file of the journal on d: its name, its contents and the index of its first entry.
+func eachFile(d disk.Disk, visit func(name string, b []byte, first uint64)) error {
 	names, err := d.List()
 	if err != nil {
 		return err
 	}
-	result := ErrNone
 	for _, name := range names {
 		var first uint64
 		if _, err := fmt.Sscanf(name, "%d.journal", &first); err != nil || name != fmt.Sprintf("%020d.journal", first) {
@@ -64,11 +85,9 @@ func Journal(w io.Writer, d disk.Disk, describe func(index uint64, data []byte) 
 		if err = errors.Join(err, f.Close()); err != nil {
 			return err
 		}
-		if err := file(w, name, b, first, describe); result == ErrNone || err != nil {
-			result = err
-		}
+		visit(name, b, first)
 	}
-	return result
+	return nil
 }
 
 func file(w io.Writer, name string, b []byte, next uint64, describe func(index uint64, data []byte) string) error {

@@ -140,7 +140,7 @@ func told(lines []string) string { return strings.Join(append([]string{""}, line
 // blank puts an empty disk into a host.
 func (w *world) blank(h *host) *memdisk.Disk {
 	h.amnesiac, h.rotten, h.leads = true, false, false
-	h.origin, h.returned, h.unfit = nil, false, false
+	h.origin, h.returned, h.unfit, h.misled = nil, false, false, false
 	h.wipedUpTo = min(w.invariants.of(h).safe.Index, w.invariants.most)
 	h.ledUntilWiped = h.led
 	*w.invariants.of(h) = nodeState{}

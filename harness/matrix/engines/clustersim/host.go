@@ -57,6 +57,7 @@ type host struct {
 	origin   *origin.Origin // nil unless the plan has backups, and a process has opened this directory
 	inode    uint64         // see inodes
 	returned bool           // its directory is a copy, or an earlier original
+	misled   bool           // its directory is empty, but has entered a term of a history with more restores than the cluster's
 	unfit    bool           // its directory is another node's, or a copy that was not restored
 
 	paused        int      // how many faults stop the process

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"zeyrho/harness/rig/memdisk"
+	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/origin"
 )
 
@@ -55,19 +56,36 @@ func (h *host) history() string {
 }
 
 // admits reports whether the host's process takes a message from a node of that history.
-func (h *host) admits(history string) bool {
+func (h *host) admits(m node.Message, history string) bool {
 	if h.origin == nil {
 		return true
 	}
-	if err := h.origin.Admit(history); err != nil {
-		h.w.count(otherHistory, 1)
+	from := h.w.all[m.From-1]
+	c := origin.Contact{From: m.From, History: history, SenderIsNamed: h.names(from), AddressIsConfirmed: from.names(h)}
+	c.Add(m.Body)
+
+	wasEmpty := h.history() == origin.NoHistory
+	err := h.origin.Admit(c)
+	if h.crashIfDue() { // an empty directory may have persisted something
 		return false
 	}
-	return !h.crashIfDue() // an empty directory has just persisted its history
+	if wasEmpty {
+		h.w.checkAdmission(h, m, history, err)
+	}
+	if err != nil {
+		h.w.count(otherHistory, 1)
+	}
+	return err == nil
 }
 
-// isOutsider reports whether the host's directory is of another history than the cluster's. Nothing is
-// promised about such a node, and clients do not use it. It must merely do the cluster no harm.
+// names reports whether the host's -peers names another node. As in docs/running.md, that flag names the
+// nodes that were there when the host was first started.
+func (h *host) names(other *host) bool {
+	return !other.learns() || other.id < h.id || other == h.w.plane
+}
+
+// isOutsider reports whether the host's directory is of another history than the cluster's, or can no longer
+// adopt that. Nothing is promised about such a node, and clients do not use it. It must merely do the cluster no harm.
 func (h *host) isOutsider() bool {
-	return h.history() != origin.NoHistory && h.history() != h.w.backups.history
+	return h.misled || h.history() != origin.NoHistory && h.history() != h.w.backups.history
 }

@@ -116,7 +116,7 @@ func (w *world) deliver(m node.Message, history string, event int) {
 		to.held = append(to.held, func() { w.deliver(m, history, event) })
 		return
 	}
-	if w.net.links[m.From][m.To].cut > 0 || to.process == nil || !to.admits(history) || !to.receive(m) {
+	if w.net.links[m.From][m.To].cut > 0 || to.process == nil || !to.admits(m, history) || !to.receive(m) {
 		w.count("messages lost", 1)
 		return
 	}

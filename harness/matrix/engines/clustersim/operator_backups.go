@@ -27,6 +27,10 @@ const (
 	refusedDirectory = "directories refused"
 	otherHistory     = "messages of another history"
 	ledAfterRestore  = "leaders after a restore"
+	refilled         = "empty nodes filled after a restore"
+	refilledByAdded  = "empty nodes filled by a node that -peers does not name"
+	staleContact     = "messages from old machines to empty nodes"
+	refusedBackup    = "incomplete backups refused"
 	cleanStop        = "clean stops"
 	keptEntries      = "entries that a restore must keep"
 )
@@ -248,12 +252,31 @@ func (w *world) restoreMember(h *host, d *directory) {
 	b.restored = append(b.restored, h)
 	w.does(h, "gives %v %s", h.id, d.name)
 	w.putInPlace(h, d, true)
+	w.tryFailedTransfer(h, d)
 	if err := w.restoreNode(h, d, b.token); err != nil {
 		w.fail("recovery", "%s cannot be restored: %v", d.name, err)
 	}
 	if o, err := origin.Open(inodes{h.disk.Clone(), h.inode}, false); err == nil { // otherwise the node's start fails
 		b.history = o.History()
 	}
+}
+
+// tryFailedTransfer first types "restore" for a copy of the host's directory whose last journal file lacks a byte.
+// If the node was stopped cleanly, the backup itself shows that, so the command must refuse.
+func (w *world) tryFailedTransfer(h *host, d *directory) {
+	short := h.disk.Clone()
+	if !slices.Contains(short.Names(), "stopped") {
+		return
+	}
+	name := slices.Max(slicesx.Filter(short.Names(), func(name string) bool { return strings.HasSuffix(name, ".journal") }))
+	f, _ := short.Open(name) // this disk has no faults
+	size, _ := f.Size()
+	_ = errors.Join(f.Truncate(size-1), f.Close())
+
+	if _, err := origin.Restore(w.backups.token, false, inodes{short, h.inode}); !errors.Is(err, origin.ErrIncomplete) {
+		w.fail("refusal", "%s has lost the end of %s on its way, and “restore” does not refuse it", d.name, name)
+	}
+	w.count(refusedBackup, 1)
 }
 
 // keptBy returns the index of the last entry that a restore of the backup must keep. The first leader needs

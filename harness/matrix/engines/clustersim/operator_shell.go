@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"zeyrho/harness/lab/promotion"
-	"zeyrho/harness/lab/promotion/selfreport"
 	"zeyrho/harness/matrix/simcheck"
 	"zeyrho/harness/rig/history"
 	"zeyrho/harness/util/slicesx"
@@ -61,7 +60,7 @@ func (w *world) await(s shell, h *host, do func()) (report promotion.Node, err e
 		asked, arrived = h.process, true
 		h.hand(func() {
 			do()
-			report = selfreport.Of(h.process.Replication)
+			report = promotion.Of(h.process.Replication)
 			if h.origin != nil {
 				report.History = h.history()
 			}
@@ -114,7 +113,7 @@ func (w *world) promoteLongest(s shell) {
 	look := func(n promotion.Node) (promotion.Node, error) { return w.await(shell{}, w.pick(n.Name, 0), func() {}) }
 
 	choice, err := promotion.Longest(nodes, promotion.Requests{Fence: fence, Look: look})
-	if errors.Is(err, promotion.ErrTooFew) {
+	if _, tooFew := errors.AsType[*promotion.TooFew](err); tooFew {
 		w.count(refusedPromotion, 1)
 		w.tell("the shell says: %v", err)
 		if s.forces {
@@ -130,7 +129,7 @@ func (w *world) promoteLongest(s shell) {
 	w.count(string(promoteLongest), 1)
 	w.does(h, "promotes %v, whose log is the most up to date", h.id)
 	_, _ = w.await(s, h, func() { // if it fails, the operator will notice
-		if h.process.Term == node.Term(choice.Term) { // the condition of POST /promote?epoch=
+		if h.process.Term == choice.Term { // the condition of POST /promote?epoch=
 			_ = h.process.Promote()
 		}
 	})
@@ -169,7 +168,7 @@ func (w *world) checkChoice(chosen string, fenced map[string]promotion.Node) {
 
 // endOf returns the position at which the log of n ends.
 func endOf(n promotion.Node) node.Position {
-	return node.Position{Index: n.Last, Term: node.Term(n.LastTerm)}
+	return node.Position{Index: n.Last, Term: n.LastTerm}
 }
 
 // wipe ends a node and empties its disk, whether or not the others can do without it. It spares only

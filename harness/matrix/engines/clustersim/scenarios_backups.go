@@ -6,23 +6,81 @@ import (
 	"zeyrho/harness/rig/feature"
 )
 
-// The scenario whose operator takes backups and restores them: see operator_backups.go.
+// The scenarios whose operator takes backups and restores them: see operator_backups.go.
 
 var backupScenarios = []Scenario{{
 	Name:     "operator-restores",
 	Question: "An operator copies directories at any moment, and later starts any copy or original on any node: is a write lost that no restore was meant to undo?",
 	Judges:   standardExcept("linearizability", "session"), // a replaced leader serves stale reads: see split
 	Elected:  []string{"linearizability", "session"},
-	Needs:    []string{string(startCopy), string(startOriginal), refusedDirectory, otherHistory, ledAfterRestore, cleanStop, keptEntries},
+	Needs:    []string{string(startCopy), string(startOriginal), refusedDirectory, otherHistory, ledAfterRestore, cleanStop, keptEntries, refusedBackup},
 	Quick:    5, generate: (*generator).operatorRestores,
+}, {
+	Name:     "repair-after-restore",
+	Question: "After a restore, an operator replaces and wipes nodes, and old machines come back: does the cluster regain its full strength?",
+	Judges:   standardExcept("linearizability", "session"), // a replaced leader serves stale reads: see split
+	Elected:  []string{"linearizability", "session"},
+	Needs:    []string{ledAfterRestore, refilled, staleContact},
+	Quick:    3, generate: (*generator).repairAfterRestore,
 }}
 
 // operatorRestores draws what the operator does with directories, among the other commands of the step.
 func (g *generator) operatorRestores() {
 	g.atShell()
 	g.Work.Odd = 0 // a scan would show the keys of earlier histories
-	from := g.openBackups()
+	g.handleDirectories(g.openBackups())
+}
 
+// repairAfterRestore restores the cluster, and then empties a node while an old machine is running. The old
+// machine is the first to reach it. Drawn commands follow.
+func (g *generator) repairAfterRestore() {
+	g.atShell()
+	g.Work.Odd = 0
+	g.Times.Faults += Span(2 * opening)
+
+	g.at(0, Fault{Kind: backUp})
+	g.at(500*ms, Fault{Kind: restoreAll})
+	if g.elects() {
+		g.replaceAndWipe()
+	} else {
+		g.wipeBesideOldLeader()
+	}
+	g.handleDirectories(3 * opening)
+}
+
+// replaceAndWipe replaces n3 with n4, and lets n4 lead. Then the old machine of n3 comes back, and n1 loses its disk.
+func (g *generator) replaceAndWipe() {
+	g.cluster(3, 0)
+	g.Learners = 1
+	g.at(3500*ms, Fault{Kind: addMember, Node: "n4", To: leader, Size: 1})
+	g.at(4500*ms, Fault{Kind: Campaign, Node: "n4"})
+	g.at(5500*ms, Fault{Kind: removeMember, Node: "n3", To: leader})
+	g.at(6500*ms, Fault{Kind: startOriginal, Node: "n3", For: Span(10 * ms)})
+	g.at(7*sec, Fault{Kind: Cut, Node: leader, To: "n1", For: Span(2 * sec)})
+	g.at(7*sec, Fault{Kind: startEmpty, Node: "n1", For: Span(10 * ms)})
+	if g.votes() {
+		return
+	}
+
+	// An old machine speaks only to the control plane. So the plane loses its disk too.
+	g.at(10*sec, Fault{Kind: DiskGone, Node: controller, For: Span(10 * ms)})
+	for _, member := range []string{"n1", "n2", "n4"} {
+		g.at(10*sec, Fault{Kind: Cut, Node: member, To: controller, For: Span(300 * ms)})
+	}
+}
+
+// wipeBesideOldLeader brings back the old machine of n1, which still believes that it leads, and then n5 loses its disk.
+func (g *generator) wipeBesideOldLeader() {
+	g.cluster(5, 0)
+	g.at(1500*ms, Fault{Kind: promoteLongest})
+	g.at(4*sec, Fault{Kind: startOriginal, Node: "n1", For: Span(10 * ms)})
+	g.at(4500*ms, Fault{Kind: promoteLongest})
+	g.at(6*sec, Fault{Kind: Cut, Node: leader, To: "n5", For: Span(sec)})
+	g.at(6*sec, Fault{Kind: startEmpty, Node: "n5", For: Span(10 * ms)})
+}
+
+// handleDirectories draws the operator's commands, which begin at from.
+func (g *generator) handleDirectories(from time.Duration) {
 	longest := func(at time.Duration) { g.at(at, Fault{Kind: promoteLongest}) }
 	swap := func(kind Kind) func(time.Duration) {
 		return func(at time.Duration) {
@@ -43,7 +101,7 @@ func (g *generator) operatorRestores() {
 		choices = append(choices, func(at time.Duration) { g.at(at, Fault{Kind: removeMember, Node: g.anyNode(), To: leader}) })
 	}
 	if feature.Learners.In(g.Column) || g.elects() {
-		g.Learners = g.rng.IntN(2)
+		g.Learners = max(g.Learners, g.rng.IntN(2))
 		choices = append(choices, func(at time.Duration) { g.at(at, Fault{Kind: addMember, Node: g.anyNode(), To: leader, Size: 1}) })
 	}
 	g.typeAtRandom(from, choices)

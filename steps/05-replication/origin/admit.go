@@ -1,0 +1,105 @@
+package origin
+
+import (
+	"errors"
+	"fmt"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+)
+
+// A node with data admits the messages of its own history, and those of empty nodes.
+//
+// An empty directory has no history, and must not adopt that of the first node that speaks: that may be an old
+// machine that somebody has switched on again. So it admits the messages of any history, and adopts one only when
+// a leader begins to send it the log. An old machine on its own never gets that far. From step 07 on it cannot
+// win an election, and in steps 05 and 06 a leader sends nothing to a new voter until it has witnesses.
+// The control plane has no log, and adopts the history that a majority of the voters report.
+//
+// There are two exceptions.
+//
+//   - A trial of a backup does have a leader, and its log holds the addresses of the original's nodes. So a restored
+//     history is admitted only if more than the log connects the two nodes: see Contact.
+//   - Each restore skips a million terms (see package node), and no node may carry those terms back to a history
+//     with fewer restores. So a node that has entered a term of one history no longer admits such a history.
+
+// ErrLaterTerm is wrapped by the error of Admit for the second exception.
+var ErrLaterTerm = errors.New("it has no data, but has entered a term of a cluster that was restored more often")
+
+// Contact describes a batch of messages from another node.
+type Contact struct {
+	From    node.ID
+	History string // the sender's
+
+	SenderIsNamed      bool // the operator has given this node the sender's address
+	AddressIsConfirmed bool // the sender has this node's address from the operator or from this node, not only from its log
+
+	claim node.Claim // what the messages ask for, together
+}
+
+// Add adds a message to the batch.
+func (c *Contact) Add(body any) {
+	var claim node.Claim
+	switch m := body.(type) {
+	case replication.AppendEntries:
+		claim.EnterTerm = true
+		if beginsLog := m.Prev.Index == 0 && len(m.Entries) > 0; beginsLog {
+			claim.Backers = 1
+		}
+	case interface{ Claim() node.Claim }:
+		claim = m.Claim()
+	}
+	c.claim.EnterTerm = c.claim.EnterTerm || claim.EnterTerm
+	c.claim.Backers = max(c.claim.Backers, claim.Backers)
+}
+
+// Admit returns an error unless this node may receive the messages of c. They must reach the node before
+// those of any later call.
+func (o *Origin) Admit(c Contact) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	switch own := o.mark.history(); {
+	case c.History == own || c.History == NoHistory:
+		return nil
+	case own == NoHistory:
+		return o.admitWhileEmpty(c)
+	default:
+		return fmt.Errorf("they were not restored together (their histories are %q and %.40q). To keep the data that most nodes have, start the other one on an empty directory. "+
+			"To restore the cluster, copy the backup again for every node, and restore all with one token", own, c.History)
+	}
+}
+
+// admitWhileEmpty is Admit for a directory without a history. It persists whatever the messages commit the node to.
+func (o *Origin) admitWhileEmpty(c Contact) error {
+	restores := restoresIn(c.History)
+	mayBeTrial := restores > 0 && !c.SenderIsNamed && !c.AddressIsConfirmed
+	switch {
+	case mayBeTrial:
+		return fmt.Errorf("%v was restored from a backup, and has this address only from its log, so it may be a trial copy. "+
+			"If both nodes belong to one cluster, name each in the other's -peers", c.From)
+	case restores < o.mark.MinRestores:
+		return fmt.Errorf("%w. Stop whichever cluster is out of date. If that is not the cluster of %v, then empty this node's directory again", ErrLaterTerm, c.From)
+	case c.claim.Backers > 0:
+		return o.adopt(c)
+	case c.claim.EnterTerm && restores > o.mark.MinRestores:
+		next := o.mark
+		next.MinRestores = restores
+		return o.setMark(next)
+	}
+	return nil
+}
+
+// adopt adopts the sender's history, or returns an error if too few nodes of that history have asked for it yet.
+func (o *Origin) adopt(c Contact) error {
+	o.backers[c.From] = c.History
+	backers := 0
+	for _, history := range o.backers {
+		if history == c.History {
+			backers++
+		}
+	}
+	if backers < c.claim.Backers {
+		return fmt.Errorf("it has no data, and waits for %d nodes of one cluster to report, but %d have", c.claim.Backers, backers)
+	}
+	return o.setHistory(c.History)
+}
