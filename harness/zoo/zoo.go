@@ -133,7 +133,8 @@ var (
 // form.
 func ParseCells(text string) (cells []Cell) {
 	if m := caughtByTest.FindStringSubmatch(text); m != nil {
-		return []Cell{{Scenario: m[1], Column: m[2], World: GoTest, Checker: m[3], Seeds: 1}}
+		column := strings.Replace(m[2], "07", "07-election", 1) // step 07 has two columns
+		return []Cell{{Scenario: m[1], Column: column, World: GoTest, Checker: m[3], Seeds: 1}}
 	}
 	m := caught.FindStringSubmatch(text)
 	if m == nil {

@@ -15,7 +15,10 @@ import (
 // the first write until all initial members are voters. That write then follows the membership changes
 // in the log, so every quorum that has the write has the changes too.
 //
-// The leader doesn't wait for an initial member that stays silent. It accepts writes without it, and raises an alarm.
+// A restored cluster is as fragile at first: until its followers have caught up, they cannot elect a successor
+// (see guard/torn.go). So its first leader holds back writes too, usually for a few heartbeats.
+//
+// The leader doesn't wait for a member that stays silent. It accepts writes without it.
 
 // maxHold is how long a write may be held before its client is told to retry.
 const maxHold = 4 * activeWindow
@@ -39,15 +42,14 @@ func (m *Members) hold(w replication.Write) {
 	m.bootstrap.held = append(m.bootstrap.held, heldWrite{w, m.Replica.Now})
 }
 
-// isBootstrapping reports whether writes must still be held back: this node leads an empty store, and
-// an initial member may be about to become a voter.
+// isBootstrapping reports whether writes must still be held back: this node leads a new or restored cluster,
+// and a member may be about to get its vote.
 func (m *Members) isBootstrapping() bool {
-	empty := m.Replica.Machine == nil || m.Replica.Machine.Len()+m.Replica.Machine.Sessions() == 0
-	if !m.Replica.Leads || !empty {
+	missing := m.awaited()
+	if len(missing) == 0 {
 		return false
 	}
 
-	missing := m.Missing()
 	for _, f := range m.Replication.Followers {
 		waitJustBegan := m.bootstrap.since == 0 || m.Replica.Now-m.bootstrap.since < activeWindow
 		expected := waitJustBegan || m.heardWithin(f, activeWindow)
@@ -56,6 +58,23 @@ func (m *Members) isBootstrapping() bool {
 		}
 	}
 	return false
+}
+
+// awaited returns the members for which this node, if it leads, should hold back writes.
+func (m *Members) awaited() []node.ID {
+	if !m.Replica.Leads {
+		return nil
+	}
+	var awaited []node.ID
+	if empty := m.Replica.Machine == nil || m.Replica.Machine.Len()+m.Replica.Machine.Sessions() == 0; empty {
+		awaited = slices.Clone(m.Missing())
+	}
+	for _, id := range m.Guard.MayBeRestored() {
+		if m.Guard.HasVotingDisk(id) {
+			awaited = append(awaited, id)
+		}
+	}
+	return awaited
 }
 
 // release passes on the held writes once the cluster is ready for them, and refuses those that have
@@ -72,7 +91,7 @@ func (m *Members) release(to node.Module) {
 		case !m.isBootstrapping():
 			to.Handle(w.Write)
 		case m.Replica.Now-w.arrived > maxHold:
-			m.refuse(w.Write, fmt.Errorf("%w: the new cluster is waiting for %v", replication.ErrNotYet, m.Missing()))
+			m.refuse(w.Write, fmt.Errorf("%w: the new cluster is waiting for %v", replication.ErrNotYet, m.awaited()))
 		default:
 			return
 		}
