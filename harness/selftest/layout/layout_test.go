@@ -95,7 +95,7 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 		"transactions import shards":        {layout.Staircase, "steps/08-transactions/wire/a.go", `package wire; import _ "zeyrho/steps/08-transactions/shards"`, "transactions need shards"},
 		"a package starts nodes":            {layout.Staircase, "steps/01-map/kv/a.go", `package kv; import _ "zeyrho/harness/lab"`, "imports zeyrho/harness/lab"},
 		"a program is imported":             {layout.Staircase, "steps/01-map/kv/a.go", `package kv; import _ "zeyrho/steps/01-map/command"`, "only a main.go may"},
-		"the lab knows replication":         {layout.Staircase, "harness/lab/a.go", `package lab; import _ "zeyrho/steps/05-replication/node"`, "a later step"},
+		"the lab knows snapshots":           {layout.Staircase, "harness/lab/a.go", `package lab; import _ "zeyrho/steps/06-catchup/catchup"`, "a later step"},
 		"a test imports the harness":        {layout.Staircase, "steps/01-map/kv/a_test.go", `package kv_test; import _ "zeyrho/harness/rig/check"`, "imports zeyrho/harness/rig/check"},
 		"a step without README":             {layout.Recipes, "steps/02-concurrency/README.md", "", "02-concurrency/README.md: every step has one"},
 		"a test from within":                {layout.OutsideTests, "steps/01-map/kv/a_test.go", "package kv", "make it kv_test"},

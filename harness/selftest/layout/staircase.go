@@ -8,8 +8,8 @@ import (
 
 // Staircase is the rule that a step, including its tests, reaches no later step, even through other
 // packages. It imports only steps and steps/support; its program (main.go and package command) and its tests may also use
-// the lab. The part of the lab that starts nodes reaches nothing after step 04, so it knows nothing of
-// replication. Step 08's transactions do not reach shards or two-phase commit.
+// the lab. The part of the lab that starts nodes reaches nothing after step 05, the first step
+// that uses it. Step 08's transactions do not reach shards or two-phase commit.
 func Staircase(t *Tree) (found []string) {
 	var steps []string
 	for _, f := range t.Go {
@@ -28,7 +28,7 @@ func Staircase(t *Tree) (found []string) {
 	}
 	found = append(found, transactionsStandAlone(t)...)
 	isLab := func(dir string) bool { return dir == "harness/lab" }
-	return append(found, laterSteps(t, "the lab", isLab, "04")...)
+	return append(found, laterSteps(t, "the lab", isLab, "05")...)
 }
 
 // transactionsStandAlone reports the imports by which step 08's transactions reach the packages that wrap them.

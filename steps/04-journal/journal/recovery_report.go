@@ -1,9 +1,6 @@
 package journal
 
-import (
-	"cmp"
-	"fmt"
-)
+import "fmt"
 
 // Recovery describes what Open found and did.
 type Recovery struct {
@@ -49,8 +46,6 @@ type Damage struct {
 	At    int64  // offset of the first bad frame; 0 if the whole file is bad
 	Entry uint64 // index of the first lost entry
 	Why   error
-
-	Advice string // if set, it replaces what Error advises, which suits only a store without replicas
 }
 
 // Error reports where the damage is and what can be done.
@@ -59,9 +54,14 @@ func (d *Damage) Error() string {
 	if d.At == 0 {
 		cut = "remove this file and all later files"
 	}
-	advice := fmt.Sprintf("Restore the directory from a backup; or, to give up entry %d and everything after it, %s", d.Entry, cut)
-	return fmt.Sprintf("%v: %s, offset %d, entry %d: %v. Nothing has been changed. %s",
-		ErrDamaged, d.File, d.At, d.Entry, d.Why, cmp.Or(d.Advice, advice))
+	return fmt.Sprintf("%v: %s. Nothing has been changed. "+
+		"Restore the directory from a backup; or, to give up entry %d and everything after it, %s",
+		ErrDamaged, d.Details(), d.Entry, cut)
+}
+
+// Details returns where and what the damage is, without the advice, which suits only a store without replicas.
+func (d *Damage) Details() string {
+	return fmt.Sprintf("%s, offset %d, entry %d: %v", d.File, d.At, d.Entry, d.Why)
 }
 
 // Unwrap returns ErrDamaged and the cause, for errors.Is.

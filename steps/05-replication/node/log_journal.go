@@ -37,8 +37,7 @@ func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 		return nil
 	})
 	if damage, ok := errors.AsType[*journal.Damage](err); ok {
-		damage.Advice = DamageAdvice
-		return l, damage
+		return l, fmt.Errorf("%w: %s. Nothing has been changed. %s", journal.ErrDamaged, damage.Details(), DamageAdvice)
 	}
 	if err != nil {
 		return l, err
