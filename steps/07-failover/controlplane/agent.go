@@ -20,15 +20,15 @@ type Agent struct {
 
 	lastReport Report
 	reportedAt time.Duration // when lastReport was sent
-	planeClock time.Duration // the plane's clock, as of the last Order
+	planeClock time.Duration // the control plane's timestamp in the last Order received
 
 	leadsSince time.Duration // when this server began to lead
-	spentTerm  node.Term     // the term at start-up, or the last that it led; it may lead only a later one
-	notBefore  time.Duration // it ignores orders until then, because an earlier leader may hold a lease: see package lease
+	spentTerm  node.Term     // this server's term at start-up, or the last term it led; it may lead only in a later term
+	notBefore  time.Duration // orders are ignored before this time, because an earlier leader may hold a read lease: see package lease
 
 	handoverDeadline time.Duration // 0 if no handover is in progress
-	whenDone         []func()      // the callbacks of Retire
-	refusal          error         // see Refusal
+	whenDone         []func()      // the callbacks passed to Retire; called when the handover ends
+	refusal          error         // the error with which to refuse clients' writes for now, or nil
 }
 
 // NewAgent returns the module. It ignores all orders until the time notBefore.
@@ -42,7 +42,7 @@ func NewAgent(m *members.Members, c Config, notBefore time.Duration) *Agent {
 		notBefore:   notBefore,
 	}
 
-	if a.config.Mode == Confirmed { // otherwise a leader believes forever that it leads, as in step 05
+	if a.config.Mode == Confirmed { // in the other modes, a leader answers reads without checking that it still leads, as in step 05
 		m.Replication.ConfirmReads = true
 	}
 	return a
@@ -66,7 +66,7 @@ func (a *Agent) Tick() {
 func (a *Agent) Refusal() error { return a.refusal }
 
 // mayBeReplaced reports whether no quorum has answered this leader for a whole timeout. It is always
-// false in the modes before Confirmed, and for a single voter.
+// false in the modes Any and Longest, and for a single voter.
 func (a *Agent) mayBeReplaced() bool {
 	if a.config.Mode != Confirmed || a.Members.Alone() {
 		return false
@@ -75,7 +75,7 @@ func (a *Agent) mayBeReplaced() bool {
 	return a.Replica.Now-followed > a.config.Timeout
 }
 
-// hasQuorum reports whether a quorum has followed this leader lately.
+// hasQuorum reports whether a quorum has accepted this server as leader within the last timeout.
 func (a *Agent) hasQuorum() bool { return a.Replica.Now-a.Replication.FollowedAt() < a.config.Timeout }
 
 // report sends a report to the plane, if one is due.
@@ -130,8 +130,8 @@ func (a *Agent) Handle(input any) {
 func (a *Agent) Promote() error { return errors.New("the control plane chooses the leader") }
 
 // Transfer hands over to another node, which the plane chooses. The leader accepts no more writes
-// and steps down once it has answered those it accepted. Transfer must be called in a turn. It does
-// not wait for the outcome.
+// and steps down once it has answered those it accepted. Transfer must be called on the node's event
+// loop. It does not wait for the outcome.
 func (a *Agent) Transfer(to ...node.ID) error {
 	switch {
 	case !a.Replica.Leads:
@@ -147,7 +147,7 @@ func (a *Agent) Transfer(to ...node.ID) error {
 }
 
 // Retire prepares this node to be stopped: if it leads, it hands over. Once another node leads, or the
-// handover has failed, done is called in a turn. Retire itself must be called in a turn (see package node).
+// handover has failed, the callback done runs on the node's event loop. Retire must be called on that loop too.
 func (a *Agent) Retire(done func()) {
 	a.whenDone = append(a.whenDone, done)
 	a.Transfer() // if this fails, there is nothing to wait for
@@ -166,7 +166,7 @@ func (a *Agent) advanceHandover() {
 
 		anotherLeads := !a.Replica.Leads && a.Replication.Leader() != 0
 		if !anotherLeads && a.Replica.Now < a.handoverDeadline {
-			return // it is still in progress
+			return // the handover is still in progress
 		}
 	}
 	a.handoverDeadline = 0

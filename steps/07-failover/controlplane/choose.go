@@ -41,7 +41,7 @@ func (p *Plane) choose(c *cluster) *server {
 }
 
 // mayLead reports whether s has the votes to lead. It needs a quorum, as a voter or as a node that is
-// being removed, and that quorum must not rely on a torn log.
+// being removed, and that quorum must not depend on a server that may have lost entries which s lacks.
 func (p *Plane) mayLead(s *server, mayVote func(*server) bool) bool {
 	wins := p.elects(s, mayVote) || p.electsLeaving(s, mayVote)
 	return wins && p.conclusive(s, mayVote)
@@ -65,11 +65,11 @@ func (p *Plane) elects(s *server, mayVote func(*server) bool) bool {
 	return isVoter && (hasQuorum || p.config.Mode == Any)
 }
 
-// agrees reports whether other would vote for s; voter is other's entry in s.Voters. The vote must
-// come from the disk that the entry names, because a new disk has forgotten what the old one
-// acknowledged.
+// agrees reports whether the server "other" would vote for the candidate s. The parameter voter is that
+// server's item in s.Voters. The vote must come from the disk voter.Disk, because a new disk has
+// forgotten what the old one acknowledged.
 //
-// In a new cluster the entry may name no disk yet. Then s is the only real voter so far and has
+// In a new cluster, voter.Disk may still be 0. Then s is the only real voter so far and has
 // every committed entry, so there are no logs to compare.
 func agrees(other *server, voter members.Voter, s *server) bool {
 	if other.foreignTo(s) {

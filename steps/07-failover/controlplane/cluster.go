@@ -18,17 +18,17 @@ type cluster struct {
 	// healthy, or no server could take over.
 	replaceAt time.Duration
 
-	ledAt  time.Duration // when it last had a healthy leader; 0 if never
-	parent string        // the ID of the cluster from which this one was forced; "" if none is known
+	ledAt  time.Duration // when the cluster last had a healthy leader; 0 if never
+	parent string        // the ID of the old cluster, if -force-new-cluster created this one; "" if none is known
 }
 
-// graceTimeouts is how many timeouts the old cluster must be without a leader before a cluster that was
-// forced from it gets its first leader.
+// graceTimeouts delays the first leader of a cluster that -force-new-cluster has created: the old cluster
+// must have had no leader for this many timeouts.
 const graceTimeouts = 8
 
-// looksMistaken reports whether c was probably forced by mistake: it has never had a leader, and the cluster
-// that it came from had one recently. The plane gives c no leader for now, so that clients don't see two
-// diverging stores. Nothing else depends on this guess: the old cluster gets its leaders either way.
+// looksMistaken reports whether c probably comes from a mistaken use of -force-new-cluster: c has never had a
+// leader, and the old cluster had one recently. The plane gives c no leader for now, so that clients don't see
+// two diverging stores. Nothing else depends on this guess: the old cluster gets its leaders either way.
 func (p *Plane) looksMistaken(c *cluster) bool {
 	parent := p.findCluster(c.parent)
 	return c.ledAt == 0 && parent != nil && p.Env.Now()-parent.ledAt < graceTimeouts*p.config.Timeout
@@ -59,7 +59,7 @@ func (p *Plane) termFor(s *server) node.Term {
 	return p.Term
 }
 
-// leaderOf returns the server named in c's term, or nil if c has no such server.
+// leaderOf returns the server that is named as the leader of c's current term, or nil if c has no such server.
 func (p *Plane) leaderOf(c *cluster) *server {
 	s := p.find(c.term.Leader())
 	if s == nil || s.ClusterID != c.id {
@@ -68,7 +68,7 @@ func (p *Plane) leaderOf(c *cluster) *server {
 	return s
 }
 
-// foreignTo reports whether s and other hold the logs of different clusters. It is false if the log of s is empty.
+// foreignTo reports whether the two servers hold the logs of different clusters. It is false if the log of s is empty.
 func (s *server) foreignTo(other *server) bool {
 	return s.ClusterID != "" && s.ClusterID != other.ClusterID
 }

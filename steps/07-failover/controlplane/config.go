@@ -18,7 +18,7 @@ const (
 	// and so holds every acknowledged write. But the old leader goes on answering reads until it
 	// hears that it was replaced.
 	Longest Mode = "longest"
-	// Confirmed lets a leader answer a read only if a quorum has followed it since the read arrived.
+	// Confirmed lets a leader answer a read only if a quorum has confirmed its leadership since the read arrived.
 	// (The flag calls it "leases", after another solution to the same problem: the plane lets a leader lead
 	// for a fixed time, and names no other until that time is up. But that solution relies on the clocks.)
 	Confirmed Mode = "leases"

@@ -45,12 +45,12 @@ type Plane struct {
 type server struct {
 	id node.ID
 	Report
-	named node.Term // the last term for which it was named leader
+	named node.Term // the last term for which the plane named this server as leader
 }
 
 // NewPlane returns the node.Module that runs the control plane.
 func NewPlane(r *node.Replica, out *node.Outbox, c Config) *Plane {
-	r.Torn = false // a new disk is torn until it has caught up, and the plane has no log to catch up with
+	r.Torn = false // a new disk counts as missing entries until it has caught up, but the plane has no log to catch up with
 	return &Plane{Replica: r, out: out, config: c.withDefaults()}
 }
 
@@ -84,7 +84,7 @@ func (p *Plane) Handle(input any) {
 // A failover takes several reports. Say n1 has died while leading term 1.n1:
 //
 //  1. n2 and n3 keep reporting. After a timeout, watchLeader names n2 for term 2.n2.
-//  2. Each finds that term in its next Order, enters it, and reports again. Now n1 is fenced.
+//  2. Each finds that term in its next Order, enters it, and reports again. Now n1 is fenced: it can commit nothing.
 //  3. Their logs may have grown until then, so the votes are counted again, this time among the
 //     servers in 2.n2. If n2 still wins, its Order says Lead.
 func (p *Plane) answer(id node.ID, report Report) Order {
@@ -153,11 +153,11 @@ func (p *Plane) name(successor *server) {
 	p.announce(successor, latest.Next(successor.id))
 }
 
-// announce makes term the current term of leader's cluster.
+// announce records the given server as the leader of the given term, which becomes its cluster's current term.
 func (p *Plane) announce(leader *server, term node.Term) {
 	leader.named = term
 	p.findCluster(leader.ClusterID).term = term
-	p.Term = max(p.Term, term) // this reaches the disk before the answer leaves: see node.Node
+	p.Term = max(p.Term, term) // the term is persisted before any Order that carries it is sent: see node.Node
 }
 
 // leaderID returns the server that leads, as far as the plane knows. It returns 0 if there is none,
@@ -180,7 +180,7 @@ func (p *Plane) leads(s *server) bool {
 	return p.inCurrentTerm(s) && s.Leads && s.Followed && p.hears(s)
 }
 
-// inCurrentTerm reports whether s has entered its cluster's term, and so has fenced earlier leaders.
+// inCurrentTerm reports whether s has entered its cluster's current term, and so rejects earlier leaders.
 func (p *Plane) inCurrentTerm(s *server) bool { return s.Term == p.termFor(s) }
 
 // hears reports whether the plane has a recent report from s, and s had heard from the plane shortly

@@ -13,18 +13,18 @@ import (
 type Report struct {
 	Term      node.Term // the latest term that the server has entered
 	Leads     bool      // whether the server leads Term
-	Followed  bool      // whether it leads and a quorum has answered it lately
+	Followed  bool      // whether the server leads, and a quorum has replied to it within the last timeout
 	Over      bool      // whether Term names this server as leader, but it has stepped down or restarted since
 	Last      node.Position
-	LostIn    node.Term `json:",omitempty"` // not 0 if its log may have lost acknowledged entries: see node.HardState.LostIn
+	LostIn    node.Term `json:",omitempty"` // the latest term in which the server may have acknowledged entries that it has since lost; 0 if none
 	Disk      uint64
 	ClusterID string
-	Voters    []members.Voter // the voters, according to its log
-	Heard     time.Duration   // the plane's clock, as of the last Order
+	Voters    []members.Voter // the voters, according to the server's log
+	Heard     time.Duration   // the plane's timestamp, echoed from the last Order that the server received
 }
 
 // Order tells a server to enter a term, or to lead a term it has already entered. Only a server with
-// the given Disk obeys it, because an order may rest on what the server's previous disk held.
+// the disk ID in Disk obeys it: if the disk was replaced, the order may be based on data that is gone.
 type Order struct {
 	Disk uint64
 	Term node.Term

@@ -13,26 +13,26 @@ import (
 type Members interface {
 	Voters() []members.Voter              // all voters, including this node if it is one
 	IsVoter(id node.ID, disk uint64) bool // whether that node is a voter, and still has the same disk
-	Majority(some []members.Voter) bool   // whether some includes more than half of the voters
+	Majority(some []members.Voter) bool   // whether the given nodes include more than half of the voters
 	Alone() bool                          // whether there is at most one voter
 	MeantToVote(id node.ID) bool          // whether that node is a voter, or is about to be one
 
-	AsVoter(*replication.Follower) members.Voter // the follower's ID, with the disk that its replies name
+	AsVoter(*replication.Follower) members.Voter // the follower's ID, and the disk ID that it sends in its replies
 }
 
 // candidacy is one round of asking for votes or pre-votes. Its zero value means that there is none.
 type candidacy struct {
 	request  RequestVote
 	preVotes map[node.ID]bool   // the nodes that would vote for this one; Raft counts the real votes
-	replaced map[node.ID]uint64 // the nodes that have replied with a new disk, and that disk
+	replaced map[node.ID]uint64 // for each node that replied from a replaced disk, the ID of its new disk
 	retryAt  time.Duration      // when to start another pre-vote, if this one has had no success
 }
 
 // isOpen reports whether this node has sent its request, and is waiting for the replies.
 func (c candidacy) isOpen() bool { return c.request.Term != 0 }
 
-// expects reports whether reply is of the kind that this node is waiting for: a vote, or a pre-vote. It
-// must also answer a request that this node sent with its present disk, and not before a wipe.
+// expects reports whether reply is of the kind that this node is waiting for: a vote, or a pre-vote. The
+// reply must also answer a request sent from this node's current disk, not one from before the disk was wiped.
 func (c candidacy) expects(reply RequestVoteReply) bool {
 	return reply.Request.PreVote == c.request.PreVote && reply.Request.Disk == c.request.Disk
 }
@@ -40,7 +40,7 @@ func (c candidacy) expects(reply RequestVoteReply) bool {
 // endCandidacy forgets the current request for votes or pre-votes, and the pre-votes counted so far.
 func (e *Election) endCandidacy() { e.candidacy = candidacy{} }
 
-// broadcast adds this package's fields to args, remembers that request, and sends it to the other voters.
+// broadcast adds this node's disk ID and cluster ID to Raft's request, saves the result, and sends it to the other voters.
 func (e *Election) broadcast(args raft.RequestVote) {
 	request := &e.candidacy.request
 	request.RequestVote = args
@@ -57,7 +57,8 @@ func (e *Election) broadcast(args raft.RequestVote) {
 }
 
 // isQuorum reports whether votes are enough to elect this node. They must come from a majority of the
-// voters. A voter whose disk was replaced doesn't count, and one whose log is torn may not: see fault.go.
+// voters. A voter whose disk was replaced doesn't count, and one that has lost the end of its log may not
+// count either: see fault.go.
 func (e *Election) isQuorum(votes map[node.ID]bool) bool {
 	var granted []members.Voter
 	for _, voter := range e.Members.Voters() {
@@ -75,8 +76,8 @@ func (c cluster) Broadcast(args raft.RequestVote) { c.broadcast(args) }
 
 func (c cluster) IsMajority(votes map[node.ID]bool) bool { return c.isQuorum(votes) }
 
-// NextCandidacy returns the term that this node will try to lead, and when, unless it hears from a
-// leader first.
+// NextCandidacy returns the term for which this node will next stand for election, and the time at which it
+// will start, unless it hears from a leader first.
 func (e *Election) NextCandidacy() (node.Term, time.Duration) {
 	return e.Replica.Term.Next(e.Replica.Self), e.preVoteTime()
 }

@@ -29,7 +29,7 @@ func (e *Election) delayIfFull() time.Duration {
 	return 0
 }
 
-// ExcuseLongSync keeps check quorum from deposing a leader after a long sync. While the leader was blocked
+// ExcuseLongSync keeps checkQuorum from deposing a leader after a long sync. While the leader was blocked
 // in fsync, it sent nothing, so it could get no replies. A sync that takes a whole timeout is not excused:
 // by then the followers may be electing another leader.
 // Package pace times the syncs, and calls this before Tick.
@@ -39,11 +39,11 @@ func (e *Election) ExcuseLongSync(took time.Duration) {
 	}
 }
 
-// withDiskState adds this node's disk to reply, with how its log ends and whether it has lost entries,
-// so that the candidate knows how far to trust the vote.
+// withDiskState returns the reply with this node's disk ID, its last log position, and whether it may have
+// lost entries, so that the candidate knows how far to trust the vote.
 //
-// A candidate of another cluster must not learn how this log ends. It would take the difference for
-// entries that its own voters have lost, and distrust them.
+// A candidate from another cluster gets only the disk ID. If it saw that this log is ahead of its own,
+// it would wrongly conclude that its own voters have lost entries, and distrust their votes.
 func (e *Election) withDiskState(reply RequestVoteReply) RequestVoteReply {
 	reply.Disk = e.Replica.Disk
 	foreign := reply.Request.ClusterID != "" && !e.sameCluster(reply.Request)
@@ -67,7 +67,7 @@ func (e *Election) noticeReplacedDisk(id node.ID, disk uint64) {
 	e.candidacy.replaced[id] = disk
 }
 
-// asReplied returns voter, with the disk that its reply named if that is a new one.
+// asReplied returns the given voter. If that node replied from a replaced disk, the result has the new disk's ID.
 func (e *Election) asReplied(voter members.Voter) members.Voter {
 	if disk, replaced := e.candidacy.replaced[voter.ID]; replaced {
 		voter.Disk = disk
@@ -91,7 +91,7 @@ func (e *Election) noticeOwnTornLog() {
 
 // noticeTorn learns from a reply which nodes may have lost entries that this node lacks.
 //
-// The voter may report that of itself. Or its log shows that another node has lost entries.
+// The voter may report its own loss. Or the voter's log may reveal that another node has lost entries.
 // Say this log ends at 8@1.n1, and the voter's at 9@1.n1. Only n1 writes in term 1.n1, so n1 had
 // entry 9 too. If n1 votes for this node all the same, it has lost that entry.
 func (e *Election) noticeTorn(from node.ID, reply RequestVoteReply) {

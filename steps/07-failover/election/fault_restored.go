@@ -2,5 +2,6 @@ package election
 
 import "zeyrho/steps/05-replication/node"
 
-// Claim tells package origin that a voter enters the candidate's term, unless this is a pre-vote.
+// Claim reports that this message may make its receiver enter the candidate's term, unless it is a pre-vote.
+// Package origin, which keeps a restored cluster apart from the original, checks that before delivering it.
 func (m RequestVote) Claim() node.Claim { return node.Claim{EnterTerm: !m.PreVote} }

@@ -20,13 +20,13 @@ type admin struct {
 	watch *watch
 }
 
-// retry calls f in the node's turns until f stops returning ErrTooEarly or ctx ends. Another change,
-// or an election, may have to finish first.
+// retry calls f on the node's event loop, repeatedly, until f stops returning ErrTooEarly or ctx ends.
+// ErrTooEarly means that something else, such as a membership change or an election, has to finish first.
 func (a admin) retry(ctx context.Context, f func() error) error {
 	for {
 		err := a.host.Do(ctx, f)
 		deadline, limited := ctx.Deadline()
-		lastTry := limited && time.Until(deadline) < host05.AdminTimeout/10 // better f's reason than a timeout
+		lastTry := limited && time.Until(deadline) < host05.AdminTimeout/10 // stop early: f's error says more than a timeout would
 		if !errors.Is(err, members.ErrTooEarly) || lastTry || ctx.Err() != nil {
 			return err
 		}
@@ -34,7 +34,7 @@ func (a admin) retry(ctx context.Context, f func() error) error {
 	}
 }
 
-// tryLater turns ErrTooEarly into the answer 503, and leaves any other error as it is.
+// tryLater turns ErrTooEarly into an HTTP 503 response, and leaves any other error as it is.
 func tryLater(err error) error {
 	if errors.Is(err, members.ErrTooEarly) {
 		return server.NewProblem(http.StatusServiceUnavailable, api.CodeNotYet, "%v", err)

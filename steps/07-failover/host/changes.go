@@ -10,8 +10,8 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// roleChanges adds the candidate to the roles of step 05. A node that is cut off asks for the same pre-votes
-// again and again, which is news only the first time.
+// roleChanges reports changes of this node's role: leader and follower, as in step 05, and now also candidate.
+// A node that is cut off asks for pre-votes for the same term again and again; only the first attempt is reported.
 func roleChanges(n *store.Node) host05.ChangeReporter {
 	leaderOrFollower := host05.RoleChanges(n.Replica)
 	if n.Election() == nil {
@@ -33,7 +33,7 @@ func roleChanges(n *store.Node) host05.ChangeReporter {
 			return fmt.Sprintf("is a candidate in term %d", candidacy.Number())
 		case n.Term != 0 && n.Term.Leader() == 0:
 			return fmt.Sprintf("waits for a leader in term %v", n.Term)
-		case text == "": // it has given up
+		case text == "": // this node is no longer a candidate
 			return fmt.Sprintf("is a follower in term %v", n.Term)
 		}
 		return text

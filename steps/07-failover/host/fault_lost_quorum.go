@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// mayBeLost is the price of -force-new-cluster.
+// mayBeLost warns of what -force-new-cluster can lose. It appears in the flag's help and in the log.
 const mayBeLost = "Writes that this node lacks are lost, even if they were acknowledged, and their versions will be used again. " +
 	"Writes that it has take effect, even if they were never acknowledged. All sessions end. " +
 	"The other members can rejoin only with empty directories"
@@ -21,9 +21,9 @@ const forceUsage = "the last resort, when a majority is gone for good: with `NOD
 
 var clusterID = regexp.MustCompile(`^[A-Z2-7]{12}$`)
 
-// force is the value of -force-new-cluster, such as n2:ABCDEFGH2345. It names the cluster to give up,
-// so it works only once, however long it stays in a service file. And it names the survivor, so a
-// service file that all nodes share does not make a cluster of each.
+// force is the value of -force-new-cluster, such as n2:ABCDEFGH2345. The value names the cluster to abandon,
+// so the flag takes effect only once, even if it is left in a service file. It also names the surviving node,
+// so that nodes which share a service file don't each start a cluster of their own.
 type force struct {
 	survivor node.ID // 0 if the flag was not given
 	cluster  string
@@ -36,7 +36,7 @@ func (f force) String() string {
 	return f.survivor.String() + ":" + f.cluster
 }
 
-// clusterFor returns the cluster that node id must give up, or "".
+// clusterFor returns the ID of the cluster that the given node must abandon, or "" if the flag doesn't name that node.
 func (f force) clusterFor(id node.ID) string {
 	if id != f.survivor {
 		return ""

@@ -25,8 +25,8 @@ func (a admin) listMembers(r *http.Request) (any, error) {
 	return all, nil
 }
 
-// addMember answers POST /members, whose body is like {"id": 4, "peer": "HOST:PORT", "voter": true}. An
-// omitted field stays as it is, so without "voter" a new member is a learner.
+// addMember answers POST /members, whose body is like {"id": 4, "peer": "HOST:PORT", "voter": true}. For an
+// existing member, an omitted field keeps its value. A new member is a learner unless "voter" is true.
 func (a admin) addMember(r *http.Request) (any, error) {
 	m, err := host06.ReadMember(a.host, a.node.Catchup, r)
 	if err != nil {
@@ -41,7 +41,7 @@ func (a admin) addMember(r *http.Request) (any, error) {
 	})
 }
 
-// removeMember answers DELETE /members/4.
+// removeMember answers DELETE /members/{id}.
 func (a admin) removeMember(r *http.Request) (any, error) {
 	id, err := node.ParseID(strings.TrimPrefix(r.URL.Path, "/members/"))
 	if err != nil {
@@ -51,8 +51,8 @@ func (a admin) removeMember(r *http.Request) (any, error) {
 	return a.change(r, func() catchup.Change { return c })
 }
 
-// change changes the membership and answers once the change is committed. As soon as it is in the
-// log, an error can no longer mean that nothing has happened.
+// change proposes a membership change, and responds once the change is committed. If an error occurs after
+// the change was appended to the log, the outcome is unknown: the change may still be committed.
 func (a admin) change(r *http.Request, what func() catchup.Change) (any, error) {
 	propose := func() error { return a.node.Members.Change(what()) }
 	if err := a.retry(r.Context(), propose); err != nil {

@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// The conditions for having a leader.
+// What the cluster needs in order to get a leader, as GET /status reports it: with elections, and with a control plane.
 const (
 	withVotes = "a quorum (more than half of the voters) must be running and able to reach each other"
 	withPlane = "the control plane and a quorum (more than half of the voters) must be running and able to reach each other; with -mode any, one voter is enough"
@@ -24,12 +24,13 @@ func planeStatus(s host05.Status) {
 	s["leaderless"] = withPlane
 }
 
-// memberStatus reports the members, the alarm, and the roles that are new in this step.
+// memberStatus returns a function that adds to GET /status the members, the alarm, and the roles that are
+// new in this step: pre-candidate, candidate and learner.
 func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 	return func(s host05.Status) {
 		known := n.Members.All()
 		s["members"] = describeMembers(n)
-		delete(s, "voters") // the members say more
+		delete(s, "voters") // the field "members" already shows who votes
 		s["alarm"] = w.alarm()
 
 		var candidacy node.Term
@@ -45,8 +46,8 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 
 		votes := n.Members.IsVoter(n.Self, n.Disk)
 		switch {
-		case n.Leads, len(known) == 0, votes && candidacy == 0: // the role is already right
-		case votes && candidacy.Number() > n.Term.Number(): // it is still in its old term, which may have a leader
+		case n.Leads, len(known) == 0, votes && candidacy == 0: // keep the role that step 05 has reported
+		case votes && candidacy.Number() > n.Term.Number(): // this node has not entered that term; its current term may have a leader
 			s["role"] = "pre-candidate"
 			s["note"] = fmt.Sprintf("asking for pre-votes for term %d", candidacy.Number())
 		case votes:
@@ -59,14 +60,14 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 	}
 }
 
-// describeMembers lists the members as far as n knows them. A node is a voter as soon as a log says
-// so, but an operator is told only once that entry is committed. Until then the leader could die
-// with the only copy, and nobody would know of the new voter.
+// describeMembers lists the members that n knows of. A node becomes a voter as soon as the entry that adds it
+// is in the log, but the list shows it as one only once that entry is committed. Until then the leader could
+// die with the only copy of the entry, and no other node would know of the new voter.
 func describeMembers(n *store.Node) []host05.Status {
 	return host06.DescribeMembers(n.Members.All(), n.Catchup.Snapshots.Members)
 }
 
-// whyLearner says why the node id does not vote.
+// whyLearner explains, for GET /status, why the given node does not vote.
 func whyLearner(known []snapshot.Member, id node.ID) string {
 	switch {
 	case !isMember(known, id):
@@ -77,7 +78,7 @@ func whyLearner(known []snapshot.Member, id node.ID) string {
 	return "is not a voter"
 }
 
-// isVoter reports whether the node id is meant to be a voter.
+// isVoter reports whether the given node is a voter, or will become one when it has caught up.
 func isVoter(all []snapshot.Member, id node.ID) bool {
 	return slices.ContainsFunc(all, func(m snapshot.Member) bool { return m.ID == id && m.Voter })
 }

@@ -15,25 +15,26 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// watch is a module that decides nothing. It tells the operator
-// when a node is in trouble, and what to do about it.
+// watch is a node.Module that only monitors. It tells the operator when this node has a problem, such as
+// having no leader, and what to do about it.
 type watch struct {
 	node *store.Node
 	log  *slog.Logger
 
-	silent    atomic.Bool // whether the node has had no leader for api.LongSilence; read outside turns
+	silent    atomic.Bool // whether the node has had no leader for api.LongSilence (2 s); read by other goroutines
 	startedAt time.Duration
-	ledAt     time.Duration // when it last had a leader, or was started
+	ledAt     time.Duration // when the node last had a leader, or else when it started
 	checkedAt time.Duration
-	seen      string // the warning at the last check
+	seen      string // the warning text that the previous check found, whether or not it was logged
 	logged    string // the warning that was logged last
 
-	stranger   node.ID // the leader of another cluster that has spoken to this node
+	stranger   node.ID // the leader of another cluster that has sent this node an AppendEntries; 0 if none has
 	strangerAt time.Duration
 }
 
-// whoLeads is sent by a node that has long had no leader. Only the leader of a different cluster
-// answers, with a heartbeat. So a member that was left behind by -force-new-cluster finds out.
+// whoLeads is the message that a node sends to the other members when it has had no leader for a long time.
+// Only the leader of a different cluster answers, with a heartbeat. That is how a member of the old
+// cluster learns that -force-new-cluster has created a new one.
 type whoLeads struct{ ClusterID string }
 
 var watchKinds = []reflect.Type{reflect.TypeFor[whoLeads]()}
@@ -79,7 +80,7 @@ func (w *watch) Tick() {
 	}
 }
 
-// logWarning logs a warning once, when it has lasted from one check to the next.
+// logWarning logs the current alarm or advice once, after two checks in a row have found the same text.
 func (w *watch) logWarning() {
 	warning := cmp.Or(w.alarm(), w.advice())
 	if warning == w.seen && warning != w.logged {
@@ -91,21 +92,21 @@ func (w *watch) logWarning() {
 	w.seen = warning
 }
 
-// trouble is the reason why a node has long been without a leader.
+// trouble is the reason why a node has had no leader for a long time.
 type trouble int
 
 const (
 	noTrouble    trouble = iota
-	otherCluster         // the leader that it hears belongs to another cluster
-	noData               // it knows of no voters
-	leaseWait            // it may not yet help to choose a leader
-	restored             // it was restored from a backup, so its vote makes no quorum
-	tornLog              // its log has lost its end, so its vote may make no quorum
-	notYetVoter          // the leader went before making it a voter
+	otherCluster         // this node gets heartbeats from the leader of another cluster
+	noData               // this node has no data yet, so it knows of no voters
+	leaseWait            // this node must wait for a read lease that it may have granted before its restart
+	restored             // this node was restored from a backup, so the first leader needs every voter
+	tornLog              // this node's log may have lost its last entries, so its vote may not count towards a quorum
+	notYetVoter          // the leader was lost before it made this node a voter
 	noQuorum             // nothing is wrong with this node, so others must be missing
 )
 
-// diagnose returns the first trouble that the node has. For what to say about it, see advice.go.
+// diagnose returns why this node has no leader: the first reason that applies. advice.go has the operator's message for each.
 func (w *watch) diagnose() trouble {
 	m := w.node.Members
 	switch {
@@ -127,7 +128,8 @@ func (w *watch) diagnose() trouble {
 	return noQuorum
 }
 
-// twoClusters reports whether this node is one of two that have met: a leader, and a node of another cluster.
+// twoClusters reports whether a leader is in contact with a node of another cluster (the outsider), and this
+// node is one of the two. If so, met is true, and the other results are their IDs.
 func (w *watch) twoClusters() (leader, outsider node.ID, met bool) {
 	r := w.node.Catchup.Replication
 	for _, f := range r.Followers {
@@ -142,10 +144,12 @@ func (w *watch) metStranger() bool {
 	return w.stranger != 0 && w.node.Now-w.strangerAt < api.LongSilence
 }
 
-// waitsForLease reports whether this node may not yet help to choose a leader.
+// waitsForLease reports whether a read lease that this node granted before its restart could still be valid.
+// Until the lease expires, the node takes no part in choosing a leader.
 func (w *watch) waitsForLease() bool { return w.node.Now < w.node.Lease.BoundUntil() }
 
-// electionIsOverdue reports whether an election has been possible for a long time.
+// electionIsOverdue reports whether a leader should have been chosen by now: at least api.LongSilence (2 s)
+// has passed since this node started and finished any wait for an old read lease to expire.
 func (w *watch) electionIsOverdue() bool {
 	return w.node.Now >= w.node.Lease.BoundUntil()+api.LongSilence
 }

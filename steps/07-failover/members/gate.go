@@ -14,7 +14,7 @@ type Gate struct {
 	next    node.Module
 }
 
-// NewGate returns a gate that passes inputs on to next. The function refusal returns the error with
+// NewGate returns a gate in front of the module next. The callback refusal returns the error with
 // which the leader must refuse writes for now, or nil.
 func NewGate(m *Members, refusal func() error, next node.Module) *Gate {
 	return &Gate{members: m, refusal: refusal, next: next}
@@ -31,7 +31,7 @@ func (g *Gate) Handle(input any) {
 		m.refuse(w, errLeaving)
 	case m.isBootstrapping():
 		m.hold(w)
-	case g.refusal() != nil: // checked before replication's overload: trying another node helps more than retrying here
+	case g.refusal() != nil: // takes priority over replication's "overloaded" error: the client should try another node, not retry here
 		m.refuse(w, g.refusal())
 	default:
 		g.next.Handle(input)

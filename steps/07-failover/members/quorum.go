@@ -24,20 +24,20 @@ func (m *Members) CommitVoters() []Voter {
 	return m.commitVoters
 }
 
-// IsVoter reports whether node id, with the given disk, is a voter.
+// IsVoter reports whether the given node, with the given disk, is a voter.
 func (m *Members) IsVoter(id node.ID, disk uint64) bool { return has(m.Voters(), id, disk) }
 
-// MeantToVote reports whether node id is a voter, or will be one when it has caught up.
+// MeantToVote reports whether the given node is a voter, or will be one when it has caught up.
 func (m *Members) MeantToVote(id node.ID) bool {
 	return slices.ContainsFunc(m.All(), func(member snapshot.Member) bool { return member.ID == id && member.Voter })
 }
 
-// hasVotingDisk reports whether node id is among CommitVoters, whichever disk it has now.
+// hasVotingDisk reports whether the given node is among the voters that decide a commit, whichever disk it has now.
 func (m *Members) hasVotingDisk(id node.ID) bool {
 	return slices.ContainsFunc(m.CommitVoters(), func(v Voter) bool { return v.ID == id })
 }
 
-// Majority reports whether the nodes in some include a majority of the current voters.
+// Majority reports whether the given nodes include a majority of the current voters.
 func (m *Members) Majority(some []Voter) bool { return Majority(m.Voters(), some) }
 
 // Alone reports whether there is at most one voter.
@@ -85,7 +85,7 @@ func isPendingInitialVoter(member snapshot.Member) bool {
 	return futureVoter && namedByFlags
 }
 
-// has reports whether node id, with the given disk, is among voters.
+// has reports whether the given node, with the given disk, is in the list of voters.
 func has(voters []Voter, id node.ID, disk uint64) bool {
 	return slices.ContainsFunc(voters, func(v Voter) bool {
 		sameDisk := v.Disk == 0 || v.Disk == disk

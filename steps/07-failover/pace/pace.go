@@ -26,18 +26,18 @@ var Kinds = []reflect.Type{reflect.TypeFor[Pace]()}
 
 // Watcher is the node.Module that measures this node's syncs, and makes a slow leader hand over. Its
 // Tick must run just before the election's. A module cannot see the sync itself, so Watcher measures
-// from the start of a turn that writes to the start of the next turn.
+// from the start of a turn (one iteration of the node's event loop) that writes to the start of the next.
 type Watcher struct {
 	replica     *node.Replica
 	replication *replication.Replication
 	election    *election.Election
 	timeout     time.Duration // the election timeout
 
-	turnBegan  time.Duration // when the last turn began; 0 if it wrote nothing
-	roundBegan time.Duration // when quickest was last reported or compared
+	turnBegan  time.Duration // when the event loop's last iteration began; 0 if it wrote nothing
+	roundBegan time.Duration // when the current round of measurement began; a round lasts half an election timeout
 	quickest   time.Duration // this node's quickest sync in this round; 0 if it had none
 
-	reported   map[node.ID]time.Duration // the latest report of each follower
+	reported   map[node.ID]time.Duration // the sync time that each follower last reported
 	slowRounds int                       // how many rounds in a row found this disk slow or full
 }
 
@@ -89,8 +89,8 @@ func (w *Watcher) Tick() {
 	}
 }
 
-// timeSync returns how long the previous turn's sync took, or 0 if it had none. It also updates
-// quickest, and starts timing this turn if it will sync.
+// timeSync returns how long the sync in the event loop's previous iteration took, or 0 if there was none.
+// It also updates w.quickest, and starts timing the current iteration if that will sync.
 func (w *Watcher) timeSync() time.Duration {
 	var took time.Duration
 	if w.turnBegan > 0 {

@@ -116,8 +116,9 @@ type orderedWriter struct {
 	refusal      *server.Problem // if not nil, the budget refused the value, and this error is sent instead
 }
 
-// serve passes the request to inner. If the budget refuses the value, serve sends the error only after
-// inner has returned. The value can then be freed while the error waits for the earlier responses.
+// serve passes the request to the wrapped handler. If the response's value exceeds the batch's memory budget,
+// serve sends an error instead, but only after the handler has returned. The value can then be freed while
+// the error waits for the earlier responses.
 func (a *orderedWriter) serve(inner http.Handler) {
 	inner.ServeHTTP(a, a.request)
 

@@ -52,9 +52,9 @@ const (
 	maxBatches = 32
 )
 
-// Handler serves POST /pipeline, and passes every other request to inner. The requests in a batch also
-// go to inner, concurrently, as if each had arrived alone. inner must respond as a server.Server does:
-// with one call of WriteHeader, and with Content-Length if there is a body.
+// Handler serves POST /pipeline, and passes every other request to the wrapped handler, inner. The requests
+// in a batch also go to that handler, concurrently, as if each had arrived alone. It must respond as a
+// server.Server does: with one call of WriteHeader, and with Content-Length if there is a body.
 func Handler(inner http.Handler) http.Handler {
 	slots := make(chan struct{}, maxBatches)
 	pool := make(workerPool)

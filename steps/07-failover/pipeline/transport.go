@@ -64,7 +64,7 @@ func New() *Pipeline {
 func (p *Pipeline) Wrap(http.RoundTripper) http.RoundTripper { return p }
 
 // Close stops the pipeline's goroutines and closes its connections. A request whose batch is in flight
-// fails, and may have happened.
+// returns an error, although the server may have executed it.
 func (p *Pipeline) Close() {
 	p.close()
 	p.wire.CloseIdleConnections()

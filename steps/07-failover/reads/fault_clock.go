@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// sendTimes holds the times at which this process has sent a ReadIndex, oldest first. A reply counts
+// sendTimes holds the times at which this node has sent a ReadIndex since it started, oldest first. A reply counts
 // only if it repeats one of them, to the nanosecond.
 //
 // That protects against a clock that is set back. Say n3 asks at 10:05 and restarts, and its clock now

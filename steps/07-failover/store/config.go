@@ -20,7 +20,7 @@ type Config struct {
 	Peers       []node.ID         // the other first members of a new cluster
 	Catchup     catchup.Config
 	Timeout     time.Duration // how long a leader may be silent; default 500 ms
-	Lease       time.Duration // the longest read lease that this node grants to an elected leader, or holds as one
+	Lease       time.Duration // the longest read lease that this node grants as a follower, or uses as an elected leader
 
 	// NewElector makes the module that takes the election's place, such as a control plane's agent.
 	// nil means that the nodes elect their leader.
@@ -50,7 +50,7 @@ func (c Config) checkLease() error {
 	return nil
 }
 
-// replica returns the configuration of the node's replica, which loads its snapshot from stored.
+// replica returns the configuration of the node's replica, which loads its snapshot from the given snapshot store.
 func (c Config) replica(stored *catchup.SnapshotStore) node.Config {
 	return node.Config{
 		Journal:           journal.Config{SegmentSize: c.SegmentSize},

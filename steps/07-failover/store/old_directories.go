@@ -2,7 +2,7 @@ package store
 
 // hasLogOfEarlierStep reports whether n was opened on a directory of step 05 or 06. Usually
 // node.Open refuses those, but an epoch file from an earlier release does not name its step. Then the
-// log decides: only in step 07 does it list the members, from entry 2 on.
+// log decides: only a log of step 07 lists the members, from entry 2 on.
 //
 // The log alone is not enough. A node of step 07 that crashes just after it has received entry 1
 // has no members in its log either, and must be able to restart.

@@ -24,21 +24,23 @@ import (
 // All this also holds for a voter that is being turned into a learner.
 
 // Blocks reports whether a leaving node must refuse its vote to a candidate that still needs it, because
-// the candidate's log is less up to date. own and candidate are the last positions of their logs.
+// the candidate's log is less up to date. The parameters are the last positions of the two nodes' logs.
 func Blocks(own, candidate node.Position) bool { return candidate.Before(own) }
 
-// Need records that a leaving node has blocked a candidate, and so should stand for election itself.
+// Need records that a node which is being removed (a leaving node) has blocked a candidate by refusing it a
+// vote, and so should stand for election itself.
 //
 // A leaving node must not stand without this evidence. It seldom hears that its removal is committed,
 // because the leader stops sending to it at that moment. If it became a candidate whenever it heard no
 // leader, every removed node would ask for votes for ever.
 type Need struct {
-	shownAt time.Duration // when it last blocked a candidate; 0 if it never has
+	shownAt time.Duration // when this node last blocked a candidate; 0 if it never has
 }
 
-// Notice records whether this node blocks a candidate that has asked for its vote. The candidate's log
-// belongs to the given cluster and ends at last. Call it only if the log says that this node is not meant to
-// vote. That excludes a voter with a new disk, whose vote counts for no candidate, so that it blocks none.
+// Notice records whether this node blocks a candidate that has asked for its vote. The parameters clusterID
+// and last give the candidate's cluster and last log position. Call Notice only if this node's log says that
+// the node is not meant to vote. Don't call it for a voter with a new disk: that vote counts for no
+// candidate, so refusing it blocks nobody.
 func (n *Need) Notice(r *node.Replica, clusterID string, last node.Position) {
 	unsettled := r.CommitIndex < r.Log.Last().Index && !r.Leads // a leader would commit its own removal anyway
 

@@ -1,6 +1,6 @@
 // Package eligible has two exceptions to the rule that a voter with the votes of a quorum may lead. A quorum
-// may not be enough if a voter's log is torn (torn.go), and a node that is being removed may have to lead
-// although it is not a voter (leaving.go). The election and the control plane apply the same rules.
+// may not be enough if a voter has lost the end of its log (torn.go), and a node that is being removed may have
+// to lead although it is not a voter (leaving.go). The election and the control plane apply the same rules.
 package eligible
 
 import (
@@ -24,8 +24,8 @@ import (
 
 // Covers reports whether a candidate is sure to have every committed entry that a torn node has lost.
 // If so, the torn node's vote counts as usual. lostIn is the latest term in which that node can have
-// acknowledged the lost entries. The candidate's log ends at last, and whole says whether the candidate
-// has lost nothing itself.
+// acknowledged the lost entries. The parameter last is the candidate's last log position, and the
+// parameter whole is true if the candidate has lost no entries itself.
 //
 // A log that reaches into a later term is more up to date than the torn log ever was. Within lostIn,
 // only that term's leader can be sure: it synced every entry before it sent it, so no node ever had
@@ -37,16 +37,16 @@ func Covers(candidate node.ID, last node.Position, whole bool, lostIn node.Term)
 	return laterTerm || (wroteThem && whole)
 }
 
-// Conclusive reports whether a candidate may lead with the votes of a quorum, although the nodes in
-// torn may have lost acknowledged entries that it lacks: see Covers.
+// Conclusive reports whether a candidate may lead with the votes of a quorum, although some nodes may have
+// lost acknowledged entries that the candidate lacks (see Covers). The parameter torn lists those nodes.
 //
 // A vote says: "You lack nothing that I have acknowledged." A torn node cannot say that, because a
 // frame that was corrupted after its sync looks exactly like one that a power failure interrupted. So
 // the voters with intact logs must be a quorum by themselves. Or else every voter must have said yes,
 // even one with a new disk: then no log is more up to date, and waiting would gain nothing.
 //
-// In the example, n3 has two votes but only one from a whole log, so it must wait for n1. If n1 has
-// entry 9, it says no. If its disk has died, it says yes, and the entry is gone whoever leads.
+// In the example at the top of this file, n3 has two votes but only one from an intact log, so it must wait
+// for n1. If n1 has entry 9, it says no. If n1's disk has died, it says yes, and the entry is gone whoever leads.
 func Conclusive(voters, votes []members.Voter, torn []node.ID) bool {
 	whole := slices.DeleteFunc(slices.Clone(votes), func(v members.Voter) bool { return slices.Contains(torn, v.ID) })
 	noneTorn := len(whole) == len(votes)

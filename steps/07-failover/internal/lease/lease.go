@@ -33,10 +33,10 @@ type Lease struct {
 	replication *replication.Replication
 	length      time.Duration // this node's lease; 0 means none
 
-	bound      time.Duration // the HardState.LeaseBound that this run of the node needs
-	boundUntil time.Duration // when the grants of earlier runs have run out
+	bound      time.Duration // the lease plus an allowance for clock drift; persisted as how long the node must wait after a restart
+	boundUntil time.Duration // when every lease that this node granted before its restart will have expired
 
-	granted map[members.Voter]time.Duration // when each follower's grant to this term ends
+	granted map[members.Voter]time.Duration // at the leader: when the lease that each follower has granted in this term expires
 }
 
 // New returns the module. length is this node's lease: 0 for none, and otherwise shorter than the election timeout.
@@ -51,12 +51,12 @@ func New(m *members.Members, length, timeout time.Duration) *Lease {
 		granted:     map[members.Voter]time.Duration{},
 	}
 
-	r.LeaseBound = max(r.LeaseBound, l.bound) // the first turn syncs it before any grant leaves
+	r.LeaseBound = max(r.LeaseBound, l.bound) // this is synced to disk before the node sends any reply that grants a lease
 	return l
 }
 
-// BoundUntil returns when any lease that this node granted before its start has run out. Until then it
-// must help no new leader, even if its election timeout is shorter now.
+// BoundUntil returns when every lease that this node granted before its restart will have expired. Until
+// then the node must take no part in choosing a leader, even if its election timeout is shorter now.
 func (l *Lease) BoundUntil() time.Duration { return l.boundUntil }
 
 // allowedDrift returns by how much two clocks may drift apart during one lease: the election timeout
@@ -70,7 +70,7 @@ func allowedDrift(length, timeout time.Duration) time.Duration {
 // Handle implements node.Module. At the leader it records the lease that a follower's reply grants. The
 // lease counts from when the leader sent the AppendEntries. That is safe, because the follower starts
 // counting later, when it receives the message. A reply without Success grants nothing, because it may
-// answer an earlier process, whose clock showed another time.
+// answer a request from before the leader restarted, when its clock may have shown a different time.
 func (l *Lease) Handle(input any) {
 	m, _ := input.(node.Message)
 	reply, _ := m.Body.(replication.AppendEntriesReply)
@@ -100,7 +100,7 @@ func (l *Lease) Tick() {
 	}
 }
 
-// grant adds this node's lease to the replies that are about to leave.
+// grant adds the length of this node's lease to its outgoing AppendEntries replies.
 func (l *Lease) grant() {
 	out := l.replication.Out.Messages
 	for i, m := range out {
@@ -111,7 +111,7 @@ func (l *Lease) grant() {
 	}
 }
 
-// grantedBy returns when the grant of a follower ends.
+// grantedBy returns when the lease that the follower f has granted expires.
 func (l *Lease) grantedBy(f *replication.Follower) time.Duration {
 	return l.granted[l.members.AsVoter(f)]
 }
