@@ -15,7 +15,7 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// dumpCommand returns the command "dump" of the program that was started as name.
+// dumpCommand returns the subcommand "dump", which prints a node's log. The parameter name is the program's name.
 func dumpCommand(name string) program.Command {
 	var dir string
 	return program.Command{
@@ -37,7 +37,7 @@ func dumpCommand(name string) program.Command {
 
 // dumpLog prints the log of the node whose directory is dir.
 func dumpLog(w io.Writer, dir string) error {
-	if _, err := os.Stat(dir); err != nil { // OpenDir would create it
+	if _, err := os.Stat(dir); err != nil { // check first, because OpenDir would create a missing directory
 		return err
 	}
 	d, err := disk.OpenDir(dir)

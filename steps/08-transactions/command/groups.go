@@ -16,22 +16,22 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// groupFlags holds the flags -group and -groups, and the state that follows from them. Without those
-// flags there is only one group.
+// groupFlags holds the flags -group and -groups, and what the program builds from them. Without those flags, the
+// store is not sharded: it has only one group of nodes.
 type groupFlags struct {
-	self  string           // the name of the group that these nodes belong to
+	self  string           // the flag -group: the name of the group that this program's nodes belong to
 	file  string           // the file that holds the shard map
-	flags *flag.FlagSet    // all flags
+	flags *flag.FlagSet    // all of the program's flags; used to find out which ones the user gave
 	host  *host.Flags      // the node's ID and addresses
-	level flag.Value       // the flag -read
+	level flag.Value       // the flag -read: the consistency level of reads
 	all   partition.Groups // the shard map, once it has been read; nil if there is only one group
 	book  *partition.Book  // the current addresses of all groups' nodes; set by dial
 	node  *failover.Node   // the node that this process serves; nil in a shell and in the control plane
 
 	serves bool // whether this process is a server, not a shell
 
-	forceCopy bool      // the flag -force-copy
-	restored  disk.Disk // the node's disk if restoredFile exists on it, and otherwise nil
+	forceCopy bool      // the flag -force-copy: start even on a backup of a node that was not stopped cleanly
+	restored  disk.Disk // the node's disk if it has the marker file restoredFile; otherwise nil
 }
 
 func (g *groupFlags) define(fs *flag.FlagSet, f *host.Flags) {
@@ -42,7 +42,7 @@ func (g *groupFlags) define(fs *flag.FlagSet, f *host.Flags) {
 	fs.BoolVar(&g.forceCopy, "force-copy", false, forceCopyUsage)
 }
 
-// readShardMap reads the shard map and returns the group that these nodes belong to.
+// readShardMap reads the shard map file, and returns the entry of the group that the flag -group names.
 func (g *groupFlags) readShardMap() (partition.Group, error) {
 	if g.self == "" && g.file == "" {
 		return partition.Group{}, nil

@@ -14,7 +14,8 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// connections is a client of all groups. It keeps its client for each group, so that Close can close them.
+// connections is a client of all groups. It remembers the connection that it has opened to each group, so that
+// Close can close them all.
 type connections struct {
 	*partition.Client
 	dialled []*client.Client
@@ -66,7 +67,8 @@ func (g *groupFlags) identify(uid int) {
 		g.book.Identify(g.host.Cluster, "")
 	}
 
-	// A node that was started with -serve sends no user ID: its peers may be on machines where that ID differs.
+	// A node that was started by hand with -serve sends no user ID: its peers may be on machines where the same
+	// user has a different ID.
 	startedByHand := g.serves && !g.host.WithParent
 	if !startedByHand {
 		g.book.IdentifyUser(strconv.Itoa(uid), !given["cluster"])
@@ -76,7 +78,7 @@ func (g *groupFlags) identify(uid int) {
 	}
 }
 
-// dialWriter returns a client for the shell's verb "load". dial must have been called first.
+// dialWriter returns the client with which the shell's command "load" writes. The caller must call g.dial first.
 func (g *groupFlags) dialWriter(address string, c client.Config) (lab.Writer, error) {
 	if g.all == nil {
 		return route.Dial(address, replication.Leader, c)

@@ -15,8 +15,8 @@ import (
 )
 
 // restoredFile is the name of an empty marker file in a node's directory, which means "this node was restored".
-// Package origin reports a restore only at the first start, and the marker keeps that fact across restarts.
-// It is removed once the group's log records the restore, or a leader shows that none needs recording.
+// Package origin reports a restore only at the first start, and the file keeps that fact across restarts. The file
+// is removed once the group's log records the restore, or the group's leader shows that no record is needed.
 const restoredFile = "restored"
 
 const forceCopyUsage = "with -group: start although -dir was copied while its node was running, or after a crash.\n" +
@@ -33,7 +33,8 @@ func (g *groupFlags) checkBackup(h *host.Host) error {
 		"Restore a backup that was taken while all groups were stopped. If you have nothing better, add -force-copy")
 }
 
-// restoredHistory returns the history ID of a node's directory, or "" if its cluster was never restored.
+// restoredHistory returns the history ID of a node's directory: an ID that changes with every restore from a
+// backup. It returns "" if the node's cluster was never restored.
 func restoredHistory(o *origin.Origin) string {
 	if history := o.History(); origin.IsRestored(history) {
 		return history
@@ -41,9 +42,9 @@ func restoredHistory(o *origin.Origin) string {
 	return ""
 }
 
-// recordRestore creates restoredFile if the node's group may have lost log entries, and with them a move of
-// keys between groups. That is so after a restore from a backup, and also after an operator has forced
-// the group to continue with one node's log.
+// recordRestore creates the marker file restoredFile if the node's group may have lost log entries, and with them a
+// move of keys between groups. Entries may be lost after a restore from a backup, and also after an operator has
+// forced the group to continue with one node's log.
 func (g *groupFlags) recordRestore(h *host.Host) error {
 	if g.node == nil { // the control plane has no keys
 		return nil
@@ -85,8 +86,8 @@ func createEmpty(d disk.Disk, name string) error {
 	return d.SyncDir()
 }
 
-// markRestored tells the server of o that the node was restored, if recordRestore found that. It also gives
-// the server a function that removes restoredFile.
+// markRestored tells the server in o that the node was restored from a backup, if recordRestore has found that it
+// was. It also gives the server a function that removes restoredFile.
 func (g *groupFlags) markRestored(o program.Opened) {
 	if d := g.restored; d != nil {
 		partition.MarkCopy(o, func() error { return errors.Join(d.Remove(restoredFile), d.SyncDir()) })

@@ -25,9 +25,9 @@ import (
 // wrapNodes adds the flag -group, and wraps each node's key-value map in the layers for two-phase commit
 // and sharding.
 //
-// It does so even without -group, because the log decides whether a node belongs to a group: the node may
-// have joined one in an earlier run, or its leader may join one at any time. Until then the wrappers pass
-// every request through.
+// The layers are added even without -group, because the log decides whether a node belongs to a group: the node may
+// have joined one in an earlier run, or its leader may join one at any time. Until then the layers pass every
+// request through.
 func wrapNodes(options *host07.Options, step *host05.Step, cluster *lab.Step) *groupFlags {
 	g := new(groupFlags)
 	options.OpenStore = g.open
@@ -59,10 +59,10 @@ func wrapNodes(options *host07.Options, step *host05.Step, cluster *lab.Step) *g
 	return g
 }
 
-// preparedStatus adds the number of prepared transactions to the status of n.
+// preparedStatus returns a function that adds the number of prepared transactions to the status of node n.
 func preparedStatus(n *node.Node) func(host05.Status) {
 	return func(s host05.Status) {
-		if n.Machine == nil { // it has no data yet, or is the control plane
+		if n.Machine == nil { // the node has no data yet, or is the control plane, which stores no keys
 			return
 		}
 		if m := twophase.MapOf(n.Machine.Map); m != nil {
@@ -104,7 +104,8 @@ func (g *groupFlags) wrapServer(p *program.Program) {
 	}
 }
 
-// wrapShell connects the shell's session to all groups, if there are several, and adds their verbs.
+// wrapShell connects the shell's session to all groups, if there are several, and adds the shell commands for
+// sharding and two-phase commit.
 func (g *groupFlags) wrapShell(p *program.Program, session *txn.ShellSession) {
 	dial := p.Client
 	p.Client = func(address string, c client.Config) (*client.Client, []shell.Verb, error) {
@@ -114,7 +115,7 @@ func (g *groupFlags) wrapShell(p *program.Program, session *txn.ShellSession) {
 			return own, verbs, errors.Join(ownErr, err)
 		}
 
-		g.book.Introduce(address) // ask these nodes too: those in the shard map may all have been replaced
+		g.book.Introduce(address) // also poll the nodes at this address: those in the shard map may all have been replaced
 		*session = txn.NewShellSession(all, all)
 		session.SeveralGroups = true
 

@@ -2,20 +2,20 @@ package mvcc
 
 import "zeyrho/steps/01-map/kv"
 
-// maxWritten limits how many bytes may be written before a read snapshot is dropped. A write counts
-// as its value plus copyCost, an allowance for the tree nodes that it may have to copy.
-// So there are at most 8192 read snapshots.
+// maxWritten limits how many bytes may be written to the map after a read snapshot was taken, before that snapshot
+// is dropped. A write counts as the size of its value plus copyCost, an allowance for the tree nodes that it may
+// have to copy. So there are at most 64 MiB / 8 KiB = 8192 read snapshots.
 var maxWritten = 64 << 20
 
 const copyCost = 8 << 10
 
-// countBytesAndEvict adds the cost of the commands to bytesWritten, and evicts the read snapshots
-// that are now more than maxWritten bytes behind.
+// countBytesAndEvict adds the estimated memory cost of the commands to m.bytesWritten. Then it drops every read
+// snapshot since which more than maxWritten bytes have been written.
 func (m *Map) countBytesAndEvict(commands ...kv.Command) {
 	m.bytesWritten += copyCost
 	for _, c := range commands {
 		m.bytesWritten += len(c.Value) + copyCost
-		if len(m.snapshots) > 0 { // the snapshots keep the old value alive
+		if len(m.snapshots) > 0 { // a snapshot may keep the overwritten value in memory, so count that too
 			m.bytesWritten += len(m.find(c.Key).Value)
 		}
 	}

@@ -151,7 +151,7 @@ func (r *recordReader) txn() (t Txn) {
 	return t
 }
 
-// keyAfter reads a key. Unless it is the first, it must be greater than the previous one.
+// keyAfter reads a key of a sorted list. Unless the parameter first is true, the key must sort after the previous key.
 func (r *recordReader) keyAfter(previous string, first bool) string {
 	key := string(r.bytes())
 	r.require(first || key > previous)
@@ -180,7 +180,7 @@ func (r *recordReader) number() uint64 {
 	return n
 }
 
-// take consumes word if it comes next, and reports whether it did.
+// take consumes the given word if the unread input begins with it, and reports whether it did.
 func (r *recordReader) take(word string) bool {
 	if r.bad || !bytes.HasPrefix(r.rest, []byte(word)) {
 		return false

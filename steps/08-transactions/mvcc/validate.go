@@ -7,7 +7,7 @@ import (
 	"zeyrho/steps/08-transactions/internal/strict"
 )
 
-// Limits on a transaction. They keep it short, because a node can do nothing else while it applies one.
+// Limits on a transaction. They keep it quick to apply, because a node can do nothing else in the meantime.
 // In addition, a transaction's JSON may have at most kv.MaxValue bytes.
 const (
 	MaxKeys    = 1_000 // keys in If, Put and Delete
@@ -42,7 +42,7 @@ func (t Txn) Check() error {
 	return nil
 }
 
-// checkSize returns an error if t, whose puts and deletes are writes, exceeds a limit.
+// checkSize returns an error if t exceeds a limit. The parameter writes holds the puts and deletes of t.
 func (t Txn) checkSize(writes []kv.Command) error {
 	keys := len(t.If)
 	for _, c := range writes {

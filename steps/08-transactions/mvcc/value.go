@@ -35,7 +35,7 @@ func (v Value) escapes() (n int) {
 	return n
 }
 
-// sizeAsBase64 returns roughly the length of asBase64.
+// sizeAsBase64 returns roughly how many bytes v takes in the JSON form {"base64": "..."}.
 func (v Value) sizeAsBase64() int { return len(v)*4/3 + 16 }
 
 func (v Value) asBase64() []byte {
@@ -77,7 +77,7 @@ func (v *Value) unmarshalString(b []byte) error {
 
 // unmarshalObject reads {"base64": "..."}, with any spacing or escapes.
 func (v *Value) unmarshalObject(b []byte) error {
-	var members map[string][]byte // unlike a struct, a map does not take "Base64" for "base64"
+	var members map[string][]byte // a map, because a struct field would also match the name "Base64"
 	err := json.Unmarshal(b, &members)
 	value, found := members["base64"]
 	if err != nil || !found || len(members) != 1 {
@@ -87,7 +87,8 @@ func (v *Value) unmarshalObject(b []byte) error {
 	return nil
 }
 
-// between returns the part of b between prefix and suffix, provided it contains no escape.
+// between returns the part of b between prefix and suffix. It reports false if either is missing, or if that part
+// contains a JSON escape.
 func between(b []byte, prefix, suffix string) (text []byte, ok bool) {
 	text, opened := bytes.CutPrefix(b, []byte(prefix))
 	text, closed := bytes.CutSuffix(text, []byte(suffix))

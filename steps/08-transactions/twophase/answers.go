@@ -8,10 +8,10 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// vote answers yes if the conditions of t hold, and then applies t together with yes, the command that writes
-// the transaction record. Otherwise it answers no, with a conflict.
+// vote answers yes if the conditions of t hold, and then applies t and writes the transaction record, atomically.
+// The parameter yes is the command that writes that record. If a condition fails, vote answers no, with a conflict.
 //
-// A no must be final. Suppose req needs x to be absent, x exists, and the client is told that nothing has
+// A no vote must be final. Suppose req needs x to be absent, x exists, and the client is told that nothing has
 // happened. Then x is deleted, and a delayed duplicate of req arrives, whose condition now holds. If req has
 // an Idempotency-Key (see Request.Numbered), the session table stops that duplicate. Otherwise vote stops it
 // by recording the transaction as aborted.
@@ -33,14 +33,14 @@ func (m *Map) repeat(v kv.Version, req Request, rec txnRecord) kv.Result {
 	return m.refuse(v, rec)
 }
 
-// save applies record, a command that writes or deletes a transaction record, and returns success.
+// save writes or deletes a transaction record, by applying the given command at version v. It returns success.
 func (m *Map) save(v kv.Version, record kv.Command) kv.Result {
 	m.Write(v, record)
 	return kv.Result{Status: kv.Done, Version: v}
 }
 
-// applyAndSave applies t and record atomically, by adding record to the writes of t. The command record writes
-// or deletes a transaction record. If a condition of t fails, nothing is written.
+// applyAndSave applies t and updates a transaction record, atomically. The parameter record is the command that writes or
+// deletes the transaction record; it is added to the writes of t. If a condition of t fails, nothing is written.
 func (m *Map) applyAndSave(v kv.Version, t mvcc.Txn, record kv.Command) kv.Result {
 	if record.Op == kv.OpDelete {
 		t.Delete = append(slices.Clip(t.Delete), record.Key)

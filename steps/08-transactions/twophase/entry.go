@@ -14,7 +14,7 @@ type Entry struct {
 	txn *mvcc.Txn // nil if the entry is a request
 
 	request Request
-	unasked bool   // whether the server logged the request without asking the primary: see MarkUnasked
+	unasked bool   // whether the server logged this without asking the primary for the outcome: see MarkUnasked
 	oldJSON []byte // the logged JSON; set only if the request follows an older release's rules
 }
 

@@ -10,9 +10,9 @@ import (
 // Transaction records are stored in the same tree as the clients' keys, under a reserved prefix. This file
 // finds the records, and hides them from clients.
 
-// hidden is the prefix of internal keys, which no client sees. It is not valid UTF-8, so these keys sort after
-// all client keys. Transaction records lie between hidden and afterRecords. The key hidden itself, and the
-// keys from afterRecords on, are reserved for wrappers such as rebalance.Map.
+// The constant hidden is the prefix of internal keys, which no client sees. It is not valid UTF-8, so these keys
+// sort after all client keys. Transaction records lie between "\xff" and afterRecords. The key "\xff" itself, and
+// the keys from afterRecords on, are reserved for wrappers such as rebalance.Map.
 const (
 	hidden       = "\xff"
 	afterRecords = "\xff\xff"
@@ -52,7 +52,7 @@ func Scan(t Tree, r kv.Range) kv.Page {
 	return page
 }
 
-// Len returns the number of keys that are not hidden.
+// Len returns the number of clients' keys. It does not count internal keys, such as transaction records.
 func (m *Map) Len() int {
 	n := m.Map.Len() - m.records
 	if m.Get(hidden).Exists() {

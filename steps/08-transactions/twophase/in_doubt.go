@@ -13,8 +13,8 @@ var Most = 1000
 // Prepared lists transactions that a group has prepared and not yet ended.
 type Prepared []Request
 
-// PreparedIn returns the transactions that are prepared in a tree. Unless t is a *Map, it has to scan all
-// transaction records.
+// PreparedIn returns the transactions that are prepared in the tree t. A *Map has that list ready; in any other
+// tree, PreparedIn has to scan all transaction records.
 func PreparedIn(t Tree) Prepared {
 	if m := MapOf(t); m != nil {
 		return m.Open
@@ -46,12 +46,12 @@ func (all Prepared) InTheWay(t mvcc.Txn) Prepared {
 	return blocking
 }
 
-// Write returns a transaction that conflicts with the same locks as a write of key does. It is meant for
-// checking locks and key ranges, not for applying.
+// Write returns a dummy transaction that writes only the given key. Use it to ask whether a write of that key is
+// blocked by a lock, or lies in a key range. It must not be applied.
 func Write(key string) mvcc.Txn { return mvcc.Txn{Delete: []string{key}} }
 
-// Covered returns a read-only transaction over the keys that a scan of r read to produce page, for checking
-// locks and key ranges. If more pages follow, its range ends at the last key of this page.
+// Covered returns a dummy read-only transaction over the key range that one page of a scan of r covers. Use it to ask
+// whether those keys are locked, or belong to a group. If more pages follow, the range ends at the last key of this page.
 func Covered(r kv.Range, page kv.Page) mvcc.Txn {
 	covered := mvcc.Range{Prefix: r.Prefix, After: r.After}
 	if page.More && len(page.Items) > 0 {

@@ -12,24 +12,24 @@ import (
 // rebuilt from the records.
 type index struct {
 	records   int            // how many transaction records there are
-	positions map[string]int // the index in Open of each prepared transaction, by ID
+	positions map[string]int // for each prepared transaction's ID, its index in the slice Map.Open
 	locks     Locks
 	past      []pastLocks // recent versions of the locks, oldest first, for read snapshots
 }
 
-// pastLocks is one version of the lock table. It was in force from the entry at version since until the next
-// lock was taken or released.
+// pastLocks is the lock table as it was at an earlier time. The field since is the version of the log entry that
+// produced this table, which stayed in force until the next lock was taken or released.
 type pastLocks struct {
 	since kv.Version
 	Locks
 }
 
-// maxPast limits the history of the lock table: a version is dropped after this many more locks have been
-// taken or released. For an older read snapshot, LocksIn rebuilds the locks from the transaction records.
+// maxPast limits how many old lock tables are kept: one is dropped after this many more locks have been taken or
+// released. For an older read snapshot, LocksIn rebuilds the locks from the transaction records.
 var maxPast = 1 << 15
 
-// applyAndIndex calls apply with the current record of req's transaction. Then it updates the index, including
-// the locks, to match any change that apply made to the record.
+// applyAndIndex calls the function apply with the current record of req's transaction. If that call changes the
+// record, applyAndIndex updates the index and the locks to match.
 func (m *Map) applyAndIndex(req Request, apply func(txnRecord) kv.Result) kv.Result {
 	before := m.recordOf(req.ID)
 	r := apply(before)
@@ -56,7 +56,8 @@ func (m *Map) applyAndIndex(req Request, apply func(txnRecord) kv.Result) kv.Res
 	return r
 }
 
-// Prepared returns m.Open. It exists for callers that hold m through an interface, which cannot expose a field.
+// Prepared returns the prepared transactions, m.Open. It is for callers that use m through an interface, and so
+// cannot read the field.
 func (m *Map) Prepared() Prepared { return m.Open }
 
 // Find returns the prepare or hold request of the transaction id, and reports whether that transaction is
@@ -69,7 +70,7 @@ func (m *Map) Find(id string) (Request, bool) {
 	return m.Open[i], true
 }
 
-// lock adds req to Open and locks its keys.
+// lock adds req to the list of prepared transactions, m.Open, and locks its keys.
 func (m *Map) lock(req Request) {
 	if m.positions == nil {
 		m.positions = map[string]int{}
@@ -79,8 +80,8 @@ func (m *Map) lock(req Request) {
 	m.locks = m.locks.with(req)
 }
 
-// unlock removes the transaction id from Open and releases its locks. The last element of Open moves into the
-// free slot.
+// unlock removes the transaction with that ID from m.Open and releases its locks. The last element of m.Open moves
+// into the free slot.
 func (m *Map) unlock(id string) {
 	i, ok := m.positions[id]
 	if !ok {
@@ -97,8 +98,8 @@ func (m *Map) unlock(id string) {
 	delete(m.positions, id)
 }
 
-// rememberLocks appends the current locks to the history that read snapshots use, and drops the versions that
-// are too old.
+// rememberLocks appends the current lock table to m.past, where read snapshots look up the locks of their time. It
+// drops the tables that are too old.
 func (m *Map) rememberLocks() {
 	m.past = append(m.past, pastLocks{m.Applied(), m.locks})
 	tooOld := func(past pastLocks) bool { return m.locks.changes-past.changes > maxPast || len(m.past) > maxPast }
@@ -114,12 +115,12 @@ type readSnapshot struct {
 	locks Locks
 }
 
-// ViewAt implements wire.Map: see ViewOf.
+// ViewAt implements wire.Map. It returns the read snapshot at a timestamp, with the locks of that time: see ViewOf.
 func (m *Map) ViewAt(timestamp kv.Version) mvcc.View { return m.ViewOf(m.At(timestamp)) }
 
-// ViewOf pairs then, a read snapshot returned by At, with the locks that were held at its timestamp, so that
-// LocksIn need not scan the transaction records. If those locks are no longer in the history, it returns then
-// alone. If then is nil, it returns nil.
+// ViewOf pairs a read snapshot from At (the parameter then) with the locks that were held at its timestamp, so that
+// LocksIn need not scan the transaction records. If those locks are no longer kept, it returns the snapshot alone.
+// For a nil snapshot it returns nil.
 func (m *Map) ViewOf(then *tree.Frozen) mvcc.View {
 	if then == nil {
 		return nil

@@ -29,7 +29,7 @@ import (
 // Invariants:
 //   - Everything it knows about a transaction across groups is in a transaction record. That is a key
 //     of the tree, recordKey(ID), so it is in every snapshot, but no client can name it.
-//   - Open and the index are derived from the records. Thanks to them, applying an entry looks only at the
+//   - The fields Open and index are derived from the records. Thanks to them, applying an entry looks only at the
 //     transactions that block it.
 //   - The keys that a prepared transaction has read, or will write, do not change until it ends.
 type Map struct {
@@ -113,7 +113,7 @@ func (m *Map) Needs(v kv.Version, e Entry) (need mvcc.Txn, ok bool) {
 	}
 	need = *req.Txn
 	if req.Do == Hold {
-		need.At = v // a hold has read nothing yet, so its read timestamp is the current version
+		need.At = v // a hold (read lock) has read nothing yet, so its read timestamp is the current version
 	}
 	return need, true
 }
@@ -146,7 +146,7 @@ func (m *Map) applyRequest(v kv.Version, req Request) kv.Result {
 	})
 }
 
-// isInDoubt reports whether the transaction id is prepared here, and waits for its primary's decision.
+// isInDoubt reports whether the transaction with that ID is prepared here, and waits for its primary's decision.
 func (m *Map) isInDoubt(id string) bool {
 	open, _ := m.Find(id)
 	return open.Do == Prepare

@@ -104,8 +104,8 @@ func (m *Map) applyOlderRules(v kv.Version, req Request, rec txnRecord, text []b
 // The functions below read transaction records in the old format, which applyOlderRules writes and older
 // snapshots contain: a prepare as JSON, or the word "decide" or "cancel" without a checksum.
 
-// parseOlderRecord parses an item's value as a transaction record in the old format. It leaves the field
-// request empty.
+// parseOlderRecord parses an item's value as a transaction record in the old format. It does not fill in
+// txnRecord.request.
 func parseOlderRecord(it kv.Item) txnRecord {
 	switch Action(it.Value) {
 	case oldDecide:
@@ -117,8 +117,8 @@ func parseOlderRecord(it kv.Item) txnRecord {
 	}
 }
 
-// fitsOlderOutcome reports whether req may be a duplicate of the request that wrote an old-format outcome,
-// which has no checksum to compare. Only a primary wrote such records, so req has to be a commit.
+// fitsOlderOutcome reports whether req may be a duplicate of the request that wrote a transaction record in the old
+// format. Such a record has no checksum to compare. But only a primary wrote one, so req has to be a commit.
 func fitsOlderOutcome(req Request) bool { return req.Do == Commit }
 
 // decodeOlderPrepared returns the prepare that an older record holds as JSON.

@@ -24,7 +24,7 @@ type Action string
 // The requests of two-phase commit.
 const (
 	Prepare Action = "prepare" // lock the keys of Txn, but write nothing yet
-	Commit  Action = "commit"  // with Txn, write it (the commit point); without, write what was prepared
+	Commit  Action = "commit"  // at the primary, write Txn (the commit point); elsewhere, write what was prepared
 	Abort   Action = "abort"   // the transaction has not happened and never will
 	Forget  Action = "forget"  // every participant knows the outcome, so the primary may delete its record
 )

@@ -28,7 +28,7 @@ func Parse(b []byte) (Request, error) {
 
 	share := req.Share()
 	if req.Do == Hold {
-		share.At = 1 // a dummy read timestamp to satisfy Check: a hold's ranges are never validated
+		share.At = 1 // a dummy read timestamp to satisfy Check: a read lock's ranges are never checked for changes
 	}
 	return req, share.Check()
 }

@@ -21,7 +21,7 @@ import (
 //
 // If the coordinator dies halfway, b's record says whom to ask, and a's record has the answer.
 
-// recordKey returns the key of the record of the transaction id.
+// recordKey returns the key under which the record of the transaction with that ID is stored.
 func recordKey(id string) string { return hidden + id }
 
 // state is how far a transaction has got in one group.
@@ -39,12 +39,12 @@ type txnRecord struct {
 	state   state
 	version kv.Version // the version at which the record was written
 	request Request    // the prepare or hold request, while the state is prepared
-	sum     []byte     // the checksum of that request, once the transaction has ended: see isAbout
+	sum     []byte     // a checksum of the request's contents, once the transaction has ended: see isAbout
 }
 
-// recordOf returns the record of the transaction id.
+// recordOf returns the record of the transaction with that ID.
 func (m *Map) recordOf(id string) txnRecord {
-	for it := range m.From(recordKey(id)) { // unlike Get, it does not copy the value
+	for it := range m.From(recordKey(id)) { // From, unlike Get, does not copy the value
 		if it.Key != recordKey(id) {
 			break
 		}
@@ -76,7 +76,7 @@ func recordEnd(req Request, outcome state) kv.Command {
 	return recordOutcome(req, outcome)
 }
 
-// MayCommit reports whether this group has recorded that the transaction id is prepared or committed.
+// MayCommit reports whether this group has recorded the transaction with that ID as prepared or committed.
 func (m *Map) MayCommit(id string) bool {
 	s := m.recordOf(id).state
 	return s == prepared || s == committed

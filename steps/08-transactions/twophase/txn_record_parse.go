@@ -14,7 +14,7 @@ import (
 //	committed 5f0c…
 //	aborted 5f0c…
 
-// parseRecord parses an item's value as a transaction record. It leaves the field request empty.
+// parseRecord parses an item's value as a transaction record. It does not fill in txnRecord.request.
 func parseRecord(it kv.Item) txnRecord {
 	word, sum, _ := bytes.Cut(it.Value, space)
 	switch {

@@ -10,11 +10,10 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Run runs f in a transaction and commits it. After a conflict, or if the read snapshot is gone, it
-// retries, so f must have no side effects except through tx. If f returns any other error, nothing is
-// written, and Run returns that error, once it is sure that f's reads were consistent. An error that
-// wraps kv.ErrUnknown means that the transaction may have committed. Run does not retry then, so that
-// it cannot commit twice.
+// Run runs f in a transaction and commits it. After a conflict, or if the store has dropped the read snapshot, Run
+// retries, so f must have no side effects except through tx. If f returns any other error, nothing is written; Run
+// makes sure that f's reads were consistent, and then returns that error. An error that wraps kv.ErrUnknown means
+// that the transaction may have committed. Run does not retry then, so that it cannot commit twice.
 func Run(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.Version, error) {
 	pause := time.Millisecond
 	for {
@@ -37,7 +36,7 @@ func Run(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.V
 func runOnce(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.Version, error) {
 	tx := Begin(s, l)
 	if err := f(tx); err != nil {
-		if errors.Is(tx.ended, ErrGone) { // retry even if f has hidden that error behind its own
+		if errors.Is(tx.ended, ErrGone) { // the snapshot was dropped: make Run retry, even if f returned an error of its own
 			return 0, tx.ended
 		}
 		return 0, tx.validateReadsAcrossGroups(ctx, err)

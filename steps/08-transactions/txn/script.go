@@ -14,9 +14,9 @@ import (
 
 var _ shell.Transactional = (*ShellSession)(nil)
 
-// LineFailed implements shell.Transactional. It marks the line's transaction as failed, so
-// that commands are rejected until commit or abort. It does the same for a begin that fails or is
-// misspelt. Otherwise the writes after that line would be applied one by one, outside any transaction.
+// LineFailed implements shell.Transactional: the shell calls it when a line of a script fails. It marks the open
+// transaction as failed, so that commands are rejected until commit or abort. It does the same if the line is a "begin"
+// that fails or is misspelt. Otherwise the writes after that line would be applied one by one, outside any transaction.
 func (s *ShellSession) LineFailed(number int, text string, err error) {
 	if s.failedLine > 0 || errors.Is(err, errCommitAgain) {
 		return
@@ -28,7 +28,7 @@ func (s *ShellSession) LineFailed(number int, text string, err error) {
 	s.Store = failedTx{fmt.Errorf("line %d failed, so this transaction can only be aborted", number)}
 }
 
-// Unfinished implements shell.Transactional.
+// Unfinished implements shell.Transactional. It returns an error if a transaction is still open.
 func (s *ShellSession) Unfinished() error {
 	if !s.inTransaction() {
 		return nil
@@ -36,8 +36,8 @@ func (s *ShellSession) Unfinished() error {
 	return errors.New("the input ended without commit or abort, so the transaction was rolled back")
 }
 
-// meansBegin reports whether the first word of a line is begin, in any case and with at most one
-// typo: a letter that is missing, extra, wrong or swapped with the next.
+// meansBegin reports whether the first word of a line is "begin", in upper or lower case and with at most one typo:
+// a letter that is missing, extra, wrong or swapped with the next.
 func meansBegin(line string) bool {
 	words := strings.Fields(strings.ToLower(line))
 	if len(words) == 0 {

@@ -1,6 +1,6 @@
 package txn
 
-// This file matters only for a sharded store, which is an elective: see ../shards/README.md.
+// This file matters only for a sharded store, which is an optional part of the course: see ../shards/README.md.
 
 import (
 	"context"
@@ -11,8 +11,8 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// readFromShardedStore reports whether the transaction has read something, and still has no read
-// timestamp. A sharded store has none, because each of its groups is read at a different time.
+// readFromShardedStore reports whether the transaction has read from a sharded store. It can tell because it has
+// read something and still has no read timestamp: each group of a sharded store is read at a different time.
 func (tx *Tx) readFromShardedStore() bool {
 	hasRead := len(tx.readSet) > 0 || len(tx.ranges) > 0
 	return hasRead && tx.snapshot.Version() == 0
@@ -23,7 +23,7 @@ func (tx *Tx) readFromShardedStore() bool {
 //
 // In a sharded store they may not be. Suppose the function reads zoe in one group. Then alice pays zoe, and
 // the function reads alice in another group. It has seen half a transfer, and may fail with "money is missing".
-// To detect that, this method commits the reads without any writes. If that is a conflict, Run retries.
+// To detect that, this method commits the reads without any writes. If that commit gets a conflict, Run retries.
 func (tx *Tx) validateReadsAcrossGroups(ctx context.Context, appErr error) error {
 	// An error from the store or the context does not depend on the values read, so there is nothing to validate.
 	causedByStoreOrContext := isConflict(appErr) || errors.Is(appErr, tx.readErr) || errors.Is(appErr, ctx.Err())

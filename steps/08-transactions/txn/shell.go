@@ -17,21 +17,21 @@ import (
 // on that store. It implements shell.Transactional: if a line of a script fails inside a transaction,
 // the whole transaction writes nothing.
 type ShellSession struct {
-	kv.Store               // receives the commands; it is plain, tx or a failedTx
+	kv.Store               // where commands go now: the field plain, the field tx, or a failedTx
 	SeveralGroups bool     // whether the store is sharded, and so has no single read timestamp
 	plain         kv.Store // the store, for commands outside a transaction
 	txns          Store    // the same store, for beginning transactions
-	tx            *Tx      // nil outside a transaction, and after a begin that failed
-	failedLine    int      // number of the first line of the transaction that failed in a script; 0 if none
+	tx            *Tx      // the open transaction; nil outside a transaction, and after a begin that failed
+	failedLine    int      // in a script, the number of the first line that failed in this transaction; 0 if none
 }
 
-// NewShellSession returns a session for one store, reached through s for plain commands and through txns for
-// transactions.
+// NewShellSession returns a session for one store. Commands outside a transaction go to s, and transactions begin
+// on txns. Both must refer to the same store.
 func NewShellSession(s kv.Store, txns Store) ShellSession {
 	return ShellSession{Store: s, plain: s, txns: txns}
 }
 
-// IsProvisional implements shell.Buffering.
+// IsProvisional implements shell.Buffering. It reports whether v is the temporary version of an uncommitted write.
 func (*ShellSession) IsProvisional(v kv.Version) bool { return v > provisionalBase }
 
 const helpBegin = `start a transaction: its writes all take effect, or none does
@@ -64,7 +64,7 @@ func (s *ShellSession) begin(ctx context.Context, args []shell.Word, out io.Writ
 	tx := Begin(s.txns, level)
 	view := "each group as of your first read there"
 	if !s.SeveralGroups {
-		// The first read takes the read snapshot. Any key will do.
+		// Read any key now, because the first read fixes which version of the store the transaction sees.
 		if _, err := tx.snapshot.Get(ctx, "-"); err != nil {
 			return err
 		}
@@ -78,7 +78,7 @@ func (s *ShellSession) begin(ctx context.Context, args []shell.Word, out io.Writ
 	return nil
 }
 
-// parseLevel returns the level that the arguments of begin ask for.
+// parseLevel returns the isolation level that the arguments of the command "begin" ask for.
 func parseLevel(args []shell.Word) (Level, error) {
 	switch {
 	case len(args) == 0:

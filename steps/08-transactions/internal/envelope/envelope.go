@@ -10,21 +10,21 @@ const (
 	GroupHeader = "Group" // the group that a request is meant for, URL-escaped
 	ShareHeader = "Share" // the key range of the group that returns a page of a scan: from=KEY&next=GROUP&to=KEY
 
-	// WaitingHeader, in a request, asks the server for an interim response (HTTP 102) if the request is
-	// blocked by a lock. In that response, the header describes the lock. Without it, a client that times out
-	// would never learn why.
+	// WaitingHeader, in a request, asks the server for an interim response (HTTP 102) if the request is blocked by
+	// a lock. In that response, the header describes the lock. Without this response, a client that times out would
+	// never learn why.
 	WaitingHeader = "Waiting"
 )
 
-// The paths at which a group serves its rebalance.Report.
+// The URL paths at which a group reports its sharding state, such as its shard map, as a rebalance.Report.
 const (
-	PathShardMap = "/layout"         // a group that has no shard map fetches one before it answers
-	PathStored   = "/layout/stored"  // only what the group's log already holds, which may be no shard map
+	PathShardMap = "/layout"         // the usual report; if the group has no shard map yet, it first gets one and logs it
+	PathStored   = "/layout/stored"  // the report as stored in the group's log, even if that has no shard map yet
 	PathTransit  = "/layout/transit" // the report includes the keys that are being moved
 	PathAside    = "/layout/aside"   // the report includes the quarantined keys; ?skip=N leaves out the first N
 )
 
-// RejoinRequest is the body of POST /rejoin.
+// RejoinRequest is the body of POST /rejoin, which tells a group to catch up with the moves of keys that it has missed.
 type RejoinRequest struct {
 	Group string `json:"group"`
 }
@@ -33,14 +33,14 @@ type RejoinRequest struct {
 type Envelope struct {
 	Group string // the group that the request is meant for
 
-	Misdirected bool   // whether the last response was 421, with the code other-group
-	Share       string // the last answer's ShareHeader
-	Waiting     string // the last WaitingHeader, unescaped; "" once a final answer has come
+	Misdirected bool   // whether the last response said that another group owns the keys (HTTP 421, other-group)
+	Share       string // the responding group's key range, from the last response's ShareHeader
+	Waiting     string // describes the lock that blocks the request (see WaitingHeader); "" after a final response
 }
 
 type key struct{}
 
-// With returns a context whose request is meant for group, and its envelope.
+// With returns a context that addresses a request to the given group, and the new Envelope that the context carries.
 func With(ctx context.Context, group string) (context.Context, *Envelope) {
 	e := &Envelope{Group: group}
 	return context.WithValue(ctx, key{}, e), e
@@ -57,5 +57,5 @@ type latestKey struct{}
 // Latest returns a context whose reads are linearizable, whatever read level the client was configured with.
 func Latest(ctx context.Context) context.Context { return context.WithValue(ctx, latestKey{}, true) }
 
-// WantsLatest reports whether ctx comes from Latest.
+// WantsLatest reports whether ctx asks for linearizable reads, that is, whether the function Latest created it.
 func WantsLatest(ctx context.Context) bool { return ctx.Value(latestKey{}) != nil }

@@ -33,7 +33,7 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 	r = r.Clone(r.Context())
 	r.Header.Set(GroupHeader, url.QueryEscape(e.Group))
-	if query := r.URL.Query(); WantsLatest(r.Context()) && query.Has("read") { // a weaker read level may be served by a follower
+	if query := r.URL.Query(); WantsLatest(r.Context()) && query.Has("read") { // force a linearizable read: a lagging follower may serve a weaker one
 		query.Set("read", string(reads.Linearizable))
 		query.Del("seen")
 		r.URL.RawQuery = query.Encode()

@@ -3,7 +3,7 @@
 // Every holder of a lock gets a higher version of the lock's key than the last, so that version is a
 // fencing token. The holder sends it with each write, and a Guard in front of the store checks it.
 //
-// The course's last page tells the story. Step 08 does not need this package: it is the subject of exercise 8.7.
+// The course's last page explains the problem. Step 08 does not need this package: it is the subject of exercise 8.7.
 package fence
 
 import (
@@ -34,8 +34,8 @@ func New(s kv.Store) *Guard { return NewWith(s, new(sync.Mutex)) }
 // NewWith is like New, but the guard locks mu. A test can pass its own Locker to pause a call.
 func NewWith(s kv.Store, mu sync.Locker) *Guard { return &Guard{store: s, mu: mu} }
 
-// Do applies c for the client that got the lock at version token. It fails with ErrStale if the guard has
-// already seen a higher token.
+// Do applies c on behalf of a lock holder. The parameter token is the version that the lock's key got when that
+// client took the lock. Do fails with ErrStale if the guard has already seen a higher token.
 func (g *Guard) Do(ctx context.Context, token kv.Version, c kv.Command) (kv.Result, error) {
 	if token == 0 {
 		return kv.Result{}, fmt.Errorf("%w token: 0 is the version of a lock that nobody holds", kv.ErrInvalid)

@@ -17,8 +17,8 @@ import (
 
 // The shell has two kinds of transaction: the ordinary one between begin and commit, and manual ones, which
 // the user prepares and commits by name. A manual transaction is never part of the ordinary one. A user who
-// thinks that it is may write one half of a payment in each, and commit only one of them. So this file lets
-// the two overlap only if the ordinary transaction writes nothing.
+// believes otherwise may write one half of a payment in each, and commit only one of them. So this file lets the
+// two overlap only if the ordinary transaction writes nothing.
 
 var errInsideBegin = errors.New(`this line would be a second transaction, which the one since "begin" can neither commit nor undo; ` +
 	`to write in another group, type a plain put, or end this transaction first`)
@@ -26,8 +26,8 @@ var errInsideBegin = errors.New(`this line would be a second transaction, which 
 // insideBegin reports whether the user has typed begin, and not yet commit or abort.
 func (c *coordinator) insideBegin() bool { return c.session.Unfinished() != nil }
 
-// sessionWrites reports whether the ordinary (begin ... commit) transaction has writes, or may have been meant
-// to have some.
+// sessionWrites reports whether the ordinary (begin ... commit) transaction has writes, or has a failed line that
+// may have been a write.
 func (c *coordinator) sessionWrites() bool {
 	tx, isIntact := c.session.Store.(*txn.Tx)
 	if !isIntact {
@@ -37,8 +37,8 @@ func (c *coordinator) sessionWrites() bool {
 	return len(t.Put) > 0 || len(t.Delete) > 0
 }
 
-// begin starts an ordinary transaction, and lists the unfinished manual transactions, which its commit will
-// not finish.
+// begin starts an ordinary transaction. It also prints the unfinished manual transactions, to warn that a plain
+// "commit" will not finish them.
 func (c *coordinator) begin(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if err := c.sessionVerbs["begin"].Run(ctx, args, out); err != nil {
 		return err
@@ -67,8 +67,8 @@ func (c *coordinator) plainAbort(ctx context.Context, args []shell.Word, out io.
 	return c.end(ctx, c.sessionVerbs["abort"], args, out)
 }
 
-// end runs commit or abort for the ordinary transaction. Then it lists the manual transactions that were used
-// since begin, because the result does not apply to them.
+// end runs commit or abort for the ordinary transaction. Then it prints the manual transactions that were used
+// since "begin", to warn that this commit or abort did not affect them.
 func (c *coordinator) end(ctx context.Context, verb shell.Verb, args []shell.Word, out io.Writer) error {
 	err := verb.Run(ctx, args, out)
 	if c.insideBegin() {

@@ -9,7 +9,7 @@
 //	commit T1 at b
 //
 // Groups trust a coordinator, so its mistakes can split a transaction. The shell therefore
-// remembers the answers, and refuses a line that a coordinator must not send. It never sends forget.
+// remembers the answers, and refuses a line that a coordinator must not send. It never sends the request "forget".
 package manual
 
 import (
@@ -37,7 +37,7 @@ type coordinator struct {
 	missingKeys map[string]missingKeys  // by transaction name, the keys whose prepare has failed
 
 	session      *txn.ShellSession     // runs the ordinary begin ... commit transactions: see begin.go
-	sessionVerbs map[string]shell.Verb // session's verbs, by name
+	sessionVerbs map[string]shell.Verb // the ordinary begin, commit and abort commands, by name
 }
 
 const (
@@ -52,8 +52,8 @@ With "put zoe 110 if 7", the vote is yes only if zoe is at version 7.`
 	helpEnd = "\nWith a NAME, send one request of a two-phase commit instead: see \"help prepare\"."
 )
 
-// Extend returns session's shell commands, plus prepare. It extends commit and abort so that they also accept
-// the name of a manual transaction.
+// Extend returns the shell commands of the given session, plus "prepare". It extends "commit" and "abort" so that
+// they also accept the name of a manual transaction.
 func Extend(session *txn.ShellSession, groups Groups) []shell.Verb {
 	c := &coordinator{
 		groups:       groups,
@@ -119,7 +119,7 @@ func (c *coordinator) runNamed(ctx context.Context, send func(context.Context, r
 // typing mistake. If the transaction committed now, it might make only one half of a payment.
 type missingKeys struct {
 	keys       []string // the keys that no group has voted on
-	unnamedKey bool     // whether the last prepare was too malformed to tell its key
+	unnamedKey bool     // whether the last prepare was so malformed that its key could not be parsed
 }
 
 // trackMissingKeys updates the transaction's missingKeys after a prepare: it adds the key if the group was not
@@ -144,8 +144,8 @@ func (c *coordinator) trackMissingKeys(args []shell.Word) {
 	c.missingKeys[name] = missingKeys{keys: keys} // clears unnamedKey: assume that this line corrects the malformed one
 }
 
-// checkNoMissingKeys returns an error if r, the primary's commit, would commit without a key whose prepare has
-// failed.
+// checkNoMissingKeys returns an error if the prepare of one of the transaction's keys has failed, so that r, the
+// commit at the primary, would commit only part of the transaction.
 func (c *coordinator) checkNoMissingKeys(r request) error {
 	left := c.missingKeys[r.name]
 	for _, key := range left.keys {

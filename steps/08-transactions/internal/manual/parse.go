@@ -34,7 +34,7 @@ func (w *words) take(keyword string, n int) []shell.Word {
 	return rest[1 : 1+n]
 }
 
-// parse parses the arguments of a verb. With an error, it returns as much as it has understood.
+// parse parses the arguments of a prepare, commit or abort. On an error, it also returns the fields parsed so far.
 func parse(args []shell.Word) (request, error) {
 	if len(args) == 0 {
 		return request{}, shell.UsageError("the transaction's name is missing")

@@ -16,14 +16,14 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// state is what the coordinator knows about a transaction's outcome. A transaction may move from
-// undecided to refused, and from either to one of the last three states, which are final.
+// state is what the coordinator knows about a transaction's outcome. It may change from undecided to refused, and
+// from either of those to unknown, committed or aborted, which are final.
 type state int
 
 const (
 	undecided state = iota // every group that was asked has voted yes
-	refused                // the primary has refused the commit without a vote, so a late duplicate may still commit
-	unknown                // the primary has not answered the commit
+	refused                // the primary rejected the commit without logging a vote, so a late duplicate may still commit
+	unknown                // the primary did not answer the commit, so the outcome is not known
 	committed
 	aborted
 )
@@ -50,7 +50,7 @@ type transaction struct {
 	asked   map[string]*mvcc.Txn // the groups that may have prepared, and what each was sent
 	state   state
 
-	usedSinceBegin bool // whether a command has named it since the user typed begin
+	usedSinceBegin bool // whether a prepare, commit or abort has named this transaction since the last "begin"
 }
 
 // sendPrepare asks a group to vote. Anything but a yes aborts the transaction.

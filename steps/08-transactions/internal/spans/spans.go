@@ -1,8 +1,8 @@
 // Package spans is an interval tree of key ranges, which finds those that overlap a given range.
 //
-// It is a search tree, ordered by where the ranges begin, in which each node also knows the furthest end below
-// it. Pseudo-random priorities keep it balanced (a treap). It is persistent, like the tree of step 06: a
-// change copies one path and shares the other nodes, so earlier sets stay valid.
+// It is a binary search tree, ordered by where the ranges begin. Each node also stores the greatest end of any
+// range in its subtree. Pseudo-random priorities keep the tree balanced (a treap). It is copy-on-write, like the
+// tree of step 06: a change copies one path and shares the other nodes, so earlier sets stay valid.
 package spans
 
 import (
@@ -41,7 +41,7 @@ func (e entry) compare(other entry) int {
 type node struct {
 	*entry
 	priority    uint64 // the treap's heap order: no descendant has a higher priority
-	maxEnd      string // the greatest Before in this subtree
+	maxEnd      string // the greatest end (Span.Before) of any span in this subtree
 	left, right *node
 }
 
@@ -88,7 +88,7 @@ func (n *node) insert(leaf node) *node {
 	}
 }
 
-// split returns the entries before e, and the rest.
+// split divides the tree at n into two: the entries that sort before e, and all the others.
 func (n *node) split(e entry) (before, rest *node) {
 	if n == nil {
 		return nil, nil
@@ -101,7 +101,7 @@ func (n *node) split(e entry) (before, rest *node) {
 	return before, n.withChildren(rest, n.right)
 }
 
-// Without returns s without that span of that owner.
+// Without returns a copy of s from which the given owner's span has been removed.
 func (s Set) Without(span Span, owner string) Set {
 	s.root = s.root.remove(entry{span, owner})
 	return s
@@ -133,7 +133,7 @@ func join(left, right *node) *node {
 	}
 }
 
-// Owners calls yield with the owner of each span that overlaps span. It stops and returns false as
+// Owners calls yield with the owner of each span in s that overlaps the given span. It stops and returns false as
 // soon as yield returns false.
 func (s Set) Owners(span Span, yield func(owner string) bool) bool {
 	return span.isEmpty() || s.root.visit(span, yield)
@@ -155,8 +155,8 @@ func (n *node) visit(span Span, yield func(string) bool) bool {
 	return n.right.visit(span, yield)
 }
 
-// OfPage returns the span of keys that a page of a scan of r covers. A key that is in the span but not on the
-// page does not exist.
+// OfPage returns the span of keys that one page of a scan of r covers. The page lists every key that exists in that
+// span.
 func OfPage(r kv.Range, page kv.Page) Span {
 	s := Span{
 		From:   max(r.Prefix, r.After+"\x00"),
@@ -168,7 +168,7 @@ func OfPage(r kv.Range, page kv.Page) Span {
 	return s
 }
 
-// Clip returns the intersection of s with the key range [from, to). If to is "", that range has no upper bound.
+// Clip returns the intersection of s with the key range [from, to). An empty upper bound, "", means no upper bound.
 func (s Span) Clip(from, to string) Span {
 	s.From = max(s.From, from)
 	if to != "" {

@@ -1,8 +1,8 @@
 // Package unsent marks the error of a request that never left this process.
 //
-// No duplicate of such a request can still arrive at a server. A duplicate of a request that was sent can,
-// even if the response was an error. The mark is a method Unsent on the error, which both package client and
-// Mark add.
+// Such a request is certain to have no effect. A request that was sent is not: a duplicate of it may still reach a
+// server, even if the response was an error. An error counts as marked if it has the method Unsent. Package client
+// returns such errors, and so does the function Mark.
 package unsent
 
 import "errors"

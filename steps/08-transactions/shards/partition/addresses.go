@@ -15,10 +15,10 @@ import (
 // It is safe for concurrent use.
 type Book struct {
 	*addressbook.Book
-	Log *slog.Logger // gets a node's warnings about its group; nil means that they are not logged
+	Log *slog.Logger // receives the node's warnings about its group; if nil, they are not logged
 }
 
-// NewBook returns an address book that starts with the addresses in all.
+// NewBook returns an address book that starts with the addresses of the given groups.
 func NewBook(all Groups) *Book {
 	b := addressbook.New()
 	for _, g := range all {
@@ -40,9 +40,9 @@ func (b *Book) Nodes(g Group) func() []string {
 	return func() []string { return b.Book.Nodes(g.Name) }
 }
 
-// Serve attaches the address book to node n, which belongs to group; o must come from the function Serve. The
-// node then answers GET /addresses, and redirects clients to nodes that are alive. It also detects whether its
-// group has missed a move.
+// Serve attaches the address book to node n, which belongs to the named group; o must come from this package's
+// function Serve. The node then answers GET /addresses, and redirects clients to nodes that are alive. It also
+// detects whether its group has missed a move of keys.
 func (b *Book) Serve(o program.Opened, n *store.Node, group string) program.Opened {
 	return groupserver.ServeBook(o, b.Book, n, group, b.warn)
 }

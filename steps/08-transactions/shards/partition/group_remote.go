@@ -26,11 +26,11 @@ type groupRemote struct {
 	client *Client
 	view   *view
 	group  rebalance.Group
-	share  rebalance.Span // the group's key range, according to view
+	share  rebalance.Span // the group's key range, according to the client's copy of the shard map
 }
 
-// send calls request with a context that names the group. If the group answers that it does not own the keys,
-// send refreshes the shard map.
+// send calls the function request with a context that names the group. If the group answers that it does not own
+// the keys, send refreshes the shard map.
 func (a *groupRemote) send[T any](ctx context.Context, request func(context.Context) (T, error)) (T, error) {
 	named, e := envelope.With(ctx, a.group.Name)
 	answer, err := request(named)
@@ -43,8 +43,8 @@ func (a *groupRemote) send[T any](ctx context.Context, request func(context.Cont
 	return answer, withWaiting(ctx, err, e.Waiting)
 }
 
-// refresh fetches the shard map from the group, which is always right about its own split points. It returns
-// errMoved if the client now has a newer shard map. Otherwise it returns cause, the error that prompted the
+// refresh fetches the shard map from the group, which is always right about its own key range. It returns errMoved
+// if the client now has a newer shard map. Otherwise it returns the parameter cause, the error that prompted the
 // refresh.
 func (a *groupRemote) refresh(ctx context.Context, cause error) error {
 	report, err := a.client.fetch(ctx, a.group, envelope.PathShardMap)
@@ -77,9 +77,9 @@ func (a *groupRemote) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 	return a.scan(ctx, r, a.remote.Scan)
 }
 
-// scan gets a page from ask, and checks that the group's key range agrees with the client's shard map as far
-// as the page reaches. If every group's page passes this check, the pages fit together without a gap or an
-// overlap.
+// scan gets a page by calling the function ask. It checks that, within the keys that the page covers, the group's
+// key range agrees with the client's shard map. If every group's page passes this check, the pages fit together
+// without a gap or an overlap.
 func (a *groupRemote) scan(ctx context.Context, r kv.Range, ask func(context.Context, kv.Range) (kv.Page, error)) (kv.Page, error) {
 	var header string
 	page, err := a.send(ctx, func(ctx context.Context) (kv.Page, error) {

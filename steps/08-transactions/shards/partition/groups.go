@@ -16,8 +16,8 @@ type Group struct {
 	At   string `json:"at"`   // where clients reach its nodes: URL[,URL...]
 }
 
-// Groups is the shard map: all groups, in the order of their keys. A group holds the keys from its
-// From up to the next group's. In Two, a has "alice", and b has "m" and "zoe".
+// Groups is the shard map: all groups, in the order of their keys. A group holds the keys from its field From up to
+// the next group's From. In the default map below, group "a" has "alice", and group "b" has "m" and "zoe".
 type Groups []Group
 
 // Two is the default shard map: two groups on this machine.

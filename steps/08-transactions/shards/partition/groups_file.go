@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// ReadGroups reads a shard map file. If file is "", it returns Two.
+// ReadGroups reads a shard map file. If the file name is "", it returns the default shard map, the variable Two.
 func ReadGroups(file string) (Groups, error) {
 	if file == "" {
 		return Two, nil
@@ -80,7 +80,7 @@ func (all Groups) checkName(i int) error {
 	return nil
 }
 
-// checkFrom checks the split point of the i-th group.
+// checkFrom checks the first key (split point) of the i-th group.
 func (all Groups) checkFrom(i int) error {
 	from := all[i].From
 	switch {
@@ -94,8 +94,8 @@ func (all Groups) checkFrom(i int) error {
 	return kv.CheckKey(from)
 }
 
-// claimAddresses validates the addresses of g, and adds them to owners, which maps each address to its group's
-// name. It returns an error if an address is already taken.
+// claimAddresses validates the addresses of g, and adds them to the map owners, which gives the group name for each
+// address. It returns an error if an address is already taken.
 func (g Group) claimAddresses(owners map[string]string) error {
 	for _, at := range saved.List(g.At) {
 		address, err := Address(at)

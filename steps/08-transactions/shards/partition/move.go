@@ -30,8 +30,9 @@ func (c *Client) ShardMap(ctx context.Context) (rebalance.State, error) {
 	return report.State, c.adopt(report.ShardMap)
 }
 
-// Move makes the group goal.Name begin at goal.From, in as many small moves as that takes. It calls progress
-// after each of them. goal.At is needed only for a new group that is not in the client's shard map file.
+// Move makes goal.From the first key of the group named goal.Name, in as many small moves as that takes. It calls
+// the function progress after each of them. goal.At is needed only for a new group that is not in the client's
+// shard map file.
 //
 // Move may be stopped at any point, by ctx or by the death of its process. The split point then stays where it
 // has got to, and the next request for a frozen key finishes the last small move.
@@ -41,7 +42,7 @@ func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.M
 	}
 
 	planned := 0 // the number of the last move that this call has planned
-	refused := 0 // the number of the last plan that was refused as too late
+	refused := 0 // the number of the last planned move that was refused with ErrTooLate
 	for {
 		s, err := c.finishMoves(ctx)
 		if err != nil {
@@ -68,7 +69,7 @@ func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.M
 		switch err := c.sendPhase(ctx, s.ShardMap.Groups[0], plan); {
 		case err == nil:
 			planned = plan.Move
-		case errors.Is(err, rebalance.ErrTooLate): // another mover has used this move number
+		case errors.Is(err, rebalance.ErrTooLate): // another client has used this move number
 			planned, refused = 0, plan.Move
 		default:
 			return err

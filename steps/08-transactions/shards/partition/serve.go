@@ -18,15 +18,15 @@ type Store = groupserver.Store
 // memory that they use, however long a transaction's primary is unreachable.
 var maxWaiters = 128
 
-// Serve lets a node take part in transactions with other groups. o must come from wire.Serve, and the
-// node from shards.Open. The name of its own group is self, or "" if there is only one group.
+// Serve lets a node take part in transactions with other groups. o must come from wire.Serve, and the node from
+// shards.Open. The parameter self is the name of the node's group, or "" if there is only one group.
 func Serve(o program.Opened, all *Client, self string) program.Opened {
 	return groupserver.Serve(o, peers{all}, self, maxWaiters)
 }
 
-// MarkCopy tells the node of o, which must come from Serve, that its directory was restored from a backup. If
-// the node becomes leader, its group serves no keys until it has heard from the other groups. The caller must
-// call MarkCopy at every start, before Book.Serve, until the node has called unmark.
+// MarkCopy tells a node that its directory was restored from a backup; o must come from Serve. If the node becomes
+// leader, its group serves no keys until it has heard from the other groups. The node calls the function unmark
+// when it no longer needs to be told. Until then, the caller must call MarkCopy at every start, before Book.Serve.
 func MarkCopy(o program.Opened, unmark func() error) { groupserver.MarkCopy(o, unmark) }
 
 // peers implements groupserver.Peers with a Client, so a node reaches the groups as any client does.

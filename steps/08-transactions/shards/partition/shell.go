@@ -110,9 +110,9 @@ func (c *Client) reports(ctx context.Context) []rebalance.Report {
 	return reports
 }
 
-// awaitWarningsCleared waits until no group has a warning about g, but no longer than reportTimeout. The other
-// groups notice that g has rejoined only when they next compare states, and refuse every phase of a move until
-// then.
+// awaitWarningsCleared waits until no group still reports a disagreement with g, but no longer than reportTimeout.
+// The other groups notice that g has rejoined only when they next compare states, and until then they refuse
+// every phase of a move.
 func (c *Client) awaitWarningsCleared(ctx context.Context, g Group) {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()

@@ -11,10 +11,10 @@ import (
 // view is a client's cached copy of the shard map, with a connection to each group. It may be out of date, but
 // that does no harm: a group refuses keys that are not its own. A view is immutable.
 type view struct {
-	number  int    // the shard map's number; fromFile until a group has been asked
+	number  int    // the number of the move that produced this map; fromFile (-1) until a group has been asked
 	store   string // the ID of the store: see rebalance.ShardMap.Store
 	groups  Groups
-	remotes []Remote // one for each group
+	remotes []Remote // the connection to each group, in the same order as groups
 }
 
 // fromFile is the number given to the shard map that a client reads from its file. It is lower than any real
@@ -93,7 +93,7 @@ type fetcher interface {
 	Fetch(ctx context.Context, path string, limit int64, what any) error
 }
 
-// fetch asks g for the report at path.
+// fetch asks group g for a report of its sharding state, at the given URL path.
 func (c *Client) fetch(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error) {
 	var report rebalance.Report
 	remote, err := c.remote(g)

@@ -8,12 +8,12 @@ import (
 )
 
 // When a request fails while it is blocked by a lock, its error names the transaction that holds the lock: see
-// envelope.WaitingHeader. But package coordinator replaces an error with an unknown outcome by one of its own,
-// and the description would be lost. So it is also passed up through the context, under waitingKey.
+// envelope.WaitingHeader. But if the request's outcome is unknown, package coordinator replaces that error with one of
+// its own, and the lock's description would be lost. So the description is also stored in the context, under waitingKey.
 
 type waitingKey struct{}
 
-// explainBlocked calls coordinate. If that fails after one of its requests was blocked by a lock,
+// explainBlocked calls the function coordinate. If that call fails after one of its requests was blocked by a lock,
 // explainBlocked adds a description of the lock to the error.
 func explainBlocked[T any](ctx context.Context, coordinate func(context.Context) (T, error)) (T, error) {
 	waiting := new(atomic.Value)
@@ -22,8 +22,8 @@ func explainBlocked[T any](ctx context.Context, coordinate func(context.Context)
 	return result, withWaiting(ctx, err, why)
 }
 
-// withWaiting appends why, the description of a blocking lock, to err, unless err already contains it. It also
-// passes why to an enclosing call of explainBlocked, if there is one.
+// withWaiting appends the description of a blocking lock (the parameter why) to err, unless err already contains
+// it. It also passes the description to an enclosing call of explainBlocked, if there is one.
 func withWaiting(ctx context.Context, err error, why string) error {
 	if err == nil || why == "" {
 		return err

@@ -7,10 +7,10 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// The functions here produce the result of a log entry of this package. It is applied (save), recognised as a
+// The functions here produce the result of a log entry of this package. An entry is applied (save), recognised as a
 // duplicate (repeat), or rejected (refuse).
 
-// save makes next the group's state, applies the commands at the same version, and returns success.
+// save stores the group's new state (the parameter next), applies the commands at the same version, and returns success.
 func (m *Map) save(v kv.Version, next State, commands ...kv.Command) kv.Result {
 	if next.Move.bringsBack {
 		commands = append(commands, m.bringBack(&next)...)
@@ -18,7 +18,7 @@ func (m *Map) save(v kv.Version, next State, commands ...kv.Command) kv.Result {
 	return m.writeState(v, next, commands...)
 }
 
-// writeState sets m.State to next, stores it in the tree under stateKey, and applies the commands.
+// writeState sets m.State to the given state, stores it in the tree under stateKey, and applies the commands.
 func (m *Map) writeState(v kv.Version, next State, commands ...kv.Command) kv.Result {
 	m.State = next
 	text, _ := json.Marshal(next) // cannot fail: State has only strings, numbers and booleans
@@ -27,8 +27,8 @@ func (m *Map) writeState(v kv.Version, next State, commands ...kv.Command) kv.Re
 }
 
 // repeat returns success for an entry that has been applied before, and changes nothing. It must not return an
-// error: Finish always starts again at the freeze, however far the move has got, and would stop at the first
-// refusal.
+// error: the function Finish resends every phase from the freeze on, however far the move has got, and would stop
+// at the first refusal.
 func (m *Map) repeat(v kv.Version) kv.Result { return m.ApplyTxn(v, mvcc.Txn{}) }
 
 // refuse returns a conflict for an entry that must not be applied.

@@ -17,7 +17,7 @@ type Report struct {
 	State
 	Items []Item `json:"items,omitempty"` // the keys that the group is moving, if they were asked for
 
-	// The two counts are set only if the group has a warning: see State.Warning.
+	// The next two fields are set only if the group has missed a move or belongs to another store: see State.Warning.
 	Keys   int `json:"keys,omitempty"`   // how many keys the group has
 	Strays int `json:"strays,omitempty"` // how many of them a rejoin would quarantine
 }
@@ -25,9 +25,9 @@ type Report struct {
 // Ask fetches the report of a group. If withItems is set, the report includes the keys that are being moved.
 type Ask func(g Group, withItems bool) (Report, error)
 
-// Check validates the mover's request r, and returns the entry that the group, whose state is own, must log
-// for it. It does not trust the mover: it asks the group that runs the previous phase whether that phase has
-// happened. Told to drop, for example, the source first asks the destination whether it has taken the keys.
+// Check validates r, a client's request to run a phase, and returns the entry to log. The parameter own is this
+// group's state. Check does not trust the client: it asks the group that runs the previous phase whether that phase
+// has happened. Before it deletes the moved keys, for example, the source asks whether the destination serves them.
 //
 // A phase is never undone, so the answer is still true when the entry is applied, however late that is.
 func Check(own State, r Request, ask Ask) (Entry, error) {

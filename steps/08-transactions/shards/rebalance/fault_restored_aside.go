@@ -31,17 +31,19 @@ func parseQuarantineKey(stored string) (key, label string) {
 	return key, rest[len(key):]
 }
 
-// quarantineRule decides whether a quarantined key returns to service and, if it does not, which label it keeps.
+// quarantineRule decides whether a quarantined key is served again. If it is not, nextLabel is the label (the name
+// of the store that it came from) under which it stays in quarantine.
 type quarantineRule func(key, label string) (returns bool, nextLabel string)
 
-// quarantineRule returns the rule to use when r changes a group's state from now to next.
+// quarantineRule returns the rule for which quarantined keys are served again after the rejoin r. The parameters
+// now and next are the group's state before and after the rejoin.
 func (r Rejoin) quarantineRule(now, next State) quarantineRule {
 	if !r.LeaveAside {
 		return r.olderQuarantineRule(now, next)
 	}
 	return func(key, label string) (bool, string) {
-		// The key comes from the store that the group is in now. That store has served its range since, and a
-		// client may have deleted it. Drop the label, so that the key never returns.
+		// The key was quarantined in the store that the group belongs to now. That store has served the key's range
+		// since, so a client may have deleted the key. Drop its label, so that it is never served again.
 		if label == now.ShardMap.label() {
 			return false, ""
 		}
@@ -49,13 +51,13 @@ func (r Rejoin) quarantineRule(now, next State) quarantineRule {
 	}
 }
 
-// rebuildQuarantine returns to service the quarantined keys that rule selects, unless a key of that name
-// exists, and appends strays to the quarantine. It returns the new length of the list, and the commands that
-// delete the obsolete items of the old list.
+// rebuildQuarantine moves the quarantined keys that the given rule selects back among the served keys, unless a key
+// of the same name exists there. It then quarantines the items in the parameter strays. It returns the new number
+// of quarantined keys, and the commands that delete the obsolete items of the old list.
 func (m *Map) rebuildQuarantine(rule quarantineRule, strays []Item) (int, []kv.Command) {
 	earlier := m.itemsIn(Span{quarantine, transit})
 	var list []Item
-	for _, it := range slices.Backward(earlier) { // newest first: if a key was quarantined twice, its latest value returns
+	for _, it := range slices.Backward(earlier) { // newest first: if a key was quarantined twice, its latest value wins
 		key, label := parseQuarantineKey(it.Key)
 		returns, label := rule(key, label)
 		if returns && !m.Get(key).Exists() {
@@ -84,8 +86,8 @@ func (m *Map) replaceQuarantine(earlier, items []Item) (deletes []kv.Command) {
 	return deletes
 }
 
-// SetAside returns one page of this group's quarantined keys, after skipping the first skip. A page is limited
-// by MaxKeys and MaxBytes. The values are not copies, so the caller must not modify them.
+// SetAside returns one page of this group's quarantined keys. The parameter skip says how many keys to leave out at the
+// start. A page is limited by MaxKeys and MaxBytes. The values are not copies, so the caller must not modify them.
 func (m *Map) SetAside(skip int) []Item {
 	var items []Item
 	size := 0

@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// expectedRange returns the key range that this group should serve according to s.Missed, which must be set.
+// expectedRange returns the key range that this group would serve if it had missed no move. s.Missed must be set.
 func (s State) expectedRange() Span { return s.Missed.stateOf(s.Group).served() }
 
-// disputed returns the keys about which this group and the rest of the store disagree: either it
-// serves them and should not, or the other way round.
+// disputed returns the key ranges about which this group and the rest of the store disagree: the keys that it
+// serves but should not, and those that it should serve but does not.
 func (s State) disputed() []Span {
 	has, due := s.served(), s.expectedRange()
 	return slices.Concat(has.without(due), due.without(has))
@@ -59,7 +59,7 @@ func checkKeyRanges(sm ShardMap, m Move, ask Ask) error {
 			return err
 		}
 
-		overtaken := report.Move.Number() >= m.Number() // another mover was faster, so our plan will have no effect
+		overtaken := report.Move.Number() >= m.Number() // another client has already planned this move number, so our plan will have no effect
 		if has := report.served(); !overtaken && has != sm.Share(g.Name) {
 			return invalid("group %q does not have the keys that shard map %d gives it, so its directories are from another store or another time; start it on the right ones, or on empty ones if it is new", g.Name, sm.Number)
 		}
@@ -67,9 +67,9 @@ func checkKeyRanges(sm ShardMap, m Move, ask Ask) error {
 	return nil
 }
 
-// withProgressCheck wraps ask so that it fails if this group or the answering group has lost a phase that the
-// other knows of, as can happen in a restore. The next phase could otherwise overwrite or drop keys that
-// clients have written.
+// withProgressCheck wraps the function ask, so that it fails if this group or the answering group has lost a phase
+// of a move that the other knows of, as can happen in a restore. The next phase could otherwise overwrite or drop
+// keys that clients have written.
 func withProgressCheck(own State, ask Ask) Ask {
 	return func(g Group, withItems bool) (Report, error) {
 		report, err := ask(g, withItems)
@@ -87,7 +87,7 @@ func withProgressCheck(own State, ask Ask) Ask {
 		if !own.hasMissed(report.progress()) {
 			return report, nil
 		}
-		now, err := ask(Group{Name: own.Group}, false) // read our state again: another mover may have advanced it
+		now, err := ask(Group{Name: own.Group}, false) // read our state again: another client may have advanced the move
 		if err == nil && now.hasMissed(report.progress()) {
 			now.Missed = report.progress()
 			err = invalid("%s", now.Warning())

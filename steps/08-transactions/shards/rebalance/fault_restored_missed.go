@@ -8,15 +8,15 @@ import (
 // A move relies on every group remembering its phases. A group may forget some if it is restored from a
 // backup, or forced to continue without its majority. It would then serve keys that it has given away.
 //
-// The group cannot detect this from its own log. But there is only one move at a time, and its phases happen
-// in a fixed order. So if another group knows that move 7 has reached take, then the source's freeze has
-// happened, and so has every phase of moves 1 to 6. This file compares a group's state with what the other
+// The group cannot detect this from its own log. But there is only one move at a time, and its phases happen in a
+// fixed order. So if another group knows that move 7 has reached the phase "take", then the earlier phase "freeze"
+// has happened, and so has every phase of moves 1 to 6. This file compares a group's state with what the other
 // groups know.
 
 // Progress is the latest move and phase that one group knows of.
 type Progress struct {
 	Group string `json:"group"`          // the group that reported this progress
-	Move  Move   `json:"move"`           // the latest move; only its ShardMap if the group has heard of no phase
+	Move  Move   `json:"move"`           // the latest move; if the group knows of no phase, only Move.ShardMap is set
 	Phase Phase  `json:"step,omitempty"` // the latest phase of that move
 }
 
@@ -56,19 +56,20 @@ func (p Progress) stateOf(group string) State {
 // isForeign reports whether p comes from a different store from this group's.
 func (s State) isForeign(p Progress) bool { return !s.ShardMap.sameStore(p.Move.ShardMap) }
 
-// hasMissed reports whether p, another group's progress, shows that this group's log lacks a move or a phase,
-// or belongs to a different store. The caller must have read s after p, or s might merely be out of date.
+// hasMissed reports whether p, another group's progress, shows that this group's log lacks a move or a phase, or belongs
+// to a different store. The caller must have read s later than it read p; otherwise s might merely be out of date.
 func (s State) hasMissed(p Progress) bool { return s.lacks(p) || s.knowsOtherMove(p) }
 
-// lacks is the part of hasMissed that compares store IDs, move numbers and phases. It does not notice two
-// different moves with the same number.
+// lacks reports whether p comes from another store, or shows a move or phase that this group's log should have and
+// does not. Unlike hasMissed, it does not notice two different moves with the same number.
 func (s State) lacks(p Progress) bool {
 	return s.isForeign(p) || s.lacksPhaseOf(p) || s.lacksMoveBefore(p)
 }
 
-// knowsOtherMove reports whether this group and p know two different moves with the same number. That happens
-// when the first group is restored and reuses a number, because no group that remembers the number answers.
-// Each side then lacks the other's move. Spans are not compared, because a freeze may narrow them.
+// knowsOtherMove reports whether this group and the group that reported p know two different moves with the same
+// number. That happens when the first group is restored from a backup and reuses a move number, because no group
+// that remembers the number answers. Each side then lacks the other's move. The moves' key ranges are not compared,
+// because the freeze phase may shrink a range.
 func (s State) knowsOtherMove(p Progress) bool {
 	own := s.progress()
 	if own.Phase == "" || p.Phase == "" || own.Move.Number() != p.Move.Number() {
@@ -85,9 +86,9 @@ func (s State) lacksPhaseOf(p Progress) bool {
 	return due != "" && !s.reached(n, due) && !knowsLaterMove
 }
 
-// lacksMoveBefore reports whether this group has lost all or part of a move that came before p's move. All of
-// those moves are finished, so the group must not be in the middle of one, and must have the key range that
-// they left it. Only the first group has to know every move. Another need not know those in which it had no
+// lacksMoveBefore reports whether this group has lost all or part of a move that came before p's move. All of those
+// moves are finished, so the group must not be in the middle of one, and must have the key range that resulted from
+// them. Only the first group has to know every move. Any other group need not know the moves in which it had no
 // part.
 func (s State) lacksMoveBefore(p Progress) bool {
 	hasHeard := s.progress().Move.Number() >= p.Move.Number()
@@ -97,8 +98,8 @@ func (s State) lacksMoveBefore(p Progress) bool {
 	return !hasHeard && (plansEveryMove || inEarlierMove || hasOtherKeys)
 }
 
-// prefers reports whether p should replace q as the evidence of what this group has missed. Progress in the
-// group's own store is preferred to progress in another store, and then later progress to earlier.
+// prefers reports whether p is better evidence than q of what this group has missed. A report from the group's own
+// store beats one from another store. Otherwise, the report with the later move or phase wins.
 func (s State) prefers(p, q Progress) bool {
 	if q.Group == "" {
 		return true
@@ -109,11 +110,11 @@ func (s State) prefers(p, q Progress) bool {
 	return cmp.Or(p.Move.Number()-q.Move.Number(), p.Phase.index()-q.Phase.index()) > 0
 }
 
-// Compare checks a group's state, own, against the states of other groups. If State.Missed has to be set or
-// cleared, it returns the entry to log, and true.
+// Compare checks whether a group has missed a move, by comparing its state (the parameter own) with the states of
+// other groups. If State.Missed has to be set or cleared, it returns the entry to log, and true.
 //
-// The caller must have read own after others. The states in others may be stale, unless the entry has Withdraw
-// set: the caller must then fetch their latest states and compare again.
+// The caller must have read the other groups' states first, and the group's own state afterwards. The other states may be
+// stale, unless the returned entry has Withdraw set: the caller must then fetch the latest states and compare again.
 func Compare(own State, others []State) (Rejoin, bool) {
 	said := map[string]Progress{}
 	missed, due := own.Missed, false
@@ -136,9 +137,9 @@ func Compare(own State, others []State) (Rejoin, bool) {
 	return Rejoin{Missed: missed, Wait: true, OtherMove: own.knowsOtherMove(missed)}, due
 }
 
-// canClearMissed reports whether said, the progress that each group has reported, shows that this group has
-// missed nothing after all. That happens when the group that reported s.Missed has since joined this store, or
-// has been restored too.
+// canClearMissed reports whether this group turns out to have missed nothing after all. The parameter said holds
+// the progress that each group has reported. The result is true when the group that reported s.Missed has since
+// joined this store, or has been restored from a backup too.
 func (s State) canClearMissed(said map[string]Progress) bool {
 	agrees := func(group string) bool {
 		p, answered := said[group]

@@ -8,10 +8,10 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// Rejoin is the log entry with which a group sets State.Missed, clears it, or catches up with the moves that
-// it has missed. Compare and CheckRejoin create these entries.
+// Rejoin is the log entry with which a group records that it has missed a move (in State.Missed), clears that
+// record, or catches up with the missed moves. Compare and CheckRejoin create these entries.
 type Rejoin struct {
-	Missed   Progress `json:"missed,omitzero"`    // what the group has missed; zero clears a State.Missed from another store
+	Missed   Progress `json:"missed,omitzero"`    // what the group has missed; if zero, forget a report from another store
 	Withdraw bool     `json:"withdraw,omitempty"` // whether to clear State.Missed, which has proved wrong
 	Accept   bool     `json:"accept,omitempty"`   // whether an operator has agreed to change the group's key range
 
@@ -19,20 +19,21 @@ type Rejoin struct {
 	Wait  bool `json:"wait,omitempty"`  // wait for an operator even if no key is disputed
 	Label bool `json:"label,omitempty"` // label quarantined keys with the store that they come from
 
-	OtherMove bool `json:"other_move,omitempty"` // a different move with Missed's number counts as a missed move
+	OtherMove bool `json:"other_move,omitempty"` // also count it as a miss if the group knows a different move with the same number
 
 	LeaveAside bool `json:"leave_aside,omitempty"` // keep keys quarantined unless the group returns to their store
-	Return     bool `json:"return,omitempty"`      // without LeaveAside: unlabelled keys return if the group regains their range
+	Return     bool `json:"return,omitempty"`      // only without LeaveAside: serve unlabelled quarantined keys again if the group regains their range
 }
 
-// catchUpEntry returns the entry that makes a group, whose state is own, catch up with missed.
+// catchUpEntry returns the entry that makes a group catch up. The parameter own is the group's state, and the
+// parameter missed is the progress that another group has reported.
 func catchUpEntry(own State, missed Progress) Rejoin {
 	otherMove := !own.isForeign(missed) && own.knowsOtherMove(missed)
 	return Rejoin{Missed: missed, Accept: true, Label: true, LeaveAside: true, OtherMove: otherMove}
 }
 
-// CheckRejoin returns the entry that a group must log when an operator tells it to rejoin. The group's state,
-// own, must have a warning. That warning may be out of date, so CheckRejoin asks the other groups again.
+// CheckRejoin returns the entry that a group must log when an operator tells it to rejoin. The parameter own is the
+// group's state, and must have Missed set. That field may be out of date, so CheckRejoin asks the other groups again.
 func CheckRejoin(own State, ask Ask) (Rejoin, error) {
 	if !own.isForeign(own.Missed) {
 		return checkMissed(own, ask)
@@ -117,8 +118,8 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 	return m.catchUp(v, r)
 }
 
-// withdraws reports whether r withdraws the current s.Missed, rather than a different one that has since been
-// replaced.
+// withdraws reports whether r is about the report that s.Missed holds now. It is false if r was meant to clear an
+// earlier report, which has since been replaced.
 func (r Rejoin) withdraws(s State) bool {
 	if r.Missed.Group == "" {
 		return s.isForeign(s.Missed)
@@ -158,7 +159,7 @@ func (m *Map) catchUp(v kv.Version, r Rejoin) kv.Result {
 	return m.writeState(now, next, append(deletes, unlisted...)...)
 }
 
-// itemsOutside returns the clients' items whose keys are outside the range share.
+// itemsOutside returns the clients' items whose keys lie outside the given key range.
 func (m *Map) itemsOutside(share Span) (items []Item) {
 	for _, span := range (Span{}).without(share) {
 		items = append(items, m.itemsIn(span)...)

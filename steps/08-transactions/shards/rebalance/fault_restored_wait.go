@@ -26,9 +26,9 @@ func (m *Map) applyRestored(v kv.Version, r Restored) kv.Result {
 	return m.save(v, next)
 }
 
-// HearAll fetches the state of every other group that may know of a move that a restored group, whose state is
-// own, has forgotten. Those are the groups in the shard map file, in own, and in the shard maps of the groups
-// that answer. If a group does not answer, HearAll stops and returns its error.
+// HearAll fetches the state of every other group that may know of a move that a restored group has forgotten. The
+// parameter own is the restored group's state. HearAll asks the groups that are listed in that state, in the shard map
+// file, and in the shard maps of the groups that answer. If a group does not answer, HearAll stops and returns the error.
 func HearAll(own State, file ShardMap, ask Ask) ([]State, error) {
 	var states []State
 	asked := map[string]bool{own.Group: true}

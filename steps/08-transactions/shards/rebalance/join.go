@@ -37,7 +37,8 @@ func (m *Map) Stray(j Join) (string, bool) {
 	return "", false
 }
 
-// firstFrom returns the first key that is not less than key, or hidden if there is none.
+// firstFrom returns the first stored key at or after the given key. If there is none, it returns "\xff", which
+// sorts after every client's key.
 func (m *Map) firstFrom(key string) string {
 	for it := range m.From(key) {
 		return it.Key

@@ -13,7 +13,7 @@ import (
 // keys that are not served here. Until the group has joined a sharded store, it serves every key.
 //
 // Invariants:
-//   - State is the value of stateKey.
+//   - The field State equals the JSON that is stored in the tree under stateKey.
 //   - Every key that is not hidden lies in the group's key range. Keys in transit, which a move has frozen or
 //     copied, are hidden, so no read, scan or check of a range has to know about them.
 //   - No prepared transaction holds a key in transit.
@@ -86,9 +86,9 @@ func (m *Map) passOn(v kv.Version, what []byte) (kv.Result, error) {
 // has received keys with higher versions than its own: see applyTake.
 func (m *Map) versionAt(index kv.Version) kv.Version { return index + m.State.Ahead }
 
-// veto reports whether an entry that uses the keys in need must be rejected. If so, r is its result. The check
-// has to run when the entry is applied, not when the request arrives: a freeze may get into the log between
-// the two.
+// veto reports whether an entry must be rejected; the parameter need names the keys that it uses. If so, r is its
+// result. The check has to run when the entry is applied, not when the request arrives: a move may freeze the keys
+// in between.
 func (m *Map) veto(need mvcc.Txn) (r kv.Result, vetoed bool) {
 	switch {
 	case !m.State.Serves(need):

@@ -58,16 +58,16 @@ func (s Phase) index() int { return slices.Index(phases, s) }
 
 // Move shifts one split point, so that a span of keys passes from a group to its neighbour.
 type Move struct {
-	Goal        Group    `json:"goal"` // the group whose split point moves, with the requested split point in From
+	Goal        Group    `json:"goal"` // the group whose first key (split point) changes; Goal.From is the requested key
 	Source      string   `json:"giver"`
 	Destination string   `json:"taker"`
-	Span        Span     `json:"span"`   // the keys that move; freeze may narrow it
+	Span        Span     `json:"span"`   // the keys that move; the freeze phase may shrink this range
 	ShardMap    ShardMap `json:"layout"` // the shard map after the move
 
 	Keys  int        `json:"keys,omitempty"`  // how many keys were frozen
-	Clock kv.Version `json:"clock,omitempty"` // the source's version at the freeze; the destination's versions jump past it
+	Clock kv.Version `json:"clock,omitempty"` // the source's version at the freeze; the destination continues with higher ones
 
-	bringsBack bool // whether a take restores quarantined keys; only in old logs: see old_entries.go
+	bringsBack bool // whether the phase "take" releases quarantined keys; only in old logs: see old_entries.go
 }
 
 // Number returns the number of the move. The first move is 1.

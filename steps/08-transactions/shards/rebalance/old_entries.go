@@ -11,14 +11,14 @@ func (r Rejoin) appliesTo(s State) bool {
 	return s.lacks(r.Missed) || r.OtherMove && s.knowsOtherMove(r.Missed)
 }
 
-// In older releases, a take or a rejoin that gave a group the range of some quarantined keys returned those
-// keys to service. New entries have the flag "leave_aside", which prevents that. But clients may have seen the
-// returned keys, so an entry without the flag must still replay as it first ran.
+// In older releases, a group served its quarantined keys again if a move (at the phase "take") or a rejoin gave it
+// their key range. New entries have the flag "leave_aside", which keeps those keys in quarantine. But clients may
+// have seen the keys that came back, so an entry without the flag must still replay as it first ran.
 
 // storedEntry is an Entry as the log holds it.
 type storedEntry struct {
 	Entry
-	LeaveAside bool `json:"leave_aside,omitempty"` // set only in an entry of the phase take
+	LeaveAside bool `json:"leave_aside,omitempty"` // keep quarantined keys in quarantine; set only in the phase "take"
 }
 
 func (e Entry) stored() storedEntry { return storedEntry{Entry: e, LeaveAside: e.Do == Take} }
@@ -28,9 +28,9 @@ func (s storedEntry) entry() Entry {
 	return s.Entry
 }
 
-// bringBack replays an old take. It returns to service the keys that were quarantined in this store and lie in
-// the range that next.Move gives the group. It updates next, and returns the commands that delete those keys
-// from the quarantine.
+// bringBack replays the phase "take" as an older release ran it. The group serves again those keys that were
+// quarantined in this store and lie in the range that next.Move gives it. bringBack updates *next, and returns the
+// commands that delete those keys from the quarantine.
 func (m *Map) bringBack(next *State) (deletes []kv.Command) {
 	next.Move.bringsBack = false
 	rule := func(key, label string) (bool, string) {
@@ -40,7 +40,8 @@ func (m *Map) bringBack(next *State) (deletes []kv.Command) {
 	return deletes
 }
 
-// olderQuarantineRule returns the quarantineRule for an older release's entry, which lacks LeaveAside.
+// olderQuarantineRule returns the rule by which an older release decided which quarantined keys are served again
+// after a rejoin. It applies to entries without the flag LeaveAside.
 func (r Rejoin) olderQuarantineRule(now, next State) quarantineRule {
 	oldStore, newStore := now.ShardMap.label(), next.ShardMap.label()
 	return func(key, label string) (bool, string) {

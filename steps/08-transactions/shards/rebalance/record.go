@@ -36,7 +36,7 @@ func record(prefix []byte, what any) []byte {
 	return slices.Concat(prefix, text)
 }
 
-// JoinedAs returns the group name in change if that log entry is a Join, and otherwise "".
+// JoinedAs returns the group's name if the given log entry is a Join, and otherwise "".
 func JoinedAs(change []byte) string {
 	if !bytes.HasPrefix(change, joinPrefix) {
 		return ""
@@ -45,8 +45,7 @@ func JoinedAs(change []byte) string {
 	return j.Group
 }
 
-// decode returns the Join, Entry, Rejoin or Restored that the log entry change encodes, or nil if it is none
-// of them.
+// decode decodes a log entry as a Join, Entry, Rejoin or Restored. It returns nil if the entry is none of them.
 func decode(change []byte) (any, error) {
 	switch {
 	case bytes.HasPrefix(change, joinPrefix):

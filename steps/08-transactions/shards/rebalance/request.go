@@ -13,13 +13,13 @@ type Request struct {
 	Move int   `json:"move"`
 	Do   Phase `json:"do"`
 
-	// The remaining fields are set only in a plan.
+	// The remaining fields are set only if Do is Plan.
 	Group string `json:"group,omitempty"` // the group whose split point moves
-	From  string `json:"from,omitempty"`  // where that group will begin
+	From  string `json:"from,omitempty"`  // the key at which that group's range will begin
 	At    string `json:"at,omitempty"`    // its addresses; needed only if it is new
 }
 
-// Read parses a request that a mover has sent. Its errors wrap kv.ErrInvalid or mvcc.ErrTooLarge.
+// Read parses the body of POST /move. Its errors wrap kv.ErrInvalid or mvcc.ErrTooLarge.
 func Read(b []byte) (Request, error) {
 	const form = `move: it must look like {"move": 1, "do": "plan", "group": "b", "from": "p"}, or like {"move": 1, "do": "freeze"} for freeze, copy, take, drop and done`
 

@@ -9,21 +9,21 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// ShardMap records which groups exist and where their split points lie. A shard map is never modified: a
-// move makes a new one.
+// ShardMap records which groups exist, and the key at which each group's range begins: its split point. A shard map
+// is never modified: a move of keys between groups makes a new one.
 type ShardMap struct {
 	Number int     `json:"number"` // the number of the move that produced this map; 0 for the first shard map
-	Groups []Group `json:"groups"` // in the order of their key ranges, which no move changes
+	Groups []Group `json:"groups"` // sorted by key range; a move never changes this order
 
-	// Store is a random ID, chosen when the store is created, by which a data directory of another store is
-	// recognised. It is "" in a store that was created by an older release.
+	// Store is a random ID, chosen when the store is created. It lets a group recognise a data directory that
+	// belongs to another store. It is "" in a store that was created by an older release.
 	Store string `json:"store,omitempty"`
 }
 
 // Group is one group's entry in a shard map. Its key range runs from From to the next group's From.
 type Group struct {
 	Name string `json:"name"`
-	From string `json:"from"` // its split point; "" for the first group
+	From string `json:"from"` // the first key of its range (its split point); "" for the first group
 	At   string `json:"at"`   // the initial addresses of its nodes: URL[,URL...]
 }
 
@@ -70,14 +70,14 @@ func (sm ShardMap) Share(name string) Span {
 	return share
 }
 
-// withSplitPoint returns a copy of sm in which the group with that name begins at from.
+// withSplitPoint returns a copy of sm in which the named group's range begins at the given key.
 func (sm ShardMap) withSplitPoint(name, from string) ShardMap {
 	sm.Groups = slices.Clone(sm.Groups)
 	sm.Groups[sm.index(name)].From = from
 	return sm
 }
 
-// Span is the keys from From up to, but not including, To.
+// Span is a range of keys: those with From ≤ key < To.
 type Span struct {
 	From string `json:"from"`
 	To   string `json:"to,omitempty"` // "" means the span has no end
@@ -149,8 +149,8 @@ func (s Span) String() string {
 	}
 }
 
-// keysOf returns the single keys that t reads or writes. Hidden keys are left out, because they belong to no
-// group's key range and never move.
+// keysOf returns the individual keys that t reads or writes, but not its scanned ranges. Internal keys (prefix
+// 0xff) are left out, because they belong to no group's key range and never move.
 func keysOf(t mvcc.Txn) []string {
 	keys := slices.Concat(slices.Sorted(maps.Keys(t.If)), slices.Sorted(maps.Keys(t.Put)), t.Delete)
 	return slices.DeleteFunc(keys, func(key string) bool { return key >= hidden })

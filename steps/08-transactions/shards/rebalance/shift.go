@@ -11,7 +11,7 @@ import (
 // This file computes a move from the requested split point: its source, its destination, its key range and the
 // resulting shard map.
 
-// Shift returns the move after which the group goal.Name begins at goal.From. Its errors wrap
+// Shift returns the move that makes goal.From the first key of the group named goal.Name. Its errors wrap
 // kv.ErrInvalid.
 func (sm ShardMap) Shift(goal Group) (Move, error) {
 	sm.Number++
@@ -73,7 +73,7 @@ func invalid(format string, args ...any) error {
 // upwards reports whether the split point moves towards greater keys: the source loses its first keys.
 func (m Move) upwards() bool { return m.ShardMap.index(m.Destination) < m.ShardMap.index(m.Source) }
 
-// before returns the shard map that m starts from.
+// before returns the shard map as it was before move m.
 func (m Move) before() ShardMap {
 	sm := m.ShardMap
 	sm.Number--

@@ -13,8 +13,8 @@ import (
 const (
 	hidden     = "\xff"
 	stateKey   = hidden         // holds the State, as JSON
-	transit    = "\xff\xff\xff" // the prefix of keys that are frozen, or copied and not yet taken
-	quarantine = "\xff\xff\xfe" // the prefix of keys that a Rejoin has quarantined
+	transit    = "\xff\xff\xff" // the prefix of keys that are being moved: frozen at the source, or copied but not yet served
+	quarantine = "\xff\xff\xfe" // the prefix of keys that the group keeps but no longer owns: see fault_restored_aside.go
 )
 
 // State is a group's replicated sharding state: its name, its shard map and its latest move. The zero State
@@ -22,8 +22,8 @@ const (
 // key.
 type State struct {
 	Group string `json:"group"` // this group's name
-	// ShardMap is right about this group's own split points and may be out of date about others. It lacks this
-	// group until a move has given it keys.
+	// ShardMap is this group's copy of the shard map. It is right about this group's own key range, and may be out
+	// of date about others. A new group is not listed in it until a move has given that group keys.
 	ShardMap ShardMap `json:"layout"`
 
 	Move   Move  `json:"move,omitzero"`    // the latest move that this group has heard of
@@ -31,9 +31,9 @@ type State struct {
 	Frozen bool  `json:"frozen,omitempty"` // whether this group has stopped serving Move.Span, though it still owns it
 
 	Changed kv.Version `json:"changed,omitempty"` // the version at which keys last moved into or out of this group
-	Ahead   kv.Version `json:"ahead,omitempty"`   // an entry's version minus its log index: see applyTake
+	Ahead   kv.Version `json:"ahead,omitempty"`   // added to a log index to get the entry's version: see applyTake
 
-	Missed Progress `json:"missed,omitzero"` // another group's progress that this log lacks; a Rejoin sets and clears it
+	Missed Progress `json:"missed,omitzero"` // a move or phase that another group knows of and this log lacks: see Rejoin
 	Aside  int      `json:"aside,omitempty"` // how many keys have been quarantined
 
 	Waiting bool `json:"waiting,omitempty"` // whether the group was restored, and has yet to hear from the others
@@ -58,7 +58,7 @@ func In(t Tree) State {
 // Joined reports whether the group has a name and a shard map.
 func (s State) Joined() bool { return s.Group != "" }
 
-// Owns reports whether all keys and ranges in need belong to this group's key range.
+// Owns reports whether this group's key range contains every key and range that the given transaction uses.
 func (s State) Owns(need mvcc.Txn) bool {
 	if !s.Joined() {
 		return true
@@ -67,11 +67,11 @@ func (s State) Owns(need mvcc.Txn) bool {
 	return !outside
 }
 
-// Waits reports whether need touches a frozen key, and so has to wait for the move to end.
+// Waits reports whether the given transaction uses a key that a move has frozen, and so has to wait for the move to end.
 func (s State) Waits(need mvcc.Txn) bool { return s.Frozen && s.Move.Span.Touches(need) }
 
-// Disputes reports whether need touches a key whose owner this group and another disagree about: see Warning.
-// While a restored group is waiting to hear from the others, every key counts as disputed.
+// Disputes reports whether the given transaction uses a key whose owner this group and another disagree about: see
+// Warning. While a restored group is waiting to hear from the others, every key counts as disputed.
 func (s State) Disputes(need mvcc.Txn) bool {
 	if s.Waiting {
 		return true
@@ -79,8 +79,8 @@ func (s State) Disputes(need mvcc.Txn) bool {
 	return s.Missed.Group != "" && slices.ContainsFunc(s.disputed(), func(span Span) bool { return span.Touches(need) })
 }
 
-// Serves reports whether this group may read and write all keys in need: it owns them, and none is frozen or
-// disputed.
+// Serves reports whether this group may read and write all keys of the given transaction: it owns them, and none is
+// frozen by a move or disputed with another group.
 func (s State) Serves(need mvcc.Txn) bool { return s.Owns(need) && !s.Waits(need) && !s.Disputes(need) }
 
 // served returns the key range that this group serves: the range that it owns, without the frozen keys.
@@ -91,11 +91,11 @@ func (s State) served() Span {
 	return s.ShardMap.Share(s.Group)
 }
 
-// Moving reports whether the latest move is unfinished. The answer is meaningful only in the first group,
-// because no other group logs the phase done.
+// Moving reports whether the latest move is unfinished. The answer is meaningful only in the first group, because
+// no other group logs a move's last phase, "done".
 func (s State) Moving() bool { return s.Phase != "" && s.Phase != Done }
 
-// reached reports whether this group knows that a phase of move n has happened.
+// reached reports whether this group knows that move n has got at least as far as the given phase.
 func (s State) reached(n int, phase Phase) bool {
 	return s.Move.Number() == n && s.Phase.index() >= phase.index()
 }

@@ -10,12 +10,12 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// WhileHeld takes a hold (a read lock) on each group's keys, calls read, and releases the holds. If it returns
-// nil, those keys did not change while read ran. If a group has aborted its hold, the error is a
-// *mvcc.Conflict. The groups must be in the order of their keys.
+// WhileHeld takes a hold (a read lock) on each group's keys, calls the function read, and releases the holds. If
+// WhileHeld returns nil, those keys did not change during that call. If a group has aborted its hold, the error is
+// a *mvcc.Conflict. The groups must be in the order of their keys.
 //
-// The caller may leave out the first group that it reads. To read a and b: hold b, read both, release b. One
-// request shows a at a single instant, and b was locked at that instant, so the two answers are consistent.
+// The first group that the caller reads needs no hold. To read groups A and B: lock B, read both, unlock B. A
+// single request reads A at one instant, and B was locked at that instant, so the two answers are consistent.
 func WhileHeld(ctx context.Context, groups []Participant, read func() error) error {
 	id := rand.Text()
 

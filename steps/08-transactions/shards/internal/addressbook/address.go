@@ -55,7 +55,7 @@ func isHostName(host string) bool {
 	return true
 }
 
-// HasNode reports whether one of urls means the same node as at, however they are spelt.
+// HasNode reports whether the list urls contains the given node's URL, in this or another spelling of the same address.
 func HasNode(urls []string, at string) bool {
 	want, err := Address(at)
 	return err == nil && slices.ContainsFunc(urls, func(url string) bool {

@@ -147,8 +147,8 @@ func (b *Book) Dial(ctx context.Context, network, address string) (net.Conn, err
 	return b.connect(ctx, network, address)
 }
 
-// Stopped reports whether every node of the group refuses connections. A node that is slow, paused
-// or cut off does not.
+// Stopped reports whether every node of the group refuses connections. A node that is merely slow, paused or cut
+// off by the network does not count as stopped.
 func (b *Book) Stopped(ctx context.Context, group string) bool {
 	for _, address := range b.known()[group] {
 		conn, err := b.Dial(ctx, "tcp", address)

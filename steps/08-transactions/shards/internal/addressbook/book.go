@@ -22,42 +22,42 @@ import (
 // A node persists the addresses that it has learnt in its log: see remember.go. A Book is safe for concurrent use.
 type Book struct {
 	connect Dialer
-	direct  *http.Transport // carries the requests for reports; uses no proxy and follows no redirect
+	direct  *http.Transport // sends the GET /addresses polls; uses no proxy and follows no redirect
 
 	user          string   // the ID of the user who runs this program (see IdentifyUser); "" serves every user
-	onlyOwn       bool     // whether requests carry the userHeader and the storeHeader
-	followedNodes []string // the addresses given to FollowUser
+	onlyOwn       bool     // whether requests name a user and a store, so that other users' nodes refuse them
+	followedNodes []string // nodes that the user chose explicitly; requests name the user who runs them: see FollowUser
 
 	warn    func(string)  // reports a group that runs another release (see OnOtherRelease); may be nil
-	history func() string // returns "" unless the node was restored: see IdentifyHistory
+	history func() string // returns the ID of the node's latest restore from a backup; "" if there was none
 
 	polling  chan struct{} // a semaphore, held while the nodes are being polled
-	lastPoll time.Time     // when the nodes were last polled; guarded by polling
+	lastPoll time.Time     // when the nodes were last polled; guarded by the semaphore above
 
 	mu         sync.Mutex
 	configured addresses         // addresses from the shard map; never dropped
 	learnt     addresses         // addresses that the nodes have reported
 	alive      map[string]string // for each group, a node that answered the last poll, preferably the leader
 	states     []rebalance.State // the groups' states, from the last poll
-	self       url.Values        // the contents of this node's askerHeader; nil in a client
+	self       url.Values        // this node's store, group and addresses, sent with each poll; nil in a client
 	added      bool              // whether addresses were added since the last poll
 
-	cluster    string          // the value of clusterHeader
+	cluster    string          // the protocol version and cluster name that requests carry; "?" until known
 	ownAddress string          // the address of the node that owns this book; "" in a client
 	foreign    map[string]bool // the addresses whose last response came from another cluster or user
-	warned     time.Time       // when warn was last called
+	warned     time.Time       // when the last warning about a different release was given
 
 	sawRestore bool // whether any response has come from a restored group: see historyHeader
 
-	store        string            // the value of storeHeader; "" until the store is known
-	followedUser string            // the user who runs the nodes in followedNodes, if known to be another user
-	otherUsers   map[string]string // for each address, the userHeader of its last response
+	store        string            // the store's ID as requests carry it, id=ID; "" until the store is known
+	followedUser string            // the ID of the user who runs the explicitly chosen nodes, if known to differ from ours
+	otherUsers   map[string]string // for each address, the user ID with which the node last refused us; "" if it did not
 }
 
 // addresses maps a group's name to its nodes, each in the canonical form that Address returns.
 type addresses map[string][]string
 
-// add adds nodes to a group, except those that it has already and those that are not HOST:PORT.
+// add adds the addresses of nodes to a group's list. It skips duplicates, and addresses that are not HOST:PORT.
 func (a addresses) add(group string, nodes ...string) {
 	for _, at := range nodes {
 		address, err := Address("http://" + at)
@@ -67,7 +67,7 @@ func (a addresses) add(group string, nodes ...string) {
 	}
 }
 
-// merge adds all the nodes in other.
+// merge adds all addresses from another such map.
 func (a addresses) merge(other addresses) {
 	for group, nodes := range other {
 		a.add(group, nodes...)
@@ -83,8 +83,8 @@ func New() *Book {
 	return b
 }
 
-// Enter adds a group's configured addresses, URL[,URL...]. If group is "", they are seed nodes: the book polls
-// them, but does not know which group they belong to.
+// Enter adds a group's configured addresses, URL[,URL...]. If the group's name is "", they are seed nodes: the book
+// polls them, but does not know which group they belong to.
 func (b *Book) Enter(group, urls string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

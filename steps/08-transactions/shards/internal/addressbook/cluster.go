@@ -15,10 +15,11 @@ import (
 // A request that names no cluster, such as curl's, is served.
 
 const (
-	// clusterHeader carries a cluster's name and protocol version: see clusterValue. A response has it if the
-	// request did.
+	// clusterHeader is the HTTP header that carries a cluster's name and protocol version: see clusterValue. A
+	// response has this header if the request did.
 	clusterHeader = "Cluster"
-	// anyCluster is what a client sends in clusterHeader until it has learnt the name. No escaped name can equal it.
+	// anyCluster is what a client sends in that header until it has learnt the cluster's name. No real name can
+	// equal it, because names are URL-escaped.
 	anyCluster = "?"
 
 	codeOtherCluster server.Code = "other-cluster"
@@ -33,7 +34,8 @@ func (b *Book) Identify(cluster, self string) {
 	b.ownAddress, _ = Address(self) // "" in a client
 }
 
-// clusterName returns the value of clusterHeader.
+// clusterName returns the protocol version and name of the book's cluster, PROTOCOL:NAME, as sent in the HTTP
+// header Cluster. It returns "?" while the name is not known.
 func (b *Book) clusterName() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -66,8 +68,8 @@ func (b *Book) Foreign(address string) bool {
 	return b.foreign[address]
 }
 
-// Wrap returns a transport that adds the clusterHeader to each request and, if IdentifyUser asked for that,
-// the userHeader and the storeHeader. It also records those headers of each response in the book.
+// Wrap returns a transport that names the cluster in a header of each request. If IdentifyUser asked for it, the
+// transport also names the user and the store. It records in the book what each response's headers say about the node.
 func (b *Book) Wrap(t http.RoundTripper) http.RoundTripper { return clusterTransport{t, b} }
 
 type clusterTransport struct {
@@ -96,11 +98,11 @@ func (t clusterTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// Guard wraps inner to refuse requests that are meant for another user or cluster. The user is checked first,
-// so that a client never learns and adopts the name of another user's cluster.
+// Guard wraps an HTTP handler so that it refuses requests that are meant for another user or cluster. The user is
+// checked first, so that a client never learns and adopts the name of another user's cluster.
 func (b *Book) Guard(inner http.Handler) http.Handler { return b.guardUser(b.guardCluster(inner)) }
 
-// guardCluster refuses requests that are meant for another cluster and leaves the rest to inner. The status is
+// guardCluster wraps an HTTP handler so that it refuses requests that are meant for another cluster. The status is
 // 503, so that a client tries the next address.
 func (b *Book) guardCluster(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -10,17 +10,18 @@ package addressbook
 // a response from it. Addresses then come only from shard map files, from the operator who adds a group, and
 // from running nodes: every group introduces itself (introduce.go).
 
-// historyHeader marks a response as coming from a restored group. Its value is the group's history ID, which
-// every restore changes. It is sent only if the request has a clusterHeader.
+// historyHeader is the HTTP header that marks a response as coming from a group that was restored from a backup.
+// Its value is the group's history ID, which changes with every restore. It is sent only if the request has the
+// header Cluster.
 const historyHeader = "History"
 
-// IdentifyHistory sets the function that returns the history ID of the book's node, or "" if that node was
-// never restored. It is a function because a node with an empty directory learns its history only later.
-// IdentifyHistory must be called before b is used.
+// IdentifyHistory tells the book how to find out whether its node was restored from a backup. The given function returns
+// an ID that changes with every restore (the history ID), or "" if there never was one. It is a function because a node
+// with an empty directory learns that ID only later. IdentifyHistory must be called before b is used.
 func (b *Book) IdentifyHistory(history func() string) { b.history = history }
 
-// EnterLogged is like Enter, for addresses that come from a group's log. It ignores them if this node, or any
-// node that has answered it, was restored from a backup: they may belong to the original store.
+// EnterLogged adds a group's addresses, as Enter does, when they come from a group's log. It ignores them if this node,
+// or any node that has answered it, was restored from a backup: the addresses may belong to the original store.
 func (b *Book) EnterLogged(group, urls string) {
 	b.mu.Lock()
 	restored := b.sawRestore

@@ -14,8 +14,9 @@ import (
 // askerHeader identifies the node that sends a poll: store=ID&group=NAME&at=HOST:PORT&at=...
 const askerHeader = "Asker"
 
-// setIntroduction sets the askerHeader that this node sends when it polls. The header lists the members in
-// own, the node's own report, and then any other nodes of its group that are in the book.
+// setIntroduction sets the header Asker, with which this node tells the nodes that it polls where its group is. The
+// header lists the members in this node's report (the parameter own), and then any other nodes of its group that
+// are in the book.
 func (b *Book) setIntroduction(own report) {
 	at := addresses{}
 	at.add(own.Group, own.members()...)
@@ -26,15 +27,15 @@ func (b *Book) setIntroduction(own report) {
 	b.self = url.Values{"store": {own.State.ShardMap.Store}, "group": {own.State.Group}, "at": at[own.Group]}
 }
 
-// introduction returns the value of askerHeader.
+// introduction returns this node's store ID, group name and group addresses, encoded for the HTTP header Asker.
 func (b *Book) introduction() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.self.Encode()
 }
 
-// learnAsker adds the addresses in an askerHeader to the book, if the sender's group belongs to this store and
-// none of its nodes answered the last poll.
+// learnAsker adds to the book the addresses that a polling node has sent in its header Asker. It does so only if
+// the sender's group belongs to this store, and none of that group's nodes answered our last poll.
 func (b *Book) learnAsker(header string) {
 	asker, _ := url.ParseQuery(header) // a malformed header has no group, and is ignored
 	group := asker.Get("group")

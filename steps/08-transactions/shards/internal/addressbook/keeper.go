@@ -39,7 +39,7 @@ type Host struct {
 type keeper struct {
 	Host
 	book          *Book
-	loadedVersion kv.Version // the version of addressesKey that was last loaded into the book
+	loadedVersion kv.Version // the version of the saved address list that was last loaded into the book
 }
 
 // Serve attaches b to the node h, and refreshes it in the background until the returned server is closed. The
@@ -60,7 +60,8 @@ func (b *Book) Serve(o program.Opened, h Host) program.Opened {
 	return kept
 }
 
-// startRounds calls round repeatedly in a goroutine. The function stop ends the loop, and waits for the goroutine.
+// startRounds starts the goroutine that refreshes the address book periodically. The returned function stops the
+// goroutine, and waits for it.
 func (k *keeper) startRounds() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -80,8 +81,8 @@ func (k *keeper) startRounds() (stop func()) {
 	}
 }
 
-// round loads the logged addresses into the book. A leader then asks the other nodes, and
-// logs any changes (remember.go). If anything fails, the next round tries again.
+// round refreshes the address book once. It loads the addresses that are saved in the group's log. A leader then
+// polls the other nodes, and saves any changes (remember.go). If anything fails, the next call tries again.
 func (k *keeper) round(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 2*reportTimeout)
 	defer cancel()

@@ -20,17 +20,17 @@ import (
 //
 // A client need not know the version. It either names no cluster, or repeats the value that the first node sent it.
 
-// warnEvery is the least time between two warnings about another release.
+// warnEvery is the minimum interval between two warnings that a group runs a different release of this program.
 const warnEvery = time.Minute
 
-// clusterValue returns the value of clusterHeader for a cluster: PROTOCOL:NAME. The name is escaped, so it has
-// no colon.
+// clusterValue returns what the HTTP header Cluster holds for the named cluster: PROTOCOL:NAME, where PROTOCOL is
+// this release's protocol version. The name is escaped, so it has no colon.
 func clusterValue(cluster string) string { return transport.Protocol + ":" + url.QueryEscape(cluster) }
 
-// nameIn returns the escaped cluster name in a value of clusterHeader, without the protocol version.
+// nameIn returns the escaped cluster name from a Cluster header, which has the form PROTOCOL:NAME.
 func nameIn(value string) string { return value[strings.LastIndex(value, ":")+1:] }
 
-// isOtherRelease reports whether two values of clusterHeader differ only in their protocols.
+// isOtherRelease reports whether two Cluster headers name the same cluster, but different protocol versions.
 func isOtherRelease(own, other string) bool {
 	return own != other && nameIn(own) == nameIn(other)
 }

@@ -17,12 +17,12 @@ import (
 // and another starts group b, the two groups would form one store by accident. So a request may also name the
 // user whose nodes it is meant for. That prevents accidents, not attacks: anybody can leave the header out.
 //
-// Groups that already belong to one store must keep working together, whoever runs them. So such a request
-// also names its sender's store, and any node of that store serves it. A group that has not joined a store
-// names none.
+// Groups that already belong to one store must keep working together, whoever runs them. So a request that names a
+// user also names its sender's store, and any node of that store serves it. A group that has not joined a store yet
+// sends no store ID.
 
-// userHeader carries a user's ID. In a request, that is the user whose nodes it is meant for. An answer
-// has it only if the node belongs to another user, and has refused.
+// userHeader is the HTTP header for an operating-system user ID. In a request, it names the user whose nodes the
+// request is meant for. A response has it only if the node belongs to another user, and has refused the request.
 const userHeader = "User"
 
 // storeHeader carries the identity of the sender's store, as id=ID. The ID may be empty: see rebalance.ShardMap.
@@ -43,15 +43,15 @@ func (b *Book) FollowUser(urls string) {
 	}
 }
 
-// targetUser returns the user whose nodes a request is meant for: the value of its userHeader.
+// targetUser returns the ID of the user whose nodes our requests are meant for, to be sent in the header User.
 func (b *Book) targetUser() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return cmp.Or(b.followedUser, b.user)
 }
 
-// IdentifyStore records the store ID in state as this program's store. It does nothing if that group has no
-// shard map yet.
+// IdentifyStore records which store this program belongs to, taking the ID from the given group state. It does
+// nothing if that group has no shard map yet.
 func (b *Book) IdentifyStore(state rebalance.State) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -74,15 +74,16 @@ func (b *Book) learnStore(reports []report) {
 	}
 }
 
-// storeName returns the value of storeHeader, or "" if the store is not known.
+// storeName returns the ID of this program's store as the HTTP header Store carries it, id=ID, or "" if the store
+// is not known yet.
 func (b *Book) storeName() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.store
 }
 
-// guardUser wraps inner to refuse requests that are meant for another user's nodes, unless they come from this
-// node's own store.
+// guardUser wraps an HTTP handler so that it refuses requests that are meant for another user's nodes, unless they
+// come from this node's own store.
 func (b *Book) guardUser(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		meant, store := r.Header.Get(userHeader), r.Header.Get(storeHeader)

@@ -15,8 +15,8 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// requestInfo carries the group-related details of an HTTP request, and access to its response, to the methods
-// of Store. Those get only a context, so it is stored there.
+// requestInfo carries the group-related details of an HTTP request, and access to its response, to the methods of
+// Store. It is stored in the context, because those methods do not get the HTTP request.
 type requestInfo struct {
 	group          string // the group that the request is meant for; "" if it names none
 	forOneKey      bool   // whether the request is a plain read or write of one key
@@ -48,7 +48,8 @@ func waitNotifier(w http.ResponseWriter, r *http.Request) func(why string) {
 	}
 }
 
-// route serves the paths below /layout. It passes other requests to inner, with a requestInfo in their context.
+// route wraps an HTTP handler so that it also serves the paths below /layout. It passes other requests on, with a
+// requestInfo in their context.
 func (s *Store) route(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		group, err := url.QueryUnescape(r.Header.Get(envelope.GroupHeader))
@@ -72,8 +73,8 @@ func (s *Store) route(inner http.Handler) http.Handler {
 }
 
 // admit runs the checks that come before any request is served: the request must be meant for this group, and
-// the group must have a shard map. It also logs a pending restore and, the first time, compares this group's
-// state with the other groups.
+// the group must have a shard map. If this node was restored from a backup and has not logged that yet, admit logs
+// it. On its first call, admit also compares this group's state with the other groups.
 func (s *Store) admit(ctx context.Context) error {
 	if meant := requestInfoOf(ctx).group; meant != "" && s.name != "" && meant != s.name {
 		return misdirected("this is group %q, not group %.80q; correct the shard map file", s.name, meant)
@@ -90,14 +91,14 @@ func (s *Store) admit(ctx context.Context) error {
 	return s.compare(ctx)
 }
 
-// awaitKeys handles a request whose keys, in need, are not available. If they are locked or frozen, it waits,
-// and returns nil when the request may try again. If they are disputed or another group's, it returns the
-// error or redirect for the client.
+// awaitKeys handles a request whose keys are not available; the parameter need names those keys. If they are
+// locked, or frozen by a move, it waits, and returns nil when the request may try again. If they belong to another
+// group, or the groups disagree about their owner, it returns the error or redirect for the client.
 func (s *Store) awaitKeys(ctx context.Context, state rebalance.State, need mvcc.Txn) error {
 	switch {
 	case state.Waiting:
 		return s.endWait(ctx)
-	case state.Disputes(need), state.Waits(need) && state.Warning() != "": // a group with a warning cannot finish the move
+	case state.Disputes(need), state.Waits(need) && state.Warning() != "": // a group that has missed a move cannot finish this one
 		return misconfigured("%s", state.Warning())
 	case !state.Owns(need):
 		return s.refuse(ctx, state, need)

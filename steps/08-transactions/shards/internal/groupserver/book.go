@@ -11,9 +11,9 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// ServeBook attaches the address book to node n, which belongs to group; o must come from Serve. From then on,
-// the node compares its group's state with the other groups in the background, and calls warn with each new
-// warning.
+// ServeBook attaches the address book to node n, which belongs to the named group; o must come from Serve. From
+// then on, the node compares its group's state with the other groups in the background, and passes each new warning
+// to the function warn.
 func ServeBook(o program.Opened, book *addressbook.Book, n *store.Node, group string, warn func(string)) program.Opened {
 	s := o.Store.(*Store)
 	s.book = book

@@ -21,10 +21,10 @@ import (
 // see rebalance/fault_restored_missed.go. The group logs what it learns from them as State.Missed. That field
 // stays set until an operator lets the group rejoin, or until it proves wrong and is withdrawn.
 
-// compare asks the other groups how far the moves have got, and logs whatever this group has missed. Every
-// node does that before its first request, and a leader keeps doing it. Groups that do not answer are not
-// waited for, or no group could start while another is down. Only a group that knows that it was restored
-// waits for them: see fault_restored_wait.go.
+// compare asks the other groups which moves and phases they know of, and logs whatever this group has missed. Every
+// node calls it before its first request, and a leader keeps calling it. It does not wait for groups that do not
+// answer; otherwise no group could start while another is down. Only a group that knows that it was restored waits
+// for them: see fault_restored_wait.go.
 func (s *Store) compare(ctx context.Context) error {
 	if s.book == nil {
 		return nil
@@ -60,12 +60,14 @@ func (s *Store) compare(ctx context.Context) error {
 	return s.peers.Adopt(own.ShardMap)
 }
 
-// logIfConfirmed repeats the comparison with own, this group's latest state, and logs the resulting entry, if
-// there is one. The entry suspected is the result of the first comparison.
+// logIfConfirmed repeats the comparison of this group's state with the other groups', and logs the resulting entry,
+// if there is one. The parameter own is this group's latest state. The parameter suspected is the entry that the
+// first comparison produced, perhaps from stale states.
 //
-// A stale state of another group is enough to set State.Missed, because a phase is never undone. It is not
-// enough to clear State.Missed: that group may have heard of the move since. The caller fetches the latest
-// states only if suspected is a withdrawal, so no other withdrawal may be logged.
+// A stale state of another group is enough to set State.Missed, because a phase is never undone. It is not enough
+// to clear State.Missed: that group may have heard of the move since. The caller has fetched the latest states only
+// if the first comparison already asked to clear the field. So an entry that clears it is logged only if both
+// comparisons produced that same entry.
 func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, own rebalance.State, others []rebalance.State) error {
 	entry, due := rebalance.Compare(own, others)
 	withdrawsOnOldStates := entry.Withdraw && !reflect.DeepEqual(entry, suspected)
@@ -76,12 +78,12 @@ func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, 
 	return err
 }
 
-// latestStates fetches the state of each group in others again, this time from its leader. It leaves out the
-// groups that do not answer.
+// latestStates fetches the given states of other groups again, this time from each group's leader. It leaves out
+// the groups that do not answer.
 func (s *Store) latestStates(ctx context.Context, own rebalance.State, others []rebalance.State) (latest []rebalance.State) {
 	for _, other := range others {
 		g, hasShare := other.ShardMap.Named(other.Group)
-		if !hasShare { // a rejoin may have removed it from its own shard map; State.Missed still has its address
+		if !hasShare { // a rejoin may have removed the group from its own shard map; State.Missed still has its address
 			g, _ = own.Missed.Move.ShardMap.Named(other.Group)
 		}
 		g.Name = other.Group // g is empty if neither shard map lists the group
@@ -117,8 +119,8 @@ func (s *Store) askIfRunning(ctx context.Context) rebalance.Ask {
 	}
 }
 
-// serveRejoin handles POST /rejoin. It makes this group catch up with the moves that it has missed, even if
-// that changes its key range. It is a server.Change.
+// serveRejoin handles POST /rejoin. It makes this group catch up with the moves that it has missed, even if that
+// changes its key range. Its signature is that of a server.Change.
 func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte) (kv.Version, error) {
 	const form = `rejoin: it must look like {"group": "b"}, with the name of this group`
 	var q envelope.RejoinRequest

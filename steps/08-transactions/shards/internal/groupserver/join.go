@@ -36,7 +36,7 @@ func (s *Store) join(ctx context.Context) error {
 		return err
 	}
 	if s.book != nil {
-		s.book.IdentifyStore(state) // needed before compare: other users' nodes serve only their own store
+		s.book.IdentifyStore(state) // must precede s.compare: another user's nodes answer only requests that name their store
 	}
 	s.joined.Store(true)
 	return nil
@@ -88,11 +88,11 @@ func (s *Store) findShardMap(ctx context.Context) (rebalance.ShardMap, error) {
 	return file, unavailable("group %q has no shard map yet; start group %q, with -group: %v", s.name, file.Groups[0].Name, err)
 }
 
-// latestOfOthers returns the latest shard map that the other groups have, or file if none has any. They
-// may have one if the first group has lost its disks.
+// latestOfOthers returns the latest shard map that the other groups have. They may have one if the first group has
+// lost its disks. If none has any, it returns the parameter file, the shard map from the shard map file.
 //
-// A group that is not running counts as having none, or the first group could not start alone. So starting it
-// on empty disks while the others are stopped creates a second store, which compare later detects.
+// A group that is not running counts as having no shard map; otherwise the first group could not start alone. So starting
+// the first group on empty disks while the others are stopped creates a second store. Store.compare detects that later.
 func (s *Store) latestOfOthers(ctx context.Context, file rebalance.ShardMap) (rebalance.ShardMap, error) {
 	latest, found := file, false
 	for _, g := range file.Groups[1:] {

@@ -19,8 +19,8 @@ func endsManually(p twophase.Request) bool {
 	return !p.Numbered && p.Txn == nil && p.Do != twophase.Release
 }
 
-// endManually logs q, the log request that carries p. If p's transaction is prepared here, it first asks the
-// primary, and refuses p if that contradicts the primary's outcome.
+// endManually logs p, a commit, abort or forget that was sent by hand; q is p, encoded for the state machine. If p's
+// transaction is prepared here, endManually first asks the primary, and refuses p if p contradicts the primary's outcome.
 //
 // A participant trusts a coordinator whose requests have an Idempotency-Key, as in textbook two-phase commit,
 // because asking the primary would cost another log entry. But a person who pastes requests may not have read
@@ -75,7 +75,8 @@ func (s *Store) checkOutcome(ctx context.Context, p, prepared twophase.Request) 
 	return tooLate("%.80q has not committed at its primary, group %q, and now never will", p.ID, prepared.Primary)
 }
 
-// outcome is a Poster that only records what Settle tells a participant.
+// outcome is a fake participant for coordinator.Settle. It applies nothing, and only records whether it was told to
+// commit.
 type outcome struct{ committed bool }
 
 func (o *outcome) Post(_ context.Context, _ string, what any) (kv.Version, error) {

@@ -28,7 +28,7 @@ type Peers interface {
 	// Adopt makes sm the node's shard map, unless the node already has a later one.
 	Adopt(sm rebalance.ShardMap) error
 
-	// Fetch asks g for the report at path.
+	// Fetch asks group g for a report of its sharding state, at the given URL path.
 	Fetch(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error)
 	// SendPhase asks g to run a phase of a move.
 	SendPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error

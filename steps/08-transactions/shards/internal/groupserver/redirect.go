@@ -65,10 +65,10 @@ func (s *Store) redirect(ctx context.Context, g rebalance.Group) error {
 	return p
 }
 
-// checkUnverifiedAddress returns an error if it is unsafe to redirect a client to at, a node of g that has not
-// answered. A redirected client sends no cluster name, so a node of the wrong store would serve it. The
-// address is unsafe if it is known to belong to another user or cluster, or if it comes only from the log: in
-// a restored store, it may then belong to the original.
+// checkUnverifiedAddress returns an error if it is unsafe to redirect a client to the given address, a node of g
+// that has not answered our polls. A redirected client sends no cluster name, so a node of the wrong store would
+// serve it. The address is unsafe if it is known to belong to another user or cluster, or if it comes only from the
+// log: after a restore from a backup, such an address may belong to the original store.
 func (s *Store) checkUnverifiedAddress(g rebalance.Group, at string) error {
 	if err := s.book.CheckUser(g.Name); err != nil {
 		return misconfigured("this request is for group %q, but %v", g.Name, err)

@@ -30,19 +30,19 @@ type Store struct {
 	name  string            // the name of this node's group; "" if it is the only group
 
 	joined    atomic.Bool // whether this node has seen the shard map in its log
-	compared  atomic.Bool // whether this node has compared its log with the other groups
-	finishing atomic.Bool // whether a request is finishing a move
+	compared  atomic.Bool // whether this node has asked the other groups if its group has missed a move
+	finishing atomic.Bool // whether some request is already finishing an abandoned move
 	copier    copier
 
-	unmarkRestored atomic.Pointer[func() error] // set while this node is marked as restored: see MarkCopy
+	unmarkRestored atomic.Pointer[func() error] // non-nil while this node is flagged as restored from a backup: see MarkCopy
 
 	waiters       chan struct{} // a semaphore that limits how many requests wait for keys
 	queue         *queue
-	prepareBudget atomic.Int64 // how many more prepares may pass before limitPrepared counts again
+	prepareBudget atomic.Int64 // how many more prepares to accept before limitPrepared recounts the prepared transactions
 }
 
 // Serve lets a node take part in transactions with other groups. o must come from wire.Serve, and the
-// node from shards.Open. The name of its own group is self, or "" if there is only one group.
+// node from shards.Open. The parameter self is the name of the node's group, or "" if there is only one group.
 // At most maxWaiters requests may wait for keys.
 func Serve(o program.Opened, peers Peers, self string, maxWaiters int) program.Opened {
 	s := &Store{
@@ -78,7 +78,7 @@ func (s *Store) Get(ctx context.Context, key string) (kv.Item, error) {
 			it = v.Get(key)
 		}
 	})
-	if err != nil && isPinned(ctx) { // if the key is another group's, report that: the read timestamp may be from there too
+	if err != nil && isPinned(ctx) { // if another group owns the key, say so instead: the read timestamp may be that group's too
 		if state, unknown := s.localState(ctx); unknown == nil && !state.Owns(need) {
 			err = s.refuse(ctx, state, need)
 		}
@@ -125,9 +125,9 @@ func (s *Store) Txn(ctx context.Context, id session.Identity, body []byte) (kv.V
 	return r.Version, err
 }
 
-// readWhenFree calls read, and waits and retries as long as a move or a prepared transaction blocks its keys.
-// The function read must call free with the keys that it needs, and discard its result if free returns false.
-// (The keys cannot be a parameter: a scan knows how far its page reaches only when it has read it.)
+// readWhenFree calls the function read, and waits and retries as long as a move or a prepared transaction blocks its
+// keys. That function must pass the keys that it needs to the callback free, and discard its result if the callback
+// returns false. (The keys cannot be a parameter: a scan knows how far its page reaches only when it has read it.)
 //
 // Here and below, an mvcc.Txn only names keys. Its versions and values do not matter.
 func (s *Store) readWhenFree(ctx context.Context, read func(v mvcc.View, free func(mvcc.Txn) bool)) error {
@@ -166,7 +166,7 @@ func (s *Store) readWhenFree(ctx context.Context, read func(v mvcc.View, free fu
 	}
 }
 
-// isPinned reports whether the request of ctx names an earlier read snapshot by its read timestamp.
+// isPinned reports whether the HTTP request in ctx reads from an existing read snapshot, which it names with ?at=.
 func isPinned(ctx context.Context) bool {
 	timestamp, _ := wire.ReadTimestamp(ctx)
 	return timestamp != 0
@@ -182,9 +182,9 @@ func checkRetryable(ctx context.Context) error {
 	return nil
 }
 
-// writeWhenFree calls write, which logs an entry, until that entry is not deferred. It is deferred, and
-// changes nothing, if one of its keys is locked, frozen or another group's when it is applied. Then
-// awaitKeys waits for those keys, or returns the error that redirects the client.
+// writeWhenFree calls the function write, which logs an entry, again and again until that entry is not deferred. An
+// entry is deferred, and changes nothing, if one of its keys is locked, frozen or another group's when it is
+// applied. Then awaitKeys waits for those keys, or returns the error that redirects the client.
 //
 // Why log a write of another group's key at all? Suppose a put of nina succeeds here, its reply is
 // lost, and nina moves. Only this group's session table knows that the retry is a retry. The other

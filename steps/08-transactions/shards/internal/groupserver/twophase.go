@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// serveTwoPhase handles POST /part, a request of two-phase commit. It is a server.Change.
+// serveTwoPhase handles POST /part, a request of two-phase commit. Its signature is that of a server.Change.
 func (s *Store) serveTwoPhase(ctx context.Context, id session.Identity, body []byte) (kv.Version, error) {
 	p, err := twophase.Parse(body)
 	if err != nil {
@@ -58,7 +58,8 @@ func (s *Store) serveTwoPhase(ctx context.Context, id session.Identity, body []b
 	return r.Version, s.ExplainConflict(ctx, share)
 }
 
-// logRequest logs q, the request that carries p, and returns the result of applying it.
+// logRequest appends the two-phase commit request p to the log, and returns the result of applying it. The
+// parameter q is p, encoded for the state machine.
 func (s *Store) logRequest(ctx context.Context, q machine.Request, p twophase.Request) (kv.Result, error) {
 	if endsManually(p) {
 		return s.endManually(ctx, q, p)
