@@ -11,9 +11,9 @@ import (
 // AppendHeader is the node.Message.Header of an AppendEntries.
 type AppendHeader struct {
 	ClusterID    string
-	PrevSum      uint32            // a checksum of the record at Prev; 0 means none
-	Process      uint64            // changes whenever the leader restarts
-	Echo         uint64            // the Process in the follower's latest reply: see mayPredateProcess
+	PrevSum      uint32            // a checksum of the record of the entry at AppendEntries.Prev; 0 means none
+	Process      uint64            // the leader's incarnation number, which changes whenever the leader restarts
+	Echo         uint64            // the follower's incarnation number, as the leader last heard it: see mayPredateProcess
 	Replacements node.Replacements `cbor:",omitzero"`
 }
 
@@ -21,15 +21,15 @@ type AppendHeader struct {
 type ReplyHeader struct {
 	ClusterID    string            // the cluster whose log is on the follower's disk; "" if the disk is empty
 	Disk         uint64            // the random ID of the follower's disk
-	Full         bool              // whether that disk is full
+	Full         bool              // whether the follower's disk is full
 	Last         node.Position     // the end of the follower's log
-	Differs      bool              // whether the leader has sent a different record for a position of its own term
-	Forgetful    bool              // whether the follower's disk is new or restored, and may have forgotten a later term
-	Process      uint64            // changes whenever the follower restarts
-	Echo         uint64            // copied from the Process of the AppendEntries: see mayPredateRestart
+	Differs      bool              // whether the leader sent an entry of its own term that the follower already has, but with different contents
+	Forgetful    bool              // whether the follower's disk is new or restored, so that the follower may have forgotten a later term
+	Process      uint64            // the follower's incarnation number, which changes whenever the follower restarts
+	Echo         uint64            // the leader's incarnation number, copied from the AppendEntries: see mayPredateRestart
 	Replacements node.Replacements `cbor:",omitzero"`
 
-	Lease time.Duration `cbor:",omitzero"` // step 07: how long after Sent the leader may rely on this reply
+	Lease time.Duration `cbor:",omitzero"` // step 07: how long the read lease that this reply grants lasts, counted from when the AppendEntries was sent
 }
 
 // Kinds lists the types of the headers.
@@ -61,7 +61,8 @@ func (g *Guard) appendHeader(to node.ID, m replication.AppendEntries) AppendHead
 	}
 }
 
-// replyHeader returns the header for a reply. echo is the Process of the AppendEntries that it answers, or 0.
+// replyHeader returns the header for a reply. The parameter echo is the leader's incarnation number,
+// from the AppendEntries that is being answered, or 0.
 func (g *Guard) replyHeader(echo uint64) ReplyHeader {
 	return ReplyHeader{
 		ClusterID:    g.replica.Log.ClusterID,
@@ -75,35 +76,36 @@ func (g *Guard) replyHeader(echo uint64) ReplyHeader {
 	}
 }
 
-// processNumber returns a number that identifies this run of the node, often called an incarnation
-// number. It combines the disk's ID, the log's last index and the time, because an earlier run differed
-// in at least one of them. It is never 0, which is what a leader echoes until it has heard from the
-// node.
+// processNumber returns the node's incarnation number, which identifies one run of the node, from a start to the
+// next stop. It combines the disk's ID, the log's last index and the time, because an earlier run differed in at
+// least one of them. It is never 0: a leader sends 0 in AppendHeader.Echo until it has heard from the node.
 func processNumber(r *node.Replica, last uint64) uint64 {
 	return (r.Disk + last + uint64(r.Now)) | 1<<63
 }
 
-// mayPredateProcess reports whether an AppendEntries may have been sent before this process started.
+// mayPredateProcess reports whether an AppendEntries may have been sent before this node last started.
 //
-// Such a message may have been meant for an earlier process, even one with another disk. Say a
-// heartbeat with LeaderLast = 2 is delayed, while n2 acknowledges entries 3 to 5 and is then wiped. If
-// n2 believed that heartbeat, it would think that it had caught up at entry 2.
+// Such a message may have been meant for an earlier run of the node, even one with another disk. Say a
+// heartbeat that gives the leader's last index as 2 is delayed, while n2 acknowledges entries 3 to 5
+// and is then wiped. If n2 believed that heartbeat, it would think that it had caught up at entry 2.
 //
-// So each reply carries the follower's process number, and each AppendEntries echoes the number that the leader
-// last heard. If a follower finds its own number there, the message was sent after the follower started.
+// So each reply carries the follower's incarnation number, which changes at every restart, and each
+// AppendEntries echoes the number that the leader last heard. If a follower finds its current number
+// there, the message was sent after the follower started.
 func (g *Guard) mayPredateProcess(h AppendHeader) bool {
 	return h.Echo != g.process
 }
 
 // mayPredateRestart reports whether a reply may answer a message that this leader sent before it restarted.
 //
-// A reply repeats the time of its AppendEntries, and so tells a leader when it was still followed. But a
-// clock can be set back across a restart. Say n1 sends a heartbeat at 10:05 and restarts. Its clock now shows
-// 10:00, and it leads again. The reply of n2 is delayed, and arrives when that clock shows 10:05 once more. n1
-// would believe that n2 has just followed it, although n2 may have fenced it minutes ago.
+// A reply repeats the time at which its AppendEntries was sent. That tells the leader that the follower
+// still accepted it as leader at that time. But a clock can be set back across a restart. Say the
+// leader n1 sends a heartbeat at 10:05 and restarts. Its clock now shows 10:00, and it resumes leading.
+// The reply from n2 is delayed, and arrives when n1's clock shows 10:05 again. n1 would conclude that
+// n2 accepts it as leader right now, although n2 may have moved to a later term minutes ago.
 //
-// So each AppendEntries carries the leader's process number, and the reply echoes it. A leader trusts
-// the time in a reply only if the reply has its own process number and its current term.
+// So each AppendEntries carries the leader's incarnation number, which changes at every restart, and the reply
+// echoes it. A leader trusts the time in a reply only if the reply has the leader's current number and term.
 func (g *Guard) mayPredateRestart(a reply) bool {
 	return a.Echo != g.process
 }

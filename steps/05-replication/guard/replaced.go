@@ -22,13 +22,15 @@ func (g *Guard) isFromPreviousDisk(from node.ID, a reply) bool {
 	return f != nil && a.Disk != g.role.peers[from].Disk && a.Sent < f.Contact()
 }
 
-// A disk that was replaced may come back. Say the disk of n2 is not mounted at one start, so n2 begins on an
-// empty directory. It catches up, and n1 and n2 commit entry 9. At n2's next start the old directory is back.
-// Its log looks intact but lacks entry 9, so "promote longest" could compare only n2 and n3, and lose the entry.
+// A disk that was replaced may come back. Say the disk of n2 is not mounted at one start, so n2 begins
+// on an empty directory. It catches up, and n1 and n2 commit entry 9. At n2's next start the old
+// directory is back. Its log looks intact but lacks entry 9. If n1 now fails, the shell's command
+// "promote longest" compares only the logs of n2 and n3, and entry 9 is lost.
 //
-// So a leader records each new disk in a node.Replacement before it counts that disk towards a quorum, and
-// every message carries these records. The new disk's witnesses (see witnesses.go) have persisted the record,
-// and every majority includes a witness. A node that learns that its disk was replaced treats that disk as new.
+// So a leader records each new disk in a node.Replacement before it counts that disk towards a quorum,
+// and every message carries these records. The voters that the leader waits for before it counts the
+// disk (see witnesses.go) have persisted the record, and every majority includes one of them. A node
+// that learns that its disk was replaced treats that disk as new.
 //
 // From step 07 on these records are not needed, because the log lists each voter's disk.
 
@@ -63,15 +65,15 @@ func (g *Guard) learnReplacements(term node.Term, records node.Replacements) {
 	g.Replication.ObserveTerm(term)
 	g.checkRole()
 	switch {
-	case g.replica.Leads: // it was promoted despite its old disk, so its log is now the cluster's log
+	case g.replica.Leads: // this node was promoted despite its outdated disk, so its log is now the cluster's log
 		g.recordDisk(g.replica.Self, g.replica.Disk)
 	case !g.replica.New:
 		g.becomeNewDisk()
 	}
 }
 
-// becomeNewDisk keeps the log, but marks it as new and torn, because it may lack acknowledged entries. The
-// disk and the process get new IDs, so that messages still in flight cannot be mistaken for later ones.
+// becomeNewDisk keeps the log, but sets the flags New and Torn, because the log may lack acknowledged entries. The node
+// gets a new disk ID and a new incarnation number, so that messages still in flight cannot be mistaken for later ones.
 func (g *Guard) becomeNewDisk() {
 	g.replica.Disk = g.replica.Env.Rand() | 1
 	g.replica.New = true

@@ -8,18 +8,17 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// A node fences an old leader by persisting a later term, so a new or restored disk has forgotten its
-// fences. Say n2 and n3 have fenced n1, and n2 is wiped. If n1 has not heard of its successor, n2 would
-// follow n1 again, and the two would be a quorum.
+// A node fences an old leader, that is, rejects its messages from then on, by persisting a later term. A new or
+// restored disk has lost that term. Say n2 and n3 have moved to a later term than the old leader n1, and n2 is
+// wiped. If n1 has not heard of its successor, n2 would accept n1 as leader again, and the two would be a quorum.
 //
-// A fence is stored on a majority. So a leader ignores a new disk until that disk has enough witnesses.
-// A witness is a voter that has not lost its term, and that has answered this leader since the new disk
-// appeared; the leader is one too. If half of the voters are witnesses, one of them would know of any
-// fence.
+// The later term is stored on a majority. So a leader ignores a new disk until that disk has enough witnesses. A
+// witness is a voter that has not lost its term, and that has answered this leader since the new disk appeared; the
+// leader is one too. If half of the voters are witnesses, one of them would know of any term that fences this leader.
 //
-// Until then the new disk counts towards no quorum. The leader doesn't echo its process number either,
-// so its log stays torn (see noteProgress), and "promote longest" does not rely on it to know the
-// latest term.
+// Until then the new disk counts towards no quorum. The leader doesn't echo that node's incarnation
+// number either, so the node's log stays marked as incomplete (Torn: see noteProgress), and the
+// shell's command "promote longest" does not rely on that node to know the latest term.
 
 // mayHaveForgottenFence reports whether this node may once have been in a later term than its disk says.
 // In step 07 a new disk does no harm: it is not a voter until a quorum has made it one.
@@ -30,30 +29,33 @@ func (g *Guard) mayHaveForgottenFence() bool {
 // newcomer is what a leader knows about a voter whose disk is new or restored, and so may have
 // forgotten a later term.
 type newcomer struct {
-	disk        uint64        // the ID of its disk; 0 until it has answered
-	process     uint64        // its process number; a restored disk may have the same ID as the previous one
-	since       time.Duration // when that process first answered
+	disk        uint64        // the ID of the voter's disk; 0 until the voter has answered
+	process     uint64        // the voter's incarnation number; needed because a restored disk may have the same ID as the previous one
+	since       time.Duration // when this incarnation of the voter first answered
 	contact     time.Duration // when the latest message that it answered was sent
 	isFirstDisk bool          // whether this is the voter's first disk in a new cluster: see expectFirstDisks
-	admitted    bool          // whether the leader has stopped ignoring it
+	admitted    bool          // whether the leader now counts this voter's replies
 }
 
-// expectFirstDisks runs on the node that creates a cluster, and lets each voter's first disk be a
-// witness. Without this exception there would be no witnesses, because every disk is new. It is safe
-// because the first failover needs a majority of logs that are not torn, and a new log stays torn until
-// this node has admitted it. So the first disk that this node hears from cannot have forgotten a fence.
+// expectFirstDisks runs on the node that creates a cluster. Normally a new disk cannot be a witness, that is,
+// confirm that no later term exists. But in a new cluster every disk is new, so each voter's first disk may be one.
+//
+// That is safe because the first failover needs a majority of logs that are marked as complete, and a new log is
+// not marked so until this node counts its replies. So the first disk that this node hears from cannot have
+// forgotten a later term.
 func (g *Guard) expectFirstDisks() {
 	for _, f := range g.Replication.Followers {
 		g.role.newcomers[f.ID] = newcomer{isFirstDisk: true}
 	}
 }
 
-// awaitsWitnesses reports whether a reply must be ignored, because it comes from a new or restored disk
-// that has too few witnesses so far. It also updates the leader's record of that newcomer.
+// awaitsWitnesses reports whether a reply must be ignored, because it comes from a new or restored
+// disk, and too few other voters (witnesses) have confirmed since then that this node still leads. It
+// also updates the leader's record of that disk.
 func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 	n := g.role.newcomers[from]
 	if a.Disk != n.disk && a.Sent < n.contact && a.Term <= g.replica.Term {
-		return !n.admitted // a delayed reply from the previous disk; after admission, isFromPreviousDisk drops those
+		return !n.admitted // a delayed reply from the previous disk; once the new disk counts, isFromPreviousDisk drops such replies
 	}
 	f := g.voter(from)
 	if f == nil || !a.Forgetful {
@@ -72,7 +74,7 @@ func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 		n = newcomer{disk: a.Disk, process: a.Process, since: g.replica.Now, isFirstDisk: isFirstDisk}
 	}
 	if !n.isFirstDisk && g.recordDisk(from, a.Disk) {
-		n.since = g.replica.Now // count only witnesses that have received the new record: see replaced.go
+		n.since = g.replica.Now // restart the wait, so that only voters that have received the replacement record count: see replaced.go
 	}
 	n.contact = max(n.contact, a.Sent)
 	g.role.newcomers[from] = n
@@ -88,10 +90,11 @@ func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 	return true
 }
 
-// hasWitnesses reports whether at least half of the voters are witnesses for the newcomer id.
+// hasWitnesses reports whether the leader may count the new or restored disk of the voter id. It may if at least
+// half of the voters are witnesses: they have not lost their term, and have answered since that disk appeared.
 //
-// It also returns true if every voter has answered since the newcomer appeared, even if most of their
-// disks are new. Then no disk is left that knows of a later leader, or has one of its writes.
+// It also returns true if every voter has answered since the disk appeared, even if most of their disks
+// are new. Then no disk is left that knows of a later leader, or has one of that leader's writes.
 func (g *Guard) hasWitnesses(id node.ID) bool {
 	since := g.role.newcomers[id].since
 	voters, followed, witnesses := 1, 1, 1 // the leader
@@ -114,7 +117,8 @@ func (g *Guard) hasWitnesses(id node.ID) bool {
 	return 2*witnesses >= voters || followed == voters
 }
 
-// witnessAlarm returns the alarm about a newcomer that has been ignored for a second, or "".
+// witnessAlarm returns a warning if the leader has been ignoring a voter's new or restored disk for
+// over a second. Otherwise it returns "".
 func (g *Guard) witnessAlarm() string {
 	for _, f := range g.Replication.Followers {
 		n := g.role.newcomers[f.ID]

@@ -40,7 +40,7 @@ func (h *Host) handlers(path string) map[string]Handler {
 	return nil
 }
 
-// admin answers an operator's requests and leaves the rest to inner.
+// admin returns a handler that answers an operator's requests, and passes all other requests to the handler inner.
 func (h *Host) admin(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		handlers := h.handlers(r.URL.EscapedPath())

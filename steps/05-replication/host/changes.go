@@ -2,20 +2,21 @@ package host
 
 import "zeyrho/steps/05-replication/node"
 
-// ChangeReporter says how a part of the node has changed since it was last called, or returns "" if it has not.
-// It is called at the end of every turn, so it must be quick when there is nothing to say.
+// ChangeReporter describes how a part of the node has changed since the previous call, or returns "" if it has not.
+// It is called after every batch of inputs that the node handles, so it must be quick when nothing has changed.
 type ChangeReporter func() string
 
-// AddReporter makes h log whatever report returns, after the node's name.
+// AddReporter adds a ChangeReporter. The host logs each text that it returns, prefixed with the node's name.
 func (h *Host) AddReporter(report ChangeReporter) { h.changes = append(h.changes, report) }
 
-// changeLogger is the node's last module. It decides nothing.
+// changeLogger is the module that logs the node's changes. It runs after all other modules, and changes no state.
 type changeLogger struct{ host *Host }
 
 // Handle implements node.Module.
 func (changeLogger) Handle(any) {}
 
-// Tick implements node.Module. Like a reply, a line waits for the sync, so no crash can make it untrue.
+// Tick implements node.Module. Like a reply to a client, a log line is held back until the node has
+// synced its disk, so that it never reports a change that a crash could undo.
 func (l changeLogger) Tick() {
 	n := l.host.Node
 	for _, report := range l.host.changes {

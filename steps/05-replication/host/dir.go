@@ -30,7 +30,8 @@ func (s Step) directory(f *Flags, log *slog.Logger) (*disk.Dir, error) {
 	return d, nil
 }
 
-// dir is a directory that knows how much space is left, and whether it was restored. Package node asks both.
+// dir is a node's directory, with two more methods that package node calls: Free, for the space that
+// is left, and Restores, which says whether the directory was restored from a backup.
 type dir struct {
 	*disk.Dir
 	origin *origin.Origin
@@ -43,7 +44,7 @@ func (d *dir) Restores() (count uint64, firstStart bool) { return d.origin.Resto
 
 // Free returns roughly how many bytes can still be written.
 func (d *dir) Free() int64 {
-	if time.Since(d.asked) > 10*time.Millisecond { // asking in every turn costs 1 % of the CPU time
+	if time.Since(d.asked) > 10*time.Millisecond { // cached, because asking the system for every batch of inputs costs 1 % of the CPU time
 		d.asked = time.Now()
 		d.free = freeBytes(d.String())
 	}

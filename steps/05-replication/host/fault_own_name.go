@@ -18,8 +18,8 @@ import (
 // Resolver looks up an address. net.ResolveTCPAddr picks the same one as net.Listen does.
 type Resolver func(network, address string) (*net.TCPAddr, error)
 
-// CheckOwnName returns an error if the host in address is a name for loopback, unless all peers are on this machine too.
-// flag is the one that sets the address.
+// CheckOwnName returns an error if address has a host name that resolves to loopback, unless all peers are
+// on this machine too. The parameter flag names the flag that sets the address, for the error message.
 func (f *Flags) CheckOwnName(flag, address string, resolve Resolver) error {
 	name, port, _ := net.SplitHostPort(address)
 	isMeant := net.ParseIP(name) != nil || strings.HasSuffix("."+name, ".localhost")
@@ -40,7 +40,7 @@ func (f *Flags) hasOnlyLocalPeers(resolve Resolver) bool {
 	return len(others) > 0 && !slices.ContainsFunc(others, func(id node.ID) bool { return resolve.loopbackOf(f.Peers[id]) == nil })
 }
 
-// loopbackOf returns the loopback IP address that address resolves to, or nil if it resolves to another or to none.
+// loopbackOf returns the IP address that address resolves to, if that is a loopback address. Otherwise it returns nil.
 func (resolve Resolver) loopbackOf(address string) net.IP {
 	at, err := resolve("tcp", address)
 	if err != nil || !at.IP.IsLoopback() {

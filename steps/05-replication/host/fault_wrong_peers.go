@@ -15,13 +15,13 @@ import (
 )
 
 // Until step 07, only -peers says what a majority is. A leader that restarted without that flag would be
-// a majority of one. So a node remembers whom the flag named, though not where they listen.
+// a majority of one. So a node persists the node IDs that the flag listed, though not their addresses.
 
 // votersFile holds one line: the names of this node and its peers in numerical order, as in "n1 n2 n3".
 const votersFile = "voters"
 
-// KeepVoters returns an error if the flags name other voters than the log of r was written with. If there
-// is no log yet, or no record of its voters, it records them.
+// KeepVoters returns an error if the flags list different voters from those that r's log was written
+// with. If there is no log yet, or no record of its voters, it records the voters that the flags list.
 //
 // A node that joins as a learner may name any peers, unless its disk says that it leads.
 func (h *Host) KeepVoters(r *node.Replica, joins bool) error {
@@ -46,7 +46,7 @@ func (h *Host) KeepVoters(r *node.Replica, joins bool) error {
 	return fmt.Errorf("its file %q names the nodes %.200q, but -id and -peers name %q. Another majority could lose writes, so name the same nodes; their addresses may change", votersFile, recorded, named)
 }
 
-// voters returns the line for the file, without its end.
+// voters returns the contents of votersFile for these flags, without the final newline.
 func (f *Flags) voters() string {
 	ids := append(f.Others(), f.ID)
 	slices.Sort(ids)
@@ -57,7 +57,7 @@ func (f *Flags) voters() string {
 	return strings.Join(names, " ")
 }
 
-// saveVoters replaces the file. Once it has returned, the new line survives a power failure.
+// saveVoters replaces the contents of votersFile with line. Once it has returned, they survive a power failure.
 func saveVoters(d disk.Disk, line string) error {
 	return node.Replace(d, votersFile, func(f disk.File) error { return f.Append([]byte(line + "\n")) })
 }

@@ -29,7 +29,7 @@ type Flags struct {
 	PeerListen string
 	Advertise  string
 	Peers      map[node.ID]string // where each node listens for its peers, as HOST:PORT
-	Acks       int                // see replication.Config
+	Acks       int                // how many disks must have a write before it is acknowledged: see replication.Config
 	New        bool
 	sessions   int
 	Segment    int64
@@ -82,7 +82,8 @@ func (f *Flags) Settings() *machine.Settings {
 	return &machine.Settings{Sessions: f.sessions}
 }
 
-// complete fills in the values that follow from other flags. listen is the address for clients.
+// complete fills in the values that follow from other flags. The parameter listen is the address at
+// which the node listens for clients.
 func (f *Flags) complete(listen string) error {
 	f.PeerListen = cmp.Or(f.PeerListen, f.Peers[f.ID], "127.0.0.1:0")
 	if err := f.checkPeers(); err != nil {
@@ -183,8 +184,8 @@ func (f *Flags) setPeers(text string) error {
 	return nil
 }
 
-// funcFlag is a flag whose text is parsed by a function. Unlike one of flag.Func, it keeps the text,
-// which a shell passes on to the nodes that it starts.
+// funcFlag is a flag whose text is parsed by a function. Unlike a flag made by flag.Func, it remembers
+// the text, so that the shell can pass the flag on to the nodes that it starts.
 type funcFlag struct {
 	text string
 	set  func(text string) error

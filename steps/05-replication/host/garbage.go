@@ -11,8 +11,8 @@ import (
 // before Go collects it. Normally garbage may only equal the live data.
 const smallHeap = 8 << 20
 
-// paceGarbage sets how much garbage may pile up before the next collection, as a percentage of the
-// live data. before is the previous percentage. It runs again after each collection.
+// paceGarbage sets how much garbage may pile up before the next collection, as a percentage of the live data (GOGC).
+// The parameter before is the percentage that it set last time. It schedules itself to run again after each collection.
 //
 // Go collects garbage when the heap has doubled. While a node has little data, that happens
 // hundreds of times a second, and a leader with many clients spends a quarter of its time on it. So
@@ -22,7 +22,7 @@ const smallHeap = 8 << 20
 // debug.SetMemoryLimit would not do: a node with more data than the limit would do little but
 // collect.
 func paceGarbage(before int) {
-	if os.Getenv("GOGC") != "" { // the user has chosen a pace
+	if os.Getenv("GOGC") != "" { // the user has set the percentage, so leave it alone
 		return
 	}
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
@@ -32,7 +32,7 @@ func paceGarbage(before int) {
 	if live[0].Value.Uint64() < smallHeap {
 		percent = 400
 	}
-	if percent != before { // setting it stops the world
+	if percent != before { // call SetGCPercent only for a change, because each call pauses all goroutines
 		debug.SetGCPercent(percent)
 	}
 	runtime.AddCleanup(new(*byte), paceGarbage, percent)

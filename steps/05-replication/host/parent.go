@@ -12,11 +12,11 @@ import (
 // parent is the process that started this node with -with-parent. It can cut the node's links, so
 // that you can try a network partition on one machine.
 type parent struct {
-	cut atomic.Value // its latest line
+	cut atomic.Value // the parent's latest line of input: the nodes that this node is cut off from
 }
 
-// follow obeys the parent process. Each line names the nodes that this node is cut off from, such
-// as "n2, n3". When the input ends, the parent has ended, and follow calls end.
+// follow reads lines from the parent process. Each line names the nodes that this node is cut off from, such
+// as "n2, n3". The end of the input means that the parent has exited; follow then calls the function end.
 func (p *parent) follow(input io.Reader, end func()) {
 	lines := bufio.NewScanner(input)
 	for lines.Scan() {

@@ -25,13 +25,13 @@ type Step struct {
 	Kinds   []reflect.Type              // the types of the messages between nodes
 	Levels  []replication.Level         // read levels in addition to replication.Levels
 	Flags   func(*flag.FlagSet, *Flags) // adds the step's own flags
-	Open    func(*Host) error           // opens a node in the host's world, and gives it to the host
+	Open    func(*Host) error           // opens a node with Host.World, and stores it in Host.Node
 
-	command string // see Program
+	command string // the command that starts the program, as messages show it
 }
 
-// Program returns the step's program, which serves one node or opens a shell on several. Its messages
-// show command as the way to start it, such as "go run ./steps/05-replication".
+// Program returns the step's program, which serves one node or opens a shell on several. The parameter command
+// is how the program is started, such as "go run ./steps/05-replication"; usage texts and errors quote it.
 func (s Step) Program(command string) program.Program {
 	s.command = command
 	f := new(Flags)

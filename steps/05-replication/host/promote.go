@@ -8,11 +8,11 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Promote returns the handler that makes this node the leader, by calling promote in a turn. It
-// answers with the new term.
+// Promote returns the handler that makes this node the leader, by calling the function promote on the
+// node's loop. The handler answers with the new term.
 //
-// The request may name the term in which the node was fenced, as in /promote?epoch=2.n3. If the node
-// has left that term, the request is late: another node may have led since the logs were compared.
+// The request may name the term that POST /fence made this node enter, as in /promote?epoch=2.n3. If the node
+// has left that term, the request is refused: another node may have led since the operator compared the logs.
 func Promote(h *Host, promote func() error) Handler {
 	return func(r *http.Request) (any, error) {
 		answer := map[string]string{}

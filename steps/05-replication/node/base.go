@@ -9,7 +9,7 @@ import (
 // From step 06 on, a snapshot takes the place of a log's first entries. In step 05 every log is
 // complete, and its Base is the zero Base.
 
-// Base is the starting point of a log that no longer has its first entries.
+// Base describes the entries that a snapshot has replaced at the front of a log. Its Position is the last of them.
 type Base struct {
 	Position
 	Terms     []Position // the first entry of every term up to Position
@@ -48,9 +48,9 @@ func (l *Log) restartAt(b Base) {
 	l.journalObsolete = true
 }
 
-// contradicts reports whether an entry at p belongs to a different log from the one that ends at b. A
-// journal can hold such entries if the power failed after a snapshot arrived and before the journal
-// was restarted.
+// contradicts reports whether an entry at position p conflicts with a snapshot that ends at b: the two
+// cannot be part of the same log. The journal can hold such entries if the power failed after a
+// snapshot from the leader was saved, but before the old journal was discarded.
 func (b Base) contradicts(p Position) bool {
 	if p.Index == b.Index {
 		return p.Term != b.Term

@@ -21,7 +21,8 @@ type Replacement struct {
 	Count uint64 `json:"count"` // a sequence number: of two records from one term, the higher is the later
 }
 
-// Replacements has the latest known record of each voter. Messages share it, so it is never modified.
+// Replacements has the latest known Replacement of each voter. Outgoing messages share the slice, so
+// it is never modified in place.
 type Replacements []Replacement
 
 // Of returns the record of a voter, or the zero Replacement.
@@ -40,8 +41,8 @@ func (all Replacements) Outdated(voter ID, disk uint64) bool {
 	return latest != 0 && latest != disk
 }
 
-// With merges others into a copy of all, keeping each voter's latest record. It also reports whether that
-// has changed anything.
+// With returns a copy of the list with the given records merged in, keeping each voter's latest
+// record. It also reports whether the result differs from the original list.
 func (all Replacements) With(others ...Replacement) (merged Replacements, changed bool) {
 	for _, other := range others {
 		own := all.Of(other.Voter)
@@ -55,7 +56,7 @@ func (all Replacements) With(others ...Replacement) (merged Replacements, change
 	return all, changed
 }
 
-// NoteReplacements merges records into this node's. The next Sync persists them.
+// NoteReplacements merges the given records into r.Replacements. The next Sync persists them.
 func (r *Replica) NoteReplacements(records ...Replacement) {
 	merged, changed := r.Replacements.With(records...)
 	r.Replacements = merged

@@ -1,34 +1,34 @@
 package node
 
-// Step 04 truncates a torn end and carries on. A leader cannot. Say n1 leads term 1.n1, writes x as
-// entry 9 and sends it to n2. Then that frame rots, and n1 truncates it at its next start. If n1
-// went on leading, its next write, y, would be 9@1.n1 as well. n2 would answer "I have that" and
-// keep x. So a node whose log has lost its end stops leading, and persists that before the truncation
-// removes the evidence.
+// A journal has a torn end if its last frame is incomplete or corrupt. Step 04 truncates that frame and
+// carries on. A leader cannot. Say n1 leads term 1.n1, writes x as entry 9 and sends it to n2. Then that frame
+// is corrupted on the disk, and n1 truncates it at its next start. If n1 went on leading, its next write, y,
+// would be 9@1.n1 as well. n2 would answer "I have that" and keep x. So a node whose log has lost its end
+// stops leading and sets HardState.Torn, and persists both before the truncation removes the evidence.
 //
-// A new disk begins torn too, and so does a restored one (fault_restored.go). Say n1 and n2 have
+// Torn is also set on a new disk, and on a restored one (fault_restored.go). Say n1 and n2 have
 // acknowledged entry 9, and n2 is wiped. Once n2 has entries 1 to 4 again, it would look like any
 // follower that lags, and an operator who compares only n2 and n3 would not know that 9 is missing.
-// LostIn stays 0, because the new disk itself has acknowledged nothing.
+// For a new disk, LostIn stays 0, because that disk itself has acknowledged nothing.
 
-// lostEntries reports whether the epoch file proves that the log has lost entries. That file is written only
-// after the journal is created, so the journal must exist. And it says that this node led only after the
-// term's first entry was synced, so the log must have that entry.
+// lostEntries reports whether the hard state, in the file "epoch", proves that the log has lost entries. That file
+// is written only after the journal is created, so if the file exists, the journal must too. And the file says that
+// this node leads (the parameter led) only after the term's first entry is synced, so the log must have that entry.
 func (r *Replica) lostEntries(led bool) bool {
 	journalGone := r.Disk != 0 && r.Log.Found.Created
 	termGone := led && r.Log.Last().Term < r.Term
 	return journalGone || termGone
 }
 
-// BeforeCut is called before the journal truncates a torn end. A garbled end looks like a write that
-// was never completed, but it may have been acknowledged and have rotted since.
+// BeforeCut is called before the journal truncates an incomplete or corrupt last frame. A corrupt frame
+// looks like a write that was never completed, but it may have been acknowledged, and damaged later.
 //
-// If the write is known to be unfinished, no other node has heard of it: nothing leaves a node before
-// its turn is synced. The node stops leading all the same, in case somebody has shortened the file.
+// If the write is known to be unfinished, no other node has heard of it, because a node sends nothing
+// until it has synced. The node stops leading all the same, in case somebody has shortened the file.
 func (r *Replica) BeforeCut(unfinished bool) error {
 	r.Leads = false
 	if unfinished {
-		r.lostIn = r.LostIn() // keep it if the log was already torn; otherwise 0
+		r.lostIn = r.LostIn() // no acknowledged entry is lost now: keep the term of an earlier loss, or else 0
 		r.Torn = true
 	} else {
 		r.MarkTorn()

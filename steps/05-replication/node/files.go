@@ -12,12 +12,12 @@ import (
 
 // Create creates a file, replacing any leftover file of that name.
 func Create(d disk.Disk, name string) (disk.File, error) {
-	d.Remove(name) // if that fails, the next line does, too
+	d.Remove(name) // the error is ignored: if the file is still there, d.Create fails
 	return d.Create(name)
 }
 
-// Replace replaces a file in one step. It calls fill with the new file, which is called name.new until
-// it is complete. Once Replace has returned, the new contents survive a power failure.
+// Replace replaces a file atomically. It calls the function fill to write a temporary file, whose name ends
+// in ".new", and then renames that file. Once Replace has returned, the new contents survive a power failure.
 func Replace(d disk.Disk, name string, fill func(disk.File) error) error {
 	temporary := name + ".new"
 	f, err := Create(d, temporary)
@@ -34,7 +34,7 @@ func Replace(d disk.Disk, name string, fill func(disk.File) error) error {
 	return d.SyncDir()
 }
 
-// ErrMalformed is wrapped by the error of LoadJSON for a file that does not hold the JSON that it should.
+// ErrMalformed is wrapped by the error that LoadJSON returns if it cannot decode the file.
 var ErrMalformed = errors.New("malformed")
 
 // SaveJSON replaces a file with the JSON of v, as Replace does.

@@ -14,14 +14,14 @@ import (
 // In the journal, an entry is its term followed by its record.
 const termBytes = 8
 
-var frameBytes = 4 << 20 // how much of the log is written in one frame
+var frameBytes = 4 << 20 // roughly the most bytes of entries that go into one frame of the journal
 
 // openLog opens the journal on d, and reads the entries that come after b.
 func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 	l = new(Log)
 	l.restartAt(b)
 
-	contradicted := false // whether the journal holds a different log from the one b continues
+	contradicted := false // whether the journal conflicts with the snapshot that ends at b
 	l.journal, l.Found, err = journal.Open(d, c, func(e journal.Entry) error {
 		at, err := positionOf(e)
 		if err != nil {
@@ -58,21 +58,21 @@ func positionOf(e journal.Entry) (Position, error) {
 		return Position{}, fmt.Errorf("entry %d is too short: %d bytes", e.Index, len(e.Data))
 	}
 	if e.Index == 1 {
-		if _, err := machine.ReadSettings(e.Data); err == nil { // settings with no term in front
+		if _, err := machine.ReadSettings(e.Data); err == nil { // the entry has no term in front, so step 04 wrote this journal
 			return Position{}, WrongStep(4)
 		}
 	}
 	return Position{Index: e.Index, Term: Term(binary.LittleEndian.Uint64(e.Data))}, nil
 }
 
-// readJournal is From for entries that are no longer in memory.
+// readJournal does the work of Log.From for entries that are no longer in memory.
 func (l *Log) readJournal(index uint64, limit int) ([]Entry, error) {
 	var entries []Entry
 	for e, err := range l.journal.Read(index) {
 		if err != nil {
 			return entries, err
 		}
-		cutOff := e.Index > l.written // the journal keeps such entries until the next sync
+		cutOff := e.Index > l.written // the entry was truncated from the log, but stays in the journal until the next sync
 		if cutOff || limit < 0 {
 			break
 		}
@@ -110,7 +110,7 @@ func (l *Log) trim() error {
 	if err := l.journal.CutBack(l.written); err != nil {
 		return err
 	}
-	_, err := l.journal.CutFront(l.First()) // a few files at a time
+	_, err := l.journal.CutFront(l.First()) // removes only a few files per call; later syncs remove the rest
 	return err
 }
 

@@ -10,21 +10,22 @@ import (
 	"time"
 )
 
-// Loop drives a node in the real world. It has the goroutine, the clock and the queue that the node
-// lacks. Whatever arrives during a sync becomes the next batch.
+// Loop is the event loop that runs a node outside the simulation. It supplies the goroutine, the clock
+// and the input queue that the node lacks. Each iteration, called a turn, handles one batch of inputs
+// and syncs the disk. Whatever arrives during a sync becomes the next batch.
 type Loop struct {
 	Room int           // how many bytes of requests may wait in the queue
-	Wait time.Duration // how long a request may wait there
+	Wait time.Duration // how long a request may wait in the queue
 
 	began  time.Time
 	inbox  chan *arrival
 	queued atomic.Int64 // total size of the requests in inbox
 	jobs   sync.WaitGroup
 	ended  chan struct{} // closed when Run has stopped taking inputs
-	err    error         // why it stopped
+	err    error         // why Run stopped
 }
 
-// arrival is an input waiting for its turn.
+// arrival is an input that waits in the loop's queue.
 type arrival struct {
 	input   any
 	size    int         // the input's size in bytes
@@ -33,23 +34,23 @@ type arrival struct {
 	claimed atomic.Bool // set when the node takes the input or the client withdraws it
 }
 
-// claim reports whether the caller is the first to claim a: the node, to take it, or the client, to
-// withdraw it.
+// claim reports whether the caller is the first to claim the input. The node claims an input to handle
+// it, and the client to withdraw it.
 func (a *arrival) claim() bool { return a.claimed.CompareAndSwap(false, true) }
 
-// gathering holds the inputs for the next turn.
+// gathering collects the next batch of inputs.
 type gathering struct {
 	inputs []any
 	size   int  // the inputs' total size in bytes
-	urgent bool // whether the turn must begin without waiting for more writes
+	urgent bool // whether the batch must be handled now, without waiting for more writes
 }
 
 const (
 	maxInbox = 16 << 10
-	tick     = 10 * time.Millisecond // the time between turns when nothing arrives
+	tick     = 10 * time.Millisecond // how often the loop runs the node when no input arrives
 )
 
-var turnBytes = 512 << 10 // roughly the most input per turn, so that new messages don't wait long
+var turnBytes = 512 << 10 // roughly the most bytes of input in one batch, so that new messages don't wait long
 
 // NewLoop returns a loop that has no node yet. A Loop is an Env.
 func NewLoop() *Loop {
@@ -62,9 +63,9 @@ func NewLoop() *Loop {
 	}
 }
 
-// Now implements Env. The clock starts at the time of day rather than at zero, so that two
-// processes do not read the same times: replies repeat the time of the message they answer. After
-// the start it only counts, so setting the time of day does not move it.
+// Now implements Env. The clock starts at the wall-clock time rather than at zero. A reply repeats the
+// send time of the message that it answers, so the times from before and after a restart should not
+// overlap. After the start the clock is monotonic: setting the system's time does not move it.
 func (l *Loop) Now() time.Duration {
 	return time.Duration(l.began.UnixNano()) + time.Since(l.began)
 }
@@ -86,13 +87,13 @@ func (l *Loop) Start(work, done func()) {
 // Run drives n until ctx ends or the disk fails. Before it returns, it waits for the jobs that may
 // still be using the disk.
 //
-// Each round is a turn: handle the inputs, sync, and only then let the replies and messages out.
+// Each iteration is one turn: handle a batch of inputs, sync, and only then send the replies and messages.
 func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 	defer l.jobs.Wait()
 	defer close(l.ended)
 	ticks := time.NewTicker(tick)
 
-	var inputs []any // none in the first turn, in which the modules set themselves up
+	var inputs []any // the first batch is empty; it lets the modules set themselves up
 	for ctx.Err() == nil {
 		out := n.Handle(inputs)
 		if l.err = n.Sync(); l.err != nil {
@@ -114,9 +115,9 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 	return nil
 }
 
-// gather returns the inputs of the next turn. Unless that turn is urgent, it waits for an input or a
-// tick. While the leader is busy, a write alone doesn't start a turn, because the leader could not send
-// it to the followers yet.
+// gather returns the next batch of inputs. Unless the parameter urgent is set, it waits for an input
+// or a tick. If the parameter busy is set, the leader cannot send more entries to its followers yet,
+// so a write alone does not end the wait.
 func (l *Loop) gather(ctx context.Context, ticks <-chan time.Time, urgent, busy bool) []any {
 	batch := gathering{urgent: urgent}
 	for {
@@ -141,7 +142,7 @@ func (l *Loop) gather(ctx context.Context, ticks <-chan time.Time, urgent, busy 
 	}
 }
 
-// take adds a, which has left the queue, to the batch, unless its client has withdrawn it.
+// take adds an input that has left the queue to the batch, unless its client has withdrawn it.
 func (l *Loop) take(a *arrival, batch *gathering) {
 	if a.request {
 		l.queued.Add(-int64(a.size))

@@ -2,8 +2,8 @@ package node
 
 import "encoding/binary"
 
-// This file is not part of the lesson. An epoch file from an earlier release has 32 bytes and no
-// Owner, and its Step may be 0. Open accepts it and fills in both.
+// This file only supports old data; it is not part of the lesson. A file "epoch" from an earlier
+// release has 32 bytes and no Owner, and its Step may be 0. Open accepts it and fills in both fields.
 
 const oldFileSize = 32
 
@@ -20,8 +20,8 @@ func widenOldFile(b []byte) []byte {
 	return withChecksum(binary.LittleEndian.AppendUint16([]byte(fields), 0))
 }
 
-// ownerOfOldFile returns the node that wrote a file without an Owner, or 0 if that is unknown.
-// Only a leader's file shows it: whoever leads term 2.n3 is n3.
+// ownerOfOldFile returns the node that wrote an old epoch file, which has no Owner, or 0 if that is
+// unknown. Only a leader's file reveals its owner: a node that leads term 2.n3 must be n3.
 func (s HardState) ownerOfOldFile() ID {
 	if !s.Leads {
 		return 0

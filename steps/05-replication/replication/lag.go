@@ -2,9 +2,9 @@ package replication
 
 // Every answer to a read says how far the node lags: by how many entries, and by how much time.
 
-// noteAge records when this node's state was last known to be up to date. If the node has applied all
-// that the leader has committed, that is when a follower last heard from its leader, or when a leader
-// was last confirmed by a quorum.
+// noteAge records when this node's state was last known to be up to date. That time advances only
+// while the node has applied all that the leader has committed. A follower then uses the time when it
+// last heard from its leader, and a leader the time when a quorum last confirmed its leadership.
 func (r *Replication) noteAge() {
 	if r.reading.ageSince == 0 {
 		r.reading.ageSince = r.Now // the node has only now started

@@ -9,7 +9,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// In this step an operator chooses every leader: the first when she begins a cluster, and the others by promotion.
+// In this step an operator chooses every leader: the first by creating the cluster, and each later one by promoting it.
 
 // Promote makes this node the leader, in a term later than any it has heard of. Entries that its
 // log lacks are lost, so the operator must choose the most up-to-date log of a majority. Step 07 automates that.

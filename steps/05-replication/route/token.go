@@ -45,12 +45,12 @@ func (t *Token) Drop(p node.Position) {
 	}
 }
 
-// Shown updates the token after a read was answered from a log that ends at p. need is the token as it
-// was when the read was sent. The read carried need[0], so that log includes it. Shown reports whether
-// the log is known to include the other positions in need too.
+// Shown updates the token after a read was answered from a log that ends at p. The parameter need is
+// the token as it was when the read was sent. The read carried need[0], so the server's log includes
+// that position. Shown reports whether the log is known to include the remaining positions too.
 func (t *Token) Shown(need []node.Position, p node.Position) (all bool) {
 	if len(need) > 0 && need[0].Index <= p.Index { // true unless the server misbehaves
-		t.Drop(need[0]) // p includes it, and replaces it below
+		t.Drop(need[0]) // p includes need[0], and is added in its place below
 		need = need[1:]
 	}
 	t.Add(p)

@@ -10,8 +10,8 @@ import (
 // leads. n4's address is in the log, but n3 gets that log only by replying to n4.
 //
 // So a node without a configured Address sends, in batch.Listed, the address that the membership list
-// has for it. That list may be out of date too, so the receiver uses this address only if it knows no
-// other, or cannot connect to the other.
+// has for it. That list may be out of date too, so the receiver uses the listed address only if it
+// knows no other address for the sender, or cannot connect to the one it knows.
 
 // listedAddress returns this node's address in the membership list, for batch.Listed. It returns "" if
 // the node has a configured Address, or is not listed.
@@ -33,8 +33,8 @@ func (t *Transport) addressToRecord(in batch) string {
 	return in.Address
 }
 
-// connect dials a peer at its recorded address and, if that fails, at the Listed address of its latest batch.
-// It also returns the address that it has dialled last.
+// connect dials a peer at its recorded address. If that fails, it tries the address from the peer's own
+// membership list, which came with the peer's latest batch. It also returns the address that it dialled last.
 func (t *Transport) connect(id node.ID) (net.Conn, string, error) {
 	var recorded, listed string
 	t.withPeer(id, func(p *peer) {

@@ -2,8 +2,8 @@ package catchup
 
 import "zeyrho/steps/05-replication/replication"
 
-// compact truncates the prefix of the log that the snapshot has made unnecessary. previous is the
-// last included index of the snapshot before it.
+// compact truncates the prefix of the log that the snapshot has made unnecessary. The parameter
+// previous is the last included index of the previous snapshot.
 func (c *Catchup) compact(previous uint64) {
 	var matchIndexes []uint64
 	for _, f := range c.Replication.Followers {

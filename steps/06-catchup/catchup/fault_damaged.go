@@ -14,8 +14,8 @@ func (g *Guard) verifyOnFirstChunk(request ChunkRequest) {
 	}
 }
 
-// verify reads this node's snapshot in the background. If that is damaged, the node must stop,
-// because the entries it covers are nowhere else on the disk.
+// verify reads this node's snapshot in the background. If the snapshot is damaged, the node must stop,
+// because the entries that it covers are nowhere else on the disk.
 func (g *Guard) verify(name string) {
 	g.checking = true
 

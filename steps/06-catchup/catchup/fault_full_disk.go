@@ -16,11 +16,11 @@ import (
 
 const (
 	sessionBytes = 64      // the most that a session takes in a snapshot
-	borrowable   = 1 << 20 // how much of Full's reserve a snapshot may use: a quarter, as three nodes may share a disk
+	borrowable   = 1 << 20 // how many bytes of the disk's reserve (see Replica.Full) a snapshot may use: a quarter, as three nodes may share a disk
 )
 
-// nextSize returns an upper bound on the size of the next snapshot: the previous snapshot plus the log
-// since then or, if that is less, the size of the current keys, values and sessions.
+// nextSize returns an upper bound on the size of the next snapshot. It is the smaller of two sizes:
+// the previous snapshot plus the log since then, and the current keys, values and sessions.
 func (g *Guard) nextSize() int64 {
 	if g.Replica.Machine == nil {
 		return 0
@@ -34,7 +34,7 @@ func (g *Guard) nextSize() int64 {
 	return size
 }
 
-// fits reports whether size more bytes fit on the disk.
+// fits reports whether the disk has space for this many more bytes.
 func (g *Guard) fits(size int64) bool { return !g.Replica.Full(size) }
 
 // hasSpaceToSave reports whether the next snapshot fits on the disk. On a full disk, a small snapshot may use part
@@ -47,23 +47,23 @@ func (g *Guard) hasSpaceToSave() bool {
 	return g.fits(size)
 }
 
-// isShortOfSpace reports whether the next snapshot would no longer fit after Every more bytes of log.
+// isShortOfSpace reports whether the next snapshot would no longer fit once the log has grown by Config.Every bytes.
 func (g *Guard) isShortOfSpace() bool { return !g.fits(g.nextSize() + g.Config.Every) }
 
 // isLastChanceToSave reports whether a snapshot would free space now, and might not fit later.
 func (g *Guard) isLastChanceToSave() bool { return g.savingFreesSpace() && g.isShortOfSpace() }
 
-// savingFreesSpace reports whether a snapshot would free at least Every bytes, because the log has
-// grown or the store has shrunk by that much. Shrinking doesn't count after a failed snapshot: the
-// condition would stay true, and the node would try again in every turn.
+// savingFreesSpace reports whether a snapshot would free at least Config.Every bytes, because the log
+// has grown or the store has shrunk by that much. Shrinking doesn't count after a failed snapshot: the
+// condition would stay true, and the node would try again at every Tick.
 func (g *Guard) savingFreesSpace() bool {
 	logHasGrown := g.grown() >= g.Config.Every
 	storeHasShrunk := g.Snapshots.size-g.nextSize() >= g.Config.Every
 	return logHasGrown || (storeHasShrunk && g.Status.Failed == nil)
 }
 
-// compactIfShortOfSpace drops the entries that Keep has retained, if the next snapshot needs their
-// space. Keep counts entries, and a thousand of them may be a gigabyte.
+// compactIfShortOfSpace drops the entries that the log retains for slow followers, if the next snapshot
+// needs their space. Config.Keep limits their number but not their size, and a thousand may take a gigabyte.
 func (g *Guard) compactIfShortOfSpace() {
 	hasRetained := g.Config.Keep > 0 && g.Replica.Log.First() <= g.Snapshots.lastIncluded.Index && g.Replica.Log.Has(g.Snapshots.lastIncluded)
 	if hasRetained && g.isShortOfSpace() {
@@ -71,8 +71,8 @@ func (g *Guard) compactIfShortOfSpace() {
 	}
 }
 
-// abandonStaleTransfer ends a snapshot transfer that will never be completed, because its term is over
-// or the log has caught up by itself. Otherwise its chunks would stay on the disk.
+// abandonStaleTransfer ends an incoming snapshot transfer that will never be completed, because the term has
+// changed or the log has caught up without the snapshot. Otherwise the partial file would stay on the disk.
 func (g *Guard) abandonStaleTransfer() {
 	if g.incoming == nil {
 		return

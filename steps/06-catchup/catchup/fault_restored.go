@@ -2,5 +2,5 @@ package catchup
 
 import "zeyrho/steps/05-replication/node"
 
-// Claim tells package origin that an empty node would take its data from the sender.
+// Claim reports that this message would make a node without data join the sender's cluster: see node.Claim.
 func (SnapshotOffer) Claim() node.Claim { return node.Claim{EnterTerm: true, Backers: 1} }

@@ -11,7 +11,7 @@ package catchup
 // slowest link that the transport supports.
 const smallestChunk = 16 << 10
 
-// attempt is this node's latest attempt to send a snapshot. All followers share it.
+// attempt is this node's latest attempt to send a snapshot. The node keeps one for all followers together.
 type attempt struct {
 	offer SnapshotOffer
 	chunk int64 // the size of its chunks, in bytes

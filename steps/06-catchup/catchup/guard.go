@@ -2,13 +2,13 @@ package catchup
 
 import "zeyrho/steps/05-replication/node"
 
-// Guard is the node.Module around Catchup. It handles the faults that Raft ignores, and Catchup
-// never calls it:
+// Guard is the node.Module that wraps Catchup, and handles the faults that Raft ignores. Catchup does
+// not depend on it. Each fault is handled in one place:
 //
-//	a disk that is filling up                  fault_full_disk.go
-//	a link on which chunks delay heartbeats    fault_slow_link.go
-//	a corrupt snapshot on the leader's disk    fault_damaged.go
-//	a snapshot that a wrong promotion undid    screenOffer
+//	the disk is filling up                                 fault_full_disk.go
+//	a link is so slow that chunks delay heartbeats         fault_slow_link.go
+//	the snapshot on the leader's disk is corrupt           fault_damaged.go
+//	a new leader lacks entries of this node's snapshot     screenOffer
 type Guard struct {
 	*Catchup
 	attempt attempt
@@ -51,10 +51,10 @@ func (g *Guard) Handle(input any) {
 	}
 }
 
-// screenOffer reports whether an offer may be passed on to Catchup. It drops the offer if the disk has
-// no space for the snapshot. It also drops one that is older than this node's own snapshot and not in
-// its log, as happens after the promotion of a node that lacked committed entries. It then empties the
-// replica, so that the next offer is fetched.
+// screenOffer reports whether an offer may be passed on to Catchup. It drops the offer in two cases. In the
+// first, the disk has no space for the snapshot. In the second, the offered snapshot is older than this node's
+// own, and its last entry is not in this node's log. That happens after the promotion of a node that lacked
+// committed entries. screenOffer then discards this node's log and snapshot, so that the next offer is accepted.
 func (g *Guard) screenOffer(from node.ID, o SnapshotOffer) bool {
 	wouldFetch := g.fromLeader(o) && !g.checking && !g.Replica.Log.Has(o.At)
 	switch {

@@ -8,7 +8,7 @@ import (
 
 // Status describes a node's snapshots.
 type Status struct {
-	Written, Fetched int           // how many this node has written, and fetched from others
+	Written, Fetched int           // how many snapshots this node has written itself, and how many it has fetched from a leader
 	Paused, Took     time.Duration // how long the last snapshot blocked the node, and how long it took to write
 	Failed           error         // why the last snapshot failed; nil if it did not
 }

@@ -19,7 +19,7 @@ func SnapshotChanges(c *catchup.Catchup) host05.ChangeReporter {
 	}
 }
 
-// MemberChanges reports each change in the list that members returns.
+// MemberChanges reports each change in the membership list, which it gets by calling the function members.
 func MemberChanges(members func() []snapshot.Member) host05.ChangeReporter {
 	var told []snapshot.Member
 	return func() string {

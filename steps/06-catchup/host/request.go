@@ -39,7 +39,8 @@ func ReadMember(h *host05.Host, c *catchup.Catchup, r *http.Request) (MemberRequ
 	return m, nil
 }
 
-// read refuses a misspelt or repeated field, which would otherwise be skipped in silence.
+// read decodes the JSON in body into m. It refuses a misspelt or repeated field, which would otherwise
+// be silently ignored.
 func (m *MemberRequest) read(body io.Reader) error {
 	const maxBody = 1 << 10
 	text, err := io.ReadAll(io.LimitReader(body, maxBody+1))
@@ -56,7 +57,7 @@ func (m *MemberRequest) read(body io.Reader) error {
 	return json.Unmarshal(text, m, json.RejectUnknownMembers(true))
 }
 
-// checkAddressIsFree returns an error if another node listens at m.Peer. It must be called in a turn.
+// checkAddressIsFree returns an error if another node listens at m.Peer. It must be called on the node's loop.
 func (m *MemberRequest) checkAddressIsFree(h *host05.Host, c *catchup.Catchup) error {
 	taken := map[string]node.ID{h.Flags.Peers[c.Replica.Self]: c.Replica.Self, h.Flags.PeerListen: c.Replica.Self}
 	for _, f := range c.Replication.Followers {

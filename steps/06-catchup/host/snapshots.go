@@ -16,8 +16,8 @@ func SnapshotFlags(fs *flag.FlagSet, c *catchup.Config) {
 	fs.Uint64Var(&c.Keep, "keep", 1000, "keep `N` entries that the snapshot covers, for followers that are a little behind")
 }
 
-// SnapshotStatus reports the snapshot on the disk and those that are on their way. To follow those, it
-// watches the messages that h sends.
+// SnapshotStatus reports the snapshot on the disk, and the snapshots that are being sent or received.
+// It tracks those transfers by watching the messages that h sends.
 func SnapshotStatus(h *host05.Host, c *catchup.Catchup) func(host05.Status) {
 	all := transfers{}
 	h.OnSend(func(m node.Message) { all.record(m, c.Replica.Now) })
@@ -61,8 +61,8 @@ func describeSnapshots(c *catchup.Catchup, all transfers) host05.Status {
 	return s
 }
 
-// transfer is a snapshot on its way. It is pieced together from the node's messages, because the
-// node itself keeps no record of it.
+// transfer is the progress of a snapshot that is being sent or received. It is derived from the node's
+// outgoing messages, because a sender keeps no record of its transfers.
 type transfer struct {
 	catchup.ChunkRequest
 	began time.Duration
@@ -73,7 +73,7 @@ func (t transfer) progress(now time.Duration) host05.Status {
 	return host05.Status{"of": t.At.String(), "bytes": t.Offset, "size": t.Size, "seconds": (now - t.began).Seconds()}
 }
 
-// transfers is keyed by the receiving node; 0 means this node.
+// transfers holds the snapshot transfers, by receiving node. The key 0 stands for this node.
 type transfers map[node.ID]transfer
 
 // record notes what an outgoing message reveals about a snapshot transfer.
@@ -93,7 +93,7 @@ func (all transfers) record(m node.Message, now time.Duration) {
 	}
 
 	t := all[receiver]
-	if t.At != w.At || w.Offset < t.Offset { // it begins, or begins again
+	if t.At != w.At || w.Offset < t.Offset { // a new transfer has begun, or this one has started over
 		t.began = now
 	}
 	t.ChunkRequest = w

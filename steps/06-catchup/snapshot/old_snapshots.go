@@ -7,12 +7,12 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// magic2 begins a snapshot in version 2 of the format, which is read but never written. It differs
-// from version 3 only in its sessions.
+// magic2 is the header of a snapshot file in format version 2, which this release can read but never writes.
+// The only difference from the current version, 3, is that a session has no checksum of its last request.
 const magic2 = "zeyrho06\x02\x00\x00\x00"
 
-// slotOfVersion2 reads a session that has no checksum of its request. Sum stays 0, which
-// session.Table takes to mean unknown.
+// slotOfVersion2 reads one session from a file in format version 2, which stores no checksum of the
+// session's last request. The field Sum stays 0, which session.Table takes to mean unknown.
 func (r *reader) slotOfVersion2() (s session.Slot) {
 	s.ID = session.ID(r.text())
 	s.Number = r.number()
