@@ -9,7 +9,7 @@ import (
 // Range names the keys that a scan looks at, in ascending byte order.
 type Range struct {
 	Prefix string // only keys with this prefix; "" means all
-	After  string // only keys greater than this: the previous page's cursor
+	After  string // only keys greater than this one; usually the last key of the previous page
 	Limit  int    // maximum number of items, capped at MaxScan; 0 means MaxScan
 }
 

@@ -84,7 +84,7 @@ func Decode(b []byte) (kv.Command, error) {
 		return kv.Command{}, malformed("op %d with a value", b[1])
 	}
 	if err := c.Check(); err != nil {
-		return kv.Command{}, malformed("%v", err) // not %w: the data is corrupt, and ErrInvalid means a bad request
+		return kv.Command{}, malformed("%v", err) // not %w: err wraps ErrInvalid, which means a bad request, not corrupt data
 	}
 	return c, nil
 }

@@ -84,10 +84,10 @@ func status(s *mapped.Store, args []shell.Word, out io.Writer) error {
 	return err
 }
 
-// markInUse keeps "make fresh-2" from deleting the store at path until the result is closed.
+// markInUse keeps "make fresh-2" from deleting the store at path until the returned Closer is closed.
 //
-// The file's own lock cannot do that, since a process holds it only while it writes. So all shells
-// share a lock on a second, empty file.
+// The lock on the store's file cannot prevent the deletion, since a process holds it only during a
+// write. So all shells hold a shared lock on a second, empty file.
 func markInUse(path string) (io.Closer, error) {
 	f, err := os.OpenFile(path+".lock", os.O_RDONLY|os.O_CREATE, 0o600)
 	if err != nil {

@@ -19,7 +19,7 @@ import (
 //   - A key's stripe never changes, so its commands all pass under one lock.
 //   - A command takes its version from the counter and is applied while it holds its
 //     stripe's lock. So each stripe applies its entries in version order, as kv.Map requires.
-//     A command that took its number first could be overtaken on the way to the lock.
+//     If a command took its version before the lock, a higher version could be applied first.
 //   - The counter never gives out a number twice, so versions are unique across the store.
 //     A command that begins after another has ended gets a higher number.
 //   - While all the locks are held, every version that was given out has been applied. The
@@ -58,8 +58,8 @@ func NewStripedWith(n int, newLock func() RWLocker) *Striped {
 	return s
 }
 
-// stripe returns the stripe that holds key, chosen by its FNV-1a hash. A client that chooses
-// its keys well can put them all in one stripe. Where that matters, use hash/maphash with a
+// stripe returns the stripe that holds key, chosen by the key's FNV-1a hash. A hostile client
+// can choose keys that all fall in one stripe. Where that matters, use hash/maphash with a
 // random seed. Here the same keys always share a lock, so that a run can be repeated.
 func (s *Striped) stripe(key string) *stripe {
 	h := uint32(2166136261)
@@ -107,8 +107,8 @@ func merge(pages []kv.Page, r kv.Range) kv.Page {
 	return truncate(all, r)
 }
 
-// truncate shortens a merged page to the limits that applied to each stripe. A stripe that has more
-// keys has filled a page by itself, so the result ends before any key that the stripe left out.
+// truncate shortens the merged page p to the limits of one page. No key is skipped: a stripe leaves keys
+// out only after filling a whole page by itself, so the shortened page ends before those keys.
 func truncate(p kv.Page, r kv.Range) kv.Page {
 	size := 0
 	for i, it := range p.Items {

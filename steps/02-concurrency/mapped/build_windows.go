@@ -1,5 +1,5 @@
 package mapped
 
-// Windows locks and maps files in other ways. This line fails to compile there, so the
-// compiler shows its message.
+// Windows locks and maps files differently, and is not supported. The undefined name below makes
+// the build fail there, with an error message that tells the reader what to do.
 var _ = step_02_needs_Linux_or_macOS_so_on_Windows_use_WSL2

@@ -29,7 +29,7 @@ import (
 //	12      4      zero
 //	16      8      size of the whole file, in bytes
 //	24      4      CRC-32C of the first 24 bytes
-//	1024    8      the published length: how many bytes of frames count
+//	1024    8      the published length: how many bytes of frames are part of the log
 //	4096    …      frames, up to the end of the file
 //
 // The published length has a cache line to itself. Every reader polls it and every writer changes it,
@@ -42,8 +42,8 @@ const (
 	framesAt    = 4096
 )
 
-// Limits on the size of a file, in bytes. Every process keeps its own map as well, and it
-// reads the whole log when it opens the file.
+// Limits on the size of a file, in bytes. A large file is costly: every process reads the whole
+// log when it opens the file, and keeps its own copy of the data in a map.
 const (
 	MinSize     = 8 << 10
 	MaxSize     = 16 << 30
@@ -141,7 +141,7 @@ func (zeros) Read(b []byte) (int, error) {
 }
 
 // check reads the header of f and returns the size of the file, or an error
-// that says why it is not one of ours.
+// that says why f is not a valid file of this store.
 func check(f *os.File) (int64, error) {
 	info, err := f.Stat()
 	if err != nil {
@@ -193,7 +193,7 @@ func checkHeader(b []byte, actual int64) (int64, error) {
 	return size, nil
 }
 
-// mapping is a Memory: the whole file, shared with every process that has mapped it.
+// mapping implements Memory. It is the whole file, mapped into memory and shared with the other processes.
 //
 // The race detector cannot check this memory: it watches only memory that Go allocated, and it cannot
 // see other processes. So a clean run says nothing about these bytes. They stay consistent only because
@@ -211,7 +211,7 @@ func mapFile(f *os.File, size int64) (*mapping, error) {
 
 func (m *mapping) close() error { return os.NewSyscallError("munmap", syscall.Munmap(m.b)) }
 
-// published returns the published length, the only word through which processes synchronise. Go's
+// published returns a pointer to the log's length, the only shared word through which processes synchronise. Go's
 // atomic stores and loads are atomic across processes too, because they are processor instructions that
 // act on the shared physical memory.
 func (m *mapping) published() *atomic.Uint64 {

@@ -13,7 +13,7 @@ import (
 // process, and flock(2) on the file among processes.
 //
 // Both are needed. A flock belongs to an open file, not to a goroutine: a second goroutine
-// that asks on the same open file would be granted it, too.
+// that calls flock on the same open file would get the lock too.
 //
 // When a process dies, however it dies, the kernel drops its lock at once. A lock word in
 // the shared memory would have to be freed by another process, which would first have to be
@@ -27,7 +27,7 @@ import (
 // all.
 type writerLock struct {
 	file *os.File
-	turn chan struct{} // holds one token while somebody has, or waits for, the flock
+	turn chan struct{} // a mutex for this process's goroutines: full while one of them holds or waits for the flock
 	gone chan struct{} // closed when the store is closed
 }
 
@@ -57,10 +57,10 @@ func (l *writerLock) lock(ctx context.Context) error {
 	return err
 }
 
-// wait waits for the flock in a separate goroutine, because a context cannot cancel a system call. If
-// the caller gives up, the token in l.turn stays taken until that goroutine has got the flock and
-// released it. Otherwise that late release could unlock the file while the next goroutine is writing.
-// So an open file has at most one such goroutine.
+// wait waits for the flock in a background goroutine, because a context cannot cancel a system call. If
+// the caller gives up, l.turn (the mutex for this process's writers) stays locked until the background
+// goroutine has got the flock and released it. Otherwise that late release could unlock the file under
+// the next writer. So an open file has at most one background goroutine.
 func (l *writerLock) wait(ctx context.Context) error {
 	got := make(chan error, 1)
 	go func() { got <- l.flock(syscall.LOCK_EX) }()
@@ -89,8 +89,8 @@ func (l *writerLock) unlock() {
 	<-l.turn
 }
 
-// flock calls flock(2). It holds on to the descriptor during the call, so that Close cannot
-// free its number for another file.
+// flock calls flock(2). It keeps the file descriptor in use during the call, so that a concurrent
+// Close cannot free the descriptor's number for reuse by another file.
 func (l *writerLock) flock(how int) error {
 	raw, err := l.file.SyscallConn()
 	if err != nil {

@@ -23,9 +23,9 @@ type Memory interface {
 	Published() uint64
 	// Publish stores the published length.
 	Publish(length uint64)
-	// Read fills b with the bytes that start at offset at.
+	// Read fills b with the bytes that start at the given offset.
 	Read(at uint64, b []byte)
-	// Write copies b to offset at.
+	// Write copies b into the memory, starting at the given offset.
 	Write(at uint64, b []byte)
 }
 
@@ -76,8 +76,8 @@ func Append(m Memory, payload []byte) error {
 // for concurrent use, but any number of Readers, in any process, can read the same log.
 //
 // Invariants:
-//   - at is the end of the last frame read. It never passes the published length.
-//   - last is the number of frames before at. The first frame is version 1, the second is
+//   - The field at is the offset after the last frame read. It never passes the published length.
+//   - The field last counts the frames read. The first frame is version 1, the second is
 //     2, so all readers agree on versions without communicating.
 //   - Published bytes never change, so a reader never rereads them.
 type Reader struct {
@@ -113,8 +113,8 @@ func (r *Reader) Next() (kv.Entry, bool, error) {
 	return kv.Entry{Version: r.last, Command: c}, true, nil
 }
 
-// payload copies the next payload out of the log and checks it. It trusts no length until
-// it has compared it with the published length. And it checks the copy, not the shared
+// payload copies the next frame's payload out of the log, whose published length is end. A frame
+// that claims to extend past end is refused. The checksum is verified on the copy, not on the shared
 // memory, which could change between the check and the use.
 func (r *Reader) payload(end uint64) ([]byte, error) {
 	if end < r.at || end > r.mem.Size() {

@@ -81,8 +81,8 @@ func (w *write) settleAsApplied(a answer) error {
 	return err
 }
 
-// settleAsRefused returns the error for a refusal which proves that no try of this write was applied,
-// or ever will be. It clears mayHaveApplied.
+// settleAsRefused records that the write did not happen, and returns the server's refusal as an error.
+// Call it only if the refusal proves that no try of this write was applied, or ever will be.
 func (w *write) settleAsRefused(a answer) error {
 	w.mayHaveApplied = false
 	return a.refusal()

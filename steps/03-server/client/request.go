@@ -34,7 +34,7 @@ type answer struct {
 	header  http.Header
 	body    []byte
 	problem server.Problem // set if the answer is not a success
-	sends   int            // how often the request was handed to a connection
+	sends   int            // how many times the transport began to send the request; it may resend on its own
 }
 
 // keyPath returns the escaped path of a key. The keys . and .. get their dots escaped, because a proxy
@@ -117,8 +117,8 @@ func (a answer) version() (kv.Version, error) {
 	return v, nil
 }
 
-// refusal turns an unsuccessful answer into an error. The error has the type again if a retry may
-// succeed.
+// refusal turns an unsuccessful answer into an error. If a retry may succeed, the error is marked as
+// retryable: its type is "again".
 func (a answer) refusal() error {
 	if a.problem.Code == "" {
 		a.problem.Detail = fmt.Sprintf("unexpected response %.200q; is this a Zeyrho server?", a.body)

@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// retry calls try for as long as it returns a retryable error (type again), until the attempts or the
-// time run out. It pauses between tries with exponential backoff and jitter, so that clients that fail
-// together do not all come back at the same instant.
+// retry repeats the function try while that returns a retryable error (of the type "again"), until the
+// attempts or the time run out. It pauses between tries with exponential backoff and jitter, so that
+// clients that fail together do not all come back at the same instant.
 func (c *Client) retry(ctx context.Context, try func(context.Context) error) error {
 	ctx, cancel := withDeadline(ctx, allTries, c.config.Timeout)
 	defer cancel()
@@ -37,7 +37,7 @@ func (c *Client) retry(ctx context.Context, try func(context.Context) error) err
 // longestWish is the longest pause that the client accepts from a server's Retry-After header.
 const longestWish = 2 * time.Second
 
-// again marks the error of a try as retryable.
+// again is a retryable error: it wraps the error of one try, and tells Client.retry to make another.
 type again struct {
 	err   error
 	after time.Duration // how long the server asks us to wait

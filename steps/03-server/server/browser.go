@@ -57,8 +57,8 @@ func foreignHost(r *http.Request) *Problem {
 	return NewProblem(http.StatusForbidden, CodeCrossOrigin, why, hostName(r.Host))
 }
 
-// OwnHosts returns the names of a server that listens at listen and is advertised at some URLs:
-// see Config.Hosts.
+// OwnHosts returns a server's host names, for Config.Hosts. It takes them from the server's listen
+// address and from the URLs that it advertises to clients.
 //
 // A server that listens on every address also has the machine's name, which many systems resolve to a
 // loopback address.
@@ -70,7 +70,7 @@ func OwnHosts(listen string, advertised ...string) []string {
 		}
 	}
 
-	host, _, _ := net.SplitHostPort(listen) // Listen has checked it
+	host, _, _ := net.SplitHostPort(listen) // no error: Listen has already accepted this address
 	everywhere := host == "" || net.ParseIP(host).IsUnspecified()
 	if machine, err := os.Hostname(); err == nil && everywhere {
 		hosts = append(hosts, machine)

@@ -10,12 +10,12 @@ import (
 
 // conns keeps the number of connections within its limit. At the limit, a new connection is
 // still accepted, and the connection that has kept us waiting longest is closed. Refusing
-// the newcomer would be simpler, but then a thousand clients that connect and say nothing
+// the new connection would be simpler, but then a thousand clients that connect and send nothing
 // would lock everybody out.
 //
 // Invariants:
-//   - There are at most limit connections.
-//   - line holds each connection once. Connections that are waiting for their client (to
+//   - The number of connections never exceeds the limit.
+//   - The list cs.line holds each connection once. Connections that wait for their client (to
 //     complete a request or to take an answer) are in the order in which they began to
 //     wait.
 //   - A connection is never closed to make room while the store is working on its request.
@@ -23,12 +23,12 @@ type conns struct {
 	limit   int
 	mu      sync.Mutex
 	members map[net.Conn]*list.Element
-	line    *list.List // holds *member
+	line    *list.List // a *member for each connection, the one that has waited longest first
 }
 
 type member struct {
 	conn    net.Conn
-	serving int  // how many of its requests are in the store; Config.Wrap can turn one into several
+	serving int  // how many of its requests the store is working on; Config.Wrap can split one into several
 	quiet   bool // true while no complete request header has arrived
 }
 
@@ -54,11 +54,11 @@ func (cs *conns) changed(c net.Conn, state http.ConnState) {
 // serving records that the store is working on a request of c, so that c is not closed to make room.
 func (cs *conns) serving(c net.Conn) { cs.note(c, func(m *member) { m.serving++ }) }
 
-// served records that the store has finished a request of c. If that was its last, the server is
-// waiting for the client again, which has to read the response.
+// served records that the store has finished a request of c. Once c has no other request in the store,
+// the server is waiting for the client to read the response, so c may be closed to make room.
 func (cs *conns) served(c net.Conn) { cs.note(c, func(m *member) { m.serving-- }) }
 
-// note applies change to the state of c, unless c has been closed. It also moves c to the back of
+// note calls the function change on the state of c, unless c is closed. It also moves c to the back of
 // cs.line, which makes it the last candidate to be closed.
 func (cs *conns) note(c net.Conn, change func(*member)) {
 	cs.mu.Lock()

@@ -20,9 +20,10 @@ func (s *Server) baseContext(net.Listener) context.Context {
 	return context.WithValue(context.Background(), serverKey{}, s)
 }
 
-// RoomForBody takes one of the Config.Transfers slots for incoming bodies, if a body of size bytes
-// needs one. The caller gives it back by calling leave. If no slot is free, it returns the refusal.
-// ctx is the request's; if no Server received that request, there is no limit.
+// RoomForBody reserves memory for an incoming body of size bytes. A large body takes one of the
+// Config.Transfers semaphore slots, which the caller releases by calling the returned function. If no
+// slot is free, RoomForBody returns the 503 response to send. ctx is the request's context; if it does
+// not come from a Server, there is no limit.
 func RoomForBody(ctx context.Context, size int) (leave func(), refusal *Problem) {
 	return roomIn(ctx, size, func(s *Server) chan struct{} { return s.bodies })
 }
@@ -44,11 +45,12 @@ func roomIn(ctx context.Context, size int, slots func(*Server) chan struct{}) (l
 	return leave, nil
 }
 
-// slotsKey is the key under which the context of a request lists the slots that it holds, in the
-// order in which it took them.
+// slotsKey is the context key for the list of semaphores in which a request holds a slot, in the
+// order in which the request acquired them.
 type slotsKey struct{}
 
-// ReleaseSlotsWhile releases a request's slots while wait runs, and reacquires them afterwards.
+// ReleaseSlotsWhile calls the function wait with the request's semaphore slots released, so that the
+// request does not count towards the server's limits. It reacquires the slots afterwards.
 // The store must itself limit how many requests wait, and should hold nothing large for them.
 //
 // In step 08, a request may wait for a key that a transaction has locked. If such

@@ -12,7 +12,7 @@ import (
 
 // This file sheds load: a server that has too much to do refuses a request at once, with 503, before
 // it can have any effect. There are two limits. askStore bounds how many requests are in the store at
-// a time, and room bounds how many large bodies are in memory. readBody checks both while it reads
+// a time, and the function room bounds how many large bodies are in memory. readBody checks both while it reads
 // the value of a put. The limit on connections is in conns.go.
 //
 // Each limit is a semaphore: a buffered channel with one value for each slot in use. A request
@@ -21,8 +21,8 @@ import (
 // errBusy is the answer to a request over a limit.
 var errBusy = problemOf(kv.ErrOverloaded)
 
-// askStore runs f, the store's part of a request, unless too many are in flight. held lists
-// the slots that the request has already taken.
+// askStore runs f, which calls the store, unless too many requests are in flight. The parameter held
+// lists the semaphores in which the request already has a slot.
 func (s *Server) askStore(r *http.Request, f func(context.Context) error, held ...chan struct{}) error {
 	select {
 	case s.inflight <- struct{}{}:
@@ -38,10 +38,10 @@ func (s *Server) askStore(r *http.Request, f func(context.Context) error, held .
 	return f(context.WithValue(ctx, slotsKey{}, append(held, s.inflight)))
 }
 
-var small = 64 << 10 // bytes; a body up to this size needs no slot
+var small = 64 << 10 // bytes; only larger bodies count towards the limit Config.Transfers
 
-// room bounds the memory that large bodies take. A body larger than small needs one of the
-// slots; the caller gives it back by calling leave. There are Config.Transfers slots for
+// room bounds the memory that large bodies take. A body over 64 KiB needs a slot of the given semaphore,
+// which the caller releases by calling the returned function. There are Config.Transfers slots for
 // incoming bodies (s.bodies) and as many for outgoing ones (s.answers).
 //
 // If no slot is free, the request is refused. No transfer is aborted to make room: a busy
@@ -49,7 +49,7 @@ var small = 64 << 10 // bytes; a body up to this size needs no slot
 //
 // So clients that send slowly on purpose can keep others from sending large bodies, until
 // their requests time out. Likewise, clients that read slowly can keep others from getting
-// large answers and scans. Small bodies still come and go. Real systems demand a minimum
+// large answers and scans. Small bodies are not affected. Real systems demand a minimum
 // rate of every transfer.
 func room(slots chan struct{}, size int) (leave func(), err error) {
 	if size <= small {

@@ -28,7 +28,7 @@ func keyOf(r *http.Request, escaped string) (string, error) {
 	return key, nil
 }
 
-// commandOf adds the conditions in the header to c.
+// commandOf returns c with the condition from r's If-Match or If-None-Match header, if there is one.
 func commandOf(r *http.Request, c kv.Command) (kv.Command, error) {
 	match, hasMatch, err := single(r.Header, "If-Match")
 	if err != nil {
@@ -65,8 +65,8 @@ func known(h http.Header, v kv.Version) bool {
 	return anyTag(h["If-None-Match"], func(tag string) bool { return strings.TrimPrefix(tag, "W/") == ETag(v) })
 }
 
-// anyTag reports whether the lines of a header contain a tag for which sought returns true,
-// or *, which stands for any tag.
+// anyTag reports whether a header's lines contain the wildcard *, or an entity tag that the
+// function sought accepts.
 func anyTag(lines []string, sought func(tag string) bool) bool {
 	for _, line := range lines {
 		for _, tag := range tags.FindAllString(line, -1) {
@@ -85,8 +85,8 @@ var tags = regexp.MustCompile(`\*|(W/)?"[^"]*"`)
 func ETag(v kv.Version) string { return `"` + strconv.FormatUint(uint64(v), 10) + `"` }
 
 // ParseETag reads one entity tag that holds a version. It accepts exactly what ETag
-// returns. A weak tag (W/"17") would mean that something similar is good enough, and for a
-// condition it is not.
+// returns. It refuses a weak tag (W/"17"), which asks only for an equivalent value: a
+// conditional write needs the exact version.
 func ParseETag(s string) (kv.Version, error) {
 	n, err := strconv.ParseUint(strings.Trim(s, `"`), 10, 64)
 	if v := kv.Version(n); err == nil && ETag(v) == s {
@@ -116,7 +116,7 @@ func identityOf(r *http.Request) (id session.Identity, ok bool, err error) {
 		return id, false, err
 	}
 	if n := len(text); n > 1 && text[0] == '"' && text[n-1] == '"' {
-		text = text[1 : n-1] // the draft standard puts the key in quotes
+		text = text[1 : n-1] // the IETF draft for Idempotency-Key puts the value in quotes
 	}
 	id, err = session.ParseIdentity(text)
 	if err != nil {

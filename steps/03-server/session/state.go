@@ -34,8 +34,8 @@ func (t *Table) Export() State {
 	return s
 }
 
-// Import returns a table in state s, which answers and forgets exactly as the exported
-// table would. It refuses a state that no table can be in.
+// Import returns a table in state s. That table answers requests and evicts sessions exactly as
+// the exported table would. Import refuses a state that no table can be in.
 func Import(s State) (*Table, error) {
 	if s.Limit < 1 || len(s.Slots) > s.Limit {
 		return nil, fmt.Errorf("%d sessions in a table with room for %d", len(s.Slots), s.Limit)
@@ -56,7 +56,7 @@ func Import(s State) (*Table, error) {
 	return t, nil
 }
 
-// couldIssue reports whether id is a well-formed session name for the incarnation of s.
+// couldIssue reports whether id has the form of this table's session names: s.Incarnation, "-", a base-36 number.
 func (s State) couldIssue(id ID) bool {
 	text, ok := strings.CutPrefix(string(id), s.Incarnation+"-")
 	tag, err := strconv.ParseUint(text, 36, 64)

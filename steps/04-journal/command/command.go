@@ -73,7 +73,8 @@ func addFlags(f *flag.FlagSet, c *store.Config) {
 	program.Positive(f, &c.SegmentSize, "segment", 64<<20, "start a new journal file after this many `BYTES`")
 }
 
-// syncPolicy is the flag -sync: see durable.StoreConfig.SyncEvery.
+// syncPolicy is the value of the flag -sync: 0 for "batch", negative for "never", and otherwise the
+// longest delay before a sync. See durable.StoreConfig.SyncEvery.
 type syncPolicy time.Duration
 
 func (p *syncPolicy) String() string {
@@ -154,7 +155,7 @@ func show(args []string) int {
 		fmt.Fprintf(os.Stderr, "04-journal dump: unexpected argument %q: this command takes only flags (see -h)\n", f.Arg(0))
 		return 2
 	}
-	_, err := os.Stat(*dir) // OpenDir would create it
+	_, err := os.Stat(*dir) // check first, because OpenDir would create a missing directory
 	var d *disk.Dir
 	if err == nil {
 		d, err = disk.OpenDir(*dir)

@@ -32,7 +32,7 @@ type Disk interface {
 	// mixture. Until SyncDir, it may be either. To write to the file under its new name,
 	// open it again.
 	Rename(from, to string) error
-	// Remove removes a file. Until SyncDir, it may come back.
+	// Remove removes a file. Until SyncDir, a power failure may bring the file back.
 	Remove(name string) error
 	// List returns the names of the files, sorted.
 	List() ([]string, error)
@@ -53,7 +53,7 @@ type File interface {
 	// it: the end may survive without the beginning, and the missing bytes may read as
 	// zeros. If Append fails, any part of b may have been written.
 	Append(b []byte) error
-	// Truncate shortens the file to size bytes. Until Sync, the bytes may come back.
+	// Truncate shortens the file to size bytes. Until Sync, a power failure may undo the truncation.
 	Truncate(size int64) error
 	// Size returns the length of the file in bytes.
 	Size() (int64, error)
@@ -72,7 +72,7 @@ type File interface {
 // written although it could not write them. Everybody can read those bytes, but no later
 // Sync takes them to the disk unless they are written again.
 type Rewriter interface {
-	// Rewrite writes the bytes from offset from to the end again, in place. A power failure
+	// Rewrite writes the file's bytes again, in place, from the given offset to the end. A power failure
 	// cannot harm the bytes that are already on the disk, and the next Sync makes all of
 	// them durable.
 	Rewrite(from int64) error

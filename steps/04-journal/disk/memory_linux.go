@@ -40,6 +40,6 @@ func lacksExtentMap(path string) bool {
 
 // dropCachedPages makes Linux drop a file's clean pages from the page cache. Rewrite needs that on
 // ext4. After a failed write, a cached page is still mapped to its disk block, but that block is still
-// marked as unwritten. Writing the same page again would leave the mark, and after a power failure the
+// flagged as unwritten. Writing the same page again would not clear the flag, and after a power failure the
 // block would read as zeros.
 func dropCachedPages(file uintptr) { unix.Fadvise(int(file), 0, 0, unix.FADV_DONTNEED) }

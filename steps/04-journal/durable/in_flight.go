@@ -35,8 +35,8 @@ func (s *Store) withdraw(j *job, place *queue.Place[*job]) bool {
 	return true
 }
 
-// markDecided removes jobs from the in-flight count after their commit has returned err. If err leaves
-// their outcome unknown, they stay counted.
+// markDecided stops counting jobs as in flight once their commit has returned. err is the commit's error;
+// if it wraps kv.ErrUnknown, the jobs may be in the journal, so they stay counted.
 func (s *Store) markDecided(jobs []*job, err error) {
 	if errors.Is(err, kv.ErrUnknown) {
 		return
@@ -47,7 +47,7 @@ func (s *Store) markDecided(jobs []*job, err error) {
 }
 
 // refuseLate refuses requests that have waited too long in the queue. It has a goroutine of
-// its own, so it keeps working while run is stuck on a disk that hangs.
+// its own, so it keeps working while the commit loop (Store.run) is stuck on a disk that hangs.
 func (s *Store) refuseLate() {
 	ticker := time.NewTicker(max(s.config.Queue.Wait/4, time.Millisecond))
 	defer ticker.Stop()
@@ -61,7 +61,7 @@ func (s *Store) refuseLate() {
 	}
 }
 
-// refuse answers late jobs with kv.ErrOverloaded.
+// refuse answers jobs that have waited too long in the queue with kv.ErrOverloaded.
 func (s *Store) refuse(late []*job) {
 	for _, j := range late {
 		s.countInFlight(j, -1)
@@ -69,7 +69,8 @@ func (s *Store) refuse(late []*job) {
 	}
 }
 
-// countInFlight adjusts the in-flight count of j's request, if the request is numbered.
+// countInFlight adds 1 or -1 to the count of in-flight tries of j's request. A request without a session
+// and sequence number is not counted.
 func (s *Store) countInFlight(j *job, by int) {
 	id := j.request.Identity
 	if id == (session.Identity{}) {

@@ -8,7 +8,7 @@ import (
 // With StoreConfig.SyncEvery, a commit doesn't sync. The first commit after a sync starts a timer,
 // and the store syncs when it fires. By default there is no timer, because every commit syncs.
 
-// waitForRequests waits until the queue has requests, and meanwhile runs any lazy sync that is due.
+// waitForRequests waits until the queue has requests, and meanwhile syncs whenever the SyncEvery timer fires.
 // It returns false if ctx ends first.
 func (s *Store) waitForRequests(ctx context.Context) bool {
 	for {
@@ -28,8 +28,8 @@ func (s *Store) waitForRequests(ctx context.Context) bool {
 	}
 }
 
-// scheduleLazySync starts the timer, unless it is running. If every commit restarted it, a busy store
-// would never sync.
+// scheduleLazySync starts the timer for the next sync, unless the timer is already running. If every
+// commit restarted the timer, a busy store would never sync.
 func (s *Store) scheduleLazySync() {
 	if s.syncDue == nil && s.config.SyncEvery > 0 {
 		s.syncDue = time.After(s.config.SyncEvery)

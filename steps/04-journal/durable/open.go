@@ -54,7 +54,7 @@ func (e *Engine) replay(entry journal.Entry) error {
 	return nil
 }
 
-// replaySettings makes an empty state machine from the first entry that was found.
+// replaySettings creates an empty state machine from the journal's first entry, which holds the store's settings.
 func (e *Engine) replaySettings(entry journal.Entry) error {
 	if entry.Index != 1 {
 		return beginsLate(entry.Index)

@@ -46,7 +46,7 @@ func (m *stateMachine) Apply(index uint64, r machine.Request) machine.Answer {
 // progress is a copy of the journal's counters that any goroutine may read.
 type progress struct {
 	mu    sync.Mutex
-	stats Stats // only Synced and Syncs
+	stats Stats // only the fields Synced and Syncs are set
 }
 
 // update copies the counters of j. Only the journal's goroutine may call it.

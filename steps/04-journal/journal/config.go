@@ -30,8 +30,8 @@ var (
 	ErrCut = errors.New("the journal was truncated during the read")
 )
 
-// MaxFrame is the maximum length of a payload, in bytes. A header that claims more is not
-// trusted.
+// MaxFrame is the maximum length of a frame's payload (the entries of one Append), in bytes. A frame
+// whose header claims more is refused.
 const MaxFrame = 16 << 20
 
 // Config configures a Journal. A zero field means the default.
@@ -39,9 +39,9 @@ type Config struct {
 	SegmentSize int64  // bytes per file; default 64 MiB
 	ID          uint64 // identity of a new journal; random by default
 
-	// BeforeCut, unless it is nil, is called before Open truncates a torn write, and can prevent that by
-	// returning an error. unfinished says that the file ends in the middle of the bad frame. Bit rot
-	// changes bytes but does not shorten a file, so such a frame was never synced.
+	// BeforeCut, if not nil, is called before Open truncates a bad last frame as a torn (partial) write. It
+	// can prevent the truncation by returning an error. Its argument is true if the file ends in the middle
+	// of that frame. Bit rot changes bytes but does not shorten a file, so such a frame was never synced.
 	BeforeCut func(unfinished bool) error
 }
 

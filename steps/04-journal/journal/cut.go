@@ -4,7 +4,7 @@ import (
 	"fmt"
 )
 
-// CutFront removes the entries below the index before. It removes only whole files, so some
+// CutFront removes the entries below the given index. It removes only whole files, so some
 // of those entries may stay, and the last file always does. Call it once the effect of the
 // entries is stored somewhere else.
 //
@@ -18,7 +18,7 @@ func (j *Journal) CutFront(before uint64) (more bool, err error) {
 	if j.failed != nil {
 		return false, j.failed
 	}
-	for range 2 + len(j.segments)/128 { // the limit grows with the backlog, in case files are added faster than that
+	for range 2 + len(j.segments)/128 { // remove more per call if there are many files, to keep up with appends
 		if !j.oldestIsObsolete(before) {
 			break
 		}
@@ -34,23 +34,24 @@ func (j *Journal) CutFront(before uint64) (more bool, err error) {
 	return j.oldestIsObsolete(before), nil
 }
 
-// oldestIsObsolete reports whether the oldest file can go: all its entries are below before, and it is
-// not the last file.
+// oldestIsObsolete reports whether the oldest file can be removed: all its entries are below the given
+// index, and it is not the last file.
 func (j *Journal) oldestIsObsolete(before uint64) bool {
 	return len(j.segments) > 1 && j.segments[1].first <= before
 }
 
-// CutBack removes the entries above the index last, permanently: they do not come back after a
+// CutBack removes the entries above the given index, permanently: they do not come back after a
 // power failure. The other entries stay durable throughout. If CutBack fails, its error wraps
 // ErrFailed, and some of the entries may be gone.
 //
 // A frame cannot be shortened in place. So CutBack writes a new copy of the file that holds
-// entry last, without those entries, and replaces the old file with it. The cost grows
+// that index, without the later entries, and replaces the old file with the copy. The cost grows
 // with the length of the file, but such truncations are rare.
 //
 // One corner case remains. Suppose a client stores the old bytes of this very file as a value,
-// including the frames that were removed. Those frames have valid checksums, so findProof could later
-// mistake a torn write for corruption. Open would then refuse to start, but nothing would be lost.
+// including the frames that were removed. Those frames have valid checksums. If a crash interrupts the
+// write of that value, findProof could take one of them as proof that the write had been synced. Open
+// would then report corruption and refuse to start, but nothing would be lost.
 func (j *Journal) CutBack(last uint64) error {
 	switch {
 	case j.failed != nil:
@@ -99,7 +100,7 @@ func (j *Journal) cutBack(last uint64) error {
 }
 
 // frames re-encodes the entries of s, the last segment, with one frame per entry. It also returns the
-// marks for those frames.
+// sparse index (marks) of those frames' offsets.
 func (j *Journal) frames(s segment) (frames []byte, marks marks, err error) {
 	for e, err := range j.Read(s.first) {
 		if err != nil {
@@ -111,12 +112,12 @@ func (j *Journal) frames(s segment) (frames []byte, marks marks, err error) {
 	return frames, marks, nil
 }
 
-// Restart removes all entries and gives the next entry the index first. Call it once the
-// state before first, which may come from a different log, is stored somewhere else. If
-// Restart fails, its error wraps ErrFailed.
+// Restart discards all entries, and continues the journal at the given index. Call it only after the
+// effect of all entries below that index is stored elsewhere, as in a snapshot, which may come from
+// a different log. If Restart fails, its error wraps ErrFailed.
 //
 // The files go one by one, newest first. So a power failure leaves a prefix of the old
-// journal, or an empty journal that begins at first, or no journal at all.
+// journal, or an empty journal that begins at the new index, or no journal at all.
 func (j *Journal) Restart(first uint64) error {
 	if j.failed != nil {
 		return j.failed

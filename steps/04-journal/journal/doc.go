@@ -45,7 +45,7 @@
 // marks the page as clean, so a second sync would succeed without writing anything. After a
 // failed sync the journal has failed permanently. The same happens if somebody removes the last
 // segment, moves it away or changes its length while the journal is open: an entry written
-// there would never be found again. Other bytes of the same length go unnoticed until the next Open.
+// there would never be found again. An overwrite that keeps the length goes unnoticed until the next Open.
 //
 // # What Open does after reading
 //

@@ -9,18 +9,18 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// A frame that the disk has corrupted looks like a torn write, but it may hold acknowledged entries.
+// A frame that the disk has corrupted looks like a torn (partial) write, but may hold acknowledged entries.
 // What tells the two apart is a proof: a later frame which records that the bad frame was synced.
 // Open searches for one, and Close writes one if it is missing.
 
-// syncProof is a frame's header which records that an earlier frame had been synced.
+// syncProof is the result of searching past a bad frame for a later header that records the bad frame's sync.
 type syncProof struct {
 	found  bool
-	offset int64  // where the header begins
-	synced uint64 // the last entry that it records as synced
+	offset int64  // file offset of the later frame's header
+	synced uint64 // index of the last entry that this header records as synced
 }
 
-// explain adds the proof, if one was found, to the error about the earlier frame.
+// explain extends the error about a bad frame: it names the later frame that proves the sync, if there is one.
 func (p syncProof) explain(bad error) error {
 	if !p.found {
 		return bad
@@ -55,8 +55,8 @@ func findProof(f disk.File, sc *scanner) (syncProof, error) {
 	return syncProof{}, nil
 }
 
-// proveSyncIfNeeded calls proveSync if every entry is synced, but the last frame doesn't record the
-// sync of all frames before it.
+// proveSyncIfNeeded appends an empty frame which records that all entries are synced (see proveSync). It
+// does so only if they all are, and the last frame's header doesn't already say so of the earlier frames.
 func (j *Journal) proveSyncIfNeeded() {
 	if j.failed == nil && j.synced == j.Last() && j.lacksProof() {
 		j.proveSync()
@@ -78,7 +78,7 @@ func (j *Journal) lacksProof() bool {
 
 // proveSync appends a frame without entries, which says that all earlier frames were synced. Say
 // 300 frames were written and then synced once. If one of them is corrupted, no later frame proves its
-// sync, so Open would mistake it for a torn write and truncate the journal there.
+// sync, so Open would mistake it for a write that a crash interrupted, and truncate the journal there.
 //
 // proveSync ignores a failure to write the frame, because no entry is lost with it.
 func (j *Journal) proveSync() {

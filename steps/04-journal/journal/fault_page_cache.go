@@ -17,8 +17,8 @@ import (
 //
 // The previous process may have ended because a sync failed. Its last entries can then be
 // read, but a sync alone would not write them; see disk.Rewriter. So syncRecovered rewrites the
-// end of the journal. It starts at the nearest mark before the first entry whose sync no
-// later frame proves.
+// end of the journal. It starts at a known frame boundary, at or before the first entry that no
+// later frame records as synced.
 func (j *Journal) syncRecovered(leftovers []string) error {
 	if f, ok := j.tail.(disk.Rewriter); ok && j.synced < j.Last() {
 		from := j.marks.near(j.last(), j.synced+1)
@@ -31,14 +31,14 @@ func (j *Journal) syncRecovered(leftovers []string) error {
 	}
 	j.synced = j.Last()
 	for _, name := range leftovers {
-		if err := discard(j.disk, name); err != nil { // it may be gone: creating the first segment reuses that name
+		if err := discard(j.disk, name); err != nil { // the file may be gone, if creating the first segment reused its name
 			return err
 		}
 	}
 	return j.disk.SyncDir()
 }
 
-// verify rereads the last segment, beginning at a mark. Bytes that were readable a moment
+// verify rereads the last segment, from the given frame to the end. Bytes that were readable a moment
 // ago may have existed only in the page cache, and may be gone now.
 func (j *Journal) verify(from mark) error {
 	sc, err := newScanner(j.last(), j.tail, from)

@@ -26,8 +26,8 @@ import (
 // stale bytes from another file fail the check, and so does a client's value that was made to look like
 // a frame.
 //
-// Why two checksums? If only the payload is torn, the header can still be trusted. It says
-// how far the journal was synced at the time, which tells a torn commit from damage.
+// Why two checksums? If only the payload is bad, the header can still be trusted. It says how far
+// the journal was synced at the time, which lets Open tell an interrupted write from corruption.
 const (
 	frameMagic  = "FRAM"
 	frameHeader = 32
@@ -54,8 +54,8 @@ type header struct {
 	sum    uint32 // checksum of the payload
 }
 
-// appendFrame encodes entries as one frame, and appends it to b. first is the index of the first
-// entry, and synced is that of the last entry known to be on the disk.
+// appendFrame encodes entries as one frame, and appends it to b. The parameters first and synced are
+// indexes: of the frame's first entry, and of the last entry known to be on the disk.
 func appendFrame(b []byte, s seed, first, synced uint64, entries [][]byte) []byte {
 	start := len(b)
 	b = append(b, make([]byte, frameHeader)...) // the header is filled in below
@@ -95,7 +95,7 @@ func readHeader(b []byte, s seed) (header, error) {
 	return h, nil
 }
 
-// entries calls the function each for every entry in payload, whose checksum must have been verified.
+// entries passes every entry in payload to the callback. The payload's checksum must have been verified.
 func (h header) entries(payload []byte, each func(Entry) error) (next uint64, err error) {
 	next = h.first
 	for len(payload) > 0 {
@@ -116,7 +116,7 @@ func (h header) entries(payload []byte, each func(Entry) error) (next uint64, er
 // badFrame says why some bytes are not a frame, or not the frame that should come next.
 type badFrame struct {
 	why            string
-	checksumsMatch bool // if so, the frame was written completely
+	checksumsMatch bool // true if the checksums are valid, so the frame was written completely
 }
 
 func (b *badFrame) Error() string { return b.why }
@@ -134,7 +134,7 @@ func malformed(format string, args ...any) error {
 // scanner reads the frames of a segment in order. It holds one frame in memory at a time.
 type scanner struct {
 	segment segment
-	seed    seed  // the segment's seed
+	seed    seed  // starting value of the segment's checksums
 	size    int64 // size of the file
 	offset  int64 // where the next frame begins
 	next    uint64
@@ -144,7 +144,7 @@ type scanner struct {
 	payload []byte
 }
 
-// newScanner returns a scanner that begins at a mark.
+// newScanner returns a scanner for segment s, whose file is f. It begins at the given frame.
 func newScanner(s segment, f disk.File, from mark) (*scanner, error) {
 	size, err := f.Size()
 	if err != nil {
@@ -155,9 +155,9 @@ func newScanner(s segment, f disk.File, from mark) (*scanner, error) {
 	return &scanner{segment: s, seed: s.seed(), size: size, offset: at, next: from.entry, synced: from.entry - 1, in: bufio.NewReaderSize(in, int(min(256<<10, size-at)))}, nil
 }
 
-// frame reads the next frame and calls each for every entry in it. At the end of the file
-// it returns io.EOF. If the frame is bad, it returns a *badFrame and leaves s.offset at the
-// start of that frame. each never sees an entry from a frame whose checksums do not match.
+// frame reads the next frame and passes its entries to the callback. At the end of the file
+// it returns io.EOF. If the frame is bad, it returns a *badFrame and leaves s.offset at the start
+// of that frame. The callback never sees an entry from a frame whose checksums do not match.
 func (s *scanner) frame(each func(Entry) error) error {
 	h, err := s.read()
 	if err != nil {

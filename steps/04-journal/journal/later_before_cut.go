@@ -7,7 +7,7 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// announceCut tells Config.BeforeCut, if there is one, that f is about to be truncated at the given offset.
+// announceCut calls the hook Config.BeforeCut, if it is set, before f is truncated at the given offset.
 func (j *Journal) announceCut(f disk.File, at int64) error {
 	if j.config.BeforeCut == nil {
 		return nil

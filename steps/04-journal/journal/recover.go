@@ -80,8 +80,8 @@ func (j *Journal) listSegments() (firsts []uint64, leftovers []string, err error
 	return firsts, leftovers, err
 }
 
-// recover replays the segment that begins with entry first, and makes it the journal's tail. If the
-// segment ends with a torn write, recover truncates it. Any other bad frame is an error.
+// recover replays the segment that begins at the given index, and makes it the segment to append to. If
+// it ends with a torn (partial) write, recover removes that write. Any other bad frame is an error.
 func (j *Journal) recover(first uint64, lastSegment bool, replay func(Entry) error, r *Recovery) error {
 	sc, err := j.openSegment(first)
 	if err != nil {
@@ -113,11 +113,11 @@ func (j *Journal) replayFrames(sc *scanner, replay func(Entry) error) error {
 	}
 }
 
-// truncateIfTorn truncates the segment at a bad frame if that is a torn write. Otherwise it reports
-// corruption, and changes nothing.
+// truncateIfTorn truncates the segment at a bad frame if the frame can be a torn write, one that a crash
+// interrupted. Otherwise it reports corruption, and changes nothing.
 func (j *Journal) truncateIfTorn(sc *scanner, bad *badFrame, lastSegment bool, r *Recovery) error {
 	var proof syncProof
-	if lastSegment && !bad.checksumsMatch { // otherwise no proof is needed
+	if lastSegment && !bad.checksumsMatch { // any other bad frame is corruption, whatever follows it
 		var err error
 		if proof, err = findProof(j.tail, sc); err != nil {
 			return err
@@ -130,7 +130,7 @@ func (j *Journal) truncateIfTorn(sc *scanner, bad *badFrame, lastSegment bool, r
 	return j.truncateTail(sc.offset)
 }
 
-// openSegment opens a segment as the journal's tail, and returns a scanner at its first frame.
+// openSegment opens a segment's file as j.tail, the file to append to, and returns a scanner at its first frame.
 func (j *Journal) openSegment(first uint64) (*scanner, error) {
 	f, err := j.disk.Open(segmentName(first))
 	if err != nil {
@@ -144,7 +144,8 @@ func (j *Journal) openSegment(first uint64) (*scanner, error) {
 	return newScanner(s, f, s.start())
 }
 
-// addSegment appends the segment in f to j.segments, if it belongs there.
+// addSegment appends the segment in f to j.segments. It returns an error unless the segment has a valid
+// header, belongs to the same journal, and begins where the previous segment ends.
 func (j *Journal) addSegment(f disk.File, first uint64) (segment, error) {
 	s, err := checkSegment(f, first)
 	if err == nil && len(j.segments) > 0 {
@@ -165,7 +166,7 @@ func (j *Journal) addSegment(f disk.File, first uint64) (segment, error) {
 	return s, nil
 }
 
-// truncateTail truncates the last segment to size bytes, unless Config.BeforeCut objects.
+// truncateTail truncates the last segment to size bytes, unless the hook Config.BeforeCut returns an error.
 func (j *Journal) truncateTail(size int64) error {
 	if err := j.announceCut(j.tail, size); err != nil {
 		return err

@@ -11,13 +11,13 @@ type Recovery struct {
 	Torn     *Torn // the unfinished commit that was truncated, or nil
 }
 
-// Torn describes the bytes that were truncated from the end of a journal. They were never
-// reported as durable, unless they were synced and corrupted afterwards.
+// Torn describes a torn (partial) write that Open truncated from the end of a journal. Its bytes were
+// never reported as durable, unless Open mistook corruption of synced bytes for a torn write.
 type Torn struct {
 	File  string // name of the file that was truncated
 	At    int64  // offset of the first byte that is gone
 	Bytes int64  // number of bytes removed
-	Why   string // what was wrong with the first frame among them
+	Why   string // what was wrong with the first frame that was removed
 }
 
 // String returns the recovery as a sentence.
@@ -59,7 +59,8 @@ func (d *Damage) Error() string {
 		ErrDamaged, d.Details(), d.Entry, cut)
 }
 
-// Details returns where and what the damage is, without the advice, which suits only a store without replicas.
+// Details returns where and what the damage is. It leaves out the repair advice that Error gives, which
+// is right only for a store without replicas.
 func (d *Damage) Details() string {
 	return fmt.Sprintf("%s, offset %d, entry %d: %v", d.File, d.At, d.Entry, d.Why)
 }

@@ -41,7 +41,7 @@ const (
 // ErrRecord is wrapped when an entry is intact but is not a valid record.
 var ErrRecord = errors.New("unknown record; a later version of this program may have written it")
 
-// AppendRequest appends the record of r.
+// AppendRequest encodes r as the content of a log entry, and appends it to b.
 func AppendRequest(b []byte, r Request) []byte {
 	switch {
 	case r.OpenSession:

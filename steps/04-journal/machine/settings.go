@@ -32,7 +32,7 @@ func (s Settings) Complete() (Settings, error) {
 	return s, nil
 }
 
-// AppendSettings appends the record of s.
+// AppendSettings encodes s as the content of a log entry, and appends it to b.
 func AppendSettings(b []byte, s Settings) []byte {
 	b = append(b, kindSettings)
 	b = binary.LittleEndian.AppendUint64(b, uint64(s.Sessions))

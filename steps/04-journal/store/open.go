@@ -15,7 +15,7 @@ import (
 // Config configures a store. A zero field means the default.
 type Config struct {
 	Sessions    int           // how many sessions a new store remembers; default 10,000
-	SyncEvery   time.Duration // see durable.StoreConfig; 0 means before every acknowledgement
+	SyncEvery   time.Duration // longest delay from an acknowledgement to its sync; 0 means sync first; see durable.StoreConfig
 	SegmentSize int64         // bytes per journal file; default 64 MiB
 	Batch       int           // most requests that share a sync; default 1,000
 	Queue       queue.Config  // bounds on the writes that wait; default 8 MiB and 1 s

@@ -1,7 +1,7 @@
 // Package dump prints the frames and entries in a journal's files.
 //
-// It shares no code with package journal, so it also shows when that package writes
-// something wrong. The two header types below are the file format, spelt out in Go.
+// It shares no code with package journal, so a bug in that package's encoding shows up
+// here too. The two header types below are the file format, spelt out in Go.
 package dump
 
 import (
@@ -42,10 +42,10 @@ type frameHeader struct {
 const headerSize = 32 // bytes in either header
 
 // Journal prints the journal on d for people to read, frame by frame. It changes nothing
-// and holds one file in memory at a time. describe puts an entry into words.
+// and holds one file in memory at a time. The function describe returns the text to print for an entry.
 //
-// At a bad frame, Journal points it out, along with any later frame that proves it was
-// synced, then moves on to the next file. In that case it returns an error that wraps ErrBad.
+// Journal marks a bad frame as BAD, prints any later frame which records that the bad frame was
+// synced, and moves on to the next file. In that case it returns an error that wraps ErrBad.
 func Journal(w io.Writer, d disk.Disk, describe func(index uint64, data []byte) string) error {
 	result := ErrNone
 	err := eachFile(d, func(name string, b []byte, first uint64) {
@@ -56,7 +56,7 @@ func Journal(w io.Writer, d disk.Disk, describe func(index uint64, data []byte) 
 	return cmp.Or(err, result)
 }
 
-// BadFiles returns the names of the files of the journal on d in which Journal would mark a line as BAD.
+// BadFiles returns the names of the damaged journal files on d: those for which Journal would print BAD.
 func BadFiles(d disk.Disk) (bad []string, err error) {
 	err = eachFile(d, func(name string, b []byte, first uint64) {
 		if file(io.Discard, name, b, first, func(uint64, []byte) string { return "" }) != nil {
@@ -98,7 +98,7 @@ func file(w io.Writer, name string, b []byte, next uint64, describe func(index u
 		return ErrBad
 	}
 	fmt.Fprintf(w, "%s  format %d, journal %016x, %d bytes\n", name, h.Format, h.ID, len(b))
-	seed := checksum(0, b[12:28]) // ID and First
+	seed := checksum(0, b[12:28]) // these bytes are the file header's ID and First
 	for at := headerSize; at < len(b); {
 		h, payload, err := frame(b[at:], seed)
 		if err == nil && h.First != next {

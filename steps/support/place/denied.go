@@ -13,7 +13,7 @@ import (
 )
 
 // Explain adds the cause and the fix to an error about a file that is read-only, or belongs to another user, as
-// after a start with sudo. data is the file or directory of the store. Any other error is returned as it is.
+// after a start with sudo. The parameter data is the store's path. Any other error is returned as it is.
 func Explain(err error, data string) error {
 	if errors.Is(err, syscall.EROFS) {
 		return fmt.Errorf("%w: the store must write to its files, so copy them to a file system that is not read-only", err)
@@ -30,14 +30,15 @@ func Explain(err error, data string) error {
 	}
 	cause := fmt.Errorf("%w: %s belongs to %s, and you are %s", err, path, userName(owner), userName(me))
 
-	// Suggest a command only within the user's own directory. It must never be chown -R /var/lib.
+	// Suggest chown only for a path in the user's own directory, never for a system directory such as /var/lib.
 	if !isOwn(filepath.Dir(path)) {
 		return fmt.Errorf("%w; run as its owner, or choose a place that you can write to", cause)
 	}
 	return fmt.Errorf("%w; to take it back, type: sudo chown -R %d %s", cause, me, quote(fixable(path, data)))
 }
 
-// fixable returns data if path is inside it, so that one command fixes all the store's files. Otherwise it returns path.
+// fixable returns the target for a suggested chmod or chown. If path is inside the store's directory (the parameter
+// data), the target is that directory, so that one command fixes all the store's files. Otherwise it is path.
 func fixable(path, data string) string {
 	if data, _ := filepath.Abs(data); strings.HasPrefix(path, data+"/") {
 		return data
@@ -49,7 +50,7 @@ func fixable(path, data string) string {
 func quote(path string) string { return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'" }
 
 // nearest returns path and its owner. If path is missing or hidden from this user, it returns the
-// nearest directory above it that is not.
+// nearest parent directory that this user can see, and that directory's owner.
 func nearest(path string) (found string, owner int) {
 	path, _ = filepath.Abs(path)
 	for ; path != filepath.Dir(path); path = filepath.Dir(path) {

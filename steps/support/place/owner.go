@@ -10,10 +10,10 @@ import (
 	"syscall"
 )
 
-// Anybody can create a name in /tmp. If Mallory creates /tmp/zeyrho-alice before Alice does, she can
-// replace whatever Alice keeps there with files that she can read.
+// Anybody can create a name in /tmp. If Mallory creates /tmp/zeyrho-alice before Alice does, Mallory can
+// replace Alice's files there with her own, and so read whatever Alice then writes to them.
 //
-// Elsewhere, another owner is no cause for alarm. Root may work in a user's directory, and a container's
+// Outside a shared directory, another owner is no cause for alarm. Root may work in a user's directory, and a container's
 // volume belongs to whoever made it.
 
 // CheckOwner returns an error if path, or a directory or link on the way to it, is in a shared

@@ -13,10 +13,11 @@ import (
 	"strings"
 )
 
-// Default returns the default path for the file or directory name+ending, such as "02" and ".kv". That
-// is in the user's state directory, with two exceptions, for which it returns the Temporary path and a
-// note for the user. Either this user's data exists only there, and the note says how to move it. Or
-// there is no writable state directory; the path may then belong to another user, so call CheckOwner.
+// Default returns the default path for the file or directory name+ending, such as "02" and ".kv". The
+// path is normally in the user's state directory. In two cases it is in the temporary directory
+// instead (see Temporary), and comes with a note for the user:
+//   - This user's data exists only in the temporary directory. The note says how to move it.
+//   - There is no writable state directory. The path may then belong to another user, so call CheckOwner.
 func Default(name, ending string) (path, note string) {
 	old := Temporary(name, ending)
 	state, err := stateDir()
@@ -34,8 +35,9 @@ func Default(name, ending string) (path, note string) {
 }
 
 // Below looks for data that is one level too deep, as when a backup was copied into dir instead of
-// replacing it. It returns the name of a subdirectory that matches the glob pattern folder, and has a
-// file that matches the pattern data. It returns "" if there is none, or if dir itself has such a file.
+// replacing it. The parameters folder and data are glob patterns, for a subdirectory and for a data file.
+// Below returns the name of a matching subdirectory that holds a matching file. It returns "" if there is
+// none, or if dir itself holds such a file.
 func Below(dir, folder, data string) string {
 	own, _ := fs.Glob(os.DirFS(dir), data)
 	below, _ := fs.Glob(os.DirFS(dir), folder+"/"+data)
@@ -51,7 +53,8 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// stateDir follows the XDG Base Directory Specification or, on a Mac, the local custom.
+// stateDir returns the user's state directory: $XDG_STATE_HOME if that is set, and otherwise
+// ~/.local/state or, on a Mac, ~/Library/Application Support.
 func stateDir() (string, error) {
 	if dir := os.Getenv("XDG_STATE_HOME"); filepath.IsAbs(dir) {
 		return dir, nil

@@ -8,7 +8,7 @@ import (
 	"os"
 )
 
-// Command is a subcommand, such as "restore". The program runs it instead of serving if its first argument names it.
+// Command is a subcommand, such as "restore". If the first argument is its name, it runs instead of the server.
 type Command struct {
 	Usage string // the help text, before the flags
 	Flags func(*flag.FlagSet)

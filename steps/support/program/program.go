@@ -2,7 +2,7 @@
 //
 // It is the command line of step 03 and all later ones: the flags they share, and what
 // those flags do. A program serves the store, or opens a shell on a server elsewhere, or
-// does both at once, which is what a newcomer tries first. Each step adds its store and its
+// does both at once, which is what a new user tries first. Each step adds its store and its
 // own flags.
 package program
 
@@ -40,7 +40,7 @@ type Program struct {
 	Usage  string // the help text, before the flags
 	Listen string // the default address
 	// InFlight is the default for how many requests the store works on at a time; 0 means
-	// 64. A store that serves many requests in one go can take more.
+	// 64. A store that batches requests, as with group commit, can take more.
 	InFlight int
 	// Flags adds the step's own flags to the shared ones. It may be nil.
 	Flags func(*flag.FlagSet)
@@ -49,18 +49,19 @@ type Program struct {
 	// Client returns the client that the shell uses, and the step's own shell commands (verbs). The
 	// address is this program's or the one given with -connect. Nil means client.New and no verbs.
 	Client func(address string, c client.Config) (*client.Client, []shell.Verb, error)
-	// Shell returns the store that the shell works on, built on that client. Nil means the
-	// client itself.
+	// Shell wraps the shell's client in the store that the shell's commands use. If it is nil,
+	// they use the client directly.
 	Shell func(*client.Client) kv.Store
 	// Reword, if not nil, rewrites the text of each error that the shell prints.
 	Reword func(string) string
 	// Beside names the step's own flags that may be used with -connect.
 	Beside []string
-	// Alone, if not nil, is called instead of serving when neither -serve nor -connect is given. It starts
-	// separate server processes, a local cluster, for the shell to talk to. Its context covers only their
-	// start, and is cancelled by a signal.
+	// Alone, if not nil, starts a local cluster of separate server processes for the shell to talk to. It
+	// is called instead of serving when neither -serve nor -connect is given. A signal cancels ctx, which
+	// limits only the servers' start-up, not their lifetime.
 	Alone func(ctx context.Context, log *slog.Logger) (Started, error)
-	// ForOne names the step's own flags that apply to a single server, and so are refused when Alone runs.
+	// ForOne names the step's own flags that apply to a single server. They are refused when the program
+	// starts a local cluster (see Alone).
 	ForOne []string
 	// Commands holds the step's commands, such as "restore", by name.
 	Commands map[string]Command
@@ -70,10 +71,10 @@ type Program struct {
 type Opened struct {
 	Store    server.Store
 	Greeting string                          // the shell's opening words, which say where the data is
-	URLs     []string                        // where clients are told to reach it, if not at -listen
-	Status   func() map[string]any           // see server.Config; it may be nil
-	Wrap     func(http.Handler) http.Handler // see server.Config; it may be nil
-	Changes  map[string]server.Change        // see server.Config; it may be nil
+	URLs     []string                        // the URLs that the server advertises to clients, if they differ from -listen
+	Status   func() map[string]any           // extra fields for GET /status (see server.Config); it may be nil
+	Wrap     func(http.Handler) http.Handler // middleware around the server's handler (see server.Config); it may be nil
+	Changes  map[string]server.Change        // handlers for extra POST paths (see server.Config); it may be nil
 	Ended    <-chan struct{}                 // closed if the store has failed; it may be nil
 	Leave    func()                          // called after a stop signal, before the server begins to drain; it may be nil
 	Close    func() error                    // closes the store, and returns its error if it has failed; it may be nil
@@ -81,7 +82,7 @@ type Opened struct {
 
 // Started describes the servers that Program.Alone has started. They run until Close is called.
 type Started struct {
-	Address  string // passed to Program.Client
+	Address  string // where the shell's client reaches the servers; passed to Program.Client
 	Greeting string // the shell's opening words
 	Close    func() error
 }
@@ -193,8 +194,8 @@ func (n positive[T]) Set(text string) error {
 	return nil
 }
 
-// given returns the name of the first flag that was set and for which asked returns true,
-// or "" if there is none.
+// given returns the name of the first flag that is set on the command line and satisfies the
+// predicate, or "" if there is none.
 func given(f *flag.FlagSet, asked func(name string) bool) (name string) {
 	f.Visit(func(one *flag.Flag) {
 		if name == "" && asked(one.Name) {
@@ -204,7 +205,7 @@ func given(f *flag.FlagSet, asked func(name string) bool) (name string) {
 	return name
 }
 
-// isAlone reports whether to call Alone.
+// isAlone reports whether the program should start a local cluster, by calling p.Alone.
 func (p Program) isAlone(o options) bool { return p.Alone != nil && !o.serve && o.connect == "" }
 
 // run does what the flags say and returns the exit status.
@@ -295,7 +296,7 @@ func (p Program) serveShell(s *server.Server, l net.Listener, store Opened) (int
 	return status, errors.Join(err, <-ended)
 }
 
-// runAlone opens a shell on the servers that Alone starts. They stop when the shell does.
+// runAlone starts a local cluster with p.Alone, and opens a shell on it. The cluster stops when the shell does.
 func (p Program) runAlone(log *slog.Logger) (int, error) {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
 	defer stop()
@@ -303,7 +304,7 @@ func (p Program) runAlone(log *slog.Logger) (int, error) {
 	if err != nil {
 		return 1, err
 	}
-	stop() // signals now belong to the shell
+	stop() // from here on, the shell handles signals itself
 	status, err := p.runShell(context.Background(), started.Address, client.Config{}, started.Greeting)
 	return status, errors.Join(err, started.Close())
 }
@@ -326,8 +327,8 @@ func (p Program) runShell(ctx context.Context, address string, config client.Con
 	return sh.Run(ctx), nil
 }
 
-// client returns a client and the verbs to add to the shell's usual ones. If the step has
-// its own status verb, it replaces ours.
+// client returns a client and the extra shell commands (verbs). These include a default "status"
+// command, unless the step has its own.
 func (p Program) client(address string, config client.Config) (c *client.Client, verbs []shell.Verb, err error) {
 	if p.Client == nil {
 		c, err = client.New(address, config)
@@ -389,7 +390,7 @@ func statusVerb(c *client.Client) shell.Verb {
 // hostList is the value of -allow-host. The flag may be repeated.
 type hostList []string
 
-// String implements flag.Value. A shell passes this text on to the nodes that it starts.
+// String implements flag.Value. A program that starts a local cluster passes this text to each node's -allow-host.
 func (l *hostList) String() string { return strings.Join(*l, ",") }
 
 // Set implements flag.Value.

@@ -7,15 +7,15 @@ import (
 	"io"
 )
 
-// Input reads lines with a Shell's line editing and history, for a program that has its own commands.
+// Input reads lines with a Shell's line editing and command history, for a program that has its own commands.
 type Input struct {
 	src    source
 	prompt string
 	ended  bool
 }
 
-// NewInput returns an Input that reads from in. If both in and out are a terminal, it offers line editing,
-// the history that all shells share, and tab completion by the function complete. The caller must call Close.
+// NewInput returns an Input for the given reader and writer. If both are a terminal, it offers line editing, the
+// command history that all shells share, and tab completion by the function complete. The caller must call Close.
 func NewInput(in io.Reader, out io.Writer, complete func(line string) []string) *Input {
 	input := &Input{src: &pipe{r: bufio.NewReader(in)}}
 	if onTerminal(in, out) {
@@ -49,7 +49,7 @@ func (in *Input) Next(ctx context.Context, prompt string) (string, error) {
 	return line, err
 }
 
-// Close saves the history and leaves the terminal as it was found.
+// Close saves the command history and leaves the terminal as it was found.
 func (in *Input) Close() {
 	if t, ok := in.src.(*terminal); ok {
 		t.close()

@@ -103,7 +103,7 @@ func quotedWord(line string, at int) (Word, int, error) {
 		}
 		return Word{}, at, fmt.Errorf(`column %d: invalid escape sequence (\\ is a backslash, \n a newline, \xff a byte)`, column(line, at))
 	}
-	text, _ := strconv.Unquote(quoted) // QuotedPrefix has checked it
+	text, _ := strconv.Unquote(quoted) // no error: QuotedPrefix has checked the syntax
 	end := at + len(quoted)
 	if next, _ := utf8.DecodeRuneInString(line[end:]); end < len(line) && !isBlank(next) {
 		return Word{}, end, fmt.Errorf("column %d: put a space after the closing quote", column(line, end))

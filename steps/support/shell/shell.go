@@ -6,7 +6,7 @@
 // asking again. The requests and answers are the same for both. A person who feeds the
 // shell a file sees each of its lines above the answer.
 //
-// Every step uses this shell, with its own kv.Store and verbs of its own.
+// Every step uses this shell, with its own kv.Store and its own extra commands (verbs).
 package shell
 
 import (
@@ -38,7 +38,7 @@ type Shell struct {
 	In       io.Reader // nil means standard input
 	Out      io.Writer // nil means standard output
 	Greeting string    // printed at the start, but only on a terminal
-	Verbs    []Verb    // extra verbs, on top of the standard set
+	Verbs    []Verb    // extra shell commands, on top of the standard set
 
 	Reword func(string) string // if not nil, rewrites the text of each error
 }
@@ -88,7 +88,7 @@ func (sh Shell) Run(ctx context.Context) int {
 	return s.status(s.loop(ctx, &pipe{r: bufio.NewReader(sh.In)}))
 }
 
-// status returns the exit status for a loop on a pipe that ended with err.
+// status returns the exit status of a non-interactive shell. err is the error that ended its input loop.
 func (s *session) status(err error) int {
 	if err != nil && err != errExit && !errors.Is(err, syscall.EPIPE) {
 		fmt.Fprintln(os.Stderr, "error:", err)
@@ -144,7 +144,7 @@ type session struct {
 func plain(_ color.Attribute, text string) string { return text }
 
 // loop answers the lines from src. It returns nil when they run out or ctx is done, errExit
-// if somebody asks to leave, and otherwise the error from src or out.
+// after the command exit or quit, and otherwise the error from reading src or writing s.out.
 func (s *session) loop(ctx context.Context, src source) error {
 	for {
 		line, err := nextLine(ctx, src)
@@ -168,8 +168,8 @@ func (s *session) loop(ctx context.Context, src source) error {
 	}
 }
 
-// nextLine waits for a line, or until ctx is done. A read cannot be interrupted, so in that
-// case it is abandoned and ends with the process.
+// nextLine waits for a line, or until ctx is done. A read cannot be interrupted, so if ctx ends
+// first, the reading goroutine is abandoned, and may stay blocked until the process exits.
 func nextLine(ctx context.Context, src source) (string, error) {
 	type read struct {
 		line string
@@ -230,8 +230,8 @@ func (s *session) request(ctx context.Context, line string) error {
 	return err
 }
 
-// report prints an error on one line. The label says whether the request may have happened
-// anyway.
+// report prints an error on one line. The line begins with "unknown" if the request may have happened
+// anyway, and otherwise with "error".
 func (s *session) report(err error) {
 	s.failed = true
 	s.lineFailed(err)
@@ -269,7 +269,7 @@ type pipe struct {
 func (p *pipe) detectEncoding() {
 	p.begun = true
 	first, err := p.r.Peek(1)
-	if err != nil || first[0] < saved.Mark[0] { // UTF-8's mark begins with 0xef, and UTF-16's with 0xfe or 0xff
+	if err != nil || first[0] < saved.Mark[0] { // a byte order mark begins with 0xef (UTF-8), or 0xfe or 0xff (UTF-16)
 		return
 	}
 	p.wide = first[0] >= 0xfe

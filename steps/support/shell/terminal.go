@@ -106,17 +106,17 @@ func (s *session) complete(line string) (lines []string) {
 
 // terminal is the source of lines from a person.
 //
-// Its history is kept in one file, shared by the shells of all steps. File errors are
+// Its command history is kept in one file, shared by the shells of all steps. File errors are
 // ignored, since they only cost some history. If several shells are open, the last to exit
 // wins.
 type terminal struct {
 	liner   *liner.State
 	prompt  func() string
-	history string // a path, or "" for none
+	history string // path of the command history file, or "" for none
 }
 
-// maxRemembered is the length of the longest line that goes into the history, in bytes. The
-// library cannot read back lines longer than 4 KiB.
+// maxRemembered is the length of the longest line that goes into the command history, in bytes.
+// Package liner cannot read back lines longer than 4 KiB.
 const maxRemembered = 1 << 10
 
 func newTerminal(prompt func() string, complete liner.Completer) *terminal {
@@ -149,7 +149,7 @@ func (t *terminal) next() (string, error) {
 	return line, err
 }
 
-// close saves the history and leaves the terminal as it was found.
+// close saves the command history and leaves the terminal as it was found.
 func (t *terminal) close() {
 	if os.MkdirAll(filepath.Dir(t.history), 0o700) == nil {
 		if f, err := os.OpenFile(t.history, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600); err == nil {

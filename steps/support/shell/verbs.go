@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Verb is something that you can ask a shell to do.
+// Verb is a shell command, such as get or put.
 type Verb struct {
 	Name  string // what to type
 	Usage string // its arguments, such as "KEY [if VERSION]"
@@ -27,7 +27,7 @@ func (v Verb) usage() string { return strings.TrimSpace(v.Name + " " + v.Usage) 
 // errExit is returned by a verb to end the shell.
 var errExit = errors.New("exit")
 
-// everyVerb returns the verbs that all shells have.
+// everyVerb returns the commands that the shells of all steps have.
 func (s *session) everyVerb() []Verb {
 	exit := func(context.Context, []Word, io.Writer) error { return errExit }
 	return []Verb{
@@ -82,8 +82,8 @@ func isForTerminal(name string) bool {
 	return name == "make" || name == "go" || name == "curl" || strings.HasSuffix(name, "zeyrho") || setsVariable
 }
 
-// explainQuoting returns the error to print for a line that could not be split into words. That is err,
-// unless the line was meant for bash or zsh. Its quotes may be valid there, so "unknown command" helps more.
+// explainQuoting returns the error to print for a line that could not be split into words: normally err. But a
+// line meant for bash or zsh may be quoted correctly for them, so it gets the more helpful "unknown command".
 func (s *session) explainQuoting(line string, err error) error {
 	name := strings.FieldsFunc(line, isBlank)[0]
 	if _, unknown := s.verb(name); unknown != nil && isForTerminal(name) {

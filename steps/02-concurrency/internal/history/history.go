@@ -1,4 +1,4 @@
-// Package history checks whether a short history of gets and puts on one key is linearizable.
+// Package history checks whether a short history (a timed record of gets and puts on one key) is linearizable.
 //
 // It automates the check that chapter 02 does by hand, and is the subject of exercise 2.6. The harness
 // checks its long histories with Porcupine.
@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// MaxOps is the length of the longest history that Check accepts. Eight operations have 40,320 orders.
+// MaxOps is the most operations that Check accepts. Check may try every order, and eight already have 40,320.
 const MaxOps = 8
 
 // Never is the End of an operation that got no answer. It is later than any other time.
@@ -27,7 +27,7 @@ const (
 	Put Kind = "put"
 )
 
-// Op is one operation of a history. Begin and End are inclusive, and all operations use the same clock.
+// Op is one recorded get or put. Its times, Begin and End, are inclusive, and all operations use the same clock.
 type Op struct {
 	Kind  Kind
 	Value int // what a put wrote, or what a get returned
@@ -35,8 +35,8 @@ type Op struct {
 	End   int // when the answer came, or Never
 }
 
-// Check reports whether ops, in any order, are a linearizable history of a key that holds value at first.
-// If it cannot judge them, the error wraps kv.ErrInvalid and says why.
+// Check reports whether the operations on one key are linearizable. The parameter value is the key's initial value,
+// and ops need not be sorted. If ops are too many or malformed, the error wraps kv.ErrInvalid and says why.
 func Check(value int, ops []Op) (bool, error) {
 	if len(ops) > MaxOps {
 		return false, fmt.Errorf("%w history: %d operations, the limit is %d", kv.ErrInvalid, len(ops), MaxOps)
@@ -49,7 +49,7 @@ func Check(value int, ops []Op) (bool, error) {
 	return linearizable(value, slices.Clone(ops)), nil
 }
 
-// flaw returns why op cannot be part of a history, or "".
+// flaw returns what is wrong with op, or "" if op is well formed.
 func (op Op) flaw() string {
 	switch {
 	case op.Kind != Get && op.Kind != Put:
