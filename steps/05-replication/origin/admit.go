@@ -23,21 +23,22 @@ import (
 //   - Each restore skips a million terms (see package node), and no node may carry those terms back to a history
 //     with fewer restores. So a node that has entered a term of one history no longer admits such a history.
 
-// ErrLaterTerm is wrapped by the error of Admit for the second exception.
+// ErrLaterTerm means that an empty node has entered a term of a cluster that was restored more often than the
+// sender's. Admit returns it wrapped.
 var ErrLaterTerm = errors.New("it has no data, but has entered a term of a cluster that was restored more often")
 
 // Contact describes a batch of messages from another node.
 type Contact struct {
 	From    node.ID
-	History string // the sender's
+	History string // the ID of the sender's history
 
 	SenderIsNamed      bool // the operator has given this node the sender's address
 	AddressIsConfirmed bool // the sender has this node's address from the operator or from this node, not only from its log
 
-	claim node.Claim // what the messages ask for, together
+	claim node.Claim // the combined effect that the batch's messages would have on an empty node
 }
 
-// Add adds a message to the batch.
+// Add records the effect that one message of the batch would have on an empty node.
 func (c *Contact) Add(body any) {
 	var claim node.Claim
 	switch m := body.(type) {
@@ -53,8 +54,8 @@ func (c *Contact) Add(body any) {
 	c.claim.Backers = max(c.claim.Backers, claim.Backers)
 }
 
-// Admit returns an error unless this node may receive the messages of c. They must reach the node before
-// those of any later call.
+// Admit returns an error unless this node may receive the batch that c describes. The caller must deliver
+// batches to the node in the order in which they were admitted.
 func (o *Origin) Admit(c Contact) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -69,7 +70,8 @@ func (o *Origin) Admit(c Contact) error {
 	}
 }
 
-// admitWhileEmpty is Admit for a directory without a history. It persists whatever the messages commit the node to.
+// admitWhileEmpty is Admit for a directory without a history. If the batch makes the node adopt a history
+// or enter a restored cluster's term, admitWhileEmpty persists that first.
 func (o *Origin) admitWhileEmpty(c Contact) error {
 	restores := restoresIn(c.History)
 	mayBeTrial := restores > 0 && !c.SenderIsNamed && !c.AddressIsConfirmed
@@ -89,7 +91,8 @@ func (o *Origin) admitWhileEmpty(c Contact) error {
 	return nil
 }
 
-// adopt adopts the sender's history, or returns an error if too few nodes of that history have asked for it yet.
+// adopt adopts the sender's history, once as many nodes of that history have sent a message as c.claim.Backers
+// demands. Until then it returns an error.
 func (o *Origin) adopt(c Contact) error {
 	o.backers[c.From] = c.History
 	backers := 0

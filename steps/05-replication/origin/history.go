@@ -7,9 +7,10 @@ import (
 	"strings"
 )
 
-// A restored cluster and its original have the same cluster ID, and give the same indexes to different
-// entries. So each directory belongs to a history. Its ID is the number of restores so far and a hash,
-// as in 2-9f86d081884c.
+// A restored cluster keeps the original's cluster ID, but writes different entries at the same indexes. To tell
+// the two apart, each restore begins a new line of log entries, called a history, and each directory records
+// which history it holds. PostgreSQL calls that a timeline. A history's ID is the number of restores so far and
+// a hash, as in 2-9f86d081884c.
 
 // The two history IDs that no restore has produced.
 const (
@@ -34,7 +35,8 @@ func restoresIn(history string) uint64 {
 // IsRestored reports whether a restore has begun the history.
 func IsRestored(history string) bool { return restoresIn(history) > 0 }
 
-// history returns the history in which a node runs on the directory.
+// history returns the ID of the history that a node started on this directory belongs to. If a restore is
+// pending, that is the new history, and not the backup's.
 func (m mark) history() string {
 	if m.Token == "" {
 		return m.History
@@ -49,12 +51,12 @@ func (o *Origin) History() string {
 	return o.mark.history()
 }
 
-// setHistory persists the history, with no restore pending. It must be called under the lock.
+// setHistory persists the directory's history ID, and clears any pending restore. It must be called under the lock.
 func (o *Origin) setHistory(history string) error {
 	return o.setMark(mark{Stamp: o.mark.Stamp, History: history})
 }
 
-// setMark persists the mark. It must be called under the lock.
+// setMark replaces the file "origin". It must be called under the lock.
 func (o *Origin) setMark(next mark) error {
 	if err := next.save(o.disk); err != nil {
 		return fmt.Errorf("persist the file %q: %w", markFile, err)

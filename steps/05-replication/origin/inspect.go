@@ -20,28 +20,28 @@ var (
 	errDamagedMark = errors.New(`the file "origin" or "stopped" is damaged`)
 )
 
-// errNoNode is the error for a log with neither a mark nor an epoch file.
+// errNoNode is the error for a directory that has a log, but neither the file "origin" nor "epoch".
 var errNoNode = errors.New(`this directory belongs to step 04, or has lost its files "epoch" and "origin": use that step to open it, or choose another directory`)
 
-// state is what a directory holds.
+// state is what inspect has found in a directory.
 type state struct {
 	mark
 	hasMark  bool
 	hasEpoch bool
-	sizes    map[string]int64 // see logSizes
+	sizes    map[string]int64 // the present size of each journal file and snapshot
 	stopped  map[string]int64 // the sizes at the last clean stop; nil if the node has started since
-	change   error            // one of the reasons above, or nil if the directory is as its node or Restore left it
+	change   error            // errCopy, errChanged, errNoMark or errDamagedMark; nil if the directory is as its node or Restore left it
 }
 
 // isEmpty reports whether the directory has no data. A node without a history has never received an entry.
 func (s state) isEmpty() bool { return (len(s.sizes) == 0 && !s.hasEpoch) || s.History == NoHistory }
 
-// hasEntries reports whether the log has any.
+// hasEntries reports whether the log has any entries.
 func (s state) hasEntries() bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(s.sizes)), func(size int64) bool { return size > journal.EmptySize })
 }
 
-// inspect reads a directory, and compares it with its mark.
+// inspect reads a directory, and compares it with its file "origin" to detect whether it was copied or changed.
 func inspect(d Disk) (s state, err error) {
 	names, err := d.List()
 	if err != nil {
@@ -53,7 +53,7 @@ func inspect(d Disk) (s state, err error) {
 	}
 
 	switch err := s.readMark(d); {
-	case errors.Is(err, fs.ErrNotExist), s.History == NoHistory && s.hasEntries(): // in that case, they were copied in
+	case errors.Is(err, fs.ErrNotExist), s.History == NoHistory && s.hasEntries(): // such entries were copied in by hand
 		if s.History == NoHistory {
 			s.stopped = nil
 		}
@@ -68,7 +68,8 @@ func inspect(d Disk) (s state, err error) {
 	}
 	s.hasMark = true
 
-	// On a full disk, a start may have got as far as the stamp, and left a mark in the first format as it was.
+	// On a full disk, a node may have created its stamp file but failed to replace an "origin" of the oldest format.
+	// The sizes in that file are then out of date.
 	hasStarted := s.Stamp == "" && slices.Contains(names, stampA)
 
 	now, err := d.Identify(cmp.Or(s.Stamp, markFile))
@@ -83,8 +84,8 @@ func inspect(d Disk) (s state, err error) {
 	return s, nil
 }
 
-// readMark reads the files "origin" and "stopped". A mark in the first format is its own stamp, and
-// holds the sizes itself.
+// readMark reads the files "origin" and "stopped". The oldest format has only "origin". There, that file also
+// holds the sizes of the log's files, and its own inode detects a copy, because there is no stamp file.
 func (s *state) readMark(d Disk) error {
 	var stored struct {
 		mark
@@ -103,7 +104,7 @@ func (s *state) readMark(d Disk) error {
 	return cmp.Or(markErr, stoppedErr)
 }
 
-// checkContents returns an error if no restore can help the directory.
+// checkContents returns an error if the directory can be neither started nor restored, even with -force.
 func (s state) checkContents() error {
 	if errors.Is(s.change, errNoMark) && !s.hasEpoch {
 		return errNoNode

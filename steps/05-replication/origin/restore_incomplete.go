@@ -72,7 +72,7 @@ func (b backup) defect() (string, error) {
 	case len(b.sizes) == 0: // a node creates its journal before its epoch file
 		return "the journal is missing", nil
 	case b.stopped == nil || b.isUnclean():
-		return "", nil // a torn end may be the crash's
+		return "", nil // its node crashed or was running, so a torn write is to be expected
 	}
 
 	bad, err := dump.BadFiles(b.disk)
