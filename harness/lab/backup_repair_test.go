@@ -54,7 +54,7 @@ func TestTheWholeCopiesOfADamagedBackupAreEnough(t *testing.T) {
 
 			out, err := restoreByHand(t, backup, "n1", "n2", "n3")
 			require.Error(t, err)
-			require.Regexp(t, `what is whole \(\S+/n1, \S+/n2\)`, out)
+			require.Regexp(t, `are whole \(\S+/n1, \S+/n2\)`, out)
 
 			require.NoError(t, os.RemoveAll(filepath.Join(backup.Dir, "n3")))
 			out, err = restoreByHand(t, backup, "n1", "n2")
@@ -75,11 +75,12 @@ func TestTheBackupOfOneNodeIsRestoredOnlyForThatNode(t *testing.T) {
 	}
 	out, err := restoreByHand(t, backup, "n1", "n2", "n3")
 	require.Error(t, err)
-	require.Contains(t, out, "are copies of one node's directory")
+	require.Contains(t, out, "are copies of one node's directory (n1's)")
 
 	require.NoError(t, os.RemoveAll(filepath.Join(backup.Dir, "n2")))
 	require.NoError(t, os.RemoveAll(filepath.Join(backup.Dir, "n3")))
 	out = typeInto(t, backup, "force-new-cluster 1", "get k")
+	require.Contains(t, out, `type "force-new-cluster N"`)
 	require.Contains(t, out, `"v", version`)
 }
 

@@ -50,15 +50,31 @@ func (c *Cluster) restore() (restored bool, err error) {
 
 	// The directory of a removed node is restored too, so that "restore n*" accepts a later backup of this
 	// folder. But no node will run on it, so it must not stand in the way.
-	_, err = origin.Restore(origin.NewToken(), false, slices.Concat(members, removed)...)
+	reports, err := origin.Restore(origin.NewToken(), false, slices.Concat(members, removed)...)
 	if err != nil && len(removed) > 0 {
-		_, err = origin.Restore(origin.NewToken(), false, members...)
+		reports, err = origin.Restore(origin.NewToken(), false, members...)
 	}
 	if err != nil {
 		return false, err
 	}
-	fmt.Fprintf(os.Stderr, "Restored %s, because it is a copy or predates the file \"origin\". Its nodes will not connect to the original cluster.\n", c.config.Dir)
+	fmt.Fprintf(os.Stderr, "Restored %s, because it is a copy or comes from an older release. Its nodes will not connect to the original cluster.\n", c.config.Dir)
+	for _, r := range reports {
+		if r.Warning != "" {
+			fmt.Fprintf(os.Stderr, "warning: %v: %s\n", r.Dir, r.Warning)
+		}
+	}
+	if nodes := min(c.config.Nodes, replicas); 2*len(reports) <= nodes {
+		fmt.Fprintln(os.Stderr, "warning: most nodes have no backup, so any write that only they had is lost."+c.config.Level.forceAdvice())
+	}
 	return true, nil
+}
+
+// forceAdvice says how a cluster gets a leader when most of its nodes are empty. It returns "" if the shell does that itself.
+func (l Level) forceAdvice() string {
+	if l < Elects {
+		return ""
+	}
+	return ` They cannot elect a leader: type "force-new-cluster N", with a node that has a backup.`
 }
 
 // openStored opens the directories of the members, and those of the nodes that were removed.
@@ -82,7 +98,7 @@ func (c *Cluster) openStored() (members, removed []origin.Disk, err error) {
 }
 
 // promoteRestored gives a restored cluster its first leader. All nodes are running. If one had no backup,
-// "promote longest" refuses, but no log is missing then, so the promotion that it names loses nothing.
+// "promote longest" refuses, but every log that still exists has answered, so the node that it names is the best.
 func (o *operator) promoteRestored(ctx context.Context) error {
 	err := o.promoteLongest(ctx, io.Discard)
 	refusal, tooFew := errors.AsType[*promotion.TooFew](err)

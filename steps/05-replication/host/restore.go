@@ -65,8 +65,11 @@ func (s Step) restore(f restoreFlags, paths []string, out io.Writer) error {
 		return err
 	}
 
-	for _, d := range restored {
-		fmt.Fprintln(out, "restored", d)
+	for _, r := range restored {
+		fmt.Fprintln(out, "restored", r.Dir)
+		if r.Warning != "" {
+			fmt.Fprintln(out, "  warning:", r.Warning)
+		}
 	}
 	if f.token == "" {
 		flags := "-token " + token
@@ -77,7 +80,7 @@ func (s Step) restore(f restoreFlags, paths []string, out io.Writer) error {
 	}
 	fmt.Fprintln(out, "Then start all nodes, without -new. A node without a backup gets an empty directory.")
 	if s.Elects {
-		fmt.Fprintln(out, "If most nodes have no backup, force a new cluster: see docs/running.md.")
+		fmt.Fprintln(out, "If most nodes have no backup, they cannot elect a leader. Then use force-new-cluster on a node that has one: see docs/running.md.")
 	} else {
 		fmt.Fprintln(out, `Once all are running, type "promote longest". If a node has no backup, that refuses, and names the node to promote.`)
 	}

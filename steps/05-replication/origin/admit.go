@@ -14,6 +14,7 @@ import (
 // machine that somebody has switched on again. So it admits the messages of any history, and adopts one only when
 // a leader begins to send it the log. An old machine on its own never gets that far. From step 07 on it cannot
 // win an election, and in steps 05 and 06 a leader sends nothing to a new voter until it has witnesses.
+// (docs/running.md lists the cases in which old machines can still lead.)
 // The control plane has no log, and adopts the history that a majority of the voters report.
 //
 // There are two exceptions.
@@ -78,7 +79,7 @@ func (o *Origin) admitWhileEmpty(c Contact) error {
 	switch {
 	case mayBeTrial:
 		return fmt.Errorf("%v was restored from a backup, and has this address only from its log, so it may be a trial copy. "+
-			"If both nodes belong to one cluster, name each in the other's -peers", c.From)
+			"If both nodes belong to one cluster, add this node to the -peers of %[1]v", c.From)
 	case restores < o.mark.MinRestores:
 		return fmt.Errorf("%w. Stop whichever cluster is out of date. If that is not the cluster of %v, then empty this node's directory again", ErrLaterTerm, c.From)
 	case c.claim.Backers > 0:

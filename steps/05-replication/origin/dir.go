@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,7 +22,7 @@ func OpenDirs(paths ...string) (dirs []Disk, err error) {
 	var seen []string
 	for _, path := range paths {
 		if _, err := os.Stat(path); err != nil { // OpenDir would create it
-			return nil, err
+			return nil, fmt.Errorf("%w. If that node has no backup, leave it out, and start it on an empty directory", err)
 		}
 		d, err := disk.OpenDir(path)
 		if err != nil {

@@ -20,34 +20,43 @@ var ErrIncomplete = errors.New("the backup is incomplete")
 
 // checkComplete returns an error that names what each incomplete backup lacks, and says what to do.
 func checkComplete(backups []backup) error {
-	var defects, whole []string
+	var all, whole, defects []string
 	for _, b := range backups {
-		defect, err := b.defect()
-		switch {
-		case err != nil:
-			return fmt.Errorf("%v: %w", b.disk, err)
-		case defect != "":
-			defects = append(defects, fmt.Sprintf("%v: %s", b.disk, defect))
-		default:
+		all = append(all, fmt.Sprint(b.disk))
+		if b.defect == "" {
 			whole = append(whole, fmt.Sprint(b.disk))
+		} else {
+			defects = append(defects, fmt.Sprintf("%v: %s", b.disk, b.defect))
 		}
 	}
 	if len(defects) == 0 {
 		return nil
 	}
 
-	others := "If another node's copy is whole, you can"
-	if len(whole) > 0 {
-		others = fmt.Sprintf("Or go on with what is whole (%s):", strings.Join(whole, ", "))
+	if len(whole) == 0 {
+		whole = []string{"none of these"}
 	}
-	return fmt.Errorf("%w, and nothing has been changed:\n  %s\n"+
-		"Copy the backup again. %s replace each incomplete copy with an empty directory, and restore the rest. "+
-		`To use the copies as they are, and lose the writes that all of them lack, type "restore -force" (see docs/running.md)`,
-		ErrIncomplete, strings.Join(defects, "\n  "), others)
+	return fmt.Errorf(`%w, and nothing has been changed:
+  %s
+Copy the backup again. If that does not help, count the nodes whose copies are whole (%s).
+If they are a majority, replace each incomplete copy with an empty directory, and restore the rest. That keeps every write that a majority had.
+If not, you lose the fewest writes if you run this program with: restore -force %s`,
+		ErrIncomplete, strings.Join(defects, "\n  "), strings.Join(whole, ", "), strings.Join(all, " "))
 }
 
-// defect describes the first thing that the backup lacks according to its own records, or returns "".
-func (b backup) defect() (string, error) {
+// warning returns what the operator should know about a backup that has been restored, or "".
+func (b backup) warning() string {
+	switch {
+	case b.defect != "":
+		return b.defect + ", so writes may be lost"
+	case b.isUnclean():
+		return "its node had not stopped cleanly, so there is no way to check that its log is whole"
+	}
+	return ""
+}
+
+// findDefect describes the first thing that the backup lacks according to its own records, or returns "".
+func (b backup) findDefect() (string, error) {
 	if errors.Is(b.change, errDamagedMark) {
 		return errDamagedMark.Error(), nil
 	}
@@ -61,16 +70,22 @@ func (b backup) defect() (string, error) {
 		}
 	}
 
-	number, err := node.DiskNumber(b.disk)
+	epoch, err := node.LoadHardState(b.disk)
 	switch {
+	case !b.hasMark && b.stopped != nil: // every release that writes "stopped" also writes "origin"
+		return fmt.Sprintf("the file %q is missing", markFile), nil
 	case errors.Is(err, node.ErrDamagedEpoch):
 		return node.ErrDamagedEpoch.Error(), nil
 	case err != nil:
 		return "", err
-	case number == 0:
+	case epoch.Disk == 0:
 		return fmt.Sprintf("the file %q is missing", node.EpochFile), nil
 	case len(b.sizes) == 0: // a node creates its journal before its epoch file
 		return "the journal is missing", nil
+	case !b.hasStartOfLog():
+		return "the snapshot, or the journal's first file, is missing", nil
+	case b.CleanStop && b.stopped == nil:
+		return fmt.Sprintf("the file %q is missing", stoppedFile), nil
 	case b.stopped == nil || b.isUnclean():
 		return "", nil // its node crashed or was running, so a torn write is to be expected
 	}
@@ -80,4 +95,12 @@ func (b backup) defect() (string, error) {
 		return "", err
 	}
 	return fmt.Sprintf("the file %s is damaged, although its node stopped cleanly", bad[0]), nil
+}
+
+// hasStartOfLog reports whether the backup has a snapshot, or the journal file that begins with entry 1.
+func (b backup) hasStartOfLog() bool {
+	isStart := func(name string) bool {
+		return strings.HasSuffix(name, ".snapshot") || strings.TrimLeft(name, "0") == "1.journal"
+	}
+	return slices.ContainsFunc(slices.Collect(maps.Keys(b.sizes)), isStart)
 }

@@ -50,10 +50,14 @@ func TestAnIncompleteBackupIsRefusedAndLeftAsItIs(t *testing.T) {
 		"rm *.snapshot":               snapshot + " is missing",
 		"rm 0* epoch":                 journal + " is missing",
 		"rm 0* stopped":               "the journal is missing",
-		"rm epoch":                    `"epoch" is missing`,
-		"cut epoch 9":                 `"epoch" is damaged`,
-		"cut stopped 9":               `"stopped" is damaged`,
-		"cut origin 9":                `"origin" or`,
+		"rm 0* epoch stopped":         `"epoch" is missing`,
+		"rm origin":                   `"origin" is missing`,
+		"rm stopped *.snapshot; mv *.journal 00000000000000000009.journal": "the snapshot, or",
+		"cut *.journal 40; rm stopped":                                     `"stopped" is missing`,
+		"rm epoch":                                                         `"epoch" is missing`,
+		"cut epoch 9":                                                      `"epoch" is damaged`,
+		"cut stopped 9":                                                    `"stopped" is damaged`,
+		"cut origin 9":                                                     `"origin" or`,
 
 		// The transfer has reserved the space for the whole file.
 		"n=$(cat *.journal | wc -c); cut *.journal 40; head -c $((n - 40)) /dev/zero >> " + journal: journal + " is damaged",
@@ -66,7 +70,7 @@ func TestAnIncompleteBackupIsRefusedAndLeftAsItIs(t *testing.T) {
 			err := restore(t, "monday", false, "n1", "n2")
 			require.ErrorIs(t, err, origin.ErrIncomplete)
 			require.Regexp(t, `n2: .*`+regexp.QuoteMeta(want), err.Error())
-			require.Regexp(t, `what is whole \(\S*n1\)`, err.Error())
+			require.Regexp(t, `are whole \(\S*n1\)(?s:.*)restore -force \S*n1 \S*n2$`, err.Error())
 			require.Equal(t, before, contents(t))
 
 			require.NoError(t, restore(t, "monday", true, "n1", "n2"))
@@ -81,7 +85,7 @@ func TestARestoredDirectoryThatIsCutShortOnItsWayIsRefused(t *testing.T) {
 
 	err := restore(t, "monday", false, "sent")
 	require.ErrorIs(t, err, origin.ErrIncomplete)
-	require.ErrorContains(t, err, "If another node's copy is whole")
+	require.ErrorContains(t, err, "are whole (none of these)")
 }
 
 func TestTheTornLogOfACrashedNodeIsRestored(t *testing.T) {
@@ -90,6 +94,19 @@ func TestTheTornLogOfACrashedNodeIsRestored(t *testing.T) {
 	shell(t, ".", "echo torn >> live/"+journal+"; cp -R live n1")
 
 	for _, token := range []string{"mistyped", "monday"} {
-		require.NoError(t, restore(t, token, false, "n1"))
+		reports, err := origin.Restore(token, false, dir(t, "n1"))
+		require.NoError(t, err)
+		require.Contains(t, reports[0].Warning, "had not stopped cleanly")
 	}
+}
+
+func TestAStoredRecordOfACleanStopShowsThatAFileWasLost(t *testing.T) {
+	path := t.TempDir()
+	require.NoError(t, os.CopyFS(path, os.DirFS("testdata/clean-stop")))
+	require.NoError(t, os.Remove(path+"/stopped"))
+	require.ErrorContains(t, restore(t, "monday", false, path), `"stopped" is missing`)
+
+	reports, err := origin.Restore("monday", true, dir(t, path))
+	require.NoError(t, err)
+	require.Contains(t, reports[0].Warning, "writes may be lost")
 }

@@ -32,11 +32,7 @@ func ReadMember(h *host05.Host, c *catchup.Catchup, r *http.Request) (MemberRequ
 	case !host05.IsDialable(m.Peer):
 		return m, fmt.Errorf("%w peer %.80q: it must be the HOST:PORT at which %v listens for other nodes", kv.ErrInvalid, m.Peer, m.ID)
 	}
-	if err := h.Do(r.Context(), func() error { return m.checkAddressIsFree(h, c) }); err != nil {
-		return m, err
-	}
-	h.Transport.Name(m.ID, m.Peer)
-	return m, nil
+	return m, h.Do(r.Context(), func() error { return m.checkAddressIsFree(h, c) })
 }
 
 // read decodes the JSON in body into m. It refuses a misspelt or repeated field, which would otherwise

@@ -32,13 +32,17 @@ func (a admin) addMember(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.change(r, func() catchup.Change {
+	answer, err := a.change(r, func() catchup.Change {
 		voter := isVoter(a.node.Members.All(), m.ID)
 		if m.Voter != nil {
 			voter = *m.Voter
 		}
 		return catchup.Change{ID: m.ID, Peer: m.Peer, Voter: voter}
 	})
+	if err == nil {
+		a.host.Transport.Name(m.ID, m.Peer)
+	}
+	return answer, err
 }
 
 // removeMember answers DELETE /members/{id}.

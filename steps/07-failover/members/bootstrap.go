@@ -16,12 +16,16 @@ import (
 // in the log, so every quorum that has the write has the changes too.
 //
 // A restored cluster is as fragile at first: until its followers have caught up, they cannot elect a successor
-// (see guard/torn.go). So its first leader holds back writes too, usually for a few heartbeats.
+// (see guard/torn.go). So its first leader holds back writes too, usually for a few heartbeats, and for maxRestoreWait at most.
 //
 // The leader doesn't wait for a member that stays silent. It accepts writes without it.
 
 // maxHold is how long a write may be held before its client is told to retry.
 const maxHold = 4 * activeWindow
+
+// maxRestoreWait is how long a leader waits for restored followers. One of them may need a large snapshot, and
+// must not stop the cluster for that long.
+const maxRestoreWait = 2 * activeWindow
 
 // bootstrap is what a leader remembers while it holds back a cluster's first writes.
 type bootstrap struct {
@@ -68,6 +72,9 @@ func (m *Members) awaited() []node.ID {
 	var awaited []node.ID
 	if empty := m.Replica.Machine == nil || m.Replica.Machine.Len()+m.Replica.Machine.Sessions() == 0; empty {
 		awaited = slices.Clone(m.Missing())
+	}
+	if since := m.bootstrap.since; since != 0 && m.Replica.Now-since >= maxRestoreWait {
+		return awaited
 	}
 	for _, id := range m.Guard.MayBeRestored() {
 		if m.Guard.HasVotingDisk(id) {

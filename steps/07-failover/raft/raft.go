@@ -2,14 +2,16 @@ package raft
 
 import "zeyrho/steps/05-replication/node"
 
-// This file is the whole election. Every node runs it, and r is that node. node.go has what it is given.
+// This file is the election of the Raft paper's Figure 2. Every node runs it, and r is that node.
+// node.go defines r's fields, its timer and its role, which follows from its term and its vote.
+// Both of those are persisted before any message leaves.
 //
 //	a follower     Tick, becomeCandidate              times out, and asks for votes
 //	each voter     HandleRequestVote, IsUpToDate      grants its vote, or refuses
 //	the candidate  HandleRequestVoteReply, countVote  counts the votes, and leads if it has a majority
 
 // Tick is called every few milliseconds. It starts an election if the leader has been silent for too
-// long, or if the last election has had no winner.
+// long, or if the last election has had no winner. A leader's timer never expires.
 func (r *Raft) Tick() {
 	if r.electionTimer.Expired() {
 		r.becomeCandidate()
