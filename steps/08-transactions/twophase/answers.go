@@ -23,7 +23,7 @@ func (m *Map) vote(v kv.Version, req Request, t mvcc.Txn, yes kv.Command) kv.Res
 	return m.applyAndSave(v, t, yes)
 }
 
-// repeat answers a prepare, a hold or a primary's commit when the group already has a record, rec, with the
+// repeat answers a prepare, a hold (read lock) or a primary's commit when the group already has a record, rec, with the
 // same transaction ID. It answers yes only if req is a duplicate of a request that was accepted, and the
 // transaction has not been aborted since.
 func (m *Map) repeat(v kv.Version, req Request, rec txnRecord) kv.Result {

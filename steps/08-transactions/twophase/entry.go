@@ -14,8 +14,8 @@ type Entry struct {
 	txn *mvcc.Txn // nil if the entry is a request
 
 	request Request
-	unasked bool   // whether the server logged this without asking the primary for the outcome: see MarkUnasked
-	oldJSON []byte // the logged JSON; set only if the request follows an older release's rules
+	unasked bool   // whether the server logged the request without first asking the transaction's primary group for the outcome: see MarkUnasked
+	oldJSON []byte // the request as it was logged, in JSON; set only if it must be replayed by an older release's rules
 }
 
 // DecodeEntry decodes a log entry. Its error wraps machine.ErrRecord.

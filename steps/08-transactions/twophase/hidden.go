@@ -18,7 +18,7 @@ const (
 	afterRecords = "\xff\xff"
 )
 
-// Tree is read access to the keys of a Map, or of one of its read snapshots.
+// Tree gives read access to the keys of a Map, or of one of its read snapshots.
 type Tree interface {
 	From(key string) iter.Seq[kv.Item]
 	Scan(r kv.Range) kv.Page
@@ -37,7 +37,7 @@ func recordsIn(t Tree) iter.Seq[kv.Item] {
 
 func isHidden(it kv.Item) bool { return it.Key >= hidden }
 
-// Scan scans t as a client may see it: without the hidden keys.
+// Scan returns a page of the tree t for a client, leaving out internal keys such as transaction records.
 func Scan(t Tree, r kv.Range) kv.Page {
 	page := t.Scan(r)
 	if i := slices.IndexFunc(page.Items, isHidden); i >= 0 {

@@ -22,7 +22,7 @@ func (m *Map) hold(v kv.Version, req Request, rec txnRecord) kv.Result {
 	return m.save(v, recordPrepared(req))
 }
 
-// release ends a hold, and so unlocks its keys. It succeeds only if the hold was not aborted, which tells the
+// release ends a hold (a read lock), and so unlocks its keys. It succeeds only if the hold was not aborted, which tells the
 // reader that the keys stayed locked the whole time.
 func (m *Map) release(v kv.Version, rec txnRecord) kv.Result {
 	isStillHeld := rec.state == prepared && rec.request.Do == Hold

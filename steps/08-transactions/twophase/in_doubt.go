@@ -50,8 +50,8 @@ func (all Prepared) InTheWay(t mvcc.Txn) Prepared {
 // blocked by a lock, or lies in a key range. It must not be applied.
 func Write(key string) mvcc.Txn { return mvcc.Txn{Delete: []string{key}} }
 
-// Covered returns a dummy read-only transaction over the key range that one page of a scan of r covers. Use it to ask
-// whether those keys are locked, or belong to a group. If more pages follow, the range ends at the last key of this page.
+// Covered returns a dummy read-only transaction that reads the same key range as the given page, a result of scanning r. Use
+// it to ask whether those keys are locked, or belong to a group. If more pages follow, the range ends at the page's last key.
 func Covered(r kv.Range, page kv.Page) mvcc.Txn {
 	covered := mvcc.Range{Prefix: r.Prefix, After: r.After}
 	if page.More && len(page.Items) > 0 {

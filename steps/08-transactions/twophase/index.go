@@ -24,8 +24,8 @@ type pastLocks struct {
 	Locks
 }
 
-// maxPast limits how many old lock tables are kept: one is dropped after this many more locks have been taken or
-// released. For an older read snapshot, LocksIn rebuilds the locks from the transaction records.
+// maxPast limits how many old lock tables are kept: a table is dropped once maxPast locks have been taken or released
+// after it. For a read snapshot whose table is gone, LocksIn rebuilds the locks from the transaction records.
 var maxPast = 1 << 15
 
 // applyAndIndex calls the function apply with the current record of req's transaction. If that call changes the
@@ -46,7 +46,7 @@ func (m *Map) applyAndIndex(req Request, apply func(txnRecord) kv.Result) kv.Res
 	}
 	switch {
 	case after.state == prepared:
-		// Decode a copy of the request, because req refers to the log entry's memory, and the lock outlives that.
+		// req points into the log entry's memory, which the lock will outlive, so lock a copy decoded from the record.
 		m.lock(decodePrepared(m.Get(recordKey(req.ID)).Value))
 		m.rememberLocks()
 	case before.state == prepared:

@@ -34,7 +34,7 @@ import (
 //   - The keys that a prepared transaction has read, or will write, do not change until it ends.
 type Map struct {
 	*mvcc.Map
-	Open Prepared // the prepared requests, in any order; the caller must not modify it
+	Open Prepared // the requests of the transactions that are prepared here, in any order; callers must not modify the slice
 	index
 }
 
@@ -52,7 +52,7 @@ func NewMap(t *tree.Map) *Map {
 	return m
 }
 
-// MapOf returns the Map that m is or embeds, or nil if there is none.
+// MapOf returns its argument if that is a *Map, or the *Map that the argument embeds, or else nil.
 func MapOf(m any) *Map {
 	if outer, ok := m.(interface{ embedded() *Map }); ok {
 		return outer.embedded()
@@ -99,9 +99,9 @@ func (m *Map) ApplyEntry(v kv.Version, e Entry) kv.Result {
 	}
 }
 
-// Needs returns the keys that e would read, write or lock if it were applied at version v, so that a wrapper
-// can check them first. It reports false if there is nothing to check: either e only ends a transaction, or
-// its transaction already has a record, which determines the answer.
+// Needs returns the keys that e would read, write or lock if it were applied at version v, so that a wrapper such as
+// rebalance.Map can check that it owns them. It reports false if there is nothing to check: either e only ends a
+// transaction, or its transaction already has a record, which determines the answer.
 func (m *Map) Needs(v kv.Version, e Entry) (need mvcc.Txn, ok bool) {
 	if e.txn != nil {
 		return *e.txn, true
@@ -152,7 +152,7 @@ func (m *Map) isInDoubt(id string) bool {
 	return open.Do == Prepare
 }
 
-// Status returns what GET /status says about the prepared transactions.
+// Status returns the field that this map adds to GET /status: the number of prepared transactions.
 func (m *Map) Status() map[string]any {
 	return map[string]any{"prepared": len(m.Open)}
 }

@@ -16,18 +16,18 @@ import (
 // jsonPrefix precedes a request that is in the log as JSON.
 var jsonPrefix = []byte("part ")
 
-// OldRecord returns the log entry that older releases wrote for a request in JSON. Like them, it strips any
-// byte order mark.
+// OldRecord returns the log entry that older releases wrote for a request whose JSON is given. As those releases did,
+// it strips any byte order mark.
 func OldRecord(text []byte) []byte {
 	return slices.Concat(jsonPrefix, bytes.TrimPrefix(text, []byte("\ufeff")))
 }
 
-// The actions that only older logs have.
+// These actions appear only in logs that older releases wrote.
 const (
 	oldPromise Action = "promise" // the old name of Prepare
-	oldDecide  Action = "decide"  // Commit at the primary, with Txn
-	oldKeep    Action = "keep"    // Commit at a participant, without Txn
-	oldCancel  Action = "cancel"  // Abort, but refused once the transaction is prepared
+	oldDecide  Action = "decide"  // the old name of a Commit sent to the primary group, which carries Request.Txn
+	oldKeep    Action = "keep"    // the old name of a Commit sent to a prepared participant, which has no Request.Txn
+	oldCancel  Action = "cancel"  // the old form of Abort; unlike Abort, it is refused if the transaction is already prepared
 )
 
 var translations = map[Action]Action{oldPromise: Prepare, oldDecide: Commit, oldKeep: Commit, oldCancel: Abort}
@@ -38,7 +38,7 @@ func (req Request) translated() Request {
 	return req
 }
 
-// decodeJSON returns the request whose JSON is text, with its action as it was logged.
+// decodeJSON decodes a request that an older release logged as JSON. It does not translate old action names.
 func decodeJSON(text []byte) (Request, error) {
 	var old struct {
 		Request
@@ -49,7 +49,7 @@ func decodeJSON(text []byte) (Request, error) {
 	return old.Request, err
 }
 
-// decodeOldEntry returns the entry for the request whose JSON is text.
+// decodeOldEntry decodes a log entry that holds a request as JSON, the format of older releases.
 func decodeOldEntry(text []byte) (Entry, error) {
 	req, err := decodeJSON(text)
 	if err != nil {
@@ -64,7 +64,7 @@ func decodeOldEntry(text []byte) (Entry, error) {
 		req.Txn = nil // older releases ignored Txn in these requests
 		return Entry{request: req, oldJSON: text}, nil
 	}
-	if !req.hasRightFields() { // a newer release wrote this entry
+	if !req.hasRightFields() { // only a newer release could have written such a request, so report it as unreadable
 		return Entry{}, unreadable(fmt.Errorf("unknown action %+.20q", req.Do))
 	}
 	return Entry{request: req}, nil
@@ -117,8 +117,8 @@ func parseOlderRecord(it kv.Item) txnRecord {
 	}
 }
 
-// fitsOlderOutcome reports whether req may be a duplicate of the request that wrote a transaction record in the old
-// format. Such a record has no checksum to compare. But only a primary wrote one, so req has to be a commit.
+// fitsOlderOutcome reports whether req may be a duplicate of the request that left a "committed" record in the old format.
+// Such a record has no checksum to compare with req. But only a commit at the primary left one, so req must be a commit.
 func fitsOlderOutcome(req Request) bool { return req.Do == Commit }
 
 // decodeOlderPrepared returns the prepare that an older record holds as JSON.

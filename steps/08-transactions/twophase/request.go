@@ -10,8 +10,8 @@ import "zeyrho/steps/08-transactions/mvcc"
 type Request struct {
 	ID      string    `json:"id"` // names the transaction in all groups; never reused
 	Do      Action    `json:"do"`
-	Primary string    `json:"primary,omitempty"` // the group whose log decides; only in a prepare
-	Txn     *mvcc.Txn `json:"txn,omitempty"`     // the group's part; only in a prepare, a hold or the primary's commit
+	Primary string    `json:"primary,omitempty"` // the name of the group whose commit decides the whole transaction; set only in a prepare
+	Txn     *mvcc.Txn `json:"txn,omitempty"`     // the conditions and writes for this group's keys; set only in a prepare, a hold or the primary's commit
 
 	// Numbered is set if the request came with an Idempotency-Key. The session table then recognises its
 	// duplicates forever, so no transaction record has to be kept for that purpose.
@@ -25,7 +25,7 @@ type Action string
 const (
 	Prepare Action = "prepare" // lock the keys of Txn, but write nothing yet
 	Commit  Action = "commit"  // at the primary, write Txn (the commit point); elsewhere, write what was prepared
-	Abort   Action = "abort"   // the transaction has not happened and never will
+	Abort   Action = "abort"   // release any locks, and make sure that the transaction never commits in this group
 	Forget  Action = "forget"  // every participant knows the outcome, so the primary may delete its record
 )
 

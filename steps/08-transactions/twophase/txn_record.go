@@ -24,7 +24,7 @@ import (
 // recordKey returns the key under which the record of the transaction with that ID is stored.
 func recordKey(id string) string { return hidden + id }
 
-// state is how far a transaction has got in one group.
+// state is the status of a transaction in one group.
 type state string
 
 const (
@@ -34,7 +34,7 @@ const (
 	aborted   state = "aborted"
 )
 
-// txnRecord is a transaction record: what a group knows about a transaction.
+// txnRecord is a transaction record: the state that one group stores for one transaction.
 type txnRecord struct {
 	state   state
 	version kv.Version // the version at which the record was written

@@ -40,7 +40,7 @@ func decodePrepared(value []byte) Request {
 
 // isAbout reports whether rec was written for a request with the same contents as req.
 //
-// The ID alone does not say so. If two clients both call their transaction T7, the second must not
+// A matching transaction ID does not prove that. If two clients both call their transaction T7, the second must not
 // be told "done" for the writes of the first.
 func (rec txnRecord) isAbout(req Request) bool {
 	switch {

@@ -15,8 +15,8 @@ import (
 var _ shell.Transactional = (*ShellSession)(nil)
 
 // LineFailed implements shell.Transactional: the shell calls it when a line of a script fails. It marks the open
-// transaction as failed, so that commands are rejected until commit or abort. It does the same if the line is a "begin"
-// that fails or is misspelt. Otherwise the writes after that line would be applied one by one, outside any transaction.
+// transaction as failed, so that commands are rejected until commit or abort. A "begin" that fails or is misspelt also counts
+// as a failed transaction. Otherwise the writes after that line would be applied one by one, outside any transaction.
 func (s *ShellSession) LineFailed(number int, text string, err error) {
 	if s.failedLine > 0 || errors.Is(err, errCommitAgain) {
 		return

@@ -17,7 +17,7 @@ import (
 // on that store. It implements shell.Transactional: if a line of a script fails inside a transaction,
 // the whole transaction writes nothing.
 type ShellSession struct {
-	kv.Store               // where commands go now: the field plain, the field tx, or a failedTx
+	kv.Store               // the store that receives commands now: the field plain, the field tx, or a failedTx after a failed line
 	SeveralGroups bool     // whether the store is sharded, and so has no single read timestamp
 	plain         kv.Store // the store, for commands outside a transaction
 	txns          Store    // the same store, for beginning transactions
@@ -92,7 +92,7 @@ func parseLevel(args []shell.Word) (Level, error) {
 	}
 }
 
-// checkCanEnd returns an error unless a commit or abort is valid now: a transaction is open, and args is empty.
+// checkCanEnd returns an error if "commit" or "abort" was given arguments, or if no transaction is open.
 func (s *ShellSession) checkCanEnd(args []shell.Word) error {
 	switch {
 	case len(args) > 0:
@@ -106,7 +106,7 @@ func (s *ShellSession) checkCanEnd(args []shell.Word) error {
 // inTransaction reports whether the shell is between a begin and its commit or abort.
 func (s *ShellSession) inTransaction() bool { return s.tx != nil || s.failedLine > 0 }
 
-// end drops the transaction, so that later commands go straight to the store.
+// end forgets the open transaction, so that later commands are sent straight to the store.
 func (s *ShellSession) end() {
 	s.tx = nil
 	s.failedLine = 0

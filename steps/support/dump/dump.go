@@ -1,7 +1,7 @@
 // Package dump prints the frames and entries in a journal's files.
 //
-// It shares no code with package journal, so a bug in that package's encoding shows up
-// here too. The two header types below are the file format, spelt out in Go.
+// It shares no code with package journal, so it is an independent check of that package's
+// encoding. The two header types below are the file format, spelt out in Go.
 package dump
 
 import (
@@ -23,7 +23,7 @@ var (
 	ErrBad  = errors.New("the journal is damaged: see the lines marked BAD")
 )
 
-// fileHeader is the start of a file.
+// fileHeader is the header at the start of each journal file.
 type fileHeader struct {
 	Magic     [8]byte // "zeyrho04"
 	Format    uint32
@@ -31,7 +31,7 @@ type fileHeader struct {
 	Sum       uint32
 }
 
-// frameHeader is the start of a frame.
+// frameHeader is the header of a frame: a batch of entries that were written together.
 type frameHeader struct {
 	Magic           [4]byte // "FRAM"
 	Length          uint32  // length of the payload
@@ -44,8 +44,8 @@ const headerSize = 32 // bytes in either header
 // Journal prints the journal on d for people to read, frame by frame. It changes nothing
 // and holds one file in memory at a time. The function describe returns the text to print for an entry.
 //
-// Journal marks a bad frame as BAD, prints any later frame which records that the bad frame was
-// synced, and moves on to the next file. In that case it returns an error that wraps ErrBad.
+// Journal marks a damaged frame as BAD. If a later frame proves that the damaged one had been synced, Journal
+// prints that frame too. It then moves on to the next file, and finally returns an error that wraps ErrBad.
 func Journal(w io.Writer, d disk.Disk, describe func(index uint64, data []byte) string) error {
 	result := ErrNone
 	err := eachFile(d, func(name string, b []byte, first uint64) {
@@ -137,7 +137,7 @@ func frame(b []byte, seed uint32) (h frameHeader, payload []byte, err error) {
 	return h, b[headerSize:][:h.Length], nil
 }
 
-// printProof prints the first later frame that was written after the bad one had been synced, if any.
+// printProof prints the first frame, if any, that proves the damaged frame at offset bad had been synced: its Synced is at least entry.
 func printProof(w io.Writer, b []byte, bad int, seed uint32, entry uint64) {
 	for at := bad; at < len(b); at++ {
 		if h, _, _ := frame(b[at:], seed); h.Synced >= entry {

@@ -32,11 +32,11 @@ func CheckOwner(path string) error {
 	return nil
 }
 
-// checkName applies CheckOwner's test to the last element of path and, if that is a link, to its target.
+// checkName returns an error if the last element of path, or its target if it is a link, is another user's file in a shared directory.
 func checkName(path string) error {
 	info, err := os.Lstat(path)
 	if err != nil {
-		return nil // whoever opens it will create it, or report why not
+		return nil // the path is missing or inaccessible, so leave it to the code that opens it to create it or report the error
 	}
 	above, err := os.Stat(filepath.Dir(path))
 	if err != nil {

@@ -34,7 +34,7 @@ func Default(name, ending string) (path, note string) {
 	return old, fmt.Sprintf("It is in the temporary directory, where the system may remove it. To keep it, end this program and type: mkdir -p '%s' && mv '%s' '%s'", filepath.Dir(path), old, path)
 }
 
-// Below looks for data that is one level too deep, as when a backup was copied into dir instead of
+// Below detects data files that lie one directory too deep, as when a backup was copied into dir instead of
 // replacing it. The parameters folder and data are glob patterns, for a subdirectory and for a data file.
 // Below returns the name of a matching subdirectory that holds a matching file. It returns "" if there is
 // none, or if dir itself holds such a file.

@@ -12,7 +12,7 @@ import (
 type Command struct {
 	Usage string // the help text, before the flags
 	Flags func(*flag.FlagSet)
-	// Run does the job, with the arguments that follow the flags.
+	// Run carries out the subcommand, with the arguments that follow the flags.
 	Run func(args []string, out io.Writer) error
 }
 
@@ -43,7 +43,7 @@ func (c Command) run(name string, args []string) int {
 	return 1
 }
 
-// parseFlags parses args, and prints the help if they ask for it. The caller reports any other error.
+// parseFlags parses args, and prints the help text if they contain -h. It returns any error without printing it.
 func parseFlags(f *flag.FlagSet, usage string, args []string) error {
 	f.SetOutput(io.Discard)
 	err := f.Parse(args)

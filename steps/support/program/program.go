@@ -38,7 +38,7 @@ import (
 type Program struct {
 	Name   string // the name of the step
 	Usage  string // the help text, before the flags
-	Listen string // the default address
+	Listen string // the default value of the flag -listen
 	// InFlight is the default for how many requests the store works on at a time; 0 means
 	// 64. A store that batches requests, as with group commit, can take more.
 	InFlight int
@@ -46,15 +46,15 @@ type Program struct {
 	Flags func(*flag.FlagSet)
 	// Open opens the store. It is called after the flags have been parsed and the listener is open.
 	Open func(log *slog.Logger) (Opened, error)
-	// Client returns the client that the shell uses, and the step's own shell commands (verbs). The
-	// address is this program's or the one given with -connect. Nil means client.New and no verbs.
+	// Client returns the client that the shell uses, and the step's own shell commands (verbs). The address is this
+	// program's own, or the value of -connect. If Client is nil, the shell uses client.New and has no extra commands.
 	Client func(address string, c client.Config) (*client.Client, []shell.Verb, error)
-	// Shell wraps the shell's client in the store that the shell's commands use. If it is nil,
-	// they use the client directly.
+	// Shell returns the store that the shell's commands use, as a wrapper around the given client. If Shell is nil,
+	// the commands use the client directly.
 	Shell func(*client.Client) kv.Store
 	// Reword, if not nil, rewrites the text of each error that the shell prints.
 	Reword func(string) string
-	// Beside names the step's own flags that may be used with -connect.
+	// Beside lists those of the step's own flags that may be combined with -connect. The others are refused with it.
 	Beside []string
 	// Alone, if not nil, starts a local cluster of separate server processes for the shell to talk to. It
 	// is called instead of serving when neither -serve nor -connect is given. A signal cancels ctx, which
@@ -63,14 +63,14 @@ type Program struct {
 	// ForOne names the step's own flags that apply to a single server. They are refused when the program
 	// starts a local cluster (see Alone).
 	ForOne []string
-	// Commands holds the step's commands, such as "restore", by name.
+	// Commands holds the step's subcommands, such as "restore", by name.
 	Commands map[string]Command
 }
 
-// Opened is an open store.
+// Opened holds the store that Program.Open has opened, and the hooks for serving and closing it.
 type Opened struct {
 	Store    server.Store
-	Greeting string                          // the shell's opening words, which say where the data is
+	Greeting string                          // the message that the shell prints at start-up, which says where the data is
 	URLs     []string                        // the URLs that the server advertises to clients, if they differ from -listen
 	Status   func() map[string]any           // extra fields for GET /status (see server.Config); it may be nil
 	Wrap     func(http.Handler) http.Handler // middleware around the server's handler (see server.Config); it may be nil
@@ -83,7 +83,7 @@ type Opened struct {
 // Started describes the servers that Program.Alone has started. They run until Close is called.
 type Started struct {
 	Address  string // where the shell's client reaches the servers; passed to Program.Client
-	Greeting string // the shell's opening words
+	Greeting string // the message that the shell prints at start-up
 	Close    func() error
 }
 
@@ -96,7 +96,7 @@ type options struct {
 	server          server.Config
 }
 
-// Run does what the arguments ask for. It returns the exit status: 0 for success, 1 if
+// Run runs the program with the given command-line arguments. It returns the exit status: 0 for success, 1 if
 // something went wrong, or 2 if the arguments are wrong.
 func (p Program) Run(args []string) int {
 	if len(args) > 0 {
@@ -208,7 +208,7 @@ func given(f *flag.FlagSet, asked func(name string) bool) (name string) {
 // isAlone reports whether the program should start a local cluster, by calling p.Alone.
 func (p Program) isAlone(o options) bool { return p.Alone != nil && !o.serve && o.connect == "" }
 
-// run does what the flags say and returns the exit status.
+// run starts a server, a shell or both, as the flags in o ask, and returns the exit status.
 func (p Program) run(o options) (int, error) {
 	log := o.log()
 	switch {
@@ -258,7 +258,7 @@ func (o Opened) close() error {
 	return o.Close()
 }
 
-// serve serves until a signal arrives or the store fails.
+// serve runs the HTTP server until SIGTERM or SIGINT arrives, or the store fails.
 func serve(s *server.Server, l net.Listener, store Opened) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	context.AfterFunc(ctx, stop) // a second signal kills the process at once
@@ -284,7 +284,7 @@ func untilEnd(ctx context.Context, store Opened) context.Context {
 	return end
 }
 
-// serveShell serves for as long as the shell runs. If the store fails, both end.
+// serveShell runs the server and a shell on it, and stops the server when the shell exits. If the store fails, both stop.
 func (p Program) serveShell(s *server.Server, l net.Listener, store Opened) (int, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ctx = untilEnd(ctx, store)

@@ -31,7 +31,7 @@ func (in *Input) Interactive() bool {
 }
 
 // Next returns the next line. It prints the prompt only on a terminal. The error is io.EOF once the lines have
-// run out or ctx is done. After any other error, the caller may ask again.
+// run out or ctx is done. After any other error, the caller may call Next again.
 func (in *Input) Next(ctx context.Context, prompt string) (string, error) {
 	if in.ended {
 		return "", io.EOF

@@ -33,7 +33,7 @@ func misuse(format string, args ...any) error {
 // isBlank reports whether r separates words: it is a tab, or a space of any kind.
 func isBlank(r rune) bool { return r == '\t' || unicode.Is(unicode.Zs, r) }
 
-// checkEncoding returns an error unless line is text in UTF-8.
+// checkEncoding returns an error if line is not valid UTF-8, or looks like UTF-16.
 func checkEncoding(line string) error {
 	if !utf8.ValidString(line) {
 		return errors.New(`not UTF-8; save the script as UTF-8, or write such a byte like "\xff", in quotes`)
@@ -64,7 +64,7 @@ func words(line string) ([]Word, error) {
 	}
 }
 
-// bareWord returns the word that begins at line[at], and where it ends.
+// bareWord returns the unquoted word that begins at line[at], and the index at which it ends.
 func bareWord(line string, at int) (Word, int, error) {
 	end := len(line)
 	if i := strings.IndexFunc(line[at:], func(r rune) bool { return isBlank(r) || r == '"' }); i >= 0 {
@@ -114,7 +114,7 @@ func quotedWord(line string, at int) (Word, int, error) {
 // column returns the position of line[at] as a person counts it: in characters, from 1.
 func column(line string, at int) int { return utf8.RuneCountInString(line[:at]) + 1 }
 
-// parseGet reads KEY.
+// parseGet parses the arguments of the command "get": KEY.
 func parseGet(args []Word) (string, error) {
 	switch len(args) {
 	case 0:
@@ -125,7 +125,7 @@ func parseGet(args []Word) (string, error) {
 	return "", surplus(args[1])
 }
 
-// parsePut reads KEY VALUE [if VERSION | if absent].
+// parsePut parses the arguments of the command "put": KEY VALUE [if VERSION | if absent].
 func parsePut(args []Word) (kv.Command, error) {
 	if len(args) < 2 {
 		return kv.Command{}, misuse("put needs a key and a value")
@@ -133,7 +133,7 @@ func parsePut(args []Word) (kv.Command, error) {
 	return parseIf(kv.Put(args[0].Text, []byte(args[1].Text)), args[2:])
 }
 
-// parseDelete reads KEY [if VERSION].
+// parseDelete parses the arguments of the command "delete": KEY [if VERSION].
 func parseDelete(args []Word) (kv.Command, error) {
 	if len(args) < 1 {
 		return kv.Command{}, misuse("delete needs a key")
@@ -141,7 +141,7 @@ func parseDelete(args []Word) (kv.Command, error) {
 	return parseIf(kv.Delete(args[0].Text), args[1:])
 }
 
-// parseIf reads the condition of a command, if there is one.
+// parseIf parses an optional "if VERSION" or "if absent" from args, and returns c with that condition.
 func parseIf(c kv.Command, args []Word) (kv.Command, error) {
 	switch {
 	case len(args) == 0:
@@ -162,7 +162,7 @@ func parseIf(c kv.Command, args []Word) (kv.Command, error) {
 	return c.IfVersion(kv.Version(v)), nil
 }
 
-// parseRange reads [PREFIX] [after KEY] [limit NUMBER].
+// parseRange parses the arguments of the command "scan": [PREFIX] [after KEY] [limit NUMBER].
 func parseRange(args []Word) (kv.Range, error) {
 	var r kv.Range
 	if len(args) > 0 && !args[0].is("after") && !args[0].is("limit") {

@@ -80,7 +80,7 @@ func (sh Shell) Run(ctx context.Context) int {
 		return 0
 	}
 	s.echo = fromFileToTerminal(sh.In, sh.Out)
-	// By default, a write to a closed pipe would kill the process before the step could clean up.
+	// Ignore SIGPIPE, or a write to a closed pipe would kill the process before it could close its store.
 	signal.Ignore(syscall.SIGPIPE)
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
@@ -102,7 +102,7 @@ func (s *session) status(err error) int {
 }
 
 // reportUnfinished prints an error if the input has ended inside a transaction. It uses standard
-// error, because standard output has only the answers to lines.
+// error, because standard output is reserved for the answers to commands.
 func (s *session) reportUnfinished() {
 	t, ok := s.store.(Transactional)
 	if !ok {
@@ -114,7 +114,7 @@ func (s *session) reportUnfinished() {
 	}
 }
 
-// source is where lines come from.
+// source supplies the shell's input lines, from a pipe or a terminal.
 type source interface {
 	// next returns the next line without its line ending, or io.EOF. The errors errLongLine
 	// and errLost mean that just this line is bad, and reading may continue.
@@ -136,14 +136,14 @@ type session struct {
 	reword      func(string) string
 	interactive bool   // both input and output are a terminal
 	echo        bool   // print each line above its answer, because the input is a file and the output a terminal
-	line        string // the latest line
+	line        string // the input line that was read last
 	lines       int    // number of lines read so far
-	failed      bool   // a line got an error, or its outcome is unknown
+	failed      bool   // whether any line so far has got an error, or had an unknown outcome
 }
 
 func plain(_ color.Attribute, text string) string { return text }
 
-// loop answers the lines from src. It returns nil when they run out or ctx is done, errExit
+// loop runs each line from src as a command. It returns nil when the lines run out or ctx is done, errExit
 // after the command exit or quit, and otherwise the error from reading src or writing s.out.
 func (s *session) loop(ctx context.Context, src source) error {
 	for {
@@ -188,11 +188,11 @@ func nextLine(ctx context.Context, src source) (string, error) {
 	}
 }
 
-// answer carries out a line and prints its error, if any. It returns errExit or nil.
+// answer runs one input line as a command and prints its error, if any. It returns errExit if the shell must end, or else nil.
 func (s *session) answer(ctx context.Context, line string) error {
 	if s.echo {
 		fmt.Fprintln(s.out, s.prompt()+line)
-		s.out.Flush() // show the line before a slow answer; if this fails, so does the Flush in loop
+		s.out.Flush() // flush so that the user sees the line during a slow command; session.loop reports any write error
 	}
 	if text := strings.TrimLeftFunc(line, isBlank); text == "" || text[0] == '#' && !strings.Contains(text, "\r") {
 		return nil
@@ -205,7 +205,7 @@ func (s *session) answer(ctx context.Context, line string) error {
 	return err
 }
 
-// request carries out a line that is neither blank nor a comment.
+// request parses and runs an input line that is neither blank nor a comment.
 func (s *session) request(ctx context.Context, line string) error {
 	if err := checkEncoding(line); err != nil {
 		return fmt.Errorf("line %d: %w", s.lines, err)
@@ -256,7 +256,7 @@ func (s *session) lineFailed(why error) {
 
 func isLineEnd(r rune) bool { return r == '\n' || r == '\r' }
 
-// pipe is the source of lines from a program. A line ends with "\n" or "\r\n".
+// pipe reads input lines from a pipe or a file, without line editing. A line ends with "\n" or "\r\n".
 type pipe struct {
 	r     *bufio.Reader
 	begun bool // detectEncoding has been called

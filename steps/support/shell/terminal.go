@@ -36,7 +36,7 @@ func fromFileToTerminal(in, out any) bool {
 	return err == nil && info.Mode().IsRegular() && term.IsTerminal(int(os.Stdout.Fd()))
 }
 
-// runInteractive runs the loop on a terminal.
+// runInteractive reads and runs commands on a terminal, until the user quits.
 //
 // ctrl-C abandons the line being typed or the running command, but never ends the shell.
 // The terminal sends it as a character in the first case and as SIGINT in the second. A
@@ -104,7 +104,7 @@ func (s *session) complete(line string) (lines []string) {
 	return lines
 }
 
-// terminal is the source of lines from a person.
+// terminal reads the lines that a user types, with line editing.
 //
 // Its command history is kept in one file, shared by the shells of all steps. File errors are
 // ignored, since they only cost some history. If several shells are open, the last to exit

@@ -14,7 +14,7 @@ import (
 
 // Verb is a shell command, such as get or put.
 type Verb struct {
-	Name  string // what to type
+	Name  string // the command's name, as the user types it
 	Usage string // its arguments, such as "KEY [if VERSION]"
 	Help  string // a one-line summary, optionally followed by lines of detail
 	// Run carries out the verb and writes the answer to out, in whole lines. The shell
@@ -83,7 +83,7 @@ func isForTerminal(name string) bool {
 }
 
 // explainQuoting returns the error to print for a line that could not be split into words: normally err. But a
-// line meant for bash or zsh may be quoted correctly for them, so it gets the more helpful "unknown command".
+// line meant for bash or zsh may follow their quoting rules, so it gets the more helpful error "unknown command".
 func (s *session) explainQuoting(line string, err error) error {
 	name := strings.FieldsFunc(line, isBlank)[0]
 	if _, unknown := s.verb(name); unknown != nil && isForTerminal(name) {
@@ -109,7 +109,7 @@ func (s *session) get(ctx context.Context, args []Word, out io.Writer) error {
 	return nil
 }
 
-// describeVersion returns the words that follow a value in the answer to get or scan.
+// describeVersion formats v for the answer to get or scan: "version 7", or "no version yet" for an uncommitted write.
 func (s *session) describeVersion(v kv.Version) string {
 	if s.isProvisional(v) {
 		return "no version yet"

@@ -8,9 +8,9 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// A group that rejoins its store quarantines the keys that it no longer owns: it keeps them, but does not
-// serve them. They form a numbered list, oldest first. Each is stored under quarantineKey(n), followed by the
-// client's key and by a label for the store that it came from, if it has one.
+// A group that rejoins its store (catches up with moves that it missed) quarantines the keys that it no longer owns:
+// it keeps them, but does not serve them. They form a numbered list, oldest first. The n-th is stored under a key made
+// of quarantineKey(n), the client's key and, optionally, a label that names the store that the key came from.
 //
 // Quarantined keys are normally never served again, because a delete leaves no tombstone. Suppose b
 // quarantines nina, and a client then deletes nina in a. If a move brought b's copy back, it would undo that
@@ -20,8 +20,8 @@ import (
 // quarantineKey returns the prefix under which the n-th quarantined key is stored.
 func quarantineKey(n int) string { return fmt.Sprintf("%s%010d", quarantine, n) }
 
-// label returns the suffix that marks a quarantined key as coming from the store of sm. It begins with a byte
-// that no client's key contains. Two shard maps of the same store (see sameStore) have the same label.
+// label returns the suffix that is appended to a quarantined key to name the store it came from: the store that sm
+// describes. It begins with a byte that no client's key contains. All shard maps of one store have the same label.
 func (sm ShardMap) label() string { return hidden + sm.Store + "/" + sm.Groups[0].Name }
 
 // parseQuarantineKey splits the stored key of a quarantined item into the client's key and the store's label.
@@ -31,12 +31,12 @@ func parseQuarantineKey(stored string) (key, label string) {
 	return key, rest[len(key):]
 }
 
-// quarantineRule decides whether a quarantined key is served again. If it is not, nextLabel is the label (the name
-// of the store that it came from) under which it stays in quarantine.
+// quarantineRule decides whether a key leaves quarantine and is served again. The parameter label names the store that
+// the key came from. If the key stays in quarantine, nextLabel replaces that label.
 type quarantineRule func(key, label string) (returns bool, nextLabel string)
 
-// quarantineRule returns the rule for which quarantined keys are served again after the rejoin r. The parameters
-// now and next are the group's state before and after the rejoin.
+// quarantineRule returns the rule that decides which quarantined keys the group serves again once it has applied r.
+// The parameters now and next are the group's state before and after it applies r.
 func (r Rejoin) quarantineRule(now, next State) quarantineRule {
 	if !r.LeaveAside {
 		return r.olderQuarantineRule(now, next)
@@ -51,9 +51,9 @@ func (r Rejoin) quarantineRule(now, next State) quarantineRule {
 	}
 }
 
-// rebuildQuarantine moves the quarantined keys that the given rule selects back among the served keys, unless a key
-// of the same name exists there. It then quarantines the items in the parameter strays. It returns the new number
-// of quarantined keys, and the commands that delete the obsolete items of the old list.
+// rebuildQuarantine releases from quarantine each key that the rule selects, unless the group already serves a key
+// of that name. It then quarantines the items in the parameter strays. It returns the new number of
+// quarantined keys, and the commands that delete the leftover items of the old quarantine list.
 func (m *Map) rebuildQuarantine(rule quarantineRule, strays []Item) (int, []kv.Command) {
 	earlier := m.itemsIn(Span{quarantine, transit})
 	var list []Item

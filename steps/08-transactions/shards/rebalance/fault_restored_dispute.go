@@ -49,8 +49,8 @@ func list(spans []Span) string {
 	return cmp.Or(strings.Join(names, " and "), "nothing")
 }
 
-// checkKeyRanges returns an error unless every group in move m's shard map serves the key range that sm, the
-// current shard map, gives it. It asks even the groups that take no part in the move, because any of them may
+// checkKeyRanges returns an error if a group in move m's shard map serves a different key range from the one that sm,
+// the current shard map, gives it. It asks even the groups that take no part in the move, because any of them may
 // know of a move that this group lost in a restore.
 func checkKeyRanges(sm ShardMap, m Move, ask Ask) error {
 	for _, g := range m.ShardMap.Groups[1:] {
@@ -59,7 +59,7 @@ func checkKeyRanges(sm ShardMap, m Move, ask Ask) error {
 			return err
 		}
 
-		overtaken := report.Move.Number() >= m.Number() // another client has already planned this move number, so our plan will have no effect
+		overtaken := report.Move.Number() >= m.Number() // another client has already planned a move with this number, so m will have no effect and needs no check
 		if has := report.served(); !overtaken && has != sm.Share(g.Name) {
 			return invalid("group %q does not have the keys that shard map %d gives it, so its directories are from another store or another time; start it on the right ones, or on empty ones if it is new", g.Name, sm.Number)
 		}
@@ -67,9 +67,9 @@ func checkKeyRanges(sm ShardMap, m Move, ask Ask) error {
 	return nil
 }
 
-// withProgressCheck wraps the function ask, so that it fails if this group or the answering group has lost a phase
-// of a move that the other knows of, as can happen in a restore. The next phase could otherwise overwrite or drop
-// keys that clients have written.
+// withProgressCheck wraps the function ask, which fetches another group's state. The wrapper fails if either that group
+// or this one (whose state is the parameter own) has lost a phase of a move, as can happen in a restore. The move's
+// next phase could otherwise overwrite or drop keys that clients have written.
 func withProgressCheck(own State, ask Ask) Ask {
 	return func(g Group, withItems bool) (Report, error) {
 		report, err := ask(g, withItems)
@@ -96,7 +96,7 @@ func withProgressCheck(own State, ask Ask) Ask {
 	}
 }
 
-// Status returns what GET /status says about this map. It has a value receiver so that a Map, and not only a
+// Status returns the fields that this map adds to GET /status. It has a value receiver so that a Map, and not only a
 // *Map, shadows the Status of the embedded twophase.Map.
 func (m Map) Status() map[string]any {
 	status := m.Map.Status()

@@ -20,7 +20,7 @@ type Progress struct {
 	Phase Phase  `json:"step,omitempty"` // the latest phase of that move
 }
 
-// progress returns what this group knows about the store's moves.
+// progress returns the latest move and phase that this group knows of.
 func (s State) progress() Progress {
 	if s.Phase == "" || s.Move.Number() < s.ShardMap.Number {
 		return Progress{Group: s.Group, Move: Move{ShardMap: s.ShardMap}}
@@ -28,8 +28,8 @@ func (s State) progress() Progress {
 	return Progress{Group: s.Group, Move: s.Move, Phase: s.Phase}
 }
 
-// lastPhaseOf returns the latest phase, up to and including p.Phase, that runs at the named group, or "" if
-// there is none.
+// lastPhaseOf returns the latest phase of p.Move that the named group must have applied, given that the move has
+// reached p.Phase. It returns "" if none of the phases so far runs at that group.
 func (p Progress) lastPhaseOf(group string) Phase {
 	for _, phase := range slices.Backward(phases[:p.Phase.index()+1]) {
 		if p.Move.Where(phase).Name == group {
@@ -39,7 +39,7 @@ func (p Progress) lastPhaseOf(group string) Phase {
 	return ""
 }
 
-// stateOf returns the state that the named group would have if it had applied all its phases up to p.
+// stateOf returns the state that the named group would have if it had applied its phases of every move, up to p.Phase of p.Move.
 func (p Progress) stateOf(group string) State {
 	if p.Phase == "" {
 		return State{Group: group, ShardMap: p.Move.ShardMap}
@@ -53,22 +53,22 @@ func (p Progress) stateOf(group string) State {
 	return s
 }
 
-// isForeign reports whether p comes from a different store from this group's.
+// isForeign reports whether the group that reported p belongs to a different store from this group.
 func (s State) isForeign(p Progress) bool { return !s.ShardMap.sameStore(p.Move.ShardMap) }
 
 // hasMissed reports whether p, another group's progress, shows that this group's log lacks a move or a phase, or belongs
 // to a different store. The caller must have read s later than it read p; otherwise s might merely be out of date.
 func (s State) hasMissed(p Progress) bool { return s.lacks(p) || s.knowsOtherMove(p) }
 
-// lacks reports whether p comes from another store, or shows a move or phase that this group's log should have and
-// does not. Unlike hasMissed, it does not notice two different moves with the same number.
+// lacks reports whether p, another group's progress, comes from a different store, or shows a move or phase that is
+// missing from this group's log. Unlike hasMissed, it does not notice two different moves with the same number.
 func (s State) lacks(p Progress) bool {
 	return s.isForeign(p) || s.lacksPhaseOf(p) || s.lacksMoveBefore(p)
 }
 
 // knowsOtherMove reports whether this group and the group that reported p know two different moves with the same
-// number. That happens when the first group is restored from a backup and reuses a move number, because no group
-// that remembers the number answers. Each side then lacks the other's move. The moves' key ranges are not compared,
+// number. That happens when the group that plans moves is restored from a backup and reuses a move number, because no
+// group that remembers the number answers. Each group then lacks the other's move. The moves' key ranges are not compared,
 // because the freeze phase may shrink a range.
 func (s State) knowsOtherMove(p Progress) bool {
 	own := s.progress()
@@ -78,18 +78,18 @@ func (s State) knowsOtherMove(p Progress) bool {
 	return own.Move.Goal != p.Move.Goal || own.Move.Source != p.Move.Source || own.Move.Destination != p.Move.Destination
 }
 
-// lacksPhaseOf reports whether p shows that this group has applied a phase of p's move, although its log no
-// longer has that phase.
+// lacksPhaseOf reports whether this group has lost a phase of p.Move: another group's progress, p, proves that this
+// group once applied the phase, but this group's log no longer has it.
 func (s State) lacksPhaseOf(p Progress) bool {
 	n, due := p.Move.Number(), p.lastPhaseOf(s.Group)
 	knowsLaterMove := s.progress().Move.Number() > n
 	return due != "" && !s.reached(n, due) && !knowsLaterMove
 }
 
-// lacksMoveBefore reports whether this group has lost all or part of a move that came before p's move. All of those
-// moves are finished, so the group must not be in the middle of one, and must have the key range that resulted from
-// them. Only the first group has to know every move. Any other group need not know the moves in which it had no
-// part.
+// lacksMoveBefore reports whether this group has lost all or part of a move that came before p.Move, which another group
+// has reported. All earlier moves are finished, so this group must not be in the middle of one, and must have the key
+// range that they produced. Only the first group in the shard map, which plans the moves, has to know them all. Any
+// other group need not know the moves in which it had no part.
 func (s State) lacksMoveBefore(p Progress) bool {
 	hasHeard := s.progress().Move.Number() >= p.Move.Number()
 	plansEveryMove := s.Group == s.ShardMap.Groups[0].Name
@@ -98,8 +98,8 @@ func (s State) lacksMoveBefore(p Progress) bool {
 	return !hasHeard && (plansEveryMove || inEarlierMove || hasOtherKeys)
 }
 
-// prefers reports whether p is better evidence than q of what this group has missed. A report from the group's own
-// store beats one from another store. Otherwise, the report with the later move or phase wins.
+// prefers reports whether p is better evidence than q of which moves this group has missed; both come from other groups.
+// Progress from this group's own store beats progress from another store. Otherwise, the later move or phase wins.
 func (s State) prefers(p, q Progress) bool {
 	if q.Group == "" {
 		return true
@@ -114,7 +114,7 @@ func (s State) prefers(p, q Progress) bool {
 // other groups. If State.Missed has to be set or cleared, it returns the entry to log, and true.
 //
 // The caller must have read the other groups' states first, and the group's own state afterwards. The other states may be
-// stale, unless the returned entry has Withdraw set: the caller must then fetch the latest states and compare again.
+// stale. But if the returned entry clears State.Missed (Withdraw is set), the caller must fetch fresh ones and compare again.
 func Compare(own State, others []State) (Rejoin, bool) {
 	said := map[string]Progress{}
 	missed, due := own.Missed, false

@@ -11,36 +11,36 @@ import (
 // Rejoin is the log entry with which a group records that it has missed a move (in State.Missed), clears that
 // record, or catches up with the missed moves. Compare and CheckRejoin create these entries.
 type Rejoin struct {
-	Missed   Progress `json:"missed,omitzero"`    // what the group has missed; if zero, forget a report from another store
+	Missed   Progress `json:"missed,omitzero"`    // the other group's progress, which shows the missed move; zero clears a State.Missed that came from another store
 	Withdraw bool     `json:"withdraw,omitempty"` // whether to clear State.Missed, which has proved wrong
 	Accept   bool     `json:"accept,omitempty"`   // whether an operator has agreed to change the group's key range
 
 	// The flags below were added by later releases. Older entries lack them, and so replay as they first ran.
-	Wait  bool `json:"wait,omitempty"`  // wait for an operator even if no key is disputed
+	Wait  bool `json:"wait,omitempty"`  // only set State.Missed and wait for an operator, even if the missed move left this group's keys alone
 	Label bool `json:"label,omitempty"` // label quarantined keys with the store that they come from
 
-	OtherMove bool `json:"other_move,omitempty"` // also count it as a miss if the group knows a different move with the same number
+	OtherMove bool `json:"other_move,omitempty"` // a different move with the same number as Missed.Move also counts as a missed move
 
-	LeaveAside bool `json:"leave_aside,omitempty"` // keep keys quarantined unless the group returns to their store
-	Return     bool `json:"return,omitempty"`      // only without LeaveAside: serve unlabelled quarantined keys again if the group regains their range
+	LeaveAside bool `json:"leave_aside,omitempty"` // release a quarantined key only if the group returns to the store that the key came from
+	Return     bool `json:"return,omitempty"`      // if LeaveAside is false: release quarantined keys that have no store label when the group regains their range
 }
 
-// catchUpEntry returns the entry that makes a group catch up. The parameter own is the group's state, and the
-// parameter missed is the progress that another group has reported.
+// catchUpEntry returns the entry that makes a group catch up with the moves that it has missed. The parameter own is
+// the group's state, and the parameter missed is the progress that another group has reported.
 func catchUpEntry(own State, missed Progress) Rejoin {
 	otherMove := !own.isForeign(missed) && own.knowsOtherMove(missed)
 	return Rejoin{Missed: missed, Accept: true, Label: true, LeaveAside: true, OtherMove: otherMove}
 }
 
 // CheckRejoin returns the entry that a group must log when an operator tells it to rejoin. The parameter own is the
-// group's state, and must have Missed set. That field may be out of date, so CheckRejoin asks the other groups again.
+// group's state, with own.Missed set. That field may be out of date, so CheckRejoin fetches the other groups' states again.
 func CheckRejoin(own State, ask Ask) (Rejoin, error) {
 	if !own.isForeign(own.Missed) {
 		return checkMissed(own, ask)
 	}
 
-	// Ask the other group again, because it may have joined this store in the meantime. If this group then
-	// joined the other's former store, the two would merely swap stores.
+	// The group that reported own.Missed belonged to another store, but may have joined ours since, so fetch its
+	// state again. Otherwise this group could join that group's former store, and the two would merely swap stores.
 	g, _ := own.ShardMap.Named(own.Missed.Group)
 	other, err := ask(g, false)
 	if err != nil || !own.isForeign(other.progress()) {
@@ -64,7 +64,7 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 			continue
 		}
 		switch p := other.progress(); {
-		// The group is running on another store's data. Its real data may be elsewhere, and contain the move.
+		// Group g is running on another store's data. Its real data may contain the move, so treat g as not having answered.
 		case other.Joined() && own.isForeign(p):
 			silent = fmt.Errorf("%w rejoin: group %q may know of move %d, but runs on the directories of another store; start it on its own, or on empty ones if those are lost",
 				kv.ErrInvalid, g.Name, own.Missed.Move.Number())
@@ -109,8 +109,8 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 		return m.save(v, noted)
 	}
 
-	// Defer the entry while a prepared transaction holds keys that the group would lose. As with a freeze,
-	// that transaction must still be able to commit here.
+	// Defer the entry while a prepared transaction has locked keys that the group would lose, because that
+	// transaction must still be able to commit here. applyFreeze waits for the same reason.
 	if slices.ContainsFunc(m.Open, func(p twophase.Request) bool { return !noted.Serves(*p.Txn) }) {
 		m.save(v, noted)
 		return kv.Result{}
@@ -118,8 +118,8 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 	return m.catchUp(v, r)
 }
 
-// withdraws reports whether r is about the report that s.Missed holds now. It is false if r was meant to clear an
-// earlier report, which has since been replaced.
+// withdraws reports whether r, an entry that clears State.Missed, refers to the current value of s.Missed. It is false
+// if r was meant to clear an earlier value, which has since been replaced.
 func (r Rejoin) withdraws(s State) bool {
 	if r.Missed.Group == "" {
 		return s.isForeign(s.Missed)
@@ -127,11 +127,11 @@ func (r Rejoin) withdraws(s State) bool {
 	return !s.prefers(s.Missed, r.Missed) && !s.prefers(r.Missed, s.Missed)
 }
 
-// catchUp gives this group the state that it would have if it had missed nothing. It deletes no value:
+// catchUp gives this group the state that it would have if it had missed no move. It deletes no value:
 // the keys that it may no longer serve are quarantined.
 func (m *Map) catchUp(v kv.Version, r Rejoin) kv.Result {
 	next := r.Missed.stateOf(m.State.Group)
-	now := max(v, r.Missed.Move.Clock+1) // jump past the source's versions, as applyTake does
+	now := max(v, r.Missed.Move.Clock+1) // make this group's versions jump past those of the move's source group, as applyTake does
 	next.Ahead = m.State.Ahead + now - v
 	next.Changed = now
 
@@ -167,8 +167,8 @@ func (m *Map) itemsOutside(share Span) (items []Item) {
 	return items
 }
 
-// Strays returns how many keys this group would quarantine if it rejoined. The group must have a warning
-// (State.Missed is set).
+// Strays returns how many keys this group would quarantine if it caught up with the moves that it has missed. Call it
+// only if State.Missed is set.
 func (m *Map) Strays() int {
 	due := m.State.expectedRange()
 	inTransit := slices.DeleteFunc(m.InTransit(), func(it Item) bool { return due.Holds(it.Key) })

@@ -10,7 +10,7 @@ import (
 // other groups can tell it which. So it serves no keys until it has heard from them all. The start and the end
 // of that wait are log entries, so the wait survives a restart or a change of leader.
 
-// Restored is the log entry with which a restored group begins or ends its wait for the other groups.
+// Restored is the log entry with which a group that was restored from a backup begins or ends its wait to hear from the others.
 type Restored struct {
 	Waiting bool `json:"waiting"`
 }
@@ -27,8 +27,8 @@ func (m *Map) applyRestored(v kv.Version, r Restored) kv.Result {
 }
 
 // HearAll fetches the state of every other group that may know of a move that a restored group has forgotten. The
-// parameter own is the restored group's state. HearAll asks the groups that are listed in that state, in the shard map
-// file, and in the shard maps of the groups that answer. If a group does not answer, HearAll stops and returns the error.
+// parameter own is the restored group's state. HearAll asks the groups listed in that state, in the shard map file (the
+// parameter file), and in each answer's shard maps. If a group does not answer, HearAll stops and returns the error.
 func HearAll(own State, file ShardMap, ask Ask) ([]State, error) {
 	var states []State
 	asked := map[string]bool{own.Group: true}

@@ -9,7 +9,7 @@ import (
 
 // Map wraps a twophase.Map, so that it serves only its group's key range.
 //
-// Map applies the entries that change the key range. It passes every other entry on, unless the entry needs
+// Map applies the entries that change the key range. It passes every other entry to the twophase.Map, unless it needs
 // keys that are not served here. Until the group has joined a sharded store, it serves every key.
 //
 // Invariants:
@@ -63,7 +63,7 @@ func (m *Map) Change(index kv.Version, what []byte) (kv.Result, error) {
 	}
 }
 
-// passOn passes a transaction, or a request of two-phase commit, to the twophase.Map, unless veto rejects its keys.
+// passOn hands a transaction, or a two-phase commit request, to the twophase.Map, unless Map.veto rejects the entry.
 func (m *Map) passOn(v kv.Version, what []byte) (kv.Result, error) {
 	if !m.State.Joined() {
 		return m.Map.Change(v, what)
@@ -86,9 +86,9 @@ func (m *Map) passOn(v kv.Version, what []byte) (kv.Result, error) {
 // has received keys with higher versions than its own: see applyTake.
 func (m *Map) versionAt(index kv.Version) kv.Version { return index + m.State.Ahead }
 
-// veto reports whether an entry must be rejected; the parameter need names the keys that it uses. If so, r is its
-// result. The check has to run when the entry is applied, not when the request arrives: a move may freeze the keys
-// in between.
+// veto reports whether this group must reject an entry, given the keys that the entry uses (the parameter need). If so,
+// r is the entry's result. The check has to run when the entry is applied, not when the request arrives: a move may
+// freeze the keys in between.
 func (m *Map) veto(need mvcc.Txn) (r kv.Result, vetoed bool) {
 	switch {
 	case !m.State.Serves(need):

@@ -64,8 +64,8 @@ type Move struct {
 	Span        Span     `json:"span"`   // the keys that move; the freeze phase may shrink this range
 	ShardMap    ShardMap `json:"layout"` // the shard map after the move
 
-	Keys  int        `json:"keys,omitempty"`  // how many keys were frozen
-	Clock kv.Version `json:"clock,omitempty"` // the source's version at the freeze; the destination continues with higher ones
+	Keys  int        `json:"keys,omitempty"`  // how many keys the source froze (stopped serving) for this move
+	Clock kv.Version `json:"clock,omitempty"` // the source group's version at the phase "freeze"; the destination's later versions are higher
 
 	bringsBack bool // whether the phase "take" releases quarantined keys; only in old logs: see old_entries.go
 }

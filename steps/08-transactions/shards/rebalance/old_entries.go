@@ -4,8 +4,8 @@ import "zeyrho/steps/01-map/kv"
 
 // This file replays log entries that were written by older releases.
 
-// appliesTo reports whether a group in state s has missed r.Missed. It is like hasMissed, but counts a
-// different move with the same number only if r.OtherMove is set. Older releases did not compare moves, and
+// appliesTo reports whether a group in state s has missed the move in r.Missed. It is like hasMissed, but treats a
+// different move with the same number as missed only if r.OtherMove is set. Older releases did not compare moves, and
 // their entries must replay as they first ran.
 func (r Rejoin) appliesTo(s State) bool {
 	return s.lacks(r.Missed) || r.OtherMove && s.knowsOtherMove(r.Missed)
@@ -15,7 +15,7 @@ func (r Rejoin) appliesTo(s State) bool {
 // their key range. New entries have the flag "leave_aside", which keeps those keys in quarantine. But clients may
 // have seen the keys that came back, so an entry without the flag must still replay as it first ran.
 
-// storedEntry is an Entry as the log holds it.
+// storedEntry is an Entry as it is stored in the log, with a flag that tells new entries from those of older releases.
 type storedEntry struct {
 	Entry
 	LeaveAside bool `json:"leave_aside,omitempty"` // keep quarantined keys in quarantine; set only in the phase "take"

@@ -9,8 +9,8 @@ import (
 // A read snapshot shows the key range that its group had at the time. This file stops a transaction that began
 // before a move from relying on that range afterwards.
 
-// splitPointsMovedSince reports whether t has scanned a range, and keys have moved into or out of this group
-// since. Moved keys keep their old versions, so a range could look unchanged although it holds different keys.
+// splitPointsMovedSince reports whether t has scanned a range, and keys have moved into or out of this group after
+// t's read timestamp. Moved keys keep their old versions, so a range could look unchanged although it holds different keys.
 func (m *Map) splitPointsMovedSince(t mvcc.Txn) bool {
 	return len(t.Ranges) > 0 && t.At < m.State.Changed
 }
@@ -23,7 +23,7 @@ func (m *Map) Conflict(t mvcc.Txn) *mvcc.Conflict {
 	return m.Map.Conflict(t)
 }
 
-// At returns the map as it was at v, or nil if that read snapshot is not kept. A read snapshot expires when
+// At returns the map as it was at version v, or nil if that read snapshot is not kept. A read snapshot expires when
 // keys move into or out of the group, because it would show the wrong key range.
 func (m *Map) At(v kv.Version) *tree.Frozen {
 	if v < m.State.Changed {

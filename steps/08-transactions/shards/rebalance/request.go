@@ -16,7 +16,7 @@ type Request struct {
 	// The remaining fields are set only if Do is Plan.
 	Group string `json:"group,omitempty"` // the group whose split point moves
 	From  string `json:"from,omitempty"`  // the key at which that group's range will begin
-	At    string `json:"at,omitempty"`    // its addresses; needed only if it is new
+	At    string `json:"at,omitempty"`    // the URLs of that group's nodes; needed only if the group is new
 }
 
 // Read parses the body of POST /move. Its errors wrap kv.ErrInvalid or mvcc.ErrTooLarge.
@@ -46,9 +46,9 @@ func (r Request) hasRightFields() bool {
 
 func (r Request) goal() Group { return Group{r.Group, r.From, r.At} }
 
-// Finish sends the phases of m that follow its plan, each to its group. Anybody may call it, at any time and
-// any number of times, and may stop anywhere. If a group refuses a phase because a later move has begun, the
-// error of send must wrap ErrTooLate.
+// Finish completes the planned move m: it sends each remaining phase to the group that applies it. Any client may call
+// Finish at any time, repeat it, or stop halfway. If a group refuses a phase because a later move has begun, the
+// function send must return an error that wraps ErrTooLate.
 func Finish(m Move, send func(Group, Request) error) error {
 	for _, phase := range phases[1:] {
 		err := send(m.Where(phase), Request{Move: m.Number(), Do: phase})

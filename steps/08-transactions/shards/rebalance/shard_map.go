@@ -27,7 +27,7 @@ type Group struct {
 	At   string `json:"at"`   // the initial addresses of its nodes: URL[,URL...]
 }
 
-// sameStore reports whether sm and other can be shard maps of one store.
+// sameStore reports whether two shard maps belong to the same store: they have the same store ID and first group.
 func (sm ShardMap) sameStore(other ShardMap) bool {
 	return sm.Store == other.Store && sm.Groups[0].Name == other.Groups[0].Name
 }
@@ -118,8 +118,8 @@ func (s Span) Touches(t mvcc.Txn) bool {
 	return slices.ContainsFunc(keysOf(t), s.Holds) || slices.ContainsFunc(t.Ranges, s.overlaps)
 }
 
-// Outside returns a key of t that is not in s and reports whether there is one. For a range outside s,
-// it returns the range's start.
+// Outside returns a key that t reads or writes outside s, and reports whether there is one. If t has scanned a range
+// that does not overlap s, the start of that range counts as such a key.
 func (s Span) Outside(t mvcc.Txn) (string, bool) {
 	outside := slices.DeleteFunc(keysOf(t), s.Holds)
 	for _, r := range t.Ranges {

@@ -25,7 +25,7 @@ func (sm ShardMap) Shift(goal Group) (Move, error) {
 	}
 }
 
-// shift returns the move of the split point between the i-th group and the previous group.
+// shift returns the move that shifts the split point between groups i-1 and i to the key goal.From.
 func (sm ShardMap) shift(i int, goal Group) (Move, error) {
 	previous, old := sm.Groups[i-1], sm.Groups[i]
 	share := sm.Share(old.Name)

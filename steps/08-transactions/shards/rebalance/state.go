@@ -33,16 +33,16 @@ type State struct {
 	Changed kv.Version `json:"changed,omitempty"` // the version at which keys last moved into or out of this group
 	Ahead   kv.Version `json:"ahead,omitempty"`   // added to a log index to get the entry's version: see applyTake
 
-	Missed Progress `json:"missed,omitzero"` // a move or phase that another group knows of and this log lacks: see Rejoin
+	Missed Progress `json:"missed,omitzero"` // another group's progress, if it shows a move or phase that this group's log lacks: see Rejoin
 	Aside  int      `json:"aside,omitempty"` // how many keys have been quarantined
 
-	Waiting bool `json:"waiting,omitempty"` // whether the group was restored, and has yet to hear from the others
+	Waiting bool `json:"waiting,omitempty"` // whether the group was restored from a backup, and serves no keys until all other groups have answered
 }
 
-// Tree is read access to the keys of a Map, or of one of its read snapshots.
+// Tree gives read access to the keys of a Map, or of one of its read snapshots.
 type Tree interface{ Get(key string) kv.Item }
 
-// In returns the State that is stored in t.
+// In returns the group's State, which is stored in the tree t under stateKey.
 func In(t Tree) State {
 	if m, ok := t.(*Map); ok {
 		return m.State
@@ -70,8 +70,8 @@ func (s State) Owns(need mvcc.Txn) bool {
 // Waits reports whether the given transaction uses a key that a move has frozen, and so has to wait for the move to end.
 func (s State) Waits(need mvcc.Txn) bool { return s.Frozen && s.Move.Span.Touches(need) }
 
-// Disputes reports whether the given transaction uses a key whose owner this group and another disagree about: see
-// Warning. While a restored group is waiting to hear from the others, every key counts as disputed.
+// Disputes reports whether the given transaction uses a disputed key: this group and another disagree about who owns it
+// (see Warning). While a restored group is waiting to hear from the others, every key counts as disputed.
 func (s State) Disputes(need mvcc.Txn) bool {
 	if s.Waiting {
 		return true
@@ -91,8 +91,8 @@ func (s State) served() Span {
 	return s.ShardMap.Share(s.Group)
 }
 
-// Moving reports whether the latest move is unfinished. The answer is meaningful only in the first group, because
-// no other group logs a move's last phase, "done".
+// Moving reports whether the latest move is unfinished. The answer is meaningful only in the shard map's first group,
+// because no other group logs a move's last phase, "done".
 func (s State) Moving() bool { return s.Phase != "" && s.Phase != Done }
 
 // reached reports whether this group knows that move n has got at least as far as the given phase.

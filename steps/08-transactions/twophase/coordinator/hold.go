@@ -14,15 +14,15 @@ import (
 // WhileHeld returns nil, those keys did not change during that call. If a group has aborted its hold, the error is
 // a *mvcc.Conflict. The groups must be in the order of their keys.
 //
-// The first group that the caller reads needs no hold. To read groups A and B: lock B, read both, unlock B. A
-// single request reads A at one instant, and B was locked at that instant, so the two answers are consistent.
+// The caller may leave one group out, if it reads that group first. To read groups A and B: lock B, read both, unlock B.
+// A single request reads A at one instant, and B was locked at that instant, so the two answers are consistent.
 func WhileHeld(ctx context.Context, groups []Participant, read func() error) error {
 	id := rand.Text()
 
 	for i, group := range slices.Backward(groups) { // the same lock order as in Commit, which prevents deadlock
 		_, err := group.Post(ctx, "/part", twophase.Request{ID: id, Do: twophase.Hold, Txn: &group.Txn})
 		if errors.Is(err, kv.ErrUnknown) {
-			end(ctx, id, twophase.Abort, groups[i:]...) // this group may have taken the hold, too
+			end(ctx, id, twophase.Abort, groups[i:]...) // this group may have taken the hold without answering, so abort there too
 			return asDefiniteFailure(err)
 		}
 		if err != nil {
