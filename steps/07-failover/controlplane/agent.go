@@ -9,7 +9,7 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// Agent is the module that reports a server's state to the plane and carries out the plane's
+// Agent is the module that reports a server's state to the control plane and carries out the plane's
 // orders.
 type Agent struct {
 	Replica     *node.Replica            // this node's term and log
@@ -23,7 +23,7 @@ type Agent struct {
 	planeClock time.Duration // the control plane's timestamp in the last Order received
 
 	leadsSince time.Duration // when this server began to lead
-	spentTerm  node.Term     // this server's term at start-up, or the last term it led; it may lead only in a later term
+	spentTerm  node.Term     // the last term that this server led, or else its term at start-up; it may begin to lead only in a later term
 	notBefore  time.Duration // orders are ignored before this time, because an earlier leader may hold a read lease: see package lease
 
 	handoverDeadline time.Duration // 0 if no handover is in progress
@@ -31,7 +31,7 @@ type Agent struct {
 	refusal          error         // the error with which to refuse clients' writes for now, or nil
 }
 
-// NewAgent returns the module. It ignores all orders until the time notBefore.
+// NewAgent returns an Agent that ignores the control plane's orders until the time notBefore.
 func NewAgent(m *members.Members, c Config, notBefore time.Duration) *Agent {
 	a := &Agent{
 		Replica:     m.Replica,
@@ -71,14 +71,14 @@ func (a *Agent) mayBeReplaced() bool {
 	if a.config.Mode != Confirmed || a.Members.Alone() {
 		return false
 	}
-	followed := max(a.Replication.FollowedAt(), a.leadsSince) // nobody has followed a new leader yet
+	followed := max(a.Replication.FollowedAt(), a.leadsSince) // a new leader has had no replies yet, so count from when it began to lead
 	return a.Replica.Now-followed > a.config.Timeout
 }
 
 // hasQuorum reports whether a quorum has accepted this server as leader within the last timeout.
 func (a *Agent) hasQuorum() bool { return a.Replica.Now-a.Replication.FollowedAt() < a.config.Timeout }
 
-// report sends a report to the plane, if one is due.
+// report sends the control plane a Report if this server's term or role has changed, or a tenth of a timeout has passed.
 func (a *Agent) report() {
 	ownTerm := a.Replica.Term.Leader() == a.Replica.Self
 	r := Report{
@@ -129,8 +129,8 @@ func (a *Agent) Handle(input any) {
 // Promote always fails: here the plane chooses the leader, not the nodes.
 func (a *Agent) Promote() error { return errors.New("the control plane chooses the leader") }
 
-// Transfer hands over to another node, which the plane chooses. The leader accepts no more writes
-// and steps down once it has answered those it accepted. Transfer must be called on the node's event
+// Transfer hands the leadership over to a node that the control plane chooses. The leader accepts no more
+// writes, and steps down once it has answered those it accepted. Transfer must be called on the node's event
 // loop. It does not wait for the outcome.
 func (a *Agent) Transfer(to ...node.ID) error {
 	switch {
@@ -150,13 +150,13 @@ func (a *Agent) Transfer(to ...node.ID) error {
 // handover has failed, the callback done runs on the node's event loop. Retire must be called on that loop too.
 func (a *Agent) Retire(done func()) {
 	a.whenDone = append(a.whenDone, done)
-	a.Transfer() // if this fails, there is nothing to wait for
+	a.Transfer() // the error can be ignored: if no handover starts, the next Tick calls done
 }
 
 func (a *Agent) handingOver() bool { return a.handoverDeadline > 0 }
 
-// advanceHandover steps down once a leader that is handing over has answered all its writes. When
-// another node leads or the deadline passes, it ends the handover and calls the callbacks of Retire.
+// advanceHandover makes a leader that is handing over step down once it has answered all its writes. When
+// another node leads or the deadline passes, it ends the handover and calls the callbacks passed to Retire.
 func (a *Agent) advanceHandover() {
 	if a.handingOver() {
 		allAnswered := a.Replica.LastApplied == a.Replica.Log.Last().Index

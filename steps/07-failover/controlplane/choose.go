@@ -40,8 +40,8 @@ func (p *Plane) choose(c *cluster) *server {
 	})
 }
 
-// mayLead reports whether s has the votes to lead. It needs a quorum, as a voter or as a node that is
-// being removed, and that quorum must not depend on a server that may have lost entries which s lacks.
+// mayLead reports whether s would win an election among the servers for which mayVote returns true. s must be a voter or a node
+// that is being removed. Its quorum must not depend on a server that may have lost entries which s lacks.
 func (p *Plane) mayLead(s *server, mayVote func(*server) bool) bool {
 	wins := p.elects(s, mayVote) || p.electsLeaving(s, mayVote)
 	return wins && p.conclusive(s, mayVote)
@@ -65,8 +65,8 @@ func (p *Plane) elects(s *server, mayVote func(*server) bool) bool {
 	return isVoter && (hasQuorum || p.config.Mode == Any)
 }
 
-// agrees reports whether the server "other" would vote for the candidate s. The parameter voter is that
-// server's item in s.Voters. The vote must come from the disk voter.Disk, because a new disk has
+// agrees reports whether the server "other" would vote for the candidate s. The parameter voter is how
+// s.Voters lists that server. The vote must come from the disk voter.Disk, because a new disk has
 // forgotten what the old one acknowledged.
 //
 // In a new cluster, voter.Disk may still be 0. Then s is the only real voter so far and has

@@ -9,10 +9,10 @@ import (
 
 // cluster is the plane's state for the servers whose logs share a cluster ID. Usually there is only one
 // cluster. But an operator may force a new cluster while the old one is in fact still alive. The plane
-// cannot know which she wants, so it finds a leader for each, as elections would.
+// cannot know which cluster the operator wants, so it finds a leader for each, as elections would.
 type cluster struct {
 	id   string
-	term node.Term // the cluster's current term, which names the node that leads or is about to
+	term node.Term // the cluster's current term; term.Leader() is the node that leads, or is about to
 
 	// replaceAt is when the plane will name a new leader. It is deferred for as long as the leader is
 	// healthy, or no server could take over.
@@ -51,7 +51,7 @@ func (p *Plane) findCluster(id string) *cluster {
 	return p.clusters[i]
 }
 
-// termFor returns the term that s must enter: its cluster's term or, if s has no cluster yet, the plane's latest.
+// termFor returns the term that s must enter: its cluster's current term or, if s has no cluster yet, the latest term that the plane has announced.
 func (p *Plane) termFor(s *server) node.Term {
 	if c := p.findCluster(s.ClusterID); c != nil {
 		return c.term

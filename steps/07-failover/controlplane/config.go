@@ -7,12 +7,12 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Mode says how the plane chooses a leader, and how sure a leader must be that it still leads.
+// Mode selects how the control plane chooses a leader, and whether a leader confirms its leadership before it answers a read.
 type Mode string
 
 // The modes. Each fixes a flaw of the previous mode.
 const (
-	// Any picks any server that answers. Entries missing from its log are lost.
+	// Any picks any live server as leader, however far behind it is. Entries missing from its log are lost.
 	Any Mode = "any"
 	// Longest fences the old leader and picks a log that is at least as up to date as a quorum's,
 	// and so holds every acknowledged write. But the old leader goes on answering reads until it
@@ -24,11 +24,11 @@ const (
 	Confirmed Mode = "leases"
 )
 
-// Config is the same for the plane and all agents. A zero field means the default.
+// Config holds the settings that the control plane and all its agents must share. A zero field means the default.
 type Config struct {
-	ID      node.ID       // the plane's ID, which no server may have
+	ID      node.ID       // the control plane's node ID, which must differ from every server's
 	Mode    Mode          // default Confirmed
-	Timeout time.Duration // how long a leader may be silent; default 500 ms
+	Timeout time.Duration // how long a leader may be silent before it is replaced; default 500 ms
 }
 
 // withDefaults returns c with its zero fields set to the defaults.

@@ -31,8 +31,8 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Plane is the module of the control plane. Its replica's term is the latest term it has
-// announced. The replica's log stays empty.
+// Plane is the node.Module that runs the control plane. It uses the embedded Replica only to persist the
+// latest term that it has announced, so the Replica's log stays empty.
 type Plane struct {
 	*node.Replica
 	out      *node.Outbox
@@ -41,7 +41,7 @@ type Plane struct {
 	clusters []*cluster
 }
 
-// server holds a server's latest report.
+// server is the control plane's record of one server, including its latest report.
 type server struct {
 	id node.ID
 	Report
@@ -50,7 +50,7 @@ type server struct {
 
 // NewPlane returns the node.Module that runs the control plane.
 func NewPlane(r *node.Replica, out *node.Outbox, c Config) *Plane {
-	r.Torn = false // a new disk counts as missing entries until it has caught up, but the plane has no log to catch up with
+	r.Torn = false // Torn marks a new disk as missing entries until it has caught up; clear it, because the plane has no log
 	return &Plane{Replica: r, out: out, config: c.withDefaults()}
 }
 
@@ -107,8 +107,8 @@ func (p *Plane) answer(id node.ID, report Report) Order {
 	return order
 }
 
-// recognise accepts a leader that the plane did not name. That happens when the server has created a
-// cluster, or when the plane has lost its disk. A quorum must report that it is in that leader's term,
+// recognise accepts s as leader if s leads a term that the plane did not announce. That happens when s has created
+// a cluster, or when the plane has lost its disk. A quorum must report that it is in the term that s leads,
 // which proves that no node leads a later one.
 func (p *Plane) recognise(s *server) {
 	leadsLaterTerm := s.Leads && s.Term > p.termFor(s)
@@ -147,7 +147,7 @@ func (p *Plane) watchLeader(c *cluster) {
 // name starts a new term with successor as its leader. The term is later than any that a server has reported.
 func (p *Plane) name(successor *server) {
 	latest := p.Term
-	for _, s := range p.servers { // the plane may have lost its disk
+	for _, s := range p.servers { // check the servers' terms too, because p.Term is too low if the plane has lost its disk
 		latest = max(latest, s.Term)
 	}
 	p.announce(successor, latest.Next(successor.id))
@@ -175,7 +175,7 @@ func (p *Plane) leaderID() node.ID {
 	return leaders[0]
 }
 
-// leads reports whether s is a working leader of the current term.
+// leads reports whether s leads its cluster's current term, and is in contact with both a quorum and the control plane.
 func (p *Plane) leads(s *server) bool {
 	return p.inCurrentTerm(s) && s.Leads && s.Followed && p.hears(s)
 }

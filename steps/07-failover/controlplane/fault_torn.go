@@ -35,12 +35,12 @@ func (p *Plane) poll(s *server, mayVote func(*server) bool) (votes []members.Vot
 	return votes, ahead
 }
 
-// distrusted returns the servers whose votes for s prove nothing, because they may have lost
-// entries that s lacks. The plane learns of such a loss in two ways.
+// distrusted returns the servers whose votes for s cannot be trusted, because they may have lost entries that s lacks.
+// The parameter ahead lists the servers whose logs are more up to date than s's. The plane learns of a loss in two ways.
 func (p *Plane) distrusted(s *server, ahead []*server) []node.ID {
 	var doubtful []node.ID
 
-	// First, another server's log may reveal it. Say s ends at 8@1.n1, and n3 is ahead with 9@1.n1. Only
+	// First, another server's log may reveal the loss. Say s ends at 8@1.n1, and n3 is ahead with 9@1.n1. Only
 	// n1 writes in term 1.n1, so n1 had entry 9 too. If n1 votes for s all the same, it has lost that
 	// entry, perhaps without noticing.
 	for _, other := range ahead {

@@ -8,8 +8,8 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// Report tells the plane the state of a server. Reporting a term is a promise, like a vote: the server
-// accepts nothing more from earlier terms. Last is the end of its log, read after it entered Term.
+// Report tells the control plane the state of a server. Reporting a term is a promise, like a vote: the server
+// accepts nothing more from earlier terms. The field Last is the end of its log, read after it entered that term.
 type Report struct {
 	Term      node.Term // the latest term that the server has entered
 	Leads     bool      // whether the server leads Term
@@ -29,13 +29,13 @@ type Order struct {
 	Disk uint64
 	Term node.Term
 	Lead bool
-	Now  time.Duration // the plane's clock
+	Now  time.Duration // the control plane's clock when it sent this order; the server echoes it in Report.Heard
 }
 
-// Kinds lists the types of these messages.
+// Kinds lists the types of this package's messages.
 var Kinds = []reflect.Type{reflect.TypeFor[Report](), reflect.TypeFor[Order]()}
 
-// differsInRole reports whether r and other differ in something that the plane must hear at once.
+// differsInRole reports whether two reports differ in the server's term or role. The control plane must hear of such a change at once.
 func (r Report) differsInRole(other Report) bool {
 	return r.Term != other.Term ||
 		r.Leads != other.Leads ||

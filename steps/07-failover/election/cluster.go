@@ -9,7 +9,7 @@ import (
 	"zeyrho/steps/07-failover/raft"
 )
 
-// Members is what an election needs to know about the membership, which package members keeps up to date.
+// Members lists the methods of members.Members that an election uses to find out which nodes are voters.
 type Members interface {
 	Voters() []members.Voter              // all voters, including this node if it is one
 	IsVoter(id node.ID, disk uint64) bool // whether that node is a voter, and still has the same disk
@@ -20,15 +20,15 @@ type Members interface {
 	AsVoter(*replication.Follower) members.Voter // the follower's ID, and the disk ID that it sends in its replies
 }
 
-// candidacy is one round of asking for votes or pre-votes. Its zero value means that there is none.
+// candidacy holds the state of one round of asking for votes or pre-votes. The zero value means that no round is in progress.
 type candidacy struct {
 	request  RequestVote
-	preVotes map[node.ID]bool   // the nodes that would vote for this one; Raft counts the real votes
+	preVotes map[node.ID]bool   // the nodes that have granted this node a pre-vote; real votes are counted in package raft
 	replaced map[node.ID]uint64 // for each node that replied from a replaced disk, the ID of its new disk
 	retryAt  time.Duration      // when to start another pre-vote, if this one has had no success
 }
 
-// isOpen reports whether this node has sent its request, and is waiting for the replies.
+// isOpen reports whether this node has sent a request for votes or pre-votes, and is waiting for the replies.
 func (c candidacy) isOpen() bool { return c.request.Term != 0 }
 
 // expects reports whether reply is of the kind that this node is waiting for: a vote, or a pre-vote. The
@@ -40,7 +40,7 @@ func (c candidacy) expects(reply RequestVoteReply) bool {
 // endCandidacy forgets the current request for votes or pre-votes, and the pre-votes counted so far.
 func (e *Election) endCandidacy() { e.candidacy = candidacy{} }
 
-// broadcast adds this node's disk ID and cluster ID to Raft's request, saves the result, and sends it to the other voters.
+// broadcast adds this node's disk ID and cluster ID to Raft's vote request, keeps it in e.candidacy, and sends it to the other voters.
 func (e *Election) broadcast(args raft.RequestVote) {
 	request := &e.candidacy.request
 	request.RequestVote = args

@@ -67,7 +67,7 @@ func (e *Election) noticeReplacedDisk(id node.ID, disk uint64) {
 	e.candidacy.replaced[id] = disk
 }
 
-// asReplied returns the given voter. If that node replied from a replaced disk, the result has the new disk's ID.
+// asReplied returns the given voter with the disk ID that it replied from, which is a new ID if its disk was replaced.
 func (e *Election) asReplied(voter members.Voter) members.Voter {
 	if disk, replaced := e.candidacy.replaced[voter.ID]; replaced {
 		voter.Disk = disk
@@ -75,21 +75,21 @@ func (e *Election) asReplied(voter members.Voter) members.Voter {
 	return voter
 }
 
-// reliesOnTornLog reports whether votes are a majority only thanks to a node whose log is torn, which
-// means that it has lost its last entries. A vote promises that the candidate has every entry that the
-// voter has acknowledged, and such a node cannot know that.
+// reliesOnTornLog reports whether the given votes are a majority only thanks to a node whose log is torn
+// (has lost its last entries). A vote promises that the candidate has every entry that the voter has
+// acknowledged, and a node with a torn log cannot make that promise.
 func (e *Election) reliesOnTornLog(votes []members.Voter) bool {
 	return !eligible.Conclusive(e.Members.Voters(), votes, e.torn)
 }
 
-// noticeOwnTornLog makes a candidate distrust its own vote, if it may have lost entries.
+// noticeOwnTornLog makes this node distrust its vote for itself, if its own log may have lost acknowledged entries.
 func (e *Election) noticeOwnTornLog() {
 	if e.Replica.LostIn() != 0 && !e.covers(e.Replica.LostIn()) {
 		e.distrust(e.Replica.Self)
 	}
 }
 
-// noticeTorn learns from a reply which nodes may have lost entries that this node lacks.
+// noticeTorn uses a voter's reply to record which nodes may have lost entries that this node lacks.
 //
 // The voter may report its own loss. Or the voter's log may reveal that another node has lost entries.
 // Say this log ends at 8@1.n1, and the voter's at 9@1.n1. Only n1 writes in term 1.n1, so n1 had

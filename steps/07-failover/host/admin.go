@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// admin carries out an operator's requests.
+// admin has the HTTP handlers for an operator's requests: /promote and /members.
 type admin struct {
 	host  *host05.Host
 	node  *store.Node
@@ -26,7 +26,7 @@ func (a admin) retry(ctx context.Context, f func() error) error {
 	for {
 		err := a.host.Do(ctx, f)
 		deadline, limited := ctx.Deadline()
-		lastTry := limited && time.Until(deadline) < host05.AdminTimeout/10 // stop early: f's error says more than a timeout would
+		lastTry := limited && time.Until(deadline) < host05.AdminTimeout/10 // give up just before the deadline, so that the caller gets f's error instead of a bare timeout
 		if !errors.Is(err, members.ErrTooEarly) || lastTry || ctx.Err() != nil {
 			return err
 		}

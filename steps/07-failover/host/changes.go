@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// roleChanges reports changes of this node's role: leader and follower, as in step 05, and now also candidate.
+// roleChanges returns a function that describes each change of this node's role for the log: leader, follower or candidate.
 // A node that is cut off asks for pre-votes for the same term again and again; only the first attempt is reported.
 func roleChanges(n *store.Node) host05.ChangeReporter {
 	leaderOrFollower := host05.RoleChanges(n.Replica)
@@ -40,7 +40,7 @@ func roleChanges(n *store.Node) host05.ChangeReporter {
 	}
 }
 
-// planeChanges reports each new term of the control plane, which neither leads nor follows.
+// planeChanges returns a function that describes each new term of the control plane for the log. The plane has no role to report.
 func planeChanges(n *node.Node) host05.ChangeReporter {
 	var term node.Term
 	return func() string {

@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// mayBeLost warns of what -force-new-cluster can lose. It appears in the flag's help and in the log.
+// mayBeLost is the warning about the data that -force-new-cluster can lose. It appears in the flag's help and in the log.
 const mayBeLost = "Writes that this node lacks are lost, even if they were acknowledged, and their versions will be used again. " +
 	"Writes that it has take effect, even if they were never acknowledged. All sessions end. " +
 	"The other members can rejoin only with empty directories"
@@ -25,7 +25,7 @@ var clusterID = regexp.MustCompile(`^[A-Z2-7]{12}$`)
 // so the flag takes effect only once, even if it is left in a service file. It also names the surviving node,
 // so that nodes which share a service file don't each start a cluster of their own.
 type force struct {
-	survivor node.ID // 0 if the flag was not given
+	survivor node.ID // the node that is to start the new cluster; 0 if the flag was not given
 	cluster  string
 }
 

@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// What the cluster needs in order to get a leader, as GET /status reports it: with elections, and with a control plane.
+// The texts of the field "leaderless" in GET /status. They say what the cluster needs to get a leader: by election, or from a control plane.
 const (
 	withVotes = "a quorum (more than half of the voters) must be running and able to reach each other"
 	withPlane = "the control plane and a quorum (more than half of the voters) must be running and able to reach each other; with -mode any, one voter is enough"
@@ -47,7 +47,7 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 		votes := n.Members.IsVoter(n.Self, n.Disk)
 		switch {
 		case n.Leads, len(known) == 0, votes && candidacy == 0: // keep the role that step 05 has reported
-		case votes && candidacy.Number() > n.Term.Number(): // this node has not entered that term; its current term may have a leader
+		case votes && candidacy.Number() > n.Term.Number(): // the node has not entered the term that it asks for, so it is still in the pre-vote
 			s["role"] = "pre-candidate"
 			s["note"] = fmt.Sprintf("asking for pre-votes for term %d", candidacy.Number())
 		case votes:

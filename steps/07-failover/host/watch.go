@@ -25,7 +25,7 @@ type watch struct {
 	startedAt time.Duration
 	ledAt     time.Duration // when the node last had a leader, or else when it started
 	checkedAt time.Duration
-	seen      string // the warning text that the previous check found, whether or not it was logged
+	seen      string // the warning that the previous check found; a warning is logged only if the next check finds it too
 	logged    string // the warning that was logged last
 
 	stranger   node.ID // the leader of another cluster that has sent this node an AppendEntries; 0 if none has
@@ -99,11 +99,11 @@ const (
 	noTrouble    trouble = iota
 	otherCluster         // this node gets heartbeats from the leader of another cluster
 	noData               // this node has no data yet, so it knows of no voters
-	leaseWait            // this node must wait for a read lease that it may have granted before its restart
+	leaseWait            // this node is waiting for the expiry of a read lease that it may have granted before its restart
 	restored             // this node was restored from a backup, so the first leader needs every voter
 	tornLog              // this node's log may have lost its last entries, so its vote may not count towards a quorum
 	notYetVoter          // the leader was lost before it made this node a voter
-	noQuorum             // nothing is wrong with this node, so others must be missing
+	noQuorum             // nothing is wrong with this node, so too many other nodes must be unreachable
 )
 
 // diagnose returns why this node has no leader: the first reason that applies. advice.go has the operator's message for each.
@@ -128,8 +128,8 @@ func (w *watch) diagnose() trouble {
 	return noQuorum
 }
 
-// twoClusters reports whether a leader is in contact with a node of another cluster (the outsider), and this
-// node is one of the two. If so, met is true, and the other results are their IDs.
+// twoClusters detects contact between a leader and a node of another cluster (the outsider). If this node
+// is either of the two, it returns both IDs, and met is true.
 func (w *watch) twoClusters() (leader, outsider node.ID, met bool) {
 	r := w.node.Catchup.Replication
 	for _, f := range r.Followers {

@@ -18,19 +18,19 @@ import (
 // A restored cluster is as fragile at first: until its followers have caught up, they cannot elect a successor
 // (see guard/torn.go). So its first leader holds back writes too, usually for a few heartbeats, and for maxRestoreWait at most.
 //
-// The leader doesn't wait for a member that stays silent. It accepts writes without it.
+// The leader doesn't wait long for a member that stays silent: it then accepts writes without that member.
 
 // maxHold is how long a write may be held before its client is told to retry.
 const maxHold = 4 * activeWindow
 
-// maxRestoreWait is how long a leader waits for restored followers. One of them may need a large snapshot, and
-// must not stop the cluster for that long.
+// maxRestoreWait is how long a leader holds back writes while followers that were restored from a backup catch up.
+// The wait is limited because a follower may need a large snapshot, and writes must not be blocked for the whole transfer.
 const maxRestoreWait = 2 * activeWindow
 
-// bootstrap is what a leader remembers while it holds back a cluster's first writes.
+// bootstrap holds the writes that the leader of a new or restored cluster delays until the other members can vote.
 type bootstrap struct {
 	held  []heldWrite   // oldest first
-	since time.Duration // when the wait for silent members began; 0 until a write has arrived
+	since time.Duration // when the leader began to wait for members that have not replied; 0 until a write has been held
 }
 
 type heldWrite struct {
@@ -38,7 +38,7 @@ type heldWrite struct {
 	arrived time.Duration
 }
 
-// hold keeps w until the cluster is ready for it.
+// hold queues the write w until the new or restored cluster has its voters. The method release passes it on.
 func (m *Members) hold(w replication.Write) {
 	if m.bootstrap.since == 0 {
 		m.bootstrap.since = m.Replica.Now
@@ -47,7 +47,7 @@ func (m *Members) hold(w replication.Write) {
 }
 
 // isBootstrapping reports whether writes must still be held back: this node leads a new or restored cluster,
-// and a member may be about to get its vote.
+// and is waiting for a member that may soon be able to vote.
 func (m *Members) isBootstrapping() bool {
 	missing := m.awaited()
 	if len(missing) == 0 {
@@ -64,7 +64,7 @@ func (m *Members) isBootstrapping() bool {
 	return false
 }
 
-// awaited returns the members for which this node, if it leads, should hold back writes.
+// awaited returns the members that must catch up before this leader accepts writes. It returns nil if this node does not lead.
 func (m *Members) awaited() []node.ID {
 	if !m.Replica.Leads {
 		return nil
@@ -84,12 +84,12 @@ func (m *Members) awaited() []node.ID {
 	return awaited
 }
 
-// release passes on the held writes once the cluster is ready for them, and refuses those that have
-// waited too long.
+// release passes the held writes to the given module once the leader no longer waits for any member. It refuses
+// a write that has been held for longer than maxHold.
 func (m *Members) release(to node.Module) {
 	b := &m.bootstrap
 	if b.since != 0 && !m.inOwnTerm(m.Replica.CommitIndex) {
-		b.since = m.Replica.Now // restart the wait: without a quorum, no write could be committed anyway
+		b.since = m.Replica.Now // this leader has committed nothing yet, so no write could succeed anyway: don't count this time as waiting
 	}
 
 	for len(b.held) > 0 {
@@ -112,7 +112,7 @@ func (m *Members) refuse(w replication.Write, err error) {
 	m.Replication.Answer(w, replication.Result{Err: err})
 }
 
-// Missing returns the cluster's initial members that should be voters, but are not at present.
+// Missing returns the cluster's initial members that are meant to vote, but have no disk ID recorded in the log yet.
 func (m *Members) Missing() []node.ID {
 	all := m.All()
 	if len(all) == 0 {

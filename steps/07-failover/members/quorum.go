@@ -14,7 +14,7 @@ type Voter struct {
 	Disk uint64
 }
 
-// Voters returns the voters. There are none until the log names them.
+// Voters returns the current voters according to this node's log. There are none until the log has a membership entry.
 func (m *Members) Voters() []Voter { return votersOf(m.All()) }
 
 // CommitVoters returns the voters that decide a commit: more than half of them must have the entry.
@@ -32,7 +32,7 @@ func (m *Members) MeantToVote(id node.ID) bool {
 	return slices.ContainsFunc(m.All(), func(member snapshot.Member) bool { return member.ID == id && member.Voter })
 }
 
-// hasVotingDisk reports whether the given node is among the voters that decide a commit, whichever disk it has now.
+// hasVotingDisk reports whether the given node is among the voters that decide a commit. It compares only node IDs, not disk IDs.
 func (m *Members) hasVotingDisk(id node.ID) bool {
 	return slices.ContainsFunc(m.CommitVoters(), func(v Voter) bool { return v.ID == id })
 }
@@ -77,8 +77,8 @@ func commitVoters(members []snapshot.Member) []Voter {
 	return voters
 }
 
-// isPendingInitialVoter reports whether member is an initial member that should be a voter, but is not
-// one at present. Only the initial members have no address in the log: theirs come from the flags.
+// isPendingInitialVoter reports whether member is one of the cluster's initial members and is meant to vote, but has
+// no disk ID recorded yet. An initial member is recognised by its empty address, since its address comes from the flags.
 func isPendingInitialVoter(member snapshot.Member) bool {
 	futureVoter := member.Voter && member.Disk == 0
 	namedByFlags := member.Peer == ""

@@ -25,8 +25,8 @@ func (m Pace) Describe() string { return fmt.Sprintf("my syncs take %v", m.Sync)
 var Kinds = []reflect.Type{reflect.TypeFor[Pace]()}
 
 // Watcher is the node.Module that measures this node's syncs, and makes a slow leader hand over. Its
-// Tick must run just before the election's. A module cannot see the sync itself, so Watcher measures
-// from the start of a turn (one iteration of the node's event loop) that writes to the start of the next.
+// Tick must run just before the election's. A module cannot observe the sync itself, so Watcher times each
+// iteration of the node's event loop that writes to the log, from its Tick to the next Tick.
 type Watcher struct {
 	replica     *node.Replica
 	replication *replication.Replication
@@ -42,15 +42,15 @@ type Watcher struct {
 }
 
 // The leader's disk is slow if a sync takes more than timesSlower times as long as on a follower's
-// disk, and more than the election timeout divided by timeoutDivisor. The leader hands over after
-// maxSlowRounds such rounds in a row.
+// disk, and more than the election timeout divided by timeoutDivisor. The leader hands over after its
+// disk was slow in maxSlowRounds consecutive rounds of measurement, of half an election timeout each.
 const (
 	timesSlower    = 4
 	timeoutDivisor = 25
 	maxSlowRounds  = 4
 )
 
-// New makes the module, for an election with the given timeout.
+// New returns a Watcher that hands the leadership over through e. The parameter timeout is the election timeout.
 func New(e *election.Election, timeout time.Duration) *Watcher {
 	return &Watcher{
 		replica:     e.Replica,

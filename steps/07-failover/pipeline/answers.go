@@ -31,7 +31,7 @@ func serveBatch(w io.Writer, pool workerPool, inner http.Handler, requests []*ht
 			defer func() {
 				v := recover()
 				<-a.previousDone
-				if v != nil { // drop the later responses: the client would match them to the wrong requests
+				if v != nil { // the handler panicked, so drop the later responses: the client would match them to the wrong requests
 					failed = fmt.Sprintf("%v\n%s", v, debug.Stack())
 					out.Reset(io.Discard)
 				}
@@ -80,10 +80,10 @@ type responseBudget struct {
 }
 
 // reserve adds a value of size bytes to the budget. It returns an error response if the batch now needs
-// a slot and none is free.
+// one of the server's slots for large responses, and none is free.
 func (m *responseBudget) reserve(ctx context.Context, size int) (refusal *server.Problem) {
 	if size > maxBody {
-		return nil // the server has already taken a slot for this large value
+		return nil // the server takes a separate slot for a value this large, so the batch need not count it
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -98,7 +98,7 @@ func (m *responseBudget) reserve(ctx context.Context, size int) (refusal *server
 	return nil
 }
 
-// release gives back the batch's slot, if it holds one. Call it after all responses have been written.
+// release gives back the server's slot for large responses, if the batch holds one. Call it after all responses have been written.
 func (m *responseBudget) release() {
 	if m.releaseSlot != nil {
 		m.releaseSlot()

@@ -46,14 +46,14 @@ const (
 	maxBytes    = 256 << 10
 	maxBody     = 64 << 10
 
-	// maxBatches is how many batches a server handles at once. Another batch waits up to a second and is
-	// then refused, because its requests can still be sent one by one. A longer wait could last until the
-	// server disconnects a client that has stopped reading.
+	// maxBatches is how many batches a server handles at once. A further batch waits up to a second and is then
+	// refused; its requests can still be sent one by one. The wait is short because a client that has stopped
+	// reading its responses keeps its batch open until the server disconnects it.
 	maxBatches = 32
 )
 
 // Handler serves POST /pipeline, and passes every other request to the wrapped handler, inner. The requests
-// in a batch also go to that handler, concurrently, as if each had arrived alone. It must respond as a
+// in a batch are passed to inner too, concurrently, as if each had arrived alone. inner must respond as a
 // server.Server does: with one call of WriteHeader, and with Content-Length if there is a body.
 func Handler(inner http.Handler) http.Handler {
 	slots := make(chan struct{}, maxBatches)
@@ -89,7 +89,7 @@ func invalid(format string, args ...any) *server.Problem {
 	return server.NewProblem(http.StatusBadRequest, server.CodeInvalid, "nothing was done: "+format, args...)
 }
 
-// admit reads the body of a batch and takes one of the slots for it, or returns an error response.
+// admit reads the body of a batch and takes one of the server's maxBatches slots for it, or returns an error response.
 //
 // It takes the slot only after reading, so that a client that sends slowly holds none. The batch stays
 // unparsed until then, because parsed headers can take fifteen times as much memory.
@@ -98,7 +98,7 @@ func admit(w http.ResponseWriter, r *http.Request, slots chan<- struct{}) ([]byt
 	if size > maxBytes {
 		return nil, readProblem(&http.MaxBytesError{Limit: maxBytes})
 	}
-	if size < 0 { // sent in chunks, so the size is known only at the end
+	if size < 0 { // the body is chunked and its size unknown, so assume the maximum
 		size = maxBytes
 	}
 	leave, refusal := server.RoomForBody(r.Context(), int(size))

@@ -19,7 +19,7 @@ const (
 	// the most bytes of header. So even a batch of maxRequests stays below maxBytes.
 	smallBytes       = 1 << 10
 	smallHeaderBytes = 512
-	// usualHeadBytes is enough for the request line and the header of most requests.
+	// usualHeadBytes is the buffer space reserved for a request's first line and headers. It is enough for most requests.
 	usualHeadBytes = 256
 	// sendersPerQueue is how many goroutines send the batches of one queue. With two, a batch can be
 	// filled while another is in flight.
@@ -73,8 +73,8 @@ func (p *Pipeline) Close() {
 // call is a request that will be sent in a batch.
 type call struct {
 	*http.Request
-	text []byte      // the serialised request: a sender must not read Body, because the caller may have given up
-	end  chan result // buffered, so sending the result never blocks
+	text []byte      // the serialised request; the batch uses this copy, because Body must not be read after RoundTrip has returned
+	end  chan result // receives the response or error; buffered, so the sending goroutine never blocks
 }
 
 type result struct {
@@ -96,7 +96,7 @@ func (p *Pipeline) RoundTrip(r *http.Request) (*http.Response, error) {
 		return p.wire.RoundTrip(r)
 	}
 	text := bytes.NewBuffer(make([]byte, 0, usualHeadBytes+r.ContentLength))
-	if err := r.Write(text); err != nil { // this closes the body
+	if err := r.Write(text); err != nil { // Write also closes r.Body, as a RoundTripper must
 		return nil, err
 	}
 	c := call{r, text.Bytes(), make(chan result, 1)}
@@ -208,7 +208,7 @@ func (p *Pipeline) post(calls []call) (left []call, err error) {
 		if err != nil {
 			return calls, fmt.Errorf("incomplete response: %w", err)
 		}
-		text, err := readBody(answer) // so that the next answer can be read
+		text, err := readBody(answer) // read the whole body now, because the next response follows it in the same stream
 		if err != nil {
 			return calls, fmt.Errorf("incomplete response: %w", err)
 		}

@@ -11,15 +11,15 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 )
 
-// Config specifies how a node stores its data and what part it plays. A zero field means the default.
+// Config holds a node's settings for storage, membership and failover. A zero field means the default.
 type Config struct {
 	Self        node.ID
-	Step        node.Step         // default 7; a later step that builds on this package passes its own
+	Step        node.Step         // the step number recorded in the data directory; default 7, and step 08 passes its own
 	SegmentSize int64             // the size of a journal file, in bytes; default 4 MiB
 	New         *machine.Settings // if not nil, this node begins a cluster with these settings
-	Peers       []node.ID         // the other first members of a new cluster
+	Peers       []node.ID         // the other initial members of a new cluster
 	Catchup     catchup.Config
-	Timeout     time.Duration // how long a leader may be silent; default 500 ms
+	Timeout     time.Duration // the election timeout: how long a leader may be silent before it is replaced; default 500 ms
 	Lease       time.Duration // the longest read lease that this node grants as a follower, or uses as an elected leader
 
 	// NewElector makes the module that takes the election's place, such as a control plane's agent.
@@ -40,7 +40,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// checkLease returns an error if a read lease could outlast the leader that holds it.
+// checkLease returns an error if c.Lease is unsafe: a read lease needs elections, and must be shorter than the election timeout.
 func (c Config) checkLease() error {
 	endsInTime := 0 <= c.Lease && c.Lease < c.Timeout
 	lacksElections := c.Lease > 0 && c.NewElector != nil

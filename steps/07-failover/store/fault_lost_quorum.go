@@ -19,10 +19,10 @@ import (
 // old cluster, which may be alive after all. It leaves that cluster and begins a new one with the same keys.
 //
 // The new cluster has a new ID, so neither cluster accepts the other's entries. The node's disk gets
-// a new number, so the old cluster cannot count its vote. And the sessions are dropped: what they
+// a new ID, so the old cluster cannot count its vote. And the sessions are dropped: what they
 // remember of a client's last request may be out of date.
 
-// forceNew makes n the only member of a new cluster, and opens it again.
+// forceNew makes n the only member of a new cluster. It closes n, and returns the reopened node.
 func forceNew(n *Node, c Config, env node.Env, d disk.Disk) (*Node, error) {
 	if err := errors.Join(n.breakAway(d), n.Close()); err != nil {
 		return nil, fmt.Errorf("force a new cluster: %w", err)
@@ -38,7 +38,7 @@ func forceNew(n *Node, c Config, env node.Env, d disk.Disk) (*Node, error) {
 }
 
 // breakAway replaces n's log with a snapshot that belongs to a new cluster. Publishing the snapshot
-// is the last step: if the power fails before that, the next start does it all again.
+// is the last step, so if the power fails before that, the next start repeats the whole operation.
 func (n *Node) breakAway(d disk.Disk) error {
 	n.Disk = n.Env.Rand() | 1
 	if err := n.applyWholeLog(); err != nil {
@@ -58,8 +58,8 @@ func (n *Node) breakAway(d disk.Disk) error {
 	return snapshot.Publish(d, snapshot.Written, s.Index)
 }
 
-// applyWholeLog applies even the entries that are not known to be committed, because the old
-// leader may have acknowledged them. It also syncs the node.
+// applyWholeLog applies every entry in the log, even those not known to be committed, because the old
+// leader may have acknowledged them. It also syncs the node's state to disk.
 func (n *Node) applyWholeLog() error {
 	n.Commit(n.Log.Last().Index)
 	for {

@@ -1,10 +1,10 @@
 package store
 
 // hasLogOfEarlierStep reports whether n was opened on a directory of step 05 or 06. Usually
-// node.Open refuses those, but an epoch file from an earlier release does not name its step. Then the
-// log decides: only a log of step 07 lists the members, from entry 2 on.
+// node.Open refuses those, but an earlier release did not record the step in the file "epoch". In that case
+// the log shows the step: only a log of step 07 lists the members, from entry 2 on.
 //
-// The log alone is not enough. A node of step 07 that crashes just after it has received entry 1
+// The log is checked only if no step is recorded. A node of step 07 that crashes just after it has received entry 1
 // has no members in its log either, and must be able to restart.
 func (n *Node) hasLogOfEarlierStep() bool {
 	return !n.HasSavedStep() && n.Log.Last().Index > 0 && len(n.Members.All()) == 0

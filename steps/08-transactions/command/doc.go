@@ -6,9 +6,9 @@
 //
 // # Scripts
 //
-// At a terminal you can correct a typo and continue. A script on a pipe cannot, so there a line that
-// fails makes its whole transaction fail, even if that line is the begin. So does an "if" that does not hold.
-// The shell refuses every read and write up to commit or abort, and nothing is written. A refused
+// At a terminal you can correct a typo and continue. A script on a pipe cannot, so in a script a line that
+// fails makes its whole transaction fail, even if that line is "begin". An "if" that does not hold fails it too.
+// The shell then refuses every read and write until "commit" or "abort", and nothing is written. A refused
 // commit makes the exit status 1, and so does a script that ends inside a transaction.
 //
 // # Groups

@@ -31,7 +31,7 @@ type groupFlags struct {
 	serves bool // whether this process is a server, not a shell
 
 	forceCopy bool      // the flag -force-copy: start even on a backup of a node that was not stopped cleanly
-	restored  disk.Disk // the node's disk if it has the marker file restoredFile; otherwise nil
+	restored  disk.Disk // the node's disk if its log may have lost entries, which the marker file restoredFile records; otherwise nil
 }
 
 func (g *groupFlags) define(fs *flag.FlagSet, f *host.Flags) {

@@ -47,7 +47,7 @@ func (g *groupFlags) connect(level replication.Level, c client.Config) (all *con
 	return all, err
 }
 
-// dial reads the shard map, creates the address book, and connects.
+// dial reads the shard map, creates the address book of all groups' nodes, and returns a client of all groups.
 func (g *groupFlags) dial(level replication.Level, c client.Config) (*partition.Client, error) {
 	if _, err := g.readShardMap(); err != nil {
 		return nil, err

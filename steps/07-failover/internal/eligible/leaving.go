@@ -15,8 +15,8 @@ import (
 // exception to the rule that a leader is a voter: a leaving node that blocks the others may lead, for
 // as long as it takes to commit its removal. (Ongaro's thesis, section 4.2.2.)
 //
-//  1. It tries only if it blocks another node: see Blocks. With elections it finds that out itself,
-//     and a Need remembers it. With a control plane, the plane does.
+//  1. It stands for election only if it blocks another candidate: see Blocks. With elections it finds
+//     that out itself, and records it in a Need. With a control plane, the plane finds it out.
 //  2. It needs a quorum of the voters that its log names, n2 and n3. Neither its vote nor its disk
 //     counts.
 //  3. It accepts no write and no change, and steps down once its log is committed: see members/leaving.go.
@@ -42,7 +42,7 @@ type Need struct {
 // the node is not meant to vote. Don't call it for a voter with a new disk: that vote counts for no
 // candidate, so refusing it blocks nobody.
 func (n *Need) Notice(r *node.Replica, clusterID string, last node.Position) {
-	unsettled := r.CommitIndex < r.Log.Last().Index && !r.Leads // a leader would commit its own removal anyway
+	unsettled := r.CommitIndex < r.Log.Last().Index && !r.Leads // false for a leader, which needs no election to commit its own removal
 
 	if unsettled && clusterID == r.Log.ClusterID && Blocks(r.Log.Last(), last) {
 		n.shownAt = r.Now
@@ -53,9 +53,9 @@ func (n *Need) Notice(r *node.Replica, clusterID string, last node.Position) {
 // for this node's next candidacy.
 const needTimeouts = 10
 
-// Lasts reports whether this node should still stand for election: it has blocked a candidate recently, and
-// has known of no leader since (leaderSeen). The evidence expires because the others may have elected a leader
-// without this node ever hearing of it. A candidate that is still blocked keeps asking, which renews it.
+// Lasts reports whether this node should still stand for election: it has blocked a candidate recently, and later
+// than leaderSeen, when it last heard from a leader. The Need expires because the others may have elected a leader
+// without this node ever hearing of it. A candidate that is still blocked keeps asking, which renews the Need.
 func (n *Need) Lasts(now, leaderSeen, timeout time.Duration) bool {
 	isRecent := now-n.shownAt < needTimeouts*timeout
 	return isRecent && n.shownAt > leaderSeen

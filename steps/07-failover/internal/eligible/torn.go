@@ -19,8 +19,8 @@ import (
 //	n3  … 8
 //
 // n2 would now vote for n3, and the two would overwrite entry 9. But a power failure garbles frames
-// too, so ignoring every torn node would stop the store after ordinary crashes. Covers says for
-// which candidates a torn node's vote is still good, and Conclusive what the other candidates need.
+// too, so ignoring every torn node would stop the store after ordinary crashes. Covers decides for which
+// candidates a torn node's vote still counts. Conclusive decides which votes any other candidate needs.
 
 // Covers reports whether a candidate is sure to have every committed entry that a torn node has lost.
 // If so, the torn node's vote counts as usual. lostIn is the latest term in which that node can have
@@ -53,7 +53,7 @@ func Conclusive(voters, votes []members.Voter, torn []node.ID) bool {
 	return noneTorn || members.Majority(voters, whole) || unanimous(voters, votes)
 }
 
-// unanimous reports whether every voter has said yes, from whichever disk it has now.
+// unanimous reports whether votes includes every voter. It compares only node IDs, so a vote from a replaced disk counts.
 func unanimous(voters, votes []members.Voter) bool {
 	for _, voter := range voters {
 		saidYes := slices.ContainsFunc(votes, func(v members.Voter) bool { return v.ID == voter.ID })

@@ -26,20 +26,20 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// Lease is the node.Module that grants leases at a follower, and tracks them at the leader. The guard
-// must wrap it, and its Tick must run before replication answers reads.
+// Lease is the node.Module that grants read leases at a follower, and tracks them at the leader. It must be passed
+// to guard.Guard.Wrap, ahead of the replication module, so that its Tick runs before reads are answered.
 type Lease struct {
 	members     *members.Members
 	replication *replication.Replication
-	length      time.Duration // this node's lease; 0 means none
+	length      time.Duration // the duration of the read lease that this node grants or uses; 0 means no lease
 
-	bound      time.Duration // the lease plus an allowance for clock drift; persisted as how long the node must wait after a restart
+	bound      time.Duration // length plus an allowance for clock drift; persisted, because after a restart the node must stay out of elections for this long
 	boundUntil time.Duration // when every lease that this node granted before its restart will have expired
 
 	granted map[members.Voter]time.Duration // at the leader: when the lease that each follower has granted in this term expires
 }
 
-// New returns the module. length is this node's lease: 0 for none, and otherwise shorter than the election timeout.
+// New returns a Lease. The parameter length is the lease's duration: 0 for no lease, and otherwise less than the election timeout.
 func New(m *members.Members, length, timeout time.Duration) *Lease {
 	r := m.Replication
 	l := &Lease{
