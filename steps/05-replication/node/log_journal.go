@@ -16,7 +16,7 @@ const termBytes = 8
 
 var frameBytes = 4 << 20 // roughly the most bytes of entries that go into one frame of the journal
 
-// openLog opens the journal on d, and reads the entries that come after b.
+// openLog opens the journal on d, and reads the entries that come after b, the end of the snapshot.
 func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 	l = new(Log)
 	l.restartAt(b)
@@ -52,7 +52,7 @@ func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 	return l, nil
 }
 
-// positionOf returns the position of an entry of the journal, or an error if no node wrote it.
+// positionOf returns the log position of a journal entry, or an error if the entry does not begin with a term.
 func positionOf(e journal.Entry) (Position, error) {
 	if len(e.Data) < termBytes {
 		return Position{}, fmt.Errorf("entry %d is too short: %d bytes", e.Index, len(e.Data))

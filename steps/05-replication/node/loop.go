@@ -30,7 +30,7 @@ type arrival struct {
 	input   any
 	size    int         // the input's size in bytes
 	request bool        // true for a client's request, false for a message
-	urgent  bool        // false for a write, which can wait for others to share its sync
+	urgent  bool        // whether the node must handle the input at once; false for a write, which can wait to share a sync
 	claimed atomic.Bool // set when the node takes the input or the client withdraws it
 }
 
@@ -38,7 +38,7 @@ type arrival struct {
 // it, and the client to withdraw it.
 func (a *arrival) claim() bool { return a.claimed.CompareAndSwap(false, true) }
 
-// gathering collects the next batch of inputs.
+// gathering is the next batch of inputs, while Loop.gather collects it.
 type gathering struct {
 	inputs []any
 	size   int  // the inputs' total size in bytes

@@ -7,8 +7,8 @@ import "encoding/binary"
 
 const oldFileSize = 32
 
-// widenOldFile returns an intact file of 32 bytes in today's format, with an Owner of 0. It returns any
-// other file as it is.
+// widenOldFile converts the contents of an old, 32-byte epoch file to the current format, with an Owner of 0.
+// If b has a different size or a wrong checksum, it returns b unchanged.
 func widenOldFile(b []byte) []byte {
 	if len(b) != oldFileSize {
 		return b
@@ -29,5 +29,5 @@ func (s HardState) ownerOfOldFile() ID {
 	return s.Term.Leader()
 }
 
-// HasSavedStep reports whether the epoch file on the disk names a step. It does after the first Sync.
+// HasSavedStep reports whether the file "epoch" records which step the directory belongs to. That is always true after the first Sync.
 func (r *Replica) HasSavedStep() bool { return r.saved.Step != 0 }

@@ -8,21 +8,21 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// A node with data admits the messages of its own history, and those of empty nodes.
+// A history is the line of log entries since a restore: see history.go. A node with data admits only messages from its own history, or from empty nodes.
 //
 // An empty directory has no history, and must not adopt that of the first node that speaks: that may be an old
 // machine that somebody has switched on again. So it admits the messages of any history, and adopts one only when
 // a leader begins to send it the log. An old machine on its own never gets that far. From step 07 on it cannot
-// win an election, and in steps 05 and 06 a leader sends nothing to a new voter until it has witnesses.
+// win an election, and in steps 05 and 06 a leader sends nothing to a new voter until enough voters have confirmed that it still leads.
 // (docs/running.md lists the cases in which old machines can still lead.)
 // The control plane has no log, and adopts the history that a majority of the voters report.
 //
 // There are two exceptions.
 //
-//   - A trial of a backup does have a leader, and its log holds the addresses of the original's nodes. So a restored
-//     history is admitted only if more than the log connects the two nodes: see Contact.
+//   - A backup that is started as a test does have a leader, and its log holds the addresses of the original's nodes. So a restored
+//     history is admitted only if one of the two nodes has the other's address from a source other than the log: see Contact.
 //   - Each restore skips a million terms (see package node), and no node may carry those terms back to a history
-//     with fewer restores. So a node that has entered a term of one history no longer admits such a history.
+//     with fewer restores. So a node that has entered a term of a restored history refuses all histories with fewer restores.
 
 // ErrLaterTerm means that an empty node has entered a term of a cluster that was restored more often than the
 // sender's. Admit returns it wrapped.
@@ -31,7 +31,7 @@ var ErrLaterTerm = errors.New("it has no data, but has entered a term of a clust
 // Contact describes a batch of messages from another node.
 type Contact struct {
 	From    node.ID
-	History string // the ID of the sender's history
+	History string // the sender's history ID, which identifies the restore that its data comes from: see history.go
 
 	SenderIsNamed      bool // the operator has given this node the sender's address
 	AddressIsConfirmed bool // the sender has this node's address from the operator or from this node, not only from its log
@@ -39,7 +39,7 @@ type Contact struct {
 	claim node.Claim // the combined effect that the batch's messages would have on an empty node
 }
 
-// Add records the effect that one message of the batch would have on an empty node.
+// Add adds one message to the batch that c describes. It records whether the message would make an empty node enter a term or join the sender's cluster.
 func (c *Contact) Add(body any) {
 	var claim node.Claim
 	switch m := body.(type) {
@@ -55,7 +55,7 @@ func (c *Contact) Add(body any) {
 	c.claim.Backers = max(c.claim.Backers, claim.Backers)
 }
 
-// Admit returns an error unless this node may receive the batch that c describes. The caller must deliver
+// Admit returns an error if this node must refuse the batch of messages that c describes. The caller must deliver
 // batches to the node in the order in which they were admitted.
 func (o *Origin) Admit(c Contact) error {
 	o.mu.Lock()
@@ -71,8 +71,8 @@ func (o *Origin) Admit(c Contact) error {
 	}
 }
 
-// admitWhileEmpty is Admit for a directory without a history. If the batch makes the node adopt a history
-// or enter a restored cluster's term, admitWhileEmpty persists that first.
+// admitWhileEmpty does the work of Admit for a node that has no data, and so no history ID yet. If the batch makes the node
+// adopt the sender's history ID or enter a restored cluster's term, admitWhileEmpty first records that in the file "origin".
 func (o *Origin) admitWhileEmpty(c Contact) error {
 	restores := restoresIn(c.History)
 	mayBeTrial := restores > 0 && !c.SenderIsNamed && !c.AddressIsConfirmed
@@ -92,8 +92,8 @@ func (o *Origin) admitWhileEmpty(c Contact) error {
 	return nil
 }
 
-// adopt adopts the sender's history, once as many nodes of that history have sent a message as c.claim.Backers
-// demands. Until then it returns an error.
+// adopt makes this empty node join the sender's cluster, by persisting the sender's history ID. It returns an error
+// instead until c.claim.Backers nodes with that history ID have asked this node to join.
 func (o *Origin) adopt(c Contact) error {
 	o.backers[c.From] = c.History
 	backers := 0

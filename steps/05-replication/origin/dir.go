@@ -9,7 +9,7 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// Dir is a real directory. It implements Disk.
+// Dir implements Disk for a directory in the real file system.
 type Dir struct{ *disk.Dir }
 
 // Identify implements Disk.
@@ -17,11 +17,11 @@ func (d Dir) Identify(name string) (Identity, error) {
 	return identify(filepath.Join(d.String(), name))
 }
 
-// OpenDirs opens the existing directories at paths, each only once.
+// OpenDirs opens the directories at paths, which must exist. It skips a directory that is listed a second time.
 func OpenDirs(paths ...string) (dirs []Disk, err error) {
 	var seen []string
 	for _, path := range paths {
-		if _, err := os.Stat(path); err != nil { // OpenDir would create it
+		if _, err := os.Stat(path); err != nil { // check first, because disk.OpenDir would create a missing directory
 			return nil, fmt.Errorf("%w. If that node has no backup, leave it out, and start it on an empty directory", err)
 		}
 		d, err := disk.OpenDir(path)

@@ -14,29 +14,29 @@ import (
 
 // The two history IDs that no restore has produced.
 const (
-	FirstHistory = ""  // of a cluster that was never restored
-	NoHistory    = "?" // of an empty directory, until it adopts one: see admit.go
+	FirstHistory = ""  // the ID of a cluster that was never restored
+	NoHistory    = "?" // the ID of an empty directory, until its node joins a cluster: see admit.go
 )
 
-// nextHistory returns the history that a restore with this token begins. It depends on the previous
-// history too: logs of two histories cannot be compared, so one token must not bring them together.
+// nextHistory returns the history ID that a backup gets when it is restored with this token. The ID also depends on the backup's previous
+// ID: logs of different histories cannot be compared, so restoring them with one token must not give them the same ID.
 func nextHistory(previous, token string) string {
 	sum := sha256.Sum256([]byte(previous + " " + token))
 	return fmt.Sprintf("%d-%x", restoresIn(previous)+1, sum[:6])
 }
 
-// restoresIn returns the number of restores that have led to a history.
+// restoresIn returns the number of restores that a history ID records: 2 for 2-9f86d081884c.
 func restoresIn(history string) uint64 {
 	number, _, _ := strings.Cut(history, "-")
 	count, _ := strconv.ParseUint(number, 10, 24) // 0 for FirstHistory and NoHistory
 	return count
 }
 
-// IsRestored reports whether a restore has begun the history.
+// IsRestored reports whether a history ID belongs to a cluster that was restored from a backup.
 func IsRestored(history string) bool { return restoresIn(history) > 0 }
 
-// history returns the ID of the history that a node started on this directory belongs to. If a restore is
-// pending, that is the new history, and not the backup's.
+// history returns the history ID that a node has when it starts on this directory. If the directory was restored
+// and no node has run on it since, that is the new ID, and not the backup's.
 func (m mark) history() string {
 	if m.Token == "" {
 		return m.History
@@ -44,19 +44,19 @@ func (m mark) history() string {
 	return nextHistory(m.History, m.Token)
 }
 
-// History returns the ID of the directory's history.
+// History returns the directory's history ID, which identifies the restore that its data comes from.
 func (o *Origin) History() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.mark.history()
 }
 
-// setHistory persists the directory's history ID, and clears any pending restore. It must be called under the lock.
+// setHistory persists the directory's history ID, and clears any pending restore. The caller must hold o.mu.
 func (o *Origin) setHistory(history string) error {
 	return o.setMark(mark{Stamp: o.mark.Stamp, History: history})
 }
 
-// setMark replaces the file "origin". It must be called under the lock.
+// setMark replaces the contents of the file "origin" with next. The caller must hold o.mu.
 func (o *Origin) setMark(next mark) error {
 	if err := next.save(o.disk); err != nil {
 		return fmt.Errorf("persist the file %q: %w", markFile, err)

@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// The reasons why a directory is not as its node left it.
+// The ways in which a directory can differ from how its node left it. inspect stores one of them in state.change.
 var (
 	errCopy        = errors.New("the directory is a copy (or on a file system that renumbers its inodes, such as FAT)")
 	errChanged     = errors.New("the log's files have changed since the node stopped")
@@ -23,7 +23,7 @@ var (
 // errNoNode is the error for a directory that has a log, but neither the file "origin" nor "epoch".
 var errNoNode = errors.New(`this directory belongs to step 04, or has lost its files "epoch" and "origin": use that step to open it, or choose another directory`)
 
-// state is what inspect has found in a directory.
+// state describes a node's directory, as inspect has found it.
 type state struct {
 	mark
 	hasMark  bool
@@ -33,7 +33,7 @@ type state struct {
 	change   error            // errCopy, errChanged, errNoMark or errDamagedMark; nil if the directory is as its node or Restore left it
 }
 
-// isEmpty reports whether the directory has no data. A node without a history has never received an entry.
+// isEmpty reports whether the directory has no data. That includes one marked NoHistory, whose node has never received an entry.
 func (s state) isEmpty() bool { return (len(s.sizes) == 0 && !s.hasEpoch) || s.History == NoHistory }
 
 // hasEntries reports whether the log has any entries.
@@ -53,7 +53,7 @@ func inspect(d Disk) (s state, err error) {
 	}
 
 	switch err := s.readMark(d); {
-	case errors.Is(err, fs.ErrNotExist), s.History == NoHistory && s.hasEntries(): // such entries were copied in by hand
+	case errors.Is(err, fs.ErrNotExist), s.History == NoHistory && s.hasEntries(): // an empty node's "origin" beside log entries means that they were copied in by hand
 		if s.History == NoHistory {
 			s.stopped = nil
 		}
@@ -68,8 +68,8 @@ func inspect(d Disk) (s state, err error) {
 	}
 	s.hasMark = true
 
-	// On a full disk, a node may have created its stamp file but failed to replace an "origin" of the oldest format.
-	// The sizes in that file are then out of date.
+	// In the oldest format, "origin" itself holds the file sizes at the last stop. If stamp-a exists too, a node has
+	// started since, but failed to replace "origin" on a full disk. Those sizes are then out of date, so don't compare them.
 	hasStarted := s.Stamp == "" && slices.Contains(names, stampA)
 
 	now, err := d.Identify(cmp.Or(s.Stamp, markFile))
@@ -112,7 +112,7 @@ func (s state) checkContents() error {
 	return s.checkLeftovers()
 }
 
-// checkLeftovers returns an error if a backup was copied over newer files. A newer snapshot among them
+// checkLeftovers returns an error if a backup was copied into a directory that still held newer log files. A newer snapshot among them
 // would undo the restore.
 func (s state) checkLeftovers() error {
 	if !errors.Is(s.change, errCopy) || s.stopped == nil {
@@ -132,7 +132,7 @@ func (s state) isUnclean() bool {
 	case s.Token != "":
 		return s.Unclean
 	case errors.Is(s.change, errNoMark):
-		return false // there is no record either way
+		return false // without the file "origin", nothing records how the node stopped, so assume a clean stop
 	case errors.Is(s.change, errDamagedMark):
 		return true
 	}

@@ -11,11 +11,11 @@ import (
 	"zeyrho/steps/support/dump"
 )
 
-// A transfer that fails can leave a file short or missing, or at its full size with zeros at the end. A node would
-// take such a log for one that a crash has torn, truncate it, and go on without the last writes. But if the node
+// A failed copy of a backup can leave a file short or missing, or at its full size with zeros at the end. A node would
+// mistake that for a torn write after a crash, truncate the log, and go on without the last writes. But if the node
 // was stopped cleanly before the backup, the file "stopped" has the true sizes, and no write was torn.
 
-// ErrIncomplete is wrapped by the error of Restore for a backup that lacks something that its node had.
+// ErrIncomplete is wrapped by the error that Restore returns if a backup has a missing, short or damaged file.
 var ErrIncomplete = errors.New("the backup is incomplete")
 
 // checkComplete returns an error that names what each incomplete backup lacks, and says what to do.
@@ -55,7 +55,7 @@ func (b backup) warning() string {
 	return ""
 }
 
-// findDefect describes the first thing that the backup lacks according to its own records, or returns "".
+// findDefect checks the backup against its files "origin" and "stopped". It describes the first missing or damaged file, or returns "".
 func (b backup) findDefect() (string, error) {
 	if errors.Is(b.change, errDamagedMark) {
 		return errDamagedMark.Error(), nil
@@ -80,7 +80,7 @@ func (b backup) findDefect() (string, error) {
 		return "", err
 	case epoch.Disk == 0:
 		return fmt.Sprintf("the file %q is missing", node.EpochFile), nil
-	case len(b.sizes) == 0: // a node creates its journal before its epoch file
+	case len(b.sizes) == 0: // the epoch file exists, and a node creates its journal first, so the journal was lost
 		return "the journal is missing", nil
 	case !b.hasStartOfLog():
 		return "the snapshot, or the journal's first file, is missing", nil

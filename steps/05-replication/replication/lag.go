@@ -7,7 +7,7 @@ package replication
 // last heard from its leader, and a leader the time when a quorum last confirmed its leadership.
 func (r *Replication) noteAge() {
 	if r.reading.ageSince == 0 {
-		r.reading.ageSince = r.Now // the node has only now started
+		r.reading.ageSince = r.Now // the node has just started, so measure the age from now
 	}
 
 	if !r.appliedAllKnown() || r.LastApplied < r.following.leaderCommit {

@@ -8,7 +8,7 @@ import (
 )
 
 // Token is a session token: it records how much of the log a client has seen, by reading or by writing.
-// A read at the level session carries that position, and a node answers only once it has applied as much.
+// A read whose level is "session" carries that position, and a node answers only once it has applied the log up to there.
 // That gives read-your-writes and monotonic reads. Simulated clients keep a Token too.
 //
 // Within a term, one node writes the log, so the greatest position includes the others.
@@ -38,7 +38,7 @@ func (t *Token) Add(p node.Position) {
 	}
 }
 
-// Drop removes the oldest position, if it is p.
+// Drop removes p from the token, but only if p is the token's oldest position.
 func (t *Token) Drop(p node.Position) {
 	if len(*t) > 0 && (*t)[0] == p {
 		*t = (*t)[1:]

@@ -33,8 +33,8 @@ func (t *Transport) addressToRecord(in batch) string {
 	return in.Address
 }
 
-// connect dials a peer at its recorded address. If that fails, it tries the address from the peer's own
-// membership list, which came with the peer's latest batch. It also returns the address that it dialled last.
+// connect dials a peer at its recorded address. If that fails, it tries the address that the peer sent in
+// batch.Listed, from its own membership list. It returns the connection, and the address that it dialled last.
 func (t *Transport) connect(id node.ID) (net.Conn, string, error) {
 	var recorded, listed string
 	t.withPeer(id, func(p *peer) {

@@ -19,7 +19,7 @@ func (c *Catchup) compact(previous uint64) {
 // last included indexes of the new snapshot and of the one before it. matchIndexes has the last
 // entry of each live follower.
 //
-// Say last is 1000, previous is 600, and keep is 100. Then the entries up to 900 go. If n2 has only
+// Say last is 1000, previous is 600, and keep is 100. Then the result is 900. If n2 has only
 // got to 750, the result is 750, which saves sending it a snapshot. If n2 has only got to 200, the
 // result is 600: one slow node must not make the log grow for ever.
 func CompactionIndex(last, previous, keep uint64, matchIndexes []uint64) uint64 {

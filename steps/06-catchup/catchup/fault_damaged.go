@@ -9,7 +9,7 @@ import (
 // verifyOnFirstChunk checks this node's snapshot when a follower begins to fetch it. Otherwise a
 // damaged snapshot would be sent, refused and sent again for ever.
 func (g *Guard) verifyOnFirstChunk(request ChunkRequest) {
-	if request.Offset == 0 && !g.checking { // the ChunkRequest may be repeated while the check runs
+	if request.Offset == 0 && !g.checking { // a ChunkRequest may be repeated, so don't start a second check while one is running
 		g.verify(snapshot.Name(request.At.Index))
 	}
 }

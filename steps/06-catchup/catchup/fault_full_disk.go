@@ -15,7 +15,7 @@ import (
 // the entries that Config.Keep has retained, and takes a snapshot ahead of schedule.
 
 const (
-	sessionBytes = 64      // the most that a session takes in a snapshot
+	sessionBytes = 64      // the most bytes that one client session takes in a snapshot
 	borrowable   = 1 << 20 // how many bytes of the disk's reserve (see Replica.Full) a snapshot may use: a quarter, as three nodes may share a disk
 )
 
@@ -82,7 +82,7 @@ func (g *Guard) abandonStaleTransfer() {
 	}
 
 	g.incoming.Close()
-	g.Snapshots.disk.Remove(snapshot.Received) // if that fails, the next start removes it
+	g.Snapshots.disk.Remove(snapshot.Received) // an error is ignored, because the node removes the file at its next start
 	g.incoming = nil
 	g.NextChunk = ChunkRequest{}
 }
@@ -90,7 +90,7 @@ func (g *Guard) abandonStaleTransfer() {
 // hasSpaceToFetch reports whether the rest of the offered snapshot fits on the disk.
 func (g *Guard) hasSpaceToFetch(o SnapshotOffer) bool { return g.fits(o.Size - g.NextChunk.Offset) }
 
-// reportNoSpace tells the operator why this node does not fetch the offered snapshot.
+// reportNoSpace records in Status.Failed, for the operator, that the offered snapshot does not fit on the disk.
 func (g *Guard) reportNoSpace(from node.ID, o SnapshotOffer) {
 	g.Status.Failed = fmt.Errorf("disk full: no space for the %d-byte snapshot from %v", o.Size, from)
 }

@@ -11,7 +11,7 @@ package catchup
 // slowest link that the transport supports.
 const smallestChunk = 16 << 10
 
-// attempt is this node's latest attempt to send a snapshot. The node keeps one for all followers together.
+// attempt records the snapshot and the chunk size of this node's latest outgoing transfer. All followers share one such record.
 type attempt struct {
 	offer SnapshotOffer
 	chunk int64 // the size of its chunks, in bytes

@@ -60,7 +60,7 @@ func (g *Guard) screenOffer(from node.ID, o SnapshotOffer) bool {
 	switch {
 	case !wouldFetch:
 		return true
-	case o.At.Index < g.Replica.Log.First()-1: // this node's own snapshot is not from the leader's log
+	case o.At.Index < g.Replica.Log.First()-1: // this node's snapshot conflicts with the leader's log, so discard the snapshot and the log
 		g.Replication.TruncateAfter(0)
 		return false
 	case !g.hasSpaceToFetch(o):

@@ -17,7 +17,7 @@ import (
 type MemberRequest struct {
 	ID    node.ID `json:"id"`
 	Peer  string  `json:"peer"`  // where the node listens for its peers, as HOST:PORT; "" means no change
-	Voter *bool   `json:"voter"` // nil means no change; this step ignores it, since it adds only learners
+	Voter *bool   `json:"voter"` // whether the node should be a voter; nil means no change. Step 06 ignores it, since it adds only learners
 }
 
 // ReadMember reads and checks the body of POST /members.

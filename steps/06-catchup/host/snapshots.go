@@ -16,7 +16,7 @@ func SnapshotFlags(fs *flag.FlagSet, c *catchup.Config) {
 	fs.Uint64Var(&c.Keep, "keep", 1000, "keep `N` entries that the snapshot covers, for followers that are a little behind")
 }
 
-// SnapshotStatus reports the snapshot on the disk, and the snapshots that are being sent or received.
+// SnapshotStatus returns a function that adds to the node's status the snapshot on the disk, and those being sent or received.
 // It tracks those transfers by watching the messages that h sends.
 func SnapshotStatus(h *host05.Host, c *catchup.Catchup) func(host05.Status) {
 	all := transfers{}
